@@ -59,7 +59,7 @@ func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
 				all.To = begins
 			}
 			next[client] = p.Call
-			if answered(p) {
+			if p.Answered() {
 				all.Answer = RightAnswer
 				if wrong[p.Index] {
 					all.Answer = WrongAnswer
@@ -77,9 +77,6 @@ func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
 		}
 	}
 }
-
-// answered reports whether the system served a call. That a condition does not hold is an answer.
-func answered(p *history.Pair) bool { return p.Outcome == history.OK || p.ConditionFailed }
 
 // tally adds up the time of clients, in nanoseconds.
 type tally [WrongAnswer + 1]float64

@@ -97,7 +97,7 @@ func noRecovery(rec Recorded) []Finding {
 		if p.Call < healed {
 			continue
 		}
-		if p.Outcome == history.OK || p.ConditionFailed {
+		if p.Answered() {
 			return nil
 		}
 		calls, asked, last = calls+1, asked || p.Final, max(last, p.Call, p.Return)

@@ -145,6 +145,8 @@ func (res *Results) broken(f Finding) string {
 		return fmt.Sprintf("%s: the history is not %s", f.Summary, f.Breaks(res.Promises))
 	case f.Required:
 		return fmt.Sprintf("%s, and %s was required", f.Summary, f.Breaks(res.Require.Guarantees))
+	case res.ByDefault:
+		return fmt.Sprintf("%s, and %s is held to %s by default", f.Summary, res.Target, f.Breaks(res.Promises))
 	}
 	return fmt.Sprintf("%s, though %s promises %s", f.Summary, res.Target, f.Breaks(res.Promises))
 }

@@ -87,7 +87,8 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	h, info := rec.History, rec.Info
 	res := Results{
 		Schema: ResultsSchema, Run: info.ID, Target: info.Target, Workload: info.Workload, Seed: info.Seed,
-		Promises: info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
+		ByDefault: info.Command != "" && len(info.Promises) == 0,
+		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
 		NotMade: info.NotMade,
 		Error:   info.Error, Nodes: info.Nodes, Repro: info.Repro, Notes: h.Notes, DurationMS: milliseconds(h.Duration()),
 		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec, wiped: wipedMajority(h.Strikes, len(info.Nodes)),
@@ -201,7 +202,7 @@ func (res *Results) count(h history.History) {
 		kind.add(p)
 		res.Kinds[p.F] = kind
 		res.Ops.add(p)
-		if answered(p) && !p.Final {
+		if p.Answered() && !p.Final {
 			latencies = append(latencies, p.Latency())
 		}
 	}
@@ -210,11 +211,11 @@ func (res *Results) count(h history.History) {
 
 func (c *OpCounts) add(p *history.Pair) {
 	c.Total++
-	c.end(p.Outcome, p.Hung, p.ConditionFailed)
+	c.end(p.Outcome, p.Hung, p.ConditionFailed, p.Aborted)
 }
 
 // end counts the outcome of an operation.
-func (c *OpCounts) end(outcome history.Type, hung, conditionFailed bool) {
+func (c *OpCounts) end(outcome history.Type, hung, conditionFailed, aborted bool) {
 	switch outcome {
 	case history.OK:
 		c.OK++
@@ -225,6 +226,9 @@ func (c *OpCounts) end(outcome history.Type, hung, conditionFailed bool) {
 	}
 	if hung {
 		c.Hung++
+	}
+	if aborted {
+		c.Aborted++
 	}
 	if conditionFailed {
 		c.ConditionFailed++

@@ -179,7 +179,7 @@ func (l *load) work(w *worker, replacement bool) {
 			client = nil
 		}
 		failed++
-		if op.Type == history.OK || op.ConditionFailed {
+		if op.Answered() {
 			failed = 0
 		}
 		if failed >= backoffAfter && !l.timed() && !l.sleep(backoff(w.rng)) {
@@ -270,7 +270,7 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	op.Type, op.Value, op.Revision = history.OK, result.Value, result.Revision
 	if err != nil {
 		op.Type, op.Value, op.Revision, op.Error = classify(err), call.Value, 0, err.Error()
-		op.ConditionFailed = errors.Is(err, ErrConditionFailed)
+		op.ConditionFailed, op.Aborted = errors.Is(err, ErrConditionFailed), errors.Is(err, ErrAborted)
 	}
 	_, ended := l.recorder.Complete(op)
 	l.meter.completed(w.id, op, ended-began)

@@ -38,10 +38,10 @@ func (m *meter) invoked(worker int) {
 func (m *meter) completed(worker int, op history.Op, latency time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if op.Type == history.OK || op.ConditionFailed {
+	if op.Answered() {
 		m.waiting[worker] = time.Time{}
 	}
-	m.counts.end(op.Type, op.Hung, op.ConditionFailed)
+	m.counts.end(op.Type, op.Hung, op.ConditionFailed, op.Aborted)
 	if op.Type != history.OK {
 		return
 	}

@@ -44,9 +44,10 @@ type Results struct {
 	Verdict  Validity `json:"verdict"`
 	Reason   string   `json:"reason"` // one sentence
 	// Promises is what the target promises, and Require what the user required besides.
-	Promises []Guarantee `json:"promises"`
-	Require  Needs       `json:"require,omitzero"`
-	Missed   []string    `json:"missed,omitempty"` // the required figures that were not reached, such as recovery=5s
+	Promises  []Guarantee `json:"promises"`
+	ByDefault bool        `json:"promises_by_default,omitempty"` // nobody said what the program promises
+	Require   Needs       `json:"require,omitzero"`
+	Missed    []string    `json:"missed,omitempty"` // the required figures that were not reached, such as recovery=5s
 	// Vacuous is true if the run could not have found a violation. Coverage says what was missing.
 	Vacuous     bool `json:"vacuous"`
 	Interrupted bool `json:"interrupted"`
@@ -149,13 +150,14 @@ func OpResultOf(p history.Pair) OpResult {
 }
 
 // OpCounts counts operations by outcome. Total is the sum of OK, Fail and Info. ConditionFailed counts those of Fail to
-// which the system answered that a condition does not hold. Hung counts those of Info whose client ignored its
-// deadline.
+// which the system answered that a condition does not hold, and Aborted those that it gave up because of a conflict.
+// Hung counts those of Info whose client ignored its deadline.
 type OpCounts struct {
 	Total           int `json:"total"`
 	OK              int `json:"ok"`
 	Fail            int `json:"fail"`
 	ConditionFailed int `json:"unmet"`
+	Aborted         int `json:"aborted,omitempty"`
 	Info            int `json:"info"`
 	Hung            int `json:"hung"`
 }

@@ -51,10 +51,12 @@ func Run(ctx context.Context, test Test) (Results, error) {
 	if err != nil {
 		return Results{}, err
 	}
-	unset, err := setEnv(test.Env)
-	defer unset()
-	if err != nil {
-		return Results{}, err
+	if test.Runtime != NativeRuntime { // whose nodes inherit nothing
+		unset, err := setEnv(test.Env)
+		defer unset()
+		if err != nil {
+			return Results{}, err
+		}
 	}
 	folder, err := store.Create(test.Out, test.Now(), test.Target.Name(), test.Workload.Name)
 	if err != nil {

@@ -36,7 +36,7 @@ func (res *Results) boundedText() string {
 }
 
 func (res *Results) observableText() string {
-	failed := res.Ops.Fail - res.Ops.ConditionFailed
+	failed := res.Ops.Fail - res.Ops.ConditionFailed - res.Ops.Aborted
 	text := fmt.Sprintf("%s failed for certain, and %s may or may not have taken effect", Counted(failed, "call"),
 		Counted(res.Ops.Info, "call"))
 	switch {
@@ -45,6 +45,9 @@ func (res *Results) observableText() string {
 	case failed+res.Ops.Info == 0:
 		text = "Every call was answered"
 	}
+	if res.Ops.Aborted > 0 {
+		text += ". " + res.Ops.AbortedText()
+	}
 	switch {
 	case len(res.Findings) > 0:
 		return text + ". Wrong: " + res.summaries() + "."
@@ -52,6 +55,11 @@ func (res *Results) observableText() string {
 		return text + ". No answer was wrong."
 	}
 	return text + ". Whether an answer was wrong was not decided."
+}
+
+// AbortedText says which share of the calls was aborted.
+func (c OpCounts) AbortedText() string {
+	return Percent(float64(c.Aborted)/float64(max(c.Total, 1))) + " of the calls were aborted in a conflict, which counts as an answer"
 }
 
 func (res *Results) summaries() string {

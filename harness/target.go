@@ -20,8 +20,21 @@ var ErrNotApplied = errors.New("not applied")
 //
 // Such an answer is checked like a read. For a compare-and-set: at some time between invocation and completion, the
 // value must have been another one. If the system rejected the call for any other reason, such as a conflict or a
-// missing leader, the client must wrap ErrNotApplied instead.
+// missing leader, the client must wrap [ErrAborted] or ErrNotApplied instead.
 var ErrConditionFailed = fmt.Errorf("%w: the condition does not hold", ErrNotApplied)
+
+// ErrAborted is wrapped by the error of a client if the system answered that it gave the call up because of a conflict
+// with another one, and that it is worth another try. It includes [ErrNotApplied], but does not count as
+// unavailability.
+var ErrAborted = fmt.Errorf("%w: aborted", ErrNotApplied)
+
+// NotApplied returns the error so that it wraps [ErrNotApplied], and nil for nil.
+func NotApplied(err error) error {
+	if err == nil || errors.Is(err, ErrNotApplied) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", ErrNotApplied, err)
+}
 
 // Target starts clusters of a system, in one setting. It has no state: Start may be called many times, even
 // concurrently.
@@ -36,6 +49,12 @@ type Target interface {
 // Describer is an optional interface of a [Target], for the catalogue.
 type Describer interface{ About() About }
 
+// Installable is an optional interface of a [Target] that runs in containers, unless its server is installed.
+type Installable interface {
+	// Installed returns nil if the target can run in the [NativeRuntime] on this machine, and otherwise why not.
+	Installed() error
+}
+
 // About describes a target.
 type About struct {
 	Summary string // one line
@@ -46,8 +65,9 @@ type About struct {
 	Source   string // the addresses of the documentation, with spaces between
 	// Client is a client without a connection, such as (*client)(nil). Its methods say which workloads the target serves. Nobody
 	// calls them. Without it, a run is refused only when its cluster has started.
-	Client Client
-	Bug    string // of a target with a planted bug: what is broken, in one line
+	Client  Client
+	Command string // of a server program of the user's, as it was written
+	Bug     string // of a target with a planted bug: what is broken, in one line
 	// Runtimes lists where its nodes can run: [LocalRuntime], [ContainerRuntime], [NativeRuntime] or [VirtualRuntime], the
 	// default first. It is empty for targets that run inside this process.
 	Runtimes    []string
@@ -93,6 +113,8 @@ type Env struct {
 	Variables []string
 	// DiskLimit is the size in bytes of each node's disk, if a fault is going to fill it; 0 means no limit.
 	DiskLimit int64
+	// DisksForget is set if a fault is going to make disks forget what was not synced: see [DiskForgetter].
+	DisksForget bool
 	// Progress reports what Start is doing, such as "pulling redis:7.4 (3 of 7 layers)". It may be nil.
 	Progress func(string)
 	// Event reports what happens to the nodes: which one leads, when a process starts or ends, and anything else that
@@ -117,7 +139,7 @@ type Cluster interface {
 }
 
 // Node is a member of a cluster. Its optional interfaces are [Killer], [Stopper], [Pauser], [DiskWiper], [DiskFiller],
-// [DiskHanger], [ResourceLimiter] and [ProcessInspector].
+// [DiskForgetter], [DiskHanger], [ResourceLimiter], [Divisible] and [ProcessInspector].
 type Node interface {
 	Name() string
 	// Dial connects a client to this node. The client must never switch to another node and never retry a call.
@@ -143,6 +165,13 @@ type Pauser interface {
 	Resume(ctx context.Context) error
 }
 
+// Divisible is implemented by nodes with several processes, of which a fault may hit one alone.
+type Divisible interface {
+	// Process returns the node as if it had only this process. The result is a [Killer], a [Stopper], a [Pauser] and
+	// a [ProcessInspector]. The error says which processes there are.
+	Process(name string) (Node, error)
+}
+
 // ProcessInspector is implemented by nodes that know the state of their process. It is the evidence for kills and
 // pauses, and keeps overlapping faults from picking the same node.
 type ProcessInspector interface {
@@ -161,6 +190,15 @@ type DiskWiper interface {
 	CanWipe() error
 	// Wipe returns nil once the disk is empty.
 	Wipe(ctx context.Context) error
+}
+
+// DiskForgetter is implemented by nodes whose disk can forget what was not synced, while they are dead. It needs
+// [Env].DisksForget.
+type DiskForgetter interface {
+	// CanForget returns an error that says why, if the disk of this node cannot forget.
+	CanForget() error
+	// Forget returns how many of the bytes that were written are gone.
+	Forget(ctx context.Context) (bytes int64, err error)
 }
 
 // DiskFiller is implemented by nodes whose disk can be filled completely and freed again, whatever state the node is
@@ -292,8 +330,8 @@ type Members interface {
 	Members(ctx context.Context) ([]string, error)
 }
 
-// Versioned is implemented by clusters that know which versions run, such as the server's under "etcd" and the digest
-// of the container image under "image".
+// Versioned is implemented by clusters that know which versions run, such as the server's under "etcd", both together under
+// "server", the digest of a container image under "image NAME", and the path of an installed server under "program".
 type Versioned interface{ Versions() map[string]string }
 
 // Shaping describes how a [Shaper] degrades a link.

@@ -36,7 +36,8 @@ type Test struct {
 	Image   string // the container image, instead of the target's own
 	Tuning  Tuning // of a cluster in virtual time
 	// Env has variables of the environment for the nodes: NAME=VALUE, or NAME for one that this process may have. In virtual
-	// time they get no others. Otherwise they are set in this process while the run lasts. The run's files have the values.
+	// time and in namespaces they get no others. Otherwise they are set in this process while the run lasts.
+	// The run's files have the values.
 	Env []string
 
 	Out   string           // the folder in which the run gets its folder; results/runs

@@ -48,6 +48,8 @@ func All() []Kind {
 			[]string{"stop", "stop:minority", "stop:leader", "stop:all", "stop:n3"}, onTargets(Stop)},
 		{"wipe", "kill nodes and empty their disks; of a majority, that loses what was acknowledged",
 			[]string{"wipe", "wipe:leader", "wipe:majority", "wipe:n3"}, onTargets(Wipe)},
+		{"unplug", "cut the power of nodes: they are killed, and their disks forget what was not synced; unplug:all is the test",
+			[]string{"unplug", "unplug:leader", "unplug:all", "unplug:n3"}, onTargets(Unplug)},
 		{"slow", "delay what nodes send and hear, by 200ms or what is given, half as much more or less",
 			[]string{"slow", "slow:leader", "slow:all:50ms", "slow:n1+n2:1s"}, onAmount(Slow, parseDelay)},
 		{"loss", "lose 30% of what nodes send and hear, or what is given",

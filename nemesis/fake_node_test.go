@@ -90,6 +90,10 @@ func (n *node) Wipe(context.Context) error {
 	return n.unwiped
 }
 
+func (n *node) CanForget() error { return n.keeps }
+
+func (n *node) Forget(ctx context.Context) (int64, error) { return 1000, n.Wipe(ctx) }
+
 // crash makes the node exit by itself.
 func (n *node) crash(how string) { n.state, n.pid, n.how, n.byItself = harness.Dead, 0, how, true }
 

@@ -97,7 +97,7 @@ func TestCatalogue(t *testing.T) {
 		names = append(names, k.Name)
 	}
 	if !slices.Equal(names, []string{
-		"partition", "refuse", "clients", "flap", "swizzle", "stagger", "pause", "kill", "stop", "wipe", "slow", "loss", "throttle",
+		"partition", "refuse", "clients", "flap", "swizzle", "stagger", "pause", "kill", "stop", "wipe", "unplug", "slow", "loss", "throttle",
 		"reset", "fill", "hang", "squeeze", "leave",
 	}) {
 		t.Errorf("the kinds are %q", names)

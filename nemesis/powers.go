@@ -14,7 +14,7 @@ import (
 var (
 	nodePowers = []reflect.Type{
 		reflect.TypeFor[harness.Killer](), reflect.TypeFor[harness.Pauser](), reflect.TypeFor[harness.Stopper](),
-		reflect.TypeFor[harness.DiskWiper](), reflect.TypeFor[harness.DiskFiller](),
+		reflect.TypeFor[harness.DiskWiper](), reflect.TypeFor[harness.DiskFiller](), reflect.TypeFor[harness.DiskForgetter](),
 		reflect.TypeFor[harness.DiskHanger](), reflect.TypeFor[harness.ResourceLimiter](), reflect.TypeFor[harness.ProcessInspector](),
 	}
 	clusterPowers = []reflect.Type{

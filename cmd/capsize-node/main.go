@@ -12,12 +12,14 @@ import (
 
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/native/hub"
-	"github.com/capsize-dev/capsize/targets/redis/router"
+	"github.com/capsize-dev/capsize/targets/nodes/router"
+	"github.com/capsize-dev/capsize/targets/program/spawner"
 )
 
 func main() {
 	services := server.Services()
 	services[router.Service] = router.Serve
+	services[spawner.Service] = spawner.Serve
 	maps.Copy(services, hub.Services())
 	if len(os.Args) < 3 || os.Args[1] != "node" || services[os.Args[2]] == nil {
 		fail("usage: capsize node SERVICE [ARGUMENT...]")

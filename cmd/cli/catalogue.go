@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/nemesis"
+	"github.com/capsize-dev/capsize/targets/program"
 )
 
 // Catalogue is everything that the commands can run. They list it in this order.
@@ -21,7 +22,7 @@ type Catalogue struct {
 
 // Parts returns what plans can name, for harnesstest.RunPlan.
 func (c Catalogue) Parts() plans.Parts {
-	return plans.Parts{Targets: c.Targets, Workloads: c.Workloads, Faults: c.Faults}
+	return plans.Parts{Targets: c.Targets, Workloads: c.Workloads, Faults: c.Faults, Program: program.Target}
 }
 
 // The names of what is in the catalogue.

@@ -62,6 +62,9 @@ type app struct {
 	exit      int    // the exit code of a command that returned no error
 	onlyFiles bool   // the command has no flags for plans
 	soFar     *soFar // what the runs of the command have shown; nil if it makes none
+
+	allowCommand bool     // plans from files may run commands
+	admitted     []string // those commands, as they were shown
 }
 
 // gcPercent is the GOGC of the program. A check holds a history of hundreds of thousands of operations in memory, next
@@ -140,8 +143,12 @@ Begin with:  capsize demo`,
 		}
 		return fromEnvironment(c)
 	}
-	root.AddCommand(a.runCommand(), a.demoCommand(), a.compareCommand(), a.nightlyCommand(), a.mergeCommand(),
-		a.reproCommand(), a.shrinkCommand(), a.checkCommand(), a.explainCommand(), a.powerCommand(), a.exportCommand(),
+	for _, readsPlans := range []*cobra.Command{
+		a.runCommand(), a.contractCommand(), a.compareCommand(), a.nightlyCommand(), a.reproCommand(), a.shrinkCommand(), a.exportCommand(),
+	} {
+		root.AddCommand(a.bindAllow(readsPlans))
+	}
+	root.AddCommand(a.demoCommand(), a.initCommand(), a.mergeCommand(), a.checkCommand(), a.explainCommand(), a.powerCommand(),
 		a.lsCommand(), a.showCommand(), a.listCommand(), a.doctorCommand(), a.cleanCommand(), a.versionCommand(),
 		a.jobCommand())
 	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {

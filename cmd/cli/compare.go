@@ -32,6 +32,9 @@ type comparison struct {
 	markdown bool
 	page     string
 	workload string
+	runtime  string
+	own      plans.Plan            // the server that flags describe
+	servers  map[string]plans.Plan // by the names of the targets
 }
 
 // usualComparison is a comparison without flags.
@@ -49,12 +52,15 @@ func (a *app) compareCommand() *cobra.Command {
 	var o output
 	m := usualComparison
 	c := &cobra.Command{
-		Use:   "compare TARGET...",
+		Use:   "compare TARGET|PLAN.yaml... [-- COMMAND]",
 		Short: "cut the network of several datastores, and show what each gives up",
 		Long: `compare runs the same load on several targets or settings while one node, the
 leader if there is one, is cut off from the others. It shows for how long reads
 and writes had no answer, how many answers were wrong, and how many acknowledged
 writes were lost.
+
+A server of your own takes part by its plan or its command, as in capsize run.
+Installed servers are used if all are installed, and else containers for all.
 
 One run goes at a time, and those of all targets are interleaved, so that noise
 of this machine hits all alike. Interrupted, it shows what it has.
@@ -65,8 +71,11 @@ guarantee that was required, 3 for one it was not decided, 4 one did not run,
 		Example: `  capsize compare raft raft/leader-reads lww --runs 3
   capsize compare etcd etcd/serializable nats-kv redis redis/wait zookeeper
   capsize compare etcd redis --require durable,recovery=5s`,
-		Args:              takes(1, many, "needs targets", "capsize compare raft raft/leader-reads lww"),
-		RunE:              func(c *cobra.Command, args []string) error { return a.compare(c.Context(), args, m, o) },
+		Args: takes(1, many, "needs targets", "capsize compare raft raft/leader-reads lww"),
+		RunE: func(c *cobra.Command, args []string) error {
+			args = a.takeCommand(c, args, &m.own)
+			return a.compare(c.Context(), args, m, o)
+		},
 		ValidArgsFunction: cobra.FixedCompletions(a.catalogue.targetNames(), cobra.ShellCompDirectiveDefault),
 	}
 	o.bind(c)
@@ -83,10 +92,47 @@ func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.IntVar(&m.runs, "runs", m.runs, "how many runs of each target")
 	flags.Float64Var(&m.rate, "rate", m.rate, "calls per second")
 	flags.DurationVar(&m.cut, "fault-duration", m.cut, "how long the network is cut")
+	flags.StringVar(&m.runtime, "runtime", m.runtime, "where the nodes of datastores run: containers or native")
+	serverFlags{&m.own}.bind(flags)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "of the first runs; the next ones have the next numbers")
 }
 
-func (a *app) compare(ctx context.Context, targets []string, m comparison, o output) error {
+// chooseServers reads what is compared, and returns the names.
+func (a *app) chooseServers(args []string, m *comparison) (names []string, err error) {
+	var all []*plans.Plan
+	for _, arg := range args {
+		p := plans.Plan{Target: arg}
+		if plans.IsFile(arg) {
+			if p, err = a.readPlan(arg); err != nil {
+				return nil, err
+			}
+		}
+		all = append(all, new(p.Server()))
+	}
+	if m.own.IsProgram() {
+		all = append(all, new(m.own))
+	}
+	for _, p := range all {
+		target, err := a.parts().TargetOf(*p)
+		if err != nil {
+			return nil, err
+		}
+		if p.Target = target.Name(); slices.Contains(names, p.Target) {
+			return nil, advice.Refuse("%s is named twice", p.Target)
+		}
+		if names = append(names, p.Target); !p.IsProgram() && plans.Runtimes(target)[0] == harness.ContainerRuntime {
+			p.Runtime = cmp.Or(m.runtime, p.Runtime)
+		}
+	}
+	err = a.parts().OneWay(all)
+	m.servers = map[string]plans.Plan{}
+	for _, p := range all {
+		m.servers[p.Target] = *p
+	}
+	return names, err
+}
+
+func (a *app) compare(ctx context.Context, args []string, m comparison, o output) error {
 	if m.runs < 1 || m.rate <= 0 || m.cut <= 0 {
 		return advice.Refuse("--runs, --rate and --fault-duration must be more than 0")
 	}
@@ -99,13 +145,18 @@ func (a *app) compare(ctx context.Context, targets []string, m comparison, o out
 		m.workload = "register" // this program was built without it
 	}
 	usual := usualComparison
-	command := "capsize compare " + strings.Join(targets, " ") + changedFlags(&m, &usual, nil)
+	targets, err := a.chooseServers(args, &m)
+	if err != nil {
+		return err
+	}
+	command := strings.TrimSpace("capsize compare "+plans.Command(args).String()) + changedFlags(&m, &usual, nil)
+	if len(a.admitted) > 0 {
+		command += report.AllowCommand
+	}
+	command += afterDash(m.own)
 	all := report.Comparison{Command: command, Require: m.require, Setting: fmt.Sprintf(
 		"One of 3 nodes, the leader if there is one, is cut off for %s. Each ran %s, at %g calls a second.", harness.HowLong(m.cut), times, m.rate)}
-	for i, name := range targets {
-		if slices.Contains(targets[:i], name) {
-			return advice.Refuse("%s is named twice", name)
-		}
+	for _, name := range targets {
 		test, _, err := a.resolve(m.plan(name, 0))
 		if err != nil {
 			return err
@@ -132,7 +183,7 @@ func (m *comparison) plan(target string, run int) plans.Plan {
 		Target: target, Workload: m.workload, Nodes: 3, Concurrency: "2n", Rate: m.rate, OpTimeout: time.Second, Seed: &seed,
 		TimeLimit: beforeCut + m.cut + afterCut, Require: m.require,
 		Schedule: []nemesis.Line{{At: beforeCut, For: m.cut, Fault: "partition:one"}},
-	}
+	}.Under(m.servers[target])
 }
 
 // compareRuns makes the runs, and adds each to its target. It stops at a target that can't be compared, and returns

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -18,6 +19,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/native"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 func (a *app) doctorCommand() *cobra.Command {
@@ -27,11 +30,11 @@ func (a *app) doctorCommand() *cobra.Command {
 		Short: "check that this machine can do what capsize asks of it",
 		Long: `doctor tries what a run needs: a folder to write to, loopback addresses, a child
 process that can be started, stopped, resumed and killed, a whole cluster of one
-node, and for targets in containers Docker, a sandbox, and each way to hurt its
-network, its processes and its disk. Each line says what was tried, and of a failure what to do.
+node, and a node in namespaces and one in Docker, with each way to hurt their
+network, their processes and their disk. Each line says what was tried, and of a failure what to do.
 
-It ends with 0 when a run will work, and with 4 when it will not. Docker is not
-needed for that: without it, targets run as local processes.`,
+It ends with 0 when a run will work, and with 4 when it will not. Namespaces and
+Docker are not needed for that: raft and lww run as local processes.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.doctor(c.Context(), o) },
 	}
@@ -52,7 +55,7 @@ func (a *app) doctor(ctx context.Context, o output) error {
 	sick := false
 	findings := []finding{examineSystem(), examineFolder(o.out), examineLoopback(), a.examineCluster(ctx),
 		examineVirtualTime()}
-	for _, f := range append(findings, a.examineContainers(ctx)...) {
+	for _, f := range slices.Concat(findings, a.examineNamespaces(ctx), a.examineContainers(ctx)) {
 		glyph, detail := "✓", f.detail
 		if f.err != nil {
 			glyph, detail = "✗", f.err.Error()
@@ -176,6 +179,25 @@ func examineNode(ctx context.Context, node harness.Node) error {
 	return nil
 }
 
+// examineNamespaces tries everything that installed servers and the user's own need.
+func (a *app) examineNamespaces(ctx context.Context) []finding {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	found, err := nodes.Examine(ctx, native.New(), harness.Env{Run: "doctor", Log: a.logger()})
+	f := finding{what: "namespaces", minor: true, err: err, detail: "a node was ready in " + harness.HowLong(found.Start)}
+	if err != nil {
+		return []finding{f}
+	}
+	var installed []string
+	for _, t := range a.catalogue.Targets {
+		if server, is := t.(harness.Installable); is && !strings.Contains(t.Name(), "/") && server.Installed() == nil {
+			installed = append(installed, t.Name())
+		}
+	}
+	f.detail += "; installed: " + cmp.Or(strings.Join(installed, ", "), "no datastore")
+	return slices.Concat([]finding{f}, examined("network", found.Network), examined("processes", found.Processes))
+}
+
 // examineContainers tries everything that targets in containers need. Local targets need none of it.
 func (a *app) examineContainers(ctx context.Context) []finding {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute) // the sandbox may have to be compiled
@@ -220,8 +242,9 @@ func examined(what string, ways map[string]string) []finding {
 			works = append(works, name)
 			continue
 		}
+		why, do, _ := strings.Cut(why, "\n  do     ")
 		not = append(not, finding{what: name, minor: true, err: fmt.Errorf("%s", why),
-			advice: "leave the faults that need it out of --nemesis (capsize list faults)"})
+			advice: cmp.Or(do, "leave the faults that need it out of --nemesis (capsize list faults)")})
 	}
 	slices.Sort(works)
 	slices.SortFunc(not, func(a, b finding) int { return strings.Compare(a.what, b.what) })

@@ -62,6 +62,9 @@ import (
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/local"
+{{- if .Program}}
+	"github.com/capsize-dev/capsize/targets/program"
+{{- end}}
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -74,7 +77,7 @@ func init() { local.Main(targets.Services()) } // the nodes of local clusters ar
 func {{.Name}}(t *testing.T) {
 	harnesstest.RunPlan(t, {{.Plan}},
 {{- if .Own}} catalogue.Parts()) // what main gives to cli.Main
-{{- else}} plans.Parts{Targets: targets.All(), Workloads: workloads.All(), Faults: nemesis.All()})
+{{- else}} plans.Parts{Targets: targets.All(), Workloads: workloads.All(), Faults: nemesis.All(){{if .Program}}, Program: program.Target{{end}}})
 {{- end}}
 }
 `))
@@ -110,7 +113,7 @@ func regressionTest(s knownViolation, own bool) ([]byte, error) {
 	s.plan.Require = harness.Needs{Guarantees: s.results.Require.Guarantees}.String()
 	var text bytes.Buffer
 	err := regression.Execute(&text, map[string]any{
-		"Own": own, "Name": testName(s.want.Anomaly), "Summary": oneLine(s.results.Findings[0].Summary),
+		"Own": own, "Program": s.plan.IsProgram(), "Name": testName(s.want.Anomaly), "Summary": oneLine(s.results.Findings[0].Summary),
 		"Plan": "`\n" + strings.ReplaceAll(string(s.plan.Text()), "`", "`+\"`\"+`") + "`",
 	})
 	if err != nil {

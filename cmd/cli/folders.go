@@ -81,6 +81,9 @@ func (f *folders) gather(res harness.Results) (report.Input, error) {
 	in, err := report.Gather(res)
 	if zip, ok := f.unpacked[in.Folder]; ok {
 		in.Folder, in.Results.Repro = zip, "capsize repro "+report.Quoted(zip)
+		if in.Info.Command != "" {
+			in.Results.Repro += report.AllowCommand
+		}
 	}
 	return in, err
 }

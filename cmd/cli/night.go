@@ -62,14 +62,24 @@ type night struct {
 
 // readCases reads plans for many runs.
 func (a *app) readCases(paths []string) ([]testCase, error) {
-	repeated, err := a.parts().ReadMany(paths)
+	repeated, err := a.parts().ReadMany(orOwnPlan(paths))
 	if err != nil {
+		return nil, err
+	}
+	all := make([]*plans.Plan, len(repeated))
+	for i, r := range repeated {
+		if err := a.admit(r.Plan, r.File); err != nil {
+			return nil, err
+		}
+		all[i] = &repeated[i].Plan
+	}
+	if err := a.parts().OneWay(all); err != nil {
 		return nil, err
 	}
 	cases := make([]testCase, len(repeated))
 	for i, r := range repeated {
 		if cases[i], err = a.testCase(r); err != nil {
-			return nil, advice.Refuse("%s: %s: %v", r.File, r.Target, err)
+			return nil, advice.Refuse("%s: %s: %v", r.File, cmp.Or(r.Target, r.Run.Name()), err)
 		}
 	}
 	return cases, nil
@@ -228,7 +238,7 @@ func runLine(e jobResult, of testCase) nights.Run {
 	res := e.results
 	r := nights.Run{
 		Cell: of.Name, Target: of.Target, Faults: of.Faults, Seed: *e.plan.Seed, Virtual: of.Virtual, Bug: of.Bug,
-		Verdict: res.Verdict, Version: versionOf(e.dir, of.Target), Took: e.took.Round(time.Millisecond),
+		Verdict: res.Verdict, Version: versionOf(e.dir), Took: e.took.Round(time.Millisecond),
 	}
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
 	switch {
@@ -243,17 +253,13 @@ func runLine(e jobResult, of testCase) nights.Run {
 }
 
 // versionOf returns the version of the system under test: that of its server, or else the commit of this program.
-func versionOf(dir, target string) string {
+func versionOf(dir string) string {
 	var info harness.RunInfo
 	if dir == "" || (store.Folder{Dir: dir}).ReadJSON(store.RunFile, &info) != nil {
 		return ""
 	}
-	product, _, _ := strings.Cut(target, "/")
-	product, _, _ = strings.Cut(product, "-")
-	for _, server := range []string{product, product + "-server"} {
-		if version := info.Versions[server]; version != "" {
-			return server + " " + version
-		}
+	if server := info.Versions["server"]; server != "" || info.Command != "" {
+		return server
 	}
 	if commit := info.Versions["revision"]; commit != "" {
 		return "commit " + commit[:min(len(commit), 10)]

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -39,12 +40,11 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&p.Require, "require", p.Require, requireUsage)
 	flags.StringVar(&p.Runtime, "runtime", p.Runtime,
 		"where the nodes run: local (processes of this machine), containers, native (Linux namespaces, with the servers that are "+
-			"installed here), or virtual (simulated, in virtual time)")
+			"installed here), or virtual (simulated, in virtual time). Datastores are native if they can be")
 	flags.StringVar(&p.Tuning, "tuning", p.Tuning,
 		"settings of a simulated cluster, such as disks=30ms,links=5ms, or none (default: a swarm draws them)")
 	flags.StringVar(&p.Image, "image", p.Image, "the image of the target's containers, instead of its own")
-	flags.StringArrayVar(&p.Env, "env", p.Env,
-		"a variable of the environment for the nodes, as `NAME=VALUE` or NAME; may be repeated. In virtual time they get no others")
+	serverFlags(p).bind(flags)
 	flags.DurationVar(&p.StartTimeout, "start-timeout", p.StartTimeout,
 		"how long the cluster may take to be ready (default 1m; in containers 5m, which covers pulling images)")
 	flags.StringVar(&p.ScheduleFile, "schedule", p.ScheduleFile,
@@ -98,7 +98,14 @@ func commandFor(p, usual plans.Plan) string {
 	if p.IsSwarm() {
 		always = p.Given // the seed may have drawn the same by chance
 	}
-	return "capsize run " + report.Quoted(what) + changedFlags(planFlags{&p}, planFlags{&usual}, always)
+	command, flags := "capsize run "+report.Quoted(what), changedFlags(planFlags{&p}, planFlags{&usual}, always)
+	if p.Schedule != nil {
+		command += allowing(usual)
+	}
+	if !slices.Equal(p.Run, usual.Run) {
+		flags += afterDash(p)
+	}
+	return command + flags
 }
 
 // changedFlags returns the flags whose values differ from the usual ones, as they are typed, and those for the keys

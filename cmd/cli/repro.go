@@ -115,7 +115,7 @@ func (s knownViolation) anomaly() string { return cmp.Or(s.want.Anomaly, "any vi
 func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolation, error) {
 	beside := filepath.Join(filepath.Dir(ref), store.RunFile)
 	if _, err := os.Stat(beside); plans.IsFile(ref) && err != nil {
-		p, err := plans.Read(ref)
+		p, err := a.readPlan(ref)
 		return knownViolation{name: ref, plan: p}, err
 	} else if plans.IsFile(ref) {
 		ref = filepath.Dir(ref) // the plan of a run
@@ -147,12 +147,12 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 	if s.plan, err = plans.Read(folder.Path(store.ReproFile)); err != nil {
 		return s, err
 	}
-	if _, err := a.parts().Target(s.plan.Target); err != nil && len(info.Argv) > 0 {
+	if _, err := a.parts().Target(s.plan.Target); err != nil && !s.plan.IsProgram() && len(info.Argv) > 0 {
 		return s, advice.Refuse("%s has the target %s, which is in another program", info.ID, s.plan.Target).
 			Try("the same with the program that made the run: " + oneLine(filepath.Base(info.Argv[0])))
 	}
 	s.plan.File = "" // each run has a plan of its own
-	return s, nil
+	return s, a.admit(s.plan, ref)
 }
 
 // madeByTest reports whether package harnesstest made a run. Its target and workload are only in that test.
@@ -357,7 +357,7 @@ func (r *repetition) tell() {
 			runs = "" // other programs need other seeds, and more of them
 		}
 		advise(r.stdout, "  do     capsize explain %s\n         capsize shrink %s\n"+
-			"         git bisect run capsize repro %s --bisect%s\n", r.shown, name, name, runs)
+			"         git bisect run capsize repro %s --bisect%s\n", r.shown, name+allowing(r.plan), name+allowing(r.plan), runs)
 	}
 	if r.exact {
 		r.adviseSeeds()

@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/nemesis"
+	"github.com/capsize-dev/capsize/targets/program"
 )
 
 // output is the options for printing results.
@@ -39,12 +40,19 @@ func (a *app) runCommand() *cobra.Command {
 	var how judging
 	var runs int
 	c := &cobra.Command{
-		Use:   "run [TARGET|PLAN.yaml]",
+		Use:   "run [TARGET|PLAN.yaml] [-- COMMAND]",
 		Short: "run a workload while faults strike, and judge what was recorded",
 		Long: `run starts a cluster of TARGET (default raft), lets clients make the calls of a
 workload while the nemesis strikes, heals everything, reads once more, and
 judges the recorded history. Without flags it uses what the target recommends,
 which for a planted bug is what finds it.
+
+After --, it takes the command of any server that --speaks a known protocol, or has
+a --client. On Linux, each node runs it with an address and a disk of its own. In
+it, {name}, {number} and {ip} stand for the node, {all:TEXT} and {others:TEXT} for
+a list with TEXT for each node, {data} for its disk, {here} for your folder, and
+{env:NAME} for a secret. Without a target or a command, run takes those of
+capsize.yaml, if that is here.
 
 In the runtime virtual, the nodes run in one process, with a simulated network,
 disk and clock: a run takes a moment, and its seed repeats it exactly. With --runs,
@@ -61,12 +69,15 @@ wrong that was not promised (say what you need with --require), 130 interrupted.
 		Example: `  capsize run
   capsize run raft --workload append --nemesis partition:leader,kill --seed 7
   capsize run raft/local-reads
+  capsize run --speaks http -- ./kv {others:{name}:8080}
   capsize run raft/lease --runtime virtual --runs 1000 --fail-fast
   capsize run results/runs/latest/repro.yaml`,
-		Args: takes(0, 1, "takes one TARGET or plan", "capsize run raft"),
 		RunE: func(c *cobra.Command, args []string) error {
 			budget.Memory = memory << 20
-			planFlags{&p}.remember(c.Flags())
+			p, err := a.planOf(c, args, p)
+			if err != nil {
+				return err
+			}
 			ctx, err := how.within(c.Context())
 			if err != nil {
 				return err
@@ -74,7 +85,7 @@ wrong that was not promised (say what you need with --require), 130 interrupted.
 			if runs < 1 {
 				return advice.Refuse("--runs is how many runs to make, at least 1, not %d", runs)
 			}
-			return a.run(ctx, p, args, o, budget, runs)
+			return a.run(ctx, p, o, budget, runs)
 		},
 		ValidArgsFunction: a.completeTargets,
 	}
@@ -84,25 +95,42 @@ wrong that was not promised (say what you need with --require), 130 interrupted.
 	c.Flags().IntVar(&runs, "runs", 1, "how many runs to make, several at once, each with the next seed")
 	c.Flags().DurationVar(&budget.Time, "check-timeout", 0, "how long judging may take (default 2m)")
 	c.Flags().Int64Var(&memory, "check-memory", 0, "how much memory judging may take, in MB (default 2048)")
+	complete(c, "speaks", program.Protocols())
 	complete(c, "workload", a.catalogue.workloadNames())
 	complete(c, "nemesis", each(a.catalogue.Faults, func(k nemesis.Kind) string { return k.Name }))
 	return c
 }
 
-func (a *app) run(ctx context.Context, p plans.Plan, args []string, o output, budget harness.Budget, runs int) error {
-	if len(args) == 1 && plans.IsFile(args[0]) {
-		file, err := plans.Read(args[0])
-		if err != nil {
-			return err
-		}
-		p = p.Under(file)
-	} else if len(args) == 1 {
-		p.Target = args[0]
-		if _, err := a.parts().Target(p.Target); err != nil && slices.Contains(a.catalogue.workloadNames(), p.Target) {
-			return advice.Refuse("%s is a workload", p.Target).
-				Try("capsize run " + plans.DefaultTarget + " --workload " + p.Target)
-		}
+// planOf adds the arguments of a command to the plan of its flags: a target or a plan, and a command after --.
+func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan, error) {
+	planFlags{&p}.remember(c.Flags())
+	args = a.takeCommand(c, args, &p)
+	if p.IsProgram() && p.Run == nil && len(args) > 0 && !plans.IsFile(args[0]) {
+		return p, advice.Refuse("a flag describes a server of your own, whose command follows --").
+			Try("end with -- " + plans.Command(args).String())
 	}
+	if err := takes(0, 1, "takes one TARGET or plan", "capsize run raft")(c, args); err != nil {
+		return p, err
+	}
+	if p.Run == nil {
+		args = orOwnPlan(args)
+	}
+	switch {
+	case len(args) == 0:
+		return p, nil
+	case plans.IsFile(args[0]):
+		file, err := a.readPlan(args[0])
+		return p.Under(file), err
+	}
+	p.Target = args[0]
+	if _, err := a.parts().Target(p.Target); err != nil && !p.IsProgram() && slices.Contains(a.catalogue.workloadNames(), p.Target) {
+		return p, advice.Refuse("%s is a workload", p.Target).
+			Try("capsize run " + plans.DefaultTarget + " --workload " + p.Target)
+	}
+	return p, nil
+}
+
+func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Budget, runs int) error {
 	given := p
 	test, p, err := a.resolve(p)
 	if err == nil {

@@ -277,7 +277,7 @@ func (s *shrinker) finish(ctx context.Context, small plans.Plan, minimal bool, t
 	fmt.Fprintf(s.stdout, "  before  %s\n  took    %s in %s; %s\n", s.plan.Size(), harness.Counted(s.runs, "run"),
 		harness.HowLong(took), left)
 	advise(s.stdout, "  plan    %s\n  do      capsize explain %s\n          capsize export %s --to gotest\n",
-		filepath.Join(run, store.ReproFile), report.Quoted(run), report.Quoted(run))
+		filepath.Join(run, store.ReproFile), report.Quoted(run), report.Quoted(run)+allowing(small))
 	return nil
 }
 

@@ -175,6 +175,8 @@ func (d *decoder) rare(field byte, op *Op) problem {
 		return d.bool(&op.Final)
 	case 'h':
 		return d.bool(&op.Hung)
+	case 'a':
+		return d.bool(&op.Aborted)
 	case 'u':
 		return d.bool(&op.ConditionFailed)
 	}
@@ -206,6 +208,8 @@ func fieldOf(name []byte) byte {
 		return 'F'
 	case "hung":
 		return 'h'
+	case "aborted":
+		return 'a'
 	case "unmet":
 		return 'u'
 	}

@@ -60,6 +60,9 @@ func appendRest(dst []byte, op *Op) []byte {
 	if op.Hung {
 		dst = append(dst, `,"hung":true`...)
 	}
+	if op.Aborted {
+		dst = append(dst, `,"aborted":true`...)
+	}
 	if op.ConditionFailed {
 		dst = append(dst, `,"unmet":true`...)
 	}

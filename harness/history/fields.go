@@ -122,6 +122,8 @@ func (d *records) setRare(r *record, name string, v any) {
 		r.Final = v == true
 	case "hung":
 		r.Hung = v == true
+	case "aborted":
+		r.Aborted = v == true
 	case "unmet":
 		r.ConditionFailed = v == true
 	default:

@@ -172,6 +172,7 @@ func (h *foreign) uninvoked(op Op) {
 	h.begun = append(h.begun, Pair{
 		End: op.Index, F: op.F, Key: op.Key, Input: op.Value, Output: op.Value, Outcome: op.Type, Node: op.Node,
 		Return: op.Time, Revision: op.Revision, Error: op.Error, Final: op.Final, ConditionFailed: op.ConditionFailed,
+		Aborted: op.Aborted,
 	})
 	h.b.next, h.b.last = op.Index+1, op.Time
 	h.b.history.Lines += 2

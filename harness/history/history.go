@@ -128,7 +128,8 @@ func (b *Builder) Add(op Op) error {
 		delete(b.open, op.Process)
 		b.unkeyed = b.unkeyed || p.Key != op.Key
 		p.End, p.Return, p.Outcome, p.Output = op.Index, op.Time, op.Type, op.Value
-		p.Revision, p.Error, p.Hung, p.ConditionFailed = op.Revision, op.Error, op.Hung, op.ConditionFailed
+		p.Revision, p.Error, p.Hung = op.Revision, op.Error, op.Hung
+		p.ConditionFailed, p.Aborted = op.ConditionFailed, op.Aborted
 	}
 	b.next, b.last = op.Index+1, op.Time
 	b.history.Lines++

@@ -60,7 +60,11 @@ type Op struct {
 	Final           bool          // belongs to the final reads, after the last heal
 	Hung            bool          // on an info: the client ignored its deadline and was abandoned
 	ConditionFailed bool          // on a fail: the system answered that the call's condition did not hold
+	Aborted         bool          // on a fail: the system answered that it gave the call up because of a conflict
 }
+
+// Answered reports whether the system served the call, even if it said no.
+func (o *Op) Answered() bool { return o.Type == OK || o.ConditionFailed || o.Aborted }
 
 // Pair is an operation: an invocation together with its completion, if there was one. What checkers read again for
 // every key comes first, so that it is in one or two cache lines.
@@ -74,6 +78,7 @@ type Pair struct {
 	Final           bool
 	Hung            bool
 	ConditionFailed bool
+	Aborted         bool
 	F               string
 	Key             string
 	Node            string
@@ -83,6 +88,9 @@ type Pair struct {
 	Due             time.Duration // when the call was due; equal to Call if that was not recorded
 	Revision        int64
 }
+
+// Answered reports whether the system served the call, even if it said no.
+func (p *Pair) Answered() bool { return p.Outcome == OK || p.ConditionFailed || p.Aborted }
 
 // Returned reports whether the operation is known to be over: it returned ok or fail. An info is not over: its effect
 // may still come, so a checker must treat its return as infinitely late. p is a pointer

@@ -67,6 +67,9 @@ func appendEDN(dst []byte, op Op) []byte {
 	if op.Revision != 0 {
 		dst = strconv.AppendInt(append(dst, ", :rev "...), op.Revision, 10)
 	}
+	if op.Aborted {
+		dst = append(dst, ", :aborted true"...)
+	}
 	if op.ConditionFailed {
 		dst = append(dst, ", :unmet true"...)
 	}

@@ -1,7 +1,6 @@
 package plans
 
 import (
-	"cmp"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -29,12 +28,12 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 			return p, p, advice.Refuse("%s must be more than 0", c.key(key))
 		}
 	}
-	p.Target = cmp.Or(p.Target, DefaultTarget)
 	p.Program = "" // it is about an earlier run
-	target, err := c.Target(p.Target)
+	target, err := c.TargetOf(p)
 	if err != nil {
 		return p, p, err
 	}
+	p.Target = target.Name()
 	if p.Seed == nil {
 		p.Seed = new(rand.Uint64N(1_000_000)) //nolint:forbidigo // the only random choice without a seed; it is the seed, and is printed
 	}
@@ -46,9 +45,9 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	if p.IsSwarm() {
 		usual = c.drawn(target, *p.Seed).Under(usual)
 	}
-	usual = usual.Under(Plan{Runtime: Runtimes(target)[0]}).Under(fallback)
+	usual = usual.Under(Plan{Runtime: usualRuntime(p, target)}).Under(fallback)
 	p = p.Under(usual)
-	if p.Env, err = c.environ(p.Env); err != nil {
+	if p.Env, err = c.environ(p); err != nil {
 		return p, p, err
 	}
 	if p.Schedule != nil && p.File != "" {
@@ -61,12 +60,17 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	return p, usual, nil
 }
 
-// environ returns the variables of a plan with their values, so that the run can be repeated elsewhere.
-func (c Parts) environ(variables []string) ([]string, error) {
-	for _, name := range variables {
+// environ returns the variables of a plan with their values, so that the run can be repeated elsewhere. Those of a
+// program may be secrets, so they get a placeholder instead.
+func (c Parts) environ(p Plan) ([]string, error) {
+	variables := slices.Clone(p.Env)
+	for i, name := range variables {
 		if _, set := os.LookupEnv(name); !set && name != "" && !strings.Contains(name, "=") {
 			return nil, advice.Refuse("the variable %s is not set here", name).
 				Try(c.set("env", name+"=VALUE") + ", or export " + name)
+		}
+		if p.IsProgram() && !strings.Contains(name, "=") {
+			variables[i] = name + "={env:" + name + "}"
 		}
 	}
 	all, err := harness.Environ(variables)
@@ -100,7 +104,7 @@ const plainly = 4
 // Seeds returns the plans of many runs. In virtual time, what the user has left open differs from seed to seed: most
 // runs are swarms. Others, and all runs of a planted bug, do what the target recommends.
 func (c Parts) Seeds(given, complete Plan) func(seed uint64) Plan {
-	target, _ := c.Target(complete.Target) // it was found before
+	target, _ := c.TargetOf(complete) // it was found before
 	open := !given.saysFaults() && complete.Runtime == harness.VirtualRuntime && harness.AboutOf(target).Bug == ""
 	return func(seed uint64) Plan {
 		p := complete

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -103,7 +104,7 @@ func (f planFile) eachKey(text []byte, read func(key, value *yaml.Node) error) e
 	var document yaml.Node
 	if err := yaml.Load(text, &document); err != nil {
 		if where := new(yaml.LoadError); errors.As(err, &where) && where.Mark.Line > 0 {
-			return advice.Refuse("%s:%d:%d: %s", f, where.Mark.Line, where.Mark.Column, where.Message)
+			return advice.Refuse("%s:%d:%d: %s", f, where.Mark.Line, where.Mark.Column, where.Message).Try(quoteAdvice(text))
 		}
 		return advice.Refuse("%s: it has no plan", f)
 	}
@@ -125,6 +126,17 @@ func (f planFile) eachKey(text []byte, read func(key, value *yaml.Node) error) e
 	return nil
 }
 
+// bareBrace matches a value that begins with a placeholder or a test of the shell.
+var bareBrace = regexp.MustCompile(`(?m)(: +|- |[\[,] *)\{(here|name|number|data|ip|env|all|others)[}:]|^(run|empty|formed): +\[ `)
+
+// quoteAdvice says what to do if YAML has taken a part of a command for its own, or returns "".
+func quoteAdvice(text []byte) string {
+	if bareBrace.Match(text) {
+		return "put a value in quotes if it begins with { or ["
+	}
+	return ""
+}
+
 // setting reads a key of a plan for one run. A list of requirements is accepted too. The other keys are for the error.
 func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err error) {
 	key.Value = cmp.Or(renamed[key.Value], key.Value)
@@ -134,6 +146,19 @@ func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err
 	case key.Value == "require" && value.Kind == yaml.SequenceNode:
 		words, err := f.list(value, func(word string) error { _, err := harness.ParseNeeds(word); return err })
 		p.Require = strings.Join(words, ",")
+		return err
+	case key.Value == "promises":
+		words, err := f.list(value, anyWord)
+		p.Promises = strings.Join(words, ",")
+		return err
+	case key.Value == "run":
+		p.Run, err = f.command(value)
+		return err
+	case key.Value == "client":
+		p.Client, err = f.command(value)
+		return err
+	case key.Value == "show":
+		p.Show, err = f.list(value, anyWord)
 		return err
 	case key.Value == "env":
 		p.Env, err = f.variables(value)

@@ -24,6 +24,7 @@ type Repeated struct {
 // settings. A list that is missing has one entry, which is what the target recommends.
 type many struct {
 	targets   []string
+	named     *yaml.Node // where the file has the targets
 	workloads []string
 	faults    []string
 	settings  []Plan
@@ -49,6 +50,13 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 		}
 		m, file := many{common: Plan{File: path}}, planFile(path)
 		err = file.eachKey(text, func(key, value *yaml.Node) error { return c.readKey(file, &m, key, value) })
+		switch {
+		case err != nil || m.named == nil:
+		case !m.common.IsProgram():
+			_, err = file.list(m.named, func(name string) error { _, err := c.Target(name); return err })
+		case m.named.Kind == yaml.SequenceNode:
+			err = file.errorf(m.named, "a plan with a command has no other targets").Try("name them in a second plan")
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -61,7 +69,8 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 func (c Parts) readKey(file planFile, m *many, key, value *yaml.Node) (err error) {
 	switch key.Value {
 	case "target", "targets":
-		m.targets, err = file.list(value, func(name string) error { _, err := c.Target(name); return err })
+		m.named = value
+		m.targets, err = file.list(value, anyWord)
 	case "workload", "workloads":
 		m.workloads, err = file.list(value, func(name string) error { _, err := c.Workload(name); return err })
 	case "nemesis", "faults":
@@ -116,9 +125,12 @@ func orRecommended[T any](list []T) []T {
 // simulated where that is possible: each seed of a swarm searches in another place, and a plain test shows what users
 // will see. What a known bug needs is recommended, and how fast a system is shows only in real time.
 func (c Parts) searching(p Plan) []Repeated {
-	p.Target = cmp.Or(p.Target, DefaultTarget)
 	p.Seed = cmp.Or(p.Seed, new(uint64(1)))
-	target, _ := c.Target(p.Target) // whoever completes the plan gets the error
+	target, err := c.TargetOf(p)
+	if err != nil { // whoever completes the plan gets it
+		return []Repeated{{Plan: p}}
+	}
+	p.Target = target.Name()
 	if p.Runtime+p.Image != "" || p.saysFaults() || p.Interval+p.FaultDuration > 0 || strings.Contains(p.Require, "=") ||
 		!slices.Contains(Runtimes(target), harness.VirtualRuntime) {
 		return []Repeated{{Plan: p}}
@@ -136,7 +148,7 @@ func (c Parts) searching(p Plan) []Repeated {
 // find. A file for several targets seldom has the workload and the faults that each bug needs. Who expects a violation
 // knows what shows it.
 func (c Parts) finding(others []Repeated, common Plan) []Repeated {
-	target, _ := c.Target(others[0].Target)
+	target, _ := c.TargetOf(others[0].Plan)
 	if harness.AboutOf(target).Bug == "" || others[0].Schedule != nil || common.Expect != "" {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package plans
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,6 +15,8 @@ type Parts struct {
 	Targets   []harness.Target
 	Workloads []harness.Workload
 	Faults    []nemesis.Kind
+	// Program makes the target of a plan that has a command, as program.Target does. Without it, such a plan is refused.
+	Program func(Plan) (harness.Target, error)
 	// Flags is for a command line: errors say --op-timeout 5s, and not op_timeout: 5s as in a file.
 	Flags bool
 }
@@ -47,6 +50,17 @@ func (c Parts) set(name string, values ...string) string {
 func (c Parts) Target(name string) (harness.Target, error) {
 	target, err := harness.Find("target", name, c.Targets, harness.Target.Name)
 	return target, refused(err, "capsize list targets")
+}
+
+// TargetOf returns the target that a plan names or describes.
+func (c Parts) TargetOf(p Plan) (harness.Target, error) {
+	switch {
+	case !p.IsProgram():
+		return c.Target(cmp.Or(p.Target, DefaultTarget))
+	case c.Program == nil:
+		return nil, advice.Refuse("the plan has a command").Try("if you trust it, set Program of plans.Parts to program.Target")
+	}
+	return c.Program(p)
 }
 
 // Workload returns the workload with a name.
@@ -88,29 +102,4 @@ func (c Parts) Serves(test harness.Test) error {
 	}
 	return advice.Refuse("%s has %s, but not %s", test.Target.Name(), strings.Join(served, ", "), test.Workload.Name).
 		Try(c.set("workload", served[0]))
-}
-
-// Runtimes returns the runtimes that a target supports, its default first.
-func Runtimes(target harness.Target) []string {
-	if known := harness.AboutOf(target).Runtimes; len(known) > 0 {
-		return known
-	}
-	return []string{harness.LocalRuntime}
-}
-
-// runsIn returns an error if a target does not support a runtime.
-func (c Parts) runsIn(target harness.Target, runtime string) error {
-	possible := Runtimes(target)
-	if len(harness.AboutOf(target).Runtimes) == 0 {
-		possible = append(possible, harness.VirtualRuntime) // what it starts is in this process, unless it says otherwise
-	}
-	all := []string{harness.LocalRuntime, harness.ContainerRuntime, harness.NativeRuntime, harness.VirtualRuntime}
-	switch {
-	case slices.Contains(possible, runtime):
-		return nil
-	case !slices.Contains(all, runtime):
-		return advice.Refuse("there is no runtime %q%s", runtime, harness.DidYouMean(runtime, all)).
-			Try(c.set("runtime", possible...))
-	}
-	return advice.Refuse("%s does not run in the runtime %q", target.Name(), runtime).Try(c.set("runtime", possible...))
 }

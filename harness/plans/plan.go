@@ -22,7 +22,19 @@ import (
 // Plan describes a run. A field that is zero means the recommendation of the target, or the default of the harness if
 // there is none.
 type Plan struct {
-	Target        string         `yaml:"target"`
+	Target string `yaml:"target"`
+
+	// These describe a server program, of which Target is only the name then. See package targets/program.
+	Run      Command  `yaml:"run,omitempty"`
+	Empty    string   `yaml:"empty,omitempty"`  // a script that prepares an empty disk
+	Formed   string   `yaml:"formed,omitempty"` // a script that joins the nodes
+	Speaks   string   `yaml:"speaks,omitempty"`
+	Client   Command  `yaml:"client,omitempty"` // instead of Speaks
+	Port     int      `yaml:"port,omitempty"`
+	Login    string   `yaml:"login,omitempty"` // USER:PASSWORD/DATABASE
+	Promises string   `yaml:"promises,omitempty"`
+	Show     []string `yaml:"show,omitempty"`
+
 	Workload      string         `yaml:"workload,omitempty"`
 	Nemesis       string         `yaml:"nemesis,omitempty"`
 	Nodes         int            `yaml:"nodes,omitempty"`

@@ -15,7 +15,7 @@ import (
 
 // test converts a complete plan.
 func (c Parts) test(p Plan) (harness.Test, error) {
-	target, err := c.Target(p.Target)
+	target, err := c.TargetOf(p)
 	if err != nil {
 		return harness.Test{}, err
 	}

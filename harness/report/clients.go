@@ -230,7 +230,7 @@ func heatmapOf(in Input) *heatmap {
 		took := milliseconds(p.Latency())
 		x := int(milliseconds(p.Call) / end * heatColumns)
 		y := heatRows - 1 - min(int(logShare(took, low, high)*heatRows), heatRows-1)
-		if p.Outcome == history.OK || p.ConditionFailed {
+		if p.Answered() {
 			answered[x][y]++
 			most = max(most, answered[x][y])
 		} else {

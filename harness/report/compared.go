@@ -239,7 +239,7 @@ func during(in Input, f harness.FaultResult) (kinds [2]tally) {
 		if p := &in.History.Pairs[i]; p.Call >= from && p.Call < to {
 			k := &kinds[kindOf(p)]
 			k.made++
-			if p.Outcome != history.OK && !p.ConditionFailed {
+			if !p.Answered() {
 				k.failed++
 			}
 		}

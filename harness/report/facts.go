@@ -68,7 +68,7 @@ func facts(in Input) []fact {
 		f := r.Findings[0]
 		list = append(list, fact{"why", sentence(f.Explanation)}, fact{"when", whenText(f, r.Faults)}, fact{"kept", keptText(r)})
 	}
-	list = append(list, fact{"checked", checkedText(in)})
+	list = append(list, fact{"ran", ranText(in.Info)}, fact{"checked", checkedText(in)})
 	if r.Ops.Total > 0 {
 		hung := ""
 		if r.Ops.Hung > 0 {
@@ -83,6 +83,16 @@ func facts(in Input) []fact {
 		list = append(list, fact{map[bool]string{true: "met", false: "missing"}[c.Met], sentence(c.Rule) + " (" + sentence(c.Detail) + ")"})
 	}
 	return slices.DeleteFunc(list, func(f fact) bool { return f.Label != "" && f.Text == "" })
+}
+
+// ranText says which server ran and in which way, or returns "" if capsize brought it along.
+func ranText(info harness.RunInfo) string {
+	way := map[string]string{harness.NativeRuntime: "namespaces", harness.ContainerRuntime: "containers"}[info.Runtime]
+	if way == "" || len(info.Nodes) == 0 {
+		return ""
+	}
+	parts := []string{info.Versions["server"], info.Versions["program"], harness.Counted(len(info.Nodes), "node") + " in " + way}
+	return clean(strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", "), longestLine)
 }
 
 // labelledLine matches a line of an error that has its own label, such as "  do     start Docker".

@@ -10,6 +10,9 @@ import (
 // maxLog is how many bytes at the end of a node's log are considered.
 const maxLog = 4 << 20
 
+// AllowCommand follows a command that runs the plan of a server program.
+const AllowCommand = " --allow-command"
+
 // ReproCommand runs the plan in the folder of a run. The reports add the path of the folder, which may have moved.
 const ReproCommand = "capsize run " + store.ReproFile
 
@@ -35,6 +38,9 @@ func Gather(res harness.Results) (Input, error) {
 	in.Info, in.History = recorded.Info, recorded.History
 	if res.Dir == "" {
 		return in, nil
+	}
+	if res.Repro == ReproCommand && in.Info.Command != "" {
+		in.Results.Repro += AllowCommand
 	}
 	for _, node := range in.Info.Nodes {
 		if log, err := folder.NodeLogs(node, maxLog); err == nil && len(log) > 0 { // a report can do without it

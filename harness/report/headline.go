@@ -111,6 +111,8 @@ func judgement(r harness.Results) string {
 		return "You required " + broken(r.Require.Guarantees)
 	case f.Promised && r.Target == "":
 		return "So the history is not " + broken(r.Promises)
+	case f.Promised && broken(r.Promises) != "" && r.ByDefault:
+		return defaultText(r)
 	case f.Promised && broken(r.Promises) != "":
 		return target + " promises " + broken(r.Promises)
 	case f.Promised:
@@ -123,6 +125,11 @@ func judgement(r harness.Results) string {
 		return target + " promises nothing about its data, so this is no violation"
 	}
 	return target + " promises only " + heldTo(harness.Results{Promises: r.Promises}) + ", so this is no violation"
+}
+
+// defaultText says what a program was held to that promised nothing.
+func defaultText(r harness.Results) string {
+	return "It was held to " + heldTo(harness.Results{Promises: r.Promises}) + ", the default; --promises names another"
 }
 
 // upper begins a sentence with a capital letter, unless it begins with the name of a file, such as "a.edn:3:46:".

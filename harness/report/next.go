@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -28,11 +29,17 @@ func nextSteps(in Input) []step {
 		if r.Error == DiskFull {
 			return []step{{Text: "free some space, or choose a folder on another disk with --out"}}
 		}
+		if in.Info.Command != "" && strings.Contains(r.Error, "\n  |") {
+			return nil // the log of the program says why
+		}
 		steps = append(steps, step{"see what is missing on this machine", Advice("capsize doctor")})
 	}
 	if (r.Interrupted || r.Unfinished) && r.Ops.Total > 0 {
 		steps = append(steps,
 			step{Text: "let it run to the end: only what was recorded until then was judged"})
+	}
+	if r.Verdict == harness.Valid && r.ByDefault {
+		steps = append(steps, step{Text: defaultText(r)})
 	}
 	if r.Verdict == harness.Valid || r.Error != "" {
 		return steps

@@ -37,7 +37,7 @@ func goRun(build *debug.BuildInfo) string {
 // advised matches a command in a text, unless it has a path. Texts name the program capsize, so that they can be stored and
 // compared.
 var advised = regexp.MustCompile(`(^|[^/\w-])capsize (--help|(run|demo|compare|nightly|merge|repro|shrink|check|explain|power|export|` +
-	`ls|show|list|doctor|clean|version|completion)\b)`)
+	`init|contract|ls|show|list|doctor|clean|version|completion)\b)`)
 
 // Advice returns a text in which the commands are as this user types them.
 func Advice(text string) string { return advice(Program(), text) }
@@ -54,6 +54,9 @@ func Quoted(word string) string {
 	if word != "" && !strings.ContainsAny(word, " \t\n'\"\\$`|&;<>()*?[]{}~#!") {
 		return word
 	}
+	if strings.Contains(word, "\n") { // a report has a command on one line
+		return "$'" + strings.NewReplacer(`\`, `\\`, "'", `\047`, "\n", `\n`).Replace(word) + "'"
+	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
@@ -61,4 +64,4 @@ func Quoted(word string) string {
 func command(text string) string { return clean(Advice(text), longestCommand) }
 
 // longestCommand is how many characters of a recorded command a report shows.
-const longestCommand = 1000
+const longestCommand = 4000

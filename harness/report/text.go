@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -235,7 +236,7 @@ func (p *printer) full(in Input) {
 	}
 	p.outages(in)
 	p.line("")
-	p.ending(in, 3)
+	p.ending(in, allCommands)
 	p.exit(OutcomeOf(in.Results))
 }
 
@@ -274,7 +275,10 @@ func (p *printer) silence(r harness.Results) {
 			row("  writes", hitWrites, otherWrites)
 		}
 	}
-	if rows > 0 {
+	if r.Ops.Aborted > 0 {
+		p.paragraph("  ", 2, p.style.plain, r.Ops.AbortedText()+".")
+	}
+	if rows+r.Ops.Aborted > 0 {
 		p.line("")
 	}
 }
@@ -299,6 +303,9 @@ func (p *printer) outages(in Input) {
 	}
 }
 
+// allCommands is how many commands there can be at the end.
+const allCommands = 3
+
 // ending writes the next steps, the notes, the path of the report, and some commands.
 func (p *printer) ending(in Input, most int) {
 	r := in.Results
@@ -310,6 +317,9 @@ func (p *printer) ending(in Input, most int) {
 	}
 	for _, note := range r.Notes {
 		p.paragraph("  ", 2, p.style.plain, upper(noteText(note))+".")
+	}
+	if ran := ranText(in.Info); ran != "" && most < allCommands { // the full text has it above
+		p.labelled("ran", ran)
 	}
 	if p.page != "" {
 		p.pasted("report", clean(p.page, 300))
@@ -352,11 +362,14 @@ func (p *printer) pasted(label, text string) {
 	p.line(head + line)
 }
 
+// shellWord matches a word of a command. It must not be broken within quotes, where a backslash would stay.
+var shellWord = regexp.MustCompile(`(?:\\.|'[^']*'|\S)+`)
+
 // shellParts splits a command between its words, but leaves a short value with its flag, such as --seed 7.
 func shellParts(text string) []string {
 	const short = 8
 	var parts []string
-	for _, word := range strings.Fields(text) {
+	for _, word := range shellWord.FindAllString(text, -1) {
 		last := len(parts) - 1
 		if last >= 0 && strings.HasPrefix(parts[last], "--") && !strings.Contains(parts[last], " ") && len(word) <= short {
 			parts[last] += " " + word

@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/local"
+	"github.com/capsize-dev/capsize/targets/nodes/router"
 )
 
 // The services of this package that the capsize binary can run instead of its command line.
@@ -28,7 +29,7 @@ const (
 
 // Services returns the services of the reaper and of the sandboxes, for local.Main.
 func Services() map[string]local.Service {
-	services := map[string]local.Service{CleanService: ServeClean}
+	services := map[string]local.Service{CleanService: ServeClean, router.Service: router.Serve}
 	for name, serve := range server.Services() {
 		services[name] = serve
 	}

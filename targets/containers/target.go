@@ -67,6 +67,14 @@ func (t Target) About() harness.About {
 	return about
 }
 
+// Installed returns nil if the nodes can be native ones on this machine, and otherwise why not.
+func (t Target) Installed() error {
+	if !t.Native {
+		return fmt.Errorf("%s runs only in containers", t.Title)
+	}
+	return native.Installed(t.Spec)
+}
+
 // Start starts a cluster in the runtime of env and returns when it is ready.
 func (t Target) Start(ctx context.Context, env harness.Env) (harness.Cluster, error) {
 	var host nodes.Host = &docker{}

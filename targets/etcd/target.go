@@ -13,6 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 const (
@@ -78,6 +79,19 @@ func spec(reads ...clientv3.OpOption) containers.Spec {
 	}
 }
 
+// Protocol is how to talk to any server that speaks the protocol of etcd.
+func Protocol() nodes.Protocol {
+	return nodes.Protocol{Name: "etcd", Port: clientPort, Client: (*Client)(nil), Spec: func(nodes.Access) nodes.Spec {
+		return nodes.Spec{
+			Ready: ready, Leader: leader, LeaderOptional: true, Dial: spec().Dial,
+			Version: func(ctx context.Context, n *nodes.Node) (string, string, error) {
+				name, number, _ := version(ctx, n) // others than etcd may lack the request
+				return name, number, nil
+			},
+		}
+	}}
+}
+
 func processes(m containers.Member) []containers.Process {
 	state := "new"
 	if m.Joining {
@@ -102,9 +116,7 @@ func processes(m containers.Member) []containers.Process {
 func peerURL(name string) string { return "http://" + name + ":" + peerPort }
 
 // port returns a dialer for the node's client port.
-func port(n *containers.Node) func(context.Context) (net.Conn, error) {
-	return func(ctx context.Context) (net.Conn, error) { return n.DialPort(ctx, clientPort) }
-}
+func port(n *containers.Node) nodes.Dialer { return n.Port(n.Cluster().Ports()[0]) }
 
 // ask makes a request to one node over a new connection.
 func ask(ctx context.Context, dial func(context.Context) (net.Conn, error),
@@ -149,7 +161,7 @@ func leader(ctx context.Context, n *containers.Node) (name string, err error) {
 		}
 		for _, m := range members.Members {
 			if m.ID == status.Leader {
-				name = nameOf(m)
+				name = n.Cluster().NameOf(nameOf(m))
 			}
 		}
 		return nil

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
@@ -39,39 +40,84 @@ func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error)
 		return nil, fmt.Errorf("native nodes have their disk at %s, and not at %s", hub.Data, j.Spec.Data)
 	}
 	h.cluster = hub.Cluster{Files: map[string]string{}, DiskLimit: j.Env.DiskLimit, Token: rand.Text()}
-	for _, p := range j.Spec.Processes(nodes.Member{Name: j.Names[0], Names: j.Names, Cluster: j.ID}) {
-		if err := h.showProgram(p); err != nil {
+	h.cluster.DisksForget = j.Env.DisksForget && h.CanForget() == nil // or else the fault is refused
+	paths, err := programs(j.Spec)
+	if err != nil {
+		return nil, err
+	}
+	for _, path := range slices.Concat(paths, j.Spec.Shown) {
+		if err := h.show(path); err != nil {
 			return nil, err
 		}
 	}
-	next := hub.Network.Addr()
-	for _, name := range j.Names {
-		next = next.Next()
-		h.cluster.Nodes = append(h.cluster.Nodes, hub.Node{Name: name, Address: next})
+	for i, name := range j.Names {
+		h.cluster.Nodes = append(h.cluster.Nodes, hub.Node{Name: name, Address: hub.Address(i)})
 	}
-	var err error
 	if h.made, err = makeNamespaces(ctx, h.cluster); err != nil {
 		return nil, err
 	}
 	for _, n := range h.cluster.Nodes {
 		h.agents[n.Name] = agent.DialBy(h.made.dial, address(n, hub.AgentPort), h.cluster.Token)
 	}
-	return nil, nil
+	if len(paths) == 0 || filepath.Base(paths[0]) == "sh" { // which says nothing about the server
+		return nil, nil
+	}
+	return map[string]string{"program": paths[0]}, nil
 }
 
-// showProgram makes sure that the nodes will see the program of a process.
-func (h *host) showProgram(p nodes.Process) error {
-	path, err := program(p)
-	if err != nil || path == selfPath {
+// Installed returns nil if this machine has the programs of a Spec and allows namespaces, and otherwise why not.
+func Installed(spec nodes.Spec) error {
+	if _, err := programs(spec); err != nil {
 		return err
 	}
+	return Allowed()
+}
+
+// Allowed returns nil if nodes can run in namespaces here, and otherwise the cause and the remedy. It tries it once.
+func Allowed() error { return allowed() }
+
+var allowed = sync.OnceValue(func() error {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	made, err := makeNamespaces(ctx, hub.Cluster{Nodes: []hub.Node{{Name: "n1", Address: hub.Address(0)}}, Token: rand.Text()})
+	if err == nil {
+		made.close()
+	}
+	return err
+})
+
+// programs returns the paths of the programs of this machine that a node runs, the server first.
+func programs(spec nodes.Spec) ([]string, error) {
+	var paths []string
+	for _, p := range spec.Processes(nodes.Member{Name: "n1", Names: []string{"n1"}}) {
+		path, err := program(p)
+		if err != nil {
+			return nil, err
+		}
+		if path != selfPath {
+			paths = append(paths, path)
+		}
+	}
+	return paths, nil
+}
+
+// show makes sure that the nodes will see a file or a folder, unless it is one that each node has for itself.
+func (h *host) show(path string) error {
 	real, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return err
 	}
-	for _, at := range []string{path, real} {
-		hidden := func(folder string) bool { return strings.HasPrefix(at, folder+"/") }
-		if filepath.Dir(at) == "/" || slices.ContainsFunc(hub.Hidden, hidden) { // the root folder is the node's own
+	if real == "/" || slices.Contains(hub.Hidden, real) {
+		return nil
+	}
+	for _, at := range []string{filepath.Clean(path), real} {
+		inside := func(folder string) bool { return strings.HasPrefix(at, folder+"/") }
+		switch {
+		case inside("/dev") || inside("/proc"):
+			return nil
+		case inside(hub.Data):
+			return advice.Refuse("nodes cannot see %s, because %s is their own disk", at, hub.Data).Try("move it to another folder")
+		case filepath.Dir(at) == "/" || slices.ContainsFunc(hub.Hidden, inside): // the root folder is the node's own
 			h.cluster.Files[at] = real
 		}
 	}
@@ -120,6 +166,9 @@ func (h *host) Dial(ctx context.Context, address string) (net.Conn, error) {
 func (h *host) Erase(ctx context.Context, node string) error {
 	return h.agents[node].Erase(ctx, hub.Data)
 }
+
+// CanForget returns an error if this user cannot have disks that forget.
+func (h *host) CanForget() error { return fuseRefused() }
 
 // Watch reports the processes that end. The cluster is lost if the agent of one of the nodes ends.
 func (h *host) Watch(ctx context.Context, ended func(nodes.Exit)) error {

@@ -16,17 +16,24 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/native"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // crashVariable makes this program a harness that starts a cluster and waits to be killed.
-const crashVariable = "CAPSIZE_TEST_NATIVE"
+const crashVariable = "CAPSIZE_TEST_CRASH"
 
 func TestMain(m *testing.M) {
+	if path := os.Getenv(mapVariable); path != "" {
+		if err := writeMapped(path); err != nil {
+			panic(err)
+		}
+		return
+	}
 	if mark := os.Getenv(crashVariable); mark != "" {
-		if _, err := start(context.Background(), harness.Env{Nodes: 2}, "exec sleep "+mark); err != nil {
+		if _, err := start(context.Background(), harness.Env{Nodes: 2, DisksForget: true},
+			"while :; do echo >>file; done & exec sleep "+mark); err != nil {
 			fmt.Println(err)
 			os.Exit(1)
 		}
@@ -40,7 +47,7 @@ func TestMain(m *testing.M) {
 var shell = "sh"
 
 // start starts a cluster whose nodes run a script of the shell.
-func start(ctx context.Context, env harness.Env, script string) (*nodes.Cluster, error) {
+func start(ctx context.Context, env harness.Env, script string, shown ...string) (*nodes.Cluster, error) {
 	c, err := nodes.Start(ctx, native.New(), env, nodes.Spec{
 		Processes: func(nodes.Member) []nodes.Process {
 			return []nodes.Process{{
@@ -48,7 +55,7 @@ func start(ctx context.Context, env harness.Env, script string) (*nodes.Cluster,
 			}}
 		},
 		Ready: func(context.Context, *nodes.Node) error { return nil },
-		Ports: []int{80},
+		Ports: []int{80}, Shown: shown,
 	})
 	if err != nil {
 		return nil, err
@@ -56,13 +63,11 @@ func start(ctx context.Context, env harness.Env, script string) (*nodes.Cluster,
 	return c.(*nodes.Cluster), nil
 }
 
-// started skips the test where the machine does not allow namespaces, for a reason that is known.
-func started(t *testing.T, env harness.Env, script string) *nodes.Cluster {
+// started skips the test where the machine does not allow namespaces.
+func started(t *testing.T, env harness.Env, script string, shown ...string) *nodes.Cluster {
 	t.Helper()
-	c, err := start(t.Context(), env, script)
-	if known := (advice.Error{}); errors.As(err, &known) && known.Why != "" {
-		t.Skip(err)
-	}
+	nativetest.Need(t)
+	c, err := start(t.Context(), env, script, shown...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -173,6 +178,15 @@ func TestCrashOfAProgramInAHiddenFolder(t *testing.T) {
 	}
 }
 
+// TestAProgramIsAnOrdinaryProcess: it finds itself in /proc, and SIGTERM ends it although it has no handler.
+func TestAProgramIsAnOrdinaryProcess(t *testing.T) {
+	c := started(t, harness.Env{Nodes: 1}, "cat /proc/$$/comm; echo end; exec sleep 1000")
+	name, err := said(t, c, "n1"), c.Node("n1").Terminate(t.Context())
+	if now, _ := c.Node("n1").ProcessState(t.Context()); err != nil || name[0] != "sh" || !strings.Contains(now.How, "signal 15") {
+		t.Errorf("%v ended with %+v, %v", name, now, err)
+	}
+}
+
 // TestRefusedConnection: a client hears of a port at which nobody listens.
 func TestRefusedConnection(t *testing.T) {
 	c := started(t, harness.Env{Nodes: 1}, "exec sleep 1000")
@@ -196,7 +210,7 @@ func TestEveryFault(t *testing.T) {
 	}
 	for _, kind := range []map[string]string{found.Network, found.Processes} {
 		for fault, why := range kind {
-			if (why != "") != (fault == "memory") {
+			if (why != "") != (fault == "memory" || fault == "unplug" && native.New().CanForget() != nil) {
 				t.Errorf("%s: %q", fault, why)
 			}
 		}

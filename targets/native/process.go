@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -125,7 +126,7 @@ func (h *host) CanPause() error { return nil }
 func (h *host) CanSqueeze(s harness.Squeeze) error {
 	switch cores := runtime.NumCPU(); {
 	case s.Memory != 0:
-		return errors.New("the memory of native nodes cannot be limited: use --runtime containers, or squeeze the CPU")
+		return advice.Error{Err: errors.New("the memory of native nodes cannot be limited"), Do: "use --runtime containers, or squeeze the CPU"}
 	case s.CPUs < 0.01 || s.CPUs > float64(cores):
 		return fmt.Errorf("%g cores are not between 0.01 and the %d of this machine", s.CPUs, cores)
 	}

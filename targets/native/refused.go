@@ -1,10 +1,12 @@
 package native
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/capsize-dev/capsize/harness/advice"
 )
@@ -38,6 +40,19 @@ func explain(err error, root string, isRoot bool) error {
 		found.Do = "docker run --security-opt seccomp=unconfined --security-opt systempaths=unconfined"
 	default:
 		found.Do = "use --runtime containers"
+	}
+	return found
+}
+
+// fuseRefused returns the cause and the remedy if this user cannot mount a file system of FUSE.
+func fuseRefused() error {
+	device, err := os.OpenFile("/dev/fuse", os.O_RDWR, 0)
+	if err == nil {
+		return device.Close()
+	}
+	found := advice.Error{Err: fmt.Errorf("a disk that forgets needs FUSE: %w", err), Do: "sudo chmod 666 /dev/fuse, as most distributions have it"}
+	if !errors.Is(err, syscall.EACCES) {
+		found.Do = "sudo modprobe fuse; for a container, docker run --device /dev/fuse"
 	}
 	return found
 }

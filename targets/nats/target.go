@@ -43,7 +43,7 @@ func Targets() []harness.Target {
 		Duration: longCut, Interval: longInterval, TimeLimit: longRun, OpTimeout: writeTimeout,
 	}
 	target := func(title, summary string, s setting, plan harness.Recommendation) harness.Target {
-		return containers.Target{Title: title, Spec: s.spec(), Doc: harness.About{
+		return containers.Target{Title: title, Spec: s.spec(), Native: true, Doc: harness.About{
 			Summary:     summary,
 			Promises:    []harness.Guarantee{harness.LinearizableWrites, harness.MonotonicReads, harness.Durable, harness.DefiniteErrors},
 			Source:      sources,

@@ -34,11 +34,13 @@ type Cluster struct {
 	network  *network
 	features map[string]string // by the agents' names for them: "", or why the kernel lacks it
 	probes   atomic.Uint64
+	led      bool // the datastore has leaders; final when the cluster has started
 
 	mu       sync.Mutex // guards versions
 	versions map[string]string
 
 	watching sync.WaitGroup
+	running  context.Context // ends with Stop
 	unwatch  context.CancelFunc
 	stopping sync.Once
 	stopErr  error
@@ -72,13 +74,25 @@ func newCluster(h Host, env harness.Env, spec Spec) *Cluster {
 	if env.Nodes <= 0 {
 		env.Nodes = cmp.Or(spec.Nodes, DefaultNodes)
 	}
-	names := make([]string, env.Nodes)
+	names := Names(env.Nodes)
+	if spec.Routed != 0 && len(names) > 1 {
+		spec = spec.withRouter()
+	}
+	c := &Cluster{
+		id: newID(), names: names, spec: spec, env: env, host: h, versions: map[string]string{},
+		led: spec.Leader != nil && !spec.LeaderOptional,
+	}
+	c.running, c.unwatch = context.WithCancel(context.Background())
+	return c
+}
+
+// Names returns the names of the nodes of a cluster.
+func Names(nodes int) []string {
+	names := make([]string, nodes)
 	for i := range names {
 		names[i] = "n" + strconv.Itoa(i+1)
 	}
-	return &Cluster{
-		id: newID(), names: names, spec: spec, env: env, host: h, versions: map[string]string{}, unwatch: func() {},
-	}
+	return names
 }
 
 // newID returns a random id for a cluster.
@@ -90,7 +104,7 @@ func newID() string {
 
 func (c *Cluster) start(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{
-		c.open, c.makeNodes, c.configureAgents, c.startProcesses, c.waitReady,
+		c.open, c.makeNodes, c.configureAgents, c.startProcesses, c.waitReady, c.askVersion, c.syncDisks,
 	} {
 		if err := step(ctx); err != nil {
 			return err
@@ -204,6 +218,9 @@ func (c *Cluster) Node(name string) *Node {
 	}
 	return c.nodes[i]
 }
+
+// Ports returns the client ports of each node, those of the Spec first.
+func (c *Cluster) Ports() []int { return c.spec.Ports }
 
 // ID returns the cluster's id, with which the names of all its containers begin.
 func (c *Cluster) ID() string { return c.id }

@@ -7,7 +7,8 @@
 //   - An agent in each node drops, rejects, loses or delays the packets that arrive there, and cuts clients off
 //     (network.go).
 //   - A node keeps its address, its name and its disk when its processes are killed, restarted, paused or created
-//     anew (node.go).
+//     anew (node.go, disk.go).
+//   - Where only the leader serves, a router in each node takes its clients there (route.go).
 //   - A cluster is ready when every node serves and a majority agrees on a leader (ready.go).
 //   - The end of a process is an event of the run, and the logs are kept with it (watch.go, logs.go).
 //

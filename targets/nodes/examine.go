@@ -16,14 +16,14 @@ type Examination struct {
 	// if the kernel supports it, or else why not.
 	Network map[string]string
 	// Processes has the same for faults of processes and disks: "pause", "kill", "squeeze" (of CPU time),
-	// "memory", "fill", "wipe".
+	// "memory", "fill", "wipe", "unplug".
 	Processes map[string]string
 }
 
 // Examine starts a node that does nothing, injects every fault into it, and removes everything again.
 func Examine(ctx context.Context, h Host, env harness.Env) (found Examination, err error) {
 	began := time.Now()
-	env.Nodes, env.DiskLimit = 1, examinedDisk
+	env.Nodes, env.DiskLimit, env.DisksForget = 1, examinedDisk, true
 	started, err := Start(ctx, h, env, Spec{
 		Processes: func(Member) []Process { return []Process{SandboxProcess("idle", server.IdleService)} },
 		Ready:     func(context.Context, *Node) error { return nil },
@@ -50,6 +50,7 @@ func (n *Node) examine(ctx context.Context) map[string]string {
 	squeeze := func(s harness.Squeeze) []func(context.Context) error {
 		return []func(context.Context) error{func(ctx context.Context) error { return n.Squeeze(ctx, s) }, n.Release}
 	}
+	forget := func(ctx context.Context) error { _, err := n.Forget(ctx); return err }
 	for _, way := range []struct {
 		name  string
 		steps []func(context.Context) error
@@ -60,6 +61,7 @@ func (n *Node) examine(ctx context.Context) map[string]string {
 		{"fill", []func(context.Context) error{n.FillDisk, n.FreeDisk}},
 		{"kill", []func(context.Context) error{n.Kill, n.Restart}},
 		{"wipe", []func(context.Context) error{n.Kill, n.Wipe, n.Restart}},
+		{"unplug", []func(context.Context) error{n.Kill, forget, n.Restart}},
 	} {
 		found[way.name] = ""
 		trying, cancel := context.WithTimeout(ctx, examineEachTime)

@@ -43,6 +43,8 @@ type Host interface {
 	RemoveProcess(ctx context.Context, id string) error
 
 	CanPause() error
+	// CanForget returns nil if, with Env.DisksForget, the agents can make their disks forget what was not synced.
+	CanForget() error
 	CanSqueeze(s harness.Squeeze) error
 
 	// Watch reports each process that ends, until ctx ends. It returns an error if the cluster is lost.

@@ -3,10 +3,12 @@ package nodes
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -15,17 +17,30 @@ import (
 // tailLines is how many lines of a log an error message quotes.
 const tailLines = 15
 
+const noLog = "  (it wrote nothing)"
+
+// copyLog is Host.CopyLog without the secrets.
+func (c *Cluster) copyLog(ctx context.Context, to io.Writer, id string, since time.Time, tail int) error {
+	if c.spec.Redact == nil {
+		return c.host.CopyLog(ctx, to, id, since, tail)
+	}
+	var text strings.Builder
+	err := c.host.CopyLog(ctx, &text, id, since, tail)
+	_, failed := io.WriteString(to, c.spec.Redact(text.String()))
+	return errors.Join(err, failed)
+}
+
 // logTail returns the last lines of a process's log, indented for an error message.
 func (c *Cluster) logTail(ctx context.Context, id string) string {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)
 	defer cancel()
 	var text bytes.Buffer
-	if err := c.host.CopyLog(ctx, &text, id, time.Time{}, tailLines); err != nil {
+	if err := c.copyLog(ctx, &text, id, time.Time{}, tailLines); err != nil {
 		return "  (its log cannot be read: " + err.Error() + ")"
 	}
 	lines := strings.TrimSpace(printable(text.String()))
 	if lines == "" {
-		return "  (it wrote nothing)"
+		return noLog
 	}
 	return "  | " + strings.ReplaceAll(lines, "\n", "\n  | ")
 }
@@ -40,11 +55,14 @@ func printable(text string) string {
 	}, text)
 }
 
-// logTails returns the last log lines of every process of the node.
+// logTails returns the last log lines of the processes of the node. Those of the server come last, where a short
+// report still has them.
 func (n *Node) logTails(ctx context.Context) string {
 	var all []string
-	for _, p := range n.made() {
-		all = append(all, fmt.Sprintf("  the last words of %s:\n%s", p.name, n.cluster.logTail(ctx, p.id)))
+	for i, p := range slices.Backward(n.made()) {
+		if tail := n.cluster.logTail(ctx, p.id); i == 0 || tail != noLog {
+			all = append(all, fmt.Sprintf("  the last words of %s:\n%s", p.name, tail))
+		}
 	}
 	return strings.Join(all, "\n")
 }
@@ -81,7 +99,7 @@ func (c *Cluster) saveLog(ctx context.Context, path, id string) error {
 	if err != nil {
 		return err
 	}
-	err = c.host.CopyLog(ctx, file, id, time.Time{}, 0)
+	err = c.copyLog(ctx, file, id, time.Time{}, 0)
 	if closing := file.Close(); err == nil {
 		err = closing
 	}
@@ -96,7 +114,7 @@ func (c *Cluster) Logs(ctx context.Context, node string) (io.ReadCloser, error) 
 	}
 	var text bytes.Buffer
 	for _, p := range n.made() {
-		if err := c.host.CopyLog(ctx, &text, p.id, time.Time{}, 0); err != nil {
+		if err := c.copyLog(ctx, &text, p.id, time.Time{}, 0); err != nil {
 			return nil, fmt.Errorf("logs of %s of %s: %w", p.name, node, err)
 		}
 	}

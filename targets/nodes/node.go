@@ -21,11 +21,13 @@ type Node struct {
 	name    string
 	cluster *Cluster
 	place   Place
+	route   route
 
 	acting  sync.Mutex // held during an action on the processes
 	down    atomic.Bool
-	stopped bool // by Cluster.Stop: the node never starts again; guarded by acting
-	joined  int  // how often it was removed and has joined again; guarded by acting
+	ended   sync.Map // has the names of the processes that were ended alone
+	stopped bool     // by Cluster.Stop: the node never starts again; guarded by acting
+	joined  int      // how often it was removed and has joined again; guarded by acting
 
 	mu        sync.Mutex // guards what follows
 	processes []process
@@ -62,6 +64,14 @@ func (n *Node) DialPort(ctx context.Context, port int) (net.Conn, error) {
 		return nil, fmt.Errorf("%w: connect to %s: %w", harness.ErrNotApplied, n.name, err)
 	}
 	return conn, nil
+}
+
+// Dialer connects to a server.
+type Dialer = func(context.Context) (net.Conn, error)
+
+// Port returns [Node.DialPort] for one port.
+func (n *Node) Port(port int) Dialer {
+	return func(ctx context.Context) (net.Conn, error) { return n.DialPort(ctx, port) }
 }
 
 // Keep opens a connection on its first call with this name, returns the same one from then on, and closes it when the
@@ -161,14 +171,18 @@ const terminateLimit = 10 * time.Second
 func (n *Node) Terminate(ctx context.Context) error {
 	n.acting.Lock()
 	defer n.acting.Unlock()
+	return terminate(ctx, n.end)
+}
+
+func terminate(ctx context.Context, end func(ctx context.Context, signal string) error) error {
 	asking, cancel := context.WithTimeout(ctx, terminateLimit)
 	defer cancel()
-	if n.end(asking, "TERM") == nil {
+	if end(asking, "TERM") == nil {
 		return nil
 	}
 	killing, cancel := context.WithTimeout(context.WithoutCancel(ctx), terminateLimit)
 	defer cancel()
-	return cmp.Or(n.end(killing, "KILL"), ctx.Err())
+	return cmp.Or(end(killing, "KILL"), ctx.Err())
 }
 
 func (n *Node) end(ctx context.Context, signal string) error {
@@ -189,19 +203,23 @@ func (n *Node) start(ctx context.Context) error {
 		return fmt.Errorf("start %s: the cluster was stopped", n.name)
 	}
 	for _, p := range n.made() {
-		now, err := n.cluster.host.State(ctx, p.id)
-		if err != nil {
+		if err := n.startProcess(ctx, p); err != nil {
 			return fmt.Errorf("start %s of %s: %w", p.name, n.name, err)
 		}
-		if now.Running {
-			continue
-		}
-		if err := n.cluster.host.Start(ctx, p.id); err != nil {
-			return fmt.Errorf("start %s of %s: %w", p.name, n.name, err)
-		}
-		n.cluster.env.Event(harness.Event{Kind: harness.NodeStarted, Node: n.name})
 	}
 	n.down.Store(false)
+	return nil
+}
+
+func (n *Node) startProcess(ctx context.Context, p process) error {
+	if now, err := n.cluster.host.State(ctx, p.id); err != nil || now.Running {
+		return err
+	}
+	if err := n.cluster.host.Start(ctx, p.id); err != nil {
+		return err
+	}
+	n.ended.Delete(p.name)
+	n.cluster.env.Event(harness.Event{Kind: harness.NodeStarted, Node: n.name})
 	return nil
 }
 
@@ -258,12 +276,16 @@ func (n *Node) ProcessState(ctx context.Context) (harness.ProcessState, error) {
 	if len(processes) == 0 {
 		return harness.ProcessState{State: harness.Dead}, nil
 	}
-	now, err := n.cluster.host.State(ctx, processes[0].id)
+	return n.stateOf(ctx, processes[0])
+}
+
+func (n *Node) stateOf(ctx context.Context, p process) (harness.ProcessState, error) {
+	now, err := n.cluster.host.State(ctx, p.id)
 	switch {
 	case err != nil:
 		return harness.ProcessState{}, err
 	case !now.Running:
-		byItself := !n.down.Load()
+		byItself := !n.wasEnded(p.name)
 		return harness.ProcessState{State: harness.Dead, How: now.exitReason(byItself), ByItself: byItself}, nil
 	case now.Paused:
 		return harness.ProcessState{State: harness.Paused, PID: now.PID}, nil
@@ -286,77 +308,5 @@ func (s State) exitReason(byItself bool) string {
 	return fmt.Sprintf("exit code %d", s.ExitCode)
 }
 
-// CanWipe returns an error if the server cannot start again on an empty disk.
-func (n *Node) CanWipe() error {
-	if n.cluster.spec.CannotWipe != "" {
-		return errors.New(n.cluster.spec.CannotWipe)
-	}
-	return nil
-}
-
 // Joined returns how often the node was removed from the membership and has joined again.
 func (n *Node) Joined() int { return n.joined }
-
-// Wipe empties the disk of a node that is down. It also creates the processes anew, which removes what the processes
-// wrote elsewhere.
-func (n *Node) Wipe(ctx context.Context) error {
-	if err := n.CanWipe(); err != nil {
-		return fmt.Errorf("wipe %s: %w", n.name, err)
-	}
-	n.acting.Lock()
-	defer n.acting.Unlock()
-	return n.wipe(ctx, false)
-}
-
-func (n *Node) wipe(ctx context.Context, joining bool) error {
-	if !n.down.Load() {
-		return fmt.Errorf("wipe %s: it is not down", n.name)
-	}
-	n.saveLogs(ctx)
-	if err := n.each(func(id string) error { return n.cluster.host.RemoveProcess(ctx, id) }); err != nil {
-		return fmt.Errorf("wipe %s: %w", n.name, err)
-	}
-	n.mu.Lock()
-	n.processes = nil
-	n.mu.Unlock()
-	if n.cluster.spec.Data != "" {
-		if err := n.cluster.host.Erase(ctx, n.name); err != nil {
-			return fmt.Errorf("wipe the disk of %s: %w", n.name, err)
-		}
-	}
-	if err := n.makeProcesses(ctx, joining); err != nil {
-		return fmt.Errorf("wipe %s: %w", n.name, err)
-	}
-	return nil
-}
-
-// FillDisk fills the disk to the last byte. The cluster must have been started with Env.DiskLimit.
-func (n *Node) FillDisk(ctx context.Context) error {
-	if err := n.requireDiskLimit(); err != nil {
-		return err
-	}
-	return n.place.Agent.FillDisk(ctx, n.place.Disk)
-}
-
-// FreeDisk undoes FillDisk.
-func (n *Node) FreeDisk(ctx context.Context) error {
-	if err := n.requireDiskLimit(); err != nil {
-		return err
-	}
-	return n.place.Agent.FreeDisk(ctx, n.place.Disk)
-}
-
-// DiskSpace returns the number of free bytes.
-func (n *Node) DiskSpace(ctx context.Context) (int64, error) {
-	if err := n.requireDiskLimit(); err != nil {
-		return 0, err
-	}
-	return n.place.Agent.DiskSpace(ctx, n.place.Disk)
-}
-
-func (n *Node) requireDiskLimit() error {
-	if n.cluster.env.DiskLimit == 0 {
-		return fmt.Errorf("the disk of %s has no limit: the cluster was not started for a fault that fills it", n.name)
-	}
-	return nil
-}

@@ -1,9 +1,11 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -13,23 +15,45 @@ import (
 const (
 	readyPace  = 50 * time.Millisecond
 	askLimit   = 2 * time.Second // for one request to one node
-	formLimit  = time.Minute     // from the start of the processes until the cluster is ready
+	longestAsk = 8 * time.Second // for one that is repeated because it took too long
+	startLimit = 5 * time.Minute // until the cluster is ready, if the caller sets no deadline
 	leaderWait = time.Second     // for all nodes to name their leader
+	patience   = 5 * time.Second // until the progress says what a node waits for
 )
 
 // waitReady forms the cluster and waits until it is ready.
 func (c *Cluster) waitReady(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, formLimit)
-	defer cancel()
+	if _, limited := ctx.Deadline(); !limited {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, startLimit)
+		defer cancel()
+	}
 	if c.spec.Form != nil {
 		c.env.Progress("forming the cluster")
-		if err := c.spec.Form(ctx, c); err != nil {
-			return fmt.Errorf("form the cluster: %w", err)
+		if err := c.spec.Form(ctx, c); errors.As(err, new(withLog)) {
+			return err
+		} else if err != nil {
+			return withLog{fmt.Errorf("form the cluster: %w", err), c.nodes[0].logTails(ctx)}
 		}
 	}
-	if err := c.ready(ctx); err != nil {
+	if err := c.ready(ctx); err != nil || !c.spec.LeaderOptional {
 		return err
 	}
+	leaders, err := c.leaders(ctx)
+	c.led = len(leaders) > 0
+	return err
+}
+
+// withLog is an error that quotes a log.
+type withLog struct {
+	error
+	log string
+}
+
+func (w withLog) Error() string { return w.error.Error() + "\n" + w.log }
+func (w withLog) Unwrap() error { return w.error }
+
+func (c *Cluster) askVersion(ctx context.Context) error {
 	if c.spec.Version == nil {
 		return nil
 	}
@@ -41,28 +65,36 @@ func (c *Cluster) waitReady(ctx context.Context) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.versions[name] = version
+	if version != "" {
+		c.versions[name], c.versions["server"] = version, name+" "+version
+	}
 	return nil
 }
 
 // ready waits until every node is ready and a leader is known. It fails as soon as a process has ended by itself.
 func (c *Cluster) ready(ctx context.Context) error {
 	var mu sync.Mutex
+	var first error
 	up := 0
 	c.env.Progress(fmt.Sprintf("0 of %d nodes ready", len(c.nodes)))
+	waiting, giveUp := context.WithCancel(ctx) // the others may wait for one that has ended
+	defer giveUp()
 	if err := inParallel(c.nodes, func(n *Node) error {
-		if err := n.awaitReady(ctx); err != nil {
-			return err
-		}
+		err := n.Until(waiting, c.spec.Ready)
 		mu.Lock()
 		defer mu.Unlock()
+		if err != nil {
+			first = cmp.Or(first, err)
+			giveUp()
+			return err
+		}
 		up++
 		c.env.Progress(fmt.Sprintf("%d of %d nodes ready", up, len(c.nodes)))
 		return nil
 	}); err != nil {
-		return err
+		return first
 	}
-	if c.spec.Leader == nil {
+	if !c.led {
 		return nil
 	}
 	c.env.Progress("waiting for a leader")
@@ -77,19 +109,33 @@ func (c *Cluster) ready(ctx context.Context) error {
 	}
 }
 
-func (n *Node) awaitReady(ctx context.Context) error {
-	for {
-		asking, cancel := context.WithTimeout(ctx, askLimit)
-		err := n.cluster.spec.Ready(asking, n)
+// Until repeats a request to the node until it succeeds, each time with a time limit. It gives up when ctx ends or a
+// process of the node has, with the last lines of the logs.
+func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) error) error {
+	var why error
+	for limit, told := askLimit, time.Now(); ; {
+		asking, cancel := context.WithTimeout(ctx, limit)
+		err := request(asking, n)
+		if asking.Err() != nil {
+			limit = min(2*limit, longestAsk)
+		}
 		cancel()
 		if err == nil {
 			return nil
 		}
+		if why == nil || ctx.Err() == nil { // the last one was cut short, which says nothing
+			why = err
+		}
 		if died := n.checkCrashed(ctx); died != nil {
 			return died
 		}
+		if time.Since(told) > patience {
+			first, _, _ := strings.Cut(printable(why.Error()), "\n")
+			n.cluster.env.Progress("waiting for " + n.name + ": " + first)
+			told = time.Now()
+		}
 		if !harness.Wait(ctx, readyPace) {
-			return fmt.Errorf("%s was not ready in time: %w\n%s", n.name, err, n.logTails(ctx))
+			return withLog{fmt.Errorf("%s was not ready in time: %w", n.name, why), n.logTails(ctx)}
 		}
 	}
 }
@@ -99,8 +145,8 @@ func (n *Node) checkCrashed(ctx context.Context) error {
 	for _, p := range n.made() {
 		now, err := n.cluster.host.State(ctx, p.id)
 		if err == nil && !now.Running && !now.Started.IsZero() {
-			return fmt.Errorf("%s of %s ended while it was starting: %s\n%s", p.name, n.name, now.exitReason(true),
-				n.cluster.logTail(ctx, p.id))
+			return withLog{fmt.Errorf("%s of %s ended while it was starting: %s", p.name, n.name, now.exitReason(true)),
+				n.cluster.logTail(ctx, p.id)}
 		}
 	}
 	return nil
@@ -166,9 +212,9 @@ type (
 // withCapabilities returns the cluster with the optional interfaces that its Spec supports.
 func (c *Cluster) withCapabilities() harness.Cluster {
 	switch changes := c.spec.Remove != nil && c.spec.Add != nil && c.spec.Listed != nil; {
-	case c.spec.Leader != nil && changes:
+	case c.led && changes:
 		return memberCluster{leaderCluster{c}, membership{c}}
-	case c.spec.Leader != nil:
+	case c.led:
 		return leaderCluster{c}
 	}
 	return c

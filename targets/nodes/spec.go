@@ -19,8 +19,17 @@ type Spec struct {
 	CannotWipe string // why a node cannot start again on an empty disk, in a sentence; "" if it can
 	Nodes      int    // default number of nodes; 0 means 5
 	Memory     int64  // limit for each process in bytes; 0 means no limit
+	// Routed is one of the Ports, if only the leader serves there. Each node then has a router that follows what
+	// Leader says of that node: see [Node.DialLeader].
+	Routed int
+	// LeaderOptional means that the datastore has no leaders if no majority names one when all nodes are first ready.
+	LeaderOptional bool
+	// Shown has the absolute paths of files and folders that native nodes can read, although their folder is hidden.
+	Shown []string
+	// Redact takes secrets out of a log. It may be nil.
+	Redact func(string) string
 	// Form joins the nodes to a cluster, if they do not find each other by themselves. It is called once, when all
-	// processes run and before Ready. It may be nil.
+	// processes run and before Ready; [Node.Until] repeats a step. It may be nil.
 	Form func(ctx context.Context, c *Cluster) error
 	// Ready returns nil when the node serves. It is polled.
 	Ready func(ctx context.Context, n *Node) error

@@ -14,10 +14,13 @@ const inspectLimit = 5 * time.Second
 
 // watch reports every process that ends, and when the cluster is lost.
 func (c *Cluster) watch() {
-	ctx, cancel := context.WithCancel(context.Background())
-	c.unwatch = cancel
+	ctx := c.running
 	c.watching.Go(func() {
-		gone := c.host.Watch(ctx, func(e Exit) { c.env.Event(c.ending(ctx, e)) })
+		gone := c.host.Watch(ctx, func(e Exit) {
+			if e.Process != commandName {
+				c.env.Event(c.ending(ctx, e))
+			}
+		})
 		if ctx.Err() == nil && gone != nil {
 			c.env.Lost(gone)
 		}
@@ -28,7 +31,7 @@ func (c *Cluster) watch() {
 func (c *Cluster) ending(ctx context.Context, e Exit) harness.Event {
 	n := c.Node(e.Node)
 	end := harness.Event{Kind: harness.NodeCrashed, Node: n.name, Text: fmt.Sprint("exit code ", e.Code)}
-	if n.down.Load() { // the harness ended it
+	if n.wasEnded(e.Process) {
 		end.Kind = harness.NodeStopped
 		return end
 	}
@@ -46,7 +49,7 @@ func (c *Cluster) ending(ctx context.Context, e Exit) harness.Event {
 		return end
 	}
 	var log bytes.Buffer
-	if err := c.host.CopyLog(ctx, &log, e.ID, now.Started, 0); err != nil {
+	if err := c.copyLog(ctx, &log, e.ID, now.Started, 0); err != nil {
 		c.env.Log.Warn("read the log of a process that ended", "node", n.name, "error", err)
 	}
 	end.Log = harness.Excerpt(log.String())

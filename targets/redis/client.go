@@ -117,6 +117,10 @@ func confirmed(answer any, wanted int, limit time.Duration) error {
 // read sends a command together with ROLE in one transaction. It returns an error if the node is not a primary.
 func (c *Client) read(ctx context.Context, command string, args ...any) (reply any, err error) {
 	err = c.try(ctx, func(l *line) error {
+		if l.plain {
+			reply, err = l.Do(command, args...)
+			return err
+		}
 		_ = l.Send("MULTI") // Do returns the errors of all four
 		_ = l.Send("ROLE")
 		_ = l.Send(command, args...)
@@ -153,7 +157,11 @@ func primary(reply any, err error) error {
 
 // Read returns the value of the register, or found = false if it was never written.
 func (c *Client) Read(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
-	reply, err := c.read(ctx, "GET", register(key))
+	return number(c.read(ctx, "GET", register(key)))
+}
+
+// number returns the result of a call whose reply is a number or nothing.
+func number(reply any, err error) (value int64, found bool, revision int64, _ error) {
 	if err != nil || reply == nil {
 		return 0, false, 0, err
 	}
@@ -203,6 +211,28 @@ func (c *Client) AddMember(ctx context.Context, key string, element int64) (revi
 func (c *Client) Members(ctx context.Context, key string) (elements []int64, revision int64, err error) {
 	elements, err = driver.Int64s(c.read(ctx, "SMEMBERS", set(key)))
 	return elements, 0, err
+}
+
+// Increment adds delta to the counter.
+func (c *Client) Increment(ctx context.Context, key string, delta int64) (revision int64, err error) {
+	_, err = c.write(ctx, "INCRBY", register(key), delta)
+	return 0, err
+}
+
+// Counter returns the sum of all increments.
+func (c *Client) Counter(ctx context.Context, key string) (value, revision int64, err error) {
+	value, _, _, err = c.Read(ctx, key)
+	return value, 0, err
+}
+
+// Enqueue puts the value at the end of the queue, which is a list.
+func (c *Client) Enqueue(ctx context.Context, key string, value int64) (revision int64, err error) {
+	return c.Append(ctx, key, value)
+}
+
+// Dequeue takes the first value of the queue, or returns found = false if it is empty.
+func (c *Client) Dequeue(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
+	return number(c.write(ctx, "LPOP", list(key)))
 }
 
 // The keys of each datatype have their own prefix, because a Redis key has one type.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/redis/router"
 )
 
 // After a refusal nothing was applied. After any other error the outcome is indeterminate, in particular if WAIT
@@ -56,7 +55,7 @@ func TestOutcomesOfAWrite(t *testing.T) {
 
 // The test above has a case for every refusal.
 func TestEveryRefusalHasAReason(t *testing.T) {
-	words := []string{"READONLY", "NOREPLICAS", "MASTERDOWN", "LOADING", "MISCONF", "OOM", "BUSY", router.NoPrimary}
+	words := []string{"READONLY", "NOREPLICAS", "MASTERDOWN", "LOADING", "MISCONF", "OOM", "BUSY", noPrimary}
 	for word, why := range refusals {
 		if why == "" || !slices.Contains(words, word) {
 			t.Errorf("%s: %q", word, why)
@@ -186,7 +185,7 @@ func TestABrokenConnection(t *testing.T) {
 func TestNobodyToConnectTo(t *testing.T) {
 	for greeting, text := range map[string]string{
 		"-LOADING Redis is loading the dataset in memory\r\n": "LOADING", "": "EOF",
-		"-NOPRIMARY no primary can be reached from here\r\n": router.NoPrimary,
+		"-NOPRIMARY no primary can be reached from here\r\n": noPrimary,
 	} {
 		server := newFake(t, map[string]string{"ping": greeting})
 		_, err := client(t, server.Addr().String(), 0)

@@ -4,7 +4,7 @@
 // # A node
 //
 // A node has three processes at one address, which are killed, paused and cut off together: the server, a sentinel
-// and a router ([Route]). The router does what an HAProxy beside the application or a sentinel-aware client library
+// and a router. The router does what an HAProxy beside the application or a sentinel-aware client library
 // does in production: it forwards connections to the node that its own sentinel considers the primary, and closes
 // them when the primary changes. Clients connect to their node's router. So all clients can write while there is no
 // fault, and during a partition each client sees what its side sees, because the cut lies between router and primary.

@@ -8,29 +8,33 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // line is one connection to a server. The driver neither retries a command nor opens another connection: once a line is
 // broken, Err returns why.
 type line struct {
 	driver.Conn
-	conn net.Conn
+	conn  net.Conn
+	plain bool // reads do not ask for the role of the server
 }
 
-// open connects to a port of a node. Its error wraps harness.ErrNotApplied, because only a PING was sent.
-func open(ctx context.Context, n *containers.Node, port int) (*line, error) {
-	conn, err := n.DialPort(ctx, port)
+// open connects to a server, and logs in if there are arguments for AUTH. Its error wraps harness.ErrNotApplied.
+func open(ctx context.Context, dial nodes.Dialer, auth ...any) (*line, error) {
+	conn, err := dial(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return newLine(ctx, conn)
+	return newLine(ctx, conn, auth...)
 }
 
 // newLine returns a line over a connection as soon as the server has answered a PING.
-func newLine(ctx context.Context, conn net.Conn) (*line, error) {
+func newLine(ctx context.Context, conn net.Conn, auth ...any) (*line, error) {
 	l := &line{Conn: driver.NewConn(conn, 0, 0), conn: conn}
 	err := l.within(ctx, func() error {
+		if len(auth) > 0 {
+			_ = l.Send("AUTH", auth...) // Do returns its error too
+		}
 		_, err := l.Do("PING")
 		return err
 	})

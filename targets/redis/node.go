@@ -9,11 +9,12 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// asked opens a connection to a port of a node for one request.
-func asked(ctx context.Context, n *containers.Node, port int, question func(*line) error) error {
-	l, err := open(ctx, n, port)
+// asked opens a connection for one request.
+func asked(ctx context.Context, dial nodes.Dialer, question func(*line) error, auth ...any) error {
+	l, err := open(ctx, dial, auth...)
 	if err != nil {
 		return err
 	}
@@ -23,16 +24,16 @@ func asked(ctx context.Context, n *containers.Node, port int, question func(*lin
 
 // ready returns nil if the server answers, the sentinel finds a quorum, and the router reaches a primary.
 func ready(ctx context.Context, n *containers.Node) error {
-	if err := asked(ctx, n, redisPort, func(l *line) error { return nil }); err != nil {
+	if err := asked(ctx, n.Port(redisPort), func(l *line) error { return nil }); err != nil {
 		return fmt.Errorf("the server: %w", err)
 	}
-	if err := asked(ctx, n, sentinelPort, func(l *line) error {
+	if err := asked(ctx, n.Port(sentinelPort), func(l *line) error {
 		_, err := l.Do("SENTINEL", "ckquorum", group)
 		return err
 	}); err != nil {
 		return fmt.Errorf("the sentinel: %w", err)
 	}
-	if err := asked(ctx, n, routerPort, func(l *line) error { return primary(l.Do("ROLE")) }); err != nil {
+	if err := asked(ctx, n.DialLeader, func(l *line) error { return primary(l.Do("ROLE")) }); err != nil {
 		return fmt.Errorf("through the router: %w", err)
 	}
 	return nil
@@ -40,14 +41,20 @@ func ready(ctx context.Context, n *containers.Node) error {
 
 // leader returns the node that the node's sentinel considers the primary.
 func leader(ctx context.Context, n *containers.Node) (name string, err error) {
-	err = asked(ctx, n, sentinelPort, func(l *line) error {
-		at, err := driver.Strings(l.Do("SENTINEL", "get-master-addr-by-name", group))
-		if err == nil && len(at) > 0 {
-			name = at[0]
-		}
+	err = asked(ctx, n.Port(sentinelPort), func(l *line) error {
+		name, _, err = primaryOf(l)
 		return err
 	})
 	return name, err
+}
+
+// primaryOf asks a sentinel for the address of the primary.
+func primaryOf(sentinel driver.Conn) (host, port string, err error) {
+	at, err := driver.Values(sentinel.Do("SENTINEL", "get-master-addr-by-name", group))
+	if err == nil {
+		_, err = driver.Scan(at, &host, &port)
+	}
+	return host, port, err
 }
 
 // replication is the section "replication" of INFO.
@@ -59,7 +66,7 @@ func (r replication) number(field string) int64 {
 }
 
 func replicationOf(ctx context.Context, n *containers.Node) (r replication, err error) {
-	err = asked(ctx, n, redisPort, func(l *line) error {
+	err = asked(ctx, n.Port(redisPort), func(l *line) error {
 		text, err := driver.String(l.Do("INFO", "replication"))
 		r = fields(text)
 		return err
@@ -125,16 +132,4 @@ func behind(r replication, primary string, offset int64) error {
 		return fmt.Errorf("has %d of %d bytes of replication", r.number("slave_repl_offset"), offset)
 	}
 	return nil
-}
-
-func version(ctx context.Context, n *containers.Node) (name, number string, err error) {
-	err = asked(ctx, n, redisPort, func(l *line) error {
-		text, err := driver.String(l.Do("INFO", "server"))
-		said := fields(text)
-		if name, number = "redis", said["redis_version"]; said["valkey_version"] != "" {
-			name, number = "valkey", said["valkey_version"]
-		}
-		return err
-	})
-	return name, number, err
 }

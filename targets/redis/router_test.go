@@ -11,7 +11,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/redis/router"
 )
 
 // startRouter starts a router, and a sentinel that names the primary of the last call of names.
@@ -21,7 +20,7 @@ func startRouter(t *testing.T) (address string, sentinel *fake) {
 	ctx, cancel := context.WithCancel(t.Context())
 	started, over := make(chan string, 1), make(chan error, 1)
 	go func() {
-		over <- router.Serve(ctx, []string{"-listen", "127.0.0.1:0", "-sentinel", sentinel.Addr().String()},
+		over <- Route(ctx, []string{"-listen", "127.0.0.1:0", "-sentinel", sentinel.Addr().String()},
 			func(address string) { started <- address })
 	}()
 	t.Cleanup(func() {
@@ -131,7 +130,7 @@ func TestAPrimaryThatCannotBeReached(t *testing.T) {
 	eventually(t, func() error { // after the router has asked again
 		_, err := client(t, at, 0)
 		if containerstest.Outcome(t, err, harness.ErrNotApplied); !refused(err) || !strings.Contains(err.Error(), "refused") {
-			return fmt.Errorf("got %w, want an answer that says %s and why", err, router.NoPrimary)
+			return fmt.Errorf("got %w, want an answer that says %s and why", err, noPrimary)
 		}
 		return nil
 	})

@@ -6,7 +6,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
-	"github.com/capsize-dev/capsize/targets/redis/router"
 )
 
 // A failover takes about two seconds: one until the sentinels consider the primary down (down-after-milliseconds),
@@ -56,18 +55,9 @@ type setting struct {
 // The ports of a node, and the sentinels' name for the primary.
 const (
 	redisPort    = 6379
-	sentinelPort = router.SentinelPort
-	routerPort   = router.Port
-	group        = router.Group
+	sentinelPort = 26379
+	group        = "capsize"
 )
-
-// Router is the name of the router as a service: capsize node redis-router.
-const Router = router.Service
-
-// Route is the router as a local.Service. It forwards each connection to the primary.
-func Route(ctx context.Context, args []string, ready func(address string)) error {
-	return router.Serve(ctx, args, ready)
-}
 
 func spec(s setting) containers.Spec {
 	return containers.Spec{
@@ -82,10 +72,10 @@ func spec(s setting) containers.Spec {
 					Name: "sentinel", Command: []string{"redis-server", "/data/sentinel.conf", "--sentinel"},
 					Files: map[string]string{"/data/sentinel.conf": sentinelConfig(m)},
 				},
-				containers.SandboxProcess("router", Router),
 			}
 		},
-		Ports:   []int{redisPort, sentinelPort, routerPort},
+		Ports:   []int{redisPort, sentinelPort},
+		Routed:  redisPort,
 		Data:    "/data",
 		Nodes:   3,
 		Memory:  256 << 20,
@@ -93,8 +83,8 @@ func spec(s setting) containers.Spec {
 		Leader:  leader,
 		Current: current,
 		Dial: func(ctx context.Context, n *containers.Node) (harness.Client, error) {
-			return newClient(ctx, func(ctx context.Context) (*line, error) { return open(ctx, n, routerPort) }, s.wait)
+			return newClient(ctx, func(ctx context.Context) (*line, error) { return open(ctx, n.DialLeader) }, s.wait)
 		},
-		Version: version,
+		Version: server{port: redisPort}.version,
 	}
 }

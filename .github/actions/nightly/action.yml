@@ -13,6 +13,9 @@ inputs:
   fail-on:
     description: which failures make the job fail, new or known (all of them)
     default: new
+  allow-command:
+    description: true if the plans may run the commands that they have, as capsize.yaml does
+    default: "false"
   branch:
     description: the branch that has the page and the history, and nothing else; GitHub Pages can serve it
     default: nights
@@ -31,5 +34,6 @@ runs:
         PLANS: ${{ inputs.plans }}
         BUDGET: ${{ inputs.budget }}
         FAIL_ON: ${{ inputs.fail-on }}
+        CAPSIZE_ALLOW_COMMAND: ${{ inputs.allow-command }}
         BRANCH: ${{ inputs.branch }}
         GOTOOLCHAIN: auto # a program may need a newer Go than capsize

@@ -70,3 +70,12 @@ func (c *Client) ProgramEnd(ctx context.Context) (*server.Ended, error) {
 func (c *Client) Erase(ctx context.Context, folder string) error {
 	return c.call(ctx, server.EraseFolder, folder, nil)
 }
+
+// SyncDisk makes all that is on a disk that can forget safe.
+func (c *Client) SyncDisk(ctx context.Context) error { return c.call(ctx, server.SyncDisk, nil, nil) }
+
+// ForgetWrites makes such a disk forget what was not synced, and returns how many written bytes that were.
+func (c *Client) ForgetWrites(ctx context.Context) (bytes int64, err error) {
+	err = c.call(ctx, server.ForgetWrites, nil, &bytes)
+	return bytes, err
+}

@@ -18,7 +18,8 @@ import (
 	// When these change, Go must not take the results of this test from its cache.
 	_ "github.com/capsize-dev/capsize/targets/containers/agent/server"
 	_ "github.com/capsize-dev/capsize/targets/native/hub"
-	_ "github.com/capsize-dev/capsize/targets/redis/router"
+	_ "github.com/capsize-dev/capsize/targets/nodes/router"
+	_ "github.com/capsize-dev/capsize/targets/program/spawner"
 )
 
 var update = flag.Bool("update", false, "make the program of the nodes anew")

@@ -8,15 +8,16 @@
 // A node sees the folders of the machine, but cannot change them. What is [Hidden] is not the machine's, except for the
 // files that the harness names. Only /data and /tmp can be written.
 //
-// The package is a part of cmd/capsize-node, so it imports nothing else of capsize but the agent's server.
+// The package is a part of cmd/capsize-node, so it imports nothing else of capsize but the agent's server and the disk.
 package hub
 
 import "net/netip"
 
-// The services of this package. They read what they must know from the standard input: anyone can read arguments.
+// The services of this package. The secret comes on the standard input: anyone can read arguments.
 const (
 	Service     = "native-hub"
 	nodeService = "native-node"
+	initService = "native-init"
 )
 
 // Program is what the program of this package calls itself, and what ps shows.
@@ -37,13 +38,23 @@ var Hidden = []string{Data, "/dev", "/home", "/proc", "/root", "/run", "/tmp"}
 // Network has the addresses of every cluster. It is a network of its own, so clusters cannot collide.
 var Network = netip.MustParsePrefix("10.77.0.0/16")
 
+// Address returns the address of the node with this index.
+func Address(index int) netip.Addr {
+	address := Network.Addr()
+	for range index + 1 {
+		address = address.Next()
+	}
+	return address
+}
+
 // Cluster describes the nodes of a cluster.
 type Cluster struct {
 	Nodes []Node `json:"nodes"`
-	// Files are those that nodes see although their folder is hidden: the path on the machine, by that in the nodes.
-	Files     map[string]string `json:"files"`
-	DiskLimit int64             `json:"disk_limit"` // of each node in bytes; 0 means no limit
-	Token     string            `json:"token"`      // of the agents
+	// Files are the files and folders that nodes see although their folder is hidden: the path on the machine, by that in the nodes.
+	Files       map[string]string `json:"files"`
+	DiskLimit   int64             `json:"disk_limit"`   // of each node in bytes; 0 means no limit
+	DisksForget bool              `json:"disks_forget"` // what was not synced, when they are told to
+	Token       string            `json:"token"`        // of the agents
 }
 
 // Node describes a node.

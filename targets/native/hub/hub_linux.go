@@ -13,11 +13,20 @@ import (
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/targets/native/disk"
 )
 
 // Services returns the services of this package, as the values of local.Services.
 func Services() map[string]func(ctx context.Context, args []string, ready func(string)) error {
-	return map[string]func(context.Context, []string, func(string)) error{Service: serveHub, nodeService: serveNode}
+	return map[string]func(context.Context, []string, func(string)) error{
+		Service: serveHub, nodeService: serveNode, initService: serveInit, disk.Service: disk.Serve,
+	}
+}
+
+// service returns the command that runs a service of this program, without variables of the environment.
+func service(name string, args ...string) *exec.Cmd {
+	return &exec.Cmd{Path: "/proc/self/exe", Args: append([]string{Program, "node", name}, args...), Env: []string{}, Stderr: os.Stderr}
 }
 
 // What the harness passes to the hub, besides the usual three files.
@@ -71,8 +80,8 @@ func makeBridge() error {
 
 // startNode starts the first process of a node in namespaces of its own, and connects it to the bridge.
 func startNode(all Cluster, i int, ended chan<- error) error {
-	cmd := &exec.Cmd{Path: "/proc/self/exe", Args: []string{Program, "node", nodeService}}
-	cmd.Env, cmd.Stdout, cmd.Stderr = []string{}, os.Stdout, os.Stderr
+	cmd := service(nodeService)
+	cmd.Stdout = os.Stdout
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWUTS |
 			syscall.CLONE_NEWIPC,

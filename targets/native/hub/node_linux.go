@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/targets/native/disk"
 )
 
 // nodeInput is what the first process of a node must know.
@@ -31,6 +32,7 @@ func serveNode(ctx context.Context, _ []string, _ func(string)) error {
 		return fmt.Errorf("read what the node is: %w", err)
 	}
 	me := in.Cluster.Nodes[in.Index]
+	own := server.Machine{Launch: launch}
 	for _, step := range []struct {
 		what string
 		do   func() error
@@ -38,14 +40,20 @@ func serveNode(ctx context.Context, _ []string, _ func(string)) error {
 		{"set the name", func() error { return unix.Sethostname([]byte(me.Name)) }},
 		{"set up the network", func() error { return joinNetwork(me) }},
 		{"make the file system", func() error { return makeRoot(in.Cluster, me) }},
-		{"pass on the secret", func() error { return os.Setenv(server.TokenVariable, in.Cluster.Token) }},
+		{"make the disk", func() (err error) {
+			if in.Cluster.DisksForget {
+				own.Disk, err = disk.Mount(Data, machine+"/dev/fuse", service(disk.Service))
+			}
+			return err
+		}},
+		{"leave the machine", leaveMachine},
 	} {
 		if err := step.do(); err != nil {
 			return fmt.Errorf("%s: %s: %w", me.Name, step.what, err)
 		}
 	}
 	listen := net.JoinHostPort("0.0.0.0", strconv.Itoa(AgentPort))
-	return server.Serve(ctx, []string{"-programs", "-listen", listen}, func(string) { fmt.Println(Ready) })
+	return server.ServeMachine(ctx, listen, in.Cluster.Token, own, func(string) { fmt.Println(Ready) })
 }
 
 // joinNetwork gives the node its address.

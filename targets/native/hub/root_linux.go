@@ -3,6 +3,7 @@ package hub
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -40,6 +41,11 @@ func makeRoot(all Cluster, me Node) error {
 			return err
 		}
 	}
+	return nil
+}
+
+// leaveMachine takes the machine's root folder from the node, and protects the node's own.
+func leaveMachine() error {
 	if err := unix.Unmount(machine, unix.MNT_DETACH); err != nil {
 		return fmt.Errorf("let go of the machine's root folder: %w", err)
 	}
@@ -101,7 +107,7 @@ func shareFolders() error {
 	return nil
 }
 
-// mountProc shows the processes of the node. The kernel's settings are protected: root could change them otherwise.
+// mountProc shows the processes of this pid namespace. The kernel's settings are protected: root could change them otherwise.
 func mountProc() error {
 	if err := unix.Mount("proc", "/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, ""); err != nil {
 		return fmt.Errorf("mount proc: %w", err)
@@ -150,13 +156,25 @@ func makeDisks(limit int64) error {
 	return nil
 }
 
-// showFiles shows files of the machine in folders that are hidden.
+// showFiles shows files and folders of the machine in folders that are hidden.
 func showFiles(files map[string]string) error {
-	for at, from := range files {
-		if err := errors.Join(os.MkdirAll(filepath.Dir(at), 0o755), os.WriteFile(at, nil, 0o600)); err != nil {
+	for _, at := range slices.Sorted(maps.Keys(files)) {
+		if _, err := os.Lstat(at); err == nil {
+			continue // it is in a folder that is shown
+		}
+		from := machine + files[at]
+		info, err := os.Stat(from)
+		switch {
+		case err != nil:
+		case info.IsDir():
+			err = os.MkdirAll(at, 0o755)
+		default:
+			err = errors.Join(os.MkdirAll(filepath.Dir(at), 0o755), os.WriteFile(at, nil, 0o600))
+		}
+		if err != nil {
 			return err
 		}
-		if err := show(machine+from, at, harmless); err != nil {
+		if err := show(from, at, harmless); err != nil {
 			return err
 		}
 	}

@@ -72,7 +72,11 @@ func freeDisk(folder string) error {
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("free the disk: %w", err)
 	}
-	return nil
+	names, err := os.Open(folder)
+	if err != nil {
+		return fmt.Errorf("free the disk: %w", err)
+	}
+	return errors.Join(names.Sync(), names.Close()) // a disk that can forget keeps the file until then
 }
 
 func diskSpace(folder string) (int64, error) {

@@ -1,6 +1,9 @@
 package server
 
-import "time"
+import (
+	"os/exec"
+	"time"
+)
 
 // The commands for the programs of a node, where the agent runs them because there is no engine that does.
 const (
@@ -14,7 +17,21 @@ const (
 	ProgramLog    = "program log"
 	ProgramEnds   = "program ends"
 	EraseFolder   = "erase folder"
+	SyncDisk      = "sync disk"
+	ForgetWrites  = "forget writes"
 )
+
+// Machine is what an agent needs to run the programs of its node.
+type Machine struct {
+	// Launch returns the command for a program and its environment. Its process is the first of a pid namespace, so
+	// all descendants end with it.
+	Launch func(command, variables []string) *exec.Cmd
+	// Disk is nil unless the disk of the node can forget what was not synced.
+	Disk interface {
+		Sync() error
+		Forget() (bytes int64, err error)
+	}
+}
 
 // Program is a program that the agent runs.
 type Program struct {

@@ -13,12 +13,9 @@ import (
 	"time"
 )
 
-// programUser is the user that programs see themselves as. Some servers refuse to run as root, and none may change the
-// rules of this agent.
-const programUser = 1000
-
 // programs are the programs of a node.
 type programs struct {
+	Machine
 	mu   sync.Mutex // guards all, and is not held while something waits
 	all  map[string]*program
 	ends chan Ended
@@ -38,12 +35,12 @@ type program struct {
 // endsKept is how many programs can end while nobody asks.
 const endsKept = 1000
 
-func newPrograms() *programs {
-	return &programs{all: map[string]*program{}, ends: make(chan Ended, endsKept)}
+func newPrograms(m Machine) *programs {
+	return &programs{Machine: m, all: map[string]*program{}, ends: make(chan Ended, endsKept)}
 }
 
 func (p *programs) commands() map[string]command {
-	return map[string]command{
+	all := map[string]command{
 		MakeProgram:   does(func(_ context.Context, what Program) (any, error) { return nil, p.add(what) }),
 		StartProgram:  does(func(_ context.Context, name string) (any, error) { return nil, p.start(name) }),
 		EndProgram:    does(func(ctx context.Context, e End) (any, error) { return nil, p.end(ctx, e) }),
@@ -55,6 +52,11 @@ func (p *programs) commands() map[string]command {
 		ProgramEnds:   does(func(ctx context.Context, _ struct{}) (any, error) { return p.nextEnd(ctx), nil }),
 		EraseFolder:   does(func(ctx context.Context, at string) (any, error) { return nil, Erase(ctx, []string{at}, nil) }),
 	}
+	if p.Disk != nil {
+		all[SyncDisk] = does(func(context.Context, struct{}) (any, error) { return nil, p.Disk.Sync() })
+		all[ForgetWrites] = does(func(context.Context, struct{}) (any, error) { return p.Disk.Forget() })
+	}
+	return all
 }
 
 // find locks the programs and returns one of them.
@@ -90,7 +92,7 @@ func (p *programs) add(what Program) error {
 	return nil
 }
 
-// start starts a program, unless it runs. It is the first process of a pid namespace, so its descendants end with it.
+// start starts a program, unless it runs.
 func (p *programs) start(name string) error {
 	found, unlock, err := p.find(name)
 	if err != nil {
@@ -100,13 +102,8 @@ func (p *programs) start(name string) error {
 	if found.state.Running {
 		return nil
 	}
-	cmd := exec.Command(found.Command[0], found.Command[1:]...)
+	cmd := p.Launch(found.Command, found.Env)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = found.Dir, &found.log, &found.log
-	cmd.Env = append([]string{}, found.Env...) // nil would mean that of this process
-	self := []syscall.SysProcIDMap{{ContainerID: programUser, HostID: 0, Size: 1}}
-	cmd.SysProcAttr = &syscall.SysProcAttr{
-		Setsid: true, Cloneflags: syscall.CLONE_NEWUSER | syscall.CLONE_NEWPID, UidMappings: self, GidMappings: self,
-	}
 	before := found.log.size()
 	if err := cmd.Start(); err != nil {
 		return err

@@ -24,12 +24,11 @@ const (
 	answerLimit  = 5 * time.Minute
 )
 
-// Serve runs the agent until ctx ends, and then heals all faults. It is a local.Service with the flags -listen
-// and -programs; the secret comes in [TokenVariable]. A missing kernel feature is not an error here: [Features] reports it.
+// Serve runs the agent until ctx ends, and then heals all faults. It is a local.Service with the flag -listen;
+// the secret comes in [TokenVariable]. A missing kernel feature is not an error here: [Features] reports it.
 func Serve(ctx context.Context, args []string, ready func(address string)) error {
 	flags := flag.NewFlagSet(Service, flag.ContinueOnError)
 	listen := flags.String("listen", "127.0.0.1:7070", "address to listen at")
-	runs := flags.Bool("programs", false, "also run the programs of the node")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -37,7 +36,12 @@ func Serve(ctx context.Context, args []string, ready func(address string)) error
 	if len(token) < minToken {
 		return fmt.Errorf("the environment variable %s must hold a secret of %d bytes or more", TokenVariable, minToken)
 	}
-	listener, err := net.Listen("tcp", *listen)
+	return ServeMachine(ctx, *listen, token, Machine{}, ready)
+}
+
+// ServeMachine is [Serve] for an agent that also runs the programs of its node, unless the machine is the zero value.
+func ServeMachine(ctx context.Context, listen, token string, m Machine, ready func(address string)) error {
+	listener, err := net.Listen("tcp", listen)
 	if err != nil {
 		return fmt.Errorf("listen for commands: %w", err)
 	}
@@ -46,8 +50,8 @@ func Serve(ctx context.Context, args []string, ready func(address string)) error
 		return errors.Join(err, listener.Close())
 	}
 	defer a.close()
-	if *runs {
-		a.programs = newPrograms()
+	if m.Launch != nil {
+		a.programs = newPrograms(m)
 	}
 	ready(listener.Addr().String())
 	return a.serve(ctx, listener, token)

@@ -33,7 +33,8 @@ func Erase(_ context.Context, args []string, _ func(string)) error {
 	}
 	for _, e := range entries {
 		// What is mounted there does not belong to the folder, and stays.
-		if failed := os.RemoveAll(filepath.Join(args[0], e.Name())); !errors.Is(failed, syscall.EBUSY) {
+		failed := os.RemoveAll(filepath.Join(args[0], e.Name()))
+		if !errors.Is(failed, syscall.EBUSY) && !errors.Is(failed, syscall.EROFS) {
 			err = errors.Join(err, failed)
 		}
 	}

@@ -1,0 +1,207 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+)
+
+// project is the folder of somebody who has capsize, kv and its client.
+type project struct {
+	*testing.T
+	dir string
+}
+
+func newProject(t *testing.T, programs ...string) project {
+	t.Helper()
+	nativetest.Need(t, append(programs, "bash", "go")...)
+	p := project{t, t.TempDir()}
+	const examples = root + "/targets/program/examples/"
+	if said, err := exec.Command("go", "build", "-o", p.dir, examples+"kv").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, said)
+	}
+	p.write("client.py", readFile(t, examples+"client.py"))
+	return p
+}
+
+func (p project) write(name, text string) {
+	p.Helper()
+	if err := os.WriteFile(filepath.Join(p.dir, name), []byte(text), 0o600); err != nil {
+		p.Fatal(err)
+	}
+}
+
+// typed runs a line in a shell, checks its exit code and that it says some things, and returns all that it said.
+func (p project) typed(line string, exit int, says ...string) string {
+	p.Helper()
+	self, _ := os.Executable()
+	cmd := exec.CommandContext(p.Context(), "bash", "-c", `capsize() { "$0" "$@"; }; `+line, self)
+	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), asCapsize+"=1")
+	said, _ := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != exit {
+		p.Fatalf("%s\nexit code %d, want %d:\n%s", line, cmd.ProcessState.ExitCode(), exit, said)
+	}
+	for _, want := range says {
+		if !strings.Contains(strings.Join(strings.Fields(strings.ReplaceAll(string(said), "\\\n", "")), " "), want) {
+			p.Errorf("%s\ndoes not say %q:\n%s", line, want, said)
+		}
+	}
+	return string(said)
+}
+
+// example returns the block of a page of the manual that has a text.
+func example(t *testing.T, page, text string) string {
+	t.Helper()
+	for _, block := range regexp.MustCompile("(?s)```\\w+\n(.*?)\n```").FindAllStringSubmatch(readFile(t, root+"/docs/"+page), -1) {
+		if strings.Contains(block[1], text) {
+			return block[1]
+		}
+	}
+	t.Fatalf("%s has no example with %s", page, text)
+	return ""
+}
+
+// brief makes the runs of a line short and light.
+const brief = "export CAPSIZE_TIME_LIMIT=6s CAPSIZE_FAULT_DURATION=1s CAPSIZE_RATE=400 CAPSIZE_SEED=1 CAPSIZE_OP_TIMEOUT=3s; "
+
+func TestExamplesOfServers(t *testing.T) {
+	for _, c := range []struct {
+		program, page, text string
+		exit                int
+		says                string
+	}{
+		{"sh", "programs.md", "./kv", 1, "held to linearizable, the default"},
+		{"etcd", "programs.md", "--speaks etcd", 0, "3 nodes in namespaces"},
+		{"redis-server", "programs.md", "--speaks redis", 0, "3 nodes in namespaces"},
+		{"initdb", "programs.md", "speaks: postgres", 0, "list-append"},
+		{"/usr/bin/python3", "clients.md", "run --client", 1, "VIOLATION kv"},
+	} {
+		t.Run(c.text, func(t *testing.T) {
+			t.Parallel()
+			p, line := newProject(t, c.program), example(t, c.page, c.text)
+			if strings.HasPrefix(line, "run:") {
+				p.write("capsize.yaml", line)
+				line = "capsize run --allow-command"
+			}
+			p.typed(brief+line, c.exit, c.says)
+		})
+	}
+}
+
+func TestContract(t *testing.T) {
+	t.Parallel()
+	p, line := newProject(t, "/usr/bin/python3"), example(t, "clients.md", "capsize contract")
+	p.typed(line, 0, "✓ What was sent to a frozen server")
+	p.typed("capsize contract --speaks http -- ./kv", 0)
+	p.typed("capsize contract --speaks http -w set -- ./kv", 1, "✗ An add succeeds", "POST /sets/capsize 8")
+	p.typed(`sed -i 's/"info"/"fail"/; s/int(text)/text/' client.py; `+line, 1, "✗ What was sent to a frozen server", `answer "7" expected 7`)
+}
+
+// TestEveryCommandWithAServer goes the way from init to a regression test.
+func TestEveryCommandWithAServer(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	p.typed("capsize init --speaks http -- ./kv {others:{name}:8080}", 0, "wrote capsize.yaml", "workflows/capsize.yml")
+	p.typed(`printf 'time_limit: 2s\nrate: 400\nnemesis: kill:all\nfault_duration: 200ms\nworkload: register-once\n' >>capsize.yaml; capsize init`, 0, "stays as it is")
+	said := p.typed("capsize run --allow-command --formed $'true\\ntest \"it\\'s  so\"'", 1, "from capsize.yaml: run: ./kv")
+	_, again, _ := strings.Cut(said, "  again")
+	p.typed("mv capsize.yaml other.yaml; "+again, 1, "writes were lost")
+	p.typed("mv other.yaml capsize.yaml; capsize export latest --to zip --file bug.zip", 0)
+	for _, c := range []struct {
+		line string
+		exit int
+		says string
+	}{
+		{"run results/runs/latest/repro.yaml", 1, "repro.yaml --allow-command"},
+		{"repro bug.zip --runs 1", 1, "shrink bug.zip --allow-command"},
+		{"shrink bug.zip --budget 3s --jobs 2", 0, "the same violation"},
+		{"export bug.zip --to gotest", 0, "Program: program.Target"},
+		{"nightly --runs 1", 1, "kv"},
+		{"compare capsize.yaml --runs 1 --fault-duration 1s --require linearizable", 1, "✗ linearizable"},
+	} {
+		p.typed("capsize "+c.line, 2, "would run this on your machine: run: ./kv", "add --allow-command")
+		p.typed("capsize "+c.line+" --allow-command", c.exit, c.says)
+	}
+}
+
+func TestSecretsReachTheServerAndNoFile(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, "redis-server")
+	p.write("redis.conf", "appendonly yes\n")
+	p.typed(`export A=first-secret B=second-secret C=other; capsize run --speaks redis --login :{env:A} --env B --nemesis none --rate 400 \
+		--time-limit 3s --port 7000 -- sh -c 'echo got {env:A} $B $C. $(ls -d /tmp/*/*/*); exec redis-server {here}/redis.conf --port 7000 --requirepass {env:A}'`, 0)
+	p.typed("grep -r -e -secret results", 1)
+	if log := p.typed("grep -rh ^got results/runs/latest/", 0, "got {env:A} {env:B} ."); strings.Contains(log, "client.py") {
+		t.Errorf("the node sees a file that nobody named: %s", log)
+	}
+}
+
+func TestWhatKeepsAServerFromStarting(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	for line, says := range map[string]string{
+		"-- ./kv": "--speaks redis", "--speaks htp -- ./kv": "mean http", "--speaks http ./kv": "end with -- ./kv",
+		"--speaks http -- kv": "do ./kv", "--speaks http -- ./kv {peers}": "no placeholder {peers}", "--speaks http": "-- COMMAND",
+		"--speaks http --promises all -- ./kv": "list guarantees", "--speaks http -w bank -- ./kv": "but not bank",
+	} {
+		p.typed("capsize run "+line, 2, says)
+	}
+	for line, says := range map[string]string{
+		"-- cat client.py": "write {here}/client.py", "-- touch /var/tmp/capsize-test": "keep its files in {data}", "-- true": "foreground",
+		"--port 9 --start-timeout 3s -- ./kv": "0.0.0.0:9", "--empty 'echo no; exit 3' -- ./kv": "exit code 3",
+		"--formed 'echo not $((6*7)); false' --start-timeout 3s -- ./kv": "not 42",
+	} {
+		p.typed("capsize run --speaks http "+line, 4, says)
+	}
+}
+
+// TestUnplug cuts the power of three servers, each in a safe and an unsafe setting, with one seed or -seeds.
+func TestUnplug(t *testing.T) {
+	const load = "capsize run --workload register-once --rate 800 --time-limit 9s --op-timeout 3s --schedule cut.yaml "
+	etcd := strings.TrimPrefix(example(t, "programs.md", "--speaks etcd"), "capsize run ")
+	const redis, postgres = "--speaks redis -- redis-server --protected-mode no --appendonly yes --appendfsync ",
+		"capsize.yaml --allow-command --promises linearizable -- postgres -D pg -h 0.0.0.0 -k /tmp -c fsync="
+	for _, c := range []struct{ program, safe, unsafe string }{
+		{"etcd", etcd, etcd + " --unsafe-no-fsync"}, {"redis-server", redis + "always", redis + "no"}, {"postgres", postgres + "on", postgres + "off"},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			t.Parallel()
+			nativetest.NeedUnplug(t)
+			p := newProject(t, c.program)
+			p.write("capsize.yaml", example(t, "programs.md", "speaks: postgres"))
+			p.write("cut.yaml", `[{at: 5s, for: 200ms, fault: "unplug:all"}]`)
+			for seed := 1; seed <= max(1, *seeds); seed++ {
+				for exit, setting := range []string{c.safe, c.unsafe} {
+					p.typed(fmt.Sprint(load, "--seed ", seed, " ", setting), exit, []string{"VALID", "writes were lost"}[exit])
+					p.logWritesBeforeTheFault()
+				}
+			}
+		})
+	}
+}
+
+func (p project) logWritesBeforeTheFault() {
+	folder := store.Folder{Dir: filepath.Join(p.dir, store.DefaultOut, "latest")}
+	rec, err := harness.Open(folder)
+	res, failed := harness.ReadResults(folder)
+	if err != nil || failed != nil {
+		p.Fatal(err, failed)
+	}
+	writes := 0
+	for _, op := range rec.History.Pairs {
+		if op.F != "read" && op.Outcome == history.OK && op.Return < rec.History.Strikes[0].Start {
+			writes++
+		}
+	}
+	p.Logf("%s, seed %d: %d writes before the strike; %s", res.Target, res.Seed, writes, report.Brief(res))
+}

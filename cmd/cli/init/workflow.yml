@@ -1,0 +1,16 @@
+# Runs capsize.yaml with many seeds every night, and publishes the page on the branch "nights".
+name: capsize
+on:
+  schedule: [{cron: "17 2 * * *"}]
+  workflow_dispatch:
+permissions: {contents: write}
+jobs:
+  nightly:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      # Build or install your server here.
+      - name: Allow namespaces, in which the nodes run
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: capsize-dev/capsize/.github/actions/nightly@main
+        with: {plans: capsize.yaml, budget: 1h, allow-command: true}

@@ -1,0 +1,113 @@
+package cli
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/targets/program"
+)
+
+// serverFlags is the part of a plan that describes a server program. Its command follows --.
+type serverFlags struct{ *plans.Plan }
+
+func (p serverFlags) bind(flags *pflag.FlagSet) {
+	flags.StringVar(&p.Speaks, "speaks", p.Speaks, "the `PROTOCOL` of the server after --: "+strings.Join(program.Protocols(), ", "))
+	flags.Var(commandFlag{&p.Client}, "client", "instead of --speaks: a client of your own, which answers lines of JSON")
+	flags.IntVar(&p.Port, "port", p.Port, "where that server listens (default: as usual for its protocol, or 8080)")
+	flags.StringVar(&p.Login, "login", p.Login, "as whom clients log in to it: `USER:PASSWORD/DB`, or a part of that")
+	flags.StringVar(&p.Promises, "promises", p.Promises,
+		"what it guarantees, with commas between (default: the strongest that the workload checks)")
+	flags.StringVar(&p.Empty, "empty", p.Empty, "a `SCRIPT` that prepares an empty disk for it")
+	flags.StringVar(&p.Formed, "formed", p.Formed, "a `SCRIPT` that joins its nodes; it runs on n1 when all listen")
+	flags.StringArrayVar(&p.Show, "show", p.Show, "a `PATH` in a hidden folder, such as /home, that it may read; may be repeated")
+	flags.StringArrayVar(&p.Env, "env", p.Env,
+		"a variable of the environment for the nodes, as `NAME=VALUE` or NAME; may be repeated. Native and simulated ones get no others")
+}
+
+type commandFlag struct{ *plans.Command }
+
+func (f commandFlag) Set(line string) (err error) {
+	*f.Command, err = plans.ParseCommand(line)
+	return err
+}
+
+func (commandFlag) Type() string { return "COMMAND" }
+
+// takeCommand moves the arguments after -- to the plan, and returns the others. Without a flag that describes a
+// server, -- only ends the flags if targets or plans follow.
+func (a *app) takeCommand(c *cobra.Command, args []string, p *plans.Plan) []string {
+	dash := c.ArgsLenAtDash()
+	isOther := func(word string) bool {
+		return !plans.IsFile(word) && !slices.Contains(a.catalogue.targetNames(), word)
+	}
+	if dash < 0 || !p.IsProgram() && !slices.ContainsFunc(args[dash:], isOther) {
+		return args
+	}
+	p.Run = args[dash:]
+	return args[:dash]
+}
+
+// afterDash returns how the command line of a plan ends.
+func afterDash(p plans.Plan) string {
+	if len(p.Run) == 0 {
+		return ""
+	}
+	return " -- " + p.Run.String()
+}
+
+// orOwnPlan returns the arguments, or if there are none, capsize.yaml if it is here and has a command.
+func orOwnPlan(args []string) []string {
+	if text, _ := os.ReadFile(plans.DefaultFile); len(args) == 0 && bytes.Contains(bytes.ReplaceAll(text, []byte{0}, nil), []byte("run:")) { // also in UTF-16
+		return []string{plans.DefaultFile}
+	}
+	return args
+}
+
+// bindAllow defines the flag of a command that reads plans.
+func (a *app) bindAllow(c *cobra.Command) *cobra.Command {
+	c.Flags().BoolVar(&a.allowCommand, "allow-command", false, "run the commands that a plan, a run or a zip has")
+	return c
+}
+
+// admit shows the commands of a plan from a file, and refuses them unless the user has allowed it.
+func (a *app) admit(p plans.Plan, from string) error {
+	commands := p.Commands()
+	if len(commands) == 0 {
+		return nil
+	}
+	shown := strings.ReplaceAll("\n"+strings.Join(commands, "\n"), "\n", "\n    ")
+	if !a.allowCommand {
+		return advice.Refuse("%s would run this on your machine:%s", from, shown).Try("if you trust it, add" + report.AllowCommand)
+	}
+	if !slices.Contains(a.admitted, shown) {
+		a.admitted = append(a.admitted, shown)
+		fmt.Fprintln(a.stderr, report.Printable("from "+from+":"+shown))
+	}
+	return nil
+}
+
+// readPlan reads a plan for one run that the user has named.
+func (a *app) readPlan(path string) (plans.Plan, error) {
+	p, err := plans.Read(path)
+	if err != nil {
+		return p, err
+	}
+	return p, a.admit(p, path)
+}
+
+// allowing returns the flag that a command needs to run a plan from a file, if any.
+func allowing(p plans.Plan) string {
+	if p.IsProgram() {
+		return report.AllowCommand
+	}
+	return ""
+}

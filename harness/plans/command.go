@@ -1,0 +1,103 @@
+package plans
+
+import (
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/kballard/go-shellquote"
+	"go.yaml.in/yaml/v4"
+
+	"github.com/capsize-dev/capsize/harness/report"
+)
+
+// DefaultFile is the plan of a project's own server, in the folder where the user is.
+const DefaultFile = "capsize.yaml"
+
+// Command is a program with its arguments. A file has it as a list, or as a line for the shell.
+type Command []string
+
+// ParseCommand reads a line for the shell. It needs none to run unless the line has more than words and quotes.
+func ParseCommand(line string) (Command, error) {
+	line = strings.TrimSpace(line)
+	unquoted := singleQuoted.ReplaceAllString(line, "$1")
+	if first, _, _ := strings.Cut(line, " "); strings.ContainsAny(unquoted, "\n;|&<>$`*#") || strings.Contains(first, "=") || first == "exec" {
+		return Command{"sh", "-c", line}, nil
+	}
+	return shellquote.Split(line)
+}
+
+var singleQuoted = regexp.MustCompile(`("[^"]*")|'[^']*'`)
+
+// String returns the command as it is typed.
+func (c Command) String() string {
+	words := make([]string, len(c))
+	for i, word := range c {
+		words[i] = report.Quoted(word)
+	}
+	return strings.Join(words, " ")
+}
+
+var (
+	// interpreter matches the programs whose name says nothing about the server.
+	interpreter = regexp.MustCompile(`^(exec|env|(ba|da|z)?sh|python[\d.]*|node|deno|bun|ruby|perl|php|java|dotnet)$`)
+	lastCommand = regexp.MustCompile(`(?s)^.*(\bexec |[;\n]|&&|\|\|)`)
+	plainName   = regexp.MustCompile(`^[A-Za-z][\w-]*`)
+)
+
+// Name returns what to call the server of a command: its program, its script, or the last command of a shell.
+func (c Command) Name() string {
+	words := []string(c)
+	if len(c) > 2 && strings.HasSuffix(c[0], "sh") && strings.HasPrefix(c[1], "-") {
+		words = strings.Fields(lastCommand.ReplaceAllString(strings.TrimSpace(strings.ReplaceAll(c[2], "\\\n", " ")), ""))
+	}
+	for _, word := range words {
+		if name := plainName.FindString(path.Base(word)); name != "" && !interpreter.MatchString(name) && !strings.Contains(word, "=") {
+			return name
+		}
+	}
+	return "server"
+}
+
+// IsProgram reports whether the plan describes its server itself, instead of naming a target.
+func (p Plan) IsProgram() bool {
+	return len(p.Run)+len(p.Client)+len(p.Show) > 0 || p.Port != 0 || p.Speaks+p.Login+p.Promises+p.Empty+p.Formed != ""
+}
+
+// Server returns a plan with only the keys that describe the server.
+func (p Plan) Server() Plan {
+	return Plan{
+		Target: p.Target, Run: p.Run, Empty: p.Empty, Formed: p.Formed, Speaks: p.Speaks, Client: p.Client, Port: p.Port,
+		Login: p.Login, Promises: p.Promises, Show: p.Show, Env: p.Env, Runtime: p.Runtime, Image: p.Image, StartTimeout: p.StartTimeout,
+	}
+}
+
+// Commands returns, as keys with values, what the plan would run on this machine and what that would get to see.
+func (p Plan) Commands() (lines []string) {
+	if !p.IsProgram() {
+		return nil
+	}
+	for _, key := range [][2]string{
+		{"run", p.Run.String()}, {"empty", p.Empty}, {"formed", p.Formed}, {"client", p.Client.String()},
+		{"login", p.Login}, {"show", Command(p.Show).String()}, {"env", Command(p.Env).String()},
+	} {
+		if key[1] != "" {
+			lines = append(lines, key[0]+": "+strings.TrimSpace(key[1]))
+		}
+	}
+	return lines
+}
+
+// command reads a command.
+func (f planFile) command(value *yaml.Node) (Command, error) {
+	words, err := f.list(value, anyWord)
+	if err != nil || value.Kind == yaml.SequenceNode {
+		return words, err
+	}
+	if words, err = ParseCommand(words[0]); err != nil {
+		return nil, f.errorf(value, "a quote of the command is not closed")
+	}
+	return words, nil
+}
+
+func anyWord(string) error { return nil }

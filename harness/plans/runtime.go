@@ -1,0 +1,81 @@
+package plans
+
+import (
+	"cmp"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+)
+
+// Runtimes returns the runtimes that a target supports, its default first.
+func Runtimes(target harness.Target) []string {
+	if known := harness.AboutOf(target).Runtimes; len(known) > 0 {
+		return known
+	}
+	return []string{harness.LocalRuntime}
+}
+
+// runsIn returns an error if a target does not support a runtime.
+func (c Parts) runsIn(target harness.Target, runtime string) error {
+	possible := Runtimes(target)
+	if len(harness.AboutOf(target).Runtimes) == 0 {
+		possible = append(possible, harness.VirtualRuntime) // what it starts is in this process, unless it says otherwise
+	}
+	all := []string{harness.LocalRuntime, harness.ContainerRuntime, harness.NativeRuntime, harness.VirtualRuntime}
+	switch {
+	case slices.Contains(possible, runtime):
+		return nil
+	case !slices.Contains(all, runtime):
+		return advice.Refuse("there is no runtime %q%s", runtime, harness.DidYouMean(runtime, all)).
+			Try(c.set("runtime", possible...))
+	}
+	return advice.Refuse("%s does not run in the runtime %q", target.Name(), runtime).Try(c.set("runtime", possible...))
+}
+
+// usualRuntime returns where the nodes of a plan run if it does not say: an installed server is preferred to an image.
+func usualRuntime(p Plan, target harness.Target) string {
+	installable, is := target.(harness.Installable)
+	if is && p.Image == "" && !p.limitsMemory() && installable.Installed() == nil {
+		return harness.NativeRuntime
+	}
+	return Runtimes(target)[0]
+}
+
+// limitsMemory reports whether the plan has the one fault that containers can have and native nodes cannot.
+func (p Plan) limitsMemory() bool {
+	file, _ := os.ReadFile(p.ScheduleFile) // whoever reads the schedule gets the error
+	return strings.Contains(p.Nemesis+faultNames(p.Schedule)+string(file), "memory=")
+}
+
+// OneWay chooses between native nodes and containers for all plans that leave it open, so that their figures can be
+// compared: native nodes only if all can have them.
+func (c Parts) OneWay(all []*Plan) error {
+	var native, contained []*Plan
+	for _, p := range all {
+		target, err := c.TargetOf(*p)
+		if err != nil || p.Runtime != "" { // whoever completes the plan gets the error
+			continue
+		}
+		switch usualRuntime(*p, target) {
+		case harness.NativeRuntime:
+			native = append(native, p)
+		case harness.ContainerRuntime:
+			contained = append(contained, p)
+		}
+	}
+	if len(contained) == 0 {
+		return nil
+	}
+	for _, p := range native {
+		if p.IsProgram() {
+			return advice.Refuse("%s runs in namespaces and %s in containers, where disks and networks have another speed",
+				cmp.Or(p.Target, p.Run.Name()), contained[0].Target).
+				Try("install the server of " + contained[0].Target + ", or give it " + c.set("runtime", harness.ContainerRuntime) + " all the same")
+		}
+		p.Runtime = harness.ContainerRuntime
+	}
+	return nil
+}

@@ -1,0 +1,49 @@
+package nemesis
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"sync/atomic"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// Unplug cuts the power of nodes: they are killed, and their disks forget what was not synced. The heal restarts them.
+// It needs harness.Killer and harness.DiskForgetter. The evidence is that of [Kill], and the detail says how much was
+// forgotten, which is nothing if the system had synced it all.
+//
+// One node alone mostly loses what others still have, so unplug:all is the test.
+func Unplug(targets Targets) harness.Fault { return unplug{targets} }
+
+type unplug struct{ targets Targets }
+
+func (u unplug) Name() string { return "unplug:" + string(u.targets) }
+
+func (u unplug) Prepare(env *harness.Env) { env.DisksForget = true }
+
+func (u unplug) Supports(cluster harness.Cluster) error {
+	return cmp.Or(
+		needNodes[harness.Killer](u.Name(), cluster),
+		needAble(u.Name(), cluster, harness.DiskForgetter.CanForget),
+		u.targets.supports(u.Name(), cluster),
+	)
+}
+
+func (u unplug) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
+	killed, err := kill(u).strike(ctx, cluster, rng)
+	if err != nil {
+		return harness.Injection{}, err
+	}
+	var lost atomic.Int64
+	err = each(killed, "unplug", func(n harness.Node) error {
+		bytes, err := n.(harness.DiskForgetter).Forget(ctx)
+		lost.Add(bytes)
+		return err
+	})
+	if err != nil {
+		return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return restart(ctx, killed) })
+	}
+	return ended(killed, fmt.Sprintf("unplugged, with %s not synced", harness.Size(lost.Load()))), nil
+}

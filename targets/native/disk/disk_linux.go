@@ -1,0 +1,149 @@
+package disk
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"sync"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
+	"golang.org/x/sys/unix"
+)
+
+// Service is the name of [Serve] as a service.
+const Service = "disk"
+
+// What [Mount] passes to [Serve].
+const (
+	deviceFile = 3
+	folderFile = 4
+)
+
+// maxTransfer is the most bytes that the kernel reads or writes at once.
+const maxTransfer = 128 << 10
+
+// request is what a [Disk] asks of its process.
+type request struct{ Forget bool } // or else sync
+
+type answer struct {
+	Lost  int64
+	Error string
+}
+
+// Disk is a mounted disk.
+type Disk struct {
+	mu       sync.Mutex // held from a request to its answer
+	requests *json.Encoder
+	answers  *json.Decoder
+}
+
+// Mount covers an empty folder with a disk, whose files are kept in what it covers. device is the path of /dev/fuse,
+// and process a command that runs [Serve].
+//
+// That must be a process of its own, which starts no other and does not use the disk. If any other held the device,
+// or if it waited for itself, not even SIGKILL could end those that use the disk.
+func Mount(at, device string, process *exec.Cmd) (*Disk, error) {
+	covered, err := os.Open(at)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = covered.Close() }()
+	fd, err := unix.Open(device, unix.O_RDWR|unix.O_CLOEXEC, 0) // os.Open would make it non-blocking
+	if err != nil {
+		return nil, fmt.Errorf("open /dev/fuse: %w", err)
+	}
+	kernel := os.NewFile(uintptr(fd), device)
+	defer func() { _ = kernel.Close() }()
+	options := fmt.Sprintf("fd=%d,rootmode=40000,user_id=0,group_id=0,allow_other,max_read=%d", fd, maxTransfer)
+	if err := unix.Mount("capsize", at, "fuse", unix.MS_NOSUID|unix.MS_NODEV, options); err != nil {
+		return nil, fmt.Errorf("mount a disk that can forget: %w", err)
+	}
+	process.ExtraFiles = []*os.File{kernel, covered} // deviceFile and folderFile
+	in, err := process.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	out, err := process.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := process.Start(); err != nil {
+		return nil, err
+	}
+	d := &Disk{requests: json.NewEncoder(in), answers: json.NewDecoder(out)}
+	return d, d.Sync() // which waits until it serves
+}
+
+// Sync makes all that is on the disk safe.
+func (d *Disk) Sync() error {
+	_, err := d.ask(request{})
+	return err
+}
+
+// Forget undoes all that was not synced, and returns how many written bytes that were. No process may have a file of
+// the disk open.
+func (d *Disk) Forget() (int64, error) { return d.ask(request{Forget: true}) }
+
+func (d *Disk) ask(r request) (int64, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var a answer
+	if err := errors.Join(d.requests.Encode(r), d.answers.Decode(&a)); err != nil {
+		return a.Lost, fmt.Errorf("the process of the disk has ended: %w", err)
+	}
+	if a.Error != "" {
+		return a.Lost, errors.New(a.Error)
+	}
+	return a.Lost, nil
+}
+
+// Serve is the process of a disk, as a local.Service.
+func Serve(context.Context, []string, func(string)) error {
+	unix.Umask(0) // the kernel has applied that of the caller
+	if err := unix.Fchdir(folderFile); err != nil {
+		return err
+	}
+	if err := errors.Join(os.Mkdir(live, 0o777), os.Mkdir(removed, 0o700)); err != nil {
+		return err
+	}
+	root, err := fs.NewLoopbackRoot(live)
+	if err != nil {
+		return err
+	}
+	j := &journal{files: map[uint64]*unsynced{}}
+	// With these options the kernel remembers no names and sizes, and no content from one open to the next. So it
+	// cannot show what the disk has forgotten.
+	options := &fs.Options{MountOptions: fuse.MountOptions{
+		MaxWrite: maxTransfer, DisableXAttrs: true, DisabledCapabilities: fuse.CAP_PASSTHROUGH,
+	}}
+	if _, err := fs.Mount(fmt.Sprint("/dev/fd/", deviceFile), &node{root.(*fs.LoopbackNode), j}, options); err != nil {
+		return err
+	}
+	for requests := json.NewDecoder(os.Stdin); ; {
+		var r request
+		if err := requests.Decode(&r); err != nil {
+			return err
+		}
+		if err := json.NewEncoder(os.Stdout).Encode(r.of(j)); err != nil {
+			return err
+		}
+	}
+}
+
+func (r request) of(j *journal) answer {
+	j.Lock()
+	defer j.Unlock()
+	if !r.Forget {
+		j.syncAll()
+		return answer{}
+	}
+	lost, err := j.forget()
+	if err != nil {
+		return answer{Error: err.Error()}
+	}
+	return answer{Lost: lost}
+}

@@ -1,0 +1,66 @@
+package hub
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// programUser is the user that programs see themselves as. Some servers refuse to run as root, and none may change the
+// rules of the agent.
+const programUser = 1000
+
+// programVariable is the prefix that the variables of a program have in the environment of its first process, so that
+// those of Go do not apply to that.
+const programVariable = "PROGRAM_"
+
+// launch returns the command that runs a program of a node below a first process, in a pid namespace of their own.
+func launch(command, variables []string) *exec.Cmd {
+	cmd := service(initService, command...)
+	for _, v := range variables {
+		cmd.Env = append(cmd.Env, programVariable+v)
+	}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWNS}
+	return cmd
+}
+
+// serveInit is the first process of a program, and ends as the program does. If that were the first itself, it would
+// ignore SIGTERM unless it handled it, and not find itself in /proc.
+func serveInit(ctx context.Context, command []string, _ func(string)) error {
+	if err := mountProc(); err != nil {
+		return err
+	}
+	variables := []string{}
+	for _, v := range os.Environ() {
+		if own, is := strings.CutPrefix(v, programVariable); is {
+			variables = append(variables, own)
+		}
+	}
+	self := []syscall.SysProcIDMap{{ContainerID: programUser, HostID: 0, Size: 1}}
+	program, err := os.StartProcess(command[0], command, &os.ProcAttr{
+		Env: variables, Files: []*os.File{os.Stdin, os.Stdout, os.Stderr},
+		Sys: &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWUSER, UidMappings: self, GidMappings: self},
+	})
+	if err != nil {
+		return fmt.Errorf("%s cannot be started: %w", command[0], errors.Unwrap(err))
+	}
+	context.AfterFunc(ctx, func() { _ = program.Signal(syscall.SIGTERM) })
+	for {
+		var status unix.WaitStatus
+		switch pid, err := unix.Wait4(-1, &status, 0, nil); {
+		case err != nil && !errors.Is(err, unix.EINTR):
+			return err
+		case pid != program.Pid: // an orphan
+		case status.Signaled():
+			os.Exit(128 + int(status.Signal()))
+		default:
+			os.Exit(status.ExitStatus())
+		}
+	}
+}

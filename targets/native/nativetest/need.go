@@ -1,0 +1,43 @@
+// Package nativetest has helpers for tests that need namespaces.
+package nativetest
+
+import (
+	"cmp"
+	"os"
+	"os/exec"
+	"testing"
+
+	"github.com/capsize-dev/capsize/targets/native"
+)
+
+// Required is an environment variable. If it is "required", a test that lacks namespaces, FUSE or a server fails instead
+// of being skipped. CI sets it.
+const Required = "CAPSIZE_TEST_NATIVE"
+
+// Need skips the test if nodes cannot run in namespaces here, or if one of the programs is not installed.
+func Need(t testing.TB, programs ...string) {
+	t.Helper()
+	err := native.Allowed()
+	for _, name := range programs {
+		_, missing := exec.LookPath(name)
+		err = cmp.Or(err, missing)
+	}
+	lacking(t, err)
+}
+
+// NeedUnplug skips the test if disks cannot forget here.
+func NeedUnplug(t testing.TB) {
+	t.Helper()
+	lacking(t, cmp.Or(native.Allowed(), native.New().CanForget()))
+}
+
+func lacking(t testing.TB, err error) {
+	t.Helper()
+	switch {
+	case err == nil:
+	case os.Getenv(Required) == "required":
+		t.Fatal(err)
+	default:
+		t.Skip(err)
+	}
+}

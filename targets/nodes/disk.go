@@ -1,0 +1,112 @@
+package nodes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+)
+
+// CanWipe returns an error if the server cannot start again on an empty disk.
+func (n *Node) CanWipe() error {
+	if n.cluster.spec.CannotWipe != "" {
+		return errors.New(n.cluster.spec.CannotWipe)
+	}
+	return nil
+}
+
+// Wipe empties the disk of a node that is down. It also creates the processes anew, which removes what the processes
+// wrote elsewhere.
+func (n *Node) Wipe(ctx context.Context) error {
+	if err := n.CanWipe(); err != nil {
+		return fmt.Errorf("wipe %s: %w", n.name, err)
+	}
+	n.acting.Lock()
+	defer n.acting.Unlock()
+	return n.wipe(ctx, false)
+}
+
+func (n *Node) wipe(ctx context.Context, joining bool) error {
+	if !n.down.Load() {
+		return fmt.Errorf("wipe %s: it is not down", n.name)
+	}
+	n.saveLogs(ctx)
+	if err := n.each(func(id string) error { return n.cluster.host.RemoveProcess(ctx, id) }); err != nil {
+		return fmt.Errorf("wipe %s: %w", n.name, err)
+	}
+	n.mu.Lock()
+	n.processes = nil
+	n.mu.Unlock()
+	if n.cluster.spec.Data != "" {
+		if err := n.cluster.host.Erase(ctx, n.name); err != nil {
+			return fmt.Errorf("wipe the disk of %s: %w", n.name, err)
+		}
+	}
+	if err := n.makeProcesses(ctx, joining); err != nil {
+		return fmt.Errorf("wipe %s: %w", n.name, err)
+	}
+	return n.syncDisk(ctx)
+}
+
+// FillDisk fills the disk to the last byte. The cluster must have been started with Env.DiskLimit.
+func (n *Node) FillDisk(ctx context.Context) error {
+	if err := n.requireDiskLimit(); err != nil {
+		return err
+	}
+	return n.place.Agent.FillDisk(ctx, n.place.Disk)
+}
+
+// FreeDisk undoes FillDisk.
+func (n *Node) FreeDisk(ctx context.Context) error {
+	if err := n.requireDiskLimit(); err != nil {
+		return err
+	}
+	return n.place.Agent.FreeDisk(ctx, n.place.Disk)
+}
+
+// DiskSpace returns the number of free bytes.
+func (n *Node) DiskSpace(ctx context.Context) (int64, error) {
+	if err := n.requireDiskLimit(); err != nil {
+		return 0, err
+	}
+	return n.place.Agent.DiskSpace(ctx, n.place.Disk)
+}
+
+func (n *Node) requireDiskLimit() error {
+	if n.cluster.env.DiskLimit == 0 {
+		return fmt.Errorf("the disk of %s has no limit: the cluster was not started for a fault that fills it", n.name)
+	}
+	return nil
+}
+
+// CanForget returns an error if the disk cannot forget what was not synced.
+func (n *Node) CanForget() error {
+	if !n.cluster.env.DisksForget {
+		return errors.New("the cluster was not started for a fault that makes its disks forget")
+	}
+	return n.cluster.host.CanForget()
+}
+
+// Forget makes the disk of a node that is down forget what was not synced.
+func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
+	if err := n.CanForget(); err != nil {
+		return 0, err
+	}
+	n.acting.Lock()
+	defer n.acting.Unlock()
+	if !n.down.Load() {
+		return 0, fmt.Errorf("%s is not down", n.name)
+	}
+	return n.place.Agent.ForgetWrites(ctx)
+}
+
+// syncDisks makes safe what was written to set the cluster up, as it is in one that has run for a while.
+func (c *Cluster) syncDisks(ctx context.Context) error {
+	return inParallel(c.nodes, func(n *Node) error { return n.syncDisk(ctx) })
+}
+
+func (n *Node) syncDisk(ctx context.Context) error {
+	if n.CanForget() != nil {
+		return nil
+	}
+	return n.place.Agent.SyncDisk(ctx)
+}

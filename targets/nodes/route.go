@@ -1,0 +1,99 @@
+package nodes
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/nodes/router"
+)
+
+// A router follows a new leader soon after its node.
+const (
+	followPace  = 200 * time.Millisecond
+	followLimit = time.Second // for the answers of the node and its router
+)
+
+// withRouter returns the Spec with a router in each node.
+func (s Spec) withRouter() Spec {
+	own := s.Processes
+	s.Processes = func(m Member) []Process {
+		return append(own(m), SandboxProcess("router", router.Service, append([]string{strconv.Itoa(s.Routed)}, m.Names...)...))
+	}
+	s.Ports = slices.Concat(s.Ports, []int{router.Port, router.ControlPort})
+	return s
+}
+
+// route is what the router of a node knows.
+type route struct {
+	following sync.Once
+	mu        sync.Mutex // guards what follows
+	leader    string     // "" if it was never told any
+	why       error      // it was not
+}
+
+// DialLeader connects to the port Spec.Routed of the leader that this node knows, through the node's router. So a cut
+// between the two nodes lies in the way, as it does for an application beside the node. The router ends the connection
+// if it cannot reach the leader, and when the node names another. Errors wrap harness.ErrNotApplied.
+func (n *Node) DialLeader(ctx context.Context) (net.Conn, error) {
+	c := n.cluster
+	if len(c.nodes) == 1 {
+		return n.DialPort(ctx, c.spec.Routed)
+	}
+	n.route.following.Do(func() {
+		n.follow(ctx)
+		go func() {
+			for harness.Wait(c.running, followPace) {
+				n.follow(c.running)
+			}
+		}()
+	})
+	if leader, why := n.route.known(); leader == "" && why != nil {
+		return nil, fmt.Errorf("%w: ask %s for its leader: %w", harness.ErrNotApplied, n.name, why)
+	} else if leader == "" {
+		return nil, fmt.Errorf("%w: %s knows no leader", harness.ErrNotApplied, n.name)
+	}
+	return n.DialPort(ctx, router.Port)
+}
+
+// follow tells the router of the node whom that takes for the leader. If it does not say, its last answer counts.
+func (n *Node) follow(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, followLimit)
+	defer cancel()
+	leader, err := n.cluster.spec.Leader(ctx, n)
+	if err == nil && leader != "" {
+		var conn net.Conn
+		if conn, err = n.DialPort(ctx, router.ControlPort); err == nil {
+			err = router.Tell(ctx, conn, leader) // also if it is the same: the router may be new
+		}
+	}
+	n.route.mu.Lock()
+	defer n.route.mu.Unlock()
+	if n.route.why = err; err == nil && leader != "" {
+		n.route.leader = leader
+	}
+}
+
+func (r *route) known() (leader string, why error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.leader, r.why
+}
+
+// NameOf returns the name of the node that has this name or address, with or without a port, or "".
+func (c *Cluster) NameOf(host string) string {
+	if alone, _, err := net.SplitHostPort(host); err == nil {
+		host = alone
+	}
+	for _, n := range c.nodes {
+		if host == n.name || host == n.place.Address.String() {
+			return n.name
+		}
+	}
+	return ""
+}

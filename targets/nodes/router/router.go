@@ -1,0 +1,144 @@
+// Package router forwards connections to the leader of a cluster, as an HAProxy beside an application does. It is a
+// part of cmd/capsize-node, so it imports nothing else of capsize.
+package router
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"sync"
+	"time"
+)
+
+// Service is the name of [Serve] as a service.
+const Service = "router"
+
+// The ports of a router in a node.
+const (
+	Port        = 7072 // for clients
+	ControlPort = 7073 // for [Tell]
+)
+
+const (
+	dialLimit   = 500 * time.Millisecond // for a connection to the leader
+	longestName = 64
+)
+
+// Serve is the router of a node, as a local.Service. Its arguments are the port of the servers and the names of the
+// nodes; it connects to nothing else.
+func Serve(ctx context.Context, args []string, ready func(address string)) error {
+	if len(args) < 2 {
+		return errors.New("expected a port and the names of the nodes")
+	}
+	clients, err := net.Listen("tcp", fmt.Sprint(":", Port))
+	if err != nil {
+		return err
+	}
+	control, err := net.Listen("tcp", fmt.Sprint(":", ControlPort))
+	if err != nil {
+		return errors.Join(err, clients.Close())
+	}
+	ready(clients.Addr().String())
+	var r Router
+	ended := make(chan error, 2)
+	go func() { ended <- r.Forward(ctx, clients) }()
+	go func() {
+		ended <- accept(ctx, control, func(conn net.Conn) {
+			var name string
+			if _, err := fmt.Fscanln(io.LimitReader(conn, longestName), &name); err == nil && slices.Contains(args[1:], name) {
+				r.Follow(net.JoinHostPort(name, args[0]))
+				_, _ = fmt.Fprintln(conn)
+			}
+		})
+	}()
+	return <-ended
+}
+
+// Tell names the leader on a connection to [ControlPort], waits until the router follows it, and closes the connection.
+func Tell(ctx context.Context, conn net.Conn, leader string) error {
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	if _, err := fmt.Fprintln(conn, leader); err != nil {
+		return err
+	}
+	_, err := conn.Read(make([]byte, 1))
+	return err
+}
+
+// Router forwards connections to one address. The zero value has none.
+type Router struct {
+	// Refuse tells a client why its connection is not forwarded, before that is closed. It may be nil.
+	Refuse func(client net.Conn, why error)
+
+	mu      sync.Mutex
+	address string
+	term    context.Context // ends when the address changes
+	endTerm context.CancelFunc
+}
+
+// Follow sets the address, and closes the connections that are forwarded to another.
+func (r *Router) Follow(address string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if address == r.address {
+		return
+	}
+	fmt.Printf("%s the leader is %q, and was %q\n", time.Now().UTC().Format(time.RFC3339Nano), address, r.address)
+	if r.endTerm != nil {
+		r.endTerm()
+	}
+	r.address = address
+	r.term, r.endTerm = context.WithCancel(context.Background())
+}
+
+// Forward serves clients until ctx ends.
+func (r *Router) Forward(ctx context.Context, clients net.Listener) error {
+	return accept(ctx, clients, func(client net.Conn) {
+		if err := r.forward(ctx, client); err != nil && r.Refuse != nil {
+			r.Refuse(client, err)
+		}
+	})
+}
+
+// forward returns an error if it could not reach the leader.
+func (r *Router) forward(ctx context.Context, client net.Conn) error {
+	r.mu.Lock()
+	address, term := r.address, r.term
+	r.mu.Unlock()
+	if address == "" {
+		return errors.New("this node knows none")
+	}
+	server, err := (&net.Dialer{Timeout: dialLimit}).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return err
+	}
+	defer context.AfterFunc(term, func() { _ = server.Close() })()
+	go func() {
+		_, _ = io.Copy(server, client)
+		_ = server.Close()
+	}()
+	_, _ = io.Copy(client, server)
+	return nil
+}
+
+// accept serves each connection in a goroutine until ctx ends, and closes it afterwards.
+func accept(ctx context.Context, listener net.Listener, serve func(net.Conn)) error {
+	defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
+	for {
+		conn, err := listener.Accept()
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case err != nil:
+			return err
+		}
+		go func() {
+			defer func() { _ = conn.Close() }()
+			defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+			serve(conn)
+		}()
+	}
+}

@@ -1,0 +1,82 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// conn is a sqlclient.Conn.
+type conn struct{ *pgconn.PgConn }
+
+// configure returns the settings for connections to some hosts. None comes from the environment or from ~/.pgpass.
+func configure(a nodes.Access, hosts ...string) (*pgconn.Config, error) {
+	config, err := pgconn.ParseConfig("port=5432 password=none sslmode=disable target_session_attrs=any host=" + strings.Join(hosts, ","))
+	if err != nil {
+		return nil, err
+	}
+	config.User, config.Password, config.Database, config.RuntimeParams = a.User, a.Password, a.Database, map[string]string{}
+	config.LookupFunc = func(_ context.Context, host string) ([]string, error) { return []string{host}, nil }
+	return config, nil
+}
+
+// connect opens a connection whose statements are never cancelled. After a time-out the driver would do that, over a
+// second connection, and a COMMIT that waits for a standby would then take effect without it.
+func connect(ctx context.Context, dial nodes.Dialer, a nodes.Access) (conn, error) {
+	config, err := configure(a, "node")
+	if err != nil {
+		return conn{}, err
+	}
+	var dialed atomic.Bool
+	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
+		if dialed.Swap(true) {
+			return nil, errors.New("a client has one connection")
+		}
+		return dial(ctx)
+	}
+	opened, err := pgconn.ConnectConfig(ctx, config)
+	if said := new(pgconn.PgError); errors.As(err, &said) {
+		err = said // without the address, which is none
+	}
+	return conn{opened}, err
+}
+
+func (c conn) Query(ctx context.Context, statement string) (rows [][]string, err error) {
+	results, err := c.Exec(ctx, statement).ReadAll()
+	for _, result := range results {
+		for _, row := range result.Rows {
+			cells := make([]string, len(row))
+			for i, cell := range row {
+				cells[i] = string(cell)
+			}
+			rows = append(rows, cells)
+		}
+	}
+	return rows, outcome(err)
+}
+
+// outcome marks the errors of SQLSTATE's class 40, "transaction rollback", but for "statement completion unknown".
+func outcome(err error) error {
+	if said := new(pgconn.PgError); errors.As(err, &said) && strings.HasPrefix(said.Code, "40") && said.Code != "40003" {
+		return fmt.Errorf("%w: %w", harness.ErrAborted, err)
+	}
+	return err
+}
+
+// closeLimit is how long it may take to say goodbye.
+const closeLimit = 100 * time.Millisecond
+
+func (c conn) Close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), closeLimit)
+	defer cancel()
+	return c.PgConn.Close(ctx)
+}

@@ -1,0 +1,2 @@
+// Package postgres talks to PostgreSQL, and to other servers that speak its protocol.
+package postgres

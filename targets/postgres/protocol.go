@@ -1,0 +1,128 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/sqlclient"
+)
+
+const port = 5432
+
+// Protocol is how to talk to any server that speaks the protocol of PostgreSQL. Transactions are serializable, and the
+// clients of a standby are taken to its primary. The usual user is the one that initdb makes in a native node.
+func Protocol() nodes.Protocol {
+	return nodes.Protocol{Name: "postgres", Port: port, Client: (*sqlclient.Client)(nil), Spec: func(a nodes.Access) nodes.Spec {
+		a.User, a.Database = cmp.Or(a.User, "node"), cmp.Or(a.Database, "postgres")
+		spec := server{a, "SERIALIZABLE"}.spec()
+		spec.LeaderOptional = true
+		return spec
+	}}
+}
+
+// server is how clients use a server.
+type server struct {
+	nodes.Access
+	level string // of isolation
+}
+
+func (s server) spec() nodes.Spec {
+	return nodes.Spec{
+		Routed: s.Port, Form: s.form, Ready: s.ready, Leader: s.leader, Version: s.version,
+		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return s.client(n), nil },
+	}
+}
+
+func (s server) client(n *nodes.Node) *sqlclient.Client {
+	return &sqlclient.Client{
+		// A standby, whose data is stale by design, refuses READ WRITE.
+		Dialect: sqlclient.Dialect{Begin: "BEGIN ISOLATION LEVEL " + s.level + ", READ WRITE", Upsert: "ON CONFLICT (k) DO UPDATE SET"},
+		Connect: func(ctx context.Context) (sqlclient.Conn, error) { return connect(ctx, n.DialLeader, s.Access) },
+	}
+}
+
+func (s server) form(ctx context.Context, c *nodes.Cluster) error {
+	return c.Members()[0].Until(ctx, func(ctx context.Context, n *nodes.Node) error {
+		client := s.client(n)
+		return errors.Join(client.MakeTables(ctx), client.Close())
+	})
+}
+
+// ready returns nil if the node's own server answers, and its clients reach a primary.
+func (s server) ready(ctx context.Context, n *nodes.Node) error {
+	if _, err := s.ask(ctx, n, "SELECT 1"); err != nil {
+		return err
+	}
+	client := s.client(n)
+	_, _, _, err := client.Read(ctx, "ready")
+	return errors.Join(err, client.Close())
+}
+
+var primaryHost = regexp.MustCompile(`\bhost(?:addr)?\s*=\s*'?([\w.-]+)|://(?:[^@/]*@)?([\w.-]+)`)
+
+// leader returns the node that a standby is set to follow, and for any other node itself.
+func (s server) leader(ctx context.Context, n *nodes.Node) (string, error) {
+	follows, err := s.ask(ctx, n, "SELECT 'from ' || current_setting('primary_conninfo') WHERE pg_is_in_recovery()")
+	if said := new(pgconn.PgError); errors.As(err, &said) && said.Severity == "ERROR" {
+		return n.Name(), nil // it is not PostgreSQL itself
+	}
+	if follows == "" {
+		return n.Name(), err
+	}
+	if host := primaryHost.FindStringSubmatch(follows); host != nil {
+		return n.Cluster().NameOf(host[1] + host[2]), nil
+	}
+	return "", nil
+}
+
+func (s server) version(ctx context.Context, n *nodes.Node) (name, number string, err error) {
+	number, err = s.ask(ctx, n, "SHOW server_version")
+	number, _, _ = strings.Cut(number, " ")
+	return "postgres", number, err
+}
+
+// idle holds the connection for questions to a node, if there is one. Each new one costs the server a process.
+type idle chan conn
+
+func (i idle) Close() error {
+	select {
+	case c := <-i:
+		return c.Close()
+	default:
+		return nil
+	}
+}
+
+// ask returns what the node's own server answers to a statement, with spaces between the cells.
+func (s server) ask(ctx context.Context, n *nodes.Node, statement string) (string, error) {
+	kept, err := n.Keep("questions", func() (io.Closer, error) { return make(idle, 1), nil })
+	if err != nil {
+		return "", err
+	}
+	var c conn
+	select {
+	case c = <-kept.(idle):
+	default:
+		if c, err = connect(ctx, n.Port(s.Port), s.Access); err != nil {
+			return "", err
+		}
+	}
+	rows, err := c.Query(ctx, statement)
+	if !c.IsClosed() {
+		select {
+		case kept.(idle) <- c:
+		default:
+			_ = c.Close()
+		}
+	}
+	return strings.Join(slices.Concat(rows...), " "), err
+}

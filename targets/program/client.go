@@ -1,0 +1,178 @@
+package program
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// call is a call of any workload. As JSON, it is the line that a user's client gets.
+type call struct {
+	Type  string `json:"type"` // the datatype
+	F     string `json:"f"`
+	Key   string `json:"key,omitempty"`
+	Value any    `json:"value,omitempty"`
+}
+
+// longestAnswer is how many bytes of an answer are read, and longestQuote how many of them an error has.
+const (
+	longestAnswer = 4 << 20
+	longestQuote  = 200
+)
+
+// carrier takes calls to a server.
+type carrier interface {
+	// carry makes a call once, and returns its result as JSON, or nothing. Its errors are those of a harness.Client.
+	carry(context.Context, call) (result []byte, err error)
+	Close() error
+}
+
+// client serves the workloads with calls that a carrier makes. All revisions are 0.
+type client struct {
+	carrier
+	holder string // of the locks of this client
+	quote  func([]byte) string
+}
+
+// protocolOf returns the protocol of a carrier. A node is ready when it answers a call of the plan's workload.
+func (t *target) protocolOf(name string, spec nodes.Spec, open func(*nodes.Node, nodes.Access) carrier) nodes.Protocol {
+	const usualPort = 8080
+	return nodes.Protocol{Name: name, Port: usualPort, Client: (*client)(nil), Spec: func(a nodes.Access) nodes.Spec {
+		spec := spec
+		spec.Dial = func(_ context.Context, n *nodes.Node) (harness.Client, error) {
+			return &client{open(n, a), rand.Text(), t.quote}, nil
+		}
+		spec.Ready = func(ctx context.Context, n *nodes.Node) error {
+			if err := listens(ctx, n); err != nil {
+				return err
+			}
+			c := open(n, a)
+			defer func() { _ = c.Close() }()
+			if _, err := c.carry(ctx, t.clauses()[0].call); !errors.Is(err, harness.ErrConditionFailed) {
+				return err
+			}
+			return nil
+		}
+		return spec
+	}}
+}
+
+// quote returns the beginning of an answer for an error, without secrets.
+func (t *target) quote(answer []byte) string {
+	text := strings.TrimSpace(t.redact(string(answer)))
+	return strings.ToValidUTF8(text[:min(len(text), longestQuote)], "")
+}
+
+// do makes a call without a result.
+func (c *client) do(ctx context.Context, what call) (revision int64, err error) {
+	_, err = c.carry(ctx, what)
+	return 0, err
+}
+
+// ask makes a call with a result, which is the zero value if there is none.
+func ask[T any](ctx context.Context, c *client, what call) (result T, revision int64, err error) {
+	text, err := c.carry(ctx, what)
+	if err == nil && len(bytes.TrimSpace(text)) > 0 && json.Unmarshal(text, &result) != nil {
+		err = fmt.Errorf("%q is no answer to a %s of a %s", c.quote(text), what.F, what.Type)
+	}
+	return result, 0, err
+}
+
+func optional(value *int64, revision int64, err error) (int64, bool, int64, error) {
+	if value == nil || err != nil {
+		return 0, false, revision, err
+	}
+	return *value, true, revision, nil
+}
+
+func (c *client) Read(ctx context.Context, key string) (int64, bool, int64, error) {
+	return optional(ask[*int64](ctx, c, call{"register", "read", key, nil}))
+}
+
+func (c *client) Write(ctx context.Context, key string, value int64) (int64, error) {
+	return c.do(ctx, call{"register", "write", key, value})
+}
+
+func (c *client) CompareAndSet(ctx context.Context, key string, old, new int64) (int64, error) {
+	return c.do(ctx, call{"register", "cas", key, [2]int64{old, new}})
+}
+
+func (c *client) Append(ctx context.Context, key string, element int64) (int64, error) {
+	return c.do(ctx, call{"list", "append", key, element})
+}
+
+func (c *client) List(ctx context.Context, key string) ([]int64, int64, error) {
+	return ask[[]int64](ctx, c, call{"list", "read", key, nil})
+}
+
+func (c *client) AddMember(ctx context.Context, key string, element int64) (int64, error) {
+	return c.do(ctx, call{"set", "add", key, element})
+}
+
+func (c *client) Members(ctx context.Context, key string) ([]int64, int64, error) {
+	return ask[[]int64](ctx, c, call{"set", "read", key, nil})
+}
+
+func (c *client) Increment(ctx context.Context, key string, delta int64) (int64, error) {
+	return c.do(ctx, call{"counter", "add", key, delta})
+}
+
+func (c *client) Counter(ctx context.Context, key string) (int64, int64, error) {
+	return ask[int64](ctx, c, call{"counter", "read", key, nil})
+}
+
+func (c *client) Enqueue(ctx context.Context, key string, value int64) (int64, error) {
+	return c.do(ctx, call{"queue", "enqueue", key, value})
+}
+
+func (c *client) Dequeue(ctx context.Context, key string) (int64, bool, int64, error) {
+	return optional(ask[*int64](ctx, c, call{"queue", "dequeue", key, nil}))
+}
+
+func (c *client) Acquire(ctx context.Context, key string) (token int64, acquired bool, revision int64, err error) {
+	token, _, err = ask[int64](ctx, c, call{"lock", "acquire", key, c.holder})
+	if errors.Is(err, harness.ErrConditionFailed) {
+		return 0, false, 0, nil
+	}
+	return token, err == nil, 0, err
+}
+
+func (c *client) Release(ctx context.Context, key string) (int64, error) {
+	return c.do(ctx, call{"lock", "release", key, c.holder})
+}
+
+// Transact takes only the results of the reads from the answer, so that it cannot change what was asked.
+func (c *client) Transact(ctx context.Context, steps []any) ([]any, error) {
+	answers, _, err := ask[[][]json.RawMessage](ctx, c, call{"transaction", "txn", "", steps})
+	if err != nil {
+		return nil, err
+	}
+	if len(answers) != len(steps) || slices.ContainsFunc(answers, func(a []json.RawMessage) bool { return len(a) != 3 }) {
+		return nil, fmt.Errorf("the answer to a transaction does not have its %d steps", len(steps))
+	}
+	done := make([]any, len(steps))
+	for i := range steps {
+		step, read := slices.Clone(steps[i].([]any)), answers[i][2]
+		var number int64
+		var list []int64
+		switch {
+		case step[0] != "r" || string(read) == "null":
+		case json.Unmarshal(read, &number) == nil:
+			step[2] = number
+		case json.Unmarshal(read, &list) == nil:
+			step[2] = list
+		default:
+			return nil, fmt.Errorf("%q is no answer to a read", c.quote(read))
+		}
+		done[i] = step
+	}
+	return done, nil
+}

@@ -1,0 +1,66 @@
+package program
+
+import (
+	"cmp"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/targets/native/hub"
+)
+
+// usualPath is where the shell of a node looks for programs, after the folders of those that the commands name.
+const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+// named is what commands name of this machine.
+type named struct {
+	files    []string // and folders, by their absolute paths
+	path     string   // the PATH with which a shell finds the same programs as the user
+	relative string   // a file where the user is, which a node does not find by this name; "" if there is none
+}
+
+// namedBy looks for names in the arguments of commands. An argument may be a script, or a flag with its value.
+func namedBy(arguments []string) named {
+	var found named
+	var folders []string
+	for _, argument := range arguments {
+		_, value, _ := strings.Cut(argument, "=")
+		words := strings.FieldsFunc(argument, func(r rune) bool { return strings.ContainsRune(" \t\n=,:;'\"()<>|&", r) })
+		for _, word := range slices.Concat([]string{argument, value}, strings.Split(argument, `"`), strings.Split(argument, "'"), words) {
+			info, missing := os.Stat(word)
+			program, notInstalled := exec.LookPath(word)
+			switch {
+			case missing == nil && filepath.IsAbs(word):
+				if (info.IsDir() || info.Mode().IsRegular()) && !strings.HasPrefix(word, hub.Data+"/") {
+					found.files = append(found.files, word)
+				}
+			case notInstalled == nil && filepath.IsAbs(program):
+				found.files, folders = append(found.files, program), append(folders, filepath.Dir(program))
+			case missing == nil && info.Mode().IsRegular():
+				found.relative = cmp.Or(found.relative, word)
+			}
+		}
+	}
+	used := slices.DeleteFunc(filepath.SplitList(os.Getenv("PATH")), func(f string) bool { return !slices.Contains(folders, filepath.Clean(f)) })
+	found.path = strings.Join(append(used, usualPath), ":")
+	return found
+}
+
+// find returns the absolute path of a program as the user's shell would find it.
+func find(program string) (string, error) {
+	path, err := exec.LookPath(program)
+	if err == nil {
+		return filepath.Abs(path)
+	}
+	refusal := advice.Refuse("there is no program %s", program)
+	switch info, missing := os.Stat(program); {
+	case missing != nil || info.IsDir():
+		return "", refusal.Try("install it, add its folder to PATH, or write its path")
+	case info.Mode()&0o111 == 0:
+		return "", refusal.Try("chmod +x " + program + ", or name its interpreter first")
+	}
+	return "", refusal.Try("./" + program)
+}

@@ -1,0 +1,68 @@
+// Package spawner starts a process for each connection, and connects the two by standard input and output. It runs a
+// user's clients in a node. It is a part of cmd/capsize-node, so it imports nothing else of capsize.
+package spawner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+)
+
+// Service is the name of [Serve] as a service.
+const Service = "spawner"
+
+// Port is where it listens.
+const Port = 7074
+
+// Serve runs the command for each connection, until either of them ends. It is a local.Service.
+func Serve(ctx context.Context, command []string, ready func(address string)) error {
+	if len(command) == 0 {
+		return errors.New("expected a command")
+	}
+	listener, err := net.Listen("tcp", fmt.Sprint(":", Port))
+	if err != nil {
+		return err
+	}
+	defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
+	ready(listener.Addr().String())
+	for {
+		conn, err := listener.Accept()
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case err != nil:
+			return err
+		}
+		go func() {
+			defer func() { _ = conn.Close() }()
+			if err := run(ctx, conn, command); err != nil {
+				fmt.Fprintln(os.Stderr, "a client ended:", err)
+			}
+		}()
+	}
+}
+
+// run returns an error if the process failed before the connection ended.
+func run(ctx context.Context, conn net.Conn, command []string) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd.Stdout, cmd.Stderr = conn, os.Stderr
+	input, err := cmd.StdinPipe()
+	if err != nil {
+		return err
+	}
+	go func() {
+		_, _ = io.Copy(input, conn)
+		cancel()
+		_ = input.Close() // which ends the children of a shell, too
+	}()
+	if err := cmd.Run(); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,198 @@
+package program
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/targets/etcd"
+	"github.com/capsize-dev/capsize/targets/native"
+	"github.com/capsize-dev/capsize/targets/native/hub"
+	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/postgres"
+	"github.com/capsize-dev/capsize/targets/program/spawner"
+	"github.com/capsize-dev/capsize/targets/redis"
+)
+
+// target is a server program.
+type target struct {
+	plan     plans.Plan
+	protocol nodes.Protocol
+	promises []harness.Guarantee
+	redact   func(string) string
+	here     string
+	command  string // as it was written
+}
+
+// Target returns the target of a plan that has a command. It is for plans.Parts.Program, and starts nothing.
+func Target(p plans.Plan) (harness.Target, error) {
+	if len(p.Run) == 0 {
+		return nil, advice.Refuse("the command of the server is missing").Try("end with -- COMMAND, or write run: COMMAND in the plan")
+	}
+	if p.Port < 0 || p.Port > math.MaxUint16 || p.Port >= hub.AgentPort && p.Port <= spawner.Port {
+		return nil, advice.Refuse("a server cannot have the port %d", p.Port).
+			Try(fmt.Sprintf("one up to %d; capsize itself has %d to %d", math.MaxUint16, hub.AgentPort, spawner.Port))
+	}
+	if p.Target != "" && !plainName.MatchString(p.Target) {
+		return nil, advice.Refuse("%q cannot be the name of a server", p.Target).Try("letters, digits and / . _ = -")
+	}
+	t := &target{plan: p, command: p.Run.String()}
+	text := strings.Join(append(t.texts(), p.Login), "\n")
+	t.redact = redactor(text)
+	var err error
+	if t.here, err = os.Getwd(); err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(t.readPromises(), t.chooseProtocol(), checkPlaceholders(text), t.findPrograms()); err != nil {
+		return nil, err
+	}
+	return t, nil
+}
+
+var plainName = regexp.MustCompile(`^\w[\w/.=-]{0,59}$`)
+
+// texts returns all that may name files.
+func (t *target) texts() []string {
+	return slices.Concat(t.plan.Run, t.plan.Client, t.plan.Env, t.plan.Show, []string{t.plan.Empty, t.plan.Formed})
+}
+
+func (t *target) readPromises() error {
+	for word := range strings.FieldsSeq(strings.ReplaceAll(t.plan.Promises, ",", " ")) {
+		if err := harness.CheckGuarantee(harness.Guarantee(word)); err != nil {
+			return advice.Refuse("what the server promises: %v", err).Try("capsize list guarantees")
+		}
+		t.promises = append(t.promises, harness.Guarantee(word))
+	}
+	return nil
+}
+
+// Protocols returns the names of what a server can speak.
+func Protocols() []string { return []string{"redis", "etcd", "postgres", "http"} }
+
+func (t *target) chooseProtocol() (err error) {
+	const choice = "--speaks redis, etcd, postgres or http; or --client COMMAND"
+	switch p := t.plan; {
+	case p.Speaks != "" && len(p.Client) > 0:
+		return advice.Refuse("a protocol and a client both say how to talk to the server").Try("one of the two")
+	case p.Login != "" && (p.Speaks == "etcd" || len(p.Client) > 0):
+		return advice.Refuse("only the clients of redis, postgres and http can log in").Try("leave out the login")
+	case len(p.Client) > 0:
+		t.protocol = t.lines()
+		return nil
+	case p.Speaks == "":
+		return advice.Refuse("capsize must know how to talk to %s", t.Name()).Try(choice)
+	}
+	all := []nodes.Protocol{redis.Protocol(), etcd.Protocol(), postgres.Protocol(), t.http()}
+	if t.protocol, err = harness.Find("protocol", t.plan.Speaks, all, func(p nodes.Protocol) string { return p.Name }); err != nil {
+		return advice.Refuse("%v", err).Try(choice)
+	}
+	return nil
+}
+
+// findPrograms makes the paths of the programs and of what is shown absolute, because a node starts in its disk.
+func (t *target) findPrograms() error {
+	for _, command := range []*plans.Command{&t.plan.Run, &t.plan.Client} {
+		if len(*command) == 0 {
+			continue
+		}
+		path, err := find(t.first().fill((*command)[0]))
+		if err != nil {
+			return err
+		}
+		*command = slices.Concat([]string{path}, (*command)[1:])
+	}
+	t.plan.Show = t.first().fillAll(t.plan.Show)
+	for i, path := range t.plan.Show {
+		if _, err := os.Stat(path); err != nil {
+			return advice.Refuse("%s cannot be shown to the nodes: %v", path, errors.Unwrap(err))
+		}
+		if !filepath.IsAbs(path) {
+			t.plan.Show[i] = filepath.Join(t.here, path)
+		}
+	}
+	return nil
+}
+
+// first returns the placeholders for texts that are the same on every node.
+func (t *target) first() placeholders {
+	return placeholders{nodes.Member{Name: "n1", Names: []string{"n1"}}, t.here}
+}
+
+// Name returns the target of the plan, or else the name of the program.
+func (t *target) Name() string { return cmp.Or(t.plan.Target, t.plan.Run.Name()) }
+
+// About recommends three nodes, or one if nothing tells a node who it is or who the others are.
+func (t *target) About() harness.About {
+	r := harness.Recommendation{Workload: "register", Nodes: 3, OpTimeout: time.Second}
+	if !slices.ContainsFunc(t.texts(), aboutNodes.MatchString) {
+		r.Nodes = 1
+	}
+	if cmp.Or(t.plan.Nodes, r.Nodes) == 1 {
+		r.Nemesis, r.Concurrency = "pause,kill", "6"
+	}
+	if len(t.plan.Client) > 0 {
+		r.OpTimeout = harness.DefaultOpTimeout // the first call includes the start of its process
+	}
+	if len(t.promises) > 0 && t.promises[0].Includes(harness.ReadCommitted) {
+		r.Workload = "list-append"
+	}
+	return harness.About{
+		Summary: "a program of your own", Command: t.command, Promises: t.promises, Client: t.protocol.Client,
+		Runtimes: []string{harness.NativeRuntime}, Recommended: r,
+	}
+}
+
+// Start starts the nodes in namespaces, and returns when all of them serve.
+func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, error) {
+	env.Nodes = cmp.Or(env.Nodes, t.About().Recommended.Nodes)
+	env.Variables = nil // they have placeholders, and are part of each process
+	var arguments []string
+	all := nodes.Names(env.Nodes)
+	for _, name := range all {
+		arguments = append(arguments, placeholders{nodes.Member{Name: name, Names: all}, t.here}.fillAll(t.texts())...)
+	}
+	files := namedBy(arguments)
+	cluster, err := nodes.Start(ctx, native.New(), env, t.spec(files))
+	if err != nil && !errors.As(err, new(advice.Error)) {
+		return nil, advice.Error{Err: err, Do: t.remedy(err, files)}
+	}
+	return cluster, err
+}
+
+// remedy says what often keeps a program from serving in a node, or returns "".
+func (t *target) remedy(err error, files named) string {
+	switch said := strings.ToLower(err.Error()); {
+	case files.relative != "":
+		return fmt.Sprintf("nodes start in their own empty folder: for your file %s, write {here}/%s", files.relative, filepath.Clean(files.relative))
+	case strings.Contains(said, "read-only file system"):
+		return "let it keep its files in {data}: a node can write only there, and to /tmp"
+	case strings.Contains(said, "starting: exit code 0"):
+		return "let the server stay in the foreground"
+	case strings.Contains(said, "no such file") || strings.Contains(said, "not found"):
+		return "nodes do not see /home, /root, /run and /tmp of this machine: --show PATH shows them a file or a folder"
+	case strings.Contains(said, "connection refused"):
+		return fmt.Sprintf("let the server listen at 0.0.0.0:%d, or name its port with --port", t.access().Port)
+	case strings.Contains(said, "auth") || strings.Contains(said, "does not exist"):
+		return "--login USER:PASSWORD/DATABASE, or a part of that, says as whom clients log in"
+	}
+	return ""
+}
+
+// access reads USER:PASSWORD/DATABASE. The placeholders come second, because a password may have any character.
+func (t *target) access() nodes.Access {
+	parts := t.first().fillAll(login.FindStringSubmatch(t.plan.Login))
+	return nodes.Access{Port: cmp.Or(t.plan.Port, t.protocol.Port), User: parts[1], Password: parts[2], Database: parts[3]}
+}
+
+var login = regexp.MustCompile(`^((?:\{[^}]*\}|[^:/])*):?([^/]*)/?(.*)`)

@@ -1,0 +1,119 @@
+// Package sqlclient is the client of every datastore that speaks SQL. A [Dialect] and a [Conn] are all that differs.
+//
+// Each call is one transaction, and is made once. Nothing is applied before the client sends COMMIT, so every error
+// until then is a definite one. An answer counts only if its transaction was committed, also that of a read.
+package sqlclient
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// Conn is a connection to a server.
+type Conn interface {
+	// Query sends one statement, and returns its rows with "" for NULL. If the server rolled the transaction back
+	// because of a conflict with another one, the error wraps harness.ErrAborted.
+	Query(ctx context.Context, statement string) (rows [][]string, err error)
+	Close() error
+}
+
+// Dialect has the statements that differ between servers.
+type Dialect struct {
+	Begin string // begins a transaction at the wanted isolation level
+	// Upsert follows an INSERT whose key k may exist, and is followed by the assignments for that case.
+	Upsert string
+}
+
+// Client is a client of one server. If its connection breaks, the next call opens a new one. All revisions are 0.
+type Client struct {
+	Dialect Dialect
+	Connect func(context.Context) (Conn, error)
+	conn    Conn // nil if there is none
+}
+
+// Close ends the connection.
+func (c *Client) Close() error {
+	conn := c.conn
+	if c.conn = nil; conn == nil {
+		return nil
+	}
+	return conn.Close()
+}
+
+// txn is an open transaction. After its first error it sends nothing more, and has no rows.
+type txn struct {
+	ctx    context.Context
+	client *Client
+	err    error
+}
+
+// query sends a statement in which each %v stands for a number or a text.
+func (t *txn) query(format string, values ...any) (rows [][]string) {
+	for i, v := range values {
+		if text, is := v.(string); is {
+			values[i] = "'" + strings.ReplaceAll(text, "'", "''") + "'"
+		}
+	}
+	if t.err == nil {
+		rows, t.err = t.client.conn.Query(t.ctx, fmt.Sprintf(format, values...))
+	}
+	if t.err != nil {
+		return nil
+	}
+	return rows
+}
+
+// numbers is query for a statement whose cells are numbers with spaces between. It returns all of them.
+func (t *txn) numbers(format string, values ...any) []int64 {
+	return t.parse(slices.Concat(t.query(format, values...)...)...)
+}
+
+func (t *txn) parse(cells ...string) (all []int64) {
+	for word := range strings.FieldsSeq(strings.Join(cells, " ")) {
+		n, err := strconv.ParseInt(word, 10, 64)
+		all, t.err = append(all, n), cmp.Or(t.err, err)
+	}
+	return all
+}
+
+// run makes a transaction.
+func (c *Client) run(ctx context.Context, steps func(*txn)) error {
+	if c.conn == nil {
+		conn, err := c.Connect(ctx)
+		if err != nil {
+			return harness.NotApplied(err)
+		}
+		c.conn = conn
+	}
+	t := &txn{ctx: ctx, client: c}
+	_, t.err = c.conn.Query(ctx, c.Dialect.Begin)
+	steps(t)
+	t.err = harness.NotApplied(t.err)
+	t.query("COMMIT")
+	if errors.Is(t.err, harness.ErrAborted) {
+		if _, err := c.conn.Query(ctx, "ROLLBACK"); err == nil {
+			return t.err
+		}
+	}
+	if t.err != nil {
+		_ = c.Close() // the next call may reach another leader
+	}
+	return t.err
+}
+
+// runIf makes a transaction whose steps report whether its condition held.
+func (c *Client) runIf(ctx context.Context, steps func(*txn) bool) error {
+	var held bool
+	err := c.run(ctx, func(t *txn) { held = steps(t) })
+	if err == nil && !held {
+		return harness.ErrConditionFailed
+	}
+	return err
+}
