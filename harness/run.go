@@ -41,7 +41,8 @@ const (
 //  6. The history is read back from disk and judged, while the cluster is stopped. Then results.json is written.
 //
 // The target cannot hold up the run: steps 4 to 6 end 45 seconds after the load at the latest, unless the check itself
-// takes longer. If ctx ends during the load, Run skips step 5, judges the operations recorded so far, and sets
+// takes longer or the target has an About.Failover.
+// If ctx ends during the load, Run skips step 5, judges the operations recorded so far, and sets
 // Results.Interrupted. If ctx ends while the history is judged, the checker has 20 more seconds to finish.
 //
 // An error means that the run itself failed: the target did not start, the disk is full, or a heal failed. Results then
@@ -141,7 +142,7 @@ type run struct {
 	info     RunInfo
 	cluster  Cluster // nil unless it has started
 	nodes    []Node
-	ended    time.Time // when the load ended, or when the cluster had started
+	ended    time.Time // from when the steps after the load are timed; at first, when the cluster had started
 	meter    meter
 	lanes    *lanes
 	watcher  *watcher
@@ -219,7 +220,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 		EveryNode: mustConverge(r.info, r.test.Workload.Checker)})
 	load := newLoad(r.test, r.nodes, recorder, origin, &r.meter, calls)
 	r.runLoad(ctx, recorder, load)
-	r.ended = load.ended
+	r.ended = load.ended.Add(2 * AboutOf(r.test.Target).Failover)
 	r.info.LoadEnd, r.info.NotMade = load.ended.Sub(origin), load.notMade
 	if gone := context.Cause(r.lost); gone != nil { // then no fault can be healed, which is not worth an error
 		return errors.Join(gone, wrap("write the faults", strikes.Err()))

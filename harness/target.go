@@ -73,6 +73,9 @@ type About struct {
 	Runtimes    []string
 	Settings    []Setting // of its own nodes in virtual time, besides those of every simulated cluster
 	Recommended Recommendation
+	// Failover is how long a cut must last until the other nodes serve again, if that is more than a few seconds. A
+	// comparison cuts that long, and a run waits twice that much longer for the cluster to recover.
+	Failover time.Duration
 }
 
 // The runtimes. Nodes are processes on this machine, containers, namespaces of Linux, or simulated in this process.

@@ -8,7 +8,10 @@ import (
 	"github.com/capsize-dev/capsize/targets/etcd"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/lww"
+	"github.com/capsize-dev/capsize/targets/mariadb"
 	"github.com/capsize-dev/capsize/targets/nats"
+	"github.com/capsize-dev/capsize/targets/postgres"
+	"github.com/capsize-dev/capsize/targets/rabbitmq"
 	"github.com/capsize-dev/capsize/targets/raft"
 	"github.com/capsize-dev/capsize/targets/raft/raftcontainers"
 	"github.com/capsize-dev/capsize/targets/redis"
@@ -17,7 +20,8 @@ import (
 
 // All returns every target, in the order in which they are listed.
 func All() []harness.Target {
-	return slices.Concat(raftcontainers.Targets(), lww.Targets(), etcd.Targets(), nats.Targets(), redis.Targets(), zookeeper.Targets())
+	return slices.Concat(raftcontainers.Targets(), lww.Targets(), etcd.Targets(), nats.Targets(), redis.Targets(), zookeeper.Targets(),
+		postgres.Targets(), mariadb.Targets(), rabbitmq.Targets())
 }
 
 // ByName returns the target of that name, or an error that says which is nearest.

@@ -32,17 +32,19 @@ type comparison struct {
 	markdown bool
 	page     string
 	workload string
+	failover time.Duration // of the slowest target
 	runtime  string
 	own      plans.Plan            // the server that flags describe
 	servers  map[string]plans.Plan // by the names of the targets
 }
 
 // usualComparison is a comparison without flags.
-var usualComparison = comparison{runs: 10, rate: 200, cut: 8 * time.Second, seed: 1}
+var usualComparison = comparison{runs: 10, rate: 200, seed: 1}
 
 // The load of a comparison goes on before the cut and after it. Besides, a run takes some seconds to start and to be
 // judged.
 const (
+	usualCut    = 8 * time.Second
 	beforeCut   = 3 * time.Second
 	afterCut    = 4 * time.Second
 	besidesLoad = 5 * time.Second
@@ -91,7 +93,7 @@ func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&m.require, "require", m.require, requireUsage)
 	flags.IntVar(&m.runs, "runs", m.runs, "how many runs of each target")
 	flags.Float64Var(&m.rate, "rate", m.rate, "calls per second")
-	flags.DurationVar(&m.cut, "fault-duration", m.cut, "how long the network is cut")
+	flags.DurationVar(&m.cut, "fault-duration", m.cut, "how long the network is cut (default 8s, or what the slowest target needs to fail over)")
 	flags.StringVar(&m.runtime, "runtime", m.runtime, "where the nodes of datastores run: containers or native")
 	serverFlags{&m.own}.bind(flags)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "of the first runs; the next ones have the next numbers")
@@ -120,6 +122,7 @@ func (a *app) chooseServers(args []string, m *comparison) (names []string, err e
 		if p.Target = target.Name(); slices.Contains(names, p.Target) {
 			return nil, advice.Refuse("%s is named twice", p.Target)
 		}
+		m.failover = max(m.failover, harness.AboutOf(target).Failover)
 		if names = append(names, p.Target); !p.IsProgram() && plans.Runtimes(target)[0] == harness.ContainerRuntime {
 			p.Runtime = cmp.Or(m.runtime, p.Runtime)
 		}
@@ -133,7 +136,7 @@ func (a *app) chooseServers(args []string, m *comparison) (names []string, err e
 }
 
 func (a *app) compare(ctx context.Context, args []string, m comparison, o output) error {
-	if m.runs < 1 || m.rate <= 0 || m.cut <= 0 {
+	if m.runs < 1 || m.rate <= 0 || m.cut < 0 {
 		return advice.Refuse("--runs, --rate and --fault-duration must be more than 0")
 	}
 	times := "once"
@@ -154,6 +157,7 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 		command += report.AllowCommand
 	}
 	command += afterDash(m.own)
+	m.cut = cmp.Or(m.cut, max(usualCut, m.failover))
 	all := report.Comparison{Command: command, Require: m.require, Setting: fmt.Sprintf(
 		"One of 3 nodes, the leader if there is one, is cut off for %s. Each ran %s, at %g calls a second.", harness.HowLong(m.cut), times, m.rate)}
 	for _, name := range targets {

@@ -43,7 +43,7 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 			"installed here), or virtual (simulated, in virtual time). Datastores are native if they can be")
 	flags.StringVar(&p.Tuning, "tuning", p.Tuning,
 		"settings of a simulated cluster, such as disks=30ms,links=5ms, or none (default: a swarm draws them)")
-	flags.StringVar(&p.Image, "image", p.Image, "the image of the target's containers, instead of its own")
+	flags.StringVar(&p.Image, "image", p.Image, "the image of the target's containers, instead of its own; PROCESS=IMAGE for one of their processes")
 	serverFlags(p).bind(flags)
 	flags.DurationVar(&p.StartTimeout, "start-timeout", p.StartTimeout,
 		"how long the cluster may take to be ready (default 1m; in containers 5m, which covers pulling images)")

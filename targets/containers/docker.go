@@ -1,13 +1,17 @@
 package containers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"sync/atomic"
 
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -19,7 +23,8 @@ type docker struct {
 	conn         *connection
 	reaper       *local.Reaper
 	sandboxImage string
-	images       map[string]images.Resolved // by the name in the Spec; "" is Spec.Image
+	images       map[image]images.Resolved
+	overrides    map[string]string // the user's images by process; "" stands for all that have Spec.Image
 	erasures     atomic.Int64
 }
 
@@ -53,31 +58,60 @@ func (d *docker) fetchImages(ctx context.Context) (versions map[string]string, e
 	if d.sandboxImage, err = images.Sandbox(ctx, d.conn.engine, d.Env.Progress); err != nil {
 		return nil, err
 	}
-	d.images, versions = map[string]images.Resolved{}, map[string]string{}
-	for _, p := range d.Spec.Processes(Member{Name: d.Names[0], Names: d.Names, Cluster: d.ID}) {
-		if _, found := d.images[p.Image]; found {
+	d.images, versions = map[image]images.Resolved{}, map[string]string{}
+	processes := d.Spec.Processes(Member{Name: d.Names[0], Names: d.Names, Cluster: d.ID})
+	if err := d.readOverrides(processes); err != nil {
+		return nil, err
+	}
+	for _, p := range processes {
+		wanted := d.imageOf(p)
+		if _, found := d.images[wanted]; found {
 			continue
 		}
-		if d.images[p.Image], err = d.fetchImage(ctx, p.Image, versions); err != nil {
+		if d.images[wanted], err = d.fetchImage(ctx, wanted.name, wanted.override, versions); err != nil {
 			return nil, err
 		}
 	}
 	return versions, nil
 }
 
-// fetchImage finds, pulls or makes an image that a [Process] names, and notes the version of one that capsize does not
-// make.
-func (d *docker) fetchImage(ctx context.Context, name string, versions map[string]string) (found images.Resolved, err error) {
-	var override string
-	if name == "" {
-		name, override = d.Spec.Image, d.Env.Image
+// image is the image of a process, and the one that the user wants instead, if any.
+type image struct{ name, override string }
+
+// readOverrides reads Env.Image, which has IMAGE for that of the Spec and PROCESS=IMAGE, with commas between.
+func (d *docker) readOverrides(processes []Process) error {
+	d.overrides = map[string]string{}
+	for text := range strings.SplitSeq(d.Env.Image, ",") {
+		process, override, named := strings.Cut(text, "=")
+		if !named {
+			process, override = "", text
+		} else if _, err := harness.Find("process", process, processes, func(p Process) string { return p.Name }); err != nil {
+			return advice.Refuse("--image: %v", err)
+		}
+		d.overrides[process] = override
 	}
+	return nil
+}
+
+func (d *docker) imageOf(p Process) image {
+	if p.Image == "" {
+		return image{d.Spec.Image, cmp.Or(d.overrides[p.Name], d.overrides[""])}
+	}
+	return image{p.Image, d.overrides[p.Name]}
+}
+
+// fetchImage finds, pulls or makes an image, and notes the version of one that capsize does not make.
+func (d *docker) fetchImage(ctx context.Context, name, override string, versions map[string]string) (found images.Resolved, err error) {
 	switch {
 	case name == Sandbox:
 		return images.Resolved{Ref: d.sandboxImage}, nil
 	case name == Self || name == "" && override == "":
 		found.Ref, err = images.Self(ctx, d.conn.engine, d.Env.Progress)
 		return found, err
+	case name == d.Spec.Image && override == "" && d.Spec.Build != "":
+		if _, built, err := images.Find(ctx, d.conn.engine, name); err == nil && !built {
+			return found, advice.Error{Err: fmt.Errorf("there is no image %s here, and no registry has it", name), Do: d.Spec.Build}
+		}
 	}
 	if found, err = images.Resolve(ctx, d.conn.engine, name, override, d.Env.Progress); err != nil {
 		return found, err

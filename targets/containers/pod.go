@@ -198,9 +198,9 @@ func (d *docker) makeVolume(ctx context.Context, node string) error {
 // MakeProcess creates the container of a process in the network namespace of its node's sandbox.
 func (d *docker) MakeProcess(ctx context.Context, node string, p Process) (id string, err error) {
 	request := testcontainers.ContainerRequest{
-		Name: d.name(node) + "-" + p.Name, Image: images.FullName(d.images[p.Image].Ref), Env: p.Env,
+		Name: d.name(node) + "-" + p.Name, Image: images.FullName(d.images[d.imageOf(p)].Ref), Env: p.Env,
 		Labels: d.labels(labelNode, node, labelRole, p.Name),
-		Files:  files(p.Files),
+		Files:  files(p),
 		ConfigModifier: func(config *container.Config) {
 			config.User = p.User
 			config.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
@@ -237,11 +237,11 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p Process) (id st
 	return id, err
 }
 
-func files(byPath map[string]string) []testcontainers.ContainerFile {
+func files(p Process) []testcontainers.ContainerFile {
 	var all []testcontainers.ContainerFile
-	for path, text := range byPath {
+	for path, text := range p.Files {
 		all = append(all, testcontainers.ContainerFile{
-			Reader: strings.NewReader(text), ContainerFilePath: path, FileMode: 0o666,
+			Reader: strings.NewReader(text), ContainerFilePath: path, FileMode: int64(cmp.Or(p.FileMode, 0o666)),
 		})
 	}
 	slices.SortFunc(all, func(a, b testcontainers.ContainerFile) int {

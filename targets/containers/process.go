@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/moby/moby/api/pkg/stdcopy"
@@ -195,4 +196,21 @@ func (d *docker) Pressure(ctx context.Context, id string) (harness.Pressure, err
 		Memory: int64(now.MemoryStats.Usage), Limit: int64(now.MemoryStats.Limit),
 		Failures: int64(now.MemoryStats.Failcnt),
 	}, nil
+}
+
+// Execute runs a command in a container, and returns what it has written.
+func (d *docker) Execute(ctx context.Context, id string, command ...string) (string, error) {
+	made, err := d.conn.docker.ExecCreate(ctx, id, client.ExecCreateOptions{Cmd: command, AttachStdout: true})
+	if err != nil {
+		return "", err
+	}
+	running, err := d.conn.docker.ExecAttach(ctx, made.ID, client.ExecAttachOptions{})
+	if err != nil {
+		return "", err
+	}
+	defer running.Close()
+	defer context.AfterFunc(ctx, running.Close)()
+	var output strings.Builder
+	_, err = stdcopy.StdCopy(&output, io.Discard, running.Reader)
+	return output.String(), err
 }

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // Client is a connection to one node. It sends each request once.
@@ -50,6 +51,21 @@ func newClient(dial func(context.Context) (net.Conn, error), reads ...clientv3.O
 		return nil, fmt.Errorf("make a client of etcd: %w", err)
 	}
 	return &Client{etcd: conn, reads: reads}, nil
+}
+
+// asShipped returns a client that leaves it to the driver to choose among all nodes, and to retry.
+func asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
+	conn, err := clientv3.New(clientv3.Config{
+		Endpoints: n.AndOthers(fmt.Sprint("http://%s:", clientPort)), Logger: zap.NewNop(),
+		DialOptions: []grpc.DialOption{
+			grpc.WithContextDialer(func(ctx context.Context, to string) (net.Conn, error) { return n.Cluster().DialContext(ctx, "tcp", to) }),
+			grpc.WithStatsHandler(sentTracker{}), grpc.WithNoProxy(),
+		},
+	})
+	if err != nil {
+		return nil, fmt.Errorf("make a client of etcd: %w", err)
+	}
+	return &Client{etcd: conn}, nil
 }
 
 // Close ends the connection.

@@ -17,6 +17,7 @@ import (
 )
 
 const (
+	image      = "gcr.io/etcd-development/etcd:v3.6.14"
 	clientPort = 2379
 	peerPort   = "2380"
 	data       = "/data"
@@ -25,8 +26,10 @@ const (
 	guarantees = "https://etcd.io/docs/v3.6/learning/api_guarantees/"
 )
 
-// Targets returns etcd in its two settings.
+// Targets returns etcd in its settings.
 func Targets() []harness.Target {
+	driver := spec()
+	driver.Dial = asShipped
 	return []harness.Target{
 		containers.Target{Title: "etcd", Spec: spec(), Native: true, Doc: harness.About{
 			Summary:     "linearizable reads (the default)",
@@ -45,6 +48,13 @@ func Targets() []harness.Target {
 				Duration: longCut, Interval: longInterval, OpTimeout: writeTimeout,
 			},
 		}},
+		containers.Target{Title: "etcd/driver", Spec: driver, Native: true, Doc: harness.About{
+			Summary:     "clientv3 as shipped: all nodes, retries",
+			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable},
+			Source:      guarantees,
+			Client:      (*Client)(nil),
+			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", OpTimeout: time.Second},
+		}},
 	}
 }
 
@@ -59,7 +69,7 @@ const (
 // spec describes a node. The options apply to the clients' reads.
 func spec(reads ...clientv3.OpOption) containers.Spec {
 	return containers.Spec{
-		Image:     "gcr.io/etcd-development/etcd:v3.6.14",
+		Image:     image,
 		Processes: processes,
 		Ports:     []int{clientPort},
 		Data:      data,
@@ -90,6 +100,13 @@ func Protocol() nodes.Protocol {
 			},
 		}
 	}}
+}
+
+// Process returns a member of etcd for the node of another datastore, whose disk is at /data.
+func Process(m nodes.Member) nodes.Process {
+	p := processes(m)[0]
+	p.Image = image
+	return p
 }
 
 func processes(m containers.Member) []containers.Process {

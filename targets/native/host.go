@@ -90,6 +90,13 @@ var allowed = sync.OnceValue(func() error {
 func programs(spec nodes.Spec) ([]string, error) {
 	var paths []string
 	for _, p := range spec.Processes(nodes.Member{Name: "n1", Names: []string{"n1"}}) {
+		for _, name := range p.Runs {
+			path, err := installed(name)
+			if err != nil {
+				return nil, err
+			}
+			paths = append(paths, path)
+		}
 		path, err := program(p)
 		if err != nil {
 			return nil, err
@@ -135,9 +142,13 @@ func program(p nodes.Process) (string, error) {
 	case p.Image == nodes.Self || len(p.Command) == 0:
 		return "", fmt.Errorf("%s runs only in containers", p.Name)
 	}
-	path, err := exec.LookPath(p.Command[0])
+	return installed(p.Command[0])
+}
+
+func installed(name string) (string, error) {
+	path, err := exec.LookPath(name)
 	if err != nil {
-		return "", advice.Error{Err: fmt.Errorf("%s is not installed on this machine: %w", p.Command[0], err),
+		return "", advice.Error{Err: fmt.Errorf("%s is not installed on this machine: %w", name, err),
 			Do: "install it, or add its folder to PATH, or use --runtime containers"}
 	}
 	return filepath.Abs(path)

@@ -187,6 +187,16 @@ func TestAProgramIsAnOrdinaryProcess(t *testing.T) {
 	}
 }
 
+// TestANewProcessHasANewNumber: after a kill, nobody has the number in a server's lock file.
+func TestANewProcessHasANewNumber(t *testing.T) {
+	n := started(t, harness.Env{Nodes: 1}, "exec sleep 1000").Node("n1")
+	for _, script := range []string{"echo $$ >lock", "! kill -0 $(cat lock)"} {
+		if err := n.Run(t.Context(), nodes.Process{Command: []string{"sh", "-c", script}}); err != nil {
+			t.Error(script, err)
+		}
+	}
+}
+
 // TestRefusedConnection: a client hears of a port at which nobody listens.
 func TestRefusedConnection(t *testing.T) {
 	c := started(t, harness.Env{Nodes: 1}, "exec sleep 1000")

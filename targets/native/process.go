@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -47,6 +48,14 @@ func (h *host) MakeProcess(ctx context.Context, node string, p nodes.Process) (s
 	}
 	command := append([]string{path}, p.Command[1:]...)
 	what := agent.Program{Name: p.Name, Command: command, Files: p.Files, Dir: hub.Data}
+	if len(p.Runs) > 0 {
+		folders := ""
+		for _, name := range p.Runs {
+			path, _ := installed(name) // Open has found it
+			folders += filepath.Dir(path) + ":"
+		}
+		what.Env = []string{"PATH=" + folders + "/usr/bin:/bin"}
+	}
 	for _, name := range slices.Sorted(maps.Keys(p.Env)) {
 		what.Env = append(what.Env, name+"="+p.Env[name])
 	}

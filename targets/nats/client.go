@@ -51,20 +51,30 @@ func (c *Client) connected(ctx context.Context) (*nats.Conn, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := ctx.Err(); err != nil {
-		return nil, unsent(err)
+		return nil, harness.NotApplied(err)
 	}
 	if c.conn != nil && c.conn.IsConnected() {
 		return c.conn, nil
 	}
 	conn, err := connect(ctx, c.dial)
 	if err != nil {
-		return nil, unsent(fmt.Errorf("connect: %w", err))
+		return nil, harness.NotApplied(fmt.Errorf("connect: %w", err))
 	}
 	if c.conn != nil {
 		c.conn.Close()
 	}
 	c.conn = conn
 	return conn, nil
+}
+
+// jetStream returns the API of an open connection. Its error wraps harness.ErrNotApplied.
+func (c *Client) jetStream(ctx context.Context) (jetstream.JetStream, error) {
+	conn, err := c.connected(ctx)
+	if err != nil {
+		return nil, err
+	}
+	js, err := jetstream.New(conn)
+	return js, harness.NotApplied(err)
 }
 
 // connect opens a connection that does not reconnect.
@@ -165,13 +175,9 @@ func getFromLeader(ctx context.Context, conn *nats.Conn, key string) (entry, err
 
 // put writes a key. The guards are conditions that the leader of the stream checks.
 func (c *Client) put(ctx context.Context, key, value string, guards ...jetstream.PublishOpt) (revision int64, err error) {
-	conn, err := c.connected(ctx)
+	js, err := c.jetStream(ctx)
 	if err != nil {
 		return 0, err
-	}
-	js, err := jetstream.New(conn)
-	if err != nil {
-		return 0, unsent(err)
 	}
 	message := &nats.Msg{Subject: subject + key, Data: []byte(value), Header: nats.Header{}}
 	ack, err := js.PublishMsg(ctx, message, append(guards, jetstream.WithRetryAttempts(0))...)
@@ -208,7 +214,7 @@ func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) 
 	was, err := c.get(ctx, key)
 	switch {
 	case err != nil:
-		return 0, unsent(err)
+		return 0, harness.NotApplied(err)
 	case was.revision == 0 || string(was.data) != decimal(old):
 		return 0, fmt.Errorf("%w: the value is %q", harness.ErrConditionFailed, was.data)
 	}
@@ -221,15 +227,15 @@ func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) 
 func (c *Client) Append(ctx context.Context, key string, element int64) (revision int64, err error) {
 	was, err := c.get(ctx, key)
 	if err != nil {
-		return 0, unsent(err)
+		return 0, harness.NotApplied(err)
 	}
 	list, err := was.list()
 	if err != nil {
-		return 0, unsent(err)
+		return 0, harness.NotApplied(err)
 	}
 	text, err := json.Marshal(append(list, element))
 	if err != nil {
-		return 0, unsent(err)
+		return 0, harness.NotApplied(err)
 	}
 	return c.putIfUnchanged(ctx, key, string(text), was)
 }

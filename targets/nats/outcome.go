@@ -63,6 +63,3 @@ func classify(err error) error {
 	}
 	return fmt.Errorf("outcome unknown: %w", err)
 }
-
-// unsent wraps harness.ErrNotApplied around the error of a call that failed before it sent a write.
-func unsent(err error) error { return fmt.Errorf("%w: %w", harness.ErrNotApplied, err) }

@@ -2,7 +2,6 @@ package nats
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -34,23 +33,28 @@ const sources = "https://docs.nats.io/nats-concepts/jetstream https://docs.nats.
 type setting struct {
 	direct bool // any replica may answer reads
 	sync   bool // sync each write to disk before acknowledging it
+	queues bool // a stream with consumers instead of a bucket
 }
 
-// Targets returns the key-value store in its settings.
+// Targets returns the key-value store in its settings, and queues.
 func Targets() []harness.Target {
 	register := harness.Recommendation{
 		Workload: "register", Nemesis: "partition:leader",
 		Duration: longCut, Interval: longInterval, TimeLimit: longRun, OpTimeout: writeTimeout,
 	}
-	target := func(title, summary string, s setting, plan harness.Recommendation) harness.Target {
+	target := func(title, summary string, s setting, plan harness.Recommendation) containers.Target {
 		return containers.Target{Title: title, Spec: s.spec(), Native: true, Doc: harness.About{
 			Summary:     summary,
 			Promises:    []harness.Guarantee{harness.LinearizableWrites, harness.MonotonicReads, harness.Durable, harness.DefiniteErrors},
 			Source:      sources,
 			Client:      (*Client)(nil),
 			Recommended: plan,
+			Failover:    longCut,
 		}}
 	}
+	queues := target("nats-stream", "queues: a stream with pull consumers", setting{queues: true}, register)
+	queues.Doc.Promises, queues.Doc.Source = []harness.Guarantee{harness.Durable}, "https://docs.nats.io/nats-concepts/jetstream/consumers"
+	queues.Doc.Client, queues.Doc.Recommended.Workload, queues.Doc.Recommended.Rate = (*QueueClient)(nil), "unordered-queue", 100
 	return []harness.Target{
 		target("nats-kv", "reads from the leader",
 			setting{}, register),
@@ -60,6 +64,7 @@ func Targets() []harness.Target {
 			setting{sync: true}, harness.Recommendation{
 				Workload: "set", Nemesis: "kill:all", Duration: time.Second, Interval: longInterval, TimeLimit: longRun,
 			}),
+		queues,
 	}
 }
 
@@ -86,6 +91,9 @@ func (s setting) spec() containers.Spec {
 		Current:   current,
 		Version:   version,
 		Dial: func(_ context.Context, n *containers.Node) (harness.Client, error) {
+			if s.queues {
+				return &QueueClient{s.client(n), map[string]bool{}}, nil
+			}
 			return s.client(n), nil
 		},
 	}
@@ -129,36 +137,25 @@ cluster {
 
 // form creates the bucket. It retries, because the servers refuse until they have elected a leader.
 func (s setting) form(ctx context.Context, c *containers.Cluster) error {
-	const pause = 50 * time.Millisecond
-	for i := 0; ; i++ {
-		node := c.Members()[i%len(c.Members())]
-		err := s.makeBucket(ctx, node, len(c.Members()))
-		if err == nil {
-			return nil
-		}
-		if !harness.Wait(ctx, pause) {
-			return fmt.Errorf("make the bucket: %w", errors.Join(err, ctx.Err()))
-		}
-	}
+	return c.Members()[0].Until(ctx, s.makeBucket)
 }
 
-// makeBucket creates the bucket, unless it exists.
-func (s setting) makeBucket(ctx context.Context, n *containers.Node, nodes int) error {
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+// makeBucket creates the bucket, or the stream of the queues under the same name, unless it exists.
+func (s setting) makeBucket(ctx context.Context, n *containers.Node) error {
+	ctx, cancel := context.WithTimeout(ctx, askLimit) // a server without a leader does not answer
 	defer cancel()
 	client := s.client(n)
 	defer func() { _ = client.Close() }()
-	conn, err := client.connected(ctx)
+	js, err := client.jetStream(ctx)
 	if err != nil {
 		return err
 	}
-	js, err := jetstream.New(conn)
-	if err != nil {
+	replicas := min(len(n.Cluster().Members()), maxReplicas)
+	if s.queues {
+		_, err = js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{Name: stream, Subjects: []string{subject + ">"}, Replicas: replicas})
 		return err
 	}
-	_, err = js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{
-		Bucket: bucket, Replicas: min(nodes, maxReplicas), Storage: jetstream.FileStorage,
-	})
+	_, err = js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: bucket, Replicas: replicas, Storage: jetstream.FileStorage})
 	if err != nil || s.direct {
 		return err
 	}

@@ -3,6 +3,7 @@ package nodes
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -16,20 +17,31 @@ type part struct {
 
 // Process returns the node as if it had only this process.
 func (n *Node) Process(name string) (harness.Node, error) {
-	_, err := part{n, name}.process()
-	return part{n, name}, err
+	var names []string
+	_, reachesChildren := n.cluster.host.(Executor)
+	for _, p := range n.cluster.spec.Processes(Member{Name: n.name, Names: n.cluster.names, Cluster: n.cluster.id}) {
+		if !reachesChildren {
+			p.Children = nil
+		}
+		switch {
+		case p.Name == name:
+			return part{n, name}, nil
+		case slices.Contains(p.Children, name):
+			return child{part{n, p.Name}, name}, nil
+		}
+		names = append(append(names, p.Name), p.Children...)
+	}
+	return nil, fmt.Errorf("it has no process %q, only %s", name, strings.Join(names, ", "))
 }
 
 // process looks the process up, because a wipe makes it anew.
 func (p part) process() (process, error) {
-	var names []string
 	for _, made := range p.node.made() {
 		if made.name == p.name {
 			return made, nil
 		}
-		names = append(names, made.name)
 	}
-	return process{}, fmt.Errorf("%s has no process %q, only %s", p.node.name, p.name, strings.Join(names, ", "))
+	return process{}, fmt.Errorf("%s is being wiped", p.node.name)
 }
 
 // act does something to the process, as one action on those of the node.

@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -96,4 +97,24 @@ func (c *Cluster) NameOf(host string) string {
 		}
 	}
 	return ""
+}
+
+// DialContext connects to a client port of any node, by "n1:2379" or by the address of an earlier connection. It is
+// for drivers that choose nodes themselves, and reaches nothing else.
+func (c *Cluster) DialContext(ctx context.Context, _, address string) (net.Conn, error) {
+	for _, n := range c.nodes {
+		for _, port := range c.spec.Ports {
+			if address == n.Address(port) || c.NameOf(address) == n.name && strings.HasSuffix(address, fmt.Sprint(":", port)) {
+				return n.DialPort(ctx, port)
+			}
+		}
+	}
+	return nil, fmt.Errorf("%w: %q is no server of the cluster", harness.ErrNotApplied, address)
+}
+
+// AndOthers is [Member.Each] with this node first.
+func (n *Node) AndOthers(format string) []string {
+	all := n.cluster.names
+	i := slices.Index(all, n.name)
+	return Member{Names: slices.Concat(all[i:], all[:i])}.Each(format)
 }

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"context"
+	"io/fs"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -11,6 +12,8 @@ import (
 type Spec struct {
 	// Image is the project's public image, pinned by its tag. "" means an image of this program, see [Self].
 	Image string
+	// Build is the command that makes the image, if no registry has it.
+	Build string
 	// Processes returns the processes of a node, the server first. They share the node's address and disk, and are
 	// killed, paused and restarted together.
 	Processes  func(m Member) []Process
@@ -58,6 +61,13 @@ type Process struct {
 	Env     map[string]string // added to the image's
 	Files   map[string]string // content by absolute path; written when the process is created
 	User    string            // "" means the image's
+	// FileMode is that of the Files in a container, where root owns them; 0 means 0666. In a native node they are private.
+	FileMode fs.FileMode
+	// Runs has the programs that Command runs if it is a script, the server first. A native node needs them installed.
+	Runs []string
+	// Children has the names of programs that the process starts and restarts itself. In a container that has a shell, a
+	// fault can hit them alone.
+	Children []string
 }
 
 // The images that capsize makes itself, for a [Process].

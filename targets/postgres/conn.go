@@ -44,8 +44,9 @@ func connect(ctx context.Context, dial nodes.Dialer, a nodes.Access) (conn, erro
 		return dial(ctx)
 	}
 	opened, err := pgconn.ConnectConfig(ctx, config)
-	if said := new(pgconn.PgError); errors.As(err, &said) {
-		err = said // without the address, which is none
+	if err != nil { // without the address, which is none
+		said := strings.Split(err.Error(), "(node): ")
+		err = errors.New(said[len(said)-1])
 	}
 	return conn{opened}, err
 }

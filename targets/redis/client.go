@@ -6,6 +6,7 @@ import (
 	"time"
 
 	driver "github.com/gomodule/redigo/redis"
+	shipped "github.com/redis/go-redis/v9"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -17,6 +18,8 @@ type Client struct {
 	connect func(ctx context.Context) (*line, error)
 	line    *line // nil if there is none
 	wait    int   // number of replicas that must confirm a write
+
+	failover *shipped.Client // if it is not nil, it makes the calls, and what is said above does not hold
 }
 
 // newClient makes a client that is connected to a primary.
@@ -38,6 +41,9 @@ func (c *Client) connected(ctx context.Context) (err error) {
 
 // Close ends the connection.
 func (c *Client) Close() error {
+	if c.failover != nil {
+		return c.failover.Close()
+	}
 	if c.line == nil {
 		return nil
 	}
@@ -78,6 +84,9 @@ func replicaTimeout(ctx context.Context) time.Duration {
 // write sends a command and, if the setting requires it, waits until replicas have the write. It returns the reply to
 // the command, also if too few replicas confirmed it.
 func (c *Client) write(ctx context.Context, command string, args ...any) (reply any, err error) {
+	if c.failover != nil {
+		return c.retried(ctx, command, args)
+	}
 	err = c.try(ctx, func(l *line) (err error) {
 		if c.wait == 0 {
 			reply, err = l.Do(command, args...)
@@ -116,6 +125,9 @@ func confirmed(answer any, wanted int, limit time.Duration) error {
 
 // read sends a command together with ROLE in one transaction. It returns an error if the node is not a primary.
 func (c *Client) read(ctx context.Context, command string, args ...any) (reply any, err error) {
+	if c.failover != nil {
+		return c.retried(ctx, command, args)
+	}
 	err = c.try(ctx, func(l *line) error {
 		if l.plain {
 			reply, err = l.Do(command, args...)

@@ -24,6 +24,8 @@
 //     were read. With five nodes, and a replica on the minority's side, acknowledged writes are lost too.
 //   - redis/min-replicas: a primary refuses writes if it has not heard from a replica for two seconds
 //     (min-replicas-to-write 1). Writes that it acknowledged before that are still lost.
+//   - redis/driver: go-redis asks the sentinels itself, and sends a command again that got no answer.
+//   - valkey: as redis, with the server of Valkey.
 //
 // No setting claims a guarantee during a failover, since Redis promises none.
 //

@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -16,7 +17,7 @@ const (
 	limit       = 40 * time.Second
 )
 
-// Targets returns Redis in its settings.
+// Targets returns Redis in its settings, and Valkey.
 func Targets() []harness.Target {
 	about := func(summary, workload string) harness.About {
 		return harness.About{
@@ -29,6 +30,11 @@ func Targets() []harness.Target {
 			},
 		}
 	}
+	// The driver sends a command again when it has waited some seconds, and a list shows what was applied twice.
+	driver := containers.Target{Title: "redis/driver", Spec: spec(setting{}), Native: true, Doc: about("Sentinel; go-redis as shipped", "append")}
+	driver.Spec.Dial, driver.Doc.Recommended.Nemesis, driver.Doc.Recommended.OpTimeout = asShipped, "partition:leader,pause:all", 2*cutDuration
+	valkey := containers.Target{Title: "valkey", Spec: spec(setting{program: "valkey-server"}), Native: true, Doc: about("Sentinel; the primary acknowledges", "set")}
+	valkey.Spec.Image, valkey.Doc.Source = "valkey/valkey:8.1.8", "https://valkey.io/topics/sentinel/"
 	return []harness.Target{
 		containers.Target{
 			Title: "redis", Spec: spec(setting{}), Native: true,
@@ -43,13 +49,15 @@ func Targets() []harness.Target {
 			Spec:  spec(setting{config: []string{"min-replicas-to-write 1", "min-replicas-max-lag 2"}}), Native: true,
 			Doc: about("Sentinel; min-replicas-to-write 1", "set"),
 		},
+		driver, valkey,
 	}
 }
 
 // setting is the difference between the targets.
 type setting struct {
-	config []string // lines of redis.conf
-	wait   int      // number of replicas that must confirm a write
+	program string   // "" means redis-server
+	config  []string // lines of redis.conf
+	wait    int      // number of replicas that must confirm a write
 }
 
 // The ports of a node, and the sentinels' name for the primary.
@@ -60,16 +68,17 @@ const (
 )
 
 func spec(s setting) containers.Spec {
+	program := cmp.Or(s.program, "redis-server")
 	return containers.Spec{
-		Image: "redis:7.4.11",
+		Image: "redis:8.2.9",
 		Processes: func(m containers.Member) []containers.Process {
 			return []containers.Process{
 				{
-					Name: "redis", Command: []string{"redis-server", "/data/redis.conf"},
+					Name: "redis", Command: []string{program, "/data/redis.conf"},
 					Files: map[string]string{"/data/redis.conf": redisConfig(m, s.config)},
 				},
 				{
-					Name: "sentinel", Command: []string{"redis-server", "/data/sentinel.conf", "--sentinel"},
+					Name: "sentinel", Command: []string{program, "/data/sentinel.conf", "--sentinel"},
 					Files: map[string]string{"/data/sentinel.conf": sentinelConfig(m)},
 				},
 			}

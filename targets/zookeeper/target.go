@@ -23,7 +23,7 @@ const guarantees = "https://zookeeper.apache.org/doc/r3.9.3/zookeeperInternals.h
 func Targets() []harness.Target {
 	return []harness.Target{
 		containers.Target{
-			Title: "zookeeper", Spec: spec(false),
+			Title: "zookeeper", Spec: spec(false), Native: true,
 			Doc: harness.About{
 				Summary:  "each node reads what it has",
 				Promises: promises,
@@ -35,7 +35,7 @@ func Targets() []harness.Target {
 			},
 		},
 		containers.Target{
-			Title: "zookeeper/sync-read", Spec: spec(true),
+			Title: "zookeeper/sync-read", Spec: spec(true), Native: true,
 			Doc: harness.About{
 				Summary:  "a sync before each read",
 				Promises: promises,
@@ -57,7 +57,9 @@ func spec(syncReads bool) containers.Spec {
 		Processes: func(m containers.Member) []containers.Process {
 			return []containers.Process{{
 				Name: "zookeeper", Command: []string{"zkServer.sh", "start-foreground", "/data/zoo.cfg"},
+				Runs: []string{"zkServer.sh", "java"},
 				Env: map[string]string{
+					"ZOO_LOG_DIR":     "/tmp",
 					"ZK_SERVER_HEAP":  "192", // MB
 					"SERVER_JVMFLAGS": "-XX:+UseSerialGC -XX:TieredStopAtLevel=1",
 				},

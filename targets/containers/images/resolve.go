@@ -27,13 +27,18 @@ type Resolved struct {
 	StandIn bool   // built by .ci/images, not published by the project
 }
 
-// Resolve returns the image to run. If there is an override, it is used, and pulled if necessary. Otherwise Resolve
+// Resolve returns the image to run. If there is an override, it or the stand-in of its version is used, and it is
+// pulled if necessary. Otherwise Resolve
 // returns what [Find] finds, and else pulls the public image, from the mirror of the company if Testcontainers has one.
 func Resolve(ctx context.Context, e *engine.Engine, image, override string, progress func(string)) (Resolved, error) {
-	names := []string{image, mirrored(image), standIn(image)}
+	own := standIn(image)
+	names := []string{image, mirrored(image), own}
 	remedy := "docker pull " + mirrored(image) + "  where there is a network; or --image NAME"
 	if override != "" {
 		image, names, remedy = override, []string{override, mirrored(override)}, "correct --image, or leave it out"
+		if _, tag, tagged := strings.Cut(path.Base(override), ":"); tagged && standIn(override) == own && !strings.Contains(override, "@") {
+			names = append(names, own+":"+strings.TrimPrefix(tag, "v"))
+		}
 	}
 	if found, ok, err := find(ctx, e, names...); ok || err != nil {
 		return found, err

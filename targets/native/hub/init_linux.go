@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+	"sync/atomic"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -20,9 +21,13 @@ const programUser = 1000
 // those of Go do not apply to that.
 const programVariable = "PROGRAM_"
 
+// launches gives the processes of each start other numbers, as on a real machine. A server may take whoever has the
+// number in its old lock file for another instance of itself.
+var launches atomic.Int64
+
 // launch returns the command that runs a program of a node below a first process, in a pid namespace of their own.
 func launch(command, variables []string) *exec.Cmd {
-	cmd := service(initService, command...)
+	cmd := service(initService, append([]string{fmt.Sprint(1000 + launches.Add(1)*1009%30_000)}, command...)...)
 	for _, v := range variables {
 		cmd.Env = append(cmd.Env, programVariable+v)
 	}
@@ -32,8 +37,13 @@ func launch(command, variables []string) *exec.Cmd {
 
 // serveInit is the first process of a program, and ends as the program does. If that were the first itself, it would
 // ignore SIGTERM unless it handled it, and not find itself in /proc.
-func serveInit(ctx context.Context, command []string, _ func(string)) error {
+func serveInit(ctx context.Context, args []string, _ func(string)) error {
+	lastPID, command := args[0], args[1:]
 	if err := mountProc(); err != nil {
+		return err
+	}
+	_ = os.WriteFile("/proc/sys/kernel/ns_last_pid", []byte(lastPID), 0) // few kernels lack it
+	if err := protectProc(); err != nil {
 		return err
 	}
 	variables := []string{}

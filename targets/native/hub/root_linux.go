@@ -34,7 +34,7 @@ func makeRoot(all Cluster, me Node) error {
 		return err
 	}
 	for _, step := range []func() error{
-		shareFolders, mountProc, makeDevices, func() error { return makeDisks(all.DiskLimit) },
+		shareFolders, mountProc, protectProc, makeDevices, func() error { return makeDisks(all.DiskLimit) },
 		func() error { return showFiles(all.Files) }, func() error { return writeNames(all, me) },
 	} {
 		if err := step(); err != nil {
@@ -107,11 +107,16 @@ func shareFolders() error {
 	return nil
 }
 
-// mountProc shows the processes of this pid namespace. The kernel's settings are protected: root could change them otherwise.
+// mountProc shows the processes of this pid namespace.
 func mountProc() error {
 	if err := unix.Mount("proc", "/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, ""); err != nil {
 		return fmt.Errorf("mount proc: %w", err)
 	}
+	return nil
+}
+
+// protectProc protects the kernel's settings, which root could change otherwise.
+func protectProc() error {
 	for _, name := range []string{"bus", "fs", "irq", "sys", "sysrq-trigger"} {
 		if err := show("/proc/"+name, "/proc/"+name, harmless); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err

@@ -1,0 +1,9 @@
+# Every node takes writes, and reads what it has applied.
+target: mariadb
+workload: list-append
+nodes: 3
+rate: 100
+time_limit: 20s
+expect: violation
+schedule:
+  - {at: 3s, for: 9s, fault: "partition:one"}

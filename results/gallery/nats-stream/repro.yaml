@@ -1,0 +1,8 @@
+# Queues of JetStream while the leader of their stream is cut off.
+target: nats-stream
+workload: unordered-queue
+nodes: 3
+rate: 80
+time_limit: 22s
+schedule:
+  - {at: 4s, for: 12s, fault: "partition:leader"}

@@ -1,0 +1,8 @@
+# Only a standby that has every commit is promoted.
+target: postgres/patroni-sync
+workload: list-append
+nodes: 3
+rate: 40
+time_limit: 40s
+schedule:
+  - {at: 3s, for: 28s, fault: "partition:leader"}

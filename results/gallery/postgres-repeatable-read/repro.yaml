@@ -1,0 +1,11 @@
+# Repeatable read is snapshot isolation, which allows write skew.
+target: postgres/repeatable-read
+workload: list-append
+nodes: 1
+rate: 250
+time_limit: 6s
+concurrency: 12
+keys: 3
+expect: violation
+schedule:
+  - {at: 2s, for: 1s, fault: "kill:one"}

@@ -1,0 +1,8 @@
+# A primary that is cut off commits nothing.
+target: postgres/sync
+workload: list-append
+nodes: 3
+rate: 120
+time_limit: 9s
+schedule:
+  - {at: 3s, for: 3s, fault: "partition:leader"}

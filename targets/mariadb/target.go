@@ -1,0 +1,108 @@
+// Package mariadb runs MariaDB with Galera. Every node takes writes, and a commit waits until a majority has certified
+// it. A node without a majority refuses all statements.
+//
+// Transactions have the isolation level repeatable read, the only one that Galera supports with writes on several
+// nodes. Between nodes the first committer wins, and innodb_snapshot_isolation, the default since MariaDB 11.6.2, does
+// the same within one. A node reads what it has applied, unless wsrep_sync_wait makes it catch up first.
+package mariadb
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/sqlclient"
+)
+
+const port = 3306
+
+// Targets returns MariaDB in its settings.
+func Targets() []harness.Target {
+	target := func(title, summary string, syncWait int) harness.Target {
+		return containers.Target{Title: title, Spec: spec(syncWait), Doc: harness.About{
+			Summary: summary, Promises: []harness.Guarantee{harness.SnapshotIsolation, harness.Durable, harness.DefiniteErrors},
+			Source: "https://galeracluster.com/library/documentation/isolation-levels.html",
+			Client: (*sqlclient.Client)(nil), Failover: 10 * time.Second,
+			Recommended: harness.Recommendation{
+				Workload: "list-append", Nemesis: "partition:one", Rate: 200, OpTimeout: time.Second,
+				Duration: 10 * time.Second, Interval: 20 * time.Second, TimeLimit: 40 * time.Second,
+			},
+		}}
+	}
+	return []harness.Target{
+		target("mariadb", "Galera; each node reads what it has", 0),
+		target("mariadb/sync-wait", "Galera; wsrep_sync_wait=7", 7),
+	}
+}
+
+// start runs the server with its arguments. n1 founds the cluster, and the others copy its state. As an operator would,
+// it finds the position of a node that has crashed, and lets the one found a new cluster that was the last to leave.
+const start = `cd /data
+if [ ! -d db ]; then
+	mkdir db
+	if [ "$0" = n1 ]; then
+		mariadb-install-db --no-defaults --datadir=/data/db --skip-test-db --skip-name-resolve ` + small + ` >/dev/null || exit
+		mkdir db/capsize
+		how=--wsrep-new-cluster
+	fi
+	chown -R mysql /data
+elif grep -q 'seqno: *-1' db/grastate.dat; then
+	how=$(mariadbd "$@" ` + small + ` --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: */--wsrep-start-position=/p')
+elif grep -q 'safe_to_bootstrap: 1' db/grastate.dat; then
+	how=--wsrep-new-cluster
+fi
+exec mariadbd "$@" $how ` + small
+
+// small keeps the state small that a node must copy.
+const small = "--innodb-buffer-pool-size=32M --innodb-log-file-size=8M --innodb-undo-tablespaces=0"
+
+// A node that starts waits for a majority however long that takes.
+const galera = "gcache.size=16M;pc.wait_prim_timeout=PT1H"
+
+func spec(syncWait int) nodes.Spec {
+	return nodes.Spec{
+		Image: "mariadb:11.8.8", Ports: []int{port}, Data: "/data", Nodes: 3,
+		CannotWipe: "n1 would found a second cluster",
+		Processes: func(m nodes.Member) []nodes.Process {
+			return []nodes.Process{{Name: "mariadb", Command: []string{
+				"sh", "-c", start, m.Name, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",
+				"--skip-grant-tables", "--skip-name-resolve",
+				"--binlog-format=ROW", "--innodb-autoinc-lock-mode=2", "--wsrep-on", "--wsrep-provider=/usr/lib/galera/libgalera_smm.so",
+				"--wsrep-provider-options=" + galera, "--wsrep-cluster-address=gcomm://" + strings.Join(m.Names, ","),
+				"--wsrep-node-name=" + m.Name, "--wsrep-node-address=" + m.Name, fmt.Sprint("--wsrep-sync-wait=", syncWait),
+			}}}
+		},
+		Form: form, Ready: ready,
+		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return client(n), nil },
+		Version: func(ctx context.Context, n *nodes.Node) (name, number string, err error) {
+			number, err = ask(ctx, n, "SELECT SUBSTRING_INDEX(VERSION(), '-', 1)")
+			return "mariadb", number, err
+		},
+	}
+}
+
+func form(ctx context.Context, c *nodes.Cluster) error {
+	for _, n := range c.Members() {
+		if err := n.Until(ctx, ready); err != nil {
+			return err
+		}
+	}
+	return c.Members()[0].Until(ctx, func(ctx context.Context, n *nodes.Node) error {
+		first := client(n)
+		return errors.Join(first.MakeTables(ctx), first.Close())
+	})
+}
+
+// ready returns nil if the node is part of a majority, and has applied all that this has committed.
+func ready(ctx context.Context, n *nodes.Node) error {
+	state, err := ask(ctx, n, "SET wsrep_sync_wait = 15", "SHOW TABLES", "SHOW STATUS LIKE 'wsrep_local_state_comment'")
+	if err == nil && !strings.HasSuffix(state, "Synced") {
+		return errors.New(state)
+	}
+	return err
+}

@@ -1,0 +1,92 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/etcd"
+	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/sqlclient"
+)
+
+// failover is how long the lock of a leader lasts, and some seconds for its successor to serve.
+const failover = 28 * time.Second
+
+// withPatroni returns the targets in which Patroni promotes a standby.
+func withPatroni() []harness.Target {
+	target := func(title, summary string, synchronous bool, promises ...harness.Guarantee) containers.Target {
+		doc := about(summary, "https://patroni.readthedocs.io/en/latest/replication_modes.html", harness.Recommendation{
+			Nemesis: "partition:leader", Duration: failover * 10 / 7, Interval: 70 * time.Second, TimeLimit: 70 * time.Second,
+		}, promises...)
+		doc.Failover = failover
+		return containers.Target{Title: title, Spec: patroni(synchronous), Doc: doc}
+	}
+	// Patroni's documentation warns that a commit which is cancelled while it waits can be read, and lost later.
+	driver := target("postgres/driver", "patroni-sync with pgx as shipped", true, harness.Nothing)
+	driver.Spec.Dial = own.asShipped
+	return []harness.Target{
+		target("postgres/patroni", "Patroni; asynchronous standbys", false, harness.Nothing),
+		target("postgres/patroni-sync", "Patroni; synchronous_mode_strict", true, harness.Serializable, harness.Durable, harness.DefiniteErrors),
+		driver,
+	}
+}
+
+func patroni(synchronous bool) nodes.Spec {
+	spec := own.spec()
+	spec.Image, spec.Build = "capsize-patroni:17", "docker build -t capsize-patroni:17 targets/postgres  in a clone of capsize"
+	spec.Ports, spec.Data, spec.Nodes, spec.Current = []int{port}, "/data", 3, own.current
+	spec.Processes = func(m nodes.Member) []nodes.Process {
+		return []nodes.Process{{
+			Name: "patroni", User: "postgres", Command: []string{"patroni", "/tmp/patroni.yml"}, Children: []string{"postgres"},
+			Files: map[string]string{"/tmp/patroni.yml": patroniConfig(m, synchronous)},
+		}, etcd.Process(m)}
+	}
+	spec.CannotWipe = "the etcd of a node does not start again without its disk"
+	return spec
+}
+
+func patroniConfig(m nodes.Member, synchronous bool) string {
+	return fmt.Sprintf(`scope: capsize
+name: %[1]s
+restapi: {listen: "0.0.0.0:8008", connect_address: "%[1]s:8008"}
+etcd3: {hosts: "%[1]s:2379", use_proxies: true}
+bootstrap:
+  dcs:
+    ttl: 20
+    loop_wait: 2
+    retry_timeout: 4
+    synchronous_mode: %[2]t
+    synchronous_mode_strict: %[2]t
+    postgresql: {use_pg_rewind: true, remove_data_directory_on_rewind_failure: true, parameters: {%[3]s}}
+  initdb: [{encoding: UTF8}, {locale: C}, {wal-segsize: "4"}, no-sync]
+postgresql:
+  listen: "0.0.0.0:5432"
+  connect_address: "%[1]s:5432"
+  data_dir: /data/pg
+  pgpass: /tmp/pgpass
+  basebackup: [{checkpoint: fast}, no-sync]
+  pg_hba: [local all all trust, host all all all trust, host replication all all trust]
+  authentication: {superuser: {username: postgres}, replication: {username: replicator}}
+`, m.Name, synchronous, strings.ReplaceAll(strings.Join(settings, ", "), "=", ": "))
+}
+
+// asShipped returns a client that leaves it to the driver to find the primary. It asks its own node first.
+func (s server) asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
+	config, err := configure(s.Access, n.AndOthers("%s")...)
+	if err != nil {
+		return nil, err
+	}
+	config.DialFunc, config.ValidateConnect = n.Cluster().DialContext, pgconn.ValidateConnectTargetSessionAttrsReadWrite
+	client := s.client(n)
+	client.Connect = func(ctx context.Context) (sqlclient.Conn, error) {
+		opened, err := pgconn.ConnectConfig(ctx, config)
+		return conn{opened}, err
+	}
+	return client, nil
+}

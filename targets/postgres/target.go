@@ -1,0 +1,107 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/sqlclient"
+)
+
+const (
+	isolation   = "https://www.postgresql.org/docs/17/transaction-iso.html"
+	replication = "https://www.postgresql.org/docs/17/warm-standby.html"
+)
+
+// own is how clients use the servers of these targets.
+var own = server{nodes.Access{Port: port, User: "postgres", Database: "postgres"}, "SERIALIZABLE"}
+
+// Targets returns PostgreSQL in its settings.
+func Targets() []harness.Target {
+	alone := func(title, level string, promise harness.Guarantee) harness.Target {
+		return containers.Target{
+			Title: title, Spec: streaming(server{own.Access, level}, 1, ""), Native: true,
+			Doc: about("one node; "+strings.ToLower(level), isolation, harness.Recommendation{Nemesis: "kill,pause", Concurrency: "6"},
+				promise, harness.Linearizable),
+		}
+	}
+	replicated := func(title, summary, waitsFor string) harness.Target {
+		return containers.Target{
+			Title: title, Spec: streaming(own, 3, waitsFor), Native: true,
+			Doc: about(summary, replication, harness.Recommendation{Nemesis: "partition:leader,kill"}, harness.Serializable, harness.Linearizable),
+		}
+	}
+	return append([]harness.Target{
+		alone("postgres", own.level, harness.Serializable),
+		alone("postgres/repeatable-read", "REPEATABLE READ", harness.SnapshotIsolation),
+		alone("postgres/read-committed", "READ COMMITTED", harness.ReadCommitted),
+		replicated("postgres/async", "asynchronous standbys, no failover", ""),
+		replicated("postgres/sync", "a synchronous standby, no failover", "ANY 1 (*)"),
+	}, withPatroni()...)
+}
+
+func about(summary, source string, r harness.Recommendation, promises ...harness.Guarantee) harness.About {
+	r.Workload, r.Rate, r.OpTimeout = "list-append", 200, time.Second
+	return harness.About{Summary: summary, Source: source, Promises: promises, Client: (*sqlclient.Client)(nil), Recommended: r}
+}
+
+// settings are those of every server. A deadlock is found soon, because short transactions on few keys have many.
+var settings = []string{
+	"unix_socket_directories=/tmp", "shared_buffers=32MB", "wal_keep_size=128MB", "deadlock_timeout=20ms", "wal_retrieve_retry_interval=500ms",
+}
+
+// start makes the data of a node if it has none, and runs the server with its arguments. PostgreSQL refuses to be
+// root, as it is in its image.
+const start = `as=
+if [ "$(id -u)" = 0 ]; then chmod 1777 /data; as="setpriv --reuid=postgres --regid=postgres --clear-groups"; fi
+cd /data
+until [ -d pg ]; do
+	rm -rf new
+	if [ "$0" = n1 ]; then
+		$as initdb -D new -U postgres -A trust -E UTF8 --locale=C --wal-segsize=4 --no-sync || exit
+		printf 'host all all all trust\nhost replication all all trust\n' >>new/pg_hba.conf
+	else
+		$as pg_basebackup -D new -h n1 -U postgres -R -c fast --no-sync || { sleep 0.3; continue; }
+	fi
+	mv new pg
+done
+rm -f pg/postmaster.pid /tmp/.s.PGSQL.* # another process may have that number now
+exec $as postgres -D pg -h 0.0.0.0 "$@"`
+
+// streaming describes a primary with standbys, and for which of these a commit waits.
+func streaming(s server, size int, waitsFor string) nodes.Spec {
+	spec := s.spec()
+	spec.Image, spec.Ports, spec.Data, spec.Nodes = "postgres:17.11", []int{port}, "/data", size
+	spec.CannotWipe, spec.Current = "nothing promotes a standby here, so the primary would begin anew", s.current
+	spec.Processes = func(m nodes.Member) []nodes.Process {
+		command := []string{"sh", "-c", start, m.Name}
+		for _, setting := range settings {
+			command = append(command, "-c", setting)
+		}
+		if len(m.Names) > 1 {
+			command = append(command, "-c", "synchronous_standby_names="+waitsFor)
+		}
+		return []nodes.Process{{Name: "postgres", Command: command, Runs: []string{"postgres", "initdb", "pg_basebackup"}}}
+	}
+	return spec
+}
+
+// current returns nil if every other node streams from the primary.
+func (s server) current(ctx context.Context, c *nodes.Cluster) error {
+	primary, err := s.leader(ctx, c.Members()[0])
+	if err != nil || primary == "" {
+		return cmp.Or(err, errors.New("n1 knows no primary"))
+	}
+	standbys, err := s.ask(ctx, c.Node(primary), "SELECT count(DISTINCT client_addr) FROM pg_stat_replication WHERE state = 'streaming'")
+	if all := len(c.Members()) - 1; err == nil && standbys != strconv.Itoa(all) {
+		return fmt.Errorf("%s of %d standbys stream from %s", standbys, all, primary)
+	}
+	return err
+}

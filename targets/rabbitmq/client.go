@@ -1,0 +1,126 @@
+package rabbitmq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strconv"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// Client is a connection to one node. It sends each message once. After an error, the next call opens a new one.
+type Client struct {
+	dial    nodes.Dialer
+	session *session // nil if there is none
+}
+
+// session is a channel on a connection of its own.
+type session struct {
+	raw      net.Conn
+	conn     *amqp.Connection
+	channel  *amqp.Channel    // nil until it is open
+	returned chan amqp.Return // the messages that no queue took; the broker confirms these, too
+	declared map[string]bool
+}
+
+// Close ends the connection.
+func (c *Client) Close() error {
+	s := c.session
+	if c.session = nil; s != nil {
+		_ = s.raw.Close() // the driver may have done it
+	}
+	return nil
+}
+
+// try makes a call, which ends with ctx although the driver knows nothing of that.
+func (c *Client) try(ctx context.Context, do func(*session) error) error {
+	if c.session != nil && c.session.channel.IsClosed() {
+		_ = c.Close()
+	}
+	if c.session == nil {
+		raw, err := c.dial(ctx)
+		if err != nil {
+			return err
+		}
+		c.session = &session{raw: raw, declared: map[string]bool{}}
+	}
+	s := c.session
+	defer context.AfterFunc(ctx, func() { _ = s.raw.Close() })()
+	err := harness.NotApplied(s.open())
+	if err == nil {
+		err = do(s)
+	}
+	if err != nil {
+		_ = c.Close()
+	}
+	if err != nil && ctx.Err() != nil {
+		return fmt.Errorf("%w: %w", ctx.Err(), err)
+	}
+	return err
+}
+
+func (s *session) open() (err error) {
+	if s.channel != nil {
+		return nil
+	}
+	guest := &amqp.PlainAuth{Username: "guest", Password: "guest"}
+	if s.conn, err = amqp.Open(s.raw, amqp.Config{SASL: []amqp.Authentication{guest}, Vhost: "/", Locale: "en_US"}); err != nil {
+		return err
+	}
+	if s.channel, err = s.conn.Channel(); err != nil {
+		return err
+	}
+	s.returned = s.channel.NotifyReturn(make(chan amqp.Return, 1))
+	return s.channel.Confirm(false)
+}
+
+// declare makes a quorum queue, unless there is one. Its error wraps harness.ErrNotApplied.
+func (s *session) declare(queue string) error {
+	if s.declared[queue] {
+		return nil
+	}
+	_, err := s.channel.QueueDeclare(queue, true, false, false, false, amqp.Table{amqp.QueueTypeArg: amqp.QueueTypeQuorum})
+	s.declared[queue] = err == nil
+	return harness.NotApplied(err)
+}
+
+// Enqueue publishes the value, and waits until that is confirmed.
+func (c *Client) Enqueue(ctx context.Context, queue string, value int64) (revision int64, err error) {
+	return 0, c.try(ctx, func(s *session) error {
+		if err := s.declare(queue); err != nil {
+			return err
+		}
+		message := amqp.Publishing{DeliveryMode: amqp.Persistent, Body: strconv.AppendInt(nil, value, 10)}
+		confirm, err := s.channel.PublishWithDeferredConfirm("", queue, true, false, message)
+		if err != nil {
+			return err
+		}
+		if confirmed, _ := confirm.WaitContext(ctx); !confirmed {
+			return errors.New("not confirmed")
+		}
+		if len(s.returned) > 0 { // a return comes before its confirm
+			return fmt.Errorf("%w: returned: %s", harness.ErrNotApplied, (<-s.returned).ReplyText)
+		}
+		return nil
+	})
+}
+
+// Dequeue takes a message, or returns found = false if the queue is empty.
+func (c *Client) Dequeue(ctx context.Context, queue string) (value int64, found bool, revision int64, err error) {
+	err = c.try(ctx, func(s *session) error {
+		if err := s.declare(queue); err != nil {
+			return err
+		}
+		message, some, err := s.channel.Get(queue, true)
+		if found = some; found {
+			value, err = strconv.ParseInt(string(message.Body), 10, 64)
+		}
+		return err
+	})
+	return value, found, 0, err
+}

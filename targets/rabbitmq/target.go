@@ -1,0 +1,100 @@
+// Package rabbitmq runs RabbitMQ with quorum queues, each of which is a group of Raft with a leader of its own.
+//
+// An enqueue waits for the publisher's confirm. A dequeue is a basic.get without a later acknowledgement, so if its
+// answer is lost, the message may be gone. A node that is cut off from the majority pauses itself (pause_minority).
+package rabbitmq
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+const port = 5672
+
+// Targets returns RabbitMQ.
+func Targets() []harness.Target {
+	return []harness.Target{containers.Target{Title: "rabbitmq", Spec: spec(), Doc: harness.About{
+		Summary: "quorum queues, publisher confirms", Promises: []harness.Guarantee{harness.Durable},
+		Source: "https://www.rabbitmq.com/docs/quorum-queues", Client: (*Client)(nil), Failover: 15 * time.Second,
+		Recommended: harness.Recommendation{
+			Workload: "unordered-queue", Nemesis: "partition:one", Rate: 50,
+			Duration: 15 * time.Second, Interval: 40 * time.Second, TimeLimit: 45 * time.Second,
+		},
+	}}}
+}
+
+func spec() nodes.Spec {
+	return nodes.Spec{
+		Image: "rabbitmq:4.1.8", Ports: []int{port}, Data: "/data", Nodes: 3, Processes: processes,
+		CannotWipe: "the other nodes must forget one that has lost its disk before it can join again",
+		Form:       form, Ready: ready,
+		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
+			return &Client{dial: n.Port(port)}, nil
+		},
+		Version: func(ctx context.Context, n *nodes.Node) (name, number string, err error) {
+			err = asked(ctx, n, func(s *session) error {
+				number, _ = s.conn.Properties["version"].(string)
+				return nil
+			})
+			return "rabbitmq", number, err
+		},
+	}
+}
+
+func processes(m nodes.Member) []nodes.Process {
+	config := "loopback_users = none\nlog.console = true\nlog.file = false\ncluster_partition_handling = pause_minority\n" +
+		"cluster_formation.peer_discovery_backend = classic_config\n"
+	for i, name := range m.Names {
+		config += fmt.Sprintf("cluster_formation.classic_config.nodes.%d = rabbit@%s\n", i+1, name)
+	}
+	return []nodes.Process{{
+		Name: "rabbitmq", Command: []string{"rabbitmq-server"},
+		Env: map[string]string{
+			"HOME": "/data", "LANG": "C.UTF-8", "RABBITMQ_MNESIA_BASE": "/data", "RABBITMQ_LOG_BASE": "/data",
+			"RABBITMQ_CONFIG_FILE": "/data/rabbitmq.conf", "RABBITMQ_ENABLED_PLUGINS_FILE": "/data/plugins",
+			// A node counts as lost after five seconds instead of a minute, and one that is idle leaves the cores to others.
+			"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "-kernel net_ticktime 5 +S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none",
+		},
+		Files:    map[string]string{"/data/rabbitmq.conf": config, "/data/plugins": "[].\n", "/data/.erlang.cookie": m.Cluster},
+		FileMode: 0o600, // Erlang refuses a cookie that others can read
+	}}
+}
+
+// probe is a queue that a node has only if it is in one cluster with the first.
+const probe = "ready"
+
+func form(ctx context.Context, c *nodes.Cluster) error {
+	for _, n := range slices.Backward(c.Members()) { // the queue is made when all can have a replica
+		if err := n.Until(ctx, func(ctx context.Context, n *nodes.Node) error {
+			return asked(ctx, n, func(s *session) error {
+				if n != c.Members()[0] {
+					return nil
+				}
+				return s.declare(probe)
+			})
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func ready(ctx context.Context, n *nodes.Node) error {
+	return asked(ctx, n, func(s *session) error {
+		_, _, err := s.channel.Get(probe, true)
+		return err
+	})
+}
+
+// asked opens a connection to a node for one request.
+func asked(ctx context.Context, n *nodes.Node, question func(*session) error) error {
+	c := &Client{dial: n.Port(port)}
+	defer func() { _ = c.Close() }()
+	return c.try(ctx, question)
+}
