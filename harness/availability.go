@@ -114,6 +114,8 @@ type outage struct {
 	// the time from the heal to the first of them on each node.
 	after  []tally
 	called map[string]time.Duration
+	// written has the times at which the other nodes acknowledged a write during the fault.
+	written []time.Duration
 }
 
 func newOutage(s history.Strike, all []history.Strike, end time.Duration) *outage {
@@ -145,10 +147,13 @@ func (o *outage) add(s Span) {
 		if slices.Contains(o.strike.Nodes, s.Call.Node) {
 			side = &o.hit
 		}
-		if s.Call.F == "read" || s.Call.F == "contains" {
+		if s.Call.OnlyReads() {
 			kind = 0
 		}
 		side[kind].add(s, o.from, o.to)
+		if at := s.Call.Return; side == &o.others && kind == 1 && s.Call.Outcome == history.OK && at > o.from && at < o.to {
+			o.written = append(o.written, at)
+		}
 	}
 	first := int((s.From - o.to) / recoveryStep)
 	if s.Call.Call < o.to || first < 0 || first >= len(o.after) {
@@ -164,6 +169,20 @@ func (o *outage) add(s Span) {
 		}
 		o.after[i].add(s, begin, begin+recoveryStep)
 	}
+}
+
+// othersWrite returns the longest time without an acknowledged write on the other nodes, or nil if that lasted until
+// the heal.
+func (o *outage) othersWrite() *float64 {
+	slices.Sort(o.written)
+	longest, last := time.Duration(0), o.from
+	for _, at := range o.written {
+		longest, last = max(longest, at-last), at
+	}
+	if len(o.written) == 0 || o.to-last > max(longest, recoveredFor) {
+		return nil
+	}
+	return new(milliseconds(longest))
 }
 
 // recovery returns how long the cluster took to recover. normal is the share without an answer before the first fault.
@@ -229,6 +248,9 @@ func (res *Results) measure(h history.History, info RunInfo) (normal *float64) {
 		f.NoAnswerReads = Sides{o.hit[0].share(NoAnswer), o.others[0].share(NoAnswer)}
 		f.NoAnswerWrites = Sides{o.hit[1].share(NoAnswer), o.others[1].share(NoAnswer)}
 		f.WrongAnswer = Sides{hit.share(WrongAnswer), others.share(WrongAnswer)}
+		f.WrongReads = Sides{o.hit[0].share(WrongAnswer), o.others[0].share(WrongAnswer)}
+		f.WrongWrites = Sides{o.hit[1].share(WrongAnswer), o.others[1].share(WrongAnswer)}
+		f.OthersWriteMS = o.othersWrite()
 		if normal != nil {
 			f.Recovery = o.recovery(*normal, nodes)
 			res.Recovery = longer(res.Recovery, f.Recovery)

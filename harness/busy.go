@@ -29,3 +29,17 @@ func tooBusy(rec Recorded, normal *float64) string {
 	return fmt.Sprintf("the cluster hardly answered%s, or this machine had too much to do (no answer for %s of the time)", before,
 		Percent(*normal))
 }
+
+// WaitsByClock is the kind of [Event] of a thread, Text, that waits until a moment of a wall clock that is shifted.
+const WaitsByClock EventKind = "waits-by-clock"
+
+// waitsByClock says why silence is not the fault of the system in a run with such an event, or returns "".
+func waitsByClock(events []Event) string {
+	for _, e := range events {
+		if e.Kind == WaitsByClock {
+			return fmt.Sprintf("the thread %s of %s waits by the wall clock, which a fault shifts for the program but not for "+
+				"the kernel, so silence proves nothing", e.Text, e.Node)
+		}
+	}
+	return ""
+}

@@ -27,6 +27,14 @@ const (
 	ReadCommitted      Guarantee = "read-committed"
 )
 
+// The guarantees of locks whose leases end by time.
+const (
+	Leases    Guarantee = "leases" // all of the others
+	Exclusive Guarantee = "exclusive"
+	Fencing   Guarantee = "fencing"
+	Expires   Guarantee = "expires"
+)
+
 // The guarantees that do not depend on the datatype. Every target promises the last four.
 const (
 	Durable        Guarantee = "durable"         // an acknowledged write is never lost
@@ -51,6 +59,7 @@ var weaker = map[Guarantee][]Guarantee{
 	Causal:             {ReadAtomic},
 	RepeatableRead:     {ReadCommitted},
 	ReadAtomic:         {ReadCommitted},
+	Leases:             {Exclusive, Fencing, Expires},
 }
 
 // Guarantees returns all guarantees, none of which includes an earlier one.
@@ -81,6 +90,10 @@ var documented = [...]struct {
 	{Durable, "an acknowledged write is never lost"},
 	{Converges, "after the last heal all nodes come to answer alike, with everything that was acknowledged"},
 	{DefiniteErrors, "an operation that failed has no effect"},
+	{Leases, "locks with leases are exclusive, have fencing tokens, and expire"},
+	{Exclusive, "nobody gets a lock while the lease of its holder lasts"},
+	{Fencing, "the token of a lease is higher than those of all earlier ones"},
+	{Expires, "a lock whose holder has died ends soon after its lease"},
 	{StaysUp, "the process of a node ends only if a fault ends it (every target promises this)"},
 	{Recovers, "operations succeed again after the last fault (every target promises this)"},
 	{OneLeader, "no two nodes lead in one term (every target that reports terms promises this)"},

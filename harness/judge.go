@@ -129,6 +129,9 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	res.Findings = append(res.Findings, crashes(rec)...)
 	res.Findings = append(res.Findings, consensus(rec)...)
 	res.busy = tooBusy(rec, res.measure(h, info))
+	if waits := waitsByClock(rec.Events); waits != "" {
+		res.busy, res.Notes = waits, append(res.Notes, waits)
+	}
 	if res.busy == "" {
 		res.Findings = append(res.Findings, noRecovery(rec)...)
 	}

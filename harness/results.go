@@ -204,6 +204,10 @@ type FaultResult struct {
 	NoAnswerReads  Sides `json:"no_answer_reads"`
 	NoAnswerWrites Sides `json:"no_answer_writes"`
 	WrongAnswer    Sides `json:"wrong_answer"`
+	WrongReads     Sides `json:"wrong_answer_reads"`
+	WrongWrites    Sides `json:"wrong_answer_writes"`
+	// OthersWriteMS is the longest time in which no other node acknowledged a write; nil if that lasted until the heal.
+	OthersWriteMS *float64 `json:"others_write_ms"`
 	Recovery
 }
 

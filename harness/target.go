@@ -118,6 +118,8 @@ type Env struct {
 	DiskLimit int64
 	// DisksForget is set if a fault is going to make disks forget what was not synced: see [DiskForgetter].
 	DisksForget bool
+	// ClocksShift is set if a fault is going to shift clocks: see [ClockShifter].
+	ClocksShift bool
 	// Progress reports what Start is doing, such as "pulling redis:7.4 (3 of 7 layers)". It may be nil.
 	Progress func(string)
 	// Event reports what happens to the nodes: which one leads, when a process starts or ends, and anything else that
@@ -142,7 +144,7 @@ type Cluster interface {
 }
 
 // Node is a member of a cluster. Its optional interfaces are [Killer], [Stopper], [Pauser], [DiskWiper], [DiskFiller],
-// [DiskForgetter], [DiskHanger], [ResourceLimiter], [Divisible] and [ProcessInspector].
+// [DiskForgetter], [DiskHanger], [ResourceLimiter], [ClockShifter], [Divisible] and [ProcessInspector].
 type Node interface {
 	Name() string
 	// Dial connects a client to this node. The client must never switch to another node and never retry a call.
@@ -223,6 +225,22 @@ type DiskHanger interface {
 	ReviveDisk(ctx context.Context) error
 	// HeldWrites returns how many writes have had to wait since the cluster started.
 	HeldWrites(ctx context.Context) (int64, error)
+}
+
+// ClockShifter is implemented by nodes whose wall clock can be set wrong. It needs [Env].ClocksShift.
+type ClockShifter interface {
+	// CanShiftClock returns an error that says why, if the clock of this node cannot be shifted.
+	CanShiftClock() error
+	// ShiftClock replaces the shift, also for processes that start later. The zero value sets the clock right.
+	ShiftClock(ctx context.Context, by ClockShift) error
+	// ClockError asks the server for its time, and returns how far ahead that is, give or take.
+	ClockError(ctx context.Context) (ahead, within time.Duration, err error)
+}
+
+// ClockShift is how wrong a clock is: by an offset, or more and more from now on.
+type ClockShift struct {
+	Offset time.Duration
+	Drift  float64 // 0.01 is one percent too fast
 }
 
 // ResourceLimiter is implemented by nodes whose CPU time and memory can be limited. Squeeze sets limits and must be

@@ -65,6 +65,9 @@ func All() []Kind {
 		{"squeeze", "leave nodes a tenth of a core, or what is given of cores and memory",
 			[]string{"squeeze", "squeeze:leader", "squeeze:all:cpu=0.2", "squeeze:one:memory=64MB",
 				"squeeze:n1+n2:cpu=0.1,memory=64MB"}, onAmount(Squeeze, parseLimits)},
+		{"clock", "set the wall clock of nodes wrong: by an offset, by up to one either way, with a drift, or from 100ms to 2h",
+			[]string{"clock", "clock:one:+30s", "clock:leader:-5s", "clock:all:10s", "clock:minority:+1%"},
+			onAmount(func(t Targets, by skew) harness.Fault { return clock{t, by} }, parseSkew)},
 		{"leave", "take nodes out of the membership of the cluster, and put them in again without a memory",
 			[]string{"leave", "leave:minority", "leave:leader", "leave:n3"}, onTargets(Leave)},
 	}

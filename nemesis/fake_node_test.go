@@ -19,7 +19,8 @@ type node struct {
 	byItself bool
 	free     int64 // bytes of the disk
 	hangs    bool
-	held     int64 // writes
+	ahead    time.Duration // of its clock
+	held     int64         // writes
 	left     harness.Squeeze
 	pressed  harness.Pressure
 
@@ -93,6 +94,23 @@ func (n *node) Wipe(context.Context) error {
 func (n *node) CanForget() error { return n.keeps }
 
 func (n *node) Forget(ctx context.Context) (int64, error) { return 1000, n.Wipe(ctx) }
+
+func (n *node) CanShiftClock() error { return n.narrow }
+
+func (n *node) ShiftClock(_ context.Context, by harness.ClockShift) error {
+	if by == (harness.ClockShift{}) {
+		n.ahead = 0
+		return n.stuck
+	}
+	if n.failure == nil && !n.numb {
+		n.ahead = by.Offset + time.Duration(by.Drift*float64(time.Second))
+	}
+	return n.failure
+}
+
+func (n *node) ClockError(context.Context) (ahead, within time.Duration, err error) {
+	return n.ahead, 0, nil
+}
 
 // crash makes the node exit by itself.
 func (n *node) crash(how string) { n.state, n.pid, n.how, n.byItself = harness.Dead, 0, how, true }

@@ -77,8 +77,8 @@ func splitPlan(kinds []Kind, spec string) [][]string {
 
 // The kinds whose choice can be more than names of nodes joined by a plus.
 var (
-	groupKinds  = []string{"partition", "refuse"}                         // groups of nodes, joined by commas
-	amountKinds = []string{"slow", "loss", "throttle", "flap", "squeeze"} // nodes, a colon and an amount
+	groupKinds  = []string{"partition", "refuse"}                                                           // groups of nodes, joined by commas
+	amountKinds = []string{"slow", "loss", "throttle", "flap", "squeeze", "clock", "kill", "stop", "pause"} // nodes, a colon and more
 )
 
 // inChoice reports whether the comma or plus at i belongs to the choice of the fault that starts at begin. That is the
@@ -91,6 +91,9 @@ func inChoice(kinds []Kind, spec string, begin, i int) bool {
 	}
 	if kind == "squeeze" && spec[i] == ',' {
 		return strings.Contains(choice, ":") && isSqueeze(next)
+	}
+	if kind == "clock" && strings.HasSuffix(spec[:i+1], ":+") {
+		return true
 	}
 	hasGroups := slices.Contains(groupKinds, kind)
 	words, joiner := targetWords, byte('+')

@@ -3,6 +3,7 @@ package workloads
 import (
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/checkers/isolation"
+	"github.com/capsize-dev/capsize/checkers/lease"
 	"github.com/capsize-dev/capsize/harness"
 )
 
@@ -24,6 +25,7 @@ var catalogue = []struct {
 	{fencedLockModel(), FencedLock},
 	{lockModel(), Lock},
 	{counter.Model(), Counter},
+	{lease.Model(), Lease},
 }
 
 // All returns every workload, in the order in which they are listed.

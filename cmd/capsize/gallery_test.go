@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
@@ -29,10 +31,11 @@ const gallery = "../../results/gallery"
 var (
 	gallerySeeds = flag.Int("gallery", 0, "run each plan of results/gallery with this many seeds, and keep the evidence anew")
 	galleryOnly  = flag.String("gallery-only", "", "a regular expression: the plans to run")
+	galleryRuns  = flag.String("gallery-runs", "", "a folder that keeps all runs with their logs; those that it has are not made again")
 )
 
 // largestHistory is the size limit for a history of the gallery in bytes.
-const largestHistory = 200_000
+const largestHistory = 600_000
 
 // exhibit is one folder of the gallery.
 type exhibit struct {
@@ -50,19 +53,34 @@ func exhibits() []exhibit {
 		{name: "raft-as-published", shows: "two leaders", rare: true},
 		{name: "etcd"},
 		{name: "etcd-serializable", shows: "stale read"},
+		{name: "etcd-driver"},
 		{name: "redis", shows: "lost"},
 		{name: "redis-wait", shows: "read"},
 		{name: "redis-min-replicas", shows: "lost"},
+		{name: "redis-driver", shows: "duplicate"},
+		{name: "valkey", shows: "lost"},
 		{name: "nats-kv", shows: "stale read"},
 		{name: "nats-kv-direct-get", shows: "stale read"},
 		{name: "nats-kv-sync-always"},
+		{name: "nats-kv-ttl", shows: "lost"},
+		{name: "nats-stream"},
 		{name: "zookeeper", shows: "stale read"},
 		{name: "zookeeper-sync-read"},
+		{name: "postgres"},
+		{name: "postgres-repeatable-read", shows: "write skew"},
+		{name: "postgres-read-committed", shows: "lost update"},
+		{name: "postgres-async"},
+		{name: "postgres-sync"},
+		{name: "postgres-patroni", shows: "lost"},
+		{name: "postgres-patroni-sync"},
+		{name: "postgres-driver", shows: "vanished"},
+		{name: "mariadb", shows: "write skew"},
+		{name: "rabbitmq"},
 	}
 }
 
 // TestGallery checks the recorded runs again; the verdicts must be the recorded ones. With -gallery it makes the
-// gallery anew, which needs Docker and takes most of an hour.
+// gallery anew, which needs Docker and takes hours.
 func TestGallery(t *testing.T) {
 	if *gallerySeeds > 0 {
 		makeGallery(t)
@@ -129,6 +147,7 @@ type tally struct {
 	Unknown int            `json:"unknown"` // runs with the verdict unknown
 	Names   map[string]int `json:"anomalies,omitempty"`
 	Version string         `json:"version"`
+	Figures []string       `json:"figures,omitempty"` // of the first fault, as the manual has them
 }
 
 func (e exhibit) make(t *testing.T) {
@@ -136,14 +155,23 @@ func (e exhibit) make(t *testing.T) {
 	plan := filepath.Join(folder, "repro.yaml")
 	sum := tally{Names: map[string]int{}, Command: "capsize run results/gallery/" + e.name + "/repro.yaml --seed N"}
 	best := harness.Results{}
+	var together report.Compared
 	runs := *gallerySeeds
 	if e.rare {
 		runs *= 10
 	}
 	for seed := 1; seed <= runs; seed++ {
-		out := t.TempDir()
-		res := capsize(t, "run", plan, "--json", "--seed", strconv.Itoa(seed), "--out", out)
+		out := filepath.Join(cmp.Or(*galleryRuns, t.TempDir()), e.name, strconv.Itoa(seed))
+		if _, err := os.Stat(out); err != nil {
+			capsize(t, "run", plan, "--json", "--seed", strconv.Itoa(seed), "--out", out)
+		}
+		res := capsize(t, "check", "latest", "--json", "--save", "--out", out)
 		res.Dir = filepath.Join(out, res.Run)
+		in, err := report.Gather(res)
+		if err != nil {
+			t.Fatal(err)
+		}
+		together.Add(in)
 		good := e.shown(res) == (e.shows != "") && res.Error == ""
 		t.Logf("%s, seed %d: %s, %d anomalies; %s %s", e.name, seed, res.Verdict, len(res.Findings), res.Reason, res.Error)
 		sum.Runs++
@@ -164,6 +192,7 @@ func (e exhibit) make(t *testing.T) {
 		t.Errorf("%s: no run came out as it was to", e.name)
 		return
 	}
+	sum.Figures = figuresOf(&together)
 	sum.Version = keepExhibit(t, best.Dir, folder)
 	capsize(t, "check", folder, "--json", "--report", filepath.Join(folder, store.ReportFile))
 	text, err := json.MarshalIndent(sum, "", "  ")
@@ -173,6 +202,24 @@ func (e exhibit) make(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(folder, "tally.json"), append(text, '\n'), 0o644); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// figuresOf returns the cells of a row of the table of costs.
+func figuresOf(c *report.Compared) []string {
+	(&report.Comparison{Targets: []*report.Compared{c}}).Finish()
+	share := func(of *float64) string {
+		if of == nil {
+			return "–"
+		}
+		return harness.Percent(*of)
+	}
+	recovery := fmt.Sprintf("more than %.1f s", c.UnrecoveredMS/1000)
+	if c.RecoveryMS != nil {
+		recovery = fmt.Sprintf("%.1f s", *c.RecoveryMS/1000)
+	} else if c.UnrecoveredMS == 0 {
+		recovery = "–"
+	}
+	return []string{share(c.Reads.NoAnswer), share(c.Writes.NoAnswer), recovery, fmt.Sprintf("%.0f ms", c.WriteP99), share(&c.Aborted)}
 }
 
 // keepExhibit copies the files of a run, without paths of this machine, and returns the versions of the system.
@@ -194,6 +241,7 @@ func keepExhibit(t *testing.T, from, to string) string {
 		}
 	}
 	info.Argv, info.Host = nil, map[string]string{"os": info.Host["os"], "arch": info.Host["arch"], "cpus": info.Host["cpus"]}
+	delete(info.Versions, "program")
 	info.Repro = strings.ReplaceAll(info.Repro, gallery, "results/gallery")
 	text, err := json.MarshalIndent(info, "", "  ")
 	if err != nil {
@@ -202,17 +250,16 @@ func keepExhibit(t *testing.T, from, to string) string {
 	if err := os.WriteFile(filepath.Join(to, store.RunFile), append(text, '\n'), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for _, server := range []string{"etcd", "redis", "nats-server", "zookeeper"} {
-		if version := info.Versions[server]; version != "" {
-			return server + " " + version
-		}
+	if server := info.Versions["server"]; server != "" {
+		return server
 	}
 	return "hashicorp/raft " + strings.TrimPrefix(info.Versions["github.com/hashicorp/raft"], "v")
 }
 
-// found returns the table of what the gallery shows, for the manual.
-func found(t *testing.T) string {
-	text := "| target | server | found in runs with seeds from 1 on | last measured | plan |\n| --- | --- | --- | --- | --- |\n"
+// found returns the tables of what the gallery shows and what the faults cost, for the manual.
+func found(t *testing.T) (text, costs string) {
+	costs = "| target | no answer to reads | to writes | recovery | p99 of a write | aborted |\n| --- | --: | --: | --: | --: | --: |\n"
+	text = "| target | server | found in runs with seeds from 1 on | last measured | plan |\n| --- | --- | --- | --- | --- |\n"
 	for _, e := range exhibits() {
 		var sum tally
 		if err := json.Unmarshal([]byte(readFile(t, filepath.Join(gallery, e.name, "tally.json"))), &sum); err != nil {
@@ -234,6 +281,9 @@ func found(t *testing.T) string {
 		}
 		text += fmt.Sprintf("| `%s` | %s | %s | %s | [%s](../results/gallery/%[5]s/repro.yaml) |\n", info.Target, sum.Version,
 			strings.Join(all, ", "), info.Started.Format(time.DateOnly), e.name)
+		if sum.Figures != nil {
+			costs += "| `" + info.Target + "` | " + strings.Join(sum.Figures, " | ") + " |\n"
+		}
 	}
-	return text
+	return text, costs
 }

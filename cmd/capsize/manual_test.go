@@ -28,7 +28,8 @@ var generated = regexp.MustCompile(`(?s)<!-- generated: (\w+) -->\n.*?<!-- end -
 // TestManualSaysWhatTheProgramDoes compares the generated parts of docs/ with the program.
 func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 	parts := tables()
-	parts["commands"], parts["found"] = commands(t), found(t)
+	parts["commands"] = commands(t)
+	parts["found"], parts["costs"] = found(t)
 	pages, err := filepath.Glob(root + "/docs/*.md")
 	if err != nil || len(pages) == 0 {
 		t.Fatal("there is no manual", err)

@@ -32,6 +32,7 @@ type comparison struct {
 	markdown bool
 	page     string
 	workload string
+	use      use
 	failover time.Duration // of the slowest target
 	runtime  string
 	own      plans.Plan            // the server that flags describe
@@ -39,16 +40,20 @@ type comparison struct {
 }
 
 // usualComparison is a comparison without flags.
-var usualComparison = comparison{runs: 10, rate: 200, seed: 1}
+var usualComparison = comparison{runs: 10, seed: 1}
 
 // The load of a comparison goes on before the cut and after it. Besides, a run takes some seconds to start and to be
 // judged.
 const (
+	usualRate   = 200
 	usualCut    = 8 * time.Second
 	beforeCut   = 3 * time.Second
-	afterCut    = 4 * time.Second
+	afterCut    = 6 * time.Second
 	besidesLoad = 5 * time.Second
 )
+
+// showsLosses is a workload whose registers are written once, so that no later write hides one that was lost.
+const showsLosses = "register-once"
 
 func (a *app) compareCommand() *cobra.Command {
 	var o output
@@ -61,6 +66,10 @@ leader if there is one, is cut off from the others. It shows for how long reads
 and writes had no answer, how many answers were wrong, and how many acknowledged
 writes were lost.
 
+With --for, it takes the workload, the requirements and, unless you name some, the
+targets that suit a use. Each target then also runs flat out, through a power
+cut, and for locks with a wrong clock.
+
 A server of your own takes part by its plan or its command, as in capsize run.
 Installed servers are used if all are installed, and else containers for all.
 
@@ -72,9 +81,12 @@ guarantee that was required, 3 for one it was not decided, 4 one did not run,
 5 one misses a required figure.`,
 		Example: `  capsize compare raft raft/leader-reads lww --runs 3
   capsize compare etcd etcd/serializable nats-kv redis redis/wait zookeeper
-  capsize compare etcd redis --require durable,recovery=5s`,
-		Args: takes(1, many, "needs targets", "capsize compare raft raft/leader-reads lww"),
+  capsize compare etcd redis --require durable,recovery=5s
+  capsize compare --for locks --runs 3`,
 		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 0 && m.use.name == "" {
+				return takes(1, many, "needs targets", "capsize compare raft raft/leader-reads lww, or capsize compare --for locks")(c, args)
+			}
 			args = a.takeCommand(c, args, &m.own)
 			return a.compare(c.Context(), args, m, o)
 		},
@@ -91,8 +103,10 @@ guarantee that was required, 3 for one it was not decided, 4 one did not run,
 // bind defines the flags that say what is compared, with the present values as their defaults.
 func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&m.require, "require", m.require, requireUsage)
+	flags.StringVar(&m.use.name, "for", m.use.name, "the `USE`: "+strings.Join(each(uses, useName), ", "))
+	flags.StringVarP(&m.workload, "workload", "w", m.workload, "what the clients do (default "+showsLosses+", or what suits the use)")
 	flags.IntVar(&m.runs, "runs", m.runs, "how many runs of each target")
-	flags.Float64Var(&m.rate, "rate", m.rate, "calls per second")
+	flags.Float64Var(&m.rate, "rate", m.rate, "calls per second (default 200, or what suits the use)")
 	flags.DurationVar(&m.cut, "fault-duration", m.cut, "how long the network is cut (default 8s, or what the slowest target needs to fail over)")
 	flags.StringVar(&m.runtime, "runtime", m.runtime, "where the nodes of datastores run: containers or native")
 	serverFlags{&m.own}.bind(flags)
@@ -135,34 +149,47 @@ func (a *app) chooseServers(args []string, m *comparison) (names []string, err e
 	return names, err
 }
 
+// settle fills in what the flags leave open. It returns the names of the targets, and the command as it was typed.
+func (a *app) settle(args []string, m *comparison) (targets []string, command string, err error) {
+	if m.runs < 1 || m.rate < 0 || m.cut < 0 {
+		return nil, "", advice.Refuse("--runs, --rate and --fault-duration must be more than 0")
+	}
+	usual := usualComparison
+	command = strings.TrimSpace("capsize compare "+plans.Command(args).String()) + changedFlags(m, &usual, nil)
+	if m.use.name != "" {
+		if m.use, err = harness.Find("use", m.use.name, uses, useName); err != nil {
+			return nil, "", advice.Refuse("%v", err).Try("--for " + strings.Join(each(uses, useName), ", or "))
+		}
+	}
+	if len(args) == 0 && !m.own.IsProgram() {
+		args = m.use.targets
+	}
+	if targets, err = a.chooseServers(args, m); len(a.admitted) > 0 {
+		command += report.AllowCommand
+	}
+	workload := showsLosses
+	if !slices.Contains(a.catalogue.workloadNames(), workload) {
+		workload = "register" // this program was built without it
+	}
+	m.workload, m.require = cmp.Or(m.workload, m.use.workload, workload), cmp.Or(m.require, m.use.require)
+	m.rate, m.cut = cmp.Or(m.rate, m.use.rate, usualRate), cmp.Or(m.cut, max(usualCut, m.failover))
+	return targets, command + afterDash(m.own), err
+}
+
 func (a *app) compare(ctx context.Context, args []string, m comparison, o output) error {
-	if m.runs < 1 || m.rate <= 0 || m.cut < 0 {
-		return advice.Refuse("--runs, --rate and --fault-duration must be more than 0")
+	targets, command, err := a.settle(args, &m)
+	if err != nil {
+		return err
 	}
 	times := "once"
 	if m.runs > 1 {
 		times = fmt.Sprintf("%d times", m.runs)
 	}
-	// Its registers are written once, so that no later write hides one that was lost.
-	if m.workload = "register-once"; !slices.Contains(a.catalogue.workloadNames(), m.workload) {
-		m.workload = "register" // this program was built without it
-	}
-	usual := usualComparison
-	targets, err := a.chooseServers(args, &m)
-	if err != nil {
-		return err
-	}
-	command := strings.TrimSpace("capsize compare "+plans.Command(args).String()) + changedFlags(&m, &usual, nil)
-	if len(a.admitted) > 0 {
-		command += report.AllowCommand
-	}
-	command += afterDash(m.own)
-	m.cut = cmp.Or(m.cut, max(usualCut, m.failover))
-	all := report.Comparison{Command: command, Require: m.require, Setting: fmt.Sprintf(
+	all := report.Comparison{Command: command, Require: m.require, For: m.use.name, Page: m.page, Setting: fmt.Sprintf(
 		"One of 3 nodes, the leader if there is one, is cut off for %s. Each ran %s, at %g calls a second.", harness.HowLong(m.cut), times, m.rate)}
 	for _, name := range targets {
 		test, _, err := a.resolve(m.plan(name, 0))
-		if err != nil {
+		if err = cmp.Or(err, a.parts().Serves(test)); err != nil {
 			return err
 		}
 		about := harness.AboutOf(test.Target)
@@ -185,7 +212,7 @@ func (m *comparison) plan(target string, run int) plans.Plan {
 	seed := m.seed + uint64(run)
 	return plans.Plan{
 		Target: target, Workload: m.workload, Nodes: 3, Concurrency: "2n", Rate: m.rate, OpTimeout: time.Second, Seed: &seed,
-		TimeLimit: beforeCut + m.cut + afterCut, Require: m.require,
+		TimeLimit: beforeCut + m.cut + max(afterCut, m.failover/2), Require: m.require,
 		Schedule: []nemesis.Line{{At: beforeCut, For: m.cut, Fault: "partition:one"}},
 	}.Under(m.servers[target])
 }
@@ -193,23 +220,34 @@ func (m *comparison) plan(target string, run int) plans.Plan {
 // compareRuns makes the runs, and adds each to its target. It stops at a target that can't be compared, and returns
 // why.
 func (a *app) compareRuns(ctx context.Context, targets []*report.Compared, m comparison, o output) (refused error) {
-	options := batchOptions{out: o.out, jobs: 1, runs: m.runs * len(targets)}
-	each := beforeCut + m.cut + afterCut + besidesLoad
-	fmt.Fprintf(a.stderr, "%s, about %s\n", harness.Counted(options.runs, "run"), harness.HowLong(time.Duration(options.runs)*each))
-	made, of := 0, map[string]*report.Compared{}
+	var trials []trial
+	for run := range m.runs {
+		for _, t := range targets {
+			trials = append(trials, trial{job: job{fmt.Sprintf("%s, run %d of %d", t.Target, run+1, m.runs), m.plan(t.Target, run)}, add: t.Add})
+		}
+	}
+	for _, t := range targets {
+		if m.use.name != "" {
+			trials = append(trials, a.furtherTrials(m, t)...)
+		}
+	}
+	var takes time.Duration
+	for _, t := range trials {
+		takes += t.plan.TimeLimit + besidesLoad
+	}
+	options := batchOptions{out: o.out, jobs: 1, runs: len(trials)}
+	fmt.Fprintf(a.stderr, "%s, about %s\n", harness.Counted(options.runs, "run"), harness.HowLong(takes))
+	var now trial
 	next := func() (job, bool) {
-		if made == options.runs || refused != nil {
+		if len(trials) == 0 || refused != nil {
 			return job{}, false
 		}
-		t, run := targets[made%len(targets)], made/len(targets)
-		made++
-		name := fmt.Sprintf("%s, run %d of %d", t.Target, run+1, m.runs)
-		of[name] = t
-		return job{name, m.plan(t.Target, run)}, true
+		now, trials = trials[0], trials[1:]
+		return now.job, true
 	}
 	// what ctx cuts short is told by the exit code
 	_ = a.batch(ctx, options, next, func(e jobResult) {
-		if e.exit == ExitUsage {
+		if e.exit == ExitUsage && !now.optional {
 			refused = advice.Refuse("%v", e.err)
 		}
 		if refused != nil || e.results.Interrupted {
@@ -219,7 +257,7 @@ func (a *app) compareRuns(ctx context.Context, targets []*report.Compared, m com
 		if err = cmp.Or(e.err, err); err != nil {
 			in.Results.Error = err.Error()
 		}
-		of[e.name].Add(in)
+		now.add(in)
 	})
 	return refused
 }

@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -167,4 +168,13 @@ func (s Strike) Struck() bool {
 // Overlaps reports whether the strike was on at some moment of [from, to].
 func (s Strike) Overlaps(from, to time.Duration) bool {
 	return s.Struck() && s.Began <= to && (s.End == 0 || s.End >= from)
+}
+
+// OnlyReads reports whether the operation is a read, or a transaction of reads.
+func (p *Pair) OnlyReads() bool {
+	steps, isList := p.Input.([]any)
+	if p.F != "txn" || !isList {
+		return p.F == "read" || p.F == "contains"
+	}
+	return !slices.ContainsFunc(steps, func(step any) bool { m, _ := MicroOpOf(step); return !m.Reads() })
 }

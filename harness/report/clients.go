@@ -31,7 +31,10 @@ type placed struct {
 	Text string
 }
 
-type rectangle struct{ X, Y, W, H string }
+type rectangle struct {
+	X, Y, W, H string
+	Dashed     bool // the fault cut links in one direction
+}
 
 // Sizes of the picture. The horizontal axis has cells, each with the worst that the client had in it.
 const (
@@ -160,7 +163,7 @@ func (p *clientsPicture) frame(in Input, node string, top int, end time.Duration
 	for _, f := range struckFaults(in.Results.Faults) {
 		if to := healed(f, milliseconds(end)); f.StartMS < to && slices.Contains(f.Nodes, node) {
 			p.Faults = append(p.Faults, rectangle{num(f.StartMS * scale), fmt.Sprint(top - 1), num((to - f.StartMS) * scale),
-				fmt.Sprint(p.Height - top + 1)})
+				fmt.Sprint(p.Height - top + 1), false})
 		}
 	}
 }
@@ -251,7 +254,7 @@ func heatmapOf(in Input) *heatmap {
 	for _, f := range struckFaults(in.Results.Faults) {
 		if to := healed(f, end); f.StartMS < to {
 			h.Bands = append(h.Bands, rectangle{num(f.StartMS / end * heatColumns), "0", num((to - f.StartMS) / end * heatColumns),
-				fmt.Sprint(heatRows)})
+				fmt.Sprint(heatRows), false})
 		}
 	}
 	return h

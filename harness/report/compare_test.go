@@ -92,7 +92,7 @@ func TestReadsAndWritesAreApart(t *testing.T) {
 		t.Errorf("%v %v, %v %v", *target.Reads.NoAnswer, *target.Reads.Failed, *target.Writes.NoAnswer, *target.Writes.Failed)
 	}
 	text, err := json.Marshal(target)
-	if err != nil || !strings.Contains(string(text), `"reads":{"no_answer":0,"failed":0},"writes":{"no_answer":0.`) {
+	if err != nil || !strings.Contains(string(text), `"reads":{"no_answer":0,"failed":0,"answered":{"hit":1,"others":1}`) {
 		t.Errorf("%s, %v", text, err)
 	}
 }

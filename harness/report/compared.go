@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -36,8 +37,13 @@ type Compared struct {
 	Errors       []string          `json:"errors,omitempty"`               // why runs failed
 	Versions     map[string]string `json:"versions,omitempty"`
 	Folders      []string          `json:"folders"`
+	Shown        string            `json:"shown,omitempty"` // the folder of the run that the picture is of
+	BrokePromise bool              `json:"broke_promise"`   // if not, what went wrong is as documented
+	// CouldBeBad is the share of runs that could still be bad, with 95 % confidence, if none of these was.
+	CouldBeBad float64 `json:"could_be_bad,omitempty"`
+	Cost
 
-	kinds  [2]tally     // of the reads, and of the writes
+	kinds  [2][2]tally  // of the reads and of the writes: on the side that was cut off, and on the other
 	silent [2][]float64 // the shares of each run, the same
 	wrong  []float64    // of each run
 	writes []float64    // the median latency in each run
@@ -49,6 +55,9 @@ type Compared struct {
 type Calls struct {
 	NoAnswer *float64 `json:"no_answer"` // share of the clients' time
 	Failed   *float64 `json:"failed"`    // share of the calls: less than of the time, as a client that waits makes no other call
+	// The shares of the time on each side with an answer, and with a wrong one.
+	Answered harness.Sides `json:"answered"`
+	Wrong    harness.Sides `json:"wrong"`
 }
 
 // tally adds up what happened to calls.
@@ -57,15 +66,18 @@ type tally struct {
 	made, failed int
 }
 
-func (t *tally) add(o tally) {
-	for i := range t.time {
-		t.time[i] += o.time[i]
+func sum(all ...tally) (t tally) {
+	for _, o := range all {
+		for i := range t.time {
+			t.time[i] += o.time[i]
+		}
+		t.made, t.failed = t.made+o.made, t.failed+o.failed
 	}
-	t.made, t.failed = t.made+o.made, t.failed+o.failed
+	return t
 }
 
 // share returns the share of the time with such an answer, or nil if there was no time.
-func (t *tally) share(a harness.Answer) *float64 {
+func (t tally) share(a harness.Answer) *float64 {
 	all := t.time[harness.NoAnswer] + t.time[harness.RightAnswer] + t.time[harness.WrongAnswer]
 	if all == 0 {
 		return nil
@@ -73,8 +85,19 @@ func (t *tally) share(a harness.Answer) *float64 {
 	return new(float64(t.time[a]) / float64(all))
 }
 
-func (t *tally) calls() Calls {
-	c := Calls{NoAnswer: t.share(harness.NoAnswer)}
+func (t tally) answered() *float64 {
+	if silent := t.share(harness.NoAnswer); silent != nil {
+		return new(1 - *silent)
+	}
+	return nil
+}
+
+func callsOf(sides [2]tally) Calls {
+	t := sum(sides[:]...)
+	c := Calls{
+		NoAnswer: t.share(harness.NoAnswer), Answered: harness.Sides{Hit: sides[0].answered(), Others: sides[1].answered()},
+		Wrong: harness.Sides{Hit: sides[0].share(harness.WrongAnswer), Others: sides[1].share(harness.WrongAnswer)},
+	}
 	if t.made > 0 {
 		c.Failed = new(float64(t.failed) / float64(t.made))
 	}
@@ -91,33 +114,34 @@ func (c *Compared) Add(in Input) {
 		return
 	}
 	kinds := during(in, struckFaults(r.Faults)[0])
-	both := kinds[0]
-	both.add(kinds[1])
+	both := sum(slices.Concat(kinds[0][:], kinds[1][:])...)
 	for i := range kinds {
-		c.kinds[i].add(kinds[i])
-		c.silent[i] = append(c.silent[i], value(kinds[i].share(harness.NoAnswer)))
+		c.kinds[i] = [2]tally{sum(c.kinds[i][0], kinds[i][0]), sum(c.kinds[i][1], kinds[i][1])}
+		c.silent[i] = append(c.silent[i], value(sum(kinds[i][:]...).share(harness.NoAnswer)))
 	}
-	c.wrong, c.writes = append(c.wrong, value(both.share(harness.WrongAnswer))), append(c.writes, writeMedian(in))
-	all := c.kinds[0]
-	all.add(c.kinds[1])
+	c.wrong, c.writes = append(c.wrong, value(both.share(harness.WrongAnswer))), append(c.writes, latency(in, 1, 0.5))
+	all := sum(slices.Concat(c.kinds[0][:], c.kinds[1][:])...)
 	c.NoAnswer, c.Wrong, c.WriteP50 = all.share(harness.NoAnswer), all.share(harness.WrongAnswer), median(c.writes)
-	c.Reads, c.Writes = c.kinds[0].calls(), c.kinds[1].calls()
+	c.Reads, c.Writes = callsOf(c.kinds[0]), callsOf(c.kinds[1])
 	c.runs = append(c.runs, in)
 	c.Runs = len(c.runs)
 	if len(r.Findings) > 0 {
 		c.BadRuns++
+		c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
 	}
 	if r.Verdict == harness.Unknown {
 		c.Hollow = append(c.Hollow, sentence(r.Reason))
 	}
-	c.countLost(r)
+	c.countLost(in)
 	c.meets(r)
 }
 
+func promised(f harness.Finding) bool { return f.Promised }
+
 // countLost adds the lost writes of a run, and those that were acknowledged.
-func (c *Compared) countLost(r harness.Results) {
+func (c *Compared) countLost(in Input) {
 	lost := 0
-	for _, f := range r.Findings {
+	for _, f := range in.Results.Findings {
 		if f.Breaks([]harness.Guarantee{harness.Durable}) != "" {
 			lost += f.Count
 			c.AtLeast = c.AtLeast || f.AtLeast
@@ -127,9 +151,9 @@ func (c *Compared) countLost(r harness.Results) {
 		c.LostWrites++
 	}
 	c.Lost += lost
-	for kind, n := range r.Kinds {
-		if kind != "read" {
-			c.Acknowledged += n.OK
+	for i := range in.History.Pairs {
+		if p := &in.History.Pairs[i]; p.Outcome == history.OK && !p.OnlyReads() && p.F != "dequeue" {
+			c.Acknowledged++
 		}
 	}
 }
@@ -157,18 +181,23 @@ func (c *Compared) choose() {
 	for i := range order {
 		order[i] = i
 	}
+	broke := func(run int) int { return min(slices.IndexFunc(c.runs[run].Results.Findings, promised), 0) }
 	slices.SortStableFunc(order, func(a, b int) int {
-		return cmp.Or(cmp.Compare(len(c.runs[a].Results.Findings), len(c.runs[b].Results.Findings)),
+		return cmp.Or(broke(a)-broke(b), cmp.Compare(len(c.runs[a].Results.Findings), len(c.runs[b].Results.Findings)),
 			cmp.Compare(c.wrong[a], c.wrong[b]), cmp.Compare(c.silent[1][a], c.silent[1][b]))
 	})
 	switch {
 	case c.Runs == 0:
 	case c.BadRuns > 0:
 		c.shown = c.runs[order[c.Runs-1]]
-		f := c.shown.Results.Findings[0]
+		f := c.shown.Results.Findings[max(slices.IndexFunc(c.shown.Results.Findings, promised), 0)]
 		c.Finding = cmp.Or(upper(sentence(f.Summary)), clean(f.Name, 60))
 	default:
 		c.shown = c.runs[order[c.Runs/2]]
+	}
+	c.Shown = c.shown.Folder
+	if sure := c.Runs - len(c.Hollow); c.BadRuns == 0 && sure > 0 {
+		c.CouldBeBad = 1 - math.Pow(0.05, 1/float64(sure))
 	}
 	if c.Lost > 0 {
 		c.Finding = fmt.Sprintf("%s of %s acknowledged writes were lost", c.lostText(), harness.Number(c.Acknowledged))
@@ -190,17 +219,23 @@ func (c *Compared) story() string {
 	case c.Runs == 0:
 		return "No run ended"
 	case c.Lost > 0:
-		return fmt.Sprintf("%s, in %d of %s", c.Finding, c.LostWrites, harness.Counted(c.Runs, "run"))
+		text := fmt.Sprintf("%s, in %d of %s", c.Finding, c.LostWrites, harness.Counted(c.Runs, "run"))
+		if c.LostOverMS > 0 {
+			text += ", over up to " + span(c.LostOverMS)
+		}
+		return text
 	case c.BadRuns > 0:
 		return fmt.Sprintf("Wrong answers in %s. The worst: %s", runs, c.Finding)
 	case len(c.Hollow) == c.Runs:
 		return "No run proves anything"
 	}
-	return "No wrong answer in " + harness.Counted(c.Runs-len(c.Hollow), "run")
+	return "No wrong answer in " + harness.Counted(c.Runs-len(c.Hollow), "run") +
+		". Up to " + harness.Percent(c.CouldBeBad) + " of runs could still have one"
 }
 
 // notes says what else there is to know: in short what failed, and which targets are alike.
-func (c *Compared) notes() (notes []string) {
+func (c *Compared) notes() []string {
+	notes := c.trials()
 	if n := len(c.Errors); n > 0 {
 		notes = append(notes, fmt.Sprintf("%s failed: %s", harness.Counted(n, "run"), c.Errors[0]))
 	}
@@ -208,36 +243,76 @@ func (c *Compared) notes() (notes []string) {
 		notes = append(notes, fmt.Sprintf("%s without a verdict: %s", harness.Counted(n, "run"), c.Hollow[0]))
 	}
 	if len(c.Equal) > 0 {
-		notes = append(notes, "can't be told apart from "+strings.Join(c.Equal, ", "))
+		notes = append(notes, "It can't be told apart from "+strings.Join(c.Equal, ", "))
 	}
 	return notes
 }
 
-var groupNames = [...]string{"Right answer or none", "Wrong answers", "Loses acknowledged writes", "No verdict", "Did not run"}
+// mark tells a broken promise from what is documented.
+func (c *Compared) mark() string {
+	switch {
+	case c.BrokePromise:
+		return "✗ Broken promise:"
+	case c.BadRuns > 0:
+		return "△ As documented:"
+	case len(c.Hollow) == c.Runs:
+		return "?"
+	}
+	return "✓"
+}
 
-func (c *Compared) group() int {
+// group is a heading of a comparison. The best come first.
+type group int
+
+const (
+	meetsNeeds group = iota
+	neverWrong
+	missesNeeds
+	givesWrong
+	losesWrites
+	noVerdict
+	didNotRun
+)
+
+var groupNames = [...]string{
+	"Did what you required", "Right answer or none", "Did not do what you required", "Wrong answers", "Loses acknowledged writes", "No verdict", "Did not run",
+}
+
+func (c *Compared) group(required bool) group {
 	switch {
 	case c.Runs == 0:
-		return 4
+		return didNotRun
+	case required && slices.Contains(slices.Collect(maps.Values(c.Needs)), false):
+		return missesNeeds
+	case required && len(c.Open) > 0:
+		return noVerdict
+	case required:
+		return meetsNeeds
 	case c.Lost > 0:
-		return 2
+		return losesWrites
 	case c.BadRuns > 0:
-		return 1
+		return givesWrong
 	case len(c.Hollow) == c.Runs:
-		return 3
+		return noVerdict
 	}
-	return 0
+	return neverWrong
 }
 
 // during returns what the clients' reads and writes came to during a fault.
-func during(in Input, f harness.FaultResult) (kinds [2]tally) {
+func during(in Input, f harness.FaultResult) (kinds [2][2]tally) {
+	of := func(p *history.Pair) *tally {
+		if slices.Contains(f.Nodes, p.Node) {
+			return &kinds[kindOf(p)][0]
+		}
+		return &kinds[kindOf(p)][1]
+	}
 	from, to := duration(f.StartMS), duration(healed(f, milliseconds(loadLength(in))))
 	for s := range in.Results.ClientTime(in.History, in.Info) {
-		kinds[kindOf(s.Call)].time[s.Answer] += max(min(s.To, to)-max(s.From, from), 0)
+		of(s.Call).time[s.Answer] += max(min(s.To, to)-max(s.From, from), 0)
 	}
 	for i := range in.History.Pairs {
 		if p := &in.History.Pairs[i]; p.Call >= from && p.Call < to {
-			k := &kinds[kindOf(p)]
+			k := of(p)
 			k.made++
 			if !p.Answered() {
 				k.failed++
@@ -249,22 +324,10 @@ func during(in Input, f harness.FaultResult) (kinds [2]tally) {
 
 // kindOf returns 0 for a read, and 1 for a write.
 func kindOf(p *history.Pair) int {
-	if p.F == "read" {
+	if p.OnlyReads() {
 		return 0
 	}
 	return 1
-}
-
-// writeMedian returns the median latency of the writes before the first fault.
-func writeMedian(in Input) float64 {
-	first := duration(struckFaults(in.Results.Faults)[0].StartMS)
-	var took []float64
-	for i := range in.History.Pairs {
-		if p := &in.History.Pairs[i]; kindOf(p) == 1 && p.Outcome == history.OK && p.Return < first {
-			took = append(took, milliseconds(p.Latency()))
-		}
-	}
-	return median(took)
 }
 
 // like reports whether the figures of two targets can't tell them apart.

@@ -1,18 +1,13 @@
 package report
 
 import (
-	"embed"
 	"fmt"
-	"html/template"
 	"io"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
-
-//go:embed page.html page.css compare.html night.html
-var files embed.FS
 
 // The most rows that the page shows of each list. It says how many it leaves out.
 const (
@@ -25,24 +20,7 @@ const (
 // HTML writes the report as one self-contained page. The page makes no requests and has no scripts. It stays below 2 MB,
 // however long the history is.
 func HTML(w io.Writer, in Input) error {
-	t, err := pageTemplate()
-	if err != nil {
-		return err
-	}
-	return t.Execute(w, pageOf(in))
-}
-
-// pageTemplate parses the template of the page, of which the style sheet is a part.
-func pageTemplate() (*template.Template, error) {
-	style, err := files.ReadFile("page.css")
-	if err != nil {
-		return nil, err
-	}
-	t, err := template.New("page.css").Parse("<style>\n" + string(style) + "</style>")
-	if err != nil {
-		return nil, err
-	}
-	return t.New("page.html").ParseFS(files, "page.html")
+	return pages().ExecuteTemplate(w, "page.html", pageOf(in))
 }
 
 // page is the data of the template. All texts and numbers are formatted already.

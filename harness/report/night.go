@@ -373,12 +373,5 @@ func trendOf(tallies []nights.Tally, about string, notReached bool) trendCell {
 
 // NightHTML writes the page of a night. It makes no requests and has no scripts.
 func NightHTML(w io.Writer, n nights.Night) error {
-	t, err := pageTemplate()
-	if err != nil {
-		return err
-	}
-	if t, err = t.New("night.html").ParseFS(files, "night.html"); err != nil {
-		return err
-	}
-	return t.Execute(w, nightPageOf(n))
+	return pages().ExecuteTemplate(w, "night.html", nightPageOf(n))
 }

@@ -106,6 +106,9 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 		HostConfigModifier: func(host *container.HostConfig) {
 			host.PortBindings = published
 			confine(host, "NET_ADMIN")
+			if d.Env.ClocksShift { // the agent changes the memory of processes of other users, whose orphans come here
+				host.CapAdd, host.Init = append(host.CapAdd, "SYS_PTRACE", "DAC_OVERRIDE"), new(true)
+			}
 			host.ReadonlyRootfs = true
 			host.LogConfig = boundedLog()
 			if d.backoffCanBeLimited() {
@@ -208,6 +211,9 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p Process) (id st
 		HostConfigModifier: func(host *container.HostConfig) {
 			confine(host, serverCapabilities...)
 			host.NetworkMode = container.NetworkMode("container:" + d.name(node))
+			if d.Env.ClocksShift {
+				host.PidMode = container.PidMode(host.NetworkMode)
+			}
 			host.LogConfig = boundedLog()
 			host.Memory = d.memory()
 			host.MemorySwap = host.Memory

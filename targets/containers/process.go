@@ -198,8 +198,22 @@ func (d *docker) Pressure(ctx context.Context, id string) (harness.Pressure, err
 	}, nil
 }
 
-// Execute runs a command in a container, and returns what it has written.
-func (d *docker) Execute(ctx context.Context, id string, command ...string) (string, error) {
+// signalChildren sends a signal to each living process of a name, and prints its number and its state.
+const signalChildren = `for stat in /proc/[0-9]*/stat; do
+	read -r pid name state rest <"$stat" && [ "$name" = "($0)" ] && [ "$state" != Z ] && kill -"$1" "$pid" && echo "$pid $state"
+done 2>/dev/null | sort -n`
+
+// SignalChildren uses the shell of the container.
+func (d *docker) SignalChildren(ctx context.Context, id, name, signal string) (oldest nodes.State, err error) {
+	listed, err := d.execute(ctx, id, "sh", "-c", signalChildren, name, signal)
+	var state string
+	_, none := fmt.Sscan(listed, &oldest.PID, &state)
+	oldest.Running, oldest.Paused = none == nil, state == "T"
+	return oldest, err
+}
+
+// execute runs a command in a container, and returns what it has written.
+func (d *docker) execute(ctx context.Context, id string, command ...string) (string, error) {
 	made, err := d.conn.docker.ExecCreate(ctx, id, client.ExecCreateOptions{Cmd: command, AttachStdout: true})
 	if err != nil {
 		return "", err

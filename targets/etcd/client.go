@@ -22,6 +22,7 @@ import (
 type Client struct {
 	etcd  *clientv3.Client
 	reads []clientv3.OpOption // options of reads, except those within an append
+	lease clientv3.LeaseID    // with which it last asked for a lock
 }
 
 // A client reconnects to a restarted node within half a second. gRPC's default back-off of up to two minutes would
@@ -94,11 +95,11 @@ func (c *Client) put(ctx context.Context, key, value string) (revision int64, er
 	return revision, err
 }
 
-// putIf writes a key in a transaction if the condition holds. Otherwise its error wraps harness.ErrConditionFailed.
-func (c *Client) putIf(ctx context.Context, condition clientv3.Cmp, key, value string) (revision int64, err error) {
+// doIf changes a key in a transaction if the condition holds. Otherwise its error wraps harness.ErrConditionFailed.
+func (c *Client) doIf(ctx context.Context, condition clientv3.Cmp, change clientv3.Op) (revision int64, err error) {
 	var held bool
 	err = attempt(ctx, func(ctx context.Context) error {
-		answer, err := c.etcd.Txn(ctx).If(condition).Then(clientv3.OpPut(key, value)).Commit()
+		answer, err := c.etcd.Txn(ctx).If(condition).Then(change).Commit()
 		if err == nil {
 			revision, held = answer.Header.Revision, answer.Succeeded
 		}
@@ -127,7 +128,7 @@ func (c *Client) Write(ctx context.Context, key string, value int64) (revision i
 
 // CompareAndSet sets the value to new if it is old, in one transaction. A mismatch wraps harness.ErrConditionFailed.
 func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) (revision int64, err error) {
-	return c.putIf(ctx, clientv3.Compare(clientv3.Value(key), "=", decimal(old)), key, decimal(new))
+	return c.doIf(ctx, clientv3.Compare(clientv3.Value(key), "=", decimal(old)), clientv3.OpPut(key, decimal(new)))
 }
 
 // Append adds the element to the end of the list. It reads the list and writes it back; if the list was changed in
@@ -145,7 +146,7 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 	if err != nil {
 		return 0, fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
 	}
-	return c.putIf(ctx, clientv3.Compare(clientv3.ModRevision(key), "=", written), key, string(text))
+	return c.doIf(ctx, clientv3.Compare(clientv3.ModRevision(key), "=", written), clientv3.OpPut(key, string(text)))
 }
 
 // List returns the list.

@@ -33,7 +33,7 @@ func Targets() []harness.Target {
 	return []harness.Target{
 		containers.Target{Title: "etcd", Spec: spec(), Native: true, Doc: harness.About{
 			Summary:     "linearizable reads (the default)",
-			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable},
+			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.Leases},
 			Source:      guarantees,
 			Client:      (*Client)(nil),
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
@@ -50,7 +50,7 @@ func Targets() []harness.Target {
 		}},
 		containers.Target{Title: "etcd/driver", Spec: driver, Native: true, Doc: harness.About{
 			Summary:     "clientv3 as shipped: all nodes, retries",
-			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable},
+			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.Leases},
 			Source:      guarantees,
 			Client:      (*Client)(nil),
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", OpTimeout: time.Second},
@@ -80,6 +80,7 @@ func spec(reads ...clientv3.OpOption) containers.Spec {
 		Leader:  leader,
 		Current: current,
 		Version: version,
+		Clock:   clock,
 		Remove:  remove,
 		Add:     add,
 		Listed:  listed,
@@ -93,7 +94,7 @@ func spec(reads ...clientv3.OpOption) containers.Spec {
 func Protocol() nodes.Protocol {
 	return nodes.Protocol{Name: "etcd", Port: clientPort, Client: (*Client)(nil), Spec: func(nodes.Access) nodes.Spec {
 		return nodes.Spec{
-			Ready: ready, Leader: leader, LeaderOptional: true, Dial: spec().Dial,
+			Ready: ready, Leader: leader, LeaderOptional: true, Dial: spec().Dial, Clock: clock,
 			Version: func(ctx context.Context, n *nodes.Node) (string, string, error) {
 				name, number, _ := version(ctx, n) // others than etcd may lack the request
 				return name, number, nil
@@ -211,4 +212,8 @@ func version(ctx context.Context, n *containers.Node) (name, version string, err
 		return "", "", err
 	}
 	return "etcd", answer.Version, nil
+}
+
+func clock(ctx context.Context, n *nodes.Node) (time.Time, error) {
+	return nodes.DateOf(ctx, port(n), "/version")
 }

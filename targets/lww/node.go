@@ -37,7 +37,8 @@ func (v version) newerThan(w version) bool {
 type node struct {
 	membership local.Membership
 	process    string // this process; a node that starts again is another one
-	once       bool   // the planted bug
+	now        func() time.Time
+	once       bool // the planted bug
 	client     http.Client
 
 	lock   sync.Mutex
@@ -56,6 +57,7 @@ type machine struct {
 	open   func() (io.ReadWriteCloser, error) // the file of the versions, which is read from its beginning and appended to
 	listen func(network, address string) (net.Listener, error)
 	dial   func(ctx context.Context, network, address string) (net.Conn, error)
+	now    func() time.Time
 	once   bool // see node
 }
 
@@ -74,14 +76,14 @@ func Serve(ctx context.Context, args []string, ready func(address string)) error
 	open := func() (io.ReadWriteCloser, error) {
 		return os.OpenFile(filepath.Join(member.Data, "versions"), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	}
-	return serve(ctx, member, machine{open, net.Listen, (&net.Dialer{}).DialContext, *once}, ready)
+	return serve(ctx, member, machine{open, net.Listen, (&net.Dialer{}).DialContext, time.Now, *once}, ready)
 }
 
 func serve(ctx context.Context, member local.Membership, m machine, ready func(address string)) error {
 	transport := &http.Transport{DialContext: m.dial}
 	defer transport.CloseIdleConnections()
 	n := &node{
-		membership: member, process: fmt.Sprintf("%s-%d", member.Node, time.Now().UnixNano()), once: m.once,
+		membership: member, process: fmt.Sprintf("%s-%d", member.Node, time.Now().UnixNano()), once: m.once, now: m.now,
 		values: map[string]version{}, parts: map[string][]string{},
 		client: http.Client{Transport: transport, Timeout: time.Second},
 	}
@@ -188,7 +190,7 @@ func (n *node) apply(q request) answer {
 		a.Met = found && now.Value == *q.Old
 	}
 	if q.Write != nil && a.Met {
-		n.keep(q.Key, version{*q.Write, max(n.latest+1, time.Now().UnixNano()), n.membership.Node})
+		n.keep(q.Key, version{*q.Write, max(n.latest+1, n.now().UnixNano()), n.membership.Node})
 	}
 	return a
 }

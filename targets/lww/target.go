@@ -96,7 +96,7 @@ func (t target) simulate(ctx context.Context, env harness.Env) (harness.Cluster,
 				file, err := m.Disk().Open("versions")
 				return synced{file}, err
 			}
-			return serve(ctx, member, machine{open, m.Listen, m.DialContext, t.once}, func(string) {})
+			return serve(ctx, member, machine{open, m.Listen, m.DialContext, m.WallClock, t.once}, func(string) {})
 		},
 	})
 }

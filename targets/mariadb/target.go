@@ -79,6 +79,9 @@ func spec(syncWait int) nodes.Spec {
 		},
 		Form: form, Ready: ready,
 		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return client(n), nil },
+		Clock: func(ctx context.Context, n *nodes.Node) (time.Time, error) {
+			return nodes.UnixMilli(ask(ctx, n, "SELECT FLOOR(UNIX_TIMESTAMP(SYSDATE(3)) * 1000)"))
+		},
 		Version: func(ctx context.Context, n *nodes.Node) (name, number string, err error) {
 			number, err = ask(ctx, n, "SELECT SUBSTRING_INDEX(VERSION(), '-', 1)")
 			return "mariadb", number, err

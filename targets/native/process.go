@@ -104,6 +104,16 @@ func (h *host) State(ctx context.Context, id string) (nodes.State, error) {
 	}, err
 }
 
+// SignalChildren asks the agent to send a signal.
+func (h *host) SignalChildren(ctx context.Context, id, name, signal string) (nodes.State, error) {
+	a, program, err := h.find(id)
+	if err != nil {
+		return nodes.State{}, err
+	}
+	oldest, err := a.SignalChildren(ctx, program, name, signal)
+	return nodes.State{Running: oldest.Running, Paused: oldest.Paused, PID: oldest.PID}, err
+}
+
 // CopyLog copies the log of a process, or what it wrote since its last start.
 func (h *host) CopyLog(ctx context.Context, to io.Writer, id string, since time.Time, tail int) error {
 	a, name, err := h.find(id)

@@ -30,7 +30,8 @@ type dialer func(context.Context) (net.Conn, error)
 // one.
 type Client struct {
 	dial   dialer
-	direct bool // any replica may answer reads
+	direct bool  // any replica may answer reads
+	token  int64 // of the lock that it holds; 0 if none
 
 	mu   sync.Mutex
 	conn *nats.Conn // nil before the first call

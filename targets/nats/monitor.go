@@ -5,37 +5,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net"
-	"net/http"
+	"time"
 
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // monitor sends a request to the monitoring port of a node and decodes the response.
 func monitor(ctx context.Context, n *containers.Node, path string, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://node"+path, nil)
+	_, body, err := nodes.Get(ctx, n.Port(monitorPort), path)
 	if err != nil {
 		return err
-	}
-	transport := &http.Transport{
-		DisableKeepAlives: true,
-		DialContext:       func(ctx context.Context, _, _ string) (net.Conn, error) { return n.DialPort(ctx, monitorPort) },
-	}
-	response, err := transport.RoundTrip(request)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = response.Body.Close() }()
-	const limit = 1 << 20
-	body, err := io.ReadAll(io.LimitReader(response.Body, limit))
-	if err != nil {
-		return err
-	}
-	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: %s: %s", path, response.Status, body)
 	}
 	return json.Unmarshal(body, answer)
 }
@@ -116,4 +98,10 @@ func version(ctx context.Context, n *containers.Node) (name, version string, err
 	var answer struct{ Version string }
 	err = monitor(ctx, n, "/varz", &answer)
 	return "nats-server", answer.Version, err
+}
+
+func clock(ctx context.Context, n *containers.Node) (time.Time, error) {
+	var answer struct{ Now time.Time }
+	err := monitor(ctx, n, "/varz", &answer)
+	return answer.Now, err
 }

@@ -19,7 +19,6 @@ const (
 	data        = "/data"
 	configFile  = data + "/nats.conf"
 	memory      = 512 << 20
-	nodes       = 3
 	maxReplicas = 5               // the maximum of JetStream
 	askLimit    = 2 * time.Second // for one request to one node
 )
@@ -31,9 +30,10 @@ const sources = "https://docs.nats.io/nats-concepts/jetstream https://docs.nats.
 
 // setting is the difference between the targets.
 type setting struct {
-	direct bool // any replica may answer reads
-	sync   bool // sync each write to disk before acknowledging it
-	queues bool // a stream with consumers instead of a bucket
+	direct bool          // any replica may answer reads
+	sync   bool          // sync each write to disk before acknowledging it
+	ttl    time.Duration // of every key; 0 means none
+	queues bool          // a stream with consumers instead of a bucket
 }
 
 // Targets returns the key-value store in its settings, and queues.
@@ -45,7 +45,7 @@ func Targets() []harness.Target {
 	target := func(title, summary string, s setting, plan harness.Recommendation) containers.Target {
 		return containers.Target{Title: title, Spec: s.spec(), Native: true, Doc: harness.About{
 			Summary:     summary,
-			Promises:    []harness.Guarantee{harness.LinearizableWrites, harness.MonotonicReads, harness.Durable, harness.DefiniteErrors},
+			Promises:    []harness.Guarantee{harness.LinearizableWrites, harness.MonotonicReads, harness.Durable, harness.DefiniteErrors, harness.Fencing},
 			Source:      sources,
 			Client:      (*Client)(nil),
 			Recommended: plan,
@@ -63,6 +63,11 @@ func Targets() []harness.Target {
 		target("nats-kv/sync-always", "each write is synced to disk first",
 			setting{sync: true}, harness.Recommendation{
 				Workload: "set", Nemesis: "kill:all", Duration: time.Second, Interval: longInterval, TimeLimit: longRun,
+			}),
+		target("nats-kv/ttl", "keys live for ten minutes",
+			setting{ttl: 10 * time.Minute}, harness.Recommendation{
+				Workload: "register-once", Nemesis: "clock:one:+1h + kill:majority", Rate: 200, OpTimeout: writeTimeout,
+				Duration: 3 * time.Second, Interval: longCut, TimeLimit: longRun,
 			}),
 		queues,
 	}
@@ -83,13 +88,14 @@ func (s setting) spec() containers.Spec {
 		Processes: s.processes,
 		Ports:     []int{clientPort, monitorPort},
 		Data:      data,
-		Nodes:     nodes,
+		Nodes:     3,
 		Memory:    memory,
 		Form:      s.form,
 		Ready:     s.ready,
 		Leader:    leader,
 		Current:   current,
 		Version:   version,
+		Clock:     clock,
 		Dial: func(_ context.Context, n *containers.Node) (harness.Client, error) {
 			if s.queues {
 				return &QueueClient{s.client(n), map[string]bool{}}, nil
@@ -155,8 +161,8 @@ func (s setting) makeBucket(ctx context.Context, n *containers.Node) error {
 		_, err = js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{Name: stream, Subjects: []string{subject + ">"}, Replicas: replicas})
 		return err
 	}
-	_, err = js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: bucket, Replicas: replicas, Storage: jetstream.FileStorage})
-	if err != nil || s.direct {
+	_, err = js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: bucket, Replicas: replicas, Storage: jetstream.FileStorage, TTL: s.ttl})
+	if err != nil {
 		return err
 	}
 	made, err := js.Stream(ctx, stream)
@@ -164,7 +170,7 @@ func (s setting) makeBucket(ctx context.Context, n *containers.Node) error {
 		return err
 	}
 	config := made.CachedInfo().Config
-	config.AllowDirect = false // the key-value API has no option for it
+	config.AllowDirect, config.AllowMsgTTL = s.direct, true // the key-value API has no options for these alone
 	_, err = js.UpdateStream(ctx, config)
 	return err
 }

@@ -2,26 +2,15 @@ package nodes
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/capsize-dev/capsize/harness"
 )
-
-// Executor is a [Host] that can run a command among the children of a process, as the same user.
-type Executor interface {
-	Execute(ctx context.Context, id string, command ...string) (output string, err error)
-}
 
 // child is a node of which faults hit only the processes of one name, which another process starts and restarts.
 type child struct {
 	part  // the parent
 	child string
 }
-
-// signalChildren sends a signal to each living process of a name, and prints its number and its state.
-const signalChildren = `for stat in /proc/[0-9]*/stat; do
-	read -r pid name state rest <"$stat" && [ "$name" = "($0)" ] && [ "$state" != Z ] && kill -"$1" "$pid" && echo "$pid $state"
-done 2>/dev/null | sort -n`
 
 // signal returns the state that the oldest of the processes had.
 func (c child) signal(ctx context.Context, signal string) (harness.ProcessState, error) {
@@ -30,11 +19,10 @@ func (c child) signal(ctx context.Context, signal string) (harness.ProcessState,
 		return now, err
 	}
 	err = c.act(func(h Host, parent process) error {
-		listed, err := h.(Executor).Execute(ctx, parent.id, "sh", "-c", signalChildren, c.child, signal)
-		var state string
-		if _, none := fmt.Sscan(listed, &now.PID, &state); none != nil {
-			now = harness.ProcessState{State: harness.Dead}
-		} else if state == "T" {
+		oldest, err := h.SignalChildren(ctx, parent.id, c.child, signal)
+		if now.PID = oldest.PID; !oldest.Running {
+			now.State = harness.Dead
+		} else if oldest.Paused {
 			now.State = harness.Paused
 		}
 		return err

@@ -25,16 +25,17 @@ const DefaultNodes = 5
 
 // Cluster is a running set of nodes.
 type Cluster struct {
-	id       string
-	names    []string // of the nodes
-	spec     Spec
-	env      harness.Env // see Job
-	host     Host
-	nodes    []*Node
-	network  *network
-	features map[string]string // by the agents' names for them: "", or why the kernel lacks it
-	probes   atomic.Uint64
-	led      bool // the datastore has leaders; final when the cluster has started
+	id          string
+	names       []string // of the nodes
+	spec        Spec
+	env         harness.Env // see Job
+	host        Host
+	nodes       []*Node
+	network     *network
+	features    map[string]string // by the agents' names for them: "", or why the kernel lacks it
+	cannotShift error             // why clocks cannot be shifted
+	probes      atomic.Uint64
+	led         bool // the datastore has leaders; final when the cluster has started
 
 	mu       sync.Mutex // guards versions
 	versions map[string]string
@@ -104,7 +105,7 @@ func newID() string {
 
 func (c *Cluster) start(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{
-		c.open, c.makeNodes, c.configureAgents, c.startProcesses, c.waitReady, c.askVersion, c.syncDisks,
+		c.open, c.makeNodes, c.configureAgents, c.startProcesses, c.waitReady, c.askVersion, c.syncDisks, c.prepareClocks,
 	} {
 		if err := step(ctx); err != nil {
 			return err

@@ -16,14 +16,14 @@ type Examination struct {
 	// if the kernel supports it, or else why not.
 	Network map[string]string
 	// Processes has the same for faults of processes and disks: "pause", "kill", "squeeze" (of CPU time),
-	// "memory", "fill", "wipe", "unplug".
+	// "memory", "fill", "wipe", "unplug", "clock".
 	Processes map[string]string
 }
 
 // Examine starts a node that does nothing, injects every fault into it, and removes everything again.
 func Examine(ctx context.Context, h Host, env harness.Env) (found Examination, err error) {
 	began := time.Now()
-	env.Nodes, env.DiskLimit, env.DisksForget = 1, examinedDisk, true
+	env.Nodes, env.DiskLimit, env.DisksForget, env.ClocksShift = 1, examinedDisk, true, true
 	started, err := Start(ctx, h, env, Spec{
 		Processes: func(Member) []Process { return []Process{SandboxProcess("idle", server.IdleService)} },
 		Ready:     func(context.Context, *Node) error { return nil },
@@ -59,6 +59,7 @@ func (n *Node) examine(ctx context.Context) map[string]string {
 		{"squeeze", squeeze(harness.Squeeze{CPUs: examinedCPUs})},
 		{"memory", squeeze(harness.Squeeze{Memory: examinedMemory})},
 		{"fill", []func(context.Context) error{n.FillDisk, n.FreeDisk}},
+		{"clock", []func(context.Context) error{func(context.Context) error { return n.CanShiftClock() }}}, // the start has tried it
 		{"kill", []func(context.Context) error{n.Kill, n.Restart}},
 		{"wipe", []func(context.Context) error{n.Kill, n.Wipe, n.Restart}},
 		{"unplug", []func(context.Context) error{n.Kill, forget, n.Restart}},

@@ -33,6 +33,9 @@ type Host interface {
 	End(ctx context.Context, id, signal string) error
 	Pause(ctx context.Context, id string) error
 	Resume(ctx context.Context, id string) error
+	// SignalChildren sends KILL, TERM, STOP, CONT or 0 to the descendants of a process that have a name, and returns the
+	// state that the oldest of them had.
+	SignalChildren(ctx context.Context, id, name, signal string) (State, error)
 	// Limit limits a process; the zero Squeeze restores the original limits.
 	Limit(ctx context.Context, id string, s harness.Squeeze) error
 	State(ctx context.Context, id string) (State, error)

@@ -18,11 +18,7 @@ type part struct {
 // Process returns the node as if it had only this process.
 func (n *Node) Process(name string) (harness.Node, error) {
 	var names []string
-	_, reachesChildren := n.cluster.host.(Executor)
 	for _, p := range n.cluster.spec.Processes(Member{Name: n.name, Names: n.cluster.names, Cluster: n.cluster.id}) {
-		if !reachesChildren {
-			p.Children = nil
-		}
 		switch {
 		case p.Name == name:
 			return part{n, name}, nil

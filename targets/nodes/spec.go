@@ -4,6 +4,7 @@ import (
 	"context"
 	"io/fs"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -46,6 +47,8 @@ type Spec struct {
 	Dial func(ctx context.Context, n *Node) (harness.Client, error)
 	// Version returns the name and version of the running server: "etcd", "3.6.14". It may be nil.
 	Version func(ctx context.Context, n *Node) (name, version string, err error)
+	// Clock asks the server for its time. Without it, the fault clock has no evidence.
+	Clock func(ctx context.Context, n *Node) (time.Time, error)
 	// Remove and Add remove a node from the membership and add it again by requests to the other nodes. The runtime
 	// kills the node before Remove, and starts it on an empty disk with Member.Joining set after Add. Listed returns
 	// the current members. All three are nil if the membership cannot be changed.
@@ -65,8 +68,8 @@ type Process struct {
 	FileMode fs.FileMode
 	// Runs has the programs that Command runs if it is a script, the server first. A native node needs them installed.
 	Runs []string
-	// Children has the names of programs that the process starts and restarts itself. In a container that has a shell, a
-	// fault can hit them alone.
+	// Children has the names of programs that the process starts and restarts itself. A fault can hit them alone;
+	// a container needs a shell for that.
 	Children []string
 }
 

@@ -1,7 +1,10 @@
 package postgres
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -15,8 +18,10 @@ import (
 	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
 
+const patroniPort = 8008
+
 // failover is how long the lock of a leader lasts, and some seconds for its successor to serve.
-const failover = 28 * time.Second
+const failover = 30 * time.Second
 
 // withPatroni returns the targets in which Patroni promotes a standby.
 func withPatroni() []harness.Target {
@@ -25,7 +30,7 @@ func withPatroni() []harness.Target {
 			Nemesis: "partition:leader", Duration: failover * 10 / 7, Interval: 70 * time.Second, TimeLimit: 70 * time.Second,
 		}, promises...)
 		doc.Failover = failover
-		return containers.Target{Title: title, Spec: patroni(synchronous), Doc: doc}
+		return containers.Target{Title: title, Spec: patroni(synchronous), Doc: doc, Native: true}
 	}
 	// Patroni's documentation warns that a commit which is cancelled while it waits can be read, and lost later.
 	driver := target("postgres/driver", "patroni-sync with pgx as shipped", true, harness.Nothing)
@@ -40,12 +45,25 @@ func withPatroni() []harness.Target {
 func patroni(synchronous bool) nodes.Spec {
 	spec := own.spec()
 	spec.Image, spec.Build = "capsize-patroni:17", "docker build -t capsize-patroni:17 targets/postgres  in a clone of capsize"
-	spec.Ports, spec.Data, spec.Nodes, spec.Current = []int{port}, "/data", 3, own.current
+	spec.Ports, spec.Data, spec.Nodes, spec.Current = []int{port, patroniPort}, "/data", 3, own.current
 	spec.Processes = func(m nodes.Member) []nodes.Process {
 		return []nodes.Process{{
 			Name: "patroni", User: "postgres", Command: []string{"patroni", "/tmp/patroni.yml"}, Children: []string{"postgres"},
+			Runs:  []string{"postgres", "initdb", "pg_ctl", "pg_basebackup", "pg_controldata", "pg_isready", "pg_rewind", "pg_waldump"},
 			Files: map[string]string{"/tmp/patroni.yml": patroniConfig(m, synchronous)},
 		}, etcd.Process(m)}
+	}
+	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
+		if err := own.form(ctx, c); err != nil {
+			return err
+		}
+		return c.Members()[0].Until(ctx, func(ctx context.Context, n *nodes.Node) error {
+			_, members, err := nodes.Get(ctx, n.Port(patroniPort), "/cluster")
+			if err == nil && synchronous && !bytes.Contains(members, []byte("sync_standby")) {
+				return errors.New("no standby is the synchronous one yet, so none could be promoted")
+			}
+			return cmp.Or(err, own.current(ctx, c))
+		})
 	}
 	spec.CannotWipe = "the etcd of a node does not start again without its disk"
 	return spec

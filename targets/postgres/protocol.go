@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -21,7 +22,7 @@ const port = 5432
 // Protocol is how to talk to any server that speaks the protocol of PostgreSQL. Transactions are serializable, and the
 // clients of a standby are taken to its primary. The usual user is the one that initdb makes in a native node.
 func Protocol() nodes.Protocol {
-	return nodes.Protocol{Name: "postgres", Port: port, Client: (*sqlclient.Client)(nil), Spec: func(a nodes.Access) nodes.Spec {
+	return nodes.Protocol{Name: "postgres", Port: port, Client: (*client)(nil), Spec: func(a nodes.Access) nodes.Spec {
 		a.User, a.Database = cmp.Or(a.User, "node"), cmp.Or(a.Database, "postgres")
 		spec := server{a, "SERIALIZABLE"}.spec()
 		spec.LeaderOptional = true
@@ -38,16 +39,19 @@ type server struct {
 func (s server) spec() nodes.Spec {
 	return nodes.Spec{
 		Routed: s.Port, Form: s.form, Ready: s.ready, Leader: s.leader, Version: s.version,
+		Clock: func(ctx context.Context, n *nodes.Node) (time.Time, error) {
+			return nodes.UnixMilli(s.ask(ctx, n, "SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)"))
+		},
 		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return s.client(n), nil },
 	}
 }
 
-func (s server) client(n *nodes.Node) *sqlclient.Client {
-	return &sqlclient.Client{
+func (s server) client(n *nodes.Node) *client {
+	return &client{Client: &sqlclient.Client{
 		// A standby, whose data is stale by design, refuses READ WRITE.
 		Dialect: sqlclient.Dialect{Begin: "BEGIN ISOLATION LEVEL " + s.level + ", READ WRITE", Upsert: "ON CONFLICT (k) DO UPDATE SET"},
 		Connect: func(ctx context.Context) (sqlclient.Conn, error) { return connect(ctx, n.DialLeader, s.Access) },
-	}
+	}}
 }
 
 func (s server) form(ctx context.Context, c *nodes.Cluster) error {

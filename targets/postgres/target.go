@@ -12,7 +12,6 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
 
 const (
@@ -28,7 +27,7 @@ func Targets() []harness.Target {
 	alone := func(title, level string, promise harness.Guarantee) harness.Target {
 		return containers.Target{
 			Title: title, Spec: streaming(server{own.Access, level}, 1, ""), Native: true,
-			Doc: about("one node; "+strings.ToLower(level), isolation, harness.Recommendation{Nemesis: "kill,pause", Concurrency: "6"},
+			Doc: about(strings.ToLower(level)+"; one node by default", isolation, harness.Recommendation{Nemesis: "kill,pause", Concurrency: "6"},
 				promise, harness.Linearizable),
 		}
 	}
@@ -49,7 +48,7 @@ func Targets() []harness.Target {
 
 func about(summary, source string, r harness.Recommendation, promises ...harness.Guarantee) harness.About {
 	r.Workload, r.Rate, r.OpTimeout = "list-append", 200, time.Second
-	return harness.About{Summary: summary, Source: source, Promises: promises, Client: (*sqlclient.Client)(nil), Recommended: r}
+	return harness.About{Summary: summary, Source: source, Promises: promises, Client: (*client)(nil), Recommended: r}
 }
 
 // settings are those of every server. A deadlock is found soon, because short transactions on few keys have many.

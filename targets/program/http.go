@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -26,6 +27,9 @@ func (t *target) http() nodes.Protocol {
 	p.Spec = func(a nodes.Access) nodes.Spec {
 		spec := common(a)
 		spec.Routed = a.Port
+		spec.Clock = func(ctx context.Context, n *nodes.Node) (time.Time, error) {
+			return nodes.DateOf(ctx, n.Port(a.Port), "/leader")
+		}
 		spec.Leader = func(ctx context.Context, n *nodes.Node) (string, error) {
 			w := newWeb(n, a, t.quote)
 			defer func() { _ = w.Close() }()

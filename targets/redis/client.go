@@ -16,8 +16,9 @@ import (
 // indeterminate. If the connection breaks, the next call opens a new one. Redis has no revisions, so all are 0.
 type Client struct {
 	connect func(ctx context.Context) (*line, error)
-	line    *line // nil if there is none
-	wait    int   // number of replicas that must confirm a write
+	line    *line  // nil if there is none
+	wait    int    // number of replicas that must confirm a write
+	holder  string // as whom it last asked for a lock
 
 	failover *shipped.Client // if it is not nil, it makes the calls, and what is said above does not hold
 }

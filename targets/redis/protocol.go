@@ -1,8 +1,10 @@
 package redis
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	driver "github.com/gomodule/redigo/redis"
 
@@ -21,7 +23,7 @@ func Protocol() nodes.Protocol {
 		if a.Password != "" {
 			s.auth = append(s.auth, a.Password)
 		}
-		return nodes.Spec{Routed: a.Port, Leader: s.leader, LeaderOptional: true, Ready: s.ready, Dial: s.dial, Version: s.version}
+		return nodes.Spec{Routed: a.Port, Leader: s.leader, LeaderOptional: true, Ready: s.ready, Dial: s.dial, Version: s.version, Clock: s.clock}
 	}}
 }
 
@@ -83,4 +85,14 @@ func (s server) version(ctx context.Context, n *nodes.Node) (name, number string
 		return "valkey", number, err
 	}
 	return "redis", said["redis_version"], err
+}
+
+func (s server) clock(ctx context.Context, n *nodes.Node) (time.Time, error) {
+	var seconds, micros int64
+	err := asked(ctx, n.Port(s.port), func(l *line) error {
+		told, err := driver.Values(l.Do("TIME"))
+		_, malformed := driver.Scan(told, &seconds, &micros)
+		return cmp.Or(err, malformed)
+	}, s.auth...)
+	return time.Unix(seconds, micros*1000), err
 }

@@ -95,5 +95,6 @@ func spec(s setting) containers.Spec {
 			return newClient(ctx, func(ctx context.Context) (*line, error) { return open(ctx, n.DialLeader) }, s.wait)
 		},
 		Version: server{port: redisPort}.version,
+		Clock:   server{port: redisPort}.clock,
 	}
 }

@@ -108,6 +108,12 @@ func (c *Client) run(ctx context.Context, steps func(*txn)) error {
 	return t.err
 }
 
+// Numbers makes a transaction of a statement, in which each %v stands for a value, and returns the numbers in its rows.
+func (c *Client) Numbers(ctx context.Context, format string, values ...any) (all []int64, err error) {
+	err = c.run(ctx, func(t *txn) { all = t.numbers(format, values...) })
+	return all, err
+}
+
 // runIf makes a transaction whose steps report whether its condition held.
 func (c *Client) runIf(ctx context.Context, steps func(*txn) bool) error {
 	var held bool

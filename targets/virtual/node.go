@@ -25,6 +25,7 @@ type Node struct {
 	machine *Machine // of the last start
 	disk    *Disk    // of machine while it runs, and then that of the next one
 	starts  int
+	clock   wallClock
 	paused  bool
 	resumed *sync.Cond
 	rng     *rand.Rand

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/go-zookeeper/zk"
 
@@ -16,13 +17,14 @@ import (
 // harness.ErrNotApplied; after any other error of a write the outcome is indeterminate. If the connection breaks, the
 // next call starts a new session.
 type Client struct {
-	connect   func(ctx context.Context) (*session, error)
-	session   *session // nil if there is none
+	connect   func(ctx context.Context, timeout time.Duration) (*session, error)
+	session   *session      // nil if there is none
+	timeout   time.Duration // of its sessions
 	syncReads bool
 }
 
-func newClient(ctx context.Context, connect func(context.Context) (*session, error), syncReads bool) (*Client, error) {
-	c := &Client{connect: connect, syncReads: syncReads}
+func newClient(ctx context.Context, connect func(context.Context, time.Duration) (*session, error), syncReads bool) (*Client, error) {
+	c := &Client{connect: connect, timeout: sessionTimeout, syncReads: syncReads}
 	if err := c.connected(ctx); err != nil {
 		return nil, err
 	}
@@ -39,7 +41,7 @@ func (c *Client) connected(ctx context.Context) (err error) {
 		c.session = nil
 	}
 	if c.session == nil {
-		c.session, err = c.connect(ctx)
+		c.session, err = c.connect(ctx, c.timeout)
 	}
 	return err
 }
@@ -103,13 +105,13 @@ func (c *Client) syncFirst(ctx context.Context) error {
 // read returns the content of a znode as the setting reads it. If the znode does not exist, its stat is nil.
 func (c *Client) read(ctx context.Context, path string) (data, error) {
 	if err := c.syncFirst(ctx); err != nil {
-		return data{}, unsent(err)
+		return data{}, harness.NotApplied(err)
 	}
 	found, err := c.get(ctx, path)
 	if errors.Is(err, zk.ErrNoNode) {
 		return data{}, nil
 	}
-	return found, unsent(err)
+	return found, harness.NotApplied(err)
 }
 
 // Read returns the value of the register, or found = false if it was never written.
@@ -163,11 +165,11 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 		return 0, outcome(c.create(ctx, path, bytes))
 	}
 	if err != nil {
-		return 0, unsent(err)
+		return 0, harness.NotApplied(err)
 	}
 	elements, err := decode(now.bytes)
 	if err != nil {
-		return 0, unsent(err)
+		return 0, harness.NotApplied(err)
 	}
 	bytes, _ := json.Marshal(append(elements, element))
 	revision, err = c.set(ctx, path, bytes, now.stat.Version)
@@ -192,7 +194,7 @@ func (c *Client) AddMember(ctx context.Context, key string, element int64) (revi
 		return 0, outcome(err)
 	}
 	if err := c.create(ctx, set(key), nil); err != nil && !errors.Is(err, zk.ErrNodeExists) {
-		return 0, unsent(err) // creating an empty set has no visible effect
+		return 0, harness.NotApplied(err) // creating an empty set has no visible effect
 	}
 	return 0, outcome(c.create(ctx, member, nil))
 }
@@ -200,7 +202,7 @@ func (c *Client) AddMember(ctx context.Context, key string, element int64) (revi
 // Members returns the elements of the set.
 func (c *Client) Members(ctx context.Context, key string) (elements []int64, revision int64, err error) {
 	if err := c.syncFirst(ctx); err != nil {
-		return nil, 0, unsent(err)
+		return nil, 0, harness.NotApplied(err)
 	}
 	type children struct {
 		names []string
@@ -214,7 +216,7 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 		return nil, 0, nil
 	}
 	if err != nil {
-		return nil, 0, unsent(err)
+		return nil, 0, harness.NotApplied(err)
 	}
 	for _, name := range all.names {
 		element, err := strconv.ParseInt(name, 10, 64)

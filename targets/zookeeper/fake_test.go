@@ -107,12 +107,12 @@ func client(t *testing.T, address string, syncReads bool) (*Client, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()
-	c, err := newClient(ctx, func(ctx context.Context) (*session, error) {
+	c, err := newClient(ctx, func(ctx context.Context, timeout time.Duration) (*session, error) {
 		raw, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
 		}
-		return newSession(ctx, raw)
+		return newSession(ctx, raw, timeout)
 	}, syncReads)
 	if err == nil {
 		t.Cleanup(func() { _ = c.Close() })

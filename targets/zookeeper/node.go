@@ -13,6 +13,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // The modes of a server.
@@ -33,22 +34,45 @@ func (s status) term() uint64 { return s.zxid >> 32 }
 
 // ask returns the status of a server, from the four-letter word srvr.
 func ask(ctx context.Context, n *containers.Node) (status, error) {
-	conn, err := n.DialPort(ctx, clientPort)
+	text, err := say(ctx, n, "srvr")
 	if err != nil {
 		return status{}, err
+	}
+	return parse(text)
+}
+
+// say returns the answer to a four-letter word.
+func say(ctx context.Context, n *containers.Node, word string) (string, error) {
+	conn, err := n.DialPort(ctx, clientPort)
+	if err != nil {
+		return "", err
 	}
 	defer func() { _ = conn.Close() }()
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
-	if _, err := io.WriteString(conn, "srvr"); err != nil {
-		return status{}, err
+	if _, err := io.WriteString(conn, word); err != nil {
+		return "", err
 	}
 	const enough = 64 << 10
 	text, err := io.ReadAll(io.LimitReader(conn, enough))
 	if err != nil {
-		return status{}, errors.Join(err, ctx.Err())
+		return "", errors.Join(err, ctx.Err())
 	}
-	return parse(string(text))
+	return string(text), nil
+}
+
+// clock returns when the server says that a new session was established.
+func clock(ctx context.Context, n *containers.Node) (time.Time, error) {
+	s, err := open(ctx, n, sessionTimeout)
+	if err != nil {
+		return time.Time{}, err
+	}
+	defer s.abandon()
+	text, err := say(ctx, n, "cons")
+	_, text, _ = strings.Cut(text, fmt.Sprintf("sid=%#x,", uint64(s.conn.SessionID())))
+	_, text, _ = strings.Cut(text, "est=")
+	text, _, _ = strings.Cut(text, ",")
+	return nodes.UnixMilli(text, err)
 }
 
 func parse(text string) (s status, err error) {
@@ -145,7 +169,7 @@ func current(ctx context.Context, c *containers.Cluster) error {
 
 // catchUp makes a node catch up with the leader.
 func catchUp(ctx context.Context, n *containers.Node) error {
-	s, err := open(ctx, n)
+	s, err := open(ctx, n, sessionTimeout)
 	if err != nil {
 		return err
 	}

@@ -36,11 +36,3 @@ func outcome(err error) error {
 	}
 	return fmt.Errorf("outcome unknown: %w", err)
 }
-
-// unsent wraps harness.ErrNotApplied around the error of a first step without effect, since the write was never sent.
-func unsent(err error) error {
-	if err == nil || errors.Is(err, harness.ErrNotApplied) {
-		return err
-	}
-	return fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
-}

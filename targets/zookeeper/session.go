@@ -27,26 +27,27 @@ const largest = 256 << 10
 
 // session is the driver on a single connection, which the driver cannot replace. If it breaks, the session has ended.
 type session struct {
-	conn *zk.Conn
-	link *link
+	conn  *zk.Conn
+	link  *link
+	holds bool // a lock
 }
 
 // open starts a session with a node. Its error wraps harness.ErrNotApplied, because no request was sent.
-func open(ctx context.Context, n *containers.Node) (*session, error) {
+func open(ctx context.Context, n *containers.Node, timeout time.Duration) (*session, error) {
 	raw, err := n.DialPort(ctx, clientPort)
 	if err != nil {
 		return nil, err
 	}
-	return newSession(ctx, raw)
+	return newSession(ctx, raw, timeout)
 }
 
 // newSession starts a session on a connection, and will close that.
-func newSession(ctx context.Context, raw net.Conn) (*session, error) {
+func newSession(ctx context.Context, raw net.Conn, timeout time.Duration) (*session, error) {
 	s := &session{link: &link{Conn: raw, broken: make(chan struct{})}}
 	begun := make(chan struct{})
 	begin := sync.OnceFunc(func() { close(begun) })
 	var err error
-	s.conn, _, err = zk.Connect([]string{"127.0.0.1"}, sessionTimeout,
+	s.conn, _, err = zk.Connect([]string{"127.0.0.1"}, timeout,
 		zk.WithDialer(single(s.link)), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false), zk.WithMaxBufferSize(largest),
 		zk.WithEventCallback(func(e zk.Event) {
 			if e.State == zk.StateHasSession {
@@ -84,8 +85,12 @@ func (s *session) abandon() {
 	go s.conn.Close() // takes a second if the server does not answer
 }
 
-// close ends the session and waits a moment for the server's response.
+// close ends the session and waits a moment for the server's response. One that holds a lock is left to expire.
 func (s *session) close() {
+	if s.holds {
+		s.abandon()
+		return
+	}
 	done := make(chan struct{})
 	go func() {
 		s.conn.Close()

@@ -14,7 +14,7 @@ import (
 // The documentation promises one order of the writes, and that each client sees it in that order, perhaps late. A sync
 // does not add a promise: the leader answers it without asking a majority.
 var promises = []harness.Guarantee{
-	harness.Sequential, harness.LinearizableWrites, harness.Durable, harness.DefiniteErrors,
+	harness.Sequential, harness.LinearizableWrites, harness.Durable, harness.DefiniteErrors, harness.Leases,
 }
 
 const guarantees = "https://zookeeper.apache.org/doc/r3.9.3/zookeeperInternals.html#sc_consistency"
@@ -74,9 +74,10 @@ func spec(syncReads bool) containers.Spec {
 		Leader:  leader,
 		Current: current,
 		Dial: func(ctx context.Context, n *containers.Node) (harness.Client, error) {
-			return newClient(ctx, func(ctx context.Context) (*session, error) { return open(ctx, n) }, syncReads)
+			return newClient(ctx, func(ctx context.Context, timeout time.Duration) (*session, error) { return open(ctx, n, timeout) }, syncReads)
 		},
 		Version: version,
+		Clock:   clock,
 	}
 }
 
@@ -88,7 +89,7 @@ func config(m containers.Member) string {
 	lines := []string{
 		"dataDir=/data", "clientPort=2181", "tickTime=500", "initLimit=20", "syncLimit=4",
 		"standaloneEnabled=false", "quorumListenOnAllIPs=true", "admin.enableServer=false",
-		"maxClientCnxns=0", "4lw.commands.whitelist=srvr", // all clients come from one address
+		"maxClientCnxns=0", "4lw.commands.whitelist=srvr,cons", // all clients come from one address
 	}
 	for i, name := range m.Names {
 		lines = append(lines, fmt.Sprintf("server.%d=%s:2888:3888", i+1, name))

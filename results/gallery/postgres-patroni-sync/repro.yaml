@@ -3,6 +3,6 @@ target: postgres/patroni-sync
 workload: list-append
 nodes: 3
 rate: 40
-time_limit: 40s
+time_limit: 42s
 schedule:
-  - {at: 3s, for: 28s, fault: "partition:leader"}
+  - {at: 3s, for: 30s, fault: "partition:leader"}

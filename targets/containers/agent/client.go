@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 
+	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 )
 
@@ -136,4 +137,15 @@ func (c *Client) FreeDisk(ctx context.Context, folder string) error {
 func (c *Client) DiskSpace(ctx context.Context, folder string) (int64, error) {
 	var free int64
 	return free, c.call(ctx, server.DiskSpace, folder, &free)
+}
+
+// ShiftClock shifts the wall clock of the programs in the agent's pid namespace; the zero value sets it right.
+func (c *Client) ShiftClock(ctx context.Context, by clock.Shift) error {
+	return c.call(ctx, server.ShiftClock, by, nil)
+}
+
+// WaitsByClock returns the name of one of their threads that waits until a moment of the wall clock, or "".
+func (c *Client) WaitsByClock(ctx context.Context) (thread string, err error) {
+	err = c.call(ctx, server.WaitsByClock, nil, &thread)
+	return thread, err
 }

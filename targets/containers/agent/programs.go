@@ -79,3 +79,9 @@ func (c *Client) ForgetWrites(ctx context.Context) (bytes int64, err error) {
 	err = c.call(ctx, server.ForgetWrites, nil, &bytes)
 	return bytes, err
 }
+
+// SignalChildren sends a signal to those processes of a program that have a name, and returns the state of the oldest.
+func (c *Client) SignalChildren(ctx context.Context, program, name, signal string) (oldest server.Running, err error) {
+	err = c.call(ctx, server.SignalChildren, server.Signal{Program: program, Name: name, Signal: signal}, &oldest)
+	return oldest, err
+}

@@ -7,18 +7,19 @@ import (
 
 // The commands for the programs of a node, where the agent runs them because there is no engine that does.
 const (
-	MakeProgram   = "make program"
-	StartProgram  = "start program"
-	EndProgram    = "end program"
-	PauseProgram  = "pause program"
-	ResumeProgram = "resume program"
-	LimitProgram  = "limit program"
-	ProgramState  = "program state"
-	ProgramLog    = "program log"
-	ProgramEnds   = "program ends"
-	EraseFolder   = "erase folder"
-	SyncDisk      = "sync disk"
-	ForgetWrites  = "forget writes"
+	MakeProgram    = "make program"
+	StartProgram   = "start program"
+	EndProgram     = "end program"
+	PauseProgram   = "pause program"
+	ResumeProgram  = "resume program"
+	SignalChildren = "signal children"
+	LimitProgram   = "limit program"
+	ProgramState   = "program state"
+	ProgramLog     = "program log"
+	ProgramEnds    = "program ends"
+	EraseFolder    = "erase folder"
+	SyncDisk       = "sync disk"
+	ForgetWrites   = "forget writes"
 )
 
 // Machine is what an agent needs to run the programs of its node.
@@ -46,6 +47,13 @@ type Program struct {
 type End struct {
 	Program string `json:"program"`
 	Kill    bool   `json:"kill"` // with SIGKILL instead of SIGTERM
+}
+
+// Signal asks for a signal to those processes of a program that have a name.
+type Signal struct {
+	Program string `json:"program"`
+	Name    string `json:"name"`
+	Signal  string `json:"signal"` // such as KILL; 0 sends none
 }
 
 // Running is the state of a program.

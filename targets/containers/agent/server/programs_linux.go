@@ -7,10 +7,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // programs are the programs of a node.
@@ -41,16 +45,17 @@ func newPrograms(m Machine) *programs {
 
 func (p *programs) commands() map[string]command {
 	all := map[string]command{
-		MakeProgram:   does(func(_ context.Context, what Program) (any, error) { return nil, p.add(what) }),
-		StartProgram:  does(func(_ context.Context, name string) (any, error) { return nil, p.start(name) }),
-		EndProgram:    does(func(ctx context.Context, e End) (any, error) { return nil, p.end(ctx, e) }),
-		PauseProgram:  does(func(_ context.Context, name string) (any, error) { return nil, p.pause(name, true) }),
-		ResumeProgram: does(func(_ context.Context, name string) (any, error) { return nil, p.pause(name, false) }),
-		LimitProgram:  does(func(_ context.Context, l Limit) (any, error) { return nil, p.limit(l) }),
-		ProgramState:  does(func(_ context.Context, name string) (any, error) { return p.stateOf(name) }),
-		ProgramLog:    does(func(_ context.Context, part LogPart) (any, error) { return p.read(part) }),
-		ProgramEnds:   does(func(ctx context.Context, _ struct{}) (any, error) { return p.nextEnd(ctx), nil }),
-		EraseFolder:   does(func(ctx context.Context, at string) (any, error) { return nil, Erase(ctx, []string{at}, nil) }),
+		MakeProgram:    does(func(_ context.Context, what Program) (any, error) { return nil, p.add(what) }),
+		StartProgram:   does(func(_ context.Context, name string) (any, error) { return nil, p.start(name) }),
+		EndProgram:     does(func(ctx context.Context, e End) (any, error) { return nil, p.end(ctx, e) }),
+		PauseProgram:   does(func(_ context.Context, name string) (any, error) { return nil, p.pause(name, true) }),
+		ResumeProgram:  does(func(_ context.Context, name string) (any, error) { return nil, p.pause(name, false) }),
+		SignalChildren: does(func(_ context.Context, s Signal) (any, error) { return p.signal(s) }),
+		LimitProgram:   does(func(_ context.Context, l Limit) (any, error) { return nil, p.limit(l) }),
+		ProgramState:   does(func(_ context.Context, name string) (any, error) { return p.stateOf(name) }),
+		ProgramLog:     does(func(_ context.Context, part LogPart) (any, error) { return p.read(part) }),
+		ProgramEnds:    does(func(ctx context.Context, _ struct{}) (any, error) { return p.nextEnd(ctx), nil }),
+		EraseFolder:    does(func(ctx context.Context, at string) (any, error) { return nil, Erase(ctx, []string{at}, nil) }),
 	}
 	if p.Disk != nil {
 		all[SyncDisk] = does(func(context.Context, struct{}) (any, error) { return nil, p.Disk.Sync() })
@@ -228,6 +233,26 @@ func (p *program) processes() []int {
 		}
 	}
 	return all
+}
+
+// signal returns the state that the oldest of the processes had.
+func (p *programs) signal(s Signal) (oldest Running, err error) {
+	found, unlock, err := p.find(s.Program)
+	if err != nil {
+		return oldest, err
+	}
+	defer unlock()
+	if !found.state.Running {
+		return oldest, nil
+	}
+	for _, pid := range slices.Sorted(slices.Values(found.processes())) {
+		stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+		_, state, named := strings.Cut(string(stat), " ("+s.Name+") ")
+		if named && state[0] != 'Z' && unix.Kill(pid, unix.SignalNum("SIG"+s.Signal)) == nil && !oldest.Running {
+			oldest = Running{Running: true, Paused: state[0] == 'T', PID: pid}
+		}
+	}
+	return oldest, nil
 }
 
 func (p *programs) stateOf(name string) (Running, error) {

@@ -15,6 +15,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
 )
 
 // The limits of a request. The longest command fills a disk.
@@ -119,6 +121,7 @@ func receive(conn net.Conn, token string) (r Request, err error) {
 type command func(ctx context.Context, input json.RawMessage) (json.RawMessage, error)
 
 func (a *agent) commands() map[string]command {
+	var clocks clock.Shifter
 	all := map[string]command{
 		Configure: does(func(_ context.Context, c Config) (any, error) { return nil, a.configure(c) }),
 		Apply:     does(func(_ context.Context, s State) (any, error) { return nil, a.apply(s) }),
@@ -131,6 +134,9 @@ func (a *agent) commands() map[string]command {
 		FillDisk:  does(func(ctx context.Context, folder string) (any, error) { return nil, fillDisk(ctx, folder) }),
 		FreeDisk:  does(func(_ context.Context, folder string) (any, error) { return nil, freeDisk(folder) }),
 		DiskSpace: does(func(_ context.Context, folder string) (any, error) { return diskSpace(folder) }),
+
+		ShiftClock:   does(func(_ context.Context, by clock.Shift) (any, error) { return nil, clocks.Shift(by) }),
+		WaitsByClock: does(func(context.Context, struct{}) (any, error) { return clock.Waiting(), nil }),
 	}
 	if a.programs != nil {
 		maps.Copy(all, a.programs.commands())

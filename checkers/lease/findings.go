@@ -1,0 +1,138 @@
+package lease
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// findings counts what was wrong, and has the first example of each kind.
+type findings struct {
+	split, token, stuck harness.Anomaly
+	expired             int // locks that were granted after a holder had not released them
+	err                 error
+}
+
+// note counts a wrong operation. It reports whether that is the first, of which it keeps the witness.
+func note(a *harness.Anomaly, wrong *history.Pair, others ...*history.Pair) (first bool) {
+	a.Count, a.Wrong = a.Count+1, append(a.Wrong, wrong.Index)
+	if a.Count > 1 {
+		return false
+	}
+	a.Key, a.Impossible = wrong.Key, wrong.Index
+	for _, p := range append(others, wrong) {
+		if p != nil {
+			a.Witness = append(a.Witness, *p)
+		}
+	}
+	return true
+}
+
+func who(p *history.Pair) string {
+	return strings.TrimSuffix(fmt.Sprintf("%d on %s", p.Process, p.Node), " on ")
+}
+
+// overlaps finds the processes that got a lock on which another one could still rely.
+func (f *findings) overlaps(l *lock) {
+	var longest *tenure // of those so far, the one that ends last
+	for _, t := range l.tenures {
+		switch f.split.Of++; {
+		case longest == nil:
+		case t.Return < longest.until && longest.Return < t.until:
+			if note(&f.split, t.Pair, longest.Pair, longest.release) {
+				f.split.Explanation = fmt.Sprintf("Process %s got the lock %s while process %s could rely on it for another %s. That one had it from %s, with a lease of %s.",
+					who(t.Pair), t.Key, who(longest.Pair), harness.HowLong(longest.until-t.Return), harness.At(longest.Return), harness.HowLong(lengthOf(longest.Pair)))
+				f.confirm(longest, t)
+			}
+		case longest.release == nil:
+			f.expired++
+		}
+		if longest == nil || t.until > longest.until {
+			longest = t
+		}
+	}
+}
+
+// tokens finds those that are not above one which was returned before they were asked for.
+func (f *findings) tokens(l *lock) {
+	var highest *tenure
+	returned := l.tenures
+	for _, t := range slices.SortedFunc(slices.Values(l.tenures), func(a, b *tenure) int { return cmp.Compare(a.Call, b.Call) }) {
+		for ; len(returned) > 0 && returned[0].Return < t.Call; returned = returned[1:] {
+			if highest == nil || returned[0].token > highest.token {
+				highest = returned[0]
+			}
+		}
+		if f.token.Of++; highest != nil && t.token <= highest.token && note(&f.token, t.Pair, highest.Pair) {
+			f.token.Explanation = fmt.Sprintf("Process %s got the token %d for %s, %s after process %s had got %d.",
+				who(t.Pair), t.token, t.Key, harness.HowLong(t.Call-highest.Return), who(highest.Pair), highest.token)
+			f.confirm(highest, t)
+		}
+	}
+}
+
+// refusals finds a lock that was refused for much longer than a lease, while no fault was on and nobody can have got it.
+func (f *findings) refusals(l *lock, strikes []history.Strike) {
+	var last, first *history.Pair // the last call that may have got it, and the first refusal since
+	var length time.Duration
+	unseen := l.asks
+	for _, p := range l.asks {
+		if !refused(p) {
+			continue
+		}
+		for ; len(unseen) > 0 && unseen[0].Call <= p.Return; unseen = unseen[1:] {
+			if length = max(length, lengthOf(unseen[0])); !refused(unseen[0]) && (last == nil || answeredAt(unseen[0]) > answeredAt(last)) {
+				last = unseen[0]
+			}
+		}
+		f.stuck.Of++
+		if first == nil || last != nil && first.Call < answeredAt(last) ||
+			slices.ContainsFunc(strikes, func(s history.Strike) bool { return s.Overlaps(first.Call, p.Return) }) {
+			first = p
+		}
+		if p.Call-first.Return > length+late && note(&f.stuck, p, last, first) {
+			f.stuck.Explanation = fmt.Sprintf("The lock %s was refused for %s, though a lease lasts %s. Nobody got it from %s to %s, and no fault was on.",
+				p.Key, harness.HowLong(p.Call-first.Return), harness.HowLong(length), harness.At(first.Return), harness.At(p.Call))
+		}
+	}
+}
+
+// answeredAt returns when the client stopped waiting for a call.
+func answeredAt(p *history.Pair) time.Duration {
+	if p.End < 0 {
+		return math.MaxInt64
+	}
+	return p.Return
+}
+
+// confirm asks porcupine whether two tenures fit a lock with tokens after all. Each ends at any time after its holder
+// has stopped relying on it.
+func (f *findings) confirm(tenures ...*tenure) {
+	type state struct{ holder, last *tenure }
+	model := porcupine.Model{
+		Init: func() any { return state{} },
+		Step: func(now, of, begins any) (bool, any) {
+			s, t := now.(state), of.(*tenure)
+			if begins == false {
+				return s.holder == t, state{last: t}
+			}
+			return s.holder == nil && (s.last == nil || s.last.token < t.token), state{holder: t}
+		},
+	}
+	var ops []porcupine.Operation
+	for _, t := range tenures {
+		ops = append(ops, porcupine.Operation{Input: t, Output: true, Call: int64(t.Call), Return: int64(t.Return)},
+			porcupine.Operation{Input: t, Output: false, Call: int64(t.until), Return: math.MaxInt64})
+	}
+	if porcupine.CheckOperations(model, ops) {
+		f.err = fmt.Errorf("porcupine finds no fault with the operations %d and %d", tenures[0].Index, tenures[1].Index)
+	}
+}

@@ -1,0 +1,153 @@
+// Package lease checks locks whose leases end by time.
+//
+// A history has "lease", whose value is the length in milliseconds and whose result is a token or false, and "release".
+// A process may rely on a lock from the answer until it calls release, but no longer than the length
+// after its call: the server cannot have begun to count before. All times are those of the one clock that recorded
+// the history.
+package lease
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/checkers"
+	"github.com/capsize-dev/capsize/checkers/linearizable"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// The functions of a history.
+const (
+	Acquire = "lease"
+	Release = "release"
+)
+
+// StuckLock is the anomaly of a lock that outlives its lease.
+const StuckLock = "stuck lock"
+
+const (
+	// early is the share of a lease that a holder does not rely on, because servers round and clocks drift.
+	early = 0.01
+	// late is how much longer than its lease a lock may last. A new leader begins to count anew.
+	late = 6 * time.Second
+	// enough is how many calls must have found a lock held for a valid verdict.
+	enough = 5
+)
+
+// Model returns the model for capsize check.
+func Model() checkers.Model {
+	return checkers.Model{
+		Name: "lease", Doc: "a lock per key whose lease ends by time: lease (milliseconds), which returns a token or false, and release",
+		Functions: []string{Acquire, Release}, Checker: func(harness.Budget) harness.Checker { return Checker() },
+		Accepts: func(h history.History) error { _, err := locksOf(h); return err },
+	}
+}
+
+// Checker returns the checker of harness.Leases.
+func Checker() harness.Checker { return harness.CheckerFunc("lease", harness.Leases, check) }
+
+// tenure is the time in which a process may rely on a lock.
+type tenure struct {
+	*history.Pair // the call that got it
+	token         int64
+	until         time.Duration
+	release       *history.Pair // nil if the lease ended first
+}
+
+// lock is what happened to one key.
+type lock struct {
+	asks    []*history.Pair // that did not fail, by their calls
+	tenures []*tenure       // by their answers
+}
+
+func lengthOf(ask *history.Pair) time.Duration {
+	ms, _ := ask.Input.(int64)
+	return time.Duration(ms) * time.Millisecond
+}
+
+func refused(ask *history.Pair) bool { return ask.Outcome == history.OK && ask.Output == false }
+
+func locksOf(h history.History) (map[string]*lock, error) {
+	type holder struct {
+		process int
+		key     string
+	}
+	locks, held, asked := map[string]*lock{}, map[holder]*tenure{}, map[holder]*history.Pair{}
+	for i := range h.Pairs {
+		p := &h.Pairs[i]
+		l, by := cmp.Or(locks[p.Key], &lock{}), holder{p.Process, p.Key}
+		locks[p.Key] = l
+		if p.F == Acquire {
+			asked[by] = p
+		}
+		token, got := p.Output.(int64)
+		switch {
+		case p.F == Release:
+			// One that fails after the process has asked again is about that call, and leaves the lock as it is.
+			if t := held[by]; t != nil && p.Call < t.until && (p.Outcome != history.Fail || asked[by] == t.Pair) {
+				t.release, t.until = p, p.Call
+			}
+		case p.F != Acquire || lengthOf(p) <= 0 || p.Outcome == history.OK && !got && !refused(p):
+			return nil, fmt.Errorf("operation %d is neither a release, nor a lease of some milliseconds that returns a token or false", p.Index)
+		case p.Outcome == history.OK && got:
+			held[by] = &tenure{Pair: p, token: token, until: p.Call + time.Duration((1-early)*float64(lengthOf(p)))}
+			l.tenures, l.asks = append(l.tenures, held[by]), append(l.asks, p)
+		case p.Outcome != history.Fail:
+			l.asks = append(l.asks, p)
+		}
+	}
+	if len(h.Pairs) > 0 && h.Duration() < time.Millisecond {
+		return nil, errors.New("the history has no times, so nobody knows when a lease ended")
+	}
+	for _, l := range locks {
+		slices.SortFunc(l.tenures, func(a, b *tenure) int { return cmp.Compare(a.Return, b.Return) })
+	}
+	return locks, nil
+}
+
+func check(_ context.Context, h history.History) (harness.Verdict, error) {
+	locks, err := locksOf(h)
+	if err != nil {
+		return harness.Verdict{}, err
+	}
+	found := findings{
+		split: harness.Anomaly{Name: linearizable.SplitLock, Guarantee: harness.Exclusive, Summary: "locks were granted while another process held them"},
+		token: harness.Anomaly{Name: linearizable.TokenNotIncreasing, Guarantee: harness.Fencing, Summary: "tokens were not above an earlier one"},
+		stuck: harness.Anomaly{Name: StuckLock, Guarantee: harness.Expires, Summary: "refusals came long after the last lease had ended"},
+	}
+	for _, key := range slices.Sorted(maps.Keys(locks)) {
+		found.overlaps(locks[key])
+		found.tokens(locks[key])
+		found.refusals(locks[key], h.Strikes)
+	}
+	v := found.verdict()
+	v.Ops, v.Keys = len(h.Pairs), len(locks)
+	return v, found.err
+}
+
+func (f *findings) verdict() harness.Verdict {
+	v := harness.Verdict{Weaker: map[harness.Guarantee]harness.Validity{}, Stats: map[string]any{"granted": f.split.Of, "expired": f.expired}}
+	v.Validity, v.Reason = harness.Valid, fmt.Sprintf("each of %s had one holder and a higher token, and %s ended by time",
+		harness.Counted(f.split.Of, "lease"), harness.Number(f.expired))
+	if f.stuck.Of < enough || f.expired == 0 {
+		v.Validity, v.Reason = harness.Unknown, "too few locks were asked for while they were held, and after their lease: run longer, or use fewer keys"
+	}
+	for _, a := range []harness.Anomaly{f.split, f.token, f.stuck} {
+		if v.Validity == harness.Valid || f.stuck.Of >= enough && a.Guarantee != harness.Expires {
+			v.Weaker[a.Guarantee] = harness.Valid
+		}
+		if a.Count > 0 {
+			a.Summary = fmt.Sprintf("%s of %s %s", harness.Number(a.Count), harness.Number(a.Of), a.Summary)
+			v.Weaker[a.Guarantee], v.Anomalies = harness.Invalid, append(v.Anomalies, a)
+		}
+	}
+	if len(v.Anomalies) > 0 {
+		v.Validity, v.Reason = harness.Invalid, v.Anomalies[0].Summary
+	}
+	return v
+}

@@ -1,0 +1,194 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// Cost is what else a target of a comparison costs, besides answers during the cut. Times are in milliseconds.
+type Cost struct {
+	WriteP99 float64 `json:"write_p99_ms"` // before the cut; the median of the runs
+	ReadP99  float64 `json:"read_p99_ms"`
+	// OthersWriteMS is the median of harness.FaultResult's; nil if in most runs they did not write again during the cut.
+	OthersWriteMS    *float64 `json:"others_write_ms"`
+	harness.Recovery          // after the heal; the median of the runs that measured it
+	LostOverMS       float64  `json:"lost_over_ms,omitempty"` // the longest time from the first lost write of a run to its last
+	Aborted          float64  `json:"aborted,omitempty"`      // share of all calls
+	// The rest is measured only for a use, in one more run each.
+	Rate       float64 `json:"highest_rate,omitempty"` // calls a second that were answered and not aborted, without pauses and faults
+	PowerCut   string  `json:"power_cut,omitempty"`    // what unplug:all did
+	WrongClock string  `json:"wrong_clock,omitempty"`  // what a clock that is ahead did
+}
+
+// measureCost sums up the runs.
+func (c *Compared) measureCost() {
+	var writes, reads, gaps []float64
+	var recoveries []harness.Recovery
+	aborted, calls := 0, 0
+	for _, in := range c.runs {
+		cut := struckFaults(in.Results.Faults)[0]
+		writes, reads = append(writes, latency(in, 1, 0.99)), append(reads, latency(in, 0, 0.99))
+		gaps = append(gaps, *cmp.Or(cut.OthersWriteMS, new(math.Inf(1))))
+		if cut.Recovery != (harness.Recovery{}) {
+			recoveries = append(recoveries, cut.Recovery)
+		}
+		c.LostOverMS = max(c.LostOverMS, lostOver(in))
+		aborted, calls = aborted+in.Results.Ops.Aborted, calls+in.Results.Ops.Total
+	}
+	c.WriteP99, c.ReadP99, c.Aborted = median(writes), median(reads), float64(aborted)/float64(max(calls, 1))
+	if gap := median(gaps); len(gaps) > 0 && !math.IsInf(gap, 1) {
+		c.OthersWriteMS = &gap
+	}
+	slices.SortFunc(recoveries, func(a, b harness.Recovery) int {
+		return cmp.Compare(value(a.RecoveryMS)+a.UnrecoveredMS, value(b.RecoveryMS)+b.UnrecoveredMS)
+	})
+	if len(recoveries) > 0 {
+		c.Recovery = recoveries[len(recoveries)/2]
+	}
+}
+
+// latency returns a quantile of how long the reads (0) or the writes (1) took before the first fault. The first call of
+// each client is left out, because it connects.
+func latency(in Input, kind int, quantile float64) float64 {
+	first := duration(struckFaults(in.Results.Faults)[0].StartMS)
+	var took []float64
+	connected := map[int]bool{}
+	for i := range in.History.Pairs {
+		p := &in.History.Pairs[i]
+		if connected[p.Process] && kindOf(p) == kind && p.Outcome == history.OK && p.Return < first {
+			took = append(took, milliseconds(p.Latency()))
+		}
+		connected[p.Process] = true
+	}
+	if len(took) == 0 {
+		return 0
+	}
+	slices.Sort(took)
+	return took[int(quantile*float64(len(took)))]
+}
+
+// lostOver returns the time from the first lost write of a run to the last.
+func lostOver(in Input) float64 {
+	var times []time.Duration
+	for _, f := range in.Results.Findings {
+		for _, index := range f.Wrong {
+			if p := pairAt(in.History, index); p != nil && f.Guarantee == harness.Durable && !p.Final {
+				times = append(times, p.Call)
+			}
+		}
+	}
+	if len(times) == 0 {
+		return 0
+	}
+	return milliseconds(slices.Max(times) - slices.Min(times))
+}
+
+// pairAt returns the operation with an index, or nil.
+func pairAt(h history.History, index int) *history.Pair {
+	i := sort.Search(len(h.Pairs), func(i int) bool { return h.Pairs[i].Index >= index })
+	if i == len(h.Pairs) || h.Pairs[i].Index != index {
+		return nil
+	}
+	return &h.Pairs[i]
+}
+
+// AddFlatOut adds a run without pauses and faults.
+func (c *Compared) AddFlatOut(in Input) {
+	for i := range in.History.Pairs {
+		if p := &in.History.Pairs[i]; p.Answered() && !p.Aborted && !p.Final {
+			c.Rate += 1 / loadLength(in).Seconds()
+		}
+	}
+	c.Rate = math.Round(c.Rate)
+}
+
+// AddPowerCut adds a run in which all nodes were unplugged. What was required is not about that.
+func (c *Compared) AddPowerCut(in Input) {
+	lost := func(f harness.Finding) bool {
+		return f.Breaks([]harness.Guarantee{harness.Durable, harness.StaysUp, harness.Recovers}) != ""
+	}
+	c.PowerCut = trial(in.Results, lost, "nothing was lost")
+}
+
+// AddWrongClock adds a run in which a clock was ahead. It counts against what was required.
+func (c *Compared) AddWrongClock(in Input) {
+	if c.WrongClock = trial(in.Results, func(harness.Finding) bool { return true }, "no wrong answer"); len(in.Results.Findings) > 0 {
+		c.meets(in.Results)
+	}
+}
+
+// trial says what one run showed of the findings that matter.
+func trial(r harness.Results, matters func(harness.Finding) bool, fine string) string {
+	if i := slices.IndexFunc(r.Findings, matters); i >= 0 {
+		return sentence(r.Findings[i].Summary)
+	}
+	if r.Error != "" || r.Verdict == harness.Unknown {
+		return "not known: " + Brief(r)
+	}
+	return fine
+}
+
+// figure is a number of a row, with a smaller line below it.
+type figure struct{ Label, Value, More string }
+
+func (f figure) String() string { return strings.TrimSuffix(f.Value+" ("+f.More+")", " ()") }
+
+// figures returns the columns of a row.
+func (c *Compared) figures() []figure {
+	all := []figure{
+		{"writes lost", "none", "of " + harness.Number(c.Acknowledged)},
+		{"others write again after", "the heal", ""},
+		{"normal after the heal", "–", ""},
+		{"a write takes", span(c.WriteP50), "p99 " + span(c.WriteP99)},
+	}
+	soon := func(ms float64) string {
+		if ms < 300 { // which the next call may take to come
+			return "at once"
+		}
+		return span(ms)
+	}
+	if c.Lost > 0 {
+		all[0].Value = c.lostText()
+	}
+	if checks := c.shown.Results.Checks; len(checks) > 0 && checks[0].Guarantee == harness.Leases {
+		all[0] = figure{all[0].Label, "–", ""} // locks show it in other ways
+	}
+	if c.OthersWriteMS != nil {
+		all[1].Value = soon(*c.OthersWriteMS)
+	}
+	if c.RecoveryMS != nil {
+		all[2].Value = soon(*c.RecoveryMS)
+	} else if c.UnrecoveredMS > 0 {
+		all[2].Value = ">" + span(c.UnrecoveredMS)
+	}
+	for i := range all {
+		if c.Runs == 0 {
+			all[i] = figure{all[i].Label, "–", ""}
+		}
+	}
+	return all
+}
+
+// trials returns a sentence for each further run.
+func (c *Compared) trials() (all []string) {
+	if c.WrongClock != "" {
+		all = append(all, "With a clock ahead: "+c.WrongClock)
+	}
+	if c.PowerCut != "" {
+		all = append(all, "After a power cut: "+c.PowerCut)
+	}
+	if c.Rate > 0 {
+		all = append(all, "It sustains "+harness.Number(int(c.Rate))+" calls a second here")
+	}
+	if c.Aborted > 0 {
+		all = append(all, harness.Percent(c.Aborted)+" of the calls were aborted in a conflict")
+	}
+	return all
+}

@@ -1,0 +1,142 @@
+//go:build linux && (amd64 || arm64)
+
+package clock
+
+import (
+	"bytes"
+	"debug/elf"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+)
+
+// The state in the patch has one byte that says where the values in force are, room for two sets of them, and a mark.
+// So no thread sees half a change.
+const (
+	firstSet, secondSet = 8, 32
+	markAt              = 56
+	mark                = "capsize."
+)
+
+// values returns a set of values: since when the clock drifts, the drift with 32 binary places, and the offset.
+func (s Shift) values(since time.Time) []byte {
+	set, _ := binary.Append(nil, binary.LittleEndian, [...]int64{since.UnixNano(), int64(s.Drift * (1 << 32)), int64(s.Offset)})
+	return set
+}
+
+// patch is the code that is copied, with offsets in it.
+type patch struct {
+	code     []byte
+	state    int
+	gettime  string         // the name of clock_gettime in the vDSO
+	original int            // makes the system call, unless it is replaced by a way into the vDSO's own function
+	entries  map[string]int // by the functions that they replace
+}
+
+// vdso is that of one process.
+type vdso struct {
+	memory *os.File
+	start  int64
+	image  []byte
+}
+
+// change gives a process the values, or the right time for nil.
+func change(pid int, values []byte) error {
+	v, err := open(pid)
+	if err != nil || v == nil {
+		return err
+	}
+	defer func() { _ = v.memory.Close() }()
+	state := bytes.Index(v.image, []byte(mark)) - markAt
+	switch {
+	case state < 0 && values == nil:
+		return nil
+	case state < 0:
+		return v.install(pid, values)
+	case values == nil:
+		values = Shift{}.values(time.Now())
+	}
+	other := firstSet + secondSet - v.image[state]
+	return errors.Join(v.write(state+int(other), values), v.write(state, []byte{other}))
+}
+
+// open returns nil for a process that has no vDSO, such as one that is ending.
+func open(pid int) (*vdso, error) {
+	maps, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", pid))
+	before, _, found := bytes.Cut(maps, []byte("[vdso]"))
+	if err != nil || !found {
+		return nil, err
+	}
+	var v vdso
+	var end int64
+	if _, err := fmt.Sscanf(string(before[bytes.LastIndexByte(before, '\n')+1:]), "%x-%x", &v.start, &end); err != nil {
+		return nil, err
+	}
+	if v.memory, err = os.OpenFile(fmt.Sprintf("/proc/%d/mem", pid), os.O_RDWR, 0); err != nil {
+		return nil, err
+	}
+	v.image = make([]byte, end-v.start)
+	if _, err := v.memory.ReadAt(v.image, v.start); err != nil {
+		return nil, errors.Join(err, v.memory.Close())
+	}
+	return &v, nil
+}
+
+func (v *vdso) write(at int, data []byte) error {
+	_, err := v.memory.WriteAt(data, v.start+int64(at))
+	return err
+}
+
+// install copies the patch into the vDSO, and makes the functions jump there.
+func (v *vdso) install(pid int, values []byte) error {
+	file, err := elf.NewFile(bytes.NewReader(v.image))
+	if err != nil {
+		return err
+	}
+	symbols, err := file.DynamicSymbols()
+	if err != nil {
+		return err
+	}
+	const gap = 64 // the last header of a section ends in zeros
+	p, free := newPatch(), (len(bytes.TrimRight(v.image, "\x00"))/gap+2)*gap
+	if free+len(p.code) > len(v.image) {
+		return fmt.Errorf("the vDSO of this kernel has no room for %d bytes", len(p.code))
+	}
+	copy(p.code[p.state+firstSet:], values)
+	jumps := map[int][]byte{}
+	for _, s := range symbols {
+		at := int(s.Value)
+		if entry, replaced := p.entries[s.Name]; replaced {
+			jumps[at] = append([]byte(landing), jump(at+len(landing), free+entry)...)
+		}
+		if s.Name != p.gettime {
+			continue
+		}
+		if n := movable(v.image[at:]); n > 0 {
+			copy(p.code[p.original:], slices.Concat(v.image[at:at+n], jump(free+p.original+n, at+n)))
+		}
+	}
+	return whileStopped(pid, func(counters []uint64) error { return v.redirect(free, p.code, jumps, counters) })
+}
+
+// redirect writes the code and the jumps to it, unless one of the program counters is in the middle of a jump.
+func (v *vdso) redirect(free int, code []byte, jumps map[int][]byte, counters []uint64) error {
+	for at, jump := range jumps {
+		first := uint64(v.start) + uint64(at)
+		if slices.ContainsFunc(counters, func(pc uint64) bool { return pc > first && pc < first+uint64(len(jump)) }) {
+			return errBusy
+		}
+	}
+	if err := v.write(free, code); err != nil {
+		return err
+	}
+	for at, jump := range jumps {
+		if err := v.write(at, jump); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,40 @@
+package nats
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// The values of a lock.
+const held, free = "held", "free"
+
+// Lease writes the key with a time to live if it is free, as Create of the key-value API does. The token is the revision.
+// It needs NATS 2.11.
+func (c *Client) Lease(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) {
+	c.token = 0
+	was, err := c.get(ctx, key)
+	if err != nil || string(was.data) == held {
+		return 0, false, harness.NotApplied(err)
+	}
+	c.token, err = c.put(ctx, key, held, jetstream.WithExpectLastSequencePerSubject(was.revision), jetstream.WithMsgTTL(length))
+	if errors.Is(err, harness.ErrConditionFailed) {
+		return 0, false, nil
+	}
+	return c.token, err == nil, err
+}
+
+// EndLease frees the key if it still has the revision that this client wrote.
+func (c *Client) EndLease(ctx context.Context, key string) error {
+	if c.token == 0 {
+		_, err := c.get(ctx, key)
+		return cmp.Or(harness.NotApplied(err), harness.ErrConditionFailed)
+	}
+	_, err := c.putIfUnchanged(ctx, key, free, entry{revision: uint64(c.token)})
+	return err
+}

@@ -1,0 +1,76 @@
+package nodes
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
+)
+
+// prepareClocks shifts every clock by next to nothing and back. That shows whether it can be done, and stops each
+// process now instead of during a fault.
+func (c *Cluster) prepareClocks(ctx context.Context) error {
+	if !c.env.ClocksShift {
+		c.cannotShift = errors.New("the cluster was not started for a fault that shifts its clocks")
+		return nil
+	}
+	if err := inParallel(c.nodes, func(n *Node) error {
+		return errors.Join(n.place.Agent.ShiftClock(ctx, clock.Shift{Offset: 1}), n.place.Agent.ShiftClock(ctx, clock.Shift{}))
+	}); err != nil {
+		first, _, _ := strings.Cut(err.Error(), "\n")
+		c.cannotShift = advice.Error{Err: fmt.Errorf("clocks cannot be shifted here: %s", first),
+			Do: "use a kernel with kernel.yama.ptrace_scope below 3, and without proc_mem.force_override"}
+	}
+	return nil
+}
+
+// CanShiftClock returns an error if the clock of the node cannot be shifted.
+func (n *Node) CanShiftClock() error { return n.cluster.cannotShift }
+
+// ShiftClock shifts the wall clock of the node's programs.
+func (n *Node) ShiftClock(ctx context.Context, by harness.ClockShift) error {
+	if err := n.CanShiftClock(); err != nil {
+		return err
+	}
+	if thread, _ := n.place.Agent.WaitsByClock(ctx); thread != "" { // if the agent is gone, the next call says so
+		n.cluster.env.Event(harness.Event{Kind: harness.WaitsByClock, Node: n.name, Text: printable(thread)})
+	}
+	return n.place.Agent.ShiftClock(ctx, clock.Shift(by))
+}
+
+// ClockError asks the server for its time with Spec.Clock.
+func (n *Node) ClockError(ctx context.Context) (ahead, within time.Duration, err error) {
+	if n.cluster.spec.Clock == nil {
+		return 0, 0, errors.New("its protocol has no way to ask")
+	}
+	asked := time.Now()
+	told, err := n.cluster.spec.Clock(ctx, n)
+	took, unit := time.Since(asked), time.Millisecond
+	if told.Nanosecond() == 0 {
+		unit = time.Second
+	}
+	return told.Sub(asked) + (unit-took)/2, (unit + took) / 2, err
+}
+
+// DateOf returns the time in the header Date of the answer to [Get], for Spec.Clock.
+func DateOf(ctx context.Context, dial Dialer, path string) (time.Time, error) {
+	header, _, err := Get(ctx, dial, path)
+	if header == nil {
+		return time.Time{}, err
+	}
+	return http.ParseTime(header.Get("Date"))
+}
+
+// UnixMilli returns the time of an answer that is a number of milliseconds, for Spec.Clock.
+func UnixMilli(answer string, err error) (time.Time, error) {
+	ms, malformed := strconv.ParseInt(answer, 10, 64)
+	return time.UnixMilli(ms), cmp.Or(err, malformed)
+}

@@ -1,0 +1,31 @@
+package redis
+
+import (
+	"context"
+	"crypto/rand"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// The lock of Redis' documentation for one instance, with a counter for the tokens.
+const (
+	takeLock    = `return redis.call('set', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) and redis.call('incr', KEYS[2])`
+	releaseLock = `return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('del', KEYS[1])`
+)
+
+// Lease sets the key with a time to live, unless it exists.
+func (c *Client) Lease(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) {
+	c.holder = rand.Text()
+	token, acquired, _, err = number(c.write(ctx, "EVAL", takeLock, 2, "lock:"+key, "token:"+key, c.holder, length.Milliseconds()))
+	return token, acquired, err
+}
+
+// EndLease deletes the key if this client has set it.
+func (c *Client) EndLease(ctx context.Context, key string) error {
+	reply, err := c.write(ctx, "EVAL", releaseLock, 1, "lock:"+key, c.holder)
+	if err == nil && reply == nil {
+		return harness.ErrConditionFailed
+	}
+	return err
+}

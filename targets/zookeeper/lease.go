@@ -1,0 +1,53 @@
+package zookeeper
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// Lease creates an ephemeral znode, unless it exists. The token is its zxid, and the lease is the session, on which a
+// client relies for two thirds of its timeout.
+func (c *Client) Lease(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) {
+	if timeout := length * 3 / 2; c.timeout != timeout || c.session != nil && c.session.holds {
+		_ = c.Close()
+		c.timeout = timeout
+	}
+	_, err = try(ctx, c, func(conn *zk.Conn) (string, error) {
+		return conn.Create(lock(key), nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
+	})
+	if errors.Is(err, zk.ErrNodeExists) {
+		return 0, false, nil
+	} else if err != nil {
+		return 0, false, outcome(err)
+	}
+	c.session.holds = true
+	holder := c.session.conn.SessionID()
+	made, err := c.get(ctx, lock(key))
+	if err != nil || made.stat.EphemeralOwner != holder {
+		return 0, false, fmt.Errorf("the lock was taken, but its token is not known: %v", err) // %v: it had an effect
+	}
+	return made.stat.Czxid, true, nil
+}
+
+// EndLease deletes the znode. That is the client's own as long as the session lasts.
+func (c *Client) EndLease(ctx context.Context, key string) error {
+	if err := c.connected(ctx); err != nil {
+		return err
+	}
+	if !c.session.holds {
+		_, err := call(ctx, c.session, func(conn *zk.Conn) (string, error) { return conn.Sync("/") })
+		return cmp.Or(harness.NotApplied(err), harness.ErrConditionFailed)
+	}
+	_, err := call(ctx, c.session, func(conn *zk.Conn) (any, error) { return nil, conn.Delete(lock(key), -1) })
+	c.session.holds = err != nil
+	return outcome(err)
+}
+
+func lock(key string) string { return "/lock-" + key }
