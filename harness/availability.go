@@ -45,7 +45,7 @@ type Span struct {
 // its client, and the last one the time until the load ends. A client is a process number modulo the number of clients;
 // if that is not known, as for a history from elsewhere, there are no spans. The final reads do not count.
 func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
-	end, wrong := loadEnd(h, info), res.wrong()
+	end, wrong := loadEnd(h, info), res.WrongOps()
 	return func(yield func(Span) bool) {
 		next := make(map[int]time.Duration) // when the next call of a client begins
 		for i := range slices.Backward(h.Pairs) {
@@ -277,13 +277,16 @@ func longer(a, b Recovery) Recovery {
 	return b
 }
 
-// wrong returns the Index of each operation that a finding proves wrong: all of them if the check names them, and
-// otherwise the one that its example marks.
-func (res *Results) wrong() map[int]bool {
+// WrongOps returns the Index of each operation that a finding proves wrong: all of them if the check names them, and
+// otherwise those that its example and its proofs mark.
+func (res *Results) WrongOps() map[int]bool {
 	wrong := map[int]bool{}
 	for _, f := range res.Findings {
-		if len(f.Wrong) == 0 && len(f.Ops) > 0 { // a crash has no operations
+		if len(f.Wrong) == 0 && len(f.Ops) > 0 && f.Impossible >= 0 { // a crash has no operations
 			wrong[f.Impossible] = true
+		}
+		for _, p := range f.Proofs {
+			wrong[p.Wrong] = true
 		}
 		for _, i := range f.Wrong {
 			wrong[i] = true

@@ -49,7 +49,8 @@ const (
 // UnmarshalText refuses a word that is no kind of event.
 func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
-	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed:
+	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
+		WaitsByClock:
 		return nil
 	}
 	return fmt.Errorf("there is no kind of event %q", text)

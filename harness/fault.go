@@ -26,9 +26,10 @@ type Preparer interface{ Prepare(*Env) }
 
 // Injection describes a fault that is in effect, and how to heal it.
 type Injection struct {
-	Nodes  []string   // the affected nodes
-	Sides  [][]string // of a partition: the groups of nodes that cannot reach each other; otherwise nil
-	Detail string     // in a few words: "n1 n2 | n3 n4 n5"
+	Nodes  []string    // the affected nodes
+	Sides  [][]string  // of a partition: the groups of nodes that cannot reach each other; otherwise nil
+	OneWay [][2]string // from and to of each link that is cut while the way back is open
+	Detail string      // in a few words: "n1 n2 | n3 n4 n5"
 	// MayEnd is true if the fault takes away something without which a process may end, such as its disk or memory.
 	// Such an end is not held against the system.
 	MayEnd bool

@@ -13,7 +13,7 @@ func findingOf(a Anomaly, check Check, strikes []history.Strike) Finding {
 	res := Finding{
 		Name: a.Name, Guarantee: cmp.Or(a.Guarantee, check.Guarantee), Also: a.Also, Check: check.Name, Key: a.Key,
 		Summary: a.Summary, Explanation: a.Explanation, Count: max(a.Count, 1), AtLeast: a.AtLeast, Of: a.Of,
-		Wrong: a.Wrong, StaleMS: milliseconds(a.Staleness), Impossible: a.Impossible, Ops: []OpResult{}, Faults: []int{},
+		Wrong: a.Wrong, StaleMS: milliseconds(a.Staleness), Impossible: a.Impossible, Proofs: keptProofs(a.Proofs),
 	}
 	if res.Summary == "" {
 		res.Summary = a.Name
@@ -21,7 +21,13 @@ func findingOf(a Anomaly, check Check, strikes []history.Strike) Finding {
 			res.Summary = fmt.Sprintf("%s, %d times", a.Name, res.Count)
 		}
 	}
-	witness := slices.Clone(a.Witness)
+	res.show(slices.Clone(a.Witness), strikes)
+	return res
+}
+
+// show makes some operations the example.
+func (f *Finding) show(witness []history.Pair, strikes []history.Strike) {
+	f.Ops, f.Faults, f.Events = []OpResult{}, []int{}, nil
 	slices.SortFunc(witness, func(p, q history.Pair) int { return p.Index - q.Index })
 	var from, to time.Duration
 	for i, p := range witness {
@@ -32,23 +38,19 @@ func findingOf(a Anomaly, check Check, strikes []history.Strike) Finding {
 		if p.Returned() {
 			to = max(to, p.Return)
 		}
-		res.Ops = append(res.Ops, OpResultOf(p))
+		f.Ops = append(f.Ops, OpResultOf(p))
 	}
 	if len(witness) > 0 {
-		res.during(strikes, from, to)
+		f.during(strikes, from, to)
 	}
-	return res
 }
 
-// attach adds to each finding what happened to the nodes around its operations: changes of leader, starts and ends of
+// attach adds what happened to the nodes around the example: changes of leader, starts and ends of
 // processes, and pauses of capsize itself.
-func (res *Results) attach(events []Event) {
-	for i := range res.Findings {
-		f := &res.Findings[i]
-		for _, e := range events {
-			if at := milliseconds(e.At); e.Kind != Noticed && len(f.Ops) > 0 && at >= f.Ops[0].CallMS-1000 && at <= f.end() {
-				f.Events = append(f.Events, e)
-			}
+func (f *Finding) attach(events []Event) {
+	for _, e := range events {
+		if at := milliseconds(e.At); e.Kind != Noticed && len(f.Ops) > 0 && at >= f.Ops[0].CallMS-1000 && at <= f.end() {
+			f.Events = append(f.Events, e)
 		}
 	}
 }

@@ -125,7 +125,9 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	if compared {
 		res.judgeConvergence(ctx, rec, checker, budget)
 	}
-	res.attach(rec.Events)
+	for i := range res.Findings {
+		res.Findings[i].attach(rec.Events)
+	}
 	res.Findings = append(res.Findings, crashes(rec)...)
 	res.Findings = append(res.Findings, consensus(rec)...)
 	res.busy = tooBusy(rec, res.measure(h, info))
@@ -247,7 +249,7 @@ func faultResults(h history.History) []FaultResult {
 		}
 		f := FaultResult{
 			ID: s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
-			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, // never null
+			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, OneWay: s.OneWay, // never null
 			StartMS: milliseconds(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
 			OpsOverlapping: overlapping[i],
 		}

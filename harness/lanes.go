@@ -208,7 +208,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 	started := l.events.count()
 	l.update(id, func(entry *history.Strike) {
 		entry.State, entry.Began, entry.Start = history.Injected, began, now
-		entry.Nodes, entry.Sides, entry.Detail = injection.Nodes, injection.Sides, injection.Detail
+		entry.Nodes, entry.Sides, entry.OneWay, entry.Detail = injection.Nodes, injection.Sides, injection.OneWay, injection.Detail
 		entry.MayEnd = injection.MayEnd
 	})
 	if s.Until == (Trigger{}) {

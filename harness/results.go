@@ -107,6 +107,7 @@ type Finding struct {
 	AtLeast   bool        `json:"at_least,omitempty"` // there may be more than Count
 	Of        int         `json:"of,omitempty"`       // how many operations could have been wrong in this way
 	Wrong     []int       `json:"wrong,omitempty"`    // the index in history.jsonl of each wrong operation
+	Proofs    []Proof     `json:"proofs,omitempty"`   // of the wrong operations; of MaxProofs from all over the run if there are more
 	StaleMS   float64     `json:"stale_ms,omitempty"`
 	// The rest shows one example.
 	Check       string     `json:"check"`
@@ -186,19 +187,20 @@ type Sides struct {
 
 // FaultResult is one fault that was injected, skipped, or could not be injected: see State.
 type FaultResult struct {
-	ID             int        `json:"id"`
-	Lane           int        `json:"lane"`
-	Fault          string     `json:"fault"`
-	Detail         string     `json:"detail"`
-	State          string     `json:"state"`
-	Nodes          []string   `json:"nodes"`
-	Sides          [][]string `json:"sides,omitempty"`
-	StartMS        float64    `json:"start_ms"` // when it was in place
-	EndMS          *float64   `json:"end_ms"`   // when its heal began; nil if it was never healed
-	TookEffect     bool       `json:"took_effect"`
-	Evidence       string     `json:"evidence"`
-	OpsOverlapping int        `json:"ops_overlapping"`
-	Error          string     `json:"error,omitempty"`
+	ID             int         `json:"id"`
+	Lane           int         `json:"lane"`
+	Fault          string      `json:"fault"`
+	Detail         string      `json:"detail"`
+	State          string      `json:"state"`
+	Nodes          []string    `json:"nodes"`
+	Sides          [][]string  `json:"sides,omitempty"`
+	OneWay         [][2]string `json:"one_way,omitempty"` // see [Injection]
+	StartMS        float64     `json:"start_ms"`          // when it was in place
+	EndMS          *float64    `json:"end_ms"`            // when its heal began; nil if it was never healed
+	TookEffect     bool        `json:"took_effect"`
+	Evidence       string      `json:"evidence"`
+	OpsOverlapping int         `json:"ops_overlapping"`
+	Error          string      `json:"error,omitempty"`
 	// The rest is about the time from StartMS to EndMS, and Recovery about the time after it.
 	NoAnswer       Sides `json:"no_answer"`
 	NoAnswerReads  Sides `json:"no_answer_reads"`

@@ -89,6 +89,8 @@ type Anomaly struct {
 	AtLeast bool
 	Of      int   // how many operations could have been wrong in this way; 0 if that is not known
 	Wrong   []int // the Index of each operation that was wrong in this way, as far as they are known
+	// Proofs are for the wrong operations, or for those that are [WorthProving]. A checker may leave them out.
+	Proofs []Proof
 	// Staleness is how old the oldest answer was that was wrong in this way; 0 if that is not known or makes no sense.
 	Staleness time.Duration
 	// Summary says how much was wrong in this way: "6 of 369 reads were stale, by up to 1.3 s". It may be "".

@@ -3,6 +3,7 @@ package nemesis
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -29,12 +30,23 @@ func (c cutter) inject(ctx context.Context, cluster harness.Cluster, planned cut
 	return harness.Injection{
 		Nodes:  planned.affected,
 		Sides:  planned.sides,
+		OneWay: withoutWayBack(planned.links),
 		Detail: planned.detail,
 		Heal:   func(ctx context.Context) error { return onLinks(ctx, c.undo, planned.links, c.mend) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return c.evidence(ctx, cluster, before, planned)
 		},
 	}, nil
+}
+
+// withoutWayBack returns the links whose opposite is not among them.
+func withoutWayBack(links []harness.Link) (ends [][2]string) {
+	for _, l := range links {
+		if !slices.Contains(links, harness.Link{From: l.To, To: l.From}) {
+			ends = append(ends, [2]string{l.From, l.To})
+		}
+	}
+	return ends
 }
 
 // onLinks calls do for links. verb is for the error: "cut".

@@ -45,7 +45,14 @@ func (f *findings) note(name string, wrong *step, others []*step, sentence strin
 		}
 		f.all = append(f.all, a)
 	}
-	f.all[at].Wrong = append(f.all[at].Wrong, wrong.op.Index)
+	a := &f.all[at]
+	if a.Wrong = append(a.Wrong, wrong.op.Index); harness.WorthProving(len(a.Wrong)) {
+		p := harness.Proof{Wrong: wrong.op.Index, Key: f.object.key, Explanation: words.Upper(sentence) + "."}
+		for _, s := range append(others, wrong) {
+			p.Ops = append(p.Ops, s.op.Index)
+		}
+		a.Proofs = append(a.Proofs, p)
+	}
 }
 
 // shorten leaves only some elements in the list that an operation returned. It returns false if there were no others,

@@ -13,21 +13,22 @@ import (
 type findings map[string]*finding
 
 type finding struct {
-	key     string
 	count   int
 	atLeast bool
 	breaks  []harness.Guarantee // the weakest guarantees that it breaks; nil if they follow from its name
 	proof
+	all []proof // that were made
 }
 
 // proof explains an anomaly. Transactions are indices of the pairs of the history.
 type proof struct {
+	key         string
 	explanation string
 	witness     []int32
 	impossible  int32 // the one transaction that shows the anomaly, or none
 }
 
-// add counts an anomaly. It calls prove only if size, the number of transactions in the proof, is less than before.
+// add counts an anomaly. size is the number of transactions in its proof, which is made only if it may be shown.
 func (f findings) add(name, key string, size int, prove func() proof) {
 	found := f[name]
 	if found == nil {
@@ -35,10 +36,27 @@ func (f findings) add(name, key string, size int, prove func() proof) {
 		f[name] = found
 	}
 	found.count++
-	if found.count == 1 || size < len(found.witness) {
-		found.key, found.proof = key, prove()
-		found.witness = sortedSet(found.witness)
+	smallest := found.count == 1 || size < len(found.witness)
+	if !smallest && !harness.WorthProving(found.count) {
+		return
 	}
+	p := prove()
+	p.key, p.witness = key, sortedSet(p.witness)
+	if found.all = append(found.all, p); smallest {
+		found.proof = p
+	}
+}
+
+// in names the transactions as a history does. Of a cycle, the last one counts as wrong: it should have been aborted.
+func (p proof) in(pairs []history.Pair) harness.Proof {
+	named := harness.Proof{Key: p.key, Explanation: p.explanation}
+	for _, i := range p.witness {
+		named.Wrong, named.Ops = pairs[i].Index, append(named.Ops, pairs[i].Index)
+	}
+	if p.impossible != none {
+		named.Wrong = pairs[p.impossible].Index
+	}
+	return named
 }
 
 func sortedSet(all []int32) []int32 {
@@ -68,6 +86,9 @@ func (f findings) anomalies(pairs []history.Pair) []harness.Anomaly {
 		}
 		if found.impossible != none {
 			a.Impossible = pairs[found.impossible].Index
+		}
+		for _, p := range found.all {
+			a.Proofs = append(a.Proofs, p.in(pairs))
 		}
 		all = append(all, a)
 	}

@@ -21,19 +21,19 @@ type findings struct {
 	err                 error
 }
 
-// note counts a wrong operation. It reports whether that is the first, of which it keeps the witness.
-func note(a *harness.Anomaly, wrong *history.Pair, others ...*history.Pair) (first bool) {
-	a.Count, a.Wrong = a.Count+1, append(a.Wrong, wrong.Index)
-	if a.Count > 1 {
-		return false
-	}
-	a.Key, a.Impossible = wrong.Key, wrong.Index
-	for _, p := range append(others, wrong) {
+// note counts the first of some operations as wrong. The others, which may be nil, prove it.
+func note(a *harness.Anomaly, ops []*history.Pair, format string, args ...any) {
+	a.Count, a.Wrong = a.Count+1, append(a.Wrong, ops[0].Index)
+	proof := harness.Proof{Wrong: ops[0].Index, Key: ops[0].Key, Explanation: fmt.Sprintf(format, args...)}
+	var witness []history.Pair
+	for _, p := range ops {
 		if p != nil {
-			a.Witness = append(a.Witness, *p)
+			proof.Ops, witness = append(proof.Ops, p.Index), append(witness, *p)
 		}
 	}
-	return true
+	if a.Proofs = append(a.Proofs, proof); a.Count == 1 {
+		a.Key, a.Impossible, a.Explanation, a.Witness = proof.Key, proof.Wrong, proof.Explanation, witness
+	}
 }
 
 func who(p *history.Pair) string {
@@ -47,11 +47,10 @@ func (f *findings) overlaps(l *lock) {
 		switch f.split.Of++; {
 		case longest == nil:
 		case t.Return < longest.until && longest.Return < t.until:
-			if note(&f.split, t.Pair, longest.Pair, longest.release) {
-				f.split.Explanation = fmt.Sprintf("Process %s got the lock %s while process %s could rely on it for another %s. That one had it from %s, with a lease of %s.",
-					who(t.Pair), t.Key, who(longest.Pair), harness.HowLong(longest.until-t.Return), harness.At(longest.Return), harness.HowLong(lengthOf(longest.Pair)))
-				f.confirm(longest, t)
-			}
+			note(&f.split, []*history.Pair{t.Pair, longest.Pair, longest.release},
+				"Process %s got the lock %s while process %s could rely on it for another %s. That one had it from %s, with a lease of %s.",
+				who(t.Pair), t.Key, who(longest.Pair), harness.HowLong(longest.until-t.Return), harness.At(longest.Return), harness.HowLong(lengthOf(longest.Pair)))
+			f.confirm(longest, t)
 		case longest.release == nil:
 			f.expired++
 		}
@@ -71,8 +70,8 @@ func (f *findings) tokens(l *lock) {
 				highest = returned[0]
 			}
 		}
-		if f.token.Of++; highest != nil && t.token <= highest.token && note(&f.token, t.Pair, highest.Pair) {
-			f.token.Explanation = fmt.Sprintf("Process %s got the token %d for %s, %s after process %s had got %d.",
+		if f.token.Of++; highest != nil && t.token <= highest.token {
+			note(&f.token, []*history.Pair{t.Pair, highest.Pair}, "Process %s got the token %d for %s, %s after process %s had got %d.",
 				who(t.Pair), t.token, t.Key, harness.HowLong(t.Call-highest.Return), who(highest.Pair), highest.token)
 			f.confirm(highest, t)
 		}
@@ -98,8 +97,9 @@ func (f *findings) refusals(l *lock, strikes []history.Strike) {
 			slices.ContainsFunc(strikes, func(s history.Strike) bool { return s.Overlaps(first.Call, p.Return) }) {
 			first = p
 		}
-		if p.Call-first.Return > length+late && note(&f.stuck, p, last, first) {
-			f.stuck.Explanation = fmt.Sprintf("The lock %s was refused for %s, though a lease lasts %s. Nobody got it from %s to %s, and no fault was on.",
+		if p.Call-first.Return > length+late {
+			note(&f.stuck, []*history.Pair{p, last, first},
+				"The lock %s was refused for %s, though a lease lasts %s. Nobody got it from %s to %s, and no fault was on.",
 				p.Key, harness.HowLong(p.Call-first.Return), harness.HowLong(length), harness.At(first.Return), harness.At(p.Call))
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -17,6 +18,7 @@ type flaw struct {
 	atLeast   bool          // there may be more
 	staleness time.Duration // of the oldest answer
 	example   example
+	more      []example // of other wrong operations
 }
 
 // example is a few operations that show a flaw.
@@ -44,6 +46,7 @@ type audit struct {
 	// reached is the highest revision of the last reads; linear.Never if one does not tell.
 	reached int64
 	flaws   []flaw
+	brief   bool // one example of each flaw is enough
 }
 
 func (a *audit) op(i int32) (op Operation) {
@@ -64,6 +67,11 @@ func (a *audit) failed(i int32) bool {
 func (a *audit) note(name string, wrong int32, show func() example) *flaw {
 	f := a.mention(name, wrong, show)
 	f.wrong = append(f.wrong, a.pair(wrong).Index)
+	if at := a.pair(wrong).Index; !a.brief && at != f.example.at && harness.WorthProving(len(f.wrong)) {
+		e := show()
+		e.at = at
+		f.more = append(f.more, e)
+	}
 	return f
 }
 

@@ -21,13 +21,13 @@ func (r *run) audit() {
 		}
 	}
 	if r.spec.audits() {
-		r.each(bad, func(w *worker, _, key int) { r.results[key].merge(r.auditKey(w, key)) })
+		r.each(bad, func(w *worker, _, key int) { r.results[key].merge(r.auditKey(w, key, len(bad) >= harness.MaxProofs)) })
 	}
 }
 
-func (r *run) auditKey(w *worker, key int) (found []flaw, whole bool) {
+func (r *run) auditKey(w *worker, key int, brief bool) (found []flaw, whole bool) {
 	w.read(r.keys, key, true)
-	a := audit{keys: r.keys, key: key, object: &w.object, at: w.at, texts: w.values.words}
+	a := audit{keys: r.keys, key: key, object: &w.object, at: w.at, texts: w.values.words, brief: brief}
 	if a.findLast(); r.spec.fast == registers {
 		whole = a.auditRegister()
 	} else {
@@ -66,13 +66,15 @@ func same(f flaw, audited []flaw) (best *flaw) {
 	return best
 }
 
+// candidate is an example on a key.
+type candidate struct {
+	key int
+	example
+}
+
 // findings turns the flaws of all keys into findings, one of each name, and decides the weaker guarantees.
 func (r *run) findings(ctx context.Context) {
-	type candidate struct {
-		key int
-		example
-	}
-	found, examples := map[string]*harness.Anomaly{}, map[string][]candidate{}
+	found, examples, more := map[string]*harness.Anomaly{}, map[string][]candidate{}, map[string][]candidate{}
 	for key := range r.results {
 		for _, f := range r.results[key].flaws {
 			a := found[f.name]
@@ -82,6 +84,9 @@ func (r *run) findings(ctx context.Context) {
 			}
 			a.Wrong = append(a.Wrong, f.wrong...)
 			a.AtLeast, a.Staleness = a.AtLeast || f.atLeast, max(a.Staleness, f.staleness)
+			for _, e := range f.more {
+				more[f.name] = append(more[f.name], candidate{key, e})
+			}
 			if f.example.ops != nil {
 				examples[f.name] = append(examples[f.name], candidate{key, f.example})
 			}
@@ -98,6 +103,9 @@ func (r *run) findings(ctx context.Context) {
 		for _, c := range all {
 			if c.proven || !refuted(r.spec, c.ops) {
 				r.show(ctx, a, c.key, c.example)
+				if !harness.CheckOptionsOf(ctx).VerdictOnly {
+					r.addProofs(a, slices.Concat(all, more[name]))
+				}
 				r.found = append(r.found, *a)
 				break
 			}
@@ -108,6 +116,28 @@ func (r *run) findings(ctx context.Context) {
 	}
 	r.summarize()
 	slices.SortStableFunc(r.found, func(a, b harness.Anomaly) int { return cmp.Compare(clarity(a.Name), clarity(b.Name)) })
+}
+
+// addProofs adds the proofs of the wrong operations. Like the example, each must stand a second opinion.
+func (r *run) addProofs(a *harness.Anomaly, all []candidate) {
+	all = slices.DeleteFunc(all, func(c candidate) bool {
+		_, wrong := slices.BinarySearch(a.Wrong, c.at)
+		return !wrong || c.spare
+	})
+	slices.SortStableFunc(all, func(a, b candidate) int { return a.at - b.at })
+	for _, c := range harness.Spread(all, harness.MaxProofs) {
+		if !c.proven && refuted(r.spec, c.ops) {
+			continue
+		}
+		if r.spec.fast == counters {
+			c.ops = r.withRealSums(c.key, c.ops)
+		}
+		p := harness.Proof{Wrong: c.at, Key: r.keys.keys[c.key], Explanation: words.Upper(c.sentence)}
+		for _, op := range c.ops {
+			p.Ops = append(p.Ops, op.Recorded.Index)
+		}
+		a.Proofs = append(a.Proofs, p)
+	}
 }
 
 // show completes a finding with an example.

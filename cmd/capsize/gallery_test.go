@@ -20,8 +20,6 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/targets"
-	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 )
 
 // The gallery is results/gallery. For each target and setting it has a small plan, a recorded run, and how many runs
@@ -73,7 +71,7 @@ func exhibits() []exhibit {
 		{name: "postgres-sync"},
 		{name: "postgres-patroni", shows: "lost"},
 		{name: "postgres-patroni-sync"},
-		{name: "postgres-driver", shows: "vanished"},
+		{name: "postgres-driver", shows: "stale read"},
 		{name: "mariadb", shows: "write skew"},
 		{name: "rabbitmq"},
 	}
@@ -129,13 +127,9 @@ func names(res harness.Results) []string {
 func makeGallery(t *testing.T) {
 	only := regexp.MustCompile(*galleryOnly)
 	for _, e := range exhibits() {
-		if !only.MatchString(e.name) {
-			continue
+		if only.MatchString(e.name) {
+			e.make(t)
 		}
-		if !e.rare {
-			containerstest.Need(t, targets.All()...)
-		}
-		e.make(t)
 	}
 }
 

@@ -65,7 +65,7 @@ func (a *app) merge(dirs []string, out string) error {
 			return err
 		}
 	}
-	judged := nights.Judge(state, history)
+	judged := report.GatherNight(nights.Judge(state, history), out)
 	if err := errors.Join(nights.Write(filepath.Join(out, historyFile), history), writeNight(out, judged)); err != nil {
 		return err
 	}

@@ -304,7 +304,7 @@ func (n *night) sweep() error {
 // write judges the night, and writes the page and its other forms.
 func (n *night) write() (nights.Night, error) {
 	n.written, n.state.Spent = time.Now(), n.spent()
-	judged := nights.Judge(n.state, n.history)
+	judged := report.GatherNight(nights.Judge(n.state, n.history), n.out)
 	return judged, writeNight(n.out, judged)
 }
 

@@ -80,14 +80,22 @@ func (l *statusLine) Clear() {
 
 // progress returns a function that shows how many of something are done.
 func (c *console) progress(what string) func(done, total int) {
-	line := c.newStatusLine()
+	line, began := c.newStatusLine(), time.Now()
 	return func(done, total int) {
 		if done == total {
 			line.Clear()
 			return
 		}
-		line.Show(fmt.Sprintf("%d of %d %s", done, total, what))
+		text := fmt.Sprintf("%d of %d %s", done, total, what)
+		if done > 0 {
+			text += timeLeft(time.Since(began) / time.Duration(done) * time.Duration(total-done))
+		}
+		line.Show(text)
 	}
+}
+
+func timeLeft(left time.Duration) string {
+	return " · " + harness.HowLong(left.Round(time.Second)) + " left"
 }
 
 // soFar is what the runs of a command have shown until now, in all its batches.
@@ -152,7 +160,7 @@ func (s *soFar) text(o batchOptions, now time.Time) string {
 		}
 	}
 	if known {
-		text += " · " + harness.HowLong(left.Round(time.Second)) + " left"
+		text += timeLeft(left)
 	}
 	return text
 }

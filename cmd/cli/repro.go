@@ -356,8 +356,12 @@ func (r *repetition) tell() {
 		if r.plan.Runtime == harness.VirtualRuntime {
 			runs = "" // other programs need other seeds, and more of them
 		}
-		advise(r.stdout, "  do     capsize explain %s\n         capsize shrink %s\n"+
-			"         git bisect run capsize repro %s --bisect%s\n", r.shown, name+allowing(r.plan), name+allowing(r.plan), runs)
+		name += allowing(r.plan)
+		bisect := report.BisectCommand(name + runs)
+		if allowing(r.plan) != "" { // it is the user's server that changes
+			bisect = "git bisect run sh -c " + report.Quoted("make || exit 125; capsize repro "+name+runs+" --bisect")
+		}
+		advise(r.stdout, "  do     capsize explain %s\n         capsize shrink %s\n         %s\n", r.shown, name, bisect)
 	}
 	if r.exact {
 		r.adviseSeeds()

@@ -125,6 +125,7 @@ type Strike struct {
 	State      StrikeState   `json:"state"`              // how far it got
 	Nodes      []string      `json:"nodes,omitempty"`    // the nodes it hit
 	Sides      [][]string    `json:"sides,omitempty"`    // of a partition: the groups that could not talk to each other
+	OneWay     [][2]string   `json:"one_way,omitempty"`  // from and to of each link that was cut while the way back was open
 	Detail     string        `json:"detail,omitempty"`
 	Start      time.Duration `json:"start_ns,omitempty"` // when Inject returned
 	Began      time.Duration `json:"began_ns,omitempty"` // when Inject was called: the effect may start here

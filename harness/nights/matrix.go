@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
 )
 
 // Row is a target under each of the faults.
@@ -108,4 +110,39 @@ func appendNew(names []string, name string) []string {
 		return names
 	}
 	return append(names, name)
+}
+
+// Outcome is the runs of a target in one night that ended in the same way. Those that passed are not told apart by their faults.
+type Outcome struct {
+	Target  string           `json:"target"`
+	Faults  string           `json:"faults,omitempty"`
+	Verdict harness.Validity `json:"verdict"`
+	Anomaly string           `json:"anomaly,omitempty"`
+	Runs    int              `json:"runs"`
+	Command string           `json:"command,omitempty"` // of one of them
+	Folders []string         `json:"folders,omitempty"` // of those that were kept
+}
+
+func (n *Night) outcomes(runs []Run) {
+	n.Outcomes = make([][]Outcome, len(n.Nights))
+	for _, r := range runs {
+		night := slices.Index(n.Nights, r.Night)
+		if night < 0 || r.Bug != "" || r.Refused {
+			continue
+		}
+		if r.Verdict == harness.Valid || r.Verdict == harness.Allowed {
+			r.Faults = ""
+		}
+		all := n.Outcomes[night]
+		i := slices.IndexFunc(all, func(o Outcome) bool {
+			return o.Target == r.Target && o.Faults == r.Faults && o.Verdict == r.Verdict && o.Anomaly == r.Failure.Anomaly
+		})
+		if i < 0 {
+			i, all = len(all), append(all, Outcome{Target: r.Target, Faults: r.Faults, Verdict: r.Verdict, Anomaly: r.Failure.Anomaly, Command: r.Command})
+		}
+		if all[i].Runs += r.count(); r.Folder != "" {
+			all[i].Folders = append(all[i].Folders, r.Folder)
+		}
+		n.Outcomes[night] = all
+	}
 }

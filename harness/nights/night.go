@@ -13,25 +13,26 @@ import (
 // Night is what a night found, as in nightly.json. The zero value has proved nothing.
 type Night struct {
 	State
-	Headline   string    `json:"headline"`
-	Exit       int       `json:"exit"`
-	Runs       int       `json:"runs"`       // in real time, without those that look for known bugs
-	Virtual    int       `json:"virtual"`    // in virtual time
-	NoVerdict  int       `json:"no_verdict"` // of all of them, without the few that a test in virtual time can do without
-	Slow       int       `json:"slow"`       // with a correct history, but slower than required
-	New        []Failure `json:"new"`
-	Known      []Failure `json:"known"`             // also those that became more frequent
-	Allowed    []Failure `json:"allowed,omitempty"` // went wrong, but was neither promised nor required; under any faults
-	Hidden     []Run     `json:"hidden"`            // known bugs that were no longer found: the last run of each
-	Found      int       `json:"found"`             // known bugs that were found
-	Silent     []Run     `json:"silent"`            // the last run of each cell that gave no verdict
-	Reasons    []Reason  `json:"reasons"`           // of the runs that NoVerdict counts, the most frequent first
-	NotReached []Skipped `json:"not_reached"`       // what the time was too short for
-	Late       []Run     `json:"late"`              // the last run of each cell that was slower than required
-	Refused    []Run     `json:"refused"`
-	Rows       []Row     `json:"rows"`
-	Columns    []string  `json:"columns"` // the faults, those with new failures first
-	Nights     []string  `json:"nights"`  // the last ones, of which Rows tell
+	Headline   string      `json:"headline"`
+	Exit       int         `json:"exit"`
+	Runs       int         `json:"runs"`       // in real time, without those that look for known bugs
+	Virtual    int         `json:"virtual"`    // in virtual time
+	NoVerdict  int         `json:"no_verdict"` // of all of them, without the few that a test in virtual time can do without
+	Slow       int         `json:"slow"`       // with a correct history, but slower than required
+	New        []Failure   `json:"new"`
+	Known      []Failure   `json:"known"`             // also those that became more frequent
+	Allowed    []Failure   `json:"allowed,omitempty"` // went wrong, but was neither promised nor required; under any faults
+	Hidden     []Run       `json:"hidden"`            // known bugs that were no longer found: the last run of each
+	Found      int         `json:"found"`             // known bugs that were found
+	Silent     []Run       `json:"silent"`            // the last run of each cell that gave no verdict
+	Reasons    []Reason    `json:"reasons"`           // of the runs that NoVerdict counts, the most frequent first
+	NotReached []Skipped   `json:"not_reached"`       // what the time was too short for
+	Late       []Run       `json:"late"`              // the last run of each cell that was slower than required
+	Refused    []Run       `json:"refused"`
+	Rows       []Row       `json:"rows"`
+	Columns    []string    `json:"columns"`  // the faults, those with new failures first
+	Nights     []string    `json:"nights"`   // the last ones, of which Rows tell
+	Outcomes   [][]Outcome `json:"outcomes"` // for each of Nights
 }
 
 // State is what is known of a night besides its runs.
@@ -76,9 +77,16 @@ type Failure struct {
 	// MoreFrequent is the confidence that it became more frequent, from 0 to 1. It is 0 if its own history explains it.
 	MoreFrequent float64 `json:"more_frequent,omitempty"`
 	LastGood     string  `json:"last_good,omitempty"` // the last other version without it
-	Version      string  `json:"version,omitempty"`
-	Folder       string  `json:"folder,omitempty"`
-	Command      string  `json:"command"`
+	// Of a new failure: the last night in which its target gave a verdict, and how many it gave in all earlier nights.
+	LastGoodNight string `json:"last_good_night,omitempty"`
+	GoodRuns      int    `json:"good_runs,omitempty"`
+	Version       string `json:"version,omitempty"`
+	Folder        string `json:"folder,omitempty"`
+	Command       string `json:"command"`
+	// Commands that say how often it happens, find its smallest run, and find its commit, as far as that is possible.
+	Repro  string `json:"repro,omitempty"`
+	Shrink string `json:"shrink,omitempty"`
+	Bisect string `json:"bisect,omitempty"`
 }
 
 const (
@@ -110,6 +118,7 @@ func Judge(state State, history []Run) Night {
 	n.failures(tonight, before)
 	n.allow(tonight)
 	n.matrix(append(before, tonight...))
+	n.outcomes(history)
 	n.Exit = n.exit()
 	n.Headline = n.headline(len(before) == 0)
 	return n
@@ -150,6 +159,7 @@ func (n *Night) failures(tonight, before []Run) {
 		}
 		if f.Before == 0 {
 			f.LastGood = lastVersion(before, cells[f.Fingerprint], f.Version)
+			f.LastGoodNight, f.GoodRuns = verdictsOf(before, f.Target)
 			n.New = append(n.New, *f)
 			continue
 		}
@@ -232,4 +242,14 @@ func lastVersion(before []Run, cells map[string]bool, present string) string {
 		}
 	}
 	return ""
+}
+
+// verdictsOf returns the last night in which a target gave a verdict, and how many it gave.
+func verdictsOf(runs []Run, target string) (night string, verdicts int) {
+	for _, r := range runs {
+		if r.Target == target && r.Bug == "" && !r.NoVerdict() {
+			night, verdicts = r.Night, verdicts+r.count()
+		}
+	}
+	return night, verdicts
 }

@@ -52,15 +52,15 @@ func TestBrowser(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			v := visit(t, browser, c.html, c.scheme, c.width, true)
+			v := visit(t, browser, c.html, c.scheme, c.width, true, nil)
 			if v.asked == 0 || len(v.requests) != 0 {
 				t.Errorf("%d requests were seen; beyond the page itself: %v", v.asked, v.requests)
 			}
 			if len(v.errors) != 0 {
 				t.Errorf("the browser complains: %v", v.errors)
 			}
-			for _, text := range []string{"Violation", "n3 said r7 was 9, 310 ms after n5 had answered 12 there", "read → 9",
-				"write 12", "n3 is cut off from n1 n2 n4 n5", "What each client got", "capsize run raft"} {
+			for _, text := range []string{"Violation", "n3 said r7 was 9, 310 ms after n5 had answered 12 there", "n3 said r7 was 9",
+				"acknowledged 12", "n3 is cut off from n1 n2 n4 n5", "What each client got", "capsize run raft"} {
 				if !strings.Contains(v.text, text) {
 					t.Errorf("%q is not on the page", text)
 				}
@@ -90,14 +90,15 @@ func TestEveryPageInABrowser(t *testing.T) {
 		render func(io.Writer) error
 		seen   string // without scrolling
 	}{
-		"violation":    {page(violation(400)), "read → 9"},
+		"violation":    {page(violation(400)), "n3 said r7 was 9"},
 		"transactions": {page(skewed()), "append 3 to y"},
-		"allowed":      {page(allowed(400)), "read → 9"},
+		"allowed":      {page(allowed(400)), "n3 said r7 was 9"},
 		"valid":        {page(fixtureOf(400)), "What each client got"},
 		"unknown":      {page(vacuous(400)), "? Unknown"},
 		"error":        {page(broken(400)), "! Error"},
-		"elsewhere":    {page(foreign), "read → 9"},
+		"elsewhere":    {page(foreign), "n3 said r7 was 9"},
 		"comparison":   {comparison.HTML, "raft/local-reads"},
+		"night":        {func(w io.Writer) error { return NightHTML(w, aNight("")) }, "db broke"},
 		"hostile":      {page(poisoned(strings.Join(hostile()[:5], " "))), "Violation"},
 	} {
 		var b bytes.Buffer
@@ -105,7 +106,7 @@ func TestEveryPageInABrowser(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, window := range [][2]int64{{1400, 900}, {390, 844}} {
-			v := visit(t, browser, b.String(), "light", window[0], false)
+			v := visit(t, browser, b.String(), "light", window[0], false, func(tab) {})
 			if len(v.requests) != 0 || len(v.errors) != 0 {
 				t.Errorf("%s: requests %v, errors %v", name, v.requests, v.errors)
 			}
@@ -169,14 +170,15 @@ type seen struct {
 	bottoms      map[string]float64 // of the texts, in pixels from the top
 }
 
-func visit(t *testing.T, browser context.Context, html, scheme string, width int64, picture bool) seen {
+// visit opens a page from a file. Scripts run only if there is somebody to use them.
+func visit(t *testing.T, browser context.Context, html, scheme string, width int64, picture bool, use func(tab)) seen {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "report.html")
 	if err := os.WriteFile(file, []byte(html), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	address := (&url.URL{Scheme: "file", Path: filepath.ToSlash(file)}).String()
-	tab, cancelTab := chromedp.NewContext(browser)
+	opened, cancelTab := chromedp.NewContext(browser)
 	defer cancelTab()
 	var v seen
 	var lock sync.Mutex
@@ -186,7 +188,7 @@ func visit(t *testing.T, browser context.Context, html, scheme string, width int
 			t.Fatal(err)
 		}
 	}
-	must(nil, chromedp.Listen(tab, func(event any) {
+	must(nil, chromedp.Listen(opened, func(event any) {
 		lock.Lock()
 		defer lock.Unlock()
 		switch e := event.(type) {
@@ -196,22 +198,25 @@ func visit(t *testing.T, browser context.Context, html, scheme string, width int
 				v.requests = append(v.requests, e.Request.URL)
 			}
 		case *cdpruntime.EventExceptionThrown:
-			v.errors = append(v.errors, e.ExceptionDetails.Text)
+			v.errors = append(v.errors, e.ExceptionDetails.Exception.Description)
 		case *cdplog.EventEntryAdded:
 			v.errors = append(v.errors, e.Entry.Text)
 		}
 	}))
-	ctx, cancel := context.WithTimeout(tab, time.Minute)
+	ctx, cancel := context.WithTimeout(opened, time.Minute)
 	defer cancel()
 	must(chromedp.Call(ctx, network.Enable, network.EnableParams{}))
 	must(chromedp.Call(ctx, cdplog.Enable, cdp.Empty{}))
 	must(chromedp.Call(ctx, emulation.SetScriptExecutionDisabled,
-		emulation.SetScriptExecutionDisabledParams{Value: true}))
+		emulation.SetScriptExecutionDisabledParams{Value: use == nil}))
 	must(chromedp.Call(ctx, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{
 		Width: width, Height: 900, DeviceScaleFactor: 1, Mobile: width < 600}))
 	must(chromedp.Call(ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 		Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}}))
 	must(nil, chromedp.Do(ctx, chromedp.Navigate(address)))
+	if use != nil {
+		use(tab{t, ctx})
+	}
 	snapshot, err := chromedp.Call(ctx, domsnapshot.CaptureSnapshot,
 		domsnapshot.CaptureSnapshotParams{ComputedStyles: []string{}})
 	must(nil, err)

@@ -20,9 +20,14 @@ type clientsPicture struct {
 	Paths  [3]string
 	Faults []rectangle // while a node was hit
 	Ticks  []placed
-	Mark   *placed // the operation that the counterexample marks
-	Late   bool    // the mark is so far on the right that its text is on its left
-	More   int     // clients that are not drawn
+	Strips []strip
+	More   int // clients that are not drawn
+}
+
+// strip is the line of a client.
+type strip struct {
+	Client, Y, H int
+	Node         string
 }
 
 // placed is a text at a place, in percent of the length of its axis.
@@ -75,6 +80,7 @@ func clientsPictureOf(in Input, first ...string) *clientsPicture {
 				continue
 			}
 			drawClient(&paths, cells[client], p.Height, width)
+			p.Strips = append(p.Strips, strip{client, p.Height, width, clean(node, 20)})
 			p.Height += width + 1
 		}
 		if p.Height == top {
@@ -88,7 +94,6 @@ func clientsPictureOf(in Input, first ...string) *clientsPicture {
 		p.Paths[i] = paths[i].String()
 	}
 	p.Ticks = ticksOf(milliseconds(end))
-	p.mark(in, milliseconds(end))
 	return p
 }
 
@@ -163,7 +168,7 @@ func (p *clientsPicture) frame(in Input, node string, top int, end time.Duration
 	for _, f := range struckFaults(in.Results.Faults) {
 		if to := healed(f, milliseconds(end)); f.StartMS < to && slices.Contains(f.Nodes, node) {
 			p.Faults = append(p.Faults, rectangle{num(f.StartMS * scale), fmt.Sprint(top - 1), num((to - f.StartMS) * scale),
-				fmt.Sprint(p.Height - top + 1), false})
+				fmt.Sprint(p.Height - top + 1), len(f.OneWay) > 0})
 		}
 	}
 }
@@ -186,17 +191,6 @@ func ticksOf(end float64) []placed {
 	return ticks
 }
 
-// mark points to the operation that the counterexample marks.
-func (p *clientsPicture) mark(in Input, end float64) {
-	if len(in.Results.Findings) == 0 {
-		return
-	}
-	if op, ok := markedOp(in.Results.Findings[0]); ok && op.CallMS < end {
-		p.Mark = &placed{num(100 * op.CallMS / end), "the " + clean(op.F, 20) + " above"}
-		p.Late = op.CallMS > end/2
-	}
-}
-
 // markedOp returns the operation that has no place in any legal order of the others.
 func markedOp(f harness.Finding) (harness.OpResult, bool) {
 	i := slices.IndexFunc(f.Ops, func(op harness.OpResult) bool { return op.Index == f.Impossible })
@@ -209,10 +203,10 @@ func markedOp(f harness.Finding) (harness.OpResult, bool) {
 // heatmap shows how long answers took over the load, on a logarithmic scale. Calls without an answer have a colour of
 // their own, at the time for which their client waited.
 type heatmap struct {
-	Paths  [6]string // five shades, from few calls to many, and the calls without an answer
-	Labels []placed
-	Ticks  []placed
-	Bands  []rectangle // while a fault was on
+	Paths     [6]string // five shades, from few calls to many, and the calls without an answer
+	Labels    []placed
+	Ticks     []placed
+	Low, High float64 // of the scale, in milliseconds
 }
 
 const heatColumns, heatRows = 150, 26
@@ -240,7 +234,7 @@ func heatmapOf(in Input) *heatmap {
 			silent[x][y]++
 		}
 	}
-	h := &heatmap{Ticks: ticksOf(end)}
+	h := &heatmap{Ticks: ticksOf(end), Low: low, High: high}
 	var paths [6]strings.Builder
 	for y := range heatRows {
 		drawRuns(paths[:], heatColumns, y, 1, func(x int) int { return shadeOf(answered[x][y], silent[x][y], most) })
@@ -250,12 +244,6 @@ func heatmapOf(in Input) *heatmap {
 	}
 	for decade := low; decade <= high*1.01; decade *= 10 {
 		h.Labels = append(h.Labels, placed{num(100 * (1 - logShare(decade, low, high))), span(decade)})
-	}
-	for _, f := range struckFaults(in.Results.Faults) {
-		if to := healed(f, end); f.StartMS < to {
-			h.Bands = append(h.Bands, rectangle{num(f.StartMS / end * heatColumns), "0", num((to - f.StartMS) / end * heatColumns),
-				fmt.Sprint(heatRows), false})
-		}
 	}
 	return h
 }

@@ -8,12 +8,13 @@
 //
 //   - outcome.go: glyph, word and exit code of a verdict
 //   - headline.go: what happened, in one sentence, and what it breaks
-//   - text.go, html.go, markdown.go, junit.go: the four formats; page.html and page.css belong to html.go
+//   - text.go, html.go, markdown.go, junit.go: the four formats; pages.go loads the templates, styles and scripts
 //   - explain.go: each finding with its proof, for `capsize explain`
-//   - proof.go: the operations of a counterexample on a time axis, and cycles of transactions; drawing.go draws them as text
+//   - story.go, cycle.go: a counterexample as rows, or as a cycle of transactions; drawing.go draws them as text
+//   - stories.go, calls.go: the other wrong operations, and the calls near them, which run.js shows when it is asked
 //   - clients.go: what each client got over time, and how long answers took
+//   - compare*.go, cost.go: a comparison; night*.go: a night
 //   - facts.go, rows.go: sentences and tables; next.go: what to do after the verdict
-//   - scale.go: how times become positions
 //   - logs.go: the lines of the nodes' logs near a violation or a failed fault
 //   - format.go, value.go: numbers, times, values and operations as text; clean.go: text that may be hostile
 //
@@ -22,5 +23,6 @@
 //   - There is a report for every verdict. If a renderer fails, [WriteFiles] returns an error and the verdict stands.
 //   - A valid verdict always says how much was checked, and under which faults.
 //   - Every string from a history, a log or an error may be hostile. It goes through clean, which makes control
-//     characters visible and cuts long strings. html/template escapes it; this package never uses template.HTML.
+//     characters visible and cuts long strings. html/template escapes it; this package never uses template.HTML, and
+//     its scripts set only the text of elements.
 package report

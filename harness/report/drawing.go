@@ -11,80 +11,65 @@ import (
 // cycle, or lines of a stack. Time runs from left to right. faults are all faults of the run, of which it shows those that
 // were on.
 //
-//	    n1 is cut off from n2 n3
-//	n2  ├─ write 12 ─┤········ 62 ms later ········
-//	n1                                             ├─┤ read → 9
+//	3.355 s  n1 is cut off from n2 n3  ════════════════
+//	5.580 s  n2 acknowledged 12        ├────┤
+//	         62 ms later                     ·······
+//	5.642 s  n1 said x was 9                        ├─┤
 func draw(f harness.Finding, faults []harness.FaultResult, width, most int, st style) string {
-	p := proofOf(f, faults, most)
-	if p == nil {
+	if len(f.Ops) == 0 {
 		return stackOf(f, width, most)
 	}
 	var b strings.Builder
-	if p.Cycle != nil {
-		shown := p.Cycle[:min(len(p.Cycle), (most+1)/2)]
+	if cycle := cycleOf(f); cycle != nil {
+		shown := cycle[:min(len(cycle), (most+1)/2)]
 		drawCycle(&b, shown, width, st)
-		if more := len(p.Cycle) - len(shown); more > 0 {
+		if more := len(cycle) - len(shown); more > 0 {
 			b.WriteString(st.dim("… and "+harness.Counted(more, "more step")) + "\n")
 		}
 		return b.String()
 	}
-	label := 0
-	for _, l := range p.Lines {
-		label = max(label, cells(l.Label)+2)
+	const narrowestBar = 12
+	rows, omitted := storyOf(f, faults, most)
+	times, texts := 0, 0
+	for _, r := range rows {
+		times, texts = max(times, cells(r.Time)), max(texts, cells(r.Text))
 	}
-	room := width - label
-	for _, fault := range p.Faults {
-		text := clip(fault.Text, room)
-		at := min(int(fault.At/100*float64(room)), room-cells(text))
-		b.WriteString(strings.Repeat(" ", label+at) + st.fault(text) + "\n")
-	}
-	for _, l := range p.Lines {
-		name := l.Label
-		if l.Same {
-			name = ""
+	texts = max(min(texts, width-times-4-narrowestBar), 8)
+	for _, r := range rows {
+		paint, lines := r.paint(st), wrap(r.Text, texts)
+		b.WriteString(st.dim(padLeft(r.Time, times)) + "  " + paint(pad(lines[0], texts)+"  "+r.bar(max(width-times-texts-4, 2))) + "\n")
+		if len(lines) > 1 {
+			b.WriteString(pad("", times+4) + paint(clip(strings.Join(lines[1:], " "), width-times-4)) + "\n")
 		}
-		b.WriteString(strings.TrimRight(pad(name, label)+l.draw(room, st), " ") + "\n")
 	}
-	if p.Omitted > 0 {
-		b.WriteString(st.dim(fmt.Sprintf("%s more are part of the proof", harness.Counted(p.Omitted, "operation"))) + "\n")
+	if omitted > 0 {
+		b.WriteString(st.dim(fmt.Sprintf("%s more are part of the proof", harness.Counted(omitted, "operation"))) + "\n")
 	}
 	return b.String()
 }
 
-// draw draws one operation: ├─ write 1 ─┤, or ├┄┄┄> if it is not known when it took effect. If the text does not fit into
-// the bar, it is beside it.
-func (l proofLine) draw(room int, st style) string {
-	column := func(at float64) int { return int(at / 100 * float64(room)) }
-	from := min(column(l.From), room-3)
-	to := min(max(column(l.To), from+2), room)
-	dash, end := "─", "┤"
-	if l.Open {
-		dash, end = "┄", ">"
+func (r storyRow) paint(st style) func(string) string {
+	switch {
+	case r.Bad:
+		return st.bad
+	case r.Kind == gapRow:
+		return st.dim
+	case r.Kind == answeredRow || r.Kind == openRow:
+		return st.plain
 	}
-	paint := st.plain
-	if l.Bad {
-		paint = st.bad
-	}
-	inner, text, left := to-from-2, l.Text, strings.Repeat(" ", from)
-	bar := "├" + strings.Repeat(dash, inner) + end
-	if free := inner - cells(text) - 2; free >= 2 {
-		bar = "├" + strings.Repeat(dash, free/2) + " " + text + " " + strings.Repeat(dash, free-free/2) + end
-	} else if after := room - to - 1; after >= cells(text) || after >= from {
-		bar += " " + clip(text, after)
-	} else {
-		text = clip(text, from-1)
-		left, bar = strings.Repeat(" ", from-1-cells(text)), text+" "+bar
-	}
-	line := left + paint(bar)
-	if l.Gap != "" {
-		bar, line = bar+" ", line+" "
-	}
-	used := cells(left) + cells(bar)
-	if gap := column(l.GapTo) - used; l.Gap != "" && gap > cells(l.Gap)+4 {
-		free := gap - cells(l.Gap) - 2
-		line += st.dim(strings.Repeat("·", free/2) + " " + l.Gap + " " + strings.Repeat("·", free-free/2))
-	}
-	return line
+	return st.fault
+}
+
+// bars has the beginning, the middle and the end of each kind of bar.
+var bars = map[rowKind][3]string{
+	answeredRow: {"├", "─", "┤"}, openRow: {"├", "┄", ">"}, struckRow: {"═", "═", "═"}, oneWayRow: {"╌", "╌", "╌"},
+	eventRow: {"•"}, gapRow: {"·", "·", "·"},
+}
+
+func (r storyRow) bar(room int) string {
+	column := func(at float64) int { return min(int(at/100*float64(room)), room) }
+	from, parts := min(column(r.Left), room-2), bars[r.Kind]
+	return strings.Repeat(" ", from) + parts[0] + strings.Repeat(parts[1], max(column(r.Left+r.Width)-from-2, 0)) + parts[2]
 }
 
 // drawCycle draws the steps of a cycle of transactions below each other.

@@ -1,9 +1,14 @@
 package report
 
 import (
+	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -35,7 +40,7 @@ func Gather(res harness.Results) (Input, error) {
 	if recorded == nil {
 		return in, nil
 	}
-	in.Info, in.History = recorded.Info, recorded.History
+	in.Info, in.History, in.Events = recorded.Info, recorded.History, recorded.Events
 	if res.Dir == "" {
 		return in, nil
 	}
@@ -48,4 +53,40 @@ func Gather(res harness.Results) (Input, error) {
 		}
 	}
 	return in, nil
+}
+
+// GatherNight completes a night from its folder: failures get their commands, and runs that are gone lose their links.
+func GatherNight(n nights.Night, dir string) nights.Night {
+	for _, failures := range [][]nights.Failure{n.New, n.Known} {
+		for i := range failures {
+			addCommands(&failures[i], dir)
+		}
+	}
+	for _, outcomes := range n.Outcomes {
+		for i := range outcomes {
+			outcomes[i].Folders = slices.DeleteFunc(outcomes[i].Folders, func(run string) bool {
+				_, err := os.Stat(filepath.Join(dir, run, store.ReportFile))
+				return err != nil
+			})
+		}
+	}
+	return n
+}
+
+func addCommands(f *nights.Failure, dir string) {
+	var info harness.RunInfo
+	folder := store.Folder{Dir: filepath.Join(dir, f.Folder)}
+	if folder.ReadJSON(store.RunFile, &info) != nil {
+		return
+	}
+	run := runArguments(folder.Dir, info)
+	f.Repro, f.Shrink = "capsize repro "+run, "capsize shrink "+run
+	bad, known := strings.CutPrefix(f.Version, "commit ")
+	good, alsoKnown := strings.CutPrefix(f.LastGood, "commit ")
+	if !known || !alsoKnown {
+		return
+	}
+	// With five times the runs that it takes on average, less than one bad commit in a hundred passes.
+	f.Bisect = fmt.Sprintf("git bisect start %s %s && ", Quoted(bad), Quoted(good)) +
+		BisectCommand(fmt.Sprintf("%s --runs %d", run, max(12, 5*f.Of/max(f.Runs, 1))))
 }

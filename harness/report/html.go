@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -13,12 +12,11 @@ import (
 const (
 	maxFindings  = 20
 	maxFaultRows = 300
-	maxWrongOps  = 100
 	maxUndecided = 50
 )
 
-// HTML writes the report as one self-contained page. The page makes no requests and has no scripts. It stays below 2 MB,
-// however long the history is.
+// HTML writes the report as one self-contained page. It makes no requests, and is complete without its script. Its size is
+// bounded, however long the history is.
 func HTML(w io.Writer, in Input) error {
 	return pages().ExecuteTemplate(w, "page.html", pageOf(in))
 }
@@ -30,23 +28,23 @@ type page struct {
 	Target   string
 	Setting  string // the workload, the nodes and the length
 	Headline string
-	Lede     string
-	Proof    *proof
+	Story    story   // of the first example
+	Mark     float64 // where it is on the time axis, in percent; 0 if it is not
+	Cycle    []cycleRow
 	Stack    string // of a crash
-	Key      string // of the counterexample
+	Heat     *heatmap
 	Clients  *clientsPicture
 	Figures  []fact
 	Next     []step
-	Command  string
+	Commands []fact
+	Data     string // for the script
 	// The rest is in closed sections. A section without content is left out.
 	Findings     []findingRow
 	MoreFindings int
-	Wrong        []opRow
-	WrongAbout   string
-	Heat         *heatmap
+	Stories      []story
 	Faults       []faultRow
 	MoreFaults   int
-	Logs         []nodeLog
+	Logs         []logLine
 	LogsAbout    string
 	Coverage     []harness.CoverageRule
 	Checks       []checkRow
@@ -55,12 +53,6 @@ type page struct {
 }
 
 type findingRow struct{ Name, Summary, Guarantee, Held, Key, Explanation, During string }
-
-// opRow is an operation as a row of a table.
-type opRow struct {
-	Index, Process                       int
-	Node, Key, Text, Called, Took, Error string
-}
 
 type faultRow struct {
 	ID       int
@@ -89,26 +81,19 @@ func pageOf(in Input) page {
 	r := in.Results
 	p := page{
 		Outcome: OutcomeOf(r), Target: clean(r.Target, 60), Setting: settingOf(in), Headline: headline(in), Clients: clientsPictureOf(in),
-		Figures: figuresOf(in), Next: nextSteps(in), Command: command(r.Repro), Heat: heatmapOf(in), Checks: checkRows(r),
+		Figures: figuresOf(in), Next: nextSteps(in), Commands: pageCommands(in), Heat: heatmapOf(in), Checks: checkRows(r),
 		Setup: setupOf(in),
 	}
 	for i := range p.Next {
 		p.Next[i].Text = upper(p.Next[i].Text)
 	}
 	p.Word = strings.ToUpper(p.Outcome.Word[:1]) + strings.ToLower(p.Outcome.Word[1:])
-	if text := judgement(r); text != "" {
-		p.Lede = text
-		if how := upper(sentence(r.Findings[0].Summary)); how != "" && how != p.Headline {
-			p.Lede = how + ". " + text
-		}
-		if leader := leaderText(r.Findings[0]); leader != "" {
-			p.Lede = leader + ". " + p.Lede
-		}
-	}
 	if len(r.Findings) > 0 {
-		p.Proof, p.Key = proofOf(r.Findings[0], r.Faults, maxDrawnOps), clean(r.Findings[0].Key, 60)
-		p.Stack = stackOf(r.Findings[0], 120, maxStack)
-		p.Wrong, p.WrongAbout = wrongOps(r.Findings[0], in)
+		p.Story, p.Stories = storiesOf(in)
+		p.Cycle, p.Stack = cycleOf(r.Findings[0]), stackOf(r.Findings[0], 120, maxStack)
+	}
+	if p.Heat != nil && p.Story.Rows != nil && p.Story.At < milliseconds(loadLength(in)) {
+		p.Mark = 100 * p.Story.At / milliseconds(loadLength(in))
 	}
 	for i, f := range r.Findings {
 		if i == maxFindings {
@@ -124,7 +109,8 @@ func pageOf(in Input) page {
 		p.Coverage = append(p.Coverage, harness.CoverageRule{Rule: sentence(c.Rule), Met: c.Met, Detail: sentence(c.Detail)})
 	}
 	p.Faults, p.MoreFaults = faultRows(r.Faults)
-	p.Logs, p.LogsAbout = troubleLogs(in)
+	p.Logs, p.LogsAbout = troubleLogs(in, p.Story, p.Stories)
+	p.Data = dataOf(in, &p)
 	return p
 }
 
@@ -150,29 +136,4 @@ func findingRowOf(f harness.Finding, faults []harness.FaultResult) findingRow {
 		row.Held = "promised"
 	}
 	return row
-}
-
-// wrongOps returns the operations that were wrong in the way of a finding.
-func wrongOps(f harness.Finding, in Input) (rows []opRow, about string) {
-	wrong := map[int]bool{}
-	for _, i := range f.Wrong {
-		wrong[i] = true
-	}
-	for i := range in.History.Pairs {
-		p := &in.History.Pairs[i]
-		if !wrong[p.Index] {
-			continue
-		}
-		if len(rows) == maxWrongOps {
-			return rows, fmt.Sprintf("The first %d of %s wrong operations", maxWrongOps, harness.Number(len(f.Wrong)))
-		}
-		op := harness.OpResultOf(*p)
-		row := opRow{Index: op.Index, Process: op.Process, Node: clean(op.Node, 40), Key: clean(op.Key, 60), Text: opText(op),
-			Called: timeAt(op.CallMS), Took: "–", Error: clean(op.Error, 200)}
-		if op.ReturnMS != nil {
-			row.Took = span(*op.ReturnMS - op.CallMS)
-		}
-		rows = append(rows, row)
-	}
-	return rows, "All " + harness.Counted(len(rows), "wrong operation")
 }

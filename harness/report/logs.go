@@ -1,9 +1,8 @@
 package report
 
 import (
-	"bytes"
 	"cmp"
-	"fmt"
+	"html"
 	"maps"
 	"math"
 	"regexp"
@@ -16,56 +15,99 @@ import (
 
 // Which part of the logs is shown.
 const (
-	maxLogLines = 200    // of a node
-	tailLines   = 40     // of a node, if it is not known which lines matter
-	aroundMS    = 2000.0 // before and after an anomaly or a failed fault
+	maxLogLines = 400
+	maxLogBytes = 36_000
+	tailLines   = 20     // of a node, if it is not known which lines matter
+	aroundMS    = 2000.0 // before and after a moment that matters
 )
 
-// nodeLog holds the relevant lines of a node's log.
-type nodeLog struct {
-	Node  string
-	Lines []logLine
-	Note  string
-	Open  bool // shown unfolded, because this node gave the impossible response or is named in the error
-}
-
+// logLine is a line of a node, or a row of the story among them.
 type logLine struct {
-	At   string // seconds since the start of the run; "" if the line has no time
-	Text string
+	At                string // since the start of the run; "" if that is not known
+	Node, Text, Class string
 
-	ms    float64
-	known bool
+	ms   float64 // infinite if it is not known
+	rank float64 // the lowest are kept
 }
 
-// interval is a span of the run in milliseconds.
-type interval struct{ from, to float64 }
+// stamp finds a date with a time, as hclog, slog, etcd, PostgreSQL, MariaDB, Redis and Go's log write it.
+var stamp = regexp.MustCompile(`(\d{4}[-/]\d\d[-/]\d\d|\d\d [A-Z][a-z]{2} \d{4})[T ] ?(\d?\d:\d\d:\d\d(?:[.,]\d{1,9})?)(?: ?(Z|UTC|[+-]\d\d:?\d\d))?`)
 
-// stampPattern finds a date with a time near the beginning of a line, as hclog, slog, etcd, PostgreSQL and Go's log
-// write it.
-const stampPattern = `(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(?: ?(Z|UTC|[+-]\d\d:?\d\d))?`
-
-// troubleLogs returns the lines of each node's log near the trouble: an anomaly, or a fault that failed or had no
-// effect. about says which lines these are.
-func troubleLogs(in Input) (logs []nodeLog, about string) {
-	if len(in.Logs) == 0 {
-		return nil, "No node left a log."
+// troubleLogs returns one list of what all nodes logged near the stories and near faults that failed, with the first story
+// in it. about says which lines these are.
+func troubleLogs(in Input, first story, stories []story) (lines []logLine, about string) {
+	main, others := failedFaults(in.Results), momentsOf(stories)
+	for _, row := range first.Rows {
+		if row.Time != "" {
+			main = append(main, row.at)
+		}
 	}
-	trouble := troubleOf(in.Results)
-	switch {
-	case len(trouble) > 0:
-		about = "Two seconds before and after the trouble (the anomaly, or a fault without effect), on the run's clock."
-	case in.Results.Verdict != harness.Valid || in.Results.Error != "":
-		about = fmt.Sprintf("The last %d lines of each node.", tailLines)
-	default:
-		return nil, "There was no trouble; the nodes' logs are in the run's folder under nodes/."
+	if slices.Sort(main); len(main) == 0 && in.Results.Verdict == harness.Valid && in.Results.Error == "" {
+		return nil, ""
 	}
-	stamp, failing := regexp.MustCompile(stampPattern), failingNode(in.Results)
 	for _, node := range slices.Sorted(maps.Keys(in.Logs)) {
-		log := pickLines(clean(node, 60), in.Logs[node], trouble, originOf(in), stamp)
-		log.Open = node == failing || slices.Contains(strings.FieldsFunc(in.Results.Error, notOfName), node)
-		logs = append(logs, log)
+		all := linesOf(node, in.Logs[node], originOf(in))
+		for i, line := range all {
+			near, other := main.distance(line.ms), others.distance(line.ms)
+			switch {
+			case len(main) == 0 || math.IsInf(all[len(all)-1].ms, 1):
+				if line.rank = float64(len(all) - i); line.rank <= tailLines {
+					lines = append(lines, line)
+				}
+			case min(near, other) <= aroundMS:
+				line.rank = min(near, 100+10*other) // the first story needs them most
+				lines = append(lines, line)
+			}
+		}
 	}
-	return logs, about
+	if len(lines) == 0 {
+		return nil, ""
+	}
+	kept := fitting(lines)
+	about = logsAbout(in.Results, len(main) > 0, len(lines)-len(kept))
+	for _, row := range first.Rows {
+		if row.Time != "" {
+			kept = append(kept, logLine{At: row.Time, Text: row.Text, Class: map[bool]string{false: "told", true: "told bad"}[row.Bad], ms: row.at})
+		}
+	}
+	slices.SortStableFunc(kept, func(a, b logLine) int { return cmp.Compare(a.ms, b.ms) })
+	return kept, about
+}
+
+func logsAbout(r harness.Results, trouble bool, leftOut int) string {
+	about := "The last lines of each node"
+	if trouble {
+		about = "Up to two seconds around the trouble"
+	}
+	if leftOut > 0 {
+		about += ", without " + harness.Counted(leftOut, "line") + " further from it"
+	}
+	if slices.ContainsFunc(r.Faults, func(f harness.FaultResult) bool { return strings.HasPrefix(f.Fault, "clock") }) {
+		about += ". A node whose clock is wrong dates its lines wrongly"
+	}
+	return about + ". The run's folder has all, in nodes/."
+}
+
+// fitting returns the lines of the lowest ranks that the page has room for, in their order, and ready to be shown.
+func fitting(lines []logLine) (kept []logLine) {
+	order := make([]int, len(lines))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(lines[a].rank, lines[b].rank) })
+	n := 0
+	for size := 0; n < min(len(order), maxLogLines) && size < maxLogBytes; n++ {
+		line := &lines[order[n]]
+		line.Node, line.Text = clean(line.Node, 20), clean(line.Text, longestLine)
+		if !math.IsInf(line.ms, 1) {
+			line.At = timeAt(line.ms)
+		}
+		size += len(html.EscapeString(line.Text))
+	}
+	for _, i := range slices.Sorted(slices.Values(order[:n])) {
+		kept = append(kept, lines[i])
+	}
+	return kept
 }
 
 // originOf returns the wall-clock time of time 0 of the history.
@@ -76,113 +118,40 @@ func originOf(in Input) time.Time {
 	return in.Info.Origin
 }
 
-// failingNode returns the node that gave the impossible response, or "".
-func failingNode(r harness.Results) string {
-	if len(r.Findings) == 0 {
-		return ""
-	}
-	marked, _ := markedOp(r.Findings[0])
-	return marked.Node
-}
-
-// notOfName reports whether a character separates words, to find the names of nodes in a sentence.
-func notOfName(r rune) bool { return strings.ContainsRune(" :,;()\"'", r) }
-
-// troubleOf returns the times around the first anomalies, and around the faults that failed or had no effect.
-func troubleOf(r harness.Results) []interval {
-	var list []interval
-	for _, a := range r.Findings[:min(len(r.Findings), 3)] {
-		from, to := extent(a)
-		list = append(list, interval{from - aroundMS, to + aroundMS})
-	}
+// failedFaults returns the beginnings and ends of the faults that failed or had no effect.
+func failedFaults(r harness.Results) (list moments) {
 	for _, f := range struckFaults(r.Faults) {
-		if f.TookEffect && f.Error == "" {
-			continue
-		}
-		list = append(list, interval{f.StartMS - aroundMS, f.StartMS + aroundMS})
-		if f.EndMS != nil {
-			list = append(list, interval{*f.EndMS - aroundMS, *f.EndMS + aroundMS})
+		if !f.TookEffect || f.Error != "" {
+			list = append(list, f.StartMS, *cmp.Or(f.EndMS, &f.StartMS))
 		}
 	}
 	return list
 }
 
-func pickLines(node string, text []byte, trouble []interval, origin time.Time, stamp *regexp.Regexp) nodeLog {
-	log := nodeLog{Node: node}
-	var lines []logLine
-	var last logLine
-	timed := false
-	for raw := range bytes.Lines(text) {
-		line := logLine{Text: clean(strings.TrimRight(string(raw), "\r\n"), longestLine), ms: last.ms,
-			known: last.known}
-		if at, ok := stampOf(raw, origin, stamp); ok {
-			line.ms, line.known, timed = milliseconds(at.Sub(origin)), true, true
-			line.At = timeAt(line.ms)
+// linesOf splits a log. A line without a time has that of the line above.
+func linesOf(node string, log []byte, origin time.Time) (lines []logLine) {
+	ms := math.Inf(1)
+	for text := range strings.Lines(string(log)) {
+		if at, rest, ok := stampOf(text, origin); ok {
+			ms, text = milliseconds(at.Sub(origin)), rest
 		}
-		last = line
-		lines = append(lines, line)
+		lines = append(lines, logLine{Node: node, Text: strings.TrimSpace(text), ms: ms})
 	}
-	if len(trouble) == 0 || !timed {
-		log.Lines = lines[max(0, len(lines)-tailLines):]
-		if !timed && len(trouble) > 0 && len(lines) > 0 {
-			log.Note = "its lines carry no time that could be read: the last ones"
-		}
-		return log
-	}
-	log.Lines, log.Note = nearest(lines, trouble)
-	if len(log.Lines) == 0 && log.Note == "" {
-		log.Note = "it wrote nothing then"
-	}
-	return log
+	return lines
 }
 
-// nearest returns the lines within the given intervals. If there are too many, it prefers those near the middle of one.
-func nearest(lines []logLine, trouble []interval) (kept []logLine, note string) {
-	type ranked struct {
-		at       int
-		distance float64
-	}
-	var within []ranked
-	for i, line := range lines {
-		best := math.Inf(1)
-		for _, t := range trouble {
-			if line.known && line.ms >= t.from && line.ms <= t.to {
-				best = min(best, math.Abs(line.ms-(t.from+t.to)/2))
-			}
-		}
-		if !math.IsInf(best, 1) {
-			within = append(within, ranked{i, best})
-		}
-	}
-	if n := len(within) - maxLogLines; n > 0 {
-		slices.SortStableFunc(within, func(a, b ranked) int { return cmp.Compare(a.distance, b.distance) })
-		within = within[:maxLogLines]
-		slices.SortFunc(within, func(a, b ranked) int { return cmp.Compare(a.at, b.at) })
-		note = harness.Counted(n, "more line") + " left out, further from the trouble"
-	}
-	for _, r := range within {
-		kept = append(kept, lines[r.at])
-	}
-	return kept, note
-}
-
-// stampOf parses the time of a log line. Without a time zone, it is taken to be in the zone of origin.
-func stampOf(line []byte, origin time.Time, stamp *regexp.Regexp) (time.Time, bool) {
-	m := stamp.FindSubmatch(line[:min(len(line), 80)])
+// stampOf returns the time near the beginning of a line, and the line without it if it begins with it. Without a time zone, it
+// is taken to be in the zone of origin.
+func stampOf(line string, origin time.Time) (at time.Time, rest string, ok bool) {
+	m := stamp.FindStringSubmatch(line[:min(len(line), 80)])
 	if m == nil {
-		return time.Time{}, false
+		return at, line, false
 	}
-	text := fmt.Sprintf("%s-%s-%sT%s.%s", m[1], m[2], m[3], m[4], cmp.Or(string(m[5]), "0"))
-	const layout = "2006-01-02T15:04:05.999999999"
-	var at time.Time
-	var err error
-	switch zone := strings.ReplaceAll(string(m[6]), ":", ""); zone {
-	case "":
-		at, err = time.ParseInLocation(layout, text, origin.Location())
-	case "Z", "UTC":
-		at, err = time.ParseInLocation(layout, text, time.UTC)
-	default:
-		at, err = time.Parse(layout+"-0700", text+zone)
+	layout := time.DateTime
+	if strings.Contains(m[1], " ") {
+		layout = "02 Jan 2006 " + time.TimeOnly
 	}
-	return at, err == nil
+	zone := cmp.Or(strings.ReplaceAll(strings.Replace(m[3], "UTC", "Z", 1), ":", ""), origin.Format("Z0700"))
+	at, err := time.Parse(layout+"Z0700", strings.ReplaceAll(m[1], "/", "-")+" "+m[2]+zone)
+	return at, strings.TrimPrefix(line, m[0]), err == nil
 }

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -114,4 +115,33 @@ func commands(in Input) []fact {
 		}
 	}
 	return list
+}
+
+// The labels of commands, on the pages of a run and of a night.
+const (
+	toRepeat = "Run it again"
+	toCount  = "See how often it happens"
+	toShrink = "Find the smallest run"
+	toBisect = "Find the commit"
+)
+
+func pageCommands(in Input) []fact {
+	list := []fact{{toRepeat, command(in.Results.Repro)}}
+	if in.Results.Verdict == harness.Invalid && in.Folder != "" && in.Info.Schema != "" {
+		run := runArguments(in.Folder, in.Info)
+		list = append(list, fact{toCount, command("capsize repro " + run)}, fact{toShrink, command("capsize shrink " + run)})
+	}
+	return given(list)
+}
+
+func given(list []fact) []fact {
+	return slices.DeleteFunc(list, func(f fact) bool { return f.Text == "" })
+}
+
+// runArguments returns what a command needs to run the plan in a folder.
+func runArguments(folder string, info harness.RunInfo) string {
+	if info.Command != "" {
+		return Quoted(folder) + AllowCommand
+	}
+	return Quoted(folder)
 }

@@ -15,13 +15,12 @@ import (
 // nightPage is a night as its page shows it.
 type nightPage struct {
 	nights.Night
-	Title   string
-	About   string // when it was, and how much was run
-	News    []newsCard
-	Known   []failureRow
-	Columns []string
-	Rows    []trendRow
-	Lists   []nightList
+	Title string // which targets broke; "" if none did
+	About string // when it was, and how much was run
+	News  []newsCard
+	Known []failureRow
+	Grid  nightGrid
+	Lists []nightList
 }
 
 // nightList is a list of what needs a look for another reason than a failure.
@@ -40,53 +39,32 @@ type newsCard struct {
 
 // failureRow is a kind of failure.
 type failureRow struct {
-	Mark    string // New, or More frequent
-	Target  string
-	What    string // in the example: 204 of 612 acknowledged writes were lost
-	Kind    string // lost writes under kill:all
-	Often   string // 2 of 10 runs
-	Since   string
-	Report  string
-	Command string
-}
-
-// trendRow is a target under each of the faults.
-type trendRow struct {
-	Target string
-	Cells  []trendCell
-}
-
-// trendCell is the chart of a target under some faults: a column for each night, the last one wide.
-type trendCell struct {
-	Paths [4]string // passed, new, known, no verdict
-	Label string    // 2 of 10
-	New   bool
-	About string
-	Empty bool // no night has anything to show
+	Mark     string // New, or More frequent
+	Target   string
+	What     string // in the example: 204 of 612 acknowledged writes were lost
+	Kind     string // lost writes under kill:all
+	Often    string // 2 of 10 runs
+	Since    string
+	Report   string
+	Command  string
+	Commands []fact // that one, and what to do next
 }
 
 func nightPageOf(n nights.Night) nightPage {
-	p := nightPage{Night: n, Title: n.Headline, About: nightAbout(n)}
+	p := nightPage{Night: n, Grid: gridOf(n), About: nightAbout(n)}
 	p.addNews(n.New, "New")
+	var broke []string
+	for _, f := range n.New {
+		if target := clean(f.Target, 60); f.BeforeOf > 0 && !slices.Contains(broke, target) {
+			broke = append(broke, target)
+		}
+	}
+	if len(broke) > 0 {
+		p.Title = harness.Listed(broke, 3) + " broke."
+	}
 	p.addNews(slices.DeleteFunc(slices.Clone(n.Known), func(f nights.Failure) bool { return f.MoreFrequent == 0 }), "More frequent")
 	for _, f := range n.Known {
 		p.Known = append(p.Known, failureRowOf(f, ""))
-	}
-	for _, faults := range n.Columns {
-		p.Columns = append(p.Columns, clean(faults, 60))
-	}
-	for _, r := range n.Rows {
-		row := trendRow{Target: clean(r.Target, 60)}
-		if r.Virtual && n.Runs > 0 {
-			row.Target += ", virtual time"
-		}
-		for i, tallies := range r.Cells {
-			notReached := slices.ContainsFunc(n.NotReached, func(s nights.Skipped) bool {
-				return s.Target == r.Target && s.Virtual == r.Virtual && s.Faults == n.Columns[i] && s.Bug == ""
-			})
-			row.Cells = append(row.Cells, trendOf(tallies, row.Target+" under "+p.Columns[i], notReached))
-		}
-		p.Rows = append(p.Rows, row)
 	}
 	for _, list := range []nightList{{allowedFailures, allowedRows(n.Allowed)}, {hiddenBugs, runRows(n.Hidden)}, {"Why runs gave no verdict", reasonRows(n)},
 		{"Tests without any verdict", runRows(n.Silent)}, {"Slower than required", runRows(n.Late)}, {"Not reached", skippedRows(n.NotReached)},
@@ -163,10 +141,7 @@ func refusedRows(runs []nights.Run) []listRow {
 }
 
 func reportIn(folder string) string {
-	if folder == "" {
-		return ""
-	}
-	return folder + "/report.html"
+	return linkTo(folder, ".")
 }
 
 // why returns the reason of a run without what the headings say already.
@@ -287,11 +262,12 @@ func failureRowOf(f nights.Failure, mark string) failureRow {
 		Kind: clean(several(f.Anomaly)+" under "+underOf(f.Faults), 200), Often: fmt.Sprintf("%d of %s", f.Runs, harness.Counted(f.Of, "run")),
 	}
 	r.Report = reportIn(f.Folder)
+	r.Commands = given([]fact{{toRepeat, r.Command}, {toCount, command(f.Repro)}, {toShrink, command(f.Shrink)}, {toBisect, command(f.Bisect)}})
 	switch {
 	case mark == "New" && f.BeforeOf > 0:
-		r.Since = harness.Counted(f.BeforeOf, "earlier run") + " had none of this"
-		if f.LastGood != "" {
-			r.Since += ", the last ones with " + clean(f.LastGood, 60)
+		r.Since = harness.Counted(max(f.GoodRuns, f.BeforeOf), "earlier run") + " had none of this, the last ones on " + day(f.LastGoodNight)
+		if f.LastGood != "" && f.Version != "" {
+			r.Since = "New since " + clean(f.Version, 60) + ". " + r.Since + " with " + clean(f.LastGood, 60)
 		}
 	case mark == "New":
 		r.Since = "This was not tested before"
@@ -325,53 +301,7 @@ func several(anomaly string) string {
 	return anomaly
 }
 
-// The chart of a [trendCell].
-const (
-	trendHeight = 30
-	trendStep   = 7
-	trendWidth  = 161 // 20 nights before the last one
-	lastNight   = 14
-)
-
-func trendOf(tallies []nights.Tally, about string, notReached bool) trendCell {
-	var c trendCell
-	for i, t := range tallies {
-		left := len(tallies) - 1 - i
-		x, width := trendWidth-lastNight-trendStep-left*trendStep, trendStep-1
-		if left == 0 {
-			x, width = trendWidth-lastNight, lastNight
-		}
-		y := float64(trendHeight)
-		for _, part := range []struct{ path, runs int }{{1, t.New}, {2, t.Known}, {3, t.NoVerdict}, {0, t.Passed}} {
-			if part.runs > 0 {
-				height := trendHeight * float64(part.runs) / float64(t.All())
-				y -= height
-				c.Paths[part.path] += fmt.Sprintf("M%d %sh%dv%sh-%dz", x, num(y), width, num(height), width)
-			}
-		}
-	}
-	last := nights.Tally{}
-	if len(tallies) > 0 {
-		last = tallies[len(tallies)-1]
-	}
-	failed := last.New + last.Known
-	c.New, c.Empty = last.New > 0, c.Paths == [4]string{}
-	c.About = fmt.Sprintf("%s: %d of %s failed in this night, %d gave no verdict", about, failed,
-		harness.Counted(last.All(), "run"), last.NoVerdict)
-	switch {
-	case failed > 0:
-		c.Label = fmt.Sprintf("%d of %d", failed, last.All())
-	case notReached && last.All() == 0:
-		c.Label, c.About = "not reached", about+": not reached in this night"
-	case last.All() > 0:
-		c.Label = harness.Counted(last.All(), "run")
-	default:
-		c.Label, c.About = "not planned", about+": not planned for this night"
-	}
-	return c
-}
-
-// NightHTML writes the page of a night. It makes no requests and has no scripts.
+// NightHTML writes the page of a night. It makes no requests, and is complete without its script.
 func NightHTML(w io.Writer, n nights.Night) error {
 	return pages().ExecuteTemplate(w, "night.html", nightPageOf(n))
 }

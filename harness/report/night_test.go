@@ -5,8 +5,12 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -48,15 +52,16 @@ func TestNight(t *testing.T) {
 	}
 	html := text(NightHTML)
 	for _, want := range []string{"Nightly, 12 December: 21 runs in 3 h 52 min", "<i>New</i>db: 6 reads were stale",
-		"4 of 10 runs had stale reads under kill. 20 earlier runs had none of this.", "stale reads under partition",
-		"since the first night", "nobody answered", `<b class="bad">4 of 10</b>`, "<th>1 of 21 runs</th><td>nobody answered: mute under kill</td>",
-		"<th>late</th><td>never run so far</td>", `<span class="soft">not reached</span>`} {
+		"<h1>db broke.", "<b>stale reads under kill</b><span>4 of 10 runs",
+		"40 earlier runs had none of this, the last ones on 11 Dec.", "stale reads under partition",
+		"since the first night", "nobody answered", "<td>4 of 10 failed", "<th>1 of 21 runs</th><td>nobody answered: mute under kill</td>",
+		"<th>late</th><td>never run so far</td>", "<td>not reached"} {
 		if !strings.Contains(html, want) {
 			t.Errorf("the page does not say %q", want)
 		}
 	}
-	if strings.Index(html, "<th>kill") > strings.Index(html, "<th>partition") {
-		t.Error("the column with the new failure does not come first")
+	if strings.Index(html, "<td>kill") > strings.Index(html, "<td>partition") {
+		t.Error("the row with the new failure does not come first")
 	}
 	if md := text(NightMarkdown); !strings.HasPrefix(md, "# 1 new failure. 1 test gave no verdict. 1 of 4 tests was not reached. 1 known one is still there.") {
 		t.Errorf("the summary is\n%s", md)
@@ -77,7 +82,7 @@ func TestNightOfStrangers(t *testing.T) {
 	if err := NightHTML(&b, aNight("<script>alert(1)</script>\x1b[31m\u202e")); err != nil {
 		t.Fatal(err)
 	}
-	if page := b.String(); strings.Contains(page, "<script") || strings.ContainsAny(page, "\x1b\u202e") {
+	if page := b.String(); strings.Contains(page, "<script>") || strings.ContainsAny(page, "\x1b\u202e") {
 		t.Error("the page has a script or a control character of the history")
 	}
 }
@@ -121,5 +126,29 @@ func TestFirstNight(t *testing.T) {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, b.String())
 		}
+	}
+}
+
+func TestCommandsOfANight(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.CopyFS("my nights/runs/a", fstest.MapFS{"run.json": {Data: []byte("{}")}, "report.html": {}}); err != nil {
+		t.Fatal(err)
+	}
+	n := GatherNight(nights.Night{
+		New: []nights.Failure{
+			{Folder: "runs/a", Version: "commit bad", LastGood: "commit good", Runs: 1, Of: 10},
+			{Folder: "runs/a", Version: "3.6.1", LastGood: "3.6.0"},
+			{Folder: "runs/gone"},
+		},
+		Outcomes: [][]nights.Outcome{{{Folders: []string{"runs/gone", "runs/a"}}}},
+	}, "my nights")
+	if got := n.New[0].Bisect; !strings.HasPrefix(got, "git bisect start bad good && git bisect run sh -c 'go build") || !strings.Contains(got, "--runs 50") {
+		t.Errorf("the commit is found with %s", got)
+	}
+	if f := n.New[1]; f.Bisect != "" || filepath.ToSlash(f.Shrink) != "capsize shrink 'my nights/runs/a'" {
+		t.Errorf("without commits: %+v", f)
+	}
+	if n.New[2].Repro != "" || !slices.Equal(n.Outcomes[0][0].Folders, []string{"runs/a"}) {
+		t.Errorf("a run that is gone is named: %+v", n)
 	}
 }

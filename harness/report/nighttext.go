@@ -14,7 +14,7 @@ import (
 func NightText(w io.Writer, n nights.Night, page string, options TextOptions) error {
 	const most = 5
 	p, night := newPrinter(options), nightPageOf(n)
-	p.paragraph("", 0, p.style.bold, n.Headline)
+	p.paragraph("", 0, p.style.bold, strings.TrimSpace(n.Headline+" "+night.Title))
 	for i, f := range night.News {
 		if i == most {
 			p.line(fmt.Sprintf("  and %d more", len(night.News)-most))
@@ -27,6 +27,9 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 		p.paragraph("  ", 2, p.style.bad, text)
 		if f.Command != "" {
 			p.pasted("", f.Command)
+		}
+		if night.Title != "" {
+			p.paragraph("  ", 2, p.style.plain, f.Since+".")
 		}
 	}
 	if allowed := allowedRows(n.Allowed); len(allowed) > 0 {

@@ -65,3 +65,12 @@ func command(text string) string { return clean(Advice(text), longestCommand) }
 
 // longestCommand is how many characters of a recorded command a report shows.
 const longestCommand = 4000
+
+// BisectCommand returns the command that builds this program from each commit, and asks its repro, with some arguments.
+func BisectCommand(arguments string) string {
+	main := "./cmd/capsize"
+	if build, known := debug.ReadBuildInfo(); known && build.Main.Path != "" && !strings.HasSuffix(build.Path, ".test") {
+		main = "." + strings.TrimPrefix(build.Path, build.Main.Path)
+	}
+	return "git bisect run sh -c " + Quoted("go build -o capsize.bisect "+main+" || exit 125; ./capsize.bisect repro "+arguments+" --bisect")
+}

@@ -16,6 +16,7 @@ type Input struct {
 	Info    harness.RunInfo // zero if a foreign history was checked
 	Results harness.Results
 	History history.History
+	Events  []harness.Event
 	// Logs holds the end of each node's log. The times of its lines are converted to times of the run with Info.Origin.
 	Logs map[string][]byte
 	// Folder is the path of the run, as it should appear in commands; "" if there is none.

@@ -171,7 +171,7 @@ func setupOf(in Input) []fact {
 		{"command line", clean(strings.Join(info.Argv, " "), 1000)}, {"load", loadSpan(info)},
 		{"versions", mapText(info.Versions)}, {"host", mapText(info.Host)},
 	}
-	return slices.DeleteFunc(list, func(f fact) bool { return f.Text == "" })
+	return given(list)
 }
 
 func loadSpan(info harness.RunInfo) string {

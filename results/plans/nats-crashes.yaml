@@ -1,9 +1,8 @@
-# Crashes in quick succession, after which a stream of NATS 2.10.22 may be gone:
-#   capsize run results/plans/nats-crashes.yaml --image nats:2.10.22 --runs 10
+# All nodes crash after a stream was made. NATS 2.10.22 then forgets the stream; 2.10.23 does not.
+#   capsize run results/plans/nats-crashes.yaml --image nats:2.10.22
 target: nats-kv
 workload: register-once
-nemesis: kill:one,kill:majority,kill:all
 rate: 50
-time_limit: 45s
-interval: 2s
-fault_duration: 300ms
+time_limit: 20s
+schedule:
+  - {at: 3s, for: 300ms, fault: "kill:all"}

@@ -57,7 +57,7 @@ func newClient(dial func(context.Context) (net.Conn, error), reads ...clientv3.O
 // asShipped returns a client that leaves it to the driver to choose among all nodes, and to retry.
 func asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
 	conn, err := clientv3.New(clientv3.Config{
-		Endpoints: n.AndOthers(fmt.Sprint("http://%s:", clientPort)), Logger: zap.NewNop(),
+		Endpoints: n.AndOthers("http://%s:" + strconv.Itoa(clientPort)), Logger: zap.NewNop(),
 		DialOptions: []grpc.DialOption{
 			grpc.WithContextDialer(func(ctx context.Context, to string) (net.Conn, error) { return n.Cluster().DialContext(ctx, "tcp", to) }),
 			grpc.WithStatsHandler(sentTracker{}), grpc.WithNoProxy(),

@@ -156,22 +156,13 @@ func (s setting) makeBucket(ctx context.Context, n *containers.Node) error {
 	if err != nil {
 		return err
 	}
-	replicas := min(len(n.Cluster().Members()), maxReplicas)
-	if s.queues {
-		_, err = js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{Name: stream, Subjects: []string{subject + ">"}, Replicas: replicas})
-		return err
+	config := jetstream.StreamConfig{Name: stream, Subjects: []string{subject + ">"}, Replicas: min(len(n.Cluster().Members()), maxReplicas)}
+	if !s.queues { // as the key-value API makes it, which has no option for direct gets
+		config.MaxMsgsPerSubject, config.Discard, config.AllowRollup, config.DenyDelete = 1, jetstream.DiscardNew, true, true
+		config.MaxAge, config.AllowDirect, config.AllowMsgTTL = s.ttl, s.direct, true
 	}
-	_, err = js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: bucket, Replicas: replicas, Storage: jetstream.FileStorage, TTL: s.ttl})
-	if err != nil {
-		return err
-	}
-	made, err := js.Stream(ctx, stream)
-	if err != nil {
-		return err
-	}
-	config := made.CachedInfo().Config
-	config.AllowDirect, config.AllowMsgTTL = s.direct, true // the key-value API has no options for these alone
-	_, err = js.UpdateStream(ctx, config)
+	// One request, as an application makes it: a second one would hide servers that forget the last change of their streams.
+	_, err = js.CreateStream(ctx, config)
 	return err
 }
 

@@ -3,7 +3,7 @@ package redis
 import (
 	"context"
 	"errors"
-	"fmt"
+	"strconv"
 	"sync"
 
 	shipped "github.com/redis/go-redis/v9"
@@ -21,7 +21,7 @@ var quiet = sync.OnceFunc(logging.Disable)
 func asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
 	quiet()
 	return &Client{failover: shipped.NewFailoverClient(&shipped.FailoverOptions{
-		MasterName: group, SentinelAddrs: n.AndOthers(fmt.Sprint("%s:", sentinelPort)), Dialer: n.Cluster().DialContext,
+		MasterName: group, SentinelAddrs: n.AndOthers("%s:" + strconv.Itoa(sentinelPort)), Dialer: n.Cluster().DialContext,
 		ContextTimeoutEnabled: true,
 	})}, nil
 }

@@ -1,0 +1,85 @@
+package main
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets"
+	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+)
+
+// trial is a short run of a real datastore, and what it must show; "" is nothing wrong.
+type trial struct{ arguments, shows string }
+
+func (c trial) run(t *testing.T, runtime string) {
+	t.Helper()
+	res := capsize(t, append(strings.Fields("run --json --seed 1 --rate 150 --op-timeout 3s --time-limit 6s --fault-duration 1s "+c.arguments),
+		"--runtime", runtime, "--out", t.TempDir())...)
+	// On a busy machine a run this short may prove nothing, so the verdict is left open.
+	if (exhibit{shows: c.shows}).shown(res) != (c.shows != "") || res.Verdict == harness.Invalid || res.Error != "" || res.Ops.OK < 20 {
+		t.Errorf("%s with %v in %d operations, want %q: %s %s", res.Verdict, names(res), res.Ops.OK, c.shows, res.Reason, res.Error)
+	}
+	if !strings.Contains(c.arguments, "none") && !slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.TookEffect }) {
+		t.Errorf("no fault took effect: %+v", res.Faults)
+	}
+}
+
+// jumps end the leases of a server that counts them by its wall clock.
+const jumps = " -w lease --nemesis clock:all:+30s --interval 1500ms --fault-duration 700ms --time-limit 9s"
+
+func TestDatastoresInNamespaces(t *testing.T) {
+	for program, trials := range map[string][]trial{
+		"initdb": {
+			{"postgres -w rw-register --nemesis kill:all", ""},
+			{"postgres/repeatable-read -w bank --nemesis none", ""},
+			{"postgres/read-committed -w list-append --nemesis none --rate 2000 --concurrency 10 --time-limit 3s", "lost update"},
+			{"postgres/sync -w queue --nemesis partition:one", ""},
+			{"postgres" + jumps, "split lock"},
+		},
+		"etcd":         {{"etcd" + jumps, ""}, {"etcd/driver --nemesis kill:one", ""}},
+		"redis-server": {{"redis -w lease --nemesis none", ""}, {"redis/driver -w queue --nemesis kill:one:sentinel", ""}},
+	} {
+		for _, c := range trials {
+			t.Run(c.arguments, func(t *testing.T) {
+				t.Parallel()
+				nativetest.Need(t, program)
+				c.run(t, "native")
+			})
+		}
+	}
+}
+
+func TestDatastoresInContainers(t *testing.T) {
+	for _, c := range []trial{
+		{"postgres/patroni-sync --nemesis pause:leader:postgres", ""},
+		{"mariadb/sync-wait -w bank --nemesis kill:one", ""},
+		{"rabbitmq --nemesis none", ""},
+		{"nats-stream --nemesis none", ""},
+		{"valkey" + jumps, "split lock"},
+		{"zookeeper" + jumps, ""},
+	} {
+		name, _, _ := strings.Cut(c.arguments, " ")
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			containerstest.Need(t, slices.DeleteFunc(targets.All(), func(target harness.Target) bool { return target.Name() != name })...)
+			c.run(t, "docker")
+		})
+	}
+}
+
+// Where the last write wins by the wall clock, a node whose clock is behind writes in vain. Raft does not care.
+func TestWrongClocksInVirtualTime(t *testing.T) {
+	wrong := func(target, faults string) int {
+		res := capsize(t, "run", target, "--runtime", "virtual", "--nemesis", faults, "--time-limit", "10s", "--rate", "50", "--seed", "1", "--json", "--out", t.TempDir())
+		return len(res.WrongOps())
+	}
+	if right, behind := wrong("lww", "none"), wrong("lww", "clock:minority:-1h"); behind <= 2*right {
+		t.Errorf("%d wrong operations with wrong clocks, and %d with right ones", behind, right)
+	}
+	if n := wrong("raft", "clock:minority:-1h"); n > 0 {
+		t.Errorf("raft has %d wrong operations", n)
+	}
+}

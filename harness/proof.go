@@ -1,0 +1,54 @@
+package harness
+
+import (
+	"math/bits"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// Proof shows why one operation was wrong. Operations are named by their Index in the history.
+type Proof struct {
+	Wrong       int    `json:"wrong"`
+	Ops         []int  `json:"ops"` // with the wrong one
+	Key         string `json:"key,omitempty"`
+	Explanation string `json:"explanation"`
+}
+
+// MaxProofs is how many proofs a [Finding] keeps.
+const MaxProofs = 100
+
+// WorthProving tells a checker whether to make a proof for the nth wrong operation that it finds: for each at first, and
+// then for ever fewer, since few are kept.
+func WorthProving(n int) bool { return n%(1<<bits.Len(uint(n/(MaxProofs+1)))) == 0 }
+
+// Spread returns at most so many elements of a list, at even distances.
+func Spread[T any](all []T, most int) []T {
+	if len(all) <= most {
+		return all
+	}
+	some := make([]T, most)
+	for i := range some {
+		some[i] = all[i*len(all)/most]
+	}
+	return some
+}
+
+func keptProofs(all []Proof) []Proof {
+	all = slices.SortedStableFunc(slices.Values(all), func(a, b Proof) int { return a.Wrong - b.Wrong })
+	return Spread(slices.CompactFunc(all, func(a, b Proof) bool { return a.Wrong == b.Wrong }), MaxProofs)
+}
+
+// WithExample returns the finding with one of its proofs as its example.
+func (f Finding) WithExample(p Proof, h history.History, events []Event) Finding {
+	var witness []history.Pair
+	for _, index := range p.Ops {
+		if i, found := slices.BinarySearchFunc(h.Pairs, index, func(p history.Pair, index int) int { return p.Index - index }); found {
+			witness = append(witness, h.Pairs[i])
+		}
+	}
+	f.Key, f.Explanation, f.Impossible = p.Key, p.Explanation, p.Wrong
+	f.show(witness, h.Strikes)
+	f.attach(events)
+	return f
+}

@@ -1,0 +1,96 @@
+package report
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// cycleRow is one step of a cycle of transactions: a read on one side missed the write on the other.
+type cycleRow struct {
+	Left, Right cell
+	Back        bool // the read is on the right
+}
+
+// cell is what one transaction did. Name and When are "" if they are as in the row above.
+type cell struct{ Name, When, Text, Note string }
+
+// cycleOf returns the steps of a cycle in which each transaction missed what the next one wrote, or nil if the finding is
+// anything else. Two transactions have a column each.
+func cycleOf(f harness.Finding) []cycleRow {
+	var rows []cycleRow
+	for i, op := range f.Ops {
+		next := f.Ops[(i+1)%len(f.Ops)]
+		read, write, ok := missed(op, next)
+		if !ok || len(f.Ops) < 2 {
+			return nil
+		}
+		row := cycleRow{Left: read, Right: write}
+		row.Left.Name, row.Left.When = transactionText(op)
+		row.Right.Name, row.Right.When = transactionText(next)
+		if i == 1 && len(f.Ops) == 2 {
+			row = cycleRow{Left: cell{Text: write.Text}, Right: cell{Text: read.Text, Note: read.Note}, Back: true}
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// transactionText says where and when a transaction ran.
+func transactionText(op harness.OpResult) (name, when string) {
+	name, when = fmt.Sprintf("Process %d", op.Process), timeAt(op.CallMS)
+	if op.Node != "" {
+		name += " on " + clean(op.Node, 20)
+	}
+	if op.ReturnMS != nil {
+		when = strings.TrimSuffix(when, " s") + " to " + timeAt(*op.ReturnMS)
+	}
+	return name, when
+}
+
+// missed finds a read of one transaction that came before the other wrote to the same key. It finds none if the first one saw
+// something else that the other wrote: then another anomaly is to be shown.
+func missed(reader, writer harness.OpResult) (read, write cell, ok bool) {
+	steps, _ := microOps(reader)
+	written, _ := microOps(writer)
+	for i, r := range steps {
+		sameKey := func(m history.MicroOp) bool { return keyText(m.Key) == keyText(r.Key) }
+		if reader.Outcome != history.OK || !r.Reads() || slices.ContainsFunc(steps[:i], sameKey) {
+			continue // it shows nothing of others, or the same again
+		}
+		theirs := slices.DeleteFunc(slices.Clone(written), func(m history.MicroOp) bool { return !sameKey(m) })
+		if slices.ContainsFunc(theirs, func(m history.MicroOp) bool { return !m.Reads() && shows(r.Value, m) }) {
+			return cell{}, cell{}, false
+		}
+		at := slices.IndexFunc(theirs, func(m history.MicroOp) bool { return !m.Reads() })
+		if !ok && at >= 0 && precedes(r.Value, theirs) {
+			w := theirs[at]
+			read, write = cell{Text: "read " + keyText(r.Key), Note: "got " + valueText(r.Value)},
+				cell{Text: clean(w.F, 20) + " " + valueText(w.Value) + " to " + keyText(w.Key)}
+			ok = true
+		}
+	}
+	return read, write, ok
+}
+
+// precedes reports whether a value that was read is older than what a transaction wrote, whose steps on the key are given. The
+// value of a register may as well be newer, unless it is the first one, or the one that the transaction found itself.
+func precedes(value any, steps []history.MicroOp) bool {
+	return value == nil || steps[0].Reads() && reflect.DeepEqual(steps[0].Value, value) ||
+		slices.ContainsFunc(steps, appends)
+}
+
+func appends(m history.MicroOp) bool { return m.F == "append" }
+
+// shows reports whether a value that was read is what a micro-operation wrote, or has it as an element.
+func shows(read any, m history.MicroOp) bool {
+	same := func(v any) bool { return reflect.DeepEqual(v, m.Value) }
+	if list, isList := history.Elements(read); isList && appends(m) {
+		return slices.ContainsFunc(list, same)
+	}
+	return same(read)
+}

@@ -1,0 +1,220 @@
+// Answers questions about a run. The data are pageData of calls.go.
+const $ = selector => document.querySelector(selector)
+const all = selector => [...document.querySelectorAll(selector)]
+const make = (tag, textContent = '', className = '') => Object.assign(document.createElement(tag), {textContent, className})
+const clamp = (x, low, high) => Math.min(high, Math.max(low, x))
+const least = (list, by) => list.reduce((best, x) => best && by(best) <= by(x) ? best : x, null)
+
+const packed = Uint8Array.from(atob($('#data').textContent.replaceAll('-', '+').replaceAll('_', '/')), c => c.charCodeAt())
+const data = await new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream('deflate'))).json()
+const stories = data.Stories ?? [], strips = data.Strips ?? [], calls = unpack(data.Calls)
+const area = $('#area'), tip = $('#tip'), brush = $('#brush')
+let story, cursor, shown = [], from = 0, to = data.End
+
+// A call owns the time of its client until the next one.
+function unpack(c) {
+  const last = new Map()
+  let t = 0
+  return (c.Gap ?? []).map((gap, i) => {
+    t += gap / 10
+    const client = data.Clients ? c.Process[i] % data.Clients : c.Process[i], before = last.get(client)
+    if (before) before.end = Math.min(before.end, t)
+    last.set(client, {
+      t, client, took: c.Took[i] / 10, process: c.Process[i], keys: c.Key[i].split('\t'), text: c.Text[i], id: c.Wrong[i],
+      kind: c.Wrong[i] >= 0 ? 'wrong' : c.Answered[i] ? 'right' : 'none', strip: strips.find(s => s.Client == client),
+      end: Math.min(data.End, data.Windows.find(w => t <= w[1])?.[1] ?? t),
+    })
+    return last.get(client)
+  })
+}
+
+// The story of the operation that the address names: #4375.
+function tell() {
+  story = stories.find(s => '#' + s.ID == location.hash) ?? stories.find(s => s.ID == data.First)
+  const at = stories.indexOf(story)
+  $('#previous').href = '#' + stories.at(Math.max(at, 0) - 1).ID
+  $('#next').href = '#' + stories[(at + 1) % stories.length].ID
+  if (!story) return // the page begins with a crash
+  $('h1').textContent = story.Title + '.'
+  $('.lede')?.replaceChildren(story.Lede + '.')
+  $('#why').textContent = story.Why
+  $('#which').textContent = `Wrong operation ${at + 1} of ${stories.length}` +
+    (data.Wrong > stories.length ? `, chosen from ${data.Wrong.toLocaleString('en')}` : '')
+  $('#rows').replaceChildren(...story.Rows.map(r => {
+    const row = make('li', '', r.Kind + (r.Bad ? ' bad' : '')), bar = make('i')
+    bar.style = `left:${r.Left}%;width:${r.Width}%`
+    row.append(make('time', r.Time), make('span', r.Text), make('div'))
+    row.lastChild.append(bar)
+    return row
+  }))
+  for (const part of all('.first')) part.hidden = story.ID != data.First
+  all('#wrong tbody tr').forEach((row, i) => { row.ariaCurrent = i == at })
+  if ($('#log')) tellInLog()
+  if (area) story.At < from || story.At > to ? zoom(0, data.End) : draw()
+}
+
+function tellInLog() {
+  for (const row of all('#log .told')) row.remove()
+  for (const r of story.Rows.filter(r => r.Time)) {
+    const row = make('tr', '', r.Bad ? 'told bad' : 'told')
+    row.append(make('td', r.Time), make('td'), make('td', r.Text))
+    $('#log tbody').insertBefore(row, lineAfter(parseFloat(r.Time)))
+  }
+  scrollLog($('#log .bad') ?? $('#log .told'))
+}
+const lineAfter = seconds => all('#log tr').find(row => !(parseFloat(row.cells[0].textContent) <= seconds)) ?? null
+const scrollLog = row => { if (row) $('#log').scrollTop = row.offsetTop - $('#log').clientHeight / 2 }
+
+// Places in the two pictures, which are 1000 wide.
+const X = t => (t - from) / (to - from) * 1000
+const Y = call => call.took < 0 ? 0 : 101 * (1 - clamp(Math.log(call.took / data.Low) / Math.log(data.High / data.Low), 0, 1))
+const box = (x, y, w, h) => `M${x} ${y}h${w}v${h}h${-w}z`
+
+function draw() {
+  const key = $('#key').value, client = $('#client').value
+  const closer = key || client || from > 0 || to < data.End, whole = data.Windows.some(w => w[0] <= from && to <= w[1])
+  const fine = key || client || closer && whole
+  shown = calls.filter(c => (!key || c.keys.includes(key)) && (!client || c.client == client) && c.end >= from && c.t < to)
+  drawCalls(fine ? shown : [])
+  for (const g of all('.coarse')) g.style.display = fine ? 'none' : ''
+  for (const g of all('.moves')) g.setAttribute('transform', `translate(${X(0)} 0) scale(${data.End / (to - from)} 1)`)
+  drawTicks()
+  $('#all').hidden = !closer
+  $('#hint').textContent = closer && !whole ? 'This page has only some of these calls. All are in history.jsonl.' : 'Drag over a time to see it closer.'
+  const x = story ? X(story.At) : -1
+  Object.assign($('#mark'), {hidden: x < 0 || x > 1000, style: `left:${x / 10}%`, className: x > 500 ? 'mark late' : 'mark'})
+}
+
+function drawCalls(some) {
+  const patience = 300, dot = 3000 / area.clientWidth
+  const bars = {none: '', right: '', wrong: ''}, dots = {...bars}
+  for (const c of some) {
+    dots[c.kind] += box(X(c.t), Y(c), dot, 3)
+    if (!c.strip) continue
+    const [called, answered, end] = [c.t, c.took > patience ? Math.min(c.t + c.took, c.end) : c.t, c.end].map(t => clamp(X(t), -9, 1009))
+    bars.none += box(called, c.strip.Y, answered - called, c.strip.H)
+    bars[c.kind] += box(answered, c.strip.Y, Math.max(end - answered, 0.2), c.strip.H)
+  }
+  for (const [picture, paths] of [['#strips', bars], ['#took', dots]]) {
+    for (const path of all(picture + ' .fine path')) path.setAttribute('d', paths[path.classList[0]] ?? paths.wrong)
+  }
+}
+
+function drawTicks() {
+  const room = (to - from) * 90 / area.clientWidth, ticks = []
+  const step = [1, 2, 5, 10].map(m => m * 10 ** Math.floor(Math.log10(room))).find(s => s >= room)
+  for (let t = Math.ceil(from / step) * step; t < to - room * 0.6; t += step) {
+    ticks.push(Object.assign(make('span', +(t / 1000).toFixed(4) + ' s'), {style: `left:${X(t) / 10}%`}))
+  }
+  $('.ticks').replaceChildren(...ticks)
+}
+
+function zoom(a, b) {
+  from = clamp(a, 0, data.End - 1)
+  to = clamp(b, from + 1, data.End)
+  draw()
+  point(shown.includes(cursor) ? cursor : null)
+}
+
+function showEverything() {
+  $('#key').value = $('#client').value = ''
+  zoom(0, data.End)
+}
+
+// Says what a call was; nothing for null.
+function point(call, top = call?.strip?.Y ?? 0) {
+  cursor = call
+  tip.hidden = !call
+  if (!call) return
+  const who = [...call.keys, call.strip?.Node, 'client ' + call.client, call.process != call.client && 'process ' + call.process]
+  tip.replaceChildren(make('b', call.text), make('span', who.filter(Boolean).join(', ')),
+    make('span', `at ${(call.t / 1000).toFixed(3)} s, ` + (call.took < 0 ? 'never returned' : `took ${call.took || 'under 0.1'} ms`)))
+  if (call.kind == 'wrong') tip.append(make('span', hasStory(call) ? 'wrong: click for its story' : 'wrong', 'bad'))
+  tip.style = `top:${top + 16}px;left:${clamp(X(call.t) / 1000 * area.clientWidth + 10, 0, area.clientWidth - tip.offsetWidth)}px`
+}
+const hasStory = call => stories.some(s => s.ID == call.id)
+
+function choose(call) {
+  if (call && hasStory(call)) location.hash = call.id
+  else if (call) scrollLog(lineAfter(call.t / 1000))
+}
+
+const timeAt = x => from + x / area.clientWidth * (to - from)
+
+// The call at a place of the area, in pixels.
+function under(x, y) {
+  const below = y + area.getBoundingClientRect().top - $('#took').getBoundingClientRect().top
+  const beside = t => X(t) / 1000 * area.clientWidth - x
+  if (below >= 0) {
+    const far = c => Math.hypot(beside(c.t), Y(c) - below)
+    return least(shown.filter(c => far(c) < 20), far)
+  }
+  const strip = least(strips, s => Math.abs(s.Y + s.H / 2 - y)), own = shown.filter(c => c.strip == strip)
+  const far = c => Math.max(beside(c.t), -beside(c.end), 0)
+  return least(own.filter(c => c.kind == 'wrong' && far(c) < 4), far) ?? own.findLast(c => !far(c)) // a wrong answer is easily missed
+}
+
+function followPointer() {
+  let pressed = null
+  const place = e => {
+    const {left, top, width} = area.getBoundingClientRect()
+    return [clamp(e.clientX - left, 0, width), e.clientY - top]
+  }
+  const dragged = x => pressed !== null && Math.abs(x - pressed) >= 6
+  area.onpointerdown = e => {
+    pressed = place(e)[0]
+    area.setPointerCapture(e.pointerId)
+  }
+  area.onpointermove = e => {
+    const [x, y] = place(e)
+    point(dragged(x) ? null : under(x, y), y)
+    Object.assign(brush, {hidden: !dragged(x), style: `left:${Math.min(pressed, x)}px;width:${Math.abs(x - pressed)}px`})
+  }
+  area.onpointerup = e => {
+    const [x, y] = place(e)
+    if (dragged(x)) return zoom(timeAt(Math.min(pressed, x)), timeAt(Math.max(pressed, x)))
+    point(under(x, y), y)
+    choose(cursor)
+  }
+  area.onlostpointercapture = () => { pressed = null; brush.hidden = true }
+  area.onpointerleave = e => { if (e.pointerType == 'mouse') point(null) }
+}
+
+function followKeys() {
+  const help = 'Arrow keys go from call to call, Enter chooses one, + and - zoom, Esc shows everything.'
+  Object.assign(area, {tabIndex: 0, role: 'application', ariaLabel: help, onblur: () => point(null)})
+  area.onfocus = () => { if (area.matches(':focus-visible')) $('#hint').textContent = help }
+  area.onkeydown = e => {
+    const call = cursor ?? shown.find(c => c.id == story?.ID) ?? shown[0], middle = call?.t ?? (from + to) / 2
+    const on = step => shown.filter(c => c.strip == strips[strips.indexOf(call.strip) + step])
+    const along = step => point(on(0)[on(0).indexOf(call) + step] ?? call)
+    const across = step => point(least(on(step), c => Math.abs(c.t - middle)) ?? call)
+    const scale = by => zoom(middle - (to - from) * by / 2, middle + (to - from) * by / 2)
+    const action = {
+      ArrowLeft: () => along(-1), ArrowRight: () => along(1), ArrowUp: () => across(-1), ArrowDown: () => across(1),
+      Enter: () => choose(call), Escape: showEverything, '+': () => scale(0.5), '-': () => scale(2),
+    }[e.key]
+    if (!action || e.ctrlKey || e.metaKey || e.altKey) return
+    e.preventDefault()
+    action()
+  }
+}
+
+for (const part of all('.scripted')) part.hidden = false
+if (area) {
+  const distinct = list => [...new Set(list)].sort(new Intl.Collator('en', {numeric: true}).compare)
+  for (const key of distinct(calls.flatMap(c => c.keys).filter(Boolean))) $('#key').add(new Option(key, key))
+  for (const client of distinct(calls.map(c => c.client))) {
+    const node = strips.find(s => s.Client == client)?.Node
+    $('#client').add(new Option(node ? `${client} on ${node}` : client, client))
+  }
+  $('#key').onchange = $('#client').onchange = window.onresize = () => zoom(from, to)
+  $('#all').onclick = showEverything
+  followPointer()
+  followKeys()
+  draw()
+}
+if (stories.length) {
+  window.onhashchange = () => { tell(); $('h1').scrollIntoView({block: 'nearest'}) }
+  tell()
+}

@@ -1,0 +1,257 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// storyRow is a step of a counterexample: when, what, and for how long. The terminal and the page show the same rows.
+type storyRow struct {
+	Time        string // "" for a gap, and in a history without times
+	Text        string
+	Kind        rowKind
+	Bad         bool
+	Left, Width float64 // of the bar, in percent
+
+	at, from, to float64 // in milliseconds
+}
+
+// rowKind says how the bar of a row is drawn. It is a class of the page.
+type rowKind string
+
+const (
+	answeredRow rowKind = "op"
+	openRow     rowKind = "open" // whether it took effect, and when, is not known
+	struckRow   rowKind = "fault"
+	oneWayRow   rowKind = "fault way"
+	eventRow    rowKind = "event"
+	gapRow      rowKind = "gap"
+)
+
+// maxDrawnOps is how many operations of a counterexample are drawn. Most counterexamples are far smaller.
+const maxDrawnOps = 24
+
+// storyOf tells the example of a finding in the order of time, with at most so many operations. An operation stands at its answer,
+// but after a gap at its call, so that the difference of the two rows is the gap.
+func storyOf(f harness.Finding, faults []harness.FaultResult, most int) (rows []storyRow, omitted int) {
+	if len(f.Ops) == 0 {
+		return nil, 0
+	}
+	timed := hasTimes(f)
+	if !timed {
+		f.Ops = byEvent(f.Ops)
+	}
+	f.Ops, omitted = drawnOps(f, most)
+	marked, _ := markedOp(f)
+	before := answerBefore(f, marked)
+	rows = background(f, faults)
+	for _, op := range f.Ops {
+		row := storyRow{Text: opSentence(op, f.Ops), Kind: openRow, Bad: op.Index == f.Impossible, at: op.CallMS, from: op.CallMS, to: math.Inf(1)}
+		if op.ReturnMS != nil && op.Outcome != history.Info {
+			row.Kind, row.to = answeredRow, *op.ReturnMS
+			if !row.Bad || before == nil {
+				row.at = row.to
+			}
+		}
+		rows = append(rows, row)
+	}
+	slices.SortStableFunc(rows, func(a, b storyRow) int { return cmp.Compare(a.at, b.at) })
+	if i := slices.IndexFunc(rows, func(r storyRow) bool { return r.Bad }); timed && before != nil && i > 0 {
+		since := rows[i-1].at
+		rows = slices.Insert(rows, i, storyRow{Text: span(marked.CallMS-since) + " later", Kind: gapRow, from: since, to: marked.CallMS})
+	}
+	from, to := extent(f)
+	margin := max((to-from)*0.03, 1e-3)
+	place := func(t float64) float64 { return min(max((t-from+margin)/(to-from+2*margin), 0), 1) }
+	for i := range rows {
+		r := &rows[i]
+		r.Left, r.Width = math.Round(1000*place(r.from))/10, math.Round(1000*(place(r.to)-place(r.from)))/10
+		if timed && r.Kind != gapRow {
+			r.Time = timeAt(r.at)
+		}
+	}
+	return rows, omitted
+}
+
+// background returns what happened to the nodes during an example.
+func background(f harness.Finding, faults []harness.FaultResult) (rows []storyRow) {
+	for _, fault := range faultsOf(f, faults) {
+		row := storyRow{Text: faultSentence(fault), Kind: struckRow, at: fault.StartMS, from: fault.StartMS, to: healed(fault, math.Inf(1))}
+		if len(fault.OneWay) > 0 {
+			row.Kind = oneWayRow
+		}
+		rows = append(rows, row)
+	}
+	for _, e := range shownEvents(f) {
+		at := milliseconds(e.At)
+		rows = append(rows, storyRow{Text: eventText(e), Kind: eventRow, at: at, from: at, to: at})
+	}
+	return rows
+}
+
+// opSentence says what a node did for one of some operations.
+func opSentence(op harness.OpResult, all []harness.OpResult) string {
+	who, key := labelOf(op, all), cmp.Or(clean(op.Key, 40), "it")
+	locks := op.F == "lease" || op.F == "acquire"
+	switch {
+	case op.Node == "":
+		return who + ": " + opText(op) + outcomeNote(op)
+	case op.Outcome == history.Fail:
+		return who + " refused " + opText(op)
+	case op.Outcome != history.OK:
+		return who + " did not answer " + opText(op)
+	case answerText(op) != "":
+		return who + " " + answerText(op)
+	case op.F == "write":
+		return who + " acknowledged " + valueText(op.Input)
+	case op.F == "txn":
+		return who + " committed " + opText(op)
+	case op.F == "dequeue" && op.Output == nil:
+		return who + " said " + key + " was empty"
+	case op.F == "dequeue":
+		return who + " dequeued " + valueText(op.Output)
+	case locks && op.Output == false:
+		return who + " said " + key + " was held"
+	case op.F == "lease":
+		return fmt.Sprintf("%s granted %s for %s ms, token %s", who, key, valueText(op.Input), valueText(op.Output))
+	case locks && op.Output != nil:
+		return fmt.Sprintf("%s granted %s, token %s", who, key, valueText(op.Output))
+	case op.F == "release":
+		return who + " released " + key
+	}
+	return who + " acknowledged " + opText(op)
+}
+
+// hasTimes reports whether the history says when the operations ran. One from elsewhere may only have an order.
+func hasTimes(f harness.Finding) bool {
+	_, to := extent(f)
+	return to > 0 || len(f.Ops) == 0
+}
+
+// byEvent returns operations with their positions in the history for times.
+func byEvent(ops []harness.OpResult) []harness.OpResult {
+	ops = slices.Clone(ops)
+	for i := range ops {
+		if ops[i].CallMS = float64(ops[i].Index); ops[i].ReturnMS != nil {
+			ops[i].ReturnMS = new(float64(ops[i].End))
+		}
+	}
+	return ops
+}
+
+// shownEvents returns the last events before the end of the example that have a text.
+func shownEvents(f harness.Finding) []harness.Event {
+	const most = 3
+	events := slices.DeleteFunc(slices.Clone(f.Events), func(e harness.Event) bool { return eventText(e) == "" })
+	return events[max(0, len(events)-most):]
+}
+
+// eventText says in a few words what happened to a node, or returns "".
+func eventText(e harness.Event) string {
+	node := clean(e.Node, 20)
+	switch e.Kind {
+	case harness.NodeLeads:
+		return node + " leads"
+	case harness.NodeStarted:
+		return node + " starts"
+	case harness.NodeCrashed, harness.NodeKilled:
+		return node + " crashes"
+	case harness.Stalled:
+		return "capsize itself stands still"
+	}
+	return ""
+}
+
+// drawnOps returns at most so many operations: those near the marked one.
+func drawnOps(f harness.Finding, most int) (ops []harness.OpResult, omitted int) {
+	if len(f.Ops) <= most {
+		return f.Ops, 0
+	}
+	at := len(f.Ops) - 1
+	if i := slices.IndexFunc(f.Ops, func(op harness.OpResult) bool { return op.Index == f.Impossible }); i >= 0 {
+		at = i
+	}
+	from := max(0, min(at-most*3/4, len(f.Ops)-most))
+	return f.Ops[from : from+most], len(f.Ops) - most
+}
+
+// labelOf returns the node of an operation, and its process if the node served several.
+func labelOf(op harness.OpResult, all []harness.OpResult) string {
+	process := fmt.Sprintf("p%d", op.Process)
+	if op.Node == "" {
+		return process
+	}
+	node := clean(op.Node, 14)
+	if slices.ContainsFunc(all, func(o harness.OpResult) bool { return o.Node == op.Node && o.Process != op.Process }) {
+		node += " " + process
+	}
+	return node
+}
+
+// answerBefore returns the last operation that had an answer before the marked one was called, or nil. If replicas did not come to
+// agree, it is the last write: the others were read at about the same time.
+func answerBefore(f harness.Finding, marked harness.OpResult) *harness.OpResult {
+	var last *harness.OpResult
+	for i := range f.Ops {
+		op := &f.Ops[i]
+		if marked.F != "" && op.Outcome == history.OK && op.ReturnMS != nil && *op.ReturnMS <= marked.CallMS &&
+			op.Index != marked.Index && !(f.Guarantee == harness.Converges && op.Input == nil) && (last == nil || *op.ReturnMS > *last.ReturnMS) {
+			last = op
+		}
+	}
+	return last
+}
+
+// faultSentence says what a fault did to which nodes.
+func faultSentence(f harness.FaultResult) string {
+	nodes := clean(strings.Join(f.Nodes, " "), 60)
+	are := "is "
+	if len(f.Nodes) != 1 {
+		are = "are "
+	}
+	name, rest, _ := strings.Cut(f.Fault, ":")
+	if _, process, one := strings.Cut(rest, ":"); one {
+		nodes, are = clean(process, 20)+" on "+nodes, "is "
+	}
+	switch name {
+	case "clock":
+		return "wrong clock: " + clean(f.Detail, 60)
+	case "unplug":
+		return clean(strings.Join(f.Nodes, " "), 60) + " lost power"
+	case "partition", "refuse":
+		if text := oneWaySentence(f.OneWay); text != "" {
+			return text
+		}
+		if len(f.Sides) == 2 {
+			return clean(strings.Join(f.Sides[0], " "), 60) + " " + map[bool]string{true: "is ", false: "are "}[len(f.Sides[0]) == 1] +
+				"cut off from " + clean(strings.Join(f.Sides[1], " "), 60)
+		}
+	case "pause":
+		return nodes + " " + are + "paused"
+	case "kill", "stop":
+		return nodes + " " + are + "down"
+	}
+	return faultText(f)
+}
+
+// oneWaySentence says who cannot send to whom, or returns "" if that takes more than two lists.
+func oneWaySentence(links [][2]string) string {
+	var ends [2][]string
+	for _, link := range links {
+		for i, node := range link {
+			if !slices.Contains(ends[i], node) {
+				ends[i] = append(ends[i], node)
+			}
+		}
+	}
+	if len(links) == 0 || len(links) != len(ends[0])*len(ends[1]) {
+		return ""
+	}
+	return "nothing from " + clean(strings.Join(ends[0], " "), 60) + " reaches " + clean(strings.Join(ends[1], " "), 60)
+}
