@@ -36,7 +36,7 @@ func (c *cluster) state() string {
 	defer c.mu.Unlock()
 	text := fmt.Sprint(c.cuts, c.refusals, c.shapes, c.clients, c.members)
 	for _, n := range c.nodes {
-		text += fmt.Sprint(" ", n.Name(), n.(*node).state, n.(*node).free, n.(*node).hangs, n.(*node).left)
+		text += fmt.Sprint(" ", n.Name(), n.(*node).state, n.(*node).free, n.(*node).hangs, n.(*node).left, n.(*node).ahead)
 	}
 	return text
 }
@@ -127,7 +127,8 @@ func TestTheSeedFixesTheChoice(t *testing.T) {
 		for _, word := range []string{"leader", ":all", "n1", "n3"} {
 			fixed = fixed || strings.Contains(f.Name(), word)
 		}
-		if fixed = fixed && kindOf(f) != "stagger"; fixed != (len(details) == 1) { // which always chooses an order
+		fixed = fixed && kindOf(f) != "stagger" && f.Name() != "clock:all:10s" // which choose an order, and offsets
+		if fixed != (len(details) == 1) {
 			t.Errorf("%s: 30 seeds made %d choices", f.Name(), len(details))
 		}
 	}

@@ -19,7 +19,9 @@ import (
 // each runs a test on every workload.
 func each(t *testing.T, test func(*testing.T, harness.Workload)) {
 	for _, w := range workloads.All() {
-		t.Run(w.Name, func(t *testing.T) { test(t, w) })
+		if w.Name != "lease" { // it needs a store in which time passes: see TestLease
+			t.Run(w.Name, func(t *testing.T) { test(t, w) })
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -65,21 +66,25 @@ func TestDatastoresInContainers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			containerstest.Need(t, slices.DeleteFunc(targets.All(), func(target harness.Target) bool { return target.Name() != name })...)
-			c.run(t, "docker")
+			c.run(t, "containers")
 		})
 	}
 }
 
-// Where the last write wins by the wall clock, a node whose clock is behind writes in vain. Raft does not care.
+// Where the last write wins, the clocks decide which side of a cut loses its writes. Raft does not care.
 func TestWrongClocksInVirtualTime(t *testing.T) {
-	wrong := func(target, faults string) int {
-		res := capsize(t, "run", target, "--runtime", "virtual", "--nemesis", faults, "--time-limit", "10s", "--rate", "50", "--seed", "1", "--json", "--out", t.TempDir())
-		return len(res.WrongOps())
+	wrong := func(target, shift string) map[int]bool {
+		res := capsize(t, "run", target, "--runtime", "virtual", "--nemesis", "partition:n1|n2,n3 + clock:n1:"+shift, "-n", "3",
+			"--time-limit", "10s", "--rate", "50", "--seed", "1", "--json", "--out", t.TempDir())
+		if res.Error != "" || !slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.Lane == 1 && f.TookEffect }) {
+			t.Errorf("%s: no clock was wrong: %s", target, res.Error)
+		}
+		return res.WrongOps()
 	}
-	if right, behind := wrong("lww", "none"), wrong("lww", "clock:minority:-1h"); behind <= 2*right {
-		t.Errorf("%d wrong operations with wrong clocks, and %d with right ones", behind, right)
+	if maps.Equal(wrong("lww", "+1h"), wrong("lww", "-1h")) {
+		t.Error("the same writes are lost, whichever clock is ahead")
 	}
-	if n := wrong("raft", "clock:minority:-1h"); n > 0 {
-		t.Errorf("raft has %d wrong operations", n)
+	if ops := wrong("raft", "-1h"); len(ops) > 0 {
+		t.Errorf("raft has wrong operations: %v", ops)
 	}
 }

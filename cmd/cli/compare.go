@@ -58,6 +58,7 @@ const showsLosses = "register-once"
 func (a *app) compareCommand() *cobra.Command {
 	var o output
 	m := usualComparison
+	m.rate, m.cut = usualRate, usualCut
 	c := &cobra.Command{
 		Use:   "compare TARGET|PLAN.yaml... [-- COMMAND]",
 		Short: "cut the network of several datastores, and show what each gives up",
@@ -87,6 +88,15 @@ guarantee that was required, 3 for one it was not decided, 4 one did not run,
 			if len(args) == 0 && m.use.name == "" {
 				return takes(1, many, "needs targets", "capsize compare raft raft/leader-reads lww, or capsize compare --for locks")(c, args)
 			}
+			if m.runs < 1 || m.rate <= 0 || m.cut <= 0 {
+				return advice.Refuse("--runs, --rate and --fault-duration must be more than 0")
+			}
+			if !c.Flags().Changed("rate") && m.rate == usualRate {
+				m.rate = 0 // left to settle
+			}
+			if !c.Flags().Changed("fault-duration") && !c.Flags().Changed("duration") && m.cut == usualCut {
+				m.cut = 0
+			}
 			args = a.takeCommand(c, args, &m.own)
 			return a.compare(c.Context(), args, m, o)
 		},
@@ -106,8 +116,8 @@ func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&m.use.name, "for", m.use.name, "the `USE`: "+strings.Join(each(uses, useName), ", "))
 	flags.StringVarP(&m.workload, "workload", "w", m.workload, "what the clients do (default "+showsLosses+", or what suits the use)")
 	flags.IntVar(&m.runs, "runs", m.runs, "how many runs of each target")
-	flags.Float64Var(&m.rate, "rate", m.rate, "calls per second (default 200, or what suits the use)")
-	flags.DurationVar(&m.cut, "fault-duration", m.cut, "how long the network is cut (default 8s, or what the slowest target needs to fail over)")
+	flags.Float64Var(&m.rate, "rate", m.rate, "calls per second; a use may have fewer")
+	flags.DurationVar(&m.cut, "fault-duration", m.cut, "how long the network is cut; unless it is given, longer if a target needs that to fail over")
 	flags.StringVar(&m.runtime, "runtime", m.runtime, "where the nodes of datastores run: containers or native")
 	serverFlags{&m.own}.bind(flags)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "of the first runs; the next ones have the next numbers")
@@ -151,9 +161,6 @@ func (a *app) chooseServers(args []string, m *comparison) (names []string, err e
 
 // settle fills in what the flags leave open. It returns the names of the targets, and the command as it was typed.
 func (a *app) settle(args []string, m *comparison) (targets []string, command string, err error) {
-	if m.runs < 1 || m.rate < 0 || m.cut < 0 {
-		return nil, "", advice.Refuse("--runs, --rate and --fault-duration must be more than 0")
-	}
 	usual := usualComparison
 	command = strings.TrimSpace("capsize compare "+plans.Command(args).String()) + changedFlags(m, &usual, nil)
 	if m.use.name != "" {

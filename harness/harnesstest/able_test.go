@@ -367,3 +367,8 @@ func TestFaultKitFindsFaultsWithoutEffect(t *testing.T) {
 		})
 	}
 }
+
+func (n *ableNode) CanForget() error { return nil }
+
+// Forget has nothing to do, because a simulated disk forgets when its node is killed.
+func (n *ableNode) Forget(context.Context) (int64, error) { return 0, nil }

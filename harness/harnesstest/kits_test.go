@@ -25,7 +25,7 @@ func TestOurFaults(t *testing.T) {
 				continue
 			}
 			var target harness.Target = virtualRaft("raft")
-			if slices.Contains([]string{"throttle", "fill", "squeeze"}, kind.Name) {
+			if slices.Contains([]string{"throttle", "fill", "squeeze", "unplug"}, kind.Name) {
 				target = able{}
 			}
 			synctest.Test(t, func(t *testing.T) {

@@ -133,6 +133,9 @@ func (n *Night) outcomes(runs []Run) {
 		if r.Verdict == harness.Valid || r.Verdict == harness.Allowed {
 			r.Faults = ""
 		}
+		if !r.Failed() { // Shorten forgets it
+			r.Failure = Fingerprint{}
+		}
 		all := n.Outcomes[night]
 		i := slices.IndexFunc(all, func(o Outcome) bool {
 			return o.Target == r.Target && o.Faults == r.Faults && o.Verdict == r.Verdict && o.Anomaly == r.Failure.Anomaly
@@ -144,5 +147,10 @@ func (n *Night) outcomes(runs []Run) {
 			all[i].Folders = append(all[i].Folders, r.Folder)
 		}
 		n.Outcomes[night] = all
+	}
+	for _, all := range n.Outcomes {
+		slices.SortFunc(all, func(a, b Outcome) int {
+			return cmp.Or(cmp.Compare(a.Target, b.Target), cmp.Compare(b.Anomaly, a.Anomaly), cmp.Compare(b.Faults, a.Faults), cmp.Compare(a.Verdict, b.Verdict))
+		})
 	}
 }

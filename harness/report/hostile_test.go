@@ -72,7 +72,8 @@ func poisoned(evil string) Input {
 		p := &in.History.Pairs[i]
 		p.Key, p.F, p.Node, p.Error, p.Input, p.Output = evil, evil, evil, evil, evil, evil
 	}
-	in.Logs[evil] = []byte("2026-11-23T12:37:22.9Z " + evil + "\n" + evil + "\n")
+	line := strings.ReplaceAll(evil, "\n", " ") + "\n" // each is a row
+	in.Logs[evil] = []byte("2026-11-23T12:37:22.9Z " + line + line)
 	return in
 }
 
@@ -243,7 +244,7 @@ func TestEverySizeOfRun(t *testing.T) {
 			t.Errorf("%d operations make a page of %d bytes", ops, b.Len())
 		}
 		if !strings.Contains(b.String(), "more faults are in results.json") ||
-			ops > maxWrongOps && !strings.Contains(b.String(), "The first 100 of "+harness.Number(ops)+" wrong operations") {
+			!strings.Contains(b.String(), "more wrong operations are named in results.json") {
 			t.Errorf("%d operations: the page does not say what was left out", ops)
 		}
 		var m strings.Builder

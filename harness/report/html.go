@@ -42,6 +42,7 @@ type page struct {
 	Findings     []findingRow
 	MoreFindings int
 	Stories      []story
+	MoreWrong    int
 	Faults       []faultRow
 	MoreFaults   int
 	Logs         []logLine
@@ -90,6 +91,7 @@ func pageOf(in Input) page {
 	p.Word = strings.ToUpper(p.Outcome.Word[:1]) + strings.ToLower(p.Outcome.Word[1:])
 	if len(r.Findings) > 0 {
 		p.Story, p.Stories = storiesOf(in)
+		p.MoreWrong = max(len(r.WrongOps())-len(p.Stories), 0)
 		p.Cycle, p.Stack = cycleOf(r.Findings[0]), stackOf(r.Findings[0], 120, maxStack)
 	}
 	if p.Heat != nil && p.Story.Rows != nil && p.Story.At < milliseconds(loadLength(in)) {

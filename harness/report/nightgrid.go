@@ -93,7 +93,7 @@ func outcomeRows(outcomes []nights.Outcome) (rows []outcomeRow) {
 		case harness.Valid:
 			row.What = "passed"
 		case harness.Allowed:
-			row.What = several(o.Anomaly) + ", which it allows"
+			row.What = "went wrong in a way that it allows"
 		case harness.Invalid:
 			row.What = several(o.Anomaly) + " under " + underOf(o.Faults)
 		default:

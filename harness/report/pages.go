@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
-	"fmt"
 	"html/template"
 	"net/url"
 	"path"
@@ -22,29 +21,34 @@ var files embed.FS
 // history or a log has can become one.
 var pages = sync.OnceValue(func() *template.Template {
 	var hashes []string
-	read := func(name string) string {
-		text, _ := files.ReadFile(name) // it was listed
-		return strings.ReplaceAll(string(text), "\r\n", "\n")
-	}
-	all := template.New("").Funcs(template.FuncMap{
-		"scriptHashes": func() string { return strings.Join(hashes, " ") },
-		"script":       func(name string) template.JS { return template.JS(read(name)) },
-	})
+	all := template.New("").Funcs(template.FuncMap{"scriptHashes": func() string { return strings.Join(hashes, " ") }})
 	entries, _ := files.ReadDir(".")
 	for _, file := range entries {
-		text := read(file.Name())
+		content, _ := files.ReadFile(file.Name()) // it was listed
+		text := strings.ReplaceAll(string(content), "\r\n", "\n")
 		switch path.Ext(file.Name()) {
 		case ".css":
 			text = "<style>\n" + text + "</style>"
 		case ".js":
-			hash := sha256.Sum256([]byte(text))
-			hashes = append(hashes, "'sha256-"+base64.StdEncoding.EncodeToString(hash[:])+"'")
-			text = fmt.Sprintf(`<script type="module">{{script %q}}</script>`, file.Name())
+			text = scriptStart + text + scriptEnd
+			hashes = append(hashes, hashOf(text))
 		}
 		template.Must(all.New(file.Name()).Parse(text))
 	}
 	return all
 })
+
+const scriptStart, scriptEnd = `<script type="module">`, "</script>"
+
+// hashOf returns how a policy names a script, of which a template leaves out the comments.
+func hashOf(element string) string {
+	var written strings.Builder
+	if err := template.Must(template.New("").Parse(element)).Execute(&written, nil); err != nil {
+		panic(err)
+	}
+	hash := sha256.Sum256([]byte(written.String()[len(scriptStart) : written.Len()-len(scriptEnd)]))
+	return "'sha256-" + base64.StdEncoding.EncodeToString(hash[:]) + "'"
+}
 
 // linkTo returns the address of the page of a run, from a page in another folder, or "". It cannot lead to another host.
 func linkTo(run, from string) string {

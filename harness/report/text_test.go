@@ -152,10 +152,11 @@ func Example_drawing() {
 	in := violation(400)
 	fmt.Print(draw(in.Results.Findings[0], in.Results.Faults, 76, maxDrawnOps, style{}))
 	// Output:
-	//                 n3 is cut off from n1 n2 n4 n5
-	// n2         ├─── write 12 ───┤
-	// n5                                 ├──┤ read → 12
-	// n3                                                     read → 9 ├──┤
+	// 11.000 s  n3 is cut off from n1 n2 n4 n5  ══════════════════════════════════
+	// 11.671 s  n2 acknowledged 12              ├────────┤
+	// 11.682 s  n5 said r7 was 12                         ├┤
+	//           310 ms later                              ·······················
+	// 11.992 s  n3 said r7 was 9                                                ├┤
 }
 
 // TestTextOfManyRuns checks that what many runs showed comes first, with the command that repeats the one that follows.

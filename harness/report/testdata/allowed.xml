@@ -14,10 +14,11 @@
 
   n3 said r7 was 9, 310 ms after n5 had answered 12 there.
 
-        n3 is cut off from n1 n2 n4 n5
-    n2            ├────── write 12 ───────┤
-    n5                                             ├───┤ read → 12 ····· 310 ms later ······
-    n3                                                                                      ├───┤ read → 9
+    11.000 s  n3 is cut off from n1 n2 n4 n5  ══════════════════════════════════════════════════════════════
+    11.671 s  n2 acknowledged 12               ├───────────────┤
+    11.682 s  n5 said r7 was 12                                  ├┤
+              310 ms later                                        ········································
+    11.992 s  n3 said r7 was 9                                                                            ├┤
 
   raft/local-reads promises nothing about its data, so this is no violation.
 

@@ -1,10 +1,11 @@
-# A replica whose clock is ahead deletes what seems too old, and nothing brings it back. Later it may lead.
+# A follower that starts with its clock ahead deletes what seems too old, and nothing brings it back. Later it may lead.
 target: nats-kv/ttl
 workload: register-once
 nodes: 3
-rate: 60
-time_limit: 18s
+rate: 50
+time_limit: 28s
 expect: violation
 schedule:
-  - {at: 0s, for: 5s, fault: "clock:n2:+1h"}
-  - {at: 7s, for: 1s, fault: "kill:n1+n3"}
+  - {at: 3900ms, for: 9s, fault: "clock:n2:+1h", lane: 1}
+  - {at: 4s, for: 3s, fault: "stop:n2"}
+  - {at: 16s, for: 1s, fault: "kill:n1+n3"}
