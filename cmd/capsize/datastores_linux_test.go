@@ -71,13 +71,14 @@ func TestDatastoresInContainers(t *testing.T) {
 	}
 }
 
-// Where the last write wins, the clocks decide which side of a cut loses its writes. Raft does not care.
+// Where the last write wins, the clocks decide which side of a cut loses its writes. Raft never looks at them.
 func TestWrongClocksInVirtualTime(t *testing.T) {
 	wrong := func(target, shift string) map[int]bool {
 		res := capsize(t, "run", target, "--runtime", "virtual", "--nemesis", "partition:n1|n2,n3 + clock:n1:"+shift, "-n", "3",
 			"--time-limit", "10s", "--rate", "50", "--seed", "1", "--json", "--out", t.TempDir())
-		if res.Error != "" || !slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.Lane == 1 && f.TookEffect }) {
-			t.Errorf("%s: no clock was wrong: %s", target, res.Error)
+		seen := slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.Lane == 1 && f.TookEffect })
+		if res.Error != "" || seen != (target == "lww") {
+			t.Errorf("%s saw a wrong clock: %v; %s", target, seen, res.Error)
 		}
 		return res.WrongOps()
 	}

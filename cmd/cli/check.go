@@ -156,9 +156,15 @@ type subject struct {
 	checker harness.Checker
 	budget  harness.Budget
 	folder  *store.Folder // of the run; nil if the history is a single file
+	status  *statusLine   // nil if nobody waits for the check
 }
 
 func (s subject) judge(ctx context.Context) harness.Results {
+	if s.status != nil {
+		var stop func()
+		ctx, stop = s.status.followCheck(ctx, len(s.History.Pairs), cmp.Or(s.budget.Time, 2*time.Minute))
+		defer stop()
+	}
 	return harness.Judge(ctx, s.Recorded, s.checker, s.budget)
 }
 
@@ -191,12 +197,13 @@ func (a *app) read(ctx context.Context, ref string, r reading, out string) (cont
 		return ctx, subject{}, err
 	}
 	options := harness.CheckOptionsOf(ctx)
-	options.Progress, options.Overdraft = a.progress("keys checked"), r.overdraft
+	options.Overdraft = r.overdraft
 	ctx = options.With(ctx)
 	s, err := a.find(ref, r, out)
 	if err != nil {
 		return ctx, s, err
 	}
+	s.status = a.newStatusLine()
 	if err := s.begin(r.initial); err != nil {
 		return ctx, s, advice.Refuse("--initial: %v", err)
 	}
@@ -267,7 +274,7 @@ func (a *app) readRun(folder store.Folder, r reading) (subject, error) {
 		return subject{}, advice.Refuse("%v", err)
 	}
 	checker, err := a.checkerOf(rec.Info.Workload, r)
-	return subject{rec, checker, r.budget(), &folder}, err
+	return subject{Recorded: rec, checker: checker, budget: r.budget(), folder: &folder}, err
 }
 
 func (a *app) checkerOf(workload string, r reading) (harness.Checker, error) {
@@ -336,7 +343,7 @@ func (a *app) readFile(path string, r reading) (subject, error) {
 		return subject{}, advice.Refuse("%v", err)
 	}
 	info := harness.RunInfo{ID: path, Workload: r.model, Repro: "capsize check " + report.Quoted(path)}
-	return subject{harness.Recorded{Info: info, History: h}, checker, r.budget(), nil}, nil
+	return subject{Recorded: harness.Recorded{Info: info, History: h}, checker: checker, budget: r.budget()}, nil
 }
 
 func formatNames() []string {

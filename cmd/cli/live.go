@@ -124,7 +124,7 @@ func (b block) text() string {
 	case s.Phase == harness.PhaseCheck && s.ToCheck > 0:
 		return b.bar(float64(s.Checked)/float64(s.ToCheck)) + fmt.Sprintf(" %d of %d keys", s.Checked, s.ToCheck)
 	case s.Phase == harness.PhaseLoad && s.Limit > 0:
-		return b.bar(s.Elapsed.Seconds()/s.Limit.Seconds()) + " of " + harness.HowLong(s.Limit)
+		return b.bar(s.Elapsed.Seconds()/s.Limit.Seconds()) + " of " + harness.HowLong(s.Limit) + timeLeft(s.Limit-s.Elapsed)
 	}
 	return s.PhaseDetail
 }

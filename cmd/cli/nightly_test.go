@@ -87,7 +87,7 @@ func play(t *testing.T, a *app, cases []testCase, o nightlyOptions, most int) {
 	}
 }
 
-var aboutNight = regexp.MustCompile(`<header>.*</header>`) // has the time
+var aboutNight = regexp.MustCompile(`<header>.*</header>|The runs of [^<]*`) // have the time
 
 func pageOf(t *testing.T, dir string) string {
 	t.Helper()

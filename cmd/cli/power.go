@@ -48,6 +48,8 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 		_, err := fmt.Fprintf(a.stdout, "nothing was planted, because the history cannot be judged: %s\n", report.Printable(why))
 		return err
 	}
+	ctx, stop := s.status.followCheck(ctx, len(s.History.Pairs), 0)
+	defer stop()
 	// a history of another model would look like one that shows nothing
 	options := harness.CheckOptionsOf(ctx)
 	options.Budget, options.VerdictOnly = s.budget, true
@@ -56,6 +58,7 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 		return advice.Refuse("%s: %v", ref, err)
 	}
 	power := verdict.Power(ctx, s.History)
+	stop()
 	if o.json {
 		return a.printJSON(power)
 	}

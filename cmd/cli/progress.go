@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -78,24 +79,33 @@ func (l *statusLine) Clear() {
 	}
 }
 
-// progress returns a function that shows how many of something are done.
-func (c *console) progress(what string) func(done, total int) {
-	line, began := c.newStatusLine(), time.Now()
-	return func(done, total int) {
-		if done == total {
-			line.Clear()
-			return
+// followCheck shows how far the check of some operations is, until stop is called. Keys differ too much to tell how long the
+// others will take, so it says when the check gives up.
+func (l *statusLine) followCheck(ctx context.Context, ops int, limit time.Duration) (_ context.Context, stop func()) {
+	var done atomic.Value
+	done.Store("judging " + harness.Counted(ops, "operation"))
+	options, began := harness.CheckOptionsOf(ctx), time.Now()
+	options.Progress = func(keys, of int) { done.Store(fmt.Sprintf("%d of %s checked", keys, harness.Counted(of, "key"))) }
+	following, cancel := context.WithCancel(ctx)
+	var shows sync.WaitGroup
+	shows.Go(func() {
+		defer l.Clear()
+		for harness.Wait(following, time.Second) {
+			text := done.Load().(string)
+			if left := limit - time.Since(began); left > 0 {
+				text += timeLeft(left) + " at most"
+			}
+			l.Show(text)
 		}
-		text := fmt.Sprintf("%d of %d %s", done, total, what)
-		if done > 0 {
-			text += timeLeft(time.Since(began) / time.Duration(done) * time.Duration(total-done))
-		}
-		line.Show(text)
+	})
+	return options.With(ctx), func() {
+		cancel()
+		shows.Wait()
 	}
 }
 
 func timeLeft(left time.Duration) string {
-	return " · " + harness.HowLong(left.Round(time.Second)) + " left"
+	return " · " + harness.HowLong(max(left, 0).Round(time.Second)) + " left"
 }
 
 // soFar is what the runs of a command have shown until now, in all its batches.

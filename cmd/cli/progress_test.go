@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -67,4 +68,18 @@ func TestStatusLine(t *testing.T) {
 	if file.pause != 4*firstLine {
 		t.Errorf("the next line comes after %s", file.pause)
 	}
+}
+
+func TestALongCheckSaysHowFarItIs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var said strings.Builder
+		ctx, stop := (&console{stderr: &said}).newStatusLine().followCheck(t.Context(), 5000, time.Minute)
+		time.Sleep(15500 * time.Millisecond)
+		harness.CheckOptionsOf(ctx).Progress(3, 8)
+		time.Sleep(20 * time.Second)
+		stop()
+		if want := "  judging 5,000 operations · 50 s left at most\n  3 of 8 keys checked · 30 s left at most\n"; said.String() != want {
+			t.Errorf("it said %q", said.String())
+		}
+	})
 }

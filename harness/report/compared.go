@@ -229,13 +229,24 @@ func (c *Compared) story() string {
 	case len(c.Hollow) == c.Runs:
 		return "No run proves anything"
 	}
-	return "No wrong answer in " + harness.Counted(c.Runs-len(c.Hollow), "run") +
-		". Up to " + harness.Percent(c.CouldBeBad) + " of runs could still have one"
+	if runs = harness.Counted(c.Runs-len(c.Hollow), "run"); c.WrongClock != "" { // that run may have had some
+		runs = harness.Counted(c.Runs-len(c.Hollow), "cut")
+	}
+	return "No wrong answer in " + runs + ". Up to " + harness.Percent(c.CouldBeBad) + " of runs could still have one"
 }
 
 // notes says what else there is to know: in short what failed, and which targets are alike.
 func (c *Compared) notes() []string {
-	notes := c.trials()
+	var notes, lucky []string
+	for _, g := range c.shown.Results.Require.Guarantees {
+		if c.Needs[string(g)] && g != harness.Nothing && !slices.ContainsFunc(c.shown.Results.Promises, func(p harness.Guarantee) bool { return p.Includes(g) }) {
+			lucky = append(lucky, clean(string(g), 40))
+		}
+	}
+	if len(lucky) > 0 { // a few runs without a violation are easily taken for a promise
+		notes = append(notes, "It does not promise "+strings.Join(lucky, " or "))
+	}
+	notes = append(notes, c.trials()...)
 	if n := len(c.Errors); n > 0 {
 		notes = append(notes, fmt.Sprintf("%s failed: %s", harness.Counted(n, "run"), c.Errors[0]))
 	}
