@@ -94,6 +94,9 @@ func pageOf(in Input) page {
 		p.MoreWrong = max(len(r.WrongOps())-len(p.Stories), 0)
 		p.Cycle, p.Stack = cycleOf(r.Findings[0]), stackOf(r.Findings[0], 120, maxStack)
 	}
+	if parts := strings.SplitN(p.Headline, ": ", 3); len(parts) == 3 && len(r.Findings) == 0 { // the details of a reason
+		p.Headline, p.Story.Lede = parts[0]+": "+parts[1], parts[2]
+	}
 	if p.Heat != nil && p.Story.Rows != nil && p.Story.At < milliseconds(loadLength(in)) {
 		p.Mark = 100 * p.Story.At / milliseconds(loadLength(in))
 	}

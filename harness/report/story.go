@@ -120,7 +120,9 @@ func opSentence(op harness.OpResult, all []harness.OpResult) string {
 		return who + " said " + key + " was held"
 	case op.F == "lease":
 		return fmt.Sprintf("%s granted %s for %s ms, token %s", who, key, valueText(op.Input), valueText(op.Output))
-	case locks && op.Output != nil:
+	case locks && (op.Output == nil || op.Output == true):
+		return who + " granted " + key
+	case locks:
 		return fmt.Sprintf("%s granted %s, token %s", who, key, valueText(op.Output))
 	case op.F == "release":
 		return who + " released " + key

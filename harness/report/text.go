@@ -223,7 +223,11 @@ func alsoText(findings []harness.Finding) string {
 }
 
 func (p *printer) drawing(f harness.Finding, faults []harness.FaultResult) {
-	for line := range strings.Lines(draw(f, faults, p.width-6, p.drawn, p.style)) {
+	text := draw(f, faults, p.width-6, p.drawn, p.style)
+	if text == "" {
+		return
+	}
+	for line := range strings.Lines(text) {
 		p.line("    " + strings.TrimSuffix(line, "\n"))
 	}
 	p.line("")
