@@ -137,11 +137,11 @@ func TestExamination(t *testing.T) {
 		t.Errorf("it says too little: %+v", found)
 	}
 	for name, why := range found.Processes {
-		if why != "" {
-			t.Errorf("%s: %s", name, why)
+		if (why != "") != (name == "unplug") { // which only native nodes have
+			t.Errorf("%s: %q", name, why)
 		}
 	}
-	if len(found.Processes) != 6 || len(found.Network) < 7 {
+	if len(found.Processes) != 8 || len(found.Network) < 7 {
 		t.Errorf("not all was tried: %v %v", found.Processes, found.Network)
 	}
 }
