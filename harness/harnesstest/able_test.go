@@ -205,6 +205,7 @@ type ableNode struct {
 	full     bool
 	left     harness.Squeeze
 	pressure harness.Pressure
+	ahead    time.Duration
 }
 
 func (n *ableNode) Terminate(ctx context.Context) error {
@@ -372,3 +373,18 @@ func (n *ableNode) CanForget() error { return nil }
 
 // Forget has nothing to do, because a simulated disk forgets when its node is killed.
 func (n *ableNode) Forget(context.Context) (int64, error) { return 0, nil }
+
+func (n *ableNode) CanShiftClock() error { return nil }
+
+func (n *ableNode) ShiftClock(_ context.Context, by harness.ClockShift) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.ahead = by.Offset + time.Duration(by.Drift*float64(time.Second))
+	return nil
+}
+
+func (n *ableNode) ClockError(context.Context) (ahead, within time.Duration, err error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.ahead, 0, nil
+}

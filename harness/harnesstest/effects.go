@@ -10,7 +10,7 @@ import (
 )
 
 // effects returns everything that a fault may change, as text that can be compared: the counters of the links and
-// client connections, the members, and the processes, limits and disks of the nodes.
+// client connections, the members, and the processes, limits, clocks and disks of the nodes.
 func (k *faultKit) effects() string {
 	k.t.Helper()
 	var marks strings.Builder
@@ -52,6 +52,12 @@ func (k *faultKit) effects() string {
 			note("full", func(ctx context.Context) (any, error) {
 				free, err := filler.DiskSpace(ctx)
 				return err == nil && free < 4096, nil // a disk without a limit returns an error, and is not full
+			})
+		}
+		if clock, ok := node.(harness.ClockShifter); ok {
+			note("wrong clock", func(ctx context.Context) (any, error) {
+				ahead, within, err := clock.ClockError(ctx)
+				return err == nil && ahead.Abs() > within, nil // not every node tells its time
 			})
 		}
 		if hanger, ok := node.(harness.DiskHanger); ok {

@@ -25,12 +25,14 @@ func TestOurFaults(t *testing.T) {
 				continue
 			}
 			var target harness.Target = virtualRaft("raft")
-			if slices.Contains([]string{"throttle", "fill", "squeeze", "unplug"}, kind.Name) {
+			if slices.Contains([]string{"throttle", "fill", "squeeze", "unplug", "clock"}, kind.Name) {
 				target = able{}
 			}
-			synctest.Test(t, func(t *testing.T) {
-				said := judged(t, func(tb testing.TB) { harnesstest.TestFault(tb, fault, target) })
-				finds(t, name, said, "")
+			t.Run(name, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					said := judged(t, func(tb testing.TB) { harnesstest.TestFault(tb, fault, target) })
+					finds(t, name, said, "")
+				})
 			})
 		}
 	}

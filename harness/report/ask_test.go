@@ -169,6 +169,7 @@ func TestAskingPages(t *testing.T) {
 		t.sees("#tip", "n2, client 6")
 	})
 	ask("copy", htmlOf(t, in), func(t tab) {
+		t.sees("#which", "of") // until then the page still grows
 		evaluate[bool](t, "!!(navigator.clipboard.writeText = async text => { $('h1').textContent = text })")
 		t.click(".commands button")
 		t.sees(".commands button", "Copied")
