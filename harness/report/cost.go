@@ -114,7 +114,7 @@ func (c *Compared) AddPowerCut(in Input) {
 	lost := func(f harness.Finding) bool {
 		return f.Breaks([]harness.Guarantee{harness.Durable, harness.StaysUp, harness.Recovers}) != ""
 	}
-	c.PowerCut = trial(in.Results, lost, "nothing was lost")
+	c.PowerCut = trial(in.Results, lost, "one run lost nothing")
 }
 
 // AddWrongClock adds a run in which a clock was ahead. It counts against what was required.
