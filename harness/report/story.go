@@ -147,10 +147,10 @@ func byEvent(ops []harness.OpResult) []harness.OpResult {
 	return ops
 }
 
-// shownEvents returns the last events of the load before the end of the example that have a text.
+// shownEvents returns the last events before the end of the example that have a text, without the start of the cluster.
 func shownEvents(f harness.Finding) []harness.Event {
 	const most = 3
-	events := slices.DeleteFunc(slices.Clone(f.Events), func(e harness.Event) bool { return eventText(e) == "" || e.At < 0 })
+	events := slices.DeleteFunc(slices.Clone(f.Events), func(e harness.Event) bool { return eventText(e) == "" || e.At < 0 && e.Kind == harness.NodeStarted })
 	return events[max(0, len(events)-most):]
 }
 

@@ -61,7 +61,7 @@ func TestTargets(t *testing.T) {
 			t.Errorf("%s: %+v", target.Name(), about)
 		}
 	}
-	if !names["redis"] || !names["redis/wait"] || !names["redis/min-replicas"] || len(names) != 3 {
+	if !names["redis"] || !names["redis/wait"] || !names["redis/min-replicas"] || len(names) != 5 {
 		t.Errorf("the targets are %v", names)
 	}
 }
