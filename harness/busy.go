@@ -30,9 +30,6 @@ func tooBusy(rec Recorded, normal *float64) string {
 		Percent(*normal))
 }
 
-// WaitsByClock is the kind of [Event] of a thread, Text, that waits until a moment of a wall clock that is shifted.
-const WaitsByClock EventKind = "waits-by-clock"
-
 // waitsByClock says why silence is not the fault of the system in a run with such an event, or returns "".
 func waitsByClock(events []Event) string {
 	for _, e := range events {

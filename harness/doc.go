@@ -34,7 +34,7 @@
 //
 // A system goes into targets, a fault into nemesis, a datatype into workloads, an algorithm into checkers. Package
 // harness imports none of them. To support a fault that needs something new of a node or a cluster, add an optional
-// interface to target.go, beside [Killer] and [Network].
+// interface to optional.go, beside [Killer] and [Network].
 //
 // # Rules
 //

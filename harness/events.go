@@ -44,6 +44,8 @@ const (
 	Reached     EventKind = "reached" // the service got to a place that it marks: Text is its name
 	Stalled     EventKind = "stalled" // capsize itself stood still
 	Noticed     EventKind = "noticed" // anything else that belongs in the report
+
+	WaitsByClock EventKind = "waits-by-clock" // the thread Text waits for a time of a wall clock that is shifted
 )
 
 // UnmarshalText refuses a word that is no kind of event.

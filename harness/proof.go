@@ -43,8 +43,8 @@ func keptProofs(all []Proof) []Proof {
 func (f Finding) WithExample(p Proof, h history.History, events []Event) Finding {
 	var witness []history.Pair
 	for _, index := range p.Ops {
-		if i, found := slices.BinarySearchFunc(h.Pairs, index, func(p history.Pair, index int) int { return p.Index - index }); found {
-			witness = append(witness, h.Pairs[i])
+		if op := h.Find(index); op != nil {
+			witness = append(witness, *op)
 		}
 	}
 	f.Key, f.Explanation, f.Impossible = p.Key, p.Explanation, p.Wrong

@@ -31,7 +31,8 @@ func (a *app) doctorCommand() *cobra.Command {
 		Long: `doctor tries what a run needs: a folder to write to, loopback addresses, a child
 process that can be started, stopped, resumed and killed, a whole cluster of one
 node, and a node in namespaces and one in Docker, with each way to hurt their
-network, their processes and their disk. Each line says what was tried, and of a failure what to do.
+network, their processes and their disk. Each line says what was tried, and of a
+failure what to do.
 
 It ends with 0 when a run will work, and with 4 when it will not. Namespaces and
 Docker are not needed for that: raft and lww run as local processes.`,

@@ -198,11 +198,8 @@ func witnessOf(h history.History, anomalies []harness.Finding) (witness history.
 		}
 		seen[a.Key] = true
 		for _, op := range a.Ops {
-			at, found := slices.BinarySearchFunc(h.Pairs, op.Index, func(p history.Pair, index int) int {
-				return cmp.Compare(p.Index, index)
-			})
-			if found {
-				p := h.Pairs[at]
+			if recorded := h.Find(op.Index); recorded != nil {
+				p := *recorded
 				p.Output = op.Output
 				witness.Pairs = append(witness.Pairs, p)
 			}

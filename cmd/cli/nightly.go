@@ -43,7 +43,8 @@ The other keys are those of a plan for capsize run. A plan with expect: violatio
 has known bugs; so has every target with a planted one, which also runs as it
 recommends, because other workloads and faults may not show the bug. They are run
 first, each until it is found, and it is news if one is not in ten runs. Without a
-plan, nightly runs capsize.yaml if that is here, or else every target that needs no containers.
+plan, nightly runs capsize.yaml if that is here, or else every target that needs
+no containers.
 
 If a plan says neither runtime nor faults, targets that can be simulated are: a run
 takes a moment, and each seed of the faults "swarm" draws other ones, other nodes,

@@ -358,7 +358,7 @@ func (r *repetition) tell() {
 		}
 		name += allowing(r.plan)
 		bisect := report.BisectCommand(name + runs)
-		if allowing(r.plan) != "" { // it is the user's server that changes
+		if r.plan.IsProgram() { // it is the user's server that changes
 			bisect = "git bisect run sh -c " + report.Quoted("make || exit 125; capsize repro "+name+runs+" --bisect")
 		}
 		advise(r.stdout, "  do     capsize explain %s\n         capsize shrink %s\n         %s\n", r.shown, name, bisect)

@@ -3,6 +3,7 @@ package history
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -192,4 +193,12 @@ func normalizeList(list []any, depth int) (any, error) {
 		return ints, nil
 	}
 	return out, nil
+}
+
+// Find returns the operation with an Index, or nil.
+func (h History) Find(index int) *Pair {
+	if i, found := slices.BinarySearchFunc(h.Pairs, index, func(p Pair, index int) int { return p.Index - index }); found {
+		return &h.Pairs[i]
+	}
+	return nil
 }

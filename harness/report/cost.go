@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -79,7 +78,7 @@ func lostOver(in Input) float64 {
 	var times []time.Duration
 	for _, f := range in.Results.Findings {
 		for _, index := range f.Wrong {
-			if p := pairAt(in.History, index); p != nil && f.Guarantee == harness.Durable && !p.Final {
+			if p := in.History.Find(index); p != nil && f.Guarantee == harness.Durable && !p.Final {
 				times = append(times, p.Call)
 			}
 		}
@@ -88,15 +87,6 @@ func lostOver(in Input) float64 {
 		return 0
 	}
 	return milliseconds(slices.Max(times) - slices.Min(times))
-}
-
-// pairAt returns the operation with an index, or nil.
-func pairAt(h history.History, index int) *history.Pair {
-	i := sort.Search(len(h.Pairs), func(i int) bool { return h.Pairs[i].Index >= index })
-	if i == len(h.Pairs) || h.Pairs[i].Index != index {
-		return nil
-	}
-	return &h.Pairs[i]
 }
 
 // AddFlatOut adds a run without pauses and faults.

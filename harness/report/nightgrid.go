@@ -54,7 +54,8 @@ func gridOf(n nights.Night) (g nightGrid) {
 		for i, tallies := range r.Cells {
 			row := gridRow{Target: target, Faults: clean(cmp.Or(n.Columns[i], "no faults"), 60)}
 			for _, t := range tallies {
-				row.Cells, row.Last = append(row.Cells, gridCellOf(t)), gridCellOf(t).About
+				cell := gridCellOf(t)
+				row.Cells, row.Last = append(row.Cells, cell), cell.About
 			}
 			if slices.ContainsFunc(n.NotReached, func(s nights.Skipped) bool {
 				return s.Target == r.Target && s.Virtual == r.Virtual && s.Faults == n.Columns[i] && s.Bug == ""
