@@ -55,7 +55,7 @@ func TestDatastoresInNamespaces(t *testing.T) {
 
 func TestDatastoresInContainers(t *testing.T) {
 	for _, c := range []trial{
-		{"postgres/patroni-sync --nemesis pause:leader:postgres", ""},
+		{"postgres/patroni-sync --nemesis pause:one:postgres", ""},
 		{"mariadb/sync-wait -w bank --nemesis kill:one", ""},
 		{"rabbitmq --nemesis none", ""},
 		{"nats-stream --nemesis none", ""},
