@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -52,11 +51,7 @@ func (a *app) furtherTrials(m comparison, t *report.Compared) []trial {
 	if slices.Contains(a.parts().ServedBy(test.Target), showsLosses) {
 		unplugged.Workload = showsLosses
 	}
-	if test.Runtime == harness.NativeRuntime {
-		all = append(all, trial{job{t.Target + ", unplugged", unplugged}, t.AddPowerCut, true})
-	} else {
-		t.PowerCut = "not known, because only native nodes can be unplugged"
-	}
+	all = append(all, trial{job{t.Target + ", unplugged", unplugged}, t.AddPowerCut, true})
 
 	if m.use.byClock {
 		shifted.Schedule = []nemesis.Line{{At: usualCut, For: beforeCut, Fault: "clock:leader-or-one:+30s"}}

@@ -12,7 +12,7 @@
 //     own network namespace, no other capability, and a read-only file system. Its commands need a secret that only
 //     this harness and the engine know.
 //   - A node's data is on a volume, which [Node.Wipe] empties. If Env.DiskLimit is set, the volumes are in memory and
-//     can be filled.
+//     can be filled. With Env.DisksForget, one more container mounts a disk that can forget in each (disk.go).
 //   - The harness connects only to 127.0.0.1, where the ports of clients and agents are published. If it runs in a
 //     container itself, it joins the cluster's own network, on which the nodes reach each other. Pulling an image is the
 //     only access to another host.

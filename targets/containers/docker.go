@@ -25,11 +25,13 @@ type docker struct {
 	sandboxImage string
 	images       map[image]images.Resolved
 	overrides    map[string]string // the user's images by process; "" stands for all that have Spec.Image
-	erasures     atomic.Int64
+	volumes      []string          // the paths of the nodes' volumes, if disks that can forget are mounted in them
+	cannotForget error
+	helpers      atomic.Int64 // how many were made
 }
 
 // Open connects to the engine, starts the reaper before anything is created there, finds the images and creates the
-// cluster's own network.
+// cluster's own network and its disks.
 func (d *docker) Open(ctx context.Context, j nodes.Job) (versions map[string]string, err error) {
 	if err := d.connect(ctx, j); err != nil {
 		return nil, err
@@ -37,7 +39,10 @@ func (d *docker) Open(ctx context.Context, j nodes.Job) (versions map[string]str
 	if versions, err = d.fetchImages(ctx); err != nil {
 		return nil, err
 	}
-	return versions, d.makeNetwork(ctx)
+	if err := d.makeNetwork(ctx); err != nil {
+		return nil, err
+	}
+	return versions, d.makeDisks(ctx)
 }
 
 func (d *docker) connect(ctx context.Context, j nodes.Job) (err error) {

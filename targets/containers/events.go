@@ -60,9 +60,11 @@ func (d *docker) handleEvent(event events.Message, ended func(nodes.Exit)) (gone
 	of := event.Actor.Attributes
 	node, role := of[labelNode], of[labelRole]
 	switch {
-	case role == "eraser":
+	case role == roleEraser, role == roleDisk && d.cannotForget != nil:
 	case role == roleSandbox:
-		return sandboxGone(node)
+		return partGone("sandbox", node)
+	case role == roleDisk:
+		return partGone("disk", node)
 	case event.Action == events.ActionOOM:
 		d.Env.Event(harness.Event{Kind: harness.Noticed, Node: node,
 			Text: fmt.Sprintf("%s of %s ran out of memory, and the kernel killed something of it", role, node)})
@@ -73,8 +75,8 @@ func (d *docker) handleEvent(event events.Message, ended func(nodes.Exit)) (gone
 	return nil
 }
 
-func sandboxGone(node string) error {
-	return advice.Error{Err: fmt.Errorf("the sandbox of %s ended during the run", node),
+func partGone(part, node string) error {
+	return advice.Error{Err: fmt.Errorf("the %s of %s ended during the run", part, node),
 		Why: "Docker was restarted, or somebody stopped the container",
 		Do: "run again; what was recorded until then was judged. Where Docker was away, capsize clean removes " +
 			"what is left"}
@@ -98,7 +100,7 @@ func (d *docker) awaitEngine(ctx context.Context) error {
 	}
 	for _, node := range d.Names {
 		if now, err := d.State(ctx, d.name(node)); err != nil || !now.Running {
-			return sandboxGone(node)
+			return partGone("sandbox", node)
 		}
 	}
 	d.Env.Event(harness.Event{Kind: harness.Noticed, Text: "the connection to Docker broke, and came back"})

@@ -14,10 +14,11 @@ const (
 	labelHost    = "capsize.host"    // host name of the harness
 	labelPID     = "capsize.pid"     // the process of the harness
 	labelNode    = "capsize.node"
-	labelRole    = "capsize.role" // sandbox, or the name of a process
+	labelRole    = "capsize.role" // one of those below, or the name of a process
 )
 
-const roleSandbox = "sandbox"
+// The roles of the containers that are not processes of a node.
+const roleSandbox, roleDisk, roleEraser = "sandbox", "forgetful-disk", "eraser"
 
 // labels returns the labels of an object of the cluster; more holds additional pairs of name and value.
 func (d *docker) labels(more ...string) map[string]string {

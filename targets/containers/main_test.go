@@ -35,6 +35,7 @@ func TestMain(m *testing.M) {
 	services := containers.Services()
 	services[raft.Service] = raft.Serve
 	services[glutton], services[visitor], services[ticker], services[nested] = eat, visit, tick, nest
+	services[scribe] = scribble
 	local.Main(services)
 	if how := os.Getenv(crashVariable); how != "" {
 		crash(how)

@@ -1,7 +1,6 @@
 package containers
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -25,11 +24,8 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// Settings of the sandbox.
-const (
-	agentPort  = 7070
-	dataFolder = "/data" // where the agent finds the node's disk, if that is limited
-)
+// agentPort is where the agent of a sandbox listens.
+const agentPort = 7070
 
 // shortBackoff limits the pause between TCP retransmissions to a second. By default an established connection may
 // need as long again as an outage lasted to carry data. TCP gives up after a number of retransmissions, which would
@@ -62,11 +58,8 @@ func creationContext(ctx context.Context) (context.Context, context.CancelFunc, 
 // name returns the name of a node's sandbox, which is also that of its volume.
 func (d *docker) name(node string) string { return d.ID + "-" + node }
 
-// MakeNode creates the disk of a node, and starts the sandbox.
+// MakeNode starts the sandbox of a node.
 func (d *docker) MakeNode(ctx context.Context, node string) (made nodes.Place, err error) {
-	if err := d.makeVolume(ctx, node); err != nil {
-		return made, fmt.Errorf("create the disk of %s: %w", node, err)
-	}
 	token := newToken()
 	if made.Sandbox, err = d.makeSandbox(ctx, node, token); err != nil {
 		return made, fmt.Errorf("start the sandbox of %s: %w", node, err)
@@ -114,10 +107,13 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 			if d.backoffCanBeLimited() {
 				host.Sysctls = maps.Clone(shortBackoff)
 			}
-			if d.Env.DiskLimit > 0 {
-				host.Mounts = []mount.Mount{{Type: mount.TypeVolume, Source: d.name(node), Target: dataFolder}}
+			if d.inMemory() { // which is gone when no container has it
+				host.Mounts = []mount.Mount{d.diskAt(node, dataFolder), d.volumeAt(node, volumeFolder)}
 			}
 		},
+	}
+	if d.volumes != nil {
+		request.Cmd = append(request.Cmd, "-disk", volumeFolder)
 	}
 	ctx, cancel, err := creationContext(ctx)
 	if err != nil {
@@ -180,24 +176,6 @@ func (d *docker) readAddresses(ctx context.Context, n *nodes.Place) error {
 	return nil
 }
 
-// makeVolume creates the disk of a node. A limited disk is a tmpfs, the only kind of volume whose size every engine
-// can limit.
-func (d *docker) makeVolume(ctx context.Context, node string) error {
-	options := client.VolumeCreateOptions{Name: d.name(node), Labels: d.labels(labelNode, node)}
-	if d.Env.DiskLimit > 0 {
-		options.DriverOpts = map[string]string{
-			"type": "tmpfs", "device": "tmpfs", "o": fmt.Sprintf("size=%d,mode=1777", d.Env.DiskLimit),
-		}
-	}
-	ctx, cancel, err := creationContext(ctx)
-	if err != nil {
-		return err
-	}
-	defer cancel()
-	_, err = d.conn.docker.VolumeCreate(ctx, options)
-	return err
-}
-
 // MakeProcess creates the container of a process in the network namespace of its node's sandbox.
 func (d *docker) MakeProcess(ctx context.Context, node string, p Process) (id string, err error) {
 	request := testcontainers.ContainerRequest{
@@ -219,12 +197,7 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p Process) (id st
 			host.MemorySwap = host.Memory
 			host.NanoCPUs = d.cpuTime()
 			if d.Spec.Data != "" {
-				host.Mounts = []mount.Mount{{
-					Type: mount.TypeVolume, Source: d.name(node), Target: d.Spec.Data,
-					// Otherwise the engine copies owner and mode of the image's folder to the volume, and the agent
-					// could not write the file that fills the disk.
-					VolumeOptions: &mount.VolumeOptions{NoCopy: d.Env.DiskLimit > 0},
-				}}
+				host.Mounts = []mount.Mount{d.diskAt(node, d.Spec.Data)}
 			}
 		},
 	}
@@ -254,41 +227,4 @@ func files(p Process) []testcontainers.ContainerFile {
 		return strings.Compare(a.ContainerFilePath, b.ContainerFilePath)
 	})
 	return all
-}
-
-// eraseLimit is how long emptying a disk may take.
-const eraseLimit = 20 * time.Second
-
-// Erase empties the disk of a node in a temporary container. The sandbox lacks the capability to delete files of
-// other users.
-func (d *docker) Erase(ctx context.Context, node string) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), eraseLimit)
-	defer cancel()
-	request := testcontainers.ContainerRequest{
-		Name: d.name(node) + "-eraser-" + strconv.FormatInt(d.erasures.Add(1), 10), Image: images.FullName(d.sandboxImage),
-		Entrypoint: []string{Program}, Cmd: []string{"node", EraserService, dataFolder},
-		Labels: d.labels(labelNode, node, labelRole, "eraser"),
-		HostConfigModifier: func(host *container.HostConfig) {
-			confine(host, "DAC_OVERRIDE", "FOWNER") // the files belong to other users
-			host.NetworkMode = "none"
-			host.ReadonlyRootfs = true
-			host.Mounts = []mount.Mount{{Type: mount.TypeVolume, Source: d.name(node), Target: dataFolder}}
-		},
-	}
-	made, err := d.conn.provider.RunContainer(ctx, request)
-	if made == nil || made.GetContainerID() == "" {
-		return err
-	}
-	id := made.GetContainerID()
-	defer func() { _ = removeContainer(context.WithoutCancel(ctx), d.conn.docker, id) }()
-	if err != nil {
-		return err
-	}
-	code, err := d.waitExit(ctx, id)
-	if err == nil && code != 0 {
-		var said bytes.Buffer
-		_ = d.CopyLog(ctx, &said, id, time.Time{}, 0)
-		err = fmt.Errorf("it ended with exit code %d: %q", code, said.String())
-	}
-	return err
 }

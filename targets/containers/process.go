@@ -16,7 +16,6 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -122,11 +121,6 @@ func (d *docker) CanPause() error {
 		return nil
 	}
 	return errors.New("this engine cannot pause containers: rootless Docker needs cgroup v2 and systemd for that")
-}
-
-// CanForget returns an error: to mount a disk, the agent would need a capability that gives it the whole machine.
-func (d *docker) CanForget() error {
-	return advice.Error{Err: errors.New("the disks of containers cannot forget"), Do: "install the server, and use --runtime native"}
 }
 
 // minMemory is the smallest memory limit that the engine accepts.

@@ -137,7 +137,7 @@ func TestExamination(t *testing.T) {
 		t.Errorf("it says too little: %+v", found)
 	}
 	for name, why := range found.Processes {
-		if (why != "") != (name == "unplug") { // which only native nodes have
+		if why != "" && (name != "unplug" || os.Getenv(containerstest.Required) == "required") { // not every engine has FUSE
 			t.Errorf("%s: %q", name, why)
 		}
 	}

@@ -49,6 +49,14 @@ func Need(t testing.TB, targets ...harness.Target) {
 	}
 }
 
+// NeedUnplug skips the test if the engine has not given a node a disk that can forget.
+func NeedUnplug(t testing.TB, n harness.DiskForgetter) {
+	t.Helper()
+	if err := n.CanForget(); err != nil {
+		lacking(t, "%v", err)
+	}
+}
+
 func lacking(t testing.TB, format string, args ...any) {
 	t.Helper()
 	if os.Getenv(Required) == "required" {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"sync"
@@ -47,21 +48,11 @@ type Disk struct {
 // That must be a process of its own, which starts no other and does not use the disk. If any other held the device,
 // or if it waited for itself, not even SIGKILL could end those that use the disk.
 func Mount(at, device string, process *exec.Cmd) (*Disk, error) {
-	covered, err := os.Open(at)
+	kernel, covered, err := cover(at, device)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = covered.Close() }()
-	fd, err := unix.Open(device, unix.O_RDWR|unix.O_CLOEXEC, 0) // os.Open would make it non-blocking
-	if err != nil {
-		return nil, fmt.Errorf("open /dev/fuse: %w", err)
-	}
-	kernel := os.NewFile(uintptr(fd), device)
-	defer func() { _ = kernel.Close() }()
-	options := fmt.Sprintf("fd=%d,rootmode=40000,user_id=0,group_id=0,allow_other,max_read=%d", fd, maxTransfer)
-	if err := unix.Mount("capsize", at, "fuse", unix.MS_NOSUID|unix.MS_NODEV, options); err != nil {
-		return nil, fmt.Errorf("mount a disk that can forget: %w", err)
-	}
+	defer func() { _, _ = kernel.Close(), covered.Close() }()
 	process.ExtraFiles = []*os.File{kernel, covered} // deviceFile and folderFile
 	in, err := process.StdinPipe()
 	if err != nil {
@@ -76,6 +67,23 @@ func Mount(at, device string, process *exec.Cmd) (*Disk, error) {
 	}
 	d := &Disk{requests: json.NewEncoder(in), answers: json.NewDecoder(out)}
 	return d, d.Sync() // which waits until it serves
+}
+
+// cover mounts a disk on a folder. It returns the device at which the kernel's requests arrive, and the covered folder.
+func cover(at, device string) (kernel, covered *os.File, err error) {
+	if covered, err = os.Open(at); err != nil {
+		return nil, nil, err
+	}
+	fd, err := unix.Open(device, unix.O_RDWR|unix.O_CLOEXEC, 0) // os.Open would make it non-blocking
+	if err != nil {
+		return nil, nil, errors.Join(fmt.Errorf("open /dev/fuse: %w", err), covered.Close())
+	}
+	kernel = os.NewFile(uintptr(fd), device)
+	options := fmt.Sprintf("fd=%d,rootmode=40000,user_id=0,group_id=0,allow_other,max_read=%d", fd, maxTransfer)
+	if err := unix.Mount("capsize", at, "fuse", unix.MS_NOSUID|unix.MS_NODEV, options); err != nil {
+		return nil, nil, errors.Join(fmt.Errorf("mount a disk that can forget: %w", err), kernel.Close(), covered.Close())
+	}
+	return kernel, covered, nil
 }
 
 // Sync makes all that is on the disk safe.
@@ -103,16 +111,25 @@ func (d *Disk) ask(r request) (int64, error) {
 
 // Serve is the process of a disk, as a local.Service.
 func Serve(context.Context, []string, func(string)) error {
-	unix.Umask(0) // the kernel has applied that of the caller
-	if err := unix.Fchdir(folderFile); err != nil {
+	j, err := serveFiles(deviceFile, folderFile)
+	if err != nil {
 		return err
 	}
+	return j.answer(os.Stdin, os.Stdout)
+}
+
+// serveFiles begins to answer the kernel, with what [cover] has returned.
+func serveFiles(kernel, covered uintptr) (*journal, error) {
+	unix.Umask(0) // the kernel has applied that of the caller
+	if err := unix.Fchdir(int(covered)); err != nil {
+		return nil, err
+	}
 	if err := errors.Join(os.Mkdir(live, 0o777), os.Mkdir(removed, 0o700)); err != nil {
-		return err
+		return nil, err
 	}
 	root, err := fs.NewLoopbackRoot(live)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	j := &journal{files: map[uint64]*unsynced{}}
 	// With these options the kernel remembers no names and sizes, and no content from one open to the next. So it
@@ -120,15 +137,18 @@ func Serve(context.Context, []string, func(string)) error {
 	options := &fs.Options{MountOptions: fuse.MountOptions{
 		MaxWrite: maxTransfer, DisableXAttrs: true, DisabledCapabilities: fuse.CAP_PASSTHROUGH,
 	}}
-	if _, err := fs.Mount(fmt.Sprint("/dev/fd/", deviceFile), &node{root.(*fs.LoopbackNode), j}, options); err != nil {
-		return err
-	}
-	for requests := json.NewDecoder(os.Stdin); ; {
+	_, err = fs.Mount(fmt.Sprint("/dev/fd/", kernel), &node{root.(*fs.LoopbackNode), j}, options)
+	return j, err
+}
+
+// answer answers the requests of a [Disk] until they end.
+func (j *journal) answer(in io.Reader, out io.Writer) error {
+	for requests := json.NewDecoder(in); ; {
 		var r request
 		if err := requests.Decode(&r); err != nil {
 			return err
 		}
-		if err := json.NewEncoder(os.Stdout).Encode(r.of(j)); err != nil {
+		if err := json.NewEncoder(out).Encode(r.of(j)); err != nil {
 			return err
 		}
 	}

@@ -5,5 +5,7 @@
 // a folder does the latter. FUSE does not tell a file system about sync(2), syncfs(2) and sync_file_range(2), so these
 // make nothing safe.
 //
+// A native node mounts it for itself. For a node of containers, a container of its own mounts it and shares it.
+//
 // The package is a part of cmd/capsize-node, so it imports nothing else of capsize.
 package disk

@@ -20,7 +20,8 @@ import (
 // Services returns the services of this package, as the values of local.Services.
 func Services() map[string]func(ctx context.Context, args []string, ready func(string)) error {
 	return map[string]func(context.Context, []string, func(string)) error{
-		Service: serveHub, nodeService: serveNode, initService: serveInit, disk.Service: disk.Serve,
+		Service: serveHub, nodeService: serveNode, initService: serveInit,
+		disk.Service: disk.Serve, disk.SharedService: disk.ServeShared,
 	}
 }
 

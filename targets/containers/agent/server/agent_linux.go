@@ -24,7 +24,6 @@ type agent struct {
 	table    *table            // nil if it could not be created; then every feature is unsupported
 	features map[string]string // "" or why a feature is unsupported; does not change
 	queuing  func(queue uint16) expr.Any
-	programs *programs // nil if an engine runs them
 
 	mu      sync.Mutex
 	config  Config

@@ -44,7 +44,7 @@ func newPrograms(m Machine) *programs {
 }
 
 func (p *programs) commands() map[string]command {
-	all := map[string]command{
+	return map[string]command{
 		MakeProgram:    does(func(_ context.Context, what Program) (any, error) { return nil, p.add(what) }),
 		StartProgram:   does(func(_ context.Context, name string) (any, error) { return nil, p.start(name) }),
 		EndProgram:     does(func(ctx context.Context, e End) (any, error) { return nil, p.end(ctx, e) }),
@@ -57,11 +57,6 @@ func (p *programs) commands() map[string]command {
 		ProgramEnds:    does(func(ctx context.Context, _ struct{}) (any, error) { return p.nextEnd(ctx), nil }),
 		EraseFolder:    does(func(ctx context.Context, at string) (any, error) { return nil, Erase(ctx, []string{at}, nil) }),
 	}
-	if p.Disk != nil {
-		all[SyncDisk] = does(func(context.Context, struct{}) (any, error) { return nil, p.Disk.Sync() })
-		all[ForgetWrites] = does(func(context.Context, struct{}) (any, error) { return p.Disk.Forget() })
-	}
-	return all
 }
 
 // find locks the programs and returns one of them.

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
+	"github.com/capsize-dev/capsize/targets/native/disk"
 )
 
 // The limits of a request. The longest command fills a disk.
@@ -26,11 +27,12 @@ const (
 	answerLimit  = 5 * time.Minute
 )
 
-// Serve runs the agent until ctx ends, and then heals all faults. It is a local.Service with the flag -listen;
+// Serve runs the agent until ctx ends, and then heals all faults. It is a local.Service with the flags -listen and -disk;
 // the secret comes in [TokenVariable]. A missing kernel feature is not an error here: [Features] reports it.
 func Serve(ctx context.Context, args []string, ready func(address string)) error {
 	flags := flag.NewFlagSet(Service, flag.ContinueOnError)
 	listen := flags.String("listen", "127.0.0.1:7070", "address to listen at")
+	shared := flags.String("disk", "", "folder of a disk that can forget")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -38,10 +40,17 @@ func Serve(ctx context.Context, args []string, ready func(address string)) error
 	if len(token) < minToken {
 		return fmt.Errorf("the environment variable %s must hold a secret of %d bytes or more", TokenVariable, minToken)
 	}
-	return ServeMachine(ctx, *listen, token, Machine{}, ready)
+	var m Machine
+	if *shared != "" {
+		var err error
+		if m.Disk, err = disk.Dial(*shared); err != nil {
+			return err
+		}
+	}
+	return ServeMachine(ctx, *listen, token, m, ready)
 }
 
-// ServeMachine is [Serve] for an agent that also runs the programs of its node, unless the machine is the zero value.
+// ServeMachine is [Serve] for an agent that also has what the machine has: the programs of its node, or its disk.
 func ServeMachine(ctx context.Context, listen, token string, m Machine, ready func(address string)) error {
 	listener, err := net.Listen("tcp", listen)
 	if err != nil {
@@ -52,17 +61,21 @@ func ServeMachine(ctx context.Context, listen, token string, m Machine, ready fu
 		return errors.Join(err, listener.Close())
 	}
 	defer a.close()
+	commands := a.commands()
 	if m.Launch != nil {
-		a.programs = newPrograms(m)
+		maps.Copy(commands, newPrograms(m).commands())
+	}
+	if m.Disk != nil {
+		commands[SyncDisk] = does(func(context.Context, struct{}) (any, error) { return nil, m.Disk.Sync() })
+		commands[ForgetWrites] = does(func(context.Context, struct{}) (any, error) { return m.Disk.Forget() })
 	}
 	ready(listener.Addr().String())
-	return a.serve(ctx, listener, token)
+	return serve(ctx, listener, token, commands)
 }
 
 // serve answers requests until ctx ends.
-func (a *agent) serve(ctx context.Context, listener net.Listener, token string) error {
+func serve(ctx context.Context, listener net.Listener, token string, commands map[string]command) error {
 	defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
-	commands := a.commands()
 	var answering sync.WaitGroup
 	defer answering.Wait()
 	for {
@@ -122,7 +135,7 @@ type command func(ctx context.Context, input json.RawMessage) (json.RawMessage, 
 
 func (a *agent) commands() map[string]command {
 	var clocks clock.Shifter
-	all := map[string]command{
+	return map[string]command{
 		Configure: does(func(_ context.Context, c Config) (any, error) { return nil, a.configure(c) }),
 		Apply:     does(func(_ context.Context, s State) (any, error) { return nil, a.apply(s) }),
 		Count:     does(func(context.Context, struct{}) (any, error) { return a.counters() }),
@@ -138,10 +151,6 @@ func (a *agent) commands() map[string]command {
 		ShiftClock:   does(func(_ context.Context, by clock.Shift) (any, error) { return nil, clocks.Shift(by) }),
 		WaitsByClock: does(func(context.Context, struct{}) (any, error) { return clock.Waiting(), nil }),
 	}
-	if a.programs != nil {
-		maps.Copy(all, a.programs.commands())
-	}
-	return all
 }
 
 // does makes a command of a function with an argument and a result.

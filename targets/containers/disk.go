@@ -1,0 +1,166 @@
+package containers
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/moby/moby/api/types/container"
+	"github.com/moby/moby/api/types/mount"
+	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
+	"github.com/testcontainers/testcontainers-go/wait"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/targets/containers/images"
+	"github.com/capsize-dev/capsize/targets/native/disk"
+)
+
+// Where the containers of capsize find the disk of their node, and the volume in which one that can forget is mounted.
+const dataFolder, volumeFolder = "/data", "/volume"
+
+// makeDisks creates the disks of all nodes. If they cannot forget here, they are plain ones, and the fault is refused.
+func (d *docker) makeDisks(ctx context.Context) error {
+	volumes := make([]string, len(d.Names))
+	if err := harness.AtOnce(len(d.Names), func(i int) (err error) {
+		volumes[i], err = d.makeVolume(ctx, d.Names[i])
+		return err
+	}); err != nil || !d.Env.DisksForget {
+		return err
+	}
+	failed := make([]error, len(d.Names))
+	_ = harness.AtOnce(len(d.Names), func(i int) error {
+		failed[i] = d.mountDisk(ctx, d.Names[i], volumes[i])
+		return nil
+	})
+	if why := cmp.Or(failed...); why != nil {
+		d.cannotForget = advice.Error{Err: fmt.Errorf("the disks of this engine cannot forget: %w", why),
+			Do: "load the module fuse on the engine's machine, or install the server and use --runtime native"}
+		return ctx.Err()
+	}
+	d.volumes = volumes
+	return nil
+}
+
+// CanForget returns an error if the engine did not let a disk be mounted.
+func (d *docker) CanForget() error { return d.cannotForget }
+
+// inMemory reports whether the volumes are a tmpfs. That is the only kind whose size every engine can limit, and the engine
+// unmounts it with all that is mounted inside, however the containers end.
+func (d *docker) inMemory() bool { return d.Env.DiskLimit > 0 || d.Env.DisksForget }
+
+// makeVolume creates the volume of a node, and returns its path on the engine's machine.
+func (d *docker) makeVolume(ctx context.Context, node string) (string, error) {
+	options := client.VolumeCreateOptions{Name: d.name(node), Labels: d.labels(labelNode, node)}
+	if d.inMemory() {
+		options.DriverOpts = map[string]string{"type": "tmpfs", "device": "tmpfs", "o": "mode=1777"}
+	}
+	if d.Env.DiskLimit > 0 {
+		options.DriverOpts["o"] += fmt.Sprint(",size=", d.Env.DiskLimit)
+	}
+	ctx, cancel, err := creationContext(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer cancel()
+	made, err := d.conn.docker.VolumeCreate(ctx, options)
+	if err != nil {
+		return "", fmt.Errorf("create the disk of %s: %w", node, err)
+	}
+	return made.Volume.Mountpoint, nil
+}
+
+// volumeAt returns the mount of a node's volume. A tmpfs does not get owner and mode of the image's folder, or else the agent
+// could not write the file that fills it.
+func (d *docker) volumeAt(node, folder string) mount.Mount {
+	return mount.Mount{Type: mount.TypeVolume, Source: d.name(node), Target: folder, VolumeOptions: &mount.VolumeOptions{NoCopy: d.inMemory()}}
+}
+
+// diskAt returns the mount of a node's disk.
+func (d *docker) diskAt(node, folder string) mount.Mount {
+	if d.volumes == nil {
+		return d.volumeAt(node, folder)
+	}
+	return mount.Mount{Type: mount.TypeBind, Source: path.Join(d.volumes[slices.Index(d.Names, node)], disk.SharedFiles), Target: folder}
+}
+
+// mountDisk starts the container that mounts a disk that can forget inside the volume of a node, and serves it. It is apart from
+// the sandbox because it begins with SYS_ADMIN, which nothing should have that a network reaches.
+func (d *docker) mountDisk(ctx context.Context, node, volume string) error {
+	request := d.helper(node, roleDisk, []string{disk.SharedService, dataFolder}, func(host *container.HostConfig) {
+		confine(host, "SYS_ADMIN", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID")
+		host.SecurityOpt = append(host.SecurityOpt, "apparmor=unconfined") // the usual profile forbids mounts
+		host.Devices = []container.DeviceMapping{{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rw"}}
+		host.Mounts = []mount.Mount{
+			d.volumeAt(node, volumeFolder), // so the engine mounts it; but only a bind mount passes on what is mounted inside
+			{Type: mount.TypeBind, Source: volume, Target: dataFolder, BindOptions: &mount.BindOptions{Propagation: mount.PropagationRShared}},
+		}
+	})
+	request.WaitingFor = wait.ForLog(disk.SharedReady).WithPollInterval(20 * time.Millisecond).WithStartupTimeout(makeLimit)
+	ctx, cancel, err := creationContext(ctx)
+	if err != nil {
+		return err
+	}
+	defer cancel()
+	made, err := d.conn.provider.RunContainer(ctx, request)
+	if err != nil && made != nil {
+		if said := d.logOf(ctx, made.GetContainerID()); said != "" {
+			return errors.New(said)
+		}
+	}
+	return err
+}
+
+// helper describes a container without a network that runs a service of the sandbox's program for a node.
+func (d *docker) helper(node, role string, service []string, more func(*container.HostConfig)) testcontainers.ContainerRequest {
+	return testcontainers.ContainerRequest{
+		Name: d.name(node) + "-" + role + "-" + strconv.FormatInt(d.helpers.Add(1), 10), Image: images.FullName(d.sandboxImage),
+		Entrypoint: []string{Program, "node"}, Cmd: service, Labels: d.labels(labelNode, node, labelRole, role),
+		HostConfigModifier: func(host *container.HostConfig) {
+			host.NetworkMode, host.ReadonlyRootfs, host.LogConfig = "none", true, boundedLog()
+			more(host)
+		},
+	}
+}
+
+// logOf returns what a helper has said.
+func (d *docker) logOf(ctx context.Context, id string) string {
+	var said strings.Builder
+	_ = d.CopyLog(ctx, &said, id, time.Time{}, 0) // it only adds to an error
+	return strings.TrimSpace(said.String())
+}
+
+// eraseLimit is how long emptying a disk may take.
+const eraseLimit = 20 * time.Second
+
+// Erase empties the disk of a node in a temporary container. The sandbox lacks the capability to delete files of
+// other users.
+func (d *docker) Erase(ctx context.Context, node string) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), eraseLimit)
+	defer cancel()
+	request := d.helper(node, roleEraser, []string{EraserService, dataFolder}, func(host *container.HostConfig) {
+		confine(host, "DAC_OVERRIDE", "FOWNER") // the files belong to other users
+		host.Mounts = []mount.Mount{d.diskAt(node, dataFolder)}
+	})
+	made, err := d.conn.provider.RunContainer(ctx, request)
+	if made == nil || made.GetContainerID() == "" {
+		return err
+	}
+	id := made.GetContainerID()
+	defer func() { _ = removeContainer(context.WithoutCancel(ctx), d.conn.docker, id) }()
+	if err != nil {
+		return err
+	}
+	code, err := d.waitExit(ctx, id)
+	if err == nil && code != 0 {
+		err = fmt.Errorf("it ended with exit code %d: %q", code, d.logOf(ctx, id))
+	}
+	return err
+}
