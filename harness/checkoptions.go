@@ -12,6 +12,8 @@ type CheckOptions struct {
 	// Progress, where set, is told how many keys are finished. It may be called by several goroutines at once, and must
 	// not block.
 	Progress func(done, total int)
+	// Found, where set, is told as soon as something is proven to be wrong, maybe more than once. It is called like Progress.
+	Found func()
 	// VerdictOnly asks for the verdict and the anomalies, and not which weaker guarantees an invalid history has.
 	VerdictOnly bool
 	// Engine names what alone decides linearizability, such as porcupine for a second opinion: one of
@@ -47,6 +49,13 @@ func CheckOptionsOf(ctx context.Context) CheckOptions {
 func Progress(ctx context.Context, done, total int) {
 	if progress := CheckOptionsOf(ctx).Progress; progress != nil {
 		progress(done, total)
+	}
+}
+
+// TellFound reports that a checker has proven something to be wrong, before its verdict is complete.
+func TellFound(ctx context.Context) {
+	if found := CheckOptionsOf(ctx).Found; found != nil {
+		found()
 	}
 }
 

@@ -198,32 +198,31 @@ func tenures(ops []linearizable.Operation) []*tenure {
 	return of
 }
 
-// withoutTenures leaves out whole tenures. One that may be why another acquire found the lock held stays, unless it is
-// an attempt and an earlier one stays.
+// withoutTenures leaves out whole tenures, and the acquires that may have found the lock held because of one of them. For an attempt
+// these stay if an earlier one does.
 func withoutTenures(ops []linearizable.Operation, gone []bool) []linearizable.Operation {
 	of, marked := tenures(ops), map[*tenure]bool{}
 	for i, t := range of {
 		marked[t] = marked[t] || gone[i]
 	}
-	needed := func(t *tenure) bool {
-		for i := range ops {
-			if op := &ops[i]; refused(op) && !gone[i] && t.from < op.Return && op.Call < t.till {
-				return true
-			}
+	var missed []*tenure
+	attempted := false
+	for _, t := range of {
+		switch {
+		case t == nil:
+		case !marked[t]:
+			attempted = attempted || t.attempt
+		case !t.attempt || !attempted:
+			missed = append(missed, t)
 		}
-		return false
 	}
 	var rest []linearizable.Operation
-	attempted := false
 	for i, t := range of {
-		switch {
-		case t == nil && gone[i]:
-			continue
-		case t != nil && marked[t] && (t.attempt && attempted || !needed(t)):
-			continue
+		op := &ops[i]
+		held := func(t *tenure) bool { return t.from < op.Return && op.Call < t.till }
+		if !gone[i] && (t == nil || !marked[t]) && !(refused(op) && slices.ContainsFunc(missed, held)) {
+			rest = append(rest, *op)
 		}
-		attempted = attempted || t != nil && t.attempt
-		rest = append(rest, ops[i])
 	}
 	return rest
 }
@@ -273,8 +272,11 @@ func explainLock(c linearizable.Counterexample) (anomaly, sentence string) {
 	for i, b := range all {
 		for _, a := range all[:i] {
 			if a.began(b) && b.began(a) {
-				return linearizable.SplitLock, fmt.Sprintf("Processes %d and %d held the lock at the same time. %s, and had not released it when %s.",
-					a.acquire.Process, b.acquire.Process, begin(a.acquire), b.acquire)
+				what := fmt.Sprintf("Processes %d and %d held the lock at the same time", a.acquire.Process, b.acquire.Process)
+				if a.acquire.Process == b.acquire.Process {
+					what = fmt.Sprintf("Process %d got a lock that it held already", a.acquire.Process)
+				}
+				return linearizable.SplitLock, fmt.Sprintf("%s. %s, and had not released it when %s.", what, begin(a.acquire), b.acquire)
 			}
 		}
 	}

@@ -122,7 +122,7 @@ var queue = linearizable.Datatype[string]{
 		if anomaly, sentence = explainElements(&c, elements); anomaly == "" {
 			anomaly, sentence = explainOrder(elements)
 		}
-		return anomaly, sentence
+		return anomaly, sentence + tooFewTakers(&c, anomaly)
 	},
 }
 
@@ -161,8 +161,22 @@ var unorderedQueue = linearizable.Datatype[bag]{
 		if anomaly, sentence = explainElements(&c, queueElements(&c)); anomaly == "" {
 			return linearizable.NonLinearizable, ""
 		}
-		return anomaly, sentence
+		return anomaly, sentence + tooFewTakers(&c, anomaly)
 	},
+}
+
+// tooFewTakers says that a lost element may as well be another one, if dequeues without an answer are part of the proof.
+func tooFewTakers(c *linearizable.Counterexample, anomaly string) string {
+	takers := 0
+	for i := range c.Ops {
+		if op := &c.Ops[i]; op.F == dequeue && op.Pending {
+			takers++
+		}
+	}
+	if takers == 0 || anomaly != linearizable.LostWrite {
+		return ""
+	}
+	return fmt.Sprintf(" %d elements are missing, and dequeues without an answer can have taken only %d.", takers+1, takers)
 }
 
 // queueElement is an element with the operations that enqueued and dequeued it, by invocation.
@@ -255,10 +269,10 @@ func explainOrder(elements []*queueElement) (anomaly, sentence string) {
 			first, second := linearizable.Spell(a.in[0].Input), linearizable.Spell(b.in[0].Input)
 			proof := fmt.Sprintf("%s had completed %s, but %s", upper(a.in[0].Title()), a.in[0].Before(b.in[0]), b.out[0])
 			switch {
-			case len(a.out) == 0:
+			case len(a.out) == 0 && sentence == "":
 				anomaly, sentence = linearizable.LostWrite, fmt.Sprintf("%s was dequeued, and %s, which was enqueued before, never was. %s.",
 					second, first, proof)
-			case b.out[0].Precedes(a.out[0]):
+			case len(a.out) > 0 && b.out[0].Precedes(a.out[0]):
 				return linearizable.Reordered, fmt.Sprintf("%s was enqueued before %s and dequeued after it. %s before %s.", first, second,
 					proof, a.out[0])
 			}

@@ -86,11 +86,15 @@ const enough = 3
 
 // judge decides which levels some transactions have, and reports the smallest contradictions.
 func (h *txnHistory) judge(ctx context.Context, part []int32, found findings) answers {
+	if len(found) > 0 {
+		harness.TellFound(ctx)
+	}
 	decided := h.decideAll(ctx, part)
 	for _, level := range levels() {
 		if decided[level] != harness.Invalid {
 			continue
 		}
+		harness.TellFound(ctx)
 		if level == harness.StrictSerializable { // which a lost write breaks, too
 			lost := h.findLostWrites(found, decided)
 			part = slices.DeleteFunc(part, func(t int32) bool { return slices.Contains(lost, t) })

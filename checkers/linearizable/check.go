@@ -112,7 +112,7 @@ func (r *run) check(ctx context.Context) {
 	harness.Progress(ctx, 0, len(all))
 	r.each(all, func(w *worker, _, key int) { r.decide(ctx, w, key, r.slice(len(all), 4)) })
 	r.persist(ctx)
-	r.audit()
+	r.audit(ctx)
 	r.findings(ctx)
 	harness.Progress(ctx, len(all), len(all))
 }
@@ -229,6 +229,9 @@ func (r *run) decide(ctx context.Context, w *worker, key int, slice time.Duratio
 		defer cancel()
 		r.search(ctx, within, w, res, only)
 	}
+	if res.answer == linear.Illegal {
+		harness.TellFound(ctx)
+	}
 	if res.answer != linear.Undecided {
 		harness.Progress(ctx, int(r.done.Add(1)), len(r.results))
 	}
@@ -304,11 +307,7 @@ func (r *run) search(ctx, within context.Context, w *worker, res *result, only b
 	if !only && w.fast != nil && r.searchUnique(ctx, w.key, res) || a.Answer != linear.Illegal {
 		return
 	}
-	ops := r.keys.operations(w.key)
-	if a.end > 0 {
-		ops = until(ops, int(a.end))
-	}
-	f, ok := r.prove(ctx, w.key, ops, false)
+	f, ok := r.prove(ctx, w.key, a.shownBy(r.keys.operations(w.key)), false)
 	if !ok {
 		res.answer, res.cause = linear.Undecided, errProof
 		return

@@ -36,6 +36,14 @@ type answer struct {
 	steps         int64 // that it took
 }
 
+// shownBy returns the operations that were decided as they were when no order was left.
+func (a answer) shownBy(ops []Operation) []Operation {
+	if a.end > 0 {
+		return until(ops, int(a.end))
+	}
+	return ops
+}
+
 // errProof says that a decider's proof does not hold. The key stays undecided.
 var errProof = errors.New("a proof that does not hold, which is a mistake in capsize: please report it")
 

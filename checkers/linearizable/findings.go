@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/checkers/linear"
@@ -13,7 +14,7 @@ import (
 )
 
 // audit finds out which operations were wrong on the keys that are not linearizable.
-func (r *run) audit() {
+func (r *run) audit(ctx context.Context) {
 	var bad []int
 	for i := range r.results {
 		if r.results[i].answer == linear.Illegal {
@@ -22,6 +23,10 @@ func (r *run) audit() {
 	}
 	if r.spec.audits() {
 		r.each(bad, func(w *worker, _, key int) { r.results[key].merge(r.auditKey(w, key, len(bad) >= harness.MaxProofs)) })
+	} else if !harness.CheckOptionsOf(ctx).VerdictOnly {
+		ctx, cancel := context.WithTimeout(ctx, min(r.budget.Time/20, time.Until(r.end))) // the verdict is known
+		defer cancel()
+		r.each(bad, func(w *worker, _, key int) { r.recount(ctx, w, key) })
 	}
 }
 

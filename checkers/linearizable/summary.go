@@ -22,6 +22,7 @@ func (p *partition) count() (c counts) {
 			if !op.Pending && !op.Failed {
 				c.reads++
 			}
+		case op.op.Kind == Dequeue || op.op.Kind == DequeueAny: // which is no write that could be lost
 		case op.Failed:
 			c.failed++
 		case op.Pending:

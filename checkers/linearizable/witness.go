@@ -115,7 +115,11 @@ func (r *run) prove(ctx context.Context, key int, ops []Operation, minimal bool)
 	if refuted(r.spec, ops) {
 		return flaw{}, false
 	}
-	return r.explain(ctx, key, ops, s), true
+	f := r.explain(ctx, key, ops, s)
+	if lost := lostElement(ops); f.name == LostWrite && lost >= 0 { // as in other datatypes the write counts, not who missed it
+		f.example.at, f.wrong = lost, []int{lost}
+	}
+	return f, true
 }
 
 // explain names a counterexample.

@@ -96,3 +96,14 @@ func TestReadsAndWritesAreApart(t *testing.T) {
 		t.Errorf("%s, %v", text, err)
 	}
 }
+
+func TestReadsThatMissOneWriteCountOnce(t *testing.T) {
+	var h history.History
+	for i, op := range []string{"read a", "read a", "read b", "write a", "write a"} {
+		f, key, _ := strings.Cut(op, " ")
+		h.Pairs = append(h.Pairs, history.Pair{Index: i, F: f, Key: key})
+	}
+	if reads, writes := lostBy(harness.Finding{Count: 3, Wrong: []int{0, 1, 2}}, h), lostBy(harness.Finding{Count: 2, Wrong: []int{3, 4}}, h); reads != 2 || writes != 2 {
+		t.Errorf("the reads show %d lost writes, and the writes are %d", reads, writes)
+	}
+}

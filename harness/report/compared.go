@@ -143,7 +143,7 @@ func (c *Compared) countLost(in Input) {
 	lost := 0
 	for _, f := range in.Results.Findings {
 		if f.Breaks([]harness.Guarantee{harness.Durable}) != "" {
-			lost += f.Count
+			lost += lostBy(f, in.History)
 			c.AtLeast = c.AtLeast || f.AtLeast
 		}
 	}
@@ -156,6 +156,20 @@ func (c *Compared) countLost(in Input) {
 			c.Acknowledged++
 		}
 	}
+}
+
+// lostBy returns how many writes a finding shows to be lost. All the wrong reads of one key may have missed the same one.
+func lostBy(f harness.Finding, h history.History) int {
+	lost, read := f.Count, map[string]bool{}
+	for _, index := range f.Wrong {
+		if p := h.Find(index); p != nil && p.OnlyReads() {
+			if read[p.Key] {
+				lost--
+			}
+			read[p.Key] = true
+		}
+	}
+	return lost
 }
 
 // meets notes which needs a run met.
