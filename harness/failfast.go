@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	// failFastEvery is how often a run with FailFast looks at what it has recorded.
+	// failFastEvery is how often a run with FailFast or Preview looks at what it has recorded.
 	failFastEvery = time.Second
 	// restAfter bounds the cost of looking: after a look the next one waits this many times as long as it took.
-	restAfter = 3
+	restAfter, restAfterPreview = 3, 19
 )
 
-// watchForViolation checks the history while the run writes it, and returns true at the first violation. Each look
+// watchForViolation checks the history while the run writes it, and with FailFast returns true at the first violation. Each look
 // checks the keys that were used since the last one, so a look stays cheap while the workload rotates its keys. A
 // violation in a prefix of a history is one in the whole, since a pending operation may still return.
 func (r *run) watchForViolation(ctx context.Context) bool {
@@ -27,8 +27,11 @@ func (r *run) watchForViolation(ctx context.Context) bool {
 	}
 	defer func() { _ = file.Close() }()
 	follower := history.Follow(file, file.Name())
-	seen, rested := 0, time.Now()
-	for Wait(ctx, failFastEvery) {
+	seen, rested, rest := 0, time.Now(), time.Duration(restAfterPreview)
+	if r.test.FailFast {
+		rest = restAfter
+	}
+	for (r.test.FailFast || !r.found.Load()) && Wait(ctx, failFastEvery) {
 		began := time.Now()
 		if began.Before(rested) {
 			continue
@@ -39,7 +42,7 @@ func (r *run) watchForViolation(ctx context.Context) bool {
 			return false
 		}
 		recent := only(h, usedSince(h, seen))
-		seen = h.Lines
+		seen, recent.Strikes = h.Lines, r.lanes.snapshot()
 		if len(recent.Pairs) == 0 {
 			continue
 		}
@@ -47,7 +50,7 @@ func (r *run) watchForViolation(ctx context.Context) bool {
 			return true
 		}
 		end := time.Now()
-		rested = end.Add(restAfter * end.Sub(began))
+		rested = end.Add(rest * end.Sub(began))
 	}
 	return false
 }
@@ -55,9 +58,16 @@ func (r *run) watchForViolation(ctx context.Context) bool {
 // violated reports whether a part of the history breaks something that is promised or required. Which weaker guarantees
 // it breaks is only decided if that matters.
 func (r *run) violated(ctx context.Context, h history.History) bool {
+	budget := r.test.Budget
+	if !r.test.FailFast {
+		budget.Time = failFastEvery // a hard key is left to the real check
+	}
 	for _, ctx := range []context.Context{WithVerdictOnly(ctx), ctx} {
-		check, verdict := runChecker(ctx, r.test.Workload.Checker, h, r.test.Budget)
+		check, verdict := runChecker(ctx, r.test.Workload.Checker, h, budget)
 		if check.Verdict != Invalid {
+			return false
+		}
+		if r.found.Store(true); !r.test.FailFast {
 			return false
 		}
 		res := Results{Promises: r.info.Promises, Require: r.info.Require}

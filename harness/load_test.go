@@ -274,3 +274,32 @@ func TestFailFastLooksAgainAtKeysThatWereUsed(t *testing.T) {
 		}
 	}
 }
+
+func TestPreviewTellsOfAWrongAnswerAndStopsNothing(t *testing.T) {
+	for _, lies := range []bool{true, false} {
+		test := fakeTest(t)
+		test.Preview, test.TimeLimit = true, 20*time.Second
+		looks, faults, since := 0, 0, time.Duration(0)
+		test.Workload = fakeWorkload(func(h history.History) Verdict {
+			if looks++; looks == 4 {
+				faults = len(h.Strikes)
+			}
+			if lies && h.Duration() > 4*time.Second {
+				return Verdict{Validity: Invalid, Anomalies: []Anomaly{{Name: "late", Witness: h.Pairs[:1]}}}
+			}
+			return alwaysValid(h)
+		})
+		test.Watch = func(s Status) {
+			if s.Found && since == 0 && s.Phase == PhaseLoad {
+				since = s.Elapsed
+			}
+		}
+		res, err := inBubble(t, test)
+		if err != nil || recordedOf(t, res).Info.LoadEnd != test.TimeLimit || lies != (since > 4*time.Second) || since > 6*time.Second {
+			t.Errorf("lies %t: told after %s of %.0f ms, error %v", lies, since, res.DurationMS, err)
+		}
+		if lies != (looks < 8) || faults == 0 { // a lock may be refused for long while a fault is on
+			t.Errorf("lies %t: it looked %d times, and knew of %d faults", lies, looks, faults)
+		}
+	}
+}

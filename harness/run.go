@@ -146,7 +146,8 @@ type run struct {
 	meter    meter
 	lanes    *lanes
 	watcher  *watcher
-	caught   bool // FailFast found a violation
+	caught   bool        // FailFast found a violation
+	found    atomic.Bool // see Status.Found
 
 	events   *eventLog
 	happened occurrences // for the faults that wait for an event
@@ -270,7 +271,7 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 		case <-loading.Done():
 		}
 	})
-	if r.test.FailFast {
+	if r.test.FailFast || r.test.Preview {
 		group.Go(func() {
 			if r.watchForViolation(loading) {
 				r.caught = true

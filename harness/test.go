@@ -47,6 +47,8 @@ type Test struct {
 	Now   func() time.Time // the clock for the name of the run's folder; time.Now
 	Log   *slog.Logger     // nil means no log
 	Watch func(Status)     // called about ten times a second and at each change of phase, from one goroutine; may be nil
+	// Preview checks the history during the load, so that Watch learns early of a wrong answer. It takes up to a twentieth of a core.
+	Preview bool
 }
 
 // Phase is a phase of a run.
@@ -79,6 +81,7 @@ type Status struct {
 	Faults      []history.Strike // the active ones
 	Checked     int              // keys checked, in PhaseCheck
 	ToCheck     int
+	Found       bool // something is proven to be wrong; before PhaseCheck only with Test.Preview or FailFast
 
 	began   time.Time // when the phase began
 	cluster Cluster

@@ -141,7 +141,7 @@ func (w *watcher) askNodes(ctx context.Context) []NodeStatus {
 }
 
 func (w *watcher) fill(s *Status, nodes []NodeStatus) {
-	s.Elapsed = time.Since(s.began)
+	s.Elapsed, s.Found = time.Since(s.began), w.run.found.Load()
 	w.run.meter.fill(s)
 	s.Faults, s.Nodes = nil, nil
 	if !s.watchesLoad() {

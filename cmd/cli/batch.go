@@ -225,6 +225,7 @@ func (a *app) job(ctx context.Context, input io.Reader) error {
 			interrupt()
 		}
 	}()
+	a.inBatch = true
 	res, err := a.runPlan(ctx, p, given.Out)
 	if res.Dir == "" || errors.Is(err, harness.ErrRefused) {
 		return err

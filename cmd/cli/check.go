@@ -156,13 +156,13 @@ type subject struct {
 	checker harness.Checker
 	budget  harness.Budget
 	folder  *store.Folder // of the run; nil if the history is a single file
-	status  *statusLine   // nil if nobody waits for the check
+	view    *liveView     // nil if nobody waits for the check
 }
 
 func (s subject) judge(ctx context.Context) harness.Results {
-	if s.status != nil {
+	if s.view != nil {
 		var stop func()
-		ctx, stop = s.status.followCheck(ctx, len(s.History.Pairs), cmp.Or(s.budget.Time, 2*time.Minute))
+		ctx, stop = s.view.followCheck(ctx, len(s.History.Pairs), cmp.Or(s.budget.Time, 2*time.Minute))
 		defer stop()
 	}
 	return harness.Judge(ctx, s.Recorded, s.checker, s.budget)
@@ -199,11 +199,13 @@ func (a *app) read(ctx context.Context, ref string, r reading, out string) (cont
 	options := harness.CheckOptionsOf(ctx)
 	options.Overdraft = r.overdraft
 	ctx = options.With(ctx)
+	view := a.newLiveView()
+	stop := view.follow(func() progress { return progress{done: "reading " + ref} })
 	s, err := a.find(ref, r, out)
-	if err != nil {
+	if stop(); err != nil {
 		return ctx, s, err
 	}
-	s.status = a.newStatusLine()
+	s.view = view
 	if err := s.begin(r.initial); err != nil {
 		return ctx, s, advice.Refuse("--initial: %v", err)
 	}

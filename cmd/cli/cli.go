@@ -62,6 +62,7 @@ type app struct {
 	exit      int    // the exit code of a command that returned no error
 	onlyFiles bool   // the command has no flags for plans
 	soFar     *soFar // what the runs of the command have shown; nil if it makes none
+	inBatch   bool   // this process makes one run for another one, so nobody watches it
 
 	allowCommand bool     // plans from files may run commands
 	admitted     []string // those commands, as they were shown

@@ -1,209 +1,149 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
-	"charm.land/lipgloss/v2"
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// liveView redraws a block of lines on a terminal: a line for each phase that is over, and details of the current one.
-// It reads no keys, so that Ctrl-C still sends a signal.
-type liveView struct {
-	program *tea.Program
-	ended   chan struct{}
+// progress is how far something has come that may take long: a run, a check, or many runs.
+type progress struct {
+	done, found, left string   // each may be ""
+	share             float64  // of the work that is done; 0 if that is not known
+	details           []string // further lines for a terminal
 }
 
-func newLiveView(w io.Writer, title string, width int) *liveView {
-	v := &liveView{ended: make(chan struct{})}
-	v.program = tea.NewProgram(block{title: title, width: width}, tea.WithOutput(w), tea.WithInput(nil),
-		tea.WithoutSignalHandler())
-	go func() {
-		defer close(v.ended)
-		_, _ = v.program.Run() // the run goes on if the view cannot draw
-	}()
+func (p progress) String() string {
+	return strings.Join(slices.DeleteFunc([]string{p.done, p.found, p.left}, func(s string) bool { return s == "" }), " · ")
+}
+
+// foundText says what the check of one history has found until now.
+func foundText(found bool) string {
+	if found {
+		return "found a wrong answer"
+	}
+	return "nothing found yet"
+}
+
+func timeLeft(left time.Duration) string {
+	return harness.HowLong(max(left, 0).Round(time.Second)) + " left"
+}
+
+// liveView shows progress. On a terminal it redraws a few lines, and what is written to it stands above them. Elsewhere it prints a
+// line after ten seconds, and then ever more rarely. It reads no keys, so that Ctrl-C still sends a signal.
+type liveView struct {
+	mu       sync.Mutex
+	w        io.Writer
+	terminal bool
+	width    func() int
+	shown    []string // on the terminal at the moment
+	due      time.Time
+	pause    time.Duration // until the next line, if there is no terminal
+}
+
+const (
+	firstLine  = 10 * time.Second
+	rarestLine = 5 * time.Minute // some CI services end a job that says nothing for ten minutes
+	redrawn    = 100 * time.Millisecond
+)
+
+func (c *console) newLiveView() *liveView {
+	w := c.stderr
+	v := &liveView{w: w, terminal: isTerminal(w) && c.styled(w), width: func() int { return width(w) }}
+	if !v.terminal {
+		v.due, v.pause = time.Now().Add(firstLine), firstLine
+	}
 	return v
 }
 
-func (v *liveView) Show(s harness.Status) { v.program.Send(s) }
-
-// interrupted is the message that Ctrl-C was pressed.
-type interrupted struct{}
-
-func (v *liveView) Interrupted() { v.program.Send(interrupted{}) }
-
-func (v *liveView) Close() {
-	v.program.Quit()
-	<-v.ended
-}
-
-// block is the model of the view, in the sense of bubbletea.
-type block struct {
-	title  string
-	width  int
-	now    harness.Status
-	over   []string // lines of the phases that are over
-	rates  []float64
-	looked time.Duration
-}
-
-func (b block) Init() tea.Cmd { return nil }
-
-func (b block) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
-	switch msg := msg.(type) {
-	case harness.Status:
-		return b.next(msg), nil
-	case interrupted:
-		b.over = append(b.over, "  "+faultStyle.Render("! "+shorten(interruptedText, b.width-4)))
-	case tea.WindowSizeMsg:
-		b.width = min(max(msg.Width, 40), 100)
+// Show replaces what is shown, unless that was done a moment ago.
+func (v *liveView) Show(p progress) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	switch now := time.Now(); {
+	case now.Before(v.due):
+	case v.terminal:
+		v.due = now.Add(redrawn)
+		_, _ = v.redraw("", p.lines(v.width()))
+	default:
+		v.pause = min(2*v.pause, rarestLine)
+		v.due = now.Add(v.pause)
+		fmt.Fprintln(v.w, "  "+p.String())
 	}
-	return b, nil
 }
 
-// next returns the block after a new status. A phase that ended becomes a line.
-func (b block) next(s harness.Status) block {
-	if s.Phase != b.now.Phase {
-		if b.now.Phase != "" {
-			b.over = append(b.over, b.line("✓", okStyle, b.now.Phase, summary(b.now), b.now.Elapsed))
+// lines returns what a terminal shows. None wraps, or else it could not be erased.
+func (p progress) lines(width int) []string {
+	lines := []string{"  " + busyStyle.Styled("▸") + " " + shorten(p.String(), width)}
+	if p.share > 0 {
+		lines = append(lines, "    "+bar(p.share, min(width-5, 60)))
+	}
+	for _, line := range p.details {
+		lines = append(lines, "    "+line)
+	}
+	for i := range lines {
+		lines[i] = ansi.Truncate(lines[i], width-1, "…")
+	}
+	return lines
+}
+
+// redraw erases what is shown, prints a text that stays, and shows other lines below it. The cursor stays in the last of them.
+func (v *liveView) redraw(text string, lines []string) (int, error) {
+	erase := ""
+	if len(v.shown) > 0 {
+		erase = "\r" + strings.Repeat(ansi.CUU1, len(v.shown)-1) + ansi.EraseScreenBelow
+	}
+	v.shown = lines
+	return io.WriteString(v.w, erase+text+strings.Join(lines, "\n"))
+}
+
+// Write prints whole lines above what is shown.
+func (v *liveView) Write(text []byte) (int, error) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	_, err := v.redraw(string(text), v.shown)
+	return len(text), err
+}
+
+// Clear removes what is shown from the terminal.
+func (v *liveView) Clear() {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	_, _ = v.redraw("", nil)
+}
+
+// follow shows each second what now returns, until stop is called.
+func (v *liveView) follow(now func() progress) (stop func()) {
+	following, cancel := context.WithCancel(context.Background())
+	var shows sync.WaitGroup
+	shows.Go(func() {
+		defer v.Clear()
+		for harness.Wait(following, time.Second) {
+			v.Show(now())
 		}
-		b.looked = 0
+	})
+	return func() {
+		cancel()
+		shows.Wait()
 	}
-	if s.Phase == harness.PhaseLoad && s.Elapsed-b.looked >= time.Second {
-		b.looked = s.Elapsed
-		b.rates = append(b.rates, s.Rate)
-	}
-	b.now = s
-	return b
-}
-
-// summary describes a phase that is over.
-func summary(s harness.Status) string {
-	switch s.Phase {
-	case harness.PhaseLoad:
-		return harness.Counted(s.Ops.Total, "call")
-	case harness.PhaseCheck:
-		if s.ToCheck > 0 {
-			return harness.Counted(s.ToCheck, "key")
-		}
-	}
-	return s.PhaseDetail
 }
 
 var (
-	okStyle    = lipgloss.NewStyle().Foreground(lipgloss.Color("2"))
-	busyStyle  = lipgloss.NewStyle().Foreground(lipgloss.Color("4"))
-	faultStyle = lipgloss.NewStyle().Foreground(lipgloss.Color("3"))
-	faintStyle = lipgloss.NewStyle().Faint(true)
+	okStyle    = ansi.Style{}.ForegroundColor(ansi.Green)
+	busyStyle  = ansi.Style{}.ForegroundColor(ansi.Blue)
+	faultStyle = ansi.Style{}.ForegroundColor(ansi.Yellow)
+	faintStyle = ansi.Style{}.Faint()
 )
-
-// line returns the line of a phase: a glyph, its name, a text and, right-aligned, how long it took.
-func (b block) line(glyph string, style lipgloss.Style, phase harness.Phase, text string, took time.Duration) string {
-	end := fmt.Sprintf("%8s", harness.HowLong(took))
-	room := max(b.width-len(end)-18, 10)
-	return fmt.Sprintf("  %s %-12s %-*s %s", style.Render(glyph), phase, room, shorten(text, room), end)
-}
-
-func (b block) View() tea.View {
-	lines := append([]string{faintStyle.Render(shorten(b.title, b.width))}, b.over...)
-	if b.now.Phase != "" && b.now.Phase != harness.PhaseDone {
-		lines = append(lines, b.line("▸", busyStyle, b.now.Phase, b.text(), b.now.Elapsed.Truncate(time.Second)))
-		lines = append(lines, b.details()...)
-	}
-	return tea.NewView(strings.Join(lines, "\n") + "\n")
-}
-
-func (b block) text() string {
-	s := b.now
-	switch {
-	case s.Phase == harness.PhaseCheck && s.ToCheck > 0:
-		return b.bar(float64(s.Checked)/float64(s.ToCheck)) + fmt.Sprintf(" %d of %d keys", s.Checked, s.ToCheck)
-	case s.Phase == harness.PhaseLoad && s.Limit > 0:
-		return b.bar(s.Elapsed.Seconds()/s.Limit.Seconds()) + " of " + harness.HowLong(s.Limit) + timeLeft(s.Limit-s.Elapsed)
-	}
-	return s.PhaseDetail
-}
-
-// details returns the lines below the current phase, or nil if there is no cluster.
-func (b block) details() []string {
-	s := b.now
-	if len(s.Nodes) == 0 {
-		return nil
-	}
-	indent := strings.Repeat(" ", 17)
-	room := max(b.width-len(indent), 20)
-	lines := []string{indent + shorten(opsText(s), room), indent + nodesText(s.Nodes, room)}
-	fault := faintStyle.Render("no fault is on")
-	if len(s.Faults) > 0 {
-		fault = faultStyle.Render(shorten("fault: "+faultsText(s), room))
-	}
-	latency := shorten(fmt.Sprintf("p50 %.1f ms  p99 %.1f ms", s.Latency.P50, s.Latency.P99), room-2)
-	return append(lines, indent+fault, indent+latency+"  "+sparkline(b.rates, room-len([]rune(latency))-2))
-}
-
-// nodesText shows each node with a glyph and, if it is not a healthy follower, a word.
-func nodesText(nodes []harness.NodeStatus, room int) string {
-	var words []string
-	used := 0
-	for _, n := range nodes {
-		word, style := nodeWord(n)
-		used += len([]rune(word)) + 2
-		if used > room {
-			words = append(words, "…")
-			break
-		}
-		words = append(words, style.Render(word))
-	}
-	return strings.Join(words, "  ")
-}
-
-func nodeWord(n harness.NodeStatus) (string, lipgloss.Style) {
-	switch {
-	case n.State == harness.Dead:
-		return "✕ " + n.Name + " dead", faultStyle
-	case n.State == harness.Paused:
-		return "‖ " + n.Name + " paused", faultStyle
-	case len(n.Faults) > 0 && n.Leader:
-		return "◌ " + n.Name + " leader, hurt", faultStyle
-	case len(n.Faults) > 0:
-		kind, _, _ := strings.Cut(n.Faults[0], ":")
-		if kind == "partition" {
-			kind = "cut off"
-		}
-		return "◌ " + n.Name + " " + kind, faultStyle
-	case n.Leader:
-		return "◉ " + n.Name + " leader", okStyle
-	}
-	return "● " + n.Name, okStyle
-}
-
-// bar returns a progress bar that leaves room for the text after it, even on a narrow terminal.
-func (b block) bar(share float64) string { return bar(share, min(20, max(b.width-35, 4))) }
 
 func bar(share float64, width int) string {
 	full := min(max(int(share*float64(width)), 0), width)
 	return strings.Repeat("█", full) + strings.Repeat("░", width-full)
-}
-
-// sparkline draws the last values as a bar chart of one line.
-func sparkline(values []float64, width int) string {
-	values = values[max(0, len(values)-max(width, 0)):]
-	top := 0.0
-	for _, v := range values {
-		top = max(top, v)
-	}
-	var line strings.Builder
-	for _, v := range values {
-		height := 0
-		if top > 0 {
-			height = min(int(v/top*7.999), 7)
-		}
-		line.WriteRune([]rune("▁▂▃▄▅▆▇█")[height])
-	}
-	return line.String()
 }

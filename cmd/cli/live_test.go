@@ -2,27 +2,74 @@ package cli
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-var escapes = regexp.MustCompile("\x1b\\[[0-9;]*[a-zA-Z]")
+// terminal keeps what is on the screen, without colours. It knows the few escapes with which a live view erases.
+type terminal struct{ lines []string }
 
-// screen returns the text of a block without colours.
-func screen(b tea.Model) string { return escapes.ReplaceAllString(b.(block).View().Content, "") }
-
-func feed(b tea.Model, statuses ...harness.Status) tea.Model {
-	for _, s := range statuses {
-		b, _ = b.Update(s)
+func (s *terminal) Write(text []byte) (int, error) {
+	rest := string(text)
+	if erase, after, erases := strings.Cut(rest, ansi.EraseScreenBelow); erases {
+		s.lines, rest = append(s.lines[:len(s.lines)-1-strings.Count(erase, ansi.CUU1)], ""), after
 	}
-	return b
+	s.lines = strings.Split(s.String()+ansi.Strip(rest), "\n")
+	return len(text), nil
+}
+
+func (s *terminal) String() string { return strings.Join(s.lines, "\n") }
+
+// onTerminal returns the view of a run on a screen of so many columns, and a function that shows statuses and returns the screen.
+func onTerminal(width int) (*runView, func(...harness.Status) string) {
+	screen := new(terminal)
+	v := &runView{liveView: &liveView{w: screen, terminal: true, width: func() int { return width }}}
+	return v, func(statuses ...harness.Status) string {
+		for _, s := range statuses {
+			v.due = time.Time{}
+			v.watch(s)
+		}
+		return screen.String()
+	}
+}
+
+func TestLiveView(t *testing.T) {
+	screen := new(terminal)
+	v := &liveView{w: screen, terminal: true, width: func() int { return 15 }}
+	v.Show(progress{done: "1 of 9", share: 0.5, details: []string{"more"}})
+	fmt.Fprintln(v, "found something")
+	v.due = time.Now().Add(time.Hour)
+	v.Show(progress{done: "too soon"})
+	if want := "found something\n  ▸ 1 of 9\n    █████░░░░░\n    more"; screen.String() != want {
+		t.Errorf("on a terminal %q, expected %q", screen, want)
+	}
+	v.Clear()
+	v.Clear()
+	if screen.String() != "found something\n" {
+		t.Errorf("it leaves %q", screen)
+	}
+
+	var out strings.Builder
+	file := &liveView{w: &out, pause: firstLine}
+	file.Show(progress{done: "1 of 9", details: []string{"more"}})
+	file.Show(progress{done: "2 of 9"})
+	fmt.Fprintln(file, "found something")
+	file.due = time.Time{}
+	file.Show(progress{done: "3 of 9", left: "1 s left"})
+	file.Clear()
+	if want := "  1 of 9\nfound something\n  3 of 9 · 1 s left\n"; out.String() != want {
+		t.Errorf("elsewhere %q, expected %q", out.String(), want)
+	}
+	if file.pause != 4*firstLine {
+		t.Errorf("the next line comes after %s", file.pause)
+	}
 }
 
 // busy is a status with faults, hung operations and nodes in every state.
@@ -50,60 +97,52 @@ func busy(nodes int) harness.Status {
 
 func TestNoLineIsWiderThanTheScreen(t *testing.T) {
 	for _, width := range []int{40, 80, 100} {
-		var b tea.Model = block{title: strings.Repeat("a long title ", 20), width: width}
-		b = feed(b, harness.Status{Phase: harness.PhaseStart, PhaseDetail: strings.Repeat("5 nodes of raft ", 9)})
+		_, show := onTerminal(width)
+		check := func(s harness.Status) {
+			for line := range strings.SplitSeq(show(s), "\n") {
+				if n := len([]rune(line)); n >= width {
+					t.Fatalf("a line of %d columns on %d: %q", n, width, line)
+				}
+			}
+		}
+		check(harness.Status{Phase: harness.PhaseStart, PhaseDetail: strings.Repeat("5 nodes of raft ", 9)})
 		for nodes := range 20 {
-			b = feed(b, busy(nodes))
+			check(busy(nodes))
 		}
 		load := busy(5)
 		for range 200 { // a long sparkline
 			load.Elapsed += time.Second
-			b = feed(b, load)
+			check(load)
 		}
-		check := func(when string) {
-			for line := range strings.Lines(screen(b)) {
-				if n := len([]rune(strings.TrimRight(line, "\n"))); n > width {
-					t.Errorf("%s, a line of %d columns on %d: %q", when, n, width, line)
-				}
-			}
-		}
-		check("under load")
-		b, _ = b.Update(interrupted{})
-		b = feed(b, harness.Status{Phase: harness.PhaseCheck, Checked: 12345, ToCheck: 99999, Elapsed: 100 * time.Hour})
-		check("while checking")
+		check(harness.Status{Phase: harness.PhaseCheck, Checked: 12345, ToCheck: 99999, Elapsed: 100 * time.Hour})
+		check(harness.Status{Phase: harness.PhaseDone})
 	}
 }
 
 func TestPhasesThatAreOverBecomeLines(t *testing.T) {
-	var b tea.Model = block{title: "raft", width: 80}
-	b = feed(b, harness.Status{Phase: harness.PhaseStart, PhaseDetail: "5 nodes of raft",
-		Elapsed: 1200 * time.Millisecond})
-	if text := screen(b); !strings.Contains(text, "▸ start        5 nodes of raft") || strings.Contains(text, "✓") {
+	v, show := onTerminal(80)
+	shows := func(screen string, texts ...string) {
+		t.Helper()
+		for _, want := range texts {
+			if strings.Count(screen, want) != 1 {
+				t.Errorf("%q is not shown once:\n%s", want, screen)
+			}
+		}
+	}
+	text := show(harness.Status{Phase: harness.PhaseStart, PhaseDetail: "5 nodes of raft", Elapsed: 1200 * time.Millisecond})
+	if text != "  ▸ start        5 nodes of raft" {
 		t.Errorf("a phase that goes on:\n%s", text)
 	}
-	b = feed(b, busy(5))
-	text := screen(b)
-	for _, want := range []string{"✓ start        5 nodes of raft", "1.2 s", "▸ load", " of 30 s", "123456 op/s",
-		"◉ n1 leader", "✕ n2 dead", "‖ n3 paused", "◌ n4 cut off", "fault: partition:majorities-ring",
-		"p50 1234.5 ms"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("%q is not shown:\n%s", want, text)
-		}
-	}
+	shows(show(busy(5), busy(5)), "✓ start        5 nodes of raft", "1.2 s", "▸ load         12 s of 30 s · nothing found yet · 18 s left",
+		"123456 op/s", "◉ n1 leader", "✕ n2 dead", "‖ n3 paused", "◌ n4 cut off", "fault: partition:majorities-ring", "p50 1234.5 ms")
 	calm := busy(1)
-	calm.Faults = nil
-	if text := screen(feed(b, calm)); !strings.Contains(text, "no fault is on") {
-		t.Errorf("in calm:\n%s", text)
-	}
-	b, _ = b.Update(interrupted{})
-	b = feed(b, harness.Status{Phase: harness.PhaseCheck, Checked: 5, ToCheck: 10},
-		harness.Status{Phase: harness.PhaseDone})
-	text = screen(b)
-	for _, want := range []string{"✓ load         1,234,567 calls", "! interrupted", "✓ check        10 keys"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("%q is not shown:\n%s", want, text)
-		}
-	}
+	calm.Faults, calm.Found = nil, true
+	shows(show(calm), "no fault is on", "found a wrong answer")
+	v.interrupted()
+	shows(show(harness.Status{Phase: harness.PhaseCheck, Checked: 5, ToCheck: 10, Limit: time.Minute}),
+		"▸ check        5 of 10 keys · nothing found yet · 1 min left at most")
+	text = show(harness.Status{Phase: harness.PhaseDone})
+	shows(text, "✓ load         1,234,567 calls", "! interrupted", "✓ check        10 keys")
 	if strings.Contains(text, "▸") || strings.Contains(text, "n1") {
 		t.Errorf("at the end nothing goes on:\n%s", text)
 	}
@@ -146,38 +185,30 @@ func TestSparkline(t *testing.T) {
 	}
 }
 
-func TestThePlainViewSaysALineAPhaseAndOneEveryTenSeconds(t *testing.T) {
-	var text strings.Builder
-	v := &plainView{w: &text}
-	v.Show(harness.Status{})
-	for tenth := range 20 {
-		v.Show(harness.Status{Phase: harness.PhaseStart, PhaseDetail: "5 nodes",
-			Elapsed: time.Duration(tenth) * 100 * time.Millisecond})
-	}
-	for tenth := range 351 {
-		s := busy(5)
-		s.Elapsed = time.Duration(tenth) * 100 * time.Millisecond
-		v.Show(s)
-	}
-	v.Interrupted()
-	v.Show(harness.Status{Phase: harness.PhaseCheck, Checked: 1, ToCheck: 4})
-	v.Show(harness.Status{Phase: harness.PhaseDone})
-	v.Close()
-	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
-	var heads []string
-	for _, line := range lines {
-		heads = append(heads, strings.Fields(line)[0])
-	}
-	if got := strings.Join(heads, " "); got != "start load load load load ! check" {
-		t.Errorf("%s:\n%s", got, text.String())
-	}
-	for i, want := range map[int]string{0: "5 nodes", 2: "10 s of 30 s · 123456 op/s", 4: "kill:one n5",
-		6: "1 of 4 keys"} {
-		if !strings.Contains(lines[i], want) {
-			t.Errorf("line %d is %q, expected %q", i, lines[i], want)
+func TestALogHasALineForEachPhaseAndSomeBetween(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var text strings.Builder
+		v := &runView{liveView: (&console{stderr: &text}).newLiveView()}
+		v.watch(harness.Status{})
+		v.watch(harness.Status{Phase: harness.PhaseStart, PhaseDetail: "5 nodes"})
+		for s := busy(5); s.Elapsed < 50*time.Second; s.Elapsed += time.Second {
+			s.Limit, s.Found = time.Minute, s.Elapsed > 30*time.Second
+			v.watch(s)
+			time.Sleep(time.Second)
 		}
-	}
-	if strings.Contains(text.String(), "\x1b") {
-		t.Error("an escape byte")
-	}
+		v.interrupted()
+		v.watch(harness.Status{Phase: harness.PhaseCheck, Checked: 1, ToCheck: 4})
+		v.watch(harness.Status{Phase: harness.PhaseDone})
+		v.Clear()
+		want := `  start        5 nodes
+  load         12 s of 1 min
+  load         22 s of 1 min · nothing found yet · 38 s left
+  load         42 s of 1 min · found a wrong answer · 18 s left
+! ` + interruptedText + `
+  check        1 of 4 keys
+`
+		if text.String() != want {
+			t.Errorf("it said:\n%s", &text)
+		}
+	})
 }

@@ -48,7 +48,7 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 		_, err := fmt.Fprintf(a.stdout, "nothing was planted, because the history cannot be judged: %s\n", report.Printable(why))
 		return err
 	}
-	ctx, stop := s.status.followCheck(ctx, len(s.History.Pairs), 0)
+	ctx, stop := s.view.followCheck(ctx, len(s.History.Pairs), 0)
 	defer stop()
 	// a history of another model would look like one that shows nothing
 	options := harness.CheckOptionsOf(ctx)

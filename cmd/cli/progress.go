@@ -3,114 +3,77 @@ package cli
 import (
 	"context"
 	"fmt"
-	"io"
-	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// statusLine says how far something has come that may take long. On a terminal it is one line, which is rewritten.
-// Elsewhere a line is printed after ten seconds, and then ever more rarely. What is written to it stands above the
-// line.
-type statusLine struct {
-	mu       sync.Mutex
-	w        io.Writer
-	terminal bool
-	width    int
-	shown    string // on the terminal at the moment
-	due      time.Time
-	pause    time.Duration // until the next line, if there is no terminal
-}
-
-const (
-	firstLine  = 10 * time.Second
-	rarestLine = 5 * time.Minute // some CI services end a job that says nothing for ten minutes
-	redrawn    = 100 * time.Millisecond
-)
-
-func (c *console) newStatusLine() *statusLine {
-	l := &statusLine{w: c.stderr, terminal: isTerminal(c.stderr) && c.styled(c.stderr), width: width(c.stderr)}
-	if !l.terminal {
-		l.due, l.pause = time.Now().Add(firstLine), firstLine
-	}
-	return l
-}
-
-// Show replaces the line, unless that was done a moment ago.
-func (l *statusLine) Show(text string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	switch now := time.Now(); {
-	case now.Before(l.due):
-	case l.terminal:
-		l.due = now.Add(redrawn)
-		l.shown = "  " + shorten(text, l.width-3)
-		fmt.Fprint(l.w, clearLine+l.shown)
-	default:
-		l.pause = min(2*l.pause, rarestLine)
-		l.due = now.Add(l.pause)
-		fmt.Fprintln(l.w, "  "+text)
-	}
-}
-
-const clearLine = "\r\x1b[K"
-
-// Write prints whole lines above the line.
-func (l *statusLine) Write(text []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.shown == "" {
-		return l.w.Write(text)
-	}
-	_, err := fmt.Fprintf(l.w, "%s%s%s", clearLine, text, l.shown)
-	return len(text), err
-}
-
-// Clear removes the line from the terminal.
-func (l *statusLine) Clear() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.shown != "" {
-		fmt.Fprint(l.w, clearLine)
-		l.shown = ""
-	}
-}
-
-// followCheck shows how far the check of some operations is, until stop is called. Keys differ too much to tell how long the
-// others will take, so it says when the check gives up.
-func (l *statusLine) followCheck(ctx context.Context, ops int, limit time.Duration) (_ context.Context, stop func()) {
-	var done atomic.Value
-	done.Store("judging " + harness.Counted(ops, "operation"))
-	options, began := harness.CheckOptionsOf(ctx), time.Now()
-	options.Progress = func(keys, of int) { done.Store(fmt.Sprintf("%d of %s checked", keys, harness.Counted(of, "key"))) }
-	following, cancel := context.WithCancel(ctx)
-	var shows sync.WaitGroup
-	shows.Go(func() {
-		defer l.Clear()
-		for harness.Wait(following, time.Second) {
-			text := done.Load().(string)
-			if left := limit - time.Since(began); left > 0 {
-				text += timeLeft(left) + " at most"
-			}
-			l.Show(text)
-		}
+// followCheck shows how far the check of some operations is, until stop is called.
+func (v *liveView) followCheck(ctx context.Context, ops int, limit time.Duration) (_ context.Context, stop func()) {
+	ctx, checked := watchCheck(ctx)
+	began := time.Now()
+	return ctx, v.follow(func() progress {
+		s := checked()
+		s.PhaseDetail, s.Elapsed, s.Limit = "judging "+harness.Counted(ops, "operation"), time.Since(began), limit
+		return checkProgress(s)
 	})
-	return options.With(ctx), func() {
-		cancel()
-		shows.Wait()
+}
+
+// followVirtual shows how far a run in virtual time is, and then its check, until stop is called.
+func (v *liveView) followVirtual(ctx context.Context, test *harness.Test) (_ context.Context, stop func()) {
+	ctx, checked := watchCheck(ctx)
+	var simulated atomic.Int64
+	test.Watch = func(s harness.Status) { simulated.Store(int64(s.Elapsed)) }
+	began, limit := time.Now(), test.TimeLimit
+	return ctx, v.follow(func() progress {
+		s, done := checked(), time.Duration(simulated.Load())
+		if s.PhaseDetail = "judging"; s.ToCheck > 0 || s.Found || done >= limit {
+			return checkProgress(s)
+		}
+		p := loadProgress(done, limit, time.Since(began))
+		p.done += " simulated"
+		return p
+	})
+}
+
+// watchCheck returns a context for a check, and a function that says what the checker has reported.
+func watchCheck(ctx context.Context) (context.Context, func() harness.Status) {
+	var done, all atomic.Int64
+	var found atomic.Bool
+	options := harness.CheckOptionsOf(ctx)
+	options.Progress = func(keys, of int) { done.Store(int64(keys)); all.Store(int64(of)) }
+	options.Found = func() { found.Store(true) }
+	return options.With(ctx), func() harness.Status {
+		return harness.Status{Checked: int(done.Load()), ToCheck: int(all.Load()), Found: found.Load()}
 	}
 }
 
-func timeLeft(left time.Duration) string {
-	return " · " + harness.HowLong(max(left, 0).Round(time.Second)) + " left"
+// checkProgress describes a check. Keys differ too much to tell how long the others will take, so it says when the check gives up.
+func checkProgress(s harness.Status) progress {
+	p := progress{done: s.PhaseDetail, found: foundText(s.Found)}
+	if s.ToCheck > 0 {
+		p.done = fmt.Sprintf("%s of %s", harness.Number(s.Checked), harness.Counted(s.ToCheck, "key"))
+		p.share = float64(s.Checked) / float64(s.ToCheck)
+	}
+	if left := s.Limit - s.Elapsed; left > 0 {
+		p.left = timeLeft(left) + " at most"
+	}
+	return p
+}
+
+// loadProgress describes a load of which some is done, which took so long on the clock of this machine.
+func loadProgress(done, all, took time.Duration) progress {
+	p := progress{done: harness.HowLong(done.Truncate(time.Second)) + " of " + harness.HowLong(all), share: done.Seconds() / all.Seconds()}
+	if done > 0 {
+		p.left = timeLeft(time.Duration(float64(took)/p.share) - took)
+	}
+	return p
 }
 
 // soFar is what the runs of a command have shown until now, in all its batches.
 type soFar struct {
-	line              *statusLine
+	view              *liveView
 	began             time.Time
 	last              time.Time // when a run ended
 	runs, found, mute int       // found a violation, gave no verdict
@@ -119,12 +82,12 @@ type soFar struct {
 // follow shows the progress of a batch until stop is called. What is written to a.stderr in between stands above it.
 func (a *app) follow() (s *soFar, stop func()) {
 	if a.soFar == nil {
-		a.soFar = &soFar{line: a.newStatusLine(), began: time.Now()}
+		a.soFar = &soFar{view: a.newLiveView(), began: time.Now()}
 	}
 	stderr := a.stderr
-	a.stderr = a.soFar.line
+	a.stderr = a.soFar.view
 	return a.soFar, func() {
-		a.soFar.line.Clear()
+		a.soFar.view.Clear()
 		a.stderr = stderr
 	}
 }
@@ -140,24 +103,24 @@ func (s *soFar) add(e jobResult) {
 }
 
 func (s *soFar) show(ctx context.Context, o batchOptions) {
-	parts := []string{s.text(o, time.Now())}
-	if s.line.terminal && ctx.Err() == nil {
-		parts = append(parts, "Ctrl-C keeps what there is")
+	p := s.progress(o, time.Now())
+	if ctx.Err() == nil {
+		p.details = []string{faintStyle.Styled("Ctrl-C keeps what there is")}
 	}
-	s.line.Show(strings.Join(parts, " · "))
+	s.view.Show(p)
 }
 
-// text says how many runs were made, what they found, and how long the others will take.
-func (s *soFar) text(o batchOptions, now time.Time) string {
-	text := harness.Counted(s.runs, "run")
+// progress says how many runs were made, what they found, and how long the others will take.
+func (s *soFar) progress(o batchOptions, now time.Time) progress {
+	p := progress{done: harness.Counted(s.runs, "run"), found: "no violation yet"}
 	if o.runs > 0 {
-		text = fmt.Sprintf("%d of %s", s.runs, harness.Counted(o.runs, "run"))
+		p.done, p.share = fmt.Sprintf("%s of %s", harness.Number(s.runs), harness.Counted(o.runs, "run")), float64(s.runs)/float64(o.runs)
 	}
 	if s.found > 0 {
-		text += " · " + harness.Counted(s.found, "violation")
+		p.found = harness.Counted(s.found, "violation")
 	}
 	if s.mute > 0 {
-		text += fmt.Sprintf(" · %d without verdict", s.mute)
+		p.found += fmt.Sprintf(" · %d without verdict", s.mute)
 	}
 	left, known := time.Duration(0), false
 	if o.runs > 0 && s.runs > 0 {
@@ -170,7 +133,7 @@ func (s *soFar) text(o batchOptions, now time.Time) string {
 		}
 	}
 	if known {
-		text += timeLeft(left)
+		p.left = timeLeft(left)
 	}
-	return text
+	return p
 }

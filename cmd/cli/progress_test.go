@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -16,17 +15,17 @@ func TestProgressText(t *testing.T) {
 		soFar soFar
 		o     batchOptions
 	}{
-		"0 of 1,000 runs": {soFar{began: now}, batchOptions{runs: 1000}},
+		"0 of 1,000 runs · no violation yet": {soFar{began: now}, batchOptions{runs: 1000}},
 		"10 of 1,000 runs · 6 violations · 1 without verdict · 16 min 30 s left": {
 			soFar{began: now.Add(-10 * time.Second), last: now, runs: 10, found: 6, mute: 1}, batchOptions{runs: 1000}},
-		"1 run · 3 h 20 min left": {soFar{began: now, runs: 1}, batchOptions{until: now.Add(200 * time.Minute)}},
-		"1 of 2 runs · 5 s left": {soFar{began: now.Add(-time.Hour), last: now, runs: 1},
+		"1 run · no violation yet · 3 h 20 min left": {soFar{began: now, runs: 1}, batchOptions{until: now.Add(200 * time.Minute)}},
+		"1 of 2 runs · no violation yet · 5 s left": {soFar{began: now.Add(-time.Hour), last: now, runs: 1},
 			batchOptions{runs: 2, until: now.Add(5 * time.Second)}},
-		"1 of 2 runs · 7 s left": {
+		"1 of 2 runs · no violation yet · 7 s left": {
 			soFar{began: now.Add(-13 * time.Second), last: now.Add(-3 * time.Second), runs: 1}, batchOptions{runs: 2}},
-		"7 runs": {soFar{runs: 7, began: now}, batchOptions{}},
+		"7 runs · no violation yet": {soFar{runs: 7, began: now}, batchOptions{}},
 	} {
-		if got := c.soFar.text(c.o, now); got != want {
+		if got := c.soFar.progress(c.o, now).String(); got != want {
 			t.Errorf("%q, expected %q", got, want)
 		}
 	}
@@ -42,43 +41,33 @@ func TestProgressCountsOnlyVerdicts(t *testing.T) {
 	}
 }
 
-func TestStatusLine(t *testing.T) {
-	var out strings.Builder
-	terminal := &statusLine{w: &out, terminal: true, width: 30}
-	terminal.Show("1 of 9")
-	fmt.Fprintln(terminal, "found something")
-	terminal.Show("too soon for another one")
-	terminal.Clear()
-	terminal.Clear()
-	if want := clearLine + "  1 of 9" + clearLine + "found something\n  1 of 9" + clearLine; out.String() != want {
-		t.Errorf("on a terminal %q, expected %q", out.String(), want)
-	}
-
-	out.Reset()
-	file := &statusLine{w: &out, pause: firstLine}
-	file.Show("1 of 9")
-	file.Show("2 of 9")
-	fmt.Fprintln(file, "found something")
-	file.due = time.Time{}
-	file.Show("3 of 9")
-	file.Clear()
-	if want := "  1 of 9\nfound something\n  3 of 9\n"; out.String() != want {
-		t.Errorf("elsewhere %q, expected %q", out.String(), want)
-	}
-	if file.pause != 4*firstLine {
-		t.Errorf("the next line comes after %s", file.pause)
-	}
-}
-
 func TestALongCheckSaysHowFarItIs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var said strings.Builder
-		ctx, stop := (&console{stderr: &said}).newStatusLine().followCheck(t.Context(), 5000, time.Minute)
+		ctx, stop := (&console{stderr: &said}).newLiveView().followCheck(t.Context(), 5000, time.Minute)
+		time.Sleep(15500 * time.Millisecond)
+		harness.CheckOptionsOf(ctx).Progress(3, 8)
+		harness.TellFound(ctx)
+		time.Sleep(20 * time.Second)
+		stop()
+		want := "  judging 5,000 operations · nothing found yet · 50 s left at most\n  3 of 8 keys · found a wrong answer · 30 s left at most\n"
+		if said.String() != want {
+			t.Errorf("it said %q", said.String())
+		}
+	})
+}
+
+func TestALongVirtualRunSaysHowFarItIs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var said strings.Builder
+		test := harness.Test{TimeLimit: time.Hour}
+		ctx, stop := (&console{stderr: &said}).newLiveView().followVirtual(t.Context(), &test)
+		test.Watch(harness.Status{Elapsed: 15 * time.Minute})
 		time.Sleep(15500 * time.Millisecond)
 		harness.CheckOptionsOf(ctx).Progress(3, 8)
 		time.Sleep(20 * time.Second)
 		stop()
-		if want := "  judging 5,000 operations · 50 s left at most\n  3 of 8 keys checked · 30 s left at most\n"; said.String() != want {
+		if want := "  15 min of 1 h simulated · 30 s left\n  3 of 8 keys · nothing found yet\n"; said.String() != want {
 			t.Errorf("it said %q", said.String())
 		}
 	})

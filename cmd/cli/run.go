@@ -191,13 +191,19 @@ func (a *app) perform(ctx context.Context, test harness.Test, p plans.Plan) (har
 func (a *app) execute(ctx context.Context, test harness.Test, p plans.Plan) (harness.Results, error) {
 	if test.Runtime == harness.VirtualRuntime {
 		a.logger().Info("in virtual time, the nodes get no variables of the environment but those of --env", "env", test.Env)
+		if a.soFar == nil {
+			var stop func()
+			ctx, stop = a.newLiveView().followVirtual(ctx, &test)
+			defer stop()
+		}
 		return a.runVirtual(ctx, test, p)
 	}
-	test.Log = a.logger()
-	view := a.newView(test)
-	defer view.Close()
-	test.Watch = view.Show
-	defer context.AfterFunc(ctx, view.Interrupted)()
+	view := a.newRunView(test)
+	defer view.Clear()
+	logs := a.console
+	logs.stderr = view
+	test.Log, test.Watch, test.Preview = logs.logger(), view.watch, !a.inBatch
+	defer context.AfterFunc(ctx, view.interrupted)()
 	return harness.Run(ctx, test)
 }
 

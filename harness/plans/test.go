@@ -88,7 +88,7 @@ func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 		test.Schedule, err = nemesis.ScheduleOf(c.Faults, p.Schedule)
 	case p.Interval > 0 && p.FaultDuration >= p.Interval:
 		return advice.Refuse("a fault that lasts %s cannot strike every %s", harness.HowLong(p.FaultDuration),
-			harness.HowLong(p.Interval)).Try(c.set("interval", Short(p.FaultDuration*5/3)))
+			harness.HowLong(p.Interval)).Try(c.set("interval", Short(2*p.FaultDuration)))
 	default:
 		test.Nemesis, err = nemesis.ParsePlan(c.Faults, p.Nemesis, p.Interval, p.FaultDuration)
 		if err != nil {

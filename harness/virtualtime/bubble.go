@@ -22,7 +22,7 @@ func Record(t *testing.T, test harness.Test) {
 	alignHeap()
 	beginAgainIfMoreThreads()
 	runtimerand.Align()
-	test.Log, test.Watch = nil, nil
+	test.Log, test.Watch, test.Preview = nil, nil, false
 	test = withDues(test)
 	done := make(chan error)
 	go func() {

@@ -41,7 +41,8 @@ const exitAgain = 75
 // attempts is how often a process is started for one run. About half of them can be used.
 const attempts = 50
 
-// Run records a test in another process and judges it here. Results and error are those of [harness.Run].
+// Run records a test in another process and judges it here. Results and error are those of [harness.Run]. Test.Watch learns
+// only how much of the load was recorded.
 func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, error) {
 	schedule, err := harness.Plan(test)
 	if err != nil {
@@ -56,12 +57,14 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	if err != nil {
 		return harness.Results{}, err
 	}
+	stop := watch(test, folder)
 	inexact, failure := record(ctx, folder, test.Seed, variables, child, schedule)
 	recorded, err := harness.Open(folder)
 	for err == nil && failure == nil && ctx.Err() == nil && recorded.Foresee(schedule) {
 		inexact, failure = record(ctx, folder, test.Seed, variables, child, schedule)
 		recorded, err = harness.Open(folder)
 	}
+	stop()
 	if err != nil && ctx.Err() != nil {
 		err = fmt.Errorf("ended before anything was recorded: %w", ctx.Err())
 	}

@@ -28,7 +28,6 @@ var rules = []rule{
 	{"github.com/moby/", []string{"targets/containers"}, "everything else uses the optional interfaces of a cluster"},
 	{"github.com/docker/", nil, "its clients moved to github.com/moby"},
 	{"github.com/spf13/", []string{"cmd/cli"}, "the harness is a library: only the command line knows flags"},
-	{"charm.land/", []string{"cmd/cli"}, "only the command line draws on a terminal"},
 	{"github.com/anishathalye/porcupine", []string{"checkers"}, "how checkers search is their own business"},
 	{"github.com/hashicorp/", []string{"targets/raft"}, "the embedded target is one target among others"},
 	{module + "/cmd/", []string{"cmd"}, "nothing below depends on the command line"},

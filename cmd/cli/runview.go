@@ -1,0 +1,147 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// runView puts the status of a run into a live view. Each phase gets a line that stays: on a terminal when it is over, and in a log
+// when it begins.
+type runView struct {
+	*liveView
+	last  harness.Status
+	rates []float64 // one for each second of the load
+}
+
+func (c *console) newRunView(test harness.Test) *runView {
+	v := &runView{liveView: c.newLiveView()}
+	title := fmt.Sprintf("%s · %s · %s · %s · %s · %s · seed %d", test.Target.Name(), test.Workload.Name,
+		cmp.Or(test.Plan, "none"), harness.Counted(test.Nodes, "node"),
+		harness.Counted(test.Concurrency, "client"), harness.HowLong(test.TimeLimit), test.Seed)
+	if v.terminal {
+		title = faintStyle.Styled(shorten(title, v.width()))
+	}
+	fmt.Fprintln(v, title)
+	return v
+}
+
+// watch is harness.Test.Watch.
+func (v *runView) watch(s harness.Status) {
+	begins, goesOn := s.Phase != v.last.Phase, s.Phase != "" && s.Phase != harness.PhaseDone
+	if begins && v.terminal && v.last.Phase != "" {
+		v.Clear()
+		fmt.Fprintln(v, overLine(v.last, v.width()))
+	}
+	if s.Phase == harness.PhaseLoad && s.Elapsed >= time.Duration(len(v.rates)+1)*time.Second {
+		v.rates = append(v.rates, s.Rate)
+	}
+	switch v.last = s; {
+	case goesOn && begins && !v.terminal:
+		fmt.Fprintln(v, "  "+v.progress().done)
+	case goesOn:
+		v.Show(v.progress())
+	}
+}
+
+// interruptedText is printed after the first Ctrl-C.
+const interruptedText = "interrupted: healing, then judging what was recorded (once more stops at once)"
+
+func (v *runView) interrupted() { fmt.Fprintln(v, "! "+interruptedText) }
+
+// overLine returns the line of a phase that is over: its name, what it did and, on the right, how long it took.
+func overLine(s harness.Status, width int) string {
+	text := s.PhaseDetail
+	if s.Phase == harness.PhaseLoad {
+		text = harness.Counted(s.Ops.Total, "call")
+	} else if s.Phase == harness.PhaseCheck && s.ToCheck > 0 {
+		text = harness.Counted(s.ToCheck, "key")
+	}
+	took := fmt.Sprintf("%8s", harness.HowLong(s.Elapsed))
+	room := max(width-len(took)-19, 5)
+	return fmt.Sprintf("  %s %-12s %-*s %s", okStyle.Styled("✓"), s.Phase, room, shorten(text, room), took)
+}
+
+func (v *runView) progress() progress {
+	s := v.last
+	p := progress{done: s.PhaseDetail}
+	switch {
+	case s.Phase == harness.PhaseLoad && s.Limit > 0:
+		p = loadProgress(s.Elapsed, s.Limit, s.Elapsed)
+		p.found = foundText(s.Found)
+	case s.Phase == harness.PhaseCheck:
+		p = checkProgress(s)
+	case s.Found:
+		p.found = foundText(true)
+	}
+	p.done = strings.TrimSpace(fmt.Sprintf("%-12s %s", s.Phase, p.done))
+	if len(s.Nodes) > 0 {
+		p.details = v.details()
+	}
+	return p
+}
+
+// details returns the lines about the cluster.
+func (v *runView) details() []string {
+	s := v.last
+	calls := fmt.Sprintf("%.0f op/s · clients waiting: %d", s.Rate, s.Waiting)
+	if s.Ops.Hung > 0 {
+		calls += fmt.Sprintf(" · hung: %d", s.Ops.Hung)
+	}
+	var nodes, on []string
+	for _, n := range s.Nodes {
+		word, style := nodeWord(n)
+		nodes = append(nodes, style.Styled(word))
+	}
+	faults := faintStyle.Styled("no fault is on")
+	for _, f := range s.Faults {
+		on = append(on, shorten(f.Fault+" "+f.Detail, 60))
+		faults = faultStyle.Styled("fault: " + strings.Join(on, " + "))
+	}
+	latency := fmt.Sprintf("p50 %.1f ms  p99 %.1f ms  ", s.Latency.P50, s.Latency.P99)
+	return []string{calls, strings.Join(nodes, "  "), faults, latency + sparkline(v.rates, v.width()-len(latency)-5)}
+}
+
+// nodeWord shows a node with a glyph and, if it is not a healthy follower, a word.
+func nodeWord(n harness.NodeStatus) (string, ansi.Style) {
+	switch {
+	case n.State == harness.Dead:
+		return "✕ " + n.Name + " dead", faultStyle
+	case n.State == harness.Paused:
+		return "‖ " + n.Name + " paused", faultStyle
+	case len(n.Faults) > 0 && n.Leader:
+		return "◌ " + n.Name + " leader, hurt", faultStyle
+	case len(n.Faults) > 0:
+		kind, _, _ := strings.Cut(n.Faults[0], ":")
+		if kind == "partition" {
+			kind = "cut off"
+		}
+		return "◌ " + n.Name + " " + kind, faultStyle
+	case n.Leader:
+		return "◉ " + n.Name + " leader", okStyle
+	}
+	return "● " + n.Name, okStyle
+}
+
+// sparkline draws the last values as a bar chart of one line.
+func sparkline(values []float64, width int) string {
+	values = values[max(0, len(values)-max(width, 0)):]
+	top := 0.0
+	for _, v := range values {
+		top = max(top, v)
+	}
+	var line strings.Builder
+	for _, v := range values {
+		height := 0
+		if top > 0 {
+			height = min(int(v/top*7.999), 7)
+		}
+		line.WriteRune([]rune("▁▂▃▄▅▆▇█")[height])
+	}
+	return line.String()
+}
