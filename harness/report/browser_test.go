@@ -3,6 +3,7 @@ package report
 import (
 	"bytes"
 	"context"
+	"errors"
 	"image/png"
 	"io"
 	"net/url"
@@ -15,6 +16,7 @@ import (
 	"sync"
 	"testing"
 	"time"
+	"unicode/utf8"
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/domsnapshot"
@@ -122,6 +124,37 @@ func TestEveryPageInABrowser(t *testing.T) {
 			if bottom > float64(window[1]) {
 				t.Errorf("%s: %q ends at %.0f in a window of %d×%d", name, c.seen, bottom, window[0], window[1])
 			}
+		}
+	}
+}
+
+// TestPagesOnPaper: what a screen folds or scrolls is printed whole, and in dark ink also where the screen is dark.
+func TestPagesOnPaper(t *testing.T) {
+	browser := startBrowser(t)
+	compared := &Compared{Target: "raft/local-reads"}
+	compared.Add(violation(400))
+	comparison := Comparison{Targets: []*Compared{compared}}
+	comparison.Finish()
+	var others [2]strings.Builder
+	if err := errors.Join(comparison.HTML(&others[0]), NightHTML(&others[1], aNight(""))); err != nil {
+		t.Fatal(err)
+	}
+	const a4 = 718 // pixels between the margins
+	for name, html := range map[string]string{"run": htmlOf(t, violation(400)), "comparison": others[0].String(), "night": others[1].String()} {
+		v := visit(t, browser, html, "dark", a4, true, func(page tab) {
+			if _, err := chromedp.Call(page.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+				Media: "print", Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}}}); err != nil {
+				t.Fatal(err)
+			}
+			if lost := evaluate[[]string](page, `[
+				...[...document.querySelectorAll(".scroll, pre, #log")].filter(e => e.scrollWidth > e.clientWidth + 1 || e.scrollHeight > e.clientHeight + 1),
+				...[...document.querySelectorAll("details > :is(p, ul, dl, div)")].filter(e => !e.checkVisibility()),
+			].map(e => e.textContent.slice(0, 80))`); len(lost) > 0 {
+				t.Errorf("%s: these are cut or folded: %q", name, lost)
+			}
+		})
+		if brightness(v.shot) < 200 || v.contentWidth > a4 || strings.ContainsRune(v.text, utf8.RuneError) {
+			t.Errorf("%s: the paper has brightness %d and %d pixels:\n%s", name, brightness(v.shot), v.contentWidth, v.text)
 		}
 	}
 }

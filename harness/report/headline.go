@@ -134,7 +134,7 @@ func defaultText(r harness.Results) string {
 
 // upper begins a sentence with a capital letter, unless it begins with the name of a file, such as "a.edn:3:46:".
 func upper(s string) string {
-	if word, _, _ := strings.Cut(s, " "); strings.ContainsAny(strings.TrimRight(word, ".:"), ".:/") {
+	if word, _, _ := strings.Cut(s, " "); s == "" || strings.ContainsAny(strings.TrimRight(word, ".:"), ".:/") {
 		return s
 	}
 	first, size := utf8.DecodeRuneInString(s)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"path"
 	"slices"
 	"strings"
 
@@ -169,7 +170,7 @@ func setupOf(in Input) []fact {
 		{"clients", fmt.Sprint(info.Concurrency)}, {"rate", rate}, {"time limit", harness.HowLong(info.TimeLimit)},
 		{"op timeout", harness.HowLong(info.OpTimeout)}, {"seed", fmt.Sprint(info.Seed)}, {"tuning", mapText(info.Tuning)},
 		{"command line", clean(strings.Join(info.Argv, " "), 1000)}, {"load", loadSpan(info)},
-		{"versions", mapText(info.Versions)}, {"host", mapText(info.Host)},
+		{"versions", mapText(withoutLibraries(info.Versions))}, {"host", mapText(info.Host)},
 	}
 	return given(list)
 }
@@ -195,4 +196,14 @@ func mapText(m map[string]string) string {
 		parts = append(parts, clean(name, 40)+" "+clean(m[name], 120))
 	}
 	return strings.Join(parts, ", ")
+}
+
+// withoutLibraries returns the versions without those of the Go modules that capsize only uses, which run.json has.
+func withoutLibraries(versions map[string]string) map[string]string {
+	versions = maps.Clone(versions)
+	maps.DeleteFunc(versions, func(name, _ string) bool {
+		host, _, isPath := strings.Cut(name, "/")
+		return isPath && strings.Contains(host, ".") && !strings.Contains(host, " ") && !slices.Contains([]string{"capsize", "raft"}, path.Base(name))
+	})
+	return versions
 }

@@ -61,3 +61,20 @@ func TestCycleOf(t *testing.T) {
 		}
 	}
 }
+
+func TestUpper(t *testing.T) {
+	for text, want := range map[string]string{"": "", "über k1": "Über k1", "a.edn:3: no": "a.edn:3: no"} {
+		if got := upper(text); got != want {
+			t.Errorf("%q becomes %q", text, got)
+		}
+	}
+}
+
+func TestAPageNamesTheVersionsOfWhatWasTested(t *testing.T) {
+	got := mapText(withoutLibraries(map[string]string{
+		"go": "1", "image ghcr.io/a/b:2": "2", "github.com/hashicorp/raft": "3", "golang.org/x/sys": "4", "go.uber.org/zap": "5",
+	}))
+	if got != "github.com/hashicorp/raft 3, go 1, image ghcr.io/a/b:2 2" {
+		t.Error(got)
+	}
+}
