@@ -217,10 +217,12 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 // plan returns a run of a target.
 func (m *comparison) plan(target string, run int) plans.Plan {
 	seed := m.seed + uint64(run)
+	// A low rate needs longer for as many calls, without which neither the latency nor a valid verdict means much.
+	before := time.Duration(min(max(usualRate/m.rate, 1), 4) * float64(beforeCut)).Round(time.Second)
 	return plans.Plan{
 		Target: target, Workload: m.workload, Nodes: 3, Concurrency: "2n", Rate: m.rate, OpTimeout: time.Second, Seed: &seed,
-		TimeLimit: beforeCut + m.cut + max(afterCut, m.failover/2), Require: m.require,
-		Schedule: []nemesis.Line{{At: beforeCut, For: m.cut, Fault: "partition:one"}},
+		TimeLimit: before + m.cut + max(afterCut, m.failover/2), Require: m.require,
+		Schedule: []nemesis.Line{{At: before, For: m.cut, Fault: "partition:one"}},
 	}.Under(m.servers[target])
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -46,8 +47,13 @@ func (a *app) furtherTrials(m comparison, t *report.Compared) []trial {
 	all := []trial{{job{t.Target + ", flat out", flatOut}, t.AddFlatOut, true}}
 
 	test, _, _ := a.resolve(unplugged) // it was resolved before
-	unplugged.Schedule = []nemesis.Line{{At: unplugAfter, For: time.Second, Fault: "unplug:all"}}
-	unplugged.TimeLimit, unplugged.Require = 2*unplugAfter, ""
+	// The power is cut twice and out of step, since a server that syncs each second may just have done so.
+	back := time.Second + max(unplugAfter, harness.AboutOf(test.Target).Failover)
+	unplugged.Schedule = []nemesis.Line{
+		{At: unplugAfter, For: time.Second, Fault: "unplug:all"},
+		{At: unplugAfter + back + 500*time.Millisecond, For: time.Second, Fault: "unplug:all"},
+	}
+	unplugged.TimeLimit, unplugged.OpTimeout, unplugged.Require = unplugAfter+2*back, 3*time.Second, ""
 	if slices.Contains(a.parts().ServedBy(test.Target), showsLosses) {
 		unplugged.Workload = showsLosses
 	}
