@@ -207,9 +207,9 @@ func withoutTenures(ops []linearizable.Operation, gone []bool) []linearizable.Op
 	}
 	var missed []*tenure
 	attempted := false
-	for _, t := range of {
+	for i, t := range of {
 		switch {
-		case t == nil:
+		case t == nil || ops[i].F != acquire:
 		case !marked[t]:
 			attempted = attempted || t.attempt
 		case !t.attempt || !attempted:
