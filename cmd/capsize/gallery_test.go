@@ -74,6 +74,7 @@ func exhibits() []exhibit {
 		{name: "postgres-driver", shows: "stale read"},
 		{name: "mariadb", shows: "write skew"},
 		{name: "rabbitmq"},
+		{name: "rabbitmq-power", shows: "lost"},
 	}
 }
 
@@ -275,8 +276,8 @@ func found(t *testing.T) (text, costs string) {
 		}
 		text += fmt.Sprintf("| `%s` | %s | %s | %s | [%s](../results/gallery/%[5]s/repro.yaml) |\n", info.Target, sum.Version,
 			strings.Join(all, ", "), info.Started.Format(time.DateOnly), e.name)
-		if sum.Figures != nil {
-			costs += "| `" + info.Target + "` | " + strings.Join(sum.Figures, " | ") + " |\n"
+		if row := "| `" + info.Target + "` | "; sum.Figures != nil && !strings.Contains(costs, row) { // of a target's first plan
+			costs += row + strings.Join(sum.Figures, " | ") + " |\n"
 		}
 	}
 	return text, costs
