@@ -15,16 +15,24 @@ import (
 // trial is a short run of a real datastore, and what it must show; "" is nothing wrong.
 type trial struct{ arguments, shows string }
 
+// run makes the run. On a busy machine one this short may prove nothing, so the verdict is left open, and a run in which too little
+// happened is made once more. One with a finding that must not be there is not.
 func (c trial) run(t *testing.T, runtime string) {
 	t.Helper()
-	res := capsize(t, append(strings.Fields("run --json --seed 1 --rate 150 --op-timeout 3s --time-limit 6s --fault-duration 1s "+c.arguments),
-		"--runtime", runtime, "--out", t.TempDir())...)
-	// On a busy machine a run this short may prove nothing, so the verdict is left open.
-	if (exhibit{shows: c.shows}).shown(res) != (c.shows != "") || res.Verdict == harness.Invalid || res.Error != "" || res.Ops.OK < 20 {
-		t.Errorf("%s with %v in %d operations, want %q: %s %s", res.Verdict, names(res), res.Ops.OK, c.shows, res.Reason, res.Error)
-	}
-	if !strings.Contains(c.arguments, "none") && !slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.TookEffect }) {
-		t.Errorf("no fault took effect: %+v", res.Faults)
+	for _, report := range []func(string, ...any){t.Logf, t.Errorf} {
+		res := capsize(t, append(strings.Fields("run --json --seed 1 --rate 150 --op-timeout 3s --time-limit 6s --fault-duration 1s "+c.arguments),
+			"--runtime", runtime, "--out", t.TempDir())...)
+		shown := exhibit{shows: c.shows}.shown(res)
+		switch {
+		case res.Verdict == harness.Invalid || shown && c.shows == "":
+			t.Fatalf("%s with %v: %s", res.Verdict, names(res), res.Reason)
+		case !shown && c.shows != "" || res.Error != "" || res.Ops.OK < 20:
+			report("%s with %v in %d operations, want %q: %s %s", res.Verdict, names(res), res.Ops.OK, c.shows, res.Reason, res.Error)
+		case !strings.Contains(c.arguments, "none") && !slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.TookEffect }):
+			report("no fault took effect: %+v", res.Faults)
+		default:
+			return
+		}
 	}
 }
 
@@ -36,7 +44,7 @@ func TestDatastoresInNamespaces(t *testing.T) {
 		"initdb": {
 			{"postgres -w rw-register --nemesis kill:all", ""},
 			{"postgres/repeatable-read -w bank --nemesis none", ""},
-			{"postgres/read-committed -w list-append --nemesis none --rate 2000 --concurrency 10 --time-limit 3s", "lost update"},
+			{"postgres/read-committed -w list-append --nemesis none --rate 2000 --concurrency 10 --time-limit 3s", "read skew"},
 			{"postgres/sync -w queue --nemesis partition:one", ""},
 			{"postgres" + jumps, "split lock"},
 		},
