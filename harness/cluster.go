@@ -80,9 +80,12 @@ func (r *run) event(e Event) {
 	}
 }
 
+// firstDial is how long the client may take to connect that shows what the cluster serves. Unlike a call, it fails the run.
+const firstDial = 10 * time.Second
+
 // checkSupported returns an error if the cluster does not support one of the faults or the workload.
 func (r *run) checkSupported(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, r.test.OpTimeout)
+	ctx, cancel := context.WithTimeout(ctx, max(r.test.OpTimeout, firstDial))
 	defer cancel()
 	if len(r.nodes) == 0 {
 		return fmt.Errorf("the cluster of %s has no nodes", r.test.Target.Name())

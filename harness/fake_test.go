@@ -17,6 +17,7 @@ type fakeTarget struct {
 	answer   func(ctx context.Context, node string, n int) (Result, error) // of the n-th call; nil: ok after 1 ms
 	settle   error
 	settles  time.Duration // how long Recovered takes
+	dials    time.Duration // how long Dial takes
 	stops    *int
 }
 
@@ -68,7 +69,12 @@ type fakeNode struct {
 
 func (n *fakeNode) Name() string { return n.name }
 
-func (n *fakeNode) Dial(context.Context) (Client, error) { return fakeClient{n}, nil }
+func (n *fakeNode) Dial(ctx context.Context) (Client, error) {
+	if d := n.cluster.target.dials; d > 0 && !Wait(ctx, d) {
+		return nil, ctx.Err()
+	}
+	return fakeClient{n}, nil
+}
 
 type fakeClient struct{ node *fakeNode }
 

@@ -386,3 +386,14 @@ func TestUnknownGuaranteesAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestASlowFirstDialFailsNoRun(t *testing.T) {
+	for dials, fails := range map[time.Duration]bool{2 * time.Second: false, time.Hour: true} {
+		test := fakeTest(t)
+		test.Target, test.OpTimeout = fakeTarget{dials: dials}, time.Second
+		test.Workload.Accepts = func(Client) error { return nil }
+		if _, err := inBubble(t, test); (err != nil) != fails {
+			t.Errorf("with a dial of %s: %v", dials, err)
+		}
+	}
+}
