@@ -80,7 +80,7 @@ func (r *run) event(e Event) {
 	}
 }
 
-// firstDial is how long the client may take to connect that shows what the cluster serves. Unlike a call, it fails the run.
+// firstDial is the least time that the first client gets to connect. If it cannot, the whole run fails.
 const firstDial = 10 * time.Second
 
 // checkSupported returns an error if the cluster does not support one of the faults or the workload.

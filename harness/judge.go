@@ -45,7 +45,6 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	options := CheckOptionsOf(ctx)
 	options.Progress, options.Found = r.watcher.progress, func() { r.found.Store(true) }
 	results := Judge(options.With(checking), recorded, r.test.Workload.Checker, r.test.Budget)
-	r.found.Store(len(results.Findings) > 0)
 	r.watcher.phase(PhaseStop, "", stoppedBy)
 	if err := stopped(); err != nil && r.lost.Err() == nil {
 		r.test.Log.Warn("stop the cluster", "error", err)

@@ -36,7 +36,7 @@ type answer struct {
 	steps         int64 // that it took
 }
 
-// shownBy returns the operations that were decided as they were when no order was left.
+// shownBy cuts the operations of an illegal answer at the moment at which no order was left, if that is known.
 func (a answer) shownBy(ops []Operation) []Operation {
 	if a.end > 0 {
 		return until(ops, int(a.end))

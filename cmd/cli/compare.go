@@ -68,8 +68,8 @@ and writes had no answer, how many answers were wrong, and how many acknowledged
 writes were lost.
 
 With --for, it takes the workload, the requirements and, unless you name some, the
-targets that suit a use. Each target then also runs flat out, through a power
-cut, and for locks with a wrong clock.
+targets that suit a use. Each target then also runs flat out, through two power
+cuts, and for locks with a wrong clock.
 
 A server of your own takes part by its plan or its command, as in capsize run.
 Installed servers are used if all are installed, and else containers for all.
@@ -217,7 +217,7 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 // plan returns a run of a target.
 func (m *comparison) plan(target string, run int) plans.Plan {
 	seed := m.seed + uint64(run)
-	// A low rate needs longer for as many calls, without which neither the latency nor a valid verdict means much.
+	// At a low rate the cut comes later, so that enough calls precede it for the latencies and for a verdict.
 	before := time.Duration(min(max(usualRate/m.rate, 1), 4) * float64(beforeCut)).Round(time.Second)
 	return plans.Plan{
 		Target: target, Workload: m.workload, Nodes: 3, Concurrency: "2n", Rate: m.rate, OpTimeout: time.Second, Seed: &seed,

@@ -198,7 +198,7 @@ func mapText(m map[string]string) string {
 	return strings.Join(parts, ", ")
 }
 
-// withoutLibraries returns the versions without those of the Go modules that capsize only uses, which run.json has.
+// withoutLibraries leaves out the versions of Go modules, except capsize itself and the Raft that it tests. run.json has all.
 func withoutLibraries(versions map[string]string) map[string]string {
 	versions = maps.Clone(versions)
 	maps.DeleteFunc(versions, func(name, _ string) bool {

@@ -1,7 +1,7 @@
 // Package server is the agent: the part of capsize that runs inside a node, and injects network faults there. [Serve] runs
 // on Linux only, with CAP_NET_ADMIN as its only capability. Package agent is its client.
 //
-// The package imports nothing else of capsize, because the sandboxes run it in a small program of its own,
+// The package imports only the clock and the disk of capsize, because the sandboxes run it in a small program of its own,
 // cmd/capsize-node, that every capsize carries along. After a change, that program has to be made anew; a test of package
 // images says how.
 //
