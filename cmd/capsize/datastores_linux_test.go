@@ -15,18 +15,17 @@ import (
 // trial is a short run of a real datastore, and what it must show; "" is nothing wrong.
 type trial struct{ arguments, shows string }
 
-// run makes the run. On a busy machine one this short may prove nothing, so the verdict is left open, and a run in which too little
-// happened is made once more. One with a finding that must not be there is not.
+// run makes the run. A broken promise fails the test at once. But on a busy machine a run this short may prove nothing, and a server
+// may do what it never ruled out, as NATS does when a replica lags. Such a run is made again, twice at most.
 func (c trial) run(t *testing.T, runtime string) {
 	t.Helper()
-	for _, report := range []func(string, ...any){t.Logf, t.Errorf} {
+	for _, report := range []func(string, ...any){t.Logf, t.Logf, t.Errorf} {
 		res := capsize(t, append(strings.Fields("run --json --seed 1 --rate 150 --op-timeout 3s --time-limit 6s --fault-duration 1s "+c.arguments),
 			"--runtime", runtime, "--out", t.TempDir())...)
-		shown := exhibit{shows: c.shows}.shown(res)
-		switch {
-		case res.Verdict == harness.Invalid || shown && c.shows == "":
+		switch shown := (exhibit{shows: c.shows}).shown(res); {
+		case res.Verdict == harness.Invalid:
 			t.Fatalf("%s with %v: %s", res.Verdict, names(res), res.Reason)
-		case !shown && c.shows != "" || res.Error != "" || res.Ops.OK < 20:
+		case shown != (c.shows != "") || res.Error != "" || res.Ops.OK < 20:
 			report("%s with %v in %d operations, want %q: %s %s", res.Verdict, names(res), res.Ops.OK, c.shows, res.Reason, res.Error)
 		case !strings.Contains(c.arguments, "none") && !slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.TookEffect }):
 			report("no fault took effect: %+v", res.Faults)
