@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -70,36 +68,6 @@ const (
 	maxTextLines = 20
 )
 
-// printer collects the output line by line.
-type printer struct {
-	out     bytes.Buffer
-	width   int
-	drawn   int // see draw
-	style   style
-	program string
-	page    string
-}
-
-func newPrinter(options TextOptions) *printer {
-	p := &printer{width: max(60, options.Width), drawn: maxDrawnOps, style: style{on: options.Color}, program: cmp.Or(options.Program, Program()),
-		page: options.Page}
-	if options.Width == 0 {
-		p.width = 80
-	}
-	return p
-}
-
-// labelWidth is the width of the labels on the left, including the indentation.
-const labelWidth = 14
-
-func (p *printer) line(text string) { p.out.WriteString(strings.TrimRight(text, " ") + "\n") }
-
-// labelled writes a text beside a label. The text is wrapped and stays to the right of the label.
-func (p *printer) labelled(label, text string) {
-	head := "  " + p.style.dim(label) + strings.Repeat(" ", max(1, labelWidth-2-len(label)))
-	p.paragraph(head, labelWidth, p.style.plain, text)
-}
-
 // verdict writes the verdict and what came out.
 func (p *printer) verdict(r harness.Results, summary string) {
 	o := OutcomeOf(r)
@@ -153,14 +121,6 @@ func Brief(r harness.Results) string {
 		return sentence(first)
 	}
 	return cmp.Or(sentence(r.Reason), "no reason was given")
-}
-
-// paragraph writes a text after a head, which takes some columns, and keeps the text to the right of it.
-func (p *printer) paragraph(head string, columns int, paint func(string) string, text string) {
-	for _, line := range wrap(text, p.width-columns) {
-		p.line(head + paint(line))
-		head = strings.Repeat(" ", columns)
-	}
 }
 
 // counterexample writes what the first finding is about, with a drawing.
@@ -332,77 +292,4 @@ func (p *printer) ending(in Input, most int) {
 	for _, c := range list[:min(len(list), most)] {
 		p.pasted(c.Label, p.command(c.Text))
 	}
-}
-
-// command returns a command as this user would type it.
-func (p *printer) command(text string) string {
-	return advice(p.program, text)
-}
-
-func (p *printer) exit(o Outcome) {
-	p.line("  " + p.style.dim(pad("exit", labelWidth-2)) + fmt.Sprintf("%d: %s", o.Exit, o.Meaning))
-}
-
-// pasted writes a command or a path that can be copied. A long command is broken before a flag or an argument, with a
-// backslash as in a shell. Words are never broken.
-func (p *printer) pasted(label, text string) {
-	head, indent := "  "+p.style.dim(pad(label, labelWidth-2)), labelWidth
-	parts := shellParts(text)
-	narrow := func(part string) bool { return cells(part)+2 > p.width-labelWidth }
-	if label == "" || slices.ContainsFunc(parts, narrow) {
-		if indent = 4; label != "" {
-			p.line(head)
-		}
-		head = strings.Repeat(" ", indent)
-	}
-	line := ""
-	for _, part := range parts {
-		if line != "" && cells(line)+1+cells(part)+2 > p.width-indent {
-			p.line(head + line + ` \`)
-			head, line = strings.Repeat(" ", indent), ""
-		}
-		line = strings.TrimSpace(line + " " + part)
-	}
-	p.line(head + line)
-}
-
-// shellWord matches a word of a command. It must not be broken within quotes, where a backslash would stay.
-var shellWord = regexp.MustCompile(`(?:\\.|'[^']*'|\S)+`)
-
-// shellParts splits a command between its words, but leaves a short value with its flag, such as --seed 7.
-func shellParts(text string) []string {
-	const short = 8
-	var parts []string
-	for _, word := range shellWord.FindAllString(text, -1) {
-		last := len(parts) - 1
-		if last >= 0 && strings.HasPrefix(parts[last], "--") && !strings.Contains(parts[last], " ") && len(word) <= short {
-			parts[last] += " " + word
-		} else {
-			parts = append(parts, word)
-		}
-	}
-	return parts
-}
-
-// style colours text if that is wanted. Colour is never the only sign of a meaning.
-type style struct{ on bool }
-
-func (s style) paint(code, text string) string {
-	if !s.on || text == "" {
-		return text
-	}
-	return "\x1b[" + code + "m" + text + "\x1b[0m"
-}
-
-func (s style) plain(text string) string { return text }
-func (s style) dim(text string) string   { return s.paint("2", text) }
-func (s style) bold(text string) string  { return s.paint("1", text) }
-func (s style) bad(text string) string   { return s.paint("1;31", text) }
-func (s style) fault(text string) string { return s.paint("33", text) }
-
-func (s style) verdict(o Outcome) func(string) string {
-	code := map[string]string{
-		"valid": "1;32", "violation": "1;31", "allowed": "1;38;5;208", "slow": "1;33", "unknown": "1;90", "error": "1;35",
-	}[o.Class]
-	return func(text string) string { return s.paint(code, text) }
 }
