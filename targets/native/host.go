@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -39,7 +40,7 @@ func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error)
 	if j.Spec.Data != "" && j.Spec.Data != hub.Data {
 		return nil, fmt.Errorf("native nodes have their disk at %s, and not at %s", hub.Data, j.Spec.Data)
 	}
-	h.cluster = hub.Cluster{Files: map[string]string{}, DiskLimit: j.Env.DiskLimit, Token: rand.Text()}
+	h.cluster = hub.Cluster{Files: map[string]string{}, Sockets: sockets(), DiskLimit: j.Env.DiskLimit, Token: rand.Text()}
 	h.cluster.DisksForget = j.Env.DisksForget && h.CanForget() == nil // or else the fault is refused
 	paths, err := programs(j.Spec)
 	if err != nil {
@@ -129,6 +130,18 @@ func (h *host) show(path string) error {
 		}
 	}
 	return nil
+}
+
+// sockets returns the paths of this machine's Unix sockets.
+func sockets() []string {
+	table, _ := os.ReadFile("/proc/net/unix") // which only Linux has
+	var paths []string
+	for line := range strings.Lines(string(table)) {
+		if _, path, named := strings.Cut(strings.TrimSuffix(line, "\n"), " /"); named {
+			paths = append(paths, "/"+path)
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(paths)))
 }
 
 // selfPath is the path at which the agent's program can start itself.

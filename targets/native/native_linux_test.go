@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -130,6 +131,20 @@ func TestNodesCannotTouchTheMachine(t *testing.T) {
 		echo end; exec sleep 1000`)
 	if got, want := said(t, c, "n2"), []string{"A=1", "B=2", "/data", "/tmp", "n2"}; !slices.Equal(got, want) {
 		t.Errorf("a node sees and can do %q, want %q", got, want)
+	}
+}
+
+// TestNodesSeeNoSocketOfTheMachine: through one, a server could change the user's own database.
+func TestNodesSeeNoSocketOfTheMachine(t *testing.T) {
+	folder := t.TempDir()
+	socket, err := net.Listen("unix", filepath.Join(folder, "a b"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = socket.Close() }()
+	c := started(t, harness.Env{Nodes: 1}, `cd `+folder+`; ls; [ -S "a b" ] && echo socket; echo end; exec sleep 1000`, folder)
+	if got, want := said(t, c, "n1"), []string{"a", "b"}; !slices.Equal(got, want) {
+		t.Errorf("a node sees %q, want %q", got, want)
 	}
 }
 

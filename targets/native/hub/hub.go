@@ -6,7 +6,7 @@
 //
 // The first process of a node gives the node its network and its view of the machine's files, and goes on as the agent.
 // A node sees the folders of the machine, but cannot change them. What is [Hidden] is not the machine's, except for the
-// files that the harness names. Only /data and /tmp can be written.
+// files that the harness names, and the machine's sockets are covered. Only /data and /tmp can be written.
 //
 // The package is a part of cmd/capsize-node, so it imports nothing else of capsize but the agent's server and the disk.
 package hub
@@ -52,6 +52,7 @@ type Cluster struct {
 	Nodes []Node `json:"nodes"`
 	// Files are the files and folders that nodes see although their folder is hidden: the path on the machine, by that in the nodes.
 	Files       map[string]string `json:"files"`
+	Sockets     []string          `json:"sockets"`      // the paths at which programs of the machine listen
 	DiskLimit   int64             `json:"disk_limit"`   // of each node in bytes; 0 means no limit
 	DisksForget bool              `json:"disks_forget"` // what was not synced, when they are told to
 	Token       string            `json:"token"`        // of the agents

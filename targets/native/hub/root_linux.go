@@ -35,7 +35,8 @@ func makeRoot(all Cluster, me Node) error {
 	}
 	for _, step := range []func() error{
 		shareFolders, mountProc, protectProc, makeDevices, func() error { return makeDisks(all.DiskLimit) },
-		func() error { return showFiles(all.Files) }, func() error { return writeNames(all, me) },
+		func() error { return showFiles(all.Files) }, func() error { return coverSockets(all.Sockets) },
+		func() error { return writeNames(all, me) },
 	} {
 		if err := step(); err != nil {
 			return err
@@ -180,6 +181,19 @@ func showFiles(files map[string]string) error {
 			return err
 		}
 		if err := show(from, at, harmless); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// coverSockets hides the Unix sockets of other programs, to which one can connect although their folder is read-only.
+func coverSockets(paths []string) error {
+	for _, at := range paths {
+		if info, err := os.Stat(at); err != nil || info.Mode().Type() != os.ModeSocket {
+			continue // it is in a hidden folder, or covered already
+		}
+		if err := show("/dev/null", at, harmless); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 	}
