@@ -190,6 +190,16 @@ func TestUnplug(t *testing.T) {
 	}
 }
 
+// TestComparisonForAUse: this Redis has no failover, so it loses nothing in a cut of the network. But it never syncs.
+func TestComparisonForAUse(t *testing.T) {
+	t.Parallel()
+	nativetest.NeedUnplug(t)
+	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s",
+		"--appendonly yes", "--appendonly yes --appendfsync no").Replace(example(t, "programs.md", "--speaks redis"))
+	newProject(t, "redis-server").typed(line, 1,
+		"✗ durable", "Writes lost: none", "writes were lost. It sustains", "For sessions, none did what you required.")
+}
+
 func (p project) logWritesBeforeTheFault() {
 	folder := store.Folder{Dir: filepath.Join(p.dir, store.DefaultOut, "latest")}
 	rec, err := harness.Open(folder)

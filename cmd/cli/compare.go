@@ -69,7 +69,7 @@ writes were lost.
 
 With --for, it takes the workload, the requirements and, unless you name some, the
 targets that suit a use. Each target then also runs flat out, through two power
-cuts, and for locks with a wrong clock.
+cuts, and for locks with a wrong clock. What these break counts, too.
 
 A server of your own takes part by its plan or its command, as in capsize run.
 Installed servers are used if all are installed, and else containers for all.

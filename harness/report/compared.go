@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -51,59 +50,6 @@ type Compared struct {
 	shown  Input // the worst run, or the middle one if none was bad
 }
 
-// Calls is what happened to the reads or to the writes while the network was cut.
-type Calls struct {
-	NoAnswer *float64 `json:"no_answer"` // share of the clients' time
-	Failed   *float64 `json:"failed"`    // share of the calls: less than of the time, as a client that waits makes no other call
-	// The shares of the time on each side with an answer, and with a wrong one.
-	Answered harness.Sides `json:"answered"`
-	Wrong    harness.Sides `json:"wrong"`
-}
-
-// tally adds up what happened to calls.
-type tally struct {
-	time         [harness.WrongAnswer + 1]time.Duration // by answer
-	made, failed int
-}
-
-func sum(all ...tally) (t tally) {
-	for _, o := range all {
-		for i := range t.time {
-			t.time[i] += o.time[i]
-		}
-		t.made, t.failed = t.made+o.made, t.failed+o.failed
-	}
-	return t
-}
-
-// share returns the share of the time with such an answer, or nil if there was no time.
-func (t tally) share(a harness.Answer) *float64 {
-	all := t.time[harness.NoAnswer] + t.time[harness.RightAnswer] + t.time[harness.WrongAnswer]
-	if all == 0 {
-		return nil
-	}
-	return new(float64(t.time[a]) / float64(all))
-}
-
-func (t tally) answered() *float64 {
-	if silent := t.share(harness.NoAnswer); silent != nil {
-		return new(1 - *silent)
-	}
-	return nil
-}
-
-func callsOf(sides [2]tally) Calls {
-	t := sum(sides[:]...)
-	c := Calls{
-		NoAnswer: t.share(harness.NoAnswer), Answered: harness.Sides{Hit: sides[0].answered(), Others: sides[1].answered()},
-		Wrong: harness.Sides{Hit: sides[0].share(harness.WrongAnswer), Others: sides[1].share(harness.WrongAnswer)},
-	}
-	if t.made > 0 {
-		c.Failed = new(float64(t.failed) / float64(t.made))
-	}
-	return c
-}
-
 // Add adds a run.
 func (c *Compared) Add(in Input) {
 	r := in.Results
@@ -133,7 +79,9 @@ func (c *Compared) Add(in Input) {
 		c.Hollow = append(c.Hollow, sentence(r.Reason))
 	}
 	c.countLost(in)
-	c.meets(r)
+	for need, met := range r.Met() {
+		c.meets(need, met)
+	}
 }
 
 func promised(f harness.Finding) bool { return f.Promised }
@@ -172,20 +120,18 @@ func lostBy(f harness.Finding, h history.History) int {
 	return lost
 }
 
-// meets notes which needs a run met.
-func (c *Compared) meets(r harness.Results) {
+// meets notes whether a run met a need.
+func (c *Compared) meets(need string, met harness.Validity) {
 	if c.Needs == nil {
 		c.Needs = map[string]bool{}
 	}
-	for need, met := range r.Met() {
-		before, known := c.Needs[need]
-		c.Open = slices.DeleteFunc(c.Open, func(n string) bool { return n == need })
-		switch {
-		case met != harness.Unknown:
-			c.Needs[need] = met == harness.Valid && (before || !known)
-		case !known:
-			c.Open = append(c.Open, need)
-		}
+	before, known := c.Needs[need]
+	c.Open = slices.DeleteFunc(c.Open, func(n string) bool { return n == need })
+	switch {
+	case met != harness.Unknown:
+		c.Needs[need] = met == harness.Valid && (before || !known)
+	case !known:
+		c.Open = append(c.Open, need)
 	}
 }
 
@@ -243,7 +189,7 @@ func (c *Compared) story() string {
 	case len(c.Hollow) == c.Runs:
 		return "No run proves anything"
 	}
-	if runs = harness.Counted(c.Runs-len(c.Hollow), "run"); c.WrongClock != "" { // that run may have had some
+	if runs = harness.Counted(c.Runs-len(c.Hollow), "run"); c.WrongClock != "" || c.PowerCut != "" { // those runs may have had some
 		runs = harness.Counted(c.Runs-len(c.Hollow), "cut")
 	}
 	return "No wrong answer in " + runs + ". Up to " + harness.Percent(c.CouldBeBad) + " of runs could still have one"
@@ -321,38 +267,6 @@ func (c *Compared) group(required bool) group {
 		return noVerdict
 	}
 	return neverWrong
-}
-
-// during returns what the clients' reads and writes came to during a fault.
-func during(in Input, f harness.FaultResult) (kinds [2][2]tally) {
-	of := func(p *history.Pair) *tally {
-		if slices.Contains(f.Nodes, p.Node) {
-			return &kinds[kindOf(p)][0]
-		}
-		return &kinds[kindOf(p)][1]
-	}
-	from, to := duration(f.StartMS), duration(healed(f, milliseconds(loadLength(in))))
-	for s := range in.Results.ClientTime(in.History, in.Info) {
-		of(s.Call).time[s.Answer] += max(min(s.To, to)-max(s.From, from), 0)
-	}
-	for i := range in.History.Pairs {
-		if p := &in.History.Pairs[i]; p.Call >= from && p.Call < to {
-			k := of(p)
-			k.made++
-			if !p.Answered() {
-				k.failed++
-			}
-		}
-	}
-	return kinds
-}
-
-// kindOf returns 0 for a read, and 1 for a write.
-func kindOf(p *history.Pair) int {
-	if p.OnlyReads() {
-		return 0
-	}
-	return 1
 }
 
 // like reports whether the figures of two targets can't tell them apart.

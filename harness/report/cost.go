@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -99,30 +100,37 @@ func (c *Compared) AddFlatOut(in Input) {
 	c.Rate = math.Round(c.Rate)
 }
 
-// AddPowerCut adds a run in which all nodes were unplugged. What was required is not about that.
+// AddPowerCut adds a run in which all nodes were unplugged. It comes after the runs of [Compared.Add].
 func (c *Compared) AddPowerCut(in Input) {
 	lost := func(f harness.Finding) bool {
 		return f.Breaks([]harness.Guarantee{harness.Durable, harness.StaysUp, harness.Recovers}) != ""
 	}
-	c.PowerCut = trial(in.Results, lost, "one run lost nothing")
+	c.PowerCut = c.trial(in.Results, lost, "one run lost nothing")
 }
 
-// AddWrongClock adds a run in which a clock was ahead. It counts against what was required.
+// AddWrongClock adds a run in which a clock was ahead. It comes after the runs of [Compared.Add].
 func (c *Compared) AddWrongClock(in Input) {
-	if c.WrongClock = trial(in.Results, func(harness.Finding) bool { return true }, "no wrong answer"); len(in.Results.Findings) > 0 {
-		c.meets(in.Results)
-	}
+	c.WrongClock = c.trial(in.Results, func(harness.Finding) bool { return true }, "no wrong answer")
 }
 
-// trial says what one run showed of the findings that matter.
-func trial(r harness.Results, matters func(harness.Finding) bool, fine string) string {
-	if i := slices.IndexFunc(r.Findings, matters); i >= 0 {
-		return sentence(r.Findings[i].Summary)
+// trial says what one run showed of the findings that matter. These count against what was required.
+func (c *Compared) trial(r harness.Results, matters func(harness.Finding) bool, fine string) string {
+	said := ""
+	for _, f := range r.Findings {
+		if !matters(f) {
+			continue
+		}
+		said = cmp.Or(said, sentence(f.Summary))
+		for _, need := range slices.AppendSeq(slices.Clone(c.Open), maps.Keys(c.Needs)) {
+			if f.Breaks([]harness.Guarantee{harness.Guarantee(need)}) != "" {
+				c.meets(need, harness.Invalid)
+			}
+		}
 	}
 	if r.Error != "" || r.Verdict == harness.Unknown {
-		return "not known: " + Brief(r)
+		return cmp.Or(said, "not known: "+Brief(r))
 	}
-	return fine
+	return cmp.Or(said, fine)
 }
 
 // figure is a number of a row, with a smaller line below it.

@@ -8,12 +8,13 @@
 //
 //   - outcome.go: glyph, word and exit code of a verdict
 //   - headline.go: what happened, in one sentence, and what it breaks
-//   - text.go, html.go, markdown.go, junit.go: the four formats; pages.go loads the templates, styles and scripts
+//   - text.go, html.go, markdown.go, junit.go: the four formats
+//   - printer.go: lines, labels and colours for the terminal; pages.go loads the templates, styles and scripts
 //   - explain.go: each finding with its proof, for `capsize explain`
 //   - story.go, cycle.go: a counterexample as rows, or as a cycle of transactions; drawing.go draws them as text
 //   - stories.go, calls.go: the other wrong operations, and the calls near them, which run.js shows when it is asked
 //   - clients.go: what each client got over time, and how long answers took
-//   - compare*.go, cost.go: a comparison; night*.go: a night
+//   - compare*.go, tally.go, cost.go: a comparison; night*.go: a night
 //   - facts.go, rows.go: sentences and tables; next.go: what to do after the verdict
 //   - logs.go: the lines of the nodes' logs near a violation or a failed fault
 //   - format.go, value.go: numbers, times, values and operations as text; clean.go: text that may be hostile

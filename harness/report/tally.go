@@ -1,0 +1,94 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// Calls is what happened to the reads or to the writes while the network was cut.
+type Calls struct {
+	NoAnswer *float64 `json:"no_answer"` // share of the clients' time
+	Failed   *float64 `json:"failed"`    // share of the calls: less than of the time, as a client that waits makes no other call
+	// The shares of the time on each side with an answer, and with a wrong one.
+	Answered harness.Sides `json:"answered"`
+	Wrong    harness.Sides `json:"wrong"`
+}
+
+// tally adds up what happened to calls.
+type tally struct {
+	time         [harness.WrongAnswer + 1]time.Duration // by answer
+	made, failed int
+}
+
+func sum(all ...tally) (t tally) {
+	for _, o := range all {
+		for i := range t.time {
+			t.time[i] += o.time[i]
+		}
+		t.made, t.failed = t.made+o.made, t.failed+o.failed
+	}
+	return t
+}
+
+// share returns the share of the time with such an answer, or nil if there was no time.
+func (t tally) share(a harness.Answer) *float64 {
+	all := t.time[harness.NoAnswer] + t.time[harness.RightAnswer] + t.time[harness.WrongAnswer]
+	if all == 0 {
+		return nil
+	}
+	return new(float64(t.time[a]) / float64(all))
+}
+
+func (t tally) answered() *float64 {
+	if silent := t.share(harness.NoAnswer); silent != nil {
+		return new(1 - *silent)
+	}
+	return nil
+}
+
+func callsOf(sides [2]tally) Calls {
+	t := sum(sides[:]...)
+	c := Calls{
+		NoAnswer: t.share(harness.NoAnswer), Answered: harness.Sides{Hit: sides[0].answered(), Others: sides[1].answered()},
+		Wrong: harness.Sides{Hit: sides[0].share(harness.WrongAnswer), Others: sides[1].share(harness.WrongAnswer)},
+	}
+	if t.made > 0 {
+		c.Failed = new(float64(t.failed) / float64(t.made))
+	}
+	return c
+}
+
+// during returns what the clients' reads and writes came to during a fault.
+func during(in Input, f harness.FaultResult) (kinds [2][2]tally) {
+	of := func(p *history.Pair) *tally {
+		if slices.Contains(f.Nodes, p.Node) {
+			return &kinds[kindOf(p)][0]
+		}
+		return &kinds[kindOf(p)][1]
+	}
+	from, to := duration(f.StartMS), duration(healed(f, milliseconds(loadLength(in))))
+	for s := range in.Results.ClientTime(in.History, in.Info) {
+		of(s.Call).time[s.Answer] += max(min(s.To, to)-max(s.From, from), 0)
+	}
+	for i := range in.History.Pairs {
+		if p := &in.History.Pairs[i]; p.Call >= from && p.Call < to {
+			k := of(p)
+			k.made++
+			if !p.Answered() {
+				k.failed++
+			}
+		}
+	}
+	return kinds
+}
+
+// kindOf returns 0 for a read, and 1 for a write.
+func kindOf(p *history.Pair) int {
+	if p.OnlyReads() {
+		return 0
+	}
+	return 1
+}
