@@ -90,10 +90,10 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 		run          Input
 		note, answer string
 	}{
-		{harness.Durable, (*Compared).AddPowerCut, lossy, "After a power cut: 3 writes were lost", "none"},
+		{harness.Durable, (*Compared).AddPowerCut, lossy, "✗ Broken promise: After a power cut: 3 writes were lost. No wrong", "none"},
 		{harness.Durable, (*Compared).AddPowerCut, fixtureOf(400), "one run lost nothing", "kv"},
 		{harness.Durable, (*Compared).AddPowerCut, hollow, "After a power cut: not known", "kv"},
-		{harness.MonotonicReads, (*Compared).AddPowerCut, lossy, "3 writes were lost", "kv"},
+		{harness.MonotonicReads, (*Compared).AddPowerCut, lossy, "could still have one. After a power cut: 3 writes were lost", "kv"},
 		{harness.Linearizable, (*Compared).AddWrongClock, stale, "With a clock ahead: 3 of 2311 reads were stale", "none"},
 		{harness.Durable, (*Compared).AddWrongClock, stale, "reads were stale", "kv"},
 	} {
@@ -103,8 +103,10 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 		c.add(target, c.run)
 		all := Comparison{Targets: []*Compared{target}, Require: string(c.require), For: "sessions"}
 		all.Finish()
-		if notes := all.rows()[0].Notes; all.Answer != "For sessions, "+c.answer+" did what you required." || !strings.Contains(notes, c.note) {
-			t.Errorf("%s is required, want %q of %s: %s %s", c.require, c.note, c.answer, notes, all.Answer)
+		row := all.rows()[0]
+		said := row.Mark + " " + row.Story + ". " + row.Notes
+		if all.Answer != "For sessions, "+c.answer+" did what you required." || !strings.Contains(said, c.note) || strings.Count(said, "were") > 1 {
+			t.Errorf("%s is required, want %q of %s: %s %s", c.require, c.note, c.answer, said, all.Answer)
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 type Compared struct {
 	Target   string   `json:"target"`
 	Summary  string   `json:"summary"`
-	Finding  string   `json:"finding"` // the lost writes of all runs, or else what was wrong in the worst run
+	Finding  string   `json:"finding"` // the lost writes of all runs, or else what was wrong in the worst run, or in a further one
 	NoAnswer *float64 `json:"no_answer"`
 	Wrong    *float64 `json:"wrong"`
 	Reads    Calls    `json:"reads"`
@@ -187,10 +187,13 @@ func (c *Compared) story() string {
 	case c.BadRuns > 0:
 		return fmt.Sprintf("Wrong answers in %s. The worst: %s", runs, c.Finding)
 	case len(c.Hollow) == c.Runs:
-		return "No run proves anything"
+		return cmp.Or(c.Finding, "No run proves anything")
 	}
 	if runs = harness.Counted(c.Runs-len(c.Hollow), "run"); c.WrongClock != "" || c.PowerCut != "" { // those runs may have had some
-		runs = harness.Counted(c.Runs-len(c.Hollow), "cut")
+		runs = harness.Counted(c.Runs-len(c.Hollow), "partition")
+	}
+	if c.Finding != "" {
+		return c.Finding + ". No wrong answer in " + runs
 	}
 	return "No wrong answer in " + runs + ". Up to " + harness.Percent(c.CouldBeBad) + " of runs could still have one"
 }
@@ -224,7 +227,7 @@ func (c *Compared) mark() string {
 	switch {
 	case c.BrokePromise:
 		return "✗ Broken promise:"
-	case c.BadRuns > 0:
+	case c.Finding != "":
 		return "△ As documented:"
 	case len(c.Hollow) == c.Runs:
 		return "?"

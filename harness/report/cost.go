@@ -100,21 +100,25 @@ func (c *Compared) AddFlatOut(in Input) {
 	c.Rate = math.Round(c.Rate)
 }
 
+// How the sentences about the further runs begin.
+const afterPowerCut, withWrongClock = "After a power cut: ", "With a clock ahead: "
+
 // AddPowerCut adds a run in which all nodes were unplugged. It comes after the runs of [Compared.Add].
 func (c *Compared) AddPowerCut(in Input) {
 	lost := func(f harness.Finding) bool {
 		return f.Breaks([]harness.Guarantee{harness.Durable, harness.StaysUp, harness.Recovers}) != ""
 	}
-	c.PowerCut = c.trial(in.Results, lost, "one run lost nothing")
+	c.PowerCut = c.trial(afterPowerCut, in.Results, lost, "one run lost nothing")
 }
 
 // AddWrongClock adds a run in which a clock was ahead. It comes after the runs of [Compared.Add].
 func (c *Compared) AddWrongClock(in Input) {
-	c.WrongClock = c.trial(in.Results, func(harness.Finding) bool { return true }, "no wrong answer")
+	c.WrongClock = c.trial(withWrongClock, in.Results, func(harness.Finding) bool { return true }, "no wrong answer")
 }
 
-// trial says what one run showed of the findings that matter. These count against what was required.
-func (c *Compared) trial(r harness.Results, matters func(harness.Finding) bool, fine string) string {
+// trial says what one run showed of the findings that matter. These count against what was required, and one that breaks it is the
+// target's finding if the cuts had none.
+func (c *Compared) trial(begin string, r harness.Results, matters func(harness.Finding) bool, fine string) string {
 	said := ""
 	for _, f := range r.Findings {
 		if !matters(f) {
@@ -122,8 +126,12 @@ func (c *Compared) trial(r harness.Results, matters func(harness.Finding) bool, 
 		}
 		said = cmp.Or(said, sentence(f.Summary))
 		for _, need := range slices.AppendSeq(slices.Clone(c.Open), maps.Keys(c.Needs)) {
-			if f.Breaks([]harness.Guarantee{harness.Guarantee(need)}) != "" {
-				c.meets(need, harness.Invalid)
+			if f.Breaks([]harness.Guarantee{harness.Guarantee(need)}) == "" {
+				continue
+			}
+			c.meets(need, harness.Invalid)
+			if c.BadRuns == 0 && c.Finding == "" {
+				c.Finding, c.BrokePromise = begin+sentence(f.Summary), f.Promised
 			}
 		}
 	}
@@ -155,6 +163,9 @@ func (c *Compared) figures() []figure {
 	if c.Lost > 0 {
 		all[0].Value = c.lostText()
 	}
+	if c.PowerCut != "" { // which may have lost more
+		all[0].More += " in partitions"
+	}
 	if checks := c.shown.Results.Checks; len(checks) > 0 && checks[0].Guarantee == harness.Leases {
 		all[0] = figure{all[0].Label, "–", ""} // locks show it in other ways
 	}
@@ -174,13 +185,13 @@ func (c *Compared) figures() []figure {
 	return all
 }
 
-// trials returns a sentence for each further run.
+// trials returns a sentence for each further run, unless that is the finding.
 func (c *Compared) trials() (all []string) {
 	if c.WrongClock != "" {
-		all = append(all, "With a clock ahead: "+c.WrongClock)
+		all = append(all, withWrongClock+c.WrongClock)
 	}
 	if c.PowerCut != "" {
-		all = append(all, "After a power cut: "+c.PowerCut)
+		all = append(all, afterPowerCut+c.PowerCut)
 	}
 	if c.Rate > 0 {
 		all = append(all, "It sustains "+harness.Number(int(c.Rate))+" calls a second here")
@@ -188,5 +199,5 @@ func (c *Compared) trials() (all []string) {
 	if c.Aborted > 0 {
 		all = append(all, harness.Percent(c.Aborted)+" of the calls were aborted in a conflict")
 	}
-	return all
+	return slices.DeleteFunc(all, func(said string) bool { return said == c.Finding })
 }
