@@ -163,9 +163,6 @@ func (c *Compared) figures() []figure {
 	if c.Lost > 0 {
 		all[0].Value = c.lostText()
 	}
-	if c.PowerCut != "" { // which may have lost more
-		all[0].More += " in partitions"
-	}
 	if checks := c.shown.Results.Checks; len(checks) > 0 && checks[0].Guarantee == harness.Leases {
 		all[0] = figure{all[0].Label, "–", ""} // locks show it in other ways
 	}
