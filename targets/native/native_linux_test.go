@@ -202,6 +202,35 @@ func TestAProgramIsAnOrdinaryProcess(t *testing.T) {
 	}
 }
 
+// TestAPausedProgramStandsStill: a signal takes effect only when its process has a core, and these must wait for one.
+func TestAPausedProgramStandsStill(t *testing.T) {
+	mark := fmt.Sprint("# busy ", os.Getpid())
+	c := started(t, harness.Env{Nodes: 1}, "for i in $(seq 16); do while :; do :; done & done; echo end; wait "+mark)
+	said(t, c, "n1")
+	var stats []string
+	eachProcess(t, func(folder string) {
+		if arguments, _ := os.ReadFile(filepath.Join(folder, "cmdline")); strings.Contains(string(arguments), mark) {
+			stats = append(stats, filepath.Join(folder, "stat"))
+		}
+	})
+	if len(stats) < 16 {
+		t.Fatalf("found only %v", stats)
+	}
+	for range 10 {
+		if err := c.Node("n1").Pause(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		for _, path := range stats {
+			if stat, _ := os.ReadFile(path); !strings.Contains(string(stat), ") T ") {
+				t.Fatalf("it has not stopped: %s", stat)
+			}
+		}
+		if err := c.Node("n1").Resume(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // TestANewProcessHasANewNumber: after a kill, nobody has the number in a server's lock file.
 func TestANewProcessHasANewNumber(t *testing.T) {
 	n := started(t, harness.Env{Nodes: 1}, "exec sleep 1000").Node("n1")

@@ -25,7 +25,7 @@ func (c *Client) EndProgram(ctx context.Context, name string, kill bool) error {
 	return c.call(ctx, server.EndProgram, server.End{Program: name, Kill: kill}, nil)
 }
 
-// PauseProgram stops all processes of a program.
+// PauseProgram returns when all processes of a program have stopped.
 func (c *Client) PauseProgram(ctx context.Context, name string) error {
 	return c.call(ctx, server.PauseProgram, name, nil)
 }

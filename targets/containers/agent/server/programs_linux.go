@@ -48,8 +48,8 @@ func (p *programs) commands() map[string]command {
 		MakeProgram:    does(func(_ context.Context, what Program) (any, error) { return nil, p.add(what) }),
 		StartProgram:   does(func(_ context.Context, name string) (any, error) { return nil, p.start(name) }),
 		EndProgram:     does(func(ctx context.Context, e End) (any, error) { return nil, p.end(ctx, e) }),
-		PauseProgram:   does(func(_ context.Context, name string) (any, error) { return nil, p.pause(name, true) }),
-		ResumeProgram:  does(func(_ context.Context, name string) (any, error) { return nil, p.pause(name, false) }),
+		PauseProgram:   does(func(ctx context.Context, name string) (any, error) { return nil, p.pause(ctx, name, true) }),
+		ResumeProgram:  does(func(ctx context.Context, name string) (any, error) { return nil, p.pause(ctx, name, false) }),
 		SignalChildren: does(func(_ context.Context, s Signal) (any, error) { return p.signal(s) }),
 		LimitProgram:   does(func(_ context.Context, l Limit) (any, error) { return nil, p.limit(l) }),
 		ProgramState:   does(func(_ context.Context, name string) (any, error) { return p.stateOf(name) }),
@@ -172,15 +172,40 @@ func (p *programs) end(ctx context.Context, e End) error {
 	}
 }
 
-// pause stops or continues a program.
-func (p *programs) pause(name string, paused bool) error {
+// pause stops or continues a program. It returns when a paused one stands still: until the thread that got the signal has a core, the
+// others go on answering.
+func (p *programs) pause(ctx context.Context, name string, paused bool) error {
 	found, unlock, err := p.find(name)
 	if err != nil {
 		return err
 	}
 	defer unlock()
 	found.state.Paused = paused && found.state.Running
-	return found.settle()
+	for err = found.settle(); err == nil && found.state.Paused && found.stopAwake(); err = ctx.Err() {
+		p.mu.Unlock()
+		time.Sleep(time.Millisecond)
+		p.mu.Lock()
+	}
+	return err
+}
+
+// stopAwake reports whether some processes have not stopped yet, and signals these again: they may have been started meanwhile.
+func (p *program) stopAwake() (some bool) {
+	for _, pid := range p.processes() {
+		if awake(pid) && syscall.Kill(pid, syscall.SIGSTOP) == nil {
+			some = true
+		}
+	}
+	return some
+}
+
+// awake reports whether a thread of a process runs, or sleeps so that anything wakes it.
+func awake(pid int) bool {
+	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid))
+	return slices.ContainsFunc(threads, func(path string) bool {
+		status, _ := os.ReadFile(path)
+		return strings.Contains(string(status), "\nState:\tR") || strings.Contains(string(status), "\nState:\tS")
+	})
 }
 
 // settle stops the program if it is paused or has used up its CPU time, and lets it go on if neither holds.
