@@ -90,7 +90,7 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 		run          Input
 		note, answer string
 	}{
-		{harness.Durable, (*Compared).AddPowerCut, lossy, "✗ Broken promise: After a power cut: 3 writes were lost. No wrong", "none"},
+		{harness.Durable, (*Compared).AddPowerCut, lossy, "✗ After a power cut: 3 writes were lost. No wrong", "none"},
 		{harness.Durable, (*Compared).AddPowerCut, fixtureOf(400), "one run lost nothing", "kv"},
 		{harness.Durable, (*Compared).AddPowerCut, hollow, "After a power cut: not known", "kv"},
 		{harness.MonotonicReads, (*Compared).AddPowerCut, lossy, "could still have one. After a power cut: 3 writes were lost", "kv"},

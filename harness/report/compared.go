@@ -227,8 +227,10 @@ func (c *Compared) mark() string {
 	switch {
 	case c.BrokePromise:
 		return "✗ Broken promise:"
-	case c.Finding != "":
+	case c.BadRuns > 0:
 		return "△ As documented:"
+	case c.Finding != "": // of a further run. A target's promises do not say whether they hold without power or with a wrong clock
+		return "✗"
 	case len(c.Hollow) == c.Runs:
 		return "?"
 	}

@@ -131,7 +131,7 @@ func (c *Compared) trial(begin string, r harness.Results, matters func(harness.F
 			}
 			c.meets(need, harness.Invalid)
 			if c.BadRuns == 0 && c.Finding == "" {
-				c.Finding, c.BrokePromise = begin+sentence(f.Summary), f.Promised
+				c.Finding = begin + sentence(f.Summary)
 			}
 		}
 	}
