@@ -6,7 +6,8 @@ import "slices"
 // others, and each finding breaks at least one.
 type Guarantee string
 
-// The guarantees of single objects. A history has one of them if each of its keys has it.
+// The guarantees of single objects. Sequential is one order over all keys. A history has any of the others if each of its
+// keys has it.
 const (
 	Linearizable Guarantee = "linearizable" // Herlihy & Wing 1990
 	Sequential   Guarantee = "sequential"   // Lamport 1979
@@ -16,7 +17,8 @@ const (
 	MonotonicReads     Guarantee = "monotonic-reads"
 )
 
-// The isolation levels of transactions (Adya 1999, Cerone, Bernardi & Gotsman 2015).
+// The isolation levels of transactions (Adya 1999, Cerone, Bernardi & Gotsman 2015). Causal also applies to plain reads
+// and writes: see [Causality].
 const (
 	StrictSerializable Guarantee = "strict-serializable"
 	Serializable       Guarantee = "serializable"
@@ -25,6 +27,7 @@ const (
 	Causal             Guarantee = "causal"
 	ReadAtomic         Guarantee = "read-atomic"
 	ReadCommitted      Guarantee = "read-committed"
+	ReadUncommitted    Guarantee = "read-uncommitted" // PL-1
 )
 
 // The guarantees of locks whose leases end by time.
@@ -59,6 +62,7 @@ var weaker = map[Guarantee][]Guarantee{
 	Causal:             {ReadAtomic},
 	RepeatableRead:     {ReadCommitted},
 	ReadAtomic:         {ReadCommitted},
+	ReadCommitted:      {ReadUncommitted},
 	Leases:             {Exclusive, Fencing, Expires},
 }
 
@@ -76,15 +80,16 @@ var documented = [...]struct {
 	line      string
 }{
 	{Linearizable, "each operation takes effect at one moment between its call and its answer"},
-	{Sequential, "one order of all operations, in which each client's own are in the order of their calls"},
+	{Sequential, "one order of all operations on all keys, which keeps the order of each client's own"},
 	{LinearizableWrites, "linearizable, except that reads and failed compare-and-sets may see an old state"},
 	{StrictSerializable, "transactions take effect one after the other, in the order of real time"},
 	{Serializable, "transactions take effect as if one after the other"},
 	{SnapshotIsolation, "a transaction reads from one snapshot, and of two that write the same key one fails"},
 	{RepeatableRead, "serializable, except for reads that depend on more than one key"},
-	{Causal, "a transaction that sees another one also sees what that one had seen"},
+	{Causal, "an operation or transaction that sees another one also sees what that one had seen"},
 	{ReadAtomic, "a transaction sees all writes of another one, or none"},
 	{ReadCommitted, "a transaction sees only what was committed"},
+	{ReadUncommitted, "transactions do not overwrite each other in a cycle; reads may see uncommitted writes"},
 	{ReadYourWrites, "a client sees its own earlier writes"},
 	{MonotonicReads, "a client never sees an older state than before"},
 	{Durable, "an acknowledged write is never lost"},

@@ -61,6 +61,9 @@ type Verdict struct {
 	Anomalies []Anomaly // at least one if Validity is Invalid
 	// Weaker says whether an invalid history has weaker guarantees. One that is missing was not decided.
 	Weaker map[Guarantee]Validity
+	// WhyUnknown says why a weaker guarantee was not decided and what would help, in a sentence without a full stop. It
+	// may lack any of them.
+	WhyUnknown map[Guarantee]string
 	// Stats are further facts about the check, for results.json.
 	Stats map[string]any
 	// Plant names the ways in which an operation, given by its position in Pairs, could have gone wrong, so that the

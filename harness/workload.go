@@ -71,6 +71,9 @@ func (w Workload) Checks(g Guarantee) bool {
 	if g == Converges {
 		return Convergence(w.Checker) != nil
 	}
+	if g == Causal && Causality(w.Checker) != nil {
+		return true
+	}
 	return g == Nothing || g.operational() || w.Checker != nil && w.Checker.Guarantee().Includes(g)
 }
 
