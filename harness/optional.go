@@ -34,8 +34,8 @@ type ProcessInspector interface {
 	ProcessState(ctx context.Context) (ProcessState, error)
 }
 
-// Stopper is implemented by nodes that can be shut down in an orderly way (SIGTERM). The node stays down until
-// [Killer].Restart.
+// Stopper is implemented by nodes that can be shut down in an orderly way, with SIGTERM or the server's own stop
+// signal. The node stays down until [Killer].Restart.
 type Stopper interface {
 	Terminate(ctx context.Context) error
 }
@@ -130,6 +130,8 @@ type ProcessState struct {
 	// ByItself is true if a dead process is known to have ended without Kill or Terminate, so that no fault is going to
 	// restart it.
 	ByItself bool
+	// Forced is true if Terminate had to kill the process, because it did not exit in time after its stop signal.
+	Forced bool
 }
 
 // RunState is whether a process runs.

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"math/rand/v2"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
 
 // Stop asks the processes of nodes to exit, as an operator would. The heal restarts them with the data on their disks.
+// The detail names the nodes that did not exit in time and were killed.
 // It needs harness.Stopper, and harness.Killer for the restart. The evidence is that of [Kill].
 func Stop(targets Targets) harness.Fault { return stop{targets} }
 
@@ -34,5 +36,27 @@ func (s stop) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	if err != nil {
 		return harness.Injection{}, err
 	}
-	return ended(stopped, "stopped"), nil
+	injection := ended(stopped, "stopped")
+	injection.Detail = describeStop(ctx, stopped)
+	return injection, nil
+}
+
+// describeStop says which nodes exited after their stop signal, and which had to be killed.
+func describeStop(ctx context.Context, victims []victim) string {
+	var exited, killed, parts []string
+	for _, v := range victims {
+		if now, _, err := processState(ctx, v.Node); err == nil && now.Forced {
+			killed = append(killed, v.Name())
+		} else {
+			exited = append(exited, v.Name())
+		}
+	}
+
+	if len(killed) > 0 {
+		parts = append(parts, strings.Join(killed, " ")+" killed after the stop timed out")
+	}
+	if len(exited) > 0 {
+		parts = append(parts, strings.Join(exited, " ")+" stopped")
+	}
+	return strings.Join(parts, ", ")
 }

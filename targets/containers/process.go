@@ -45,10 +45,15 @@ func (d *docker) Start(ctx context.Context, id string) error {
 // End sends a signal and waits. The engine resumes a paused process after it has sent the signal, so one that is killed
 // does nothing more.
 func (d *docker) End(ctx context.Context, id, signal string) error {
-	if now, err := d.State(ctx, id); err != nil || !now.Running {
+	seen, err := d.conn.docker.ContainerInspect(ctx, id, client.ContainerInspectOptions{})
+	if err != nil || !seen.Container.State.Running {
 		return err
 	}
-	_, err := d.conn.docker.ContainerKill(ctx, id, client.ContainerKillOptions{Signal: signal})
+	if config := seen.Container.Config; signal == "TERM" && config != nil && config.StopSignal != "" {
+		signal = config.StopSignal // from the Process, or else from its image
+	}
+
+	_, err = d.conn.docker.ContainerKill(ctx, id, client.ContainerKillOptions{Signal: signal})
 	if err = d.unless(ctx, err, id, func(now nodes.State) bool { return !now.Running }); err != nil {
 		return err
 	}

@@ -60,6 +60,9 @@ func (h *host) MakeProcess(ctx context.Context, node string, p nodes.Process) (s
 		what.Env = append(what.Env, name+"="+p.Env[name])
 	}
 	what.Env = append(what.Env, h.Env.Variables...)
+	if p.StopSignal != "" {
+		what.Env = append(what.Env, hub.StopSignalVariable+"="+p.StopSignal)
+	}
 	return id(node, p.Name), h.agents[node].MakeProgram(ctx, what)
 }
 

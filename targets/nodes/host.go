@@ -28,8 +28,8 @@ type Host interface {
 	// something to remove.
 	MakeProcess(ctx context.Context, node string, p Process) (id string, err error)
 	Start(ctx context.Context, id string) error
-	// End sends the signal KILL or TERM to a process, paused or not, and returns when it has ended. Like Pause and
-	// Resume, it does nothing if nothing is to be done.
+	// End sends the signal KILL or TERM to a process, paused or not, and returns when it has ended. TERM stands for the
+	// process's stop signal: see Process.StopSignal. Like Pause and Resume, it does nothing if nothing is to be done.
 	End(ctx context.Context, id, signal string) error
 	Pause(ctx context.Context, id string) error
 	Resume(ctx context.Context, id string) error

@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -26,6 +24,8 @@ type Node struct {
 	acting  sync.Mutex // held during an action on the processes
 	down    atomic.Bool
 	ended   sync.Map // has the names of the processes that were ended alone
+	forced  sync.Map // has the names of the processes that were killed because they outlasted a stop
+	warned  sync.Map // has the names of the processes for which the report says so
 	stopped bool     // by Cluster.Stop: the node never starts again; guarded by acting
 	joined  int      // how often it was removed and has joined again; guarded by acting
 
@@ -160,34 +160,8 @@ func inParallel[T any](all []T, do func(T) error) error {
 func (n *Node) Kill(ctx context.Context) error {
 	n.acting.Lock()
 	defer n.acting.Unlock()
-	return n.end(ctx, "KILL")
-}
-
-// terminateLimit is how long a process may take to end after SIGTERM.
-const terminateLimit = 10 * time.Second
-
-// Terminate sends SIGTERM to every process, and SIGKILL to those that still run after ten seconds or when ctx ends:
-// they would end later, when nobody restarts them any more.
-func (n *Node) Terminate(ctx context.Context) error {
-	n.acting.Lock()
-	defer n.acting.Unlock()
-	return terminate(ctx, n.end)
-}
-
-func terminate(ctx context.Context, end func(ctx context.Context, signal string) error) error {
-	asking, cancel := context.WithTimeout(ctx, terminateLimit)
-	defer cancel()
-	if end(asking, "TERM") == nil {
-		return nil
-	}
-	killing, cancel := context.WithTimeout(context.WithoutCancel(ctx), terminateLimit)
-	defer cancel()
-	return cmp.Or(end(killing, "KILL"), ctx.Err())
-}
-
-func (n *Node) end(ctx context.Context, signal string) error {
 	n.down.Store(true)
-	return n.each(func(id string) error { return n.cluster.host.End(ctx, id, signal) })
+	return n.each(func(id string) error { return n.cluster.host.End(ctx, id, "KILL") })
 }
 
 // Restart starts every process that is down, in the order of the [Spec]. It returns when they run, which may be
@@ -202,25 +176,39 @@ func (n *Node) start(ctx context.Context) error {
 	if n.stopped {
 		return fmt.Errorf("start %s: the cluster was stopped", n.name)
 	}
-	for _, p := range n.made() {
-		if err := n.startProcess(ctx, p); err != nil {
-			return fmt.Errorf("start %s of %s: %w", p.name, n.name, err)
-		}
+	if err := n.startAll(ctx, n.made()...); err != nil {
+		return err
 	}
 	n.down.Store(false)
 	return nil
 }
 
-func (n *Node) startProcess(ctx context.Context, p process) error {
+// startAll starts the processes that are down. That is one event, however many they are.
+func (n *Node) startAll(ctx context.Context, processes ...process) error {
+	reported := false
+	for _, p := range processes {
+		started, err := n.startProcess(ctx, p)
+		if err != nil {
+			return fmt.Errorf("start %s of %s: %w", p.name, n.name, err)
+		}
+		if started && !reported {
+			n.cluster.env.Event(harness.Event{Kind: harness.NodeStarted, Node: n.name})
+			reported = true
+		}
+	}
+	return nil
+}
+
+func (n *Node) startProcess(ctx context.Context, p process) (started bool, err error) {
 	if now, err := n.cluster.host.State(ctx, p.id); err != nil || now.Running {
-		return err
+		return false, err
 	}
 	if err := n.cluster.host.Start(ctx, p.id); err != nil {
-		return err
+		return false, err
 	}
 	n.ended.Delete(p.name)
-	n.cluster.env.Event(harness.Event{Kind: harness.NodeStarted, Node: n.name})
-	return nil
+	n.forced.Delete(p.name)
+	return true, nil
 }
 
 // CanPause returns an error if the node's processes cannot be frozen.
@@ -286,7 +274,8 @@ func (n *Node) stateOf(ctx context.Context, p process) (harness.ProcessState, er
 		return harness.ProcessState{}, err
 	case !now.Running:
 		byItself := !n.wasEnded(p.name)
-		return harness.ProcessState{State: harness.Dead, How: now.exitReason(byItself), ByItself: byItself}, nil
+		_, forced := n.forced.Load(p.name)
+		return harness.ProcessState{State: harness.Dead, How: now.exitReason(byItself), ByItself: byItself, Forced: forced}, nil
 	case now.Paused:
 		return harness.ProcessState{State: harness.Paused, PID: now.PID}, nil
 	}

@@ -55,14 +55,17 @@ func (p part) Name() string { return p.node.name }
 
 func (p part) Dial(ctx context.Context) (harness.Client, error) { return p.node.Dial(ctx) }
 
-func (p part) Kill(ctx context.Context) error { return p.end(ctx, "KILL") }
-
-func (p part) Terminate(ctx context.Context) error { return terminate(ctx, p.end) }
-
-func (p part) end(ctx context.Context, signal string) error {
+func (p part) Kill(ctx context.Context) error {
 	return p.act(func(h Host, found process) error {
 		p.node.ended.Store(p.name, true)
-		return h.End(ctx, found.id, signal)
+		return h.End(ctx, found.id, "KILL")
+	})
+}
+
+func (p part) Terminate(ctx context.Context) error {
+	return p.act(func(_ Host, found process) error {
+		p.node.ended.Store(p.name, true)
+		return p.node.terminate(ctx, found)
 	})
 }
 
@@ -72,7 +75,7 @@ func (p part) Restart(ctx context.Context) error {
 		if p.node.down.Load() {
 			return nil
 		}
-		return p.node.startProcess(ctx, found)
+		return p.node.startAll(ctx, found)
 	})
 }
 

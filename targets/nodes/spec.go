@@ -71,6 +71,9 @@ type Process struct {
 	// Children has the names of programs that the process starts and restarts itself. A fault can hit them alone;
 	// a container needs a shell for that.
 	Children []string
+	// StopSignal is the signal that shuts the process down cleanly, such as "SIGINT". If it is empty, a container gets
+	// the stop signal of its image, and any other process gets SIGTERM. Children always get SIGTERM.
+	StopSignal string
 }
 
 // The images that capsize makes itself, for a [Process].

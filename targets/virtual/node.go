@@ -116,8 +116,10 @@ func (n *Node) Terminate(ctx context.Context) error {
 		defer n.cluster.network.lock()()
 		if m.how == "" {
 			m.end(harness.NodeStopped, "killed, since it took too long to end", true)
+			n.cluster.event(harness.Event{Kind: harness.Noticed, Node: n.name,
+				Text: "a stop became a kill: " + n.name + " did not exit in time"})
 		}
-		return fmt.Errorf("terminate %s: %w", n.name, ctx.Err())
+		return fmt.Errorf("%s did not exit in time and was killed: %w", n.name, ctx.Err())
 	}
 }
 

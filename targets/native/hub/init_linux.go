@@ -46,6 +46,10 @@ func serveInit(ctx context.Context, args []string, _ func(string)) error {
 	if err := protectProc(); err != nil {
 		return err
 	}
+	stopSignal, err := takeStopSignal()
+	if err != nil {
+		return err
+	}
 	variables := []string{}
 	for _, v := range os.Environ() {
 		if own, is := strings.CutPrefix(v, programVariable); is {
@@ -60,7 +64,7 @@ func serveInit(ctx context.Context, args []string, _ func(string)) error {
 	if err != nil {
 		return fmt.Errorf("%s cannot be started: %w", command[0], errors.Unwrap(err))
 	}
-	context.AfterFunc(ctx, func() { _ = program.Signal(syscall.SIGTERM) })
+	context.AfterFunc(ctx, func() { _ = program.Signal(stopSignal) })
 	for {
 		var status unix.WaitStatus
 		switch pid, err := unix.Wait4(-1, &status, 0, nil); {
@@ -73,4 +77,19 @@ func serveInit(ctx context.Context, args []string, _ func(string)) error {
 			os.Exit(status.ExitStatus())
 		}
 	}
+}
+
+// takeStopSignal returns the signal that the program gets when this process gets SIGTERM. It removes the variable that
+// names the signal, which is not meant for the program.
+func takeStopSignal() (syscall.Signal, error) {
+	const variable = programVariable + StopSignalVariable
+	name := os.Getenv(variable)
+	if name == "" {
+		return syscall.SIGTERM, nil
+	}
+	signal := unix.SignalNum("SIG" + strings.TrimPrefix(name, "SIG"))
+	if signal == 0 {
+		return 0, fmt.Errorf("unknown stop signal %q", name)
+	}
+	return signal, os.Unsetenv(variable)
 }

@@ -1,0 +1,47 @@
+package nodes
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// stopTimeout is how long a process may take to exit after its stop signal, as with docker stop.
+const stopTimeout = 10 * time.Second
+
+// Terminate sends every process its stop signal (see Process.StopSignal), and SIGKILL to those that still run after ten
+// seconds or when ctx ends: they would end later, when nobody restarts them any more. [Node.ProcessState] and an event
+// say when that happened.
+func (n *Node) Terminate(ctx context.Context) error {
+	n.acting.Lock()
+	defer n.acting.Unlock()
+	n.down.Store(true)
+	return inParallel(n.made(), func(p process) error { return n.terminate(ctx, p) })
+}
+
+func (n *Node) terminate(ctx context.Context, p process) error {
+	host := n.cluster.host
+	began := time.Now()
+	stopping, cancel := context.WithTimeout(ctx, stopTimeout)
+	defer cancel()
+	if host.End(stopping, p.id, "TERM") == nil {
+		return nil
+	}
+	waited := time.Since(began).Round(100 * time.Millisecond)
+
+	killing, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
+	defer cancel()
+	if err := host.End(killing, p.id, "KILL"); err != nil {
+		return fmt.Errorf("%s of %s: %w", p.name, n.name, err)
+	}
+
+	// The record of each fault says it. One note for each process is enough for the report.
+	n.forced.Store(p.name, true)
+	if _, again := n.warned.LoadOrStore(p.name, true); !again {
+		n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: fmt.Sprintf(
+			"a stop became a kill: %s of %s was still running %s after its stop signal", p.name, n.name, harness.HowLong(waited))})
+	}
+	return ctx.Err()
+}
