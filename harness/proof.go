@@ -13,6 +13,17 @@ type Proof struct {
 	Ops         []int  `json:"ops"` // with the wrong one
 	Key         string `json:"key,omitempty"`
 	Explanation string `json:"explanation"`
+	Focus       Focus  `json:"focus,omitzero"`
+}
+
+// Focus is the part of a counterexample that its explanation is about. A checker may leave it empty: reports then quote
+// the explanation instead of summarizing it.
+type Focus struct {
+	// Missed is the Index of the operation that wrote or returned a newer state than the wrong operation found. It is
+	// nil if no single operation contradicts the wrong one in this way.
+	Missed *int `json:"missed,omitempty"`
+	// Elements are elements of lists or sets. A report that shortens a list shows them, or says that they are absent.
+	Elements []any `json:"elements,omitempty"`
 }
 
 // MaxProofs is how many proofs a [Finding] keeps.

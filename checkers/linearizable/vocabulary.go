@@ -28,6 +28,7 @@ const (
 	VanishedWrite      = "vanished write"
 	MissedOwnWrite     = "missed own write"
 	NonMonotonicRead   = "non-monotonic read"
+	CausalityViolation = "causality violation"
 	NonSequential      = "non-sequential"
 	NonLinearizable    = "non-linearizable"
 )
@@ -47,7 +48,7 @@ func Vocabulary() []checkers.Term {
 		{Name: UnheldRelease, Means: "a process released a lock that it did not hold"},
 		{Name: TokenNotIncreasing, Means: "a lock returned a fencing token that is not above an earlier one"},
 		{Name: LostUpdate, Means: "a compare-and-set overwrote a newer value than the one that it replaced"},
-		{Name: LostIncrement, Means: "a counter lacks an increment that had completed before the read"},
+		{Name: LostIncrement, Means: "an acknowledged increment is gone in the end"},
 		{Name: PhantomIncrement, Means: "a counter is above all that can have been added by then"},
 		{Name: IncompatibleOrders, Means: "two reads contradict each other: one object cannot have returned both"},
 		{Name: Reordered, Means: "a later write is visible without an earlier one, or in front of it"},
@@ -58,6 +59,7 @@ func Vocabulary() []checkers.Term {
 		{Name: CountDown, Means: "a counter that only goes up was lower than a read before had shown"},
 		{Name: FalseEmpty, Means: "a dequeue found the queue empty although it held elements, which were dequeued later"},
 		{Name: SpuriousFailure, Means: "a compare-and-set reported a mismatch although the value was the expected one"},
+		{Name: CausalityViolation, Means: "an operation saw a write, but not what causally precedes that write"},
 		{Name: NonSequential, Means: "no order of the operations fits that keeps the order of each process"},
 		{Name: NonLinearizable, Means: "no order of the operations fits"},
 	}
