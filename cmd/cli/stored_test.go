@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -84,17 +85,37 @@ func exitsOf(t *testing.T, dir string) string {
 // repeatable fails unless the plan of a stored run can be run, as repro and shrink do.
 func repeatable(t *testing.T, dir string) {
 	t.Helper()
-	a := &app{catalogue: everything()}
+	a := trustingApp()
 	s, err := a.knownViolation(t.Context(), dir, "")
 	if err != nil && strings.Contains(err.Error(), "nothing went wrong") {
 		s, err = a.knownViolation(t.Context(), copied(t, filepath.Join(dir, store.ReproFile)), "")
 	}
 	if err == nil {
-		_, _, err = a.resolve(s.plan)
+		_, _, err = a.resolve(withInstalledPrograms(t, s.plan))
 	}
 	if err != nil {
 		t.Errorf("it cannot be repeated: %v", err)
 	}
+}
+
+// trustingApp returns a command line that accepts the commands of stored plans.
+func trustingApp() *app {
+	return &app{catalogue: everything(), console: console{stdout: io.Discard, stderr: io.Discard}, allowCommand: true}
+}
+
+// withInstalledPrograms replaces the server and the client of a plan, which this machine need not have, with the test binary.
+func withInstalledPrograms(t *testing.T, p plans.Plan) plans.Plan {
+	t.Helper()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, command := range []plans.Command{p.Run, p.Client} {
+		if len(command) > 0 {
+			command[0] = self
+		}
+	}
+	return p
 }
 
 // copied copies a file, so that it is alone in its folder.
@@ -162,8 +183,24 @@ func TestStoredNights(t *testing.T) {
 
 // TestStoredPlans: capsize run takes the plans for one run, and capsize nightly takes all.
 func TestStoredPlans(t *testing.T) {
-	a := &app{catalogue: everything()}
-	for _, path := range stored(t, "plans", "*.yaml") {
+	a := trustingApp()
+	paths := stored(t, "plans", "*.yaml")
+	for i := range paths {
+		var err error
+		if paths[i], err = filepath.Abs(paths[i]); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	// The plans of a server program name ./server, which must exist but is not run.
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"server", "server.exe"} {
+		if err := os.WriteFile(name, []byte("#!/bin/sh\n"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for _, path := range paths {
 		if cases, err := a.readCases([]string{path}); err != nil || len(cases) == 0 {
 			t.Errorf("nightly: %d tests, %v", len(cases), err)
 		}

@@ -4,18 +4,23 @@ package api
 
 import (
 	context "context"
+	encoding_json "encoding/json"
 	flag "flag"
 	github_com_anishathalye_porcupine "github.com/anishathalye/porcupine"
 	checkers "github.com/capsize-dev/capsize/checkers"
+	checkers_convergence "github.com/capsize-dev/capsize/checkers/convergence"
 	checkers_isolation "github.com/capsize-dev/capsize/checkers/isolation"
+	checkers_lease "github.com/capsize-dev/capsize/checkers/lease"
 	checkers_linear "github.com/capsize-dev/capsize/checkers/linear"
 	checkers_linearizable "github.com/capsize-dev/capsize/checkers/linearizable"
 	cmd_cli "github.com/capsize-dev/capsize/cmd/cli"
 	harness "github.com/capsize-dev/capsize/harness"
+	harness_advice "github.com/capsize-dev/capsize/harness/advice"
 	harness_gen "github.com/capsize-dev/capsize/harness/gen"
 	harness_harnesstest "github.com/capsize-dev/capsize/harness/harnesstest"
 	harness_history "github.com/capsize-dev/capsize/harness/history"
 	harness_nights "github.com/capsize-dev/capsize/harness/nights"
+	harness_plans "github.com/capsize-dev/capsize/harness/plans"
 	harness_report "github.com/capsize-dev/capsize/harness/report"
 	harness_store "github.com/capsize-dev/capsize/harness/store"
 	harness_virtualtime "github.com/capsize-dev/capsize/harness/virtualtime"
@@ -23,22 +28,37 @@ import (
 	targets "github.com/capsize-dev/capsize/targets"
 	targets_containers "github.com/capsize-dev/capsize/targets/containers"
 	targets_containers_agent "github.com/capsize-dev/capsize/targets/containers/agent"
+	targets_containers_agent_clock "github.com/capsize-dev/capsize/targets/containers/agent/clock"
+	targets_containers_agent_server "github.com/capsize-dev/capsize/targets/containers/agent/server"
 	targets_containers_containerstest "github.com/capsize-dev/capsize/targets/containers/containerstest"
 	targets_containers_engine "github.com/capsize-dev/capsize/targets/containers/engine"
 	targets_containers_images "github.com/capsize-dev/capsize/targets/containers/images"
 	targets_etcd "github.com/capsize-dev/capsize/targets/etcd"
 	targets_local "github.com/capsize-dev/capsize/targets/local"
 	targets_lww "github.com/capsize-dev/capsize/targets/lww"
+	targets_mariadb "github.com/capsize-dev/capsize/targets/mariadb"
+	targets_native "github.com/capsize-dev/capsize/targets/native"
+	targets_native_disk "github.com/capsize-dev/capsize/targets/native/disk"
+	targets_native_hub "github.com/capsize-dev/capsize/targets/native/hub"
+	targets_native_nativetest "github.com/capsize-dev/capsize/targets/native/nativetest"
 	targets_nats "github.com/capsize-dev/capsize/targets/nats"
+	targets_nodes "github.com/capsize-dev/capsize/targets/nodes"
+	targets_nodes_router "github.com/capsize-dev/capsize/targets/nodes/router"
+	targets_postgres "github.com/capsize-dev/capsize/targets/postgres"
+	targets_program "github.com/capsize-dev/capsize/targets/program"
+	targets_program_spawner "github.com/capsize-dev/capsize/targets/program/spawner"
+	targets_rabbitmq "github.com/capsize-dev/capsize/targets/rabbitmq"
 	targets_raft "github.com/capsize-dev/capsize/targets/raft"
 	targets_raft_raftcontainers "github.com/capsize-dev/capsize/targets/raft/raftcontainers"
 	targets_redis "github.com/capsize-dev/capsize/targets/redis"
+	targets_sqlclient "github.com/capsize-dev/capsize/targets/sqlclient"
 	targets_virtual "github.com/capsize-dev/capsize/targets/virtual"
 	targets_virtual_quorum "github.com/capsize-dev/capsize/targets/virtual/quorum"
 	targets_zookeeper "github.com/capsize-dev/capsize/targets/zookeeper"
 	workloads "github.com/capsize-dev/capsize/workloads"
 	github_com_moby_moby_client "github.com/moby/moby/client"
 	io "io"
+	io_fs "io/fs"
 	iter "iter"
 	log_slog "log/slog"
 	math_rand_v2 "math/rand/v2"
@@ -46,6 +66,8 @@ import (
 	net_http "net/http"
 	net_netip "net/netip"
 	os "os"
+	os_exec "os/exec"
+	syscall "syscall"
 	testing "testing"
 	time "time"
 )
@@ -65,6 +87,7 @@ func _(v harness_history.Builder) {
 	var _ func(format string, args ...any) = v.Note
 }
 
+var _ func(v any) (list []any, isList bool) = harness_history.Elements
 var _ error = harness_history.ErrEmpty
 var _ harness_history.Type = harness_history.Fail
 
@@ -91,7 +114,10 @@ func _(v harness_history.Format) {
 var _ string = harness_history.FormatEDN
 var _ string = harness_history.FormatElle
 var _ string = harness_history.FormatJSONL
+var _ string = harness_history.FormatLog
+var _ string = harness_history.FormatPorcupine
 var _ func() []harness_history.Format = harness_history.Formats
+var _ func(f string) string = harness_history.Function
 var _ harness_history.StrikeState = harness_history.Healed
 
 func _(v harness_history.History) {
@@ -100,18 +126,34 @@ func _(v harness_history.History) {
 		Strikes: *new([]harness_history.Strike),
 		Lines:   *new(int),
 		Notes:   *new([]string),
+		Unclear: *new(string),
 	}
 	var _ func(first []harness_history.Pair) harness_history.History = v.After
 	var _ func() map[string][]harness_history.Pair = v.ByKey
 	var _ func() time.Duration = v.Duration
+	var _ func(index int) *harness_history.Pair = v.Find
 	var _ func() []string = v.Keys
+	var _ func() string = v.Misread
 }
 
+var _ func(v any) any = harness_history.Identity
 var _ harness_history.Type = harness_history.Info
 var _ harness_history.StrikeState = harness_history.Injected
 var _ harness_history.Type = harness_history.Invoke
+var _ func(v any) bool = harness_history.IsList
 var _ int = harness_history.MaxDepth
 var _ int = harness_history.MaxLine
+
+func _(v harness_history.MicroOp) {
+	_ = harness_history.MicroOp{
+		F:     *new(string),
+		Key:   *new(any),
+		Value: *new(any),
+	}
+	var _ func() bool = v.Reads
+}
+
+var _ func(v any) (op harness_history.MicroOp, ok bool) = harness_history.MicroOpOf
 var _ func(w io.Writer) *harness_history.FaultRecorder = harness_history.NewFaultRecorder
 var _ func(w io.Writer, start time.Time) *harness_history.Recorder = harness_history.NewRecorder
 var _ func(v any) (any, error) = harness_history.Normalize
@@ -133,7 +175,9 @@ func _(v harness_history.Op) {
 		Final:           *new(bool),
 		Hung:            *new(bool),
 		ConditionFailed: *new(bool),
+		Aborted:         *new(bool),
 	}
+	var _ func() bool = v.Answered
 }
 func _(v harness_history.Pair) {
 	_ = harness_history.Pair{
@@ -146,6 +190,7 @@ func _(v harness_history.Pair) {
 		Final:           *new(bool),
 		Hung:            *new(bool),
 		ConditionFailed: *new(bool),
+		Aborted:         *new(bool),
 		F:               *new(string),
 		Key:             *new(string),
 		Node:            *new(string),
@@ -155,7 +200,10 @@ func _(v harness_history.Pair) {
 		Due:             *new(time.Duration),
 		Revision:        *new(int64),
 	}
+	var _ func() bool = v.Answered
 	var _ func() time.Duration = v.Latency
+	var _ func() (list []any, isList bool) = v.MicroOps
+	var _ func() bool = v.OnlyReads
 	var _ func(q harness_history.Pair) bool = v.Precedes
 	var _ func() bool = v.Returned
 }
@@ -184,11 +232,13 @@ func _(v harness_history.ReadOptions) {
 	_ = harness_history.ReadOptions{
 		Format:      *new(string),
 		Independent: *new(bool),
+		Literal:     *new(bool),
 	}
 }
 
 var _ func(text []byte, name string) ([]harness_history.Strike, error) = harness_history.ReadStrikes
 var _ func(path string) ([]harness_history.Strike, error) = harness_history.ReadStrikesFile
+var _ func(r io.Reader, name string) ([]byte, error) = harness_history.ReadText
 
 func _(v harness_history.Recorder) {
 	_ = harness_history.Recorder{}
@@ -197,6 +247,7 @@ func _(v harness_history.Recorder) {
 	var _ func() error = v.Err
 	var _ func() <-chan struct{} = v.Failed
 	var _ func(op harness_history.Op) (index int, at time.Duration) = v.Invoke
+	var _ func() int = v.Lines
 }
 
 var _ harness_history.StrikeState = harness_history.Skipped
@@ -209,10 +260,13 @@ func _(v harness_history.Strike) {
 		PlannedAt:  *new(time.Duration),
 		When:       *new(string),
 		PlannedFor: *new(time.Duration),
+		Until:      *new(string),
 		Seed:       *new(uint64),
+		Optional:   *new(bool),
 		State:      *new(harness_history.StrikeState),
 		Nodes:      *new([]string),
 		Sides:      *new([][]string),
+		OneWay:     *new([][2]string),
 		Detail:     *new(string),
 		Start:      *new(time.Duration),
 		Began:      *new(time.Duration),
@@ -223,12 +277,17 @@ func _(v harness_history.Strike) {
 		Evidence:   *new(string),
 		Error:      *new(string),
 	}
+	var _ func() bool = v.CutShort
 	var _ func(from time.Duration, to time.Duration) bool = v.Overlaps
 	var _ func() bool = v.Struck
 }
 func _(v harness_history.StrikeState) {
 	var _ func(text []byte) error = v.UnmarshalText
 }
+
+var _ func(r io.Reader) io.Reader = harness_history.Text
+var _ func(v any) (first any, second any, ok bool) = harness_history.Two
+
 func _(v harness_history.Type) {
 	var _ func() ([]byte, error) = v.MarshalText
 	var _ func() string = v.String
@@ -278,12 +337,17 @@ func _(v harness.About) {
 		Summary:     *new(string),
 		Promises:    *new([]harness.Guarantee),
 		Source:      *new(string),
+		Client:      *new(harness.Client),
+		Command:     *new(string),
 		Bug:         *new(string),
 		Runtimes:    *new([]string),
+		Settings:    *new([]harness.Setting),
 		Recommended: *new(harness.Recommendation),
+		Failover:    *new(time.Duration),
 	}
 }
 
+var _ func(t harness.Target) harness.About = harness.AboutOf
 var _ harness.Validity = harness.Allowed
 
 func _(v harness.Anomaly) {
@@ -299,6 +363,7 @@ func _(v harness.Anomaly) {
 		AtLeast:     *new(bool),
 		Of:          *new(int),
 		Wrong:       *new([]int),
+		Proofs:      *new([]harness.Proof),
 		Staleness:   *new(time.Duration),
 		Summary:     *new(string),
 	}
@@ -315,6 +380,7 @@ func _(v harness.Ask) {
 	}
 }
 
+var _ func(t time.Duration) string = harness.At
 var _ func(n int, do func(i int) error) error = harness.AtOnce
 
 func _(v harness.Budget) {
@@ -334,6 +400,7 @@ func _(v harness.Call) {
 	}
 }
 
+var _ func(g harness.Guarantee) string = harness.CannotCheck
 var _ harness.Guarantee = harness.Causal
 
 func _(v harness.Check) {
@@ -352,6 +419,21 @@ func _(v harness.Check) {
 }
 
 var _ func(g harness.Guarantee) error = harness.CheckGuarantee
+
+func _(v harness.CheckOptions) {
+	_ = harness.CheckOptions{
+		Budget:      *new(harness.Budget),
+		Progress:    *new(func(done int, total int)),
+		Found:       *new(func()),
+		VerdictOnly: *new(bool),
+		Engine:      *new(string),
+		EveryKey:    *new(bool),
+		Overdraft:   *new(bool),
+	}
+	var _ func(ctx context.Context) context.Context = v.With
+}
+
+var _ func(ctx context.Context) harness.CheckOptions = harness.CheckOptionsOf
 
 func _(v harness.Checker) {
 	var _ harness.Checker = *new(interface {
@@ -380,6 +462,22 @@ func _(v harness.ClientNetwork) {
 	var _ func(ctx context.Context, nodes []string) error = v.CutClients
 	var _ func(ctx context.Context, nodes []string) error = v.MendClients
 }
+func _(v harness.ClockShift) {
+	_ = harness.ClockShift{
+		Offset: *new(time.Duration),
+		Drift:  *new(float64),
+	}
+}
+func _(v harness.ClockShifter) {
+	var _ harness.ClockShifter = *new(interface {
+		CanShiftClock() error
+		ClockError(ctx context.Context) (ahead time.Duration, within time.Duration, err error)
+		ShiftClock(ctx context.Context, by harness.ClockShift) error
+	})
+	var _ func() error = v.CanShiftClock
+	var _ func(ctx context.Context) (ahead time.Duration, within time.Duration, err error) = v.ClockError
+	var _ func(ctx context.Context, by harness.ClockShift) error = v.ShiftClock
+}
 func _(v harness.Cluster) {
 	var _ harness.Cluster = *new(interface {
 		Nodes() []harness.Node
@@ -390,6 +488,8 @@ func _(v harness.Cluster) {
 }
 
 var _ string = harness.ContainerRuntime
+var _ func(c harness.Checker) harness.Checker = harness.Convergence
+var _ harness.Guarantee = harness.Converges
 var _ func(n int, word string) string = harness.Counted
 
 func _(v harness.CoverageRule) {
@@ -410,6 +510,9 @@ func _(v harness.Describer) {
 	var _ harness.Describer = *new(interface{ About() harness.About })
 	var _ func() harness.About = v.About
 }
+
+var _ func(word string, names []string) string = harness.DidYouMean
+
 func _(v harness.DiskFiller) {
 	var _ harness.DiskFiller = *new(interface {
 		DiskSpace(ctx context.Context) (free int64, err error)
@@ -420,6 +523,26 @@ func _(v harness.DiskFiller) {
 	var _ func(ctx context.Context) error = v.FillDisk
 	var _ func(ctx context.Context) error = v.FreeDisk
 }
+func _(v harness.DiskForgetter) {
+	var _ harness.DiskForgetter = *new(interface {
+		CanForget() error
+		Forget(ctx context.Context) (bytes int64, err error)
+	})
+	var _ func() error = v.CanForget
+	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
+}
+func _(v harness.DiskHanger) {
+	var _ harness.DiskHanger = *new(interface {
+		CanHangDisk() error
+		HangDisk(ctx context.Context) error
+		HeldWrites(ctx context.Context) (int64, error)
+		ReviveDisk(ctx context.Context) error
+	})
+	var _ func() error = v.CanHangDisk
+	var _ func(ctx context.Context) error = v.HangDisk
+	var _ func(ctx context.Context) (int64, error) = v.HeldWrites
+	var _ func(ctx context.Context) error = v.ReviveDisk
+}
 func _(v harness.DiskWiper) {
 	var _ harness.DiskWiper = *new(interface {
 		CanWipe() error
@@ -429,39 +552,59 @@ func _(v harness.DiskWiper) {
 	var _ func(ctx context.Context) error = v.Wipe
 }
 
+var _ string = harness.Divergence
+
+func _(v harness.Divisible) {
+	var _ harness.Divisible = *new(interface {
+		Process(name string) (harness.Node, error)
+	})
+	var _ func(name string) (harness.Node, error) = v.Process
+}
+
+var _ func(rng *math_rand_v2.Rand, settings []harness.Setting, all bool) harness.Tuning = harness.DrawTuning
+var _ string = harness.Duplicate
 var _ harness.Guarantee = harness.Durable
 
 func _(v harness.Env) {
 	_ = harness.Env{
-		Nodes:     *new(int),
-		Run:       *new(string),
-		NodeDir:   *new(func(node string) (string, error)),
-		Log:       *new(*log_slog.Logger),
-		Seed:      *new(uint64),
-		Runtime:   *new(string),
-		Image:     *new(string),
-		DiskLimit: *new(int64),
-		Progress:  *new(func(string)),
-		Event:     *new(func(harness.Event)),
-		Lost:      *new(func(error)),
+		Nodes:       *new(int),
+		Run:         *new(string),
+		NodeDir:     *new(func(node string) (string, error)),
+		Log:         *new(*log_slog.Logger),
+		Seed:        *new(uint64),
+		Runtime:     *new(string),
+		Image:       *new(string),
+		Tuning:      *new(harness.Tuning),
+		Variables:   *new([]string),
+		DiskLimit:   *new(int64),
+		DisksForget: *new(bool),
+		ClocksShift: *new(bool),
+		Progress:    *new(func(string)),
+		Event:       *new(func(harness.Event)),
+		Lost:        *new(func(error)),
 	}
 }
 
+var _ func(variables []string) ([]string, error) = harness.Environ
+var _ error = harness.ErrAborted
 var _ error = harness.ErrConditionFailed
 var _ error = harness.ErrNoCandidate
 var _ error = harness.ErrNotApplied
+var _ error = harness.ErrOtherResults
 var _ error = harness.ErrRefused
 var _ harness.Validity = harness.Error
 
 func _(v harness.Event) {
 	_ = harness.Event{
-		At:   *new(time.Duration),
-		Kind: *new(harness.EventKind),
-		Node: *new(string),
-		Term: *new(uint64),
-		Text: *new(string),
-		Log:  *new(string),
-		For:  *new(time.Duration),
+		At:    *new(time.Duration),
+		Kind:  *new(harness.EventKind),
+		Node:  *new(string),
+		Term:  *new(uint64),
+		Text:  *new(string),
+		Log:   *new(string),
+		For:   *new(time.Duration),
+		Index: *new(uint64),
+		Hash:  *new(string),
 	}
 }
 func _(v harness.EventKind) {
@@ -475,6 +618,8 @@ func _(v harness.Evidence) {
 }
 
 var _ func(log string) string = harness.Excerpt
+var _ harness.Guarantee = harness.Exclusive
+var _ harness.Guarantee = harness.Expires
 
 func _(v harness.Fault) {
 	var _ harness.Fault = *new(interface {
@@ -495,6 +640,7 @@ func _(v harness.FaultResult) {
 		State:          *new(string),
 		Nodes:          *new([]string),
 		Sides:          *new([][]string),
+		OneWay:         *new([][2]string),
 		StartMS:        *new(float64),
 		EndMS:          *new(*float64),
 		TookEffect:     *new(bool),
@@ -505,8 +651,17 @@ func _(v harness.FaultResult) {
 		NoAnswerReads:  *new(harness.Sides),
 		NoAnswerWrites: *new(harness.Sides),
 		WrongAnswer:    *new(harness.Sides),
+		WrongReads:     *new(harness.Sides),
+		WrongWrites:    *new(harness.Sides),
+		OthersWriteMS:  *new(*float64),
 		Recovery:       *new(harness.Recovery),
 	}
+}
+
+var _ harness.Guarantee = harness.Fencing
+
+func _[T any]() {
+	var _ func(kind string, name string, all []T, nameOf func(T) string) (found T, err error) = harness.Find[T]
 }
 func _(v harness.Finding) {
 	_ = harness.Finding{
@@ -520,6 +675,7 @@ func _(v harness.Finding) {
 		AtLeast:     *new(bool),
 		Of:          *new(int),
 		Wrong:       *new([]int),
+		Proofs:      *new([]harness.Proof),
 		StaleMS:     *new(float64),
 		Check:       *new(string),
 		Key:         *new(string),
@@ -531,7 +687,11 @@ func _(v harness.Finding) {
 		Log:         *new(string),
 	}
 	var _ func(all []harness.Guarantee) harness.Guarantee = v.Breaks
+	var _ func(p harness.Proof, h harness_history.History, events []harness.Event) harness.Finding = v.WithExample
 }
+
+var _ harness.Planted = harness.Found
+
 func _(v harness.Generator) {
 	var _ harness.Generator = *new(interface {
 		Next(harness.Ask) (harness.Call, bool)
@@ -547,17 +707,24 @@ func _(v harness.Guarantee) {
 }
 
 var _ func() []harness.Guarantee = harness.Guarantees
+var _ func(d time.Duration) string = harness.HowLong
+var _ harness.Planted = harness.Impossible
 
 func _(v harness.Injection) {
 	_ = harness.Injection{
 		Nodes:             *new([]string),
 		Sides:             *new([][]string),
+		OneWay:            *new([][2]string),
 		Detail:            *new(string),
 		MayEnd:            *new(bool),
 		Heal:              *new(func(ctx context.Context) error),
 		Evidence:          *new(func(ctx context.Context) (harness.Evidence, error)),
 		EvidenceAfterHeal: *new(func(ctx context.Context) (harness.Evidence, error)),
 	}
+}
+func _(v harness.Installable) {
+	var _ harness.Installable = *new(interface{ Installed() error })
+	var _ func() error = v.Installed
 }
 
 var _ harness.Validity = harness.Invalid
@@ -589,6 +756,7 @@ func _(v harness.Leaders) {
 	var _ func(ctx context.Context) ([]string, error) = v.Leaders
 }
 
+var _ harness.Guarantee = harness.Leases
 var _ harness.Guarantee = harness.Linearizable
 var _ harness.Guarantee = harness.LinearizableWrites
 
@@ -598,11 +766,15 @@ func _(v harness.Link) {
 		To:   *new(string),
 	}
 }
+
+var _ func(words []string, most int) string = harness.Listed
+
 func _(v harness.Load) {
 	_ = harness.Load{
-		Keys:    *new(int),
-		Nodes:   *new([]string),
-		Workers: *new(int),
+		Keys:      *new(int),
+		Nodes:     *new([]string),
+		Workers:   *new(int),
+		EveryNode: *new(bool),
 	}
 }
 
@@ -614,6 +786,10 @@ func _(v harness.Logs) {
 	})
 	var _ func(ctx context.Context, node string) (io.ReadCloser, error) = v.Logs
 }
+
+var _ string = harness.LostWrite
+var _ int = harness.MaxProofs
+
 func _(v harness.Members) {
 	var _ harness.Members = *new(interface {
 		AddMember(ctx context.Context, node string) error
@@ -624,6 +800,10 @@ func _(v harness.Members) {
 	var _ func(ctx context.Context) ([]string, error) = v.Members
 	var _ func(ctx context.Context, node string) error = v.RemoveMember
 }
+
+var _ harness.Planted = harness.Missed
+var _ string = harness.MissedWrite
+
 func _(v harness.Moment) {
 	_ = harness.Moment{
 		After: *new(time.Duration),
@@ -634,6 +814,7 @@ func _(v harness.Moment) {
 }
 
 var _ harness.Guarantee = harness.MonotonicReads
+var _ string = harness.NativeRuntime
 var _ func(word string, among []string) string = harness.Nearest
 
 func _(v harness.Needs) {
@@ -665,6 +846,7 @@ func _(v harness.Network) {
 	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 }
 
+var _ func(ctx context.Context) string = harness.NextLeader
 var _ harness.Answer = harness.NoAnswer
 var _ func(what string, word string, known []string) error = harness.NoSuch
 
@@ -677,10 +859,12 @@ func _(v harness.Node) {
 	var _ func() string = v.Name
 }
 
+var _ harness.EventKind = harness.NodeApplied
 var _ harness.EventKind = harness.NodeCrashed
 var _ harness.EventKind = harness.NodeKilled
 var _ harness.EventKind = harness.NodeLeads
 var _ harness.EventKind = harness.NodeLogged
+var _ harness.EventKind = harness.NodeRemoved
 var _ harness.EventKind = harness.NodeStarted
 
 func _(v harness.NodeStatus) {
@@ -693,8 +877,12 @@ func _(v harness.NodeStatus) {
 }
 
 var _ harness.EventKind = harness.NodeStopped
+var _ func(err error) error = harness.NotApplied
+var _ harness.Planted = harness.NotPlanted
 var _ harness.Guarantee = harness.Nothing
 var _ harness.EventKind = harness.Noticed
+var _ func(n int) string = harness.Number
+var _ harness.Guarantee = harness.OneLeader
 
 func _(v harness.OpCounts) {
 	_ = harness.OpCounts{
@@ -702,9 +890,11 @@ func _(v harness.OpCounts) {
 		OK:              *new(int),
 		Fail:            *new(int),
 		ConditionFailed: *new(int),
+		Aborted:         *new(int),
 		Info:            *new(int),
 		Hung:            *new(int),
 	}
+	var _ func() string = v.AbortedText
 }
 func _(v harness.OpResult) {
 	_ = harness.OpResult{
@@ -726,8 +916,10 @@ func _(v harness.OpResult) {
 
 var _ func(p harness_history.Pair) harness.OpResult = harness.OpResultOf
 var _ func(folder harness_store.Folder) (harness.Recorded, error) = harness.Open
-var _ func(text string) (harness.Moment, error) = harness.ParseMoment
+var _ func(text string) (harness.Trigger, error) = harness.ParseMoment
 var _ func(text string) (_ harness.Needs, _ error) = harness.ParseNeeds
+var _ func(text string) (harness.Trigger, error) = harness.ParseTrigger
+var _ func(text string) (_ harness.Tuning, _ error) = harness.ParseTuning
 var _ harness.RunState = harness.Paused
 
 func _(v harness.Pauser) {
@@ -738,6 +930,9 @@ func _(v harness.Pauser) {
 	var _ func(ctx context.Context) error = v.Pause
 	var _ func(ctx context.Context) error = v.Resume
 }
+
+var _ func(share float64) string = harness.Percent
+
 func _(v harness.Phase) {
 }
 
@@ -749,8 +944,16 @@ var _ harness.Phase = harness.PhaseLoad
 var _ harness.Phase = harness.PhaseReport
 var _ harness.Phase = harness.PhaseStart
 var _ harness.Phase = harness.PhaseStop
+
+func _(v harness.Places) {
+	var _ func(r harness.Results) = v.Add
+	var _ func(runs int) string = v.Text
+}
+
 var _ func(test harness.Test) ([][]harness.Strike, error) = harness.Plan
 
+func _(v harness.Planted) {
+}
 func _(v harness.Power) {
 	_ = harness.Power{
 		Noticed:  *new(map[string]float64),
@@ -759,7 +962,7 @@ func _(v harness.Power) {
 	}
 }
 
-var _ func(ctx context.Context, h harness_history.History, checker harness.Checker, valid bool) harness.Power = harness.PowerOf
+var _ func(ctx context.Context, h harness_history.History, checker harness.Checker, _ bool) harness.Power = harness.PowerOf
 
 func _(v harness.Preparer) {
 	var _ harness.Preparer = *new(interface{ Prepare(*harness.Env) })
@@ -796,6 +999,17 @@ func _(v harness.ProcessState) {
 }
 
 var _ func(ctx context.Context, done int, total int) = harness.Progress
+
+func _(v harness.Proof) {
+	_ = harness.Proof{
+		Wrong:       *new(int),
+		Ops:         *new([]int),
+		Key:         *new(string),
+		Explanation: *new(string),
+	}
+}
+
+var _ harness.EventKind = harness.Reached
 var _ harness.Guarantee = harness.ReadAtomic
 var _ harness.Guarantee = harness.ReadCommitted
 var _ func(folder harness_store.Folder) (harness.Results, error) = harness.ReadResults
@@ -824,6 +1038,7 @@ func _(v harness.Recorded) {
 		History: *new(harness_history.History),
 		Events:  *new([]harness.Event),
 	}
+	var _ func(schedule [][]harness.Strike) bool = v.Foresee
 }
 func _(v harness.Recoverer) {
 	var _ harness.Recoverer = *new(interface {
@@ -851,8 +1066,13 @@ func _(v harness.Refuser) {
 	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 }
 
+var _ string = harness.Reordered
 var _ harness.Guarantee = harness.RepeatableRead
 
+func _(v harness.Replicated) {
+	var _ harness.Replicated = *new(interface{ Convergence() harness.Checker })
+	var _ func() harness.Checker = v.Convergence
+}
 func _(v harness.ResourceLimiter) {
 	var _ harness.ResourceLimiter = *new(interface {
 		CanSqueeze(harness.Squeeze) error
@@ -881,6 +1101,7 @@ func _(v harness.Results) {
 		Verdict:     *new(harness.Validity),
 		Reason:      *new(string),
 		Promises:    *new([]harness.Guarantee),
+		ByDefault:   *new(bool),
 		Require:     *new(harness.Needs),
 		Missed:      *new([]string),
 		Vacuous:     *new(bool),
@@ -900,6 +1121,7 @@ func _(v harness.Results) {
 		Latency:     *new(harness.Latency),
 		Faults:      *new([]harness.FaultResult),
 		Coverage:    *new([]harness.CoverageRule),
+		Reached:     *new([]string),
 		Power:       *new(harness.Power),
 		Nodes:       *new([]string),
 		DurationMS:  *new(float64),
@@ -909,7 +1131,9 @@ func _(v harness.Results) {
 		Recorded:    *new(*harness.Recorded),
 	}
 	var _ func(h harness_history.History, info harness.RunInfo) iter.Seq[harness.Span] = v.ClientTime
+	var _ func() map[string]harness.Validity = v.Met
 	var _ func(folder harness_store.Folder) error = v.Save
+	var _ func() map[int]bool = v.WrongOps
 }
 
 var _ string = harness.ResultsSchema
@@ -929,8 +1153,10 @@ func _(v harness.RunInfo) {
 		Target:      *new(string),
 		Promises:    *new([]harness.Guarantee),
 		Require:     *new(harness.Needs),
+		Command:     *new(string),
 		Bug:         *new(string),
 		Runtime:     *new(string),
+		Env:         *new([]string),
 		Workload:    *new(string),
 		Nemesis:     *new(string),
 		Nodes:       *new([]string),
@@ -940,6 +1166,7 @@ func _(v harness.RunInfo) {
 		TimeLimit:   *new(time.Duration),
 		OpTimeout:   *new(time.Duration),
 		Seed:        *new(uint64),
+		Tuning:      *new(harness.Tuning),
 		Kinds:       *new([]string),
 		LoadEnd:     *new(time.Duration),
 		FinalStart:  *new(time.Duration),
@@ -956,8 +1183,19 @@ func _(v harness.RunState) {
 }
 
 var _ harness.RunState = harness.Running
+var _ harness.Guarantee = harness.SameEntries
 var _ harness.Guarantee = harness.Sequential
 var _ harness.Guarantee = harness.Serializable
+
+func _(v harness.Setting) {
+	_ = harness.Setting{
+		Name:   *new(string),
+		Doc:    *new(string),
+		Values: *new([]string),
+	}
+}
+
+var _ func(target harness.Target) []harness.Setting = harness.SettingsOf
 
 func _(v harness.Shaper) {
 	var _ harness.Shaper = *new(interface {
@@ -987,6 +1225,9 @@ func _(v harness.Sides) {
 	}
 }
 
+var _ func(bytes int64) string = harness.Size
+var _ string = harness.SlowDisks
+var _ string = harness.SlowLinks
 var _ harness.Guarantee = harness.SnapshotIsolation
 
 func _(v harness.Span) {
@@ -997,6 +1238,9 @@ func _(v harness.Span) {
 		Call:   *new(*harness_history.Pair),
 	}
 }
+func _[T any]() {
+	var _ func(all []T, most int) []T = harness.Spread[T]
+}
 func _(v harness.Squeeze) {
 	_ = harness.Squeeze{
 		CPUs:   *new(float64),
@@ -1004,6 +1248,7 @@ func _(v harness.Squeeze) {
 	}
 }
 
+var _ string = harness.StaleRead
 var _ harness.EventKind = harness.Stalled
 
 func _(v harness.Status) {
@@ -1021,6 +1266,7 @@ func _(v harness.Status) {
 		Faults:      *new([]harness_history.Strike),
 		Checked:     *new(int),
 		ToCheck:     *new(int),
+		Found:       *new(bool),
 	}
 }
 
@@ -1037,11 +1283,15 @@ var _ harness.Guarantee = harness.StrictSerializable
 
 func _(v harness.Strike) {
 	_ = harness.Strike{
-		At:    *new(time.Duration),
-		When:  *new(harness.Moment),
-		For:   *new(time.Duration),
-		Fault: *new(harness.Fault),
-		Seed:  *new(uint64),
+		At:       *new(time.Duration),
+		When:     *new(harness.Trigger),
+		Due:      *new(time.Duration),
+		Next:     *new(int),
+		Until:    *new(harness.Trigger),
+		For:      *new(time.Duration),
+		Fault:    *new(harness.Fault),
+		Seed:     *new(uint64),
+		Optional: *new(bool),
 	}
 }
 func _(v harness.Target) {
@@ -1052,6 +1302,9 @@ func _(v harness.Target) {
 	var _ func() string = v.Name
 	var _ func(ctx context.Context, env harness.Env) (harness.Cluster, error) = v.Start
 }
+
+var _ func(ctx context.Context) = harness.TellFound
+
 func _(v harness.Test) {
 	_ = harness.Test{
 		Target:       *new(harness.Target),
@@ -1071,6 +1324,8 @@ func _(v harness.Test) {
 		Budget:       *new(harness.Budget),
 		Runtime:      *new(string),
 		Image:        *new(string),
+		Tuning:       *new(harness.Tuning),
+		Env:          *new([]string),
 		Out:          *new(string),
 		Argv:         *new([]string),
 		Repro:        *new(string),
@@ -1078,6 +1333,7 @@ func _(v harness.Test) {
 		Now:          *new(func() time.Time),
 		Log:          *new(*log_slog.Logger),
 		Watch:        *new(func(harness.Status)),
+		Preview:      *new(bool),
 	}
 }
 func _(v harness.Traffic) {
@@ -1089,8 +1345,21 @@ func _(v harness.Traffic) {
 		Lost:    *new(int64),
 	}
 }
+func _(v harness.Trigger) {
+	_ = harness.Trigger{
+		After: *new(time.Duration),
+		Who:   *new(string),
+		What:  *new(string),
+	}
+	var _ func() string = v.String
+}
+func _(v harness.Tuning) {
+	var _ func() string = v.String
+	var _ func(name string) (time.Duration, error) = v.Time
+}
 
 var _ harness.Validity = harness.Unknown
+var _ harness.Planted = harness.Unseen
 var _ harness.Validity = harness.Valid
 
 func _(v harness.Validity) {
@@ -1108,7 +1377,9 @@ func _(v harness.Verdict) {
 		Anomalies: *new([]harness.Anomaly),
 		Weaker:    *new(map[harness.Guarantee]harness.Validity),
 		Stats:     *new(map[string]any),
+		Plant:     *new(func(op int) []harness.Violation),
 	}
+	var _ func(ctx context.Context, h harness_history.History) harness.Power = v.Power
 }
 
 var _ func(ctx context.Context) bool = harness.VerdictOnly
@@ -1119,8 +1390,17 @@ func _(v harness.Versioned) {
 }
 
 var _ func(ctx context.Context) map[string]int = harness.Victims
+
+func _(v harness.Violation) {
+	_ = harness.Violation{
+		Kind: *new(string),
+		Try:  *new(func() harness.Planted),
+	}
+}
+
 var _ string = harness.VirtualRuntime
 var _ func(ctx context.Context, d time.Duration) bool = harness.Wait
+var _ harness.EventKind = harness.WaitsByClock
 var _ func(ctx context.Context, budget harness.Budget) context.Context = harness.WithBudget
 var _ func(ctx context.Context, progress func(done int, total int)) context.Context = harness.WithProgress
 var _ func(ctx context.Context) context.Context = harness.WithVerdictOnly
@@ -1139,6 +1419,7 @@ func _(v harness.Workload) {
 	var _ func(g harness.Guarantee) bool = v.Checks
 }
 
+var _ func(n int) bool = harness.WorthProving
 var _ harness.Answer = harness.WrongAnswer
 var _ func(models []checkers.Model, name string) (checkers.Model, error) = checkers.ByName
 var _ func(models []checkers.Model, h harness_history.History) (m checkers.Model, why string, err error) = checkers.Guess
@@ -1148,6 +1429,7 @@ func _(v checkers.Model) {
 		Name:      *new(string),
 		Doc:       *new(string),
 		Functions: *new([]string),
+		Common:    *new(bool),
 		Accepts:   *new(func(harness_history.History) error),
 		Checker:   *new(func(harness.Budget) harness.Checker),
 	}
@@ -1163,6 +1445,38 @@ func _(v checkers.Term) {
 }
 
 var _ func(h harness_history.History, value any) (harness_history.History, error) = checkers.WithInitial
+
+func _(v checkers_convergence.Act) {
+}
+
+var _ checkers_convergence.Act = checkers_convergence.Add
+var _ checkers_convergence.Act = checkers_convergence.Change
+var _ func(steps checkers_convergence.Steps) harness.Checker = checkers_convergence.Checker
+var _ checkers_convergence.Act = checkers_convergence.Increase
+var _ checkers_convergence.Act = checkers_convergence.List
+var _ checkers_convergence.Act = checkers_convergence.Look
+var _ checkers_convergence.Act = checkers_convergence.Members
+
+func _(v checkers_convergence.Present) {
+	_ = checkers_convergence.Present{}
+}
+
+var _ checkers_convergence.Act = checkers_convergence.Read
+var _ checkers_convergence.Act = checkers_convergence.Remove
+
+func _(v checkers_convergence.Step) {
+	_ = checkers_convergence.Step{
+		Key:   *new(string),
+		Act:   *new(checkers_convergence.Act),
+		Value: *new(any),
+	}
+}
+func _(v checkers_convergence.Steps) {
+}
+
+var _ checkers_convergence.Act = checkers_convergence.Sum
+var _ func() []checkers.Term = checkers_convergence.Vocabulary
+var _ checkers_convergence.Act = checkers_convergence.Write
 var _ func(rules checkers_isolation.BankRules) harness.Checker = checkers_isolation.Bank
 
 func _(v checkers_isolation.BankRules) {
@@ -1174,6 +1488,7 @@ func _(v checkers_isolation.BankRules) {
 
 var _ func() harness.Checker = checkers_isolation.ListAppend
 var _ func() []checkers.Model = checkers_isolation.Models
+var _ string = checkers_isolation.NegativeBalance
 var _ func() harness.Checker = checkers_isolation.RWRegister
 var _ func() []checkers.Term = checkers_isolation.Vocabulary
 
@@ -1195,6 +1510,14 @@ var _ func(ops []checkers_linear.Op) []int32 = checkers_linear.ByReturn
 var _ checkers_linear.Kind = checkers_linear.CAS
 var _ checkers_linear.Kind = checkers_linear.CASMismatch
 var _ string = checkers_linear.Circular
+var _ func(o *checkers_linear.Object) checkers_linear.Model = checkers_linear.CounterModel
+
+func _(v checkers_linear.Counters) {
+	_ = checkers_linear.Counters{}
+	var _ func(o *checkers_linear.Object) checkers_linear.Result = v.Decide
+	var _ func() checkers_linear.Model = v.Model
+}
+
 var _ string = checkers_linear.Crossed
 var _ checkers_linear.Kind = checkers_linear.Dequeue
 var _ checkers_linear.Kind = checkers_linear.Enqueue
@@ -1204,6 +1527,7 @@ var _ error = checkers_linear.ErrUnfit
 var _ string = checkers_linear.Forked
 var _ string = checkers_linear.Future
 var _ checkers_linear.Answer = checkers_linear.Illegal
+var _ checkers_linear.Kind = checkers_linear.Increase
 
 func _(v checkers_linear.Kind) {
 	var _ func() bool = v.Observes
@@ -1232,6 +1556,7 @@ func _(v checkers_linear.Model) {
 
 var _ int = checkers_linear.Never
 var _ func(fifo bool) *checkers_linear.Queues = checkers_linear.NewQueues
+var _ string = checkers_linear.NoOrder
 var _ string = checkers_linear.NotEmpty
 
 func _(v checkers_linear.Object) {
@@ -1239,6 +1564,7 @@ func _(v checkers_linear.Object) {
 		Ops:      *new([]checkers_linear.Op),
 		Elements: *new([]int32),
 		Values:   *new(int),
+		Amounts:  *new([]int64),
 	}
 	var _ func(i int) []int32 = v.Seen
 	var _ func() = v.SortElements
@@ -1284,8 +1610,10 @@ func _(v checkers_linear.Result) {
 		Cause:         *new(error),
 		Order:         *new([]int32),
 		Witness:       *new([]int32),
+		Whole:         *new(bool),
 		AsWrites:      *new([]int32),
 		Elements:      *new([]int32),
+		Sums:          *new([]int64),
 		Rule:          *new(string),
 		More:          *new([]checkers_linear.Result),
 		LongestPrefix: *new(int32),
@@ -1300,6 +1628,8 @@ func _(v checkers_linear.Search) {
 var _ string = checkers_linear.Shorter
 var _ string = checkers_linear.Spurious
 var _ string = checkers_linear.Swapped
+var _ string = checkers_linear.TooHigh
+var _ string = checkers_linear.TooLow
 var _ checkers_linear.Answer = checkers_linear.Undecided
 var _ string = checkers_linear.Unwritten
 var _ checkers_linear.Kind = checkers_linear.Update
@@ -1338,6 +1668,7 @@ func _(v checkers_linearizable.Access) {
 var _ checkers_linearizable.Kind = checkers_linearizable.Add
 var _ checkers_linearizable.Kind = checkers_linearizable.Append
 var _ checkers_linearizable.Kind = checkers_linearizable.CAS
+var _ checkers_linearizable.Kind = checkers_linearizable.Contains
 var _ string = checkers_linearizable.CountDown
 
 func _(v checkers_linearizable.Counterexample) {
@@ -1369,6 +1700,7 @@ func _[S comparable](v checkers_linearizable.Datatype[S]) {
 	var _ func(examples ...checkers_linearizable.Operation) error = v.Verify
 }
 
+var _ checkers_linearizable.Kind = checkers_linearizable.Delete
 var _ checkers_linearizable.Kind = checkers_linearizable.Dequeue
 var _ checkers_linearizable.Kind = checkers_linearizable.DequeueAny
 var _ string = checkers_linearizable.Duplicate
@@ -1381,11 +1713,13 @@ var _ string = checkers_linearizable.FalseEmpty
 var _ string = checkers_linearizable.FutureRead
 var _ func(v any) any = checkers_linearizable.Identity
 var _ string = checkers_linearizable.IncompatibleOrders
+var _ checkers_linearizable.Kind = checkers_linearizable.Increase
 
 func _(v checkers_linearizable.Kind) {
 }
 
 var _ func(v any) string = checkers_linearizable.Line
+var _ string = checkers_linearizable.LostDelete
 var _ string = checkers_linearizable.LostIncrement
 var _ string = checkers_linearizable.LostLock
 var _ string = checkers_linearizable.LostUpdate
@@ -1403,6 +1737,7 @@ func _(v checkers_linearizable.Op) {
 		ReadOnly: *new(bool),
 		Refuses:  *new(bool),
 		Kind:     *new(checkers_linearizable.Kind),
+		Answer:   *new(func(recorded any) any),
 	}
 }
 func _(v checkers_linearizable.Operation) {
@@ -1435,6 +1770,8 @@ var _ func(name string, ops []checkers_linearizable.Op, model github_com_anishat
 var _ checkers_linearizable.Kind = checkers_linearizable.Read
 var _ checkers_linearizable.Kind = checkers_linearizable.ReadAll
 var _ checkers_linearizable.Kind = checkers_linearizable.ReadMembers
+var _ checkers_linearizable.Kind = checkers_linearizable.ReadSum
+var _ checkers_linearizable.Kind = checkers_linearizable.Remove
 var _ string = checkers_linearizable.Reordered
 var _ func(a any, b any) bool = checkers_linearizable.Same
 var _ func(v any) string = checkers_linearizable.Spell
@@ -1452,32 +1789,61 @@ var _ func(ctx context.Context) context.Context = checkers_linearizable.WithEver
 var _ func(element func(*checkers_linearizable.Operation) any) func(ops []checkers_linearizable.Operation, gone []bool) []checkers_linearizable.Operation = checkers_linearizable.WithoutElements
 var _ func(access func(*checkers_linearizable.Operation) checkers_linearizable.Access) func(ops []checkers_linearizable.Operation, gone []bool) []checkers_linearizable.Operation = checkers_linearizable.WithoutWrites
 var _ checkers_linearizable.Kind = checkers_linearizable.Write
+var _ string = checkers_lease.Acquire
+var _ func() harness.Checker = checkers_lease.Checker
+var _ func() checkers.Model = checkers_lease.Model
+var _ string = checkers_lease.Release
+var _ string = checkers_lease.StuckLock
+
+func _(v harness_advice.Error) {
+	_ = harness_advice.Error{
+		Err: *new(error),
+		Why: *new(string),
+		Do:  *new(string),
+	}
+	var _ func(why error) harness_advice.Error = v.Because
+	var _ func() string = v.Error
+	var _ func(do string) harness_advice.Error = v.Try
+	var _ func() error = v.Unwrap
+}
+
+var _ func(format string, args ...any) harness_advice.Error = harness_advice.Refuse
 var _ func(path string, runs ...harness_nights.Run) error = harness_nights.Append
 
 func _(v harness_nights.Cell) {
 	_ = harness_nights.Cell{
-		Name: *new(string),
-		Bug:  *new(string),
-		Seed: *new(uint64),
+		Name:    *new(string),
+		Target:  *new(string),
+		Faults:  *new(string),
+		Virtual: *new(bool),
+		Bug:     *new(string),
+		Seed:    *new(uint64),
+		Seldom:  *new(bool),
 	}
 }
 
 var _ func(n int, k int) float64 = harness_nights.Choose
+var _ string = harness_nights.FailOnKnown
 
 func _(v harness_nights.Failure) {
 	_ = harness_nights.Failure{
-		Fingerprint:  *new(harness_nights.Fingerprint),
-		Runs:         *new(int),
-		Of:           *new(int),
-		What:         *new(string),
-		Before:       *new(int),
-		BeforeOf:     *new(int),
-		Since:        *new(string),
-		MoreFrequent: *new(float64),
-		LastGood:     *new(string),
-		Version:      *new(string),
-		Folder:       *new(string),
-		Command:      *new(string),
+		Fingerprint:   *new(harness_nights.Fingerprint),
+		Runs:          *new(int),
+		Of:            *new(int),
+		What:          *new(string),
+		Before:        *new(int),
+		BeforeOf:      *new(int),
+		Since:         *new(string),
+		MoreFrequent:  *new(float64),
+		LastGood:      *new(string),
+		LastGoodNight: *new(string),
+		GoodRuns:      *new(int),
+		Version:       *new(string),
+		Folder:        *new(string),
+		Command:       *new(string),
+		Repro:         *new(string),
+		Shrink:        *new(string),
+		Bisect:        *new(string),
 	}
 	var _ func() string = v.String
 }
@@ -1498,22 +1864,38 @@ var _ func(cells []harness_nights.Cell, history []harness_nights.Run, night stri
 
 func _(v harness_nights.Night) {
 	_ = harness_nights.Night{
-		State:     *new(harness_nights.State),
-		Headline:  *new(string),
-		Exit:      *new(int),
-		Runs:      *new(int),
-		Virtual:   *new(int),
-		NoVerdict: *new(int),
-		Slow:      *new(int),
-		New:       *new([]harness_nights.Failure),
-		Known:     *new([]harness_nights.Failure),
-		Hidden:    *new([]harness_nights.Run),
-		Found:     *new(int),
-		Silent:    *new([]harness_nights.Run),
-		Refused:   *new([]harness_nights.Run),
-		Rows:      *new([]harness_nights.Row),
-		Columns:   *new([]string),
-		Nights:    *new([]string),
+		State:      *new(harness_nights.State),
+		Headline:   *new(string),
+		Exit:       *new(int),
+		Runs:       *new(int),
+		Virtual:    *new(int),
+		NoVerdict:  *new(int),
+		Slow:       *new(int),
+		New:        *new([]harness_nights.Failure),
+		Known:      *new([]harness_nights.Failure),
+		Allowed:    *new([]harness_nights.Failure),
+		Hidden:     *new([]harness_nights.Run),
+		Found:      *new(int),
+		Silent:     *new([]harness_nights.Run),
+		Reasons:    *new([]harness_nights.Reason),
+		NotReached: *new([]harness_nights.Skipped),
+		Late:       *new([]harness_nights.Run),
+		Refused:    *new([]harness_nights.Run),
+		Rows:       *new([]harness_nights.Row),
+		Columns:    *new([]string),
+		Nights:     *new([]string),
+		Outcomes:   *new([][]harness_nights.Outcome),
+	}
+}
+func _(v harness_nights.Outcome) {
+	_ = harness_nights.Outcome{
+		Target:  *new(string),
+		Faults:  *new(string),
+		Verdict: *new(harness.Validity),
+		Anomaly: *new(string),
+		Runs:    *new(int),
+		Command: *new(string),
+		Folders: *new([]string),
 	}
 }
 func _(v harness_nights.Queue) {
@@ -1524,6 +1906,14 @@ func _(v harness_nights.Queue) {
 
 var _ func(path string) ([]harness_nights.Run, error) = harness_nights.Read
 
+func _(v harness_nights.Reason) {
+	_ = harness_nights.Reason{
+		Runs:   *new(int),
+		What:   *new(string),
+		Cells:  *new([]string),
+		Folder: *new(string),
+	}
+}
 func _(v harness_nights.Row) {
 	_ = harness_nights.Row{
 		Target:  *new(string),
@@ -1548,10 +1938,21 @@ func _(v harness_nights.Run) {
 		Version: *new(string),
 		Folder:  *new(string),
 		Command: *new(string),
+		Took:    *new(time.Duration),
+		Runs:    *new(int),
 	}
 	var _ func() bool = v.Failed
 	var _ func() bool = v.Found
 	var _ func() bool = v.NoVerdict
+}
+
+var _ func(history []harness_nights.Run, tonight string) []harness_nights.Run = harness_nights.Shorten
+
+func _(v harness_nights.Skipped) {
+	_ = harness_nights.Skipped{
+		Cell: *new(harness_nights.Cell),
+		Last: *new(string),
+	}
 }
 func _(v harness_nights.State) {
 	_ = harness_nights.State{
@@ -1561,6 +1962,8 @@ func _(v harness_nights.State) {
 		Finished: *new(bool),
 		Shard:    *new(string),
 		Missing:  *new([]string),
+		Plan:     *new([]harness_nights.Cell),
+		FailOn:   *new(string),
 	}
 }
 func _(v harness_nights.Tally) {
@@ -1574,26 +1977,51 @@ func _(v harness_nights.Tally) {
 }
 
 var _ func(path string, runs []harness_nights.Run) error = harness_nights.Write
+var _ func(text string) string = harness_report.Advice
+var _ string = harness_report.AllowCommand
+var _ func(arguments string) string = harness_report.BisectCommand
 var _ func(r harness.Results) string = harness_report.Brief
 
+func _(v harness_report.Calls) {
+	_ = harness_report.Calls{
+		NoAnswer: *new(*float64),
+		Failed:   *new(*float64),
+		Answered: *new(harness.Sides),
+		Wrong:    *new(harness.Sides),
+	}
+}
 func _(v harness_report.Compared) {
 	_ = harness_report.Compared{
-		Target:     *new(string),
-		Summary:    *new(string),
-		Finding:    *new(string),
-		NoAnswer:   *new(*float64),
-		Wrong:      *new(*float64),
-		BadRuns:    *new(int),
-		LostWrites: *new(int),
-		Runs:       *new(int),
-		WriteP50:   *new(float64),
-		Needs:      *new(map[string]bool),
-		Equal:      *new([]string),
-		Errors:     *new([]string),
-		Versions:   *new(map[string]string),
-		Folders:    *new([]string),
+		Target:       *new(string),
+		Summary:      *new(string),
+		Finding:      *new(string),
+		NoAnswer:     *new(*float64),
+		Wrong:        *new(*float64),
+		Reads:        *new(harness_report.Calls),
+		Writes:       *new(harness_report.Calls),
+		Lost:         *new(int),
+		AtLeast:      *new(bool),
+		Acknowledged: *new(int),
+		BadRuns:      *new(int),
+		LostWrites:   *new(int),
+		Runs:         *new(int),
+		Hollow:       *new([]string),
+		WriteP50:     *new(float64),
+		Needs:        *new(map[string]bool),
+		Open:         *new([]string),
+		Equal:        *new([]string),
+		Errors:       *new([]string),
+		Versions:     *new(map[string]string),
+		Folders:      *new([]string),
+		Shown:        *new(string),
+		BrokePromise: *new(bool),
+		CouldBeBad:   *new(float64),
+		Cost:         *new(harness_report.Cost),
 	}
 	var _ func(in harness_report.Input) = v.Add
+	var _ func(in harness_report.Input) = v.AddFlatOut
+	var _ func(in harness_report.Input) = v.AddPowerCut
+	var _ func(in harness_report.Input) = v.AddWrongClock
 }
 func _(v harness_report.Comparison) {
 	_ = harness_report.Comparison{
@@ -1601,16 +2029,34 @@ func _(v harness_report.Comparison) {
 		Command: *new(string),
 		Setting: *new(string),
 		Require: *new(string),
+		For:     *new(string),
+		Answer:  *new(string),
+		Page:    *new(string),
 	}
 	var _ func() = v.Finish
 	var _ func(w io.Writer) error = v.HTML
 	var _ func(w io.Writer) error = v.Markdown
 	var _ func(w io.Writer, options harness_report.TextOptions) error = v.Text
 }
+func _(v harness_report.Cost) {
+	_ = harness_report.Cost{
+		WriteP99:      *new(float64),
+		ReadP99:       *new(float64),
+		OthersWriteMS: *new(*float64),
+		Recovery:      *new(harness.Recovery),
+		LostOverMS:    *new(float64),
+		Aborted:       *new(float64),
+		Rate:          *new(float64),
+		PowerCut:      *new(string),
+		WrongClock:    *new(string),
+	}
+}
 
+var _ string = harness_report.DiskFull
 var _ func(w io.Writer, in harness_report.Input, means func(name string) string, options harness_report.TextOptions) error = harness_report.Explain
 var _ func(r harness.Results) harness_report.Outcome = harness_report.Explained
 var _ func(res harness.Results) (harness_report.Input, error) = harness_report.Gather
+var _ func(n harness_nights.Night, dir string) harness_nights.Night = harness_report.GatherNight
 var _ func(w io.Writer, in harness_report.Input) error = harness_report.HTML
 
 func _(v harness_report.Input) {
@@ -1618,6 +2064,7 @@ func _(v harness_report.Input) {
 		Info:    *new(harness.RunInfo),
 		Results: *new(harness.Results),
 		History: *new(harness_history.History),
+		Events:  *new([]harness.Event),
 		Logs:    *new(map[string][]byte),
 		Folder:  *new(string),
 	}
@@ -1642,7 +2089,32 @@ func _(v harness_report.Outcome) {
 
 var _ func(r harness.Results) harness_report.Outcome = harness_report.OutcomeOf
 var _ func(text string) string = harness_report.Printable
+var _ func() string = harness_report.Program
+var _ func(word string) string = harness_report.Quoted
 var _ string = harness_report.ReproCommand
+
+func _(v harness_report.Run) {
+	_ = harness_report.Run{
+		Seed:    *new(uint64),
+		Results: *new(harness.Results),
+		Exit:    *new(int),
+		Err:     *new(error),
+	}
+}
+func _(v harness_report.Runs) {
+	_ = harness_report.Runs{
+		Target:  *new(string),
+		Wanted:  *new(int),
+		Virtual: *new(bool),
+	}
+	var _ func(run harness_report.Run) (needless harness_report.Run) = v.Add
+	var _ func() bool = v.Bad
+	var _ func(exit int) (n int) = v.Count
+	var _ func() []harness_report.Run = v.Kept
+	var _ func() string = v.String
+	var _ func() harness.Results = v.Together
+}
+
 var _ func(r harness.Results) string = harness_report.Short
 var _ func(w io.Writer, in harness_report.Input, options harness_report.TextOptions) error = harness_report.Text
 
@@ -1653,9 +2125,12 @@ func _(v harness_report.TextOptions) {
 		Full:    *new(bool),
 		Program: *new(string),
 		Page:    *new(string),
+		Runs:    *new(string),
 	}
 }
 
+var _ func(exits []int) int = harness_report.WorstExit
+var _ func(results harness.Results) error = harness_report.Write
 var _ func(dir string, in harness_report.Input) error = harness_report.WriteFiles
 var _ func() string = harness_virtualtime.BuildID
 
@@ -1671,10 +2146,12 @@ var _ func() bool = harness_virtualtime.IsChild
 var _ func(t *testing.T, test harness.Test) = harness_virtualtime.Record
 var _ func(args ...string) error = harness_virtualtime.Repeatable
 var _ func(ctx context.Context, test harness.Test, child harness_virtualtime.Child) (harness.Results, error) = harness_virtualtime.Run
+var _ func(name string, program func()) = harness_virtualtime.RunNode
 var _ func() []nemesis.Kind = nemesis.All
 var _ nemesis.Targets = nemesis.AllNodes
 var _ nemesis.Shape = nemesis.Bridge
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Clients
+var _ func(targets nemesis.Targets, by harness.ClockShift) harness.Fault = nemesis.Clock
 var _ time.Duration = nemesis.DefaultInterval
 var _ time.Duration = nemesis.DefaultOn
 var _ int = nemesis.DiskLimit
@@ -1684,6 +2161,7 @@ var _ func(targets nemesis.Targets) harness.Fault = nemesis.Fill
 var _ func(targets nemesis.Targets, period time.Duration) harness.Fault = nemesis.Flap
 var _ time.Duration = nemesis.FlapPeriod
 var _ func(groups ...[]string) nemesis.Shape = nemesis.Groups
+var _ func(targets nemesis.Targets) harness.Fault = nemesis.Hang
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Kill
 
 func _(v nemesis.Kind) {
@@ -1696,16 +2174,19 @@ func _(v nemesis.Kind) {
 }
 
 var _ string = nemesis.Leader
+var _ string = nemesis.LeaderOrOne
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Leave
 
 func _(v nemesis.Line) {
 	_ = nemesis.Line{
-		At:    *new(time.Duration),
-		When:  *new(string),
-		For:   *new(time.Duration),
-		Fault: *new(string),
-		Lane:  *new(int),
-		Seed:  *new(uint64),
+		At:       *new(time.Duration),
+		When:     *new(string),
+		For:      *new(time.Duration),
+		Until:    *new(string),
+		Fault:    *new(string),
+		Lane:     *new(int),
+		Seed:     *new(uint64),
+		Optional: *new(bool),
 	}
 }
 
@@ -1715,6 +2196,7 @@ var _ nemesis.Shape = nemesis.MajoritiesRing
 var _ string = nemesis.Majority
 var _ string = nemesis.Minority
 var _ nemesis.Shape = nemesis.Mixed
+var _ func(fault harness.Fault, process string) harness.Fault = nemesis.OnProcess
 var _ string = nemesis.One
 var _ nemesis.Shape = nemesis.OneWay
 var _ func(nodes ...string) nemesis.Targets = nemesis.Only
@@ -1737,6 +2219,7 @@ func _(v nemesis.Rotation) {
 }
 
 var _ func(kinds []nemesis.Kind, lines []nemesis.Line) ([][]harness.Strike, error) = nemesis.ScheduleOf
+var _ func(test harness.Test) harness.Test = nemesis.Search
 
 func _(v nemesis.Shape) {
 }
@@ -1745,7 +2228,10 @@ var _ func(targets nemesis.Targets, delay time.Duration) harness.Fault = nemesis
 var _ time.Duration = nemesis.SlowDelay
 var _ func(targets nemesis.Targets, left harness.Squeeze) harness.Fault = nemesis.Squeeze
 var _ float64 = nemesis.SqueezeCPUs
+var _ func(targets nemesis.Targets) harness.Fault = nemesis.Stagger
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Stop
+var _ func() []harness.Nemesis = nemesis.Swarm
+var _ string = nemesis.SwarmName
 var _ func() harness.Fault = nemesis.Swizzle
 
 func _(v nemesis.Targets) {
@@ -1753,26 +2239,385 @@ func _(v nemesis.Targets) {
 
 var _ func(targets nemesis.Targets, bytesPerSecond int64) harness.Fault = nemesis.Throttle
 var _ int = nemesis.ThrottleRate
+var _ func(targets nemesis.Targets) harness.Fault = nemesis.Unplug
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Wipe
 var _ func(w io.Writer, schedule [][]harness.Strike) error = nemesis.WriteSchedule
 
+func _(v harness_plans.Command) {
+	var _ func() string = v.Name
+	var _ func() string = v.String
+}
+
+var _ string = harness_plans.DefaultFile
+var _ string = harness_plans.DefaultTarget
+var _ func(word string) bool = harness_plans.IsFile
+var _ func() (one []string, many []string) = harness_plans.Keys
+var _ int = harness_plans.OtherSeeds
+var _ func(text []byte, name string) (p harness_plans.Plan, err error) = harness_plans.Parse
+var _ func(line string) (harness_plans.Command, error) = harness_plans.ParseCommand
+
+func _(v harness_plans.Parts) {
+	_ = harness_plans.Parts{
+		Targets:   *new([]harness.Target),
+		Workloads: *new([]harness.Workload),
+		Faults:    *new([]nemesis.Kind),
+		Program:   *new(func(harness_plans.Plan) (harness.Target, error)),
+		Flags:     *new(bool),
+	}
+	var _ func(g harness.Guarantee) []string = v.Checking
+	var _ func(all []*harness_plans.Plan) error = v.OneWay
+	var _ func(paths []string) ([]harness_plans.Repeated, error) = v.ReadMany
+	var _ func(p harness_plans.Plan, res harness.Results) error = v.Record
+	var _ func(p harness_plans.Plan) (test harness.Test, complete harness_plans.Plan, usual harness_plans.Plan, err error) = v.Resolve
+	var _ func(given harness_plans.Plan, complete harness_plans.Plan) func(seed uint64) harness_plans.Plan = v.Seeds
+	var _ func(target harness.Target) []string = v.ServedBy
+	var _ func(test harness.Test) error = v.Serves
+	var _ func(name string) (harness.Target, error) = v.Target
+	var _ func(p harness_plans.Plan) (harness.Target, error) = v.TargetOf
+	var _ func(name string) (harness.Workload, error) = v.Workload
+}
+func _(v harness_plans.Plan) {
+	_ = harness_plans.Plan{
+		Target:        *new(string),
+		Run:           *new(harness_plans.Command),
+		Empty:         *new(string),
+		Formed:        *new(string),
+		Speaks:        *new(string),
+		Client:        *new(harness_plans.Command),
+		Port:          *new(int),
+		Login:         *new(string),
+		Promises:      *new(string),
+		Show:          *new([]string),
+		Workload:      *new(string),
+		Nemesis:       *new(string),
+		Nodes:         *new(int),
+		Concurrency:   *new(string),
+		Rate:          *new(float64),
+		Keys:          *new(int),
+		TimeLimit:     *new(time.Duration),
+		OpTimeout:     *new(time.Duration),
+		Interval:      *new(time.Duration),
+		FaultDuration: *new(time.Duration),
+		Seed:          *new(*uint64),
+		FailFast:      *new(bool),
+		Require:       *new(string),
+		Runtime:       *new(string),
+		Image:         *new(string),
+		Env:           *new([]string),
+		Tuning:        *new(string),
+		StartTimeout:  *new(time.Duration),
+		Schedule:      *new([]nemesis.Line),
+		Expect:        *new(string),
+		Program:       *new(string),
+		ScheduleFile:  *new(string),
+		File:          *new(string),
+		Given:         *new(map[string]bool),
+	}
+	var _ func(res harness.Results) []harness_plans.Smaller = v.Boldest
+	var _ func() int = v.Clients
+	var _ func() (lines []string) = v.Commands
+	var _ func() bool = v.IsProgram
+	var _ func() bool = v.IsSwarm
+	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
+	var _ func(folder harness_store.Folder, comment string) error = v.Save
+	var _ func() harness_plans.Plan = v.Server
+	var _ func() string = v.Size
+	var _ func() []harness_plans.Smaller = v.Smaller
+	var _ func() []byte = v.Text
+	var _ func(q harness_plans.Plan) harness_plans.Plan = v.Under
+}
+
+var _ func(path string) (harness_plans.Plan, error) = harness_plans.Read
+
+func _(v harness_plans.Repeated) {
+	_ = harness_plans.Repeated{
+		Plan:   *new(harness_plans.Plan),
+		Seldom: *new(bool),
+		Added:  *new(bool),
+	}
+	var _ func(res harness.Results) []harness_plans.Smaller = v.Boldest
+	var _ func() int = v.Clients
+	var _ func() (lines []string) = v.Commands
+	var _ func() bool = v.IsProgram
+	var _ func() bool = v.IsSwarm
+	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
+	var _ func(folder harness_store.Folder, comment string) error = v.Save
+	var _ func() harness_plans.Plan = v.Server
+	var _ func() string = v.Size
+	var _ func() []harness_plans.Smaller = v.Smaller
+	var _ func() []byte = v.Text
+	var _ func(q harness_plans.Plan) harness_plans.Plan = v.Under
+}
+
+var _ func(target harness.Target) []string = harness_plans.Runtimes
+var _ func(d time.Duration) string = harness_plans.Short
+
+func _(v harness_plans.Smaller) {
+	_ = harness_plans.Smaller{
+		Plan: *new(harness_plans.Plan),
+		How:  *new(string),
+	}
+	var _ func(res harness.Results) []harness_plans.Smaller = v.Boldest
+	var _ func() int = v.Clients
+	var _ func() (lines []string) = v.Commands
+	var _ func() bool = v.IsProgram
+	var _ func() bool = v.IsSwarm
+	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
+	var _ func(folder harness_store.Folder, comment string) error = v.Save
+	var _ func() harness_plans.Plan = v.Server
+	var _ func() string = v.Size
+	var _ func() []harness_plans.Smaller = v.Smaller
+	var _ func() []byte = v.Text
+	var _ func(q harness_plans.Plan) harness_plans.Plan = v.Under
+}
+func _(v targets_containers_agent_clock.Shift) {
+	_ = targets_containers_agent_clock.Shift{
+		Offset: *new(time.Duration),
+		Drift:  *new(float64),
+	}
+}
+func _(v targets_containers_agent_clock.Shifter) {
+	_ = targets_containers_agent_clock.Shifter{}
+	var _ func(by targets_containers_agent_clock.Shift) error = v.Shift
+}
+
+var _ func() string = targets_containers_agent_clock.Waiting
+var _ func(folder string) (*targets_native_disk.Disk, error) = targets_native_disk.Dial
+
+func _(v targets_native_disk.Disk) {
+	_ = targets_native_disk.Disk{}
+	var _ func() (int64, error) = v.Forget
+	var _ func() error = v.Sync
+}
+
+var _ func(at string, device string, process *os_exec.Cmd) (*targets_native_disk.Disk, error) = targets_native_disk.Mount
+var _ func(context.Context, []string, func(string)) error = targets_native_disk.Serve
+var _ func(ctx context.Context, args []string, _ func(string)) error = targets_native_disk.ServeShared
+var _ string = targets_native_disk.Service
+var _ string = targets_native_disk.SharedFiles
+var _ string = targets_native_disk.SharedReady
+var _ string = targets_native_disk.SharedService
+var _ string = targets_native_disk.SharedSocket
+var _ string = targets_containers_agent_server.Addresses
+
+func _(v targets_containers_agent_server.Answer) {
+	_ = targets_containers_agent_server.Answer{
+		Output: *new(encoding_json.RawMessage),
+		Error:  *new(string),
+	}
+}
+
+var _ string = targets_containers_agent_server.Apply
+
+func _(v targets_containers_agent_server.Config) {
+	_ = targets_containers_agent_server.Config{
+		Peers:       *new(map[string]net_netip.Addr),
+		Others:      *new(map[string][]net_netip.Addr),
+		ClientPorts: *new([]int),
+		Seed:        *new(uint64),
+	}
+}
+
+var _ string = targets_containers_agent_server.Configure
+var _ string = targets_containers_agent_server.Count
+
+func _(v targets_containers_agent_server.Counters) {
+	_ = targets_containers_agent_server.Counters{
+		Peers:   *new(map[string]targets_containers_agent_server.Traffic),
+		Clients: *new(targets_containers_agent_server.Traffic),
+	}
+}
+
+var _ string = targets_containers_agent_server.DiskSpace
+
+func _(v targets_containers_agent_server.End) {
+	_ = targets_containers_agent_server.End{
+		Program: *new(string),
+		Kill:    *new(bool),
+	}
+}
+
+var _ string = targets_containers_agent_server.EndProgram
+
+func _(v targets_containers_agent_server.Ended) {
+	_ = targets_containers_agent_server.Ended{
+		Program: *new(string),
+		Code:    *new(int),
+	}
+}
+
+var _ func(_ context.Context, args []string, _ func(string)) error = targets_containers_agent_server.Erase
+var _ string = targets_containers_agent_server.EraseFolder
+var _ string = targets_containers_agent_server.EraserService
+var _ string = targets_containers_agent_server.FeatureClients
+var _ string = targets_containers_agent_server.FeatureCut
+var _ string = targets_containers_agent_server.FeatureDelay
+var _ string = targets_containers_agent_server.FeatureLoss
+var _ string = targets_containers_agent_server.FeatureRate
+var _ string = targets_containers_agent_server.FeatureRefuse
+var _ string = targets_containers_agent_server.FeatureReset
+var _ string = targets_containers_agent_server.Features
+var _ string = targets_containers_agent_server.FillDisk
+var _ string = targets_containers_agent_server.ForgetWrites
+var _ string = targets_containers_agent_server.FreeDisk
+var _ string = targets_containers_agent_server.IdleService
+
+func _(v targets_containers_agent_server.Limit) {
+	_ = targets_containers_agent_server.Limit{
+		Program: *new(string),
+		Cores:   *new(float64),
+	}
+}
+
+var _ string = targets_containers_agent_server.LimitProgram
+
+func _(v targets_containers_agent_server.LogPart) {
+	_ = targets_containers_agent_server.LogPart{
+		Program: *new(string),
+		From:    *new(int64),
+		Text:    *new([]byte),
+	}
+}
+func _(v targets_containers_agent_server.Machine) {
+	_ = targets_containers_agent_server.Machine{
+		Launch: *new(func(command []string, variables []string) *os_exec.Cmd),
+		Disk: *new(interface {
+			Forget() (bytes int64, err error)
+			Sync() error
+		}),
+	}
+}
+
+var _ string = targets_containers_agent_server.MakeProgram
+var _ int = targets_containers_agent_server.MaxMessage
+var _ string = targets_containers_agent_server.PauseProgram
+var _ string = targets_containers_agent_server.Probe
+var _ string = targets_containers_agent_server.Probed
+
+func _(v targets_containers_agent_server.Program) {
+	_ = targets_containers_agent_server.Program{
+		Name:    *new(string),
+		Command: *new([]string),
+		Env:     *new([]string),
+		Files:   *new(map[string]string),
+		Dir:     *new(string),
+	}
+}
+
+var _ string = targets_containers_agent_server.ProgramEnds
+var _ string = targets_containers_agent_server.ProgramLog
+var _ string = targets_containers_agent_server.ProgramState
+
+func _(v targets_containers_agent_server.Request) {
+	_ = targets_containers_agent_server.Request{
+		Command: *new(string),
+		Input:   *new(encoding_json.RawMessage),
+	}
+}
+
+var _ string = targets_containers_agent_server.Reset
+var _ string = targets_containers_agent_server.ResumeProgram
+
+func _(v targets_containers_agent_server.Running) {
+	_ = targets_containers_agent_server.Running{
+		Running:   *new(bool),
+		Paused:    *new(bool),
+		PID:       *new(int),
+		ExitCode:  *new(int),
+		Started:   *new(time.Time),
+		Log:       *new(int64),
+		Throttled: *new(time.Duration),
+		Periods:   *new(int64),
+	}
+}
+
+var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_containers_agent_server.Serve
+var _ func(ctx context.Context, listen string, token string, m targets_containers_agent_server.Machine, ready func(address string)) error = targets_containers_agent_server.ServeMachine
+var _ string = targets_containers_agent_server.Service
+var _ func() map[string]func(ctx context.Context, args []string, ready func(address string)) error = targets_containers_agent_server.Services
+
+func _(v targets_containers_agent_server.Shaping) {
+	_ = targets_containers_agent_server.Shaping{
+		Delay:  *new(time.Duration),
+		Jitter: *new(time.Duration),
+		Loss:   *new(float64),
+		Rate:   *new(int64),
+		Reset:  *new(bool),
+	}
+}
+
+var _ string = targets_containers_agent_server.ShiftClock
+
+func _(v targets_containers_agent_server.Signal) {
+	_ = targets_containers_agent_server.Signal{
+		Program: *new(string),
+		Name:    *new(string),
+		Signal:  *new(string),
+	}
+}
+
+var _ string = targets_containers_agent_server.SignalChildren
+var _ string = targets_containers_agent_server.StartProgram
+
+func _(v targets_containers_agent_server.State) {
+	_ = targets_containers_agent_server.State{
+		Drop:       *new([]string),
+		Refuse:     *new([]string),
+		Shape:      *new(map[string]targets_containers_agent_server.Shaping),
+		ClientsCut: *new(bool),
+	}
+}
+
+var _ string = targets_containers_agent_server.SyncDisk
+var _ string = targets_containers_agent_server.TokenVariable
+
+func _(v targets_containers_agent_server.Traffic) {
+	_ = targets_containers_agent_server.Traffic{
+		Passed:  *new(int64),
+		Held:    *new(int64),
+		Resets:  *new(int64),
+		Delayed: *new(int64),
+		Lost:    *new(int64),
+	}
+}
+
+var _ string = targets_containers_agent_server.WaitsByClock
+var _ string = targets_containers_agent_server.WrongToken
+
 func _(v targets_containers_agent.Client) {
 	_ = targets_containers_agent.Client{}
+	var _ func(ctx context.Context) ([]net_netip.Addr, error) = v.Addresses
 	var _ func(ctx context.Context, state targets_containers_agent.State) error = v.Apply
 	var _ func() error = v.Close
 	var _ func(ctx context.Context, config targets_containers_agent.Config) error = v.Configure
 	var _ func(ctx context.Context) (targets_containers_agent.Counters, error) = v.Counters
 	var _ func(ctx context.Context, folder string) (int64, error) = v.DiskSpace
+	var _ func(ctx context.Context, name string, kill bool) error = v.EndProgram
+	var _ func(ctx context.Context, folder string) error = v.Erase
 	var _ func(ctx context.Context) (map[string]string, error) = v.Features
 	var _ func(ctx context.Context, folder string) error = v.FillDisk
+	var _ func(ctx context.Context) (bytes int64, err error) = v.ForgetWrites
 	var _ func(ctx context.Context, folder string) error = v.FreeDisk
+	var _ func(ctx context.Context, name string, cores float64) error = v.LimitProgram
+	var _ func(ctx context.Context, p targets_containers_agent.Program) error = v.MakeProgram
+	var _ func(ctx context.Context, name string) error = v.PauseProgram
 	var _ func(ctx context.Context, nonce uint64) error = v.Probe
 	var _ func(ctx context.Context, nonce uint64) ([]string, error) = v.Probed
+	var _ func(ctx context.Context) (*targets_containers_agent_server.Ended, error) = v.ProgramEnd
+	var _ func(ctx context.Context, to io.Writer, name string, from int64) error = v.ProgramLog
+	var _ func(ctx context.Context, name string) (targets_containers_agent_server.Running, error) = v.ProgramState
 	var _ func(ctx context.Context, peers []string) (int, error) = v.ResetConnections
+	var _ func(ctx context.Context, name string) error = v.ResumeProgram
+	var _ func(ctx context.Context, by targets_containers_agent_clock.Shift) error = v.ShiftClock
+	var _ func(ctx context.Context, program string, name string, signal string) (oldest targets_containers_agent_server.Running, err error) = v.SignalChildren
+	var _ func(ctx context.Context, name string) error = v.StartProgram
+	var _ func(ctx context.Context) error = v.SyncDisk
+	var _ func(ctx context.Context) (thread string, err error) = v.WaitsByClock
 }
 func _(v targets_containers_agent.Config) {
 	_ = targets_containers_agent.Config{
 		Peers:       *new(map[string]net_netip.Addr),
+		Others:      *new(map[string][]net_netip.Addr),
 		ClientPorts: *new([]int),
 		Seed:        *new(uint64),
 	}
@@ -1785,6 +2630,7 @@ func _(v targets_containers_agent.Counters) {
 }
 
 var _ func(address string, token string) *targets_containers_agent.Client = targets_containers_agent.Dial
+var _ func(dial func(ctx context.Context, address string) (net.Conn, error), address string, token string) *targets_containers_agent.Client = targets_containers_agent.DialBy
 var _ error = targets_containers_agent.ErrUnauthorized
 var _ string = targets_containers_agent.FeatureClients
 var _ string = targets_containers_agent.FeatureCut
@@ -1793,6 +2639,17 @@ var _ string = targets_containers_agent.FeatureLoss
 var _ string = targets_containers_agent.FeatureRate
 var _ string = targets_containers_agent.FeatureRefuse
 var _ string = targets_containers_agent.FeatureReset
+
+func _(v targets_containers_agent.Program) {
+	_ = targets_containers_agent.Program{
+		Name:    *new(string),
+		Command: *new([]string),
+		Env:     *new([]string),
+		Files:   *new(map[string]string),
+		Dir:     *new(string),
+	}
+}
+
 var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_containers_agent.Serve
 var _ string = targets_containers_agent.Service
 
@@ -1809,6 +2666,7 @@ var _ string = targets_containers_agent.TokenVariable
 var _ targets_containers_engine.Kind = targets_containers_engine.Absent
 var _ targets_containers_engine.Kind = targets_containers_engine.Dead
 var _ targets_containers_engine.Kind = targets_containers_engine.Denied
+var _ targets_containers_engine.Kind = targets_containers_engine.Elsewhere
 
 func _(v targets_containers_engine.Engine) {
 	_ = targets_containers_engine.Engine{
@@ -1823,6 +2681,10 @@ func _(v targets_containers_engine.Engine) {
 		KernelVersion: *new(string),
 		CgroupVersion: *new(string),
 		StorageDriver: *new(string),
+		LimitsCPU:     *new(bool),
+		LimitsMemory:  *new(bool),
+		Freezes:       *new(bool),
+		Container:     *new(string),
 	}
 	var _ func(ctx context.Context, opts github_com_moby_moby_client.BuildCachePruneOptions) (github_com_moby_moby_client.BuildCachePruneResult, error) = v.BuildCachePrune
 	var _ func(ctx context.Context, id string, _ github_com_moby_moby_client.BuildCancelOptions) (github_com_moby_moby_client.BuildCancelResult, error) = v.BuildCancel
@@ -1965,6 +2827,8 @@ func _(v targets_containers_engine.Unreachable) {
 }
 
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, image string) (found targets_containers_images.Resolved, ok bool, err error) = targets_containers_images.Find
+var _ func(image string) string = targets_containers_images.FullName
+var _ func(arch string) ([]byte, error) = targets_containers_images.NodeProgram
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, image string, override string, progress func(string)) (targets_containers_images.Resolved, error) = targets_containers_images.Resolve
 
 func _(v targets_containers_images.Resolved) {
@@ -1976,6 +2840,7 @@ func _(v targets_containers_images.Resolved) {
 }
 
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, progress func(string)) (ref string, err error) = targets_containers_images.Sandbox
+var _ func(ctx context.Context, e *targets_containers_engine.Engine, progress func(string)) (ref string, err error) = targets_containers_images.Self
 
 func _(v targets_local.Cluster) {
 	_ = targets_local.Cluster{}
@@ -2038,6 +2903,306 @@ func _(v targets_local.Spec) {
 
 var _ func(ctx context.Context, env harness.Env, spec targets_local.Spec) (*targets_local.Cluster, error) = targets_local.Start
 var _ func() (*targets_local.Reaper, error) = targets_local.StartReaper
+var _ func(index int) net_netip.Addr = targets_native_hub.Address
+var _ int = targets_native_hub.AgentPort
+
+func _(v targets_native_hub.Cluster) {
+	_ = targets_native_hub.Cluster{
+		Nodes:       *new([]targets_native_hub.Node),
+		Files:       *new(map[string]string),
+		Sockets:     *new([]string),
+		DiskLimit:   *new(int64),
+		DisksForget: *new(bool),
+		Token:       *new(string),
+	}
+}
+
+var _ int = targets_native_hub.ControlFile
+var _ string = targets_native_hub.Data
+var _ []string = targets_native_hub.Hidden
+var _ net_netip.Prefix = targets_native_hub.Network
+
+func _(v targets_native_hub.Node) {
+	_ = targets_native_hub.Node{
+		Name:    *new(string),
+		Address: *new(net_netip.Addr),
+	}
+}
+
+var _ string = targets_native_hub.Program
+var _ int = targets_native_hub.ProgramFile
+var _ string = targets_native_hub.Ready
+var _ func(from *net.UnixConn) (text string, file *os.File, err error) = targets_native_hub.Receive
+var _ func(to *net.UnixConn, text string, file syscall.Conn) error = targets_native_hub.Send
+var _ string = targets_native_hub.Service
+var _ func() map[string]func(ctx context.Context, args []string, ready func(string)) error = targets_native_hub.Services
+var _ int = targets_nodes_router.ControlPort
+var _ int = targets_nodes_router.Port
+
+func _(v targets_nodes_router.Router) {
+	_ = targets_nodes_router.Router{
+		Refuse: *new(func(client net.Conn, why error)),
+	}
+	var _ func(address string) = v.Follow
+	var _ func(ctx context.Context, clients net.Listener) error = v.Forward
+}
+
+var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_nodes_router.Serve
+var _ string = targets_nodes_router.Service
+var _ func(ctx context.Context, conn net.Conn, leader string) error = targets_nodes_router.Tell
+
+func _(v targets_nodes.Access) {
+	_ = targets_nodes.Access{
+		Port:     *new(int),
+		User:     *new(string),
+		Password: *new(string),
+		Database: *new(string),
+	}
+}
+func _(v targets_nodes.Cluster) {
+	_ = targets_nodes.Cluster{}
+	var _ func(ctx context.Context, links []harness.Link) error = v.Admit
+	var _ func(s harness.Shaping) error = v.CanShape
+	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
+	var _ func(ctx context.Context, links []harness.Link) error = v.Cut
+	var _ func(ctx context.Context, nodes []string) error = v.CutClients
+	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
+	var _ func() string = v.ID
+	var _ func(ctx context.Context, node string) (io.ReadCloser, error) = v.Logs
+	var _ func() []*targets_nodes.Node = v.Members
+	var _ func(ctx context.Context, links []harness.Link) error = v.Mend
+	var _ func(ctx context.Context, nodes []string) error = v.MendClients
+	var _ func(host string) string = v.NameOf
+	var _ func(name string) *targets_nodes.Node = v.Node
+	var _ func() []harness.Node = v.Nodes
+	var _ func() []int = v.Ports
+	var _ func(ctx context.Context) (map[harness.Link]bool, error) = v.Probe
+	var _ func(ctx context.Context) error = v.Recovered
+	var _ func(ctx context.Context, links []harness.Link) error = v.Refuse
+	var _ func(ctx context.Context, links []harness.Link, s harness.Shaping) error = v.Shape
+	var _ func(ctx context.Context) error = v.Stop
+	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
+	var _ func(ctx context.Context, links []harness.Link) error = v.Unshape
+	var _ func() map[string]string = v.Versions
+}
+
+var _ func(ctx context.Context, dial targets_nodes.Dialer, path string) (time.Time, error) = targets_nodes.DateOf
+var _ int = targets_nodes.DefaultNodes
+
+func _(v targets_nodes.Dialer) {
+}
+
+var _ error = targets_nodes.ErrUnreachable
+
+func _(v targets_nodes.Examination) {
+	_ = targets_nodes.Examination{
+		Start:     *new(time.Duration),
+		Network:   *new(map[string]string),
+		Processes: *new(map[string]string),
+	}
+}
+
+var _ func(ctx context.Context, h targets_nodes.Host, env harness.Env) (found targets_nodes.Examination, err error) = targets_nodes.Examine
+
+func _(v targets_nodes.Exit) {
+	_ = targets_nodes.Exit{
+		Node:    *new(string),
+		Process: *new(string),
+		ID:      *new(string),
+		Code:    *new(int),
+	}
+}
+
+var _ func(ctx context.Context, dial targets_nodes.Dialer, path string) (net_http.Header, []byte, error) = targets_nodes.Get
+
+func _(v targets_nodes.Host) {
+	var _ targets_nodes.Host = *new(interface {
+		CanForget() error
+		CanPause() error
+		CanSqueeze(s harness.Squeeze) error
+		Close(ctx context.Context) error
+		CopyLog(ctx context.Context, to io.Writer, id string, since time.Time, tail int) error
+		Dial(ctx context.Context, address string) (net.Conn, error)
+		End(ctx context.Context, id string, signal string) error
+		Erase(ctx context.Context, node string) error
+		Explain(ctx context.Context, err error) error
+		Limit(ctx context.Context, id string, s harness.Squeeze) error
+		MakeNode(ctx context.Context, node string) (targets_nodes.Place, error)
+		MakeProcess(ctx context.Context, node string, p targets_nodes.Process) (id string, err error)
+		Open(ctx context.Context, j targets_nodes.Job) (versions map[string]string, err error)
+		Pause(ctx context.Context, id string) error
+		Pressure(ctx context.Context, id string) (harness.Pressure, error)
+		RemoveProcess(ctx context.Context, id string) error
+		Resume(ctx context.Context, id string) error
+		SignalChildren(ctx context.Context, id string, name string, signal string) (targets_nodes.State, error)
+		Start(ctx context.Context, id string) error
+		State(ctx context.Context, id string) (targets_nodes.State, error)
+		Watch(ctx context.Context, ended func(targets_nodes.Exit)) error
+	})
+	var _ func() error = v.CanForget
+	var _ func() error = v.CanPause
+	var _ func(s harness.Squeeze) error = v.CanSqueeze
+	var _ func(ctx context.Context) error = v.Close
+	var _ func(ctx context.Context, to io.Writer, id string, since time.Time, tail int) error = v.CopyLog
+	var _ func(ctx context.Context, address string) (net.Conn, error) = v.Dial
+	var _ func(ctx context.Context, id string, signal string) error = v.End
+	var _ func(ctx context.Context, node string) error = v.Erase
+	var _ func(ctx context.Context, err error) error = v.Explain
+	var _ func(ctx context.Context, id string, s harness.Squeeze) error = v.Limit
+	var _ func(ctx context.Context, node string) (targets_nodes.Place, error) = v.MakeNode
+	var _ func(ctx context.Context, node string, p targets_nodes.Process) (id string, err error) = v.MakeProcess
+	var _ func(ctx context.Context, j targets_nodes.Job) (versions map[string]string, err error) = v.Open
+	var _ func(ctx context.Context, id string) error = v.Pause
+	var _ func(ctx context.Context, id string) (harness.Pressure, error) = v.Pressure
+	var _ func(ctx context.Context, id string) error = v.RemoveProcess
+	var _ func(ctx context.Context, id string) error = v.Resume
+	var _ func(ctx context.Context, id string, name string, signal string) (targets_nodes.State, error) = v.SignalChildren
+	var _ func(ctx context.Context, id string) error = v.Start
+	var _ func(ctx context.Context, id string) (targets_nodes.State, error) = v.State
+	var _ func(ctx context.Context, ended func(targets_nodes.Exit)) error = v.Watch
+}
+func _(v targets_nodes.Job) {
+	_ = targets_nodes.Job{
+		ID:    *new(string),
+		Names: *new([]string),
+		Spec:  *new(targets_nodes.Spec),
+		Env:   *new(harness.Env),
+	}
+}
+func _(v targets_nodes.Member) {
+	_ = targets_nodes.Member{
+		Name:    *new(string),
+		Names:   *new([]string),
+		Cluster: *new(string),
+		Joining: *new(bool),
+		Joined:  *new(int),
+	}
+	var _ func(format string) []string = v.Each
+}
+
+var _ func(nodes int) []string = targets_nodes.Names
+
+func _(v targets_nodes.Node) {
+	_ = targets_nodes.Node{}
+	var _ func(port int) string = v.Address
+	var _ func(format string) []string = v.AndOthers
+	var _ func() error = v.CanForget
+	var _ func() error = v.CanPause
+	var _ func() error = v.CanShiftClock
+	var _ func(s harness.Squeeze) error = v.CanSqueeze
+	var _ func() error = v.CanWipe
+	var _ func(ctx context.Context) (ahead time.Duration, within time.Duration, err error) = v.ClockError
+	var _ func() *targets_nodes.Cluster = v.Cluster
+	var _ func(ctx context.Context) (harness.Client, error) = v.Dial
+	var _ func(ctx context.Context) (net.Conn, error) = v.DialLeader
+	var _ func(ctx context.Context, port int) (net.Conn, error) = v.DialPort
+	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
+	var _ func(ctx context.Context) error = v.FillDisk
+	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
+	var _ func(ctx context.Context) error = v.FreeDisk
+	var _ func() int = v.Joined
+	var _ func(name string, open func() (io.Closer, error)) (io.Closer, error) = v.Keep
+	var _ func(ctx context.Context) error = v.Kill
+	var _ func() string = v.Name
+	var _ func(ctx context.Context) error = v.Pause
+	var _ func(port int) targets_nodes.Dialer = v.Port
+	var _ func(ctx context.Context) (harness.Pressure, error) = v.Pressure
+	var _ func(name string) (harness.Node, error) = v.Process
+	var _ func(ctx context.Context) (harness.ProcessState, error) = v.ProcessState
+	var _ func(ctx context.Context) error = v.Release
+	var _ func(ctx context.Context) error = v.Restart
+	var _ func(ctx context.Context) error = v.Resume
+	var _ func(ctx context.Context, p targets_nodes.Process) error = v.Run
+	var _ func(ctx context.Context, by harness.ClockShift) error = v.ShiftClock
+	var _ func(ctx context.Context, s harness.Squeeze) error = v.Squeeze
+	var _ func(ctx context.Context) error = v.Terminate
+	var _ func(ctx context.Context, request func(context.Context, *targets_nodes.Node) error) error = v.Until
+	var _ func(ctx context.Context) error = v.Wipe
+}
+func _(v targets_nodes.Place) {
+	_ = targets_nodes.Place{
+		Sandbox:   *new(string),
+		Address:   *new(net_netip.Addr),
+		Addresses: *new(map[int]string),
+		Agent:     *new(*targets_containers_agent.Client),
+		Disk:      *new(string),
+	}
+}
+func _(v targets_nodes.Process) {
+	_ = targets_nodes.Process{
+		Name:     *new(string),
+		Image:    *new(string),
+		Command:  *new([]string),
+		Env:      *new(map[string]string),
+		Files:    *new(map[string]string),
+		User:     *new(string),
+		FileMode: *new(io_fs.FileMode),
+		Runs:     *new([]string),
+		Children: *new([]string),
+	}
+}
+
+var _ string = targets_nodes.Program
+
+func _(v targets_nodes.Protocol) {
+	_ = targets_nodes.Protocol{
+		Name:   *new(string),
+		Port:   *new(int),
+		Client: *new(harness.Client),
+		Spec:   *new(func(targets_nodes.Access) targets_nodes.Spec),
+	}
+}
+
+var _ string = targets_nodes.Sandbox
+var _ func(name string, service string, args ...string) targets_nodes.Process = targets_nodes.SandboxProcess
+var _ string = targets_nodes.Self
+var _ func(name string, service string, args ...string) targets_nodes.Process = targets_nodes.SelfProcess
+
+func _(v targets_nodes.Spec) {
+	_ = targets_nodes.Spec{
+		Image:          *new(string),
+		Build:          *new(string),
+		Processes:      *new(func(m targets_nodes.Member) []targets_nodes.Process),
+		Ports:          *new([]int),
+		Data:           *new(string),
+		CannotWipe:     *new(string),
+		Nodes:          *new(int),
+		Memory:         *new(int64),
+		Routed:         *new(int),
+		LeaderOptional: *new(bool),
+		Shown:          *new([]string),
+		Redact:         *new(func(string) string),
+		Form:           *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Ready:          *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		Leader:         *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
+		Current:        *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Dial:           *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
+		Version:        *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
+		Clock:          *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
+		Remove:         *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Add:            *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Listed:         *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
+	}
+}
+
+var _ func(ctx context.Context, h targets_nodes.Host, env harness.Env, spec targets_nodes.Spec) (harness.Cluster, error) = targets_nodes.Start
+
+func _(v targets_nodes.State) {
+	_ = targets_nodes.State{
+		Running:     *new(bool),
+		Paused:      *new(bool),
+		PID:         *new(int),
+		Started:     *new(time.Time),
+		ExitCode:    *new(int),
+		OutOfMemory: *new(bool),
+		Error:       *new(string),
+	}
+}
+
+var _ func(answer string, err error) (time.Time, error) = targets_nodes.UnixMilli
+var _ func() error = targets_native.Allowed
+var _ func(spec targets_nodes.Spec) error = targets_native.Installed
+var _ func() targets_nodes.Host = targets_native.New
 var _ func(ctx context.Context, id string) (targets_containers.Removed, error) = targets_containers.Clean
 var _ string = targets_containers.CleanService
 
@@ -2048,13 +3213,16 @@ func _(v targets_containers.Cluster) {
 	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Cut
 	var _ func(ctx context.Context, nodes []string) error = v.CutClients
+	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
 	var _ func() string = v.ID
 	var _ func(ctx context.Context, node string) (io.ReadCloser, error) = v.Logs
-	var _ func() []*targets_containers.Node = v.Members
+	var _ func() []*targets_nodes.Node = v.Members
 	var _ func(ctx context.Context, links []harness.Link) error = v.Mend
 	var _ func(ctx context.Context, nodes []string) error = v.MendClients
-	var _ func(name string) *targets_containers.Node = v.Node
+	var _ func(host string) string = v.NameOf
+	var _ func(name string) *targets_nodes.Node = v.Node
 	var _ func() []harness.Node = v.Nodes
+	var _ func() []int = v.Ports
 	var _ func(ctx context.Context) (map[harness.Link]bool, error) = v.Probe
 	var _ func(ctx context.Context) error = v.Recovered
 	var _ func(ctx context.Context, links []harness.Link) error = v.Refuse
@@ -2101,41 +3269,58 @@ func _(v targets_containers.Member) {
 		Names:   *new([]string),
 		Cluster: *new(string),
 		Joining: *new(bool),
+		Joined:  *new(int),
 	}
 	var _ func(format string) []string = v.Each
 }
 func _(v targets_containers.Node) {
 	_ = targets_containers.Node{}
 	var _ func(port int) string = v.Address
+	var _ func(format string) []string = v.AndOthers
+	var _ func() error = v.CanForget
+	var _ func() error = v.CanPause
+	var _ func() error = v.CanShiftClock
 	var _ func(s harness.Squeeze) error = v.CanSqueeze
 	var _ func() error = v.CanWipe
-	var _ func() *targets_containers.Cluster = v.Cluster
+	var _ func(ctx context.Context) (ahead time.Duration, within time.Duration, err error) = v.ClockError
+	var _ func() *targets_nodes.Cluster = v.Cluster
 	var _ func(ctx context.Context) (harness.Client, error) = v.Dial
+	var _ func(ctx context.Context) (net.Conn, error) = v.DialLeader
 	var _ func(ctx context.Context, port int) (net.Conn, error) = v.DialPort
 	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
 	var _ func(ctx context.Context) error = v.FillDisk
+	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
 	var _ func(ctx context.Context) error = v.FreeDisk
+	var _ func() int = v.Joined
 	var _ func(name string, open func() (io.Closer, error)) (io.Closer, error) = v.Keep
 	var _ func(ctx context.Context) error = v.Kill
 	var _ func() string = v.Name
 	var _ func(ctx context.Context) error = v.Pause
+	var _ func(port int) targets_nodes.Dialer = v.Port
 	var _ func(ctx context.Context) (harness.Pressure, error) = v.Pressure
+	var _ func(name string) (harness.Node, error) = v.Process
 	var _ func(ctx context.Context) (harness.ProcessState, error) = v.ProcessState
 	var _ func(ctx context.Context) error = v.Release
 	var _ func(ctx context.Context) error = v.Restart
 	var _ func(ctx context.Context) error = v.Resume
+	var _ func(ctx context.Context, p targets_nodes.Process) error = v.Run
+	var _ func(ctx context.Context, by harness.ClockShift) error = v.ShiftClock
 	var _ func(ctx context.Context, s harness.Squeeze) error = v.Squeeze
 	var _ func(ctx context.Context) error = v.Terminate
+	var _ func(ctx context.Context, request func(context.Context, *targets_nodes.Node) error) error = v.Until
 	var _ func(ctx context.Context) error = v.Wipe
 }
 func _(v targets_containers.Process) {
 	_ = targets_containers.Process{
-		Name:    *new(string),
-		Image:   *new(string),
-		Command: *new([]string),
-		Env:     *new(map[string]string),
-		Files:   *new(map[string]string),
-		User:    *new(string),
+		Name:     *new(string),
+		Image:    *new(string),
+		Command:  *new([]string),
+		Env:      *new(map[string]string),
+		Files:    *new(map[string]string),
+		User:     *new(string),
+		FileMode: *new(io_fs.FileMode),
+		Runs:     *new([]string),
+		Children: *new([]string),
 	}
 }
 
@@ -2151,30 +3336,38 @@ func _(v targets_containers.Removed) {
 	var _ func() string = v.String
 }
 
+var _ string = targets_containers.Sandbox
+var _ func(name string, service string, args ...string) targets_containers.Process = targets_containers.SandboxProcess
 var _ string = targets_containers.Self
 var _ func(name string, service string, args ...string) targets_containers.Process = targets_containers.SelfProcess
 var _ func(ctx context.Context, args []string, _ func(string)) error = targets_containers.ServeClean
-var _ func(_ context.Context, args []string, _ func(string)) error = targets_containers.ServeEraser
+var _ func(ctx context.Context, args []string, ready func(string)) error = targets_containers.ServeEraser
 var _ func() map[string]targets_local.Service = targets_containers.Services
 
 func _(v targets_containers.Spec) {
 	_ = targets_containers.Spec{
-		Image:      *new(string),
-		Processes:  *new(func(m targets_containers.Member) []targets_containers.Process),
-		Ports:      *new([]int),
-		Data:       *new(string),
-		CannotWipe: *new(string),
-		Nodes:      *new(int),
-		Memory:     *new(int64),
-		Form:       *new(func(ctx context.Context, c *targets_containers.Cluster) error),
-		Ready:      *new(func(ctx context.Context, n *targets_containers.Node) error),
-		Leader:     *new(func(ctx context.Context, n *targets_containers.Node) (string, error)),
-		Current:    *new(func(ctx context.Context, c *targets_containers.Cluster) error),
-		Dial:       *new(func(ctx context.Context, n *targets_containers.Node) (harness.Client, error)),
-		Version:    *new(func(ctx context.Context, n *targets_containers.Node) (name string, version string, err error)),
-		Remove:     *new(func(ctx context.Context, c *targets_containers.Cluster, node string) error),
-		Add:        *new(func(ctx context.Context, c *targets_containers.Cluster, node string) error),
-		Listed:     *new(func(ctx context.Context, c *targets_containers.Cluster) ([]string, error)),
+		Image:          *new(string),
+		Build:          *new(string),
+		Processes:      *new(func(m targets_nodes.Member) []targets_nodes.Process),
+		Ports:          *new([]int),
+		Data:           *new(string),
+		CannotWipe:     *new(string),
+		Nodes:          *new(int),
+		Memory:         *new(int64),
+		Routed:         *new(int),
+		LeaderOptional: *new(bool),
+		Shown:          *new([]string),
+		Redact:         *new(func(string) string),
+		Form:           *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Ready:          *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		Leader:         *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
+		Current:        *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Dial:           *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
+		Version:        *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
+		Clock:          *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
+		Remove:         *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Add:            *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Listed:         *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
 	}
 }
 
@@ -2182,14 +3375,104 @@ var _ func(ctx context.Context, env harness.Env, spec targets_containers.Spec) (
 
 func _(v targets_containers.Target) {
 	_ = targets_containers.Target{
-		Title: *new(string),
-		Doc:   *new(harness.About),
-		Spec:  *new(targets_containers.Spec),
+		Title:  *new(string),
+		Doc:    *new(harness.About),
+		Spec:   *new(targets_containers.Spec),
+		Native: *new(bool),
 	}
 	var _ func() harness.About = v.About
+	var _ func() error = v.Installed
 	var _ func() string = v.Name
 	var _ func(ctx context.Context, env harness.Env) (harness.Cluster, error) = v.Start
 }
+func _(v targets_etcd.Client) {
+	_ = targets_etcd.Client{}
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string) error = v.EndLease
+	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
+}
+
+var _ func(m targets_nodes.Member) targets_nodes.Process = targets_etcd.Process
+var _ func() targets_nodes.Protocol = targets_etcd.Protocol
+var _ func() []harness.Target = targets_etcd.Targets
+
+func _(v targets_sqlclient.Client) {
+	_ = targets_sqlclient.Client{
+		Dialect: *new(targets_sqlclient.Dialect),
+		Connect: *new(func(context.Context) (targets_sqlclient.Conn, error)),
+	}
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
+	var _ func(ctx context.Context) (balances [][2]int64, err error) = v.Balances
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string) (value int64, revision int64, err error) = v.Counter
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Dequeue
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Enqueue
+	var _ func(ctx context.Context, key string, delta int64) (revision int64, err error) = v.Increment
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
+	var _ func(ctx context.Context) error = v.MakeTables
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
+	var _ func(ctx context.Context, format string, values ...any) (all []int64, err error) = v.Numbers
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, steps []any) (done []any, err error) = v.Transact
+	var _ func(ctx context.Context, from int64, to int64, amount int64) error = v.Transfer
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
+}
+func _(v targets_sqlclient.Conn) {
+	var _ targets_sqlclient.Conn = *new(interface {
+		Close() error
+		Query(ctx context.Context, statement string) (rows [][]string, err error)
+	})
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, statement string) (rows [][]string, err error) = v.Query
+}
+func _(v targets_sqlclient.Dialect) {
+	_ = targets_sqlclient.Dialect{
+		Begin:  *new(string),
+		Upsert: *new(string),
+	}
+}
+
+var _ func() targets_nodes.Protocol = targets_postgres.Protocol
+var _ func() []harness.Target = targets_postgres.Targets
+var _ int = targets_program_spawner.Port
+var _ func(ctx context.Context, command []string, ready func(address string)) error = targets_program_spawner.Serve
+var _ string = targets_program_spawner.Service
+
+func _(v targets_redis.Client) {
+	_ = targets_redis.Client{}
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string) (value int64, revision int64, err error) = v.Counter
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Dequeue
+	var _ func(ctx context.Context, key string) error = v.EndLease
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Enqueue
+	var _ func(ctx context.Context, key string, delta int64) (revision int64, err error) = v.Increment
+	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
+}
+
+var _ func() targets_nodes.Protocol = targets_redis.Protocol
+var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_redis.Route
+var _ string = targets_redis.Router
+var _ func() []harness.Target = targets_redis.Targets
+var _ func(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) (err error) = targets_program.Examine
+var _ func() []string = targets_program.Protocols
+var _ func(p harness_plans.Plan) (harness.Target, error) = targets_program.Target
+
 func _(v cmd_cli.Catalogue) {
 	_ = cmd_cli.Catalogue{
 		Targets:   *new([]harness.Target),
@@ -2197,6 +3480,7 @@ func _(v cmd_cli.Catalogue) {
 		Faults:    *new([]nemesis.Kind),
 		Models:    *new([]checkers.Model),
 	}
+	var _ func() harness_plans.Parts = v.Parts
 }
 
 var _ int = cmd_cli.ExitAllowed
@@ -2210,20 +3494,6 @@ var _ int = cmd_cli.ExitViolation
 var _ func(ctx context.Context, catalogue cmd_cli.Catalogue, args []string) int = cmd_cli.Main
 var _ string = cmd_cli.Version
 
-func _(v targets_etcd.Client) {
-	_ = targets_etcd.Client{}
-	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
-	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
-	var _ func() error = v.Close
-	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
-	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
-	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
-	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
-	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
-}
-
-var _ func() []harness.Target = targets_etcd.Targets
-
 func _(v targets_virtual.Cluster) {
 	_ = targets_virtual.Cluster{}
 	var _ func(ctx context.Context, links []harness.Link) error = v.Admit
@@ -2231,6 +3501,7 @@ func _(v targets_virtual.Cluster) {
 	var _ func(context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Cut
 	var _ func(ctx context.Context, nodes []string) error = v.CutClients
+	var _ func() string = v.Leader
 	var _ func(_ context.Context, node string) (io.ReadCloser, error) = v.Logs
 	var _ func() []*targets_virtual.Node = v.Members
 	var _ func(ctx context.Context, links []harness.Link) error = v.Mend
@@ -2265,29 +3536,42 @@ var _ func(name string, t harness.Target) harness.Target = targets_virtual.InPro
 
 func _(v targets_virtual.Machine) {
 	_ = targets_virtual.Machine{}
+	var _ func(index uint64, entry []byte) = v.Applied
 	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
 	var _ func() *targets_virtual.Disk = v.Disk
 	var _ func(why error) = v.Exit
 	var _ func(_ string, address string) (net.Listener, error) = v.Listen
 	var _ func() *os.File = v.Log
 	var _ func() string = v.Name
+	var _ func() time.Time = v.Now
 	var _ func() []string = v.Peers
+	var _ func(place string) = v.Reached
+	var _ func(index uint64) = v.Removed
 	var _ func(term uint64) = v.ReportLeader
+	var _ func(index uint64) = v.Restored
+	var _ func() time.Time = v.WallClock
 }
 func _(v targets_virtual.Node) {
 	_ = targets_virtual.Node{}
+	var _ func() error = v.CanHangDisk
+	var _ func() error = v.CanShiftClock
 	var _ func() error = v.CanWipe
+	var _ func(context.Context) (ahead time.Duration, within time.Duration, err error) = v.ClockError
 	var _ func(ctx context.Context) (harness.Client, error) = v.Dial
 	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
 	var _ func(context.Context) (int64, error) = v.DiskSpace
 	var _ func(context.Context) error = v.FillDisk
 	var _ func(context.Context) error = v.FreeDisk
+	var _ func(context.Context) error = v.HangDisk
+	var _ func(context.Context) (int64, error) = v.HeldWrites
 	var _ func(context.Context) error = v.Kill
 	var _ func() string = v.Name
 	var _ func(context.Context) error = v.Pause
 	var _ func(context.Context) (harness.ProcessState, error) = v.ProcessState
 	var _ func(context.Context) error = v.Restart
 	var _ func(context.Context) error = v.Resume
+	var _ func(context.Context) error = v.ReviveDisk
+	var _ func(_ context.Context, by harness.ClockShift) error = v.ShiftClock
 	var _ func(ctx context.Context) error = v.Terminate
 	var _ func(context.Context) error = v.Wipe
 }
@@ -2303,6 +3587,7 @@ var _ func(ctx context.Context, env harness.Env, spec targets_virtual.Spec) (*ta
 var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_lww.Serve
 var _ string = targets_lww.Service
 var _ func() []harness.Target = targets_lww.Targets
+var _ func() []harness.Target = targets_mariadb.Targets
 
 func _(v targets_nats.Client) {
 	_ = targets_nats.Client{}
@@ -2310,13 +3595,30 @@ func _(v targets_nats.Client) {
 	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
 	var _ func() error = v.Close
 	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string) error = v.EndLease
+	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
 }
+func _(v targets_nats.QueueClient) {
+	_ = targets_nats.QueueClient{}
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Dequeue
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Enqueue
+}
 
 var _ func() []harness.Target = targets_nats.Targets
+
+func _(v targets_rabbitmq.Client) {
+	_ = targets_rabbitmq.Client{}
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, queue string) (value int64, found bool, revision int64, err error) = v.Dequeue
+	var _ func(ctx context.Context, queue string, value int64) (revision int64, err error) = v.Enqueue
+}
+
+var _ func() []harness.Target = targets_rabbitmq.Targets
 
 func _(v targets_raft.Answer) {
 	_ = targets_raft.Answer{
@@ -2389,6 +3691,7 @@ func _(v targets_raft.Cluster) {
 }
 
 var _ targets_raft.Reads = targets_raft.Consensus
+var _ func(name string, joined int) string = targets_raft.Identity
 var _ targets_raft.Reads = targets_raft.LeaderReads
 var _ targets_raft.Reads = targets_raft.LocalReads
 var _ func(cluster string, node string, dial func(context.Context) (net.Conn, error)) *targets_raft.Client = targets_raft.NewClient
@@ -2396,27 +3699,13 @@ var _ func(cluster string, node string, dial func(context.Context) (net.Conn, er
 func _(v targets_raft.Reads) {
 }
 
+var _ func(ctx context.Context, clients []*targets_raft.Client, change func(*targets_raft.Client, context.Context, string) error, node string) error = targets_raft.Reconfigure
 var _ func(ctx context.Context, clients []*targets_raft.Client) error = targets_raft.Recovered
 var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_raft.Serve
 var _ string = targets_raft.Service
 var _ func() []harness.Target = targets_raft.Targets
+var _ func(ctx context.Context, clients []*targets_raft.Client) ([]string, error) = targets_raft.Voters
 var _ func() []harness.Target = targets_raft_raftcontainers.Targets
-
-func _(v targets_redis.Client) {
-	_ = targets_redis.Client{}
-	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
-	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
-	var _ func() error = v.Close
-	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
-	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
-	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
-	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
-	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
-}
-
-var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_redis.Route
-var _ string = targets_redis.Router
-var _ func() []harness.Target = targets_redis.Targets
 
 func _(v targets_zookeeper.Client) {
 	_ = targets_zookeeper.Client{}
@@ -2424,6 +3713,8 @@ func _(v targets_zookeeper.Client) {
 	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
 	var _ func() error = v.Close
 	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string) error = v.EndLease
+	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
@@ -2481,6 +3772,17 @@ func _(v workloads.CounterClient) {
 }
 
 var _ func() harness.Workload = workloads.FencedLock
+var _ func() harness.Workload = workloads.Lease
+
+func _(v workloads.LeaseClient) {
+	var _ workloads.LeaseClient = *new(interface {
+		EndLease(ctx context.Context, key string) error
+		Lease(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error)
+	})
+	var _ func(ctx context.Context, key string) error = v.EndLease
+	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
+}
+
 var _ func() harness.Workload = workloads.ListAppend
 
 func _(v workloads.ListClient) {
@@ -2543,6 +3845,7 @@ func _(v workloads.RegisterClient) {
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
 }
 
+var _ func() harness.Workload = workloads.RegisterOnce
 var _ func() harness.Workload = workloads.Set
 
 func _(v workloads.SetClient) {
@@ -2580,6 +3883,7 @@ func _(v harness_harnesstest.FaultKit) {
 }
 
 var _ func(t testing.TB, test harness.Test) harness.Results = harness_harnesstest.Run
+var _ func(t testing.TB, plan string, parts harness_plans.Parts) harness.Results = harness_harnesstest.RunPlan
 var _ func(t testing.TB, seeds int, test harness.Test) harness.Results = harness_harnesstest.RunSeeds
 var _ func(t testing.TB, seeds int, test harness.Test) harness.Results = harness_harnesstest.Search
 
@@ -2611,18 +3915,32 @@ var _ func(t testing.TB, call func(context.Context) error) = targets_containers_
 var _ func(t testing.TB, cluster harness.Cluster) (leader harness.Node, others []harness.Node) = targets_containers_containerstest.Leader
 var _ func(t testing.TB, serve func(net.Conn)) net.Listener = targets_containers_containerstest.Listen
 var _ func(t testing.TB, targets ...harness.Target) = targets_containers_containerstest.Need
+var _ func(t testing.TB, n harness.DiskForgetter) = targets_containers_containerstest.NeedUnplug
 var _ func(t testing.TB, err error, want error) = targets_containers_containerstest.Outcome
 var _ string = targets_containers_containerstest.Required
 var _ func(t testing.TB, target harness.Target) harness.Cluster = targets_containers_containerstest.Start
 var _ func(t testing.TB) string = targets_containers_containerstest.UnusedAddress
 var _ func(t testing.TB, limit time.Duration) context.Context = targets_containers_containerstest.Within
+var _ func(t testing.TB, programs ...string) = targets_native_nativetest.Need
+var _ func(t testing.TB) = targets_native_nativetest.NeedUnplug
+var _ string = targets_native_nativetest.Required
 var _ func(ctx context.Context, c *net_http.Client, method string, url string, elements []int64) (set []int64, err error) = targets_virtual_quorum.Ask
 
+func _(v targets_virtual_quorum.Log) {
+	var _ targets_virtual_quorum.Log = *new(interface {
+		Sync() error
+		io.ReadWriter
+	})
+	var _ func(p []byte) (n int, err error) = v.Read
+	var _ func() error = v.Sync
+	var _ func(p []byte) (n int, err error) = v.Write
+}
 func _(v targets_virtual_quorum.Store) {
 	_ = targets_virtual_quorum.Store{
 		Nodes:     *new([]string),
 		Client:    *new(net_http.Client),
 		WriteBack: *new(bool),
 	}
+	var _ func(log targets_virtual_quorum.Log) error = v.Open
 	var _ func(w net_http.ResponseWriter, r *net_http.Request) = v.ServeHTTP
 }

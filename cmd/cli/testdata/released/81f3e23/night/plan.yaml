@@ -1,0 +1,10 @@
+targets: [raft, raft/local-reads]
+faults: [partition]
+nodes: 3
+concurrency: 3
+rate: 40
+keys: 1
+time_limit: 3s
+interval: 1.5s
+fault_duration: 1.2s
+runtime: virtual

@@ -1,0 +1,23 @@
+# The same calls and the same schedule as in 20261226T032433Z-raft-register-r5iz:
+# capsize run repro.yaml
+target: raft
+workload: register
+nodes: 3
+concurrency: '3'
+rate: 40
+keys: 2
+time_limit: 3s
+op_timeout: 5s
+seed: 1
+fail_fast: false
+runtime: local
+schedule:
+- at: 833.515456ms
+  for: 842.183193ms
+  fault: partition:leader
+  seed: 8301082307532097718
+- at: 1.893799666s
+  when: 214ms after partition:leader ends
+  for: 701.797463ms
+  fault: partition:leader
+  seed: 1133448004688129539

@@ -1,0 +1,24 @@
+# The same calls and the same schedule as in 20261226T032536Z-zookeeper-register-vkmb:
+# capsize run repro.yaml
+target: zookeeper
+workload: register
+nodes: 3
+concurrency: '3'
+rate: 40
+keys: 2
+time_limit: 3s
+op_timeout: 5s
+seed: 1
+fail_fast: false
+runtime: containers
+schedule:
+- at: 833.515456ms
+  when: 816ms after leader changes
+  for: 842.183193ms
+  fault: pause:leader
+  seed: 8301082307532097718
+- at: 1.893799666s
+  when: 123ms after leader changes
+  for: 701.797463ms
+  fault: pause:one
+  seed: 1133448004688129539
