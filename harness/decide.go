@@ -111,6 +111,9 @@ func (res *Results) undecided() string {
 		}
 		for _, g := range held {
 			if c.Verdict == Invalid && g != c.Guarantee && c.Guarantee.Includes(g) && c.Weaker[g] == Unknown && !res.checked(g) {
+				if why := c.WhyUnknown[g]; why != "" {
+					return fmt.Sprintf("whether the history is %s was not decided: %s", g, why)
+				}
 				return fmt.Sprintf("whether the history is %s was not decided; it is not %s: %s", g, c.Guarantee, c.Reason)
 			}
 		}

@@ -127,6 +127,10 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	if compared {
 		res.judgeConvergence(ctx, rec, checker, budget)
 	}
+	if causal := Causality(checker); causal != nil && slices.Contains(slices.Concat(info.Promises, info.Require.Guarantees), Causal) {
+		check, verdict := runChecker(ctx, causal, h, budget)
+		res.add(check, verdict.Anomalies, h.Strikes)
+	}
 	for i := range res.Findings {
 		res.Findings[i].attach(rec.Events)
 	}
@@ -176,6 +180,7 @@ func runChecker(ctx context.Context, checker Checker, h history.History, budget 
 		return check, Verdict{}
 	}
 	check.Verdict, check.Reason, check.Weaker = verdict.Validity, verdict.Reason, verdict.Weaker
+	check.WhyUnknown = verdict.WhyUnknown
 	check.Ops, check.Keys, check.Undecided, check.Stats = verdict.Ops, verdict.Keys, verdict.Undecided, verdict.Stats
 	if verdict.Validity == Invalid && len(verdict.Anomalies) == 0 {
 		check.Verdict, check.Reason = Unknown, "the checker says invalid but shows no operation that proves it"

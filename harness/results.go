@@ -84,9 +84,10 @@ type Results struct {
 // Check is the verdict of one checker.
 type Check struct {
 	Name       string                 `json:"name"`
-	Verdict    Validity               `json:"verdict"`             // about Guarantee
-	Guarantee  Guarantee              `json:"guarantee,omitempty"` // the strongest that the checker decides
-	Weaker     map[Guarantee]Validity `json:"weaker,omitempty"`    // what an invalid history still has
+	Verdict    Validity               `json:"verdict"`               // about Guarantee
+	Guarantee  Guarantee              `json:"guarantee,omitempty"`   // the strongest that the checker decides
+	Weaker     map[Guarantee]Validity `json:"weaker,omitempty"`      // what an invalid history still has
+	WhyUnknown map[Guarantee]string   `json:"why_unknown,omitempty"` // why a weaker guarantee was not decided
 	Reason     string                 `json:"reason"`
 	Ops        int                    `json:"ops"`
 	Keys       int                    `json:"keys"`
@@ -113,6 +114,7 @@ type Finding struct {
 	Check       string     `json:"check"`
 	Key         string     `json:"key"`
 	Explanation string     `json:"explanation"`
+	Focus       Focus      `json:"focus,omitzero"`
 	Impossible  int        `json:"impossible"` // the Index of one of Ops, or -1
 	Ops         []OpResult `json:"ops"`        // the operations that prove it, in the order of their invocations
 	Faults      []int      `json:"faults"`     // the ids of the faults that were active meanwhile

@@ -109,6 +109,8 @@ func judgement(r harness.Results) string {
 	switch {
 	case f.Required:
 		return "You required " + broken(r.Require.Guarantees)
+	case f.Promised && r.Target == "" && broken(r.Promises) == "":
+		return "" // a crash or a failure to recover breaks no consistency guarantee
 	case f.Promised && r.Target == "":
 		return "So the history is not " + broken(r.Promises)
 	case f.Promised && broken(r.Promises) != "" && r.ByDefault:
