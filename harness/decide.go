@@ -68,7 +68,7 @@ func (res *Results) holdTo() bool {
 		if f.Guarantee == Durable && res.wiped {
 			continue // no system can keep what was on the disks of a majority
 		}
-		f.Promised = f.Guarantee == "" || f.Guarantee.operational() || f.Breaks(res.Promises) != ""
+		f.Promised = f.Guarantee == "" || f.Guarantee.operational() || f.Excluded == nil && f.Breaks(res.Promises) != ""
 		f.Required = f.Breaks(res.Require.Guarantees) != ""
 	}
 	slices.SortStableFunc(res.Findings, func(a, b Finding) int { return a.rank() - b.rank() })
@@ -159,6 +159,8 @@ func (res *Results) allowed(f Finding) string {
 	switch {
 	case f.Guarantee == Durable && res.wiped:
 		return f.Summary + ", after the disks of a majority were emptied"
+	case f.Excluded != nil:
+		return fmt.Sprintf("%s, and the promises of %s exclude %s", f.Summary, res.Target, f.Excluded)
 	case res.Target == "":
 		return fmt.Sprintf("%s, which %s does not rule out", f.Summary, res.Require)
 	case slices.Contains(res.Promises, Nothing):

@@ -3,6 +3,7 @@ package harness
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/store"
 )
@@ -22,10 +23,35 @@ func readInfo(folder store.Folder) (Recorded, error) {
 	if rec.claimed {
 		rec.Info.Promises = promisesOf(file.Claim)
 	}
+	correctPromises(&rec.Info)
 	for i := range rec.Events {
 		rec.Events[i].Kind = Noticed
 	}
 	return rec, nil
+}
+
+// correctPromises withdraws the promises that earlier versions recorded for built-in datastores, and that their vendors
+// do not make. It leaves the records of this version as they are.
+func correctPromises(info *RunInfo) {
+	if info.Command != "" {
+		return // a program of the user's may have any name
+	}
+	replace := func(old Guarantee, with ...Guarantee) {
+		if at := slices.Index(info.Promises, old); at >= 0 {
+			info.Promises = slices.Replace(info.Promises, at, at+1, with...)
+		}
+	}
+
+	switch info.Target {
+	case "etcd", "etcd/driver":
+		replace(Leases, Fencing, Expires)
+	case "mariadb", "mariadb/sync-wait":
+		replace(SnapshotIsolation, ReadCommitted)
+	case "nats-kv", "nats-kv/direct-get", "nats-kv/ttl", "nats-stream":
+		if info.Exclusions == nil {
+			info.Exclusions = []Exclusion{{Fault: "unplug", Window: 2 * time.Minute, Source: "https://docs.nats.io/nats-concepts/jetstream"}}
+		}
+	}
 }
 
 // withoutFaults cuts off the faults that earlier versions listed at the end of an explanation. They are in [Finding].Faults.

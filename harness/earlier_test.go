@@ -86,3 +86,21 @@ func TestAnExplanationOfAnEarlierRunEndsBeforeTheFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestPromisesThatNoVendorMakesAreWithdrawn(t *testing.T) {
+	for _, c := range []struct {
+		fields     string
+		want       []Guarantee
+		exclusions int
+	}{
+		{`"target": "etcd", "promises": ["linearizable", "leases"]`, []Guarantee{Linearizable, Fencing, Expires}, 0},
+		{`"target": "etcd", "command": "./etcd", "promises": ["leases"]`, []Guarantee{Leases}, 0},
+		{`"target": "mariadb", "promises": ["snapshot-isolation", "durable"]`, []Guarantee{ReadCommitted, Durable}, 0},
+		{`"target": "nats-kv", "promises": ["durable"]`, []Guarantee{Durable}, 1},
+		{`"target": "nats-kv/sync-always", "promises": ["durable"]`, []Guarantee{Durable}, 0},
+	} {
+		if info := earlierRun(t, ", "+c.fields).Info; !slices.Equal(info.Promises, c.want) || len(info.Exclusions) != c.exclusions {
+			t.Errorf("%s: promises %v, and excludes %v", c.fields, info.Promises, info.Exclusions)
+		}
+	}
+}

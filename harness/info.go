@@ -22,9 +22,10 @@ type RunInfo struct {
 	Argv        []string      `json:"argv,omitempty"`
 	Repro       string        `json:"repro"`
 	Target      string        `json:"target"`
-	Promises    []Guarantee   `json:"promises"`          // none means the strongest that the workload checks
-	Require     Needs         `json:"require,omitzero"`  // what the user required besides
-	Command     string        `json:"command,omitempty"` // of a server program of the user's
+	Promises    []Guarantee   `json:"promises"`             // none means the strongest that the workload checks
+	Exclusions  []Exclusion   `json:"exclusions,omitempty"` // faults that the promises do not cover
+	Require     Needs         `json:"require,omitzero"`     // what the user required besides
+	Command     string        `json:"command,omitempty"`    // of a server program of the user's
 	Bug         string        `json:"bug,omitempty"`
 	Runtime     string        `json:"runtime,omitempty"`
 	Env         []string      `json:"env,omitempty"` // of Test.Env, as NAME=VALUE
@@ -56,7 +57,8 @@ func newInfo(test Test, id string) RunInfo {
 		Runtime: test.Runtime, Env: test.Env, Rate: test.Rate, Keys: test.Keys, TimeLimit: test.TimeLimit,
 		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning,
 		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
-		Host: map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
+		Exclusions: self.Exclusions,
+		Host:       map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
 	}
 }
 

@@ -91,8 +91,8 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 		Schema: ResultsSchema, Run: info.ID, Target: info.Target, Workload: info.Workload, Seed: info.Seed,
 		ByDefault: info.Command != "" && len(info.Promises) == 0,
 		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
-		NotMade: info.NotMade,
-		Error:   info.Error, Nodes: info.Nodes, Repro: info.Repro, Notes: h.Notes, DurationMS: milliseconds(h.Duration()),
+		NotMade: info.NotMade, Exclusions: info.Exclusions,
+		Error: info.Error, Nodes: info.Nodes, Repro: info.Repro, Notes: h.Notes, DurationMS: milliseconds(h.Duration()),
 		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec, wiped: wipedMajority(h.Strikes, len(info.Nodes)),
 	}
 	if res.Nodes == nil {
@@ -131,6 +131,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 		check, verdict := runChecker(ctx, causal, h, budget)
 		res.add(check, verdict.Anomalies, h.Strikes)
 	}
+	res.exclude(h)
 	for i := range res.Findings {
 		res.Findings[i].attach(rec.Events)
 	}

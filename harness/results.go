@@ -44,10 +44,11 @@ type Results struct {
 	Verdict  Validity `json:"verdict"`
 	Reason   string   `json:"reason"` // one sentence
 	// Promises is what the target promises, and Require what the user required besides.
-	Promises  []Guarantee `json:"promises"`
-	ByDefault bool        `json:"promises_by_default,omitempty"` // nobody said what the program promises
-	Require   Needs       `json:"require,omitzero"`
-	Missed    []string    `json:"missed,omitempty"` // the required figures that were not reached, such as recovery=5s
+	Promises   []Guarantee `json:"promises"`
+	Exclusions []Exclusion `json:"exclusions,omitempty"`          // faults that the promises do not cover
+	ByDefault  bool        `json:"promises_by_default,omitempty"` // nobody said what the program promises
+	Require    Needs       `json:"require,omitzero"`
+	Missed     []string    `json:"missed,omitempty"` // the required figures that were not reached, such as recovery=5s
 	// Vacuous is true if the run could not have found a violation. Coverage says what was missing.
 	Vacuous     bool `json:"vacuous"`
 	Interrupted bool `json:"interrupted"`
@@ -101,9 +102,10 @@ type Finding struct {
 	Name      string      `json:"name"`
 	Guarantee Guarantee   `json:"guarantee"` // the weakest guarantee that it breaks
 	Also      []Guarantee `json:"also,omitempty"`
-	Promised  bool        `json:"promised"` // whether it breaks something that the target promises
-	Required  bool        `json:"required"` // whether it breaks something that the user required
-	Summary   string      `json:"summary"`  // "6 of 369 reads were stale, by up to 1.3 s"
+	Promised  bool        `json:"promised"`           // whether it breaks something that the target promises
+	Required  bool        `json:"required"`           // whether it breaks something that the user required
+	Excluded  *Exclusion  `json:"excluded,omitempty"` // the excluded fault that explains it, so that it breaks no promise
+	Summary   string      `json:"summary"`            // "6 of 369 reads were stale, by up to 1.3 s"
 	Count     int         `json:"count"`
 	AtLeast   bool        `json:"at_least,omitempty"` // there may be more than Count
 	Of        int         `json:"of,omitempty"`       // how many operations could have been wrong in this way

@@ -62,6 +62,11 @@ type About struct {
 	// target promises [StaysUp], [Recovers], [OneLeader] and [SameEntries].
 	Promises []Guarantee
 	Source   string // the addresses of the documentation, with spaces between
+	// Exclusions are the kinds of fault that the promises do not cover.
+	Exclusions []Exclusion
+	// Documented maps the name of an anomaly, such as "stale read", to the address of a page that says that it can occur
+	// in this setting. It does not affect verdicts: a comparison calls other anomalies "not promised".
+	Documented map[string]string
 	// Client is a client without a connection, such as (*client)(nil). Its methods say which workloads the target serves. Nobody
 	// calls them. Without it, a run is refused only when its cluster has started.
 	Client  Client

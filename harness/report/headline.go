@@ -119,6 +119,9 @@ func judgement(r harness.Results) string {
 		return target + " promises " + broken(r.Promises)
 	case f.Promised:
 		return "Every target promises " + clean(string(f.Guarantee), 40)
+	case f.Excluded != nil:
+		return fmt.Sprintf("The promises of %s exclude %s (%s), so this is no violation",
+			target, clean(f.Excluded.String(), 60), clean(f.Excluded.Source, 200))
 	case broken(r.Promises) != "":
 		return "The disks of a majority were emptied, so this is no violation"
 	case r.Target == "":
