@@ -82,6 +82,7 @@ type Anomaly struct {
 	Also        []Guarantee
 	Key         string
 	Explanation string // in sentences, with times
+	Focus       Focus  // what Explanation is about
 	Witness     []history.Pair
 	// Impossible is the Index of the operation in Witness that has no place in any legal order of the others; -1 if
 	// there is no single one.

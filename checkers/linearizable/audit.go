@@ -26,6 +26,7 @@ type example struct {
 	ops      []Operation
 	at       int // the Index of the wrong one; -1 if no single one is
 	sentence string
+	missed   *int // see [harness.Focus]
 	proven   bool // porcupine found no order for them
 	spare    bool // it shows less than others of the same name
 }
