@@ -11,7 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
-	"unicode"
+
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // Event is something that happened to a node, or to capsize itself, beside the calls and the faults. See [Env].Event.
@@ -46,13 +47,18 @@ const (
 	Noticed     EventKind = "noticed" // anything else that belongs in the report
 
 	WaitsByClock EventKind = "waits-by-clock" // the thread Text waits for a time of a wall clock that is shifted
+	DiskFull     EventKind = "disk-full"      // the node ran out of space although no fault filled its disk: Text says where
+	// ClientFailed means that a client broke its protocol, so that responses may be recorded for the wrong calls. The run
+	// ends with Text as its error, and its history is never checked.
+	ClientFailed EventKind = "client-failed"
+	LogUnread    EventKind = "log-unread" // the node's log could not be searched for failures: Text says why
 )
 
 // UnmarshalText refuses a word that is no kind of event.
 func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
-		WaitsByClock:
+		WaitsByClock, DiskFull, ClientFailed, LogUnread:
 		return nil
 	}
 	return fmt.Errorf("there is no kind of event %q", text)
@@ -140,7 +146,7 @@ func (l *eventLog) trouble(node string, log io.Reader) (string, error) {
 			continue
 		}
 		stack := []string{lines.Text()}
-		for len(stack) < stackLines && lines.Scan() {
+		for len(stack) < nodelog.StackLines && lines.Scan() {
 			stack = append(stack, lines.Text())
 		}
 		return quoted(stack), nil
@@ -152,44 +158,7 @@ var (
 	// unsound matches what a program writes when its own code is wrong, whatever happened to its disk and memory.
 	unsound = regexp.MustCompile(`WARNING: DATA RACE|WARNING: ThreadSanitizer|ERROR: AddressSanitizer|` +
 		`(?i:assertion failed)|Assertion .* failed|AssertionError`)
-	// panicked matches the first line of a panic.
-	panicked = regexp.MustCompile(`^(panic: |fatal error: |SIG[A-Z]+: )|panic serving|panicked at `)
 )
-
-// How much of a log an event quotes at most.
-const (
-	stackLines = 30
-	tailLines  = 10
-	lineBytes  = 300
-)
-
-// Excerpt returns the part of a node's log that says why its process ended: a panic, a failed assertion or a data race
-// with its stack, or else the last lines.
-func Excerpt(log string) string {
-	lines := strings.Split(strings.TrimSpace(log), "\n")
-	for i, line := range lines {
-		if isTrouble(line) {
-			return quoted(lines[i:min(len(lines), i+stackLines)])
-		}
-	}
-	return quoted(lines[max(0, len(lines)-tailLines):])
-}
-
-func isTrouble(line string) bool { return panicked.MatchString(line) || unsound.MatchString(line) }
-
-// quoted joins lines, without the control characters that a terminal would obey.
-func quoted(lines []string) string {
-	short := make([]string, len(lines))
-	for i, line := range lines {
-		short[i] = strings.ToValidUTF8(line[:min(len(line), lineBytes)], "")
-	}
-	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) && r != '\n' && r != '\t' {
-			return -1
-		}
-		return r
-	}, strings.Join(short, "\n"))
-}
 
 // note describes an event in one line.
 func (e Event) note() string {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -37,6 +38,9 @@ func Open(folder store.Folder) (Recorded, error) {
 	}
 	events, err := history.ReadLines[Event](folder.Path(store.EventsFile))
 	rec.Events = append(rec.Events, events...)
+	if slices.ContainsFunc(events, func(e Event) bool { return e.Kind == ClientFailed }) {
+		rec.History.Unclear = "a client broke its protocol, so responses may be recorded for the wrong calls"
+	}
 	return rec, err
 }
 
@@ -53,3 +57,8 @@ func readHistory(path string) (history.History, error) {
 	defer func() { _ = file.Close() }()
 	return history.ReadJSONL(file, path)
 }
+
+// clientError is the error of a run with a [ClientFailed] event.
+type clientError string
+
+func (e clientError) Error() string { return string(e) }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/moby/moby/client"
@@ -28,6 +29,7 @@ type docker struct {
 	volumes      []string          // the paths of the nodes' volumes, if disks that can forget are mounted in them
 	cannotForget error
 	helpers      atomic.Int64 // how many were made
+	outputs      sync.Map     // *output by the id of a process
 }
 
 // Open connects to the engine, starts the reaper before anything is created there, finds the images and creates the
@@ -163,6 +165,9 @@ func (d *docker) joinNetwork(ctx context.Context) error {
 func (d *docker) Close(ctx context.Context) error {
 	if d.conn == nil {
 		return nil
+	}
+	for id := range d.outputs.Range {
+		d.detach(id.(string))
 	}
 	_, err := removeCluster(ctx, d.conn.docker, d.ID)
 	if d.reaper != nil && err == nil {

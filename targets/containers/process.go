@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"strconv"
 	"strings"
 	"time"
 
@@ -38,8 +37,15 @@ func (d *docker) State(ctx context.Context, id string) (nodes.State, error) {
 
 // Start starts a container.
 func (d *docker) Start(ctx context.Context, id string) error {
-	_, err := d.conn.docker.ContainerStart(ctx, id, client.ContainerStartOptions{})
-	return err
+	attached, err := d.attach(ctx, id)
+	if err != nil {
+		return err
+	}
+	if _, err := d.conn.docker.ContainerStart(ctx, id, client.ContainerStartOptions{}); err != nil {
+		attached.detach()
+		return err
+	}
+	return nil
 }
 
 // End sends a signal and waits. The engine resumes a paused process after it has sent the signal, so one that is killed
@@ -97,26 +103,9 @@ func (d *docker) waitExit(ctx context.Context, id string) (code int64, err error
 	}
 }
 
-// CopyLog copies the log of a container.
-func (d *docker) CopyLog(ctx context.Context, to io.Writer, id string, since time.Time, tail int) error {
-	part := client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true}
-	if !since.IsZero() {
-		part.Since = since.Format(time.RFC3339Nano)
-	}
-	if tail > 0 {
-		part.Tail = strconv.Itoa(tail)
-	}
-	log, err := d.conn.docker.ContainerLogs(ctx, id, part)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = log.Close() }()
-	_, err = stdcopy.StdCopy(to, to, log)
-	return err
-}
-
 // RemoveProcess removes a container in any state.
 func (d *docker) RemoveProcess(ctx context.Context, id string) error {
+	d.detach(id)
 	return removeContainer(ctx, d.conn.docker, id)
 }
 

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // process is the process of one start of a node.
@@ -94,7 +95,7 @@ func (p *process) end() harness.Event {
 	case e.Text == "signal: killed":
 		e.Kind = harness.NodeKilled
 	default:
-		e.Log = harness.Excerpt(p.output(crashBytes))
+		e.Log = harness.Excerpt(p.summary())
 	}
 	return e
 }
@@ -149,37 +150,38 @@ func (p *process) await(ctx context.Context) error {
 	}
 }
 
-// How much of a log is searched for the stack of a crash, and how much an error message quotes, at most.
+// How much of a log an error message quotes at most.
 const (
-	crashBytes = 1 << 20
-	tailBytes  = 4096
-	tailLines  = 8
+	tailLines     = 8
+	tailLineBytes = 500
 )
 
-// output returns the last bytes that this start has logged.
-func (p *process) output(most int64) string {
+// summary returns the failures and the last lines that this start has logged.
+func (p *process) summary() string {
 	file, err := os.Open(p.log)
 	if err != nil {
 		return ""
 	}
 	defer file.Close()
-	size, err := file.Seek(0, io.SeekEnd)
+	info, err := file.Stat()
 	if err != nil {
 		return ""
 	}
-	text := make([]byte, min(size-p.logStart, most))
-	if _, err := file.ReadAt(text, size-int64(len(text))); err != nil {
-		return ""
-	}
-	return string(text)
+
+	var log nodelog.Log
+	_, _ = io.Copy(&log, io.NewSectionReader(file, p.logStart, info.Size()-p.logStart)) // a part is better than nothing
+	return log.Summary(0)
 }
 
 // logTail returns the last log lines of this start, as the end of an error message.
 func (p *process) logTail() string {
-	lines := strings.Split(strings.TrimSpace(p.output(tailBytes)), "\n")
+	lines := strings.Split(strings.TrimSpace(p.summary()), "\n")
 	if len(lines) == 1 && lines[0] == "" {
 		return "; it logged nothing"
 	}
 	lines = lines[max(0, len(lines)-tailLines):]
+	for i, line := range lines {
+		lines[i] = nodelog.Shorten(line, tailLineBytes)
+	}
 	return "; its last log lines:\n  " + strings.Join(lines, "\n  ")
 }

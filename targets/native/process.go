@@ -1,7 +1,6 @@
 package native
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -119,26 +119,34 @@ func (h *host) SignalChildren(ctx context.Context, id, name, signal string) (nod
 
 // CopyLog copies the log of a process, or what it wrote since its last start.
 func (h *host) CopyLog(ctx context.Context, to io.Writer, id string, since time.Time, tail int) error {
-	a, name, err := h.find(id)
-	if err != nil {
-		return err
+	if tail == 0 {
+		return h.readLog(ctx, to, id, since, (*agent.Client).ProgramLog)
 	}
-	var from int64
-	if !since.IsZero() {
+	summary, err := h.SummarizeLog(ctx, id, since)
+	_, failed := io.WriteString(to, nodelog.LastLines(summary, tail))
+	return errors.Join(err, failed)
+}
+
+// SummarizeLog returns the failures and the last lines of what CopyLog copies.
+func (h *host) SummarizeLog(ctx context.Context, id string, since time.Time) (string, error) {
+	var summary strings.Builder
+	err := h.readLog(ctx, &summary, id, since, (*agent.Client).ProgramLogSummary)
+	return summary.String(), err
+}
+
+func (h *host) readLog(ctx context.Context, to io.Writer, id string, since time.Time,
+	read func(a *agent.Client, ctx context.Context, to io.Writer, name string, from int64) error,
+) error {
+	return h.on(ctx, id, func(a *agent.Client, ctx context.Context, name string) error {
+		if since.IsZero() {
+			return read(a, ctx, to, name, 0)
+		}
 		now, err := a.ProgramState(ctx, name)
 		if err != nil {
 			return err
 		}
-		from = now.Log
-	}
-	if tail == 0 {
-		return a.ProgramLog(ctx, to, name, from)
-	}
-	var text bytes.Buffer
-	err = a.ProgramLog(ctx, &text, name, from)
-	lines := bytes.SplitAfter(text.Bytes(), []byte("\n"))
-	_, failed := to.Write(bytes.Join(lines[max(0, len(lines)-tail-1):], nil)) // the last one is empty
-	return errors.Join(err, failed)
+		return read(a, ctx, to, name, now.Log)
+	})
 }
 
 // CanPause returns nil: any user can stop his own processes.

@@ -40,11 +40,12 @@ type Cluster struct {
 	mu       sync.Mutex // guards versions
 	versions map[string]string
 
-	watching sync.WaitGroup
-	running  context.Context // ends with Stop
-	unwatch  context.CancelFunc
-	stopping sync.Once
-	stopErr  error
+	reporting sync.RWMutex // held for reading while the end of a process is reported
+	watching  sync.WaitGroup
+	running   context.Context // ends with Stop
+	unwatch   context.CancelFunc
+	stopping  sync.Once
+	stopErr   error
 }
 
 // Start starts a cluster on a host of its own and returns when it is ready: every node serves and, if the datastore has leaders, a

@@ -29,7 +29,7 @@ func (n *Node) wipe(ctx context.Context, joining bool) error {
 	if !n.down.Load() {
 		return fmt.Errorf("wipe %s: it is not down", n.name)
 	}
-	n.saveLogs(ctx)
+	n.keepLogs(ctx)
 	if err := n.each(func(id string) error { return n.cluster.host.RemoveProcess(ctx, id) }); err != nil {
 		return fmt.Errorf("wipe %s: %w", n.name, err)
 	}

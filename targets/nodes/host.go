@@ -40,7 +40,8 @@ type Host interface {
 	Limit(ctx context.Context, id string, s harness.Squeeze) error
 	State(ctx context.Context, id string) (State, error)
 	Pressure(ctx context.Context, id string) (harness.Pressure, error)
-	// CopyLog copies what a process wrote since then, or only the last lines of it if tail is not 0.
+	// CopyLog copies what a process wrote since then, or only the last lines of it if tail is not 0. A host that
+	// drops a part of a log says so in its place.
 	CopyLog(ctx context.Context, to io.Writer, id string, since time.Time, tail int) error
 	// RemoveProcess removes a process in any state, and all that it wrote outside the disk of its node.
 	RemoveProcess(ctx context.Context, id string) error

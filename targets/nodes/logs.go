@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // tailLines is how many lines of a log an error message quotes.
@@ -28,6 +31,74 @@ func (c *Cluster) copyLog(ctx context.Context, to io.Writer, id string, since ti
 	err := c.host.CopyLog(ctx, &text, id, since, tail)
 	_, failed := io.WriteString(to, c.spec.Redact(text.String()))
 	return errors.Join(err, failed)
+}
+
+// logSummarizer is a host that searches logs while they are written.
+type logSummarizer interface {
+	// SummarizeLog returns the failures and the last lines of what Host.CopyLog copies.
+	SummarizeLog(ctx context.Context, id string, since time.Time) (string, error)
+}
+
+// summarizeLog returns the failures and the last lines that a process wrote since then, without the secrets.
+func (c *Cluster) summarizeLog(ctx context.Context, id string, since time.Time) (summary string, err error) {
+	if host, ok := c.host.(logSummarizer); ok {
+		summary, err = host.SummarizeLog(ctx, id, since)
+	} else {
+		var log nodelog.Log
+		err = c.host.CopyLog(ctx, &log, id, since, 0)
+		summary = log.Summary(0)
+	}
+	if c.spec.Redact == nil {
+		return summary, err
+	}
+
+	// A variable such as LEVEL=error must not turn "fatal error: " into an ordinary line.
+	var hidden string
+	for line := range strings.Lines(summary) {
+		if marker := nodelog.Marker(line); marker != "" && nodelog.Marker(c.spec.Redact(line)) == "" {
+			hidden += marker + " " + c.spec.Redact(strings.TrimSpace(line)) + "\n"
+		}
+	}
+	return hidden + c.spec.Redact(summary), err
+}
+
+// LogSummary returns the failures and the last lines in the logs of a node's processes, including those from before a wipe.
+// Unlike [Cluster.Logs] it is small, however much the node wrote. It leaves out the router and a user's clients, whose
+// failures are not the server's.
+func (c *Cluster) LogSummary(ctx context.Context, node string) (string, error) {
+	n := c.Node(node)
+	if n == nil {
+		return "", fmt.Errorf("logs of %s: there is no such node", node)
+	}
+	// A crash that is being reported comes first, or its panic would be taken for a failure of a running process.
+	c.reporting.Lock()
+	defer c.reporting.Unlock()
+	return n.summarizeLogs(ctx)
+}
+
+func (n *Node) summarizeLogs(ctx context.Context) (string, error) {
+	n.mu.Lock()
+	all, failed := n.wipedLogs, n.wipedLogsErr
+	n.mu.Unlock()
+
+	for _, p := range n.made() {
+		if p.helper {
+			continue
+		}
+		summary, err := n.cluster.summarizeLog(ctx, p.id, time.Time{})
+		all += summary + "\n"
+		failed = cmp.Or(failed, err)
+	}
+	return all, failed
+}
+
+// keepLogs saves the logs of processes that are about to be removed, and keeps their summary.
+func (n *Node) keepLogs(ctx context.Context) {
+	summary, err := n.summarizeLogs(ctx)
+	n.mu.Lock()
+	n.wipedLogs, n.wipedLogsErr = summary, err
+	n.mu.Unlock()
+	n.saveLogs(ctx)
 }
 
 // logTail returns the last lines of a process's log, indented for an error message.
@@ -85,7 +156,7 @@ func (n *Node) saveLogs(ctx context.Context) {
 	}
 	logs := n.made()
 	if n.place.Sandbox != "" {
-		logs = append(logs, process{"sandbox", n.place.Sandbox})
+		logs = append(logs, process{name: "sandbox", id: n.place.Sandbox})
 	}
 	for _, p := range logs {
 		if err := n.cluster.saveLog(ctx, filepath.Join(folder, p.name+".log"), p.id); err != nil {
@@ -100,6 +171,9 @@ func (c *Cluster) saveLog(ctx context.Context, path, id string) error {
 		return err
 	}
 	err = c.copyLog(ctx, file, id, time.Time{}, 0)
+	if err != nil {
+		_, _ = io.WriteString(file, "\n[capsize could not save the rest of this log]\n")
+	}
 	if closing := file.Close(); err == nil {
 		err = closing
 	}

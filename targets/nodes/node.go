@@ -32,10 +32,16 @@ type Node struct {
 	mu        sync.Mutex // guards what follows
 	processes []process
 	kept      map[string]io.Closer
+	// The summary of the logs of the processes that wipes have removed, and why it is incomplete.
+	wipedLogs    string
+	wipedLogsErr error
 }
 
 // process is a [Process] that the host has made.
-type process struct{ name, id string }
+type process struct {
+	name, id string
+	helper   bool // it runs a service of capsize beside the server
+}
 
 // Name returns the node's name.
 func (n *Node) Name() string { return n.name }
@@ -115,10 +121,10 @@ func (n *Node) makeProcesses(ctx context.Context, joining bool) error {
 		n.joined++
 	}
 	c := n.cluster
-	for _, p := range c.spec.Processes(Member{Name: n.name, Names: c.names, Cluster: c.id, Joining: joining, Joined: n.joined}) {
+	for i, p := range c.spec.Processes(Member{Name: n.name, Names: c.names, Cluster: c.id, Joining: joining, Joined: n.joined}) {
 		id, err := c.host.MakeProcess(ctx, n.name, p)
 		if id != "" {
-			n.setProcess(p.Name, id)
+			n.setProcess(process{name: p.Name, id: id, helper: i > 0 && p.Image == Sandbox})
 		}
 		if err != nil {
 			return fmt.Errorf("create %s of %s: %w", p.Name, n.name, err)
@@ -127,11 +133,10 @@ func (n *Node) makeProcesses(ctx context.Context, joining bool) error {
 	return nil
 }
 
-func (n *Node) setProcess(name, id string) {
+func (n *Node) setProcess(made process) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.processes = append(slices.DeleteFunc(n.processes, func(p process) bool { return p.name == name }),
-		process{name, id})
+	n.processes = append(slices.DeleteFunc(n.processes, func(p process) bool { return p.name == made.name }), made)
 }
 
 // each runs do for all processes in parallel.

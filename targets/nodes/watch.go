@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"time"
@@ -18,6 +17,8 @@ func (c *Cluster) watch() {
 	c.watching.Go(func() {
 		gone := c.host.Watch(ctx, func(e Exit) {
 			if e.Process != commandName {
+				c.reporting.RLock()
+				defer c.reporting.RUnlock()
 				c.env.Event(c.ending(ctx, e))
 			}
 		})
@@ -48,10 +49,10 @@ func (c *Cluster) ending(ctx context.Context, e Exit) harness.Event {
 		end.Kind = harness.NodeKilled
 		return end
 	}
-	var log bytes.Buffer
-	if err := c.copyLog(ctx, &log, e.ID, now.Started, 0); err != nil {
+	log, err := c.summarizeLog(ctx, e.ID, now.Started)
+	if err != nil {
 		c.env.Log.Warn("read the log of a process that ended", "node", n.name, "error", err)
 	}
-	end.Log = harness.Excerpt(log.String())
+	end.Log = harness.Excerpt(log)
 	return end
 }

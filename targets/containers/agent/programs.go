@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 )
 
@@ -46,18 +47,22 @@ func (c *Client) ProgramState(ctx context.Context, name string) (server.Running,
 	return now, c.call(ctx, server.ProgramState, name, &now)
 }
 
-// ProgramLog copies what a program wrote after the first bytes. The agent keeps the newest part.
+// ProgramLog copies what a program wrote after the first bytes. The agent keeps the newest part, and the failures in the rest.
 func (c *Client) ProgramLog(ctx context.Context, to io.Writer, name string, from int64) error {
-	for {
-		part := server.LogPart{Program: name, From: from}
-		if err := c.call(ctx, server.ProgramLog, part, &part); err != nil || len(part.Text) == 0 {
-			return err
-		}
-		if _, err := to.Write(part.Text); err != nil {
-			return err
-		}
-		from = part.From + int64(len(part.Text))
-	}
+	return c.copyLog(ctx, to, name, from, false)
+}
+
+// ProgramLogSummary is ProgramLog for only the failures and the last lines.
+func (c *Client) ProgramLogSummary(ctx context.Context, to io.Writer, name string, from int64) error {
+	return c.copyLog(ctx, to, name, from, true)
+}
+
+func (c *Client) copyLog(ctx context.Context, to io.Writer, name string, from int64, summary bool) error {
+	return nodelog.Copy(to, from, func(from int64) (nodelog.Part, error) {
+		var part server.LogPart
+		err := c.call(ctx, server.ProgramLog, server.LogPart{Program: name, From: from, Summary: summary}, &part)
+		return nodelog.Part{Omitted: part.Omitted, From: part.From, Text: part.Text, Size: part.Size}, err
+	})
 }
 
 // ProgramEnd waits for the end of any program, and returns each once. It returns nil if none ended for some minutes.

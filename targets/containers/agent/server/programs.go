@@ -80,6 +80,11 @@ type LogPart struct {
 	Program string `json:"program"`
 	From    int64  `json:"from"` // counted in bytes, from the first start; what is no longer kept is skipped
 	Text    []byte `json:"text"` // only in the answer; nothing means the end
+	// Summary asks to skip all but the last lines. Omitted is in the answer: it stands for what was skipped, and has the
+	// failures in that.
+	Summary bool   `json:"summary"`
+	Omitted []byte `json:"omitted"`
+	Size    int64  `json:"size"` // only in the answer: of the whole log
 }
 
 // Ended is the end of a program.

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // programs are the programs of a node.
@@ -27,7 +29,7 @@ type programs struct {
 
 type program struct {
 	Program
-	log     log
+	log     nodelog.Log
 	state   Running
 	process *os.Process
 	ended   chan struct{} // closed when the process and all its descendants have ended
@@ -104,7 +106,7 @@ func (p *programs) start(name string) error {
 	}
 	cmd := p.Launch(found.Command, found.Env)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = found.Dir, &found.log, &found.log
-	before := found.log.size()
+	before := found.log.Restart()
 	if err := cmd.Start(); err != nil {
 		return err
 	}
@@ -284,12 +286,20 @@ func (p *programs) stateOf(name string) (Running, error) {
 	return found.state, nil
 }
 
+// logPart limits both the text of an answer and what stands for skipped text. JSON makes them longer by a third.
+const logPart = MaxMessage / 4
+
 func (p *programs) read(part LogPart) (LogPart, error) {
 	found, unlock, err := p.find(part.Program)
 	if err != nil {
 		return part, err
 	}
-	defer unlock()
-	part.From, part.Text = found.log.part(part.From)
-	return part, nil
+	unlock() // the log has a lock of its own
+
+	tail := int64(nodelog.Kept)
+	if part.Summary {
+		tail = nodelog.SummaryTail
+	}
+	read := found.log.Read(part.From, tail, logPart)
+	return LogPart{Program: part.Program, From: read.From, Text: read.Text, Omitted: read.Omitted, Size: read.Size}, nil
 }
