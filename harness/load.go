@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // load runs the workers. Each worker talks to one node and makes one call at a time. If a call ignores its deadline,
@@ -17,6 +18,7 @@ type load struct {
 	test     Test
 	recorder *history.Recorder
 	meter    *meter
+	secrets  *secret.Redactor
 	final    bool // these are the final reads: marked in the history, and not limited by Test.Rate
 
 	origin time.Time // time 0 of the history
@@ -30,7 +32,8 @@ type load struct {
 	stop    chan struct{} // closed when no new call may start
 	ended   time.Time     // when stop was closed; valid once it is
 	workers []*worker
-	running sync.WaitGroup // counts the workers that have calls left
+	running sync.WaitGroup  // counts the workers that have calls left
+	closing *sync.WaitGroup // counts those that are done and close their client, also for the final reads
 }
 
 // worker makes calls on one node. Only its current goroutine uses process and rng.
@@ -95,7 +98,7 @@ func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Ti
 	calls Generator) *load {
 	l := &load{
 		test: test, recorder: recorder, meter: meter, calls: calls, origin: origin,
-		rng: rand.New(rand.NewPCG(test.Seed, streamLoad)), stop: make(chan struct{}),
+		rng: rand.New(rand.NewPCG(test.Seed, streamLoad)), stop: make(chan struct{}), closing: new(sync.WaitGroup),
 	}
 	for id := range test.Concurrency {
 		l.workers = append(l.workers, &worker{
@@ -111,7 +114,7 @@ func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Ti
 func (l *load) finalLoad(final Generator) *load {
 	next := &load{
 		test: l.test, recorder: l.recorder, meter: l.meter, calls: final, origin: l.origin, final: true,
-		rng: l.rng, stop: make(chan struct{}),
+		secrets: l.secrets, rng: l.rng, stop: make(chan struct{}), closing: l.closing,
 	}
 	for _, w := range l.workers {
 		next.workers = append(next.workers, &worker{
@@ -157,20 +160,26 @@ func (l *load) work(w *worker, replacement bool) {
 			cancel()
 		}
 	}
-	defer leave()
-	if !replacement && !l.timed() && !l.sleep(time.Duration(w.rng.Int64N(int64(time.Millisecond)))) {
+	finish := func() {
+		l.closing.Add(1)
+		defer l.closing.Done()
 		l.running.Done()
+		leave()
+	}
+	if !replacement && !l.timed() && !l.sleep(time.Duration(w.rng.Int64N(int64(time.Millisecond)))) {
+		finish()
 		return
 	}
 	for failed := 0; ; {
 		call, more := l.next(w)
 		if !more {
-			l.running.Done()
+			finish()
 			return
 		}
 		op, abandoned := l.call(w, &client, call)
 		if abandoned {
-			return // the replacement calls Done
+			leave()
+			return // the replacement finishes
 		}
 		if op.Type == history.Info {
 			// the old connection may still deliver a late response, so the new process opens a new one
@@ -183,7 +192,7 @@ func (l *load) work(w *worker, replacement bool) {
 			failed = 0
 		}
 		if failed >= backoffAfter && !l.timed() && !l.sleep(backoff(w.rng)) {
-			l.running.Done()
+			finish()
 			return
 		}
 	}
@@ -269,7 +278,7 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	}
 	op.Type, op.Value, op.Revision = history.OK, result.Value, result.Revision
 	if err != nil {
-		op.Type, op.Value, op.Revision, op.Error = classify(err), call.Value, 0, err.Error()
+		op.Type, op.Value, op.Revision, op.Error = classify(err), call.Value, 0, l.secrets.Redact(err.Error())
 		op.ConditionFailed, op.Aborted = errors.Is(err, ErrConditionFailed), errors.Is(err, ErrAborted)
 	}
 	_, ended := l.recorder.Complete(op)

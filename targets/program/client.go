@@ -67,8 +67,11 @@ func (t *target) protocolOf(name string, spec nodes.Spec, open func(*nodes.Node,
 
 // quote returns the beginning of an answer for an error, without secrets.
 func (t *target) quote(answer []byte) string {
-	text := strings.TrimSpace(t.redact(string(answer)))
-	return strings.ToValidUTF8(text[:min(len(text), longestQuote)], "")
+	text := strings.TrimSpace(t.secrets.Redact(string(answer)))
+	if len(text) > longestQuote {
+		text = text[:longestQuote] + "…"
+	}
+	return strings.ToValidUTF8(text, "")
 }
 
 // do makes a call without a result.

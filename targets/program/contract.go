@@ -103,9 +103,17 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	if !isProgram || t.plan.Speaks != "" && t.plan.Speaks != "http" {
 		return advice.Refuse("%s has a client of capsize's own", test.Target.Name()).Try("--client COMMAND, or --speaks http")
 	}
+	defer func() { err = t.secrets.Error(err) }()
+
+	extraLine := make(chan error, 1) // it is reported once
+	report := func(e harness.Event) {
+		if e.Kind == harness.ClientFailed {
+			extraLine <- errors.New(e.Text)
+		}
+	}
 	starting, cancel := context.WithTimeout(ctx, cmp.Or(test.StartTimeout, 20*time.Second))
 	defer cancel()
-	cluster, err := t.Start(starting, harness.Env{Nodes: test.Nodes})
+	cluster, err := t.Start(starting, harness.Env{Nodes: test.Nodes, Event: report})
 	if err != nil {
 		return err
 	}
@@ -118,7 +126,7 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	defer func() { _ = c.Close() }()
 	try := func(of clause) {
 		if broken := of.test(ctx, c.(*client), test.OpTimeout); ctx.Err() == nil {
-			tell(of.sentence, broken)
+			tell(of.sentence, t.secrets.Error(broken))
 		}
 	}
 	clauses := t.clauses()
@@ -139,6 +147,16 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	}
 	try(clause{"A call to a dead server does not succeed", write, failed + "|" + unknown})
 	try(clause{"A dead server is not taken for an empty one", read, failed + "|" + unknown})
+
+	if len(t.plan.Client) > 0 && ctx.Err() == nil {
+		_ = c.Close() // which reads its last lines
+		var broken error
+		select {
+		case broken = <-extraLine:
+		default:
+		}
+		tell("The client writes exactly one line for each call", broken)
+	}
 	return ctx.Err()
 }
 

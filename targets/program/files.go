@@ -53,6 +53,9 @@ func namedBy(arguments []string) named {
 func find(program string) (string, error) {
 	path, err := exec.LookPath(program)
 	if err == nil {
+		if err := checkScript(program, path); err != nil {
+			return "", err
+		}
 		return filepath.Abs(path)
 	}
 	refusal := advice.Refuse("there is no program %s", program)

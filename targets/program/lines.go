@@ -8,65 +8,160 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/spawner"
 )
 
-// lines returns the protocol of a user's client.
-func (t *target) lines() nodes.Protocol {
+// drainTimeout is how long Close waits for the last lines of a client. It is less than harness.Grace, after which a worker
+// no longer waits for Close.
+const drainTimeout = 400 * time.Millisecond
+
+// lines returns the protocol of a user's client. report, which may be nil, is told when a client writes an extra line.
+func (t *target) lines(report func(harness.Event)) nodes.Protocol {
+	var once sync.Once // the other clients are the same program
 	return t.protocolOf("lines", nodes.Spec{Ports: []int{spawner.Port}}, func(n *nodes.Node, _ nodes.Access) carrier {
-		return &process{start: n.Port(spawner.Port), quote: t.quote}
+		return &process{start: n.Port(spawner.Port), quote: t.quote, onExtraLine: func(err error) {
+			if report != nil {
+				once.Do(func() { report(harness.Event{Kind: harness.ClientFailed, Node: n.Name(), Text: err.Error()}) })
+			}
+		}}
 	})
 }
 
 // process is the carrier that gives a line to a user's client for each call, and reads one.
+//
+// Lines have no identifiers, so after an extra line every response would be taken for that of the next call. The carrier
+// therefore keeps reading while no call is open. An extra line that arrives during a call shows in the same way, when the
+// real response follows it.
 type process struct {
-	start   nodes.Dialer
-	quote   func([]byte) string
-	conn    net.Conn // nil if no process runs
-	answers *bufio.Scanner
+	start       nodes.Dialer
+	quote       func([]byte) string
+	onExtraLine func(error)
+	session     *session // nil if no process runs
 }
 
-// Close ends the process.
+// session is the connection to one process of a client.
+type session struct {
+	conn     net.Conn
+	suspect  bool          // the outcome of its last call was indeterminate, so it gets no more calls
+	awaited  atomic.Bool   // a call is open
+	closing  atomic.Bool   // its input has ended
+	response chan []byte   // closed like done
+	done     chan struct{} // closed when no more lines are read
+	err      error         // why; valid once either is closed
+}
+
+// Close ends the process, after reading what it still writes.
 func (p *process) Close() error {
-	conn := p.conn
-	if p.conn = nil; conn == nil {
+	s := p.session
+	if s == nil {
 		return nil
 	}
-	return conn.Close()
+	p.session = nil
+
+	s.closing.Store(true)
+	if conn, ok := s.conn.(interface{ CloseWrite() error }); ok && conn.CloseWrite() == nil {
+		select {
+		case <-s.done:
+		case <-time.After(drainTimeout):
+		}
+	}
+	if err := s.conn.Close(); !errors.Is(err, net.ErrClosed) { // as it is after a timeout
+		return err
+	}
+	return nil
 }
 
 func (p *process) carry(ctx context.Context, c call) ([]byte, error) {
-	if p.conn == nil {
+	if p.session != nil && p.session.suspect {
+		_ = p.Close()
+	}
+	if p.session == nil {
 		conn, err := p.start(ctx)
 		if err != nil {
 			return nil, err
 		}
-		p.conn, p.answers = conn, bufio.NewScanner(conn)
-		p.answers.Buffer(nil, longestAnswer)
+		p.session = &session{conn: conn, response: make(chan []byte, 1), done: make(chan struct{})}
+		go p.read(p.session)
 	}
-	conn := p.conn
-	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
-	result, err := p.exchange(ctx, c)
+
+	s := p.session
+	s.awaited.Store(true)
+	stop := context.AfterFunc(ctx, func() { _ = s.conn.Close() })
+	result, err := p.exchange(ctx, s, c)
 	// After any doubt the next call has a new process: a late line would be taken for its answer.
-	if !stop() || err != nil && !errors.Is(err, harness.ErrNotApplied) {
-		_ = p.Close()
-	}
+	s.suspect = !stop() || err != nil && !errors.Is(err, harness.ErrNotApplied)
 	return result, err
 }
 
-func (p *process) exchange(ctx context.Context, c call) ([]byte, error) {
-	switch answered := json.NewEncoder(p.conn).Encode(c) == nil && p.answers.Scan(); {
+func (p *process) exchange(ctx context.Context, s *session, c call) ([]byte, error) {
+	if err := json.NewEncoder(s.conn).Encode(c); err != nil {
+		_ = s.conn.Close() // which ends the reader
+	}
+	line, answered := <-s.response
+	switch {
 	case answered:
-		return p.outcome(c, p.answers.Bytes())
+		return p.outcome(c, line)
+	case errors.As(s.err, new(advice.Error)):
+		return nil, s.err
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("the client wrote no line, or did not flush it: %w", ctx.Err())
-	case errors.Is(p.answers.Err(), bufio.ErrTooLong):
+	case errors.Is(s.err, bufio.ErrTooLong):
 		return nil, fmt.Errorf("the answer is longer than %s", harness.Size(longestAnswer))
 	}
 	return nil, errors.New("the client ended without an answer")
+}
+
+// read passes on one line for each call, until the process ends or writes a line that no call asked for.
+func (p *process) read(s *session) {
+	defer close(s.done)
+	defer close(s.response)
+	lines := bufio.NewScanner(s.conn)
+	lines.Buffer(nil, longestAnswer)
+	var followed bool // another line has arrived with this one, so that it cannot be the response to a later call
+	lines.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+		advance, line, err := bufio.ScanLines(data, atEOF)
+		followed = bytes.IndexByte(data[advance:], '\n') >= 0
+		return advance, line, err
+	})
+
+	for lines.Scan() {
+		line := bytes.Clone(lines.Bytes())
+		switch awaited := s.awaited.Swap(false); {
+		case awaited && !followed:
+			s.response <- line
+			continue
+		case awaited:
+			lines.Scan()
+			s.err = extraLine(fmt.Sprintf("%#q, then %#q", p.quote(line), p.quote(lines.Bytes())))
+		case s.closing.Load() && !isObject(line): // a farewell cannot have been taken for a response
+			continue
+		default:
+			s.err = extraLine(fmt.Sprintf("%#q, while no call was open", p.quote(line)))
+		}
+		p.onExtraLine(s.err)
+		return
+	}
+	s.err = lines.Err()
+}
+
+func extraLine(written string) error {
+	return advice.Error{
+		Err: errors.New("the client wrote a line that was not asked for: " + written),
+		Why: "responses no longer match their calls, so the history says nothing about the server",
+		Do:  "write exactly one line to standard output for each call, and all else to standard error",
+	}
+}
+
+func isObject(line []byte) bool {
+	var fields map[string]json.RawMessage
+	return json.Unmarshal(line, &fields) == nil && fields != nil
 }
 
 // outcome says what a line means. One that is not understood never counts as a success.

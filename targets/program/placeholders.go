@@ -18,7 +18,6 @@ var (
 	// shell's.
 	placeholder = regexp.MustCompile(`\$?\{([a-z]+)(?::((?:[^{}]|\{[^{}]*\})*))?\}`)
 	aboutNodes  = regexp.MustCompile(`\{(name\}|ip\}|number\}|all:|others:)`)
-	fromEnv     = regexp.MustCompile(`\{env:([^{}]*)\}`)
 )
 
 // placeholders fills them in for one node.
@@ -92,20 +91,4 @@ func checkPlaceholders(text string) error {
 		}
 	}
 	return nil
-}
-
-// shortestSecret is the length below which a value is left in logs, where it stands for other things too.
-const shortestSecret = 4
-
-// redactor returns a function that puts each {env:NAME} of a text in the place of its value.
-func redactor(text string) func(string) string {
-	found := fromEnv.FindAllStringSubmatch(text, -1)
-	slices.SortFunc(found, func(a, b []string) int { return len(os.Getenv(b[1])) - len(os.Getenv(a[1])) }) // one may begin with another
-	var pairs []string
-	for _, f := range found {
-		if value := os.Getenv(f[1]); len(value) >= shortestSecret {
-			pairs = append(pairs, value, f[0])
-		}
-	}
-	return strings.NewReplacer(pairs...).Replace
 }

@@ -55,7 +55,7 @@ func TestLogin(t *testing.T) {
 	}
 }
 
-var quote = (&target{redact: redactor("")}).quote
+var quote = (&target{}).quote
 
 // served returns a client of n1, in a cluster whose nodes n1 and n2 and whose router are all this handler.
 func served(t *testing.T, handler http.HandlerFunc) *client {
@@ -154,8 +154,8 @@ func TestWhatLinesMean(t *testing.T) {
 		}()
 		p := &process{quote: quote, start: func(context.Context) (net.Conn, error) { return ours, nil }}
 		_, err := (&client{carrier: p}).CompareAndSet(t.Context(), "k", 1, 2)
-		if containerstest.Outcome(t, err, want); (p.conn == nil) != (want == containerstest.ErrAny) {
-			t.Errorf("after %s the process is %v", line, p.conn)
+		if containerstest.Outcome(t, err, want); p.session.suspect != (want == containerstest.ErrAny) {
+			t.Errorf("after %s the process is replaced: %v", line, p.session.suspect)
 		}
 	}
 }

@@ -27,12 +27,16 @@ const prepared = `if [ ! -e /tmp/.capsize-prepared ]; then
 fi
 exec "$@"`
 
-// spec describes the nodes.
-func (t *target) spec(files named) nodes.Spec {
+// spec describes the nodes. report, which may be nil, is told when a user's client breaks its protocol.
+func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
+	protocol := t.protocol
+	if len(t.plan.Client) > 0 {
+		protocol = t.lines(report)
+	}
 	access := t.access()
-	spec := t.protocol.Spec(access)
+	spec := protocol.Spec(access)
 	spec.Ports, spec.Data = append([]int{access.Port}, spec.Ports...), hub.Data
-	spec.Shown, spec.Redact = files.files, t.redact
+	spec.Shown, spec.Redact = files.files, t.secrets.RedactLog
 	complete := func(m nodes.Member, p nodes.Process) nodes.Process {
 		of := placeholders{m, t.here}
 		p.Command, p.Env = of.fillAll(p.Command), map[string]string{"PATH": files.path, "HOME": hub.Data}

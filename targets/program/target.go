@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/etcd"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -27,12 +28,13 @@ import (
 
 // target is a server program.
 type target struct {
-	plan     plans.Plan
-	protocol nodes.Protocol
-	promises []harness.Guarantee
-	redact   func(string) string
-	here     string
-	command  string // as it was written
+	plan      plans.Plan
+	protocol  nodes.Protocol
+	promises  []harness.Guarantee
+	variables []string // whose values are secrets
+	secrets   *secret.Redactor
+	here      string
+	command   string // as it was written
 }
 
 // Target returns the target of a plan that has a command. It is for plans.Parts.Program, and starts nothing.
@@ -49,18 +51,22 @@ func Target(p plans.Plan) (harness.Target, error) {
 	}
 	t := &target{plan: p, command: p.Run.String()}
 	text := strings.Join(append(t.texts(), p.Login), "\n")
-	t.redact = redactor(text)
+	t.variables = append(secret.Names(text), secret.NamesInEnv(p.Env)...)
+	t.secrets = secret.New(t.variables...)
 	var err error
 	if t.here, err = os.Getwd(); err != nil {
 		return nil, err
 	}
 	if err := cmp.Or(t.readPromises(), t.chooseProtocol(), checkPlaceholders(text), t.findPrograms()); err != nil {
-		return nil, err
+		return nil, t.secrets.Error(err)
 	}
 	return t, nil
 }
 
 var plainName = regexp.MustCompile(`^\w[\w/.=-]{0,59}$`)
+
+// SecretVariables returns the environment variables whose values a run must keep out of its output.
+func (t *target) SecretVariables() []string { return t.variables }
 
 // texts returns all that may name files.
 func (t *target) texts() []string {
@@ -88,7 +94,7 @@ func (t *target) chooseProtocol() (err error) {
 	case p.Login != "" && (p.Speaks == "etcd" || len(p.Client) > 0):
 		return advice.Refuse("only the clients of redis, postgres and http can log in").Try("leave out the login")
 	case len(p.Client) > 0:
-		t.protocol = t.lines()
+		t.protocol = t.lines(nil)
 		return nil
 	case p.Speaks == "":
 		return advice.Refuse("capsize must know how to talk to %s", t.Name()).Try(choice)
@@ -144,7 +150,7 @@ func (t *target) About() harness.About {
 	if len(t.plan.Client) > 0 {
 		r.OpTimeout = harness.DefaultOpTimeout // the first call includes the start of its process
 	}
-	if len(t.promises) > 0 && t.promises[0].Includes(harness.ReadCommitted) {
+	if len(t.promises) > 0 && t.promises[0].Includes(harness.ReadUncommitted) {
 		r.Workload = "list-append"
 	}
 	return harness.About{
@@ -163,11 +169,16 @@ func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, e
 		arguments = append(arguments, placeholders{nodes.Member{Name: name, Names: all}, t.here}.fillAll(t.texts())...)
 	}
 	files := namedBy(arguments)
-	cluster, err := nodes.Start(ctx, native.New(), env, t.spec(files))
-	if err != nil && !errors.As(err, new(advice.Error)) {
-		return nil, advice.Error{Err: err, Do: t.remedy(err, files)}
+	cluster, err := nodes.Start(ctx, native.New(), env, t.spec(files, env.Event))
+	if err == nil || errors.As(err, new(advice.Error)) {
+		return cluster, t.secrets.Error(err)
 	}
-	return cluster, err
+
+	explained := advice.Error{Err: err, Do: t.remedy(err, files)}
+	if script, found := brokenScript(files.files); found { // which a shell was to run
+		explained.Why, explained.Do = script.Err.Error(), script.Do
+	}
+	return nil, t.secrets.Error(explained)
 }
 
 // remedy says what often keeps a program from serving in a node, or returns "".

@@ -10,6 +10,8 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"sync/atomic"
+	"time"
 )
 
 // Service is the name of [Serve] as a service.
@@ -17,6 +19,10 @@ const Service = "spawner"
 
 // Port is where it listens.
 const Port = 7074
+
+// exitGrace is how long a process may run after its input has ended. A response that it still writes then shows that an
+// earlier line was one too many.
+const exitGrace = 300 * time.Millisecond
 
 // Serve runs the command for each connection, until either of them ends. It is a local.Service.
 func Serve(ctx context.Context, command []string, ready func(address string)) error {
@@ -56,12 +62,14 @@ func run(ctx context.Context, conn net.Conn, command []string) error {
 	if err != nil {
 		return err
 	}
+	var inputEnded atomic.Bool
 	go func() {
 		_, _ = io.Copy(input, conn)
-		cancel()
+		inputEnded.Store(true)
 		_ = input.Close() // which ends the children of a shell, too
+		time.AfterFunc(exitGrace, cancel)
 	}()
-	if err := cmd.Run(); ctx.Err() == nil {
+	if err := cmd.Run(); ctx.Err() == nil && !inputEnded.Load() {
 		return err
 	}
 	return nil
