@@ -15,7 +15,7 @@ func (h *History) takeAnswers() (chosen bool) {
 				p.Outcome, p.ConditionFailed = Fail, true
 				refused++
 			}
-		case isBool && !answer && p.Outcome == OK && (does == writes || does == adds && p.F != "add") && p.Input != any(false):
+		case isBool && !answer && p.Outcome == OK && (does == writes || does == adds && Function(p.F) != "add") && p.Input != any(false):
 			p.Outcome = Info
 			open++
 		case does == writes || does == adds:

@@ -24,6 +24,9 @@
 // (see [ReadOptions.Literal]). A history with an operation that it did not understand is [History.Unclear], and is not
 // judged. [ReadJSONL] takes every value as it is. [Write] writes a history as JSON lines or as EDN.
 //
+// A file may have one line for each operation instead of two. Start and end times on that line are used, and the order
+// of each process always is. What the file does not say about the order between processes shows in History.Order.
+//
 // In JSON and EDN of any origin, a field may have its name in Jepsen's files or the short one above: index, time,
 // process, key, value and error are i, t, p, k, v and err. 12.0 is the number 12, and the index, the time and the
 // process may be text. A file is refused if an operation lacks a field that it needs, or if its value may be in a field

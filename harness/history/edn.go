@@ -15,8 +15,9 @@ import (
 // are neither integers nor floats of 64 bits stay as they are written. Nothing that differs becomes equal.
 type forms struct {
 	decoder
-	json  bool // colons separate, and null is nil
-	keyed bool // a value was marked as one of jepsen.independent
+	json   bool // colons separate, and null is nil
+	floats bool // 12.0 is not the integer 12
+	keyed  bool // a value was marked as one of jepsen.independent
 }
 
 // gap skips what separates forms: space, commas, comments and discarded forms.
@@ -227,9 +228,8 @@ func (d *forms) quantity(word []byte) any {
 	}
 	if !errors.Is(err, strconv.ErrRange) {
 		f, err := strconv.ParseFloat(string(bytes.TrimSuffix(word, []byte("M"))), 64)
-		const most = 1 << 53 // beyond it, a float is not exact
 		switch {
-		case err == nil && f == math.Trunc(f) && math.Abs(f) < most:
+		case err == nil && !d.floats && isExactInteger(f):
 			return d.in.integer(int64(f))
 		case err == nil:
 			return f
@@ -238,13 +238,19 @@ func (d *forms) quantity(word []byte) any {
 	return d.in.text(word)
 }
 
-// number reads a number that is written as text, and returns everything else as it is.
+// isExactInteger reports whether a float is a whole number, and small enough to be exact.
+func isExactInteger(f float64) bool { return f == math.Trunc(f) && math.Abs(f) < 1<<53 }
+
+// number reads an index, a time or a process, whose type does not matter: "12" and 12.0 are 12. It returns everything
+// that is no number as it is.
 func (d *forms) number(v any) any {
-	text, ok := v.(string)
-	if !ok || text == "" {
-		return v
+	if text, ok := v.(string); ok && text != "" {
+		v = d.quantity([]byte(strings.TrimSpace(text)))
 	}
-	return d.quantity([]byte(strings.TrimSpace(text)))
+	if f, ok := v.(float64); ok && isExactInteger(f) {
+		return int64(f)
+	}
+	return v
 }
 
 // delimiters are the bytes that end a word.

@@ -11,7 +11,7 @@ import (
 
 const (
 	nemesis    = -1      // the process of the faults
-	firstNamed = 1 << 30 // the first process that has a name in place of a number
+	firstNamed = 1 << 30 // the first process that has a name, until all numbers in the file are known
 )
 
 // take makes a record of the fields on the stack. It returns an error if one that is needed is missing or not
@@ -27,6 +27,11 @@ func (d *records) take(r *record, at int) problem {
 		}
 		if expected := d.set(r, textOf(field[0]), field[1]); expected != "" {
 			return bad("found the %s %s, expected %s", textOf(field[0]), excerpt([]byte(textOf(field[1]))), expected)
+		}
+	}
+	if fields := d.porcupineOperation(r); fields != nil {
+		if wrong := d.takePorcupine(r, fields); wrong != "" {
+			return bad("%s", wrong)
 		}
 	}
 	missing := r.missing()
@@ -127,6 +132,7 @@ func (d *records) setRare(r *record, name string, v any) {
 	case "unmet":
 		r.ConditionFailed = v == true
 	default:
+		r.setSpan(name, v)
 		d.setStrange(r, name, v)
 	}
 }

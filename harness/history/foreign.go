@@ -5,9 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"math"
-	"slices"
+	"strings"
 	"time"
 )
 
@@ -15,24 +14,29 @@ import (
 // backwards (the order of the lines is the order of events), an info may come without an invocation, and the nemesis is
 // a process. What the file does not say is never held against a system.
 type foreign struct {
-	b       Builder
-	nemesis nemesisLog
-	counts  map[string]int // of the notes about what was guessed or left out
-	invoked map[int]bool   // the processes that invoked something
-	begun   []Pair         // operations without an invocation
-	extra   int            // lines that the file does not have
+	b             Builder
+	nemesis       nemesisLog
+	unusedProcess int          // the lowest number above those of all processes
+	echoed        map[int]bool // see hints
+	inferred      int          // invocations that the file does not have
+
+	// Counts of lines, for the notes.
+	lines, untimed, movedUp, strayInfos int
 }
 
 // readForeign reads a file of others in one of their formats.
-func readForeign(in *source, name, format string) (History, hints, error) {
-	h := foreign{counts: make(map[string]int), invoked: make(map[int]bool)}
+func readForeign(in *source, name, format string, opts ReadOptions) (History, hints, error) {
+	h := foreign{echoed: make(map[int]bool)}
 	d := newRecords(newLines(in, name), format)
+	d.floats = opts.exactTypes() && !d.json // JSON has one type of number
 	all, err := h.records(d)
 	if err != nil {
 		return History{}, hints{}, err
 	}
+
 	takeRepeatedKeys(all)
-	p := cmp.Or(d.misread(all), h.order(all))
+	h.numberProcesses(all, d.processes)
+	all, p := h.arrange(d, all)
 	h.b.history.Pairs = make([]Pair, 0, len(all)/2+1)
 	for i := 0; p == nil && i < len(all); i++ {
 		p = h.add(all[i])
@@ -46,14 +50,44 @@ func readForeign(in *source, name, format string) (History, hints, error) {
 		p.Name = name
 		return History{}, hints{}, p
 	}
-	if len(d.strange) > 0 {
-		h.b.Note("fields that are not understood were left out: %s", d.namesOf(math.MaxUint64))
+
+	if names := d.namesOf(^d.used); names != "" {
+		h.b.Note("fields that are not understood were left out: %s", names)
+	}
+	if ops := d.numberedOps; ops != nil {
+		h.b.Note("guessed that Op 0 is %s, 1 is %s and 2 is %s, as in porcupine's tests", ops[0], ops[1], ops[2])
 	}
 	if d.unended {
 		h.b.Note("the last line has no newline: if it was cut short, so was its value")
 	}
 	in.note(&h.b)
-	return h.finish(), hints{keyed: d.keyed, begun: len(h.begun)}, nil
+	return h.finish(), hints{keyed: d.keyed, echoed: h.echoed}, nil
+}
+
+// numberProcesses gives the processes that have names the lowest numbers above those in the file.
+func (h *foreign) numberProcesses(all []*record, named map[string]int) {
+	for _, r := range all {
+		if r.seen&seenProcess != 0 && r.Process < firstNamed {
+			h.unusedProcess = max(h.unusedProcess, r.Process+1)
+		}
+	}
+	if len(named) == 0 {
+		return
+	}
+
+	shift := h.unusedProcess - firstNamed
+	h.unusedProcess += len(named)
+	for _, r := range all {
+		if r.Process >= firstNamed {
+			r.Process += shift
+		}
+	}
+
+	numbers := make([]string, len(named))
+	for name, process := range named {
+		numbers[process-firstNamed] = fmt.Sprintf("%s is %d", name, process+shift)
+	}
+	h.b.Note("processes with names were numbered: %s", shorten(strings.Join(numbers, ", ")))
 }
 
 // records reads all records of a file, up to one that was cut short.
@@ -95,7 +129,7 @@ func (r *record) bad(format string, args ...any) problem {
 
 // add takes the next operation.
 func (h *foreign) add(r *record) problem {
-	op, numbered := r.Op, r.seen&seenProcess != 0
+	op := r.Op
 	op.Index, op.Time = h.position(r)
 	drain := op.F == "drain"
 	if drain {
@@ -108,23 +142,19 @@ func (h *foreign) add(r *record) problem {
 		h.b.next, h.b.last = op.Index+1, op.Time
 		return nil
 	case op.Type == Invoke:
-		h.invoked[op.Process] = true
-	case !numbered || !waiting && !h.invoked[op.Process]:
-		h.uninvoked(op)
-		return nil
+		if r.inferred && (r.span == nil || !r.span.hasInput) {
+			h.echoed[op.Index] = true
+		}
 	case !waiting && op.Type == Info:
-		h.counts["infos without an invocation were skipped"]++
+		h.strayInfos++
 		return nil
 	case waiting:
 		if p := h.complete(&h.b.history.Pairs[open], &op, r); p != nil {
 			return p
 		}
 	}
-	if drain && op.Type != Invoke {
-		if op.Type != OK {
-			return r.bad("found a drain that did not complete, so what it took is unknown")
-		}
-		h.drained(&op)
+	if drain && op.Type != Invoke && op.Type != OK {
+		return r.bad("found a drain that did not complete, so what it took is unknown")
 	}
 	if err := h.b.Add(op); err != nil {
 		p := r.bad("%s", err)
@@ -139,6 +169,7 @@ func (h *foreign) complete(call *Pair, op *Op, r *record) problem {
 	if r.seen&seenF == 0 || call.F == "txn" {
 		op.F = call.F
 	}
+	call.Final = call.Final || op.Final
 	call.Key = cmp.Or(call.Key, op.Key)
 	if op.Key != "" && op.Key != call.Key {
 		return r.bad("process %d invokes %s of the key %s but completes that of %s", op.Process, op.F, call.Key, op.Key)
@@ -150,54 +181,40 @@ func (h *foreign) complete(call *Pair, op *Op, r *record) problem {
 func (h *foreign) position(r *record) (index int, at time.Duration) {
 	index, at = h.b.next, h.b.last
 	if r.seen&seenIndex != 0 {
-		index = max(index, r.Index+h.extra)
+		index = max(index, r.Index+h.inferred)
 	}
+	if r.inferred {
+		h.inferred++
+	} else {
+		h.lines++
+	}
+
 	switch {
 	case r.seen&seenTime == 0:
-		h.counts["operations without a time were taken in the order of the file, 1 ns apart"]++
+		if !r.inferred {
+			h.untimed++
+		}
 		if h.b.next > 0 && at < math.MaxInt64 {
 			at++
 		}
-	case r.Time < at:
-		h.counts["times that went backwards were moved up: the order of the file is the order of events"]++
-	default:
+	case r.Time >= at:
 		at = r.Time
+	case !r.inferred:
+		h.movedUp++
 	}
 	return index, at
-}
-
-// uninvoked takes a completion without an invocation, as in a file that was cut, or that has nothing else.
-func (h *foreign) uninvoked(op Op) {
-	h.counts["operations without an invocation may have begun at any time before their completion"]++
-	h.begun = append(h.begun, Pair{
-		End: op.Index, F: op.F, Key: op.Key, Input: op.Value, Output: op.Value, Outcome: op.Type, Node: op.Node,
-		Return: op.Time, Revision: op.Revision, Error: op.Error, Final: op.Final, ConditionFailed: op.ConditionFailed,
-		Aborted: op.Aborted,
-	})
-	h.b.next, h.b.last = op.Index+1, op.Time
-	h.b.history.Lines += 2
-}
-
-// drained makes a dequeue for each element that a drain took from a queue, and of the drain itself one that found it
-// empty.
-func (h *foreign) drained(op *Op) {
-	for _, op.Value = range elements(op.Value) {
-		h.uninvoked(*op)
-		op.Index++
-		h.extra++
-	}
-	op.Value = nil
 }
 
 // finish returns the history.
 func (h *foreign) finish() History {
 	all := &h.b.history
-	if len(h.begun) > 0 {
-		h.prepend(all)
+	all.Untimed = h.untimed == h.lines
+	all.noteSome(h.strayInfos, "info", "skipped for lack of an invocation")
+	if all.Order != ProcessOrder {
+		all.noteSome(h.untimed, "line", untimedNote)
 	}
-	for _, note := range slices.Sorted(maps.Keys(h.counts)) {
-		h.b.Note("%d %s", h.counts[note], note)
-	}
+	all.noteSome(h.movedUp, "time", "earlier than the one before, and moved up: the order of the file is the order of events")
+
 	var note string
 	if all.Strikes, note = h.nemesis.strikes(h.b.last); note != "" {
 		h.b.Note("%s", note)
@@ -205,23 +222,7 @@ func (h *foreign) finish() History {
 	return *all
 }
 
-// prepend lets the operations without an invocation begin before all others, each in a process of its own.
-func (h *foreign) prepend(all *History) {
-	n, process := len(h.begun), 0
-	for i := range all.Pairs {
-		p := &all.Pairs[i]
-		process = max(process, p.Process+1)
-		p.Index += n
-		if p.End >= 0 {
-			p.End += n
-		}
-	}
-	for i := range h.begun {
-		p := &h.begun[i]
-		p.Process, p.Index, p.End = process+i, i, p.End+n
-	}
-	all.Pairs = append(h.begun, all.Pairs...)
-}
+const untimedNote = "recorded without a time, and taken in the order of the file"
 
 // textOf writes a value where a name is wanted: a string as it is, everything else as JSON.
 func textOf(v any) string {

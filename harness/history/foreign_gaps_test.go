@@ -31,7 +31,7 @@ func TestWhatOthersLeaveOut(t *testing.T) {
 		"a file whose beginning was cut off": {
 			"{:process 4 :type :ok :f :read :value 6 :index 90}\n{:process 4 :type :invoke :f :write :value 7 :index 91}\n" +
 				"{:process 5 :type :info :f :write :value 8 :index 92}\n{:process 4 :type :ok :f :write :value 7 :index 93}\n",
-			[]string{"5 read <nil> -> 6 ok 0-92", "6 write 8 -> 8 info 1-94", "4 write 7 -> 7 ok 93-95"},
+			[]string{"4 read <nil> -> 6 ok 0-92", "5 write 8 -> 8 info 1-94", "4 write 7 -> 7 ok 93-95"},
 		},
 
 		"transactions that are called read and write": {

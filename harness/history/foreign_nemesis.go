@@ -83,9 +83,12 @@ func (n *nemesisLog) strikes(end time.Duration) ([]Strike, string) {
 	if len(skipped) == 0 {
 		return all, ""
 	}
+	note := fmt.Sprintf("%d actions of the nemesis were skipped: by their names they neither start a fault nor end one", len(skipped))
+	if len(skipped) == 1 {
+		note = "1 action of the nemesis was skipped: by its name it neither starts a fault nor ends one"
+	}
 	slices.Sort(skipped)
-	return all, fmt.Sprintf("%d actions of the nemesis were skipped: by their names they neither start a fault nor end one (%s)",
-		len(skipped), shorten(strings.Join(slices.Compact(skipped), ", ")))
+	return all, fmt.Sprintf("%s (%s)", note, shorten(strings.Join(slices.Compact(skipped), ", ")))
 }
 
 // faultName is what an action started, without the word for its beginning.

@@ -43,14 +43,14 @@ func TestReadJepsenEDN(t *testing.T) {
 	}
 	same(t, []Pair{
 		{Index: 0, End: 2, F: "write", Input: int64(3), Output: int64(3), Outcome: OK, Call: 100, Return: 110, Due: 100},
-		{Index: 1, End: 5, Process: 1, F: "read", Output: int64(3), Outcome: OK, Call: 110, Return: 120, Due: 110},
+		{Index: 1, End: 5, Process: 1, F: "read", Output: int64(3), Outcome: OK, Final: true, Call: 110, Return: 120, Due: 110},
 		{Index: 6, End: 7, F: "cas", Input: []int64{3, 4}, Output: []int64{3, 4}, Call: 130, Return: 140, Due: 130, Error: `["timed-out","5 s"]`},
 		{Index: 9, End: 10, Process: 10, F: "cas", Input: []int64{3, 4}, Outcome: Fail, Call: 150, Return: 160, Due: 150, Error: "conflict"},
 	}, h.Pairs)
 	same(t, []string{
 		"guessed the format edn by the contents",
-		"1 infos without an invocation were skipped",
-		"1 times that went backwards were moved up: the order of the file is the order of events",
+		"1 info was skipped for lack of an invocation",
+		"1 time was earlier than the one before, and moved up: the order of the file is the order of events",
 	}, h.Notes)
 }
 
@@ -64,7 +64,7 @@ func TestReadKnossosEDN(t *testing.T) {
 			{Index: 0, End: 1, Process: 4, F: "write", Input: int64(2), Output: int64(2), Outcome: OK, Return: 1},
 			{Index: 2, End: -1, Process: 14, F: "read", Input: int64(4), Call: 2, Due: 2},
 		}, h.Pairs)
-		same(t, []string{"3 operations without a time were taken in the order of the file, 1 ns apart"}, h.Notes)
+		same(t, []string{"3 lines were recorded without a time, and taken in the order of the file"}, h.Notes)
 	}
 }
 
@@ -216,7 +216,7 @@ func TestNemesisBecomesStrikes(t *testing.T) {
 		"kill":          {deed("start", 1, "1") + deed("kill", 10, ":a") + deed("start", 50, "1") + deed("start", 70, "1"), []string{"kill 10-15-55 healed a"}, "2 actions of the nemesis were skipped: by their names they neither start a fault nor end one (start)"},
 		"overlap":       {deed("kill", 10, "1") + deed("pause", 20, "2") + deed("resume", 30, "3") + deed("start", 40, "4"), []string{"kill 10-15-45 healed 1", "pause 20-25-35 healed 2"}, ""},
 		"never healed":  {op("pause", 10, "nil") + op("pause", 12, "nil") + op("start-packet", 20, "nil"), []string{"pause 10-12-0 injected ", "packet 20-20-0 injected  (no effect)"}, ""},
-		"unknown":       {deed("check-clock-offsets", 10, "1"), nil, "1 actions of the nemesis were skipped: by their names they neither start a fault nor end one (check-clock-offsets)"},
+		"unknown":       {deed("check-clock-offsets", 10, "1"), nil, "1 action of the nemesis was skipped: by its name it neither starts a fault nor ends one (check-clock-offsets)"},
 		"none":          {"", nil, ""},
 	} {
 		h, _ := read(t, c.text+client, ReadOptions{})

@@ -14,6 +14,8 @@ type History struct {
 	Lines   int      // how many lines the pairs were made of
 	Notes   []string // what the reader had to guess or leave out, a sentence each
 	Unclear string   // why the history must not be judged: the value of an operation was not understood
+	Order   Order    // how much of the order of the pairs was recorded
+	Untimed bool     // the file has no times: those of the pairs only show their order
 }
 
 // Duration is the time of the last event.

@@ -29,6 +29,7 @@ func readJSONL(r io.Reader, name string, foreign seen) (History, error) {
 		b        Builder
 		invented int
 		points   seen
+		timed    bool
 	)
 	text, err := open(r, name)
 	if err != nil {
@@ -44,6 +45,7 @@ func readJSONL(r io.Reader, name string, foreign seen) (History, error) {
 			if o.seen&foreign&seenField != 0 {
 				return History{}, errForeign
 			}
+			timed = timed || o.seen&seenTime != 0
 			points |= o.seen & foreign & seenPoint
 			if o.seen&(seenIndex|seenTime) != seenIndex|seenTime {
 				invented++
@@ -71,9 +73,8 @@ func readJSONL(r io.Reader, name string, foreign seen) (History, error) {
 		return History{}, errForeign
 	}
 	text.note(&b)
-	if invented > 0 {
-		b.Note("%d lines without i or t were taken in the order of the file, 1 ns apart", invented)
-	}
+	b.history.noteSome(invented, "line", "recorded without i or t, and taken in the order of the file")
+	b.history.Untimed = !timed
 	return b.History(), nil
 }
 

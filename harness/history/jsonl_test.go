@@ -129,7 +129,7 @@ func TestReadJSONLPairs(t *testing.T) {
 			{Index: 2, End: -1, Process: 4, F: "read", Key: "x", Call: 10, Due: 10, Final: true},
 		},
 		Lines: 3,
-		Notes: []string{"1 lines without i or t were taken in the order of the file, 1 ns apart"},
+		Notes: []string{"1 line was recorded without i or t, and taken in the order of the file"},
 	}
 	if diff := cmp.Diff(want, h); diff != "" {
 		t.Error(diff)

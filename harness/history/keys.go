@@ -27,6 +27,8 @@ func (h *History) takeKeys(told, marked bool) error {
 	switch keys := h.splitKeys(); {
 	case keys == 0:
 		return errors.New("no operation has a value like [key value]: the keys were said to be independent")
+	case !told && keys == 1:
+		h.note("guessed that the values are [key value] of 1 independent key")
 	case !told:
 		h.note("guessed that the values are [key value] of %d independent keys", keys)
 	}
@@ -106,8 +108,8 @@ func splitKey(v any) (key string, rest any, ok bool) {
 
 // takeVersions takes the versions from values that are [version value], as in Jepsen's tests of etcd. Only answers know
 // the version: that part is nil in every invocation.
-func (h *History) takeVersions(begun int) {
-	at := h.versionsAt(begun)
+func (h *History) takeVersions(echoed map[int]bool) {
+	at := h.versionsAt(echoed)
 	if at < 0 {
 		return
 	}
@@ -123,12 +125,12 @@ func (h *History) takeVersions(begun int) {
 }
 
 // versionsAt returns which part of the values is a version, or -1.
-func (h *History) versionsAt(begun int) int {
+func (h *History) versionsAt(echoed map[int]bool) int {
 	can, sure := [2]bool{true, true}, false
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
 		does := roleOf(p.F)
-		if p.Index < begun || p.Input == nil && (does == reads || does == asks) {
+		if echoed[p.Index] || p.Input == nil && (does == reads || does == asks) {
 			continue
 		}
 		first, second, ok := Two(p.Input)

@@ -8,30 +8,45 @@ import (
 // hints are what a file says about its values besides the values themselves.
 type hints struct {
 	keyed bool // a value was marked as one of jepsen.independent
-	begun int  // so many operations, the first ones, have no invocation: their input is their output
+	// echoed has the operations without an invocation, by Index. Their input is a copy of their output.
+	echoed map[int]bool
 }
 
 // understand brings the values of a history into the form that checkers expect, whoever wrote them. Everything that it
 // guesses is a note. If it finds an operation that it cannot understand, the history is [History.Unclear].
 func (h *History) understand(opts ReadOptions, found hints) error {
-	if err := h.takeKeys(opts.Independent, found.keyed); err != nil || h.Unclear != "" {
-		return err
+	if !opts.NoKeys {
+		if err := h.takeKeys(opts.Independent, found.keyed); err != nil || h.Unclear != "" {
+			return err
+		}
 	}
-	h.takeVersions(found.begun)
+	if !opts.NoGuess {
+		h.takeVersions(found.echoed)
+	}
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
-		if p.Index >= found.begun {
-			break
+		if !found.echoed[p.Index] {
+			continue
 		}
-		if role := roleOf(p.F); role == reads || role == takes {
+		if role := roleOf(p.F); role == reads || role == takes || p.F == "generate" {
 			p.Input = nil
 		}
 	}
 	if opts.Literal {
 		return nil
 	}
+
+	h.takeErrors(!opts.NoGuess)
+	if opts.NoGuess {
+		return nil
+	}
+
 	chosen := h.takeAnswers()
-	h.reform()
+	if opts.ExactTypes {
+		h.takeEmptyValues()
+	} else {
+		h.reform()
+	}
 	if chosen {
 		h.checkSums()
 	}
@@ -62,6 +77,8 @@ func Function(f string) string {
 		return "write"
 	case "compare-and-set", "compare-and-swap":
 		return "cas"
+	case "broadcast":
+		return "add"
 	case "del":
 		return "delete"
 	case "lock":

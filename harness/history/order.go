@@ -10,24 +10,30 @@ import (
 // order puts the records of a file into the order of events. That is the order of the file, unless it was joined of
 // several, as by cat client-*.jsonl: then the indices tell it, or the times.
 func (h *foreign) order(all []*record) problem {
-	sameUnit(all)
-	indices := make([]int, 0, len(all))
-	for _, r := range all {
-		if r.seen&seenIndex != 0 {
-			indices = append(indices, r.Index)
-		}
-	}
-	indexed := len(indices) == len(all)
-	if indexed && slices.IsSorted(indices) {
+	byIndex := func(a, b *record) int { return cmp.Compare(a.Index, b.Index) }
+	indexed := !slices.ContainsFunc(all, func(r *record) bool { return r.seen&seenIndex == 0 })
+	switch {
+	case indexed && slices.IsSortedFunc(all, byIndex):
 		return nil
-	}
-	slices.Sort(indices)
-	if indexed && len(slices.Compact(indices)) == len(all) {
-		slices.SortFunc(all, func(a, b *record) int { return cmp.Compare(a.Index, b.Index) })
+	case distinctIndices(all):
+		slices.SortFunc(all, byIndex)
 		h.b.Note("the operations were sorted by index: the file has them in another order")
 		return nil
 	}
 	return h.joined(all)
+}
+
+// distinctIndices reports whether every record has an index of its own.
+func distinctIndices(all []*record) bool {
+	indices := make([]int, 0, len(all))
+	for _, r := range all {
+		if r.seen&seenIndex == 0 {
+			return false
+		}
+		indices = append(indices, r.Index)
+	}
+	slices.Sort(indices)
+	return len(slices.Compact(indices)) == len(all)
 }
 
 // joined sorts records by time if they are the logs of several clients, one after the other. Elsewhere, times that step
@@ -52,11 +58,26 @@ func (h *foreign) joined(all []*record) problem {
 	}
 	h.b.Note("the operations were sorted by time, which is right if all had the same clock: the file has %d logs, "+
 		"one after the other", logs)
-	overlap(all)
-	slices.SortStableFunc(all, func(a, b *record) int {
-		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.rank(), b.rank()))
-	})
+	copy(all, h.sortByTime(all))
 	return nil
+}
+
+// sortByTime returns the records sorted by time. Those of each process must be in order already.
+func (h *foreign) sortByTime(all []*record) []*record {
+	events := make([]event, len(all))
+	for i, r := range all {
+		events[i] = event{source: i, process: r.Process, time: r.Time, invokes: r.Type == Invoke}
+	}
+	if sortEvents(events, func(process int) bool { return process != nemesis }) {
+		h.b.history.Order = TiedTimes
+	}
+
+	sorted := make([]*record, len(all))
+	for i, e := range events {
+		sorted[i] = all[e.source]
+		sorted[i].seen &^= seenIndex
+	}
+	return sorted
 }
 
 // several returns an error if many times are far behind others before them. Then the file has more than one log or
@@ -78,37 +99,6 @@ func several(all []*record) problem {
 		}
 	}
 	return nil
-}
-
-// rank puts invocations before the completions of the same time: nobody knows which came first, and operations that may
-// have run at the same time allow more.
-func (r *record) rank() int {
-	if r.Type == Invoke {
-		return 0
-	}
-	return 1
-}
-
-// overlap lets a process go on as another one, as after an info, where its next operation began when the last one
-// ended. Otherwise these two could not be sorted like those of others.
-func overlap(all []*record) {
-	next := 0
-	for _, r := range all {
-		next = max(next, r.Process+1)
-	}
-	ended, now := make(map[int]time.Duration), make(map[int]int)
-	for _, r := range all {
-		process := r.Process
-		if r.Type != Invoke {
-			ended[process] = r.Time
-		} else if end, ok := ended[process]; ok && end == r.Time {
-			now[process] = next
-			next++
-		}
-		if number, ok := now[process]; ok {
-			r.Process = number
-		}
-	}
 }
 
 // sameUnit brings all times into nanoseconds, and counts those of a calendar from the first one on.

@@ -31,13 +31,13 @@ func TestJoinedLogsAreSorted(t *testing.T) {
 		"times of a slow clock: nobody knows what came first": {
 			logLine(0, "invoke", "w", `"time":1`) + logLine(0, "ok", "w", `"time":2`) + logLine(0, "invoke", "w", `"time":2`) + logLine(0, "ok", "w", `"time":3`) +
 				logLine(1, "invoke", "r", `"time":2`) + logLine(1, "ok", "r", `"time":2`),
-			[]string{"0 w <nil> -> <nil> ok 0-3", "2 w <nil> -> <nil> ok 1-5", "1 r <nil> -> <nil> ok 2-4"},
+			[]string{"0 w <nil> -> <nil> ok 0-2", "1 r <nil> -> <nil> ok 1-4", "0 w <nil> -> <nil> ok 3-5"},
 			"sorted by time",
 		},
 		"times that step back a little": {
 			logLine(0, "invoke", "w", `"time":10`) + logLine(1, "invoke", "r", `"time":9`) + logLine(0, "ok", "w", `"time":20`) + logLine(1, "ok", "r", `"time":21`),
 			[]string{"0 w <nil> -> <nil> ok 0-2", "1 r <nil> -> <nil> ok 1-3"},
-			"times that went backwards were moved up",
+			"earlier than the one before, and moved up",
 		},
 		"seconds, as of Python": {
 			logLine(0, "invoke", "w", `"time":1700000000.5`) + logLine(0, "ok", "w", `"time":1700000001`) + logLine(1, "invoke", "r", `"time":1700000000.25`) + logLine(1, "ok", "r", `"time":1700000000.75`),

@@ -38,7 +38,7 @@ func placesIn(pairs []Pair) places {
 		default:
 			_, numbers := p.Input.([]int64)
 			at.whole = at.whole && (isWhole(p.Input) || numbers && does == swaps)
-			at.grows, appends = at.grows || p.F == "add", appends || p.F == "append"
+			at.grows, appends = at.grows || Function(p.F) == "add", appends || p.F == "append"
 		}
 	}
 	at.grows = at.grows || appends

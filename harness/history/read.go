@@ -35,7 +35,7 @@ func Formats() []Format {
 		{FormatJSONL, `JSON, an object a line or one list, also Elle's: {"type":"ok","process":3,"f":"read","value":1}`},
 		{FormatEDN, `Jepsen's history.edn: {:type :invoke, :f :read, :value nil, :process 3, :time 12, :index 0}`},
 		{FormatLog, `a log of Jepsen or Knossos: INFO  jepsen.util - 3 :invoke :read nil`},
-		{FormatPorcupine, `porcupine's key-value tests: {:process 3, :type :invoke, :f :get, :key "7", :value nil}`},
+		{FormatPorcupine, `porcupine's operations in JSON (ClientId, Input, Call, Output, Return), or the EDN of its key-value tests`},
 	}
 }
 
@@ -49,7 +49,17 @@ type ReadOptions struct {
 	// read of "83" fits a write of 83. That is wrong for a datatype of your own whose functions do something else than
 	// is common.
 	Literal bool
+	// ExactTypes says that values of different types differ: a read of "83" or [83] does not fit a write of 83. All
+	// other guesses are still made.
+	ExactTypes bool
+	// NoGuess turns off every guess about values, except for keys in them. Unlike Literal, it still reads the errors
+	// that Maelstrom defines as responses.
+	NoGuess bool
+	// NoKeys says that the values are not [key value], even if they look like it.
+	NoKeys bool
 }
+
+func (o ReadOptions) exactTypes() bool { return o.ExactTypes || o.NoGuess }
 
 // Read reads a history in any of the [Formats], also if it is packed with zstd or gzip, and returns the format's name;
 // name is what errors call the file. What was guessed or left out is in the Notes of the history. A file that was cut
@@ -65,7 +75,7 @@ func Read(r io.Reader, name string, opts ReadOptions) (History, string, error) {
 	h, isOwn := readOwn(r, name, opts.Format)
 	format := FormatJSONL
 	if !isOwn {
-		h, format, found, err = readOther(r, name, opts.Format)
+		h, format, found, err = readOther(r, name, opts)
 	}
 	if err == nil {
 		err = h.understand(opts, found)
@@ -77,7 +87,8 @@ func Read(r io.Reader, name string, opts ReadOptions) (History, string, error) {
 }
 
 // readOther reads a history that others wrote. The format may be unknown.
-func readOther(r io.Reader, name, format string) (h History, is string, found hints, err error) {
+func readOther(r io.Reader, name string, opts ReadOptions) (h History, format string, found hints, err error) {
+	format = opts.Format
 	in, err := open(r, name)
 	if err != nil {
 		return h, format, found, err
@@ -87,8 +98,11 @@ func readOther(r io.Reader, name, format string) (h History, is string, found hi
 	} else if !slices.ContainsFunc(Formats(), func(f Format) bool { return f.Name == format }) {
 		err = fmt.Errorf("unknown format %q (expected %s, or none to guess)", format, formatNames())
 	}
+	if format == FormatPorcupine && beginsWithJSON(in) {
+		format = FormatJSONL // porcupine's operations, and not the EDN files of its tests
+	}
 	if err == nil {
-		h, found, err = readForeign(in, name, format)
+		h, found, err = readForeign(in, name, format, opts)
 	}
 	return h, format, found, err
 }
@@ -157,6 +171,11 @@ func guessFormat(in *source, name string) (string, error) {
 	}
 	return "", at.errorAt(1+at.number, 1, "found %s, expected a history: JSON lines, Jepsen's EDN, or a log (say which "+
 		"with --format: %s)", found(text, 0), formatNames())
+}
+
+func beginsWithJSON(in *source) bool {
+	head, _ := in.Peek(4 << 10) // a shorter file is no error
+	return jsonObject.Match(bytes.TrimSpace(head))
 }
 
 var (

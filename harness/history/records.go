@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"io"
+	"regexp"
 	"strings"
 )
 
@@ -12,17 +13,22 @@ type record struct {
 	seen         seen
 	strange      uint64 // the fields that were not understood and may hold a value, as bits of records.strange
 	line, column int
+	span         *span // nil unless it has a field that may be a start or an end
+	drained      bool  // an element that a drain took, at any time while it ran
+	inferred     bool  // an invocation that has no line of its own
 }
 
 // records reads the operations of others, one after the other. It keeps no more of the file than it needs for one of
 // them.
 type records struct {
 	forms
-	in        *lines
-	read      func(*record) (at int, p problem) // the next operation in the window, and its place; -1 if there is none
-	processes map[string]int                    // those with names
-	strange   []string                          // the names of the fields that were not understood
-	unended   bool                              // the last line of a log has no newline
+	in          *lines
+	read        func(*record) (at int, p problem) // the next operation in the window, and its place; -1 if there is none
+	processes   map[string]int                    // those with names
+	strange     []string                          // the names of the fields that were not understood
+	used        uint64                            // those of them that were understood after all, as bits
+	numberedOps []string                          // what the numbers in porcupine's field Op were taken for; nil if there were none
+	unended     bool                              // the last line of a log has no newline
 
 	counted, line, lineStart int // how far lines were counted, how many ended, and where the last one begins
 }
@@ -60,7 +66,10 @@ func (d *records) next() (r *record, err error) {
 		}
 		switch {
 		case p != nil:
-			if p.Column > len(d.b) {
+			if p.Column > len(d.b) && laterOperation.Match(d.b[min(at, len(d.b)):]) {
+				p = &ParseError{Column: at + 1, Text: "found an operation that is never closed, expected a closing " +
+					"quote or bracket before the next one"}
+			} else if p.Column > len(d.b) {
 				p.Err = io.ErrUnexpectedEOF
 			}
 			return r, d.placed(p)
@@ -71,6 +80,9 @@ func (d *records) next() (r *record, err error) {
 		return r, nil
 	}
 }
+
+// laterOperation finds a line that begins another operation. A file was not just cut short if one follows.
+var laterOperation = regexp.MustCompile(`(?i)\n[ \t,]*(#\S+)?\{.*(type\W+(invoke|ok|fail|info)\b|"call")`)
 
 // more reads on, and drops what stands before a place.
 func (d *records) more(from int) (err error) {

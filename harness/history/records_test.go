@@ -91,7 +91,8 @@ func TestProcessesWithNames(t *testing.T) {
 	h, _ := read(t, `{"process":"left","type":"invoke","f":"write","value":1}
 {"process":"right","type":"invoke","f":"read"}
 {"process":"left","type":"ok","f":"write","value":1}`, ReadOptions{})
-	same(t, []string{"1073741824 write 1 -> 1 ok 0-2", "1073741825 read <nil> -> <nil> info 1--1"}, operations(h))
+	same(t, []string{"0 write 1 -> 1 ok 0-2", "1 read <nil> -> <nil> info 1--1"}, operations(h))
+	same(t, "processes with names were numbered: left is 0, right is 1", h.Notes[1])
 }
 
 // An operation may lie across the end of what was read so far at any byte.

@@ -31,6 +31,39 @@ func (h *History) reform() {
 	}
 }
 
+// takeEmptyValues takes a read of "", [] or false for a read of nothing, unless such a value was written. It is how
+// many clients return a missing key, and no change to the type of a written value.
+func (h *History) takeEmptyValues() {
+	at := placesIn(h.Pairs)
+	if !at.known || at.whole || at.grows {
+		return
+	}
+
+	isEmpty := func(v any) bool { return v != nil && plain(v, nothing) == nil }
+	var read any
+	written := false
+	h.values(at, func(_ place, v any, writes bool) {
+		if isEmpty(v) && writes {
+			written = true
+		} else if isEmpty(v) {
+			read = v
+		}
+	})
+	if read == nil || written {
+		return
+	}
+
+	h.noteForm(read, nil)
+	for i := range h.Pairs {
+		at.change(&h.Pairs[i], func(v any) any {
+			if isEmpty(v) {
+				return nil
+			}
+			return v
+		})
+	}
+}
+
 // openLists makes lists of the answers "[1, 2]" and {"value": [1, 2]}, and reports whether there were any.
 func (h *History) openLists() (some bool) {
 	if slices.ContainsFunc(h.Pairs, func(p Pair) bool { return roleOf(p.F) == adds && IsList(p.Input) }) {
@@ -52,7 +85,7 @@ func (h *History) openLists() (some bool) {
 
 // noteForm notes that a value was taken for another one.
 func (h *History) noteForm(v, means any) {
-	h.note("guessed that %s means %s: only then what was read fits what was written", described(v), described(means))
+	h.note("guessed that %s means %s: only then what was read fits what was written (--no-guess compares them as they are)", described(v), described(means))
 }
 
 func described(v any) string {

@@ -99,6 +99,6 @@ func (u unpacked) Read(b []byte) (int, error) {
 // note says what is missing.
 func (s *source) note(b *Builder) {
 	if s.cut {
-		b.Note("the packed file is cut short: what was behind the first %d operations is lost", len(b.history.Pairs))
+		b.Note("the packed file is cut short: what was behind operation number %d is lost", len(b.history.Pairs))
 	}
 }
