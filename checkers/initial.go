@@ -149,5 +149,13 @@ func WithInitial(h history.History, value any) (history.History, error) {
 		}
 	}
 	h.Notes = append(slices.Clone(h.Notes), fmt.Sprintf("the initial value %v is a write by process %d", value, process))
-	return h.After(first), nil
+	h = h.After(first)
+
+	// A read that found no such key found the register as it was at first.
+	for i := range h.Pairs {
+		if p := &h.Pairs[i]; p.Outcome == history.OK && p.Error != "" && p.Output == nil && history.Function(p.F) == "read" {
+			p.Output = value
+		}
+	}
+	return h, nil
 }

@@ -26,6 +26,7 @@ var catalogue = []struct {
 	{lockModel(), Lock},
 	{counter.Model(), Counter},
 	{lease.Model(), Lease},
+	{uniqueIDs(), nil},
 }
 
 // All returns every workload, in the order in which they are listed.

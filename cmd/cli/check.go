@@ -26,14 +26,12 @@ import (
 // reading is the options for reading and checking a history.
 type reading struct {
 	judging
-	model       string
-	format      string
-	independent bool
-	require     string
-	initial     string
-	overdraft   bool
-	timeout     time.Duration
-	megabytes   int64
+	fileFlags
+	require   string
+	initial   string
+	overdraft bool
+	timeout   time.Duration
+	megabytes int64
 }
 
 func (r reading) budget() harness.Budget {
@@ -49,8 +47,9 @@ func (a *app) checkCommand() *cobra.Command {
 		Short: "judge a recorded history",
 		Long: `check judges a history that is on disk: that of a run (its folder, the beginning
 of its name, latest), or a file of capsize (.jsonl), of Jepsen (history.edn, or a
-log), of Elle or of your own (JSON), also one packed with gzip or zstd. What is
-not said is guessed, and what was guessed is printed.
+log, or its directory), of Maelstrom, Elle, porcupine or of your own (JSON), also
+one compressed with gzip or zstd. What is not said is guessed, and what was
+guessed is printed. --no-guess takes the values as they are.
 
 A run is held to what its target promises, and a file to the strongest guarantee
 of its model. --require says what you need instead, or besides what is promised.
@@ -66,7 +65,7 @@ reports.`,
 	}
 	o.bind(c)
 	r.bind(c, a.catalogue.modelNames())
-	c.Flags().StringVar(&r.require, "require", "", requireUsage)
+	r.bindRequire(c)
 	c.Flags().BoolVar(&save, "save", false, "replace the run's results.json and reports, and point latest to it")
 	c.Flags().StringVar(&o.page, "report", "", "write the report to this HTML file")
 	return c
@@ -74,19 +73,63 @@ reports.`,
 
 func (r *reading) bind(c *cobra.Command, models []string) {
 	boundMemory(c)
-	c.Flags().StringVar(&r.model, "model", "",
-		"what the history is of: "+strings.Join(models, ", ")+" (default: guessed)")
-	c.Flags().StringVar(&r.format, "format", "",
-		"how the file is written: "+strings.Join(formatNames(), ", ")+" (default: guessed)")
-	c.Flags().BoolVar(&r.independent, "independent", false,
-		"values are [key value], as jepsen.independent writes them (default: guessed)")
+	r.fileFlags.bind(c, models)
 	c.Flags().StringVar(&r.initial, "initial", "", "the value that every register has at first, such as 0 (default: none)")
 	c.Flags().BoolVar(&r.overdraft, "negative-balances", false, "the accounts of a bank may be below zero")
 	r.judging.bind(c)
 	c.Flags().DurationVar(&r.timeout, "timeout", 0, "how long judging may take (default 2m)")
 	c.Flags().Int64Var(&r.megabytes, "check-memory", 0, "how much memory judging may take, in MB (default 2048)")
-	complete(c, "model", models)
-	complete(c, "format", formatNames())
+}
+
+func (r *reading) bindRequire(c *cobra.Command) {
+	c.Flags().Var((*commaList)(&r.require), "require", requireUsage)
+}
+
+// commaList is a comma-separated flag that may be repeated, so that no requirement is silently dropped.
+type commaList string
+
+func (l *commaList) String() string { return string(*l) }
+func (*commaList) Type() string     { return "string" }
+
+func (l *commaList) Set(value string) error {
+	*l = commaList(strings.Trim(string(*l)+","+value, ","))
+	return nil
+}
+
+// verdictFlags are the flags that can change a verdict. A command that checks the history again must repeat them.
+var verdictFlags = []string{
+	"format", "model", "independent", "no-guess", "initial", "negative-balances", "require", "engine", "every-key",
+	"timeout", "check-memory",
+}
+
+// given returns those of the named flags that are on the command line, quoted for a shell and each after a space.
+func (r reading) given(names ...string) string {
+	var line strings.Builder
+	for _, name := range names {
+		if !r.changed(name) {
+			continue
+		}
+		flag := r.parsed.Lookup(name)
+		switch value := flag.Value.String(); {
+		case flag.Value.Type() != "bool":
+			fmt.Fprintf(&line, " --%s %s", name, report.Quoted(value))
+		case value == "true":
+			fmt.Fprintf(&line, " --%s", name)
+		default:
+			fmt.Fprintf(&line, " --%s=false", name)
+		}
+	}
+	return line.String()
+}
+
+// witnessFlags returns the flags, besides --model, for checking operations that were taken from the history. They are
+// written with their keys and initial values, and as they were understood.
+func (r reading) witnessFlags() string {
+	flags := r.given("negative-balances", "require")
+	if r.options().ExactTypes {
+		flags += " --no-guess"
+	}
+	return flags
 }
 
 // judging is the options for the checker of linearizability.
@@ -131,6 +174,9 @@ func (a *app) check(ctx context.Context, ref string, r reading, o output, save b
 	if slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Name == isolation.NegativeBalance }) {
 		res.Notes = append(res.Notes, "if accounts may be below zero, add --negative-balances")
 	}
+	if _, broadcast := res.Kinds["broadcast"]; broadcast && res.Verdict == harness.Invalid && !res.Require.Given() {
+		res.Notes = append(res.Notes, "Maelstrom only requires that a broadcast arrives in the end: add --require converges")
+	}
 	if s.folder != nil {
 		res.Dir = s.folder.Dir
 	}
@@ -165,22 +211,31 @@ func (s subject) judge(ctx context.Context) harness.Results {
 		ctx, stop = s.view.followCheck(ctx, len(s.History.Pairs), cmp.Or(s.budget.Time, 2*time.Minute))
 		defer stop()
 	}
-	return harness.Judge(ctx, s.Recorded, s.checker, s.budget)
+	res := harness.Judge(ctx, s.Recorded, s.checker, s.budget)
+	if s.History.Order == history.ProcessOrder && res.Verdict == harness.Valid { // the headline does not say what holds
+		res.Notes = append(res.Notes, res.Reason)
+	}
+	return res
 }
 
 // levels has the isolation levels that --model accepts as names of models. Their histories are of transactions over
 // registers.
 var levels = map[string]harness.Guarantee{
-	"read-committed": harness.ReadCommitted,
-	"read-atomic":    harness.ReadAtomic,
-	"causal":         harness.Causal,
-	"long-fork":      harness.SnapshotIsolation, // the weakest that rules them out
+	"read-uncommitted": harness.ReadUncommitted,
+	"read-committed":   harness.ReadCommitted,
+	"read-atomic":      harness.ReadAtomic,
+	"causal":           harness.Causal,
+	"long-fork":        harness.SnapshotIsolation, // the weakest that rules them out
 }
 
 // withoutLevel replaces a level as the model by the requirement of the level.
 func (r reading) withoutLevel() reading {
 	if level, is := levels[r.model]; is {
-		r.model, r.require = "rw-register", cmp.Or(r.require, string(level))
+		r.model = "rw-register"
+		r.require = cmp.Or(r.require, string(level))
+		if level == harness.Causal { // which plain reads and writes can be, too
+			r.model = ""
+		}
 	}
 	return r
 }
@@ -206,6 +261,9 @@ func (a *app) read(ctx context.Context, ref string, r reading, out string) (cont
 		return ctx, s, err
 	}
 	s.view = view
+	if s.Info.Workload == "" && s.History.Unclear != "" { // the other flags need a model
+		return ctx, s, nil
+	}
 	if err := s.begin(r.initial); err != nil {
 		return ctx, s, advice.Refuse("--initial: %v", err)
 	}
@@ -222,28 +280,32 @@ func (s *subject) begin(initial string) (err error) {
 		return nil
 	}
 	if initial == "" {
-		if value := checkers.SuggestInitial(s.History); value != nil {
+		// The flag cannot name every value: "1" would be the number.
+		if value := checkers.SuggestInitial(s.History); value != nil && parseInitial(fmt.Sprint(value)) == value {
 			s.History.Notes = append(s.History.Notes, fmt.Sprintf("the first reads returned %v, which no operation had tried to "+
-				"write yet: if that is the initial value, add --initial %v", value, value))
+				"write yet: if that is the initial value, add --initial %s", value, report.Quoted(fmt.Sprint(value))))
 		}
 		return nil
 	}
-	var value any = initial
-	if n, err := strconv.ParseInt(initial, 10, 64); err == nil {
-		value = n
-	}
-	s.History, err = checkers.WithInitial(s.History, value)
+	s.History, err = checkers.WithInitial(s.History, parseInitial(initial))
 	return err
+}
+
+func parseInitial(text string) any {
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return n
+	}
+	return text
 }
 
 // find reads the run or the file that ref names.
 func (a *app) find(ref string, r reading, out string) (subject, error) {
-	folder, err := a.runOf(out, ref)
+	folder, path, err := a.locate(ref, out)
 	switch {
 	case err != nil:
 		return subject{}, err
 	case folder.Dir == "":
-		return a.readFile(ref, r)
+		return a.readFile(path, r)
 	}
 	return a.readRun(folder, r)
 }
@@ -259,15 +321,60 @@ func (a *app) holdTo(s *subject, text string) error {
 	}
 	for _, g := range need.Guarantees {
 		if !(harness.Workload{Checker: s.checker}).Checks(g) {
-			return advice.Refuse("%s %s", s.Info.Workload, harness.CannotCheck(g)).
-				Try("--model " + strings.Join(a.catalogue.modelsFor(g), ", or "))
+			return advice.Refuse("%s %s", s.Info.Workload, harness.CannotCheck(g)).Try(a.alternativesTo(g, s))
 		}
 	}
 	s.Info.Require = need
-	if s.folder == nil {
-		s.Info.Promises = []harness.Guarantee{harness.Nothing}
+	if s.folder != nil {
+		return nil
+	}
+	s.Info.Promises = []harness.Guarantee{harness.Nothing}
+	return recordedIn(s.History, need)
+}
+
+// aboutNodes are the guarantees that are checked by what the nodes of a run did, which no history file records.
+var aboutNodes = []harness.Guarantee{harness.StaysUp, harness.OneLeader, harness.SameEntries}
+
+// recordedIn returns an error if a history file lacks what it takes to check a requirement.
+func recordedIn(h history.History, need harness.Needs) error {
+	for _, g := range need.Guarantees {
+		switch {
+		case slices.Contains(aboutNodes, g):
+			return advice.Refuse("--require %s: a history file does not record what the nodes did", g).
+				Try("check a run of capsize, or leave " + string(g) + " out")
+		case g == harness.Recovers && !slices.ContainsFunc(h.Strikes, func(s history.Strike) bool { return s.State == history.Healed }):
+			return advice.Refuse("--require %s: the file records no fault that was healed", g).Try("leave " + string(g) + " out")
+		}
+	}
+	need.Guarantees = nil
+	if h.Untimed && need.Given() {
+		return advice.Refuse("--require %s: the file has no times", need).Try("record a time, in nanoseconds, on each line")
 	}
 	return nil
+}
+
+// alternativesTo suggests what to type when the model of a history cannot check a guarantee: another model that fits
+// the history, or else another guarantee.
+func (a *app) alternativesTo(g harness.Guarantee, s *subject) string {
+	fitting := slices.DeleteFunc(a.catalogue.modelsFor(g), func(name string) bool {
+		m, err := a.catalogue.model(name)
+		return err != nil || m.Accepts(s.History) != nil
+	})
+	if len(fitting) > 0 {
+		return "--model " + strings.Join(fitting, ", or ")
+	}
+
+	var checkable []string
+	for _, other := range harness.Guarantees() {
+		aboutData := other != harness.Recovers && !slices.Contains(aboutNodes, other)
+		if aboutData && (harness.Workload{Checker: s.checker}).Checks(other) {
+			checkable = append(checkable, string(other))
+		}
+	}
+	if len(checkable) == 0 {
+		return "leave --require out"
+	}
+	return "--require one of: " + strings.Join(checkable, ", ")
 }
 
 func (a *app) readRun(folder store.Folder, r reading) (subject, error) {
@@ -285,10 +392,14 @@ func (a *app) checkerOf(workload string, r reading) (harness.Checker, error) {
 		if err != nil {
 			return nil, err
 		}
-		return hinting{m.Checker(harness.Budget{}), m.Name, a.catalogue.Models, workload == "" && m.Common}, nil
+		return a.checkerOfModel(m, false), nil
 	}
 	w, err := a.parts().Workload(workload)
 	return w.Checker, err
+}
+
+func (a *app) checkerOfModel(m checkers.Model, guess bool) harness.Checker {
+	return hinting{m.Checker(harness.Budget{}), m.Name, a.catalogue.Models, guess}
 }
 
 // hinting is the checker of a model. If a history is not of the model, its error says which model fits. What was not
@@ -304,7 +415,7 @@ func (c hinting) Check(ctx context.Context, h history.History) (harness.Verdict,
 	v, err := c.Checker.Check(ctx, h)
 	if err == nil && c.guess && v.Validity == harness.Invalid {
 		if why := h.Misread(); why != "" {
-			v = harness.Verdict{Keys: v.Keys, Ops: v.Ops, Reason: "not judged: " + why}
+			v = harness.Verdict{Keys: v.Keys, Ops: v.Ops, Reason: "not judged: " + why + " (--no-guess makes that a violation)"}
 		}
 	}
 	if err == nil {
@@ -319,37 +430,12 @@ func (c hinting) Check(ctx context.Context, h history.History) (harness.Verdict,
 // Convergence makes it a [harness.Replicated] if the model's checker is one.
 func (c hinting) Convergence() harness.Checker { return harness.Convergence(c.Checker) }
 
-func (a *app) readFile(path string, r reading) (subject, error) {
-	model, _ := a.catalogue.model(r.model)
-	options := history.ReadOptions{Format: r.format, Independent: r.independent, Literal: r.model != "" && !model.Common}
-	h, err := readHistory(path, options)
-	if err != nil {
-		return subject{}, err
+// Causality offers the model's checker of causal consistency, if it has one.
+func (c hinting) Causality() harness.Checker {
+	if c.Checker = harness.Causality(c.Checker); c.Checker == nil {
+		return nil
 	}
-	if r.model == "" {
-		model, why, err := checkers.Guess(a.catalogue.Models, h)
-		if err != nil {
-			return subject{}, advice.Refuse("%s: %v", path, err).
-				Try("say which with --model: " + strings.Join(a.catalogue.modelNames(), ", "))
-		}
-		if r.model = model.Name; !model.Common {
-			options.Literal = true
-			if h, err = readHistory(path, options); err != nil {
-				return subject{}, err
-			}
-		}
-		h.Notes = append(h.Notes, fmt.Sprintf("model: guessed %s, because %s (--model overrides)", r.model, why))
-	}
-	checker, err := a.checkerOf("", r)
-	if err != nil {
-		return subject{}, advice.Refuse("%v", err)
-	}
-	info := harness.RunInfo{ID: path, Workload: r.model, Repro: "capsize check " + report.Quoted(path)}
-	return subject{Recorded: harness.Recorded{Info: info, History: h}, checker: checker, budget: r.budget()}, nil
-}
-
-func formatNames() []string {
-	return each(history.Formats(), func(f history.Format) string { return f.Name })
+	return c
 }
 
 // completeRuns completes the names of runs.

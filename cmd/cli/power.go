@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/report"
 )
 
@@ -47,6 +48,9 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 		a.exit = ExitUnknown
 		_, err := fmt.Fprintf(a.stdout, "nothing was planted, because the history cannot be judged: %s\n", report.Printable(why))
 		return err
+	}
+	if s.History.Order != history.RealTime { // check reports nothing that only an assumed order shows
+		s.History, _ = s.History.Relaxed(-1)
 	}
 	ctx, stop := s.view.followCheck(ctx, len(s.History.Pairs), 0)
 	defer stop()

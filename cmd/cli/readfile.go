@@ -1,0 +1,167 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/capsize-dev/capsize/checkers"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+)
+
+// fileFlags are the flags that say how to read a history file.
+type fileFlags struct {
+	model       string
+	format      string
+	independent bool
+	noGuess     bool
+	parsed      *pflag.FlagSet // nil if there is no command line
+}
+
+func (f *fileFlags) bind(c *cobra.Command, models []string) {
+	f.parsed = c.Flags()
+	c.Flags().StringVar(&f.model, "model", "",
+		"what the history is of: "+strings.Join(models, ", ")+" (default: guessed)")
+	c.Flags().StringVar(&f.format, "format", "",
+		"how the file is written: "+strings.Join(formatNames(), ", ")+" (default: guessed)")
+	c.Flags().BoolVar(&f.independent, "independent", false,
+		"values are [key value], as jepsen.independent writes them (default: guessed)")
+	c.Flags().BoolVar(&f.noGuess, "no-guess", false,
+		`take the file's values as they are: a read of "1" does not match a write of 1 (--format with --model also `+
+			"turns off guesses about types)")
+	complete(c, "model", models)
+	complete(c, "format", formatNames())
+}
+
+func (f fileFlags) changed(flag string) bool { return f.parsed != nil && f.parsed.Changed(flag) }
+
+// options returns how to read the file. A user who names both the format and the model has described it completely, so
+// values then keep their types.
+func (f fileFlags) options() history.ReadOptions {
+	return history.ReadOptions{
+		Format:      f.format,
+		Independent: f.independent,
+		NoKeys:      !f.independent && f.changed("independent"),
+		ExactTypes:  f.noGuess || f.format != "" && f.changed("model"),
+		NoGuess:     f.noGuess,
+	}
+}
+
+// loadedFile is a history from a file, with its model.
+type loadedFile struct {
+	history.History
+	model  checkers.Model
+	misfit error // why no model fits; model is zero then
+}
+
+// loadFile reads a history file and finds its model. Every command reads files through it, so that all of them
+// understand a file in the same way.
+func (a *app) loadFile(path string, f fileFlags) (loadedFile, error) {
+	var file loadedFile
+	var err error
+	options := f.options()
+	if f.model != "" {
+		if file.model, err = a.catalogue.model(f.model); err != nil {
+			return file, err
+		}
+		options.Literal = !file.model.Common
+	}
+	if file.History, err = readHistory(path, options); err != nil || f.model != "" {
+		return file, err
+	}
+
+	var why string
+	file.model, why, file.misfit = a.guessModel(file.History)
+	if file.misfit != nil {
+		return file, nil
+	}
+	if !file.model.Common {
+		options.Literal = true
+		if file.History, err = readHistory(path, options); err != nil {
+			return file, err
+		}
+	}
+	file.Notes = append(file.Notes, fmt.Sprintf("model: guessed %s, because %s (--model overrides)", file.model.Name, why))
+	return file, nil
+}
+
+// guessModel is [checkers.Guess], except that a register has revisions only if a read shows them.
+func (a *app) guessModel(h history.History) (checkers.Model, string, error) {
+	models := a.catalogue.Models
+	returnsList := func(p history.Pair) bool { return history.Function(p.F) == "read" && history.IsList(p.Output) }
+	if !slices.ContainsFunc(h.Pairs, returnsList) {
+		models = slices.DeleteFunc(slices.Clone(models), func(m checkers.Model) bool { return m.Name == "versioned-register" })
+	}
+	return checkers.Guess(models, h)
+}
+
+// readFile reads a history file and chooses its checker.
+func (a *app) readFile(path string, r reading) (subject, error) {
+	file, err := a.loadFile(path, r.fileFlags)
+	if err != nil {
+		return subject{}, err
+	}
+	info := harness.RunInfo{ID: path, Workload: file.model.Name, Repro: "capsize check " + report.Quoted(path)}
+	info.Repro += r.given(verdictFlags...)
+	s := subject{Recorded: harness.Recorded{Info: info, History: file.History}, budget: r.budget()}
+
+	switch {
+	case file.misfit == nil:
+		s.checker = a.checkerOfModel(file.model, file.model.Common && !r.options().ExactTypes)
+	case onlyReads(file.History):
+		// Reads alone fit many models, and prove nothing in any of them.
+		s.History.Unclear = "the history has only reads, and no write that they could have missed"
+		s.checker = unknownModel
+	default:
+		return s, advice.Refuse("%s: %v", path, file.misfit).
+			Try("say which with --model: " + strings.Join(a.catalogue.modelNames(), ", "))
+	}
+	return s, nil
+}
+
+// unknownModel stands in for the checker of a history that is never checked, because it is unclear.
+var unknownModel = harness.CheckerFunc("none", "", nil)
+
+func onlyReads(h history.History) bool {
+	return !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool {
+		return !p.OnlyReads() && history.Function(p.F) != "read"
+	})
+}
+
+// jepsenHistories are where the history is in the directory of a Jepsen or Maelstrom test, or in one above it.
+var jepsenHistories = []string{"history.edn", "history.txt", "latest/history.edn", "store/latest/history.edn"}
+
+// locate returns the directory of the run that ref names, or else the path of a history file.
+func (a *app) locate(ref, out string) (run store.Folder, path string, err error) {
+	run, err = a.runOf(out, ref)
+	if err != nil {
+		for _, name := range jepsenHistories {
+			path := filepath.Join(ref, filepath.FromSlash(name))
+			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+				return store.Folder{}, asArgument(path), nil
+			}
+		}
+	}
+	return run, asArgument(ref), err
+}
+
+// asArgument returns a path that a command line does not take for a flag.
+func asArgument(path string) string {
+	if strings.HasPrefix(path, "-") {
+		return "./" + path
+	}
+	return path
+}
+
+func formatNames() []string {
+	return each(history.Formats(), func(f history.Format) string { return f.Name })
+}
