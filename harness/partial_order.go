@@ -156,6 +156,7 @@ func reindexed(a Anomaly, h history.History, original map[int]int) Anomaly {
 	if a.Impossible >= 0 {
 		a.Impossible = original[a.Impossible]
 	}
+	a.Focus = focus(a.Focus)
 	a.Wrong = all(a.Wrong)
 	a.Proofs = slices.Clone(a.Proofs)
 	for i := range a.Proofs {
