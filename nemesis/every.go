@@ -48,8 +48,9 @@ func (r Rotation) times() (interval, on time.Duration) {
 
 // Plan leaves time without faults at both ends of the load. The time before the first fault, between a half and a whole
 // interval, is the baseline for comparison. The time after the last fault, about half an interval, shows the recovery.
-// Even a short load has one fault. The faults that find no time are planned for after the end, so that the record names
-// them.
+//
+// Every fault is planned at least once. If the load is too short for that, the faults come sooner than Interval and may be
+// shorter than On.
 func (r Rotation) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	interval, on := r.times()
 	if len(r.Faults) == 0 || span <= 0 {
@@ -57,6 +58,7 @@ func (r Rotation) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	}
 	at := min(interval/2+time.Duration(rng.Int64N(int64(interval/2))), span*3/10)
 	end := span - min(span/10, interval/2)
+
 	var strikes []harness.Strike
 	var round []int
 	for at < end {
@@ -75,10 +77,27 @@ func (r Rotation) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 		round = round[1:]
 		at += gap
 	}
-	for i := len(strikes); i < len(r.Faults); i++ {
-		strikes = append(strikes, harness.Strike{At: max(at, span), For: on, Fault: r.Faults[round[0]]})
-		round = round[1:]
-		at = max(at, span) + interval
+
+	if len(strikes) < len(r.Faults) {
+		return r.oneRound(rng, end)
+	}
+	return strikes
+}
+
+// oneRound plans each fault once, evenly spaced so that the last one is over before end.
+func (r Rotation) oneRound(rng *rand.Rand, end time.Duration) []harness.Strike {
+	_, on := r.times()
+	// Half an interval before the first fault is the baseline. An interval needs at least 2 ns, for a fault and a gap.
+	interval := max(2*end/time.Duration(2*len(r.Faults)+1), 2)
+	longest := interval * 7 / 10
+
+	strikes := make([]harness.Strike, len(r.Faults))
+	for i, fault := range rng.Perm(len(r.Faults)) {
+		strikes[i] = harness.Strike{
+			At:    (interval-1)/2 + time.Duration(i)*interval,
+			For:   min(jittered(rng, on), longest),
+			Fault: r.Faults[fault],
+		}
 	}
 	return strikes
 }

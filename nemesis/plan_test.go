@@ -220,7 +220,7 @@ func faults(n int) []harness.Fault {
 
 func TestRotation(t *testing.T) {
 	for seed := range uint64(100) {
-		for _, span := range []time.Duration{10 * time.Second, 30 * time.Second, time.Minute, 10 * time.Minute} {
+		for _, span := range []time.Duration{30 * time.Second, time.Minute, 10 * time.Minute} {
 			strikes := nemesis.Every(0, faults(3)...).Plan(seeded(seed), span)
 			fair(t, strikes, 3)
 			strikes = reached(t, strikes, 3, span)
@@ -243,6 +243,32 @@ func TestRotation(t *testing.T) {
 				}
 				if gap := s.At - strikes[i-1].At; gap < 3500*time.Millisecond || gap > 6500*time.Millisecond {
 					t.Fatalf("seed %d: strikes %d and %d are %v apart", seed, i-1, i, gap)
+				}
+			}
+		}
+	}
+}
+
+func TestRotationFitsEveryFaultIntoTheTimeLimit(t *testing.T) {
+	for seed := range uint64(50) {
+		for _, span := range []time.Duration{time.Second, 5 * time.Second, 10 * time.Second, 12 * time.Second, 30 * time.Second} {
+			for n := 1; n <= 8; n++ {
+				strikes := nemesis.Every(0, faults(n)...).Plan(seeded(seed), span)
+				if len(strikes) < n {
+					t.Fatalf("seed %d: %d strikes of %d faults in %v", seed, len(strikes), n, span)
+				}
+				fair(t, strikes, n)
+
+				free := span / time.Duration(4*n) // the baseline before the first fault
+				free = min(free, 2500*time.Millisecond)
+				for _, s := range strikes {
+					if s.At <= free || s.For < min(span/time.Duration(4*n), time.Second) || s.For > 3900*time.Millisecond {
+						t.Fatalf("seed %d, %d faults in %v: a strike at %v for %v", seed, n, span, s.At, s.For)
+					}
+					free = s.At + s.For
+				}
+				if recovery := min(span/10, 2500*time.Millisecond); free > span-recovery {
+					t.Fatalf("seed %d, %d faults in %v: the last one ends at %v", seed, n, span, free)
 				}
 			}
 		}
