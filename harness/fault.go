@@ -89,6 +89,15 @@ func NextLeader(ctx context.Context) string {
 	return name
 }
 
+type overlapsKey struct{}
+
+// Overlaps reports whether a fault of another lane is in effect during [Fault].Inject. That fault cannot be healed until Inject
+// returns, so Inject should not wait long for something that it may prevent, such as an election.
+func Overlaps(ctx context.Context) bool {
+	overlaps, _ := ctx.Value(overlapsKey{}).(bool)
+	return overlaps
+}
+
 type victimsKey struct{}
 
 // WithVictims returns a context for [Fault].Inject in which [Victims] returns these counts.

@@ -231,6 +231,8 @@ func (l *lanes) inject(ctx context.Context, s Strike) (injection Injection, bega
 	if s.Next > 0 {
 		ctx = context.WithValue(ctx, nextLeaderKey{}, l.cluster.Nodes()[s.Next-1].Name())
 	}
+	inEffect := func(other history.Strike) bool { return other.State == history.Injected }
+	ctx = context.WithValue(ctx, overlapsKey{}, slices.ContainsFunc(l.snapshot(), inEffect))
 	load := ctx
 	ctx, cancel := context.WithTimeout(WithVictims(context.WithoutCancel(ctx), l.victims()), injectLimit)
 	defer cancel()

@@ -155,13 +155,8 @@ func (k *faultKit) testStrike(seed uint64) {
 	var ledBefore []string
 	var chosenBefore string
 	for i := range 3 {
-		leaders, chosen := k.leaders(), k.strike(seed)
-		if chosen == "" { // a fault may give up if an election takes long
-			k.awaitHealthy(faultHeals, k.fault.Name()+" gave up")
-			if leaders, chosen = k.leaders(), k.strike(seed); chosen == "" {
-				faultHurts.fatal(k.t, "%s finds nobody to hurt in a healthy cluster", k.fault.Name())
-			}
-		}
+		leaders := k.leaders()
+		chosen := k.strike(seed)
 		if i > 0 && slices.Equal(leaders, ledBefore) {
 			if chosen != chosenBefore {
 				faultSeed.broken(k.t, "with one seed %s chose %s and then %s", k.fault.Name(), chosenBefore, chosen)
@@ -172,7 +167,7 @@ func (k *faultKit) testStrike(seed uint64) {
 	}
 }
 
-// strike injects the fault, heals it, and returns the nodes that the fault chose, or "" if it found none.
+// strike injects the fault, heals it, and returns the nodes that the fault chose.
 func (k *faultKit) strike(seed uint64) (chosen string) {
 	k.t.Helper()
 	before := k.effects()
@@ -180,7 +175,7 @@ func (k *faultKit) strike(seed uint64) (chosen string) {
 	injection := k.inject(ctx, seed)
 	cancel() // Heal must not depend on this context
 	if injection == nil {
-		return ""
+		faultHurts.fatal(k.t, "%s finds nobody to hurt in a healthy cluster", k.fault.Name())
 	}
 	k.checkInjection(*injection)
 	failed := k.load()

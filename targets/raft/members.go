@@ -72,8 +72,17 @@ func (c *simulated) node(name string) (*virtual.Node, error) {
 // majority for it.
 const membersPatience = time.Second
 
-// RemoveMember kills the node and removes it from the members. Without a majority that agrees soon, the node stays, and the
-// error wraps harness.ErrNoCandidate.
+// removalTimeout returns how long a removal may take. The removed node may have been the leader, and split votes can repeat the
+// election several times. While another fault is in effect, there is time for only one election.
+func removalTimeout(ctx context.Context) time.Duration {
+	if harness.Overlaps(ctx) {
+		return membersPatience + electionTimeout + heartbeatTimeout
+	}
+	return 12 * electionTimeout
+}
+
+// RemoveMember kills the node and removes it from the members. If no majority agrees in time, the node stays, and the error wraps
+// harness.ErrNoCandidate.
 func (c *simulated) RemoveMember(ctx context.Context, name string) error {
 	n, err := c.node(name)
 	if err != nil {
@@ -82,7 +91,7 @@ func (c *simulated) RemoveMember(ctx context.Context, name string) error {
 	if err := n.Kill(ctx); err != nil {
 		return err
 	}
-	asking, cancel := context.WithTimeout(ctx, membersPatience+electionTimeout+heartbeatTimeout) // it may have led
+	asking, cancel := context.WithTimeout(ctx, removalTimeout(ctx))
 	defer cancel()
 	if err := Reconfigure(asking, c.watchers, (*Client).RemoveVoter, name); err != nil {
 		c.include(ctx, name) // the others may still agree later
