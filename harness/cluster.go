@@ -94,8 +94,7 @@ func (r *run) checkSupported(ctx context.Context) error {
 		for _, lane := range r.schedule {
 			for _, s := range lane {
 				if err := s.Fault.Supports(r.cluster); err != nil && !s.Optional {
-					return fmt.Errorf("%w: %s cannot suffer %q: %w", ErrRefused, r.test.Target.Name(), s.Fault.Name(),
-						err)
+					return fmt.Errorf("%w: %s with %s: %w", ErrRefused, r.test.Target.Name(), s.Fault.Name(), err)
 				}
 				if err := cmp.Or(s.When.supported(r.info.Nodes), s.Until.supported(r.info.Nodes)); err != nil {
 					return fmt.Errorf("%w: %w", ErrRefused, err)

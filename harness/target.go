@@ -69,7 +69,11 @@ type About struct {
 	Documented map[string]string
 	// Client is a client without a connection, such as (*client)(nil). Its methods say which workloads the target serves. Nobody
 	// calls them. Without it, a run is refused only when its cluster has started.
-	Client  Client
+	Client Client
+	// Prototype returns the types of its clusters in one of its runtimes. Without it, an unsupported fault is refused only when
+	// the cluster has started.
+	Prototype func(runtime string) Prototype
+
 	Command string // of a server program of the user's, as it was written
 	Bug     string // of a target with a planted bug: what is broken, in one line
 	// Runtimes lists where its nodes can run: [LocalRuntime], [ContainerRuntime], [NativeRuntime] or [VirtualRuntime], the
@@ -80,6 +84,13 @@ type About struct {
 	// Failover is how long a cut must last until the other nodes serve again, if that is more than a few seconds. A
 	// comparison cuts that long, and a run waits twice that much longer for the cluster to recover.
 	Failover time.Duration
+}
+
+// Prototype holds a cluster and a node that are never started or called, such as (*node)(nil). Their optional interfaces say
+// which faults a target may support.
+type Prototype struct {
+	Cluster Cluster
+	Node    Node
 }
 
 // The runtimes. Nodes are processes on this machine, containers, namespaces of Linux, or simulated in this process.

@@ -46,7 +46,7 @@ func (f flap) Name() string {
 
 func (f flap) Supports(cluster harness.Cluster) error {
 	return cmp.Or(
-		needCluster[harness.Network](f.Name(), cluster),
+		need[harness.Network](f.Name(), cluster),
 		needSize(f.Name(), 2, cluster),
 		f.targets.supports(f.Name(), cluster),
 	)

@@ -23,7 +23,7 @@ func (l leave) Name() string { return "leave:" + string(l.targets) }
 
 func (l leave) Supports(cluster harness.Cluster) error {
 	return cmp.Or(
-		needCluster[harness.Members](l.Name(), cluster),
+		need[harness.Members](l.Name(), cluster),
 		needSize(l.Name(), 2, cluster),
 		l.targets.supports(l.Name(), cluster),
 	)

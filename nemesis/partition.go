@@ -18,7 +18,7 @@ type partition struct{ shape Shape }
 func (p partition) Name() string { return "partition:" + string(p.shape) }
 
 func (p partition) Supports(cluster harness.Cluster) error {
-	return cmp.Or(needCluster[harness.Network](p.Name(), cluster), p.shape.supports(p.Name(), cluster))
+	return cmp.Or(need[harness.Network](p.Name(), cluster), p.shape.supports(p.Name(), cluster))
 }
 
 func (p partition) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

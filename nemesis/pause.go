@@ -21,7 +21,7 @@ func (p pause) Name() string { return "pause:" + string(p.targets) }
 func (p pause) Supports(cluster harness.Cluster) error {
 	for _, n := range cluster.Nodes() {
 		if able, ok := n.(interface{ CanPause() error }); ok && able.CanPause() != nil {
-			return fmt.Errorf("the cluster cannot suffer %q: %s: %w", p.Name(), n.Name(), able.CanPause())
+			return unsupported(p.Name(), fmt.Errorf("%s: %w", n.Name(), able.CanPause()))
 		}
 	}
 	return cmp.Or(needNodes[harness.Pauser](p.Name(), cluster), p.targets.supports(p.Name(), cluster))

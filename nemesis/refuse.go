@@ -18,7 +18,7 @@ type refuse struct{ shape Shape }
 func (r refuse) Name() string { return "refuse:" + string(r.shape) }
 
 func (r refuse) Supports(cluster harness.Cluster) error {
-	return cmp.Or(needCluster[harness.Refuser](r.Name(), cluster), r.shape.supports(r.Name(), cluster))
+	return cmp.Or(need[harness.Refuser](r.Name(), cluster), r.shape.supports(r.Name(), cluster))
 }
 
 func (r refuse) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

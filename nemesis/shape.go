@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,12 +67,12 @@ func (s Shape) least() int {
 func (s Shape) supports(fault string, cluster harness.Cluster) error {
 	if groups := s.groups(); groups != nil {
 		if len(groups) < 2 {
-			return fmt.Errorf("the cluster cannot suffer %q: a cut needs two groups of nodes, as in n1,n2|n3", fault)
+			return unsupported(fault, errors.New("a partition needs two groups of nodes, as in n1,n2|n3"))
 		}
 		return needNamed(fault, slices.Concat(groups...), cluster)
 	}
 	if s == Leader {
-		if err := needCluster[harness.Leaders](fault, cluster); err != nil {
+		if err := need[harness.Leaders](fault, cluster); err != nil {
 			return err
 		}
 	}

@@ -101,11 +101,11 @@ func withAmount(kind string, targets Targets, amount, usual string) string {
 
 // supportsShaping returns an error if the links of these nodes cannot be shaped like this.
 func supportsShaping(name string, targets Targets, cluster harness.Cluster, s harness.Shaping) error {
-	if err := needCluster[harness.Shaper](name, cluster); err != nil {
+	if err := need[harness.Shaper](name, cluster); err != nil {
 		return err
 	}
 	if err := cluster.(harness.Shaper).CanShape(s); err != nil {
-		return fmt.Errorf("the cluster cannot suffer %q: %w", name, err)
+		return unsupported(name, err)
 	}
 	if err := needSize(name, 2, cluster); err != nil {
 		return err

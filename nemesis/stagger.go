@@ -25,7 +25,7 @@ type stagger struct{ targets Targets }
 func (s stagger) Name() string { return "stagger:" + string(s.targets) }
 
 func (s stagger) Supports(cluster harness.Cluster) error {
-	return cmp.Or(needCluster[harness.Network](s.Name(), cluster), needSize(s.Name(), 2, cluster), s.targets.supports(s.Name(), cluster))
+	return cmp.Or(need[harness.Network](s.Name(), cluster), needSize(s.Name(), 2, cluster), s.targets.supports(s.Name(), cluster))
 }
 
 func (s stagger) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

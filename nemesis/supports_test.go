@@ -18,6 +18,12 @@ func TestSupportsSaysWhy(t *testing.T) {
 		}
 		if err := f.Supports(poor); err == nil || !strings.Contains(err.Error(), f.Name()) {
 			t.Errorf("%s on a cluster without power: %v", f.Name(), err)
+		} else if strings.Contains(err.Error(), "harness.") || strings.HasSuffix(err.Error(), ": ") {
+			t.Errorf("%s is refused with a Go name or without a reason: %v", f.Name(), err)
+		}
+		full := newCluster(5)
+		if err := nemesis.CheckPrototype(f, harness.Prototype{Cluster: full, Node: full.Nodes()[0]}); err != nil {
+			t.Errorf("%s on the prototype of a cluster with every power: %v", f.Name(), err)
 		}
 		if err := f.Supports(bare{}); err == nil {
 			t.Errorf("%s on a cluster without nodes", f.Name())
@@ -28,9 +34,8 @@ func TestSupportsSaysWhy(t *testing.T) {
 		cluster harness.Cluster
 		want    string
 	}{
-		{nemesis.Pause(nemesis.One), bare{poor.nodes[1:]}, `the cluster cannot suffer "pause:one": its nodes do ` +
-			`not implement harness.Pauser (b implements harness.Killer)`},
-		{nemesis.Kill(nemesis.Leader), bare{poor.nodes[1:]}, `harness.Leaders`},
+		{nemesis.Pause(nemesis.One), bare{poor.nodes[1:]}, `the cluster does not support the fault "pause:one": its nodes cannot be paused`},
+		{nemesis.Kill(nemesis.Leader), bare{poor.nodes[1:]}, `does not report a leader`},
 		{nemesis.Kill(nemesis.Minority), newCluster(2), `it has 2 nodes, and this needs at least 3`},
 		{nemesis.Kill("n7"), newCluster(3), `it has no node "n7" (it has n1 n2 n3)`},
 		{nemesis.Kill("n1+n1"), newCluster(3), `it names n1 twice`},
@@ -45,17 +50,17 @@ func TestSupportsSaysWhy(t *testing.T) {
 		{nemesis.Partition(nemesis.Groups([]string{"n1"})), newCluster(3), `two groups`},
 		{nemesis.Slow(nemesis.One, 0), newCluster(1), `at least 2`},
 		{nemesis.Refuse(nemesis.Bridge), newCluster(2), `at least 3`},
-		{nemesis.Refuse(nemesis.One), poor, `does not implement harness.Refuser (it implements none of the powers that`},
-		{nemesis.Clients(nemesis.One), poor, `does not implement harness.ClientNetwork`},
+		{nemesis.Refuse(nemesis.One), poor, `cannot refuse connections; that works in the containers, native and virtual runtimes`},
+		{nemesis.Clients(nemesis.One), poor, `its clients cannot be disconnected`},
 		{nemesis.Clients("n7"), newCluster(3), `it has no node "n7"`},
 		{nemesis.Flap(nemesis.One, 0), newCluster(1), `at least 2`},
 		{nemesis.Swizzle(), newCluster(1), `at least 2`},
-		{nemesis.Stop(nemesis.One), poor, `its nodes do not implement harness.Stopper (a implements none`},
-		{nemesis.Wipe(nemesis.One), bare{poor.nodes[1:]}, `harness.DiskWiper (b implements harness.Killer)`},
-		{nemesis.Fill(nemesis.One), poor, `harness.DiskFiller`},
-		{nemesis.Hang(nemesis.One), poor, `harness.DiskHanger`},
-		{nemesis.Squeeze(nemesis.One, harness.Squeeze{}), poor, `harness.ResourceLimiter`},
-		{nemesis.Leave(nemesis.One), poor, `harness.Members`},
+		{nemesis.Stop(nemesis.One), poor, `cannot be shut down gracefully`},
+		{nemesis.Wipe(nemesis.One), bare{poor.nodes[1:]}, `its disks cannot be erased`},
+		{nemesis.Fill(nemesis.One), poor, `its disks cannot be filled`},
+		{nemesis.Hang(nemesis.One), poor, `cannot be blocked; that works only in the virtual runtime`},
+		{nemesis.Squeeze(nemesis.One, harness.Squeeze{}), poor, `its CPU and memory cannot be limited`},
+		{nemesis.Leave(nemesis.One), poor, `its membership cannot be changed`},
 		{nemesis.Leave(nemesis.One), newCluster(1), `at least 2`},
 		{nemesis.Leave(nemesis.Minority), newCluster(2), `at least 3`},
 		{nemesis.Reset("n9"), newCluster(3), `no node "n9"`},

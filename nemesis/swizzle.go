@@ -31,7 +31,7 @@ type swizzle struct{}
 func (swizzle) Name() string { return "swizzle" }
 
 func (s swizzle) Supports(cluster harness.Cluster) error {
-	return cmp.Or(needCluster[harness.Network](s.Name(), cluster), needSize(s.Name(), 2, cluster))
+	return cmp.Or(need[harness.Network](s.Name(), cluster), needSize(s.Name(), 2, cluster))
 }
 
 func (s swizzle) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

@@ -50,7 +50,7 @@ func (t Targets) supports(fault string, cluster harness.Cluster) error {
 	case Minority:
 		return needSize(fault, 3, cluster)
 	case Leader:
-		return needCluster[harness.Leaders](fault, cluster)
+		return need[harness.Leaders](fault, cluster)
 	case One, Majority, LeaderOrOne, AllNodes:
 		return needSize(fault, 1, cluster)
 	}
@@ -123,7 +123,7 @@ const (
 func leader(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Node, error) {
 	leaders, ok := cluster.(harness.Leaders)
 	if !ok {
-		return nil, errors.New("the cluster cannot say who leads (harness.Leaders)")
+		return nil, errors.New("the cluster does not report a leader")
 	}
 	patience, cancel := context.WithTimeout(ctx, leaderPatience)
 	defer cancel()

@@ -94,11 +94,11 @@ func (c Parts) ServedBy(target harness.Target) []string {
 	return c.workloads(func(w harness.Workload) bool { return w.Accepts == nil || w.Accepts(client) == nil })
 }
 
-// Serves returns an error if the target of a test is known to lack its workload.
+// Serves returns an error if the target of a test is known to lack its workload or one of its faults.
 func (c Parts) Serves(test harness.Test) error {
 	served := c.ServedBy(test.Target)
 	if len(served) == 0 || slices.Contains(served, test.Workload.Name) {
-		return nil
+		return c.supportsFaults(test)
 	}
 	return advice.Refuse("%s has %s, but not %s", test.Target.Name(), strings.Join(served, ", "), test.Workload.Name).
 		Try(c.set("workload", served[0]))

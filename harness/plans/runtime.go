@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/nemesis"
 )
 
 // Runtimes returns the runtimes that a target supports, its default first.
@@ -33,6 +34,37 @@ func (c Parts) runsIn(target harness.Target, runtime string) error {
 			Try(c.set("runtime", possible...))
 	}
 	return advice.Refuse("%s does not run in the runtime %q", target.Name(), runtime).Try(c.set("runtime", possible...))
+}
+
+// supportsFaults returns an error if the target is known not to support a fault of the test in its runtime. The advice names the
+// target's runtimes that do.
+func (c Parts) supportsFaults(test harness.Test) error {
+	prototype := harness.AboutOf(test.Target).Prototype
+	if prototype == nil {
+		return nil
+	}
+	lanes, err := harness.Plan(test)
+	if err != nil {
+		return err
+	}
+
+	runtimes := Runtimes(test.Target)
+	runtime := cmp.Or(test.Runtime, runtimes[0])
+	for _, s := range slices.Concat(lanes...) {
+		err := nemesis.CheckPrototype(s.Fault, prototype(runtime))
+		if err == nil || s.Optional {
+			continue
+		}
+		refusal := advice.Refuse("%s in the %s runtime: %v", test.Target.Name(), runtime, err)
+		supporting := slices.DeleteFunc(slices.Clone(runtimes), func(other string) bool {
+			return nemesis.CheckPrototype(s.Fault, prototype(other)) != nil
+		})
+		if len(supporting) == 0 {
+			return refusal.Try("choose another fault: capsize list faults")
+		}
+		return refusal.Try(c.set("runtime", supporting...))
+	}
+	return nil
 }
 
 // usualRuntime returns where the nodes of a plan run if it does not say: an installed server is preferred to an image.

@@ -57,6 +57,7 @@ func (t Target) Name() string { return t.Title }
 // About returns the entry in the catalogue.
 func (t Target) About() harness.About {
 	about := t.Doc
+	about.Prototype = t.Spec.Prototype
 	about.Runtimes = []string{harness.ContainerRuntime}
 	if t.Native {
 		about.Runtimes = append(about.Runtimes, harness.NativeRuntime)

@@ -44,12 +44,20 @@ func (t target) About() harness.About {
 		Runtimes:    []string{harness.LocalRuntime, harness.VirtualRuntime},
 		Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition:one"},
 		Client:      (*client)(nil),
+		Prototype:   prototype,
 	}
 	if t.once {
 		about.Summary, about.Bug = "lww with a planted bug", "what a node cannot send during a cut is never sent again"
 		about.Recommended = harness.Recommendation{Workload: "set", Nemesis: "partition:one", Rate: 500, TimeLimit: 15 * time.Second}
 	}
 	return about
+}
+
+func prototype(runtime string) harness.Prototype {
+	if runtime == harness.VirtualRuntime {
+		return harness.Prototype{Cluster: (*virtual.Cluster)(nil), Node: (*virtual.Node)(nil)}
+	}
+	return harness.Prototype{Cluster: (*local.Cluster)(nil), Node: (*local.Node)(nil)}
 }
 
 func (t target) Start(ctx context.Context, env harness.Env) (harness.Cluster, error) {

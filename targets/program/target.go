@@ -155,7 +155,7 @@ func (t *target) About() harness.About {
 	}
 	return harness.About{
 		Summary: "a program of your own", Command: t.command, Promises: t.promises, Client: t.protocol.Client,
-		Runtimes: []string{harness.NativeRuntime}, Recommended: r,
+		Runtimes: []string{harness.NativeRuntime}, Recommended: r, Prototype: nodes.Spec{}.Prototype,
 	}
 }
 

@@ -52,6 +52,13 @@ func (c *simulated) Leaders(context.Context) ([]string, error) {
 	return nil, nil
 }
 
+func prototype(runtime string) harness.Prototype {
+	if runtime == harness.VirtualRuntime {
+		return harness.Prototype{Cluster: (*simulated)(nil), Node: (*virtual.Node)(nil)}
+	}
+	return harness.Prototype{Cluster: (*Cluster)(nil), Node: (*local.Node)(nil)}
+}
+
 // watchers are clients of all nodes, which only ask for their status. Unlike a runtime they know Raft, so they can name
 // the leader and tell when every node has caught up.
 type watchers []*Client

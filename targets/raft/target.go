@@ -33,6 +33,7 @@ func (t target) About() harness.About {
 	about.Runtimes = []string{harness.LocalRuntime, harness.VirtualRuntime}
 	about.Settings = settings
 	about.Client = (*Client)(nil)
+	about.Prototype = prototype
 	return about
 }
 

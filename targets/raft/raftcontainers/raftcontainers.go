@@ -43,6 +43,13 @@ type target struct{ service }
 func (t target) About() harness.About {
 	about := t.service.About()
 	about.Runtimes = append(about.Runtimes, harness.ContainerRuntime)
+	withoutContainers := about.Prototype
+	about.Prototype = func(runtime string) harness.Prototype {
+		if runtime == harness.ContainerRuntime {
+			return spec(nil).Prototype(runtime)
+		}
+		return withoutContainers(runtime)
+	}
 	return about
 }
 
