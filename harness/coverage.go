@@ -93,8 +93,7 @@ func (c *coverer) everyNode() {
 		len(c.rec.Info.Nodes))
 }
 
-// faults requires that one fault had an effect while operations were pending. Those without are notes: see
-// [idleFaults].
+// faults requires that at least one fault had an effect while operations were pending. See also [Results.judgeIdleFaults].
 func (c *coverer) faults() {
 	strikes := c.rec.History.Strikes
 	if len(strikes) == 0 {
@@ -102,7 +101,7 @@ func (c *coverer) faults() {
 	}
 	effective := effects(c.rec.History)
 	if len(effective) == 0 {
-		c.rule("a fault took effect", false, "no fault took effect: %s", Listed(idleFaults(c.rec.History), 3))
+		c.rule("a fault took effect", false, "no fault took effect: %s", listIdle(idleFaults(c.rec)))
 		return
 	}
 	worked := 0
@@ -110,47 +109,6 @@ func (c *coverer) faults() {
 		worked += n
 	}
 	c.rule("a fault took effect", true, "%s did", Counted(worked, "fault"))
-}
-
-// effects counts, by the names of the faults, the strikes that took effect while an operation was pending.
-func effects(h history.History) map[string]int {
-	counts := map[string]int{}
-	overlapping := overlaps(h)
-	for i, s := range h.Strikes {
-		if s.Struck() && s.TookEffect && overlapping[i] > 0 {
-			counts[s.Fault]++
-		}
-	}
-	return counts
-}
-
-// idleFaults returns the faults that were planned and never had an effect, each with the reason of its last strike.
-func idleFaults(h history.History) []string {
-	effective, reasons, order := effects(h), map[string]string{}, []string{}
-	for _, s := range h.Strikes {
-		if effective[s.Fault] > 0 {
-			continue
-		}
-		if reasons[s.Fault] == "" {
-			order = append(order, s.Fault)
-		}
-		switch {
-		case s.State == history.Planned:
-			reasons[s.Fault] = cmp.Or(reasons[s.Fault], "the load ended before its turn")
-		case !s.Struck():
-			reasons[s.Fault] = cmp.Or(s.Error, s.Detail, "it was not injected")
-		case s.CutShort():
-			reasons[s.Fault] = "it was cut short, before it had shown an effect"
-		case !s.TookEffect:
-			reasons[s.Fault] = "it had no effect: " + cmp.Or(s.Evidence, "no evidence")
-		default:
-			reasons[s.Fault] = "no operation was pending meanwhile"
-		}
-	}
-	for i, name := range order {
-		order[i] = name + ": " + reasons[name]
-	}
-	return order
 }
 
 // end requires that the system still served in the end: that the keys could be read, or without final reads, that calls

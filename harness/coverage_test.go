@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -120,8 +119,8 @@ func TestFaultsWithoutEffectAreNamed(t *testing.T) {
 		{Fault: "pause:one", State: history.Healed}, {Fault: "pause:one", State: history.Skipped},
 		{Fault: "clock:one", State: history.Planned},
 	}}
-	want := []string{"pause:one: it was not injected", "clock:one: the load ended before its turn"}
-	if names := idleFaults(h); !slices.Equal(names, want) {
+	want := "pause:one: it was not injected, clock:one: the load ended before its turn"
+	if names := listIdle(idleFaults(Recorded{History: h})); names != want {
 		t.Errorf("%q", names)
 	}
 }
@@ -129,7 +128,7 @@ func TestFaultsWithoutEffectAreNamed(t *testing.T) {
 // TestAKilledRunCutItsFaultShort checks that nobody is told that such a fault had no effect: its evidence is taken at the end.
 func TestAKilledRunCutItsFaultShort(t *testing.T) {
 	h := history.History{Strikes: []history.Strike{{Fault: "pause:one", State: history.Injected, Began: 1, Start: 2}}}
-	if got := idleFaults(h); len(got) != 1 || !strings.Contains(got[0], "cut short") {
+	if got := idleFaults(Recorded{History: h}); len(got) != 1 || !strings.Contains(got[0].reason, "cut short") {
 		t.Errorf("the reason is %q", got)
 	}
 	for status, notes := range map[string]int{"running": 0, "finished": 1} {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -72,43 +71,4 @@ func killed(rec Recorded) string {
 		}
 	}
 	return Listed(all, 3)
-}
-
-// recoveryTime is how long a system may take after the last heal until it answers a call.
-const recoveryTime = 10 * time.Second
-
-// noRecovery returns a finding if the system answered no call after the last heal. It returns none if the system had too
-// little time, if it was not the system's fault, or if nothing was promised about it.
-func noRecovery(rec Recorded) []Finding {
-	healed := time.Duration(0)
-	for _, s := range rec.History.Strikes {
-		if s.Struck() && s.State != history.Healed {
-			return nil
-		}
-		healed = max(healed, s.End)
-	}
-	wiped := wipedMajority(rec.History.Strikes, len(rec.Info.Nodes))
-	if rec.claimed || wiped || killed(rec) != "" {
-		return nil
-	}
-	calls, asked, last := 0, false, healed
-	for i := range rec.History.Pairs {
-		p := &rec.History.Pairs[i]
-		if p.Call < healed {
-			continue
-		}
-		if p.Answered() {
-			return nil
-		}
-		calls, asked, last = calls+1, asked || p.Final, max(last, p.Call, p.Return)
-	}
-	if !asked || last-healed < recoveryTime {
-		return nil
-	}
-	return []Finding{{
-		Name: "no recovery", Guarantee: Recovers, Count: calls, Impossible: -1, Ops: []OpResult{}, Faults: []int{},
-		Summary: fmt.Sprintf("no call succeeded after the last heal, in %s", HowLong(last-healed)),
-		Explanation: fmt.Sprintf("The last fault was healed at %s. None of the %s after that succeeded, the last "+
-			"of them at %s.", At(healed), Counted(calls, "call"), At(last)),
-	}}
 }

@@ -74,30 +74,6 @@ func TestAProcessThatEndsByItselfIsAFinding(t *testing.T) {
 	}
 }
 
-func TestASystemThatStaysSilentHasNotRecovered(t *testing.T) {
-	test := fakeTest(t)
-	dead := func(ctx context.Context, _ string, n int) (Result, error) {
-		if n > 1000 { // from the time of the fault on
-			return Result{}, ErrNotApplied
-		}
-		return okAfter(ctx, 5*time.Millisecond)
-	}
-	test.Target = fakeTarget{answer: dead, settle: context.DeadlineExceeded, settles: 12 * time.Second}
-	res, err := inBubble(t, test)
-	if err != nil || res.Verdict != Invalid || !strings.HasPrefix(res.Reason, "no call succeeded after the last heal") {
-		t.Errorf("%s: %s, error %v", res.Verdict, res.Reason, err)
-	}
-	killed := Event{Kind: NodeKilled, Node: "n2", Text: "signal: killed"}
-	test.Target = eventful{test.Target.(fakeTarget), time.Second, []Event{killed}}
-	if res, _ := inBubble(t, test); res.Verdict != Unknown {
-		t.Errorf("somebody killed a node, and the system was accused: %s: %s", res.Verdict, res.Reason)
-	}
-	test.Target = fakeTarget{answer: dead, settle: context.DeadlineExceeded}
-	if res, _ := inBubble(t, test); res.Verdict != Unknown {
-		t.Errorf("it had no time to recover, and was accused: %s: %s", res.Verdict, res.Reason)
-	}
-}
-
 func TestExcerpts(t *testing.T) {
 	before := strings.Repeat("[INFO] all is well\n", 100)
 	if got := Excerpt(before + goPanic + "\n"); got != goPanic {

@@ -31,16 +31,28 @@ func (res *Results) decide() {
 			HowLong(duration(res.DurationMS)))
 	case open != "":
 		res.Verdict, res.Reason = Unknown, open
-	case missing >= 0 && res.busy != "" && res.Coverage[missing].Rule != onlyOurKills:
-		res.Verdict, res.Vacuous, res.Reason = Unknown, true, "this run proves nothing: "+res.busy
 	case missing >= 0:
-		res.Verdict, res.Vacuous, res.Reason = Unknown, true, "this run proves nothing: "+res.Coverage[missing].Detail
+		res.Verdict = Unknown
+		res.Vacuous = true
+		res.Reason = res.inconclusive(res.Coverage[missing])
 	case len(res.Findings) > 0:
 		res.Verdict, res.Reason = Allowed, res.allowed(res.Findings[0])
 	default:
 		decided := slices.IndexFunc(res.Checks, func(c Check) bool { return c.Verdict == Valid })
 		res.Verdict, res.Reason = Valid, res.Checks[max(decided, 0)].Reason
 	}
+}
+
+// inconclusive returns the reason for a run that did not meet a coverage rule. What the run did prove comes first.
+func (res *Results) inconclusive(unmet CoverageRule) string {
+	why := unmet.Detail
+	if res.busy != "" && unmet.Rule != onlyOurKills {
+		why = res.busy
+	}
+	if len(res.Findings) > 0 {
+		return res.Findings[0].Summary + "; beyond that, this run is inconclusive: " + why
+	}
+	return "this run proves nothing: " + why
 }
 
 // add adds what a check found.

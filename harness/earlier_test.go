@@ -62,10 +62,10 @@ func TestEarlierTargetsNeedNotRecover(t *testing.T) {
 {"i":1,"t":14000000000,"p":0,"type":"info","f":"read"}
 `
 	const healed = `{"id":0,"fault":"partition","state":"healed","began_ns":1,"start_ns":2,"end_ns":1000000000,"took_effect":true}` + "\n"
-	for fields, want := range map[string]int{`, "claim": "none"`: 0, `, "promises": ["nothing"]`: 1} {
+	for fields, want := range map[string]bool{`, "claim": "none"`: false, `, "promises": ["nothing"]`: true} {
 		rec := earlierRun(t, fields, store.HistoryFile, silence, store.FaultsFile, healed)
-		if found := noRecovery(rec); len(found) != want {
-			t.Errorf("%s: %d findings, want %d", fields, len(found), want)
+		if _, found := finalOutage(rec); found != want {
+			t.Errorf("%s: an outage counts against it: %v", fields, found)
 		}
 	}
 }

@@ -46,6 +46,7 @@ const (
 	Stalled     EventKind = "stalled" // capsize itself stood still
 	Noticed     EventKind = "noticed" // anything else that belongs in the report
 
+	NodeStarting EventKind = "starting"       // the server had not finished starting when capsize stopped waiting; Text is the evidence
 	WaitsByClock EventKind = "waits-by-clock" // the thread Text waits for a time of a wall clock that is shifted
 	DiskFull     EventKind = "disk-full"      // the node ran out of space although no fault filled its disk: Text says where
 	// ClientFailed means that a client broke its protocol, so that responses may be recorded for the wrong calls. The run
@@ -58,7 +59,7 @@ const (
 func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
-		WaitsByClock, DiskFull, ClientFailed, LogUnread:
+		NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread:
 		return nil
 	}
 	return fmt.Errorf("there is no kind of event %q", text)

@@ -106,11 +106,6 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	if still := stillness(rec.Events); still != "" {
 		res.Notes = append(res.Notes, still)
 	}
-	if !res.Unfinished { // a run that was killed cut its faults short
-		for _, idle := range idleFaults(h) {
-			res.Notes = append(res.Notes, "fault without effect: "+idle)
-		}
-	}
 	var figures sync.WaitGroup // they take as long as the check where the history is long
 	figures.Go(func() {
 		res.count(h)
@@ -141,11 +136,10 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	if waits := waitsByClock(rec.Events); waits != "" {
 		res.busy, res.Notes = waits, append(res.Notes, waits)
 	}
-	if res.busy == "" {
-		res.Findings = append(res.Findings, noRecovery(rec)...)
-	}
+	res.judgeRecovery(rec)
 	res.Reached = reached(rec.Events)
 	res.Missed = res.missed()
+	res.judgeIdleFaults(rec)
 	res.measurePower(ctx, rec, verdict)
 	res.decide()
 	if ctx.Err() != nil && check.Verdict == Unknown && res.Error == "" && res.Verdict == Unknown {

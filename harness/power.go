@@ -158,18 +158,32 @@ func (res *Results) measurePower(ctx context.Context, rec Recorded, verdict Verd
 		if rec.Info.Schema == "" || !res.concerns(kind) {
 			continue
 		}
+		if slices.ContainsFunc(res.Findings, func(f Finding) bool { return f.Name == kind }) {
+			continue // the run noticed real ones; violations are planted only in the keys without them
+		}
 		rule := CoverageRule{Rule: "a " + kind + " would have been noticed", Met: share >= enoughPower,
 			Detail: Percent(share) + " of those planted into the history were"}
 		if !rule.Met {
 			rule.Detail = fmt.Sprintf("a %s could have gone unnoticed, like %s of those planted into the history; %s", kind,
 				Percent(1-share), res.Advice[kind])
 		}
-		res.Coverage = append(res.Coverage, rule)
+		res.requireSensitivity(rule)
 	}
 	if rec.Info.Schema == "" && len(res.Noticed) > 0 && most < enoughPower { // others choose what they record
 		res.Notes = append(res.Notes, fmt.Sprintf("this history proves little: at most %s of the violations planted into it "+
 			"were noticed", Percent(most)))
 	}
+}
+
+// requireSensitivity adds a condition on how much the run could have found. Such a condition guards the claim that nothing is
+// wrong. A run with findings makes that claim only about what the user required, so without a requirement an unmet condition is a
+// note, and the findings remain the verdict.
+func (res *Results) requireSensitivity(rule CoverageRule) {
+	if !rule.Met && len(res.Findings) > 0 && !res.Require.Given() {
+		res.Notes = append(res.Notes, rule.Detail)
+		return
+	}
+	res.Coverage = append(res.Coverage, rule)
 }
 
 // concerns reports whether a kind of violations can break what the history is held to. A system that only has to keep

@@ -115,19 +115,6 @@ func TestARunThatProvesNothingIsUnknown(t *testing.T) {
 	}
 }
 
-func TestAFaultWithoutEffectIsReportedIfAnotherHadOne(t *testing.T) {
-	test := fakeTest(t)
-	test.Nemesis = append(lane(fakeFault{node: "n2"}), lane(fakeFault{node: "n1", noEffect: true})...)
-	late := Strike{At: 2 * test.TimeLimit, For: time.Second, Fault: fakeFault{node: "n3"}}
-	test.Nemesis = append(test.Nemesis, script{late})
-	res, err := inBubble(t, test)
-	want := []string{"fault without effect: refuse:n1: it had no effect: asked it",
-		"fault without effect: refuse:n3: the load ended before its turn"}
-	if err != nil || res.Verdict != Valid || !slices.Equal(res.Notes, want) {
-		t.Errorf("%s: %s, notes %q, error %v", res.Verdict, res.Reason, res.Notes, err)
-	}
-}
-
 func lane(f Fault) []Nemesis {
 	return []Nemesis{script{{At: 3 * time.Second, For: 2 * time.Second, Fault: f}}}
 }

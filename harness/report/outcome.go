@@ -59,6 +59,9 @@ func OutcomeOf(r harness.Results) Outcome {
 		}
 	case harness.Valid:
 		o = Outcome{Glyph: "✓", Word: "VALID", Class: "valid", Meaning: "nothing wrong was found"}
+		if len(r.NeverInjected) > 0 {
+			o.Word = "VALID, but incomplete"
+		}
 	}
 	switch {
 	case r.Interrupted:

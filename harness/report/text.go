@@ -113,6 +113,9 @@ func Brief(r harness.Results) string {
 		if n := len(struckFaults(r.Faults)); n > 0 {
 			text += " under " + harness.Counted(n, "fault")
 		}
+		if len(r.NeverInjected) > 0 {
+			text += "; never injected, because the time limit came first: " + clean(harness.Listed(r.NeverInjected, 3), 200)
+		}
 		return text
 	case (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0:
 		return cmp.Or(sentence(r.Findings[0].Summary), clean(r.Findings[0].Name, 60))

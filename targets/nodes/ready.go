@@ -113,9 +113,11 @@ func (c *Cluster) ready(ctx context.Context) error {
 // process of the node has, with the last lines of the logs.
 func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) error) error {
 	var why error
+	var startup startupWatch
 	for limit, told := askLimit, time.Now(); ; {
 		asking, cancel := context.WithTimeout(ctx, limit)
 		err := request(asking, n)
+		startup.observe(err, asking.Err() != nil)
 		if asking.Err() != nil {
 			limit = min(2*limit, longestAsk)
 		}
@@ -135,6 +137,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 			told = time.Now()
 		}
 		if !harness.Wait(ctx, readyPace) {
+			startup.report(n)
 			return withLog{fmt.Errorf("%s was not ready in time: %w", n.name, why), n.logTails(ctx)}
 		}
 	}
@@ -218,6 +221,12 @@ func (c *Cluster) withCapabilities() harness.Cluster {
 		return leaderCluster{c}
 	}
 	return c
+}
+
+// Prototype returns the types of the clusters that [Start] creates from the Spec, for harness.About.
+func (s Spec) Prototype(string) harness.Prototype {
+	cluster := &Cluster{spec: s, led: s.Leader != nil}
+	return harness.Prototype{Cluster: cluster.withCapabilities(), Node: (*Node)(nil)}
 }
 
 // Leaders returns the leader that a majority of the nodes names.

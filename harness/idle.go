@@ -1,0 +1,103 @@
+package harness
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// effects counts, by the names of the faults, the strikes that took effect while an operation was pending.
+func effects(h history.History) map[string]int {
+	counts := map[string]int{}
+	overlapping := overlaps(h)
+	for i, s := range h.Strikes {
+		if s.Struck() && s.TookEffect && overlapping[i] > 0 {
+			counts[s.Fault]++
+		}
+	}
+	return counts
+}
+
+// idleFault is a fault that was planned and never took effect.
+type idleFault struct {
+	name   string
+	reason string // of its last strike
+	named  bool   // it has a strike that is not optional, so the user or the target chose it, and not a swarm
+	due    bool   // it has such a strike within the time limit
+}
+
+func (f idleFault) String() string { return f.name + ": " + f.reason }
+
+// idleFaults returns the faults that never took effect, in the order of their first strikes.
+func idleFaults(rec Recorded) []idleFault {
+	effective := effects(rec.History)
+	var idle []idleFault
+	for _, s := range rec.History.Strikes {
+		if effective[s.Fault] > 0 {
+			continue
+		}
+		i := slices.IndexFunc(idle, func(f idleFault) bool { return f.name == s.Fault })
+		if i < 0 {
+			i = len(idle)
+			idle = append(idle, idleFault{name: s.Fault, reason: "the load ended before its turn"})
+		}
+
+		f := &idle[i]
+		if s.State != history.Planned {
+			f.reason = whyIdle(s)
+		}
+		if !s.Optional {
+			f.named = true
+			f.due = f.due || s.State != history.Planned || s.PlannedAt < rec.Info.TimeLimit
+		}
+	}
+	return idle
+}
+
+// whyIdle says why a strike whose time had come does not count.
+func whyIdle(s history.Strike) string {
+	switch {
+	case !s.Struck():
+		return cmp.Or(s.Error, s.Detail, "it was not injected")
+	case s.CutShort():
+		return "it was cut short, before it had shown an effect"
+	case !s.TookEffect:
+		return "it had no effect: " + cmp.Or(s.Evidence, "no evidence")
+	}
+	return "no operation was pending meanwhile"
+}
+
+func listIdle(faults []idleFault) string {
+	texts := make([]string, len(faults))
+	for i, f := range faults {
+		texts[i] = f.String()
+	}
+	return Listed(texts, 3)
+}
+
+// judgeIdleFaults keeps a run from being plainly valid if it did not test one of its faults.
+//
+// A fault that was due and never took effect makes the run inconclusive. A fault that is scheduled only after the time limit
+// qualifies the verdict instead: stored schedules have such strikes, and a replay of one must still be able to pass.
+func (res *Results) judgeIdleFaults(rec Recorded) {
+	if res.Unfinished { // a run that was killed cut its faults short
+		return
+	}
+	var due []idleFault
+	for _, f := range idleFaults(rec) {
+		if f.due && rec.Info.Schema != "" {
+			due = append(due, f)
+			continue
+		}
+		res.Notes = append(res.Notes, "fault without effect: "+f.String())
+		if f.named && rec.Info.Schema != "" {
+			res.NeverInjected = append(res.NeverInjected, f.name)
+		}
+	}
+
+	// If none took effect at all, a rule says so already.
+	if len(due) > 0 && len(effects(rec.History)) > 0 {
+		res.requireSensitivity(CoverageRule{Rule: "every fault took effect", Detail: "a fault never took effect: " + listIdle(due)})
+	}
+}

@@ -1,0 +1,110 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// recoveryTime is the least time that a system gets after the last heal to respond to a call.
+const recoveryTime = 10 * time.Second
+
+// restartFactor is how many times as long as the first start a restart may take, because it also has data to recover.
+const restartFactor = 2
+
+// lastOutage is the time after the last heal, if no call succeeded in it.
+type lastOutage struct {
+	healed, lastCall time.Duration
+	calls            int
+}
+
+func (o lastOutage) length() time.Duration { return o.lastCall - o.healed }
+
+// judgeRecovery adds a finding if the system did not recover from the faults. If it may merely have needed more time to start,
+// the run is inconclusive instead.
+func (res *Results) judgeRecovery(rec Recorded) {
+	o, found := finalOutage(rec)
+	if !found || res.busy != "" {
+		return
+	}
+	summary := "no call succeeded after the last heal, in " + HowLong(o.length())
+	if why := stillStarting(rec, o); why != "" {
+		// This rule comes first, because it explains the others that are not met.
+		rule := CoverageRule{Rule: "the nodes had time to start", Detail: summary + ", but " + why}
+		res.Coverage = slices.Insert(res.Coverage, 0, rule)
+		return
+	}
+	res.Findings = append(res.Findings, Finding{
+		Name: "no recovery", Guarantee: Recovers, Count: o.calls, Impossible: -1, Ops: []OpResult{}, Faults: []int{},
+		Summary: summary,
+		Explanation: fmt.Sprintf("The last fault was healed at %s. None of the %s after that succeeded, the last "+
+			"of them at %s.", At(o.healed), Counted(o.calls, "call"), At(o.lastCall)),
+	})
+}
+
+// finalOutage reports whether the system responded to no call after the last heal. It reports false if the system had too little
+// time, if the outage was not its fault, or if nothing was promised about it.
+func finalOutage(rec Recorded) (o lastOutage, found bool) {
+	for _, s := range rec.History.Strikes {
+		if s.Struck() && s.State != history.Healed {
+			return o, false
+		}
+		o.healed = max(o.healed, s.End)
+	}
+	if rec.claimed || wipedMajority(rec.History.Strikes, len(rec.Info.Nodes)) || killed(rec) != "" {
+		return o, false
+	}
+
+	finalReads := false
+	o.lastCall = o.healed
+	for i := range rec.History.Pairs {
+		p := &rec.History.Pairs[i]
+		if p.Call < o.healed {
+			continue
+		}
+		if p.Answered() {
+			return o, false
+		}
+		o.calls++
+		o.lastCall = max(o.lastCall, p.Call, p.Return)
+		finalReads = finalReads || p.Final
+	}
+	return o, finalReads && o.length() >= recoveryTime
+}
+
+// stillStarting says why the nodes may not have finished starting by the end of an outage, or returns "".
+func stillStarting(rec Recorded, o lastOutage) string {
+	var firstStart time.Duration
+	restarted := map[string]time.Duration{}
+	for _, e := range rec.Events {
+		switch e.Kind {
+		case NodeStarted:
+			if e.At < 0 {
+				firstStart = max(firstStart, -e.At)
+			} else {
+				restarted[e.Node] = e.At
+			}
+		case NodeStarting:
+			if at, ok := restarted[e.Node]; ok && !respondedSince(rec.History, e.Node, at) {
+				return fmt.Sprintf("%s was still starting %s after its restart (%s)", e.Node, HowLong(e.At-at), e.Text)
+			}
+		default:
+		}
+	}
+	if o.length() < restartFactor*firstStart {
+		return fmt.Sprintf("the nodes may need longer: their first start took %s", HowLong(firstStart))
+	}
+	return ""
+}
+
+// respondedSince reports whether a node responded to a call that was made after the given time.
+func respondedSince(h history.History, node string, since time.Duration) bool {
+	for i := range h.Pairs {
+		if p := &h.Pairs[i]; p.Node == node && p.Call >= since && p.Answered() {
+			return true
+		}
+	}
+	return false
+}

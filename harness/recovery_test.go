@@ -1,0 +1,72 @@
+package harness
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+func TestASystemThatStaysSilentHasNotRecovered(t *testing.T) {
+	test := fakeTest(t)
+	dead := func(ctx context.Context, _ string, n int) (Result, error) {
+		if n > 1000 { // from the time of the fault on
+			return Result{}, ErrNotApplied
+		}
+		return okAfter(ctx, 5*time.Millisecond)
+	}
+	test.Target = fakeTarget{answer: dead, settle: context.DeadlineExceeded, settles: 12 * time.Second}
+	res, err := inBubble(t, test)
+	if err != nil || res.Verdict != Invalid || !strings.HasPrefix(res.Reason, "no call succeeded after the last heal") {
+		t.Errorf("%s: %s, error %v", res.Verdict, res.Reason, err)
+	}
+	killed := Event{Kind: NodeKilled, Node: "n2", Text: "signal: killed"}
+	test.Target = eventful{test.Target.(fakeTarget), time.Second, []Event{killed}}
+	if res, _ := inBubble(t, test); res.Verdict != Unknown {
+		t.Errorf("somebody killed a node, and the system was accused: %s: %s", res.Verdict, res.Reason)
+	}
+	test.Target = fakeTarget{answer: dead, settle: context.DeadlineExceeded}
+	if res, _ := inBubble(t, test); res.Verdict != Unknown {
+		t.Errorf("it had no time to recover, and was accused: %s: %s", res.Verdict, res.Reason)
+	}
+}
+
+func TestAServerThatIsStillStartingIsNotAccused(t *testing.T) {
+	started := func(node string, at time.Duration) Event { return Event{Kind: NodeStarted, Node: node, At: at} }
+	starting := Event{Kind: NodeStarting, Node: "n1", At: 35 * time.Second, Text: "the database system is starting up"}
+	for name, c := range map[string]struct {
+		events []Event
+		want   Validity
+		reason string
+	}{
+		"it restarted and does not serve": {[]Event{started("n1", -time.Second), started("n1", 5*time.Second)}, Invalid, "no call succeeded"},
+		"it says that it is starting": {[]Event{started("n1", -time.Second), started("n1", 5*time.Second), starting},
+			Unknown, "but n1 was still starting 30 s after its restart (the database system is starting up)"},
+		"its first start was slow":      {[]Event{started("n1", -20*time.Second), started("n1", 5*time.Second)}, Unknown, "first start took 20 s"},
+		"it was never restarted":        {[]Event{started("n1", -time.Second), starting}, Invalid, "no call succeeded"},
+		"it served after its restart":   {[]Event{started("n1", -time.Second), started("n1", time.Second), starting}, Invalid, "no call succeeded"},
+		"only another node was started": {[]Event{started("n2", 5*time.Second), starting}, Invalid, "no call succeeded"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			rec := soundRun()
+			rec.Events = c.events
+			for i := range rec.History.Pairs {
+				p := &rec.History.Pairs[i]
+				if p.Call >= 4*time.Second {
+					p.Outcome = history.Fail
+				}
+				if p.Final {
+					p.Call = 40 * time.Second
+					p.Return = p.Call
+				}
+			}
+
+			res := Judge(t.Context(), rec, fakeWorkload(alwaysValid).Checker, Budget{})
+			if res.Verdict != c.want || !strings.Contains(res.Reason, c.reason) {
+				t.Errorf("%s: %s", res.Verdict, res.Reason)
+			}
+		})
+	}
+}
