@@ -35,6 +35,9 @@ func coverage(rec Recorded) []CoverageRule {
 	if by := killed(rec); by != "" {
 		c.rule(onlyOurKills, false, "something else killed %s", by)
 	}
+	if unread := unreadLogs(rec.Events); unread != "" {
+		c.rule("every log was searched for failures", false, "could not search the log of %s", unread)
+	}
 	c.everyKind()
 	c.everyNode()
 	c.faults()

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // crashes returns the processes that ended, or failed in their log, although no fault had taken away their disk or
@@ -56,7 +57,7 @@ func causeOf(e Event) string {
 // excused reports whether a fault had taken away the disk or memory of a process that failed. That excuses neither a
 // data race nor a failed assertion.
 func excused(e Event, strikes []history.Strike) bool {
-	return !unsound.MatchString(e.Log) && slices.ContainsFunc(strikes, func(s history.Strike) bool {
+	return !nodelog.Unsound(e.Log) && slices.ContainsFunc(strikes, func(s history.Strike) bool {
 		wasOn := s.Overlaps(e.At, e.At) || e.Kind == NodeLogged && s.Struck() // nothing says when it was logged
 		return s.MayEnd && wasOn && slices.Contains(s.Nodes, e.Node)
 	})
