@@ -155,7 +155,11 @@ func tables() map[string]string {
 			for i, page := range strings.Fields(about.Source) {
 				about.Summary += fmt.Sprintf(" [%d](%s)", i+1, page)
 			}
-			sound = append(sound, row(t.Name(), about.Summary, promises...))
+			line := row(t.Name(), about.Summary, promises...)
+			for _, e := range about.Exclusions {
+				line += fmt.Sprintf("; not with [%s](%s)", e, e.Source)
+			}
+			sound = append(sound, line)
 		} else {
 			bugs = append(bugs, row(t.Name(), about.Bug, about.Recommended.Workload, about.Recommended.Nemesis))
 		}

@@ -21,6 +21,8 @@ type entry struct {
 	Summary     string                  `json:"summary"`
 	Promises    []harness.Guarantee     `json:"promises,omitempty"`
 	Source      string                  `json:"source,omitempty"` // of the promises
+	Exclusions  []harness.Exclusion     `json:"exclusions,omitempty"`
+	Documented  map[string]string       `json:"documented,omitempty"`
 	Runtimes    []string                `json:"runtimes,omitempty"`
 	Bug         string                  `json:"bug,omitempty"`
 	Recommended *harness.Recommendation `json:"recommended,omitempty"`
@@ -178,5 +180,5 @@ func (e entry) lines(width int) []string {
 func (c Catalogue) targetEntry(t harness.Target) entry {
 	about := harness.AboutOf(t)
 	return entry{Name: t.Name(), Workloads: c.Parts().ServedBy(t), Summary: about.Summary, Promises: about.Promises, Source: about.Source,
-		Bug: about.Bug, Recommended: &about.Recommended, Runtimes: about.Runtimes}
+		Exclusions: about.Exclusions, Documented: about.Documented, Bug: about.Bug, Recommended: &about.Recommended, Runtimes: about.Runtimes}
 }

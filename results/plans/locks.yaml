@@ -1,7 +1,12 @@
 # Locks with leases on five datastores: capsize nightly results/plans/locks.yaml --runs 10
 targets: [etcd, redis, nats-kv, zookeeper, postgres/sync]
 workload: lease
-faults: [partition:leader, pause:leader, "clock:leader:+30s"]
+settings:
+  - {nemesis: "partition:leader"}
+  - {nemesis: "pause:leader"}
+  - {nemesis: "clock:leader:+30s"}
+  # The leader is back before a lease ends, so a server that keeps its locks in memory grants them again.
+  - {nemesis: "kill:leader", fault_duration: 200ms, interval: 8s}
 nodes: 3
 rate: 60
 op_timeout: 1s

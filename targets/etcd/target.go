@@ -24,25 +24,32 @@ const (
 	memory     = 512 << 20
 	askLimit   = 2 * time.Second // for one request to one node
 	guarantees = "https://etcd.io/docs/v3.6/learning/api_guarantees/"
+	lockNotes  = "https://etcd.io/docs/v3.6/learning/why/#notes-on-the-usage-of-lock-and-lease"
 )
 
 // Targets returns etcd in its settings.
 func Targets() []harness.Target {
+	// etcd denies that a lease alone is mutually exclusive, and tells users to check revisions as fencing tokens.
+	promises := []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.Fencing, harness.Expires}
+	splitLocks := map[string]string{"split lock": lockNotes}
+
 	driver := spec()
 	driver.Dial = asShipped
 	return []harness.Target{
 		containers.Target{Title: "etcd", Spec: spec(), Native: true, Doc: harness.About{
 			Summary:     "linearizable reads (the default)",
-			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.Leases},
-			Source:      guarantees,
+			Promises:    promises,
+			Source:      guarantees + " " + lockNotes,
+			Documented:  splitLocks,
 			Client:      (*Client)(nil),
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
 		}},
 		containers.Target{Title: "etcd/serializable", Spec: spec(clientv3.WithSerializable()), Native: true, Doc: harness.About{
-			Summary:  "each node reads what it has",
-			Promises: []harness.Guarantee{harness.LinearizableWrites, harness.Durable, harness.DefiniteErrors},
-			Source:   guarantees,
-			Client:   (*Client)(nil),
+			Summary:    "each node reads what it has",
+			Promises:   []harness.Guarantee{harness.LinearizableWrites, harness.Durable, harness.DefiniteErrors},
+			Source:     guarantees,
+			Documented: map[string]string{"stale read": guarantees, "split lock": lockNotes},
+			Client:     (*Client)(nil),
 			Recommended: harness.Recommendation{
 				Workload: "register", Nemesis: "partition:leader",
 				Duration: longCut, Interval: longInterval, OpTimeout: writeTimeout,
@@ -50,8 +57,9 @@ func Targets() []harness.Target {
 		}},
 		containers.Target{Title: "etcd/driver", Spec: driver, Native: true, Doc: harness.About{
 			Summary:     "clientv3 as shipped: all nodes, retries",
-			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.Leases},
-			Source:      guarantees,
+			Promises:    promises,
+			Source:      guarantees + " " + lockNotes,
+			Documented:  splitLocks,
 			Client:      (*Client)(nil),
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", OpTimeout: time.Second},
 		}},

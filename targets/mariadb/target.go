@@ -1,9 +1,10 @@
 // Package mariadb runs MariaDB with Galera. Every node takes writes, and a commit waits until a majority has certified
 // it. A node without a majority refuses all statements.
 //
-// Transactions have the isolation level repeatable read, the only one that Galera supports with writes on several
-// nodes. Between nodes the first committer wins, and innodb_snapshot_isolation, the default since MariaDB 11.6.2, does
-// the same within one. A node reads what it has applied, unless wsrep_sync_wait makes it catch up first.
+// Transactions run at repeatable read, but the promise is only read committed: MariaDB documents lost updates in healthy
+// clusters (MDEV-38977). A node reads what it has applied, unless wsrep_sync_wait makes it catch up first.
+//
+// The UBI variants of the image are not supported: they do not run as root, and have Galera at another path.
 package mariadb
 
 import (
@@ -21,12 +22,21 @@ import (
 
 const port = 3306
 
+const (
+	reference   = "https://mariadb.com/docs/galera-cluster/reference" // promises that no data is lost
+	limitations = reference + "/mariadb-galera-cluster-known-limitations"
+)
+
 // Targets returns MariaDB in its settings.
 func Targets() []harness.Target {
 	target := func(title, summary string, syncWait int) harness.Target {
+		documented := map[string]string{"lost update": limitations}
+		if syncWait == 0 {
+			documented["stale read"] = limitations
+		}
 		return containers.Target{Title: title, Spec: spec(syncWait), Doc: harness.About{
-			Summary: summary, Promises: []harness.Guarantee{harness.SnapshotIsolation, harness.Durable, harness.DefiniteErrors},
-			Source: "https://galeracluster.com/library/documentation/isolation-levels.html",
+			Summary: summary, Promises: []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
+			Source: limitations + " " + reference, Documented: documented,
 			Client: (*sqlclient.Client)(nil), Failover: 10 * time.Second,
 			Recommended: harness.Recommendation{
 				Workload: "list-append", Nemesis: "partition:one", Rate: 200, OpTimeout: time.Second,
@@ -42,7 +52,11 @@ func Targets() []harness.Target {
 
 // start runs the server with its arguments. n1 founds the cluster, and the others copy its state. As an operator would,
 // it finds the position of a node that has crashed, and lets the one found a new cluster that was the last to leave.
-const start = `cd /data
+const start = `if [ "$(id -u)" != 0 ] || [ ! -e ` + provider + ` ]; then
+	echo "unsupported image: capsize needs root and ` + provider + `. The UBI variants have neither; use a tag without -ubi." >&2
+	exit 1
+fi
+cd /data
 if [ ! -d db ]; then
 	mkdir db
 	if [ "$0" = n1 ]; then
@@ -58,6 +72,8 @@ elif grep -q 'safe_to_bootstrap: 1' db/grastate.dat; then
 fi
 exec mariadbd "$@" $how ` + small
 
+const provider = "/usr/lib/galera/libgalera_smm.so"
+
 // small keeps the state small that a node must copy.
 const small = "--innodb-buffer-pool-size=32M --innodb-log-file-size=8M --innodb-undo-tablespaces=0"
 
@@ -72,7 +88,7 @@ func spec(syncWait int) nodes.Spec {
 			return []nodes.Process{{Name: "mariadb", Command: []string{
 				"sh", "-c", start, m.Name, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",
 				"--skip-grant-tables", "--skip-name-resolve",
-				"--binlog-format=ROW", "--innodb-autoinc-lock-mode=2", "--wsrep-on", "--wsrep-provider=/usr/lib/galera/libgalera_smm.so",
+				"--binlog-format=ROW", "--innodb-autoinc-lock-mode=2", "--wsrep-on", "--wsrep-provider=" + provider,
 				"--wsrep-provider-options=" + galera, "--wsrep-cluster-address=gcomm://" + strings.Join(m.Names, ","),
 				"--wsrep-node-name=" + m.Name, "--wsrep-node-address=" + m.Name, fmt.Sprint("--wsrep-sync-wait=", syncWait),
 			}}}

@@ -1,14 +1,15 @@
 // Package nats runs the key-value store of NATS JetStream as a system under test. It has one bucket, with a replica
-// on each node (but at most five), in three settings:
+// on each node (but at most five), in these settings:
 //
 //   - nats-kv: the leader of the bucket's stream answers reads.
 //   - nats-kv/direct-get: the nearest replica answers reads, which is the default for a bucket.
 //   - nats-kv/sync-always: like nats-kv, but each write is synced to disk before it is acknowledged, instead of up to
 //     two minutes later.
+//   - nats-kv/ttl: like nats-kv, but keys expire after ten minutes.
 //
 // NATS has no linearizable read. The stream orders all writes, but a leader answers reads without checking that it
-// still leads, and a replica without checking that it is up to date. So no setting claims a consistency level, and
-// anomalies are measurements, not violations.
+// still leads, and a replica without checking that it is up to date. So stale reads break no promise. Except in
+// nats-kv/sync-always, neither does the loss of the last two minutes of writes in a power failure.
 //
 // target.go describes how to start a node; monitor.go reads the state of nodes over HTTP. A [Client] (client.go) uses
 // nats.go, but not its retries:
@@ -26,7 +27,7 @@
 // changed. So compare-and-set, append and adding to a set read the key and write it back with that condition. They do
 // so once, and return harness.ErrConditionFailed if the key was changed in between. A compare-and-set reads like any
 // read of the setting. The stale value of a deposed leader can therefore cause a mismatch although the current value
-// matches; this is checked like a read, for which no level is claimed. A set is stored like a list. One key per
+// matches; this is checked like a read, which may be stale. A set is stored like a list. One key per
 // element would need no condition, but a bucket's keys cannot be listed atomically. A revision is the sequence number
 // of a message in the stream.
 package nats

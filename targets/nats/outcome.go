@@ -9,6 +9,9 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
+// codeTTLDisabled is the server's error for a message with a time to live in a stream that allows none.
+const codeTTLDisabled jetstream.ErrorCode = 10166
+
 // refusal is an error after which a published message certainly has no effect.
 type refusal struct {
 	err      error // matched with errors.Is, or else code is compared
@@ -29,7 +32,7 @@ func refusals() []refusal {
 	return []refusal{
 		{err: jetstream.ErrNoStreamResponse, reason: "no responders: no subscriber received the message"},
 		{code: jetstream.JSErrCodeStreamWrongLastSequence, mismatch: true,
-			reason: "wrong last sequence: the leader checks it before the proposal, and each replica before it stores"},
+			reason: "wrong last sequence: only the leader checks it, before the proposal"},
 		{code: jetstream.JSErrCodeStreamWrongLastSequenceConstant, mismatch: true,
 			reason: "wrong last sequence: another write of the key is in progress; checked before the proposal"},
 	}

@@ -23,10 +23,15 @@ const (
 	askLimit    = 2 * time.Second // for one request to one node
 )
 
-// sources are the pages that promise linearizable writes, that a write with a wrong revision is rejected, and monotonic
-// reads.
-const sources = "https://docs.nats.io/nats-concepts/jetstream https://docs.nats.io/nats-concepts/jetstream/headers " +
-	"https://docs.nats.io/nats-concepts/jetstream/key-value-store"
+// overview promises linearizable writes and monotonic reads. It also says that reads may be stale, and that a power
+// failure can lose what was acknowledged since the last fsync.
+const overview = "https://docs.nats.io/nats-concepts/jetstream"
+
+// sources adds the pages that promise that a write with a wrong revision is rejected.
+const sources = overview + " " + overview + "/headers " + overview + "/key-value-store"
+
+// syncInterval is the server's default time between two fsyncs.
+const syncInterval = 2 * time.Minute
 
 // setting is the difference between the targets.
 type setting struct {
@@ -47,13 +52,16 @@ func Targets() []harness.Target {
 			Summary:     summary,
 			Promises:    []harness.Guarantee{harness.LinearizableWrites, harness.MonotonicReads, harness.Durable, harness.DefiniteErrors, harness.Fencing},
 			Source:      sources,
+			Exclusions:  s.exclusions(),
+			Documented:  map[string]string{"stale read": overview, "missed own write": overview},
 			Client:      (*Client)(nil),
 			Recommended: plan,
 			Failover:    longCut,
 		}}
 	}
 	queues := target("nats-stream", "queues: a stream with pull consumers", setting{queues: true}, register)
-	queues.Doc.Promises, queues.Doc.Source = []harness.Guarantee{harness.Durable}, "https://docs.nats.io/nats-concepts/jetstream/consumers"
+	queues.Doc.Promises, queues.Doc.Source = []harness.Guarantee{harness.Durable}, overview+" "+overview+"/consumers"
+	queues.Doc.Documented = nil
 	queues.Doc.Client, queues.Doc.Recommended.Workload, queues.Doc.Recommended.Rate = (*QueueClient)(nil), "unordered-queue", 100
 	return []harness.Target{
 		target("nats-kv", "reads from the leader",
@@ -71,6 +79,14 @@ func Targets() []harness.Target {
 			}),
 		queues,
 	}
+}
+
+// exclusions returns the faults that may lose acknowledged writes in this setting.
+func (s setting) exclusions() []harness.Exclusion {
+	if s.sync {
+		return nil
+	}
+	return []harness.Exclusion{{Fault: "unplug", Window: syncInterval, Source: overview}}
 }
 
 // A stream has no leader for 4 to 9 seconds after it lost one, and a leader that is cut off goes on for about ten.
@@ -159,7 +175,7 @@ func (s setting) makeBucket(ctx context.Context, n *containers.Node) error {
 	config := jetstream.StreamConfig{Name: stream, Subjects: []string{subject + ">"}, Replicas: min(len(n.Cluster().Members()), maxReplicas)}
 	if !s.queues { // as the key-value API makes it, which has no option for direct gets
 		config.MaxMsgsPerSubject, config.Discard, config.AllowRollup, config.DenyDelete = 1, jetstream.DiscardNew, true, true
-		config.MaxAge, config.AllowDirect, config.AllowMsgTTL = s.ttl, s.direct, true
+		config.MaxAge, config.AllowDirect = s.ttl, s.direct
 	}
 	// One request, as an application makes it: a second one would hide servers that forget the last change of their streams.
 	_, err = js.CreateStream(ctx, config)

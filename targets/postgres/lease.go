@@ -16,7 +16,7 @@ type client struct {
 }
 
 // Lease takes an advisory lock of the session, which the server ends when it is idle for that long. The token is a
-// counter in a table.
+// counter in a table. This recipe is capsize's own: PostgreSQL has no leases, and promises nothing about it.
 func (c *client) Lease(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) {
 	c.fallSilent()
 	tokens, err := c.Numbers(ctx, `SET idle_session_timeout = %v;

@@ -20,13 +20,15 @@ import (
 
 const patroniPort = 8008
 
+const replicationModes = "https://patroni.readthedocs.io/en/latest/replication_modes.html"
+
 // failover is how long the lock of a leader lasts, and some seconds for its successor to serve.
 const failover = 30 * time.Second
 
 // withPatroni returns the targets in which Patroni promotes a standby.
 func withPatroni() []harness.Target {
 	target := func(title, summary string, synchronous bool, promises ...harness.Guarantee) containers.Target {
-		doc := about(summary, "https://patroni.readthedocs.io/en/latest/replication_modes.html", harness.Recommendation{
+		doc := about(summary, replicationModes, harness.Recommendation{
 			Nemesis: "partition:leader", Duration: failover * 10 / 7, Interval: 70 * time.Second, TimeLimit: 70 * time.Second,
 		}, promises...)
 		doc.Failover = failover
@@ -35,8 +37,10 @@ func withPatroni() []harness.Target {
 	// Patroni's documentation warns that a commit which is cancelled while it waits can be read, and lost later.
 	driver := target("postgres/driver", "patroni-sync with pgx as shipped", true, harness.Nothing)
 	driver.Spec.Dial = own.asShipped
+	asynchronous := target("postgres/patroni", "Patroni; asynchronous standbys", false, harness.Nothing)
+	asynchronous.Doc.Documented = map[string]string{"lost write": replicationModes}
 	return []harness.Target{
-		target("postgres/patroni", "Patroni; asynchronous standbys", false, harness.Nothing),
+		asynchronous,
 		target("postgres/patroni-sync", "Patroni; synchronous_mode_strict", true, harness.Serializable, harness.Durable, harness.DefiniteErrors),
 		driver,
 	}
@@ -49,8 +53,9 @@ func patroni(synchronous bool) nodes.Spec {
 	spec.Processes = func(m nodes.Member) []nodes.Process {
 		return []nodes.Process{{
 			Name: "patroni", User: "postgres", Command: []string{"patroni", "/tmp/patroni.yml"}, Children: []string{"postgres"},
-			Runs:  []string{"postgres", "initdb", "pg_ctl", "pg_basebackup", "pg_controldata", "pg_isready", "pg_rewind", "pg_waldump"},
-			Files: map[string]string{"/tmp/patroni.yml": patroniConfig(m, synchronous)},
+			Runs:       []string{"postgres", "initdb", "pg_ctl", "pg_basebackup", "pg_controldata", "pg_isready", "pg_rewind", "pg_waldump"},
+			Files:      map[string]string{"/tmp/patroni.yml": patroniConfig(m, synchronous)},
+			StopSignal: "SIGTERM", // the only one that Patroni handles; its image inherits SIGINT from PostgreSQL's
 		}, etcd.Process(m)}
 	}
 	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {

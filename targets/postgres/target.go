@@ -24,12 +24,14 @@ var own = server{nodes.Access{Port: port, User: "postgres", Database: "postgres"
 
 // Targets returns PostgreSQL in its settings.
 func Targets() []harness.Target {
-	alone := func(title, level string, promise harness.Guarantee) harness.Target {
-		return containers.Target{
-			Title: title, Spec: streaming(server{own.Access, level}, 1, ""), Native: true,
-			Doc: about(strings.ToLower(level)+"; one node by default", isolation, harness.Recommendation{Nemesis: "kill,pause", Concurrency: "6"},
-				promise, harness.Linearizable),
+	alone := func(title, level string, promise harness.Guarantee, permitted ...string) harness.Target {
+		doc := about(strings.ToLower(level)+"; one node by default", isolation, harness.Recommendation{Nemesis: "kill,pause", Concurrency: "6"},
+			promise, harness.Linearizable)
+		doc.Documented = map[string]string{}
+		for _, anomaly := range permitted {
+			doc.Documented[anomaly] = isolation
 		}
+		return containers.Target{Title: title, Spec: streaming(server{own.Access, level}, 1, ""), Native: true, Doc: doc}
 	}
 	replicated := func(title, summary, waitsFor string) harness.Target {
 		return containers.Target{
@@ -39,8 +41,10 @@ func Targets() []harness.Target {
 	}
 	return append([]harness.Target{
 		alone("postgres", own.level, harness.Serializable),
-		alone("postgres/repeatable-read", "REPEATABLE READ", harness.SnapshotIsolation),
-		alone("postgres/read-committed", "READ COMMITTED", harness.ReadCommitted),
+		alone("postgres/repeatable-read", "REPEATABLE READ", harness.SnapshotIsolation, "write skew"),
+		// The page calls these nonrepeatable reads and serialization anomalies.
+		alone("postgres/read-committed", "READ COMMITTED", harness.ReadCommitted,
+			"internal inconsistency", "fractured read", "read skew", "lost update", "write skew"),
 		replicated("postgres/async", "asynchronous standbys, no failover", ""),
 		replicated("postgres/sync", "a synchronous standby, no failover", "ANY 1 (*)"),
 	}, withPatroni()...)
@@ -57,9 +61,13 @@ var settings = []string{
 }
 
 // start makes the data of a node if it has none, and runs the server with its arguments. PostgreSQL refuses to be
-// root, as it is in its image.
+// root, as it is in its image. The public images have gosu; the setpriv of Alpine's BusyBox cannot change the user.
 const start = `as=
-if [ "$(id -u)" = 0 ]; then chmod 1777 /data; as="setpriv --reuid=postgres --regid=postgres --clear-groups"; fi
+if [ "$(id -u)" = 0 ]; then
+	chmod 1777 /data
+	as="gosu postgres"
+	command -v gosu >/dev/null || as="setpriv --reuid=postgres --regid=postgres --clear-groups"
+fi
 cd /data
 until [ -d pg ]; do
 	rm -rf new
@@ -87,7 +95,10 @@ func streaming(s server, size int, waitsFor string) nodes.Spec {
 		if len(m.Names) > 1 {
 			command = append(command, "-c", "synchronous_standby_names="+waitsFor)
 		}
-		return []nodes.Process{{Name: "postgres", Command: command, Runs: []string{"postgres", "initdb", "pg_basebackup"}}}
+		return []nodes.Process{{
+			Name: "postgres", Command: command, Runs: []string{"postgres", "initdb", "pg_basebackup"},
+			StopSignal: "SIGINT", // a fast shutdown; after SIGTERM the server waits for its clients to disconnect
+		}}
 	}
 	return spec
 }

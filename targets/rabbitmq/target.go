@@ -1,7 +1,8 @@
 // Package rabbitmq runs RabbitMQ with quorum queues, each of which is a group of Raft with a leader of its own.
 //
 // An enqueue waits for the publisher's confirm. A dequeue is a basic.get without a later acknowledgement, so if its
-// answer is lost, the message may be gone. A node that is cut off from the majority pauses itself (pause_minority).
+// answer is lost, the message may be gone. Before 4.3, a node that is cut off from the majority pauses itself
+// (pause_minority); later versions accept that setting and ignore it.
 package rabbitmq
 
 import (
@@ -31,7 +32,7 @@ func Targets() []harness.Target {
 
 func spec() nodes.Spec {
 	return nodes.Spec{
-		Image: "rabbitmq:4.1.8", Ports: []int{port}, Data: "/data", Nodes: 3, Processes: processes,
+		Image: "rabbitmq:4.3.5", Ports: []int{port}, Data: "/data", Nodes: 3, Processes: processes,
 		CannotWipe: "the other nodes must forget one that has lost its disk before it can join again",
 		Form:       form, Ready: ready,
 		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {

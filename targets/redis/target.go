@@ -17,12 +17,18 @@ const (
 	limit       = 40 * time.Second
 )
 
+// Both pages say that Sentinel does not guarantee to retain acknowledged writes during failures.
+const (
+	redisSentinel  = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/"
+	valkeySentinel = "https://valkey.io/topics/sentinel/"
+)
+
 // Targets returns Redis in its settings, and Valkey.
 func Targets() []harness.Target {
 	about := func(summary, workload string) harness.About {
 		return harness.About{
 			Summary: summary, Promises: []harness.Guarantee{harness.Nothing},
-			Source: "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
+			Source: redisSentinel, Documented: map[string]string{"lost write": redisSentinel},
 			Client: (*Client)(nil),
 			Recommended: harness.Recommendation{
 				Workload: workload, Nemesis: "partition:leader", Rate: 200,
@@ -34,7 +40,8 @@ func Targets() []harness.Target {
 	driver := containers.Target{Title: "redis/driver", Spec: spec(setting{}), Native: true, Doc: about("Sentinel; go-redis as shipped", "append")}
 	driver.Spec.Dial, driver.Doc.Recommended.Nemesis, driver.Doc.Recommended.OpTimeout = asShipped, "partition:leader,pause:all", 2*cutDuration
 	valkey := containers.Target{Title: "valkey", Spec: spec(setting{program: "valkey-server"}), Native: true, Doc: about("Sentinel; the primary acknowledges", "set")}
-	valkey.Spec.Image, valkey.Doc.Source = "valkey/valkey:8.1.8", "https://valkey.io/topics/sentinel/"
+	valkey.Spec.Image, valkey.Doc.Source = "valkey/valkey:8.1.8", valkeySentinel
+	valkey.Doc.Documented = map[string]string{"lost write": valkeySentinel}
 	return []harness.Target{
 		containers.Target{
 			Title: "redis", Spec: spec(setting{}), Native: true,

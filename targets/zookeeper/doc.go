@@ -5,10 +5,9 @@
 //
 //   - zookeeper: plain reads, as most programs use it. Writes are linearizable; a read is as stale as the node that
 //     answers it. Here a node that is cut off goes on answering for two seconds (syncLimit times tickTime) while the
-//     others accept writes. ZooKeeper promises sequential consistency for such reads, which is weaker than what
-//     capsize checks, so no level is claimed.
+//     others accept writes. ZooKeeper promises sequential consistency for such reads, so they may be stale.
 //   - zookeeper/sync-read: each read follows a sync on the same connection. This is often believed to be
-//     linearizable, but it is not, so no level is claimed either. After a sync, a follower has everything that the
+//     linearizable, but it is not, so the promises are the same. After a sync, a follower has everything that the
 //     leader had committed, so followers no longer return stale reads. But sync does not involve the quorum
 //     (ZOOKEEPER-1675, ZOOKEEPER-3600): the leader answers a sync of its own clients at once, without checking that
 //     it still leads. It then reads what it has applied itself, which can be behind what a follower has applied and
@@ -20,7 +19,7 @@
 //
 //   - A register is a znode, which the first write creates. A compare-and-set reads it, like any read of the setting,
 //     and sets it on condition that its version has not changed. So a node that is behind can report a mismatch
-//     although the current value matches; this is checked like a read, for which no level is claimed.
+//     although the current value matches; this is checked like a read, which may be stale.
 //   - A list is a znode with a JSON array. Append reads it and writes it back with the same condition, once. If the
 //     list was changed in between, the append fails.
 //   - A set is a znode with one child per element. Adding an element is a single create, which is atomic without a

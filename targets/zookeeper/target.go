@@ -14,10 +14,14 @@ import (
 // The documentation promises one order of the writes, and that each client sees it in that order, perhaps late. A sync
 // does not add a promise: the leader answers it without asking a majority.
 var promises = []harness.Guarantee{
-	harness.Sequential, harness.LinearizableWrites, harness.Durable, harness.DefiniteErrors, harness.Leases,
+	harness.Sequential, harness.LinearizableWrites, harness.ReadYourWrites, harness.MonotonicReads,
+	harness.Durable, harness.DefiniteErrors, harness.Leases,
 }
 
-const guarantees = "https://zookeeper.apache.org/doc/r3.9.3/zookeeperInternals.html#sc_consistency"
+const (
+	guarantees = "https://zookeeper.apache.org/doc/r3.9.3/zookeeperInternals.html#sc_consistency"
+	lockRecipe = "https://zookeeper.apache.org/doc/r3.9.3/recipes.html" // no two clients think that they hold one lock
+)
 
 // Targets returns ZooKeeper in its settings.
 func Targets() []harness.Target {
@@ -25,10 +29,11 @@ func Targets() []harness.Target {
 		containers.Target{
 			Title: "zookeeper", Spec: spec(false), Native: true,
 			Doc: harness.About{
-				Summary:  "each node reads what it has",
-				Promises: promises,
-				Source:   guarantees,
-				Client:   (*Client)(nil),
+				Summary:    "each node reads what it has",
+				Promises:   promises,
+				Source:     guarantees + " " + lockRecipe,
+				Documented: map[string]string{"stale read": guarantees},
+				Client:     (*Client)(nil),
 				Recommended: harness.Recommendation{
 					Workload: "register", Nemesis: "partition:one", Rate: 200, Interval: 6 * time.Second,
 				},
@@ -37,10 +42,11 @@ func Targets() []harness.Target {
 		containers.Target{
 			Title: "zookeeper/sync-read", Spec: spec(true), Native: true,
 			Doc: harness.About{
-				Summary:  "a sync before each read",
-				Promises: promises,
-				Source:   guarantees,
-				Client:   (*Client)(nil),
+				Summary:    "a sync before each read",
+				Promises:   promises,
+				Source:     guarantees + " " + lockRecipe,
+				Documented: map[string]string{"stale read": guarantees},
+				Client:     (*Client)(nil),
 				Recommended: harness.Recommendation{
 					Workload: "register", Nemesis: "partition,pause,kill", Rate: 200, Interval: 8 * time.Second,
 				},
