@@ -27,10 +27,24 @@ func (e Exclusion) String() string {
 	return "the fault " + e.Fault
 }
 
-// Covers reports whether a fault, given by its full name such as unplug:all, is of the excluded kind.
-func (e Exclusion) Covers(fault string) bool {
+// covers reports whether a fault, given by its full name such as unplug:all, is of the excluded kind.
+func (e Exclusion) covers(fault string) bool {
 	kind, _, _ := strings.Cut(fault, ":")
 	return kind == e.Fault
+}
+
+// IsPromised reports whether the target promises a guarantee under the faults of this run.
+func (res *Results) IsPromised(g Guarantee) bool {
+	if g.operational() {
+		return true
+	}
+	for _, e := range res.Exclusions {
+		injected := func(f FaultResult) bool { return f.State != string(history.Skipped) && e.covers(f.Fault) }
+		if g != DefiniteErrors && slices.ContainsFunc(res.Faults, injected) {
+			return false
+		}
+	}
+	return slices.ContainsFunc(res.Promises, func(promise Guarantee) bool { return promise.Includes(g) })
 }
 
 // exclude marks the findings that would break a promise, but that an excluded fault explains completely.
@@ -79,7 +93,7 @@ type permittedLosses struct {
 func lossesOf(e Exclusion, h history.History) permittedLosses {
 	losses := permittedLosses{history: h, window: e.Window}
 	for _, s := range h.Strikes {
-		if s.Struck() && e.Covers(s.Fault) {
+		if s.Struck() && e.covers(s.Fault) {
 			losses.strikes = append(losses.strikes, s)
 		}
 	}

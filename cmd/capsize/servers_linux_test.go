@@ -197,7 +197,7 @@ func TestComparisonForAUse(t *testing.T) {
 	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s",
 		"--appendonly yes", "--appendonly yes --appendfsync no").Replace(example(t, "programs.md", "--speaks redis"))
 	newProject(t, "redis-server").typed(line, 1,
-		"✗ durable", "✗ After a power cut:", "writes were lost", "It sustains", "For sessions, none did what you required.")
+		"✗ durable", "With power loss:", "writes were lost", "With maximum load:", "For sessions, none did what you required.")
 }
 
 func (p project) logWritesBeforeTheFault() {

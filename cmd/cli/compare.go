@@ -68,8 +68,12 @@ and writes had no answer, how many answers were wrong, and how many acknowledged
 writes were lost.
 
 With --for, it takes the workload, the requirements and, unless you name some, the
-targets that suit a use. Each target then also runs flat out, through two power
-cuts, and for locks with a wrong clock. What these break counts, too.
+targets that suit a use; --require adds to those requirements. Each target then
+also runs at maximum load and with power loss, and for locks with clock skew and
+with short restarts of its leader. What these runs break counts, too.
+
+A guarantee gets a tick only if the target promises it and the runs checked it.
+One that is not promised, and that no run broke, is marked "not seen to fail".
 
 A server of your own takes part by its plan or its command, as in capsize run.
 Installed servers are used if all are installed, and else containers for all.
@@ -77,7 +81,7 @@ Installed servers are used if all are installed, and else containers for all.
 One run goes at a time, and those of all targets are interleaved, so that noise
 of this machine hits all alike. Interrupted, it shows what it has.
 
-Exit codes: 0 all were compared, and meet what --require says; 1 one breaks a
+Exit codes: 0 all were compared, and no run broke a requirement; 1 one breaks a
 guarantee that was required, 3 for one it was not decided, 4 one did not run,
 5 one misses a required figure.`,
 		Example: `  capsize compare raft raft/leader-reads lww --runs 3
@@ -178,7 +182,8 @@ func (a *app) settle(args []string, m *comparison) (targets []string, command st
 	if !slices.Contains(a.catalogue.workloadNames(), workload) {
 		workload = "register" // this program was built without it
 	}
-	m.workload, m.require = cmp.Or(m.workload, m.use.workload, workload), cmp.Or(m.require, m.use.require)
+	m.workload = cmp.Or(m.workload, m.use.workload, workload)
+	m.require = m.use.requirements(m.require)
 	m.rate, m.cut = cmp.Or(m.rate, m.use.rate, usualRate), cmp.Or(m.cut, max(usualCut, m.failover))
 	return targets, command + afterDash(m.own), err
 }
@@ -200,7 +205,7 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 			return err
 		}
 		about := harness.AboutOf(test.Target)
-		all.Targets = append(all.Targets, &report.Compared{Target: name, Summary: cmp.Or(about.Bug, about.Summary)})
+		all.Targets = append(all.Targets, &report.Compared{Target: name, Summary: cmp.Or(about.Bug, about.Summary), Documented: about.Documented})
 	}
 	if err := writable(m.page); err != nil {
 		return err
@@ -232,7 +237,7 @@ func (a *app) compareRuns(ctx context.Context, targets []*report.Compared, m com
 	var trials []trial
 	for run := range m.runs {
 		for _, t := range targets {
-			trials = append(trials, trial{job: job{fmt.Sprintf("%s, run %d of %d", t.Target, run+1, m.runs), m.plan(t.Target, run)}, add: t.Add})
+			trials = append(trials, trial{job: job{fmt.Sprintf("%s, run %d of %d", t.Target, run+1, m.runs), m.plan(t.Target, run)}, target: t})
 		}
 	}
 	for _, t := range targets {
@@ -256,18 +261,20 @@ func (a *app) compareRuns(ctx context.Context, targets []*report.Compared, m com
 	}
 	// what ctx cuts short is told by the exit code
 	_ = a.batch(ctx, options, next, func(e jobResult) {
-		if e.exit == ExitUsage && !now.optional {
+		switch {
+		case e.results.Interrupted:
+			now.skip("interrupted")
+		case e.exit == ExitUsage && now.kind == "":
 			refused = advice.Refuse("%v", e.err)
+		case e.exit == ExitUsage:
+			now.skip(strings.TrimPrefix(e.err.Error(), harness.ErrRefused.Error()+": "))
+		default:
+			now.add(e)
 		}
-		if refused != nil || e.results.Interrupted {
-			return
-		}
-		in, err := report.Gather(e.results)
-		if err = cmp.Or(e.err, err); err != nil {
-			in.Results.Error = err.Error()
-		}
-		now.add(in)
 	})
+	for _, t := range trials {
+		t.skip("the comparison ended early")
+	}
 	return refused
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,9 +18,10 @@ type Comparison struct {
 	Command string      `json:"command"` // to repeat it
 	Setting string      `json:"setting"` // the load and the fault, in words
 	Require string      `json:"require,omitempty"`
-	For     string      `json:"for,omitempty"` // the use, such as locks
-	Answer  string      `json:"answer"`        // in one sentence; Finish sets it
-	Page    string      `json:"-"`             // where the page will be, for its links
+	For     string      `json:"for,omitempty"`    // the use, such as locks
+	Answer  string      `json:"answer"`           // in one sentence; Finish sets it
+	Caveat  string      `json:"caveat,omitempty"` // what the targets that Answer recommends gave up; Finish sets it
+	Page    string      `json:"-"`                // where the page will be, for its links
 }
 
 // Finish chooses the run of each target that is shown, and says which targets can't be told apart, and sorts them: those without a
@@ -38,7 +38,7 @@ func (c *Comparison) Finish() {
 		}
 	}
 	slices.SortStableFunc(c.Targets, func(a, b *Compared) int { return int(c.groupOf(a) - c.groupOf(b)) })
-	c.Answer = c.answer()
+	c.Answer, c.Caveat = c.answer(), c.caveat()
 }
 
 func (c *Comparison) required() bool { return c.Require != "" && c.Require != string(harness.Nothing) }
@@ -48,10 +48,14 @@ func (c *Comparison) groupOf(t *Compared) group { return t.group(c.required()) }
 // answer says who did what was required, or else who gave no wrong answer.
 func (c *Comparison) answer() string {
 	var good, open []string
+	var unpromised []*Compared
 	for _, t := range c.Targets {
-		if g := c.groupOf(t); g <= neverWrong {
-			good = append(good, clean(t.Target, 60))
-		} else if g >= noVerdict {
+		switch g := c.groupOf(t); {
+		case g <= neverWrong:
+			good = append(good, t.qualifiedName())
+		case g == notSeen:
+			unpromised = append(unpromised, t)
+		case g >= noVerdict:
 			open = append(open, clean(t.Target, 60))
 		}
 	}
@@ -59,22 +63,62 @@ func (c *Comparison) answer() string {
 	if c.required() {
 		did, nobody = " did what you required", "none did what you required"
 	}
+
 	var parts []string
-	switch bad := len(c.Targets) - len(good) - len(open); {
-	case len(good) > 0 && bad > 0:
+	switch bad := len(c.Targets) - len(good) - len(unpromised) - len(open); {
+	case len(good) > 0 && bad > 0 && len(unpromised) == 0:
 		parts = append(parts, "only "+and(good)+did)
 	case len(good) > 0:
 		parts = append(parts, and(good)+did)
-	case bad > 0:
+	case bad > 0 && len(unpromised) == 0:
 		parts = append(parts, nobody)
+	}
+	if len(unpromised) > 0 {
+		parts = append(parts, unpromisedClause(unpromised))
 	}
 	if len(open) > 0 {
 		parts = append(parts, "there is no verdict on "+and(open))
 	}
+
 	if c.For != "" {
 		return "For " + clean(c.For, 20) + ", " + strings.Join(parts, "; ") + "."
 	}
-	return "In a network cut, " + strings.Join(parts, "; ") + "."
+	return "In a network partition, " + strings.Join(parts, "; ") + "."
+}
+
+// qualifiedName is the name of a target, with the faults of the use that it was spared.
+func (c *Compared) qualifiedName() string {
+	if len(c.Untested) == 0 {
+		return clean(c.Target, 60)
+	}
+	return clean(c.Target, 60) + " (not tested with " + strings.Join(c.Untested, " or ") + ")"
+}
+
+// unpromisedClause is about the targets that broke no requirement, but do not promise all of them.
+func unpromisedClause(targets []*Compared) string {
+	if len(targets) == 1 {
+		t := targets[0]
+		return t.qualifiedName() + " showed no violation, but does not promise " + clean(strings.Join(t.Unpromised, " or "), 200)
+	}
+	var names []string
+	for _, t := range targets {
+		names = append(names, t.qualifiedName())
+	}
+	return and(names) + " showed no violation, but do not promise all that you required"
+}
+
+// caveat names the targets that avoided violations by giving up availability on both sides of the partition.
+func (c *Comparison) caveat() string {
+	var stalled []string
+	for _, t := range c.Targets {
+		if c.groupOf(t) <= notSeen && len(t.measured) > 0 && t.OthersWriteMS == nil {
+			stalled = append(stalled, clean(t.Target, 60))
+		}
+	}
+	if len(stalled) == 0 {
+		return ""
+	}
+	return "The majority side of " + and(stalled) + " stopped accepting writes until the partition healed."
 }
 
 func and(names []string) string {
@@ -101,7 +145,10 @@ type comparedRow struct {
 	Group                    string // "" if it is that of the row above
 	Target, Version, Summary string
 	Mark, Story              string // what went wrong, and in how many runs
+	Source                   string // the page that documents it
+	StoryLink                string // to the further run that the story is about
 	Needs, Notes, Link       string
+	Trials                   []trialRow
 	Broken                   bool
 	Answered                 [4]answeredCell // reads and writes on the side that was cut off, and on the other
 	Figures                  []figure
@@ -109,6 +156,48 @@ type comparedRow struct {
 }
 
 type answeredCell struct{ Text, About, Width, Wrong string }
+
+// trialRow is a further run in a sentence. Source is the page that documents its finding.
+type trialRow struct{ Text, Link, Source string }
+
+// addTrials describes the further runs of a target. The story may already be about one of them.
+func (r *comparedRow) addTrials(t *Compared, pageDir string) {
+	for _, trial := range t.trials {
+		row := trialRow{Text: trial.String(), Link: linkTo(trial.folder, pageDir)}
+		if trial.kind == t.toldTrial && t.Runs > 0 {
+			r.StoryLink = row.Link
+			continue
+		}
+		if f := trial.finding; f != nil {
+			_, words := t.label(*f)
+			row.Text += " (" + words + ")"
+			if !f.Promised {
+				row.Source = clean(t.sourceOf(*f), 200)
+			}
+		}
+		r.Trials = append(r.Trials, row)
+	}
+}
+
+// trialsText is the sentences about the further runs, each followed by a space.
+func (r *comparedRow) trialsText() string {
+	text := ""
+	for _, trial := range r.Trials {
+		text += trial.Text + ". "
+	}
+	return text
+}
+
+// sources returns the pages behind each "as documented" of the row.
+func (r *comparedRow) sources() []string {
+	var all []string
+	for _, trial := range append([]trialRow{{Source: r.Source}}, r.Trials...) {
+		if trial.Source != "" && !slices.Contains(all, trial.Source) {
+			all = append(all, trial.Source)
+		}
+	}
+	return all
+}
 
 func (c *Comparison) rows() []comparedRow {
 	var rows []comparedRow
@@ -119,7 +208,8 @@ func (c *Comparison) rows() []comparedRow {
 		}
 		r := comparedRow{
 			Target: clean(t.Target, 60), Version: clean(t.Versions["server"], 60), Summary: clean(t.Summary, 200),
-			Mark: t.mark(), Story: t.story(), Broken: t.BrokePromise, Figures: t.figures(), Link: linkTo(t.Shown, filepath.Dir(c.Page)),
+			Mark: t.mark(), Story: t.story(), Broken: t.told != nil && t.told.Promised, Source: clean(t.Source, 200),
+			Needs: t.needsText(), Figures: t.figures(), Link: linkTo(t.Shown, filepath.Dir(c.Page)),
 			Answered: [...]answeredCell{
 				cell("cut off, reads", t.Reads.Answered.Hit, t.Reads.Wrong.Hit), cell("cut off, writes", t.Writes.Answered.Hit, t.Writes.Wrong.Hit),
 				cell("others, reads", t.Reads.Answered.Others, t.Reads.Wrong.Others), cell("others, writes", t.Writes.Answered.Others, t.Writes.Wrong.Others),
@@ -131,14 +221,8 @@ func (c *Comparison) rows() []comparedRow {
 		if t.Runs > 0 {
 			r.Picture = clientsPictureOf(t.shown, struckFaults(t.shown.Results.Faults)[0].Nodes...)
 		}
-		var needs []string
-		for _, need := range slices.Sorted(maps.Keys(t.Needs)) {
-			needs = append(needs, map[bool]string{true: "✓ ", false: "✗ "}[t.Needs[need]]+need)
-		}
-		for _, need := range slices.Sorted(slices.Values(t.Open)) {
-			needs = append(needs, "? "+need)
-		}
-		if r.Needs = clean(strings.Join(needs, ", "), 400); i == 0 || c.groupOf(t) != c.groupOf(c.Targets[i-1]) {
+		r.addTrials(t, filepath.Dir(c.Page))
+		if i == 0 || c.groupOf(t) != c.groupOf(c.Targets[i-1]) {
 			r.Group = groupNames[c.groupOf(t)]
 		}
 		rows = append(rows, r)
@@ -149,7 +233,8 @@ func (c *Comparison) rows() []comparedRow {
 // HTML writes the comparison as one self-contained page.
 func (c *Comparison) HTML(w io.Writer) error {
 	return pages().ExecuteTemplate(w, "compare.html", map[string]any{
-		"Answer": c.answer(), "Lede": c.lede(), "Rows": c.rows(), "Shares": sharesText, "Commands": []fact{{"Run it again", command(c.Command)}},
+		"Answer": c.answer(), "Caveat": c.caveat(), "Lede": c.lede(), "Rows": c.rows(), "Shares": sharesText,
+		"Commands": []fact{{"Run it again", command(c.Command)}},
 	})
 }
 
@@ -180,10 +265,13 @@ func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 				figures += upper(f.Label) + ": " + f.String() + ". "
 			}
 		}
-		for _, text := range []string{r.Needs, figures + r.Notes} {
+		for _, text := range []string{r.Needs, r.trialsText(), figures + r.Notes} {
 			if text != "" {
 				p.paragraph("    ", 4, p.style.plain, text)
 			}
+		}
+		for _, source := range r.sources() {
+			p.line(p.style.dim("    " + source)) // on one line, so that it can be opened
 		}
 		p.line("")
 	}
@@ -194,6 +282,9 @@ func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 	p.pasted("again", p.command(c.Command))
 	p.line("")
 	p.paragraph("", 0, p.style.bold, c.answer())
+	if caveat := c.caveat(); caveat != "" {
+		p.paragraph("", 0, p.style.plain, caveat)
+	}
 	_, err := w.Write(p.out.Bytes())
 	return err
 }
@@ -237,13 +328,24 @@ func strips(in Input, width int) (cut, others string) {
 func (c *Comparison) Markdown(w io.Writer) error {
 	m := markdown{limit: markdownLimit}
 	m.block("# " + escaped(c.answer()))
+	if caveat := c.caveat(); caveat != "" {
+		m.block(escaped(caveat))
+	}
 	head := []string{"target", "", "cut off: reads answered", "writes", "others: reads", "writes"}
 	for _, f := range new(Compared).figures() {
 		head = append(head, f.Label)
 	}
 	var cells [][]string
 	for _, r := range c.rows() {
-		row := []string{strings.TrimSuffix(r.Target+", "+r.Version, ", "), strings.TrimSpace(r.Mark + " " + r.Story + ". " + r.Notes + " " + r.Needs)}
+		said := r.Mark + " " + r.Story + ". "
+		if r.Needs != "" {
+			said += r.Needs + ". "
+		}
+		said += r.trialsText() + r.Notes
+		if sources := r.sources(); len(sources) > 0 {
+			said = strings.TrimSpace(said) + " See " + strings.Join(sources, " and ")
+		}
+		row := []string{strings.TrimSuffix(r.Target+", "+r.Version, ", "), strings.TrimSpace(said)}
 		for _, share := range r.Answered {
 			row = append(row, share.Text)
 		}

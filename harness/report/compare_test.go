@@ -78,39 +78,6 @@ func TestComparison(t *testing.T) {
 	}
 }
 
-// TestFurtherRunsCountAgainstWhatWasRequired: a target that is right in every cut can still fail a use.
-func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
-	stale, lossy, hollow := violation(400), violation(400), fixtureOf(400)
-	f := &lossy.Results.Findings[0]
-	f.Guarantee, f.Summary = harness.Durable, "3 writes were lost"
-	hollow.Results.Verdict, hollow.Results.Reason = harness.Unknown, "too few writes succeeded"
-	for _, c := range []struct {
-		require      harness.Guarantee
-		add          func(*Compared, Input)
-		run          Input
-		note, answer string
-	}{
-		{harness.Durable, (*Compared).AddPowerCut, lossy, "✗ After a power cut: 3 writes were lost. No wrong", "none"},
-		{harness.Durable, (*Compared).AddPowerCut, fixtureOf(400), "one run lost nothing", "kv"},
-		{harness.Durable, (*Compared).AddPowerCut, hollow, "After a power cut: not known", "kv"},
-		{harness.MonotonicReads, (*Compared).AddPowerCut, lossy, "could still have one. After a power cut: 3 writes were lost", "kv"},
-		{harness.Linearizable, (*Compared).AddWrongClock, stale, "With a clock ahead: 3 of 2311 reads were stale", "none"},
-		{harness.Durable, (*Compared).AddWrongClock, stale, "reads were stale", "kv"},
-	} {
-		cut, target := fixtureOf(400), &Compared{Target: "kv"}
-		cut.Results.Require = harness.Needs{Guarantees: []harness.Guarantee{c.require}}
-		target.Add(cut)
-		c.add(target, c.run)
-		all := Comparison{Targets: []*Compared{target}, Require: string(c.require), For: "sessions"}
-		all.Finish()
-		row := all.rows()[0]
-		said := row.Mark + " " + row.Story + ". " + row.Notes
-		if all.Answer != "For sessions, "+c.answer+" did what you required." || !strings.Contains(said, c.note) || strings.Count(said, "were") > 1 {
-			t.Errorf("%s is required, want %q of %s: %s %s", c.require, c.note, c.answer, said, all.Answer)
-		}
-	}
-}
-
 // TestReadsAndWritesAreApart: on the side that was cut off, reads have answers and writes have none.
 func TestReadsAndWritesAreApart(t *testing.T) {
 	in := fixtureOf(400)

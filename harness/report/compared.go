@@ -12,7 +12,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-// Compared is one target of a comparison. Shares are of the clients' time while the network was cut, over all runs.
+// Compared is one target of a comparison. Shares are of the clients' time while the network was cut. All figures are of
+// the conclusive runs; a proven loss counts in any run.
 type Compared struct {
 	Target   string   `json:"target"`
 	Summary  string   `json:"summary"`
@@ -30,24 +31,34 @@ type Compared struct {
 	Runs         int               `json:"runs"`
 	Hollow       []string          `json:"runs_without_verdict,omitempty"` // the reason of each: these prove nothing
 	WriteP50     float64           `json:"write_p50_ms"`                   // before the cut
-	Needs        map[string]bool   `json:"needs,omitempty"`                // what was required, and whether every run with a verdict met it
-	Open         []string          `json:"open_needs,omitempty"`           // what was required, and no run has decided
+	Needs        map[string]bool   `json:"needs,omitempty"`                // requirements that were broken (false), or checked and promised (true)
+	Open         []string          `json:"open_needs,omitempty"`           // requirements that were not decided
+	Unpromised   []string          `json:"unpromised_needs,omitempty"`     // required guarantees that no run broke, but that the target does not promise
+	Untested     []string          `json:"untested,omitempty"`             // the faults of a use that the target was not tested with
 	Equal        []string          `json:"equal,omitempty"`                // targets that these figures can't tell apart from this one
 	Errors       []string          `json:"errors,omitempty"`               // why runs failed
 	Versions     map[string]string `json:"versions,omitempty"`
 	Folders      []string          `json:"folders"`
-	Shown        string            `json:"shown,omitempty"` // the folder of the run that the picture is of
-	BrokePromise bool              `json:"broke_promise"`   // if not, what went wrong is as documented
+	Shown        string            `json:"shown,omitempty"`  // the folder of the run that the picture is of
+	BrokePromise bool              `json:"broke_promise"`    // in any run
+	Source       string            `json:"source,omitempty"` // the vendor's page that describes Finding, if there is one
+	// Documented is that of the target's [harness.About].
+	Documented map[string]string `json:"-"`
 	// CouldBeBad is the share of runs that could still be bad, with 95 % confidence, if none of these was.
 	CouldBeBad float64 `json:"could_be_bad,omitempty"`
 	Cost
 
-	kinds  [2][2]tally  // of the reads and of the writes: on the side that was cut off, and on the other
-	silent [2][]float64 // the shares of each run, the same
-	wrong  []float64    // of each run
-	writes []float64    // the median latency in each run
-	runs   []Input
-	shown  Input // the worst run, or the middle one if none was bad
+	kinds     [2][2]tally  // of the reads and of the writes: on the side that was cut off, and on the other
+	silent    [2][]float64 // the shares of each measured run, the same
+	wrong     []float64    // of each measured run
+	writes    []float64    // the median latency in each measured run
+	runs      []Input
+	measured  []Input          // the conclusive runs
+	shown     Input            // the worst run, or the middle one if none was bad
+	told      *harness.Finding // the one that Finding is about
+	toldTrial Trial            // the further run that it is of, or ""
+	trials    []trialResult
+	standings map[string]standing
 }
 
 // Add adds a run.
@@ -59,42 +70,74 @@ func (c *Compared) Add(in Input) {
 		c.Errors = append(c.Errors, cmp.Or(sentence(first), "the network was not cut: "+sentence(r.Reason)))
 		return
 	}
-	kinds := during(in, struckFaults(r.Faults)[0])
-	both := sum(slices.Concat(kinds[0][:], kinds[1][:])...)
-	for i := range kinds {
-		c.kinds[i] = [2]tally{sum(c.kinds[i][0], kinds[i][0]), sum(c.kinds[i][1], kinds[i][1])}
-		c.silent[i] = append(c.silent[i], value(sum(kinds[i][:]...).share(harness.NoAnswer)))
-	}
-	c.wrong, c.writes = append(c.wrong, value(both.share(harness.WrongAnswer))), append(c.writes, latency(in, 1, 0.5))
-	all := sum(slices.Concat(c.kinds[0][:], c.kinds[1][:])...)
-	c.NoAnswer, c.Wrong, c.WriteP50 = all.share(harness.NoAnswer), all.share(harness.WrongAnswer), median(c.writes)
-	c.Reads, c.Writes = callsOf(c.kinds[0]), callsOf(c.kinds[1])
+
 	c.runs = append(c.runs, in)
 	c.Runs = len(c.runs)
 	if len(r.Findings) > 0 {
 		c.BadRuns++
 		c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
 	}
+	for need, s := range standings(r) {
+		c.raise(need, s)
+	}
+	c.countLost(in)
+
 	if r.Verdict == harness.Unknown {
 		c.Hollow = append(c.Hollow, sentence(r.Reason))
 	}
-	c.countLost(in)
-	for need, met := range r.Met() {
-		c.meets(need, met)
+	if conclusive(r) {
+		c.measure(in)
 	}
+}
+
+// measure adds the availability and the latency of a run.
+func (c *Compared) measure(in Input) {
+	c.measured = append(c.measured, in)
+	kinds := during(in, struckFaults(in.Results.Faults)[0])
+	both := sum(slices.Concat(kinds[0][:], kinds[1][:])...)
+	for i := range kinds {
+		c.kinds[i] = [2]tally{sum(c.kinds[i][0], kinds[i][0]), sum(c.kinds[i][1], kinds[i][1])}
+		c.silent[i] = append(c.silent[i], value(sum(kinds[i][:]...).share(harness.NoAnswer)))
+	}
+	c.wrong, c.writes = append(c.wrong, value(both.share(harness.WrongAnswer))), append(c.writes, latency(in, 1, 0.5))
+
+	all := sum(slices.Concat(c.kinds[0][:], c.kinds[1][:])...)
+	c.NoAnswer, c.Wrong, c.WriteP50 = all.share(harness.NoAnswer), all.share(harness.WrongAnswer), median(c.writes)
+	c.Reads, c.Writes = callsOf(c.kinds[0]), callsOf(c.kinds[1])
 }
 
 func promised(f harness.Finding) bool { return f.Promised }
 
+func losesData(f harness.Finding) bool { return f.Breaks([]harness.Guarantee{harness.Durable}) != "" }
+
+// lossFindings returns the findings that count the lost writes of a run. Others that break durability, such as lost
+// updates, may be about the same writes, so they count only if there are no others.
+func lossFindings(r harness.Results) []harness.Finding {
+	var direct, indirect []harness.Finding
+	for _, f := range r.Findings {
+		if f.Guarantee == harness.Durable {
+			direct = append(direct, f)
+		} else if losesData(f) {
+			indirect = append(indirect, f)
+		}
+	}
+	if len(direct) > 0 {
+		return direct
+	}
+	return indirect
+}
+
 // countLost adds the lost writes of a run, and those that were acknowledged.
 func (c *Compared) countLost(in Input) {
 	lost := 0
-	for _, f := range in.Results.Findings {
-		if f.Breaks([]harness.Guarantee{harness.Durable}) != "" {
-			lost += lostBy(f, in.History)
-			c.AtLeast = c.AtLeast || f.AtLeast
-		}
+	for _, f := range lossFindings(in.Results) {
+		lost += lostBy(f, in.History)
+		c.AtLeast = c.AtLeast || f.AtLeast
 	}
+	if lost == 0 && !conclusive(in.Results) {
+		return // it does not show that its writes survived
+	}
+
 	if lost > 0 {
 		c.LostWrites++
 	}
@@ -120,48 +163,68 @@ func lostBy(f harness.Finding, h history.History) int {
 	return lost
 }
 
-// meets notes whether a run met a need.
-func (c *Compared) meets(need string, met harness.Validity) {
-	if c.Needs == nil {
-		c.Needs = map[string]bool{}
-	}
-	before, known := c.Needs[need]
-	c.Open = slices.DeleteFunc(c.Open, func(n string) bool { return n == need })
-	switch {
-	case met != harness.Unknown:
-		c.Needs[need] = met == harness.Valid && (before || !known)
-	case !known:
-		c.Open = append(c.Open, need)
-	}
-}
-
 // choose sets the run that is shown, and the finding.
 func (c *Compared) choose() {
-	order := make([]int, c.Runs)
-	for i := range order {
-		order[i] = i
-	}
-	broke := func(run int) int { return min(slices.IndexFunc(c.runs[run].Results.Findings, promised), 0) }
-	slices.SortStableFunc(order, func(a, b int) int {
-		return cmp.Or(broke(a)-broke(b), cmp.Compare(len(c.runs[a].Results.Findings), len(c.runs[b].Results.Findings)),
-			cmp.Compare(c.wrong[a], c.wrong[b]), cmp.Compare(c.silent[1][a], c.silent[1][b]))
-	})
 	switch {
-	case c.Runs == 0:
 	case c.BadRuns > 0:
-		c.shown = c.runs[order[c.Runs-1]]
-		f := c.shown.Results.Findings[max(slices.IndexFunc(c.shown.Results.Findings, promised), 0)]
-		c.Finding = cmp.Or(upper(sentence(f.Summary)), clean(f.Name, 60))
-	default:
-		c.shown = c.runs[order[c.Runs/2]]
+		c.shown = slices.MaxFunc(c.runs, func(a, b Input) int { return slices.Compare(severityOf(a.Results), severityOf(b.Results)) })
+	case len(c.measured) > 0:
+		middle := slices.Index(c.silent[1], median(c.silent[1]))
+		c.shown = c.measured[middle]
+	case c.Runs > 0:
+		c.shown = c.runs[0]
 	}
 	c.Shown = c.shown.Folder
 	if sure := c.Runs - len(c.Hollow); c.BadRuns == 0 && sure > 0 {
 		c.CouldBeBad = 1 - math.Pow(0.05, 1/float64(sure))
 	}
-	if c.Lost > 0 {
-		c.Finding = fmt.Sprintf("%s of %s acknowledged writes were lost", c.lostText(), harness.Number(c.Acknowledged))
+
+	c.chooseFinding()
+	if c.told != nil && !c.told.Promised {
+		c.Source = c.sourceOf(*c.told)
 	}
+}
+
+// severityOf returns the keys by which runs are ordered from the best to the worst.
+func severityOf(r harness.Results) []int {
+	brokenPromise, wrong := 0, 0
+	for _, f := range r.Findings {
+		wrong += f.Count
+		if f.Promised {
+			brokenPromise = 1
+		}
+	}
+	return []int{brokenPromise, len(r.Findings), wrong}
+}
+
+// chooseFinding sets what the row says first: a promise that a partition broke, or else lost writes, or else the worst
+// that a partition showed, or else what a further run broke.
+func (c *Compared) chooseFinding() {
+	if c.BadRuns == 0 {
+		if t := c.decisiveTrial(); t != nil {
+			c.told, c.toldTrial, c.Finding = t.finding, t.kind, t.String()
+		}
+		return
+	}
+
+	findings := c.shown.Results.Findings
+	c.told = &findings[max(slices.IndexFunc(findings, promised), 0)]
+	c.Finding = cmp.Or(upper(sentence(c.told.Summary)), clean(c.told.Name, 60))
+	for _, in := range c.runs {
+		if lost := lossFindings(in.Results); len(lost) > 0 && (lost[0].Promised || !c.told.Promised) {
+			c.told = &lost[0]
+			c.Finding = fmt.Sprintf("%s of %s acknowledged writes were lost", c.lostText(), harness.Number(c.Acknowledged))
+			return
+		}
+	}
+}
+
+// sourceOf returns the vendor's page that describes a finding, or "".
+func (c *Compared) sourceOf(f harness.Finding) string {
+	if f.Excluded != nil {
+		return f.Excluded.Source
+	}
+	return c.Documented[f.Name]
 }
 
 // lostText counts the lost writes.
@@ -174,22 +237,23 @@ func (c *Compared) lostText() string {
 
 // story says in one sentence what was wrong, and in how many runs.
 func (c *Compared) story() string {
-	runs := fmt.Sprintf("%d of %s", c.BadRuns, harness.Counted(c.Runs, "run"))
 	switch {
 	case c.Runs == 0:
 		return "No run ended"
-	case c.Lost > 0:
+	case c.Lost > 0 && losesData(*c.told):
 		text := fmt.Sprintf("%s, in %d of %s", c.Finding, c.LostWrites, harness.Counted(c.Runs, "run"))
 		if c.LostOverMS > 0 {
 			text += ", over up to " + span(c.LostOverMS)
 		}
 		return text
 	case c.BadRuns > 0:
-		return fmt.Sprintf("Wrong answers in %s. The worst: %s", runs, c.Finding)
+		return fmt.Sprintf("Wrong answers in %d of %s. The worst: %s", c.BadRuns, harness.Counted(c.Runs, "run"), c.Finding)
 	case len(c.Hollow) == c.Runs:
-		return cmp.Or(c.Finding, "No run proves anything")
+		return cmp.Or(c.Finding, "Every run was inconclusive")
 	}
-	if runs = harness.Counted(c.Runs-len(c.Hollow), "run"); c.WrongClock != "" || c.PowerCut != "" { // those runs may have had some
+
+	runs := harness.Counted(c.Runs-len(c.Hollow), "run")
+	if len(c.trials) > 0 { // those runs may have had some
 		runs = harness.Counted(c.Runs-len(c.Hollow), "partition")
 	}
 	if c.Finding != "" {
@@ -200,21 +264,22 @@ func (c *Compared) story() string {
 
 // notes says what else there is to know: in short what failed, and which targets are alike.
 func (c *Compared) notes() []string {
-	var notes, lucky []string
-	for _, g := range c.shown.Results.Require.Guarantees {
-		if c.Needs[string(g)] && g != harness.Nothing && !slices.ContainsFunc(c.shown.Results.Promises, func(p harness.Guarantee) bool { return p.Includes(g) }) {
-			lucky = append(lucky, clean(string(g), 40))
-		}
+	var notes []string
+	if g := c.checkedBeyondPromises(); g != "" && c.BadRuns == 0 {
+		notes = append(notes, "It does not promise "+clean(string(g), 40))
 	}
-	if len(lucky) > 0 { // a few runs without a violation are easily taken for a promise
-		notes = append(notes, "It does not promise "+strings.Join(lucky, " or "))
+	for _, e := range c.shown.Results.Exclusions {
+		notes = append(notes, "Its promises exclude "+clean(e.String(), 60))
 	}
-	notes = append(notes, c.trials()...)
+	if c.Aborted > 0 {
+		notes = append(notes, harness.Percent(c.Aborted)+" of the calls were aborted in a conflict")
+	}
 	if n := len(c.Errors); n > 0 {
 		notes = append(notes, fmt.Sprintf("%s failed: %s", harness.Counted(n, "run"), c.Errors[0]))
 	}
-	if n := len(c.Hollow); n > 0 {
-		notes = append(notes, fmt.Sprintf("%s without a verdict: %s", harness.Counted(n, "run"), c.Hollow[0]))
+	if left := slices.DeleteFunc(slices.Clone(c.runs), func(in Input) bool { return conclusive(in.Results) }); len(left) > 0 {
+		notes = append(notes, fmt.Sprintf("The figures leave out %s: %s",
+			harness.Counted(len(left), "inconclusive run"), whyInconclusive(left[0].Results)))
 	}
 	if len(c.Equal) > 0 {
 		notes = append(notes, "It can't be told apart from "+strings.Join(c.Equal, ", "))
@@ -222,17 +287,27 @@ func (c *Compared) notes() []string {
 	return notes
 }
 
-// mark tells a broken promise from what is documented.
+// label says what a finding means for the vendor. It is documented only if a page describes it.
+func (c *Compared) label(f harness.Finding) (glyph, words string) {
+	switch {
+	case f.Promised:
+		return "✗", "broken promise"
+	case c.sourceOf(f) != "":
+		return "△", "as documented"
+	}
+	return "△", "not promised"
+}
+
+// mark precedes the story.
 func (c *Compared) mark() string {
 	switch {
-	case c.BrokePromise:
-		return "✗ Broken promise:"
-	case c.BadRuns > 0:
-		return "△ As documented:"
-	case c.Finding != "": // of a further run. A target's promises do not say whether they hold without power or with a wrong clock
-		return "✗"
-	case len(c.Hollow) == c.Runs:
+	case c.told != nil && c.Runs > 0:
+		glyph, words := c.label(*c.told)
+		return glyph + " " + upper(words) + ":"
+	case len(c.Hollow) == c.Runs || len(c.Open) > 0:
 		return "?"
+	case len(c.Unpromised) > 0 || c.checkedBeyondPromises() != "":
+		return "○"
 	}
 	return "✓"
 }
@@ -243,6 +318,7 @@ type group int
 const (
 	meetsNeeds group = iota
 	neverWrong
+	notSeen
 	missesNeeds
 	givesWrong
 	losesWrites
@@ -251,7 +327,8 @@ const (
 )
 
 var groupNames = [...]string{
-	"Did what you required", "Right answer or none", "Did not do what you required", "Wrong answers", "Loses acknowledged writes", "No verdict", "Did not run",
+	"Did what you required", "Right answer or none", "No violation seen, but not promised", "Did not do what you required",
+	"Wrong answers", "Loses acknowledged writes", "No verdict", "Did not run",
 }
 
 func (c *Compared) group(required bool) group {
@@ -262,6 +339,8 @@ func (c *Compared) group(required bool) group {
 		return missesNeeds
 	case required && len(c.Open) > 0:
 		return noVerdict
+	case required && len(c.Unpromised) > 0:
+		return notSeen
 	case required:
 		return meetsNeeds
 	case c.Lost > 0:

@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -25,21 +24,24 @@ type Cost struct {
 	Rate       float64 `json:"highest_rate,omitempty"` // calls a second that were answered and not aborted, without pauses and faults
 	PowerCut   string  `json:"power_cut,omitempty"`    // what unplug:all did
 	WrongClock string  `json:"wrong_clock,omitempty"`  // what a clock that is ahead did
+	Restart    string  `json:"restart,omitempty"`      // what a short restart of the leader did
 }
 
-// measureCost sums up the runs.
+// measureCost sums up the conclusive runs.
 func (c *Compared) measureCost() {
 	var writes, reads, gaps []float64
 	var recoveries []harness.Recovery
 	aborted, calls := 0, 0
 	for _, in := range c.runs {
+		c.LostOverMS = max(c.LostOverMS, lostOver(in))
+	}
+	for _, in := range c.measured {
 		cut := struckFaults(in.Results.Faults)[0]
 		writes, reads = append(writes, latency(in, 1, 0.99)), append(reads, latency(in, 0, 0.99))
 		gaps = append(gaps, *cmp.Or(cut.OthersWriteMS, new(math.Inf(1))))
 		if cut.Recovery != (harness.Recovery{}) {
 			recoveries = append(recoveries, cut.Recovery)
 		}
-		c.LostOverMS = max(c.LostOverMS, lostOver(in))
 		aborted, calls = aborted+in.Results.Ops.Aborted, calls+in.Results.Ops.Total
 	}
 	c.WriteP99, c.ReadP99, c.Aborted = median(writes), median(reads), float64(aborted)/float64(max(calls, 1))
@@ -90,57 +92,6 @@ func lostOver(in Input) float64 {
 	return milliseconds(slices.Max(times) - slices.Min(times))
 }
 
-// AddFlatOut adds a run without pauses and faults.
-func (c *Compared) AddFlatOut(in Input) {
-	for i := range in.History.Pairs {
-		if p := &in.History.Pairs[i]; p.Answered() && !p.Aborted && !p.Final {
-			c.Rate += 1 / loadLength(in).Seconds()
-		}
-	}
-	c.Rate = math.Round(c.Rate)
-}
-
-// How the sentences about the further runs begin.
-const afterPowerCut, withWrongClock = "After a power cut: ", "With a clock ahead: "
-
-// AddPowerCut adds a run in which all nodes were unplugged. It comes after the runs of [Compared.Add].
-func (c *Compared) AddPowerCut(in Input) {
-	lost := func(f harness.Finding) bool {
-		return f.Breaks([]harness.Guarantee{harness.Durable, harness.StaysUp, harness.Recovers}) != ""
-	}
-	c.PowerCut = c.trial(afterPowerCut, in.Results, lost, "one run lost nothing")
-}
-
-// AddWrongClock adds a run in which a clock was ahead. It comes after the runs of [Compared.Add].
-func (c *Compared) AddWrongClock(in Input) {
-	c.WrongClock = c.trial(withWrongClock, in.Results, func(harness.Finding) bool { return true }, "no wrong answer")
-}
-
-// trial says what one run showed of the findings that matter. These count against what was required, and one that breaks it is the
-// target's finding if the cuts had none.
-func (c *Compared) trial(begin string, r harness.Results, matters func(harness.Finding) bool, fine string) string {
-	said := ""
-	for _, f := range r.Findings {
-		if !matters(f) {
-			continue
-		}
-		said = cmp.Or(said, sentence(f.Summary))
-		for _, need := range slices.AppendSeq(slices.Clone(c.Open), maps.Keys(c.Needs)) {
-			if f.Breaks([]harness.Guarantee{harness.Guarantee(need)}) == "" {
-				continue
-			}
-			c.meets(need, harness.Invalid)
-			if c.BadRuns == 0 && c.Finding == "" {
-				c.Finding = begin + sentence(f.Summary)
-			}
-		}
-	}
-	if r.Error != "" || r.Verdict == harness.Unknown {
-		return cmp.Or(said, "not known: "+Brief(r))
-	}
-	return cmp.Or(said, fine)
-}
-
 // figure is a number of a row, with a smaller line below it.
 type figure struct{ Label, Value, More string }
 
@@ -175,26 +126,10 @@ func (c *Compared) figures() []figure {
 		all[2].Value = ">" + span(c.UnrecoveredMS)
 	}
 	for i := range all {
-		if c.Runs == 0 {
+		provenLoss := i == 0 && c.Lost > 0
+		if len(c.measured) == 0 && !provenLoss {
 			all[i] = figure{all[i].Label, "–", ""}
 		}
 	}
 	return all
-}
-
-// trials returns a sentence for each further run, unless that is the finding.
-func (c *Compared) trials() (all []string) {
-	if c.WrongClock != "" {
-		all = append(all, withWrongClock+c.WrongClock)
-	}
-	if c.PowerCut != "" {
-		all = append(all, afterPowerCut+c.PowerCut)
-	}
-	if c.Rate > 0 {
-		all = append(all, "It sustains "+harness.Number(int(c.Rate))+" calls a second here")
-	}
-	if c.Aborted > 0 {
-		all = append(all, harness.Percent(c.Aborted)+" of the calls were aborted in a conflict")
-	}
-	return slices.DeleteFunc(all, func(said string) bool { return said == c.Finding })
 }

@@ -1,0 +1,101 @@
+package report
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// standing is what the runs of a comparison have shown about one requirement. A later constant overrides an earlier one.
+type standing int
+
+const (
+	needUnchecked  standing = iota // no partition run has decided it
+	needHeld                       // promised, and checked without a violation
+	needUnpromised                 // checked without a violation, which may be luck
+	needUndecided                  // a further run, with a fault of its own, could not check it
+	needBroken
+)
+
+// standings returns what one run has shown about each requirement.
+func standings(r harness.Results) map[string]standing {
+	all := map[string]standing{}
+	for need, met := range r.Met() {
+		guarantee := harness.Guarantee(need)
+		isGuarantee := slices.Contains(r.Require.Guarantees, guarantee)
+		switch {
+		case met == harness.Invalid:
+			all[need] = needBroken
+		case met != harness.Valid:
+			all[need] = needUnchecked
+		case isGuarantee && !r.IsPromised(guarantee):
+			all[need] = needUnpromised
+		default:
+			all[need] = needHeld
+		}
+	}
+	return all
+}
+
+// raise records what a run has shown about a requirement, and updates the exported fields.
+func (c *Compared) raise(need string, to standing) {
+	if c.standings == nil {
+		c.standings = map[string]standing{}
+	}
+	c.standings[need] = max(c.standings[need], to)
+
+	c.Needs = map[string]bool{}
+	c.Open, c.Unpromised = nil, nil
+	for _, need := range slices.Sorted(maps.Keys(c.standings)) {
+		switch s := c.standings[need]; s {
+		case needHeld, needBroken:
+			c.Needs[need] = s == needHeld
+		case needUnpromised:
+			c.Unpromised = append(c.Unpromised, need)
+		case needUnchecked, needUndecided:
+			c.Open = append(c.Open, need)
+		}
+	}
+}
+
+// brokenNeeds returns the requirements of the comparison that a finding breaks.
+func (c *Compared) brokenNeeds(f harness.Finding) []string {
+	var broken []string
+	for need := range c.standings {
+		if f.Breaks([]harness.Guarantee{harness.Guarantee(need)}) != "" {
+			broken = append(broken, need)
+		}
+	}
+	return broken
+}
+
+// needsText marks each requirement. Only one that is promised and was checked gets a tick.
+func (c *Compared) needsText() string {
+	var all []string
+	for _, need := range slices.Sorted(maps.Keys(c.Needs)) {
+		mark := "✗ "
+		if c.Needs[need] {
+			mark = "✓ "
+		}
+		all = append(all, mark+need)
+	}
+	for _, need := range c.Open {
+		all = append(all, "? "+need)
+	}
+	if len(c.Unpromised) > 0 {
+		all = append(all, "○ "+and(c.Unpromised)+": not promised, not seen to fail")
+	}
+	return clean(strings.Join(all, ", "), 400)
+}
+
+// checkedBeyondPromises returns the guarantee that the runs were checked for if the user required none and the target
+// does not promise it, and otherwise "".
+func (c *Compared) checkedBeyondPromises() harness.Guarantee {
+	r := c.shown.Results
+	if len(r.Checks) == 0 || len(r.Require.Guarantees) > 0 || r.IsPromised(r.Checks[0].Guarantee) {
+		return ""
+	}
+	return r.Checks[0].Guarantee
+}

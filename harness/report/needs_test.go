@@ -1,0 +1,185 @@
+package report
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+const vendorPage = "https://kv.example/guarantees"
+
+var powerLossExcluded = harness.Exclusion{Fault: "unplug", Source: vendorPage}
+
+// held returns a run as it is with a promise and a requirement.
+func held(in Input, promise, require harness.Guarantee) Input {
+	in.Results.Promises = []harness.Guarantee{promise}
+	in.Results.Require = harness.Needs{Guarantees: []harness.Guarantee{require}}
+	return in
+}
+
+// lossy is a run that lost writes, and broke no promise.
+func lossy() Input {
+	in := allowed(400)
+	f := &in.Results.Findings[0]
+	f.Name, f.Guarantee, f.Summary = "lost write", harness.Durable, "3 writes were lost"
+	return in
+}
+
+// forms returns a finished comparison in each form that people read, without line breaks.
+func forms(t *testing.T, c *Comparison) map[string]string {
+	t.Helper()
+	c.Finish()
+	var text, markdown, page strings.Builder
+	for _, err := range []error{c.Text(&text, TextOptions{}), c.Markdown(&markdown), c.HTML(&page)} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	unwrap := func(b *strings.Builder) string { return strings.Join(strings.Fields(b.String()), " ") }
+	return map[string]string{"text": unwrap(&text), "markdown": unwrap(&markdown), "page": unwrap(&page)}
+}
+
+func TestOnlyAPromiseGetsATick(t *testing.T) {
+	lucky, sound := &Compared{Target: "lucky"}, &Compared{Target: "sound"}
+	lucky.Add(held(fixtureOf(400), harness.Sequential, harness.Linearizable))
+	sound.Add(held(fixtureOf(400), harness.Linearizable, harness.Linearizable))
+
+	for form, text := range forms(t, &Comparison{Targets: []*Compared{lucky}, Require: "linearizable"}) {
+		if strings.Contains(text, "✓") || strings.Contains(strings.ToLower(text), "did what you required") ||
+			!strings.Contains(text, "○ linearizable: not promised, not seen to fail") {
+			t.Errorf("%s: %s", form, text)
+		}
+	}
+	encoded, err := json.Marshal(lucky)
+	if err != nil || strings.Contains(string(encoded), `"needs"`) || !strings.Contains(string(encoded), `"unpromised_needs":["linearizable"]`) {
+		t.Errorf("%s, %v", encoded, err)
+	}
+
+	both := Comparison{Targets: []*Compared{lucky, sound}, Require: "linearizable"}
+	both.Finish()
+	const want = "In a network partition, sound did what you required; lucky showed no violation, but does not promise linearizable."
+	if both.Answer != want || both.Targets[0] != sound || sound.needsText() != "✓ linearizable" {
+		t.Errorf("%s; first is %s; %s", both.Answer, both.Targets[0].Target, sound.needsText())
+	}
+}
+
+func TestWithoutARequirementTheCheckedGuaranteeNeedsAPromise(t *testing.T) {
+	in := fixtureOf(400)
+	in.Results.Promises = []harness.Guarantee{harness.Sequential}
+	lucky := &Compared{Target: "lucky"}
+	lucky.Add(in)
+	for form, text := range forms(t, &Comparison{Targets: []*Compared{lucky}}) {
+		if strings.Contains(text, "✓") || !strings.Contains(text, "It does not promise linearizable") {
+			t.Errorf("%s: %s", form, text)
+		}
+	}
+}
+
+func TestAsDocumentedNeedsAPageAboutThatAnomaly(t *testing.T) {
+	for anomaly, want := range map[string]string{"lost write": "△ As documented:", "stale read": "△ Not promised:"} {
+		target := &Compared{Target: "kv", Documented: map[string]string{anomaly: vendorPage}}
+		target.Add(lossy())
+		for form, text := range forms(t, &Comparison{Targets: []*Compared{target}}) {
+			if cited := strings.Contains(text, vendorPage); !strings.Contains(text, want) || cited != (anomaly == "lost write") {
+				t.Errorf("with a page about %s, the %s is: %s", anomaly, form, text)
+			}
+		}
+	}
+}
+
+func TestABrokenPromiseIsNotConfusedWithAnUnpromisedLoss(t *testing.T) {
+	target := &Compared{Target: "kv"}
+	target.Add(lossy())
+	target.Add(violation(400))
+	if text := forms(t, &Comparison{Targets: []*Compared{target}})["text"]; !strings.Contains(text, "Broken promise: Wrong answers in 2 of 2 runs") {
+		t.Error(text)
+	}
+}
+
+func TestNoFigureComesFromAnInconclusiveRun(t *testing.T) {
+	alone, mixed, onlyInconclusive := &Compared{}, &Compared{}, &Compared{}
+	alone.Add(fixtureOf(400))
+	mixed.Add(fixtureOf(400))
+	for _, c := range []*Compared{mixed, onlyInconclusive} {
+		c.Add(vacuous(900))
+		c.AddFlatOut(vacuous(900))
+	}
+	(&Comparison{Targets: []*Compared{alone, mixed, onlyInconclusive}}).Finish()
+
+	if !slices.Equal(mixed.figures(), alone.figures()) || *mixed.NoAnswer != *alone.NoAnswer || mixed.Rate != 0 {
+		t.Errorf("%v and %v ops/s with an inconclusive run, %v without", mixed.figures(), mixed.Rate, alone.figures())
+	}
+	if slices.ContainsFunc(onlyInconclusive.figures(), func(f figure) bool { return f.Value != "–" }) || onlyInconclusive.NoAnswer != nil {
+		t.Errorf("%v", onlyInconclusive.figures())
+	}
+	if alone.AddFlatOut(fixtureOf(400)); alone.Rate == 0 {
+		t.Error("a conclusive run gives no throughput")
+	}
+}
+
+// A target that is right in every partition can still fail a use.
+func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
+	excused, brokenPromise, spared, down := lossy(), lossy(), fixtureOf(400), vacuous(400)
+	excused.Results.Findings[0].Excluded = &powerLossExcluded
+	brokenPromise.Results.Findings[0].Promised = true
+	spared.Results.Exclusions, spared.Results.Faults[1].Fault = []harness.Exclusion{powerLossExcluded}, "unplug:all"
+	down.Results.Verdict = harness.Invalid
+	down.Results.Findings = []harness.Finding{{Guarantee: harness.Recovers, Promised: true, Summary: "no call succeeded"}}
+
+	const passes, fails, open = "kv did what you required", "none did what you required", "there is no verdict on kv"
+	for name, c := range map[string]struct {
+		kind                Trial
+		run                 Input
+		needs, says, answer string
+	}{
+		"no loss":          {PowerLoss, fixtureOf(400), "✓ durable", "With power loss: no write lost in 1 run", passes},
+		"unpromised loss":  {PowerLoss, lossy(), "✗ durable", "△ Not promised: With power loss: 3 writes were lost", fails},
+		"documented loss":  {PowerLoss, excused, "✗ durable", "△ As documented: With power loss: 3 writes were lost", fails},
+		"broken promise":   {PowerLoss, brokenPromise, "✗ durable", "✗ Broken promise: With power loss: 3 writes were lost", fails},
+		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no write lost", "kv showed no violation, but does not promise durable"},
+		"inconclusive":     {PowerLoss, vacuous(400), "? durable", "With power loss: inconclusive (0 of 1 key could be read", open},
+		"no final read":    {PowerLoss, down, "? durable", "With power loss: no call succeeded", open},
+		"lost in restart":  {Restart, lossy(), "✗ durable", "With a leader restart: 3 writes were lost", fails},
+		"lost under load":  {FlatOut, lossy(), "✗ durable", "With maximum load: 3 writes were lost", fails},
+		"overloaded":       {FlatOut, vacuous(400), "✓ durable", "With maximum load: inconclusive", passes},
+		"was not required": {ClockSkew, allowed(400), "✓ durable", "With clock skew: no violation in 1 run", passes},
+	} {
+		target := &Compared{Target: "kv"}
+		target.Add(held(fixtureOf(400), harness.Durable, harness.Durable))
+		target.AddTrial(c.kind, held(c.run, harness.Durable, harness.Durable))
+		all := Comparison{Targets: []*Compared{target}, Require: "durable", For: "sessions"}
+		text := forms(t, &all)["text"]
+		if all.Answer != "For sessions, "+c.answer+"." || !strings.Contains(text, c.needs) || strings.Count(text, c.says) != 1 {
+			t.Errorf("%s: want %q, %q and %q: %s", name, c.needs, c.says, c.answer, text)
+		}
+	}
+}
+
+func TestTheAnswerSaysWhatWasNotTestedAndWhatWasGivenUp(t *testing.T) {
+	in := held(fixtureOf(400), harness.Durable, harness.Durable)
+	in.Results.Faults[0].OthersWriteMS = nil
+	target := &Compared{Target: "kv"}
+	target.Add(in)
+	target.SkipTrial(PowerLoss, "its disk is not simulated")
+	for form, text := range forms(t, &Comparison{Targets: []*Compared{target}, Require: "durable", For: "queues"}) {
+		for _, want := range []string{"not tested with power loss", "its disk is not simulated", "The majority side of kv stopped accepting writes"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("the %s lacks %q: %s", form, want, text)
+			}
+		}
+	}
+}
+
+func TestALostWriteCountsOnce(t *testing.T) {
+	in := lossy()
+	in.Results.Findings = append(in.Results.Findings, harness.Finding{
+		Name: "lost update", Guarantee: harness.LinearizableWrites, Also: []harness.Guarantee{harness.Durable}, Count: 2,
+	})
+	target := &Compared{}
+	if target.Add(in); target.Lost != 3 {
+		t.Errorf("%d writes were lost, and the run says 3", target.Lost)
+	}
+}
