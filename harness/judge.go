@@ -116,7 +116,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	if compared {
 		judged = lastAnswers(h)
 	}
-	check, verdict := runChecker(ctx, checker, judged, budget)
+	check, verdict := checkRecordedOrder(ctx, checker, judged, budget, info.Require.Guarantees)
 	figures.Wait()
 	res.add(check, verdict.Anomalies, h.Strikes)
 	if compared {
