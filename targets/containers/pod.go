@@ -142,9 +142,10 @@ func confine(host *container.HostConfig, capabilities ...string) {
 // their own, and go on as that user.
 var serverCapabilities = []string{"CHOWN", "DAC_OVERRIDE", "FOWNER", "SETGID", "SETUID"}
 
-// boundedLog keeps the log of a server from filling the engine's disk.
+// boundedLog keeps the log of a server from filling the engine's disk. The engine fills in the options that are missing here
+// from its own defaults, and refuses to compress a single file, so compression has to be turned off explicitly.
 func boundedLog() container.LogConfig {
-	return container.LogConfig{Type: "json-file", Config: map[string]string{"max-size": logLimit, "max-file": "1"}}
+	return container.LogConfig{Type: "json-file", Config: map[string]string{"max-size": logLimit, "max-file": "1", "compress": "false"}}
 }
 
 // readAddresses reads the address of a sandbox, and those at which its ports can be reached from here.
@@ -184,6 +185,7 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p Process) (id st
 		Files:  files(p),
 		ConfigModifier: func(config *container.Config) {
 			config.User = p.User
+			config.StopSignal = p.StopSignal // if it is empty, the engine takes the image's
 			config.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
 		},
 		HostConfigModifier: func(host *container.HostConfig) {
