@@ -1,63 +1,193 @@
 package native_test
 
 import (
+	"context"
 	"errors"
+	"flag"
+	"fmt"
 	"os"
+	"os/exec"
+	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// TestDisksForgetWhatWasNotSynced does something on a disk that has the synced files a and d/b, and looks at all
-// that is there after a power cut.
-func TestDisksForgetWhatWasNotSynced(t *testing.T) {
+// The scripts of the power loss tests. "sync FILE" is fsync, and "sync -d FILE" is fdatasync.
+const (
+	// setUp creates the synced files a and d/b, and three logs that listFiles leaves out.
+	setUp = `mkdir d; printf old >a; printf kept >d/b
+		head -c 8192 /dev/zero >.zeroed; truncate -s 8K .sparse; : >.preallocated; fallocate -l 8K .preallocated
+		sync a d/b .zeroed .sparse .preallocated .
+		`
+	// replace replaces a with a synced file, and does not sync the directory.
+	replace = "printf new >c; sync c; mv c a; "
+	// listFiles prints all names and contents in a line, with _ for a zero byte.
+	listFiles = `for f in $(find * | sort); do if [ -f $f ]; then echo "$f=$(tr '\0' _ <$f)"; else echo $f; fi; done | xargs`
+)
+
+// What listFiles prints in most cases.
+const (
+	unchanged  = "a=old d d/b=kept"
+	replaced   = "a=new d d/b=kept"
+	notRenamed = "a=old c=new d d/b=kept"
+)
+
+// powerLosses has what a program does after setUp, and what ext4 has after a power loss.
+var powerLosses = []struct{ name, does, left string }{
+	{"append", "printf er >>a", unchanged},
+	{"append and fsync", "printf er >>a; sync a; printf x >>a", "a=older d d/b=kept"},
+	{"append and fdatasync", "printf er >>a; sync -d a", "a=older d d/b=kept"},
+	{"append and commit", ": >e; sync e; printf x >>e; sync .", unchanged + " e="},
+	{"overwrite twice", "printf 1 1<>a; printf 22 1<>a", unchanged},
+	{"overwrite and fdatasync", "printf new 1<>a; sync -d a", replaced},
+	{"O_DSYNC", "printf new | dd of=a oflag=dsync status=none", replaced},
+	{"copy", "cp d/b a", unchanged},
+
+	{"new names", "printf c >c; mkdir e; ln a e/f; ln -s a g; mkfifo h", unchanged},
+	{"fsync of a new file in a new directory", "mkdir e; printf f >e/f; sync e/f", unchanged + " e e/f=f"},
+	{"fdatasync of a new empty file", ": >e; sync -d e", unchanged + " e="},
+	{"fsync of another new file", "printf c >c; printf e >e; sync e", "a=old c= d d/b=kept e=e"},
+	{"fsync of a new link", "ln a e; sync e", unchanged + " e=old"},
+	{"remove", "printf x >>d/b; rm -r a d; mkdir a", unchanged},
+	{"remove and sync the directory", "rm a; sync .", "d d/b=kept"},
+	{"rename a directory", "mv d e; mv a e/b", unchanged},
+
+	{"replace without the directory's sync", replace, notRenamed},
+	{"replace, then overwrite a log and fdatasync", replace + "printf x 1<>.zeroed; sync -d .zeroed", notRenamed},
+	{"replace, then overwrite a log with O_DSYNC", replace + "echo | dd of=.zeroed oflag=dsync conv=notrunc status=none", notRenamed},
+	{"replace, then fsync an untouched file", replace + "sync d/b", notRenamed},
+	{"replace and sync the directory", replace + "sync .", replaced},
+	{"replace and fsync the file again", replace + "sync a", replaced},
+	{"replace, then overwrite a log and fsync", replace + "sleep 0.02; printf x 1<>.zeroed; sync .zeroed", replaced},
+	{"replace, then append to a log", replace + "printf x >>.zeroed; sync -d .zeroed", replaced},
+	{"replace, then write to a sparse log", replace + "printf x 1<>.sparse; sync -d .sparse", replaced},
+	{"replace, then write to a preallocated log", replace + "printf x 1<>.preallocated; sync -d .preallocated", replaced},
+	{"replace, then truncate a log", replace + "truncate -s 1 .zeroed; sync -d .zeroed", replaced},
+	{"replace, then chmod and fsync", replace + "chmod 600 d/b; sync d/b", replaced},
+	{"replace without any sync", "printf new >c; mv c a", unchanged},
+	{"replace without the file's sync", "printf new >c; mv c a; sleep 0.1; sync .", replaced},
+	{"rename to a new name without the file's sync", "printf new >c; mv c e; sync .", unchanged + " e="},
+
+	{"O_TRUNC", "printf n >a", unchanged},
+	{"O_TRUNC and commit", "exec >a; printf new; sync .", "a= d d/b=kept"},
+	{"O_TRUNC and commit, then write and close", "{ sync .; printf new; } >a", "a= d d/b=kept"},
+	{"O_TRUNC, close and commit", "printf new >a; sleep 0.1; sync .", replaced},
+	{"O_TRUNC and close, then O_TRUNC and commit", "printf 1 >a; exec >a; printf new; sync .", "a= d d/b=kept"},
+	{"O_TRUNC and fsync", "exec >a; printf new; sync a", replaced},
+	{"shrink and grow", "truncate -s 1 a; truncate -s 1M a", unchanged},
+	{"shrink and commit", "truncate -s 2 a; sync .; printf xyz 1<>a", "a=ol d d/b=kept"},
+	{"grow and commit", "fallocate -l 5 a; sync .", "a=old__ d d/b=kept"},
+	{"shrink, grow and commit", "truncate -s 1 a; truncate -s 4 a; sync .; printf wxyz 1<>a", "a=o___ d d/b=kept"},
+}
+
+// shellOn runs a script on a node, and stops at its first error.
+func shellOn(t *testing.T, n *nodes.Node, script string) {
+	t.Helper()
+	if err := n.Run(t.Context(), nodes.Process{Command: []string{"sh", "-ec", script}}); err != nil {
+		t.Fatalf("%s\n%v", script, err)
+	}
+}
+
+// expectOutput runs a script on a node, and checks what it prints.
+func expectOutput(t *testing.T, n *nodes.Node, script, want string) {
+	t.Helper()
+	shellOn(t, n, fmt.Sprintf(`got=$(%s); echo "got $got"; [ "$got" = "%s" ]`, script, want))
+}
+
+// unpluggable starts a node whose disk can lose unsynced writes, and whose server does nothing.
+func unpluggable(t *testing.T, diskSize int64, shown ...string) *nodes.Node {
+	t.Helper()
 	nativetest.NeedUnplug(t)
-	const before = "a=old d d/b=kept"
-	self, err := os.Executable()
-	if err != nil {
+	return started(t, harness.Env{Nodes: 1, DisksForget: true, DiskLimit: diskSize}, "exec sleep 1000", shown...).Node("n1")
+}
+
+func unplug(t *testing.T, n *nodes.Node) {
+	t.Helper()
+	if err := n.Kill(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []struct{ name, does, left string }{
-		{"append", "printf er >>a", before},
-		{"append and sync", "printf er >>a; sync a; printf x >>a", "a=older d d/b=kept"},
-		{"overwrite twice", "printf 1 1<>a; printf 22 1<>a", before},
-		{"truncate and write", "printf n >a", before},
-		{"shrink and grow", "truncate -s 1 a; truncate -s 1M a", before},
-		{"O_DSYNC", "printf new | dd of=a oflag=dsync status=none", "a=new d d/b=kept"},
-		{"sync of another file", "printf new >a; printf c >c; sync d/b", "a=old c= d d/b=kept"},
-		{"copy", "cp d/b a", before},
-		{"new names", "printf c >c; mkdir e; ln a e/f; ln -s a g; mkfifo h", before},
-		{"remove", "printf x >>d/b; rm -r a d; mkdir a", before},
-		{"remove and sync the folder", "rm a; sync .", "d d/b=kept"},
-		{"rename a folder", "mv d e; mv a e/b", before},
-		{"replace without the folder's sync", "printf new >c; sync c; mv c a", "a=old c=new d d/b=kept"},
-		{"replace without the file's sync", "printf new >c; mv c a; sync .", "a= d d/b=kept"},
-		{"replace safely", "printf new >c; sync c; mv c a; sync .", "a=new d d/b=kept"},
-		{"mapped memory", mapVariable + "=a " + self, "a=Sld d d/b=kept"},
-	} {
+	if _, err := n.Forget(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestDisksForgetWhatWasNotSynced(t *testing.T) {
+	for _, c := range powerLosses {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			cluster := started(t, harness.Env{Nodes: 1, DisksForget: true}, "exec sleep 1000", self)
-			n := cluster.Node("n1")
-			run := func(script string) error {
-				return n.Run(t.Context(), nodes.Process{Command: []string{"sh", "-ec", script}})
-			}
-			err := errors.Join(run("mkdir d; printf old >a; printf kept >d/b; sync a d/b; "+c.does), n.Kill(t.Context()))
-			_, failed := n.Forget(t.Context())
-			if err = errors.Join(err, failed, run(`
-				left=$(for f in $(find * | sort); do if [ -f $f ]; then echo "$f=$(cat $f)"; else echo $f; fi; done | xargs)
-				echo "$left"; [ "$left" = "`+c.left+`" ]`)); err != nil {
-				t.Errorf("want %s, got %v", c.left, err)
+			n := unpluggable(t, 0)
+			shellOn(t, n, setUp+c.does)
+			unplug(t, n)
+			expectOutput(t, n, listFiles, c.left)
+		})
+	}
+}
+
+var withExt4 = flag.Bool("ext4", false, "check the expected results of a power loss against ext4; needs root and mkfs.ext4")
+
+// TestExt4LosesTheSame runs the same scripts on an ext4 image. A copy of the mounted image is what a power loss would leave.
+func TestExt4LosesTheSame(t *testing.T) {
+	if !*withExt4 {
+		t.Skip("mounts loop devices, so it runs only with -ext4")
+	}
+	for _, c := range powerLosses {
+		t.Run(c.name, func(t *testing.T) {
+			cmd := exec.CommandContext(t.Context(), "unshare", "--mount", "sh", "-ec", `
+				truncate -s 16M image; mkfs.ext4 -q -b 4096 image; mkdir before after
+				mount -o loop,commit=600 image before
+				(cd before; `+setUp+c.does+`
+				cp ../image ../copy)
+				mount -o loop copy after
+				cd after; rmdir lost+found; `+listFiles)
+			cmd.Dir = t.TempDir()
+			left, err := cmd.CombinedOutput()
+			if got := strings.TrimSpace(string(left)); err != nil || got != c.left {
+				t.Errorf("got %s, want %s; error %v", got, c.left, err)
 			}
 		})
 	}
 }
 
-// mapVariable makes this program change two bytes of a file through a mapping, of which it syncs the first.
+func TestARemovedDirectoryComesBackWithItsMode(t *testing.T) {
+	t.Parallel()
+	n := unpluggable(t, 0)
+	shellOn(t, n, "mkdir d; chmod 2750 d; sync .; rmdir d")
+	unplug(t, n)
+	expectOutput(t, n, "stat -c %a d", "2750")
+}
+
+// TestRemovedFilesGiveTheirSpaceBack writes several times the size of the disk without a sync.
+func TestRemovedFilesGiveTheirSpaceBack(t *testing.T) {
+	t.Parallel()
+	n := unpluggable(t, 4<<20)
+	shellOn(t, n, `for i in 1 2 3; do head -c 3M /dev/zero >file; rm file; done
+		for i in 1 2 3; do { rm file; sync .; head -c 2M /dev/zero; } >file; done`)
+}
+
+// TestUndoDataIsLimited overwrites less, and then more, than a quarter of the disk.
+func TestUndoDataIsLimited(t *testing.T) {
+	t.Parallel()
+	n := unpluggable(t, 4<<20)
+	shellOn(t, n, "yes old | head -c 2M >file; sync file; yes new | head -c 512K 1<>file")
+	unplug(t, n)
+	expectOutput(t, n, "head -n 1 file", "old")
+
+	shellOn(t, n, "yes new | head -c 1536K 1<>file")
+	unplug(t, n)
+	expectOutput(t, n, "head -n 1 file", "new")
+
+	shellOn(t, n, "truncate -s 1T file; sync file; truncate -s 4 file") // holes need no undo data
+}
+
+// mapVariable makes this program change two bytes of a file through a mapping, of which it syncs the first. With an
+// argument, it then prints "end" and keeps the mapping.
 const mapVariable = "CAPSIZE_TEST_MAP"
 
 func writeMapped(path string) error {
@@ -72,5 +202,52 @@ func writeMapped(path string) error {
 	mapped[0] = 'S'
 	err = unix.Msync(mapped, unix.MS_SYNC)
 	mapped[1] = 'U'
+	if len(os.Args) > 1 {
+		fmt.Println("end")
+		time.Sleep(time.Hour)
+	}
 	return err
+}
+
+func executable(t *testing.T) string {
+	t.Helper()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return self
+}
+
+func TestMappedPagesAreLostWithoutMsync(t *testing.T) {
+	t.Parallel()
+	n := unpluggable(t, 0, executable(t))
+	shellOn(t, n, "printf old >a; sync a; "+mapVariable+"=a "+executable(t))
+	unplug(t, n)
+	expectOutput(t, n, "cat a", "Sld")
+}
+
+func TestPagesMappedBeforeTheClusterIsReadyAreDurable(t *testing.T) {
+	t.Parallel()
+	nativetest.NeedUnplug(t)
+	script := "mkdir d; printf old >d/a; " + mapVariable + "=d/a " + executable(t) + " stay"
+	cluster, err := nodes.Start(t.Context(), native.New(), harness.Env{Nodes: 1, DisksForget: true}, nodes.Spec{
+		Processes: func(nodes.Member) []nodes.Process {
+			return []nodes.Process{{Name: "server", Command: []string{"sh", "-c", script}}}
+		},
+		Ready: func(_ context.Context, n *nodes.Node) error {
+			if text := said(t, n.Cluster(), "n1"); len(text) > 0 {
+				return errors.New(strings.Join(text, " "))
+			}
+			return nil
+		},
+		Shown: []string{executable(t)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = cluster.Stop(context.Background()) }()
+
+	n := cluster.(*nodes.Cluster).Node("n1")
+	unplug(t, n)
+	expectOutput(t, n, "cat d/a", "SUd")
 }

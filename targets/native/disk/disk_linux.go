@@ -8,6 +8,8 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"runtime/debug"
 	"sync"
 
 	"github.com/hanwen/go-fuse/v2/fs"
@@ -27,6 +29,12 @@ const (
 // maxTransfer is the most bytes that the kernel reads or writes at once.
 const maxTransfer = 128 << 10
 
+// The memory of the disk's process: its undo data takes at most the size of the disk divided by undoDivisor.
+const (
+	undoDivisor = 4
+	baseMemory  = 64 << 20
+)
+
 // request is what a [Disk] asks of its process.
 type request struct{ Forget bool } // or else sync
 
@@ -37,6 +45,7 @@ type answer struct {
 
 // Disk is a mounted disk.
 type Disk struct {
+	path     string     // where this process sees it
 	mu       sync.Mutex // held from a request to its answer
 	requests *json.Encoder
 	answers  *json.Decoder
@@ -65,8 +74,9 @@ func Mount(at, device string, process *exec.Cmd) (*Disk, error) {
 	if err := process.Start(); err != nil {
 		return nil, err
 	}
-	d := &Disk{requests: json.NewEncoder(in), answers: json.NewDecoder(out)}
-	return d, d.Sync() // which waits until it serves
+	d := &Disk{path: at, requests: json.NewEncoder(in), answers: json.NewDecoder(out)}
+	_, err = d.ask(request{}) // which waits until it serves
+	return d, err
 }
 
 // cover mounts a disk on a folder. It returns the device at which the kernel's requests arrive, and the covered folder.
@@ -86,10 +96,24 @@ func cover(at, device string) (kernel, covered *os.File, err error) {
 	return kernel, covered, nil
 }
 
-// Sync makes all that is on the disk safe.
+// Sync makes everything on the disk durable.
 func (d *Disk) Sync() error {
+	// Pages that were written through mmap(2) are still in the kernel's cache. Only fsync(2) waits until FUSE has them.
+	_ = filepath.WalkDir(d.path, func(path string, entry os.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() {
+			syncIfPresent(path)
+		}
+		return nil // a running server may remove files meanwhile
+	})
 	_, err := d.ask(request{})
 	return err
+}
+
+func syncIfPresent(path string) {
+	if fd, err := unix.Open(path, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK|unix.O_CLOEXEC, 0); err == nil {
+		_ = unix.Fsync(fd)
+		_ = unix.Close(fd)
+	}
 }
 
 // Forget undoes all that was not synced, and returns how many written bytes that were. No process may have a file of
@@ -131,13 +155,20 @@ func serveFiles(kernel, covered uintptr) (*journal, error) {
 	if err != nil {
 		return nil, err
 	}
-	j := &journal{files: map[uint64]*unsynced{}}
+
+	var space unix.Statfs_t
+	if err := unix.Statfs(live, &space); err != nil {
+		return nil, err
+	}
+	j := newJournal(int64(space.Blocks) * int64(space.Bsize) / undoDivisor)
+	debug.SetMemoryLimit(j.undoLimit + baseMemory) // or else garbage could take as much again
+
 	// With these options the kernel remembers no names and sizes, and no content from one open to the next. So it
-	// cannot show what the disk has forgotten.
+	// cannot show what the disk has forgotten. Extended attributes would cost a second request for every write.
 	options := &fs.Options{MountOptions: fuse.MountOptions{
 		MaxWrite: maxTransfer, DisableXAttrs: true, DisabledCapabilities: fuse.CAP_PASSTHROUGH,
 	}}
-	_, err = fs.Mount(fmt.Sprint("/dev/fd/", kernel), &node{root.(*fs.LoopbackNode), j}, options)
+	_, err = fs.Mount(fmt.Sprint("/dev/fd/", kernel), &node{LoopbackNode: root.(*fs.LoopbackNode), journal: j}, options)
 	return j, err
 }
 

@@ -19,54 +19,108 @@ import (
 type node struct {
 	*fs.LoopbackNode
 	journal *journal
+	emptied bool // the file was truncated to zero; guarded by the journal's lock
 }
 
 func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbedder {
-	return &node{child.(*fs.LoopbackNode), n.journal}
+	return &node{LoopbackNode: child.(*fs.LoopbackNode), journal: n.journal}
 }
 
 // at returns the path of an entry of this folder, or with "" the node's own.
 func (n *node) at(name string) string { return filepath.Join(live, n.Path(n.Root()), name) }
 
-// change makes a change between two offsets of a file, which writes some bytes. The file need not be open.
-func (n *node) change(open fs.FileHandle, from, to, bytes int64, do func() syscall.Errno) syscall.Errno {
+func (n *node) inode() uint64 { return n.StableAttr().Ino }
+
+// change changes the content or the size of a file, which need not be open. The change may take up to the given space.
+// The function before saves what is needed to undo it, and after records that it was made.
+func (n *node) change(open fs.FileHandle, space int64, before func(*unsynced) error, do func() syscall.Errno, after func(*unsynced),
+) syscall.Errno {
 	n.journal.Lock()
-	defer n.journal.Unlock()
+	defer n.journal.unlock()
+	n.journal.makeRoom(space)
+
 	path := n.at("")
 	if file, isOpen := open.(*fs.LoopbackFile); isOpen { // then it may have no name any more
 		fd, _ := file.PassthroughFd()
 		path = "/proc/self/fd/" + strconv.Itoa(fd)
 	}
-	u, err := n.journal.beforeChange(path, n.StableAttr().Ino, from, to)
+	u, err := n.journal.track(path, n.inode())
+	if u != nil {
+		err = before(u)
+	}
 	if err != nil {
 		return fs.ToErrno(err)
 	}
-	u.written += bytes
-	return do()
+
+	errno := do()
+	if errno == fs.OK && u != nil {
+		after(u)
+	}
+	return errno
 }
 
 func (n *node) Write(ctx context.Context, f fs.FileHandle, data []byte, at int64) (written uint32, errno syscall.Errno) {
-	errno = n.change(f, at, at+int64(len(data)), int64(len(data)), func() syscall.Errno {
+	end := at + int64(len(data))
+	before := func(u *unsynced) error {
+		u.beforeWrite(at, end)
+		return n.journal.beforeOverwrite(u, at, end)
+	}
+	write := func() syscall.Errno {
 		written, errno = f.(fs.FileWriter).Write(ctx, data, at)
 		return errno
+	}
+	errno = n.change(f, int64(len(data)), before, write, func(u *unsynced) {
+		u.written += int64(written)
+		n.journal.written[n.inode()] = true
 	})
 	return written, errno
 }
 
 func (n *node) Allocate(ctx context.Context, f fs.FileHandle, at, size uint64, mode uint32) syscall.Errno {
-	end := at + size
-	if mode&^unix.FALLOC_FL_KEEP_SIZE == 0 {
-		end = at // it changes no content
+	end := int64(at + size)
+	before := func(u *unsynced) error {
+		if mode&^unix.FALLOC_FL_KEEP_SIZE == 0 {
+			return nil // it changes no content
+		}
+		return n.journal.beforeDiscard(u, int64(at), end)
 	}
-	return n.change(f, int64(at), int64(end), 0, func() syscall.Errno { return f.(fs.FileAllocater).Allocate(ctx, at, size, mode) })
+	allocate := func() syscall.Errno { return f.(fs.FileAllocater).Allocate(ctx, at, size, mode) }
+	return n.change(f, int64(size), before, allocate, func(u *unsynced) {
+		n.journal.changed[n.inode()] = true
+		if mode&unix.FALLOC_FL_KEEP_SIZE == 0 {
+			u.pending.size = max(u.pending.size, end)
+		}
+	})
 }
 
 func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut) syscall.Errno {
-	set := func() syscall.Errno { return n.LoopbackNode.Setattr(ctx, f, in, out) }
-	if size, truncates := in.GetSize(); truncates {
-		return n.change(f, int64(size), math.MaxInt64, 0, set)
+	set := func() syscall.Errno {
+		n.journal.changed[n.inode()] = true
+		return n.LoopbackNode.Setattr(ctx, f, in, out)
 	}
-	return set()
+	size, truncates := in.GetSize()
+	if !truncates {
+		n.journal.Lock()
+		defer n.journal.unlock()
+		return set()
+	}
+
+	before := func(u *unsynced) error { return n.journal.beforeDiscard(u, int64(size), math.MaxInt64) }
+	return n.change(f, 0, before, set, func(u *unsynced) {
+		u.truncated(int64(size))
+		n.emptied = n.emptied || size == 0
+	})
+}
+
+// Flush is called for every close(2). ext4 flushes an emptied file only at the last close, but FUSE reports that one
+// asynchronously, so it could arrive after a sync that the program made later.
+func (n *node) Flush(context.Context, fs.FileHandle) syscall.Errno {
+	n.journal.Lock()
+	defer n.journal.unlock()
+	if n.emptied {
+		n.journal.flush(n.inode())
+	}
+	return fs.OK
 }
 
 // CopyFileRange makes the kernel copy by reading and writing.
@@ -75,11 +129,17 @@ func (n *node) CopyFileRange(context.Context, fs.FileHandle, uint64, *fs.Inode, 
 	return 0, syscall.ENOSYS
 }
 
-func (n *node) Fsync(context.Context, fs.FileHandle, uint32) syscall.Errno {
+// dataSync is the flag by which FUSE tells fdatasync(2) from fsync(2).
+const dataSync = 1
+
+func (n *node) Fsync(_ context.Context, _ fs.FileHandle, flags uint32) syscall.Errno {
 	n.journal.Lock()
-	defer n.journal.Unlock()
-	n.journal.syncFile(n.StableAttr().Ino)
-	n.journal.syncNames()
+	defer n.journal.unlock()
+	if n.IsDir() {
+		n.journal.commit()
+	} else {
+		n.journal.syncFile(n.inode(), flags&dataSync != 0)
+	}
 	return fs.OK
 }
 
@@ -106,10 +166,13 @@ func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, s
 // add makes a new entry of this folder.
 func (n *node) add(name string, do func() (*fs.Inode, syscall.Errno)) (*fs.Inode, syscall.Errno) {
 	n.journal.Lock()
-	defer n.journal.Unlock()
+	defer n.journal.unlock()
+	n.journal.makeRoom(0)
+
 	made, errno := do()
 	if path := n.at(name); errno == fs.OK {
 		n.journal.names = append(n.journal.names, func() error { return os.Remove(path) })
+		n.journal.changed[made.StableAttr().Ino] = true
 	}
 	return made, errno
 }
@@ -142,7 +205,9 @@ func (n *node) Symlink(ctx context.Context, to, name string, out *fuse.EntryOut)
 // remove removes an entry of this folder.
 func (n *node) remove(name string, do func(path string) error) syscall.Errno {
 	n.journal.Lock()
-	defer n.journal.Unlock()
+	defer n.journal.unlock()
+	n.journal.makeRoom(0)
+
 	undo, err := n.journal.beforeRemoval(n.at(name))
 	if err == nil {
 		err = do(n.at(name))
@@ -161,20 +226,37 @@ func (n *node) Rmdir(_ context.Context, name string) syscall.Errno { return n.re
 
 func (n *node) Rename(_ context.Context, name string, parent fs.InodeEmbedder, newName string, flags uint32) syscall.Errno {
 	n.journal.Lock()
-	defer n.journal.Unlock()
+	defer n.journal.unlock()
+	n.journal.makeRoom(0)
+
 	from, to := n.at(name), parent.(*node).at(newName)
+	var moved, other unix.Stat_t
+	if err := unix.Lstat(from, &moved); err != nil {
+		return fs.ToErrno(err)
+	}
+	taken := unix.Lstat(to, &other) == nil
+	exchanges := flags&unix.RENAME_EXCHANGE != 0
+
 	rename := func() error { return unix.Renameat2(unix.AT_FDCWD, from, unix.AT_FDCWD, to, uint(flags)) }
-	undo := rename // of an exchange
-	if flags&unix.RENAME_EXCHANGE == 0 {
+	undo := rename
+	if !exchanges {
 		restore, err := n.journal.beforeRemoval(to)
 		if err != nil {
 			return fs.ToErrno(err)
 		}
 		undo = func() error { return errors.Join(unix.Rename(to, from), restore()) }
 	}
-	err := rename()
-	if err == nil {
-		n.journal.names = append(n.journal.names, undo)
+	if err := rename(); err != nil {
+		return fs.ToErrno(err)
 	}
-	return fs.ToErrno(err)
+
+	n.journal.names = append(n.journal.names, undo)
+	n.journal.changed[moved.Ino] = true
+	switch {
+	case exchanges:
+		n.journal.changed[other.Ino] = true
+	case taken:
+		n.journal.flush(moved.Ino)
+	}
+	return fs.OK
 }

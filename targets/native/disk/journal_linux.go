@@ -11,57 +11,91 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The folders below the one in which the disk's process works.
+// The directories below the one in which the disk's process works.
 const (
 	live    = "live"    // what the node sees
-	removed = "removed" // files whose removal is not safe yet
+	removed = "removed" // files whose removal is not durable yet
 )
 
-// page is the unit in which old content is remembered: once, however often it is overwritten.
-const page = 4096
+// nameChangeBytes is an estimate of the memory that it takes to undo one change of a name.
+const nameChangeBytes = 512
 
-// journal knows how to undo all that was not synced. Whoever calls its methods holds the lock, also while the change is
-// made that the call is about.
+// journal knows how to undo everything that is not durable. Callers hold the lock, also while they make the change that
+// the call is about.
 type journal struct {
 	sync.Mutex
-	files map[uint64]*unsynced // by inode
-	names []func() error       // undo the changes of names; the oldest first
-	kept  []uint64             // the inodes of the files in the folder removed, whose names are their indexes
+	files     map[uint64]*unsynced // by inode
+	pageBytes int64                // of the saved pages of all files
+	undoLimit int64                // see [journal.overLimit]
+
+	// The running transaction: the changes of metadata since the last commit.
+	changed map[uint64]bool // the inodes that they concern
+	written map[uint64]bool // the inodes with a new modification time, which fdatasync ignores
+	names   []func() error  // undo the changes of names; the oldest first
+	kept    int             // how many files are in the directory removed; their names are their indexes
 }
 
-// unsynced is a file that was changed since its last sync.
-type unsynced struct {
-	fd      int
-	size    int64            // at the last sync
-	pages   map[int64][]byte // as they were then, by offset
-	written int64
+func newJournal(undoLimit int64) *journal {
+	return &journal{files: map[uint64]*unsynced{}, changed: map[uint64]bool{}, written: map[uint64]bool{}, undoLimit: undoLimit}
 }
 
-// beforeChange remembers what the file at a path has between two offsets.
-func (j *journal) beforeChange(path string, inode uint64, from, to int64) (*unsynced, error) {
-	u := j.files[inode]
-	if u == nil {
-		fd, err := unix.Open(path, unix.O_RDWR, 0)
+// unlock ends a change. If the undo data has outgrown its limit, everything becomes durable, as it does when Linux has
+// too many dirty pages.
+func (j *journal) unlock() {
+	if j.overLimit() {
+		j.syncAll()
+	}
+	j.Unlock()
+}
+
+// overLimit reports whether the undo data takes too much memory.
+func (j *journal) overLimit() bool {
+	return j.pageBytes+int64(len(j.names))*nameChangeBytes > j.undoLimit
+}
+
+// track returns the record of the file at a path. It returns nil if the file's removal is durable: nothing can bring that
+// file back, and a record would keep its space in use.
+func (j *journal) track(path string, inode uint64) (*unsynced, error) {
+	if u := j.files[inode]; u != nil {
+		return u, nil
+	}
+
+	var stat unix.Stat_t
+	if err := unix.Stat(path, &stat); err != nil || stat.Nlink == 0 {
+		return nil, err
+	}
+	fd, err := unix.Open(path, unix.O_RDWR, 0)
+	if err != nil {
+		return nil, err
+	}
+
+	synced := length{content: stat.Size, size: stat.Size}
+	j.files[inode] = &unsynced{fd: fd, durable: synced, pending: synced, pages: map[int64][]byte{}}
+	return j.files[inode], nil
+}
+
+// beforeOverwrite saves the synced content of a range.
+func (j *journal) beforeOverwrite(u *unsynced, from, to int64) error {
+	for at := from / page * page; at < min(to, u.durable.content); at += page {
+		bytes, err := u.savePage(at)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		u = &unsynced{fd: fd, pages: map[int64][]byte{}}
-		j.files[inode] = u
-		if u.size, err = unix.Seek(fd, 0, unix.SEEK_END); err != nil {
-			return nil, err
+		j.pageBytes += bytes
+	}
+	return nil
+}
+
+// beforeDiscard saves the synced content of a range that is about to become a hole. The range may be huge, so this skips
+// holes, and stops when [journal.unlock] is going to drop the pages anyway.
+func (j *journal) beforeDiscard(u *unsynced, from, to int64) error {
+	to = min(to, u.durable.content)
+	for at := u.nextData(from); at >= 0 && at < to && !j.overLimit(); at = u.nextData(at/page*page + page) {
+		if err := j.beforeOverwrite(u, at, at+1); err != nil {
+			return err
 		}
 	}
-	for at := from / page * page; at < min(to, u.size); at += page {
-		if u.pages[at] != nil {
-			continue
-		}
-		old := make([]byte, min(page, u.size-at))
-		if _, err := unix.Pread(u.fd, old, at); err != nil {
-			return nil, err
-		}
-		u.pages[at] = old
-	}
-	return u, nil
+	return nil
 }
 
 // beforeRemoval returns how to bring back what is at a path, if there is anything.
@@ -73,54 +107,102 @@ func (j *journal) beforeRemoval(path string) (undo func() error, err error) {
 	case err != nil:
 		return nil, err
 	case was.Mode&unix.S_IFMT == unix.S_IFDIR: // only an empty one can be removed
-		return func() error { return unix.Mkdir(path, was.Mode) }, nil
+		return func() error {
+			return errors.Join(os.Mkdir(path, 0o700), os.Chown(path, int(was.Uid), int(was.Gid)), unix.Chmod(path, was.Mode))
+		}, nil
 	}
-	kept := keptAt(len(j.kept))
-	j.kept = append(j.kept, was.Ino)
+
+	kept := keptAt(j.kept)
+	j.kept++
+	j.changed[was.Ino] = true
 	return func() error { return os.Rename(kept, path) }, unix.Link(path, kept)
 }
 
 func keptAt(index int) string { return filepath.Join(removed, strconv.Itoa(index)) }
 
-// syncFile makes the content of a file safe.
-func (j *journal) syncFile(inode uint64) {
+// The space below which [journal.makeRoom] considers the disk full.
+const (
+	spareBytes  = 1 << 20
+	spareInodes = 16
+)
+
+// makeRoom commits the journal if removed files hold space that a change needs, as ext4 does before it reports ENOSPC.
+func (j *journal) makeRoom(bytes int64) {
+	var space unix.Statfs_t
+	if j.kept == 0 || unix.Statfs(removed, &space) != nil {
+		return
+	}
+	if int64(space.Bavail)*int64(space.Bsize)-spareBytes < bytes || space.Ffree < spareInodes {
+		j.commit()
+	}
+}
+
+// flush makes the next commit include the new content of a file.
+func (j *journal) flush(inode uint64) {
+	if u := j.files[inode]; u != nil && u.allocates {
+		u.flushed = true
+		j.changed[inode] = true
+	}
+}
+
+// syncFile is fsync(2) of a file, or fdatasync(2) if dataOnly is set.
+func (j *journal) syncFile(inode uint64, dataOnly bool) {
+	u := j.files[inode]
+	needsCommit := j.changed[inode] || j.written[inode] && !dataOnly || u != nil && u.allocates
+	j.syncContent(inode)
+	if needsCommit {
+		j.commit()
+	}
+}
+
+// syncContent makes the content of a file durable.
+func (j *journal) syncContent(inode uint64) {
 	if u := j.files[inode]; u != nil {
 		_ = unix.Close(u.fd)
+		j.pageBytes -= int64(len(u.pages)) * page
 		delete(j.files, inode)
 	}
 }
 
-// syncNames makes all changes of names safe.
-func (j *journal) syncNames() {
-	for i, inode := range j.kept {
+// commit makes all changes of metadata durable.
+func (j *journal) commit() {
+	for i := range j.kept {
 		_ = os.Remove(keptAt(i)) // it may have been brought back
+	}
+
+	for inode := range j.changed {
 		var now unix.Stat_t
-		if u := j.files[inode]; u != nil && unix.Fstat(u.fd, &now) == nil && now.Nlink == 0 {
-			j.syncFile(inode) // which frees its space
+		switch u := j.files[inode]; {
+		case u == nil:
+		case u.flushed, unix.Fstat(u.fd, &now) == nil && now.Nlink == 0: // closing a removed file frees its space
+			j.syncContent(inode)
+		default:
+			j.pageBytes -= u.commit()
 		}
 	}
-	j.names, j.kept = nil, nil
+
+	clear(j.changed)
+	clear(j.written)
+	j.names = nil
+	j.kept = 0
 }
 
-// syncAll makes everything safe.
+// syncAll makes everything durable.
 func (j *journal) syncAll() {
 	for inode := range j.files {
-		j.syncFile(inode)
+		j.syncContent(inode)
 	}
-	j.syncNames()
+	j.commit()
 }
 
-// forget undoes all that is not safe, and returns how many written bytes that were.
+// forget undoes everything that is not durable, and returns how many written bytes were lost.
 func (j *journal) forget() (lost int64, err error) {
 	for _, u := range j.files { // first, so that a full disk has room for the old pages
 		lost += u.written
-		err = errors.Join(err, unix.Ftruncate(u.fd, u.size))
+		err = errors.Join(err, u.dropAppended())
 	}
 	for _, u := range j.files {
-		for at, old := range u.pages {
-			_, failed := unix.Pwrite(u.fd, old, at)
-			err = errors.Join(err, failed)
-		}
+		err = errors.Join(err, u.restore())
 	}
 	for _, undo := range slices.Backward(j.names) {
 		err = errors.Join(err, undo())

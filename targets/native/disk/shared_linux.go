@@ -72,5 +72,5 @@ func Dial(folder string) (*Disk, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to the disk: %w", err)
 	}
-	return &Disk{requests: json.NewEncoder(conn), answers: json.NewDecoder(conn)}, nil
+	return &Disk{path: filepath.Join(folder, SharedFiles), requests: json.NewEncoder(conn), answers: json.NewDecoder(conn)}, nil
 }

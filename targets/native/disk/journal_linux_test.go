@@ -1,0 +1,28 @@
+package disk
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"golang.org/x/sys/unix"
+)
+
+// TestARemovedDirectoryComesBackWithItsOwner matters in containers, where the disk's process is root and the server is not.
+func TestARemovedDirectoryComesBackWithItsOwner(t *testing.T) {
+	const user, group = 999, 998
+	dir := filepath.Join(t.TempDir(), "dir")
+	if err := errors.Join(os.Mkdir(dir, 0o700), os.Chown(dir, user, group)); err != nil {
+		t.Skip("needs root:", err)
+	}
+
+	undo, err := newJournal(0).beforeRemoval(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var now unix.Stat_t
+	if err := errors.Join(os.Remove(dir), undo(), unix.Stat(dir, &now)); err != nil || now.Uid != user || now.Gid != group {
+		t.Errorf("it belongs to %d:%d, error %v", now.Uid, now.Gid, err)
+	}
+}
