@@ -1,19 +1,17 @@
 package cli
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"runtime/metrics"
-	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/memory"
 )
 
 // errMemory says that a history takes more memory than there is. So nothing is known of it.
@@ -58,39 +56,12 @@ func usedMemory() int64 {
 // freeMemory returns how much more memory this process and new ones can use, in bytes, or a very large number if that
 // is not known. It respects the limits of a container and of the shell.
 func freeMemory() int64 {
-	free := int64(math.MaxInt64)
-	if system, err := os.ReadFile("/proc/meminfo"); err == nil {
-		if kB, ok := field(system, "MemAvailable:"); ok {
-			free = kB << 10
-		}
-	}
-	for _, group := range []struct{ limit, used, name string }{
-		{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory.stat", "anon "},
-		{"/sys/fs/cgroup/memory/memory.limit_in_bytes", "/sys/fs/cgroup/memory/memory.stat", "total_rss "}, // version 1
-	} {
-		most, err := os.ReadFile(group.limit)
-		used, usedErr := os.ReadFile(group.used)
-		limit, parseErr := strconv.ParseInt(string(bytes.TrimSpace(most)), 10, 64)
-		if taken, ok := field(used, group.name); ok && errors.Join(err, usedErr, parseErr) == nil {
-			free = min(free, limit-taken)
-		}
-	}
+	free := memory.Read().Available
 	limits, err := os.ReadFile("/proc/self/limits")
 	self, selfErr := os.ReadFile("/proc/self/status")
-	limit, limited := field(limits, "Max address space") // or the word unlimited
-	if taken, ok := field(self, "VmSize:"); limited && ok && errors.Join(err, selfErr) == nil {
+	limit, limited := memory.Field(limits, "Max address space") // or the word unlimited
+	if taken, ok := memory.Field(self, "VmSize:"); limited && ok && errors.Join(err, selfErr) == nil {
 		free = min(free, limit-taken<<10)
 	}
 	return free
-}
-
-// field returns the number after a name at the beginning of a line.
-func field(text []byte, name string) (value int64, ok bool) {
-	for line := range bytes.Lines(text) {
-		if rest, found := bytes.CutPrefix(line, []byte(name)); found {
-			_, err := fmt.Sscan(string(rest), &value)
-			return value, err == nil
-		}
-	}
-	return 0, false
 }
