@@ -61,9 +61,10 @@ func (d *docker) makeVolume(ctx context.Context, node string) (string, error) {
 	options := client.VolumeCreateOptions{Name: d.name(node), Labels: d.labels(labelNode, node)}
 	if d.inMemory() {
 		options.DriverOpts = map[string]string{"type": "tmpfs", "device": "tmpfs", "o": "mode=1777"}
-	}
-	if d.Env.DiskLimit > 0 {
-		options.DriverOpts["o"] += fmt.Sprint(",size=", d.Env.DiskLimit)
+		// Like those of native nodes, the disks together get half of the memory.
+		if size := cmp.Or(d.Env.DiskLimit, d.conn.engine.Memory/2/int64(len(d.Names))); size > 0 {
+			options.DriverOpts["o"] += fmt.Sprint(",size=", size)
+		}
 	}
 	ctx, cancel, err := creationContext(ctx)
 	if err != nil {

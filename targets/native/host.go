@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/memory"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -26,10 +27,12 @@ type host struct {
 	made    *namespaces
 	cluster hub.Cluster
 	agents  map[string]*agent.Client
+
+	readMemory func() memory.Status
 }
 
 // New returns a host for one cluster.
-func New() nodes.Host { return &host{agents: map[string]*agent.Client{}} }
+func New() nodes.Host { return &host{agents: map[string]*agent.Client{}, readMemory: memory.Read} }
 
 // Open finds the programs on this machine, and makes the namespaces of all nodes.
 func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error) {
@@ -40,7 +43,8 @@ func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error)
 	if j.Spec.Data != "" && j.Spec.Data != hub.Data {
 		return nil, fmt.Errorf("native nodes have their disk at %s, and not at %s", hub.Data, j.Spec.Data)
 	}
-	h.cluster = hub.Cluster{Files: map[string]string{}, Sockets: sockets(), DiskLimit: j.Env.DiskLimit, Token: rand.Text()}
+	h.cluster = hub.Cluster{Files: map[string]string{}, Sockets: sockets(), Token: rand.Text()}
+	h.cluster.DiskLimit, h.cluster.TmpLimit = diskSizes(h.readMemory().Total, len(j.Names), j.Env.DiskLimit)
 	h.cluster.DisksForget = j.Env.DisksForget && h.CanForget() == nil // or else the fault is refused
 	paths, err := programs(j.Spec)
 	if err != nil {
@@ -194,13 +198,17 @@ func (h *host) Erase(ctx context.Context, node string) error {
 // CanForget returns an error if this user cannot have disks that forget.
 func (h *host) CanForget() error { return fuseRefused() }
 
-// Watch reports the processes that end. The cluster is lost if the agent of one of the nodes ends.
+// Watch reports the processes that end, and the disks that run out of space. The cluster is lost if the agent of one of the
+// nodes ends, or if its disks are about to use up the memory.
 func (h *host) Watch(ctx context.Context, ended func(nodes.Exit)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var watching sync.WaitGroup
 	defer watching.Wait()
+	shortage := make(chan error, 1)
+	watching.Go(func() { shortage <- h.watchMemory(ctx) })
 	for _, node := range h.Names {
+		watching.Go(func() { h.watchDisks(ctx, node) })
 		watching.Go(func() {
 			for {
 				e, err := h.agents[node].ProgramEnd(ctx)
@@ -214,8 +222,9 @@ func (h *host) Watch(ctx context.Context, ended func(nodes.Exit)) error {
 		})
 	}
 	select {
-	case <-ctx.Done():
-		return nil
+	case err := <-shortage: // nil when ctx has ended
+		cancel()
+		return err
 	case <-h.made.gone:
 		cancel()
 		return fmt.Errorf("the namespaces of the nodes ended during the run: %s", h.made.lastWords())

@@ -139,6 +139,13 @@ func (c *Client) DiskSpace(ctx context.Context, folder string) (int64, error) {
 	return free, c.call(ctx, server.DiskSpace, folder, &free)
 }
 
+// AwaitFullDisk waits until one of the directories has no space left without FillDisk having filled it, and returns that
+// directory. It returns "" if none did for some minutes.
+func (c *Client) AwaitFullDisk(ctx context.Context, dirs []string) (full string, err error) {
+	err = c.call(ctx, server.AwaitFullDisk, dirs, &full)
+	return full, err
+}
+
 // ShiftClock shifts the wall clock of the programs in the agent's pid namespace; the zero value sets it right.
 func (c *Client) ShiftClock(ctx context.Context, by clock.Shift) error {
 	return c.call(ctx, server.ShiftClock, by, nil)

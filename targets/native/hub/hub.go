@@ -32,8 +32,11 @@ const AgentPort = 7070
 // Data is the folder of a node's disk.
 const Data = "/data"
 
+// Tmp is the only other directory that a node can write to. /dev/shm is a link to it.
+const Tmp = "/tmp"
+
 // Hidden are the folders that a node does not share with the machine.
-var Hidden = []string{Data, "/dev", "/home", "/proc", "/root", "/run", "/tmp"}
+var Hidden = []string{Data, "/dev", "/home", "/proc", "/root", "/run", Tmp}
 
 // Network has the addresses of every cluster. It is a network of its own, so clusters cannot collide.
 var Network = netip.MustParsePrefix("10.77.0.0/16")
@@ -54,6 +57,7 @@ type Cluster struct {
 	Files       map[string]string `json:"files"`
 	Sockets     []string          `json:"sockets"`      // the paths at which programs of the machine listen
 	DiskLimit   int64             `json:"disk_limit"`   // of each node in bytes; 0 means no limit
+	TmpLimit    int64             `json:"tmp_limit"`    // the same for Tmp
 	DisksForget bool              `json:"disks_forget"` // what was not synced, when they are told to
 	Token       string            `json:"token"`        // of the agents
 }

@@ -27,7 +27,7 @@ var launches atomic.Int64
 
 // launch returns the command that runs a program of a node below a first process, in a pid namespace of their own.
 func launch(command, variables []string) *exec.Cmd {
-	cmd := service(initService, append([]string{fmt.Sprint(1000 + launches.Add(1)*1009%30_000)}, command...)...)
+	cmd := service(initService, append([]string{fmt.Sprint(lastPID(launches.Add(1)))}, command...)...)
 	for _, v := range variables {
 		cmd.Env = append(cmd.Env, programVariable+v)
 	}
@@ -38,11 +38,12 @@ func launch(command, variables []string) *exec.Cmd {
 // serveInit is the first process of a program, and ends as the program does. If that were the first itself, it would
 // ignore SIGTERM unless it handled it, and not find itself in /proc.
 func serveInit(ctx context.Context, args []string, _ func(string)) error {
-	lastPID, command := args[0], args[1:]
+	last, command := args[0], args[1:]
 	if err := mountProc(); err != nil {
 		return err
 	}
-	_ = os.WriteFile("/proc/sys/kernel/ns_last_pid", []byte(lastPID), 0) // few kernels lack it
+	_ = os.WriteFile("/proc/sys/kernel/ns_last_pid", []byte(last), 0) // few kernels lack it
+	limited := limitNamespace()
 	if err := protectProc(); err != nil {
 		return err
 	}
@@ -63,6 +64,9 @@ func serveInit(ctx context.Context, args []string, _ func(string)) error {
 	})
 	if err != nil {
 		return fmt.Errorf("%s cannot be started: %w", command[0], errors.Unwrap(err))
+	}
+	if !limited {
+		limitUser(program.Pid)
 	}
 	context.AfterFunc(ctx, func() { _ = program.Signal(stopSignal) })
 	for {

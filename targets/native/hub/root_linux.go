@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -21,7 +20,7 @@ func makeRoot(all Cluster, me Node) error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return fmt.Errorf("keep mounts private: %w", err)
 	}
-	if err := unix.Mount("tmpfs", "/tmp", "tmpfs", 0, "mode=755"); err != nil {
+	if err := unix.Mount("tmpfs", "/tmp", "tmpfs", 0, "mode=755,size=4m"); err != nil {
 		return fmt.Errorf("mount a root folder: %w", err)
 	}
 	if err := os.Mkdir("/tmp"+machine, 0o700); err != nil {
@@ -34,7 +33,7 @@ func makeRoot(all Cluster, me Node) error {
 		return err
 	}
 	for _, step := range []func() error{
-		shareFolders, mountProc, protectProc, makeDevices, func() error { return makeDisks(all.DiskLimit) },
+		shareFolders, mountProc, protectProc, makeDevices, func() error { return errors.Join(makeDisk(Data, all.DiskLimit), makeDisk(Tmp, all.TmpLimit)) },
 		func() error { return showFiles(all.Files) }, func() error { return coverSockets(all.Sockets) },
 		func() error { return writeNames(all, me) },
 	} {
@@ -140,24 +139,28 @@ func makeDevices() error {
 	var err error
 	for at, to := range map[string]string{
 		"fd": "/proc/self/fd", "stdin": "/proc/self/fd/0", "stdout": "/proc/self/fd/1", "stderr": "/proc/self/fd/2",
-		"shm": "/tmp",
+		"shm": Tmp,
 	} {
 		err = errors.Join(err, os.Symlink(to, "/dev/"+at))
 	}
 	return err
 }
 
-// makeDisks makes the two folders that can be written. They are in memory.
-func makeDisks(limit int64) error {
+// Each inode takes about a kilobyte of memory that the size of a tmpfs does not count. So a disk has as many as ext4 would
+// give it, or minInodes if it is small.
+const (
+	bytesPerInode = 16 << 10
+	minInodes     = 1 << 15
+)
+
+// makeDisk mounts a writable directory in memory. Size 0 means the kernel's default.
+func makeDisk(at string, size int64) error {
 	options := "mode=1777"
-	if err := unix.Mount("tmpfs", "/tmp", "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, options); err != nil {
-		return fmt.Errorf("mount /tmp: %w", err)
+	if size > 0 {
+		options += fmt.Sprintf(",size=%d,nr_inodes=%d", size, max(size/bytesPerInode, minInodes))
 	}
-	if limit > 0 {
-		options += ",size=" + strconv.FormatInt(limit, 10)
-	}
-	if err := unix.Mount("tmpfs", Data, "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, options); err != nil {
-		return fmt.Errorf("mount %s: %w", Data, err)
+	if err := unix.Mount("tmpfs", at, "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, options); err != nil {
+		return fmt.Errorf("mount %s: %w", at, err)
 	}
 	return nil
 }

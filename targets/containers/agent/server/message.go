@@ -14,19 +14,20 @@ const TokenVariable = "CAPSIZE_AGENT_TOKEN"
 
 // The commands.
 const (
-	Configure    = "configure"
-	Apply        = "apply"
-	Count        = "counters"
-	Features     = "features"
-	Addresses    = "addresses"
-	Probe        = "probe"
-	Probed       = "probed"
-	Reset        = "reset"
-	FillDisk     = "fill disk"
-	FreeDisk     = "free disk"
-	DiskSpace    = "disk space"
-	ShiftClock   = "shift clock"
-	WaitsByClock = "waits by clock"
+	Configure     = "configure"
+	Apply         = "apply"
+	Count         = "counters"
+	Features      = "features"
+	Addresses     = "addresses"
+	Probe         = "probe"
+	Probed        = "probed"
+	Reset         = "reset"
+	FillDisk      = "fill disk"
+	FreeDisk      = "free disk"
+	DiskSpace     = "disk space"
+	AwaitFullDisk = "await full disk"
+	ShiftClock    = "shift clock"
+	WaitsByClock  = "waits by clock"
 )
 
 // MaxMessage is the size of the largest request or answer in bytes.

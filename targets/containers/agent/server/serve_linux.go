@@ -86,15 +86,16 @@ func serve(ctx context.Context, listener net.Listener, token string, commands ma
 		case err != nil:
 			return err
 		}
-		answering.Go(func() { answer(ctx, conn, token, commands) })
+		answering.Go(func() { answer(ctx, conn, token, commands, answerLimit) })
 	}
 }
 
-// answer answers the request of one connection. The command is told to end if the client hangs up.
-func answer(ctx context.Context, conn net.Conn, token string, commands map[string]command) {
-	ctx, cancel := context.WithTimeout(ctx, answerLimit)
-	defer cancel()
+// answer answers the request of one connection. The command is told to end after the timeout, or if the client hangs up.
+// The client gets a response also after the timeout: that is how commands that wait for an event tell it to ask again.
+func answer(ctx context.Context, conn net.Conn, token string, commands map[string]command, timeout time.Duration) {
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
 	defer func() { _ = conn.Close() }()
 	_ = conn.SetReadDeadline(time.Now().Add(requestLimit))
 	var said Answer
@@ -114,6 +115,7 @@ func answer(ctx context.Context, conn net.Conn, token string, commands map[strin
 	if err != nil {
 		said.Error = err.Error()
 	}
+	_ = conn.SetWriteDeadline(time.Now().Add(answerLimit))
 	_ = json.NewEncoder(conn).Encode(said) // this fails only if the client has hung up
 }
 
@@ -135,6 +137,7 @@ type command func(ctx context.Context, input json.RawMessage) (json.RawMessage, 
 
 func (a *agent) commands() map[string]command {
 	var clocks clock.Shifter
+	var space disks
 	return map[string]command{
 		Configure: does(func(_ context.Context, c Config) (any, error) { return nil, a.configure(c) }),
 		Apply:     does(func(_ context.Context, s State) (any, error) { return nil, a.apply(s) }),
@@ -144,9 +147,11 @@ func (a *agent) commands() map[string]command {
 		Probe:     does(func(_ context.Context, nonce uint64) (any, error) { return nil, a.prober.probe(nonce) }),
 		Probed:    does(func(_ context.Context, nonce uint64) (any, error) { return a.prober.probed(nonce), nil }),
 		Reset:     does(func(_ context.Context, peers []string) (any, error) { return a.reset(peers) }),
-		FillDisk:  does(func(ctx context.Context, folder string) (any, error) { return nil, fillDisk(ctx, folder) }),
-		FreeDisk:  does(func(_ context.Context, folder string) (any, error) { return nil, freeDisk(folder) }),
+		FillDisk:  does(func(ctx context.Context, folder string) (any, error) { return nil, space.fill(ctx, folder) }),
+		FreeDisk:  does(func(_ context.Context, folder string) (any, error) { return nil, space.free(folder) }),
 		DiskSpace: does(func(_ context.Context, folder string) (any, error) { return diskSpace(folder) }),
+
+		AwaitFullDisk: does(func(ctx context.Context, dirs []string) (any, error) { return space.awaitFull(ctx, dirs), nil }),
 
 		ShiftClock:   does(func(_ context.Context, by clock.Shift) (any, error) { return nil, clocks.Shift(by) }),
 		WaitsByClock: does(func(context.Context, struct{}) (any, error) { return clock.Waiting(), nil }),
