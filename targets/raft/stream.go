@@ -84,7 +84,10 @@ func (t *transport) AppendEntriesPipeline(id hraft.ServerID, to hraft.ServerAddr
 		_ = last.Close()
 	}
 	t.pipelines[id] = p
-	return p, nil
+	if t.asPublished {
+		return p, nil
+	}
+	return limitedPipeline{p}, nil
 }
 
 func (t *transport) closePipelines() {

@@ -183,7 +183,7 @@ func Targets() []harness.Target {
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
 		}},
 		target{name: "raft/as-published", args: []string{"-as-published"}, about: harness.About{
-			Summary:     "the library as it is, with two open bugs that the other settings avoid",
+			Summary:     "the library as it is, with three open bugs that the other settings avoid",
 			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable},
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
 		}},
