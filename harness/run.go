@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // Every random generator of a run is seeded with the run's seed and one of these numbers, so that an additional random
@@ -124,6 +125,8 @@ func newRun(test Test, schedule [][]Strike, folder store.Folder) (*run, error) {
 		return nil, err
 	}
 	r := &run{test: test, folder: folder, schedule: schedule, info: newInfo(test, folder.ID()), events: events}
+	r.secrets = secretsOf(test.Target, r.info)
+	r.test.Log = r.secrets.Logger(test.Log)
 	r.lost, r.lose = context.WithCancelCause(context.Background())
 	r.watcher = newWatcher(r)
 	return r, nil
@@ -140,6 +143,7 @@ type run struct {
 	folder   store.Folder
 	schedule [][]Strike
 	info     RunInfo
+	secrets  *secret.Redactor
 	cluster  Cluster // nil unless it has started
 	nodes    []Node
 	ended    time.Time // from when the steps after the load are timed; at first, when the cluster had started
@@ -160,6 +164,13 @@ type run struct {
 
 // record runs the cluster, the load and the faults (steps 2 to 5). When it returns, everything it recorded is on disk.
 func (r *run) record(ctx context.Context) (err error) {
+	defer func() {
+		// A client may be found out after the load, or make the start fail in another way.
+		if cause := context.Cause(r.lost); errors.As(cause, new(clientError)) && !errors.Is(err, cause) {
+			err = cause
+		}
+		err = r.secrets.Error(err)
+	}()
 	if err := r.start(ctx); err != nil {
 		return err
 	}
@@ -214,12 +225,14 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	}
 	defer func() { _ = faults.Close() }() // every line of it was written and checked by itself
 	strikes := history.NewFaultRecorder(faults)
-	r.lanes = newLanes(r.cluster, origin, strikes.Record, r.test.Log)
+	r.lanes = newLanes(r.cluster, origin, redactStrikes(r.secrets, strikes.Record), r.test.Log)
 	r.lanes.events = &r.happened
 
 	calls, final := r.test.Workload.New(Load{Keys: r.test.Keys, Nodes: r.info.Nodes, Workers: r.test.Concurrency,
 		EveryNode: mustConverge(r.info, r.test.Workload.Checker)})
 	load := newLoad(r.test, r.nodes, recorder, origin, &r.meter, calls)
+	load.secrets = r.secrets
+	defer load.closing.Wait() // a client may report its own failure when it is closed
 	r.runLoad(ctx, recorder, load)
 	r.ended = load.ended.Add(2 * AboutOf(r.test.Target).Failover)
 	r.info.LoadEnd, r.info.NotMade = load.ended.Sub(origin), load.notMade
