@@ -10,7 +10,7 @@ import (
 )
 
 // TestManyDeletes: one wrong read of a long register that was deleted again and again is found within the usual budget,
-// and all weaker guarantees are decided.
+// and all weaker guarantees are decided, except durability: the wrong read is the last one, and not final.
 func TestManyDeletes(t *testing.T) {
 	t.Parallel()
 	var pairs []history.Pair
@@ -38,8 +38,8 @@ func TestManyDeletes(t *testing.T) {
 		}
 	}
 	for g, validity := range v.Weaker {
-		if validity == harness.Unknown {
-			t.Errorf("%s was not decided", g)
+		if (validity == harness.Unknown) != (g == harness.Durable) {
+			t.Errorf("%s is %s", g, validity)
 		}
 	}
 }

@@ -129,7 +129,8 @@ func TestEachGuaranteeIsJudgedAlone(t *testing.T) {
 				}
 				found[harness.Linearizable]++
 				for _, g := range weakerGuarantees {
-					broken := slices.ContainsFunc(breaks, g.Includes)
+					broken := slices.Contains(breaks, g) || g == harness.Sequential &&
+						(slices.Contains(breaks, harness.ReadYourWrites) || slices.Contains(breaks, harness.MonotonicReads))
 					if v.Weaker[g] == harness.Invalid {
 						found[g]++
 					}

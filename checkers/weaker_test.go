@@ -18,8 +18,14 @@ var weakerGuarantees = []harness.Guarantee{
 	harness.DefiniteErrors,
 }
 
-// TestWeakerGuarantees: lines of a history are 10 ms apart. All guarantees but the broken ones are valid.
+// TestWeakerGuarantees: lines of a history are 10 ms apart. All guarantees but the broken ones are valid, except that
+// durability is unknown if the history ends with a stale read that is not final.
 func TestWeakerGuarantees(t *testing.T) {
+	staleAtEnd := []string{
+		"another client reads the old value", "a client reads a value older than its own",
+		"a client reads the new value and then the old one", "a value that was never written",
+		"a counter that another client finds too low", "a list that another client finds too short",
+	}
 	for _, c := range []struct {
 		name, model, history, summary string
 		broken                        []harness.Guarantee
@@ -155,7 +161,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok add
 				1 invoke read
 				1 ok read 0`,
-			"a counter lacks an increment that had completed before the read", nil,
+			"an acknowledged increment is gone in the end", nil,
 		},
 		{
 			"a counter that is too low in the end", "counter", `
@@ -165,7 +171,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok add
 				1 invoke read final
 				1 ok read 0 final`,
-			"a counter lacks an increment that had completed before the read", []harness.Guarantee{harness.Durable},
+			"an acknowledged increment is gone in the end", []harness.Guarantee{harness.Durable},
 		},
 		{
 			"a list that another client finds too short", "append", `
@@ -209,6 +215,9 @@ func TestWeakerGuarantees(t *testing.T) {
 			want := harness.Valid
 			if slices.Contains(c.broken, g) {
 				want = harness.Invalid
+			}
+			if g == harness.Durable && slices.Contains(staleAtEnd, c.name) {
+				want = harness.Unknown
 			}
 			if v.Weaker[g] != want {
 				t.Errorf("%s: %s is %s; want %s", c.name, g, v.Weaker[g], want)

@@ -52,10 +52,10 @@ const (
 // Nothing is what a target promises that makes no promise about its data.
 const Nothing Guarantee = "nothing"
 
-// weaker has the guarantees that follow directly from another one.
+// weaker has the guarantees that follow directly from another one. Those of sessions do not follow from Sequential,
+// because they take real time to tell which of two writes is the later one.
 var weaker = map[Guarantee][]Guarantee{
-	Linearizable:       {Sequential, LinearizableWrites, Durable, Converges, DefiniteErrors},
-	Sequential:         {ReadYourWrites, MonotonicReads},
+	Linearizable:       {Sequential, LinearizableWrites, ReadYourWrites, MonotonicReads, Durable, Converges, DefiniteErrors},
 	StrictSerializable: {Serializable, Causal, ReadYourWrites, MonotonicReads, Durable, Converges, DefiniteErrors},
 	Serializable:       {SnapshotIsolation, RepeatableRead},
 	SnapshotIsolation:  {ReadAtomic},

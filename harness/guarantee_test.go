@@ -26,6 +26,8 @@ func TestGuaranteesInclude(t *testing.T) {
 	}{
 		{Linearizable, ReadYourWrites, true},
 		{Linearizable, DefiniteErrors, true},
+		{Sequential, ReadYourWrites, false}, // the order may put a write before one that had completed earlier
+		{SnapshotIsolation, ReadUncommitted, true},
 		{Sequential, Durable, false}, // a lost write may have its place before all later reads of other processes
 		{Linearizable, Converges, true},
 		{Sequential, Converges, false}, // a node may answer from an old state for ever

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -56,9 +57,32 @@ func (c txnChecker) Check(ctx context.Context, in history.History) (harness.Verd
 	}
 	found := findings{}
 	decided := h.judge(ctx, c.infer(h, found), found)
-	v := h.verdict(c.name, found, decided)
+	v := h.verdict(c.name, found, c.judgeWeakest(ctx, h, found, decided))
 	v.Plant = c.plant(h)
 	return v, nil
+}
+
+// judgeWeakest adds the answers for the guarantees that a history can have even if single reads are wrong.
+func (c txnChecker) judgeWeakest(ctx context.Context, h *txnHistory, found findings, decided answers) answers {
+	if len(found) == 0 {
+		return decided
+	}
+	decided[harness.DefiniteErrors] = harness.Valid // a read that shows what a failed transaction wrote is a finding
+
+	// Such reads were left out when the levels were decided, so the answers hold only where no finding says otherwise.
+	for _, a := range found.anomalies(h.pairs) {
+		for _, level := range levels() {
+			if a.Breaks(level) {
+				decided[level] = harness.Invalid
+			}
+		}
+	}
+
+	decided[harness.ReadUncommitted] = harness.Valid
+	if decided[harness.ReadCommitted] != harness.Valid {
+		decided[harness.ReadUncommitted] = c.judgeUncommitted(ctx, h, found)
+	}
+	return decided
 }
 
 // opMemory is how much memory it takes to judge a micro-operation, in bytes.
@@ -90,13 +114,16 @@ func (h *txnHistory) judge(ctx context.Context, part []int32, found findings) an
 		harness.TellFound(ctx)
 	}
 	decided := h.decideAll(ctx, part)
+	var lost []int32
+	if len(found) > 0 || decided[harness.StrictSerializable] == harness.Invalid {
+		lost = h.findLostWrites(found, decided)
+	}
 	for _, level := range levels() {
 		if decided[level] != harness.Invalid {
 			continue
 		}
 		harness.TellFound(ctx)
 		if level == harness.StrictSerializable { // which a lost write breaks, too
-			lost := h.findLostWrites(found, decided)
 			part = slices.DeleteFunc(part, func(t int32) bool { return slices.Contains(lost, t) })
 		}
 		for range enough {
@@ -128,6 +155,9 @@ func (h *txnHistory) verdict(model string, found findings, decided answers) harn
 	switch {
 	case len(v.Anomalies) > 0:
 		setInvalid(&v, decided)
+		if v.Weaker[harness.Durable] == harness.Unknown {
+			v.WhyUnknown = map[harness.Guarantee]string{harness.Durable: words.LostOrLate}
+		}
 	case len(h.txns) == 0:
 		v.Reason = "the history is empty: there is nothing to judge"
 	case committed == 0:

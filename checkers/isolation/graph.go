@@ -14,6 +14,7 @@ const (
 	rw                                 // anti-dependency: it read a version, the other wrote a later one
 	processOrder                       // the same process called it before the other
 	realTime                           // it had returned when the other was called
+	replaced                           // a write dependency of a register: the other read its version, and then wrote the key
 )
 
 // graph has an edge from each transaction to those that come after it.

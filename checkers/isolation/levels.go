@@ -9,7 +9,8 @@ import (
 )
 
 // levels returns the isolation levels, each before those that include it. Repeatable read is missing: it differs from
-// serializable only for reads by predicates.
+// serializable only for reads by predicates. So is read uncommitted, which is decided on other reads: see
+// judgeUncommitted.
 func levels() []harness.Guarantee {
 	return []harness.Guarantee{
 		harness.ReadCommitted, harness.ReadAtomic, harness.Causal, harness.SnapshotIsolation, harness.Serializable,
@@ -64,7 +65,8 @@ func weakest(all []harness.Guarantee) []harness.Guarantee {
 	return weakest
 }
 
-// of returns the answer for any guarantee that strict serializability includes.
+// of returns the answer for any guarantee that strict serializability includes. It does not know of what single reads
+// show to be wrong.
 func (a answers) of(g harness.Guarantee) harness.Validity {
 	switch g {
 	case harness.RepeatableRead:
@@ -73,8 +75,6 @@ func (a answers) of(g harness.Guarantee) harness.Validity {
 		if a[harness.Causal] == harness.Valid {
 			return harness.Valid
 		}
-	case harness.DefiniteErrors:
-		return harness.Valid // a read that shows what a failed transaction wrote is an anomaly of its own
 	}
 	return a[g]
 }
@@ -89,7 +89,7 @@ func (h *txnHistory) decide(ctx context.Context, level harness.Guarantee, part [
 	}
 	p := h.problemOf(part)
 	switch level {
-	case harness.ReadCommitted, harness.ReadAtomic, harness.Causal:
+	case harness.ReadUncommitted, harness.ReadCommitted, harness.ReadAtomic, harness.Causal:
 		if cyclic, _ := p.visibility(level).components(); len(cyclic) > 0 {
 			return harness.Invalid, p.members[cyclic[0][0]]
 		}
@@ -112,6 +112,9 @@ func (h *txnHistory) decide(ctx context.Context, level harness.Guarantee, part [
 // 2019). With read atomicity it sees all writes of a transaction of which it read any, with causality also those that
 // came causally before. So the order of the writes follows from the reads, and there is nothing to search.
 func (p *problem) visibility(level harness.Guarantee) *graph {
+	if level == harness.ReadUncommitted {
+		return p.overwrites()
+	}
 	g := newGraph(len(p.members), 2*len(p.known)+len(p.members))
 	for _, d := range p.known {
 		g.addEdge(d.from, d.to, d.kinds)

@@ -257,6 +257,8 @@ func (p *problem) explain(s step) string {
 		return fmt.Sprintf("{to} was called %s {from} had returned", words.After(p.pairs[from], p.pairs[to]))
 	case s.kinds&processOrder != 0:
 		return fmt.Sprintf("process %d called them in this order", p.pairs[from].Process)
+	case s.kinds&replaced != 0:
+		return p.explainReplaced(s)
 	case s.kinds&wr != 0:
 		return p.explainRead(from, to)
 	case s.kinds&rw != 0:

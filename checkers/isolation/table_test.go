@@ -66,7 +66,7 @@ func TestKnownHistories(t *testing.T) {
 		{
 			"a transaction reads what it appends only afterwards", ListAppend(), []call{
 				{`[["r", "x", [1]], ["append", "x", 1]]`, 0, 1},
-			}, futureRead, harness.ReadCommitted, nil,
+			}, futureRead, harness.ReadUncommitted, nil,
 		},
 		{
 			"a transaction reads what another writes only afterwards", RWRegister(), []call{
@@ -85,7 +85,7 @@ func TestKnownHistories(t *testing.T) {
 			"appends of one transaction in another order", ListAppend(), []call{
 				{`[["append", "x", 1], ["append", "x", 2], ["append", "x", 3]]`, 0, 1},
 				{`[["r", "x", [2, 1, 3]]]`, 2, 3},
-			}, incompatibleOrders, harness.ReadCommitted, nil,
+			}, incompatibleOrders, harness.ReadUncommitted, nil,
 		},
 		{
 			"a fractured read of registers", RWRegister(), []call{

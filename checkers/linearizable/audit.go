@@ -121,19 +121,29 @@ func (a *audit) aborted(write, found int32) example {
 }
 
 // findLast finds the reads that show what is left of the key in the end: the final ones. In a history that marks none,
-// the last read of a set counts as one, as it does for Jepsen; that of anything else may as well be stale.
+// the last read of a set counts as one, as it does for Jepsen.
 func (a *audit) findLast() {
-	if marked := a.keys.end().marked; marked || a.keys.spec.fast == sets {
-		for i := range a.object.Ops {
-			if o := &a.object.Ops[i]; o.Kind == linear.Read && (!marked || a.pair(int32(i)).Final) {
-				a.last = append(a.last, int32(i))
-			}
-		}
-		if !marked && len(a.last) > 0 {
-			a.last = a.last[len(a.last)-1:]
+	jepsenSet := !a.keys.end().marked && a.keys.spec.fast == sets
+	for i := range int32(len(a.object.Ops)) {
+		if a.object.Ops[i].Kind == linear.Read && (jepsenSet || a.keys.isFinal(a.pair(i))) {
+			a.last = append(a.last, i)
 		}
 	}
+	if jepsenSet && len(a.last) > 0 {
+		a.last = a.last[len(a.last)-1:]
+	}
 	a.findReached()
+}
+
+// cutoff returns the event before which a write must have been in place for the last reads to show that it is gone.
+func (a *audit) cutoff() int64 {
+	switch {
+	case len(a.last) == 0:
+		return -1
+	case a.keys.end().marked:
+		return a.object.Ops[a.last[len(a.last)-1]].Call
+	}
+	return a.object.Ops[a.last[0]].Call // a later write may still be on its way
 }
 
 // behind reports whether the last reads came from nodes that had not got as far as a write, while others had. Then they

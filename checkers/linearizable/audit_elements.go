@@ -108,9 +108,8 @@ func (e *elementsAudit) indexRead(i int32) {
 
 // findGone finds the elements that are gone in the end: all last reads lack them.
 func (e *elementsAudit) findGone() {
-	latest, shown := int64(-1), make([]bool, len(e.elements))
+	shown := make([]bool, len(e.elements))
 	for _, i := range e.last {
-		latest = max(latest, e.object.Ops[i].Call)
 		for _, v := range e.object.Seen(int(i)) {
 			shown[v] = true
 		}
@@ -121,7 +120,7 @@ func (e *elementsAudit) findGone() {
 		if known == linear.Never {
 			known = m.placed
 		}
-		m.gone = m.adder >= 0 && !shown[v] && known < latest && !e.behind(m.adder)
+		m.gone = m.adder >= 0 && !shown[v] && known < e.cutoff() && !e.behind(m.adder)
 	}
 }
 

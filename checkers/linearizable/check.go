@@ -77,10 +77,12 @@ type run struct {
 	found    []harness.Anomaly
 	examples map[string][]Operation // of the findings, by name
 	weaker   map[harness.Guarantee]harness.Validity
-	started  time.Time
-	end      time.Time // of deciding; the rest of the budget is for counterexamples
-	done     atomic.Int64
-	workers  []*worker
+	// staleAtEnd is set if durability is unknown because the last read of a key is stale and not final.
+	staleAtEnd atomic.Bool
+	started    time.Time
+	end        time.Time // of deciding; the rest of the budget is for counterexamples
+	done       atomic.Int64
+	workers    []*worker
 }
 
 // worker checks one key after the other, with the same memory.

@@ -9,13 +9,14 @@ import (
 
 // partition is a history by key. Linearizability is local, so every key is checked on its own.
 type partition struct {
-	spec  *spec
-	pairs []history.Pair
-	ops   []uint8  // by pair: which function it calls
-	keys  []string // in the order of first use
-	from  []int32  // by key: where its positions begin in at; the last one is the end
-	at    []int32  // positions in pairs; nil if there is one key
-	taken int      // operations that can decide anything
+	spec    *spec
+	pairs   []history.Pair
+	strikes []history.Strike
+	ops     []uint8  // by pair: which function it calls
+	keys    []string // in the order of first use
+	from    []int32  // by key: where its positions begin in at; the last one is the end
+	at      []int32  // positions in pairs; nil if there is one key
+	taken   int      // operations that can decide anything
 
 	// observed and wrote say whether an operation returned something about the state, and whether one may have changed
 	// it. mismatched: a CAS failed with a mismatch, which is too little to call a history valid.
@@ -25,27 +26,9 @@ type partition struct {
 	ended  ending
 }
 
-// ending is what the final reads of a history tell about it as a whole.
-type ending struct {
-	marked   bool  // the history says which reads are final
-	revision int64 // the highest that one of them returned
-}
-
-// end looks at the final reads, once.
-func (p *partition) end() ending {
-	p.ending.Do(func() {
-		for i := range p.pairs {
-			if pair := &p.pairs[i]; pair.Final {
-				p.ended = ending{true, max(p.ended.revision, pair.Revision)}
-			}
-		}
-	})
-	return p.ended
-}
-
 // byKey sorts a history by key. The error names an operation that the datatype does not have.
 func byKey(s *spec, h history.History) (*partition, error) {
-	p := &partition{spec: s, pairs: h.Pairs, ops: make([]uint8, len(h.Pairs))}
+	p := &partition{spec: s, pairs: h.Pairs, strikes: h.Strikes, ops: make([]uint8, len(h.Pairs))}
 	numbers, sizes := map[string]int32{}, []int32{}
 	keyOf := make([]int32, len(h.Pairs))
 	last, lastKey := int32(-1), ""
@@ -61,7 +44,7 @@ func byKey(s *spec, h history.History) (*partition, error) {
 		p.note(&op)
 		key := pair.Key
 		if s.part != nil {
-			key = keyOfPart(key, s.part(op))
+			key = s.keyOf(op)
 		}
 		if last < 0 || key != lastKey {
 			n, known := numbers[key]
@@ -167,4 +150,18 @@ func (p *partition) history(key, since int) iter.Seq[*Operation] {
 			}
 		}
 	}
+}
+
+// possibleOperations returns the operations of a key as the weaker guarantees see them: a write that failed is pending.
+func (p *partition) possibleOperations(key int) []Operation {
+	ops := make([]Operation, 0, p.size(key))
+	for op := range p.history(key, 0) {
+		if op.Failed {
+			op.mayHaveHappened()
+		}
+		if op.matters() {
+			ops = append(ops, *op)
+		}
+	}
+	return ops
 }

@@ -64,14 +64,15 @@ func (r *registerAudit) place(value value, by int32) {
 
 // findGone finds the values that are gone in the end: the last reads show values that had been in place before.
 func (r *registerAudit) findGone() {
-	newest, latest, shown := int64(-1), int64(-1), map[value]bool{} // of the last reads
+	newest, shown := int64(-1), map[value]bool{} // of the last reads
 	for _, i := range r.last {
 		o := &r.object.Ops[i]
 		u := &r.values[o.Value]
 		if u.twice || u.writer < 0 && o.Value != absent {
 			return
 		}
-		newest, latest, shown[o.Value] = max(newest, u.placed), max(latest, o.Call), true
+		newest = max(newest, u.placed)
+		shown[o.Value] = true
 	}
 	for n := range r.values {
 		v := &r.values[n]
@@ -82,7 +83,7 @@ func (r *registerAudit) findGone() {
 		if w := &r.object.Ops[v.writer]; !w.Pending() {
 			since = w.Return
 		}
-		v.gone = since < latest && !r.behind(v.writer)
+		v.gone = since < r.cutoff() && !r.behind(v.writer)
 	}
 	for v := range maps.Clone(shown) { // what compare-and-sets replaced by it was there
 		for from, replaced := r.from(v); replaced && !shown[from]; from, replaced = r.from(from) {

@@ -12,6 +12,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
+const nothingWritten = "nothing was written that a read could have missed"
+
 // vacuous says why nothing can be wrong in a history, or "".
 func (p *partition) vacuous() string {
 	switch {
@@ -26,7 +28,7 @@ func (p *partition) vacuous() string {
 func (r *run) verdict(ctx context.Context) harness.Verdict {
 	v := harness.Verdict{
 		Keys: len(r.keys.keys), Ops: r.keys.taken, Anomalies: r.found, Weaker: r.weaker, Stats: r.stats(ctx),
-		Plant: r.plant(),
+		WhyUnknown: r.whyUnknown(), Plant: r.plant(),
 	}
 	bad, causes := 0, map[string]bool{}
 	var open []string
@@ -49,7 +51,7 @@ func (r *run) verdict(ctx context.Context) harness.Verdict {
 	}
 	vacuous := r.keys.vacuous()
 	if vacuous == "" && !r.keys.wrote {
-		vacuous = "nothing was written that a read could have missed"
+		vacuous = nothingWritten
 	}
 	switch {
 	case bad > 0:

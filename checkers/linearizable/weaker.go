@@ -11,11 +11,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-// weakerGuarantees are the guarantees that a history can have which is not linearizable, each after those that it
-// includes.
+// weakerGuarantees are the guarantees that a history has if each of its keys has them.
 var weakerGuarantees = [...]harness.Guarantee{
 	harness.DefiniteErrors, harness.Durable, harness.ReadYourWrites, harness.MonotonicReads, harness.LinearizableWrites,
-	harness.Sequential,
 }
 
 // view is a history of one object, in numbers. Its failed writes are pending: only definite errors are about them.
@@ -25,7 +23,7 @@ type view struct {
 	object *linear.Object
 	model  linear.Model
 	pair   func(i int32) *history.Pair
-	lost   []int // the writes that are gone in the end, by Index: that breaks no other guarantee than to be durable
+	lost   []int // the writes that are gone in the end, by Index; they are no evidence for another anomaly
 }
 
 // findWeaker decides which weaker guarantees the history has. A guarantee is broken if a finding breaks it. For any
@@ -38,11 +36,28 @@ func (r *run) findWeaker(ctx context.Context) {
 			continue
 		}
 		validity, key := r.haveAll(ctx, g)
-		if validity == harness.Invalid && !r.provenByExample(ctx, g) && !r.proveWeaker(ctx, key, g) {
+		if validity == harness.Invalid && !r.provenByLoss(ctx, key, g) && !r.provenByExample(ctx, g) && !r.proveWeaker(ctx, key, g) {
 			validity = harness.Unknown
 		}
 		r.weaker[g] = validity
 	}
+	r.weaker[harness.Sequential] = r.findSequential(ctx)
+	r.explainEnd()
+}
+
+// provenByLoss reports whether the writes of a key fail to be linearizable only because some are lost. It then notes
+// that in the finding of the loss.
+func (r *run) provenByLoss(ctx context.Context, key int, g harness.Guarantee) bool {
+	at := slices.IndexFunc(r.found, func(a harness.Anomaly) bool { return a.Name == LostWrite || a.Name == LostDelete })
+	if g != harness.LinearizableWrites || at < 0 {
+		return false
+	}
+	v := r.view(r.workers[0], key, true)
+	if r.decideAgain(ctx, &v, v.oldReads()) != linear.Legal {
+		return false
+	}
+	r.found[at].Also = append(slices.Clone(r.found[at].Also), g)
+	return true
 }
 
 // provenByExample looks for a finding whose example breaks a guarantee that is known to be broken, and notes that.
@@ -51,7 +66,11 @@ func (r *run) provenByExample(ctx context.Context, g harness.Guarantee) bool {
 		return false // there it is counted apart
 	}
 	for i := range r.found {
-		if a := &r.found[i]; r.shrinkerFor(g).illegal(ctx, relaxed(g, r.examples[a.Name], nil)) {
+		a := &r.found[i]
+		if g == harness.Durable && (a.Name == StaleRead || r.spec.isQueue()) {
+			continue // it is illegal without other reads, but it shows no loss
+		}
+		if r.shrinkerFor(g).illegal(ctx, r.relaxed(g, r.examples[a.Name], nil)) {
 			if a.Guarantee == harness.Linearizable {
 				a.Guarantee = g
 			} else {
@@ -105,16 +124,12 @@ func (r *run) has(ctx context.Context, w *worker, key int, g harness.Guarantee) 
 	audited := r.results[key].audited
 	switch g {
 	case harness.LinearizableWrites:
+		v.lost = nil
 		return validity[r.decideAgain(ctx, &v, v.oldReads())]
 	case harness.Sequential:
-		return validity[r.sequential(ctx, &v)]
+		return validity[r.sequential(ctx, &v).Answer]
 	case harness.Durable:
-		if audited || r.decideAgain(ctx, &v, v.lastReads()) == linear.Legal {
-			return harness.Valid
-		}
-		if r.decideAgain(ctx, &v, v.oldReads()) == linear.Legal {
-			return harness.Invalid // some old state would do, but not that of the end
-		}
+		return r.durable(ctx, key, &v)
 	case harness.DefiniteErrors:
 		if audited || !v.someFailed() {
 			return harness.Valid
@@ -128,7 +143,7 @@ func (r *run) has(ctx context.Context, w *worker, key int, g harness.Guarantee) 
 			return harness.Invalid
 		}
 	default: // what a process saw
-		if audited || r.sequential(ctx, &v) == linear.Legal {
+		if audited || r.sequential(ctx, &v).Answer == linear.Legal {
 			return harness.Valid
 		}
 	}
@@ -174,18 +189,6 @@ func (v *view) oldReads() *linear.Object {
 	return &o
 }
 
-// lastReads returns the history without all reads but the final ones.
-func (v *view) lastReads() *linear.Object {
-	o := *v.object
-	o.Ops = nil
-	for i, op := range v.object.Ops {
-		if !op.Observes() || v.pair(int32(i)).Final {
-			o.Ops = append(o.Ops, op)
-		}
-	}
-	return &o
-}
-
 func (v *view) someFailed() bool {
 	for i := range v.object.Ops {
 		if v.pair(int32(i)).Outcome == history.Fail && !v.object.Ops[i].Kind.Observes() {
@@ -221,15 +224,26 @@ func (r *run) proveWeaker(ctx context.Context, key int, g harness.Guarantee) boo
 		ops = append(ops, *op)
 	}
 	s := r.shrinkerFor(g)
-	if ops = relaxed(g, ops, r.results[key].lost()); !s.illegal(ctx, ops) {
+	ops = r.relaxed(g, ops, r.results[key].lost())
+	if g == harness.Durable && r.spec.isQueue() {
+		ops = r.spec.overdue(r.keys.possibleOperations(key))
+	}
+	if !s.illegal(ctx, ops) {
 		return false
 	}
 	ops = s.shrink(ctx, ops)
 	f := r.explain(ctx, key, ops, s)
 	c := Counterexample{Ops: ops}
 	switch g {
-	case harness.Sequential:
-		f.name, f.example.sentence = NonSequential, c.list()+" No order of them fits that keeps the order of each process."
+	case harness.Durable:
+		switch {
+		case r.spec.isQueue() && f.name != LostWrite:
+			return false
+		case f.name == StaleRead && r.spec.fast == counters:
+			f.name = LostIncrement
+		case f.name == StaleRead:
+			f.name = LostWrite
+		}
 	case harness.DefiniteErrors:
 		liars := r.liars(ctx, s, key, ops)
 		if liars == nil {
@@ -281,7 +295,7 @@ func (res *result) lost() (all []int) {
 }
 
 // relaxed returns the operations as a guarantee looks at them: if there is no order for them, it is broken.
-func relaxed(g harness.Guarantee, ops []Operation, lost []int) []Operation {
+func (r *run) relaxed(g harness.Guarantee, ops []Operation, lost []int) []Operation {
 	var all []Operation
 	for i, op := range ops {
 		if op.Failed && g != harness.DefiniteErrors {
@@ -297,7 +311,7 @@ func relaxed(g harness.Guarantee, ops []Operation, lost []int) []Operation {
 		if op.observes() && old {
 			op.Call = i - len(ops) // it may have seen any old state
 		}
-		if op.observes() && g == harness.Durable && !op.Recorded.Final {
+		if op.observes() && g == harness.Durable && !r.keys.isFinal(op.Recorded) {
 			continue
 		}
 		all = append(all, op)
@@ -308,27 +322,19 @@ func relaxed(g harness.Guarantee, ops []Operation, lost []int) []Operation {
 
 // shrinkerFor returns a shrinker of operations that break a guarantee.
 func (r *run) shrinkerFor(g harness.Guarantee) *shrinker {
-	s := newShrinker(r.spec)
 	if g == harness.Sequential {
-		if !r.spec.audits() { // Without may go by real time
-			plain := *r.spec
-			plain.without = nil
-			s.encoder.spec = &plain
-		}
-		s.other = func(ctx context.Context, ops []Operation) linear.Answer {
-			s.encoder.encode(ops)
-			return r.sequential(ctx, &view{
-				spec: r.spec, fast: s.fast, object: &s.encoder.object, model: s.encoder.model,
-				pair: func(i int32) *history.Pair { return ops[i].Recorded },
-			})
-		}
+		return r.spec.sessionShrinker(r.sequentialOps)
 	}
-	return s
+	return newShrinker(r.spec)
 }
 
 // brokenBy returns the weakest guarantee that an example breaks, and others that do not follow from it.
 func (r *run) brokenBy(ctx context.Context, name string, ops []Operation) (weakest harness.Guarantee, also []harness.Guarantee) {
 	if known := alwaysBroken[name]; known != nil {
+		ofProcess := name == MissedOwnWrite || name == NonMonotonicRead
+		if g := harness.Sequential; ofProcess && r.shrinkerFor(g).illegal(ctx, r.relaxed(g, ops, nil)) {
+			return known[0], []harness.Guarantee{g}
+		}
 		return known[0], known[1:]
 	}
 	if !r.spec.audits() {
@@ -338,7 +344,7 @@ func (r *run) brokenBy(ctx context.Context, name string, ops []Operation) (weake
 		if g == harness.Durable && name != LostUpdate && slices.Contains(also, harness.LinearizableWrites) {
 			continue // no state would do, not only that of the end; a lost update was acknowledged all the same
 		}
-		if !slices.ContainsFunc(also, g.Includes) && r.shrinkerFor(g).illegal(ctx, relaxed(g, ops, nil)) {
+		if !slices.ContainsFunc(also, g.Includes) && r.shrinkerFor(g).illegal(ctx, r.relaxed(g, ops, nil)) {
 			also = append(also, g)
 		}
 	}
@@ -350,7 +356,7 @@ func (r *run) brokenBy(ctx context.Context, name string, ops []Operation) (weake
 
 // alwaysBroken has the guarantees that findings of a name always break, the weakest first.
 var alwaysBroken = map[string][]harness.Guarantee{
-	PhantomRead:      {harness.ReadYourWrites, harness.MonotonicReads, harness.LinearizableWrites},
+	PhantomRead:      {harness.ReadYourWrites, harness.MonotonicReads, harness.LinearizableWrites, harness.Sequential},
 	AbortedRead:      {harness.DefiniteErrors},
 	LostWrite:        {harness.Durable},
 	LostDelete:       {harness.Durable},

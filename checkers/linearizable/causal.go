@@ -1,0 +1,89 @@
+package linearizable
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/capsize-dev/capsize/checkers/internal/sessions"
+	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// Causality returns the checker of [harness.Causal] if the datatype is a register, and otherwise nil.
+func (c checker) Causality() harness.Checker {
+	if c.spec.fast != registers {
+		return nil
+	}
+	return harness.CheckerFunc("causal", harness.Causal, c.checkCausal)
+}
+
+// checkCausal gives the answer that package isolation gives for transactions of one operation each. Unlike that, it
+// accepts values that are written several times.
+func (c checker) checkCausal(ctx context.Context, h history.History) (harness.Verdict, error) {
+	keys, err := byKey(c.spec, h)
+	if err != nil {
+		return harness.Verdict{}, err
+	}
+	v := harness.Verdict{Keys: len(keys.keys), Ops: keys.taken, Reason: keys.vacuous()}
+	if v.Reason != "" {
+		return v, nil
+	}
+
+	memory := cmp.Or(harness.CheckOptionsOf(ctx).Budget.Memory, c.budget.Memory, defaultMemory)
+	byKey := make([][]Operation, len(keys.keys))
+	for key := range byKey {
+		byKey[key] = keys.operations(key)
+	}
+	all := c.spec.keyed(byKey)
+	result := sessions.Causal(ctx, all.objects, memory)
+
+	switch {
+	case result.Answer == linear.Illegal:
+		harness.TellFound(ctx)
+		v.Validity = harness.Invalid
+		v.Anomalies = []harness.Anomaly{c.spec.proveCausal(ctx, all.involved(result), memory)}
+		v.Reason = "the history is not causally consistent"
+	case !keys.wrote:
+		v.Reason = nothingWritten
+	case result.Answer == linear.Legal || c.isSequential(ctx, h):
+		v.Validity = harness.Valid
+		v.Reason = fmt.Sprintf("%s of %s are causally consistent", harness.Counted(v.Ops, "operation"), harness.Counted(v.Keys, "key"))
+	case ctx.Err() != nil:
+		v.Reason = "whether the history is causal was not decided in time"
+	default:
+		v.Reason = "whether the history is causal was not decided: " + result.Cause.Error()
+	}
+	return v, nil
+}
+
+// isSequential reports whether a history is known to be sequentially consistent without its failed operations. That
+// implies causal consistency, and does not need to know which write a read saw.
+func (c checker) isSequential(ctx context.Context, h history.History) bool {
+	h.Pairs = slices.DeleteFunc(slices.Clone(h.Pairs), func(p history.Pair) bool {
+		return p.Outcome == history.Fail && !p.ConditionFailed
+	})
+	options := harness.CheckOptionsOf(ctx)
+	quiet := harness.CheckOptions{Budget: options.Budget, Engine: options.Engine}
+	v, err := c.Check(quiet.With(ctx), h)
+	return err == nil && (v.Validity == harness.Valid || v.Weaker[harness.Sequential] == harness.Valid)
+}
+
+// proveCausal shrinks operations that are not causally consistent to a finding.
+func (s *spec) proveCausal(ctx context.Context, ops []Operation, memory int64) harness.Anomaly {
+	ops = s.sessionShrinker(func(ctx context.Context, ops []Operation) linear.Answer {
+		return sessions.Causal(ctx, s.keyed(s.split(ops)).objects, memory).Answer
+	}).shrink(ctx, ops)
+
+	few := s.keyed(s.split(ops))
+	steps := sessions.Causal(ctx, few.objects, memory).Steps
+	a := s.sessionAnomaly(CausalityViolation, harness.Causal, ops, few.explainCausal(steps))
+	a.Summary = meaning(CausalityViolation)
+	if len(steps) == 1 {
+		a.Impossible = few.op(steps[0].Before).Recorded.Index
+		a.Wrong = []int{a.Impossible}
+	}
+	return a
+}

@@ -1,0 +1,91 @@
+package linearizable
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/checkers/internal/sessions"
+	"github.com/capsize-dev/capsize/checkers/internal/words"
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// maxListed is how many operations an explanation lists.
+const maxListed = 12
+
+// explainSequential says why no order fits some operations. The steps may be missing.
+func (k keyed) explainSequential(steps []sessions.Step) string {
+	ops := merged(k.ops)
+	text := fmt.Sprintf("No order of these %d operations keeps the order of each process: %s.", len(ops), k.byProcess(ops))
+	if len(steps) == 0 {
+		return text
+	}
+
+	for _, step := range steps {
+		before, after := k.op(step.Before), k.op(step.After)
+		var why string
+		switch {
+		case before.observes() && !after.observes():
+			why = "did not see " + k.title(after) + ", so it must come before it"
+		case !before.observes() && after.observes():
+			why = "was seen by " + k.title(after) + ", so it must come before it"
+		default:
+			why = "must come before " + k.title(after) + " to explain what was read"
+		}
+		text += fmt.Sprintf(" %s %s.", words.Upper(k.title(before)), why)
+	}
+	return text + " Together with the order of each process, that is a cycle."
+}
+
+// explainCausal says why some operations are not causally consistent.
+func (k keyed) explainCausal(steps []sessions.Step) string {
+	ops := merged(k.ops)
+	var missed []string
+	for _, step := range steps {
+		missed = append(missed, k.title(k.op(step.Before))+" missed "+k.title(k.op(step.After)))
+	}
+
+	var text string
+	switch len(missed) {
+	case 0:
+		text = "An operation saw a value that nothing can have written before it."
+	case 1:
+		text = missed[0] + ", which causally precedes it."
+	default:
+		text = "No order of the writes explains all reads: " + strings.Join(missed, ", and ") +
+			", although each of these writes causally precedes the read."
+	}
+	return words.Upper(text) + " " + words.Upper(k.byProcess(ops)) + "."
+}
+
+// byProcess lists what each process did, in its order.
+func (k keyed) byProcess(ops []Operation) string {
+	var processes []int
+	did := map[int][]string{}
+	for i := range ops[:min(len(ops), maxListed)] {
+		op := &ops[i]
+		if !slices.Contains(processes, op.Process) {
+			processes = append(processes, op.Process)
+		}
+		did[op.Process] = append(did[op.Process], op.verb()+k.where(op))
+	}
+
+	var parts []string
+	for _, process := range processes {
+		parts = append(parts, fmt.Sprintf("process %d %s", process, strings.Join(did[process], ", then ")))
+	}
+	if more := len(ops) - maxListed; more > 0 {
+		parts = append(parts, "and "+harness.Counted(more, "later operation"))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func (k keyed) title(op *Operation) string { return op.Title() + k.where(op) }
+
+// where names the key of an operation, if there are several.
+func (k keyed) where(op *Operation) string {
+	if len(k.ops) == 1 || op.Recorded.Key == "" {
+		return ""
+	}
+	return fmt.Sprintf(" on key %.60s", op.Recorded.Key)
+}
