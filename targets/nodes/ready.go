@@ -53,6 +53,15 @@ type withLog struct {
 func (w withLog) Error() string { return w.error.Error() + "\n" + w.log }
 func (w withLog) Unwrap() error { return w.error }
 
+// exitError is the error of a process that ended while it was starting.
+type exitError struct {
+	error
+	code int
+}
+
+// ExitCode is that of the process, as with exec.ExitError.
+func (e exitError) ExitCode() int { return e.code }
+
 func (c *Cluster) askVersion(ctx context.Context) error {
 	if c.spec.Version == nil {
 		return nil
@@ -148,8 +157,8 @@ func (n *Node) checkCrashed(ctx context.Context) error {
 	for _, p := range n.made() {
 		now, err := n.cluster.host.State(ctx, p.id)
 		if err == nil && !now.Running && !now.Started.IsZero() {
-			return withLog{fmt.Errorf("%s of %s ended while it was starting: %s", p.name, n.name, now.exitReason(true)),
-				n.cluster.logTail(ctx, p.id)}
+			err := fmt.Errorf("%s of %s ended while it was starting: %s", p.name, n.name, now.exitReason(true))
+			return withLog{exitError{err, now.ExitCode}, n.cluster.logTail(ctx, p.id)}
 		}
 	}
 	return nil

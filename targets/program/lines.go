@@ -154,8 +154,8 @@ func (p *process) read(s *session) {
 func extraLine(written string) error {
 	return advice.Error{
 		Err: errors.New("the client wrote a line that was not asked for: " + written),
-		Why: "responses no longer match their calls, so the history says nothing about the server",
-		Do:  "write exactly one line to standard output for each call, and all else to standard error",
+		Why: "responses no longer match their calls, so nothing can be checked",
+		Do:  "write one line to stdout for each call, and all else to stderr",
 	}
 }
 

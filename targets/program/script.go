@@ -1,13 +1,12 @@
 package program
 
 import (
-	"bytes"
-	"cmp"
 	"errors"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -17,63 +16,75 @@ import (
 // shebangLimit is how much of a script's first line Linux reads.
 const shebangLimit = 256
 
-// checkScript returns an error if a program is a script that cannot be started. The kernel would only say "no such file
-// or directory", and mean the interpreter. name is the program as the user wrote it.
-func checkScript(name, path string) error {
+// firstLine returns the first line of a file, or "" if it cannot be read: a binary need not be readable.
+func firstLine(path string) string {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil // a binary need not be readable
+		return ""
 	}
 	defer func() { _ = file.Close() }()
 	start, _ := io.ReadAll(io.LimitReader(file, shebangLimit))
+	line, _, _ := strings.Cut(string(start), "\n")
+	return line
+}
 
-	line, _, _ := bytes.Cut(start, []byte("\n"))
+// checkScript returns an error if a program is a script that cannot be started. The kernel would only say "no such file
+// or directory", and mean the interpreter. name is the program as the user wrote it.
+func checkScript(name, path string) error {
+	line := firstLine(path)
+	command, isScript := strings.CutPrefix(line, "#!")
+	words := strings.Fields(command)
 	switch {
-	case bytes.HasPrefix(line, []byte("\ufeff#!")):
+	case strings.HasPrefix(line, "\ufeff#!"):
 		return advice.Refuse("the script %s begins with a byte order mark, which hides its #! line", name).
 			Try("save it as UTF-8 without a byte order mark")
-	case !bytes.HasPrefix(line, []byte("#!")):
-		return nil
-	case bytes.HasSuffix(line, []byte("\r")):
+	case strings.HasSuffix(line, "\r") && (isScript || filepath.Ext(path) == ".sh"):
 		return advice.Refuse("the script %s has Windows line endings (CRLF)", name).
 			Try(`sed -i 's/\r$//' ` + plans.Command{name}.String())
+	case !isScript || len(words) == 0:
+		return nil
 	}
-
-	if interpreter := missingInterpreter(string(line[2:])); interpreter != "" {
-		return advice.Refuse("the script %s needs the interpreter %s, which is not installed", name, interpreter).
-			Try("install it, or correct the first line of the script")
+	if _, err := os.Stat(words[0]); err != nil {
+		return missingInterpreter(name, words[0])
 	}
 	return nil
 }
 
-// missingInterpreter returns the program that a #! line names, if this machine lacks it, or "".
-func missingInterpreter(line string) string {
-	words := strings.Fields(line)
-	if len(words) == 0 {
-		return ""
-	}
-	if _, err := os.Stat(words[0]); err != nil {
-		return words[0]
-	}
-	if filepath.Base(words[0]) != "env" || len(words) != 2 || strings.ContainsAny(words[1], "=/") || words[1][0] == '-' {
-		return ""
-	}
-
-	// The PATH of a node ends with the usual directories, which the user's need not have.
-	for _, dir := range filepath.SplitList(os.Getenv("PATH") + ":" + usualPath) {
-		if _, err := exec.LookPath(filepath.Join(cmp.Or(dir, "."), words[1])); err == nil {
-			return ""
-		}
-	}
-	return words[1]
+func missingInterpreter(script, interpreter string) error {
+	return advice.Refuse("the script %s needs the interpreter %s, which is not installed", script, interpreter).
+		Try("install it, or correct the first line of the script")
 }
 
-// brokenScript returns the error of the first of some files that is a script which cannot be started, if there is one.
-func brokenScript(paths []string) (refusal advice.Error, found bool) {
+// envShebang matches a first line that leaves it to env to find the interpreter.
+var envShebang = regexp.MustCompile(`^#!\s*\S*/env\s+(?:-S\s+)?(\w[\w.-]*)(?:\s|$)`)
+
+// The exit codes of a shell, and of env.
+const (
+	exitSyntaxError   = 2
+	exitNotExecutable = 126
+	exitNotFound      = 127
+)
+
+// blameScript returns what is wrong with a script among the files that the commands name, if that explains why a server
+// exited while it was starting. Otherwise it returns nil: Python, for one, runs such a script without complaint.
+func blameScript(failure error, paths []string) error {
+	var exit interface{ ExitCode() int }
+	if !errors.As(failure, &exit) {
+		return nil
+	}
 	for _, path := range paths {
-		if errors.As(checkScript(path, path), &refusal) {
-			return refusal, true
+		code := exit.ExitCode()
+		if code != exitNotFound && code != exitNotExecutable && (code != exitSyntaxError || filepath.Ext(path) != ".sh") {
+			continue
+		}
+		if err := checkScript(path, path); err != nil {
+			return err
+		}
+		if match := envShebang.FindStringSubmatch(firstLine(path)); match != nil {
+			if _, err := exec.LookPath(match[1]); err != nil {
+				return missingInterpreter(path, match[1])
+			}
 		}
 	}
-	return refusal, false
+	return nil
 }

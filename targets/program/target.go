@@ -175,7 +175,8 @@ func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, e
 	}
 
 	explained := advice.Error{Err: err, Do: t.remedy(err, files)}
-	if script, found := brokenScript(files.files); found { // which a shell was to run
+	var script advice.Error
+	if errors.As(blameScript(err, files.files), &script) {
 		explained.Why, explained.Do = script.Err.Error(), script.Do
 	}
 	return nil, t.secrets.Error(explained)
