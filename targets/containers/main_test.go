@@ -36,6 +36,7 @@ func TestMain(m *testing.M) {
 	services[raft.Service] = raft.Serve
 	services[glutton], services[visitor], services[ticker], services[nested] = eat, visit, tick, nest
 	services[scribe] = scribble
+	services[flooder] = flood
 	local.Main(services)
 	if how := os.Getenv(crashVariable); how != "" {
 		crash(how)

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+)
+
+const shortRun = "capsize run --nemesis none --time-limit 2s --rate 100 "
+
+func TestAFloodOfOutputHidesNoFailure(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	script := readFile(t, "testdata/chatty.sh")
+	const panicked = "panic: runtime error: index out of range [recovered]"
+	for _, failure := range []string{panicked, "WARNING: DATA RACE"} {
+		p.write("chatty.sh", strings.Replace(script, panicked, failure, 1))
+		p.typed(shortRun+"--speaks http -- sh {here}/chatty.sh {here}/kv", 1, "n1 has a failure in its log: "+failure)
+		p.typed("grep -v ^debug results/runs/latest/nodes/n1/server.log", 0, failure, "[capsize dropped ")
+	}
+	p.write("chatty.sh", strings.Replace(script, panicked, "all is well", 1))
+	p.typed(shortRun+"--speaks http -- sh {here}/chatty.sh {here}/kv", 0)
+}
+
+func TestASecretThatTheServerRepeatsIsInNoOutput(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, "redis-server")
+	p.write("no-auth.yaml", readFile(t, "testdata/no-auth.yaml"))
+	p.typed("PW=hunter2Zq9 capsize run no-auth.yaml --allow-command -v >said 2>&1", 4)
+	p.typed("cat said", 0, "'{env:PW}'")
+	p.typed("grep -r Zq9 said results", 1)
+}
+
+func TestASecretThatAClientRepeatsIsInNoOutput(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, "/usr/bin/python3")
+	p.write("leaky.py", "import os, urllib.parse\n"+strings.Replace(readFile(t, root+"/targets/program/examples/client.py"),
+		"def answer(call):\n", `def answer(call):
+    if call["f"] == "write":
+        password = os.environ["PW"]
+        print(repr(password.encode()), file=sys.stderr)
+        return {"fail": password + " " + urllib.parse.quote(password) + " " + "x" * 160 + password}
+`, 1))
+	const flags = `--env PW --client '/usr/bin/python3 {here}/leaky.py' -- ./kv >>said 2>&1`
+	const password = `export PW='Zq9"&ü Zq9 and more'; `
+	p.typed(password+shortRun+flags, 3)
+	p.typed(password+"capsize contract "+flags, 1)
+	p.typed("grep -F {env:PW} -l said results/runs/latest/{history.jsonl,nodes/n1/client.log}", 0, "said", "history.jsonl", "client.log")
+	p.typed("grep -r Zq9 said results", 1)
+}
+
+func TestAnExtraLineIsTheErrorOfTheClient(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, "/usr/bin/python3")
+	const says = "the client wrote a line that was not asked for"
+	twice := readFile(t, "testdata/twice.py")
+	// This one repeats a response only after it has read the next call, and is too slow to get ahead of the calls.
+	late := twice[:strings.Index(twice, "for n, line")] + `import time
+for n, line in enumerate(sys.stdin):
+    if n == 5:
+        print(said, flush=True)
+    time.sleep(0.02)
+    said = json.dumps(answer(json.loads(line)))
+    print(said, flush=True)
+`
+	for _, client := range []string{twice, late} {
+		p.write("twice.py", client)
+		p.typed(shortRun+"--client '/usr/bin/python3 {here}/twice.py' -- ./kv", 4, says)
+		p.typed("capsize check latest", 4, says)
+	}
+	p.write("twice.py", twice)
+	p.typed("capsize contract --client '/usr/bin/python3 {here}/twice.py' -- ./kv", 1, "✗ The client writes exactly one line for each call")
+}
+
+func TestAScriptThatCannotStartIsExplained(t *testing.T) {
+	t.Parallel()
+	nativetest.Need(t, "bash")
+	p := project{t, t.TempDir()}
+	const crlf, missing = "has Windows line endings (CRLF)", "no-such-shell, which is not installed"
+	for _, c := range []struct {
+		script, command string
+		exit            int
+		says            string
+	}{
+		{"#!/bin/sh\r\nexec sleep 9\r\n", "./start.sh", 2, crlf},
+		{"#!/bin/sh\r\nexec sleep 9\r\n", "sh -c 'exec {here}/start.sh'", 4, crlf},
+		{"if true; then\r\nsleep 9\r\nfi\r\n", "sh {here}/start.sh", 4, crlf},
+		{"\ufeff#!/bin/sh\n", "./start.sh", 2, "byte order mark"},
+		{"#!/bin/no-such-shell -e\n", "./start.sh", 2, missing},
+		{"#!/usr/bin/env no-such-shell\n", "./start.sh", 4, missing},
+	} {
+		p.write("start.sh", c.script)
+		if said := p.typed("chmod +x start.sh; capsize run --speaks http -- "+c.command, c.exit, c.says); strings.Contains(said, "--show") {
+			t.Errorf("%q gets the wrong advice:\n%s", c.script, said)
+		}
+	}
+
+	p.write("start.sh", "#!/bin/no-such-shell\nexit 1\n")
+	if said := p.typed("capsize run --speaks http -- sh {here}/start.sh", 4, "exit code 1"); strings.Contains(said, "interpreter") {
+		t.Errorf("the first line is blamed, although it was not used:\n%s", said)
+	}
+}
