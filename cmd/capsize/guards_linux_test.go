@@ -7,7 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
-const shortRun = "capsize run --nemesis none --time-limit 2s --rate 100 "
+const shortRun = "capsize run --nemesis none --time-limit 3s --rate 400 --op-timeout 30s "
 
 func TestAFloodOfOutputHidesNoFailure(t *testing.T) {
 	t.Parallel()
@@ -37,7 +37,7 @@ func TestASecretThatAClientRepeatsIsInNoOutput(t *testing.T) {
 	p := newProject(t, "/usr/bin/python3")
 	p.write("leaky.py", "import os, urllib.parse\n"+strings.Replace(readFile(t, root+"/targets/program/examples/client.py"),
 		"def answer(call):\n", `def answer(call):
-    if call["f"] == "write":
+    if call["key"] != "capsize":  # which asks whether the server is ready
         password = os.environ["PW"]
         print(repr(password.encode()), file=sys.stderr)
         return {"fail": password + " " + urllib.parse.quote(password) + " " + "x" * 160 + password}
@@ -54,8 +54,9 @@ func TestAnExtraLineIsTheErrorOfTheClient(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, "/usr/bin/python3")
 	const says = "the client wrote a line that was not asked for"
+	const untilItFails = "capsize run --nemesis none --time-limit 2m --rate 20 "
 	twice := readFile(t, "testdata/twice.py")
-	// This one repeats a response only after it has read the next call, and is too slow to get ahead of the calls.
+	// This one repeats a response only after it has read the next call.
 	late := twice[:strings.Index(twice, "for n, line")] + `import time
 for n, line in enumerate(sys.stdin):
     if n == 5:
@@ -66,7 +67,7 @@ for n, line in enumerate(sys.stdin):
 `
 	for _, client := range []string{twice, late} {
 		p.write("twice.py", client)
-		p.typed(shortRun+"--client '/usr/bin/python3 {here}/twice.py' -- ./kv", 4, says)
+		p.typed(untilItFails+"--client '/usr/bin/python3 {here}/twice.py' -- ./kv", 4, says)
 		p.typed("capsize check latest", 4, says)
 	}
 	p.write("twice.py", twice)
