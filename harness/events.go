@@ -155,11 +155,15 @@ func (l *eventLog) trouble(node string, log io.Reader) (string, error) {
 	return "", lines.Err()
 }
 
-var (
-	// unsound matches what a program writes when its own code is wrong, whatever happened to its disk and memory.
-	unsound = regexp.MustCompile(`WARNING: DATA RACE|WARNING: ThreadSanitizer|ERROR: AddressSanitizer|` +
-		`(?i:assertion failed)|Assertion .* failed|AssertionError`)
-)
+var unsound = regexp.MustCompile(`WARNING: DATA RACE|WARNING: ThreadSanitizer|ERROR: AddressSanitizer|` +
+	`(?i:assertion failed)|Assertion .* failed|AssertionError`)
+
+// quotedLogs returns what the events of a node have quoted from its log.
+func (l *eventLog) quotedLogs(node string) string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.told[node]
+}
 
 // note describes an event in one line.
 func (e Event) note() string {

@@ -53,6 +53,7 @@ func (w *watcher) phase(phase Phase, detail string, limit time.Duration) {
 
 // detail changes the text beside the current phase.
 func (w *watcher) detail(text string) {
+	text = w.run.secrets.Redact(text)
 	w.run.test.Log.Info("progress", "detail", text)
 	w.update(func(s *Status) { s.PhaseDetail = text })
 }
