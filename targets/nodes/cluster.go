@@ -123,7 +123,7 @@ func (c *Cluster) open(ctx context.Context) error {
 
 // makeNodes makes the places of the nodes and creates their processes, without starting them.
 func (c *Cluster) makeNodes(ctx context.Context) error {
-	c.env.Progress(fmt.Sprintf("starting %d sandboxes", len(c.names)))
+	c.env.Progress("preparing " + harness.Counted(len(c.names), "node"))
 	for _, name := range c.names {
 		c.nodes = append(c.nodes, &Node{name: name, cluster: c})
 	}
@@ -191,7 +191,7 @@ func (n *Node) awaitAgent(ctx context.Context) ([]netip.Addr, error) {
 }
 
 func (c *Cluster) startProcesses(ctx context.Context) error {
-	c.env.Progress(fmt.Sprintf("starting %d nodes", len(c.nodes)))
+	c.env.Progress("starting " + harness.Counted(len(c.nodes), "node"))
 	c.watch()
 	return inParallel(c.nodes, func(n *Node) error {
 		n.acting.Lock()

@@ -85,7 +85,7 @@ func (c *Cluster) ready(ctx context.Context) error {
 	var mu sync.Mutex
 	var first error
 	up := 0
-	c.env.Progress(fmt.Sprintf("0 of %d nodes ready", len(c.nodes)))
+	c.env.Progress(fmt.Sprintf("0 of %s ready", harness.Counted(len(c.nodes), "node")))
 	waiting, giveUp := context.WithCancel(ctx) // the others may wait for one that has ended
 	defer giveUp()
 	if err := inParallel(c.nodes, func(n *Node) error {
@@ -98,7 +98,7 @@ func (c *Cluster) ready(ctx context.Context) error {
 			return err
 		}
 		up++
-		c.env.Progress(fmt.Sprintf("%d of %d nodes ready", up, len(c.nodes)))
+		c.env.Progress(fmt.Sprintf("%d of %s ready", up, harness.Counted(len(c.nodes), "node")))
 		return nil
 	}); err != nil {
 		return first

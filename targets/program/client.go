@@ -159,7 +159,7 @@ func (c *client) Transact(ctx context.Context, steps []any) ([]any, error) {
 		return nil, err
 	}
 	if len(answers) != len(steps) || slices.ContainsFunc(answers, func(a []json.RawMessage) bool { return len(a) != 3 }) {
-		return nil, fmt.Errorf("the answer to a transaction does not have its %d steps", len(steps))
+		return nil, fmt.Errorf("the answer to a transaction does not have its %s", harness.Counted(len(steps), "step"))
 	}
 	done := make([]any, len(steps))
 	for i := range steps {
