@@ -9,6 +9,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
+// EnoughDiskSpace is the [CoverageRule] that is not met if a node's disk was too small for the run.
+const EnoughDiskSpace = "the nodes had enough disk space"
+
 // noSpace matches how programs report ENOSPC.
 var noSpace = regexp.MustCompile(`(?i)no space left on device|\benospc\b`)
 
@@ -44,7 +47,7 @@ func fullDisks(rec Recorded) string {
 		}
 		described[e.Node] = true
 
-		text := e.Node + " ran out of disk space"
+		text := "the disk of " + e.Node + " ran out of space"
 		if e.At >= 0 && e.Kind != NodeLogged { // nothing says when that was logged
 			text += " at " + At(e.At)
 		}
@@ -63,6 +66,6 @@ func (c *coverer) enoughSpace() {
 	failed := slices.ContainsFunc(c.rec.Events, func(e Event) bool { return outOfSpace(e, c.rec) })
 	unmet := slices.ContainsFunc(c.rules, func(r CoverageRule) bool { return !r.Met })
 	if full != "" && (failed || unmet) {
-		c.rules = slices.Insert(c.rules, 0, CoverageRule{Rule: "the nodes had enough disk space", Detail: full})
+		c.rules = slices.Insert(c.rules, 0, CoverageRule{Rule: EnoughDiskSpace, Detail: full})
 	}
 }
