@@ -103,6 +103,9 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 			res.Notes = append(res.Notes, e.note())
 		}
 	}
+	if full := fullDisks(rec); full != "" {
+		res.Notes = append(res.Notes, full)
+	}
 	if still := stillness(rec.Events); still != "" {
 		res.Notes = append(res.Notes, still)
 	}
