@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // EnoughDiskSpace is the [CoverageRule] that is not met if a node's disk was too small for the run.
@@ -29,7 +30,7 @@ func logsNoSpace(e Event, strikes []history.Strike) bool {
 // outOfSpace reports whether an event is the failure of a process whose disk was too small. That says nothing about the
 // system. It excuses neither a data race nor a failed assertion.
 func outOfSpace(e Event, rec Recorded) bool {
-	if e.Kind != NodeCrashed && e.Kind != NodeLogged || unsound.MatchString(e.Log) {
+	if e.Kind != NodeCrashed && e.Kind != NodeLogged || nodelog.Unsound(e.Log) {
 		return false
 	}
 	return logsNoSpace(e, rec.History.Strikes) || slices.ContainsFunc(rec.Events, func(full Event) bool {
