@@ -1,8 +1,11 @@
 package harness
 
 import (
+	"bytes"
 	"context"
 	"os"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
@@ -16,37 +19,142 @@ const (
 	restAfter, restAfterPreview = 3, 19
 )
 
-// watchForViolation checks the history while the run writes it, and with FailFast returns true at the first violation. Each look
-// checks the keys that were used since the last one, so a look stays cheap while the workload rotates its keys. A
-// violation in a prefix of a history is one in the whole, since a pending operation may still return.
-func (r *run) watchForViolation(ctx context.Context) bool {
-	file, err := os.Open(r.folder.Path(store.HistoryFile))
-	if err != nil {
-		r.test.Log.Error("fail fast", "error", err)
-		return false
+// Monitor checks the history of a run while the run writes it. Each look checks the keys that were used since the last one, so a
+// look stays cheap while the workload rotates its keys. A violation in a prefix of a history is one in the whole, since a pending
+// operation may still return.
+//
+// [Run] has its own Monitor for [Test].FailFast. This type is for a run that another process records.
+type Monitor struct {
+	test    Test
+	folder  store.Folder
+	strikes func() ([]history.Strike, error)
+	found   *atomic.Bool // set once any anomaly is proven, even if it is no violation
+
+	file     *os.File // opened at the first look
+	follower *history.Follower
+	seen     int // lines of the history
+}
+
+// NewMonitor returns a monitor for the run of a test in a directory. The caller must close it.
+func NewMonitor(test Test, folder store.Folder) *Monitor {
+	test.FailFast = true
+	return &Monitor{test: test, folder: folder, strikes: followStrikes(folder.Path(store.FaultsFile)), found: new(atomic.Bool)}
+}
+
+// followStrikes returns a function that returns the strikes of a growing file. Each call parses only the lines that are new.
+func followStrikes(path string) func() ([]history.Strike, error) {
+	var strikes []history.Strike // sorted by ID
+	parsed := 0                  // bytes
+	return func() ([]history.Strike, error) {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		whole := bytes.LastIndexByte(text, '\n') + 1
+		if whole <= parsed {
+			return strikes, nil
+		}
+		updates, err := history.ReadStrikes(text[parsed:whole], path)
+		if err != nil {
+			return nil, err
+		}
+		parsed = whole
+
+		for _, s := range updates {
+			at, known := slices.BinarySearchFunc(strikes, s.ID, func(s history.Strike, id int) int { return s.ID - id })
+			if known {
+				strikes[at] = s
+			} else {
+				strikes = slices.Insert(strikes, at, s)
+			}
+		}
+		return strikes, nil
 	}
-	defer func() { _ = file.Close() }()
-	follower := history.Follow(file, file.Name())
-	seen, rested, rest := 0, time.Now(), time.Duration(restAfterPreview)
+}
+
+// Violated reports whether the history so far breaks something that is promised or required.
+func (m *Monitor) Violated(ctx context.Context) (bool, error) {
+	if m.file == nil {
+		file, err := os.Open(m.folder.Path(store.HistoryFile))
+		if err != nil {
+			return false, err
+		}
+		m.file = file
+		m.follower = history.Follow(file, file.Name())
+	}
+	h, err := m.follower.Read()
+	if err != nil {
+		return false, err
+	}
+
+	recent := only(h, usedSince(h, m.seen))
+	m.seen = h.Lines
+	if len(recent.Pairs) == 0 {
+		return false, nil
+	}
+	if recent.Strikes, err = m.strikes(); err != nil {
+		return false, err
+	}
+	return m.violates(ctx, recent), nil
+}
+
+// Close releases the history file.
+func (m *Monitor) Close() {
+	if m.file != nil {
+		_ = m.file.Close() // it was only read
+	}
+}
+
+// violates reports whether a part of the history breaks something that is promised or required. Which weaker guarantees
+// it breaks is only decided if that matters.
+func (m *Monitor) violates(ctx context.Context, h history.History) bool {
+	budget := m.test.Budget
+	if !m.test.FailFast {
+		budget.Time = failFastEvery // a hard key is left to the real check
+	}
+	for _, ctx := range []context.Context{WithVerdictOnly(ctx), ctx} {
+		check, verdict := runChecker(ctx, m.test.Workload.Checker, h, budget)
+		if check.Verdict != Invalid {
+			return false
+		}
+		m.found.Store(true)
+		if !m.test.FailFast {
+			return false
+		}
+
+		about := AboutOf(m.test.Target)
+		res := Results{Promises: about.Promises, Exclusions: about.Exclusions, Require: m.test.Require}
+		res.add(check, verdict.Anomalies, h.Strikes)
+		res.exclude(h)
+		if res.holdTo() {
+			return true
+		}
+	}
+	return false
+}
+
+// watchForViolation checks the history while the run writes it, and with FailFast returns true at the first violation.
+func (r *run) watchForViolation(ctx context.Context) bool {
+	strikes := func() ([]history.Strike, error) { return r.lanes.snapshot(), nil }
+	monitor := Monitor{test: r.test, folder: r.folder, strikes: strikes, found: &r.found}
+	defer monitor.Close()
+
+	rest := time.Duration(restAfterPreview)
 	if r.test.FailFast {
 		rest = restAfter
 	}
+	rested := time.Now()
 	for (r.test.FailFast || !r.found.Load()) && Wait(ctx, failFastEvery) {
 		began := time.Now()
 		if began.Before(rested) {
 			continue
 		}
-		h, err := follower.Read()
+		violated, err := monitor.Violated(ctx)
 		if err != nil {
 			r.test.Log.Error("fail fast", "error", err)
 			return false
 		}
-		recent := only(h, usedSince(h, seen))
-		seen, recent.Strikes = h.Lines, r.lanes.snapshot()
-		if len(recent.Pairs) == 0 {
-			continue
-		}
-		if r.violated(ctx, recent) {
+		if violated {
 			return true
 		}
 		end := time.Now()
@@ -55,27 +163,22 @@ func (r *run) watchForViolation(ctx context.Context) bool {
 	return false
 }
 
-// violated reports whether a part of the history breaks something that is promised or required. Which weaker guarantees
-// it breaks is only decided if that matters.
-func (r *run) violated(ctx context.Context, h history.History) bool {
-	budget := r.test.Budget
-	if !r.test.FailFast {
-		budget.Time = failFastEvery // a hard key is left to the real check
+// activeLoad is the context of the load, with the function that ends it.
+type activeLoad struct {
+	ctx    context.Context
+	cancel context.CancelFunc
+}
+
+// checkpoint ends the load if the process that monitors this run has found a violation.
+func (r *run) checkpoint() {
+	load := r.loading.Load()
+	if r.shouldStop == nil || load == nil || load.ctx.Err() != nil {
+		return
 	}
-	for _, ctx := range []context.Context{WithVerdictOnly(ctx), ctx} {
-		check, verdict := runChecker(ctx, r.test.Workload.Checker, h, budget)
-		if check.Verdict != Invalid {
-			return false
-		}
-		if r.found.Store(true); !r.test.FailFast {
-			return false
-		}
-		res := Results{Promises: r.info.Promises, Require: r.info.Require}
-		if res.add(check, verdict.Anomalies, h.Strikes); res.holdTo() {
-			return true
-		}
+	if r.shouldStop() {
+		r.caught.Store(true)
+		load.cancel()
 	}
-	return false
 }
 
 // usedSince returns the keys with an event at or after a line.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
@@ -89,6 +90,10 @@ func Record(ctx context.Context, test Test, folder store.Folder) error {
 		return err
 	}
 	defer r.close()
+	if options := recording.From(ctx); options != nil {
+		r.shouldStop = options.Stop
+		r.secrets = options.Secrets
+	}
 	failure := folder.WriteJSON(store.RunFile, r.info)
 	if failure == nil {
 		failure = r.record(ctx)
@@ -150,8 +155,11 @@ type run struct {
 	meter    meter
 	lanes    *lanes
 	watcher  *watcher
-	caught   bool        // FailFast found a violation
+	caught   atomic.Bool // the load was stopped at a violation
 	found    atomic.Bool // see Status.Found
+
+	loading    atomic.Pointer[activeLoad] // nil before the load
+	shouldStop func() bool                // see recording.Options; may be nil
 
 	events   *eventLog
 	happened occurrences // for the faults that wait for an event
@@ -202,10 +210,17 @@ func (r *run) record(ctx context.Context) (err error) {
 const stall = time.Second
 
 // watchClock records when this process stood still, for example because the machine was overloaded.
+//
+// It also makes the checkpoints. They have no timer of their own, since in virtual time that would change the history of every seed.
 func (r *run) watchClock(ctx context.Context) {
+	lastCheckpoint := time.Now()
 	for last := time.Now(); Wait(ctx, stall/10); last = time.Now() {
 		if late := time.Since(last) - stall/10; late >= stall {
 			r.event(Event{Kind: Stalled, For: late})
+		}
+		if time.Since(lastCheckpoint) >= failFastEvery {
+			r.checkpoint()
+			lastCheckpoint = time.Now()
 		}
 	}
 }
@@ -245,7 +260,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 		return err
 	}
 	r.settle(ctx)
-	if final != nil && !r.caught {
+	if final != nil && !r.caught.Load() {
 		doing := "every key is read once more"
 		if mustConverge(r.info, r.test.Workload.Checker) {
 			doing = "every node is read until all agree"
@@ -265,6 +280,7 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 	r.watcher.phase(PhaseLoad, "", r.test.TimeLimit)
 	loading, cancel := context.WithTimeout(ctx, r.test.TimeLimit)
 	defer cancel()
+	r.loading.Store(&activeLoad{loading, cancel})
 	var group sync.WaitGroup
 	group.Go(func() {
 		healing, cancel := outliving(loading, healedBy)
@@ -287,7 +303,7 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 	if r.test.FailFast || r.test.Preview {
 		group.Go(func() {
 			if r.watchForViolation(loading) {
-				r.caught = true
+				r.caught.Store(true)
 				cancel()
 			}
 		})

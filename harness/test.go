@@ -37,7 +37,7 @@ type Test struct {
 	Tuning  Tuning // of a cluster in virtual time
 	// Env has variables of the environment for the nodes: NAME=VALUE, or NAME for one that this process may have. In virtual
 	// time and in namespaces they get no others. Otherwise they are set in this process while the run lasts.
-	// The run's files have the values.
+	// The run's files have each entry as it is given here, so pass a secret by NAME.
 	Env []string
 
 	Out   string           // the folder in which the run gets its folder; results/runs

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -38,7 +39,21 @@ func (a *app) runVirtual(ctx context.Context, test harness.Test, p plans.Plan) (
 	if err != nil {
 		return harness.Results{}, err
 	}
-	return virtualtime.Run(ctx, test, virtualtime.Child{Input: p.Text()})
+	return virtualtime.Run(ctx, test, virtualtime.Child{Input: recordingPlan(p, test).Text()})
+}
+
+// recordingPlan removes from a plan what only this process needs, so that the recording process gets the same input with and
+// without it. The environment variables reach that process through its environment.
+func recordingPlan(p plans.Plan, test harness.Test) plans.Plan {
+	p.FailFast = false
+	p.Env = nil
+	p.Expect = ""
+	p.Program = ""
+	p.Require = ""
+	if slices.Contains(test.Require.Guarantees, harness.Converges) { // it adds final reads
+		p.Require = string(harness.Converges)
+	}
+	return p
 }
 
 // smallHeap is the GOGC of a program that judges many short histories. With that for long ones, a third of the time

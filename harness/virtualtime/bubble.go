@@ -7,22 +7,29 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/pprof"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 	_ "unsafe" // for linkname
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
+	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // Record records the test in a bubble, in a process that [Run] started. The folder of the run then has everything,
 // errors included. Outside of a Go test, t is new(testing.T).
 func Record(t *testing.T, test harness.Test) {
+	options := &recording.Options{Stop: childCheckpoint(), Secrets: secret.New(strings.Fields(os.Getenv(secretsVariable))...)}
+	test = recordedPart(test)
+
+	// What the process did up to here has no effect on the history.
 	alignHeap()
 	beginAgainIfMoreThreads()
 	runtimerand.Align()
-	test.Log, test.Watch, test.Preview = nil, nil, false
 	test = withDues(test)
 	done := make(chan error)
 	go func() {
@@ -38,7 +45,7 @@ func Record(t *testing.T, test harness.Test) {
 			ctx, cancel := context.WithCancel(context.Background())
 			defer cancel()
 			go collectGarbage(ctx)
-			_ = harness.Record(ctx, test, childFolder())
+			_ = harness.Record(recording.With(ctx, options), test, childFolder())
 			recorded = true
 		})
 	}()
@@ -47,6 +54,25 @@ func Record(t *testing.T, test harness.Test) {
 		os.Exit(1)
 	}
 	beginAgainIfMoreThreads()
+}
+
+// recordedPart removes from a test everything that only the parent needs. Even copying such a field to run.json would change the
+// history. [Run] restores the fields there.
+func recordedPart(test harness.Test) harness.Test {
+	test.Log = nil
+	test.Watch = nil
+	test.Preview = false
+	test.FailFast = false
+	test.Argv = nil
+	test.Repro = ""
+	test.Env = nil // the variables are in the environment of this process
+
+	converges := slices.Contains(test.Require.Guarantees, harness.Converges)
+	test.Require = harness.Needs{}
+	if converges { // it takes more final reads to check
+		test.Require.Guarantees = []harness.Guarantee{harness.Converges}
+	}
+	return test
 }
 
 // cgo reports whether this program has code in C, which starts two more threads. The runtime keeps this name for others.

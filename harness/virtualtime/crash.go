@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // nodeLabel is the profiler label of the goroutines of a simulated node. A goroutine gets it from the one that starts it, and
@@ -47,13 +48,13 @@ func crashOf(output string) error {
 
 // recordCrash adds the event to a run that the crash has ended, at the last moment that was recorded. Any other failure, and a
 // crash before the load, is returned.
-func recordCrash(folder store.Folder, run *harness.Recorded, failure error) error {
+func recordCrash(folder store.Folder, run *harness.Recorded, failure error, secrets *secret.Redactor) error {
 	var c *crash
 	if !errors.As(failure, &c) || run.Info.Origin.IsZero() {
 		return failure
 	}
 	e := harness.Event{At: run.History.Duration(), Kind: harness.NodeCrashed, Node: c.node, Text: "a goroutine panicked",
-		Log: harness.Excerpt(c.output)}
+		Log: harness.Excerpt(secrets.Redact(c.output))}
 	for _, earlier := range run.Events {
 		e.At = max(e.At, earlier.At)
 	}

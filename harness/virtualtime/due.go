@@ -3,6 +3,7 @@ package virtualtime
 import (
 	"encoding/binary"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -23,6 +24,11 @@ func foreseen(schedule [][]harness.Strike) (all []*harness.Strike) {
 		}
 	}
 	return all
+}
+
+// allDue reports whether the time of every strike before an event is known.
+func allDue(schedule [][]harness.Strike) bool {
+	return !slices.ContainsFunc(foreseen(schedule), func(s *harness.Strike) bool { return s.Due == 0 })
 }
 
 // duesOf returns what [dueFile] has for a schedule. It is empty if no strike is to come before an event.

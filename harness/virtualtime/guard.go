@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -35,6 +36,8 @@ type guard struct {
 	over  chan struct{}
 	done  sync.WaitGroup
 	stuck error
+	// checking is true while the process waits for its parent at a checkpoint, which may take long.
+	checking *atomic.Bool
 }
 
 func (g *guard) begin(ctx context.Context, p *os.Process, folder store.Folder) {
@@ -68,7 +71,7 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 		if !asleep(p.Pid) {
 			idle = 0
 		}
-		if size := folderSize(folder); size != recorded {
+		if size := folderSize(folder); size != recorded || g.checking.Load() {
 			idle, busy, recorded = 0, 0, size
 		}
 		switch {

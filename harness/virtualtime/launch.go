@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
+	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // outputFile has what a child printed, in the folder of its run. There is none if it printed nothing.
@@ -25,15 +26,19 @@ const heldFolder = "/proc/self/fd/3"
 // tempFolder is the folder for a child's temporary files, in the folder of its run. Each child begins with an empty one.
 const tempFolder = "tmp"
 
+// secretsVariable tells a child which environment variables are secrets. The names are separated by spaces.
+const secretsVariable = "CAPSIZE_VIRTUAL_SECRETS"
+
 // environment returns the environment of a child that records into a folder: the variables of its test, and what lets it repeat
 // exactly. It has no others, because whatever a program allocates before the run has an effect.
-func environment(folder string, variables []string) []string {
+func environment(folder string, variables, secrets []string) []string {
 	return slices.Concat(variables, []string{
 		"GOMAXPROCS=1", "GOGC=off", runtimerand.FolderVariable + "=" + folder,
 		"TMPDIR=" + folder + "/" + tempFolder, // a name that exists already would cost another random number
 		// Samples of the memory are taken at random. The labels say which node has panicked.
 		"GODEBUG=memprofilerate=0,tracebacklabels=1",
 		"HOST_PROC=/none", // testcontainers lists all processes of the machine when a program begins
+		secretsVariable + "=" + strings.Join(secrets, " "),
 	})
 }
 
@@ -42,7 +47,7 @@ func variablesOf(test harness.Test) ([]string, error) {
 	variables, err := harness.Environ(test.Env)
 	for _, variable := range variables {
 		name, _, _ := strings.Cut(variable, "=")
-		for _, ours := range environment("", nil) {
+		for _, ours := range environment("", nil, nil) {
 			if strings.HasPrefix(ours, name+"=") {
 				return nil, fmt.Errorf("%w: the variable %s has a fixed value in virtual time", harness.ErrRefused, name)
 			}
@@ -76,14 +81,23 @@ func self(args []string) (*exec.Cmd, error) {
 	return cmd, err
 }
 
+// launcher starts the children that record one run.
+type launcher struct {
+	test      harness.Test
+	folder    store.Folder
+	child     Child
+	variables []string // NAME=VALUE
+	failFast  bool     // whether the next child is stopped at the first violation
+}
+
 // record starts children until one has recorded a run. It returns ErrNoTrace besides if the run does not repeat exactly.
-func record(ctx context.Context, folder store.Folder, seed uint64, variables []string, child Child,
-	schedule [][]harness.Strike) (inexact, err error) {
+func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inexact, err error) {
 	due := duesOf(schedule)
+	secrets := secret.NamesInEnv(l.test.Env)
 	for range attempts {
-		code, err := start(ctx, folder, child, due, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
-			cmd.Env = environment(heldFolder, variables)
-			return launch(cmd, seed, started)
+		code, err := l.start(ctx, due, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
+			cmd.Env = environment(heldFolder, l.variables, secrets)
+			return launch(cmd, l.test.Seed, started)
 		})
 		if ctx.Err() != nil {
 			return nil, nil
@@ -101,8 +115,8 @@ func record(ctx context.Context, folder store.Folder, seed uint64, variables []s
 		return nil, fmt.Errorf("%w: a fault is to strike before an event, and no earlier run can tell when that is: %w",
 			harness.ErrRefused, inexact)
 	}
-	_, err = start(ctx, folder, child, nil, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
-		cmd.Env = append(environment(folder.Dir, variables), "TMP="+folder.Path(tempFolder)) // as Windows has it
+	_, err = l.start(ctx, nil, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
+		cmd.Env = append(environment(l.folder.Dir, l.variables, secrets), "TMP="+l.folder.Path(tempFolder)) // as Windows has it
 		if err := cmd.Start(); err != nil {
 			return 0, err
 		}
@@ -114,16 +128,16 @@ func record(ctx context.Context, folder store.Folder, seed uint64, variables []s
 }
 
 // start runs a child in the way of run, and returns its exit code. An error says why it has recorded no complete run.
-func start(ctx context.Context, folder store.Folder, child Child, due []byte,
-	run func(cmd *exec.Cmd, started func(*os.Process)) (int, error)) (int, error) {
+func (l launcher) start(ctx context.Context, due []byte, run func(cmd *exec.Cmd, started func(*os.Process)) (int, error)) (int, error) {
+	folder := l.folder
 	if err := empty(folder); err != nil { // another child may have had to begin again
 		return 0, err
 	}
-	cmd, err := self(child.Args)
+	cmd, err := self(l.child.Args)
 	if err != nil {
 		return 0, err
 	}
-	input, err := inputFile(folder, child.Input)
+	input, err := inputFile(folder, l.child.Input)
 	if err != nil {
 		return 0, err
 	}
@@ -149,8 +163,25 @@ func start(ctx context.Context, folder store.Folder, child Child, due []byte,
 		}
 	}
 
-	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = input, output, output, []*os.File{held}
-	var g guard
+	monitor := harness.NewMonitor(l.test, folder)
+	defer monitor.Close()
+	checkpoints, err := serveCheckpoints(ctx, func(ctx context.Context) bool {
+		if !l.failFast {
+			return false
+		}
+		violated, _ := monitor.Violated(ctx) // the final check reports a file that cannot be read
+		return violated
+	})
+	if err != nil {
+		return 0, err
+	}
+	defer checkpoints.close()
+
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = input, output, output
+	if inheritsFiles {
+		cmd.ExtraFiles = append([]*os.File{held}, checkpoints.childFiles...)
+	}
+	g := guard{checking: &checkpoints.checking}
 	code, err := run(cmd, func(p *os.Process) { g.begin(ctx, p, folder) })
 	stuck := g.end()
 	if err != nil || code == exitAgain || ctx.Err() != nil {

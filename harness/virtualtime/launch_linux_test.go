@@ -29,7 +29,7 @@ func launchUntil(t *testing.T, step int, kill func(pid int)) (code int, reached 
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd.Env = environment(heldFolder, nil)
+	cmd.Env = environment(heldFolder, nil, nil)
 	code, err = launch(cmd, 1, func(*os.Process) {})
 	if errors.Is(err, ErrNoTrace) {
 		t.Skip(err)

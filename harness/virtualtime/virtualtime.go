@@ -11,7 +11,8 @@
 // bytes from which the runtime seeds itself, stops the clock, and never lets the monitor thread run. Where that is not
 // possible, runs are in virtual time all the same, but don't repeat exactly, and say so.
 //
-// One more variable of the environment gives another history, so the process gets only those that [harness.Test].Env names.
+// The history does not depend on what the nodes never see. The process gets only the environment variables that [harness.Test].Env
+// names, and only those that it reads have an effect. With FailFast, the parent checks the history and tells the process when to stop.
 package virtualtime
 
 import (
@@ -27,6 +28,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
+	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // Child says how to start this program so that it calls [Record].
@@ -58,22 +60,40 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 		return harness.Results{}, err
 	}
 	stop := watch(test, folder)
-	inexact, failure := record(ctx, folder, test.Seed, variables, child, schedule)
-	recorded, err := harness.Open(folder)
-	for err == nil && failure == nil && ctx.Err() == nil && recorded.Foresee(schedule) {
-		inexact, failure = record(ctx, folder, test.Seed, variables, child, schedule)
+	l := launcher{test: test, folder: folder, child: child, variables: variables}
+	var recorded harness.Recorded
+	var inexact, failure error
+	for final := false; ; {
+		// A pass that finds out when an event happens must not stop early: the event may come after the violation.
+		l.failFast = test.FailFast && (final || allDue(schedule))
+		inexact, failure = l.record(ctx, schedule)
 		recorded, err = harness.Open(folder)
+		if err != nil || failure != nil || ctx.Err() != nil || l.failFast {
+			break
+		}
+		final = !recorded.Foresee(schedule)
+		if final && !test.FailFast {
+			break
+		}
 	}
 	stop()
 	if err != nil && ctx.Err() != nil {
 		err = fmt.Errorf("ended before anything was recorded: %w", ctx.Err())
 	}
+	secrets := secret.New(secret.NamesInEnv(test.Env)...)
 	if err != nil {
-		return harness.Results{}, errors.Join(failure, err, os.RemoveAll(folder.Dir))
+		return harness.Results{}, errors.Join(secrets.Error(failure), err, os.RemoveAll(folder.Dir))
 	}
-	failure = recordCrash(folder, &recorded, failure)
+	var redactErr error
+	if failure != nil || ctx.Err() != nil { // the child may not have got to redact its files
+		redactErr = secrets.RedactFiles(folder.Path(store.NodesDir))
+	}
+	redactErr = errors.Join(redactErr, secrets.RedactFiles(folder.Path(outputFile)))
+	failure = errors.Join(secrets.Error(recordCrash(folder, &recorded, failure, secrets)), redactErr)
 	info := &recorded.Info
 	info.ID, info.Started, info.Argv, info.Repro, info.Nemesis = folder.ID(), began, test.Argv, test.Repro, test.Plan
+	info.Env = test.Env
+	info.Require = test.Require
 	info.Versions["binary"] = BuildID()
 	switch {
 	case ctx.Err() != nil:

@@ -35,7 +35,9 @@ func run(t *testing.T, test harness.Test) (harness.Results, error) {
 		virtualtime.Record(t, test)
 		t.SkipNow()
 	}
-	test.Out = t.TempDir()
+	if test.Out == "" {
+		test.Out = t.TempDir()
+	}
 	pattern := "^" + strings.ReplaceAll(t.Name(), "/", "$/^") + "$"
 	return virtualtime.Run(t.Context(), test, virtualtime.Child{Args: []string{"-test.run=" + pattern}})
 }
@@ -65,15 +67,7 @@ func lanes(t *testing.T, plan string) []harness.Nemesis {
 
 // TestSeedFixesTheRecord: two processes with one seed write the same files, of a sound cluster and of one with a bug.
 func TestSeedFixesTheRecord(t *testing.T) {
-	if !virtualtime.IsChild() {
-		err := virtualtime.Repeatable("-test.run=^$")
-		if errors.Is(err, virtualtime.ErrNoTrace) {
-			t.Skip(err)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	needRepeatableRuns(t)
 	targets := map[string]harness.Target{}
 	for _, target := range raft.Targets() {
 		targets[target.Name()] = target
@@ -226,7 +220,7 @@ func TestOnlyNamedVariablesArePassedOn(t *testing.T) {
 		t.Errorf("the environment is %v", err)
 	}
 	var info harness.RunInfo
-	if err := (store.Folder{Dir: results.Dir}).ReadJSON(store.RunFile, &info); err != nil || !slices.Equal(info.Env, []string{"FAILOVER=1", "MODE=a b"}) {
+	if err := (store.Folder{Dir: results.Dir}).ReadJSON(store.RunFile, &info); err != nil || !slices.Equal(info.Env, test.Env) {
 		t.Errorf("run.json has %q, %v", info.Env, err)
 	}
 	test.Env = []string{"GOGC=off"}

@@ -1,0 +1,30 @@
+// Package recording passes options to harness.Record from the process that records a run in virtual time.
+//
+// There, each allocation and each map can change the history. So the options are prepared before the run begins, and are used in
+// the same way whatever the user asked for.
+package recording
+
+import (
+	"context"
+
+	"github.com/capsize-dev/capsize/internal/secret"
+)
+
+// Options are the parts of a run that the recording process provides.
+type Options struct {
+	// Stop is called once a second during the load. If it returns true, the load ends as it does with Test.FailFast.
+	Stop func() bool
+	// Secrets replaces the redactor that the run would build from Test.Env.
+	Secrets *secret.Redactor
+}
+
+type key struct{}
+
+// With returns a context that carries the options.
+func With(ctx context.Context, o *Options) context.Context { return context.WithValue(ctx, key{}, o) }
+
+// From returns the options of a context, or nil.
+func From(ctx context.Context) *Options {
+	o, _ := ctx.Value(key{}).(*Options)
+	return o
+}
