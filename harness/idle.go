@@ -44,7 +44,7 @@ func idleFaults(rec Recorded) []idleFault {
 		}
 
 		f := &idle[i]
-		if s.State != history.Planned {
+		if s.State != history.Planned || s.Detail != "" {
 			f.reason = whyIdle(s)
 		}
 		if !s.Optional {

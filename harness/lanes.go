@@ -195,7 +195,13 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 		})
 		return
 	case err != nil && ctx.Err() != nil && !errors.Is(err, errAbandoned):
-		return // the load ended during Inject, which then left the cluster as it was
+		// The load ended, and Inject left the cluster as it was.
+		if began > 0 {
+			l.update(id, func(entry *history.Strike) {
+				entry.Detail = fmt.Sprintf("the load ended while it was being injected, after %s", HowLong(now-began))
+			})
+		}
+		return
 	case err != nil:
 		l.log.Error("inject", "fault", s.Fault.Name(), "error", err)
 		l.update(id, func(entry *history.Strike) {

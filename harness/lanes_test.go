@@ -238,7 +238,7 @@ func TestTheEndOfTheLoad(t *testing.T) {
 
 	late := actingFault{name: "late", inject: 5 * sec}
 	seen, _ = struck(t, 10*sec, []Strike{{At: 8 * sec, For: sec, Fault: late}})
-	if seen[0].State != history.Planned || seen[0].Error != "" {
+	if seen[0].State != history.Planned || seen[0].Error != "" || !strings.Contains(seen[0].Detail, "while it was being injected") {
 		t.Errorf("the load ended while it was injected, and it undid what it began: %+v", seen[0])
 	}
 	late.inject = 2*sec + finishing/2

@@ -7,32 +7,66 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
-// trial is a short run of a real datastore, and what it must show; "" is nothing wrong.
-type trial struct{ arguments, shows string }
+// trial is a short run of a real datastore. It is never repeated: any error, and any anomaly that it does not name, fails it.
+type trial struct {
+	arguments string
+	shows     string   // an anomaly that it must find, if any
+	tolerates []string // anomalies that the server does not rule out
+	// afterFailover are tolerated only if the leader changed. Sentinel replaces a primary that is silent for a second, which an
+	// overloaded machine can cause without any fault.
+	afterFailover []string
+}
 
-// run makes the run. A broken promise fails the test at once. But on a busy machine a run this short may prove nothing, and a server
-// may do what it never ruled out, as NATS does when a replica lags. Such a run is made again, twice at most.
 func (c trial) run(t *testing.T, runtime string) {
 	t.Helper()
-	for _, report := range []func(string, ...any){t.Logf, t.Logf, t.Errorf} {
-		res := capsize(t, append(strings.Fields("run --json --seed 1 --rate 150 --op-timeout 3s --time-limit 6s --fault-duration 1s "+c.arguments),
-			"--runtime", runtime, "--out", t.TempDir())...)
-		switch shown := (exhibit{shows: c.shows}).shown(res); {
-		case res.Verdict == harness.Invalid:
-			t.Fatalf("%s with %v: %s", res.Verdict, names(res), res.Reason)
-		case shown != (c.shows != "") || res.Error != "" || res.Ops.OK < 20:
-			report("%s with %v in %d operations, want %q: %s %s", res.Verdict, names(res), res.Ops.OK, c.shows, res.Reason, res.Error)
-		case !strings.Contains(c.arguments, "none") && !slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.TookEffect }):
-			report("no fault took effect: %+v", res.Faults)
-		default:
-			return
+	arguments := strings.Fields("run --json --seed 1 --rate 150 --op-timeout 3s --time-limit 6s --fault-duration 1s " + c.arguments)
+	res := capsize(t, append(arguments, "--runtime", runtime, "--out", t.TempDir())...)
+	if res.Error != "" || slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Promised }) {
+		t.Fatalf("%s with %v: %s", res.Verdict, names(res), res.Reason)
+	}
+
+	expected := append([]string{c.shows}, c.tolerates...)
+	if failedOver(t, res) {
+		expected = append(expected, c.afterFailover...)
+	}
+	for _, f := range res.Findings {
+		if !slices.Contains(expected, f.Name) {
+			t.Errorf("unexpected %s: %s", f.Name, f.Summary)
 		}
 	}
+	if c.shows != "" && !slices.Contains(names(res), c.shows) {
+		t.Errorf("found %v, but no %s: %s", names(res), c.shows, res.Reason)
+	}
+
+	if res.Ops.OK < 20 {
+		t.Errorf("only %d operations succeeded: %s", res.Ops.OK, res.Reason)
+	}
+	tookEffect := slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.TookEffect })
+	if !tookEffect && !strings.Contains(c.arguments, "--nemesis none") {
+		t.Errorf("no fault took effect: %s; %q", res.Reason, res.Notes)
+	}
+}
+
+// failedOver reports whether more than one node was the leader during a run.
+func failedOver(t *testing.T, res harness.Results) bool {
+	t.Helper()
+	run, err := harness.Open(store.Folder{Dir: res.Dir})
+	if err != nil {
+		t.Fatal(err)
+	}
+	leaders := map[string]bool{}
+	for _, e := range run.Events {
+		if e.Kind == harness.NodeLeads {
+			leaders[e.Node] = true
+		}
+	}
+	return len(leaders) > 1
 }
 
 // jumps end the leases of a server that counts them by its wall clock.
@@ -41,14 +75,28 @@ const jumps = " -w lease --nemesis clock:all:+30s --interval 1500ms --fault-dura
 func TestDatastoresInNamespaces(t *testing.T) {
 	for program, trials := range map[string][]trial{
 		"initdb": {
-			{"postgres -w rw-register --nemesis kill:all", ""},
-			{"postgres/repeatable-read -w bank --nemesis none", ""},
-			{"postgres/read-committed -w list-append --nemesis none --rate 2000 --concurrency 10 --time-limit 3s", "read skew"},
-			{"postgres/sync -w queue --nemesis partition:one", ""},
-			{"postgres" + jumps, "split lock"},
+			{arguments: "postgres -w rw-register --nemesis kill:all"},
+			{arguments: "postgres/repeatable-read -w bank --nemesis none"},
+			{
+				arguments: "postgres/read-committed -w list-append --nemesis none --rate 2000 --concurrency 10 --time-limit 3s",
+				shows:     "read skew",
+				tolerates: []string{"internal inconsistency", "fractured read", "causality violation", "lost update", "long fork", "write skew"},
+			},
+			{arguments: "postgres/sync -w queue --nemesis partition:one"},
+			// A lease ends early only if its session's timer happens to fire during a jump, so the run continues until one does.
+			{arguments: "postgres" + jumps + " --require exclusive --fail-fast --time-limit 2m", shows: "split lock"},
 		},
-		"etcd":         {{"etcd" + jumps, ""}, {"etcd/driver --nemesis kill:one", ""}},
-		"redis-server": {{"redis -w lease --nemesis none", ""}, {"redis/driver -w queue --nemesis kill:one:sentinel", ""}},
+		"etcd": {
+			{arguments: "etcd" + jumps},
+			{arguments: "etcd/driver --nemesis kill:one"},
+		},
+		"redis-server": {
+			{arguments: "redis -w lease --nemesis none", afterFailover: []string{"split lock", "token not increasing"}},
+			{
+				arguments:     "redis/driver -w queue --nemesis kill:one:sentinel",
+				afterFailover: []string{"lost write", "duplicate delivery", "false empty", "reordered"},
+			},
+		},
 	} {
 		for _, c := range trials {
 			t.Run(c.arguments, func(t *testing.T) {
@@ -62,12 +110,15 @@ func TestDatastoresInNamespaces(t *testing.T) {
 
 func TestDatastoresInContainers(t *testing.T) {
 	for _, c := range []trial{
-		{"postgres/patroni-sync --nemesis pause:one:postgres", ""},
-		{"mariadb/sync-wait -w bank --nemesis kill:one", ""},
-		{"rabbitmq --nemesis none", ""},
-		{"nats-stream --nemesis none", ""},
-		{"valkey" + jumps, "split lock"},
-		{"zookeeper" + jumps, ""},
+		// A fault on a child process runs five commands in containers, which takes several seconds on an overloaded machine. The load
+		// must outlast the 15 s that an injection may take.
+		{arguments: "postgres/patroni-sync --nemesis pause:one:postgres --time-limit 20s --rate 50"},
+		{arguments: "mariadb/sync-wait -w bank --nemesis kill:one"},
+		{arguments: "rabbitmq --nemesis none"},
+		// A consumer responds from its own replica, which may lag.
+		{arguments: "nats-stream --nemesis none", tolerates: []string{"false empty"}},
+		{arguments: "valkey" + jumps, shows: "split lock", afterFailover: []string{"token not increasing"}},
+		{arguments: "zookeeper" + jumps},
 	} {
 		name, _, _ := strings.Cut(c.arguments, " ")
 		t.Run(name, func(t *testing.T) {
@@ -76,6 +127,35 @@ func TestDatastoresInContainers(t *testing.T) {
 			c.run(t, "containers")
 		})
 	}
+}
+
+// A server whose restart is slow is inconclusive. One that has restarted and fails every call has not recovered.
+func TestRecoveryOfAServerProgram(t *testing.T) {
+	const server = `import http.server, os, sys, time
+if not os.path.exists("started"):
+    open("started", "w").close()
+    os.execv(sys.argv[1], sys.argv[1:2])
+if sys.argv[2] == "slow":
+    time.sleep(3600)
+class Broken(http.server.BaseHTTPRequestHandler):
+    def do_GET(self): self.send_error(500, "the index is corrupt")
+    do_PUT = do_GET
+http.server.ThreadingHTTPServer(("", 8080), Broken).serve_forever()
+`
+	const run = "capsize run --speaks http --promises nothing --nemesis kill --time-limit 6s --fault-duration 200ms --rate 50 --seed 1" +
+		" -- /usr/bin/python3 {here}/server.py {here}/kv "
+	t.Run("slow", func(t *testing.T) {
+		t.Parallel()
+		p := newProject(t, "/usr/bin/python3")
+		p.write("server.py", server)
+		p.typed(run+"slow", 3, "n1 was still starting")
+	})
+	t.Run("broken", func(t *testing.T) {
+		t.Parallel()
+		p := newProject(t, "/usr/bin/python3")
+		p.write("server.py", server)
+		p.typed(run+"broken", 1, "no call succeeded after the last heal")
+	})
 }
 
 // Where the last write wins, the clocks decide which side of a cut loses its writes. Raft never looks at them.
