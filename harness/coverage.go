@@ -42,6 +42,7 @@ func coverage(rec Recorded) []CoverageRule {
 	c.everyNode()
 	c.faults()
 	c.end()
+	c.enoughSpace()
 	return c.rules
 }
 

@@ -16,7 +16,7 @@ func crashes(rec Recorded) []Finding {
 	var causes []string // in the order of their first events
 	events := map[string][]Event{}
 	for _, e := range rec.Events {
-		if e.Kind != NodeCrashed && e.Kind != NodeLogged || e.At < 0 || excused(e, rec.History.Strikes) {
+		if e.Kind != NodeCrashed && e.Kind != NodeLogged || e.At < 0 || excused(e, rec.History.Strikes) || outOfSpace(e, rec) {
 			continue
 		}
 		cause := causeOf(e)

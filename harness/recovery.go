@@ -53,7 +53,7 @@ func finalOutage(rec Recorded) (o lastOutage, found bool) {
 		}
 		o.healed = max(o.healed, s.End)
 	}
-	if rec.claimed || wipedMajority(rec.History.Strikes, len(rec.Info.Nodes)) || killed(rec) != "" {
+	if rec.claimed || wipedMajority(rec.History.Strikes, len(rec.Info.Nodes)) || killed(rec) != "" || fullDisks(rec) != "" {
 		return o, false
 	}
 
