@@ -180,7 +180,7 @@ func takeOutput(r *record, v any) (wrong string) {
 		r.Type = Info
 	case r.Error != "" && (does == reads || does == swaps && responseOf(r.Error).kind != noResponse):
 		r.Type = Fail
-	case r.Error != "":
+	case r.Error != "", does == writes && succeeded == false:
 		r.Type = Info
 	case does == swaps && succeeded == false:
 		r.Type = Fail
