@@ -149,7 +149,7 @@ func TestPrintedCommandsGiveTheSameVerdict(t *testing.T) {
 		t.Skip("needs a POSIX shell")
 	}
 	dir := filepath.Join(t.TempDir(), `it's a "test" $HOME`)
-	printedCommand := regexp.MustCompile(`(?m)^  (?:again|explain|check) +((?:.*\\\n)*.*)$`)
+	printedCommand := regexp.MustCompile(`(?m)^  (?:again|explain|check)\s+((?:.*\\\n)*.*)$`)
 	for _, c := range []struct {
 		operations []string
 		flags      []string

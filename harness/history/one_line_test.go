@@ -46,7 +46,7 @@ func TestOneLineForEachOperation(t *testing.T) {
 		},
 		"two processes go on at the same time": {
 			write(0, `,"start":1,"end":2`) + write(0, `,"start":2,"end":3`) + write(1, `,"start":1,"end":2`) + write(1, `,"start":2,"end":3`),
-			[]string{"0 w 1 -> 1 ok 0-2", "1 w 1 -> 1 ok 1-3", "0 w 1 -> 1 ok 4-6", "1 w 1 -> 1 ok 5-7"}, RealTime,
+			[]string{"0 w 1 -> 1 ok 0-2", "1 w 1 -> 1 ok 1-3", "0 w 1 -> 1 ok 4-6", "1 w 1 -> 1 ok 5-7"}, TiedTimes,
 		},
 		"a process with overlapping calls is not one": {
 			write(0, `,"start":1,"end":5`) + write(0, `,"start":2,"end":3`),
