@@ -23,11 +23,10 @@ import (
 
 // export is the options for writing a history.
 type export struct {
-	format      string // of the input
-	independent bool
-	to          string
-	file        string // "" and "-" mean stdout
-	force       bool
+	fileFlags
+	to    string
+	file  string // "" and "-" mean stdout
+	force bool
 }
 
 func (a *app) exportCommand() *cobra.Command {
@@ -59,12 +58,8 @@ violation recurs; capsize shrink makes it short first.`,
 		" (default: by the end of the file's name)")
 	c.Flags().StringVarP(&e.file, "file", "o", "", "the file to write (default: stdout)")
 	c.Flags().BoolVar(&e.force, "force", false, "replace the file if there is one")
-	c.Flags().StringVar(&e.format, "format", "",
-		"how FILE is written: "+strings.Join(formatNames(), ", ")+" (default: guessed)")
-	c.Flags().BoolVar(&e.independent, "independent", false,
-		"values are [key value], as jepsen.independent writes them (default: guessed)")
+	e.fileFlags.bind(c, a.catalogue.modelNames())
 	complete(c, "to", exportForms())
-	complete(c, "format", formatNames())
 	return c
 }
 
@@ -133,24 +128,28 @@ func replaceable(file string, force bool) error {
 
 // readExport reads the history to export, that of a file or of a run.
 func (a *app) readExport(ref, out string, e export) (history.History, error) {
-	folder, err := a.runOf(out, ref)
+	folder, path, err := a.locate(ref, out)
 	if err != nil {
 		return history.History{}, err
 	}
-	read := func() (history.History, error) {
-		return readHistory(ref, history.ReadOptions{Format: e.format, Independent: e.independent})
-	}
+
+	var file loadedFile
 	if folder.Dir != "" {
-		read = func() (history.History, error) { return historyOf(folder) }
+		file.History, err = historyOf(folder)
+	} else {
+		file, err = a.loadFile(path, e.fileFlags)
 	}
-	h, err := read()
 	if err != nil {
-		return h, err
+		return file.History, err
 	}
-	for _, note := range h.Notes {
+
+	if file.Order != history.RealTime {
+		file.Notes = append(file.Notes, "the output has one possible order of events, which may show violations that did not happen")
+	}
+	for _, note := range file.Notes {
 		fmt.Fprintf(a.stderr, "note: %s\n", report.Printable(note))
 	}
-	return h, nil
+	return file.History, nil
 }
 
 // historyOf returns the history of a run as it was recorded.

@@ -60,7 +60,8 @@ func (f fileFlags) options() history.ReadOptions {
 type loadedFile struct {
 	history.History
 	model  checkers.Model
-	misfit error // why no model fits; model is zero then
+	why    string // the reason for a guessed model; "" if it was given
+	misfit error  // why no model fits; model is zero then
 }
 
 // loadFile reads a history file and finds its model. Every command reads files through it, so that all of them
@@ -79,19 +80,12 @@ func (a *app) loadFile(path string, f fileFlags) (loadedFile, error) {
 		return file, err
 	}
 
-	var why string
-	file.model, why, file.misfit = a.guessModel(file.History)
-	if file.misfit != nil {
-		return file, nil
-	}
-	if !file.model.Common {
+	file.model, file.why, file.misfit = a.guessModel(file.History)
+	if file.misfit == nil && !file.model.Common {
 		options.Literal = true
-		if file.History, err = readHistory(path, options); err != nil {
-			return file, err
-		}
+		file.History, err = readHistory(path, options)
 	}
-	file.Notes = append(file.Notes, fmt.Sprintf("model: guessed %s, because %s (--model overrides)", file.model.Name, why))
-	return file, nil
+	return file, err
 }
 
 // guessModel is [checkers.Guess], except that a register has revisions only if a read shows them.
@@ -110,6 +104,10 @@ func (a *app) readFile(path string, r reading) (subject, error) {
 	if err != nil {
 		return subject{}, err
 	}
+	if file.why != "" {
+		file.Notes = append(file.Notes, fmt.Sprintf("model: guessed %s, because %s (--model overrides)", file.model.Name, file.why))
+	}
+
 	info := harness.RunInfo{ID: path, Workload: file.model.Name, Repro: "capsize check " + report.Quoted(path)}
 	info.Repro += r.given(verdictFlags...)
 	s := subject{Recorded: harness.Recorded{Info: info, History: file.History}, budget: r.budget()}

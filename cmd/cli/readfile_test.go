@@ -177,3 +177,14 @@ func TestPrintedCommandsGiveTheSameVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestExportReadsAsCheckDoes(t *testing.T) {
+	dir := t.TempDir()
+	jepsenFile(t, dir, "0 write 1", `1 read "1"`)
+	for flags, want := range map[string]string{"": `"v":1`, "--no-guess": `"v":"1"`, "--format edn --model register": `"v":"1"`} {
+		printed := expectExit(t, ExitValid, append([]string{"export", dir, "--to", "jsonl"}, strings.Fields(flags)...)...)
+		if !strings.Contains(printed, `"type":"ok","f":"read",`+want) {
+			t.Errorf("%q: expected a read of %s:\n%s", flags, want, printed)
+		}
+	}
+}
