@@ -79,10 +79,10 @@ func (c *partialCheck) confirm(ctx context.Context, found []Anomaly) {
 		}
 	}
 
-	// Without times, a relaxed history only shows what the order of one process, or the final reads, would show.
+	// Without times, a relaxed history only shows what the order of one process, the initial state or the final reads show.
 	if c.h.Order == history.ProcessOrder {
 		ordered := c.has(Sequential) || c.has(Serializable) && c.has(Causal)
-		if c.violated() || ordered && c.has(DefiniteErrors) && !c.final {
+		if c.violated() || ordered && c.has(DefiniteErrors) && !c.final && c.h.Initial == 0 {
 			return
 		}
 	}
@@ -283,6 +283,9 @@ func (c *partialCheck) result() Check {
 	}
 	if !slices.Contains(shown, check.Guarantee) {
 		check.Reason += fmt.Sprintf("; the file cannot show whether it is %s", check.Guarantee)
+	}
+	if check.Name == string(check.Guarantee) {
+		check.Name = string(shown[0])
 	}
 	check.Verdict = Valid
 	check.Guarantee = shown[0]

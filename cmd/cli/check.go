@@ -281,7 +281,7 @@ func (s *subject) begin(initial string) (err error) {
 	}
 	if initial == "" {
 		// The flag cannot name every value: "1" would be the number.
-		if value := checkers.SuggestInitial(s.History); value != nil && parseInitial(fmt.Sprint(value)) == value {
+		if value := checkers.SuggestInitial(s.certain()); value != nil && parseInitial(fmt.Sprint(value)) == value {
 			s.History.Notes = append(s.History.Notes, fmt.Sprintf("the first reads returned %v, which no operation had tried to "+
 				"write yet: if that is the initial value, add --initial %s", value, report.Quoted(fmt.Sprint(value))))
 		}
@@ -289,6 +289,15 @@ func (s *subject) begin(initial string) (err error) {
 	}
 	s.History, err = checkers.WithInitial(s.History, parseInitial(initial))
 	return err
+}
+
+// certain returns the history without any order that was only assumed when its file was read.
+func (s subject) certain() history.History {
+	if s.History.Order == history.RealTime {
+		return s.History
+	}
+	relaxed, _ := s.History.Relaxed(-1)
+	return relaxed
 }
 
 func parseInitial(text string) any {

@@ -68,7 +68,7 @@ func (a *app) export(ctx context.Context, ref, out string, e export) error {
 	if toStdout {
 		e.file = ""
 	}
-	if err := e.settle(ref); err != nil {
+	if err := e.settle(); err != nil {
 		return err
 	}
 	switch e.to {
@@ -89,7 +89,7 @@ func (a *app) export(ctx context.Context, ref, out string, e export) error {
 }
 
 // settle chooses the format, and returns an error if the file must not be written.
-func (e *export) settle(ref string) error {
+func (e *export) settle() error {
 	forms := exportForms()
 	if strings.HasSuffix(e.file, "_test.go") {
 		e.to = cmp.Or(e.to, testForm)
@@ -102,7 +102,7 @@ func (e *export) settle(ref string) error {
 		}
 		if e.to == "" {
 			return advice.Refuse("export does not know which form to write").
-				Try("capsize export " + report.Quoted(ref) + " --to " + strings.Join(forms, "|"))
+				Try("add --to with one of " + strings.Join(forms, ", "))
 		}
 	}
 	if !slices.Contains(forms, e.to) {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/report"
 )
 
@@ -49,9 +48,7 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 		_, err := fmt.Fprintf(a.stdout, "nothing was planted, because the history cannot be judged: %s\n", report.Printable(why))
 		return err
 	}
-	if s.History.Order != history.RealTime { // check reports nothing that only an assumed order shows
-		s.History, _ = s.History.Relaxed(-1)
-	}
+	s.History = s.certain() // check reports nothing that only an assumed order shows
 	ctx, stop := s.view.followCheck(ctx, len(s.History.Pairs), 0)
 	defer stop()
 	// a history of another model would look like one that shows nothing

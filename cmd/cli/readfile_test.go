@@ -188,3 +188,18 @@ func TestExportReadsAsCheckDoes(t *testing.T) {
 		}
 	}
 }
+
+func TestInitialValuePrecedesEveryProcess(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "history.jsonl")
+	for read, exit := range map[int]int{1: ExitValid, 0: ExitViolation} {
+		text := fmt.Sprintf(`{"process":0,"type":"ok","f":"write","value":1}
+{"process":0,"type":"ok","f":"read","value":%d}
+{"process":1,"type":"ok","f":"read","value":0}
+{"process":1,"type":"ok","f":"read","value":0}
+`, read)
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		expectExit(t, exit, "check", file, "--initial", "0")
+	}
+}

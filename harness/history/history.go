@@ -16,6 +16,9 @@ type History struct {
 	Unclear string   // why the history must not be judged: the value of an operation was not understood
 	Order   Order    // how much of the order of the pairs was recorded
 	Untimed bool     // the file has no times: those of the pairs only show their order
+	// Initial is how many of the first pairs set the initial state: see [History.After]. They precede all other
+	// operations in every order, also in one that need not respect real time.
+	Initial int
 }
 
 // Duration is the time of the last event.
@@ -73,6 +76,7 @@ func (h History) After(first []Pair) History {
 		pairs = append(pairs, p)
 	}
 	h.Pairs, h.Lines = pairs, h.Lines+shift
+	h.Initial += len(first)
 	return h
 }
 

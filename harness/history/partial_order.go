@@ -70,6 +70,9 @@ func (h History) events() []event {
 			}
 			done = call
 		}
+		if i < h.Initial {
+			call, done = -1, -1
+		}
 		events = append(events, event{source: i, process: p.Process, time: call, invokes: true})
 		if p.End >= 0 {
 			events = append(events, event{source: i, process: p.Process, time: done})
