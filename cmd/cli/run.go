@@ -38,7 +38,7 @@ func (a *app) runCommand() *cobra.Command {
 	var budget harness.Budget
 	var memory int64
 	var how judging
-	var runs int
+	var runs, jobs int
 	c := &cobra.Command{
 		Use:   "run [TARGET|PLAN.yaml] [-- COMMAND]",
 		Short: "run a workload while faults strike, and judge what was recorded",
@@ -85,7 +85,10 @@ wrong that was not promised (say what you need with --require), 130 interrupted.
 			if runs < 1 {
 				return advice.Refuse("--runs is how many runs to make, at least 1, not %d", runs)
 			}
-			return a.run(ctx, p, o, budget, runs)
+			if jobs < 0 {
+				return advice.Refuse("--jobs cannot be negative").Try("--jobs 2, or leave it out")
+			}
+			return a.run(ctx, p, o, budget, runs, jobs)
 		},
 		ValidArgsFunction: a.completeTargets,
 	}
@@ -93,6 +96,7 @@ wrong that was not promised (say what you need with --require), 130 interrupted.
 	o.bind(c)
 	how.bind(c)
 	c.Flags().IntVar(&runs, "runs", 1, "how many runs to make, several at once, each with the next seed")
+	c.Flags().IntVar(&jobs, "jobs", 0, "with --runs, "+jobsUsage)
 	c.Flags().DurationVar(&budget.Time, "check-timeout", 0, "how long judging may take (default 2m)")
 	c.Flags().Int64Var(&memory, "check-memory", 0, "how much memory judging may take, in MB (default 2048)")
 	complete(c, "speaks", program.Protocols())
@@ -130,7 +134,7 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 	return p, nil
 }
 
-func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Budget, runs int) error {
+func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Budget, runs, jobs int) error {
 	given := p
 	test, p, err := a.resolve(p)
 	if err == nil {
@@ -141,7 +145,7 @@ func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Bu
 	}
 	if runs > 1 {
 		given.Seed = p.Seed
-		return a.runMany(ctx, a.parts().Seeds(given, p), p, runs, o)
+		return a.runMany(ctx, a.parts().Seeds(given, p), p, runs, jobs, o)
 	}
 	test.Out, test.Argv, test.Budget = o.out, os.Args, budget
 	res, err := a.perform(ctx, test, p)

@@ -17,7 +17,7 @@ import (
 
 // runMany makes runs with one seed after the other. It says what they found together, and shows the first one that
 // found a violation, or else the worst.
-func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p plans.Plan, runs int, o output) error {
+func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p plans.Plan, runs, jobs int, o output) error {
 	all := report.Runs{Target: p.Target, Wanted: runs, Virtual: p.Runtime == harness.VirtualRuntime}
 	made := 0
 	next := func() (job, bool) {
@@ -31,8 +31,8 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 		made++
 		return job{fmt.Sprintf("%s with seed %d", p.Target, *q.Seed), q}, true
 	}
-	options := batchOptions{out: o.out, runs: runs}
-	if all.Virtual {
+	options := batchOptions{out: o.out, runs: runs, jobs: jobs}
+	if all.Virtual && jobs == 0 {
 		options.jobs = runtime.GOMAXPROCS(0) // they never wait
 	}
 	err := a.batch(ctx, options, next, func(e jobResult) {

@@ -29,7 +29,7 @@ func TestRunPlan(t *testing.T) {
 		file:                                "",
 		"target: raft/local-reads\n" + load: "VIOLATION",
 		"target: raft\nnodes: 100000\n":     "nodes, not 100000\n  do     nodes: 5",
-		"target: raft\nnodes: 0\n":          "nodes must be more than 0",
+		"target: raft\nnodes: -1\n":         "at least 1 node, not -1",
 		"target: rafft\n":                   "did you mean raft?",
 		"targets: [raft]\n":                 "a plan for many runs",
 		"nowhere.yaml":                      "the plan nowhere.yaml cannot be read",

@@ -23,11 +23,6 @@ func (c Parts) Resolve(p Plan) (test harness.Test, complete, usual Plan, err err
 }
 
 func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
-	for key, zero := range map[string]bool{"nodes": p.Nodes == 0, "time_limit": p.TimeLimit == 0, "op_timeout": p.OpTimeout == 0} {
-		if p.Given[key] && zero {
-			return p, p, advice.Refuse("%s must be more than 0", c.key(key))
-		}
-	}
 	p.Program = "" // it is about an earlier run
 	target, err := c.TargetOf(p)
 	if err != nil {

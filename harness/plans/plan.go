@@ -20,7 +20,7 @@ import (
 )
 
 // Plan describes a run. A field that is zero means the recommendation of the target, or the default of the harness if
-// there is none.
+// there is none. The exceptions are Rate, Keys, FailFast and Port, whose zero counts if Given has their key.
 type Plan struct {
 	Target string `yaml:"target"`
 
@@ -62,7 +62,7 @@ type Plan struct {
 
 	ScheduleFile string          `yaml:"-"` // has the strikes, as [nemesis.ReadSchedule] reads them
 	File         string          `yaml:"-"` // the plan file, if there is one
-	Given        map[string]bool `yaml:"-"` // the keys that a flag or a file has: their zero values count
+	Given        map[string]bool `yaml:"-"` // the keys that a flag or a file has
 }
 
 // DefaultTarget is the target of a plan that names none.
@@ -82,19 +82,26 @@ func (p Plan) Under(q Plan) Plan {
 	}
 	p.Env = slices.Concat(q.Env, p.Env) // the last one of a name counts
 	p.File = cmp.Or(p.File, q.File)
-	mine, others := reflect.ValueOf(&p).Elem(), reflect.ValueOf(q)
-	for i, key := range keys {
-		isText := mine.Field(i).Kind() == reflect.String
-		if mine.Field(i).IsZero() && (isText || !p.Given[key]) && key != "nemesis" && key != "schedule" {
-			mine.Field(i).Set(others.Field(i))
-		}
-	}
+
 	given := map[string]bool{}
 	maps.Copy(given, p.Given)
+	mine, others := reflect.ValueOf(&p).Elem(), reflect.ValueOf(q)
+	for i, key := range keys {
+		isSet := !mine.Field(i).IsZero() || p.Given[key] && zeroIsValue[key]
+		if isSet || key == "nemesis" || key == "schedule" {
+			continue
+		}
+		mine.Field(i).Set(others.Field(i))
+		delete(given, key)
+	}
 	maps.Copy(given, q.Given)
 	p.Given = given
 	return p
 }
+
+// zeroIsValue has the keys for which an explicit zero overrides a plan file or a recommendation, as "--rate 0" does.
+// For every other key, zero is the same as leaving the key out.
+var zeroIsValue = map[string]bool{"rate": true, "keys": true, "fail_fast": true, "port": true}
 
 // keys are those of a plan for one run, in the order of the fields of [Plan], which begins with them.
 var keys = func() (all []string) {
