@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -70,28 +71,45 @@ func (s *shrinker) rateTest(p plans.Plan, expected float64) rateTest {
 	return t
 }
 
-// record writes down what a run has shown. Of the runs of a plan that show the violation, it keeps the shortest.
+// record writes down what a run has shown. Of the runs of a plan that show the violation, it keeps the best.
 func (s *shrinker) record(key string, e jobResult) error {
 	t := attempt{Plan: key, Seed: *e.plan.Seed, Hit: slices.Contains(violations(e.results), s.want)}
 	gone := e.dir
 	if t.Hit {
 		t.Run, t.Ops = filepath.Base(e.dir), e.results.Ops.Total
-		if old, ok := s.shortest(key); !ok {
+		if old, ok := bestHit(s.stored(key)); !ok {
 			gone = ""
-		} else if t.Ops < old.Ops {
-			gone = filepath.Join(s.dir, runsDir, old.Run)
+		} else if compareHits(t, old) < 0 {
+			gone = s.dirOf(old)
 		}
 	}
 	s.attempts[key] = append(s.attempts[key], t)
 	return errors.Join(history.AppendLines(filepath.Join(s.dir, attemptsFile), t), os.RemoveAll(gone))
 }
 
-// shortest returns the shortest run of a plan that shows the violation and was kept.
-func (s *shrinker) shortest(key string) (best attempt, ok bool) {
-	for _, t := range s.attempts[key] {
-		if _, err := os.Stat(filepath.Join(s.dir, runsDir, t.Run, store.ResultsFile)); t.Hit && err == nil && (!ok || t.Ops < best.Ops) {
+// compareHits orders the runs of a plan that show the violation, the best first. In real time they all have the same
+// seed, and the shortest is best. In virtual time the lowest seed is: seeds are started in order, so the choice does not
+// depend on the number of jobs, or on which run ends first.
+func compareHits(a, b attempt) int {
+	return cmp.Or(cmp.Compare(a.Seed, b.Seed), cmp.Compare(a.Ops, b.Ops))
+}
+
+// bestHit returns the best of the attempts that show the violation.
+func bestHit(attempts []attempt) (best attempt, ok bool) {
+	for _, t := range attempts {
+		if t.Hit && (!ok || compareHits(t, best) < 0) {
 			best, ok = t, true
 		}
 	}
 	return best, ok
 }
+
+// stored returns the attempts of a plan whose runs are still in runsDir.
+func (s *shrinker) stored(key string) []attempt {
+	return slices.DeleteFunc(slices.Clone(s.attempts[key]), func(t attempt) bool {
+		_, err := os.Stat(filepath.Join(s.dirOf(t), store.ResultsFile))
+		return err != nil
+	})
+}
+
+func (s *shrinker) dirOf(t attempt) string { return filepath.Join(s.dir, runsDir, t.Run) }

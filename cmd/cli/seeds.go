@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -75,16 +74,15 @@ func (s *shrinker) testSeeds(ctx context.Context, p plans.Plan) (bool, error) {
 	return found(), nil
 }
 
-// withSeed returns a plan in virtual time with a seed that shows the violation.
+// withSeed returns a plan in virtual time with the seed of its best run, which is the run that record keeps.
 func (s *shrinker) withSeed(p plans.Plan) plans.Plan {
-	attempts := s.attempts[s.key(p)]
-	i := slices.IndexFunc(attempts, func(t attempt) bool { return t.Hit })
-	if p.Runtime != harness.VirtualRuntime || i < 0 || attempts[i].Seed == *p.Seed {
+	best, ok := bestHit(s.attempts[s.key(p)])
+	if p.Runtime != harness.VirtualRuntime || !ok || best.Seed == *p.Seed {
 		return p
 	}
-	p.Seed = new(attempts[i].Seed)
+	p.Seed = new(best.Seed)
 	if key := s.key(p); len(s.attempts[key]) == 0 {
-		s.attempts[key] = []attempt{attempts[i]}
+		s.attempts[key] = []attempt{best}
 	}
 	return p
 }

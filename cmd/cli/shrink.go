@@ -112,7 +112,7 @@ func (s *shrinker) search(ctx context.Context) error {
 	if err != nil && !errors.Is(err, errSpent) && ctx.Err() == nil {
 		return err
 	}
-	return s.finish(ctx, small, err == nil, time.Since(began))
+	return s.finish(ctx, s.withSeed(small), err == nil, time.Since(began))
 }
 
 func never() bool { return false }
@@ -226,6 +226,7 @@ func (s *shrinker) repeat(ctx context.Context, p plans.Plan, n int, enough func(
 		more := begun <= n && !s.refused[key] && !enough() && time.Now().Before(s.deadline)
 		return job{name: p.Size(), plan: q}, more
 	}
+	var recordErr error
 	err = s.make(ctx, batchOptions{out: filepath.Join(s.dir, runsDir), jobs: s.jobs, until: s.deadline}, next, func(e jobResult) {
 		s.runs++
 		s.refused[key] = s.refused[key] || e.exit == ExitUsage
@@ -235,9 +236,9 @@ func (s *shrinker) repeat(ctx context.Context, p plans.Plan, n int, enough func(
 			return
 		}
 		made++
-		err = errors.Join(err, s.record(key, e))
+		recordErr = cmp.Or(recordErr, s.record(key, e))
 	})
-	return made, err
+	return made, cmp.Or(recordErr, err)
 }
 
 // finish leaves a run of the smallest plan in the folder, and prints the result.
@@ -263,6 +264,9 @@ func (s *shrinker) finish(ctx context.Context, small plans.Plan, minimal bool, t
 		return nil
 	}
 	run, err := s.keep(ctx, small, r)
+	if err == nil && minimal { // otherwise the next shrink may settle on a plan whose run is there
+		err = os.RemoveAll(filepath.Join(s.dir, runsDir))
+	}
 	if err != nil {
 		return err
 	}
@@ -281,13 +285,26 @@ func (s *shrinker) finish(ctx context.Context, small plans.Plan, minimal bool, t
 	return nil
 }
 
-// keep makes the shortest run of the plan the result, and removes all others.
+// moveBest moves the best run of a plan to dir, unless an earlier shrink has done so.
+func (s *shrinker) moveBest(p plans.Plan, dir string) error {
+	key := s.key(p)
+	if best, ok := bestHit(s.stored(key)); ok {
+		return errors.Join(os.RemoveAll(dir), os.Rename(s.dirOf(best), dir))
+	}
+
+	var info harness.RunInfo
+	err := store.Folder{Dir: dir}.ReadJSON(store.RunFile, &info)
+	if err == nil && slices.ContainsFunc(s.attempts[key], func(t attempt) bool { return t.Run == info.ID }) {
+		return nil
+	}
+	return advice.Refuse("%s no longer has the run of the smallest plan, which an earlier shrink found", s.dir).
+		Try("give --out another directory, to shrink from the start")
+}
+
+// keep makes the best run of the plan the result.
 func (s *shrinker) keep(ctx context.Context, small plans.Plan, r rate) (dir string, err error) {
 	dir = filepath.Join(s.dir, shrunkRun)
-	if best, ok := s.shortest(s.key(small)); ok {
-		err = errors.Join(os.RemoveAll(dir), os.Rename(filepath.Join(s.dir, runsDir, best.Run), dir))
-	}
-	if err != nil {
+	if err := s.moveBest(small, dir); err != nil {
 		return dir, err
 	}
 	folder := store.Folder{Dir: dir}
@@ -308,5 +325,6 @@ func (s *shrinker) keep(ctx context.Context, small plans.Plan, r rate) (dir stri
 	err = replaceWith(context.WithoutCancel(ctx), folder.Path(witnessFile), func(w io.Writer) error {
 		return history.Write(w, proof, history.FormatJSONL)
 	})
-	return dir, errors.Join(err, os.RemoveAll(filepath.Join(s.dir, runsDir)))
+	s.warn(report.Write(res)) // the commands in the reports name the directory, which has moved
+	return dir, err
 }

@@ -2,11 +2,14 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -44,7 +47,8 @@ func (b *bug) make(ctx context.Context, o batchOptions, next func() (job, bool),
 		if b.needs(j.plan) && b.rng.Float64() < b.rate {
 			res = violated(folder.ID())
 		}
-		info := harness.RunInfo{Schema: harness.RunSchema, ID: folder.ID()}
+		res.Ops.Total = 1_000_000 - b.runs // each run is shorter than the one before
+		info := harness.RunInfo{Schema: harness.RunSchema, ID: folder.ID(), Seed: *j.plan.Seed}
 		if err := folder.WriteJSON(store.RunFile, info); err != nil {
 			b.t.Fatal(err)
 		}
@@ -205,6 +209,123 @@ func TestShrinkSearchesSeedsInVirtualTime(t *testing.T) {
 	if err != nil || len(small.Schedule) != 1 || small.Nodes != 3 || small.Clients() != 2 || !b.needs(small) ||
 		small.Program != virtualtime.BuildID() || !strings.Contains(out.String(), "each time with seed ") {
 		t.Errorf("%+v, %v: %s", small, err, out.String())
+	}
+}
+
+// inPairs makes runs as two jobs do: both start before either ends. The second one ends first if reversed is set.
+func (b *bug) inPairs(reversed bool) func(context.Context, batchOptions, func() (job, bool), func(jobResult)) error {
+	return func(ctx context.Context, o batchOptions, next func() (job, bool), done func(jobResult)) error {
+		for {
+			var running []job
+			for range 2 {
+				if j, ok := next(); ok {
+					running = append(running, j)
+				}
+			}
+			if len(running) == 0 {
+				return nil
+			}
+			if reversed {
+				slices.Reverse(running)
+			}
+			pop := func() (job, bool) {
+				if len(running) == 0 {
+					return job{}, false
+				}
+				j := running[0]
+				running = running[1:]
+				return j, true
+			}
+			if err := b.make(ctx, o, pop, done); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// checkShrunk checks that the result of a shrink is a run of the plan beside it, and returns that plan.
+func checkShrunk(t *testing.T, dir string) plans.Plan {
+	t.Helper()
+	run := store.Folder{Dir: filepath.Join(dir, shrunkRun)}
+	small, err := plans.Read(run.Path(store.ReproFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var info harness.RunInfo
+	if err := run.ReadJSON(store.RunFile, &info); err != nil || info.Seed != *small.Seed {
+		t.Errorf("the plan has seed %d, and the run has %d: %v", *small.Seed, info.Seed, err)
+	}
+	return small
+}
+
+// Each smaller plan needs a higher seed, and all seeds above that show the violation too, so both jobs find it.
+func TestShrinkDoesNotDependOnWhichJobEndsFirst(t *testing.T) {
+	needs := func(p plans.Plan) bool {
+		size := len(p.Schedule) + p.Nodes + p.Clients() + int(p.TimeLimit/time.Second)
+		return needsPartition(p) && *p.Seed >= uint64(120-2*size)
+	}
+	var want string
+	for _, order := range []string{"one job", "in order", "reversed"} {
+		b := &bug{rate: 1, rng: rand.New(rand.NewPCG(1, 1)), t: t, needs: needs}
+		dir := t.TempDir()
+		for _, pass := range []string{"first", "repeated"} {
+			s := newShrinker(b, dir, io.Discard)
+			s.plan.Runtime = harness.VirtualRuntime
+			s.plan.Seed = new(uint64(20))
+			if order != "one job" {
+				s.make = b.inPairs(order == "reversed")
+			}
+			if err := s.search(t.Context()); err != nil {
+				t.Fatalf("%s, %s: %v", order, pass, err)
+			}
+			got := string(checkShrunk(t, dir).Text())
+			if want = cmp.Or(want, got); got != want {
+				t.Errorf("%s, %s:\n%s\nwith one job:\n%s", order, pass, got, want)
+			}
+		}
+	}
+}
+
+// A run that shows the violation may end after Ctrl-C. The next shrink continues from its plan, and needs its run.
+func TestShrinkContinuesFromARunThatEndedAfterAnInterrupt(t *testing.T) {
+	b := &bug{rate: 1, rng: rand.New(rand.NewPCG(1, 1)), t: t, needs: needsPartition}
+	dir := t.TempDir()
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	s := newShrinker(b, dir, io.Discard)
+	s.plan.Runtime = harness.VirtualRuntime
+	var hits []string
+	s.make = func(ctx context.Context, o batchOptions, next func() (job, bool), done func(jobResult)) error {
+		return b.make(ctx, o, next, func(e jobResult) {
+			done(e)
+			if len(e.results.Findings) > 0 {
+				hits = append(hits, e.results.Run)
+			}
+			if len(hits) == 2 {
+				interrupt()
+			}
+		})
+	}
+	if err := s.search(ctx); err != nil || s.exit != ExitInterrupted {
+		t.Fatalf("exit code %d, %v", s.exit, err)
+	}
+
+	s = newShrinker(b, dir, io.Discard)
+	s.plan.Runtime = harness.VirtualRuntime
+	s.deadline = time.Time{} // it makes no run
+	if err := s.search(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	res, err := harness.ReadResults(store.Folder{Dir: filepath.Join(dir, shrunkRun)})
+	if err != nil || res.Run != hits[1] {
+		t.Errorf("the result is %s, want the last of %q: %v", res.Run, hits, err)
+	}
+
+	if err := os.RemoveAll(filepath.Join(dir, shrunkRun)); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.search(t.Context()); !errors.Is(err, harness.ErrRefused) {
+		t.Errorf("without the run: %v", err)
 	}
 }
 
