@@ -48,9 +48,10 @@ func (r *run) start(ctx context.Context) error {
 
 // env returns the settings for [Target].Start, including what the planned faults need.
 func (r *run) env() Env {
+	variables, _ := Environ(r.test.Env) // checkEnv has accepted them
 	env := Env{
 		Nodes: r.test.Nodes, Run: r.folder.ID(), NodeDir: r.folder.NodeDir, Log: r.test.Log, Seed: r.test.Seed,
-		Runtime: r.test.Runtime, Image: r.test.Image, Tuning: r.test.Tuning, Variables: r.test.Env,
+		Runtime: r.test.Runtime, Image: r.test.Image, Tuning: r.test.Tuning, Variables: variables,
 		Event: r.report, Progress: r.watcher.detail, Lost: r.lose,
 	}
 	for _, lane := range r.schedule {

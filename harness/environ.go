@@ -3,38 +3,27 @@ package harness
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
-	"slices"
 	"strings"
+
+	"github.com/capsize-dev/capsize/harness/internal/environ"
 )
 
 // Environ returns the variables of [Test].Env as NAME=VALUE, sorted, each once: the last one counts. One that is given as NAME
 // has the value of this process, and is left out if it has none.
 func Environ(variables []string) ([]string, error) {
-	values := map[string]string{}
-	for _, variable := range variables {
-		name, value, given := strings.Cut(variable, "=")
-		if name == "" || strings.Contains(variable, "\x00") {
-			return nil, fmt.Errorf("%q is no variable of the environment: expected NAME=VALUE or NAME", variable)
-		}
-		if !given {
-			value, given = os.LookupEnv(name)
-		}
-		if given {
-			values[name] = value
+	all, err := environ.Normalize(variables)
+	for i, variable := range all {
+		if !strings.Contains(variable, "=") {
+			all[i] += "=" + os.Getenv(variable)
 		}
 	}
-	var all []string
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		all = append(all, name+"="+values[name])
-	}
-	return all, nil
+	return all, err
 }
 
-// checkEnv puts the variables into their final form, and refuses those that would not reach the nodes.
+// checkEnv puts the variables into the form that is recorded, and refuses those that would not reach the nodes.
 func (t *Test) checkEnv() (err error) {
-	if t.Env, err = Environ(t.Env); err != nil {
+	if t.Env, err = environ.Normalize(t.Env); err != nil {
 		return fmt.Errorf("%w: %w", ErrRefused, err)
 	}
 	where := t.Runtime
@@ -51,9 +40,9 @@ func (t *Test) checkEnv() (err error) {
 func setEnv(variables []string) (undo func(), err error) {
 	undo = func() {}
 	for _, variable := range variables {
-		name, value, _ := strings.Cut(variable, "=")
+		name, value, hasValue := strings.Cut(variable, "=")
 		before, set := os.LookupEnv(name)
-		if set && before == value {
+		if !hasValue || set && before == value {
 			continue
 		}
 		err = errors.Join(err, os.Setenv(name, value))

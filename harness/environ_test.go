@@ -40,6 +40,37 @@ func TestVariablesReachTheNodes(t *testing.T) {
 	}
 }
 
+// variablesTarget notes the variables that it gets for nodes that inherit nothing.
+type variablesTarget struct {
+	environTarget
+	variables *[]string
+}
+
+func (t variablesTarget) Start(ctx context.Context, env Env) (Cluster, error) {
+	*t.variables = env.Variables
+	return t.environTarget.Start(ctx, env)
+}
+
+func TestAVariableByNameReachesTheNodesAndIsRecordedByName(t *testing.T) {
+	t.Setenv("CAPSIZE_TEST_FAILOVER", "hunter2Zq9")
+	var inherited string
+	var variables []string
+	test := fakeTest(t)
+	test.Target = variablesTarget{environTarget{found: &inherited}, &variables}
+	test.Env = []string{"CAPSIZE_TEST_FAILOVER=overridden", "CAPSIZE_TEST_FAILOVER"}
+
+	res, err := inBubble(t, test)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if inherited != "hunter2Zq9" || !slices.Equal(variables, []string{"CAPSIZE_TEST_FAILOVER=hunter2Zq9"}) {
+		t.Errorf("the nodes inherit %q, and are given %q", inherited, variables)
+	}
+	if got := res.Recorded.Info.Env; !slices.Equal(got, []string{"CAPSIZE_TEST_FAILOVER"}) {
+		t.Errorf("run.json has %q", got)
+	}
+}
+
 func TestEnviron(t *testing.T) {
 	t.Setenv("CAPSIZE_TEST_SET", "x=y")
 	all, err := Environ([]string{"B=1", "CAPSIZE_TEST_SET", "CAPSIZE_TEST_UNSET", "A=", "B=2"})

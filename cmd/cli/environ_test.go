@@ -9,7 +9,7 @@ import (
 )
 
 // TestVariablesOfAPlan: variables come from the plan file and the command line, and the command to repeat the run has
-// their values.
+// them as they were given.
 func TestVariablesOfAPlan(t *testing.T) {
 	t.Setenv("CAPSIZE_TEST_MODE", "a b")
 	file := filepath.Join(t.TempDir(), "plan.yaml")
@@ -18,7 +18,7 @@ func TestVariablesOfAPlan(t *testing.T) {
 			t.Fatal(err)
 		}
 		test, _ := resolved(t, file, "--env", "B=3", "--env", "CAPSIZE_TEST_MODE")
-		want := []string{"A=1", "B=3", "CAPSIZE_TEST_MODE=a b"}
+		want := []string{"A=1", "B=3", "CAPSIZE_TEST_MODE"}
 		if !slices.Equal(test.Env, want) {
 			t.Errorf("%s: %q", text, test.Env)
 		}

@@ -173,15 +173,16 @@ func where(dir, repro string) string {
 		return "again    " + repro
 	}
 	evidence := filepath.Join(dir, store.ReportFile) + "   (history.jsonl, run.json beside it)"
-	return fmt.Sprintf("evidence %s\nagain    %s\n         check only: capsize check %s", evidence, repro, dir)
+	return fmt.Sprintf("evidence %s\nagain    %s\n         check only: capsize check %s", evidence, repro, report.Quoted(dir))
 }
 
-// again returns the command that repeats a run. It has the variables that came from outside of the test.
+// again returns the command that repeats a run. It names the variables that came from outside of the test, so that a
+// shell without them stops with an error. Their values may be secrets.
 func again(t testing.TB, test harness.Test) string {
 	set := ""
 	for _, name := range test.Env {
-		if value, found := os.LookupEnv(name); found {
-			set += name + "=" + report.Quoted(value) + " "
+		if _, found := os.LookupEnv(name); found {
+			set += name + `="${` + name + `?}" `
 		}
 	}
 	return fmt.Sprintf("%sgo test %s -run '%s' -capsize.seed=%d", set, importPath(), pattern(t.Name()), test.Seed)

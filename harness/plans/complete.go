@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -55,20 +56,20 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	return p, usual, nil
 }
 
-// environ returns the variables of a plan with their values, so that the run can be repeated elsewhere. Those of a
-// program may be secrets, so they get a placeholder instead.
+// environ returns the variables of a plan as they are recorded. One that is given by name may be a secret, so it never
+// gets its value here. For a program it becomes a placeholder.
 func (c Parts) environ(p Plan) ([]string, error) {
 	variables := slices.Clone(p.Env)
 	for i, name := range variables {
 		if _, set := os.LookupEnv(name); !set && name != "" && !strings.Contains(name, "=") {
 			return nil, advice.Refuse("the variable %s is not set here", name).
-				Try(c.set("env", name+"=VALUE") + ", or export " + name)
+				Try("export " + name + "=VALUE")
 		}
 		if p.IsProgram() && !strings.Contains(name, "=") {
 			variables[i] = name + "={env:" + name + "}"
 		}
 	}
-	all, err := harness.Environ(variables)
+	all, err := environ.Normalize(variables)
 	return all, refused(err, "")
 }
 

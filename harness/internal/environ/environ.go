@@ -1,0 +1,32 @@
+// Package environ handles lists of environment variables as users write them: NAME=VALUE, or NAME for a variable of this
+// process. A variable that is given by name may be a secret, so its value must never be recorded.
+package environ
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+)
+
+// Normalize returns the variables in the form that is recorded: sorted by name, with only the last entry for each name.
+// A NAME stays without its value, and is left out if this process does not have that variable.
+func Normalize(variables []string) ([]string, error) {
+	entries := map[string]string{}
+	for _, variable := range variables {
+		name, _, hasValue := strings.Cut(variable, "=")
+		if name == "" || strings.Contains(variable, "\x00") {
+			return nil, fmt.Errorf("%q is no variable of the environment: expected NAME=VALUE or NAME", variable)
+		}
+		if _, isSet := os.LookupEnv(name); hasValue || isSet {
+			entries[name] = variable
+		}
+	}
+
+	var all []string
+	for _, name := range slices.Sorted(maps.Keys(entries)) {
+		all = append(all, entries[name])
+	}
+	return all, nil
+}
