@@ -19,7 +19,8 @@ const zipPrefix = "capsize-zip-"
 
 // folders finds the folders of runs, also of those in a zip.
 type folders struct {
-	unpacked map[string]string // the zip of each run that was unpacked, by its folder
+	unpacked   map[string]string // the zip of each run that was unpacked, by its folder
+	checkFlags string            // of the history that was read last; see report.Input.CheckFlags
 }
 
 func isZip(ref string) bool { return strings.HasSuffix(ref, ".zip") }
@@ -79,6 +80,7 @@ func (f *folders) removeUnpacked() {
 // gather returns the input for the reports. What was unpacked is called by the name of its zip.
 func (f *folders) gather(res harness.Results) (report.Input, error) {
 	in, err := report.Gather(res)
+	in.CheckFlags = f.checkFlags
 	if zip, ok := f.unpacked[in.Folder]; ok {
 		in.Folder, in.Results.Repro = zip, "capsize repro "+report.Quoted(zip)
 		if in.Info.Command != "" {

@@ -28,9 +28,12 @@ func (p serverFlags) bind(flags *pflag.FlagSet) {
 		"what it guarantees, with commas between (default: the strongest that the workload checks)")
 	flags.StringVar(&p.Empty, "empty", p.Empty, "a `SCRIPT` that prepares an empty disk for it")
 	flags.StringVar(&p.Formed, "formed", p.Formed, "a `SCRIPT` that joins its nodes; it runs on n1 when all listen")
+	flags.StringVar(&p.StopSignal, "stop-signal", p.StopSignal,
+		"the `SIGNAL` that the stop fault sends to the server (default: SIGTERM, or SIGINT for postgres)")
 	flags.StringArrayVar(&p.Show, "show", p.Show, "a `PATH` in a hidden folder, such as /home, that it may read; may be repeated")
 	flags.StringArrayVar(&p.Env, "env", p.Env,
-		"a variable of the environment for the nodes, as `NAME=VALUE` or NAME; may be repeated. Native and simulated ones get no others")
+		"an environment variable for the nodes, as `NAME=VALUE`, or as NAME to pass on yours without recording its value; "+
+			"may be repeated. Native and simulated nodes get no others")
 }
 
 type commandFlag struct{ *plans.Command }

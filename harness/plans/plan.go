@@ -34,6 +34,8 @@ type Plan struct {
 	Login    string   `yaml:"login,omitempty"` // USER:PASSWORD/DATABASE
 	Promises string   `yaml:"promises,omitempty"`
 	Show     []string `yaml:"show,omitempty"`
+	// StopSignal is what the stop fault sends to the server, such as SIGINT.
+	StopSignal string `yaml:"stop_signal,omitempty"`
 
 	Workload      string         `yaml:"workload,omitempty"`
 	Nemesis       string         `yaml:"nemesis,omitempty"`
@@ -50,7 +52,7 @@ type Plan struct {
 	Require       string         `yaml:"require,omitempty"`
 	Runtime       string         `yaml:"runtime,omitempty"`
 	Image         string         `yaml:"image,omitempty"`
-	Env           []string       `yaml:"env,omitempty"` // NAME=VALUE; NAME until the plan is complete
+	Env           []string       `yaml:"env,omitempty"` // NAME=VALUE, or NAME, whose value is never recorded
 	Tuning        string         `yaml:"tuning,omitempty"`
 	StartTimeout  time.Duration  `yaml:"start_timeout,omitempty"`
 	Schedule      []nemesis.Line `yaml:"schedule,omitempty"`

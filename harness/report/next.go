@@ -30,6 +30,9 @@ func nextSteps(in Input) []step {
 		if r.Error == DiskFull {
 			return []step{{Text: "free some space, or choose a folder on another disk with --out"}}
 		}
+		if slices.ContainsFunc(in.Events, func(e harness.Event) bool { return e.Kind == harness.ClientFailed }) {
+			return nil // the error has its own remedy
+		}
 		if in.Info.Command != "" && strings.Contains(r.Error, "\n  |") {
 			return nil // the log of the program says why
 		}
@@ -71,7 +74,7 @@ func unknownSteps(in Input) []step {
 		steps = append(steps, step{
 			Text: harness.Counted(undecided, "key") +
 				" without a decision: give the check more time, or spread the load over more --keys",
-			Command: Advice("capsize check " + runName(in) + " --timeout 10m"),
+			Command: Advice("capsize check " + runName(in) + in.CheckFlags + " --timeout 10m"),
 		})
 	}
 	for _, f := range struckFaults(r.Faults) {
@@ -106,10 +109,10 @@ func commands(in Input) []fact {
 		list = append(list, fact{"again", command(in.Results.Repro)})
 	}
 	if len(in.Results.Findings) > 0 {
-		list = append(list, fact{"explain", Advice("capsize explain " + runName(in))})
+		list = append(list, fact{"explain", Advice("capsize explain " + runName(in) + in.CheckFlags)})
 	}
 	if in.Results.Ops.Total > 0 && runName(in) != "RUN" {
-		check := "capsize check " + runName(in)
+		check := "capsize check " + runName(in) + in.CheckFlags
 		if check != in.Results.Repro {
 			list = append(list, fact{"check", Advice(check)})
 		}

@@ -21,6 +21,9 @@ type Input struct {
 	Logs map[string][]byte
 	// Folder is the path of the run, as it should appear in commands; "" if there is none.
 	Folder string
+	// CheckFlags has the flags with which the history was checked, quoted, each after a space. Commands that check it again
+	// need them.
+	CheckFlags string
 }
 
 // Write writes the reports of a run to its folder, as [WriteFiles] does.

@@ -25,6 +25,9 @@
 <<key "port" .Port "8080">>
 <<key "login" .Login "user:{env:PASSWORD}/database">>
 
+# The signal that shuts it down cleanly, which the stop fault sends.
+<<key "stop_signal" .StopSignal "SIGTERM">>
+
 # What it guarantees (capsize list guarantees). The default is the strongest.
 <<key "promises" .Promises "linearizable">>
 
