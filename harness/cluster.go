@@ -5,15 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"time"
+
+	"github.com/capsize-dev/capsize/harness/store"
 )
 
 // How long a target may take for what it does beside the load.
 const (
 	startGrace = 30 * time.Second // to remove what it had started when its time was over
 	callGrace  = time.Second      // for other calls, beyond their time limit
-	logLimit   = 2 * time.Second  // to hand out the logs of the nodes
 	stopLimit  = 30 * time.Second // to stop the cluster, which goes on after the run if it is slow
 )
 
@@ -38,7 +38,9 @@ func (r *run) start(ctx context.Context) error {
 	}
 	r.cluster, r.nodes, r.ended = cluster, cluster.Nodes(), time.Now()
 	if v, ok := cluster.(Versioned); ok {
-		maps.Copy(r.info.Versions, v.Versions())
+		for name, version := range v.Versions() {
+			r.info.Versions[name] = r.secrets.Redact(version)
+		}
 	}
 	for _, n := range r.nodes {
 		r.info.Nodes = append(r.info.Nodes, n.Name())
@@ -70,10 +72,15 @@ func (r *run) report(e Event) {
 		r.tellsLeader.Store(true)
 	}
 	r.event(e)
+	if e.Kind == ClientFailed {
+		r.lose(clientError(e.Text))
+	}
 }
 
 // event records what a target reports, or what the run itself noticed.
 func (r *run) event(e Event) {
+	e.Text = r.secrets.Redact(e.Text)
+	e.Log = r.secrets.Redact(e.Log)
 	r.test.Log.Info("event", "kind", e.Kind, "node", e.Node, "text", e.Text)
 	r.events.add(e)
 	if e.Kind == NodeLeads {
@@ -121,10 +128,12 @@ func (r *run) checkSupported(ctx context.Context) error {
 // stop reads the logs of the nodes and begins to stop the cluster. stopped waits for the end of that, and returns nil
 // if there is no cluster.
 func (r *run) stop(ctx context.Context) (stopped func() error) {
+	// Some nodes write to their files directly, so those can only be redacted afterwards.
+	redactFiles := func() error { return r.secrets.RedactFiles(r.folder.Path(store.NodesDir)) }
 	if r.cluster == nil {
-		return func() error { return nil }
+		return redactFiles
 	}
-	r.readLogs()
+	r.searchLogs()
 	waiting, cancel := context.WithDeadline(context.WithoutCancel(ctx), r.ended.Add(stoppedBy))
 	done := make(chan error, 1)
 	go func() {
@@ -135,33 +144,8 @@ func (r *run) stop(ctx context.Context) (stopped func() error) {
 			return r.cluster.Stop(stopping)
 		})
 	}()
-	return func() error { return <-done }
-}
-
-// readLogs records the nodes whose log has a panic, a failed assertion or a data race that no crash explains.
-func (r *run) readLogs() {
-	logs, ok := r.cluster.(Logs)
-	if !ok || r.lost.Err() != nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), logLimit)
-	defer cancel()
-	err := AtOnce(len(r.nodes), func(i int) error {
-		name := r.nodes[i].Name()
-		found, err := contain(ctx, 0, func(ctx context.Context) (string, error) {
-			log, err := logs.Logs(ctx, name)
-			if err != nil {
-				return "", err
-			}
-			defer func() { _ = log.Close() }()
-			return r.events.trouble(name, log)
-		})
-		if found != "" {
-			r.event(Event{Kind: NodeLogged, Node: name, Log: found})
-		}
-		return wrap("read the log of "+name, err)
-	})
-	if err != nil {
-		r.test.Log.Warn("read the logs", "error", err)
+	return func() error {
+		err := r.secrets.Error(<-done)
+		return errors.Join(err, redactFiles())
 	}
 }
