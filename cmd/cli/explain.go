@@ -47,8 +47,8 @@ clearest is shown; --key shows those of one key.
 violation, as a history of their own, which check judges invalid too. Nothing
 else is written.
 
-Exit codes: 0 no violation was found, 1 there are some, 2 usage, 3 none was
-found but not everything was decided, 130 interrupted.`,
+The exit code is that of check: 0 valid, 1 violation, 2 usage, 3 unknown,
+6 anomalies that break no promise, 130 interrupted.`,
 		Example: `  capsize explain latest-failed
   capsize explain latest-failed --key k7 --jsonl k7.jsonl
   capsize explain history.edn --model cas-register --edn witness.edn`,
@@ -61,11 +61,11 @@ found but not everything was decided, 130 interrupted.`,
 	}
 	o.bind(c)
 	c.Flags().StringVar(&e.key, "key", "", "the one key to explain (default: all)")
-	c.Flags().StringVar(&e.files[0], "jsonl", "", "write what proves the violations to this file, as capsize does")
-	c.Flags().StringVar(&e.files[1], "edn", "", "the same as Jepsen does")
+	c.Flags().StringVar(&e.files[0], "jsonl", "", "write the counterexamples to this file in capsize's JSON Lines format")
+	c.Flags().StringVar(&e.files[1], "edn", "", "write the counterexamples to this file in Jepsen's EDN format")
 	c.Flags().BoolVar(&e.force, "force", false, "replace these files if there are any")
 	r.bind(c, a.catalogue.modelNames())
-	c.Flags().StringVar(&r.require, "require", "", requireUsage)
+	r.bindRequire(c)
 	_ = c.RegisterFlagCompletionFunc("key", a.completeKeys(&r, &o)) // fails only if there is no such flag
 	return c
 }
@@ -87,20 +87,42 @@ func (a *app) explain(ctx context.Context, ref string, e explanation, r reading,
 	if err != nil {
 		return err
 	}
+	whole := s.History
 	if e.oneKey {
 		if s.History, err = only(s.History, e.key, ref); err != nil {
 			return err
 		}
 	}
 	res := s.judge(ctx)
-	a.exit = report.Explained(res).Exit
+	if e.oneKey && res.Vacuous {
+		all := s
+		all.History = whole
+		res = withCoverageOf(all.judge(ctx), res)
+	}
+	a.exit = report.OutcomeOf(res).Exit
 	if ctx.Err() != nil {
 		a.exit = ExitInterrupted
 	}
 	if err := a.presentExplained(res, o); err != nil {
 		return err
 	}
-	return a.writeWitness(ctx, e, s.History, res)
+	return a.writeWitness(ctx, e, s.History, res, r.witnessFlags())
+}
+
+// withCoverageOf returns the result of one key that has too few operations to be conclusive by itself. The rules of
+// coverage are about a whole run, so the key is inconclusive only if the run is.
+func withCoverageOf(run, key harness.Results) harness.Results {
+	if run.Vacuous {
+		return key
+	}
+	key.Coverage = run.Coverage
+	key.Vacuous = false
+	if len(key.Findings) > 0 {
+		key.Verdict, key.Reason = harness.Allowed, key.Findings[0].Summary
+	} else {
+		key.Verdict, key.Reason = harness.Valid, "no violation was found on this key"
+	}
+	return key
 }
 
 func (a *app) presentExplained(res harness.Results, o output) error {
@@ -155,8 +177,9 @@ func nearKeys(key string, keys []string) []string {
 	return near
 }
 
-// writeWitness writes the operations that prove the violations to the files of the options.
-func (a *app) writeWitness(ctx context.Context, e explanation, h history.History, res harness.Results) error {
+// writeWitness writes the operations that prove the violations to the files of the options. flags are those
+// that check needs to read them as the history was read.
+func (a *app) writeWitness(ctx context.Context, e explanation, h history.History, res harness.Results, flags string) error {
 	witness, proved := witnessOf(h, res.Findings)
 	for i, file := range e.files {
 		if file == "" {
@@ -172,7 +195,7 @@ func (a *app) writeWitness(ctx context.Context, e explanation, h history.History
 		}
 		advise(a.stderr, "wrote %s, which prove %d of the violations, to %s (%s)\n"+
 			"  do     capsize check %s%s\n", harness.Counted(len(witness.Pairs), "operation"), proved, file, form,
-			report.Quoted(file), modelFlag(res))
+			report.Quoted(file), modelFlag(res)+flags)
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 func Explain(w io.Writer, in Input, means func(name string) string, options TextOptions) error {
 	p := newPrinter(options)
 	r := in.Results
-	o := Explained(r)
+	o := OutcomeOf(r)
 	p.paragraph("", 0, p.style.verdict(o), o.Glyph+" "+explainedHead(r))
 	if text := title(in); text != "" {
 		p.line("  " + p.style.dim(clip(text, p.width-2)))
@@ -35,6 +35,9 @@ func Explain(w io.Writer, in Input, means func(name string) string, options Text
 			p.labelled("open", sentence(c.Reason))
 		}
 	}
+	if r.Verdict == harness.Unknown && r.Vacuous {
+		p.labelled("open", sentence(r.Reason))
+	}
 	for _, note := range r.Notes {
 		p.labelled("note", noteText(note))
 	}
@@ -43,14 +46,8 @@ func Explain(w io.Writer, in Input, means func(name string) string, options Text
 	return err
 }
 
-// Explained returns the outcome of [Explain]. Unlike [OutcomeOf], it is not unknown just because the run did too little
-// to prove anything.
-func Explained(r harness.Results) Outcome {
-	if r.Verdict == harness.Unknown && r.Vacuous {
-		r.Verdict = harness.Valid
-	}
-	return OutcomeOf(r)
-}
+// Explained returns the outcome of [Explain], which is that of [OutcomeOf].
+func Explained(r harness.Results) Outcome { return OutcomeOf(r) }
 
 func explainedHead(r harness.Results) string {
 	held := 0
@@ -60,8 +57,10 @@ func explainedHead(r harness.Results) string {
 		}
 	}
 	switch n := len(r.Findings); {
-	case n == 0 && Explained(r).Class == "valid":
+	case n == 0 && r.Verdict == harness.Valid:
 		return "no violation was found"
+	case n == 0 && r.Vacuous:
+		return "no violation was found, but the history is inconclusive"
 	case n == 0:
 		return "no violation was found, but not everything was decided"
 	case held == 0 && r.Verdict == harness.Unknown:
@@ -71,7 +70,7 @@ func explainedHead(r harness.Results) string {
 	case held == n:
 		return kindsOf(n, "violation")
 	default:
-		return fmt.Sprintf("%s, and %s that breaks no promise", kindsOf(held, "violation"), kindsOf(n-held, "finding"))
+		return fmt.Sprintf("%s, and %s that no promise rules out", kindsOf(held, "violation"), kindsOf(n-held, "finding"))
 	}
 }
 

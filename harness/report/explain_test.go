@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -60,9 +61,10 @@ func TestExplainWithoutAViolation(t *testing.T) {
 	}{
 		"valid": {harness.Results{Verdict: harness.Valid, Checks: check(harness.Valid)}, 0,
 			"✓ no violation was found\n", false},
-		"vacuous": {harness.Results{Verdict: harness.Unknown, Vacuous: true, Checks: check(harness.Valid)}, 0,
-			"✓ no violation was found\n",
-			false},
+		"vacuous": {harness.Results{Verdict: harness.Unknown, Vacuous: true, Checks: check(harness.Valid)}, 3,
+			"? no violation was found, but the history is inconclusive\n", false},
+		"vacuous with findings": {harness.Results{Verdict: harness.Unknown, Vacuous: true, Findings: some,
+			Checks: check(harness.Invalid)}, 3, "? 1 finding, and none is known to break a promise\n", false},
 		"undecided": {harness.Results{Verdict: harness.Unknown, Reason: "out of time", Checks: check(harness.Valid,
 			harness.Unknown)}, 3, "? no violation was found, but not everything was decided\n", true},
 		"unchecked": {harness.Results{}, 3, "? no violation was found, but not everything was decided\n", false},
@@ -78,6 +80,7 @@ func TestExplainWithoutAViolation(t *testing.T) {
 	} {
 		text := explained(t, Input{Results: c.res}, TextOptions{})
 		if !strings.HasPrefix(text, c.says) || Explained(c.res).Exit != c.exit ||
+			!strings.Contains(text, fmt.Sprintf("%d: %s", c.exit, OutcomeOf(c.res).Meaning)) ||
 			strings.Contains(text, "open        told why") != c.open {
 			t.Errorf("%s: exit %d:\n%s", name, Explained(c.res).Exit, text)
 		}
