@@ -38,7 +38,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok write
 				1 invoke read
 				1 ok read 1`,
-			"1 of 1 reads was stale, by up to 10 ms", nil,
+			"1 of 1 read was stale, by up to 10 ms", nil,
 		},
 		{
 			"a client reads a value older than its own", "register", `
@@ -48,7 +48,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok write
 				0 invoke read
 				0 ok read 1`,
-			"1 of 1 reads was stale, by up to 10 ms", []harness.Guarantee{harness.Sequential, harness.ReadYourWrites},
+			"1 of 1 read was stale, by up to 10 ms", []harness.Guarantee{harness.Sequential, harness.ReadYourWrites},
 		},
 		{
 			"a client reads the new value and then the old one", "register", `
@@ -84,7 +84,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok write
 				0 invoke read
 				0 ok read 9`,
-			"1 of 1 reads returned a value that was never written",
+			"1 of 1 read returned a value that was never written",
 			[]harness.Guarantee{harness.Sequential, harness.ReadYourWrites, harness.MonotonicReads, harness.LinearizableWrites},
 		},
 		{
@@ -95,7 +95,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 fail write
 				1 invoke read
 				1 ok read 2`,
-			"1 of 1 failed writes took effect", []harness.Guarantee{harness.DefiniteErrors},
+			"1 of 1 failed write took effect", []harness.Guarantee{harness.DefiniteErrors},
 		},
 		{
 			"the final reads show an older value", "register", `
@@ -129,7 +129,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				1 ok read 2
 				2 invoke read final
 				2 ok read 1 final`,
-			"1 of 1 writes without an answer was read and then lost", nil,
+			"1 of 1 indeterminate write was read and then lost", nil,
 		},
 		{
 			"a compare-and-set overwrites a newer value", "cas-register", `
@@ -141,7 +141,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok cas
 				2 invoke read final
 				2 ok read 3 final`,
-			"1 of 1 successful compare-and-sets overwrote a newer value", []harness.Guarantee{harness.LinearizableWrites, harness.Durable},
+			"1 of 1 successful compare-and-set overwrote a newer value", []harness.Guarantee{harness.LinearizableWrites, harness.Durable},
 		},
 		{
 			"a compare-and-set fails without a reason", "cas-register", `
@@ -151,7 +151,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok write
 				1 invoke cas [2 3]
 				1 fail cas unmet`,
-			"1 of 1 refused compare-and-sets had no reason to fail", nil,
+			"1 of 1 refused compare-and-set had no reason to fail", nil,
 		},
 		{
 			"a counter that another client finds too low", "counter", `
@@ -161,7 +161,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok add
 				1 invoke read
 				1 ok read 0`,
-			"an acknowledged increment is gone in the end", nil,
+			"1 of 1 read was stale", nil,
 		},
 		{
 			"a counter that is too low in the end", "counter", `
@@ -181,7 +181,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok append
 				1 invoke read
 				1 ok read [1]`,
-			"1 of 1 reads was stale, by up to 10 ms", nil,
+			"1 of 1 read was stale, by up to 10 ms", nil,
 		},
 		{
 			"two clients see the elements of a list in different orders", "append", `

@@ -14,6 +14,7 @@ func findingOf(a Anomaly, check Check, strikes []history.Strike) Finding {
 		Name: a.Name, Guarantee: cmp.Or(a.Guarantee, check.Guarantee), Also: a.Also, Check: check.Name, Key: a.Key,
 		Summary: a.Summary, Explanation: a.Explanation, Count: max(a.Count, 1), AtLeast: a.AtLeast, Of: a.Of,
 		Wrong: a.Wrong, StaleMS: milliseconds(a.Staleness), Impossible: a.Impossible, Proofs: keptProofs(a.Proofs),
+		Focus: a.Focus,
 	}
 	if res.Summary == "" {
 		res.Summary = a.Name

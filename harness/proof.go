@@ -59,6 +59,7 @@ func (f Finding) WithExample(p Proof, h history.History, events []Event) Finding
 		}
 	}
 	f.Key, f.Explanation, f.Impossible = p.Key, p.Explanation, p.Wrong
+	f.Focus = p.Focus
 	f.show(witness, h.Strikes)
 	f.attach(events)
 	return f

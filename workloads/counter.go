@@ -156,7 +156,39 @@ func explainGrowth(c *linearizable.Counterexample, a, b *linearizable.Operation)
 	case grown > g.most:
 		return linearizable.PhantomIncrement, fmt.Sprintf("%s, but at most %d can have been added %s.", b, g.most, since)
 	case grown < 0 && a != nil:
-		return linearizable.CountDown, fmt.Sprintf("%s, and later %s.", a, b)
+		return linearizable.CountDown, fmt.Sprintf("%s, and later %s, although nothing was subtracted.", a, b)
 	}
-	return linearizable.LostIncrement, fmt.Sprintf("%s, but %d had been added %s.", b, g.least, since)
+	sentence = fmt.Sprintf("%s, but %d had been added %s.", b, g.least, since)
+	if neverCaughtUp(c, a, b) {
+		return linearizable.LostIncrement, sentence + " The final reads are too low."
+	}
+	return linearizable.StaleRead, sentence
+}
+
+// maxLaterReads is how many reads between a low read and the final reads are examined. Each takes a pass over the
+// history.
+const maxLaterReads = 16
+
+// neverCaughtUp reports whether a read that was too low shows a loss, and not only a delay: every final read is too
+// low as well, and so are the reads in between. Without final reads, it may always be a delay. base is the earlier read
+// that it was compared with, or nil.
+func neverCaughtUp(c *linearizable.Counterexample, base, low *linearizable.Operation) bool {
+	var final, later []linearizable.Operation
+	for op := range c.History {
+		switch {
+		case op.F != read || op.Pending || op.Failed:
+		case op.Recorded.Final:
+			final = append(final, *op)
+		case low.Precedes(op):
+			later = append(later, *op)
+		}
+	}
+
+	caughtUp := func(op linearizable.Operation) bool {
+		if base != nil && base.Precedes(&op) && amount(&op)-amount(base) < growthBetween(c, base, &op).least {
+			return false
+		}
+		return amount(&op) >= growthBetween(c, nil, &op).least
+	}
+	return len(final) > 0 && !slices.ContainsFunc(slices.Concat(final, harness.Spread(later, maxLaterReads)), caughtUp)
 }

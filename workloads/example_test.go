@@ -52,11 +52,10 @@ func Example_datatype() {
 	}
 	fmt.Println(verdict.Validity)
 	for _, a := range verdict.Anomalies {
-		fmt.Println(strings.ReplaceAll(a.Explanation, "; ", ";\n"))
+		fmt.Println(strings.ReplaceAll(a.Explanation, ". ", ".\n"))
 	}
 	// Output:
 	// invalid
-	// Process 0 called push 2 (0.002 s to 0.003 s);
-	// process 0 called push 3 (0.004 s to 0.005 s);
-	// process 0 called pop, which returned 2 (0.006 s to 0.007 s). No order of these 3 operations fits a stack.
+	// Process 0 called pop, which returned 2 (0.006 s to 0.007 s), which leaves no order of these 3 operations that fits a stack.
+	// The rest: process 0 called push 2 (0.002 s to 0.003 s); process 0 called push 3 (0.004 s to 0.005 s).
 }

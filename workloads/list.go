@@ -107,7 +107,11 @@ func explainReads(
 		for i := range c.Ops {
 			for j := range c.Ops {
 				a, b := &c.Ops[i], &c.Ops[j]
-				if a.F == read || b.F == read || !a.Precedes(b) {
+				// Another write of the same element, which need not follow a, could be the one that a read shows.
+				unordered := func(op linearizable.Operation) bool {
+					return op.F != read && linearizable.Same(op.Input, b.Input) && !a.Precedes(&op)
+				}
+				if a.F == read || b.F == read || slices.ContainsFunc(c.Ops, unordered) {
 					continue
 				}
 				for k := range c.Ops {

@@ -185,7 +185,8 @@ func tenures(ops []linearizable.Operation) []*tenure {
 			continue
 		}
 		t, attempt := current[op.Process], op.F == acquire && op.Pending && last[op.Process] == i
-		if t == nil || t.till != linearizable.Never || attempt {
+		// A second release belongs to the tenure that the first one ended, so that a counterexample shows both.
+		if t == nil || t.till != linearizable.Never && (op.F == acquire || op.Pending) || attempt {
 			t = &tenure{from: op.Call, till: linearizable.Never, attempt: attempt}
 			current[op.Process] = t
 		}
@@ -199,7 +200,7 @@ func tenures(ops []linearizable.Operation) []*tenure {
 }
 
 // withoutTenures leaves out whole tenures, and the acquires that may have found the lock held because of one of them. For an attempt
-// these stay if an earlier one does.
+// these stay if an earlier one does. They also go with the last tenures before them, which show that the lock was free.
 func withoutTenures(ops []linearizable.Operation, gone []bool) []linearizable.Operation {
 	of, marked := tenures(ops), map[*tenure]bool{}
 	for i, t := range of {
@@ -219,12 +220,29 @@ func withoutTenures(ops []linearizable.Operation, gone []bool) []linearizable.Op
 	var rest []linearizable.Operation
 	for i, t := range of {
 		op := &ops[i]
-		held := func(t *tenure) bool { return t.from < op.Return && op.Call < t.till }
-		if !gone[i] && (t == nil || !marked[t]) && !(refused(op) && slices.ContainsFunc(missed, held)) {
-			rest = append(rest, *op)
+		if gone[i] || t != nil && marked[t] {
+			continue
 		}
+		if refused(op) && len(missed) > 0 {
+			since := lastAcquired(of, op)
+			if slices.ContainsFunc(missed, func(t *tenure) bool { return t.from < op.Return && since < t.till }) {
+				continue
+			}
+		}
+		rest = append(rest, *op)
 	}
 	return rest
+}
+
+// lastAcquired returns when the last tenure began that was over before an operation; -1 if there is none.
+func lastAcquired(tenures []*tenure, op *linearizable.Operation) int {
+	last := -1
+	for _, t := range tenures {
+		if t != nil && t.till < op.Call {
+			last = max(last, t.from)
+		}
+	}
+	return last
 }
 
 // holding is an acquire with its release, nil if there is none.
@@ -280,7 +298,28 @@ func explainLock(c linearizable.Counterexample) (anomaly, sentence string) {
 			}
 		}
 	}
-	return linearizable.NonLinearizable, ""
+	return linearizable.NonLinearizable, explainRefusal(c.Ops, all)
+}
+
+// explainRefusal explains an acquire that found the lock held after every holder had released it, or returns "".
+func explainRefusal(ops []linearizable.Operation, holdings []*holding) string {
+	at := slices.IndexFunc(ops, func(op linearizable.Operation) bool { return refused(&op) })
+	if at < 0 || slices.ContainsFunc(ops, func(op linearizable.Operation) bool { return op.Pending }) {
+		return ""
+	}
+	refusal := &ops[at]
+
+	var released *linearizable.Operation
+	for _, h := range holdings {
+		if h.release == nil || !h.release.Precedes(refusal) {
+			return ""
+		}
+		released = h.release
+	}
+	if released == nil {
+		return fmt.Sprintf("%s, although nobody had acquired it.", begin(refusal))
+	}
+	return fmt.Sprintf("%s, %s, although nobody had acquired it since.", begin(refusal), refusal.After(released))
 }
 
 func explainFencedLock(c linearizable.Counterexample) (anomaly, sentence string) {
@@ -298,5 +337,5 @@ func explainFencedLock(c linearizable.Counterexample) (anomaly, sentence string)
 			}
 		}
 	}
-	return anomaly, ""
+	return anomaly, sentence
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
@@ -75,7 +76,7 @@ var memberSet = linearizable.Datatype[any]{
 		{F: add, Kind: linearizable.Add}, {F: remove, Kind: linearizable.Remove},
 		{F: contains, ReadOnly: true, Kind: linearizable.Contains},
 	},
-	Part: func(op linearizable.Operation) string { return linearizable.Spell(op.Input) },
+	Part: func(op linearizable.Operation) string { return elementName(op.Input) },
 	Apply: func(present any, op linearizable.Operation) (any, bool) {
 		a := accessToMember(&op)
 		if a.Writes {
@@ -97,6 +98,22 @@ var memberSet = linearizable.Datatype[any]{
 	},
 	Without: linearizable.WithoutWrites(accessToMember),
 	Explain: linearizable.ExplainWrites(accessToMember),
+}
+
+// elementName writes an element in full, because elements that begin alike must not share a part.
+func elementName(element any) string {
+	if text, isText := element.(string); isText {
+		return strconv.Quote(text)
+	}
+	elements := linearizable.Elements(element)
+	if len(elements) == 0 {
+		return linearizable.Spell(element)
+	}
+	names := make([]string, len(elements))
+	for i, e := range elements {
+		names[i] = elementName(e)
+	}
+	return "[" + strings.Join(names, " ") + "]"
 }
 
 // mutableSet is a set from which elements are removed, and which is also read as a whole. Its state is a text with a
@@ -214,7 +231,7 @@ func explainMembers(c linearizable.Counterexample) (anomaly, sentence string) {
 			first, second := linearizable.Elements(a.Output), linearizable.Elements(b.Output)
 			lacks := func(all []any) func(any) bool { return func(e any) bool { return !has(all, e) } }
 			if a.F == read && b.F == read && slices.ContainsFunc(first, lacks(second)) && slices.ContainsFunc(second, lacks(first)) {
-				return linearizable.IncompatibleOrders, fmt.Sprintf("%s, and %s. %s", a, b, c.NoOrder())
+				return linearizable.IncompatibleOrders, fmt.Sprintf("%s, and %s: each has an element that the other lacks, and no order of these operations allows that.", a, b)
 			}
 		}
 	}

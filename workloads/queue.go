@@ -120,7 +120,7 @@ var queue = linearizable.Datatype[string]{
 	Explain: func(c linearizable.Counterexample) (anomaly, sentence string) {
 		elements := queueElements(&c)
 		if anomaly, sentence = explainElements(&c, elements); anomaly == "" {
-			anomaly, sentence = explainOrder(elements)
+			anomaly, sentence = explainOrder(&c, elements)
 		}
 		return anomaly, sentence + tooFewTakers(&c, anomaly)
 	},
@@ -167,9 +167,16 @@ var unorderedQueue = linearizable.Datatype[bag]{
 
 // tooFewTakers says that a lost element may as well be another one, if dequeues without an answer are part of the proof.
 func tooFewTakers(c *linearizable.Counterexample, anomaly string) string {
+	end := 0 // the last completion of a dequeue
+	for i := range c.Ops {
+		if op := &c.Ops[i]; op.F == dequeue && !op.Pending {
+			end = max(end, op.Return)
+		}
+	}
+
 	takers := 0
 	for i := range c.Ops {
-		if op := &c.Ops[i]; op.F == dequeue && op.Pending {
+		if op := &c.Ops[i]; op.F == dequeue && op.Pending && op.Call < end {
 			takers++
 		}
 	}
@@ -181,6 +188,15 @@ func tooFewTakers(c *linearizable.Counterexample, anomaly string) string {
 
 // queueElement is an element with the operations that enqueued and dequeued it, by invocation.
 type queueElement struct{ in, out []*linearizable.Operation }
+
+// deliveries says who dequeued the element, and when.
+func (e *queueElement) deliveries() string {
+	var all []string
+	for _, out := range e.out {
+		all = append(all, out.String())
+	}
+	return strings.Join(all, ", and ")
+}
 
 // queueElements returns the elements of a counterexample that were enqueued or dequeued, in this order.
 func queueElements(c *linearizable.Counterexample) []*queueElement {
@@ -214,8 +230,8 @@ func queueElements(c *linearizable.Counterexample) []*queueElement {
 func explainElements(c *linearizable.Counterexample, elements []*queueElement) (anomaly, sentence string) {
 	for _, e := range elements {
 		if len(e.in) > 0 && len(e.out) > len(e.in) {
-			return linearizable.DuplicateDelivery, fmt.Sprintf("%s was enqueued %s and dequeued %s. %s, and %s.",
-				linearizable.Spell(e.in[0].Input), linearizable.Times(len(e.in)), linearizable.Times(len(e.out)), begin(e.out[0]), e.out[1])
+			return linearizable.DuplicateDelivery, fmt.Sprintf("%s was enqueued %s and dequeued %s. %s.",
+				linearizable.Spell(e.in[0].Input), linearizable.Times(len(e.in)), linearizable.Times(len(e.out)), upper(e.deliveries()))
 		}
 		for _, out := range e.out {
 			anomaly, sentence = c.Unwritten(out, func(op *linearizable.Operation) bool {
@@ -243,23 +259,35 @@ func upper(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 func explainEmpty(c *linearizable.Counterexample, empty *linearizable.Operation,
 	elements []*queueElement) (anomaly, sentence string) {
 	for _, e := range elements {
-		if !e.in[0].Precedes(empty) || len(e.out) > 0 && e.out[0].Call < empty.Return {
+		at := slices.IndexFunc(e.in, func(in *linearizable.Operation) bool { return in.Precedes(empty) })
+		if at < 0 || len(e.out) > 0 && e.out[0].Call < empty.Return {
 			continue
 		}
 		sentence = fmt.Sprintf("A dequeue found nothing while %s was in the queue. %s, %s.", linearizable.Spell(e.in[0].Input),
-			begin(empty), empty.After(e.in[0]))
-		for op := range c.History {
-			if op.F == dequeue && linearizable.Same(op.Output, e.in[0].Input) {
-				return linearizable.FalseEmpty, sentence + " The element was dequeued later."
-			}
+			begin(empty), empty.After(e.in[at]))
+		if len(e.out) > 0 {
+			return linearizable.FalseEmpty, fmt.Sprintf("%s Later %s.", sentence, e.deliveries())
+		}
+		if everDequeued(c, e) {
+			return linearizable.FalseEmpty, sentence + " The element was dequeued later."
 		}
 		return linearizable.LostWrite, sentence + " The element was never dequeued."
 	}
 	return linearizable.FalseEmpty, ""
 }
 
+// everDequeued reports whether an element came out at any time, also after the end of the counterexample.
+func everDequeued(c *linearizable.Counterexample, e *queueElement) bool {
+	for op := range c.History {
+		if op.F == dequeue && linearizable.Same(op.Output, e.in[0].Input) {
+			return true
+		}
+	}
+	return false
+}
+
 // explainOrder finds two elements that were enqueued one after the other, of which the second came out first or alone.
-func explainOrder(elements []*queueElement) (anomaly, sentence string) {
+func explainOrder(c *linearizable.Counterexample, elements []*queueElement) (anomaly, sentence string) {
 	anomaly = linearizable.NonLinearizable
 	for _, a := range elements {
 		for _, b := range elements {
@@ -269,6 +297,8 @@ func explainOrder(elements []*queueElement) (anomaly, sentence string) {
 			first, second := linearizable.Spell(a.in[0].Input), linearizable.Spell(b.in[0].Input)
 			proof := fmt.Sprintf("%s had completed %s, but %s", upper(a.in[0].Title()), a.in[0].Before(b.in[0]), b.out[0])
 			switch {
+			case len(a.out) == 0 && everDequeued(c, a):
+				return linearizable.Reordered, fmt.Sprintf("%s was enqueued before %s and dequeued after it. %s.", first, second, proof)
 			case len(a.out) == 0 && sentence == "":
 				anomaly, sentence = linearizable.LostWrite, fmt.Sprintf("%s was dequeued, and %s, which was enqueued before, never was. %s.",
 					second, first, proof)

@@ -27,12 +27,13 @@ type findings struct {
 // note counts something wrong. Its example has the others, which prove it, and a sentence.
 func (f *findings) note(name string, wrong *step, others []*step, sentence string, elements ...any) {
 	f.differs = f.differs || name == divergence
+	focus := harness.Focus{Elements: slices.DeleteFunc(slices.Clone(elements), func(e any) bool { return e == nil })}
 	at := slices.IndexFunc(f.all, func(a harness.Anomaly) bool { return a.Name == name })
 	if at < 0 {
 		at = len(f.all)
 		a := harness.Anomaly{
 			Name: name, Guarantee: harness.Converges, Key: f.object.key, Explanation: words.Upper(sentence) + ".",
-			Impossible: wrong.op.Index,
+			Impossible: wrong.op.Index, Focus: focus,
 		}
 		shortened := false
 		for _, s := range append(others, wrong) {
@@ -47,7 +48,7 @@ func (f *findings) note(name string, wrong *step, others []*step, sentence strin
 	}
 	a := &f.all[at]
 	if a.Wrong = append(a.Wrong, wrong.op.Index); harness.WorthProving(len(a.Wrong)) {
-		p := harness.Proof{Wrong: wrong.op.Index, Key: f.object.key, Explanation: words.Upper(sentence) + "."}
+		p := harness.Proof{Wrong: wrong.op.Index, Key: f.object.key, Explanation: words.Upper(sentence) + ".", Focus: focus}
 		for _, s := range append(others, wrong) {
 			p.Ops = append(p.Ops, s.op.Index)
 		}
@@ -172,7 +173,7 @@ func (f *findings) where() string {
 
 // when says how long after the last heal something was.
 func (f *findings) when(at time.Duration) string {
-	if f.healed == 0 {
+	if f.healed == 0 || at-f.healed < time.Millisecond { // too short to be a measured wait
 		return "in the end"
 	}
 	return harness.HowLong(at-f.healed) + " after the last heal"
@@ -185,8 +186,8 @@ func (f *findings) acknowledged(write, missing *step) string {
 	if write.op.Node == "" {
 		text = fmt.Sprintf("process %d had %s", write.op.Process, map[Act]string{Write: "written", Add: "added", Remove: "removed"}[write.Act])
 	}
-	if since := missing.op.Call - write.op.Return; write.op.Return >= f.healed && since > 0 {
-		text += " " + harness.HowLong(since) + " before"
+	if gap := words.Gap(*write.op, *missing.op); write.op.Return >= f.healed && gap != "" {
+		text += " " + gap + " before"
 	}
 	return text
 }

@@ -26,6 +26,7 @@ type proof struct {
 	explanation string
 	witness     []int32
 	impossible  int32 // the one transaction that shows the anomaly, or none
+	elements    []any // of the list in key, that the explanation names
 }
 
 // add counts an anomaly. size is the number of transactions in its proof, which is made only if it may be shown.
@@ -49,7 +50,7 @@ func (f findings) add(name, key string, size int, prove func() proof) {
 
 // in names the transactions as a history does. Of a cycle, the last one counts as wrong: it should have been aborted.
 func (p proof) in(pairs []history.Pair) harness.Proof {
-	named := harness.Proof{Key: p.key, Explanation: p.explanation}
+	named := harness.Proof{Key: p.key, Explanation: p.explanation, Focus: harness.Focus{Elements: p.elements}}
 	for _, i := range p.witness {
 		named.Wrong, named.Ops = pairs[i].Index, append(named.Ops, pairs[i].Index)
 	}
@@ -75,7 +76,7 @@ func (f findings) anomalies(pairs []history.Pair) []harness.Anomaly {
 		}
 		a := harness.Anomaly{
 			Name: term.Name, Key: found.key, Explanation: found.explanation, Count: found.count, AtLeast: found.atLeast,
-			Impossible: -1,
+			Impossible: -1, Focus: harness.Focus{Elements: found.elements},
 		}
 		if found.breaks == nil {
 			found.breaks = brokenBy(term.Name)
@@ -98,15 +99,15 @@ func (f findings) anomalies(pairs []history.Pair) []harness.Anomaly {
 func (f findings) addInternal(h *txnHistory, read int32) {
 	t, key := h.ops[read].txn, h.ops[read].key
 	f.add(internal, h.formatKey(key), 1, func() proof {
-		return h.proveBy(t, nil, "does not agree with itself about key %s: it %s.", h.formatKey(key),
-			h.describeOps(t, key))
+		did, elements := h.describeOps(t, key)
+		return h.about(h.proveBy(t, nil, "does not agree with itself about key %s: it %s.", h.formatKey(key), did), elements...)
 	})
 }
 
 func (f findings) addGarbageRead(h *txnHistory, t, key int32, value valueID) {
 	f.add(garbageRead, h.formatKey(key), 1, func() proof {
-		return h.proveBy(t, nil, "read %s of key %s, which nobody stored there.", h.formatValue(value),
-			h.formatKey(key))
+		p := h.proveBy(t, nil, "read %s of key %s, which nobody stored there.", h.formatValue(value), h.formatKey(key))
+		return h.about(p, value)
 	})
 }
 
@@ -138,8 +139,9 @@ func (f findings) addIntermediateRead(h *txnHistory, t, write, later int32) {
 func (f findings) addFutureRead(h *txnHistory, read, write int32) {
 	op := &h.ops[read]
 	f.add(futureRead, h.formatKey(op.key), 1, func() proof {
-		return h.proveBy(op.txn, nil, "read %s of key %s, which it %s only afterwards.", h.formatValue(h.ops[write].value),
+		p := h.proveBy(op.txn, nil, "read %s of key %s, which it %s only afterwards.", h.formatValue(h.ops[write].value),
 			h.formatKey(op.key), h.stored())
+		return h.about(p, h.ops[write].value)
 	})
 	f[futureRead].breaks = brokenBy(futureRead) // one of what another transaction wrote may break less
 }

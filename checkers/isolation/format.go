@@ -2,6 +2,7 @@ package isolation
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
@@ -21,22 +22,70 @@ func (h *txnHistory) describe(t int32) string {
 	return fmt.Sprintf("%s's transaction (%s)", words.Upper(words.Who(p)), words.Lasted(p))
 }
 
-// describeOps says what a transaction did with a key.
-func (h *txnHistory) describeOps(t, key int32) string {
+// about adds the list elements that the explanation of a proof names.
+func (h *txnHistory) about(p proof, elements ...valueID) proof {
+	if !h.lists {
+		return p
+	}
+	for _, id := range elements {
+		p.elements = append(p.elements, h.valueOf(id))
+	}
+	return p
+}
+
+// describeOps says what a transaction did with a key. It also returns the elements at which a list that it read first
+// departs from what it had read and appended before.
+func (h *txnHistory) describeOps(t, key int32) (did string, elements []valueID) {
 	var parts []string
+	var expected []valueID // the end of the list, or all of it after a read
+	whole := false
 	for _, op := range h.opsOf(t) {
 		switch {
 		case op.key != key:
+		case op.read && h.lists:
+			text, list := "read "+h.formatResult(&op), h.listRead(&op)
+			if note, differing := h.difference(list, expected, whole); len(list) > maxListed && note != "" {
+				text += " (" + note + ")"
+				elements = append(elements, differing...)
+			}
+			parts = append(parts, text)
+			expected = slices.Clone(list)
+			whole = true
 		case op.read:
 			parts = append(parts, "read "+h.formatResult(&op))
 		case h.lists:
 			parts = append(parts, "appended "+h.formatValue(op.value))
+			expected = append(expected, op.value)
 		default:
 			parts = append(parts, "wrote "+h.formatValue(op.value))
 		}
 	}
-	return strings.Join(parts, ", then ")
+	return strings.Join(parts, ", then "), elements
 }
+
+// difference says where a list first departs from the expected one, or returns "". Unless whole is set, only the end of
+// the list is known.
+func (h *txnHistory) difference(list, expected []valueID, whole bool) (note string, elements []valueID) {
+	if !whole {
+		list = list[max(len(list)-len(expected), 0):]
+	}
+	n := 0
+	for n < min(len(list), len(expected)) && list[n] == expected[n] {
+		n++
+	}
+	switch {
+	case n < len(list) && n < len(expected):
+		return fmt.Sprintf("with %s in place of %s", h.formatValue(list[n]), h.formatValue(expected[n])), []valueID{list[n], expected[n]}
+	case n < len(expected):
+		return "without " + h.formatValue(expected[n]), []valueID{expected[n]}
+	case n < len(list):
+		return "now with " + h.formatValue(list[n]), []valueID{list[n]}
+	}
+	return "", nil
+}
+
+// maxListed is the length of the longest list that a sentence spells out.
+const maxListed = 4
 
 func (h *txnHistory) formatValue(id valueID) string { return words.Spell(h.valueOf(id)) }
 
@@ -46,7 +95,7 @@ func (h *txnHistory) formatResult(op *microOp) string {
 		return h.formatValue(op.value)
 	}
 	list := h.listRead(op)
-	if len(list) > 4 {
+	if len(list) > maxListed {
 		return fmt.Sprintf("%d values up to %s", len(list), h.formatValue(list[len(list)-1]))
 	}
 	all := make([]any, len(list))

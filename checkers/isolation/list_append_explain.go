@@ -4,8 +4,9 @@ import "github.com/capsize-dev/capsize/checkers/internal/words"
 
 func (l *listInference) addDuplicate(t, key int32, element valueID) {
 	l.found.add(duplicate, l.formatKey(key), 1, func() proof {
-		return l.proveBy(t, nil, "read %s twice in key %s, but it was appended once at the most.",
+		p := l.proveBy(t, nil, "read %s twice in key %s, but it was appended once at the most.",
 			l.formatValue(element), l.formatKey(key))
+		return l.about(p, element)
 	})
 }
 
@@ -18,9 +19,10 @@ func (l *listInference) addIncompatibleOrders(read int32) {
 		for n < len(list) && list[n] == elements[n] {
 			n++
 		}
-		return l.proveBy(op.txn, []int32{other}, "and that of %s read key %s in two orders: "+
+		p := l.proveBy(op.txn, []int32{other}, "and that of %s read key %s in two orders: "+
 			"at place %d the one saw %s, the other %s.", words.Who(l.pairs[other]), l.formatKey(op.key), n+1,
 			l.formatValue(list[n]), l.formatValue(elements[n]))
+		return l.about(p, list[n], elements[n])
 	})
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -230,13 +229,17 @@ func (e *elementsAudit) add(i int32) {
 	case m.gone:
 		e.note(VanishedWrite, i, func() example {
 			op := e.op(i)
-			return e.example(v, []int32{i, m.placer, e.last[len(e.last)-1]}, "%s was never answered. %s has %s, and the last reads lack it, such as %s.",
-				op.Title(), words.Upper(e.reader(m.placer)), e.spell(v), e.reader(e.last[len(e.last)-1]))
+			return e.example(v, []int32{i, m.placer, e.last[len(e.last)-1]}, "%s never completed; %s has %s, but the last reads lack it, such as %s.",
+				op.Title(), e.reader(m.placer), e.spell(v), e.reader(e.last[len(e.last)-1]))
 		})
 	}
 	if m.most > m.adds || m.most > 1 && e.keys.spec.fast == sets {
 		e.note(Duplicate, i, func() example {
-			return e.example(v, []int32{i, m.mostIn}, "%s has %s %s.", e.reader(m.mostIn), e.spell(v), Times(int(m.most)))
+			op, why := e.op(i), "%s has %s %s: %s took effect more than once."
+			if m.adds > 1 && m.most > m.adds {
+				why = "%s has %s %s, which is more than %s and the other writes of it explain."
+			}
+			return e.example(v, []int32{i, m.mostIn}, why, e.reader(m.mostIn), e.spell(v), Times(int(m.most)), op.Title())
 		})
 	}
 }
@@ -256,7 +259,9 @@ func (e *elementsAudit) lacks(i int32, v value, shown int32) example {
 	if before.op.ReadOnly {
 		why = fmt.Sprintf("although %s had it", e.reader(shown))
 	}
-	return e.example(v, []int32{i, shown, e.elements[v].first}, "%s lacks %s, %s.", e.reader(i), e.spell(v), why)
+	stale := e.example(v, []int32{i, shown, e.elements[v].first}, "%s lacks %s, %s.", e.reader(i), e.spell(v), why)
+	stale.missed = new(before.Recorded.Index)
+	return stale
 }
 
 // example shows operations as far as they are about one element.

@@ -1,7 +1,6 @@
 package linearizable
 
 import (
-	"fmt"
 	"slices"
 	"sort"
 
@@ -129,7 +128,7 @@ func (r *registerAudit) write(i int32) {
 	case replaced && o.Return < r.values[from].called:
 		r.note(FutureRead, i, func() example { return r.future(i, r.values[from].writer) })
 	case v.beaten != absent:
-		r.note(LostUpdate, i, func() example { return r.older(i, from, r.witnessOf(v.beaten, linear.Never), v.beaten) })
+		r.note(LostUpdate, i, func() example { return r.older(i, from, r.witnessOf(v.beaten, o.Call), v.beaten) })
 	}
 	if s := r.sessionOf(i); !o.Pending() && !r.isBefore(o.Value, s.wrote) {
 		s.wrote = i
@@ -152,10 +151,7 @@ func (r *registerAudit) mismatch(i int32) {
 		other = r.slowest[n-1].second
 	}
 	if other == absent || r.settled(other) < v.called {
-		r.note(SpuriousFailure, i, func() example {
-			op := r.op(i)
-			return example{ops: r.operations(v.writer, v.placer, i), sentence: fmt.Sprintf("%s, but it was, all the time.", &op)}
-		})
+		r.note(SpuriousFailure, i, func() example { return r.spurious(i) })
 	}
 }
 

@@ -3,6 +3,7 @@ package linearizable
 import (
 	"iter"
 	"math"
+	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -119,4 +120,26 @@ type Counterexample struct {
 
 	noun  string
 	since func(event int) iter.Seq[*Operation] // History without what had completed before
+	wrong *history.Pair                        // the operation at whose completion no order is left; nil if it is not known
+	named *citations                           // filled in while it is explained; may be nil
+}
+
+// citations are what the explanation of a counterexample refers to.
+type citations struct {
+	outside []Operation // operations of the history that it names, and that must be shown too
+	missed  *int        // see [harness.Focus]
+}
+
+// show adds an operation of the history to those that are shown. It must not make the counterexample legal.
+func (c *Counterexample) show(op *Operation) {
+	if c.named != nil && !slices.ContainsFunc(c.Ops, func(shown Operation) bool { return shown.Recorded == op.Recorded }) {
+		c.named.outside = append(c.named.outside, *op)
+	}
+}
+
+// miss notes the operation whose newer value the wrong one missed.
+func (c *Counterexample) miss(op *Operation) {
+	if c.named != nil {
+		c.named.missed = new(op.Recorded.Index)
+	}
 }

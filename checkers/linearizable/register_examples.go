@@ -1,6 +1,10 @@
 package linearizable
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/capsize-dev/capsize/checkers/linear"
+)
 
 // witnessOf returns the operation that shows that a value was in place at a time: its write, if that had returned.
 func (r *registerAudit) witnessOf(v value, at int64) int32 {
@@ -13,9 +17,10 @@ func (r *registerAudit) witnessOf(v value, at int64) int32 {
 // older explains an operation that saw an old value after another one had shown a newer one.
 func (r *registerAudit) older(i int32, old value, shown int32, newer value) example {
 	op, before := r.op(i), r.op(shown)
-	e := example{sentence: fmt.Sprintf("%s, %s.", &op, op.After(&before))}
-	if !op.Recorded.Precedes(*before.Recorded) && !before.Recorded.Precedes(*op.Recorded) {
-		e.sentence = fmt.Sprintf("%s, and %s.", &op, &before)
+	e := example{sentence: fmt.Sprintf("%s, %s.", &op, op.After(&before)), missed: new(before.Recorded.Index)}
+	if from, replaced := r.from(newer); replaced && from == old && op.op.Kind == CAS {
+		e.sentence, e.missed = r.rivals(i, newer)
+		shown = r.witnessOf(newer, linear.Never)
 	}
 	proof := append(r.evidence(old), i, shown, r.values[newer].writer)
 	if r.values[newer].head == r.values[old].head {
@@ -27,6 +32,21 @@ func (r *registerAudit) older(i int32, old value, shown int32, newer value) exam
 	}
 	e.ops = r.operations(proof...)
 	return e
+}
+
+// rivals explains a compare-and-set that replaced the same value as the one that wrote newer, whose Index it returns.
+func (r *registerAudit) rivals(i int32, newer value) (sentence string, missed *int) {
+	op, rival := r.op(i), r.op(r.values[newer].writer)
+	var source *Operation
+	if w := r.values[r.object.Ops[i].From].writer; w >= 0 {
+		source = new(r.op(w))
+	}
+	sentence = bothReplaced(&rival, &op, source)
+	if rival.Pending {
+		seen := r.op(r.values[newer].placer)
+		sentence += fmt.Sprintf(" The first one took effect, because %s.", &seen)
+	}
+	return sentence, new(rival.Recorded.Index)
 }
 
 // evidence returns operations that show since when a value was in place at the latest. A read of nothing needs no
@@ -54,11 +74,32 @@ func (r *registerAudit) gone(write, shown int32) example {
 	what := w.String()
 	if write != shown {
 		seen := r.op(shown)
-		what = fmt.Sprintf("%s was never answered, but %s", w.Title(), &seen)
+		what = fmt.Sprintf("%s never completed, but %s", w.Title(), &seen)
 	}
 	return example{
 		ops:      r.operations(append(r.evidence(left), write, shown, last)...),
-		sentence: fmt.Sprintf("%s; in the end %s, which had been there before.", what, &read),
+		sentence: fmt.Sprintf("%s, and that was lost: in the end %s, an older state.", what, &read),
+	}
+}
+
+// spurious explains a compare-and-set that did not find the value that was there. Other writes that might seem to have
+// replaced the value are shown with the operations that prove that they came earlier.
+func (r *registerAudit) spurious(i int32) example {
+	mismatch := &r.object.Ops[i]
+	v := &r.values[mismatch.Value]
+	proof := []int32{v.writer, v.placer, i}
+	for w, o := range r.object.Ops {
+		overlaps := !o.Kind.Observes() && o.Return > v.called && o.Call < mismatch.Return
+		if overlaps && !r.failed(int32(w)) {
+			proof = append(proof, int32(w), r.values[o.Value].placer)
+		}
+	}
+
+	op, write := r.op(i), r.op(v.writer)
+	return example{
+		ops:      r.operations(proof...),
+		sentence: fmt.Sprintf("%s, although %s had taken effect and nothing had replaced it.", &op, write.Title()),
+		missed:   new(write.Recorded.Index),
 	}
 }
 

@@ -41,21 +41,22 @@ func (p *partition) count() (c counts) {
 
 // summaries say what operations did wrong, and how many could have.
 var summaries = map[string]struct {
+	noun string
 	said string
 	of   func(counts) int
 }{
-	StaleRead:        {"reads were stale", counts.read},
-	PhantomRead:      {"reads returned a value that was never written", counts.read},
-	FutureRead:       {"reads returned a value before it was written", counts.read},
-	MissedOwnWrite:   {"reads missed an earlier write of the same process", counts.read},
-	NonMonotonicRead: {"reads returned an older value than the same process had read before", counts.read},
-	LostWrite:        {"acknowledged writes were lost", func(c counts) int { return c.acknowledged }},
-	LostDelete:       {"acknowledged deletes were undone", func(c counts) int { return c.deleted }},
-	Duplicate:        {"acknowledged writes took effect twice", func(c counts) int { return c.acknowledged }},
-	VanishedWrite:    {"writes without an answer were read and then lost", func(c counts) int { return c.unanswered }},
-	AbortedRead:      {"failed writes took effect", func(c counts) int { return c.failed }},
-	LostUpdate:       {"successful compare-and-sets overwrote a newer value", func(c counts) int { return c.replaced }},
-	SpuriousFailure:  {"refused compare-and-sets had no reason to fail", func(c counts) int { return c.refused }},
+	StaleRead:        {"read", "were stale", counts.read},
+	PhantomRead:      {"read", "returned a value that was never written", counts.read},
+	FutureRead:       {"read", "returned a value before it was written", counts.read},
+	MissedOwnWrite:   {"read", "missed an earlier write of the same process", counts.read},
+	NonMonotonicRead: {"read", "returned an older value than the same process had read before", counts.read},
+	LostWrite:        {"acknowledged write", "were lost", func(c counts) int { return c.acknowledged }},
+	LostDelete:       {"acknowledged delete", "were undone", func(c counts) int { return c.deleted }},
+	Duplicate:        {"acknowledged write", "took effect twice", func(c counts) int { return c.acknowledged }},
+	VanishedWrite:    {"indeterminate write", "were read and then lost", func(c counts) int { return c.unanswered }},
+	AbortedRead:      {"failed write", "took effect", func(c counts) int { return c.failed }},
+	LostUpdate:       {"successful compare-and-set", "overwrote a newer value", func(c counts) int { return c.replaced }},
+	SpuriousFailure:  {"refused compare-and-set", "had no reason to fail", func(c counts) int { return c.refused }},
 }
 
 func (c counts) read() int { return c.reads }
@@ -72,7 +73,10 @@ func (r *run) summarize() {
 		s, counted := summaries[a.Name]
 		if counted && s.of(c) >= a.Count {
 			a.Of = s.of(c)
-			a.Summary = fmt.Sprintf("%s%s of %s %s", least, count, harness.Number(a.Of), s.said)
+			if a.Count == a.Of {
+				least = ""
+			}
+			a.Summary = fmt.Sprintf("%s%s of %s %s", least, count, harness.Counted(a.Of, s.noun), s.said)
 			if a.Count == 1 {
 				a.Summary = strings.Replace(a.Summary, " were ", " was ", 1)
 			}

@@ -12,7 +12,7 @@ import (
 func withoutOf(s *spec, own func([]Operation, []bool) []Operation) func([]Operation, []bool) []Operation {
 	switch s.fast {
 	case registers:
-		return WithoutWrites((*Operation).Access)
+		return withoutWrites((*Operation).Access, func(op Operation) Operation { return op.asWrite(s) })
 	case lists, sets:
 		return withoutAppends
 	case counters:
@@ -58,85 +58,106 @@ func (op *Operation) Access() Access {
 
 // WithoutWrites returns a [Datatype.Without] for an object that holds one value at a time. It leaves out every
 // operation that may have seen a write among those that are left out. In a legal order every read that is left follows
-// a write that is left, with no other in between, and still does. A read goes with the last write of its value, also if
-// it cannot have seen it, so that a counterexample shows one.
+// a write that is left, with no other in between, and still does.
+//
+// A read also goes with the latest writes of its value, even if they had been overwritten. So a counterexample shows
+// where each value came from, and no write that was left out could explain it. An operation that both reads and writes
+// stays without its output if access then calls it a plain write.
 func WithoutWrites(access func(*Operation) Access) func(ops []Operation, gone []bool) []Operation {
-	return func(ops []Operation, gone []bool) []Operation {
-		all := make([]Access, len(ops))
-		for i := range ops {
-			all[i] = access(&ops[i])
-		}
-		return withoutWrites(ops, all, gone)
-	}
+	return withoutWrites(access, func(op Operation) Operation {
+		op.Output = nil
+		return op
+	})
 }
 
-func withoutWrites(ops []Operation, access []Access, gone []bool) []Operation {
-	gone = slices.Clone(gone)
-	overwritten, writes := newOverwritten(ops, access), map[any][]int{}
-	some := false
-	for i, a := range access {
-		if a.Writes {
-			writes[a.Wrote] = append(writes[a.Wrote], i)
-			some = some || gone[i]
-		}
-	}
-	for changed := some; changed; {
-		changed = false
-		for i, a := range access {
-			if !gone[i] && a.Sees && dependsOn(ops, i, writes[a.Saw], gone, overwritten) {
-				gone[i], changed = true, true
+// withoutWrites is [WithoutWrites]. asWrite tries to turn an operation into a write that does not depend on the old
+// value. Without that, a counterexample would include every compare-and-set that led to its first value.
+func withoutWrites(access func(*Operation) Access, asWrite func(Operation) Operation) func([]Operation, []bool) []Operation {
+	return func(ops []Operation, gone []bool) []Operation {
+		ops = slices.Clone(ops)
+		gone = slices.Clone(gone)
+		all, byValue := indexWrites(ops, access)
+
+		for changed := true; changed; {
+			changed = false
+			for i := range ops {
+				a := access(&ops[i])
+				if gone[i] || !a.Sees || !byValue[a.Saw].anyGone(ops, gone, &ops[i]) {
+					continue
+				}
+				if write := asWrite(ops[i]); a.Writes && !access(&write).Sees && access(&write).Writes {
+					ops[i] = write
+					continue
+				}
+				gone[i] = true
+				changed = true
 			}
 		}
+
+		// A mismatch may have seen a write of any value.
+		for i := range ops {
+			if ops[i].Mismatch && !gone[i] {
+				gone[i] = all.anyGone(ops, gone, &ops[i])
+			}
+		}
+		return kept(ops, gone)
 	}
-	for i := range ops {
-		gone[i] = gone[i] || some && ops[i].Mismatch // what is left out may be why the value was another one
-	}
-	return kept(ops, gone)
 }
 
-// dependsOn reports whether a read may have seen one of the writes of its value that are gone, or whether all of them
-// are.
-func dependsOn(ops []Operation, read int, writes []int, gone []bool, overwritten *overwritten) bool {
-	before := overwritten.before(&ops[read])
-	left := false
-	for _, w := range writes {
-		switch {
-		case !gone[w]:
-			left = true
-		case w != read && ops[w].Return >= before && ops[w].Call < ops[read].Return:
-			return true
+// writeSet is some of the writes of a history. It tells which of them had been overwritten by another one of them.
+type writeSet struct {
+	positions []int // in the history
+	returns   []int // ascending
+	calls     []int // the last invocation of the writes that had completed by then
+}
+
+// indexWrites returns all writes, and the writes of each value.
+func indexWrites(ops []Operation, access func(*Operation) Access) (all *writeSet, byValue map[any]*writeSet) {
+	var positions []int
+	for i := range ops {
+		if access(&ops[i]).Writes {
+			positions = append(positions, i)
 		}
 	}
-	return !left && len(writes) > 0
-}
+	slices.SortFunc(positions, func(a, b int) int { return cmp.Compare(ops[a].Return, ops[b].Return) })
 
-// overwritten tells which writes were overwritten before an operation was invoked.
-type overwritten struct {
-	returns []int // of the writes, ascending
-	calls   []int // the last invocation of the writes that had completed by then
-}
-
-func newOverwritten(ops []Operation, access []Access) *overwritten {
-	var writes []*Operation
-	for i := range ops {
-		if access[i].Writes && !ops[i].Pending {
-			writes = append(writes, &ops[i])
+	all = &writeSet{}
+	byValue = map[any]*writeSet{}
+	for _, i := range positions {
+		value := access(&ops[i]).Wrote
+		if byValue[value] == nil {
+			byValue[value] = &writeSet{}
 		}
+		byValue[value].add(i, &ops[i])
+		all.add(i, &ops[i])
 	}
-	slices.SortFunc(writes, func(a, b *Operation) int { return cmp.Compare(a.Return, b.Return) })
-	o := &overwritten{}
-	last := -1
-	for _, w := range writes {
-		last = max(last, w.Call)
-		o.returns, o.calls = append(o.returns, w.Return), append(o.calls, last)
+	return all, byValue
+}
+
+// add takes the next write, by completion.
+func (s *writeSet) add(position int, write *Operation) {
+	last := write.Call
+	if n := len(s.calls); n > 0 {
+		last = max(last, s.calls[n-1])
 	}
-	return o
+	s.positions = append(s.positions, position)
+	s.returns = append(s.returns, write.Return)
+	s.calls = append(s.calls, last)
+}
+
+// anyGone reports whether a write is gone that can be the last of the set before a read. The set may be nil.
+func (s *writeSet) anyGone(ops []Operation, gone []bool, read *Operation) bool {
+	if s == nil {
+		return false
+	}
+	latest := s.positions[sort.SearchInts(s.returns, s.before(read)):]
+	return slices.ContainsFunc(latest, func(w int) bool { return gone[w] && ops[w].Call < read.Return })
 }
 
 // before returns a time: a write that had completed by then was overwritten when the operation was invoked.
-func (o *overwritten) before(op *Operation) int {
-	if n := sort.SearchInts(o.returns, op.Call); n > 0 {
-		return o.calls[n-1]
+func (s *writeSet) before(op *Operation) int {
+	if n := sort.SearchInts(s.returns, op.Call); n > 0 {
+		return s.calls[n-1]
 	}
 	return -1
 }

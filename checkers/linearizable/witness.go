@@ -75,6 +75,7 @@ func (r *run) searchUnique(ctx context.Context, key int, res *result) (found boo
 		a := ops[i].Access()
 		gone[i] = a.Writes && writes[a.Wrote] > 1 || a.Sees && writes[a.Saw] > 1
 		some = some || gone[i]
+		gone[i] = gone[i] || ops[i].Mismatch // only a search can place it among repeated values
 	}
 	if !some {
 		return false
@@ -125,15 +126,24 @@ func (r *run) prove(ctx context.Context, key int, ops []Operation, minimal bool)
 // explain names a counterexample.
 func (r *run) explain(ctx context.Context, key int, ops []Operation, s *shrinker) flaw {
 	f := flaw{name: NonLinearizable, atLeast: true, example: example{ops: ops, at: s.impossible(ctx, ops), proven: true}}
+	var named citations
 	c := Counterexample{
-		Ops: ops, Minimal: !s.ended, History: r.keys.history(key, 0), noun: r.spec.noun,
+		Ops: ops, Minimal: !s.ended, History: r.keys.history(key, 0), noun: r.spec.noun, named: &named,
 		since: func(event int) iter.Seq[*Operation] { return r.keys.history(key, event) },
+	}
+	if at := slices.IndexFunc(ops, func(op Operation) bool { return op.Recorded.Index == f.example.at }); at >= 0 {
+		c.wrong = ops[at].Recorded
 	}
 	if r.spec.explain != nil {
 		f.name, f.example.sentence = r.spec.explain(c)
 	}
 	if f.example.sentence == "" {
 		f.example.sentence = c.Summary()
+	}
+	f.example.missed = named.missed
+	if named.outside != nil {
+		f.example.ops = slices.Concat(ops, named.outside)
+		slices.SortFunc(f.example.ops, func(a, b Operation) int { return a.Call - b.Call })
 	}
 	if s.ended {
 		f.example.sentence += " There was not enough time to leave out every operation that does not matter."

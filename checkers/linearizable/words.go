@@ -1,7 +1,9 @@
 package linearizable
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
@@ -18,7 +20,27 @@ func Spell(v any) string { return words.Spell(v) }
 // Did says what the operation did: "process 4 on n3 read 9".
 func (op *Operation) Did() string { return words.Who(*op.Recorded) + " " + op.verb() }
 
+// asCalled returns a compare-and-set that a counterexample treats as a write as the client called it.
+func (op *Operation) asCalled() *Operation {
+	if op.F != "write" || op.Recorded == nil || history.Function(op.Recorded.F) != "cas" {
+		return op
+	}
+	called := *op
+	called.F = "cas"
+	called.Input = op.Recorded.Input
+	return &called
+}
+
+// omitted returns how many elements of the list or set that was read a counterexample leaves out.
+func (op *Operation) omitted() int {
+	if op.op == nil || op.op.Kind != ReadAll && op.op.Kind != ReadMembers {
+		return 0
+	}
+	return len(Elements(op.Recorded.Output)) - len(Elements(op.Output))
+}
+
 func (op *Operation) verb() string {
+	op = op.asCalled()
 	in, out, past := Spell(op.Input), Spell(op.Output), pastTense[op.F]
 	oldAndNew := Elements(op.Input)
 	switch {
@@ -36,6 +58,8 @@ func (op *Operation) verb() string {
 		return "found " + in
 	case op.F == "contains" && op.Output == false:
 		return "did not find " + in
+	case op.F == "read" && op.omitted() > 0:
+		return fmt.Sprintf("read %s and %s", out, harness.Counted(op.omitted(), "unrelated element"))
 	case op.F == "read", op.F == "dequeue":
 		return past + " " + out
 	case op.F == "acquire" && op.Output == false:
@@ -59,12 +83,16 @@ var pastTense = map[string]string{
 
 // Title names the operation: "process 2's write of 12".
 func (op *Operation) Title() string {
+	op = op.asCalled()
 	title, of := fmt.Sprintf("process %d's %s", op.Process, op.F), op.Input
 	if of == nil {
 		of = op.Output
 	}
 	if both, _ := history.Elements(op.Input); op.F == "cas" && len(both) == 2 {
 		return fmt.Sprintf("%s of %s to %s", title, Spell(both[0]), Spell(both[1]))
+	}
+	if op.F == "contains" && op.Recorded != nil && history.Function(op.Recorded.F) == "read" { // reduced to one element
+		return fmt.Sprintf("process %d's read %s %s", op.Process, map[bool]string{true: "with", false: "without"}[op.Output == true], Spell(of))
 	}
 	if of == nil {
 		return title
@@ -74,13 +102,19 @@ func (op *Operation) Title() string {
 
 // When says from when until when the operation ran: "4.096 s to 4.098 s".
 func (op *Operation) When() string {
-	if op.Pending {
-		if words.Untimed(*op.Recorded) {
-			return fmt.Sprintf("at event %d, never completed", op.Recorded.Index)
-		}
-		return fmt.Sprintf("at %s, never completed", harness.At(op.Recorded.Call))
+	if !op.Pending {
+		return words.Lasted(*op.Recorded)
 	}
-	return words.Lasted(*op.Recorded)
+	state := "never completed"
+	if op.Recorded.Answered() { // after the end of the counterexample
+		state = "still in progress"
+	} else if op.Recorded.Returned() {
+		state = "reported as failed"
+	}
+	if !op.Recorded.Timed() {
+		return fmt.Sprintf("at event %d, %s", op.Recorded.Index, state)
+	}
+	return fmt.Sprintf("at %s, %s", harness.At(op.Recorded.Call), state)
 }
 
 // String says what the operation did and when: "process 4 on n3 read 9 (4.096 s to 4.098 s)".
@@ -95,8 +129,8 @@ func (op *Operation) After(other *Operation) string {
 // Before says how long before another operation this one completed: "28 ms before process 2's write of 12 was invoked".
 func (op *Operation) Before(other *Operation) string {
 	before := "before"
-	if d := other.Recorded.Call - op.Recorded.Return; d > 0 {
-		before = harness.HowLong(d) + " before"
+	if gap := words.Gap(*op.Recorded, *other.Recorded); gap != "" {
+		before = gap + " before"
 	}
 	return fmt.Sprintf("%s %s was invoked", before, other.Title())
 }
@@ -113,53 +147,79 @@ func Times(n int) string {
 }
 
 // Unwritten explains an operation that returned a value that cannot have been written by then; writes reports whether
-// an operation writes that value. It returns "" if an operation of the counterexample can have written it.
+// an operation writes that value. It returns "" if another operation can have written it.
 func (c *Counterexample) Unwritten(reader *Operation, writes func(op *Operation) bool) (anomaly, sentence string) {
 	for i := range c.Ops {
-		if op := &c.Ops[i]; writes(op) && op.Call < reader.Return {
+		if op := &c.Ops[i]; op.Recorded != reader.Recorded && writes(op) && op.Call < reader.Return {
 			return "", ""
 		}
 	}
-	var failed, overwritten, later *Operation
+
+	var failed, later *Operation
 	for op := range c.History {
 		switch op := *op; {
-		case !writes(&op):
+		case op.Recorded == reader.Recorded || !writes(&op):
+		case op.Call > reader.Return:
+			later = cmp.Or(later, &op)
 		case op.Failed:
 			failed = &op
-		case op.Call > reader.Return && later == nil:
-			later = &op
 		case op.Return < reader.Call:
-			overwritten = &op
+			return "", "" // it was written, although the counterexample does not show that
 		}
 	}
+
 	switch {
-	case overwritten != nil:
-		return StaleRead, fmt.Sprintf("%s, but %s had been overwritten.", reader, overwritten.Title())
-	case later != nil:
-		return FutureRead, fmt.Sprintf("%s, %s.", reader, reader.Before(later))
 	case failed != nil:
-		return AbortedRead, fmt.Sprintf("%s, but %s had failed, and no other operation wrote that value.", reader, failed.Title())
+		c.show(failed)
+		return AbortedRead, fmt.Sprintf("%s, but %s had failed, and no other operation had written that value.", reader, failed.Title())
+	case later != nil:
+		c.show(later)
+		return FutureRead, fmt.Sprintf("%s, %s.", reader, reader.Before(later))
 	}
 	return PhantomRead, fmt.Sprintf("%s, but no operation can have written that value.", reader)
 }
 
-// Summary lists the operations, and says that no order of them fits the datatype.
-func (c *Counterexample) Summary() string { return c.list() + " " + c.NoOrder() }
-
-// list says what the operations did.
-func (c *Counterexample) list() string {
-	var all []string
-	for i := range c.Ops {
-		if i == 8 {
-			all = append(all, fmt.Sprintf("and %d more", len(c.Ops)-i))
-			break
-		}
-		all = append(all, c.Ops[i].String())
+// Summary says that no order of the operations fits the datatype, names the operation that rules out the last order,
+// and lists the others.
+func (c *Counterexample) Summary() string {
+	at := slices.IndexFunc(c.Ops, func(op Operation) bool { return op.Recorded == c.wrong })
+	switch {
+	case len(c.Ops) == 1:
+		return fmt.Sprintf("%s, which a %s cannot do.", words.Upper(c.Ops[0].String()), c.noun)
+	case at < 0:
+		return c.NoOrder() + " " + c.list()
 	}
-	return words.Upper(strings.Join(all, "; ")) + "."
+	others := slices.Delete(slices.Clone(c.Ops), at, at+1)
+	return fmt.Sprintf("%s, which leaves no order of these %d operations that fits a %s. The rest: %s.",
+		words.Upper(c.Ops[at].String()), len(c.Ops), c.noun, listed(others))
 }
 
-// NoOrder is the last sentence of an explanation: "No order of these 3 operations fits a register."
+// bothReplaced explains two operations that replaced the same value. source wrote it; it is nil for the initial value.
+func bothReplaced(first, second, source *Operation) string {
+	found := "the initial state"
+	if source != nil {
+		found = "the result of " + source.Title()
+	}
+	return fmt.Sprintf("%s, and %s, but only one of them can have found %s.", first, second, found)
+}
+
+// list says what the operations did.
+func (c *Counterexample) list() string { return words.Upper(listed(c.Ops)) + "." }
+
+// listed says what the first few of some operations did.
+func listed(ops []Operation) string {
+	const most = 8
+	var all []string
+	for i := range ops[:min(len(ops), most)] {
+		all = append(all, ops[i].String())
+	}
+	if len(ops) > most {
+		all = append(all, fmt.Sprintf("and %d more", len(ops)-most))
+	}
+	return strings.Join(all, "; ")
+}
+
+// NoOrder is a sentence of an explanation: "No order of these 3 operations fits a register."
 func (c *Counterexample) NoOrder() string {
 	if len(c.Ops) == 1 {
 		return fmt.Sprintf("A %s cannot do that.", c.noun)

@@ -10,8 +10,5 @@ func (p Pair) Timed() bool {
 	if p.Returned() {
 		event, at = p.End, p.Return
 	}
-	if event == 0 { // the clock has had no chance to advance
-		return at == 0 || at >= time.Microsecond
-	}
-	return int64(at/time.Microsecond) >= int64(event)
+	return int64(at/time.Microsecond) >= int64(max(event, 1))
 }

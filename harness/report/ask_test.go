@@ -148,7 +148,7 @@ func TestAskingPages(t *testing.T) {
 		t.sees("h1", last.Title)
 		t.sees("#log .bad", timeAt(last.At))
 		t.click("#next")
-		t.sees("#which", "operation 1 of")
+		t.sees("#which", "Example 1 of")
 		t.click("#previous")
 		t.sees("h1", last.Title)
 		x, y = t.at("#strips", 0.5, 0.5)

@@ -98,7 +98,7 @@ func (d pageData) withCalls(h history.History, wrong map[int]bool, around moment
 		}
 		c.Gap, c.Took, c.Process, c.Wrong = append(c.Gap, at-last), append(c.Took, took), append(c.Process, p.Process), append(c.Wrong, index)
 		c.Key, c.Answered = append(c.Key, keysOf(op)), append(c.Answered, p.Answered())
-		c.Text = append(c.Text, strings.TrimSpace(clean(opText(op), 200)+outcomeNote(op)+" "+clean(op.Error, 80)))
+		c.Text = append(c.Text, strings.TrimSpace(clean(opText(op, nil), 200)+outcomeNote(op)+" "+clean(op.Error, 80)))
 		last = at
 	}
 	return d

@@ -105,6 +105,12 @@ func loadLength(in Input) time.Duration {
 	return max(in.History.Duration(), 1)
 }
 
+// isMeasured reports whether a history has times that say more than the order of its events. One that was not loaded
+// counts as measured.
+func isMeasured(h history.History) bool {
+	return len(h.Pairs) == 0 || slices.ContainsFunc(h.Pairs, history.Pair.Timed)
+}
+
 // orderedNodes returns the nodes of the clients: first those of a list, in its order.
 func orderedNodes(list []string, of map[int]string) []string {
 	var order []string
@@ -214,7 +220,7 @@ const heatColumns, heatRows = 150, 26
 func heatmapOf(in Input) *heatmap {
 	end := milliseconds(loadLength(in))
 	low, high := latencyRange(in.History)
-	if high == 0 {
+	if high == 0 || !isMeasured(in.History) {
 		return nil
 	}
 	var answered, silent [heatColumns][heatRows]int

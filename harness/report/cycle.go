@@ -46,7 +46,10 @@ func transactionText(op harness.OpResult) (name, when string) {
 	if op.Node != "" {
 		name += " on " + clean(op.Node, 20)
 	}
-	if op.ReturnMS != nil {
+	switch {
+	case !isTimed(op):
+		when = ""
+	case op.ReturnMS != nil:
 		when = strings.TrimSuffix(when, " s") + " to " + timeAt(*op.ReturnMS)
 	}
 	return name, when
@@ -69,12 +72,22 @@ func missed(reader, writer harness.OpResult) (read, write cell, ok bool) {
 		at := slices.IndexFunc(theirs, func(m history.MicroOp) bool { return !m.Reads() })
 		if !ok && at >= 0 && precedes(r.Value, theirs) {
 			w := theirs[at]
-			read, write = cell{Text: "read " + keyText(r.Key), Note: "got " + valueText(r.Value)},
+			read, write = cell{Text: "read " + keyText(r.Key), Note: missedNote(r.Value, w)},
 				cell{Text: clean(w.F, 20) + " " + valueText(w.Value) + " to " + keyText(w.Key)}
 			ok = true
 		}
 	}
 	return read, write, ok
+}
+
+// missedNote says what a read returned that missed a write. The columns are narrow, so a long list is only counted.
+func missedNote(read any, write history.MicroOp) string {
+	const longest = 20
+	text := valueText(read)
+	if list, isList := history.Elements(read); isList && appends(write) && cells(text) > longest {
+		return harness.Counted(len(list), "element") + " without " + valueText(write.Value)
+	}
+	return "got " + text
 }
 
 // precedes reports whether a value that was read is older than what a transaction wrote, whose steps on the key are given. The

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -38,14 +37,29 @@ func draw(f harness.Finding, faults []harness.FaultResult, width, most int, st s
 	for _, r := range rows {
 		paint, lines := r.paint(st), wrap(r.Text, texts)
 		b.WriteString(st.dim(padLeft(r.Time, times)) + "  " + paint(pad(lines[0], texts)+"  "+r.bar(max(width-times-texts-4, 2))) + "\n")
-		if len(lines) > 1 {
-			b.WriteString(pad("", times+4) + paint(clip(strings.Join(lines[1:], " "), width-times-4)) + "\n")
+		for _, line := range continuation(lines[1:], width-times-4) {
+			b.WriteString(pad("", times+4) + paint(line) + "\n")
 		}
 	}
 	if omitted > 0 {
-		b.WriteString(st.dim(fmt.Sprintf("%s more are part of the proof", harness.Counted(omitted, "operation"))) + "\n")
+		b.WriteString(st.dim(omittedText(omitted)+".") + "\n")
 	}
 	return b.String()
+}
+
+// maxContinuation is how many further lines a row can have. A transaction with several long lists needs some.
+const maxContinuation = 5
+
+// continuation wraps the rest of the text of a row, which has no bar beside it.
+func continuation(rest []string, width int) []string {
+	if len(rest) == 0 {
+		return nil
+	}
+	lines := wrap(strings.Join(rest, " "), width)
+	if last := maxContinuation - 1; len(lines) > maxContinuation {
+		lines = append(lines[:last], clip(strings.Join(lines[last:], " "), width))
+	}
+	return lines
 }
 
 func (r storyRow) paint(st style) func(string) string {

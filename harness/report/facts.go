@@ -74,8 +74,11 @@ func facts(in Input) []fact {
 		if r.Ops.Hung > 0 {
 			hung = fmt.Sprintf(" (%s hung)", harness.Number(r.Ops.Hung))
 		}
-		list = append(list, fact{"operations", fmt.Sprintf("%s ok, %s fail, %s info%s; p50 %s, p99 %s, max %s", harness.Number(r.Ops.OK),
-			harness.Number(r.Ops.Fail), harness.Number(r.Ops.Info), hung, span(r.P50), span(r.P99), span(r.Max))})
+		text := fmt.Sprintf("%s ok, %s fail, %s info%s", harness.Number(r.Ops.OK), harness.Number(r.Ops.Fail), harness.Number(r.Ops.Info), hung)
+		if isMeasured(in.History) {
+			text += fmt.Sprintf("; p50 %s, p99 %s, max %s", span(r.P50), span(r.P99), span(r.Max))
+		}
+		list = append(list, fact{"operations", text})
 	}
 	list = append(list, fact{"bounded", sentence(r.Bounded)}, fact{"observable", sentence(r.Observable)},
 		fact{"recoverable", sentence(r.Recoverable)})

@@ -181,7 +181,7 @@ func violation(ops int) Input {
 	r.Findings = []harness.Finding{{
 		Name: "stale read", Guarantee: harness.Linearizable, Promised: true, Check: "linearizable", Key: "r7",
 		Summary: "3 of 2311 reads were stale, by up to 0.4 s", Count: 3, Of: 2311, StaleMS: 412,
-		Impossible: 9412, Faults: []int{3},
+		Impossible: 9412, Faults: []int{3}, Focus: harness.Focus{Missed: new(9344)},
 		Explanation: "Process 4 read 12 at 11.682 s. The read of process 1 began 310 ms later, at 11.992 s, and " +
 			"returned 9, " +
 			"which had been overwritten by 12 at 11.671 s. No order of these 3 operations explains it.",

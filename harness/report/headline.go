@@ -9,7 +9,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // headline says what happened, in one sentence with names and values.
@@ -18,67 +17,6 @@ func headline(in Input) string {
 		return findingHeadline(r.Findings[0])
 	}
 	return upper(Brief(in.Results))
-}
-
-// findingHeadline describes the example of a finding. For a wrong read it says which node answered what, and what had been
-// answered before.
-func findingHeadline(f harness.Finding) string {
-	if n := len(cycleOf(f)); n == 2 {
-		return "Two transactions each missed what the other wrote"
-	} else if n > 2 {
-		return fmt.Sprintf("Each of %d transactions missed what the next one wrote", n)
-	}
-	marked, _ := markedOp(f)
-	before := answerBefore(f, marked)
-	switch {
-	case f.Guarantee == harness.Converges:
-		return upper(firstSentence(f))
-	case len(f.Ops) == 0 || f.Guarantee == harness.Durable || f.Ops[0].F == "txn":
-		return upper(cmp.Or(sentence(f.Summary), sentence(f.Explanation), clean(f.Name, 60)))
-	case marked.Outcome != history.OK || answerText(marked) == "" || before == nil || marked.Node == "":
-		return upper(firstSentence(f))
-	}
-	what := "had acknowledged " + opText(*before) + " there"
-	if _, new, isPair := history.Two(before.Input); before.F == "cas" && isPair {
-		what = "had changed it to " + valueText(new)
-	} else if before.F == "delete" {
-		what = "had deleted it"
-	} else if before.Input == nil {
-		what = "had answered " + valueText(before.Output) + " there"
-	} else if before.F == "write" || before.F == "append" || before.F == "add" {
-		what = "had acknowledged " + valueText(before.Input) + " there"
-	}
-	return fmt.Sprintf("%s %s, %s after %s %s", clean(marked.Node, 20), answerText(marked),
-		span(marked.CallMS-*before.ReturnMS), clean(before.Node, 20), what)
-}
-
-// firstSentence returns the first sentence of an explanation, or else what there is.
-func firstSentence(f harness.Finding) string {
-	first, _, _ := strings.Cut(sentence(f.Explanation), ". ")
-	return cmp.Or(first, sentence(f.Summary), clean(f.Name, 60))
-}
-
-// answerText says what a node did for a read or a compare-and-set. For other operations it returns "".
-func answerText(op harness.OpResult) string {
-	key := cmp.Or(clean(op.Key, 40), "the value")
-	old, new, isPair := history.Two(op.Input)
-	switch {
-	case op.F == "cas" && isPair:
-		return fmt.Sprintf("changed %s from %s to %s", key, valueText(old), valueText(new))
-	case op.F != "read":
-		return ""
-	case op.Output == nil:
-		return "said " + key + " was empty"
-	}
-	return "said " + key + " was " + valueText(op.Output)
-}
-
-// exampleText explains the example of a finding whose headline is about all of them, or returns "".
-func exampleText(f harness.Finding) string {
-	if len(f.Ops) == 0 || cycleOf(f) != nil || findingHeadline(f) != upper(sentence(f.Summary)) {
-		return ""
-	}
-	return strings.TrimSuffix(sentence(f.Explanation), ".")
 }
 
 // leaderText says whether the node of the marked operation had become the leader within a second before it.

@@ -32,7 +32,7 @@ func figuresOf(in Input) []fact {
 			list = append([]fact{{"No answer, nodes hit", ofTheTime(hit)}, {"No answer, other nodes", ofTheTime(others)}}, list...)
 		}
 	}
-	if r.Ops.OK > 0 {
+	if r.Ops.OK > 0 && isMeasured(in.History) {
 		list = append(list, fact{"Answers took (p50, p99)", span(r.P50) + ", " + span(r.P99)})
 	}
 	return list

@@ -38,8 +38,8 @@ function tell() {
   $('h1').textContent = story.Title + '.'
   $('.lede')?.replaceChildren(story.Lede + '.')
   $('#why').textContent = story.Why
-  $('#which').textContent = `Wrong operation ${at + 1} of ${stories.length}` +
-    (data.Wrong > stories.length ? `, chosen from ${data.Wrong.toLocaleString('en')}` : '')
+  $('#which').textContent = `Example ${at + 1} of ${stories.length}` +
+    (data.Wrong > stories.length ? ` (${data.Wrong.toLocaleString('en')} wrong operations in all)` : '')
   $('#rows').replaceChildren(...story.Rows.map(r => {
     const row = make('li', '', r.Kind + (r.Bad ? ' bad' : '')), bar = make('i')
     bar.style = `left:${r.Left}%;width:${r.Width}%`

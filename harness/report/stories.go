@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -72,7 +71,7 @@ func tell(f harness.Finding, r harness.Results) story {
 	rows, omitted := storyOf(f, r.Faults, maxDrawnOps)
 	s.ID, s.At, s.Rows, s.Brief = op.Index, op.CallMS, rows, clip(cmp.Or(s.Why, s.Title), 240)
 	if omitted > 0 {
-		s.Why += fmt.Sprintf(" %s more are part of the proof.", harness.Counted(omitted, "operation"))
+		s.Why += " " + omittedText(omitted) + "."
 	}
 	return s
 }

@@ -43,7 +43,7 @@ func storyOf(f harness.Finding, faults []harness.FaultResult, most int) (rows []
 	if len(f.Ops) == 0 {
 		return nil, 0
 	}
-	timed := hasTimes(f)
+	timed, focus := hasTimes(f), focusOf(f)
 	if !timed {
 		f.Ops = byEvent(f.Ops)
 	}
@@ -52,7 +52,7 @@ func storyOf(f harness.Finding, faults []harness.FaultResult, most int) (rows []
 	before := answerBefore(f, marked)
 	rows = background(f, faults)
 	for _, op := range f.Ops {
-		row := storyRow{Text: opSentence(op, f.Ops), Kind: openRow, Bad: op.Index == f.Impossible, at: op.CallMS, from: op.CallMS, to: math.Inf(1)}
+		row := storyRow{Text: opSentence(op, f.Ops, focus), Kind: openRow, Bad: op.Index == f.Impossible, at: op.CallMS, from: op.CallMS, to: math.Inf(1)}
 		if op.ReturnMS != nil && op.Outcome != history.Info {
 			row.Kind, row.to = answeredRow, *op.ReturnMS
 			if !row.Bad || before == nil {
@@ -62,7 +62,7 @@ func storyOf(f harness.Finding, faults []harness.FaultResult, most int) (rows []
 		rows = append(rows, row)
 	}
 	slices.SortStableFunc(rows, func(a, b storyRow) int { return cmp.Compare(a.at, b.at) })
-	if i := slices.IndexFunc(rows, func(r storyRow) bool { return r.Bad }); timed && before != nil && i > 0 {
+	if i := slices.IndexFunc(rows, func(r storyRow) bool { return r.Bad }); timed && before != nil && i > 0 && rows[i-1].at < marked.CallMS {
 		since := rows[i-1].at
 		rows = slices.Insert(rows, i, storyRow{Text: span(marked.CallMS-since) + " later", Kind: gapRow, from: since, to: marked.CallMS})
 	}
@@ -95,23 +95,33 @@ func background(f harness.Finding, faults []harness.FaultResult) (rows []storyRo
 	return rows
 }
 
-// opSentence says what a node did for one of some operations.
-func opSentence(op harness.OpResult, all []harness.OpResult) string {
-	who, key := labelOf(op, all), cmp.Or(clean(op.Key, 40), "it")
+// opSentence says what a node did for one of some operations. If they use several keys, it names the key.
+func opSentence(op harness.OpResult, all []harness.OpResult, focus focus) string {
+	text := actionText(op, labelOf(op, all), focus)
+	namesKey := op.Node != "" && op.Outcome == history.OK && answerText(op, nil) != ""
+	if op.Key != "" && !namesKey && slices.ContainsFunc(all, func(o harness.OpResult) bool { return o.Key != op.Key }) {
+		text += " on key " + clean(op.Key, 40)
+	}
+	return text
+}
+
+// actionText says what the node or process called who did for an operation.
+func actionText(op harness.OpResult, who string, focus focus) string {
+	key := cmp.Or(clean(op.Key, 40), "it")
 	locks := op.F == "lease" || op.F == "acquire"
 	switch {
 	case op.Node == "":
-		return who + ": " + opText(op) + outcomeNote(op)
+		return who + ": " + opText(op, focus) + outcomeNote(op)
 	case op.Outcome == history.Fail:
-		return who + " refused " + opText(op)
+		return who + " refused " + opText(op, focus)
 	case op.Outcome != history.OK:
-		return who + " did not answer " + opText(op)
-	case answerText(op) != "":
-		return who + " " + answerText(op)
+		return who + " did not answer " + opText(op, focus)
+	case answerText(op, focus) != "":
+		return who + " " + answerText(op, focus)
 	case op.F == "write":
 		return who + " acknowledged " + valueText(op.Input)
 	case op.F == "txn":
-		return who + " committed " + opText(op)
+		return who + " committed " + opText(op, focus)
 	case op.F == "dequeue" && op.Output == nil:
 		return who + " said " + key + " was empty"
 	case op.F == "dequeue":
@@ -127,13 +137,23 @@ func opSentence(op harness.OpResult, all []harness.OpResult) string {
 	case op.F == "release":
 		return who + " released " + key
 	}
-	return who + " acknowledged " + opText(op)
+	return who + " acknowledged " + opText(op, focus)
 }
 
 // hasTimes reports whether the history says when the operations ran. One from elsewhere may only have an order.
 func hasTimes(f harness.Finding) bool {
-	_, to := extent(f)
-	return to > 0 || len(f.Ops) == 0
+	return len(f.Ops) == 0 || slices.ContainsFunc(f.Ops, isTimed)
+}
+
+// isTimed is [history.Pair.Timed] for an operation of a finding.
+func isTimed(op harness.OpResult) bool {
+	p := history.Pair{Index: op.Index, Outcome: history.Info, Call: duration(op.CallMS)}
+	if op.ReturnMS != nil {
+		p.Outcome = history.OK
+		p.End = op.End
+		p.Return = duration(*op.ReturnMS)
+	}
+	return p.Timed()
 }
 
 // byEvent returns operations with their positions in the history for times.
@@ -170,17 +190,37 @@ func eventText(e harness.Event) string {
 	return ""
 }
 
-// drawnOps returns at most so many operations: those near the marked one.
+// drawnOps returns at most so many operations, in their order. It prefers those that an explanation names: the wrong
+// one and the one that it missed, then the reads. Of the others it takes those nearest to the wrong one.
 func drawnOps(f harness.Finding, most int) (ops []harness.OpResult, omitted int) {
 	if len(f.Ops) <= most {
 		return f.Ops, 0
 	}
-	at := len(f.Ops) - 1
-	if i := slices.IndexFunc(f.Ops, func(op harness.OpResult) bool { return op.Index == f.Impossible }); i >= 0 {
-		at = i
+	wrong, marked := markedOp(f)
+	if !marked {
+		wrong = f.Ops[len(f.Ops)-1]
 	}
-	from := max(0, min(at-most*3/4, len(f.Ops)-most))
-	return f.Ops[from : from+most], len(f.Ops) - most
+	rank := func(op harness.OpResult) int {
+		switch {
+		case op.Index == wrong.Index || isMissed(f, op):
+			return 0
+		case finds(op.F) && op.Outcome == history.OK:
+			return 1
+		}
+		return 2
+	}
+	distance := func(op harness.OpResult) int { return max(op.Index-wrong.Index, wrong.Index-op.Index) }
+
+	ops = slices.Clone(f.Ops)
+	slices.SortStableFunc(ops, func(a, b harness.OpResult) int { return cmp.Or(rank(a)-rank(b), distance(a)-distance(b)) })
+	ops = ops[:most]
+	slices.SortFunc(ops, func(a, b harness.OpResult) int { return a.Index - b.Index })
+	return ops, len(f.Ops) - most
+}
+
+// omittedText says how many operations of a counterexample are not drawn.
+func omittedText(omitted int) string {
+	return "The proof has " + harness.Counted(omitted, "more operation")
 }
 
 // labelOf returns the node of an operation, and its process if the node served several.
@@ -220,6 +260,9 @@ func faultSentence(f harness.FaultResult) string {
 	name, rest, _ := strings.Cut(f.Fault, ":")
 	if _, process, one := strings.Cut(rest, ":"); one {
 		nodes, are = clean(process, 20)+" on "+nodes, "is "
+	}
+	if len(f.Nodes) == 0 && name != "partition" && name != "refuse" && name != "clock" {
+		return faultText(f) // a history from elsewhere may not say which nodes were affected
 	}
 	switch name {
 	case "clock":

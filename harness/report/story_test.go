@@ -25,6 +25,7 @@ func TestFaultSentence(t *testing.T) {
 		"n1 is cut off from n2 n3":      {Fault: "partition:one", Sides: sides},
 		"nothing from n2 n3 reaches n1": {Fault: "partition:deaf", Sides: sides, OneWay: [][2]string{{"n2", "n1"}, {"n3", "n1"}}},
 		"patroni on n2 n3 is paused":    {Fault: "pause:majority:patroni", Nodes: sides[1]},
+		"kill":                          {Fault: "kill"},
 	} {
 		if got := faultSentence(f); got != want {
 			t.Errorf("%q, want %q", got, want)

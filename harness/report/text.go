@@ -132,7 +132,7 @@ func (p *printer) counterexample(in Input) {
 	if len(r.Findings) == 0 {
 		return
 	}
-	f := r.Findings[0]
+	f, start := r.Findings[0], p.out.Len()
 	if text := findingHeadline(f); text != upper(sentence(f.Summary)) {
 		if leader := leaderText(f); leader != "" {
 			text += ". " + leader
@@ -154,7 +154,9 @@ func (p *printer) counterexample(in Input) {
 	if text := mapText(in.Info.Tuning); text != "" {
 		p.paragraph("  ", 2, p.style.plain, "Simulated with "+text+" (--tuning).")
 	}
-	p.line("")
+	if p.out.Len() > start {
+		p.line("")
+	}
 }
 
 // nameAndCount says what went wrong, and how often: stale read 18 times.

@@ -43,34 +43,15 @@ func rawValue(v any) string {
 	return fmt.Sprint(v)
 }
 
-// listText formats a list. It shows only both ends and the length of a long one.
-func listText(n int, element func(int) string) string {
-	const ends = 4
-	var parts []string
-	for i := range n {
-		if n > 3*ends && i >= ends && i < n-ends {
-			if i == ends {
-				parts = append(parts, "…")
-			}
-			continue
-		}
-		parts = append(parts, element(i))
-	}
-	if n > 3*ends {
-		return fmt.Sprintf("[%s] (%s)", strings.Join(parts, " "), harness.Number(n))
-	}
-	return "[" + strings.Join(parts, " ") + "]"
-}
-
 // opText formats an operation, such as "write 12", "read -> 9" or "cas 3->5".
-func opText(op harness.OpResult) string {
+func opText(op harness.OpResult, focus focus) string {
 	f := clean(op.F, 20)
 	if f == "cas" {
 		if old, new, ok := history.Two(op.Input); ok {
 			return "cas " + valueText(old) + "->" + valueText(new)
 		}
 	}
-	if text, ok := txnText(op); ok {
+	if text, ok := txnText(op, focus); ok {
 		return text
 	}
 	text := f
@@ -78,7 +59,7 @@ func opText(op harness.OpResult) string {
 		text += " " + valueText(op.Input)
 	}
 	if op.Output != nil && op.Outcome == history.OK && !reflect.DeepEqual(op.Input, op.Output) {
-		text += " → " + valueText(op.Output)
+		text += " → " + focus.resultText(op, op.Key, op.Output)
 	} else if op.Input == nil && op.Outcome == history.OK && finds(op.F) {
 		text += " → empty"
 	}
@@ -89,14 +70,14 @@ func opText(op harness.OpResult) string {
 func finds(f string) bool { return history.Function(f) == "read" || f == "dequeue" }
 
 // txnText formats a transaction, such as "append k3 4 · r k0 -> [1 2]". Without a response it shows the invocation.
-func txnText(op harness.OpResult) (string, bool) {
+func txnText(op harness.OpResult, focus focus) (string, bool) {
 	var parts []string
 	ops, ok := microOps(op)
 	for _, m := range ops {
 		text := clean(m.F, 20) + " " + keyText(m.Key)
 		switch answered := op.Outcome == history.OK && op.Output != nil; {
 		case m.Reads() && answered:
-			text += " → " + valueText(m.Value)
+			text += " → " + focus.resultText(op, rawKey(m.Key), m.Value)
 		case !m.Reads():
 			text += " " + valueText(m.Value)
 		}

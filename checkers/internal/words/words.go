@@ -5,15 +5,28 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
+// Gap says how much time passed between the completion of one operation and the invocation of another. It returns ""
+// if there was no measurable gap, or if the history has no times.
+func Gap(first, then history.Pair) string {
+	if d := then.Call - first.Return; d >= time.Microsecond && then.Timed() {
+		return harness.HowLong(d)
+	}
+	return ""
+}
+
 // After says how long after something returned something else was called.
 func After(first, then history.Pair) string {
-	if d := then.Call - first.Return; d > 0 {
-		return harness.HowLong(d) + " after"
+	if gap := Gap(first, then); gap != "" {
+		return gap + " after"
+	}
+	if !then.Timed() {
+		return "after"
 	}
 	return "right after"
 }
@@ -53,15 +66,12 @@ func Who(p history.Pair) string {
 	return fmt.Sprintf("process %d on %s", p.Process, p.Node)
 }
 
-// Untimed reports whether the operation has a place in the history, but no time.
-func Untimed(p history.Pair) bool { return p.Call == 0 && p.Index > 0 || p.Return == 0 && p.End > 0 }
-
 // Lasted says when an operation was under way.
 func Lasted(p history.Pair) string {
 	switch {
-	case Untimed(p) && !p.Returned():
+	case !p.Timed() && !p.Returned():
 		return fmt.Sprintf("called at event %d, never returned", p.Index)
-	case Untimed(p):
+	case !p.Timed():
 		return fmt.Sprintf("events %d to %d", p.Index, p.End)
 	}
 	if !p.Returned() {

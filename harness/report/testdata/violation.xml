@@ -26,7 +26,7 @@
               returned 9, which had been overwritten by 12 at 11.671 s. No order of these 3 operations
               explains it.
   when        11.541 s to 11.993 s, during #3 partition:leader n3 | n1 n2 n4 n5
-  kept        sequential, durable
+  kept        sequential, monotonic-reads, durable
   checked     linearizable: invalid on 400 ops, 16 keys (812 ms); held to linearizable
   operations  357 ok, 32 fail, 11 info; p50 992 µs, p99 700 ms, max 900 ms
   bounded     From the first fault on, clients had no answer for 19% of the time. On nodes that were not hit
