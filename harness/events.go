@@ -1,18 +1,12 @@
 package harness
 
 import (
-	"bufio"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"regexp"
-	"strings"
 	"sync"
 	"time"
-
-	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // Event is something that happened to a node, or to capsize itself, beside the calls and the faults. See [Env].Event.
@@ -134,29 +128,6 @@ func (l *eventLog) close() error {
 	l.file = nil
 	return wrap("write the events", err)
 }
-
-// trouble returns the first failure in the log of a node that no event of the node has told yet, or "".
-func (l *eventLog) trouble(node string, log io.Reader) (string, error) {
-	l.mu.Lock()
-	known := l.told[node]
-	l.mu.Unlock()
-	lines := bufio.NewScanner(log)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		if !isTrouble(lines.Text()) || strings.Contains(known, quoted([]string{lines.Text()})) {
-			continue
-		}
-		stack := []string{lines.Text()}
-		for len(stack) < nodelog.StackLines && lines.Scan() {
-			stack = append(stack, lines.Text())
-		}
-		return quoted(stack), nil
-	}
-	return "", lines.Err()
-}
-
-var unsound = regexp.MustCompile(`WARNING: DATA RACE|WARNING: ThreadSanitizer|ERROR: AddressSanitizer|` +
-	`(?i:assertion failed)|Assertion .* failed|AssertionError`)
 
 // quotedLogs returns what the events of a node have quoted from its log.
 func (l *eventLog) quotedLogs(node string) string {

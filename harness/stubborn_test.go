@@ -120,12 +120,12 @@ func (f stubbornFault) Inject(ctx context.Context, cluster Cluster, rng *rand.Ra
 // Whatever a target does, the run ends 45 seconds after its load at the latest, and what was recorded is judged.
 func TestNoTargetHoldsUpARun(t *testing.T) {
 	const load = 10 * time.Second
-	valid := []string{"Stop", "Logs", "Leaders", "ProcessState", "Close", "Inject"} // these cost no verdict
+	valid := []string{"Stop", "Leaders", "ProcessState", "Close", "Inject"} // these cost no verdict
 	for how, wrong := range map[string]func(){
 		"hangs":  func() { time.Sleep(24 * time.Hour) },
 		"panics": func() { panic("ouch") },
 	} {
-		for _, method := range append(valid, "Recovered", "Dial", "Invoke", "Evidence", "Heal") {
+		for _, method := range append(valid, "Logs", "Recovered", "Dial", "Invoke", "Evidence", "Heal") {
 			t.Run(method+" "+how, func(t *testing.T) {
 				target := stubborn{method: method, from: load / 2, wrong: wrong}
 				test := fakeTest(t)
