@@ -102,3 +102,13 @@ func TestAScriptThatCannotStartIsExplained(t *testing.T) {
 		t.Errorf("the first line is blamed, although it was not used:\n%s", said)
 	}
 }
+
+func TestStopSendsTheSignalOfThePlan(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	p.write("server.sh", `trap 'exit 42' QUIT; trap '' TERM; "$1" & wait`)
+	p.write("stop.yaml", `[{at: 1s, for: 200ms, fault: "stop:one"}]`)
+	// kv keeps its data in memory, so the verdict is of no interest.
+	p.typed("capsize run --speaks http --time-limit 6s --rate 50 --schedule stop.yaml --stop-signal SIGQUIT -- sh {here}/server.sh {here}/kv; "+
+		"cat results/runs/latest/faults.jsonl", 0, "--stop-signal SIGQUIT", "n1 stopped", "exit code 42")
+}

@@ -28,13 +28,14 @@ import (
 
 // target is a server program.
 type target struct {
-	plan      plans.Plan
-	protocol  nodes.Protocol
-	promises  []harness.Guarantee
-	variables []string // whose values are secrets
-	secrets   *secret.Redactor
-	here      string
-	command   string // as it was written
+	plan       plans.Plan
+	protocol   nodes.Protocol
+	promises   []harness.Guarantee
+	variables  []string // whose values are secrets
+	secrets    *secret.Redactor
+	stopSignal string
+	here       string
+	command    string // as it was written
 }
 
 // Target returns the target of a plan that has a command. It is for plans.Parts.Program, and starts nothing.
@@ -54,6 +55,9 @@ func Target(p plans.Plan) (harness.Target, error) {
 	t.variables = append(secret.Names(text), secret.NamesInEnv(p.Env)...)
 	t.secrets = secret.New(t.variables...)
 	var err error
+	if t.stopSignal, err = stopSignalOf(p); err != nil {
+		return nil, err
+	}
 	if t.here, err = os.Getwd(); err != nil {
 		return nil, err
 	}
