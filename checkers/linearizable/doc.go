@@ -15,7 +15,7 @@
 //   - Of a register, list or set that is not linearizable, an audit finds every operation that was wrong, and says how.
 //     Of other datatypes only the operation is known that is marked in the counterexample.
 //   - The verdict says of each guarantee that linearizable includes whether the history has it. If not, a finding
-//     proves it.
+//     proves it. Sequential consistency is decided for all keys together.
 //
 // Keys are checked independently and in parallel, because a history is linearizable if and only if each key is. A check
 // that takes too much time or memory is unknown for the keys that are left. So is a history in which no operation
