@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/checkers/isolation"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
@@ -212,6 +213,46 @@ func swapReads(rng *rand.Rand, pairs []history.Pair) {
 		if a != b && a.F == "read" && b.F == "read" && a.Key == b.Key && returned(*a) && returned(*b) {
 			a.Output, b.Output = b.Output, a.Output
 			return
+		}
+	}
+}
+
+// With few writes to each key, a stale refusal of a compare-and-set has few places that fit.
+func TestSequentialOfManyKeys(t *testing.T) {
+	for _, d := range []dice{{model: "cas-register"}, {model: "cas-register", values: 5}, {model: "counter"}} {
+		d.ops, d.processes, d.pending, d.fails = 3000, 5, 1, 1
+		v := check(t, checkerOf(t, d.model), lagging{dice: d, keys: 50, shared: true}.run(rand.New(rand.NewPCG(1, 1))))
+		if v.Validity != harness.Invalid || v.Weaker[harness.Sequential] != harness.Valid {
+			t.Errorf("%+v: linearizable is %s, sequential %s", d, v.Validity, v.Weaker[harness.Sequential])
+		}
+	}
+}
+
+// The initial value is recorded as a write of another process, but no order may put it later.
+func TestInitialValueComesFirst(t *testing.T) {
+	for reader, want := range []harness.Validity{harness.Invalid, harness.Valid} {
+		h := parseHistory(t, fmt.Sprintf("0 invoke write @x 1\n0 ok write @x\n%d invoke read @x\n%[1]d ok read @x 0", reader))
+		judge := func(c harness.Checker, pairs []history.Pair) harness.Verdict {
+			begun, err := checkers.WithInitial(history.History{Pairs: pairs, Lines: h.Lines}, int64(0))
+			if err != nil {
+				t.Fatal(err)
+			}
+			v, err := c.Check(t.Context(), begun)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return v
+		}
+
+		register := checkerOf(t, "register")
+		for name, got := range map[string]harness.Validity{
+			"sequential":          judge(register, h.Pairs).Weaker[harness.Sequential],
+			"causal":              judge(harness.Causality(register), h.Pairs).Validity,
+			"causal transactions": judge(isolation.RWRegister(), asTransactions(h.Pairs)).Weaker[harness.Causal],
+		} {
+			if got != want {
+				t.Errorf("process %d reads the initial value after process 0's write: %s is %s", reader, name, got)
+			}
 		}
 	}
 }

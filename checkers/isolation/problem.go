@@ -51,6 +51,7 @@ func (h *txnHistory) problemOf(part []int32) *problem {
 	if h.lists {
 		p.addListOrders()
 	}
+	p.addInitialOrder()
 	for _, t := range part {
 		h.vertexOf[t] = none
 	}
@@ -103,6 +104,15 @@ func (p *problem) addRead(v, read int32) {
 		p.reads = append(p.reads, externalRead{v, key, p.writeOf(from, key)})
 	case by == initialVersion:
 		p.reads = append(p.reads, externalRead{v, key, none})
+	}
+}
+
+// addInitialOrder puts the transactions that set the initial state before all others, at every level.
+func (p *problem) addInitialOrder() {
+	for first := 0; first < len(p.members) && int(p.members[first]) < p.initial; first++ {
+		for later := first + 1; later < len(p.members); later++ {
+			p.known = append(p.known, dependency{int32(first), int32(later), realTime})
+		}
 	}
 }
 

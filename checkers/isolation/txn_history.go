@@ -16,6 +16,8 @@ type txnHistory struct {
 	txns  []transaction // one for each pair
 	ops   []microOp     // those of the first transaction, then those of the second, and so on
 
+	initial int // how many of the first transactions set the initial state
+
 	lists     bool      // keys hold lists, not registers
 	listsRead [][]int64 // the results of reads of lists, as value IDs; the first is nil, for reads without a result
 
@@ -81,7 +83,7 @@ const (
 func parseHistory(recorded history.History, lists bool) (*txnHistory, error) {
 	n := len(recorded.Pairs)
 	h := &txnHistory{
-		pairs: recorded.Pairs, txns: make([]transaction, 0, n), ops: make([]microOp, 0, 3*n),
+		pairs: recorded.Pairs, initial: recorded.Initial, txns: make([]transaction, 0, n), ops: make([]microOp, 0, 3*n),
 		lists: lists, listsRead: make([][]int64, 1), keyIDs: map[any]int32{}, otherIDs: map[any]valueID{},
 	}
 	if lists {

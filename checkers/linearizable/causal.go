@@ -37,14 +37,14 @@ func (c checker) checkCausal(ctx context.Context, h history.History) (harness.Ve
 	for key := range byKey {
 		byKey[key] = keys.operations(key)
 	}
-	all := c.spec.keyed(byKey)
+	all := keys.keyed(byKey)
 	result := sessions.Causal(ctx, all.objects, memory)
 
 	switch {
 	case result.Answer == linear.Illegal:
 		harness.TellFound(ctx)
 		v.Validity = harness.Invalid
-		v.Anomalies = []harness.Anomaly{c.spec.proveCausal(ctx, all.involved(result), memory)}
+		v.Anomalies = []harness.Anomaly{keys.proveCausal(ctx, all.involved(result), memory)}
 		v.Reason = "the history is not causally consistent"
 	case !keys.wrote:
 		v.Reason = nothingWritten
@@ -72,12 +72,13 @@ func (c checker) isSequential(ctx context.Context, h history.History) bool {
 }
 
 // proveCausal shrinks operations that are not causally consistent to a finding.
-func (s *spec) proveCausal(ctx context.Context, ops []Operation, memory int64) harness.Anomaly {
+func (p *partition) proveCausal(ctx context.Context, ops []Operation, memory int64) harness.Anomaly {
+	s := p.spec
 	ops = s.sessionShrinker(func(ctx context.Context, ops []Operation) linear.Answer {
-		return sessions.Causal(ctx, s.keyed(s.split(ops)).objects, memory).Answer
+		return sessions.Causal(ctx, p.keyed(s.split(ops)).objects, memory).Answer
 	}).shrink(ctx, ops)
 
-	few := s.keyed(s.split(ops))
+	few := p.keyed(s.split(ops))
 	steps := sessions.Causal(ctx, few.objects, memory).Steps
 	a := s.sessionAnomaly(CausalityViolation, harness.Causal, ops, few.explainCausal(steps))
 	a.Summary = meaning(CausalityViolation)

@@ -12,6 +12,7 @@ type partition struct {
 	spec    *spec
 	pairs   []history.Pair
 	strikes []history.Strike
+	initial int      // how many of the first pairs set the initial state
 	ops     []uint8  // by pair: which function it calls
 	keys    []string // in the order of first use
 	from    []int32  // by key: where its positions begin in at; the last one is the end
@@ -28,7 +29,7 @@ type partition struct {
 
 // byKey sorts a history by key. The error names an operation that the datatype does not have.
 func byKey(s *spec, h history.History) (*partition, error) {
-	p := &partition{spec: s, pairs: h.Pairs, strikes: h.Strikes, ops: make([]uint8, len(h.Pairs))}
+	p := &partition{spec: s, pairs: h.Pairs, strikes: h.Strikes, initial: h.Initial, ops: make([]uint8, len(h.Pairs))}
 	numbers, sizes := map[string]int32{}, []int32{}
 	keyOf := make([]int32, len(h.Pairs))
 	last, lastKey := int32(-1), ""

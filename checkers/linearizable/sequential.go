@@ -34,7 +34,7 @@ func (r *run) findSequential(ctx context.Context) harness.Validity {
 	}
 
 	ops := r.shrinkerFor(harness.Sequential).shrink(ctx, illegal)
-	few := r.spec.keyed(r.spec.split(ops))
+	few := r.keys.keyed(r.spec.split(ops))
 	explanation := few.explainSequential(few.sequential(ctx).Steps)
 	r.found = append(r.found, r.spec.sessionAnomaly(NonSequential, harness.Sequential, ops, explanation))
 	return harness.Invalid
@@ -57,7 +57,8 @@ func (r *run) sequentialHistory(ctx context.Context) (harness.Validity, []Operat
 	switch {
 	case each == harness.Invalid:
 		return each, r.keys.possibleOperations(key)
-	case each == harness.Valid && len(r.results) == 1 && r.spec.fast != lists && r.spec.fast != sets: // its order was replayed
+	case each == harness.Valid && len(r.results) == 1 && r.keys.initial == 0 && r.spec.fast != lists && r.spec.fast != sets:
+		// The order of the only key was replayed, and no initial write has to come first in it.
 		return each, nil
 	}
 
@@ -65,48 +66,9 @@ func (r *run) sequentialHistory(ctx context.Context) (harness.Validity, []Operat
 	for key := range byKey {
 		byKey[key] = r.keys.possibleOperations(key)
 	}
-	all := r.spec.keyed(byKey)
-	switch result := all.sequential(ctx); {
-	case result.Answer == linear.Illegal:
-		return harness.Invalid, all.involved(result)
-	case result.Answer == linear.Legal, each == harness.Valid && r.interleaves(ctx, all):
-		return harness.Valid, nil
-	}
-	return harness.Unknown, nil
-}
-
-// interleaves reports whether orders that fit each key alone can be merged into one. That often works where the search
-// has too many choices, as for counters.
-func (r *run) interleaves(ctx context.Context, all keyed) bool {
-	for key, ops := range all.ops {
-		linearizable := r.results[key].answer == linear.Legal
-		v := r.view(r.workers[0], key, !linearizable)
-		order := r.results[key].order
-		if !linearizable {
-			order = r.sequential(ctx, &v).Order
-		}
-		if order == nil {
-			return false
-		}
-
-		// Consecutive reads share a rank, since their order does not matter to the key.
-		ranks, updates := map[int]int32{}, int32(0) // by Index
-		for _, i := range order {
-			ranks[v.pair(i).Index] = 2 * updates
-			if !v.object.Ops[i].Kind.Observes() {
-				ranks[v.pair(i).Index]++
-				updates++
-			}
-		}
-
-		all.objects[key].Ranks = slices.Repeat([]int32{-1}, len(ops))
-		for i := range ops {
-			if rank, placed := ranks[ops[i].Recorded.Index]; placed {
-				all.objects[key].Ranks[i] = rank
-			}
-		}
-	}
-	return all.sequential(ctx).Answer == linear.Legal
+	all := r.keys.keyed(byKey)
+	result := all.sequential(ctx)
+	return validity[result.Answer], all.involved(result)
 }
 
 // sequentialOps decides whether some operations are sequentially consistent.
@@ -117,31 +79,30 @@ func (r *run) sequentialOps(ctx context.Context, ops []Operation) linear.Answer 
 		e.encode(ops)
 		pair := func(i int32) *history.Pair { return ops[i].Recorded }
 		v := view{spec: r.spec, fast: r.spec.decider(), object: &e.object, model: e.model, pair: pair}
-		if answer := r.sequential(ctx, &v).Answer; answer != linear.Undecided {
+		if answer := r.sequential(ctx, &v); answer == linear.Illegal || answer == linear.Legal && r.keys.initial == 0 {
 			return answer
 		}
 	}
-	return r.spec.keyed(byKey).sequential(ctx).Answer
+	return r.keys.keyed(byKey).sequential(ctx).Answer
 }
 
-// sequential decides whether one key is sequentially consistent. It is undecided if that takes long.
-func (r *run) sequential(ctx context.Context, v *view) linear.Result {
+// sequential decides whether a key is sequentially consistent (Lamport 1979): whether an order of all operations fits
+// that respects the order of each process. It is undecided if that takes long.
+func (r *run) sequential(ctx context.Context, v *view) linear.Answer {
 	processes, alone := v.processes()
 	if !alone {
-		return linear.Result{}
+		return linear.Undecided
 	}
 	if l, ordered := v.fast.(*linear.Lists); ordered {
 		if a := l.Sequential(v.object, processes); a != linear.Undecided || r.spec.fast == sets {
-			return linear.Result{Answer: a}
+			return a
 		}
 	}
-	if v.fast != nil {
-		if order := v.fitsEarlier(processes); order != nil {
-			return linear.Result{Answer: linear.Legal, Order: order}
-		}
+	if v.fast != nil && v.fitsEarlier(processes) {
+		return linear.Legal
 	}
 	budget := linear.Budget{Steps: int64(2*len(v.object.Ops) + 200_000), Memory: r.budget.Memory / 8}
-	return new(linear.Search).Sequential(ctx, v.object, processes, v.model, budget)
+	return new(linear.Search).Sequential(ctx, v.object, processes, v.model, budget).Answer
 }
 
 // processes returns the process of each operation, numbered from 0. It is false if one did two things at once.
@@ -166,10 +127,10 @@ func (v *view) processes() (all []int32, alone bool) {
 	return all, true
 }
 
-// fitsEarlier returns an order in which operations may stand before their call, but not before the one that their
-// process had made last, or nil. It finds the place of most stale reads, and is far quicker than a search for any
+// fitsEarlier reports whether there is an order in which operations may stand before their call, but not before the one
+// that their process had made last. It finds the place of most stale reads, and is far quicker than a search for any
 // order.
-func (v *view) fitsEarlier(processes []int32) []int32 {
+func (v *view) fitsEarlier(processes []int32) bool {
 	earlier, original := *v.object, make([]int32, len(processes))
 	earlier.Ops = slices.Clone(v.object.Ops)
 	begin := int64(len(processes)) // the first calls of all processes come before everything else
@@ -195,14 +156,11 @@ func (v *view) fitsEarlier(processes []int32) []int32 {
 	earlier.Ops = sorted
 	found := v.fast.Decide(&earlier)
 	if found.Answer != linear.Legal {
-		return nil
+		return false
 	}
 	order := make([]int32, len(found.Order))
 	for nth, at := range found.Order {
 		order[nth] = original[at]
 	}
-	if linear.ReplaySequential(v.object, processes, v.fast.Model(), order) != nil {
-		return nil
-	}
-	return order
+	return linear.ReplaySequential(v.object, processes, v.fast.Model(), order) == nil
 }

@@ -46,11 +46,16 @@ func merged(byKey [][]Operation) []Operation {
 	return ops
 }
 
-func (s *spec) keyed(byKey [][]Operation) keyed {
+func (p *partition) keyed(byKey [][]Operation) keyed {
+	s := p.spec
 	k := keyed{ops: byKey}
 	for _, ops := range byKey {
 		e := newEncoder(s)
 		e.encode(ops)
+
+		if s.fast == registers && p.initial > 0 && len(ops) > 0 && ops[0].Recorded.Index <= p.pairs[p.initial-1].Index {
+			startWithFirstWrite(e.object.Ops)
+		}
 
 		var o sessions.Object
 		if s.fast == lists || s.fast == sets {
@@ -67,6 +72,26 @@ func (s *spec) keyed(byKey [][]Operation) keyed {
 		k.objects = append(k.objects, o)
 	}
 	return k
+}
+
+// startWithFirstWrite makes the value of the first operation the initial value of a register, so that no order can put
+// that write later. The write becomes a read of it.
+func startWithFirstWrite(ops []linear.Op) {
+	first := ops[0].Value
+	swap := func(v value) value {
+		switch v {
+		case first:
+			return absent
+		case absent:
+			return first
+		}
+		return v
+	}
+	for i := range ops {
+		ops[i].Value = swap(ops[i].Value)
+		ops[i].From = swap(ops[i].From)
+	}
+	ops[0].Kind = linear.Read
 }
 
 func (k keyed) op(ref sessions.Ref) *Operation { return &k.ops[ref.Object][ref.Op] }

@@ -127,7 +127,7 @@ func (r *run) has(ctx context.Context, w *worker, key int, g harness.Guarantee) 
 		v.lost = nil
 		return validity[r.decideAgain(ctx, &v, v.oldReads())]
 	case harness.Sequential:
-		return validity[r.sequential(ctx, &v).Answer]
+		return validity[r.sequential(ctx, &v)]
 	case harness.Durable:
 		return r.durable(ctx, key, &v)
 	case harness.DefiniteErrors:
@@ -143,7 +143,7 @@ func (r *run) has(ctx context.Context, w *worker, key int, g harness.Guarantee) 
 			return harness.Invalid
 		}
 	default: // what a process saw
-		if audited || r.sequential(ctx, &v).Answer == linear.Legal {
+		if audited || r.sequential(ctx, &v) == linear.Legal {
 			return harness.Valid
 		}
 	}

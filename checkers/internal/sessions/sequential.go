@@ -17,14 +17,24 @@ import (
 // the search learns which choices cannot be combined and jumps back to the latest of them. A deadlock that depends on
 // no choice proves that there is no order.
 //
+// Most systems that are sequentially consistent have linearizable writes and stale reads. So a first search, with
+// maxSteps of its own, tries only such orders. A wrong choice then shows soon after it is made.
+//
 // It takes about linear time for ranked objects, and for registers whose values are written once.
 func Sequential(ctx context.Context, objects []Object, maxSteps int64) Result {
 	nodes, processes, ok := link(objects)
 	if !ok {
 		return Result{Cause: errOverlap}
 	}
-	s := newSearch(objects, nodes, processes)
 
+	result := newSearch(objects, nodes, processes, true).run(ctx, maxSteps)
+	if result.Answer == linear.Legal {
+		return result
+	}
+	return newSearch(objects, nodes, processes, false).run(ctx, maxSteps)
+}
+
+func (s *search) run(ctx context.Context, maxSteps int64) Result {
 	for s.steps < maxSteps && ctx.Err() == nil {
 		goal := s.goals.first(s)
 		if goal == none {
@@ -54,6 +64,9 @@ func Sequential(ctx context.Context, objects []Object, maxSteps int64) Result {
 
 // search is the state of [Sequential]. Operations are numbers of nodes.
 type search struct {
+	// timelyWrites allows only orders in which a write comes after every operation that returned before its call.
+	timelyWrites bool
+
 	nodes    []node
 	objects  []objectState
 	heads    []int32 // by process: its first completed operation that is not placed, or none
@@ -110,15 +123,16 @@ func (q *queue) sort(key func(int32) int64) {
 	slices.SortStableFunc(q.ops, func(a, b int32) int { return cmp.Compare(key(a), key(b)) })
 }
 
-func newSearch(objects []Object, nodes []node, processes int) *search {
+func newSearch(objects []Object, nodes []node, processes int, timelyWrites bool) *search {
 	s := &search{
-		nodes:    nodes,
-		objects:  make([]objectState, len(objects)),
-		heads:    slices.Repeat([]int32{none}, processes),
-		position: slices.Repeat([]int32{none}, len(nodes)),
-		blocked:  make([]bool, len(nodes)),
-		nogoods:  map[int32][]*nogood{},
-		waits:    map[int32]wait{},
+		timelyWrites: timelyWrites,
+		nodes:        nodes,
+		objects:      make([]objectState, len(objects)),
+		heads:        slices.Repeat([]int32{none}, processes),
+		position:     slices.Repeat([]int32{none}, len(nodes)),
+		blocked:      make([]bool, len(nodes)),
+		nogoods:      map[int32][]*nogood{},
+		waits:        map[int32]wait{},
 	}
 	for k := range objects {
 		o := &s.objects[k]

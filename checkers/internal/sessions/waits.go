@@ -28,6 +28,8 @@ func (s *search) waitOf(i int32) (wait, bool) {
 	switch {
 	case !s.ready(i):
 		return wait{targets: []int32{s.heads[s.nodes[i].process]}}, true
+	case s.isImplied(choice{s.goals.first(s), i}):
+		return wait{targets: []int32{s.goals.first(s)}}, true
 	case o.Ranks != nil:
 		first := o.ranked.first(s)
 		return wait{targets: []int32{first}}, s.rank(first) < s.rank(i)
@@ -45,15 +47,24 @@ func (s *search) waitOf(i int32) (wait, bool) {
 	return s.waitByNogood(i)
 }
 
+// isImplied reports whether every order that the search allows has a choice.
+func (s *search) isImplied(c choice) bool {
+	second := s.nodes[c.second].Op
+	return s.timelyWrites && !second.Observes() && s.nodes[c.first].Precedes(second)
+}
+
 // waitForUpdate is the wait of an operation that does not fit the state of its object: unless the updates so far are
 // reordered, another one must come first.
 func (s *search) waitForUpdate(i int32) (w wait) {
 	o := s.objectOf(i)
 	for _, update := range o.updates {
-		if update != i && !s.placed(update) {
+		if update != i && !s.placed(update) && !s.isImplied(choice{i, update}) {
 			w.targets = append(w.targets, update)
 		}
 	}
+	slices.SortFunc(w.targets, func(a, b int32) int { // pending ones last, since few of them take effect
+		return cmp.Or(cmp.Compare(s.returned(a), s.returned(b)), cmp.Compare(b, a))
+	})
 
 	second := i
 	for _, update := range slices.Backward(o.applied) {
@@ -81,7 +92,7 @@ func (s *search) waitForValue(i int32) (w wait) {
 		case write == i || !suits(state):
 		case s.placed(write):
 			w.choices = append(w.choices, choice{write, o.lastUpdate()})
-		default:
+		case !s.isImplied(choice{i, write}):
 			w.targets = append(w.targets, write)
 		}
 	}
@@ -173,6 +184,7 @@ func (s *search) nogoodOf(deadlock []int32) *nogood {
 		}
 	}
 
+	n.choices = slices.DeleteFunc(n.choices, s.isImplied)
 	slices.SortFunc(n.choices, func(a, b choice) int {
 		return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(a.second, b.second))
 	})
