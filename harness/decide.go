@@ -81,6 +81,9 @@ func (res *Results) holdTo() bool {
 			continue // no system can keep what was on the disks of a majority
 		}
 		f.Promised = f.Guarantee == "" || f.Guarantee.operational() || f.Excluded == nil && f.Breaks(res.Promises) != ""
+		if f.Guarantee == Sequential && f.Key == "" && res.wiped {
+			f.Promised = false // writes that are lost from some keys leave no order across keys
+		}
 		f.Required = f.Breaks(res.Require.Guarantees) != ""
 	}
 	slices.SortStableFunc(res.Findings, func(a, b Finding) int { return a.rank() - b.rank() })
