@@ -158,12 +158,12 @@ type comparedRow struct {
 type answeredCell struct{ Text, About, Width, Wrong string }
 
 // trialRow is a further run in a sentence. Source is the page that documents its finding.
-type trialRow struct{ Text, Link, Source string }
+type trialRow struct{ Title, Text, Link, Source string }
 
 // addTrials describes the further runs of a target. The story may already be about one of them.
 func (r *comparedRow) addTrials(t *Compared, pageDir string) {
 	for _, trial := range t.trials {
-		row := trialRow{Text: trial.String(), Link: linkTo(trial.folder, pageDir)}
+		row := trialRow{Title: trial.title(), Text: trial.text, Link: linkTo(trial.folder, pageDir)}
 		if trial.kind == t.toldTrial && t.Runs > 0 {
 			r.StoryLink = row.Link
 			continue
@@ -183,7 +183,7 @@ func (r *comparedRow) addTrials(t *Compared, pageDir string) {
 func (r *comparedRow) trialsText() string {
 	text := ""
 	for _, trial := range r.Trials {
-		text += trial.Text + ". "
+		text += trial.Title + ": " + trial.Text + ". "
 	}
 	return text
 }

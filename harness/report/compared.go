@@ -202,7 +202,7 @@ func severityOf(r harness.Results) []int {
 func (c *Compared) chooseFinding() {
 	if c.BadRuns == 0 {
 		if t := c.decisiveTrial(); t != nil {
-			c.told, c.toldTrial, c.Finding = t.finding, t.kind, t.String()
+			c.told, c.toldTrial, c.Finding = t.finding, t.kind, t.title()+": "+t.text
 		}
 		return
 	}

@@ -28,7 +28,7 @@ type trialResult struct {
 	finding *harness.Finding // the first that matters to the comparison, or nil
 }
 
-func (t trialResult) String() string { return "With " + string(t.kind) + ": " + t.text }
+func (t trialResult) title() string { return "With " + string(t.kind) }
 
 // AddFlatOut adds a run without pauses and faults.
 func (c *Compared) AddFlatOut(in Input) { c.AddTrial(FlatOut, in) }
