@@ -26,6 +26,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
 	"github.com/capsize-dev/capsize/internal/secret"
@@ -51,6 +52,10 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 		return harness.Results{}, err
 	}
 	variables, err := variablesOf(test)
+	if err != nil {
+		return harness.Results{}, err
+	}
+	env, err := environ.Normalize(test.Env)
 	if err != nil {
 		return harness.Results{}, err
 	}
@@ -92,7 +97,7 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	failure = errors.Join(secrets.Error(recordCrash(folder, &recorded, failure, secrets)), redactErr)
 	info := &recorded.Info
 	info.ID, info.Started, info.Argv, info.Repro, info.Nemesis = folder.ID(), began, test.Argv, test.Repro, test.Plan
-	info.Env = test.Env
+	info.Env = env
 	info.Require = test.Require
 	info.Versions["binary"] = BuildID()
 	switch {

@@ -220,7 +220,7 @@ func TestOnlyNamedVariablesArePassedOn(t *testing.T) {
 		t.Errorf("the environment is %v", err)
 	}
 	var info harness.RunInfo
-	if err := (store.Folder{Dir: results.Dir}).ReadJSON(store.RunFile, &info); err != nil || !slices.Equal(info.Env, test.Env) {
+	if err := (store.Folder{Dir: results.Dir}).ReadJSON(store.RunFile, &info); err != nil || !slices.Equal(info.Env, []string{"FAILOVER", "MODE=a b"}) {
 		t.Errorf("run.json has %q, %v", info.Env, err)
 	}
 	test.Env = []string{"GOGC=off"}
