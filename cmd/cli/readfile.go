@@ -80,7 +80,7 @@ func (a *app) loadFile(path string, f fileFlags) (loadedFile, error) {
 		return file, err
 	}
 
-	file.model, file.why, file.misfit = a.guessModel(file.History)
+	file.model, file.why, file.misfit = a.guessModel(file.History, f.noGuess)
 	if file.misfit == nil && !file.model.Common {
 		options.Literal = true
 		file.History, err = readHistory(path, options)
@@ -88,11 +88,12 @@ func (a *app) loadFile(path string, f fileFlags) (loadedFile, error) {
 	return file, err
 }
 
-// guessModel is [checkers.Guess], except that a register has revisions only if a read shows them.
-func (a *app) guessModel(h history.History) (checkers.Model, string, error) {
+// guessModel is [checkers.Guess], except that a register has revisions only if a read shows them. That is
+// a guess about values, which noGuess turns off.
+func (a *app) guessModel(h history.History, noGuess bool) (checkers.Model, string, error) {
 	models := a.catalogue.Models
 	returnsList := func(p history.Pair) bool { return history.Function(p.F) == "read" && history.IsList(p.Output) }
-	if !slices.ContainsFunc(h.Pairs, returnsList) {
+	if noGuess || !slices.ContainsFunc(h.Pairs, returnsList) {
 		models = slices.DeleteFunc(slices.Clone(models), func(m checkers.Model) bool { return m.Name == "versioned-register" })
 	}
 	return checkers.Guess(models, h)

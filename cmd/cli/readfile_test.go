@@ -70,6 +70,7 @@ func TestFlagsTurnOffGuessesAboutTypes(t *testing.T) {
 	}
 
 	for _, operations := range [][]string{
+		{"0 write 4", "1 read [4 17]"},
 		{"0 add 4", `1 read ["4"]`},
 		{"0 txn [[:w :x 4]]", `1 txn [[:r :x "4"]]`},
 	} {
