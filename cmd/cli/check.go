@@ -243,6 +243,7 @@ func (r reading) withoutLevel() reading {
 // read reads the history that ref names, a run or a file, and chooses its checker. Use the returned context to check
 // it.
 func (a *app) read(ctx context.Context, ref string, r reading, out string) (context.Context, subject, error) {
+	a.checkFlags = r.given(verdictFlags...)
 	r = r.withoutLevel()
 	if _, err := a.catalogue.model(r.model); r.model != "" && err != nil {
 		return ctx, subject{}, err
