@@ -39,8 +39,8 @@ func (res *Results) judgeRecovery(rec Recorded) {
 	res.Findings = append(res.Findings, Finding{
 		Name: "no recovery", Guarantee: Recovers, Count: o.calls, Impossible: -1, Ops: []OpResult{}, Faults: []int{},
 		Summary: summary,
-		Explanation: fmt.Sprintf("The last fault was healed at %s. None of the %s after that succeeded, the last "+
-			"of them at %s.", At(o.healed), Counted(o.calls, "call"), At(o.lastCall)),
+		Explanation: fmt.Sprintf("The last fault was healed at %s. After that, %s failed or timed out, the last "+
+			"at %s.", At(o.healed), Counted(o.calls, "call"), At(o.lastCall)),
 	})
 }
 
