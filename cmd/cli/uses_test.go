@@ -47,3 +47,17 @@ func TestFurtherRunsOfAUse(t *testing.T) {
 		}
 	}
 }
+
+func TestThePlanOfLocksHasAShortRestart(t *testing.T) {
+	a := &app{catalogue: everything()}
+	all, err := a.parts().ReadMany([]string{"../../results/plans/locks.yaml"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range all {
+		if p.Target == "postgres/sync" && p.Nemesis == "kill:leader" && p.FaultDuration == shortRestart {
+			return
+		}
+	}
+	t.Errorf("none of its %d tests restarts PostgreSQL for %v", len(all), shortRestart)
+}
