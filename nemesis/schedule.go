@@ -5,17 +5,18 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
 	"time"
 
-	"go.yaml.in/yaml/v4"
-
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/yamlfile"
 )
 
-// maxSchedule is the size limit of a schedule in bytes, enough for hundreds of thousands of strikes.
+// maxSchedule is the size limit of a faults.jsonl in bytes, enough for hundreds of thousands of strikes. A schedule in
+// YAML has a lower limit.
 const maxSchedule = 64 << 20
 
 // Line is one strike in a schedule: {at: 5s, for: 3s, fault: "partition:leader", lane: 0, seed: 7}.
@@ -35,11 +36,11 @@ type Line struct {
 func (l Line) strike(kinds []Kind) (harness.Strike, error) {
 	switch {
 	case l.At < 0:
-		return harness.Strike{}, fmt.Errorf("at %v is before the start of the load", l.At)
+		return harness.Strike{}, fmt.Errorf(`"at: %v" is before the start of the load: it must be 0s or later`, l.At)
 	case l.For <= 0:
-		return harness.Strike{}, fmt.Errorf("for %v is no length: a strike lasts longer than nothing", l.For)
+		return harness.Strike{}, fmt.Errorf(`invalid duration "for: %v": must be positive, such as 3s`, l.For)
 	case l.Lane < 0 || l.Lane >= maxLanes:
-		return harness.Strike{}, fmt.Errorf("lane %d is none: lanes are numbered from 0 to %d", l.Lane, maxLanes-1)
+		return harness.Strike{}, fmt.Errorf("invalid lane %d: lanes are numbered from 0 to %d", l.Lane, maxLanes-1)
 	}
 	when, err := parseWhen(l.When)
 	if err != nil {
@@ -77,7 +78,7 @@ func ScheduleOf(kinds []Kind, lines []Line) ([][]harness.Strike, error) {
 				line.Fault, line.At, before.Fault, before.At, before.For, line.Lane)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("strike %d of the schedule: %w", i+1, err)
+			return nil, yamlfile.ItemError{Index: i, Err: fmt.Errorf("strike %d of the schedule: %w", i+1, err)}
 		}
 		last[line.Lane] = line
 		schedule = appendStrike(schedule, line.Lane, strike)
@@ -107,13 +108,19 @@ func ReadSchedule(kinds []Kind, r io.Reader, name string) ([][]harness.Strike, e
 	switch {
 	case len(text) == 0:
 		return nil, fmt.Errorf("%s is empty: %s", name, scheduleHint)
-	case text[0] == '{':
+	case text[0] == '{' && !bareKey.Match(text):
 		return readRecorded(kinds, data, name)
 	}
 	return readWritten(kinds, data, name)
 }
 
-const scheduleHint = `expected a run's faults.jsonl or a list such as - {at: 5s, for: 3s, fault: "partition:leader"}`
+const (
+	exampleLine  = `{at: 5s, for: 3s, fault: "partition:leader"}`
+	scheduleHint = `expected a run's faults.jsonl or a list such as - ` + exampleLine
+)
+
+// bareKey matches the start of a mapping that is YAML and not JSON.
+var bareKey = regexp.MustCompile(`^\{\s*[a-z]`)
 
 // readRecorded reads faults.jsonl. It returns the strikes as they were planned, not as they happened, and accepts
 // overlapping ones.
@@ -139,16 +146,23 @@ func readRecorded(kinds []Kind, data []byte, name string) ([][]harness.Strike, e
 
 // readWritten reads a list of lines.
 func readWritten(kinds []Kind, data []byte, name string) ([][]harness.Strike, error) {
-	var lines []Line
-	err := yaml.Load(data, &lines, yaml.WithKnownFields(), yaml.WithUniqueKeys())
+	if err := yamlfile.CheckSize(name, int64(len(data))); err != nil {
+		return nil, err
+	}
+	list, err := yamlfile.Parse(name, data)
 	if err != nil {
-		return nil, fmt.Errorf("%s is no schedule: %s: %w", name, scheduleHint, err)
+		return nil, err
+	}
+	if list == nil {
+		return nil, fmt.Errorf("%s is empty: %s", name, scheduleHint)
+	}
+
+	lines, err := yamlfile.DecodeList[Line](name, list, exampleLine)
+	if err != nil {
+		return nil, err
 	}
 	schedule, err := ScheduleOf(kinds, lines)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
-	}
-	return schedule, nil
+	return schedule, yamlfile.Locate(name, list, err)
 }
 
 // WriteSchedule writes a schedule as [ReadSchedule] reads it, with one line of YAML for each strike.

@@ -1,6 +1,7 @@
 package plans
 
 import (
+	"errors"
 	"path"
 	"regexp"
 	"strings"
@@ -17,17 +18,30 @@ const DefaultFile = "capsize.yaml"
 // Command is a program with its arguments. A file has it as a list, or as a line for the shell.
 type Command []string
 
-// ParseCommand reads a line for the shell. It needs none to run unless the line has more than words and quotes.
+// ParseCommand reads a line for the shell, which a backslash may continue on further lines. It needs no shell to run
+// unless it has more than words and quotes.
 func ParseCommand(line string) (Command, error) {
 	line = strings.TrimSpace(line)
-	unquoted := singleQuoted.ReplaceAllString(line, "$1")
-	if first, _, _ := strings.Cut(line, " "); strings.ContainsAny(unquoted, "\n;|&<>$`*#") || strings.Contains(first, "=") || first == "exec" {
+	if needsShell(line) {
 		return Command{"sh", "-c", line}, nil
 	}
 	return shellquote.Split(line)
 }
 
-var singleQuoted = regexp.MustCompile(`("[^"]*")|'[^']*'`)
+func needsShell(line string) bool {
+	joined := joinLines.Replace(line)
+	unquoted := singleQuoted.ReplaceAllString(joined, "$1")
+	if joined != line && strings.Contains(unquoted, " ~") { // plans with several lines rely on the shell to expand it
+		return true
+	}
+	first, _, _ := strings.Cut(joined, " ")
+	return strings.ContainsAny(unquoted, "\n;|&<>$`*#") || strings.Contains(first, "=") || first == "exec"
+}
+
+var (
+	joinLines    = strings.NewReplacer(`\\`, `\\`, "\\\n", "")
+	singleQuoted = regexp.MustCompile(`(\\.|"(?:\\.|[^"\\])*")|'[^']*'`)
+)
 
 // String returns the command as it is typed.
 func (c Command) String() string {
@@ -95,7 +109,11 @@ func (f planFile) command(value *yaml.Node) (Command, error) {
 	if err != nil || value.Kind == yaml.SequenceNode {
 		return words, err
 	}
-	if words, err = ParseCommand(words[0]); err != nil {
+	words, err = ParseCommand(words[0])
+	if errors.Is(err, shellquote.UnterminatedEscapeError) {
+		return nil, f.errorf(value, `the command ends with a \`).Try("remove it, or indent the line that continues the command")
+	}
+	if err != nil {
 		return nil, f.errorf(value, "a quote of the command is not closed")
 	}
 	return words, nil

@@ -1,9 +1,11 @@
 package plans
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,6 +20,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -44,20 +48,43 @@ func readText(path string) ([]byte, error) {
 		return nil, advice.Refuse("the plan %s cannot be read: %v", path, errors.Unwrap(err))
 	}
 	defer func() { _ = file.Close() }()
-	text, err := history.ReadText(file, path)
+
+	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
+		if err := yamlfile.CheckSize(path, info.Size()); err != nil {
+			return nil, err
+		}
+	}
+	data, err := io.ReadAll(io.LimitReader(file, yamlfile.MaxSize+1)) // a pipe has no size
+	if err != nil {
+		return nil, advice.Refuse("read %s: %v", path, err)
+	}
+	if len(data) > yamlfile.MaxSize {
+		return nil, advice.Refuse("%s is larger than the limit of %d MB", path, yamlfile.MaxSize>>20)
+	}
+
+	text, err := history.ReadText(bytes.NewReader(data), path)
 	return text, refused(err, "")
 }
 
 // Parse parses a plan for one run. The name is for its errors.
 func Parse(text []byte, name string) (p Plan, err error) {
 	f := planFile(name)
-	return p, f.eachKey(text, func(key, value *yaml.Node) error {
-		if slices.Contains(keysOfMany, key.Value) {
-			return advice.Refuse("%s is a plan for many runs: it has the key %s", name, key.Value).
-				Try("capsize nightly " + report.Quoted(name))
+	root, err := f.parse(text)
+	if err != nil {
+		return p, err
+	}
+	for _, key := range keysOfMany {
+		if valueOf(root, key) == nil {
+			continue
 		}
-		return f.setting(&p, key, value)
-	})
+		command := "capsize nightly " + shell.Path(name)
+		if valueOf(root, "run") != nil {
+			command += report.AllowCommand
+		}
+		return p, advice.Refuse("%s is a plan for many runs: it has the key %s", name, key).Try(command)
+	}
+	err = f.eachKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
+	return p, err
 }
 
 // Text returns the plan as a file has it.
@@ -84,7 +111,11 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 		return nil // the user has the strikes in a file
 	}
 	folder := store.Folder{Dir: res.Dir}
-	return p.Save(folder, "The same calls and the same schedule as in "+folder.ID()+":\ncapsize run "+store.ReproFile)
+	command := report.ReproCommand
+	if p.IsProgram() {
+		command += report.AllowCommand
+	}
+	return p.Save(folder, "The same calls and the same schedule as in "+folder.ID()+":\n"+command)
 }
 
 // Save writes the plan of a run to its folder, below a comment of some lines.
@@ -99,19 +130,36 @@ func (p Plan) Save(folder store.Folder, comment string) error {
 // planFile is the name of a file with a plan, for one run or many. All errors name the line and the column.
 type planFile string
 
-// eachKey calls read for each key of a plan, with its value.
-func (f planFile) eachKey(text []byte, read func(key, value *yaml.Node) error) error {
-	var document yaml.Node
-	if err := yaml.Load(text, &document); err != nil {
-		if where := new(yaml.LoadError); errors.As(err, &where) && where.Mark.Line > 0 {
-			return advice.Refuse("%s:%d:%d: %s", f, where.Mark.Line, where.Mark.Column, where.Message).Try(quoteAdvice(text))
+// parse returns the keys and values of a plan.
+func (f planFile) parse(text []byte) (*yaml.Node, error) {
+	root, err := yamlfile.Parse(string(f), markContinuations(text))
+	var syntax advice.Error
+	switch {
+	case errors.As(err, &syntax) && syntax.Do == "":
+		return nil, syntax.Try(syntaxAdvice(text))
+	case err != nil:
+		return nil, err
+	case root == nil:
+		return nil, advice.Refuse("%s: it has no plan", f)
+	case root.Kind != yaml.MappingNode:
+		return nil, f.errorf(root, "expected keys with values, such as target: raft")
+	}
+	restoreContinuations(root, "")
+	return root, nil
+}
+
+// valueOf returns the value of a key in a plan, or nil.
+func valueOf(root *yaml.Node, key string) *yaml.Node {
+	for pair := range slices.Chunk(root.Content, 2) {
+		if pair[0].Value == key {
+			return pair[1]
 		}
-		return advice.Refuse("%s: it has no plan", f)
 	}
-	root := document.Content[0]
-	if root.Kind != yaml.MappingNode {
-		return f.errorf(root, "expected keys with values, such as target: raft")
-	}
+	return nil
+}
+
+// eachKey calls read for each key of a plan, with its value.
+func (f planFile) eachKey(root *yaml.Node, read func(key, value *yaml.Node) error) error {
 	seen := map[string]bool{}
 	for i := 0; i+1 < len(root.Content); i += 2 {
 		key := root.Content[i]
@@ -129,10 +177,16 @@ func (f planFile) eachKey(text []byte, read func(key, value *yaml.Node) error) e
 // bareBrace matches a value that begins with a placeholder or a test of the shell.
 var bareBrace = regexp.MustCompile(`(?m)(: +|- |[\[,] *)\{(here|name|number|data|ip|env|all|others)[}:]|^(run|empty|formed): +\[ `)
 
-// quoteAdvice says what to do if YAML has taken a part of a command for its own, or returns "".
-func quoteAdvice(text []byte) string {
-	if bareBrace.Match(text) {
+// unindented matches a continued line whose next line is not indented.
+var unindented = regexp.MustCompile(`\\\r?\n\S`)
+
+// syntaxAdvice says what to do if YAML has taken a part of a command for its own, or returns "".
+func syntaxAdvice(text []byte) string {
+	switch {
+	case bareBrace.Match(text):
 		return "put a value in quotes if it begins with { or ["
+	case unindented.Match(text):
+		return `indent the line after a \ that continues a command`
 	}
 	return ""
 }
@@ -162,6 +216,9 @@ func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err
 		return err
 	case key.Value == "env":
 		p.Env, err = f.variables(value)
+		return err
+	case key.Value == "schedule":
+		p.Schedule, err = yamlfile.DecodeList[nemesis.Line](string(f), value, `{at: 5s, for: 3s, fault: "partition:leader"}`)
 		return err
 	}
 	if err := set(p, key, value); err != nil && value.Kind == yaml.ScalarNode {
@@ -232,5 +289,18 @@ func (f planFile) list(value *yaml.Node, check func(string) error) ([]string, er
 }
 
 func (f planFile) errorf(at *yaml.Node, format string, args ...any) advice.Error {
-	return advice.Refuse("%s:%d:%d: %s", f, at.Line, at.Column, fmt.Sprintf(format, args...))
+	return yamlfile.Errorf(string(f), at, format, args...)
+}
+
+// locate adds the line to an error about one fault in the schedule of a plan file.
+func (f planFile) locate(scheduleErr error) error {
+	text, err := readText(string(f))
+	if err != nil {
+		return scheduleErr
+	}
+	root, err := f.parse(text)
+	if err != nil || valueOf(root, "schedule") == nil {
+		return scheduleErr
+	}
+	return yamlfile.Locate(string(f), valueOf(root, "schedule"), scheduleErr)
 }

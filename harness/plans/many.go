@@ -3,6 +3,8 @@ package plans
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -42,27 +45,66 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 		}
 		return c.combine(m), nil
 	}
-	var all []Repeated
+	var files []many
+	tests := 0.0 // the product of four lengths can overflow an integer
 	for _, path := range paths {
-		text, err := readText(path)
+		m, err := c.readMany(path)
 		if err != nil {
 			return nil, err
 		}
-		m, file := many{common: Plan{File: path}}, planFile(path)
-		err = file.eachKey(text, func(key, value *yaml.Node) error { return c.readKey(file, &m, key, value) })
-		switch {
-		case err != nil || m.named == nil:
-		case !m.common.IsProgram():
-			_, err = file.list(m.named, func(name string) error { _, err := c.Target(name); return err })
-		case m.named.Kind == yaml.SequenceNode:
-			err = file.errorf(m.named, "a plan with a command has no other targets").Try("name them in a second plan")
+		files = append(files, m)
+		if tests += m.combinations(); tests > maxTests {
+			return nil, advice.Refuse("%s: too many tests: %s, and the limit is %s", path, testCount(tests), harness.Number(maxTests)).
+				Try("shorten the lists: each combination of target, workload, faults and settings is a test")
 		}
-		if err != nil {
-			return nil, err
-		}
+	}
+	var all []Repeated
+	for _, m := range files {
 		all = append(all, c.combine(m)...)
 	}
 	return all, nil
+}
+
+// maxTests is how many combinations the plans of a nightly run may have together.
+const maxTests = 20_000
+
+// combinations returns how many plans the lists make.
+func (m many) combinations() float64 {
+	product := 1.0
+	for _, length := range []int{len(m.targets), len(m.workloads), len(m.faults), len(m.settings)} {
+		product *= float64(max(length, 1))
+	}
+	return product
+}
+
+func testCount(tests float64) string {
+	if tests > math.MaxInt32 {
+		return fmt.Sprintf("%.3g", tests)
+	}
+	return harness.Number(int(tests))
+}
+
+// readMany reads one plan for many runs.
+func (c Parts) readMany(path string) (many, error) {
+	m, file := many{common: Plan{File: path}}, planFile(path)
+	text, err := readText(path)
+	if err != nil {
+		return m, err
+	}
+	root, err := file.parse(text)
+	if err != nil {
+		return m, err
+	}
+
+	err = file.eachKey(root, func(key, value *yaml.Node) error { return c.readKey(file, &m, key, value) })
+	switch {
+	case err != nil || m.named == nil:
+	case !m.common.IsProgram():
+		_, err = file.list(m.named, func(name string) error { _, err := c.Target(name); return err })
+	case m.named.Kind == yaml.SequenceNode:
+		err = file.errorf(m.named, "a plan with a command has no other targets").Try("name them in a second plan")
+	}
+	return m, err
 }
 
 // readKey reads a key of a plan for many runs.
@@ -81,6 +123,10 @@ func (c Parts) readKey(file planFile, m *many, key, value *yaml.Node) (err error
 	case "settings":
 		if value.Kind != yaml.SequenceNode {
 			return file.errorf(value, "expected a list, such as settings: [{nodes: 3}, {nodes: 5}]")
+		}
+		if len(value.Content) > maxTests { // each one becomes a Plan, which is far larger than its text
+			return file.errorf(value, "too many settings: %s, and the limit is %s tests", harness.Number(len(value.Content)),
+				harness.Number(maxTests))
 		}
 		for _, item := range value.Content {
 			var setting Plan

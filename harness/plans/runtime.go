@@ -2,7 +2,6 @@ package plans
 
 import (
 	"cmp"
-	"os"
 	"slices"
 	"strings"
 
@@ -78,7 +77,7 @@ func usualRuntime(p Plan, target harness.Target) string {
 
 // limitsMemory reports whether the plan has the one fault that containers can have and native nodes cannot.
 func (p Plan) limitsMemory() bool {
-	file, _ := os.ReadFile(p.ScheduleFile) // whoever reads the schedule gets the error
+	file, _ := readText(p.ScheduleFile) // whoever reads the schedule gets the error
 	return strings.Contains(p.Nemesis+faultNames(p.Schedule)+string(file), "memory=")
 }
 

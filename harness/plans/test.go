@@ -86,6 +86,9 @@ func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 			test.Plan = faultNames(p.Schedule)
 		}
 		test.Schedule, err = nemesis.ScheduleOf(c.Faults, p.Schedule)
+		if err != nil && p.File != "" {
+			err = planFile(p.File).locate(err)
+		}
 	case p.Interval > 0 && p.FaultDuration >= p.Interval:
 		return advice.Refuse("a fault that lasts %s cannot strike every %s", harness.HowLong(p.FaultDuration),
 			harness.HowLong(p.Interval)).Try(c.set("interval", Short(2*p.FaultDuration)))

@@ -1,0 +1,87 @@
+// Package yamlfile reads the YAML files that users write: plans and schedules. Its errors name the line, the value and
+// the remedy, and never a Go type.
+package yamlfile
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+)
+
+// MaxSize is the size limit of a file in bytes, enough for about 40,000 faults. Parsing can take 80 times as much memory.
+const MaxSize = 4 << 20
+
+// CheckSize refuses a file that is too large to parse.
+func CheckSize(name string, size int64) error {
+	if size <= MaxSize {
+		return nil
+	}
+	return advice.Refuse("%s has %s bytes, and the limit is %d MB", name, harness.Number(int(size)), MaxSize>>20)
+}
+
+// Parse returns the content of the only document in a file, or nil if there is none. Empty documents, such as the one
+// after a final ---, do not count.
+func Parse(name string, text []byte) (root *yaml.Node, err error) {
+	loader, err := yaml.NewLoader(bytes.NewReader(text))
+	if err != nil {
+		return nil, err
+	}
+	for {
+		var document yaml.Node
+		err := loader.Load(&document)
+		if errors.Is(err, io.EOF) {
+			return root, nil
+		}
+		if err != nil {
+			return nil, syntaxError(name, err)
+		}
+
+		switch {
+		case len(document.Content) == 0 || isNull(document.Content[0]):
+		case root == nil:
+			root = document.Content[0]
+		default:
+			return nil, Errorf(name, document.Content[0], "a second YAML document begins here").
+				Try("remove the --- above, or move what follows it to another file")
+		}
+	}
+}
+
+func isNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" }
+
+func syntaxError(name string, err error) error {
+	if where := new(yaml.LoadError); errors.As(err, &where) && where.Mark.Line > 0 {
+		return advice.Refuse("%s:%d:%d: %s", name, where.Mark.Line, where.Mark.Column, where.Message)
+	}
+	return advice.Refuse("%s is not valid YAML: %v", name, err)
+}
+
+// Errorf returns an error at the position of a node in a file.
+func Errorf(name string, at *yaml.Node, format string, args ...any) advice.Error {
+	return advice.Refuse("%s:%d:%d: %s", name, at.Line, at.Column, fmt.Sprintf(format, args...))
+}
+
+// ItemError is an error in one item of a list that has already been decoded.
+type ItemError struct {
+	Index int
+	Err   error
+}
+
+func (e ItemError) Error() string { return e.Err.Error() }
+
+func (e ItemError) Unwrap() error { return e.Err }
+
+// Locate adds the position of the item to an [ItemError] about a list. It returns other errors unchanged.
+func Locate(name string, list *yaml.Node, err error) error {
+	var item ItemError
+	if !errors.As(err, &item) || item.Index >= len(list.Content) {
+		return err
+	}
+	return Errorf(name, list.Content[item.Index], "%v", err)
+}
