@@ -113,7 +113,7 @@ func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
 func (a *app) root() *cobra.Command {
 	program := report.Program()
 	name := program
-	if strings.Contains(program, " ") {
+	if strings.ContainsAny(program, " /") {
 		name = "capsize" // for completion
 	}
 	root := &cobra.Command{

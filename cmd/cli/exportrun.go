@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"go/format"
 	"io"
+	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -16,6 +17,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // The forms of export that hold more than a history.
@@ -44,7 +47,11 @@ func (a *app) exportZip(ctx context.Context, ref, out string, e export, toStdout
 	if err := replaceWith(ctx, e.file, folder.Pack); err != nil {
 		return err
 	}
-	advise(a.stderr, "wrote %s\n  do     capsize repro %s\n", e.file, report.Quoted(e.file))
+	repro := "capsize repro " + shell.Path(e.file)
+	if info := new(harness.RunInfo); folder.ReadJSON(store.RunFile, info) == nil && info.Command != "" {
+		repro += report.AllowCommand
+	}
+	advise(a.stderr, "wrote %s\n  do     %s\n", e.file, repro)
 	return nil
 }
 
@@ -90,16 +97,24 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 	}
 	if len(s.results.Findings) == 0 {
 		return advice.Refuse("%s is a plan, and a test needs a run that shows a violation", ref).
-			Try("capsize run " + report.Quoted(ref))
+			Try("capsize run " + shell.Path(ref) + allowing(s.plan))
 	}
 	text, err := regressionTest(s, isOwn())
 	if err == nil {
 		err = a.writeTo(ctx, e.file, func(w io.Writer) error { _, err := w.Write(text); return err })
 	}
 	if err == nil && e.file != "" {
-		fmt.Fprintf(a.stderr, "wrote %s\n  do     go test -run %s\n", e.file, testName(s.want.Anomaly))
+		fmt.Fprintf(a.stderr, "wrote %s\n  do     %s\n", e.file, goTestCommand(e.file, testName(s.want.Anomaly)))
 	}
 	return err
+}
+
+// goTestCommand returns the command that runs a test in a file.
+func goTestCommand(file, test string) string {
+	if dir := filepath.Dir(file); dir != "." {
+		return "go test -C " + shell.Path(dir) + " -run " + test
+	}
+	return "go test -run " + test
 }
 
 // isOwn reports whether this program is of another module than capsize.

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // zipPrefix begins the names of the folders where zips are unpacked.
@@ -33,7 +34,7 @@ func (f *folders) folderOf(out, ref string) (store.Folder, error) {
 		switch {
 		case errors.Is(err, store.ErrNoRun) && isFolder(ref):
 			return folder, advice.Refuse("%s is a folder, but not that of a run", ref).
-				Try("capsize ls --out " + report.Quoted(ref) + " lists the runs in it")
+				Try("capsize ls --out " + report.Quoted(ref))
 		case errors.Is(err, store.ErrNoRun):
 			return folder, advice.Refuse("%s is neither a file nor a run", ref).Because(err)
 		case err != nil:
@@ -82,7 +83,7 @@ func (f *folders) gather(res harness.Results) (report.Input, error) {
 	in, err := report.Gather(res)
 	in.CheckFlags = f.checkFlags
 	if zip, ok := f.unpacked[in.Folder]; ok {
-		in.Folder, in.Results.Repro = zip, "capsize repro "+report.Quoted(zip)
+		in.Folder, in.Results.Repro = zip, "capsize repro "+shell.Path(zip)
 		if in.Info.Command != "" {
 			in.Results.Repro += report.AllowCommand
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 func (a *app) lsCommand() *cobra.Command {
@@ -68,7 +69,7 @@ func (a *app) ls(ctx context.Context, o output) error {
 		return a.printJSON(runs)
 	}
 	if len(runs) == 0 {
-		advise(a.stderr, "no runs in %s yet: capsize run makes one\n", o.out)
+		advise(a.stderr, "no runs in %s yet: capsize run%s makes one\n", report.Printable(o.out), o.outFlag())
 		return nil
 	}
 	table := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
@@ -82,7 +83,7 @@ func (a *app) ls(ctx context.Context, o output) error {
 			r.ID[strings.LastIndexByte(r.ID, '-')+1:], shorten(r.brief, room))
 	}
 	if slices.ContainsFunc(runs, func(r runEntry) bool { return r.again }) {
-		advise(a.stderr, "runs of an earlier version were judged again; capsize check RUN --save keeps the results\n")
+		advise(a.stderr, "runs of an earlier version were judged again; capsize check RUN%s --save keeps the results\n", o.outFlag())
 	}
 	return table.Flush()
 }
@@ -109,7 +110,7 @@ func (a *app) describe(ctx context.Context, f store.Folder, all bool) runEntry {
 	case err != nil:
 		r.Reason = err.Error()
 	case !judged:
-		r.Reason = report.Advice(r.Status + ", not judged yet (capsize check " + f.ID() + ")")
+		r.Reason = report.Advice(r.Status + ", not judged yet (capsize check " + shell.Path(f.Dir) + ")")
 	default:
 		r.Verdict, r.Reason = res.Verdict.String(), res.Reason
 		r.mark, r.brief = report.OutcomeOf(res).Glyph, report.Short(res)

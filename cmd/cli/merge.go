@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
@@ -144,9 +145,18 @@ func copyRuns(from, to string) error {
 		target := filepath.Join(to, keptRuns, e.Name())
 		if _, missing := os.Stat(target); e.IsDir() && missing != nil {
 			err = errors.Join(err, os.CopyFS(target, os.DirFS(filepath.Join(from, keptRuns, e.Name()))))
+			rewriteReports(target)
 		}
 	}
 	return err
+}
+
+// rewriteReports writes the reports of a copied run again, because their commands name its directory. If that fails, as
+// for a run of another version, the copied reports stay.
+func rewriteReports(dir string) {
+	if res, err := harness.ReadResults(store.Folder{Dir: dir}); err == nil {
+		_ = report.Write(res)
+	}
 }
 
 // fromJob is the value of --shard without a value.

@@ -94,7 +94,7 @@ func (a *app) nightly(ctx context.Context, plans []string, o nightlyOptions) err
 	}
 	for _, c := range cases {
 		if c.added {
-			fmt.Fprintf(a.stderr, "the plan may not find the known bug of %s, so this was added: capsize run %s\n", c.Target, c.Name)
+			advise(a.stderr, "the plan may not find the known bug of %s, so this was added: capsize run %s\n", c.Target, c.Name)
 		}
 	}
 	unlock, err := lock(n.path(historyFile))

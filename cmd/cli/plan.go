@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // requireUsage describes the flag --require.
@@ -98,7 +99,7 @@ func commandFor(p, usual plans.Plan) string {
 	if p.IsSwarm() {
 		always = p.Given // the seed may have drawn the same by chance
 	}
-	command, flags := "capsize run "+report.Quoted(what), changedFlags(planFlags{&p}, planFlags{&usual}, always)
+	command, flags := "capsize run "+shell.Path(what), changedFlags(planFlags{&p}, planFlags{&usual}, always)
 	if p.Schedule != nil {
 		command += allowing(usual)
 	}

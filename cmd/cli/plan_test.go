@@ -99,6 +99,16 @@ func split(command string) []string {
 
 var samePlan = cmp.Options{cmpopts.IgnoreFields(plans.Plan{}, "Given")}
 
+func TestThePrintedClientIsTheSameCommand(t *testing.T) {
+	for _, client := range []plans.Command{{"python3", "my client.py"}, {"sh", "-c", "cd /x\n\texec ./c 'a;b' \"$1\""}, {"c", "it's; so"}} {
+		var again plans.Command
+		line := commandFlag{&client}.String()
+		if err := (commandFlag{&again}).Set(line); err != nil || !cmp.Equal(again, client) {
+			t.Errorf("--client %q is read as %q, want %q: %v", line, []string(again), []string(client), err)
+		}
+	}
+}
+
 func TestThePrintedCommandIsTheSamePlan(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "it's a $HOME")
 	if err := os.Mkdir(dir, 0o755); err != nil {

@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +14,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/yamlfile"
 	"github.com/capsize-dev/capsize/targets/program"
 )
 
@@ -43,6 +46,14 @@ func (f commandFlag) Set(line string) (err error) {
 	return err
 }
 
+// String returns a line that Set reads as the same command.
+func (f commandFlag) String() string {
+	if f.Command == nil {
+		return ""
+	}
+	return strings.Join(each(*f.Command, shell.QuoteLiteral), " ")
+}
+
 func (commandFlag) Type() string { return "COMMAND" }
 
 // takeCommand moves the arguments after -- to the plan, and returns the others. Without a flag that describes a
@@ -69,10 +80,20 @@ func afterDash(p plans.Plan) string {
 
 // orOwnPlan returns the arguments, or if there are none, capsize.yaml if it is here and has a command.
 func orOwnPlan(args []string) []string {
-	if text, _ := os.ReadFile(plans.DefaultFile); len(args) == 0 && bytes.Contains(bytes.ReplaceAll(text, []byte{0}, nil), []byte("run:")) { // also in UTF-16
+	if len(args) > 0 {
+		return args
+	}
+	file, err := os.Open(plans.DefaultFile)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = file.Close() }()
+
+	text, _ := io.ReadAll(io.LimitReader(file, yamlfile.MaxSize))
+	if bytes.Contains(bytes.ReplaceAll(text, []byte{0}, nil), []byte("run:")) { // also in UTF-16
 		return []string{plans.DefaultFile}
 	}
-	return args
+	return nil
 }
 
 // bindAllow defines the flag of a command that reads plans.

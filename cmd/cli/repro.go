@@ -19,6 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // repro is the options for repeating a run.
@@ -129,17 +130,24 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 		s.name = ref
 	}
 	if s.results, err = a.resultsOf(ctx, folder); err != nil {
-		return s, advice.Refuse("%v", err).Try("capsize check " + report.Quoted(ref) + " --save judges the run")
+		return s, advice.Refuse("%v", err).Try(checkAndSave(ref, folder))
 	}
-	if len(s.results.Findings) == 0 {
-		return s, advice.Refuse("nothing went wrong in %s, so there is nothing to look for", folder.ID()).
-			Try("capsize repro " + report.Quoted(folder.Path(store.ReproFile)) + " repeats it all the same")
-	}
-	s.want = violations(s.results)[0]
 	var info harness.RunInfo
 	if err := folder.ReadJSON(store.RunFile, &info); err != nil {
 		return s, advice.Refuse("%v", err)
 	}
+	if len(s.results.Findings) == 0 {
+		refusal := advice.Refuse("nothing went wrong in %s, so there is nothing to look for", folder.ID())
+		if isZip(ref) || madeByTest(info) { // there is no plan to name
+			return s, refusal
+		}
+		command := "capsize run " + shell.Path(folder.Path(store.ReproFile))
+		if info.Command != "" {
+			command += report.AllowCommand
+		}
+		return s, refusal.Try(command)
+	}
+	s.want = violations(s.results)[0]
 	if madeByTest(info) {
 		return s, advice.Refuse("%s was made by a Go test, which alone can repeat it", info.ID).
 			Try(oneLine(info.Repro) + "\n         -capsize.time=5s makes it shorter, and its harness.Test has the rest")
@@ -233,6 +241,9 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 	if err != nil {
 		return err
 	}
+	if err := a.checkPlan(s.plan); err != nil {
+		return err
+	}
 	rep := &repetition{app: a, knownViolation: s, repro: r}
 	if s.plan.Runtime == harness.VirtualRuntime {
 		rep.chooseSeeds()
@@ -258,6 +269,12 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 	}
 	rep.tell()
 	return nil
+}
+
+// checkPlan refuses a plan that no run could use, such as one that names an environment variable which is not set.
+func (a *app) checkPlan(p plans.Plan) error {
+	_, _, err := a.resolve(p)
+	return err
 }
 
 // next returns the next run to make, if there is one.
@@ -349,19 +366,22 @@ func (r *repetition) tell() {
 		return
 	}
 	if r.hits > 0 {
-		name, runs := report.Quoted(r.name), fmt.Sprintf(" --runs %d", r.needed())
+		name, runs := shell.Path(r.name), fmt.Sprintf(" --runs %d", r.needed())
 		if r.results.Dir == "" {
-			name = r.shown // of a plan, which cannot be shrunk
+			name = shell.Path(r.shown) // of a plan, which cannot be shrunk
 		}
 		if r.plan.Runtime == harness.VirtualRuntime {
 			runs = "" // other programs need other seeds, and more of them
 		}
 		name += allowing(r.plan)
+		if r.violation != "" {
+			name += " --violation " + report.Quoted(r.violation)
+		}
 		bisect := report.BisectCommand(name + runs)
 		if r.plan.IsProgram() { // it is the user's server that changes
-			bisect = "git bisect run sh -c " + report.Quoted("make || exit 125; capsize repro "+name+runs+" --bisect")
+			bisect = "git bisect run " + shell.Script(report.Advice("make || exit 125; capsize repro"), name+runs, "--bisect")
 		}
-		advise(r.stdout, "  do     capsize explain %s\n         capsize shrink %s\n         %s\n", r.shown, name, bisect)
+		advise(r.stdout, "  do     capsize explain %s\n         capsize shrink %s\n         %s\n", shell.Path(r.shown), name, bisect)
 	}
 	if r.exact {
 		r.adviseSeeds()

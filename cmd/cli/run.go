@@ -32,6 +32,14 @@ func (o *output) bind(c *cobra.Command) {
 	c.Flags().BoolVar(&o.json, "json", false, "print results.json to stdout, and nothing else there")
 }
 
+// outFlag returns the flag that another command needs to find the same runs, if any.
+func (o *output) outFlag() string {
+	if o.out == store.DefaultOut {
+		return ""
+	}
+	return " --out " + report.Quoted(o.out)
+}
+
 func (a *app) runCommand() *cobra.Command {
 	var p plans.Plan
 	var o output

@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // smallerPlan is how many seeds are searched for each smaller plan in virtual time.
@@ -54,11 +55,11 @@ func (r *repetition) adviseSeeds() {
 	run := strings.Replace(r.results.Repro, seedFlagOf(*r.plan.Seed), "", 1)
 	switch {
 	case r.results.Dir == "":
-		run = "capsize run " + report.Quoted(r.name)
+		run = "capsize run " + shell.Path(r.name)
 	case run == report.ReproCommand && isZip(r.name):
 		return
 	case run == report.ReproCommand:
-		run = "capsize run " + report.Quoted(filepath.Join(r.name, store.ReproFile))
+		run = "capsize run " + shell.Path(filepath.Join(r.name, store.ReproFile))
 	}
 	advise(r.stdout, "  Other seeds tell how rare a violation is:\n         %s --runs 1000\n", report.Printable(run))
 }

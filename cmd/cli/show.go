@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 func (a *app) showCommand() *cobra.Command {
@@ -42,15 +43,23 @@ func (a *app) show(ctx context.Context, ref string, o output) error {
 	res, err := a.resultsOf(ctx, folder)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return advice.Refuse("%s was not judged yet", folder.ID()).Try("capsize check " + folder.ID() + " --save")
+		return advice.Refuse("%s was not judged yet", folder.ID()).Try(checkAndSave(ref, folder))
 	case err != nil:
-		return advice.Refuse("%v", err).Try("capsize check " + folder.ID() + " --save judges it anew")
+		return advice.Refuse("%v", err).Try(checkAndSave(ref, folder))
 	}
 	a.exit = exitCode(res)
 	if err := a.present(res, o); err != nil {
 		return fmt.Errorf("show %s: %w", folder.ID(), err)
 	}
 	return nil
+}
+
+// checkAndSave returns the command that gives a run new results. A zip cannot be changed, so it is only checked.
+func checkAndSave(ref string, folder store.Folder) string {
+	if isZip(ref) {
+		return "capsize check " + shell.Path(ref)
+	}
+	return "capsize check " + shell.Path(folder.Dir) + " --save"
 }
 
 // resultsOf returns the results of a run. If they have the format of another version, the run is judged again, and

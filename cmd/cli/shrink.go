@@ -20,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 func (a *app) shrinkCommand() *cobra.Command {
@@ -87,9 +88,12 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 	}
 	if s.want == (nights.Fingerprint{}) {
 		return advice.Refuse("%s is a plan, and shrink needs a run that shows a violation", ref).
-			Try("capsize run " + report.Quoted(ref))
+			Try("capsize run " + shell.Path(ref) + allowing(s.plan))
 	}
 	if err := s.lookFor(wanted); err != nil {
+		return err
+	}
+	if err := a.checkPlan(s.plan); err != nil {
 		return err
 	}
 	if dir == "" {
@@ -281,7 +285,7 @@ func (s *shrinker) finish(ctx context.Context, small plans.Plan, minimal bool, t
 	fmt.Fprintf(s.stdout, "  before  %s\n  took    %s in %s; %s\n", s.plan.Size(), harness.Counted(s.runs, "run"),
 		harness.HowLong(took), left)
 	advise(s.stdout, "  plan    %s\n  do      capsize explain %s\n          capsize export %s --to gotest\n",
-		filepath.Join(run, store.ReproFile), report.Quoted(run), report.Quoted(run)+allowing(small))
+		filepath.Join(run, store.ReproFile), shell.Path(run), shell.Path(run)+allowing(small))
 	return nil
 }
 
@@ -309,7 +313,7 @@ func (s *shrinker) keep(ctx context.Context, small plans.Plan, r rate) (dir stri
 	}
 	folder := store.Folder{Dir: dir}
 	comment := fmt.Sprintf("The smallest plan found for a %s in %s.\nIt recurred in %s: capsize run %s",
-		report.Printable(s.anomaly()), small.Target, r, store.ReproFile)
+		report.Printable(s.anomaly()), small.Target, r, store.ReproFile+allowing(small))
 	if err := small.Save(folder, comment); err != nil {
 		return dir, err
 	}

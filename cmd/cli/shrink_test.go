@@ -39,6 +39,10 @@ func (b *bug) make(ctx context.Context, o batchOptions, next func() (job, bool),
 			return nil
 		}
 		b.runs++
+		if j.plan.Runtime == harness.VirtualRuntime && !b.needs(j.plan) { // there are thousands, so they get no directory
+			done(jobResult{job: j, results: harness.Results{Verdict: harness.Valid}})
+			continue
+		}
 		folder, err := store.Create(o.out, time.Now(), "run")
 		if err != nil {
 			b.t.Fatal(err)

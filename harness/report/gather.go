@@ -25,9 +25,6 @@ const ReproCommand = "capsize run " + store.ReproFile
 // from the folder of the run unless res.Recorded holds it.
 func Gather(res harness.Results) (Input, error) {
 	in := Input{Results: res, Folder: res.Dir, Logs: map[string][]byte{}}
-	if res.Repro == ReproCommand && res.Dir != "" {
-		in.Results.Repro = "capsize run " + filepath.Join(res.Dir, store.ReproFile)
-	}
 	recorded := res.Recorded
 	folder := store.Folder{Dir: res.Dir}
 	if recorded == nil && res.Dir != "" {
@@ -44,15 +41,32 @@ func Gather(res harness.Results) (Input, error) {
 	if res.Dir == "" {
 		return in, nil
 	}
-	if res.Repro == ReproCommand && in.Info.Command != "" {
-		in.Results.Repro += AllowCommand
-	}
+	in.Results.Repro = againCommand(res, in.Info)
 	for _, node := range in.Info.Nodes {
 		if log, err := folder.NodeLogs(node, maxLog); err == nil && len(log) > 0 { // a report can do without it
 			in.Logs[node] = log
 		}
 	}
 	return in, nil
+}
+
+// againCommand returns the command that repeats a run which has a directory. That is the recorded command, unless it
+// would not work as a report shows it.
+func againCommand(res harness.Results, info harness.RunInfo) string {
+	if res.Require.Given() && res.Require.String() != info.Require.String() { // the run was checked again, with --require
+		if _, err := os.Stat(filepath.Join(res.Dir, store.ReproFile)); err == nil {
+			return planCommand(res.Dir, info) + " --require " + Quoted(res.Require.String())
+		}
+	}
+	if res.Repro == ReproCommand || len(res.Repro) > longestCommand {
+		return planCommand(res.Dir, info)
+	}
+	return res.Repro
+}
+
+// planCommand returns the command that runs the plan in the directory of a run.
+func planCommand(dir string, info harness.RunInfo) string {
+	return "capsize run " + runArguments(filepath.Join(dir, store.ReproFile), info)
 }
 
 // GatherNight completes a night from its folder: failures get their commands, and runs that are gone lose their links.
@@ -78,6 +92,9 @@ func addCommands(f *nights.Failure, dir string) {
 	folder := store.Folder{Dir: filepath.Join(dir, f.Folder)}
 	if folder.ReadJSON(store.RunFile, &info) != nil {
 		return
+	}
+	if len(f.Command) > longestCommand {
+		f.Command = planCommand(folder.Dir, info)
 	}
 	run := runArguments(folder.Dir, info)
 	f.Repro, f.Shrink = "capsize repro "+run, "capsize shrink "+run

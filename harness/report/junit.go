@@ -125,7 +125,7 @@ func junitProperties(in Input) []junitProperty {
 	var list []junitProperty
 	add := func(name, value string) {
 		if value != "" {
-			list = append(list, junitProperty{name, clean(value, 1000)})
+			list = append(list, junitProperty{name, clean(value, longestCommand)})
 		}
 	}
 	add("verdict", in.Results.Verdict.String())

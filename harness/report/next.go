@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // step is a suggestion what to do next, possibly with a command to paste.
@@ -65,6 +66,9 @@ func nextSteps(in Input) []step {
 // unknownSteps returns suggestions that follow from why the verdict is unknown.
 func unknownSteps(in Input) []step {
 	r := in.Results
+	if slices.ContainsFunc(r.Coverage, func(c harness.CoverageRule) bool { return c.Rule == harness.EnoughDiskSpace && !c.Met }) {
+		return []step{{Text: "write less to the disks: use a lower --rate or a shorter --time-limit"}}
+	}
 	var steps []step
 	undecided := 0
 	for _, c := range r.Checks {
@@ -74,7 +78,7 @@ func unknownSteps(in Input) []step {
 		steps = append(steps, step{
 			Text: harness.Counted(undecided, "key") +
 				" without a decision: give the check more time, or spread the load over more --keys",
-			Command: Advice("capsize check " + runName(in) + in.CheckFlags + " --timeout 10m"),
+			Command: command("capsize check " + runName(in) + in.CheckFlags + " --timeout 10m"),
 		})
 	}
 	for _, f := range struckFaults(r.Faults) {
@@ -99,7 +103,7 @@ func unknownSteps(in Input) []step {
 
 // runName returns the argument that names this run in a command.
 func runName(in Input) string {
-	return cmp.Or(clean(in.Folder, 200), cmp.Or(clean(in.Results.Run, 200), "RUN"))
+	return shell.Path(cmp.Or(in.Folder, in.Results.Run, "RUN"))
 }
 
 // commands returns the commands that repeat, explain and check the run.
@@ -109,12 +113,12 @@ func commands(in Input) []fact {
 		list = append(list, fact{"again", command(in.Results.Repro)})
 	}
 	if len(in.Results.Findings) > 0 {
-		list = append(list, fact{"explain", Advice("capsize explain " + runName(in) + in.CheckFlags)})
+		list = append(list, fact{"explain", command("capsize explain " + runName(in) + in.CheckFlags)})
 	}
 	if in.Results.Ops.Total > 0 && runName(in) != "RUN" {
 		check := "capsize check " + runName(in) + in.CheckFlags
 		if check != in.Results.Repro {
-			list = append(list, fact{"check", Advice(check)})
+			list = append(list, fact{"check", command(check)})
 		}
 	}
 	return list
@@ -144,7 +148,7 @@ func given(list []fact) []fact {
 // runArguments returns what a command needs to run the plan in a folder.
 func runArguments(folder string, info harness.RunInfo) string {
 	if info.Command != "" {
-		return Quoted(folder) + AllowCommand
+		return shell.Path(folder) + AllowCommand
 	}
-	return Quoted(folder)
+	return shell.Path(folder)
 }

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"runtime/debug"
 	"strings"
+
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // Program returns how the user runs this program. A program with parts of its own is not called capsize, and `go run` leaves
@@ -19,6 +21,8 @@ func Program() string {
 		return "capsize"
 	case err == nil && known && strings.Contains(executable, "go-build") && build.Path != "command-line-arguments":
 		return goRun(build)
+	case strings.Contains(os.Args[0], "/") && !filepath.IsAbs(os.Args[0]): // such as ./capsize, which is not in PATH
+		return shell.Path(os.Args[0])
 	}
 	return name
 }
@@ -49,16 +53,8 @@ func advice(program, text string) string {
 	return advised.ReplaceAllString(text, "${1}"+strings.ReplaceAll(program, "$", "$$")+" $2")
 }
 
-// Quoted quotes a word of a command for a shell if necessary.
-func Quoted(word string) string {
-	if word != "" && !strings.ContainsAny(word, " \t\n'\"\\$`|&;<>()*?[]{}~#!") {
-		return word
-	}
-	if strings.Contains(word, "\n") { // a report has a command on one line
-		return "$'" + strings.NewReplacer(`\`, `\\`, "'", `\047`, "\n", `\n`).Replace(word) + "'"
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
+// Quoted quotes a word of a command for a shell if necessary. The result is one line of printable text.
+func Quoted(word string) string { return shell.Quote(word) }
 
 // command returns a recorded command as this user types it.
 func command(text string) string { return clean(Advice(text), longestCommand) }
@@ -72,5 +68,5 @@ func BisectCommand(arguments string) string {
 	if build, known := debug.ReadBuildInfo(); known && build.Main.Path != "" && !strings.HasSuffix(build.Path, ".test") {
 		main = "." + strings.TrimPrefix(build.Path, build.Main.Path)
 	}
-	return "git bisect run sh -c " + Quoted("go build -o capsize.bisect "+main+" || exit 125; ./capsize.bisect repro "+arguments+" --bisect")
+	return "git bisect run " + shell.Script("go build -o capsize.bisect "+main+" || exit 125; ./capsize.bisect repro", arguments, "--bisect")
 }

@@ -27,6 +27,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // The files in the folder of a run.
@@ -278,8 +280,12 @@ func Resolve(out, ref string) (Folder, error) {
 	case 1:
 		return found[0], nil
 	case 0:
+		list := "capsize ls"
+		if out != DefaultOut {
+			list += " --out " + shell.Quote(out)
+		}
 		return Folder{}, fmt.Errorf("%w: none of the %d runs in %s has a name that begins with %q "+
-			"(capsize ls lists them)", ErrNoRun, len(runs), out, ref)
+			"(%s lists them)", ErrNoRun, len(runs), out, ref, list)
 	}
 	return Folder{}, fmt.Errorf("%w: %q fits %d runs, among them %s and %s: type more of it",
 		ErrNoRun, ref, len(found), found[0].ID(), found[1].ID())
