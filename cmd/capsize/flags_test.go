@@ -30,7 +30,8 @@ func TestFlagsThatNodesNeverSeeKeepTheHistory(t *testing.T) {
 		"--time-limit", "900ms", "--nemesis", "none", "--tuning", "disks=5ms"}
 	dir, want := history(plain...)
 	for _, flags := range [][]string{
-		{"--fail-fast"}, {"--env", "UNREAD=1"}, {"--require", "durable"}, {"--verbose"}, {"--check-timeout", "1m"}, {"--runs", "2"},
+		{"--fail-fast"}, {"--env", "UNREAD=1"}, {"--require", "durable"}, {"--verbose"}, {"--check-timeout", "1m"},
+		{"--runs", "2", "--jobs", "1"}, {"--runs", "2", "--jobs", "2"},
 	} {
 		if _, got := history(slices.Concat(plain, flags)...); got != want {
 			t.Errorf("%q changes the history", flags)
