@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"context"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -35,14 +36,49 @@ func (c child) send(ctx context.Context, signal string) error {
 	return err
 }
 
-func (c child) Kill(ctx context.Context) error      { return c.send(ctx, "KILL") }
-func (c child) Terminate(ctx context.Context) error { return c.send(ctx, "TERM") }
-func (c child) Pause(ctx context.Context) error     { return c.send(ctx, "STOP") }
-func (c child) Resume(ctx context.Context) error    { return c.send(ctx, "CONT") }
+func (c child) Kill(ctx context.Context) error   { return c.send(ctx, "KILL") }
+func (c child) Pause(ctx context.Context) error  { return c.send(ctx, "STOP") }
+func (c child) Resume(ctx context.Context) error { return c.send(ctx, "CONT") }
+
+// exitPollInterval is long because each look at a child runs a command in a container.
+const exitPollInterval = 250 * time.Millisecond
+
+// Terminate sends SIGTERM to all the processes and waits until the oldest has exited, or kills them after the stop timeout.
+//
+// The signal is not configurable, because it reaches the server's workers too. For PostgreSQL, SIGTERM then amounts to a fast
+// shutdown, whereas SIGINT would make a worker acknowledge a commit that no standby has.
+func (c child) Terminate(ctx context.Context) error {
+	c.node.forced.Delete(c.child)
+	began := time.Now()
+	before, err := c.signal(ctx, "TERM")
+	if err != nil || before.State == harness.Dead {
+		return err
+	}
+
+	stopping, cancel := context.WithTimeout(ctx, stopTimeout)
+	defer cancel()
+	for harness.Wait(stopping, exitPollInterval) {
+		// The parent may have started a new one already.
+		if now, err := c.ProcessState(stopping); err == nil && (now.State == harness.Dead || now.PID != before.PID) {
+			return nil
+		}
+	}
+	waited := time.Since(began).Round(100 * time.Millisecond)
+
+	killing, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
+	defer cancel()
+	if err := c.Kill(killing); err != nil {
+		return err
+	}
+	c.node.markForced(c.child, waited)
+	return ctx.Err()
+}
 
 // Restart leaves it to the parent.
 func (c child) Restart(context.Context) error { return nil }
 
 func (c child) ProcessState(ctx context.Context) (harness.ProcessState, error) {
-	return c.signal(ctx, "0")
+	now, err := c.signal(ctx, "0")
+	_, now.Forced = c.node.forced.Load(c.child)
+	return now, err
 }

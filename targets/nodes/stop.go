@@ -37,11 +37,17 @@ func (n *Node) terminate(ctx context.Context, p process) error {
 		return fmt.Errorf("%s of %s: %w", p.name, n.name, err)
 	}
 
-	// The record of each fault says it. One note for each process is enough for the report.
-	n.forced.Store(p.name, true)
-	if _, again := n.warned.LoadOrStore(p.name, true); !again {
-		n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: fmt.Sprintf(
-			"a stop became a kill: %s of %s was still running %s after its stop signal", p.name, n.name, harness.HowLong(waited))})
-	}
+	n.markForced(p.name, waited)
 	return ctx.Err()
+}
+
+// markForced records that a process was killed because it outlasted a stop. The record of each fault says so; one note for each
+// process is enough for the report.
+func (n *Node) markForced(process string, waited time.Duration) {
+	n.forced.Store(process, true)
+	if _, again := n.warned.LoadOrStore(process, true); again {
+		return
+	}
+	n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: fmt.Sprintf(
+		"a stop became a kill: %s of %s was still running %s after its stop signal", process, n.name, harness.HowLong(waited))})
 }

@@ -76,6 +76,46 @@ func TestAStopThatBecomesAKillIsReported(t *testing.T) {
 	}
 }
 
+// SignalChildren treats the children of a process as one entry of the table. Those of n2 ignore SIGTERM.
+func (f *fake) SignalChildren(ctx context.Context, id, name, signal string) (nodes.State, error) {
+	gone, err := f.State(ctx, id+"/"+name+" is gone")
+	if signal == "KILL" || signal == "TERM" && !strings.HasPrefix(id, "n2/") {
+		f.set(id+"/"+name+" is gone", nodes.State{Running: true})
+	}
+	return nodes.State{Running: !gone.Running, PID: 7}, err
+}
+
+func TestAStopOfAChildProcessWaitsOrKills(t *testing.T) {
+	t.Parallel()
+	var events eventList
+	cluster, err := nodes.Start(t.Context(), newFake(t), harness.Env{Nodes: 2, Event: events.add}, nodes.Spec{
+		Processes: func(nodes.Member) []nodes.Process {
+			return []nodes.Process{{Name: "supervisor", Children: []string{"server"}}}
+		},
+		Ready: func(context.Context, *nodes.Node) error { return nil },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = cluster.Stop(context.Background()) }()
+
+	for i, forced := range []bool{false, true} {
+		server, err := cluster.Nodes()[i].(harness.Divisible).Process("server")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := server.(harness.Stopper).Terminate(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if now, _ := server.(harness.ProcessInspector).ProcessState(t.Context()); now.State != harness.Dead || now.Forced != forced {
+			t.Errorf("%s: %+v", server.Name(), now)
+		}
+	}
+	if notes := events.of(harness.Noticed); len(notes) != 1 || !strings.HasPrefix(notes[0].Text, "a stop became a kill: server of n2") {
+		t.Errorf("the notes are %+v", notes)
+	}
+}
+
 func TestANodeWithTwoProcessesStartsOnce(t *testing.T) {
 	var events eventList
 	cluster, err := nodes.Start(t.Context(), newFake(t), harness.Env{Nodes: 1, Event: events.add}, nodes.Spec{
