@@ -53,6 +53,9 @@ func finalOutage(rec Recorded) (o lastOutage, found bool) {
 		}
 		o.healed = max(o.healed, s.End)
 	}
+	if !slices.ContainsFunc(rec.History.Strikes, history.Strike.Struck) {
+		return o, false // there was nothing to recover from
+	}
 	if rec.claimed || wipedMajority(rec.History.Strikes, len(rec.Info.Nodes)) || killed(rec) != "" || fullDisks(rec) != "" {
 		return o, false
 	}

@@ -33,6 +33,19 @@ func TestASystemThatStaysSilentHasNotRecovered(t *testing.T) {
 	}
 }
 
+func TestWithoutAFaultThereIsNothingToRecoverFrom(t *testing.T) {
+	var h history.History
+	call(&h, "read", "n1", time.Second, time.Minute, history.Info)
+	h.Pairs[0].Final = true
+	if _, found := finalOutage(Recorded{History: h}); found {
+		t.Error("a history without faults did not recover")
+	}
+	struckBetween(&h, time.Millisecond, 2*time.Millisecond)
+	if _, found := finalOutage(Recorded{History: h}); !found {
+		t.Error("a history with a fault and no response recovered")
+	}
+}
+
 func TestAServerThatIsStillStartingIsNotAccused(t *testing.T) {
 	started := func(node string, at time.Duration) Event { return Event{Kind: NodeStarted, Node: node, At: at} }
 	starting := Event{Kind: NodeStarting, Node: "n1", At: 35 * time.Second, Text: "the database system is starting up"}
