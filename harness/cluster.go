@@ -31,7 +31,7 @@ func (r *run) start(ctx context.Context) error {
 		return cluster, err
 	})
 	switch {
-	case err != nil && errors.Is(starting.Err(), context.DeadlineExceeded):
+	case err != nil && errors.Is(starting.Err(), context.DeadlineExceeded) && !hasAdvice(err):
 		return fmt.Errorf("the cluster did not start: %w\n  do     give the nodes more time, for example --start-timeout 2m", err)
 	case err != nil:
 		return fmt.Errorf("the cluster did not start: %w", err)
@@ -46,6 +46,12 @@ func (r *run) start(ctx context.Context) error {
 		r.info.Nodes = append(r.info.Nodes, n.Name())
 	}
 	return nil
+}
+
+// hasAdvice reports whether an error says what to do, as an advice.Error can. That package imports this one.
+func hasAdvice(err error) bool {
+	var advising interface{ Advice() string }
+	return errors.As(err, &advising) && advising.Advice() != ""
 }
 
 // env returns the settings for [Target].Start, including what the planned faults need.

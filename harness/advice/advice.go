@@ -28,6 +28,9 @@ func (e Error) Error() string {
 // Unwrap returns what happened.
 func (e Error) Unwrap() error { return e.Err }
 
+// Advice returns what to do. The harness adds no advice of its own to an error that has some.
+func (e Error) Advice() string { return e.Do }
+
 // Refuse returns the error for a mistake of the user, which is a [harness.ErrRefused].
 func Refuse(format string, args ...any) Error {
 	return Error{Err: mistake{fmt.Errorf(format, args...)}}

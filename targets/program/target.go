@@ -198,7 +198,7 @@ func (t *target) remedy(err error, files named) string {
 	case strings.Contains(said, "no such file") || strings.Contains(said, "not found"):
 		return "nodes do not see /home, /root, /run and /tmp of this machine: --show PATH shows them a file or a folder"
 	case strings.Contains(said, "connection refused"):
-		return fmt.Sprintf("let the server listen at 0.0.0.0:%d, or name its port with --port", t.access().Port)
+		return fmt.Sprintf("let the server listen at 0.0.0.0:%d, name its port with --port, or give it a longer --start-timeout", t.access().Port)
 	case strings.Contains(said, "auth") || strings.Contains(said, "does not exist"):
 		return "--login USER:PASSWORD/DATABASE, or a part of that, says as whom clients log in"
 	}
