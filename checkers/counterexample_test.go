@@ -262,6 +262,16 @@ func fitsWithHelp(model string, all []history.Pair, required func(history.Pair) 
 	return search(0, nil)
 }
 
+// TestCounterexampleEndsWithTheViolation has an indeterminate compare-and-set that could see any of the later writes.
+func TestCounterexampleEndsWithTheViolation(t *testing.T) {
+	text := did("0", "write 0", "0") + did("0", "write 3", "3") + did("0", "write 2", "2") + "1 invoke cas [0 3]\n" +
+		did("2", "read nil", "3") + strings.Repeat(did("0", "write 0", "0"), 20)
+	a := check(t, checkerOf(t, "cas-register"), parseHistory(t, text).Pairs).Anomalies[0]
+	if last := a.Witness[len(a.Witness)-1]; last.F != "read" || last.Index != a.Impossible {
+		t.Errorf("%s\n%s", a.Explanation, show(a.Witness))
+	}
+}
+
 // TestLateReadsAreNotLosses lets some reads return an old state. That is a loss only if the final reads return it too.
 func TestLateReadsAreNotLosses(t *testing.T) {
 	for _, model := range []string{"counter", "register", "append", "set", "member-set", "mutable-set"} {
@@ -348,6 +358,11 @@ func TestFocusHasTheElementThatMatters(t *testing.T) {
 	}{
 		{"append", appended + did("1", "read nil", list("")), "lacks 10", 10},
 		{"append", appended + did("1", "read nil", list("10 77")), "has 77", 77},
+		{
+			"register", did("0", "write "+list("10"), "nil") + did("0", "write "+strings.Replace(list("10"), "19", "77", 1), "nil") +
+				did("1", "read nil", list("10")),
+			"At position 20, the older list has 19 and the newer one 77", 77,
+		},
 		{"list-append", transactions + readBy("10 77"), "read 77", 77},
 		{"list-append", transactions + readBy("10 10"), "read 10 twice", 10},
 		{"list-append", transactions + readTwice, "with 11 in place of 10", 10},

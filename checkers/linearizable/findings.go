@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -137,7 +136,7 @@ func (r *run) addProofs(a *harness.Anomaly, all []candidate) {
 		if r.spec.fast == counters {
 			c.ops = r.withRealSums(c.key, c.ops)
 		}
-		p := harness.Proof{Wrong: c.at, Key: r.keys.keys[c.key], Explanation: words.Upper(c.sentence), Focus: c.focus()}
+		p := harness.Proof{Wrong: c.at, Key: r.keys.keys[c.key], Explanation: c.explanation(), Focus: c.focus()}
 		for _, op := range c.ops {
 			p.Ops = append(p.Ops, op.Recorded.Index)
 		}
@@ -147,7 +146,7 @@ func (r *run) addProofs(a *harness.Anomaly, all []candidate) {
 
 // show completes a finding with an example.
 func (r *run) show(ctx context.Context, a *harness.Anomaly, key int, e example) {
-	a.Key, a.Explanation, a.Impossible = r.keys.keys[key], words.Upper(e.sentence), e.at
+	a.Key, a.Explanation, a.Impossible = r.keys.keys[key], e.explanation(), e.at
 	a.Focus = e.focus()
 	a.Witness, r.examples[a.Name] = nil, e.ops
 	shown := e.ops
@@ -168,31 +167,6 @@ func (r *run) show(ctx context.Context, a *harness.Anomaly, key int, e example) 
 	}
 	a.Guarantee, a.Also = r.brokenBy(ctx, a.Name, e.ops)
 }
-
-// focus returns what the sentence of an example is about. The reads of an example have only the elements that matter.
-func (e *example) focus() harness.Focus {
-	focus := harness.Focus{Missed: e.missed}
-	seen := map[any]bool{}
-	for i := range e.ops {
-		var elements []any
-		switch op := &e.ops[i]; op.op.Kind {
-		case ReadAll, ReadMembers:
-			elements = Elements(op.Output)
-		case Append, Add, Remove, Contains:
-			elements = []any{op.Input}
-		}
-		for _, element := range elements {
-			if !seen[Identity(element)] && len(focus.Elements) < maxFocusElements {
-				seen[Identity(element)] = true
-				focus.Elements = append(focus.Elements, element)
-			}
-		}
-	}
-	return focus
-}
-
-// maxFocusElements bounds the focus of an example that could not be shrunk in time.
-const maxFocusElements = 16
 
 // withRealSums returns an example of a counter as it is shown: with the sums that were read. If they fit its additions
 // by chance, those that had been left out are shown too.

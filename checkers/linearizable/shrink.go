@@ -136,6 +136,17 @@ func (s *shrinker) drop(ctx context.Context, ops []Operation, want func(*Operati
 	return ops
 }
 
+// withoutAftermath leaves out what was invoked after no order was left, and shrinks the rest again. Shrinking alone
+// keeps every later write that an indeterminate compare-and-set may have seen.
+func (s *shrinker) withoutAftermath(ctx context.Context, ops []Operation) []Operation {
+	wrong := s.impossible(ctx, ops)
+	at := slices.IndexFunc(ops, func(op Operation) bool { return op.Recorded.Index == wrong })
+	if at < 0 || ops[len(ops)-1].Call < ops[at].Return {
+		return ops
+	}
+	return s.shrink(ctx, until(ops, ops[at].Return))
+}
+
 // until returns the history as it was at a completion: what had not completed by then is pending.
 func until(ops []Operation, end int) []Operation {
 	var out []Operation

@@ -112,6 +112,9 @@ func (r *run) prove(ctx context.Context, key int, ops []Operation, minimal bool)
 	s := newShrinker(r.spec)
 	if !minimal {
 		ops = s.shrink(ctx, ops)
+		if !r.spec.isQueue() { // a later dequeue shows that an element was not lost
+			ops = s.withoutAftermath(ctx, ops)
+		}
 	}
 	if refuted(r.spec, ops) {
 		return flaw{}, false

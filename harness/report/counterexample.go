@@ -75,15 +75,15 @@ func hadDoneText(op harness.OpResult, focus focus) string {
 	_, new, isPair := history.Two(op.Input)
 	switch {
 	case op.F == "cas" && isPair:
-		return "had changed it to " + valueText(new)
+		return "had changed it to " + focus.valueText(op, op.Key, new)
 	case op.F == "delete":
 		return "had deleted it"
 	case op.Input == nil && op.Output == nil:
 		return "had said that it was empty"
 	case op.Input == nil:
-		return "had answered " + focus.resultText(op, op.Key, op.Output) + " there"
+		return "had answered " + focus.valueText(op, op.Key, op.Output) + " there"
 	case op.F == "write" || op.F == "append" || op.F == "add":
-		return "had acknowledged " + valueText(op.Input) + " there"
+		return "had acknowledged " + focus.valueText(op, op.Key, op.Input) + " there"
 	}
 	return "had acknowledged " + opText(op, focus) + " there"
 }
@@ -111,13 +111,13 @@ func answerText(op harness.OpResult, focus focus) string {
 	old, new, isPair := history.Two(op.Input)
 	switch {
 	case op.F == "cas" && isPair:
-		return fmt.Sprintf("changed %s from %s to %s", key, valueText(old), valueText(new))
+		return fmt.Sprintf("changed %s from %s to %s", key, focus.valueText(op, op.Key, old), focus.valueText(op, op.Key, new))
 	case op.F != "read":
 		return ""
 	case op.Output == nil:
 		return "said " + key + " was empty"
 	}
-	return "said " + key + " was " + focus.resultText(op, op.Key, op.Output)
+	return "said " + key + " was " + focus.valueText(op, op.Key, op.Output)
 }
 
 // exampleText explains the example of a finding whose headline is about all of them, or returns "".

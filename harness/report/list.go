@@ -51,9 +51,9 @@ func rawKey(key any) string {
 	return rawValue(key)
 }
 
-// resultText formats what an operation read from a key. A shortened list shows the elements that matter, or names them
+// valueText formats what an operation read from a key, or wrote to it. A shortened list shows the elements that matter, or names them
 // as absent.
-func (all focus) resultText(op harness.OpResult, key string, value any) string {
+func (all focus) valueText(op harness.OpResult, key string, value any) string {
 	var wanted []string
 	for _, e := range all {
 		if e.key == key && e.addedBy != op.Index && !slices.Contains(wanted, e.text) {

@@ -169,7 +169,7 @@ func setupOf(in Input) []fact {
 			clean(strings.Join(info.Nodes, " "), 200)},
 		{"clients", fmt.Sprint(info.Concurrency)}, {"rate", rate}, {"time limit", harness.HowLong(info.TimeLimit)},
 		{"op timeout", harness.HowLong(info.OpTimeout)}, {"seed", fmt.Sprint(info.Seed)}, {"tuning", mapText(info.Tuning)},
-		{"command line", clean(strings.Join(info.Argv, " "), 1000)}, {"load", loadSpan(info)},
+		{"command line", clean(commandLine(info.Argv), 1000)}, {"load", loadSpan(info)},
 		{"versions", mapText(withoutLibraries(info.Versions))}, {"host", mapText(info.Host)},
 	}
 	return given(list)
@@ -206,4 +206,13 @@ func withoutLibraries(versions map[string]string) map[string]string {
 		return isPath && strings.Contains(host, ".") && !strings.Contains(host, " ") && !slices.Contains([]string{"capsize", "raft"}, path.Base(name))
 	})
 	return versions
+}
+
+// commandLine joins arguments so that a shell splits them in the same way.
+func commandLine(argv []string) string {
+	words := make([]string, len(argv))
+	for i, word := range argv {
+		words[i] = Quoted(word)
+	}
+	return strings.Join(words, " ")
 }

@@ -119,7 +119,7 @@ func actionText(op harness.OpResult, who string, focus focus) string {
 	case answerText(op, focus) != "":
 		return who + " " + answerText(op, focus)
 	case op.F == "write":
-		return who + " acknowledged " + valueText(op.Input)
+		return who + " acknowledged " + focus.valueText(op, op.Key, op.Input)
 	case op.F == "txn":
 		return who + " committed " + opText(op, focus)
 	case op.F == "dequeue" && op.Output == nil:

@@ -291,7 +291,7 @@ func (p *printer) ending(in Input, most int) {
 		p.labelled("ran", ran)
 	}
 	if p.page != "" {
-		p.pasted("report", clean(p.page, 300))
+		p.pasted("report", clean(Quoted(p.page), 300))
 	}
 	list := commands(in)
 	for _, c := range list[:min(len(list), most)] {

@@ -66,7 +66,7 @@ func TestTextSaysWhatARunMustSay(t *testing.T) {
 		"valid": {12, []string{"✓ VALID", "raft: no wrong answer in 400 operations under 3 faults", "no answer during"},
 			[]string{"linearizable: valid on 400 ops", "a fault took effect (3 faults did)", "exit        0"}},
 		"violation": {20, []string{"✗ VIOLATION", "3 of 2311 reads were stale", "n3 said r7 was 9, 310 ms after n5 had answered 12 there.",
-			"n3 is cut off from n1 n2 n4 n5", "raft/local-reads promises linearizable."}, []string{"why Process 4 read 12", "kept sequential, durable", "exit        1"}},
+			"n3 is cut off from n1 n2 n4 n5", "raft/local-reads promises linearizable."}, []string{"why Process 4 read 12", "kept sequential, monotonic-reads, durable", "exit        1"}},
 		"allowed": {22, []string{"△ STALE READS", "so this is no violation.", "--require nothing accepts it"}, []string{"exit        6"}},
 		"unknown": {24, []string{"? UNKNOWN", "had no effect", "had no effect"}, []string{"missing", "exit        3"}},
 		"error":   {8, []string{"! ERROR", "node n2 was not ready", "capsize doctor"}, []string{"no operation was recorded", "exit        4"}},

@@ -48,7 +48,7 @@ func opText(op harness.OpResult, focus focus) string {
 	f := clean(op.F, 20)
 	if f == "cas" {
 		if old, new, ok := history.Two(op.Input); ok {
-			return "cas " + valueText(old) + "->" + valueText(new)
+			return "cas " + focus.valueText(op, op.Key, old) + "->" + focus.valueText(op, op.Key, new)
 		}
 	}
 	if text, ok := txnText(op, focus); ok {
@@ -56,10 +56,10 @@ func opText(op harness.OpResult, focus focus) string {
 	}
 	text := f
 	if op.Input != nil {
-		text += " " + valueText(op.Input)
+		text += " " + focus.valueText(op, op.Key, op.Input)
 	}
 	if op.Output != nil && op.Outcome == history.OK && !reflect.DeepEqual(op.Input, op.Output) {
-		text += " → " + focus.resultText(op, op.Key, op.Output)
+		text += " → " + focus.valueText(op, op.Key, op.Output)
 	} else if op.Input == nil && op.Outcome == history.OK && finds(op.F) {
 		text += " → empty"
 	}
@@ -77,7 +77,7 @@ func txnText(op harness.OpResult, focus focus) (string, bool) {
 		text := clean(m.F, 20) + " " + keyText(m.Key)
 		switch answered := op.Outcome == history.OK && op.Output != nil; {
 		case m.Reads() && answered:
-			text += " → " + focus.resultText(op, rawKey(m.Key), m.Value)
+			text += " → " + focus.valueText(op, rawKey(m.Key), m.Value)
 		case !m.Reads():
 			text += " " + valueText(m.Value)
 		}

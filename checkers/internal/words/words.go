@@ -31,9 +31,11 @@ func After(first, then history.Pair) string {
 	return "right after"
 }
 
+// MaxSpelled is how many elements of a list [Spell] writes.
+const MaxSpelled = 12
+
 // Spell writes a value as it stands in a history, a long list by its beginning.
 func Spell(v any) string {
-	const enough = 12
 	if s, isText := v.(string); isText {
 		return fmt.Sprintf("%.60q", s)
 	}
@@ -49,8 +51,8 @@ func Spell(v any) string {
 	}
 	var parts []string
 	for i, e := range all {
-		if i == enough {
-			parts = append(parts, fmt.Sprintf("… %d more", len(all)-enough))
+		if i == MaxSpelled {
+			parts = append(parts, fmt.Sprintf("… %d more", len(all)-MaxSpelled))
 			break
 		}
 		parts = append(parts, Spell(e))
