@@ -14,7 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 )
 
-// MaxSize is the size limit of a file in bytes, enough for about 40,000 faults. Parsing can take 80 times as much memory.
+// MaxSize is the size limit of a file in bytes, enough for about 40,000 faults. Parsing can take 150 times as much memory.
 const MaxSize = 4 << 20
 
 // CheckSize refuses a file that is too large to parse.
