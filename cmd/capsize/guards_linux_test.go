@@ -30,6 +30,7 @@ func TestASecretThatTheServerRepeatsIsInNoOutput(t *testing.T) {
 	p.typed("PW=hunter2Zq9 capsize run no-auth.yaml --allow-command -v >said 2>&1", 4)
 	p.typed("cat said", 0, "'{env:PW}'")
 	p.typed("grep -r Zq9 said results", 1)
+	p.typed("grep 'more time' said", 1) // waiting does not help against a wrong password
 }
 
 func TestASecretThatAClientRepeatsIsInNoOutput(t *testing.T) {

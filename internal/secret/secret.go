@@ -187,17 +187,28 @@ func (r *Redactor) Error(err error) error {
 	if r == nil || err == nil {
 		return err
 	}
-	if text := r.Redact(err.Error()); text != err.Error() {
-		return &redactedError{text, err}
+	text := r.Redact(err.Error())
+	if text == err.Error() {
+		return err
 	}
-	return err
+
+	redacted := &redactedError{text: text, cause: err}
+	var advising interface{ Advice() string }
+	if errors.As(err, &advising) {
+		redacted.advice = r.Redact(advising.Advice())
+	}
+	return redacted
 }
 
 type redactedError struct {
-	text  string
-	cause error
+	text   string
+	advice string
+	cause  error
 }
 
 func (e *redactedError) Error() string { return e.text }
+
+// Advice returns the advice of the cause, which is hidden from errors.As because it holds the secret.
+func (e *redactedError) Advice() string { return e.advice }
 
 func (e *redactedError) Is(target error) bool { return errors.Is(e.cause, target) }
