@@ -63,7 +63,7 @@ func (p Plan) Boldest(res harness.Results) []Smaller {
 		}
 		all = append(all, Smaller{last.early(), "only what led to it"})
 	}
-	return append(all, Smaller{few.early(), "few of everything"}, Smaller{cut.early(), "until it showed"})
+	return append(all, Smaller{few.early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "until it showed"})
 }
 
 // tidy rounds the times of the faults, so that people can read them.
