@@ -2,6 +2,7 @@ package main
 
 import (
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -26,13 +27,14 @@ type trial struct {
 func (c trial) run(t *testing.T, runtime string) {
 	t.Helper()
 	arguments := strings.Fields("run --json --seed 1 --rate 150 --op-timeout 3s --time-limit 6s --fault-duration 1s " + c.arguments)
-	res := capsize(t, append(arguments, "--runtime", runtime, "--out", t.TempDir())...)
+	out := t.TempDir()
+	res := capsize(t, append(arguments, "--runtime", runtime, "--out", out)...)
 	if res.Error != "" || slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Promised }) {
 		t.Fatalf("%s with %v: %s", res.Verdict, names(res), res.Reason)
 	}
 
 	expected := append([]string{c.shows}, c.tolerates...)
-	if failedOver(t, res) {
+	if failedOver(t, filepath.Join(out, res.Run)) {
 		expected = append(expected, c.afterFailover...)
 	}
 	for _, f := range res.Findings {
@@ -54,9 +56,9 @@ func (c trial) run(t *testing.T, runtime string) {
 }
 
 // failedOver reports whether more than one node was the leader during a run.
-func failedOver(t *testing.T, res harness.Results) bool {
+func failedOver(t *testing.T, dir string) bool {
 	t.Helper()
-	run, err := harness.Open(store.Folder{Dir: res.Dir})
+	run, err := harness.Open(store.Folder{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
