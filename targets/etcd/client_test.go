@@ -17,8 +17,8 @@ import (
 	grpcstatus "google.golang.org/grpc/status"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -203,7 +203,7 @@ func TestSentAndNotAnswered(t *testing.T) {
 }
 
 func TestProcesses(t *testing.T) {
-	m := containers.Member{Name: "n2", Names: []string{"n1", "n2", "n3"}, Cluster: "c1"}
+	m := nodes.Member{Name: "n2", Names: []string{"n1", "n2", "n3"}, Cluster: "c1"}
 	line := strings.Join(processes(m)[0].Command, " ")
 	for _, want := range []string{
 		"--name n2 ", "--advertise-client-urls http://n2:2379 ", "--initial-advertise-peer-urls http://n2:2380 ",

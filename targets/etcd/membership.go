@@ -12,11 +12,11 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // remove removes a node from the membership, by a request to another node.
-func remove(ctx context.Context, c *containers.Cluster, node string) error {
+func remove(ctx context.Context, c *nodes.Cluster, node string) error {
 	return onOther(ctx, c, node, func(ctx context.Context, etcd *clientv3.Client) error {
 		members, err := etcd.MemberList(ctx)
 		if err != nil {
@@ -36,7 +36,7 @@ func remove(ctx context.Context, c *containers.Cluster, node string) error {
 
 // add adds a node to the membership. It retries, because etcd refuses for five seconds after a member was lost or
 // joined.
-func add(ctx context.Context, c *containers.Cluster, node string) error {
+func add(ctx context.Context, c *nodes.Cluster, node string) error {
 	return onOther(ctx, c, node, func(ctx context.Context, etcd *clientv3.Client) error {
 		_, err := etcd.MemberAdd(ctx, []string{peerURL(node)})
 		if errors.Is(err, rpctypes.ErrPeerURLExist) {
@@ -46,7 +46,7 @@ func add(ctx context.Context, c *containers.Cluster, node string) error {
 	})
 }
 
-func listed(ctx context.Context, c *containers.Cluster) (names []string, err error) {
+func listed(ctx context.Context, c *nodes.Cluster) (names []string, err error) {
 	err = onOther(ctx, c, "", func(ctx context.Context, etcd *clientv3.Client) error {
 		members, err := etcd.MemberList(ctx)
 		if err != nil {
@@ -63,7 +63,7 @@ func listed(ctx context.Context, c *containers.Cluster) (names []string, err err
 
 // onOther sends a request to each node except one in turn, until one succeeds or ctx ends. The request may be
 // executed twice.
-func onOther(ctx context.Context, c *containers.Cluster, but string,
+func onOther(ctx context.Context, c *nodes.Cluster, but string,
 	question func(context.Context, *clientv3.Client) error) error {
 	const pause = 200 * time.Millisecond
 	for {

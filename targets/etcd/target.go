@@ -75,8 +75,8 @@ const (
 )
 
 // spec describes a node. The options apply to the clients' reads.
-func spec(reads ...clientv3.OpOption) containers.Spec {
-	return containers.Spec{
+func spec(reads ...clientv3.OpOption) nodes.Spec {
+	return nodes.Spec{
 		Image:     image,
 		Processes: processes,
 		Ports:     []int{clientPort},
@@ -92,7 +92,7 @@ func spec(reads ...clientv3.OpOption) containers.Spec {
 		Remove:  remove,
 		Add:     add,
 		Listed:  listed,
-		Dial: func(_ context.Context, n *containers.Node) (harness.Client, error) {
+		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
 			return newClient(port(n), reads...)
 		},
 	}
@@ -118,12 +118,12 @@ func Process(m nodes.Member) nodes.Process {
 	return p
 }
 
-func processes(m containers.Member) []containers.Process {
+func processes(m nodes.Member) []nodes.Process {
 	state := "new"
 	if m.Joining {
 		state = "existing"
 	}
-	return []containers.Process{{
+	return []nodes.Process{{
 		Name: "etcd",
 		Command: []string{
 			"etcd", "--name", m.Name, "--data-dir", data + "/etcd",
@@ -142,7 +142,7 @@ func processes(m containers.Member) []containers.Process {
 func peerURL(name string) string { return "http://" + name + ":" + peerPort }
 
 // port returns a dialer for the node's client port.
-func port(n *containers.Node) nodes.Dialer { return n.Port(n.Cluster().Ports()[0]) }
+func port(n *nodes.Node) nodes.Dialer { return n.Port(n.Cluster().Ports()[0]) }
 
 // ask makes a request to one node over a new connection.
 func ask(ctx context.Context, dial func(context.Context) (net.Conn, error),
@@ -158,7 +158,7 @@ func ask(ctx context.Context, dial func(context.Context) (net.Conn, error),
 }
 
 // statusOf returns the status of a node. This needs no leader.
-func statusOf(ctx context.Context, n *containers.Node) (answer *pb.StatusResponse, err error) {
+func statusOf(ctx context.Context, n *nodes.Node) (answer *pb.StatusResponse, err error) {
 	err = ask(ctx, port(n), func(ctx context.Context, etcd *clientv3.Client) error {
 		answer, err = pb.NewMaintenanceClient(etcd.ActiveConnection()).Status(ctx, &pb.StatusRequest{})
 		return err
@@ -167,7 +167,7 @@ func statusOf(ctx context.Context, n *containers.Node) (answer *pb.StatusRespons
 }
 
 // ready makes a linearizable read. It succeeds if the node has caught up and a majority follows a leader.
-func ready(ctx context.Context, n *containers.Node) error {
+func ready(ctx context.Context, n *nodes.Node) error {
 	return ask(ctx, port(n), func(ctx context.Context, etcd *clientv3.Client) error {
 		_, err := etcd.Get(ctx, "health")
 		return err
@@ -175,7 +175,7 @@ func ready(ctx context.Context, n *containers.Node) error {
 }
 
 // leader returns the leader that a node follows.
-func leader(ctx context.Context, n *containers.Node) (name string, err error) {
+func leader(ctx context.Context, n *nodes.Node) (name string, err error) {
 	err = ask(ctx, port(n), func(ctx context.Context, etcd *clientv3.Client) error {
 		status, err := pb.NewMaintenanceClient(etcd.ActiveConnection()).Status(ctx, &pb.StatusRequest{})
 		if err != nil || status.Leader == 0 {
@@ -196,7 +196,7 @@ func leader(ctx context.Context, n *containers.Node) (name string, err error) {
 }
 
 // current returns nil if all nodes have applied the same entries.
-func current(ctx context.Context, c *containers.Cluster) error {
+func current(ctx context.Context, c *nodes.Cluster) error {
 	var first *pb.StatusResponse
 	var errs []error
 	for _, n := range c.Members() {
@@ -214,7 +214,7 @@ func current(ctx context.Context, c *containers.Cluster) error {
 	return errors.Join(errs...)
 }
 
-func version(ctx context.Context, n *containers.Node) (name, version string, err error) {
+func version(ctx context.Context, n *nodes.Node) (name, version string, err error) {
 	answer, err := statusOf(ctx, n)
 	if err != nil {
 		return "", "", err

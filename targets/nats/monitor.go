@@ -7,12 +7,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // monitor sends a request to the monitoring port of a node and decodes the response.
-func monitor(ctx context.Context, n *containers.Node, path string, answer any) error {
+func monitor(ctx context.Context, n *nodes.Node, path string, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
 	_, body, err := nodes.Get(ctx, n.Port(monitorPort), path)
@@ -23,7 +22,7 @@ func monitor(ctx context.Context, n *containers.Node, path string, answer any) e
 }
 
 // healthy returns nil if the node has caught up with all streams of which it has a replica.
-func healthy(ctx context.Context, n *containers.Node) error {
+func healthy(ctx context.Context, n *nodes.Node) error {
 	return monitor(ctx, n, "/healthz", new(struct{}))
 }
 
@@ -40,7 +39,7 @@ type replica struct {
 	}
 }
 
-func replicaOf(ctx context.Context, n *containers.Node) (*replica, error) {
+func replicaOf(ctx context.Context, n *nodes.Node) (*replica, error) {
 	var answer struct {
 		Accounts []struct {
 			Streams []*replica `json:"stream_detail"`
@@ -60,7 +59,7 @@ func replicaOf(ctx context.Context, n *containers.Node) (*replica, error) {
 }
 
 // leader returns the leader of the bucket's stream that the node knows. A node without a replica knows none.
-func leader(ctx context.Context, n *containers.Node) (string, error) {
+func leader(ctx context.Context, n *nodes.Node) (string, error) {
 	replica, err := replicaOf(ctx, n)
 	if err != nil || replica == nil {
 		return "", err
@@ -69,7 +68,7 @@ func leader(ctx context.Context, n *containers.Node) (string, error) {
 }
 
 // current returns nil if all replicas contain the same messages.
-func current(ctx context.Context, c *containers.Cluster) error {
+func current(ctx context.Context, c *nodes.Cluster) error {
 	var first *replica
 	var errs []error
 	found := 0
@@ -94,13 +93,13 @@ func current(ctx context.Context, c *containers.Cluster) error {
 	return errors.Join(errs...)
 }
 
-func version(ctx context.Context, n *containers.Node) (name, version string, err error) {
+func version(ctx context.Context, n *nodes.Node) (name, version string, err error) {
 	var answer struct{ Version string }
 	err = monitor(ctx, n, "/varz", &answer)
 	return "nats-server", answer.Version, err
 }
 
-func clock(ctx context.Context, n *containers.Node) (time.Time, error) {
+func clock(ctx context.Context, n *nodes.Node) (time.Time, error) {
 	var answer struct{ Now time.Time }
 	err := monitor(ctx, n, "/varz", &answer)
 	return answer.Now, err

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 const (
@@ -98,8 +99,8 @@ const (
 	writeTimeout = time.Second
 )
 
-func (s setting) spec() containers.Spec {
-	return containers.Spec{
+func (s setting) spec() nodes.Spec {
+	return nodes.Spec{
 		Image:     "nats:2.14.5",
 		Processes: s.processes,
 		Ports:     []int{clientPort, monitorPort},
@@ -112,7 +113,7 @@ func (s setting) spec() containers.Spec {
 		Current:   current,
 		Version:   version,
 		Clock:     clock,
-		Dial: func(_ context.Context, n *containers.Node) (harness.Client, error) {
+		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
 			if s.queues {
 				return &QueueClient{s.client(n), map[string]bool{}}, nil
 			}
@@ -121,14 +122,14 @@ func (s setting) spec() containers.Spec {
 	}
 }
 
-func (s setting) client(n *containers.Node) *Client {
+func (s setting) client(n *nodes.Node) *Client {
 	return &Client{direct: s.direct, dial: func(ctx context.Context) (net.Conn, error) {
 		return n.DialPort(ctx, clientPort)
 	}}
 }
 
-func (s setting) processes(m containers.Member) []containers.Process {
-	return []containers.Process{{
+func (s setting) processes(m nodes.Member) []nodes.Process {
+	return []nodes.Process{{
 		Name:    "nats-server",
 		Command: []string{"nats-server", "--config", configFile},
 		Files:   map[string]string{configFile: s.config(m)},
@@ -137,7 +138,7 @@ func (s setting) processes(m containers.Member) []containers.Process {
 
 // config returns the configuration of a server. Clients cannot reach the addresses of the other servers, so these are
 // not advertised.
-func (s setting) config(m containers.Member) string {
+func (s setting) config(m nodes.Member) string {
 	sync := ""
 	if s.sync {
 		sync = "  sync_interval: always\n"
@@ -158,12 +159,12 @@ cluster {
 }
 
 // form creates the bucket. It retries, because the servers refuse until they have elected a leader.
-func (s setting) form(ctx context.Context, c *containers.Cluster) error {
+func (s setting) form(ctx context.Context, c *nodes.Cluster) error {
 	return c.Members()[0].Until(ctx, s.makeBucket)
 }
 
 // makeBucket creates the bucket, or the stream of the queues under the same name, unless it exists.
-func (s setting) makeBucket(ctx context.Context, n *containers.Node) error {
+func (s setting) makeBucket(ctx context.Context, n *nodes.Node) error {
 	ctx, cancel := context.WithTimeout(ctx, askLimit) // a server without a leader does not answer
 	defer cancel()
 	client := s.client(n)
@@ -183,7 +184,7 @@ func (s setting) makeBucket(ctx context.Context, n *containers.Node) error {
 }
 
 // ready returns nil if the node has caught up and answers a read from the bucket, which needs a leader.
-func (s setting) ready(ctx context.Context, n *containers.Node) error {
+func (s setting) ready(ctx context.Context, n *nodes.Node) error {
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
 	if err := healthy(ctx, n); err != nil {

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // redisConfig returns the initial configuration of the server. Sentinels change it later.
-func redisConfig(m containers.Member, more []string) string {
+func redisConfig(m nodes.Member, more []string) string {
 	lines := []string{
 		"port 6379", "bind 0.0.0.0", "protected-mode no", "dir /data",
 		"appendonly yes", "appendfsync everysec", `save ""`,
@@ -23,7 +23,7 @@ func redisConfig(m containers.Member, more []string) string {
 }
 
 // sentinelConfig returns the configuration of a sentinel that already knows all replicas and sentinels.
-func sentinelConfig(m containers.Member) string {
+func sentinelConfig(m nodes.Member) string {
 	lines := []string{
 		"port 26379", "bind 0.0.0.0", "protected-mode no", "dir /data",
 		"sentinel resolve-hostnames yes", "sentinel announce-hostnames yes", "sentinel announce-ip " + m.Name,
@@ -45,6 +45,6 @@ func sentinelConfig(m containers.Member) string {
 }
 
 // sentinelID returns a unique id of 40 hexadecimal digits for the sentinel of a node.
-func sentinelID(m containers.Member, name string) string {
+func sentinelID(m nodes.Member, name string) string {
 	return fmt.Sprintf("%x", sha1.Sum([]byte(m.Cluster+" "+name)))
 }

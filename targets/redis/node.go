@@ -8,7 +8,6 @@ import (
 
 	driver "github.com/gomodule/redigo/redis"
 
-	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -23,7 +22,7 @@ func asked(ctx context.Context, dial nodes.Dialer, question func(*line) error, a
 }
 
 // ready returns nil if the server answers, the sentinel finds a quorum, and the router reaches a primary.
-func ready(ctx context.Context, n *containers.Node) error {
+func ready(ctx context.Context, n *nodes.Node) error {
 	if err := asked(ctx, n.Port(redisPort), func(l *line) error { return nil }); err != nil {
 		return fmt.Errorf("the server: %w", err)
 	}
@@ -40,7 +39,7 @@ func ready(ctx context.Context, n *containers.Node) error {
 }
 
 // leader returns the node that the node's sentinel considers the primary.
-func leader(ctx context.Context, n *containers.Node) (name string, err error) {
+func leader(ctx context.Context, n *nodes.Node) (name string, err error) {
 	err = asked(ctx, n.Port(sentinelPort), func(l *line) error {
 		name, _, err = primaryOf(l)
 		return err
@@ -65,7 +64,7 @@ func (r replication) number(field string) int64 {
 	return n
 }
 
-func replicationOf(ctx context.Context, n *containers.Node) (r replication, err error) {
+func replicationOf(ctx context.Context, n *nodes.Node) (r replication, err error) {
 	err = asked(ctx, n.Port(redisPort), func(l *line) error {
 		text, err := driver.String(l.Do("INFO", "replication"))
 		r = fields(text)
@@ -87,7 +86,7 @@ func fields(text string) map[string]string {
 
 // current returns nil if there is one primary, and every other node replicates from it and has caught up with the
 // primary's offset at the time of the call.
-func current(ctx context.Context, c *containers.Cluster) error {
+func current(ctx context.Context, c *nodes.Cluster) error {
 	first, said := "", map[string]replication{}
 	for _, n := range c.Members() {
 		r, err := replicationOf(ctx, n)

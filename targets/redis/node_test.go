@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-func member(name string) containers.Member {
-	return containers.Member{Name: name, Names: []string{"n1", "n2", "n3"}, Cluster: "c"}
+func member(name string) nodes.Member {
+	return nodes.Member{Name: name, Names: []string{"n1", "n2", "n3"}, Cluster: "c"}
 }
 
 func has(t *testing.T, text string, lines ...string) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // A failover takes about two seconds: one until the sentinels consider the primary down (down-after-milliseconds),
@@ -74,12 +75,12 @@ const (
 	group        = "capsize"
 )
 
-func spec(s setting) containers.Spec {
+func spec(s setting) nodes.Spec {
 	program := cmp.Or(s.program, "redis-server")
-	return containers.Spec{
+	return nodes.Spec{
 		Image: "redis:8.2.9",
-		Processes: func(m containers.Member) []containers.Process {
-			return []containers.Process{
+		Processes: func(m nodes.Member) []nodes.Process {
+			return []nodes.Process{
 				{
 					Name: "redis", Command: []string{program, "/data/redis.conf"},
 					Files: map[string]string{"/data/redis.conf": redisConfig(m, s.config)},
@@ -98,7 +99,7 @@ func spec(s setting) containers.Spec {
 		Ready:   ready,
 		Leader:  leader,
 		Current: current,
-		Dial: func(ctx context.Context, n *containers.Node) (harness.Client, error) {
+		Dial: func(ctx context.Context, n *nodes.Node) (harness.Client, error) {
 			return newClient(ctx, func(ctx context.Context) (*line, error) { return open(ctx, n.DialLeader) }, s.wait)
 		},
 		Version: server{port: redisPort}.version,

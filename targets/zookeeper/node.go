@@ -12,7 +12,6 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -33,7 +32,7 @@ type status struct {
 func (s status) term() uint64 { return s.zxid >> 32 }
 
 // ask returns the status of a server, from the four-letter word srvr.
-func ask(ctx context.Context, n *containers.Node) (status, error) {
+func ask(ctx context.Context, n *nodes.Node) (status, error) {
 	text, err := say(ctx, n, "srvr")
 	if err != nil {
 		return status{}, err
@@ -42,7 +41,7 @@ func ask(ctx context.Context, n *containers.Node) (status, error) {
 }
 
 // say returns the answer to a four-letter word.
-func say(ctx context.Context, n *containers.Node, word string) (string, error) {
+func say(ctx context.Context, n *nodes.Node, word string) (string, error) {
 	conn, err := n.DialPort(ctx, clientPort)
 	if err != nil {
 		return "", err
@@ -62,7 +61,7 @@ func say(ctx context.Context, n *containers.Node, word string) (string, error) {
 }
 
 // clock returns when the server says that a new session was established.
-func clock(ctx context.Context, n *containers.Node) (time.Time, error) {
+func clock(ctx context.Context, n *nodes.Node) (time.Time, error) {
 	s, err := open(ctx, n, sessionTimeout)
 	if err != nil {
 		return time.Time{}, err
@@ -97,7 +96,7 @@ func parse(text string) (s status, err error) {
 }
 
 // ready returns nil if the node leads or follows. Before that it serves no clients.
-func ready(ctx context.Context, n *containers.Node) error {
+func ready(ctx context.Context, n *nodes.Node) error {
 	s, err := ask(ctx, n)
 	if err == nil && s.mode != leads && s.mode != follows {
 		err = fmt.Errorf("%s is neither leader nor follower but %s", n.Name(), s.mode)
@@ -110,7 +109,7 @@ const leadLimit = 500 * time.Millisecond
 
 // leader returns the leader that the node follows. A follower does not report its leader, so all nodes are asked, and
 // the leader with the latest epoch is returned.
-func leader(ctx context.Context, n *containers.Node) (string, error) {
+func leader(ctx context.Context, n *nodes.Node) (string, error) {
 	own, err := ask(ctx, n)
 	switch {
 	case err != nil:
@@ -130,7 +129,7 @@ func leader(ctx context.Context, n *containers.Node) (string, error) {
 }
 
 // askAll returns the status of every node that answers in time.
-func askAll(ctx context.Context, c *containers.Cluster, limit time.Duration) map[string]status {
+func askAll(ctx context.Context, c *nodes.Cluster, limit time.Duration) map[string]status {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	var mu sync.Mutex
@@ -152,7 +151,7 @@ func askAll(ctx context.Context, c *containers.Cluster, limit time.Duration) map
 // current returns nil if one node leads, all others follow, and each of them has caught up, which a sync over a new
 // session ensures. Comparing the zxids of srvr would not work: a follower reports that of its last change, and a new
 // epoch begins without a change.
-func current(ctx context.Context, c *containers.Cluster) error {
+func current(ctx context.Context, c *nodes.Cluster) error {
 	if err := agree(askAll(ctx, c, leadLimit), len(c.Members())); err != nil {
 		return err
 	}
@@ -168,7 +167,7 @@ func current(ctx context.Context, c *containers.Cluster) error {
 }
 
 // catchUp makes a node catch up with the leader.
-func catchUp(ctx context.Context, n *containers.Node) error {
+func catchUp(ctx context.Context, n *nodes.Node) error {
 	s, err := open(ctx, n, sessionTimeout)
 	if err != nil {
 		return err
@@ -198,7 +197,7 @@ func agree(all map[string]status, nodes int) error {
 	return nil
 }
 
-func version(ctx context.Context, n *containers.Node) (name, number string, err error) {
+func version(ctx context.Context, n *nodes.Node) (name, number string, err error) {
 	s, err := ask(ctx, n)
 	return "zookeeper", s.version, err
 }

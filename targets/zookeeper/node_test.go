@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 const answer = `Zookeeper version: 3.8.0-${mvngit.commit.id}, built on 2024-06-16 10:40 UTC
@@ -52,7 +52,7 @@ func TestAgree(t *testing.T) {
 }
 
 func TestSpec(t *testing.T) {
-	m := containers.Member{Name: "n2", Names: []string{"n1", "n2", "n3"}}
+	m := nodes.Member{Name: "n2", Names: []string{"n1", "n2", "n3"}}
 	files := spec(false).Processes(m)[0].Files
 	if files["/data/myid"] != "2\n" {
 		t.Errorf("myid is %q", files["/data/myid"])

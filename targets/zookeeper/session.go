@@ -11,7 +11,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // The driver gives up a connection if it has received nothing for two thirds of sessionTimeout. This is the longest
@@ -33,7 +33,7 @@ type session struct {
 }
 
 // open starts a session with a node. Its error wraps harness.ErrNotApplied, because no request was sent.
-func open(ctx context.Context, n *containers.Node, timeout time.Duration) (*session, error) {
+func open(ctx context.Context, n *nodes.Node, timeout time.Duration) (*session, error) {
 	raw, err := n.DialPort(ctx, clientPort)
 	if err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // The documentation promises one order of the writes, and that each client sees it in that order, perhaps late. A sync
@@ -57,11 +58,11 @@ func Targets() []harness.Target {
 
 const clientPort = 2181
 
-func spec(syncReads bool) containers.Spec {
-	return containers.Spec{
+func spec(syncReads bool) nodes.Spec {
+	return nodes.Spec{
 		Image: "zookeeper:3.9.5",
-		Processes: func(m containers.Member) []containers.Process {
-			return []containers.Process{{
+		Processes: func(m nodes.Member) []nodes.Process {
+			return []nodes.Process{{
 				Name: "zookeeper", Command: []string{"zkServer.sh", "start-foreground", "/data/zoo.cfg"},
 				Runs: []string{"zkServer.sh", "java"},
 				Env: map[string]string{
@@ -79,7 +80,7 @@ func spec(syncReads bool) containers.Spec {
 		Ready:   ready,
 		Leader:  leader,
 		Current: current,
-		Dial: func(ctx context.Context, n *containers.Node) (harness.Client, error) {
+		Dial: func(ctx context.Context, n *nodes.Node) (harness.Client, error) {
 			return newClient(ctx, func(ctx context.Context, timeout time.Duration) (*session, error) { return open(ctx, n, timeout) }, syncReads)
 		},
 		Version: version,
@@ -88,10 +89,10 @@ func spec(syncReads bool) containers.Spec {
 }
 
 // number returns the server's id, counting from 1.
-func number(m containers.Member) int { return slices.Index(m.Names, m.Name) + 1 }
+func number(m nodes.Member) int { return slices.Index(m.Names, m.Name) + 1 }
 
 // config returns the content of zoo.cfg. A node counts as lost after syncLimit ticks, which is two seconds.
-func config(m containers.Member) string {
+func config(m nodes.Member) string {
 	lines := []string{
 		"dataDir=/data", "clientPort=2181", "tickTime=500", "initLimit=20", "syncLimit=4",
 		"standaloneEnabled=false", "quorumListenOnAllIPs=true", "admin.enableServer=false",

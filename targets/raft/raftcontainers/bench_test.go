@@ -13,10 +13,10 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/containers/images"
+	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/raft"
 )
 
@@ -30,7 +30,7 @@ func BenchmarkCall(b *testing.B) {
 			b.Fatal(err)
 		}
 		b.Cleanup(func() { _ = c.Stop(context.Background()) })
-		reads(b, newClient(c.Nodes()[0].(*containers.Node)))
+		reads(b, newClient(c.Nodes()[0].(*nodes.Node)))
 	})
 	b.Run("in=plain", func(b *testing.B) {
 		address := plainContainer(b)
@@ -80,7 +80,7 @@ func plainContainer(b *testing.B) string {
 	made, err := e.ContainerCreate(ctx, client.ContainerCreateOptions{
 		Config: &container.Config{
 			Image: image, ExposedPorts: network.PortSet{exposed: {}},
-			Entrypoint: command(containers.Member{Name: "n1", Names: []string{"n1"}, Cluster: "bench"}, nil),
+			Entrypoint: command(nodes.Member{Name: "n1", Names: []string{"n1"}, Cluster: "bench"}, nil),
 			Volumes:    map[string]struct{}{data: {}},
 		},
 		HostConfig: &container.HostConfig{PortBindings: network.PortMap{

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/local"
+	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/raft"
 )
 
@@ -66,30 +67,30 @@ func (t target) Start(ctx context.Context, env harness.Env) (harness.Cluster, er
 }
 
 // spec runs the service in the image that the sandboxes are made of.
-func spec(args []string) containers.Spec {
-	return containers.Spec{
+func spec(args []string) nodes.Spec {
+	return nodes.Spec{
 		Ports: []int{port},
 		Data:  data,
 		Nodes: harness.DefaultNodes,
-		Processes: func(m containers.Member) []containers.Process {
-			return []containers.Process{{Name: raft.Service, Command: command(m, args)}}
+		Processes: func(m nodes.Member) []nodes.Process {
+			return []nodes.Process{{Name: raft.Service, Command: command(m, args)}}
 		},
-		Ready: func(ctx context.Context, n *containers.Node) error {
+		Ready: func(ctx context.Context, n *nodes.Node) error {
 			_, err := leader(ctx, n)
 			return err
 		},
 		Leader:  leader,
-		Current: func(ctx context.Context, c *containers.Cluster) error { return raft.Recovered(ctx, watchers(c)) },
-		Remove: func(ctx context.Context, c *containers.Cluster, node string) error {
+		Current: func(ctx context.Context, c *nodes.Cluster) error { return raft.Recovered(ctx, watchers(c)) },
+		Remove: func(ctx context.Context, c *nodes.Cluster, node string) error {
 			return raft.Reconfigure(ctx, watchers(c), (*raft.Client).RemoveVoter, node)
 		},
-		Add: func(ctx context.Context, c *containers.Cluster, node string) error {
+		Add: func(ctx context.Context, c *nodes.Cluster, node string) error {
 			return raft.Reconfigure(ctx, watchers(c), (*raft.Client).AddVoter, raft.Identity(node, c.Node(node).Joined()))
 		},
-		Listed: func(ctx context.Context, c *containers.Cluster) ([]string, error) {
+		Listed: func(ctx context.Context, c *nodes.Cluster) ([]string, error) {
 			return raft.Voters(ctx, watchers(c))
 		},
-		Dial: func(ctx context.Context, n *containers.Node) (harness.Client, error) {
+		Dial: func(ctx context.Context, n *nodes.Node) (harness.Client, error) {
 			client := newClient(n)
 			if err := client.Connect(ctx); err != nil {
 				return nil, err
@@ -100,7 +101,7 @@ func spec(args []string) containers.Spec {
 }
 
 // command returns the command line of a node.
-func command(m containers.Member, args []string) []string {
+func command(m nodes.Member, args []string) []string {
 	member := local.Membership{
 		Cluster: m.Cluster, Node: m.Name, Data: data, Listen: "0.0.0.0:" + strconv.Itoa(port),
 		Peers: map[string]string{},
@@ -110,33 +111,33 @@ func command(m containers.Member, args []string) []string {
 			member.Peers[name] = net.JoinHostPort(name, strconv.Itoa(port))
 		}
 	}
-	command := append([]string{containers.Program, "node", raft.Service}, member.Args()...)
+	command := append([]string{nodes.Program, "node", raft.Service}, member.Args()...)
 	if m.Joined > 0 {
 		command = append(command, "-joined", strconv.Itoa(m.Joined))
 	}
 	return append(command, args...)
 }
 
-func newClient(n *containers.Node) *raft.Client {
+func newClient(n *nodes.Node) *raft.Client {
 	return raft.NewClient(n.Cluster().ID(), n.Name(), func(ctx context.Context) (net.Conn, error) {
 		return n.DialPort(ctx, port)
 	})
 }
 
 // watcher returns a client that is kept for questions of the harness.
-func watcher(n *containers.Node) *raft.Client {
+func watcher(n *nodes.Node) *raft.Client {
 	kept, _ := n.Keep("status", func() (io.Closer, error) { return newClient(n), nil }) // newClient cannot fail
 	return kept.(*raft.Client)
 }
 
 // leader returns the node that a node follows, or "" if it knows no leader.
-func leader(ctx context.Context, n *containers.Node) (string, error) {
+func leader(ctx context.Context, n *nodes.Node) (string, error) {
 	name, _, err := watcher(n).Leader(ctx)
 	return name, err
 }
 
 // watchers returns such a client of each node.
-func watchers(c *containers.Cluster) []*raft.Client {
+func watchers(c *nodes.Cluster) []*raft.Client {
 	var all []*raft.Client
 	for _, n := range c.Members() {
 		all = append(all, watcher(n))
