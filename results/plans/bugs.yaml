@@ -1,4 +1,4 @@
-# Every planted bug, with what it recommends. capsize must go on finding them.
+# Runs every planted bug with its recommended workload and faults. capsize must find each of these bugs.
 expect: violation
 targets: [
   raft/local-reads, raft/leader-reads, raft/lease, raft/early-ack, raft/forgetful, raft/double-apply,

@@ -1,4 +1,5 @@
-# Each isolation level with each workload of transactions: capsize nightly results/plans/datastores.yaml results/plans/queues.yaml
+# Runs every transactional workload on every SQL target:
+#   capsize nightly results/plans/datastores.yaml results/plans/queues.yaml
 targets:
   - postgres
   - postgres/repeatable-read

@@ -1,11 +1,12 @@
-# Locks with leases on five datastores: capsize nightly results/plans/locks.yaml --runs 10
+# Tests lease-based locks on five datastores:
+#   capsize nightly results/plans/locks.yaml --runs 10
 targets: [etcd, redis, nats-kv, zookeeper, postgres/sync]
 workload: lease
 settings:
   - {nemesis: "partition:leader"}
   - {nemesis: "pause:leader"}
   - {nemesis: "clock:leader:+30s"}
-  # The leader is back before a lease ends, so a server that keeps its locks in memory grants them again.
+  # The leader restarts before the lease expires, so a server that keeps locks only in memory grants the same lock twice.
   - {nemesis: "kill:leader", fault_duration: 200ms, interval: 8s}
 nodes: 3
 rate: 60

@@ -1,4 +1,4 @@
-# All nodes crash after a stream was made. NATS 2.10.22 then forgets the stream; 2.10.23 does not.
+# Kills all nodes shortly after a stream is created. NATS 2.10.22 loses the stream; the bug is fixed in 2.10.23.
 #   capsize run results/plans/nats-crashes.yaml --image nats:2.10.22
 target: nats-kv
 workload: register-once

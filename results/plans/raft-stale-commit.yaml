@@ -1,5 +1,5 @@
-# An open bug of hashicorp/raft: a follower commits entries that it never compared with the leader's (docs/hashicorp-raft.md).
-# The nodes diverge with nearly every seed, and clients get wrong responses with about half of them:
+# Reproduces an open bug in hashicorp/raft (docs/findings/hashicorp-raft.md): a follower commits entries that it never compared with
+# the leader's log. The nodes diverge with nearly every seed, and clients get wrong responses with about half of the seeds:
 #
 #     capsize run results/plans/raft-stale-commit.yaml --seed 1
 expect: violation
@@ -14,10 +14,11 @@ time_limit: 6s
 op_timeout: 500ms
 tuning: election=400ms,disks=30ms
 schedule:
-  # The leader is partitioned during a write, whose entries then reach no other node. Requests to it fail, so the next leader backs off.
+  # Isolate the leader during a disk write, so that its new entries reach no other node.
+  # The next leader's requests to the isolated node fail, so the next leader backs off.
   - {at: 300ms, for: 250ms, fault: "hang:leader", lane: 1}
   - {at: 500ms, for: 4s, until: 1.1s after leader changes, fault: "refuse:leader"}
-  # The next leader's first write stalls until it is in a long backoff, with the last index from before that write.
+  # Block the new leader's first disk write until its backoff is long. The backoff then starts with an outdated last index.
   - {at: 551ms, when: 0s after leader changes, for: 1.1s, fault: "hang:leader", lane: 1}
-  # By now the old leader has applied its stale entries. If it wins this election, clients read them.
+  # By now the old leader has applied its stale entries. Force an election: if the old leader wins, clients read those entries.
   - {at: 4501ms, when: 1s after refuse:leader ends, for: 2s, fault: "partition:leader", lane: 2}

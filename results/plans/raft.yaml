@@ -1,4 +1,4 @@
-# capsize's own service must stay correct under all of this.
+# Tests capsize's own Raft service, which must stay correct under all of these workloads and faults.
 targets: [raft]
 workloads: [register, append, queue, list-append]
 faults: [partition, pause, kill, "kill:all", "partition,pause,kill"]

@@ -49,7 +49,7 @@ func newClient(dial func(context.Context) (net.Conn, error), reads ...clientv3.O
 		},
 	})
 	if err != nil {
-		return nil, fmt.Errorf("make a client of etcd: %w", err)
+		return nil, fmt.Errorf("create etcd client: %w", err)
 	}
 	return &Client{etcd: conn, reads: reads}, nil
 }
@@ -64,7 +64,7 @@ func asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
 		},
 	})
 	if err != nil {
-		return nil, fmt.Errorf("make a client of etcd: %w", err)
+		return nil, fmt.Errorf("create etcd client: %w", err)
 	}
 	return &Client{etcd: conn}, nil
 }
@@ -174,7 +174,7 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 	for _, kv := range answer.Kvs {
 		element, err := strconv.ParseInt(strings.TrimPrefix(string(kv.Key), key+"/"), 10, 64)
 		if err != nil {
-			return nil, 0, fmt.Errorf("the set %s holds %q: %w", key, kv.Key, err)
+			return nil, 0, fmt.Errorf("set %s has the invalid member %q: %w", key, kv.Key, err)
 		}
 		elements = append(elements, element)
 	}
@@ -188,7 +188,7 @@ func listOf(answer *clientv3.GetResponse) (list []int64, written int64, err erro
 	}
 	kv := answer.Kvs[0]
 	if err := json.Unmarshal(kv.Value, &list); err != nil {
-		return nil, 0, fmt.Errorf("the list %s holds %q: %w", kv.Key, kv.Value, err)
+		return nil, 0, fmt.Errorf("list %s has the invalid value %q: %w", kv.Key, kv.Value, err)
 	}
 	return list, kv.ModRevision, nil
 }

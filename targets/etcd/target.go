@@ -45,7 +45,7 @@ func Targets() []harness.Target {
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
 		}},
 		containers.Target{Title: "etcd/serializable", Spec: spec(clientv3.WithSerializable()), Native: true, Doc: harness.About{
-			Summary:    "each node reads what it has",
+			Summary:    "reads from each node's local state",
 			Promises:   []harness.Guarantee{harness.LinearizableWrites, harness.Durable, harness.DefiniteErrors},
 			Source:     guarantees,
 			Documented: map[string]string{"stale read": guarantees, "split lock": lockNotes},
@@ -56,7 +56,7 @@ func Targets() []harness.Target {
 			},
 		}},
 		containers.Target{Title: "etcd/driver", Spec: driver, Native: true, Doc: harness.About{
-			Summary:     "clientv3 as shipped: all nodes, retries",
+			Summary:     "clientv3 defaults: all nodes, retries",
 			Promises:    promises,
 			Source:      guarantees + " " + lockNotes,
 			Documented:  splitLocks,
@@ -82,8 +82,8 @@ func spec(reads ...clientv3.OpOption) nodes.Spec {
 		Ports:     []int{clientPort},
 		Data:      data,
 		Memory:    memory,
-		CannotWipe: "etcd does not start a member again that has lost its disk (\"has already been bootstrapped\"): it must " +
-			"leave and join anew, which is --nemesis leave",
+		CannotWipe: "an etcd member cannot restart with an empty disk (\"has already been bootstrapped\"); " +
+			"use --nemesis leave to remove the member and add it again",
 		Ready:   ready,
 		Leader:  leader,
 		Current: current,
@@ -207,7 +207,7 @@ func current(ctx context.Context, c *nodes.Cluster) error {
 		case first == nil:
 			first = here
 		case here.RaftAppliedIndex != first.RaftAppliedIndex || here.Header.Revision != first.Header.Revision:
-			errs = append(errs, fmt.Errorf("%s has applied index %d and has revision %d, others %d and %d", n.Name(),
+			errs = append(errs, fmt.Errorf("%s is at applied index %d and revision %d, but another node is at index %d and revision %d", n.Name(),
 				here.RaftAppliedIndex, here.Header.Revision, first.RaftAppliedIndex, first.Header.Revision))
 		}
 	}

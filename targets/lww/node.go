@@ -69,7 +69,7 @@ func Serve(ctx context.Context, args []string, ready func(address string)) error
 	var member local.Membership
 	flags := flag.NewFlagSet(Service, flag.ContinueOnError)
 	member.Flags(flags)
-	once := flags.Bool(sendOnce[1:], false, "send every value once, whether it arrives or not")
+	once := flags.Bool(sendOnce[1:], false, "planted bug: replicate each value only once, even if delivery fails")
 	if err := errors.Join(flags.Parse(args), member.Validate()); err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ type entry struct {
 // lock.
 func (n *node) keep(key string, v version) {
 	if err := n.disk.Encode(entry{key, v}); err != nil {
-		panic(fmt.Errorf("the version cannot be written: %w", err))
+		panic(fmt.Errorf("write the value to disk: %w", err))
 	}
 	n.set(key, v)
 }

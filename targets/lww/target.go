@@ -39,7 +39,7 @@ func (t target) Name() string { return t.name }
 
 func (t target) About() harness.About {
 	about := harness.About{
-		Summary:     "both sides of a cut go on answering",
+		Summary:     "last-write-wins store, stays available",
 		Promises:    []harness.Guarantee{harness.Converges},
 		Runtimes:    []string{harness.LocalRuntime, harness.VirtualRuntime},
 		Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition:one"},
@@ -47,7 +47,7 @@ func (t target) About() harness.About {
 		Prototype:   prototype,
 	}
 	if t.once {
-		about.Summary, about.Bug = "lww with a planted bug", "what a node cannot send during a cut is never sent again"
+		about.Summary, about.Bug = "lww with a planted bug", "updates that cannot be replicated during a partition are never resent"
 		about.Recommended = harness.Recommendation{Workload: "set", Nemesis: "partition:one", Rate: 500, TimeLimit: 15 * time.Second}
 	}
 	return about

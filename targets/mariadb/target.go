@@ -45,7 +45,7 @@ func Targets() []harness.Target {
 		}}
 	}
 	return []harness.Target{
-		target("mariadb", "Galera; each node reads what it has", 0),
+		target("mariadb", "Galera; reads from local state", 0),
 		target("mariadb/sync-wait", "Galera; wsrep_sync_wait=7", 7),
 	}
 }
@@ -53,7 +53,7 @@ func Targets() []harness.Target {
 // start runs the server with its arguments. n1 founds the cluster, and the others copy its state. As an operator would,
 // it finds the position of a node that has crashed, and lets the one found a new cluster that was the last to leave.
 const start = `if [ "$(id -u)" != 0 ] || [ ! -e ` + provider + ` ]; then
-	echo "unsupported image: capsize needs root and ` + provider + `. The UBI variants have neither; use a tag without -ubi." >&2
+	echo "unsupported image: it must run as root and contain ` + provider + `. The UBI variants do neither; use a tag without -ubi." >&2
 	exit 1
 fi
 cd /data
@@ -83,7 +83,7 @@ const galera = "gcache.size=16M;pc.wait_prim_timeout=PT1H"
 func spec(syncWait int) nodes.Spec {
 	return nodes.Spec{
 		Image: "mariadb:11.8.8", Ports: []int{port}, Data: "/data", Nodes: 3,
-		CannotWipe: "n1 would found a second cluster",
+		CannotWipe: "with an empty disk, n1 would bootstrap a second Galera cluster",
 		Processes: func(m nodes.Member) []nodes.Process {
 			return []nodes.Process{{Name: "mariadb", Command: []string{
 				"sh", "-c", start, m.Name, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",

@@ -139,7 +139,7 @@ func getDirect(ctx context.Context, conn *nats.Conn, key string) (entry, error) 
 	}
 	revision, err := strconv.ParseUint(answer.Header.Get(jetstream.SequenceHeader), 10, 64)
 	if err != nil {
-		return entry{}, fmt.Errorf("direct get: no sequence in the answer: %w", err)
+		return entry{}, fmt.Errorf("direct get: the response has no valid sequence number: %w", err)
 	}
 	return entry{answer.Data, revision}, nil
 }
@@ -161,7 +161,7 @@ func getFromLeader(ctx context.Context, conn *nats.Conn, key string) (entry, err
 		}
 	}
 	if err := json.Unmarshal(answer.Data, &body); err != nil {
-		return entry{}, fmt.Errorf("get: %q: %w", answer.Data, err)
+		return entry{}, fmt.Errorf("get: invalid response %q: %w", answer.Data, err)
 	}
 	switch {
 	case body.Error != nil && body.Error.ErrorCode == jetstream.JSErrCodeMessageNotFound:
@@ -169,7 +169,7 @@ func getFromLeader(ctx context.Context, conn *nats.Conn, key string) (entry, err
 	case body.Error != nil:
 		return entry{}, fmt.Errorf("get: %w", body.Error)
 	case body.Message == nil:
-		return entry{}, fmt.Errorf("get: %q holds no message", answer.Data)
+		return entry{}, fmt.Errorf("get: the response %q contains no message", answer.Data)
 	}
 	return entry{body.Message.Data, body.Message.Seq}, nil
 }
@@ -267,7 +267,7 @@ func (e entry) list() (elements []int64, err error) {
 		return nil, nil
 	}
 	if err := json.Unmarshal(e.data, &elements); err != nil {
-		return nil, errors.Join(fmt.Errorf("message %d is no list: %q", e.revision, e.data), err)
+		return nil, errors.Join(fmt.Errorf("message %d is not a valid list: %q", e.revision, e.data), err)
 	}
 	return elements, nil
 }

@@ -83,12 +83,12 @@ func current(ctx context.Context, c *nodes.Cluster) error {
 		case first == nil:
 			first = here
 		case here.State != first.State:
-			errs = append(errs, fmt.Errorf("%s holds %+v, others %+v", n.Name(), here.State, first.State))
+			errs = append(errs, fmt.Errorf("%s has the stream state %+v, but another replica has %+v", n.Name(), here.State, first.State))
 		}
 		found++
 	}
 	if want := min(len(c.Members()), maxReplicas); found < want && len(errs) == 0 {
-		errs = append(errs, fmt.Errorf("there are %d replicas of %d", found, want))
+		errs = append(errs, fmt.Errorf("only %d of %d replicas exist", found, want))
 	}
 	return errors.Join(errs...)
 }

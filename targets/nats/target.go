@@ -65,15 +65,15 @@ func Targets() []harness.Target {
 	queues.Doc.Documented = nil
 	queues.Doc.Client, queues.Doc.Recommended.Workload, queues.Doc.Recommended.Rate = (*QueueClient)(nil), "unordered-queue", 100
 	return []harness.Target{
-		target("nats-kv", "reads from the leader",
+		target("nats-kv", "reads from the stream leader",
 			setting{}, register),
 		target("nats-kv/direct-get", "reads from any replica (the default)",
 			setting{direct: true}, register),
-		target("nats-kv/sync-always", "each write is synced to disk first",
+		target("nats-kv/sync-always", "fsync before each acknowledgement",
 			setting{sync: true}, harness.Recommendation{
 				Workload: "set", Nemesis: "kill:all", Duration: time.Second, Interval: longInterval, TimeLimit: longRun,
 			}),
-		target("nats-kv/ttl", "keys live for ten minutes",
+		target("nats-kv/ttl", "keys expire after ten minutes",
 			setting{ttl: 10 * time.Minute}, harness.Recommendation{
 				Workload: "register-once", Nemesis: "clock:one:+1h + kill:majority", Rate: 200, OpTimeout: writeTimeout,
 				Duration: 3 * time.Second, Interval: longCut, TimeLimit: longRun,

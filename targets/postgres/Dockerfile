@@ -1,4 +1,5 @@
-# PostgreSQL with Patroni, which has no public image: docker build -t capsize-patroni:17 targets/postgres
+# PostgreSQL with Patroni. Patroni has no public image, so build this one with:
+#   docker build -t capsize-patroni:17 targets/postgres
 FROM postgres:17.11-trixie
 RUN apt-get update \
     && apt-get install -y --no-install-recommends patroni python3-etcd \

@@ -35,7 +35,7 @@ func withPatroni() []harness.Target {
 		return containers.Target{Title: title, Spec: patroni(synchronous), Doc: doc, Native: true}
 	}
 	// Patroni's documentation warns that a commit which is cancelled while it waits can be read, and lost later.
-	driver := target("postgres/driver", "patroni-sync with pgx as shipped", true, harness.Nothing)
+	driver := target("postgres/driver", "patroni-sync with pgx defaults", true, harness.Nothing)
 	driver.Spec.Dial = own.asShipped
 	asynchronous := target("postgres/patroni", "Patroni; asynchronous standbys", false, harness.Nothing)
 	asynchronous.Doc.Documented = map[string]string{"lost write": replicationModes}
@@ -48,7 +48,7 @@ func withPatroni() []harness.Target {
 
 func patroni(synchronous bool) nodes.Spec {
 	spec := own.spec()
-	spec.Image, spec.Build = "capsize-patroni:17", "docker build -t capsize-patroni:17 targets/postgres  in a clone of capsize"
+	spec.Image, spec.Build = "capsize-patroni:17", "docker build -t capsize-patroni:17 targets/postgres  # in a clone of the capsize repository"
 	spec.Ports, spec.Data, spec.Nodes, spec.Current = []int{port, patroniPort}, "/data", 3, own.current
 	spec.Processes = func(m nodes.Member) []nodes.Process {
 		return []nodes.Process{{
@@ -65,12 +65,12 @@ func patroni(synchronous bool) nodes.Spec {
 		return c.Members()[0].Until(ctx, func(ctx context.Context, n *nodes.Node) error {
 			_, members, err := nodes.Get(ctx, n.Port(patroniPort), "/cluster")
 			if err == nil && synchronous && !bytes.Contains(members, []byte("sync_standby")) {
-				return errors.New("no standby is the synchronous one yet, so none could be promoted")
+				return errors.New("there is no synchronous standby yet, so Patroni could not fail over")
 			}
 			return cmp.Or(err, own.current(ctx, c))
 		})
 	}
-	spec.CannotWipe = "the etcd of a node does not start again without its disk"
+	spec.CannotWipe = "each node runs an etcd member for Patroni, and etcd cannot restart with an empty disk"
 	return spec
 }
 

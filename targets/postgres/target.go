@@ -46,7 +46,7 @@ func Targets() []harness.Target {
 		alone("postgres/read-committed", "READ COMMITTED", harness.ReadCommitted,
 			"internal inconsistency", "fractured read", "read skew", "lost update", "write skew"),
 		replicated("postgres/async", "asynchronous standbys, no failover", ""),
-		replicated("postgres/sync", "a synchronous standby, no failover", "ANY 1 (*)"),
+		replicated("postgres/sync", "one synchronous standby, no failover", "ANY 1 (*)"),
 	}, withPatroni()...)
 }
 
@@ -86,7 +86,7 @@ exec $as postgres -D pg -h 0.0.0.0 "$@"`
 func streaming(s server, size int, waitsFor string) nodes.Spec {
 	spec := s.spec()
 	spec.Image, spec.Ports, spec.Data, spec.Nodes = "postgres:17.11", []int{port}, "/data", size
-	spec.CannotWipe, spec.Current = "nothing promotes a standby here, so the primary would begin anew", s.current
+	spec.CannotWipe, spec.Current = "this target has no failover, so a wiped primary would restart with an empty database", s.current
 	spec.Processes = func(m nodes.Member) []nodes.Process {
 		command := []string{"sh", "-c", start, m.Name}
 		for _, setting := range settings {
@@ -107,11 +107,11 @@ func streaming(s server, size int, waitsFor string) nodes.Spec {
 func (s server) current(ctx context.Context, c *nodes.Cluster) error {
 	primary, err := s.leader(ctx, c.Members()[0])
 	if err != nil || primary == "" {
-		return cmp.Or(err, errors.New("n1 knows no primary"))
+		return cmp.Or(err, errors.New("n1 does not report a primary"))
 	}
 	standbys, err := s.ask(ctx, c.Node(primary), "SELECT count(DISTINCT client_addr) FROM pg_stat_replication WHERE state = 'streaming'")
 	if all := len(c.Members()) - 1; err == nil && standbys != strconv.Itoa(all) {
-		return fmt.Errorf("%s of %d standbys stream from %s", standbys, all, primary)
+		return fmt.Errorf("%s of %d standbys are streaming from %s", standbys, all, primary)
 	}
 	return err
 }

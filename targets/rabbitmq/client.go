@@ -101,10 +101,10 @@ func (c *Client) Enqueue(ctx context.Context, queue string, value int64) (revisi
 			return err
 		}
 		if confirmed, _ := confirm.WaitContext(ctx); !confirmed {
-			return errors.New("not confirmed")
+			return errors.New("the broker did not confirm the message")
 		}
 		if len(s.returned) > 0 { // a return comes before its confirm
-			return fmt.Errorf("%w: returned: %s", harness.ErrNotApplied, (<-s.returned).ReplyText)
+			return fmt.Errorf("%w: the broker returned the message: %s", harness.ErrNotApplied, (<-s.returned).ReplyText)
 		}
 		return nil
 	})

@@ -33,7 +33,7 @@ func Targets() []harness.Target {
 func spec() nodes.Spec {
 	return nodes.Spec{
 		Image: "rabbitmq:4.3.5", Ports: []int{port}, Data: "/data", Nodes: 3, Processes: processes,
-		CannotWipe: "the other nodes must forget one that has lost its disk before it can join again",
+		CannotWipe: "a RabbitMQ node with an empty disk cannot rejoin until it has been removed from the cluster",
 		Form:       form, Ready: ready,
 		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
 			return &Client{dial: n.Port(port)}, nil

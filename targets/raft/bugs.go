@@ -70,7 +70,7 @@ func parseBug(name string) (bugs, error) {
 	}
 	on, known := switches[name]
 	if !known {
-		return b, fmt.Errorf("there is no planted bug %q", name)
+		return b, fmt.Errorf("unknown planted bug %q", name)
 	}
 	*on = true
 	return b, nil

@@ -144,7 +144,7 @@ func (w watchers) Recovered(ctx context.Context) error {
 			return nil
 		}
 		if !harness.Wait(ctx, settlePace) {
-			return fmt.Errorf("the cluster has not settled: %w (%w)", missing, ctx.Err())
+			return fmt.Errorf("the cluster has not recovered: %w (%w)", missing, ctx.Err())
 		}
 	}
 }
@@ -162,25 +162,25 @@ func (w watchers) settled(ctx context.Context) error {
 func unsettled(all []status, names []string) error {
 	leader := elected(all, len(names))
 	if leader == "" {
-		return errors.New("no leader is known to a majority")
+		return errors.New("no majority agrees on a leader")
 	}
 	at := slices.IndexFunc(all, func(s status) bool { return s.Node == leader })
 	if at < 0 {
-		return fmt.Errorf("%s leads but does not answer", leader)
+		return fmt.Errorf("the leader %s does not respond", leader)
 	}
 	lead := all[at]
 	if lead.Commit < lead.Last {
-		return fmt.Errorf("%s leads and has not committed all of its log", leader)
+		return fmt.Errorf("the leader %s has not committed its whole log", leader)
 	}
 	for _, name := range names {
 		at := slices.IndexFunc(all, func(s status) bool { return s.Node == name })
 		switch {
 		case at < 0:
-			return fmt.Errorf("%s does not answer", name)
+			return fmt.Errorf("%s does not respond", name)
 		case all[at].Leader != leader || all[at].Term != lead.Term:
-			return fmt.Errorf("%s does not follow %s yet", name, leader)
+			return fmt.Errorf("%s does not yet follow the leader %s", name, leader)
 		case all[at].Commit < lead.Commit || all[at].Applied < lead.Applied:
-			return fmt.Errorf("%s is behind %s", name, leader)
+			return fmt.Errorf("%s lags behind the leader %s", name, leader)
 		}
 	}
 	return nil

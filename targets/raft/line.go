@@ -74,13 +74,13 @@ func (l *line) ask(ctx context.Context, client *rpc.Client, req request) (respon
 	case <-call.Done:
 		return response(answer), call.Error
 	case <-givenUp:
-		return response{}, errors.New("it leads no more, and has not answered")
+		return response{}, errors.New("lost leadership before sending a reply")
 	case <-ctx.Done():
-		return response{}, fmt.Errorf("no answer in time: %w", ctx.Err())
+		return response{}, fmt.Errorf("request timed out: %w", ctx.Err())
 	}
 }
 
-var errClosed = errors.New("closed by this side")
+var errClosed = errors.New("the link was closed")
 
 // open returns the connection, or a new one if that is broken.
 func (l *line) open(ctx context.Context) (*rpc.Client, error) {

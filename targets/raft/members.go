@@ -45,7 +45,7 @@ func Voters(ctx context.Context, clients []*Client) ([]string, error) {
 		}
 	}
 	if last.Term == 0 {
-		return nil, fmt.Errorf("%w: no node leads (%s)", harness.ErrNoCandidate, strings.Join(silent, "; "))
+		return nil, fmt.Errorf("%w: no node is the leader (%s)", harness.ErrNoCandidate, strings.Join(silent, "; "))
 	}
 	return last.Voters, nil
 }
@@ -65,7 +65,7 @@ func (c *simulated) node(name string) (*virtual.Node, error) {
 			return n, nil
 		}
 	}
-	return nil, fmt.Errorf("there is no node %q", name)
+	return nil, fmt.Errorf("unknown node %q", name)
 }
 
 // membersPatience is how long a change of the members may hold up the faults of other lanes, without whose heal there may be no

@@ -88,11 +88,11 @@ func (n *node) submit(ctx context.Context, req request) response {
 	leader, known := n.awaitLeader(ctx)
 	switch {
 	case !known:
-		return response{Outcome: notApplied, Error: fmt.Sprintf("%s knows no leader", n.Node)}
+		return response{Outcome: notApplied, Error: fmt.Sprintf("%s found no leader", n.Node)}
 	case leader == n.Node:
 		return n.lead(ctx, req)
 	case req.Hop:
-		return response{Outcome: notApplied, Error: fmt.Sprintf("%s does not lead, it follows %s", n.Node, leader)}
+		return response{Outcome: notApplied, Error: fmt.Sprintf("%s is a follower (leader is %s)", n.Node, leader)}
 	default:
 		req.Hop = true
 		return n.forward(ctx, leader, req)
@@ -103,11 +103,11 @@ func (n *node) submit(ctx context.Context, req request) response {
 func (n *node) forward(ctx context.Context, to string, req request) response {
 	l, known := n.lines[to]
 	if !known {
-		return response{Outcome: notApplied, Error: fmt.Sprintf("%s has no way to %s", n.Node, to)}
+		return response{Outcome: notApplied, Error: fmt.Sprintf("%s has no address for %s", n.Node, to)}
 	}
 	r, err := l.call(ctx, req)
 	if err != nil {
-		return failure(fmt.Errorf("sent on by %s: %w", n.Node, err))
+		return failure(fmt.Errorf("relayed by %s: %w", n.Node, err))
 	}
 	return r
 }

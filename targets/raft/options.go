@@ -40,21 +40,21 @@ func parseOptions(args []string) (options, error) {
 	flags := flag.NewFlagSet("raft", flag.ContinueOnError)
 	flags.SetOutput(io.Discard) // the caller prints the error
 	o.Flags(flags)
-	flags.Func("reads", "where reads are answered from: consensus, leader or local", func(text string) error {
+	flags.Func("reads", "how reads are served: consensus, leader or local", func(text string) error {
 		switch o.reads = Reads(text); o.reads {
 		case Consensus, LeaderReads, LocalReads:
 			return nil
 		default:
-			return fmt.Errorf("there are no %q reads (one of: consensus, leader, local)", text)
+			return fmt.Errorf("unknown read mode %q: must be consensus, leader or local", text)
 		}
 	})
-	flags.Func("bug", "planted bug", func(text string) (err error) {
+	flags.Func("bug", "name of the planted bug to enable", func(text string) (err error) {
 		o.bugs, err = parseBug(text)
 		return err
 	})
 	o.tuning.flags(flags)
-	flags.BoolVar(&o.asPublished, "as-published", false, "use the library without the means that avoid its known bugs")
-	flags.IntVar(&o.joined, "joined", 0, "how often the node has joined again: it begins as no member, and waits to be included")
+	flags.BoolVar(&o.asPublished, "as-published", false, "disable the workarounds for known bugs in hashicorp/raft")
+	flags.IntVar(&o.joined, "joined", 0, "number of times the node has rejoined; if positive, the node waits to be added as a member")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}

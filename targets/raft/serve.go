@@ -68,7 +68,7 @@ func openNode(o options, m machine) (*node, error) {
 	log := hclog.New(&hclog.LoggerOptions{Name: o.Node, Level: hclog.Info, Output: m.log, TimeFn: m.now})
 	stored, err := openData(o, m)
 	if err != nil {
-		return nil, fmt.Errorf("open the data: %w", err)
+		return nil, fmt.Errorf("open the data files: %w", err)
 	}
 	listener, err := m.listen("tcp", o.Listen)
 	if err != nil {
@@ -109,7 +109,7 @@ func openNode(o options, m machine) (*node, error) {
 func (n *node) connect(ctx context.Context, name, kind, to string) (net.Conn, error) {
 	address, known := n.Peers[name]
 	if !known {
-		return nil, fmt.Errorf("there is no peer %q", name)
+		return nil, fmt.Errorf("unknown peer %q", name)
 	}
 	conn, err := n.machine.dial(ctx, "tcp", address)
 	if err != nil {

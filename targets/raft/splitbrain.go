@@ -102,7 +102,7 @@ func (m *minority) serve(ctx context.Context, req request) response {
 	}
 	m.mu.Unlock()
 	if leader == "" || req.Hop {
-		return response{Outcome: notApplied, Error: fmt.Sprintf("%s knows no leader", m.node.Node)}
+		return response{Outcome: notApplied, Error: fmt.Sprintf("%s found no leader", m.node.Node)}
 	}
 	req.Hop = true
 	return m.node.forward(ctx, leader, req)

@@ -128,7 +128,7 @@ func (t *tables) change(c request) response {
 			t.Accounts[c.Elements[i]] = c.Elements[i+1]
 		}
 	default:
-		return answerTo(fmt.Sprintf("there is no operation %q", c.Op))
+		return answerTo(fmt.Sprintf("unknown operation %q", c.Op))
 	}
 	return response{Outcome: done}
 }
@@ -174,7 +174,7 @@ func (t *tables) read(req request) response {
 	case opBalances: // balances change in place
 		r.Elements, r.Found = slices.Clone(t.Accounts), true
 	default:
-		return response{Outcome: notApplied, Error: fmt.Sprintf("there is no operation %q", req.Op)}
+		return response{Outcome: notApplied, Error: fmt.Sprintf("unknown operation %q", req.Op)}
 	}
 	return r
 }

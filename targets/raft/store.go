@@ -69,7 +69,7 @@ func openStore(d disk, fail func(error)) (*store, error) {
 		}
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("the data at byte %d: %w", s.size, err), s.file.Close())
+		return nil, errors.Join(fmt.Errorf("read the record at byte %d: %w", s.size, err), s.file.Close())
 	}
 	return s, nil
 }
@@ -149,7 +149,7 @@ func (s *store) SetUint64(key []byte, n uint64) error {
 
 func (s *store) vote(r record) error {
 	if err := s.add(r); err != nil {
-		s.fail(fmt.Errorf("the term or the vote cannot be kept: %w", err))
+		s.fail(fmt.Errorf("persist the term or vote: %w", err))
 	}
 	return nil
 }
@@ -271,7 +271,7 @@ func (s *store) Open(id string) (*hraft.SnapshotMeta, io.ReadCloser, error) {
 	s.busy <- struct{}{}
 	defer func() { <-s.busy }()
 	if s.last == nil || s.last.Meta.ID != id {
-		return nil, nil, fmt.Errorf("there is no snapshot %q", id)
+		return nil, nil, fmt.Errorf("snapshot %q not found", id)
 	}
 	return &s.last.Meta, io.NopCloser(bytes.NewReader(s.last.Data)), nil
 }

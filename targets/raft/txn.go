@@ -71,9 +71,9 @@ func (t *tables) transfer(from, to, amount int64) (refusal string) {
 	valid := func(account int64) bool { return 0 <= account && account < int64(len(t.Accounts)) }
 	switch {
 	case !valid(from) || !valid(to) || from == to:
-		return fmt.Sprintf("nothing is transferred from account %d to account %d", from, to)
+		return fmt.Sprintf("cannot transfer from account %d to account %d", from, to)
 	case amount <= 0:
-		return fmt.Sprintf("%d is no amount to transfer", amount)
+		return fmt.Sprintf("invalid amount %d: must be positive", amount)
 	case t.Accounts[from] < amount:
 		return fmt.Sprintf("account %d holds %d, which is less than %d", from, t.Accounts[from], amount)
 	}
@@ -113,7 +113,7 @@ func parseTransaction(ops []any) ([]micro, error) {
 }
 
 func badStep(op any) error {
-	return fmt.Errorf("%w: not sent: %v is no step of a transaction", harness.ErrNotApplied, op)
+	return fmt.Errorf("%w: not sent: invalid transaction step %v", harness.ErrNotApplied, op)
 }
 
 // history is the transaction with what its reads saw, as a history has it.

@@ -109,7 +109,7 @@ func (t *tables) conflict(reads []micro) string {
 	for _, read := range reads {
 		now := t.readKey(read.Key)
 		if now.Found != read.Found || now.Value != read.Value || !slices.Equal(now.Elements, read.Elements) {
-			return fmt.Sprintf("another transaction has written %s since", read.Key)
+			return fmt.Sprintf("conflict: another transaction changed %s", read.Key)
 		}
 	}
 	return ""
@@ -155,7 +155,7 @@ func (d *uncommitted) commit(ctx context.Context, n *node, req request) response
 	defer d.end(txn)
 	n.widenRace(ctx)
 	if txn.aborted {
-		return response{Outcome: notApplied, ConditionFailed: true, Error: "given up: another transaction writes the same key"}
+		return response{Outcome: notApplied, ConditionFailed: true, Error: "conflict: another transaction writes the same key"}
 	}
 	return n.replicate(ctx, req)
 }

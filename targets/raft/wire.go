@@ -147,7 +147,7 @@ func introduce(ctx context.Context, conn net.Conn, kind, to string) (net.Conn, e
 		_, err = io.ReadFull(conn, answer)
 	}
 	if err == nil && answer[0] != accepted {
-		err = fmt.Errorf("it is not %s", to)
+		err = fmt.Errorf("the peer is not %s", to)
 	}
 	if err == nil {
 		err = conn.SetDeadline(time.Time{})
@@ -174,10 +174,10 @@ func readPreface(conn net.Conn, me map[string]string) (kind string, err error) {
 		}
 		kind, to, _ := strings.Cut(line.String(), " ")
 		if is, known := me[kind]; !known || to != is {
-			return "", fmt.Errorf("%q is not meant for %v", line.String(), me)
+			return "", fmt.Errorf("connection preface %q does not match this node (%v)", line.String(), me)
 		}
 		_, err := conn.Write([]byte{accepted})
 		return kind, err
 	}
-	return "", fmt.Errorf("no first line within %d bytes", maxPreface)
+	return "", fmt.Errorf("the connection preface is longer than %d bytes", maxPreface)
 }

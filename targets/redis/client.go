@@ -119,7 +119,7 @@ func (c *Client) write(ctx context.Context, command string, args ...any) (reply 
 // confirmed returns nil if enough replicas have the write, according to the reply of WAIT.
 func confirmed(answer any, wanted int, limit time.Duration) error {
 	if copies, isNumber := answer.(int64); !isNumber || copies < int64(wanted) {
-		return fmt.Errorf("%w: %v of %d replicas within %s", errUnconfirmed, answer, wanted, limit)
+		return fmt.Errorf("%w (%v of %d within %s)", errUnconfirmed, answer, wanted, limit)
 	}
 	return nil
 }
@@ -142,7 +142,7 @@ func (c *Client) read(ctx context.Context, command string, args ...any) (reply a
 			return err
 		}
 		if len(replies) != 2 {
-			return fmt.Errorf("a transaction of 2 commands has %d replies", len(replies))
+			return fmt.Errorf("a transaction of 2 commands returned %d replies", len(replies))
 		}
 		if refusal, isError := replies[1].(driver.Error); isError {
 			return refusal
@@ -160,10 +160,10 @@ func primary(reply any, err error) error {
 		return err
 	}
 	if len(fields) == 0 {
-		return fmt.Errorf("%w: %w: ROLE is empty", harness.ErrNotApplied, errReplica)
+		return fmt.Errorf("%w: %w: ROLE returned an empty reply", harness.ErrNotApplied, errReplica)
 	}
 	if role, err := driver.String(fields[0], nil); err != nil || role != "master" {
-		return fmt.Errorf("%w: %w: ROLE is %s", harness.ErrNotApplied, errReplica, role)
+		return fmt.Errorf("%w: %w: ROLE returned %s", harness.ErrNotApplied, errReplica, role)
 	}
 	return nil
 }

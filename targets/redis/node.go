@@ -24,16 +24,16 @@ func asked(ctx context.Context, dial nodes.Dialer, question func(*line) error, a
 // ready returns nil if the server answers, the sentinel finds a quorum, and the router reaches a primary.
 func ready(ctx context.Context, n *nodes.Node) error {
 	if err := asked(ctx, n.Port(redisPort), func(l *line) error { return nil }); err != nil {
-		return fmt.Errorf("the server: %w", err)
+		return fmt.Errorf("check the server: %w", err)
 	}
 	if err := asked(ctx, n.Port(sentinelPort), func(l *line) error {
 		_, err := l.Do("SENTINEL", "ckquorum", group)
 		return err
 	}); err != nil {
-		return fmt.Errorf("the sentinel: %w", err)
+		return fmt.Errorf("check the sentinel's quorum: %w", err)
 	}
 	if err := asked(ctx, n.DialLeader, func(l *line) error { return primary(l.Do("ROLE")) }); err != nil {
-		return fmt.Errorf("through the router: %w", err)
+		return fmt.Errorf("reach the primary through the router: %w", err)
 	}
 	return nil
 }
@@ -96,13 +96,13 @@ func current(ctx context.Context, c *nodes.Cluster) error {
 		said[n.Name()] = r
 		if r["role"] == "master" {
 			if first != "" {
-				return fmt.Errorf("%s and %s both take themselves for primary", first, n.Name())
+				return fmt.Errorf("%s and %s both claim to be the primary", first, n.Name())
 			}
 			first = n.Name()
 		}
 	}
 	if first == "" {
-		return fmt.Errorf("no node takes itself for primary")
+		return fmt.Errorf("no node claims to be the primary")
 	}
 	for _, n := range c.Members() {
 		if n.Name() == first {
@@ -124,11 +124,11 @@ func current(ctx context.Context, c *nodes.Cluster) error {
 func behind(r replication, primary string, offset int64) error {
 	switch {
 	case r["master_host"] != primary:
-		return fmt.Errorf("follows %q and not %s", r["master_host"], primary)
+		return fmt.Errorf("replicates from %q instead of %s", r["master_host"], primary)
 	case r["master_link_status"] != "up":
-		return fmt.Errorf("the link to its primary is %s", r["master_link_status"])
+		return fmt.Errorf("the replication link to the primary is %s", r["master_link_status"])
 	case r.number("slave_repl_offset") < offset:
-		return fmt.Errorf("has %d of %d bytes of replication", r.number("slave_repl_offset"), offset)
+		return fmt.Errorf("replication offset %d is behind the primary's offset %d", r.number("slave_repl_offset"), offset)
 	}
 	return nil
 }

@@ -24,10 +24,10 @@ var refusals = map[string]string{
 }
 
 // errUnconfirmed is the error of a write that the primary has, but too few replicas. A failover may lose it.
-var errUnconfirmed = errors.New("written by the primary, not confirmed by enough replicas")
+var errUnconfirmed = errors.New("the primary applied the write, but too few replicas confirmed it")
 
 // errReplica is the error of a read that was answered by a replica.
-var errReplica = errors.New("the node is no primary")
+var errReplica = errors.New("the node is not a primary")
 
 // outcome wraps harness.ErrNotApplied around an error if the command certainly had no effect.
 func outcome(err error) error {

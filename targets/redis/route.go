@@ -23,7 +23,7 @@ const noPrimary = "NOPRIMARY"
 // need it.
 func Route(ctx context.Context, args []string, ready func(address string)) error {
 	flags := flag.NewFlagSet(Router, flag.ContinueOnError)
-	listen := flags.String("listen", "0.0.0.0:6380", "address to listen at")
+	listen := flags.String("listen", "0.0.0.0:6380", "address to listen on")
 	sentinel := flags.String("sentinel", fmt.Sprint("127.0.0.1:", sentinelPort), "address of the sentinel")
 	if err := flags.Parse(args); err != nil {
 		return err

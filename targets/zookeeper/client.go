@@ -147,9 +147,9 @@ func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) 
 	case err != nil:
 		return 0, err
 	case now.stat == nil:
-		return 0, fmt.Errorf("%w: there is no value", harness.ErrConditionFailed)
+		return 0, fmt.Errorf("%w: the key does not exist", harness.ErrConditionFailed)
 	case string(now.bytes) != string(decimal(old)):
-		return 0, fmt.Errorf("%w: the value is %s and not %d", harness.ErrConditionFailed, now.bytes, old)
+		return 0, fmt.Errorf("%w: the value is %s, expected %d", harness.ErrConditionFailed, now.bytes, old)
 	}
 	revision, err = c.set(ctx, register(key), decimal(new), now.stat.Version)
 	return revision, outcome(err)
@@ -221,7 +221,7 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 	for _, name := range all.names {
 		element, err := strconv.ParseInt(name, 10, 64)
 		if err != nil {
-			return nil, 0, fmt.Errorf("member %q: %w", name, err)
+			return nil, 0, fmt.Errorf("invalid set member %q: %w", name, err)
 		}
 		elements = append(elements, element)
 	}
@@ -237,7 +237,7 @@ func decimal(n int64) []byte { return strconv.AppendInt(nil, n, 10) }
 
 func decode(bytes []byte) (elements []int64, err error) {
 	if err := json.Unmarshal(bytes, &elements); err != nil {
-		return nil, fmt.Errorf("the list %q: %w", bytes, err)
+		return nil, fmt.Errorf("invalid list %q: %w", bytes, err)
 	}
 	return elements, nil
 }

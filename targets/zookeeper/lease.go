@@ -31,7 +31,7 @@ func (c *Client) Lease(ctx context.Context, key string, length time.Duration) (t
 	holder := c.session.conn.SessionID()
 	made, err := c.get(ctx, lock(key))
 	if err != nil || made.stat.EphemeralOwner != holder {
-		return 0, false, fmt.Errorf("the lock was taken, but its token is not known: %v", err) // %v: it had an effect
+		return 0, false, fmt.Errorf("the lock was acquired, but its fencing token could not be read: %v", err) // %v: it had an effect
 	}
 	return made.stat.Czxid, true, nil
 }

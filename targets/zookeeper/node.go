@@ -90,7 +90,7 @@ func parse(text string) (s status, err error) {
 		}
 	}
 	if s.mode == "" {
-		return status{}, fmt.Errorf("srvr answers %q", strings.TrimSpace(text))
+		return status{}, fmt.Errorf("unexpected response to the srvr command: %q", strings.TrimSpace(text))
 	}
 	return s, nil
 }
@@ -99,7 +99,7 @@ func parse(text string) (s status, err error) {
 func ready(ctx context.Context, n *nodes.Node) error {
 	s, err := ask(ctx, n)
 	if err == nil && s.mode != leads && s.mode != follows {
-		err = fmt.Errorf("%s is neither leader nor follower but %s", n.Name(), s.mode)
+		err = fmt.Errorf("%s is in mode %s, expected leader or follower", n.Name(), s.mode)
 	}
 	return err
 }
@@ -174,7 +174,7 @@ func catchUp(ctx context.Context, n *nodes.Node) error {
 	}
 	defer s.close()
 	if _, err := call(ctx, s, func(conn *zk.Conn) (string, error) { return conn.Sync("/") }); err != nil {
-		return fmt.Errorf("sync of %s: %w", n.Name(), err)
+		return fmt.Errorf("sync %s with the leader: %w", n.Name(), err)
 	}
 	return nil
 }
@@ -188,11 +188,11 @@ func agree(all map[string]status, nodes int) error {
 			leaders++
 		case follows:
 		default:
-			return fmt.Errorf("%s is neither leader nor follower but %s", name, s.mode)
+			return fmt.Errorf("%s is in mode %s, expected leader or follower", name, s.mode)
 		}
 	}
 	if len(all) != nodes || leaders != 1 {
-		return fmt.Errorf("%d of %d nodes answer, and %d of them lead", len(all), nodes, leaders)
+		return fmt.Errorf("%d of %d nodes responded, and %d reported being the leader", len(all), nodes, leaders)
 	}
 	return nil
 }

@@ -62,12 +62,12 @@ func newSession(ctx context.Context, raw net.Conn, timeout time.Duration) (*sess
 	case <-begun:
 		return s, nil
 	case <-s.link.broken:
-		err = errors.New("the server ended the connection: it serves nobody now")
+		err = errors.New("the server closed the connection because it is not serving clients")
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
 	s.abandon()
-	return nil, fmt.Errorf("%w: begin a session: %w", harness.ErrNotApplied, err)
+	return nil, fmt.Errorf("%w: start a session: %w", harness.ErrNotApplied, err)
 }
 
 func (s *session) alive() bool {
@@ -158,7 +158,7 @@ func single(l *link) zk.Dialer {
 		case conn := <-hand:
 			return conn, nil
 		default:
-			return nil, errors.New("the connection broke")
+			return nil, errors.New("the connection was lost")
 		}
 	}
 }

@@ -30,7 +30,7 @@ func Targets() []harness.Target {
 		containers.Target{
 			Title: "zookeeper", Spec: spec(false), Native: true,
 			Doc: harness.About{
-				Summary:    "each node reads what it has",
+				Summary:    "reads from each node's local state",
 				Promises:   promises,
 				Source:     guarantees + " " + lockRecipe,
 				Documented: map[string]string{"stale read": guarantees},
@@ -43,7 +43,7 @@ func Targets() []harness.Target {
 		containers.Target{
 			Title: "zookeeper/sync-read", Spec: spec(true), Native: true,
 			Doc: harness.About{
-				Summary:    "a sync before each read",
+				Summary:    "calls sync before each read",
 				Promises:   promises,
 				Source:     guarantees + " " + lockRecipe,
 				Documented: map[string]string{"stale read": guarantees},
