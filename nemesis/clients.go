@@ -18,8 +18,10 @@ type clients struct{ targets Targets }
 
 func (c clients) Name() string { return "clients:" + string(c.targets) }
 
+func (clients) requirement() requirement { return clusterRequirement[harness.ClientNetwork]() }
+
 func (c clients) Supports(cluster harness.Cluster) error {
-	return cmp.Or(need[harness.ClientNetwork](c.Name(), cluster), c.targets.supports(c.Name(), cluster))
+	return cmp.Or(checkRequirement(c, cluster), c.targets.supports(c.Name(), cluster))
 }
 
 func (c clients) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

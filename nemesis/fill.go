@@ -32,8 +32,10 @@ func (f fill) Prepare(env *harness.Env) {
 	}
 }
 
+func (fill) requirement() requirement { return nodeRequirement[harness.DiskFiller](nil) }
+
 func (f fill) Supports(cluster harness.Cluster) error {
-	return cmp.Or(needNodes[harness.DiskFiller](f.Name(), cluster), f.targets.supports(f.Name(), cluster))
+	return cmp.Or(checkRequirement(f, cluster), f.targets.supports(f.Name(), cluster))
 }
 
 func (f fill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

@@ -21,9 +21,11 @@ type leave struct{ targets Targets }
 
 func (l leave) Name() string { return "leave:" + string(l.targets) }
 
+func (leave) requirement() requirement { return clusterRequirement[harness.Members]() }
+
 func (l leave) Supports(cluster harness.Cluster) error {
 	return cmp.Or(
-		need[harness.Members](l.Name(), cluster),
+		checkRequirement(l, cluster),
 		needSize(l.Name(), 2, cluster),
 		l.targets.supports(l.Name(), cluster),
 	)

@@ -48,35 +48,60 @@ func need[P any](fault string, clusterOrNode any) error {
 	return nil
 }
 
-// CheckPrototype returns an error if no cluster with the types of the prototype supports the fault. It knows only the faults
-// that some built-in runtime lacks, so after nil the fault's Supports still decides for the running cluster.
-func CheckPrototype(fault harness.Fault, p harness.Prototype) error {
-	name := fault.Name()
-	switch fault.(type) {
-	case stop:
-		return need[harness.Stopper](name, p.Node)
-	case wipe:
-		return need[harness.DiskWiper](name, p.Node)
-	case fill:
-		return need[harness.DiskFiller](name, p.Node)
-	case unplug:
-		return need[harness.DiskForgetter](name, p.Node)
-	case hang:
-		return need[harness.DiskHanger](name, p.Node)
-	case squeeze:
-		return need[harness.ResourceLimiter](name, p.Node)
-	case clock:
-		return need[harness.ClockShifter](name, p.Node)
-	case onProcess:
-		return need[harness.Divisible](name, p.Node)
-	case refuse:
-		return need[harness.Refuser](name, p.Cluster)
-	case clients:
-		return need[harness.ClientNetwork](name, p.Cluster)
-	case leave:
-		return need[harness.Members](name, p.Cluster)
+// requirement is an optional interface that a fault needs and that some built-in runtime lacks. The fault declares it once, so
+// that its Supports and [CheckPrototype] cannot disagree.
+type requirement struct {
+	checkCluster   func(fault string, cluster harness.Cluster) error
+	checkPrototype func(fault string, p harness.Prototype) error
+}
+
+// restrictedFault is a fault that not every built-in runtime supports.
+type restrictedFault interface {
+	harness.Fault
+	requirement() requirement
+}
+
+// clusterRequirement requires the cluster to implement P.
+func clusterRequirement[P any]() requirement {
+	return requirement{
+		checkCluster:   func(fault string, cluster harness.Cluster) error { return need[P](fault, cluster) },
+		checkPrototype: func(fault string, p harness.Prototype) error { return need[P](fault, p.Cluster) },
 	}
-	return nil
+}
+
+// nodeRequirement requires every node to implement P. If able is not nil, it must also accept every node. A prototype's
+// methods must not be called, so able applies only to a running cluster.
+func nodeRequirement[P any](able func(P) error) requirement {
+	return requirement{
+		checkCluster: func(fault string, cluster harness.Cluster) error {
+			if err := needNodes[P](fault, cluster); err != nil || able == nil {
+				return err
+			}
+
+			for _, n := range cluster.Nodes() {
+				if err := able(n.(P)); err != nil {
+					return unsupported(fault, fmt.Errorf("%s: %w", n.Name(), err))
+				}
+			}
+			return nil
+		},
+		checkPrototype: func(fault string, p harness.Prototype) error { return need[P](fault, p.Node) },
+	}
+}
+
+// checkRequirement returns an error if the cluster does not meet the fault's requirement.
+func checkRequirement(fault restrictedFault, cluster harness.Cluster) error {
+	return fault.requirement().checkCluster(fault.Name(), cluster)
+}
+
+// CheckPrototype returns an error if no cluster with the types of the prototype supports the fault. It checks only the
+// interfaces that some built-in runtime lacks, so even if it returns nil, the fault's Supports may reject the running cluster.
+func CheckPrototype(fault harness.Fault, p harness.Prototype) error {
+	restricted, ok := fault.(restrictedFault)
+	if !ok {
+		return nil
+	}
+	return restricted.requirement().checkPrototype(fault.Name(), p)
 }
 
 // needNodes returns an error if a node does not implement the interface P that the fault needs.
@@ -88,19 +113,6 @@ func needNodes[P any](fault string, cluster harness.Cluster) error {
 	for _, n := range nodes {
 		if err := need[P](fault, n); err != nil {
 			return err
-		}
-	}
-	return nil
-}
-
-// needAble returns an error if a node does not implement the interface P that the fault needs, or says why it is not able to.
-func needAble[P any](fault string, cluster harness.Cluster, able func(P) error) error {
-	if err := needNodes[P](fault, cluster); err != nil {
-		return err
-	}
-	for _, n := range cluster.Nodes() {
-		if err := able(n.(P)); err != nil {
-			return unsupported(fault, fmt.Errorf("%s: %w", n.Name(), err))
 		}
 	}
 	return nil

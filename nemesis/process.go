@@ -35,6 +35,13 @@ func orProcess(fault func(Targets) harness.Fault) func(string) (harness.Fault, e
 
 func (o onProcess) Name() string { return o.fault.Name() + ":" + o.process }
 
+func (o onProcess) requirement() requirement {
+	return nodeRequirement(func(n harness.Divisible) error {
+		_, err := n.Process(o.process)
+		return err
+	})
+}
+
 func (o onProcess) Supports(cluster harness.Cluster) error {
 	narrow, err := o.narrow(cluster)
 	if err != nil {
@@ -58,16 +65,23 @@ func (o onProcess) Inject(ctx context.Context, cluster harness.Cluster, rng *ran
 
 // narrow returns the cluster as if each node had only the process.
 func (o onProcess) narrow(cluster harness.Cluster) (harness.Cluster, error) {
-	narrow := narrowed{Cluster: cluster}
-	err := needAble(o.Name(), cluster, func(n harness.Divisible) error {
-		part, err := n.Process(o.process)
-		narrow.nodes = append(narrow.nodes, part)
-		return err
-	})
-	if led, ok := cluster.(harness.Leaders); ok {
-		return narrowedLeaders{narrow, led}, err
+	if err := checkRequirement(o, cluster); err != nil {
+		return nil, err
 	}
-	return narrow, err
+
+	narrow := narrowed{Cluster: cluster}
+	for _, n := range cluster.Nodes() {
+		part, err := n.(harness.Divisible).Process(o.process)
+		if err != nil {
+			return nil, err
+		}
+		narrow.nodes = append(narrow.nodes, part)
+	}
+
+	if led, ok := cluster.(harness.Leaders); ok {
+		return narrowedLeaders{narrow, led}, nil
+	}
+	return narrow, nil
 }
 
 type narrowed struct {

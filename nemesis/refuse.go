@@ -17,8 +17,10 @@ type refuse struct{ shape Shape }
 
 func (r refuse) Name() string { return "refuse:" + string(r.shape) }
 
+func (refuse) requirement() requirement { return clusterRequirement[harness.Refuser]() }
+
 func (r refuse) Supports(cluster harness.Cluster) error {
-	return cmp.Or(need[harness.Refuser](r.Name(), cluster), r.shape.supports(r.Name(), cluster))
+	return cmp.Or(checkRequirement(r, cluster), r.shape.supports(r.Name(), cluster))
 }
 
 func (r refuse) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

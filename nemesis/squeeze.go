@@ -53,9 +53,12 @@ func words(left harness.Squeeze) string {
 	return strings.Join(parts, ",")
 }
 
+func (s squeeze) requirement() requirement {
+	return nodeRequirement(func(n harness.ResourceLimiter) error { return n.CanSqueeze(s.left) })
+}
+
 func (s squeeze) Supports(cluster harness.Cluster) error {
-	able := func(n harness.ResourceLimiter) error { return n.CanSqueeze(s.left) }
-	return cmp.Or(needAble(s.Name(), cluster, able), s.targets.supports(s.Name(), cluster))
+	return cmp.Or(checkRequirement(s, cluster), s.targets.supports(s.Name(), cluster))
 }
 
 func (s squeeze) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

@@ -18,9 +18,11 @@ type stop struct{ targets Targets }
 
 func (s stop) Name() string { return "stop:" + string(s.targets) }
 
+func (stop) requirement() requirement { return nodeRequirement[harness.Stopper](nil) }
+
 func (s stop) Supports(cluster harness.Cluster) error {
 	return cmp.Or(
-		needNodes[harness.Stopper](s.Name(), cluster),
+		checkRequirement(s, cluster),
 		needNodes[harness.Killer](s.Name(), cluster),
 		s.targets.supports(s.Name(), cluster),
 	)

@@ -2,6 +2,7 @@ package nemesis_test
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -69,6 +70,29 @@ func TestSupportsSaysWhy(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", test.fault.Name(), err, test.want)
 		}
 	}
+}
+
+// TestCheckPrototype checks that a prototype is rejected for the faults that some runtime lacks, and for the same reason as
+// a running cluster.
+func TestCheckPrototype(t *testing.T) {
+	restricted := []string{"stop", "wipe", "fill", "unplug", "hang", "squeeze", "clock", "refuse", "clients", "leave"}
+	node := killableNode{"n1", nil}
+	cluster := bare{[]harness.Node{node}}
+	prototype := harness.Prototype{Cluster: cluster, Node: node}
+
+	check := func(f harness.Fault, rejected bool) {
+		err := nemesis.CheckPrototype(f, prototype)
+		if (err != nil) != rejected {
+			t.Errorf("%s: got %v, want rejected = %t", f.Name(), err, rejected)
+		}
+		if running := f.Supports(cluster); err != nil && (running == nil || running.Error() != err.Error()) {
+			t.Errorf("%s: the prototype gives %q, but the running cluster gives %v", f.Name(), err, running)
+		}
+	}
+	for _, f := range everyFault(t) {
+		check(f, slices.Contains(restricted, kindOf(f)))
+	}
+	check(nemesis.OnProcess(nemesis.Kill(nemesis.One), "postgres"), true)
 }
 
 // TestSupportsAsksHowMuch checks that Supports returns the error of the cluster or node if it cannot do this much.

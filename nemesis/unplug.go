@@ -23,10 +23,12 @@ func (u unplug) Name() string { return "unplug:" + string(u.targets) }
 
 func (u unplug) Prepare(env *harness.Env) { env.DisksForget = true }
 
+func (unplug) requirement() requirement { return nodeRequirement(harness.DiskForgetter.CanForget) }
+
 func (u unplug) Supports(cluster harness.Cluster) error {
 	return cmp.Or(
 		needNodes[harness.Killer](u.Name(), cluster),
-		needAble(u.Name(), cluster, harness.DiskForgetter.CanForget),
+		checkRequirement(u, cluster),
 		u.targets.supports(u.Name(), cluster),
 	)
 }

@@ -20,10 +20,12 @@ type wipe struct{ targets Targets }
 
 func (w wipe) Name() string { return "wipe:" + string(w.targets) }
 
+func (wipe) requirement() requirement { return nodeRequirement(harness.DiskWiper.CanWipe) }
+
 func (w wipe) Supports(cluster harness.Cluster) error {
 	return cmp.Or(
 		needNodes[harness.Killer](w.Name(), cluster),
-		needAble(w.Name(), cluster, harness.DiskWiper.CanWipe),
+		checkRequirement(w, cluster),
 		w.targets.supports(w.Name(), cluster),
 	)
 }
