@@ -23,52 +23,52 @@ type Kind struct {
 // the names of faults take such a list, so a program can add kinds of its own.
 func All() []Kind {
 	return []Kind{
-		{"partition", "cut links between nodes: what is sent is held; clients keep their node",
+		{"partition", "partition the network between nodes; traffic is held until the partition heals, and clients are not affected",
 			[]string{"partition", "partition:one", "partition:minority", "partition:majority", "partition:leader",
 				"partition:majorities-ring", "partition:bridge", "partition:one-way", "partition:n1,n2|n3,n4,n5"},
 			onShape(Partition)},
-		{"refuse", "cut links between nodes, and tell who sends: connections are reset and refused",
+		{"refuse", "partition the network with immediate errors: open connections are reset and new connections are refused",
 			[]string{"refuse", "refuse:one", "refuse:leader", "refuse:bridge", "refuse:one-way", "refuse:n1,n2|n3,n4,n5"},
 			onShape(Refuse)},
-		{"clients", "cut nodes off from their clients, not from each other",
+		{"clients", "partition nodes from their clients; the nodes can still reach each other",
 			[]string{"clients", "clients:minority", "clients:leader", "clients:all", "clients:n1+n2"},
 			onTargets(Clients)},
-		{"flap", "cut the links of nodes and mend them, again and again, about every 500ms or what is given",
+		{"flap", "repeatedly isolate and reconnect nodes (default period about 500ms)",
 			[]string{"flap", "flap:leader", "flap:minority:200ms", "flap:n1+n2:1s"}, onAmount(Flap, parsePeriod)},
-		{"swizzle", "cut nodes off one after another, and mend them one after another in another order",
+		{"swizzle", "isolate nodes one at a time, then reconnect them one at a time in a different order",
 			[]string{"swizzle"}, withoutChoice(Swizzle)},
-		{"stagger", "cut nodes off from all others at once, and mend their links one after another",
+		{"stagger", "isolate nodes all at once, then restore their links one at a time",
 			[]string{"stagger", "stagger:leader", "stagger:n1+n2"}, onTargets(Stagger)},
-		{"pause", "freeze nodes, which then go on as if nothing had happened",
+		{"pause", "freeze nodes, then resume them with their memory and connections intact",
 			[]string{"pause", "pause:minority", "pause:majority", "pause:leader", "pause:all", "pause:n1+n2"},
 			orProcess(Pause)},
-		{"kill", "end nodes as a crash would, and start them again on the data they left; kill:all restarts the cluster",
+		{"kill", "crash nodes, then restart them with their existing data; kill:all restarts the whole cluster",
 			[]string{"kill", "kill:minority", "kill:majority", "kill:leader", "kill:all", "kill:n3"}, orProcess(Kill)},
-		{"stop", "ask nodes to end, and start them again; stop:all is an orderly restart of the cluster",
+		{"stop", "shut nodes down gracefully, then restart them; stop:all is an orderly restart of the whole cluster",
 			[]string{"stop", "stop:minority", "stop:leader", "stop:all", "stop:n3"}, orProcess(Stop)},
-		{"wipe", "kill nodes and empty their disks; of a majority, that loses what was acknowledged",
+		{"wipe", "kill nodes and erase their disks; wiping a majority loses acknowledged writes",
 			[]string{"wipe", "wipe:leader", "wipe:majority", "wipe:n3"}, onTargets(Wipe)},
-		{"unplug", "cut the power of nodes: they are killed, and their disks forget what was not synced; unplug:all is the test",
+		{"unplug", "simulate a power loss: kill nodes and discard their unsynced writes; use unplug:all to test durability",
 			[]string{"unplug", "unplug:leader", "unplug:all", "unplug:n3"}, onTargets(Unplug)},
-		{"slow", "delay what nodes send and hear, by 200ms or what is given, half as much more or less",
+		{"slow", "add network latency between nodes (default 200ms, ±50% jitter)",
 			[]string{"slow", "slow:leader", "slow:all:50ms", "slow:n1+n2:1s"}, onAmount(Slow, parseDelay)},
-		{"loss", "lose 30% of what nodes send and hear, or what is given",
+		{"loss", "add packet loss between nodes (default 30%)",
 			[]string{"loss", "loss:leader", "loss:all:5%", "loss:n1+n2:50%"}, onAmount(Loss, parseShare)},
-		{"throttle", "let 16kB/s through each link of nodes, or what is given",
+		{"throttle", "limit the bandwidth between nodes (default 16kB/s per link)",
 			[]string{"throttle", "throttle:leader", "throttle:all:10kB/s", "throttle:n1+n2:1MB/s"}, onAmount(Throttle, parseRate)},
-		{"reset", "reset the connections between nodes, once",
+		{"reset", "reset the open connections between nodes once",
 			[]string{"reset", "reset:leader", "reset:all"}, onTargets(Reset)},
-		{"fill", "fill the disks of nodes to the last byte",
+		{"fill", "fill the nodes' disks completely",
 			[]string{"fill", "fill:leader", "fill:all", "fill:n1+n2"}, onTargets(Fill)},
-		{"hang", "let the disks of nodes hang: a write is neither safe nor refused",
+		{"hang", "block disk writes until the fault is healed",
 			[]string{"hang", "hang:leader", "hang:all", "hang:n1+n2"}, onTargets(Hang)},
-		{"squeeze", "leave nodes a tenth of a core, or what is given of cores and memory",
+		{"squeeze", "limit the nodes' CPU and memory (default 0.1 cores and no memory limit)",
 			[]string{"squeeze", "squeeze:leader", "squeeze:all:cpu=0.2", "squeeze:one:memory=64MB",
 				"squeeze:n1+n2:cpu=0.1,memory=64MB"}, onAmount(Squeeze, parseLimits)},
-		{"clock", "set the wall clock of nodes wrong: by an offset, by up to one either way, with a drift, or from 100ms to 2h",
+		{"clock", "skew the wall clock by a fixed offset, a random offset or a drift (default: 100ms to 2h ahead or behind)",
 			[]string{"clock", "clock:one:+30s", "clock:leader:-5s", "clock:all:10s", "clock:minority:+1%"},
 			onAmount(func(t Targets, by skew) harness.Fault { return clock{t, by} }, parseSkew)},
-		{"leave", "take nodes out of the membership of the cluster, and put them in again without a memory",
+		{"leave", "remove nodes from the cluster membership, then add them back with empty disks",
 			[]string{"leave", "leave:minority", "leave:leader", "leave:n3"}, onTargets(Leave)},
 	}
 }
@@ -84,7 +84,7 @@ func onShape(fault func(Shape) harness.Fault) func(string) (harness.Fault, error
 func withoutChoice(fault func() harness.Fault) func(string) (harness.Fault, error) {
 	return func(arg string) (harness.Fault, error) {
 		if arg != "" {
-			return nil, fmt.Errorf("%q says too much: this fault leaves no choice", arg)
+			return nil, fmt.Errorf("unexpected argument %q: this fault takes no arguments", arg)
 		}
 		return fault(), nil
 	}
@@ -102,7 +102,7 @@ func onAmount[A any](fault func(Targets, A) harness.Fault, parse func(string) (A
 	return func(arg string) (harness.Fault, error) {
 		nodes, text, given := strings.Cut(arg, ":")
 		if given && text == "" {
-			return nil, errors.New("nothing follows the second colon")
+			return nil, errors.New("missing value after the second colon")
 		}
 		targets, err := parseTargets(nodes)
 		var amount A
@@ -128,15 +128,15 @@ func Parse(kinds []Kind, name string) (harness.Fault, error) {
 	kind, err := harness.Find("fault", word, kinds, func(k Kind) string { return k.Name })
 	switch {
 	case word == "":
-		return nil, fmt.Errorf("the name of a fault is missing: there are %s", strings.Join(namesOf(kinds), ", "))
+		return nil, fmt.Errorf("missing fault name: expected one of %s", strings.Join(namesOf(kinds), ", "))
 	case err != nil:
 		return nil, err
 	case given && arg == "":
-		return nil, fmt.Errorf("fault %q: nothing follows the colon", name)
+		return nil, fmt.Errorf("invalid fault %q: missing value after the colon", name)
 	}
 	fault, err := kind.New(arg)
 	if err != nil {
-		return nil, fmt.Errorf("fault %q: %w", name, err)
+		return nil, fmt.Errorf("invalid fault %q: %w", name, err)
 	}
 	return fault, nil
 }

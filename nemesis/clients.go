@@ -32,18 +32,18 @@ func (c clients) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	}
 	before, err := network.ClientTraffic(ctx)
 	if err != nil {
-		return harness.Injection{}, fmt.Errorf("read the counters of the clients: %w", err)
+		return harness.Injection{}, fmt.Errorf("read client traffic counters: %w", err)
 	}
 	all := strings.Join(victims, " ")
 	if err := network.CutClients(ctx, victims); err != nil {
-		return harness.Injection{}, fmt.Errorf("cut the clients of %s: %w", all, err)
+		return harness.Injection{}, fmt.Errorf("partition %s from clients: %w", all, err)
 	}
 	return harness.Injection{
 		Nodes:  victims,
-		Detail: all + " cut off from their clients",
+		Detail: all + " partitioned from clients",
 		Heal: func(ctx context.Context) error {
 			if err := network.MendClients(ctx, victims); err != nil {
-				return fmt.Errorf("mend the clients of %s: %w", all, err)
+				return fmt.Errorf("reconnect clients to %s: %w", all, err)
 			}
 			return nil
 		},
@@ -64,7 +64,7 @@ func heldFromClients(before, now map[string]harness.Traffic, nodes []string) har
 		parts[i] = fmt.Sprintf("%s at %s", harness.Size(held), name)
 	}
 	if sum == 0 {
-		return harness.Evidence{Text: "nothing was held between clients and " + strings.Join(nodes, " ")}
+		return harness.Evidence{Text: "no traffic was held between clients and " + strings.Join(nodes, " ")}
 	}
 	text := fmt.Sprintf("%s held between clients and nodes (%s)", harness.Size(sum), strings.Join(parts, ", "))
 	return harness.Evidence{TookEffect: true, Text: text}

@@ -47,7 +47,8 @@ func parseSkew(text string) (s skew, err error) {
 		s.upTo, err = time.ParseDuration(text)
 	}
 	if possible := math.Abs(s.Drift) <= 1 && (s.Offset+s.upTo).Abs() <= largestOffset; err != nil || s == (skew{}) || !possible {
-		return s, fmt.Errorf("%q is no shift of a clock: +30s, -5s, 10s for up to that either way, or a drift from -100%% to +100%%", text)
+		return s, fmt.Errorf("invalid clock skew %q: use a fixed offset (+30s or -5s), a maximum random offset (10s), "+
+			"or a drift from -100%% to +100%%", text)
 	}
 	return s, nil
 }
@@ -101,7 +102,7 @@ func (c clock) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 		details = append(details, name+" "+detail)
 	}
 	shift := func(n harness.Node) error { return n.(harness.ClockShifter).ShiftClock(ctx, shifts[n.Name()]) }
-	shifted, err := affect(ctx, chosen, "shift the clock of", shift, setRight)
+	shifted, err := affect(ctx, chosen, "skew the clock of", shift, setRight)
 	if err != nil {
 		return harness.Injection{}, err
 	}
@@ -119,7 +120,7 @@ func (c clock) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 }
 
 func setRight(ctx context.Context, victims []victim) error {
-	return each(victims, "set the clock of", func(n harness.Node) error { return n.(harness.ClockShifter).ShiftClock(ctx, harness.ClockShift{}) })
+	return each(victims, "restore the clock of", func(n harness.Node) error { return n.(harness.ClockShifter).ShiftClock(ctx, harness.ClockShift{}) })
 }
 
 // clockPatience is how long a server may take to tell its time.
@@ -130,16 +131,16 @@ func clocksOf(ctx context.Context, nodes []harness.Node) harness.Evidence {
 	ctx, cancel := context.WithTimeout(ctx, clockPatience)
 	defer cancel()
 	var wrong atomic.Bool
-	parts, _ := asked(nodes, "time", func(n harness.Node) (string, error) {
+	parts, _ := asked(nodes, "clock", func(n harness.Node) (string, error) {
 		ahead, within, err := n.(harness.ClockShifter).ClockError(ctx)
 		switch {
 		case err != nil:
-			return fmt.Sprintf("%s did not tell its time: %v", n.Name(), err), nil
+			return fmt.Sprintf("%s's clock could not be read: %v", n.Name(), err), nil
 		case ahead.Abs() <= within:
-			return fmt.Sprintf("%s tells the right time, give or take %s", n.Name(), harness.HowLong(within)), nil
+			return fmt.Sprintf("%s's clock is correct to within %s", n.Name(), harness.HowLong(within)), nil
 		}
 		wrong.Store(true)
-		return fmt.Sprintf("%s tells a time %s", n.Name(), offsetText(ahead)), nil
+		return fmt.Sprintf("%s's clock is %s", n.Name(), offsetText(ahead)), nil
 	})
 	return harness.Evidence{TookEffect: wrong.Load(), Text: strings.Join(parts, ", ")}
 }

@@ -18,7 +18,7 @@ func (s Shape) plan(ctx context.Context, cluster harness.Cluster, rng *rand.Rand
 		return cut{}, err
 	}
 	if len(up) < 2 {
-		return cut{}, fmt.Errorf("%w: %s, and a cut needs two that could talk", harness.ErrNoCandidate, runs(len(up)))
+		return cut{}, tooFewToPartition(len(up))
 	}
 	switch s {
 	case One, Minority, Leader, LeaderOrOne:
@@ -62,9 +62,13 @@ func planMixed(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (cu
 		shape = One
 		planned, err = shape.plan(ctx, cluster, rng)
 	}
-	planned.detail = fmt.Sprintf("%s: %s", shape, planned.detail)
+	planned.detail = mixedPrefix(shape) + planned.detail
 	return planned, err
 }
+
+// mixedPrefix starts the detail of a [Mixed] partition. It is the only record of the chosen shape in faults.jsonl, and
+// [Recorded] reads it back from stored runs, so it must not change.
+func mixedPrefix(chosen Shape) string { return string(chosen) + ": " }
 
 // oneWayVictims returns the leader in half of the cases, and otherwise a random minority.
 func oneWayVictims(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, most int) ([]string, error) {
@@ -111,9 +115,11 @@ func shuffled(rng *rand.Rand, names []string) []string {
 	return order
 }
 
-func runs(n int) string {
-	if n == 0 {
-		return "no node runs"
+// tooFewToPartition returns the error for a cluster with fewer than two running nodes.
+func tooFewToPartition(running int) error {
+	state := "only 1 node is running"
+	if running == 0 {
+		state = "no nodes are running"
 	}
-	return "only 1 node runs"
+	return fmt.Errorf("%w: %s, and a partition needs at least 2", harness.ErrNoCandidate, state)
 }

@@ -1,38 +1,46 @@
-// Package nemesis has the faults, chooses the nodes and links they affect, and decides when they are injected.
+// Package nemesis provides the built-in faults, selects the nodes and links that they affect, and schedules their injection.
 //
-// A fault has a kind and a choice, and reads in code as on the command line:
+// A fault consists of a kind and an argument. Its Go constructor mirrors its name on the command line:
 //
 //	nemesis.Partition(nemesis.Majority)   // partition:majority
 //	nemesis.Pause(nemesis.Leader)         // pause:leader
 //	nemesis.Kill(nemesis.Only("n3"))      // kill:n3
 //
-// [Partition] and [Refuse] take a [Shape], [Swizzle] takes nothing, all others take [Targets]. They affect
+// [Partition] and [Refuse] take a [Shape], [Swizzle] takes no argument, and the other faults take [Targets]. The faults
+// fall into these groups:
 //
-//   - links between nodes: [Partition], [Refuse], [Flap], [Swizzle]; [Slow], [Loss], [Throttle], [Reset]
-//   - links between nodes and clients: [Clients]
-//   - processes: [Pause], [Kill], [Stop], and with their disks [Wipe]
-//   - resources: [Fill] the disk or let it [Hang], [Squeeze] CPU and memory
-//   - the membership of the cluster: [Leave]
+//   - Network partitions between nodes: [Partition], [Refuse], [Flap], [Swizzle] and [Stagger].
+//   - Degraded links between nodes: [Slow], [Loss], [Throttle] and [Reset].
+//   - Partitions between nodes and their clients: [Clients].
+//   - Process faults: [Pause], [Kill] and [Stop]. [Wipe] and [Unplug] also destroy data on disk.
+//   - Resource faults: [Fill] and [Hang] for the disk, and [Squeeze] for CPU and memory.
+//   - Clock skew: [Clock].
+//   - Membership changes: [Leave].
 //
-// Kill(AllNodes) and Stop(AllNodes) restart the whole cluster. [All] lists the kinds, and [Parse] reads the name of a
-// fault.
+// Kill(AllNodes) and Stop(AllNodes) restart the whole cluster. [All] lists the kinds of faults, and [Parse] creates a
+// fault from its name.
 //
-// A harness.Nemesis decides when faults are injected: [Every] at regular intervals. Each nemesis is a lane, and faults
-// of different lanes may overlap. [ParsePlan] reads lanes from a line of text. [ReadSchedule] reads a schedule from a
-// file, which has the time of each fault: one written by hand, or the recorded faults of a run.
+// # Scheduling
 //
-// Every fault of this package keeps these rules:
+// A harness.Nemesis decides when faults are injected. For example, [Every] injects them at regular intervals. Each
+// nemesis forms one lane: faults in the same lane run one at a time, and faults in different lanes may overlap.
+// [ParsePlan] parses lanes in the syntax of the --nemesis flag. [ReadSchedule] reads a schedule, which gives the time of
+// every fault, from either a handwritten file or the faults.jsonl of a run.
 //
-//   - Its choices depend only on its rng, on which nodes run, on which node leads, and on which nodes earlier faults of
-//     the run have affected.
-//   - It affects only nodes that run, so that two lanes do not affect the same node. If there is none, Inject returns
+// # Rules for faults
+//
+// Every fault in this package follows these rules:
+//
+//   - Its choices depend only on its random number generator, the set of running nodes, the current leader, and the
+//     nodes that earlier faults in the run have affected.
+//   - It affects only running nodes, so two lanes do not affect the same node. If no node is eligible, Inject returns
 //     harness.ErrNoCandidate.
-//   - It affects several nodes at the same time, not one after another, unless that is the point of the fault.
-//   - If Inject fails, it undoes what it has done.
-//   - Heal continues after an error, and leaves alone what has changed since.
-//   - The evidence is measured on the cluster, not assumed: bytes held, lost probes, the state of a process, a new
-//     process id.
+//   - It affects all of its nodes concurrently, unless acting on them in sequence is the purpose of the fault.
+//   - If Inject fails, it undoes any changes that it has already made.
+//   - Heal continues after an error, and skips nodes whose state has changed since the injection.
+//   - The evidence that it took effect is measured on the cluster, never assumed. Examples are the bytes held on a link,
+//     lost probes, the state of a process, and a new process ID.
 //
-// Faults of links between nodes do not affect clients. So a client still reads from a node that is cut off, and the
-// history shows what that node returned.
+// Faults on the links between nodes do not affect clients. A client can therefore still read from an isolated node, and
+// the history shows what that node returned.
 package nemesis

@@ -387,7 +387,7 @@ func TestHealLeavesAloneWhatChanged(t *testing.T) {
 	killed := strike(t, nemesis.Kill(nemesis.Only("n3")), c, 1)
 	c.node("n3").state, c.node("n3").pid = harness.Running, 77 // restarted by something else
 	mustHeal(t, killed)
-	if e := proof(t, killed.EvidenceAfterHeal); !e.TookEffect || !strings.Contains(e.Text, "n3 pid 102 → 77") {
+	if e := proof(t, killed.EvidenceAfterHeal); !e.TookEffect || !strings.Contains(e.Text, "n3 restarted (pid 102 → 77)") {
 		t.Errorf("after the heal %+v", e)
 	}
 }

@@ -58,7 +58,7 @@ func (f fill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	}
 	return harness.Injection{
 		Nodes:  names(filled),
-		Detail: "the disks of " + strings.Join(names(filled), " ") + " filled",
+		Detail: "disk filled on " + strings.Join(names(filled), " "),
 		MayEnd: true,
 		Heal:   func(ctx context.Context) error { return free(ctx, filled) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
@@ -73,7 +73,7 @@ func (f fill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 
 // free frees all disks, and restarts the nodes that exited.
 func free(ctx context.Context, victims []victim) error {
-	err := each(victims, "free the disk of", func(n harness.Node) error { return n.(harness.DiskFiller).FreeDisk(ctx) })
+	err := each(victims, "free disk space on", func(n harness.Node) error { return n.(harness.DiskFiller).FreeDisk(ctx) })
 	return errors.Join(err, restartExited(ctx, victims))
 }
 
@@ -89,7 +89,7 @@ func withRoom(ctx context.Context, nodes []harness.Node) (left []harness.Node, s
 		}
 	}
 	if len(left) == 0 {
-		return nil, nil, fmt.Errorf("%w: the disks are full already", harness.ErrNoCandidate)
+		return nil, nil, fmt.Errorf("%w: the disks are already full", harness.ErrNoCandidate)
 	}
 	return left, space, nil
 }
@@ -108,7 +108,7 @@ func filledUp(ctx context.Context, victims []victim, before, first, now []int64)
 		if first[i] >= fullDisk || now[i] > before[i]/2 {
 			proof.TookEffect = false
 		}
-		parts[i] = fmt.Sprintf("%s has %s free of %s", v.Name(), harness.Size(now[i]), harness.Size(before[i]))
+		parts[i] = fmt.Sprintf("%s has %s free (%s before the fault)", v.Name(), harness.Size(now[i]), harness.Size(before[i]))
 		if end := deathOf(ctx, v); end != "" {
 			parts[i] += " and " + strings.TrimPrefix(end, v.Name()+" ")
 		}

@@ -62,7 +62,7 @@ func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	links := around(all, victims)
 	before, err := network.Traffic(ctx)
 	if err != nil {
-		return harness.Injection{}, fmt.Errorf("read the counters of the links: %w", err)
+		return harness.Injection{}, fmt.Errorf("read link traffic counters: %w", err)
 	}
 	if err := onLinks(ctx, "cut", links, network.Cut); err != nil {
 		return harness.Injection{}, err
@@ -70,12 +70,12 @@ func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	going := startFlapping(ctx, network, links, f.period/2, rng)
 	return harness.Injection{
 		Nodes:  victims,
-		Detail: fmt.Sprintf("the links of %s flap every %s", strings.Join(victims, " "), harness.HowLong(f.period)),
+		Detail: fmt.Sprintf("%s isolated and reconnected every %s", strings.Join(victims, " "), harness.HowLong(f.period)),
 		Heal:   going.heal,
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			now, err := network.Traffic(ctx)
 			proof := heldSince(before, now, cut{links: links}, "held")
-			proof.Text = fmt.Sprintf("cut %s; %s", harness.Counted(int(going.cuts.Load()), "time"), proof.Text)
+			proof.Text = fmt.Sprintf("isolated %s; %s", harness.Counted(int(going.cuts.Load()), "time"), proof.Text)
 			return proof, err
 		},
 	}, nil
@@ -97,7 +97,7 @@ type flapping struct {
 func startFlapping(ctx context.Context, network harness.Network, links []harness.Link, half time.Duration, rng *rand.Rand,
 ) *flapping {
 	f := &flapping{done: make(chan struct{}), isCut: true}
-	f.mend = func(ctx context.Context) error { return onLinks(ctx, "mend", links, network.Mend) }
+	f.mend = func(ctx context.Context) error { return onLinks(ctx, "restore", links, network.Mend) }
 	f.cuts.Add(1)
 	ctx = context.WithoutCancel(ctx)
 	going, end := context.WithCancel(ctx)
@@ -139,7 +139,7 @@ func (f *flapping) heal(ctx context.Context) error {
 func parsePeriod(text string) (time.Duration, error) {
 	period, err := time.ParseDuration(text)
 	if err != nil || period < leastPeriod || period > mostPeriod {
-		return 0, fmt.Errorf("%q is no period: write one from 20ms to 1m, as in 300ms", text)
+		return 0, fmt.Errorf("invalid period %q: must be from 20ms to 1m, such as 300ms", text)
 	}
 	return period, nil
 }

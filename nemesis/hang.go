@@ -35,13 +35,13 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 		return harness.Injection{}, err
 	}
 	do := func(n harness.Node) error { return n.(harness.DiskHanger).HangDisk(ctx) }
-	hung, err := affect(ctx, chosen, "hang the disk of", do, revive)
+	hung, err := affect(ctx, chosen, "block disk writes on", do, revive)
 	if err != nil {
 		return harness.Injection{}, err
 	}
 	return harness.Injection{
 		Nodes:  names(hung),
-		Detail: "the disks of " + strings.Join(names(hung), " ") + " hang",
+		Detail: "disk writes blocked on " + strings.Join(names(hung), " "),
 		MayEnd: true,
 		Heal:   func(ctx context.Context) error { return revive(ctx, hung) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
@@ -50,7 +50,7 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 			parts := make([]string, len(now))
 			for i, n := range now {
 				proof.TookEffect = proof.TookEffect || n > before[i]
-				parts[i] = fmt.Sprintf("%s of %s had to wait", harness.Counted(int(n-before[i]), "write"), chosen[i].Name())
+				parts[i] = fmt.Sprintf("%s blocked on %s", harness.Counted(int(n-before[i]), "write"), chosen[i].Name())
 			}
 			proof.Text = strings.Join(parts, ", ")
 			return proof, err
@@ -60,11 +60,11 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 
 // revive lets all disks go on, and restarts the nodes that exited.
 func revive(ctx context.Context, victims []victim) error {
-	err := each(victims, "revive the disk of", func(n harness.Node) error { return n.(harness.DiskHanger).ReviveDisk(ctx) })
+	err := each(victims, "unblock disk writes on", func(n harness.Node) error { return n.(harness.DiskHanger).ReviveDisk(ctx) })
 	return errors.Join(err, restartExited(ctx, victims))
 }
 
 // heldWrites returns how many writes of each node have had to wait so far.
 func heldWrites(ctx context.Context, nodes []harness.Node) ([]int64, error) {
-	return asked(nodes, "waiting writes", func(n harness.Node) (int64, error) { return n.(harness.DiskHanger).HeldWrites(ctx) })
+	return asked(nodes, "number of blocked writes", func(n harness.Node) (int64, error) { return n.(harness.DiskHanger).HeldWrites(ctx) })
 }

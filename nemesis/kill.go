@@ -76,7 +76,7 @@ func otherProcess(ctx context.Context, victims []victim) (harness.Evidence, erro
 			parts = append(parts, fmt.Sprintf("%s still has pid %d", victim.Name(), v.PID))
 			continue
 		}
-		parts = append(parts, fmt.Sprintf("%s pid %d → %d", victim.Name(), victim.before.PID, v.PID))
+		parts = append(parts, fmt.Sprintf("%s restarted (pid %d → %d)", victim.Name(), victim.before.PID, v.PID))
 	}
 	proof.Text = strings.Join(parts, ", ")
 	return proof, nil

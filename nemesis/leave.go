@@ -43,7 +43,7 @@ func (l leave) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	for i, name := range victims {
 		if err := members.RemoveMember(ctx, name); err != nil {
-			err = fmt.Errorf("remove %s: %w", name, err)
+			err = fmt.Errorf("remove %s from the cluster: %w", name, err)
 			return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return admit(ctx, members, victims[:i+1]) })
 		}
 	}
@@ -69,11 +69,11 @@ func expendable(ctx context.Context, cluster harness.Cluster, members harness.Me
 	}
 	all, err := members.Members(ctx)
 	if err != nil {
-		return 0, fmt.Errorf("ask who the members are: %w", err)
+		return 0, fmt.Errorf("list the cluster members: %w", err)
 	}
 	most := 2*len(up) - len(all) - 1
 	if most < 1 || len(all) < 2 {
-		return 0, fmt.Errorf("%w: %d of %s run, and without one more the others could not go on",
+		return 0, fmt.Errorf("%w: removing a node would leave no quorum (%d of %s running)",
 			harness.ErrNoCandidate, len(up), harness.Counted(len(all), "member"))
 	}
 	return min(most, len(up)-1), nil
@@ -84,7 +84,7 @@ func admit(ctx context.Context, members harness.Members, nodes []string) error {
 	var failed []error
 	for _, name := range nodes {
 		if err := members.AddMember(ctx, name); err != nil {
-			failed = append(failed, fmt.Errorf("add %s: %w", name, err))
+			failed = append(failed, fmt.Errorf("add %s back to the cluster: %w", name, err))
 		}
 	}
 	return errors.Join(failed...)
@@ -94,8 +94,8 @@ func admit(ctx context.Context, members harness.Members, nodes []string) error {
 func membership(ctx context.Context, members harness.Members, nodes []string, want bool) (harness.Evidence, error) {
 	now, err := members.Members(ctx)
 	if err != nil {
-		return harness.Evidence{}, fmt.Errorf("ask who the members are: %w", err)
+		return harness.Evidence{}, fmt.Errorf("list the cluster members: %w", err)
 	}
 	otherwise := slices.ContainsFunc(nodes, func(n string) bool { return slices.Contains(now, n) != want })
-	return harness.Evidence{TookEffect: !otherwise, Text: "the members are " + strings.Join(now, " ")}, nil
+	return harness.Evidence{TookEffect: !otherwise, Text: "the cluster members are " + strings.Join(now, " ")}, nil
 }

@@ -30,7 +30,7 @@ func Loss(targets Targets, share float64) harness.Fault {
 	share = math.Round(min(max(share, leastLoss), mostLoss)*lossGrain) / lossGrain
 	return lasting{
 		targets: targets, name: withAmount("loss", targets, inPercent(share), inPercent(LossShare)),
-		shaping: harness.Shaping{Loss: share}, done: "lose " + inPercent(share) + " of what they send and hear",
+		shaping: harness.Shaping{Loss: share}, done: "with " + inPercent(share) + " packet loss",
 	}
 }
 
@@ -42,7 +42,7 @@ func parseShare(text string) (float64, error) {
 	number, isPercent := strings.CutSuffix(text, "%")
 	percent, err := strconv.ParseFloat(number, 64)
 	if err != nil || !isPercent || !(percent >= 100*leastLoss && percent <= 100*mostLoss) {
-		return 0, fmt.Errorf("%q is no share to lose: write one from 0.1%% to 99%%, as in 30%%", text)
+		return 0, fmt.Errorf("invalid packet loss %q: must be from 0.1%% to 99%%, such as 30%%", text)
 	}
 	return percent / 100, nil
 }

@@ -61,7 +61,7 @@ func TestWipeEmptiesTheDisksOfTheDead(t *testing.T) {
 	cause := errors.New("read-only file system")
 	c.node("n2").unwiped = cause
 	_, err := nemesis.Wipe(nemesis.AllNodes).Inject(t.Context(), c, seeded(1))
-	if !errors.Is(err, cause) || !strings.Contains(err.Error(), "wipe n2") || len(c.in(harness.Running)) != 5 {
+	if !errors.Is(err, cause) || !strings.Contains(err.Error(), "erase the disk of n2") || len(c.in(harness.Running)) != 5 {
 		t.Errorf("got %v, and %v run", err, c.in(harness.Running))
 	}
 }
@@ -79,7 +79,7 @@ func TestFill(t *testing.T) {
 		t.Errorf("the limit that was given became %d", env.DiskLimit)
 	}
 	injection := strike(t, f, c, 1)
-	want := "n1 has 0 B free of 100 MB, n2 has 0 B free of 100 MB"
+	want := "n1 has 0 B free (100 MB before the fault), n2 has 0 B free (100 MB before the fault)"
 	if e := proof(t, injection.Evidence); !e.TookEffect || e.Text != want {
 		t.Errorf("the evidence is %+v", e)
 	}
@@ -132,12 +132,12 @@ func TestSqueezeSaysWhatPressed(t *testing.T) {
 		want  string
 		works bool
 	}{
-		{harness.Squeeze{}, "n2 was held back in 1 period, for 100 ms", true},
-		{harness.Squeeze{Memory: 64_000_000}, "n2 uses 64 MB of 64 MB and wanted more 1 time", true},
-		{harness.Squeeze{Memory: 75_000_000}, "n2 uses 70 MB of 75 MB and wanted more 0 times", true},
-		{harness.Squeeze{Memory: 900_000_000}, "n2 uses 70 MB of 900 MB and wanted more 0 times", false},
-		{harness.Squeeze{CPUs: 0.5, Memory: 900_000_000}, "n2 was held back in 1 period, for 100 ms, uses 70 MB of " +
-			"900 MB and wanted more 0 times", true},
+		{harness.Squeeze{}, "n2 was CPU-throttled for 100 ms in 1 scheduler period", true},
+		{harness.Squeeze{Memory: 64_000_000}, "n2 uses 64 MB of its 64 MB memory limit and hit the limit 1 time", true},
+		{harness.Squeeze{Memory: 75_000_000}, "n2 uses 70 MB of its 75 MB memory limit and hit the limit 0 times", true},
+		{harness.Squeeze{Memory: 900_000_000}, "n2 uses 70 MB of its 900 MB memory limit and hit the limit 0 times", false},
+		{harness.Squeeze{CPUs: 0.5, Memory: 900_000_000}, "n2 was CPU-throttled for 100 ms in 1 scheduler period, uses 70 MB of its " +
+			"900 MB memory limit and hit the limit 0 times", true},
 	} {
 		c := newCluster(3)
 		injection := strike(t, nemesis.Squeeze("n2", test.left), c, 1)
@@ -158,7 +158,7 @@ func TestLeave(t *testing.T) {
 		t.Errorf("%v left, and the members are %v", injection.Nodes, c.members)
 	}
 	mustHeal(t, injection)
-	if e := proof(t, injection.EvidenceAfterHeal); !e.TookEffect || e.Text != "the members are n1 n2 n3 n4 n5" {
+	if e := proof(t, injection.EvidenceAfterHeal); !e.TookEffect || e.Text != "the cluster members are n1 n2 n3 n4 n5" {
 		t.Errorf("after the heal %+v", e)
 	}
 	c.members = c.members[1:]

@@ -25,14 +25,14 @@ const maxLanes = 64
 // always does.
 func ParsePlan(kinds []Kind, spec string, interval, on time.Duration) ([]harness.Nemesis, error) {
 	if interval > 0 && on >= interval {
-		return nil, fmt.Errorf("a fault that lasts %v cannot strike every %v: make the interval longer", on, interval)
+		return nil, fmt.Errorf("the fault duration (%v) must be shorter than the interval between faults (%v)", on, interval)
 	}
 	switch strings.TrimSpace(spec) {
 	case "none":
 		return nil, nil
 	case SwarmName:
 		if interval > 0 || on > 0 {
-			return nil, errors.New("a swarm draws for itself how often faults strike, and for how long")
+			return nil, errors.New("cannot set an interval or a fault duration for a swarm: it chooses both from the seed")
 		}
 		return Swarm(), nil
 	}
@@ -42,7 +42,7 @@ func ParsePlan(kinds []Kind, spec string, interval, on time.Duration) ([]harness
 		for _, name := range faults {
 			fault, err := Parse(kinds, name)
 			if word := strings.TrimSpace(name); word == "none" || word == SwarmName {
-				err = fmt.Errorf("%q stands alone: it cannot be one of several faults", word)
+				err = fmt.Errorf("%q cannot be combined with other faults", word)
 			}
 			if err != nil {
 				return nil, err
@@ -52,7 +52,7 @@ func ParsePlan(kinds []Kind, spec string, interval, on time.Duration) ([]harness
 		lanes = append(lanes, lane)
 	}
 	if len(lanes) > maxLanes {
-		return nil, fmt.Errorf("%d lanes are too many: there can be %d", len(lanes), maxLanes)
+		return nil, fmt.Errorf("too many lanes (%d): the maximum is %d", len(lanes), maxLanes)
 	}
 	return lanes, nil
 }

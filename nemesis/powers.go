@@ -18,7 +18,7 @@ var lacks = map[reflect.Type]string{
 	reflect.TypeFor[harness.DiskWiper]():       "its disks cannot be erased; " + worksWhenIsolated,
 	reflect.TypeFor[harness.DiskFiller]():      "its disks cannot be filled; " + worksWhenIsolated,
 	reflect.TypeFor[harness.DiskForgetter]():   "its disks cannot simulate a power loss; " + worksOnLinuxNodes,
-	reflect.TypeFor[harness.DiskHanger]():      "its disk writes cannot be blocked; that works only in the virtual runtime",
+	reflect.TypeFor[harness.DiskHanger]():      "its disk writes cannot be blocked; this fault needs the virtual runtime",
 	reflect.TypeFor[harness.ResourceLimiter](): "its CPU and memory cannot be limited; " + worksOnLinuxNodes,
 	reflect.TypeFor[harness.ClockShifter]():    "its clocks cannot be skewed; " + worksWhenIsolated,
 	reflect.TypeFor[harness.Divisible]():       "its nodes have no separate processes; " + worksOnLinuxNodes,
@@ -26,13 +26,13 @@ var lacks = map[reflect.Type]string{
 	reflect.TypeFor[harness.Refuser]():         "its network cannot refuse connections; " + worksWhenIsolated,
 	reflect.TypeFor[harness.ClientNetwork]():   "its clients cannot be disconnected; " + worksWhenIsolated,
 	reflect.TypeFor[harness.Shaper]():          "its network cannot delay, drop or reset traffic",
-	reflect.TypeFor[harness.Members]():         "its membership cannot be changed; that works for etcd, and for raft in the containers and virtual runtimes",
-	reflect.TypeFor[harness.Leaders]():         "it does not report a leader; choose nodes with one, minority or a name such as n1",
+	reflect.TypeFor[harness.Members]():         "its membership cannot be changed; this fault needs etcd, or raft in the containers or virtual runtime",
+	reflect.TypeFor[harness.Leaders]():         `it does not report a leader; select nodes with "one", "minority" or a name such as "n1"`,
 }
 
 const (
-	worksWhenIsolated = "that works in the containers, native and virtual runtimes"
-	worksOnLinuxNodes = "that works in the containers and native runtimes"
+	worksWhenIsolated = "this fault needs the containers, native or virtual runtime"
+	worksOnLinuxNodes = "this fault needs the containers or native runtime"
 )
 
 // unsupported returns the error of Supports for a fault and a reason.
@@ -121,7 +121,7 @@ func needNodes[P any](fault string, cluster harness.Cluster) error {
 // needSize returns an error if the cluster has fewer nodes than the fault needs.
 func needSize(fault string, least int, cluster harness.Cluster) error {
 	if n := len(cluster.Nodes()); n < least {
-		return unsupported(fault, fmt.Errorf("it has %s, and this needs at least %d", harness.Counted(n, "node"), least))
+		return unsupported(fault, fmt.Errorf("it has %s, but the fault needs at least %d", harness.Counted(n, "node"), least))
 	}
 	return nil
 }
@@ -131,10 +131,10 @@ func needNamed(fault string, names []string, cluster harness.Cluster) error {
 	all := nodeNames(cluster)
 	for i, name := range names {
 		if !slices.Contains(all, name) {
-			return unsupported(fault, fmt.Errorf("it has no node %q (it has %s)", name, strings.Join(all, " ")))
+			return unsupported(fault, fmt.Errorf("unknown node %q (the nodes are %s)", name, strings.Join(all, " ")))
 		}
 		if slices.Contains(names[:i], name) {
-			return unsupported(fault, fmt.Errorf("it names %s twice", name))
+			return unsupported(fault, fmt.Errorf("node %s is listed twice", name))
 		}
 	}
 	return nil

@@ -24,7 +24,7 @@ func probed(ctx context.Context, cluster harness.Cluster, cut []harness.Link, pr
 	defer cancel()
 	arrived, err := prober.Probe(ctx)
 	if err != nil {
-		proof.Text += fmt.Sprintf("; the probe failed: %v", err)
+		proof.Text += fmt.Sprintf("; probing the links failed: %v", err)
 		return proof
 	}
 	silent, through, open := 0, 0, 0
@@ -45,9 +45,9 @@ func probed(ctx context.Context, cluster harness.Cluster, cut []harness.Link, pr
 	case silent == len(cut) && open > 0:
 		proof.TookEffect = true
 	}
-	proof.Text += fmt.Sprintf("; probe: %d of %s silent", silent, harness.Counted(len(cut), "cut link"))
+	proof.Text += fmt.Sprintf("; probes were blocked on %d of %s", silent, harness.Counted(len(cut), "partitioned link"))
 	if others > 0 {
-		proof.Text += fmt.Sprintf(", %d of %d others open", open, others)
+		proof.Text += fmt.Sprintf(" and got through on %d of %s", open, harness.Counted(others, "other link"))
 	}
 	return proof
 }

@@ -27,7 +27,7 @@ func orProcess(fault func(Targets) harness.Fault) func(string) (harness.Fault, e
 		return OnProcess(fault(targets), process)
 	}, func(name string) (string, error) {
 		if !isNodeName(name) || !unicode.IsLetter(rune(name[0])) {
-			return "", fmt.Errorf("%q is not the name of a process", name)
+			return "", fmt.Errorf("invalid process name %q: must be a single word that starts with a letter", name)
 		}
 		return name, nil
 	})
@@ -56,7 +56,7 @@ func (o onProcess) Inject(ctx context.Context, cluster harness.Cluster, rng *ran
 		return harness.Injection{}, err
 	}
 	injection, err := o.fault.Inject(ctx, narrow, rng)
-	injection.Detail = o.process + " of " + injection.Detail
+	injection.Detail = o.process + " on " + injection.Detail
 	if injection.EvidenceAfterHeal != nil {
 		injection.Evidence = nil // it need not stay dead: another process may restart it
 	}

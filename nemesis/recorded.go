@@ -59,8 +59,8 @@ func onLeader(s history.Strike, events []harness.Event) string {
 	}
 	kind, choice, _ := strings.Cut(s.Fault, ":")
 	who, amount, more := strings.Cut(choice, ":")
-	isOne := who == One || who == LeaderOrOne || who == string(Mixed) && (strings.HasPrefix(s.Detail, One+": ") ||
-		strings.HasPrefix(s.Detail, Leader+": "))
+	mixedChoseOne := strings.HasPrefix(s.Detail, mixedPrefix(One)) || strings.HasPrefix(s.Detail, mixedPrefix(Leader))
+	isOne := who == One || who == LeaderOrOne || who == string(Mixed) && mixedChoseOne
 	switch {
 	case !isOne:
 		return ""

@@ -29,6 +29,6 @@ func (r refuse) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.R
 	if err != nil {
 		return harness.Injection{}, err
 	}
-	refused := cutter{refuser.Refuse, refuser.Admit, refuser.Traffic, "refuse", "admit", "refused"}
+	refused := cutter{refuser.Refuse, refuser.Admit, refuser.Traffic, "refuse connections on", "restore", "refused"}
 	return refused.inject(ctx, cluster, planned)
 }

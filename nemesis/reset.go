@@ -28,7 +28,7 @@ func (r reset) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	return harness.Injection{
 		Nodes:  hit.nodes,
-		Detail: "connections of " + strings.Join(hit.nodes, " ") + " reset",
+		Detail: "connections reset on " + strings.Join(hit.nodes, " "),
 		Heal:   func(context.Context) error { return nil },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			n, err := hit.since(ctx, func(t harness.Traffic) int64 { return t.Resets })

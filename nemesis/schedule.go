@@ -36,7 +36,7 @@ type Line struct {
 func (l Line) strike(kinds []Kind) (harness.Strike, error) {
 	switch {
 	case l.At < 0:
-		return harness.Strike{}, fmt.Errorf(`"at: %v" is before the start of the load: it must be 0s or later`, l.At)
+		return harness.Strike{}, fmt.Errorf(`invalid time "at: %v": must be 0s (the start of the load) or later`, l.At)
 	case l.For <= 0:
 		return harness.Strike{}, fmt.Errorf(`invalid duration "for: %v": must be positive, such as 3s`, l.For)
 	case l.Lane < 0 || l.Lane >= maxLanes:
@@ -74,11 +74,11 @@ func ScheduleOf(kinds []Kind, lines []Line) ([][]harness.Strike, error) {
 		line := lines[i]
 		strike, err := line.strike(kinds)
 		if before, ok := last[line.Lane]; err == nil && ok && line.At-before.At < before.For {
-			err = fmt.Errorf("%s at %v strikes while %s (at %v for %v) is still on: give one of them another lane than %d",
+			err = fmt.Errorf("%s at %v overlaps %s (at %v for %v) in lane %d: move one of the two faults to a different lane",
 				line.Fault, line.At, before.Fault, before.At, before.For, line.Lane)
 		}
 		if err != nil {
-			return nil, yamlfile.ItemError{Index: i, Err: fmt.Errorf("strike %d of the schedule: %w", i+1, err)}
+			return nil, yamlfile.ItemError{Index: i, Err: fmt.Errorf("schedule entry %d: %w", i+1, err)}
 		}
 		last[line.Lane] = line
 		schedule = appendStrike(schedule, line.Lane, strike)
@@ -102,7 +102,7 @@ func ReadSchedule(kinds []Kind, r io.Reader, name string) ([][]harness.Strike, e
 		return nil, err
 	}
 	if len(data) > maxSchedule {
-		return nil, fmt.Errorf("%s is no schedule: it is larger than %d MB", name, maxSchedule>>20)
+		return nil, fmt.Errorf("%s is too large for a schedule: the limit is %d MB", name, maxSchedule>>20)
 	}
 	text := bytes.TrimSpace(data)
 	switch {
@@ -116,7 +116,7 @@ func ReadSchedule(kinds []Kind, r io.Reader, name string) ([][]harness.Strike, e
 
 const (
 	exampleLine  = `{at: 5s, for: 3s, fault: "partition:leader"}`
-	scheduleHint = `expected a run's faults.jsonl or a list such as - ` + exampleLine
+	scheduleHint = `expected a run's faults.jsonl, or a YAML list with entries such as - ` + exampleLine
 )
 
 // bareKey matches the start of a mapping that is YAML and not JSON.
@@ -130,14 +130,14 @@ func readRecorded(kinds []Kind, data []byte, name string) ([][]harness.Strike, e
 		return nil, err
 	}
 	if len(recorded) == 0 {
-		return nil, fmt.Errorf("%s holds no whole line: %s", name, scheduleHint)
+		return nil, fmt.Errorf("%s contains no complete line: %s", name, scheduleHint)
 	}
 	slices.SortStableFunc(recorded, func(a, b history.Strike) int { return cmp.Compare(a.PlannedAt, b.PlannedAt) })
 	var schedule [][]harness.Strike
 	for i, line := range Exactly(recorded) {
 		strike, err := line.strike(kinds)
 		if err != nil {
-			return nil, fmt.Errorf("%s: strike %d: %w", name, recorded[i].ID, err)
+			return nil, fmt.Errorf("%s: fault with id %d: %w", name, recorded[i].ID, err)
 		}
 		schedule = appendStrike(schedule, line.Lane, strike)
 	}

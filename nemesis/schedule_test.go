@@ -90,7 +90,7 @@ func (w brokenWriter) Write([]byte) (int, error) { return 0, w.err }
 func TestReadScheduleSaysWhere(t *testing.T) {
 	const planned = `{"id":0,"state":"planned","planned_at_ns":1,`
 	for text, want := range map[string]string{
-		"":                                "f is empty: expected a run's faults.jsonl or a list",
+		"":                                "f is empty: expected a run's faults.jsonl, or a YAML list",
 		" \n":                             "f is empty",
 		"hello":                           `f:1:1: expected a list, not "hello"`,
 		"# nothing\n":                     "f is empty",
@@ -101,24 +101,24 @@ func TestReadScheduleSaysWhere(t *testing.T) {
 		"- {at: 2s, for: 1s, fault: kill, lane: '1'}":   "must not be quoted\n  do     lane: 1",
 		"- {at: 2s, for: 1s, fault: kill, optional: 3}": `optional must be true or false, not "3"`,
 		"[]\n---\n[]":                                   "f:3:1: a second YAML document",
-		"- at: 5s\n  for: 3s":                           `strike 1 of the schedule: the name of a fault is missing`,
-		"- {at: 5s, fault: kill}":                       `f:1:3: strike 1 of the schedule: invalid duration "for: 0s": must be positive`,
+		"- at: 5s\n  for: 3s":                           `schedule entry 1: missing fault name`,
+		"- {at: 5s, fault: kill}":                       `f:1:3: schedule entry 1: invalid duration "for: 0s": must be positive`,
 		"- at: 5s\n  for: soon\n  fault: kill":          `f:2:8: for must be a duration, not "soon"`,
-		"- at: 5s\n  for: 3s\n  fault: kil":             `strike 1 of the schedule: there is no fault "kil" (did you mean kill?)`,
+		"- at: 5s\n  for: 3s\n  fault: kil":             `schedule entry 1: there is no fault "kil" (did you mean kill?)`,
 		"- at: 5s\n  for: 3s\n  falt: kill":             `f:3:3: unknown key "falt" (did you mean fault?)`,
 		"- {at: 5s, for: 3s, fault: kill, lane: x}":     `f:1:40: lane must be a whole number`,
 		"- {at: 5s, for: 3s, fault: kill, lane: 64}":    `invalid lane 64`,
 		"- {at: 5s, for: 3s, fault: kill, lane: -1}":    `invalid lane -1`,
 		"- {at: 5s, for: 3s, fault: kill, seed: -1}":    `f:1:40: seed must be a whole number that is not negative, not "-1"`,
 		"- {at: 5s, for: 3s, fault: kill, when: later}": `"later" is no trigger: expected "300ms after" or "2ms before" and one of`,
-		"- {at: -5s, for: 3s, fault: kill}":             `before the start`,
+		"- {at: -5s, for: 3s, fault: kill}":             `invalid time "at: -5s": must be 0s (the start of the load) or later`,
 		"- {at: 5s, for: 3s, fault: kill, at: 6s}":      `f:1:34: duplicate key "at"`,
 		"- {at: 5s\n": "f:2:1: did not find expected",
-		"- {at: 5s, for: 3s, fault: kill}\n- {at: 7s, for: 1s, fault: pause}": `f:2:3: strike 2 of the schedule: pause at 7s ` +
-			`strikes while kill (at 5s for 3s) is still on: give one of them another lane than 0`,
-		planned + `"fault":"kil","planned_for_ns":1}`:  `f: strike 0: there is no fault "kil"`,
-		planned + `"fault":"kill","planned_for_ns":0}`: `f: strike 0: invalid duration "for: 0s"`,
-		`{"id":0,"lane":0,"fau`:                        "f holds no whole line",
+		"- {at: 5s, for: 3s, fault: kill}\n- {at: 7s, for: 1s, fault: pause}": `f:2:3: schedule entry 2: pause at 7s ` +
+			`overlaps kill (at 5s for 3s) in lane 0: move one of the two faults to a different lane`,
+		planned + `"fault":"kil","planned_for_ns":1}`:  `f: fault with id 0: there is no fault "kil"`,
+		planned + `"fault":"kill","planned_for_ns":0}`: `f: fault with id 0: invalid duration "for: 0s"`,
+		`{"id":0,"lane":0,"fau`:                        "f contains no complete line",
 		`{"id":0,"fault":}` + "\n":                     "f:1:",
 	} {
 		_, err := nemesis.ReadSchedule(nemesis.All(), strings.NewReader(text), "f")
@@ -133,7 +133,7 @@ func TestReadScheduleSaysWhere(t *testing.T) {
 	if _, err := nemesis.ReadSchedule(nemesis.All(), iotest.ErrReader(broken), "f"); !errors.Is(err, broken) {
 		t.Errorf("a file that cannot be read: %v", err)
 	}
-	if _, err := nemesis.ReadSchedule(nemesis.All(), endless{}, "f"); err == nil || !strings.Contains(err.Error(), "larger than") {
+	if _, err := nemesis.ReadSchedule(nemesis.All(), endless{}, "f"); err == nil || !strings.Contains(err.Error(), "too large for a schedule") {
 		t.Errorf("a file without end: %v", err)
 	}
 }
@@ -170,7 +170,7 @@ func TestScheduleOf(t *testing.T) {
 		t.Errorf("got %+v, %v", got, err)
 	}
 	_, err = nemesis.ScheduleOf(nemesis.All(), []nemesis.Line{{At: 1, For: 1, Fault: "kill"}, {At: 9, For: 1, Fault: "kil"}})
-	if err == nil || !strings.Contains(err.Error(), `strike 2 of the schedule: there is no fault "kil"`) {
+	if err == nil || !strings.Contains(err.Error(), `schedule entry 2: there is no fault "kil"`) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -192,7 +192,7 @@ func FuzzReadSchedule(f *testing.F) {
 			t.Fatal(err)
 		}
 		again, err := nemesis.ReadSchedule(nemesis.All(), &out, "f")
-		if overlap := err != nil && strings.Contains(err.Error(), "still on"); overlap || len(schedule) == 0 {
+		if overlap := err != nil && strings.Contains(err.Error(), " overlaps "); overlap || len(schedule) == 0 {
 			return // recorded faults may overlap, those in a list may not; and an empty schedule is an empty file
 		}
 		if err != nil || !reflect.DeepEqual(again, schedule) {

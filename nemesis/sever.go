@@ -14,7 +14,7 @@ type cutter struct {
 	cut, mend func(context.Context, []harness.Link) error
 	traffic   func(context.Context) (map[harness.Link]harness.Traffic, error)
 
-	verb, undo string // cut, mend
+	verb, undo string // for errors: cut, restore
 	kept       string // held, refused: what happened to the bytes that did not arrive
 }
 
@@ -22,7 +22,7 @@ type cutter struct {
 func (c cutter) inject(ctx context.Context, cluster harness.Cluster, planned cut) (harness.Injection, error) {
 	before, err := c.traffic(ctx)
 	if err != nil {
-		return harness.Injection{}, fmt.Errorf("read the counters of the links: %w", err)
+		return harness.Injection{}, fmt.Errorf("read link traffic counters: %w", err)
 	}
 	if err := onLinks(ctx, c.verb, planned.links, c.cut); err != nil {
 		return harness.Injection{}, err
@@ -64,7 +64,7 @@ func (c cutter) evidence(ctx context.Context, cluster harness.Cluster, before ma
 ) (harness.Evidence, error) {
 	now, err := c.traffic(ctx)
 	if err != nil {
-		return harness.Evidence{}, fmt.Errorf("read the counters of the links: %w", err)
+		return harness.Evidence{}, fmt.Errorf("read link traffic counters: %w", err)
 	}
 	return probed(ctx, cluster, planned.links, heldSince(before, now, planned, c.kept)), nil
 }
@@ -81,7 +81,7 @@ func heldSince(before, now map[harness.Link]harness.Traffic, c cut, kept string)
 	}
 	held, on := sum(c.links)
 	if held == 0 {
-		text := fmt.Sprintf("nothing was %s on the %s that were cut", kept, harness.Counted(len(c.links), "link"))
+		text := fmt.Sprintf("no traffic was %s on the %s", kept, harness.Counted(len(c.links), "partitioned link"))
 		return harness.Evidence{Text: text}
 	}
 	text := fmt.Sprintf("%s %s on %d of %s", harness.Size(held), kept, on, harness.Counted(len(c.links), "link"))

@@ -45,7 +45,7 @@ func TestRefuseCutsEveryShape(t *testing.T) {
 func TestProbesProveAndDisprove(t *testing.T) {
 	c := newCluster(5)
 	injection := strike(t, nemesis.Partition("n1,n2|n3,n4,n5"), c, 1)
-	want := "probe: 12 of 12 cut links silent, 8 of 8 others open"
+	want := "probes were blocked on 12 of 12 partitioned links and got through on 8 of 8 other links"
 	if e := proof(t, injection.Evidence); !e.TookEffect || !strings.Contains(e.Text, want) {
 		t.Errorf("probes do not come through, yet %+v", e)
 	}
@@ -53,19 +53,19 @@ func TestProbesProveAndDisprove(t *testing.T) {
 	c.mu.Lock()
 	delete(c.cuts, harness.Link{From: "n1", To: "n4"}) // mended by something else
 	c.mu.Unlock()
-	if e := proof(t, injection.Evidence); e.TookEffect || !strings.Contains(e.Text, "11 of 12 cut links silent, 8 of 8") {
+	if e := proof(t, injection.Evidence); e.TookEffect || !strings.Contains(e.Text, "blocked on 11 of 12 partitioned links and got through on 8 of 8") {
 		t.Errorf("a probe came through, yet %+v", e)
 	}
 	all := newCluster(2)
 	alone := strike(t, nemesis.Partition(nemesis.One), all, 1)
-	if e := proof(t, alone.Evidence); e.TookEffect || !strings.Contains(e.Text, "2 of 2 cut links silent") {
+	if e := proof(t, alone.Evidence); e.TookEffect || !strings.Contains(e.Text, "blocked on 2 of 2 partitioned links") {
 		t.Errorf("nothing shows that probes ever arrive, yet %+v", e)
 	}
 	if all.talk(); !proof(t, alone.Evidence).TookEffect {
 		t.Error("something was held, yet it did not take effect")
 	}
 	all.blind = errors.New("agent gone")
-	if e := proof(t, alone.Evidence); !e.TookEffect || !strings.Contains(e.Text, "the probe failed: agent gone") {
+	if e := proof(t, alone.Evidence); !e.TookEffect || !strings.Contains(e.Text, "probing the links failed: agent gone") {
 		t.Errorf("the probe failed: %+v", e)
 	}
 }
@@ -88,8 +88,8 @@ func TestClientsKeepTheOtherNodes(t *testing.T) {
 
 func TestLossAndThrottleSayWhatTheyDid(t *testing.T) {
 	for f, want := range map[harness.Fault]string{
-		nemesis.Loss("n2", 0.05):      "400 B lost on 4 links",
-		nemesis.Throttle("n2", 9_000): "400 B delivered late on 4 links",
+		nemesis.Loss("n2", 0.05):      "400 B dropped on 4 links",
+		nemesis.Throttle("n2", 9_000): "400 B delayed on 4 links",
 	} {
 		c := newCluster(3)
 		injection := strike(t, f, c, 1)
@@ -97,7 +97,7 @@ func TestLossAndThrottleSayWhatTheyDid(t *testing.T) {
 		if len(c.shapes) != 4 || shaping.Loss+float64(shaping.Rate) == 0 {
 			t.Errorf("%s: the links are shaped %v", f.Name(), c.shapes)
 		}
-		if e := proof(t, injection.Evidence); e.TookEffect || !strings.HasPrefix(e.Text, "nothing was ") {
+		if e := proof(t, injection.Evidence); e.TookEffect || !strings.HasPrefix(e.Text, "no traffic was ") {
 			t.Errorf("%s: nothing was sent, yet %+v", f.Name(), e)
 		}
 		c.talk()
@@ -135,7 +135,7 @@ func TestFlapCutsAgainAndAgain(t *testing.T) {
 			t.Errorf("of 10 s the links were cut for %d and whole for %d hundredths", cut, whole)
 		}
 		e := proof(t, injection.Evidence)
-		if !e.TookEffect || !strings.HasPrefix(e.Text, "cut 5") && !strings.HasPrefix(e.Text, "cut 4") {
+		if !e.TookEffect || !strings.HasPrefix(e.Text, "isolated 5") && !strings.HasPrefix(e.Text, "isolated 4") {
 			t.Errorf("the evidence is %+v", e)
 		}
 		mustHeal(t, injection)
@@ -206,8 +206,8 @@ func TestSwizzleGoesOneByOne(t *testing.T) {
 				close(cutting)
 			}()
 			seen := steps(cutting)
-			_, first, _ := strings.Cut(injection.Detail, "cut off ")
-			first, second, _ := strings.Cut(first, ", then mended ")
+			_, first, _ := strings.Cut(injection.Detail, "isolated ")
+			first, second, _ := strings.Cut(first, ", then reconnected ")
 			order := strings.Fields(first)
 			sizes[len(order)] = true
 			if first == second && len(order) > 1 || !slices.Equal(sorted(order), sorted(strings.Fields(second))) {

@@ -67,7 +67,7 @@ func (s Shape) least() int {
 func (s Shape) supports(fault string, cluster harness.Cluster) error {
 	if groups := s.groups(); groups != nil {
 		if len(groups) < 2 {
-			return unsupported(fault, errors.New("a partition needs two groups of nodes, as in n1,n2|n3"))
+			return unsupported(fault, errors.New("a partition needs at least two groups of nodes, such as n1,n2|n3"))
 		}
 		return needNamed(fault, slices.Concat(groups...), cluster)
 	}
@@ -88,15 +88,15 @@ func parseShape(arg string) (Shape, error) {
 	}
 	if !strings.Contains(arg, "|") {
 		if near := harness.Nearest(arg, shapeWords); near != "" {
-			return "", fmt.Errorf("no shape is called %q: did you mean %q?", arg, near)
+			return "", fmt.Errorf("unknown partition shape %q (did you mean %q?)", arg, near)
 		}
-		return "", fmt.Errorf("%q is neither %s nor groups of nodes (n1,n2|n3,n4,n5)",
+		return "", fmt.Errorf("unknown partition shape %q: expected %s, or groups of nodes such as n1,n2|n3,n4,n5",
 			arg, strings.Join(shapeWords, ", "))
 	}
 	for _, group := range Shape(arg).groups() {
 		for _, name := range group {
 			if !isNodeName(name) {
-				return "", fmt.Errorf("%q has a group with the node %q: write groups as in n1,n2|n3,n4,n5", arg, name)
+				return "", fmt.Errorf("invalid node name %q in %q: expected groups of nodes such as n1,n2|n3,n4,n5", name, arg)
 			}
 		}
 	}
@@ -163,7 +163,7 @@ func ring(order []string) cut {
 	n := len(order)
 	reach := (n/2 + 1) / 2 // on each side; 1 + 2*reach is a majority
 	c := cut{affected: slices.Sorted(slices.Values(order)), detail: "ring " + strings.Join(order, " ") +
-		fmt.Sprintf(", each sees %d on each side", reach)}
+		fmt.Sprintf(", each node reaches %d on either side", reach)}
 	for i := range n {
 		for j := range n {
 			if away := (j - i + n) % n; away > reach && away < n-reach {
@@ -180,7 +180,7 @@ func bridge(order []string) cut {
 	left, right := slices.Sorted(slices.Values(rest[:len(rest)/2])), slices.Sorted(slices.Values(rest[len(rest)/2:]))
 	c := apart(len(order), left, right)
 	c.affected = slices.Concat(left, right)
-	c.detail += ", joined by " + order[0]
+	c.detail += ", bridged by " + order[0]
 	return c
 }
 
@@ -189,7 +189,7 @@ func oneWay(victims, others []string, sending bool) cut {
 	c := cut{sides: [][]string{victims, others}, affected: victims}
 	from, to, words := victims, others, "%s cannot send to %s"
 	if !sending {
-		from, to, words = others, victims, "%s cannot hear %s"
+		from, to, words = others, victims, "%s cannot receive from %s"
 	}
 	c.links = between(from, to)
 	c.detail = fmt.Sprintf(words, strings.Join(victims, " "), strings.Join(others, " "))

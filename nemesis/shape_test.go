@@ -134,7 +134,7 @@ func TestAnyNodeCanBeTheBridge(t *testing.T) {
 		for seed := range uint64(60) {
 			c := newCluster(3)
 			c.leaders = leaders
-			_, name, _ := strings.Cut(strike(t, nemesis.Partition(nemesis.Bridge), c, seed).Detail, "joined by ")
+			_, name, _ := strings.Cut(strike(t, nemesis.Partition(nemesis.Bridge), c, seed).Detail, "bridged by ")
 			bridges[name] = true
 		}
 		if len(bridges) != 3 {
@@ -163,7 +163,7 @@ func TestOneWay(t *testing.T) {
 		} else {
 			hearing++
 		}
-		word := map[bool]string{true: "cannot send to", false: "cannot hear"}[out]
+		word := map[bool]string{true: "cannot send to", false: "cannot receive from"}[out]
 		if !strings.Contains(injection.Detail, word) {
 			t.Errorf("%q does not say %q", injection.Detail, word)
 		}
@@ -249,13 +249,13 @@ func TestHeldBytesAreToldBySide(t *testing.T) {
 	}
 	e := proof(t, injection.Evidence)
 	if want := "12 kB held on 12 of 12 links (6 kB from n1 n2, 6 kB from n3 n4 n5)" +
-		"; probe: 12 of 12 cut links silent, 8 of 8 others open"; e.Text != want {
+		"; probes were blocked on 12 of 12 partitioned links and got through on 8 of 8 other links"; e.Text != want {
 		t.Errorf("got  %q\nwant %q", e.Text, want)
 	}
 	quiet := newCluster(5)
 	quiet.blind = errors.New("no probe")
 	one := strike(t, nemesis.Partition(nemesis.OneWay), quiet, 1)
-	if e := proof(t, one.Evidence); e.TookEffect || !strings.HasPrefix(e.Text, "nothing was held on the ") {
+	if e := proof(t, one.Evidence); e.TookEffect || !strings.HasPrefix(e.Text, "no traffic was held on the ") {
 		t.Errorf("nobody talked, yet %+v", e)
 	}
 }

@@ -45,10 +45,10 @@ func shape(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, targets
 	}
 	hit.links = around(all, hit.nodes)
 	if hit.before, err = hit.Traffic(ctx); err != nil {
-		return shaped{}, fmt.Errorf("read the counters of the links: %w", err)
+		return shaped{}, fmt.Errorf("read link traffic counters: %w", err)
 	}
 	if err := hit.Shape(ctx, hit.links, s); err != nil {
-		return shaped{}, fmt.Errorf("shape %s: %w", harness.Counted(len(hit.links), "link"), err)
+		return shaped{}, fmt.Errorf("apply traffic shaping to %s: %w", harness.Counted(len(hit.links), "link"), err)
 	}
 	return hit, nil
 }
@@ -76,15 +76,17 @@ func (l lasting) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	return harness.Injection{
 		Nodes:  hit.nodes,
 		Detail: strings.Join(hit.nodes, " ") + " " + l.done,
-		Heal:   func(ctx context.Context) error { return onLinks(ctx, "unshape", hit.links, hit.Unshape) },
+		Heal: func(ctx context.Context) error {
+			return onLinks(ctx, "remove traffic shaping from", hit.links, hit.Unshape)
+		},
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
-			counter, seen := func(t harness.Traffic) int64 { return t.Delayed }, "delivered late"
+			counter, seen := func(t harness.Traffic) int64 { return t.Delayed }, "delayed"
 			if l.shaping.Loss > 0 {
-				counter, seen = func(t harness.Traffic) int64 { return t.Lost }, "lost"
+				counter, seen = func(t harness.Traffic) int64 { return t.Lost }, "dropped"
 			}
 			n, err := hit.since(ctx, counter)
 			if n == 0 {
-				return harness.Evidence{Text: fmt.Sprintf("nothing was %s on %s", seen, links)}, err
+				return harness.Evidence{Text: fmt.Sprintf("no traffic was %s on %s", seen, links)}, err
 			}
 			return harness.Evidence{TookEffect: true, Text: fmt.Sprintf("%s %s on %s", harness.Size(n), seen, links)}, err
 		},

@@ -27,7 +27,7 @@ func Slow(targets Targets, delay time.Duration) harness.Fault {
 func parseDelay(text string) (time.Duration, error) {
 	delay, err := time.ParseDuration(text)
 	if err != nil || delay <= 0 || delay > time.Hour {
-		return 0, fmt.Errorf("%q is no delay: write one up to 1h, as in 300ms", text)
+		return 0, fmt.Errorf("invalid delay %q: must be positive and at most 1h, such as 300ms", text)
 	}
 	return delay, nil
 }

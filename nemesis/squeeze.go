@@ -71,13 +71,13 @@ func (s squeeze) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 		return harness.Injection{}, err
 	}
 	do := func(n harness.Node) error { return n.(harness.ResourceLimiter).Squeeze(ctx, s.left) }
-	squeezed, err := affect(ctx, chosen, "squeeze", do, release)
+	squeezed, err := affect(ctx, chosen, "limit the resources of", do, release)
 	if err != nil {
 		return harness.Injection{}, err
 	}
 	return harness.Injection{
 		Nodes:    names(squeezed),
-		Detail:   strings.Join(names(squeezed), " ") + " squeezed to " + words(s.left),
+		Detail:   strings.Join(names(squeezed), " ") + " limited to " + words(s.left),
 		MayEnd:   s.left.Memory > 0,
 		Heal:     func(ctx context.Context) error { return release(ctx, squeezed) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) { return s.pressed(ctx, squeezed, before), nil },
@@ -86,12 +86,12 @@ func (s squeeze) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 
 // release removes the limits of all nodes, and restarts the nodes that exited.
 func release(ctx context.Context, victims []victim) error {
-	err := each(victims, "release", func(n harness.Node) error { return n.(harness.ResourceLimiter).Release(ctx) })
+	err := each(victims, "remove the resource limits of", func(n harness.Node) error { return n.(harness.ResourceLimiter).Release(ctx) })
 	return errors.Join(err, restartExited(ctx, victims))
 }
 
 func pressures(ctx context.Context, nodes ...harness.Node) ([]harness.Pressure, error) {
-	return asked(nodes, "pressure", func(n harness.Node) (harness.Pressure, error) { return n.(harness.ResourceLimiter).Pressure(ctx) })
+	return asked(nodes, "resource usage", func(n harness.Node) (harness.Pressure, error) { return n.(harness.ResourceLimiter).Pressure(ctx) })
 }
 
 // pressed returns the evidence. The fault took effect if at least one node reached its limits: an idle node may not.
@@ -118,14 +118,14 @@ func (s squeeze) on(ctx context.Context, v victim, before harness.Pressure) (pre
 	if s.left.CPUs > 0 {
 		periods := max(now.Periods-before.Periods, 0)
 		pressed = periods > 0
-		parts = append(parts, fmt.Sprintf("was held back in %s, for %s", harness.Counted(int(periods), "period"),
-			harness.HowLong(max(now.Throttled-before.Throttled, 0))))
+		parts = append(parts, fmt.Sprintf("was CPU-throttled for %s in %s", harness.HowLong(max(now.Throttled-before.Throttled, 0)),
+			harness.Counted(int(periods), "scheduler period")))
 	}
 	if s.left.Memory > 0 {
 		failures := max(now.Failures-before.Failures, 0)
 		inForce := now.Limit > 0 && now.Limit <= s.left.Memory
 		pressed = pressed || failures > 0 || inForce && now.Memory >= now.Limit*9/10
-		parts = append(parts, fmt.Sprintf("uses %s of %s and wanted more %s", harness.Size(now.Memory), harness.Size(now.Limit),
+		parts = append(parts, fmt.Sprintf("uses %s of its %s memory limit and hit the limit %s", harness.Size(now.Memory), harness.Size(now.Limit),
 			harness.Counted(int(failures), "time")))
 	}
 	if end := deathOf(ctx, v); end != "" {
@@ -148,8 +148,8 @@ func parseLimits(limits string) (left harness.Squeeze, err error) {
 			ok = ok && left.Memory >= 1_000_000
 		}
 		if !ok {
-			return left, fmt.Errorf("%q is nothing to leave a node: write cpu=CORES (0.01 to 1024), memory=BYTES (from "+
-				"1MB), or both, as in cpu=0.1,memory=64MB", word)
+			return left, fmt.Errorf("invalid resource limit %q: expected cpu=CORES (0.01 to 1024), memory=BYTES (at least "+
+				"1MB) or both, such as cpu=0.1,memory=64MB", word)
 		}
 	}
 	return left, nil

@@ -37,7 +37,7 @@ func (s stagger) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	network := cluster.(harness.Network)
 	planned := isolated(all, victims)
 	steps := linkByLink(cluster, planned.links, rng)
-	planned.detail += ", mended one by one:"
+	planned.detail += ", links restored in this order:"
 	for _, step := range steps {
 		planned.detail += fmt.Sprintf(" %s-%s (%s)", step.links[0].From, step.links[0].To, step.kept)
 	}
@@ -54,7 +54,7 @@ func (s stagger) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 		mend: func(ctx context.Context, _ []harness.Link) error {
 			return mendLinkByLink(ctx, steps, min(draw(pace, staggerSteps), swizzleAll/time.Duration(len(steps))), pace)
 		},
-		traffic: network.Traffic, verb: "cut", undo: "mend", kept: "held or refused",
+		traffic: network.Traffic, verb: "cut", undo: "restore", kept: "held or refused",
 	}
 	return inSteps.inject(ctx, cluster, planned)
 }

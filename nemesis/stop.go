@@ -55,7 +55,7 @@ func describeStop(ctx context.Context, victims []victim) string {
 	}
 
 	if len(killed) > 0 {
-		parts = append(parts, strings.Join(killed, " ")+" killed after the stop timed out")
+		parts = append(parts, strings.Join(killed, " ")+" killed after the graceful shutdown timed out")
 	}
 	if len(exited) > 0 {
 		parts = append(parts, strings.Join(exited, " ")+" stopped")

@@ -37,34 +37,34 @@ func TestSupportsSaysWhy(t *testing.T) {
 	}{
 		{nemesis.Pause(nemesis.One), bare{poor.nodes[1:]}, `the cluster does not support the fault "pause:one": its nodes cannot be paused`},
 		{nemesis.Kill(nemesis.Leader), bare{poor.nodes[1:]}, `does not report a leader`},
-		{nemesis.Kill(nemesis.Minority), newCluster(2), `it has 2 nodes, and this needs at least 3`},
-		{nemesis.Kill("n7"), newCluster(3), `it has no node "n7" (it has n1 n2 n3)`},
-		{nemesis.Kill("n1+n1"), newCluster(3), `it names n1 twice`},
-		{nemesis.Partition(nemesis.One), newCluster(1), `it has 1 node, and this needs at least 2`},
+		{nemesis.Kill(nemesis.Minority), newCluster(2), `it has 2 nodes, but the fault needs at least 3`},
+		{nemesis.Kill("n7"), newCluster(3), `unknown node "n7" (the nodes are n1 n2 n3)`},
+		{nemesis.Kill("n1+n1"), newCluster(3), `node n1 is listed twice`},
+		{nemesis.Partition(nemesis.One), newCluster(1), `it has 1 node, but the fault needs at least 2`},
 		{nemesis.Partition(nemesis.OneWay), newCluster(1), `at least 2`},
 		{nemesis.Partition(nemesis.Majority), newCluster(2), `at least 3`},
 		{nemesis.Partition(nemesis.Bridge), newCluster(2), `at least 3`},
 		{nemesis.Partition(nemesis.MajoritiesRing), newCluster(3), `at least 4`},
 		{nemesis.Partition(nemesis.Mixed), newCluster(1), `at least 2`},
-		{nemesis.Partition(nemesis.Groups([]string{"n1"}, []string{"n9"})), newCluster(3), `no node "n9"`},
-		{nemesis.Partition(nemesis.Groups([]string{"n1"}, []string{"n1", "n2"})), newCluster(3), `it names n1 twice`},
+		{nemesis.Partition(nemesis.Groups([]string{"n1"}, []string{"n9"})), newCluster(3), `unknown node "n9"`},
+		{nemesis.Partition(nemesis.Groups([]string{"n1"}, []string{"n1", "n2"})), newCluster(3), `node n1 is listed twice`},
 		{nemesis.Partition(nemesis.Groups([]string{"n1"})), newCluster(3), `two groups`},
 		{nemesis.Slow(nemesis.One, 0), newCluster(1), `at least 2`},
 		{nemesis.Refuse(nemesis.Bridge), newCluster(2), `at least 3`},
-		{nemesis.Refuse(nemesis.One), poor, `cannot refuse connections; that works in the containers, native and virtual runtimes`},
+		{nemesis.Refuse(nemesis.One), poor, `cannot refuse connections; this fault needs the containers, native or virtual runtime`},
 		{nemesis.Clients(nemesis.One), poor, `its clients cannot be disconnected`},
-		{nemesis.Clients("n7"), newCluster(3), `it has no node "n7"`},
+		{nemesis.Clients("n7"), newCluster(3), `unknown node "n7"`},
 		{nemesis.Flap(nemesis.One, 0), newCluster(1), `at least 2`},
 		{nemesis.Swizzle(), newCluster(1), `at least 2`},
 		{nemesis.Stop(nemesis.One), poor, `cannot be shut down gracefully`},
 		{nemesis.Wipe(nemesis.One), bare{poor.nodes[1:]}, `its disks cannot be erased`},
 		{nemesis.Fill(nemesis.One), poor, `its disks cannot be filled`},
-		{nemesis.Hang(nemesis.One), poor, `cannot be blocked; that works only in the virtual runtime`},
+		{nemesis.Hang(nemesis.One), poor, `cannot be blocked; this fault needs the virtual runtime`},
 		{nemesis.Squeeze(nemesis.One, harness.Squeeze{}), poor, `its CPU and memory cannot be limited`},
 		{nemesis.Leave(nemesis.One), poor, `its membership cannot be changed`},
 		{nemesis.Leave(nemesis.One), newCluster(1), `at least 2`},
 		{nemesis.Leave(nemesis.Minority), newCluster(2), `at least 3`},
-		{nemesis.Reset("n9"), newCluster(3), `no node "n9"`},
+		{nemesis.Reset("n9"), newCluster(3), `unknown node "n9"`},
 	} {
 		if err := test.fault.Supports(test.cluster); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: got %v, want %s", test.fault.Name(), err, test.want)
@@ -126,10 +126,10 @@ func TestSlowAndResetSayWhatTheyDid(t *testing.T) {
 		t.Errorf("the delays are %v", c.shapes)
 	}
 	if e := proof(t, slow.Evidence); e.TookEffect {
-		t.Errorf("nothing was sent since, yet %q", e.Text)
+		t.Errorf("no traffic was sent since, yet %q", e.Text)
 	}
 	c.talk()
-	if e := proof(t, slow.Evidence); e.Text != "400 B delivered late on 4 links" {
+	if e := proof(t, slow.Evidence); e.Text != "400 B delayed on 4 links" {
 		t.Errorf("the evidence is %q", e.Text)
 	}
 	reset := strike(t, nemesis.Reset("n2"), c, 1)

@@ -59,7 +59,7 @@ func TestASwarmStandsAlone(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(lanes, nemesis.Swarm()) {
 		t.Errorf("swarm is read as %v, %v", lanes, err)
 	}
-	if _, err := nemesis.ParsePlan(nemesis.All(), "swarm,kill", 0, 0); err == nil || !strings.Contains(err.Error(), "stands alone") {
+	if _, err := nemesis.ParsePlan(nemesis.All(), "swarm,kill", 0, 0); err == nil || !strings.Contains(err.Error(), "cannot be combined with other faults") {
 		t.Errorf("swarm,kill: %v", err)
 	}
 	if _, err := nemesis.ParsePlan(nemesis.All(), "swarm", time.Second, 0); err == nil {

@@ -42,12 +42,12 @@ func (s swizzle) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	}
 	all, back := nodeNames(cluster), anotherOrder(rng, order)
 	planned := isolated(all, order)
-	planned.detail = fmt.Sprintf("cut off %s, then mended %s", strings.Join(order, " "), strings.Join(back, " "))
+	planned.detail = fmt.Sprintf("isolated %s, then reconnected %s", strings.Join(order, " "), strings.Join(back, " "))
 	pace := rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))
 	inSteps := cutter{
 		cut:     func(ctx context.Context, _ []harness.Link) error { return cutOneByOne(ctx, network, all, order, pace) },
 		mend:    func(ctx context.Context, _ []harness.Link) error { return mendOneByOne(ctx, network, all, back, pace) },
-		traffic: network.Traffic, verb: "cut", undo: "mend", kept: "held",
+		traffic: network.Traffic, verb: "cut", undo: "restore", kept: "held",
 	}
 	return inSteps.inject(ctx, cluster, planned)
 }
@@ -59,7 +59,7 @@ func swizzleOrder(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) 
 		return nil, err
 	}
 	if len(up) < 2 {
-		return nil, fmt.Errorf("%w: %s, and a cut needs two that could talk", harness.ErrNoCandidate, runs(len(up)))
+		return nil, tooFewToPartition(len(up))
 	}
 	least := min(max((len(cluster.Nodes())-1)/2, 1), len(up))
 	some := rng.Perm(len(up))[:least+rng.IntN(len(up)-least+1)]
@@ -105,7 +105,7 @@ func cutOneByOne(ctx context.Context, network harness.Network, all, order []stri
 			err, i = ctx.Err(), i+1
 		}
 		if err != nil {
-			return undone(ctx, fmt.Errorf("cut %s off: %w", name, err), func(ctx context.Context) error {
+			return undone(ctx, fmt.Errorf("isolate %s: %w", name, err), func(ctx context.Context) error {
 				var failed []error
 				for _, done := range order[:i] {
 					failed = append(failed, network.Mend(ctx, around(all, []string{done})))
@@ -126,7 +126,7 @@ func mendOneByOne(ctx context.Context, network harness.Network, all, order []str
 			harness.Wait(ctx, swizzlePace(pace, len(order)))
 		}
 		if err := network.Mend(ctx, around(all, []string{name})); err != nil {
-			failed = append(failed, fmt.Errorf("mend the links of %s: %w", name, err))
+			failed = append(failed, fmt.Errorf("reconnect %s: %w", name, err))
 		}
 	}
 	return errors.Join(failed...)

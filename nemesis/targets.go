@@ -85,7 +85,7 @@ func (t Targets) choose(
 	}
 	wanted = min(wanted, most, len(up))
 	if wanted < 1 {
-		return nil, fmt.Errorf("%w: none of the nodes to choose from runs", harness.ErrNoCandidate)
+		return nil, fmt.Errorf("%w: none of the selected nodes is running", harness.ErrNoCandidate)
 	}
 	picked := inTurn(ctx, cluster, rng, up)[:wanted]
 	slices.Sort(picked)
@@ -152,10 +152,10 @@ func leader(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harne
 			return nil, ctx.Err()
 		}
 		if last != nil {
-			return nil, fmt.Errorf("%w: no leader was known for %s (asked who leads: %w)",
+			return nil, fmt.Errorf("%w: no leader was found within %s (last error: %w)",
 				harness.ErrNoCandidate, harness.HowLong(leaderPatience), last)
 		}
-		return nil, fmt.Errorf("%w: no leader was known for %s", harness.ErrNoCandidate, harness.HowLong(leaderPatience))
+		return nil, fmt.Errorf("%w: no leader was found within %s", harness.ErrNoCandidate, harness.HowLong(leaderPatience))
 	}
 }
 
@@ -176,11 +176,11 @@ func parseTargets(arg string) (Targets, error) {
 		return Targets(arg), nil
 	}
 	if near := harness.Nearest(arg, targetWords); near != "" && !strings.ContainsAny(arg, "+0123456789") {
-		return "", fmt.Errorf("nobody is called %q: did you mean %q?", arg, near)
+		return "", fmt.Errorf("unknown node %q (did you mean %q?)", arg, near)
 	}
 	for name := range strings.SplitSeq(arg, "+") {
 		if !isNodeName(name) {
-			return "", fmt.Errorf("%q is neither %s nor names of nodes (n3 or n1+n2)",
+			return "", fmt.Errorf("invalid node selector %q: expected %s, or node names such as n3 or n1+n2",
 				arg, strings.Join(targetWords, ", "))
 		}
 	}

@@ -28,7 +28,7 @@ func Throttle(targets Targets, bytesPerSecond int64) harness.Fault {
 	rate := min(max(bytesPerSecond, leastRate), mostRate)
 	return lasting{
 		targets: targets, name: withAmount("throttle", targets, exactSize(rate)+"/s", exactSize(ThrottleRate)+"/s"),
-		shaping: harness.Shaping{Rate: rate}, done: "throttled to " + exactSize(rate) + "/s a link",
+		shaping: harness.Shaping{Rate: rate}, done: "throttled to " + exactSize(rate) + "/s per link",
 	}
 }
 
@@ -36,7 +36,7 @@ func parseRate(text string) (int64, error) {
 	number, perSecond := strings.CutSuffix(text, "/s")
 	bytes, ok := parseSize(number)
 	if !ok || !perSecond || bytes < leastRate || bytes > mostRate {
-		return 0, fmt.Errorf("%q is no rate: write one from 100B/s to 10GB/s, as in 100kB/s", text)
+		return 0, fmt.Errorf("invalid bandwidth %q: must be from 100B/s to 10GB/s, such as 100kB/s", text)
 	}
 	return bytes, nil
 }

@@ -39,7 +39,7 @@ func (u unplug) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.R
 		return harness.Injection{}, err
 	}
 	var lost atomic.Int64
-	err = each(killed, "unplug", func(n harness.Node) error {
+	err = each(killed, "discard the unsynced writes of", func(n harness.Node) error {
 		bytes, err := n.(harness.DiskForgetter).Forget(ctx)
 		lost.Add(bytes)
 		return err
@@ -47,5 +47,5 @@ func (u unplug) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.R
 	if err != nil {
 		return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return restart(ctx, killed) })
 	}
-	return ended(killed, fmt.Sprintf("unplugged, with %s not synced", harness.Size(lost.Load()))), nil
+	return ended(killed, fmt.Sprintf("lost power and %s of unsynced writes", harness.Size(lost.Load()))), nil
 }

@@ -19,7 +19,7 @@ func processState(ctx context.Context, node harness.Node) (s harness.ProcessStat
 	}
 	s, err = inspector.ProcessState(ctx)
 	if err != nil {
-		return s, false, fmt.Errorf("ask %s for its state: %w", node.Name(), err)
+		return s, false, fmt.Errorf("read the process state of %s: %w", node.Name(), err)
 	}
 	return s, true, nil
 }
@@ -162,7 +162,7 @@ func undone(ctx context.Context, cause error, undo func(context.Context) error) 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoLimit)
 	defer cancel()
 	if err := undo(ctx); err != nil {
-		return fmt.Errorf("%w; undo: %w", cause, err)
+		return fmt.Errorf("%w; undoing the fault also failed: %w", cause, err)
 	}
 	return cause
 }
@@ -172,7 +172,7 @@ func asked[T any](nodes []harness.Node, what string, ask func(harness.Node) (T, 
 	all := make([]T, len(nodes))
 	err := harness.AtOnce(len(nodes), func(i int) (err error) {
 		if all[i], err = ask(nodes[i]); err != nil {
-			return fmt.Errorf("ask %s for its %s: %w", nodes[i].Name(), what, err)
+			return fmt.Errorf("read the %s of %s: %w", what, nodes[i].Name(), err)
 		}
 		return nil
 	})

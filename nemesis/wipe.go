@@ -36,9 +36,9 @@ func (w wipe) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	if err != nil {
 		return harness.Injection{}, err
 	}
-	err = each(killed, "wipe", func(n harness.Node) error { return n.(harness.DiskWiper).Wipe(ctx) })
+	err = each(killed, "erase the disk of", func(n harness.Node) error { return n.(harness.DiskWiper).Wipe(ctx) })
 	if err != nil {
 		return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return restart(ctx, killed) })
 	}
-	return ended(killed, "killed, and their disks emptied"), nil
+	return ended(killed, "killed and wiped"), nil
 }
