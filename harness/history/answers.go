@@ -25,9 +25,9 @@ func (h *History) takeAnswers() (chosen bool) {
 			}
 		}
 	}
-	h.noteSome(named, "write", "called without a value: that of the answer counts")
-	h.noteSome(refused, "compare-and-set", "answered with false: the condition did not hold")
-	h.noteSome(open, "write", "answered with false, and may or may not have happened")
+	h.noteSome(named, "write", "invoked without a value, so the value in the response was used")
+	h.noteSome(refused, "compare-and-set", "checked as failed because the response was false (the condition did not hold)")
+	h.noteSome(open, "write", "checked as indeterminate because the response was false")
 	return chosen
 }
 
@@ -47,11 +47,11 @@ func (h *History) checkSums() {
 		case known:
 			added[n], most, again = true, max(most, n), again || added[n]
 		case p.Outcome != Fail:
-			h.Unclear = "an addition was called without a number and got no answer with one, so that nobody knows the sum"
+			h.Unclear = "an add operation has no amount in its invocation or its response, so the counter's value is unknown"
 		}
 	}
 	if len(added) > 1 && !again && read <= most && h.Unclear == "" {
-		h.Unclear = "the answers of the additions may be what was added, or the new sum"
+		h.Unclear = "it is unclear whether add operations return the amount added or the counter's new value"
 	}
 }
 

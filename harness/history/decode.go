@@ -86,7 +86,7 @@ func (d *decoder) peek() byte {
 // line reads an operation from a line into op, which is empty.
 func (d *decoder) line(line []byte, op *Op) problem {
 	d.b, d.i, d.seen, d.stack = line, 0, 0, d.stack[:0]
-	if p := d.take('{', `an operation, {"i":0,"t":0,"p":0,"type":"invoke","f":"read"}`); p != nil {
+	if p := d.take('{', `an operation such as {"i":0,"t":0,"p":0,"type":"invoke","f":"read"}`); p != nil {
 		return p
 	}
 	if d.peek() != '}' {
@@ -112,7 +112,7 @@ func (d *decoder) line(line []byte, op *Op) problem {
 		name  string
 	}{{seenType, `"type"`}, {seenF, `"f"`}, {seenProcess, `"p" (the process)`}} {
 		if d.seen&need.field == 0 {
-			return &ParseError{Column: 1, Text: "found an operation without " + need.name + ", expected one with it"}
+			return &ParseError{Column: 1, Text: "the operation is missing the required field " + need.name}
 		}
 	}
 	return nil
@@ -126,7 +126,7 @@ func (d *decoder) field(op *Op) problem {
 		known = fieldOf(b[1:2])
 		d.i += 4
 	} else {
-		name, p := d.string("a field's name in quotes")
+		name, p := d.string("a quoted field name")
 		if p != nil {
 			return p
 		}
@@ -269,7 +269,7 @@ func (d *decoder) count(n *int, what string) problem {
 		return p
 	}
 	if wide < 0 || wide > math.MaxInt {
-		return d.fail(at, what+" of at least 0")
+		return d.fail(at, what+" that is not negative")
 	}
 	*n = int(wide)
 	return nil
@@ -282,7 +282,7 @@ func (d *decoder) duration(t *time.Duration) problem {
 		return p
 	}
 	if nanos < 0 {
-		return d.fail(at, "a time of at least 0 nanoseconds")
+		return d.fail(at, "a time in nanoseconds that is not negative")
 	}
 	*t = time.Duration(nanos)
 	return nil
@@ -299,7 +299,7 @@ func (d *decoder) integer(n *int64, what string) problem {
 		return p
 	}
 	if !whole {
-		return d.fail(at, what+", an integer")
+		return d.fail(at, what+" (an integer)")
 	}
 	*n = v
 	return nil

@@ -31,7 +31,7 @@ func (d *decoder) number() (n int64, f float64, whole bool, p problem) {
 		limit++
 	}
 	if length > 19 || u > limit {
-		return 0, 0, false, d.fail(at, "an integer that fits into 64 bits")
+		return 0, 0, false, d.fail(at, "an integer that fits in 64 bits")
 	}
 	if negative {
 		return -int64(u), 0, true, nil
@@ -49,7 +49,7 @@ func (d *decoder) float(at int) (int64, float64, bool, problem) {
 	}
 	f, err := strconv.ParseFloat(string(d.b[at:end]), 64)
 	if err != nil {
-		return 0, 0, false, d.fail(at, "a number that fits into 64 bits")
+		return 0, 0, false, d.fail(at, "a number that fits in 64 bits")
 	}
 	d.i = end
 	return 0, f, false, nil
@@ -102,7 +102,7 @@ func (d *decoder) string(expected string) ([]byte, problem) {
 		case c == '\\':
 			return d.escaped(start, i)
 		case c < ' ' && !d.loose:
-			return nil, d.fail(i, "the rest of the string (control characters are written as \\u00xx)")
+			return nil, d.fail(i, "the rest of the string (control characters must be escaped as \\u00xx)")
 		}
 	}
 	return nil, d.fail(len(d.b), `'"' at the end of the string`)
@@ -118,7 +118,7 @@ func (d *decoder) escaped(start, i int) ([]byte, problem) {
 			d.i = i + 1
 			return d.text, nil
 		case c < ' ' && !d.loose:
-			return nil, d.fail(i, "the rest of the string (control characters are written as \\u00xx)")
+			return nil, d.fail(i, "the rest of the string (control characters must be escaped as \\u00xx)")
 		case c != '\\':
 			d.text = append(d.text, c)
 			i++
@@ -126,7 +126,7 @@ func (d *decoder) escaped(start, i int) ([]byte, problem) {
 		}
 		next, ok := d.escape(i)
 		if !ok {
-			return nil, d.fail(min(i+1, len(d.b)), `an escape: \" \\ \/ \b \f \n \r \t or \uXXXX`)
+			return nil, d.fail(min(i+1, len(d.b)), `an escape sequence: \" \\ \/ \b \f \n \r \t or \uXXXX`)
 		}
 		i = next
 	}

@@ -82,7 +82,7 @@ func (d *decoder) recall(depth int) *phrase {
 // elements reads a list whose text is not known.
 func (d *decoder) elements(of listKey, depth int) (any, problem) {
 	if depth > MaxDepth {
-		return nil, d.fail(d.i, fmt.Sprintf("lists in lists at most %d deep", MaxDepth))
+		return nil, d.fail(d.i, fmt.Sprintf("lists nested at most %d levels deep", MaxDepth))
 	}
 	d.i++
 	switch c := d.peek(); {
@@ -181,7 +181,7 @@ func (d *decoder) appendIntegers() bool {
 // skip reads a value of any kind and forgets it.
 func (d *decoder) skip(depth int) problem {
 	if depth > MaxDepth {
-		return d.fail(d.i, fmt.Sprintf("values nested at most %d deep", MaxDepth))
+		return d.fail(d.i, fmt.Sprintf("values nested at most %d levels deep", MaxDepth))
 	}
 	switch d.peek() {
 	case '[':
@@ -216,7 +216,7 @@ func (d *decoder) skipMany(end byte, depth int) problem {
 	}
 	for {
 		if end == '}' {
-			if _, p := d.string("a field's name in quotes"); p != nil {
+			if _, p := d.string("a quoted field name"); p != nil {
 				return p
 			}
 			if p := d.take(':', "':'"); p != nil {

@@ -1,40 +1,44 @@
-// Package history records what clients and faults did in a run, and reads histories from files. Every verdict is based
-// on such a history alone.
+// Package history records the operations and faults of a run, and reads histories from files. Every verdict is computed
+// from the history alone.
 //
 // # Files
 //
-// During a run, two files are written line by line:
+// A run appends to two files, one line at a time:
 //
-//   - history.jsonl has two lines for each operation, its invocation and its completion. Each is an [Op], written by a
-//     [Recorder].
-//   - faults.jsonl has a line for each change of a fault's state. Each is a [Strike], written by a [FaultRecorder].
+//   - history.jsonl contains two lines per operation: its invocation and its completion. Each line is an [Op], written
+//     by a [Recorder].
+//   - faults.jsonl contains one line for every change in a fault's state. Each line is a [Strike], written by a
+//     [FaultRecorder].
 //
-// An operation looks like this; docs/files.md describes the fields:
+// The following two lines record one operation. The fields are described in docs/files.md.
 //
 //	{"i":412,"t":18234512,"p":3,"type":"invoke","f":"cas","k":"x","v":[3,5],"node":"n2"}
 //	{"i":415,"t":19001187,"p":3,"type":"ok","f":"cas","k":"x","v":[3,5],"node":"n2","rev":77}
 //
-// If the process is killed, the last line may be incomplete. Readers ignore it.
+// If the recording process is killed, the last line may be incomplete. Readers ignore an incomplete last line.
 //
 // # Reading and writing
 //
-// [Read] returns a [History], in which each [Pair] is one operation with its invocation and completion. It reads the
-// files of capsize and those of others (see [Formats]). If it had to guess or to leave something out, History.Notes
-// says so. It also interprets values: keys in them, answers that say what was written, text that stands for a number
-// (see [ReadOptions.Literal]). A history with an operation that it did not understand is [History.Unclear], and is not
-// judged. [ReadJSONL] takes every value as it is. [Write] writes a history as JSON lines or as EDN.
+// [Read] returns a [History], in which each [Pair] holds the invocation and completion of one operation. It accepts
+// files from capsize and from other tools (see [Formats]), and lists everything that it guessed or ignored in
+// History.Notes.
 //
-// A file may have one line for each operation instead of two. Start and end times on that line are used, and the order
-// of each process always is. What the file does not say about the order between processes shows in History.Order.
+// Read also interprets values (see [ReadOptions.Literal]). For example, it extracts keys from [key value] pairs, takes
+// a written value from the write's response, and treats a numeric string as a number. If it cannot interpret an
+// operation, it sets [History.Unclear], and the history is not checked. [ReadJSONL] does not interpret values. [Write]
+// writes a history as JSON Lines or EDN.
 //
-// In JSON and EDN of any origin, a field may have its name in Jepsen's files or the short one above: index, time,
-// process, key, value and error are i, t, p, k, v and err. 12.0 is the number 12, and the index, the time and the
-// process may be text. A file is refused if an operation lacks a field that it needs, or if its value may be in a field
-// that is not understood.
+// A file may contain one line per operation instead of two. The reader then uses the start and end times on each line,
+// if present, and always preserves the order of operations within a process. History.Order reports how much is known
+// about the order between processes.
 //
-// Files may come from anywhere, so reading is bounded: an operation can have 64 MB, a value can be nested 64 levels
-// deep, and not much more memory is used than the history needs. An invalid file gives a [*ParseError] with the name,
-// line and column, and with what was expected there.
+// In any JSON or EDN file, a field may use either its Jepsen name (index, time, process, key, value, error) or the
+// corresponding short name (i, t, p, k, v, err). The number 12.0 is read as 12, and the index, time and process may be
+// strings. A file is rejected if an operation lacks a required field, or if its value might be in an unknown field.
 //
-// The package checks only that invocations and completions match, not that the history makes sense.
+// Files are treated as untrusted input. An operation is limited to 64 MB, a value is limited to 64 levels of nesting,
+// and reading uses little more memory than the history itself. An invalid file produces a [*ParseError] that gives the
+// file name, line and column, and says what was expected there.
+//
+// This package verifies that invocations and completions match. It does not check the history for consistency.
 package history

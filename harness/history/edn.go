@@ -44,7 +44,7 @@ func (d *forms) gap(depth int) problem {
 // form reads a value.
 func (d *forms) form(depth int) (any, problem) {
 	if depth > MaxDepth {
-		return nil, d.fail(d.i, "forms nested at most "+strconv.Itoa(MaxDepth)+" deep")
+		return nil, d.fail(d.i, "forms nested at most "+strconv.Itoa(MaxDepth)+" levels deep")
 	}
 	if p := d.gap(depth); p != nil {
 		return nil, p

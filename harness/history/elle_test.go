@@ -28,9 +28,9 @@ func TestReadElle(t *testing.T) {
 			t.Errorf("guessed %s\n%s", format, text)
 		}
 		same(t, want, h.Pairs)
-		notes := []string{"guessed the format jsonl by the contents"}
+		notes := []string{"guessed the format jsonl from the file's contents"}
 		if strings.Contains(text, "other") {
-			notes = append(notes, "fields that are not understood were left out: other")
+			notes = append(notes, "ignored unknown fields: other")
 		}
 		same(t, notes, h.Notes)
 	}
@@ -76,11 +76,11 @@ func TestElleErrors(t *testing.T) {
 		"[]":                                 "h:1:3: found the end of the line, expected " + anOperation,
 		"5":                                  `h:1:1: found "5", expected ` + anOperation,
 		"[\n 5]":                             `h:2:2: found "5", expected ` + anOperation,
-		good + `{"type":"done","process":1}`: `h:2:1: found the type "done", expected invoke, ok, fail or info`,
+		good + `{"type":"done","process":1}`: `h:2:1: invalid type "done": expected invoke, ok, fail or info`,
 		good + `{"type":"invoke","process":1,"value":}`:                                                                     "h:2:1: found a map with an odd number of forms, expected a value for each key",
-		good + `{"type":"invoke","process":1,"value":"\x"}`:                                                                 `h:2:40: found "x", expected an escape: \" \\ \/ \b \f \n \r \t or \uXXXX`,
-		good + `{"type":"ok","process":0}{"type":"ok","process":0}`:                                                         "h:2:26: process 0 completes txn (ok) without having invoked it",
-		good + `{"type":"invoke","f":"read","process":1,"value":` + strings.Repeat("[", 80) + strings.Repeat("]", 80) + "}": "h:2:113: found a list, expected forms nested at most 64 deep",
+		good + `{"type":"invoke","process":1,"value":"\x"}`:                                                                 `h:2:40: found "x", expected an escape sequence: \" \\ \/ \b \f \n \r \t or \uXXXX`,
+		good + `{"type":"ok","process":0}{"type":"ok","process":0}`:                                                         "h:2:26: process 0 completes txn (ok) without a matching invocation",
+		good + `{"type":"invoke","f":"read","process":1,"value":` + strings.Repeat("[", 80) + strings.Repeat("]", 80) + "}": "h:2:113: found a list, expected forms nested at most 64 levels deep",
 	} {
 		h, _, err := Read(strings.NewReader(text), "h", ReadOptions{Format: FormatElle})
 		if err == nil {
@@ -99,7 +99,7 @@ func TestEveryCutOfElleIsReadable(t *testing.T) {
 		first := strings.IndexByte(text, '}') + 1
 		for cut := first; cut < len(text); cut++ {
 			h, _ := read(t, text[:cut], ReadOptions{})
-			noted := strings.Contains(strings.Join(h.Notes, ""), "the file ends too early")
+			noted := strings.Contains(strings.Join(h.Notes, ""), "the file is truncated")
 			torn := strings.Count(text[:cut], "{") > strings.Count(text[:cut], "}")
 			if noted != torn || len(h.Pairs) != 1 {
 				t.Errorf("%q: notes %q", text[:cut], h.Notes)

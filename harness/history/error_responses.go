@@ -95,6 +95,7 @@ func (h *History) takeErrors(guess bool) {
 			mismatched++
 		}
 	}
-	h.noteSome(absent, "failure", `checked as a read of nothing: the error says that the key does not exist`)
-	h.noteSome(mismatched, "failure", `checked as a compare-and-set that found another value: the error says that the precondition failed`)
+	h.noteSome(absent, "failed operation", "checked as reading an absent key, because the error means that the key does not exist")
+	h.noteSome(mismatched, "failed compare-and-set",
+		"checked as finding a different value, because the error means that the precondition failed")
 }

@@ -26,7 +26,7 @@ func (d *records) take(r *record, at int) problem {
 			continue
 		}
 		if expected := d.set(r, textOf(field[0]), field[1]); expected != "" {
-			return bad("found the %s %s, expected %s", textOf(field[0]), excerpt([]byte(textOf(field[1]))), expected)
+			return bad("invalid %s %s: expected %s", textOf(field[0]), excerpt([]byte(textOf(field[1]))), expected)
 		}
 	}
 	if fields := d.porcupineOperation(r); fields != nil {
@@ -44,7 +44,7 @@ func (d *records) take(r *record, at int) problem {
 			names = append(names, textOf(field[0]))
 		}
 	}
-	return bad("found an operation without the field %s: it has %s", missing,
+	return bad("the operation is missing the required field %q (fields present: %s)", missing,
 		cmp.Or(shorten(strings.Join(names, ", ")), "none"))
 }
 
@@ -169,7 +169,7 @@ func (d *records) setTime(r *record, v any) (expected string) {
 			}
 		}
 	}
-	return "nanoseconds"
+	return "a number of nanoseconds"
 }
 
 // process returns the number of a process, also of one that has a name.

@@ -52,13 +52,13 @@ func readForeign(in *source, name, format string, opts ReadOptions) (History, hi
 	}
 
 	if names := d.namesOf(^d.used); names != "" {
-		h.b.Note("fields that are not understood were left out: %s", names)
+		h.b.Note("ignored unknown fields: %s", names)
 	}
 	if ops := d.numberedOps; ops != nil {
 		h.b.Note("guessed that Op 0 is %s, 1 is %s and 2 is %s, as in porcupine's tests", ops[0], ops[1], ops[2])
 	}
 	if d.unended {
-		h.b.Note("the last line has no newline: if it was cut short, so was its value")
+		h.b.Note("the last line does not end in a newline, so its value may be truncated")
 	}
 	in.note(&h.b)
 	return h.finish(), hints{keyed: d.keyed, echoed: h.echoed}, nil
@@ -87,7 +87,7 @@ func (h *foreign) numberProcesses(all []*record, named map[string]int) {
 	for name, process := range named {
 		numbers[process-firstNamed] = fmt.Sprintf("%s is %d", name, process+shift)
 	}
-	h.b.Note("processes with names were numbered: %s", shorten(strings.Join(numbers, ", ")))
+	h.b.Note("assigned numbers to the named processes: %s", shorten(strings.Join(numbers, ", ")))
 }
 
 // records reads all records of a file, up to one that was cut short.
@@ -99,7 +99,7 @@ func (h *foreign) records(d *records) (all []*record, err error) {
 			all = append(all, r)
 			continue
 		case errors.Is(err, io.ErrUnexpectedEOF) && len(all) > 0:
-			h.b.Note("the file ends too early, and what it ends in was left out (%v)", err)
+			h.b.Note("the file is truncated, so its incomplete last operation was ignored (%v)", err)
 		case err != io.EOF:
 			return nil, err
 		}
@@ -154,7 +154,7 @@ func (h *foreign) add(r *record) problem {
 		}
 	}
 	if drain && op.Type != Invoke && op.Type != OK {
-		return r.bad("found a drain that did not complete, so what it took is unknown")
+		return r.bad("this drain operation did not succeed, so the elements that it removed are unknown")
 	}
 	if err := h.b.Add(op); err != nil {
 		p := r.bad("%s", err)
@@ -172,7 +172,7 @@ func (h *foreign) complete(call *Pair, op *Op, r *record) problem {
 	call.Final = call.Final || op.Final
 	call.Key = cmp.Or(call.Key, op.Key)
 	if op.Key != "" && op.Key != call.Key {
-		return r.bad("process %d invokes %s of the key %s but completes that of %s", op.Process, op.F, call.Key, op.Key)
+		return r.bad("process %d invokes %s on key %s but completes it on key %s", op.Process, op.F, call.Key, op.Key)
 	}
 	return nil
 }
@@ -209,11 +209,11 @@ func (h *foreign) position(r *record) (index int, at time.Duration) {
 func (h *foreign) finish() History {
 	all := &h.b.history
 	all.Untimed = h.untimed == h.lines
-	all.noteSome(h.strayInfos, "info", "skipped for lack of an invocation")
+	all.noteSome(h.strayInfos, "info completion", "ignored because no matching invocation was found")
 	if all.Order != ProcessOrder {
 		all.noteSome(h.untimed, "line", untimedNote)
 	}
-	all.noteSome(h.movedUp, "time", "earlier than the one before, and moved up: the order of the file is the order of events")
+	all.noteSome(h.movedUp, "timestamp", "out of order and raised to the preceding timestamp, because line order defines the order of events")
 
 	var note string
 	if all.Strikes, note = h.nemesis.strikes(h.b.last); note != "" {
@@ -222,7 +222,7 @@ func (h *foreign) finish() History {
 	return *all
 }
 
-const untimedNote = "recorded without a time, and taken in the order of the file"
+const untimedNote = "recorded without a timestamp and kept in file order"
 
 // textOf writes a value where a name is wanted: a string as it is, everything else as JSON.
 func textOf(v any) string {

@@ -83,9 +83,9 @@ func (n *nemesisLog) strikes(end time.Duration) ([]Strike, string) {
 	if len(skipped) == 0 {
 		return all, ""
 	}
-	note := fmt.Sprintf("%d actions of the nemesis were skipped: by their names they neither start a fault nor end one", len(skipped))
+	note := fmt.Sprintf("%d nemesis operations were ignored because their names do not indicate the start or end of a fault", len(skipped))
 	if len(skipped) == 1 {
-		note = "1 action of the nemesis was skipped: by its name it neither starts a fault nor ends one"
+		note = "1 nemesis operation was ignored because its name does not indicate the start or end of a fault"
 	}
 	slices.Sort(skipped)
 	return all, fmt.Sprintf("%s (%s)", note, shorten(strings.Join(slices.Compact(skipped), ", ")))

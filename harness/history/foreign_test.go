@@ -48,9 +48,9 @@ func TestReadJepsenEDN(t *testing.T) {
 		{Index: 9, End: 10, Process: 10, F: "cas", Input: []int64{3, 4}, Outcome: Fail, Call: 150, Return: 160, Due: 150, Error: "conflict"},
 	}, h.Pairs)
 	same(t, []string{
-		"guessed the format edn by the contents",
-		"1 info was skipped for lack of an invocation",
-		"1 time was earlier than the one before, and moved up: the order of the file is the order of events",
+		"guessed the format edn from the file's contents",
+		"1 info completion was ignored because no matching invocation was found",
+		"1 timestamp was out of order and raised to the preceding timestamp, because line order defines the order of events",
 	}, h.Notes)
 }
 
@@ -64,7 +64,7 @@ func TestReadKnossosEDN(t *testing.T) {
 			{Index: 0, End: 1, Process: 4, F: "write", Input: int64(2), Output: int64(2), Outcome: OK, Return: 1},
 			{Index: 2, End: -1, Process: 14, F: "read", Input: int64(4), Call: 2, Due: 2},
 		}, h.Pairs)
-		same(t, []string{"3 lines were recorded without a time, and taken in the order of the file"}, h.Notes)
+		same(t, []string{"3 lines were recorded without a timestamp and kept in file order"}, h.Notes)
 	}
 }
 
@@ -96,21 +96,21 @@ func TestEDNErrors(t *testing.T) {
 		"":                             "h:1:1: found the end of the line, expected " + anOperation,
 		"[]":                           "h:1:3: found the end of the line, expected " + anOperation,
 		"[\n 5]":                       `h:2:2: found "5", expected ` + anOperation,
-		"{:valid? true}":               "h:1:1: found an operation without the field type: it has valid?",
+		"{:valid? true}":               `h:1:1: the operation is missing the required field "type" (fields present: valid?)`,
 		"#a 5 1":                       `h:1:3: found ' ', expected ` + anOperation,
 		"{:type :invoke, :f :read":     "h:1:25: found the end of the line, expected '}'",
 		good + "{:type :ok, :f ]}\n{}": "h:2:16: found ']', expected '}'",
 		good + "{:type}\n":             "h:2:1: found a map with an odd number of forms, expected a value for each key",
-		good + "{:type :done, :process 0, :f :read}\n": `h:2:1: found the type "done", expected invoke, ok, fail or info`,
-		good + good: "h:2:1: process 0 invokes read while its read is still open (line of index 0)",
-		good + "{:process 0 :type :ok}{:process 0 :type :ok :f :read}":             "h:2:23: process 0 completes read (ok) without having invoked it",
-		good + "{:process 1 :type :invoke :f :read :time :soon}":                   `h:2:1: found the time "soon", expected nanoseconds`,
-		good + "{:process 1 :type :invoke :op :read}":                              "h:2:1: found an operation without the field f: it has process, type, op",
-		good + "{:type :invoke :f :read}":                                          "h:2:1: found an operation without the field process: it has type, f",
-		good + "{:process 0 :type :info :f :drain}":                                "h:2:1: found a drain that did not complete, so what it took is unknown",
-		good + "{:process 1 :type :invoke :f :w :value " + strings.Repeat("[", 80): "h:2:104: found a list, expected forms nested at most 64 deep",
-		good + strings.Repeat("#_ ", 10_000):                                       "h:2:195: found ' ', expected forms nested at most 64 deep",
-		good + `{:process 1 :type :invoke :f :w :value "\q"}`:                      `h:2:42: found "q", expected an escape: \" \\ \/ \b \f \n \r \t or \uXXXX`,
+		good + "{:type :done, :process 0, :f :read}\n": `h:2:1: invalid type "done": expected invoke, ok, fail or info`,
+		good + good: "h:2:1: process 0 invokes read while its read (index 0) is still in progress",
+		good + "{:process 0 :type :ok}{:process 0 :type :ok :f :read}":             "h:2:23: process 0 completes read (ok) without a matching invocation",
+		good + "{:process 1 :type :invoke :f :read :time :soon}":                   `h:2:1: invalid time "soon": expected a number of nanoseconds`,
+		good + "{:process 1 :type :invoke :op :read}":                              `h:2:1: the operation is missing the required field "f" (fields present: process, type, op)`,
+		good + "{:type :invoke :f :read}":                                          `h:2:1: the operation is missing the required field "process" (fields present: type, f)`,
+		good + "{:process 0 :type :info :f :drain}":                                "h:2:1: this drain operation did not succeed, so the elements that it removed are unknown",
+		good + "{:process 1 :type :invoke :f :w :value " + strings.Repeat("[", 80): "h:2:104: found a list, expected forms nested at most 64 levels deep",
+		good + strings.Repeat("#_ ", 10_000):                                       "h:2:195: found ' ', expected forms nested at most 64 levels deep",
+		good + `{:process 1 :type :invoke :f :w :value "\q"}`:                      `h:2:42: found "q", expected an escape sequence: \" \\ \/ \b \f \n \r \t or \uXXXX`,
 	} {
 		h, _, err := Read(strings.NewReader(text), "h", ReadOptions{Format: FormatEDN})
 		if err == nil {
@@ -132,7 +132,7 @@ func TestEveryCutOfEDNIsReadable(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%q: %v", text[:cut], err)
 			}
-			noted := strings.Contains(strings.Join(h.Notes, ""), "the file ends too early")
+			noted := strings.Contains(strings.Join(h.Notes, ""), "the file is truncated")
 			torn := strings.Count(text[:cut], "{") > strings.Count(text[:cut], "}")
 			if noted != torn {
 				t.Errorf("%q: notes %q", text[:cut], h.Notes)
@@ -168,7 +168,7 @@ func TestIndependentKeys(t *testing.T) {
 		"one is no pair":   {ednOps("read [7 nil]", "write 3"), false},
 	} {
 		h, _ := read(t, c.text, ReadOptions{})
-		note := strings.Contains(strings.Join(h.Notes, "\n"), "guessed that the values are [key value]")
+		note := strings.Contains(strings.Join(h.Notes, "\n"), "guessed that values have the form [key value]")
 		if got := h.Pairs[0].Key != ""; got != c.want || note != c.want {
 			t.Errorf("%s: keys %v, note %v", name, got, note)
 		}
@@ -194,7 +194,7 @@ func TestIndependentKeys(t *testing.T) {
 		t.Errorf("guessed although it was told: %s", notes)
 	}
 	_, _, err := Read(strings.NewReader(ednOps("read [7 nil]", "write 3")), "h", ReadOptions{Independent: true})
-	if err == nil || err.Error() != "operation 1 (write) has the value 3, expected [key value]: the keys were said to be independent" {
+	if err == nil || err.Error() != "operation 1 (write) has the value 3, but independent keys require values of the form [key value]" {
 		t.Error(err)
 	}
 }
@@ -213,10 +213,10 @@ func TestNemesisBecomesStrikes(t *testing.T) {
 		"old partition": {deed("start", 10, `"Cut off n1"`) + deed("stop", 50, `"fully connected"`), []string{"nemesis 10-15-55 healed Cut off n1"}, ""},
 		"partition":     {deed("start-partition", 10, "[:isolated {}]") + deed("stop-partition", 50, "1"), []string{`partition 10-15-55 healed ["isolated",[]]`}, ""},
 		"suffix":        {deed("partition-start", 10, "1") + deed("partition-stop", 50, "1"), []string{"partition 10-15-55 healed 1"}, ""},
-		"kill":          {deed("start", 1, "1") + deed("kill", 10, ":a") + deed("start", 50, "1") + deed("start", 70, "1"), []string{"kill 10-15-55 healed a"}, "2 actions of the nemesis were skipped: by their names they neither start a fault nor end one (start)"},
+		"kill":          {deed("start", 1, "1") + deed("kill", 10, ":a") + deed("start", 50, "1") + deed("start", 70, "1"), []string{"kill 10-15-55 healed a"}, "2 nemesis operations were ignored because their names do not indicate the start or end of a fault (start)"},
 		"overlap":       {deed("kill", 10, "1") + deed("pause", 20, "2") + deed("resume", 30, "3") + deed("start", 40, "4"), []string{"kill 10-15-45 healed 1", "pause 20-25-35 healed 2"}, ""},
 		"never healed":  {op("pause", 10, "nil") + op("pause", 12, "nil") + op("start-packet", 20, "nil"), []string{"pause 10-12-0 injected ", "packet 20-20-0 injected  (no effect)"}, ""},
-		"unknown":       {deed("check-clock-offsets", 10, "1"), nil, "1 action of the nemesis was skipped: by its name it neither starts a fault nor ends one (check-clock-offsets)"},
+		"unknown":       {deed("check-clock-offsets", 10, "1"), nil, "1 nemesis operation was ignored because its name does not indicate the start or end of a fault (check-clock-offsets)"},
 		"none":          {"", nil, ""},
 	} {
 		h, _ := read(t, c.text+client, ReadOptions{})
@@ -250,11 +250,11 @@ func TestFormatIsGuessed(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"":       "h:1:1: the file is empty, expected a line for each operation",
-		" \n":    "h:1:1: the file holds nothing but blank lines (1), expected a line for each operation",
+		"":       "h:1:1: the file is empty: expected at least one operation",
+		" \n":    "h:1:1: the file contains only blank lines (1): expected at least one operation",
 		"\n[5]":  `h:2:2: found "5", expected ` + anOperation,
-		"<html>": `h:1:1: found '<', expected a history: JSON lines, Jepsen's EDN, or a log (say which with --format: jsonl, edn, log, porcupine)`,
-		"a\x00":  "h:1:2: found a NUL byte, expected text: this is a binary file",
+		"<html>": `h:1:1: found '<', expected a history as JSON Lines, Jepsen EDN or a Jepsen log (use --format to choose one of jsonl, edn, log, porcupine)`,
+		"a\x00":  "h:1:2: found a NUL byte: this is a binary file, but a history must be text",
 	} {
 		_, _, err := Read(strings.NewReader(text), "h", ReadOptions{})
 		if err == nil {
@@ -267,7 +267,7 @@ func TestFormatIsGuessed(t *testing.T) {
 		}
 	}
 	_, _, err := Read(strings.NewReader("x"), "h", ReadOptions{Format: "xml"})
-	if err == nil || err.Error() != `unknown format "xml" (expected jsonl, edn, log, porcupine, or none to guess)` {
+	if err == nil || err.Error() != `unknown format "xml" (expected one of jsonl, edn, log, porcupine; omit the format to detect it automatically)` {
 		t.Error(err)
 	}
 	for _, f := range Formats() {

@@ -101,18 +101,18 @@ func (b *Builder) Add(op Op) error {
 		b.open = make(map[int]int)
 	}
 	if op.Index < b.next {
-		return fmt.Errorf("index %d follows index %d: indices must grow", op.Index, b.next-1)
+		return fmt.Errorf("index %d follows index %d: indices must increase", op.Index, b.next-1)
 	}
 	if op.Index > maxIndex {
-		return fmt.Errorf("index %d is too large, expected at most %d", op.Index, maxIndex)
+		return fmt.Errorf("index %d is too large: the maximum is %d", op.Index, maxIndex)
 	}
 	if op.Time < b.last {
-		return fmt.Errorf("time %d ns is before the line above (%d ns)", op.Time.Nanoseconds(), b.last.Nanoseconds())
+		return fmt.Errorf("time %d ns is earlier than the time on the previous line (%d ns)", op.Time.Nanoseconds(), b.last.Nanoseconds())
 	}
 	at, waiting := b.open[op.Process]
 	if op.Type == Invoke {
 		if waiting {
-			return fmt.Errorf("process %d invokes %s while its %s is still open (line of index %d)",
+			return fmt.Errorf("process %d invokes %s while its %s (index %d) is still in progress",
 				op.Process, op.F, b.history.Pairs[at].F, b.history.Pairs[at].Index)
 		}
 		due := op.Due
@@ -126,11 +126,11 @@ func (b *Builder) Add(op Op) error {
 		})
 	} else {
 		if !waiting {
-			return fmt.Errorf("process %d completes %s (%s) without having invoked it", op.Process, op.F, op.Type)
+			return fmt.Errorf("process %d completes %s (%s) without a matching invocation", op.Process, op.F, op.Type)
 		}
 		p := &b.history.Pairs[at]
 		if p.F != op.F {
-			return fmt.Errorf("process %d invoked %s but completes %s", op.Process, p.F, op.F)
+			return fmt.Errorf("process %d invokes %s but completes %s", op.Process, p.F, op.F)
 		}
 		delete(b.open, op.Process)
 		b.unkeyed = b.unkeyed || p.Key != op.Key
@@ -176,11 +176,11 @@ func normalize(v any, depth int) (any, error) {
 		return list, nil
 	case []any:
 		if depth == MaxDepth {
-			return nil, fmt.Errorf("a value nested deeper than %d cannot be recorded", MaxDepth)
+			return nil, fmt.Errorf("cannot record a value nested more than %d levels deep", MaxDepth)
 		}
 		return normalizeList(v, depth+1)
 	}
-	return nil, fmt.Errorf("a value of Go type %T cannot be recorded", v)
+	return nil, fmt.Errorf("cannot record a value of Go type %T", v)
 }
 
 func normalizeList(list []any, depth int) (any, error) {

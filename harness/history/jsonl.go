@@ -62,7 +62,7 @@ func readJSONL(r io.Reader, name string, foreign seen) (History, error) {
 			if b.history.Lines == 0 {
 				return History{}, p
 			}
-			b.Note("%s:%d: the last line is torn and was left out (%s)", in.name, p.Line, p.Text)
+			b.Note("%s:%d: the last line is incomplete and was ignored (%s)", in.name, p.Line, p.Text)
 		}
 		b.expect(text.size, block.end)
 	}
@@ -73,7 +73,7 @@ func readJSONL(r io.Reader, name string, foreign seen) (History, error) {
 		return History{}, errForeign
 	}
 	text.note(&b)
-	b.history.noteSome(invented, "line", "recorded without i or t, and taken in the order of the file")
+	b.history.noteSome(invented, "line", `recorded without an index ("i") or a time ("t") and kept in file order`)
 	b.history.Untimed = !timed
 	return b.History(), nil
 }
@@ -113,10 +113,10 @@ func (b *Builder) expect(size, read int64) {
 // refuseBinary returns an error for a file that is no text, before its contents confuse anyone.
 func refuseBinary(in *lines, head []byte) error {
 	if bytes.HasPrefix(head, []byte("PK\x03\x04")) {
-		return in.errorAt(1, 1, "found a zip file: unpack it first")
+		return in.errorAt(1, 1, "this is a zip archive: extract it first")
 	}
 	if at := bytes.IndexByte(head, 0); at >= 0 {
-		return in.errorAt(1, at+1, "found a NUL byte, expected text: this is a binary file")
+		return in.errorAt(1, at+1, "found a NUL byte: this is a binary file, but a history must be text")
 	}
 	return nil
 }
@@ -125,9 +125,9 @@ func refuseBinary(in *lines, head []byte) error {
 func emptyError(in *lines) error {
 	what := "the file is empty"
 	if in.number > 0 {
-		what = fmt.Sprintf("the file holds nothing but blank lines (%d)", in.number)
+		what = fmt.Sprintf("the file contains only blank lines (%d)", in.number)
 	}
-	e := in.errorAt(max(in.number, 1), 1, "%s, expected a line for each operation", what)
+	e := in.errorAt(max(in.number, 1), 1, "%s: expected at least one operation", what)
 	e.Err = ErrEmpty
 	return e
 }

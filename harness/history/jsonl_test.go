@@ -21,18 +21,18 @@ const (
 
 func TestReadJSONLErrors(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
-		"empty":        {"", "h.jsonl:1:1: the file is empty, expected a line for each operation"},
-		"blank":        {"\n\n \n", "h.jsonl:3:1: the file holds nothing but blank lines (3), expected a line for each operation"},
-		"binary":       {"\x7fELF\x02\x01\x01\x00\x00", "h.jsonl:1:8: found a NUL byte, expected text: this is a binary file"},
-		"zip":          {"PK\x03\x04", "h.jsonl:1:1: found a zip file: unpack it first"},
+		"empty":        {"", "h.jsonl:1:1: the file is empty: expected at least one operation"},
+		"blank":        {"\n\n \n", "h.jsonl:3:1: the file contains only blank lines (3): expected at least one operation"},
+		"binary":       {"\x7fELF\x02\x01\x01\x00\x00", "h.jsonl:1:8: found a NUL byte: this is a binary file, but a history must be text"},
+		"zip":          {"PK\x03\x04", "h.jsonl:1:1: this is a zip archive: extract it first"},
 		"torn only":    {`{"i":0,"t":`, "h.jsonl:1:12: found the end of the line, expected a time in nanoseconds"},
-		"broken line":  {lineInvoke + "{\"i\":1,\n" + lineOK, "h.jsonl:2:8: found the end of the line, expected a field's name in quotes"},
-		"nul later":    {lineInvoke + "\x00\x00\n" + lineOK, `h.jsonl:2:1: found a NUL byte (is this a text file?), expected an operation, {"i":0,"t":0,"p":0,"type":"invoke","f":"read"}`},
-		"not invoked":  {lineOK, "h.jsonl:1:1: process 0 completes write (ok) without having invoked it"},
-		"twice":        {lineInvoke + strings.Replace(lineInvoke, `"i":0`, `"i":1`, 1), "h.jsonl:2:1: process 0 invokes write while its write is still open (line of index 0)"},
-		"other f":      {lineInvoke + strings.Replace(lineOK, `"write"`, `"read"`, 1), "h.jsonl:2:1: process 0 invoked write but completes read"},
-		"time back":    {lineInvoke + strings.Replace(lineOK, `"t":9`, `"t":4`, 1), "h.jsonl:2:1: time 4 ns is before the line above (5 ns)"},
-		"index back":   {lineInvoke + strings.Replace(lineOK, `"i":1`, `"i":0`, 1), "h.jsonl:2:1: index 0 follows index 0: indices must grow"},
+		"broken line":  {lineInvoke + "{\"i\":1,\n" + lineOK, "h.jsonl:2:8: found the end of the line, expected a quoted field name"},
+		"nul later":    {lineInvoke + "\x00\x00\n" + lineOK, `h.jsonl:2:1: found a NUL byte (is this a text file?), expected an operation such as {"i":0,"t":0,"p":0,"type":"invoke","f":"read"}`},
+		"not invoked":  {lineOK, "h.jsonl:1:1: process 0 completes write (ok) without a matching invocation"},
+		"twice":        {lineInvoke + strings.Replace(lineInvoke, `"i":0`, `"i":1`, 1), "h.jsonl:2:1: process 0 invokes write while its write (index 0) is still in progress"},
+		"other f":      {lineInvoke + strings.Replace(lineOK, `"write"`, `"read"`, 1), "h.jsonl:2:1: process 0 invokes write but completes read"},
+		"time back":    {lineInvoke + strings.Replace(lineOK, `"t":9`, `"t":4`, 1), "h.jsonl:2:1: time 4 ns is earlier than the time on the previous line (5 ns)"},
+		"index back":   {lineInvoke + strings.Replace(lineOK, `"i":1`, `"i":0`, 1), "h.jsonl:2:1: index 0 follows index 0: indices must increase"},
 		"broken, last": {lineInvoke + "{\"i\":1\n", "h.jsonl:2:7: found the end of the line, expected ',' or '}'"},
 	} {
 		_, err := ReadJSONL(strings.NewReader(c.text), "h.jsonl")
@@ -110,7 +110,7 @@ func TestEveryCutIsReadable(t *testing.T) {
 			t.Errorf("cut at %d: %d lines, want %d", cut, h.Lines, complete)
 		}
 		torn := cut < len(text) && text[cut] != '\n' && text[cut-1] != '\n'
-		if got := len(h.Notes) == 1 && strings.HasPrefix(h.Notes[0], fmt.Sprintf("h:%d: the last line is torn", complete+1)); got != torn {
+		if got := len(h.Notes) == 1 && strings.HasPrefix(h.Notes[0], fmt.Sprintf("h:%d: the last line is incomplete", complete+1)); got != torn {
 			t.Errorf("cut at %d: notes %q", cut, h.Notes)
 		}
 	}
@@ -129,7 +129,7 @@ func TestReadJSONLPairs(t *testing.T) {
 			{Index: 2, End: -1, Process: 4, F: "read", Key: "x", Call: 10, Due: 10, Final: true},
 		},
 		Lines: 3,
-		Notes: []string{"1 line was recorded without i or t, and taken in the order of the file"},
+		Notes: []string{`1 line was recorded without an index ("i") or a time ("t") and kept in file order`},
 	}
 	if diff := cmp.Diff(want, h); diff != "" {
 		t.Error(diff)

@@ -14,10 +14,10 @@ func (h *History) takeKeys(told, marked bool) error {
 	case k.known:
 		return nil
 	case told && odd != nil:
-		return fmt.Errorf("operation %d (%s) has the value %s, expected [key value]: the keys were said to be independent",
+		return fmt.Errorf("operation %d (%s) has the value %s, but independent keys require values of the form [key value]",
 			odd.Index, odd.F, cmp.Or(textOf(odd.Input), "nil"))
 	case odd != nil && k.asked:
-		h.Unclear = fmt.Sprintf("reads ask for [key nil], but operation %d (%s) has the value %s, which has no key",
+		h.Unclear = fmt.Sprintf("reads are invoked with [key nil], but the value of operation %d (%s) has no key: %s",
 			odd.Index, odd.F, cmp.Or(textOf(odd.Input), "nil"))
 		return nil
 	case told:
@@ -26,16 +26,16 @@ func (h *History) takeKeys(told, marked bool) error {
 	}
 	switch keys := h.splitKeys(); {
 	case keys == 0:
-		return errors.New("no operation has a value like [key value]: the keys were said to be independent")
+		return errors.New("independent keys require values of the form [key value], but no operation has such a value")
 	case !told && keys == 1:
-		h.note("guessed that the values are [key value] of 1 independent key")
+		h.note("guessed that values have the form [key value], with 1 independent key")
 	case !told:
-		h.note("guessed that the values are [key value] of %d independent keys", keys)
+		h.note("guessed that values have the form [key value], with %d independent keys", keys)
 	}
 	if k.idle != nil {
 		example := fmt.Sprintf("operation %d (%s)", k.idle.Index, k.idle.F)
 		left := h.leaveOut(func(p *Pair) bool { return p.Key == "" })
-		h.noteSome(left, "operation", "left out for lack of a key, such as "+example)
+		h.noteSome(left, "operation", "ignored because of a missing key, starting with "+example)
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func (h *History) takeVersions(echoed map[int]bool) {
 			}
 		}
 	}
-	h.note("guessed that the values are [version value], and left the versions out")
+	h.note("guessed that values have the form [version value], and ignored the versions")
 }
 
 // versionsAt returns which part of the values is a version, or -1.

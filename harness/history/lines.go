@@ -69,7 +69,7 @@ func (l *lines) upTo(find func(text []byte, c byte) int) ([]byte, error) {
 			return window, nil
 		}
 		if len(window) >= MaxLine {
-			return nil, l.errorAt(l.number+1, MaxLine+1, "the line is longer than %d MB, expected one operation",
+			return nil, l.errorAt(l.number+1, MaxLine+1, "the line is longer than %d MB: expected one operation per line",
 				MaxLine>>20)
 		}
 		if err := l.fill(); err != nil {
@@ -83,7 +83,7 @@ func (l *lines) more(used int) ([]byte, error) {
 	l.start += used
 	rest := l.end - l.start
 	if rest >= MaxLine {
-		return nil, l.errorAt(l.number+1, 1, "found no end of the operation in %d MB", MaxLine>>20)
+		return nil, l.errorAt(l.number+1, 1, "the operation does not end within the size limit of %d MB", MaxLine>>20)
 	}
 	for want := 2*rest + 1; !l.eof && l.end-l.start < want; {
 		if err := l.fill(); err != nil {

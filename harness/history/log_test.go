@@ -44,11 +44,11 @@ func TestLogErrors(t *testing.T) {
 		}
 	}
 	h, _ := read(t, "3 :invoke :w 1\n3 :ok :w [1", ReadOptions{})
-	if len(h.Pairs) != 1 || h.Pairs[0].End != -1 || !strings.Contains(strings.Join(h.Notes, "\n"), "the file ends too early") {
+	if len(h.Pairs) != 1 || h.Pairs[0].End != -1 || !strings.Contains(strings.Join(h.Notes, "\n"), "the file is truncated") {
 		t.Errorf("torn: %+v", h)
 	}
 	h, _ = read(t, "3 :invoke :r nil\n3 :ok :r 12", ReadOptions{})
-	if notes := strings.Join(h.Notes, "\n"); !strings.Contains(notes, "if it was cut short, so was its value") {
+	if notes := strings.Join(h.Notes, "\n"); !strings.Contains(notes, "so its value may be truncated") {
 		t.Errorf("12 may have been 123: %s", notes)
 	}
 }

@@ -45,7 +45,7 @@ func (h *History) findLost(chosen bool) {
 			p.Input = fmt.Sprintf("(never read: %d)", p.Index)
 		}
 	}
-	h.noteSome(found, "value", "read that only a write without an answer can have left, such as "+example)
+	h.noteSome(found, "read result", "attributed to an indeterminate write because no other write matches (for example, "+example+")")
 }
 
 // orphan is a value that was read and that no known write left.

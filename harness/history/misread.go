@@ -33,7 +33,7 @@ func (d *records) misread(all []*record) problem {
 		}
 		strange &^= beside[""] | beside[r.F]
 		if r.Type == OK && !known && strange != 0 && !slices.Contains(withoutValue, Function(f)) {
-			return r.bad("found a %s without the field value, but with %s, which is not understood", f, d.namesOf(strange))
+			return r.bad(`the %s operation has no "value" field, and its value may be in an unknown field (%s)`, f, d.namesOf(strange))
 		}
 	}
 	return nil

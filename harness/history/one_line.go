@@ -77,8 +77,8 @@ func (h *foreign) arrange(d *records, all []*record) ([]*record, problem) {
 	sameUnit(all)
 	if oneLine && !slices.ContainsFunc(all, func(r *record) bool { return r.seen&seenTime == 0 }) {
 		slices.SortStableFunc(all, func(a, b *record) int { return cmp.Compare(a.Time, b.Time) })
-		h.b.Note("the file has no invocations: time was taken as the end of each operation, on a clock that all " +
-			"processes share")
+		h.b.Note(`the file has no invocations, so "time" was used as each operation's end time; ` +
+			"this assumes that all processes share a clock")
 		return h.sortByTime(h.addInvocations(all)), nil
 	}
 
@@ -114,7 +114,7 @@ func (h *foreign) takeProcessOrder(all []*record) {
 	}
 
 	h.b.history.Order = ProcessOrder
-	h.b.Note("the file has neither invocations nor times, so only the order within each process is known")
+	h.b.Note("the file has neither invocations nor timestamps, so only the order within each process is known")
 
 	// Final reads follow everything else, unless a process went on after one.
 	finished := make(map[int]bool)
@@ -176,8 +176,8 @@ func (h *foreign) addInvocations(all []*record) []*record {
 	}
 
 	if h.b.history.Order != ProcessOrder {
-		h.b.history.noteSome(count, "operation", "recorded without an invocation, and may have begun as soon as the "+
-			"previous one of the same process had completed")
+		h.b.history.noteSome(count, "operation", "recorded without an invocation, and may have started at any time after the "+
+			"same process completed its previous operation")
 	}
 	whole := make([]*record, 0, len(all)+count)
 	for i, r := range all {
@@ -262,13 +262,13 @@ func (h *foreign) splitSpans(d *records, all []*record) ([]*record, problem) {
 	for _, op := range operations {
 		call, done := op[0], op[1]
 		if done.Time < call.Time {
-			return nil, done.bad("found an operation that ends before it starts")
+			return nil, done.bad("the operation ends before it starts")
 		}
 	}
 	slices.SortStableFunc(operations, func(a, b []*record) int { return cmp.Compare(a[0].Time, b[0].Time) })
 	h.separateOverlapping(operations)
 
-	h.b.Note("operations were ordered by their start and end times, which is right if all processes had the same clock")
+	h.b.Note("operations were ordered by their start and end times, which assumes that all processes share a clock")
 	return h.sortByTime(slices.Concat(faults, slices.Concat(operations...))), nil
 }
 
@@ -294,9 +294,9 @@ func (d *records) splitSpan(r *record) (call *record, p problem) {
 	case r.Process == nemesis && r.span == nil && timed:
 		return nil, nil
 	case s.start.value == nil && (!timed || s.end.value == nil):
-		return nil, r.bad("found an operation without a start time, expected one as in the other lines")
+		return nil, r.bad("the operation has no start time, but other operations in the file do")
 	case s.end.value == nil && !timed && r.Type != Info:
-		return nil, r.bad("found an operation with the field %s but no end time, expected a field such as end", s.start.name)
+		return nil, r.bad(`the operation has a start time (%q) but no end time: expected a field such as "end"`, s.start.name)
 	}
 
 	call = r.invocation(r.Time)
@@ -331,7 +331,7 @@ func (d *records) setSpanTime(r *record, field spanField) problem {
 
 	r.seen = r.seen&^seenSeconds | seenTime
 	if expected := d.setTime(r, v); expected != "" {
-		return r.bad("found the %s %s, expected %s", field.name, excerpt([]byte(textOf(field.value))), expected)
+		return r.bad("invalid %s %s: expected %s", field.name, excerpt([]byte(textOf(field.value))), expected)
 	}
 	return nil
 }
@@ -362,6 +362,6 @@ func (h *foreign) separateOverlapping(operations [][]*record) {
 		h.identify(done)
 		call.Process = done.Process
 	}
-	h.b.history.noteSome(separated, "operation", "given a new process each, because the recorded process made several "+
-		"calls at once")
+	h.b.history.noteSome(separated, "operation", "assigned to separate processes, because the recorded process ran "+
+		"several operations concurrently")
 }

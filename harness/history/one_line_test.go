@@ -103,17 +103,17 @@ func TestPorcupineOperations(t *testing.T) {
 func TestOneLineErrors(t *testing.T) {
 	good := logLine(0, "ok", "w", `"value":1,"start":1,"end":2`)
 	for text, want := range map[string]string{
-		good + logLine(0, "ok", "w", `"value":1,"start":9,"end":8`):              "h:2:1: found an operation that ends before it starts",
-		good + logLine(0, "ok", "w", `"value":1`):                                "h:2:1: found an operation without a start time",
-		good + logLine(0, "ok", "w", `"value":1,"start":3`):                      "h:2:1: found an operation with the field start but no end time",
-		good + logLine(0, "ok", "w", `"value":1,"start":"soon","end":8`):         `h:2:1: found the start "soon"`,
-		good + `{"process":0,"type":"ok","f":"w","value":1` + "\n" + good + good: "h:2:1: found an operation that is never closed",
+		good + logLine(0, "ok", "w", `"value":1,"start":9,"end":8`):              "h:2:1: the operation ends before it starts",
+		good + logLine(0, "ok", "w", `"value":1`):                                "h:2:1: the operation has no start time",
+		good + logLine(0, "ok", "w", `"value":1,"start":3`):                      `h:2:1: the operation has a start time ("start") but no end time`,
+		good + logLine(0, "ok", "w", `"value":1,"start":"soon","end":8`):         `h:2:1: invalid start "soon"`,
+		good + `{"process":0,"type":"ok","f":"w","value":1` + "\n" + good + good: "h:2:1: unterminated operation",
 
-		`{"Input":5,"Call":1,"Return":2}`:                                        "found the Input",
-		`{"Input":{"Op":7},"Call":1,"Return":2}`:                                 "found the Op",
-		`{"Input":{"Op":1,"Value":"a","Version":3},"Call":1,"Return":2}`:         "found the field version in Input",
-		`{"Input":{"Op":"get"},"Output":{"Result":"a"},"Call":1,"Return":2}`:     "found the field result in Output",
-		`{"Input":{"Op":"cas","From":1,"To":2},"Output":{},"Call":1,"Return":2}`: "without its result",
+		`{"Input":5,"Call":1,"Return":2}`:                                        "invalid Input",
+		`{"Input":{"Op":7},"Call":1,"Return":2}`:                                 "invalid Op",
+		`{"Input":{"Op":1,"Value":"a","Version":3},"Call":1,"Return":2}`:         `unknown field "version" in Input`,
+		`{"Input":{"Op":"get"},"Output":{"Result":"a"},"Call":1,"Return":2}`:     `unknown field "result" in Output`,
+		`{"Input":{"Op":"cas","From":1,"To":2},"Output":{},"Call":1,"Return":2}`: "missing its result",
 	} {
 		if _, _, err := Read(strings.NewReader(text), "h", ReadOptions{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s\n got %v\nwant %s", text, err, want)

@@ -155,7 +155,7 @@ func (s *StrikeState) UnmarshalText(text []byte) error {
 	case Planned, Skipped, Injected, Healed, Broken:
 		return nil
 	}
-	return fmt.Errorf("there is no state %q of a fault", text)
+	return fmt.Errorf("unknown fault state %q", text)
 }
 
 // CutShort reports whether the harness died while the fault was on. Its evidence is taken when it is healed.

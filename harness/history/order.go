@@ -17,7 +17,7 @@ func (h *foreign) order(all []*record) problem {
 		return nil
 	case distinctIndices(all):
 		slices.SortFunc(all, byIndex)
-		h.b.Note("the operations were sorted by index: the file has them in another order")
+		h.b.Note("the operations were out of order in the file and were sorted by index")
 		return nil
 	}
 	return h.joined(all)
@@ -56,8 +56,8 @@ func (h *foreign) joined(all []*record) problem {
 	if logs == 1 {
 		return nil
 	}
-	h.b.Note("the operations were sorted by time, which is right if all had the same clock: the file has %d logs, "+
-		"one after the other", logs)
+	h.b.Note("the file consists of %d concatenated logs, so the operations were sorted by time, "+
+		"which assumes that all processes share a clock", logs)
 	copy(all, h.sortByTime(all))
 	return nil
 }
@@ -94,7 +94,7 @@ func several(all []*record) problem {
 			continue
 		}
 		if late++; late > len(all)/10 {
-			return r.bad("found a time of %v after one of %v, expected a single history, or logs that share no process",
+			return r.bad("time %v appears after time %v: expected a single history, or concatenated logs with distinct processes",
 				r.Time, last)
 		}
 	}

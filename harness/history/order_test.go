@@ -20,7 +20,7 @@ func TestJoinedLogsAreSorted(t *testing.T) {
 			logLine(0, "invoke", "w", `"time":10`) + logLine(0, "ok", "w", `"time":20`) + logLine(0, "invoke", "w", `"time":60`) + logLine(0, "ok", "w", `"time":70`) +
 				logLine(1, "invoke", "r", `"time":30`) + logLine(1, "ok", "r", `"time":40`),
 			[]string{"0 w <nil> -> <nil> ok 0-1", "1 r <nil> -> <nil> ok 2-3", "0 w <nil> -> <nil> ok 4-5"},
-			"sorted by time, which is right if all had the same clock: the file has 2 logs",
+			"2 concatenated logs, so the operations were sorted by time, which assumes that all processes share a clock",
 		},
 		"an index that all logs share": {
 			logLine(0, "invoke", "w", `"index":0,"time":5`) + logLine(0, "ok", "w", `"index":3,"time":5`) +
@@ -37,7 +37,7 @@ func TestJoinedLogsAreSorted(t *testing.T) {
 		"times that step back a little": {
 			logLine(0, "invoke", "w", `"time":10`) + logLine(1, "invoke", "r", `"time":9`) + logLine(0, "ok", "w", `"time":20`) + logLine(1, "ok", "r", `"time":21`),
 			[]string{"0 w <nil> -> <nil> ok 0-2", "1 r <nil> -> <nil> ok 1-3"},
-			"earlier than the one before, and moved up",
+			"out of order and raised to the preceding timestamp",
 		},
 		"seconds, as of Python": {
 			logLine(0, "invoke", "w", `"time":1700000000.5`) + logLine(0, "ok", "w", `"time":1700000001`) + logLine(1, "invoke", "r", `"time":1700000000.25`) + logLine(1, "ok", "r", `"time":1700000000.75`),
@@ -68,12 +68,12 @@ func TestJoinedLogsAreSorted(t *testing.T) {
 func TestTwoHistoriesAreNotOne(t *testing.T) {
 	text := string(sampleLines(100, 1))
 	_, _, err := Read(strings.NewReader(text+text), "h", ReadOptions{})
-	if err == nil || !strings.Contains(err.Error(), "expected a single history, or logs that share no process") {
+	if err == nil || !strings.Contains(err.Error(), "expected a single history, or concatenated logs with distinct processes") {
 		t.Error(err)
 	}
 	clients := logLine(0, "invoke", "w", `"time":10`) + logLine(0, "ok", "w", `"time":70`) + logLine(0, "invoke", "r", `"time":30`) + logLine(0, "ok", "r", `"time":40`)
 	_, _, err = Read(strings.NewReader(clients), "h", ReadOptions{})
-	if err == nil || err.Error() != "h:3:1: found a time of 30ns after one of 70ns, expected a single history, or logs that share no process" {
+	if err == nil || err.Error() != "h:3:1: time 30ns appears after time 70ns: expected a single history, or concatenated logs with distinct processes" {
 		t.Error(err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // ErrEmpty is wrapped by the error for a file without a single operation.
-var ErrEmpty = errors.New("no operation")
+var ErrEmpty = errors.New("no operations")
 
 // ParseError is why a file cannot be read: where, and what was found and expected there.
 type ParseError struct {
@@ -80,7 +80,7 @@ func stringToken(b []byte) []byte {
 func excerpt(text []byte) string {
 	const most = 40
 	if len(text) > most {
-		return strconv.Quote(string(text[:most])) + fmt.Sprintf(" (%d bytes in all)", len(text))
+		return strconv.Quote(string(text[:most])) + fmt.Sprintf(" (%d bytes in total)", len(text))
 	}
 	return strconv.Quote(string(text))
 }

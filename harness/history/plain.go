@@ -125,11 +125,11 @@ func opened(v any) (list any, ok bool) {
 func kindOf(v any) string {
 	switch v.(type) {
 	case bool:
-		return "truth value"
+		return "boolean"
 	case int64, float64:
 		return "number"
 	case string:
-		return "text"
+		return "string"
 	}
 	return "list"
 }

@@ -106,7 +106,7 @@ func (d *records) takeInput(r *record, v any) (wrong string) {
 	input, _ := fieldsOf(v)
 	op, found := input.take("op", "operation", "f", "type", "kind", "method")
 	if !found {
-		return fmt.Sprintf(`found the Input %s, expected fields such as {"Op":"put","Key":"x","Value":1}`, excerpt([]byte(textOf(v))))
+		return fmt.Sprintf(`invalid Input %s: expected fields such as {"Op":"put","Key":"x","Value":1}`, excerpt([]byte(textOf(v))))
 	}
 
 	name, named := op.(string)
@@ -117,7 +117,7 @@ func (d *records) takeInput(r *record, v any) (wrong string) {
 		}
 		n, isNumber := op.(int64)
 		if !isNumber || n < 0 || n >= int64(len(numbered)) {
-			return fmt.Sprintf(`found the Op %s, expected a name such as "get" or "put"`, excerpt([]byte(textOf(op))))
+			return fmt.Sprintf(`invalid Op %s: expected a name such as "get" or "put"`, excerpt([]byte(textOf(op))))
 		}
 		name = numbered[n]
 		d.numberedOps = numbered
@@ -137,7 +137,7 @@ func (d *records) takeInput(r *record, v any) (wrong string) {
 		old, found := input.take("from", "old", "oldvalue", "expected", "arg1")
 		updated, alsoFound := input.take("to", "new", "newvalue", "arg2", "value")
 		if !found || !alsoFound {
-			return "found a compare-and-set without its two values, expected From and To in its Input"
+			return "the compare-and-set is missing its old or new value: expected From and To in Input"
 		}
 		r.span.input = d.listOf([]any{old, updated})
 	default:
@@ -145,7 +145,7 @@ func (d *records) takeInput(r *record, v any) (wrong string) {
 	}
 
 	if name := input.leftover(); name != "" {
-		return fmt.Sprintf("found the field %s in Input, which is not understood: expected Op, Key and Value", name)
+		return fmt.Sprintf("unknown field %q in Input: expected Op, Key and Value", name)
 	}
 	return ""
 }
@@ -169,7 +169,7 @@ func takeOutput(r *record, v any) (wrong string) {
 		r.Error = textOf(failure)
 	}
 	if name := output.leftover(); name != "" {
-		return fmt.Sprintf("found the field %s in Output, which is not understood: expected Value, Ok, Exists, Unknown or Err", name)
+		return fmt.Sprintf("unknown field %q in Output: expected Value, Ok, Exists, Unknown or Err", name)
 	}
 
 	if !reported {
@@ -186,7 +186,7 @@ func takeOutput(r *record, v any) (wrong string) {
 		r.Type = Fail
 		r.ConditionFailed = true
 	case does == swaps && succeeded != true:
-		return "found a compare-and-set without its result, expected Ok in its Output"
+		return "the compare-and-set is missing its result: expected Ok in Output"
 	}
 
 	r.Value = value

@@ -32,10 +32,10 @@ type Format struct {
 // Formats lists what [Read] understands.
 func Formats() []Format {
 	return []Format{
-		{FormatJSONL, `JSON, an object a line or one list, also Elle's: {"type":"ok","process":3,"f":"read","value":1}`},
+		{FormatJSONL, `JSON Lines or a JSON array, including Elle's JSON: {"type":"ok","process":3,"f":"read","value":1}`},
 		{FormatEDN, `Jepsen's history.edn: {:type :invoke, :f :read, :value nil, :process 3, :time 12, :index 0}`},
-		{FormatLog, `a log of Jepsen or Knossos: INFO  jepsen.util - 3 :invoke :read nil`},
-		{FormatPorcupine, `porcupine's operations in JSON (ClientId, Input, Call, Output, Return), or the EDN of its key-value tests`},
+		{FormatLog, `a Jepsen or Knossos log: INFO  jepsen.util - 3 :invoke :read nil`},
+		{FormatPorcupine, `porcupine operations in JSON (ClientId, Input, Call, Output, Return), or EDN from porcupine's key-value tests`},
 	}
 }
 
@@ -81,7 +81,7 @@ func Read(r io.Reader, name string, opts ReadOptions) (History, string, error) {
 		err = h.understand(opts, found)
 	}
 	if err == nil && !isOwn && opts.Format == "" {
-		h.Notes = append([]string{"guessed the format " + format + " by the contents"}, h.Notes...)
+		h.Notes = append([]string{"guessed the format " + format + " from the file's contents"}, h.Notes...)
 	}
 	return h, format, err
 }
@@ -96,7 +96,7 @@ func readOther(r io.Reader, name string, opts ReadOptions) (h History, format st
 	if format == "" {
 		format, err = guessFormat(in, name)
 	} else if !slices.ContainsFunc(Formats(), func(f Format) bool { return f.Name == format }) {
-		err = fmt.Errorf("unknown format %q (expected %s, or none to guess)", format, formatNames())
+		err = fmt.Errorf("unknown format %q (expected one of %s; omit the format to detect it automatically)", format, formatNames())
 	}
 	if format == FormatPorcupine && beginsWithJSON(in) {
 		format = FormatJSONL // porcupine's operations, and not the EDN files of its tests
@@ -169,8 +169,8 @@ func guessFormat(in *source, name string) (string, error) {
 	case bytes.IndexByte([]byte("{([;#"), text[0]) >= 0:
 		return FormatEDN, nil
 	}
-	return "", at.errorAt(1+at.number, 1, "found %s, expected a history: JSON lines, Jepsen's EDN, or a log (say which "+
-		"with --format: %s)", found(text, 0), formatNames())
+	return "", at.errorAt(1+at.number, 1, "found %s, expected a history as JSON Lines, Jepsen EDN or a Jepsen log "+
+		"(use --format to choose one of %s)", found(text, 0), formatNames())
 }
 
 func beginsWithJSON(in *source) bool {

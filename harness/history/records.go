@@ -67,8 +67,8 @@ func (d *records) next() (r *record, err error) {
 		switch {
 		case p != nil:
 			if p.Column > len(d.b) && laterOperation.Match(d.b[min(at, len(d.b)):]) {
-				p = &ParseError{Column: at + 1, Text: "found an operation that is never closed, expected a closing " +
-					"quote or bracket before the next one"}
+				p = &ParseError{Column: at + 1, Text: "unterminated operation: expected a closing " +
+					"quote or bracket before the next operation"}
 			} else if p.Column > len(d.b) {
 				p.Err = io.ErrUnexpectedEOF
 			}
@@ -109,7 +109,7 @@ func (d *records) place(at int) (line, column int) {
 	return d.line + 1, d.counted - d.lineStart + 1
 }
 
-const anOperation = `an operation, {:type :invoke, :f :read, :value nil, :process 0}, or the same in JSON`
+const anOperation = `an operation such as {:type :invoke, :f :read, :value nil, :process 0}, in EDN or JSON`
 
 // mapped reads an operation that is a map in EDN or JSON. The brackets around all of them say nothing.
 func (d *records) mapped(r *record) (at int, p problem) {

@@ -67,7 +67,7 @@ func TestValuesThatAreNotUnderstood(t *testing.T) {
 		switch {
 		case want == "" && err != nil:
 			t.Errorf("%s: %v", answer, err)
-		case want != "" && (err == nil || !strings.Contains(err.Error(), "without the field value, but with "+want+",")):
+		case want != "" && (err == nil || !strings.Contains(err.Error(), `has no "value" field, and its value may be in an unknown field (`+want+")")):
 			t.Errorf("%s: %v", answer, err)
 		}
 	}
@@ -82,7 +82,7 @@ func TestKeyInOneRecordOnly(t *testing.T) {
 		}
 	}
 	_, _, err := Read(strings.NewReader(call+"\n"+end), "h", ReadOptions{})
-	if err == nil || err.Error() != "h:2:1: process 0 invokes write of the key a but completes that of b" {
+	if err == nil || err.Error() != "h:2:1: process 0 invokes write on key a but completes it on key b" {
 		t.Error(err)
 	}
 }
@@ -92,7 +92,7 @@ func TestProcessesWithNames(t *testing.T) {
 {"process":"right","type":"invoke","f":"read"}
 {"process":"left","type":"ok","f":"write","value":1}`, ReadOptions{})
 	same(t, []string{"0 write 1 -> 1 ok 0-2", "1 read <nil> -> <nil> info 1--1"}, operations(h))
-	same(t, "processes with names were numbered: left is 0, right is 1", h.Notes[1])
+	same(t, "assigned numbers to the named processes: left is 0, right is 1", h.Notes[1])
 }
 
 // An operation may lie across the end of what was read so far at any byte.
@@ -124,7 +124,7 @@ func TestErrorsFarBehindHaveTheirPlace(t *testing.T) {
 		}
 	}
 	_, _, err := Read(endless{}, "h", ReadOptions{Format: FormatEDN})
-	if err == nil || !strings.Contains(err.Error(), "found no end of the operation in 64 MB") {
+	if err == nil || !strings.Contains(err.Error(), "the operation does not end within the size limit of 64 MB") {
 		t.Error(err)
 	}
 }

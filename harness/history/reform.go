@@ -85,12 +85,13 @@ func (h *History) openLists() (some bool) {
 
 // noteForm notes that a value was taken for another one.
 func (h *History) noteForm(v, means any) {
-	h.note("guessed that %s means %s: only then what was read fits what was written (--no-guess compares them as they are)", described(v), described(means))
+	h.note("guessed that %s means %s, because otherwise the reads do not match the writes (--no-guess compares values exactly)",
+		described(v), described(means))
 }
 
 func described(v any) string {
 	if v == nil {
-		return "nothing"
+		return "no value"
 	}
 	return fmt.Sprintf("the %s %s", kindOf(v), appendValue(nil, v, 0))
 }
@@ -196,7 +197,7 @@ func (h *History) partOf(at places, odd []sight, whole []match) (part int, all [
 		}
 	}
 	if same {
-		h.Unclear = fmt.Sprintf("reads returned several values, such as %s, and any of them may be the one that was written",
+		h.Unclear = fmt.Sprintf("reads return lists such as %s, and it is unclear which element is the written value",
 			appendValue(nil, all[0].read.value, 0))
 		return 0, nil
 	}
@@ -246,9 +247,9 @@ func (h *History) makeNumbers(at places) {
 	}
 }
 
-// Misread says how all that was read differs from all that was written, as in "writes are numbers, reads are text".
-// Then nobody knows what the reads returned, and that it was never written proves nothing. It returns "" if anything is
-// alike.
+// Misread says how all that was read differs from all that was written, as in "the written values are numbers, but reads
+// return strings". The reads were then probably misunderstood, so a value that was never written is not evidence of a
+// violation. It returns "" if any read has the same type as a write.
 func (h History) Misread() string {
 	at := placesIn(h.Pairs)
 	if !at.known || at.whole || at.sums {
@@ -273,7 +274,7 @@ func (h History) Misread() string {
 		return ""
 	}
 	list := func(kinds map[string]bool) string {
-		return strings.ReplaceAll(strings.Join(slices.Sorted(maps.Keys(kinds)), "s and ")+"s", "texts", "text")
+		return strings.Join(slices.Sorted(maps.Keys(kinds)), "s and ") + "s"
 	}
-	return fmt.Sprintf("writes are %s, reads are %s", list(written), list(read))
+	return fmt.Sprintf("the written values are %s, but reads return %s", list(written), list(read))
 }

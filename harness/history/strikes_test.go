@@ -70,7 +70,7 @@ func TestStrikesThatAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"{}\nhello\n":                  "f:2:1: invalid character 'h' looking for beginning of value",
 		"{\"id\":1,\n":                 "f:1:9: unexpected end of JSON input",
-		"{\"id\":1,\"state\":\"x\"}\n": `f:1:1: there is no state "x" of a fault`,
+		"{\"id\":1,\"state\":\"x\"}\n": `f:1:1: unknown fault state "x"`,
 	} {
 		_, err := ReadStrikes([]byte(text), "f")
 		if err == nil {

@@ -48,7 +48,7 @@ func ReadText(r io.Reader, name string) ([]byte, error) {
 			before := text[:at]
 			return nil, &ParseError{
 				Name: name, Line: 1 + bytes.Count(before, []byte("\n")), Column: at - bytes.LastIndexByte(before, '\n'),
-				Text: fmt.Sprintf("found the byte 0x%02x, expected text saved as UTF-8", text[at]),
+				Text: fmt.Sprintf("found the byte 0x%02x, expected UTF-8 text", text[at]),
 			}
 		}
 		at += size
@@ -76,7 +76,7 @@ func open(r io.Reader, name string) (s *source, err error) {
 		s.packed, err = zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(window))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("unpack %s: %w", name, err)
+		return nil, fmt.Errorf("decompress %s: %w", name, err)
 	}
 	if s.packed != nil {
 		s.size, in = 0, bufio.NewReader(unpacked{s})
@@ -99,6 +99,6 @@ func (u unpacked) Read(b []byte) (int, error) {
 // note says what is missing.
 func (s *source) note(b *Builder) {
 	if s.cut {
-		b.Note("the packed file is cut short: what was behind operation number %d is lost", len(b.history.Pairs))
+		b.Note("the compressed file is truncated, so everything after operation %d is missing", len(b.history.Pairs))
 	}
 }

@@ -52,8 +52,8 @@ func TestTextIsReadInEveryEncoding(t *testing.T) {
 		}
 	}
 	for saved, want := range map[string]string{
-		"a\nb: caf\xe9\n": "f:2:7: found the byte 0xe9, expected text saved as UTF-8",
-		"a\x00b":          "f:1:2: found the byte 0x00, expected text saved as UTF-8",
+		"a\nb: caf\xe9\n": "f:2:7: found the byte 0xe9, expected UTF-8 text",
+		"a\x00b":          "f:1:2: found the byte 0x00, expected UTF-8 text",
 	} {
 		if _, err := ReadText(strings.NewReader(saved), "f"); err == nil || err.Error() != want {
 			t.Errorf("%q: %v", saved, err)
@@ -90,7 +90,7 @@ func TestPackedFileThatWasCutShort(t *testing.T) {
 	whole, _ := read(t, text, ReadOptions{})
 	for name, packed := range map[string]string{"gzip": zipped(t, text), "zstd": compressed(t, text)} {
 		h, _ := read(t, packed[:len(packed)/2], ReadOptions{})
-		if len(h.Pairs) == 0 || len(h.Pairs) >= len(whole.Pairs) || !strings.Contains(strings.Join(h.Notes, "\n"), "the packed file is cut short") {
+		if len(h.Pairs) == 0 || len(h.Pairs) >= len(whole.Pairs) || !strings.Contains(strings.Join(h.Notes, "\n"), "the compressed file is truncated") {
 			t.Errorf("%s: %d operations, notes %q", name, len(h.Pairs), h.Notes)
 		}
 		damaged := packed[:len(packed)/3] + strings.Repeat("x", 100) + packed[len(packed)/3+100:]
