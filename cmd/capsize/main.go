@@ -1,5 +1,5 @@
-// Command capsize tests whether a distributed system keeps its consistency promises when nodes and networks fail. See
-// package cli for its commands.
+// Command capsize tests whether a distributed system keeps its consistency guarantees when nodes and networks fail.
+// Package cli implements the commands; run "capsize --help" to list them.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// Command own is capsize with a datatype, a workload, a target and a fault of its own. It is a module of its own: the test
-// TestPartsOfYourOwn adds a go.mod, builds it and runs it.
+// Command own is capsize with a custom datatype, workload, target and fault. It is built as a separate module:
+// TestPartsOfYourOwn adds a go.mod, builds the program and runs it.
 package main
 
 import (
@@ -21,12 +21,12 @@ import (
 
 func main() { os.Exit(cli.Main(context.Background(), catalogue, os.Args[1:])) }
 
-// catalogue is not in main, so that tests can use it too.
+// catalogue is a package-level variable so that tests can use it too.
 var catalogue = cli.Catalogue{
 	Targets:   []harness.Target{target{}},
 	Workloads: []harness.Workload{highScores},
 	Faults: append(nemesis.All(), nemesis.Kind{
-		Name: "amnesia", Doc: "nodes answer reads as if nothing had been written",
+		Name: "amnesia", Doc: "make reads return 0, as if nothing had been written",
 		New: func(string) (harness.Fault, error) { return amnesia{}, nil },
 	}),
 	Models: []checkers.Model{highScore.Model()},
@@ -35,7 +35,7 @@ var catalogue = cli.Catalogue{
 // highScore is a number that only goes up.
 var highScore = linearizable.Datatype[int64]{
 	Name: "high-score",
-	Doc:  "the highest score so far, 0 at first: report a score, read the highest",
+	Doc:  "a high score that starts at 0; clients report scores and read the highest score",
 	Ops:  []linearizable.Op{{F: "report"}, {F: "read", ReadOnly: true}},
 	Apply: func(highest int64, op linearizable.Operation) (int64, bool) {
 		if op.F == "report" {
@@ -43,7 +43,7 @@ var highScore = linearizable.Datatype[int64]{
 		}
 		return highest, op.Output == highest
 	},
-	// When a counterexample is shrunk, a score is left out together with the reads that returned it.
+	// To shrink a counterexample, remove a score together with the reads that returned it.
 	Without: linearizable.WithoutElements(func(op *linearizable.Operation) any {
 		if op.F == "report" {
 			return op.Input
@@ -52,10 +52,10 @@ var highScore = linearizable.Datatype[int64]{
 	}),
 }
 
-// highScores reports scores and reads the highest.
+// highScores is a workload that reports scores and reads the highest score.
 var highScores = harness.Workload{
 	Name:  "high-score",
-	Doc:   "report scores and read the highest",
+	Doc:   "report scores and read the highest score",
 	Kinds: []string{"report", "read"},
 	New: func(harness.Load) (calls, final harness.Generator) {
 		next := int64(0)
@@ -76,7 +76,7 @@ var highScores = harness.Workload{
 	Checker: highScore.Checker(harness.Budget{}),
 }
 
-// target is a store in the memory of this process, which all nodes share.
+// target is an in-memory store that all nodes share.
 type target struct{}
 
 func (target) Name() string { return "scoreboard" }
@@ -103,7 +103,7 @@ type cluster struct {
 	mu        sync.Mutex
 	highest   int64
 	forgetful bool
-	forgotten int // reads that were answered without the highest score
+	forgotten int // number of reads that returned 0 instead of the highest score
 }
 
 func (c *cluster) Nodes() []harness.Node      { return c.nodes }
@@ -117,7 +117,7 @@ func (c *cluster) names() []string {
 	return names
 }
 
-// forget has reads answered with 0, or not, and returns how many were so far.
+// forget sets whether reads return 0, and returns the number of reads affected so far.
 func (c *cluster) forget(yes bool) int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -130,7 +130,7 @@ type client struct{ c *cluster }
 func (client) Close() error { return nil }
 
 func (c client) report(score int64) {
-	time.Sleep(time.Millisecond) // the way to the node
+	time.Sleep(time.Millisecond) // simulate network latency
 	c.c.mu.Lock()
 	defer c.c.mu.Unlock()
 	c.c.highest = max(c.c.highest, score)
@@ -147,27 +147,27 @@ func (c client) read() int64 {
 	return c.c.highest
 }
 
-// amnesia has all nodes answer reads with 0 until the heal.
+// amnesia is a fault that makes every read return 0 until the fault is healed.
 type amnesia struct{}
 
 func (amnesia) Name() string { return "amnesia" }
 
 func (amnesia) Supports(c harness.Cluster) error {
 	if _, ok := c.(*cluster); !ok {
-		return errors.New("only a scoreboard can forget")
+		return errors.New("amnesia supports only the scoreboard target")
 	}
 	return nil
 }
 
-func (amnesia) Inject(_ context.Context, hurt harness.Cluster, _ *rand.Rand) (harness.Injection, error) {
-	c := hurt.(*cluster)
+func (amnesia) Inject(_ context.Context, system harness.Cluster, _ *rand.Rand) (harness.Injection, error) {
+	c := system.(*cluster)
 	before := c.forget(true)
 	return harness.Injection{
 		Nodes: c.names(),
 		Heal:  func(context.Context) error { c.forget(false); return nil },
 		Evidence: func(context.Context) (harness.Evidence, error) {
 			n := c.forget(true) - before
-			return harness.Evidence{TookEffect: n > 0, Text: fmt.Sprintf("%d reads answered with 0", n)}, nil
+			return harness.Evidence{TookEffect: n > 0, Text: fmt.Sprintf("%d reads returned 0", n)}, nil
 		},
 	}, nil
 }
