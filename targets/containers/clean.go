@@ -151,21 +151,21 @@ func leftovers(ctx context.Context, docker *client.Client) ([]Leftover, error) {
 	}
 	made, err := docker.ContainerList(ctx, client.ContainerListOptions{All: true, Filters: ofCluster("")})
 	if err != nil {
-		return nil, fmt.Errorf("list what is left: %w", err)
+		return nil, fmt.Errorf("list leftover containers: %w", err)
 	}
 	for _, item := range made.Items {
 		see(item.Labels, time.Unix(item.Created, 0))
 	}
 	networks, err := docker.NetworkList(ctx, client.NetworkListOptions{Filters: ofCluster("")})
 	if err != nil {
-		return nil, fmt.Errorf("list what is left: %w", err)
+		return nil, fmt.Errorf("list leftover networks: %w", err)
 	}
 	for _, item := range networks.Items {
 		see(item.Labels, item.Created)
 	}
 	volumes, err := docker.VolumeList(ctx, client.VolumeListOptions{Filters: ofCluster("")})
 	if err != nil {
-		return nil, fmt.Errorf("list what is left: %w", err)
+		return nil, fmt.Errorf("list leftover volumes: %w", err)
 	}
 	for _, item := range volumes.Items {
 		see(item.Labels, time.Time{})
@@ -193,7 +193,7 @@ func Clean(ctx context.Context, id string) (Removed, error) {
 // dies.
 func ServeClean(ctx context.Context, args []string, _ func(string)) error {
 	if len(args) != 1 || args[0] == "" {
-		return errors.New("expected the id of a cluster")
+		return errors.New("expected a cluster ID as the only argument")
 	}
 	for {
 		swept, err := Clean(ctx, args[0])

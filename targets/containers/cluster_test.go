@@ -265,7 +265,7 @@ func TestFullDisk(t *testing.T) {
 func TestNodeWithoutLimitedDiskSaysSo(t *testing.T) {
 	t.Parallel()
 	cluster := start(t, harness.Env{Nodes: 1})
-	if err := members(t, cluster)[0].FillDisk(t.Context()); err == nil || !strings.Contains(err.Error(), "no limit") {
+	if err := members(t, cluster)[0].FillDisk(t.Context()); err == nil || !strings.Contains(err.Error(), "no size limit") {
 		t.Errorf("filling it: %v", err)
 	}
 }
@@ -325,7 +325,7 @@ func TestNodeThatEndsAtOnce(t *testing.T) {
 	if err == nil {
 		t.Fatal("it started")
 	}
-	for _, part := range []string{"server of n1", "exit code 4", "-nonsense"} {
+	for _, part := range []string{"process server on n1", "exit code 4", "-nonsense"} {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("the error lacks %q:\n%v", part, err)
 		}
@@ -376,7 +376,7 @@ func TestAClusterWithoutASandboxIsLost(t *testing.T) {
 	killContainer(t, id(cluster)+"-n1") // as a restart of the engine would
 	select {
 	case err := <-lost:
-		if !strings.Contains(err.Error(), "the sandbox of n1 ended") || !strings.Contains(err.Error(), "\n  do     ") {
+		if !strings.Contains(err.Error(), "the sandbox container of n1 exited") || !strings.Contains(err.Error(), "\n  do     ") {
 			t.Error(err)
 		}
 	case <-time.After(patience):

@@ -41,8 +41,8 @@ func (d *docker) makeDisks(ctx context.Context) error {
 		return nil
 	})
 	if why := cmp.Or(failed...); why != nil {
-		d.cannotForget = advice.Error{Err: fmt.Errorf("the disks of this engine cannot forget: %w", why),
-			Do: "load the module fuse on the engine's machine, or install the server and use --runtime native"}
+		d.cannotForget = advice.Error{Err: fmt.Errorf("this Docker engine cannot simulate power loss: %w", why),
+			Do: "load the fuse kernel module on the Docker host, or install the server and use --runtime native"}
 		return ctx.Err()
 	}
 	d.volumes = volumes
@@ -161,7 +161,7 @@ func (d *docker) Erase(ctx context.Context, node string) error {
 	}
 	code, err := d.waitExit(ctx, id)
 	if err == nil && code != 0 {
-		err = fmt.Errorf("it ended with exit code %d: %q", code, d.logOf(ctx, id))
+		err = fmt.Errorf("the container that erases the disk exited with code %d: %q", code, d.logOf(ctx, id))
 	}
 	return err
 }

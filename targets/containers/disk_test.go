@@ -97,7 +97,7 @@ func TestADiskGivesUpItsPrivilegeAndLeavesNoMount(t *testing.T) {
 	killContainer(t, name)
 	select {
 	case err := <-lost:
-		if !strings.Contains(err.Error(), "the disk of n1 ended") {
+		if !strings.Contains(err.Error(), "the disk container of n1 exited") {
 			t.Error(err)
 		}
 	case <-time.After(patience):

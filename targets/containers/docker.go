@@ -117,7 +117,7 @@ func (d *docker) fetchImage(ctx context.Context, name, override string, versions
 		return found, err
 	case name == d.Spec.Image && override == "" && d.Spec.Build != "":
 		if _, built, err := images.Find(ctx, d.conn.engine, name); err == nil && !built {
-			return found, advice.Error{Err: fmt.Errorf("there is no image %s here, and no registry has it", name), Do: d.Spec.Build}
+			return found, advice.Error{Err: fmt.Errorf("image %s was not found locally and is not published in any registry", name), Do: d.Spec.Build}
 		}
 	}
 	if found, err = images.Resolve(ctx, d.conn.engine, name, override, d.Env.Progress); err != nil {
@@ -156,7 +156,7 @@ func (d *docker) joinNetwork(ctx context.Context) error {
 		return nil
 	}
 	if _, err := d.conn.docker.NetworkConnect(ctx, d.ID, client.NetworkConnectOptions{Container: own}); err != nil {
-		return fmt.Errorf("connect the container that capsize runs in to the network of the cluster: %w", err)
+		return fmt.Errorf("connect capsize's own container to the cluster network: %w", err)
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func (d *docker) handleEvent(event events.Message, ended func(nodes.Exit)) (gone
 		return partGone("disk", node)
 	case event.Action == events.ActionOOM:
 		d.Env.Event(harness.Event{Kind: harness.Noticed, Node: node,
-			Text: fmt.Sprintf("%s of %s ran out of memory, and the kernel killed something of it", role, node)})
+			Text: fmt.Sprintf("the %s container of %s ran out of memory, and the kernel killed one of its processes", role, node)})
 	default:
 		code, _ := strconv.Atoi(of["exitCode"])
 		ended(nodes.Exit{Node: node, Process: role, ID: event.Actor.ID, Code: code})
@@ -76,16 +76,16 @@ func (d *docker) handleEvent(event events.Message, ended func(nodes.Exit)) (gone
 }
 
 func partGone(part, node string) error {
-	return advice.Error{Err: fmt.Errorf("the %s of %s ended during the run", part, node),
-		Why: "Docker was restarted, or somebody stopped the container",
-		Do: "run again; what was recorded until then was judged. Where Docker was away, capsize clean removes " +
-			"what is left"}
+	return advice.Error{Err: fmt.Errorf("the %s container of %s exited during the run", part, node),
+		Why: "Docker was restarted, or the container was stopped from outside capsize",
+		Do: "run the test again; only the operations recorded before the exit were checked. " +
+			"If Docker was restarted, remove leftover containers with capsize clean"}
 }
 
 // awaitEngine waits until the engine answers again. It returns nil if all sandboxes still run, as they do if the
 // engine is set up to keep containers alive over its restart.
 func (d *docker) awaitEngine(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, returnLimit, errors.New("it did not come back"))
+	ctx, cancel := context.WithTimeoutCause(ctx, returnLimit, errors.New("timed out waiting for Docker"))
 	defer cancel()
 	for {
 		_, err := d.conn.docker.Ping(ctx, client.PingOptions{})
@@ -93,9 +93,9 @@ func (d *docker) awaitEngine(ctx context.Context) error {
 			break
 		}
 		if !harness.Wait(ctx, returnPace) {
-			gone := fmt.Errorf("the engine at %s went away during the run, and has not come back within %s", d.conn.engine.Host,
+			gone := fmt.Errorf("the Docker engine at %s became unreachable during the run and did not recover within %s", d.conn.engine.Host,
 				harness.HowLong(returnLimit))
-			return advice.Error{Err: gone}.Because(err).Try("see whether it runs; capsize clean removes what is left")
+			return advice.Error{Err: gone}.Because(err).Try("check that Docker is running, then remove leftover containers with capsize clean")
 		}
 	}
 	for _, node := range d.Names {
@@ -103,7 +103,7 @@ func (d *docker) awaitEngine(ctx context.Context) error {
 			return partGone("sandbox", node)
 		}
 	}
-	d.Env.Event(harness.Event{Kind: harness.Noticed, Text: "the connection to Docker broke, and came back"})
+	d.Env.Event(harness.Event{Kind: harness.Noticed, Text: "the connection to Docker was lost and then restored"})
 	harness.Wait(ctx, returnPace) // keeps a connection that breaks at once from causing a busy loop
 	return nil
 }

@@ -82,7 +82,7 @@ func (d *docker) follow(ctx context.Context, id string, stream client.ContainerA
 	// The stream may end a moment before the engine says that the container has.
 	for !ended() && harness.Wait(ctx, returnPace) && !ended() {
 		if stream, err := d.openStream(ctx, id); err == nil {
-			_, _ = io.WriteString(log, "\n[capsize lost its connection to Docker here, and may have missed output]\n")
+			_, _ = io.WriteString(log, "\n[capsize lost its connection to Docker at this point, so some output may be missing]\n")
 			copyStream(ctx, log, stream)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,18 +14,34 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// remedies has what causes an error of the engine, and what to do. The engine has no error codes for them, only texts.
-var remedies = []struct{ symptom, why, do string }{
-	{"no space left on device", "the engine's disk is full",
-		"make room where Docker keeps its data (docker system df), then run again"},
-	{"non-overlapping IPv4 address pool", "Docker has given all its subnets to networks that exist already",
-		"capsize clean removes what killed runs left; docker network ls shows the others"},
-	{"Pool overlaps with other one", "another network has the same subnet", "docker network ls shows who has it"},
-	{"is already in use by container", "another container has the name", "capsize clean, then run again"},
+// remedy is the cause of an error that contains the symptom, and what to do about it. Docker has no error codes, only text.
+type remedy struct{ symptom, why, do string }
+
+// resourceRemedies apply whether Docker or a server reports the symptom.
+var resourceRemedies = []remedy{
+	{"no space left on device", "Docker's disk is full",
+		"free up space in Docker's data directory (see docker system df), then run again"},
+	{"cannot allocate memory", "the host is out of memory", "close other programs, or lower --nodes"},
+}
+
+// dockerRemedies apply only before the servers run. The same words in a server's log have another cause.
+var dockerRemedies = []remedy{
+	{"non-overlapping IPv4 address pool", "Docker has no free subnet left for a new network",
+		"remove the networks of killed runs with capsize clean, or look for other unused networks with docker network ls"},
+	{"Pool overlaps with other one", "another network uses the same subnet", "find the conflicting network with docker network ls"},
+	{"is already in use by container", "another container has the same name", "run capsize clean, then run again"},
 	{"port is already allocated", "another program took the port that Docker had chosen", "run again"},
-	{"operation not permitted", "the engine does not allow what a sandbox needs (NET_ADMIN in its own network)",
-		"use an engine that allows it: rootless or remote ones may not"},
-	{"cannot allocate memory", "the machine is out of memory", "close something, or use fewer --nodes"},
+	{"operation not permitted", "Docker denied the NET_ADMIN capability, which each node needs in its own network namespace",
+		"use a Docker engine that grants NET_ADMIN; rootless and remote engines may not"},
+}
+
+// remediesFor returns the remedies that can apply to an error of nodes.Start.
+func remediesFor(err error) []remedy {
+	var fromServer interface{ Log() string }
+	if errors.As(err, &fromServer) {
+		return resourceRemedies
+	}
+	return slices.Concat(resourceRemedies, dockerRemedies)
 }
 
 // pingLimit is how long an engine that works may take to say so.
@@ -36,10 +53,10 @@ func (d *docker) Explain(ctx context.Context, err error) error {
 		return err // it says how to reach the engine
 	}
 	if errors.Is(err, nodes.ErrUnreachable) {
-		return advice.Error{Err: err, Why: "Docker publishes its port on 127.0.0.1 of the machine where Docker runs",
-			Do: "run capsize there, if need be in a container that has Docker's socket"}
+		return advice.Error{Err: err, Why: "Docker publishes the agent's port only on 127.0.0.1 of the Docker host",
+			Do: "run capsize on the Docker host, or in a container that mounts the Docker socket"}
 	}
-	for _, r := range remedies {
+	for _, r := range remediesFor(err) {
 		if strings.Contains(err.Error(), r.symptom) {
 			return advice.Error{Err: err, Why: r.why, Do: r.do}
 		}
@@ -50,8 +67,8 @@ func (d *docker) Explain(ctx context.Context, err error) error {
 	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), pingLimit)
 	defer cancel()
 	if _, ping := d.conn.docker.Ping(asking, client.PingOptions{}); ping != nil {
-		return advice.Error{Err: err, Why: fmt.Sprintf("Docker at %s does not answer any more: %v", d.conn.engine.Host, ping),
-			Do: "see whether it was restarted; capsize clean removes what is left"}
+		return advice.Error{Err: err, Why: fmt.Sprintf("Docker at %s is no longer responding: %v", d.conn.engine.Host, ping),
+			Do: "check whether Docker was restarted, then remove leftover containers with capsize clean"}
 	}
 	return err
 }

@@ -7,14 +7,22 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
+// serverFailure is an error that quotes the log of a server.
+type serverFailure struct{ error }
+
+func (f serverFailure) Log() string { return f.Error() }
+
+func (serverFailure) Unwrap() error { return context.Canceled } // so that Explain does not ping Docker
+
 func TestErrorsOfTheEngineAreExplained(t *testing.T) {
 	d := &docker{conn: &connection{}}
 	for message, words := range map[string]string{
-		"write /var/lib/docker/x: no space left on device":                              "make room",
+		"write /var/lib/docker/x: no space left on device":                              "free up space",
 		"could not find an available, non-overlapping IPv4 address pool among defaults": "capsize clean",
 		`The container name "/x" is already in use by container "y"`:                    "capsize clean",
 		"driver failed: Bind for 127.0.0.1:1 failed: port is already allocated":         "run again",
@@ -26,8 +34,11 @@ func TestErrorsOfTheEngineAreExplained(t *testing.T) {
 			t.Errorf("%s: explained as\n%v", message, err)
 		}
 	}
-	if err := d.Explain(context.Background(), nodes.ErrUnreachable); !strings.Contains(err.Error(), "where Docker runs") {
+	if err := d.Explain(context.Background(), nodes.ErrUnreachable); !strings.Contains(err.Error(), "run capsize on the Docker host") {
 		t.Errorf("an agent out of reach: explained as\n%v", err)
+	}
+	if err := d.Explain(context.Background(), serverFailure{errors.New("chown /data: operation not permitted")}); errors.As(err, new(advice.Error)) {
+		t.Errorf("the server's own error is blamed on Docker:\n%v", err)
 	}
 	if err := d.Explain(context.Background(), context.Canceled); err != context.Canceled { //nolint:errorlint // the same
 		t.Errorf("what needs no explanation got one: %v", err)

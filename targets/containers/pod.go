@@ -62,10 +62,10 @@ func (d *docker) name(node string) string { return d.ID + "-" + node }
 func (d *docker) MakeNode(ctx context.Context, node string) (made nodes.Place, err error) {
 	token := newToken()
 	if made.Sandbox, err = d.makeSandbox(ctx, node, token); err != nil {
-		return made, fmt.Errorf("start the sandbox of %s: %w", node, err)
+		return made, fmt.Errorf("start the sandbox container of %s: %w", node, err)
 	}
 	if err := d.readAddresses(ctx, &made); err != nil {
-		return made, fmt.Errorf("find the sandbox of %s: %w", node, err)
+		return made, fmt.Errorf("inspect the sandbox container of %s: %w", node, err)
 	}
 	made.Disk, made.Agent = dataFolder, agent.Dial(made.Addresses[agentPort], token)
 	return made, nil
@@ -158,7 +158,7 @@ func (d *docker) readAddresses(ctx context.Context, n *nodes.Place) error {
 		n.Address = cmp.Or(at.IPAddress, at.GlobalIPv6Address)
 	}
 	if !n.Address.IsValid() {
-		return fmt.Errorf("the sandbox has no address in the network %s", d.ID)
+		return fmt.Errorf("the container has no address on network %s", d.ID)
 	}
 	n.Addresses = map[int]string{}
 	for port, bindings := range seen.Container.NetworkSettings.Ports {

@@ -114,7 +114,7 @@ func (d *docker) CanPause() error {
 	if d.conn.engine.Freezes {
 		return nil
 	}
-	return errors.New("this engine cannot pause containers: rootless Docker needs cgroup v2 and systemd for that")
+	return errors.New("this Docker engine cannot pause containers: in rootless mode, pausing requires cgroup v2 and systemd")
 }
 
 // minMemory is the smallest memory limit that the engine accepts.
@@ -125,16 +125,16 @@ func (d *docker) CanSqueeze(s harness.Squeeze) error {
 	cores := float64(d.conn.engine.CPUs)
 	switch {
 	case s.CPUs > 0 && !d.conn.engine.LimitsCPU:
-		return errors.New("this engine cannot limit CPU time: rootless Docker needs the cgroup controller cpu, which " +
+		return errors.New("this Docker engine cannot limit CPU time: rootless mode requires the cpu cgroup controller, which " +
 			"systemd can delegate to users")
 	case s.Memory > 0 && !d.conn.engine.LimitsMemory:
-		return errors.New("this engine cannot limit memory: its kernel lacks the cgroup controller memory, or keeps it to root")
+		return errors.New("this Docker engine cannot limit memory: the memory cgroup controller is missing or restricted to root")
 	case s.CPUs < 0 || s.CPUs > cores || (s.CPUs > 0 && s.CPUs < 0.01):
-		return fmt.Errorf("%g cores are not between 0.01 and the %g that the engine has", s.CPUs, cores)
+		return fmt.Errorf("invalid CPU limit %g: must be between 0.01 and %g, the number of cores available to Docker", s.CPUs, cores)
 	case s.Memory != 0 && s.Memory < minMemory:
-		return fmt.Errorf("%d bytes of memory are less than the 6 MB that the engine takes", s.Memory)
+		return fmt.Errorf("invalid memory limit of %d bytes: Docker requires at least 6 MB", s.Memory)
 	case s.Memory > d.memory():
-		return fmt.Errorf("%d bytes of memory are more than the %d that the node has", s.Memory, d.memory())
+		return fmt.Errorf("invalid memory limit of %d bytes: the node has only %d bytes", s.Memory, d.memory())
 	}
 	return nil
 }

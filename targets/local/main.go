@@ -56,9 +56,9 @@ var called atomic.Bool
 
 // errNotCalled is the error of everything that would start a child process of a program without [Main].
 var errNotCalled = advice.Error{
-	Err: errors.New("this program does not call local.Main, so it can neither run nodes as its child processes nor " +
-		"clean up when it is killed"),
-	Do: "begin main with it, or in tests write\n" +
+	Err: errors.New("this program does not call local.Main, so it cannot run nodes as child processes or " +
+		"clean up after being killed"),
+	Do: "call local.Main at the start of main; in tests, add:\n" +
 		"         func TestMain(m *testing.M) { local.Main(targets.Services()); os.Exit(m.Run()) }",
 }
 
@@ -83,7 +83,7 @@ func serve(args []string, services map[string]Service) int {
 			names = append(names, name)
 		}
 		slices.Sort(names)
-		fmt.Fprintf(os.Stderr, "node: expected the name of a service (one of: %s)\n", strings.Join(names, ", "))
+		fmt.Fprintf(os.Stderr, "node: expected a service name (one of: %s)\n", strings.Join(names, ", "))
 		return exitEnvironment
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -115,16 +115,16 @@ type Membership struct {
 
 // Flags defines the flags -cluster, -node, -data, -listen and -peers n2=HOST:PORT,n3=HOST:PORT.
 func (m *Membership) Flags(flags *flag.FlagSet) {
-	flags.StringVar(&m.Cluster, "cluster", "", "id of the cluster")
+	flags.StringVar(&m.Cluster, "cluster", "", "cluster ID")
 	flags.StringVar(&m.Node, "node", "", "name of this node")
-	flags.StringVar(&m.Data, "data", "", "folder of the data")
-	flags.StringVar(&m.Listen, "listen", "127.0.0.1:0", "address to listen at")
-	flags.Func("peers", "where to reach each other node: n2=HOST:PORT,n3=HOST:PORT", func(text string) error {
+	flags.StringVar(&m.Data, "data", "", "data directory")
+	flags.StringVar(&m.Listen, "listen", "127.0.0.1:0", "address to listen on")
+	flags.Func("peers", "comma-separated addresses of the other nodes, such as n2=HOST:PORT,n3=HOST:PORT", func(text string) error {
 		m.Peers = map[string]string{}
 		for pair := range strings.SplitSeq(text, ",") {
 			name, address, found := strings.Cut(pair, "=")
 			if !found || name == "" {
-				return fmt.Errorf("expected NAME=HOST:PORT, not %q", pair)
+				return fmt.Errorf("invalid peer %q: expected NAME=HOST:PORT", pair)
 			}
 			if _, _, err := net.SplitHostPort(address); err != nil {
 				return fmt.Errorf("peer %s: %w", name, err)
@@ -139,7 +139,7 @@ func (m *Membership) Flags(flags *flag.FlagSet) {
 func (m *Membership) Validate() error {
 	for _, f := range []struct{ name, value string }{{"cluster", m.Cluster}, {"node", m.Node}, {"data", m.Data}} {
 		if f.value == "" {
-			return fmt.Errorf("the flag -%s is missing", f.name)
+			return fmt.Errorf("missing required flag -%s", f.name)
 		}
 	}
 	return nil

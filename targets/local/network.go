@@ -33,7 +33,7 @@ func newNetwork(names []string, address func(string) (string, bool), seeds rand.
 			p, err := newProxy(there, back, func() (string, bool) { return address(to) })
 			if err != nil {
 				w.close()
-				return nil, fmt.Errorf("proxy for the link %s to %s: %w", from, to, err)
+				return nil, fmt.Errorf("start the proxy for the link from %s to %s: %w", from, to, err)
 			}
 			w.proxies = append(w.proxies, p)
 		}
@@ -56,7 +56,7 @@ func (w *network) peers(name string) map[string]string {
 func (w *network) on(links []harness.Link, do func(*link)) error {
 	for _, l := range links {
 		if w.links[l] == nil {
-			return fmt.Errorf("there is no link from %q to %q", l.From, l.To)
+			return fmt.Errorf("no link from %q to %q", l.From, l.To)
 		}
 	}
 	for _, l := range links {

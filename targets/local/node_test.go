@@ -72,7 +72,7 @@ func TestNodeThatEndsAtOnceShowsItsLog(t *testing.T) {
 	if err == nil {
 		t.Fatal("a cluster of broken nodes started")
 	}
-	for _, want := range []string{"n1 ended before it was ready", "exit status 4", "the log says why", "no luck"} {
+	for _, want := range []string{"n1 exited during startup", "exit status 4", "the log says why", "no luck"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("the error lacks %q: %v", want, err)
 		}
@@ -83,7 +83,7 @@ func TestNodeThatIsNeverReadyShowsItsLog(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	_, err := Start(ctx, env(t, 1), Spec{Service: "mute", Dial: dialLine})
-	if err == nil || !strings.Contains(err.Error(), "n1 was not ready in time") || !strings.Contains(err.Error(), "thinking") {
+	if err == nil || !strings.Contains(err.Error(), "n1 did not become ready in time") || !strings.Contains(err.Error(), "thinking") {
 		t.Errorf("a node that is never ready: %v", err)
 	}
 }

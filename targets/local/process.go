@@ -141,12 +141,12 @@ func (p *process) await(ctx context.Context) error {
 	case <-p.ready:
 		return nil
 	case <-p.exited:
-		return fmt.Errorf("ended before it was ready (%s)%s", p.cmd.ProcessState, p.logTail())
+		return fmt.Errorf("exited during startup (%s)%s", p.cmd.ProcessState, p.logTail())
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.Canceled) {
 			return ctx.Err()
 		}
-		return fmt.Errorf("was not ready in time%s", p.logTail())
+		return fmt.Errorf("did not become ready in time%s", p.logTail())
 	}
 }
 
@@ -177,11 +177,11 @@ func (p *process) summary() string {
 func (p *process) logTail() string {
 	lines := strings.Split(strings.TrimSpace(p.summary()), "\n")
 	if len(lines) == 1 && lines[0] == "" {
-		return "; it logged nothing"
+		return "; its log is empty"
 	}
 	lines = lines[max(0, len(lines)-tailLines):]
 	for i, line := range lines {
 		lines[i] = nodelog.Shorten(line, tailLineBytes)
 	}
-	return "; its last log lines:\n  " + strings.Join(lines, "\n  ")
+	return "; last lines of its log:\n  " + strings.Join(lines, "\n  ")
 }

@@ -38,10 +38,10 @@ func New() nodes.Host { return &host{agents: map[string]*agent.Client{}, readMem
 func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error) {
 	h.Job = j
 	if j.Env.Image != "" {
-		return nil, advice.Refuse("native nodes run programs of this machine, and no image").Try("leave out --image")
+		return nil, advice.Refuse("the native runtime runs programs that are installed on the host, so it cannot use an image").Try("remove --image")
 	}
 	if j.Spec.Data != "" && j.Spec.Data != hub.Data {
-		return nil, fmt.Errorf("native nodes have their disk at %s, and not at %s", hub.Data, j.Spec.Data)
+		return nil, fmt.Errorf("the native runtime mounts each node's disk at %s, but the target expects it at %s", hub.Data, j.Spec.Data)
 	}
 	h.cluster = hub.Cluster{Files: map[string]string{}, Sockets: sockets(), Token: rand.Text()}
 	h.cluster.DiskLimit, h.cluster.TmpLimit = diskSizes(h.readMemory().Total, len(j.Names), j.Env.DiskLimit)
@@ -128,7 +128,8 @@ func (h *host) show(path string) error {
 		case inside("/dev") || inside("/proc"):
 			return nil
 		case inside(hub.Data):
-			return advice.Refuse("nodes cannot see %s, because %s is their own disk", at, hub.Data).Try("move it to another folder")
+			return advice.Refuse("nodes cannot access %s, because each node's own disk is mounted at %s", at, hub.Data).
+				Try("move the file or directory out of " + hub.Data)
 		case filepath.Dir(at) == "/" || slices.ContainsFunc(hub.Hidden, inside): // the root folder is the node's own
 			h.cluster.Files[at] = real
 		}
@@ -165,8 +166,8 @@ func program(p nodes.Process) (string, error) {
 func installed(name string) (string, error) {
 	path, err := exec.LookPath(name)
 	if err != nil {
-		return "", advice.Error{Err: fmt.Errorf("%s is not installed on this machine: %w", name, err),
-			Do: "install it, or add its folder to PATH, or use --runtime containers"}
+		return "", advice.Error{Err: fmt.Errorf("%s is not installed on this host: %w", name, err),
+			Do: "install " + name + ", add its directory to PATH, or use --runtime containers"}
 	}
 	return filepath.Abs(path)
 }
@@ -227,7 +228,7 @@ func (h *host) Watch(ctx context.Context, ended func(nodes.Exit)) error {
 		return err
 	case <-h.made.gone:
 		cancel()
-		return fmt.Errorf("the namespaces of the nodes ended during the run: %s", h.made.lastWords())
+		return fmt.Errorf("the process that holds the nodes' namespaces exited during the run: %s", h.made.lastWords())
 	}
 }
 

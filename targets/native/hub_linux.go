@@ -92,12 +92,12 @@ func makeNamespaces(ctx context.Context, all hub.Cluster) (*namespaces, error) {
 func programFile() (*os.File, error) {
 	program, err := images.NodeProgram(runtime.GOARCH)
 	if err != nil {
-		err = fmt.Errorf("this capsize has no program for the nodes: %w", err)
+		err = fmt.Errorf("this build of capsize does not include the node program for linux/%s: %w", runtime.GOARCH, err)
 		return nil, advice.Error{Err: err, Do: "use --runtime containers"}
 	}
 	fd, err := unix.MemfdCreate(hub.Program, unix.MFD_CLOEXEC)
 	if err != nil {
-		return nil, fmt.Errorf("make a file in memory: %w", err)
+		return nil, fmt.Errorf("create an in-memory file for the node program: %w", err)
 	}
 	file := os.NewFile(uintptr(fd), hub.Program)
 	if _, err := file.Write(program); err != nil {
@@ -132,7 +132,7 @@ func (n *namespaces) dial(ctx context.Context, address string) (net.Conn, error)
 	err = hub.Send(n.control, address, theirs)
 	_ = theirs.Close()
 	if err != nil {
-		return nil, fmt.Errorf("the nodes are gone: %w", err)
+		return nil, fmt.Errorf("the cluster is no longer running: %w", err)
 	}
 	defer context.AfterFunc(ctx, func() { _ = ours.Close() })()
 	why, file, err := hub.Receive(ours)
@@ -143,7 +143,7 @@ func (n *namespaces) dial(ctx context.Context, address string) (net.Conn, error)
 		}
 		return nil, ctx.Err()
 	case err != nil:
-		return nil, fmt.Errorf("the nodes are gone: %w", err)
+		return nil, fmt.Errorf("the cluster is no longer running: %w", err)
 	case file == nil:
 		return nil, errors.New(why)
 	}

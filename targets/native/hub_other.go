@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 
-var errElsewhere = advice.Error{Err: errors.New("only Linux has namespaces"), Do: "use --runtime containers"}
+var errElsewhere = advice.Error{Err: errors.New("the native runtime requires Linux namespaces"), Do: "use --runtime containers"}
 
 // namespaces do not exist here.
 type namespaces struct{ gone chan struct{} }

@@ -28,7 +28,7 @@ func (h *host) find(id string) (*agent.Client, string, error) {
 	if found := h.agents[node]; found != nil {
 		return found, name, nil
 	}
-	return nil, "", fmt.Errorf("there is no process %q", id)
+	return nil, "", fmt.Errorf("unknown process %q", id)
 }
 
 // on does something with a process.
@@ -156,9 +156,9 @@ func (h *host) CanPause() error { return nil }
 func (h *host) CanSqueeze(s harness.Squeeze) error {
 	switch cores := runtime.NumCPU(); {
 	case s.Memory != 0:
-		return advice.Error{Err: errors.New("the memory of native nodes cannot be limited"), Do: "use --runtime containers, or squeeze the CPU"}
+		return advice.Error{Err: errors.New("the native runtime cannot limit a node's memory"), Do: "use --runtime containers, or limit only the CPU"}
 	case s.CPUs < 0.01 || s.CPUs > float64(cores):
-		return fmt.Errorf("%g cores are not between 0.01 and the %d of this machine", s.CPUs, cores)
+		return fmt.Errorf("invalid CPU limit %g: must be between 0.01 and %d, the number of cores on this host", s.CPUs, cores)
 	}
 	return nil
 }

@@ -25,18 +25,18 @@ func explain(err error, root string, isRoot bool) error {
 		return err == nil
 	}
 	// The error is not wrapped: where namespaces are forbidden, the kernel says that no space is left on the device.
-	found := advice.Error{Err: fmt.Errorf("nodes cannot run in namespaces here: %v", err)}
+	found := advice.Error{Err: fmt.Errorf("cannot run nodes in namespaces on this host: %v", err)}
 	switch {
 	case says("proc/sys/user/max_user_namespaces", "0"):
-		found.Why, found.Do = "this machine allows no user namespaces", "sudo sysctl user.max_user_namespaces=10000"
+		found.Why, found.Do = "user namespaces are disabled", "sudo sysctl user.max_user_namespaces=10000"
 	case !isRoot && says("proc/sys/kernel/unprivileged_userns_clone", "0"):
-		found.Why = "this machine allows user namespaces to root only"
+		found.Why = "only root is allowed to create user namespaces"
 		found.Do = "sudo sysctl kernel.unprivileged_userns_clone=1"
 	case !isRoot && says("proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1"):
-		found.Why = "AppArmor allows user namespaces to root and to listed programs only"
+		found.Why = "AppArmor allows only root and explicitly listed programs to create user namespaces"
 		found.Do = "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"
 	case exists(".dockerenv") || exists("run/.containerenv"):
-		found.Why = "the container that capsize runs in may not make namespaces"
+		found.Why = "capsize is running in a container that is not allowed to create namespaces"
 		found.Do = "docker run --security-opt seccomp=unconfined --security-opt systempaths=unconfined"
 	default:
 		found.Do = "use --runtime containers"
@@ -50,9 +50,12 @@ func fuseRefused() error {
 	if err == nil {
 		return device.Close()
 	}
-	found := advice.Error{Err: fmt.Errorf("a disk that forgets needs FUSE: %w", err), Do: "sudo chmod 666 /dev/fuse, as most distributions have it"}
+	found := advice.Error{
+		Err: fmt.Errorf("simulating power loss requires FUSE: %w", err),
+		Do:  "sudo chmod 666 /dev/fuse (the default mode on most distributions)",
+	}
 	if !errors.Is(err, syscall.EACCES) {
-		found.Do = "sudo modprobe fuse; for a container, docker run --device /dev/fuse"
+		found.Do = "run sudo modprobe fuse; if capsize runs in a container, start it with docker run --device /dev/fuse"
 	}
 	return found
 }

@@ -40,7 +40,7 @@ func (h *host) watchDisks(ctx context.Context, node string) {
 			continue
 		}
 
-		text := fmt.Sprintf("%s, which holds %s", full, harness.Size(h.sizes()[full]))
+		text := fmt.Sprintf("%s, capacity %s", full, harness.Size(h.sizes()[full]))
 		h.Env.Event(harness.Event{Kind: harness.DiskFull, Node: node, Text: text})
 		watched = slices.DeleteFunc(watched, func(dir string) bool { return dir == full })
 	}
@@ -81,8 +81,8 @@ func (h *host) usedSpace(ctx context.Context) (used int64) {
 
 func outOfMemory(used int64, now memory.Status) error {
 	return advice.Error{
-		Err: fmt.Errorf("the machine is running out of memory: %s of %s is left", harness.Size(now.Available), harness.Size(now.Total)),
-		Why: fmt.Sprintf("the disks of native nodes are in memory, and hold %s in this run", harness.Size(used)),
-		Do:  "run fewer jobs at once, or write less with a lower --rate or --time-limit",
+		Err: fmt.Errorf("the host is running out of memory: only %s of %s is available", harness.Size(now.Available), harness.Size(now.Total)),
+		Why: fmt.Sprintf("the native runtime keeps the nodes' disks in memory, and this run's disks use %s", harness.Size(used)),
+		Do:  "run fewer jobs in parallel, or lower --rate or --time-limit to write less data",
 	}
 }

@@ -81,13 +81,13 @@ func TestAFullDiskIsReportedUnlessAFaultFilledIt(t *testing.T) {
 				t.Fatal(err)
 			}
 			shellOn(t, n, "! cat /dev/zero >/tmp/file")
-			expectReport("n1 /tmp, which holds " + harness.Size(4<<20))
+			expectReport("n1 /tmp, capacity " + harness.Size(4<<20))
 
 			if err := n.FreeDisk(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			shellOn(t, n, "! cat /dev/zero >file")
-			expectReport("n1 /data, which holds " + harness.Size(2<<20))
+			expectReport("n1 /data, capacity " + harness.Size(2<<20))
 		})
 	}
 }
@@ -121,7 +121,7 @@ func TestAClusterGivesUpBeforeMemoryRunsOut(t *testing.T) {
 	expectToContinue("more than a tenth of the memory is left")
 
 	available.Store(1 << 20)
-	if err := <-lost; !strings.Contains(err.Error(), "hold "+harness.Size(6<<20)) {
+	if err := <-lost; !strings.Contains(err.Error(), "disks use "+harness.Size(6<<20)) {
 		t.Error(err)
 	}
 }

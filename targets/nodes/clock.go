@@ -19,15 +19,15 @@ import (
 // process now instead of during a fault.
 func (c *Cluster) prepareClocks(ctx context.Context) error {
 	if !c.env.ClocksShift {
-		c.cannotShift = errors.New("the cluster was not started for a fault that shifts its clocks")
+		c.cannotShift = errors.New("the cluster was started without support for clock skew")
 		return nil
 	}
 	if err := inParallel(c.nodes, func(n *Node) error {
 		return errors.Join(n.place.Agent.ShiftClock(ctx, clock.Shift{Offset: 1}), n.place.Agent.ShiftClock(ctx, clock.Shift{}))
 	}); err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
-		c.cannotShift = advice.Error{Err: fmt.Errorf("clocks cannot be shifted here: %s", first),
-			Do: "use a kernel with kernel.yama.ptrace_scope below 3, and without proc_mem.force_override"}
+		c.cannotShift = advice.Error{Err: fmt.Errorf("cannot skew clocks on this host: %s", first),
+			Do: "set kernel.yama.ptrace_scope below 3, and boot the kernel without proc_mem.force_override"}
 	}
 	return nil
 }
@@ -49,7 +49,7 @@ func (n *Node) ShiftClock(ctx context.Context, by harness.ClockShift) error {
 // ClockError asks the server for its time with Spec.Clock.
 func (n *Node) ClockError(ctx context.Context) (ahead, within time.Duration, err error) {
 	if n.cluster.spec.Clock == nil {
-		return 0, 0, errors.New("its protocol has no way to ask")
+		return 0, 0, errors.New("the server's protocol has no request for the current time")
 	}
 	asked := time.Now()
 	told, err := n.cluster.spec.Clock(ctx, n)

@@ -68,7 +68,7 @@ func newCluster(h Host, env harness.Env, spec Spec) *Cluster {
 		env.Event = func(e harness.Event) { env.Log.Info("event", "kind", e.Kind, "node", e.Node, "text", e.Text) }
 	}
 	if env.Lost == nil {
-		env.Lost = func(err error) { env.Log.Error("the cluster is lost", "error", err) }
+		env.Lost = func(err error) { env.Log.Error("lost the cluster", "error", err) }
 	}
 	if env.Progress == nil {
 		env.Progress = func(string) {}
@@ -160,10 +160,10 @@ func (c *Cluster) configureAgents(ctx context.Context) error {
 	}
 	var err error
 	if c.features, err = c.nodes[0].place.Agent.Features(ctx); err != nil {
-		return fmt.Errorf("ask the agent of n1 what the kernel can do: %w", err)
+		return fmt.Errorf("query the agent on n1 for supported kernel features: %w", err)
 	}
 	if why := c.features["cut"]; why != "" {
-		return fmt.Errorf("links cannot be cut here: %s", why)
+		return fmt.Errorf("cannot partition the network: %s", why)
 	}
 	return nil
 }
@@ -184,9 +184,9 @@ func (n *Node) awaitAgent(ctx context.Context) ([]netip.Addr, error) {
 			continue
 		}
 		if now, lost := n.cluster.host.State(ctx, n.place.Sandbox); lost == nil && now.Running && ctx.Err() == nil {
-			return nil, fmt.Errorf("the agent of %s %w: %w", n.name, ErrUnreachable, err)
+			return nil, fmt.Errorf("the agent on %s %w: %w", n.name, ErrUnreachable, err)
 		}
-		return nil, fmt.Errorf("the agent of %s does not answer: %w\n%s", n.name, err, n.cluster.logTail(ctx, n.place.Sandbox))
+		return nil, fmt.Errorf("the agent on %s is not responding: %w\n%s", n.name, err, n.cluster.logTail(ctx, n.place.Sandbox))
 	}
 }
 

@@ -27,7 +27,7 @@ func (n *Node) Wipe(ctx context.Context) error {
 
 func (n *Node) wipe(ctx context.Context, joining bool) error {
 	if !n.down.Load() {
-		return fmt.Errorf("wipe %s: it is not down", n.name)
+		return fmt.Errorf("wipe %s: the node must be stopped first", n.name)
 	}
 	n.keepLogs(ctx)
 	if err := n.each(func(id string) error { return n.cluster.host.RemoveProcess(ctx, id) }); err != nil {
@@ -73,7 +73,7 @@ func (n *Node) DiskSpace(ctx context.Context) (int64, error) {
 
 func (n *Node) requireDiskLimit() error {
 	if n.cluster.env.DiskLimit == 0 {
-		return fmt.Errorf("the disk of %s has no limit: the cluster was not started for a fault that fills it", n.name)
+		return fmt.Errorf("the disk of %s has no size limit, because the cluster was started without support for full disks", n.name)
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func (n *Node) requireDiskLimit() error {
 // CanForget returns an error if the disk cannot forget what was not synced.
 func (n *Node) CanForget() error {
 	if !n.cluster.env.DisksForget {
-		return errors.New("the cluster was not started for a fault that makes its disks forget")
+		return errors.New("the cluster was started without support for power loss")
 	}
 	return n.cluster.host.CanForget()
 }
@@ -94,7 +94,7 @@ func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
 	n.acting.Lock()
 	defer n.acting.Unlock()
 	if !n.down.Load() {
-		return 0, fmt.Errorf("%s is not down", n.name)
+		return 0, fmt.Errorf("discard the unsynced writes of %s: the node must be stopped first", n.name)
 	}
 	return n.place.Agent.ForgetWrites(ctx)
 }

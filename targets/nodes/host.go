@@ -94,4 +94,4 @@ type Exit struct {
 }
 
 // ErrUnreachable is wrapped by the error of Start if an agent runs, but does not answer.
-var ErrUnreachable = errors.New("runs, but cannot be reached")
+var ErrUnreachable = errors.New("is running but unreachable")

@@ -20,7 +20,7 @@ import (
 // tailLines is how many lines of a log an error message quotes.
 const tailLines = 15
 
-const noLog = "  (it wrote nothing)"
+const noLog = "  (the log is empty)"
 
 // copyLog is Host.CopyLog without the secrets.
 func (c *Cluster) copyLog(ctx context.Context, to io.Writer, id string, since time.Time, tail int) error {
@@ -68,7 +68,7 @@ func (c *Cluster) summarizeLog(ctx context.Context, id string, since time.Time) 
 func (c *Cluster) LogSummary(ctx context.Context, node string) (string, error) {
 	n := c.Node(node)
 	if n == nil {
-		return "", fmt.Errorf("logs of %s: there is no such node", node)
+		return "", fmt.Errorf("read the logs of %s: no such node", node)
 	}
 	// A crash that is being reported comes first, or its panic would be taken for a failure of a running process.
 	c.reporting.Lock()
@@ -107,7 +107,7 @@ func (c *Cluster) logTail(ctx context.Context, id string) string {
 	defer cancel()
 	var text bytes.Buffer
 	if err := c.copyLog(ctx, &text, id, time.Time{}, tailLines); err != nil {
-		return "  (its log cannot be read: " + err.Error() + ")"
+		return "  (cannot read the log: " + err.Error() + ")"
 	}
 	lines := strings.TrimSpace(printable(text.String()))
 	if lines == "" {
@@ -132,7 +132,7 @@ func (n *Node) logTails(ctx context.Context) string {
 	var all []string
 	for i, p := range slices.Backward(n.made()) {
 		if tail := n.cluster.logTail(ctx, p.id); i == 0 || tail != noLog {
-			all = append(all, fmt.Sprintf("  the last words of %s:\n%s", p.name, tail))
+			all = append(all, fmt.Sprintf("  last lines of the %s log:\n%s", p.name, tail))
 		}
 	}
 	return strings.Join(all, "\n")
@@ -151,7 +151,7 @@ func (n *Node) saveLogs(ctx context.Context) {
 	defer cancel()
 	folder, err := n.cluster.env.NodeDir(n.name)
 	if err != nil {
-		n.cluster.env.Log.Warn("keep the logs", "node", n.name, "error", err)
+		n.cluster.env.Log.Warn("cannot save the node's logs", "node", n.name, "error", err)
 		return
 	}
 	logs := n.made()
@@ -160,7 +160,7 @@ func (n *Node) saveLogs(ctx context.Context) {
 	}
 	for _, p := range logs {
 		if err := n.cluster.saveLog(ctx, filepath.Join(folder, p.name+".log"), p.id); err != nil {
-			n.cluster.env.Log.Warn("keep the log", "node", n.name, "process", p.name, "error", err)
+			n.cluster.env.Log.Warn("cannot save a process's log", "node", n.name, "process", p.name, "error", err)
 		}
 	}
 }
@@ -184,12 +184,12 @@ func (c *Cluster) saveLog(ctx context.Context, path, id string) error {
 func (c *Cluster) Logs(ctx context.Context, node string) (io.ReadCloser, error) {
 	n := c.Node(node)
 	if n == nil {
-		return nil, fmt.Errorf("logs of %s: there is no such node", node)
+		return nil, fmt.Errorf("read the logs of %s: no such node", node)
 	}
 	var text bytes.Buffer
 	for _, p := range n.made() {
 		if err := c.copyLog(ctx, &text, p.id, time.Time{}, 0); err != nil {
-			return nil, fmt.Errorf("logs of %s of %s: %w", p.name, node, err)
+			return nil, fmt.Errorf("read the %s log of %s: %w", p.name, node, err)
 		}
 	}
 	return io.NopCloser(&text), nil

@@ -88,7 +88,7 @@ func (w *network) change(ctx context.Context, touched []string, change func(*fau
 func (w *network) apply(ctx context.Context, touched []string, to faultState) error {
 	return inParallel(touched, func(node string) error {
 		if err := w.members[node].place.Agent.Apply(ctx, to.forAgent(node)); err != nil {
-			return fmt.Errorf("tell the agent of %s: %w", node, err)
+			return fmt.Errorf("update the network faults on %s: %w", node, err)
 		}
 		return nil
 	})
@@ -99,7 +99,7 @@ func (w *network) receivers(links []harness.Link) ([]string, error) {
 	var nodes []string
 	for _, l := range links {
 		if w.members[l.From] == nil || w.members[l.To] == nil || l.From == l.To {
-			return nil, fmt.Errorf("there is no link from %q to %q", l.From, l.To)
+			return nil, fmt.Errorf("no link from %q to %q", l.From, l.To)
 		}
 		if !slices.Contains(nodes, l.To) {
 			nodes = append(nodes, l.To)
@@ -226,7 +226,7 @@ func (c *Cluster) MendClients(ctx context.Context, nodes []string) error {
 func (c *Cluster) changeClients(ctx context.Context, nodes []string, by int) error {
 	for _, name := range nodes {
 		if c.Node(name) == nil {
-			return fmt.Errorf("there is no node %q", name)
+			return fmt.Errorf("unknown node %q", name)
 		}
 	}
 	return c.network.change(ctx, nodes, func(w *faultState) {
@@ -242,7 +242,7 @@ func (c *Cluster) counters(ctx context.Context) (map[string]agent.Counters, erro
 	err := inParallel(c.nodes, func(n *Node) error {
 		counted, err := n.place.Agent.Counters(ctx)
 		if err != nil {
-			return fmt.Errorf("ask the agent of %s: %w", n.name, err)
+			return fmt.Errorf("read the traffic counters of %s: %w", n.name, err)
 		}
 		mu.Lock()
 		defer mu.Unlock()
@@ -301,7 +301,7 @@ func (c *Cluster) arrived(ctx context.Context, nonce uint64) (map[harness.Link]b
 	for _, to := range c.nodes {
 		peers, err := to.place.Agent.Probed(ctx, nonce)
 		if err != nil {
-			return nil, fmt.Errorf("ask %s for probes: %w", to.name, err)
+			return nil, fmt.Errorf("read the probe results of %s: %w", to.name, err)
 		}
 		for _, from := range c.nodes {
 			if from != to {

@@ -127,7 +127,7 @@ func (n *Node) makeProcesses(ctx context.Context, joining bool) error {
 			n.setProcess(process{name: p.Name, id: id, helper: i > 0 && p.Image == Sandbox})
 		}
 		if err != nil {
-			return fmt.Errorf("create %s of %s: %w", p.Name, n.name, err)
+			return fmt.Errorf("create process %s on %s: %w", p.Name, n.name, err)
 		}
 	}
 	return nil
@@ -143,7 +143,7 @@ func (n *Node) setProcess(made process) {
 func (n *Node) each(do func(id string) error) error {
 	return inParallel(n.made(), func(p process) error {
 		if err := do(p.id); err != nil {
-			return fmt.Errorf("%s of %s: %w", p.name, n.name, err)
+			return fmt.Errorf("process %s on %s: %w", p.name, n.name, err)
 		}
 		return nil
 	})
@@ -194,7 +194,7 @@ func (n *Node) startAll(ctx context.Context, processes ...process) error {
 	for _, p := range processes {
 		started, err := n.startProcess(ctx, p)
 		if err != nil {
-			return fmt.Errorf("start %s of %s: %w", p.name, n.name, err)
+			return fmt.Errorf("start process %s on %s: %w", p.name, n.name, err)
 		}
 		if started && !reported {
 			n.cluster.env.Event(harness.Event{Kind: harness.NodeStarted, Node: n.name})
@@ -232,7 +232,7 @@ func (n *Node) Resume(ctx context.Context) error {
 // CanSqueeze returns an error for limits that the node's processes cannot have.
 func (n *Node) CanSqueeze(s harness.Squeeze) error {
 	if s.CPUs == 0 && s.Memory == 0 {
-		return errors.New("a squeeze names neither cores nor memory")
+		return errors.New("a squeeze must set a CPU limit or a memory limit")
 	}
 	return n.cluster.host.CanSqueeze(s)
 }
@@ -258,7 +258,7 @@ func (n *Node) Pressure(ctx context.Context) (harness.Pressure, error) {
 	}
 	now, err := n.cluster.host.Pressure(ctx, processes[0].id)
 	if err != nil {
-		return harness.Pressure{}, fmt.Errorf("ask for the pressure on %s: %w", n.name, err)
+		return harness.Pressure{}, fmt.Errorf("read the CPU and memory pressure of %s: %w", n.name, err)
 	}
 	return now, nil
 }
@@ -295,7 +295,7 @@ func (s State) exitReason(byItself bool) string {
 	case s.Error != "":
 		return s.Error
 	case s.ExitCode == 137 && byItself: // the host can miss that the kernel did it
-		return "killed (exit code 137), most likely by the kernel: out of memory"
+		return "killed (exit code 137), probably by the kernel's out-of-memory killer"
 	case s.ExitCode > 128 && s.ExitCode < 128+65:
 		return fmt.Sprintf("exit code %d (signal %d)", s.ExitCode, s.ExitCode-128)
 	}

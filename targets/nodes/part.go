@@ -27,7 +27,7 @@ func (n *Node) Process(name string) (harness.Node, error) {
 		}
 		names = append(append(names, p.Name), p.Children...)
 	}
-	return nil, fmt.Errorf("it has no process %q, only %s", name, strings.Join(names, ", "))
+	return nil, fmt.Errorf("unknown process %q (the node's processes are: %s)", name, strings.Join(names, ", "))
 }
 
 // process looks the process up, because a wipe makes it anew.

@@ -53,6 +53,9 @@ type withLog struct {
 func (w withLog) Error() string { return w.error.Error() + "\n" + w.log }
 func (w withLog) Unwrap() error { return w.error }
 
+// Log returns the quoted log alone, so that callers can tell a process's output from the error itself.
+func (w withLog) Log() string { return w.log }
+
 // exitError is the error of a process that ended while it was starting.
 type exitError struct {
 	error
@@ -70,7 +73,7 @@ func (c *Cluster) askVersion(ctx context.Context) error {
 	defer cancel()
 	name, version, err := c.spec.Version(asking, c.nodes[0])
 	if err != nil {
-		return fmt.Errorf("ask n1 for its version: %w", err)
+		return fmt.Errorf("get the server version from n1: %w", err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -113,7 +116,7 @@ func (c *Cluster) ready(ctx context.Context) error {
 			return nil
 		}
 		if !harness.Wait(ctx, readyPace) {
-			return fmt.Errorf("no leader is known to a majority: %w", ctx.Err())
+			return fmt.Errorf("no majority of the nodes agreed on a leader: %w", ctx.Err())
 		}
 	}
 }
@@ -147,7 +150,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 		}
 		if !harness.Wait(ctx, readyPace) {
 			startup.report(n)
-			return withLog{fmt.Errorf("%s was not ready in time: %w", n.name, why), n.logTails(ctx)}
+			return withLog{fmt.Errorf("%s did not become ready in time: %w", n.name, why), n.logTails(ctx)}
 		}
 	}
 }
@@ -157,7 +160,7 @@ func (n *Node) checkCrashed(ctx context.Context) error {
 	for _, p := range n.made() {
 		now, err := n.cluster.host.State(ctx, p.id)
 		if err == nil && !now.Running && !now.Started.IsZero() {
-			err := fmt.Errorf("%s of %s ended while it was starting: %s", p.name, n.name, now.exitReason(true))
+			err := fmt.Errorf("process %s on %s exited during startup: %s", p.name, n.name, now.exitReason(true))
 			return withLog{exitError{err, now.ExitCode}, n.cluster.logTail(ctx, p.id)}
 		}
 	}
@@ -245,13 +248,13 @@ func (l leaderCluster) Leaders(ctx context.Context) ([]string, error) { return l
 func (m membership) RemoveMember(ctx context.Context, node string) error {
 	n := m.cluster.Node(node)
 	if n == nil {
-		return fmt.Errorf("there is no node %q", node)
+		return fmt.Errorf("unknown node %q", node)
 	}
 	if err := n.Kill(ctx); err != nil {
 		return err
 	}
 	if err := m.cluster.spec.Remove(ctx, m.cluster, node); err != nil {
-		return errors.Join(fmt.Errorf("remove %s from the membership: %w", node, err), n.Restart(ctx))
+		return errors.Join(fmt.Errorf("remove %s from the cluster: %w", node, err), n.Restart(ctx))
 	}
 	return nil
 }
@@ -261,7 +264,7 @@ func (m membership) RemoveMember(ctx context.Context, node string) error {
 func (m membership) AddMember(ctx context.Context, node string) error {
 	n := m.cluster.Node(node)
 	if n == nil {
-		return fmt.Errorf("there is no node %q", node)
+		return fmt.Errorf("unknown node %q", node)
 	}
 	n.acting.Lock()
 	defer n.acting.Unlock()
@@ -272,7 +275,7 @@ func (m membership) AddMember(ctx context.Context, node string) error {
 		return err
 	}
 	if err := m.cluster.spec.Add(ctx, m.cluster, node); err != nil {
-		return fmt.Errorf("add %s to the membership: %w", node, err)
+		return fmt.Errorf("add %s to the cluster: %w", node, err)
 	}
 	return n.start(ctx)
 }

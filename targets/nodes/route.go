@@ -55,9 +55,9 @@ func (n *Node) DialLeader(ctx context.Context) (net.Conn, error) {
 		}()
 	})
 	if leader, why := n.route.known(); leader == "" && why != nil {
-		return nil, fmt.Errorf("%w: ask %s for its leader: %w", harness.ErrNotApplied, n.name, why)
+		return nil, fmt.Errorf("%w: get the current leader from %s: %w", harness.ErrNotApplied, n.name, why)
 	} else if leader == "" {
-		return nil, fmt.Errorf("%w: %s knows no leader", harness.ErrNotApplied, n.name)
+		return nil, fmt.Errorf("%w: %s reports no leader", harness.ErrNotApplied, n.name)
 	}
 	return n.DialPort(ctx, router.Port)
 }
@@ -109,7 +109,7 @@ func (c *Cluster) DialContext(ctx context.Context, _, address string) (net.Conn,
 			}
 		}
 	}
-	return nil, fmt.Errorf("%w: %q is no server of the cluster", harness.ErrNotApplied, address)
+	return nil, fmt.Errorf("%w: %q is not a server in this cluster", harness.ErrNotApplied, address)
 }
 
 // AndOthers is [Member.Each] with this node first.

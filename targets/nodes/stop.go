@@ -34,7 +34,7 @@ func (n *Node) terminate(ctx context.Context, p process) error {
 	killing, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 	defer cancel()
 	if err := host.End(killing, p.id, "KILL"); err != nil {
-		return fmt.Errorf("%s of %s: %w", p.name, n.name, err)
+		return fmt.Errorf("process %s on %s: %w", p.name, n.name, err)
 	}
 
 	n.markForced(p.name, waited)
@@ -49,5 +49,5 @@ func (n *Node) markForced(process string, waited time.Duration) {
 		return
 	}
 	n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: fmt.Sprintf(
-		"a stop became a kill: %s of %s was still running %s after its stop signal", process, n.name, harness.HowLong(waited))})
+		"process %s on %s was killed because it was still running %s after the stop signal", process, n.name, harness.HowLong(waited))})
 }

@@ -71,7 +71,7 @@ func TestAStopThatBecomesAKillIsReported(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if notes := events.of(harness.Noticed); len(notes) != 1 || !strings.HasPrefix(notes[0].Text, "a stop became a kill: server of n2") {
+	if notes := events.of(harness.Noticed); len(notes) != 1 || !strings.HasPrefix(notes[0].Text, "process server on n2 was killed") {
 		t.Errorf("the notes are %+v", notes)
 	}
 }
@@ -111,7 +111,7 @@ func TestAStopOfAChildProcessWaitsOrKills(t *testing.T) {
 			t.Errorf("%s: %+v", server.Name(), now)
 		}
 	}
-	if notes := events.of(harness.Noticed); len(notes) != 1 || !strings.HasPrefix(notes[0].Text, "a stop became a kill: server of n2") {
+	if notes := events.of(harness.Noticed); len(notes) != 1 || !strings.HasPrefix(notes[0].Text, "process server on n2 was killed") {
 		t.Errorf("the notes are %+v", notes)
 	}
 }

@@ -51,7 +51,7 @@ func (c *Cluster) ending(ctx context.Context, e Exit) harness.Event {
 	}
 	log, err := c.summarizeLog(ctx, e.ID, now.Started)
 	if err != nil {
-		c.env.Log.Warn("read the log of a process that ended", "node", n.name, "error", err)
+		c.env.Log.Warn("cannot read the log of an exited process", "node", n.name, "error", err)
 	}
 	end.Log = harness.Excerpt(log)
 	return end

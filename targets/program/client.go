@@ -84,7 +84,7 @@ func (c *client) do(ctx context.Context, what call) (revision int64, err error) 
 func ask[T any](ctx context.Context, c *client, what call) (result T, revision int64, err error) {
 	text, err := c.carry(ctx, what)
 	if err == nil && len(bytes.TrimSpace(text)) > 0 && json.Unmarshal(text, &result) != nil {
-		err = fmt.Errorf("%q is no answer to a %s of a %s", c.quote(text), what.F, what.Type)
+		err = fmt.Errorf("invalid response %q to a %s %s", c.quote(text), what.Type, what.F)
 	}
 	return result, 0, err
 }
@@ -159,7 +159,7 @@ func (c *client) Transact(ctx context.Context, steps []any) ([]any, error) {
 		return nil, err
 	}
 	if len(answers) != len(steps) || slices.ContainsFunc(answers, func(a []json.RawMessage) bool { return len(a) != 3 }) {
-		return nil, fmt.Errorf("the answer to a transaction does not have its %s", harness.Counted(len(steps), "step"))
+		return nil, fmt.Errorf("invalid response to a transaction: expected %s of the form [f, key, value]", harness.Counted(len(steps), "step"))
 	}
 	done := make([]any, len(steps))
 	for i := range steps {
@@ -173,7 +173,7 @@ func (c *client) Transact(ctx context.Context, steps []any) ([]any, error) {
 		case json.Unmarshal(read, &list) == nil:
 			step[2] = list
 		default:
-			return nil, fmt.Errorf("%q is no answer to a read", c.quote(read))
+			return nil, fmt.Errorf("invalid read result %q: expected a number, a list of numbers or null", c.quote(read))
 		}
 		done[i] = step
 	}

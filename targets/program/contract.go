@@ -45,16 +45,16 @@ func (t *target) clauses() []clause {
 		return []clause{
 			{"A dequeue from a new queue returns null", dequeue, "null"},
 			{"An enqueue succeeds", call{"queue", "enqueue", key, 7}, done},
-			{"A dequeue returns the value as a number", dequeue, "7"},
-			{"The value is gone then", dequeue, "null"},
+			{"A dequeue returns the enqueued value as a number", dequeue, "7"},
+			{"A dequeue removes the value from the queue", dequeue, "null"},
 		}
 	case "lock", "fenced-lock":
 		return []clause{
-			{"A lock that is free is not released", call{"lock", "release", key, "b"}, not},
-			{"A lock that is free is acquired", call{"lock", "acquire", key, "a"}, done},
-			{"A lock that is held is not acquired", call{"lock", "acquire", key, "b"}, not},
-			{"Another client does not release it", call{"lock", "release", key, "b"}, not},
-			{"Its holder releases it", call{"lock", "release", key, "a"}, done},
+			{"Releasing a free lock is rejected", call{"lock", "release", key, "b"}, not},
+			{"Acquiring a free lock succeeds", call{"lock", "acquire", key, "a"}, done},
+			{"Acquiring a lock that another client holds is rejected", call{"lock", "acquire", key, "b"}, not},
+			{"Releasing a lock that another client holds is rejected", call{"lock", "release", key, "b"}, not},
+			{"The holder of a lock can release it", call{"lock", "release", key, "a"}, done},
 		}
 	case "list-append":
 		return transactions(key, "append", "[7]")
@@ -65,13 +65,13 @@ func (t *target) clauses() []clause {
 	return []clause{
 		{"A read of a new register returns null", read, "null"},
 		{"A write succeeds", call{"register", "write", key, 7}, done},
-		{"A read returns what was written, as a number", read, "7"},
-		{"Another key has a value of its own", call{"register", "read", key + "2", nil}, "null"},
-		{"A cas of a new register says that the condition does not hold", call{"register", "cas", key + "2", [2]int64{7, 8}}, not},
-		{"A cas from another value says so, too", call{"register", "cas", key, [2]int64{6, 8}}, not},
-		{"It changes nothing", read, "7"},
-		{"A cas from the current value succeeds", call{"register", "cas", key, [2]int64{7, 9}}, done},
-		{"A read returns its new value", read, "9"},
+		{"A read returns the written value as a number", read, "7"},
+		{"A write to one key does not affect another key", call{"register", "read", key + "2", nil}, "null"},
+		{"A compare-and-set on a new register is rejected", call{"register", "cas", key + "2", [2]int64{7, 8}}, not},
+		{"A compare-and-set that expects the wrong value is rejected", call{"register", "cas", key, [2]int64{6, 8}}, not},
+		{"A rejected compare-and-set leaves the value unchanged", read, "7"},
+		{"A compare-and-set that expects the current value succeeds", call{"register", "cas", key, [2]int64{7, 9}}, done},
+		{"A read returns the value that the compare-and-set wrote", read, "9"},
 	}
 }
 
@@ -80,8 +80,8 @@ func collection(add call, empty, what, both string) []clause {
 	first.Value, second.Value = 8, 7
 	return []clause{
 		{"A new " + add.Type + " is empty", read, empty},
-		{"An " + add.F + " succeeds", first, done},
-		{"So does a second one", second, done},
+		{"An " + add.F + " operation succeeds", first, done},
+		{"A second " + add.F + " operation succeeds", second, done},
 		{"A read of the " + add.Type + " returns " + what, read, both},
 	}
 }
@@ -92,7 +92,7 @@ func transactions(key, write, read string) []clause {
 	return []clause{
 		{"A transaction reads null from a new key", txn("r", nil), steps("r", "null") + "|" + steps("r", "[]")},
 		{"A transaction that writes returns its steps", txn(write, 7), steps(write, "7")},
-		{"The next one reads what was written", txn("r", nil), steps("r", read)},
+		{"A later transaction reads the written value", txn("r", nil), steps("r", read)},
 	}
 }
 
@@ -101,7 +101,8 @@ func transactions(key, write, read string) []clause {
 func Examine(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) (err error) {
 	t, isProgram := test.Target.(*target)
 	if !isProgram || t.plan.Speaks != "" && t.plan.Speaks != "http" {
-		return advice.Refuse("%s has a client of capsize's own", test.Target.Name()).Try("--client COMMAND, or --speaks http")
+		return advice.Refuse("%s uses a built-in client, so there is no contract to test", test.Target.Name()).
+			Try("use --client COMMAND or --speaks http")
 	}
 	defer func() { err = t.secrets.Error(err) }()
 
@@ -141,12 +142,12 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	if err != nil {
 		return err
 	}
-	try(clause{"What was sent to a frozen server is info, as it may still happen", write, unknown})
+	try(clause{"A request to a paused server is reported as indeterminate (info)", write, unknown})
 	if err := server.(harness.Killer).Kill(ctx); err != nil {
 		return err
 	}
-	try(clause{"A call to a dead server does not succeed", write, failed + "|" + unknown})
-	try(clause{"A dead server is not taken for an empty one", read, failed + "|" + unknown})
+	try(clause{"A write to a killed server does not succeed", write, failed + "|" + unknown})
+	try(clause{"A read from a killed server returns an error, not an empty result", read, failed + "|" + unknown})
 
 	if len(t.plan.Client) > 0 && ctx.Err() == nil {
 		_ = c.Close() // which reads its last lines
@@ -155,7 +156,7 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 		case broken = <-extraLine:
 		default:
 		}
-		tell("The client writes exactly one line for each call", broken)
+		tell("The client writes exactly one line for each request", broken)
 	}
 	return ctx.Err()
 }
@@ -188,5 +189,5 @@ func (of clause) test(ctx context.Context, c *client, limit time.Duration) error
 		method, path, body := of.call.request()
 		sent = fmt.Appendf(nil, "%s %s %s", method, path, body)
 	}
-	return fmt.Errorf("call      %s\nanswer    %s\nexpected  %s", sent, answer, strings.Join(right, " or "))
+	return fmt.Errorf("request   %s\nresponse  %s\nexpected  %s", sent, answer, strings.Join(right, " or "))
 }

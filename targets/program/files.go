@@ -58,12 +58,12 @@ func find(program string) (string, error) {
 		}
 		return filepath.Abs(path)
 	}
-	refusal := advice.Refuse("there is no program %s", program)
+	refusal := advice.Refuse("cannot find an executable named %s", program)
 	switch info, missing := os.Stat(program); {
 	case missing != nil || info.IsDir():
-		return "", refusal.Try("install it, add its folder to PATH, or write its path")
+		return "", refusal.Try("install the program, add its directory to PATH, or give its full path")
 	case info.Mode()&0o111 == 0:
-		return "", refusal.Try("chmod +x " + program + ", or name its interpreter first")
+		return "", refusal.Try("run chmod +x " + program + ", or put its interpreter at the start of the command")
 	}
 	return "", refusal.Try("./" + program)
 }

@@ -137,11 +137,11 @@ func (w *web) send(ctx context.Context, by *http.Transport, method, path string,
 		case err != nil:
 			return nil, err
 		case len(answer) > longestAnswer:
-			return nil, fmt.Errorf("the answer is longer than %s", harness.Size(longestAnswer))
+			return nil, fmt.Errorf("the response is longer than %s", harness.Size(longestAnswer))
 		case code/100 != 3 || nowhere != nil || code == http.StatusSeeOther && method != http.MethodGet:
 			return w.outcome(request, code, answer)
 		case to.Scheme != "http" || w.nameOf(to.Host) == "" || cmp.Or(to.Port(), "80") != strconv.Itoa(w.access.Port):
-			return nil, fmt.Errorf("%w: redirected to %s, which is no server of the cluster", harness.ErrNotApplied, w.quote([]byte(to.Redacted())))
+			return nil, fmt.Errorf("%w: redirected to %s, which is not a server in this cluster", harness.ErrNotApplied, w.quote([]byte(to.Redacted())))
 		}
 		address, by = to.String(), w.direct
 	}

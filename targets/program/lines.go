@@ -111,11 +111,11 @@ func (p *process) exchange(ctx context.Context, s *session, c call) ([]byte, err
 	case errors.As(s.err, new(advice.Error)):
 		return nil, s.err
 	case ctx.Err() != nil:
-		return nil, fmt.Errorf("the client wrote no line, or did not flush it: %w", ctx.Err())
+		return nil, fmt.Errorf("the client did not write a response, or did not flush its output: %w", ctx.Err())
 	case errors.Is(s.err, bufio.ErrTooLong):
-		return nil, fmt.Errorf("the answer is longer than %s", harness.Size(longestAnswer))
+		return nil, fmt.Errorf("the response is longer than %s", harness.Size(longestAnswer))
 	}
-	return nil, errors.New("the client ended without an answer")
+	return nil, errors.New("the client exited without writing a response")
 }
 
 // read passes on one line for each call, until the process ends or writes a line that no call asked for.
@@ -143,7 +143,7 @@ func (p *process) read(s *session) {
 		case s.closing.Load() && !isObject(line): // a farewell cannot have been taken for a response
 			continue
 		default:
-			s.err = extraLine(fmt.Sprintf("%#q, while no call was open", p.quote(line)))
+			s.err = extraLine(fmt.Sprintf("%#q, while no request was pending", p.quote(line)))
 		}
 		p.onExtraLine(s.err)
 		return
@@ -153,9 +153,9 @@ func (p *process) read(s *session) {
 
 func extraLine(written string) error {
 	return advice.Error{
-		Err: errors.New("the client wrote a line that was not asked for: " + written),
-		Why: "responses no longer match their calls, so nothing can be checked",
-		Do:  "write one line to stdout for each call, and all else to stderr",
+		Err: errors.New("the client wrote an unexpected line: " + written),
+		Why: "responses can no longer be matched to requests, so the history cannot be checked",
+		Do:  "write exactly one line to stdout for each request, and send all other output to stderr",
 	}
 }
 
@@ -168,7 +168,7 @@ func isObject(line []byte) bool {
 func (p *process) outcome(c call, line []byte) ([]byte, error) {
 	var said map[string]json.RawMessage
 	if json.Unmarshal(line, &said) != nil || said == nil || len(said) > 1 {
-		return nil, fmt.Errorf("the client wrote %q, which is no JSON object with at most one field", p.quote(line))
+		return nil, fmt.Errorf("the client wrote %q: expected a JSON object with at most one field", p.quote(line))
 	}
 	for field, value := range said {
 		why := p.quote(bytes.Trim(value, `"`))
@@ -184,10 +184,10 @@ func (p *process) outcome(c call, line []byte) ([]byte, error) {
 		case "info":
 			return nil, errors.New(why)
 		}
-		return nil, fmt.Errorf("the client wrote %q: expected value, not, aborted, fail or info", p.quote(line))
+		return nil, fmt.Errorf(`the client wrote %q: the field must be "value", "not", "aborted", "fail" or "info"`, p.quote(line))
 	}
 	if c.F == "read" || c.F == "dequeue" {
-		return nil, fmt.Errorf(`the client answered a %s with {}: expected a value, which may be null`, c.F)
+		return nil, fmt.Errorf(`the client responded to a %s with {}: expected a "value" field, which may be null`, c.F)
 	}
 	return nil, nil
 }

@@ -47,8 +47,8 @@ func TestExtraLines(t *testing.T) {
 		"a farewell":                {[]string{ok, ok, "bye\n"}, ""},
 		"with a response":           {[]string{ok + `{"value":7}` + "\n", ""}, "`{}`, then `{\"value\":7}`"},
 		"before a response":         {[]string{"connected\n" + ok, ""}, "`connected`, then `{}`"},
-		"shifted until the end":     {[]string{ok, ok, ok}, "while no call was open"},
-		"shifted into a wrong type": {[]string{ok, "[]\n", ok}, "while no call was open"},
+		"shifted until the end":     {[]string{ok, ok, ok}, "while no request was pending"},
+		"shifted into a wrong type": {[]string{ok, "[]\n", ok}, "while no request was pending"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, extra := scripted(t, c.texts...)

@@ -81,10 +81,10 @@ func checkPlaceholders(text string) error {
 		switch {
 		case whole[0] == '$', inner == "" && slices.Contains(alone, word):
 		case word == "env" && inner != "" && !set:
-			return advice.Refuse("%s: the variable is not set here", whole).Try("export " + inner + "=VALUE")
+			return advice.Refuse("cannot expand %s: the environment variable is not set", whole).Try("export " + inner + "=VALUE")
 		case inner == "" || !slices.Contains(withText, word) && aboutNodes.MatchString(inner) && harness.DidYouMean(word, withText) != "":
-			return advice.Refuse("there is no placeholder %s", whole).
-				Try("{name}, {number}, {ip}, {data}, {here}, {env:NAME}, {all:TEXT} or {others:TEXT}")
+			return advice.Refuse("unknown placeholder %s", whole).
+				Try("use {name}, {number}, {ip}, {data}, {here}, {env:NAME}, {all:TEXT} or {others:TEXT}")
 		}
 		if err := checkPlaceholders(inner); err != nil {
 			return err

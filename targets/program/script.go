@@ -37,7 +37,7 @@ func checkScript(name, path string) error {
 	switch {
 	case strings.HasPrefix(line, "\ufeff#!"):
 		return advice.Refuse("the script %s begins with a byte order mark, which hides its #! line", name).
-			Try("save it as UTF-8 without a byte order mark")
+			Try("save the script as UTF-8 without a byte order mark")
 	case strings.HasSuffix(line, "\r") && (isScript || filepath.Ext(path) == ".sh"):
 		return advice.Refuse("the script %s has Windows line endings (CRLF)", name).
 			Try(`sed -i 's/\r$//' ` + plans.Command{name}.String())
@@ -52,7 +52,7 @@ func checkScript(name, path string) error {
 
 func missingInterpreter(script, interpreter string) error {
 	return advice.Refuse("the script %s needs the interpreter %s, which is not installed", script, interpreter).
-		Try("install it, or correct the first line of the script")
+		Try("install the interpreter, or correct the script's #! line")
 }
 
 // envShebang matches a first line that leaves it to env to find the interpreter.

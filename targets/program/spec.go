@@ -91,7 +91,7 @@ func form(ctx context.Context, c *nodes.Cluster, command nodes.Process) error {
 			return nil
 		}
 		if failed == nil || ctx.Err() == nil {
-			failed = fmt.Errorf("the command that forms the cluster failed: %w", err)
+			failed = fmt.Errorf(`the "formed" script failed: %w`, err)
 		}
 		harness.Wait(ctx, formPace)
 	}

@@ -41,14 +41,14 @@ type target struct {
 // Target returns the target of a plan that has a command. It is for plans.Parts.Program, and starts nothing.
 func Target(p plans.Plan) (harness.Target, error) {
 	if len(p.Run) == 0 {
-		return nil, advice.Refuse("the command of the server is missing").Try("end with -- COMMAND, or write run: COMMAND in the plan")
+		return nil, advice.Refuse("missing server command").Try("end the command line with -- COMMAND, or add run: COMMAND to the plan")
 	}
 	if p.Port < 0 || p.Port > math.MaxUint16 || p.Port >= hub.AgentPort && p.Port <= spawner.Port {
-		return nil, advice.Refuse("a server cannot have the port %d", p.Port).
-			Try(fmt.Sprintf("one up to %d; capsize itself has %d to %d", math.MaxUint16, hub.AgentPort, spawner.Port))
+		return nil, advice.Refuse("invalid server port %d", p.Port).
+			Try(fmt.Sprintf("use a port up to %d, except %d to %d, which capsize reserves", math.MaxUint16, hub.AgentPort, spawner.Port))
 	}
 	if p.Target != "" && !plainName.MatchString(p.Target) {
-		return nil, advice.Refuse("%q cannot be the name of a server", p.Target).Try("letters, digits and / . _ = -")
+		return nil, advice.Refuse("invalid target name %q", p.Target).Try("use at most 60 letters, digits and the characters / . _ = -")
 	}
 	t := &target{plan: p, command: p.Run.String()}
 	text := strings.Join(append(t.texts(), p.Login), "\n")
@@ -80,7 +80,7 @@ func (t *target) texts() []string {
 func (t *target) readPromises() error {
 	for word := range strings.FieldsSeq(strings.ReplaceAll(t.plan.Promises, ",", " ")) {
 		if err := harness.CheckGuarantee(harness.Guarantee(word)); err != nil {
-			return advice.Refuse("what the server promises: %v", err).Try("capsize list guarantees")
+			return advice.Refuse("invalid promises: %v", err).Try("capsize list guarantees")
 		}
 		t.promises = append(t.promises, harness.Guarantee(word))
 	}
@@ -91,17 +91,17 @@ func (t *target) readPromises() error {
 func Protocols() []string { return []string{"redis", "etcd", "postgres", "http"} }
 
 func (t *target) chooseProtocol() (err error) {
-	const choice = "--speaks redis, etcd, postgres or http; or --client COMMAND"
+	const choice = "use --speaks redis, etcd, postgres or http, or use --client COMMAND"
 	switch p := t.plan; {
 	case p.Speaks != "" && len(p.Client) > 0:
-		return advice.Refuse("a protocol and a client both say how to talk to the server").Try("one of the two")
-	case p.Login != "" && (p.Speaks == "etcd" || len(p.Client) > 0):
-		return advice.Refuse("only the clients of redis, postgres and http can log in").Try("leave out the login")
+		return advice.Refuse("--speaks and --client cannot be used together").Try("remove one of them from the command line or the plan")
+	case p.Login != "" && !t.canLogIn():
+		return advice.Refuse("--login works only with --speaks redis, postgres or http").Try("remove --login, or the plan's login key")
 	case len(p.Client) > 0:
 		t.protocol = t.lines(nil)
 		return nil
 	case p.Speaks == "":
-		return advice.Refuse("capsize must know how to talk to %s", t.Name()).Try(choice)
+		return advice.Refuse("no protocol or client is specified for %s", t.Name()).Try(choice)
 	}
 	all := []nodes.Protocol{redis.Protocol(), etcd.Protocol(), postgres.Protocol(), t.http()}
 	if t.protocol, err = harness.Find("protocol", t.plan.Speaks, all, func(p nodes.Protocol) string { return p.Name }); err != nil {
@@ -125,7 +125,7 @@ func (t *target) findPrograms() error {
 	t.plan.Show = t.first().fillAll(t.plan.Show)
 	for i, path := range t.plan.Show {
 		if _, err := os.Stat(path); err != nil {
-			return advice.Refuse("%s cannot be shown to the nodes: %v", path, errors.Unwrap(err))
+			return advice.Refuse("cannot share %s with the nodes: %v", path, errors.Unwrap(err))
 		}
 		if !filepath.IsAbs(path) {
 			t.plan.Show[i] = filepath.Join(t.here, path)
@@ -158,7 +158,7 @@ func (t *target) About() harness.About {
 		r.Workload = "list-append"
 	}
 	return harness.About{
-		Summary: "a program of your own", Command: t.command, Promises: t.promises, Client: t.protocol.Client,
+		Summary: "your own server program", Command: t.command, Promises: t.promises, Client: t.protocol.Client,
 		Runtimes: []string{harness.NativeRuntime}, Recommended: r, Prototype: nodes.Spec{}.Prototype,
 	}
 }
@@ -184,25 +184,6 @@ func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, e
 		explained.Why, explained.Do = script.Err.Error(), script.Do
 	}
 	return nil, t.secrets.Error(explained)
-}
-
-// remedy says what often keeps a program from serving in a node, or returns "".
-func (t *target) remedy(err error, files named) string {
-	switch said := strings.ToLower(err.Error()); {
-	case files.relative != "":
-		return fmt.Sprintf("nodes start in their own empty folder: for your file %s, write {here}/%s", files.relative, filepath.Clean(files.relative))
-	case strings.Contains(said, "read-only file system"):
-		return "let it keep its files in {data}: a node can write only there, and to /tmp"
-	case strings.Contains(said, "starting: exit code 0"):
-		return "let the server stay in the foreground"
-	case strings.Contains(said, "no such file") || strings.Contains(said, "not found"):
-		return "nodes do not see /home, /root, /run and /tmp of this machine: --show PATH shows them a file or a folder"
-	case strings.Contains(said, "connection refused"):
-		return fmt.Sprintf("let the server listen at 0.0.0.0:%d, name its port with --port, or give it a longer --start-timeout", t.access().Port)
-	case strings.Contains(said, "auth") || strings.Contains(said, "does not exist"):
-		return "--login USER:PASSWORD/DATABASE, or a part of that, says as whom clients log in"
-	}
-	return ""
 }
 
 // access reads USER:PASSWORD/DATABASE. The placeholders come second, because a password may have any character.

@@ -40,7 +40,7 @@ func (n *Node) ShiftClock(_ context.Context, by harness.ClockShift) error {
 func (n *Node) ClockError(context.Context) (ahead, within time.Duration, err error) {
 	defer n.cluster.network.lock()()
 	if !n.clock.read {
-		return 0, 0, errors.New("its program has not called Machine.WallClock")
+		return 0, 0, errors.New("the node's program has not read the wall clock (Machine.WallClock)")
 	}
 	return n.clock.ahead(), 0, nil
 }

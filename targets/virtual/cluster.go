@@ -158,7 +158,7 @@ func (c *Cluster) Stop(ctx context.Context) error {
 		select {
 		case <-m.over:
 		case <-ctx.Done():
-			errs = append(errs, fmt.Errorf("stop %s: its Serve has not returned since its context ended: %w",
+			errs = append(errs, fmt.Errorf("stop %s: the node's Serve function did not return after its context was canceled: %w",
 				m.node.name, ctx.Err()))
 		}
 	}
@@ -178,7 +178,7 @@ func (c *Cluster) Cut(ctx context.Context, links []harness.Link) error {
 
 // Mend undoes one cut of each link. When the last one is undone, what was held is delivered.
 func (c *Cluster) Mend(ctx context.Context, links []harness.Link) error {
-	return c.network.undo(ctx, links, "cut", (*link).mend)
+	return c.network.undo(ctx, links, "partitioned", (*link).mend)
 }
 
 // Refuse resets the connections over the links and refuses new ones.
@@ -188,7 +188,7 @@ func (c *Cluster) Refuse(ctx context.Context, links []harness.Link) error {
 
 // Admit undoes one refusal of each link.
 func (c *Cluster) Admit(ctx context.Context, links []harness.Link) error {
-	return c.network.undo(ctx, links, "refused", (*link).admit)
+	return c.network.undo(ctx, links, "refusing connections", (*link).admit)
 }
 
 // CutClients holds everything between nodes and their clients.
@@ -198,7 +198,7 @@ func (c *Cluster) CutClients(ctx context.Context, nodes []string) error {
 
 // MendClients undoes one cut of each node.
 func (c *Cluster) MendClients(ctx context.Context, nodes []string) error {
-	return c.network.undo(ctx, toClients(nodes), "cut", (*link).mend)
+	return c.network.undo(ctx, toClients(nodes), "partitioned", (*link).mend)
 }
 
 // CanShape returns nil: links can be shaped in every way. What is lost is sent again later, as TCP does.
@@ -257,7 +257,7 @@ func (c *Cluster) ClientTraffic(context.Context) (map[string]harness.Traffic, er
 func (c *Cluster) Logs(_ context.Context, node string) (io.ReadCloser, error) {
 	at := slices.IndexFunc(c.nodes, func(n *Node) bool { return n.name == node })
 	if at < 0 {
-		return nil, fmt.Errorf("logs of %s: there is no such node", node)
+		return nil, fmt.Errorf("read the logs of %s: no such node", node)
 	}
 	return os.Open(c.nodes[at].log)
 }

@@ -189,7 +189,7 @@ func (f *File) Truncate(size int64) error {
 	defer f.disk.mu.Unlock()
 	if size < 0 || size > int64(len(f.content.data)) {
 		return &fs.PathError{
-			Op: "truncate", Path: f.name, Err: fmt.Errorf("it has %d bytes, not %d", len(f.content.data), size),
+			Op: "truncate", Path: f.name, Err: fmt.Errorf("invalid size %d: the file has %d bytes", size, len(f.content.data)),
 		}
 	}
 	f.content.data = slices.Clip(f.content.data[:size]) // the next write must not change what is safe

@@ -47,7 +47,7 @@ func (m *Machine) run(ctx context.Context) {
 	case err != nil:
 		m.end(harness.NodeCrashed, err.Error(), false)
 	default:
-		m.end(harness.NodeCrashed, "its Serve returned", false)
+		m.end(harness.NodeCrashed, "the node's Serve function returned", false)
 	}
 	m.stop()
 }
@@ -106,9 +106,9 @@ func (m *Machine) Listen(_, address string) (net.Listener, error) {
 	defer w.lock()()
 	switch {
 	case m.how != "":
-		return nil, fmt.Errorf("listen at %s: %s was ended", address, m.node.name)
+		return nil, fmt.Errorf("listen on %s: node %s has stopped", address, m.node.name)
 	case m.listeners[port] != nil:
-		return nil, fmt.Errorf("listen at %s: the port is in use", address)
+		return nil, fmt.Errorf("listen on %s: the port is already in use", address)
 	}
 	l := &listener{machine: m, port: port, changed: sync.NewCond(&w.mu)}
 	m.listeners[port] = l

@@ -180,7 +180,7 @@ func (w *network) on(ctx context.Context, links []harness.Link, do func(*link)) 
 	defer w.mu.Unlock()
 	for _, l := range links {
 		if w.links[l] == nil {
-			return fmt.Errorf("there is no link from %q to %q", l.From, l.To)
+			return fmt.Errorf("no link from %q to %q", l.From, l.To)
 		}
 	}
 	for _, l := range links {
@@ -198,7 +198,7 @@ func (w *network) undo(ctx context.Context, links []harness.Link, what string, d
 		}
 	})
 	if err == nil && missing > 0 {
-		err = fmt.Errorf("%d of %d links were not %s", missing, len(links), what)
+		err = fmt.Errorf("cannot heal %d of %d links, because they were not %s", missing, len(links), what)
 	}
 	return err
 }

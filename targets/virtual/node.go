@@ -58,9 +58,9 @@ func (n *Node) awaitListener(ctx context.Context) error {
 	case <-n.machine.listening:
 		return nil
 	case <-n.machine.over:
-		return fmt.Errorf("start %s: it ended before it listened: %s", n.name, n.machine.how)
+		return fmt.Errorf("start %s: the node exited before listening on a port: %s", n.name, n.machine.how)
 	case <-ctx.Done():
-		return fmt.Errorf("start %s: it does not listen yet: %w", n.name, ctx.Err())
+		return fmt.Errorf("start %s: the node is not listening on any port yet: %w", n.name, ctx.Err())
 	}
 }
 
@@ -115,9 +115,9 @@ func (n *Node) Terminate(ctx context.Context) error {
 	case <-ctx.Done():
 		defer n.cluster.network.lock()()
 		if m.how == "" {
-			m.end(harness.NodeStopped, "killed, since it took too long to end", true)
+			m.end(harness.NodeStopped, "killed after the stop timeout", true)
 			n.cluster.event(harness.Event{Kind: harness.Noticed, Node: n.name,
-				Text: "a stop became a kill: " + n.name + " did not exit in time"})
+				Text: n.name + " was killed because it did not exit in time after the stop signal"})
 		}
 		return fmt.Errorf("%s did not exit in time and was killed: %w", n.name, ctx.Err())
 	}
@@ -174,7 +174,7 @@ func (n *Node) CanWipe() error { return nil }
 func (n *Node) Wipe(context.Context) error {
 	defer n.cluster.network.lock()()
 	if n.running() {
-		return fmt.Errorf("wipe %s: it is running", n.name)
+		return fmt.Errorf("wipe %s: the node must be stopped first", n.name)
 	}
 	n.disk.clear()
 	return nil
@@ -183,7 +183,7 @@ func (n *Node) Wipe(context.Context) error {
 // FillDisk fills the disk to the last byte.
 func (n *Node) FillDisk(context.Context) error {
 	if n.diskNow().limit == 0 {
-		return fmt.Errorf("fill the disk of %s: its size has no limit", n.name)
+		return fmt.Errorf("fill the disk of %s: the disk has no size limit", n.name)
 	}
 	n.diskNow().fill()
 	return nil
@@ -201,7 +201,7 @@ func (n *Node) DiskSpace(context.Context) (int64, error) { return n.diskNow().sp
 // CanHangDisk returns an error if the disks of this cluster take no time.
 func (n *Node) CanHangDisk() error {
 	if n.cluster.spec.SyncTime == 0 {
-		return errors.New("its program expects a disk that never takes any time (Spec.SyncTime)")
+		return errors.New("the target assumes that disk syncs take no time (Spec.SyncTime is 0)")
 	}
 	return nil
 }

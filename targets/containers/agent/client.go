@@ -35,20 +35,20 @@ func DialBy(dial func(ctx context.Context, address string) (net.Conn, error), ad
 func (c *Client) Close() error { return nil }
 
 // ErrUnauthorized is wrapped by the error of a command with the wrong secret.
-var ErrUnauthorized = errors.New("the agent does not accept this token")
+var ErrUnauthorized = errors.New("the agent rejected the token")
 
 // call sends a command and decodes the answer into out, unless that is nil.
 func (c *Client) call(ctx context.Context, command string, in, out any) error {
 	answer, err := c.ask(ctx, command, in)
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("agent, %s: %w", command, ctx.Err())
+		return fmt.Errorf("agent command %q: %w", command, ctx.Err())
 	case err != nil:
-		return fmt.Errorf("agent, %s: %w", command, err)
+		return fmt.Errorf("agent command %q: %w", command, err)
 	case answer.Error == server.WrongToken:
-		return fmt.Errorf("agent, %s: %w", command, ErrUnauthorized)
+		return fmt.Errorf("agent command %q: %w", command, ErrUnauthorized)
 	case answer.Error != "":
-		return fmt.Errorf("agent, %s: %s", command, answer.Error)
+		return fmt.Errorf("agent command %q: %s", command, answer.Error)
 	case out == nil:
 		return nil
 	}

@@ -38,7 +38,7 @@ func Leader(t testing.TB, cluster harness.Cluster) (leader harness.Node, others 
 	t.Helper()
 	names, err := cluster.(harness.Leaders).Leaders(t.Context())
 	if err != nil || len(names) != 1 {
-		t.Fatalf("%q lead: %v", names, err)
+		t.Fatalf("got leaders %q and error %v, want exactly one leader", names, err)
 	}
 	for _, n := range cluster.Nodes() {
 		if n.Name() == names[0] {

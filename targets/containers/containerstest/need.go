@@ -25,13 +25,13 @@ const openLimit = 20 * time.Second
 func Need(t testing.TB, targets ...harness.Target) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("it starts containers; leave -short out to run it")
+		t.Skip("this test starts containers; run it without -short")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), openLimit)
 	defer cancel()
 	e, err := engine.Open(ctx)
 	if err != nil {
-		lacking(t, "Docker is needed (start it, then go test runs this too):\n%v", err)
+		lacking(t, "this test requires Docker:\n%v", err)
 		return
 	}
 	defer func() { _ = e.Close() }()
@@ -44,7 +44,7 @@ func Need(t testing.TB, targets ...harness.Target) {
 		if _, found, err := images.Find(ctx, e, image); err != nil {
 			t.Fatal(err)
 		} else if !found {
-			lacking(t, "the image of %s is needed: docker pull %s, or .ci/images without a registry", target.Name(), image)
+			lacking(t, "this test requires the %s image: run docker pull %s, or run .ci/images if no registry is reachable", target.Name(), image)
 		}
 	}
 }

@@ -18,9 +18,9 @@ func Outcome(t testing.TB, err, want error) {
 	same := errors.Is(err, want) && says(harness.ErrNotApplied) && says(harness.ErrConditionFailed)
 	switch {
 	case want == nil && err != nil:
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want no error", err)
 	case want == ErrAny && (err == nil || errors.Is(err, harness.ErrNotApplied)):
-		t.Errorf("got %v, want an error of which nobody knows", err)
+		t.Errorf("got %v, want an indeterminate error", err)
 	case want != nil && want != ErrAny && !same:
 		t.Errorf("got %v, want %v", err, want)
 	}

@@ -25,7 +25,7 @@ func (o opener) ofContext(name string) (host string, err error) {
 	id := sha256.Sum256([]byte(name))
 	text, err := os.ReadFile(filepath.Join(o.configFolder(), "contexts", "meta", hex.EncodeToString(id[:]), "meta.json"))
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", errors.New("there is no such context")
+		return "", errors.New("no such context")
 	}
 	var context struct {
 		Endpoints struct{ Docker struct{ Host string } }
@@ -34,7 +34,7 @@ func (o opener) ofContext(name string) (host string, err error) {
 		err = json.Unmarshal(text, &context)
 	}
 	if err == nil && context.Endpoints.Docker.Host == "" {
-		err = errors.New("the context has no address")
+		err = errors.New("the context has no Docker endpoint")
 	}
 	return context.Endpoints.Docker.Host, err
 }

@@ -73,7 +73,7 @@ func (o opener) open(ctx context.Context) (*Engine, error) {
 			return engine, nil
 		}
 		if err := ctx.Err(); err != nil {
-			return nil, fmt.Errorf("open the connection to Docker: %w", err)
+			return nil, fmt.Errorf("connect to Docker: %w", err)
 		}
 		tried = append(tried, try)
 	}
@@ -104,7 +104,7 @@ func (e *Engine) ask(ctx context.Context, limit time.Duration, mounts string) (K
 	defer cancel()
 	ping, err := e.Ping(pinging, client.PingOptions{NegotiateAPIVersion: true})
 	if ping.APIVersion != "" && versions.LessThan(ping.APIVersion, client.MinAPIVersion) {
-		return TooOld, fmt.Sprintf("speaks API %s; capsize needs API %s, that of %s, or later", ping.APIVersion,
+		return TooOld, fmt.Sprintf("has API version %s; capsize requires version %s (%s) or later", ping.APIVersion,
 			client.MinAPIVersion, oldestKind)
 	}
 	if err != nil {
@@ -135,18 +135,18 @@ func (e *Engine) ask(ctx context.Context, limit time.Duration, mounts string) (K
 // strange returns the result for a place that answers pings, but no other request like a Docker engine.
 func strange(err error, limit time.Duration) (Kind, string) {
 	if err == nil {
-		err = errors.New("it has no version")
+		err = errors.New("no version reported")
 	}
 	if kind, what := outcome(err, limit); kind != Other {
 		return kind, what
 	}
-	return Other, "something answers, but not as a Docker engine does: " + firstLine(err)
+	return Other, "responds, but is not a Docker engine: " + firstLine(err)
 }
 
 // outcome returns the result for a request that failed.
 func outcome(err error, limit time.Duration) (Kind, string) {
 	if errors.Is(err, context.DeadlineExceeded) || os.IsTimeout(err) {
-		return Hung, fmt.Sprintf("accepts connections, but does not answer within %s", harness.HowLong(limit))
+		return Hung, fmt.Sprintf("accepts connections, but did not respond within %s", harness.HowLong(limit))
 	}
 	return Other, firstLine(err)
 }

@@ -135,7 +135,7 @@ func TestEnginesOfManyVersions(t *testing.T) {
 func TestNoDockerAtAll(t *testing.T) {
 	t.Parallel()
 	o := surroundings(t, map[string]string{"XDG_RUNTIME_DIR": t.TempDir()})
-	u := unreachable(t, o, Absent, "DOCKER_HOST (unset) · ", "docker.sock (no such file)", "start Docker,")
+	u := unreachable(t, o, Absent, "DOCKER_HOST (unset) · ", "docker.sock (no such file)", "start Docker\n")
 	if len(u.Tried) != 3+len(inHome) {
 		t.Errorf("tried %v", u.Tried)
 	}
@@ -155,7 +155,7 @@ func TestADeadSocket(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.system = dead
-	unreachable(t, o, Dead, "the socket is there, but nobody listens", "start Docker, it ended and left its socket")
+	unreachable(t, o, Dead, "the socket exists, but nothing is listening", "start Docker, which exited and left its socket behind")
 }
 
 func TestAPortNobodyListensAt(t *testing.T) {
@@ -202,7 +202,7 @@ func TestAnEngineThatIsTooOld(t *testing.T) {
 	t.Parallel()
 	o := surroundings(t, nil)
 	o.system = serve(t, fake{"1.39", "1.12", "18.09", ""})
-	unreachable(t, o, TooOld, "speaks API 1.39; capsize needs API 1.40, that of Docker 19.03, or later", "update Docker")
+	unreachable(t, o, TooOld, "has API version 1.39; capsize requires version 1.40 (Docker 19.03) or later", "update Docker")
 }
 
 func TestAnEngineThatHangs(t *testing.T) {
@@ -220,7 +220,7 @@ func TestAnEngineThatHangs(t *testing.T) {
 			}))
 			t.Cleanup(func() { close(release) })
 			o.limit = 200 * time.Millisecond
-			unreachable(t, o, Hung, "does not answer within", "restart Docker")
+			unreachable(t, o, Hung, "did not respond within", "restart Docker")
 		})
 	}
 }
@@ -231,7 +231,7 @@ func TestSomethingElseAnswers(t *testing.T) {
 	o.system = serve(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte("<html>"))
 	}))
-	unreachable(t, o, Other, "not as a Docker engine does")
+	unreachable(t, o, Other, "responds, but is not a Docker engine")
 }
 
 func TestWhoeverAsksForAnEngineGetsThatOne(t *testing.T) {
@@ -244,8 +244,8 @@ func TestWhoeverAsksForAnEngineGetsThatOne(t *testing.T) {
 	for _, wrong := range []struct {
 		host, says string
 		kind       Kind
-	}{{"ssh://me@there", "on another machine", Elsewhere}, {"nonsense", "not a host as", Other},
-		{"fd://", "nobody knows the scheme", Other}} {
+	}{{"ssh://me@there", "remote engine", Elsewhere}, {"nonsense", "invalid address: expected", Other},
+		{"fd://", "unsupported scheme", Other}} {
 		o.getenv = func(name string) string { return map[string]string{"DOCKER_HOST": wrong.host}[name] }
 		unreachable(t, o, wrong.kind, wrong.says)
 	}
@@ -290,7 +290,7 @@ func TestContexts(t *testing.T) {
 	environment["DOCKER_CONTEXT"] = "default"
 	opens(usual)
 	environment["DOCKER_CONTEXT"] = "none"
-	if u := unreachable(t, o, Other, "DOCKER_CONTEXT=none (there is no such context)"); len(u.Tried) != 1 {
+	if u := unreachable(t, o, Other, "DOCKER_CONTEXT=none (no such context)"); len(u.Tried) != 1 {
 		t.Errorf("tried %v", u.Tried)
 	}
 	delete(environment, "DOCKER_CONTEXT")

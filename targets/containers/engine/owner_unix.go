@@ -22,7 +22,7 @@ func group(socket string) string {
 	}
 	g, err := user.LookupGroupId(strconv.FormatUint(uint64(stat.Gid), 10))
 	if err != nil {
-		return fmt.Sprintf("of id %d", stat.Gid)
+		return fmt.Sprintf("with ID %d", stat.Gid)
 	}
 	return g.Name
 }
@@ -30,7 +30,7 @@ func group(socket string) string {
 // owner returns the users that may use a socket, as the end of a sentence.
 func owner(socket string) string {
 	if g := group(socket); g != "" {
-		return ": it is for its owner and the group " + g
+		return ": the socket is restricted to its owner and the group " + g
 	}
 	return ""
 }

@@ -66,7 +66,7 @@ var inHome = []string{".docker/run/docker.sock", ".docker/desktop/docker.sock", 
 	".orbstack/run/docker.sock", ".rd/docker.sock"}
 
 // elsewhere is the result for an engine on another machine.
-const elsewhere = "on another machine: capsize talks to the ports that its containers publish on 127.0.0.1 there"
+const elsewhere = "remote engine: capsize cannot reach ports that are published on another machine's 127.0.0.1"
 
 // onThisMachine reports whether a connection goes to an address of this machine: then both ends have the same one.
 func onThisMachine(conn net.Conn) bool {
@@ -78,7 +78,7 @@ func onThisMachine(conn net.Conn) bool {
 func (p place) reach(ctx context.Context, limit time.Duration) (Kind, string) {
 	scheme, address, ok := strings.Cut(p.host, "://")
 	if !ok {
-		return Other, "not a host as unix:///var/run/docker.sock or tcp://10.0.0.1:2375 is one"
+		return Other, "invalid address: expected a form such as unix:///var/run/docker.sock or tcp://10.0.0.1:2375"
 	}
 	switch scheme {
 	case "npipe":
@@ -87,7 +87,7 @@ func (p place) reach(ctx context.Context, limit time.Duration) (Kind, string) {
 	case "ssh":
 		return Elsewhere, elsewhere
 	default:
-		return Other, "nobody knows the scheme " + scheme + "://"
+		return Other, "unsupported scheme " + scheme + "://"
 	}
 	network := "tcp"
 	if scheme == "unix" {
@@ -108,7 +108,7 @@ func (p place) reach(ctx context.Context, limit time.Duration) (Kind, string) {
 	case errors.Is(err, fs.ErrPermission):
 		return Denied, "permission denied" + owner(address)
 	case errors.Is(err, syscall.ECONNREFUSED) && network == "unix":
-		return Dead, "the socket is there, but nobody listens"
+		return Dead, "the socket exists, but nothing is listening"
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return Dead, "connection refused"
 	}

@@ -62,20 +62,20 @@ func (u *Unreachable) Kind() Kind {
 }
 
 func (u *Unreachable) remedy() string {
-	const without = ", or run without it:  capsize run raft"
+	const without = "\n         or test a target that does not need Docker:  capsize run raft"
 	switch u.Kind() {
 	case Denied:
-		return "join the group of the socket, as in  sudo usermod -aG docker $USER  and log in again" + without
+		return "join the socket's group (sudo usermod -aG docker $USER) and log in again" + without
 	case Elsewhere:
-		return "run capsize where the engine runs, if need be in a container that has its socket" + without
+		return "run capsize on the Docker host, or in a container that mounts the Docker socket" + without
 	case TooOld:
 		return "update Docker" + without
 	case Hung:
-		return "restart Docker, it hangs" + without
+		return "restart Docker, which is not responding" + without
 	case Other:
-		return "see to what is said above" + without
+		return "fix the problem listed above" + without
 	case Dead:
-		return "start Docker, it ended and left its socket" + without
+		return "start Docker, which exited and left its socket behind" + without
 	default:
 		return "start Docker" + without
 	}

@@ -177,7 +177,7 @@ func TestWhatIsResolved(t *testing.T) {
 	missing := func(override, advice string) {
 		t.Helper()
 		_, err := Resolve(t.Context(), e, public, override, nil)
-		if err == nil || !strings.Contains(err.Error(), "there is no image "+public) || !strings.Contains(err.Error(), advice) {
+		if err == nil || !strings.Contains(err.Error(), "image "+public+" was not found locally") || !strings.Contains(err.Error(), advice) {
 			t.Errorf("%v; expected %q", err, advice)
 		}
 	}
@@ -188,13 +188,13 @@ func TestWhatIsResolved(t *testing.T) {
 			t.Errorf("%+v, %v; expected %s", r, err, want)
 		}
 	}
-	missing("", "do     docker pull "+public)
+	missing("", "do     run docker pull "+public)
 	if r, ok, err := Find(t.Context(), e, public); ok || err != nil {
 		t.Errorf("found %+v, %v", r, err)
 	}
 	tiny(t, e, standsIn, standInKind)
 	resolves("", standsIn, true)
-	missing(public, "do     correct --image") // the user asked for this image and no other
+	missing(public, "do     correct or remove --image") // the user asked for this image and no other
 	tiny(t, e, public, "none")
 	resolves("", public, false)
 	tiny(t, e, override, "none")

@@ -116,8 +116,8 @@ func TestWhatTheEngineSaysWhileItWorks(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		`{"stream":"a"}{"errorDetail":{"message":"no space left"},"error":"no space left"}`: "no space left",
-		`{"stream":`: "read what the engine says",
-		"<html>":     "read what the engine says",
+		`{"stream":`: "read Docker's response",
+		"<html>":     "read Docker's response",
 	} {
 		err := read(t.Context(), io.NopCloser(strings.NewReader(text)), nil)
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -17,7 +17,7 @@ import (
 const pullLimit = 20 * time.Minute
 
 func pull(ctx context.Context, e *engine.Engine, name string, progress func(string)) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, pullLimit, fmt.Errorf("it took more than %s", harness.HowLong(pullLimit)))
+	ctx, cancel := context.WithTimeoutCause(ctx, pullLimit, fmt.Errorf("the pull timed out after %s", harness.HowLong(pullLimit)))
 	defer cancel()
 	tell(progress, "pulling %s", name)
 	auth, notRead := login(name)

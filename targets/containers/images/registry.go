@@ -78,7 +78,7 @@ func login(image string) (string, error) {
 	user, password, err := get(host)
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("read the login for %s: %w", host, err)
+		return "", fmt.Errorf("read the credentials for %s: %w", host, err)
 	case password == "":
 		return "", nil
 	case user == "":

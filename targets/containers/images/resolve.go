@@ -33,9 +33,9 @@ type Resolved struct {
 func Resolve(ctx context.Context, e *engine.Engine, image, override string, progress func(string)) (Resolved, error) {
 	own := standIn(image)
 	names := []string{image, mirrored(image), own}
-	remedy := "docker pull " + mirrored(image) + "  where there is a network; or --image NAME"
+	remedy := "run docker pull " + mirrored(image) + " with network access, or choose another image with --image NAME"
 	if override != "" {
-		image, names, remedy = override, []string{override, mirrored(override)}, "correct --image, or leave it out"
+		image, names, remedy = override, []string{override, mirrored(override)}, "correct or remove --image"
 		if _, tag, tagged := strings.Cut(path.Base(override), ":"); tagged && standIn(override) == own && !strings.Contains(override, "@") {
 			names = append(names, own+":"+strings.TrimPrefix(tag, "v"))
 		}
@@ -48,12 +48,12 @@ func Resolve(ctx context.Context, e *engine.Engine, image, override string, prog
 		if ctx.Err() != nil {
 			return Resolved{}, fmt.Errorf("pull %s: %w", image, ctx.Err())
 		}
-		return Resolved{}, advice.Error{Err: fmt.Errorf("there is no image %s here, and it cannot be pulled", image)}.
+		return Resolved{}, advice.Error{Err: fmt.Errorf("image %s was not found locally and could not be pulled", image)}.
 			Because(err).Try(remedy)
 	}
 	found, ok, err := find(ctx, e, image)
 	if err == nil && !ok {
-		err = advice.Error{Err: fmt.Errorf("the engine pulled %s and does not have it", image), Do: "docker pull " + image}
+		err = advice.Error{Err: fmt.Errorf("image %s is still missing after Docker pulled it", image), Do: "docker pull " + image}
 	}
 	return found, err
 }
@@ -101,7 +101,7 @@ func local(ctx context.Context, e *engine.Engine, name string) (client.ImageInsp
 		return client.ImageInspectResult{}, false, nil
 	}
 	if err != nil {
-		return client.ImageInspectResult{}, false, fmt.Errorf("look for the image %s: %w", name, err)
+		return client.ImageInspectResult{}, false, fmt.Errorf("inspect the image %s: %w", name, err)
 	}
 	return image, true, nil
 }

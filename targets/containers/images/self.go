@@ -43,7 +43,7 @@ func Self(ctx context.Context, e *engine.Engine, progress func(string)) (ref str
 		ref, err = imageOf(ctx, e, files, progress)
 	}
 	if err != nil {
-		return "", fmt.Errorf("make an image of this program: %w", err)
+		return "", fmt.Errorf("build an image of this program: %w", err)
 	}
 	selfRefs[e.Host] = ref
 	return ref, nil
@@ -60,7 +60,7 @@ func selfFiles(ctx context.Context, e *engine.Engine, progress func(string)) (ma
 	}
 	running, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find the running program: %w", err)
+		return nil, fmt.Errorf("find the path of the running executable: %w", err)
 	}
 	files, err := programFiles(ctx, running, e.Arch)
 	if !errors.Is(err, errForeign) {
@@ -83,7 +83,7 @@ func selfFiles(ctx context.Context, e *engine.Engine, progress func(string)) (ma
 }
 
 // errForeign is wrapped by the error of a program that the engine cannot run.
-var errForeign = errors.New("the program is not one for Linux")
+var errForeign = errors.New("the executable was not built for Linux")
 
 // machines maps ELF's names of architectures to Go's.
 var machines = map[elf.Machine]string{elf.EM_X86_64: "amd64", elf.EM_AARCH64: "arm64", elf.EM_386: "386",
@@ -124,7 +124,7 @@ const libraryFolder = "/lib"
 func addLibraries(ctx context.Context, files map[string][]byte, program, loader string) error {
 	listed, err := exec.CommandContext(ctx, loader, "--list", program).Output()
 	if err != nil {
-		return fmt.Errorf("ask %s for the libraries of %s: %w", loader, program, err)
+		return fmt.Errorf("list the shared libraries of %s with %s: %w", program, loader, err)
 	}
 	from := map[string]string{loader: loader}
 	for line := range strings.Lines(string(listed)) { // libc.so.6 => /lib/x86_64-linux-gnu/libc.so.6 (0x00007f0000000000)
@@ -134,7 +134,7 @@ func addLibraries(ctx context.Context, files map[string][]byte, program, loader 
 	}
 	for name, file := range from {
 		if files[strings.TrimPrefix(name, "/")], err = os.ReadFile(file); err != nil {
-			return fmt.Errorf("copy a library of %s: %w", program, err)
+			return fmt.Errorf("copy a shared library of %s: %w", program, err)
 		}
 	}
 	return nil
@@ -155,7 +155,7 @@ func compile(ctx context.Context, e *engine.Engine, pkg, to string) error {
 	}
 	if err != nil {
 		err = fmt.Errorf("go %s: %w\n%s", strings.Join(build, " "), err, lastLines(string(said), 8))
-		return advice.Error{Err: err, Do: fmt.Sprintf("compile it where its source is, and run again with "+
+		return advice.Error{Err: err, Do: fmt.Sprintf("build the program for Linux in its source directory with the command below, then rerun with "+
 			"CAPSIZE_SANDBOX=capsize-linux\n         CGO_ENABLED=0 GOOS=%s GOARCH=%s go build -o capsize-linux %s", e.OS, e.Arch, pkg)}
 	}
 	return nil

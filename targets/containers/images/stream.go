@@ -14,7 +14,7 @@ import (
 // stall is how long the engine may be silent during a pull or build. A registry may stop responding without an error.
 const stall = 3 * time.Minute
 
-var errStalled = errors.New("the engine said nothing for " + stall.String())
+var errStalled = errors.New("Docker reported no progress for " + stall.String())
 
 // read reads the engine's messages to the end and returns the error that they report. heard may be nil.
 func read(ctx context.Context, stream io.ReadCloser, heard func(jsonstream.Message)) error {
@@ -34,7 +34,7 @@ func read(ctx context.Context, stream io.ReadCloser, heard func(jsonstream.Messa
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("read what the engine says: %w", err)
+			return fmt.Errorf("read Docker's response: %w", err)
 		}
 		if m.Error != nil {
 			return errors.New(m.Error.Message)

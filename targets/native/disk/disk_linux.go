@@ -91,7 +91,7 @@ func cover(at, device string) (kernel, covered *os.File, err error) {
 	kernel = os.NewFile(uintptr(fd), device)
 	options := fmt.Sprintf("fd=%d,rootmode=40000,user_id=0,group_id=0,allow_other,max_read=%d", fd, maxTransfer)
 	if err := unix.Mount("capsize", at, "fuse", unix.MS_NOSUID|unix.MS_NODEV, options); err != nil {
-		return nil, nil, errors.Join(fmt.Errorf("mount a disk that can forget: %w", err), kernel.Close(), covered.Close())
+		return nil, nil, errors.Join(fmt.Errorf("mount the FUSE file system that simulates power loss: %w", err), kernel.Close(), covered.Close())
 	}
 	return kernel, covered, nil
 }
@@ -125,7 +125,7 @@ func (d *Disk) ask(r request) (int64, error) {
 	defer d.mu.Unlock()
 	var a answer
 	if err := errors.Join(d.requests.Encode(r), d.answers.Decode(&a)); err != nil {
-		return a.Lost, fmt.Errorf("the process of the disk has ended: %w", err)
+		return a.Lost, fmt.Errorf("the process that serves the FUSE file system has exited: %w", err)
 	}
 	if a.Error != "" {
 		return a.Lost, errors.New(a.Error)

@@ -18,7 +18,7 @@ import (
 // ServeShared is [SharedService]. It gives up the capability to mount before it reads any request.
 func ServeShared(ctx context.Context, args []string, _ func(string)) error {
 	if len(args) != 1 {
-		return errors.New("expected a folder")
+		return errors.New("expected a directory as the only argument")
 	}
 	at := filepath.Join(args[0], SharedFiles)
 	if err := os.Mkdir(at, 0o755); err != nil {
@@ -30,7 +30,7 @@ func ServeShared(ctx context.Context, args []string, _ func(string)) error {
 	}
 	defer runtime.KeepAlive(kernel) // or else it would be closed
 	if err := giveUp(unix.CAP_SYS_ADMIN); err != nil {
-		return fmt.Errorf("give up the capability to mount: %w", err)
+		return fmt.Errorf("drop the capability to mount file systems: %w", err)
 	}
 	j, err := serveFiles(kernel.Fd(), covered.Fd())
 	if err = errors.Join(err, covered.Close()); err != nil {
@@ -70,7 +70,7 @@ func giveUp(capability int) error {
 func Dial(folder string) (*Disk, error) {
 	conn, err := net.Dial("unix", filepath.Join(folder, SharedSocket))
 	if err != nil {
-		return nil, fmt.Errorf("connect to the disk: %w", err)
+		return nil, fmt.Errorf("connect to the process that serves the disk: %w", err)
 	}
 	return &Disk{path: filepath.Join(folder, SharedFiles), requests: json.NewEncoder(conn), answers: json.NewDecoder(conn)}, nil
 }

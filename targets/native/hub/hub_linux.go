@@ -42,22 +42,22 @@ const bridge = "hub"
 func serveHub(ctx context.Context, _ []string, _ func(string)) error {
 	// The nodes must not inherit these, nor what the harness itself has inherited.
 	if err := unix.CloseRange(ControlFile, math.MaxInt32, unix.CLOSE_RANGE_CLOEXEC); err != nil {
-		return fmt.Errorf("keep files from the nodes: %w", err)
+		return fmt.Errorf("mark inherited file descriptors close-on-exec: %w", err)
 	}
 	control, err := socket(ControlFile)
 	if err != nil {
-		return fmt.Errorf("the hub needs a socket of the harness: %w", err)
+		return fmt.Errorf("open the control socket inherited from capsize: %w", err)
 	}
 	var all Cluster
 	if err := json.NewDecoder(os.Stdin).Decode(&all); err != nil {
-		return fmt.Errorf("read what the nodes are: %w", err)
+		return fmt.Errorf("read the cluster configuration: %w", err)
 	}
 	go func() {
 		answerRequests(ctx, control)
 		os.Exit(0) // the harness has ended
 	}()
 	if err := makeBridge(); err != nil {
-		return fmt.Errorf("make the network: %w", err)
+		return fmt.Errorf("create the network: %w", err)
 	}
 	ended := make(chan error)
 	for i, n := range all.Nodes {
@@ -94,7 +94,7 @@ func startNode(all Cluster, i int, ended chan<- error) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	go func() { ended <- fmt.Errorf("the agent of %s ended: %v", all.Nodes[i].Name, cmd.Wait()) }()
+	go func() { ended <- fmt.Errorf("the agent on %s exited: %v", all.Nodes[i].Name, cmd.Wait()) }()
 	hub, err := netlink.LinkByName(bridge)
 	if err != nil {
 		return err
@@ -104,7 +104,7 @@ func startNode(all Cluster, i int, ended chan<- error) error {
 		PeerName:  nodeLink, PeerNamespace: netlink.NsPid(cmd.Process.Pid),
 	}
 	if err := errors.Join(netlink.LinkAdd(cable), netlink.LinkSetUp(cable)); err != nil {
-		return fmt.Errorf("connect it: %w", err)
+		return fmt.Errorf("connect the node to the network: %w", err)
 	}
 	return errors.Join(json.NewEncoder(input).Encode(nodeInput{all, i}), input.Close())
 }

@@ -63,7 +63,7 @@ func serveInit(ctx context.Context, args []string, _ func(string)) error {
 		Sys: &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWUSER, UidMappings: self, GidMappings: self},
 	})
 	if err != nil {
-		return fmt.Errorf("%s cannot be started: %w", command[0], errors.Unwrap(err))
+		return fmt.Errorf("cannot start %s: %w", command[0], errors.Unwrap(err))
 	}
 	if !limited {
 		limitUser(program.Pid)

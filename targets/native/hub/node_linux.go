@@ -29,7 +29,7 @@ const nodeLink = "eth0"
 func serveNode(ctx context.Context, _ []string, _ func(string)) error {
 	var in nodeInput
 	if err := json.NewDecoder(os.Stdin).Decode(&in); err != nil {
-		return fmt.Errorf("read what the node is: %w", err)
+		return fmt.Errorf("read the node configuration: %w", err)
 	}
 	me := in.Cluster.Nodes[in.Index]
 	own := server.Machine{Launch: launch}
@@ -37,16 +37,16 @@ func serveNode(ctx context.Context, _ []string, _ func(string)) error {
 		what string
 		do   func() error
 	}{
-		{"set the name", func() error { return unix.Sethostname([]byte(me.Name)) }},
+		{"set the hostname", func() error { return unix.Sethostname([]byte(me.Name)) }},
 		{"set up the network", func() error { return joinNetwork(me) }},
-		{"make the file system", func() error { return makeRoot(in.Cluster, me) }},
-		{"make the disk", func() (err error) {
+		{"create the file system", func() error { return makeRoot(in.Cluster, me) }},
+		{"mount the disk", func() (err error) {
 			if in.Cluster.DisksForget {
 				own.Disk, err = disk.Mount(Data, machine+"/dev/fuse", service(disk.Service))
 			}
 			return err
 		}},
-		{"leave the machine", leaveMachine},
+		{"detach from the host's file system", leaveMachine},
 	} {
 		if err := step.do(); err != nil {
 			return fmt.Errorf("%s: %s: %w", me.Name, step.what, err)

@@ -18,16 +18,16 @@ const machine = "/.machine"
 // makeRoot makes the root folder of a node in memory, with the folders of the machine in it.
 func makeRoot(all Cluster, me Node) error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
-		return fmt.Errorf("keep mounts private: %w", err)
+		return fmt.Errorf("make mounts private: %w", err)
 	}
 	if err := unix.Mount("tmpfs", "/tmp", "tmpfs", 0, "mode=755,size=4m"); err != nil {
-		return fmt.Errorf("mount a root folder: %w", err)
+		return fmt.Errorf("mount the root directory: %w", err)
 	}
 	if err := os.Mkdir("/tmp"+machine, 0o700); err != nil {
 		return err
 	}
 	if err := unix.PivotRoot("/tmp", "/tmp"+machine); err != nil {
-		return fmt.Errorf("change the root folder: %w", err)
+		return fmt.Errorf("change the root directory: %w", err)
 	}
 	if err := os.Chdir("/"); err != nil {
 		return err
@@ -47,7 +47,7 @@ func makeRoot(all Cluster, me Node) error {
 // leaveMachine takes the machine's root folder from the node, and protects the node's own.
 func leaveMachine() error {
 	if err := unix.Unmount(machine, unix.MNT_DETACH); err != nil {
-		return fmt.Errorf("let go of the machine's root folder: %w", err)
+		return fmt.Errorf("unmount the host's root directory: %w", err)
 	}
 	if err := os.Remove(machine); err != nil {
 		return err
@@ -59,10 +59,10 @@ func leaveMachine() error {
 func protect(path string, flags uint, attributes uint64) error {
 	err := unix.MountSetattr(unix.AT_FDCWD, path, flags, &unix.MountAttr{Attr_set: attributes})
 	if errors.Is(err, unix.ENOSYS) {
-		return fmt.Errorf("protect %s: %w (it needs Linux 5.12)", path, err)
+		return fmt.Errorf("set mount attributes on %s: %w (requires Linux 5.12 or later)", path, err)
 	}
 	if err != nil {
-		return fmt.Errorf("protect %s: %w", path, err)
+		return fmt.Errorf("set mount attributes on %s: %w", path, err)
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ const harmless = unix.MOUNT_ATTR_NOSUID | unix.MOUNT_ATTR_NODEV
 // show makes a file or folder appear at a path of the node, where it cannot be changed.
 func show(from, at string, attributes uint64) error {
 	if err := unix.Mount(from, at, "", unix.MS_BIND|unix.MS_REC, ""); err != nil {
-		return fmt.Errorf("show %s: %w", at, err)
+		return fmt.Errorf("bind-mount %s: %w", at, err)
 	}
 	return protect(at, unix.AT_RECURSIVE, unix.MOUNT_ATTR_RDONLY|attributes)
 }

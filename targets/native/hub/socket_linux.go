@@ -22,7 +22,7 @@ func socket(fd uintptr) (*net.UnixConn, error) {
 	}
 	unixConn, is := conn.(*net.UnixConn)
 	if !is {
-		return nil, errors.Join(errors.New("it is another kind of connection"), conn.Close())
+		return nil, errors.Join(errors.New("not a Unix socket"), conn.Close())
 	}
 	return unixConn, nil
 }
@@ -53,7 +53,7 @@ func Receive(from *net.UnixConn) (text string, file *os.File, err error) {
 	}
 	files, err := unix.ParseUnixRights(&messages[0])
 	if err != nil || len(files) != 1 {
-		return "", nil, errors.Join(errors.New("the message has no file"), err)
+		return "", nil, errors.Join(errors.New("the message contains no file descriptor"), err)
 	}
 	unix.CloseOnExec(files[0])
 	return string(buffer[:n-1]), os.NewFile(uintptr(files[0]), "received"), nil

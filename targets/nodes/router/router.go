@@ -31,7 +31,7 @@ const (
 // nodes; it connects to nothing else.
 func Serve(ctx context.Context, args []string, ready func(address string)) error {
 	if len(args) < 2 {
-		return errors.New("expected a port and the names of the nodes")
+		return errors.New("expected a port and the node names as arguments")
 	}
 	clients, err := net.Listen("tcp", fmt.Sprint(":", Port))
 	if err != nil {
@@ -86,7 +86,7 @@ func (r *Router) Follow(address string) {
 	if address == r.address {
 		return
 	}
-	fmt.Printf("%s the leader is %q, and was %q\n", time.Now().UTC().Format(time.RFC3339Nano), address, r.address)
+	fmt.Printf("%s the leader changed to %q (was %q)\n", time.Now().UTC().Format(time.RFC3339Nano), address, r.address)
 	if r.endTerm != nil {
 		r.endTerm()
 	}
@@ -109,7 +109,7 @@ func (r *Router) forward(ctx context.Context, client net.Conn) error {
 	address, term := r.address, r.term
 	r.mu.Unlock()
 	if address == "" {
-		return errors.New("this node knows none")
+		return errors.New("this node has not learned of a leader yet")
 	}
 	server, err := (&net.Dialer{Timeout: dialLimit}).DialContext(ctx, "tcp", address)
 	if err != nil {

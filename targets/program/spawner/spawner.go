@@ -46,7 +46,7 @@ func Serve(ctx context.Context, command []string, ready func(address string)) er
 		go func() {
 			defer func() { _ = conn.Close() }()
 			if err := run(ctx, conn, command); err != nil {
-				fmt.Fprintln(os.Stderr, "a client ended:", err)
+				fmt.Fprintln(os.Stderr, "a client process exited:", err)
 			}
 		}()
 	}

@@ -116,7 +116,7 @@ func (s *Store) askMajority(ctx context.Context, method, path string, elements [
 		case set := <-answers:
 			all = union(all, set)
 		case <-ctx.Done():
-			return nil, errors.New("no majority answered")
+			return nil, errors.New("no response from a majority of the nodes")
 		}
 	}
 	return all, nil

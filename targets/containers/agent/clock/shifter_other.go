@@ -9,7 +9,7 @@ type Shifter struct{}
 
 // Shift returns an error.
 func (*Shifter) Shift(Shift) error {
-	return errors.New("clocks can be shifted only on Linux, on amd64 and arm64")
+	return errors.New("clock skew is supported only on linux/amd64 and linux/arm64")
 }
 
 // Waiting returns nothing.

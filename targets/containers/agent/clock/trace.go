@@ -14,7 +14,7 @@ import (
 )
 
 // errBusy asks whileStopped for another moment.
-var errBusy = errors.New("a thread was just asking for the time")
+var errBusy = errors.New("a thread was interrupted while reading the clock")
 
 // stopLimit is how long it may take to find all threads of a process standing still at a good moment.
 const stopLimit = 5 * time.Second
@@ -63,7 +63,7 @@ func trace(pid int, deadline time.Time, do func(counters []uint64) error) error 
 			if err := errors.Join(unix.PtraceSeize(thread), unix.PtraceInterrupt(thread)); err == nil {
 				asked = append(asked, thread)
 			} else if thread == pid { // another one has just ended
-				return fmt.Errorf("trace it: %w", err)
+				return fmt.Errorf("attach with ptrace: %w", err)
 			}
 		}
 		if len(asked) == 0 {
@@ -92,5 +92,5 @@ func await(thread int, deadline time.Time) (status unix.WaitStatus, err error) {
 			return status, err
 		}
 	}
-	return 0, errors.New("a thread did not stop")
+	return 0, errors.New("timed out waiting for a traced thread to stop")
 }

@@ -103,7 +103,7 @@ func (v *vdso) install(pid int, values []byte) error {
 	const gap = 64 // the last header of a section ends in zeros
 	p, free := newPatch(), (len(bytes.TrimRight(v.image, "\x00"))/gap+2)*gap
 	if free+len(p.code) > len(v.image) {
-		return fmt.Errorf("the vDSO of this kernel has no room for %d bytes", len(p.code))
+		return fmt.Errorf("this kernel's vDSO has no room for the %d-byte clock patch", len(p.code))
 	}
 	copy(p.code[p.state+firstSet:], values)
 	jumps := map[int][]byte{}

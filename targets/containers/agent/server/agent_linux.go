@@ -186,7 +186,7 @@ func (a *agent) apply(s State) error {
 	defer a.mu.Unlock()
 	for _, name := range slices.Concat(s.Drop, s.Refuse, slices.Collect(maps.Keys(s.Shape))) {
 		if !a.config.Peers[name].IsValid() {
-			return fmt.Errorf("there is no peer %q: tell the agent who the peers are first", name)
+			return fmt.Errorf("unknown peer %q: configure the agent's peers first", name)
 		}
 	}
 	if err := a.checkSupported(s); err != nil {
@@ -294,7 +294,7 @@ func (a *agent) reset(peers []string) (int, error) {
 	total := 0
 	for _, name := range peers {
 		if !a.config.Peers[name].IsValid() {
-			return total, fmt.Errorf("there is no peer %q", name)
+			return total, fmt.Errorf("unknown peer %q", name)
 		}
 		addresses := a.config.addresses(name)
 		n, err := destroySockets(func(_, remote netip.AddrPort) bool {

@@ -70,11 +70,11 @@ func freeDisk(folder string) error {
 		return err
 	}
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("free the disk: %w", err)
+		return fmt.Errorf("free the disk space: %w", err)
 	}
 	names, err := os.Open(folder)
 	if err != nil {
-		return fmt.Errorf("free the disk: %w", err)
+		return fmt.Errorf("free the disk space: %w", err)
 	}
 	return errors.Join(names.Sync(), names.Close()) // a disk that can forget keeps the file until then
 }
@@ -82,14 +82,14 @@ func freeDisk(folder string) error {
 func diskSpace(folder string) (int64, error) {
 	var disk unix.Statfs_t
 	if err := unix.Statfs(folder, &disk); err != nil {
-		return 0, fmt.Errorf("ask for the space in %s: %w", folder, err)
+		return 0, fmt.Errorf("get the free space in %s: %w", folder, err)
 	}
 	return int64(disk.Bavail) * int64(disk.Bsize), nil
 }
 
 func fillerIn(folder string) (string, error) {
 	if !filepath.IsAbs(folder) {
-		return "", fmt.Errorf("the folder %q is not an absolute path", folder)
+		return "", fmt.Errorf("invalid directory %q: must be an absolute path", folder)
 	}
 	return filepath.Join(folder, filler), nil
 }

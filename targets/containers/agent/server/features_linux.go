@@ -22,7 +22,7 @@ func allUnsupported(why error) map[string]string {
 	for _, feature := range []string{
 		FeatureCut, FeatureRefuse, FeatureLoss, FeatureDelay, FeatureRate, FeatureReset, FeatureClients,
 	} {
-		features[feature] = "the network cannot be hurt here: " + why.Error()
+		features[feature] = "network faults are not supported on this host: " + why.Error()
 	}
 	return features
 }
@@ -43,14 +43,14 @@ func testFeatures(t *table) (features map[string]string, queuing func(queue uint
 		name, cannot string
 		err          error
 	}{
-		{FeatureCut, "packets cannot be dropped here", try(chainArrive, drop())},
-		{FeatureRefuse, "packets cannot be refused here",
+		{FeatureCut, "cannot drop packets on this host", try(chainArrive, drop())},
+		{FeatureRefuse, "cannot reject packets on this host",
 			try(chainArrive, []expr.Any{&expr.Reject{Type: unix.NFT_REJECT_TCP_RST}})},
-		{FeatureLoss, "packets cannot be lost at random here", try(chainArrive, chance(1), drop())},
-		{FeatureDelay, "packets cannot be delayed here", delay},
-		{FeatureRate, "packets cannot be delayed here", delay},
-		{FeatureReset, "connections cannot be reset here", testReset()},
-		{FeatureClients, "clients cannot be cut off here", try(chainLeave, drop())},
+		{FeatureLoss, "cannot inject random packet loss on this host", try(chainArrive, chance(1), drop())},
+		{FeatureDelay, "cannot delay packets on this host", delay},
+		{FeatureRate, "cannot delay packets on this host", delay},
+		{FeatureReset, "cannot reset connections on this host", testReset()},
+		{FeatureClients, "cannot partition clients from nodes on this host", try(chainLeave, drop())},
 	} {
 		features[f.name] = ""
 		if f.err != nil {
@@ -64,7 +64,7 @@ func testFeatures(t *table) (features map[string]string, queuing func(queue uint
 func testQueues() error {
 	q, err := openQueues([]uint16{testQueue})
 	if err != nil {
-		return fmt.Errorf("%w (it needs a kernel with CONFIG_NETFILTER_NETLINK_QUEUE)", err)
+		return fmt.Errorf("%w (requires a kernel with CONFIG_NETFILTER_NETLINK_QUEUE)", err)
 	}
 	return q.close()
 }
@@ -83,10 +83,10 @@ func testReset() error {
 	defer func() { _ = conn.Close() }()
 	n, err := destroySockets(func(local, _ netip.AddrPort) bool { return local.String() == conn.LocalAddr().String() })
 	if err == nil && n != 1 {
-		err = errors.New("the connection was not found")
+		err = errors.New("the kernel did not list the test connection")
 	}
 	if err != nil {
-		return fmt.Errorf("%w (it needs a kernel with CONFIG_INET_DIAG_DESTROY)", err)
+		return fmt.Errorf("%w (requires a kernel with CONFIG_INET_DIAG_DESTROY)", err)
 	}
 	return nil
 }

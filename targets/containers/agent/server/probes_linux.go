@@ -34,7 +34,7 @@ type prober struct {
 func startProber() (*prober, error) {
 	udp, err := net.ListenUDP("udp", &net.UDPAddr{Port: peerPort})
 	if err != nil {
-		return nil, fmt.Errorf("listen for other agents: %w", err)
+		return nil, fmt.Errorf("listen for probes from other agents: %w", err)
 	}
 	p := &prober{udp: udp}
 	p.running.Go(p.receive)

@@ -66,7 +66,7 @@ func (p *programs) find(name string) (found *program, unlock func(), err error) 
 	p.mu.Lock()
 	if found = p.all[name]; found == nil {
 		p.mu.Unlock()
-		return nil, nil, fmt.Errorf("there is no program %q", name)
+		return nil, nil, fmt.Errorf("unknown program %q", name)
 	}
 	return found, p.mu.Unlock, nil
 }
@@ -77,10 +77,10 @@ func (p *programs) add(what Program) error {
 	defer p.mu.Unlock()
 	old := p.all[what.Name]
 	if old != nil && old.state.Running {
-		return fmt.Errorf("%s still runs", what.Name)
+		return fmt.Errorf("process %s is still running", what.Name)
 	}
 	if len(what.Command) == 0 {
-		return fmt.Errorf("%s has no command", what.Name)
+		return fmt.Errorf("process %s has no command", what.Name)
 	}
 	for path, text := range what.Files {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o600)); err != nil {

@@ -31,14 +31,14 @@ const (
 // the secret comes in [TokenVariable]. A missing kernel feature is not an error here: [Features] reports it.
 func Serve(ctx context.Context, args []string, ready func(address string)) error {
 	flags := flag.NewFlagSet(Service, flag.ContinueOnError)
-	listen := flags.String("listen", "127.0.0.1:7070", "address to listen at")
-	shared := flags.String("disk", "", "folder of a disk that can forget")
+	listen := flags.String("listen", "127.0.0.1:7070", "address to listen on")
+	shared := flags.String("disk", "", "directory of the disk that simulates power loss")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
 	token := os.Getenv(TokenVariable)
 	if len(token) < minToken {
-		return fmt.Errorf("the environment variable %s must hold a secret of %d bytes or more", TokenVariable, minToken)
+		return fmt.Errorf("the environment variable %s must contain a secret of at least %d bytes", TokenVariable, minToken)
 	}
 	var m Machine
 	if *shared != "" {
@@ -102,7 +102,7 @@ func answer(ctx context.Context, conn net.Conn, token string, commands map[strin
 	r, err := receive(conn, token)
 	do, known := commands[r.Command]
 	if err == nil && !known {
-		err = fmt.Errorf("there is no command %q", r.Command)
+		err = fmt.Errorf("unknown command %q", r.Command)
 	}
 	if err == nil {
 		_ = conn.SetReadDeadline(time.Time{})
@@ -127,7 +127,7 @@ func receive(conn net.Conn, token string) (r Request, err error) {
 		return r, errors.New(WrongToken)
 	}
 	if err := json.NewDecoder(in).Decode(&r); err != nil {
-		return r, fmt.Errorf("the request is malformed: %w", err)
+		return r, fmt.Errorf("malformed request: %w", err)
 	}
 	return r, nil
 }
@@ -165,7 +165,7 @@ func does[In any](do func(context.Context, In) (any, error)) command {
 		decoder := json.NewDecoder(bytes.NewReader(input))
 		decoder.DisallowUnknownFields()
 		if err := decoder.Decode(&in); err != nil {
-			return nil, fmt.Errorf("the request is malformed: %w", err)
+			return nil, fmt.Errorf("malformed request: %w", err)
 		}
 		out, err := do(ctx, in)
 		if err != nil {

@@ -9,5 +9,5 @@ import (
 
 // Serve returns an error. On other systems than Linux the agent runs in a container.
 func Serve(context.Context, []string, func(address string)) error {
-	return errors.New("the agent hurts the network with nftables, which only Linux has: run it in a container")
+	return errors.New("the agent requires Linux, because it injects network faults with nftables; run it in a container")
 }

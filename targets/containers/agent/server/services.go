@@ -25,7 +25,7 @@ func Services() map[string]func(ctx context.Context, args []string, ready func(a
 // Erase is the service EraserService: it removes the contents of a folder, but not the folder itself.
 func Erase(_ context.Context, args []string, _ func(string)) error {
 	if len(args) != 1 || args[0] == "" {
-		return errors.New("expected a folder")
+		return errors.New("expected a directory as the only argument")
 	}
 	entries, err := os.ReadDir(args[0])
 	if err != nil {

@@ -48,7 +48,7 @@ func makeTable() (*table, error) {
 	}
 	c, err := t.dial()
 	if err != nil {
-		return nil, fmt.Errorf("reach nftables: %w", err)
+		return nil, fmt.Errorf("connect to nftables: %w", err)
 	}
 	c.AddTable(t.table)
 	c.DelTable(t.table) // deleting a missing table fails, hence the line before
@@ -61,7 +61,7 @@ func makeTable() (*table, error) {
 		t.chains[name] = c.AddChain(&nftables.Chain{Name: name, Table: t.table})
 	}
 	if err := t.commit(c); err != nil {
-		return nil, fmt.Errorf("make an nftables table: %w%s", err, hint(err))
+		return nil, fmt.Errorf("create an nftables table: %w%s", err, hint(err))
 	}
 	return t, nil
 }
@@ -112,7 +112,7 @@ func hint(err error) string {
 	case errors.Is(err, unix.EPROTONOSUPPORT), errors.Is(err, unix.EINVAL):
 		return " (the kernel was probably built without nf_tables, or without its inet family)"
 	case errors.Is(err, unix.ENOENT), errors.Is(err, unix.EOPNOTSUPP):
-		return " (the kernel was probably built without this part of nftables)"
+		return " (the kernel was probably built without this nftables feature)"
 	}
 	return ""
 }
@@ -131,7 +131,7 @@ func (t *table) replace(rules []rule) error {
 		c.AddRule(&nftables.Rule{Table: t.table, Chain: t.chains[r.chain], Exprs: r.exprs})
 	}
 	if err := t.commit(c); err != nil {
-		return fmt.Errorf("replace the rules: %w%s", err, hint(err))
+		return fmt.Errorf("replace the nftables rules: %w%s", err, hint(err))
 	}
 	return nil
 }
@@ -148,7 +148,7 @@ func (t *table) addCounters(names []string) error {
 		})
 	}
 	if err := t.commit(c); err != nil {
-		return fmt.Errorf("make counters: %w%s", err, hint(err))
+		return fmt.Errorf("create nftables counters: %w%s", err, hint(err))
 	}
 	return nil
 }
@@ -161,7 +161,7 @@ func (t *table) readCounters() (map[string]int64, error) {
 	objects, err := c.GetNamedObjects(t.table)
 	if err != nil {
 		t.hangUp()
-		return nil, fmt.Errorf("read the counters: %w", err)
+		return nil, fmt.Errorf("read the nftables counters: %w", err)
 	}
 	counted := map[string]int64{}
 	for _, o := range objects {

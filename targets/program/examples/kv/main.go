@@ -33,7 +33,7 @@ func main() {
 		if old == "" {
 			values.Store(key, value)
 		} else if !values.CompareAndSwap(key, old, value) {
-			http.Error(w, "it has another value", http.StatusConflict)
+			http.Error(w, "the register has a different value", http.StatusConflict)
 			return
 		}
 		if !replicate(key, value) {

@@ -1,0 +1,50 @@
+package program
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness/plans"
+)
+
+type loggedFailure struct {
+	error
+	log string
+}
+
+func (f loggedFailure) Unwrap() error { return f.error }
+func (f loggedFailure) Log() string   { return f.log }
+
+type exitCode int
+
+func (c exitCode) Error() string { return "exited" }
+func (c exitCode) ExitCode() int { return int(c) }
+
+func TestRemedyFitsTheCause(t *testing.T) {
+	refused := errors.New("connect: connection refused")
+	denied := errors.New("401 Unauthorized")
+	for name, c := range map[string]struct {
+		speaks string
+		err    error
+		want   string // "" for no advice
+	}{
+		"daemonizes":              {"http", loggedFailure{exitCode(0), ""}, "foreground"},
+		"read-only file system":   {"http", loggedFailure{exitCode(1), "open /var/db: Read-only file system"}, "{data}"},
+		"missing file":            {"http", loggedFailure{exitCode(1), "open /home/a.conf: no such file or directory"}, "--show"},
+		"not listening":           {"http", loggedFailure{refused, "snapshot not found"}, "--port"},
+		"wrong login":             {"http", loggedFailure{denied, ""}, "--login"},
+		"protocol without logins": {"etcd", loggedFailure{denied, ""}, ""},
+		"HTTP status":             {"http", loggedFailure{errors.New("404 Not Found"), ""}, ""},
+		"peer refuses":            {"http", loggedFailure{exitCode(1), "dial n2: connection refused"}, ""},
+		"log mentions auth":       {"http", loggedFailure{exitCode(1), "auth module loaded"}, ""},
+		"no process was started":  {"http", errors.New("lstat /opt/kv: no such file or directory"), ""},
+	} {
+		server := &target{plan: plans.Plan{Speaks: c.speaks}}
+		got := server.remedy(fmt.Errorf("start: %w", c.err), named{})
+		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%s: got advice %q, want %q", name, got, c.want)
+		}
+	}
+}
