@@ -67,7 +67,7 @@ func TestTimeEndsForOneKey(t *testing.T) {
 	if v.Validity != harness.Unknown || !slices.Equal(v.Undecided, []string{"hard"}) {
 		t.Fatalf("%s, undecided %q: %s", v.Validity, v.Undecided, v.Reason)
 	}
-	if !strings.HasPrefix(v.Reason, "1 of 3 keys undecided") || !strings.Contains(v.Reason, "an order was found of") {
+	if !strings.HasPrefix(v.Reason, "1 of 3 keys is still undecided") || !strings.Contains(v.Reason, "the search linearized at most") {
 		t.Errorf("the reason does not say how far the search came: %s", v.Reason)
 	}
 }
@@ -79,8 +79,8 @@ func TestOneViolationIsEnough(t *testing.T) {
 	pairs := slices.Concat(hard("hard", 0), easy("bad", afterHard, true))
 	c := checkerWithin(t, "cas-register", harness.Budget{Time: time.Second})
 	for cause, ctx := range map[string]context.Context{
-		"(another key's violation was proven": t.Context(),
-		"(time)":                              harness.CheckOptions{EveryKey: true}.With(t.Context()),
+		"(the check stopped after finding a violation on another key": t.Context(),
+		"(out of time)": harness.CheckOptions{EveryKey: true}.With(t.Context()),
 	} {
 		v := checkWith(t, ctx, c, pairs)
 		if v.Validity != harness.Invalid || len(v.Anomalies) == 0 || v.Anomalies[0].Key != "bad" ||
@@ -98,10 +98,10 @@ func TestBudgetOfTheContext(t *testing.T) {
 		own, context harness.Budget
 		cause        string
 	}{
-		"own time":       {harness.Budget{Time: soon}, harness.Budget{Memory: 8 << 30}, "(time)"},
-		"own memory":     {harness.Budget{Memory: little}, harness.Budget{Time: time.Minute}, "(memory)"},
-		"context time":   {harness.Budget{Time: time.Hour}, harness.Budget{Time: soon}, "(time)"},
-		"context memory": {harness.Budget{Time: time.Minute}, harness.Budget{Memory: little}, "(memory)"},
+		"own time":       {harness.Budget{Time: soon}, harness.Budget{Memory: 8 << 30}, "(out of time)"},
+		"own memory":     {harness.Budget{Memory: little}, harness.Budget{Time: time.Minute}, "(memory limit reached)"},
+		"context time":   {harness.Budget{Time: time.Hour}, harness.Budget{Time: soon}, "(out of time)"},
+		"context memory": {harness.Budget{Time: time.Minute}, harness.Budget{Memory: little}, "(memory limit reached)"},
 	} {
 		v := checkWith(t, harness.CheckOptions{Budget: c.context}.With(t.Context()), checkerWithin(t, "cas-register", c.own), hard("", 0))
 		if v.Validity != harness.Unknown || !strings.Contains(v.Reason, c.cause) {
@@ -115,7 +115,7 @@ func TestDeadlineOfTheContext(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
 	v := checkWith(t, ctx, checkerOf(t, "cas-register"), hard("", 0))
-	if v.Validity != harness.Unknown || !strings.Contains(v.Reason, "(time)") {
+	if v.Validity != harness.Unknown || !strings.Contains(v.Reason, "(out of time)") {
 		t.Fatalf("%s: %s", v.Validity, v.Reason)
 	}
 }

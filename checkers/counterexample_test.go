@@ -1,6 +1,7 @@
 package checkers_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -136,16 +137,20 @@ func justBefore(all []history.Pair, event int) (before []history.Pair) {
 var blamesTheWrite = []string{linearizable.AbortedRead, linearizable.Duplicate, linearizable.LostWrite, linearizable.VanishedWrite}
 
 var (
-	namedProcess = regexp.MustCompile(`(?i)process (\d+)(?:'s (\w+))?`)
+	namedProcess = regexp.MustCompile(`(?i)process (\d+)(?:'s (?:final )?([\w-]+))?`)
 	namedSpan    = regexp.MustCompile(`\(([\d.]+ s) to `)
 )
+
+// functionOf maps the nouns of explanations to functions, where the two differ.
+var functionOf = map[string]string{"compare-and-set": "cas", "lookup": "contains", "removal": "remove"}
 
 // flawOfSentence checks that the explanation names the wrong operation, and none that is not shown.
 func flawOfSentence(a harness.Anomaly, wrong history.Pair) string {
 	namesWrong := false
 	for _, found := range namedProcess.FindAllStringSubmatch(a.Explanation, -1) {
 		process, _ := strconv.Atoi(found[1])
-		is := func(p history.Pair) bool { return p.Process == process && (found[2] == "" || found[2] == p.F) }
+		f := cmp.Or(functionOf[found[2]], found[2])
+		is := func(p history.Pair) bool { return p.Process == process && (f == "" || f == p.F) }
 		if !slices.ContainsFunc(a.Witness, is) {
 			return found[0] + " is named, but not shown"
 		}
@@ -356,16 +361,16 @@ func TestFocusHasTheElementThatMatters(t *testing.T) {
 		model, history, says string
 		element              int64
 	}{
-		{"append", appended + did("1", "read nil", list("")), "lacks 10", 10},
-		{"append", appended + did("1", "read nil", list("10 77")), "has 77", 77},
+		{"append", appended + did("1", "read nil", list("")), "did not include 10", 10},
+		{"append", appended + did("1", "read nil", list("10 77")), "included 77", 77},
 		{
 			"register", did("0", "write "+list("10"), "nil") + did("0", "write "+strings.Replace(list("10"), "19", "77", 1), "nil") +
 				did("1", "read nil", list("10")),
-			"At position 20, the older list has 19 and the newer one 77", 77,
+			"At position 20, the older list has 19 and the newer list has 77", 77,
 		},
 		{"list-append", transactions + readBy("10 77"), "read 77", 77},
 		{"list-append", transactions + readBy("10 10"), "read 10 twice", 10},
-		{"list-append", transactions + readTwice, "with 11 in place of 10", 10},
+		{"list-append", transactions + readTwice, "with 11 instead of 10", 10},
 	} {
 		found := check(t, checkerOf(t, c.model), parseHistory(t, c.history).Pairs).Anomalies
 		at := slices.IndexFunc(found, func(a harness.Anomaly) bool { return strings.Contains(a.Explanation, c.says) })

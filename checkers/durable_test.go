@@ -64,7 +64,7 @@ func TestDurableWithoutFinalReads(t *testing.T) {
 			switch got := v.Weaker[harness.Durable]; {
 			case got != c.want || (at >= 0) != (got == harness.Invalid):
 				t.Errorf("%s, %v: durable is %s: %+v", c.name, m, got, v.Anomalies)
-			case got == harness.Unknown && !strings.Contains(v.WhyUnknown[harness.Durable], "mark these reads as final"):
+			case got == harness.Unknown && !strings.Contains(v.WhyUnknown[harness.Durable], "mark those reads as final"):
 				t.Errorf("%s, %v: no advice: %q", c.name, m, v.WhyUnknown)
 			case got == harness.Invalid && !strings.Contains(v.Anomalies[at].Explanation, "No read is marked as final"):
 				t.Errorf("%s, %v: the explanation is: %s", c.name, m, v.Anomalies[at].Explanation)

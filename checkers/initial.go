@@ -131,7 +131,7 @@ func WithInitial(h history.History, value any) (history.History, error) {
 		}
 	}
 	if len(keys) == 0 || !ofRegisters(h) {
-		return h, fmt.Errorf("only registers have an initial value, and the history has none")
+		return h, fmt.Errorf("an initial value applies only to registers, but this is not a register history")
 	}
 	var first []history.Pair
 	write := history.Pair{Process: process, F: "write", Input: value, Output: value, Outcome: history.OK}
@@ -148,7 +148,7 @@ func WithInitial(h history.History, value any) (history.History, error) {
 			first = append(first, write)
 		}
 	}
-	h.Notes = append(slices.Clone(h.Notes), fmt.Sprintf("the initial value %v is a write by process %d", value, process))
+	h.Notes = append(slices.Clone(h.Notes), fmt.Sprintf("the initial value %v is treated as a write by process %d", value, process))
 	h = h.After(first)
 
 	// A read that found no such key found the register as it was at first.

@@ -1,11 +1,14 @@
-// Package checkers defines what a history can be checked against: a [Model]. The checkers are in the packages below:
+// Package checkers defines [Model], the specification that a history is checked against. The checkers themselves are in
+// its subpackages:
 //
 //   - linearizable checks single objects, such as registers and queues, against a sequential specification.
-//   - isolation checks transactions.
-//   - linear has the algorithms of linearizable.
+//   - linear implements the algorithms that package linearizable uses.
+//   - isolation checks the isolation levels of transactions.
+//   - convergence checks whether replicas eventually agree.
+//   - lease checks locks that expire.
 //
-// The tests of this package check whole histories: small ones with known verdicts in testdata, and random ones against
-// brute force.
+// This package's tests check whole histories. They compare small histories in testdata with known verdicts, and random
+// histories with a brute-force search.
 package checkers
 
 import (
@@ -49,9 +52,9 @@ func Guess(models []Model, h history.History) (m Model, why string, err error) {
 	}
 	slices.Sort(functions)
 	if len(functions) == 0 {
-		return Model{}, "", errors.New("the history is empty: name the model with --model")
+		return Model{}, "", errors.New("cannot guess the model of an empty history: specify it with --model")
 	}
-	calls := "it calls " + strings.Join(functions, ", ")
+	calls := "the history uses " + strings.Join(functions, ", ")
 	for _, m := range models {
 		wrong := m.Accepts(h)
 		if wrong == nil {
@@ -62,7 +65,7 @@ func Guess(models []Model, h history.History) (m Model, why string, err error) {
 		}
 	}
 	if err != nil {
-		return Model{}, "", fmt.Errorf("no model fits the history: %w", err)
+		return Model{}, "", fmt.Errorf("no model matches the history: %w", err)
 	}
-	return Model{}, "", fmt.Errorf("no model fits the history: %s", calls)
+	return Model{}, "", fmt.Errorf("no model matches the history, which uses %s", strings.Join(functions, ", "))
 }

@@ -66,10 +66,10 @@ func TestByName(t *testing.T) {
 func TestNotOfThisModel(t *testing.T) {
 	for _, c := range []struct{ model, text, problem string }{
 		{"register", "0 invoke cas [1 2]\n0 ok cas", `"cas"`},
-		{"cas-register", "0 invoke cas 1\n0 ok cas", "two values"},
-		{"append", "0 invoke read\n0 ok read 5", "not a list"},
-		{"counter", "0 invoke add x\n0 ok add", "whole number"},
-		{"counter", "0 invoke read\n0 ok read [1]", "whole number"},
+		{"cas-register", "0 invoke cas 1\n0 ok cas", "[old new]"},
+		{"append", "0 invoke read\n0 ok read 5", "expected a list"},
+		{"counter", "0 invoke add x\n0 ok add", "not an integer"},
+		{"counter", "0 invoke read\n0 ok read [1]", "not an integer"},
 		{"member-set", "0 invoke contains 1\n0 ok contains 1", "true or false"},
 		{"member-set", "0 invoke add\n0 ok add", "element"},
 		{"member-set", "0 invoke read\n0 ok read [1]", "contains"},

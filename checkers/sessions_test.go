@@ -294,9 +294,9 @@ func TestSequentialExplainsTheCycle(t *testing.T) {
 		1 ok read @x nil`).Pairs)
 	a := v.Anomalies[len(v.Anomalies)-1]
 	for _, want := range []string{
-		"process 0 wrote 1 on key x, then read nothing on key y;",
-		"Process 0's read on key y did not see process 1's write of 2 on key y",
-		"Process 1's read on key x did not see process 0's write of 1 on key x",
+		"process 0 wrote 1 on key x, then read nil on key y;",
+		"Process 0's read on key y must precede process 1's write of 2 on key y, which it did not observe",
+		"Process 1's read on key x must precede process 0's write of 1 on key x, which it did not observe",
 	} {
 		if !strings.Contains(a.Explanation, want) || len(a.Witness) != 4 {
 			t.Errorf("%d operations, and no %q in: %s", len(a.Witness), want, a.Explanation)
@@ -407,10 +407,10 @@ func TestCausal(t *testing.T) {
 		{"a reply without its post", reply + "nil", harness.Invalid, "Process 2's read on key post missed process 0's write of 1"},
 		{"causal, but not sequential", missEachOther, harness.Valid, ""},
 		{"repeated values in a sequential history", repeated, harness.Valid, ""},
-		{"repeated values in another history", repeated + missEachOther, harness.Unknown, "values repeat"},
+		{"repeated values in another history", repeated + missEachOther, harness.Unknown, "a value was written more than once"},
 		{"repeated values beside a violation", repeated + reply + "nil", harness.Invalid, "missed"},
 		{"a refusal that a write explains", missEachOther + refused + "1 invoke write @c 2\n1 ok write @c", harness.Valid, ""},
-		{"a refusal that no write explains", missEachOther + refused, harness.Unknown, "refused compare-and-set"},
+		{"a refusal that no write explains", missEachOther + refused, harness.Unknown, "why a compare-and-set failed"},
 		{"only writes", "0 invoke write 1\n0 ok write", harness.Unknown, "no read succeeded"},
 	} {
 		v := check(t, harness.Causality(checkerOf(t, "cas-register")), parseHistory(t, c.history).Pairs)

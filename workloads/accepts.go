@@ -32,7 +32,7 @@ func accepts[C any](workload string) func(harness.Client) error {
 			return nil
 		}
 		missing := missingMethods(client, reflect.TypeFor[C]())
-		return fmt.Errorf("client %T cannot serve workload %q: it lacks %s", client, workload,
+		return fmt.Errorf("client %T does not support workload %q: it does not implement %s", client, workload,
 			strings.Join(missing, " and "))
 	}
 }
@@ -50,7 +50,7 @@ func missingMethods(client harness.Client, wanted reflect.Type) []string {
 		case !has.IsValid():
 			missing = append(missing, signature)
 		case has.Type() != want.Type:
-			missing = append(missing, fmt.Sprintf("%s (its %s has another signature)", signature, want.Name))
+			missing = append(missing, fmt.Sprintf("%s (its %s method has a different signature)", signature, want.Name))
 		}
 	}
 	return missing
@@ -61,7 +61,7 @@ func invoker[C any](do func(context.Context, C, harness.Call) (harness.Result, e
 	return func(ctx context.Context, client harness.Client, call harness.Call) (harness.Result, error) {
 		c, ok := client.(C)
 		if !ok {
-			err := fmt.Errorf("client %T is no %s: %w", client, reflect.TypeFor[C](), harness.ErrNotApplied)
+			err := fmt.Errorf("client %T does not implement %s: %w", client, reflect.TypeFor[C](), harness.ErrNotApplied)
 			return harness.Result{}, err
 		}
 		result, err := do(ctx, c, call)
@@ -79,7 +79,7 @@ func (f failedRead) Unwrap() []error { return []error{f.error, harness.ErrNotApp
 
 // badCall is the error for a call that the workload's generators never make. It was not sent.
 func badCall(workload string, call harness.Call) error {
-	return fmt.Errorf("workload %q cannot %s %v (%T): %w",
+	return fmt.Errorf("workload %q does not support operation %q with value %v (%T): %w",
 		workload, call.F, call.Value, call.Value, harness.ErrNotApplied)
 }
 

@@ -31,7 +31,7 @@ type BankClient interface {
 func Bank() harness.Workload {
 	return harness.Workload{
 		Name:    "bank",
-		Doc:     "transfer between eight accounts and read all balances, whose total must stay the same",
+		Doc:     "transfer money between eight accounts and check that the total balance never changes",
 		New:     newBank,
 		Invoke:  invoker(invokeBank),
 		Accepts: accepts[BankClient]("bank"),

@@ -24,7 +24,7 @@ type CounterClient interface {
 func Counter() harness.Workload {
 	return harness.Workload{
 		Name:    "counter",
-		Doc:     "add numbers to counters and read them over rotating keys",
+		Doc:     "increment counters and read their values",
 		New:     newCounter,
 		Invoke:  invoker(invokeCounter),
 		Accepts: accepts[CounterClient]("counter"),
@@ -52,7 +52,7 @@ func invokeCounter(ctx context.Context, client CounterClient, call harness.Call)
 // counter is a sum of whole numbers, also of negative ones.
 var counter = linearizable.Datatype[int64]{
 	Name: "counter",
-	Doc:  "a number per key, 0 at first: add a whole number, read",
+	Doc:  "an integer counter per key, initially 0; supports add and read",
 	Ops: []linearizable.Op{
 		{F: add, Kind: linearizable.Increase}, {F: read, ReadOnly: true, Kind: linearizable.ReadSum},
 	},
@@ -67,9 +67,9 @@ var counter = linearizable.Datatype[int64]{
 		_, sum := op.Output.(int64)
 		switch {
 		case op.F == add && !added:
-			return fmt.Errorf("%v is not a whole number", op.Input)
+			return fmt.Errorf("%v is not an integer", op.Input)
 		case op.F == read && !op.Failed && op.Output != nil && !sum:
-			return fmt.Errorf("%v is not a whole number", op.Output)
+			return fmt.Errorf("%v is not an integer", op.Output)
 		}
 		return nil
 	},
@@ -112,7 +112,7 @@ func explainCounter(c linearizable.Counterexample) (anomaly, sentence string) {
 	if before == 0 {
 		return linearizable.NonLinearizable, ""
 	}
-	return linearizable.NonLinearizable, fmt.Sprintf("%s The counter was %d before them.", c.Summary(), before)
+	return linearizable.NonLinearizable, fmt.Sprintf("%s The counter was %d before these operations.", c.Summary(), before)
 }
 
 // growth is what was added between two reads, or before one.
@@ -143,7 +143,7 @@ func explainGrowth(c *linearizable.Counterexample, a, b *linearizable.Operation)
 	if a != nil && !a.Precedes(b) {
 		return "", ""
 	}
-	g, grown, since := growthBetween(c, a, b), amount(b), "before"
+	g, grown, since := growthBetween(c, a, b), amount(b), "up to that read"
 	if a != nil {
 		grown -= amount(a)
 		since = "since " + a.String()
@@ -152,15 +152,15 @@ func explainGrowth(c *linearizable.Counterexample, a, b *linearizable.Operation)
 	case g.least <= grown && grown <= g.most:
 		return "", ""
 	case g.taken:
-		return linearizable.NonLinearizable, fmt.Sprintf("%s, but between %d and %d can have been added %s.", b, g.least, g.most, since)
+		return linearizable.NonLinearizable, fmt.Sprintf("%s, but the net change %s must be between %d and %d.", b, since, g.least, g.most)
 	case grown > g.most:
-		return linearizable.PhantomIncrement, fmt.Sprintf("%s, but at most %d can have been added %s.", b, g.most, since)
+		return linearizable.PhantomIncrement, fmt.Sprintf("%s, but the increments %s total at most %d.", b, since, g.most)
 	case grown < 0 && a != nil:
-		return linearizable.CountDown, fmt.Sprintf("%s, and later %s, although nothing was subtracted.", a, b)
+		return linearizable.CountDown, fmt.Sprintf("%s, and later %s, although the counter was not decremented.", a, b)
 	}
-	sentence = fmt.Sprintf("%s, but %d had been added %s.", b, g.least, since)
+	sentence = fmt.Sprintf("%s, but the acknowledged increments %s total %d.", b, since, g.least)
 	if neverCaughtUp(c, a, b) {
-		return linearizable.LostIncrement, sentence + " The final reads are too low."
+		return linearizable.LostIncrement, sentence + " Every final read is too low."
 	}
 	return linearizable.StaleRead, sentence
 }

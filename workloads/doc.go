@@ -1,39 +1,48 @@
-// Package workloads has a file for each datatype that capsize can test. It says what clients do to a cluster, and what
-// is correct:
+// Package workloads defines what clients do to a cluster and which results are correct. It has one file for each
+// datatype that capsize can test:
 //
 //   - [Register]: read, write and compare-and-set single values.
+//   - [RegisterOnce]: like Register, but each register is written once, which exposes every lost write.
 //   - [Append]: append to lists and read them.
-//   - [Set]: add elements to sets and read whole sets, above all after the last heal.
-//   - [MemberSet]: add, remove and look up single elements of sets.
+//   - [Set]: add elements to sets and read whole sets, especially after the last heal.
+//   - [MemberSet]: add, remove and look up individual set elements.
 //   - [Queue] and [UnorderedQueue]: enqueue and dequeue values.
 //   - [Lock] and [FencedLock]: acquire and release locks, without and with fencing tokens.
-//   - [Counter]: add to counters and read them.
-//   - [ListAppend] and [RWRegister]: transactions on several lists or registers.
-//   - [Bank]: transfer between accounts and read all balances.
-//   - [LongFork]: write keys once each and read them in groups.
+//   - [Lease]: acquire locks that expire.
+//   - [Counter]: increment counters and read them.
+//   - [ListAppend] and [RWRegister]: run transactions over several lists or registers.
+//   - [Bank]: transfer money between accounts and read all balances.
+//   - [LongFork]: write each key once and read the keys in groups.
 //
-// # A datatype of your own
+// # Adding a datatype
 //
-// A new datatype is one file here and one line in all.go. In a module of your own, give both parts to cli.Main. Read
-// queue.go as a model. From top to bottom, a file has
+// A new datatype needs one file in this package and one line in all.go. If you define it in your own module, pass both
+// its workload and its model to cli.Main. The file queue.go is a good example. From top to bottom, a file contains:
 //
-//   - the interface that a client must have, with one to three methods. The client of a target simply has these
-//     methods; it imports nothing from here.
-//   - the workload: which calls are made, and how a client is asked to make one.
-//   - the linearizable.Datatype: what the operations do when they run one at a time. This alone is enough to check
-//     histories, as the example shows. Its optional functions make counterexamples shorter and name what went wrong.
+//   - The client interface, with one to three methods. A target's client only has to implement these methods; it does
+//     not need to import this package.
+//   - The workload, which generates operations and invokes them on a client.
+//   - The linearizable.Datatype, a sequential specification of the operations. The specification alone is enough to
+//     check histories, as the example shows. Its optional functions shorten counterexamples and name the anomalies.
 //
-// If the error of a client's method wraps harness.ErrNotApplied, the call certainly had no effect; after any other
-// error its outcome is unknown. A failed read is always recorded as a certain failure, because a read has no effect.
+// If a client method returns an error that wraps harness.ErrNotApplied, the operation definitely had no effect. Any other
+// error makes the operation indeterminate. A read that returns an error is always recorded as failed, because reads have
+// no effect.
 //
-// Workloads keep rules that make their histories conclusive and quick to check:
+// # Design rules
 //
-//   - Written values are unique in a run, or each key is written once, so a read tells which write it saw.
-//   - Few keys are in use at once, so calls are concurrent on them. Each key is replaced after at most a few hundred
-//     calls, so checking a key is cheap and an operation without a response matters only as long as its key.
-//   - The n-th call of a run depends on the seed alone (for locks, also on the worker that makes it).
-//   - The final calls show the state of every key of the run. The last keys are read from every node, older ones from
-//     as many nodes as a bound on the number of reads allows.
+// Workloads follow these rules so that their histories are conclusive and quick to check:
 //
-// A workload is a struct, and any field can be replaced: w := workloads.Set(); w.Checker = mine.
+//   - Written values are unique within a run, or each key is written only once, so every read identifies the write that
+//     it observed.
+//   - Only a few keys are in use at a time, so operations on a key are concurrent. A key is retired after at most a few
+//     hundred operations. This keeps each key cheap to check, and limits how long an indeterminate operation matters.
+//   - The n-th operation of a run depends only on the seed (and, for locks, on the worker that invokes it).
+//   - The final reads cover every key of the run. The most recent keys are read from every node. Older keys are read
+//     from as many nodes as a limit on the total number of reads allows.
+//
+// A workload is a struct, so you can replace any of its fields:
+//
+//	w := workloads.Set()
+//	w.Checker = myChecker
 package workloads

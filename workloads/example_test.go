@@ -56,6 +56,6 @@ func Example_datatype() {
 	}
 	// Output:
 	// invalid
-	// Process 0 called pop, which returned 2 (0.006 s to 0.007 s), which leaves no order of these 3 operations that fits a stack.
-	// The rest: process 0 called push 2 (0.002 s to 0.003 s); process 0 called push 3 (0.004 s to 0.005 s).
+	// Process 0 invoked pop, which returned 2 (0.006 s to 0.007 s), but no linearization of these 3 stack operations explains that result.
+	// In the rest of the counterexample, process 0 invoked push 2 (0.002 s to 0.003 s); process 0 invoked push 3 (0.004 s to 0.005 s).
 }

@@ -32,7 +32,7 @@ const (
 func Lease() harness.Workload {
 	return harness.Workload{
 		Name:    "lease",
-		Doc:     "take locks with a lease of 3 s, and release them or leave them to end by time",
+		Doc:     "acquire locks with a 3 s lease, then release them or let them expire",
 		New:     newLease,
 		Invoke:  invoker(invokeLease),
 		Accepts: accepts[LeaseClient]("lease"),

@@ -25,7 +25,7 @@ type ListClient interface {
 func Append() harness.Workload {
 	return harness.Workload{
 		Name:    "append",
-		Doc:     "append unique elements to lists and read them over rotating keys",
+		Doc:     "append unique elements to lists and read the lists",
 		New:     newAppend,
 		Invoke:  invoker(invokeAppend),
 		Accepts: accepts[ListClient]("append"),
@@ -69,7 +69,7 @@ func invokeAppend(ctx context.Context, client ListClient, call harness.Call) (ha
 // list is a list that only grows. Its state is a text with a line for each element.
 var list = linearizable.Datatype[string]{
 	Name: "append",
-	Doc:  "a list per key: append an element, read the whole list",
+	Doc:  "an append-only list per key; read returns the whole list",
 	Noun: "list",
 	Ops: []linearizable.Op{
 		{F: push, Kind: linearizable.Append},
@@ -100,7 +100,7 @@ func explainReads(
 				a, b := &c.Ops[j], &c.Ops[i]
 				first, second := linearizable.Elements(a.Output), linearizable.Elements(b.Output)
 				if a.F == read && b.F == read && !fits(first, second) && !fits(second, first) {
-					return linearizable.IncompatibleOrders, fmt.Sprintf("%s, and %s: neither can have come before the other.", a, b)
+					return linearizable.IncompatibleOrders, fmt.Sprintf("%s, and %s, but neither result can be an earlier state of the other.", a, b)
 				}
 			}
 		}

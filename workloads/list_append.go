@@ -13,7 +13,7 @@ import (
 func ListAppend() harness.Workload {
 	return harness.Workload{
 		Name:    "list-append",
-		Doc:     "transactions that append unique elements to several lists and read them",
+		Doc:     "run transactions that read several lists and append unique elements to them",
 		New:     newListAppend,
 		Invoke:  transactions("list-append", stepPush, stepRead),
 		Accepts: accepts[TxnClient]("list-append"),

@@ -28,13 +28,13 @@ type LockClient interface {
 // Each process makes another call before it releases a lock, so that two processes that hold the same lock are seen. An
 // acquire whose response was lost may leave a lock taken for ever; new keys soon replace it.
 func Lock() harness.Workload {
-	return lockWorkload("lock", "acquire and release locks over rotating keys", false, lock.Checker(harness.Budget{}))
+	return lockWorkload("lock", "acquire and release locks", false, lock.Checker(harness.Budget{}))
 }
 
 // FencedLock is the workload of locks with fencing tokens. The history has acquire (its result is the token, or false
 // if the lock was held) and release.
 func FencedLock() harness.Workload {
-	return lockWorkload("fenced-lock", "acquire and release locks with fencing tokens over rotating keys", true,
+	return lockWorkload("fenced-lock", "acquire and release locks that return fencing tokens", true,
 		fencedLock.Checker(harness.Budget{}))
 }
 
@@ -106,7 +106,7 @@ func lockOps(answer func(any) any) []linearizable.Op {
 // lock is a mutex. Its state is the process that holds it, plus one.
 var lock = linearizable.Datatype[int]{
 	Name:      "lock",
-	Doc:       "a lock per key: acquire, which returns false if the lock is held, and release",
+	Doc:       "a lock per key; supports acquire (false if the lock is held) and release",
 	Ops:       lockOps(withoutToken),
 	ByProcess: true,
 	Apply:     applyToLock,
@@ -140,7 +140,7 @@ type fence struct {
 // fencedLock is a lock whose acquire returns a token, which is higher than all before.
 var fencedLock = linearizable.Datatype[fence]{
 	Name:      "fenced-lock",
-	Doc:       "a lock per key with tokens that go up: acquire, which returns a token, and release",
+	Doc:       "a lock per key; supports acquire (returns an increasing fencing token) and release",
 	Noun:      "lock",
 	Ops:       lockOps(withToken),
 	ByProcess: true,
@@ -155,7 +155,7 @@ var fencedLock = linearizable.Datatype[fence]{
 	},
 	Accepts: func(op linearizable.Operation) error {
 		if _, token := op.Output.(int64); op.F == acquire && !op.Pending && !op.Failed && !token && !refused(&op) {
-			return fmt.Errorf("it returned %s: expected a token, which is a whole number; without tokens the datatype is lock",
+			return fmt.Errorf("expected an integer fencing token, got %s (for locks without tokens, use --model lock)",
 				linearizable.Spell(op.Output))
 		}
 		return nil
@@ -282,8 +282,8 @@ func explainLock(c linearizable.Counterexample) (anomaly, sentence string) {
 	all, wrong := holdings(c.Ops)
 	switch {
 	case wrong != nil && wrong.Mismatch:
-		return linearizable.LostLock, fmt.Sprintf("A process held the lock, and was told that it did not. %s, but had acquired it and not released it since.",
-			begin(wrong))
+		return linearizable.LostLock, fmt.Sprintf("Process %d lost a lock that it held. %s, although it had acquired the lock and "+
+			"had not released it.", wrong.Process, begin(wrong))
 	case wrong != nil:
 		return linearizable.UnheldRelease, fmt.Sprintf("Process %d released a lock that it did not hold. %s.", wrong.Process, begin(wrong))
 	}
@@ -292,7 +292,7 @@ func explainLock(c linearizable.Counterexample) (anomaly, sentence string) {
 			if a.began(b) && b.began(a) {
 				what := fmt.Sprintf("Processes %d and %d held the lock at the same time", a.acquire.Process, b.acquire.Process)
 				if a.acquire.Process == b.acquire.Process {
-					what = fmt.Sprintf("Process %d got a lock that it held already", a.acquire.Process)
+					what = fmt.Sprintf("Process %d acquired a lock that it already held", a.acquire.Process)
 				}
 				return linearizable.SplitLock, fmt.Sprintf("%s. %s, and had not released it when %s.", what, begin(a.acquire), b.acquire)
 			}
@@ -317,9 +317,9 @@ func explainRefusal(ops []linearizable.Operation, holdings []*holding) string {
 		released = h.release
 	}
 	if released == nil {
-		return fmt.Sprintf("%s, although nobody had acquired it.", begin(refusal))
+		return fmt.Sprintf("%s, although no process had acquired it.", begin(refusal))
 	}
-	return fmt.Sprintf("%s, %s, although nobody had acquired it since.", begin(refusal), refusal.After(released))
+	return fmt.Sprintf("%s, %s, although no process had acquired it since.", begin(refusal), refusal.After(released))
 }
 
 func explainFencedLock(c linearizable.Counterexample) (anomaly, sentence string) {
@@ -332,8 +332,8 @@ func explainFencedLock(c linearizable.Counterexample) (anomaly, sentence string)
 			earlier, _ := a.acquire.Output.(int64)
 			token, _ := b.acquire.Output.(int64)
 			if a != b && a.began(b) && token <= earlier {
-				return linearizable.TokenNotIncreasing, fmt.Sprintf("Token %d came after token %d. %s, after %s.", token, earlier,
-					begin(b.acquire), a.acquire)
+				return linearizable.TokenNotIncreasing, fmt.Sprintf("Fencing token %d was issued after token %d. %s after %s.",
+					token, earlier, begin(b.acquire), a.acquire)
 			}
 		}
 	}

@@ -87,8 +87,8 @@ func fencedLockModel() checkers.Model {
 			}
 		}
 		if answers > 1 && tokens == 0 {
-			return errors.New("acquire returned only 0 and 1: the model is lock if they mean no and yes, and fenced-lock if they " +
-				"are tokens")
+			return errors.New("acquire returned only 0 and 1: use --model lock if they mean false and true, " +
+				"or --model fenced-lock if they are fencing tokens")
 		}
 		return nil
 	})
@@ -99,7 +99,7 @@ func lockModel() checkers.Model {
 	return guessedUnless(lock.Model(), func(h history.History) error {
 		for p := range acquired(h) {
 			if mayHaveToken(p.Output) && !linearizable.Same(p.Output, p.Input) {
-				return fmt.Errorf("operation %d returned %s, which may have a token", p.Index, linearizable.Spell(p.Output))
+				return fmt.Errorf("operation %d returned %s, which may contain a fencing token", p.Index, linearizable.Spell(p.Output))
 			}
 		}
 		return nil

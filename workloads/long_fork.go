@@ -19,7 +19,7 @@ const (
 func LongFork() harness.Workload {
 	return harness.Workload{
 		Name:    "long-fork",
-		Doc:     "single writes to keys that are read in groups, which must be seen in one order",
+		Doc:     "write single keys and read them in groups; all readers must see the writes in the same order",
 		New:     newLongFork,
 		Invoke:  transactions("long-fork", stepWrite, stepRead),
 		Accepts: accepts[TxnClient]("long-fork"),

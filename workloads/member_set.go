@@ -28,7 +28,7 @@ type MemberSetClient interface {
 func MemberSet() harness.Workload {
 	return harness.Workload{
 		Name:    "member-set",
-		Doc:     "add, remove and look up single elements of sets over rotating keys",
+		Doc:     "add, remove and look up individual set elements",
 		New:     newMemberSet,
 		Invoke:  invoker(invokeMemberSet),
 		Accepts: accepts[MemberSetClient]("member-set"),
@@ -70,7 +70,7 @@ func invokeMemberSet(ctx context.Context, client MemberSetClient, call harness.C
 // whose state is true if it is in the set, and else nil.
 var memberSet = linearizable.Datatype[any]{
 	Name: "member-set",
-	Doc:  "a set per key by element: add and remove, which may return whether they did, contains",
+	Doc:  "a set per key; supports contains, add and remove (which may return whether the set changed)",
 	Noun: "set",
 	Ops: []linearizable.Op{
 		{F: add, Kind: linearizable.Add}, {F: remove, Kind: linearizable.Remove},
@@ -88,11 +88,11 @@ var memberSet = linearizable.Datatype[any]{
 		_, answered := op.Output.(bool)
 		switch {
 		case op.Input == nil:
-			return fmt.Errorf("it has no element")
+			return fmt.Errorf("the element is missing")
 		case op.Pending || op.Failed || answered:
 			return nil
 		case op.F == contains || op.Output != nil && !linearizable.Same(op.Output, op.Input):
-			return fmt.Errorf("it returned %v: expected true or false", op.Output)
+			return fmt.Errorf("expected true or false as the result, got %v", op.Output)
 		}
 		return nil
 	},
@@ -120,7 +120,7 @@ func elementName(element any) string {
 // line for each element, sorted.
 var mutableSet = linearizable.Datatype[string]{
 	Name: "mutable-set",
-	Doc:  "a set per key: add and remove, which may return whether they did, contains, read all members",
+	Doc:  "a set per key; like member-set, but also supports read, which returns all members",
 	Noun: "set",
 	Ops:  append(slices.Clone(memberSet.Ops), linearizable.Op{F: read, ReadOnly: true, Kind: linearizable.ReadMembers}),
 	Apply: func(members string, op linearizable.Operation) (string, bool) {
@@ -231,7 +231,8 @@ func explainMembers(c linearizable.Counterexample) (anomaly, sentence string) {
 			first, second := linearizable.Elements(a.Output), linearizable.Elements(b.Output)
 			lacks := func(all []any) func(any) bool { return func(e any) bool { return !has(all, e) } }
 			if a.F == read && b.F == read && slices.ContainsFunc(first, lacks(second)) && slices.ContainsFunc(second, lacks(first)) {
-				return linearizable.IncompatibleOrders, fmt.Sprintf("%s, and %s: each has an element that the other lacks, and no order of these operations allows that.", a, b)
+				return linearizable.IncompatibleOrders, fmt.Sprintf("%s, and %s, but no linearization allows each read to include "+
+					"an element that the other is missing.", a, b)
 			}
 		}
 	}

@@ -25,13 +25,13 @@ type QueueClient interface {
 //
 // Queues stay short, and the last calls to each queue are dequeues: an empty queue shows which values were lost.
 func Queue() harness.Workload {
-	return queueWorkload("queue", "enqueue unique values and dequeue them, first in first out, over rotating keys",
+	return queueWorkload("queue", "enqueue unique values and dequeue them in FIFO order",
 		queue.Checker(harness.Budget{}))
 }
 
 // UnorderedQueue is the workload of queues whose values may come out in any order. Its calls are those of [Queue].
 func UnorderedQueue() harness.Workload {
-	return queueWorkload("unordered-queue", "enqueue unique values and dequeue them in any order, over rotating keys",
+	return queueWorkload("unordered-queue", "enqueue unique values and dequeue them in any order",
 		unorderedQueue.Checker(harness.Budget{}))
 }
 
@@ -105,7 +105,7 @@ func invokeQueue(ctx context.Context, client QueueClient, call harness.Call) (ha
 // queue is first in, first out. Its state is a text with a line for each element.
 var queue = linearizable.Datatype[string]{
 	Name: "queue",
-	Doc:  "a queue per key, first in first out: enqueue, dequeue, which returns nil if the queue is empty",
+	Doc:  "a FIFO queue per key; supports enqueue and dequeue (nil if the queue is empty)",
 	Ops:  []linearizable.Op{{F: enqueue, Kind: linearizable.Enqueue}, {F: dequeue, Kind: linearizable.Dequeue}},
 	Apply: func(elements string, op linearizable.Operation) (string, bool) {
 		first, rest, some := strings.Cut(elements, "\n")
@@ -135,7 +135,7 @@ type bag struct {
 
 var unorderedQueue = linearizable.Datatype[bag]{
 	Name: "unordered-queue",
-	Doc:  "a queue per key whose elements come out in any order: enqueue, dequeue",
+	Doc:  "a queue per key that may deliver elements in any order; supports enqueue and dequeue",
 	Noun: "queue",
 	Ops:  []linearizable.Op{{F: enqueue, Kind: linearizable.Enqueue}, {F: dequeue, Kind: linearizable.DequeueAny}},
 	Apply: func(b bag, op linearizable.Operation) (bag, bool) {
@@ -183,7 +183,7 @@ func tooFewTakers(c *linearizable.Counterexample, anomaly string) string {
 	if takers == 0 || anomaly != linearizable.LostWrite {
 		return ""
 	}
-	return fmt.Sprintf(" %d elements are missing, and dequeues without an answer can have taken only %d.", takers+1, takers)
+	return fmt.Sprintf(" %d elements are missing, but indeterminate dequeues can account for only %d.", takers+1, takers)
 }
 
 // queueElement is an element with the operations that enqueued and dequeued it, by invocation.
@@ -230,7 +230,7 @@ func queueElements(c *linearizable.Counterexample) []*queueElement {
 func explainElements(c *linearizable.Counterexample, elements []*queueElement) (anomaly, sentence string) {
 	for _, e := range elements {
 		if len(e.in) > 0 && len(e.out) > len(e.in) {
-			return linearizable.DuplicateDelivery, fmt.Sprintf("%s was enqueued %s and dequeued %s. %s.",
+			return linearizable.DuplicateDelivery, fmt.Sprintf("Element %s was enqueued %s but dequeued %s. %s.",
 				linearizable.Spell(e.in[0].Input), linearizable.Times(len(e.in)), linearizable.Times(len(e.out)), upper(e.deliveries()))
 		}
 		for _, out := range e.out {
@@ -263,10 +263,10 @@ func explainEmpty(c *linearizable.Counterexample, empty *linearizable.Operation,
 		if at < 0 || len(e.out) > 0 && e.out[0].Call < empty.Return {
 			continue
 		}
-		sentence = fmt.Sprintf("A dequeue found nothing while %s was in the queue. %s, %s.", linearizable.Spell(e.in[0].Input),
+		sentence = fmt.Sprintf("A dequeue returned no element while %s was still in the queue. %s, %s.", linearizable.Spell(e.in[0].Input),
 			begin(empty), empty.After(e.in[at]))
 		if len(e.out) > 0 {
-			return linearizable.FalseEmpty, fmt.Sprintf("%s Later %s.", sentence, e.deliveries())
+			return linearizable.FalseEmpty, fmt.Sprintf("%s Later, %s.", sentence, e.deliveries())
 		}
 		if everDequeued(c, e) {
 			return linearizable.FalseEmpty, sentence + " The element was dequeued later."
@@ -298,13 +298,13 @@ func explainOrder(c *linearizable.Counterexample, elements []*queueElement) (ano
 			proof := fmt.Sprintf("%s had completed %s, but %s", upper(a.in[0].Title()), a.in[0].Before(b.in[0]), b.out[0])
 			switch {
 			case len(a.out) == 0 && everDequeued(c, a):
-				return linearizable.Reordered, fmt.Sprintf("%s was enqueued before %s and dequeued after it. %s.", first, second, proof)
+				return linearizable.Reordered, fmt.Sprintf("Element %s was enqueued before %s but dequeued after it. %s.", first, second, proof)
 			case len(a.out) == 0 && sentence == "":
-				anomaly, sentence = linearizable.LostWrite, fmt.Sprintf("%s was dequeued, and %s, which was enqueued before, never was. %s.",
-					second, first, proof)
+				anomaly, sentence = linearizable.LostWrite, fmt.Sprintf("Element %s was never dequeued, although the later element %s was. %s.",
+					first, second, proof)
 			case len(a.out) > 0 && b.out[0].Precedes(a.out[0]):
-				return linearizable.Reordered, fmt.Sprintf("%s was enqueued before %s and dequeued after it. %s before %s.", first, second,
-					proof, a.out[0])
+				return linearizable.Reordered, fmt.Sprintf("Element %s was enqueued before %s but dequeued after it. %s before %s.",
+					first, second, proof, a.out[0])
 			}
 		}
 	}

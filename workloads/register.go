@@ -30,7 +30,7 @@ type RegisterClient interface {
 func Register() harness.Workload {
 	return harness.Workload{
 		Name:    "register",
-		Doc:     "read, write and compare-and-set single values over rotating keys",
+		Doc:     "read, write and compare-and-set registers",
 		New:     newRegister,
 		Invoke:  invoker(invokeRegister),
 		Accepts: accepts[RegisterClient]("register"),
@@ -109,7 +109,7 @@ var (
 // register is a value that is read and written. Its state is the value, nil at first.
 var register = linearizable.Datatype[any]{
 	Name:    "register",
-	Doc:     "one value per key: read, write and delete",
+	Doc:     "a register per key; supports read, write and delete",
 	Ops:     []linearizable.Op{readOp, writeOp, deleteOp},
 	Apply:   applyToRegister,
 	Explain: linearizable.ExplainWrites((*linearizable.Operation).Access),
@@ -118,7 +118,7 @@ var register = linearizable.Datatype[any]{
 // casRegister is a register with compare-and-set.
 var casRegister = linearizable.Datatype[any]{
 	Name:    "cas-register",
-	Doc:     "one value per key: read, write, cas [old new] and delete",
+	Doc:     "a register per key; supports read, write, cas [old new] and delete",
 	Noun:    "register",
 	Ops:     []linearizable.Op{readOp, writeOp, casOp, deleteOp},
 	Apply:   applyToRegister,
@@ -145,7 +145,7 @@ func applyToRegister(value any, op linearizable.Operation) (next any, ok bool) {
 // versionedRegister is a register whose reads return [value revision]. The revisions are not checked.
 var versionedRegister = linearizable.Datatype[any]{
 	Name: "versioned-register",
-	Doc:  "one value per key: read returns [value revision], write, cas and delete a revision",
+	Doc:  "a register per key; read returns [value revision], while write, cas and delete return a revision",
 	Noun: "register",
 	Ops: []linearizable.Op{
 		{F: read, ReadOnly: true, Kind: linearizable.VersionedRead}, writeOp, casOp, deleteOp,
@@ -158,7 +158,7 @@ var versionedRegister = linearizable.Datatype[any]{
 		// revision].
 		echo := linearizable.Same(op.Output, op.Input) && (op.F == cas || linearizable.Elements(op.Input) == nil)
 		if op.F != read && op.Output != nil && !revision && !echo && !op.Failed && !op.Mismatch {
-			return fmt.Errorf("it returned %v, which is no revision", op.Output)
+			return fmt.Errorf("expected a revision as the result, got %v", op.Output)
 		}
 		return nil
 	},

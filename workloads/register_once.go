@@ -15,7 +15,7 @@ import (
 func RegisterOnce() harness.Workload {
 	w := Register()
 	w.Name = "register-once"
-	w.Doc = "write each register once, then read it and replace its value: shows every lost write"
+	w.Doc = "write each register once, then read and compare-and-set it, which exposes every lost write"
 	w.New, w.Accepts = newRegisterOnce, accepts[RegisterClient](w.Name)
 	return w
 }

@@ -13,7 +13,7 @@ import (
 func RWRegister() harness.Workload {
 	return harness.Workload{
 		Name:    "rw-register",
-		Doc:     "transactions that write unique values to several registers and read them",
+		Doc:     "run transactions that read several registers and write unique values to them",
 		New:     newRWRegister,
 		Invoke:  transactions("rw-register", stepWrite, stepRead),
 		Accepts: accepts[TxnClient]("rw-register"),

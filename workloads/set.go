@@ -25,7 +25,7 @@ type SetClient interface {
 func Set() harness.Workload {
 	return harness.Workload{
 		Name:    "set",
-		Doc:     "add unique elements to sets and look for them, above all after the last heal",
+		Doc:     "add unique elements to sets and read the sets, both during the load and after the last heal",
 		New:     newSet,
 		Invoke:  invoker(invokeSet),
 		Accepts: accepts[SetClient]("set"),
@@ -54,7 +54,7 @@ func invokeSet(ctx context.Context, client SetClient, call harness.Call) (harnes
 // element, sorted.
 var growingSet = linearizable.Datatype[string]{
 	Name: "set",
-	Doc:  "a set per key that only grows: add an element, read all members",
+	Doc:  "a grow-only set per key; supports add and read, which returns all members",
 	Ops: []linearizable.Op{
 		{F: add, Kind: linearizable.Add},
 		{F: read, ReadOnly: true, Kind: linearizable.ReadMembers},

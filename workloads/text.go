@@ -9,7 +9,7 @@ import (
 // text is a text that is replaced or appended to, as in porcupine's key-value tests. No workload makes such calls.
 var text = linearizable.Datatype[string]{
 	Name: "text",
-	Doc:  "a text per key: write it, append to it, read it",
+	Doc:  "a string per key; supports write, append and read",
 	Ops: []linearizable.Op{
 		{F: read, ReadOnly: true}, {F: write}, {F: push},
 	},
@@ -29,7 +29,7 @@ var text = linearizable.Datatype[string]{
 			value = op.Output
 		}
 		if _, isText := value.(string); !isText && (op.F != read || value != nil) {
-			return fmt.Errorf("%v is no text", value)
+			return fmt.Errorf("%v is not a string", value)
 		}
 		return nil
 	},

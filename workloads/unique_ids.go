@@ -19,7 +19,7 @@ func uniqueIDs() checkers.Model {
 	checker := harness.CheckerFunc("unique-ids", "", checkUniqueIDs)
 	return checkers.Model{
 		Name:      "unique-ids",
-		Doc:       "an ID generator per key: generate never returns the same value twice",
+		Doc:       "an ID generator per key; generate must never return the same value twice",
 		Functions: []string{generate},
 		Common:    true,
 		Accepts:   acceptUniqueIDs,
@@ -34,7 +34,7 @@ func acceptUniqueIDs(h history.History) error {
 	for i := range h.Pairs {
 		switch p := &h.Pairs[i]; {
 		case p.F != generate:
-			return fmt.Errorf("operation %d calls %q, which unique-ids does not have: it has generate", p.Index, p.F)
+			return fmt.Errorf("operation %d: model unique-ids does not support %q (supported: generate)", p.Index, p.F)
 		case p.Outcome == history.OK && p.Output == nil:
 			return fmt.Errorf("operation %d (generate) returned no ID", p.Index)
 		}
@@ -70,13 +70,13 @@ func checkUniqueIDs(_ context.Context, h history.History) (harness.Verdict, erro
 	v := harness.Verdict{Ops: duplicate.Of, Keys: len(h.Keys()), Stats: map[string]any{"model": "unique-ids"}}
 	switch {
 	case duplicate.Count > 0:
-		duplicate.Summary = fmt.Sprintf("%s of %s had been returned before", harness.Number(duplicate.Count),
+		duplicate.Summary = fmt.Sprintf("%s of %s duplicated an earlier ID", harness.Number(duplicate.Count),
 			harness.Counted(duplicate.Of, "ID"))
 		v.Validity = harness.Invalid
 		v.Reason = duplicate.Summary
 		v.Anomalies = []harness.Anomaly{duplicate}
 	case duplicate.Of < 2:
-		v.Reason = "fewer than two IDs were generated, so none could have been a duplicate"
+		v.Reason = "fewer than two IDs were generated, so there could be no duplicates"
 	default:
 		v.Validity = harness.Valid
 		v.Reason = fmt.Sprintf("all %s are unique", harness.Counted(duplicate.Of, "ID"))
@@ -86,7 +86,7 @@ func checkUniqueIDs(_ context.Context, h history.History) (harness.Verdict, erro
 
 // addDuplicateID counts an operation that returned the ID of an earlier one. The first such pair is the example.
 func addDuplicateID(a *harness.Anomaly, earlier, again *history.Pair) {
-	explanation := fmt.Sprintf("The ID %s was returned twice: to process %d, and to process %d.",
+	explanation := fmt.Sprintf("The ID %s was returned twice, to process %d and to process %d.",
 		linearizable.Spell(again.Output), earlier.Process, again.Process)
 	if earlier.Process == again.Process {
 		explanation = fmt.Sprintf("The ID %s was returned twice to process %d.", linearizable.Spell(again.Output), again.Process)

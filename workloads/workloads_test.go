@@ -613,9 +613,9 @@ func TestAcceptsNamesWhatIsMissing(t *testing.T) {
 		}
 	})
 	err := workloads.Register().Accepts(poor{})
-	want := `client workloads_test.poor cannot serve workload "register": it lacks ` +
+	want := `client workloads_test.poor does not support workload "register": it does not implement ` +
 		`CompareAndSet(context.Context, string, int64, int64) (int64, error) and ` +
-		`Write(context.Context, string, int64) (int64, error) (its Write has another signature)`
+		`Write(context.Context, string, int64) (int64, error) (its Write method has a different signature)`
 	if err == nil || err.Error() != want {
 		t.Errorf("got  %v\nwant %s", err, want)
 	}

@@ -1,18 +1,19 @@
-// Package convergence decides whether replicas came to agree: whether in the end all of them answered alike, with
-// everything that was acknowledged. That is [harness.Converges]. For each datatype it means:
+// Package convergence checks [harness.Converges]: all replicas must eventually return the same state, and that state must
+// reflect every acknowledged write. The exact rule depends on the datatype:
 //
-//   - A register has one value on all replicas, which an operation wrote. Which of several wins does not matter.
-//   - A set or a list has every element whose addition was acknowledged, and none that nobody added or whose addition
-//     failed. A list has one order. An element that was also removed may be there or not.
-//   - A counter has the sum of all that was acknowledged.
-//   - Anything else that can be read is the same on all replicas.
+//   - A register has the same value on all replicas, and some operation wrote that value. Any of the writes may win.
+//   - A set or list contains every element whose addition was acknowledged, and no element that was never added or whose
+//     addition failed. A list has the same order on all replicas. An element that was both added and removed may be
+//     present or absent.
+//   - A counter equals the sum of all acknowledged increments.
+//   - Any other readable object has the same state on all replicas.
 //
-// If a fault took away the disk of a node, all replicas may lack what only that node had acknowledged.
+// If a fault erased a node's disk, writes that only that node had acknowledged may be missing from all replicas.
 //
-// An operation without an answer may take effect at any time, also between two of the last reads. So whatever a
-// linearizable object does is right here, too.
+// An indeterminate operation may take effect at any time, even between two final reads. As a result, this checker accepts
+// every behavior of a linearizable object.
 //
-// The last answer of each replica counts: see [reader.findLast].
+// Only the last response from each replica is compared; see [reader.findLast].
 package convergence
 
 import (
@@ -78,5 +79,5 @@ const (
 
 // Vocabulary says what the names mean that no other package has.
 func Vocabulary() []checkers.Term {
-	return []checkers.Term{{Name: divergence, Means: "in the end, replicas still gave different answers"}}
+	return []checkers.Term{{Name: divergence, Means: "replicas still disagreed in the final reads"}}
 }

@@ -42,7 +42,7 @@ func (f *findings) note(name string, wrong *step, others []*step, sentence strin
 			a.Witness = append(a.Witness, p)
 		}
 		if shortened {
-			a.Explanation += " (What was read is shown without the other elements.)"
+			a.Explanation += " (Unrelated elements are omitted from the reads.)"
 		}
 		f.all = append(f.all, a)
 	}
@@ -92,7 +92,7 @@ func (f *findings) lacks(behind []*step, write *step, last []step) {
 		proof = append(proof, knows)
 	}
 	for _, a := range behind {
-		f.note(divergence, a, proof, fmt.Sprintf("%s %s had still not heard of %s, which %s", f.when(a.op.Call), replica(a.op), f.what(write),
+		f.note(divergence, a, proof, fmt.Sprintf("%s %s was still missing %s, which %s", f.when(a.op.Call), replica(a.op), f.what(write),
 			f.acknowledged(write, a)), f.element)
 	}
 }
@@ -101,10 +101,10 @@ func (f *findings) lacks(behind []*step, write *step, last []step) {
 func (f *findings) unwritten(a, failed *step) {
 	had := fmt.Sprintf("%s %s had %s", f.when(a.op.Call), replica(a.op), f.what(a))
 	if failed != nil {
-		f.note(abortedRead, a, []*step{failed}, fmt.Sprintf("%s, although that %s had failed", had, failed.op.F), f.element)
+		f.note(abortedRead, a, []*step{failed}, fmt.Sprintf("%s, although the %s operation that wrote it had failed", had, failed.op.F), f.element)
 		return
 	}
-	f.note(phantomRead, a, nil, had+", which no operation can have written", f.element)
+	f.note(phantomRead, a, nil, had+", which no operation could have written", f.element)
 }
 
 // differ notes two answers that contradict each other.
@@ -112,9 +112,9 @@ func (f *findings) differ(a, b *step) {
 	if f.element != nil && a.Value == nil {
 		a, b = b, a
 	}
-	other := "not"
+	other := "did not"
 	if f.element == nil {
-		other = words.Spell(b.Value)
+		other = "had " + words.Spell(b.Value)
 	}
 	proof := []*step{a}
 	for i := range f.object.changes {
@@ -122,13 +122,13 @@ func (f *findings) differ(a, b *step) {
 			proof = append(proof, w)
 		}
 	}
-	f.note(divergence, b, proof, fmt.Sprintf("%s %s had %s, and %s %s", f.when(b.op.Call), replica(a.op), f.what(a), replica(b.op), other), f.element)
+	f.note(divergence, b, proof, fmt.Sprintf("%s %s had %s, but %s %s", f.when(b.op.Call), replica(a.op), f.what(a), replica(b.op), other), f.element)
 }
 
 // wrongOrder notes two lists that have two elements in different orders.
 func (f *findings) wrongOrder(a, b *step, first, second any) {
-	f.note(divergence, b, []*step{a}, fmt.Sprintf("%s %s had %s before %s%s, and %s after it", f.when(b.op.Call), replica(a.op),
-		words.Spell(first), words.Spell(second), f.where(), replica(b.op)), first, second)
+	f.note(divergence, b, []*step{a}, fmt.Sprintf("%s %s had %s before %s%s, but %s had the opposite order", f.when(b.op.Call),
+		replica(a.op), words.Spell(first), words.Spell(second), f.where(), replica(b.op)), first, second)
 }
 
 // wrongSum notes a sum that the additions do not have. It may be the same on all replicas.
@@ -149,7 +149,7 @@ func (f *findings) wrongSum(a *step, added int64) {
 	default:
 		name = phantomIncrement
 	}
-	f.note(name, a, proof, fmt.Sprintf("%s %s was still at %d%s, although %d had been added", f.when(a.op.Call), replica(a.op), number(*a),
+	f.note(name, a, proof, fmt.Sprintf("%s %s had %d%s, although the increments total %d", f.when(a.op.Call), replica(a.op), number(*a),
 		f.where(), added))
 }
 
@@ -168,15 +168,15 @@ func (f *findings) where() string {
 	if f.object.key == "" {
 		return ""
 	}
-	return " in " + f.object.key
+	return " in key " + f.object.key
 }
 
-// when says how long after the last heal something was.
+// when returns the opening phrase of a sentence, with its comma: how long after the last heal something happened.
 func (f *findings) when(at time.Duration) string {
 	if f.healed == 0 || at-f.healed < time.Millisecond { // too short to be a measured wait
-		return "in the end"
+		return "in the final reads,"
 	}
-	return harness.HowLong(at-f.healed) + " after the last heal"
+	return harness.HowLong(at-f.healed) + " after the last heal,"
 }
 
 // acknowledged says who had acknowledged a write or, without nodes, who had made it. If there was no heal since, it
@@ -187,7 +187,7 @@ func (f *findings) acknowledged(write, missing *step) string {
 		text = fmt.Sprintf("process %d had %s", write.op.Process, map[Act]string{Write: "written", Add: "added", Remove: "removed"}[write.Act])
 	}
 	if gap := words.Gap(*write.op, *missing.op); write.op.Return >= f.healed && gap != "" {
-		text += " " + gap + " before"
+		text += " " + gap + " earlier"
 	}
 	return text
 }

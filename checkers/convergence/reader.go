@@ -39,7 +39,7 @@ type step struct {
 func (r *reader) read(h history.History) (missing string, err error) {
 	for _, s := range h.Strikes {
 		if s.Struck() && s.End == 0 {
-			return fmt.Sprintf("%s was never healed, so the replicas could not come to agree", s.Fault), nil
+			return fmt.Sprintf("the fault %s was never healed, so the replicas had no chance to converge", s.Fault), nil
 		}
 		r.healed = max(r.healed, s.End)
 		r.wiped = r.wiped || strings.HasPrefix(s.Fault, "wipe") || strings.HasPrefix(s.Fault, "leave")
@@ -54,7 +54,7 @@ func (r *reader) read(h history.History) (missing string, err error) {
 		return "", err
 	}
 	if last == nil {
-		return "no read is marked as final, and it is not clear which were meant to be: " + howToRecord, nil
+		return "no read is marked as final, and the final reads cannot be inferred: " + howToRecord, nil
 	}
 	err = r.each(h, func(p *history.Pair, s Step) {
 		switch o := r.object(s.Key); {
@@ -69,14 +69,14 @@ func (r *reader) read(h history.History) (missing string, err error) {
 	}
 	switch len(r.answered) {
 	case 0:
-		missing = "no replica was read in the end: " + howToRecord
+		missing = "no replica served a final read: " + howToRecord
 	case 1:
-		missing = fmt.Sprintf("only %s was read in the end: %s", r.answered[0], howToRecord)
+		missing = fmt.Sprintf("only %s served a final read: %s", r.answered[0], howToRecord)
 	}
 	return missing, err
 }
 
-const howToRecord = "read every node when all faults are over, and mark these reads with :final? true, in JSON \"final\": true"
+const howToRecord = `read from every node after the last fault and mark those reads as final (:final? true in EDN, "final": true in JSON)`
 
 // each yields what every operation did.
 func (r *reader) each(h history.History, do func(p *history.Pair, s Step)) error {

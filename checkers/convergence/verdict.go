@@ -30,17 +30,17 @@ func (r *reader) verdict() harness.Verdict {
 	case len(v.Anomalies) > 0:
 		v.Validity, v.Reason = harness.Invalid, v.Anomalies[0].Summary
 	case len(silent) > 0:
-		v.Reason = fmt.Sprintf("%s did not answer in the end, so it is not known whether the replicas agree", strings.Join(silent, ", "))
+		v.Reason = fmt.Sprintf("%s did not respond to the final reads, so convergence could not be checked", strings.Join(silent, ", "))
 	case len(f.undecided) > 0:
-		v.Reason = fmt.Sprintf("in the end replicas differed on %s, where calls without an answer may have been why",
+		v.Reason = fmt.Sprintf("replicas disagreed on %s in the final reads, but indeterminate operations may explain the difference",
 			harness.Counted(len(f.undecided), "key"))
 	case everywhere == 0:
-		v.Reason = "no key was read on every replica in the end"
+		v.Reason = "no key had a final read on every replica"
 	case !changed:
-		v.Reason = "nothing was written that a replica could lack"
+		v.Reason = "nothing was written, so the replicas could not have diverged"
 	default:
 		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("%d replicas agreed on %s in the end", len(r.replicas), harness.Counted(everywhere, "key"))
+		v.Reason = fmt.Sprintf("%d replicas agreed on %s in the final reads", len(r.replicas), harness.Counted(everywhere, "key"))
 	}
 	return v
 }
@@ -55,13 +55,13 @@ func (f *findings) anomalies(keys int) []harness.Anomaly {
 		switch a.Name {
 		case divergence:
 			a.Count, a.Of = f.differing, keys
-			a.Summary = f.when(f.asked) + " replicas still gave different answers"
+			a.Summary = f.when(f.asked) + " replicas still disagreed"
 			if keys > 1 {
-				a.Summary += fmt.Sprintf(" for %d of %d keys", f.differing, keys)
+				a.Summary += fmt.Sprintf(" on %d of %d keys", f.differing, keys)
 			}
 		case lostWrite:
 			a.Guarantee, a.Also = harness.Durable, []harness.Guarantee{harness.Converges}
-			a.Summary = harness.Counted(a.Count, "acknowledged write") + " on no replica in the end"
+			a.Summary = "every replica lost " + harness.Counted(a.Count, "acknowledged write")
 		case abortedRead:
 			a.Guarantee, a.Also = harness.DefiniteErrors, []harness.Guarantee{harness.Converges}
 		}

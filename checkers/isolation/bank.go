@@ -61,7 +61,7 @@ func (b *bank) parse() error {
 		switch p.F {
 		case "transfer":
 			if parts, isList := history.Elements(p.Input); !isList || len(parts) != 3 {
-				return fmt.Errorf("operation %d transfers %s: expected [from to amount]", p.Index, words.Spell(p.Input))
+				return fmt.Errorf("operation %d: invalid transfer %s: expected [from to amount]", p.Index, words.Spell(p.Input))
 			}
 			if p.Outcome == history.OK {
 				b.transfers++
@@ -77,7 +77,7 @@ func (b *bank) parse() error {
 			r.pair = int32(i)
 			b.reads = append(b.reads, r)
 		default:
-			return fmt.Errorf("operation %d calls %q, but a bank has transfer and read", p.Index, p.F)
+			return fmt.Errorf("operation %d: model bank does not support %q (supported: transfer, read)", p.Index, p.F)
 		}
 		if p.Outcome != history.Fail {
 			b.ops++
@@ -106,7 +106,7 @@ func parseBalances(output any) (bankRead, error) {
 		}
 	}
 	if !correct {
-		return r, fmt.Errorf("read %s: expected [[account balance] ...] with whole numbers as balances",
+		return r, fmt.Errorf("invalid read result %s: expected [[account balance] ...] with integer balances",
 			words.Spell(output))
 	}
 	return r, nil
@@ -130,15 +130,15 @@ func (b *bank) verdict() harness.Verdict {
 	case len(v.Anomalies) > 0:
 		setInvalid(&v, nil)
 	case len(b.pairs) == 0:
-		v.Reason = "the history is empty: there is nothing to judge"
+		v.Reason = "the history is empty, so there is nothing to check"
 	case len(b.reads) == 0:
-		v.Reason = "no read returned balances: nobody ever looked at them"
+		v.Reason = "no read returned any balances, so there is nothing to check"
 	case b.transfers == 0:
-		v.Reason = "no transfer succeeded: there was nothing that could have gone wrong"
+		v.Reason = "no transfer succeeded, so the balances could not have changed"
 	default:
 		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("%s after %s each added up to %d", harness.Counted(len(b.reads), "read"),
-			harness.Counted(b.transfers, "transfer"), total)
+		v.Reason = fmt.Sprintf("the balances added up to %d in every read (%s, %s)", total, harness.Counted(len(b.reads), "read"),
+			harness.Counted(b.transfers, "transfer"))
 	}
 	return v
 }
@@ -165,30 +165,30 @@ func (b *bank) total() int64 {
 func (b *bank) checkRead(r bankRead, total int64, correct int32) {
 	p := b.pairs[r.pair]
 	show := func(account string) proof {
-		text := fmt.Sprintf("%s's read (%s) showed account %s.", words.Upper(words.Who(p)), words.Lasted(p), account)
+		text := fmt.Sprintf("%s (%s) showed account %s.", words.Upper(words.Whose(p, "read")), words.Lasted(p), account)
 		return proof{explanation: text, witness: []int32{r.pair}, impossible: r.pair}
 	}
 	if r.missing != "" {
-		b.found.add(missingBalance, "", 1, func() proof { return show(r.missing + " without a balance") })
+		b.found.add(missingBalance, "", 1, func() proof { return show(r.missing + " with no balance") })
 	} else if r.total != total {
 		witness := []int32{r.pair}
 		if correct != none {
 			witness = append(witness, correct)
 		}
 		b.found.add(wrongTotal, "", len(witness), func() proof {
-			off, much := r.total-total, "many"
+			off, much := r.total-total, "more"
 			if off < 0 {
-				off, much = -off, "few"
+				off, much = -off, "less"
 			}
-			text := fmt.Sprintf("%s's read (%s) showed balances that add up to %d, %d too %s; "+
-				"every transfer keeps the total of %d.%s", words.Upper(words.Who(p)), words.Lasted(p),
+			text := fmt.Sprintf("%s (%s) showed balances that add up to %d, which is %d %s than "+
+				"the expected total of %d.%s", words.Upper(words.Whose(p, "read")), words.Lasted(p),
 				r.total, off, much, total, b.explainHalf(p, off))
 			return proof{explanation: text, witness: witness, impossible: r.pair}
 		})
 	}
 	if r.overdrawn != "" && !b.rules.Overdraft {
 		b.found.add(NegativeBalance, "", 1, func() proof {
-			return show(fmt.Sprintf("%s at %d, though no transfer may take more than is there", r.overdrawn, r.negativeBalance))
+			return show(fmt.Sprintf("%s with a balance of %d, although overdrafts are not allowed", r.overdrawn, r.negativeBalance))
 		})
 	}
 }
@@ -202,8 +202,8 @@ func (b *bank) explainHalf(read history.Pair, off int64) string {
 		}
 		parts, _ := history.Elements(p.Input)
 		if amount, isInteger := parts[2].(int64); isInteger && amount == off {
-			return fmt.Sprintf(" It is as if it had seen half of %s's transfer of %d from %s to %s (%s).", words.Who(p),
-				amount, words.Spell(parts[0]), words.Spell(parts[1]), words.Lasted(p))
+			return fmt.Sprintf(" The read may have observed only one side of a transfer of %d from account %s to account %s by %s (%s).",
+				amount, words.Spell(parts[0]), words.Spell(parts[1]), words.Who(p), words.Lasted(p))
 		}
 	}
 	return ""

@@ -1,7 +1,7 @@
 package isolation
 
 import (
-	"errors"
+	"fmt"
 
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/harness"
@@ -17,11 +17,11 @@ func Models() []checkers.Model {
 			Checker: func(harness.Budget) harness.Checker { return checker },
 		}
 	}
-	bank := model("bank", "accounts whose sum stays: transfer [from to amount], read all balances", Bank(BankRules{}))
+	bank := model("bank", "accounts with a constant total; supports transfer [from to amount] and read, which returns all balances", Bank(BankRules{}))
 	bank.Functions = []string{"transfer", "read"}
 	return []checkers.Model{
-		model("list-append", "transactions over lists: [append key element] and [r key list]", ListAppend()),
-		model("rw-register", "transactions over registers: [w key value] and [r key value]", RWRegister()),
+		model("list-append", "transactions over lists, made of [append key element] and [r key list]", ListAppend()),
+		model("rw-register", "transactions over registers, made of [w key value] and [r key value]", RWRegister()),
 		bank,
 	}
 }
@@ -35,14 +35,14 @@ func accepts(model string, h history.History) error {
 		case f == "transfer" && model == "bank":
 			transfers = true
 		default:
-			return errors.New("it calls " + f)
+			return fmt.Errorf("model %s does not support %q", model, f)
 		}
 	}
 	if model == "bank" && transfers {
 		return nil
 	}
 	if guess := guess(h); guess != model {
-		return errors.New("it is of " + guess)
+		return fmt.Errorf("the history matches model %s, not %s", guess, model)
 	}
 	return nil
 }

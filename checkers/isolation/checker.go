@@ -1,12 +1,13 @@
-// Package isolation decides which isolation levels a history of transactions has, and proves by anomalies which it does
-// not have.
+// Package isolation decides which isolation levels a history of transactions satisfies, and reports anomalies that prove
+// which levels it violates.
 //
-// [ListAppend] and [RWRegister] look for an order of the transactions in which each reads what it did. From the reads
-// they infer which transactions must have come before which, as Elle does (Kingsbury & Alvaro, VLDB 2020); a cycle is
-// an anomaly (Adya 1999). Where the reads leave a choice, they search. [Bank] looks for wrong totals.
+// [ListAppend] and [RWRegister] look for an order of the transactions that explains every read. Like Elle (Kingsbury &
+// Alvaro, VLDB 2020), they infer dependencies between transactions from the reads, and report a dependency cycle as an
+// anomaly (Adya 1999). If the reads do not determine the version order, they search the possible orders. [Bank] checks
+// that account balances always add up to the same total.
 //
-// A transaction consists of micro-operations, each a read or a write of one key. Writes to a key have to differ, so
-// that a read tells which of them it observed.
+// A transaction consists of micro-operations, each of which reads or writes one key. The values written to a key must be
+// unique, so that each read identifies the write that it observed.
 package isolation
 
 import (
@@ -101,7 +102,7 @@ func tooLarge(in history.History, limit int64) string {
 	if need <= limit {
 		return ""
 	}
-	return fmt.Sprintf("to judge %s takes about %d MB of memory, and it may take %d MB",
+	return fmt.Sprintf("checking %s needs about %d MB of memory, but the limit is %d MB",
 		harness.Counted(len(in.Pairs), "transaction"), need>>20, limit>>20)
 }
 
@@ -159,19 +160,19 @@ func (h *txnHistory) verdict(model string, found findings, decided answers) harn
 			v.WhyUnknown = map[harness.Guarantee]string{harness.Durable: words.LostOrLate}
 		}
 	case len(h.txns) == 0:
-		v.Reason = "the history is empty: there is nothing to judge"
+		v.Reason = "the history is empty, so there is nothing to check"
 	case committed == 0:
-		v.Reason = "no transaction committed: there is nothing to judge"
+		v.Reason = "no transaction committed, so there is nothing to check"
 	case h.reads == 0:
-		v.Reason = "no committed transaction read anything: nothing that was stored was ever looked at"
+		v.Reason = "no committed transaction performed a read, so no write was ever observed"
 	case h.writes == 0:
-		v.Reason = "nothing was stored that a read could have missed"
+		v.Reason = "nothing was written, so no read could have missed a write"
 	case decided[harness.StrictSerializable] != harness.Valid:
-		v.Reason = fmt.Sprintf("whether %s fit a strict serial order is undecided: the time was over before the search for "+
-			"one; give the check more time, or use the workload list-append, which needs no search", transactions)
+		v.Reason = fmt.Sprintf("the search for a strict serial order of %s ran out of time; "+
+			"give the check more time, or use the list-append workload, which needs no search", transactions)
 	default:
 		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("%s on %s fit a strict serial order", transactions, harness.Counted(len(h.keys), "key"))
+		v.Reason = fmt.Sprintf("%s on %s %s strictly serializable", transactions, harness.Counted(len(h.keys), "key"), words.IsAre(committed))
 	}
 	return v
 }

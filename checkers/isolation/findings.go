@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -100,13 +99,13 @@ func (f findings) addInternal(h *txnHistory, read int32) {
 	t, key := h.ops[read].txn, h.ops[read].key
 	f.add(internal, h.formatKey(key), 1, func() proof {
 		did, elements := h.describeOps(t, key)
-		return h.about(h.proveBy(t, nil, "does not agree with itself about key %s: it %s.", h.formatKey(key), did), elements...)
+		return h.about(h.proveBy(t, nil, "is internally inconsistent on key %s: it %s.", h.formatKey(key), did), elements...)
 	})
 }
 
 func (f findings) addGarbageRead(h *txnHistory, t, key int32, value valueID) {
 	f.add(garbageRead, h.formatKey(key), 1, func() proof {
-		p := h.proveBy(t, nil, "read %s of key %s, which nobody stored there.", h.formatValue(value), h.formatKey(key))
+		p := h.proveBy(t, nil, "read %s from key %s, but no transaction wrote that value to the key.", h.formatValue(value), h.formatKey(key))
 		return h.about(p, value)
 	})
 }
@@ -119,9 +118,8 @@ func (f findings) addAbortedRead(h *txnHistory, t, write int32) {
 		if writer.Error != "" {
 			reason = fmt.Sprintf(" (%s)", writer.Error)
 		}
-		return h.proveBy(t, []int32{w.txn}, "read %s of key %s, "+
-			"which only a transaction of %s stored that had failed%s (G1a).", h.formatValue(w.value),
-			h.formatKey(w.key), words.Who(writer), reason)
+		return h.proveBy(t, []int32{w.txn}, "read %s from key %s, but the only writer of that value, %s, had aborted%s. "+
+			"This is an aborted read (G1a).", h.formatValue(w.value), h.formatKey(w.key), h.title(w.txn), reason)
 	})
 }
 
@@ -129,9 +127,8 @@ func (f findings) addAbortedRead(h *txnHistory, t, write int32) {
 func (f findings) addIntermediateRead(h *txnHistory, t, write, later int32) {
 	w, missing := &h.ops[write], &h.ops[later]
 	f.add(intermediateRead, h.formatKey(w.key), 2, func() proof {
-		return h.proveBy(t, []int32{w.txn}, "read key %s as it was in the middle of %s's transaction: "+
-			"with %s, and without %s, which the same transaction stored after it (G1b).", h.formatKey(w.key),
-			words.Who(h.pairs[w.txn]), h.formatValue(w.value), h.formatValue(missing.value))
+		return h.proveBy(t, []int32{w.txn}, "observed the %s by %s, but not that transaction's later %s of %s. "+
+			"This is an intermediate read (G1b).", h.formatWrite(w), h.title(w.txn), h.writeNoun(), h.formatValue(missing.value))
 	})
 }
 
@@ -139,7 +136,7 @@ func (f findings) addIntermediateRead(h *txnHistory, t, write, later int32) {
 func (f findings) addFutureRead(h *txnHistory, read, write int32) {
 	op := &h.ops[read]
 	f.add(futureRead, h.formatKey(op.key), 1, func() proof {
-		p := h.proveBy(op.txn, nil, "read %s of key %s, which it %s only afterwards.", h.formatValue(h.ops[write].value),
+		p := h.proveBy(op.txn, nil, "read %s from key %s before it %s that value itself.", h.formatValue(h.ops[write].value),
 			h.formatKey(op.key), h.stored())
 		return h.about(p, h.ops[write].value)
 	})

@@ -17,9 +17,14 @@ func (h *txnHistory) proveBy(t int32, others []int32, format string, args ...any
 }
 
 // describe begins a sentence with a transaction.
-func (h *txnHistory) describe(t int32) string {
-	p := h.pairs[t]
-	return fmt.Sprintf("%s's transaction (%s)", words.Upper(words.Who(p)), words.Lasted(p))
+func (h *txnHistory) describe(t int32) string { return words.Upper(h.timedTitle(t)) }
+
+// title names a transaction: "process 2's transaction on n1".
+func (h *txnHistory) title(t int32) string { return words.Whose(h.pairs[t], "transaction") }
+
+// timedTitle names a transaction and says when it ran.
+func (h *txnHistory) timedTitle(t int32) string {
+	return fmt.Sprintf("%s (%s)", h.title(t), words.Lasted(h.pairs[t]))
 }
 
 // about adds the list elements that the explanation of a proof names.
@@ -75,11 +80,11 @@ func (h *txnHistory) difference(list, expected []valueID, whole bool) (note stri
 	}
 	switch {
 	case n < len(list) && n < len(expected):
-		return fmt.Sprintf("with %s in place of %s", h.formatValue(list[n]), h.formatValue(expected[n])), []valueID{list[n], expected[n]}
+		return fmt.Sprintf("with %s instead of %s", h.formatValue(list[n]), h.formatValue(expected[n])), []valueID{list[n], expected[n]}
 	case n < len(expected):
 		return "without " + h.formatValue(expected[n]), []valueID{expected[n]}
 	case n < len(list):
-		return "now with " + h.formatValue(list[n]), []valueID{list[n]}
+		return "now including " + h.formatValue(list[n]), []valueID{list[n]}
 	}
 	return "", nil
 }
@@ -96,7 +101,7 @@ func (h *txnHistory) formatResult(op *microOp) string {
 	}
 	list := h.listRead(op)
 	if len(list) > maxListed {
-		return fmt.Sprintf("%d values up to %s", len(list), h.formatValue(list[len(list)-1]))
+		return fmt.Sprintf("%d elements ending in %s", len(list), h.formatValue(list[len(list)-1]))
 	}
 	all := make([]any, len(list))
 	for i, id := range list {
@@ -105,12 +110,21 @@ func (h *txnHistory) formatResult(op *microOp) string {
 	return words.Spell(all)
 }
 
-// formatRead formats a read with its result.
+// formatRead formats a read with its result: "3 from key x".
 func (h *txnHistory) formatRead(op *microOp) string {
+	return fmt.Sprintf("%s from key %s", h.formatResult(op), h.formatKey(op.key))
+}
+
+// formatWrite names a write: "append of 3 to key x".
+func (h *txnHistory) formatWrite(op *microOp) string {
+	return fmt.Sprintf("%s of %s to key %s", h.writeNoun(), h.formatValue(op.value), h.formatKey(op.key))
+}
+
+func (h *txnHistory) writeNoun() string {
 	if h.lists {
-		return fmt.Sprintf("key %s as %s", h.formatKey(op.key), h.formatResult(op))
+		return "append"
 	}
-	return fmt.Sprintf("%s in key %s", h.formatResult(op), h.formatKey(op.key))
+	return "write"
 }
 
 func (h *txnHistory) formatKey(key int32) string { return spellKey(h.keys[key]) }

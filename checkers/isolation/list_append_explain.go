@@ -1,10 +1,8 @@
 package isolation
 
-import "github.com/capsize-dev/capsize/checkers/internal/words"
-
 func (l *listInference) addDuplicate(t, key int32, element valueID) {
 	l.found.add(duplicate, l.formatKey(key), 1, func() proof {
-		p := l.proveBy(t, nil, "read %s twice in key %s, but it was appended once at the most.",
+		p := l.proveBy(t, nil, "read %s twice in key %s, but that element was appended at most once.",
 			l.formatValue(element), l.formatKey(key))
 		return l.about(p, element)
 	})
@@ -19,8 +17,8 @@ func (l *listInference) addIncompatibleOrders(read int32) {
 		for n < len(list) && list[n] == elements[n] {
 			n++
 		}
-		p := l.proveBy(op.txn, []int32{other}, "and that of %s read key %s in two orders: "+
-			"at place %d the one saw %s, the other %s.", words.Who(l.pairs[other]), l.formatKey(op.key), n+1,
+		p := l.proveBy(op.txn, []int32{other}, "and %s read key %s in incompatible orders: "+
+			"at position %d, the first read has %s and the second has %s.", l.title(other), l.formatKey(op.key), n+1,
 			l.formatValue(list[n]), l.formatValue(elements[n]))
 		return l.about(p, list[n], elements[n])
 	})
@@ -30,8 +28,8 @@ func (l *listInference) addIncompatibleOrders(read int32) {
 func (l *listInference) addReordered(read, first, second int32) {
 	a, b := &l.ops[first], &l.ops[second]
 	l.found.add(incompatibleOrders, l.formatKey(b.key), 2, func() proof {
-		return l.proveBy(l.ops[read].txn, []int32{b.txn}, "read key %s with %s and not with %s before it, "+
-			"although %s's transaction appended %s first.", l.formatKey(b.key), l.formatValue(b.value),
-			l.formatValue(a.value), words.Who(l.pairs[b.txn]), l.formatValue(a.value))
+		return l.proveBy(l.ops[read].txn, []int32{b.txn}, "read a list from key %s in which %s is not preceded by %s, "+
+			"although %s appended %s first.", l.formatKey(b.key), l.formatValue(b.value),
+			l.formatValue(a.value), l.title(b.txn), l.formatValue(a.value))
 	})
 }

@@ -211,36 +211,38 @@ func (f findings) addContradiction(ctx context.Context, h *txnHistory, part []in
 }
 
 func (p *problem) explainSearch() string {
-	return fmt.Sprintf("No order of these %d transactions explains what they read: whichever of two writes of a key is "+
-		"taken to be the first, another read contradicts it.", len(p.members))
+	return fmt.Sprintf("No order of these %d transactions explains their reads, because every possible version order "+
+		"contradicts at least one read.", len(p.members))
 }
 
 func (p *problem) explainCycle(cycle []step) string {
 	if s, future := p.futureRead(cycle); future {
 		from, to := p.members[s.from], p.members[s.to]
-		writer := fmt.Sprintf("%s's transaction (%s)", words.Who(p.pairs[from]), words.Lasted(p.pairs[from]))
-		return named(p.explainRead(from, to), writer, p.describe(to)) + "."
+		return fmt.Sprintf("%s observed the %s before its writer, %s, had begun.", p.describe(to), p.observedWrite(from, to), p.timedTitle(from))
 	}
+
 	var b strings.Builder
 	for i, s := range cycle {
-		separator := "; "
-		if i == 0 {
+		separator := ", "
+		switch i {
+		case 0:
 			separator = "Let "
+		case len(cycle) - 1:
+			separator = ", and "
 		}
-		txn := p.pairs[p.members[s.from]]
-		fmt.Fprintf(&b, "%sT%d be %s's transaction (%s)", separator, i+1, words.Who(txn), words.Lasted(txn))
+		fmt.Fprintf(&b, "%sT%d be %s", separator, i+1, p.timedTitle(p.members[s.from]))
 	}
 	b.WriteString(". ")
+
 	for i, s := range cycle {
 		next := (i+1)%len(cycle) + 1
-		but := ""
 		if next == 1 {
-			but = "But "
+			b.WriteString("However, ")
 		}
 		reason := named(p.explain(s), fmt.Sprintf("T%d", i+1), fmt.Sprintf("T%d", next))
-		fmt.Fprintf(&b, "%sT%d comes before T%d: %s. ", but, i+1, next, reason)
+		fmt.Fprintf(&b, "T%d must precede T%d, because %s. ", i+1, next, reason)
 	}
-	b.WriteString("So each would have to come before itself.")
+	b.WriteString("These dependencies form a cycle.")
 	return b.String()
 }
 
@@ -254,9 +256,9 @@ func (p *problem) explain(s step) string {
 	from, to := p.members[s.from], p.members[s.to]
 	switch {
 	case s.kinds&realTime != 0:
-		return fmt.Sprintf("{to} was called %s {from} had returned", words.After(p.pairs[from], p.pairs[to]))
+		return fmt.Sprintf("{to} began %s {from} completed", words.After(p.pairs[from], p.pairs[to]))
 	case s.kinds&processOrder != 0:
-		return fmt.Sprintf("process %d called them in this order", p.pairs[from].Process)
+		return fmt.Sprintf("process %d executed {from} before {to}", p.pairs[from].Process)
 	case s.kinds&replaced != 0:
 		return p.explainReplaced(s)
 	case s.kinds&wr != 0:
@@ -268,21 +270,23 @@ func (p *problem) explain(s step) string {
 }
 
 func (p *problem) explainRead(from, to int32) string {
+	text := "{to} observed {from}'s " + p.observedWrite(from, to)
+	if p.precedes(to, from) {
+		text += ", even though {to} completed before {from} began"
+	}
+	return text
+}
+
+// observedWrite names a write of one transaction that another one read.
+func (p *problem) observedWrite(from, to int32) string {
 	for i := p.txns[to].from; i < p.txns[to].to; i++ {
 		for by := p.observed[i]; by >= 0; by = p.appendBefore(by) {
-			op := &p.ops[by]
-			if op.txn != from {
-				continue
+			if op := &p.ops[by]; op.txn == from {
+				return p.formatWrite(op)
 			}
-			text := fmt.Sprintf("{to} read key %s with %s, which {from} %s", p.formatKey(op.key), p.formatValue(op.value),
-				p.stored())
-			if p.precedes(to, from) {
-				text += " only afterwards"
-			}
-			return text
 		}
 	}
-	return "{to} read what {from} " + p.stored()
+	return p.writeNoun()
 }
 
 // explainMissed explains that a transaction did not see what another wrote.
@@ -292,18 +296,16 @@ func (p *problem) explainMissed(s step) string {
 		if w == none || w == r.write {
 			continue
 		}
-		from, missed := p.members[s.from], p.formatValue(p.ops[p.lastWrite(p.members[s.to], r.key)].value)
-		read := slices.IndexFunc(p.opsOf(from), func(op microOp) bool { return op.external && op.key == r.key })
-		text := fmt.Sprintf("{from} read %s", p.formatRead(&p.opsOf(from)[read]))
-		switch {
-		case p.lists:
-			return fmt.Sprintf("%s, without %s, which {to} appended", text, missed)
-		case r.write == none:
-			return fmt.Sprintf("%s, and {to} wrote %s", text, missed)
+		ops := p.opsOf(p.members[s.from])
+		read := &ops[slices.IndexFunc(ops, func(op microOp) bool { return op.external && op.key == r.key })]
+		missed := &p.ops[p.lastWrite(p.members[s.to], r.key)]
+		if p.lists || r.write == none {
+			return fmt.Sprintf("{from} did not observe {to}'s %s ({from} read %s)", p.formatWrite(missed), p.formatResult(read))
 		}
-		return fmt.Sprintf("%s, and {to} wrote %s later%s", text, missed, p.explainOrder(p.writes[r.write].txn, s.to, r.key))
+		return fmt.Sprintf("{from} read %s, and {to} later wrote %s to that key%s", p.formatRead(read), p.formatValue(missed.value),
+			p.explainOrder(p.writes[r.write].txn, s.to, r.key))
 	}
-	return "{from} did not see what {to} " + p.stored()
+	return "{from} did not observe {to}'s " + p.writeNoun()
 }
 
 // explainWrites explains that a transaction wrote a key before another did.
@@ -322,7 +324,7 @@ func (p *problem) explainWrites(s step) string {
 				p.formatKey(first.key), p.stored(), p.formatValue(second.value), p.explainOrder(s.from, s.to, first.key))
 		}
 	}
-	return "both changed the same key, and {from} did so first"
+	return "both wrote the same key, and {from} wrote it first"
 }
 
 // explainOrder says how it is known that a transaction wrote a register before another did.
@@ -333,14 +335,13 @@ func (p *problem) explainOrder(first, second, key int32) string {
 	a, b := p.members[first], p.members[second]
 	for _, r := range p.readsOf(second) {
 		if r.key == key && r.write != none && p.writes[r.write].txn == first {
-			return ", in its place"
+			return " ({to} read the earlier value before overwriting it)"
 		}
 	}
 	if p.precedes(a, b) {
-		return fmt.Sprintf(", as it was called %s that of %s had returned", words.After(p.pairs[a], p.pairs[b]),
-			words.Who(p.pairs[a]))
+		return fmt.Sprintf(" ({to} began %s %s committed the earlier value)", words.After(p.pairs[a], p.pairs[b]), words.Who(p.pairs[a]))
 	}
-	return ", as the other reads show"
+	return " (the other reads imply this order)"
 }
 
 func (h *txnHistory) stored() string {

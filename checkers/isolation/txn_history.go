@@ -92,7 +92,7 @@ func parseHistory(recorded history.History, lists bool) (*txnHistory, error) {
 	for i := range recorded.Pairs {
 		p := &recorded.Pairs[i]
 		if p.F != "txn" {
-			return nil, fmt.Errorf("operation %d calls %q, but this model is of transactions (txn)", p.Index, p.F)
+			return nil, fmt.Errorf("operation %d: a transactional model does not support %q (supported: txn)", p.Index, p.F)
 		}
 		if err := h.addTransaction(p); err != nil {
 			return nil, fmt.Errorf("operation %d: %w", p.Index, err)
@@ -121,7 +121,7 @@ func (h *txnHistory) addTransaction(p *history.Pair) error {
 		if t.committed {
 			value = p.Output
 		}
-		return fmt.Errorf("%s is no transaction: expected a list of operations such as [[append 3 1] [r 3 nil]]",
+		return fmt.Errorf("invalid transaction %s: expected a list of micro-operations such as [[append 3 1] [r 3 nil]]",
 			words.Spell(value))
 	}
 	for _, op := range ops {
@@ -166,7 +166,7 @@ func (h *txnHistory) addOp(recorded any, committed bool) error {
 func parseOp(op any, lists bool) (key, value any, read bool, err error) {
 	m, ok := history.MicroOpOf(op)
 	if !ok {
-		return nil, nil, false, fmt.Errorf("%s is no operation of a transaction: expected [function key value]",
+		return nil, nil, false, fmt.Errorf("invalid micro-operation %s: expected [function key value]",
 			words.Spell(op))
 	}
 	switch {
@@ -174,7 +174,7 @@ func parseOp(op any, lists bool) (key, value any, read bool, err error) {
 		return m.Key, m.Value, true, nil
 	case lists && m.F == "append", !lists && m.F == "w":
 		if n, isInteger := m.Value.(int64); m.Value == nil || isInteger && n < minInteger {
-			err = fmt.Errorf("%s cannot be told from what capsize uses for itself: use another value", words.Spell(op))
+			err = fmt.Errorf("micro-operation %s writes a value that capsize reserves for internal use: use a different value", words.Spell(op))
 		}
 		return m.Key, m.Value, false, err
 	}
@@ -182,7 +182,7 @@ func parseOp(op any, lists bool) (key, value any, read bool, err error) {
 	if lists {
 		want = "r and append"
 	}
-	return nil, nil, false, fmt.Errorf("%s is no operation of this model, whose transactions have %s",
+	return nil, nil, false, fmt.Errorf("invalid micro-operation %s: this model supports only %s",
 		words.Spell(op), want)
 }
 
@@ -228,7 +228,7 @@ func (h *txnHistory) idsOf(list any) ([]int64, error) {
 		}
 		return ids, nil
 	}
-	return nil, fmt.Errorf("%s was read, which is no list: the model is rw-register", words.Spell(list))
+	return nil, fmt.Errorf("a read returned %s, which is not a list: use --model rw-register for registers", words.Spell(list))
 }
 
 func (h *txnHistory) valueOf(id valueID) any {

@@ -86,5 +86,5 @@ func (p *problem) explainReplaced(s step) string {
 		return r.write != none && p.writes[r.write].txn == s.from && p.writeOf(s.to, r.key) != none
 	})]
 	value := func(v int32) string { return p.formatValue(p.ops[p.lastWrite(p.members[v], r.key)].value) }
-	return "{from} wrote " + value(s.from) + " to key " + p.formatKey(r.key) + ", which {to} read and overwrote with " + value(s.to)
+	return "{to} read {from}'s write of " + value(s.from) + " to key " + p.formatKey(r.key) + " and overwrote it with " + value(s.to)
 }

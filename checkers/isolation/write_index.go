@@ -32,8 +32,8 @@ func (h *txnHistory) indexWrites() error {
 		slot := index.slot(op.key, op.value)
 		if *slot != 0 {
 			before := h.ops[*slot-1].txn
-			return fmt.Errorf("operations %d and %d both store %s in key %s: "+
-				"every value must be stored once in a key", h.txns[before].invoked,
+			return fmt.Errorf("operations %d and %d both write %s to key %s: "+
+				"each value may be written to a key only once", h.txns[before].invoked,
 				h.txns[op.txn].invoked, h.formatValue(op.value), h.formatKey(op.key))
 		}
 		*slot = int32(i) + 1

@@ -48,8 +48,10 @@ func (f *findings) overlaps(l *lock) {
 		case longest == nil:
 		case t.Return < longest.until && longest.Return < t.until:
 			note(&f.split, []*history.Pair{t.Pair, longest.Pair, longest.release},
-				"Process %s got the lock %s while process %s could rely on it for another %s. That one had it from %s, with a lease of %s.",
-				who(t.Pair), t.Key, who(longest.Pair), harness.HowLong(longest.until-t.Return), harness.At(longest.Return), harness.HowLong(lengthOf(longest.Pair)))
+				"Process %s acquired lock %s while the lease of process %s was still valid for another %s. "+
+					"The earlier lease was granted at %s for %s.",
+				who(t.Pair), t.Key, who(longest.Pair), harness.HowLong(longest.until-t.Return),
+				harness.At(longest.Return), harness.HowLong(lengthOf(longest.Pair)))
 			f.confirm(longest, t)
 		case longest.release == nil:
 			f.expired++
@@ -71,7 +73,7 @@ func (f *findings) tokens(l *lock) {
 			}
 		}
 		if f.token.Of++; highest != nil && t.token <= highest.token {
-			note(&f.token, []*history.Pair{t.Pair, highest.Pair}, "Process %s got the token %d for %s, %s after process %s had got %d.",
+			note(&f.token, []*history.Pair{t.Pair, highest.Pair}, "Process %s received token %d for lock %s, %s after process %s had received token %d.",
 				who(t.Pair), t.token, t.Key, harness.HowLong(t.Call-highest.Return), who(highest.Pair), highest.token)
 			f.confirm(highest, t)
 		}
@@ -99,7 +101,8 @@ func (f *findings) refusals(l *lock, strikes []history.Strike) {
 		}
 		if p.Call-first.Return > length+late {
 			note(&f.stuck, []*history.Pair{p, last, first},
-				"The lock %s was refused for %s, though a lease lasts %s. Nobody got it from %s to %s, and no fault was on.",
+				"Requests for lock %s were refused for %s, although a lease lasts only %s. "+
+					"No process acquired the lock between %s and %s, and no fault was active.",
 				p.Key, harness.HowLong(p.Call-first.Return), harness.HowLong(length), harness.At(first.Return), harness.At(p.Call))
 		}
 	}
@@ -133,6 +136,6 @@ func (f *findings) confirm(tenures ...*tenure) {
 			porcupine.Operation{Input: t, Output: false, Call: int64(t.until), Return: math.MaxInt64})
 	}
 	if porcupine.CheckOperations(model, ops) {
-		f.err = fmt.Errorf("porcupine finds no fault with the operations %d and %d", tenures[0].Index, tenures[1].Index)
+		f.err = fmt.Errorf("porcupine did not confirm the violation between operations %d and %d", tenures[0].Index, tenures[1].Index)
 	}
 }

@@ -1,9 +1,11 @@
-// Package lease checks locks whose leases end by time.
+// Package lease checks locks that are protected by expiring leases.
 //
-// A history has "lease", whose value is the length in milliseconds and whose result is a token or false, and "release".
-// A process may rely on a lock from the answer until it calls release, but no longer than the length
-// after its call: the server cannot have begun to count before. All times are those of the one clock that recorded
-// the history.
+// A history consists of "lease" and "release" operations. The value of a "lease" operation is the lease duration in
+// milliseconds, and its result is a fencing token, or false if the lock is held.
+//
+// A process may rely on a lock from the time that it receives the response until it invokes release or the lease expires.
+// The lease is measured from the invocation, because the server cannot have started its timer any earlier. All times come
+// from the single clock that recorded the history.
 package lease
 
 import (
@@ -42,7 +44,7 @@ const (
 // Model returns the model for capsize check.
 func Model() checkers.Model {
 	return checkers.Model{
-		Name: "lease", Doc: "a lock per key whose lease ends by time: lease (milliseconds), which returns a token or false, and release",
+		Name: "lease", Doc: "an expiring lock per key; supports lease (takes milliseconds, returns a token or false) and release",
 		Functions: []string{Acquire, Release}, Checker: func(harness.Budget) harness.Checker { return Checker() },
 		Accepts: func(h history.History) error { _, err := locksOf(h); return err },
 	}
@@ -93,7 +95,8 @@ func locksOf(h history.History) (map[string]*lock, error) {
 				t.release, t.until = p, p.Call
 			}
 		case p.F != Acquire || lengthOf(p) <= 0 || p.Outcome == history.OK && !got && !refused(p):
-			return nil, fmt.Errorf("operation %d is neither a release, nor a lease of some milliseconds that returns a token or false", p.Index)
+			return nil, fmt.Errorf("operation %d is not valid for model lease: expected a release, "+
+				"or a lease that takes a duration in milliseconds and returns a token or false", p.Index)
 		case p.Outcome == history.OK && got:
 			held[by] = &tenure{Pair: p, token: token, until: p.Call + time.Duration((1-early)*float64(lengthOf(p)))}
 			l.tenures, l.asks = append(l.tenures, held[by]), append(l.asks, p)
@@ -102,7 +105,7 @@ func locksOf(h history.History) (map[string]*lock, error) {
 		}
 	}
 	if len(h.Pairs) > 0 && h.Duration() < time.Millisecond {
-		return nil, errors.New("the history has no times, so nobody knows when a lease ended")
+		return nil, errors.New("the history has no timestamps, which are needed to determine when a lease expired")
 	}
 	for _, l := range locks {
 		slices.SortFunc(l.tenures, func(a, b *tenure) int { return cmp.Compare(a.Return, b.Return) })
@@ -117,8 +120,8 @@ func check(_ context.Context, h history.History) (harness.Verdict, error) {
 	}
 	found := findings{
 		split: harness.Anomaly{Name: linearizable.SplitLock, Guarantee: harness.Exclusive, Summary: "locks were granted while another process held them"},
-		token: harness.Anomaly{Name: linearizable.TokenNotIncreasing, Guarantee: harness.Fencing, Summary: "tokens were not above an earlier one"},
-		stuck: harness.Anomaly{Name: StuckLock, Guarantee: harness.Expires, Summary: "refusals came long after the last lease had ended"},
+		token: harness.Anomaly{Name: linearizable.TokenNotIncreasing, Guarantee: harness.Fencing, Summary: "fencing tokens were not greater than an earlier token"},
+		stuck: harness.Anomaly{Name: StuckLock, Guarantee: harness.Expires, Summary: "lock refusals occurred long after the last lease had expired"},
 	}
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
 		found.overlaps(locks[key])
@@ -132,10 +135,10 @@ func check(_ context.Context, h history.History) (harness.Verdict, error) {
 
 func (f *findings) verdict() harness.Verdict {
 	v := harness.Verdict{Weaker: map[harness.Guarantee]harness.Validity{}, Stats: map[string]any{"granted": f.split.Of, "expired": f.expired}}
-	v.Validity, v.Reason = harness.Valid, fmt.Sprintf("each of %s had one holder and a higher token, and %s ended by time",
+	v.Validity, v.Reason = harness.Valid, fmt.Sprintf("%s had exclusive holders and increasing tokens, and %s of them expired",
 		harness.Counted(f.split.Of, "lease"), harness.Number(f.expired))
 	if f.stuck.Of < enough || f.expired == 0 {
-		v.Validity, v.Reason = harness.Unknown, "too few locks were asked for while they were held, and after their lease: run longer, or use fewer keys"
+		v.Validity, v.Reason = harness.Unknown, "too few requests were for a lock that was held or had expired: run longer, or use fewer keys"
 	}
 	for _, a := range []harness.Anomaly{f.split, f.token, f.stuck} {
 		if v.Validity == harness.Valid || f.stuck.Of >= enough && a.Guarantee != harness.Expires {

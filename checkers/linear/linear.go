@@ -1,13 +1,14 @@
-// Package linear decides whether the operations on one object are linearizable (Herlihy & Wing 1990), with numbers for
-// values. Package linearizable turns histories into numbers, and answers into findings.
+// Package linear decides whether the operations on a single object are linearizable (Herlihy & Wing 1990). It represents
+// values as integers. Package linearizable encodes histories in this form and turns the results into findings.
 //
-// Registers, lists and queues have fast and exact algorithms, which need that every value is written once: [Zones],
-// [Lists] and [Queues]. [Counters] bounds every sum first. They leave other objects with [ErrUnfit], and a few hard
-// counters. [Search] decides any object, also whether it is sequentially consistent. [Refute] is faster for registers
-// with few values that are not linearizable.
+// [Zones], [Lists] and [Queues] are fast, exact algorithms for registers, lists and queues. They require that each value
+// is written only once. [Counters] starts by computing bounds for every sum. These algorithms return [ErrUnfit] for
+// objects that do not meet their preconditions, and leave a few hard counter histories undecided. [Search] decides any
+// object, and can also check sequential consistency. [Refute] is faster than Search for non-linearizable registers with
+// few distinct values.
 //
-// A legal answer comes with an order, which [Replay] checks. An illegal one of a fast algorithm comes with a few
-// operations that are illegal on their own.
+// A legal result includes a linearization, which [Replay] verifies. An illegal result from a fast algorithm includes a
+// small set of operations that is illegal on its own.
 package linear
 
 import (
@@ -134,7 +135,7 @@ type Result struct {
 }
 
 // ErrUnfit says that an object does not meet the conditions of a fast algorithm: most often a value was written twice.
-var ErrUnfit = errors.New("the conditions do not hold")
+var ErrUnfit = errors.New("the history does not meet the fast algorithm's preconditions")
 
 // illegal makes an answer of at least one violation.
 func illegal(found []Result) Result {

@@ -151,8 +151,8 @@ func TestReplayRefuses(t *testing.T) {
 		}
 	}
 	for why, bad := range map[string][]int32{
-		"missing": {0, 2}, "second time": {0, 2, 1, 2}, "when it had returned": {1, 0, 2}, "does not fit": {0, 1, 2},
-		"of 4": {0, 4},
+		"missing": {0, 2}, "repeats": {0, 2, 1, 2}, "violates real-time order": {1, 0, 2}, "not legal": {0, 1, 2},
+		"only 4": {0, 4},
 	} {
 		if err := Replay(o, RegisterModel(), bad); err == nil || !strings.Contains(err.Error(), why) {
 			t.Errorf("%v: %v, want %s", bad, err, why)

@@ -14,7 +14,7 @@ func Replay(o *Object, m Model, order []int32) error {
 	latest := int64(math.MinInt64)
 	return replay(o, m, order, func(op *Op, _ int32) string {
 		if op.Return < latest {
-			return "after one that was called when it had returned"
+			return "violates real-time order"
 		}
 		latest = max(latest, op.Call)
 		return ""
@@ -28,7 +28,7 @@ func ReplaySequential(o *Object, processes []int32, m Model, order []int32) erro
 	return replay(o, m, order, func(op *Op, i int32) string {
 		last := &latest[processes[i]]
 		if op.Return < *last {
-			return "after one that its process called when it had returned"
+			return "violates program order"
 		}
 		*last = max(*last, op.Call)
 		return ""
@@ -41,25 +41,25 @@ func replay(o *Object, m Model, order []int32, against func(op *Op, i int32) str
 	state := m.Init()
 	for nth, i := range order {
 		if i < 0 || int(i) >= len(o.Ops) {
-			return fmt.Errorf("place %d of the order holds operation %d of %d", nth, i, len(o.Ops))
+			return fmt.Errorf("position %d of the order refers to operation %d, but there are only %d operations", nth, i, len(o.Ops))
 		}
 		if placed[i/64]&(1<<(i%64)) != 0 {
-			return fmt.Errorf("place %d of the order holds operation %d for the second time", nth, i)
+			return fmt.Errorf("position %d of the order repeats operation %d", nth, i)
 		}
 		placed[i/64] |= 1 << (i % 64)
 		op := &o.Ops[i]
 		if why := against(op, i); why != "" {
-			return fmt.Errorf("place %d of the order holds operation %d, %s", nth, i, why)
+			return fmt.Errorf("operation %d at position %d of the order %s", i, nth, why)
 		}
 		next, fits := m.Step(state, op)
 		if !fits {
-			return fmt.Errorf("place %d of the order holds operation %d, whose answer does not fit there", nth, i)
+			return fmt.Errorf("operation %d has a result that is not legal at position %d of the order", i, nth)
 		}
 		state = next
 	}
 	for i := range o.Ops {
 		if !o.Ops[i].Pending() && placed[i/64]&(1<<(i%64)) == 0 {
-			return fmt.Errorf("operation %d had returned and is missing from the order", i)
+			return fmt.Errorf("operation %d completed but is missing from the order", i)
 		}
 	}
 	return nil

@@ -71,8 +71,8 @@ type Budget struct {
 
 // The reasons for which a search ends without an answer, besides the end of its context.
 var (
-	ErrSteps  = errors.New("steps")
-	ErrMemory = errors.New("memory")
+	ErrSteps  = errors.New("step limit reached")
+	ErrMemory = errors.New("memory limit reached")
 )
 
 // errTurn ends the turn of one window.

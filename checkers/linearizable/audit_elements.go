@@ -144,14 +144,14 @@ func (e *elementsAudit) read(i int32) {
 	}
 	if unwritten >= 0 {
 		e.note(PhantomRead, i, func() example {
-			return e.example(unwritten, []int32{i}, "%s has %s, which no operation can have added.", e.reader(i), e.spell(unwritten))
+			return e.example(unwritten, []int32{i}, "%s included %s, which no operation could have added.", e.reader(i), e.spell(unwritten))
 		})
 	}
 	if future >= 0 {
 		e.note(FutureRead, i, func() example {
 			w := e.elements[future].adder
 			read, add := e.op(i), e.op(w)
-			return e.example(future, []int32{i, w}, "%s has %s, %s.", e.reader(i), e.spell(future), read.Before(&add))
+			return e.example(future, []int32{i, w}, "%s included %s, %s.", e.reader(i), e.spell(future), read.Before(&add))
 		})
 	}
 	if all := sort.Search(len(e.placed), func(n int) bool { return e.elements[e.placed[n]].placed >= o.Call }); some < all {
@@ -217,27 +217,30 @@ func (e *elementsAudit) add(i int32) {
 		if m.placed < linear.Never {
 			e.note(AbortedRead, i, func() example {
 				op := e.op(i)
-				return e.example(v, []int32{i, m.placer}, "%s had failed, but %s has it.", op.Title(), e.reader(m.placer))
+				return e.example(v, []int32{i, m.placer}, "%s had failed, but %s included the element.", op.Title(), e.reader(m.placer))
 			})
 		}
 		return
 	case m.gone && m.acked < linear.Never:
 		e.note(LostWrite, i, func() example {
 			op := e.op(i)
-			return e.example(v, []int32{i, e.last[len(e.last)-1]}, "%s, and the last reads lack it, such as %s.", &op, e.reader(e.last[len(e.last)-1]))
+			last := e.last[len(e.last)-1]
+			return e.example(v, []int32{i, last}, "%s, but the element is missing from the final reads, such as %s.", &op, e.reader(last))
 		})
 	case m.gone:
 		e.note(VanishedWrite, i, func() example {
 			op := e.op(i)
-			return e.example(v, []int32{i, m.placer, e.last[len(e.last)-1]}, "%s never completed; %s has %s, but the last reads lack it, such as %s.",
-				op.Title(), e.reader(m.placer), e.spell(v), e.reader(e.last[len(e.last)-1]))
+			last := e.last[len(e.last)-1]
+			return e.example(v, []int32{i, m.placer, last},
+				"%s never completed, and %s included %s, but the element is missing from the final reads, such as %s.",
+				op.Title(), e.reader(m.placer), e.spell(v), e.reader(last))
 		})
 	}
 	if m.most > m.adds || m.most > 1 && e.keys.spec.fast == sets {
 		e.note(Duplicate, i, func() example {
-			op, why := e.op(i), "%s has %s %s: %s took effect more than once."
+			op, why := e.op(i), "%s included %s %s, so %s took effect more than once."
 			if m.adds > 1 && m.most > m.adds {
-				why = "%s has %s %s, which is more than %s and the other writes of it explain."
+				why = "%s included %s %s, which is more often than %s and the other writes of that element can explain."
 			}
 			return e.example(v, []int32{i, m.mostIn}, why, e.reader(m.mostIn), e.spell(v), Times(int(m.most)), op.Title())
 		})
@@ -257,9 +260,9 @@ func (e *elementsAudit) lacks(i int32, v value, shown int32) example {
 	read, before := e.op(i), e.op(shown)
 	why := read.After(&before)
 	if before.op.ReadOnly {
-		why = fmt.Sprintf("although %s had it", e.reader(shown))
+		why = fmt.Sprintf("although %s had already included it", e.reader(shown))
 	}
-	stale := e.example(v, []int32{i, shown, e.elements[v].first}, "%s lacks %s, %s.", e.reader(i), e.spell(v), why)
+	stale := e.example(v, []int32{i, shown, e.elements[v].first}, "%s did not include %s, %s.", e.reader(i), e.spell(v), why)
 	stale.missed = new(before.Recorded.Index)
 	return stale
 }

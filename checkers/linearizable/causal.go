@@ -50,11 +50,11 @@ func (c checker) checkCausal(ctx context.Context, h history.History) (harness.Ve
 		v.Reason = nothingWritten
 	case result.Answer == linear.Legal || c.isSequential(ctx, h):
 		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("%s of %s are causally consistent", harness.Counted(v.Ops, "operation"), harness.Counted(v.Keys, "key"))
+		v.Reason = fmt.Sprintf("%s on %s are causally consistent", harness.Counted(v.Ops, "operation"), harness.Counted(v.Keys, "key"))
 	case ctx.Err() != nil:
-		v.Reason = "whether the history is causal was not decided in time"
+		v.Reason = "the causal consistency check ran out of time"
 	default:
-		v.Reason = "whether the history is causal was not decided: " + result.Cause.Error()
+		v.Reason = "causal consistency could not be decided: " + result.Cause.Error()
 	}
 	return v, nil
 }

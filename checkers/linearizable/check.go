@@ -95,9 +95,9 @@ type worker struct {
 }
 
 var (
-	errTime        = errors.New("time")
+	errTime        = errors.New("out of time")
 	errInterrupted = errors.New("interrupted")
-	errEnough      = errors.New("another key's violation was proven, and not every key was asked for")
+	errEnough      = errors.New("the check stopped after finding a violation on another key")
 )
 
 // check decides every key. First each gets a short slice of the time, so that a few hard keys cannot starve the others;
@@ -285,7 +285,7 @@ func (w *worker) replay(r *run, found *linear.Result) error {
 		}
 	})
 	if !possible {
-		return errors.New("the order does not fit Apply: the kinds of the datatype's operations are wrong")
+		return errors.New("the datatype's Apply function rejects the linearization: check the Kind of each Op")
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func (a answer) shownBy(ops []Operation) []Operation {
 }
 
 // errProof says that a decider's proof does not hold. The key stays undecided.
-var errProof = errors.New("a proof that does not hold, which is a mistake in capsize: please report it")
+var errProof = errors.New("the checker's result failed verification; this is a bug in capsize, please report it")
 
 // search decides an object by two methods in turns, each turn eight times as long as the one before, since what is hard
 // for one is often easy for the other: depth first for one order that fits, and breadth first through all orders at

@@ -1,23 +1,24 @@
 // Package linearizable checks whether the operations on each key are linearizable (Herlihy & Wing 1990).
 //
-// A [Datatype] is a sequential specification: it says what an object does when its operations run one at a time. Name,
-// Ops, Init and Apply are enough to check histories. The datatypes of capsize are in package workloads, which also has
-// an example of another one.
+// A [Datatype] is a sequential specification: it defines how an object behaves when its operations run one at a time.
+// The fields Name, Ops, Init and Apply are enough to check histories. Package workloads contains the built-in datatypes
+// and an example of a custom datatype.
 //
 // # How a key is checked
 //
-//   - Registers, lists and queues whose values are each written once are decided by a fast algorithm, and most
-//     counters. Everything else is decided by a search. All of these are in package linear.
-//   - An order that proves a key linearizable is replayed.
-//   - If there is no such order, the history is shrunk to a counterexample: as few operations as possible that have no
-//     order either. Porcupine checks it again: if it finds an order, the key is unknown instead of invalid.
-//   - The counterexample gets a name from [Vocabulary], or from the datatype, and an explanation.
-//   - Of a register, list or set that is not linearizable, an audit finds every operation that was wrong, and says how.
-//     Of other datatypes only the operation is known that is marked in the counterexample.
-//   - The verdict says of each guarantee that linearizable includes whether the history has it. If not, a finding
-//     proves it. Sequential consistency is decided for all keys together.
+//   - Fast algorithms decide most counters, as well as registers, lists and queues in which each value is written only
+//     once. A general search decides everything else. Package linear implements the algorithms and the search.
+//   - If a linearization is found, it is replayed to verify it.
+//   - If no linearization exists, the history is shrunk to a counterexample: a minimal set of operations that is not
+//     linearizable either. Porcupine then rechecks the counterexample. If porcupine finds a linearization, the key is
+//     reported as unknown instead of invalid.
+//   - The counterexample gets an explanation and an anomaly name, either from [Vocabulary] or from the datatype.
+//   - For a register, list or set that is not linearizable, an audit finds and classifies every anomalous operation. For
+//     other datatypes, the only operations known to be anomalous are those marked in a counterexample.
+//   - The verdict reports whether the history satisfies each weaker guarantee that linearizability includes, with a
+//     finding for each guarantee that is broken. Sequential consistency is checked across all keys together.
 //
-// Keys are checked independently and in parallel, because a history is linearizable if and only if each key is. A check
-// that takes too much time or memory is unknown for the keys that are left. So is a history in which no operation
-// returned anything, such as one without reads.
+// Keys are checked independently and in parallel, because linearizability is a local property: a history is linearizable
+// if and only if the subhistory of each key is. If the check exceeds its time or memory limit, the remaining keys are
+// reported as unknown. The verdict is also unknown if no operation observed any state, as in a history without reads.
 package linearizable

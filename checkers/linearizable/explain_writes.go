@@ -38,15 +38,15 @@ func ExplainWrites(access func(*Operation) Access) func(c Counterexample) (anoma
 			case stale.Writes:
 				return LostUpdate, sentence
 			case c.lost(access, stale, newer) && newer.Wrote == nil:
-				return LostDelete, sentence + " Every later operation found it, too."
+				return LostDelete, sentence + " Every later operation also observed the deleted value."
 			case c.lost(access, stale, newer):
-				return LostWrite, sentence + " No later operation saw the newer value."
+				return LostWrite, sentence + " No later operation observed the newer value."
 			}
 			return StaleRead, sentence
 		}
 		for i := range c.Ops {
 			if op := &c.Ops[i]; op.Mismatch && (c.wrong == nil || op.Recorded == c.wrong) {
-				return SpuriousFailure, fmt.Sprintf("%s, but no order of these operations has another value at that time.", op)
+				return SpuriousFailure, fmt.Sprintf("%s, but the expected value was current at that time in every possible order.", op)
 			}
 		}
 		return NonLinearizable, ""
@@ -64,7 +64,7 @@ func (c *Counterexample) replacedTooOften(ops accesses) string {
 			continue
 		}
 		if len(replacers) > 2 {
-			return fmt.Sprintf("%d operations replaced a value that was there only %s: %s.", len(replacers), Times(written), listed(replacers))
+			return fmt.Sprintf("%d operations each replaced the same value, which was present only %s: %s.", len(replacers), Times(written), listed(replacers))
 		}
 
 		first, second := &replacers[0], &replacers[1]

@@ -103,6 +103,6 @@ func (p *partition) whyFinal(key int) string {
 	if len(reads) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" No read is marked as final, but all of the last %d reads missed it, over %s without a fault.",
+	return fmt.Sprintf(" No read is marked as final, but the last %d reads all missed the write, over a period of %s with no active fault.",
 		len(reads), harness.HowLong(reads[len(reads)-1].Call-reads[0].Call))
 }

@@ -20,7 +20,7 @@ func (s *spec) model(doc string, checker func(harness.Budget) harness.Checker) c
 	return m
 }
 
-// acceptsAll returns an error if an operation is none of the datatype, or if the history only reads: then it could be
+// acceptsAll returns an error if an operation is none of the datatype, or if the history contains only reads: then it could be
 // of several.
 func (s *spec) acceptsAll(h history.History) error {
 	reads := 0
@@ -34,7 +34,7 @@ func (s *spec) acceptsAll(h history.History) error {
 		}
 	}
 	if reads == len(h.Pairs) {
-		return errors.New("the history only reads")
+		return errors.New("the history contains only reads")
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package linearizable
 import (
 	"fmt"
 
+	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/checkers/linear"
 )
 
@@ -44,7 +45,7 @@ func (r *registerAudit) rivals(i int32, newer value) (sentence string, missed *i
 	sentence = bothReplaced(&rival, &op, source)
 	if rival.Pending {
 		seen := r.op(r.values[newer].placer)
-		sentence += fmt.Sprintf(" The first one took effect, because %s.", &seen)
+		sentence += fmt.Sprintf(" The first compare-and-set must have taken effect, because %s.", &seen)
 	}
 	return sentence, new(rival.Recorded.Index)
 }
@@ -74,11 +75,17 @@ func (r *registerAudit) gone(write, shown int32) example {
 	what := w.String()
 	if write != shown {
 		seen := r.op(shown)
-		what = fmt.Sprintf("%s never completed, but %s", w.Title(), &seen)
+		what = fmt.Sprintf("%s never completed, and %s", w.Title(), &seen)
 	}
+	noun := "write"
+	if w.op.Kind == Delete {
+		noun = "delete"
+	}
+
 	return example{
-		ops:      r.operations(append(r.evidence(left), write, shown, last)...),
-		sentence: fmt.Sprintf("%s, and that was lost: in the end %s, an older state.", what, &read),
+		ops: r.operations(append(r.evidence(left), write, shown, last)...),
+		sentence: fmt.Sprintf("%s, but the %s was lost: %s (%s) returned %s, an older state.",
+			what, noun, words.Whose(*read.Recorded, "final read"), read.When(), Spell(read.Output)),
 	}
 }
 
@@ -98,7 +105,7 @@ func (r *registerAudit) spurious(i int32) example {
 	op, write := r.op(i), r.op(v.writer)
 	return example{
 		ops:      r.operations(proof...),
-		sentence: fmt.Sprintf("%s, although %s had taken effect and nothing had replaced it.", &op, write.Title()),
+		sentence: fmt.Sprintf("%s, although %s had taken effect and had not been overwritten.", &op, write.Title()),
 		missed:   new(write.Recorded.Index),
 	}
 }
@@ -106,5 +113,5 @@ func (r *registerAudit) spurious(i int32) example {
 // phantom explains an operation that found a value that no operation can have written.
 func (r *registerAudit) phantom(i int32) example {
 	op := r.op(i)
-	return example{ops: []Operation{op}, sentence: fmt.Sprintf("%s, but no operation can have written that value.", &op)}
+	return example{ops: []Operation{op}, sentence: fmt.Sprintf("%s, but no operation could have written that value.", &op)}
 }

@@ -16,7 +16,7 @@ const maxListed = 12
 // explainSequential says why no order fits some operations. The steps may be missing.
 func (k keyed) explainSequential(steps []sessions.Step) string {
 	ops := merged(k.ops)
-	text := fmt.Sprintf("No order of these %d operations keeps the order of each process: %s.", len(ops), k.byProcess(ops))
+	text := fmt.Sprintf("No legal order of these %d operations preserves each process's program order: %s.", len(ops), k.byProcess(ops))
 	if len(steps) == 0 {
 		return text
 	}
@@ -26,15 +26,15 @@ func (k keyed) explainSequential(steps []sessions.Step) string {
 		var why string
 		switch {
 		case before.observes() && !after.observes():
-			why = "did not see " + k.title(after) + ", so it must come before it"
+			why = "must precede " + k.title(after) + ", which it did not observe"
 		case !before.observes() && after.observes():
-			why = "was seen by " + k.title(after) + ", so it must come before it"
+			why = "must precede " + k.title(after) + ", which observed it"
 		default:
-			why = "must come before " + k.title(after) + " to explain what was read"
+			why = "must precede " + k.title(after) + " to explain the values that were read"
 		}
 		text += fmt.Sprintf(" %s %s.", words.Upper(k.title(before)), why)
 	}
-	return text + " Together with the order of each process, that is a cycle."
+	return text + " Together with program order, these constraints form a cycle."
 }
 
 // explainCausal says why some operations are not causally consistent.
@@ -48,12 +48,12 @@ func (k keyed) explainCausal(steps []sessions.Step) string {
 	var text string
 	switch len(missed) {
 	case 0:
-		text = "An operation saw a value that nothing can have written before it."
+		text = "An operation observed a value that no earlier operation could have written."
 	case 1:
 		text = missed[0] + ", which causally precedes it."
 	default:
 		text = "No order of the writes explains all reads: " + strings.Join(missed, ", and ") +
-			", although each of these writes causally precedes the read."
+			", although each write causally precedes the read that missed it."
 	}
 	return words.Upper(text) + " " + words.Upper(k.byProcess(ops)) + "."
 }

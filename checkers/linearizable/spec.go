@@ -132,25 +132,25 @@ func (s *spec) accept(p *history.Pair) (op uint8, err error) {
 		for _, op := range s.ops {
 			functions = append(functions, op.F)
 		}
-		return 0, fmt.Errorf("operation %d calls %q, which %s does not have: it has %s", p.Index, p.F, s.name,
+		return 0, fmt.Errorf("operation %d: model %s does not support %q (supported: %s)", p.Index, s.name, p.F,
 			strings.Join(functions, ", "))
 	}
 	switch kind := s.ops[n].Kind; {
 	case kind == CAS && !calledWithTwo:
-		err = fmt.Errorf("its input is %v: expected a list of two values, the old and the new", p.Input)
+		err = fmt.Errorf("expected [old new] as the input, got %v", p.Input)
 	case kind == VersionedRead && p.Outcome == history.OK && p.Output != nil && !returnedTwo:
-		err = fmt.Errorf("it returned %v: expected [value revision]", p.Output)
+		err = fmt.Errorf("expected [value revision] as the result, got %v", p.Output)
 	case (kind == ReadAll || kind == ReadMembers) && p.Outcome == history.OK && p.Output != nil && !history.IsList(p.Output):
-		err = fmt.Errorf("it returned %v, which is not a list", p.Output)
+		err = fmt.Errorf("expected a list as the result, got %v", p.Output)
 	case kind == Enqueue && p.Input == nil:
-		err = fmt.Errorf("it has no element")
+		err = fmt.Errorf("the element is missing")
 	case s.accepts != nil:
 		var op Operation
 		s.fill(&op, n, p)
 		err = s.accepts(op)
 	}
 	if err != nil {
-		return 0, fmt.Errorf("operation %d (%s) is none of %s: %w", p.Index, p.F, s.name, err)
+		return 0, fmt.Errorf("operation %d (%s) is not valid for model %s: %w", p.Index, p.F, s.name, err)
 	}
 	return n, nil
 }

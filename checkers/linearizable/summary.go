@@ -48,15 +48,15 @@ var summaries = map[string]struct {
 	StaleRead:        {"read", "were stale", counts.read},
 	PhantomRead:      {"read", "returned a value that was never written", counts.read},
 	FutureRead:       {"read", "returned a value before it was written", counts.read},
-	MissedOwnWrite:   {"read", "missed an earlier write of the same process", counts.read},
-	NonMonotonicRead: {"read", "returned an older value than the same process had read before", counts.read},
+	MissedOwnWrite:   {"read", "missed the process's own earlier write", counts.read},
+	NonMonotonicRead: {"read", "returned a value older than one the same process had already read", counts.read},
 	LostWrite:        {"acknowledged write", "were lost", func(c counts) int { return c.acknowledged }},
 	LostDelete:       {"acknowledged delete", "were undone", func(c counts) int { return c.deleted }},
 	Duplicate:        {"acknowledged write", "took effect twice", func(c counts) int { return c.acknowledged }},
 	VanishedWrite:    {"indeterminate write", "were read and then lost", func(c counts) int { return c.unanswered }},
 	AbortedRead:      {"failed write", "took effect", func(c counts) int { return c.failed }},
 	LostUpdate:       {"successful compare-and-set", "overwrote a newer value", func(c counts) int { return c.replaced }},
-	SpuriousFailure:  {"refused compare-and-set", "had no reason to fail", func(c counts) int { return c.refused }},
+	SpuriousFailure:  {"failed compare-and-set", "should have succeeded", func(c counts) int { return c.refused }},
 }
 
 func (c counts) read() int { return c.reads }
@@ -81,7 +81,7 @@ func (r *run) summarize() {
 				a.Summary = strings.Replace(a.Summary, " were ", " was ", 1)
 			}
 		} else if a.Summary = meaning(a.Name); a.Count > 1 {
-			a.Summary += fmt.Sprintf(", %s%s times", least, count)
+			a.Summary += fmt.Sprintf(" (%s%s times)", least, count)
 		}
 		if a.Staleness >= time.Microsecond {
 			a.Summary += ", by up to " + harness.HowLong(a.Staleness)

@@ -8,19 +8,20 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/checkers"
+	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness"
 )
 
-const nothingWritten = "nothing was written that a read could have missed"
+const nothingWritten = "nothing was written, so no read could have missed a write"
 
 // vacuous says why nothing can be wrong in a history, or "".
 func (p *partition) vacuous() string {
 	switch {
 	case len(p.keys) == 0:
-		return "the history is empty: there is nothing to judge"
+		return "the history is empty, so there is nothing to check"
 	case !p.observed:
-		return "no read succeeded: nothing that was written was ever looked at"
+		return "no read succeeded, so no write was ever observed"
 	}
 	return ""
 }
@@ -44,7 +45,8 @@ func (r *run) verdict(ctx context.Context) harness.Verdict {
 	}
 	undecided, keys := "", harness.Counted(v.Keys, "key")
 	if len(open) > 0 {
-		undecided = fmt.Sprintf("%d of %s undecided after %s (%s)", len(open), keys, harness.HowLong(time.Since(r.started)), sorted(causes))
+		undecided = fmt.Sprintf("%d of %s %s still undecided after %s (%s)", len(open), keys, words.IsAre(len(open)),
+			harness.HowLong(time.Since(r.started)), sorted(causes))
 		if names := harness.Listed(open, 5); names != "" {
 			undecided += ": " + names
 		}
@@ -56,7 +58,7 @@ func (r *run) verdict(ctx context.Context) harness.Verdict {
 	switch {
 	case bad > 0:
 		v.Validity = harness.Invalid
-		v.Reason = fmt.Sprintf("%d of %s %s not linearizable", bad, keys, isAre(bad))
+		v.Reason = fmt.Sprintf("%d of %s %s not linearizable", bad, keys, words.IsAre(bad))
 		if undecided != "" {
 			v.Reason += "; " + undecided
 		}
@@ -66,7 +68,7 @@ func (r *run) verdict(ctx context.Context) harness.Verdict {
 		v.Reason = vacuous
 	default:
 		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("%s of %s fit a linearizable %s", harness.Counted(v.Ops, "operation"), keys, r.spec.noun)
+		v.Reason = fmt.Sprintf("%s on %s %s linearizable", harness.Counted(v.Ops, r.spec.noun+" operation"), keys, words.IsAre(v.Ops))
 	}
 	return v
 }
@@ -103,14 +105,7 @@ func (r *result) progress() string {
 	if r.placed == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (an order was found of %d of %s at most)", r.placed, harness.Counted(r.of, "operation"))
-}
-
-func isAre(n int) string {
-	if n == 1 {
-		return "is"
-	}
-	return "are"
+	return fmt.Sprintf(" (the search linearized at most %d of %s)", r.placed, harness.Counted(r.of, "operation"))
 }
 
 func sorted(set map[string]bool) string {

@@ -43,7 +43,7 @@ func (d Datatype[S]) Verify(examples ...Operation) error {
 		}
 	}
 	if legal == 0 || legal == histories {
-		return fmt.Errorf("%s: %d of %d random histories were legal: more examples are needed", d.Name, legal, histories)
+		return fmt.Errorf("%s: %d of %d random histories were legal, but both legal and illegal histories are needed: add more examples", d.Name, legal, histories)
 	}
 	return nil
 }
@@ -153,8 +153,8 @@ func (v *verifier) verify(pairs []history.Pair) error {
 			return err
 		}
 		if len(verdict.Undecided) > 0 || fits == (verdict.Validity == harness.Invalid) {
-			return fmt.Errorf("by Apply, some order of the operations is legal: %t. The checker says %s: %s", fits, verdict.Validity,
-				verdict.Reason)
+			return fmt.Errorf("the checker disagrees with Apply (a legal order exists: %t; the checker's verdict is %s: %s)",
+				fits, verdict.Validity, verdict.Reason)
 		}
 	}
 	if !fits || v.specs[0].without == nil {
@@ -179,7 +179,7 @@ func (v *verifier) verifyWithout(ops []Operation) error {
 		}
 		rest := v.specs[0].without(ops, gone)
 		if !v.legal(rest) {
-			return fmt.Errorf("a legal history becomes illegal if Without leaves out %s. This is left:\n%s",
+			return fmt.Errorf("a legal history becomes illegal when Without removes %s; the remaining operations are:\n%s",
 				strings.Join(titles, ", "), lines(rest))
 		}
 		ops = rest

@@ -251,7 +251,7 @@ func (r *run) proveWeaker(ctx context.Context, key int, g harness.Guarantee) boo
 		}
 		c.Ops = append(c.Ops, liars...)
 		f = flaw{name: AbortedRead, wrong: []int{liars[0].Recorded.Index}, example: example{ops: c.Ops, at: liars[0].Recorded.Index}}
-		f.example.sentence = fmt.Sprintf("%s had failed, but no order of the others fits without it.", liars[0].Title())
+		f.example.sentence = fmt.Sprintf("%s had failed, but the other operations are legal only if it took effect.", liars[0].Title())
 	}
 	same := func(a harness.Anomaly) bool { return a.Name == f.name && a.Guarantee == harness.Linearizable }
 	at := slices.IndexFunc(r.found, same)

@@ -149,7 +149,7 @@ func (r *run) explain(ctx context.Context, key int, ops []Operation, s *shrinker
 		slices.SortFunc(f.example.ops, func(a, b Operation) int { return a.Call - b.Call })
 	}
 	if s.ended {
-		f.example.sentence += " There was not enough time to leave out every operation that does not matter."
+		f.example.sentence += " Shrinking ran out of time, so this counterexample may not be minimal."
 	}
 	if f.example.at >= 0 {
 		f.wrong = []int{f.example.at}

@@ -14,7 +14,7 @@ import (
 // Same reports whether two values of a history are equal. They can be lists, which Go does not compare.
 func Same(a, b any) bool { return history.Identity(a) == history.Identity(b) }
 
-// Spell writes a value as a sentence has it: "nothing" for nil, a long list by its beginning.
+// Spell formats a value for an explanation. It quotes strings and truncates long lists.
 func Spell(v any) string { return words.Spell(v) }
 
 // Did says what the operation did: "process 4 on n3 read 9".
@@ -45,13 +45,13 @@ func (op *Operation) verb() string {
 	oldAndNew := Elements(op.Input)
 	switch {
 	case op.Pending:
-		return strings.TrimSuffix(fmt.Sprintf("called %s %s", op.F, in), " nothing")
+		return withValue("invoked "+op.F, op.Input)
 	case op.F == "cas" && len(oldAndNew) == 2 && op.Mismatch:
-		return "found that the value is not " + Spell(oldAndNew[0])
+		return "failed a compare-and-set that expected " + Spell(oldAndNew[0])
 	case op.F == "cas" && len(oldAndNew) == 2:
-		return fmt.Sprintf("replaced %s by %s", Spell(oldAndNew[0]), Spell(oldAndNew[1]))
+		return fmt.Sprintf("replaced %s with %s", Spell(oldAndNew[0]), Spell(oldAndNew[1]))
 	case op.F == "release" && op.Mismatch:
-		return "was told that it does not hold the lock"
+		return `got a "lock not held" error on release`
 	case op.F == "dequeue" && op.Output == nil:
 		return "found the queue empty"
 	case op.F == "contains" && op.Output == true:
@@ -66,13 +66,22 @@ func (op *Operation) verb() string {
 		return "found the lock held"
 	case op.F == "acquire" && op.Output != nil && op.Output != true:
 		return past + " with token " + out
+	case past == "" && op.Output == nil:
+		return withValue("invoked "+op.F, op.Input)
 	case past == "":
-		did := strings.TrimSuffix(fmt.Sprintf("called %s %s", op.F, in), " nothing")
-		return strings.TrimSuffix(did+", which returned "+out, ", which returned nothing")
+		return withValue("invoked "+op.F, op.Input) + ", which returned " + out
 	case op.Output == false:
-		return past + " " + in + " without effect"
+		return past + " " + in + " with no effect"
 	}
-	return strings.TrimSuffix(past+" "+in, " nothing")
+	return withValue(past, op.Input)
+}
+
+// withValue appends a value to a phrase, unless the value is nil.
+func withValue(phrase string, value any) string {
+	if value == nil {
+		return phrase
+	}
+	return phrase + " " + Spell(value)
 }
 
 // pastTense says what a completed operation did.
@@ -81,15 +90,18 @@ var pastTense = map[string]string{
 	"delete": "deleted the value", "dequeue": "dequeued", "acquire": "acquired the lock", "release": "released the lock",
 }
 
+// nouns names the functions whose own names do not read as nouns.
+var nouns = map[string]string{"cas": "compare-and-set", "contains": "lookup", "remove": "removal"}
+
 // Title names the operation: "process 2's write of 12".
 func (op *Operation) Title() string {
 	op = op.asCalled()
-	title, of := fmt.Sprintf("process %d's %s", op.Process, op.F), op.Input
+	title, of := fmt.Sprintf("process %d's %s", op.Process, cmp.Or(nouns[op.F], op.F)), op.Input
 	if of == nil {
 		of = op.Output
 	}
 	if both, _ := history.Elements(op.Input); op.F == "cas" && len(both) == 2 {
-		return fmt.Sprintf("%s of %s to %s", title, Spell(both[0]), Spell(both[1]))
+		return fmt.Sprintf("%s from %s to %s", title, Spell(both[0]), Spell(both[1]))
 	}
 	if op.F == "contains" && op.Recorded != nil && history.Function(op.Recorded.F) == "read" { // reduced to one element
 		return fmt.Sprintf("process %d's read %s %s", op.Process, map[bool]string{true: "with", false: "without"}[op.Output == true], Spell(of))
@@ -171,12 +183,12 @@ func (c *Counterexample) Unwritten(reader *Operation, writes func(op *Operation)
 	switch {
 	case failed != nil:
 		c.show(failed)
-		return AbortedRead, fmt.Sprintf("%s, but %s had failed, and no other operation had written that value.", reader, failed.Title())
+		return AbortedRead, fmt.Sprintf("%s, but %s had failed, and no other operation wrote that value.", reader, failed.Title())
 	case later != nil:
 		c.show(later)
 		return FutureRead, fmt.Sprintf("%s, %s.", reader, reader.Before(later))
 	}
-	return PhantomRead, fmt.Sprintf("%s, but no operation can have written that value.", reader)
+	return PhantomRead, fmt.Sprintf("%s, but no operation could have written that value.", reader)
 }
 
 // Summary says that no order of the operations fits the datatype, names the operation that rules out the last order,
@@ -185,12 +197,12 @@ func (c *Counterexample) Summary() string {
 	at := slices.IndexFunc(c.Ops, func(op Operation) bool { return op.Recorded == c.wrong })
 	switch {
 	case len(c.Ops) == 1:
-		return fmt.Sprintf("%s, which a %s cannot do.", words.Upper(c.Ops[0].String()), c.noun)
+		return fmt.Sprintf("%s, which is not legal for a %s.", words.Upper(c.Ops[0].String()), c.noun)
 	case at < 0:
 		return c.NoOrder() + " " + c.list()
 	}
 	others := slices.Delete(slices.Clone(c.Ops), at, at+1)
-	return fmt.Sprintf("%s, which leaves no order of these %d operations that fits a %s. The rest: %s.",
+	return fmt.Sprintf("%s, but no linearization of these %d %s operations explains that result. In the rest of the counterexample, %s.",
 		words.Upper(c.Ops[at].String()), len(c.Ops), c.noun, listed(others))
 }
 
@@ -200,7 +212,7 @@ func bothReplaced(first, second, source *Operation) string {
 	if source != nil {
 		found = "the result of " + source.Title()
 	}
-	return fmt.Sprintf("%s, and %s, but only one of them can have found %s.", first, second, found)
+	return fmt.Sprintf("%s, and %s, but only one of them could have observed %s.", first, second, found)
 }
 
 // list says what the operations did.
@@ -219,10 +231,10 @@ func listed(ops []Operation) string {
 	return strings.Join(all, "; ")
 }
 
-// NoOrder is a sentence of an explanation: "No order of these 3 operations fits a register."
+// NoOrder is a sentence of an explanation: "These 3 register operations have no valid linearization."
 func (c *Counterexample) NoOrder() string {
 	if len(c.Ops) == 1 {
-		return fmt.Sprintf("A %s cannot do that.", c.noun)
+		return fmt.Sprintf("That result is not legal for a %s.", c.noun)
 	}
-	return fmt.Sprintf("No order of these %d operations fits a %s.", len(c.Ops), c.noun)
+	return fmt.Sprintf("These %d %s operations have no valid linearization.", len(c.Ops), c.noun)
 }

@@ -1,8 +1,8 @@
-// Package sessions decides guarantees that span objects and keep only the order of each process: [Sequential] and
-// [Causal] consistency. Unlike linearizability, they do not follow from the histories of single objects.
+// Package sessions checks [Sequential] and [Causal] consistency. Both guarantees span multiple objects and respect each
+// process's program order, but not real time. Unlike linearizability, they cannot be checked one object at a time.
 //
-// A pending operation comes after the earlier operations of its process, or never takes effect. It does not constrain
-// the later ones.
+// A pending operation either takes effect after the earlier operations of its process, or never takes effect. It does not
+// constrain the later operations of that process.
 package sessions
 
 import (
@@ -42,10 +42,10 @@ type Result struct {
 
 // The causes of undecided answers.
 var (
-	errOverlap  = errors.New("a process ran two operations at once")
-	errRepeated = errors.New("values repeat, so it is ambiguous which write a read saw; write each value once per key")
-	errMismatch = errors.New("no write was found that explains a refused compare-and-set")
-	errTooLarge = errors.New("it takes more memory than the check may use; raise --check-memory")
+	errOverlap  = errors.New("a process ran two operations concurrently")
+	errRepeated = errors.New("a value was written more than once, so it is ambiguous which write a read observed; write each value only once per key")
+	errMismatch = errors.New("no write explains why a compare-and-set failed")
+	errTooLarge = errors.New("the check exceeded its memory limit; raise --check-memory")
 )
 
 // none stands in place of the number of a node.

@@ -1,4 +1,4 @@
-// Package words says what operations did, and when, in the sentences of the checkers.
+// Package words formats operations, values and times for the checkers' explanations.
 package words
 
 import (
@@ -28,7 +28,7 @@ func After(first, then history.Pair) string {
 	if !then.Timed() {
 		return "after"
 	}
-	return "right after"
+	return "immediately after"
 }
 
 // MaxSpelled is how many elements of a list [Spell] writes.
@@ -40,7 +40,7 @@ func Spell(v any) string {
 		return fmt.Sprintf("%.60q", s)
 	}
 	if v == nil {
-		return "nothing"
+		return "nil"
 	}
 	if n, isWhole := v.(int64); isWhole {
 		return strconv.FormatInt(n, 10)
@@ -68,16 +68,32 @@ func Who(p history.Pair) string {
 	return fmt.Sprintf("process %d on %s", p.Process, p.Node)
 }
 
+// Whose names an operation by its process and node: "process 2's transaction on n1".
+func Whose(p history.Pair, noun string) string {
+	if p.Node == "" {
+		return fmt.Sprintf("process %d's %s", p.Process, noun)
+	}
+	return fmt.Sprintf("process %d's %s on %s", p.Process, noun, p.Node)
+}
+
+// IsAre returns the verb that agrees with a count.
+func IsAre(n int) string {
+	if n == 1 {
+		return "is"
+	}
+	return "are"
+}
+
 // Lasted says when an operation was under way.
 func Lasted(p history.Pair) string {
 	switch {
 	case !p.Timed() && !p.Returned():
-		return fmt.Sprintf("called at event %d, never returned", p.Index)
+		return fmt.Sprintf("invoked at event %d, never completed", p.Index)
 	case !p.Timed():
 		return fmt.Sprintf("events %d to %d", p.Index, p.End)
 	}
 	if !p.Returned() {
-		return fmt.Sprintf("called at %s, never returned", harness.At(p.Call))
+		return fmt.Sprintf("invoked at %s, never completed", harness.At(p.Call))
 	}
 	return fmt.Sprintf("%s to %s", harness.At(p.Call), harness.At(p.Return))
 }
