@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // How long a target may take for what it does beside the load.
@@ -31,8 +32,8 @@ func (r *run) start(ctx context.Context) error {
 		return cluster, err
 	})
 	switch {
-	case err != nil && errors.Is(starting.Err(), context.DeadlineExceeded) && !hasAdvice(err):
-		return fmt.Errorf("the cluster did not start: %w\n  do     give the nodes more time, for example --start-timeout 2m", err)
+	case err != nil && errors.Is(starting.Err(), context.DeadlineExceeded) && remedy.Of(err) == "":
+		return fmt.Errorf("the cluster did not start: %w\n  do     give the nodes more time to start, for example with --start-timeout 2m", err)
 	case err != nil:
 		return fmt.Errorf("the cluster did not start: %w", err)
 	}
@@ -46,12 +47,6 @@ func (r *run) start(ctx context.Context) error {
 		r.info.Nodes = append(r.info.Nodes, n.Name())
 	}
 	return nil
-}
-
-// hasAdvice reports whether an error says what to do, as an advice.Error can. That package imports this one.
-func hasAdvice(err error) bool {
-	var advising interface{ Advice() string }
-	return errors.As(err, &advising) && advising.Advice() != ""
 }
 
 // env returns the settings for [Target].Start, including what the planned faults need.
@@ -102,13 +97,13 @@ func (r *run) checkSupported(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, max(r.test.OpTimeout, firstDial))
 	defer cancel()
 	if len(r.nodes) == 0 {
-		return fmt.Errorf("the cluster of %s has no nodes", r.test.Target.Name())
+		return fmt.Errorf("%s started a cluster with no nodes", r.test.Target.Name())
 	}
 	return containErr(ctx, callGrace, func(ctx context.Context) error {
 		for _, lane := range r.schedule {
 			for _, s := range lane {
 				if err := s.Fault.Supports(r.cluster); err != nil && !s.Optional {
-					return fmt.Errorf("%w: %s with %s: %w", ErrRefused, r.test.Target.Name(), s.Fault.Name(), err)
+					return fmt.Errorf("%w: %s does not support the fault %s: %w", ErrRefused, r.test.Target.Name(), s.Fault.Name(), err)
 				}
 				if err := cmp.Or(s.When.supported(r.info.Nodes), s.Until.supported(r.info.Nodes)); err != nil {
 					return fmt.Errorf("%w: %w", ErrRefused, err)
@@ -124,7 +119,7 @@ func (r *run) checkSupported(ctx context.Context) error {
 		}
 		defer func() { _ = client.Close() }()
 		if err := r.test.Workload.Accepts(client); err != nil {
-			return fmt.Errorf("%w: %s cannot serve workload %q: %w", ErrRefused, r.test.Target.Name(),
+			return fmt.Errorf("%w: %s does not support the workload %q: %w", ErrRefused, r.test.Target.Name(),
 				r.test.Workload.Name, err)
 		}
 		return nil

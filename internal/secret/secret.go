@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 const (
@@ -191,13 +193,7 @@ func (r *Redactor) Error(err error) error {
 	if text == err.Error() {
 		return err
 	}
-
-	redacted := &redactedError{text: text, cause: err}
-	var advising interface{ Advice() string }
-	if errors.As(err, &advising) {
-		redacted.advice = r.Redact(advising.Advice())
-	}
-	return redacted
+	return &redactedError{text: text, advice: r.Redact(remedy.Of(err)), cause: err}
 }
 
 type redactedError struct {
