@@ -320,14 +320,15 @@ func (res *Results) unmeasured() string {
 	known := func(f FaultResult) bool { return f.RecoveryMS != nil || f.least() > milliseconds(res.Require.Recovery) }
 	switch need := res.Require; {
 	case need.figures() && res.busy != "":
-		return fmt.Sprintf("%s was required, and could not be measured: %s", need, res.busy)
+		return fmt.Sprintf("the requirement %s could not be checked: %s", need, res.busy)
 	case need.Available > 0 && res.Available == nil:
-		return fmt.Sprintf("%s was required, and availability was not measured", Needs{Available: need.Available})
+		return fmt.Sprintf("the requirement %s could not be checked, because availability was not measured",
+			Needs{Available: need.Available})
 	case need.Recovery > 0 && len(res.Faults) == 0:
-		return fmt.Sprintf("%s was required, and there was no fault to recover from", Needs{Recovery: need.Recovery})
+		return fmt.Sprintf("the requirement %s could not be checked, because no fault was injected", Needs{Recovery: need.Recovery})
 	case need.Recovery > 0 && !slices.ContainsFunc(res.Faults, known):
-		return fmt.Sprintf("%s was required, and after each fault there was too little time to measure it; use a longer --interval or "+
-			"--time-limit", Needs{Recovery: need.Recovery})
+		return fmt.Sprintf("the requirement %s could not be checked, because no fault was followed by enough time to measure recovery; "+
+			"use a longer --interval or --time-limit", Needs{Recovery: need.Recovery})
 	}
 	return ""
 }

@@ -11,7 +11,7 @@ import (
 // It is low, because where only the leader answers, the clients of the other nodes never have an answer.
 const hardlyServed = 0.1
 
-func stoodStill(still string) string { return "this machine had too much to do (" + still + ")" }
+func stoodStill(still string) string { return "the host was overloaded (" + still + ")" }
 
 // tooBusy says why it proves nothing that clients had no answer, or a late one, or returns "". What they were answered stays
 // proven. normal is the share of their time without an answer before the first fault.
@@ -26,16 +26,16 @@ func tooBusy(rec Recorded, normal *float64) string {
 	if slices.ContainsFunc(rec.History.Strikes, history.Strike.Struck) {
 		before = " before the first fault"
 	}
-	return fmt.Sprintf("the cluster hardly answered%s, or this machine had too much to do (no answer for %s of the time)", before,
-		Percent(*normal))
+	return fmt.Sprintf("the cluster was barely available%s, or the host was overloaded (clients got no response for %s of the time)",
+		before, Percent(*normal))
 }
 
 // waitsByClock says why silence is not the fault of the system in a run with such an event, or returns "".
 func waitsByClock(events []Event) string {
 	for _, e := range events {
 		if e.Kind == WaitsByClock {
-			return fmt.Sprintf("the thread %s of %s waits by the wall clock, which a fault shifts for the program but not for "+
-				"the kernel, so silence proves nothing", e.Text, e.Node)
+			return fmt.Sprintf("thread %s on %s sleeps until a wall-clock time, and the clock fault skews the program's clock but not "+
+				"the kernel's, so missing responses may not be the system's fault", e.Text, e.Node)
 		}
 	}
 	return ""

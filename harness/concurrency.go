@@ -38,7 +38,7 @@ func AtOnce(n int, do func(i int) error) error {
 }
 
 // errAbandoned is wrapped by the error of [contain] if the call did not return.
-var errAbandoned = errors.New("it did not return in time and was abandoned")
+var errAbandoned = errors.New("the call timed out and was abandoned")
 
 // contain calls code that is not part of the harness, such as a method of a target, so that it cannot take the run
 // down: a panic is returned as an error, and a call that still runs when ctx has been over for the time of grace is
@@ -50,7 +50,7 @@ func contain[T any](ctx context.Context, grace time.Duration, call func(context.
 	}
 	done := make(chan outcome, 1) // with room for one, so that an abandoned call can still end
 	go func() {
-		out := outcome{err: errors.New("it ended its goroutine")} // unless it returns
+		out := outcome{err: errors.New("the call exited its goroutine without returning")} // unless it returns
 		defer func() { done <- out }()
 		defer recovered(&out.err)
 		out.value, out.err = call(ctx)
@@ -80,7 +80,7 @@ func containErr(ctx context.Context, grace time.Duration, call func(context.Cont
 // recovered turns a panic into an error. It must be deferred.
 func recovered(err *error) {
 	if p := recover(); p != nil {
-		*err = fmt.Errorf("it panicked: %v at %s", p, firstFrame(debug.Stack()))
+		*err = fmt.Errorf("the call panicked: %v at %s", p, firstFrame(debug.Stack()))
 	}
 }
 
@@ -89,7 +89,7 @@ func firstFrame(stack []byte) string {
 	_, below, _ := strings.Cut(string(stack), "panic(")
 	lines := strings.Split(below, "\n")
 	if len(lines) < 4 {
-		return "an unknown place"
+		return "an unknown location"
 	}
 	frame, _, _ := strings.Cut(strings.TrimSpace(lines[3]), " ")
 	return frame

@@ -22,9 +22,9 @@ func consensus(rec Recorded) []Finding {
 			} else if first.Node != e.Node {
 				leaders = append(leaders, between(rec, first, e, Finding{
 					Name: "two leaders", Guarantee: OneLeader,
-					Summary: fmt.Sprintf("%s and %s both led in term %d", first.Node, e.Node, e.Term),
-					Explanation: fmt.Sprintf("%s became the leader of term %d at %s, and %s at %s.", first.Node, e.Term,
-						At(first.At), e.Node, At(e.At)),
+					Summary: fmt.Sprintf("%s and %s were both leader in term %d", first.Node, e.Node, e.Term),
+					Explanation: fmt.Sprintf("%s became leader in term %d at %s, and %s became leader in the same term at %s.", first.Node,
+						e.Term, At(first.At), e.Node, At(e.At)),
 				}))
 			}
 		case e.Kind == NodeApplied:
@@ -32,23 +32,23 @@ func consensus(rec Recorded) []Finding {
 			if !known {
 				applies[e.Index] = e
 			} else if first.Hash != e.Hash {
-				who, other := first.Node+" and "+e.Node+" applied different entries", first.Node
+				who, other := first.Node+" and "+e.Node+" applied different entries", first.Node+" applied"
 				if first.Node == e.Node {
-					who, other = e.Node+" applied other entries than before its restart", "it had before"
+					who, other = e.Node+" applied different entries before and after its restart", "it had applied before its restart"
 				}
 				entries = append(entries, between(rec, first, e, Finding{
 					Name: "different entries", Guarantee: SameEntries,
-					Summary: fmt.Sprintf("%s, up to index %d", who, e.Index),
-					Explanation: fmt.Sprintf("At %s, %s applied the entry with index %d. Up to there, it has not applied the "+
-						"same entries as %s.", At(e.At), e.Node, e.Index, other),
+					Summary: fmt.Sprintf("%s, at or before log index %d", who, e.Index),
+					Explanation: fmt.Sprintf("At %s, %s applied the log entry at index %d. The entries that it applied up to that index "+
+						"differ from the entries that %s.", At(e.At), e.Node, e.Index, other),
 				}))
 			}
 		case e.Kind == NodeRemoved:
 			removed = append(removed, between(rec, e, e, Finding{
 				Name: "removed entry", Guarantee: SameEntries,
-				Summary: fmt.Sprintf("%s removed the entry with index %d from its log, and had applied it before", e.Node, e.Index),
-				Explanation: fmt.Sprintf("At %s, %s no longer had what a majority is to keep. The next leader may lack it too.",
-					At(e.At), e.Node),
+				Summary: fmt.Sprintf("%s removed entry %d from its log after applying it", e.Node, e.Index),
+				Explanation: fmt.Sprintf("At %s, %s no longer had a committed entry, which a majority must keep. The next leader may "+
+					"also be missing that entry.", At(e.At), e.Node),
 			}))
 		}
 	}

@@ -137,14 +137,14 @@ func lastAnswers(h history.History) history.History {
 func (res *Results) judgeConvergence(ctx context.Context, rec Recorded, checker Checker, budget Budget) {
 	c := Convergence(checker)
 	if rec.Info.Schema != "" && rec.Info.Status != "done" {
-		res.add(Check{Name: c.Name(), Guarantee: Converges, Reason: "the run did not last until the nodes could agree"}, nil, nil)
+		res.add(Check{Name: c.Name(), Guarantee: Converges, Reason: "the run ended before the nodes had time to converge"}, nil, nil)
 		return
 	}
 	check, verdict := runChecker(ctx, c, rec.History, budget)
 	if still := stillness(rec.Events); still != "" && check.Verdict == Invalid {
 		verdict.Anomalies = slices.DeleteFunc(verdict.Anomalies, func(a Anomaly) bool { return a.Name == Divergence })
 		if len(verdict.Anomalies) == 0 {
-			check.Verdict, check.Reason = Unknown, "nodes still differed in the end, but "+stoodStill(still)
+			check.Verdict, check.Reason = Unknown, "the nodes had not converged by the end of the run, but "+stoodStill(still)
 		}
 	}
 	res.add(check, verdict.Anomalies, rec.History.Strikes)

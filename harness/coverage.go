@@ -33,10 +33,10 @@ func coverage(rec Recorded) []CoverageRule {
 		}
 	}
 	if by := killed(rec); by != "" {
-		c.rule(onlyOurKills, false, "something else killed %s", by)
+		c.rule(onlyOurKills, false, "something other than capsize killed %s", by)
 	}
 	if unread := unreadLogs(rec.Events); unread != "" {
-		c.rule("every log was searched for failures", false, "could not search the log of %s", unread)
+		c.rule("every log was searched for failures", false, "capsize could not search the log of %s", unread)
 	}
 	c.everyKind()
 	c.everyNode()
@@ -47,7 +47,7 @@ func coverage(rec Recorded) []CoverageRule {
 }
 
 // onlyOurKills is the first rule that is not met if something else killed nodes, which is then why nobody had an answer.
-const onlyOurKills = "only capsize killed processes"
+const onlyOurKills = "no node was killed by anything other than capsize"
 
 type coverer struct {
 	rec   Recorded
@@ -71,12 +71,12 @@ func (c *coverer) everyKind() {
 			few = append(few, fmt.Sprintf("%d %s", n, kind))
 		}
 	}
-	const rule = "every kind of operation succeeded often enough"
+	const rule = "every type of operation succeeded often enough"
 	switch {
 	case len(c.rec.History.Pairs) == 0:
-		c.rule(rule, false, "no call was made")
+		c.rule(rule, false, "no operation was invoked")
 	case len(few) > 0:
-		c.rule(rule, false, "too few calls succeeded: %s, and it takes %d of each kind", strings.Join(few, ", "), enoughOK)
+		c.rule(rule, false, "too few operations succeeded: %s (at least %d of each type are needed)", strings.Join(few, ", "), enoughOK)
 	default:
 		c.rule(rule, true, "%s", cmp.Or(strings.Join(enough, ", "), Counted(len(c.rec.History.Pairs), "operation")))
 	}
@@ -90,11 +90,11 @@ func (c *coverer) everyNode() {
 		}
 	}
 	if len(silent) > 0 {
-		c.rule("every node served", false, "no operation succeeded on %s", Listed(silent, 9))
+		c.rule("every node served requests", false, "no operation succeeded on %s", Listed(silent, 9))
 		return
 	}
-	c.rule("every node served", len(c.rec.Info.Nodes) > 0, "%d of %d nodes answered ok", len(c.rec.Info.Nodes),
-		len(c.rec.Info.Nodes))
+	c.rule("every node served requests", len(c.rec.Info.Nodes) > 0, "operations succeeded on %d of %d nodes",
+		len(c.rec.Info.Nodes), len(c.rec.Info.Nodes))
 }
 
 // faults requires that at least one fault had an effect while operations were pending. See also [Results.judgeIdleFaults].
@@ -112,14 +112,14 @@ func (c *coverer) faults() {
 	for _, n := range effective {
 		worked += n
 	}
-	c.rule("a fault took effect", true, "%s did", Counted(worked, "fault"))
+	c.rule("a fault took effect", true, "%s took effect", Counted(worked, "fault"))
 }
 
 // end requires that the system still served in the end: that the keys could be read, or without final reads, that calls
 // succeeded in the last tenth of the load.
 func (c *coverer) end() {
 	if len(c.rec.History.Strikes) > 0 && !c.rec.Info.Recovered {
-		c.rule("the cluster recovered before the final reads", false, "the cluster had not recovered in the time allowed")
+		c.rule("the cluster recovered before the final reads", false, "the cluster did not recover in time for the final reads")
 	}
 	read := make(map[string]bool)
 	for i := range c.rec.History.Pairs {
@@ -134,12 +134,12 @@ func (c *coverer) end() {
 			n++
 		}
 	}
-	const rule = "the system served until the end"
+	const rule = "the system was available at the end of the run"
 	if len(read) > 0 {
-		c.rule(rule, float64(n) >= enoughKeys*float64(len(read)), "%d of %s could be read after the load", n,
+		c.rule(rule, float64(n) >= enoughKeys*float64(len(read)), "%d of %s could be read after the load phase", n,
 			Counted(len(read), "key"))
 		return
 	}
 	end := loadEnd(c.rec.History, c.rec.Info)
-	c.rule(rule, c.last >= end-end/10, "the last call succeeded at %s of %s", At(c.last), At(end))
+	c.rule(rule, c.last >= end-end/10, "the last operation succeeded at %s, and the load ended at %s", At(c.last), At(end))
 }

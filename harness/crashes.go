@@ -31,14 +31,14 @@ func crashes(rec Recorded) []Finding {
 		f := Finding{Guarantee: StaysUp, Count: n, Log: e.Log, Impossible: -1, Ops: []OpResult{}, Faults: []int{}}
 		if e.Kind == NodeCrashed {
 			f.Name, f.Summary = "crash", fmt.Sprintf("%s crashed at %s: %s", e.Node, At(e.At), cause)
-			f.Explanation = fmt.Sprintf("The process of %s ended by itself at %s: %s.", e.Node, At(e.At),
+			f.Explanation = fmt.Sprintf("The process on %s exited unexpectedly at %s: %s.", e.Node, At(e.At),
 				e.Text)
 			f.during(rec.History.Strikes, e.At, e.At)
 		} else { // nothing says when
-			f.Name, f.Summary = "failure in a log", fmt.Sprintf("%s has a failure in its log: %s", e.Node, cause)
+			f.Name, f.Summary = "failure in a log", fmt.Sprintf("%s logged a failure: %s", e.Node, cause)
 		}
 		if n > 1 {
-			f.Summary += fmt.Sprintf(", and %d more like it", n-1)
+			f.Summary += fmt.Sprintf(" (and %d more with the same cause)", n-1)
 		}
 		found = append(found, f)
 	}
@@ -51,7 +51,7 @@ func causeOf(e Event) string {
 	if isTrouble(line) {
 		return strings.TrimSpace(line)
 	}
-	return cmp.Or(e.Text, "nothing says why")
+	return cmp.Or(e.Text, "cause unknown")
 }
 
 // excused reports whether a fault had taken away the disk or memory of a process that failed. That excuses neither a

@@ -23,11 +23,11 @@ func (res *Results) decide() {
 		res.Verdict, res.Reason = Error, "the run failed: "+res.Error
 	case res.Unfinished:
 		res.Verdict = Unknown
-		res.Reason = fmt.Sprintf("the run did not end: it was killed, or goes on still; no violation was found in the "+
-			"%s that were recorded", HowLong(duration(res.DurationMS)))
+		res.Reason = fmt.Sprintf("the run was killed or is still in progress; no violation was found in the "+
+			"%s recorded so far", HowLong(duration(res.DurationMS)))
 	case res.Interrupted:
 		res.Verdict = Unknown
-		res.Reason = fmt.Sprintf("interrupted after %s; no violation was found in what was recorded until then",
+		res.Reason = fmt.Sprintf("the run was interrupted after %s; no violation was found up to that point",
 			HowLong(duration(res.DurationMS)))
 	case open != "":
 		res.Verdict, res.Reason = Unknown, open
@@ -50,9 +50,9 @@ func (res *Results) inconclusive(unmet CoverageRule) string {
 		why = res.busy
 	}
 	if len(res.Findings) > 0 {
-		return res.Findings[0].Summary + "; beyond that, this run is inconclusive: " + why
+		return res.Findings[0].Summary + "; otherwise the run is inconclusive: " + why
 	}
-	return "this run proves nothing: " + why
+	return "the run is inconclusive: " + why
 }
 
 // add adds what a check found.
@@ -122,14 +122,14 @@ func (res *Results) undecided() string {
 	held := slices.Concat(res.Promises, res.Require.Guarantees)
 	for _, c := range res.Checks {
 		if c.Verdict == Unknown && res.matters(c, held) {
-			return cmp.Or(c.Reason, "the check did not decide")
+			return cmp.Or(c.Reason, "the check was inconclusive")
 		}
 		for _, g := range held {
 			if c.Verdict == Invalid && g != c.Guarantee && c.Guarantee.Includes(g) && c.Weaker[g] == Unknown && !res.checked(g) {
 				if why := c.WhyUnknown[g]; why != "" {
-					return fmt.Sprintf("whether the history is %s was not decided: %s", g, why)
+					return fmt.Sprintf("the check for %s was inconclusive: %s", g, why)
 				}
-				return fmt.Sprintf("whether the history is %s was not decided; it is not %s: %s", g, c.Guarantee, c.Reason)
+				return fmt.Sprintf("the check for %s was inconclusive, but the history is not %s: %s", g, c.Guarantee, c.Reason)
 			}
 		}
 	}
@@ -160,28 +160,28 @@ func (res *Results) broken(f Finding) string {
 	case f.Guarantee == "" || f.Guarantee.operational():
 		return f.Summary
 	case res.Target == "" && !f.Required:
-		return fmt.Sprintf("%s: the history is not %s", f.Summary, f.Breaks(res.Promises))
+		return fmt.Sprintf("%s, which violates the %s guarantee", f.Summary, f.Breaks(res.Promises))
 	case f.Required:
-		return fmt.Sprintf("%s, and %s was required", f.Summary, f.Breaks(res.Require.Guarantees))
+		return fmt.Sprintf("%s, which violates the %s requirement", f.Summary, f.Breaks(res.Require.Guarantees))
 	case res.ByDefault:
-		return fmt.Sprintf("%s, and %s is held to %s by default", f.Summary, res.Target, f.Breaks(res.Promises))
+		return fmt.Sprintf("%s, which violates %s, the guarantee assumed for %s by default", f.Summary, f.Breaks(res.Promises), res.Target)
 	}
-	return fmt.Sprintf("%s, though %s promises %s", f.Summary, res.Target, f.Breaks(res.Promises))
+	return fmt.Sprintf("%s, although %s promises %s", f.Summary, res.Target, f.Breaks(res.Promises))
 }
 
 // allowed returns the reason for a verdict of Allowed.
 func (res *Results) allowed(f Finding) string {
 	switch {
 	case f.Guarantee == Durable && res.wiped:
-		return f.Summary + ", after the disks of a majority were emptied"
+		return f.Summary + ", after the disks of a majority of nodes were wiped"
 	case f.Excluded != nil:
-		return fmt.Sprintf("%s, and the promises of %s exclude %s", f.Summary, res.Target, f.Excluded)
+		return fmt.Sprintf("%s, but the promises of %s do not cover %s", f.Summary, res.Target, f.Excluded)
 	case res.Target == "":
 		return fmt.Sprintf("%s, which %s does not rule out", f.Summary, res.Require)
 	case slices.Contains(res.Promises, Nothing):
-		return fmt.Sprintf("%s, and %s promises nothing about its data", f.Summary, res.Target)
+		return fmt.Sprintf("%s, but %s makes no promise about its data", f.Summary, res.Target)
 	}
-	return fmt.Sprintf("%s, and %s promises no more than %s", f.Summary, res.Target, strings.Join(words(res.Promises), ", "))
+	return fmt.Sprintf("%s, but %s promises only %s", f.Summary, res.Target, strings.Join(words(res.Promises), ", "))
 }
 
 // wipedMajority reports whether a fault emptied the disks of more than half of the nodes at once.

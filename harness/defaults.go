@@ -37,11 +37,11 @@ func (t Test) withDefaults() (Test, error) {
 	case t.Target == nil:
 		return t, fmt.Errorf("%w: a test needs a target", ErrRefused)
 	case t.Workload.New == nil || t.Workload.Invoke == nil:
-		return t, fmt.Errorf("%w: a test needs a workload with New and Invoke", ErrRefused)
+		return t, fmt.Errorf("%w: a test needs a workload whose New and Invoke fields are set", ErrRefused)
 	case t.Nodes < 0 || t.Concurrency < 0 || t.Rate < 0 || t.Keys < 0 || t.TimeLimit < 0 || t.OpTimeout < 0:
-		return t, fmt.Errorf("%w: nodes, concurrency, rate, keys and times cannot be negative", ErrRefused)
+		return t, fmt.Errorf("%w: nodes, concurrency, rate, keys, time limit and operation timeout must not be negative", ErrRefused)
 	case t.Rate != 0 && (t.Rate < 0.001 || t.Rate > 1e6):
-		return t, fmt.Errorf("%w: a rate of %g calls per second: expected 0.001 to 1000000", ErrRefused, t.Rate)
+		return t, fmt.Errorf("%w: invalid rate %g: must be between 0.001 and 1000000 ops/s", ErrRefused, t.Rate)
 	case t.Nodes > maxNodes || t.Concurrency > maxConcurrency || t.Keys > maxKeys:
 		return t, fmt.Errorf("%w: a run can have at most %d nodes, %d clients, and %d keys in use at once", ErrRefused,
 			maxNodes, maxConcurrency, maxKeys)
@@ -69,12 +69,12 @@ func (t Test) withDefaults() (Test, error) {
 func (t Test) checkGuarantees() error {
 	for _, g := range AboutOf(t.Target).Promises {
 		if err := CheckGuarantee(g); err != nil {
-			return fmt.Errorf("%w: what %s promises: %w", ErrRefused, t.Target.Name(), err)
+			return fmt.Errorf("%w: invalid promise of target %s: %w", ErrRefused, t.Target.Name(), err)
 		}
 	}
 	for _, g := range t.Require.Guarantees {
 		if err := CheckGuarantee(g); err != nil {
-			return fmt.Errorf("%w: what is required: %w", ErrRefused, err)
+			return fmt.Errorf("%w: invalid requirement: %w", ErrRefused, err)
 		}
 		if !t.Workload.Checks(g) {
 			return fmt.Errorf("%w: workload %q %s", ErrRefused, t.Workload.Name, CannotCheck(g))

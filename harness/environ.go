@@ -31,7 +31,7 @@ func (t *Test) checkEnv() (err error) {
 		where = possible[0]
 	}
 	if len(t.Env) > 0 && where == ContainerRuntime {
-		return fmt.Errorf("%w: %s runs in containers, which get no variables of the environment", ErrRefused, t.Target.Name())
+		return fmt.Errorf("%w: cannot set environment variables for %s, because it runs in containers", ErrRefused, t.Target.Name())
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 		NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread:
 		return nil
 	}
-	return fmt.Errorf("there is no kind of event %q", text)
+	return fmt.Errorf("unknown event kind %q", text)
 }
 
 // eventLog writes events.jsonl, a line for each event as it happens. It may be used by several goroutines.
@@ -163,8 +163,8 @@ func stillness(events []Event) string {
 	case 0:
 		return ""
 	case 1:
-		return fmt.Sprintf("capsize itself stood still for %s, until %s", HowLong(first.For), At(first.At))
+		return fmt.Sprintf("capsize stalled for %s and resumed at %s", HowLong(first.For), At(first.At))
 	}
-	return fmt.Sprintf("capsize itself stood still %d times, first until %s, and at worst for %s", times, At(first.At),
-		HowLong(longest.For))
+	return fmt.Sprintf("capsize stalled %d times, for up to %s; the first stall ended at %s", times, HowLong(longest.For),
+		At(first.At))
 }

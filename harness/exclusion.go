@@ -24,7 +24,7 @@ func (e Exclusion) String() string {
 	if e.Fault == "unplug" {
 		return "power loss"
 	}
-	return "the fault " + e.Fault
+	return "the " + e.Fault + " fault"
 }
 
 // covers reports whether a fault, given by its full name such as unplug:all, is of the excluded kind.
@@ -71,8 +71,9 @@ func (res *Results) exclude(h history.History) {
 			if at := slices.IndexFunc(f.Proofs, isUnexplained); at >= 0 {
 				*f = f.WithExample(f.Proofs[at], h, nil)
 			}
-			res.Notes = append(res.Notes, fmt.Sprintf("%s: the promises of %s exclude %s, but it does not explain %s, the first at index %d",
-				f.Name, res.Target, e, Counted(len(unexplained), "operation"), unexplained[0]))
+			res.Notes = append(res.Notes, fmt.Sprintf(
+				"%s: the promises of %s do not cover %s, but that fault cannot explain %s (the first is at index %d)",
+				f.Name, res.Target, e, Counted(len(unexplained), "anomalous operation"), unexplained[0]))
 		}
 	}
 }

@@ -78,7 +78,7 @@ type Strike struct {
 
 // ErrNoCandidate is returned, possibly wrapped, by [Fault.Inject] if no node is left that the fault could affect: all
 // are down already, or there is no leader to pick. The strike is then recorded as skipped, and the run goes on.
-var ErrNoCandidate = errors.New("nobody left to hurt")
+var ErrNoCandidate = errors.New("no eligible node")
 
 type nextLeaderKey struct{}
 

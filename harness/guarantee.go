@@ -79,30 +79,30 @@ var documented = [...]struct {
 	guarantee Guarantee
 	line      string
 }{
-	{Linearizable, "each operation takes effect at one moment between its call and its answer"},
-	{Sequential, "one order of all operations on all keys, which keeps the order of each client's own"},
-	{LinearizableWrites, "linearizable, except that reads and failed compare-and-sets may see an old state"},
-	{StrictSerializable, "transactions take effect one after the other, in the order of real time"},
-	{Serializable, "transactions take effect as if one after the other"},
-	{SnapshotIsolation, "a transaction reads from one snapshot, and of two that write the same key one fails"},
-	{RepeatableRead, "serializable, except for reads that depend on more than one key"},
-	{Causal, "an operation or transaction that sees another one also sees what that one had seen"},
-	{ReadAtomic, "a transaction sees all writes of another one, or none"},
-	{ReadCommitted, "a transaction sees only what was committed"},
-	{ReadUncommitted, "transactions do not overwrite each other in a cycle; reads may see uncommitted writes"},
+	{Linearizable, "each operation takes effect atomically at some point between its invocation and its response"},
+	{Sequential, "all operations on all keys appear in one total order that preserves each client's order"},
+	{LinearizableWrites, "like linearizable, except that reads and failed compare-and-sets may see stale data"},
+	{StrictSerializable, "transactions appear to run one at a time, in an order consistent with real time"},
+	{Serializable, "transactions appear to run one at a time, in some order"},
+	{SnapshotIsolation, "each transaction reads from one snapshot, and concurrent writers of a key cannot both commit"},
+	{RepeatableRead, "like serializable, except for predicate reads, which depend on more than one key"},
+	{Causal, "an operation or transaction that sees a write also sees everything that the write depends on"},
+	{ReadAtomic, "a transaction sees either all or none of another transaction's writes"},
+	{ReadCommitted, "a transaction sees only committed data"},
+	{ReadUncommitted, "there are no write cycles between transactions, but reads may see uncommitted data"},
 	{ReadYourWrites, "a client sees its own earlier writes"},
-	{MonotonicReads, "a client never sees an older state than before"},
+	{MonotonicReads, "a client never reads a state older than the state that it last read"},
 	{Durable, "an acknowledged write is never lost"},
-	{Converges, "after the last heal all nodes come to answer alike, with everything that was acknowledged"},
+	{Converges, "after the last fault heals, all nodes eventually agree and have every acknowledged write"},
 	{DefiniteErrors, "an operation that failed has no effect"},
 	{Leases, "locks with leases are exclusive, have fencing tokens, and expire"},
-	{Exclusive, "nobody gets a lock while the lease of its holder lasts"},
-	{Fencing, "the token of a lease is higher than those of all earlier ones"},
-	{Expires, "a lock whose holder has died ends soon after its lease"},
-	{StaysUp, "the process of a node ends only if a fault ends it (every target promises this)"},
-	{Recovers, "operations succeed again after the last fault (every target promises this)"},
-	{OneLeader, "no two nodes lead in one term (every target that reports terms promises this)"},
-	{SameEntries, "all nodes apply the same entries of their log (every target that reports them promises this)"},
+	{Exclusive, "no client acquires a lock while another client's lease on it is still valid"},
+	{Fencing, "each lease has a higher fencing token than every earlier lease"},
+	{Expires, "if a lock's holder dies, the lock is released soon after its lease expires"},
+	{StaysUp, "a node's process exits only when a fault causes it to (every target promises this)"},
+	{Recovers, "operations succeed again after the last fault heals (every target promises this)"},
+	{OneLeader, "each term has at most one leader (every target that reports terms promises this)"},
+	{SameEntries, "all nodes apply the same log entries (every target that reports its entries promises this)"},
 }
 
 // Doc says in one line what the guarantee means.
@@ -131,7 +131,7 @@ func CheckGuarantee(g Guarantee) error {
 	if slices.Contains(all, g) {
 		return nil
 	}
-	return NoSuch("there is no guarantee", string(g), words(all))
+	return NoSuch("unknown guarantee", string(g), words(all))
 }
 
 func words(guarantees []Guarantee) []string {

@@ -40,7 +40,7 @@ func idleFaults(rec Recorded) []idleFault {
 		i := slices.IndexFunc(idle, func(f idleFault) bool { return f.name == s.Fault })
 		if i < 0 {
 			i = len(idle)
-			idle = append(idle, idleFault{name: s.Fault, reason: "the load ended before its turn"})
+			idle = append(idle, idleFault{name: s.Fault, reason: "the load ended before the fault was due"})
 		}
 
 		f := &idle[i]
@@ -61,11 +61,11 @@ func whyIdle(s history.Strike) string {
 	case !s.Struck():
 		return cmp.Or(s.Error, s.Detail, "it was not injected")
 	case s.CutShort():
-		return "it was cut short, before it had shown an effect"
+		return "the run ended before the fault had a measurable effect"
 	case !s.TookEffect:
-		return "it had no effect: " + cmp.Or(s.Evidence, "no evidence")
+		return "no effect was observed: " + cmp.Or(s.Evidence, "no evidence")
 	}
-	return "no operation was pending meanwhile"
+	return "no operation was in progress while the fault was active"
 }
 
 func listIdle(faults []idleFault) string {
@@ -90,7 +90,7 @@ func (res *Results) judgeIdleFaults(rec Recorded) {
 			due = append(due, f)
 			continue
 		}
-		res.Notes = append(res.Notes, "fault without effect: "+f.String())
+		res.Notes = append(res.Notes, "a fault never took effect: "+f.String())
 		if f.named && rec.Info.Schema != "" {
 			res.NeverInjected = append(res.NeverInjected, f.name)
 		}

@@ -17,6 +17,7 @@ type RunInfo struct {
 	ID          string        `json:"id"`     // the folder's name
 	Status      string        `json:"status"` // running, done, interrupted, error
 	Error       string        `json:"error,omitempty"`
+	Refused     bool          `json:"refused,omitempty"` // the run's error wraps ErrRefused
 	Started     time.Time     `json:"started"`
 	Origin      time.Time     `json:"origin"` // time 0 of the history: the start of the load
 	Argv        []string      `json:"argv,omitempty"`

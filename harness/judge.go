@@ -20,6 +20,7 @@ func (r *run) finish(ctx context.Context, failure error) error {
 	switch {
 	case failure != nil && (!interrupted || !errors.Is(failure, context.Canceled)):
 		r.info.Status, r.info.Error = "error", failure.Error()
+		r.info.Refused = errors.Is(failure, ErrRefused)
 	case interrupted:
 		r.info.Status, failure = "interrupted", nil
 	}
@@ -146,7 +147,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	res.measurePower(ctx, rec, verdict)
 	res.decide()
 	if ctx.Err() != nil && check.Verdict == Unknown && res.Error == "" && res.Verdict == Unknown {
-		res.Interrupted, res.Reason = true, "interrupted while it was judged: "+check.Reason
+		res.Interrupted, res.Reason = true, "the check was interrupted: "+check.Reason
 	}
 	res.summarize()
 	return res
@@ -162,7 +163,7 @@ func runChecker(ctx context.Context, checker Checker, h history.History, budget 
 		return Check{Name: "none", Reason: "the workload has no checker"}, Verdict{}
 	}
 	if h.Unclear != "" {
-		return Check{Name: checker.Name(), Guarantee: checker.Guarantee(), Reason: "not judged: " + h.Unclear}, Verdict{}
+		return Check{Name: checker.Name(), Guarantee: checker.Guarantee(), Reason: "the history was not checked: " + h.Unclear}, Verdict{}
 	}
 	ctx = WithBudget(ctx, budget)
 	setDefault(&budget.Time, defaultCheck)
@@ -174,17 +175,17 @@ func runChecker(ctx context.Context, checker Checker, h history.History, budget 
 	})
 	check := Check{Name: checker.Name(), Guarantee: checker.Guarantee(), DurationMS: milliseconds(time.Since(began))}
 	if err != nil {
-		check.Reason = "the checker could not do its work: " + err.Error()
+		check.Reason = "the checker failed: " + err.Error()
 		return check, Verdict{}
 	}
 	check.Verdict, check.Reason, check.Weaker = verdict.Validity, verdict.Reason, verdict.Weaker
 	check.WhyUnknown = verdict.WhyUnknown
 	check.Ops, check.Keys, check.Undecided, check.Stats = verdict.Ops, verdict.Keys, verdict.Undecided, verdict.Stats
 	if verdict.Validity == Invalid && len(verdict.Anomalies) == 0 {
-		check.Verdict, check.Reason = Unknown, "the checker says invalid but shows no operation that proves it"
+		check.Verdict, check.Reason = Unknown, "the checker reported an invalid history but gave no counterexample"
 	}
 	if check.Verdict == Unknown && check.Reason == "" {
-		check.Reason = "the checker did not decide and gives no reason"
+		check.Reason = "the checker reached no verdict and gave no reason"
 	}
 	verdict.Anomalies = complete(verdict)
 	return check, verdict

@@ -69,7 +69,8 @@ func planLanes(test Test) ([][]Strike, error) {
 		for j := range planned[i] {
 			s := &planned[i][j]
 			if s.Fault == nil || s.At < 0 || s.For <= 0 {
-				return nil, fmt.Errorf("lane %d, strike %d: a strike needs a fault, a time and a length", i, j)
+				return nil, fmt.Errorf("lane %d, injection %d: an injection needs a fault, a start time that is not negative, "+
+					"and a positive duration", i, j)
 			}
 			if s.When.After < 0 && test.Runtime != VirtualRuntime { // it is optional
 				s.When = Trigger{}
@@ -151,7 +152,7 @@ func (l *lanes) close(err error) {
 	for _, s := range l.snapshot() {
 		if s.State == history.Injected {
 			l.update(s.ID, func(entry *history.Strike) {
-				entry.State, entry.Error = history.Broken, fmt.Sprintf("heal: %v", err)
+				entry.State, entry.Error = history.Broken, fmt.Sprintf("healing failed: %v", err)
 			})
 		}
 	}
@@ -198,14 +199,14 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 		// The load ended, and Inject left the cluster as it was.
 		if began > 0 {
 			l.update(id, func(entry *history.Strike) {
-				entry.Detail = fmt.Sprintf("the load ended while it was being injected, after %s", HowLong(now-began))
+				entry.Detail = fmt.Sprintf("the load ended %s into the injection, before the fault was active", HowLong(now-began))
 			})
 		}
 		return
 	case err != nil:
 		l.log.Error("inject", "fault", s.Fault.Name(), "error", err)
 		l.update(id, func(entry *history.Strike) {
-			entry.State, entry.Began, entry.Error = history.Broken, began, fmt.Sprintf("inject: %v", err)
+			entry.State, entry.Began, entry.Error = history.Broken, began, fmt.Sprintf("injection failed: %v", err)
 		})
 		return
 	}
@@ -266,7 +267,7 @@ func (l *lanes) inject(ctx context.Context, s Strike) (injection Injection, bega
 		}()
 	}
 	if err == nil && injection.Heal == nil {
-		err = errors.New("the fault brought no cure (Injection.Heal is nil)")
+		err = errors.New("the fault provides no way to heal it (Injection.Heal is nil)")
 	}
 	return injection, began, err
 }
@@ -274,7 +275,7 @@ func (l *lanes) inject(ctx context.Context, s Strike) (injection Injection, bega
 // heal collects the evidence and heals the fault. It does so even if ctx has ended, because the run was interrupted.
 func (l *lanes) heal(ctx context.Context, id int, injection Injection) {
 	ctx = context.WithoutCancel(ctx)
-	proof := Evidence{Text: "this fault cannot tell whether it took effect"}
+	proof := Evidence{Text: "this fault provides no evidence that it took effect"}
 	if injection.Evidence != nil {
 		proof = askEvidence(ctx, injection.Evidence)
 	}
@@ -292,7 +293,7 @@ func (l *lanes) heal(ctx context.Context, id int, injection Injection) {
 		entry.State, entry.Heal, entry.End = history.Healed, began, end
 		entry.TookEffect, entry.Evidence = proof.TookEffect, proof.Text
 		if err != nil {
-			entry.State, entry.Error = history.Broken, fmt.Sprintf("heal: %v", err)
+			entry.State, entry.Error = history.Broken, fmt.Sprintf("healing failed: %v", err)
 		}
 	})
 }
@@ -319,7 +320,7 @@ func askEvidence(ctx context.Context, ask func(context.Context) (Evidence, error
 	defer cancel()
 	proof, err := contain(ctx, faultGrace, ask)
 	if err != nil {
-		return Evidence{Text: fmt.Sprintf("asked whether it took effect: %v", err)}
+		return Evidence{Text: fmt.Sprintf("could not measure whether the fault took effect: %v", err)}
 	}
 	return proof
 }

@@ -327,7 +327,7 @@ func (l *load) watchdog(over <-chan struct{}) {
 // abandon records the current call of a worker as hung, and starts a new goroutine for the worker.
 func (l *load) abandon(w *worker, op history.Op) {
 	op.Type, op.Hung = history.Info, true
-	op.Error = fmt.Sprintf("hung: no answer %s after the deadline of %s; abandoned", Grace, l.test.OpTimeout)
+	op.Error = fmt.Sprintf("hung: the client had not returned %s after its %s timeout, so the operation was abandoned", Grace, l.test.OpTimeout)
 	l.recorder.Complete(op)
 	l.meter.completed(w.id, op, 0)
 	w.process += l.test.Concurrency

@@ -1,16 +1,18 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
 
 // NoSuch returns the error for a word that is not among those that are known. It names the nearest one, or all.
 func NoSuch(what, word string, known []string) error {
-	if near := Nearest(word, known); near != "" {
-		return fmt.Errorf("%s %q: did you mean %q?", what, word, near)
-	}
-	return fmt.Errorf("%s %q: there are %s", what, word, strings.Join(known, ", "))
+	return fmt.Errorf("%s %q%s", what, word, cmp.Or(DidYouMean(word, known), expectedOneOf(known)))
+}
+
+func expectedOneOf(names []string) string {
+	return " (expected one of: " + strings.Join(names, ", ") + ")"
 }
 
 // Find returns the element with a name. Its error has the nearest name, or a few names in full.
@@ -23,15 +25,15 @@ func Find[T any](kind, name string, all []T, nameOf func(T) string) (found T, er
 	}
 	hint := DidYouMean(name, names)
 	if hint == "" && len(names) < 10 {
-		hint = ": there are " + strings.Join(names, ", ")
+		hint = expectedOneOf(names)
 	}
-	return found, fmt.Errorf("there is no %s %q%s", kind, name, hint)
+	return found, fmt.Errorf("unknown %s %q%s", kind, name, hint)
 }
 
-// DidYouMean returns " (did you mean x?)" if a name is similar to the word, and "" otherwise.
+// DidYouMean returns ` (did you mean "x"?)` if a name is similar to the word, and "" otherwise.
 func DidYouMean(word string, names []string) string {
 	if near := Nearest(word, names); near != "" {
-		return fmt.Sprintf(" (did you mean %s?)", near)
+		return fmt.Sprintf(" (did you mean %q?)", near)
 	}
 	return ""
 }

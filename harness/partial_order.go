@@ -238,11 +238,11 @@ func (c *partialCheck) holds(g Guarantee) bool {
 func (c *partialCheck) whyUnknown(g Guarantee) string {
 	switch {
 	case c.h.Order == history.TiedTimes:
-		return "that depends on the order of operations with equal times; record the times with a finer clock"
+		return "the result depends on the order of operations that have equal timestamps; record timestamps at a finer resolution"
 	case (g == ReadYourWrites || g == MonotonicReads) && !c.checkable(g):
-		return "no process has more than one operation; record the process of each"
+		return "no process has more than one operation; record which process performed each operation"
 	}
-	return "the file does not say in which order different processes ran; record a start and an end time for each operation"
+	return "the file does not record the order of operations across processes; record a start and an end time for each operation"
 }
 
 // result returns the check of the recorded order.
@@ -263,7 +263,7 @@ func (c *partialCheck) result() Check {
 	if len(shown) == 0 { // the checker is not about an order
 		if check.Verdict == Invalid {
 			check.Verdict = Unknown
-			check.Reason = "the history is invalid in the order of its lines, but " + c.whyUnknown(check.Guarantee)
+			check.Reason = "the history is invalid if operations ran in the order of the file's lines, but " + c.whyUnknown(check.Guarantee)
 		}
 		return check
 	}
@@ -274,15 +274,15 @@ func (c *partialCheck) result() Check {
 	}
 	if i := slices.IndexFunc(shown, lacks); i >= 0 {
 		check.Verdict = Unknown
-		check.Reason = fmt.Sprintf("whether the history is %s was not decided: %s", shown[i], c.whyUnknown(shown[i]))
+		check.Reason = fmt.Sprintf("the check for %s was inconclusive: %s", shown[i], c.whyUnknown(shown[i]))
 		return check
 	}
 
 	if check.Verdict == Invalid || check.Guarantee != shown[0] {
-		check.Reason = fmt.Sprintf("the history of %s is %s", Counted(check.Ops, "operation"), strings.Join(words(shown), " and "))
+		check.Reason = fmt.Sprintf("the history of %s satisfies %s", Counted(check.Ops, "operation"), strings.Join(words(shown), " and "))
 	}
 	if !slices.Contains(shown, check.Guarantee) {
-		check.Reason += fmt.Sprintf("; the file cannot show whether it is %s", check.Guarantee)
+		check.Reason += fmt.Sprintf("; the file does not record enough ordering to check %s", check.Guarantee)
 	}
 	if check.Name == string(check.Guarantee) {
 		check.Name = string(shown[0])

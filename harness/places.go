@@ -40,5 +40,5 @@ func (p Places) Text(runs int) string {
 	for i, name := range names {
 		names[i] = fmt.Sprintf("%s in %d of %s", name, p[name], Counted(runs, "run"))
 	}
-	return "reached: " + strings.Join(names, ", ")
+	return "coverage markers reached: " + strings.Join(names, ", ")
 }

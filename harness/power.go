@@ -136,7 +136,7 @@ func (o outcomes) advice() map[string]string {
 		case n[Unseen] < n[Missed]: // too much happened on a key at once
 			advice[kind] = "use more keys or fewer clients"
 		case kind == LostWrite:
-			advice[kind] = "use fewer keys, run longer, or read every key in the end"
+			advice[kind] = "use fewer keys, run longer, or read every key at the end of the run"
 		default:
 			advice[kind] = "use fewer keys or run longer"
 		}
@@ -161,17 +161,17 @@ func (res *Results) measurePower(ctx context.Context, rec Recorded, verdict Verd
 		if slices.ContainsFunc(res.Findings, func(f Finding) bool { return f.Name == kind }) {
 			continue // the run noticed real ones; violations are planted only in the keys without them
 		}
-		rule := CoverageRule{Rule: "a " + kind + " would have been noticed", Met: share >= enoughPower,
-			Detail: Percent(share) + " of those planted into the history were"}
+		rule := CoverageRule{Rule: "a " + kind + " would have been detected", Met: share >= enoughPower,
+			Detail: "the checker detected " + Percent(share) + " of the planted violations"}
 		if !rule.Met {
-			rule.Detail = fmt.Sprintf("a %s could have gone unnoticed, like %s of those planted into the history; %s", kind,
-				Percent(1-share), res.Advice[kind])
+			rule.Detail = fmt.Sprintf("a %s could have gone undetected: the checker missed %s of the planted violations of that type; %s",
+				kind, Percent(1-share), res.Advice[kind])
 		}
 		res.requireSensitivity(rule)
 	}
 	if rec.Info.Schema == "" && len(res.Noticed) > 0 && most < enoughPower { // others choose what they record
-		res.Notes = append(res.Notes, fmt.Sprintf("this history proves little: at most %s of the violations planted into it "+
-			"were noticed", Percent(most)))
+		res.Notes = append(res.Notes, fmt.Sprintf("this history has low detection power: the checker detected at most %s of the "+
+			"violations planted in it", Percent(most)))
 	}
 }
 

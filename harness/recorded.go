@@ -27,7 +27,7 @@ func Open(folder store.Folder) (Recorded, error) {
 		return rec, err
 	}
 	if rec.Info.Schema != RunSchema {
-		return rec, fmt.Errorf("%s: schema %q, expected %q: made by another version of capsize",
+		return rec, fmt.Errorf("%s has schema %q, expected %q: the file was written by a different version of capsize",
 			folder.Path(store.RunFile), rec.Info.Schema, RunSchema)
 	}
 	if rec.History, err = readHistory(folder.Path(store.HistoryFile)); err != nil {
@@ -39,7 +39,7 @@ func Open(folder store.Folder) (Recorded, error) {
 	events, err := history.ReadLines[Event](folder.Path(store.EventsFile))
 	rec.Events = append(rec.Events, events...)
 	if slices.ContainsFunc(events, func(e Event) bool { return e.Kind == ClientFailed }) {
-		rec.History.Unclear = "a client broke its protocol, so responses may be recorded for the wrong calls"
+		rec.History.Unclear = "a client violated the client protocol, so responses may have been matched to the wrong requests"
 	}
 	return rec, err
 }

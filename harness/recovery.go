@@ -29,18 +29,18 @@ func (res *Results) judgeRecovery(rec Recorded) {
 	if !found || res.busy != "" {
 		return
 	}
-	summary := "no call succeeded after the last heal, in " + HowLong(o.length())
+	summary := "no operation succeeded in the " + HowLong(o.length()) + " after the last fault healed"
 	if why := stillStarting(rec, o); why != "" {
 		// This rule comes first, because it explains the others that are not met.
-		rule := CoverageRule{Rule: "the nodes had time to start", Detail: summary + ", but " + why}
+		rule := CoverageRule{Rule: "the nodes had enough time to restart", Detail: summary + ", but " + why}
 		res.Coverage = slices.Insert(res.Coverage, 0, rule)
 		return
 	}
 	res.Findings = append(res.Findings, Finding{
 		Name: "no recovery", Guarantee: Recovers, Count: o.calls, Impossible: -1, Ops: []OpResult{}, Faults: []int{},
 		Summary: summary,
-		Explanation: fmt.Sprintf("The last fault was healed at %s. After that, %s failed or timed out, the last "+
-			"at %s.", At(o.healed), Counted(o.calls, "call"), At(o.lastCall)),
+		Explanation: fmt.Sprintf("The last fault was healed at %s. After that, %s failed or timed out, the last of them "+
+			"at %s.", At(o.healed), Counted(o.calls, "operation"), At(o.lastCall)),
 	})
 }
 
@@ -97,7 +97,7 @@ func stillStarting(rec Recorded, o lastOutage) string {
 		}
 	}
 	if o.length() < restartFactor*firstStart {
-		return fmt.Sprintf("the nodes may need longer: their first start took %s", HowLong(firstStart))
+		return fmt.Sprintf("the nodes may need more time to restart, because their first start took %s", HowLong(firstStart))
 	}
 	return ""
 }

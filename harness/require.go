@@ -34,7 +34,7 @@ func ParseNeeds(text string) (Needs, error) {
 		case name == "p99":
 			n.P99, err = parseLimit(value)
 		default:
-			err = fmt.Errorf("there is no figure %q: there are available, recovery and p99", name)
+			err = fmt.Errorf("unknown metric %q (expected one of: available, recovery, p99)", name)
 		}
 		if err != nil {
 			return Needs{}, err
@@ -46,7 +46,7 @@ func ParseNeeds(text string) (Needs, error) {
 func parseShare(text string) (float64, error) {
 	percent, err := strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)
 	if err != nil || percent <= 0 || percent > 100 || !strings.HasSuffix(text, "%") {
-		return 0, fmt.Errorf("available=%s: expected a percentage such as 99%%", text)
+		return 0, fmt.Errorf("invalid availability %q: must be a percentage above 0%% and up to 100%%, such as 99%%", text)
 	}
 	return percent / 100, nil
 }
@@ -54,7 +54,7 @@ func parseShare(text string) (float64, error) {
 func parseLimit(text string) (time.Duration, error) {
 	d, err := time.ParseDuration(text)
 	if err != nil || d <= 0 {
-		return 0, fmt.Errorf("%q is no length of time: expected one such as 5s or 50ms", text)
+		return 0, fmt.Errorf("invalid duration %q: must be positive and have a unit, such as 5s or 50ms", text)
 	}
 	return d, nil
 }

@@ -12,7 +12,7 @@ import (
 const ResultsSchema = "capsize.results/3"
 
 // ErrOtherResults is wrapped by the error of [ReadResults] if the results have the format of another version.
-var ErrOtherResults = errors.New("made by another version of capsize")
+var ErrOtherResults = errors.New("the file was written by a different version of capsize")
 
 // ReadResults reads results.json of a run. It refuses those of earlier versions, because their verdict meant something
 // else: [Open] and [Judge] say what the run shows. `capsize check --save` replaces them.
@@ -23,7 +23,7 @@ func ReadResults(folder store.Folder) (Results, error) {
 		return Results{}, err
 	}
 	if res.Schema != ResultsSchema {
-		return Results{}, fmt.Errorf("%s: schema %q, expected %q: %w; capsize check --save %s judges the run again",
+		return Results{}, fmt.Errorf("%s has schema %q, expected %q: %w; recheck the run with capsize check --save %s",
 			folder.Path(store.ResultsFile), res.Schema, ResultsSchema, ErrOtherResults, folder.Dir)
 	}
 	for i := range res.Findings {

@@ -261,9 +261,9 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	}
 	r.settle(ctx)
 	if final != nil && !r.caught.Load() {
-		doing := "every key is read once more"
+		doing := "reading every key"
 		if mustConverge(r.info, r.test.Workload.Checker) {
-			doing = "every node is read until all agree"
+			doing = "reading from every node until all nodes agree"
 		}
 		r.watcher.phase(PhaseFinal, doing, 0)
 		r.info.FinalStart = time.Since(origin)
@@ -333,11 +333,11 @@ func (r *run) settle(ctx context.Context) {
 		r.info.Recovered = true
 		return
 	}
-	r.watcher.phase(PhaseHeal, "waiting until every replica is current", settledBy)
+	r.watcher.phase(PhaseHeal, "waiting for every replica to catch up", settledBy)
 	waiting, cancel := context.WithDeadline(ctx, r.ended.Add(settledBy))
 	defer cancel()
 	if err := containErr(waiting, callGrace, recoverer.Recovered); err != nil {
-		r.test.Log.Warn("not settled", "error", err)
+		r.test.Log.Warn("the cluster did not recover", "error", err)
 		return
 	}
 	r.info.Recovered = true

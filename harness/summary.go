@@ -15,9 +15,9 @@ func (res *Results) boundedText() string {
 		return ""
 	}
 	if len(res.Faults) == 0 {
-		return fmt.Sprintf("Clients had no answer for %s of the time.", Percent(1-*res.Available))
+		return fmt.Sprintf("The system was unavailable to clients for %s of the time.", Percent(1-*res.Available))
 	}
-	text := fmt.Sprintf("From the first fault on, clients had no answer for %s of the time.", Percent(1-*res.Available))
+	text := fmt.Sprintf("After the first fault began, the system was unavailable to clients for %s of the time.", Percent(1-*res.Available))
 	var worst *FaultResult
 	for i := range res.Faults {
 		f := &res.Faults[i]
@@ -29,37 +29,38 @@ func (res *Results) boundedText() string {
 	case worst == nil:
 		return text
 	case *worst.NoAnswer.Others == 0:
-		return text + " Those of nodes that were not hit always had one."
+		return text + " Nodes that a fault did not target were always available."
 	}
-	return text + fmt.Sprintf(" On nodes that were not hit it was at most %s, during %s at %s.",
+	return text + fmt.Sprintf(" For nodes that a fault did not target, the worst unavailability was %s, during %s at %s.",
 		Percent(*worst.NoAnswer.Others), worst.Fault, At(duration(worst.StartMS)))
 }
 
 func (res *Results) observableText() string {
 	failed := res.Ops.Fail - res.Ops.ConditionFailed - res.Ops.Aborted
-	text := fmt.Sprintf("%s failed for certain, and %s may or may not have taken effect", Counted(failed, "call"),
-		Counted(res.Ops.Info, "call"))
+	text := fmt.Sprintf("%s definitely failed, and %s may or may not have taken effect", Counted(failed, "operation"),
+		Counted(res.Ops.Info, "operation"))
 	switch {
 	case res.Ops.Total == 0:
-		return "No call was made, so nothing was observed."
+		return "No operation was invoked, so nothing was observed."
 	case failed+res.Ops.Info == 0:
-		text = "Every call was answered"
+		text = "Every operation got a response"
 	}
 	if res.Ops.Aborted > 0 {
 		text += ". " + res.Ops.AbortedText()
 	}
 	switch {
 	case len(res.Findings) > 0:
-		return text + ". Wrong: " + res.summaries() + "."
+		return text + ". Findings: " + res.summaries() + "."
 	case res.Verdict == Valid:
-		return text + ". No answer was wrong."
+		return text + ". No anomaly was found."
 	}
-	return text + ". Whether an answer was wrong was not decided."
+	return text + ". The run could not establish whether all responses were correct."
 }
 
 // AbortedText says which share of the calls was aborted.
 func (c OpCounts) AbortedText() string {
-	return Percent(float64(c.Aborted)/float64(max(c.Total, 1))) + " of the calls were aborted in a conflict, which counts as an answer"
+	return Percent(float64(c.Aborted)/float64(max(c.Total, 1))) +
+		" of operations were aborted because of conflicts; aborts do not count as unavailability"
 }
 
 func (res *Results) summaries() string {
@@ -79,5 +80,5 @@ func (res *Results) recoverableText() string {
 	case res.UnrecoveredMS > 0:
 		return fmt.Sprintf("Recovery took more than %s.", HowLong(duration(res.UnrecoveredMS)))
 	}
-	return "recovery: not measured"
+	return "The recovery time was not measured."
 }

@@ -70,7 +70,7 @@ const (
 type Status struct {
 	Run         string
 	Phase       Phase
-	PhaseDetail string        // "3 of 5 nodes up", "waiting until every replica is current"
+	PhaseDetail string        // "3 of 5 nodes up", "waiting for every replica to catch up"
 	Elapsed     time.Duration // in this phase
 	Limit       time.Duration // of this phase; 0 if it has none
 	Ops         OpCounts      // completed so far; Total includes the pending ones

@@ -19,8 +19,8 @@ type Trigger struct {
 	What string
 }
 
-const triggerHint = `expected "300ms after" or "2ms before" and one of: leader changes, n2 leads, kill:one starts, kill:one ends, ` +
-	`fault starts, fault ends`
+const triggerHint = `expected an offset such as "300ms after" or "2ms before", followed by an event such as "leader changes", ` +
+	`"n2 leads", "kill:one starts", "kill:one ends", "fault starts" or "fault ends"`
 
 // Moment is the old name of [Trigger].
 //
@@ -41,7 +41,7 @@ func ParseTrigger(text string) (Trigger, error) {
 	at := strings.LastIndexByte(event, ' ')
 	d, err := time.ParseDuration(amount)
 	if err != nil || d < 0 || at < 1 {
-		return Trigger{}, fmt.Errorf("%q is no trigger: %s", text, triggerHint)
+		return Trigger{}, fmt.Errorf("invalid trigger %q: %s", text, triggerHint)
 	}
 	if !after {
 		d = -d
@@ -49,7 +49,7 @@ func ParseTrigger(text string) (Trigger, error) {
 	t := Trigger{d, event[:at], event[at+1:]}
 	switch known := []string{"leads", "changes", "starts", "ends"}; {
 	case !slices.Contains(known, t.What), (t.Who == "leader") != (t.What == "changes"), t.Who == "fault" && t.What == "leads":
-		return Trigger{}, fmt.Errorf("%q is no trigger: %s", text, triggerHint)
+		return Trigger{}, fmt.Errorf("invalid trigger %q: %s", text, triggerHint)
 	}
 	return t, nil
 }
@@ -68,7 +68,7 @@ func (t Trigger) String() string {
 // supported returns an error if the trigger depends on a node that the cluster does not have.
 func (t Trigger) supported(nodes []string) error {
 	if t.What == "leads" && !slices.Contains(nodes, t.Who) {
-		return fmt.Errorf("a fault waits until %s leads, and the nodes are %s", t.Who, strings.Join(nodes, ", "))
+		return fmt.Errorf("unknown node %q in the trigger %q%s", t.Who, t, expectedOneOf(nodes))
 	}
 	return nil
 }
@@ -85,14 +85,14 @@ func checkTriggers(schedule [][]Strike, runtime string) error {
 	for _, s := range slices.Concat(schedule...) {
 		for _, t := range []Trigger{s.When, s.Until} {
 			if ofFault := t.What == "starts" || t.What == "ends"; ofFault && !names[t.Who] {
-				return fmt.Errorf("a fault waits for %q, and there is no such fault in the schedule", t.Who)
+				return fmt.Errorf("the trigger %q refers to the fault %q, which is not in the schedule", t, t.Who)
 			}
 		}
 		if s.Until.After < 0 {
-			return fmt.Errorf("a fault is to end %s: it can only strike before an event, and end after one", s.Until)
+			return fmt.Errorf("invalid trigger %q for the end of a fault: a fault can end after an event, but not before one", s.Until)
 		}
 		if s.When.After < 0 && runtime != VirtualRuntime && !s.Optional {
-			return fmt.Errorf("a fault is to strike %s: only runs in virtual time (runtime %s) know that beforehand", s.When, VirtualRuntime)
+			return fmt.Errorf("the trigger %q needs the %s runtime: only deterministic simulation can predict an event", s.When, VirtualRuntime)
 		}
 	}
 	return nil

@@ -29,8 +29,8 @@ const (
 // SettingsOf returns the settings of a target in virtual time: its own, and those of every simulated cluster.
 func SettingsOf(target Target) []Setting {
 	return append([]Setting{
-		{SlowDisks, "how long each disk takes at most to make a write safe", []string{"5ms", "30ms"}},
-		{SlowLinks, "how much longer each link takes at most", []string{"5ms", "20ms"}},
+		{SlowDisks, "maximum fsync latency of each disk", []string{"5ms", "30ms"}},
+		{SlowLinks, "maximum extra latency of each network link", []string{"5ms", "20ms"}},
 	}, AboutOf(target).Settings...)
 }
 
@@ -54,7 +54,7 @@ func ParseTuning(text string) (Tuning, error) {
 	for part := range strings.SplitSeq(text, ",") {
 		name, value, ok := strings.Cut(strings.TrimSpace(part), "=")
 		if _, twice := t[name]; !ok || twice {
-			return nil, fmt.Errorf("%q is no tuning: expected settings such as disks=5ms,links=20ms, each once, or none", text)
+			return nil, fmt.Errorf("invalid tuning %q: expected none, or NAME=VALUE pairs with distinct names, such as disks=5ms,links=20ms", text)
 		}
 		t[name] = value
 	}
@@ -82,7 +82,7 @@ func (t Tuning) Time(name string) (time.Duration, error) {
 	}
 	value, err := time.ParseDuration(text)
 	if err != nil {
-		return 0, fmt.Errorf("the setting %s is a time such as 5ms, not %q", name, text)
+		return 0, fmt.Errorf("invalid value %q for tuning parameter %s: must be a duration, such as 5ms", text, name)
 	}
 	return value, nil
 }
@@ -90,16 +90,17 @@ func (t Tuning) Time(name string) (time.Duration, error) {
 // checkTuning returns an error if the test has a value that its cluster cannot have.
 func (t Test) checkTuning() error {
 	if len(t.Tuning) > 0 && t.Runtime != VirtualRuntime {
-		return fmt.Errorf("%w: only a cluster in virtual time can be tuned (%s)", ErrRefused, t.Tuning)
+		return fmt.Errorf("%w: tuning (%s) is supported only in the %s runtime", ErrRefused, t.Tuning, VirtualRuntime)
 	}
 	settings := SettingsOf(t.Target)
 	for _, name := range slices.Sorted(maps.Keys(t.Tuning)) {
-		setting, err := Find("setting", name, settings, func(s Setting) string { return s.Name })
+		setting, err := Find("tuning parameter", name, settings, func(s Setting) string { return s.Name })
 		if err != nil {
 			return fmt.Errorf("%w: %w", ErrRefused, err)
 		}
 		if values := setting.Values; !slices.Contains(values, t.Tuning[name]) {
-			return fmt.Errorf("%w: the setting %s is %s, not %q", ErrRefused, name, strings.Join(values, " or "), t.Tuning[name])
+			return fmt.Errorf("%w: invalid value %q for tuning parameter %s: must be %s", ErrRefused, t.Tuning[name], name,
+				strings.Join(values, " or "))
 		}
 	}
 	return nil

@@ -81,7 +81,7 @@ func (w Workload) Checks(g Guarantee) bool {
 func CannotCheck(g Guarantee) string {
 	text := "cannot check " + string(g)
 	if g == Converges {
-		text += ": none of its operations only reads, so the nodes cannot be compared"
+		text += ": it has no read-only operation, so the nodes' states cannot be compared"
 	}
 	return text
 }

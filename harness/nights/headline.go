@@ -44,7 +44,7 @@ func (n *Night) exit() int {
 
 func (n *Night) headline(first bool) string {
 	var parts []string
-	nothing := "Nothing new"
+	nothing := "No new failures"
 	if first {
 		nothing = "No failures"
 	}
@@ -56,34 +56,32 @@ func (n *Night) headline(first bool) string {
 			parts = append(parts, fmt.Sprintf(many, count))
 		}
 	}
-	say(len(n.Missing), "1 part of the night is missing.", "%d parts of the night are missing.")
+	say(len(n.Missing), "1 shard is missing.", "%d shards are missing.")
 	all := n.Runs + n.Virtual
 	if all+n.Found+len(n.Hidden)+len(n.Silent)+len(n.NotReached) == 0 {
 		return strings.Join(append(parts, "Nothing was tested."), " ")
 	}
 	if n.doubtful() {
-		parts = append(parts, fmt.Sprintf("%d of %s gave no verdict.", n.NoVerdict, harness.Counted(all, "run")))
+		parts = append(parts, fmt.Sprintf("%d of %s reached no verdict.", n.NoVerdict, harness.Counted(all, "run")))
 	}
 	say(len(n.New), "1 new failure.", "%d new failures.")
 	say(n.moreFrequent(), "1 known failure became more frequent.", "%d known failures became more frequent.")
 	say(len(n.Hidden), "1 known bug was not found.", "%d known bugs were not found.")
 	if !n.doubtful() {
-		say(len(n.Silent), "1 test gave no verdict.", "%d tests gave no verdict.")
+		say(len(n.Silent), "1 test reached no verdict.", "%d tests reached no verdict.")
 	}
-	say(n.Slow, "1 run was slower than required.", "%d runs were slower than required.")
+	say(n.Slow, "1 run missed a required metric.", "%d runs missed a required metric.")
 	left, tests := len(n.NotReached), n.tests()
-	say(left, fmt.Sprintf("1 of %d tests was not reached.", tests), fmt.Sprintf("%%d of %d tests were not reached.", tests))
+	if left > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s did not fit in the time budget.", left, harness.Counted(tests, "test")))
+	}
 	switch {
 	case left > 0 && left == tests, len(n.New)+n.moreFrequent()+len(n.Hidden) > 0:
 	case left+len(n.Silent) > 0, n.doubtful():
-		parts = append(parts, nothing+" in the rest.")
+		parts = append(parts, nothing+" in the other runs.")
 	default:
 		parts = append(parts, nothing+".")
 	}
-	known := "known failure"
-	if len(n.New) > 0 {
-		known = "known one"
-	}
-	say(len(n.Known)-n.moreFrequent(), "1 "+known+" is still there.", "%d "+known+"s are still there.")
+	say(len(n.Known)-n.moreFrequent(), "1 known failure still occurs.", "%d known failures still occur.")
 	return strings.Join(parts, " ")
 }

@@ -111,10 +111,10 @@ func (f planFile) command(value *yaml.Node) (Command, error) {
 	}
 	words, err = ParseCommand(words[0])
 	if errors.Is(err, shellquote.UnterminatedEscapeError) {
-		return nil, f.errorf(value, `the command ends with a \`).Try("remove it, or indent the line that continues the command")
+		return nil, f.errorf(value, `the command ends with a backslash`).Try("remove the backslash, or indent the line that continues the command")
 	}
 	if err != nil {
-		return nil, f.errorf(value, "a quote of the command is not closed")
+		return nil, f.errorf(value, "the command has an unclosed quote")
 	}
 	return words, nil
 }

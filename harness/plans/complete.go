@@ -62,7 +62,7 @@ func (c Parts) environ(p Plan) ([]string, error) {
 	variables := slices.Clone(p.Env)
 	for i, name := range variables {
 		if _, set := os.LookupEnv(name); !set && name != "" && !strings.Contains(name, "=") {
-			return nil, advice.Refuse("the variable %s is not set here", name).
+			return nil, advice.Refuse("the environment variable %s is not set", name).
 				Try("export " + name + "=VALUE")
 		}
 		if p.IsProgram() && !strings.Contains(name, "=") {

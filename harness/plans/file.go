@@ -45,7 +45,7 @@ func Read(path string) (Plan, error) {
 func readText(path string) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, advice.Refuse("the plan %s cannot be read: %v", path, errors.Unwrap(err))
+		return nil, advice.Refuse("cannot read the plan %s: %v", path, errors.Unwrap(err))
 	}
 	defer func() { _ = file.Close() }()
 
@@ -81,7 +81,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 		if valueOf(root, "run") != nil {
 			command += report.AllowCommand
 		}
-		return p, advice.Refuse("%s is a plan for many runs: it has the key %s", name, key).Try(command)
+		return p, advice.Refuse("%s is a nightly plan, not a plan for one run, because it has the key %q", name, key).Try(command)
 	}
 	err = f.eachKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
 	return p, err
@@ -115,7 +115,7 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 	if p.IsProgram() {
 		command += report.AllowCommand
 	}
-	return p.Save(folder, "The same calls and the same schedule as in "+folder.ID()+":\n"+command)
+	return p.Save(folder, "Repeat the operations and fault schedule of run "+folder.ID()+" with:\n"+command)
 }
 
 // Save writes the plan of a run to its folder, below a comment of some lines.
@@ -140,9 +140,9 @@ func (f planFile) parse(text []byte) (*yaml.Node, error) {
 	case err != nil:
 		return nil, err
 	case root == nil:
-		return nil, advice.Refuse("%s: it has no plan", f)
+		return nil, advice.Refuse("%s is empty: expected a plan, such as target: raft", f)
 	case root.Kind != yaml.MappingNode:
-		return nil, f.errorf(root, "expected keys with values, such as target: raft")
+		return nil, f.errorf(root, "expected key-value pairs, such as target: raft")
 	}
 	restoreContinuations(root, "")
 	return root, nil
@@ -164,7 +164,7 @@ func (f planFile) eachKey(root *yaml.Node, read func(key, value *yaml.Node) erro
 	for i := 0; i+1 < len(root.Content); i += 2 {
 		key := root.Content[i]
 		if seen[key.Value] {
-			return f.errorf(key, "%s is there twice", key.Value)
+			return f.errorf(key, "duplicate key %q", key.Value)
 		}
 		seen[key.Value] = true
 		if err := read(key, root.Content[i+1]); err != nil {
@@ -184,7 +184,7 @@ var unindented = regexp.MustCompile(`\\\r?\n\S`)
 func syntaxAdvice(text []byte) string {
 	switch {
 	case bareBrace.Match(text):
-		return "put a value in quotes if it begins with { or ["
+		return "quote any value that begins with { or ["
 	case unindented.Match(text):
 		return `indent the line after a \ that continues a command`
 	}
@@ -196,7 +196,7 @@ func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err
 	key.Value = cmp.Or(renamed[key.Value], key.Value)
 	switch known := slices.Concat(keys, others); {
 	case !slices.Contains(known, key.Value):
-		return f.errorf(key, "there is no key %q%s", key.Value, harness.DidYouMean(key.Value, known))
+		return f.errorf(key, "unknown key %q%s", key.Value, harness.DidYouMean(key.Value, known))
 	case key.Value == "require" && value.Kind == yaml.SequenceNode:
 		words, err := f.list(value, func(word string) error { _, err := harness.ParseNeeds(word); return err })
 		p.Require = strings.Join(words, ",")
@@ -222,16 +222,16 @@ func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err
 		return err
 	}
 	if err := set(p, key, value); err != nil && value.Kind == yaml.ScalarNode {
-		return f.errorf(value, "%s cannot be %q", key.Value, value.Value).Try(asMeant(*key, *value))
+		return f.errorf(value, "invalid value %q for %s", value.Value, key.Value).Try(asMeant(*key, *value))
 	} else if err != nil {
-		return f.errorf(value, "%s has one value, not several", key.Value)
+		return f.errorf(value, "%s must be a single value, not a list or a mapping", key.Value)
 	}
 	if p.Given == nil {
 		p.Given = map[string]bool{}
 	}
 	p.Given[key.Value] = true
 	if p.Expect != "" && p.Expect != "violation" {
-		return f.errorf(value, "expect can only be violation, not %q", p.Expect)
+		return f.errorf(value, `invalid value %q for expect: must be "violation"`, p.Expect)
 	}
 	return nil
 }
@@ -259,7 +259,7 @@ func (f planFile) variables(value *yaml.Node) ([]string, error) {
 	var all []string
 	for i := 0; i+1 < len(value.Content); i += 2 {
 		if value.Content[i+1].Kind != yaml.ScalarNode {
-			return nil, f.errorf(value.Content[i+1], "expected a word")
+			return nil, f.errorf(value.Content[i+1], "expected a single value, not a list or a mapping")
 		}
 		all = append(all, value.Content[i].Value+"="+value.Content[i+1].Value)
 	}
@@ -278,7 +278,7 @@ func (f planFile) list(value *yaml.Node, check func(string) error) ([]string, er
 	var words []string
 	for _, item := range items {
 		if item.Kind != yaml.ScalarNode {
-			return nil, f.errorf(item, "expected a word")
+			return nil, f.errorf(item, "expected a single value, not a list or a mapping")
 		}
 		if err := check(item.Value); err != nil {
 			return nil, f.errorf(item, "%v", err)

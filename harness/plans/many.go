@@ -54,7 +54,7 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 		}
 		files = append(files, m)
 		if tests += m.combinations(); tests > maxTests {
-			return nil, advice.Refuse("%s: too many tests: %s, and the limit is %s", path, testCount(tests), harness.Number(maxTests)).
+			return nil, advice.Refuse("%s: too many tests (%s, but the limit is %s)", path, testCount(tests), harness.Number(maxTests)).
 				Try("shorten the lists: each combination of target, workload, faults and settings is a test")
 		}
 	}
@@ -102,7 +102,7 @@ func (c Parts) readMany(path string) (many, error) {
 	case !m.common.IsProgram():
 		_, err = file.list(m.named, func(name string) error { _, err := c.Target(name); return err })
 	case m.named.Kind == yaml.SequenceNode:
-		err = file.errorf(m.named, "a plan with a command has no other targets").Try("name them in a second plan")
+		err = file.errorf(m.named, "a plan that runs a server program cannot also list targets").Try("list the targets in a separate plan")
 	}
 	return m, err
 }
@@ -125,7 +125,7 @@ func (c Parts) readKey(file planFile, m *many, key, value *yaml.Node) (err error
 			return file.errorf(value, "expected a list, such as settings: [{nodes: 3}, {nodes: 5}]")
 		}
 		if len(value.Content) > maxTests { // each one becomes a Plan, which is far larger than its text
-			return file.errorf(value, "too many settings: %s, and the limit is %s tests", harness.Number(len(value.Content)),
+			return file.errorf(value, "too many settings (%s, but the limit is %s tests)", harness.Number(len(value.Content)),
 				harness.Number(maxTests))
 		}
 		for _, item := range value.Content {

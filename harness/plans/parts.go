@@ -58,7 +58,8 @@ func (c Parts) TargetOf(p Plan) (harness.Target, error) {
 	case !p.IsProgram():
 		return c.Target(cmp.Or(p.Target, DefaultTarget))
 	case c.Program == nil:
-		return nil, advice.Refuse("the plan has a command").Try("if you trust it, set Program of plans.Parts to program.Target")
+		return nil, advice.Refuse("the plan runs a command, which is not enabled").
+			Try("if you trust the plan, set plans.Parts.Program to program.Target")
 	}
 	return c.Program(p)
 }
@@ -100,6 +101,6 @@ func (c Parts) Serves(test harness.Test) error {
 	if len(served) == 0 || slices.Contains(served, test.Workload.Name) {
 		return c.supportsFaults(test)
 	}
-	return advice.Refuse("%s has %s, but not %s", test.Target.Name(), strings.Join(served, ", "), test.Workload.Name).
-		Try(c.set("workload", served[0]))
+	return advice.Refuse("%s does not support the workload %s (supported workloads: %s)", test.Target.Name(), test.Workload.Name,
+		strings.Join(served, ", ")).Try(c.set("workload", served[0]))
 }

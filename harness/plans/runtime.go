@@ -29,10 +29,10 @@ func (c Parts) runsIn(target harness.Target, runtime string) error {
 	case slices.Contains(possible, runtime):
 		return nil
 	case !slices.Contains(all, runtime):
-		return advice.Refuse("there is no runtime %q%s", runtime, harness.DidYouMean(runtime, all)).
+		return advice.Refuse("unknown runtime %q%s", runtime, harness.DidYouMean(runtime, all)).
 			Try(c.set("runtime", possible...))
 	}
-	return advice.Refuse("%s does not run in the runtime %q", target.Name(), runtime).Try(c.set("runtime", possible...))
+	return advice.Refuse("%s does not support the %s runtime", target.Name(), runtime).Try(c.set("runtime", possible...))
 }
 
 // supportsFaults returns an error if the target is known not to support a fault of the test in its runtime. The advice names the
@@ -102,9 +102,10 @@ func (c Parts) OneWay(all []*Plan) error {
 	}
 	for _, p := range native {
 		if p.IsProgram() {
-			return advice.Refuse("%s runs in namespaces and %s in containers, where disks and networks have another speed",
+			return advice.Refuse("%s runs in Linux namespaces but %s runs in containers, so their disk and network speeds are not comparable",
 				cmp.Or(p.Target, p.Run.Name()), contained[0].Target).
-				Try("install the server of " + contained[0].Target + ", or give it " + c.set("runtime", harness.ContainerRuntime) + " all the same")
+				Try("install the " + contained[0].Target + " server on the host, or set " + c.set("runtime", harness.ContainerRuntime) +
+					" for it to compare them anyway")
 		}
 		p.Runtime = harness.ContainerRuntime
 	}

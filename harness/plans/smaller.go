@@ -61,9 +61,9 @@ func (p Plan) Boldest(res harness.Results) []Smaller {
 		for range n - 1 {
 			last = last.withoutFault(0)
 		}
-		all = append(all, Smaller{last.early(), "only what led to it"})
+		all = append(all, Smaller{last.early(), "only the last fault"})
 	}
-	return append(all, Smaller{few.early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "until it showed"})
+	return append(all, Smaller{few.early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "stop after the violation"})
 }
 
 // tidy rounds the times of the faults, so that people can read them.
@@ -145,17 +145,17 @@ func (p Plan) Smaller() []Smaller {
 		all = append(all, Smaller{q, how})
 	}
 	if len(p.Schedule) > 1 {
-		all = append(all, Smaller{p.withoutFaults(), "no fault"})
+		all = append(all, Smaller{p.withoutFaults(), "no faults"})
 	}
 	for i := len(p.Schedule) - 1; i >= 0; i-- {
-		all = append(all, Smaller{p.withoutFault(i), "no " + p.Schedule[i].Fault + " at " + harness.At(p.Schedule[i].At)})
+		all = append(all, Smaller{p.withoutFault(i), "without " + p.Schedule[i].Fault + " at " + harness.At(p.Schedule[i].At)})
 	}
 	all = append(all, p.shorter()...)                          // each further run is shorter then
 	tuning, _ := harness.ParseTuning(cmp.Or(p.Tuning, "none")) // the plan was run
 	for _, name := range slices.Sorted(maps.Keys(tuning)) {
 		usual := maps.Clone(tuning)
 		delete(usual, name)
-		add("usual "+name, func(q *Plan) { q.Tuning = usual.String() })
+		add("default tuning for "+name, func(q *Plan) { q.Tuning = usual.String() })
 	}
 	for _, n := range fewer(p.Nodes, 1) {
 		clients := strconv.Itoa(p.Clients()) // they stay when nodes go
@@ -178,7 +178,7 @@ func (p Plan) Smaller() []Smaller {
 func (p Plan) shorter() []Smaller {
 	var all []Smaller
 	if early := p.early(); early.TimeLimit < p.TimeLimit {
-		all = append(all, Smaller{early, "faults from the start"})
+		all = append(all, Smaller{early, "start the faults earlier"})
 	}
 	end := time.Duration(0)
 	for i, l := range p.Schedule {
@@ -193,7 +193,7 @@ func (p Plan) shorter() []Smaller {
 	}
 	for _, limit := range []time.Duration{end, p.TimeLimit / 2, p.TimeLimit * 3 / 4, p.TimeLimit - finest} {
 		if q := p.until(limit); limit >= 2*finest && q.TimeLimit < p.TimeLimit {
-			all = append(all, Smaller{q, "only " + harness.HowLong(q.TimeLimit)})
+			all = append(all, Smaller{q, "time limit " + harness.HowLong(q.TimeLimit)})
 		}
 	}
 	return all

@@ -27,18 +27,19 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 		return harness.Test{}, err
 	}
 	if p.Nodes < 1 {
-		return harness.Test{}, advice.Refuse("a cluster needs at least 1 node, not %d", p.Nodes)
+		return harness.Test{}, advice.Refuse("invalid node count %d: a cluster needs at least 1 node", p.Nodes)
 	}
 	if most := mostNodes(p.Runtime); p.Nodes > most {
-		return harness.Test{}, advice.Refuse("a cluster on this machine has at most %d nodes, not %d", most, p.Nodes).
+		return harness.Test{}, advice.Refuse("too many nodes (%d): the limit for this host and runtime is %d", p.Nodes, most).
 			Try(c.set("nodes", "5"))
 	}
 	clients, ok := parseConcurrency(p.Concurrency, p.Nodes)
 	if !ok {
-		return harness.Test{}, advice.Refuse("%s is a number of clients such as 10, or 2n for twice the nodes, not %q", c.key("concurrency"), p.Concurrency)
+		return harness.Test{}, advice.Refuse("invalid value %q for %s: must be a number of clients, such as 10, or a number per node, such as 2n",
+			p.Concurrency, c.key("concurrency"))
 	}
 	if p.TimeLimit < 0 || p.OpTimeout < 0 || p.Interval < 0 || p.FaultDuration < 0 || p.Rate < 0 || p.Keys < 0 {
-		return harness.Test{}, advice.Refuse("times, %s and %s cannot be negative", c.key("rate"), c.key("keys"))
+		return harness.Test{}, advice.Refuse("durations, %s and %s must not be negative", c.key("rate"), c.key("keys"))
 	}
 	need, err := harness.ParseNeeds(p.Require)
 	if err != nil {
@@ -75,8 +76,8 @@ func mostNodes(where string) int {
 func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 	switch {
 	case p.ScheduleFile != "" && p.Nemesis != "":
-		return advice.Refuse("%s and %s both say when faults strike", c.key("schedule"), c.key("nemesis")).
-			Try("give one of the two")
+		return advice.Refuse("%s and %s cannot be combined, because both determine when faults are injected", c.key("schedule"), c.key("nemesis")).
+			Try("remove one of them")
 	case p.ScheduleFile != "":
 		test.Plan = "schedule " + p.ScheduleFile
 		test.Schedule, err = c.readSchedule(p.ScheduleFile)
@@ -90,7 +91,7 @@ func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 			err = planFile(p.File).locate(err)
 		}
 	case p.Interval > 0 && p.FaultDuration >= p.Interval:
-		return advice.Refuse("a fault that lasts %s cannot strike every %s", harness.HowLong(p.FaultDuration),
+		return advice.Refuse("the fault duration (%s) must be shorter than the interval between faults (%s)", harness.HowLong(p.FaultDuration),
 			harness.HowLong(p.Interval)).Try(c.set("interval", Short(2*p.FaultDuration)))
 	default:
 		test.Nemesis, err = nemesis.ParsePlan(c.Faults, p.Nemesis, p.Interval, p.FaultDuration)
@@ -108,7 +109,7 @@ func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 func (c Parts) readSchedule(path string) ([][]harness.Strike, error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, advice.Refuse("the schedule %s cannot be read: %v", path, errors.Unwrap(err))
+		return nil, advice.Refuse("cannot read the schedule %s: %v", path, errors.Unwrap(err))
 	}
 	defer func() { _ = file.Close() }()
 	return nemesis.ReadSchedule(c.Faults, file, path)

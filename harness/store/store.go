@@ -66,7 +66,7 @@ func (f Folder) Path(elem ...string) string {
 // Create creates the folder of a new run under out. Its name consists of the time, the parts and a random id.
 func Create(out string, now time.Time, parts ...string) (Folder, error) {
 	if err := os.MkdirAll(out, 0o755); err != nil {
-		return Folder{}, fmt.Errorf("make the folder of runs: %w (--out names another)", err)
+		return Folder{}, fmt.Errorf("cannot create the output directory: %w (choose another directory with --out)", err)
 	}
 	name := now.UTC().Format(timeFormat)
 	for _, part := range parts {
@@ -78,10 +78,10 @@ func Create(out string, now time.Time, parts ...string) (Folder, error) {
 		case err == nil:
 			return Folder{dir}, nil
 		case !errors.Is(err, os.ErrExist):
-			return Folder{}, fmt.Errorf("make the run's folder: %w", err)
+			return Folder{}, fmt.Errorf("cannot create the run directory: %w", err)
 		}
 	}
-	return Folder{}, fmt.Errorf("make the run's folder: %s-* is taken a hundred times over", filepath.Join(out, name))
+	return Folder{}, fmt.Errorf("cannot create the run directory: 100 random names of the form %s-* already exist", filepath.Join(out, name))
 }
 
 // timeFormat is how the name of a run's folder begins.
@@ -285,9 +285,9 @@ func Resolve(out, ref string) (Folder, error) {
 			list += " --out " + shell.Quote(out)
 		}
 		return Folder{}, fmt.Errorf("%w: none of the %d runs in %s has a name that begins with %q "+
-			"(%s lists them)", ErrNoRun, len(runs), out, ref, list)
+			"(list them with %s)", ErrNoRun, len(runs), out, ref, list)
 	}
-	return Folder{}, fmt.Errorf("%w: %q fits %d runs, among them %s and %s: type more of it",
+	return Folder{}, fmt.Errorf("%w: the prefix %q is ambiguous: it matches %d runs, including %s and %s; use a longer prefix",
 		ErrNoRun, ref, len(found), found[0].ID(), found[1].ID())
 }
 

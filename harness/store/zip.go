@@ -76,7 +76,7 @@ func Unpack(file, dir string) (Folder, error) {
 	}
 	defer func() { _ = root.Close() }()
 	if len(in.File) > maxFiles {
-		return Folder{}, fmt.Errorf("%s has %d files, which is no run", file, len(in.File))
+		return Folder{}, fmt.Errorf("%s is not a run archive: it contains %d files, but the limit is %d", file, len(in.File), maxFiles)
 	}
 	run, left := "", int64(maxUnpacked)
 	for _, entry := range in.File {
@@ -85,7 +85,7 @@ func Unpack(file, dir string) (Folder, error) {
 			run = id
 		}
 		if !fs.ValidPath(entry.Name) || id != run || !isPacked(name) || !entry.Mode().IsRegular() {
-			return Folder{}, fmt.Errorf("%s has %.100q, which is no file of a run", file, entry.Name)
+			return Folder{}, fmt.Errorf("%s is not a run archive: it contains the unexpected file %.100q", file, entry.Name)
 		}
 		n, err := unpack(entry, root, left)
 		if err != nil {
@@ -95,7 +95,7 @@ func Unpack(file, dir string) (Folder, error) {
 	}
 	found := Folder{path.Join(dir, run)}
 	if run == "" || !isRun(found.Dir) {
-		return Folder{}, fmt.Errorf("%s has no %s, so it is no run", file, RunFile)
+		return Folder{}, fmt.Errorf("%s is not a run archive: it does not contain %s", file, RunFile)
 	}
 	return found, nil
 }
@@ -116,7 +116,7 @@ func unpack(entry *zip.File, root *os.Root, most int64) (int64, error) {
 	}
 	n, err := io.Copy(file, io.LimitReader(content, most+1))
 	if n > most {
-		err = fmt.Errorf("a run of more than %d GB is not unpacked", maxUnpacked>>30)
+		err = fmt.Errorf("the extracted run would exceed the limit of %d GB", maxUnpacked>>30)
 	}
 	return n, errors.Join(err, file.Close())
 }

@@ -32,7 +32,7 @@ func RunNode(name string, program func()) {
 type crash struct{ node, output string }
 
 func (c *crash) Error() string {
-	return fmt.Sprintf("%s ended the process of the run: %s", c.node, harness.Excerpt(c.output))
+	return fmt.Sprintf("%s crashed the simulation process: %s", c.node, harness.Excerpt(c.output))
 }
 
 // panicking matches a panic, or an error of the runtime, up to the label of its goroutine.

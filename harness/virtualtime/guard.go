@@ -26,9 +26,9 @@ const (
 )
 
 var (
-	errIdle = errors.New("virtual time stands still, because a goroutine waits for something outside of it")
-	errBusy = errors.New("virtual time stands still, because a goroutine never waits")
-	errHeld = errors.New("virtual time stands still, because a goroutine wants a mutex that another one holds while it waits")
+	errIdle = errors.New("the simulation is stuck: a goroutine is blocked on something outside the simulation")
+	errBusy = errors.New("the simulation is stuck: a goroutine never blocks, so virtual time cannot advance")
+	errHeld = errors.New("the simulation is stuck: a goroutine is waiting for a mutex whose holder is blocked, so virtual time cannot advance")
 )
 
 // guard ends the process of a run that is stuck, or whose context has ended.

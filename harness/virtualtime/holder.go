@@ -21,8 +21,8 @@ func diagnose(stuck error, dump string) error {
 		return fmt.Errorf("%w%s", stuck, waiting)
 	}
 	return advice.Error{Err: fmt.Errorf("%w%s%s", errHeld, holders(dump), waiting),
-		Do: "unlock it before whatever waits: a sleep, a channel, the network;\n" +
-			"         or lock with a channel instead: make(chan struct{}, 1)"}
+		Do: "unlock the mutex before blocking on a sleep, a channel or the network,\n" +
+			"         or use a channel as the lock: make(chan struct{}, 1)"}
 }
 
 // holders returns where a mutex is locked while its goroutine waits, from what a Go program prints when it is asked for its
@@ -49,7 +49,7 @@ func holders(dump string) string {
 			case held != "" && unlocked:
 				unlocked, held = false, ""
 			}
-			line := fmt.Sprintf("\n  %s locked one at %s,\n    and waits at %s", function, held, place)
+			line := fmt.Sprintf("\n  %s locked a mutex at %s\n    and is blocked at %s", function, held, place)
 			if held != "" && !strings.Contains(text.String(), line) {
 				text.WriteString(line)
 			}

@@ -49,7 +49,7 @@ func variablesOf(test harness.Test) ([]string, error) {
 		name, _, _ := strings.Cut(variable, "=")
 		for _, ours := range environment("", nil, nil) {
 			if strings.HasPrefix(ours, name+"=") {
-				return nil, fmt.Errorf("%w: the variable %s has a fixed value in virtual time", harness.ErrRefused, name)
+				return nil, fmt.Errorf("%w: cannot set the environment variable %s: the virtual runtime sets it to a fixed value", harness.ErrRefused, name)
 			}
 		}
 	}
@@ -57,7 +57,7 @@ func variablesOf(test harness.Test) ([]string, error) {
 }
 
 // ErrNoTrace is wrapped by the error of launch if this system does not let a process prepare another one.
-var ErrNoTrace = errors.New("ptrace cannot prepare a process on this system")
+var ErrNoTrace = errors.New("ptrace cannot be used to make a process deterministic on this system")
 
 // Repeatable returns an error if runs in virtual time do not repeat exactly on this machine. To find out, it starts this
 // program with the arguments, which must make it end with exit code 0.
@@ -68,7 +68,7 @@ func Repeatable(args ...string) error {
 	}
 	code, err := launch(cmd, 0, func(*os.Process) {})
 	if err == nil && code != 0 {
-		err = fmt.Errorf("a process that was started with ptrace ended with exit code %d", code)
+		err = fmt.Errorf("a process started under ptrace exited with code %d", code)
 	}
 	return err
 }
@@ -109,10 +109,10 @@ func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inex
 		if err != nil || code != exitAgain {
 			return nil, err
 		}
-		inexact = fmt.Errorf("%d processes had more threads than usual", attempts)
+		inexact = fmt.Errorf("the simulation process started with extra threads in all %d attempts", attempts)
 	}
 	if len(due) > 0 {
-		return nil, fmt.Errorf("%w: a fault is to strike before an event, and no earlier run can tell when that is: %w",
+		return nil, fmt.Errorf("%w: cannot inject a fault before an event, because the simulation is not deterministic here: %w",
 			harness.ErrRefused, inexact)
 	}
 	_, err = l.start(ctx, nil, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
@@ -225,7 +225,7 @@ func outcome(folder store.Folder, code int, stuck error) error {
 	if err := crashOf(string(output)); err != nil {
 		return err
 	}
-	return fmt.Errorf("the process of the run ended with exit code %d: %s", code, harness.Excerpt(string(output)))
+	return fmt.Errorf("the simulation process exited with code %d: %s", code, harness.Excerpt(string(output)))
 }
 
 func removeIfEmpty(path string) error {

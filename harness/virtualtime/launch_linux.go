@@ -82,7 +82,7 @@ func auxiliary(pid int, key uint64) (uintptr, error) {
 			return uintptr(binary.NativeEndian.Uint64(vector[word:])), nil
 		}
 	}
-	return 0, errors.Join(err, fmt.Errorf("its auxiliary vector has no key %d", key))
+	return 0, errors.Join(err, fmt.Errorf("the process's auxiliary vector has no key %d", key))
 }
 
 // seedRuntime replaces the random bytes that Linux hands to a program. Go's runtime derives all its random numbers from
@@ -141,7 +141,7 @@ func stopClock(pid int) error {
 			return err
 		}
 	}
-	return errors.Join(err, errors.New("it has no clock that can be stopped"))
+	return errors.Join(err, errors.New("the process has no vDSO clock that capsize can stop"))
 }
 
 func ended(s syscall.WaitStatus) bool          { return s.Exited() || s.Signaled() }

@@ -26,6 +26,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
@@ -83,7 +84,7 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	}
 	stop()
 	if err != nil && ctx.Err() != nil {
-		err = fmt.Errorf("ended before anything was recorded: %w", ctx.Err())
+		err = fmt.Errorf("the run ended before anything was recorded: %w", ctx.Err())
 	}
 	secrets := secret.New(secret.NamesInEnv(test.Env)...)
 	if err != nil {
@@ -105,18 +106,17 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 		info.Status, failure = "interrupted", nil
 	case failure != nil:
 		info.Status, info.Error = "error", failure.Error()
+	case info.Refused:
+		failure = advice.Refuse("%s", info.Error)
 	case info.Error != "":
 		failure = errors.New(info.Error)
-		if text, refused := strings.CutPrefix(info.Error, harness.ErrRefused.Error()+": "); refused {
-			failure = fmt.Errorf("%w: %s", harness.ErrRefused, text)
-		}
 	}
 	if err := folder.WriteJSON(store.RunFile, info); err != nil {
 		return harness.Results{Dir: folder.Dir}, errors.Join(failure, err)
 	}
 	results := harness.Judge(ctx, recorded, test.Workload.Checker, test.Budget)
 	if inexact != nil {
-		results.Notes = append(results.Notes, "the same seed may give another history: "+inexact.Error())
+		results.Notes = append(results.Notes, "this run is not deterministic, so the same seed may produce a different history: "+inexact.Error())
 	}
 	return results, errors.Join(failure, results.Save(folder))
 }

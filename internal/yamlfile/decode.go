@@ -30,7 +30,7 @@ func DecodeList[T any](name string, list *yaml.Node, example string) ([]T, error
 			return nil, err
 		}
 	}
-	return nil, Errorf(name, list, "this list cannot be read").Try("write each item without aliases or tags, as in - " + example)
+	return nil, Errorf(name, list, "cannot read this list").Try("write each item without aliases or tags, as in - " + example)
 }
 
 // fieldsOf returns the types of a struct's fields, by their keys.
@@ -48,7 +48,7 @@ func checkItem(name string, item *yaml.Node, fields map[string]reflect.Type, exa
 		item = item.Alias
 	}
 	if item.Kind != yaml.MappingNode {
-		return Errorf(name, item, "expected keys with values, not %s", describe(item)).Try("- " + example)
+		return Errorf(name, item, "expected key-value pairs, not %s", describe(item)).Try("- " + example)
 	}
 
 	seen := map[string]bool{}
@@ -62,7 +62,7 @@ func checkItem(name string, item *yaml.Node, fields map[string]reflect.Type, exa
 			return Errorf(name, key, "unknown key %q%s", key.Value, harness.DidYouMean(key.Value, keys)).
 				Try("use one of " + strings.Join(keys, ", "))
 		case seen[key.Value]:
-			return Errorf(name, key, "duplicate key %q", key.Value).Try("remove one of the two")
+			return Errorf(name, key, "duplicate key %q", key.Value).Try("remove one of them")
 		case !fits(value, fieldType):
 			return valueError(name, key.Value, value, fieldType)
 		}
@@ -79,7 +79,7 @@ func fits(value *yaml.Node, t reflect.Type) bool {
 func valueError(name, key string, value *yaml.Node, t reflect.Type) error {
 	plain := func(text string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: text} }
 	isWord := value.Kind == yaml.ScalarNode
-	expected, example := "a whole number that is not negative", "1"
+	expected, example := "a non-negative integer", "1"
 	switch {
 	case isWord && value.Value != "" && fits(plain(value.Value), t):
 		return Errorf(name, value, "%s: %q must not be quoted", key, value.Value).Try(key + ": " + value.Value)
@@ -91,10 +91,10 @@ func valueError(name, key string, value *yaml.Node, t reflect.Type) error {
 	case t.Kind() == reflect.Bool:
 		expected, example = "true or false", "true"
 	case t.Kind() == reflect.String:
-		return Errorf(name, value, "%s must be one value, not %s", key, describe(value)).
-			Try("write an item for each value, or put the value in quotes")
+		return Errorf(name, value, "%s must be a single value, not %s", key, describe(value)).
+			Try("write a separate list item for each value, or quote the value")
 	}
-	return Errorf(name, value, "%s must be %s, not %s", key, expected, describe(value)).Try(key + ": " + example + ", for example")
+	return Errorf(name, value, "%s must be %s, not %s", key, expected, describe(value)).Try("use a value such as " + key + ": " + example)
 }
 
 // describe names a value in an error.
@@ -103,7 +103,7 @@ func describe(n *yaml.Node) string {
 	case yaml.SequenceNode:
 		return "a list"
 	case yaml.MappingNode:
-		return "keys with values"
+		return "a mapping"
 	}
 	return fmt.Sprintf("%.60q", n.Value)
 }

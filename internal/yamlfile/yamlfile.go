@@ -22,7 +22,7 @@ func CheckSize(name string, size int64) error {
 	if size <= MaxSize {
 		return nil
 	}
-	return advice.Refuse("%s has %s bytes, and the limit is %d MB", name, harness.Number(int(size)), MaxSize>>20)
+	return advice.Refuse("%s is too large (%s bytes, but the limit is %d MB)", name, harness.Number(int(size)), MaxSize>>20)
 }
 
 // Parse returns the content of the only document in a file, or nil if there is none. Empty documents, such as the one

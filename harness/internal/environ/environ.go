@@ -17,7 +17,7 @@ func Normalize(variables []string) ([]string, error) {
 	for _, variable := range variables {
 		name, _, hasValue := strings.Cut(variable, "=")
 		if name == "" || strings.Contains(variable, "\x00") {
-			return nil, fmt.Errorf("%q is no variable of the environment: expected NAME=VALUE or NAME", variable)
+			return nil, fmt.Errorf("invalid environment variable %q: expected NAME=VALUE or NAME", variable)
 		}
 		if _, isSet := os.LookupEnv(name); hasValue || isSet {
 			entries[name] = variable
