@@ -17,17 +17,17 @@ import (
 // many is for [takes], if there is no upper limit.
 const many = math.MaxInt
 
-// takes refuses another number of arguments. The last text is a command that works.
+// takes rejects a command line with too few or too many arguments. do is an example of a correct command.
 func takes(least, most int, what, do string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if len(args) >= least && len(args) <= most {
 			return nil
 		}
-		given := ""
+		given := "no arguments"
 		if len(args) > 0 {
-			given = " (" + strings.Join(args, " ") + ")"
+			given = harness.Counted(len(args), "argument") + ": " + strings.Join(args, " ")
 		}
-		return advice.Refuse("%s %s, not %d%s", c.CommandPath(), what, len(args), given).Try(do)
+		return advice.Refuse("%s %s, but got %s", c.CommandPath(), what, given).Try(do)
 	}
 }
 
@@ -35,7 +35,7 @@ func noArgs(c *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	return advice.Refuse("%s takes only flags, not %s", c.CommandPath(), strings.Join(args, " ")).
+	return advice.Refuse("%s takes no arguments, but got: %s", c.CommandPath(), strings.Join(args, " ")).
 		Try(c.CommandPath() + " --help")
 }
 
@@ -71,7 +71,7 @@ func flagError(c *cobra.Command, err error) error {
 	}
 	text, help := err.Error(), c.CommandPath()+" --help lists the flags"
 	if missing := new(pflag.ValueRequiredError); errors.As(err, &missing) {
-		text = "--" + missing.GetFlag().Name + " needs a value"
+		text = "--" + missing.GetFlag().Name + " requires a value"
 	}
 	if unknown := new(pflag.NotExistError); errors.As(err, &unknown) {
 		var names []string
@@ -83,19 +83,27 @@ func flagError(c *cobra.Command, err error) error {
 
 // wrongValue says what a flag takes. The prefix is how the user sets it: "--nodes " or "CAPSIZE_NODES=".
 func wrongValue(prefix string, f *pflag.Flag, value string, err error) error {
-	example := ""
+	var expected, example string
 	switch f.Value.Type() {
 	case "duration":
+		expected = "a duration"
 		example = "10s"
 		if _, notNumber := strconv.ParseFloat(value, 64); notNumber == nil {
-			return advice.Refuse("%s%s has no unit", prefix, value).Try(prefix + value + "s")
+			return advice.Refuse("invalid %s%s: the duration has no unit", prefix, value).Try(prefix + value + "s")
 		}
-	case "int", "int64", "uint64", "float64":
+	case "int", "int64":
+		expected = "an integer"
+		example = "5"
+	case "uint64":
+		expected = "a non-negative integer"
+		example = "5"
+	case "float64":
+		expected = "a number"
 		example = "5"
 	case "bool":
-		return advice.Refuse("%s%q: it is true or false", prefix, value)
+		return advice.Refuse("invalid %s%q: must be true or false", prefix, value)
 	default:
-		return advice.Refuse("%s%q: %v", prefix, value, err)
+		return advice.Refuse("invalid %s%q: %v", prefix, value, err)
 	}
-	return advice.Refuse("%s%q is wrong", prefix, value).Try(prefix + example + ", for example")
+	return advice.Refuse("invalid %s%q: must be %s", prefix, value, expected).Try(prefix + example + ", for example")
 }

@@ -36,7 +36,7 @@ func modelName(m checkers.Model) string      { return m.Name }
 func (c Catalogue) model(name string) (checkers.Model, error) {
 	m, err := checkers.ByName(c.Models, name)
 	if err != nil {
-		return m, advice.Refuse("%v", err).Try("one of " + strings.Join(c.modelNames(), ", "))
+		return m, advice.Refuse("%v", err).Try("use one of: " + strings.Join(c.modelNames(), ", "))
 	}
 	return m, nil
 }

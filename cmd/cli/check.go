@@ -40,41 +40,53 @@ func (a *app) checkCommand() *cobra.Command {
 	var save bool
 	c := &cobra.Command{
 		Use:   "check FILE|RUN",
-		Short: "judge a recorded history",
-		Long: `check judges a history that is on disk: that of a run (its folder, the beginning
-of its name, latest), or a file of capsize (.jsonl), of Jepsen (history.edn, or a
-log, or its directory), of Maelstrom, Elle, porcupine or of your own (JSON), also
-one compressed with gzip or zstd. What is not said is guessed, and what was
-guessed is printed. --no-guess takes the values as they are.
+		Short: "check a recorded history for consistency violations",
+		Long: `check reads a recorded history and checks it for consistency violations.
 
-A run is held to what its target promises, and a file to the strongest guarantee
-of its model. --require says what you need instead, or besides what is promised.
-The exit codes are those of capsize run. Nothing is written,
-unless --report names a file or --save replaces the run's results.json and
-reports.`,
+RUN is a run directory, the beginning of a run's name, or "latest". FILE is a
+history from capsize (.jsonl), Jepsen (history.edn, a log or a test directory),
+Maelstrom, Elle, porcupine or your own program (JSON). The file may be compressed
+with gzip or zstd.
+
+Unless flags specify them, check guesses the file's format, its model and the
+meaning of its values, and prints each guess. Use --no-guess to take the values
+literally.
+
+A run is checked against the guarantees that its target promises, plus any that
+you name with --require. A file is checked against the guarantees that you name
+with --require, or by default against the strongest guarantee of its model.
+
+check writes no files unless you pass --report or --save. It uses the same exit
+codes as capsize run.`,
 		Example: `  capsize check latest
   capsize check history.edn --independent --report report.html
   capsize check elle/histories/list-append.json`,
-		Args:              takes(1, 1, "needs one history to judge", "capsize check latest, or capsize check FILE"),
+		Args:              takes(1, 1, "needs one history file or run", "capsize check latest, or capsize check FILE"),
 		RunE:              func(c *cobra.Command, args []string) error { return a.check(c.Context(), args[0], r, o, save) },
 		ValidArgsFunction: a.completeRuns(&o),
 	}
 	o.bind(c)
 	r.bind(c, a.catalogue.modelNames())
 	r.bindRequire(c)
-	c.Flags().BoolVar(&save, "save", false, "replace the run's results.json and reports, and point latest to it")
-	c.Flags().StringVar(&o.page, "report", "", "write the report to this HTML file")
+	c.Flags().BoolVar(&save, "save", false, `overwrite the run's results.json and reports, and make "latest" refer to this run`)
+	c.Flags().StringVar(&o.page, "report", "", "write an HTML report to `FILE`")
 	return c
 }
+
+// Help for the limits of a check, which run has too.
+const (
+	checkTimeoutUsage = "time limit for checking the history (default 2m)"
+	checkMemoryUsage  = "memory limit for checking the history, in MB (default 2048)"
+)
 
 func (r *reading) bind(c *cobra.Command, models []string) {
 	boundMemory(c)
 	r.fileFlags.bind(c, models)
-	c.Flags().StringVar(&r.initial, "initial", "", "the value that every register has at first, such as 0 (default: none)")
-	c.Flags().BoolVar(&r.overdraft, "negative-balances", false, "the accounts of a bank may be below zero")
+	c.Flags().StringVar(&r.initial, "initial", "", "initial `VALUE` of every register, such as 0 (default: registers start empty)")
+	c.Flags().BoolVar(&r.overdraft, "negative-balances", false, "allow negative account balances in a bank history")
 	r.judging.bind(c)
-	c.Flags().DurationVar(&r.timeout, "timeout", 0, "how long judging may take (default 2m)")
-	c.Flags().Int64Var(&r.megabytes, "check-memory", 0, "how much memory judging may take, in MB (default 2048)")
+	c.Flags().DurationVar(&r.timeout, "timeout", 0, checkTimeoutUsage)
+	c.Flags().Int64Var(&r.megabytes, "check-memory", 0, checkMemoryUsage)
 }
 
 func (r *reading) bindRequire(c *cobra.Command) {
@@ -136,9 +148,9 @@ type judging struct {
 
 func (j *judging) bind(c *cobra.Command) {
 	c.Flags().StringVar(&j.engine, "engine", "",
-		"decide linearizability by this alone: "+strings.Join(linearizable.Engines(), ", ")+" (default: what is fastest)")
+		"check linearizability with only this `ENGINE`: "+strings.Join(linearizable.Engines(), ", ")+" (default: the fastest method)")
 	c.Flags().BoolVar(&j.every, "every-key", false,
-		"search on for an order of every key, though a violation of one is proven")
+		"keep checking the remaining keys for linearizability after one key has a violation")
 	complete(c, "engine", linearizable.Engines())
 }
 
@@ -163,15 +175,15 @@ func (a *app) check(ctx context.Context, ref string, r reading, o output, save b
 		return err
 	}
 	if save && (s.folder == nil || isZip(ref)) {
-		return advice.Refuse("%s is not part of a run, so there is nowhere to save results", ref).
-			Try("leave --save out")
+		return advice.Refuse("cannot save results for %s: --save works only on a run directory", ref).
+			Try("remove --save")
 	}
 	res := s.judge(ctx)
 	if slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Name == isolation.NegativeBalance }) {
-		res.Notes = append(res.Notes, "if accounts may be below zero, add --negative-balances")
+		res.Notes = append(res.Notes, "if account balances are allowed to be negative, add --negative-balances")
 	}
 	if _, broadcast := res.Kinds["broadcast"]; broadcast && res.Verdict == harness.Invalid && !res.Require.Given() {
-		res.Notes = append(res.Notes, "Maelstrom only requires that a broadcast arrives in the end: add --require converges")
+		res.Notes = append(res.Notes, "Maelstrom requires only that broadcasts arrive eventually; to check just that, add --require converges")
 	}
 	if s.folder != nil {
 		res.Dir = s.folder.Dir

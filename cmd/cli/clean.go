@@ -16,22 +16,24 @@ func (a *app) cleanCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "clean",
 		Short: "remove the containers that a killed run left behind",
-		Long: `clean removes the containers, networks and volumes of runs whose harness is gone,
-and nothing else: what it removes carries the label capsize.cluster. Runs that go
-on are left alone; so are those whose harness ran on another machine, because
-nobody can tell from here whether it still does.
+		Long: `clean removes the Docker containers, networks and volumes of runs whose capsize
+process has exited. It removes only objects with the label capsize.cluster, and
+never deletes run directories.
 
-It is rarely needed: each run has a reaper, a small process that does the same as
-soon as the harness is gone, however it ended. Runs in the runtime local leave
-nothing that clean would have to remove. Folders of runs are never touched.`,
+clean skips runs that are still in progress. It also skips runs that were started
+from another host, because it cannot determine whether they have ended.
+
+You rarely need this command. Each run starts a small reaper process, which does
+the same cleanup as soon as capsize exits or is killed. Runs that use the local
+runtime leave nothing to clean up.`,
 		Example: `  capsize clean
   capsize clean --dry-run
-  capsize clean --all        also of runs that seem to go on`,
+  capsize clean --all        # include runs that appear to be in progress`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.clean(c.Context(), all, dry) },
 	}
-	c.Flags().BoolVar(&all, "all", false, "also what belongs to runs that go on, or ran on another machine")
-	c.Flags().BoolVar(&dry, "dry-run", false, "say what would be removed, and remove nothing")
+	c.Flags().BoolVar(&all, "all", false, "also clean up runs that are still in progress or were started from another host")
+	c.Flags().BoolVar(&dry, "dry-run", false, "list what would be removed, without removing anything")
 	return c
 }
 
@@ -41,7 +43,7 @@ func (a *app) clean(ctx context.Context, all, dry bool) error {
 		return err
 	}
 	if len(left) == 0 {
-		fmt.Fprintln(a.stdout, "Nothing is left behind.")
+		fmt.Fprintln(a.stdout, "Nothing to clean up.")
 		return nil
 	}
 	var failed error
@@ -49,9 +51,11 @@ func (a *app) clean(ctx context.Context, all, dry bool) error {
 		name := fmt.Sprintf("%s (run %s)", l.ID, l.Run)
 		switch {
 		case l.Alive && !all:
-			fmt.Fprintf(a.stdout, "- %s left alone: %s\n", name, whyAlive(l))
+			fmt.Fprintf(a.stdout, "- %s skipped: %s\n", name, whyAlive(l))
+		case dry && l.Alive:
+			fmt.Fprintf(a.stdout, "- %s would be removed because of --all, although it may still be in progress\n", name)
 		case dry:
-			fmt.Fprintf(a.stdout, "- %s would be removed: its harness (pid %d) is gone\n", name, l.PID)
+			fmt.Fprintf(a.stdout, "- %s would be removed: its capsize process (pid %d) has exited\n", name, l.PID)
 		default:
 			swept, err := containers.Clean(ctx, l.ID)
 			if err != nil {
@@ -68,10 +72,10 @@ func (a *app) clean(ctx context.Context, all, dry bool) error {
 func whyAlive(l containers.Leftover) string {
 	since := ""
 	if !l.Created.IsZero() {
-		since = ", since " + l.Created.Format(time.DateTime)
+		since = " at " + l.Created.Format(time.DateTime)
 	}
 	if l.Elsewhere {
-		return fmt.Sprintf("its harness ran on %s%s (--all removes it)", l.Host, since)
+		return fmt.Sprintf("it was started from host %s%s (use --all to remove it)", l.Host, since)
 	}
-	return fmt.Sprintf("its harness runs as pid %d%s", l.PID, since)
+	return fmt.Sprintf("it was started%s by process %d, which is still running", since, l.PID)
 }

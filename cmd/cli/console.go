@@ -70,7 +70,7 @@ func advise(w io.Writer, format string, args ...any) {
 // warn prints an error that occurred while results were written. The verdict is not affected.
 func (c *console) warn(err error) {
 	if err != nil {
-		fmt.Fprintf(c.stderr, "! the verdict stands, but could not be written down: %v\n", err)
+		fmt.Fprintf(c.stderr, "! cannot update the run's files (the verdict is not affected): %v\n", err)
 	}
 }
 

@@ -17,13 +17,21 @@ func (a *app) contractCommand() *cobra.Command {
 	var p plans.Plan
 	c := &cobra.Command{
 		Use:   "contract [PLAN.yaml] [-- COMMAND]",
-		Short: "test that a client of your own answers as capsize expects",
-		Long: `contract starts your server, and makes a few calls of a workload with your
---client, or over HTTP: first while all is well, then while the server is frozen,
-and when it is dead. It says for each sentence of the contract whether it holds.
-A client that breaks one can make a correct server look wrong.
+		Short: "test that your client or HTTP API follows capsize's protocol",
+		Long: `contract tests that your --client program, or your server's HTTP API, responds
+the way capsize expects. A client that breaks a rule of this contract can make a
+correct server appear to have a bug.
 
-Exit codes: 0 all hold, 1 one is broken, 2 usage, 4 the server did not answer.`,
+contract starts your server and runs a few operations of a workload: first while
+the server is healthy, then while it is paused, and finally after it has been
+killed. It prints each rule and whether the rule holds.
+
+Exit codes:
+
+  0  every rule holds
+  1  a rule is broken
+  2  usage error
+  4  the server did not respond`,
 		Example: `  capsize contract --client 'python3 {here}/client.py' -- ./kv
   capsize contract --speaks http --workload queue -- ./broker`,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -51,6 +59,6 @@ Exit codes: 0 all hold, 1 one is broken, 2 usage, 4 the server did not answer.`,
 	for _, name := range []string{"workload", "nodes", "op-timeout", "start-timeout"} {
 		c.Flags().AddFlag(all.Lookup(name))
 	}
-	c.Flags().Lookup("start-timeout").Usage = "how long the server may take to answer the first call (default 20s)"
+	c.Flags().Lookup("start-timeout").Usage = "how long to wait for the server to respond to its first request (default 20s)"
 	return c
 }

@@ -23,28 +23,30 @@ func (a *app) demoCommand() *cobra.Command {
 	var seed uint64
 	c := &cobra.Command{
 		Use:   "demo",
-		Short: "show a valid run, and a planted bug that is found, in about 20 s",
-		Long: `demo runs a five-node Raft cluster as processes on this machine twice, cutting
-its network both times: once as it should be, and once with a bug planted in it.
-It ends with 0 when the first run is valid and the bug is found.`,
+		Short: "test a correct cluster, then find a planted bug (about 20 s)",
+		Long: `demo tests a five-node Raft cluster twice, using local processes and partitioning
+the network both times. The first run uses a correct implementation, and the
+second uses an implementation with a planted bug.
+
+The exit code is 0 if the first run is valid and the second run finds the bug.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.demo(c.Context(), o, seed) },
 	}
-	c.Flags().StringVar(&o.out, "out", store.DefaultOut, "the folder where runs are kept, a folder each")
-	c.Flags().Uint64Var(&seed, "seed", 1, "fixes the calls and the schedule")
+	c.Flags().StringVar(&o.out, "out", store.DefaultOut, outUsage)
+	c.Flags().Uint64Var(&seed, "seed", 1, "random seed that determines the operations and the fault schedule")
 	return c
 }
 
 func (a *app) demo(ctx context.Context, o output, seed uint64) error {
 	fmt.Fprintf(a.stdout,
-		"1 of 2  A Raft cluster. Its leader is cut off while %d clients read and write.\n\n",
+		"1 of 2  A Raft cluster whose leader is isolated while %d clients read and write.\n\n",
 		2*harness.DefaultNodes)
 	clean, err := a.demoRun(ctx, "raft", o, seed)
 	if err != nil || clean.Interrupted {
 		a.exit = exitCode(clean)
 		return err
 	}
-	fmt.Fprintf(a.stdout, "\n2 of 2  The same cluster and cuts, with a planted bug.\n\n")
+	fmt.Fprintf(a.stdout, "\n2 of 2  The same cluster and partitions, but with a planted bug.\n\n")
 	buggy, err := a.demoRun(ctx, demoBug, o, seed)
 	if err != nil || buggy.Interrupted {
 		a.exit = exitCode(buggy)
@@ -54,9 +56,9 @@ func (a *app) demo(ctx context.Context, o output, seed uint64) error {
 	fmt.Fprintln(a.stdout)
 	switch a.exit {
 	case ExitValid:
-		advise(a.stdout, "The planted bug was found, and the sound cluster passed. More to test:\n\n  capsize list targets\n")
+		advise(a.stdout, "The correct cluster passed, and the planted bug was found. To see what else you\ncan test:\n\n  capsize list targets\n")
 	default:
-		fmt.Fprintf(a.stdout, "That is not what the demo should show: the sound cluster was %s, the planted bug %s.\n",
+		fmt.Fprintf(a.stdout, "Unexpected result: the first run was %s and the second was %s.\nThe first run should be valid and the second invalid.\n",
 			clean.Verdict, buggy.Verdict)
 	}
 	return nil

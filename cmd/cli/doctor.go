@@ -27,19 +27,20 @@ func (a *app) doctorCommand() *cobra.Command {
 	var o output
 	c := &cobra.Command{
 		Use:   "doctor",
-		Short: "check that this machine can do what capsize asks of it",
-		Long: `doctor tries what a run needs: a folder to write to, loopback addresses, a child
-process that can be started, stopped, resumed and killed, a whole cluster of one
-node, and a node in namespaces and one in Docker, with each way to hurt their
-network, their processes and their disk. Each line says what was tried, and of a
-failure what to do.
+		Short: "check which capsize features work on this host",
+		Long: `doctor checks that this host provides what a run needs: a writable output
+directory, the loopback interface, and a one-node cluster whose process can be
+started, paused, resumed and killed. It also starts one node in Linux namespaces
+and one in Docker, and tries each kind of network, process and disk fault on
+those nodes. It prints the result of each check, with advice if the check failed.
 
-It ends with 0 when a run will work, and with 4 when it will not. Namespaces and
-Docker are not needed for that: raft and lww run as local processes.`,
+The exit code is 0 if runs will work on this host, and 4 if they will not.
+Namespaces and Docker are optional, because the raft and lww targets run as local
+processes.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.doctor(c.Context(), o) },
 	}
-	c.Flags().StringVar(&o.out, "out", store.DefaultOut, "the folder where runs are to be kept")
+	c.Flags().StringVar(&o.out, "out", store.DefaultOut, "check that runs can be stored in `DIR`")
 	return c
 }
 
@@ -74,7 +75,7 @@ func (a *app) doctor(ctx context.Context, o output) error {
 		a.exit = ExitEnvironment
 		return nil
 	}
-	advise(a.stdout, "\nA run will work here. Next:  capsize demo\n")
+	advise(a.stdout, "\nRuns will work on this host. Next:  capsize demo\n")
 	return nil
 }
 
@@ -84,13 +85,13 @@ func examineSystem() finding {
 			harness.Counted(runtime.NumCPU(), "core"), runtime.Version())}
 	if runtime.GOOS == "windows" {
 		f.err = fmt.Errorf("%s: processes cannot be paused on Windows", f.detail)
-		f.advice = "leave pause out of --nemesis; everything else works"
+		f.advice = "do not use the pause fault in --nemesis; everything else works"
 	}
 	return f
 }
 
 func examineFolder(out string) finding {
-	f := finding{what: "folder", advice: "choose another one with --out DIR, or make room"}
+	f := finding{what: "directory", advice: "choose another directory with --out DIR, or free some disk space"}
 	if f.err = os.MkdirAll(out, 0o755); f.err != nil {
 		return f
 	}
@@ -105,13 +106,13 @@ func examineFolder(out string) finding {
 		f.err = err
 	}
 	path, _ := filepath.Abs(out)
-	f.detail = path + " can be written to"
+	f.detail = path + " is writable"
 	return f
 }
 
 func examineLoopback() finding {
-	f := finding{what: "loopback", detail: "127.0.0.1 can be listened on",
-		advice: "nodes talk over 127.0.0.1: bring the loopback interface up"}
+	f := finding{what: "loopback", detail: "nodes can listen on 127.0.0.1",
+		advice: "bring up the loopback interface; nodes communicate over 127.0.0.1"}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		f.err = err
@@ -123,13 +124,13 @@ func examineLoopback() finding {
 
 func examineVirtualTime() finding {
 	return finding{what: "virtual", minor: true, err: virtualtime.Repeatable("version"),
-		detail: "runs in virtual time repeat exactly from their seed",
-		advice: "use --runtime virtual all the same: its seed fixes the calls and the faults, but not the history"}
+		detail: "simulated runs are deterministic: a seed repeats a run exactly",
+		advice: "you can still use --runtime virtual: a seed repeats the operations and faults, but the history may differ"}
 }
 
 // examineCluster starts one node of the default target, and pauses, resumes, kills and restarts it if possible.
 func (a *app) examineCluster(ctx context.Context) finding {
-	f := finding{what: "cluster", advice: "see the node's words above; capsize run -v says more"}
+	f := finding{what: "cluster", advice: "see the error above, or use capsize run -v for a detailed log"}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	target, err := a.parts().Target(plans.DefaultTarget)
@@ -155,7 +156,7 @@ func (a *app) examineCluster(ctx context.Context) finding {
 	if err := cluster.Stop(ctx); f.err == nil {
 		f.err = err
 	}
-	f.detail = fmt.Sprintf("a node of %s was ready in %s, and could be stopped, resumed, killed and restarted",
+	f.detail = fmt.Sprintf("a %s node started in %s; pause, resume, kill and restart work",
 		target.Name(), harness.HowLong(ready))
 	return f
 }
@@ -185,7 +186,7 @@ func (a *app) examineNamespaces(ctx context.Context) []finding {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	found, err := nodes.Examine(ctx, native.New(), harness.Env{Run: "doctor", Log: a.logger()})
-	f := finding{what: "namespaces", minor: true, err: err, detail: "a node was ready in " + harness.HowLong(found.Start)}
+	f := finding{what: "namespaces", minor: true, err: err, detail: "a node started in " + harness.HowLong(found.Start)}
 	if err != nil {
 		return []finding{f}
 	}
@@ -195,7 +196,7 @@ func (a *app) examineNamespaces(ctx context.Context) []finding {
 			installed = append(installed, t.Name())
 		}
 	}
-	f.detail += "; installed: " + cmp.Or(strings.Join(installed, ", "), "no datastore")
+	f.detail += "; installed datastores: " + cmp.Or(strings.Join(installed, ", "), "none")
 	return slices.Concat([]finding{f}, examined("network", found.Network), examined("processes", found.Processes))
 }
 
@@ -213,16 +214,16 @@ func (a *app) examineContainers(ctx context.Context) []finding {
 	docker.detail = fmt.Sprintf("engine %s, API %s, %s, %s, at %s", e.Version, e.API, harness.Counted(e.CPUs, "core"),
 		harness.Size(e.Memory), e.Host)
 	if e.Container != "" {
-		docker.detail += ", which also runs the container of capsize"
+		docker.detail += "; capsize itself is running in a container on this engine"
 	}
 	if e.Memory < leastMemory {
-		docker.err = fmt.Errorf("%s: less than the %s that the heavier targets take", docker.detail, harness.Size(leastMemory))
+		docker.err = fmt.Errorf("%s: the larger targets need at least %s of memory", docker.detail, harness.Size(leastMemory))
 		docker.advice = "give Docker more memory, or use fewer --nodes"
 	}
 	sandbox := finding{what: "sandbox", minor: true, err: err, detail: fmt.Sprintf("ready in %s on Linux %s",
 		harness.HowLong(found.Sandbox), e.KernelVersion)}
 	if !found.BackoffLimited && err == nil {
-		sandbox.detail += "; TCP's back-off has no limit there (Linux 6.15 has one), so recovery may take longer"
+		sandbox.detail += "; this kernel cannot cap TCP retransmission backoff (Linux 6.15 can), so recovery may take longer"
 	}
 	if err != nil {
 		return []finding{docker, sandbox}
@@ -245,9 +246,9 @@ func examined(what string, ways map[string]string) []finding {
 		}
 		why, do, _ := strings.Cut(why, "\n  do     ")
 		not = append(not, finding{what: name, minor: true, err: fmt.Errorf("%s", why),
-			advice: cmp.Or(do, "leave the faults that need it out of --nemesis (capsize list faults)")})
+			advice: cmp.Or(do, "do not use faults that need this feature in --nemesis (see capsize list faults)")})
 	}
 	slices.Sort(works)
 	slices.SortFunc(not, func(a, b finding) int { return strings.Compare(a.what, b.what) })
-	return append([]finding{{what: what, detail: "tried there, and works: " + strings.Join(works, ", ")}}, not...)
+	return append([]finding{{what: what, detail: "tested and working: " + strings.Join(works, ", ")}}, not...)
 }

@@ -36,23 +36,32 @@ func (a *app) explainCommand() *cobra.Command {
 	var o output
 	c := &cobra.Command{
 		Use:   "explain RUN|FILE",
-		Short: "show each violation alone, with the few operations that prove it",
-		Long: `explain judges a history again, that of a run or a file that check reads, and
-shows each violation alone: what it is called and what that means, the few
-operations that prove it, the faults that were on, the nodes that answered, and
-which weaker guarantees the history still has. Of violations of one name the
-clearest is shown; --key shows those of one key.
+		Short: "show each violation with the operations that prove it",
+		Long: `explain rechecks a run, or any history file that capsize check can read, and
+describes each violation separately. It shows the name and definition of the
+anomaly, the few operations that prove it (the counterexample), the faults that
+were active, and the nodes that responded. It also lists the weaker guarantees
+that the history still satisfies.
 
---jsonl and --edn write these operations, of each key those of its first
-violation, as a history of their own, which check judges invalid too. Nothing
-else is written.
+If several violations are of the same kind, explain shows the clearest example.
+Use --key to see the violations on a particular key.
 
-The exit code is that of check: 0 valid, 1 violation, 2 usage, 3 unknown,
-6 anomalies that break no promise, 130 interrupted.`,
+--jsonl and --edn write a small history that contains the counterexample for the
+first violation on each key. Checking that history also reports a violation.
+explain writes no other files.
+
+Exit codes:
+
+  0    valid
+  1    violation
+  2    usage error
+  3    unknown
+  6    anomalies were found, but they break no promised guarantee
+  130  interrupted`,
 		Example: `  capsize explain latest-failed
   capsize explain latest-failed --key k7 --jsonl k7.jsonl
   capsize explain history.edn --model cas-register --edn witness.edn`,
-		Args: takes(1, 1, "needs one history", "capsize explain latest-failed, or capsize explain FILE"),
+		Args: takes(1, 1, "needs one history file or run", "capsize explain latest-failed, or capsize explain FILE"),
 		RunE: func(c *cobra.Command, args []string) error {
 			e.oneKey = c.Flags().Changed("key")
 			return a.explain(c.Context(), args[0], e, r, o)
@@ -60,10 +69,10 @@ The exit code is that of check: 0 valid, 1 violation, 2 usage, 3 unknown,
 		ValidArgsFunction: a.completeRuns(&o),
 	}
 	o.bind(c)
-	c.Flags().StringVar(&e.key, "key", "", "the one key to explain (default: all)")
-	c.Flags().StringVar(&e.files[0], "jsonl", "", "write the counterexamples to this file in capsize's JSON Lines format")
-	c.Flags().StringVar(&e.files[1], "edn", "", "write the counterexamples to this file in Jepsen's EDN format")
-	c.Flags().BoolVar(&e.force, "force", false, "replace these files if there are any")
+	c.Flags().StringVar(&e.key, "key", "", "explain only the violations on `KEY` (default: all keys)")
+	c.Flags().StringVar(&e.files[0], "jsonl", "", "write the counterexamples to `FILE` in capsize's JSON Lines format")
+	c.Flags().StringVar(&e.files[1], "edn", "", "write the counterexamples to `FILE` in Jepsen's EDN format")
+	c.Flags().BoolVar(&e.force, "force", false, "overwrite the --jsonl and --edn files if they exist")
 	r.bind(c, a.catalogue.modelNames())
 	r.bindRequire(c)
 	_ = c.RegisterFlagCompletionFunc("key", a.completeKeys(&r, &o)) // fails only if there is no such flag
@@ -73,15 +82,15 @@ The exit code is that of check: 0 valid, 1 violation, 2 usage, 3 unknown,
 func (a *app) explain(ctx context.Context, ref string, e explanation, r reading, o output) error {
 	for _, file := range e.files {
 		if file == "-" {
-			return advice.Refuse("explain prints the violations to stdout, so the history needs a file").
-				Try("--jsonl witness.jsonl")
+			return advice.Refuse("cannot write the counterexamples to stdout: explain prints its report there").
+				Try("name a file, such as --jsonl witness.jsonl")
 		}
 		if err := replaceable(file, e.force); err != nil {
 			return err
 		}
 	}
 	if e.files[0] != "" && e.files[0] == e.files[1] {
-		return advice.Refuse("%s cannot be both", e.files[0]).Try("--jsonl one file --edn another")
+		return advice.Refuse("--jsonl and --edn both name the file %s", e.files[0]).Try("use a different file for each format")
 	}
 	ctx, s, err := a.read(ctx, ref, r, o.out)
 	if err != nil {
@@ -155,13 +164,13 @@ func only(h history.History, key, ref string) (history.History, error) {
 	}
 	keys := h.Keys()
 	if len(keys) == 1 && keys[0] == "" {
-		return h, advice.Refuse("the operations of %s have no key", ref).Try("leave --key out")
+		return h, advice.Refuse("cannot select a key: the operations in %s have no keys", ref).Try("remove --key")
 	}
 	near, more := nearKeys(key, keys), ""
 	if n := len(keys) - len(near); n > 0 {
 		more = fmt.Sprintf(" and %d more", n)
 	}
-	return h, advice.Refuse("there is no key %q in %s", key, ref).Try("one of " + strings.Join(near, ", ") + more)
+	return h, advice.Refuse("unknown key %q in %s", key, ref).Try("use one of: " + strings.Join(near, ", ") + more)
 }
 
 // nearKeys returns a few keys, the most similar ones first.
@@ -186,15 +195,15 @@ func (a *app) writeWitness(ctx context.Context, e explanation, h history.History
 			continue
 		}
 		if proved == 0 {
-			fmt.Fprintf(a.stderr, "%s was not written: there is no violation to prove\n", file)
+			fmt.Fprintf(a.stderr, "%s was not written: no violation was found\n", file)
 			continue
 		}
 		form := explainedForms[i]
 		if err := a.writeHistory(ctx, file, witness, form); err != nil {
 			return err
 		}
-		advise(a.stderr, "wrote %s, which prove %d of the violations, to %s (%s)\n"+
-			"  do     capsize check %s%s\n", harness.Counted(len(witness.Pairs), "operation"), proved, file, form,
+		advise(a.stderr, "wrote %s (%s) to %s (%s)\n  do     capsize check %s%s\n",
+			harness.Counted(proved, "counterexample"), harness.Counted(len(witness.Pairs), "operation"), file, form,
 			report.Quoted(file), modelFlag(res)+flags)
 	}
 	return nil

@@ -33,7 +33,7 @@ func (f *folders) folderOf(out, ref string) (store.Folder, error) {
 		folder, err := store.Resolve(out, ref)
 		switch {
 		case errors.Is(err, store.ErrNoRun) && isFolder(ref):
-			return folder, advice.Refuse("%s is a folder, but not that of a run", ref).
+			return folder, advice.Refuse("%s is not a run directory", ref).
 				Try("capsize ls --out " + report.Quoted(ref))
 		case errors.Is(err, store.ErrNoRun):
 			return folder, advice.Refuse("%s is neither a file nor a run", ref).Because(err)
@@ -53,12 +53,12 @@ func (f *folders) folderOf(out, ref string) (store.Folder, error) {
 	}
 	dir, err := os.MkdirTemp("", zipPrefix)
 	if err != nil {
-		return store.Folder{}, fmt.Errorf("make a folder to unpack %s: %w", ref, err)
+		return store.Folder{}, fmt.Errorf("create a temporary directory to extract %s: %w", ref, err)
 	}
 	folder, err := store.Unpack(ref, dir)
 	if err != nil {
 		_ = os.RemoveAll(dir)
-		return folder, advice.Refuse("%v", err).Try("capsize export RUN --to zip makes one")
+		return folder, advice.Refuse("%v", err).Try("use a zip file created by capsize export RUN --to zip")
 	}
 	if f.unpacked == nil {
 		f.unpacked = map[string]string{}

@@ -35,15 +35,16 @@ func (a *app) initCommand() *cobra.Command {
 	var p plans.Plan
 	c := &cobra.Command{
 		Use:   "init [-- COMMAND]",
-		Short: "write capsize.yaml for your server, and a workflow for nights",
-		Long: `init writes capsize.yaml, with a comment on each key, and a workflow with which
-GitHub runs it every night. It takes the flags and the command that describe a
-server to capsize run. A file that is there stays as it is.`,
+		Short: "create capsize.yaml and a nightly CI workflow for your server",
+		Long: `init creates two files: capsize.yaml, a commented plan for testing your server,
+and a GitHub Actions workflow that runs the plan every night. Describe the server
+with the same flags and command that you would pass to capsize run. init never
+overwrites an existing file.`,
 		Example: `  capsize init
   capsize init --speaks http -- ./kv {others:{name}:8080}`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 && c.ArgsLenAtDash() != 0 {
-				return advice.Refuse("the command of the server follows --").Try("capsize init -- " + plans.Command(args).String())
+				return advice.Refuse("the server command must come after --").Try("capsize init -- " + plans.Command(args).String())
 			}
 			p.Run = args
 			return a.init(p)
@@ -56,7 +57,7 @@ server to capsize run. A file that is there stays as it is.`,
 func (a *app) init(p plans.Plan) error {
 	next := "capsize run" + report.AllowCommand
 	if len(p.Run) == 0 {
-		p.Run, next = plans.Command{"./server", "{others:{name}:8080}"}, "write your server into "+plans.DefaultFile+", then "+next
+		p.Run, next = plans.Command{"./server", "{others:{name}:8080}"}, "put your server's command in "+plans.DefaultFile+", then: "+next
 	}
 	if len(p.Client) == 0 {
 		p.Speaks = cmp.Or(p.Speaks, "http")
@@ -90,7 +91,7 @@ func keyOrExample(key string, value any, example string) (string, error) {
 // writeNew writes a file unless there is one.
 func (a *app) writeNew(path string, content []byte) error {
 	if _, err := os.Lstat(path); err == nil {
-		fmt.Fprintf(a.stdout, "%s is there, and stays as it is\n", path)
+		fmt.Fprintf(a.stdout, "%s already exists and was not changed\n", path)
 		return nil
 	}
 	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, content, 0o644)); err != nil {

@@ -58,7 +58,7 @@ func (a *app) listCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:       "list [targets|workloads|faults|models|guarantees|formats]",
 		Short:     "list targets, workloads, faults, models, guarantees and formats",
-		Args:      takes(0, 1, "takes one list", "capsize list targets"),
+		Args:      takes(0, 1, "takes at most one category", "capsize list targets"),
 		ValidArgs: listOrder[:],
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -68,7 +68,7 @@ func (a *app) listCommand() *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&asJSON, "json", false, "print the list as JSON")
-	c.Flags().BoolVar(&bugs, "bugs", false, "also list the targets with a planted bug")
+	c.Flags().BoolVar(&bugs, "bugs", false, "include the targets that have a planted bug")
 	return c
 }
 
@@ -76,8 +76,8 @@ func (a *app) list(names []string, asJSON, bugs bool) error {
 	all, lists := a.catalogue.lists(), make(map[string][]entry)
 	for _, name := range names {
 		if _, ok := all[name]; !ok {
-			return advice.Refuse("there is no list %q%s", name, harness.DidYouMean(name, listOrder[:])).
-				Try("one of " + strings.Join(listOrder[:], ", "))
+			return advice.Refuse("unknown category %q%s", name, harness.DidYouMean(name, listOrder[:])).
+				Try("use one of: " + strings.Join(listOrder[:], ", "))
 		}
 		lists[name] = all[name]
 	}
@@ -109,7 +109,7 @@ func (a *app) list(names []string, asJSON, bugs bool) error {
 func (a *app) writeTargets(entries []entry, bugs bool) {
 	hidden := 0
 	for _, e := range entries {
-		promise := "the strongest"
+		promise := "strongest checked"
 		if len(e.Promises) > 0 {
 			promise = string(e.Promises[0])
 		}
@@ -125,7 +125,7 @@ func (a *app) writeTargets(entries []entry, bugs bool) {
 	}
 	a.writeServed(entries)
 	if hidden > 0 {
-		advise(a.stdout, "%d targets have a planted bug: capsize list targets --bugs\n", hidden)
+		advise(a.stdout, "To see %d more targets with planted bugs: capsize list targets --bugs\n", hidden)
 	}
 }
 
@@ -136,10 +136,10 @@ func (a *app) writeServed(entries []entry) {
 		system, _, _ := strings.Cut(e.Name, "/")
 		names := strings.Join(e.Workloads, ", ")
 		if len(e.Workloads) == len(a.catalogue.Workloads) {
-			names = "every workload"
+			names = "all workloads"
 		}
 		if names != "" && !slices.ContainsFunc(served, func(s entry) bool { return s.Name == system }) {
-			served = append(served, entry{Name: system, Summary: "serves " + names})
+			served = append(served, entry{Name: system, Summary: "supports " + names})
 		}
 	}
 	if len(served) > 0 {

@@ -28,9 +28,9 @@ func (p progress) String() string {
 // foundText says what the check of one history has found until now.
 func foundText(found bool) string {
 	if found {
-		return "found a wrong answer"
+		return "found an anomaly"
 	}
-	return "nothing found yet"
+	return "no anomaly yet"
 }
 
 func timeLeft(left time.Duration) string {

@@ -133,16 +133,16 @@ func TestPhasesThatAreOverBecomeLines(t *testing.T) {
 	if text != "  ▸ start        5 nodes of raft" {
 		t.Errorf("a phase that goes on:\n%s", text)
 	}
-	shows(show(busy(5), busy(5)), "✓ start        5 nodes of raft", "1.2 s", "▸ load         12 s of 30 s · nothing found yet · 18 s left",
-		"123456 op/s", "◉ n1 leader", "✕ n2 dead", "‖ n3 paused", "◌ n4 cut off", "fault: partition:majorities-ring", "p50 1234.5 ms")
+	shows(show(busy(5), busy(5)), "✓ start        5 nodes of raft", "1.2 s", "▸ load         12 s of 30 s · no anomaly yet · 18 s left",
+		"123456 ops/s", "◉ n1 leader", "✕ n2 dead", "‖ n3 paused", "◌ n4 partitioned", "fault: partition:majorities-ring", "p50 1234.5 ms")
 	calm := busy(1)
 	calm.Faults, calm.Found = nil, true
-	shows(show(calm), "no fault is on", "found a wrong answer")
+	shows(show(calm), "no active fault", "found an anomaly")
 	v.interrupted()
 	shows(show(harness.Status{Phase: harness.PhaseCheck, Checked: 5, ToCheck: 10, Limit: time.Minute}),
-		"▸ check        5 of 10 keys · nothing found yet · 1 min left at most")
+		"▸ check        5 of 10 keys · no anomaly yet · at most 1 min left")
 	text = show(harness.Status{Phase: harness.PhaseDone})
-	shows(text, "✓ load         1,234,567 calls", "! interrupted", "✓ check        10 keys")
+	shows(text, "✓ load         1,234,567 operations", "! interrupted", "✓ check        10 keys")
 	if strings.Contains(text, "▸") || strings.Contains(text, "n1") {
 		t.Errorf("at the end nothing goes on:\n%s", text)
 	}
@@ -150,13 +150,13 @@ func TestPhasesThatAreOverBecomeLines(t *testing.T) {
 
 func TestNodeWords(t *testing.T) {
 	for want, n := range map[string]harness.NodeStatus{
-		"● n":              {State: harness.Running},
-		"◉ n leader":       {Leader: true},
-		"◌ n leader, hurt": {Leader: true, Faults: []string{"partition:leader"}},
-		"◌ n slow":         {Faults: []string{"slow:one"}},
-		"◌ n cut off":      {Faults: []string{"partition:bridge"}},
-		"✕ n dead":         {State: harness.Dead, Leader: true},
-		"‖ n paused":       {State: harness.Paused, Faults: []string{"pause:one"}},
+		"● n":                 {State: harness.Running},
+		"◉ n leader":          {Leader: true},
+		"◌ n leader, faulted": {Leader: true, Faults: []string{"partition:leader"}},
+		"◌ n slow":            {Faults: []string{"slow:one"}},
+		"◌ n partitioned":     {Faults: []string{"partition:bridge"}},
+		"✕ n dead":            {State: harness.Dead, Leader: true},
+		"‖ n paused":          {State: harness.Paused, Faults: []string{"pause:one"}},
 	} {
 		n.Name = "n"
 		if got, _ := nodeWord(n); got != want {
@@ -202,8 +202,8 @@ func TestALogHasALineForEachPhaseAndSomeBetween(t *testing.T) {
 		v.Clear()
 		want := `  start        5 nodes
   load         12 s of 1 min
-  load         22 s of 1 min · nothing found yet · 38 s left
-  load         42 s of 1 min · found a wrong answer · 18 s left
+  load         22 s of 1 min · no anomaly yet · 38 s left
+  load         42 s of 1 min · found an anomaly · 18 s left
 ! ` + interruptedText + `
   check        1 of 4 keys
 `

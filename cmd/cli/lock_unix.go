@@ -17,7 +17,7 @@ func lock(path string) (unlock func(), err error) {
 	}
 	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		_ = file.Close()
-		return nil, advice.Refuse("another capsize nightly is using %s", path).Try("--out names another folder")
+		return nil, advice.Refuse("%s is locked by another capsize nightly process", path).Try("choose a different directory with --out")
 	}
 	return func() { _ = file.Close() }, nil
 }

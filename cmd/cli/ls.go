@@ -24,7 +24,7 @@ func (a *app) lsCommand() *cobra.Command {
 	var o output
 	c := &cobra.Command{
 		Use:   "ls",
-		Short: "list the runs, the newest last",
+		Short: "list the stored runs, oldest first",
 		Args:  noArgs,
 		RunE:  func(c *cobra.Command, _ []string) error { return a.ls(c.Context(), o) },
 	}
@@ -69,7 +69,7 @@ func (a *app) ls(ctx context.Context, o output) error {
 		return a.printJSON(runs)
 	}
 	if len(runs) == 0 {
-		advise(a.stderr, "no runs in %s yet: capsize run%s makes one\n", report.Printable(o.out), o.outFlag())
+		advise(a.stderr, "no runs in %s yet; start one with capsize run%s\n", report.Printable(o.out), o.outFlag())
 		return nil
 	}
 	table := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
@@ -83,7 +83,7 @@ func (a *app) ls(ctx context.Context, o output) error {
 			r.ID[strings.LastIndexByte(r.ID, '-')+1:], shorten(r.brief, room))
 	}
 	if slices.ContainsFunc(runs, func(r runEntry) bool { return r.again }) {
-		advise(a.stderr, "runs of an earlier version were judged again; capsize check RUN%s --save keeps the results\n", o.outFlag())
+		advise(a.stderr, "runs recorded by an earlier version were rechecked; to store the new results, use capsize check RUN%s --save\n", o.outFlag())
 	}
 	return table.Flush()
 }
@@ -110,7 +110,7 @@ func (a *app) describe(ctx context.Context, f store.Folder, all bool) runEntry {
 	case err != nil:
 		r.Reason = err.Error()
 	case !judged:
-		r.Reason = report.Advice(r.Status + ", not judged yet (capsize check " + shell.Path(f.Dir) + ")")
+		r.Reason = report.Advice(r.Status + ", not checked yet (capsize check " + shell.Path(f.Dir) + ")")
 	default:
 		r.Verdict, r.Reason = res.Verdict.String(), res.Reason
 		r.mark, r.brief = report.OutcomeOf(res).Glyph, report.Short(res)

@@ -16,8 +16,8 @@ import (
 )
 
 // requireUsage describes the flag --require.
-const requireUsage = "what you need, with commas between: guarantees (capsize list guarantees), available=99%, " +
-	"recovery=5s, p99=50ms, or nothing"
+const requireUsage = "comma-separated `LIST` of requirements: guarantees (see capsize list guarantees) or limits such as " +
+	`available=99%, recovery=5s and p99=50ms; "nothing" requires no guarantee`
 
 // planFlags is a plan that is made from flags.
 type planFlags struct{ *plans.Plan }
@@ -25,33 +25,37 @@ type planFlags struct{ *plans.Plan }
 // bind defines the flags of a plan, with its values as their defaults. In this order, they are part of a command.
 func (p planFlags) bind(flags *pflag.FlagSet) {
 	flags.StringVarP(&p.Workload, "workload", "w", p.Workload,
-		"what the clients do, such as register, append, set or list-append (default: what the target recommends)")
+		"`NAME` of the workload that the clients run, such as register, append, set or list-append "+
+			"(default: the target's recommended workload)")
 	flags.StringVar(&p.Nemesis, "nemesis", p.Nemesis,
-		`faults, as in "partition,kill" (one lane, in turn) or "kill:one + pause:leader" (two lanes), swarm (drawn from the seed), or none`)
-	flags.IntVarP(&p.Nodes, "nodes", "n", p.Nodes, "how many nodes (default 5)")
+		"`FAULTS` to inject: "+`"partition,kill" alternates between two faults, "kill:one + pause:leader" injects two faults `+
+			`independently, "swarm" chooses faults from the seed, and "none" injects no faults`)
+	flags.IntVarP(&p.Nodes, "nodes", "n", p.Nodes, "number of nodes in the cluster (default 5)")
 	flags.StringVarP(&p.Concurrency, "concurrency", "c", p.Concurrency,
-		"how many clients: a number, or 2n for twice the nodes (default 2n)")
+		"number of concurrent clients, such as 10, or 2n for two per node (default 2n)")
 	flags.Float64Var(&p.Rate, "rate", p.Rate,
-		"calls per second, spread evenly over the clients; 0: each client calls as soon as it has its answer")
-	flags.IntVar(&p.Keys, "keys", p.Keys, "how many keys are in use at once (default: the workload's choice)")
-	flags.DurationVar(&p.TimeLimit, "time-limit", p.TimeLimit, "how long the clients make calls (default 30s)")
-	flags.DurationVar(&p.OpTimeout, "op-timeout", p.OpTimeout, "how long one call may take (default 5s)")
-	flags.DurationVar(&p.Interval, "interval", p.Interval, "from one fault to the next, about (default 5s)")
-	flags.DurationVar(&p.FaultDuration, "fault-duration", p.FaultDuration, "how long a fault lasts, about (default 3s)")
+		"total operations per second, divided evenly among the clients; 0 means no limit")
+	flags.IntVar(&p.Keys, "keys", p.Keys, "number of keys in use at a time (default: depends on the workload)")
+	flags.DurationVar(&p.TimeLimit, "time-limit", p.TimeLimit, "how long the clients run the workload (default 30s)")
+	flags.DurationVar(&p.OpTimeout, "op-timeout", p.OpTimeout, "timeout for each operation (default 5s)")
+	flags.DurationVar(&p.Interval, "interval", p.Interval, "average time between faults (default 5s)")
+	flags.DurationVar(&p.FaultDuration, "fault-duration", p.FaultDuration, "average duration of each fault (default 3s)")
 	flags.StringVar(&p.Require, "require", p.Require, requireUsage)
 	flags.StringVar(&p.Runtime, "runtime", p.Runtime,
-		"where the nodes run: local (processes of this machine), containers, native (Linux namespaces, with the servers that are "+
-			"installed here), or virtual (simulated, in virtual time). Datastores are native if they can be")
+		"where the nodes run: local (processes on this host), containers (Docker), native (installed servers in Linux "+
+			"namespaces) or virtual (deterministic simulation); by default, datastores use native when it is available")
 	flags.StringVar(&p.Tuning, "tuning", p.Tuning,
-		"settings of a simulated cluster, such as disks=30ms,links=5ms, or none (default: a swarm draws them)")
-	flags.StringVar(&p.Image, "image", p.Image, "the image of the target's containers, instead of its own; PROCESS=IMAGE for one of their processes")
+		"`PARAMETERS` of a simulated cluster, such as disks=30ms,links=5ms, or none (default: a swarm chooses them from the seed)")
+	flags.StringVar(&p.Image, "image", p.Image,
+		"container `IMAGE` to use instead of the target's default; PROCESS=IMAGE sets the image for just one of a node's processes")
 	serverFlags(p).bind(flags)
 	flags.DurationVar(&p.StartTimeout, "start-timeout", p.StartTimeout,
-		"how long the cluster may take to be ready (default 1m; in containers 5m, which covers pulling images)")
+		"how long to wait for the cluster to become ready (default 1m; 5m with containers, to allow for pulling images)")
 	flags.StringVar(&p.ScheduleFile, "schedule", p.ScheduleFile,
-		"strike as this file says: a run's faults.jsonl, or a list of {at, for, fault}")
-	flags.Var(seedFlag{&p.Seed}, "seed", "fixes the calls and the schedule (default: drawn, and printed)")
-	flags.BoolVar(&p.FailFast, "fail-fast", p.FailFast, "stop at the first violation; of many runs, make no more")
+		"inject faults according to the schedule in `FILE`, which is either a run's faults.jsonl or a list of {at, for, fault} entries")
+	flags.Var(seedFlag{&p.Seed}, "seed",
+		"random seed that determines the operations and the fault schedule (default: chosen at random and printed)")
+	flags.BoolVar(&p.FailFast, "fail-fast", p.FailFast, "stop at the first violation; with --runs, also skip the remaining runs")
 }
 
 type seedFlag struct{ seed **uint64 }
@@ -66,7 +70,7 @@ func (f seedFlag) String() string {
 func (f seedFlag) Set(text string) error {
 	seed, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
-		return fmt.Errorf("a seed is a number from 0 to %d", uint64(math.MaxUint64))
+		return fmt.Errorf("must be an integer from 0 to %d", uint64(math.MaxUint64))
 	}
 	*f.seed = &seed
 	return nil

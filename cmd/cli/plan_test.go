@@ -185,7 +185,7 @@ func TestPlansThatMakeNoSense(t *testing.T) {
 		"--schedule and --nemesis both":                     {"advised", "--schedule", "x", "--nemesis", "kill"},
 		"the schedule /nowhere/x cannot be read: no such":   {"advised", "--schedule", "/nowhere/x"},
 		"the plan /nowhere/x.yaml cannot be read: no such":  {"/nowhere/x.yaml"},
-		"a seed is a number from 0 to 18446744073709551615": {"advised", "--seed", "-1"},
+		"must be an integer from 0 to 18446744073709551615": {"advised", "--seed", "-1"},
 	} {
 		p, err := typed(t, words...)
 		if err == nil {

@@ -19,21 +19,23 @@ func (a *app) powerCommand() *cobra.Command {
 	var o output
 	c := &cobra.Command{
 		Use:   "power FILE|RUN",
-		Short: "measure which violations a recorded history would have shown",
-		Long: `power plants violations into copies of a history, one at a time, and prints which
-share of them the checker notices: stale reads, lost writes and others, depending
-on the datatype. It reads what capsize check reads, and writes nothing.
+		Short: "measure how likely a history is to reveal a violation",
+		Long: `power measures the detection power of a history. It plants violations in copies
+of the history, one at a time, and prints the percentage that the checker detects.
+The kinds of violation depend on the datatype, and include stale reads and lost
+writes. power accepts the same input as capsize check, and writes no files.
 
-A history in which few are noticed proves little, even if it is valid. A run that
-would have noticed less than half of a kind that matters to it is unknown.`,
+A valid history is weak evidence if its detection power is low. A run gets the
+verdict UNKNOWN if its detection power is below 50% for a kind of violation that
+is relevant to the run.`,
 		Example: `  capsize power latest
   capsize power history.edn --model cas-register --json`,
-		Args:              takes(1, 1, "needs one history", "capsize power latest, or capsize power FILE"),
+		Args:              takes(1, 1, "needs one history file or run", "capsize power latest, or capsize power FILE"),
 		RunE:              func(c *cobra.Command, args []string) error { return a.power(c.Context(), args[0], r, o) },
 		ValidArgsFunction: a.completeRuns(&o),
 	}
 	o.bind(c)
-	c.Flags().Lookup("json").Usage = "print the shares as JSON"
+	c.Flags().Lookup("json").Usage = "print the detection rates as JSON"
 	r.bind(c, a.catalogue.modelNames())
 	return c
 }
@@ -45,7 +47,7 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 	}
 	if why := s.History.Unclear; why != "" {
 		a.exit = ExitUnknown
-		_, err := fmt.Fprintf(a.stdout, "nothing was planted, because the history cannot be judged: %s\n", report.Printable(why))
+		_, err := fmt.Fprintf(a.stdout, "no violations were planted, because the history cannot be checked: %s\n", report.Printable(why))
 		return err
 	}
 	s.History = s.certain() // check reports nothing that only an assumed order shows
@@ -64,11 +66,11 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 		return a.printJSON(power)
 	}
 	if len(power.Noticed) == 0 {
-		_, err := fmt.Fprintln(a.stdout, "nothing was planted: every key has a finding, or no kind of violation is known for this model")
+		_, err := fmt.Fprintln(a.stdout, "no violations were planted: either every key already has a finding, or this\nmodel does not support planted violations")
 		return err
 	}
 	table := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "planted\tnoticed\twhile a fault was on")
+	fmt.Fprintln(table, "planted violation\tdetected\tdetected during faults")
 	for _, kind := range slices.Sorted(maps.Keys(power.Noticed)) {
 		during := "-"
 		if share, some := power.InFaults[kind]; some {
@@ -80,7 +82,7 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 		return err
 	}
 	for _, kind := range slices.Sorted(maps.Keys(power.Advice)) {
-		fmt.Fprintf(a.stdout, "to notice a %s: %s\n", kind, power.Advice[kind])
+		fmt.Fprintf(a.stdout, "to detect a %s: %s\n", kind, power.Advice[kind])
 	}
 	return nil
 }

@@ -23,20 +23,24 @@ import (
 type serverFlags struct{ *plans.Plan }
 
 func (p serverFlags) bind(flags *pflag.FlagSet) {
-	flags.StringVar(&p.Speaks, "speaks", p.Speaks, "the `PROTOCOL` of the server after --: "+strings.Join(program.Protocols(), ", "))
-	flags.Var(commandFlag{&p.Client}, "client", "instead of --speaks: a client of your own, which answers lines of JSON")
-	flags.IntVar(&p.Port, "port", p.Port, "where that server listens (default: as usual for its protocol, or 8080)")
-	flags.StringVar(&p.Login, "login", p.Login, "as whom clients log in to it: `USER:PASSWORD/DB`, or a part of that")
+	flags.StringVar(&p.Speaks, "speaks", p.Speaks, "`PROTOCOL` that your server speaks: "+strings.Join(program.Protocols(), ", "))
+	flags.Var(commandFlag{&p.Client}, "client",
+		"command that starts a custom client for your server, as an alternative to --speaks; the client exchanges JSON lines with capsize")
+	flags.IntVar(&p.Port, "port", p.Port, "port that your server listens on (default: the protocol's standard port, or 8080)")
+	flags.StringVar(&p.Login, "login", p.Login,
+		"credentials that clients use to log in to your server, as `USER:PASSWORD/DB`; each part is optional")
 	flags.StringVar(&p.Promises, "promises", p.Promises,
-		"what it guarantees, with commas between (default: the strongest that the workload checks)")
-	flags.StringVar(&p.Empty, "empty", p.Empty, "a `SCRIPT` that prepares an empty disk for it")
-	flags.StringVar(&p.Formed, "formed", p.Formed, "a `SCRIPT` that joins its nodes; it runs on n1 when all listen")
+		"comma-separated `LIST` of guarantees that your server promises (default: the strongest guarantee that the workload can check)")
+	flags.StringVar(&p.Empty, "empty", p.Empty, "`SCRIPT` that initializes a node's empty disk before your server starts")
+	flags.StringVar(&p.Formed, "formed", p.Formed,
+		"`SCRIPT` that joins your server's nodes into a cluster; it runs on node n1 when all nodes are listening")
 	flags.StringVar(&p.StopSignal, "stop-signal", p.StopSignal,
-		"the `SIGNAL` that the stop fault sends to the server (default: SIGTERM, or SIGINT for postgres)")
-	flags.StringArrayVar(&p.Show, "show", p.Show, "a `PATH` in a hidden folder, such as /home, that it may read; may be repeated")
+		"`SIGNAL` that the stop fault sends to your server (default: SIGTERM, or SIGINT for postgres)")
+	flags.StringArrayVar(&p.Show, "show", p.Show,
+		"let your server read `PATH` even though it is in a directory that is hidden from nodes, such as /home (repeatable)")
 	flags.StringArrayVar(&p.Env, "env", p.Env,
-		"an environment variable for the nodes, as `NAME=VALUE`, or as NAME to pass on yours without recording its value; "+
-			"may be repeated. Native and simulated nodes get no others")
+		"set an environment variable on the nodes, as `NAME=VALUE` (repeatable); NAME alone passes on your own value without "+
+			"recording it. Native and simulated nodes do not inherit your environment")
 }
 
 type commandFlag struct{ *plans.Command }
@@ -98,7 +102,7 @@ func orOwnPlan(args []string) []string {
 
 // bindAllow defines the flag of a command that reads plans.
 func (a *app) bindAllow(c *cobra.Command) *cobra.Command {
-	c.Flags().BoolVar(&a.allowCommand, "allow-command", false, "run the commands that a plan, a run or a zip has")
+	c.Flags().BoolVar(&a.allowCommand, "allow-command", false, "allow capsize to execute the commands stored in a plan file, run directory or zip file")
 	return c
 }
 
@@ -110,11 +114,11 @@ func (a *app) admit(p plans.Plan, from string) error {
 	}
 	shown := strings.ReplaceAll("\n"+strings.Join(commands, "\n"), "\n", "\n    ")
 	if !a.allowCommand {
-		return advice.Refuse("%s would run this on your machine:%s", from, shown).Try("if you trust it, add" + report.AllowCommand)
+		return advice.Refuse("%s contains commands that would run on your machine:%s", from, shown).Try("if you trust these commands, add" + report.AllowCommand)
 	}
 	if !slices.Contains(a.admitted, shown) {
 		a.admitted = append(a.admitted, shown)
-		fmt.Fprintln(a.stderr, report.Printable("from "+from+":"+shown))
+		fmt.Fprintln(a.stderr, report.Printable("commands from "+from+":"+shown))
 	}
 	return nil
 }

@@ -15,7 +15,7 @@ func (v *liveView) followCheck(ctx context.Context, ops int, limit time.Duration
 	began := time.Now()
 	return ctx, v.follow(func() progress {
 		s := checked()
-		s.PhaseDetail, s.Elapsed, s.Limit = "judging "+harness.Counted(ops, "operation"), time.Since(began), limit
+		s.PhaseDetail, s.Elapsed, s.Limit = "checking "+harness.Counted(ops, "operation"), time.Since(began), limit
 		return checkProgress(s)
 	})
 }
@@ -28,7 +28,7 @@ func (v *liveView) followVirtual(ctx context.Context, test *harness.Test) (_ con
 	began, limit := time.Now(), test.TimeLimit
 	return ctx, v.follow(func() progress {
 		s, done := checked(), time.Duration(simulated.Load())
-		if s.PhaseDetail = "judging"; s.ToCheck > 0 || s.Found || done >= limit {
+		if s.PhaseDetail = "checking"; s.ToCheck > 0 || s.Found || done >= limit {
 			return checkProgress(s)
 		}
 		p := loadProgress(done, limit, time.Since(began))
@@ -57,7 +57,7 @@ func checkProgress(s harness.Status) progress {
 		p.share = float64(s.Checked) / float64(s.ToCheck)
 	}
 	if left := s.Limit - s.Elapsed; left > 0 {
-		p.left = timeLeft(left) + " at most"
+		p.left = "at most " + timeLeft(left)
 	}
 	return p
 }
@@ -105,7 +105,7 @@ func (s *soFar) add(e jobResult) {
 func (s *soFar) show(ctx context.Context, o batchOptions) {
 	p := s.progress(o, time.Now())
 	if ctx.Err() == nil {
-		p.details = []string{faintStyle.Styled("Ctrl-C keeps what there is")}
+		p.details = []string{faintStyle.Styled("Ctrl-C stops and keeps the results so far")}
 	}
 	s.view.Show(p)
 }
@@ -120,7 +120,7 @@ func (s *soFar) progress(o batchOptions, now time.Time) progress {
 		p.found = harness.Counted(s.found, "violation")
 	}
 	if s.mute > 0 {
-		p.found += fmt.Sprintf(" · %d without verdict", s.mute)
+		p.found += fmt.Sprintf(" · %d without a verdict", s.mute)
 	}
 	left, known := time.Duration(0), false
 	if o.runs > 0 && s.runs > 0 {

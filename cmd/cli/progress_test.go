@@ -16,7 +16,7 @@ func TestProgressText(t *testing.T) {
 		o     batchOptions
 	}{
 		"0 of 1,000 runs · no violation yet": {soFar{began: now}, batchOptions{runs: 1000}},
-		"10 of 1,000 runs · 6 violations · 1 without verdict · 16 min 30 s left": {
+		"10 of 1,000 runs · 6 violations · 1 without a verdict · 16 min 30 s left": {
 			soFar{began: now.Add(-10 * time.Second), last: now, runs: 10, found: 6, mute: 1}, batchOptions{runs: 1000}},
 		"1 run · no violation yet · 3 h 20 min left": {soFar{began: now, runs: 1}, batchOptions{until: now.Add(200 * time.Minute)}},
 		"1 of 2 runs · no violation yet · 5 s left": {soFar{began: now.Add(-time.Hour), last: now, runs: 1},
@@ -50,7 +50,7 @@ func TestALongCheckSaysHowFarItIs(t *testing.T) {
 		harness.TellFound(ctx)
 		time.Sleep(20 * time.Second)
 		stop()
-		want := "  judging 5,000 operations · nothing found yet · 50 s left at most\n  3 of 8 keys · found a wrong answer · 30 s left at most\n"
+		want := "  checking 5,000 operations · no anomaly yet · at most 50 s left\n  3 of 8 keys · found an anomaly · at most 30 s left\n"
 		if said.String() != want {
 			t.Errorf("it said %q", said.String())
 		}
@@ -67,7 +67,7 @@ func TestALongVirtualRunSaysHowFarItIs(t *testing.T) {
 		harness.CheckOptionsOf(ctx).Progress(3, 8)
 		time.Sleep(20 * time.Second)
 		stop()
-		if want := "  15 min of 1 h simulated · 30 s left\n  3 of 8 keys · nothing found yet\n"; said.String() != want {
+		if want := "  15 min of 1 h simulated · 30 s left\n  3 of 8 keys · no anomaly yet\n"; said.String() != want {
 			t.Errorf("it said %q", said.String())
 		}
 	})

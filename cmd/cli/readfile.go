@@ -30,14 +30,14 @@ type fileFlags struct {
 func (f *fileFlags) bind(c *cobra.Command, models []string) {
 	f.parsed = c.Flags()
 	c.Flags().StringVar(&f.model, "model", "",
-		"what the history is of: "+strings.Join(models, ", ")+" (default: guessed)")
+		"`MODEL` (datatype) to check the history against: "+strings.Join(models, ", ")+" (default: guessed)")
 	c.Flags().StringVar(&f.format, "format", "",
-		"how the file is written: "+strings.Join(formatNames(), ", ")+" (default: guessed)")
+		"`FORMAT` of the history file: "+strings.Join(formatNames(), ", ")+" (default: guessed)")
 	c.Flags().BoolVar(&f.independent, "independent", false,
-		"values are [key value], as jepsen.independent writes them (default: guessed)")
+		"treat each value as a [key value] pair, as written by jepsen.independent (default: guessed)")
 	c.Flags().BoolVar(&f.noGuess, "no-guess", false,
-		`take the file's values as they are: a read of "1" does not match a write of 1 (--format with --model also `+
-			"turns off guesses about types)")
+		`take the values in the history file literally, so that a read of "1" does not match a write of 1; `+
+			"passing both --format and --model also disables type conversions")
 	complete(c, "model", models)
 	complete(c, "format", formatNames())
 }
@@ -106,7 +106,7 @@ func (a *app) readFile(path string, r reading) (subject, error) {
 		return subject{}, err
 	}
 	if file.why != "" {
-		file.Notes = append(file.Notes, fmt.Sprintf("model: guessed %s, because %s (--model overrides)", file.model.Name, file.why))
+		file.Notes = append(file.Notes, fmt.Sprintf("model: guessed %s, because %s (override with --model)", file.model.Name, file.why))
 	}
 
 	info := harness.RunInfo{ID: path, Workload: file.model.Name, Repro: "capsize check " + report.Quoted(path)}
@@ -118,11 +118,11 @@ func (a *app) readFile(path string, r reading) (subject, error) {
 		s.checker = a.checkerOfModel(file.model, file.model.Common && !r.options().ExactTypes)
 	case onlyReads(file.History):
 		// Reads alone fit many models, and prove nothing in any of them.
-		s.History.Unclear = "the history has only reads, and no write that they could have missed"
+		s.History.Unclear = "the history contains only reads, so there are no writes to check them against"
 		s.checker = unknownModel
 	default:
 		return s, advice.Refuse("%s: %v", path, file.misfit).
-			Try("say which with --model: " + strings.Join(a.catalogue.modelNames(), ", "))
+			Try("choose a model with --model: " + strings.Join(a.catalogue.modelNames(), ", "))
 	}
 	return s, nil
 }

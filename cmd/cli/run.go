@@ -27,9 +27,12 @@ type output struct {
 	runs string // what many runs showed together, of which one is printed
 }
 
+// outUsage describes the flag --out.
+const outUsage = "store and look up run directories in `DIR`"
+
 func (o *output) bind(c *cobra.Command) {
-	c.Flags().StringVar(&o.out, "out", store.DefaultOut, "the folder where runs are kept, a folder each")
-	c.Flags().BoolVar(&o.json, "json", false, "print results.json to stdout, and nothing else there")
+	c.Flags().StringVar(&o.out, "out", store.DefaultOut, outUsage)
+	c.Flags().BoolVar(&o.json, "json", false, "print the results as JSON (the format of results.json) instead of text")
 }
 
 // outFlag returns the flag that another command needs to find the same runs, if any.
@@ -49,31 +52,48 @@ func (a *app) runCommand() *cobra.Command {
 	var runs, jobs int
 	c := &cobra.Command{
 		Use:   "run [TARGET|PLAN.yaml] [-- COMMAND]",
-		Short: "run a workload while faults strike, and judge what was recorded",
-		Long: `run starts a cluster of TARGET (default raft), lets clients make the calls of a
-workload while the nemesis strikes, heals everything, reads once more, and
-judges the recorded history. Without flags it uses what the target recommends,
-which for a planted bug is what finds it.
+		Short: "run a workload while injecting faults, then check the history",
+		Long: `run starts a cluster of TARGET (default raft) and runs a workload against it while
+injecting faults. It then heals the faults, performs final reads, and checks the
+recorded history. By default it uses the workload and faults that the target
+recommends. For a target with a planted bug, these defaults expose the bug.
 
-After --, it takes the command of any server that --speaks a known protocol, or has
-a --client. On Linux, each node runs it with an address and a disk of its own. In
-it, {name}, {number} and {ip} stand for the node, {all:TEXT} and {others:TEXT} for
-a list with TEXT for each node, {data} for its disk, {here} for your folder, and
-{env:NAME} for a secret. Without a target or a command, run takes those of
-capsize.yaml, if that is here.
+To test your own server, put its command after --. Name the server's protocol
+with --speaks, or supply a client with --client. Each node runs the command with
+its own IP address and disk (Linux only). The command can use these placeholders:
 
-In the runtime virtual, the nodes run in one process, with a simulated network,
-disk and clock: a run takes a moment, and its seed repeats it exactly. With --runs,
-each seed draws what you leave open, such as faults, nodes, and the --tuning of
-disks, links and service.
+  {name}, {number}, {ip}  the node's name, number and IP address
+  {all:TEXT}              TEXT repeated for every node, comma-separated
+  {others:TEXT}           TEXT repeated for every other node, comma-separated
+  {data}                  the node's data directory
+  {here}                  your current directory
+  {env:NAME}              the environment variable NAME, which is kept secret
 
-Everything is kept in a folder of its own under --out: history.jsonl is written
-while the run goes on and can be judged again with capsize check. The seed fixes
-the calls and the schedule; it cannot fix the scheduler of a real cluster.
+If you give neither a target nor a command, run uses capsize.yaml in the current
+directory, if that file exists.
 
-Exit codes: 0 valid, 1 a promise or a requirement is broken, 2 usage, 3 unknown,
-4 the run itself failed, 5 correct but slower than required, 6 something went
-wrong that was not promised (say what you need with --require), 130 interrupted.`,
+With --runtime virtual, the run is a deterministic simulation: all nodes share one
+process, and the network, disks and clock are simulated. A simulated run finishes
+quickly, and the same seed repeats it exactly. If you add --runs, each seed also
+chooses the options that you did not set, such as the faults, the number of nodes,
+and the --tuning of the disks, network links and service.
+
+Each run is stored in its own directory under --out. The history is written to
+history.jsonl during the run, and you can recheck it with capsize check. On a
+real cluster, the seed determines the operations and the fault schedule, but not
+the exact timing.
+
+Exit codes:
+
+  0    valid
+  1    a promised or required guarantee was violated
+  2    usage error
+  3    unknown: the run was inconclusive, or the check could not decide
+  4    the run itself failed, for example because a node did not start
+  5    correct, but a required availability, recovery time or latency was missed
+  6    anomalies were found, but they break no promised guarantee; use --require
+       to state which guarantees you need
+  130  interrupted`,
 		Example: `  capsize run
   capsize run raft --workload append --nemesis partition:leader,kill --seed 7
   capsize run raft/local-reads
@@ -91,10 +111,10 @@ wrong that was not promised (say what you need with --require), 130 interrupted.
 				return err
 			}
 			if runs < 1 {
-				return advice.Refuse("--runs is how many runs to make, at least 1, not %d", runs)
+				return advice.Refuse("invalid --runs %d: must be at least 1", runs)
 			}
 			if jobs < 0 {
-				return advice.Refuse("--jobs cannot be negative").Try("--jobs 2, or leave it out")
+				return advice.Refuse("invalid --jobs %d: must not be negative", jobs).Try("--jobs 2, or remove the flag")
 			}
 			return a.run(ctx, p, o, budget, runs, jobs)
 		},
@@ -103,10 +123,10 @@ wrong that was not promised (say what you need with --require), 130 interrupted.
 	planFlags{&p}.bind(c.Flags())
 	o.bind(c)
 	how.bind(c)
-	c.Flags().IntVar(&runs, "runs", 1, "how many runs to make, several at once, each with the next seed")
+	c.Flags().IntVar(&runs, "runs", 1, "number of runs; the runs use consecutive seeds and execute in parallel")
 	c.Flags().IntVar(&jobs, "jobs", 0, "with --runs, "+jobsUsage)
-	c.Flags().DurationVar(&budget.Time, "check-timeout", 0, "how long judging may take (default 2m)")
-	c.Flags().Int64Var(&memory, "check-memory", 0, "how much memory judging may take, in MB (default 2048)")
+	c.Flags().DurationVar(&budget.Time, "check-timeout", 0, checkTimeoutUsage)
+	c.Flags().Int64Var(&memory, "check-memory", 0, checkMemoryUsage)
 	complete(c, "speaks", program.Protocols())
 	complete(c, "workload", a.catalogue.workloadNames())
 	complete(c, "nemesis", each(a.catalogue.Faults, func(k nemesis.Kind) string { return k.Name }))
@@ -118,10 +138,10 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 	planFlags{&p}.remember(c.Flags())
 	args = a.takeCommand(c, args, &p)
 	if p.IsProgram() && p.Run == nil && len(args) > 0 && !plans.IsFile(args[0]) {
-		return p, advice.Refuse("a flag describes a server of your own, whose command follows --").
-			Try("end with -- " + plans.Command(args).String())
+		return p, advice.Refuse("the flags describe your own server, but there is no server command after --").
+			Try("end the command line with -- " + plans.Command(args).String())
 	}
-	if err := takes(0, 1, "takes one TARGET or plan", "capsize run raft")(c, args); err != nil {
+	if err := takes(0, 1, "takes one target or plan file", "capsize run raft")(c, args); err != nil {
 		return p, err
 	}
 	if p.Run == nil {
@@ -136,7 +156,7 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 	}
 	p.Target = args[0]
 	if _, err := a.parts().Target(p.Target); err != nil && !p.IsProgram() && slices.Contains(a.catalogue.workloadNames(), p.Target) {
-		return p, advice.Refuse("%s is a workload", p.Target).
+		return p, advice.Refuse("%s is a workload, not a target", p.Target).
 			Try("capsize run " + plans.DefaultTarget + " --workload " + p.Target)
 	}
 	return p, nil
@@ -152,6 +172,10 @@ func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Bu
 		return err
 	}
 	if runs > 1 {
+		options := harness.CheckOptionsOf(ctx)
+		options.Budget = budget
+		ctx = options.With(ctx)
+
 		given.Seed = p.Seed
 		return a.runMany(ctx, a.parts().Seeds(given, p), p, runs, jobs, o)
 	}
@@ -181,6 +205,7 @@ func (a *app) runPlan(ctx context.Context, p plans.Plan, out string) (harness.Re
 		return harness.Results{}, err
 	}
 	test.Out, test.Argv = out, os.Args
+	test.Budget = harness.CheckOptionsOf(ctx).Budget
 	return a.perform(ctx, test, p)
 }
 
@@ -202,7 +227,7 @@ func (a *app) perform(ctx context.Context, test harness.Test, p plans.Plan) (har
 
 func (a *app) execute(ctx context.Context, test harness.Test, p plans.Plan) (harness.Results, error) {
 	if test.Runtime == harness.VirtualRuntime {
-		a.logger().Info("in virtual time, the nodes get no variables of the environment but those of --env", "env", test.Env)
+		a.logger().Info("simulated nodes receive only the environment variables set with --env", "env", test.Env)
 		if a.soFar == nil {
 			var stop func()
 			ctx, stop = a.newLiveView().followVirtual(ctx, &test)

@@ -62,7 +62,7 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 	if worst.Exit == ExitValid {
 		return report.Text(a.stdout, report.Input{Results: all.Together()}, a.textOptions(o))
 	}
-	o.runs = all.String() + "\nThe first of them:"
+	o.runs = all.String() + "\nThe first of these runs:"
 	if all.Virtual && worst.Exit == ExitViolation && ctx.Err() == nil {
 		o.runs = all.String() + "\n" + a.repeats(ctx, worst, withSeed(worst.Seed))
 	}
@@ -73,12 +73,12 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 func (a *app) repeats(ctx context.Context, run report.Run, p plans.Plan) string {
 	dir := run.Results.Dir
 	again := a.runHere(ctx, filepath.Dir(dir), job{plan: p})
-	history := "another history when it was repeated"
+	history := "a different history"
 	if sameHistory(dir, again.dir) {
-		history = "the same history again"
+		history = "the same history"
 	}
 	if again.dir != "" {
 		a.warn(errors.Join(os.RemoveAll(again.dir), store.Folder{Dir: dir}.Point(true)))
 	}
-	return "The first of them, whose seed gave " + history + ":"
+	return "The first of these runs (repeating its seed gave " + history + "):"
 }

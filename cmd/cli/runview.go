@@ -50,7 +50,7 @@ func (v *runView) watch(s harness.Status) {
 }
 
 // interruptedText is printed after the first Ctrl-C.
-const interruptedText = "interrupted: healing, then judging what was recorded (once more stops at once)"
+const interruptedText = "interrupted: healing faults and checking the history (Ctrl-C again to quit)"
 
 func (v *runView) interrupted() { fmt.Fprintln(v, "! "+interruptedText) }
 
@@ -58,7 +58,7 @@ func (v *runView) interrupted() { fmt.Fprintln(v, "! "+interruptedText) }
 func overLine(s harness.Status, width int) string {
 	text := s.PhaseDetail
 	if s.Phase == harness.PhaseLoad {
-		text = harness.Counted(s.Ops.Total, "call")
+		text = harness.Counted(s.Ops.Total, "operation")
 	} else if s.Phase == harness.PhaseCheck && s.ToCheck > 0 {
 		text = harness.Counted(s.ToCheck, "key")
 	}
@@ -89,7 +89,7 @@ func (v *runView) progress() progress {
 // details returns the lines about the cluster.
 func (v *runView) details() []string {
 	s := v.last
-	calls := fmt.Sprintf("%.0f op/s · clients waiting: %d", s.Rate, s.Waiting)
+	calls := fmt.Sprintf("%.0f ops/s · clients waiting: %d", s.Rate, s.Waiting)
 	if s.Ops.Hung > 0 {
 		calls += fmt.Sprintf(" · hung: %d", s.Ops.Hung)
 	}
@@ -98,7 +98,7 @@ func (v *runView) details() []string {
 		word, style := nodeWord(n)
 		nodes = append(nodes, style.Styled(word))
 	}
-	faults := faintStyle.Styled("no fault is on")
+	faults := faintStyle.Styled("no active fault")
 	for _, f := range s.Faults {
 		on = append(on, shorten(f.Fault+" "+f.Detail, 60))
 		faults = faultStyle.Styled("fault: " + strings.Join(on, " + "))
@@ -115,11 +115,11 @@ func nodeWord(n harness.NodeStatus) (string, ansi.Style) {
 	case n.State == harness.Paused:
 		return "‖ " + n.Name + " paused", faultStyle
 	case len(n.Faults) > 0 && n.Leader:
-		return "◌ " + n.Name + " leader, hurt", faultStyle
+		return "◌ " + n.Name + " leader, faulted", faultStyle
 	case len(n.Faults) > 0:
 		kind, _, _ := strings.Cut(n.Faults[0], ":")
 		if kind == "partition" {
-			kind = "cut off"
+			kind = "partitioned"
 		}
 		return "◌ " + n.Name + " " + kind, faultStyle
 	case n.Leader:

@@ -18,8 +18,8 @@ func (a *app) showCommand() *cobra.Command {
 	var o output
 	c := &cobra.Command{
 		Use:   "show [RUN]",
-		Short: "print the verdict of a run once more (default: latest)",
-		Args:  takes(0, 1, "takes one RUN", "capsize show latest"),
+		Short: "print the verdict of a stored run (default: the latest run)",
+		Args:  takes(0, 1, "takes at most one run", "capsize show latest"),
 		RunE: func(c *cobra.Command, args []string) error {
 			ref := store.Latest
 			if len(args) == 1 {
@@ -30,7 +30,7 @@ func (a *app) showCommand() *cobra.Command {
 		ValidArgsFunction: a.completeRuns(&o),
 	}
 	o.bind(c)
-	c.Flags().BoolVar(&o.full, "full", false, "print everything that is known, instead of one screen")
+	c.Flags().BoolVar(&o.full, "full", false, "print all details instead of a one-screen summary")
 	return c
 }
 
@@ -43,7 +43,7 @@ func (a *app) show(ctx context.Context, ref string, o output) error {
 	res, err := a.resultsOf(ctx, folder)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return advice.Refuse("%s was not judged yet", folder.ID()).Try(checkAndSave(ref, folder))
+		return advice.Refuse("run %s has not been checked yet", folder.ID()).Try(checkAndSave(ref, folder))
 	case err != nil:
 		return advice.Refuse("%v", err).Try(checkAndSave(ref, folder))
 	}

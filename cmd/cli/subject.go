@@ -90,7 +90,7 @@ func (a *app) read(ctx context.Context, ref string, r reading, out string) (cont
 		return ctx, s, advice.Refuse("--initial: %v", err)
 	}
 	if r.overdraft && s.checker.Name() != "bank" {
-		return ctx, s, advice.Refuse("--negative-balances is for banks, and %s is of %s", ref, s.Info.Workload)
+		return ctx, s, advice.Refuse("--negative-balances applies only to bank histories, but %s is checked as %s", ref, s.Info.Workload)
 	}
 	return ctx, s, a.holdTo(&s, r.require)
 }
@@ -104,8 +104,8 @@ func (s *subject) begin(initial string) (err error) {
 	if initial == "" {
 		// The flag cannot name every value: "1" would be the number.
 		if value := checkers.SuggestInitial(s.certain()); value != nil && parseInitial(fmt.Sprint(value)) == value {
-			s.History.Notes = append(s.History.Notes, fmt.Sprintf("the first reads returned %v, which no operation had tried to "+
-				"write yet: if that is the initial value, add --initial %s", value, report.Quoted(fmt.Sprint(value))))
+			s.History.Notes = append(s.History.Notes, fmt.Sprintf("the first reads returned %v before any operation had tried "+
+				"to write that value; if it is the initial value, add --initial %s", value, report.Quoted(fmt.Sprint(value))))
 		}
 		return nil
 	}
@@ -171,15 +171,17 @@ func recordedIn(h history.History, need harness.Needs) error {
 	for _, g := range need.Guarantees {
 		switch {
 		case slices.Contains(aboutNodes, g):
-			return advice.Refuse("--require %s: a history file does not record what the nodes did", g).
-				Try("check a run of capsize, or leave " + string(g) + " out")
+			return advice.Refuse("cannot check --require %s: a history file records only client operations, not the state of the nodes", g).
+				Try("check a run directory instead, or remove " + string(g) + " from --require")
 		case g == harness.Recovers && !slices.ContainsFunc(h.Strikes, func(s history.Strike) bool { return s.State == history.Healed }):
-			return advice.Refuse("--require %s: the file records no fault that was healed", g).Try("leave " + string(g) + " out")
+			return advice.Refuse("cannot check --require %s: the file records no healed fault", g).
+				Try("remove " + string(g) + " from --require")
 		}
 	}
 	need.Guarantees = nil
 	if h.Untimed && need.Given() {
-		return advice.Refuse("--require %s: the file has no times", need).Try("record a time, in nanoseconds, on each line")
+		return advice.Refuse("cannot check --require %s: the file has no timestamps", need).
+			Try("record a timestamp, in nanoseconds, on each line")
 	}
 	return nil
 }
@@ -203,7 +205,7 @@ func (a *app) alternativesTo(g harness.Guarantee, s *subject) string {
 		}
 	}
 	if len(checkable) == 0 {
-		return "leave --require out"
+		return "remove --require"
 	}
 	return "--require one of: " + strings.Join(checkable, ", ")
 }
@@ -246,14 +248,14 @@ func (c hinting) Check(ctx context.Context, h history.History) (harness.Verdict,
 	v, err := c.Checker.Check(ctx, h)
 	if err == nil && c.guess && v.Validity == harness.Invalid {
 		if why := h.Misread(); why != "" {
-			v = harness.Verdict{Keys: v.Keys, Ops: v.Ops, Reason: "not judged: " + why + " (--no-guess makes that a violation)"}
+			v = harness.Verdict{Keys: v.Keys, Ops: v.Ops, Reason: "not checked: " + why + " (use --no-guess to treat this as a violation)"}
 		}
 	}
 	if err == nil {
 		return v, nil
 	}
 	if fits, _, none := checkers.Guess(c.others, h); none == nil && fits.Name != c.model {
-		err = fmt.Errorf("%w; --model %s fits the history", err, fits.Name)
+		err = fmt.Errorf("%w; try --model %s, which fits this history", err, fits.Name)
 	}
 	return v, err
 }

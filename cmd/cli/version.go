@@ -18,7 +18,7 @@ func (a *app) versionCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
 		Use:   "version",
-		Short: "print the version of capsize and of what it is built from",
+		Short: "print the capsize version and build information",
 		Args:  noArgs,
 		RunE: func(*cobra.Command, []string) error {
 			v := version()
@@ -33,7 +33,7 @@ func (a *app) versionCommand() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
+	c.Flags().BoolVar(&asJSON, "json", false, "print the version information as JSON")
 	return c
 }
 
