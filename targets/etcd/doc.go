@@ -1,24 +1,33 @@
-// Package etcd runs etcd as a system under test, with linearizable reads (the default) and with serializable reads,
-// which a node answers from its own state.
+// Package etcd runs etcd as a system under test. It supports linearizable reads (the default) and serializable reads,
+// which a node serves from its local state.
 //
-// target.go describes how to start a node, when it is ready and which node leads; membership.go removes nodes and
-// adds them again. A [Client] (client.go) is etcd's own Go client without its retries:
+// target.go defines how to start a node, check its readiness and find the leader. membership.go removes members and
+// adds them again.
 //
-//   - It talks to one node only.
-//   - It makes one attempt. The client's interceptor that retries reads, and writes without a connection, is
-//     replaced; gRPC's retries are off; and a call does not wait for a broken connection to come up again. What
-//     remains are gRPC's transparent retries, which cannot be switched off: a request that the server has certainly
-//     not processed (on a refused stream, or after a GOAWAY) may be sent once more.
-//   - Calls go without WithRequireLeader, as by default: a node without a leader holds a write until the client gives
-//     up.
+// # Client
 //
-// An error wraps harness.ErrNotApplied if no byte of the request was sent, or if it is one of the errors that the
-// server returns before the request enters its log (outcome.go lists them with the reasons). After any other error
-// the outcome is indeterminate.
+// [Client] wraps etcd's official Go client. Except in the etcd/driver setting, which keeps the library's defaults, it
+// behaves as follows:
 //
-// A register is a key, and a compare-and-set is one transaction. A set is a prefix with one key per element, read in
-// one range, so concurrent adds do not conflict. A list is one key. etcd has no append, so Append reads the list and
-// writes it back in a transaction that requires an unchanged revision. It does so once, and returns
-// harness.ErrConditionFailed if the list was changed in between. A revision is the revision of the store at which the
-// call was served.
+//   - It connects to a single node.
+//   - It sends each request once. It replaces the library's interceptor, which would retry reads and unsent writes, and
+//     it disables gRPC retries. A request does not wait for a broken connection to be restored. Only gRPC's transparent
+//     retries remain, because they cannot be disabled. They resend a request that the server definitely did not
+//     process, for example after a refused stream or a GOAWAY.
+//   - It does not use WithRequireLeader, which matches the library's default. A node without a leader therefore blocks
+//     a write until the client times out.
+//
+// An error wraps harness.ErrNotApplied if no part of the request was sent, or if the server rejected the request before
+// adding it to the log. outcome.go lists these rejections. After any other error, the operation is indeterminate.
+//
+// # Datatypes
+//
+//   - A register is one key, and a compare-and-set is one transaction.
+//   - A set is a key prefix with one key per element, so concurrent additions do not conflict. A single range request
+//     reads the whole set.
+//   - A list is one key. etcd has no append operation, so Append reads the list and writes it back in a transaction
+//     that requires the key's revision to be unchanged. If another client changed the list in between, Append returns
+//     harness.ErrConditionFailed without retrying.
+//
+// Each operation reports the store revision at which it was served.
 package etcd

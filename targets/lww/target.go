@@ -1,9 +1,9 @@
-// Package lww is a small store that chooses availability: each node answers every call from its own values, also while
-// it is cut off. The nodes merge their values afterwards, and of two writes to a key the last one wins. It is the other
-// side of the CAP theorem, beside targets/raft.
+// Package lww implements a small last-write-wins store. In terms of the CAP theorem, it chooses availability, whereas
+// package raft chooses consistency. Each node serves every operation from its local state, even during a partition. The
+// nodes merge their values after the partition heals, and the latest write to each key wins.
 //
-// It promises that the nodes come to agree. A node that loses its disk loses what it had not sent to any other node
-// yet.
+// The store promises that its replicas converge. If a node loses its disk, any writes that it had not yet replicated
+// are lost.
 package lww
 
 import (

@@ -1,10 +1,12 @@
-// Package mariadb runs MariaDB with Galera. Every node takes writes, and a commit waits until a majority has certified
-// it. A node without a majority refuses all statements.
+// Package mariadb runs MariaDB Galera Cluster as a system under test. Every node accepts writes, and a commit waits
+// until a majority has certified the transaction. A node on the minority side of a partition rejects all statements.
 //
-// Transactions run at repeatable read, but the promise is only read committed: MariaDB documents lost updates in healthy
-// clusters (MDEV-38977). A node reads what it has applied, unless wsrep_sync_wait makes it catch up first.
+// Transactions run at repeatable read, but the targets promise only read committed, because MariaDB documents lost
+// updates in healthy clusters (MDEV-38977). A node serves reads from its local state, unless wsrep_sync_wait makes it
+// catch up first.
 //
-// The UBI variants of the image are not supported: they do not run as root, and have Galera at another path.
+// The UBI variants of the MariaDB image are not supported, because they do not run as root and install Galera at a
+// different path.
 package mariadb
 
 import (

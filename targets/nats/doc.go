@@ -1,33 +1,48 @@
-// Package nats runs the key-value store of NATS JetStream as a system under test. It has one bucket, with a replica
-// on each node (but at most five), in these settings:
+// Package nats runs NATS JetStream as a system under test. The key-value targets use one bucket, which has a replica on
+// each node, up to a maximum of five replicas.
 //
-//   - nats-kv: the leader of the bucket's stream answers reads.
-//   - nats-kv/direct-get: the nearest replica answers reads, which is the default for a bucket.
-//   - nats-kv/sync-always: like nats-kv, but each write is synced to disk before it is acknowledged, instead of up to
-//     two minutes later.
+// # Settings
+//
+//   - nats-kv: the leader of the bucket's stream serves reads.
+//   - nats-kv/direct-get: the nearest replica serves reads. This is the NATS default for a bucket.
+//   - nats-kv/sync-always: like nats-kv, but each write is fsynced before it is acknowledged, instead of up to two
+//     minutes later.
 //   - nats-kv/ttl: like nats-kv, but keys expire after ten minutes.
+//   - nats-stream: queues, implemented as a stream with pull consumers.
 //
-// NATS has no linearizable read. The stream orders all writes, but a leader answers reads without checking that it
-// still leads, and a replica without checking that it is up to date. So stale reads break no promise. Except in
-// nats-kv/sync-always, neither does the loss of the last two minutes of writes in a power failure.
+// NATS has no linearizable reads. The stream orders all writes, but a leader serves reads without confirming that it is
+// still the leader, and a replica serves reads without confirming that it is up to date. Stale reads therefore break no
+// promise. A power loss may also lose the last two minutes of writes without breaking a promise, except in
+// nats-kv/sync-always.
 //
-// target.go describes how to start a node; monitor.go reads the state of nodes over HTTP. A [Client] (client.go) uses
-// nats.go, but not its retries:
+// target.go defines how to start a node. monitor.go reads each node's state from its HTTP monitoring port.
 //
-//   - It talks to one node. It ignores the servers that the node announces, and does not reconnect, so nothing is
-//     resent. If the connection breaks, the next call opens a new one.
-//   - It publishes each message once. By default nats.go makes three attempts if there are no responders.
-//   - It reads with the JetStream API directly. The library's key-value handle would first read the bucket's
-//     configuration from the leader on each new connection, which fails on a node that is cut off.
+// # Client
 //
-// An error wraps harness.ErrNotApplied if nothing was sent, or if the store says that the message did not enter the
-// stream. refusals lists these errors with the reasons, and one that is not always true.
+// [Client] uses nats.go with retries disabled:
 //
-// A register is a key. The only atomic operation of the store is a put on condition that the key's revision has not
-// changed. So compare-and-set, append and adding to a set read the key and write it back with that condition. They do
-// so once, and return harness.ErrConditionFailed if the key was changed in between. A compare-and-set reads like any
-// read of the setting. The stale value of a deposed leader can therefore cause a mismatch although the current value
-// matches; this is checked like a read, which may be stale. A set is stored like a list. One key per
-// element would need no condition, but a bucket's keys cannot be listed atomically. A revision is the sequence number
-// of a message in the stream.
+//   - It connects to a single node and ignores the other servers that the node announces. Automatic reconnection is
+//     off, so no message is resent. If the connection breaks, the next operation opens a new connection.
+//   - It publishes each message once. By default, nats.go would make three attempts when there are no responders.
+//   - It reads through the JetStream API directly. On each new connection, the library's key-value handle would first
+//     fetch the bucket's configuration from the leader, which fails on an isolated node.
+//
+// An error wraps harness.ErrNotApplied if nothing was sent, or if the server reports that the message was not added to
+// the stream. outcome.go lists these errors, including one that the server sometimes returns even though it stored the
+// message.
+//
+// # Datatypes
+//
+// A register is one key. The store's only atomic operation is a put that requires the key's revision to be unchanged.
+// Compare-and-set, append and adding to a set therefore read the key and write it back with that condition. If another
+// client changed the key in between, they return harness.ErrConditionFailed without retrying.
+//
+// A compare-and-set reads the key in the same way as any other read in that setting. A stale value from a deposed
+// leader can therefore cause a mismatch even though the current value matches. capsize checks such a mismatch as a
+// read, which is allowed to be stale.
+//
+// A set is stored as a list. Using one key per element would avoid the conditional put, but the keys of a bucket cannot
+// be listed atomically.
+//
+// The revision of an operation is the sequence number of its message in the stream.
 package nats

@@ -1,20 +1,24 @@
-// Package postgres runs PostgreSQL, and talks to other servers that speak its protocol.
+// Package postgres runs PostgreSQL as a system under test. It also provides a client for other servers that use the
+// PostgreSQL wire protocol.
 //
 // # Without failover
 //
-// n1 is the primary, and every other node a standby that streams from it. Nothing promotes a standby, so while n1 is
-// out of reach there is no answer. The settings differ in the isolation level, and in whether a commit waits for a
-// standby. PostgreSQL's repeatable read is snapshot isolation.
+// n1 is the primary, and all other nodes are streaming standbys. No standby is ever promoted, so the database is
+// unavailable while n1 is unreachable. The settings differ in their isolation level and in whether a commit waits for a
+// standby. PostgreSQL implements repeatable read as snapshot isolation.
 //
 // # With Patroni
 //
-// Each node has Patroni, whose child is PostgreSQL, and an etcd that holds the lock of the leader. The lock expires
-// after 20 seconds, the least that Patroni accepts; a primary that cannot renew it steps down some seconds into a cut.
-// kill:leader:postgres leaves Patroni running, and kill:leader:etcd both.
+// Each node runs Patroni, PostgreSQL as a child process of Patroni, and a member of the etcd cluster that stores the
+// leader lock. The lock expires after 20 seconds, which is the minimum that Patroni allows. An isolated primary cannot
+// renew the lock and steps down after a few seconds. The fault kill:leader:postgres leaves Patroni running, and
+// kill:leader:etcd leaves both Patroni and PostgreSQL running.
 //
 // # Clients
 //
-// A router in each node takes its clients to the primary that the node's own server follows. Each call is one
-// transaction of package sqlclient. In postgres/driver, pgx has the addresses of all nodes instead, looks for one that
-// takes writes, and cancels a statement when its time is over. It never repeats a transaction.
+// Each node has a router that forwards the node's clients to the primary that the local server follows. Each operation
+// is one transaction, implemented by package sqlclient.
+//
+// The postgres/driver setting bypasses the router. It gives pgx the addresses of all nodes, and pgx connects to a node
+// that accepts writes. pgx cancels a statement that times out, but never retries a transaction.
 package postgres

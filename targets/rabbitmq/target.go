@@ -1,8 +1,9 @@
-// Package rabbitmq runs RabbitMQ with quorum queues, each of which is a group of Raft with a leader of its own.
+// Package rabbitmq runs RabbitMQ with quorum queues as a system under test. Each queue is a separate Raft group with
+// its own leader.
 //
-// An enqueue waits for the publisher's confirm. A dequeue is a basic.get without a later acknowledgement, so if its
-// answer is lost, the message may be gone. Before 4.3, a node that is cut off from the majority pauses itself
-// (pause_minority); later versions accept that setting and ignore it.
+// An enqueue waits for the publisher confirm. A dequeue is a basic.get with automatic acknowledgement, so the message
+// may be gone if the response is lost. In versions before 4.3, a node on the minority side of a partition pauses itself
+// (pause_minority). Later versions accept that option but ignore it.
 package rabbitmq
 
 import (

@@ -1,31 +1,36 @@
-// Package raft is a target that needs no installation: a key-value service on hashicorp/raft, with its log and votes on
-// disk, synced, and one process per node. It also has variants with a planted bug each, and names the workload and the
-// faults that find it.
+// Package raft provides a target that needs no installation: a key-value service built on hashicorp/raft. Each node is
+// a separate process and fsyncs its log and votes to disk. The package also provides variants that each contain one
+// planted bug, along with the workload and faults that expose the bug.
 //
-// How a call is served:
+// # How an operation is served
 //
-//   - A [Client] sends it once, on one connection, to one node by net/rpc (line.go).
-//   - A node that does not lead forwards it to the leader, once, over its own link to that node, so that partitions
-//     between nodes matter. If it knows no leader, it waits a moment (node.go).
-//   - The leader puts a write into the replicated log, in groups (propose.go), and answers when its state ([state])
-//     has applied it. Before it answers a read from its state, it commits an entry without an effect, which a leader
-//     that was deposed cannot.
-//   - A transaction (txn.go) is one entry of the log, and so is a transfer between accounts; one that only reads is a
-//     read.
-//   - Every response carries the log index at which the call was served.
+//   - A [Client] sends the request to a single node over net/rpc and never retries it (line.go).
+//   - A follower forwards the request to the leader once, over its own connection, so partitions between nodes affect
+//     clients. If the follower knows of no leader, it waits briefly for an election to finish (node.go).
+//   - The leader appends writes to the replicated log in batches (propose.go), and responds after its state machine has
+//     applied the write. Before serving a read, the leader commits a no-op entry, which a deposed leader cannot do.
+//   - A transaction (txn.go) or a transfer between accounts is a single log entry. A read-only transaction is served
+//     like a read.
+//   - Every response includes the log index at which the operation was served.
 //
-// An error wraps harness.ErrNotApplied if the call was refused, or was not sent as a whole. After any other error (no
-// response in time, a broken connection, a leader that was deposed) the outcome is unknown. [classify] and line.call
-// give the reason for each case.
+// An error wraps harness.ErrNotApplied if the request was rejected or was not sent completely. After any other error,
+// such as a timeout, a broken connection or a loss of leadership, the operation is indeterminate. The comments on
+// classify and line.call explain each case.
 //
-// [Targets] lists the clean service, two settings with weaker reads, which claim no consistency level, and the planted
-// bugs, which break what the clean service claims. Each bug is a switch in bugs.go that is read in one place.
+// The service does not authenticate clients and does not detect duplicate requests.
 //
-// The same service runs in simulated time (package virtual). What a node wants from the world is in [machine]: a disk, a
-// port, connections, and a way to report that it leads.
+// # Variants
 //
-// [Serve] runs a node, which is configured by flags alone, so it also runs in a container (package raftcontainers). There
-// members can be removed and added while the cluster runs.
+// [Targets] returns the correct service, a setting without the workarounds for known bugs in hashicorp/raft, two
+// settings with weaker reads that do not promise linearizability, and the planted bugs. Each planted bug breaks a
+// guarantee that the correct service promises, and is enabled by a switch in bugs.go.
 //
-// The service does not authenticate clients, and does not recognize a call that was sent twice.
+// # Runtimes
+//
+// The same code runs in deterministic simulation (package virtual). The machine type holds everything that a node needs
+// from its environment: a disk, a listening port, outgoing connections, and a way to report that the node has become
+// leader.
+//
+// [Serve] runs one node. A node is configured entirely by flags, so it can also run in a container (package
+// raftcontainers). In containers and in simulation, members can be removed and added while the cluster is running.
 package raft

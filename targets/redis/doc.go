@@ -1,36 +1,39 @@
-// Package redis runs Redis with Sentinel: one primary, asynchronous replicas, and on every node a sentinel that takes
-// part in electing the next primary.
+// Package redis runs Redis with Sentinel as a system under test. A cluster has one primary and asynchronous replicas.
+// Every node also runs a sentinel, which takes part in electing the next primary.
 //
-// # A node
+// # Nodes
 //
-// A node has three processes at one address, which are killed, paused and cut off together: the server, a sentinel
-// and a router. The router does what an HAProxy beside the application or a sentinel-aware client library
-// does in production: it forwards connections to the node that its own sentinel considers the primary, and closes
-// them when the primary changes. Clients connect to their node's router. So all clients can write while there is no
-// fault, and during a partition each client sees what its side sees, because the cut lies between router and primary.
-// If a node's sentinel has never answered, its clients have no primary.
+// Each node runs three processes at the same address: the server, a sentinel and a router. Faults kill, pause or
+// partition all three together.
 //
-// The servers use an append-only file that is synced every second, since the loss of all data at every kill would
-// hide other losses. What is lost here is lost in failovers. A restarted node has the role of its configuration,
-// perhaps that of a primary, until a sentinel changes it; that is how Redis works. The sentinels know each other and
-// the replicas from the start, as after a restart, instead of discovering them within ten seconds.
+// The router plays the role of an HAProxy sidecar or a Sentinel-aware client library. It forwards connections to the
+// node that the local sentinel considers the primary, and closes them when the primary changes. Each client connects to
+// its node's router, so all clients can write while no fault is active. A partition separates routers from the primary,
+// so each client sees only its own side of the partition. A router has no primary until its sentinel has responded for
+// the first time.
+//
+// The servers use an append-only file that is fsynced every second. Without persistence, every kill would erase all
+// data and hide the losses that failovers cause. As usual in Redis, a restarted node takes the role in its
+// configuration file, which may be primary, until a sentinel reconfigures the node. The sentinels start with a list of
+// the replicas and the other sentinels, as they would after a restart, which avoids up to ten seconds of discovery.
 //
 // # Settings
 //
-//   - redis: the primary alone acknowledges a write. A primary that is cut off or paused goes on acknowledging until
-//     it learns of its successor, and then discards the writes that only it has.
-//   - redis/wait: each write is followed by WAIT 1, and is ok if a replica has it too. If none has, the outcome is
-//     indeterminate: the primary keeps the write and returns it to readers, so a failover can take back values that
-//     were read. With five nodes, and a replica on the minority's side, acknowledged writes are lost too.
-//   - redis/min-replicas: a primary refuses writes if it has not heard from a replica for two seconds
-//     (min-replicas-to-write 1). Writes that it acknowledged before that are still lost.
-//   - redis/driver: go-redis asks the sentinels itself, and sends a command again that got no answer.
-//   - valkey: as redis, with the server of Valkey.
+//   - redis: the primary acknowledges a write without waiting for replicas. An isolated or paused primary keeps
+//     acknowledging writes until it learns of the new primary, and then discards the writes that it had not replicated.
+//   - redis/wait: each write is followed by WAIT 1 and succeeds if a replica confirms it. Otherwise the write is
+//     indeterminate. The primary keeps an unconfirmed write and returns it to readers, so a failover can roll back
+//     values that clients have read. With five nodes, acknowledged writes are also lost if a replica is on the minority
+//     side.
+//   - redis/min-replicas: the primary rejects writes when it has not heard from any replica for two seconds
+//     (min-replicas-to-write 1). Writes acknowledged during those two seconds are still lost.
+//   - redis/driver: go-redis queries the sentinels directly, and resends any command that received no response.
+//   - valkey: like redis, but with the Valkey server.
 //
-// No setting claims a guarantee during a failover, since Redis promises none.
+// None of these settings promises a guarantee during a failover, because Redis does not promise any.
 //
 // # Reads
 //
-// A replica's data is stale by design, so each read sends ROLE in the same transaction and fails if the node is not a
-// primary. What remains are stale reads from a node that still considers itself the primary.
+// Replicas are stale by design, so each read is sent in a transaction with the ROLE command and fails if the node is
+// not a primary. Stale reads can still come from a deposed node that considers itself the primary.
 package redis

@@ -1,7 +1,9 @@
-// Package sqlclient is the client of every datastore that speaks SQL. A [Dialect] and a [Conn] are all that differs.
+// Package sqlclient implements the client that all SQL datastores share. Each datastore provides only a [Dialect] and a
+// [Conn].
 //
-// Each call is one transaction, and is made once. Nothing is applied before the client sends COMMIT, so every error
-// until then is a definite one. An answer counts only if its transaction was committed, also that of a read.
+// Each operation is one transaction and is never retried. No change takes effect before the client sends COMMIT, so any
+// earlier error is a definite failure. An operation succeeds only if its transaction commits, even if the operation is
+// a read.
 package sqlclient
 
 import (

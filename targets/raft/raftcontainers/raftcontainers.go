@@ -1,5 +1,5 @@
-// Package raftcontainers adds containers to the runtimes of the raft target. It is apart from package raft so that a
-// program which runs the nodes as local processes does not need a client of Docker.
+// Package raftcontainers lets the raft targets run in containers. It is separate from package raft so that programs
+// that run the nodes as local processes do not depend on the Docker client.
 package raftcontainers
 
 import (
