@@ -14,6 +14,7 @@ import (
 func (res *Results) decide() {
 	broken := res.holdTo()
 	res.Vacuous = false
+	res.Inconclusive = ""
 	missing := slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
 	open := res.undecided()
 	switch {
@@ -32,9 +33,7 @@ func (res *Results) decide() {
 	case open != "":
 		res.Verdict, res.Reason = Unknown, open
 	case missing >= 0:
-		res.Verdict = Unknown
-		res.Vacuous = true
-		res.Reason = res.inconclusive(res.Coverage[missing])
+		res.markInconclusive(res.Coverage[missing])
 	case len(res.Findings) > 0:
 		res.Verdict, res.Reason = Allowed, res.allowed(res.Findings[0])
 	default:
@@ -43,16 +42,21 @@ func (res *Results) decide() {
 	}
 }
 
-// inconclusive returns the reason for a run that did not meet a coverage rule. What the run did prove comes first.
-func (res *Results) inconclusive(unmet CoverageRule) string {
+// markInconclusive sets the verdict of a run that did not meet a coverage rule. The reason begins with what the run did prove.
+func (res *Results) markInconclusive(unmet CoverageRule) {
+	res.Verdict = Unknown
+	res.Vacuous = true
+
 	why := unmet.Detail
 	if res.busy != "" && unmet.Rule != onlyOurKills {
 		why = res.busy
 	}
 	if len(res.Findings) > 0 {
-		return res.Findings[0].Summary + "; otherwise the run is inconclusive: " + why
+		res.Reason = res.Findings[0].Summary + "; otherwise the run is inconclusive: " + why
+		return
 	}
-	return "the run is inconclusive: " + why
+	res.Reason = "the run is inconclusive: " + why
+	res.Inconclusive = why
 }
 
 // add adds what a check found.

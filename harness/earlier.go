@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -24,6 +25,7 @@ func readInfo(folder store.Folder) (Recorded, error) {
 		rec.Info.Promises = promisesOf(file.Claim)
 	}
 	correctPromises(&rec.Info)
+	rec.Info.ErrorKind = cmp.Or(rec.Info.ErrorKind, earlierErrorKind(rec.Info.Error))
 	for i := range rec.Events {
 		rec.Events[i].Kind = Noticed
 	}
@@ -52,6 +54,17 @@ func correctPromises(info *RunInfo) {
 			info.Exclusions = []Exclusion{{Fault: "unplug", Window: 2 * time.Minute, Source: "https://docs.nats.io/nats-concepts/jetstream"}}
 		}
 	}
+}
+
+// earlierErrorKind classifies the error of a run by its text, because earlier versions did not record its kind.
+func earlierErrorKind(text string) ErrorKind {
+	switch {
+	case text == "no space left on the disk, so the history ends early":
+		return ErrorDiskFull
+	case strings.Contains(text, "\n  |"):
+		return ErrorWithLog
+	}
+	return ""
 }
 
 // withoutFaults cuts off the faults that earlier versions listed at the end of an explanation. They are in [Finding].Faults.

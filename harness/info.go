@@ -17,7 +17,7 @@ type RunInfo struct {
 	ID          string        `json:"id"`     // the folder's name
 	Status      string        `json:"status"` // running, done, interrupted, error
 	Error       string        `json:"error,omitempty"`
-	Refused     bool          `json:"refused,omitempty"` // the run's error wraps ErrRefused
+	ErrorKind   ErrorKind     `json:"error_kind,omitempty"`
 	Started     time.Time     `json:"started"`
 	Origin      time.Time     `json:"origin"` // time 0 of the history: the start of the load
 	Argv        []string      `json:"argv,omitempty"`
@@ -48,6 +48,13 @@ type RunInfo struct {
 	Recovered  bool              `json:"settled"`            // whether the cluster had recovered before the final reads
 	Versions   map[string]string `json:"versions"`
 	Host       map[string]string `json:"host"`
+}
+
+// fail records that the run itself failed.
+func (info *RunInfo) fail(err error) {
+	info.Status = "error"
+	info.Error = err.Error()
+	info.ErrorKind = ErrorKindOf(err)
 }
 
 func newInfo(test Test, id string) RunInfo {

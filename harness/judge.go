@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -19,8 +20,7 @@ func (r *run) finish(ctx context.Context, failure error) error {
 	interrupted := ctx.Err() != nil
 	switch {
 	case failure != nil && (!interrupted || !errors.Is(failure, context.Canceled)):
-		r.info.Status, r.info.Error = "error", failure.Error()
-		r.info.Refused = errors.Is(failure, ErrRefused)
+		r.info.fail(failure)
 	case interrupted:
 		r.info.Status, failure = "interrupted", nil
 	}
@@ -37,7 +37,7 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	recorded, err := Open(r.folder)
 	failure = errors.Join(failure, err)
 	if failure != nil { // run.json may be what could not be written
-		r.info.Status, r.info.Error = "error", failure.Error()
+		r.info.fail(failure)
 		recorded.Info = r.info
 	}
 	r.watcher.phase(PhaseCheck, r.test.Workload.Name, cmp.Or(r.test.Budget.Time, defaultCheck))
@@ -55,6 +55,7 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	if err := results.Save(r.folder); err != nil {
 		failure = errors.Join(failure, err)
 		results.Error = failure.Error()
+		results.ErrorKind = ErrorKindOf(failure)
 		results.decide()
 	}
 	r.watcher.phase(PhaseDone, "", 0)
@@ -92,7 +93,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 		Schema: ResultsSchema, Run: info.ID, Target: info.Target, Workload: info.Workload, Seed: info.Seed,
 		ByDefault: info.Command != "" && len(info.Promises) == 0,
 		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
-		NotMade: info.NotMade, Exclusions: info.Exclusions,
+		NotMade: info.NotMade, Exclusions: info.Exclusions, ErrorKind: info.ErrorKind,
 		Error: info.Error, Nodes: info.Nodes, Repro: info.Repro, Notes: h.Notes, DurationMS: milliseconds(h.Duration()),
 		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec, wiped: wipedMajority(h.Strikes, len(info.Nodes)),
 	}
@@ -122,6 +123,8 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	}
 	check, verdict := checkRecordedOrder(ctx, checker, judged, budget, info.Require.Guarantees)
 	figures.Wait()
+	res.Phrases = map[string]Phrase{} // never nil, which marks the results of earlier versions
+	maps.Copy(res.Phrases, verdict.Phrases)
 	res.add(check, verdict.Anomalies, h.Strikes)
 	if compared {
 		res.judgeConvergence(ctx, rec, checker, budget)

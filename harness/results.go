@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -29,6 +30,10 @@ func ReadResults(folder store.Folder) (Results, error) {
 	for i := range res.Findings {
 		res.Findings[i].Explanation = withoutFaults(res.Findings[i].Explanation)
 	}
+	res.ErrorKind = cmp.Or(res.ErrorKind, earlierErrorKind(res.Error))
+	if res.Phrases == nil {
+		res.Phrases = earlierPhrases()
+	}
 	res.Dir = folder.Dir
 	return res, nil
 }
@@ -43,6 +48,8 @@ type Results struct {
 	Seed     uint64   `json:"seed"`
 	Verdict  Validity `json:"verdict"`
 	Reason   string   `json:"reason"` // one sentence
+	// Inconclusive says which coverage rule the run did not meet, if Reason says no more than that the run is inconclusive.
+	Inconclusive string `json:"inconclusive,omitempty"`
 	// Promises is what the target promises, and Require what the user required besides.
 	Promises   []Guarantee `json:"promises"`
 	Exclusions []Exclusion `json:"exclusions,omitempty"`          // faults that the promises do not cover
@@ -55,12 +62,13 @@ type Results struct {
 	Vacuous     bool `json:"vacuous"`
 	Interrupted bool `json:"interrupted"`
 	// Unfinished is true if the run is still going on, or if its process was killed.
-	Unfinished  bool    `json:"unfinished,omitempty"`
-	Error       string  `json:"error,omitempty"` // why the run itself failed
-	Bounded     string  `json:"bounded"`         // for how long the clients had no answer, in a sentence or two
-	Observable  string  `json:"observable"`      // which errors and wrong answers the clients got
-	Recoverable string  `json:"recoverable"`     // how soon the cluster was as available as before
-	Checks      []Check `json:"checks"`
+	Unfinished  bool      `json:"unfinished,omitempty"`
+	Error       string    `json:"error,omitempty"` // why the run itself failed
+	ErrorKind   ErrorKind `json:"error_kind,omitempty"`
+	Bounded     string    `json:"bounded"`     // for how long the clients had no answer, in a sentence or two
+	Observable  string    `json:"observable"`  // which errors and wrong answers the clients got
+	Recoverable string    `json:"recoverable"` // how soon the cluster was as available as before
+	Checks      []Check   `json:"checks"`
 	// Findings are what went wrong: first what breaks a promise or a requirement, and then the clearest.
 	Findings  []Finding           `json:"findings"`
 	Ops       OpCounts            `json:"ops"`
@@ -80,6 +88,8 @@ type Results struct {
 	Dir        string         `json:"-"`     // the run's folder on this machine
 	wiped      bool           // the disks of a majority were emptied at once
 	busy       string         // see tooBusy
+	// Phrases describe the operations in reports, by function. Only earlier versions stored results without them.
+	Phrases map[string]Phrase `json:"phrases,omitzero"`
 	// Recorded is the history that was checked; nil if the results were read from disk.
 	Recorded *Recorded `json:"-"`
 }

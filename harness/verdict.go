@@ -64,6 +64,8 @@ type Verdict struct {
 	// WhyUnknown says why a weaker guarantee was not decided and what would help, in a sentence without a full stop. It
 	// may lack any of them.
 	WhyUnknown map[Guarantee]string
+	// Phrases describe the operations in reports, by function. It may be nil.
+	Phrases map[string]Phrase
 	// Stats are further facts about the check, for results.json.
 	Stats map[string]any
 	// Plant names the ways in which an operation, given by its position in Pairs, could have gone wrong, so that the

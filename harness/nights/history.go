@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -47,7 +48,22 @@ func (r Run) test() string {
 
 // Read reads a history, the oldest run first. If there is none, it returns nothing. A last line that was cut short is
 // ignored.
-func Read(path string) ([]Run, error) { return history.ReadLines[Run](path) }
+func Read(path string) ([]Run, error) {
+	runs, err := history.ReadLines[Run](path)
+	for i := range runs {
+		runs[i].dropEarlierPrefix()
+	}
+	return runs, err
+}
+
+// dropEarlierPrefix removes the words that earlier versions put before a reason, which only repeat Verdict or Refused.
+func (r *Run) dropEarlierPrefix() {
+	prefix := "this run proves nothing: "
+	if r.Refused {
+		prefix = "refused: "
+	}
+	r.What = strings.TrimPrefix(r.What, prefix)
+}
 
 // Append adds runs to a history. A last line that [Read] ignores is removed.
 func Append(path string, runs ...Run) error { return history.AppendLines(path, runs...) }

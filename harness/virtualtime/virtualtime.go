@@ -105,8 +105,10 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	case ctx.Err() != nil:
 		info.Status, failure = "interrupted", nil
 	case failure != nil:
-		info.Status, info.Error = "error", failure.Error()
-	case info.Refused:
+		info.Status = "error"
+		info.Error = failure.Error()
+		info.ErrorKind = harness.ErrorKindOf(failure)
+	case info.ErrorKind == harness.ErrorRefused:
 		failure = advice.Refuse("%s", info.Error)
 	case info.Error != "":
 		failure = errors.New(info.Error)

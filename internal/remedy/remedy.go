@@ -1,4 +1,5 @@
-// Package remedy extracts the advice from an error, for the packages that cannot import harness/advice because it imports them.
+// Package remedy reports what help an error already offers the user: advice, or an excerpt from a node's log. It serves the
+// packages that cannot import these errors' types, because the packages that define the types import them.
 package remedy
 
 import "errors"
@@ -10,4 +11,10 @@ func Of(err error) string {
 		return ""
 	}
 	return advising.Advice()
+}
+
+// QuotesLog reports whether the text of an error includes an excerpt from a node's log.
+func QuotesLog(err error) bool {
+	var quoting interface{ QuotesLog() bool }
+	return errors.As(err, &quoting) && quoting.QuotesLog()
 }

@@ -207,4 +207,6 @@ func (e *redactedError) Error() string { return e.text }
 // Advice returns the advice of the cause, which is hidden from errors.As because it holds the secret.
 func (e *redactedError) Advice() string { return e.advice }
 
+func (e *redactedError) QuotesLog() bool { return remedy.QuotesLog(e.cause) }
+
 func (e *redactedError) Is(target error) bool { return errors.Is(e.cause, target) }
