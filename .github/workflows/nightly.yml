@@ -10,7 +10,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 240
     permissions:
-      contents: write # the page and the history are on the branch nights
+      contents: write # to push the report and the run history to the "nights" branch
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5

@@ -29,14 +29,14 @@ type attempt struct {
 // open reads what an earlier process has tried.
 func (s *shrinker) open() error {
 	if err := os.MkdirAll(s.dir, 0o755); err != nil {
-		return advice.Refuse("%v", err).Try("--out another folder")
+		return advice.Refuse("%v", err).Try("choose another directory with --out")
 	}
 	old, err := history.ReadLines[attempt](filepath.Join(s.dir, attemptsFile))
 	for _, t := range old {
 		s.attempts[t.Plan] = append(s.attempts[t.Plan], t)
 	}
 	if len(old) > 0 {
-		fmt.Fprintf(s.stderr, "going on with %s in %s\n", harness.Counted(len(old), "run"), s.dir)
+		fmt.Fprintf(s.stderr, "resuming after %s recorded in %s\n", harness.Counted(len(old), "run"), s.dir)
 	}
 	return err
 }

@@ -110,7 +110,7 @@ func runJob(ctx context.Context, out string, j job) jobResult {
 	e := jobResult{job: j, exit: ExitEnvironment, began: time.Now()}
 	executable, err := os.Executable()
 	if err != nil {
-		e.err = fmt.Errorf("find the program for the run: %w", err)
+		e.err = fmt.Errorf("locate the capsize executable: %w", err)
 		return e
 	}
 	stuck, cancel := context.WithTimeout(context.Background(), longestJob+j.plan.StartTimeout+j.plan.TimeLimit)
@@ -127,13 +127,13 @@ func runJob(ctx context.Context, out string, j job) jobResult {
 	}
 	cmd.Cancel, cmd.WaitDelay = stdin.Close, 10*time.Second
 	if err := cmd.Start(); err != nil {
-		e.err = fmt.Errorf("start the process of the run: %w", err)
+		e.err = fmt.Errorf("start a worker process: %w", err)
 		return e
 	}
 	given := assignment{string(j.plan.Text()), j.plan.File, j.plan.ScheduleFile, out}
 	if err := json.NewEncoder(stdin).Encode(given); err != nil {
 		_ = stdin.Close() // ends the process
-		e.err = fmt.Errorf("tell the process of the run what to do: %w", err)
+		e.err = fmt.Errorf("send the plan to the worker process: %w", err)
 	}
 	stop := context.AfterFunc(ctx, func() { _, _ = stdin.Write([]byte("\n")) })
 	err = cmd.Wait()
@@ -149,9 +149,9 @@ func runJob(ctx context.Context, out string, j job) jobResult {
 		e.dir = said
 		e.results, e.err = harness.ReadResults(store.Folder{Dir: e.dir})
 	case stuck.Err() != nil:
-		e.err = errors.New("the run did not end, so its process was killed")
+		e.err = errors.New("the run timed out, so its worker process was killed")
 	default: // its exit code is not that of a mistake of the user
-		e.exit, e.err = ExitEnvironment, fmt.Errorf("the process of the run died: %v\n%s", err, bytes.TrimSpace(stderr.text))
+		e.exit, e.err = ExitEnvironment, fmt.Errorf("the worker process exited unexpectedly: %v\n%s", err, bytes.TrimSpace(stderr.text))
 	}
 	return e
 }
@@ -204,13 +204,13 @@ func (a *app) job(ctx context.Context, input io.Reader) error {
 	commands := bufio.NewReader(input)
 	line, err := commands.ReadBytes('\n')
 	if err != nil {
-		return advice.Refuse("%s is for capsize itself", jobCommand).Try("capsize run --help")
+		return advice.Refuse("%q is an internal command and cannot be run directly", jobCommand).Try("capsize run --help")
 	}
 	var given assignment
 	if err := json.Unmarshal(line, &given); err != nil {
-		return advice.Refuse("the run to make is no JSON: %v", err)
+		return advice.Refuse("the job on stdin is not valid JSON: %v", err)
 	}
-	p, err := plans.Parse([]byte(given.Plan), "the run to make")
+	p, err := plans.Parse([]byte(given.Plan), "the job's plan")
 	if err != nil {
 		return err
 	}

@@ -1,24 +1,25 @@
-// Package cli is the command line of capsize, as a library. A program with its own targets, workloads, faults or
-// datatypes adds them to the [Catalogue], calls [Main], and has every command. testdata/own is a complete example.
+// Package cli provides the capsize command line as a library. To get every capsize command for your own targets,
+// workloads, faults or datatypes, add them to a [Catalogue] and call [Main]. See testdata/own for a complete example.
 //
 //	func main() {
-//	    local.Main(targets.Services()) // runs the nodes of local clusters, which are processes of this program
+//	    local.Main(targets.Services()) // in a child process, runs a node of a local cluster and exits
 //	    os.Exit(cli.Main(context.Background(), catalogue, os.Args[1:]))
 //	}
 //
-//	var catalogue = cli.Catalogue{ // tests use it too: see harnesstest.RunPlan
+//	var catalogue = cli.Catalogue{ // tests can use it too; see harnesstest.RunPlan
 //	    Targets:   append(targets.All(), mydb.Target{}),
 //	    Workloads: workloads.All(),
 //	    Faults:    nemesis.All(),
 //	    Models:    workloads.Models(),
 //	}
 //
-// The commands keep these rules, each tested by a script in testdata:
+// Every command follows these rules, which the scripts in testdata/script verify:
 //
-//   - results go to stdout, progress and logs to stderr, and the redrawn view only to a terminal;
-//   - escape sequences are never written to a pipe; NO_COLOR and TERM=dumb are honoured;
-//   - the exit code is the verdict (see [ExitValid]), and is 1 only if a violation was found;
-//   - the first Ctrl-C heals the faults, checks the recorded history and writes the report; the second exits at once.
+//   - Results go to stdout. Progress and logs go to stderr. The live progress display appears only on a terminal.
+//   - By default, escape sequences are never written to a pipe. NO_COLOR and TERM=dumb are respected.
+//   - The exit code reflects the verdict (see [ExitValid]). It is 1 only if a violation was found.
+//   - The first Ctrl-C heals the faults, checks the recorded history and writes the report. A second Ctrl-C exits
+//     immediately.
 package cli
 
 import (
@@ -118,17 +119,18 @@ func (a *app) root() *cobra.Command {
 	}
 	root := &cobra.Command{
 		Use: name, Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: program},
-		Short: "turn a cluster over on purpose and report how it behaved",
-		Long: `capsize starts a clustered datastore, drives concurrent clients against it,
-injects partitions, pauses and crashes, records what every client saw, and
-decides from that record alone whether the promises held.
+		Short: "test the consistency of a distributed system under faults",
+		Long: `capsize tests whether a distributed system keeps its consistency guarantees. It
+starts a cluster, runs concurrent clients against it, and injects faults such as
+network partitions, pauses and crashes. It records every client operation, then
+checks the recorded history for violations.
 
-Begin with:  capsize demo`,
+To get started, run: capsize demo`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return advice.Refuse("there is no command %q%s", args[0], harness.DidYouMean(args[0], commandNames(c))).
+				return advice.Refuse("unknown command %q%s", args[0], harness.DidYouMean(args[0], commandNames(c))).
 					Try("capsize --help lists the commands")
 			}
 			return nil
@@ -136,11 +138,11 @@ Begin with:  capsize demo`,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return flagError(c, err) })
-	root.PersistentFlags().StringVar(&a.color, "color", "auto", "colour the output: auto, always or never")
-	root.PersistentFlags().BoolVarP(&a.verbose, "verbose", "v", false, "log what the harness does to stderr")
+	root.PersistentFlags().StringVar(&a.color, "color", "auto", "when to use color: auto, always or never")
+	root.PersistentFlags().BoolVarP(&a.verbose, "verbose", "v", false, "write detailed logs to stderr")
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
 		if a.color != "auto" && a.color != "always" && a.color != "never" {
-			return advice.Refuse("--color is auto, always or never, not %q", a.color)
+			return advice.Refuse("invalid --color %q: must be auto, always or never", a.color)
 		}
 		return fromEnvironment(c)
 	}

@@ -61,39 +61,46 @@ func (a *app) compareCommand() *cobra.Command {
 	m.rate, m.cut = usualRate, usualCut
 	c := &cobra.Command{
 		Use:   "compare TARGET|PLAN.yaml... [-- COMMAND]",
-		Short: "cut the network of several datastores, and show what each gives up",
-		Long: `compare runs the same load on several targets or settings while one node, the
-leader if there is one, is cut off from the others. It shows for how long reads
-and writes had no answer, how many answers were wrong, and how many acknowledged
-writes were lost.
+		Short: "compare how datastores behave during a network partition",
+		Long: `compare runs the same workload against several targets while one node is
+partitioned from the others. If the cluster has a leader, compare isolates the
+leader. For each target, it reports how long reads and writes were unavailable, how
+many responses were incorrect, and how many acknowledged writes were lost.
 
-With --for, it takes the workload, the requirements and, unless you name some, the
-targets that suit a use; --require adds to those requirements. Each target then
-also runs at maximum load and with power loss, and for locks with clock skew and
-with short restarts of its leader. What these runs break counts, too.
+--for selects a workload and requirements that suit a use case, such as locks. It
+also selects the targets, unless you name your own. Use --require to add more
+requirements. With --for, each target is also tested at maximum load and under
+power loss. For locks, each target is additionally tested with clock skew and with
+brief leader restarts. Violations in these extra runs count against the target too.
 
-A guarantee gets a tick only if the target promises it and the runs checked it.
-One that is not promised, and that no run broke, is marked "not seen to fail".
+A guarantee gets a check mark only if the target promises it and the runs verified
+it. A guarantee that was neither promised nor violated is marked "not seen to fail".
 
-A server of your own takes part by its plan or its command, as in capsize run.
-Installed servers are used if all are installed, and else containers for all.
+To include your own server, pass its plan or its command, as you would for
+capsize run. If every datastore in the comparison is installed on the host, compare uses
+the installed servers. Otherwise, it runs all of them in containers.
 
-One run goes at a time, and those of all targets are interleaved, so that noise
-of this machine hits all alike. Interrupted, it shows what it has.
+compare executes one run at a time and alternates between the targets, so that
+background load on the host affects all targets equally. If you interrupt compare,
+it reports the results collected so far.
 
-Exit codes: 0 all were compared, and no run broke a requirement; 1 one breaks a
-guarantee that was required, 3 for one it was not decided, 4 one did not run,
-5 one misses a required figure.`,
+Exit codes:
+
+  0  every target was tested, and no run violated a requirement
+  1  a target violated a required guarantee
+  3  a requirement could not be verified for a target
+  4  a target could not be run
+  5  a target missed a performance requirement`,
 		Example: `  capsize compare raft raft/leader-reads lww --runs 3
   capsize compare etcd etcd/serializable nats-kv redis redis/wait zookeeper
   capsize compare etcd redis --require durable,recovery=5s
   capsize compare --for locks --runs 3`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 && m.use.name == "" {
-				return takes(1, many, "needs targets", "capsize compare raft raft/leader-reads lww, or capsize compare --for locks")(c, args)
+				return takes(1, many, "takes at least one target", "capsize compare raft raft/leader-reads lww, or capsize compare --for locks")(c, args)
 			}
 			if m.runs < 1 || m.rate <= 0 || m.cut <= 0 {
-				return advice.Refuse("--runs, --rate and --fault-duration must be more than 0")
+				return advice.Refuse("--runs, --rate and --fault-duration must be positive")
 			}
 			if !c.Flags().Changed("rate") && m.rate == usualRate {
 				m.rate = 0 // left to settle
@@ -109,7 +116,7 @@ guarantee that was required, 3 for one it was not decided, 4 one did not run,
 	o.bind(c)
 	c.Flags().Lookup("json").Usage = "print the comparison as JSON"
 	c.Flags().BoolVar(&m.markdown, "markdown", false, "print the comparison as Markdown")
-	c.Flags().StringVar(&m.page, "page", "compare.html", "the page that is written; empty for none")
+	c.Flags().StringVar(&m.page, "page", "compare.html", "file name of the HTML report; use '' to write no report")
 	m.bind(c.Flags())
 	return c
 }
@@ -117,14 +124,16 @@ guarantee that was required, 3 for one it was not decided, 4 one did not run,
 // bind defines the flags that say what is compared, with the present values as their defaults.
 func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&m.require, "require", m.require, requireUsage)
-	flags.StringVar(&m.use.name, "for", m.use.name, "the `USE`: "+strings.Join(each(uses, useName), ", "))
-	flags.StringVarP(&m.workload, "workload", "w", m.workload, "what the clients do (default "+showsLosses+", or what suits the use)")
-	flags.IntVar(&m.runs, "runs", m.runs, "how many runs of each target")
-	flags.Float64Var(&m.rate, "rate", m.rate, "calls per second; a use may have fewer")
-	flags.DurationVar(&m.cut, "fault-duration", m.cut, "how long the network is cut; unless it is given, longer if a target needs that to fail over")
-	flags.StringVar(&m.runtime, "runtime", m.runtime, "where the nodes of datastores run: containers or native")
+	flags.StringVar(&m.use.name, "for", m.use.name,
+		"choose the workload, requirements and targets for a `USE` case: "+strings.Join(each(uses, useName), ", "))
+	flags.StringVarP(&m.workload, "workload", "w", m.workload, "workload to run (default: "+showsLosses+", or the workload that --for selects)")
+	flags.IntVar(&m.runs, "runs", m.runs, "number of runs per target")
+	flags.Float64Var(&m.rate, "rate", m.rate, "request rate in ops/s; --for may select a lower default")
+	flags.DurationVar(&m.cut, "fault-duration", m.cut,
+		"duration of the partition; the default is extended if a target needs more time to fail over")
+	flags.StringVar(&m.runtime, "runtime", m.runtime, "runtime for the datastores: containers or native")
 	serverFlags{&m.own}.bind(flags)
-	flags.Uint64Var(&m.seed, "seed", m.seed, "of the first runs; the next ones have the next numbers")
+	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")
 }
 
 // chooseServers reads what is compared, and returns the names.
@@ -148,7 +157,7 @@ func (a *app) chooseServers(args []string, m *comparison) (names []string, err e
 			return nil, err
 		}
 		if p.Target = target.Name(); slices.Contains(names, p.Target) {
-			return nil, advice.Refuse("%s is named twice", p.Target)
+			return nil, advice.Refuse("target %s is listed twice", p.Target)
 		}
 		m.failover = max(m.failover, harness.AboutOf(target).Failover)
 		if names = append(names, p.Target); !p.IsProgram() && plans.Runtimes(target)[0] == harness.ContainerRuntime {
@@ -168,7 +177,7 @@ func (a *app) settle(args []string, m *comparison) (targets []string, command st
 	usual := usualComparison
 	command = strings.TrimSpace("capsize compare "+plans.Command(args).String()) + changedFlags(m, &usual, nil)
 	if m.use.name != "" {
-		if m.use, err = harness.Find("use", m.use.name, uses, useName); err != nil {
+		if m.use, err = harness.Find("use case", m.use.name, uses, useName); err != nil {
 			return nil, "", advice.Refuse("%v", err).Try("--for " + strings.Join(each(uses, useName), ", or "))
 		}
 	}
@@ -198,7 +207,8 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 		times = fmt.Sprintf("%d times", m.runs)
 	}
 	all := report.Comparison{Command: command, Require: m.require, For: m.use.name, Page: m.page, Setting: fmt.Sprintf(
-		"One of 3 nodes, the leader if there is one, is cut off for %s. Each ran %s, at %g calls a second.", harness.HowLong(m.cut), times, m.rate)}
+		"One of 3 nodes (the leader, if there is one) was isolated for %s. Each target was tested %s at %g ops/s.",
+		harness.HowLong(m.cut), times, m.rate)}
 	for _, name := range targets {
 		test, _, err := a.resolve(m.plan(name, 0))
 		if err = cmp.Or(err, a.parts().Serves(test)); err != nil {
@@ -250,7 +260,7 @@ func (a *app) compareRuns(ctx context.Context, targets []*report.Compared, m com
 		takes += t.plan.TimeLimit + besidesLoad
 	}
 	options := batchOptions{out: o.out, jobs: 1, runs: len(trials)}
-	fmt.Fprintf(a.stderr, "%s, about %s\n", harness.Counted(options.runs, "run"), harness.HowLong(takes))
+	fmt.Fprintf(a.stderr, "starting %s; estimated time: %s\n", harness.Counted(options.runs, "run"), harness.HowLong(takes))
 	var now trial
 	next := func() (job, bool) {
 		if len(trials) == 0 || refused != nil {
@@ -327,7 +337,8 @@ func writable(page string) error {
 	_, missing := os.Stat(page)
 	file, err := os.OpenFile(filepath.Clean(page), os.O_WRONLY|os.O_CREATE, 0o644)
 	if err != nil {
-		return advice.Refuse("the page cannot be written: %v", err).Try("--page FILE, or --page '' for none")
+		return advice.Refuse("cannot write the HTML report: %v", err).
+			Try("choose another file with --page FILE, or skip the report with --page ''")
 	}
 	err = file.Close()
 	if missing != nil {
@@ -340,7 +351,7 @@ func writable(page string) error {
 func writePage(path string, render func(io.Writer) error) error {
 	file, err := os.Create(filepath.Clean(path))
 	if err != nil {
-		return advice.Refuse("the page cannot be written: %v", err)
+		return advice.Refuse("cannot write the HTML report: %v", err)
 	}
 	return errors.Join(render(file), file.Close())
 }

@@ -34,30 +34,35 @@ func (a *app) exportCommand() *cobra.Command {
 	var o output
 	c := &cobra.Command{
 		Use:   "export RUN|FILE",
-		Short: "write a run for a colleague, a test, or another tool",
-		Long: `export reads a history, that of a run or a file that check reads, and writes
-it as capsize does (jsonl) or as Jepsen does (edn), which Jepsen, Knossos and
-Elle read. The end of the file's name tells the form where --to does not. Neither
-has the faults: those of a run are in its faults.jsonl.
+		Short: "export a run as a history file, a zip archive or a Go test",
+		Long: `export converts a run, or any history file that capsize check can read, to one of
+these formats:
 
-zip has the whole run, for a colleague: repro, check, explain, show and shrink take
-it like a run. gotest is a Go test that repeats the run and fails as long as the
-violation recurs; capsize shrink makes it short first.`,
+  jsonl   the history in capsize's own format
+  edn     the history in Jepsen's format, for Jepsen, Knossos and Elle
+  zip     an archive of the whole run, for sharing
+  gotest  a Go test that repeats the run and fails if the violation recurs
+
+Without --to, the format is inferred from the name of the output file. The jsonl
+and edn formats do not include faults; a run stores its faults in faults.jsonl.
+
+The repro, check, explain, show and shrink commands accept a zip archive in place
+of a run. To keep an exported Go test short, run capsize shrink first.`,
 		Example: `  capsize export latest --to edn -o history.edn
   capsize export latest-failed --to zip
   capsize export latest-failed --to gotest -o stale_read_test.go
   capsize export history.edn --independent --to jsonl | head`,
-		Args: takes(1, 1, "needs one history to write", "capsize export latest --to edn -o history.edn"),
+		Args: takes(1, 1, "takes one run or history file", "capsize export latest --to edn -o history.edn"),
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.export(c.Context(), args[0], o.out, e)
 		},
 		ValidArgsFunction: a.completeRuns(&o),
 	}
-	c.Flags().StringVar(&o.out, "out", store.DefaultOut, "the folder where runs are kept, a folder each")
-	c.Flags().StringVar(&e.to, "to", "", "the form to write: "+strings.Join(exportForms(), ", ")+
-		" (default: by the end of the file's name)")
-	c.Flags().StringVarP(&e.file, "file", "o", "", "the file to write (default: stdout)")
-	c.Flags().BoolVar(&e.force, "force", false, "replace the file if there is one")
+	c.Flags().StringVar(&o.out, "out", store.DefaultOut, "directory in which runs are stored")
+	c.Flags().StringVar(&e.to, "to", "", "output format: "+strings.Join(exportForms(), ", ")+
+		" (default: inferred from the output file's name)")
+	c.Flags().StringVarP(&e.file, "file", "o", "", "output file (default: stdout)")
+	c.Flags().BoolVar(&e.force, "force", false, "overwrite the output file if it exists")
 	e.fileFlags.bind(c, a.catalogue.modelNames())
 	complete(c, "to", exportForms())
 	return c
@@ -101,13 +106,13 @@ func (e *export) settle() error {
 			}
 		}
 		if e.to == "" {
-			return advice.Refuse("export does not know which form to write").
+			return advice.Refuse("cannot determine the output format").
 				Try("add --to with one of " + strings.Join(forms, ", "))
 		}
 	}
 	if !slices.Contains(forms, e.to) {
-		return advice.Refuse("there is no form %q to write%s", e.to, harness.DidYouMean(e.to, forms)).
-			Try("one of " + strings.Join(forms, ", "))
+		return advice.Refuse("unknown output format %q%s", e.to, harness.DidYouMean(e.to, forms)).
+			Try("use one of " + strings.Join(forms, ", "))
 	}
 	return replaceable(e.file, e.force)
 }
@@ -119,9 +124,9 @@ func replaceable(file string, force bool) error {
 	case file == "" || err != nil:
 		return nil
 	case !info.Mode().IsRegular():
-		return advice.Refuse("%s is no ordinary file, so it is not replaced", file).Try("the name of a file")
+		return advice.Refuse("cannot overwrite %s: not a regular file", file).Try("choose another file name")
 	case !force:
-		return advice.Refuse("%s exists", file).Try("another name, or --force to replace it")
+		return advice.Refuse("%s already exists", file).Try("choose another file name, or add --force to overwrite the file")
 	}
 	return nil
 }
@@ -144,7 +149,8 @@ func (a *app) readExport(ref, out string, e export) (history.History, error) {
 	}
 
 	if file.Order != history.RealTime {
-		file.Notes = append(file.Notes, "the output has one possible order of events, which may show violations that did not happen")
+		file.Notes = append(file.Notes, "the input does not record the exact order of events, so the output uses one possible order; "+
+			"checking the output may report violations that did not happen")
 	}
 	for _, note := range file.Notes {
 		fmt.Fprintf(a.stderr, "note: %s\n", report.Printable(note))
@@ -159,7 +165,7 @@ func historyOf(folder store.Folder) (history.History, error) {
 	case err != nil:
 		return run.History, advice.Refuse("%v", err)
 	case len(run.History.Pairs) == 0:
-		return run.History, advice.Refuse("%s ended before its first operation, so there is nothing to write", folder.ID())
+		return run.History, advice.Refuse("run %s ended before its first operation, so there is nothing to export", folder.ID())
 	}
 	return run.History, nil
 }
@@ -173,7 +179,7 @@ func readHistory(path string, options history.ReadOptions) (history.History, err
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
 		return h, advice.Refuse("%v", err)
 	}
-	return h, advice.Refuse("%v", err).Try("capsize list formats names the forms it reads (--format)")
+	return h, advice.Refuse("%v", err).Try("set --format; capsize list formats shows the supported formats")
 }
 
 // writeHistory writes a history as [app.writeTo] does.
@@ -193,7 +199,7 @@ func (a *app) writeTo(ctx context.Context, file string, write func(io.Writer) er
 func replaceWith(ctx context.Context, path string, write func(io.Writer) error) error {
 	err := store.Replace(path, func(w io.Writer) error { return cmp.Or(write(w), ctx.Err()) })
 	if errors.Is(err, fs.ErrNotExist) {
-		return advice.Refuse("there is no folder %s to write %s to", filepath.Dir(path), filepath.Base(path)).
+		return advice.Refuse("cannot write %s: directory %s does not exist", filepath.Base(path), filepath.Dir(path)).
 			Try("mkdir -p " + report.Quoted(filepath.Dir(path)))
 	}
 	return err

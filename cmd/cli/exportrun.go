@@ -75,7 +75,7 @@ import (
 	"github.com/capsize-dev/capsize/workloads"
 )
 
-func init() { local.Main(targets.Services()) } // the nodes of local clusters are processes of this program
+func init() { local.Main(targets.Services()) } // local clusters start this test binary again for each node
 {{- else}}
 )
 {{- end}}
@@ -83,7 +83,7 @@ func init() { local.Main(targets.Services()) } // the nodes of local clusters ar
 // {{.Name}} repeats a run in which {{.Summary}}.
 func {{.Name}}(t *testing.T) {
 	harnesstest.RunPlan(t, {{.Plan}},
-{{- if .Own}} catalogue.Parts()) // what main gives to cli.Main
+{{- if .Own}} catalogue.Parts()) // the catalogue that main passes to cli.Main
 {{- else}} plans.Parts{Targets: targets.All(), Workloads: workloads.All(), Faults: nemesis.All(){{if .Program}}, Program: program.Target{{end}}})
 {{- end}}
 }
@@ -96,7 +96,7 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 		return err
 	}
 	if len(s.results.Findings) == 0 {
-		return advice.Refuse("%s is a plan, and a test needs a run that shows a violation", ref).
+		return advice.Refuse("%s is a plan, but a Go test can only be exported from a recorded run with a violation", ref).
 			Try("capsize run " + shell.Path(ref) + allowing(s.plan))
 	}
 	text, err := regressionTest(s, isOwn())

@@ -15,7 +15,7 @@ import (
 )
 
 // errMemory says that a history takes more memory than there is. So nothing is known of it.
-var errMemory = errors.New("there is not enough memory to judge this history")
+var errMemory = errors.New("not enough memory to check this history")
 
 // boundMemory makes a command that judges histories end with an error before it takes more memory than there is.
 // Otherwise the system would kill it, or Go would end it, without a word that helps.
@@ -39,8 +39,8 @@ func withinMemory(limit int64, do func() error) error {
 			return err
 		case <-ticker.C:
 			if usedMemory() > limit {
-				return advice.Error{Err: fmt.Errorf("%w: it takes more than %s", errMemory, harness.Size(limit)),
-					Do: "judge it on a machine, or in a container, with more memory"}
+				return advice.Error{Err: fmt.Errorf("%w: the check needs more than %s", errMemory, harness.Size(limit)),
+					Do: "check the history on a host or in a container with more memory"}
 			}
 		}
 	}

@@ -24,16 +24,16 @@ func (a *app) mergeCommand() *cobra.Command {
 	var out string
 	c := &cobra.Command{
 		Use:   "merge DIR...",
-		Short: "put the parts of a night together that several machines ran",
-		Long: `merge reads the folders that capsize nightly --shard wrote on several machines, and
-writes the page, the history and the other files as if one machine had run the
-whole night. A part that was repeated counts once. A part that is missing or did
-not finish is reported, and makes the exit code 4.`,
-		Example: `  capsize merge parts/* --out results/nights`,
-		Args:    takes(1, many, "needs folders", "capsize merge parts/*"),
+		Short: "combine the shards of a nightly run into one report",
+		Long: `merge combines the directories that capsize nightly --shard wrote on several
+machines. It writes the same HTML report, run history and other files as an
+unsharded nightly run. If a shard was run twice, its runs are counted only once.
+If a shard is missing or did not finish, merge reports it and exits with code 4.`,
+		Example: `  capsize merge shards/* --out results/nights`,
+		Args:    takes(1, many, "takes at least one directory", "capsize merge shards/*"),
 		RunE:    func(_ *cobra.Command, args []string) error { return a.merge(args, out) },
 	}
-	c.Flags().StringVar(&out, "out", defaultNights, "the folder to write")
+	c.Flags().StringVar(&out, "out", defaultNights, "output directory for the merged results")
 	return c
 }
 
@@ -54,7 +54,7 @@ func (a *app) merge(dirs []string, out string) error {
 	history = nights.Latest(history)
 	slices.SortStableFunc(history, func(a, b nights.Run) int { return strings.Compare(a.Night, b.Night) })
 	if err := os.MkdirAll(out, 0o755); err != nil {
-		return advice.Refuse("--out: %v", err)
+		return advice.Refuse("cannot create the --out directory: %v", err)
 	}
 	unlock, err := lock(filepath.Join(out, historyFile))
 	if err != nil {
@@ -91,7 +91,8 @@ func readParts(dirs []string) ([]part, nights.State, error) {
 		var last nights.Night
 		err := (store.Folder{Dir: dir}).ReadJSON(nightFile, &last)
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil, all, advice.Refuse("%s has no %s: it is no folder of capsize nightly, or its machine died at once", dir, nightFile)
+			return nil, all, advice.Refuse("%s does not contain %s: either capsize nightly did not write this directory, "+
+				"or the shard crashed at startup", dir, nightFile)
 		}
 		if err != nil {
 			return nil, all, advice.Refuse("%v", err)
@@ -128,7 +129,7 @@ func missing(finished map[string]bool) []string {
 				}
 			}
 		} else if !done {
-			names = append(names, "the whole")
+			names = append(names, "the rest of an unfinished nightly run")
 		}
 	}
 	slices.Sort(names)
@@ -178,8 +179,8 @@ func parseShard(text string, env func(string) string) (index, count int, err err
 	read, scanErr := fmt.Sscanf(text, "%d/%d", &index, &count)
 	if err = errors.Join(err, scanErr); err != nil || read != 2 || index < 1 || index > count ||
 		text != fmt.Sprintf("%d/%d", index, count) {
-		return 0, 0, advice.Refuse("--shard is a part of all, from 1/8 to 8/8, not %q", text).
-			Try("--shard=3/8, or set JOB_COMPLETION_INDEX and JOB_COMPLETIONS")
+		return 0, 0, advice.Refuse("invalid --shard %q: must be INDEX/COUNT, with INDEX from 1 to COUNT", text).
+			Try("use --shard=3/8, or set JOB_COMPLETION_INDEX and JOB_COMPLETIONS")
 	}
 	return index, count, nil
 }

@@ -112,14 +112,14 @@ func (a *app) testCase(r plans.Repeated) (testCase, error) {
 // openNight selects the test cases of this machine.
 func (a *app) openNight(cases []testCase, o nightlyOptions) (*night, error) {
 	if o.budget <= 0 || o.jobs < 0 || o.runs < 0 {
-		return nil, advice.Refuse("--budget must be more than 0, and --jobs and --runs cannot be negative")
+		return nil, advice.Refuse("--budget must be positive, and --jobs and --runs cannot be negative")
 	}
 	index, count, err := parseShard(o.shard, os.Getenv)
 	if err != nil {
 		return nil, err
 	}
 	if o.failOn != failOnNew && o.failOn != nights.FailOnKnown {
-		return nil, advice.Refuse("--fail-on is new or known, not %q", o.failOn)
+		return nil, advice.Refuse("invalid --fail-on %q: must be new or known", o.failOn)
 	}
 	n := &night{nightlyOptions: o, cases: map[string]testCase{}, app: a}
 	if count > 1 {
@@ -131,7 +131,7 @@ func (a *app) openNight(cases []testCase, o nightlyOptions) (*night, error) {
 		}
 	}
 	if err := os.MkdirAll(o.out, 0o755); err != nil {
-		return nil, advice.Refuse("--out: %v", err)
+		return nil, advice.Refuse("cannot create the --out directory: %v", err)
 	}
 	return n, nil
 }
@@ -151,7 +151,7 @@ func (n *night) begin(now time.Time) (err error) {
 		return err
 	case err == nil && !last.Finished && last.Shard == n.state.Shard && now.Sub(last.Began) < resumable:
 		n.state, n.before = last.State, last.Spent
-		fmt.Fprintf(n.app.stderr, "going on with the night of %s, after %s\n", last.Began.Format(time.DateTime),
+		fmt.Fprintf(n.app.stderr, "resuming the nightly run started at %s (%s already spent)\n", last.Began.Format(time.DateTime),
 			harness.HowLong(last.Spent))
 	default:
 		n.state.Name, n.state.Began = now.UTC().Format(time.DateTime+".000"), now
@@ -247,7 +247,7 @@ func runLine(e jobResult, of testCase) nights.Run {
 	case r.Verdict != harness.Valid:
 		r.Failure, r.What, r.Command = nights.FingerprintOf(res, r.Faults), report.Brief(res), res.Repro
 	case r.Slow:
-		r.What, r.Command = "missed "+strings.Join(res.Missed, ", "), res.Repro
+		r.What, r.Command = "did not meet "+strings.Join(res.Missed, ", "), res.Repro
 	}
 	return r
 }

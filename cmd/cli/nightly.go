@@ -26,41 +26,52 @@ func (a *app) nightlyCommand() *cobra.Command {
 	var o nightlyOptions
 	c := &cobra.Command{
 		Use:   "nightly [PLAN.yaml...]",
-		Short: "run a plan with many seeds, and tell new failures from known ones",
-		Long: `nightly runs each target of a plan with each workload and each of the faults, with
-one seed after the other, until the time is over. It keeps a history, and says
-which failures are new and which became more frequent. A run that gives no
-verdict never counts as passed.
+		Short: "run a plan with many seeds and report new failures",
+		Long: `nightly tests every combination of the targets, workloads and faults in a plan.
+It repeats each test with new seeds until the time budget runs out. It compares
+the results with earlier nightly runs, and reports failures that are new or have
+become more frequent. An inconclusive run never counts as a pass.
 
-    targets: [raft, etcd, redis/wait]   # the rest can be left out
+    targets: [raft, etcd, redis/wait]   # all other keys are optional
     workloads: [register, append]
     faults: [partition, pause, "kill:one + pause:leader"]
     settings: [{nodes: 3}, {nodes: 5, rate: 100}]
     time_limit: 10s
     require: [durable]
 
-The other keys are those of a plan for capsize run. A plan with expect: violation
-has known bugs; so has every target with a planted one, which also runs as it
-recommends, because other workloads and faults may not show the bug. They are run
-first, each until it is found, and it is news if one is not in ten runs. Without a
-plan, nightly runs capsize.yaml if that is here, or else every target that needs
-no containers.
+A nightly plan also accepts the keys of a plan for capsize run. If you give no
+plan, nightly uses capsize.yaml in the current directory. If that file does not
+exist, nightly tests every target that does not need containers.
 
-If a plan says neither runtime nor faults, targets that can be simulated are: a run
-takes a moment, and each seed of the faults "swarm" draws other ones, other nodes,
-load and settings. Each test gets the same time; one whose failure is known, less.
+A test has a known bug if its plan sets "expect: violation" or its target has a
+planted bug. These tests run first, and each stops as soon as it finds its bug.
+nightly reports any known bug that it does not find within ten runs. A target with
+a planted bug is also tested with its recommended workload and faults, because
+the plan's workloads and faults may not trigger the bug.
 
-The folder --out has everything: the page nightly.html, nightly.md, junit.xml,
-nightly.json, and the history. Interrupted or killed, the night goes on when the
-command is given again. To use several machines, give each its --shard, and put
-their folders together with capsize merge.
+If a plan specifies neither a runtime nor faults, nightly uses deterministic
+simulation for every target that supports it. Simulated runs are fast, and in a
+"swarm" test each seed chooses different faults, node counts, load and tuning.
+Tests share the time budget equally, except that a test gets less time once it has
+found the same failure repeatedly.
 
-Exit codes: 1 a failure is new or became more frequent, 4 some tests could not run,
-3 some gave no verdict, did not find their known bug, or were not reached in any
-night so far, 5 something was slower than required, 0 nothing new.
+The --out directory receives the HTML report (nightly.html), nightly.md, junit.xml,
+nightly.json and the run history. To resume after an interrupt or a crash, run the
+same command again. To spread the work over several machines, give each machine a
+different --shard, then combine their directories with capsize merge.
 
-A failure is new in one night only. The next night exits 0 although it is still
-there: --fail-on known exits 1 until it is gone.`,
+Exit codes:
+
+  0  no new failures
+  1  a failure is new or has become more frequent
+  3  a test was inconclusive, did not find its known bug, or has never been
+     run because the budget ran out
+  4  a test could not run
+  5  a run missed a performance requirement
+
+A failure counts as new only in the first nightly run that finds it. Later nightly
+runs exit with code 0 even if the failure still occurs. Use --fail-on known to exit
+with code 1 until the failure is fixed.`,
 		Example: `  capsize nightly --budget 10m
   capsize nightly plan.yaml known/*.yaml --budget 4h
   capsize nightly plan.yaml --shard 3/8`,
@@ -71,14 +82,14 @@ there: --fail-on known exits 1 until it is gone.`,
 			return a.nightly(c.Context(), args, o)
 		},
 	}
-	c.Flags().StringVar(&o.out, "out", defaultNights, "the folder of the page, the history and the kept runs")
-	c.Flags().DurationVar(&o.budget, "budget", 4*time.Hour, "when no more runs begin")
-	c.Flags().IntVar(&o.jobs, "jobs", 0, "how many runs go at once (default: as many as get enough answers)")
-	c.Flags().IntVar(&o.runs, "runs", 0, "how many runs of each test (default: as many as the time allows)")
-	c.Flags().StringVar(&o.shard, "shard", "", "run one part of the plan, such as 3/8; alone, it reads the index from\n"+
-		"JOB_COMPLETION_INDEX and JOB_COMPLETIONS, or CI_NODE_INDEX and CI_NODE_TOTAL")
+	c.Flags().StringVar(&o.out, "out", defaultNights, "directory for the reports, the run history and saved runs")
+	c.Flags().DurationVar(&o.budget, "budget", 4*time.Hour, "time budget; no new runs start after it is used up")
+	c.Flags().IntVar(&o.jobs, "jobs", 0, jobsUsage)
+	c.Flags().IntVar(&o.runs, "runs", 0, "number of runs per test (default: as many as fit in the time budget)")
+	c.Flags().StringVar(&o.shard, "shard", "", "run only one shard of the plan, such as 3/8; without a value, the shard is read from "+
+		"JOB_COMPLETION_INDEX and JOB_COMPLETIONS (Kubernetes) or CI_NODE_INDEX and CI_NODE_TOTAL (GitLab)")
 	c.Flags().Lookup("shard").NoOptDefVal = fromJob
-	c.Flags().StringVar(&o.failOn, "fail-on", failOnNew, "which failures make the exit code 1: new, or known for all of them")
+	c.Flags().StringVar(&o.failOn, "fail-on", failOnNew, `which failures cause exit code 1: "new" for new failures, or "known" for all failures`)
 	return c
 }
 
@@ -94,7 +105,7 @@ func (a *app) nightly(ctx context.Context, plans []string, o nightlyOptions) err
 	}
 	for _, c := range cases {
 		if c.added {
-			advise(a.stderr, "the plan may not find the known bug of %s, so this was added: capsize run %s\n", c.Target, c.Name)
+			advise(a.stderr, "the plan may not trigger the known bug in %s, so this test was added: capsize run %s\n", c.Target, c.Name)
 		}
 	}
 	unlock, err := lock(n.path(historyFile))
@@ -127,7 +138,7 @@ func (a *app) nightly(ctx context.Context, plans []string, o nightlyOptions) err
 	a.exit = judged.Exit
 	if err != nil {
 		a.exit = ExitInterrupted
-		fmt.Fprintln(a.stderr, "! interrupted: the same command goes on with this night")
+		fmt.Fprintln(a.stderr, "! interrupted: run the same command again to resume this nightly run")
 	}
 	return report.NightText(a.stdout, judged, n.path("nightly.html"), a.textOptions(output{}))
 }

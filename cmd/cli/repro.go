@@ -42,29 +42,37 @@ func (a *app) reproCommand() *cobra.Command {
 	var r repro
 	c := &cobra.Command{
 		Use:   "repro RUN|PLAN|ZIP",
-		Short: "repeat a run, and count how often its violation recurs",
-		Long: `repro makes the same calls and injects the same faults as RUN, many times, and says
-in how many of these runs the same violation recurred. The violation is that of
-RUN; other ones are named apart. Of a PLAN, it is the first one found. A ZIP is
-what capsize export RUN --to zip has written.
+		Short: "repeat a run and measure how often its violation recurs",
+		Long: `repro repeats RUN many times with the same operations and faults, and reports how
+often the violation found in RUN recurs. Any other violations are listed
+separately. If you pass a PLAN instead, repro counts the first violation that it
+finds. A ZIP is an archive written by capsize export RUN --to zip.
 
-With --bisect it answers git bisect run: 1 as soon as the violation recurs, 0 if
-it did not in --runs runs, and 125 if too few of them gave a verdict. Build the
-program for each commit first, and skip the commits that cannot be built:
+With --bisect, repro uses the exit codes that git bisect run expects. It exits with
+1 as soon as the violation recurs, with 0 if all runs finish without it, and with
+125 (skip) if too many runs are inconclusive. Build the program at each commit, and
+skip commits that do not build:
 
   git bisect run sh -c 'go build -o /tmp/capsize ./cmd/capsize || exit 125
     /tmp/capsize repro /tmp/bug.zip --bisect --runs 12'
 
-Exit codes: 1 a violation was found, 0 none was, 2 usage, 3 no run gave a verdict,
-130 interrupted. Other codes are those of capsize run; of many runs the first in
-the order 1, 4, 3, 5, 6, 0 counts.`,
+Exit codes:
+
+  0    no violation was found
+  1    a violation was found
+  2    usage error
+  3    the runs were inconclusive
+  130  interrupted
+
+Codes 4, 5 and 6 mean the same as for capsize run. If the runs have different exit
+codes, the order of precedence is 1, 4, 3, 5, 6, 0.`,
 		Example: `  capsize repro latest-failed
   capsize repro latest-failed --runs 50 --jobs 2
   capsize repro bug.zip --until-fail`,
 		Args: takes(1, 1, "takes one run", "capsize repro latest-failed"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if r.runs < 1 || r.jobs < 0 {
-				return advice.Refuse("--runs is at least 1, and --jobs is not negative")
+				return advice.Refuse("--runs must be at least 1, and --jobs cannot be negative")
 			}
 			if r.untilFail && !c.Flags().Changed("runs") {
 				r.runs = 1_000_000
@@ -79,18 +87,18 @@ the order 1, 4, 3, 5, 6, 0 counts.`,
 		},
 		ValidArgsFunction: a.completeRuns(&output{out: store.DefaultOut}),
 	}
-	c.Flags().StringVar(&r.out, "out", store.DefaultOut, "the folder where runs are kept, a folder each")
-	c.Flags().IntVar(&r.runs, "runs", defaultAttempts, "how many runs to make")
+	c.Flags().StringVar(&r.out, "out", store.DefaultOut, "directory in which runs are stored")
+	c.Flags().IntVar(&r.runs, "runs", defaultAttempts, "number of runs")
 	c.Flags().IntVar(&r.jobs, "jobs", 0, jobsUsage)
 	c.Flags().StringVar(&r.violation, "violation", "", violationUsage)
-	c.Flags().BoolVar(&r.untilFail, "until-fail", false, "stop when the violation recurs, and not before, unless --runs says so")
-	c.Flags().BoolVar(&r.bisect, "bisect", false, "exit 0, 1 or 125, as git bisect run expects it")
+	c.Flags().BoolVar(&r.untilFail, "until-fail", false, "repeat until the violation recurs (use --runs to set a limit)")
+	c.Flags().BoolVar(&r.bisect, "bisect", false, "use the exit codes of git bisect run: 0 (good), 1 (bad) or 125 (skip)")
 	return c
 }
 
-const violationUsage = `the violation to look for, such as "stale read" (default: the worst one of the run)`
+const violationUsage = `name of the violation to look for, such as "stale read" (default: the run's most severe violation)`
 
-const jobsUsage = "how many runs go at once (default: as many as the machine can take)"
+const jobsUsage = "number of concurrent runs (default: as many as the host can handle)"
 
 // violations returns what went wrong in a run, the worst first. The faults are left out: they are those of the plan.
 func violations(res harness.Results) []nights.Fingerprint {
@@ -137,7 +145,7 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 		return s, advice.Refuse("%v", err)
 	}
 	if len(s.results.Findings) == 0 {
-		refusal := advice.Refuse("nothing went wrong in %s, so there is nothing to look for", folder.ID())
+		refusal := advice.Refuse("run %s found no anomalies, so there is nothing to reproduce", folder.ID())
 		if isZip(ref) || madeByTest(info) { // there is no plan to name
 			return s, refusal
 		}
@@ -149,15 +157,15 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 	}
 	s.want = violations(s.results)[0]
 	if madeByTest(info) {
-		return s, advice.Refuse("%s was made by a Go test, which alone can repeat it", info.ID).
-			Try(oneLine(info.Repro) + "\n         -capsize.time=5s makes it shorter, and its harness.Test has the rest")
+		return s, advice.Refuse("run %s was created by a Go test, and only that test can repeat it", info.ID).
+			Try(oneLine(info.Repro) + "\n         add -capsize.time=5s for a shorter run; edit the test to change other options")
 	}
 	if s.plan, err = plans.Read(folder.Path(store.ReproFile)); err != nil {
 		return s, err
 	}
 	if _, err := a.parts().Target(s.plan.Target); err != nil && !s.plan.IsProgram() && len(info.Argv) > 0 {
-		return s, advice.Refuse("%s has the target %s, which is in another program", info.ID, s.plan.Target).
-			Try("the same with the program that made the run: " + oneLine(filepath.Base(info.Argv[0])))
+		return s, advice.Refuse("run %s uses the target %s, which is not built into this executable", info.ID, s.plan.Target).
+			Try("repeat this command with the executable that recorded the run: " + oneLine(filepath.Base(info.Argv[0])))
 	}
 	s.plan.File = "" // each run has a plan of its own
 	return s, a.admit(s.plan, ref)
@@ -182,7 +190,7 @@ func (s *knownViolation) lookFor(name string) error {
 		}
 		names = append(names, strconv.Quote(v.Anomaly))
 	}
-	return advice.Refuse("%s has no violation %q", s.name, name).Try("--violation " + strings.Join(names, ", or "))
+	return advice.Refuse("%s does not contain a violation named %q", s.name, name).Try("--violation " + strings.Join(names, ", or "))
 }
 
 // recurrence counts what runs have shown.
@@ -263,7 +271,7 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 	case r.bisect:
 		a.exit = rep.bisected(rep.runs)
 	case rep.attempts == 0 && rep.why != nil:
-		return fmt.Errorf("no run gave a verdict: %w", rep.why)
+		return fmt.Errorf("no run produced a verdict: %w", rep.why)
 	default:
 		a.exit = report.WorstExit(rep.exits)
 	}
@@ -301,7 +309,7 @@ func (r *repetition) done(e jobResult) {
 	}
 	if r.exact && e.err == nil && r.results.Dir != "" && !sameHistory(r.results.Dir, e.dir) {
 		r.exact = false
-		fmt.Fprintln(r.stderr, "the same seed gave another history on this machine: counting how often the violation recurs")
+		fmt.Fprintln(r.stderr, "the same seed produced a different history on this host; measuring how often the violation recurs instead")
 	}
 	hit := r.add(e, r.want)
 	r.why = cmp.Or(r.why, e.err)
@@ -314,9 +322,9 @@ func whatHappened(e jobResult, hit bool) string {
 	case e.err != nil:
 		return report.Printable("! " + strings.SplitN(e.err.Error(), "\n", 2)[0])
 	case hit:
-		return "✗ it recurred   " + e.dir
+		return "✗ reproduced   " + e.dir
 	case len(found) > 0:
-		return fmt.Sprintf("✗ another: %s   %s", report.Printable(found[0].Anomaly), e.dir)
+		return fmt.Sprintf("✗ different violation: %s   %s", report.Printable(found[0].Anomaly), e.dir)
 	}
 	return fmt.Sprintf("- %s   %s", e.results.Verdict, e.dir)
 }
@@ -336,7 +344,7 @@ func (t *recurrence) bisected(runs int) int {
 }
 
 func (r *repetition) tell() {
-	mark, what := "✓", fmt.Sprintf("the same violation in %s: %s", r.rate, r.anomaly())
+	mark, what := "✓", fmt.Sprintf("the violation recurred in %s: %s", r.rate, r.anomaly())
 	if r.hits > 0 {
 		mark = "✗"
 	}
@@ -344,7 +352,8 @@ func (r *repetition) tell() {
 		what = r.exactly()
 	}
 	if r.attempts == 0 && !r.exact {
-		fmt.Fprintf(r.stdout, "? no verdict in %s, so it is not known how often the violation recurs\n", harness.Counted(len(r.exits), "run"))
+		fmt.Fprintf(r.stdout, "? cannot tell how often the violation recurs: %s produced no verdict\n",
+			harness.Counted(len(r.exits), "run"))
 		return
 	}
 	fmt.Fprintf(r.stdout, "%s %s\n", mark, report.Printable(what))
@@ -355,12 +364,12 @@ func (r *repetition) tell() {
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		note := ""
 		if slices.ContainsFunc(violations(r.results), func(v nights.Fingerprint) bool { return v.Anomaly == name }) {
-			note = ", which the run had too (--violation)"
+			note = " (also in the original run; select it with --violation)"
 		}
-		fmt.Fprintf(r.stdout, "  another one in %d: %s%s\n", counts[name], report.Printable(name), note)
+		fmt.Fprintf(r.stdout, "  %s found a different violation: %s%s\n", harness.Counted(counts[name], "run"), report.Printable(name), note)
 	}
 	if r.silent > 0 {
-		fmt.Fprintf(r.stdout, "  %d more gave no verdict\n", r.silent)
+		fmt.Fprintf(r.stdout, "  %s produced no verdict\n", harness.Counted(r.silent, "additional run"))
 	}
 	if r.bisect {
 		return

@@ -29,7 +29,8 @@ func (r *repetition) chooseSeeds() {
 	if !r.given {
 		r.runs = plans.OtherSeeds
 	}
-	fmt.Fprintf(r.stderr, "the run was made by another program, whose seeds give other histories: searching %d seeds\n", r.runs)
+	fmt.Fprintf(r.stderr, "the run was recorded by a different build, so its seed may not reproduce it; trying %s\n",
+		harness.Counted(r.runs, "seed"))
 }
 
 // sameHistory reports whether two runs have recorded the same, byte for byte.
@@ -43,11 +44,11 @@ func sameHistory(dir, other string) bool {
 func (r *repetition) exactly() string {
 	switch {
 	case r.hits > 0:
-		return "the run repeats exactly: " + r.anomaly()
+		return "the run was reproduced exactly: " + r.anomaly()
 	case r.silent > 0:
-		return "the run repeats exactly: no verdict"
+		return "the run was reproduced exactly and was inconclusive"
 	}
-	return "the run repeats exactly: no violation"
+	return "the run was reproduced exactly and found no violation"
 }
 
 // adviseSeeds prints the command that tells how rare a violation is.
@@ -61,7 +62,7 @@ func (r *repetition) adviseSeeds() {
 	case run == report.ReproCommand:
 		run = "capsize run " + shell.Path(filepath.Join(r.name, store.ReproFile))
 	}
-	advise(r.stdout, "  Other seeds tell how rare a violation is:\n         %s --runs 1000\n", report.Printable(run))
+	advise(r.stdout, "  To measure how often a violation occurs, try other seeds:\n         %s --runs 1000\n", report.Printable(run))
 }
 
 // testSeeds repeats a plan in virtual time under other seeds until one shows the violation.

@@ -29,32 +29,38 @@ func (a *app) shrinkCommand() *cobra.Command {
 	var jobs int
 	c := &cobra.Command{
 		Use:   "shrink RUN",
-		Short: "find the smallest plan that still shows the violation of a run",
-		Long: `shrink repeats a run with fewer faults, nodes, clients, keys and seconds, as long as
-the same violation recurs about as often. Each smaller plan is tried as many times
-as it takes to be sure.
+		Short: "find the smallest plan that reproduces a run's violation",
+		Long: `shrink repeats a run with fewer faults, nodes, clients and keys, and with a shorter
+time limit. It keeps each reduction if the same violation still recurs about as
+often. Each candidate plan is repeated until the result is statistically clear.
 
-It ends when nothing can be left out, or when the budget is spent, and leaves in
---out a run of the smallest plan (run/, which repro, explain and export read) with
-the few operations that prove the violation (run/witness.jsonl). If shrink is
-killed, the same command goes on where it was.
+shrink stops when the plan cannot be reduced further or the time budget runs out.
+It saves a run of the smallest plan as run/ in the --out directory. You can pass
+that run to repro, explain and export. The file run/witness.jsonl contains the
+counterexample: the few operations that prove the violation. To resume after an
+interrupt or a crash, run the same command again.
 
-Exit codes: 0 there is a plan that shows the violation, 3 it did not recur, 2
-usage, 4 no run was possible, 130 interrupted.`,
+Exit codes:
+
+  0    a plan that reproduces the violation was found
+  2    usage error
+  3    the violation did not recur
+  4    no run could be completed
+  130  interrupted`,
 		Example: `  capsize shrink latest-failed
   capsize shrink bug.zip --budget 30m --out small
   capsize explain small/run`,
 		Args: takes(1, 1, "takes one run", "capsize shrink latest-failed"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if budget <= 0 || jobs < 0 {
-				return advice.Refuse("--budget is a time such as 10m, and --jobs is not negative")
+				return advice.Refuse("--budget must be a positive duration such as 10m, and --jobs cannot be negative")
 			}
 			return a.shrink(c.Context(), args[0], dir, wanted, budget, jobs)
 		},
 		ValidArgsFunction: a.completeRuns(&output{out: store.DefaultOut}),
 	}
-	c.Flags().StringVar(&dir, "out", "", "the folder for the result (default: shrunk- and the end of the run's name)")
-	c.Flags().DurationVar(&budget, "budget", 10*time.Minute, "how long to go on")
+	c.Flags().StringVar(&dir, "out", "", "output directory (default: shrunk-XXXX, where XXXX is the end of the run's name)")
+	c.Flags().DurationVar(&budget, "budget", 10*time.Minute, "time budget for the search")
 	c.Flags().StringVar(&wanted, "violation", "", violationUsage)
 	c.Flags().IntVar(&jobs, "jobs", 0, jobsUsage)
 	return c
@@ -87,7 +93,7 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 		return err
 	}
 	if s.want == (nights.Fingerprint{}) {
-		return advice.Refuse("%s is a plan, and shrink needs a run that shows a violation", ref).
+		return advice.Refuse("%s is a plan, but shrink needs a recorded run with a violation", ref).
 			Try("capsize run " + shell.Path(ref) + allowing(s.plan))
 	}
 	if err := s.lookFor(wanted); err != nil {
@@ -122,12 +128,12 @@ func (s *shrinker) search(ctx context.Context) error {
 func never() bool { return false }
 
 // errSpent ends the search when the budget is spent.
-var errSpent = errors.New("the budget is spent")
+var errSpent = errors.New("the time budget ran out")
 
 // begin looks for a plan to begin with: the smallest one of a few that shows the violation nearly always, or else the
 // one that shows it most often. It returns its rate, or 0 if none did.
 func (s *shrinker) begin(ctx context.Context) (plans.Plan, float64, error) {
-	first := append(s.plan.Boldest(s.results), plans.Smaller{Plan: s.plan, How: "as it was"})
+	first := append(s.plan.Boldest(s.results), plans.Smaller{Plan: s.plan, How: "the original plan"})
 	best := s.plan
 	for _, c := range first {
 		kept, err := s.try(ctx, c, maxExpected)
@@ -259,12 +265,12 @@ func (s *shrinker) finish(ctx context.Context, small plans.Plan, minimal bool, t
 	case ctx.Err() != nil:
 		s.exit = ExitInterrupted
 	case r.hits == 0 && r.attempts == 0:
-		return fmt.Errorf("no run gave a result: %w", cmp.Or(s.broken, errSpent))
+		return fmt.Errorf("no run could be completed: %w", cmp.Or(s.broken, errSpent))
 	case r.hits == 0:
 		s.exit = ExitUnknown
 	}
 	if r.hits == 0 {
-		fmt.Fprintf(s.stdout, "? the violation did not recur: %s showed the %s\n", r, report.Printable(s.anomaly()))
+		fmt.Fprintf(s.stdout, "? the violation did not recur: %s found in %s\n", report.Printable(s.anomaly()), r)
 		return nil
 	}
 	run, err := s.keep(ctx, small, r)
@@ -274,14 +280,14 @@ func (s *shrinker) finish(ctx context.Context, small plans.Plan, minimal bool, t
 	if err != nil {
 		return err
 	}
-	left, often := "nothing more can be left out", "in "+r.String()
+	left, often := "the plan cannot be reduced further", "in "+r.String()
 	if !minimal {
-		left = "more might be left out: the same command goes on"
+		left = "run the same command again to continue shrinking"
 	}
 	if exact {
-		often = fmt.Sprintf("each time with seed %d", *small.Seed)
+		often = fmt.Sprintf("every time with seed %d", *small.Seed)
 	}
-	fmt.Fprintf(s.stdout, "✓ %s:\n  the same violation %s: %s\n", small.Size(), often, report.Printable(s.anomaly()))
+	fmt.Fprintf(s.stdout, "✓ %s:\n  the violation recurred %s: %s\n", small.Size(), often, report.Printable(s.anomaly()))
 	fmt.Fprintf(s.stdout, "  before  %s\n  took    %s in %s; %s\n", s.plan.Size(), harness.Counted(s.runs, "run"),
 		harness.HowLong(took), left)
 	advise(s.stdout, "  plan    %s\n  do      capsize explain %s\n          capsize export %s --to gotest\n",
@@ -301,8 +307,8 @@ func (s *shrinker) moveBest(p plans.Plan, dir string) error {
 	if err == nil && slices.ContainsFunc(s.attempts[key], func(t attempt) bool { return t.Run == info.ID }) {
 		return nil
 	}
-	return advice.Refuse("%s no longer has the run of the smallest plan, which an earlier shrink found", s.dir).
-		Try("give --out another directory, to shrink from the start")
+	return advice.Refuse("%s no longer contains the smallest run that an earlier shrink found", s.dir).
+		Try("choose another directory with --out to start over")
 }
 
 // keep makes the best run of the plan the result.
@@ -312,7 +318,7 @@ func (s *shrinker) keep(ctx context.Context, small plans.Plan, r rate) (dir stri
 		return dir, err
 	}
 	folder := store.Folder{Dir: dir}
-	comment := fmt.Sprintf("The smallest plan found for a %s in %s.\nIt recurred in %s: capsize run %s",
+	comment := fmt.Sprintf("The smallest plan found that reproduces this violation: %s in %s.\nThe violation recurred in %s. To repeat it: capsize run %s",
 		report.Printable(s.anomaly()), small.Target, r, store.ReproFile+allowing(small))
 	if err := small.Save(folder, comment); err != nil {
 		return dir, err

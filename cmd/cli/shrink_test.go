@@ -156,7 +156,7 @@ func TestShrinkGoesOnAfterAKill(t *testing.T) {
 	}
 	dir, atOnce := t.TempDir(), b.runs
 	b.runs, b.rng = 0, rand.New(rand.NewPCG(2, 1))
-	for part := 1; !strings.Contains(killed.String(), "nothing more can be left out"); part++ {
+	for part := 1; !strings.Contains(killed.String(), "the plan cannot be reduced further"); part++ {
 		if part > 20 {
 			t.Fatalf("it does not come to an end: %s", killed.String())
 		}
@@ -211,7 +211,7 @@ func TestShrinkSearchesSeedsInVirtualTime(t *testing.T) {
 	}
 	small, err := plans.Read(filepath.Join(dir, "run", store.ReproFile))
 	if err != nil || len(small.Schedule) != 1 || small.Nodes != 3 || small.Clients() != 2 || !b.needs(small) ||
-		small.Program != virtualtime.BuildID() || !strings.Contains(out.String(), "each time with seed ") {
+		small.Program != virtualtime.BuildID() || !strings.Contains(out.String(), "every time with seed ") {
 		t.Errorf("%+v, %v: %s", small, err, out.String())
 	}
 }

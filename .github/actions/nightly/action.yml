@@ -1,23 +1,23 @@
 name: capsize nightly
-description: Runs plans of capsize with many seeds, and publishes the page on a branch, next to the history that tells new failures from known ones.
+description: Runs capsize plans with many seeds and publishes the HTML report to a branch. The branch also stores the run history, which capsize uses to recognize known failures.
 inputs:
   program:
-    description: the folder of your own program, whose main package has capsize's command line and your parts; without it, capsize itself
+    description: Directory of a Go main package that extends capsize with your own targets, workloads or faults. By default, the standard capsize is used.
     default: ""
   plans:
-    description: the plan files, with spaces between; without any, every target that needs no containers
+    description: Space-separated list of plan files. By default, capsize.yaml is used if it exists; otherwise, every target that does not need containers is tested.
     default: ""
   budget:
-    description: when no more runs begin
+    description: Time budget. No new runs start after it is used up.
     default: 2h
   fail-on:
-    description: which failures make the job fail, new or known (all of them)
+    description: Which failures fail the job. Use "new" for new failures, or "known" for all failures.
     default: new
   allow-command:
-    description: true if the plans may run the commands that they have, as capsize.yaml does
+    description: Set to true to let plans execute commands, such as the server command in capsize.yaml.
     default: "false"
   branch:
-    description: the branch that has the page and the history, and nothing else; GitHub Pages can serve it
+    description: Branch that stores the HTML report and the run history. Do not use it for anything else. You can serve it with GitHub Pages.
     default: nights
 runs:
   using: composite
@@ -36,4 +36,4 @@ runs:
         FAIL_ON: ${{ inputs.fail-on }}
         CAPSIZE_ALLOW_COMMAND: ${{ inputs.allow-command }}
         BRANCH: ${{ inputs.branch }}
-        GOTOOLCHAIN: auto # a program may need a newer Go than capsize
+        GOTOOLCHAIN: auto # your program may need a newer Go version than capsize does

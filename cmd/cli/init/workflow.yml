@@ -1,4 +1,4 @@
-# Runs capsize.yaml with many seeds every night, and publishes the page on the branch "nights".
+# Runs capsize.yaml with many seeds every night, and publishes the HTML report to the "nights" branch.
 name: capsize
 on:
   schedule: [{cron: "17 2 * * *"}]
@@ -10,7 +10,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       # Build or install your server here.
-      - name: Allow namespaces, in which the nodes run
+      - name: Allow the user namespaces that capsize runs nodes in
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - uses: capsize-dev/capsize/.github/actions/nightly@main
         with: {plans: capsize.yaml, budget: 1h, allow-command: true}
