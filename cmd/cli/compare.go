@@ -116,7 +116,7 @@ Exit codes:
 	o.bind(c)
 	c.Flags().Lookup("json").Usage = "print the comparison as JSON"
 	c.Flags().BoolVar(&m.markdown, "markdown", false, "print the comparison as Markdown")
-	c.Flags().StringVar(&m.page, "page", "compare.html", "file name of the HTML report; use '' to write no report")
+	c.Flags().StringVar(&m.page, "page", "compare.html", "write the HTML report to `FILE`; use '' to write no report")
 	m.bind(c.Flags())
 	return c
 }

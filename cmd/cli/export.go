@@ -58,10 +58,10 @@ of a run. To keep an exported Go test short, run capsize shrink first.`,
 		},
 		ValidArgsFunction: a.completeRuns(&o),
 	}
-	c.Flags().StringVar(&o.out, "out", store.DefaultOut, "directory in which runs are stored")
+	c.Flags().StringVar(&o.out, "out", store.DefaultOut, outUsage)
 	c.Flags().StringVar(&e.to, "to", "", "output format: "+strings.Join(exportForms(), ", ")+
 		" (default: inferred from the output file's name)")
-	c.Flags().StringVarP(&e.file, "file", "o", "", "output file (default: stdout)")
+	c.Flags().StringVarP(&e.file, "file", "o", "", "write to `FILE` (default: stdout)")
 	c.Flags().BoolVar(&e.force, "force", false, "overwrite the output file if it exists")
 	e.fileFlags.bind(c, a.catalogue.modelNames())
 	complete(c, "to", exportForms())

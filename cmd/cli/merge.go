@@ -33,7 +33,7 @@ If a shard is missing or did not finish, merge reports it and exits with code 4.
 		Args:    takes(1, many, "takes at least one directory", "capsize merge shards/*"),
 		RunE:    func(_ *cobra.Command, args []string) error { return a.merge(args, out) },
 	}
-	c.Flags().StringVar(&out, "out", defaultNights, "output directory for the merged results")
+	c.Flags().StringVar(&out, "out", defaultNights, "write the merged results to `DIR`")
 	return c
 }
 

@@ -82,7 +82,7 @@ with code 1 until the failure is fixed.`,
 			return a.nightly(c.Context(), args, o)
 		},
 	}
-	c.Flags().StringVar(&o.out, "out", defaultNights, "directory for the reports, the run history and saved runs")
+	c.Flags().StringVar(&o.out, "out", defaultNights, "write the reports, the run history and saved runs to `DIR`")
 	c.Flags().DurationVar(&o.budget, "budget", 4*time.Hour, "time budget; no new runs start after it is used up")
 	c.Flags().IntVar(&o.jobs, "jobs", 0, jobsUsage)
 	c.Flags().IntVar(&o.runs, "runs", 0, "number of runs per test (default: as many as fit in the time budget)")

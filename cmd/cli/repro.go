@@ -87,7 +87,7 @@ codes, the order of precedence is 1, 4, 3, 5, 6, 0.`,
 		},
 		ValidArgsFunction: a.completeRuns(&output{out: store.DefaultOut}),
 	}
-	c.Flags().StringVar(&r.out, "out", store.DefaultOut, "directory in which runs are stored")
+	c.Flags().StringVar(&r.out, "out", store.DefaultOut, outUsage)
 	c.Flags().IntVar(&r.runs, "runs", defaultAttempts, "number of runs")
 	c.Flags().IntVar(&r.jobs, "jobs", 0, jobsUsage)
 	c.Flags().StringVar(&r.violation, "violation", "", violationUsage)

@@ -59,7 +59,7 @@ Exit codes:
 		},
 		ValidArgsFunction: a.completeRuns(&output{out: store.DefaultOut}),
 	}
-	c.Flags().StringVar(&dir, "out", "", "output directory (default: shrunk-XXXX, where XXXX is the end of the run's name)")
+	c.Flags().StringVar(&dir, "out", "", "write the result to `DIR` (default: shrunk-XXXX, where XXXX is the end of the run's name)")
 	c.Flags().DurationVar(&budget, "budget", 10*time.Minute, "time budget for the search")
 	c.Flags().StringVar(&wanted, "violation", "", violationUsage)
 	c.Flags().IntVar(&jobs, "jobs", 0, jobsUsage)
