@@ -61,8 +61,8 @@ func TestBrowser(t *testing.T) {
 			if len(v.errors) != 0 {
 				t.Errorf("the browser complains: %v", v.errors)
 			}
-			for _, text := range []string{"Violation", "n3 said r7 was 9, 310 ms after n5 had answered 12 there", "n3 said r7 was 9",
-				"acknowledged 12", "n3 is cut off from n1 n2 n4 n5", "What each client got", "capsize run raft"} {
+			for _, text := range []string{"Violation", "n3 returned 9 for r7, 310 ms after n5 returned 12 for r7", "n3 returned 9 for r7",
+				"acknowledged writing 12 to r7", "n3 was partitioned from n1, n2, n4, n5", "Responses by client", "capsize run raft"} {
 				if !strings.Contains(v.text, text) {
 					t.Errorf("%q is not on the page", text)
 				}
@@ -92,15 +92,15 @@ func TestEveryPageInABrowser(t *testing.T) {
 		render func(io.Writer) error
 		seen   string // without scrolling
 	}{
-		"violation":    {page(violation(400)), "n3 said r7 was 9"},
+		"violation":    {page(violation(400)), "n3 returned 9 for r7"},
 		"transactions": {page(skewed()), "append 3 to y"},
-		"allowed":      {page(allowed(400)), "n3 said r7 was 9"},
-		"valid":        {page(fixtureOf(400)), "What each client got"},
+		"allowed":      {page(allowed(400)), "n3 returned 9 for r7"},
+		"valid":        {page(fixtureOf(400)), "Responses by client"},
 		"unknown":      {page(vacuous(400)), "? Unknown"},
 		"error":        {page(broken(400)), "! Error"},
-		"elsewhere":    {page(foreign), "n3 said r7 was 9"},
+		"elsewhere":    {page(foreign), "n3 returned 9 for r7"},
 		"comparison":   {comparison.HTML, "raft/local-reads"},
-		"night":        {func(w io.Writer) error { return NightHTML(w, aNight("")) }, "db broke"},
+		"night":        {func(w io.Writer) error { return NightHTML(w, aNight("")) }, "Regression in db"},
 		"hostile":      {page(poisoned(strings.Join(hostile()[:5], " "))), "Violation"},
 	} {
 		var b bytes.Buffer

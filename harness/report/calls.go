@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // The page has all calls up to these limits. Beyond them it has those nearest to the stories, or else to the faults.
@@ -65,7 +64,7 @@ func dataOf(in Input, p *page) string {
 		if most < len(distances) {
 			within = distances[most]
 		}
-		packed := d.withCalls(in.History, wrong, around, within).packed()
+		packed := d.withCalls(in, wrong, around, within).packed()
 		if len(packed) <= maxData || most < maxCalls/20 {
 			return packed
 		}
@@ -74,7 +73,7 @@ func dataOf(in Input, p *page) string {
 }
 
 // withCalls adds the calls of the load that are less than some milliseconds from a moment.
-func (d pageData) withCalls(h history.History, wrong map[int]bool, around moments, within float64) pageData {
+func (d pageData) withCalls(in Input, wrong map[int]bool, around moments, within float64) pageData {
 	for _, m := range around {
 		if last := len(d.Windows) - 1; last >= 0 && d.Windows[last][1] >= m-within {
 			d.Windows[last][1] = m + within
@@ -84,8 +83,8 @@ func (d pageData) withCalls(h history.History, wrong map[int]bool, around moment
 	}
 	const tenth = 100 * time.Microsecond
 	c, last := &d.Calls, 0
-	for i := range h.Pairs {
-		p := &h.Pairs[i]
+	for i := range in.History.Pairs {
+		p := &in.History.Pairs[i]
 		if p.Final || around.distance(milliseconds(p.Call)) >= within {
 			continue
 		}
@@ -98,7 +97,7 @@ func (d pageData) withCalls(h history.History, wrong map[int]bool, around moment
 		}
 		c.Gap, c.Took, c.Process, c.Wrong = append(c.Gap, at-last), append(c.Took, took), append(c.Process, p.Process), append(c.Wrong, index)
 		c.Key, c.Answered = append(c.Key, keysOf(op)), append(c.Answered, p.Answered())
-		c.Text = append(c.Text, strings.TrimSpace(clean(opText(op, nil), 200)+outcomeNote(op)+" "+clean(op.Error, 80)))
+		c.Text = append(c.Text, strings.TrimSpace(clean(opText(op, in.Results.Phrases, nil), 200)+outcomeNote(op)+" "+clean(op.Error, 80)))
 		last = at
 	}
 	return d

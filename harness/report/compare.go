@@ -59,9 +59,9 @@ func (c *Comparison) answer() string {
 			open = append(open, clean(t.Target, 60))
 		}
 	}
-	did, nobody := " gave no wrong answer", "each gave wrong answers"
+	did, nobody := " showed no anomalies", "every target with a verdict showed anomalies"
 	if c.required() {
-		did, nobody = " did what you required", "none did what you required"
+		did, nobody = " met your requirements", "no target met your requirements"
 	}
 
 	var parts []string
@@ -77,13 +77,13 @@ func (c *Comparison) answer() string {
 		parts = append(parts, unpromisedClause(unpromised))
 	}
 	if len(open) > 0 {
-		parts = append(parts, "there is no verdict on "+and(open))
+		parts = append(parts, "there is no verdict for "+and(open))
 	}
 
 	if c.For != "" {
 		return "For " + clean(c.For, 20) + ", " + strings.Join(parts, "; ") + "."
 	}
-	return "In a network partition, " + strings.Join(parts, "; ") + "."
+	return "Under a network partition, " + strings.Join(parts, "; ") + "."
 }
 
 // qualifiedName is the name of a target, with the faults of the use that it was spared.
@@ -98,13 +98,14 @@ func (c *Compared) qualifiedName() string {
 func unpromisedClause(targets []*Compared) string {
 	if len(targets) == 1 {
 		t := targets[0]
-		return t.qualifiedName() + " showed no violation, but does not promise " + clean(strings.Join(t.Unpromised, " or "), 200)
+		return t.qualifiedName() + " showed no violation, but does not promise the " +
+			clean(strings.Join(t.Unpromised, " or "), 200) + " guarantee"
 	}
 	var names []string
 	for _, t := range targets {
 		names = append(names, t.qualifiedName())
 	}
-	return and(names) + " showed no violation, but do not promise all that you required"
+	return and(names) + " showed no violation, but do not promise every guarantee that you required"
 }
 
 // caveat names the targets that avoided violations by giving up availability on both sides of the partition.
@@ -134,10 +135,10 @@ func (c *Comparison) lede() string {
 	needs := strings.Split(clean(c.Require, 200), ",")
 	for i, need := range needs {
 		if means := harness.Guarantee(strings.TrimSpace(need)).Doc(); means != "" {
-			needs[i] = means + " (" + need + ")"
+			needs[i] = need + " (" + means + ")"
 		}
 	}
-	return "You required: " + strings.Join(needs, "; ") + ". " + c.Setting
+	return "Your requirements: " + strings.Join(needs, "; ") + ". " + c.Setting
 }
 
 // comparedRow is a target as the page, the terminal and the Markdown show it.
@@ -203,7 +204,7 @@ func (c *Comparison) rows() []comparedRow {
 	var rows []comparedRow
 	for i, t := range c.Targets {
 		cell := func(about string, answered, wrong *float64) answeredCell {
-			about = fmt.Sprintf("%s: %s answered, %s wrong", about, percent(answered), percent(wrong))
+			about = fmt.Sprintf("%s: available %s of the time, incorrect %s of the time", about, percent(answered), percent(wrong))
 			return answeredCell{percent(answered), about, num(100 * value(answered)), num(100 * value(wrong))}
 		}
 		r := comparedRow{
@@ -211,8 +212,10 @@ func (c *Comparison) rows() []comparedRow {
 			Mark: t.mark(), Story: t.story(), Broken: t.told != nil && t.told.Promised, Source: clean(t.Source, 200),
 			Needs: t.needsText(), Figures: t.figures(), Link: linkTo(t.Shown, filepath.Dir(c.Page)),
 			Answered: [...]answeredCell{
-				cell("cut off, reads", t.Reads.Answered.Hit, t.Reads.Wrong.Hit), cell("cut off, writes", t.Writes.Answered.Hit, t.Writes.Wrong.Hit),
-				cell("others, reads", t.Reads.Answered.Others, t.Reads.Wrong.Others), cell("others, writes", t.Writes.Answered.Others, t.Writes.Wrong.Others),
+				cell("Reads on the minority side", t.Reads.Answered.Hit, t.Reads.Wrong.Hit),
+				cell("Writes on the minority side", t.Writes.Answered.Hit, t.Writes.Wrong.Hit),
+				cell("Reads on the majority side", t.Reads.Answered.Others, t.Reads.Wrong.Others),
+				cell("Writes on the majority side", t.Writes.Answered.Others, t.Writes.Wrong.Others),
 			},
 		}
 		if notes := t.notes(); len(notes) > 0 {
@@ -234,7 +237,7 @@ func (c *Comparison) rows() []comparedRow {
 func (c *Comparison) HTML(w io.Writer) error {
 	return pages().ExecuteTemplate(w, "compare.html", map[string]any{
 		"Answer": c.answer(), "Caveat": c.caveat(), "Lede": c.lede(), "Rows": c.rows(), "Shares": sharesText,
-		"Commands": []fact{{"Run it again", command(c.Command)}},
+		"Commands": []fact{{toRepeat, command(c.Command)}},
 	})
 }
 
@@ -243,7 +246,7 @@ func (c *Comparison) HTML(w io.Writer) error {
 func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 	p := newPrinter(options)
 	const left, column = 13, 8
-	p.line(p.style.dim(padLeft("answered in the cut:   reads  writes", p.width)))
+	p.line(p.style.dim(padLeft("availability during the partition:   reads  writes", p.width)))
 	for i, r := range c.rows() {
 		if r.Group != "" {
 			p.line(p.style.bold(r.Group))
@@ -251,8 +254,8 @@ func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 		p.paragraph("  "+p.style.bold(r.Target)+"  ", cells(r.Target)+4, p.style.plain, cmp.Or(r.Version, r.Summary, "–"))
 		if r.Picture != nil {
 			cut, others := strips(c.Targets[i].shown, p.width-left-2*column)
-			p.line(p.style.dim(pad("    cut off", left)) + cut + padLeft(r.Answered[0].Text, column) + padLeft(r.Answered[1].Text, column))
-			p.line(p.style.dim(pad("    others", left)) + others + padLeft(r.Answered[2].Text, column) + padLeft(r.Answered[3].Text, column))
+			p.line(p.style.dim(pad("    minority", left)) + cut + padLeft(r.Answered[0].Text, column) + padLeft(r.Answered[1].Text, column))
+			p.line(p.style.dim(pad("    majority", left)) + others + padLeft(r.Answered[2].Text, column) + padLeft(r.Answered[3].Text, column))
 		}
 		paint := p.style.plain
 		if r.Broken {
@@ -275,11 +278,12 @@ func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 		}
 		p.line("")
 	}
-	p.paragraph("  ", 2, p.style.dim, "o right answer, . no answer, X wrong answer or a lost write. "+sharesText+" "+c.lede())
+	p.paragraph("  ", 2, p.style.dim, stripLegend)
+	p.paragraph("  ", 2, p.style.dim, sharesText+" "+c.lede())
 	if p.page != "" {
 		p.pasted("report", clean(p.page, 300))
 	}
-	p.pasted("again", p.command(c.Command))
+	p.pasted("rerun", p.command(c.Command))
 	p.line("")
 	p.paragraph("", 0, p.style.bold, c.answer())
 	if caveat := c.caveat(); caveat != "" {
@@ -331,7 +335,10 @@ func (c *Comparison) Markdown(w io.Writer) error {
 	if caveat := c.caveat(); caveat != "" {
 		m.block(escaped(caveat))
 	}
-	head := []string{"target", "", "cut off: reads answered", "writes", "others: reads", "writes"}
+	head := []string{
+		"target", "result",
+		"minority read availability", "minority write availability", "majority read availability", "majority write availability",
+	}
 	for _, f := range new(Compared).figures() {
 		head = append(head, f.Label)
 	}
@@ -362,4 +369,7 @@ func (c *Comparison) Markdown(w io.Writer) error {
 }
 
 // sharesText says what the percentages are of.
-const sharesText = "Answered is a share of the clients' time while the network was cut."
+const sharesText = "Availability is the fraction of time during the partition in which clients received responses."
+
+// stripLegend explains the characters that strips draws.
+const stripLegend = "o = correct response, . = unavailable, X = incorrect response or lost write"

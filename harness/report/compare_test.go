@@ -65,7 +65,7 @@ func TestComparison(t *testing.T) {
 		if err := render(&b); err != nil {
 			t.Fatal(err)
 		}
-		for _, want := range []string{"sound", "9 of 717 acknowledged writes were lost", "No run ended", "?"} {
+		for _, want := range []string{"sound", "9 of 717 acknowledged writes were lost", "No run completed", "?"} {
 			if !strings.Contains(b.String(), want) {
 				t.Errorf("the %s does not say %q:\n%s", name, want, b.String())
 			}

@@ -67,7 +67,7 @@ func (c *Compared) Add(in Input) {
 	c.Folders, c.Versions = append(c.Folders, in.Folder), in.Info.Versions
 	if r.Error != "" || len(struckFaults(r.Faults)) == 0 {
 		first, _, _ := strings.Cut(r.Error, "\n")
-		c.Errors = append(c.Errors, cmp.Or(sentence(first), "the network was not cut: "+sentence(r.Reason)))
+		c.Errors = append(c.Errors, cmp.Or(sentence(first), "no partition was injected: "+sentence(r.Reason)))
 		return
 	}
 
@@ -142,8 +142,9 @@ func (c *Compared) countLost(in Input) {
 		c.LostWrites++
 	}
 	c.Lost += lost
+	phrases := phrasebook(in.Results.Phrases)
 	for i := range in.History.Pairs {
-		if p := &in.History.Pairs[i]; p.Outcome == history.OK && !p.OnlyReads() && p.F != "dequeue" {
+		if p := &in.History.Pairs[i]; p.Outcome == history.OK && !p.OnlyReads() && !phrases.fetches(p.F) {
 			c.Acknowledged++
 		}
 	}
@@ -239,50 +240,53 @@ func (c *Compared) lostText() string {
 func (c *Compared) story() string {
 	switch {
 	case c.Runs == 0:
-		return "No run ended"
+		return "No run completed"
 	case c.Lost > 0 && losesData(*c.told):
 		text := fmt.Sprintf("%s, in %d of %s", c.Finding, c.LostWrites, harness.Counted(c.Runs, "run"))
 		if c.LostOverMS > 0 {
-			text += ", over up to " + span(c.LostOverMS)
+			text += ", within a window of up to " + span(c.LostOverMS)
 		}
 		return text
 	case c.BadRuns > 0:
-		return fmt.Sprintf("Wrong answers in %d of %s. The worst: %s", c.BadRuns, harness.Counted(c.Runs, "run"), c.Finding)
+		return fmt.Sprintf("Anomalies in %d of %s. Worst run: %s", c.BadRuns, harness.Counted(c.Runs, "run"), c.Finding)
 	case len(c.Hollow) == c.Runs:
 		return cmp.Or(c.Finding, "Every run was inconclusive")
 	}
 
 	runs := harness.Counted(c.Runs-len(c.Hollow), "run")
 	if len(c.trials) > 0 { // those runs may have had some
-		runs = harness.Counted(c.Runs-len(c.Hollow), "partition")
+		runs = harness.Counted(c.Runs-len(c.Hollow), "partition run")
 	}
 	if c.Finding != "" {
-		return c.Finding + ". No wrong answer in " + runs
+		return c.Finding + ". No anomalies in " + runs
 	}
-	return "No wrong answer in " + runs + ". Up to " + harness.Percent(c.CouldBeBad) + " of runs could still have one"
+	if c.Runs-len(c.Hollow) == 1 {
+		return "No anomalies in " + runs + ", which is too few to rule them out; use --runs"
+	}
+	return "No anomalies in " + runs + ", but they could still occur in up to " + harness.Percent(c.CouldBeBad) + " of runs (95% confidence)"
 }
 
 // notes says what else there is to know: in short what failed, and which targets are alike.
 func (c *Compared) notes() []string {
 	var notes []string
 	if g := c.checkedBeyondPromises(); g != "" && c.BadRuns == 0 {
-		notes = append(notes, "It does not promise "+clean(string(g), 40))
+		notes = append(notes, "This target does not promise the "+clean(string(g), 40)+" guarantee")
 	}
 	for _, e := range c.shown.Results.Exclusions {
-		notes = append(notes, "Its promises exclude "+clean(e.String(), 60))
+		notes = append(notes, "Its promises do not cover "+clean(e.String(), 60))
 	}
 	if c.Aborted > 0 {
-		notes = append(notes, harness.Percent(c.Aborted)+" of the calls were aborted in a conflict")
+		notes = append(notes, harness.Percent(c.Aborted)+" of the operations were aborted because of conflicts")
 	}
 	if n := len(c.Errors); n > 0 {
 		notes = append(notes, fmt.Sprintf("%s failed: %s", harness.Counted(n, "run"), c.Errors[0]))
 	}
 	if left := slices.DeleteFunc(slices.Clone(c.runs), func(in Input) bool { return conclusive(in.Results) }); len(left) > 0 {
-		notes = append(notes, fmt.Sprintf("The figures leave out %s: %s",
+		notes = append(notes, fmt.Sprintf("The metrics exclude %s: %s",
 			harness.Counted(len(left), "inconclusive run"), whyInconclusive(left[0].Results)))
 	}
 	if len(c.Equal) > 0 {
-		notes = append(notes, "It can't be told apart from "+strings.Join(c.Equal, ", "))
+		notes = append(notes, "Its results are statistically indistinguishable from those of "+strings.Join(c.Equal, ", "))
 	}
 	return notes
 }
@@ -327,8 +331,8 @@ const (
 )
 
 var groupNames = [...]string{
-	"Did what you required", "Right answer or none", "No violation seen, but not promised", "Did not do what you required",
-	"Wrong answers", "Loses acknowledged writes", "No verdict", "Did not run",
+	"Met your requirements", "No anomalies", "No violation seen, but not promised", "Did not meet your requirements",
+	"Returned incorrect results", "Lost acknowledged writes", "No verdict", "Did not run",
 }
 
 func (c *Compared) group(required bool) group {

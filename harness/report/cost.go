@@ -101,13 +101,13 @@ func (f figure) String() string { return strings.TrimSuffix(f.Value+" ("+f.More+
 func (c *Compared) figures() []figure {
 	all := []figure{
 		{"writes lost", "none", "of " + harness.Number(c.Acknowledged)},
-		{"others write again after", "the heal", ""},
-		{"normal after the heal", "–", ""},
-		{"a write takes", span(c.WriteP50), "p99 " + span(c.WriteP99)},
+		{"majority write outage", "until healed", ""},
+		{"recovery time", "–", ""},
+		{"write latency", span(c.WriteP50), "p99 " + span(c.WriteP99)},
 	}
 	soon := func(ms float64) string {
 		if ms < 300 { // which the next call may take to come
-			return "at once"
+			return "<300 ms"
 		}
 		return span(ms)
 	}

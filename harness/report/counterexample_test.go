@@ -36,13 +36,13 @@ func TestHeadlineNamesWhatTheCheckerNamed(t *testing.T) {
 	cas := func(from, to int64) harness.OpResult { return harness.OpResult{F: "cas", Input: []int64{from, to}} }
 	read := func(v any) harness.OpResult { return harness.OpResult{F: "read", Output: v} }
 	for want, f := range map[string]harness.Finding{
-		"n3 said k0 was 1, 3 ms after n1 had acknowledged 2 there": {
+		"n3 returned 1 for k0, 3 ms after n1 acknowledged writing 2 to k0": {
 			Ops: inTurn(write(2), write(1), read(int64(1))), Impossible: 4, Focus: harness.Focus{Missed: new(0)},
 		},
-		"Two compare-and-sets replaced the same write: n1 changed k0 from 1 to 2, and n3 changed k0 from 1 to 3": {
+		"Two compare-and-sets both replaced the same write: n1 changed k0 from 1 to 2, and n3 changed k0 from 1 to 3": {
 			Ops: inTurn(cas(1, 2), write(1), cas(1, 3)), Impossible: 4, Focus: harness.Focus{Missed: new(0)},
 		},
-		"n2 said k0 was [1 … 220] (219 elements, without 117), 1 ms after n1 had acknowledged 117 there": {
+		"n2 returned [1 … 220] (219 elements, without 117) for k0, 1 ms after n1 acknowledged appending 117 to k0": {
 			Ops:        inTurn(harness.OpResult{F: "append", Input: int64(117)}, read(upTo(220, 117))),
 			Impossible: 2, Focus: harness.Focus{Missed: new(0)},
 		},
@@ -50,7 +50,7 @@ func TestHeadlineNamesWhatTheCheckerNamed(t *testing.T) {
 			Ops: inTurn(write(1), read("a. b")), Impossible: 2, Explanation: `Process 1 read "a. b" too early. More.`,
 		},
 	} {
-		if got := findingHeadline(f); got != want {
+		if got := findingHeadline(f, nil); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
@@ -84,7 +84,7 @@ func TestShortenedListsShowWhatMatters(t *testing.T) {
 				txn(step("r", "y", []int64{}), step("append", "x", int64(117)))),
 		},
 	} {
-		drawn := draw(f, nil, 74, maxTextOps, style{})
+		drawn := draw(f, harness.Results{}, 74, maxTextOps, style{})
 		text := strings.Map(func(r rune) rune {
 			if strings.ContainsRune("├─┤ \n", r) {
 				return -1
@@ -103,7 +103,7 @@ func TestDrawnOpsKeepWhatIsNamed(t *testing.T) {
 		ops[i].F = "write"
 	}
 	ops[2].F = "read"
-	drawn, omitted := drawnOps(harness.Finding{Ops: inTurn(ops...), Impossible: 16, Focus: harness.Focus{Missed: new(0)}}, 4)
+	drawn, omitted := drawnOps(harness.Finding{Ops: inTurn(ops...), Impossible: 16, Focus: harness.Focus{Missed: new(0)}}, nil, 4)
 
 	var got []int
 	for _, op := range drawn {
@@ -115,10 +115,10 @@ func TestDrawnOpsKeepWhatIsNamed(t *testing.T) {
 }
 
 func TestRowsNameTheirKeysIfThereAreSeveral(t *testing.T) {
-	ops := inTurn(harness.OpResult{F: "write", Input: int64(1)}, harness.OpResult{F: "read"})
+	ops := inTurn(harness.OpResult{F: "push", Input: int64(1)}, harness.OpResult{F: "read"})
 	ops[1].Key = "k1"
-	rows, _ := storyOf(harness.Finding{Ops: ops, Impossible: -1}, nil, maxDrawnOps)
-	if rows[0].Text != "n1 acknowledged 1 on key k0" || rows[1].Text != "n2 said k1 was empty" {
+	rows, _ := storyOf(harness.Finding{Ops: ops, Impossible: -1}, harness.Results{}, maxDrawnOps)
+	if rows[0].Text != "n1 acknowledged push 1 on key k0" || rows[1].Text != "n2 returned no value for k1" {
 		t.Errorf("the rows are %+v", rows)
 	}
 }

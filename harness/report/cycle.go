@@ -87,7 +87,7 @@ func missedNote(read any, write history.MicroOp) string {
 	if list, isList := history.Elements(read); isList && appends(write) && cells(text) > longest {
 		return harness.Counted(len(list), "element") + " without " + valueText(write.Value)
 	}
-	return "got " + text
+	return "returned " + text
 }
 
 // precedes reports whether a value that was read is older than what a transaction wrote, whose steps on the key are given. The

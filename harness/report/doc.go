@@ -1,29 +1,36 @@
-// Package report renders the result of a run: as text for the terminal, as one HTML page, as Markdown for CI summaries,
-// and as JUnit XML.
+// Package report renders the results of runs, comparisons and nightly runs as terminal text, self-contained HTML,
+// Markdown for CI summaries, and JUnit XML.
 //
-// All reports are made from one value, [Input]. [Gather] reads it from the folder of a run. The renderers read no files
-// and no clock, and never change the verdict, so the same input always gives the same bytes.
+// Every report of a run is rendered from one [Input], which [Gather] reads from the run directory. The renderers do not
+// read files or the clock and never change the verdict, so their output is deterministic.
 //
 // # Files
 //
-//   - outcome.go: glyph, word and exit code of a verdict
-//   - headline.go: what happened, in one sentence, and what it breaks
-//   - text.go, html.go, markdown.go, junit.go: the four formats
-//   - printer.go: lines, labels and colours for the terminal; pages.go loads the templates, styles and scripts
-//   - explain.go: each finding with its proof, for `capsize explain`
-//   - story.go, cycle.go: a counterexample as rows, or as a cycle of transactions; drawing.go draws them as text
-//   - stories.go, calls.go: the other wrong operations, and the calls near them, which run.js shows when it is asked
-//   - clients.go: what each client got over time, and how long answers took
-//   - compare*.go, tally.go, cost.go: a comparison; night*.go: a night
-//   - facts.go, rows.go: sentences and tables; next.go: what to do after the verdict
-//   - logs.go: the lines of the nodes' logs near a violation or a failed fault
-//   - format.go, value.go: numbers, times, values and operations as text; clean.go: text that may be hostile
+//   - outcome.go: the glyph, word and exit code of each verdict
+//   - headline.go, counterexample.go: the one-sentence description of a finding, and the guarantee that it violates
+//   - text.go, html.go, markdown.go, junit.go: the four output formats
+//   - printer.go: line wrapping, labels and colours for the terminal
+//   - pages.go: loading of the HTML templates, style sheets and scripts
+//   - explain.go: the output of `capsize explain`, which shows every finding with its counterexample
+//   - story.go, cycle.go, drawing.go: a counterexample as a timeline or a transaction cycle, and its rendering as text
+//   - phrases.go: descriptions of single operations, built from the datatype's [harness.Phrase] values
+//   - stories.go, calls.go: the remaining timelines and the nearby operations, which run.js displays on demand
+//   - clients.go: the charts of responses by client and of latency
+//   - compare.go, compared.go, needs.go, trials.go, tally.go, cost.go: comparisons
+//   - night*.go: nightly runs
+//   - runs.go: the summary of many runs that differ only in their seeds
+//   - facts.go, rows.go: labelled sentences and table rows
+//   - next.go: advice on what to do after each verdict
+//   - logs.go: the nodes' log lines around an anomaly or a failed fault injection
+//   - format.go, value.go, list.go: formatting of numbers, times, values and operations
+//   - clean.go: sanitizing of untrusted text
 //
 // # Rules
 //
-//   - There is a report for every verdict. If a renderer fails, [WriteFiles] returns an error and the verdict stands.
-//   - A valid verdict always says how much was checked, and under which faults.
-//   - Every string from a history, a log or an error may be hostile. It goes through clean, which makes control
-//     characters visible and cuts long strings. html/template escapes it; this package never uses template.HTML, and
-//     its scripts set only the text of elements.
+//   - Every verdict gets a report. If a renderer fails, [WriteFiles] returns an error, but the verdict is not affected.
+//   - The report of a valid run always states how much was checked and which faults were injected.
+//   - Reports choose their advice from the fields of the results, never from the wording of a message.
+//   - Every string from a history, a log or an error is untrusted. It passes through the function clean, which makes
+//     control characters visible and truncates long strings. In HTML, html/template then escapes it. This package never
+//     uses template.HTML, and its scripts insert strings only as text nodes.
 package report

@@ -7,14 +7,13 @@ import (
 )
 
 // draw draws the counterexample of a finding as text of at most width columns, with at most so many operations, steps of a
-// cycle, or lines of a stack. Time runs from left to right. faults are all faults of the run, of which it shows those that
-// were on.
+// cycle, or lines of a stack. Time runs from left to right. It also shows the faults of the run that were active.
 //
-//	3.355 s  n1 is cut off from n2 n3  ════════════════
-//	5.580 s  n2 acknowledged 12        ├────┤
-//	         62 ms later                     ·······
-//	5.642 s  n1 said x was 9                        ├─┤
-func draw(f harness.Finding, faults []harness.FaultResult, width, most int, st style) string {
+//	3.355 s  n1 was partitioned from n2, n3   ════════════════
+//	5.580 s  n2 acknowledged writing 12 to x  ├────┤
+//	         62 ms later                            ·······
+//	5.642 s  n1 returned 9 for x                           ├─┤
+func draw(f harness.Finding, run harness.Results, width, most int, st style) string {
 	if len(f.Ops) == 0 {
 		return stackOf(f, width, most)
 	}
@@ -28,7 +27,7 @@ func draw(f harness.Finding, faults []harness.FaultResult, width, most int, st s
 		return b.String()
 	}
 	const narrowestBar = 12
-	rows, omitted := storyOf(f, faults, most)
+	rows, omitted := storyOf(f, run, most)
 	times, texts := 0, 0
 	for _, r := range rows {
 		times, texts = max(times, cells(r.Time)), max(texts, cells(r.Text))

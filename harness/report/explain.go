@@ -21,22 +21,22 @@ func Explain(w io.Writer, in Input, means func(name string) string, options Text
 	}
 	for i, a := range r.Findings {
 		p.line("")
-		p.violation(i+1, a, r.Faults, means(a.Name))
+		p.violation(i+1, a, r, means(a.Name))
 	}
 	p.line("")
 	if len(r.Findings) == 0 {
 		p.labelled("checked", checkedText(in))
 	}
 	if kept := keptText(r); kept != "" {
-		p.labelled("kept", kept)
+		p.labelled("still holds", kept)
 	}
 	for _, c := range r.Checks {
 		if c.Verdict == harness.Unknown || len(c.Undecided) > 0 {
-			p.labelled("open", sentence(c.Reason))
+			p.labelled("undecided", sentence(c.Reason))
 		}
 	}
 	if r.Verdict == harness.Unknown && r.Vacuous {
-		p.labelled("open", sentence(r.Reason))
+		p.labelled("undecided", sentence(r.Reason))
 	}
 	for _, note := range r.Notes {
 		p.labelled("note", noteText(note))
@@ -62,15 +62,15 @@ func explainedHead(r harness.Results) string {
 	case n == 0 && r.Vacuous:
 		return "no violation was found, but the history is inconclusive"
 	case n == 0:
-		return "no violation was found, but not everything was decided"
+		return "no violation was found, but the check is incomplete"
 	case held == 0 && r.Verdict == harness.Unknown:
-		return kindsOf(n, "finding") + ", and none is known to break a promise"
+		return kindsOf(n, "finding") + ", but no confirmed violation of a promise"
 	case held == 0:
-		return kindsOf(n, "finding") + ", and none breaks a promise"
+		return kindsOf(n, "finding") + ", but no promise was violated"
 	case held == n:
 		return kindsOf(n, "violation")
 	default:
-		return fmt.Sprintf("%s, and %s that no promise rules out", kindsOf(held, "violation"), kindsOf(n-held, "finding"))
+		return fmt.Sprintf("%s, and %s that the promises allow", kindsOf(held, "violation"), kindsOf(n-held, "finding"))
 	}
 }
 
@@ -83,7 +83,7 @@ func kindsOf(n int, what string) string {
 }
 
 // violation writes one violation.
-func (p *printer) violation(number int, a harness.Finding, faults []harness.FaultResult, means string) {
+func (p *printer) violation(number int, a harness.Finding, r harness.Results, means string) {
 	name := fmt.Sprintf("%d. %s", number, clean(a.Name, 60))
 	if a.Key != "" {
 		name += " on key " + clean(a.Key, 40)
@@ -93,18 +93,18 @@ func (p *printer) violation(number int, a harness.Finding, faults []harness.Faul
 		p.paragraph("   ", 3, p.style.plain, means)
 	}
 	p.line("")
-	p.drawing(a, faults)
+	p.drawing(a, r)
 	if text := sentence(a.Explanation); text != "" {
 		p.labelled("why", text)
 	}
-	if text := whenText(a, faults); text != "" {
+	if text := whenText(a, r.Faults); text != "" {
 		p.labelled("when", text)
 	}
 	if text := answeredText(a); text != "" {
-		p.labelled("answered", text)
+		p.labelled("nodes", text)
 	}
 	if a.Count > 1 {
-		p.labelled("also", harness.Number(a.Count-1)+" more like it")
+		p.labelled("also", harness.Counted(a.Count-1, "more occurrence"))
 	}
 }
 

@@ -25,10 +25,10 @@ func TestExplainShowsEveryViolation(t *testing.T) {
 	in.Results.Findings = append(in.Results.Findings, second)
 	text := strings.Join(strings.Fields(explained(t, in, TextOptions{})), " ")
 	for _, want := range []string{
-		"✗ 2 kinds of violation", "kept sequential, monotonic-reads, durable", "1. stale read on key r7 a read returned an old state although a newer one",
-		"#3 partition:leader", "n3 is cut off from n1 n2 n4 n5", "n3 said r7 was 9", "why Process 4 read 12 at 11.682 s.", "answered n2, n5, n3",
-		"also 2 more like it",
-		"2. lost write on key r9", "exit 1: a guarantee was broken",
+		"✗ 2 kinds of violation", "still holds sequential, monotonic-reads, durable", "1. stale read on key r7 a read returned an old state although a newer one",
+		"#3 partition:leader", "n3 was partitioned from n1, n2, n4, n5", "n3 returned 9 for r7", "why Process 4 read 12 at 11.682 s.", "nodes n2, n5, n3",
+		"also 2 more occurrences",
+		"2. lost write on key r9", "exit 1: a guarantee was violated",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("it does not say %q:\n%s", want, text)
@@ -64,24 +64,24 @@ func TestExplainWithoutAViolation(t *testing.T) {
 		"vacuous": {harness.Results{Verdict: harness.Unknown, Vacuous: true, Checks: check(harness.Valid)}, 3,
 			"? no violation was found, but the history is inconclusive\n", false},
 		"vacuous with findings": {harness.Results{Verdict: harness.Unknown, Vacuous: true, Findings: some,
-			Checks: check(harness.Invalid)}, 3, "? 1 finding, and none is known to break a promise\n", false},
+			Checks: check(harness.Invalid)}, 3, "? 1 finding, but no confirmed violation of a promise\n", false},
 		"undecided": {harness.Results{Verdict: harness.Unknown, Reason: "out of time", Checks: check(harness.Valid,
-			harness.Unknown)}, 3, "? no violation was found, but not everything was decided\n", true},
-		"unchecked": {harness.Results{}, 3, "? no violation was found, but not everything was decided\n", false},
+			harness.Unknown)}, 3, "? no violation was found, but the check is incomplete\n", true},
+		"unchecked": {harness.Results{}, 3, "? no violation was found, but the check is incomplete\n", false},
 		"not promised": {harness.Results{Verdict: harness.Allowed, Findings: some, Checks: check(harness.Invalid)}, 6,
-			"△ 1 finding, and none breaks a promise\n", false},
+			"△ 1 finding, but no promise was violated\n", false},
 		"not required": {harness.Results{Verdict: harness.Allowed, Findings: some, Checks: check(harness.Invalid),
 			Require: harness.Needs{Guarantees: []harness.Guarantee{harness.Nothing}}}, 0,
-			"△ 1 finding, and none breaks a promise\n", false},
+			"△ 1 finding, but no promise was violated\n", false},
 		"perhaps promised": {harness.Results{Verdict: harness.Unknown, Findings: some, Checks: check(harness.Invalid)}, 3,
-			"? 1 finding, and none is known to break a promise\n", false},
+			"? 1 finding, but no confirmed violation of a promise\n", false},
 		"violated": {harness.Results{Verdict: harness.Invalid, Findings: broken, Checks: check(harness.Invalid,
 			harness.Unknown)}, 1, "✗ 1 violation\n", true},
 	} {
 		text := explained(t, Input{Results: c.res}, TextOptions{})
 		if !strings.HasPrefix(text, c.says) || Explained(c.res).Exit != c.exit ||
 			!strings.Contains(text, fmt.Sprintf("%d: %s", c.exit, OutcomeOf(c.res).Meaning)) ||
-			strings.Contains(text, "open        told why") != c.open {
+			strings.Contains(text, "undecided   told why") != c.open {
 			t.Errorf("%s: exit %d:\n%s", name, Explained(c.res).Exit, text)
 		}
 	}

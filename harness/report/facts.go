@@ -40,7 +40,7 @@ func noteText(note string) string {
 	}
 	text := sentence(first) + " " + clean(last, longestWord)
 	if before := len(lines) - 1; before > 0 {
-		text += fmt.Sprintf(" (%s before it in run.json)", harness.Counted(before, "line"))
+		text += fmt.Sprintf(" (see run.json for %s)", harness.Counted(before, "earlier log line"))
 	}
 	return text
 }
@@ -66,24 +66,25 @@ func facts(in Input) []fact {
 	list := errorDetails(r.Error)
 	if len(r.Findings) > 0 {
 		f := r.Findings[0]
-		list = append(list, fact{"why", sentence(f.Explanation)}, fact{"when", whenText(f, r.Faults)}, fact{"kept", keptText(r)})
+		list = append(list, fact{"why", sentence(f.Explanation)}, fact{"when", whenText(f, r.Faults)}, fact{"still holds", keptText(r)})
 	}
-	list = append(list, fact{"ran", ranText(in.Info)}, fact{"checked", checkedText(in)})
+	list = append(list, fact{"tested", ranText(in.Info)}, fact{"checked", checkedText(in)})
 	if r.Ops.Total > 0 {
 		hung := ""
 		if r.Ops.Hung > 0 {
 			hung = fmt.Sprintf(" (%s hung)", harness.Number(r.Ops.Hung))
 		}
-		text := fmt.Sprintf("%s ok, %s fail, %s info%s", harness.Number(r.Ops.OK), harness.Number(r.Ops.Fail), harness.Number(r.Ops.Info), hung)
+		text := fmt.Sprintf("%s succeeded, %s failed, %s indeterminate%s",
+			harness.Number(r.Ops.OK), harness.Number(r.Ops.Fail), harness.Number(r.Ops.Info), hung)
 		if isMeasured(in.History) {
-			text += fmt.Sprintf("; p50 %s, p99 %s, max %s", span(r.P50), span(r.P99), span(r.Max))
+			text += fmt.Sprintf("; latency p50 %s, p99 %s, max %s", span(r.P50), span(r.P99), span(r.Max))
 		}
 		list = append(list, fact{"operations", text})
 	}
-	list = append(list, fact{"bounded", sentence(r.Bounded)}, fact{"observable", sentence(r.Observable)},
-		fact{"recoverable", sentence(r.Recoverable)})
+	list = append(list, fact{"downtime", sentence(r.Bounded)}, fact{"errors", sentence(r.Observable)},
+		fact{"recovery", sentence(r.Recoverable)})
 	for _, c := range r.Coverage {
-		list = append(list, fact{map[bool]string{true: "met", false: "missing"}[c.Met], sentence(c.Rule) + " (" + sentence(c.Detail) + ")"})
+		list = append(list, fact{map[bool]string{true: "met", false: "not met"}[c.Met], sentence(c.Rule) + " (" + sentence(c.Detail) + ")"})
 	}
 	return slices.DeleteFunc(list, func(f fact) bool { return f.Label != "" && f.Text == "" })
 }
@@ -126,17 +127,17 @@ func indented(line string) bool { return strings.HasPrefix(line, strings.Repeat(
 func checkedText(in Input) string {
 	r := in.Results
 	if r.Ops.Total == 0 {
-		return "nothing: no operation was recorded"
+		return "nothing, because no operations were recorded"
 	}
 	parts := make([]string, 0, len(r.Checks)+1)
 	for _, c := range r.Checks {
-		parts = append(parts, fmt.Sprintf("%s: %s on %s, %s (%s)", clean(c.Name, 40), c.Verdict, harness.Counted(c.Ops, "op"),
-			harness.Counted(c.Keys, "key"), span(c.DurationMS)))
+		parts = append(parts, fmt.Sprintf("%s: %s (%s on %s, checked in %s)", clean(c.Name, 40), c.Verdict,
+			harness.Counted(c.Ops, "operation"), harness.Counted(c.Keys, "key"), span(c.DurationMS)))
 	}
 	if text := heldTo(r); text != "" {
-		parts = append(parts, "held to "+text)
+		parts = append(parts, "promised or required: "+text)
 	}
-	return cmp.Or(strings.Join(parts, "; "), "nothing: there was no check")
+	return cmp.Or(strings.Join(parts, "; "), "nothing, because no checker ran")
 }
 
 // heldTo lists what the target promises and what was required.
@@ -160,8 +161,11 @@ func struck(f harness.FaultResult) bool {
 	return f.State != string(history.Skipped) && f.State != string(history.Planned)
 }
 
-// keptText lists the guarantees that an invalid history still has, without those that follow from another one.
-func keptText(r harness.Results) string {
+// keptText lists the guarantees that an invalid history still has.
+func keptText(r harness.Results) string { return strings.Join(keptGuarantees(r), ", ") }
+
+// keptGuarantees returns the guarantees that an invalid history still has, without those that follow from another one.
+func keptGuarantees(r harness.Results) []string {
 	var kept []string
 	for _, c := range r.Checks {
 		for _, g := range harness.Guarantees() {
@@ -173,7 +177,7 @@ func keptText(r harness.Results) string {
 			}
 		}
 	}
-	return strings.Join(kept, ", ")
+	return kept
 }
 
 // whenText says when an anomaly happened, and during or after which fault.
@@ -183,7 +187,7 @@ func whenText(a harness.Finding, faults []harness.FaultResult) string {
 		return during
 	}
 	if !hasTimes(a) {
-		return "the history has no times"
+		return "unknown, because the history has no timestamps"
 	}
 	from, to := extent(a)
 	at := fmt.Sprintf("%s to %s", timeAt(from), timeAt(to))
@@ -197,16 +201,16 @@ func whenText(a harness.Finding, faults []harness.FaultResult) string {
 		}
 	}
 	if last == nil {
-		return at + ", no fault was on"
+		return at + ", while no fault was active"
 	}
-	return fmt.Sprintf("%s, %s after #%d %s was healed", at, span(from-*last.EndMS), last.ID, faultText(*last))
+	return fmt.Sprintf("%s, %s after the heal of fault #%d %s", at, span(from-*last.EndMS), last.ID, faultText(*last))
 }
 
 // duringText lists the faults that were on during an anomaly, or returns "".
 func duringText(a harness.Finding, faults []harness.FaultResult) string {
 	var on []string
 	for _, f := range faultsOf(a, faults) {
-		on = append(on, fmt.Sprintf("#%d %s", f.ID, faultText(f)))
+		on = append(on, fmt.Sprintf("fault #%d %s", f.ID, faultText(f)))
 	}
 	if len(on) == 0 {
 		return ""
@@ -219,9 +223,9 @@ func faultText(f harness.FaultResult) string {
 	text := clean(f.Fault, 40)
 	switch {
 	case f.Detail != "":
-		text += " " + clean(f.Detail, 60)
+		text += " (" + clean(f.Detail, 60) + ")"
 	case len(f.Nodes) > 0:
-		text += " " + clean(strings.Join(f.Nodes, " "), 60)
+		text += " (" + nodeList(f.Nodes) + ")"
 	}
 	return text
 }

@@ -75,7 +75,7 @@ func (s simulation) hurt(p *history.Pair, latency *time.Duration, rng *rand.Rand
 			*latency *= time.Duration(4 + rng.IntN(12))
 		case slices.Contains(strike.Nodes, p.Node):
 			if rng.IntN(3) == 0 {
-				p.Outcome, p.Error, p.Output = history.Info, "no answer within 1s", nil
+				p.Outcome, p.Error, p.Output = history.Info, "timed out after 1s", nil
 				*latency = time.Second
 			} else {
 				p.Outcome, p.Error, p.Output = history.Fail, "not the leader", nil
@@ -228,7 +228,7 @@ func vacuous(ops int) Input {
 	r.Verdict, r.Vacuous = harness.Unknown, true
 	missing := harness.CoverageRule{Rule: "keys were read in the end", Detail: "0 of 1 key could be read after the load"}
 	r.Coverage[len(r.Coverage)-1] = missing
-	r.Reason = "this run proves nothing: " + missing.Detail
+	r.Reason = "the run is inconclusive: " + missing.Detail
 	r.Faults[2].TookEffect, r.Faults[2].Evidence = false, "0 bytes held on 8 links"
 	r.Checks[0].Verdict, r.Checks[0].Undecided = harness.Unknown, []string{"r3", "r9"}
 	return in

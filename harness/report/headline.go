@@ -14,7 +14,7 @@ import (
 // headline says what happened, in one sentence with names and values.
 func headline(in Input) string {
 	if r := in.Results; (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0 {
-		return findingHeadline(r.Findings[0])
+		return findingHeadline(r.Findings[0], r.Phrases)
 	}
 	return upper(Brief(in.Results))
 }
@@ -31,7 +31,7 @@ func leaderText(f harness.Finding) string {
 			if e.Node != marked.Node {
 				return ""
 			}
-			return clean(e.Node, 20) + " had become the leader " + span(before) + " before"
+			return clean(e.Node, 20) + " became leader " + span(before) + " before that operation"
 		}
 	}
 	return ""
@@ -46,33 +46,43 @@ func judgement(r harness.Results) string {
 	broken := func(all []harness.Guarantee) string { return clean(string(f.Breaks(all)), 40) }
 	switch {
 	case f.Required:
-		return "You required " + broken(r.Require.Guarantees)
+		return violates(broken(r.Require.Guarantees)) + ", which you required"
 	case f.Promised && r.Target == "" && broken(r.Promises) == "":
 		return "" // a crash or a failure to recover breaks no consistency guarantee
 	case f.Promised && r.Target == "":
-		return "So the history is not " + broken(r.Promises)
+		return violates(broken(r.Promises))
 	case f.Promised && broken(r.Promises) != "" && r.ByDefault:
 		return defaultText(r)
 	case f.Promised && broken(r.Promises) != "":
-		return target + " promises " + broken(r.Promises)
+		return violates(broken(r.Promises)) + ", which " + target + " promises"
 	case f.Promised:
-		return "Every target promises " + clean(string(f.Guarantee), 40)
+		return violates(clean(string(f.Guarantee), 40)) + ", which applies to every target"
 	case f.Excluded != nil:
-		return fmt.Sprintf("The promises of %s exclude %s (%s), so this is no violation",
+		return fmt.Sprintf(notAViolation+"the promises of %s do not cover %s (%s)",
 			target, clean(f.Excluded.String(), 60), clean(f.Excluded.Source, 200))
 	case broken(r.Promises) != "":
-		return "The disks of a majority were emptied, so this is no violation"
+		return notAViolation + "the disks of a majority of the nodes were wiped"
 	case r.Target == "":
-		return "You didn't require anything that this breaks"
+		return "This does not violate any guarantee that you required"
 	case slices.Contains(r.Promises, harness.Nothing):
-		return target + " promises nothing about its data, so this is no violation"
+		return notAViolation + target + " makes no promises about its data"
 	}
-	return target + " promises only " + heldTo(harness.Results{Promises: r.Promises}) + ", so this is no violation"
+	return notAViolation + target + " promises only " + heldTo(harness.Results{Promises: r.Promises})
+}
+
+const notAViolation = "This is not a violation, because "
+
+func violates(guarantee string) string {
+	if guarantee == "" { // a checker of the user's need not name one
+		return "This violates the workload's specification"
+	}
+	return "This violates the " + guarantee + " guarantee"
 }
 
 // defaultText says what a program was held to that promised nothing.
 func defaultText(r harness.Results) string {
-	return "It was held to " + heldTo(harness.Results{Promises: r.Promises}) + ", the default; --promises names another"
+	return "The run was checked against the default guarantee (" + heldTo(harness.Results{Promises: r.Promises}) +
+		"); use --promises to choose another"
 }
 
 // upper begins a sentence with a capital letter, unless it begins with the name of a file, such as "a.edn:3:46:".

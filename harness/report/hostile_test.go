@@ -244,7 +244,7 @@ func TestEverySizeOfRun(t *testing.T) {
 			t.Errorf("%d operations make a page of %d bytes", ops, b.Len())
 		}
 		if !strings.Contains(b.String(), "more faults are in results.json") ||
-			!strings.Contains(b.String(), "more wrong operations are named in results.json") {
+			!strings.Contains(b.String(), "more anomalous operations are listed in results.json") {
 			t.Errorf("%d operations: the page does not say what was left out", ops)
 		}
 		var m strings.Builder

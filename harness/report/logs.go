@@ -75,17 +75,17 @@ func troubleLogs(in Input, first story, stories []story) (lines []logLine, about
 }
 
 func logsAbout(r harness.Results, trouble bool, leftOut int) string {
-	about := "The last lines of each node"
+	about := "These are the last lines of each node's log"
 	if trouble {
-		about = "Up to two seconds around the trouble"
+		about = "These lines were logged within two seconds of an anomaly or of a fault injection that failed"
 	}
 	if leftOut > 0 {
-		about += ", without " + harness.Counted(leftOut, "line") + " further from it"
+		about += " (" + harness.Counted(leftOut, "more line") + " did not fit)"
 	}
 	if slices.ContainsFunc(r.Faults, func(f harness.FaultResult) bool { return strings.HasPrefix(f.Fault, "clock") }) {
-		about += ". A node whose clock is wrong dates its lines wrongly"
+		about += ". Timestamps from a node with clock skew are also skewed"
 	}
-	return about + ". The run's folder has all, in nodes/."
+	return about + ". The complete logs are under nodes/ in the run directory."
 }
 
 // fitting returns the lines of the lowest ranks that the page has room for, in their order, and ready to be shown.

@@ -78,7 +78,7 @@ func TestLogsAreBounded(t *testing.T) {
 		"n4": []byte("2026-11-23T12:37:22Z panic: boom\n\ngoroutine 1 [running]:\n")}
 	p := pageOf(in)
 	lines := linesByNode(p)
-	if n := len(lines["n1"]); n*longestLine > maxLogBytes || lines["n1"][0].ms < 10_900 || !strings.Contains(p.LogsAbout, "lines further from it") {
+	if n := len(lines["n1"]); n*longestLine > maxLogBytes || lines["n1"][0].ms < 10_900 || !strings.Contains(p.LogsAbout, "more lines did not fit") {
 		t.Errorf("%d lines from %s: %s", n, lines["n1"][0].At, p.LogsAbout)
 	}
 	if len(lines["n2"]) != 2 || len(lines["n4"]) != 3 {

@@ -26,7 +26,7 @@ type markdown struct {
 	full  bool
 }
 
-const cutNote = "\n*The rest did not fit; it is in report.html.*\n"
+const cutNote = "\n*This summary was truncated. See the HTML report for the rest.*\n"
 
 func (m *markdown) block(text string) {
 	if m.full || m.out.Len()+len(text)+2+len(cutNote) > m.limit {

@@ -85,7 +85,7 @@ func (c *Compared) needsText() string {
 		all = append(all, "? "+need)
 	}
 	if len(c.Unpromised) > 0 {
-		all = append(all, "○ "+and(c.Unpromised)+": not promised, not seen to fail")
+		all = append(all, "○ "+and(c.Unpromised)+": not promised, but no violation seen")
 	}
 	return clean(strings.Join(all, ", "), 400)
 }

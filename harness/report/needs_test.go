@@ -48,8 +48,8 @@ func TestOnlyAPromiseGetsATick(t *testing.T) {
 	sound.Add(held(fixtureOf(400), harness.Linearizable, harness.Linearizable))
 
 	for form, text := range forms(t, &Comparison{Targets: []*Compared{lucky}, Require: "linearizable"}) {
-		if strings.Contains(text, "✓") || strings.Contains(strings.ToLower(text), "did what you required") ||
-			!strings.Contains(text, "○ linearizable: not promised, not seen to fail") {
+		if strings.Contains(text, "✓") || strings.Contains(strings.ToLower(text), "met your requirements") ||
+			!strings.Contains(text, "○ linearizable: not promised, but no violation seen") {
 			t.Errorf("%s: %s", form, text)
 		}
 	}
@@ -60,7 +60,8 @@ func TestOnlyAPromiseGetsATick(t *testing.T) {
 
 	both := Comparison{Targets: []*Compared{lucky, sound}, Require: "linearizable"}
 	both.Finish()
-	const want = "In a network partition, sound did what you required; lucky showed no violation, but does not promise linearizable."
+	const want = "Under a network partition, sound met your requirements; " +
+		"lucky showed no violation, but does not promise the linearizable guarantee."
 	if both.Answer != want || both.Targets[0] != sound || sound.needsText() != "✓ linearizable" {
 		t.Errorf("%s; first is %s; %s", both.Answer, both.Targets[0].Target, sound.needsText())
 	}
@@ -72,7 +73,7 @@ func TestWithoutARequirementTheCheckedGuaranteeNeedsAPromise(t *testing.T) {
 	lucky := &Compared{Target: "lucky"}
 	lucky.Add(in)
 	for form, text := range forms(t, &Comparison{Targets: []*Compared{lucky}}) {
-		if strings.Contains(text, "✓") || !strings.Contains(text, "It does not promise linearizable") {
+		if strings.Contains(text, "✓") || !strings.Contains(text, "This target does not promise the linearizable guarantee") {
 			t.Errorf("%s: %s", form, text)
 		}
 	}
@@ -94,7 +95,7 @@ func TestABrokenPromiseIsNotConfusedWithAnUnpromisedLoss(t *testing.T) {
 	target := &Compared{Target: "kv"}
 	target.Add(lossy())
 	target.Add(violation(400))
-	if text := forms(t, &Comparison{Targets: []*Compared{target}})["text"]; !strings.Contains(text, "Broken promise: Wrong answers in 2 of 2 runs") {
+	if text := forms(t, &Comparison{Targets: []*Compared{target}})["text"]; !strings.Contains(text, "Broken promise: Anomalies in 2 of 2 runs") {
 		t.Error(text)
 	}
 }
@@ -129,17 +130,17 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 	down.Results.Verdict = harness.Invalid
 	down.Results.Findings = []harness.Finding{{Guarantee: harness.Recovers, Promised: true, Summary: "no call succeeded"}}
 
-	const passes, fails, open = "kv did what you required", "none did what you required", "there is no verdict on kv"
+	const passes, fails, open = "kv met your requirements", "no target met your requirements", "there is no verdict for kv"
 	for name, c := range map[string]struct {
 		kind                Trial
 		run                 Input
 		needs, says, answer string
 	}{
-		"no loss":          {PowerLoss, fixtureOf(400), "✓ durable", "With power loss: no write lost in 1 run", passes},
+		"no loss":          {PowerLoss, fixtureOf(400), "✓ durable", "With power loss: no writes lost in 1 run", passes},
 		"unpromised loss":  {PowerLoss, lossy(), "✗ durable", "△ Not promised: With power loss: 3 writes were lost", fails},
 		"documented loss":  {PowerLoss, excused, "✗ durable", "△ As documented: With power loss: 3 writes were lost", fails},
 		"broken promise":   {PowerLoss, brokenPromise, "✗ durable", "✗ Broken promise: With power loss: 3 writes were lost", fails},
-		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no write lost", "kv showed no violation, but does not promise durable"},
+		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no writes lost", "kv showed no violation, but does not promise the durable guarantee"},
 		"inconclusive":     {PowerLoss, vacuous(400), "? durable", "With power loss: inconclusive (0 of 1 key could be read", open},
 		"no final read":    {PowerLoss, down, "? durable", "With power loss: no call succeeded", open},
 		"lost in restart":  {Restart, lossy(), "✗ durable", "With a leader restart: 3 writes were lost", fails},

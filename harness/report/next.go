@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -17,7 +16,7 @@ type step struct {
 	Command string
 }
 
-// DiskFull is the error of a run whose folder had no more space.
+// DiskFull is the error message of a run whose directory ran out of space. Its kind is [harness.ErrorDiskFull].
 const DiskFull = "no space left on the disk, so the history ends early"
 
 // nextSteps returns suggestions unless the run is valid or a guarantee was broken.
@@ -28,20 +27,20 @@ func nextSteps(in Input) []step {
 		return nil
 	}
 	if r.Error != "" {
-		if r.Error == DiskFull {
-			return []step{{Text: "free some space, or choose a folder on another disk with --out"}}
+		if r.ErrorKind == harness.ErrorDiskFull {
+			return []step{{Text: "free some disk space, or use --out to choose a directory on another disk"}}
 		}
 		if slices.ContainsFunc(in.Events, func(e harness.Event) bool { return e.Kind == harness.ClientFailed }) {
 			return nil // the error has its own remedy
 		}
-		if in.Info.Command != "" && strings.Contains(r.Error, "\n  |") {
+		if in.Info.Command != "" && r.ErrorKind == harness.ErrorWithLog {
 			return nil // the log of the program says why
 		}
-		steps = append(steps, step{"see what is missing on this machine", Advice("capsize doctor")})
+		steps = append(steps, step{"check whether the host has everything that capsize needs", Advice("capsize doctor")})
 	}
 	if (r.Interrupted || r.Unfinished) && r.Ops.Total > 0 {
 		steps = append(steps,
-			step{Text: "let it run to the end: only what was recorded until then was judged"})
+			step{Text: "only a partial history was checked; let the run finish to get a full verdict"})
 	}
 	if r.Verdict == harness.Valid && r.ByDefault {
 		steps = append(steps, step{Text: defaultText(r)})
@@ -51,14 +50,14 @@ func nextSteps(in Input) []step {
 	}
 	if r.Verdict == harness.Allowed {
 		if !r.Require.Given() && len(r.Findings) > 0 {
-			steps = append(steps, step{Text: fmt.Sprintf("--require %s makes this a violation, --require nothing accepts it",
+			steps = append(steps, step{Text: fmt.Sprintf("use --require %s to treat this anomaly as a violation, or --require nothing to accept it",
 				clean(string(r.Findings[0].Guarantee), 40))})
 		}
 		return steps
 	}
 	steps = append(steps, unknownSteps(in)...)
 	if len(steps) == 0 && in.Info.Schema != "" { // a history from elsewhere cannot be repeated
-		steps = append(steps, step{Text: "give it more to prove: a longer --time-limit, or another --seed"})
+		steps = append(steps, step{Text: "collect more operations with a longer --time-limit, or try another --seed"})
 	}
 	return steps
 }
@@ -67,7 +66,7 @@ func nextSteps(in Input) []step {
 func unknownSteps(in Input) []step {
 	r := in.Results
 	if slices.ContainsFunc(r.Coverage, func(c harness.CoverageRule) bool { return c.Rule == harness.EnoughDiskSpace && !c.Met }) {
-		return []step{{Text: "write less to the disks: use a lower --rate or a shorter --time-limit"}}
+		return []step{{Text: "use a lower --rate or a shorter --time-limit so that the nodes write less to disk"}}
 	}
 	var steps []step
 	undecided := 0
@@ -76,8 +75,8 @@ func unknownSteps(in Input) []step {
 	}
 	if undecided > 0 {
 		steps = append(steps, step{
-			Text: harness.Counted(undecided, "key") +
-				" without a decision: give the check more time, or spread the load over more --keys",
+			Text: "the checker could not decide " + harness.Counted(undecided, "key") +
+				". Give it more time, or use --keys to spread the load over more keys",
 			Command: command("capsize check " + runName(in) + in.CheckFlags + " --timeout 10m"),
 		})
 	}
@@ -85,17 +84,17 @@ func unknownSteps(in Input) []step {
 		if f.TookEffect || r.Unfinished && f.State == string(history.Injected) { // that one was cut short
 			continue
 		}
-		why := cmp.Or(sentence(f.Evidence+" "+f.Error), "no evidence")
+		why := cmp.Or(sentence(f.Evidence+" "+f.Error), "no evidence was recorded")
 		steps = append(steps, step{
-			Text: fmt.Sprintf("fault #%d %s had no effect (%s): strike longer or harder, or see whether this machine "+
-				"can", f.ID, clean(f.Fault, 40), why),
+			Text: fmt.Sprintf("fault #%d %s had no effect (%s). Make the fault longer or more severe, or check whether "+
+				"the host supports it", f.ID, clean(f.Fault, 40), why),
 			Command: Advice("capsize doctor"),
 		})
 		break
 	}
 	if share := float64(r.Ops.Info) / float64(max(r.Ops.Total, 1)); share > 0.2 && in.Info.Schema != "" {
 		steps = append(steps, step{
-			Text: harness.Percent(share) + " of the operations got no clear answer: try a longer --op-timeout or a lower --rate",
+			Text: harness.Percent(share) + " of the operations were indeterminate; try a longer --op-timeout or a lower --rate",
 		})
 	}
 	return steps
@@ -110,7 +109,7 @@ func runName(in Input) string {
 func commands(in Input) []fact {
 	var list []fact
 	if in.Results.Repro != "" {
-		list = append(list, fact{"again", command(in.Results.Repro)})
+		list = append(list, fact{"rerun", command(in.Results.Repro)})
 	}
 	if len(in.Results.Findings) > 0 {
 		list = append(list, fact{"explain", command("capsize explain " + runName(in) + in.CheckFlags)})
@@ -126,10 +125,10 @@ func commands(in Input) []fact {
 
 // The labels of commands, on the pages of a run and of a night.
 const (
-	toRepeat = "Run it again"
-	toCount  = "See how often it happens"
-	toShrink = "Find the smallest run"
-	toBisect = "Find the commit"
+	toRepeat = "Rerun"
+	toCount  = "Measure how often it recurs"
+	toShrink = "Find the smallest failing run"
+	toBisect = "Find the first bad commit"
 )
 
 func pageCommands(in Input) []fact {

@@ -60,15 +60,21 @@ func nightPageOf(n nights.Night) nightPage {
 		}
 	}
 	if len(broke) > 0 {
-		p.Title = harness.Listed(broke, 3) + " broke."
+		p.Title = "Regression in " + harness.Listed(broke, 3) + "."
 	}
 	p.addNews(slices.DeleteFunc(slices.Clone(n.Known), func(f nights.Failure) bool { return f.MoreFrequent == 0 }), "More frequent")
 	for _, f := range n.Known {
 		p.Known = append(p.Known, failureRowOf(f, ""))
 	}
-	for _, list := range []nightList{{allowedFailures, allowedRows(n.Allowed)}, {hiddenBugs, runRows(n.Hidden)}, {"Why runs gave no verdict", reasonRows(n)},
-		{"Tests without any verdict", runRows(n.Silent)}, {"Slower than required", runRows(n.Late)}, {"Not reached", skippedRows(n.NotReached)},
-		{refusedTests, refusedRows(n.Refused)}} {
+	for _, list := range []nightList{
+		{allowedFailures, allowedRows(n.Allowed)},
+		{hiddenBugs, runRows(n.Hidden)},
+		{"Why runs reached no verdict", reasonRows(n)},
+		{"Tests in which no run reached a verdict", runRows(n.Silent)},
+		{"Missed a required metric", runRows(n.Late)},
+		{skippedTests, skippedRows(n.NotReached)},
+		{refusedTests, refusedRows(n.Refused)},
+	} {
 		if len(list.Rows) > 0 {
 			p.Lists = append(p.Lists, list)
 		}
@@ -95,8 +101,9 @@ func (p *nightPage) addNews(failures []nights.Failure, mark string) {
 const (
 	hiddenBugs      = "Known bugs that were not found"
 	silentTests     = "No verdict"
+	skippedTests    = "Did not fit in the time budget"
 	refusedTests    = "Not supported by the target"
-	allowedFailures = "Went wrong, but the target does not promise otherwise"
+	allowedFailures = "Anomalies that violate no promise"
 )
 
 // allowedRows has a row for each target.
@@ -116,7 +123,7 @@ func allowedRows(failures []nights.Failure) []listRow {
 func runRows(runs []nights.Run) []listRow {
 	var rows []listRow
 	for _, r := range runs {
-		rows = append(rows, listRow{clean(cmp.Or(r.Bug, r.Cell), 200), why(r.What), reportIn(r.Folder)})
+		rows = append(rows, listRow{clean(cmp.Or(r.Bug, r.Cell), 200), sentence(r.What), reportIn(r.Folder)})
 	}
 	return rows
 }
@@ -126,7 +133,7 @@ func refusedRows(runs []nights.Run) []listRow {
 	var rows []listRow
 	var tests []int // of each row
 	for _, r := range runs {
-		why, _, _ := strings.Cut(strings.TrimPrefix(r.What, "refused: "), ": ")
+		why, _, _ := strings.Cut(r.What, ": ")
 		row := listRow{Name: clean(r.Target, 60), What: sentence(why)}
 		i := slices.Index(rows, row)
 		if i < 0 {
@@ -144,9 +151,6 @@ func reportIn(folder string) string {
 	return linkTo(folder, ".")
 }
 
-// why returns the reason of a run without what the headings say already.
-func why(what string) string { return strings.TrimPrefix(sentence(what), "this run proves nothing: ") }
-
 // reasonRows has a row for each reason: how many runs, and whose.
 func reasonRows(n nights.Night) []listRow {
 	short := map[string]string{} // by cell
@@ -162,7 +166,7 @@ func reasonRows(n nights.Night) []listRow {
 				tests = append(tests, test)
 			}
 		}
-		rows = append(rows, listRow{name, why(r.What) + ": " + harness.Listed(tests, 5), reportIn(r.Folder)})
+		rows = append(rows, listRow{name, sentence(r.What) + " (in " + harness.Listed(tests, 5) + ")", reportIn(r.Folder)})
 	}
 	return rows
 }
@@ -172,12 +176,12 @@ func skippedRows(skipped []nights.Skipped) []listRow {
 	const many = 20
 	var rows []listRow
 	for _, s := range skipped {
-		what := "never run so far"
+		what := "has never been run"
 		switch {
 		case s.Last != "":
-			what = "last run in the night of " + day(s.Last)
+			what = "last run on " + day(s.Last)
 		case s.Bug != "":
-			what = "a known bug that was never found so far"
+			what = "this known bug has never been found"
 		}
 		rows = append(rows, listRow{Name: clean(cmp.Or(s.Bug, s.Name), 200), What: what})
 	}
@@ -233,9 +237,9 @@ func nightAbout(n nights.Night) string {
 	runs := harness.Counted(n.Runs, "run")
 	switch {
 	case n.Virtual > 0 && n.Runs == 0:
-		runs = harness.Counted(n.Virtual, "run") + " in virtual time"
+		runs = harness.Counted(n.Virtual, "simulated run")
 	case n.Virtual > 0:
-		runs += fmt.Sprintf(", and %s in virtual time,", harness.Counted(n.Virtual, "run"))
+		runs += " and " + harness.Counted(n.Virtual, "simulated run")
 	}
 	var bugs string
 	if n.Found > 0 {
@@ -244,14 +248,14 @@ func nightAbout(n nights.Night) string {
 	if n.Runs+n.Virtual == 0 && n.Found > 0 {
 		runs, bugs = bugs, ""
 	}
-	text := fmt.Sprintf("Nightly, %s: %s in %s", n.Began.Format("2 January"), runs, harness.HowLong(n.Spent))
+	text := fmt.Sprintf("Nightly run of %s: %s in %s", n.Began.Format("2 January"), runs, harness.HowLong(n.Spent))
 	if bugs != "" {
 		text += ". " + upper(bugs)
 	}
 	if len(n.Missing) > 0 {
-		text += ". Missing: " + strings.Join(n.Missing, ", ")
+		text += ". Missing shards: " + strings.Join(n.Missing, ", ")
 	} else if !n.Finished {
-		text += ". Not finished"
+		text += ". The nightly run has not finished"
 	}
 	return text
 }
@@ -265,16 +269,17 @@ func failureRowOf(f nights.Failure, mark string) failureRow {
 	r.Commands = given([]fact{{toRepeat, r.Command}, {toCount, command(f.Repro)}, {toShrink, command(f.Shrink)}, {toBisect, command(f.Bisect)}})
 	switch {
 	case mark == "New" && f.BeforeOf > 0:
-		r.Since = harness.Counted(max(f.GoodRuns, f.BeforeOf), "earlier run") + " had none of this, the last ones on " + day(f.LastGoodNight)
+		r.Since = harness.Counted(max(f.GoodRuns, f.BeforeOf), "earlier run") + " did not have this failure; the most recent ran on " + day(f.LastGoodNight)
 		if f.LastGood != "" && f.Version != "" {
-			r.Since = "New since " + clean(f.Version, 60) + ". " + r.Since + " with " + clean(f.LastGood, 60)
+			r.Since = "First seen in " + clean(f.Version, 60) + ". " + r.Since + " with " + clean(f.LastGood, 60)
 		}
 	case mark == "New":
-		r.Since = "This was not tested before"
+		r.Since = "There are no earlier runs of this test to compare with"
 	case mark != "":
-		r.Since = fmt.Sprintf("Before, it was %d of %d. The probability that this is chance is %.2g", f.Before, f.BeforeOf, 1-f.MoreFrequent)
+		r.Since = fmt.Sprintf("Previously it occurred in %d of %s. The probability of such an increase by chance is %.2g",
+			f.Before, harness.Counted(f.BeforeOf, "run"), 1-f.MoreFrequent)
 	case f.Since == "":
-		r.Since = "since the first night"
+		r.Since = "since the first nightly run"
 	default:
 		r.Since = "since " + day(f.Since)
 	}

@@ -51,11 +51,11 @@ func TestNight(t *testing.T) {
 		return b.String()
 	}
 	html := text(NightHTML)
-	for _, want := range []string{"Nightly, 12 December: 21 runs in 3 h 52 min", "<i>New</i>db: 6 reads were stale",
-		"<h1>db broke.", "<b>stale reads under kill</b><span>4 of 10 runs",
-		"40 earlier runs had none of this, the last ones on 11 Dec.", "stale reads under partition",
-		"since the first night", "nobody answered", "<td>4 of 10 failed", "<th>1 of 21 runs</th><td>nobody answered: mute under kill</td>",
-		"<th>late</th><td>never run so far</td>", "<td>not reached"} {
+	for _, want := range []string{"Nightly run of 12 December: 21 runs in 3 h 52 min", "<i>New</i>db: 6 reads were stale",
+		"<h1>Regression in db.", "<b>stale reads under kill</b><span>4 of 10 runs",
+		"40 earlier runs did not have this failure; the most recent ran on 11 Dec.", "stale reads under partition",
+		"since the first nightly run", "nobody answered", "<td>4 of 10 failed", "<th>1 of 21 runs</th><td>nobody answered (in mute under kill)</td>",
+		"<th>late</th><td>has never been run</td>", "<td>not run"} {
 		if !strings.Contains(html, want) {
 			t.Errorf("the page does not say %q", want)
 		}
@@ -63,7 +63,8 @@ func TestNight(t *testing.T) {
 	if strings.Index(html, "<td>kill") > strings.Index(html, "<td>partition") {
 		t.Error("the row with the new failure does not come first")
 	}
-	if md := text(NightMarkdown); !strings.HasPrefix(md, "# 1 new failure. 1 test gave no verdict. 1 of 4 tests was not reached. 1 known one is still there.") {
+	if md := text(NightMarkdown); !strings.HasPrefix(md, "# 1 new failure. 1 test reached no verdict. "+
+		"1 of 4 tests did not fit in the time budget. 1 known failure still occurs.") {
 		t.Errorf("the summary is\n%s", md)
 	}
 	var suite junitSuite
@@ -93,7 +94,7 @@ func TestNightInATerminal(t *testing.T) {
 	if err := NightText(&b, aNight(""), "nightly.html", TextOptions{Width: 80}); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"No verdict in 1 run: nobody answered", "Not reached: db (pause)"} {
+	for _, want := range []string{"No verdict in 1 run: nobody answered", "Did not fit in the time budget: db (pause)"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, b.String())
 		}
@@ -122,7 +123,7 @@ func TestFirstNight(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"1 new failure.\n  broken: stale reads under a swarm of faults in 2 of 4 runs\n", " run broken --seed 2\n",
-		"does not promise otherwise:\n    broken: stale reads in 1 of 4 runs\n    weak: stale reads in 3 of 4 runs\n", "Nothing wrong: sound (4 runs)\n"} {
+		"Anomalies that violate no promise:\n    broken: stale reads in 1 of 4 runs\n    weak: stale reads in 3 of 4 runs\n", "No anomalies: sound (4 runs)\n"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, b.String())
 		}

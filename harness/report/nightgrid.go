@@ -49,7 +49,7 @@ func gridOf(n nights.Night) (g nightGrid) {
 	for _, r := range n.Rows {
 		target := clean(r.Target, 60)
 		if r.Virtual && n.Runs > 0 {
-			target += ", virtual time"
+			target += " (simulated)"
 		}
 		for i, tallies := range r.Cells {
 			row := gridRow{Target: target, Faults: clean(cmp.Or(n.Columns[i], "no faults"), 60)}
@@ -60,7 +60,7 @@ func gridOf(n nights.Night) (g nightGrid) {
 			if slices.ContainsFunc(n.NotReached, func(s nights.Skipped) bool {
 				return s.Target == r.Target && s.Virtual == r.Virtual && s.Faults == n.Columns[i] && s.Bug == ""
 			}) {
-				row.Last = cmp.Or(row.Last, "not reached")
+				row.Last = cmp.Or(row.Last, "not run")
 			}
 			if row.Last != "" {
 				g.Rows, target = append(g.Rows, row), ""
@@ -80,7 +80,7 @@ func gridCellOf(t nights.Tally) gridCell {
 	case t.Known > 0:
 		return gridCell{"known", "•", of(t.Known, "failed")}
 	case t.NoVerdict > t.Passed:
-		return gridCell{"none", "?", of(t.NoVerdict, "gave no verdict")}
+		return gridCell{"none", "?", of(t.NoVerdict, "reached no verdict")}
 	case t.Passed > 0:
 		return gridCell{"passed", "✓", of(t.Passed, "passed")}
 	}
@@ -94,7 +94,7 @@ func outcomeRows(outcomes []nights.Outcome) (rows []outcomeRow) {
 		case harness.Valid:
 			row.What = "passed"
 		case harness.Allowed:
-			row.What = "went wrong in a way that it allows"
+			row.What = "anomalies that violate no promise"
 		case harness.Invalid:
 			row.What = several(o.Anomaly) + " under " + underOf(o.Faults)
 		default:

@@ -33,7 +33,7 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 			case last.Known > 0:
 				test.Skipped = problem
 			case last.NoVerdict == last.All():
-				problem.Message = "no run gave a verdict"
+				problem.Message = "no run reached a verdict"
 				test.Error = problem
 			}
 			suite.add(test)
@@ -56,7 +56,7 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 		other(silentTests, r.Cell, r.What, false)
 	}
 	for _, s := range n.NotReached {
-		other("Not reached", s.Name, "the time was too short", true)
+		other(skippedTests, s.Name, "the time budget ran out before this test", true)
 	}
 	for _, r := range n.Refused {
 		other(refusedTests, r.Cell, r.What, true)

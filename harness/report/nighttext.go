@@ -46,17 +46,17 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 		if i == most {
 			break
 		}
-		p.paragraph("  ", 2, p.style.plain, fmt.Sprintf("No verdict in %s: %s", harness.Counted(r.Runs, "run"), why(r.What)))
+		p.paragraph("  ", 2, p.style.plain, fmt.Sprintf("No verdict in %s: %s", harness.Counted(r.Runs, "run"), sentence(r.What)))
 	}
 	if len(n.NotReached) > 0 {
 		var names []string
 		for _, group := range skippedTargets(n.NotReached) {
 			names = append(names, fmt.Sprintf("%s (%s)", group.target, group.about))
 		}
-		p.paragraph("  ", 2, p.style.plain, "Not reached: "+harness.Listed(names, most))
+		p.paragraph("  ", 2, p.style.plain, skippedTests+": "+harness.Listed(names, most))
 	}
 	if sound := soundTargets(n); len(sound) > 0 {
-		p.paragraph("  ", 2, p.style.plain, "Nothing wrong: "+harness.Listed(sound, most))
+		p.paragraph("  ", 2, p.style.plain, "No anomalies: "+harness.Listed(sound, most))
 	}
 	p.line("")
 	p.paragraph("  ", 2, p.style.plain, night.About+".")
@@ -103,7 +103,7 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 			others = append(others, fmt.Sprintf("%s in %s", escaped(o.Kind), o.Often))
 		}
 		if len(others) > 0 {
-			m.block("Also " + strings.Join(others, ", ") + ".")
+			m.block("Also found: " + strings.Join(others, ", ") + ".")
 		}
 	}
 	if len(p.Known) > 0 {
@@ -112,7 +112,7 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 		for _, f := range p.Known {
 			rows = append(rows, []string{f.Target, f.Kind, f.Often, f.Since})
 		}
-		m.table([]string{"target", "failure", "runs", ""}, "--- --- --- ---", rows)
+		m.table([]string{"target", "failure", "runs", "known"}, "--- --- --- ---", rows)
 	}
 	for _, list := range p.Lists {
 		m.heading(list.Title)

@@ -44,30 +44,30 @@ type Outcome struct {
 // OutcomeOf returns the outcome of a run. A violation takes precedence over an error of the environment, and that over
 // an interrupt.
 func OutcomeOf(r harness.Results) Outcome {
-	o := Outcome{Glyph: "?", Word: "UNKNOWN", Class: "unknown", Exit: exitUnknown, Meaning: "nothing was proved, either way"}
+	o := Outcome{Glyph: "?", Word: "UNKNOWN", Class: "unknown", Exit: exitUnknown, Meaning: "the result is inconclusive"}
 	switch r.Verdict {
 	case harness.Invalid:
-		return Outcome{Glyph: "✗", Word: "VIOLATION", Class: "violation", Exit: exitViolation, Meaning: "a guarantee was broken"}
+		return Outcome{Glyph: "✗", Word: "VIOLATION", Class: "violation", Exit: exitViolation, Meaning: "a guarantee was violated"}
 	case harness.Error:
 		return Outcome{Glyph: "!", Word: "ERROR", Class: "error", Exit: exitEnvironment,
-			Meaning: "the environment failed, not the target"}
+			Meaning: "the test environment failed, not the target"}
 	case harness.Allowed:
 		o = Outcome{Glyph: "△", Word: wentWrong(r.Findings), Class: "allowed", Exit: exitAllowed,
-			Meaning: "something went wrong that was not promised"}
+			Meaning: "an anomaly was found that violates no promise"}
 		if r.Require.Given() {
-			o.Exit, o.Meaning = exitValid, "what was required held"
+			o.Exit, o.Meaning = exitValid, "all requirements were met"
 		}
 	case harness.Valid:
-		o = Outcome{Glyph: "✓", Word: "VALID", Class: "valid", Meaning: "nothing wrong was found"}
+		o = Outcome{Glyph: "✓", Word: "VALID", Class: "valid", Meaning: "no anomalies were found"}
 		if len(r.NeverInjected) > 0 {
 			o.Word = "VALID, but incomplete"
 		}
 	}
 	switch {
 	case r.Interrupted:
-		o.Exit, o.Meaning = exitInterrupted, "interrupted; what was recorded was checked"
+		o.Exit, o.Meaning = exitInterrupted, "the run was interrupted, and its partial history was checked"
 	case len(r.Missed) > 0 && r.Verdict != harness.Unknown:
-		o.Exit, o.Meaning = exitSlow, "missed: "+strings.Join(r.Missed, ", ")
+		o.Exit, o.Meaning = exitSlow, "requirements not met: "+strings.Join(r.Missed, ", ")
 		if r.Verdict == harness.Valid {
 			o.Word, o.Class = "VALID, but too slow", "slow"
 		}

@@ -53,7 +53,7 @@ func (p *printer) command(text string) string {
 }
 
 func (p *printer) exit(o Outcome) {
-	p.line("  " + p.style.dim(pad("exit", labelWidth-2)) + fmt.Sprintf("%d: %s", o.Exit, o.Meaning))
+	p.labelled("exit", fmt.Sprintf("%d: %s", o.Exit, o.Meaning))
 }
 
 // pasted writes a command or a path that can be copied. A long command is broken before a flag or an argument, with a

@@ -58,7 +58,7 @@ func writeFile(folder store.Folder, name string, in Input, render func(io.Writer
 func renderSafely(w io.Writer, in Input, render func(io.Writer, Input) error) (err error) {
 	defer func() {
 		if reason := recover(); reason != nil {
-			err = fmt.Errorf("the renderer panicked: %v (the verdict stands; please report this)", reason)
+			err = fmt.Errorf("the renderer panicked: %v (this is a bug in capsize, please report it; the verdict is not affected)", reason)
 		}
 	}()
 	return render(w, in)

@@ -25,22 +25,22 @@ func figuresOf(in Input) []fact {
 		}
 	}
 	hit, others := silenceOf(struck, toAll)
-	list := []fact{{"Promised", heldTo(r)}, {"Held", strongest(r)}, {"Faults", "none"}}
+	list := []fact{{"Promised or required", heldTo(r)}, {"Strongest guarantee met", strongest(r)}, {"Faults", "none"}}
 	if len(struck) > 0 {
 		list = []fact{{"Faults that took effect", fmt.Sprintf("%d of %d", effect, len(struck))}}
 		if hit != nil || others != nil {
-			list = append([]fact{{"No answer, nodes hit", ofTheTime(hit)}, {"No answer, other nodes", ofTheTime(others)}}, list...)
+			list = append([]fact{{"Affected nodes unavailable", ofTheTime(hit)}, {"Other nodes unavailable", ofTheTime(others)}}, list...)
 		}
 	}
 	if r.Ops.OK > 0 && isMeasured(in.History) {
-		list = append(list, fact{"Answers took (p50, p99)", span(r.P50) + ", " + span(r.P99)})
+		list = append(list, fact{"Latency (p50, p99)", span(r.P50) + ", " + span(r.P99)})
 	}
 	return list
 }
 
 // strongest returns the strongest guarantee that the history has.
 func strongest(r harness.Results) string {
-	kept, _, _ := strings.Cut(keptText(r), ",")
+	kept := cmp.Or(keptGuarantees(r)...)
 	for _, c := range r.Checks {
 		if c.Verdict == harness.Valid {
 			kept = clean(string(c.Guarantee), 40)
@@ -110,7 +110,7 @@ func faultRows(faults []harness.FaultResult) (rows []faultRow, more int) {
 // and writes, it gives both.
 func silence(all, reads, writes *float64) string {
 	if differ(reads, writes, 0.1) {
-		return "reads " + percent(reads) + " writes " + percent(writes)
+		return "reads " + percent(reads) + ", writes " + percent(writes)
 	}
 	return percent(all)
 }
@@ -139,7 +139,7 @@ func checkRows(r harness.Results) []checkRow {
 			for _, key := range c.Undecided[:min(n, maxUndecided)] {
 				keys = append(keys, clean(key, 40))
 			}
-			row.Undecided = fmt.Sprintf("%s without a decision: %s", harness.Counted(n, "key"), strings.Join(keys, ", "))
+			row.Undecided = fmt.Sprintf("%s: %s", harness.Counted(n, "undecided key"), strings.Join(keys, ", "))
 			if n > maxUndecided {
 				row.Undecided += ", …"
 			}
@@ -158,18 +158,18 @@ func setupOf(in Input) []fact {
 	if info.Schema == "" {
 		return []fact{{"history", clean(in.Results.Run, 200)}}
 	}
-	rate := "as fast as answers come"
+	rate := "unlimited"
 	if info.Rate > 0 {
-		rate = fmt.Sprintf("%s calls per second", num(info.Rate))
+		rate = fmt.Sprintf("%s ops/s", num(info.Rate))
 	}
 	list := []fact{
 		{"run", clean(info.ID, 120)}, {"status", clean(info.Status, 20)}, {"target", clean(info.Target, 120)},
-		{"planted bug", clean(info.Bug, 200)}, {"held to", heldTo(in.Results)},
+		{"planted bug", clean(info.Bug, 200)}, {"guarantees", heldTo(in.Results)},
 		{"workload", clean(info.Workload, 120)}, {"nemesis", clean(info.Nemesis, 200)}, {"nodes",
 			clean(strings.Join(info.Nodes, " "), 200)},
 		{"clients", fmt.Sprint(info.Concurrency)}, {"rate", rate}, {"time limit", harness.HowLong(info.TimeLimit)},
-		{"op timeout", harness.HowLong(info.OpTimeout)}, {"seed", fmt.Sprint(info.Seed)}, {"tuning", mapText(info.Tuning)},
-		{"command line", clean(commandLine(info.Argv), 1000)}, {"load", loadSpan(info)},
+		{"operation timeout", harness.HowLong(info.OpTimeout)}, {"seed", fmt.Sprint(info.Seed)}, {"tuning", mapText(info.Tuning)},
+		{"command line", clean(commandLine(info.Argv), 1000)}, {"load phase", loadSpan(info)},
 		{"versions", mapText(withoutLibraries(info.Versions))}, {"host", mapText(info.Host)},
 	}
 	return given(list)
@@ -177,15 +177,15 @@ func setupOf(in Input) []fact {
 
 func loadSpan(info harness.RunInfo) string {
 	if info.LoadEnd == 0 {
-		return "did not end"
+		return "did not finish"
 	}
-	text := "until " + timeAt(milliseconds(info.LoadEnd))
+	text := "ended at " + timeAt(milliseconds(info.LoadEnd))
 	if info.FinalStart > 0 {
-		settled := "before the cluster said that it had settled"
+		settled := "before the cluster reported that it had recovered"
 		if info.Recovered {
-			settled = "on a settled cluster"
+			settled = "after the cluster had recovered"
 		}
-		text += fmt.Sprintf(", final reads from %s %s", timeAt(milliseconds(info.FinalStart)), settled)
+		text += fmt.Sprintf("; final reads began at %s, %s", timeAt(milliseconds(info.FinalStart)), settled)
 	}
 	return text
 }

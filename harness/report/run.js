@@ -38,8 +38,9 @@ function tell() {
   $('h1').textContent = story.Title + '.'
   $('.lede')?.replaceChildren(story.Lede + '.')
   $('#why').textContent = story.Why
-  $('#which').textContent = `Example ${at + 1} of ${stories.length}` +
-    (data.Wrong > stories.length ? ` (${data.Wrong.toLocaleString('en')} wrong operations in all)` : '')
+  $('#which').textContent = data.Wrong > stories.length
+    ? `Anomaly ${at + 1} of ${stories.length} shown (${data.Wrong.toLocaleString('en')} in total)`
+    : `Anomaly ${at + 1} of ${stories.length}`
   $('#rows').replaceChildren(...story.Rows.map(r => {
     const row = make('li', '', r.Kind + (r.Bad ? ' bad' : '')), bar = make('i')
     bar.style = `left:${r.Left}%;width:${r.Width}%`
@@ -80,7 +81,9 @@ function draw() {
   for (const g of all('.moves')) g.setAttribute('transform', `translate(${X(0)} 0) scale(${data.End / (to - from)} 1)`)
   drawTicks()
   $('#all').hidden = !closer
-  $('#hint').textContent = closer && !whole ? 'This page has only some of these calls. All are in history.jsonl.' : 'Drag over a time to see it closer.'
+  $('#hint').textContent = closer && !whole
+    ? 'This report includes only some of the operations in this range. See history.jsonl for all of them.'
+    : 'Drag across the chart to zoom in.'
   const x = story ? X(story.At) : -1
   Object.assign($('#mark'), {hidden: x < 0 || x > 1000, style: `left:${x / 10}%`, className: x > 500 ? 'mark late' : 'mark'})
 }
@@ -128,8 +131,8 @@ function point(call, top = call?.strip?.Y ?? 0) {
   if (!call) return
   const who = [...call.keys, call.strip?.Node, 'client ' + call.client, call.process != call.client && 'process ' + call.process]
   tip.replaceChildren(make('b', call.text), make('span', who.filter(Boolean).join(', ')),
-    make('span', `at ${(call.t / 1000).toFixed(3)} s, ` + (call.took < 0 ? 'never returned' : `took ${call.took || 'under 0.1'} ms`)))
-  if (call.kind == 'wrong') tip.append(make('span', hasStory(call) ? 'wrong: click for its story' : 'wrong', 'bad'))
+    make('span', `at ${(call.t / 1000).toFixed(3)} s, ` + (call.took < 0 ? 'never completed' : `latency ${call.took || 'under 0.1'} ms`)))
+  if (call.kind == 'wrong') tip.append(make('span', hasStory(call) ? 'anomaly: click to see its timeline' : 'anomaly', 'bad'))
   tip.style = `top:${top + 16}px;left:${clamp(X(call.t) / 1000 * area.clientWidth + 10, 0, area.clientWidth - tip.offsetWidth)}px`
 }
 const hasStory = call => stories.some(s => s.ID == call.id)
@@ -181,7 +184,7 @@ function followPointer() {
 }
 
 function followKeys() {
-  const help = 'Arrow keys go from call to call, Enter chooses one, + and - zoom, Esc shows everything.'
+  const help = 'Use the arrow keys to move between operations, Enter to select, + and - to zoom, and Esc to reset the view.'
   Object.assign(area, {tabIndex: 0, role: 'application', ariaLabel: help, onblur: () => point(null)})
   area.onfocus = () => { if (area.matches(':focus-visible')) $('#hint').textContent = help }
   area.onkeydown = e => {

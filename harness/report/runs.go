@@ -105,13 +105,13 @@ func (r *Runs) Together() harness.Results {
 	res := harness.Results{Target: harness.Counted(r.runs, "run") + " of " + r.Target, Verdict: harness.Valid, Faults: r.faults}
 	res.Ops.Total = r.ops
 	if len(struckFaults(r.faults)) == 0 {
-		res.Notes = append(res.Notes, "without any fault, this says little about how the system fails")
+		res.Notes = append(res.Notes, "no faults were injected, so these runs say little about how the system handles failures")
 	}
 	if places := r.places.Text(r.runs); places != "" {
 		res.Notes = append(res.Notes, places)
 	}
 	if n := r.Count(exitUnknown); n > 0 {
-		res.Notes = append(res.Notes, harness.Counted(n, "run")+" proved nothing")
+		res.Notes = append(res.Notes, harness.Counted(n, "run")+" reached no verdict")
 	}
 	if r.runs < r.Wanted {
 		res.Notes = append(res.Notes, r.missing())
@@ -121,7 +121,7 @@ func (r *Runs) Together() harness.Results {
 
 // missing says that the runs were interrupted.
 func (r *Runs) missing() string {
-	return fmt.Sprintf("interrupted before %s", harness.Counted(r.Wanted-r.runs, "more run"))
+	return fmt.Sprintf("interrupted with %s remaining", harness.Counted(r.Wanted-r.runs, "run"))
 }
 
 // String says how many runs had the worst outcome, and what the others showed.
@@ -134,7 +134,7 @@ func (r *Runs) String() string {
 	n := r.Count(worst.Exit)
 	text := fmt.Sprintf("%d of %s of %s (%s)", n, harness.Counted(r.runs, "run"), r.Target, harness.Percent(float64(n)/float64(r.runs)))
 	if silent := r.Count(exitUnknown) + r.Count(exitEnvironment); worst.Exit == exitViolation && silent > 0 {
-		text += fmt.Sprintf("; %d gave no verdict", silent)
+		text += "; " + harness.Counted(silent, "run") + " reached no verdict"
 	}
 	if r.runs < r.Wanted {
 		text += "; " + r.missing()
@@ -142,11 +142,11 @@ func (r *Runs) String() string {
 	var others []string
 	for _, k := range r.kept[1:] {
 		if k.violation != "" {
-			others = append(others, fmt.Sprintf("%s in %d (--seed %d)", k.violation, k.count, k.Seed))
+			others = append(others, fmt.Sprintf("%s in %s (--seed %d)", k.violation, harness.Counted(k.count, "run"), k.Seed))
 		}
 	}
 	if slices.Sort(others); len(others) > 0 {
-		text += ". Also " + strings.Join(others, ", ")
+		text += ". Also found: " + strings.Join(others, ", ")
 	}
 	if places := r.places.Text(r.runs); places != "" {
 		text += ". " + upper(places)

@@ -24,12 +24,12 @@ func TestRuns(t *testing.T) {
 	}{
 		"interrupted": {[]Run{finished(exitInterrupted, 1, ""), finished(exitValid, 3, ""), finished(exitViolation, 5, "stale read"),
 			finished(exitUnknown, 2, ""), finished(exitViolation, 4, "stale read"), finished(exitViolation, 6, "lost write")}, false, 4,
-			"3 of 5 runs of raft (60%); 1 gave no verdict; interrupted before 95 more runs. Also lost write in 1 (--seed 6)", 1},
+			"3 of 5 runs of raft (60%); 1 run reached no verdict; interrupted with 95 runs remaining. Also found: lost write in 1 run (--seed 6)", 1},
 		"undecided": {[]Run{finished(exitUnknown, 12, ""), finished(exitValid, 13, ""), finished(exitUnknown, 11, "")}, true, 11,
-			"2 of 3 runs of raft (67%); interrupted before 97 more runs", 1},
+			"2 of 3 runs of raft (67%); interrupted with 97 runs remaining", 1},
 		"mostly valid": {[]Run{finished(exitUnknown, 11, ""), finished(exitValid, 13, ""), finished(exitValid, 12, "")}, true, 12,
-			"3 runs of raft: no wrong answer in 30 operations; without any fault, this says little about how the system fails; " +
-				"1 run proved nothing; interrupted before 97 more runs", 1},
+			"3 runs of raft: no anomalies in 30 operations; no faults were injected, so these runs say little about how the system " +
+				"handles failures; 1 run reached no verdict; interrupted with 97 runs remaining", 1},
 		"nothing else": {[]Run{finished(exitInterrupted, 21, "")}, false, 21, "", 0},
 	} {
 		all := Runs{Target: "raft", Wanted: 100, Virtual: c.virtual}

@@ -49,7 +49,7 @@ func storiesOf(in Input) (first story, all []story) {
 
 // tell returns the story of the example of a finding.
 func tell(f harness.Finding, r harness.Results) story {
-	s := story{ID: -1, Name: clean(f.Name, 80), Title: findingHeadline(f)}
+	s := story{ID: -1, Name: clean(f.Name, 80), Title: findingHeadline(f, r.Phrases)}
 	r.Findings = []harness.Finding{f}
 	if s.Lede = judgement(r); s.Lede != "" {
 		for _, before := range []string{upper(sentence(f.Summary)), leaderText(f)} {
@@ -65,10 +65,10 @@ func tell(f harness.Finding, r harness.Results) story {
 	if !marked {
 		op = f.Ops[len(f.Ops)-1]
 	}
-	if exampleText(f) != "" || cycleOf(f) != nil {
+	if exampleText(f, r.Phrases) != "" || cycleOf(f) != nil {
 		s.Why = strings.TrimSuffix(sentence(f.Explanation), ".") + "."
 	}
-	rows, omitted := storyOf(f, r.Faults, maxDrawnOps)
+	rows, omitted := storyOf(f, r, maxDrawnOps)
 	s.ID, s.At, s.Rows, s.Brief = op.Index, op.CallMS, rows, clip(cmp.Or(s.Why, s.Title), 240)
 	if omitted > 0 {
 		s.Why += " " + omittedText(omitted) + "."

@@ -39,7 +39,7 @@ const maxDrawnOps = 24
 
 // storyOf tells the example of a finding in the order of time, with at most so many operations. An operation stands at its answer,
 // but after a gap at its call, so that the difference of the two rows is the gap.
-func storyOf(f harness.Finding, faults []harness.FaultResult, most int) (rows []storyRow, omitted int) {
+func storyOf(f harness.Finding, r harness.Results, most int) (rows []storyRow, omitted int) {
 	if len(f.Ops) == 0 {
 		return nil, 0
 	}
@@ -47,12 +47,13 @@ func storyOf(f harness.Finding, faults []harness.FaultResult, most int) (rows []
 	if !timed {
 		f.Ops = byEvent(f.Ops)
 	}
-	f.Ops, omitted = drawnOps(f, most)
+	f.Ops, omitted = drawnOps(f, r.Phrases, most)
 	marked, _ := markedOp(f)
 	before := answerBefore(f, marked)
-	rows = background(f, faults)
+	rows = background(f, r.Faults)
 	for _, op := range f.Ops {
-		row := storyRow{Text: opSentence(op, f.Ops, focus), Kind: openRow, Bad: op.Index == f.Impossible, at: op.CallMS, from: op.CallMS, to: math.Inf(1)}
+		row := storyRow{Text: opSentence(op, f.Ops, r.Phrases, focus), Kind: openRow, Bad: op.Index == f.Impossible,
+			at: op.CallMS, from: op.CallMS, to: math.Inf(1)}
 		if op.ReturnMS != nil && op.Outcome != history.Info {
 			row.Kind, row.to = answeredRow, *op.ReturnMS
 			if !row.Bad || before == nil {
@@ -95,49 +96,21 @@ func background(f harness.Finding, faults []harness.FaultResult) (rows []storyRo
 	return rows
 }
 
-// opSentence says what a node did for one of some operations. If they use several keys, it names the key.
-func opSentence(op harness.OpResult, all []harness.OpResult, focus focus) string {
-	text := actionText(op, labelOf(op, all), focus)
-	namesKey := op.Node != "" && op.Outcome == history.OK && answerText(op, nil) != ""
+// opSentence describes one operation of a counterexample. If the counterexample has several keys, it names the key.
+func opSentence(op harness.OpResult, all []harness.OpResult, phrases phrasebook, focus focus) string {
+	var text string
+	namesKey := false
+	if op.Node != "" && op.Outcome == history.OK {
+		text = labelOf(op, all) + " " + phrases.describe(op, focus)
+		namesKey = strings.Contains(phrases.template(op), "{key}")
+	} else {
+		text = labelOf(op, all) + ": " + opText(op, phrases, focus) + outcomeNote(op)
+	}
+
 	if op.Key != "" && !namesKey && slices.ContainsFunc(all, func(o harness.OpResult) bool { return o.Key != op.Key }) {
 		text += " on key " + clean(op.Key, 40)
 	}
 	return text
-}
-
-// actionText says what the node or process called who did for an operation.
-func actionText(op harness.OpResult, who string, focus focus) string {
-	key := cmp.Or(clean(op.Key, 40), "it")
-	locks := op.F == "lease" || op.F == "acquire"
-	switch {
-	case op.Node == "":
-		return who + ": " + opText(op, focus) + outcomeNote(op)
-	case op.Outcome == history.Fail:
-		return who + " refused " + opText(op, focus)
-	case op.Outcome != history.OK:
-		return who + " did not answer " + opText(op, focus)
-	case answerText(op, focus) != "":
-		return who + " " + answerText(op, focus)
-	case op.F == "write":
-		return who + " acknowledged " + focus.valueText(op, op.Key, op.Input)
-	case op.F == "txn":
-		return who + " committed " + opText(op, focus)
-	case op.F == "dequeue" && op.Output == nil:
-		return who + " said " + key + " was empty"
-	case op.F == "dequeue":
-		return who + " dequeued " + valueText(op.Output)
-	case locks && op.Output == false:
-		return who + " said " + key + " was held"
-	case op.F == "lease":
-		return fmt.Sprintf("%s granted %s for %s ms, token %s", who, key, valueText(op.Input), valueText(op.Output))
-	case locks && (op.Output == nil || op.Output == true):
-		return who + " granted " + key
-	case locks:
-		return fmt.Sprintf("%s granted %s, token %s", who, key, valueText(op.Output))
-	case op.F == "release":
-		return who + " released " + key
-	}
-	return who + " acknowledged " + opText(op, focus)
 }
 
 // hasTimes reports whether the history says when the operations ran. One from elsewhere may only have an order.
@@ -179,20 +152,20 @@ func eventText(e harness.Event) string {
 	node := clean(e.Node, 20)
 	switch e.Kind {
 	case harness.NodeLeads:
-		return node + " leads"
+		return node + " became leader"
 	case harness.NodeStarted:
-		return node + " starts"
+		return node + " started"
 	case harness.NodeCrashed, harness.NodeKilled:
-		return node + " crashes"
+		return node + " crashed"
 	case harness.Stalled:
-		return "capsize itself stands still"
+		return "capsize itself stalled"
 	}
 	return ""
 }
 
 // drawnOps returns at most so many operations, in their order. It prefers those that an explanation names: the wrong
 // one and the one that it missed, then the reads. Of the others it takes those nearest to the wrong one.
-func drawnOps(f harness.Finding, most int) (ops []harness.OpResult, omitted int) {
+func drawnOps(f harness.Finding, phrases phrasebook, most int) (ops []harness.OpResult, omitted int) {
 	if len(f.Ops) <= most {
 		return f.Ops, 0
 	}
@@ -204,7 +177,7 @@ func drawnOps(f harness.Finding, most int) (ops []harness.OpResult, omitted int)
 		switch {
 		case op.Index == wrong.Index || isMissed(f, op):
 			return 0
-		case finds(op.F) && op.Outcome == history.OK:
+		case phrases.fetches(op.F) && op.Outcome == history.OK:
 			return 1
 		}
 		return 2
@@ -220,7 +193,7 @@ func drawnOps(f harness.Finding, most int) (ops []harness.OpResult, omitted int)
 
 // omittedText says how many operations of a counterexample are not drawn.
 func omittedText(omitted int) string {
-	return "The proof has " + harness.Counted(omitted, "more operation")
+	return "The counterexample has " + harness.Counted(omitted, "more operation")
 }
 
 // labelOf returns the node of an operation, and its process if the node served several.
@@ -252,37 +225,43 @@ func answerBefore(f harness.Finding, marked harness.OpResult) *harness.OpResult 
 
 // faultSentence says what a fault did to which nodes.
 func faultSentence(f harness.FaultResult) string {
-	nodes := clean(strings.Join(f.Nodes, " "), 60)
-	are := "is "
-	if len(f.Nodes) != 1 {
-		are = "are "
-	}
+	subject := nodesWere(f.Nodes)
 	name, rest, _ := strings.Cut(f.Fault, ":")
 	if _, process, one := strings.Cut(rest, ":"); one {
-		nodes, are = clean(process, 20)+" on "+nodes, "is "
+		subject = clean(process, 20) + " on " + nodeList(f.Nodes) + " was"
 	}
 	if len(f.Nodes) == 0 && name != "partition" && name != "refuse" && name != "clock" {
 		return faultText(f) // a history from elsewhere may not say which nodes were affected
 	}
+
 	switch name {
 	case "clock":
-		return "wrong clock: " + clean(f.Detail, 60)
+		return "clock skew: " + clean(f.Detail, 60)
 	case "unplug":
-		return clean(strings.Join(f.Nodes, " "), 60) + " lost power"
+		return nodeList(f.Nodes) + " lost power"
 	case "partition", "refuse":
 		if text := oneWaySentence(f.OneWay); text != "" {
 			return text
 		}
 		if len(f.Sides) == 2 {
-			return clean(strings.Join(f.Sides[0], " "), 60) + " " + map[bool]string{true: "is ", false: "are "}[len(f.Sides[0]) == 1] +
-				"cut off from " + clean(strings.Join(f.Sides[1], " "), 60)
+			return nodesWere(f.Sides[0]) + " partitioned from " + nodeList(f.Sides[1])
 		}
 	case "pause":
-		return nodes + " " + are + "paused"
+		return subject + " paused"
 	case "kill", "stop":
-		return nodes + " " + are + "down"
+		return subject + " down"
 	}
 	return faultText(f)
+}
+
+func nodeList(nodes []string) string { return clean(strings.Join(nodes, ", "), 80) }
+
+// nodesWere returns "n1 was" or "n1, n2 were".
+func nodesWere(nodes []string) string {
+	if len(nodes) == 1 {
+		return nodeList(nodes) + " was"
+	}
+	return nodeList(nodes) + " were"
 }
 
 // oneWaySentence says who cannot send to whom, or returns "" if that takes more than two lists.
@@ -298,5 +277,5 @@ func oneWaySentence(links [][2]string) string {
 	if len(links) == 0 || len(links) != len(ends[0])*len(ends[1]) {
 		return ""
 	}
-	return "nothing from " + clean(strings.Join(ends[0], " "), 60) + " reaches " + clean(strings.Join(ends[1], " "), 60)
+	return "messages from " + nodeList(ends[0]) + " to " + nodeList(ends[1]) + " were blocked"
 }

@@ -13,7 +13,7 @@ func TestProofWithoutTimes(t *testing.T) {
 	rows, _ := storyOf(harness.Finding{Impossible: 2, Ops: []harness.OpResult{
 		{Index: 0, End: 1, Process: 0, F: "write", Outcome: history.OK, ReturnMS: none},
 		{Index: 2, End: 3, Process: 1, F: "read", Outcome: history.OK, ReturnMS: none},
-	}}, nil, maxDrawnOps)
+	}}, harness.Results{}, maxDrawnOps)
 	if write, read := rows[0], rows[1]; len(rows) != 2 || write.Left+write.Width >= read.Left || read.Time != "" {
 		t.Errorf("the rows are %+v", rows)
 	}
@@ -22,10 +22,10 @@ func TestProofWithoutTimes(t *testing.T) {
 func TestFaultSentence(t *testing.T) {
 	sides := [][]string{{"n1"}, {"n2", "n3"}}
 	for want, f := range map[string]harness.FaultResult{
-		"n1 is cut off from n2 n3":      {Fault: "partition:one", Sides: sides},
-		"nothing from n2 n3 reaches n1": {Fault: "partition:deaf", Sides: sides, OneWay: [][2]string{{"n2", "n1"}, {"n3", "n1"}}},
-		"patroni on n2 n3 is paused":    {Fault: "pause:majority:patroni", Nodes: sides[1]},
-		"kill":                          {Fault: "kill"},
+		"n1 was partitioned from n2, n3":          {Fault: "partition:one", Sides: sides},
+		"messages from n2, n3 to n1 were blocked": {Fault: "partition:deaf", Sides: sides, OneWay: [][2]string{{"n2", "n1"}, {"n3", "n1"}}},
+		"patroni on n2, n3 was paused":            {Fault: "pause:majority:patroni", Nodes: sides[1]},
+		"kill":                                    {Fault: "kill"},
 	} {
 		if got := faultSentence(f); got != want {
 			t.Errorf("%q, want %q", got, want)

@@ -109,12 +109,12 @@ func summaryLine(in Input) string {
 func Brief(r harness.Results) string {
 	switch {
 	case r.Verdict == harness.Valid:
-		text := "no wrong answer in " + harness.Counted(r.Ops.Total, "operation")
+		text := "no anomalies in " + harness.Counted(r.Ops.Total, "operation")
 		if n := len(struckFaults(r.Faults)); n > 0 {
 			text += " under " + harness.Counted(n, "fault")
 		}
 		if len(r.NeverInjected) > 0 {
-			text += "; never injected, because the time limit came first: " + clean(harness.Listed(r.NeverInjected, 3), 200)
+			text += "; the time limit expired before " + clean(harness.Listed(r.NeverInjected, 3), 200) + " could be injected"
 		}
 		return text
 	case (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0:
@@ -123,7 +123,7 @@ func Brief(r harness.Results) string {
 		first, _, _ := strings.Cut(r.Error, "\n")
 		return sentence(first)
 	}
-	return cmp.Or(sentence(r.Reason), "no reason was given")
+	return cmp.Or(sentence(r.Reason), "no reason was recorded")
 }
 
 // counterexample writes what the first finding is about, with a drawing.
@@ -133,15 +133,15 @@ func (p *printer) counterexample(in Input) {
 		return
 	}
 	f, start := r.Findings[0], p.out.Len()
-	if text := findingHeadline(f); text != upper(sentence(f.Summary)) {
+	if text := findingHeadline(f, r.Phrases); text != upper(sentence(f.Summary)) {
 		if leader := leaderText(f); leader != "" {
 			text += ". " + leader
 		}
 		p.paragraph("  ", 2, p.style.plain, text+".")
 		p.line("")
 	}
-	p.drawing(f, r.Faults)
-	if text := exampleText(f); text != "" {
+	p.drawing(f, r)
+	if text := exampleText(f, r.Phrases); text != "" {
 		p.paragraph("  ", 2, p.style.plain, text+".")
 		p.line("")
 	}
@@ -149,20 +149,20 @@ func (p *printer) counterexample(in Input) {
 		p.paragraph("  ", 2, p.style.plain, text+".")
 	}
 	if len(r.Findings) > 1 {
-		p.paragraph("  ", 2, p.style.plain, "Also: "+alsoText(r.Findings[1:])+".")
+		p.paragraph("  ", 2, p.style.plain, "Also found: "+alsoText(r.Findings[1:])+".")
 	}
 	if text := mapText(in.Info.Tuning); text != "" {
-		p.paragraph("  ", 2, p.style.plain, "Simulated with "+text+" (--tuning).")
+		p.paragraph("  ", 2, p.style.plain, "Simulation parameters (--tuning): "+text+".")
 	}
 	if p.out.Len() > start {
 		p.line("")
 	}
 }
 
-// nameAndCount says what went wrong, and how often: stale read 18 times.
+// nameAndCount says what went wrong, and how often: stale read (18 times).
 func nameAndCount(f harness.Finding) string {
 	if f.Count > 1 {
-		return clean(f.Name, 60) + " " + harness.Number(f.Count) + " times"
+		return clean(f.Name, 60) + " (" + harness.Number(f.Count) + " times)"
 	}
 	return clean(f.Name, 60)
 }
@@ -187,8 +187,8 @@ func alsoText(findings []harness.Finding) string {
 	return harness.Listed(parts, 3)
 }
 
-func (p *printer) drawing(f harness.Finding, faults []harness.FaultResult) {
-	text := draw(f, faults, p.width-6, p.drawn, p.style)
+func (p *printer) drawing(f harness.Finding, r harness.Results) {
+	text := draw(f, r, p.width-6, p.drawn, p.style)
 	if text == "" {
 		return
 	}
@@ -221,7 +221,7 @@ func (p *printer) silence(r harness.Results) {
 		kinds[name] = append(kinds[name], f)
 	}
 	row := func(name string, hit, others *float64) {
-		p.line("    " + pad(name, 22) + padLeft(percent(hit), 9) + padLeft(percent(others), 9))
+		p.line("    " + pad(name, 22) + padLeft(percent(hit), 14) + padLeft(percent(others), 13))
 	}
 	rows := 0
 	for _, name := range names {
@@ -230,7 +230,7 @@ func (p *printer) silence(r harness.Results) {
 			continue
 		}
 		if rows++; rows == 1 {
-			p.line("  " + p.style.dim(pad("no answer during", 24)+padLeft("nodes hit", 9)+padLeft("others", 9)))
+			p.line("  " + p.style.dim(pad("unavailable during", 24)+padLeft("affected nodes", 14)+padLeft("other nodes", 13)))
 		}
 		if rows > maxTextKinds {
 			p.line("    " + p.style.dim("…"))
@@ -255,16 +255,16 @@ func (p *printer) silence(r harness.Results) {
 // outages writes the availability during each fault.
 func (p *printer) outages(in Input) {
 	row := func(name, hit, others, recovery string) {
-		p.line("  " + pad(name, 24) + padLeft(hit, 10) + padLeft(others, 9) + padLeft(recovery, 14))
+		p.line("  " + pad(name, 24) + padLeft(hit, 14) + padLeft(others, 13) + padLeft(recovery, 14))
 	}
 	struck := struckFaults(in.Results.Faults)
 	for i, f := range struck {
 		if i == 0 {
 			p.line("")
-			row("no answer during", "nodes hit", "others", "recovery")
+			row("unavailable during", "affected nodes", "other nodes", "recovery")
 		}
 		if i == maxTextRows {
-			p.line("  " + p.style.dim(fmt.Sprintf("… %s in the report", harness.Counted(len(struck)-i, "more fault"))))
+			p.line("  " + p.style.dim(fmt.Sprintf("… %s in the HTML report", harness.Counted(len(struck)-i, "more fault"))))
 			return
 		}
 		row(fmt.Sprintf("#%d %s", f.ID, clean(f.Fault, 30)), percent(f.NoAnswer.Hit), percent(f.NoAnswer.Others),
@@ -288,7 +288,7 @@ func (p *printer) ending(in Input, most int) {
 		p.paragraph("  ", 2, p.style.plain, upper(noteText(note))+".")
 	}
 	if ran := ranText(in.Info); ran != "" && most < allCommands { // the full text has it above
-		p.labelled("ran", ran)
+		p.labelled("tested", ran)
 	}
 	if p.page != "" {
 		p.pasted("report", clean(Quoted(p.page), 300))

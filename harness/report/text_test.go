@@ -63,13 +63,14 @@ func TestTextSaysWhatARunMustSay(t *testing.T) {
 		lines       int
 		short, full []string
 	}{
-		"valid": {12, []string{"✓ VALID", "raft: no wrong answer in 400 operations under 3 faults", "no answer during"},
-			[]string{"linearizable: valid on 400 ops", "a fault took effect (3 faults did)", "exit        0"}},
-		"violation": {20, []string{"✗ VIOLATION", "3 of 2311 reads were stale", "n3 said r7 was 9, 310 ms after n5 had answered 12 there.",
-			"n3 is cut off from n1 n2 n4 n5", "raft/local-reads promises linearizable."}, []string{"why Process 4 read 12", "kept sequential, monotonic-reads, durable", "exit        1"}},
-		"allowed": {22, []string{"△ STALE READS", "so this is no violation.", "--require nothing accepts it"}, []string{"exit        6"}},
-		"unknown": {24, []string{"? UNKNOWN", "had no effect", "had no effect"}, []string{"missing", "exit        3"}},
-		"error":   {8, []string{"! ERROR", "node n2 was not ready", "capsize doctor"}, []string{"no operation was recorded", "exit        4"}},
+		"valid": {12, []string{"✓ VALID", "raft: no anomalies in 400 operations under 3 faults", "unavailable during"},
+			[]string{"linearizable: valid (400 operations on", "a fault took effect (3 faults took effect)", "exit        0"}},
+		"violation": {20, []string{"✗ VIOLATION", "3 of 2311 reads were stale", "n3 returned 9 for r7, 310 ms after n5 returned 12 for r7.",
+			"n3 was partitioned from n1, n2, n4, n5", "This violates the linearizable guarantee, which raft/local-reads promises."},
+			[]string{"why Process 4 read 12", "still holds sequential, monotonic-reads, durable", "exit        1"}},
+		"allowed": {22, []string{"△ STALE READS", "This is not a violation, because", "--require nothing to accept it"}, []string{"exit        6"}},
+		"unknown": {24, []string{"? UNKNOWN", "had no effect", "had no effect"}, []string{"not met", "exit        3"}},
+		"error":   {8, []string{"! ERROR", "node n2 was not ready", "capsize doctor"}, []string{"no operations were recorded", "exit        4"}},
 	} {
 		in := fixtures(400)[name]
 		in.Folder = "results/runs/20261123T123711Z-raft-k3f9"
@@ -77,7 +78,7 @@ func TestTextSaysWhatARunMustSay(t *testing.T) {
 		if n := strings.Count(short, "\n"); n > c.lines {
 			t.Errorf("%s has %d lines:\n%s", name, n, short)
 		}
-		common := []string{in.Folder + "/report.html", "again       capsize run raft"}
+		common := []string{in.Folder + "/report.html", "rerun       capsize run raft"}
 		for text, wants := range map[string][]string{short: append(common, c.short...), full: append(append(common, c.short...), c.full...)} {
 			joined := strings.Join(strings.Fields(text), " ")
 			for _, want := range wants {
@@ -101,7 +102,7 @@ func TestTextOfManyFaultsIsBounded(t *testing.T) {
 	in := fixtureOf(400)
 	in.Results.Faults = slices.Repeat(in.Results.Faults, 100)
 	text := textOf(t, in, TextOptions{Full: true})
-	if n := strings.Count(text, "\n"); n > 60 || !strings.Contains(text, "288 more faults in the report") {
+	if n := strings.Count(text, "\n"); n > 60 || !strings.Contains(text, "288 more faults in the HTML report") {
 		t.Errorf("%d lines:\n%s", n, text)
 	}
 }
@@ -113,7 +114,7 @@ func TestPastedCommandsStayWhole(t *testing.T) {
 		"kill:one --workload register --seed 8821 --out /a/folder/with/" + strings.Repeat("long-", 20) + "name"
 	for _, width := range []int{60, 80, 120} {
 		text := textOf(t, in, TextOptions{Width: width})
-		_, after, _ := strings.Cut(text, "  again")
+		_, after, _ := strings.Cut(text, "  rerun")
 		command := after
 		command = strings.ReplaceAll(command, "\\\n", " ")
 		if got := strings.Join(strings.Fields(command), " "); got != in.Results.Repro {
@@ -148,15 +149,31 @@ func TestUnknownAlwaysHasANextStep(t *testing.T) {
 	}
 }
 
+// TestAdviceFollowsTheKindOfError: the wording of the error does not matter.
+func TestAdviceFollowsTheKindOfError(t *testing.T) {
+	for kind, want := range map[harness.ErrorKind]string{
+		harness.ErrorDiskFull: "free some disk space",
+		harness.ErrorWithLog:  "",
+		"":                    "check whether the host has",
+	} {
+		in := Input{Info: harness.RunInfo{Command: "./kv"}}
+		in.Results = harness.Results{Verdict: harness.Error, Error: "any text", ErrorKind: kind}
+		steps := nextSteps(in)
+		if (len(steps) == 0) != (want == "") || want != "" && !strings.HasPrefix(steps[0].Text, want) {
+			t.Errorf("kind %q: got %v, want %q", kind, steps, want)
+		}
+	}
+}
+
 func Example_drawing() {
 	in := violation(400)
-	fmt.Print(draw(in.Results.Findings[0], in.Results.Faults, 76, maxDrawnOps, style{}))
+	fmt.Print(draw(in.Results.Findings[0], in.Results, 76, maxDrawnOps, style{}))
 	// Output:
-	// 11.000 s  n3 is cut off from n1 n2 n4 n5  ══════════════════════════════════
-	// 11.671 s  n2 acknowledged 12              ├────────┤
-	// 11.682 s  n5 said r7 was 12                         ├┤
-	//           310 ms later                              ·······················
-	// 11.992 s  n3 said r7 was 9                                                ├┤
+	// 11.000 s  n3 was partitioned from n1, n2, n4, n5  ══════════════════════════
+	// 11.671 s  n2 acknowledged writing 12 to r7        ├─────┤
+	// 11.682 s  n5 returned 12 for r7                           ├┤
+	//           310 ms later                                    ·················
+	// 11.992 s  n3 returned 9 for r7                                            ├┤
 }
 
 // TestTextOfManyRuns checks that what many runs showed comes first, with the command that repeats the one that follows.
@@ -182,8 +199,8 @@ func TestSilenceOfReadsAndWrites(t *testing.T) {
 		}}}
 	}
 	for reads, want := range map[float64]string{
-		0: "    1 partition                 50%       0%\n      reads                      0%       0%\n      writes                    90%       0%\n\n",
-		1: "    1 partition                 50%       0%\n\n",
+		0: "    1 partition                      50%           0%\n      reads                           0%           0%\n      writes                         90%           0%\n\n",
+		1: "    1 partition                      50%           0%\n\n",
 	} {
 		p := newPrinter(TextOptions{})
 		p.silence(partition(reads))

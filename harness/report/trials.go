@@ -65,9 +65,9 @@ func (c *Compared) AddTrial(kind Trial, in Input) {
 	case !decided:
 		result.text = "inconclusive (" + whyInconclusive(r) + ")"
 	case kind == FlatOut:
-		result.text = harness.Number(int(c.Rate)) + " ops/s on this machine"
+		result.text = harness.Number(int(c.Rate)) + " ops/s on this host"
 	case kind == PowerLoss:
-		result.text = "no write lost in 1 run"
+		result.text = "no writes lost in 1 run"
 	default:
 		result.text = "no violation in 1 run"
 	}
@@ -146,7 +146,7 @@ func whyInconclusive(r harness.Results) string {
 	if r.Verdict == harness.Unknown {
 		return Brief(r)
 	}
-	return "the check did not decide what was required"
+	return "the checker could not decide whether the requirements were met"
 }
 
 // throughput returns the calls per second that were answered and not aborted.

@@ -44,7 +44,7 @@ func rawValue(v any) string {
 }
 
 // opText formats an operation, such as "write 12", "read -> 9" or "cas 3->5".
-func opText(op harness.OpResult, focus focus) string {
+func opText(op harness.OpResult, phrases phrasebook, focus focus) string {
 	f := clean(op.F, 20)
 	if f == "cas" {
 		if old, new, ok := history.Two(op.Input); ok {
@@ -60,14 +60,11 @@ func opText(op harness.OpResult, focus focus) string {
 	}
 	if op.Output != nil && op.Outcome == history.OK && !reflect.DeepEqual(op.Input, op.Output) {
 		text += " → " + focus.valueText(op, op.Key, op.Output)
-	} else if op.Input == nil && op.Outcome == history.OK && finds(op.F) {
+	} else if op.Input == nil && op.Outcome == history.OK && phrases.fetches(op.F) {
 		text += " → empty"
 	}
 	return text
 }
-
-// finds reports whether a function that returns nothing found nothing. Others, such as a delete, have nothing to return.
-func finds(f string) bool { return history.Function(f) == "read" || f == "dequeue" }
 
 // txnText formats a transaction, such as "append k3 4 · r k0 -> [1 2]". Without a response it shows the invocation.
 func txnText(op harness.OpResult, focus focus) (string, bool) {
@@ -100,8 +97,11 @@ func microOps(op harness.OpResult) (all []history.MicroOp, ok bool) {
 		}
 		all = append(all, m)
 	}
-	return all, isList && op.F == "txn"
+	return all, isList && isTransaction(op)
 }
+
+// isTransaction reports whether an operation is a transaction of the history format, whose input is a list of steps.
+func isTransaction(op harness.OpResult) bool { return op.F == "txn" }
 
 // keyText formats a key in a transaction, with quotes only if it needs them.
 func keyText(v any) string {
@@ -113,8 +113,11 @@ func keyText(v any) string {
 
 // outcomeNote returns the suffix for an operation that is not ok.
 func outcomeNote(op harness.OpResult) string {
-	if op.Outcome == history.OK {
+	switch op.Outcome {
+	case history.OK:
 		return ""
+	case history.Fail:
+		return " (failed)"
 	}
-	return " (" + op.Outcome.String() + ")"
+	return " (indeterminate)"
 }

@@ -9,49 +9,50 @@
     <property name="report" value="results/runs/20261123T123711Z-raft-register-k3f9/report.html"></property>
   </properties>
   <testcase name="partition,kill seed=8821" classname="capsize.raft/local-reads.register" time="19.952">
-    <skipped message="n3 said r7 was 9, 310 ms after n5 had answered 12 there" type="allowed"><![CDATA[
+    <skipped message="n3 returned 9 for r7, 310 ms after n5 returned 12 for r7" type="allowed"><![CDATA[
 △ STALE READS  raft/local-reads: 3 of 2311 reads were stale, by up to 0.4 s
 
-  n3 said r7 was 9, 310 ms after n5 had answered 12 there.
+  n3 returned 9 for r7, 310 ms after n5 returned 12 for r7.
 
-    11.000 s  n3 is cut off from n1 n2 n4 n5  ══════════════════════════════════════════════════════════════
-    11.671 s  n2 acknowledged 12               ├───────────────┤
-    11.682 s  n5 said r7 was 12                                  ├┤
-              310 ms later                                        ········································
-    11.992 s  n3 said r7 was 9                                                                            ├┤
+    11.000 s  n3 was partitioned from n1, n2, n4, n5  ══════════════════════════════════════════════════════
+    11.671 s  n2 acknowledged writing 12 to r7         ├─────────────┤
+    11.682 s  n5 returned 12 for r7                                    ├┤
+              310 ms later                                             ···································
+    11.992 s  n3 returned 9 for r7                                                                        ├┤
 
-  raft/local-reads promises nothing about its data, so this is no violation.
+  This is not a violation, because raft/local-reads makes no promises about its data.
 
   why         Process 4 read 12 at 11.682 s. The read of process 1 began 310 ms later, at 11.992 s, and
               returned 9, which had been overwritten by 12 at 11.671 s. No order of these 3 operations
               explains it.
-  when        11.541 s to 11.993 s, during #3 partition:leader n3 | n1 n2 n4 n5
-  kept        sequential, monotonic-reads, durable
-  checked     linearizable: invalid on 400 ops, 16 keys (812 ms); held to nothing
-  operations  357 ok, 32 fail, 11 info; p50 992 µs, p99 700 ms, max 900 ms
-  bounded     From the first fault on, clients had no answer for 19% of the time. On nodes that were not hit
-              it was at most 32%, during kill:one at 6.000 s.
-  observable  640 calls failed for certain, and 300 calls may or may not have taken effect. Wrong: 3 of 2311
+  when        11.541 s to 11.993 s, during fault #3 partition:leader (n3 | n1 n2 n4 n5)
+  still holds sequential, monotonic-reads, durable
+  checked     linearizable: invalid (400 operations on 16 keys, checked in 812 ms); promised or required:
+              nothing
+  operations  357 succeeded, 32 failed, 11 indeterminate; latency p50 992 µs, p99 700 ms, max 900 ms
+  downtime    After the first fault began, the system was unavailable to clients for 19% of the time. For
+              nodes that a fault did not target, the worst unavailability was 32%, during kill:one at 6.000 s.
+  errors      640 calls failed for certain, and 300 calls may or may not have taken effect. Wrong: 3 of 2311
               reads were stale, by up to 0.4 s.
-  recoverable Recovery took at most 500 ms
-  met         every kind of operation succeeded often enough (read 118 ok, write 123 ok, cas 116 ok)
-  met         every node served (5 of 5 nodes answered ok)
-  met         a fault took effect (3 faults did)
-  met         the system served until the end (5 of 5 keys could be read after the load)
-  met         a lost write would have been noticed (83% of those planted into the history were)
-  met         a stale read would have been noticed (100% of those planted into the history were)
+  recovery    Recovery took at most 500 ms
+  met         every type of operation succeeded often enough (read 118 ok, write 123 ok, cas 116 ok)
+  met         every node served requests (operations succeeded on 5 of 5 nodes)
+  met         a fault took effect (3 faults took effect)
+  met         the system was available at the end of the run (5 of 5 keys could be read after the load phase)
+  met         a lost write would have been detected (the checker detected 83% of the planted violations)
+  met         a stale read would have been detected (the checker detected 100% of the planted violations)
 
-  no answer during         nodes hit   others      recovery
-  #1 partition:minority          95%       8%  not measured
-  #2 kill:one                    86%      32%        200 ms
-  #3 partition:leader            93%      23%        500 ms
+  unavailable during      affected nodes  other nodes      recovery
+  #1 partition:minority              95%           8%  not measured
+  #2 kill:one                        86%          32%        200 ms
+  #3 partition:leader                93%          23%        500 ms
 
-  --require linearizable makes this a violation, --require nothing accepts it.
-  again       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
+  Use --require linearizable to treat this anomaly as a violation, or --require nothing to accept it.
+  rerun       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
               --seed 8821
   explain     capsize explain results/runs/20261123T123711Z-raft-register-k3f9
   check       capsize check results/runs/20261123T123711Z-raft-register-k3f9
-  exit        6: something went wrong that was not promised
+  exit        6: an anomaly was found that violates no promise
 ]]></skipped>
   </testcase>
 </testsuite>

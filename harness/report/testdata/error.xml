@@ -12,13 +12,13 @@
     <error message="Node n2 was not ready within 60 s: its process ended with exit status 2" type="environment"><![CDATA[
 ! ERROR  raft: node n2 was not ready within 60 s: its process ended with exit status 2
 
-  checked     nothing: no operation was recorded
+  checked     nothing, because no operations were recorded
 
-  See what is missing on this machine.
+  Check whether the host has everything that capsize needs.
     capsize doctor
-  again       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
+  rerun       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
               --seed 8821
-  exit        4: the environment failed, not the target
+  exit        4: the test environment failed, not the target
 ]]></error>
   </testcase>
 </testsuite>

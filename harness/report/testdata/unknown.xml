@@ -9,36 +9,38 @@
     <property name="report" value="results/runs/20261123T123711Z-raft-register-k3f9/report.html"></property>
   </properties>
   <testcase name="partition,kill seed=8821" classname="capsize.raft.register" time="19.952">
-    <error message="This run proves nothing: 0 of 1 key could be read after the load" type="unknown"><![CDATA[
-? UNKNOWN  raft: this run proves nothing: 0 of 1 key could be read after the load
+    <error message="The run is inconclusive: 0 of 1 key could be read after the load" type="unknown"><![CDATA[
+? UNKNOWN  raft: the run is inconclusive: 0 of 1 key could be read after the load
 
-  checked     linearizable: unknown on 400 ops, 16 keys (812 ms); held to linearizable
-  operations  357 ok, 32 fail, 11 info; p50 992 µs, p99 700 ms, max 900 ms
-  bounded     From the first fault on, clients had no answer for 19% of the time. On nodes that were not hit
-              it was at most 32%, during kill:one at 6.000 s.
-  observable  32 calls failed for certain, and 11 calls may or may not have taken effect. No answer was wrong.
-  recoverable Recovery took at most 500 ms
-  met         every kind of operation succeeded often enough (read 118 ok, write 123 ok, cas 116 ok)
-  met         every node served (5 of 5 nodes answered ok)
-  met         a fault took effect (3 faults did)
-  met         the system served until the end (5 of 5 keys could be read after the load)
-  met         a lost write would have been noticed (83% of those planted into the history were)
-  missing     keys were read in the end (0 of 1 key could be read after the load)
+  checked     linearizable: unknown (400 operations on 16 keys, checked in 812 ms); promised or required:
+              linearizable
+  operations  357 succeeded, 32 failed, 11 indeterminate; latency p50 992 µs, p99 700 ms, max 900 ms
+  downtime    After the first fault began, the system was unavailable to clients for 19% of the time. For
+              nodes that a fault did not target, the worst unavailability was 32%, during kill:one at 6.000 s.
+  errors      32 operations definitely failed, and 11 operations may or may not have taken effect. No anomaly
+              was found.
+  recovery    Recovery took at most 500 ms
+  met         every type of operation succeeded often enough (read 118 ok, write 123 ok, cas 116 ok)
+  met         every node served requests (operations succeeded on 5 of 5 nodes)
+  met         a fault took effect (3 faults took effect)
+  met         the system was available at the end of the run (5 of 5 keys could be read after the load phase)
+  met         a lost write would have been detected (the checker detected 83% of the planted violations)
+  not met     keys were read in the end (0 of 1 key could be read after the load)
 
-  no answer during         nodes hit   others      recovery
-  #1 partition:minority          95%       8%  not measured
-  #2 kill:one                    86%      32%        200 ms
-  #3 partition:leader            93%      23%        500 ms
+  unavailable during      affected nodes  other nodes      recovery
+  #1 partition:minority              95%           8%  not measured
+  #2 kill:one                        86%          32%        200 ms
+  #3 partition:leader                93%          23%        500 ms
 
-  2 keys without a decision: give the check more time, or spread the load over more --keys.
+  The checker could not decide 2 keys. Give it more time, or use --keys to spread the load over more keys.
     capsize check results/runs/20261123T123711Z-raft-register-k3f9 --timeout 10m
-  Fault #3 partition:leader had no effect (0 bytes held on 8 links): strike longer or harder, or see whether
-  this machine can.
+  Fault #3 partition:leader had no effect (0 bytes held on 8 links). Make the fault longer or more severe, or
+  check whether the host supports it.
     capsize doctor
-  again       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
+  rerun       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
               --seed 8821
   check       capsize check results/runs/20261123T123711Z-raft-register-k3f9
-  exit        3: nothing was proved, either way
+  exit        3: the result is inconclusive
 ]]></error>
   </testcase>
 </testsuite>

@@ -10,30 +10,32 @@
   </properties>
   <testcase name="partition,kill seed=8821" classname="capsize.raft.register" time="19.952">
     <system-out><![CDATA[
-✓ VALID  raft: no wrong answer in 400 operations under 3 faults
+✓ VALID  raft: no anomalies in 400 operations under 3 faults
 
-  checked     linearizable: valid on 400 ops, 16 keys (812 ms); held to linearizable
-  operations  357 ok, 32 fail, 11 info; p50 992 µs, p99 700 ms, max 900 ms
-  bounded     From the first fault on, clients had no answer for 19% of the time. On nodes that were not hit
-              it was at most 32%, during kill:one at 6.000 s.
-  observable  32 calls failed for certain, and 11 calls may or may not have taken effect. No answer was wrong.
-  recoverable Recovery took at most 500 ms
-  met         every kind of operation succeeded often enough (read 118 ok, write 123 ok, cas 116 ok)
-  met         every node served (5 of 5 nodes answered ok)
-  met         a fault took effect (3 faults did)
-  met         the system served until the end (5 of 5 keys could be read after the load)
-  met         a lost write would have been noticed (83% of those planted into the history were)
-  met         a stale read would have been noticed (100% of those planted into the history were)
+  checked     linearizable: valid (400 operations on 16 keys, checked in 812 ms); promised or required:
+              linearizable
+  operations  357 succeeded, 32 failed, 11 indeterminate; latency p50 992 µs, p99 700 ms, max 900 ms
+  downtime    After the first fault began, the system was unavailable to clients for 19% of the time. For
+              nodes that a fault did not target, the worst unavailability was 32%, during kill:one at 6.000 s.
+  errors      32 operations definitely failed, and 11 operations may or may not have taken effect. No anomaly
+              was found.
+  recovery    Recovery took at most 500 ms
+  met         every type of operation succeeded often enough (read 118 ok, write 123 ok, cas 116 ok)
+  met         every node served requests (operations succeeded on 5 of 5 nodes)
+  met         a fault took effect (3 faults took effect)
+  met         the system was available at the end of the run (5 of 5 keys could be read after the load phase)
+  met         a lost write would have been detected (the checker detected 83% of the planted violations)
+  met         a stale read would have been detected (the checker detected 100% of the planted violations)
 
-  no answer during         nodes hit   others      recovery
-  #1 partition:minority          95%       8%  not measured
-  #2 kill:one                    86%      32%        200 ms
-  #3 partition:leader            93%      23%        500 ms
+  unavailable during      affected nodes  other nodes      recovery
+  #1 partition:minority              95%           8%  not measured
+  #2 kill:one                        86%          32%        200 ms
+  #3 partition:leader                93%          23%        500 ms
 
-  again       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
+  rerun       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
               --seed 8821
   check       capsize check results/runs/20261123T123711Z-raft-register-k3f9
-  exit        0: nothing wrong was found
+  exit        0: no anomalies were found
 ]]></system-out>
   </testcase>
 </testsuite>
