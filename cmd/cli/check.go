@@ -48,9 +48,9 @@ history from capsize (.jsonl), Jepsen (history.edn, a log or a test directory),
 Maelstrom, Elle, porcupine or your own program (JSON). The file may be compressed
 with gzip or zstd.
 
-Unless flags specify them, check guesses the file's format, its model and the
-meaning of its values, and prints each guess. Use --no-guess to take the values
-literally.
+By default, check guesses the file's format, its model and the meaning of its
+values, and prints each guess. Use --format and --model to override the guesses,
+and --no-guess to take the values literally.
 
 A run is checked against the guarantees that its target promises, plus any that
 you name with --require. A file is checked against the guarantees that you name

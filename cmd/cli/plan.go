@@ -17,7 +17,7 @@ import (
 
 // requireUsage describes the flag --require.
 const requireUsage = "comma-separated `LIST` of requirements: guarantees (see capsize list guarantees) or limits such as " +
-	`available=99%, recovery=5s and p99=50ms; "nothing" requires no guarantee`
+	`available=99%, recovery=5s and p99=50ms; use "nothing" if you need no guarantees`
 
 // planFlags is a plan that is made from flags.
 type planFlags struct{ *plans.Plan }
@@ -28,9 +28,10 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 		"`NAME` of the workload that the clients run, such as register, append, set or list-append "+
 			"(default: the target's recommended workload)")
 	flags.StringVar(&p.Nemesis, "nemesis", p.Nemesis,
-		"`FAULTS` to inject: "+`"partition,kill" alternates between two faults, "kill:one + pause:leader" injects two faults `+
-			`independently, "swarm" chooses faults from the seed, and "none" injects no faults`)
-	flags.IntVarP(&p.Nodes, "nodes", "n", p.Nodes, "number of nodes in the cluster (default 5)")
+		"`FAULTS` to inject: "+`"partition,kill" alternates between two faults, "kill:one + pause:leader" runs two independent `+
+			`lanes of faults, "swarm" chooses faults from the seed, and "none" injects no faults`)
+	flags.IntVarP(&p.Nodes, "nodes", "n", p.Nodes,
+		"number of nodes in the cluster (default 5; for your own server, 3 if its command uses node placeholders and 1 otherwise)")
 	flags.StringVarP(&p.Concurrency, "concurrency", "c", p.Concurrency,
 		"number of concurrent clients, such as 10, or 2n for two per node (default 2n)")
 	flags.Float64Var(&p.Rate, "rate", p.Rate,
@@ -45,7 +46,7 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 		"where the nodes run: local (processes on this host), containers (Docker), native (installed servers in Linux "+
 			"namespaces) or virtual (deterministic simulation); by default, datastores use native when it is available")
 	flags.StringVar(&p.Tuning, "tuning", p.Tuning,
-		"`PARAMETERS` of a simulated cluster, such as disks=30ms,links=5ms, or none (default: a swarm chooses them from the seed)")
+		"`PARAMETERS` of a simulated cluster, such as disks=30ms,links=5ms, or none (default: chosen from the seed with --nemesis swarm)")
 	flags.StringVar(&p.Image, "image", p.Image,
 		"container `IMAGE` to use instead of the target's default; PROCESS=IMAGE sets the image for just one of a node's processes")
 	serverFlags(p).bind(flags)

@@ -55,8 +55,8 @@ func (a *app) runCommand() *cobra.Command {
 		Short: "run a workload while injecting faults, then check the history",
 		Long: `run starts a cluster of TARGET (default raft) and runs a workload against it while
 injecting faults. It then heals the faults, performs final reads, and checks the
-recorded history. By default it uses the workload and faults that the target
-recommends. For a target with a planted bug, these defaults expose the bug.
+recorded history. Options that you do not set default to the values that the
+target recommends. For a target with a planted bug, these defaults expose the bug.
 
 To test your own server, put its command after --. Name the server's protocol
 with --speaks, or supply a client with --client. Each node runs the command with
@@ -74,9 +74,9 @@ directory, if that file exists.
 
 With --runtime virtual, the run is a deterministic simulation: all nodes share one
 process, and the network, disks and clock are simulated. A simulated run finishes
-quickly, and the same seed repeats it exactly. If you add --runs, each seed also
-chooses the options that you did not set, such as the faults, the number of nodes,
-and the --tuning of the disks, network links and service.
+quickly, and the same seed repeats it exactly. If you add --runs, the options that
+you did not set vary from seed to seed. They include the faults, the number of
+nodes, and the --tuning parameters of the simulated disks, network and service.
 
 Each run is stored in its own directory under --out. The history is written to
 history.jsonl during the run, and you can recheck it with capsize check. On a
