@@ -213,7 +213,10 @@ func (a *app) runPlan(ctx context.Context, p plans.Plan, out string) (harness.Re
 func (a *app) perform(ctx context.Context, test harness.Test, p plans.Plan) (harness.Results, error) {
 	res, err := a.execute(ctx, test, p)
 	if errors.Is(err, syscall.ENOSPC) {
-		res.Error, res.Notes = report.DiskFull, nil // a report cannot be written either
+		// Skip the reports, which could not be written either.
+		res.Error = report.DiskFull
+		res.ErrorKind = harness.ErrorDiskFull
+		res.Notes = nil
 		return res, err
 	}
 	if res.Dir == "" || errors.Is(err, harness.ErrRefused) {
