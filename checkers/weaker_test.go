@@ -151,7 +151,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok write
 				1 invoke cas [2 3]
 				1 fail cas unmet`,
-			"1 of 1 refused compare-and-set had no reason to fail", nil,
+			"1 of 1 failed compare-and-set should have succeeded", nil,
 		},
 		{
 			"a counter that another client finds too low", "counter", `
@@ -171,7 +171,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok add
 				1 invoke read final
 				1 ok read 0 final`,
-			"an acknowledged increment is gone in the end", []harness.Guarantee{harness.Durable},
+			"an acknowledged increment is missing from the final count", []harness.Guarantee{harness.Durable},
 		},
 		{
 			"a list that another client finds too short", "append", `
@@ -193,7 +193,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				3 ok read [2]
 				0 ok append
 				1 ok append`,
-			"two reads contradict each other: one object cannot have returned both",
+			"two reads returned states that cannot both belong to the history of one object",
 			[]harness.Guarantee{harness.LinearizableWrites, harness.Sequential},
 		},
 		{
