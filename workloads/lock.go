@@ -100,7 +100,10 @@ func invokeLock(fenced bool) func(context.Context, LockClient, harness.Call) (ha
 
 // lockOps returns the functions of a lock. answer says what Apply gets for what an acquire returned.
 func lockOps(answer func(any) any) []linearizable.Op {
-	return []linearizable.Op{{F: acquire, Answer: answer}, {F: release, Refuses: true}}
+	return []linearizable.Op{
+		{F: acquire, Answer: answer, Phrase: acquirePhrase},
+		{F: release, Refuses: true, Phrase: releasePhrase},
+	}
 }
 
 // lock is a mutex. Its state is the process that holds it, plus one.

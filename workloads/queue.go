@@ -106,7 +106,10 @@ func invokeQueue(ctx context.Context, client QueueClient, call harness.Call) (ha
 var queue = linearizable.Datatype[string]{
 	Name: "queue",
 	Doc:  "a FIFO queue per key; supports enqueue and dequeue (nil if the queue is empty)",
-	Ops:  []linearizable.Op{{F: enqueue, Kind: linearizable.Enqueue}, {F: dequeue, Kind: linearizable.Dequeue}},
+	Ops: []linearizable.Op{
+		{F: enqueue, Kind: linearizable.Enqueue},
+		{F: dequeue, Kind: linearizable.Dequeue, Phrase: dequeuePhrase},
+	},
 	Apply: func(elements string, op linearizable.Operation) (string, bool) {
 		first, rest, some := strings.Cut(elements, "\n")
 		switch {
@@ -137,7 +140,10 @@ var unorderedQueue = linearizable.Datatype[bag]{
 	Name: "unordered-queue",
 	Doc:  "a queue per key that may deliver elements in any order; supports enqueue and dequeue",
 	Noun: "queue",
-	Ops:  []linearizable.Op{{F: enqueue, Kind: linearizable.Enqueue}, {F: dequeue, Kind: linearizable.DequeueAny}},
+	Ops: []linearizable.Op{
+		{F: enqueue, Kind: linearizable.Enqueue},
+		{F: dequeue, Kind: linearizable.DequeueAny, Phrase: dequeuePhrase},
+	},
 	Apply: func(b bag, op linearizable.Operation) (bag, bool) {
 		elements := slices.Collect(strings.Lines(b.elements))
 		switch {

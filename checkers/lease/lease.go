@@ -130,6 +130,10 @@ func check(_ context.Context, h history.History) (harness.Verdict, error) {
 	}
 	v := found.verdict()
 	v.Ops, v.Keys = len(h.Pairs), len(locks)
+	v.Phrases = map[string]harness.Phrase{
+		Acquire: {Text: "granted {key} for {input} ms, token {output}", IfFalse: "reported {key} as held"},
+		Release: {Text: "released {key}"},
+	}
 	return v, found.err
 }
 

@@ -50,7 +50,7 @@ func (c checker) Check(ctx context.Context, h history.History) (harness.Verdict,
 		return harness.Verdict{}, err
 	}
 	if reason := keys.vacuous(); reason != "" && !keys.mismatched {
-		return harness.Verdict{Keys: len(keys.keys), Ops: keys.taken, Reason: reason}, nil
+		return harness.Verdict{Keys: len(keys.keys), Ops: keys.taken, Reason: reason, Phrases: c.spec.phrases()}, nil
 	}
 	r := &run{checker: c, keys: keys, results: make([]result, len(keys.keys)), started: time.Now(), examples: map[string][]Operation{}}
 	r.check(ctx)

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -53,6 +54,8 @@ type Op struct {
 	Kind Kind
 	// Answer, where set, returns what Apply gets for a recorded output that others may write in more ways than one.
 	Answer func(recorded any) any
+	// Phrase, if set, is how reports describe a successful operation.
+	Phrase harness.Phrase
 }
 
 // Kind is a function that is known.

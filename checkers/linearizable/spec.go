@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -119,6 +120,17 @@ func (s *spec) find(f string) (op uint8, known bool) {
 		return s.find(common)
 	}
 	return 0, false
+}
+
+// phrases returns how reports describe each function, under its name and its aliases.
+func (s *spec) phrases() map[string]harness.Phrase {
+	phrases := map[string]harness.Phrase{}
+	for _, n := range s.names {
+		if phrase := s.ops[n.op].Phrase; phrase.Text != "" {
+			phrases[n.name] = phrase
+		}
+	}
+	return phrases
 }
 
 // accept returns the number of the function that a recorded operation calls, or an error if the datatype has no such
