@@ -28,7 +28,7 @@ func Explain(w io.Writer, in Input, means func(name string) string, options Text
 		p.labelled("checked", checkedText(in))
 	}
 	if kept := keptText(r); kept != "" {
-		p.labelled("still holds", kept)
+		p.labelled("still met", kept)
 	}
 	for _, c := range r.Checks {
 		if c.Verdict == harness.Unknown || len(c.Undecided) > 0 {

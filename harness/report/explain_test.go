@@ -25,7 +25,7 @@ func TestExplainShowsEveryViolation(t *testing.T) {
 	in.Results.Findings = append(in.Results.Findings, second)
 	text := strings.Join(strings.Fields(explained(t, in, TextOptions{})), " ")
 	for _, want := range []string{
-		"✗ 2 kinds of violation", "still holds sequential, monotonic-reads, durable", "1. stale read on key r7 a read returned an old state although a newer one",
+		"✗ 2 kinds of violation", "still met sequential, monotonic-reads, durable", "1. stale read on key r7 a read returned an old state although a newer one",
 		"#3 partition:leader", "n3 was partitioned from n1, n2, n4, n5", "n3 returned 9 for r7", "why Process 4 read 12 at 11.682 s.", "nodes n2, n5, n3",
 		"also 2 more occurrences",
 		"2. lost write on key r9", "exit 1: a guarantee was violated",

@@ -66,7 +66,7 @@ func facts(in Input) []fact {
 	list := errorDetails(r.Error)
 	if len(r.Findings) > 0 {
 		f := r.Findings[0]
-		list = append(list, fact{"why", sentence(f.Explanation)}, fact{"when", whenText(f, r.Faults)}, fact{"still holds", keptText(r)})
+		list = append(list, fact{"why", sentence(f.Explanation)}, fact{"when", whenText(f, r.Faults)}, fact{"still met", keptText(r)})
 	}
 	list = append(list, fact{"tested", ranText(in.Info)}, fact{"checked", checkedText(in)})
 	if r.Ops.Total > 0 {

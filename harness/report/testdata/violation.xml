@@ -26,7 +26,7 @@
               returned 9, which had been overwritten by 12 at 11.671 s. No order of these 3 operations
               explains it.
   when        11.541 s to 11.993 s, during fault #3 partition:leader (n3 | n1 n2 n4 n5)
-  still holds sequential, monotonic-reads, durable
+  still met   sequential, monotonic-reads, durable
   checked     linearizable: invalid (400 operations on 16 keys, checked in 812 ms); promised or required:
               linearizable
   operations  357 succeeded, 32 failed, 11 indeterminate; latency p50 992 µs, p99 700 ms, max 900 ms
