@@ -98,8 +98,8 @@ func TestAClientThatHangsHasNoAnswer(t *testing.T) {
 	if !about(res.Available, 1-5.0/14) { // two clients for the 7 s from the fault on
 		t.Errorf("available: %s", text(res))
 	}
-	if want := "From the first fault on, clients had no answer for 36% of the time. " +
-		"Those of nodes that were not hit always had one."; res.Bounded != want {
+	if want := "After the first fault began, the system was unavailable to clients for 36% of the time. " +
+		"Nodes that a fault did not target were always available."; res.Bounded != want {
 		t.Errorf("%q, expected %q", res.Bounded, want)
 	}
 }
@@ -240,7 +240,7 @@ func TestRecovery(t *testing.T) {
 			t.Errorf("%s: %s, expected %v, %v", name, text(f.Recovery), c.recovery, c.unrecovered)
 		}
 		if c.text == "" {
-			c.text = "recovery: not measured"
+			c.text = "The recovery time was not measured."
 		}
 		if res.Recoverable != c.text {
 			t.Errorf("%s: %q, expected %q", name, res.Recoverable, c.text)
@@ -286,9 +286,9 @@ func TestWhatIsRequiredOfTheFigures(t *testing.T) {
 		{fast, "available=95.1%,recovery=900ms,p99=19ms", "available=95.1% recovery=900ms p99=19ms", ""},
 		{fast, "p99=19ms", "p99=19ms", ""},
 		{never, "recovery=3s", "recovery=3s", ""},
-		{never, "recovery=5s", "", "recovery=5s was required, and after each fault there was too little time to measure it; use a longer --interval or --time-limit"},
-		{Results{}, "available=1%", "", "available=1% was required, and availability was not measured"},
-		{Results{}, "recovery=1s", "", "recovery=1s was required, and there was no fault to recover from"},
+		{never, "recovery=5s", "", "the requirement recovery=5s could not be checked, because no fault was followed by enough time to measure recovery; use a longer --interval or --time-limit"},
+		{Results{}, "available=1%", "", "the requirement available=1% could not be checked, because availability was not measured"},
+		{Results{}, "recovery=1s", "", "the requirement recovery=1s could not be checked, because no fault was injected"},
 		{Results{}, "durable", "", ""},
 	} {
 		res := c.res

@@ -21,7 +21,7 @@ func TestAnInterruptDuringTheCheckLetsItFinishInTime(t *testing.T) {
 		say   string
 	}{
 		"in time":  {interruptedTime / 2, Valid, "fine"},
-		"too long": {interruptedTime * 2, Unknown, "interrupted while it was judged"},
+		"too long": {interruptedTime * 2, Unknown, "the check was interrupted"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
@@ -88,7 +88,7 @@ func TestARunWithoutAnEndIsUnfinished(t *testing.T) {
 	}
 	rec.Info.Status = "running"
 	killed := Judge(t.Context(), rec, fakeWorkload(alwaysValid).Checker, Budget{})
-	if !killed.Unfinished || killed.Verdict != Unknown || !strings.Contains(killed.Reason, "the run did not end") {
+	if !killed.Unfinished || killed.Verdict != Unknown || !strings.Contains(killed.Reason, "the run was killed or is still in progress") {
 		t.Errorf("unfinished %t, %s: %s", killed.Unfinished, killed.Verdict, killed.Reason)
 	}
 	lie := fakeWorkload(func(h history.History) Verdict {

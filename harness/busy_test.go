@@ -33,17 +33,17 @@ func TestABusyMachineMakesNoFailure(t *testing.T) {
 		verdict Validity
 		reason  string
 	}{
-		"never recovered":            {from(1000), false, alwaysValid, "", Invalid, "no call succeeded after the last heal"},
-		"stood still":                {from(1000), true, alwaysValid, "", Unknown, "this run proves nothing: this machine had too much to do"},
-		"silent from the beginning":  {from(3), false, alwaysValid, "", Unknown, "this run proves nothing: the cluster hardly answered before the first fault"},
-		"killed at once":             {from(3), false, alwaysValid, "", Unknown, "this run proves nothing: something else killed n2"},
+		"never recovered":            {from(1000), false, alwaysValid, "", Invalid, "no operation succeeded in the 17.0 s after the last fault healed"},
+		"stood still":                {from(1000), true, alwaysValid, "", Unknown, "the run is inconclusive: the host was overloaded"},
+		"silent from the beginning":  {from(3), false, alwaysValid, "", Unknown, "the run is inconclusive: the cluster was barely available before the first fault"},
+		"killed at once":             {from(3), false, alwaysValid, "", Unknown, "the run is inconclusive: something other than capsize killed n2"},
 		"wrong, and stood still":     {fakeTarget{}, true, stale, "", Invalid, "a read was stale"},
 		"right, and stood still":     {fakeTarget{}, true, alwaysValid, "", Valid, "everything was fine"},
 		"a guarantee is no figure":   {fakeTarget{}, true, alwaysValid, "linearizable", Valid, "everything was fine"},
-		"fast enough, stood still":   {fakeTarget{}, true, alwaysValid, "recovery=1m", Unknown, "recovery=1m0s was required, and could not be measured: this machine"},
-		"too slow, stood still":      {fakeTarget{}, true, alwaysValid, "p99=1ms", Unknown, "p99=1ms was required, and could not be measured: this machine"},
+		"fast enough, stood still":   {fakeTarget{}, true, alwaysValid, "recovery=1m", Unknown, "the requirement recovery=1m0s could not be checked: the host"},
+		"too slow, stood still":      {fakeTarget{}, true, alwaysValid, "p99=1ms", Unknown, "the requirement p99=1ms could not be checked: the host"},
 		"too slow":                   {fakeTarget{}, false, alwaysValid, "p99=1ms", Valid, "everything was fine"},
-		"recovers to hardly nothing": {from(3), false, alwaysValid, "recovery=1m", Unknown, "recovery=1m0s was required, and could not be measured: the cluster"},
+		"recovers to hardly nothing": {from(3), false, alwaysValid, "recovery=1m", Unknown, "the requirement recovery=1m0s could not be checked: the cluster"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := fakeTest(t)
@@ -63,7 +63,7 @@ func TestABusyMachineMakesNoFailure(t *testing.T) {
 			if missed := name == "too slow"; missed != (len(res.Missed) > 0) {
 				t.Errorf("missed %q", res.Missed)
 			}
-			if note := "capsize itself stood still for 3 s, until 1.000 s"; (c.still || name == "killed at once") != slices.Contains(res.Notes, note) {
+			if note := "capsize stalled for 3 s and resumed at 1.000 s"; (c.still || name == "killed at once") != slices.Contains(res.Notes, note) {
 				t.Errorf("notes %q", res.Notes)
 			}
 		})
@@ -74,7 +74,7 @@ func TestABusyMachineMakesNoFailure(t *testing.T) {
 func TestStandingStillOftenIsOneNote(t *testing.T) {
 	still := func(at, length time.Duration) Event { return Event{Kind: Stalled, At: at, For: length} }
 	got := stillness([]Event{still(2*time.Second, time.Second), {Kind: NodeLeads}, still(9*time.Second, 5*time.Second)})
-	if want := "capsize itself stood still 2 times, first until 2.000 s, and at worst for 5 s"; got != want {
+	if want := "capsize stalled 2 times, for up to 5 s; the first stall ended at 2.000 s"; got != want {
 		t.Errorf("%q", got)
 	}
 }

@@ -47,14 +47,14 @@ func TestCoverage(t *testing.T) {
 	}{
 		"a sound run": {func(*Recorded) {}, ""},
 		"a kind that never succeeded": {func(rec *Recorded) { rec.Info.Kinds = []string{"read", "cas"} },
-			"every kind of operation succeeded often enough (too few calls succeeded: 0 cas, and it takes 5 of each kind)"},
+			"every type of operation succeeded often enough (too few operations succeeded: 0 cas (at least 5 of each type are needed))"},
 		"no operation": {func(rec *Recorded) { rec.History.Pairs = nil },
-			"every kind of operation succeeded often enough (no call was made)"},
+			"every type of operation succeeded often enough (no operation was invoked)"},
 		"a node that answered finally only": {func(rec *Recorded) {
 			fail(rec, func(p *history.Pair) bool { return p.Node == "n1" && !p.Final })
-		}, "every node served (no operation succeeded on n1)"},
+		}, "every node served requests (no operation succeeded on n1)"},
 		"all was planned, nothing reached": {func(rec *Recorded) { rec.History.Strikes[0].State = history.Planned },
-			"a fault took effect (no fault took effect: partition:one: the load ended before its turn)"},
+			"a fault took effect (no fault took effect: partition:one: the load ended before the fault was due)"},
 		"all were skipped": {func(rec *Recorded) { rec.History.Strikes[0].State = history.Skipped },
 			"a fault took effect (no fault took effect: partition:one: it was not injected)"},
 		"one was skipped, one not reached": {func(rec *Recorded) {
@@ -63,13 +63,13 @@ func TestCoverage(t *testing.T) {
 		}, ""},
 		"it could not be injected": {func(rec *Recorded) {
 			s := &rec.History.Strikes[0]
-			s.State, s.Start, s.End, s.Error = history.Broken, 0, 0, "inject: no hands"
-		}, "a fault took effect (no fault took effect: partition:one: inject: no hands)"},
+			s.State, s.Start, s.End, s.Error = history.Broken, 0, 0, "injection failed: no hands"
+		}, "a fault took effect (no fault took effect: partition:one: injection failed: no hands)"},
 		"no evidence": {func(rec *Recorded) {
 			rec.History.Strikes[0].TookEffect,
 				rec.History.Strikes[0].Evidence = false, ""
 		},
-			"a fault took effect (no fault took effect: partition:one: it had no effect: no evidence)"},
+			"a fault took effect (no fault took effect: partition:one: no effect was observed: no evidence)"},
 		"one of two had no effect": {func(rec *Recorded) {
 			struckBetween(&rec.History, 6*time.Second, 7*time.Second).TookEffect = false
 		}, ""},
@@ -79,30 +79,30 @@ func TestCoverage(t *testing.T) {
 					p.Call, p.Return = 2900*ms, 2901*ms
 				}
 			}
-		}, "a fault took effect (no fault took effect: partition:one: no operation was pending meanwhile)"},
+		}, "a fault took effect (no fault took effect: partition:one: no operation was in progress while the fault was active)"},
 		"nothing succeeded while it was on, as with kill:all": {func(rec *Recorded) {
 			fail(rec, func(p *history.Pair) bool { return p.Call >= 2990*ms && p.Call <= 5*time.Second })
 		}, ""},
 		"it died after the heal": {func(rec *Recorded) {
 			fail(rec, func(p *history.Pair) bool { return p.Call > 5*time.Second })
-		}, "the system served until the end (0 of 2 keys could be read after the load)"},
+		}, "the system was available at the end of the run (0 of 2 keys could be read after the load phase)"},
 		"it died without a fault": {func(rec *Recorded) {
 			rec.History.Strikes = nil
 			fail(rec, func(p *history.Pair) bool { return p.Call > 4*time.Second })
-		}, "the system served until the end (0 of 2 keys could be read after the load)"},
+		}, "the system was available at the end of the run (0 of 2 keys could be read after the load phase)"},
 		"it died, and nothing is read in the end": {func(rec *Recorded) {
 			rec.History.Pairs = cutRun().Pairs
 			fail(rec, func(p *history.Pair) bool { return p.Return > 4*time.Second })
-		}, "the system served until the end (the last call succeeded at 3.992 s of 10.000 s)"},
+		}, "the system was available at the end of the run (the last operation succeeded at 3.992 s, and the load ended at 10.000 s)"},
 		"nothing is read in the end": {func(rec *Recorded) { rec.History.Pairs = cutRun().Pairs }, ""},
 		"it did not settle": {func(rec *Recorded) { rec.Info.Recovered = false },
-			"the cluster recovered before the final reads (the cluster had not recovered in the time allowed)"},
+			"the cluster recovered before the final reads (the cluster did not recover in time for the final reads)"},
 		"a final read of one node failed, but another's succeeded": {func(rec *Recorded) {
 			fail(rec, func(p *history.Pair) bool { return p.Final && p.Node == "n1" })
 		}, ""},
 		"half of the keys could not be read in the end": {func(rec *Recorded) {
 			fail(rec, func(p *history.Pair) bool { return p.Final && p.Key == "l" })
-		}, "the system served until the end (1 of 2 keys could be read after the load)"},
+		}, "the system was available at the end of the run (1 of 2 keys could be read after the load phase)"},
 		"a foreign history": {func(rec *Recorded) { *rec = Recorded{} }, ""},
 	} {
 		rec := soundRun()
@@ -119,7 +119,7 @@ func TestFaultsWithoutEffectAreNamed(t *testing.T) {
 		{Fault: "pause:one", State: history.Healed}, {Fault: "pause:one", State: history.Skipped},
 		{Fault: "clock:one", State: history.Planned},
 	}}
-	want := "pause:one: it was not injected, clock:one: the load ended before its turn"
+	want := "pause:one: it was not injected, clock:one: the load ended before the fault was due"
 	if names := listIdle(idleFaults(Recorded{History: h})); names != want {
 		t.Errorf("%q", names)
 	}
@@ -128,7 +128,7 @@ func TestFaultsWithoutEffectAreNamed(t *testing.T) {
 // TestAKilledRunCutItsFaultShort checks that nobody is told that such a fault had no effect: its evidence is taken at the end.
 func TestAKilledRunCutItsFaultShort(t *testing.T) {
 	h := history.History{Strikes: []history.Strike{{Fault: "pause:one", State: history.Injected, Began: 1, Start: 2}}}
-	if got := idleFaults(Recorded{History: h}); len(got) != 1 || !strings.Contains(got[0].reason, "cut short") {
+	if got := idleFaults(Recorded{History: h}); len(got) != 1 || !strings.Contains(got[0].reason, "the run ended before the fault had a measurable effect") {
 		t.Errorf("the reason is %q", got)
 	}
 	for status, notes := range map[string]int{"running": 0, "finished": 1} {

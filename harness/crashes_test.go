@@ -44,10 +44,10 @@ func TestAProcessThatEndsByItselfIsAFinding(t *testing.T) {
 	}{
 		"a crash":                 {[]Event{crash}, any, Invalid, "n2 crashed at 4.000 s: panic: index out of range"},
 		"without a word":          {[]Event{silent}, any, Invalid, "exit status 0"},
-		"two alike":               {[]Event{crash, crash}, any, Invalid, "and 1 more like it"},
+		"two alike":               {[]Event{crash, crash}, any, Invalid, "(and 1 more with the same cause)"},
 		"its disk was taken away": {[]Event{crash}, starving, Valid, ""},
 		"the disk of another":     {[]Event{crash}, fakeFault{node: "n1", mayEnd: true}, Invalid, "n2 crashed"},
-		"a data race":             {[]Event{race}, starving, Invalid, "n2 has a failure in its log: WARNING: DATA"},
+		"a data race":             {[]Event{race}, starving, Invalid, "n2 logged a failure: WARNING: DATA"},
 		"capsize ended it":        {[]Event{{Kind: NodeStopped, Node: "n2"}}, any, Valid, ""},
 		"an operator ended it":    {[]Event{killed}, any, Unknown, "n2 at 4.000 s: signal: killed"},
 		"capsize took its memory": {[]Event{killed}, starving, Valid, ""},
@@ -100,7 +100,7 @@ func TestEventsAreReadBack(t *testing.T) {
 	path := filepath.Join(res.Dir, store.EventsFile)
 	for text, want := range map[string]string{
 		`{"kind":"leads","node":"n1"}` + "\n" + `{"kind":"le`: "",
-		`{"kind":"left"}` + "\n":                              `events.jsonl:1:1: there is no kind of event "left"`,
+		`{"kind":"left"}` + "\n":                              `events.jsonl:1:1: unknown event kind "left"`,
 		"\n":                                                  "events.jsonl:1:",
 	} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

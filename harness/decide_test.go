@@ -30,11 +30,11 @@ func TestWhichVerdictWins(t *testing.T) {
 		"nothing checked": {Results{}, Unknown, false, "nothing was checked"},
 		"a zero check":    {Results{Checks: []Check{{}}}, Unknown, false, ""},
 		"vacuous": {Results{Checks: []Check{valid}, Coverage: []CoverageRule{met, missed}}, Unknown, true,
-			"this run proves nothing: there was no rain"},
+			"the run is inconclusive: there was no rain"},
 		"undecided":     {Results{Checks: []Check{open}, Coverage: []CoverageRule{missed}}, Unknown, false, "out of time"},
 		"one undecided": {Results{Checks: []Check{valid, open, valid}}, Unknown, false, "out of time"},
 		"a guarantee with a check of its own": {Results{Target: "db", Promises: promise(Converges), Checks: []Check{wrong, agreed},
-			Findings: []Finding{stale}}, Allowed, false, "db promises no more than converges"},
+			Findings: []Finding{stale}}, Allowed, false, "db promises only converges"},
 		"undecided, but another check is about what was required": {Results{Promises: promise(Nothing), Require: need(Converges),
 			Checks: []Check{open, agreed}}, Valid, false, "all nodes agreed"},
 		"undecided, and nothing was required": {Results{Target: "db", Promises: promise(Converges), Checks: []Check{open, agreed}},
@@ -42,34 +42,34 @@ func TestWhichVerdictWins(t *testing.T) {
 		"undecided, and more was required": {Results{Promises: promise(Nothing), Require: need(Converges, Durable),
 			Checks: []Check{open, agreed}}, Unknown, false, "out of time"},
 		"a stronger promise is broken": {Results{Target: "db", Promises: promise(Linearizable), Checks: []Check{wrong},
-			Findings: []Finding{differed}}, Invalid, false, "nodes differed, though db promises linearizable"},
+			Findings: []Finding{differed}}, Invalid, false, "nodes differed, although db promises linearizable"},
 		"interrupted": {Results{Checks: []Check{open}, Interrupted: true, DurationMS: 4200}, Unknown, false,
 			"interrupted after 4.2 s"},
 		"interrupted, met": {Results{Checks: []Check{valid}, Interrupted: true}, Unknown, false, "no violation was found"},
-		"killed":           {Results{Checks: []Check{valid}, Unfinished: true, DurationMS: 900}, Unknown, false, "did not end"},
+		"killed":           {Results{Checks: []Check{valid}, Unfinished: true, DurationMS: 900}, Unknown, false, "was killed or is still in progress"},
 		"failed": {Results{Checks: []Check{valid}, Interrupted: true, Error: "disk full"}, Error, false,
 			"the run failed: disk full"},
 		"a broken promise": {Results{Target: "db", Promises: promise(Linearizable), Checks: []Check{open, wrong},
 			Findings: []Finding{stale}, Error: "disk full", Interrupted: true, Unfinished: true,
-			Coverage: []CoverageRule{missed}}, Invalid, false, "6 of 9 reads were stale, though db promises linearizable"},
+			Coverage: []CoverageRule{missed}}, Invalid, false, "6 of 9 reads were stale, although db promises linearizable"},
 		"of a history": {Results{Promises: promise(Linearizable), Checks: []Check{wrong}, Findings: []Finding{stale}}, Invalid,
-			false, "6 of 9 reads were stale: the history is not linearizable"},
+			false, "6 of 9 reads were stale, which violates the linearizable guarantee"},
 		"a promise includes weaker guarantees": {Results{Target: "db", Promises: promise(Linearizable), Checks: []Check{wrong},
-			Findings: []Finding{lost}}, Invalid, false, "though db promises linearizable"},
+			Findings: []Finding{lost}}, Invalid, false, "although db promises linearizable"},
 		"the broken promise comes first": {Results{Target: "db", Promises: promise(Durable), Checks: []Check{wrong},
-			Findings: []Finding{stale, lost}}, Invalid, false, "2 of 9 acknowledged writes were lost, though db promises durable"},
+			Findings: []Finding{stale, lost}}, Invalid, false, "2 of 9 acknowledged writes were lost, although db promises durable"},
 		"not promised": {Results{Target: "db", Promises: promise(Sequential), Checks: []Check{sequential},
-			Findings: []Finding{stale}}, Allowed, false, "6 of 9 reads were stale, and db promises no more than sequential"},
+			Findings: []Finding{stale}}, Allowed, false, "6 of 9 reads were stale, but db promises only sequential"},
 		"nothing promised": {Results{Target: "db", Promises: promise(Nothing), Checks: []Check{wrong},
-			Findings: []Finding{lost}}, Allowed, false, "were lost, and db promises nothing about its data"},
+			Findings: []Finding{lost}}, Allowed, false, "were lost, but db makes no promise about its data"},
 		"not promised, but required": {Results{Target: "db", Promises: promise(Nothing), Require: need(Durable),
-			Checks: []Check{wrong}, Findings: []Finding{stale, lost}}, Invalid, false, "were lost, and durable was required"},
+			Checks: []Check{wrong}, Findings: []Finding{stale, lost}}, Invalid, false, "were lost, which violates the durable requirement"},
 		"promised, and not decided": {Results{Target: "db", Promises: promise(Sequential), Checks: []Check{wrong},
-			Findings: []Finding{stale}}, Unknown, false, "whether the history is sequential was not decided"},
+			Findings: []Finding{stale}}, Unknown, false, "the check for sequential was inconclusive"},
 		"promised of other datatypes": {Results{Target: "db", Promises: promise(SnapshotIsolation), Checks: []Check{wrong},
-			Findings: []Finding{stale}}, Allowed, false, "promises no more than snapshot-isolation"},
+			Findings: []Finding{stale}}, Allowed, false, "promises only snapshot-isolation"},
 		"not promised, vacuous": {Results{Target: "db", Promises: promise(Nothing), Checks: []Check{wrong},
-			Coverage: []CoverageRule{missed}}, Unknown, true, "proves nothing"},
+			Coverage: []CoverageRule{missed}}, Unknown, true, "the run is inconclusive"},
 		"every target promises to stay up": {Results{Target: "db", Promises: promise(Nothing), Checks: []Check{valid},
 			Findings: []Finding{lost, down}}, Invalid, false, "n2 crashed"},
 		"every system promises the rest": {Results{Target: "db", Promises: promise(Nothing),
@@ -77,7 +77,7 @@ func TestWhichVerdictWins(t *testing.T) {
 		"no majority kept its disk": {Results{Target: "db", Promises: promise(Linearizable), Checks: []Check{wrong},
 			Findings: []Finding{lost}, wiped: true}, Allowed, false, "were lost"},
 		"not measured": {Results{Checks: []Check{valid}, Require: Needs{Recovery: time.Second}}, Unknown, false,
-			"recovery=1s was required, and there was no fault to recover from"},
+			"the requirement recovery=1s could not be checked, because no fault was injected"},
 		"decided anew after a write": {Results{Verdict: Invalid, Vacuous: true, Checks: []Check{valid}}, Valid, false, "fit"},
 	} {
 		c.res.decide()
@@ -97,18 +97,18 @@ func TestBoundedIsSaidInWords(t *testing.T) {
 		want string
 	}{
 		{Results{}, ""},
-		{Results{Available: new(1.0)}, "Clients had no answer for 0% of the time."},
-		{Results{Available: new(0.0)}, "Clients had no answer for 100% of the time."},
-		{Results{Available: new(0.99999)}, "Clients had no answer for <0.1% of the time."},
+		{Results{Available: new(1.0)}, "The system was unavailable to clients for 0% of the time."},
+		{Results{Available: new(0.0)}, "The system was unavailable to clients for 100% of the time."},
+		{Results{Available: new(0.99999)}, "The system was unavailable to clients for <0.1% of the time."},
 		{Results{Available: new(0.75), Faults: []FaultResult{fault("pause:all", new(1.0), nil)}},
-			"From the first fault on, clients had no answer for 25% of the time."},
+			"After the first fault began, the system was unavailable to clients for 25% of the time."},
 		{Results{Available: new(0.75), Faults: []FaultResult{fault("kill:one", new(1.0), new(0.0))}},
-			"From the first fault on, clients had no answer for 25% of the time. " +
-				"Those of nodes that were not hit always had one."},
+			"After the first fault began, the system was unavailable to clients for 25% of the time. " +
+				"Nodes that a fault did not target were always available."},
 		{Results{Available: new(0.75), Faults: []FaultResult{fault("kill:one", new(1.0), new(0.0)),
 			fault("partition:leader", new(0.9), new(0.55)), fault("pause:one", new(1.0), new(0.1))}},
-			"From the first fault on, clients had no answer for 25% of the time. " +
-				"On nodes that were not hit it was at most 55%, during partition:leader at 3.000 s."},
+			"After the first fault began, the system was unavailable to clients for 25% of the time. " +
+				"For nodes that a fault did not target, the worst unavailability was 55%, during partition:leader at 3.000 s."},
 	} {
 		if got := c.res.boundedText(); got != c.want {
 			t.Errorf("%q, expected %q", got, c.want)
@@ -121,16 +121,16 @@ func TestObservableIsSaidInWords(t *testing.T) {
 		res  Results
 		want string
 	}{
-		{Results{Verdict: Unknown}, "No call was made, so nothing was observed."},
+		{Results{Verdict: Unknown}, "No operation was invoked, so nothing was observed."},
 		{Results{Verdict: Valid, Ops: OpCounts{Total: 9, OK: 7, Fail: 2, ConditionFailed: 2}},
-			"Every call was answered. No answer was wrong."},
+			"Every operation got a response. No anomaly was found."},
 		{Results{Verdict: Valid, Ops: OpCounts{Total: 9, OK: 8, Info: 1}},
-			"0 calls failed for certain, and 1 call may or may not have taken effect. No answer was wrong."},
+			"0 operations definitely failed, and 1 operation may or may not have taken effect. No anomaly was found."},
 		{Results{Verdict: Unknown, Ops: OpCounts{Total: 9, OK: 2, Fail: 5, ConditionFailed: 1, Info: 2}},
-			"4 calls failed for certain, and 2 calls may or may not have taken effect. " +
-				"Whether an answer was wrong was not decided."},
+			"4 operations definitely failed, and 2 operations may or may not have taken effect. " +
+				"The run could not establish whether all responses were correct."},
 		{Results{Verdict: Invalid, Ops: OpCounts{Total: 1, OK: 1}, Findings: []Finding{{Summary: "3 reads were stale"},
-			{Summary: "1 write was lost"}}}, "Every call was answered. Wrong: 3 reads were stale, 1 write was lost."},
+			{Summary: "1 write was lost"}}}, "Every operation got a response. Findings: 3 reads were stale, 1 write was lost."},
 	} {
 		if got := c.res.observableText(); got != c.want {
 			t.Errorf("%+v:\n%q, expected\n%q", c.res.Ops, got, c.want)

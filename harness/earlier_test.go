@@ -104,3 +104,16 @@ func TestPromisesThatNoVendorMakesAreWithdrawn(t *testing.T) {
 		}
 	}
 }
+
+func TestEarlierErrorsGetTheirKind(t *testing.T) {
+	for fields, want := range map[string]ErrorKind{
+		`, "error": "no space left on the disk, so the history ends early"`: ErrorDiskFull,
+		`, "error": "n1 exited\n  | bad option"`:                            ErrorWithLog,
+		`, "error": "n1 exited"`:                                            "",
+		`, "error": "n1 exited\n  | bad option", "error_kind": "refused"`:   ErrorRefused,
+	} {
+		if got := Judge(t.Context(), earlierRun(t, fields), nil, Budget{}).ErrorKind; got != want {
+			t.Errorf("%s: kind %q, want %q", fields, got, want)
+		}
+	}
+}

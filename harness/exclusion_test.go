@@ -110,7 +110,7 @@ func TestOneUnexplainedLossAmongManyIsTheExample(t *testing.T) {
 	if f := res.Findings[0]; res.Verdict != harness.Invalid || f.Key != "b" {
 		t.Errorf("%s, and the example is on key %s", res.Verdict, f.Key)
 	}
-	if notes := strings.Join(res.Notes, "\n"); !strings.Contains(notes, "exclude power loss, but it does not explain 1 operation, the first at index 2") {
+	if notes := strings.Join(res.Notes, "\n"); !strings.Contains(notes, "do not cover power loss, but that fault cannot explain 1 anomalous operation (the first is at index 2)") {
 		t.Errorf("the notes are:\n%s", notes)
 	}
 }

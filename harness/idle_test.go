@@ -24,7 +24,7 @@ func TestARunThatDidNotTestAFaultIsNotPlainlyValid(t *testing.T) {
 		},
 		"it had no effect": {
 			strikes: script{{At: time.Second, Fault: useless}},
-			want:    Unknown, reason: "a fault never took effect: refuse:n1: it had no effect: asked it",
+			want:    Unknown, reason: "a fault never took effect: refuse:n1: no effect was observed: asked it",
 		},
 		"it found no node": {
 			strikes: script{{At: time.Second, Fault: fakeFault{node: "n1", injectErr: ErrNoCandidate}}},
@@ -32,15 +32,15 @@ func TestARunThatDidNotTestAFaultIsNotPlainlyValid(t *testing.T) {
 		},
 		"an earlier fault overran its turn": {
 			strikes: script{{At: 8 * time.Second, For: time.Hour, Fault: fakeFault{node: "n3"}}, {At: 9 * time.Second, Fault: works}},
-			want:    Unknown, reason: "refuse:n1: the load ended before its turn",
+			want:    Unknown, reason: "refuse:n1: the load ended before the fault was due",
 		},
 		"it is optional": {
 			strikes: script{{At: time.Second, Fault: useless, Optional: true}},
-			want:    Valid, note: "fault without effect: refuse:n1: it had no effect: asked it",
+			want:    Valid, note: "a fault never took effect: refuse:n1: no effect was observed: asked it",
 		},
 		"it is scheduled after the time limit": {
 			strikes: script{{At: time.Hour, Fault: works}},
-			want:    Valid, note: "fault without effect: refuse:n1: the load ended before its turn", neverInjected: []string{"refuse:n1"},
+			want:    Valid, note: "a fault never took effect: refuse:n1: the load ended before the fault was due", neverInjected: []string{"refuse:n1"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -74,7 +74,7 @@ func TestLowSensitivityDoesNotReplaceAFinding(t *testing.T) {
 		"low power":                                 {unnoticed: LostWrite, want: Allowed},
 		"a fault without effect":                    {idleFault: true, want: Allowed},
 		"low power for what was found":              {unnoticed: StaleRead, require: ReadYourWrites, want: Allowed},
-		"low power for what was required":           {unnoticed: LostWrite, require: Durable, want: Unknown, reason: "could have gone unnoticed"},
+		"low power for what was required":           {unnoticed: LostWrite, require: Durable, want: Unknown, reason: "could have gone undetected"},
 		"a fault without effect, and a requirement": {idleFault: true, require: Durable, want: Unknown, reason: "never took effect"},
 	} {
 		t.Run(name, func(t *testing.T) {

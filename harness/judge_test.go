@@ -22,17 +22,17 @@ func TestACheckerThatDoesNotDoItsWorkIsNoVerdict(t *testing.T) {
 	var h history.History
 	call(&h, "look", "n1", 0, time.Second, history.OK)
 	for say, verdict := range map[string]func(history.History) (Verdict, error){
-		"could not do its work: a read of a queue": func(history.History) (Verdict, error) {
+		"the checker failed: a read of a queue": func(history.History) (Verdict, error) {
 			return Verdict{Validity: Invalid}, errors.New("a read of a queue")
 		},
-		"the checker could not do its work: it panicked: runtime error": func(h history.History) (Verdict, error) {
+		"the checker failed: the call panicked: runtime error": func(h history.History) (Verdict, error) {
 			return Verdict{Ops: h.Pairs[9].Index}, nil
 		},
 		"judge_test.go:": func(history.History) (Verdict, error) { panic("where?") },
-		"shows no operation that proves it": func(history.History) (Verdict, error) {
+		"gave no counterexample": func(history.History) (Verdict, error) {
 			return Verdict{Validity: Invalid}, nil
 		},
-		"did not decide and gives no reason": func(history.History) (Verdict, error) { return Verdict{}, nil },
+		"reached no verdict and gave no reason": func(history.History) (Verdict, error) { return Verdict{}, nil },
 	} {
 		checker := checked(func(_ context.Context, h history.History) (Verdict, error) { return verdict(h) })
 		res := Judge(t.Context(), Recorded{History: h}, checker, Budget{})
@@ -113,7 +113,7 @@ func TestAJudgementThatIsInterruptedSaysSo(t *testing.T) {
 	})
 	res := Judge(ctx, rec, stopped, Budget{})
 	if !res.Interrupted || res.Verdict != Unknown ||
-		res.Reason != "interrupted while it was judged: 1 of 2 keys undecided" {
+		res.Reason != "the check was interrupted: 1 of 2 keys undecided" {
 		t.Errorf("interrupted %t, %s: %q", res.Interrupted, res.Verdict, res.Reason)
 	}
 	sure := checked(func(_ context.Context, h history.History) (Verdict, error) { return alwaysValid(h), nil })
@@ -164,7 +164,7 @@ func TestFaultResults(t *testing.T) {
 	h.Strikes = append(h.Strikes,
 		history.Strike{ID: 1, State: history.Planned},
 		history.Strike{ID: 2, State: history.Skipped, Detail: "no leader is known", Began: 6 * time.Second},
-		history.Strike{ID: 3, State: history.Broken, Error: "inject: no hands", Began: 7 * time.Second},
+		history.Strike{ID: 3, State: history.Broken, Error: "injection failed: no hands", Began: 7 * time.Second},
 		history.Strike{ID: 4, State: history.Injected, Start: 9 * time.Second, Began: 9 * time.Second})
 	got := faultResults(h)
 	if len(got) != 4 {

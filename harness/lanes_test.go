@@ -141,10 +141,10 @@ func TestHowAStrikeEnds(t *testing.T) {
 		"nobody": {actingFault{injectErr: fmt.Errorf("%w: all are dead", ErrNoCandidate)}, history.Skipped,
 			false, "all are dead"},
 		"inject fails": {actingFault{injectErr: errors.New("no hands")}, history.Broken, false,
-			"inject: no hands"},
-		"inject is too slow": {actingFault{inject: time.Minute}, history.Broken, false, "inject: context deadline"},
+			"injection failed: no hands"},
+		"inject is too slow": {actingFault{inject: time.Minute}, history.Broken, false, "injection failed: context deadline"},
 		"heal fails": {actingFault{heal: func(context.Context) error { return errors.New("stuck") }},
-			history.Broken, true, "heal: stuck"},
+			history.Broken, true, "healing failed: stuck"},
 		"no effect": {actingFault{evidence: proof(Evidence{false, "0 bytes"}, nil)}, history.Healed, false,
 			"0 bytes"},
 		"evidence fails": {actingFault{evidence: proof(Evidence{true, "all"}, errors.New("no eyes"))},
@@ -156,7 +156,7 @@ func TestHowAStrikeEnds(t *testing.T) {
 			"!"}, nil)}, history.Healed, false, "?; !"},
 		"no evidenceAfterHeal after a heal that failed": {actingFault{
 			heal:              func(context.Context) error { return errors.New("stuck") },
-			evidenceAfterHeal: proof(Evidence{false, "never asked"}, nil)}, history.Broken, true, "heal: stuck"},
+			evidenceAfterHeal: proof(Evidence{false, "never asked"}, nil)}, history.Broken, true, "healing failed: stuck"},
 	} {
 		c.fault.name = "f"
 		seen, _ := struck(t, 100*sec, []Strike{{At: sec, For: sec, Fault: c.fault}})
@@ -173,7 +173,7 @@ func TestHowAStrikeEnds(t *testing.T) {
 
 func TestAFaultWithoutACureIsRefused(t *testing.T) {
 	seen, _ := struck(t, 10*sec, []Strike{{At: sec, For: sec, Fault: cureless{}}})
-	if s := seen[0]; s.State != history.Broken || !strings.Contains(s.Error, "no cure") || s.Struck() {
+	if s := seen[0]; s.State != history.Broken || !strings.Contains(s.Error, "no way to heal") || s.Struck() {
 		t.Errorf("%+v", s)
 	}
 }
@@ -238,7 +238,7 @@ func TestTheEndOfTheLoad(t *testing.T) {
 
 	late := actingFault{name: "late", inject: 5 * sec}
 	seen, _ = struck(t, 10*sec, []Strike{{At: 8 * sec, For: sec, Fault: late}})
-	if seen[0].State != history.Planned || seen[0].Error != "" || !strings.Contains(seen[0].Detail, "while it was being injected") {
+	if seen[0].State != history.Planned || seen[0].Error != "" || !strings.Contains(seen[0].Detail, "into the injection, before the fault was active") {
 		t.Errorf("the load ended while it was injected, and it undid what it began: %+v", seen[0])
 	}
 	late.inject = 2*sec + finishing/2

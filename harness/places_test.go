@@ -16,7 +16,7 @@ func TestPlacesThatARunReached(t *testing.T) {
 	places := Places{}
 	places.Add(res)
 	places.Add(Results{Reached: []string{"a"}})
-	if text := places.Text(3); text != "reached: b in 1 of 3 runs, a in 2 of 3 runs" {
+	if text := places.Text(3); text != "coverage markers reached: b in 1 of 3 runs, a in 2 of 3 runs" {
 		t.Error(text)
 	}
 	if text := (Places{}).Text(3); text != "" {

@@ -19,7 +19,7 @@ func TestASystemThatStaysSilentHasNotRecovered(t *testing.T) {
 	}
 	test.Target = fakeTarget{answer: dead, settle: context.DeadlineExceeded, settles: 12 * time.Second}
 	res, err := inBubble(t, test)
-	if err != nil || res.Verdict != Invalid || !strings.HasPrefix(res.Reason, "no call succeeded after the last heal") {
+	if err != nil || res.Verdict != Invalid || !strings.HasPrefix(res.Reason, "no operation succeeded in the 17.0 s after the last fault healed") {
 		t.Errorf("%s: %s, error %v", res.Verdict, res.Reason, err)
 	}
 	killed := Event{Kind: NodeKilled, Node: "n2", Text: "signal: killed"}
@@ -54,13 +54,13 @@ func TestAServerThatIsStillStartingIsNotAccused(t *testing.T) {
 		want   Validity
 		reason string
 	}{
-		"it restarted and does not serve": {[]Event{started("n1", -time.Second), started("n1", 5*time.Second)}, Invalid, "no call succeeded"},
+		"it restarted and does not serve": {[]Event{started("n1", -time.Second), started("n1", 5*time.Second)}, Invalid, "no operation succeeded in the 35 s"},
 		"it says that it is starting": {[]Event{started("n1", -time.Second), started("n1", 5*time.Second), starting},
 			Unknown, "but n1 was still starting 30 s after its restart (the database system is starting up)"},
 		"its first start was slow":      {[]Event{started("n1", -20*time.Second), started("n1", 5*time.Second)}, Unknown, "first start took 20 s"},
-		"it was never restarted":        {[]Event{started("n1", -time.Second), starting}, Invalid, "no call succeeded"},
-		"it served after its restart":   {[]Event{started("n1", -time.Second), started("n1", time.Second), starting}, Invalid, "no call succeeded"},
-		"only another node was started": {[]Event{started("n2", 5*time.Second), starting}, Invalid, "no call succeeded"},
+		"it was never restarted":        {[]Event{started("n1", -time.Second), starting}, Invalid, "no operation succeeded in the 35 s"},
+		"it served after its restart":   {[]Event{started("n1", -time.Second), started("n1", time.Second), starting}, Invalid, "no operation succeeded in the 35 s"},
+		"only another node was started": {[]Event{started("n2", 5*time.Second), starting}, Invalid, "no operation succeeded in the 35 s"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rec := soundRun()

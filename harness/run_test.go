@@ -76,16 +76,16 @@ func TestARunThatProvesNothingIsUnknown(t *testing.T) {
 		say    string
 	}{
 		"nothing succeeded": {func(test *Test) { test.Target = fakeTarget{answer: never} },
-			"the cluster hardly answered before the first fault, or this machine had too much to do (no answer for 100% of the time)"},
+			"the cluster was barely available before the first fault, or the host was overloaded (clients got no response for 100% of the time)"},
 		"a fault without effect": {func(test *Test) { test.Nemesis = lane(fakeFault{node: "n2", noEffect: true}) },
-			"refuse:n2: it had no effect: asked it"},
+			"refuse:n2: no effect was observed: asked it"},
 		"a fault that broke": {func(test *Test) {
 			test.Nemesis = lane(fakeFault{injectErr: errors.New("no hands")})
 		}, "no hands"},
 		"nobody to hurt": {func(test *Test) { test.Nemesis = lane(fakeFault{injectErr: ErrNoCandidate}) },
 			ErrNoCandidate.Error()},
 		"it never recovered": {func(test *Test) { test.Target = fakeTarget{settle: errors.New("still behind")} },
-			"recovered"},
+			"the cluster did not recover in time"},
 		"it dies at second 8 of 10": {func(test *Test) {
 			test.Target = fakeTarget{answer: func(ctx context.Context, node string, n int) (Result, error) {
 				if n > 8*3*200 { // each of three workers makes 200 calls a second

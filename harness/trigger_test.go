@@ -20,7 +20,7 @@ func TestTriggersAreReadBack(t *testing.T) {
 	}
 	for _, text := range []string{"", "1s", "1s after", "1s after leads", "-1s after n2 leads", "soon after n2 leads",
 		"1s after leader leads", "1s after n2 changes", "1s after fault leads", "1s after n2 sleeps", "n2 leads"} {
-		if m, err := ParseTrigger(text); err == nil || !strings.Contains(err.Error(), "leader changes, n2 leads") {
+		if m, err := ParseTrigger(text); err == nil || !strings.Contains(err.Error(), `"leader changes", "n2 leads"`) {
 			t.Errorf("%q is read as %+v, %v", text, m, err)
 		}
 	}
@@ -91,9 +91,9 @@ func TestARunTellsItsFaultsWhoLeads(t *testing.T) {
 
 func TestWhatNeverHappensIsRefused(t *testing.T) {
 	for when, want := range map[string]string{
-		"1s after n9 leads":      "waits until n9 leads, and the nodes are n1",
-		"1s after kill:one ends": `waits for "kill:one", and there is no such fault`,
-		"1s before n1 leads":     "only runs in virtual time",
+		"1s after n9 leads":      `unknown node "n9" in the trigger "1s after n9 leads" (expected one of: n1`,
+		"1s after kill:one ends": `refers to the fault "kill:one", which is not in the schedule`,
+		"1s before n1 leads":     "needs the virtual runtime",
 	} {
 		test := fakeTest(t)
 		test.Schedule = [][]Strike{{{At: sec, For: sec, Fault: actingFault{name: "f"}, When: trigger(t, when)}}}

@@ -317,29 +317,29 @@ func TestTargetKitKnowsEveryPower(t *testing.T) {
 	for bug, words := range map[string]string{
 		"":                                "",
 		"cannot be wiped":                 "", // CanWipe says so, and the kit does not try
-		"refuse does nothing":             "both sides cannot agree",
-		"admit does nothing":              "Admit makes refused links whole",
-		"refusals do not nest":            "refusals nest",
-		"refusals are not counted":        "which proves",
-		"clients are not cut off":         "who get no answer",
-		"clients are not mended":          "talk again",
-		"cuts of clients do not nest":     "cuts of clients nest",
-		"cuts of clients are not counted": "ClientTraffic counts",
-		"shapes are not counted":          "Traffic counts what a shaping did",
-		"everything is counted as lost":   "only that, and only while it is on",
-		"unshape does nothing":            "Unshape makes links as they were",
-		"probes always arrive":            "Probe says",
-		"probes never arrive":             "Probe says",
-		"remove does nothing":             "RemoveMember takes",
-		"add does nothing":                "AddMember puts",
-		"terminate does nothing":          "Terminate has a node end",
-		"terminate wipes":                 "on the data it left",
-		"wipe does nothing":               "Wipe empties",
-		"wipe fails":                      "comes back with Restart",
-		"fill does nothing":               "FillDisk fills",
-		"free does nothing":               "FreeDisk makes room",
-		"squeeze does nothing":            "Squeeze leaves",
-		"release does nothing":            "Release gives",
+		"refuse does nothing":             "between Refuse and Admit",
+		"admit does nothing":              "Admit must restore refused links",
+		"refusals do not nest":            "refusals must nest",
+		"refusals are not counted":        "as evidence of the refusal",
+		"clients are not cut off":         "so that they get no response",
+		"clients are not mended":          "MendClients must reconnect",
+		"cuts of clients do not nest":     "client partitions must nest",
+		"cuts of clients are not counted": "ClientTraffic must count",
+		"shapes are not counted":          "Traffic must count the effects of link shaping",
+		"everything is counted as lost":   "must not count any while no shaping is active",
+		"unshape does nothing":            "Unshape must restore links",
+		"probes always arrive":            "Probe must report",
+		"probes never arrive":             "Probe must report",
+		"remove does nothing":             "RemoveMember must remove",
+		"add does nothing":                "AddMember must add",
+		"terminate does nothing":          "Terminate must shut a node down",
+		"terminate wipes":                 "with the data on its disk",
+		"wipe does nothing":               "Wipe must erase",
+		"wipe fails":                      "Restart must bring back",
+		"fill does nothing":               "FillDisk must fill",
+		"free does nothing":               "FreeDisk must free",
+		"squeeze does nothing":            "Squeeze must apply",
+		"release does nothing":            "Release must remove",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
@@ -364,7 +364,7 @@ func TestFaultKitFindsFaultsWithoutEffect(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
 				harnesstest.FaultKit{Patience: 10 * time.Second}.Test(tb, fault, able{bug})
 			})
-			finds(t, bug, said, "a fault proves that it took effect")
+			finds(t, bug, said, "a fault must prove that it took effect")
 		})
 	}
 }

@@ -22,18 +22,17 @@ type CheckerCases struct {
 
 // The rules for checkers.
 const (
-	checkerTwoSided rule = "a checker finds the valid valid and the invalid invalid"
-	checkerVacuous  rule = "a history in which nothing was observed is unknown, with the reason in a sentence"
-	checkerNoError  rule = "an error means that the checker could not do its work, never that the system misbehaved " +
-		"or that time was up"
-	checkerCounts  rule = "a valid verdict says how many operations were checked"
-	checkerWitness rule = "an anomaly has a name, an explanation and the operations of the history that prove it; " +
-		"Impossible is one of them or -1"
-	checkerProof   rule = "the operations of an anomaly prove it by themselves"
-	checkerPure    rule = "a checker never changes the history"
-	checkerShared  rule = "a checker may be used by several goroutines and gives the same verdict in each"
-	checkerContext rule = "when its context ends first, a checker returns soon with unknown for what it had not decided"
-	checkerName    rule = "a checker has a name"
+	checkerTwoSided rule = "a checker must report valid histories as valid and invalid histories as invalid"
+	checkerVacuous  rule = "a history in which nothing was observed must get the verdict unknown, with a reason"
+	checkerNoError  rule = "Check must return an error only if it cannot check the history, never for a violation or a timeout"
+	checkerCounts   rule = "a valid verdict must report how many operations were checked"
+	checkerWitness  rule = "an anomaly must have a name, an explanation and a witness of operations from the history; Impossible must be" +
+		" the index of a witness operation, or -1"
+	checkerProof   rule = "an anomaly's witness must prove the anomaly without the rest of the history"
+	checkerPure    rule = "a checker must not modify the history"
+	checkerShared  rule = "a checker must be safe for concurrent use and return the same verdict in every goroutine"
+	checkerContext rule = "when its context is canceled, a checker must return promptly and report anything undecided as unknown"
+	checkerName    rule = "a checker must have a name"
 )
 
 // checkPatience is how long a check may go on after its context has ended.
@@ -43,7 +42,7 @@ const checkPatience = 10 * time.Second
 func TestChecker(t testing.TB, checker harness.Checker, cases CheckerCases) {
 	t.Helper()
 	if len(cases.Valid) == 0 || len(cases.Invalid) == 0 || len(cases.Vacuous) == 0 {
-		t.Fatalf("the kit needs at least one history of each: there are %d valid, %d invalid, %d vacuous",
+		t.Fatalf("TestChecker needs at least one history of each kind, but got %d valid, %d invalid and %d vacuous",
 			len(cases.Valid), len(cases.Invalid), len(cases.Vacuous))
 	}
 	if checker.Name() == "" {
@@ -74,11 +73,11 @@ func (k checkerKit) test() {
 	before := fmt.Sprintf("%#v", k.history)
 	verdict, err := k.checker.Check(k.t.Context(), k.history)
 	if fmt.Sprintf("%#v", k.history) != before {
-		checkerPure.broken(k.t, "%s: the history is not what it was", k.name)
+		checkerPure.broken(k.t, "%s: Check modified the history", k.name)
 		return
 	}
 	if err != nil {
-		checkerNoError.broken(k.t, "%s: error %v", k.name, err)
+		checkerNoError.broken(k.t, "%s: Check returned an error: %v", k.name, err)
 		return
 	}
 	k.compare(verdict)
@@ -103,9 +102,9 @@ func (k checkerKit) compare(v harness.Verdict) {
 	case k.want == harness.Valid && v.Ops == 0:
 		checkerCounts.broken(k.t, "%s: no operation was checked", k.name)
 	case k.want == harness.Valid && len(v.Anomalies) > 0:
-		checkerTwoSided.broken(k.t, "%s: the verdict is valid and has the anomaly %q", k.name, v.Anomalies[0].Name)
+		checkerTwoSided.broken(k.t, "%s: the verdict is valid but has the anomaly %q", k.name, v.Anomalies[0].Name)
 	case k.want == harness.Invalid && len(v.Anomalies) == 0:
-		checkerWitness.broken(k.t, "%s: the verdict is invalid and has no anomaly", k.name)
+		checkerWitness.broken(k.t, "%s: the verdict is invalid but has no anomaly", k.name)
 	}
 	for _, a := range v.Anomalies {
 		k.checkWitness(a)
@@ -117,26 +116,26 @@ func (k checkerKit) compare(v harness.Verdict) {
 func (k checkerKit) checkWitness(a harness.Anomaly) {
 	k.t.Helper()
 	if a.Name == "" || a.Explanation == "" || len(a.Witness) == 0 {
-		checkerWitness.broken(k.t, "%s: anomaly %q, explanation %q, %d operations",
+		checkerWitness.broken(k.t, "%s: incomplete anomaly (name %q, explanation %q, %d witness operations)",
 			k.name, a.Name, a.Explanation, len(a.Witness))
 		return
 	}
 	for _, w := range a.Witness {
 		i := slices.IndexFunc(k.history.Pairs, func(p history.Pair) bool { return p.Index == w.Index })
 		if i < 0 || !sameOperation(k.history.Pairs[i], w) {
-			checkerWitness.broken(k.t, "%s: anomaly %q shows the operation %d (%s %s), which is not in the history",
+			checkerWitness.broken(k.t, "%s: the witness of anomaly %q includes operation %d (%s %s), which is not in the history",
 				k.name, a.Name, w.Index, w.F, w.Key)
 			return
 		}
 	}
 	if a.Impossible != -1 &&
 		!slices.ContainsFunc(a.Witness, func(p history.Pair) bool { return p.Index == a.Impossible }) {
-		checkerWitness.broken(k.t, "%s: anomaly %q: operation %d is impossible, and not shown", k.name, a.Name, a.Impossible)
+		checkerWitness.broken(k.t, "%s: anomaly %q has Impossible set to %d, which is not in its witness", k.name, a.Name, a.Impossible)
 	}
 	alone := history.History{Pairs: slices.Clone(a.Witness), Lines: 2 * len(a.Witness)}
 	v, err := k.checker.Check(k.t.Context(), alone)
 	if err != nil || v.Validity == harness.Valid {
-		checkerProof.broken(k.t, "%s: the operations of anomaly %q by themselves are %s (error: %v)",
+		checkerProof.broken(k.t, "%s: checking only the witness of anomaly %q gives the verdict %s (error: %v)",
 			k.name, a.Name, v.Validity, err)
 	}
 }
@@ -161,7 +160,7 @@ func (k checkerKit) checkConcurrently() {
 	group.Wait()
 	for _, v := range verdicts {
 		if v != k.want {
-			checkerShared.broken(k.t, "%s: beside others the verdict is %s", k.name, v)
+			checkerShared.broken(k.t, "%s: a concurrent check returned the verdict %s", k.name, v)
 			return
 		}
 	}
@@ -183,13 +182,13 @@ func (k checkerKit) checkAfterDeadline() {
 	defer timer.Stop()
 	select {
 	case <-timer.C:
-		checkerContext.fatal(k.t, "%s: still checking %s after the context ended", k.name, checkPatience)
+		checkerContext.fatal(k.t, "%s: Check was still running %s after its context was canceled", k.name, checkPatience)
 	case <-done:
 	}
 	switch {
 	case err != nil:
-		checkerNoError.broken(k.t, "%s: with a context that has ended: error %v", k.name, err)
+		checkerNoError.broken(k.t, "%s: Check returned an error for a canceled context: %v", k.name, err)
 	case verdict.Validity != harness.Unknown && verdict.Validity != k.want:
-		checkerContext.broken(k.t, "%s: with a context that has ended the verdict is %s", k.name, verdict.Validity)
+		checkerContext.broken(k.t, "%s: Check returned the verdict %s for a canceled context", k.name, verdict.Validity)
 	}
 }

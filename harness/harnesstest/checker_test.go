@@ -85,37 +85,37 @@ func TestCheckerKit(t *testing.T) {
 		finds string
 	}{
 		{"honest", monotone, ""},
-		{"always valid", changed(func(v *harness.Verdict) { v.Validity, v.Anomalies = harness.Valid, nil }), "the invalid invalid"},
-		{"always unknown", changed(func(v *harness.Verdict) { v.Validity, v.Anomalies = harness.Unknown, nil }), "the valid valid"},
-		{"always invalid", changed(func(v *harness.Verdict) { v.Validity = harness.Invalid }), "nothing was observed is unknown"},
+		{"always valid", changed(func(v *harness.Verdict) { v.Validity, v.Anomalies = harness.Valid, nil }), "invalid histories as invalid"},
+		{"always unknown", changed(func(v *harness.Verdict) { v.Validity, v.Anomalies = harness.Unknown, nil }), "report valid histories as valid"},
+		{"always invalid", changed(func(v *harness.Verdict) { v.Validity = harness.Invalid }), "nothing was observed must get the verdict unknown"},
 		{"vacuous is valid", changed(func(v *harness.Verdict) {
 			if v.Validity == harness.Unknown {
 				v.Validity = harness.Valid
 			}
-		}), "nothing was observed is unknown"},
-		{"no reason", changed(func(v *harness.Verdict) { v.Reason = "" }), "with the reason"},
+		}), "nothing was observed must get the verdict unknown"},
+		{"no reason", changed(func(v *harness.Verdict) { v.Reason = "" }), "with a reason"},
 		{"no count", changed(func(v *harness.Verdict) { v.Ops = 0 }), "how many operations"},
-		{"no anomaly", changed(func(v *harness.Verdict) { v.Anomalies = nil }), "an anomaly has a name"},
-		{"no witness", anomalies(func(a *harness.Anomaly) { a.Witness = nil }), "an anomaly has a name"},
-		{"no explanation", anomalies(func(a *harness.Anomaly) { a.Explanation = "" }), "an anomaly has a name"},
+		{"no anomaly", changed(func(v *harness.Verdict) { v.Anomalies = nil }), "an anomaly must have a name"},
+		{"no witness", anomalies(func(a *harness.Anomaly) { a.Witness = nil }), "an anomaly must have a name"},
+		{"no explanation", anomalies(func(a *harness.Anomaly) { a.Explanation = "" }), "an anomaly must have a name"},
 		{"a witness from elsewhere", anomalies(func(a *harness.Anomaly) { a.Witness[0].Index = 99 }), "not in the history"},
 		{"a forged witness", anomalies(func(a *harness.Anomaly) { a.Witness[0].Process = 99 }), "not in the history"},
-		{"the impossible is not shown", anomalies(func(a *harness.Anomaly) { a.Impossible = 99 }), "Impossible is one of them"},
-		{"half a proof", anomalies(func(a *harness.Anomaly) { a.Witness = a.Witness[1:] }), "prove it by themselves"},
+		{"the impossible is not shown", anomalies(func(a *harness.Anomaly) { a.Impossible = 99 }), "Impossible must be the index of a witness operation"},
+		{"half a proof", anomalies(func(a *harness.Anomaly) { a.Witness = a.Witness[1:] }), "without the rest of the history"},
 		{"violations are errors", func(ctx context.Context, h history.History) (harness.Verdict, error) {
 			v, err := monotone(ctx, h)
 			if v.Validity == harness.Invalid {
 				err = errors.New("it goes down")
 			}
 			return v, err
-		}, "never that the system misbehaved"},
+		}, "never for a violation"},
 		{"changes the history", func(ctx context.Context, h history.History) (harness.Verdict, error) {
 			v, err := monotone(ctx, h)
 			if len(h.Pairs) > 0 {
 				h.Pairs[0].Output = int64(0)
 			}
 			return v, err
-		}, "never changes the history"},
+		}, "must not modify the history"},
 		{"another verdict each time", func(ctx context.Context, h history.History) (harness.Verdict, error) {
 			if calls.Add(1)%2 == 0 {
 				return harness.Verdict{Reason: "not now"}, nil
@@ -125,13 +125,13 @@ func TestCheckerKit(t *testing.T) {
 		{"time up is an error", func(ctx context.Context, h history.History) (harness.Verdict, error) {
 			v, err := monotone(ctx, h)
 			return v, errors.Join(err, ctx.Err())
-		}, "time was up"},
+		}, "or a timeout"},
 		{"time up is valid", func(ctx context.Context, h history.History) (harness.Verdict, error) {
 			if ctx.Err() != nil {
 				return harness.Verdict{Validity: harness.Valid, Ops: 1}, nil
 			}
 			return monotone(ctx, h)
-		}, "unknown for what it had not decided"},
+		}, "report anything undecided as unknown"},
 		{"time up is unknown", func(ctx context.Context, h history.History) (harness.Verdict, error) {
 			if ctx.Err() != nil {
 				return harness.Verdict{Reason: "no time"}, nil
@@ -147,7 +147,7 @@ func TestCheckerKit(t *testing.T) {
 	said := judged(t, func(tb testing.TB) {
 		harnesstest.TestChecker(tb, harness.CheckerFunc("", harness.MonotonicReads, monotone), cases)
 	})
-	finds(t, "no name", said, "a checker has a name")
+	finds(t, "no name", said, "a checker must have a name")
 	cases.Invalid = nil
 	said = judged(t, func(tb testing.TB) {
 		harnesstest.TestChecker(tb, harness.CheckerFunc("monotone", harness.MonotonicReads, monotone), cases)

@@ -55,7 +55,7 @@ func (k *faultKit) effects() string {
 			})
 		}
 		if clock, ok := node.(harness.ClockShifter); ok {
-			note("wrong clock", func(ctx context.Context) (any, error) {
+			note("clock skew", func(ctx context.Context) (any, error) {
 				ahead, within, err := clock.ClockError(ctx)
 				return err == nil && ahead.Abs() > within, nil // not every node tells its time
 			})

@@ -25,16 +25,16 @@ type FaultKit struct {
 
 // The rules for faults.
 const (
-	faultName        rule = "a fault has a name without blanks, which is what the user types"
-	faultSupports    rule = "Supports says in a sentence why a cluster cannot suffer the fault, and nil where it can"
-	faultInjection   rule = "an injection says who was hurt, in words and by the names of nodes, and brings its cure"
-	faultHurts       rule = "Inject hurts the cluster, and returns when the harm is done"
-	faultProof       rule = "a fault proves that it took effect, by Evidence or EvidenceAfterHeal, and says by what"
-	faultHeals       rule = "Heal undoes the harm, also when the context of Inject has ended"
-	faultSeed        rule = "the choices of Inject come from rng alone, and from who leads now"
-	faultNoCandidate rule = "when there is nobody left to hurt Inject returns ErrNoCandidate, or hurts what is left; it returns " +
-		"no other error, and Heal does not wake what the fault did not hurt"
-	faultUndone rule = "when Inject returns an error it has undone what it began"
+	faultName        rule = "a fault must have a name without whitespace, because users type it"
+	faultSupports    rule = "Supports must return nil if the cluster supports the fault, and otherwise an error that explains why not"
+	faultInjection   rule = "an injection must describe the fault in Detail, name the affected nodes, and provide a Heal function"
+	faultHurts       rule = "Inject must disrupt the cluster, and must not return until the fault is active"
+	faultProof       rule = "a fault must prove that it took effect, through Evidence or EvidenceAfterHeal, and describe what it measured"
+	faultHeals       rule = "Heal must undo the fault, even if the context passed to Inject has been canceled"
+	faultSeed        rule = "the choices that Inject makes must depend only on rng and on the current leader"
+	faultNoCandidate rule = "if no node is eligible, Inject must either return ErrNoCandidate or succeed on whatever remains, and Heal " +
+		"must not restart nodes that the fault did not stop"
+	faultUndone rule = "if Inject returns an error, it must first undo any partial changes"
 )
 
 // TestFault injects the fault into a cluster of the target, under a little load, and checks its effect, its evidence
@@ -54,7 +54,7 @@ func (k FaultKit) Test(t testing.TB, fault harness.Fault, target harness.Target)
 	}
 	kit.testSupports()
 	if err := kit.awaitWorking(kit.nodes); err != nil {
-		t.Fatalf("%s does not work before it is hurt: %v", target.Name(), err)
+		t.Fatalf("%s is not working even before the fault is injected: %v", target.Name(), err)
 	}
 	for seed := range uint64(3) {
 		kit.testStrike(seed)
@@ -105,14 +105,14 @@ func (n bareNode) Dial(ctx context.Context) (harness.Client, error) {
 func (k *faultKit) testSupports() {
 	k.t.Helper()
 	if err := k.fault.Supports(k.cluster); err != nil {
-		faultSupports.fatal(k.t, "this cluster cannot suffer %s: %v", k.fault.Name(), err)
+		faultSupports.fatal(k.t, "this cluster does not support %s: %v", k.fault.Name(), err)
 	}
 	var without bareCluster
 	for _, n := range k.nodes {
 		without.nodes = append(without.nodes, bareNode{n})
 	}
 	if err := k.fault.Supports(without); err == nil || strings.TrimSpace(err.Error()) == "" {
-		faultSupports.broken(k.t, "a cluster without any power is said to be able to suffer %s (%v)", k.fault.Name(), err)
+		faultSupports.broken(k.t, "%s did not reject a cluster that has no optional interfaces (Supports returned %v)", k.fault.Name(), err)
 	}
 }
 
@@ -127,7 +127,7 @@ func (k *faultKit) inject(ctx context.Context, seed uint64) *harness.Injection {
 		faultHurts.fatal(k.t, "inject %s: %v", k.fault.Name(), err)
 	}
 	if injection.Heal == nil {
-		faultInjection.fatal(k.t, "the injection brings no cure")
+		faultInjection.fatal(k.t, "Injection.Heal is nil")
 	}
 	return &injection
 }
@@ -137,13 +137,13 @@ func (k *faultKit) awaitHealthy(r rule, what string) {
 	k.t.Helper()
 	for _, node := range k.nodes {
 		if v := k.processState(node); v.State != "" && v.State != harness.Running {
-			r.broken(k.t, "%s, and %s is %s", what, node.Name(), v.State)
+			r.broken(k.t, "%s, but %s is %s", what, node.Name(), v.State)
 		}
 	}
 	k.mustWork(r, k.nodes, "%s", what)
 	if recoverer, ok := k.cluster.(harness.Recoverer); ok {
 		if err := k.do(recoverer.Recovered); err != nil {
-			r.broken(k.t, "%s, and the cluster does not settle: %v", what, err)
+			r.broken(k.t, "%s, but the cluster did not recover: %v", what, err)
 		}
 	}
 }
@@ -159,7 +159,7 @@ func (k *faultKit) testStrike(seed uint64) {
 		chosen := k.strike(seed)
 		if i > 0 && slices.Equal(leaders, ledBefore) {
 			if chosen != chosenBefore {
-				faultSeed.broken(k.t, "with one seed %s chose %s and then %s", k.fault.Name(), chosenBefore, chosen)
+				faultSeed.broken(k.t, "given the same seed twice, %s chose %s and then %s", k.fault.Name(), chosenBefore, chosen)
 			}
 			return
 		}
@@ -175,12 +175,12 @@ func (k *faultKit) strike(seed uint64) (chosen string) {
 	injection := k.inject(ctx, seed)
 	cancel() // Heal must not depend on this context
 	if injection == nil {
-		faultHurts.fatal(k.t, "%s finds nobody to hurt in a healthy cluster", k.fault.Name())
+		faultHurts.fatal(k.t, "%s found no eligible node in a healthy cluster", k.fault.Name())
 	}
 	k.checkInjection(*injection)
 	failed := k.load()
 	if !failed && k.effects() == before {
-		faultHurts.broken(k.t, "%s struck (%s): every node runs, every call succeeds and no link held anything",
+		faultHurts.broken(k.t, "%s was injected (%s), but every node is running, every operation succeeded and no traffic was blocked",
 			k.fault.Name(), injection.Detail)
 	}
 	k.healWithEvidence(*injection)
@@ -192,11 +192,11 @@ func (k *faultKit) strike(seed uint64) (chosen string) {
 func (k *faultKit) checkInjection(injection harness.Injection) {
 	k.t.Helper()
 	if strings.TrimSpace(injection.Detail) == "" || (len(injection.Nodes) == 0 && len(injection.Sides) == 0) {
-		faultInjection.broken(k.t, "the injection says %q of the nodes %v", injection.Detail, injection.Nodes)
+		faultInjection.broken(k.t, "incomplete injection (Detail %q, Nodes %v)", injection.Detail, injection.Nodes)
 	}
 	for _, name := range slices.Concat(append(injection.Sides, injection.Nodes)...) {
 		if !slices.ContainsFunc(k.nodes, func(n harness.Node) bool { return n.Name() == name }) {
-			faultInjection.broken(k.t, "the injection hurt %q, which is no node", name)
+			faultInjection.broken(k.t, "the injection names the unknown node %q", name)
 		}
 	}
 }
@@ -211,7 +211,7 @@ func (k *faultKit) healWithEvidence(injection harness.Injection) {
 		err := k.do(func(ctx context.Context) error {
 			evidence, err := proof(ctx)
 			if err == nil && (!evidence.TookEffect || strings.TrimSpace(evidence.Text) == "") {
-				faultProof.broken(k.t, "%s: took effect: %v, by %q", when, evidence.TookEffect, evidence.Text)
+				faultProof.broken(k.t, "%s returned TookEffect %v and Text %q", when, evidence.TookEffect, evidence.Text)
 			}
 			return err
 		})
@@ -222,9 +222,9 @@ func (k *faultKit) healWithEvidence(injection harness.Injection) {
 	if injection.Evidence == nil && injection.EvidenceAfterHeal == nil {
 		faultProof.broken(k.t, "the injection has neither Evidence nor EvidenceAfterHeal")
 	}
-	ask("evidence", injection.Evidence)
+	ask("Evidence", injection.Evidence)
 	k.must(faultHeals, injection.Heal, "heal %s", k.fault.Name())
-	ask("evidenceAfterHeal", injection.EvidenceAfterHeal)
+	ask("EvidenceAfterHeal", injection.EvidenceAfterHeal)
 }
 
 // load makes calls on all nodes during the fault, and reports whether any of them failed.
@@ -273,7 +273,7 @@ func (k *faultKit) testInterrupted() {
 	if err == nil && injection.Heal != nil {
 		k.must(faultHeals, injection.Heal, "heal %s", k.fault.Name())
 	}
-	k.awaitHealthy(faultUndone, fmt.Sprintf("the context of Inject had ended (it returned %v)", err))
+	k.awaitHealthy(faultUndone, fmt.Sprintf("Inject returned %v for a canceled context", err))
 }
 
 // testNoCandidate injects the fault while every node is dead.
@@ -296,11 +296,11 @@ func (k *faultKit) testNoCandidate() {
 		err = nil
 	}
 	if err != nil {
-		faultNoCandidate.broken(k.t, "every node is dead: %v", err)
+		faultNoCandidate.broken(k.t, "injecting or healing the fault failed while every node was dead: %v", err)
 	}
 	for _, node := range k.nodes {
 		if v := k.processState(node); v.State != "" && v.State != harness.Dead {
-			faultNoCandidate.broken(k.t, "%s was dead before the fault struck, and is %s after it was healed", node.Name(), v.State)
+			faultNoCandidate.broken(k.t, "%s was dead before the injection, but is %s after the fault healed", node.Name(), v.State)
 		}
 	}
 }

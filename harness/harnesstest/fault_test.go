@@ -136,24 +136,24 @@ func TestFaultKit(t *testing.T) {
 	}{
 		{"cut-off", cutOff{}, ""},
 		{"kill-one", killOne{}, ""},
-		{"a blank in the name", worse{Fault: cutOff{}, name: "cut off"}, "a name without blanks"},
-		{"supports everything", worse{Fault: cutOff{}, supports: func(harness.Cluster) error { return nil }}, "Supports says"},
-		{"supports nothing", worse{Fault: cutOff{}, supports: func(harness.Cluster) error { return errors.New("no") }}, "Supports says"},
-		{"no cure", changed(func(i *harness.Injection) { i.Heal = nil }), "brings its cure"},
-		{"no words", changed(func(i *harness.Injection) { i.Detail = "" }), "in words and by the names"},
-		{"a ghost is hurt", changed(func(i *harness.Injection) { i.Nodes = []string{"n9"} }), "in words and by the names"},
-		{"a ghost on a side", changed(func(i *harness.Injection) { i.Sides = [][]string{{"n1"}, {"n9"}} }), "in words and by the names"},
-		{"no evidence", changed(func(i *harness.Injection) { i.Evidence = nil }), "a fault proves"},
-		{"evidence of nothing", changed(func(i *harness.Injection) { i.Evidence = noEvidence }), "a fault proves"},
-		{"evidenceAfterHeal of nothing", changed(func(i *harness.Injection) { i.EvidenceAfterHeal = noEvidence }), "a fault proves"},
-		{"heals nothing", changed(func(i *harness.Injection) { i.Heal = func(context.Context) error { return nil } }), "Heal undoes the harm"},
-		{"heal fails", changed(func(i *harness.Injection) { i.Heal = func(context.Context) error { return errors.New("no") } }), "Heal undoes the harm"},
+		{"a blank in the name", worse{Fault: cutOff{}, name: "cut off"}, "a name without whitespace"},
+		{"supports everything", worse{Fault: cutOff{}, supports: func(harness.Cluster) error { return nil }}, "Supports must return"},
+		{"supports nothing", worse{Fault: cutOff{}, supports: func(harness.Cluster) error { return errors.New("no") }}, "Supports must return"},
+		{"no cure", changed(func(i *harness.Injection) { i.Heal = nil }), "provide a Heal function"},
+		{"no words", changed(func(i *harness.Injection) { i.Detail = "" }), "in Detail, name the affected nodes"},
+		{"a ghost is hurt", changed(func(i *harness.Injection) { i.Nodes = []string{"n9"} }), "in Detail, name the affected nodes"},
+		{"a ghost on a side", changed(func(i *harness.Injection) { i.Sides = [][]string{{"n1"}, {"n9"}} }), "in Detail, name the affected nodes"},
+		{"no evidence", changed(func(i *harness.Injection) { i.Evidence = nil }), "a fault must prove"},
+		{"evidence of nothing", changed(func(i *harness.Injection) { i.Evidence = noEvidence }), "a fault must prove"},
+		{"evidenceAfterHeal of nothing", changed(func(i *harness.Injection) { i.EvidenceAfterHeal = noEvidence }), "a fault must prove"},
+		{"heals nothing", changed(func(i *harness.Injection) { i.Heal = func(context.Context) error { return nil } }), "Heal must undo the fault"},
+		{"heal fails", changed(func(i *harness.Injection) { i.Heal = func(context.Context) error { return errors.New("no") } }), "Heal must undo the fault"},
 		{"heals with the context of inject", worse{Fault: cutOff{}, inject: func(ctx context.Context, c harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
 			injection, err := cutOff{}.Inject(ctx, c, rng)
 			heal := injection.Heal
 			injection.Heal = func(context.Context) error { return heal(ctx) }
 			return injection, err
-		}}, "also when the context of Inject has ended"},
+		}}, "even if the context passed to Inject has been canceled"},
 		{"hurts nobody", worse{Fault: cutOff{}, inject: func(context.Context, harness.Cluster, *rand.Rand) (harness.Injection, error) {
 			return harness.Injection{
 				Nodes: []string{"n1"}, Detail: "n1", Heal: func(context.Context) error { return nil },
@@ -161,38 +161,38 @@ func TestFaultKit(t *testing.T) {
 					return harness.Evidence{TookEffect: true, Text: "trust me"}, nil
 				},
 			}, nil
-		}}, "Inject hurts the cluster"},
+		}}, "Inject must disrupt the cluster"},
 		{"always fails", worse{Fault: cutOff{}, inject: func(context.Context, harness.Cluster, *rand.Rand) (harness.Injection, error) {
 			return harness.Injection{}, errors.New("no")
-		}}, "Inject hurts the cluster"},
+		}}, "Inject must disrupt the cluster"},
 		{"never finds anybody", worse{Fault: cutOff{}, inject: func(context.Context, harness.Cluster, *rand.Rand) (harness.Injection, error) {
 			return harness.Injection{}, harness.ErrNoCandidate
-		}}, "Inject hurts the cluster"},
+		}}, "Inject must disrupt the cluster"},
 		{"chooses by itself", worse{Fault: cutOff{}, inject: func(ctx context.Context, c harness.Cluster, _ *rand.Rand) (harness.Injection, error) {
 			strikes++
 			return cutOff{}.Inject(ctx, c, rand.New(rand.NewPCG(uint64(strikes), 0)))
-		}}, "the choices of Inject come from rng alone"},
+		}}, "must depend only on rng"},
 		{"leaves what it began", worse{Fault: cutOff{}, inject: func(ctx context.Context, c harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
 			if ctx.Err() != nil {
 				_, _ = cutOff{}.Inject(context.WithoutCancel(ctx), c, rng)
 				return harness.Injection{}, ctx.Err()
 			}
 			return cutOff{}.Inject(ctx, c, rng)
-		}}, "it has undone what it began"},
+		}}, "must first undo any partial changes"},
 		{"kills the dead", worse{Fault: killOne{}, inject: func(ctx context.Context, c harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
 			injection, err := killOne{}.Inject(ctx, c, rng)
 			if errors.Is(err, harness.ErrNoCandidate) {
 				err = errors.New("all are dead")
 			}
 			return injection, err
-		}}, "when there is nobody left to hurt"},
+		}}, "if no node is eligible"},
 		{"wakes the dead", worse{Fault: killOne{}, inject: func(ctx context.Context, c harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
 			injection, err := killOne{}.Inject(ctx, c, rng)
 			if errors.Is(err, harness.ErrNoCandidate) {
 				return harness.Injection{Heal: c.Nodes()[0].(harness.Killer).Restart}, nil
 			}
 			return injection, err
-		}}, "does not wake what the fault did not hurt"},
+		}}, "must not restart nodes that the fault did not stop"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {

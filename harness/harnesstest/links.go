@@ -10,10 +10,12 @@ import (
 )
 
 const (
-	clientsCut     rule = "CutClients cuts a node off from its clients, who get no answer, and from nobody else"
-	clientsNest    rule = "cuts of clients nest: a node is reached again when it was mended as often as it was cut off"
-	clientsCounted rule = "ClientTraffic counts what a cut held between a node and its clients, which proves the cut"
-	clientsMend    rule = "MendClients lets a node and its clients talk again"
+	clientsCut rule = "CutClients must partition a node from its clients, so that they get no response, but not from the other " +
+		"nodes"
+	clientsNest rule = "client partitions must nest: a node is reachable again only after as many MendClients calls as CutClients " +
+		"calls"
+	clientsCounted rule = "ClientTraffic must count the traffic that a client partition blocked, as evidence of the partition"
+	clientsMend    rule = "MendClients must reconnect a node to its clients"
 )
 
 // retransmission is how long TCP may wait after a cut until it tries again.
@@ -28,7 +30,7 @@ func (k *targetKit) testCut() {
 		return
 	}
 	k.testLinkCut(linkCut{
-		network.Cut, network.Mend, network.Traffic, "cut off", "mended", cutParts, cutNests, cutCounted, mendMends,
+		network.Cut, network.Mend, network.Traffic, "partitioned", "healed", cutParts, cutNests, cutCounted, mendMends,
 	})
 }
 
@@ -41,7 +43,7 @@ func (k *targetKit) testRefuse() {
 		return
 	}
 	k.testLinkCut(linkCut{
-		refuser.Refuse, refuser.Admit, refuser.Traffic, "refused", "admitted", refuseParts, refuseNests, refuseCounted,
+		refuser.Refuse, refuser.Admit, refuser.Traffic, "isolated with Refuse", "reconnected with Admit", refuseParts, refuseNests, refuseCounted,
 		admitMends,
 	})
 }
@@ -60,7 +62,7 @@ func (k *targetKit) testLinkCut(s linkCut) {
 	alone, rest := k.nodes[0], k.nodes[1:]
 	links := linksBetween(alone, rest)
 	act := func(do func(context.Context, []harness.Link) error, r rule, what string) {
-		k.must(r, func(ctx context.Context) error { return do(ctx, links) }, "the links of %s are to be %s", alone.Name(), what)
+		k.must(r, func(ctx context.Context) error { return do(ctx, links) }, "%s could not be %s", alone.Name(), what)
 	}
 	before := k.held(s, links)
 	act(s.cut, s.parts, s.done)
@@ -72,7 +74,7 @@ func (k *targetKit) testLinkCut(s linkCut) {
 		time.Sleep(10 * time.Millisecond) // a node may send what was written later
 	}
 	if held <= before {
-		s.counted.broken(k.t, "%s was %s while it was used, and Traffic says that nothing was held", alone.Name(), s.done)
+		s.counted.broken(k.t, "%s was %s under load, but Traffic reports no blocked data", alone.Name(), s.done)
 	}
 	act(s.mend, s.mends, s.undone)
 	time.Sleep(retransmission) // if the links were whole now, nothing would show it before
@@ -93,7 +95,7 @@ func (k *targetKit) checkSeparated(r rule, alone harness.Node, rest []harness.No
 		return err
 	})
 	if manyErr != nil {
-		k.t.Logf("%s %s, and the others take nothing either: %v", alone.Name(), what, manyErr)
+		k.t.Logf("%s %s, and the other nodes do not accept writes: %v", alone.Name(), what, manyErr)
 	}
 	for _, look := range []struct {
 		node  harness.Node
@@ -101,7 +103,7 @@ func (k *targetKit) checkSeparated(r rule, alone harness.Node, rest []harness.No
 		err   error
 	}{{alone, many, manyErr}, {rest[0], few, fewErr}} {
 		if values, err := k.get(look.node); err == nil && slices.Contains(values, look.value) {
-			r.broken(k.t, "%s %s, and yet %s holds %d, which came to the other side (where the answer was %s)",
+			r.broken(k.t, "%s %s, but %s returned %d, which was written on the other side (result of that write: %s)",
 				alone.Name(), what, look.node.Name(), look.value, orOK(look.err))
 		}
 	}
@@ -140,33 +142,33 @@ func (k *targetKit) testCutClients() {
 	}
 	alone, rest := k.nodes[0], k.nodes[1:]
 	act := func(do func(context.Context, []string) error, r rule) {
-		k.must(r, func(ctx context.Context) error { return do(ctx, []string{alone.Name()}) }, "the clients of %s", alone.Name())
+		k.must(r, func(ctx context.Context) error { return do(ctx, []string{alone.Name()}) }, "partition or reconnect the clients of %s", alone.Name())
 	}
 	before := k.heldFromClients(network, alone)
 	act(network.CutClients, clientsCut)
 	act(network.CutClients, clientsCut)
 	if k.firstAnswer(alone) != nil {
-		clientsCut.broken(k.t, "%s is cut off from its clients and answers", alone.Name())
+		clientsCut.broken(k.t, "%s is partitioned from its clients but still responds", alone.Name())
 	}
 	if _, err := k.put(alone); err == nil {
-		clientsCut.broken(k.t, "%s is cut off from its clients and acknowledges", alone.Name())
+		clientsCut.broken(k.t, "%s is partitioned from its clients but still acknowledges writes", alone.Name())
 	}
 	if len(rest) > 0 {
 		if _, err := k.putUntilOK(rest[0]); err != nil {
-			clientsCut.broken(k.t, "%s is cut off from its clients, and %s takes nothing: %v",
+			clientsCut.broken(k.t, "only %s is partitioned from its clients, but %s does not accept writes: %v",
 				alone.Name(), rest[0].Name(), err)
 		}
 	}
 	if k.heldFromClients(network, alone) <= before {
-		clientsCounted.broken(k.t, "%s was cut off while clients called, and nothing was held", alone.Name())
+		clientsCounted.broken(k.t, "%s was partitioned from its clients under load, but ClientTraffic reports no blocked data", alone.Name())
 	}
 	act(network.MendClients, clientsMend)
 	if k.firstAnswer(alone) != nil {
-		clientsNest.broken(k.t, "%s was cut off from its clients twice and mended once, and answers", alone.Name())
+		clientsNest.broken(k.t, "%s responds after two calls to CutClients and only one call to MendClients", alone.Name())
 	}
 	act(network.MendClients, clientsMend)
 	k.watchForRefused(k.nodes)
-	k.mustWork(clientsMend, k.nodes, "the clients of %s were cut off and mended", alone.Name())
+	k.mustWork(clientsMend, k.nodes, "the clients of %s were partitioned and reconnected", alone.Name())
 }
 
 func (k *targetKit) heldFromClients(network harness.ClientNetwork, node harness.Node) (held int64) {
@@ -198,7 +200,7 @@ func (k *targetKit) checkProbes(cut []harness.Link) {
 		for _, to := range k.nodes {
 			link := harness.Link{From: from.Name(), To: to.Name()}
 			if want := !slices.Contains(cut, link); from.Name() != to.Name() && arrived[link] != want {
-				probeAgrees.broken(k.t, "%d links are cut; a probe came over %v: %t, want %t", len(cut), link, !want, want)
+				probeAgrees.broken(k.t, "with %d links partitioned, Probe reports link %v as up: %t, want %t", len(cut), link, !want, want)
 				return
 			}
 		}

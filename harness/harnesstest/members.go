@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	memberLeaves  rule = "RemoveMember takes a node out of the membership and ends it; the others go on"
-	memberReturns rule = "AddMember puts a node in again, and does nothing to a member that runs"
+	memberLeaves  rule = "RemoveMember must remove a node from the membership and stop it, and the other nodes must keep serving"
+	memberReturns rule = "AddMember must add a removed node back, and must have no effect on a running member"
 )
 
 // testMembers removes one node from the cluster and adds it again.
@@ -25,19 +25,19 @@ func (k *targetKit) testMembers() {
 		err := k.do(func(ctx context.Context) error {
 			now, err := members.Members(ctx)
 			if err == nil && slices.Contains(now, gone.Name()) != want {
-				r.broken(k.t, "the members are %v", now)
+				r.broken(k.t, "unexpected members %v", now)
 			}
 			return err
 		})
 		if err != nil {
-			r.broken(k.t, "who the members are: %v", err)
+			r.broken(k.t, "list the members: %v", err)
 		}
 	}
 	counts(memberLeaves, true)
 	k.must(memberLeaves, func(ctx context.Context) error { return members.RemoveMember(ctx, gone.Name()) }, "remove %s", gone.Name())
 	counts(memberLeaves, false)
 	if v := k.processState(gone); v.State != "" && v.State != harness.Dead {
-		memberLeaves.broken(k.t, "%s was removed and is %s", gone.Name(), v.State)
+		memberLeaves.broken(k.t, "%s was removed but is still %s", gone.Name(), v.State)
 	}
 	if err := k.awaitWorking(rest); err != nil {
 		memberLeaves.broken(k.t, "%s was removed: %v", gone.Name(), err)

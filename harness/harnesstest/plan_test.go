@@ -1,8 +1,10 @@
 package harnesstest_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -28,11 +30,11 @@ func TestRunPlan(t *testing.T) {
 	for plan, want := range map[string]string{
 		file:                                "",
 		"target: raft/local-reads\n" + load: "VIOLATION",
-		"target: raft\nnodes: 100000\n":     "nodes, not 100000\n  do     nodes: 5",
-		"target: raft\nnodes: -1\n":         "at least 1 node, not -1",
-		"target: rafft\n":                   "did you mean raft?",
-		"targets: [raft]\n":                 "a plan for many runs",
-		"nowhere.yaml":                      "the plan nowhere.yaml cannot be read",
+		"target: raft\nnodes: 100000\n":     fmt.Sprintf("too many nodes (100000): the limit for this host and runtime is %d\n  do     nodes: 5", 16*runtime.GOMAXPROCS(0)),
+		"target: raft\nnodes: -1\n":         "invalid node count -1: a cluster needs at least 1 node",
+		"target: rafft\n":                   `did you mean "raft"?`,
+		"targets: [raft]\n":                 "is a nightly plan, not a plan for one run",
+		"nowhere.yaml":                      "cannot read the plan nowhere.yaml",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var results harness.Results

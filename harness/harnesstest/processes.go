@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	terminateEnds rule = "Terminate has a node end and holds it down until Restart"
-	wipeBack      rule = "a node that was killed and wiped comes back with Restart"
-	wipeEmpties   rule = "Wipe empties the disk of a dead node: after that of all what was acknowledged is gone"
+	terminateEnds rule = "Terminate must shut a node down and keep it down until Restart"
+	wipeBack      rule = "Restart must bring back a node that was killed and wiped"
+	wipeEmpties   rule = "Wipe must erase a dead node's disk, so that wiping every node loses all acknowledged writes"
 )
 
 // testKill kills and restarts one node, and then all. If the target supports it, it does the same with a request to
@@ -35,16 +35,16 @@ func (k *targetKit) testEnd(done string, ends rule, forgetful bool, end func(har
 	victim, rest := k.nodes[0], k.nodes[1:]
 	before := k.processState(victim)
 	if err := end(victim); err != nil {
-		ends.fatal(k.t, "%s is to be %s: %v", victim.Name(), done, err)
+		ends.fatal(k.t, "%s could not be %s: %v", victim.Name(), done, err)
 	}
 	if k.firstAnswer(victim) != nil {
-		ends.broken(k.t, "%s was %s and still answers", victim.Name(), done)
+		ends.broken(k.t, "%s was %s but still responds", victim.Name(), done)
 	}
 	k.checkState(victim, "was "+done, harness.Dead, 0, true)
-	k.testDeadline("a call", victim, k.answer)
+	k.testDeadline("an operation", victim, k.answer)
 	if len(rest) > 1 {
 		if _, err := k.putUntilOK(rest[0]); err != nil {
-			killSpares.broken(k.t, "%s was %s, and %s takes nothing: %v", victim.Name(), done, rest[0].Name(), err)
+			killSpares.broken(k.t, "only %s was %s, but %s does not accept writes: %v", victim.Name(), done, rest[0].Name(), err)
 		}
 	}
 	k.must(restartBack, victim.(harness.Killer).Restart, "restart %s", victim.Name())
@@ -60,7 +60,7 @@ func (k *targetKit) checkState(node harness.Node, what string, want harness.RunS
 	k.t.Helper()
 	v := k.processState(node)
 	if v.State != "" && (v.State != want || (v.PID == pid) != same || v.ByItself) {
-		processStates.broken(k.t, "%s %s and is %q with PID %d, by itself: %t; its PID is compared with %d",
+		processStates.broken(k.t, "%s %s, but ProcessState reports State %q, PID %d and ByItself %t (PID for comparison: %d)",
 			node.Name(), what, v.State, v.PID, v.ByItself, pid)
 	}
 }
@@ -71,11 +71,11 @@ func (k *targetKit) testRestartAll(done string, r rule, end func(harness.Node) e
 	k.t.Helper()
 	value, err := k.putUntilOK(k.nodes[0])
 	if err != nil {
-		restartBack.fatal(k.t, "with nothing wrong: %v", err)
+		restartBack.fatal(k.t, "a write failed with no fault active: %v", err)
 	}
 	for _, node := range k.nodes {
 		if err := end(node); err != nil {
-			r.broken(k.t, "%s was to be %s: %v", node.Name(), done, err)
+			r.broken(k.t, "%s could not be %s: %v", node.Name(), done, err)
 		}
 	}
 	for _, node := range k.nodes {
@@ -83,7 +83,7 @@ func (k *targetKit) testRestartAll(done string, r rule, end func(harness.Node) e
 	}
 	for _, node := range k.nodes {
 		if err := k.awaitValue(node, value, k.patience); err != nil {
-			restartBack.broken(k.t, "all nodes were %s and restarted, and an acknowledged value is lost: %v", done, err)
+			restartBack.broken(k.t, "an acknowledged write was lost after all nodes were %s and restarted: %v", done, err)
 			return
 		}
 	}
@@ -101,13 +101,13 @@ func (k *targetKit) testPause() {
 	before := k.processState(victim)
 	k.must(pauseStops, pauser.Pause, "pause %s", victim.Name())
 	if k.firstAnswer(victim) != nil {
-		pauseStops.broken(k.t, "%s is paused and still answers", victim.Name())
+		pauseStops.broken(k.t, "%s is paused but still responds", victim.Name())
 	}
 	k.checkState(victim, "was paused", harness.Paused, before.PID, true)
-	k.testDeadline("a call", victim, k.answer)
+	k.testDeadline("an operation", victim, k.answer)
 	if len(rest) > 1 {
 		if _, err := k.putUntilOK(rest[0]); err != nil {
-			pauseStops.broken(k.t, "%s is paused, and %s takes nothing: %v", victim.Name(), rest[0].Name(), err)
+			pauseStops.broken(k.t, "only %s is paused, but %s does not accept writes: %v", victim.Name(), rest[0].Name(), err)
 		}
 	}
 	k.must(resumeBack, pauser.Resume, "resume %s", victim.Name())
@@ -125,7 +125,7 @@ func (k *targetKit) testWipe(forgetful bool) {
 		return
 	}
 	if err := k.nodes[0].(harness.DiskWiper).CanWipe(); err != nil {
-		k.t.Logf("not tested: the node says that it cannot be wiped: %v", err)
+		k.t.Logf("not tested: the node does not support wiping: %v", err)
 		return
 	}
 	k.wipe(k.nodes[:1])
@@ -135,7 +135,7 @@ func (k *targetKit) testWipe(forgetful bool) {
 	}
 	value, err := k.putUntilOK(k.nodes[0])
 	if err != nil {
-		wipeBack.fatal(k.t, "with nothing wrong: %v", err)
+		wipeBack.fatal(k.t, "a write failed with no fault active: %v", err)
 	}
 	k.wipe(k.nodes)
 	const pause = 20 * time.Millisecond
@@ -143,13 +143,13 @@ func (k *targetKit) testWipe(forgetful bool) {
 	for deadline := time.Now().Add(restart); time.Now().Before(deadline); time.Sleep(pause) {
 		values, err := k.get(k.nodes[0])
 		if err == nil && slices.Contains(values, value) {
-			wipeEmpties.broken(k.t, "all disks were emptied, and %s holds %d", k.nodes[0].Name(), value)
+			wipeEmpties.broken(k.t, "all disks were wiped, but %s still returns %d", k.nodes[0].Name(), value)
 		}
 		if err == nil {
 			return
 		}
 	}
-	k.t.Logf("all disks were emptied, and no node answers after %s", restart)
+	k.t.Logf("all disks were wiped, and no node responded within %s", restart)
 }
 
 // wipe kills nodes, empties their disks and restarts them.

@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	fillFills    rule = "FillDisk fills a disk to the last byte, and DiskSpace says so"
-	freeFrees    rule = "FreeDisk makes room again, and does nothing to a disk that was not filled"
-	squeezePress rule = "Squeeze leaves a node as much as it is told, and Pressure shows it"
-	releaseEnds  rule = "Release gives a node back what it had"
+	fillFills    rule = "FillDisk must fill the disk completely, and DiskSpace must report it as full"
+	freeFrees    rule = "FreeDisk must free the space again, and must have no effect on a disk that was not filled"
+	squeezePress rule = "Squeeze must apply the requested resource limits, and Pressure must report their effect"
+	releaseEnds  rule = "Release must remove the resource limits that Squeeze set"
 )
 
 // diskLimit is the size of the disks that are filled.
@@ -26,23 +26,23 @@ func (k *targetKit) testFillDisk() {
 	space := func() (free int64) {
 		err := k.do(func(ctx context.Context) (err error) { free, err = filler.DiskSpace(ctx); return err })
 		if err != nil {
-			fillFills.fatal(k.t, "the space of %s: %v", node.Name(), err)
+			fillFills.fatal(k.t, "read the free disk space of %s: %v", node.Name(), err)
 		}
 		return free
 	}
 	before := space()
 	if before < full || before > diskLimit {
-		fillFills.broken(k.t, "a disk of at most %d bytes has %d free", diskLimit, before)
+		fillFills.broken(k.t, "a disk limited to %d bytes reports %d bytes free", diskLimit, before)
 	}
 	k.must(fillFills, filler.FillDisk, "fill the disk of %s", node.Name())
 	if free := space(); free >= full {
-		fillFills.broken(k.t, "the disk of %s was filled and has %d bytes free", node.Name(), free)
+		fillFills.broken(k.t, "the disk of %s was filled but still has %d bytes free", node.Name(), free)
 	}
 	for range 2 {
 		k.must(freeFrees, filler.FreeDisk, "free the disk of %s", node.Name())
 	}
 	if free := space(); free < before/2 {
-		freeFrees.broken(k.t, "the disk of %s was freed and has %d bytes free, which were %d", node.Name(), free, before)
+		freeFrees.broken(k.t, "the disk of %s was freed but has only %d bytes free, down from %d", node.Name(), free, before)
 	}
 	k.restartIfDead(node)
 	k.mustWork(freeFrees, k.nodes, "the disk of %s was filled and freed", node.Name())
@@ -71,7 +71,7 @@ func (k *targetKit) testSqueeze(idle bool) {
 	now := func() (p harness.Pressure) {
 		err := k.do(func(ctx context.Context) (err error) { p, err = limiter.Pressure(ctx); return err })
 		if err != nil {
-			squeezePress.fatal(k.t, "the pressure on %s: %v", node.Name(), err)
+			squeezePress.fatal(k.t, "read the resource pressure of %s: %v", node.Name(), err)
 		}
 		return p
 	}
@@ -79,19 +79,19 @@ func (k *targetKit) testSqueeze(idle bool) {
 	const spare = 64 << 20
 	k.squeeze(node, harness.Squeeze{CPUs: 0.02}, func() error {
 		if p := now(); p.Periods <= before.Periods && !idle {
-			return fmt.Errorf("it was held back in no period")
+			return fmt.Errorf("the node was never throttled")
 		}
 		return nil
 	})
 	limit := (before.Memory + spare) / 4096 * 4096
 	k.squeeze(node, harness.Squeeze{Memory: limit}, func() error {
 		if p := now(); p.Limit != limit {
-			return fmt.Errorf("its limit is %d", p.Limit)
+			return fmt.Errorf("the node's memory limit is %d", p.Limit)
 		}
 		return nil
 	})
 	if p := now(); p.Limit == limit {
-		releaseEnds.broken(k.t, "%s was released, and its limit is still %d", node.Name(), p.Limit)
+		releaseEnds.broken(k.t, "the memory limit of %s is still %d after Release", node.Name(), p.Limit)
 	}
 }
 
@@ -102,17 +102,17 @@ func (k *targetKit) squeeze(node harness.Node, s harness.Squeeze, seen func() er
 		k.t.Logf("not tested: %+v: %v", s, err)
 		return
 	}
-	k.must(squeezePress, func(ctx context.Context) error { return limiter.Squeeze(ctx, s) }, "squeeze %s to %+v", node.Name(), s)
+	k.must(squeezePress, func(ctx context.Context) error { return limiter.Squeeze(ctx, s) }, "limit %s to %+v", node.Name(), s)
 	err := k.retry(func() error {
 		_, _ = k.put(node) // may fail; it only has to keep the node busy
 		return seen()
 	})
 	if err != nil {
-		squeezePress.broken(k.t, "%s was squeezed to %+v: %v", node.Name(), s, err)
+		squeezePress.broken(k.t, "%s was limited to %+v: %v", node.Name(), s, err)
 	}
 	for range 2 {
 		k.must(releaseEnds, limiter.Release, "release %s", node.Name())
 	}
 	k.restartIfDead(node)
-	k.mustWork(releaseEnds, k.nodes, "%s was squeezed to %+v and released", node.Name(), s)
+	k.mustWork(releaseEnds, k.nodes, "%s was limited to %+v and then released", node.Name(), s)
 }

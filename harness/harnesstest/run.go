@@ -20,8 +20,8 @@ import (
 
 // The testing package parses these flags before the first test.
 var (
-	seedFlag = flag.String("capsize.seed", "", "the seed of every capsize run, in place of the one its test states")
-	timeFlag = flag.Duration("capsize.time", 0, "how long the load of every capsize run lasts; 0 leaves it to the test")
+	seedFlag = flag.String("capsize.seed", "", "use this seed for every capsize run, overriding the seed set in the test")
+	timeFlag = flag.Duration("capsize.time", 0, "duration of the load phase of every capsize run (0 keeps each test's own time limit)")
 )
 
 // Run runs a test and fails t unless the verdict is valid. If something went wrong that the target does not promise, t
@@ -68,7 +68,7 @@ func tell(t testing.TB, test harness.Test, results harness.Results, err error, r
 	t.Helper()
 	if results.Dir != "" {
 		if reportErr := report.Write(results); reportErr != nil {
-			t.Logf("the verdict stands, but its report could not be written: %v", reportErr)
+			t.Logf("could not write the report (the verdict is not affected): %v", reportErr)
 		}
 	}
 	problem := ""
@@ -79,8 +79,8 @@ func tell(t testing.TB, test harness.Test, results harness.Results, err error, r
 	case results.Verdict == harness.Unknown:
 		problem = fmt.Sprintf("UNKNOWN  %s\n%s", results.Reason, where(results.Dir, test.Repro))
 	case results.Verdict == harness.Allowed && !test.Require.Given():
-		problem = fmt.Sprintf("ALLOWED  %s\nsay      what you need in harness.Test.Require, or in require of a plan; %q accepts this\n%s",
-			results.Reason, harness.Nothing, where(results.Dir, test.Repro))
+		problem = fmt.Sprintf("ALLOWED  %s\ndo       state your requirements in harness.Test.Require or in the plan's require key; "+
+			"requiring %q accepts this finding\n%s", results.Reason, harness.Nothing, where(results.Dir, test.Repro))
 	case len(results.Missed) > 0:
 		problem = fmt.Sprintf("TOO SLOW %s\n%s", strings.Join(results.Missed, ", "), where(results.Dir, test.Repro))
 	}
@@ -88,10 +88,10 @@ func tell(t testing.TB, test harness.Test, results harness.Results, err error, r
 	if problem != "" {
 		t.Errorf("%s", problem)
 	} else if err == nil && test.Runtime == harness.VirtualRuntime {
-		t.Log("the system had no variables of the environment but those that harness.Test.Env names")
+		t.Log("the simulated system saw only the environment variables listed in harness.Test.Env")
 	}
 	if err != nil {
-		t.Fatalf("the run failed, which says nothing about the system: %v\n%s", err, where(results.Dir, test.Repro))
+		t.Fatalf("the run failed, so there is no verdict on the system under test: %v\n%s", err, where(results.Dir, test.Repro))
 	}
 }
 
@@ -111,13 +111,13 @@ func folder(t testing.TB, red *bool) string {
 	}
 	dir, err := os.MkdirTemp("", "capsize-test-")
 	if err != nil {
-		t.Fatalf("make a folder for the run: %v", err)
+		t.Fatalf("create a directory for the run: %v", err)
 	}
 	t.Cleanup(func() {
 		switch {
 		case *red: // the message of the failure names it
 		case t.Failed():
-			t.Logf("the run is in %s", dir)
+			t.Logf("the run directory is under %s", dir)
 		default:
 			_ = os.RemoveAll(dir)
 		}
@@ -152,7 +152,7 @@ func repetition(t testing.TB) uint64 {
 // applyFlags sets the seed and the time limit from the flags.
 func applyFlags(test *harness.Test, seed string, length time.Duration) error {
 	if length < 0 {
-		return fmt.Errorf("-capsize.time=%s: a load cannot last less than nothing", length)
+		return fmt.Errorf("invalid duration -capsize.time=%s: must not be negative", length)
 	}
 	if length > 0 {
 		test.TimeLimit = length
@@ -162,7 +162,7 @@ func applyFlags(test *harness.Test, seed string, length time.Duration) error {
 	}
 	var err error
 	if test.Seed, err = strconv.ParseUint(seed, 10, 64); err != nil {
-		return fmt.Errorf("-capsize.seed=%s: expected a whole number that is not negative", seed)
+		return fmt.Errorf("invalid seed -capsize.seed=%s: must be a non-negative integer", seed)
 	}
 	return nil
 }
@@ -170,10 +170,10 @@ func applyFlags(test *harness.Test, seed string, length time.Duration) error {
 // where returns the path of the report and the command to repeat the run.
 func where(dir, repro string) string {
 	if dir == "" {
-		return "again    " + repro
+		return "rerun    " + repro
 	}
-	evidence := filepath.Join(dir, store.ReportFile) + "   (history.jsonl, run.json beside it)"
-	return fmt.Sprintf("evidence %s\nagain    %s\n         check only: capsize check %s", evidence, repro, report.Quoted(dir))
+	evidence := filepath.Join(dir, store.ReportFile) + "   (history.jsonl and run.json are in the same directory)"
+	return fmt.Sprintf("evidence %s\nrerun    %s\nrecheck  capsize check %s", evidence, repro, report.Quoted(dir))
 }
 
 // again returns the command that repeats a run. It names the variables that came from outside of the test, so that a

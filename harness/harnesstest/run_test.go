@@ -80,7 +80,7 @@ func TestRunOfBrokenTargetFails(t *testing.T) {
 	if results.Verdict != harness.Invalid {
 		t.Fatalf("%s: %s", results.Verdict, results.Reason)
 	}
-	if !inOrder(said, "✗ VIOLATION  ", results.Findings[0].Summary, "report", results.Dir, "report.html", "again ", "go test ",
+	if !inOrder(said, "✗ VIOLATION  ", results.Findings[0].Summary, "report", results.Dir, "report.html", "rerun ", "go test ",
 		fmt.Sprintf("-capsize.seed=%d", results.Seed)) {
 		t.Errorf("the message is:\n%s", said)
 	}
@@ -94,14 +94,14 @@ func TestRunThatProvesNothingFails(t *testing.T) {
 	test := partitioned(virtualRaft("raft"))
 	test.Nemesis, test.TimeLimit = nil, 5*time.Millisecond
 	results, said := ran(t, test)
-	if results.Verdict != harness.Unknown || !inOrder(said, "UNKNOWN  ", results.Reason, "\nevidence ", "\nagain    ") {
+	if results.Verdict != harness.Unknown || !inOrder(said, "UNKNOWN  ", results.Reason, "\nevidence ", "\nrerun    ") {
 		t.Errorf("%s:\n%s", results.Verdict, said)
 	}
 }
 
 func TestRunThatFailsEndsTheTest(t *testing.T) {
 	_, said := ran(t, partitioned(unstartable{}))
-	if !inOrder(said, "the run failed", "disk on fire", "again    go test") || strings.Contains(said, "VIOLATION") {
+	if !inOrder(said, "the run failed", "disk on fire", "rerun    go test") || strings.Contains(said, "VIOLATION") {
 		t.Errorf("the cluster does not start:\n%s", said)
 	}
 	if _, said := ran(t, harness.Test{}); !strings.Contains(said, "a test needs a target") {
@@ -166,8 +166,8 @@ func TestFlags(t *testing.T) {
 		{nil, []string{"seed 0, 1"}, false},
 		{[]string{"-test.count=3"}, []string{"seed 0, 1", "seed 1, 1", "seed 2, 1"}, false},
 		{[]string{"-capsize.seed=7", "-capsize.time=20s", "-test.count=2"}, []string{"seed 7, 2", "seed 7, 2"}, false},
-		{[]string{"-capsize.seed=many"}, []string{"expected a whole number"}, true},
-		{[]string{"-capsize.time=-1s"}, []string{"cannot last less"}, true},
+		{[]string{"-capsize.seed=many"}, []string{"must be a non-negative integer"}, true},
+		{[]string{"-capsize.time=-1s"}, []string{"-capsize.time=-1s: must not be negative"}, true},
 	} {
 		text, kept, err := run("green", c.flags...)
 		var exit *exec.ExitError

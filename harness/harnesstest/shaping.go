@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	shapeCounted rule = "Traffic counts what a shaping did to links: only that, and only while it is on"
-	unshapeEnds  rule = "Unshape makes links as they were"
+	shapeCounted rule = "Traffic must count the effects of link shaping, and must not count any while no shaping is active"
+	unshapeEnds  rule = "Unshape must restore links to their original state"
 )
 
 // testShape degrades the links of one node in every way that the cluster supports.
@@ -33,7 +33,7 @@ func (k *targetKit) testShape() {
 		{"reset", harness.Shaping{Reset: true}, func(t harness.Traffic) int64 { return t.Resets }},
 	} {
 		if err := shaper.CanShape(s.shaping); err != nil {
-			k.t.Logf("not tested: %s of links: %v", s.what, err)
+			k.t.Logf("not tested: link shaping (%s): %v", s.what, err)
 			continue
 		}
 		k.shape(shaper, s.what, s.shaping, s.counter)
@@ -57,11 +57,11 @@ func (k *targetKit) shape(shaper harness.Shaper, what string, s harness.Shaping,
 		return n
 	}
 	before := sum()
-	k.mustWork(unshapeEnds, k.nodes, "before %s", what)
+	k.mustWork(unshapeEnds, k.nodes, "before link shaping (%s)", what)
 	if now := sum(); now != before {
-		shapeCounted.broken(k.t, "without %s its counter went from %d to %d", what, before, now)
+		shapeCounted.broken(k.t, "the %s counter went from %d to %d while no shaping was active", what, before, now)
 	}
-	k.must(shapeCounted, func(ctx context.Context) error { return shaper.Shape(ctx, links, s) }, "%s of the links of %s", what, k.nodes[0].Name())
+	k.must(shapeCounted, func(ctx context.Context) error { return shaper.Shape(ctx, links, s) }, "apply shaping (%s) to the links of %s", what, k.nodes[0].Name())
 	err := k.retry(func() error {
 		for _, n := range k.nodes {
 			_, _ = k.put(n) // may fail; it only has to send something
@@ -72,11 +72,11 @@ func (k *targetKit) shape(shaper harness.Shaper, what string, s harness.Shaping,
 		return nil
 	})
 	if err != nil {
-		shapeCounted.broken(k.t, "%s of the links of %s: %v", what, k.nodes[0].Name(), err)
+		shapeCounted.broken(k.t, "shaping (%s) was applied to the links of %s: %v", what, k.nodes[0].Name(), err)
 	}
-	k.must(unshapeEnds, func(ctx context.Context) error { return shaper.Unshape(ctx, links) }, "end %s", what)
+	k.must(unshapeEnds, func(ctx context.Context) error { return shaper.Unshape(ctx, links) }, "remove link shaping (%s)", what)
 	k.watchForRefused(k.nodes)
-	k.mustWork(unshapeEnds, k.nodes, "after %s", what)
+	k.mustWork(unshapeEnds, k.nodes, "after link shaping (%s) was removed", what)
 	k.awaitSteady(what, sum)
 }
 
@@ -90,11 +90,11 @@ func (k *targetKit) awaitSteady(what string, sum func() int64) {
 			return err
 		}
 		if now := sum(); now != before {
-			return fmt.Errorf("its counter went from %d to %d", before, now)
+			return fmt.Errorf("the counter went from %d to %d", before, now)
 		}
 		return nil
 	})
 	if err != nil {
-		unshapeEnds.broken(k.t, "after %s: %v", what, err)
+		unshapeEnds.broken(k.t, "after link shaping (%s) was removed: %v", what, err)
 	}
 }

@@ -32,35 +32,38 @@ type TargetKit struct {
 
 // The rules for targets.
 const (
-	targetName    rule = "a target has a name that a user can type"
-	targetStart   rule = "Start returns when the cluster is ready to serve, with as many nodes as were asked for"
-	targetNodes   rule = "Nodes returns the members in a fixed order, each under a name of its own"
-	targetFresh   rule = "Start starts a fresh, empty cluster, also beside others of the same target"
-	targetGivesUp rule = "Start gives up when its context ends, and on an error nothing is left behind"
-	clientPinned  rule = "a client talks to its node; what one node has acknowledged the others come to hold"
-	clientContext rule = "a call ends with its context"
-	clientCAS     rule = "a compare-and-set that does not match changes nothing, and its error wraps ErrConditionFailed"
-	killStops     rule = "Kill ends a node as a crash would and holds it down until Restart"
-	killSpares    rule = "Kill ends one node: a majority that is left goes on"
-	restartBack   rule = "Restart starts the node again on the data it left"
-	pauseStops    rule = "a paused node does nothing"
-	resumeBack    rule = "Resume lets a paused node go on, with the memory and the process it had"
-	processStates rule = "ProcessInspector says whether the process runs, is paused or dead; PID changes with each start only"
-	cutParts      rule = "what is sent over a cut link does not arrive until it is mended: the two sides cannot agree"
-	cutCounted    rule = "Traffic counts what a cut held back, which proves the cut"
-	cutNests      rule = "cuts nest: a link is whole again when it was mended as often as it was cut"
-	mendMends     rule = "Mend makes links whole: the two sides agree again"
-	refuseParts   rule = "what is sent over a refused link does not arrive until it is admitted: both sides cannot agree"
-	refuseCounted rule = "Traffic counts as Held what was refused, which proves it"
-	refuseNests   rule = "refusals nest: a link is whole again when it was admitted as often as it was refused"
-	admitMends    rule = "Admit makes refused links whole: the two sides agree again"
-	probeAgrees   rule = "Probe says over which links something arrives: none that is cut or refused, all others"
-	leadersExist  rule = "Leaders returns names of nodes"
-	recoveredEnds rule = "Recovered returns nil once a leader is known and every replica is current, and ends with ctx"
-	logsRead      rule = "Logs returns a node's log, and an error where there is no such node"
-	stopTwice     rule = "Stop ends every node, also a paused or dead one, and may be called again"
-	stopSilence   rule = "after Stop nothing answers"
-	stopLeaves    rule = "Stop leaves no goroutine behind"
+	targetName    rule = "a target must have a name without whitespace, because users type it"
+	targetStart   rule = "Start must start the requested number of nodes, and must not return until the cluster is ready to serve"
+	targetNodes   rule = "Nodes must return the nodes in a fixed order, each with a unique name"
+	targetFresh   rule = "Start must create a new, empty cluster, even while other clusters of the same target are running"
+	targetGivesUp rule = "Start must give up when its context is canceled, and must leave nothing behind if it fails"
+	clientPinned  rule = "a client must talk only to its own node, and a write that one node acknowledges must eventually reach the " +
+		"others"
+	clientContext rule = "an operation must return when its context is canceled"
+	clientCAS     rule = "a compare-and-set that does not match must change nothing and return an error that wraps ErrConditionFailed"
+	killStops     rule = "Kill must stop a node as a crash would, and keep it down until Restart"
+	killSpares    rule = "Kill must stop only one node, so that the remaining majority keeps serving"
+	restartBack   rule = "Restart must start the node again with the data on its disk"
+	pauseStops    rule = "a paused node must do nothing"
+	resumeBack    rule = "Resume must continue a paused node in the same process, with its memory intact"
+	processStates rule = "ProcessState must report whether the process is running, paused or dead, and PID must change on every start " +
+		"and at no other time"
+	cutParts      rule = "data sent over a link must not arrive between Cut and Mend, so the two sides of a partition cannot agree"
+	cutCounted    rule = "Traffic must count the data that Cut blocked, as evidence of the partition"
+	cutNests      rule = "partitions must nest: a link works again only after as many Mend calls as Cut calls"
+	mendMends     rule = "Mend must restore the links, so that the two sides agree again"
+	refuseParts   rule = "data sent over a link must not arrive between Refuse and Admit, so the two sides cannot agree"
+	refuseCounted rule = "Traffic must count refused data as Held, as evidence of the refusal"
+	refuseNests   rule = "refusals must nest: a link works again only after as many Admit calls as Refuse calls"
+	admitMends    rule = "Admit must restore refused links, so that the two sides agree again"
+	probeAgrees   rule = "Probe must report partitioned and refused links as down, and all other links as up"
+	leadersExist  rule = "Leaders must return the names of nodes in the cluster"
+	recoveredEnds rule = "Recovered must return nil once a leader is known and every replica has caught up, and must return when its " +
+		"context is canceled"
+	logsRead    rule = "Logs must return a node's log, or an error if the node does not exist"
+	stopTwice   rule = "Stop must stop every node, even a paused or dead node, and must be safe to call twice"
+	stopSilence rule = "no node may respond after Stop"
+	stopLeaves  rule = "Stop must not leak goroutines"
 )
 
 // TestTarget starts clusters of the target and tests every optional interface that they implement. It uses the clients
@@ -85,7 +88,7 @@ func (k TargetKit) Test(t testing.TB, target harness.Target) {
 	}
 	leftBehind := labelled(t.Context(), func() { k.test(t, target) })
 	if left := leftBehind(k.Answer); len(left) > 0 {
-		stopLeaves.broken(t, "goroutines are left after Stop; the first:\n%s", left[0])
+		stopLeaves.broken(t, "goroutines are still running after Stop, including:\n%s", left[0])
 	}
 }
 
@@ -137,12 +140,12 @@ func (k TargetKit) start(t testing.TB, target harness.Target) *targetKit {
 	for i, n := range cluster.Nodes() {
 		names[n.Name()] = true
 		if n.Name() == "" || len(names) != i+1 || n.Name() != nodes[i].Name() {
-			targetNodes.broken(t, "node %d is called %q", i, n.Name())
+			targetNodes.broken(t, "node %d has the name %q", i, n.Name())
 		}
 	}
 	if len(nodes) != k.Nodes {
 		_ = cluster.Stop(t.Context())
-		targetStart.fatal(t, "%d nodes were asked for, and there are %d", k.Nodes, len(nodes))
+		targetStart.fatal(t, "%d nodes were requested, but the cluster has %d", k.Nodes, len(nodes))
 	}
 	return kit
 }
@@ -166,7 +169,7 @@ func (k TargetKit) testStartTimeout(t testing.TB, target harness.Target) {
 	if err != nil {
 		return
 	}
-	targetGivesUp.broken(t, "Start with a context that has ended started a cluster")
+	targetGivesUp.broken(t, "Start created a cluster although its context was already canceled")
 	_ = cluster.Stop(context.WithoutCancel(ctx))
 }
 
@@ -187,14 +190,14 @@ func (k TargetKit) testFreshClusters(t testing.TB, target harness.Target, first 
 		for _, node := range second.nodes {
 			values, err := second.get(node)
 			if err != nil {
-				targetStart.broken(t, "%s was just started: %v", node.Name(), err)
+				targetStart.broken(t, "a read from %s failed right after Start: %v", node.Name(), err)
 			} else if len(values) > 0 {
-				targetFresh.broken(t, "%s of a cluster that was just started holds %v", node.Name(), values)
+				targetFresh.broken(t, "%s returned %v, although its cluster was just started", node.Name(), values)
 			}
 		}
 		second.last = first.last + 100
 		if err := second.awaitWorking(second.nodes); err != nil {
-			targetFresh.broken(t, "the cluster started last: %v", err)
+			targetFresh.broken(t, "a second cluster is not working: %v", err)
 		}
 		if last && fills {
 			second.testFillDisk()
@@ -203,7 +206,7 @@ func (k TargetKit) testFreshClusters(t testing.TB, target harness.Target, first 
 			stopTwice.broken(t, "stop: %v", err)
 		}
 		if node := second.firstAnswer(second.nodes...); node != nil {
-			stopSilence.broken(t, "%s still answers", node.Name())
+			stopSilence.broken(t, "%s still responds", node.Name())
 		}
 	}
 	if err := first.awaitWorking(first.nodes); err != nil {
@@ -215,22 +218,22 @@ func (k TargetKit) testFreshClusters(t testing.TB, target harness.Target, first 
 func (k *targetKit) testServe() {
 	k.t.Helper()
 	if _, err := k.put(k.nodes[0]); err != nil {
-		targetStart.broken(k.t, "the first call after Start failed: %v", err)
+		targetStart.broken(k.t, "the first operation after Start failed: %v", err)
 	}
-	k.mustWork(clientPinned, k.nodes, "with nothing wrong")
+	k.mustWork(clientPinned, k.nodes, "with no fault active")
 }
 
 // testCalls tests deadlines and a compare-and-set that does not match.
 func (k *targetKit) testCalls() {
 	k.t.Helper()
 	for _, node := range k.nodes {
-		k.testDeadline("a call whose context has ended", node, 0)
+		k.testDeadline("an operation with an expired context", node, 0)
 	}
 	k.last++
 	value := k.last
 	err := k.withClient(k.nodes[0], func(ctx context.Context, c harness.Client) error { return k.testCAS(ctx, c, value) })
 	if err != nil {
-		clientPinned.broken(k.t, "with nothing wrong: %v", err)
+		clientPinned.broken(k.t, "an operation failed with no fault active: %v", err)
 	}
 }
 
@@ -243,7 +246,7 @@ func (k *targetKit) testCAS(ctx context.Context, c harness.Client, value int64) 
 	_, err := client.CompareAndSet(ctx, k.key, -1, value)
 	values, readErr := get(ctx, c, k.key)
 	if readErr == nil && (!errors.Is(err, harness.ErrConditionFailed) || slices.Contains(values, value)) {
-		clientCAS.broken(k.t, "a compare-and-set from a value that is not there: %v, and the values are %v", err, values)
+		clientCAS.broken(k.t, "a compare-and-set with the wrong expected value returned %v, and a read then returned %v", err, values)
 	}
 	return readErr
 }
@@ -273,7 +276,7 @@ func (k *targetKit) testDeadline(what string, node harness.Node, limit time.Dura
 		}
 		k.noteRefused(value, err)
 	case <-timer.C:
-		clientContext.broken(k.t, "%s on %s has not returned %s after its end", what, node.Name(), k.answer)
+		clientContext.broken(k.t, "%s on %s was still running %s after its deadline", what, node.Name(), k.answer)
 	}
 }
 
@@ -282,7 +285,7 @@ func (k *targetKit) testQueries() {
 	k.t.Helper()
 	if recoverer, ok := k.cluster.(harness.Recoverer); ok {
 		if err := k.do(recoverer.Recovered); err != nil {
-			recoveredEnds.broken(k.t, "nothing is wrong, and Recovered returns %v", err)
+			recoveredEnds.broken(k.t, "Recovered failed with no fault active: %v", err)
 		}
 	}
 	if leaders, ok := k.cluster.(harness.Leaders); ok {
@@ -290,13 +293,13 @@ func (k *targetKit) testQueries() {
 			names, err := leaders.Leaders(ctx)
 			for _, name := range names {
 				if !slices.ContainsFunc(k.nodes, func(n harness.Node) bool { return n.Name() == name }) {
-					leadersExist.broken(k.t, "%q leads, which is no node", name)
+					leadersExist.broken(k.t, "Leaders returned the unknown node %q", name)
 				}
 			}
 			return err
 		})
 		if err != nil {
-			leadersExist.broken(k.t, "nothing is wrong, and Leaders returns %v", err)
+			leadersExist.broken(k.t, "Leaders failed with no fault active: %v", err)
 		}
 	}
 	logs, ok := k.cluster.(harness.Logs)
@@ -310,11 +313,11 @@ func (k *targetKit) testQueries() {
 			err = errors.Join(err, text.Close())
 		}
 		if err != nil {
-			logsRead.broken(k.t, "the log of %s: %v", node.Name(), err)
+			logsRead.broken(k.t, "read the log of %s: %v", node.Name(), err)
 		}
 	}
 	if _, err := logs.Logs(k.t.Context(), "no such node"); err == nil {
-		logsRead.broken(k.t, "a node that does not exist has a log")
+		logsRead.broken(k.t, "Logs returned no error for a node that does not exist")
 	}
 }
 
@@ -333,7 +336,7 @@ func (k *targetKit) testStop() {
 	}
 	for i := range 2 {
 		if err := k.do(k.cluster.Stop); err != nil {
-			stopTwice.broken(k.t, "Stop number %d: %v", i+1, err)
+			stopTwice.broken(k.t, "call %d to Stop failed: %v", i+1, err)
 		}
 	}
 }
@@ -341,5 +344,5 @@ func (k *targetKit) testStop() {
 // skipped logs an optional interface that was not tested because the target does not implement it.
 func (k *targetKit) skipped(name string) {
 	k.t.Helper()
-	k.t.Logf("not tested: the target has no %s", name)
+	k.t.Logf("not tested: the target does not implement harness.%s", name)
 }

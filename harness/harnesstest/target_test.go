@@ -108,50 +108,50 @@ func TestTargetKit(t *testing.T) {
 		{"one node too few", broken{Target: clean, start: func(ctx context.Context, env harness.Env, t harness.Target) (harness.Cluster, error) {
 			env.Nodes--
 			return t.Start(ctx, env)
-		}}, "as many nodes as were asked for"},
+		}}, "the requested number of nodes"},
 		{"starts without time", broken{Target: clean, start: func(ctx context.Context, env harness.Env, t harness.Target) (harness.Cluster, error) {
 			return t.Start(context.WithoutCancel(ctx), env)
-		}}, "gives up when its context ends"},
-		{"kill does nothing", broken{Target: clean, kill: nothing}, "Kill ends a node as a crash would"},
-		{"restart does nothing", broken{Target: clean, restart: nothing}, "starts the node again"},
-		{"data is lost", broken{Target: virtualRaft("raft/forgetful")}, "on the data it left"},
+		}}, "give up when its context is canceled"},
+		{"kill does nothing", broken{Target: clean, kill: nothing}, "Kill must stop a node as a crash would"},
+		{"restart does nothing", broken{Target: clean, restart: nothing}, "must start the node again"},
+		{"data is lost", broken{Target: virtualRaft("raft/forgetful")}, "with the data on its disk"},
 		{"kill restarts", broken{Target: clean, kill: func(ctx context.Context, n fullNode) error {
 			return errors.Join(n.Kill(ctx), n.Restart(ctx))
-		}, restart: nothing}, "holds it down until Restart"},
-		{"kill takes all", broken{Target: clean, start: killsAll}, "a majority that is left goes on"},
-		{"pause does nothing", broken{Target: clean, pause: nothing, resume: nothing}, "a paused node does nothing"},
-		{"resume does nothing", broken{Target: clean, resume: nothing}, "lets a paused node go on"},
+		}, restart: nothing}, "keep it down until Restart"},
+		{"kill takes all", broken{Target: clean, start: killsAll}, "the remaining majority keeps serving"},
+		{"pause does nothing", broken{Target: clean, pause: nothing, resume: nothing}, "a paused node must do nothing"},
+		{"resume does nothing", broken{Target: clean, resume: nothing}, "Resume must continue a paused node"},
 		{"pause kills", broken{Target: clean, pause: func(ctx context.Context, n fullNode) error { return n.Kill(ctx) },
-			resume: func(ctx context.Context, n fullNode) error { return n.Restart(ctx) }}, "PID changes with each start only"},
+			resume: func(ctx context.Context, n fullNode) error { return n.Restart(ctx) }}, "PID must change on every start and at no other time"},
 		{"vitals say running", broken{Target: clean, vitals: func(context.Context, fullNode) (harness.ProcessState, error) {
 			return harness.ProcessState{State: harness.Running, PID: 7}, nil
-		}}, "ProcessInspector says whether the process runs"},
+		}}, "ProcessState must report whether the process is running"},
 		{"cut does nothing", broken{Target: clean,
 			cut:  func(context.Context, full, []harness.Link) error { return nil },
-			mend: func(context.Context, full, []harness.Link) error { return nil }}, "the two sides cannot agree"},
+			mend: func(context.Context, full, []harness.Link) error { return nil }}, "the two sides of a partition cannot agree"},
 		{"cut is not counted", broken{Target: clean, traffic: func(context.Context, full) (map[harness.Link]harness.Traffic, error) {
 			return nil, nil
-		}}, "which proves the cut"},
+		}}, "the data that Cut blocked"},
 		{"cuts do not nest", broken{Target: clean, mend: func(ctx context.Context, c full, links []harness.Link) error {
 			for c.Mend(ctx, links) == nil { // until no cut is left
 			}
 			return nil
-		}}, "cuts nest"},
-		{"mend does nothing", broken{Target: clean, mend: func(context.Context, full, []harness.Link) error { return nil }}, "Mend makes links whole"},
+		}}, "partitions must nest"},
+		{"mend does nothing", broken{Target: clean, mend: func(context.Context, full, []harness.Link) error { return nil }}, "Mend must restore the links"},
 		{"a ghost leads", broken{Target: clean, leaders: func(context.Context) ([]string, error) { return []string{"n9"}, nil }}, "names of nodes"},
-		{"never settles", broken{Target: clean, settled: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }}, "Recovered returns nil once"},
-		{"stops once", broken{Target: clean, start: stopsOnce}, "may be called again"},
+		{"never settles", broken{Target: clean, settled: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }}, "Recovered must return nil once"},
+		{"stops once", broken{Target: clean, start: stopsOnce}, "safe to call twice"},
 		{"leaves goroutines", broken{Target: clean, stop: func(ctx context.Context, c harness.Cluster) error {
 			go time.Sleep(time.Minute)
 			return c.Stop(ctx)
-		}}, "leaves no goroutine behind"},
+		}}, "must not leak goroutines"},
 		{"a success called a failure", broken{Target: clean, dial: as(func(c *raft.Client) harness.Client { return denying{listsOnly{c}} })},
-			"certainly had no effect"},
+			"definitely had no effect"},
 		{"an ended context is ignored", broken{Target: clean, dial: func(ctx context.Context, n fullNode) (harness.Client, error) {
 			return dials(wrapped{write: func(ctx context.Context, c *raft.Client, key string, value int64) (int64, error) {
 				return c.Write(context.WithoutCancel(ctx), key, value)
 			}})(context.WithoutCancel(ctx), n)
-		}}, "a call ends with its context"},
+		}}, "an operation must return when its context is canceled"},
 		{"mismatch is ok", broken{Target: clean, dial: dials(wrapped{swap: func(ctx context.Context, c *raft.Client, key string, old, value int64) (int64, error) {
 			return c.Write(ctx, key, value)
 		}})}, "a compare-and-set that does not match"},
@@ -183,7 +183,7 @@ func TestFreshnessIsTested(t *testing.T) {
 			return only, err
 		}, stop: func(context.Context, harness.Cluster) error { return nil }}
 		said := judged(t, func(tb testing.TB) { harnesstest.TargetKit{Patience: 10 * time.Second}.Test(tb, shared) })
-		finds(t, "one cluster for all", said, "a fresh, empty cluster")
+		finds(t, "one cluster for all", said, "a new, empty cluster")
 		_ = only.Stop(t.Context())
 	})
 }
@@ -199,8 +199,8 @@ func TestStopIsTested(t *testing.T) {
 		for _, c := range running {
 			_ = c.Stop(t.Context())
 		}
-		finds(t, "never stops", said, "after Stop nothing answers")
-		finds(t, "never stops", said, "leaves no goroutine behind")
+		finds(t, "never stops", said, "no node may respond after Stop")
+		finds(t, "never stops", said, "must not leak goroutines")
 	})
 }
 
@@ -258,7 +258,7 @@ func TestHangingCallsAreFound(t *testing.T) {
 		}}
 		said := judged(t, func(tb testing.TB) { harnesstest.TargetKit{Patience: 10 * time.Second}.Test(tb, hangs) })
 		close(over)
-		finds(t, "dial ignores its context", said, "a call ends with its context")
+		finds(t, "dial ignores its context", said, "an operation must return when its context is canceled")
 	})
 }
 

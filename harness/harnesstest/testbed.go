@@ -43,8 +43,8 @@ func put(ctx context.Context, client harness.Client, key string, value int64) er
 	case setClient:
 		_, err = c.AddMember(ctx, key, value)
 	default:
-		err = fmt.Errorf("client %T offers neither Read and Write, nor Append and List, nor AddMember and Members (with the "+
-			"signatures of package workloads): a kit cannot tell whether it works: %w", client, harness.ErrNotApplied)
+		err = fmt.Errorf("cannot test client %T: it must have Read and Write, Append and List, or AddMember and Members, with the "+
+			"signatures in package workloads: %w", client, harness.ErrNotApplied)
 	}
 	return err
 }
@@ -65,7 +65,7 @@ func get(ctx context.Context, client harness.Client, key string) ([]int64, error
 		elements, _, err := c.Members(ctx, key)
 		return elements, err
 	}
-	return nil, fmt.Errorf("client %T offers nothing to read with", client)
+	return nil, fmt.Errorf("client %T has no Read, List or Members method", client)
 }
 
 // testbed is a cluster under test. It uses a single key and remembers which values must never appear there.
@@ -82,8 +82,8 @@ type testbed struct {
 	hung    bool           // a call ignored its context
 }
 
-const notApplied rule = "an error that wraps ErrNotApplied says that the call certainly had no effect and never " +
-	"will; where nobody knows, such as after a timeout, it must not wrap it"
+const notApplied rule = "an error may wrap ErrNotApplied only if the operation definitely had no effect and never will; an " +
+	"indeterminate outcome, such as a timeout, must not wrap it"
 
 func newTestbed(t testing.TB, cluster harness.Cluster, patience, answer time.Duration, key string) *testbed {
 	return &testbed{
@@ -118,9 +118,9 @@ func (b *testbed) withClient(node harness.Node, do func(context.Context, harness
 	defer b.mu.Unlock()
 	if !b.hung {
 		b.hung = true
-		clientContext.broken(b.t, "a call on %s has not returned %s after its context ended", node.Name(), b.answer)
+		clientContext.broken(b.t, "an operation on %s was still running %s after its deadline", node.Name(), b.answer)
 	}
-	return fmt.Errorf("%s: hung", node.Name())
+	return fmt.Errorf("the operation on %s hung", node.Name())
 }
 
 // put puts a new value on a node and returns it.
@@ -165,7 +165,7 @@ func (b *testbed) get(node harness.Node) ([]int64, error) {
 	for _, v := range values {
 		if b.refused[v] {
 			delete(b.refused, v) // report it once
-			notApplied.broken(b.t, "%s holds %d, though the error of the call that wrote it wrapped ErrNotApplied",
+			notApplied.broken(b.t, "%s returned %d, although the write of that value failed with ErrNotApplied",
 				node.Name(), v)
 		}
 	}
@@ -183,7 +183,7 @@ func (b *testbed) retryFor(limit time.Duration, try func() error) error {
 			return nil
 		}
 		if ctxErr := b.t.Context().Err(); ctxErr != nil || time.Now().After(deadline) {
-			return fmt.Errorf("not within %s: %w", limit, errors.Join(err, ctxErr))
+			return fmt.Errorf("still failing after %s: %w", limit, errors.Join(err, ctxErr))
 		}
 	}
 }
@@ -203,7 +203,7 @@ func (b *testbed) awaitValue(node harness.Node, value int64, limit time.Duration
 	return b.retryFor(limit, func() error {
 		values, err := b.get(node)
 		if err == nil && !slices.Contains(values, value) {
-			err = fmt.Errorf("%s holds %v and not %d", node.Name(), values, value)
+			err = fmt.Errorf("%s returned %v, expected %d", node.Name(), values, value)
 		}
 		return err
 	})
@@ -218,7 +218,7 @@ func (b *testbed) awaitWorking(nodes []harness.Node) error {
 		for _, node := range nodes {
 			var err error
 			if value, err = b.put(node); err != nil {
-				return fmt.Errorf("%s takes nothing: %w", node.Name(), err)
+				return fmt.Errorf("%s does not accept writes: %w", node.Name(), err)
 			}
 		}
 		for _, node := range nodes {
@@ -273,7 +273,7 @@ func (b *testbed) processState(node harness.Node) harness.ProcessState {
 	defer cancel()
 	state, err := v.ProcessState(ctx)
 	if err != nil {
-		b.t.Errorf("vitals of %s: %v", node.Name(), err)
+		b.t.Errorf("read the process state of %s: %v", node.Name(), err)
 	}
 	return state
 }

@@ -38,7 +38,7 @@ func Search(t testing.TB, seeds int, test harness.Test) harness.Results {
 	t.Helper()
 	_, found := search{seeds: seeds, open: nemesis.Search}.find(t, test, new(bool))
 	if found.Err != nil {
-		t.Fatalf("the run failed, which says nothing about the system: %v", found.Err)
+		t.Fatalf("the run failed, so there is no verdict on the system under test: %v", found.Err)
 	}
 	return found.Results
 }

@@ -86,12 +86,12 @@ func TestMistakesNameTheLineAndTheRemedy(t *testing.T) {
 	for text, want := range map[string]string{
 		first + "- {at: 2, for: 1s, fault: kill}":   "plan.yaml:4:8: at: 2 has no unit\n  do     at: 2s",
 		first + "- {at: 3s, fro: 1s, fault: kill}":  `plan.yaml:4:12: unknown key "fro"`,
-		first + "- {at: 3s, for: 1s, fault: kil}":   `plan.yaml:4:3: strike 2 of the schedule: there is no fault "kil" (did you mean kill?)`,
+		first + "- {at: 3s, for: 1s, fault: kil}":   `plan.yaml:4:3: strike 2 of the schedule: unknown fault "kil" (did you mean "kill"?)`,
 		first + "- {at: 3s, for: 0s, fault: kill}":  `plan.yaml:4:3: strike 2 of the schedule: invalid duration "for: 0s"`,
 		"schedule: faults.jsonl":                    "plan.yaml:1:11: expected a list, not \"faults.jsonl\"\n  do     - {at: 5s",
 		"target: db\n---\ntarget: db":               "plan.yaml:3:1: a second YAML document begins here\n  do     remove the ---",
-		"---\n":                                     "it has no plan",
-		"run: db \\\nspeaks: http":                  `plan.yaml:1:6: the command ends with a \`,
+		"---\n":                                     "plan.yaml is empty: expected a plan",
+		"run: db \\\nspeaks: http":                  `plan.yaml:1:6: the command ends with a backslash`,
 		"run: db \\\n--sync always\nspeaks: http\n": `do     indent the line after a \`,
 		"run: db\nworkloads: [set]":                 " --allow-command",
 	} {
@@ -111,10 +111,10 @@ func TestOversizePlansAreRefused(t *testing.T) {
 		return fmt.Sprintf("targets: %s\nworkloads: %s\nfaults: %s\nsettings: %s\n", list("db"), list("set"), list("kill"), list("{rate: 1}"))
 	}
 	for want, texts := range map[string][]string{
-		"too many tests: 1,600,000,000, and the limit is 20,000": {lists(200)},
-		"too many tests: 29,282":                                 {lists(11), lists(11)},
-		"too many settings: 20,001":                              {"settings: [" + strings.Repeat("{},", 20_001) + "]"},
-		"has 5,000,000 bytes, and the limit is 4 MB":             {strings.Repeat("#", 5_000_000)},
+		"too many tests (1,600,000,000, but the limit is 20,000)": {lists(200)},
+		"too many tests (29,282":                                  {lists(11), lists(11)},
+		"too many settings (20,001":                               {"settings: [" + strings.Repeat("{},", 20_001) + "]"},
+		"is too large (5,000,000 bytes, but the limit is 4 MB)":   {strings.Repeat("#", 5_000_000)},
 	} {
 		var paths []string
 		for _, text := range texts {

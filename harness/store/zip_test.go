@@ -76,18 +76,18 @@ func TestHostileZipsAreRefused(t *testing.T) {
 	}
 	run := entry{"r/run.json", 0}
 	for want, entries := range map[string][]entry{
-		`"../run.json", which is no file of a run`:        {{"../run.json", 0}},
-		`"/etc/run.json", which is no file of a run`:      {{"/etc/run.json", 0}},
-		`"r/../../run.json", which is no file of a run`:   {run, {"r/../../run.json", 0}},
-		`"r/nodes/../x.log", which is no file of a run`:   {run, {"r/nodes/../x.log", 0}},
-		`"r/.bashrc", which is no file of a run`:          {run, {"r/.bashrc", 0}},
-		`"q/run.json", which is no file of a run`:         {run, {"q/run.json", 0}},
-		`"r/history.jsonl", which is no file of a run`:    {run, {"r/history.jsonl", fs.ModeSymlink}},
-		`"r/run.json": openat r/run.json: file exists`:    {run, run},
-		"has no run.json, so it is no run":                {{"r/history.jsonl", 0}},
-		"run.zip has no run.json":                         nil,
-		`".\\run.json", which is no file of a run`:        {{`.\run.json`, 0}},
-		`"r/nodes/n1/a/b.log", which is no file of a run`: {run, {"r/nodes/n1/a/b.log", 0}},
+		`unexpected file "../run.json"`:                              {{"../run.json", 0}},
+		`unexpected file "/etc/run.json"`:                            {{"/etc/run.json", 0}},
+		`unexpected file "r/../../run.json"`:                         {run, {"r/../../run.json", 0}},
+		`unexpected file "r/nodes/../x.log"`:                         {run, {"r/nodes/../x.log", 0}},
+		`unexpected file "r/.bashrc"`:                                {run, {"r/.bashrc", 0}},
+		`unexpected file "q/run.json"`:                               {run, {"q/run.json", 0}},
+		`unexpected file "r/history.jsonl"`:                          {run, {"r/history.jsonl", fs.ModeSymlink}},
+		`"r/run.json": openat r/run.json: file exists`:               {run, run},
+		"is not a run archive: it does not contain run.json":         {{"r/history.jsonl", 0}},
+		"run.zip is not a run archive: it does not contain run.json": nil,
+		`unexpected file ".\\run.json"`:                              {{`.\run.json`, 0}},
+		`unexpected file "r/nodes/n1/a/b.log"`:                       {run, {"r/nodes/n1/a/b.log", 0}},
 	} {
 		var out bytes.Buffer
 		w := zip.NewWriter(&out)

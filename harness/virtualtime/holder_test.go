@@ -99,7 +99,7 @@ store.first(...)
 	/src/store.go:9 +0x1
 `
 	got := diagnose(errIdle, dump).Error()
-	if !strings.Contains(got, "store.first locked one at /src/store.go:9,") || !strings.Contains(got, "store.late at /src/store.go:5") {
+	if !strings.Contains(got, "store.first locked a mutex at /src/store.go:9\n") || !strings.Contains(got, "store.late at /src/store.go:5") {
 		t.Error(got)
 	}
 }
@@ -119,7 +119,7 @@ func TestACondHoldsNothing(t *testing.T) {
 	dump := "goroutine 1 [sync.Mutex.Lock, synctest bubble 1]:\nstore.late()\n\t/src/store.go:5 +0x1\n\n" +
 		"goroutine 2 [sync.Cond.Wait (durable), synctest bubble 1]:\nsync.(*Cond).Wait(0xc0)\n\t/go/sync/cond.go:71 +0x1\n" +
 		"store.inner()\n\t" + place("deferred()") + "\nstore.outer()\n\t" + place("early()") + "\n"
-	if got := diagnose(errIdle, dump).Error(); strings.Contains(got, "store.inner") || !strings.Contains(got, "store.outer locked one at") {
+	if got := diagnose(errIdle, dump).Error(); strings.Contains(got, "store.inner") || !strings.Contains(got, "store.outer locked a mutex at") {
 		t.Error(got)
 	}
 }

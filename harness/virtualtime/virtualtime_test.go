@@ -139,7 +139,7 @@ func TestWhatStopsTheTimeIsNamed(t *testing.T) {
 	if err == nil || results.Verdict != harness.Error {
 		t.Fatalf("%s, %v", results.Verdict, err)
 	}
-	for _, want := range []string{"virtual time stands still", "IO wait", "socketTarget.Start", "virtualtime_test.go:"} {
+	for _, want := range []string{"the simulation is stuck", "IO wait", "socketTarget.Start", "virtualtime_test.go:"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("the error does not have %q:\n%v", want, err)
 		}
@@ -178,8 +178,8 @@ func TestWhoHoldsAMutexIsNamed(t *testing.T) {
 		t.Fatal(readErr)
 	}
 	line := 1 + strings.Count(strings.SplitAfter(string(source), "lockTarget) save() {\n")[0], "\n")
-	for _, want := range []string{"holds while it waits", "lockTarget.Start", "unlock it before",
-		fmt.Sprintf("virtualtime_test.go:%d,\n", line), fmt.Sprintf("virtualtime_test.go:%d\n", line+3)} {
+	for _, want := range []string{"a mutex whose holder is blocked", "lockTarget.Start", "unlock the mutex before",
+		fmt.Sprintf("virtualtime_test.go:%d\n    and is blocked", line), fmt.Sprintf("virtualtime_test.go:%d\n", line+3)} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("the error does not have %q:\n%v", want, err)
 		}
