@@ -1,9 +1,38 @@
-// Package targets is the catalogue of systems under test.
+// Package targets lists the built-in systems under test. Its subdirectories hold three kinds of packages.
 //
-// A target knows how to start one system in one setting, and what that setting claims to guarantee. Other settings of
-// the same system (such as how it answers reads) and planted bugs are separate targets. To add a target, write a
-// package below this one and add a line to [All]. If its nodes are processes of this binary, which run on [local],
-// add a line to [Services] too.
+// # Systems under test
 //
-// [local]: https://pkg.go.dev/github.com/capsize-dev/capsize/targets/local
+// A target describes how to start one system in one configuration, and which guarantees that configuration promises. Other
+// configurations of the same system (such as a different read mode) and planted bugs are separate targets.
+//
+//   - etcd, mariadb, nats, postgres, rabbitmq, redis and zookeeper run real servers. The SQL targets share package sqlclient.
+//   - raft (a store built on hashicorp/raft) and lww (a last-writer-wins store) are compiled into capsize.
+//   - program turns a user's server command into a target.
+//
+// To add a target, write a package below this one and add a line to [All]. If its nodes are processes of the capsize binary, also add
+// a line to [Services].
+//
+// # Runtimes
+//
+// A runtime decides where nodes run and how faults are injected into them.
+//
+//   - local runs nodes as child processes of the capsize binary, connected through TCP proxies.
+//   - native runs installed servers in Linux namespaces.
+//   - containers runs servers in Docker.
+//   - virtual runs Go services in a deterministic simulation.
+//
+// Package nodes contains what native and containers share, including the Spec that describes a cluster.
+//
+// # Code that runs inside nodes
+//
+// These packages are compiled into cmd/capsize-node, a small program that runs on every native or container node.
+//
+//   - containers/agent/server is the agent, which injects faults on its node. Package containers/agent is its client.
+//   - containers/agent/clock skews the wall clock of other processes.
+//   - native/disk is a file system that simulates power loss.
+//   - native/hub sets up the namespaces of native nodes.
+//   - nodes/router forwards client connections to the leader.
+//   - program/spawner starts a user's client processes.
+//
+// Package internal/nodeprogram embeds the compiled program, which must be rebuilt after a change to any of these packages.
 package targets

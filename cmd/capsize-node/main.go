@@ -1,5 +1,6 @@
-// Command capsize-node is the program in the sandbox of each node. It runs one of a few services, as "capsize node" does,
-// but is small, because it imports little else of capsize. Package targets/containers/images carries it along.
+// Command capsize-node is the helper program that runs on every native or container node. Like "capsize node", it runs one of a
+// few services, but it is much smaller because it imports little of capsize. Package targets/internal/nodeprogram embeds the
+// compiled program.
 package main
 
 import (

@@ -1,6 +1,6 @@
-// Package native runs nodes in namespaces of Linux: without Docker, and without root. The servers are the programs that
-// are installed on this machine.
+// Package native is the native runtime. It runs servers that are installed on the host in Linux namespaces, and needs neither Docker
+// nor root privileges.
 //
-// Each node has an address, a name, processes and a disk of its own, and the same agent as the sandbox of a container.
-// What a node can see and change of this machine, and how all of it ends with the harness, is in package hub.
+// Each node has its own address, hostname, processes and disk, and runs the same agent as a container node. Package hub describes
+// which parts of the host a node can read and write, and how the nodes are removed when the harness exits.
 package native

@@ -1,17 +1,16 @@
-// Package nodes describes the nodes of a datastore, and runs clusters of them wherever a [Host] can.
+// Package nodes describes the nodes of a datastore, and runs clusters of those nodes on any [Host].
 //
-// A [Spec] is data (a command for each node, ports, a folder) and a few functions (is the node ready, which node leads,
-// dial). [Start] makes a [Cluster] of it. The host makes the places of the nodes and the processes in them: with
-// Docker in package targets/containers, in namespaces of Linux in targets/native. All else is here, the same for both:
+// A [Spec] contains the command for each node, its ports and its data directory, and functions that check readiness, find the leader
+// and create clients. [Start] creates a [Cluster] from a Spec. A Host creates each node's sandbox and the processes in it. Package
+// targets/containers implements a Host with Docker, and package targets/native implements a Host with Linux namespaces. This package
+// implements the behavior that both runtimes share:
 //
-//   - An agent in each node drops, rejects, loses or delays the packets that arrive there, and cuts clients off
-//     (network.go).
-//   - A node keeps its address, its name and its disk when its processes are killed, restarted, paused or created
-//     anew (node.go, disk.go).
-//   - Where only the leader serves, a router in each node takes its clients there (route.go).
-//   - A cluster is ready when every node serves and a majority agrees on a leader (ready.go).
-//   - The end of a process is an event of the run, and the logs are kept with it (watch.go, logs.go).
+//   - An agent on each node drops, rejects or delays incoming packets, and can partition the node from its clients (network.go).
+//   - A node keeps its address, name and disk when its processes are killed, restarted, paused or recreated (node.go, disk.go).
+//   - If only the leader serves requests, a router on each node forwards that node's clients to the leader (route.go).
+//   - A cluster is ready when every node serves requests and a majority agrees on a leader (ready.go).
+//   - Every process exit is recorded as an event, and the logs are saved in the run directory (watch.go, logs.go).
 //
-// Like in a real outage, names and addresses stay, open connections are not told about a cut, and TCP resends the
-// lost packets when its timers expire.
+// As in a real outage, names and addresses do not change, open connections are not notified of a partition, and TCP retransmits lost
+// packets when its timers expire.
 package nodes

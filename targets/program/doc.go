@@ -1,7 +1,9 @@
-// Package program makes a target of any server program: a command, and the protocol that the server speaks.
+// Package program turns any server program into a target, given the server's command and the protocol that it speaks.
 //
-// The nodes are native ones. [Target] reads the keys of a plan (target.go), fills in the placeholders of its commands
-// (placeholders.go), and lets the nodes see the files that these name (files.go). The clients are those of Redis, etcd
-// and PostgreSQL, one for HTTP (http.go), or processes of the user's that answer lines of JSON (lines.go). The last two
-// share their calls (client.go), and [Examine] holds them to the contract (contract.go).
+// The nodes run in the native runtime. [Target] reads the keys of a plan (target.go), expands the placeholders in its commands
+// (placeholders.go), and shares the files that those commands mention with the nodes (files.go).
+//
+// Operations are sent by the built-in Redis, etcd or PostgreSQL client, by an HTTP client (http.go), or by a user's client process
+// that reads and writes lines of JSON (lines.go). The HTTP and JSON clients share one set of operations (client.go), and [Examine]
+// tests them against the documented contract (contract.go).
 package program

@@ -1,9 +1,8 @@
-// Package virtual is the simulated runtime: it runs a cluster inside a testing/synctest bubble of this process. Time
-// passes as soon as all goroutines wait, so a run of ten seconds takes a fraction of one.
+// Package virtual is the deterministic simulation runtime. It runs a cluster inside a testing/synctest bubble in the current process.
+// Virtual time advances as soon as all goroutines are blocked, so a ten-second run takes a fraction of a second.
 //
-// [Start] creates a [Cluster] of [Node]s from a [Spec]. The program of a node is a function, which gets a [Machine]: a
-// network whose listeners and connections work with net/http, gRPC and any other code that uses package net, and a
-// [Disk].
+// [Start] creates a [Cluster] of [Node]s from a [Spec]. Each node's program is a function that receives a [Machine]. The Machine
+// provides a [Disk] and a network whose listeners and connections work with net/http, gRPC and any other code that uses package net.
 //
 //	virtual.Spec{
 //		Serve: func(ctx context.Context, m *virtual.Machine) error {
@@ -20,23 +19,25 @@
 //		},
 //	}
 //
-// A service with a replicated log can call [Machine.Applied] for each entry that it applies. Then a run also finds nodes that
-// differ although no client has noticed. [Machine.Reached] marks places that only some runs get to; many runs say how many did.
+// A service with a replicated log can call [Machine.Applied] for each entry that it applies. A run then detects diverging replicas
+// even if no client observes the difference. [Machine.Reached] marks a code path that only some runs reach, and the summary of a batch
+// of runs reports how many runs reached it.
 //
-// How faults differ from those of real processes:
+// Simulated faults differ from faults on real processes in these ways:
 //
-//   - A kill is a power failure: the node's disk loses what was not synced. Its goroutines cannot be stopped. They get
-//     a context that has ended, closed connections and a disk that ignores them, and must return.
-//   - A paused node is frozen wherever it touches its [Machine]: reading and accepting, connecting, [File.Sync] if that
-//     takes time, and [Machine.Now] wait, and what it writes is sent when it is resumed. A timer that fires meanwhile
-//     still wakes its goroutine, which goes on until the next such call, and reads the time of then. A program that acts
-//     on timers calls Machine.Now first, in its logger for example; otherwise a leader steps down while it is paused.
-//   - A panic in any goroutine of a node ends the whole run, and is reported as a crash of the node, except in a function of
-//     time.AfterFunc. Code that would end its process calls [Machine.Exit], after which the run goes on.
+//   - A kill is a power loss, so the node's disk loses its unsynced writes. The node's goroutines cannot be stopped and must return on
+//     their own. Their context is canceled, their connections are closed, and the disk ignores their writes.
+//   - A paused node blocks only when it uses its [Machine]. Reading, accepting, dialing and [Machine.Now] block, and so does
+//     [File.Sync] if syncs take time. Data that the node writes to a connection is sent when the node resumes. A timer that fires
+//     during the pause still wakes its goroutine, which can read the current time and runs until its next blocking call. A program
+//     that acts on timers should therefore call Machine.Now first, for example in its logger. Otherwise a leader can step down while
+//     it is paused.
+//   - A panic in any of a node's goroutines ends the whole run. The panic is reported as a crash of that node, unless it happens in a
+//     time.AfterFunc callback. Code that would exit the process should call [Machine.Exit] instead, which lets the run continue.
 //
-// Outside of a bubble everything works as well, in real time.
+// The package also works outside a bubble, in real time.
 //
-// A bubble has limits. Real sockets and cgo calls that wait stop the time for good. So does a sync.Mutex that a
-// goroutine holds while it sleeps or reads from a connection, if another goroutine wants it. Writing to a connection
-// never waits. Of the variables of the environment, a run in virtual time has only those that [harness.Test].Env names.
+// A bubble has limitations. Blocking on a real socket or in a cgo call stops virtual time permanently. Virtual time also stops if a
+// goroutine waits for a sync.Mutex whose holder is sleeping or reading from a connection. Writing to a connection never blocks. A
+// simulated run sees only the environment variables that are listed in [harness.Test].Env.
 package virtual

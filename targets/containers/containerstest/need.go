@@ -1,4 +1,4 @@
-// Package containerstest has helpers for tests that need Docker.
+// Package containerstest provides helpers for tests that need Docker.
 package containerstest
 
 import (

@@ -1,14 +1,13 @@
-// Package images provides the images of a run on the engine. There are four kinds:
+// Package images provides the Docker images that a run needs. There are four kinds:
 //
-//   - The sandbox image ([Sandbox]) holds only cmd/capsize-node, the agent of every node. This package carries that program
-//     along, compiled for Linux on amd64 and arm64, so nothing has to be compiled or downloaded wherever capsize runs. After
-//     a change of its source, make it anew: go test ./targets/containers/images -run NodeProgram -update
-//   - The image of this program ([Self]) is for servers that are part of it. It has the libraries of this machine that the
-//     program needs.
-//   - Public images are published by each project. [Resolve] finds the image of a target, and pulls it if necessary.
-//   - A stand-in replaces a public image that the engine lacks. .ci/images builds them for tests on machines without a
-//     registry: capsize-standin/redis for redis:7.4.11. They hold the real server, maybe in another version, so reports
-//     say when one was used.
+//   - The sandbox image ([Sandbox]) contains only cmd/capsize-node, which runs the agent on every node. capsize embeds that program
+//     for linux/amd64 and linux/arm64, so building the image needs no compiler and no download.
+//   - The image of the running program ([Self]) is for servers that are compiled into capsize. It includes the host's shared libraries
+//     that the program needs.
+//   - Public images are published by each datastore's project. [Resolve] finds a target's image and pulls it if necessary.
+//   - A stand-in replaces a public image that is not available locally. For example, capsize-standin/redis replaces redis:7.4.11.
+//     The script .ci/images builds stand-ins for tests on machines that cannot reach a registry. A stand-in contains the real server,
+//     but possibly a different version, so reports state when a stand-in was used.
 //
-// This package removes only images that it made itself, a day later.
+// This package removes only images that it built itself, and only when they are more than a day old.
 package images

@@ -1,14 +1,14 @@
-// Package hub is what runs inside the namespaces of package native.
+// Package hub contains the code that runs inside the namespaces of package native.
 //
-// The hub is the first process there. Its network has a bridge, to which each node is connected, and no way out. It
-// connects to the nodes for the harness, and passes the connections on. When the harness ends, however it does, so does
-// the hub, and the kernel ends all the rest: every process, interface and mount.
+// The hub is the first process in those namespaces. Its network has a bridge that connects all nodes, and no route to the outside.
+// The hub opens connections to the nodes on behalf of the harness, and passes the sockets to the harness. When the harness exits for
+// any reason, the hub exits too, and the kernel removes every remaining process, network interface and mount.
 //
-// The first process of a node gives the node its network and its view of the machine's files, and goes on as the agent.
-// A node sees the folders of the machine, but cannot change them. What is [Hidden] is not the machine's, except for the
-// files that the harness names, and the machine's sockets are covered. Only /data and /tmp can be written.
+// The first process on each node sets up the node's network and file system, and then becomes the node's agent. A node can read the
+// host's directories but cannot modify them. The [Hidden] directories are not shared with the host, except for files that the harness
+// lists explicitly. The host's Unix sockets are masked. Only /data and /tmp are writable.
 //
-// The package is a part of cmd/capsize-node, so it imports nothing else of capsize but the agent's server and the disk.
+// This package is compiled into cmd/capsize-node, so the only capsize packages that it imports are the agent's server and disk.
 package hub
 
 import "net/netip"

@@ -1,4 +1,4 @@
-// Package nativetest has helpers for tests that need namespaces.
+// Package nativetest provides helpers for tests that need Linux namespaces.
 package nativetest
 
 import (

@@ -1,5 +1,5 @@
-// Package router forwards connections to the leader of a cluster, as an HAProxy beside an application does. It is a
-// part of cmd/capsize-node, so it imports nothing else of capsize.
+// Package router forwards connections to a cluster's leader, like an HAProxy instance that runs next to an application. It is
+// compiled into cmd/capsize-node, so it imports no other capsize package.
 package router
 
 import (

@@ -1,5 +1,5 @@
-// Package spawner starts a process for each connection, and connects the two by standard input and output. It runs a
-// user's clients in a node. It is a part of cmd/capsize-node, so it imports nothing else of capsize.
+// Package spawner runs a user's clients on a node. It starts a process for each incoming connection, and attaches the connection to
+// the standard input and output of that process. It is compiled into cmd/capsize-node, so it imports no other capsize package.
 package spawner
 
 import (

@@ -1,5 +1,5 @@
-// Package quorum is an example of a service that is tested in virtual time: a small replicated store of sets over
-// net/http. It has a bug, which its test finds, and a setting that mends it.
+// Package quorum is an example of a service that is tested in deterministic simulation. It is a small replicated store of sets that
+// uses net/http. It has a bug that its test finds, and an option that fixes the bug.
 package quorum
 
 import (

@@ -1,12 +1,13 @@
-// Package clock shifts the wall clock of other processes, and not that of the machine.
+// Package clock skews the wall clock of other processes without changing the host's clock.
 //
-// Programs ask for the time with functions of the vDSO, which Linux puts into every process. This package copies some
-// code into the unused end of a process's own copy, and makes those functions jump there (vdso.go). The code calls the
-// old function, and adds an offset and a drift if the wall clock was asked for. Only that first change stops the
-// process (trace.go). A fork inherits it, and programs that start later are looked for all the time (shifter.go).
+// Programs read the time through functions in the vDSO, which Linux maps into every process. This package copies a patch into the
+// unused end of a process's copy of the vDSO, and redirects those functions to the patch (vdso.go). The patch calls the original
+// function, and adds an offset and a drift when the caller reads the wall clock. The process is stopped only once, to install the
+// patch (trace.go). Forked processes inherit the patch, and the package polls for programs that start later (shifter.go).
 //
-// The kernel keeps the right time. So do the monotonic clock, the times of files, and programs that make the system
-// call themselves. The package is a part of cmd/capsize-node, so it imports nothing else of capsize.
+// The skew does not affect the kernel, the monotonic clock, file timestamps, or programs that make the system call directly.
+//
+// This package is compiled into cmd/capsize-node, so it imports no other capsize package.
 package clock
 
 import "time"

@@ -1,36 +1,36 @@
-// Package server is the agent: the part of capsize that runs inside a node, and injects network faults there. [Serve] runs
-// on Linux only, with CAP_NET_ADMIN as its only capability. Package agent is its client.
+// Package server implements the agent, which runs inside a node and injects network faults there. [Serve] runs only on Linux, with
+// CAP_NET_ADMIN as its only capability. Package agent is the client.
 //
-// The package imports only the clock and the disk of capsize, because the sandboxes run it in a small program of its own,
-// cmd/capsize-node, that every capsize carries along. After a change, that program has to be made anew; a test of package
-// images says how.
+// The agent is compiled into cmd/capsize-node, a small program that every capsize binary embeds. It therefore imports only three
+// other capsize packages: clock, disk and nodelog. After you change it, rebuild that program as described in package
+// targets/internal/nodeprogram.
 //
-// The containers of a datastore share the network namespace of the agent, so their images need nothing special.
+// A datastore's containers share the agent's network namespace, so their images need no special tools.
 //
-// The faults of a directed link are injected at the receiving node, in the prerouting hook, before connection
-// tracking. Loopback traffic is never affected, and neither is what IPv6 does in place of ARP. All rules are in the nftables
-// table "inet capsize". A change replaces its rules in one transaction, but keeps its counters and its hooks, in which
-// packets may wait. The agent does not touch other tables, since Docker keeps the rules of its DNS in the same namespace.
+// Faults on a directed link are injected at the receiving node, in the prerouting hook, before connection tracking. Loopback traffic
+// and IPv6 neighbor discovery are never affected. All rules are in the nftables table "inet capsize". A change replaces the rules in
+// one transaction, but keeps the table's counters and its hooks, where packets may be queued. The agent does not touch other tables,
+// because Docker keeps its DNS rules in the same namespace.
 //
-//   - Drop, Refuse, loss and ClientsCut are rules of the table.
-//   - Delay, jitter and rate are implemented in user space: a rule queues the packets (NFQUEUE), and the agent
-//     releases each in order when it is due. tc and netem are not used: some kernels lack netem, and it shapes what
-//     leaves an interface instead of what arrives from a peer. With both mechanisms, the same plan would mean
-//     different things on different machines. The price is a message to this process and a verdict back for every
-//     packet of a shaped link. A shaper holds at most 4096 packets and, with a rate limit, what the link transmits in
-//     a second (but at least 128 kB); it drops further packets and counts them as lost. If the agent dies, packets
-//     pass.
-//   - Reset destroys the local sockets through inet_diag; the kernel then sends a reset to the other end.
+//   - Drop, Refuse, packet loss and ClientsCut are nftables rules.
+//   - Delay, jitter and rate limits are implemented in user space. A rule queues the packets (NFQUEUE), and the agent releases them
+//     in order when they are due. The agent does not use tc and netem, because some kernels lack netem, and because netem shapes
+//     outgoing traffic rather than the traffic that arrives from a peer. Supporting both mechanisms would make the same plan behave
+//     differently on different hosts. The cost is one round trip between the kernel and the agent for every packet on a shaped link.
+//     A shaper queues at most 4096 packets. With a rate limit, it also queues at most one second of traffic or 128 kB, whichever is
+//     larger. It drops further packets and counts them as lost. If the agent dies, packets are delivered without delay.
+//   - Reset destroys the local sockets through inet_diag, and the kernel then sends a TCP reset to the other end.
 //
-// Counters are in bytes of IP packets, including headers. They start at zero with the agent and never decrease. The
-// agents' own packets suffer the same faults but are not counted, so Held is evidence that the datastore was
-// affected. Agents talk to each other on port 7071, with probes: datagrams that show whether a link lets packets through.
-// Each goes to every address of a peer. Probes need no secret, because they only change which of them the agent reports.
-// The datastore shares the network namespace, so it cannot use the port 7070, nor 7071 for UDP.
+// Counters measure bytes of IP packets, including headers. They are zero when the agent starts and never decrease. The agents' own
+// packets are subject to the same faults but are not counted, so Held is evidence that a fault affected the datastore.
 //
-// Where no engine runs the programs of a node, the agent does: it starts, ends, pauses and limits them, and keeps what they
-// write. It sees all processes of the node, and each program only its own.
+// Agents send each other probes on port 7071. A probe is a datagram that tests whether a link delivers packets, and it is sent to
+// every address of a peer. Probes need no secret, because a probe affects only the agent's list of received probes. Because the
+// datastore shares the network namespace, it cannot use port 7070 or UDP port 7071.
 //
-// The agent asks the kernel for each feature when it starts, by a rule that no packet matches. Whether a fault then took
-// effect is measured by the counters.
+// In the native runtime, the agent also starts, stops, pauses and limits the node's programs, and stores their output. The agent can
+// see all of the node's processes, while each program can see only its own.
+//
+// At startup, the agent tests each kernel feature by installing a rule that matches no packets. The counters later show whether a
+// fault actually took effect.
 package server

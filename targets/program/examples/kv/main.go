@@ -1,6 +1,6 @@
-// Command kv is a store of registers with a common mistake: it copies each write to a majority, but every node reads
-// and compares on its own. Its argument is the addresses of the other nodes, with commas between. Alone, it is
-// linearizable until it is killed.
+// Command kv is a key-value store with a common bug. It replicates each write to a majority, but each node serves reads and evaluates
+// compare-and-set conditions from its local copy. Its argument is a comma-separated list of the other nodes' addresses. A single node
+// is linearizable until it is killed.
 package main
 
 import (
