@@ -49,29 +49,24 @@ const exitPollInterval = 250 * time.Millisecond
 // shutdown, whereas SIGINT would make a worker acknowledge a commit that no standby has.
 func (c child) Terminate(ctx context.Context) error {
 	c.node.forced.Delete(c.child)
-	began := time.Now()
 	before, err := c.signal(ctx, "TERM")
 	if err != nil || before.State == harness.Dead {
 		return err
 	}
 
-	stopping, cancel := context.WithTimeout(ctx, stopTimeout)
-	defer cancel()
-	for harness.Wait(stopping, exitPollInterval) {
-		// The parent may have started a new one already.
-		if now, err := c.ProcessState(stopping); err == nil && (now.State == harness.Dead || now.PID != before.PID) {
-			return nil
+	exited := func(ctx context.Context) bool { return c.awaitExit(ctx, before.PID) }
+	return c.node.stopOrKill(ctx, c.child, exited, c.Kill)
+}
+
+// awaitExit reports whether the process with this PID exits before ctx ends.
+func (c child) awaitExit(ctx context.Context, pid int) bool {
+	for harness.Wait(ctx, exitPollInterval) {
+		// The parent may have started a replacement already.
+		if now, err := c.ProcessState(ctx); err == nil && (now.State == harness.Dead || now.PID != pid) {
+			return true
 		}
 	}
-	waited := time.Since(began).Round(100 * time.Millisecond)
-
-	killing, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
-	defer cancel()
-	if err := c.Kill(killing); err != nil {
-		return err
-	}
-	c.node.markForced(c.child, waited)
-	return ctx.Err()
+	return false
 }
 
 // Restart leaves it to the parent.

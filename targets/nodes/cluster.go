@@ -186,7 +186,7 @@ func (n *Node) awaitAgent(ctx context.Context) ([]netip.Addr, error) {
 		if now, lost := n.cluster.host.State(ctx, n.place.Sandbox); lost == nil && now.Running && ctx.Err() == nil {
 			return nil, fmt.Errorf("the agent on %s %w: %w", n.name, ErrUnreachable, err)
 		}
-		return nil, fmt.Errorf("the agent on %s is not responding: %w\n%s", n.name, err, n.cluster.logTail(ctx, n.place.Sandbox))
+		return nil, fmt.Errorf("the agent on %s is not responding: %w\n%s", n.name, err, n.cluster.logTail(ctx, n.place.Sandbox).text)
 	}
 }
 

@@ -22,6 +22,12 @@ const tailLines = 15
 
 const noLog = "  (the log is empty)"
 
+// quotedLog is the end of one or more logs, formatted for an error message.
+type quotedLog struct {
+	text     string
+	hasLines bool // false if the text only says that the logs are empty or unreadable
+}
+
 // copyLog is Host.CopyLog without the secrets.
 func (c *Cluster) copyLog(ctx context.Context, to io.Writer, id string, since time.Time, tail int) error {
 	if c.spec.Redact == nil {
@@ -102,18 +108,18 @@ func (n *Node) keepLogs(ctx context.Context) {
 }
 
 // logTail returns the last lines of a process's log, indented for an error message.
-func (c *Cluster) logTail(ctx context.Context, id string) string {
+func (c *Cluster) logTail(ctx context.Context, id string) quotedLog {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)
 	defer cancel()
 	var text bytes.Buffer
 	if err := c.copyLog(ctx, &text, id, time.Time{}, tailLines); err != nil {
-		return "  (cannot read the log: " + err.Error() + ")"
+		return quotedLog{text: "  (cannot read the log: " + err.Error() + ")"}
 	}
 	lines := strings.TrimSpace(printable(text.String()))
 	if lines == "" {
-		return noLog
+		return quotedLog{text: noLog}
 	}
-	return "  | " + strings.ReplaceAll(lines, "\n", "\n  | ")
+	return quotedLog{text: "  | " + strings.ReplaceAll(lines, "\n", "\n  | "), hasLines: true}
 }
 
 // printable removes control characters, so that a log cannot send escape sequences to the terminal.
@@ -128,14 +134,16 @@ func printable(text string) string {
 
 // logTails returns the last log lines of the processes of the node. Those of the server come last, where a short
 // report still has them.
-func (n *Node) logTails(ctx context.Context) string {
+func (n *Node) logTails(ctx context.Context) quotedLog {
 	var all []string
+	hasLines := false
 	for i, p := range slices.Backward(n.made()) {
-		if tail := n.cluster.logTail(ctx, p.id); i == 0 || tail != noLog {
-			all = append(all, fmt.Sprintf("  last lines of the %s log:\n%s", p.name, tail))
+		if tail := n.cluster.logTail(ctx, p.id); i == 0 || tail.text != noLog {
+			all = append(all, fmt.Sprintf("  last lines of the %s log:\n%s", p.name, tail.text))
+			hasLines = hasLines || tail.hasLines
 		}
 	}
-	return strings.Join(all, "\n")
+	return quotedLog{text: strings.Join(all, "\n"), hasLines: hasLines}
 }
 
 // saveLimit is how long saving the logs of one node may take.

@@ -47,14 +47,17 @@ func (c *Cluster) waitReady(ctx context.Context) error {
 // withLog is an error that quotes a log.
 type withLog struct {
 	error
-	log string
+	log quotedLog
 }
 
-func (w withLog) Error() string { return w.error.Error() + "\n" + w.log }
+func (w withLog) Error() string { return w.error.Error() + "\n" + w.log.text }
 func (w withLog) Unwrap() error { return w.error }
 
 // Log returns the quoted log alone, so that callers can tell a process's output from the error itself.
-func (w withLog) Log() string { return w.log }
+func (w withLog) Log() string { return w.log.text }
+
+// QuotesLog reports whether the error contains lines that a process wrote.
+func (w withLog) QuotesLog() bool { return w.log.hasLines }
 
 // exitError is the error of a process that ended while it was starting.
 type exitError struct {

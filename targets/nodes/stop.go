@@ -22,22 +22,35 @@ func (n *Node) Terminate(ctx context.Context) error {
 }
 
 func (n *Node) terminate(ctx context.Context, p process) error {
-	host := n.cluster.host
+	stop := func(ctx context.Context) bool { return n.cluster.host.End(ctx, p.id, "TERM") == nil }
+	kill := func(ctx context.Context) error {
+		if err := n.cluster.host.End(ctx, p.id, "KILL"); err != nil {
+			return fmt.Errorf("process %s on %s: %w", p.name, n.name, err)
+		}
+		return nil
+	}
+	return n.stopOrKill(ctx, p.name, stop, kill)
+}
+
+// stopOrKill gives stop until the stop timeout to report that the process has exited. If it has not, stopOrKill calls kill and
+// records that the stop was forced.
+func (n *Node) stopOrKill(ctx context.Context, process string, stop func(context.Context) bool, kill func(context.Context) error) error {
 	began := time.Now()
 	stopping, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
-	if host.End(stopping, p.id, "TERM") == nil {
+	if stop(stopping) {
 		return nil
 	}
 	waited := time.Since(began).Round(100 * time.Millisecond)
 
+	// Kill even if ctx has ended. Otherwise the process could exit later, when nothing restarts it.
 	killing, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 	defer cancel()
-	if err := host.End(killing, p.id, "KILL"); err != nil {
-		return fmt.Errorf("process %s on %s: %w", p.name, n.name, err)
+	if err := kill(killing); err != nil {
+		return err
 	}
 
-	n.markForced(p.name, waited)
+	n.markForced(process, waited)
 	return ctx.Err()
 }
 
