@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // cluster starts five nodes for a benchmark.
@@ -45,7 +45,7 @@ func BenchmarkCut(b *testing.B) {
 
 // BenchmarkPause measures the time until one node is paused.
 func BenchmarkPause(b *testing.B) {
-	node := cluster(b).Nodes()[0].(*containers.Node)
+	node := cluster(b).Nodes()[0].(*nodes.Node)
 	for b.Loop() {
 		if err := node.Pause(b.Context()); err != nil {
 			b.Fatal(err)

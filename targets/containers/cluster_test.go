@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
+	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -111,11 +112,11 @@ func until(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-func members(t *testing.T, cluster harness.Cluster) []*containers.Node {
+func members(t *testing.T, cluster harness.Cluster) []*nodes.Node {
 	t.Helper()
-	var all []*containers.Node
+	var all []*nodes.Node
 	for _, n := range cluster.Nodes() {
-		all = append(all, n.(*containers.Node))
+		all = append(all, n.(*nodes.Node))
 	}
 	return all
 }
@@ -162,7 +163,7 @@ func TestStopLeavesNothingAndKeepsTheLogs(t *testing.T) {
 func TestKilledNodeKeepsItsPlaceAndItsData(t *testing.T) {
 	t.Parallel()
 	cluster := start(t, harness.Env{Nodes: 1})
-	node := cluster.Nodes()[0].(*containers.Node)
+	node := cluster.Nodes()[0].(*nodes.Node)
 	before := node.Address(7000)
 	if _, err := register(t, node).Write(t.Context(), "k", 7); err != nil {
 		t.Fatal(err)
@@ -188,7 +189,7 @@ func TestKilledNodeKeepsItsPlaceAndItsData(t *testing.T) {
 func TestWipedNodeForgets(t *testing.T) {
 	t.Parallel()
 	cluster := start(t, harness.Env{Nodes: 1})
-	node := cluster.Nodes()[0].(*containers.Node)
+	node := cluster.Nodes()[0].(*nodes.Node)
 	if err := node.Wipe(t.Context()); err == nil {
 		t.Error("a node that runs was wiped")
 	}
@@ -236,7 +237,7 @@ func TestMembershipChanges(t *testing.T) {
 func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	cluster := start(t, harness.Env{Nodes: 1, DiskLimit: 64 << 20})
-	node := cluster.Nodes()[0].(*containers.Node)
+	node := cluster.Nodes()[0].(*nodes.Node)
 	free := func() int64 {
 		t.Helper()
 		bytes, err := node.DiskSpace(t.Context())
@@ -312,9 +313,9 @@ func TestTwoClustersDoNotMeet(t *testing.T) {
 }
 
 // broken returns a Spec whose nodes run a service, and are never ready.
-func broken(service string, args ...string) containers.Spec {
+func broken(service string, args ...string) nodes.Spec {
 	spec := serving(service, args...)
-	spec.Ready = func(context.Context, *containers.Node) error { return context.DeadlineExceeded }
+	spec.Ready = func(context.Context, *nodes.Node) error { return context.DeadlineExceeded }
 	return spec
 }
 
@@ -351,18 +352,18 @@ func TestEndsOfProcessesAreEvents(t *testing.T) {
 	t.Parallel()
 	var seen events
 	cluster := start(t, harness.Env{Nodes: 2, Event: seen.add})
-	nodes := members(t, cluster)
-	if err := nodes[0].Kill(t.Context()); err != nil {
+	all := members(t, cluster)
+	if err := all[0].Kill(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	killContainer(t, id(cluster)+"-n2-raft") // as the kernel might
 	for i, want := range []harness.EventKind{harness.NodeStopped, harness.NodeKilled} {
 		until(t, string(want), func() bool {
-			kinds, last := seen.of(nodes[i].Name())
+			kinds, last := seen.of(all[i].Name())
 			return slices.Equal(kinds, []harness.EventKind{harness.NodeStarted, want}) && strings.Contains(last, "137")
 		})
 	}
-	v, err := nodes[1].ProcessState(t.Context())
+	v, err := all[1].ProcessState(t.Context())
 	if err != nil || v.State != harness.Dead || !v.ByItself {
 		t.Errorf("vitals: %+v, %v", v, err)
 	}

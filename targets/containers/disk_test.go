@@ -14,8 +14,8 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // scribe is a service that is given "write", and then makes one file that it syncs and one that it does not; or else the texts
@@ -42,7 +42,7 @@ func scribble(_ context.Context, args []string, _ func(string)) error {
 }
 
 // forgetful starts a node whose disk can forget, and returns it with the name of the disk's container.
-func forgetful(t *testing.T, env harness.Env) (*containers.Node, string) {
+func forgetful(t *testing.T, env harness.Env) (*nodes.Node, string) {
 	t.Helper()
 	env.Nodes, env.DisksForget = 1, true
 	cluster := start(t, env)
@@ -56,7 +56,7 @@ func TestUnpluggedNodeKeepsWhatWasSynced(t *testing.T) {
 	node, _ := forgetful(t, harness.Env{})
 	run := func(args ...string) {
 		t.Helper()
-		err := node.Run(t.Context(), containers.Process{Command: append([]string{containers.Program, "node", scribe}, args...)})
+		err := node.Run(t.Context(), nodes.Process{Command: append([]string{nodes.Program, "node", scribe}, args...)})
 		_, kept := docker(t).ContainerRemove(t.Context(), node.Cluster().ID()+"-n1-command", client.ContainerRemoveOptions{})
 		if err := errors.Join(err, kept); err != nil {
 			t.Fatal(err)

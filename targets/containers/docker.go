@@ -66,7 +66,7 @@ func (d *docker) fetchImages(ctx context.Context) (versions map[string]string, e
 		return nil, err
 	}
 	d.images, versions = map[image]images.Resolved{}, map[string]string{}
-	processes := d.Spec.Processes(Member{Name: d.Names[0], Names: d.Names, Cluster: d.ID})
+	processes := d.Spec.Processes(nodes.Member{Name: d.Names[0], Names: d.Names, Cluster: d.ID})
 	if err := d.readOverrides(processes); err != nil {
 		return nil, err
 	}
@@ -86,13 +86,13 @@ func (d *docker) fetchImages(ctx context.Context) (versions map[string]string, e
 type image struct{ name, override string }
 
 // readOverrides reads Env.Image, which has IMAGE for that of the Spec and PROCESS=IMAGE, with commas between.
-func (d *docker) readOverrides(processes []Process) error {
+func (d *docker) readOverrides(processes []nodes.Process) error {
 	d.overrides = map[string]string{}
 	for text := range strings.SplitSeq(d.Env.Image, ",") {
 		process, override, named := strings.Cut(text, "=")
 		if !named {
 			process, override = "", text
-		} else if _, err := harness.Find("process", process, processes, func(p Process) string { return p.Name }); err != nil {
+		} else if _, err := harness.Find("process", process, processes, func(p nodes.Process) string { return p.Name }); err != nil {
 			return advice.Refuse("--image: %v", err)
 		}
 		d.overrides[process] = override
@@ -100,7 +100,7 @@ func (d *docker) readOverrides(processes []Process) error {
 	return nil
 }
 
-func (d *docker) imageOf(p Process) image {
+func (d *docker) imageOf(p nodes.Process) image {
 	if p.Image == "" {
 		return image{d.Spec.Image, cmp.Or(d.overrides[p.Name], d.overrides[""])}
 	}
@@ -110,9 +110,9 @@ func (d *docker) imageOf(p Process) image {
 // fetchImage finds, pulls or makes an image, and notes the version of one that capsize does not make.
 func (d *docker) fetchImage(ctx context.Context, name, override string, versions map[string]string) (found images.Resolved, err error) {
 	switch {
-	case name == Sandbox:
+	case name == nodes.Sandbox:
 		return images.Resolved{Ref: d.sandboxImage}, nil
-	case name == Self || name == "" && override == "":
+	case name == nodes.Self || name == "" && override == "":
 		found.Ref, err = images.Self(ctx, d.conn.engine, d.Env.Progress)
 		return found, err
 	case name == d.Spec.Image && override == "" && d.Spec.Build != "":

@@ -13,7 +13,7 @@ import (
 )
 
 // StartWithIPv6 is Start on an engine that gives every network IPv6.
-func StartWithIPv6(ctx context.Context, env harness.Env, spec Spec) (harness.Cluster, error) {
+func StartWithIPv6(ctx context.Context, env harness.Env, spec nodes.Spec) (harness.Cluster, error) {
 	return nodes.Start(ctx, dockerWithIPv6{&docker{}}, env, spec)
 }
 

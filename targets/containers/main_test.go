@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/local"
+	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/raft"
 	"github.com/capsize-dev/capsize/targets/raft/raftcontainers"
 )
@@ -110,7 +111,7 @@ func visit(ctx context.Context, _ []string, _ func(string)) error {
 }
 
 // visits makes a visitor connect to another node, and returns what it says.
-func visits(ctx context.Context, n *containers.Node, where string) string {
+func visits(ctx context.Context, n *nodes.Node, where string) string {
 	conn, err := n.DialPort(ctx, visitPort)
 	if err != nil {
 		return err.Error()
@@ -123,7 +124,7 @@ func visits(ctx context.Context, n *containers.Node, where string) string {
 
 func nest(ctx context.Context, _ []string, _ func(string)) error {
 	spec := serving(visitor)
-	spec.Ready = func(ctx context.Context, n *containers.Node) error {
+	spec.Ready = func(ctx context.Context, n *nodes.Node) error {
 		if said := visits(ctx, n, "tcp "+n.Name()); said != "ok\n" {
 			return errors.New(said)
 		}
@@ -133,28 +134,28 @@ func nest(ctx context.Context, _ []string, _ func(string)) error {
 	if err != nil {
 		return err
 	}
-	fmt.Print("n1 visited n2: ", visits(ctx, cluster.Nodes()[0].(*containers.Node), "tcp n2"))
+	fmt.Print("n1 visited n2: ", visits(ctx, cluster.Nodes()[0].(*nodes.Node), "tcp n2"))
 	return cluster.Stop(ctx)
 }
 
 // serving returns a Spec whose nodes run a service of the tests.
-func serving(service string, args ...string) containers.Spec {
-	return containers.Spec{
-		Processes: func(containers.Member) []containers.Process {
-			return []containers.Process{containers.SelfProcess("server", service, args...)}
+func serving(service string, args ...string) nodes.Spec {
+	return nodes.Spec{
+		Processes: func(nodes.Member) []nodes.Process {
+			return []nodes.Process{nodes.SelfProcess("server", service, args...)}
 		},
 		Ports: []int{visitPort},
-		Ready: func(context.Context, *containers.Node) error { return nil },
-		Dial:  func(context.Context, *containers.Node) (harness.Client, error) { return nil, nil },
+		Ready: func(context.Context, *nodes.Node) error { return nil },
+		Dial:  func(context.Context, *nodes.Node) (harness.Client, error) { return nil, nil },
 	}
 }
 
 // startSpec starts a cluster of a Spec, and stops it when the test ends.
-func startSpec(t *testing.T, nodes int, spec containers.Spec,
-	start func(context.Context, harness.Env, containers.Spec) (harness.Cluster, error)) *containers.Cluster {
+func startSpec(t *testing.T, size int, spec nodes.Spec,
+	start func(context.Context, harness.Env, nodes.Spec) (harness.Cluster, error)) *nodes.Cluster {
 	t.Helper()
 	containerstest.Need(t)
-	cluster, err := start(t.Context(), harness.Env{Nodes: nodes, Run: "test"}, spec)
+	cluster, err := start(t.Context(), harness.Env{Nodes: size, Run: "test"}, spec)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,5 +164,5 @@ func startSpec(t *testing.T, nodes int, spec containers.Spec,
 			t.Error(err)
 		}
 	})
-	return cluster.(interface{ Members() []*containers.Node }).Members()[0].Cluster()
+	return cluster.(interface{ Members() []*nodes.Node }).Members()[0].Cluster()
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -28,22 +29,22 @@ var httpEtcd = containers.Target{
 		Summary:     "etcd over its HTTP gateway",
 		Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,kill"},
 	},
-	Spec: containers.Spec{
+	Spec: nodes.Spec{
 		Image: "gcr.io/etcd-development/etcd:v3.6.14", Ports: []int{2379}, Data: "/data", Nodes: 3,
-		Processes: func(m containers.Member) []containers.Process {
-			return []containers.Process{{Name: "etcd", Command: []string{
+		Processes: func(m nodes.Member) []nodes.Process {
+			return []nodes.Process{{Name: "etcd", Command: []string{
 				"etcd", "--name", m.Name, "--data-dir", "/data/etcd",
 				"--listen-client-urls", "http://0.0.0.0:2379", "--advertise-client-urls", "http://" + m.Name + ":2379",
 				"--listen-peer-urls", "http://0.0.0.0:2380", "--initial-advertise-peer-urls", "http://" + m.Name + ":2380",
 				"--initial-cluster", strings.Join(m.Each("%s=http://%s:2380"), ","),
 			}}}
 		},
-		Ready: func(ctx context.Context, n *containers.Node) error {
+		Ready: func(ctx context.Context, n *nodes.Node) error {
 			_, _, _, err := dialHTTP(n).Read(ctx, "ready")
 			return err
 		},
 		Leader: leaderOverHTTP,
-		Dial: func(_ context.Context, n *containers.Node) (harness.Client, error) {
+		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
 			return dialHTTP(n), nil
 		},
 	},
@@ -52,7 +53,7 @@ var httpEtcd = containers.Target{
 // httpClient talks to one node. net/http never repeats a POST.
 type httpClient struct{ http *http.Client }
 
-func dialHTTP(n *containers.Node) httpClient {
+func dialHTTP(n *nodes.Node) httpClient {
 	return httpClient{&http.Client{Transport: &http.Transport{
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) { return n.DialPort(ctx, 2379) },
 	}}}
@@ -126,7 +127,7 @@ func (c httpClient) CompareAndSet(ctx context.Context, key string, old, new int6
 }
 
 // leaderOverHTTP returns the leader that a node follows.
-func leaderOverHTTP(ctx context.Context, n *containers.Node) (string, error) {
+func leaderOverHTTP(ctx context.Context, n *nodes.Node) (string, error) {
 	status, err := dialHTTP(n).post(ctx, "maintenance/status", struct{}{})
 	if err != nil {
 		return "", err

@@ -89,7 +89,7 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 	}
 	request := testcontainers.ContainerRequest{
 		Name: d.name(node), Image: images.FullName(d.sandboxImage), ExposedPorts: exposed,
-		Entrypoint:     []string{Program},
+		Entrypoint:     []string{nodes.Program},
 		Cmd:            []string{"node", agent.Service, "-listen", "0.0.0.0:" + strconv.Itoa(agentPort)},
 		Env:            map[string]string{agent.TokenVariable: token},
 		Labels:         d.labels(labelNode, node, labelRole, roleSandbox),
@@ -178,7 +178,7 @@ func (d *docker) readAddresses(ctx context.Context, n *nodes.Place) error {
 }
 
 // MakeProcess creates the container of a process in the network namespace of its node's sandbox.
-func (d *docker) MakeProcess(ctx context.Context, node string, p Process) (id string, err error) {
+func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) (id string, err error) {
 	request := testcontainers.ContainerRequest{
 		Name: d.name(node) + "-" + p.Name, Image: images.FullName(d.images[d.imageOf(p)].Ref), Env: p.Env,
 		Labels: d.labels(labelNode, node, labelRole, p.Name),
@@ -218,7 +218,7 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p Process) (id st
 	return id, err
 }
 
-func files(p Process) []testcontainers.ContainerFile {
+func files(p nodes.Process) []testcontainers.ContainerFile {
 	var all []testcontainers.ContainerFile
 	for path, text := range p.Files {
 		all = append(all, testcontainers.ContainerFile{

@@ -9,35 +9,8 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// The description of a cluster is the same for every way to run nodes, and is that of package nodes.
-type (
-	Spec    = nodes.Spec
-	Process = nodes.Process
-	Member  = nodes.Member
-	Cluster = nodes.Cluster
-	Node    = nodes.Node
-)
-
-// What package nodes says of these holds here, too.
-const (
-	DefaultNodes = nodes.DefaultNodes
-	Self         = nodes.Self
-	Sandbox      = nodes.Sandbox
-	Program      = nodes.Program
-)
-
-// SelfProcess is nodes.SelfProcess.
-func SelfProcess(name, service string, args ...string) Process {
-	return nodes.SelfProcess(name, service, args...)
-}
-
-// SandboxProcess is nodes.SandboxProcess.
-func SandboxProcess(name, service string, args ...string) Process {
-	return nodes.SandboxProcess(name, service, args...)
-}
-
 // Start starts a cluster of containers, as nodes.Start does.
-func Start(ctx context.Context, env harness.Env, spec Spec) (harness.Cluster, error) {
+func Start(ctx context.Context, env harness.Env, spec nodes.Spec) (harness.Cluster, error) {
 	return nodes.Start(ctx, &docker{}, env, spec)
 }
 
@@ -46,7 +19,7 @@ func Start(ctx context.Context, env harness.Env, spec Spec) (harness.Cluster, er
 type Target struct {
 	Title string // the name that users type: etcd, etcd/serializable
 	Doc   harness.About
-	Spec  Spec
+	Spec  nodes.Spec
 	// Native says that the nodes can also run without containers, if the server is installed on this machine.
 	Native bool
 }

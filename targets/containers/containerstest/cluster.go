@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // dialLimit is how long Dial may take.
@@ -76,7 +77,7 @@ func Dial[C harness.Client](t testing.TB, n harness.Node) C {
 // DialAs is [Dial] for a client of another setting. Settings that differ only in their clients can share a cluster.
 func DialAs[C harness.Client](t testing.TB, setting harness.Target, n harness.Node) C {
 	t.Helper()
-	c, err := setting.(containers.Target).Spec.Dial(Within(t, dialLimit), n.(*containers.Node))
+	c, err := setting.(containers.Target).Spec.Dial(Within(t, dialLimit), n.(*nodes.Node))
 	if err != nil {
 		t.Fatal(err)
 	}
