@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/targets/containers/images"
+	"github.com/capsize-dev/capsize/targets/internal/nodeprogram"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 
@@ -90,7 +90,7 @@ func makeNamespaces(ctx context.Context, all hub.Cluster) (*namespaces, error) {
 
 // programFile returns the program of the hub as a file in memory, of which nothing can be left.
 func programFile() (*os.File, error) {
-	program, err := images.NodeProgram(runtime.GOARCH)
+	program, err := nodeprogram.Binary(runtime.GOARCH)
 	if err != nil {
 		err = fmt.Errorf("this build of capsize does not include the node program for linux/%s: %w", runtime.GOARCH, err)
 		return nil, advice.Error{Err: err, Do: "use --runtime containers"}

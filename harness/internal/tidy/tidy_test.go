@@ -1,14 +1,17 @@
-// Package tidy tests two rules for the source code: which packages may import which, and that every package has a
-// package comment.
+// Package tidy tests rules for the source code. It checks which packages may import each other, directly or indirectly, and
+// that every package has a package comment.
 package tidy
 
 import (
+	"errors"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -79,6 +82,43 @@ func (r rule) allows(folder string) bool {
 		}
 	}
 	return false
+}
+
+// dockerPrefixes are the import paths of Docker's client libraries and of testcontainers.
+var dockerPrefixes = []string{"github.com/moby/", "github.com/docker/", "github.com/containerd/", "github.com/testcontainers/"}
+
+func TestTheNativeRuntimeDoesNotDependOnDocker(t *testing.T) {
+	for _, pattern := range []string{"targets/native/...", "targets/nodes/..."} {
+		if found := dockerDependencies(t, pattern); len(found) > 0 {
+			t.Errorf("%s must work without Docker, but depends on:\n%s", pattern, strings.Join(found, "\n"))
+		}
+	}
+	if len(dockerDependencies(t, "targets/containers")) == 0 {
+		t.Error("found no Docker dependency of targets/containers, so this test cannot detect any")
+	}
+}
+
+// dockerDependencies returns the Docker packages that the packages matching a pattern import on Linux, directly or indirectly.
+func dockerDependencies(t *testing.T, pattern string) []string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "go", "list", "-deps", module+"/"+pattern)
+	cmd.Env = append(os.Environ(), "GOOS=linux")
+	cmd.Stderr = t.Output()
+	listed, err := cmd.Output()
+	if errors.Is(err, exec.ErrNotFound) {
+		t.Skip("this test requires the go command")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var found []string
+	for path := range strings.FieldsSeq(string(listed)) {
+		if slices.ContainsFunc(dockerPrefixes, func(prefix string) bool { return strings.HasPrefix(path, prefix) }) {
+			found = append(found, path)
+		}
+	}
+	return found
 }
 
 func TestEveryPackageHasAComment(t *testing.T) {

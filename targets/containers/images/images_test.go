@@ -85,6 +85,8 @@ func TestWhichProgramsTheEngineCanRun(t *testing.T) {
 	}
 }
 
+const nodePackage = "github.com/capsize-dev/capsize/cmd/capsize-node"
+
 func TestProgramsAreCompiledForAnotherMachine(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

@@ -1,17 +1,18 @@
-package images
+package nodeprogram
 
 import (
 	"bytes"
-	"compress/gzip"
 	"crypto/sha256"
 	"debug/buildinfo"
 	"encoding/hex"
 	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,46 +23,72 @@ import (
 	_ "github.com/capsize-dev/capsize/targets/program/spawner"
 )
 
-var update = flag.Bool("update", false, "make the program of the nodes anew")
+var update = flag.Bool("update", false, "rebuild the embedded binaries")
 
 const nodePackage = "github.com/capsize-dev/capsize/cmd/capsize-node"
 
-// TestTheNodeProgramIsThatOfTheSource compares the source with that from which the program in this folder was made.
-// Where it is the same version of Go, it also makes the program again, which must give the same bytes.
-func TestTheNodeProgramIsThatOfTheSource(t *testing.T) {
-	for _, arch := range []string{"amd64", "arm64"} {
-		source := sourceOf(t, arch)
-		file := "capsize-node-linux-" + arch + ".gz"
+var architectures = []string{"amd64", "arm64"}
+
+// TestBinariesMatchTheSource compares the source and the binaries with the checksums that were recorded when the binaries were built.
+func TestBinariesMatchTheSource(t *testing.T) {
+	for _, arch := range architectures {
+		sumFile := filepath.Join("testdata", arch+".sum")
 		if *update {
-			if err := os.WriteFile(file, packed(t, buildNode(t, arch), source), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			program := buildNode(t, arch)
+			writeFile(t, fileName(arch), program)
+			writeFile(t, sumFile, checksums(t, arch, program))
 			continue
 		}
-		content, err := nodePrograms.ReadFile(file)
+
+		recorded, err := os.ReadFile(sumFile)
 		if err != nil {
 			t.Fatal(err)
 		}
-		header, err := gzip.NewReader(bytes.NewReader(content))
-		if err != nil {
-			t.Fatal(err)
+		if !bytes.Equal(recorded, checksums(t, arch, embedded(t, arch))) {
+			t.Errorf("%s was not built from the current source of cmd/capsize-node and its imports\n"+
+				"  do     go test ./targets/internal/nodeprogram -update", fileName(arch))
 		}
-		if header.Comment != source {
-			t.Errorf("%s is not made from the current source of cmd/capsize-node and what it imports\n"+
-				"  do     go test ./targets/containers/images -run NodeProgram -update", file)
-			continue
-		}
-		program, err := NodeProgram(arch)
-		if err != nil {
-			t.Fatal(err)
-		}
-		info, err := buildinfo.Read(bytes.NewReader(program))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if arch == runtime.GOARCH && info.GoVersion == runtime.Version() && !bytes.Equal(program, buildNode(t, arch)) {
-			t.Errorf("%s is not what %s makes of the source", file, info.GoVersion)
-		}
+	}
+}
+
+// TestBinaryIsReproducible rebuilds the binary for this architecture. The same version of Go must produce the same bytes.
+func TestBinaryIsReproducible(t *testing.T) {
+	if *update || testing.Short() || !slices.Contains(architectures, runtime.GOARCH) {
+		t.Skip("skipped with -update, with -short, and on architectures that have no embedded binary")
+	}
+	program := embedded(t, runtime.GOARCH)
+	info, err := buildinfo.Read(bytes.NewReader(program))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if info.GoVersion != runtime.Version() {
+		t.Skipf("the binary was built with %s", info.GoVersion)
+	}
+
+	if !bytes.Equal(program, buildNode(t, runtime.GOARCH)) {
+		t.Errorf("%s differs from what %s builds from the source", fileName(runtime.GOARCH), info.GoVersion)
+	}
+}
+
+func embedded(t *testing.T, arch string) []byte {
+	t.Helper()
+	program, err := Binary(arch)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return program
+}
+
+// checksums ties a binary to the current source.
+func checksums(t *testing.T, arch string, program []byte) []byte {
+	t.Helper()
+	return fmt.Appendf(nil, "source %s\nbinary %x\n", sourceOf(t, arch), sha256.Sum256(program))
+}
+
+func writeFile(t *testing.T, path string, content []byte) {
+	t.Helper()
+	if err := os.WriteFile(path, content, 0o600); err != nil {
+		t.Fatal(err)
 	}
 }
 
@@ -108,21 +135,4 @@ func sourceOf(t *testing.T, arch string) string {
 		hash.Write(bytes.ReplaceAll(content, []byte("\r\n"), []byte("\n"))) // git may write other line ends on Windows
 	}
 	return hex.EncodeToString(hash.Sum(nil))
-}
-
-func packed(t *testing.T, program []byte, comment string) []byte {
-	t.Helper()
-	var b bytes.Buffer
-	w, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
-	if err != nil {
-		t.Fatal(err)
-	}
-	w.Comment = comment
-	if _, err := w.Write(program); err != nil {
-		t.Fatal(err)
-	}
-	if err := w.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return b.Bytes()
 }
