@@ -2,18 +2,20 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
-	"math"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/virtualtime"
 )
 
 // asCapsize makes the processes that the test starts run as capsize: see TestMain.
@@ -24,26 +26,26 @@ func asCapsize(t *testing.T) *app {
 	return &app{console: console{stderr: io.Discard}}
 }
 
-func registerJob(target string, limit time.Duration) job {
-	return job{name: target, plan: plans.Plan{Target: target, Workload: "register", Nemesis: "partition:leader", Seed: new(uint64(1)),
+func registerJob(target string, limit time.Duration) pool.Job {
+	return pool.Job{Name: target, Plan: plans.Plan{Target: target, Workload: "register", Nemesis: "partition:leader", Seed: new(uint64(1)),
 		TimeLimit: limit, Interval: limit / 4, FaultDuration: limit / 8}}
 }
 
 func TestBatch(t *testing.T) {
-	jobs := []job{registerJob("simulated", 3*time.Second), registerJob("simulated/local-reads", 8*time.Second),
+	jobs := []pool.Job{registerJob("simulated", 3*time.Second), registerJob("simulated/local-reads", 8*time.Second),
 		registerJob("unstartable", time.Second), registerJob("nothing", time.Second)}
-	jobs[0].plan.Nemesis = "none" // on a busy machine, a short run under faults may prove nothing
-	got := map[string]jobResult{}
-	next := func() (job, bool) {
+	jobs[0].Plan.Nemesis = "none" // on a busy machine, a short run under faults may prove nothing
+	got := map[string]pool.Result{}
+	next := func() (pool.Job, bool) {
 		if len(jobs) == 0 {
-			return job{}, false
+			return pool.Job{}, false
 		}
 		j := jobs[0]
 		jobs = jobs[1:]
 		return j, true
 	}
 	out := t.TempDir()
-	err := asCapsize(t).batch(t.Context(), batchOptions{out: out, jobs: 3}, next, func(e jobResult) { got[e.name] = e })
+	err := asCapsize(t).batch(t.Context(), batchOptions{out: out, jobs: 3}, next, func(e pool.Result) { got[e.Name] = e })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,20 +55,20 @@ func TestBatch(t *testing.T) {
 	}{"simulated": {harness.Valid, ExitValid}, "simulated/local-reads": {harness.Invalid, ExitViolation},
 		"unstartable": {harness.Error, ExitEnvironment}} {
 		e := got[name]
-		if e.err != nil || e.results.Verdict != want.verdict || e.exit != want.exit || filepath.Dir(e.dir) != out {
-			t.Errorf("%s: %s, exit code %d, folder %q, error %v", name, e.results.Verdict, e.exit, e.dir, e.err)
+		if e.Err != nil || e.Results.Verdict != want.verdict || e.Exit != want.exit || filepath.Dir(e.Dir) != out {
+			t.Errorf("%s: %s, exit code %d, folder %q, error %v", name, e.Results.Verdict, e.Exit, e.Dir, e.Err)
 		}
 	}
-	if e := got["nothing"]; e.exit != ExitUsage || e.err == nil || !strings.Contains(e.err.Error(), "there is no target") {
-		t.Errorf("a plan that makes no sense: exit code %d, %v", e.exit, e.err)
+	if e := got["nothing"]; e.Exit != ExitUsage || e.Err == nil || !strings.Contains(e.Err.Error(), "unknown target") {
+		t.Errorf("a plan that makes no sense: exit code %d, %v", e.Exit, e.Err)
 	}
 }
 
 // TestBatchInterrupted checks that the runs of an interrupted batch are judged.
 func TestBatchInterrupted(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
-	out, started, results := t.TempDir(), 0, []jobResult{}
-	next := func() (job, bool) {
+	out, started, results := t.TempDir(), 0, []pool.Result{}
+	next := func() (pool.Job, bool) {
 		if started++; started == 2 {
 			go func() {
 				for {
@@ -81,114 +83,77 @@ func TestBatchInterrupted(t *testing.T) {
 		}
 		return registerJob("simulated", time.Hour), true
 	}
-	err := asCapsize(t).batch(ctx, batchOptions{out: out, jobs: 2}, next, func(e jobResult) { results = append(results, e) })
+	err := asCapsize(t).batch(ctx, batchOptions{out: out, jobs: 2}, next, func(e pool.Result) { results = append(results, e) })
 	if !errors.Is(err, context.Canceled) || started != 2 || len(results) != 2 {
 		t.Fatalf("%v after %d runs, with %d results", err, started, len(results))
 	}
 	for _, e := range results {
-		if e.err != nil || !e.results.Interrupted || e.exit != ExitInterrupted {
-			t.Errorf("interrupted: %v, exit code %d, %v", e.results.Interrupted, e.exit, e.err)
+		if e.Err != nil || !e.Results.Interrupted || e.Exit != ExitInterrupted {
+			t.Errorf("interrupted: %v, exit code %d, %v", e.Results.Interrupted, e.Exit, e.Err)
 		}
 	}
 }
 
-func TestRunsThatEndedHoldNobodyUp(t *testing.T) {
-	g := newGovernor(8)
-	g.free = func() int64 { return 14 << 30 }
-	simulated := jobResult{job: job{plan: plans.Plan{Runtime: harness.VirtualRuntime}}}
-	for range 100 {
-		g.start(simulated.plan)
-		g.end(simulated)
-	}
-	if g.start(simulated.plan); !g.admits() {
-		t.Error("after 100 short runs, only one goes at a time")
+// With --runs, the check flags must reach both simulated runs and worker processes.
+func TestManyRunsRespectTheCheckTimeout(t *testing.T) {
+	for _, target := range []string{"raft --runtime virtual", "simulated"} {
+		args := "run " + target + " --workload register --nemesis none --nodes 3 --rate 400 --time-limit 1s --runs 2 --json --check-timeout 1ns"
+		cmd := exec.CommandContext(t.Context(), "capsize", strings.Fields(args)...) // TestMain puts it on the PATH
+		cmd.Dir = t.TempDir()
+		stdout, runErr := cmd.Output()
+
+		var res harness.Results
+		if err := json.Unmarshal(stdout, &res); err != nil {
+			t.Fatalf("%s: %v, %v", target, runErr, err)
+		}
+		if cmd.ProcessState.ExitCode() != ExitUnknown || len(res.Checks) == 0 || res.Checks[0].Verdict != harness.Unknown {
+			t.Errorf("%s: the check did not time out: %v, %+v", target, runErr, res.Checks)
+		}
 	}
 }
 
-func TestGovernor(t *testing.T) {
-	result := func(target string, verdict harness.Validity) jobResult {
-		return jobResult{job: job{plan: plans.Plan{Target: target}}, results: harness.Results{Verdict: verdict}, began: time.Now()}
+// capsize run --runs deletes most run directories, so this test executes the same batch directly to compare every seed.
+func TestSimulatedHistoriesDoNotDependOnJobs(t *testing.T) {
+	if err := virtualtime.Repeatable("-test.run=^$"); err != nil {
+		t.Skip(err)
 	}
-	ends := func(g *governor, n int, e jobResult) {
-		for range n {
-			g.start(e.plan)
-			g.end(e)
-		}
+	const runs = 4
+	a := asCapsize(t)
+	a.catalogue = everything()
+	given := plans.Plan{Target: "raft", Runtime: harness.VirtualRuntime, Nodes: 3, TimeLimit: 2 * time.Second, Seed: new(uint64(1))}
+	_, complete, err := a.resolve(given)
+	if err != nil {
+		t.Fatal(err)
 	}
-	g := newGovernor(0)
-	g.free = func() int64 { return math.MaxInt64 }
-	first := g.limit
-	ends(g, 1000, result("raft", harness.Valid))
-	if g.limit != g.most || g.most <= first {
-		t.Errorf("after 1000 good runs %d go at once, at first %d, at most %d", g.limit, first, g.most)
-	}
-	for range 100 {
-		ends(g, 49, result("raft", harness.Valid))
-		ends(g, 1, result("raft", harness.Unknown))
-	}
-	if g.limit != g.most {
-		t.Errorf("one run in 50 without a verdict lowered the limit to %d", g.limit)
-	}
-	for range 5 {
-		ends(g, 1, result("raft", harness.Valid))
-		ends(g, 3, result("raft", harness.Unknown))
-	}
-	if g.limit > g.most/2 {
-		t.Errorf("on a starved machine %d runs go at once", g.limit)
-	}
-	ends(g, 1000, result("raft", harness.Valid))
-	for range 30 {
-		ends(g, 5, result("mute", harness.Unknown))
-		ends(g, 40, result("raft", harness.Valid))
-	}
-	if g.limit < g.most/2 {
-		t.Errorf("a target that never answers lowered the limit to %d", g.limit)
-	}
-}
+	withSeed := a.parts().Seeds(given, complete)
 
-// TestSimulatedRunsSayNothingOfTheMachine: each core has one from the beginning, and those without a verdict are not
-// the fault of a busy machine.
-func TestSimulatedRunsSayNothingOfTheMachine(t *testing.T) {
-	g := newGovernor(0)
-	g.free = func() int64 { return math.MaxInt64 }
-	first, mute := g.limit, jobResult{job: job{plan: plans.Plan{Runtime: harness.VirtualRuntime}}, began: time.Now()}
-	for range 100 {
-		g.start(mute.plan)
-		g.end(mute)
+	// record returns the run directory of each seed.
+	record := func(jobs int) map[uint64]string {
+		var seed uint64
+		next := func() (pool.Job, bool) {
+			if seed == runs {
+				return pool.Job{}, false
+			}
+			seed++
+			return pool.Job{Plan: withSeed(seed)}, true
+		}
+		dirs := map[uint64]string{}
+		err := a.batch(t.Context(), batchOptions{out: t.TempDir(), jobs: jobs}, next, func(r pool.Result) {
+			if r.Err != nil || r.Results.Ops.Total == 0 {
+				t.Errorf("seed %d recorded %d operations: %v", *r.Plan.Seed, r.Results.Ops.Total, r.Err)
+			}
+			dirs[*r.Plan.Seed] = r.Dir
+		})
+		if err != nil || len(dirs) != runs {
+			t.Fatalf("%d runs with %d jobs: %v", len(dirs), jobs, err)
+		}
+		return dirs
 	}
-	for g.admits() {
-		g.start(mute.plan)
-	}
-	if g.limit != first || g.running != runtime.GOMAXPROCS(0) {
-		t.Errorf("the limit was %d and is %d, and %d runs go on %d cores", first, g.limit, g.running, runtime.GOMAXPROCS(0))
-	}
-}
 
-func TestGovernorAdmits(t *testing.T) {
-	g := newGovernor(3)
-	free := int64(0)
-	g.free = func() int64 { return free }
-	admitted := func() int {
-		for g.admits() {
-			g.start(plans.Plan{})
-		}
-		return g.running
-	}
-	if n := admitted(); n != 1 {
-		t.Errorf("%d runs started without any memory, expected 1", n)
-	}
-	free = math.MaxInt64
-	if n := admitted(); n != 3 {
-		t.Errorf("%d runs started, expected 3", n)
-	}
-	for runtime, fewer := range map[string]int{harness.LocalRuntime: 1, harness.ContainerRuntime: 4, harness.NativeRuntime: 4, harness.VirtualRuntime: 8} {
-		g := newGovernor(0)
-		g.free = func() int64 { return math.MaxInt64 }
-		for g.limit = g.most; g.admits(); {
-			g.start(plans.Plan{Runtime: runtime})
-		}
-		if g.running != g.most/fewer {
-			t.Errorf("%s: %d of %d runs started", runtime, g.running, g.most)
+	serial := record(1)
+	for seed, dir := range record(2) {
+		if !sameHistory(dir, serial[seed]) {
+			t.Errorf("seed %d has different histories with --jobs 1 and --jobs 2", seed)
 		}
 	}
 }

@@ -36,6 +36,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/memlimit"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -200,18 +201,18 @@ func (a *app) parts() plans.Parts {
 }
 
 // complain prints an error and returns its exit code.
-func (a *app) complain(err error) int {
+func (c *console) complain(err error) int {
 	code := ExitEnvironment
 	if errors.Is(err, harness.ErrRefused) {
 		code = ExitUsage
 	}
-	if errors.Is(err, errMemory) {
+	if errors.Is(err, memlimit.ErrExceeded) {
 		code = ExitUnknown
 	}
 	if errors.Is(err, context.Canceled) {
 		code = ExitInterrupted
 	}
-	advise(a.stderr, "! %s\n  exit %d\n", report.Printable(err.Error()), code) // it may quote a file from anywhere
+	advise(c.stderr, "! %s\n  exit %d\n", report.Printable(err.Error()), code) // it may quote a file from anywhere
 	return code
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -247,7 +248,8 @@ func (a *app) compareRuns(ctx context.Context, targets []*report.Compared, m com
 	var trials []trial
 	for run := range m.runs {
 		for _, t := range targets {
-			trials = append(trials, trial{job: job{fmt.Sprintf("%s, run %d of %d", t.Target, run+1, m.runs), m.plan(t.Target, run)}, target: t})
+			job := pool.Job{Name: fmt.Sprintf("%s, run %d of %d", t.Target, run+1, m.runs), Plan: m.plan(t.Target, run)}
+			trials = append(trials, trial{Job: job, target: t})
 		}
 	}
 	for _, t := range targets {
@@ -257,27 +259,27 @@ func (a *app) compareRuns(ctx context.Context, targets []*report.Compared, m com
 	}
 	var takes time.Duration
 	for _, t := range trials {
-		takes += t.plan.TimeLimit + besidesLoad
+		takes += t.Plan.TimeLimit + besidesLoad
 	}
 	options := batchOptions{out: o.out, jobs: 1, runs: len(trials)}
 	fmt.Fprintf(a.stderr, "starting %s; estimated time: %s\n", harness.Counted(options.runs, "run"), harness.HowLong(takes))
 	var now trial
-	next := func() (job, bool) {
+	next := func() (pool.Job, bool) {
 		if len(trials) == 0 || refused != nil {
-			return job{}, false
+			return pool.Job{}, false
 		}
 		now, trials = trials[0], trials[1:]
-		return now.job, true
+		return now.Job, true
 	}
 	// what ctx cuts short is told by the exit code
-	_ = a.batch(ctx, options, next, func(e jobResult) {
+	_ = a.batch(ctx, options, next, func(e pool.Result) {
 		switch {
-		case e.results.Interrupted:
+		case e.Results.Interrupted:
 			now.skip("interrupted")
-		case e.exit == ExitUsage && now.kind == "":
-			refused = advice.Refuse("%v", e.err)
-		case e.exit == ExitUsage:
-			now.skip(strings.TrimPrefix(e.err.Error(), harness.ErrRefused.Error()+": "))
+		case e.Refused() && now.kind == "":
+			refused = advice.Refuse("%v", e.Err)
+		case e.Refused():
+			now.skip(e.Reason())
 		default:
 			now.add(e)
 		}
@@ -312,19 +314,19 @@ func exitOf(all report.Comparison) int {
 }
 
 // presentComparison prints the comparison, also if its page can't be written.
-func (a *app) presentComparison(all report.Comparison, m comparison, o output) error {
+func (c *console) presentComparison(all report.Comparison, m comparison, o output) error {
 	var unwritten error
 	if m.page != "" {
 		if unwritten = writePage(m.page, all.HTML); unwritten != nil {
 			m.page = ""
 		}
 	}
-	print := func() error { return all.Text(a.stdout, a.textOptions(output{page: m.page})) }
+	print := func() error { return all.Text(c.stdout, c.textOptions(output{page: m.page})) }
 	switch {
 	case o.json:
-		print = func() error { return a.printJSON(all) }
+		print = func() error { return c.printJSON(all) }
 	case m.markdown:
-		print = func() error { return all.Markdown(a.stdout) }
+		print = func() error { return all.Markdown(c.stdout) }
 	}
 	return errors.Join(print(), unwritten)
 }

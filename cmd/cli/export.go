@@ -182,15 +182,15 @@ func readHistory(path string, options history.ReadOptions) (history.History, err
 	return h, advice.Refuse("%v", err).Try("set --format; capsize list formats shows the supported formats")
 }
 
-// writeHistory writes a history as [app.writeTo] does.
-func (a *app) writeHistory(ctx context.Context, file string, h history.History, form string) error {
-	return a.writeTo(ctx, file, func(w io.Writer) error { return history.Write(w, h, form) })
+// writeHistory writes a history as [console.writeTo] does.
+func (c *console) writeHistory(ctx context.Context, file string, h history.History, form string) error {
+	return c.writeTo(ctx, file, func(w io.Writer) error { return history.Write(w, h, form) })
 }
 
 // writeTo writes a file, or to stdout if it has no name.
-func (a *app) writeTo(ctx context.Context, file string, write func(io.Writer) error) error {
+func (c *console) writeTo(ctx context.Context, file string, write func(io.Writer) error) error {
 	if file == "" {
-		return write(a.stdout)
+		return write(c.stdout)
 	}
 	return replaceWith(ctx, file, write)
 }

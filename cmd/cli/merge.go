@@ -129,7 +129,7 @@ func missing(finished map[string]bool) []string {
 				}
 			}
 		} else if !done {
-			names = append(names, "the rest of an unfinished nightly run")
+			names = append(names, "1/1 (not sharded)")
 		}
 	}
 	slices.Sort(names)

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
@@ -57,7 +58,7 @@ type night struct {
 	before  time.Duration // spent before it was interrupted
 	resumed time.Time
 	written time.Time
-	app     *app
+	console *console // not its stderr, which the progress display replaces during a batch
 }
 
 // readCases reads plans for many runs.
@@ -110,7 +111,7 @@ func (a *app) testCase(r plans.Repeated) (testCase, error) {
 }
 
 // openNight selects the test cases of this machine.
-func (a *app) openNight(cases []testCase, o nightlyOptions) (*night, error) {
+func openNight(cases []testCase, o nightlyOptions, out *console) (*night, error) {
 	if o.budget <= 0 || o.jobs < 0 || o.runs < 0 {
 		return nil, advice.Refuse("--budget must be positive, and --jobs and --runs cannot be negative")
 	}
@@ -121,7 +122,7 @@ func (a *app) openNight(cases []testCase, o nightlyOptions) (*night, error) {
 	if o.failOn != failOnNew && o.failOn != nights.FailOnKnown {
 		return nil, advice.Refuse("invalid --fail-on %q: must be new or known", o.failOn)
 	}
-	n := &night{nightlyOptions: o, cases: map[string]testCase{}, app: a}
+	n := &night{nightlyOptions: o, cases: map[string]testCase{}, console: out}
 	if count > 1 {
 		n.state.Shard = fmt.Sprintf("%d/%d", index, count)
 	}
@@ -151,7 +152,7 @@ func (n *night) begin(now time.Time) (err error) {
 		return err
 	case err == nil && !last.Finished && last.Shard == n.state.Shard && now.Sub(last.Began) < resumable:
 		n.state, n.before = last.State, last.Spent
-		fmt.Fprintf(n.app.stderr, "resuming the nightly run started at %s (%s already spent)\n", last.Began.Format(time.DateTime),
+		fmt.Fprintf(n.console.stderr, "resuming the nightly run started at %s (%s already spent)\n", last.Began.Format(time.DateTime),
 			harness.HowLong(last.Spent))
 	default:
 		n.state.Name, n.state.Began = now.UTC().Format(time.DateTime+".000"), now
@@ -185,18 +186,18 @@ func (n *night) shorten() (unlock func(), err error) {
 }
 
 // next returns the next run, unless the time is over.
-func (n *night) next() (job, bool) {
+func (n *night) next() (pool.Job, bool) {
 	if n.spent() >= n.budget {
-		return job{}, false
+		return pool.Job{}, false
 	}
 	picked, seed, ok := n.queue.Next()
 	if !ok {
-		return job{}, false
+		return pool.Job{}, false
 	}
 	c := n.cases[picked.Name]
 	p := c.plan
 	p.Seed = &seed
-	return job{name: c.Name + seedFlagOf(seed), plan: p}, true
+	return pool.Job{Name: c.Name + seedFlagOf(seed), Plan: p}, true
 }
 
 // seedFlagOf is what the name of a run has behind that of its test case.
@@ -206,15 +207,15 @@ func (n *night) spent() time.Duration { return n.before + time.Since(n.resumed) 
 
 // end adds a run to the history, and removes its folder unless it is worth keeping. A run that was interrupted counts
 // only if it found something; it is made again.
-func (n *night) end(e jobResult) error {
-	r := runLine(e, n.cases[strings.TrimSuffix(e.name, seedFlagOf(*e.plan.Seed))])
+func (n *night) end(e pool.Result) error {
+	r := runLine(e, n.cases[strings.TrimSuffix(e.Name, seedFlagOf(*e.Plan.Seed))])
 	r.Night = n.state.Name
-	if e.results.Interrupted && !r.Failed() || e.exit == ExitInterrupted && e.err != nil {
-		return os.RemoveAll(e.dir)
+	if e.Results.Interrupted && !r.Failed() || e.Exit == ExitInterrupted && e.Err != nil {
+		return os.RemoveAll(e.Dir)
 	}
-	if e.dir != "" && n.keeps(r) {
-		r.Folder = keptRuns + "/" + filepath.Base(e.dir)
-	} else if err := os.RemoveAll(e.dir); err != nil {
+	if e.Dir != "" && n.keeps(r) {
+		r.Folder = keptRuns + "/" + filepath.Base(e.Dir)
+	} else if err := os.RemoveAll(e.Dir); err != nil {
 		return err
 	}
 	if err := nights.Append(n.path(historyFile), r); err != nil {
@@ -222,7 +223,7 @@ func (n *night) end(e jobResult) error {
 	}
 	seen := func(o nights.Run) bool { return o.Night == r.Night && o.Failure == r.Failure && o.Failed() }
 	if r.Failed() && !slices.ContainsFunc(n.history, seen) {
-		fmt.Fprintf(n.app.stderr, "%s: %s\n", r.Target, report.Printable(r.What))
+		fmt.Fprintf(n.console.stderr, "%s: %s\n", r.Target, report.Printable(r.What))
 	}
 	n.history = append(n.history, r)
 	n.queue.End(r)
@@ -234,18 +235,22 @@ func (n *night) end(e jobResult) error {
 }
 
 // runLine returns the line of the history for a run.
-func runLine(e jobResult, of testCase) nights.Run {
-	res := e.results
+func runLine(e pool.Result, of testCase) nights.Run {
+	res := e.Results
 	r := nights.Run{
-		Cell: of.Name, Target: of.Target, Faults: of.Faults, Seed: *e.plan.Seed, Virtual: of.Virtual, Bug: of.Bug,
-		Verdict: res.Verdict, Version: versionOf(e.dir), Took: e.took.Round(time.Millisecond),
+		Cell: of.Name, Target: of.Target, Faults: of.Faults, Seed: *e.Plan.Seed, Virtual: of.Virtual, Bug: of.Bug,
+		Verdict: res.Verdict, Version: versionOf(e.Dir), Took: e.Took.Round(time.Millisecond),
 	}
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
 	switch {
-	case e.err != nil:
-		r.Verdict, r.Refused, r.What = harness.Error, e.exit == ExitUsage, e.err.Error()
+	case e.Err != nil:
+		r.Verdict = harness.Error
+		r.Refused = e.Refused()
+		r.What = e.Reason()
 	case r.Verdict != harness.Valid:
-		r.Failure, r.What, r.Command = nights.FingerprintOf(res, r.Faults), report.Brief(res), res.Repro
+		r.Failure = nights.FingerprintOf(res, r.Faults)
+		r.What = cmp.Or(res.Inconclusive, report.Brief(res))
+		r.Command = res.Repro
 	case r.Slow:
 		r.What, r.Command = "did not meet "+strings.Join(res.Missed, ", "), res.Repro
 	}

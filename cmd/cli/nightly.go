@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness/report"
 )
 
@@ -99,7 +100,7 @@ func (a *app) nightly(ctx context.Context, plans []string, o nightlyOptions) err
 	if err != nil {
 		return err
 	}
-	n, err := a.openNight(cases, o)
+	n, err := openNight(cases, o, &a.console)
 	if err != nil {
 		return err
 	}
@@ -124,7 +125,7 @@ func (a *app) nightly(ctx context.Context, plans []string, o nightlyOptions) err
 	var failed error
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	err = a.batch(ctx, batchOptions{out: n.path(keptRuns), jobs: o.jobs, until: n.resumed.Add(n.budget - n.before)}, n.next, func(e jobResult) {
+	err = a.batch(ctx, batchOptions{out: n.path(keptRuns), jobs: o.jobs, until: n.resumed.Add(n.budget - n.before)}, n.next, func(e pool.Result) {
 		if err := n.end(e); err != nil && failed == nil {
 			failed = err
 			cancel() // nothing that is found from now on could be kept

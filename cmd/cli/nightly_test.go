@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 )
@@ -45,27 +46,27 @@ func nightApp(t *testing.T) (*app, []testCase) {
 }
 
 // result returns the result of a run, which depends on its plan and its seed alone.
-func result(j job) jobResult {
+func result(j pool.Job) pool.Result {
 	hash := fnv.New32a()
-	_, _ = hash.Write([]byte(j.name))
-	res := harness.Results{Target: j.plan.Target, Verdict: harness.Valid}
+	_, _ = hash.Write([]byte(j.Name))
+	res := harness.Results{Target: j.Plan.Target, Verdict: harness.Valid}
 	switch chance := hash.Sum32() % 100; {
 	case chance < 5:
 		res.Verdict = harness.Unknown
-	case chance < 50 && j.plan.Target == "db/weak":
-		res.Verdict, res.Repro = harness.Invalid, "capsize run "+j.name
+	case chance < 50 && j.Plan.Target == "db/weak":
+		res.Verdict, res.Repro = harness.Invalid, "capsize run "+j.Name
 		res.Findings = []harness.Finding{{Name: "stale read", Guarantee: harness.Linearizable, Summary: "a read was stale"}}
-	case chance < 50 && j.plan.Target == "db/broken":
+	case chance < 50 && j.Plan.Target == "db/broken":
 		res.Verdict, res.Error = harness.Error, "it did not start"
 	}
-	return jobResult{job: j, results: res}
+	return pool.Result{Job: j, Results: res}
 }
 
 // play runs a night, or at most so many runs of it, as if it was killed then.
 func play(t *testing.T, a *app, cases []testCase, o nightlyOptions, most int) {
 	t.Helper()
 	o.budget, o.failOn = time.Hour, failOnNew
-	n, err := a.openNight(cases, o)
+	n, err := openNight(cases, o, &a.console)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +88,7 @@ func play(t *testing.T, a *app, cases []testCase, o nightlyOptions, most int) {
 	}
 }
 
-var aboutNight = regexp.MustCompile(`<header>.*</header>|The runs of [^<]*`) // have the time
+var aboutNight = regexp.MustCompile(`<header>.*</header>|Nightly run of [^<]*`) // have the time
 
 func pageOf(t *testing.T, dir string) string {
 	t.Helper()
@@ -146,7 +147,7 @@ func TestShards(t *testing.T) {
 	if err := a.merge(dirs[1:], t.TempDir()); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(said.String(), "1 part of the night is missing") || !strings.Contains(said.String(), "Missing: 1/8") {
+	if !strings.Contains(said.String(), "1 shard is missing") || !strings.Contains(said.String(), "Missing shards: 1/8") {
 		t.Errorf("a part is missing, and it says:\n%s", said.String())
 	}
 }
@@ -235,7 +236,7 @@ func TestNightsSearch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, err := a.openNight(cases, nightlyOptions{out: t.TempDir(), budget: time.Hour, failOn: failOnNew, runs: 20})
+	n, err := openNight(cases, nightlyOptions{out: t.TempDir(), budget: time.Hour, failOn: failOnNew, runs: 20}, &a.console)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -248,14 +249,14 @@ func TestNightsSearch(t *testing.T) {
 		if !ok {
 			break
 		}
-		test, p, err := a.resolve(j.plan)
+		test, p, err := a.resolve(j.Plan)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if p.Nemesis == "swarm" && p.Target == "raft" {
 			nodes[test.Nodes], loads[p.Workload+strconv.Itoa(int(test.Rate))] = true, true
 		}
-		if err := n.end(jobResult{job: j, results: harness.Results{Verdict: harness.Valid}, took: time.Second}); err != nil {
+		if err := n.end(pool.Result{Job: j, Results: harness.Results{Verdict: harness.Valid}, Took: time.Second}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -269,16 +270,16 @@ func TestCampaignErrors(t *testing.T) {
 	a := newApp()
 	path := filepath.Join(t.TempDir(), "plan.yaml")
 	for text, want := range map[string]string{
-		"targts: [advised]":                               `:1:1: there is no key "targts" (did you mean targets?)`,
-		"targets: [advised, advisd]":                      `:1:20: there is no target "advisd" (did you mean advised?)`,
-		"targets: [advised]\nfaults: [pause, kil]":        `:2:17: there is no fault "kil" (did you mean kill?)`,
-		"targets: [advised]\nsettings: [{nods: 3}]":       `:2:13: there is no key "nods" (did you mean nodes?)`,
-		"targets: [advised]\ntime_limit: soon":            `:2:13: time_limit cannot be "soon"`,
-		"targets: [advised]\nexpect: nothing":             `:2:9: expect can only be violation, not "nothing"`,
-		"targets: [advised]\nrequire: [durabel]":          `:2:11: there is no guarantee "durabel": did you mean "durable"?`,
+		"targts: [advised]":                               `:1:1: unknown key "targts" (did you mean "targets"?)`,
+		"targets: [advised, advisd]":                      `:1:20: unknown target "advisd" (did you mean "advised"?)`,
+		"targets: [advised]\nfaults: [pause, kil]":        `:2:17: unknown fault "kil" (did you mean "kill"?)`,
+		"targets: [advised]\nsettings: [{nods: 3}]":       `:2:13: unknown key "nods" (did you mean "nodes"?)`,
+		"targets: [advised]\ntime_limit: soon":            `:2:13: invalid value "soon" for time_limit`,
+		"targets: [advised]\nexpect: nothing":             `:2:9: invalid value "nothing" for expect: must be "violation"`,
+		"targets: [advised]\nrequire: [durabel]":          `:2:11: unknown guarantee "durabel" (did you mean "durable"?)`,
 		"targets: [advised\nnodes: 3":                     `:2:6: did not find expected ',' or ']'`,
 		"targets: []":                                     `:1:10: the list is empty`,
-		"- advised":                                       `:1:1: expected keys with values`,
+		"- advised":                                       `:1:1: expected key-value pairs`,
 		"targets: [advised]\nrequire: snapshot-isolation": `: advised: the workload append cannot check snapshot-isolation`,
 	} {
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {

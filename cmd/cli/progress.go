@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 )
 
@@ -92,12 +93,12 @@ func (a *app) follow() (s *soFar, stop func()) {
 	}
 }
 
-func (s *soFar) add(e jobResult) {
+func (s *soFar) add(e pool.Result) {
 	s.runs, s.last = s.runs+1, time.Now()
 	switch {
-	case e.results.Verdict == harness.Invalid:
+	case e.Results.Verdict == harness.Invalid:
 		s.found++
-	case !e.gaveVerdict():
+	case !e.HasVerdict():
 		s.mute++
 	}
 }

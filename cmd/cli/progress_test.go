@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 )
 
@@ -33,9 +34,9 @@ func TestProgressText(t *testing.T) {
 
 func TestProgressCountsOnlyVerdicts(t *testing.T) {
 	var s soFar
-	s.add(jobResult{results: harness.Results{Verdict: harness.Invalid}})
-	s.add(jobResult{results: harness.Results{Verdict: harness.Valid}})
-	s.add(jobResult{results: harness.Results{Verdict: harness.Unknown}})
+	s.add(pool.Result{Results: harness.Results{Verdict: harness.Invalid}})
+	s.add(pool.Result{Results: harness.Results{Verdict: harness.Valid}})
+	s.add(pool.Result{Results: harness.Results{Verdict: harness.Unknown}})
 	if s.runs != 3 || s.found != 1 || s.mute != 1 {
 		t.Errorf("%d runs, %d violations, %d without a verdict", s.runs, s.found, s.mute)
 	}

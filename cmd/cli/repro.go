@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/stats"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
@@ -195,35 +197,34 @@ func (s *knownViolation) lookFor(name string) error {
 
 // recurrence counts what runs have shown.
 type recurrence struct {
-	rate                        // of the violation, among the runs with a verdict
+	rate   stats.Rate           // of the violation, among the runs with a verdict
 	silent int                  // runs without a verdict
 	others []nights.Fingerprint // one for each run that showed only others
 	shown  string               // the folder of the last run with the violation
 	exits  []int
 }
 
-func (t *recurrence) add(e jobResult, want nights.Fingerprint) (hit bool) {
-	t.exits = append(t.exits, e.exit)
-	found := violations(e.results)
+func (t *recurrence) add(e pool.Result, want nights.Fingerprint) (hit bool) {
+	t.exits = append(t.exits, e.Exit)
+	found := violations(e.Results)
 	switch {
 	case slices.Contains(found, want):
-		t.hits++
-		t.shown, hit = e.dir, true
+		t.shown, hit = e.Dir, true
 	case len(found) > 0:
 		t.others = append(t.others, found[0])
 	case !answered(e):
 		t.silent++
 		return false
 	}
-	t.attempts++
+	t.rate.Add(hit)
 	return hit
 }
 
 // answered reports whether a run would have shown a violation that its plan is known to show. The run may be too small
 // to show others, which makes its verdict unknown.
-func answered(e jobResult) bool {
-	res := e.results
-	if e.err != nil || res.Error != "" || res.Interrupted || res.Unfinished {
+func answered(e pool.Result) bool {
+	res := e.Results
+	if e.Err != nil || res.Error != "" || res.Interrupted || res.Unfinished {
 		return false
 	}
 	return !slices.ContainsFunc(res.Coverage, func(c harness.CoverageRule) bool { return !c.Met }) &&
@@ -270,7 +271,7 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 		a.exit = ExitInterrupted
 	case r.bisect:
 		a.exit = rep.bisected(rep.runs)
-	case rep.attempts == 0 && rep.why != nil:
+	case rep.rate.Runs == 0 && rep.why != nil:
 		return fmt.Errorf("no run produced a verdict: %w", rep.why)
 	default:
 		a.exit = report.WorstExit(rep.exits)
@@ -286,47 +287,47 @@ func (a *app) checkPlan(p plans.Plan) error {
 }
 
 // next returns the next run to make, if there is one.
-func (r *repetition) next() (job, bool) {
+func (r *repetition) next() (pool.Job, bool) {
 	enough := r.begun >= r.runs || r.exact && r.begun > 0
 	if r.bisect { // a run without a verdict is repeated, but not for ever
 		running := r.begun - len(r.exits)
-		enough = r.attempts+running >= r.runs || r.begun >= 2*r.runs
+		enough = r.rate.Runs+running >= r.runs || r.begun >= 2*r.runs
 	}
-	if enough || r.hits > 0 && (r.untilFail || r.bisect) {
-		return job{}, false
+	if enough || r.rate.Hits > 0 && (r.untilFail || r.bisect) {
+		return pool.Job{}, false
 	}
 	p := r.plan
 	if r.otherSeeds {
 		p.Seed = new(*p.Seed + uint64(r.begun))
 	}
 	r.begun++
-	return job{name: fmt.Sprintf("%s, run %d", r.name, r.begun), plan: p}, true
+	return pool.Job{Name: fmt.Sprintf("%s, run %d", r.name, r.begun), Plan: p}, true
 }
 
-func (r *repetition) done(e jobResult) {
-	if r.want == (nights.Fingerprint{}) && len(e.results.Findings) > 0 {
-		r.want = violations(e.results)[0]
+func (r *repetition) done(e pool.Result) {
+	if r.want == (nights.Fingerprint{}) && len(e.Results.Findings) > 0 {
+		r.want = violations(e.Results)[0]
 	}
-	if r.exact && e.err == nil && r.results.Dir != "" && !sameHistory(r.results.Dir, e.dir) {
+	if r.exact && e.Err == nil && r.results.Dir != "" && !sameHistory(r.results.Dir, e.Dir) {
 		r.exact = false
 		fmt.Fprintln(r.stderr, "the same seed produced a different history on this host; measuring how often the violation recurs instead")
 	}
 	hit := r.add(e, r.want)
-	r.why = cmp.Or(r.why, e.err)
+	r.why = cmp.Or(r.why, e.Err)
 	fmt.Fprintf(r.stderr, "  run %-3d %s\n", len(r.exits), whatHappened(e, hit))
 }
 
 // whatHappened describes the result of a run in a line.
-func whatHappened(e jobResult, hit bool) string {
-	switch found := violations(e.results); {
-	case e.err != nil:
-		return report.Printable("! " + strings.SplitN(e.err.Error(), "\n", 2)[0])
+func whatHappened(e pool.Result, hit bool) string {
+	switch found := violations(e.Results); {
+	case e.Err != nil:
+		return report.Printable("! " + strings.SplitN(e.Err.Error(), "\n", 2)[0])
 	case hit:
-		return "✗ reproduced   " + e.dir
+		return "✗ reproduced   " + e.Dir
 	case len(found) > 0:
-		return fmt.Sprintf("✗ different violation: %s   %s", report.Printable(found[0].Anomaly), e.dir)
+		return fmt.Sprintf("✗ different violation: %s   %s", report.Printable(found[0].Anomaly), e.Dir)
 	}
-	return fmt.Sprintf("- %s   %s", e.results.Verdict, e.dir)
+	return fmt.Sprintf("- %s   %s", e.Results.Verdict, e.Dir)
 }
 
 // cannotTell tells git bisect to skip a commit.
@@ -335,9 +336,9 @@ const cannotTell = 125
 // bisected returns the exit code for git bisect run.
 func (t *recurrence) bisected(runs int) int {
 	switch {
-	case t.hits > 0:
+	case t.rate.Hits > 0:
 		return ExitViolation
-	case t.attempts < runs:
+	case t.rate.Runs < runs:
 		return cannotTell
 	}
 	return ExitValid
@@ -345,13 +346,13 @@ func (t *recurrence) bisected(runs int) int {
 
 func (r *repetition) tell() {
 	mark, what := "✓", fmt.Sprintf("the violation recurred in %s: %s", r.rate, r.anomaly())
-	if r.hits > 0 {
+	if r.rate.Hits > 0 {
 		mark = "✗"
 	}
 	if r.exact {
 		what = r.exactly()
 	}
-	if r.attempts == 0 && !r.exact {
+	if r.rate.Runs == 0 && !r.exact {
 		fmt.Fprintf(r.stdout, "? cannot tell how often the violation recurs: %s produced no verdict\n",
 			harness.Counted(len(r.exits), "run"))
 		return
@@ -374,8 +375,8 @@ func (r *repetition) tell() {
 	if r.bisect {
 		return
 	}
-	if r.hits > 0 {
-		name, runs := shell.Path(r.name), fmt.Sprintf(" --runs %d", r.needed())
+	if r.rate.Hits > 0 {
+		name, runs := shell.Path(r.name), fmt.Sprintf(" --runs %d", r.rate.RunsToRuleOut())
 		if r.results.Dir == "" {
 			name = shell.Path(r.shown) // of a plan, which cannot be shrunk
 		}

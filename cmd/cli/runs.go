@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
@@ -20,23 +21,23 @@ import (
 func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p plans.Plan, runs, jobs int, o output) error {
 	all := report.Runs{Target: p.Target, Wanted: runs, Virtual: p.Runtime == harness.VirtualRuntime}
 	made := 0
-	next := func() (job, bool) {
+	next := func() (pool.Job, bool) {
 		if p.FailFast && all.Count(ExitViolation) > 0 {
 			all.Wanted = made
 		}
 		if made == all.Wanted || all.Count(ExitUsage) > 0 {
-			return job{}, false
+			return pool.Job{}, false
 		}
 		q := withSeed(*p.Seed + uint64(made))
 		made++
-		return job{fmt.Sprintf("%s with seed %d", p.Target, *q.Seed), q}, true
+		return pool.Job{Name: fmt.Sprintf("%s with seed %d", p.Target, *q.Seed), Plan: q}, true
 	}
 	options := batchOptions{out: o.out, runs: runs, jobs: jobs}
 	if all.Virtual && jobs == 0 {
 		options.jobs = runtime.GOMAXPROCS(0) // they never wait
 	}
-	err := a.batch(ctx, options, next, func(e jobResult) {
-		needless := all.Add(report.Run{Seed: *e.plan.Seed, Results: e.results, Exit: e.exit, Err: e.err})
+	err := a.batch(ctx, options, next, func(e pool.Result) {
+		needless := all.Add(report.Run{Seed: *e.Plan.Seed, Results: e.Results, Exit: e.Exit, Err: e.Err})
 		a.warn(os.RemoveAll(needless.Results.Dir))
 	})
 	kept := all.Kept()
@@ -72,13 +73,13 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 // repeats introduces a run in virtual time. It is made again, to say whether its history is the same.
 func (a *app) repeats(ctx context.Context, run report.Run, p plans.Plan) string {
 	dir := run.Results.Dir
-	again := a.runHere(ctx, filepath.Dir(dir), job{plan: p})
+	again := a.runHere(ctx, filepath.Dir(dir), pool.Job{Plan: p})
 	history := "a different history"
-	if sameHistory(dir, again.dir) {
+	if sameHistory(dir, again.Dir) {
 		history = "the same history"
 	}
-	if again.dir != "" {
-		a.warn(errors.Join(os.RemoveAll(again.dir), store.Folder{Dir: dir}.Point(true)))
+	if again.Dir != "" {
+		a.warn(errors.Join(os.RemoveAll(again.Dir), store.Folder{Dir: dir}.Point(true)))
 	}
 	return "The first of these runs (repeating its seed gave " + history + "):"
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,9 +14,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
-
-// smallerPlan is how many seeds are searched for each smaller plan in virtual time.
-const smallerPlan = 100
 
 // chooseSeeds decides whether the recorded seed is repeated, or others are searched.
 func (r *repetition) chooseSeeds() {
@@ -43,7 +39,7 @@ func sameHistory(dir, other string) bool {
 // exactly describes the only run of a repetition that is always the same.
 func (r *repetition) exactly() string {
 	switch {
-	case r.hits > 0:
+	case r.rate.Hits > 0:
 		return "the run was reproduced exactly: " + r.anomaly()
 	case r.silent > 0:
 		return "the run was reproduced exactly and was inconclusive"
@@ -63,28 +59,4 @@ func (r *repetition) adviseSeeds() {
 		run = "capsize run " + shell.Path(filepath.Join(r.name, store.ReproFile))
 	}
 	advise(r.stdout, "  To measure how often a violation occurs, try other seeds:\n         %s --runs 1000\n", report.Printable(run))
-}
-
-// testSeeds repeats a plan in virtual time under other seeds until one shows the violation.
-func (s *shrinker) testSeeds(ctx context.Context, p plans.Plan) (bool, error) {
-	found := func() bool { return s.rate(p).hits > 0 }
-	for !found() && s.rate(p).attempts < smallerPlan {
-		if made, err := s.repeat(ctx, p, smallerPlan-s.rate(p).attempts, found); err != nil || made == 0 {
-			return false, err
-		}
-	}
-	return found(), nil
-}
-
-// withSeed returns a plan in virtual time with the seed of its best run, which is the run that record keeps.
-func (s *shrinker) withSeed(p plans.Plan) plans.Plan {
-	best, ok := bestHit(s.attempts[s.key(p)])
-	if p.Runtime != harness.VirtualRuntime || !ok || best.Seed == *p.Seed {
-		return p
-	}
-	p.Seed = new(best.Seed)
-	if key := s.key(p); len(s.attempts[key]) == 0 {
-		s.attempts[key] = []attempt{best}
-	}
-	return p
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
@@ -46,18 +47,18 @@ func (u use) requirements(more string) string {
 
 // trial is a run of a comparison.
 type trial struct {
-	job
+	pool.Job
 	target *report.Compared
 	kind   report.Trial // "" for a partition
 }
 
 // add adds the result of the run to its target.
-func (t trial) add(e jobResult) {
-	in, err := report.Gather(e.results)
-	if err = cmp.Or(e.err, err); err != nil {
+func (t trial) add(e pool.Result) {
+	in, err := report.Gather(e.Results)
+	if err = cmp.Or(e.Err, err); err != nil {
 		// The run may have failed before it recorded what it was to check.
 		in.Results.Verdict, in.Results.Error = harness.Error, err.Error()
-		in.Results.Require, _ = harness.ParseNeeds(t.plan.Require) // it was parsed before
+		in.Results.Require, _ = harness.ParseNeeds(t.Plan.Require) // it was parsed before
 	}
 	if t.kind == "" {
 		t.target.Add(in)
@@ -84,8 +85,9 @@ const (
 func (a *app) furtherTrials(m comparison, t *report.Compared) []trial {
 	var all []trial
 	add := func(kind report.Trial, p plans.Plan) {
-		p.Require = a.checkable(p)
-		all = append(all, trial{job{t.Target + ", with " + string(kind), p}, t, kind})
+		p.Require = checkable(a.parts(), p)
+		job := pool.Job{Name: t.Target + ", with " + string(kind), Plan: p}
+		all = append(all, trial{Job: job, target: t, kind: kind})
 	}
 	base := m.plan(t.Target, 0)
 	test, _, _ := a.resolve(base) // it was resolved before
@@ -125,9 +127,9 @@ func (a *app) furtherTrials(m comparison, t *report.Compared) []trial {
 
 // checkable returns the guarantees that a plan requires and that its workload can check. Required figures are left out:
 // they are about the partitions.
-func (a *app) checkable(p plans.Plan) string {
+func checkable(parts plans.Parts, p plans.Plan) string {
 	needs, _ := harness.ParseNeeds(p.Require) // both were resolved before
-	workload, _ := a.parts().Workload(p.Workload)
+	workload, _ := parts.Workload(p.Workload)
 	guarantees := slices.DeleteFunc(needs.Guarantees, func(g harness.Guarantee) bool { return !workload.Checks(g) })
 	return harness.Needs{Guarantees: guarantees}.String()
 }

@@ -37,10 +37,10 @@ func TestFurtherRunsOfAUse(t *testing.T) {
 
 		var got []string
 		for _, trial := range a.furtherTrials(m, &report.Compared{Target: "postgres/sync"}) {
-			if _, _, err := a.resolve(trial.plan); err != nil {
+			if _, _, err := a.resolve(trial.Plan); err != nil {
 				t.Errorf("%s, with %s: %v", use, trial.kind, err)
 			}
-			got = append(got, string(trial.kind)+": "+trial.plan.Require)
+			got = append(got, string(trial.kind)+": "+trial.Plan.Require)
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: %q, want %q", use, got, want)

@@ -7,8 +7,8 @@ import (
 	"os"
 	"slices"
 	"testing"
-	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
@@ -61,15 +61,17 @@ func recordingPlan(p plans.Plan, test harness.Test) plans.Plan {
 const smallHeap = 200
 
 // runHere makes a run of a batch in virtual time. It needs no other process than the one that records.
-func (a *app) runHere(ctx context.Context, out string, j job) jobResult {
+func (a *app) runHere(ctx context.Context, out string, job pool.Job) pool.Result {
 	collectAt(smallHeap)
-	e := jobResult{job: j, began: time.Now()}
-	res, err := a.runPlan(ctx, j.plan, out)
-	e.results, e.dir, e.exit = res, res.Dir, exitCode(res)
-	if errors.Is(err, harness.ErrRefused) {
-		e.err, e.exit = err, ExitUsage
-	} else if e.dir == "" {
-		e.err, e.exit = err, ExitEnvironment
+	res, err := a.runPlan(ctx, job.Plan, out)
+	result := pool.Result{Job: job, Dir: res.Dir, Results: res, Exit: exitCode(res)}
+	switch {
+	case errors.Is(err, harness.ErrRefused):
+		result.Err = err
+		result.Exit = ExitUsage
+	case res.Dir == "":
+		result.Err = err
+		result.Exit = ExitEnvironment
 	}
-	return e
+	return result
 }

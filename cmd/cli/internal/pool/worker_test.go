@@ -1,0 +1,48 @@
+package pool
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+)
+
+// TestMain lets the test binary act as a worker. Package cli tests workers that execute real runs.
+func TestMain(m *testing.M) {
+	if len(os.Args) > 1 && os.Args[1] == WorkerCommand {
+		_, _ = Serve(context.Background(), os.Stdin, os.Stdout, fakeRun)
+		os.Exit(exitEnvironment)
+	}
+	os.Exit(m.Run())
+}
+
+// fakeRun panics for the target "crash". For any other target, it returns an error that lists its check options.
+func fakeRun(ctx context.Context, p plans.Plan, _ string) (harness.Results, error) {
+	if p.Target == "crash" {
+		panic("planted crash")
+	}
+	o := harness.CheckOptionsOf(ctx)
+	return harness.Results{}, fmt.Errorf("%v %d %s %t", o.Budget.Time, o.Budget.Memory, o.Engine, o.EveryKey)
+}
+
+func TestWorkerInheritsCheckOptions(t *testing.T) {
+	options := harness.CheckOptions{Budget: harness.Budget{Time: time.Minute, Memory: 1024}, Engine: "porcupine", EveryKey: true}
+	result := RunInWorker(options.With(t.Context()), t.TempDir(), Job{Plan: plans.Plan{Target: "raft"}})
+
+	const want = "1m0s 1024 porcupine true"
+	if result.Err == nil || result.Err.Error() != want {
+		t.Errorf("the worker reported %v, want %s", result.Err, want)
+	}
+}
+
+func TestWorkerCrashIsNotAUsageError(t *testing.T) {
+	result := RunInWorker(t.Context(), t.TempDir(), Job{Plan: plans.Plan{Target: "crash"}})
+	if result.Exit != exitEnvironment || result.Err == nil || !strings.Contains(result.Err.Error(), "planted crash") {
+		t.Errorf("exit code %d, error %v", result.Exit, result.Err)
+	}
+}

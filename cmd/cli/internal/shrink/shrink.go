@@ -1,0 +1,298 @@
+// Package shrink searches for the smallest plan that still reproduces a violation.
+//
+// [Run] first tries a few drastic reductions. It then removes one thing at a time, and keeps each reduction if the
+// violation still recurs about as often. With real processes, a sequential test on repeated runs decides that. In
+// deterministic simulation, a seed reproduces a violation either always or never, so the search tries many seeds and
+// keeps a reduction as soon as one of them reproduces the violation.
+//
+// The outcome of every run is appended to a log in the output directory. A search that was killed resumes by replaying
+// that log.
+package shrink
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/stats"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+)
+
+const (
+	// sampleSize is the number of runs that gives a useful estimate of a plan's rate.
+	sampleSize = 20
+	// A rare violation is sampled until it has recurred minHits times, but for at most maxSampleSize runs.
+	minHits       = 5
+	maxSampleSize = 60
+	// seedsPerPlan is how many seeds are tried for each candidate plan in simulation.
+	seedsPerPlan = 100
+)
+
+// errDeadline unwinds the search when the deadline has passed.
+var errDeadline = errors.New("the time budget ran out")
+
+// BatchFunc executes jobs as [pool.Pool.Run] does, and creates their run directories in out.
+type BatchFunc func(ctx context.Context, out string, next func() (pool.Job, bool), done func(pool.Result)) error
+
+// Config describes a search. Only the On callbacks are optional.
+type Config struct {
+	Plan    plans.Plan      // the plan of the original run
+	Results harness.Results // the results of the original run; the first finding is the violation to preserve
+
+	// Violation identifies the violation in the log, so that searches for different violations can share Dir.
+	Violation string
+	// Reproduces reports whether a run found the violation.
+	Reproduces func(harness.Results) bool
+
+	Dir      string    // the output directory
+	Deadline time.Time // no run starts after this time
+	RunBatch BatchFunc
+
+	// OnResume is called if Dir contains the log of an earlier search, with the number of runs in that log.
+	OnResume func(runs int)
+	// OnTested is called after a candidate was accepted or rejected, unless the log already contained the decision.
+	OnTested func(candidate plans.Smaller, rate stats.Rate, accepted bool)
+}
+
+// Result is the outcome of a search.
+type Result struct {
+	Plan    plans.Plan // the smallest plan found; in simulation, its seed reproduces the violation
+	Rate    stats.Rate // how often Plan reproduced the violation
+	RunDir  string     // a run of Plan that contains the violation, or "" if the violation never recurred
+	Minimal bool       // the search was completed, so Plan cannot be reduced further
+	Runs    int        // the number of runs executed, not counting runs from the log
+}
+
+// search is the state of one call to [Run].
+type search struct {
+	Config
+	log     *attemptLog
+	runs    int
+	refused map[string]bool // keys of invalid plans, such as a partition of a single node
+	lastErr error           // why the most recent run without results failed
+}
+
+// Run searches for the smallest plan. Reaching the deadline or canceling ctx is not an error: Run then returns the
+// smallest plan found so far, and a later call with the same directory continues the search.
+func Run(ctx context.Context, config Config) (Result, error) {
+	log, logged, err := openLog(config.Dir, config.Violation)
+	if err != nil {
+		return Result{}, err
+	}
+	if logged > 0 && config.OnResume != nil {
+		config.OnResume(logged)
+	}
+
+	s := &search{Config: config, log: log, refused: map[string]bool{}}
+	smallest, expected, err := s.chooseStart(ctx)
+	if err == nil && expected > 0 {
+		smallest, err = s.reduce(ctx, smallest, expected)
+	}
+	if isFatal(ctx, err) {
+		return Result{}, err
+	}
+	return s.finish(ctx, log.withBestSeed(smallest), err == nil)
+}
+
+// isFatal reports whether err is a real failure, rather than the deadline or an interrupt.
+func isFatal(ctx context.Context, err error) bool {
+	return err != nil && !errors.Is(err, errDeadline) && ctx.Err() == nil
+}
+
+// chooseStart tries a few drastic reductions, smallest first, and then the original plan. It returns the first plan that
+// nearly always reproduces the violation, or else the plan that does so most often. expected is the estimated rate of
+// that plan, or 0 if the violation never recurred.
+func (s *search) chooseStart(ctx context.Context) (best plans.Plan, expected float64, err error) {
+	best = s.Plan
+	original := plans.Smaller{Plan: s.Plan, How: "the original plan"}
+	for _, candidate := range append(s.Plan.Boldest(s.Results), original) {
+		accepted, err := s.try(ctx, candidate, stats.MaxExpected)
+		if accepted || s.log.rate(candidate.Plan).Fraction() > s.log.rate(best).Fraction() {
+			best = s.log.withBestSeed(candidate.Plan)
+		}
+		if accepted || err != nil {
+			return best, s.log.rate(best).Estimate(), err
+		}
+	}
+
+	// The violation is intermittent. Measure its rate, because every reduction is compared with it.
+	for needsMoreSamples(s.log.rate(best)) {
+		completed, err := s.repeat(ctx, best, sampleSize/2, never)
+		if err != nil || completed == 0 {
+			return best, 0, err
+		}
+	}
+	rate := s.log.rate(best)
+	if rate.Hits == 0 {
+		return best, 0, nil
+	}
+	return best, rate.Estimate(), nil
+}
+
+func needsMoreSamples(r stats.Rate) bool {
+	return r.Runs < sampleSize || (r.Hits < minHits && r.Runs < maxSampleSize)
+}
+
+// reduce applies one reduction after another, until every remaining reduction makes the violation rarer than expected.
+func (s *search) reduce(ctx context.Context, smallest plans.Plan, expected float64) (plans.Plan, error) {
+	// One reduction can make another possible, so rejected reductions are retried in the next pass.
+	for changed := true; changed; {
+		changed = false
+		rejected := map[string]bool{}
+		for {
+			candidates := smallest.Smaller()
+			i := slices.IndexFunc(candidates, func(c plans.Smaller) bool { return !rejected[c.How] })
+			if i < 0 {
+				break
+			}
+
+			accepted, err := s.try(ctx, candidates[i], expected)
+			if err != nil {
+				return smallest, err
+			}
+			if !accepted {
+				rejected[candidates[i].How] = true
+				continue
+			}
+			smallest = s.log.withBestSeed(candidates[i].Plan)
+			changed = true
+
+			// If the smaller plan is more reliable, later reductions must preserve that.
+			lowerBound, _ := s.log.rate(smallest).Interval()
+			expected = max(expected, lowerBound)
+		}
+	}
+	return smallest, nil
+}
+
+// try decides whether to accept a candidate, and reports the decision to OnTested.
+func (s *search) try(ctx context.Context, candidate plans.Smaller, expected float64) (accepted bool, err error) {
+	runsBefore := s.runs
+	if candidate.Runtime == harness.VirtualRuntime {
+		accepted, err = s.testSeeds(ctx, candidate.Plan)
+	} else {
+		accepted, err = s.testRate(ctx, candidate.Plan, expected)
+	}
+
+	rate := s.log.rate(candidate.Plan)
+	if err == nil && s.runs > runsBefore && rate.Runs > 0 && s.OnTested != nil {
+		s.OnTested(candidate, rate, accepted)
+	}
+	return accepted, err
+}
+
+// testRate repeats a plan until it is clear whether the plan reproduces the violation as often as expected.
+func (s *search) testRate(ctx context.Context, p plans.Plan, expected float64) (bool, error) {
+	isDecided := func() bool {
+		_, decided := s.log.sequentialTest(p, expected).Result()
+		return decided
+	}
+	for {
+		test := s.log.sequentialTest(p, expected)
+		if asExpected, decided := test.Result(); decided {
+			return asExpected, nil
+		}
+
+		// A plan that cannot run is rejected. For example, it may have too few nodes for its faults.
+		completed, err := s.repeat(ctx, p, test.RunsToAccept(), isDecided)
+		if err != nil || completed == 0 {
+			return false, err
+		}
+	}
+}
+
+// testSeeds reports whether any of seedsPerPlan seeds reproduces the violation in simulation.
+func (s *search) testSeeds(ctx context.Context, p plans.Plan) (bool, error) {
+	found := func() bool { return s.log.rate(p).Hits > 0 }
+	for !found() && s.log.rate(p).Runs < seedsPerPlan {
+		completed, err := s.repeat(ctx, p, seedsPerPlan-s.log.rate(p).Runs, found)
+		if err != nil || completed == 0 {
+			return false, err
+		}
+	}
+	return found(), nil
+}
+
+func never() bool { return false }
+
+// repeat runs a plan up to n times, and starts no more runs once stop returns true. It logs the runs that produced a
+// result, and returns their number.
+func (s *search) repeat(ctx context.Context, p plans.Plan, n int, stop func() bool) (completed int, err error) {
+	key := s.log.key(p)
+	if s.refused[key] {
+		return 0, nil
+	}
+	if time.Now().After(s.Deadline) {
+		return 0, errDeadline
+	}
+
+	logged := s.log.rate(p).Runs
+	started := 0
+	next := func() (pool.Job, bool) {
+		if started >= n || s.refused[key] || stop() || !time.Now().Before(s.Deadline) {
+			return pool.Job{}, false
+		}
+		job := pool.Job{Name: p.Size(), Plan: p}
+		// Repeating a seed in simulation would only repeat its history.
+		if p.Runtime == harness.VirtualRuntime {
+			job.Plan.Seed = new(*p.Seed + uint64(logged+started))
+		}
+		started++
+		return job, true
+	}
+
+	var logErr error
+	done := func(r pool.Result) {
+		s.runs++
+		if r.Refused() {
+			s.refused[key] = true
+		}
+		// A run that broke down is no evidence for or against the plan.
+		if r.Err != nil || r.Results.Error != "" || r.Results.Interrupted {
+			s.lastErr = cmp.Or(r.Err, s.lastErr)
+			_ = os.RemoveAll(r.Dir)
+			return
+		}
+		completed++
+		logErr = cmp.Or(logErr, s.log.add(key, r, s.Reproduces(r.Results)))
+	}
+
+	err = s.RunBatch(ctx, filepath.Join(s.Dir, runsDir), next, done)
+	return completed, cmp.Or(logErr, err)
+}
+
+// finish measures the rate of the smallest plan, and moves its best run to the result directory.
+func (s *search) finish(ctx context.Context, smallest plans.Plan, minimal bool) (Result, error) {
+	// Accepting a plan takes only a few runs. Use the remaining time to report a more precise rate.
+	rate := s.log.rate(smallest)
+	if ctx.Err() == nil && smallest.Runtime != harness.VirtualRuntime && rate.Hits > 0 && rate.Runs < sampleSize {
+		if _, err := s.repeat(ctx, smallest, sampleSize-rate.Runs, never); isFatal(ctx, err) {
+			return Result{}, err
+		}
+	}
+
+	result := Result{Plan: smallest, Rate: s.log.rate(smallest), Minimal: minimal, Runs: s.runs}
+	if result.Rate.Runs == 0 && ctx.Err() == nil {
+		return Result{}, fmt.Errorf("no run could be completed: %w", cmp.Or(s.lastErr, errDeadline))
+	}
+	if result.Rate.Hits == 0 {
+		return result, nil
+	}
+
+	result.RunDir = filepath.Join(s.Dir, resultDir)
+	if err := s.log.moveBestRun(smallest, result.RunDir); err != nil {
+		return Result{}, err
+	}
+	// An unfinished search keeps its other runs, because the resumed search may settle on one of their plans.
+	if !minimal {
+		return result, nil
+	}
+	return result, os.RemoveAll(filepath.Join(s.Dir, runsDir))
+}
