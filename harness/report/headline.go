@@ -67,7 +67,22 @@ func judgement(r harness.Results) string {
 	case slices.Contains(r.Promises, harness.Nothing):
 		return notAViolation + target + " makes no promises about its data"
 	}
-	return notAViolation + target + " promises only " + heldTo(harness.Results{Promises: r.Promises})
+	return notAViolation + target + " promises only " + guaranteeList(r.Promises)
+}
+
+// guaranteeList names guarantees in a sentence: "the durable guarantee", or "the sequential and durable guarantees".
+func guaranteeList(all []harness.Guarantee) string {
+	var names []string
+	for _, g := range all {
+		names = append(names, clean(string(g), 40))
+	}
+	switch len(names) {
+	case 0:
+		return "other guarantees"
+	case 1:
+		return "the " + names[0] + " guarantee"
+	}
+	return "the " + and(names) + " guarantees"
 }
 
 const notAViolation = "This is not a violation, because "

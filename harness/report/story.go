@@ -198,13 +198,12 @@ func omittedText(omitted int) string {
 
 // labelOf returns the node of an operation, and its process if the node served several.
 func labelOf(op harness.OpResult, all []harness.OpResult) string {
-	process := fmt.Sprintf("p%d", op.Process)
 	if op.Node == "" {
-		return process
+		return fmt.Sprintf("p%d", op.Process)
 	}
 	node := clean(op.Node, 14)
 	if slices.ContainsFunc(all, func(o harness.OpResult) bool { return o.Node == op.Node && o.Process != op.Process }) {
-		node += " " + process
+		node += fmt.Sprintf(" (process %d)", op.Process)
 	}
 	return node
 }
