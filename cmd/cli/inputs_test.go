@@ -19,10 +19,10 @@ var inputs = []struct {
 	exit  int
 	says  string // a pattern of what is printed
 }{
-	{"again-initial.edn", "--initial 0", ExitValid, `again(.|\n)*--initial(\s|\\)+0`},
+	{"again-initial.edn", "--initial 0", ExitValid, `rerun(.|\n)*--initial(\s|\\)+0`},
 	{"answer-has-value.edn", "", ExitValid, "VALID"},
 	{"answer-lost.edn", "", ExitValid, "VALID"},
-	{"answers-only-fine.jsonl", "", ExitValid, `is\s+sequential`},
+	{"answers-only-fine.jsonl", "", ExitValid, `satisfies\s+sequential`},
 	{"answers-only-fine.jsonl", "--require sequential", ExitValid, "VALID"},
 	{"answers-only-fine.jsonl", "--require linearizable", ExitUnknown, `start\s+and\s+an\s+end`},
 	{"answers-only-txn.jsonl", "--require causal", ExitViolation, "VIOLATION"},
@@ -45,7 +45,7 @@ var inputs = []struct {
 	{"final-reads.edn", "--require converges", ExitViolation, "VIOLATION"},
 	{"key-does-not-exist.edn", "", ExitViolation, `does\s+not\s+exist`},
 	{"key-does-not-exist.edn", "--no-guess", ExitViolation, `does\s+not\s+exist`},
-	{"keyed-but-one.edn", "", ExitValid, "left out"},
+	{"keyed-but-one.edn", "", ExitValid, `ignored\s+because\s+of\s+a\s+missing\s+key`},
 	{"logs-joined.jsonl", "", ExitValid, "sorted"},
 	{"one-point-zero.jsonl", "", ExitValid, "VALID"},
 	{"only-reads.edn", "", ExitUnknown, `only\s+reads`},
@@ -55,8 +55,8 @@ var inputs = []struct {
 	{"register-delete.jsonl", "", ExitViolation, "VIOLATION"},
 	{"set-remove.edn", "", ExitViolation, "VIOLATION"},
 	{"start-and-end.jsonl", "", ExitViolation, "Process 2 read 1"},
-	{"text-and-number.jsonl", "", ExitValid, "text"},
-	{"text-and-number.jsonl", "--model register", ExitValid, "text"},
+	{"text-and-number.jsonl", "", ExitValid, `string\s+"83"\s+means`},
+	{"text-and-number.jsonl", "--model register", ExitValid, `string\s+"83"\s+means`},
 	{"text-for-number.edn", "", ExitValid, "--no-guess"},
 	{"text-for-number.edn", "--format edn --model register --independent", ExitViolation, `never\s+written`},
 	{"text-for-number.edn", "--no-guess", ExitViolation, `never\s+written`},

@@ -105,23 +105,35 @@ func (a *app) list(names []string, asJSON, bugs bool) error {
 	return nil
 }
 
-// writeTargets prints a line for each target: its name, the strongest guarantee that it promises, and what it is.
+// writeTargets prints a table of targets, with the strongest guarantee that each one promises and its description.
 func (a *app) writeTargets(entries []entry, bugs bool) {
-	hidden := 0
-	for _, e := range entries {
-		promise := "strongest checked"
-		if len(e.Promises) > 0 {
-			promise = string(e.Promises[0])
+	listed := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.Bug != "" && !bugs })
+	hidden := len(entries) - len(listed)
+
+	const promiseWidth = 19
+	nameWidth := len("target")
+	for _, e := range listed {
+		nameWidth = max(nameWidth, len(e.Name))
+	}
+	textWidth := max(width(a.stdout)-nameWidth-promiseWidth-2, 30)
+	writeRow := func(name, promise, text string) {
+		for _, line := range wrap(text, textWidth) {
+			fmt.Fprintf(a.stdout, "%-*s %-*s %s\n", nameWidth, name, promiseWidth, promise, line)
+			name = ""
+			promise = ""
 		}
-		text := e.Summary
-		if e.Bug != "" {
-			promise, text = "planted bug", e.Bug
-			if !bugs {
-				hidden++
-				continue
-			}
+	}
+
+	writeRow("target", "promises", "description")
+	for _, e := range listed {
+		switch {
+		case e.Bug != "":
+			writeRow(e.Name, "planted bug", e.Bug)
+		case len(e.Promises) > 0:
+			writeRow(e.Name, string(e.Promises[0]), e.Summary)
+		default:
+			writeRow(e.Name, "strongest checked", e.Summary)
 		}
-		fmt.Fprintf(a.stdout, "%-20s %-20s %s\n", e.Name, promise, shorten(text, max(width(a.stdout)-42, 30)))
 	}
 	a.writeServed(entries)
 	if hidden > 0 {

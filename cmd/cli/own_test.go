@@ -48,7 +48,7 @@ func TestPartsOfYourOwn(t *testing.T) {
 		"check --json --model high-score " + history:             `"verdict": "invalid"`,
 		"list faults":                                            "amnesia",
 		"__complete run --nemesis am":                            "amnesia",
-		"run scoreboard --workload high-score --nemesis amnesai": `did you mean amnesia?`,
+		"run scoreboard --workload high-score --nemesis amnesai": `did you mean "amnesia"?`,
 		"show nowhere":                                           "own ls lists them",
 		"run scoreboard --workload high-score --nemesis amnesia --time-limit 1s --interval 500ms --rate 300 --runtime virtual --out " + runs: "VIOLATION",
 		"repro --help":    "own repro latest-failed",

@@ -176,15 +176,15 @@ func TestWhatIsTypedGoesFirst(t *testing.T) {
 
 func TestPlansThatMakeNoSense(t *testing.T) {
 	for want, words := range map[string][]string{
-		"no target \"advisde\" (did you mean advised?)": {"advisde"},
-		"no workload \"apend\" (did you mean append?)":  {"advised", "--workload", "apend"},
+		`unknown target "advisde" (did you mean "advised"?)`: {"advisde"},
+		`unknown workload "apend" (did you mean "append"?)`:  {"advised", "--workload", "apend"},
 		"at least 1 node":                                   {"advised", "--nodes", "-1"},
-		"--concurrency is a number":                         {"advised", "--concurrency", "many"},
-		"cannot be negative":                                {"advised", "--time-limit", "-1s"},
-		"no runtime \"docker\"":                             {"advised", "--runtime", "docker"},
-		"--schedule and --nemesis both":                     {"advised", "--schedule", "x", "--nemesis", "kill"},
-		"the schedule /nowhere/x cannot be read: no such":   {"advised", "--schedule", "/nowhere/x"},
-		"the plan /nowhere/x.yaml cannot be read: no such":  {"/nowhere/x.yaml"},
+		"--concurrency: must be a number":                   {"advised", "--concurrency", "many"},
+		"must not be negative":                              {"advised", "--time-limit", "-1s"},
+		`unknown runtime "docker"`:                          {"advised", "--runtime", "docker"},
+		"--schedule and --nemesis cannot be combined":       {"advised", "--schedule", "x", "--nemesis", "kill"},
+		"cannot read the schedule /nowhere/x: no such":      {"advised", "--schedule", "/nowhere/x"},
+		"cannot read the plan /nowhere/x.yaml: no such":     {"/nowhere/x.yaml"},
 		"must be an integer from 0 to 18446744073709551615": {"advised", "--seed", "-1"},
 	} {
 		p, err := typed(t, words...)
@@ -214,7 +214,7 @@ func TestPlansInEveryEncoding(t *testing.T) {
 	if err := os.WriteFile(file, []byte("target: advised\n# f\xfcr n1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := typed(t, file); err == nil || !strings.Contains(err.Error(), "PLAN.YAML:2:4: found the byte 0xfc, expected text saved as UTF-8") {
+	if _, err := typed(t, file); err == nil || !strings.Contains(err.Error(), "PLAN.YAML:2:4: found the byte 0xfc, expected UTF-8 text") {
 		t.Error(err)
 	}
 }

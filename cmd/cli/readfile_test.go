@@ -150,7 +150,7 @@ func TestPrintedCommandsGiveTheSameVerdict(t *testing.T) {
 		t.Skip("needs a POSIX shell")
 	}
 	dir := filepath.Join(t.TempDir(), `it's a "test" $HOME`)
-	printedCommand := regexp.MustCompile(`(?m)^  (?:again|explain|check)\s+((?:.*\\\n)*.*)$`)
+	printedCommand := regexp.MustCompile(`(?m)^  (?:rerun|explain|check)\s+((?:.*\\\n)*.*)$`)
 	for _, c := range []struct {
 		operations []string
 		flags      []string

@@ -87,7 +87,7 @@ func repeatable(t *testing.T, dir string) {
 	t.Helper()
 	a := trustingApp()
 	s, err := a.knownViolation(t.Context(), dir, "")
-	if err != nil && strings.Contains(err.Error(), "nothing went wrong") {
+	if err != nil && strings.Contains(err.Error(), "there is nothing to reproduce") {
 		s, err = a.knownViolation(t.Context(), copied(t, filepath.Join(dir, store.ReproFile)), "")
 	}
 	if err == nil {
