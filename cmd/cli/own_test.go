@@ -49,7 +49,7 @@ func TestPartsOfYourOwn(t *testing.T) {
 		"list faults":                                            "amnesia",
 		"__complete run --nemesis am":                            "amnesia",
 		"run scoreboard --workload high-score --nemesis amnesai": `did you mean "amnesia"?`,
-		"show nowhere":                                           "own ls lists them",
+		"show nowhere":                                           "list them with own ls",
 		"run scoreboard --workload high-score --nemesis amnesia --time-limit 1s --interval 500ms --rate 300 --runtime virtual --out " + runs: "VIOLATION",
 		"repro --help":    "own repro latest-failed",
 		"completion bash": "__start_own",

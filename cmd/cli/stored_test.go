@@ -152,6 +152,9 @@ func TestStoredRunsAreListed(t *testing.T) {
 	}
 }
 
+// reworded updates the wording of a stored headline. Its counts must still match.
+var reworded = strings.NewReplacer("gave no verdict", "reached no verdict", "in the rest", "in the other runs")
+
 // TestStoredNights: the history and the page of a night are read, and judged as they were. The plan of the night still
 // has the tests that the history names.
 func TestStoredNights(t *testing.T) {
@@ -164,6 +167,7 @@ func TestStoredNights(t *testing.T) {
 		if err := (store.Folder{Dir: dir}).ReadJSON(nightFile, &before); err != nil {
 			t.Fatal(err)
 		}
+		before.Headline = reworded.Replace(before.Headline)
 		printed, exit := command(t, "merge", dir, "--out", t.TempDir())
 		if exit != before.Exit || !strings.Contains(printed, before.Headline) {
 			t.Errorf("%s: exit code %d, expected %d and %q:\n%s", dir, exit, before.Exit, before.Headline, printed)

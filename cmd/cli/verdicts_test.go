@@ -12,8 +12,8 @@ func unwrapped(printed string) string { return strings.Join(strings.Fields(print
 
 func TestAnUnsupportedFaultIsRefusedBeforeTheStart(t *testing.T) {
 	for arguments, want := range map[string]string{
-		"etcd --nodes 3 --nemesis hang:leader":  "that works only in the virtual runtime do choose another fault",
-		"nats-kv --nemesis kill,leave":          "that works for etcd, and for raft",
+		"etcd --nodes 3 --nemesis hang:leader":  "this fault needs the virtual runtime do choose another fault",
+		"nats-kv --nemesis kill,leave":          "this fault needs etcd, or raft",
 		"raft --nemesis hang":                   "do --runtime virtual",
 		"raft --nemesis unplug":                 "do --runtime containers",
 		"lww --runtime virtual --nemesis leave": "its membership cannot be changed",
