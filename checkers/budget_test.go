@@ -150,7 +150,7 @@ func TestPorcupineEngine(t *testing.T) {
 			t.Errorf("stale %t: %s, %v", stale, v.Reason, v.Stats)
 		}
 	}
-	if _, err := linearizable.WithEngine(t.Context(), "porcupin"); err == nil || !strings.Contains(err.Error(), "mean porcupine?") {
+	if _, err := linearizable.WithEngine(t.Context(), "porcupin"); err == nil || !strings.Contains(err.Error(), `mean "porcupine"?`) {
 		t.Errorf("a typing error: %v", err)
 	}
 }

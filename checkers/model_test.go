@@ -57,7 +57,7 @@ func TestByName(t *testing.T) {
 			t.Errorf("%s: found %q, %v", m.Name, found.Name, err)
 		}
 	}
-	if _, err := checkers.ByName(workloads.Models(), "registr"); err == nil || !strings.Contains(err.Error(), "mean register?") {
+	if _, err := checkers.ByName(workloads.Models(), "registr"); err == nil || !strings.Contains(err.Error(), `mean "register"?`) {
 		t.Errorf("%v does not name the nearest", err)
 	}
 }

@@ -126,7 +126,8 @@ func TestARunThatCouldNotShowAViolationIsUnknown(t *testing.T) {
 		say      string
 	}{
 		"no key is both written and read": {workloads.Register(), turn(harness.Call{F: "write", Key: "w"},
-			harness.Call{F: "read", Key: "r"}), "a lost write could have gone unnoticed, like 100% of those planted into the history; use fewer keys"},
+			harness.Call{F: "read", Key: "r"}), "a lost write could have gone undetected: " +
+			"the checker missed 100% of the planted violations of that type; use fewer keys"},
 		"no list that grows is read": {workloads.Append(), turn(harness.Call{F: "append", Key: "w"},
 			harness.Call{F: "read", Key: "r"}), "use fewer keys"},
 	} {

@@ -43,7 +43,7 @@ func TestByName(t *testing.T) {
 		}
 	})
 	_, err := workloads.ByName("regsiter")
-	if err == nil || !strings.Contains(err.Error(), `did you mean register?`) {
+	if err == nil || !strings.Contains(err.Error(), `did you mean "register"?`) {
 		t.Errorf("a typing error got: %v", err)
 	}
 	if _, err := workloads.ByName("nonsense"); err == nil || strings.Contains(err.Error(), "did you mean") {

@@ -17,7 +17,8 @@ func Models() []checkers.Model {
 			Checker: func(harness.Budget) harness.Checker { return checker },
 		}
 	}
-	bank := model("bank", "accounts with a constant total; supports transfer [from to amount] and read, which returns all balances", Bank(BankRules{}))
+	bank := model("bank", "accounts with a constant total; supports transfer [from to amount] and read, which returns all balances",
+		Bank(BankRules{}))
 	bank.Functions = []string{"transfer", "read"}
 	return []checkers.Model{
 		model("list-append", "transactions over lists, made of [append key element] and [r key list]", ListAppend()),

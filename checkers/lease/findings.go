@@ -73,7 +73,8 @@ func (f *findings) tokens(l *lock) {
 			}
 		}
 		if f.token.Of++; highest != nil && t.token <= highest.token {
-			note(&f.token, []*history.Pair{t.Pair, highest.Pair}, "Process %s received token %d for lock %s, %s after process %s had received token %d.",
+			note(&f.token, []*history.Pair{t.Pair, highest.Pair},
+				"Process %s received token %d for lock %s, %s after process %s had received token %d.",
 				who(t.Pair), t.token, t.Key, harness.HowLong(t.Call-highest.Return), who(highest.Pair), highest.token)
 			f.confirm(highest, t)
 		}

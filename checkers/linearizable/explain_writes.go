@@ -64,7 +64,8 @@ func (c *Counterexample) replacedTooOften(ops accesses) string {
 			continue
 		}
 		if len(replacers) > 2 {
-			return fmt.Sprintf("%d operations each replaced the same value, which was present only %s: %s.", len(replacers), Times(written), listed(replacers))
+			return fmt.Sprintf("%d operations each replaced the same value, which was present only %s: %s.",
+				len(replacers), Times(written), listed(replacers))
 		}
 
 		first, second := &replacers[0], &replacers[1]

@@ -15,7 +15,8 @@ func (e *example) explanation() string {
 	case 1:
 		sentence += fmt.Sprintf(" Only one of the lists has an element at position %d: %s.", position+1, Spell(elements[0]))
 	case 2:
-		sentence += fmt.Sprintf(" At position %d, the older list has %s and the newer list has %s.", position+1, Spell(elements[0]), Spell(elements[1]))
+		sentence += fmt.Sprintf(" At position %d, the older list has %s and the newer list has %s.",
+			position+1, Spell(elements[0]), Spell(elements[1]))
 	}
 	return sentence
 }

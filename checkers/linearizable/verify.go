@@ -43,7 +43,8 @@ func (d Datatype[S]) Verify(examples ...Operation) error {
 		}
 	}
 	if legal == 0 || legal == histories {
-		return fmt.Errorf("%s: %d of %d random histories were legal, but both legal and illegal histories are needed: add more examples", d.Name, legal, histories)
+		return fmt.Errorf("%s: %d of %d random histories were legal, but both legal and illegal histories are needed: add more examples",
+			d.Name, legal, histories)
 	}
 	return nil
 }
