@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -148,7 +149,8 @@ func WithInitial(h history.History, value any) (history.History, error) {
 			first = append(first, write)
 		}
 	}
-	h.Notes = append(slices.Clone(h.Notes), fmt.Sprintf("the initial value %v is treated as a write by process %d", value, process))
+	note := fmt.Sprintf("the initial value %s is treated as a write by process %d", words.Spell(value), process)
+	h.Notes = append(slices.Clone(h.Notes), note)
 	h = h.After(first)
 
 	// A read that found no such key found the register as it was at first.
