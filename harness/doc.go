@@ -1,47 +1,70 @@
 // Package harness tests whether a distributed system keeps its consistency promises while nodes and networks fail. It
-// starts a cluster, lets clients use it while faults are injected, records every operation, and judges the record.
+// starts a cluster, runs concurrent clients against it while injecting faults, records every operation, and checks the
+// recorded history.
 //
 // # Packages
 //
-//   - harness: a run from start to verdict, and the interfaces that systems, workloads, faults and checkers implement
-//   - harness/history: the recorded operations, and the file formats they are read from and written to
-//   - harness/store: the folder of a run
-//   - harness/report: the reports, for the terminal and as HTML, Markdown and JUnit
-//   - harness/nights: what many unattended runs test, and which of their failures are new
-//   - harness/gen: generators of calls, to build workloads from
-//   - harness/virtualtime: runs in virtual time, which their seed repeats exactly
-//   - harness/harnesstest: runs as Go tests, and conformance tests for targets, faults and checkers
+//   - harness runs a test from start to verdict, and defines the interfaces for targets, workloads, faults and checkers.
+//   - harness/history defines recorded operations and the file formats for histories.
+//   - harness/store manages run directories.
+//   - harness/report renders reports for the terminal and as HTML, Markdown and JUnit.
+//   - harness/plans reads plan files and converts plans to tests.
+//   - harness/nights schedules the tests of a nightly run, and separates new failures from known failures.
+//   - harness/gen provides the operation generators that workloads are built from.
+//   - harness/advice defines errors that tell the user what to do next.
+//   - harness/virtualtime runs a test in deterministic simulation, where a seed reproduces a run exactly.
+//   - harness/harnesstest runs tests from `go test`, and provides conformance tests for targets, faults and checkers.
 //
-// # How a run flows
+// # The steps of a run
 //
-// [Run] takes a [Test] and goes through these steps (run.go):
+// [Run] takes a [Test] and performs these steps (run.go):
 //
-//  1. Start: a [Target] starts a [Cluster] of [Node]s (cluster.go).
-//  2. Load: workers take calls from the [Generator] of the [Workload] and make them through a [Client] (load.go). Each
-//     invocation and each completion is written to history.jsonl as it happens.
-//  3. Faults: during the load, each [Fault] is injected and healed when its [Nemesis] planned it (lanes.go). Every step
-//     is written to faults.jsonl. What else happens to the nodes is written to events.jsonl (events.go).
-//  4. Final reads: when all faults are healed and the cluster has recovered, every key is read once more. If the
-//     nodes must come to agree, that is repeated until they do (converges.go).
-//  5. Verdict: the files are read back from disk, and [Judge] decides from them alone. The [Checker] of the workload
-//     looks for violations, crashes.go for nodes that ended by themselves, power.go and coverage.go ask whether the run
-//     could have found any, and decide.go combines them. The outcome is written to results.json.
-//  6. Report: package report renders what is in the folder.
+//  1. Start. A [Target] starts a [Cluster] of [Node]s (cluster.go).
+//  2. Load. Workers take operations from the [Workload]'s [Generator] and send them through a [Client] (load.go). Every
+//     invocation and completion is written to history.jsonl as it happens.
+//  3. Faults. During the load, each [Fault] is injected and healed at the times that its [Nemesis] planned (lanes.go), and
+//     each step is written to faults.jsonl. Other events, such as elections and crashes, go to events.jsonl (events.go).
+//  4. Final reads. After all faults have healed and the cluster has recovered, every key is read again. If the system
+//     must converge, the final reads are repeated until all nodes agree (converges.go).
+//  5. Verdict. The files are read back from disk, [Judge] computes the verdict from them, and the result is written to
+//     results.json.
+//  6. Report. Package report renders the contents of the run directory.
 //
-// Because the verdict depends only on files, `capsize check` can judge a run again and comes to the same result.
+// Because the verdict depends only on the files, `capsize check` can recheck a run later and get the same result.
+//
+// # How the verdict is computed
+//
+// [Judge] (judge.go) first collects the findings:
+//
+//   - The workload's [Checker] looks for anomalies in the history. If the history does not record the full order of its
+//     operations, partial_order.go keeps only the anomalies that hold in every possible order.
+//   - exclusion.go marks the findings that are explained by a fault that the target's promises do not cover.
+//   - crashes.go reports nodes that exited unexpectedly or logged a failure.
+//   - consensus.go reports two leaders in one term, and replicated logs that diverge.
+//   - recovery.go reports a system that stays unavailable after the last fault has healed.
+//
+// It then determines whether the run could have found a violation:
+//
+//   - coverage.go checks that enough operations succeeded, on every node and until the end of the run.
+//   - idle.go checks that the planned faults took effect.
+//   - power.go measures detection power by planting violations in copies of the history.
+//   - busy.go and fulldisk.go recognize an overloaded host and a full disk, which are not the system's fault.
+//
+// Finally, availability.go measures availability and recovery time, and decide.go combines all results into the verdict.
 //
 // # Where to add things
 //
-// A system goes into targets, a fault into nemesis, a datatype into workloads, an algorithm into checkers. Package
-// harness imports none of them. To support a fault that needs something new of a node or a cluster, add an optional
-// interface to optional.go, beside [Killer] and [Network].
+// Add a system under test to package targets, a fault to nemesis, a datatype to workloads, and a checking algorithm to
+// checkers. Package harness imports none of these packages. If a fault needs a new capability from a node or a cluster, add
+// an optional interface to optional.go, next to [Killer] and [Network].
 //
 // # Rules
 //
-//   - An error means that the harness failed. A [Verdict] means something about the system under test.
-//   - The zero value is the safe answer: a verdict that was never set is [Unknown].
-//   - An error that wraps [ErrNotApplied] means that the call had no effect. After any other error it may have had one.
-//   - Every call into a target, a fault or a checker has a deadline. If it ignores the deadline, it is abandoned. If it
-//     panics, that is an error.
-//   - The seed determines the calls and the schedule of faults.
+//   - An error means that the harness failed. A [Verdict] describes the system under test.
+//   - The zero value is always safe. For example, a verdict that was never set is [Unknown].
+//   - A client error that wraps [ErrNotApplied] means that the operation had no effect. After any other error, the
+//     outcome is indeterminate.
+//   - Every call into a target, a fault or a checker has a deadline. A call that ignores its deadline is abandoned, and a
+//     panic is converted to an error.
+//   - The seed determines the operations and the fault schedule.
 package harness

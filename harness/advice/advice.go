@@ -1,4 +1,4 @@
-// Package advice has the errors that say what to do about them.
+// Package advice defines errors that tell the user what went wrong, why, and what to do next.
 package advice
 
 import (

@@ -1,13 +1,13 @@
-// Package gen has generators of calls, and combines them to larger ones.
+// Package gen provides generators of operations, and functions that combine generators.
 //
-// A [harness.Generator] returns the next call for a worker, or says that there are no more. [Func], [Of] and [Repeat]
-// make generators from a function, a list of calls and a single call. [Mix] picks one of several generators at random
-// for each call, [Seq] uses them one after the other, [Limit] ends a generator after a number of calls, and [Each]
-// makes a separate one for each worker.
+// A [harness.Generator] returns a worker's next operation, or reports that no operations remain. [Func] creates a generator
+// from a function, [Of] from a list of operations, and [Repeat] from a single operation. [Mix] picks one of several
+// generators at random for each operation, and [Seq] uses several generators in sequence. [Limit] stops a generator after
+// a fixed number of operations. [Each] gives every worker a separate generator.
 //
-//	gen.Mix(gen.Weight(4, reads), writes)                          // four reads to one write
-//	gen.Seq(gen.Limit(100, writes), gen.Limit(100, reads))         // write first, then read
+//	gen.Mix(gen.Weight(4, reads), writes)                          // four reads for every write
+//	gen.Seq(gen.Limit(100, writes), gen.Limit(100, reads))         // writes first, then reads
 //
-// Their only source of randomness is [harness.Ask], so the calls of a run depend only on its seed. Most generators have
-// state. Create them in New of [harness.Workload], so that each run gets new ones.
+// These generators take all their randomness from [harness.Ask], so a run's operations depend only on its seed. Most
+// generators are stateful, so create them in the New function of a [harness.Workload], which is called once per run.
 package gen

@@ -1,6 +1,9 @@
-// Package nights decides what many unattended runs test, and what their results mean.
+// Package nights schedules the tests of an unattended nightly run and interprets their results.
 //
-// A [Cell] is what is repeated with one seed after the other: a target with a workload, faults and settings. Each run is
-// a line in the history ([Read], [Append]). From the history alone, a [Queue] says what is to be run next, and [Judge]
-// says which failures of the last night are new.
+// A [Cell] is a test that is repeated with successive seeds: one combination of target, workload, faults and settings. Each
+// run is stored as a line in the nightly history (see [Read] and [Append]). Using only that history, a [Queue] chooses the
+// next run, and [Judge] determines which failures in the latest nightly run are new.
+//
+// A failure is identified by its [Fingerprint], which contains no message text. A known failure therefore stays known when
+// a later release rewords its message.
 package nights

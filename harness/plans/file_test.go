@@ -86,8 +86,8 @@ func TestMistakesNameTheLineAndTheRemedy(t *testing.T) {
 	for text, want := range map[string]string{
 		first + "- {at: 2, for: 1s, fault: kill}":   "plan.yaml:4:8: at: 2 has no unit\n  do     at: 2s",
 		first + "- {at: 3s, fro: 1s, fault: kill}":  `plan.yaml:4:12: unknown key "fro"`,
-		first + "- {at: 3s, for: 1s, fault: kil}":   `plan.yaml:4:3: strike 2 of the schedule: unknown fault "kil" (did you mean "kill"?)`,
-		first + "- {at: 3s, for: 0s, fault: kill}":  `plan.yaml:4:3: strike 2 of the schedule: invalid duration "for: 0s"`,
+		first + "- {at: 3s, for: 1s, fault: kil}":   `plan.yaml:4:3: schedule entry 2: unknown fault "kil" (did you mean "kill"?)`,
+		first + "- {at: 3s, for: 0s, fault: kill}":  `plan.yaml:4:3: schedule entry 2: invalid duration "for: 0s"`,
 		"schedule: faults.jsonl":                    "plan.yaml:1:11: expected a list, not \"faults.jsonl\"\n  do     - {at: 5s",
 		"target: db\n---\ntarget: db":               "plan.yaml:3:1: a second YAML document begins here\n  do     remove the ---",
 		"---\n":                                     "plan.yaml is empty: expected a plan",

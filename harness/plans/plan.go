@@ -1,9 +1,10 @@
-// Package plans says what runs do. A [Plan] is read from a file or made from flags. [Parts] are the targets, workloads
-// and faults that it can name: they complete a plan with what its target recommends, and convert it to a
-// [harness.Test].
+// Package plans describes what a run does. A [Plan] is read from a file or built from command-line flags. [Parts] holds the
+// targets, workloads and faults that a plan can refer to. [Parts.Resolve] fills in a plan's missing values from the target's
+// recommendations and converts the plan to a [harness.Test].
 //
-// Every recorded run has its plan in store.ReproFile, which repeats it. [Parts.ReadMany] reads the plan of a night,
-// which combines several of everything, and [Plan.Smaller] returns what to try when a plan is shrunk.
+// Every run directory contains a plan that repeats the run (store.ReproFile). [Parts.ReadMany] reads a nightly plan, which
+// expands to every combination of its targets, workloads, faults and settings. [Plan.Smaller] returns the candidates to try
+// when shrinking a plan.
 package plans
 
 import (

@@ -1,16 +1,17 @@
-// Package store manages the folders of runs. Each run has a folder of its own, and two symbolic links, latest and
-// latest-failed, point to the last runs.
+// Package store manages run directories. Each run has a separate directory. The symbolic link latest points to the most
+// recent run, and latest-failed points to the most recent run with a violation.
 //
 //	results/runs/20261123T123711Z-raft-register-k3f9/
-//	    run.json        the inputs of the run
-//	    history.jsonl   the invocations and completions of all operations, written as they happen
-//	    faults.jsonl    the faults, as planned and as they happened
-//	    events.jsonl    what else happened to the nodes: elections, starts, ends of processes
-//	    results.json    the verdict, with everything that the reports show
-//	    report.html     the report, also as report.md and junit.xml
-//	    nodes/n1/...    the logs of the nodes
+//	    run.json        the run's configuration and status
+//	    history.jsonl   the invocation and completion of every operation, written as they happen
+//	    faults.jsonl    the planned faults and what happened to each
+//	    events.jsonl    other events, such as elections and process starts and exits
+//	    results.json    the verdict and the data that the reports are built from
+//	    repro.yaml      a plan that repeats the run
+//	    report.html     the report, which is also written as report.md and junit.xml
+//	    nodes/n1/...    the nodes' logs
 //
-// There is no index beside the folders, so they can be moved, copied and deleted.
+// There is no separate index of runs, so run directories can be moved, copied and deleted freely.
 package store
 
 import (

@@ -1,18 +1,23 @@
-// Package virtualtime runs a test in virtual time: in a testing/synctest bubble, where time passes as soon as all
-// goroutines wait. One program and one seed give one history, byte for byte.
+// Package virtualtime runs a test in deterministic simulation. The test runs in a testing/synctest bubble, where virtual time
+// advances whenever all goroutines are blocked. The same binary and the same seed always produce the same history, byte for byte.
 //
-// Each run has a process of its own. [Run] starts this program again, in such a way that its [Record] is called with the
-// same test, and judges what that process recorded. Programs use package harnesstest or the command line instead of this
-// package.
+// Each run uses a separate process. [Run] re-executes the current binary so that the child process calls [Record] with the
+// same test, and then checks the history that the child recorded. Most programs should use package harnesstest or the command
+// line instead of this package.
 //
-// Three things make the runs of ordinary Go programs differ: the random numbers of Go's runtime, which decide select
-// and the order of maps; its monitor thread, which interrupts goroutines that run for long; and the clock of the machine,
-// by which mutexes and the garbage collector work. On Linux, Run starts the process with ptrace: it replaces the random
-// bytes from which the runtime seeds itself, stops the clock, and never lets the monitor thread run. Where that is not
-// possible, runs are in virtual time all the same, but don't repeat exactly, and say so.
+// Go programs normally have three sources of nondeterminism:
 //
-// The history does not depend on what the nodes never see. The process gets only the environment variables that [harness.Test].Env
-// names, and only those that it reads have an effect. With FailFast, the parent checks the history and tells the process when to stop.
+//   - The runtime's random numbers determine select choices and map iteration order.
+//   - The runtime's monitor thread preempts long-running goroutines.
+//   - The host's clock influences mutexes and the garbage collector.
+//
+// On Linux, Run removes all three by starting the child under ptrace. It replaces the random bytes that seed the runtime, stops
+// the clock, and keeps the monitor thread from running. Where ptrace is unavailable, runs still use virtual time, but they are
+// not deterministic, and their results include a note that says so.
+//
+// The history does not depend on anything that the nodes cannot observe. The child receives only the environment variables
+// listed in [harness.Test].Env, and a variable affects the run only if the child reads it. With FailFast, the parent process
+// checks the history and signals the child to stop.
 package virtualtime
 
 import (

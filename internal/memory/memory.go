@@ -1,4 +1,4 @@
-// Package memory reports how much memory Linux gives this process and its children.
+// Package memory reports how much memory is available on Linux to this process and its children.
 package memory
 
 import (

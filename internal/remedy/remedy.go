@@ -1,5 +1,5 @@
-// Package remedy reports what help an error already offers the user: advice, or an excerpt from a node's log. It serves the
-// packages that cannot import these errors' types, because the packages that define the types import them.
+// Package remedy reports whether an error already helps the user, with advice or with an excerpt from a node's log. It inspects
+// errors through interfaces, because importing their concrete types would create an import cycle.
 package remedy
 
 import "errors"

@@ -1,7 +1,8 @@
-// Package secret replaces the values of environment variables in text that comes from nodes and clients.
+// Package secret redacts the values of environment variables from text that nodes and clients produce. Each value is replaced
+// with {env:NAME}.
 //
-// A value is recognized as it is, escaped (for JSON, URLs, HTML, SQL, a shell or a string literal, also twice), in
-// base64, line by line if it has several lines, and when its end was cut off. It becomes {env:NAME}.
+// A value is recognized verbatim, in base64, and escaped once or twice for JSON, URLs, HTML, SQL, a shell or a string literal.
+// Truncated values and the individual lines of a multi-line value are also recognized.
 package secret
 
 import (

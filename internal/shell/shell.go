@@ -1,4 +1,4 @@
-// Package shell writes the commands that capsize prints for users to paste.
+// Package shell quotes and formats the commands that capsize prints for users to paste into a shell.
 package shell
 
 import (

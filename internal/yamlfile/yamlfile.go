@@ -1,5 +1,5 @@
-// Package yamlfile reads the YAML files that users write: plans and schedules. Its errors name the line, the value and
-// the remedy, and never a Go type.
+// Package yamlfile reads the YAML files that users write: plans and schedules. Its errors give the line number, the invalid
+// value and the remedy, and never mention a Go type.
 package yamlfile
 
 import (

@@ -1,5 +1,5 @@
-// Package environ handles lists of environment variables as users write them: NAME=VALUE, or NAME for a variable of this
-// process. A variable that is given by name may be a secret, so its value must never be recorded.
+// Package environ handles lists of environment variables in the form that users write: NAME=VALUE, or just NAME to pass on
+// a variable from the current process. A variable that is passed by name may be a secret, so its value must never be recorded.
 package environ
 
 import (

@@ -1,7 +1,7 @@
-// Package recording passes options to harness.Record from the process that records a run in virtual time.
+// Package recording passes options to harness.Record in the process that records a simulated run.
 //
-// There, each allocation and each map can change the history. So the options are prepared before the run begins, and are used in
-// the same way whatever the user asked for.
+// In that process, any memory allocation or map creation can change the history. The options are therefore prepared before the
+// run begins, and they are used in the same way regardless of the user's flags.
 package recording
 
 import (

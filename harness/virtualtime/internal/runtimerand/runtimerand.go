@@ -1,7 +1,8 @@
-// Package runtimerand makes Go's runtime draw the same random numbers in all processes with one seed, however the program was
-// built. These numbers decide which case a select takes, the order of a map and more.
+// Package runtimerand makes the Go runtime generate the same random numbers in every process that has the same seed, regardless
+// of how the binary was built. These numbers determine select choices and map iteration order, among other things.
 //
-// It imports next to nothing, so that it is initialized before most other packages: what they draw counts too.
+// The package has almost no imports, so that it is initialized before most other packages. This matters because random numbers
+// that other packages consume during initialization also affect the run.
 package runtimerand
 
 import (
