@@ -45,8 +45,8 @@ func TestParseReadsBackEveryName(t *testing.T) {
 func TestParseSaysWhatIsWrong(t *testing.T) {
 	for name, want := range map[string]string{
 		"":                            "expected one of partition, refuse, clients, flap, swizzle, stagger, pause, kill, stop",
-		"puase":                       `did you mean pause?`,
-		"earthquake":                  `there is no fault "earthquake"`,
+		"puase":                       `did you mean "pause"?`,
+		"earthquake":                  `unknown fault "earthquake"`,
 		"kill:":                       "missing value after the colon",
 		"kill:leder":                  `did you mean "leader"?`,
 		"kill:n1++n2":                 "or node names such as",
@@ -157,12 +157,12 @@ func TestParsePlanSaysWhatIsWrong(t *testing.T) {
 		"":                                   "missing",
 		"kill,":                              "missing",
 		"kill++pause":                        "missing",
-		"partition,puase":                    `did you mean pause?`,
-		"partition:leader,puase":             `did you mean pause?`,
-		"kill:leader+puase":                  `did you mean pause?`,
-		"kill:n1 + n2":                       `there is no fault "n2"`,
+		"partition,puase":                    `did you mean "pause"?`,
+		"partition:leader,puase":             `did you mean "pause"?`,
+		"kill:leader+puase":                  `did you mean "pause"?`,
+		"kill:n1 + n2":                       `unknown fault "n2"`,
 		"kill,none":                          "cannot be combined with other faults",
-		strings.Repeat("kill+", 64) + "x":    "no fault",
+		strings.Repeat("kill+", 64) + "x":    "unknown fault",
 		strings.Repeat("kill+", 64) + "kill": "too many",
 	} {
 		if _, err := nemesis.ParsePlan(nemesis.All(), spec, 0, 0); err == nil || !strings.Contains(err.Error(), want) {

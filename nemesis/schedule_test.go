@@ -94,29 +94,29 @@ func TestReadScheduleSaysWhere(t *testing.T) {
 		" \n":                             "f is empty",
 		"hello":                           `f:1:1: expected a list, not "hello"`,
 		"# nothing\n":                     "f is empty",
-		"- 5s":                            `f:1:3: expected keys with values, not "5s"`,
-		"{at: 5s, for: 3s, fault: kill}":  "f:1:1: expected a list, not keys with values\n  do     - {at: 5s",
+		"- 5s":                            `f:1:3: expected key-value pairs, not "5s"`,
+		"{at: 5s, for: 3s, fault: kill}":  "f:1:1: expected a list, not a mapping\n  do     - {at: 5s",
 		"- {at: 2, for: 1s, fault: kill}": "f:1:8: at: 2 has no unit\n  do     at: 2s",
-		"- {at: 2s, for: 1s, fault: [kill, pause]}":     "f:1:28: fault must be one value, not a list",
+		"- {at: 2s, for: 1s, fault: [kill, pause]}":     "f:1:28: fault must be a single value, not a list",
 		"- {at: 2s, for: 1s, fault: kill, lane: '1'}":   "must not be quoted\n  do     lane: 1",
 		"- {at: 2s, for: 1s, fault: kill, optional: 3}": `optional must be true or false, not "3"`,
 		"[]\n---\n[]":                                   "f:3:1: a second YAML document",
 		"- at: 5s\n  for: 3s":                           `schedule entry 1: missing fault name`,
 		"- {at: 5s, fault: kill}":                       `f:1:3: schedule entry 1: invalid duration "for: 0s": must be positive`,
 		"- at: 5s\n  for: soon\n  fault: kill":          `f:2:8: for must be a duration, not "soon"`,
-		"- at: 5s\n  for: 3s\n  fault: kil":             `schedule entry 1: there is no fault "kil" (did you mean kill?)`,
-		"- at: 5s\n  for: 3s\n  falt: kill":             `f:3:3: unknown key "falt" (did you mean fault?)`,
-		"- {at: 5s, for: 3s, fault: kill, lane: x}":     `f:1:40: lane must be a whole number`,
+		"- at: 5s\n  for: 3s\n  fault: kil":             `schedule entry 1: unknown fault "kil" (did you mean "kill"?)`,
+		"- at: 5s\n  for: 3s\n  falt: kill":             `f:3:3: unknown key "falt" (did you mean "fault"?)`,
+		"- {at: 5s, for: 3s, fault: kill, lane: x}":     `f:1:40: lane must be a non-negative integer`,
 		"- {at: 5s, for: 3s, fault: kill, lane: 64}":    `invalid lane 64`,
 		"- {at: 5s, for: 3s, fault: kill, lane: -1}":    `invalid lane -1`,
-		"- {at: 5s, for: 3s, fault: kill, seed: -1}":    `f:1:40: seed must be a whole number that is not negative, not "-1"`,
-		"- {at: 5s, for: 3s, fault: kill, when: later}": `"later" is no trigger: expected "300ms after" or "2ms before" and one of`,
+		"- {at: 5s, for: 3s, fault: kill, seed: -1}":    `f:1:40: seed must be a non-negative integer, not "-1"`,
+		"- {at: 5s, for: 3s, fault: kill, when: later}": `invalid trigger "later": expected an offset such as "300ms after" or "2ms before", followed by`,
 		"- {at: -5s, for: 3s, fault: kill}":             `invalid time "at: -5s": must be 0s (the start of the load) or later`,
 		"- {at: 5s, for: 3s, fault: kill, at: 6s}":      `f:1:34: duplicate key "at"`,
 		"- {at: 5s\n": "f:2:1: did not find expected",
 		"- {at: 5s, for: 3s, fault: kill}\n- {at: 7s, for: 1s, fault: pause}": `f:2:3: schedule entry 2: pause at 7s ` +
 			`overlaps kill (at 5s for 3s) in lane 0: move one of the two faults to a different lane`,
-		planned + `"fault":"kil","planned_for_ns":1}`:  `f: fault with id 0: there is no fault "kil"`,
+		planned + `"fault":"kil","planned_for_ns":1}`:  `f: fault with id 0: unknown fault "kil"`,
 		planned + `"fault":"kill","planned_for_ns":0}`: `f: fault with id 0: invalid duration "for: 0s"`,
 		`{"id":0,"lane":0,"fau`:                        "f contains no complete line",
 		`{"id":0,"fault":}` + "\n":                     "f:1:",
@@ -170,7 +170,7 @@ func TestScheduleOf(t *testing.T) {
 		t.Errorf("got %+v, %v", got, err)
 	}
 	_, err = nemesis.ScheduleOf(nemesis.All(), []nemesis.Line{{At: 1, For: 1, Fault: "kill"}, {At: 9, For: 1, Fault: "kil"}})
-	if err == nil || !strings.Contains(err.Error(), `schedule entry 2: there is no fault "kil"`) {
+	if err == nil || !strings.Contains(err.Error(), `schedule entry 2: unknown fault "kil"`) {
 		t.Errorf("got %v", err)
 	}
 }
