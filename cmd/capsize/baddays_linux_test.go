@@ -42,7 +42,7 @@ func TestNodesThatDieForGood(t *testing.T) {
 		exit int
 		say  string
 	}{
-		syscall.SIGABRT: {1, "SIGABRT: abort, and 1 more like it"},
+		syscall.SIGABRT: {1, "SIGABRT: abort (and 1 more with the same cause)"},
 		syscall.SIGKILL: {3, "signal: killed"},
 	} {
 		t.Run(signal.String(), func(t *testing.T) {

@@ -42,7 +42,7 @@ func TestANodeThatWillNotStart(t *testing.T) {
 	p.exits(t, cliEnvironment)
 	p.leavesNothing(t)
 	res := p.results(t)
-	for _, want := range []string{"the cluster did not start: n1 ended before it was ready", "exit status 4", "the engine room is under water",
+	for _, want := range []string{"the cluster did not start: n1 exited during startup", "exit status 4", "the engine room is under water",
 		"cannot open the log"} {
 		if !strings.Contains(res.Error, want) {
 			t.Errorf("the error lacks %q: %s", want, res.Error)
@@ -74,7 +74,7 @@ func TestNowhereToWriteIsAnErrorOfTheEnvironment(t *testing.T) {
 	p := launch(t, "run", "simulated", "--json", "--out", filepath.Join(taken, "runs"))
 	p.exits(t, cliEnvironment)
 	said := p.told.String()
-	if p.stdout.Len() > 0 || !strings.Contains(said, "folder of runs") || !strings.Contains(said, "--out") {
+	if p.stdout.Len() > 0 || !strings.Contains(said, "cannot create the output directory") || !strings.Contains(said, "--out") {
 		t.Errorf("stdout %q, stderr %s", p.stdout.Bytes(), said)
 	}
 }
@@ -189,7 +189,7 @@ func TestAHugeLineIsRefused(t *testing.T) {
 	p := launch(t, "check", path)
 	p.exits(t, 2)
 	said := p.told.String()
-	if p.stdout.Len() > 0 || !strings.Contains(said, "huge.jsonl:1:") || !strings.Contains(said, "no end of the operation in 64 MB") {
+	if p.stdout.Len() > 0 || !strings.Contains(said, "huge.jsonl:1:") || !strings.Contains(said, "the operation does not end within the size limit of 64 MB") {
 		t.Errorf("stdout %q, stderr %s", p.stdout.Bytes(), said)
 	}
 }
@@ -199,7 +199,7 @@ func TestNoTemporaryFolder(t *testing.T) {
 	cmd := command(filepath.Join(t.TempDir(), "nowhere"), "run", "raft", "--time-limit", "1s", "--out", t.TempDir())
 	said, _ := cmd.CombinedOutput() // the exit code is checked below
 	text := strings.Join(strings.Fields(string(said)), " ")
-	if cmd.ProcessState.ExitCode() != cliEnvironment || !strings.Contains(text, "make a folder for the data") ||
+	if cmd.ProcessState.ExitCode() != cliEnvironment || !strings.Contains(text, "create the data directory") ||
 		!strings.Contains(text, "capsize doctor") {
 		t.Errorf("exit code %d: %s", cmd.ProcessState.ExitCode(), said)
 	}

@@ -72,7 +72,7 @@ func TestNothingOutlivesAKilledRunAndItsRecordIsJudged(t *testing.T) {
 	if err := os.WriteFile(path, recorded[:len(recorded)-3], 0o644); err != nil { // the last line is incomplete
 		t.Fatal(err)
 	}
-	if res := p.judgedAsKilled(t, 3); !strings.Contains(strings.Join(res.Notes, " "), "torn") {
+	if res := p.judgedAsKilled(t, 3); !strings.Contains(strings.Join(res.Notes, " "), "the last line is incomplete") {
 		t.Errorf("nothing is said about the torn line: %q", res.Notes)
 	}
 	whole := recorded[:bytes.LastIndexByte(recorded, '\n')+1]
@@ -93,7 +93,7 @@ func (p *program) judgedAsKilled(t *testing.T, code int) harness.Results {
 	if !res.Unfinished || res.Ops.OK == 0 || len(res.Nodes) != 3 {
 		t.Errorf("unfinished %t, %d ok, nodes %v", res.Unfinished, res.Ops.OK, res.Nodes)
 	}
-	if code == 3 && (res.Verdict != harness.Unknown || !strings.Contains(res.Reason, "the run did not end")) {
+	if code == 3 && (res.Verdict != harness.Unknown || !strings.Contains(res.Reason, "the run was killed or is still in progress")) {
 		t.Errorf("%s: %s", res.Verdict, res.Reason)
 	}
 	return res
@@ -224,7 +224,7 @@ func TestAnInterruptedCheckReplacesNothing(t *testing.T) {
 	}
 	check.exits(t, 130)
 	res := check.results(t)
-	if !res.Interrupted || res.Verdict != harness.Unknown || !strings.Contains(res.Reason, "while it was judged") {
+	if !res.Interrupted || res.Verdict != harness.Unknown || !strings.Contains(res.Reason, "the check was interrupted") {
 		t.Errorf("interrupted %t, %s: %s", res.Interrupted, res.Verdict, res.Reason)
 	}
 	if after, err := os.ReadFile(folder.Path(store.ResultsFile)); err != nil || !bytes.Equal(after, before) {
@@ -261,7 +261,7 @@ func TestARunThatStoodStillSaysSo(t *testing.T) {
 	signal(os.Interrupt)
 	p.exits(t, 130)
 	p.leavesNothing(t)
-	if res := p.results(t); !strings.Contains(strings.Join(res.Notes, "\n"), "capsize itself stood still ") {
+	if res := p.results(t); !strings.Contains(strings.Join(res.Notes, "\n"), "capsize stalled ") {
 		t.Errorf("%s: %s, notes %q", res.Verdict, res.Reason, res.Notes)
 	}
 }

@@ -156,7 +156,7 @@ http.server.ThreadingHTTPServer(("", 8080), Broken).serve_forever()
 		t.Parallel()
 		p := newProject(t, "/usr/bin/python3")
 		p.write("server.py", server)
-		p.typed(run+"broken", 1, "no call succeeded after the last heal")
+		p.typed(run+"broken", 1, "no operation succeeded in the", "after the last fault healed")
 	})
 }
 

@@ -16,7 +16,7 @@ func TestAFloodOfOutputHidesNoFailure(t *testing.T) {
 	const panicked = "panic: runtime error: index out of range [recovered]"
 	for _, failure := range []string{panicked, "WARNING: DATA RACE"} {
 		p.write("chatty.sh", strings.Replace(script, panicked, failure, 1))
-		p.typed(shortRun+"--speaks http -- sh {here}/chatty.sh {here}/kv", 1, "n1 has a failure in its log: "+failure)
+		p.typed(shortRun+"--speaks http -- sh {here}/chatty.sh {here}/kv", 1, "n1 logged a failure: "+failure)
 		p.typed("grep -v ^debug results/runs/latest/nodes/n1/server.log", 0, failure, "[capsize dropped ")
 	}
 	p.write("chatty.sh", strings.Replace(script, panicked, "all is well", 1))
@@ -54,7 +54,7 @@ func TestASecretThatAClientRepeatsIsInNoOutput(t *testing.T) {
 func TestAnExtraLineIsTheErrorOfTheClient(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, "/usr/bin/python3")
-	const says = "the client wrote a line that was not asked for"
+	const says = "the client wrote an unexpected line"
 	const untilItFails = "capsize run --nemesis none --time-limit 2m --rate 20 "
 	twice := readFile(t, "testdata/twice.py")
 	// This one repeats a response only after it has read the next call.
@@ -72,7 +72,7 @@ for n, line in enumerate(sys.stdin):
 		p.typed("capsize check latest", 4, says)
 	}
 	p.write("twice.py", twice)
-	p.typed("capsize contract --client '/usr/bin/python3 {here}/twice.py' -- ./kv", 1, "✗ The client writes exactly one line for each call")
+	p.typed("capsize contract --client '/usr/bin/python3 {here}/twice.py' -- ./kv", 1, "✗ The client writes exactly one line for each request")
 }
 
 func TestAScriptThatCannotStartIsExplained(t *testing.T) {

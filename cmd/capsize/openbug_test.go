@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// TestLateVotes runs the plan of docs/hashicorp-raft.md, whose times fit every program: they depend on what happens in
+// TestLateVotes runs the plan of docs/findings/hashicorp-raft.md, whose times fit every program: they depend on what happens in
 // each run.
 func TestLateVotes(t *testing.T) {
 	const plan = "../../results/gallery/raft-as-published/repro.yaml"
@@ -26,7 +26,7 @@ func TestLateVotes(t *testing.T) {
 	}
 }
 
-// TestStaleCommit runs the plan of docs/hashicorp-raft.md in which a follower commits entries that it never compared.
+// TestStaleCommit runs the plan of docs/findings/hashicorp-raft.md in which a follower commits entries that it never compared.
 func TestStaleCommit(t *testing.T) {
 	const plan = "../../results/plans/raft-stale-commit.yaml"
 	run := func(plan string, seed int) harness.Results {

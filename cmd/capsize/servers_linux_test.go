@@ -80,7 +80,7 @@ func TestExamplesOfServers(t *testing.T) {
 		exit                int
 		says                string
 	}{
-		{"sh", "programs.md", "./kv", 1, "held to linearizable, the default"},
+		{"sh", "programs.md", "./kv", 1, "checked against the default guarantee (linearizable)"},
 		{"etcd", "programs.md", "--speaks etcd", 0, "3 nodes in namespaces"},
 		{"redis-server", "programs.md", "--speaks redis", 0, "3 nodes in namespaces"},
 		{"initdb", "programs.md", "speaks: postgres", 0, "list-append"},
@@ -101,10 +101,10 @@ func TestExamplesOfServers(t *testing.T) {
 func TestContract(t *testing.T) {
 	t.Parallel()
 	p, line := newProject(t, "/usr/bin/python3"), example(t, "clients.md", "capsize contract")
-	p.typed(line, 0, "✓ What was sent to a frozen server")
+	p.typed(line, 0, "✓ A request to a paused server")
 	p.typed("capsize contract --speaks http -- ./kv", 0)
-	p.typed("capsize contract --speaks http -w set -- ./kv", 1, "✗ An add succeeds", "POST /sets/capsize 8")
-	p.typed(`sed -i 's/"info"/"fail"/; s/int(text)/text/' client.py; `+line, 1, "✗ What was sent to a frozen server", `answer "7" expected 7`)
+	p.typed("capsize contract --speaks http -w set -- ./kv", 1, "✗ An add operation succeeds", "POST /sets/capsize 8")
+	p.typed(`sed -i 's/"info"/"fail"/; s/int(text)/text/' client.py; `+line, 1, "✗ A request to a paused server", `response "7" expected 7`)
 }
 
 // TestEveryCommandWithAServer goes the way from init to a regression test.
@@ -112,9 +112,9 @@ func TestEveryCommandWithAServer(t *testing.T) {
 	t.Parallel()
 	p := newProject(t)
 	p.typed("capsize init --speaks http -- ./kv {others:{name}:8080}", 0, "wrote capsize.yaml", "workflows/capsize.yml")
-	p.typed(`printf 'time_limit: 2s\nrate: 400\nnemesis: kill:all\nfault_duration: 200ms\nworkload: register-once\n' >>capsize.yaml; capsize init`, 0, "stays as it is")
+	p.typed(`printf 'time_limit: 2s\nrate: 400\nnemesis: kill:all\nfault_duration: 200ms\nworkload: register-once\n' >>capsize.yaml; capsize init`, 0, "already exists and was not changed")
 	said := p.typed("capsize run --allow-command --formed $'true\\ntest \"it\\'s  so\"'", 1, "from capsize.yaml: run: ./kv")
-	_, again, _ := strings.Cut(said, "  again")
+	_, again, _ := strings.Cut(said, "  rerun")
 	p.typed("mv capsize.yaml other.yaml; "+again, 1, "writes were lost")
 	p.typed("mv other.yaml capsize.yaml; capsize export latest --to zip --file bug.zip", 0)
 	for _, c := range []struct {
@@ -124,12 +124,12 @@ func TestEveryCommandWithAServer(t *testing.T) {
 	}{
 		{"run results/runs/latest/repro.yaml", 1, "repro.yaml --allow-command"},
 		{"repro bug.zip --runs 1", 1, "shrink bug.zip --allow-command"},
-		{"shrink bug.zip --budget 3s --jobs 2", 0, "the same violation"},
+		{"shrink bug.zip --budget 3s --jobs 2", 0, "the violation recurred"},
 		{"export bug.zip --to gotest", 0, "Program: program.Target"},
 		{"nightly --runs 1", 1, "kv"},
 		{"compare capsize.yaml --runs 1 --fault-duration 1s --require linearizable", 1, "✗ linearizable"},
 	} {
-		p.typed("capsize "+c.line, 2, "would run this on your machine: run: ./kv", "add --allow-command")
+		p.typed("capsize "+c.line, 2, "contains commands that would run on your machine: run: ./kv", "add --allow-command")
 		p.typed("capsize "+c.line+" --allow-command", c.exit, c.says)
 	}
 }
@@ -150,14 +150,14 @@ func TestWhatKeepsAServerFromStarting(t *testing.T) {
 	t.Parallel()
 	p := newProject(t)
 	for line, says := range map[string]string{
-		"-- ./kv": "--speaks redis", "--speaks htp -- ./kv": "mean http", "--speaks http ./kv": "end with -- ./kv",
-		"--speaks http -- kv": "do ./kv", "--speaks http -- ./kv {peers}": "no placeholder {peers}", "--speaks http": "-- COMMAND",
-		"--speaks http --promises all -- ./kv": "list guarantees", "--speaks http -w bank -- ./kv": "but not bank",
+		"-- ./kv": "--speaks redis", "--speaks htp -- ./kv": `mean "http"`, "--speaks http ./kv": "end the command line with -- ./kv",
+		"--speaks http -- kv": "do ./kv", "--speaks http -- ./kv {peers}": "unknown placeholder {peers}", "--speaks http": "-- COMMAND",
+		"--speaks http --promises all -- ./kv": "list guarantees", "--speaks http -w bank -- ./kv": "does not support the workload bank",
 	} {
 		p.typed("capsize run "+line, 2, says)
 	}
 	for line, says := range map[string]string{
-		"-- cat client.py": "write {here}/client.py", "-- touch /var/tmp/capsize-test": "keep its files in {data}", "-- true": "foreground",
+		"-- cat client.py": "write {here}/client.py", "-- touch /var/tmp/capsize-test": "store its files in {data}", "-- true": "foreground",
 		"--port 9 --start-timeout 3s -- ./kv": "0.0.0.0:9", "--empty 'echo no; exit 3' -- ./kv": "exit code 3",
 		"--formed 'echo not $((6*7)); false' --start-timeout 3s -- ./kv": "not 42",
 	} {
@@ -197,7 +197,7 @@ func TestComparisonForAUse(t *testing.T) {
 	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s",
 		"--appendonly yes", "--appendonly yes --appendfsync no").Replace(example(t, "programs.md", "--speaks redis"))
 	newProject(t, "redis-server").typed(line, 1,
-		"✗ durable", "With power loss:", "writes were lost", "With maximum load:", "For sessions, none did what you required.")
+		"✗ durable", "With power loss:", "writes were lost", "With maximum load:", "For sessions, no target met your requirements.")
 }
 
 func (p project) logWritesBeforeTheFault() {
