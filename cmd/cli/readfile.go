@@ -30,7 +30,7 @@ type fileFlags struct {
 func (f *fileFlags) bind(c *cobra.Command, models []string) {
 	f.parsed = c.Flags()
 	c.Flags().StringVar(&f.model, "model", "",
-		"check the history against this `MODEL` (datatype): "+strings.Join(models, ", ")+" (default: guessed)")
+		"interpret the history with this `MODEL` (datatype): "+strings.Join(models, ", ")+" (default: guessed)")
 	c.Flags().StringVar(&f.format, "format", "",
 		"`FORMAT` of the history file: "+strings.Join(formatNames(), ", ")+" (default: guessed)")
 	c.Flags().BoolVar(&f.independent, "independent", false,
