@@ -40,7 +40,7 @@ func noteText(note string) string {
 	}
 	text := sentence(first) + " " + clean(last, longestWord)
 	if before := len(lines) - 1; before > 0 {
-		text += fmt.Sprintf(" (see run.json for %s)", harness.Counted(before, "earlier log line"))
+		text += fmt.Sprintf(" (see results.json for %s)", harness.Counted(before, "earlier log line"))
 	}
 	return text
 }

@@ -13,7 +13,7 @@ func TestNoteThatQuotesALog(t *testing.T) {
 		"n1 was slow": "n1 was slow",
 		"at 7.1 s: etcd of n1 ended by itself: exit code 1; its last words:\n  | starting\n  | {\"level\":\"info\"}\n" +
 			"  | no space left on device": "at 7.1 s: etcd of n1 ended by itself: exit code 1; its last words: " +
-			"no space left on device (see run.json for 2 earlier log lines)",
+			"no space left on device (see results.json for 2 earlier log lines)",
 		"its last words:\n  (it wrote nothing)": "its last words: (it wrote nothing)",
 	} {
 		if got := noteText(note); got != want {

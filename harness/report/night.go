@@ -166,7 +166,7 @@ func reasonRows(n nights.Night) []listRow {
 				tests = append(tests, test)
 			}
 		}
-		rows = append(rows, listRow{name, sentence(r.What) + " (in " + harness.Listed(tests, 5) + ")", reportIn(r.Folder)})
+		rows = append(rows, listRow{name, sentence(r.What) + " (tests: " + harness.Listed(tests, 5) + ")", reportIn(r.Folder)})
 	}
 	return rows
 }

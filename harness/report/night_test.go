@@ -54,7 +54,7 @@ func TestNight(t *testing.T) {
 	for _, want := range []string{"Nightly run of 12 December: 21 runs in 3 h 52 min", "<i>New</i>db: 6 reads were stale",
 		"<h1>Regression in db.", "<b>stale reads under kill</b><span>4 of 10 runs",
 		"40 earlier runs did not have this failure; the most recent ran on 11 Dec.", "stale reads under partition",
-		"since the first nightly run", "nobody answered", "<td>4 of 10 failed", "<th>1 of 21 runs</th><td>nobody answered (in mute under kill)</td>",
+		"since the first nightly run", "nobody answered", "<td>4 of 10 failed", "<th>1 of 21 runs</th><td>nobody answered (tests: mute under kill)</td>",
 		"<th>late</th><td>has never been run</td>", "<td>not run"} {
 		if !strings.Contains(html, want) {
 			t.Errorf("the page does not say %q", want)

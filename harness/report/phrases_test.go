@@ -3,6 +3,7 @@ package report
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -62,6 +63,7 @@ func TestPhrasesOfTheBuiltInDatatypes(t *testing.T) {
 		for i := range c.ops {
 			p := &c.ops[i]
 			p.Index, p.End = 2*i, 2*i+1
+			p.Call, p.Return = time.Duration(p.Index)*time.Millisecond, time.Duration(p.End)*time.Millisecond
 			p.Key, p.Outcome = "k0", history.OK
 		}
 		recorded := harness.Recorded{History: history.History{Pairs: c.ops, Lines: 2 * len(c.ops)}}
@@ -73,7 +75,7 @@ func TestPhrasesOfTheBuiltInDatatypes(t *testing.T) {
 				got = append(got, phrases.describe(harness.OpResultOf(p), nil))
 			}
 			if strings.Join(got, "; ") != c.want {
-				t.Errorf("%s results of %s: got %q, want %q", age, c.workload.Name, got, c.want)
+				t.Errorf("%s results of %s: got %q, want %q (%s)", age, c.workload.Name, got, c.want, current.Reason)
 			}
 		}
 	}

@@ -29,7 +29,7 @@ func figuresOf(in Input) []fact {
 	if len(struck) > 0 {
 		list = []fact{{"Faults that took effect", fmt.Sprintf("%d of %d", effect, len(struck))}}
 		if hit != nil || others != nil {
-			list = append([]fact{{"Affected nodes unavailable", ofTheTime(hit)}, {"Other nodes unavailable", ofTheTime(others)}}, list...)
+			list = append([]fact{{"Affected nodes unavailable", ofFaultTime(hit)}, {"Other nodes unavailable", ofFaultTime(others)}}, list...)
 		}
 	}
 	if r.Ops.OK > 0 && isMeasured(in.History) {
@@ -49,11 +49,11 @@ func strongest(r harness.Results) string {
 	return cmp.Or(kept, "–")
 }
 
-func ofTheTime(share *float64) string {
+func ofFaultTime(share *float64) string {
 	if share == nil {
 		return "–"
 	}
-	return percent(share) + " of the time"
+	return percent(share) + " of fault time"
 }
 
 // silenceOf returns the share of the clients' time without an answer during some faults, longer ones counting for more:
@@ -110,7 +110,7 @@ func faultRows(faults []harness.FaultResult) (rows []faultRow, more int) {
 // and writes, it gives both.
 func silence(all, reads, writes *float64) string {
 	if differ(reads, writes, 0.1) {
-		return "reads " + percent(reads) + ", writes " + percent(writes)
+		return "reads " + percent(reads) + "\nwrites " + percent(writes)
 	}
 	return percent(all)
 }

@@ -236,7 +236,7 @@ func (p *printer) silence(r harness.Results) {
 			p.line("    " + p.style.dim("…"))
 			break
 		}
-		row(harness.Counted(len(kinds[name]), name), hit, others)
+		row(harness.Counted(len(kinds[name]), name+" fault"), hit, others)
 		hitReads, otherReads := silenceOf(kinds[name], toReads)
 		hitWrites, otherWrites := silenceOf(kinds[name], toWrites)
 		if differ(hitReads, hitWrites, 0.3) || differ(otherReads, otherWrites, 0.3) {

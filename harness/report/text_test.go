@@ -199,8 +199,8 @@ func TestSilenceOfReadsAndWrites(t *testing.T) {
 		}}}
 	}
 	for reads, want := range map[float64]string{
-		0: "    1 partition                      50%           0%\n      reads                           0%           0%\n      writes                         90%           0%\n\n",
-		1: "    1 partition                      50%           0%\n\n",
+		0: "    1 partition fault                50%           0%\n      reads                           0%           0%\n      writes                         90%           0%\n\n",
+		1: "    1 partition fault                50%           0%\n\n",
 	} {
 		p := newPrinter(TextOptions{})
 		p.silence(partition(reads))

@@ -33,7 +33,7 @@ func rawValue(v any) string {
 		return listText(len(v), func(i int) string { return strconv.FormatInt(v[i], 10) })
 	case []any:
 		return listText(len(v), func(i int) string { return rawValue(v[i]) })
-	case map[string]any:
+	case map[string]any, map[string]int:
 		text, err := json.Marshal(v)
 		if err != nil {
 			return fmt.Sprint(v)
@@ -61,7 +61,7 @@ func opText(op harness.OpResult, phrases phrasebook, focus focus) string {
 	if op.Output != nil && op.Outcome == history.OK && !reflect.DeepEqual(op.Input, op.Output) {
 		text += " → " + focus.valueText(op, op.Key, op.Output)
 	} else if op.Input == nil && op.Outcome == history.OK && phrases.fetches(op.F) {
-		text += " → empty"
+		text += " → nil"
 	}
 	return text
 }
