@@ -151,7 +151,7 @@ func (r *run) watchForViolation(ctx context.Context) bool {
 		}
 		violated, err := monitor.Violated(ctx)
 		if err != nil {
-			r.test.Log.Error("fail fast", "error", err)
+			r.test.Log.Error("could not check the history during the load", "error", err)
 			return false
 		}
 		if violated {

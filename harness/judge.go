@@ -48,7 +48,7 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	results := Judge(options.With(checking), recorded, r.test.Workload.Checker, r.test.Budget)
 	r.watcher.phase(PhaseStop, "", stoppedBy)
 	if err := stopped(); err != nil && r.lost.Err() == nil {
-		r.test.Log.Warn("stop the cluster", "error", err)
+		r.test.Log.Warn("could not stop the cluster", "error", err)
 		results.Notes = append(results.Notes, "the cluster could not be stopped: "+err.Error())
 	}
 	r.watcher.phase(PhaseReport, "", 0)

@@ -163,7 +163,7 @@ func (l *lanes) close(err error) {
 
 func (l *lanes) write(s history.Strike) {
 	if err := l.record(s); err != nil {
-		l.log.Error("record fault", "id", s.ID, "error", err)
+		l.log.Error("could not record a fault", "id", s.ID, "error", err)
 	}
 }
 
@@ -204,7 +204,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 		}
 		return
 	case err != nil:
-		l.log.Error("inject", "fault", s.Fault.Name(), "error", err)
+		l.log.Error("could not inject a fault", "fault", s.Fault.Name(), "error", err)
 		l.update(id, func(entry *history.Strike) {
 			entry.State, entry.Began, entry.Error = history.Broken, began, fmt.Sprintf("injection failed: %v", err)
 		})
