@@ -279,10 +279,15 @@ func (c *partialCheck) result() Check {
 	}
 
 	if check.Verdict == Invalid || check.Guarantee != shown[0] {
-		check.Reason = fmt.Sprintf("the history of %s satisfies %s", Counted(check.Ops, "operation"), strings.Join(words(shown), " and "))
+		noun := "guarantee"
+		if len(shown) > 1 {
+			noun = "guarantees"
+		}
+		check.Reason = fmt.Sprintf("the history of %s satisfies the %s %s", Counted(check.Ops, "operation"),
+			strings.Join(words(shown), " and "), noun)
 	}
 	if !slices.Contains(shown, check.Guarantee) {
-		check.Reason += fmt.Sprintf("; the file does not record enough ordering to check %s", check.Guarantee)
+		check.Reason += fmt.Sprintf("; the file does not record enough ordering to check the %s guarantee", check.Guarantee)
 	}
 	if check.Name == string(check.Guarantee) {
 		check.Name = string(shown[0])

@@ -101,7 +101,7 @@ func TestTargetKit(t *testing.T) {
 		{"clean", broken{Target: clean}, ""},
 		{"lists alone", broken{Target: clean, dial: as(func(c *raft.Client) harness.Client { return listsOnly{c} })}, ""},
 		{"sets alone", broken{Target: clean, dial: as(func(c *raft.Client) harness.Client { return setsOnly{c} })}, ""},
-		{"no methods", broken{Target: clean, dial: as(func(*raft.Client) harness.Client { return mute{} })}, "offers neither"},
+		{"no methods", broken{Target: clean, dial: as(func(*raft.Client) harness.Client { return mute{} })}, "it must have Read and Write"},
 		{"no name", broken{Target: clean, name: " "}, "a name that a user can type"},
 		{"a blank in the name", broken{Target: clean, name: "a b"}, "a name that a user can type"},
 		{"does not start", broken{Target: unstartable{}}, "ready to serve"},

@@ -39,11 +39,15 @@ func (c Parts) key(name string) string {
 
 // set is how the user gives a key one of some values.
 func (c Parts) set(name string, values ...string) string {
+	if last := len(values) - 1; last > 0 {
+		return "set " + c.key(name) + " to " + strings.Join(values[:last], ", ") + " or " + values[last]
+	}
+
 	between := ": "
 	if c.Flags {
 		between = " "
 	}
-	return c.key(name) + between + strings.Join(values, ", or ")
+	return c.key(name) + between + strings.Join(values, "")
 }
 
 // Target returns the target with a name.

@@ -285,8 +285,7 @@ func Resolve(out, ref string) (Folder, error) {
 		if out != DefaultOut {
 			list += " --out " + shell.Quote(out)
 		}
-		return Folder{}, fmt.Errorf("%w: none of the %d runs in %s has a name that begins with %q "+
-			"(list them with %s)", ErrNoRun, len(runs), out, ref, list)
+		return Folder{}, fmt.Errorf("%w: %q does not match any of the runs in %s (list them with %s)", ErrNoRun, ref, out, list)
 	}
 	return Folder{}, fmt.Errorf("%w: the prefix %q is ambiguous: it matches %d runs, including %s and %s; use a longer prefix",
 		ErrNoRun, ref, len(found), found[0].ID(), found[1].ID())
