@@ -77,8 +77,10 @@ with code 1 until the failure is fixed.`,
   capsize nightly plan.yaml known/*.yaml --budget 4h
   capsize nightly plan.yaml --shard 3/8`,
 		RunE: func(c *cobra.Command, args []string) error {
-			if i := slices.IndexFunc(args, isShard); i >= 0 && o.shard == fromJob { // --shard 3/8, without =
-				o.shard, args = args[i], slices.Delete(args, i, i+1)
+			// The value of --shard is optional, so "--shard 3/8" without "=" leaves 3/8 among the arguments.
+			if i := slices.IndexFunc(args, isShard); i >= 0 && o.shard == fromJob {
+				o.shard = args[i]
+				args = slices.Delete(args, i, i+1)
 			}
 			return a.nightly(c.Context(), args, o)
 		},

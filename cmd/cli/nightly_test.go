@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/harness/store"
 )
 
 // named is a target that only has a name.
@@ -149,6 +150,27 @@ func TestShards(t *testing.T) {
 	}
 	if !strings.Contains(said.String(), "1 shard is missing") || !strings.Contains(said.String(), "Missing shards: 1/8") {
 		t.Errorf("a part is missing, and it says:\n%s", said.String())
+	}
+}
+
+// The value of --shard may follow "=" or a space, before or after the plan.
+func TestShardFlag(t *testing.T) {
+	plan := filepath.Join(t.TempDir(), "plan.yaml")
+	if err := os.WriteFile(plan, []byte("targets: [advised]\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, args := range [][]string{{plan, "--shard=3/8"}, {plan, "--shard", "3/8"}, {"--shard", "3/8", plan}} {
+		out := store.Folder{Dir: t.TempDir()}
+		command := newApp().nightlyCommand()
+		command.SetArgs(append(args, "--out", out.Dir, "--budget", "1ns"))
+		if err := command.ExecuteContext(t.Context()); err != nil {
+			t.Fatalf("%q: %v", args, err)
+		}
+
+		var night nights.Night
+		if err := out.ReadJSON(nightFile, &night); err != nil || night.Shard != "3/8" {
+			t.Errorf("%q ran shard %q: %v", args, night.Shard, err)
+		}
 	}
 }
 
