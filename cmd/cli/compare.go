@@ -127,7 +127,7 @@ func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&m.require, "require", m.require, requireUsage)
 	flags.StringVar(&m.use.name, "for", m.use.name,
 		"choose the workload, requirements and targets for a `USE` case: "+strings.Join(each(uses, useName), ", "))
-	flags.StringVarP(&m.workload, "workload", "w", m.workload, "workload to run (default: "+showsLosses+", or the workload that --for selects)")
+	flags.StringVarP(&m.workload, "workload", "w", m.workload, "workload to run (default "+showsLosses+", or the workload that --for selects)")
 	flags.IntVar(&m.runs, "runs", m.runs, "number of runs per target")
 	flags.Float64Var(&m.rate, "rate", m.rate, "request rate in ops/s; --for may select a lower default")
 	flags.DurationVar(&m.cut, "fault-duration", m.cut,
@@ -203,13 +203,7 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 	if err != nil {
 		return err
 	}
-	times := "once"
-	if m.runs > 1 {
-		times = fmt.Sprintf("%d times", m.runs)
-	}
-	all := report.Comparison{Command: command, Require: m.require, For: m.use.name, Page: m.page, Setting: fmt.Sprintf(
-		"One of 3 nodes (the leader, if there is one) was isolated for %s. Each target was tested %s at %g ops/s.",
-		harness.HowLong(m.cut), times, m.rate)}
+	all := report.Comparison{Command: command, Require: m.require, For: m.use.name, Page: m.page}
 	for _, name := range targets {
 		test, _, err := a.resolve(m.plan(name, 0))
 		if err = cmp.Or(err, a.parts().Serves(test)); err != nil {
@@ -222,12 +216,25 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 		return err
 	}
 	refused := a.compareRuns(ctx, all.Targets, m, o)
+	all.Setting = m.describe(refused == nil && ctx.Err() == nil)
 	all.Finish()
 	a.exit = exitOf(all)
 	if ctx.Err() != nil {
 		a.exit = ExitInterrupted
 	}
 	return errors.Join(refused, a.presentComparison(all, m, o))
+}
+
+// describe summarizes how the targets were tested. complete is false if some of the planned runs were not executed.
+func (m *comparison) describe(complete bool) string {
+	partition := fmt.Sprintf("One of 3 nodes (the leader, if there is one) was isolated for %s.", harness.HowLong(m.cut))
+	switch {
+	case !complete:
+		return fmt.Sprintf("%s The load was %g ops/s. The comparison ended before all runs had finished.", partition, m.rate)
+	case m.runs == 1:
+		return fmt.Sprintf("%s Each target was tested once at %g ops/s.", partition, m.rate)
+	}
+	return fmt.Sprintf("%s Each target was tested %d times at %g ops/s.", partition, m.runs, m.rate)
 }
 
 // plan returns a run of a target.

@@ -21,6 +21,16 @@ func TestTheComparisonIsAlwaysPrinted(t *testing.T) {
 	}
 }
 
+func TestAnIncompleteComparisonClaimsNoRunCount(t *testing.T) {
+	m := comparison{runs: 100, rate: usualRate, cut: usualCut}
+	if got := m.describe(true); !strings.Contains(got, "tested 100 times") {
+		t.Errorf("complete: %s", got)
+	}
+	if got := m.describe(false); strings.Contains(got, "100") || !strings.Contains(got, "ended before all runs had finished") {
+		t.Errorf("incomplete: %s", got)
+	}
+}
+
 func TestExitOfAComparison(t *testing.T) {
 	ran := report.Compared{Runs: 1}
 	of := func(needs map[string]bool, open ...string) *report.Compared {

@@ -117,7 +117,7 @@ func (c *console) printCandidate(candidate plans.Smaller, rate stats.Rate, accep
 	if accepted {
 		mark = "✓"
 	}
-	fmt.Fprintf(c.stderr, "%s %-28s %2d of %2d  %s\n", mark, candidate.How, rate.Hits, rate.Runs, candidate.Size())
+	fmt.Fprintf(c.stderr, "%s %-32s %2d of %2d runs  %s\n", mark, candidate.How, rate.Hits, rate.Runs, candidate.Size())
 }
 
 // shrinkOutcome is a finished search that is ready to be saved and printed.
