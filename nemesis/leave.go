@@ -97,5 +97,10 @@ func membership(ctx context.Context, members harness.Members, nodes []string, wa
 		return harness.Evidence{}, fmt.Errorf("list the cluster members: %w", err)
 	}
 	otherwise := slices.ContainsFunc(nodes, func(n string) bool { return slices.Contains(now, n) != want })
-	return harness.Evidence{TookEffect: !otherwise, Text: "the cluster members are " + strings.Join(now, " ")}, nil
+
+	label := "members during the fault: "
+	if want {
+		label = "members after the heal: "
+	}
+	return harness.Evidence{TookEffect: !otherwise, Text: label + strings.Join(now, " ")}, nil
 }

@@ -158,7 +158,7 @@ func TestLeave(t *testing.T) {
 		t.Errorf("%v left, and the members are %v", injection.Nodes, c.members)
 	}
 	mustHeal(t, injection)
-	if e := proof(t, injection.EvidenceAfterHeal); !e.TookEffect || e.Text != "the cluster members are n1 n2 n3 n4 n5" {
+	if e := proof(t, injection.EvidenceAfterHeal); !e.TookEffect || e.Text != "members after the heal: n1 n2 n3 n4 n5" {
 		t.Errorf("after the heal %+v", e)
 	}
 	c.members = c.members[1:]
