@@ -167,7 +167,7 @@ func plant(t *testing.T) overlay {
 		// the runs without a violation also say what they reached
 		{"cmd/cli/runs.go", `os\.RemoveAll\(needless`, "func(string) error { return nil }(needless"},
 		{"cmd/cli/runs.go", `"runtime"`, "$0\n\"strings\""},
-		{"cmd/cli/runs.go", `next := func\(\) \(job, bool\) \{`, `$0
+		{"cmd/cli/runs.go", `next := func\(\) \(pool\.Job, bool\) \{`, `$0
 			for made < runs && !strings.Contains(os.Getenv("` + seedsVariable + `"), fmt.Sprintf(" %d ", *p.Seed+uint64(made))) {
 				made++
 			}`},
