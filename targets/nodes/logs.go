@@ -138,9 +138,12 @@ func (n *Node) logTails(ctx context.Context) quotedLog {
 	var all []string
 	hasLines := false
 	for i, p := range slices.Backward(n.made()) {
-		if tail := n.cluster.logTail(ctx, p.id); i == 0 || tail.text != noLog {
+		switch tail := n.cluster.logTail(ctx, p.id); {
+		case tail.text != noLog:
 			all = append(all, fmt.Sprintf("  last lines of the %s log:\n%s", p.name, tail.text))
 			hasLines = hasLines || tail.hasLines
+		case i == 0: // an empty log is worth mentioning only for the server
+			all = append(all, fmt.Sprintf("  (the %s log is empty)", p.name))
 		}
 	}
 	return quotedLog{text: strings.Join(all, "\n"), hasLines: hasLines}

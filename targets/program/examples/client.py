@@ -1,4 +1,4 @@
-"""A client of kv for capsize. Its argument is the address of its node."""
+"""An example capsize client for the kv server. Its last argument is the address of its node."""
 import http.client
 import json
 import sys
