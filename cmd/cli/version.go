@@ -18,7 +18,7 @@ func (a *app) versionCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
 		Use:   "version",
-		Short: "print the capsize version and build information",
+		Short: "print the version of capsize and its build information",
 		Args:  noArgs,
 		RunE: func(*cobra.Command, []string) error {
 			v := version()
