@@ -22,7 +22,7 @@ var inputs = []struct {
 	{"again-initial.edn", "--initial 0", ExitValid, `rerun(.|\n)*--initial(\s|\\)+0`},
 	{"answer-has-value.edn", "", ExitValid, "VALID"},
 	{"answer-lost.edn", "", ExitValid, "VALID"},
-	{"answers-only-fine.jsonl", "", ExitValid, `satisfies\s+sequential`},
+	{"answers-only-fine.jsonl", "", ExitValid, `satisfies\s+the\s+sequential\s+guarantee`},
 	{"answers-only-fine.jsonl", "--require sequential", ExitValid, "VALID"},
 	{"answers-only-fine.jsonl", "--require linearizable", ExitUnknown, `start\s+and\s+an\s+end`},
 	{"answers-only-txn.jsonl", "--require causal", ExitViolation, "VIOLATION"},
