@@ -103,7 +103,7 @@ func (r *run) checkSupported(ctx context.Context) error {
 		for _, lane := range r.schedule {
 			for _, s := range lane {
 				if err := s.Fault.Supports(r.cluster); err != nil && !s.Optional {
-					return fmt.Errorf("%w: %s does not support the fault %s: %w", ErrRefused, r.test.Target.Name(), s.Fault.Name(), err)
+					return fmt.Errorf("%w: cannot run %s with %s: %w", ErrRefused, r.test.Target.Name(), s.Fault.Name(), err)
 				}
 				if err := cmp.Or(s.When.supported(r.info.Nodes), s.Until.supported(r.info.Nodes)); err != nil {
 					return fmt.Errorf("%w: %w", ErrRefused, err)

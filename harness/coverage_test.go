@@ -69,7 +69,7 @@ func TestCoverage(t *testing.T) {
 			rec.History.Strikes[0].TookEffect,
 				rec.History.Strikes[0].Evidence = false, ""
 		},
-			"a fault took effect (no fault took effect: partition:one: no effect was observed: no evidence)"},
+			"a fault took effect (no fault took effect: partition:one: no effect was observed (no evidence))"},
 		"one of two had no effect": {func(rec *Recorded) {
 			struckBetween(&rec.History, 6*time.Second, 7*time.Second).TookEffect = false
 		}, ""},

@@ -63,7 +63,7 @@ func whyIdle(s history.Strike) string {
 	case s.CutShort():
 		return "the run ended before the fault had a measurable effect"
 	case !s.TookEffect:
-		return "no effect was observed: " + cmp.Or(s.Evidence, "no evidence")
+		return "no effect was observed (" + cmp.Or(s.Evidence, "no evidence") + ")"
 	}
 	return "no operation was in progress while the fault was active"
 }

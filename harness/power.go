@@ -170,8 +170,12 @@ func (res *Results) measurePower(ctx context.Context, rec Recorded, verdict Verd
 		res.requireSensitivity(rule)
 	}
 	if rec.Info.Schema == "" && len(res.Noticed) > 0 && most < enoughPower { // others choose what they record
-		res.Notes = append(res.Notes, fmt.Sprintf("this history has low detection power: the checker detected at most %s of the "+
-			"violations planted in it", Percent(most)))
+		detected := "at most " + Percent(most)
+		if most == 0 {
+			detected = "none"
+		}
+		res.Notes = append(res.Notes, "this history has low detection power: the checker detected "+detected+
+			" of the violations planted in it")
 	}
 }
 

@@ -85,7 +85,7 @@ func TestRunOfBrokenTargetFails(t *testing.T) {
 		t.Errorf("the message is:\n%s", said)
 	}
 	page, err := os.ReadFile(filepath.Join(results.Dir, "report.html"))
-	if err != nil || !strings.Contains(string(page), "leads") || !inOrder(string(page), "<summary>Node logs", ".raft: ") {
+	if err != nil || !strings.Contains(string(page), "became leader") || !inOrder(string(page), "<summary>Node logs", ".raft: ") {
 		t.Errorf("the report does not show the nodes' logs (%v)", err)
 	}
 }

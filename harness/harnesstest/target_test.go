@@ -102,8 +102,8 @@ func TestTargetKit(t *testing.T) {
 		{"lists alone", broken{Target: clean, dial: as(func(c *raft.Client) harness.Client { return listsOnly{c} })}, ""},
 		{"sets alone", broken{Target: clean, dial: as(func(c *raft.Client) harness.Client { return setsOnly{c} })}, ""},
 		{"no methods", broken{Target: clean, dial: as(func(*raft.Client) harness.Client { return mute{} })}, "it must have Read and Write"},
-		{"no name", broken{Target: clean, name: " "}, "a name that a user can type"},
-		{"a blank in the name", broken{Target: clean, name: "a b"}, "a name that a user can type"},
+		{"no name", broken{Target: clean, name: " "}, "a target must have a name without whitespace"},
+		{"a blank in the name", broken{Target: clean, name: "a b"}, "a target must have a name without whitespace"},
 		{"does not start", broken{Target: unstartable{}}, "ready to serve"},
 		{"one node too few", broken{Target: clean, start: func(ctx context.Context, env harness.Env, t harness.Target) (harness.Cluster, error) {
 			env.Nodes--
