@@ -75,7 +75,8 @@ power loss. For locks, each target is additionally tested with clock skew and wi
 brief leader restarts. Violations in these extra runs count against the target too.
 
 A guarantee gets a check mark only if the target promises it and the runs verified
-it. A guarantee that was neither promised nor violated is marked "not seen to fail".
+it. A guarantee that was neither promised nor violated is marked ○ ("not promised,
+but no violation seen").
 
 To include your own server, pass its plan or its command, as you would for
 capsize run. If every datastore in the comparison is installed on the host, compare uses
