@@ -27,9 +27,9 @@ import (
 const gallery = "../../results/gallery"
 
 var (
-	gallerySeeds = flag.Int("gallery", 0, "run each plan of results/gallery with this many seeds, and keep the evidence anew")
-	galleryOnly  = flag.String("gallery-only", "", "a regular expression: the plans to run")
-	galleryRuns  = flag.String("gallery-runs", "", "a folder that keeps all runs with their logs; those that it has are not made again")
+	gallerySeeds = flag.Int("gallery", 0, "regenerate results/gallery, running each plan with this many seeds")
+	galleryOnly  = flag.String("gallery-only", "", "with -gallery, run only the plans that match this regular expression")
+	galleryRuns  = flag.String("gallery-runs", "", "with -gallery, keep all runs and their logs in this directory, and reuse the runs already there")
 )
 
 // largestHistory is the size limit for a history of the gallery in bytes.
@@ -99,7 +99,11 @@ func TestGallery(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			now := capsize(t, "check", "--json", folder)
+			page := filepath.Join(t.TempDir(), store.ReportFile)
+			now := capsize(t, "check", "--json", folder, "--report", page)
+			if !strings.Contains(readFile(t, page), kept.Target) {
+				t.Errorf("the regenerated report does not name the target %s", kept.Target)
+			}
 			if now.Verdict != kept.Verdict || len(now.Findings) != len(kept.Findings) {
 				t.Errorf("judged again: %s, %d anomalies; kept: %s, %d", now.Verdict, len(now.Findings), kept.Verdict,
 					len(kept.Findings))
@@ -189,7 +193,6 @@ func (e exhibit) make(t *testing.T) {
 	}
 	sum.Figures = figuresOf(&together)
 	sum.Version = keepExhibit(t, best.Dir, folder)
-	capsize(t, "check", folder, "--json", "--report", filepath.Join(folder, store.ReportFile))
 	text, err := json.MarshalIndent(sum, "", "  ")
 	if err != nil {
 		t.Fatal(err)
@@ -253,8 +256,8 @@ func keepExhibit(t *testing.T, from, to string) string {
 
 // found returns the tables of what the gallery shows and what the faults cost, for the manual.
 func found(t *testing.T) (text, costs string) {
-	costs = "| target | no answer to reads | to writes | recovery | p99 of a write | aborted |\n| --- | --: | --: | --: | --: | --: |\n"
-	text = "| target | server | found in runs with seeds from 1 on | last measured | plan |\n| --- | --- | --- | --- | --- |\n"
+	costs = "| target | reads unavailable | writes unavailable | recovery time | p99 write latency | aborted |\n| --- | --: | --: | --: | --: | --: |\n"
+	text = "| target | server | anomalies, and the number of runs that had them | last measured | plan |\n| --- | --- | --- | --- | --- |\n"
 	for _, e := range exhibits() {
 		var sum tally
 		if err := json.Unmarshal([]byte(readFile(t, filepath.Join(gallery, e.name, "tally.json"))), &sum); err != nil {
@@ -269,10 +272,10 @@ func found(t *testing.T) (text, costs string) {
 			all = append(all, fmt.Sprintf("%s in %d of %d", name, sum.Names[name], sum.Runs))
 		}
 		if len(all) == 0 {
-			all = append(all, fmt.Sprintf("nothing in %d", sum.Runs-sum.Unknown))
+			all = append(all, fmt.Sprintf("none in %d", sum.Runs-sum.Unknown))
 		}
 		if sum.Unknown > 0 {
-			all = append(all, fmt.Sprintf("%d proved nothing", sum.Unknown))
+			all = append(all, fmt.Sprintf("%d inconclusive", sum.Unknown))
 		}
 		text += fmt.Sprintf("| `%s` | %s | %s | %s | [%s](../results/gallery/%[5]s/repro.yaml) |\n", info.Target, sum.Version,
 			strings.Join(all, ", "), info.Started.Format(time.DateOnly), e.name)

@@ -20,7 +20,7 @@ import (
 
 const root = "../.."
 
-var update = flag.Bool("update", false, "write the generated parts of the manual anew")
+var update = flag.Bool("update", false, "regenerate the generated parts of the manual")
 
 // generated is a part of a page that comes from the program.
 var generated = regexp.MustCompile(`(?s)<!-- generated: (\w+) -->\n.*?<!-- end -->`)
@@ -48,7 +48,7 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 				t.Fatal(err)
 			}
 		} else if now != text {
-			t.Errorf("docs/%s is not what the program says: go test ./cmd/capsize -run TestManual -update", filepath.Base(page))
+			t.Errorf("docs/%s is out of date; run: go test ./cmd/capsize -run TestManual -update", filepath.Base(page))
 		}
 	}
 }
@@ -96,7 +96,7 @@ func says(t *testing.T, args ...string) string {
 func commands(t *testing.T) string {
 	_, list, _ := strings.Cut(says(t, "--help"), "Available Commands:\n")
 	list, _, _ = strings.Cut(list, "\n\n")
-	index, text := "| command | |\n| --- | --- |\n", new(strings.Builder)
+	index, text := "| command | description |\n| --- | --- |\n", new(strings.Builder)
 	for line := range strings.Lines(list) {
 		name, short, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if name == "help" {
@@ -119,14 +119,14 @@ func commands(t *testing.T) string {
 
 // tables returns the lists of the program, by name.
 func tables() map[string]string {
-	faults, models := []string{"fault | what it does | examples"}, []string{"model | what it is | functions"}
+	faults, models := []string{"fault | effect | examples"}, []string{"model | description | functions"}
 	for _, f := range nemesis.All() {
 		faults = append(faults, row(f.Name, f.Doc, f.Examples...))
 	}
 	for _, m := range workloads.Models() {
 		models = append(models, row(m.Name, m.Doc, m.Functions...))
 	}
-	loads, guarantees := []string{"workload | what clients do | functions"}, []string{"guarantee | what it means | includes"}
+	loads, guarantees := []string{"workload | description | functions"}, []string{"guarantee | meaning | implies"}
 	for _, w := range workloads.All() {
 		loads = append(loads, row(w.Name, w.Doc, w.Kinds...))
 	}
@@ -139,9 +139,9 @@ func tables() map[string]string {
 		}
 		guarantees = append(guarantees, row(string(g), g.Doc(), weaker...))
 	}
-	sound, bugs := []string{"target | what it is | promises"}, []string{"target | planted bug | found by"}
-	servers := []string{"system | image | workloads that it serves"}
-	settings := []string{"setting | what it is | values besides the usual one"}
+	sound, bugs := []string{"target | description | promises"}, []string{"target | planted bug | workload and nemesis that find it"}
+	servers := []string{"system | image | supported workloads"}
+	settings := []string{"parameter | meaning | values other than the default"}
 	for _, t := range targets.All() {
 		about := t.(harness.Describer).About()
 		promises := make([]string, len(about.Promises))
@@ -157,7 +157,7 @@ func tables() map[string]string {
 			}
 			line := row(t.Name(), about.Summary, promises...)
 			for _, e := range about.Exclusions {
-				line += fmt.Sprintf("; not with [%s](%s)", e, e.Source)
+				line += fmt.Sprintf("; excludes [%s](%s)", e, e.Source)
 			}
 			sound = append(sound, line)
 		} else {
