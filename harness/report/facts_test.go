@@ -68,3 +68,12 @@ func TestOutcome(t *testing.T) {
 		}
 	}
 }
+
+func TestBriefNamesTheRequirementsThatWereNotMet(t *testing.T) {
+	brief := Brief(harness.Results{Verdict: harness.Valid, Missed: []string{"available=99%", "recovery=5s"}})
+	for _, missed := range []string{"available=99%", "recovery=5s"} {
+		if !strings.Contains(brief, missed) {
+			t.Errorf("%q does not name the requirement %s", brief, missed)
+		}
+	}
+}

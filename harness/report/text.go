@@ -116,6 +116,9 @@ func Brief(r harness.Results) string {
 		if len(r.NeverInjected) > 0 {
 			text += "; the time limit expired before " + clean(harness.Listed(r.NeverInjected, 3), 200) + " could be injected"
 		}
+		if len(r.Missed) > 0 {
+			text += "; the run did not meet " + clean(harness.Listed(r.Missed, 3), 200)
+		}
 		return text
 	case (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0:
 		return cmp.Or(sentence(r.Findings[0].Summary), clean(r.Findings[0].Name, 60))
