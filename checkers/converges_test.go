@@ -130,6 +130,9 @@ func TestConverges(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if v.Reason == "" {
+			t.Errorf("%s is %s, but the verdict has no reason:\n%s", c.model, v.Validity, show(h.Pairs))
+		}
 		text := v.Reason
 		for _, a := range v.Anomalies {
 			text += "\n" + a.Explanation

@@ -1,6 +1,7 @@
 package convergence
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,7 +29,8 @@ func (r *reader) verdict() harness.Verdict {
 	silent := slices.DeleteFunc(slices.Clone(r.replicas), func(name string) bool { return slices.Contains(r.answered, name) })
 	switch {
 	case len(v.Anomalies) > 0:
-		v.Validity, v.Reason = harness.Invalid, v.Anomalies[0].Summary
+		v.Validity = harness.Invalid
+		v.Reason = cmp.Or(v.Anomalies[0].Summary, v.Anomalies[0].Name)
 	case len(silent) > 0:
 		v.Reason = fmt.Sprintf("%s did not respond to the final reads, so convergence could not be checked", strings.Join(silent, ", "))
 	case len(f.undecided) > 0:
