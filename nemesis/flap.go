@@ -64,7 +64,7 @@ func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	if err != nil {
 		return harness.Injection{}, fmt.Errorf("read link traffic counters: %w", err)
 	}
-	if err := onLinks(ctx, "cut", links, network.Cut); err != nil {
+	if err := onLinks(ctx, "block", links, network.Cut); err != nil {
 		return harness.Injection{}, err
 	}
 	going := startFlapping(ctx, network, links, f.period/2, rng)
@@ -110,7 +110,7 @@ func startFlapping(ctx context.Context, network harness.Network, links []harness
 			acting, cancel := context.WithTimeout(ctx, flapLimit)
 			if f.isCut {
 				f.failed = f.mend(acting)
-			} else if f.failed = onLinks(acting, "cut", links, network.Cut); f.failed == nil {
+			} else if f.failed = onLinks(acting, "block", links, network.Cut); f.failed == nil {
 				f.cuts.Add(1)
 			}
 			cancel()

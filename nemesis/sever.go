@@ -49,7 +49,7 @@ func withoutWayBack(links []harness.Link) (ends [][2]string) {
 	return ends
 }
 
-// onLinks calls do for links. verb is for the error: "cut".
+// onLinks calls do for links. verb is for the error: "block".
 func onLinks(ctx context.Context, verb string, links []harness.Link, do func(context.Context, []harness.Link) error) error {
 	if err := do(ctx, links); err != nil {
 		return fmt.Errorf("%s %s: %w", verb, harness.Counted(len(links), "link"), err)

@@ -47,7 +47,7 @@ func (s swizzle) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	inSteps := cutter{
 		cut:     func(ctx context.Context, _ []harness.Link) error { return cutOneByOne(ctx, network, all, order, pace) },
 		mend:    func(ctx context.Context, _ []harness.Link) error { return mendOneByOne(ctx, network, all, back, pace) },
-		traffic: network.Traffic, verb: "cut", undo: "restore", kept: "held",
+		traffic: network.Traffic, verb: "block", undo: "restore", kept: "held",
 	}
 	return inSteps.inject(ctx, cluster, planned)
 }

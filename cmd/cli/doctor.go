@@ -235,11 +235,15 @@ func (a *app) examineContainers(ctx context.Context) []finding {
 // leastMemory is the memory in bytes that a cluster of the larger targets needs.
 const leastMemory = 4e9
 
+// faultOfFeature translates the agent's names for kernel features into the names of the faults that use them.
+var faultOfFeature = map[string]string{"cut": "partition", "delay": "slow", "rate": "throttle"}
+
 // examined returns one finding for everything that works, and one for each thing that does not.
 func examined(what string, ways map[string]string) []finding {
 	var works []string
 	var not []finding
-	for name, why := range ways {
+	for feature, why := range ways {
+		name := cmp.Or(faultOfFeature[feature], feature)
 		if why == "" {
 			works = append(works, name)
 			continue
