@@ -1,4 +1,4 @@
-# The driver sends calls to all nodes in turn, so every client waits for the one that is cut off.
+# The driver sends requests to the nodes in round-robin order, so the isolated node stalls every client.
 target: etcd/driver
 workload: register
 nodes: 3

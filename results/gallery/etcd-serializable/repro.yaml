@@ -1,4 +1,4 @@
-# Serializable reads are answered by the node that is asked: a leader that was cut off answers what it has.
+# Each node serves serializable reads from its local state, so an isolated leader returns stale values.
 target: etcd/serializable
 workload: register
 nemesis: partition:leader

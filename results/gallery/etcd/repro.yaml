@@ -1,4 +1,4 @@
-# etcd as it comes: linearizable, so nothing may show.
+# etcd with its default reads is linearizable, so no anomaly is allowed.
 target: etcd
 workload: register
 nemesis: partition,pause,kill

@@ -1,4 +1,4 @@
-# Every node takes writes, and reads what it has applied.
+# Every node accepts writes, and serves reads from its local state.
 target: mariadb
 workload: list-append
 nodes: 3

@@ -1,4 +1,4 @@
-# Direct gets are answered by any replica: one that was cut off answers what it has.
+# Any replica can serve a direct get, so an isolated replica returns stale values.
 target: nats-kv/direct-get
 workload: register
 nemesis: partition:one

@@ -1,4 +1,4 @@
-# Every write is on the disk before it is acknowledged: all nodes killed at once lose nothing.
+# Every write is fsynced before it is acknowledged, so killing all nodes at once loses no writes.
 target: nats-kv/sync-always
 workload: set
 nemesis: kill:all

@@ -1,4 +1,4 @@
-# A follower that starts with its clock ahead deletes what seems too old, and nothing brings it back. Later it may lead.
+# A follower that starts with its clock ahead deletes keys that appear expired, and never recovers them. It may later become the leader.
 target: nats-kv/ttl
 workload: register-once
 nodes: 3

@@ -1,4 +1,4 @@
-# Reads by the stream's leader: one that was cut off answers for some seconds more.
+# The stream's leader serves reads. An isolated leader keeps serving them for a few seconds.
 target: nats-kv
 workload: register
 nemesis: partition:leader

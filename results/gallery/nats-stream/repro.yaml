@@ -1,4 +1,4 @@
-# Queues of JetStream while the leader of their stream is cut off.
+# JetStream queues, while the stream's leader is isolated.
 target: nats-stream
 workload: unordered-queue
 nodes: 3

@@ -1,4 +1,4 @@
-# A primary that is cut off goes on alone. Nothing promotes a standby, so nothing is lost.
+# An isolated primary keeps committing. No standby is promoted, so no writes are lost.
 target: postgres/async
 workload: list-append
 nodes: 3

@@ -1,4 +1,4 @@
-# pgx cancels a commit that waits too long for the standby. It can be read then, and the failover takes it back.
+# pgx cancels a commit that waits too long for the standby. The commit then becomes visible, and the failover discards it.
 target: postgres/driver
 workload: list-append
 nodes: 3

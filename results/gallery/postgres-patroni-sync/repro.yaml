@@ -1,4 +1,4 @@
-# Only a standby that has every commit is promoted.
+# Patroni promotes only a standby that has every commit.
 target: postgres/patroni-sync
 workload: list-append
 nodes: 3

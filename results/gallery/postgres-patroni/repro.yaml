@@ -1,4 +1,4 @@
-# A primary that is cut off commits for some seconds. The failover throws that away.
+# An isolated primary keeps committing for a few seconds, and the failover discards those commits.
 target: postgres/patroni
 workload: list-append
 nodes: 3

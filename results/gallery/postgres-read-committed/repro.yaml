@@ -1,4 +1,4 @@
-# At read committed, the default, each statement has a snapshot of its own.
+# At read committed, the default isolation level, each statement uses a separate snapshot.
 target: postgres/read-committed
 workload: list-append
 nodes: 1

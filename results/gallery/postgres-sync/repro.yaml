@@ -1,4 +1,4 @@
-# A primary that is cut off commits nothing.
+# An isolated primary cannot commit.
 target: postgres/sync
 workload: list-append
 nodes: 3

@@ -1,4 +1,4 @@
-# Serializable transactions on one node that crashes.
+# Serializable transactions on a single node, with crashes.
 target: postgres
 workload: list-append
 nodes: 1

@@ -1,4 +1,4 @@
-# All nodes lose power while new quorum queues are in use. Some are forgotten, with their confirmed messages.
+# All nodes lose power while newly created quorum queues are in use. Some queues are lost, along with their confirmed messages.
 target: rabbitmq
 workload: unordered-queue
 rate: 100

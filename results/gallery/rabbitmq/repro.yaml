@@ -1,4 +1,4 @@
-# Quorum queues while a node is cut off.
+# Quorum queues, while one node is isolated.
 target: rabbitmq
 workload: unordered-queue
 nodes: 3

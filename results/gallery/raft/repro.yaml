@@ -1,4 +1,4 @@
-# Our own service in containers: reads and writes go through consensus, and nothing may show.
+# The built-in Raft service, in containers. Reads and writes go through consensus, so no anomaly is allowed.
 target: raft
 runtime: containers
 workload: register

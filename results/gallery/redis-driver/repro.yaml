@@ -1,4 +1,4 @@
-# go-redis sends a command again that got no answer, and a server that was frozen executes both.
+# go-redis retries a command that timed out, and a server that was paused then executes both copies.
 target: redis/driver
 workload: append
 nodes: 3

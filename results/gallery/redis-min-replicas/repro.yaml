@@ -1,4 +1,4 @@
-# A primary refuses writes when it has missed its replicas for two seconds. What it acknowledged until then is lost.
+# The primary rejects writes after two seconds without a replica. The writes that it acknowledged in those two seconds are lost.
 target: redis/min-replicas
 workload: set
 nemesis: partition:leader

@@ -1,4 +1,4 @@
-# WAIT 1 acknowledges nothing that a replica lacks, but readers of a cut-off primary see what a failover takes back.
+# With WAIT 1, only replicated writes are acknowledged. But clients of an isolated primary can read writes that the failover discards.
 target: redis/wait
 workload: register
 nemesis: partition:leader

@@ -1,4 +1,4 @@
-# The primary acknowledges alone, and goes on doing so when it is cut off. At the failover that is thrown away.
+# The primary acknowledges writes before replicating them, even while it is isolated. The failover discards those writes.
 target: redis
 workload: set
 nemesis: partition:leader

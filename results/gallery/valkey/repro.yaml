@@ -1,4 +1,4 @@
-# As Redis: the primary acknowledges alone, and the failover throws away what only it has.
+# As in Redis, the primary acknowledges writes before replicating them, and a failover discards the unreplicated writes.
 target: valkey
 workload: set
 nodes: 3

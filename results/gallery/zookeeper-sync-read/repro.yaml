@@ -1,4 +1,4 @@
-# A follower that syncs has all that the leader had committed.
+# After a sync, a follower has every write that the leader had committed.
 target: zookeeper/sync-read
 workload: register
 nemesis: pause,kill

@@ -1,4 +1,4 @@
-# Plain reads are answered by the node that is asked: one that was cut off answers what it has for two seconds.
+# Each node serves plain reads from its local state, so an isolated node returns stale values for two seconds.
 target: zookeeper
 workload: register
 nemesis: partition:one
