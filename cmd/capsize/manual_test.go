@@ -30,11 +30,7 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 	parts := tables()
 	parts["commands"] = commands(t)
 	parts["found"], parts["costs"] = found(t)
-	pages, err := filepath.Glob(root + "/docs/*.md")
-	if err != nil || len(pages) == 0 {
-		t.Fatal("there is no manual", err)
-	}
-	for _, page := range pages {
+	for _, page := range manualPages(t) {
 		text := readFile(t, page)
 		now := generated.ReplaceAllStringFunc(text, func(part string) string {
 			name := generated.FindStringSubmatch(part)[1]
@@ -56,9 +52,8 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 // TestManualQuotesTheExamples keeps the Go code of the pages working: all of it is in examples that have tests.
 func TestManualQuotesTheExamples(t *testing.T) {
 	examples := readFile(t, root+"/cmd/cli/testdata/own/main.go") + readFile(t, root+"/targets/virtual/quorum/store_test.go")
-	pages, _ := filepath.Glob(root + "/docs/*.md")
 	quotes := 0
-	for _, page := range append(pages, root+"/README.md") {
+	for _, page := range append(manualPages(t), root+"/README.md") {
 		for _, quote := range strings.Split(readFile(t, page), "```go\n")[1:] {
 			quotes++
 			if code, _, _ := strings.Cut(quote, "```"); !strings.Contains(examples, code) {
@@ -69,6 +64,20 @@ func TestManualQuotesTheExamples(t *testing.T) {
 	if quotes < 6 {
 		t.Errorf("only %d pieces of Go code were found", quotes)
 	}
+}
+
+// manualPages returns the paths of the pages in docs/ and its subdirectories.
+func manualPages(t *testing.T) []string {
+	t.Helper()
+	var pages []string
+	for _, pattern := range []string{"/docs/*.md", "/docs/*/*.md"} {
+		found, err := filepath.Glob(root + pattern)
+		if err != nil || len(found) == 0 {
+			t.Fatalf("no page matches %s (%v)", pattern, err)
+		}
+		pages = append(pages, found...)
+	}
+	return pages
 }
 
 func readFile(t *testing.T, path string) string {
@@ -139,8 +148,8 @@ func tables() map[string]string {
 		}
 		guarantees = append(guarantees, row(string(g), g.Doc(), weaker...))
 	}
-	sound, bugs := []string{"target | description | promises"}, []string{"target | planted bug | workload and nemesis that find it"}
-	servers := []string{"system | image | supported workloads"}
+	sound, bugs := []string{"target | description | promises"}, []string{"target | planted bug | workload and faults that expose it"}
+	servers := []string{"system | default image | supported workloads"}
 	settings := []string{"parameter | meaning | values other than the default"}
 	for _, t := range targets.All() {
 		about := t.(harness.Describer).About()
