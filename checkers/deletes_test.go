@@ -12,6 +12,9 @@ import (
 // TestManyDeletes: one wrong read of a long register that was deleted again and again is found within the usual budget,
 // and all weaker guarantees are decided, except durability: the wrong read is the last one, and not final.
 func TestManyDeletes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks a history of 100,000 operations")
+	}
 	t.Parallel()
 	var pairs []history.Pair
 	do := func(f string, input, output any) {

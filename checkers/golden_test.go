@@ -22,6 +22,9 @@ import (
 // of each anomaly its name, key, count and number of operations. A change of the checkers leaves the file as it is, or
 // its commit says which line changed and why. The histories are those of results/gallery and random ones of each model.
 func TestGolden(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks every history of the gallery")
+	}
 	var lines []string
 	runs, _ := filepath.Glob("../results/gallery/*/history.jsonl")
 	if len(runs) < 10 {

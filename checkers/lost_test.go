@@ -14,6 +14,9 @@ import (
 // TestLostAnswers lets the store choose what is written, and loses some answers. The history must be valid if and only
 // if some choice of the lost values explains it.
 func TestLostAnswers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks thousands of random histories")
+	}
 	for _, model := range []string{"append", "set", "queue", "unordered-queue", "register"} {
 		valid, lost := 0, 0
 		for n := range 400 {

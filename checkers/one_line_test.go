@@ -106,6 +106,9 @@ func judgeFile(t *testing.T, model, text string, required ...harness.Guarantee) 
 // The logs of several processes, one after the other, must not be taken for the order of events. The order of each
 // process must count all the same.
 func TestJoinedLogsKeepOnlyTheRecordedOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks thousands of random histories")
+	}
 	for _, model := range []string{"register", "list-append"} {
 		for name, record := range recorders {
 			t.Run(model+", "+name, func(t *testing.T) {

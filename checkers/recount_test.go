@@ -52,6 +52,9 @@ func TestEachWrongOperationOfAKeyHasAProof(t *testing.T) {
 }
 
 func TestFurtherProofsAgainstBruteForce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks thousands of random histories")
+	}
 	for _, model := range []string{"queue", "unordered-queue", "lock", "fenced-lock"} {
 		rng, c, several := rand.New(rand.NewPCG(1, 2)), checkerOf(t, model), 0
 		for range 200 {

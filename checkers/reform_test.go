@@ -12,6 +12,9 @@ import (
 // TestVerdictsSurviveChangesOfForm writes what was read in another form than what was written. Right answers stay
 // right, and wrong ones wrong.
 func TestVerdictsSurviveChangesOfForm(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks thousands of random histories")
+	}
 	changes := map[string]func(v any) any{
 		"text":             func(v any) any { return fmt.Sprint(v) },
 		"a list of one":    func(v any) any { return []any{v} },

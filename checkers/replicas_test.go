@@ -108,6 +108,9 @@ func latest(states [][]int64) (ever []int64) {
 // TestEachGuaranteeIsJudgedAlone: a system that breaks some guarantees is found out, and never accused of breaking
 // another one.
 func TestEachGuaranteeIsJudgedAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks thousands of random histories")
+	}
 	for _, model := range []string{"register", "cas-register", "register with delete", "cas-register with delete", "append", "set", "counter"} {
 		model, deletes := strings.CutSuffix(model, " with delete")
 		for _, breaks := range [][]harness.Guarantee{

@@ -104,6 +104,9 @@ func compare(t *testing.T, each int) {
 }
 
 func TestAgainstEveryOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compares the checker with a brute-force search")
+	}
 	t.Parallel()
 	compare(t, 100)
 }

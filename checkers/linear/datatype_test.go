@@ -245,6 +245,9 @@ func (t datatype) compare(tb testing.TB, rng *rand.Rand, c load, rounds int, see
 func datatypes() []datatype { return append(queues(), lists) }
 
 func TestDatatypesAgainstEveryOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compares the checkers with a brute-force search")
+	}
 	rounds := 600
 	if *long > 0 {
 		rounds = *long

@@ -165,6 +165,9 @@ func onTerminal(t *testing.T, environment ...string) []byte {
 }
 
 func TestColourIsForTerminalsThatWantIt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the program on a terminal three times")
+	}
 	t.Parallel()
 	if !bytes.Contains(onTerminal(t, "TERM=xterm-256color", "NO_COLOR="), []byte("\x1b")) {
 		t.Error("nothing is drawn on a terminal")

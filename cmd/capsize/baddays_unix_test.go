@@ -199,6 +199,9 @@ func TestASecondCtrlCEndsAtOnce(t *testing.T) {
 }
 
 func TestAnInterruptedCheckReplacesNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a cluster in real time")
+	}
 	t.Parallel()
 	run := launch(t, "run", "simulated", "--workload", "register", "--nemesis", "none", "--time-limit", "1s", "--seed", "1")
 	run.exits(t, 0)

@@ -11,6 +11,9 @@ import (
 )
 
 func TestFlagsThatNodesNeverSeeKeepTheHistory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many runs")
+	}
 	if err := virtualtime.Repeatable("-test.run=^$"); err != nil {
 		t.Skip(err)
 	}

@@ -81,6 +81,9 @@ func exhibits() []exhibit {
 // TestGallery checks the recorded runs again; the verdicts must be the recorded ones. With -gallery it makes the
 // gallery anew, which needs Docker and takes hours.
 func TestGallery(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks every run of the gallery")
+	}
 	if *gallerySeeds > 0 {
 		makeGallery(t)
 		return
@@ -257,7 +260,7 @@ func keepExhibit(t *testing.T, from, to string) string {
 // found returns the tables of what the gallery shows and what the faults cost, for the manual.
 func found(t *testing.T) (text, costs string) {
 	costs = "| target | reads unavailable | writes unavailable | recovery time | p99 write latency | aborted |\n| --- | --: | --: | --: | --: | --: |\n"
-	text = "| target | server | anomalies, and the number of runs that had them | last measured | plan |\n| --- | --- | --- | --- | --- |\n"
+	text = "| target | tested version | anomalies found (in how many runs) | last measured | plan |\n| --- | --- | --- | --- | --- |\n"
 	for _, e := range exhibits() {
 		var sum tally
 		if err := json.Unmarshal([]byte(readFile(t, filepath.Join(gallery, e.name, "tally.json"))), &sum); err != nil {
@@ -272,7 +275,7 @@ func found(t *testing.T) (text, costs string) {
 			all = append(all, fmt.Sprintf("%s in %d of %d", name, sum.Names[name], sum.Runs))
 		}
 		if len(all) == 0 {
-			all = append(all, fmt.Sprintf("none in %d", sum.Runs-sum.Unknown))
+			all = append(all, fmt.Sprintf("none in %d runs", sum.Runs-sum.Unknown))
 		}
 		if sum.Unknown > 0 {
 			all = append(all, fmt.Sprintf("%d inconclusive", sum.Unknown))

@@ -14,6 +14,9 @@ import (
 // TestLateVotes runs the plan of docs/findings/hashicorp-raft.md, whose times fit every program: they depend on what happens in
 // each run.
 func TestLateVotes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches many seeds")
+	}
 	const plan = "../../results/gallery/raft-as-published/repro.yaml"
 	search := func(plan, runs string) harness.Results {
 		return capsize(t, "run", plan, "--runs", runs, "--seed", "1", "--fail-fast", "--json", "--out", t.TempDir())
@@ -28,6 +31,9 @@ func TestLateVotes(t *testing.T) {
 
 // TestStaleCommit runs the plan of docs/findings/hashicorp-raft.md in which a follower commits entries that it never compared.
 func TestStaleCommit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches many seeds")
+	}
 	const plan = "../../results/plans/raft-stale-commit.yaml"
 	run := func(plan string, seed int) harness.Results {
 		return capsize(t, "run", plan, "--seed", strconv.Itoa(seed), "--json", "--out", t.TempDir())

@@ -19,6 +19,9 @@ import (
 // TestReleasedNamesCompile builds a module that uses every name that the packages of the release export. With
 // -release its source is written anew from the packages as they are, unless the old one no longer compiles.
 func TestReleasedNamesCompile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles a program")
+	}
 	if runtime.GOOS != "linux" {
 		t.Skip("the file has the names that there are on Linux")
 	}

@@ -32,6 +32,9 @@ func registerJob(target string, limit time.Duration) pool.Job {
 }
 
 func TestBatch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs clusters in real time")
+	}
 	jobs := []pool.Job{registerJob("simulated", 3*time.Second), registerJob("simulated/local-reads", 8*time.Second),
 		registerJob("unstartable", time.Second), registerJob("nothing", time.Second)}
 	jobs[0].Plan.Nemesis = "none" // on a busy machine, a short run under faults may prove nothing
@@ -96,6 +99,9 @@ func TestBatchInterrupted(t *testing.T) {
 
 // With --runs, the check flags must reach both simulated runs and worker processes.
 func TestManyRunsRespectTheCheckTimeout(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts worker processes for several runs")
+	}
 	for _, target := range []string{"raft --runtime virtual", "simulated"} {
 		args := "run " + target + " --workload register --nemesis none --nodes 3 --rate 400 --time-limit 1s --runs 2 --json --check-timeout 1ns"
 		cmd := exec.CommandContext(t.Context(), "capsize", strings.Fields(args)...) // TestMain puts it on the PATH

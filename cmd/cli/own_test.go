@@ -18,6 +18,9 @@ import (
 // TestPartsOfYourOwn builds a command line in another module, with parts that this module does not know, and uses each
 // of them.
 func TestPartsOfYourOwn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles a program")
+	}
 	own := buildOwn(t)
 	runs := t.TempDir()
 	run := func(args ...string) (harness.Results, int) {

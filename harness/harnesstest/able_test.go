@@ -314,6 +314,9 @@ func (n *ableNode) Pressure(context.Context) (harness.Pressure, error) {
 }
 
 func TestTargetKitKnowsEveryPower(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the conformance kit many times")
+	}
 	for bug, words := range map[string]string{
 		"":                                "",
 		"cannot be wiped":                 "", // CanWipe says so, and the kit does not try
@@ -353,6 +356,9 @@ func TestTargetKitKnowsEveryPower(t *testing.T) {
 
 // TestFaultKitFindsFaultsWithoutEffect: the kit reports faults whose evidence shows no effect.
 func TestFaultKitFindsFaultsWithoutEffect(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the conformance kit many times")
+	}
 	for bug, fault := range map[string]harness.Fault{
 		"refuse does nothing": nemesis.Refuse(nemesis.One), "clients are not cut off": nemesis.Clients(nemesis.One),
 		"fill does nothing":    nemesis.Fill(nemesis.One),

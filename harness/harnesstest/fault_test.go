@@ -126,6 +126,9 @@ func (w worse) Inject(ctx context.Context, c harness.Cluster, rng *rand.Rand) (h
 }
 
 func TestFaultKit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the conformance kit many times")
+	}
 	changed := func(change func(*harness.Injection)) worse { return worse{Fault: cutOff{}, change: change} }
 	noEvidence := func(context.Context) (harness.Evidence, error) { return harness.Evidence{}, nil }
 	strikes := 0

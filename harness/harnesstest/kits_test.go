@@ -17,6 +17,9 @@ import (
 // TestOurFaults takes every fault that the catalogue names as an example through the kit, on the simulated store where
 // that can suffer it.
 func TestOurFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the conformance kit on every built-in fault")
+	}
 	for _, kind := range nemesis.All() {
 		for _, name := range kind.Examples {
 			fault, err := nemesis.Parse(nemesis.All(), name)

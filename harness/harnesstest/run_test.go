@@ -138,6 +138,9 @@ func TestWhatIsOnlyAllowedFailsUntilATestSaysWhatItNeeds(t *testing.T) {
 
 // TestFlags runs the test binary itself, as `go test` would.
 func TestFlags(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the test binary several times")
+	}
 	const mark = "CAPSIZE_TEST_FLAGS"
 	if how := os.Getenv(mark); how != "" {
 		test := partitioned(virtualRaft("raft"))

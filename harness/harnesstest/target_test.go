@@ -83,6 +83,9 @@ func (mute) Close() error { return nil }
 func nothing(context.Context, fullNode) error { return nil }
 
 func TestTargetKit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the conformance kit many times")
+	}
 	clean := virtualRaft("raft")
 	as := func(change func(*raft.Client) harness.Client) func(context.Context, fullNode) (harness.Client, error) {
 		return func(ctx context.Context, n fullNode) (harness.Client, error) {
@@ -264,5 +267,8 @@ func TestHangingCallsAreFound(t *testing.T) {
 
 // TestTargetKitInRealTime runs without a fake clock and takes a few seconds.
 func TestTargetKitInRealTime(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the conformance kit in real time")
+	}
 	harnesstest.TargetKit{Answer: 300 * time.Millisecond}.Test(t, virtualRaft("raft"))
 }

@@ -194,6 +194,9 @@ func TestSharedListsStayApart(t *testing.T) {
 
 // A value means the same whatever was read before it.
 func TestValuesDoNotDependOnOthers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("decodes 50,000 random values")
+	}
 	rng := rand.New(rand.NewPCG(5, 5))
 	pick := func(from ...string) string { return from[rng.IntN(len(from))] }
 	numbers := func() string {

@@ -162,6 +162,9 @@ func TestPagesOnPaper(t *testing.T) {
 // startBrowser starts a browser. It skips the test if there is none.
 func startBrowser(t *testing.T) context.Context {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("starts a browser")
+	}
 	path := ""
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "headless-shell"} {
 		if found, err := exec.LookPath(name); err == nil && path == "" {

@@ -98,6 +98,9 @@ func TestOptionsThatNodesNeverSeeKeepTheHistory(t *testing.T) {
 }
 
 func TestFailFastOnlyShortensTheHistory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many runs")
+	}
 	needRepeatableRuns(t)
 	kill := nemesis.Kill(nemesis.Leader)
 	beforeElection := harness.Trigger{After: -time.Millisecond, Who: "leader", What: "changes"}

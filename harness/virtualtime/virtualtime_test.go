@@ -67,6 +67,9 @@ func lanes(t *testing.T, plan string) []harness.Nemesis {
 
 // TestSeedFixesTheRecord: two processes with one seed write the same files, of a sound cluster and of one with a bug.
 func TestSeedFixesTheRecord(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates 100 seeds twice each")
+	}
 	needRepeatableRuns(t)
 	targets := map[string]harness.Target{}
 	for _, target := range raft.Targets() {
@@ -135,6 +138,9 @@ func (socketTarget) Start(context.Context, harness.Env) (harness.Cluster, error)
 
 // TestWhatStopsTheTimeIsNamed: a run that waits for something real ends, and says what that is and where.
 func TestWhatStopsTheTimeIsNamed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits until a stuck simulation is detected")
+	}
 	results, err := run(t, harness.Test{Target: socketTarget{}, Workload: workloads.Register()})
 	if err == nil || results.Verdict != harness.Error {
 		t.Fatalf("%s, %v", results.Verdict, err)
@@ -169,6 +175,9 @@ func (t lockTarget) save() {
 
 // TestWhoHoldsAMutexIsNamed: the message has the line that locked it, the one that waits there, and the one that wants it.
 func TestWhoHoldsAMutexIsNamed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits until a stuck simulation is detected")
+	}
 	_, err := run(t, harness.Test{Target: lockTarget{mu: new(sync.Mutex)}, Workload: workloads.Register()})
 	if err == nil {
 		t.Fatal("the run did not end")

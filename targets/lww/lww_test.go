@@ -19,7 +19,12 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-func TestTarget(t *testing.T) { harnesstest.TestTarget(t, target{name: "lww"}) }
+func TestTarget(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the conformance kit in real time")
+	}
+	harnesstest.TestTarget(t, target{name: "lww"})
+}
 
 func TestSimulatedTarget(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { harnesstest.TestTarget(t, virtual.InProcess("lww", target{name: "lww"})) })
@@ -62,6 +67,9 @@ func eachWorkload(t *testing.T, do func(*testing.T, harness.Test)) {
 
 // TestBothSidesAnswer: during a cut the clients of both sides have answers, and some are wrong.
 func TestBothSidesAnswer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a cluster in real time")
+	}
 	faults, err := nemesis.ScheduleOf(nemesis.All(), []nemesis.Line{{At: time.Second, For: 3 * time.Second, Fault: "partition:one"}})
 	if err != nil {
 		t.Fatal(err)

@@ -86,6 +86,9 @@ func (f *fake) SignalChildren(ctx context.Context, id, name, signal string) (nod
 }
 
 func TestAStopOfAChildProcessWaitsOrKills(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the stop timeout")
+	}
 	t.Parallel()
 	var events eventList
 	cluster, err := nodes.Start(t.Context(), newFake(t), harness.Env{Nodes: 2, Event: events.add}, nodes.Spec{

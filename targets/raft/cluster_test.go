@@ -42,6 +42,9 @@ func context30(t testing.TB) context.Context {
 // start starts a target by name and stops it with the test.
 func start(t testing.TB, name string, nodes int) *Cluster {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("starts a Raft cluster in real time")
+	}
 	logs := t.TempDir()
 	env := harness.Env{Nodes: nodes, Run: t.Name(), NodeDir: func(node string) (string, error) {
 		dir := filepath.Join(logs, node)

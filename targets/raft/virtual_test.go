@@ -72,6 +72,9 @@ func TestSimulatedTargetKit(t *testing.T) {
 
 // Every kind of fault takes effect on a simulated cluster, and the sound service survives it.
 func TestSimulatedRunsAreValid(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates six long runs")
+	}
 	for i, run := range []struct{ workload, faults string }{
 		{"register", "partition:leader,pause:one,kill:all,partition:bridge"},
 		{"append", "refuse,stop:all,leave:minority,fill:leader"},
@@ -96,6 +99,9 @@ func TestSimulatedRunsAreValid(t *testing.T) {
 
 // A night reports a bug once, and not again for another seed. So the worst finding of each run must be of the same kind.
 func TestRunsOfOneBugShareAFingerprint(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many runs")
+	}
 	for _, bug := range []string{"lease", "double-apply", "local-reads"} {
 		t.Run(bug, func(t *testing.T) {
 			t.Parallel()

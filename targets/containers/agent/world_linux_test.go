@@ -77,6 +77,9 @@ func serveForTest() int {
 // needRoot skips the test if it cannot create namespaces.
 func needRoot(t testing.TB) {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("creates network namespaces")
+	}
 	if os.Getenv(roleVariable) == roleHub {
 		return
 	}

@@ -20,6 +20,9 @@ import (
 // docker connects to this machine's engine.
 func docker(t *testing.T) *engine.Engine {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("needs Docker")
+	}
 	e, err := engine.Open(t.Context())
 	if err != nil {
 		if os.Getenv("CAPSIZE_TEST_DOCKER") == "required" {

@@ -14,9 +14,11 @@ import (
 // of being skipped. CI sets it.
 const Required = "CAPSIZE_TEST_NATIVE"
 
-// Need skips the test if nodes cannot run in namespaces here, or if one of the programs is not installed.
+// Need skips the test if nodes cannot run in namespaces here, or if one of the programs is not installed. It also skips the
+// test with -short.
 func Need(t testing.TB, programs ...string) {
 	t.Helper()
+	skipIfShort(t)
 	err := native.Allowed()
 	for _, name := range programs {
 		_, missing := exec.LookPath(name)
@@ -25,10 +27,18 @@ func Need(t testing.TB, programs ...string) {
 	lacking(t, err)
 }
 
-// NeedUnplug skips the test if disks cannot forget here.
+// NeedUnplug skips the test if power loss cannot be simulated here. It also skips the test with -short.
 func NeedUnplug(t testing.TB) {
 	t.Helper()
+	skipIfShort(t)
 	lacking(t, cmp.Or(native.Allowed(), native.New().CanForget()))
+}
+
+func skipIfShort(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("this test starts nodes in namespaces; run it without -short")
+	}
 }
 
 func lacking(t testing.TB, err error) {
