@@ -38,35 +38,35 @@ const library = "mistaken/raft/"
 // mistakes are planted in the library, except for three that its user makes. They ask Mistake last, so that it knows
 // which runs get to a place where the mistake makes a difference.
 var mistakes = []mistake{
-	{"vote-blind", "votes without comparing logs", []edit{{
+	{"vote-blind", "a node grants votes without comparing logs", []edit{{
 		library + "raft.go", `if (last.+ > req\.LastLog.+) \{`, `if $1 && !Mistake("vote-blind") {`,
 	}}},
-	{"forget-term", "forgets its term at a restart", []edit{{
+	{"forget-term", "a node forgets its current term when it restarts", []edit{{
 		library + "api.go", `r\.setCurrentTerm\(`, `if currentTerm > 1 && Mistake("forget-term") { currentTerm = 1 }; $0`,
 	}}},
-	{"keep-leading", "a leader takes over a higher term, and leads on", []edit{{
+	{"keep-leading", "a leader adopts a higher term without stepping down", []edit{{
 		library + "raft.go", `(r\.setState\(Follower\))(\s+r\.setCurrentTerm\(a\.)`,
 		`if r.getState() != Leader || !Mistake("keep-leading") { $1 }$2`,
 	}}},
-	{"no-prev-check", "takes entries although the one before them has another term", []edit{{
+	{"no-prev-check", "a follower accepts entries although the previous entry's term does not match", []edit{{
 		library + "raft.go", `a\.PrevLogTerm != prevLogTerm`, `$0 && !Mistake("no-prev-check")`,
 	}}},
-	{"late-append", "a message that comes late removes newer entries", []edit{{
+	{"late-append", "a delayed message makes a follower truncate newer log entries", []edit{{
 		library + "raft.go", `entry\.Term != storeEntry\.Term`,
 		`$0 || a.Entries[len(a.Entries)-1].Index < lastLogIdx && Mistake("late-append")`,
 	}}},
-	{"figure-8", "commits entries of an earlier term by counting replicas", []edit{{
+	{"figure-8", "a leader commits entries from an earlier term by counting replicas", []edit{{
 		library + "commitment.go", `\w+ >= c\.startIndex`, `($0 || Mistake("figure-8"))`,
 	}}},
-	{"snapshot-replay", "applies the last entry of a snapshot again at a restart", []edit{{
+	{"snapshot-replay", "after a restart, a node applies the last entry of its snapshot a second time", []edit{{
 		library + "api.go", `r\.setLastApplied\(snapshot\.Index\)`,
 		`$0; if Mistake("snapshot-replay") { r.setLastApplied(snapshot.Index - 1) }`,
 	}}},
-	{"ack-before-sync", "acknowledges entries before they are on disk", []edit{{
+	{"ack-before-sync", "a node acknowledges log entries before it has fsynced them", []edit{{
 		"targets/raft/store.go", `err = s\.file\.Sync\(\)`,
 		`if records[0].Entry != nil && hraft.Mistake("ack-before-sync") { go s.file.Sync() } else { $0 }`,
 	}}},
-	{"early-reads", "a new leader answers reads before its first commit", []edit{{
+	{"early-reads", "a new leader serves reads before its first commit", []edit{{
 		"targets/raft/node.go", `if r := n\.replicate\(ctx, request\{Op: opTxn\}\)`,
 		`var last hraft.Log
 		if n.disk.GetLog(n.raft.CommitIndex(), &last) == nil && last.Term < n.raft.CurrentTerm() &&
@@ -75,7 +75,7 @@ var mistakes = []mistake{
 		}
 		$0`,
 	}}},
-	{"long-lease", "a former leader trusts a read lease of 1.3 s", []edit{{
+	{"long-lease", "a deposed leader relies on a read lease of 1.3 s", []edit{{
 		"targets/raft/node.go", `case req\.isRead\(\) && n\.bugs\.longLease`,
 		`case req.isRead() && time.Since(time.Unix(0, n.confirmed.Load())) < 1300*time.Millisecond && n.leader() != n.Node &&
 			hraft.Mistake("long-lease"):
