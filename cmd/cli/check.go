@@ -43,21 +43,22 @@ func (a *app) checkCommand() *cobra.Command {
 		Short: "check a recorded history for consistency violations",
 		Long: `check reads a recorded history and checks it for consistency violations.
 
-RUN is a run directory, the beginning of a run's name, or "latest". FILE is a
-history from capsize (.jsonl), Jepsen (history.edn, a log or a test directory),
-Maelstrom, Elle, porcupine or your own program (JSON). The file may be compressed
-with gzip or zstd.
+RUN is a run directory, a prefix of a run's name, or "latest". FILE is a history
+written by capsize, Jepsen, Maelstrom, Elle or porcupine, or a JSON history
+written by your own program. For a Jepsen test, you can pass its history.edn,
+its log or its directory. The file may be compressed with gzip or zstd.
 
-By default, check guesses the file's format, its model and the meaning of its
-values, and prints each guess. Use --format and --model to override the guesses,
-and --no-guess to take the values literally.
+By default, check guesses the file's format, which model to check it against,
+and how to interpret its values. Each guess is printed. Use --format and --model
+to override the guesses, and --no-guess to take the values literally.
 
 A run is checked against the guarantees that its target promises, plus any that
-you name with --require. A file is checked against the guarantees that you name
-with --require, or by default against the strongest guarantee of its model.
+you name with --require. A history file is checked against the guarantees that
+you name with --require. Without --require, the file is checked against the
+strongest guarantee that applies to its model.
 
-check writes no files unless you pass --report or --save. It uses the same exit
-codes as capsize run.`,
+check writes no files unless you pass --report or --save. The exit codes are the
+same as for capsize run.`,
 		Example: `  capsize check latest
   capsize check history.edn --independent --report report.html
   capsize check elle/histories/list-append.json`,
@@ -148,9 +149,9 @@ type judging struct {
 
 func (j *judging) bind(c *cobra.Command) {
 	c.Flags().StringVar(&j.engine, "engine", "",
-		"check linearizability with only this `ENGINE`: "+strings.Join(linearizable.Engines(), ", ")+" (default: the fastest method)")
+		"use only `ENGINE` to check linearizability: "+strings.Join(linearizable.Engines(), " or ")+" (default: the fastest method)")
 	c.Flags().BoolVar(&j.every, "every-key", false,
-		"keep checking the remaining keys for linearizability after one key has a violation")
+		"after a linearizability violation on one key, keep checking the remaining keys")
 	complete(c, "engine", linearizable.Engines())
 }
 

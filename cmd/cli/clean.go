@@ -16,16 +16,17 @@ func (a *app) cleanCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "clean",
 		Short: "remove the containers that a killed run left behind",
-		Long: `clean removes the Docker containers, networks and volumes of runs whose capsize
-process has exited. It removes only objects with the label capsize.cluster, and
-never deletes run directories.
+		Long: `clean removes the Docker containers, networks and volumes that were left behind
+after a capsize process exited. It removes only Docker objects with the label
+capsize.cluster, and never deletes run directories.
 
-clean skips runs that are still in progress. It also skips runs that were started
-from another host, because it cannot determine whether they have ended.
+clean skips runs that are still in progress. Runs that were started from another
+machine are also skipped, because clean cannot determine whether they have
+ended.
 
-You rarely need this command. Each run starts a small reaper process, which does
-the same cleanup as soon as capsize exits or is killed. Runs that use the local
-runtime leave nothing to clean up.`,
+You rarely need this command. Each run starts a small reaper process, which
+removes the run's Docker objects as soon as capsize exits or is killed. Runs
+that use the local runtime leave nothing to clean up.`,
 		Example: `  capsize clean
   capsize clean --dry-run
   capsize clean --all        # include runs that appear to be in progress`,

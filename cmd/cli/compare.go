@@ -64,23 +64,26 @@ func (a *app) compareCommand() *cobra.Command {
 		Use:   "compare TARGET|PLAN.yaml... [-- COMMAND]",
 		Short: "compare how datastores behave during a network partition",
 		Long: `compare runs the same workload against several targets while one node is
-partitioned from the others. If the cluster has a leader, compare isolates the
-leader. For each target, it reports how long reads and writes were unavailable, how
-many responses were incorrect, and how many acknowledged writes were lost.
+partitioned from the others. If the cluster has a leader, the leader is the node
+that is partitioned. For each target, compare reports how long reads and writes
+were unavailable, how many responses were incorrect, and how many acknowledged
+writes were lost.
 
---for selects a workload and requirements that suit a use case, such as locks. It
-also selects the targets, unless you name your own. Use --require to add more
-requirements. With --for, each target is also tested at maximum load and under
-power loss. For locks, each target is additionally tested with clock skew and with
-brief leader restarts. Violations in these extra runs count against the target too.
+The --for flag selects a workload and requirements that suit a use case, such as
+locks. If you name no targets, --for also selects the targets. Use --require to
+add more requirements. With --for, each target is also tested at maximum load
+and under power loss. With --for locks, each target is additionally tested with
+clock skew and with brief leader restarts. A violation in any of these
+additional runs is included in the target's result.
 
-A guarantee gets a check mark only if the target promises it and the runs verified
-it. A guarantee that was neither promised nor violated is marked ○ ("not promised,
-but no violation seen").
+In the results table, a guarantee gets a check mark only if the target promises
+it and the runs verified it. The symbol ○ means that the target does not promise
+the guarantee, but no violation was seen.
 
-To include your own server, pass its plan or its command, as you would for
-capsize run. If every datastore in the comparison is installed on the host, compare uses
-the installed servers. Otherwise, it runs all of them in containers.
+To include your own server, pass its plan file or the command that starts it, as
+you would for capsize run. If every datastore in the comparison is installed on
+the host, compare uses the installed servers. If any datastore is not installed,
+compare runs all the datastores in containers.
 
 compare executes one run at a time and alternates between the targets, so that
 background load on the host affects all targets equally. If you interrupt compare,
@@ -127,12 +130,12 @@ Exit codes:
 func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&m.require, "require", m.require, requireUsage)
 	flags.StringVar(&m.use.name, "for", m.use.name,
-		"choose the workload, requirements and targets for a `USE` case: "+strings.Join(each(uses, useName), ", "))
+		"choose the workload, requirements and targets for the use case `USE`: "+strings.Join(each(uses, useName), ", "))
 	flags.StringVarP(&m.workload, "workload", "w", m.workload, "workload to run (default "+showsLosses+", or the workload that --for selects)")
 	flags.IntVar(&m.runs, "runs", m.runs, "number of runs per target")
-	flags.Float64Var(&m.rate, "rate", m.rate, "request rate in ops/s; --for may select a lower default")
+	flags.Float64Var(&m.rate, "rate", m.rate, "request rate in ops/s; some --for use cases have a lower default")
 	flags.DurationVar(&m.cut, "fault-duration", m.cut,
-		"duration of the partition; the default is extended if a target needs more time to fail over")
+		"duration of the partition; if you omit this flag, the partition lasts longer when a target needs more time to fail over")
 	flags.StringVar(&m.runtime, "runtime", m.runtime, "runtime for the datastores: containers or native")
 	serverFlags{&m.own}.bind(flags)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")

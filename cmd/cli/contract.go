@@ -18,13 +18,14 @@ func (a *app) contractCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "contract [PLAN.yaml] [-- COMMAND]",
 		Short: "test that your client or HTTP API follows capsize's protocol",
-		Long: `contract tests that your --client program, or your server's HTTP API, responds
-the way capsize expects. A client that breaks a rule of this contract can make a
-correct server appear to have a bug.
+		Long: `The contract command checks that your --client program or your server's HTTP API
+follows the protocol that capsize expects. A client that breaks a rule of this
+protocol can make a correct server appear to have a bug.
 
-contract starts your server and runs a few operations of a workload: first while
-the server is healthy, then while it is paused, and finally after it has been
-killed. It prints each rule and whether the rule holds.
+The command starts your server and sends it a few operations from a workload.
+The operations are sent while the server is healthy, while it is paused, and
+after it has been killed. The output lists each rule of the protocol and whether
+the rule was followed.
 
 Exit codes:
 

@@ -24,9 +24,9 @@ func (a *app) demoCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "demo",
 		Short: "test a correct cluster, then find a planted bug (about 20 s)",
-		Long: `demo tests a five-node Raft cluster twice, using local processes and partitioning
-the network both times. The first run uses a correct implementation, and the
-second uses an implementation with a planted bug.
+		Long: `demo runs two network partition tests, each on a five-node Raft cluster of local
+processes. The first run uses a correct implementation, and the second uses an
+implementation with a planted bug.
 
 The exit code is 0 if the first run is valid and the second run finds the bug.`,
 		Args: noArgs,

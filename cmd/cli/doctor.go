@@ -28,15 +28,16 @@ func (a *app) doctorCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "doctor",
 		Short: "check which capsize features work on this host",
-		Long: `doctor checks that this host provides what a run needs: a writable output
-directory, the loopback interface, and a one-node cluster whose process can be
-started, paused, resumed and killed. It also starts one node in Linux namespaces
-and one in Docker, and tries each kind of network, process and disk fault on
-those nodes. It prints the result of each check, with advice if the check failed.
+		Long: `doctor checks whether capsize can run tests on this machine. It verifies that
+the output directory is writable and that the loopback interface works. Next,
+doctor starts, pauses, resumes and kills a node that runs as a local process. It
+then starts one node in Linux namespaces and another in Docker, and injects each
+kind of network, process and disk fault into both. The output shows the result
+of each check, with advice for the checks that failed.
 
-The exit code is 0 if runs will work on this host, and 4 if they will not.
-Namespaces and Docker are optional, because the raft and lww targets run as local
-processes.`,
+The exit code is 0 if runs will work on this machine, and 4 if they will not.
+Namespaces and Docker are optional, because the raft and lww targets run as
+local processes.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.doctor(c.Context(), o) },
 	}

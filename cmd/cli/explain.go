@@ -37,18 +37,20 @@ func (a *app) explainCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "explain RUN|FILE",
 		Short: "show each violation with the operations that prove it",
-		Long: `explain rechecks a run, or any history file that capsize check can read, and
-describes each violation separately. It shows the name and definition of the
-anomaly, the few operations that prove it (the counterexample), the faults that
-were active, and the nodes that responded. It also lists the weaker guarantees
-that the history still satisfies.
+		Long: `explain rechecks a run or a history file and describes each violation
+separately. It accepts the same input as capsize check. For each violation,
+explain names and defines the anomaly, and shows a counterexample: a few
+operations that prove the violation. The output includes the faults that were
+active during those operations and the nodes that served them. Finally, explain
+lists the weaker guarantees that the history still satisfies.
 
 If several violations are of the same kind, explain shows the clearest example.
 Use --key to see the violations on a particular key.
 
---jsonl and --edn write a small history that contains the counterexample for the
-first violation on each key. Checking that history also reports a violation.
-explain writes no other files.
+Use --jsonl or --edn to save the counterexamples as a small history file. The
+file covers the first violation on each key. If you pass the saved file to
+capsize check, it reports a violation too. Without --jsonl or --edn, explain
+writes no files.
 
 Exit codes:
 
@@ -90,7 +92,7 @@ func (a *app) explain(ctx context.Context, ref string, e explanation, r reading,
 		}
 	}
 	if e.files[0] != "" && e.files[0] == e.files[1] {
-		return advice.Refuse("--jsonl and --edn both name the file %s", e.files[0]).Try("use a different file for each format")
+		return advice.Refuse("--jsonl and --edn cannot write to the same file, %s", e.files[0]).Try("use a different file for each format")
 	}
 	ctx, s, err := a.read(ctx, ref, r, o.out)
 	if err != nil {

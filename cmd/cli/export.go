@@ -46,8 +46,9 @@ these formats:
 Without --to, the format is inferred from the name of the output file. The jsonl
 and edn formats do not include faults; a run stores its faults in faults.jsonl.
 
-The repro, check, explain, show and shrink commands accept a zip archive in place
-of a run. To keep an exported Go test short, run capsize shrink first.`,
+You can pass a zip archive instead of a run directory to the commands repro,
+check, explain, show and shrink. To get a shorter Go test, reduce the run with
+capsize shrink before you export it.`,
 		Example: `  capsize export latest --to edn -o history.edn
   capsize export latest-failed --to zip
   capsize export latest-failed --to gotest -o stale_read_test.go

@@ -53,7 +53,7 @@ func (f *folders) folderOf(out, ref string) (store.Folder, error) {
 	}
 	dir, err := os.MkdirTemp("", zipPrefix)
 	if err != nil {
-		return store.Folder{}, fmt.Errorf("create a temporary directory to extract %s: %w", ref, err)
+		return store.Folder{}, fmt.Errorf("cannot create a temporary directory to extract %s: %w", ref, err)
 	}
 	folder, err := store.Unpack(ref, dir)
 	if err != nil {

@@ -36,15 +36,15 @@ func (a *app) initCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "init [-- COMMAND]",
 		Short: "create capsize.yaml and a nightly CI workflow for your server",
-		Long: `init creates two files: capsize.yaml, a commented plan for testing your server,
-and a GitHub Actions workflow that runs the plan every night. Describe the server
-with the same flags and command that you would pass to capsize run. init never
-overwrites an existing file.`,
+		Long: `init creates capsize.yaml, a test plan for your server with explanatory
+comments. It also creates a GitHub Actions workflow that runs the plan every
+night. Describe the server with the same flags and command that you would pass
+to capsize run. Existing files are never overwritten.`,
 		Example: `  capsize init
   capsize init --speaks http -- ./kv {others:{name}:8080}`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 && c.ArgsLenAtDash() != 0 {
-				return advice.Refuse("the server command must come after --").Try("capsize init -- " + plans.Command(args).String())
+				return advice.Refuse(`the server command must come after "--"`).Try("capsize init -- " + plans.Command(args).String())
 			}
 			p.Run = args
 			return a.init(p)

@@ -25,10 +25,11 @@ func (a *app) mergeCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "merge DIR...",
 		Short: "combine the shards of a nightly run into one report",
-		Long: `merge combines the directories that capsize nightly --shard wrote on several
-machines. It writes the same HTML report, run history and other files as an
-unsharded nightly run. If a shard was run twice, its runs are counted only once.
-If a shard is missing or did not finish, merge reports it and exits with code 4.`,
+		Long: `merge combines the results of a nightly run that was split across several
+machines with --shard. The merged directory contains the same reports and other
+files that an unsharded nightly run produces. If a shard was run twice, its runs
+are counted only once. If a shard is missing or did not finish, merge reports it
+and exits with code 4.`,
 		Example: `  capsize merge shards/* --out results/nights`,
 		Args:    takes(1, many, "takes at least one directory", "capsize merge shards/*"),
 		RunE:    func(_ *cobra.Command, args []string) error { return a.merge(args, out) },

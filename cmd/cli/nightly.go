@@ -29,9 +29,10 @@ func (a *app) nightlyCommand() *cobra.Command {
 		Use:   "nightly [PLAN.yaml...]",
 		Short: "run a plan with many seeds and report new failures",
 		Long: `nightly tests every combination of the targets, workloads and faults in a plan.
-It repeats each test with new seeds until the time budget runs out. It compares
-the results with earlier nightly runs, and reports failures that are new or have
-become more frequent. An inconclusive run never counts as a pass.
+It repeats each test with new seeds until the time budget runs out. At the end,
+nightly compares the results with earlier nightly runs, and reports failures
+that are new or have become more frequent. An inconclusive run never counts as a
+pass.
 
     targets: [raft, etcd, redis/wait]   # all other keys are optional
     workloads: [register, append]
@@ -40,26 +41,29 @@ become more frequent. An inconclusive run never counts as a pass.
     time_limit: 10s
     require: [durable]
 
-A nightly plan also accepts the keys of a plan for capsize run. If you give no
-plan, nightly uses capsize.yaml in the current directory. If that file does not
-exist, nightly tests every target that does not need containers.
+A nightly plan can also contain any key that is valid in a plan for capsize run.
+If you give no plan, nightly uses capsize.yaml in the current directory. If
+there is no capsize.yaml either, nightly tests every target that does not need
+containers.
 
-A test has a known bug if its plan sets "expect: violation" or its target has a
-planted bug. These tests run first, and each stops as soon as it finds its bug.
-nightly reports any known bug that it does not find within ten runs. A target with
-a planted bug is also tested with its recommended workload and faults, because
-the plan's workloads and faults may not trigger the bug.
+A test is expected to find a known bug if its plan sets "expect: violation" or
+its target has a planted bug. Tests with a known bug run first, and each test
+stops as soon as it finds the bug. If a test does not find its known bug within
+ten runs, nightly reports the miss. The workloads and faults in your plan might
+not trigger a planted bug. A target with a planted bug is therefore also tested
+with the workload and faults that the target recommends.
 
 If a plan specifies neither a runtime nor faults, nightly uses deterministic
-simulation for every target that supports it. Simulated runs are fast, and in a
-"swarm" test each seed chooses different faults, node counts, load and tuning.
-Tests share the time budget equally, except that a test gets less time once it has
-found the same failure repeatedly.
+simulation for every target that supports it. Simulated runs are fast. In a
+"swarm" test, the faults, cluster size, load and tuning parameters vary from
+seed to seed. The time budget is divided equally among the tests. However, a
+test that keeps finding the same failure gets less time.
 
-The --out directory receives the HTML report (nightly.html), nightly.md, junit.xml,
-nightly.json and the run history. To resume after an interrupt or a crash, run the
-same command again. To spread the work over several machines, give each machine a
-different --shard, then combine their directories with capsize merge.
+The reports nightly.html, nightly.md, nightly.json and junit.xml are written to
+the --out directory. That directory also keeps a log of all runs so far. To
+resume after an interrupt or a crash, run the same command again. To spread the
+work over several machines, give each machine a different --shard, then combine
+their directories with capsize merge.
 
 Exit codes:
 
@@ -70,9 +74,9 @@ Exit codes:
   4  a test could not run
   5  a run missed a performance requirement
 
-A failure counts as new only in the first nightly run that finds it. Later nightly
-runs exit with code 0 even if the failure still occurs. Use --fail-on known to exit
-with code 1 until the failure is fixed.`,
+A failure counts as new only in the first nightly run that finds it. By default,
+a failure that is already known does not affect the exit code. To make known
+failures produce exit code 1 as well, pass --fail-on=known.`,
 		Example: `  capsize nightly --budget 10m
   capsize nightly plan.yaml known/*.yaml --budget 4h
   capsize nightly plan.yaml --shard 3/8`,
@@ -85,14 +89,16 @@ with code 1 until the failure is fixed.`,
 			return a.nightly(c.Context(), args, o)
 		},
 	}
-	c.Flags().StringVar(&o.out, "out", defaultNights, "write the reports, the run history and saved runs to `DIR`")
+	c.Flags().StringVar(&o.out, "out", defaultNights, "write the reports, the log of runs and the saved runs to `DIR`")
 	c.Flags().DurationVar(&o.budget, "budget", 4*time.Hour, "time budget; no new runs start after it is used up")
 	c.Flags().IntVar(&o.jobs, "jobs", 0, jobsUsage)
 	c.Flags().IntVar(&o.runs, "runs", 0, "number of runs per test (default: as many as fit in the time budget)")
-	c.Flags().StringVar(&o.shard, "shard", "", "run only one shard of the plan, such as 3/8; without a value, the shard is read from "+
-		"JOB_COMPLETION_INDEX and JOB_COMPLETIONS (Kubernetes) or CI_NODE_INDEX and CI_NODE_TOTAL (GitLab)")
+	c.Flags().StringVar(&o.shard, "shard", "", "run only one shard of the plan, such as 3/8 for the third of eight. "+
+		"If you give no value, the shard is read from environment variables. "+
+		"On Kubernetes, capsize reads JOB_COMPLETION_INDEX and JOB_COMPLETIONS. On GitLab, it reads CI_NODE_INDEX and CI_NODE_TOTAL")
 	c.Flags().Lookup("shard").NoOptDefVal = fromJob
-	c.Flags().StringVar(&o.failOn, "fail-on", failOnNew, `which failures cause exit code 1: "new" for new failures, or "known" for all failures`)
+	c.Flags().StringVar(&o.failOn, "fail-on", failOnNew,
+		`which failures cause exit code 1: "new" for new failures only, or "known" for both new and known failures`)
 	return c
 }
 

@@ -16,8 +16,9 @@ import (
 )
 
 // requireUsage describes the flag --require.
-const requireUsage = "comma-separated `LIST` of requirements: guarantees (see capsize list guarantees) or limits such as " +
-	`available=99%, recovery=5s and p99=50ms; use "nothing" if you need no guarantees`
+const requireUsage = "comma-separated `LIST` of requirements. " +
+	`A requirement is either a guarantee (see "capsize list guarantees") or a performance limit, such as available=99%, ` +
+	`recovery=5s or p99=50ms. If you need no guarantees, pass the value "nothing"`
 
 // planFlags is a plan that is made from flags.
 type planFlags struct{ *plans.Plan }
@@ -28,12 +29,14 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 		"`NAME` of the workload that the clients run, such as register, append, set or list-append "+
 			"(default: the target's recommended workload)")
 	flags.StringVar(&p.Nemesis, "nemesis", p.Nemesis,
-		"`FAULTS` to inject: "+`"partition,kill" alternates between two faults, "kill:one + pause:leader" runs two independent `+
-			`lanes of faults, "swarm" chooses faults from the seed, and "none" injects no faults`)
+		"`FAULTS` to inject: "+`a fault name, a combination of faults, or "none". `+
+			`Faults that are separated by commas take turns, as in "partition,kill". `+
+			`Faults that are joined by "+" are injected independently and can overlap, as in "kill:one + pause:leader". `+
+			`The value "swarm" chooses a random mix of faults for each seed`)
 	flags.IntVarP(&p.Nodes, "nodes", "n", p.Nodes,
 		"number of nodes in the cluster (default 5; for your own server, 3 if its command uses node placeholders and 1 otherwise)")
 	flags.StringVarP(&p.Concurrency, "concurrency", "c", p.Concurrency,
-		"number of concurrent clients, such as 10, or 2n for two per node (default 2n)")
+		"number of concurrent clients, such as 10; 2n means two clients per node (default 2n)")
 	flags.Float64Var(&p.Rate, "rate", p.Rate,
 		"total operations per second, divided evenly among the clients; 0 means no limit")
 	flags.IntVar(&p.Keys, "keys", p.Keys, "number of keys in use at a time (default: depends on the workload)")
@@ -43,17 +46,21 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 	flags.DurationVar(&p.FaultDuration, "fault-duration", p.FaultDuration, "average duration of each fault (default 3s)")
 	flags.StringVar(&p.Require, "require", p.Require, requireUsage)
 	flags.StringVar(&p.Runtime, "runtime", p.Runtime,
-		"where the nodes run: local (processes on this host), containers (Docker), native (installed servers in Linux "+
-			"namespaces) or virtual (deterministic simulation); by default, datastores use native when it is available")
+		`where the nodes run: "local" for child processes, "containers" for Docker, "native" for Linux namespaces, `+
+			`or "virtual" for deterministic simulation. The native runtime uses servers that are installed on this machine. `+
+			`Datastores use the native runtime by default if it is available`)
 	flags.StringVar(&p.Tuning, "tuning", p.Tuning,
-		"`PARAMETERS` of a simulated cluster, such as disks=30ms,links=5ms, or none (default: chosen from the seed with --nemesis swarm)")
+		"tuning `PARAMETERS` for a simulated cluster, "+`such as "disks=30ms,links=5ms", or "none" for no tuning `+
+			"(default: chosen from the seed with --nemesis swarm)")
 	flags.StringVar(&p.Image, "image", p.Image,
-		"container `IMAGE` to use instead of the target's default; PROCESS=IMAGE sets the image for just one of a node's processes")
+		"container `IMAGE` to use instead of the target's default. "+
+			"If a node runs several processes, use PROCESS=IMAGE to change the image of one process")
 	serverFlags(p).bind(flags)
 	flags.DurationVar(&p.StartTimeout, "start-timeout", p.StartTimeout,
 		"how long to wait for the cluster to become ready (default 1m; 5m with containers, to allow for pulling images)")
 	flags.StringVar(&p.ScheduleFile, "schedule", p.ScheduleFile,
-		"inject faults according to the schedule in `FILE`, which is either a run's faults.jsonl or a list of {at, for, fault} entries")
+		"inject faults according to the schedule in `FILE`. "+
+			`The file can be the faults.jsonl of an earlier run, or a YAML list of entries with the keys "at", "for" and "fault"`)
 	flags.Var(seedFlag{&p.Seed}, "seed",
 		"random seed that determines the operations and the fault schedule (default: chosen at random and printed)")
 	flags.BoolVar(&p.FailFast, "fail-fast", p.FailFast, "stop at the first violation; with --runs, also skip the remaining runs")

@@ -179,7 +179,7 @@ func TestPlansThatMakeNoSense(t *testing.T) {
 		`unknown target "advisde" (did you mean "advised"?)`: {"advisde"},
 		`unknown workload "apend" (did you mean "append"?)`:  {"advised", "--workload", "apend"},
 		"at least 1 node":                                   {"advised", "--nodes", "-1"},
-		"--concurrency: must be a number":                   {"advised", "--concurrency", "many"},
+		"--concurrency: must be a total number":             {"advised", "--concurrency", "many"},
 		"must not be negative":                              {"advised", "--time-limit", "-1s"},
 		`unknown runtime "docker"`:                          {"advised", "--runtime", "docker"},
 		"--schedule and --nemesis cannot be combined":       {"advised", "--schedule", "x", "--nemesis", "kill"},

@@ -20,14 +20,16 @@ func (a *app) powerCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "power FILE|RUN",
 		Short: "measure how likely a history is to reveal a violation",
-		Long: `power measures the detection power of a history. It plants violations in copies
-of the history, one at a time, and prints the percentage that the checker detects.
-The kinds of violation depend on the datatype, and include stale reads and lost
-writes. power accepts the same input as capsize check, and writes no files.
+		Long: `The power command measures a history's detection power: how likely the checker
+is to notice a violation in that history. It inserts one artificial violation
+into each of many copies of the history, and prints the percentage of violations
+that the checker detects. The kinds of inserted violations, such as stale reads
+and lost writes, depend on the datatype. The command accepts the same input as
+capsize check, and writes no files.
 
-A valid history is weak evidence if its detection power is low. A run gets the
-verdict UNKNOWN if its detection power is below 50% for a kind of violation that
-is relevant to the run.`,
+If the detection power is low, a VALID verdict is only weak evidence that the
+system is correct. A run's verdict is UNKNOWN if the checker detects less than
+50% of the inserted violations of any relevant kind.`,
 		Example: `  capsize power latest
   capsize power history.edn --model cas-register --json`,
 		Args:              takes(1, 1, "needs one history file or run", "capsize power latest, or capsize power FILE"),

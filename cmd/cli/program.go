@@ -33,14 +33,15 @@ func (p serverFlags) bind(flags *pflag.FlagSet) {
 		"comma-separated `LIST` of guarantees that your server promises (default: the strongest guarantee that the workload can check)")
 	flags.StringVar(&p.Empty, "empty", p.Empty, "`SCRIPT` that initializes a node's empty disk before your server starts")
 	flags.StringVar(&p.Formed, "formed", p.Formed,
-		"`SCRIPT` that joins your server's nodes into a cluster; it runs on node n1 when all nodes are listening")
+		"`SCRIPT` that joins your server's nodes into a cluster; the script runs on node n1 after all nodes have started listening")
 	flags.StringVar(&p.StopSignal, "stop-signal", p.StopSignal,
-		"`SIGNAL` that the stop fault sends to your server (default: SIGTERM, or SIGINT for postgres)")
+		"`SIGNAL` that is sent to your server when the \"stop\" fault is injected (default: SIGTERM, or SIGINT for postgres)")
 	flags.StringArrayVar(&p.Show, "show", p.Show,
-		"let your server read `PATH` even though it is in a directory that is hidden from nodes, such as /home (repeatable)")
+		"give your server read access to `PATH` (repeatable). By default, nodes cannot see directories such as /home")
 	flags.StringArrayVar(&p.Env, "env", p.Env,
-		"set an environment variable on the nodes, as `NAME=VALUE` (repeatable); NAME alone passes on your own value without "+
-			"recording it. Native and simulated nodes do not inherit your environment")
+		"set an environment variable on the nodes, as `NAME=VALUE` (repeatable). "+
+			"If you give only NAME, the value is taken from your environment and is not saved with the run. "+
+			"Nodes in the native and virtual runtimes do not inherit your environment variables")
 }
 
 type commandFlag struct{ *plans.Command }

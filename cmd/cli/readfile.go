@@ -36,8 +36,8 @@ func (f *fileFlags) bind(c *cobra.Command, models []string) {
 	c.Flags().BoolVar(&f.independent, "independent", false,
 		"treat each value as a [key value] pair, as written by jepsen.independent (default: guessed)")
 	c.Flags().BoolVar(&f.noGuess, "no-guess", false,
-		`take the values in the history file literally, so that a read of "1" does not match a write of 1; `+
-			"passing both --format and --model also disables type conversions")
+		`take the values in the history file literally, so that the string "1" does not match the number 1. `+
+			"Type conversions are also disabled if you pass both --format and --model")
 	complete(c, "model", models)
 	complete(c, "format", formatNames())
 }

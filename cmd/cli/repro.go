@@ -45,15 +45,17 @@ func (a *app) reproCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "repro RUN|PLAN|ZIP",
 		Short: "repeat a run and measure how often its violation recurs",
-		Long: `repro repeats RUN many times with the same operations and faults, and reports how
-often the violation found in RUN recurs. Any other violations are listed
-separately. If you pass a PLAN instead, repro counts the first violation that it
-finds. A ZIP is an archive written by capsize export RUN --to zip.
+		Long: `repro repeats RUN many times with the same operations and faults, and reports
+how often the original violation recurs. Any other violations are listed
+separately. If you pass a PLAN instead of a RUN, repro takes the first violation
+that it finds and reports how often that violation recurs. ZIP is an archive of
+a run, created with "capsize export RUN --to zip".
 
-With --bisect, repro uses the exit codes that git bisect run expects. It exits with
-1 as soon as the violation recurs, with 0 if all runs finish without it, and with
-125 (skip) if too many runs are inconclusive. Build the program at each commit, and
-skip commits that do not build:
+With --bisect, repro uses the exit codes that git bisect run expects. The exit
+code is 1 (bad) as soon as the violation recurs, and 0 (good) if no run
+reproduces it. If too many runs are inconclusive, the exit code is 125, which
+makes git skip the commit. This example rebuilds capsize at each commit and
+skips commits that do not compile:
 
   git bisect run sh -c 'go build -o /tmp/capsize ./cmd/capsize || exit 125
     /tmp/capsize repro /tmp/bug.zip --bisect --runs 12'
@@ -66,8 +68,9 @@ Exit codes:
   3    the runs were inconclusive
   130  interrupted
 
-Codes 4, 5 and 6 mean the same as for capsize run. If the runs have different exit
-codes, the order of precedence is 1, 4, 3, 5, 6, 0.`,
+Exit codes 4, 5 and 6 mean the same as for capsize run. If the runs have
+different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
+5, 6, 0.`,
 		Example: `  capsize repro latest-failed
   capsize repro latest-failed --runs 50 --jobs 2
   capsize repro bug.zip --until-fail`,

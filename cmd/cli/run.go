@@ -53,14 +53,16 @@ func (a *app) runCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run [TARGET|PLAN.yaml] [-- COMMAND]",
 		Short: "run a workload while injecting faults, then check the history",
-		Long: `run starts a cluster of TARGET (default raft) and runs a workload against it while
-injecting faults. It then heals the faults, performs final reads, and checks the
-recorded history. Options that you do not set default to the values that the
-target recommends. For a target with a planted bug, these defaults expose the bug.
+		Long: `run starts a cluster of TARGET (default raft) and runs a workload against it
+while injecting faults. It then heals the faults, performs final reads, and
+checks the recorded history. If you omit an option, capsize uses the value that
+the target recommends. If the target has a planted bug, its recommended options
+are chosen to trigger the bug.
 
-To test your own server, put its command after --. Name the server's protocol
-with --speaks, or supply a client with --client. Each node runs the command with
-its own IP address and disk (Linux only). The command can use these placeholders:
+To test your own server, put the command that starts it after "--". Name the
+server's protocol with --speaks, or supply a client with --client. The command
+runs once on each node, and each node has its own IP address and disk. Testing
+your own server requires Linux. The command can use these placeholders:
 
   {name}, {number}, {ip}  the node's name, number and IP address
   {all:TEXT}              TEXT repeated for every node, comma-separated
@@ -69,14 +71,16 @@ its own IP address and disk (Linux only). The command can use these placeholders
   {here}                  your current directory
   {env:NAME}              the environment variable NAME, which is kept secret
 
-If you give neither a target nor a command, run uses capsize.yaml in the current
-directory, if that file exists.
+If you give neither a target nor a command, capsize looks for a plan named
+capsize.yaml in the current directory.
 
-With --runtime virtual, the run is a deterministic simulation: all nodes share one
-process, and the network, disks and clock are simulated. A simulated run finishes
-quickly, and the same seed repeats it exactly. If you add --runs, the options that
-you did not set vary from seed to seed. They include the faults, the number of
-nodes, and the --tuning parameters of the simulated disks, network and service.
+With --runtime virtual, the run is a deterministic simulation: all nodes share
+one process, and the network, disks and clock are simulated. A simulated run
+finishes quickly, and the same seed reproduces it exactly. If you simulate
+several runs with --runs, each seed chooses different values for the options
+that you did not set. For example, the faults, the number of nodes and the
+--tuning parameters vary between runs. The tuning parameters control the
+simulated disks, network and service.
 
 Each run is stored in its own directory under --out. The history is written to
 history.jsonl during the run, and you can recheck it with capsize check. On a
@@ -124,7 +128,7 @@ Exit codes:
 	o.bind(c)
 	how.bind(c)
 	c.Flags().IntVar(&runs, "runs", 1, "number of runs; the runs use consecutive seeds and execute in parallel")
-	c.Flags().IntVar(&jobs, "jobs", 0, "with --runs, "+jobsUsage)
+	c.Flags().IntVar(&jobs, "jobs", 0, "with --runs, the "+jobsUsage)
 	c.Flags().DurationVar(&budget.Time, "check-timeout", 0, checkTimeoutUsage)
 	c.Flags().Int64Var(&memory, "check-memory", 0, checkMemoryUsage)
 	complete(c, "speaks", program.Protocols())
@@ -138,7 +142,7 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 	planFlags{&p}.remember(c.Flags())
 	args = a.takeCommand(c, args, &p)
 	if p.IsProgram() && p.Run == nil && len(args) > 0 && !plans.IsFile(args[0]) {
-		return p, advice.Refuse("the flags describe your own server, but there is no server command after --").
+		return p, advice.Refuse(`you passed flags for testing your own server, but no server command after "--"`).
 			Try("end the command line with -- " + plans.Command(args).String())
 	}
 	if err := takes(0, 1, "takes one target or plan file", "capsize run raft")(c, args); err != nil {

@@ -30,15 +30,17 @@ func (a *app) shrinkCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "shrink RUN",
 		Short: "find the smallest plan that reproduces a run's violation",
-		Long: `shrink repeats a run with fewer faults, nodes, clients and keys, and with a shorter
-time limit. It keeps each reduction if the same violation still recurs about as
-often. Each candidate plan is repeated until the result is statistically clear.
+		Long: `shrink repeats a run with fewer faults, nodes, clients and keys, and with a
+shorter time limit. A reduction is kept if the smaller plan reproduces the
+violation about as often as before. Each candidate plan is run repeatedly until
+a statistical test accepts or rejects it.
 
-shrink stops when the plan cannot be reduced further or the time budget runs out.
-It saves a run of the smallest plan as run/ in the --out directory. You can pass
-that run to repro, explain and export. The file run/witness.jsonl contains the
-counterexample: the few operations that prove the violation. To resume after an
-interrupt or a crash, run the same command again.
+shrink stops when the plan cannot be reduced further or the time budget runs
+out. One run of the smallest plan is saved in the subdirectory run/ of the --out
+directory. You can pass the saved run to capsize repro, capsize explain or
+capsize export. The file run/witness.jsonl contains the counterexample: the few
+operations that prove the violation. To resume after an interrupt or a crash,
+run the same command again.
 
 Exit codes:
 

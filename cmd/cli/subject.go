@@ -174,7 +174,7 @@ func recordedIn(h history.History, need harness.Needs) error {
 			return advice.Refuse("cannot check --require %s: a history file records only client operations, not the state of the nodes", g).
 				Try("check a run directory instead, or remove " + string(g) + " from --require")
 		case g == harness.Recovers && !slices.ContainsFunc(h.Strikes, func(s history.Strike) bool { return s.State == history.Healed }):
-			return advice.Refuse("cannot check --require %s: the file records no healed fault", g).
+			return advice.Refuse("cannot check --require %s: the history file does not show any fault being healed", g).
 				Try("remove " + string(g) + " from --require")
 		}
 	}
@@ -255,7 +255,7 @@ func (c hinting) Check(ctx context.Context, h history.History) (harness.Verdict,
 		return v, nil
 	}
 	if fits, _, none := checkers.Guess(c.others, h); none == nil && fits.Name != c.model {
-		err = fmt.Errorf("%w; try --model %s, which fits this history", err, fits.Name)
+		err = fmt.Errorf("%w; this history matches another model, so try --model %s", err, fits.Name)
 	}
 	return v, err
 }

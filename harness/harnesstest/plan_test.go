@@ -33,7 +33,7 @@ func TestRunPlan(t *testing.T) {
 		"target: raft\nnodes: 100000\n":     fmt.Sprintf("too many nodes (100000): the limit for this host and runtime is %d\n  do     nodes: 5", 16*runtime.GOMAXPROCS(0)),
 		"target: raft\nnodes: -1\n":         "invalid node count -1: a cluster needs at least 1 node",
 		"target: rafft\n":                   `did you mean "raft"?`,
-		"targets: [raft]\n":                 "is a nightly plan, not a plan for one run",
+		"targets: [raft]\n":                 "is not a plan for a single run",
 		"nowhere.yaml":                      "cannot read the plan nowhere.yaml",
 	} {
 		synctest.Test(t, func(t *testing.T) {

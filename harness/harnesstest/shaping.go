@@ -67,7 +67,7 @@ func (k *targetKit) shape(shaper harness.Shaper, what string, s harness.Shaping,
 			_, _ = k.put(n) // may fail; it only has to send something
 		}
 		if sum() <= before {
-			return fmt.Errorf("the counter is still %d", before)
+			return fmt.Errorf("the traffic counter did not increase from %d", before)
 		}
 		return nil
 	})
@@ -90,7 +90,7 @@ func (k *targetKit) awaitSteady(what string, sum func() int64) {
 			return err
 		}
 		if now := sum(); now != before {
-			return fmt.Errorf("the counter went from %d to %d", before, now)
+			return fmt.Errorf("the traffic counter changed from %d to %d", before, now)
 		}
 		return nil
 	})

@@ -104,7 +104,7 @@ func TestTargetKit(t *testing.T) {
 		{"clean", broken{Target: clean}, ""},
 		{"lists alone", broken{Target: clean, dial: as(func(c *raft.Client) harness.Client { return listsOnly{c} })}, ""},
 		{"sets alone", broken{Target: clean, dial: as(func(c *raft.Client) harness.Client { return setsOnly{c} })}, ""},
-		{"no methods", broken{Target: clean, dial: as(func(*raft.Client) harness.Client { return mute{} })}, "it must have Read and Write"},
+		{"no methods", broken{Target: clean, dial: as(func(*raft.Client) harness.Client { return mute{} })}, "it needs one of the method pairs"},
 		{"no name", broken{Target: clean, name: " "}, "a target must have a name without whitespace"},
 		{"a blank in the name", broken{Target: clean, name: "a b"}, "a target must have a name without whitespace"},
 		{"does not start", broken{Target: unstartable{}}, "ready to serve"},

@@ -43,8 +43,8 @@ func put(ctx context.Context, client harness.Client, key string, value int64) er
 	case setClient:
 		_, err = c.AddMember(ctx, key, value)
 	default:
-		err = fmt.Errorf("cannot test client %T: it must have Read and Write, Append and List, or AddMember and Members, with the "+
-			"signatures in package workloads: %w", client, harness.ErrNotApplied)
+		err = fmt.Errorf("cannot test client %T: it needs one of the method pairs that package workloads defines "+
+			"(Read/Write, Append/List or AddMember/Members): %w", client, harness.ErrNotApplied)
 	}
 	return err
 }

@@ -194,7 +194,7 @@ func TestIndependentKeys(t *testing.T) {
 		t.Errorf("guessed although it was told: %s", notes)
 	}
 	_, _, err := Read(strings.NewReader(ednOps("read [7 nil]", "write 3")), "h", ReadOptions{Independent: true})
-	if err == nil || err.Error() != "operation 1 (write) has the value 3, but independent keys require values of the form [key value]" {
+	if err == nil || err.Error() != "operation 1 (write) has the value 3, but a history with independent keys needs [key value] pairs" {
 		t.Error(err)
 	}
 }

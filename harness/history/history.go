@@ -101,7 +101,7 @@ func (b *Builder) Add(op Op) error {
 		b.open = make(map[int]int)
 	}
 	if op.Index < b.next {
-		return fmt.Errorf("index %d follows index %d: indices must increase", op.Index, b.next-1)
+		return fmt.Errorf("index %d comes after index %d, but indices must increase", op.Index, b.next-1)
 	}
 	if op.Index > maxIndex {
 		return fmt.Errorf("index %d is too large: the maximum is %d", op.Index, maxIndex)
@@ -130,7 +130,7 @@ func (b *Builder) Add(op Op) error {
 		}
 		p := &b.history.Pairs[at]
 		if p.F != op.F {
-			return fmt.Errorf("process %d invokes %s but completes %s", op.Process, p.F, op.F)
+			return fmt.Errorf("process %d invokes the operation %s, but its completion is for the operation %s", op.Process, p.F, op.F)
 		}
 		delete(b.open, op.Process)
 		b.unkeyed = b.unkeyed || p.Key != op.Key

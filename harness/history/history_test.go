@@ -22,12 +22,12 @@ func TestBuilderRefusesAndStaysAsItWas(t *testing.T) {
 	}
 	add(Op{Index: 3, Time: 10, Process: 1, Type: Invoke, F: "write", Key: "x", Value: int64(1), Node: "n1", Due: 4, Final: true})
 	for want, op := range map[string]Op{
-		"index 3 follows index 3: indices must increase":                               {Index: 3, Time: 20, Process: 2, Type: Invoke, F: "read"},
-		fmt.Sprintf("index %d is too large: the maximum is %d", math.MaxInt, maxIndex): {Index: math.MaxInt, Time: 20, Process: 2, Type: Invoke, F: "read"},
-		"time 9 ns is earlier than the time on the previous line (10 ns)":              {Index: 4, Time: 9, Process: 2, Type: Invoke, F: "read"},
-		"process 1 invokes read while its write (index 3) is still in progress":        {Index: 4, Time: 20, Process: 1, Type: Invoke, F: "read"},
-		"process 2 completes read (info) without a matching invocation":                {Index: 4, Time: 20, Process: 2, Type: Info, F: "read"},
-		"process 1 invokes write but completes read":                                   {Index: 4, Time: 20, Process: 1, Type: OK, F: "read"},
+		"index 3 comes after index 3, but indices must increase":                              {Index: 3, Time: 20, Process: 2, Type: Invoke, F: "read"},
+		fmt.Sprintf("index %d is too large: the maximum is %d", math.MaxInt, maxIndex):        {Index: math.MaxInt, Time: 20, Process: 2, Type: Invoke, F: "read"},
+		"time 9 ns is earlier than the time on the previous line (10 ns)":                     {Index: 4, Time: 9, Process: 2, Type: Invoke, F: "read"},
+		"process 1 invokes read while its write (index 3) is still in progress":               {Index: 4, Time: 20, Process: 1, Type: Invoke, F: "read"},
+		"process 2 completes read (info) without a matching invocation":                       {Index: 4, Time: 20, Process: 2, Type: Info, F: "read"},
+		"process 1 invokes the operation write, but its completion is for the operation read": {Index: 4, Time: 20, Process: 1, Type: OK, F: "read"},
 	} {
 		if err := b.Add(op); err == nil || err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)

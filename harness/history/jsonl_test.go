@@ -30,9 +30,9 @@ func TestReadJSONLErrors(t *testing.T) {
 		"nul later":    {lineInvoke + "\x00\x00\n" + lineOK, `h.jsonl:2:1: found a NUL byte (is this a text file?), expected an operation such as {"i":0,"t":0,"p":0,"type":"invoke","f":"read"}`},
 		"not invoked":  {lineOK, "h.jsonl:1:1: process 0 completes write (ok) without a matching invocation"},
 		"twice":        {lineInvoke + strings.Replace(lineInvoke, `"i":0`, `"i":1`, 1), "h.jsonl:2:1: process 0 invokes write while its write (index 0) is still in progress"},
-		"other f":      {lineInvoke + strings.Replace(lineOK, `"write"`, `"read"`, 1), "h.jsonl:2:1: process 0 invokes write but completes read"},
+		"other f":      {lineInvoke + strings.Replace(lineOK, `"write"`, `"read"`, 1), "h.jsonl:2:1: process 0 invokes the operation write, but its completion is for the operation read"},
 		"time back":    {lineInvoke + strings.Replace(lineOK, `"t":9`, `"t":4`, 1), "h.jsonl:2:1: time 4 ns is earlier than the time on the previous line (5 ns)"},
-		"index back":   {lineInvoke + strings.Replace(lineOK, `"i":1`, `"i":0`, 1), "h.jsonl:2:1: index 0 follows index 0: indices must increase"},
+		"index back":   {lineInvoke + strings.Replace(lineOK, `"i":1`, `"i":0`, 1), "h.jsonl:2:1: index 0 comes after index 0, but indices must increase"},
 		"broken, last": {lineInvoke + "{\"i\":1\n", "h.jsonl:2:7: found the end of the line, expected ',' or '}'"},
 	} {
 		_, err := ReadJSONL(strings.NewReader(c.text), "h.jsonl")
@@ -56,7 +56,7 @@ func TestErrorsInALongFile(t *testing.T) {
 	}
 	lines[30_000] = lines[29_998] // an index that goes backwards is seen after the decoding
 	_, err = ReadJSONL(bytes.NewReader(bytes.Join(lines, nil)), "h")
-	if err == nil || !strings.HasPrefix(err.Error(), "h:30001:1: index 29998 follows index 29999") {
+	if err == nil || !strings.HasPrefix(err.Error(), "h:30001:1: index 29998 comes after index 29999") {
 		t.Error(err)
 	}
 	h, err := ReadJSONL(bytes.NewReader(bytes.Join(append(lines[:29_000], []byte(`{"i":`)), nil)), "h")
@@ -81,7 +81,7 @@ func TestReadersThatMisbehave(t *testing.T) {
 		t.Errorf("endless line: %v", err)
 	}
 	broken := io.MultiReader(strings.NewReader(lineInvoke), readerFunc(func([]byte) (int, error) { return 0, os.ErrPermission }))
-	if _, err := ReadJSONL(broken, "h"); err == nil || err.Error() != "read h: permission denied" {
+	if _, err := ReadJSONL(broken, "h"); err == nil || err.Error() != "cannot read h: permission denied" {
 		t.Errorf("broken reader: %v", err)
 	}
 	if _, err := ReadJSONL(readerFunc(func([]byte) (int, error) { return 0, nil }), "h"); err == nil {

@@ -14,7 +14,7 @@ func (h *History) takeKeys(told, marked bool) error {
 	case k.known:
 		return nil
 	case told && odd != nil:
-		return fmt.Errorf("operation %d (%s) has the value %s, but independent keys require values of the form [key value]",
+		return fmt.Errorf("operation %d (%s) has the value %s, but a history with independent keys needs [key value] pairs",
 			odd.Index, odd.F, cmp.Or(textOf(odd.Input), "nil"))
 	case odd != nil && k.asked:
 		h.Unclear = fmt.Sprintf("reads are invoked with [key nil], but the value of operation %d (%s) has no key: %s",
@@ -26,7 +26,7 @@ func (h *History) takeKeys(told, marked bool) error {
 	}
 	switch keys := h.splitKeys(); {
 	case keys == 0:
-		return errors.New("independent keys require values of the form [key value], but no operation has such a value")
+		return errors.New("cannot split the history into independent keys: no operation's value is a [key value] pair")
 	case !told && keys == 1:
 		h.note("guessed that values have the form [key value], with 1 independent key")
 	case !told:

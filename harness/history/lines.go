@@ -110,7 +110,7 @@ func (l *lines) fill() error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("read %s: %w", l.name, err)
+		return fmt.Errorf("cannot read %s: %w", l.name, err)
 	}
 	return nil
 }

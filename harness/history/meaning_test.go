@@ -77,7 +77,7 @@ func TestWriteWithoutKeyAmongKeysIsUnclear(t *testing.T) {
 
 func TestIndependentNeedsSomeKey(t *testing.T) {
 	_, _, err := Read(strings.NewReader(ednLines("0 invoke read nil\n0 ok read 1")), "h", ReadOptions{Independent: true})
-	if err == nil || !strings.Contains(err.Error(), "operation 0 (read) has the value nil, but independent keys require values of the form [key value]") {
+	if err == nil || !strings.Contains(err.Error(), "operation 0 (read) has the value nil, but a history with independent keys needs [key value] pairs") {
 		t.Error(err)
 	}
 }

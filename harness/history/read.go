@@ -133,7 +133,7 @@ func readOwn(r io.Reader, name, format string) (h History, ok bool) {
 func ReadFile(path string, opts ReadOptions) (History, string, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return History{}, "", fmt.Errorf("read the history: %w", err)
+		return History{}, "", fmt.Errorf("cannot read the history: %w", err)
 	}
 	defer f.Close()
 	return Read(f, path, opts)
@@ -151,7 +151,7 @@ func formatNames() string {
 func guessFormat(in *source, name string) (string, error) {
 	head, err := in.Peek(64 << 10)
 	if err != nil && err != io.EOF {
-		return "", fmt.Errorf("read %s: %w", name, err)
+		return "", fmt.Errorf("cannot read %s: %w", name, err)
 	}
 	at := &lines{name: name}
 	if err := refuseBinary(at, head); err != nil {

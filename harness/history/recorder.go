@@ -157,7 +157,7 @@ func (r *Recorder) write(spare []byte) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err != nil && r.err == nil {
-		r.err = fmt.Errorf("write the history: %w", err)
+		r.err = fmt.Errorf("cannot write the history: %w", err)
 		close(r.failed)
 	}
 	r.room.Broadcast()

@@ -40,7 +40,7 @@ func (r *FaultRecorder) Record(s Strike) error {
 		err = io.ErrShortWrite
 	}
 	if err != nil {
-		r.err = fmt.Errorf("write the fault log: %w", err)
+		r.err = fmt.Errorf("cannot write the fault log: %w", err)
 	}
 	return r.err
 }

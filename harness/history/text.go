@@ -40,7 +40,7 @@ func Text(r io.Reader) io.Reader {
 func ReadText(r io.Reader, name string) ([]byte, error) {
 	text, err := io.ReadAll(Text(r))
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", name, err)
+		return nil, fmt.Errorf("cannot read %s: %w", name, err)
 	}
 	for at := 0; at < len(text); {
 		char, size := utf8.DecodeRune(text[at:])

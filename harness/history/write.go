@@ -35,7 +35,7 @@ func Write(w io.Writer, h History, format string) error {
 		_, _ = out.Write(line(out.AvailableBuffer(), op)) // Flush returns the first error
 	}
 	if err := out.Flush(); err != nil {
-		return fmt.Errorf("write the history: %w", err)
+		return fmt.Errorf("cannot write the history: %w", err)
 	}
 	return nil
 }

@@ -81,7 +81,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 		if valueOf(root, "run") != nil {
 			command += report.AllowCommand
 		}
-		return p, advice.Refuse("%s is a nightly plan, not a plan for one run, because it has the key %q", name, key).Try(command)
+		return p, advice.Refuse("%s is not a plan for a single run: the key %q is allowed only in nightly plans", name, key).Try(command)
 	}
 	err = f.eachKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
 	return p, err
@@ -140,7 +140,7 @@ func (f planFile) parse(text []byte) (*yaml.Node, error) {
 	case err != nil:
 		return nil, err
 	case root == nil:
-		return nil, advice.Refuse("%s is empty: expected a plan, such as target: raft", f)
+		return nil, advice.Refuse(`%s is empty: a plan needs at least one line, such as "target: raft"`, f)
 	case root.Kind != yaml.MappingNode:
 		return nil, f.errorf(root, "expected key-value pairs, such as target: raft")
 	}

@@ -90,7 +90,7 @@ func TestMistakesNameTheLineAndTheRemedy(t *testing.T) {
 		first + "- {at: 3s, for: 0s, fault: kill}":  `plan.yaml:4:3: schedule entry 2: invalid duration "for: 0s"`,
 		"schedule: faults.jsonl":                    "plan.yaml:1:11: expected a list, not \"faults.jsonl\"\n  do     - {at: 5s",
 		"target: db\n---\ntarget: db":               "plan.yaml:3:1: a second YAML document begins here\n  do     remove the ---",
-		"---\n":                                     "plan.yaml is empty: expected a plan",
+		"---\n":                                     "plan.yaml is empty: a plan needs at least one line",
 		"run: db \\\nspeaks: http":                  `plan.yaml:1:6: the command ends with a backslash`,
 		"run: db \\\n--sync always\nspeaks: http\n": `do     indent the line after a \`,
 		"run: db\nworkloads: [set]":                 " --allow-command",

@@ -62,7 +62,7 @@ func (c Parts) TargetOf(p Plan) (harness.Target, error) {
 	case !p.IsProgram():
 		return c.Target(cmp.Or(p.Target, DefaultTarget))
 	case c.Program == nil:
-		return nil, advice.Refuse("the plan runs a command, which is not enabled").
+		return nil, advice.Refuse("the plan contains a server command, but running commands from plans is not enabled").
 			Try("if you trust the plan, set plans.Parts.Program to program.Target")
 	}
 	return c.Program(p)

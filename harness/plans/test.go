@@ -35,11 +35,12 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 	}
 	clients, ok := parseConcurrency(p.Concurrency, p.Nodes)
 	if !ok {
-		return harness.Test{}, advice.Refuse("invalid value %q for %s: must be a number of clients, such as 10, or a number per node, such as 2n",
+		return harness.Test{}, advice.Refuse("invalid value %q for %s: must be a total number of clients (such as 10) "+
+			"or a number per node (such as 2n)",
 			p.Concurrency, c.key("concurrency"))
 	}
 	if p.TimeLimit < 0 || p.OpTimeout < 0 || p.Interval < 0 || p.FaultDuration < 0 || p.Rate < 0 || p.Keys < 0 {
-		return harness.Test{}, advice.Refuse("durations, %s and %s must not be negative", c.key("rate"), c.key("keys"))
+		return harness.Test{}, advice.Refuse("%s, %s and all durations must not be negative", c.key("rate"), c.key("keys"))
 	}
 	need, err := harness.ParseNeeds(p.Require)
 	if err != nil {

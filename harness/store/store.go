@@ -82,7 +82,8 @@ func Create(out string, now time.Time, parts ...string) (Folder, error) {
 			return Folder{}, fmt.Errorf("cannot create the run directory: %w", err)
 		}
 	}
-	return Folder{}, fmt.Errorf("cannot create the run directory: 100 random names of the form %s-* already exist", filepath.Join(out, name))
+	return Folder{}, fmt.Errorf("cannot create the run directory: tried 100 random names of the form %s-*, and all were taken",
+		filepath.Join(out, name))
 }
 
 // timeFormat is how the name of a run's folder begins.
@@ -128,7 +129,7 @@ func (f Folder) WriteJSON(name string, v any) error {
 func (f Folder) WriteFile(name string, data []byte) error {
 	err := Replace(f.Path(name), func(w io.Writer) error { _, err := w.Write(data); return err })
 	if err != nil {
-		return fmt.Errorf("write %s: %w", name, err)
+		return fmt.Errorf("cannot write %s: %w", name, err)
 	}
 	return nil
 }

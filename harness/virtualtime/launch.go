@@ -57,7 +57,7 @@ func variablesOf(test harness.Test) ([]string, error) {
 }
 
 // ErrNoTrace is wrapped by the error of launch if this system does not let a process prepare another one.
-var ErrNoTrace = errors.New("ptrace cannot be used to make a process deterministic on this system")
+var ErrNoTrace = errors.New("deterministic simulation requires ptrace, which cannot be used on this system")
 
 // Repeatable returns an error if runs in virtual time do not repeat exactly on this machine. To find out, it starts this
 // program with the arguments, which must make it end with exit code 0.
@@ -109,10 +109,10 @@ func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inex
 		if err != nil || code != exitAgain {
 			return nil, err
 		}
-		inexact = fmt.Errorf("the simulation process started with extra threads in all %d attempts", attempts)
+		inexact = fmt.Errorf("the simulation process had unexpected threads at startup in each of %d attempts", attempts)
 	}
 	if len(due) > 0 {
-		return nil, fmt.Errorf("%w: cannot inject a fault before an event, because the simulation is not deterministic here: %w",
+		return nil, fmt.Errorf("%w: a fault that starts before an event needs a deterministic simulation, which this machine cannot provide: %w",
 			harness.ErrRefused, inexact)
 	}
 	_, err = l.start(ctx, nil, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {

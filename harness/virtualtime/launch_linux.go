@@ -141,7 +141,7 @@ func stopClock(pid int) error {
 			return err
 		}
 	}
-	return errors.Join(err, errors.New("the process has no vDSO clock that capsize can stop"))
+	return errors.Join(err, errors.New("cannot freeze the process's clock: its vDSO has no supported clock function"))
 }
 
 func ended(s syscall.WaitStatus) bool          { return s.Exited() || s.Signaled() }

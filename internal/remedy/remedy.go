@@ -1,4 +1,4 @@
-// Package remedy reports whether an error already helps the user, with advice or with an excerpt from a node's log. It inspects
+// Package remedy reports whether an error already includes advice or an excerpt from a node's log. It inspects
 // errors through interfaces, because importing their concrete types would create an import cycle.
 package remedy
 

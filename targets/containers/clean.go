@@ -52,7 +52,7 @@ func (s Removed) String() string {
 func removeCluster(ctx context.Context, docker *client.Client, id string) (swept Removed, err error) {
 	made, err := docker.ContainerList(ctx, client.ContainerListOptions{All: true, Filters: ofCluster(id)})
 	if err != nil {
-		return swept, fmt.Errorf("list the containers of %s: %w", id, err)
+		return swept, fmt.Errorf("cannot list the containers of %s: %w", id, err)
 	}
 	var errs []error
 	errs = append(errs, harness.AtOnce(len(made.Items), func(i int) error {
@@ -151,21 +151,21 @@ func leftovers(ctx context.Context, docker *client.Client) ([]Leftover, error) {
 	}
 	made, err := docker.ContainerList(ctx, client.ContainerListOptions{All: true, Filters: ofCluster("")})
 	if err != nil {
-		return nil, fmt.Errorf("list leftover containers: %w", err)
+		return nil, fmt.Errorf("cannot list leftover containers: %w", err)
 	}
 	for _, item := range made.Items {
 		see(item.Labels, time.Unix(item.Created, 0))
 	}
 	networks, err := docker.NetworkList(ctx, client.NetworkListOptions{Filters: ofCluster("")})
 	if err != nil {
-		return nil, fmt.Errorf("list leftover networks: %w", err)
+		return nil, fmt.Errorf("cannot list leftover networks: %w", err)
 	}
 	for _, item := range networks.Items {
 		see(item.Labels, item.Created)
 	}
 	volumes, err := docker.VolumeList(ctx, client.VolumeListOptions{Filters: ofCluster("")})
 	if err != nil {
-		return nil, fmt.Errorf("list leftover volumes: %w", err)
+		return nil, fmt.Errorf("cannot list leftover volumes: %w", err)
 	}
 	for _, item := range volumes.Items {
 		see(item.Labels, time.Time{})

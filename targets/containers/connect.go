@@ -29,7 +29,7 @@ func connect(ctx context.Context) (*connection, error) {
 	}
 	r := &connection{engine: e, docker: e.Client}
 	if r.provider, err = newProvider(e); err != nil {
-		return nil, fmt.Errorf("set up testcontainers on %s: %w", e.Host, err)
+		return nil, fmt.Errorf("cannot set up testcontainers on %s: %w", e.Host, err)
 	}
 	r.provider.SetClient(r.docker)
 	return r, nil

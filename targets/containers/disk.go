@@ -74,7 +74,7 @@ func (d *docker) makeVolume(ctx context.Context, node string) (string, error) {
 	defer cancel()
 	made, err := d.conn.docker.VolumeCreate(ctx, options)
 	if err != nil {
-		return "", fmt.Errorf("create the disk of %s: %w", node, err)
+		return "", fmt.Errorf("cannot create the disk of %s: %w", node, err)
 	}
 	return made.Volume.Mountpoint, nil
 }
@@ -162,7 +162,7 @@ func (d *docker) Erase(ctx context.Context, node string) error {
 	}
 	code, err := d.waitExit(ctx, id)
 	if err == nil && code != 0 {
-		err = fmt.Errorf("the container that erases the disk exited with code %d: %q", code, d.logOf(ctx, id))
+		err = fmt.Errorf("the helper container that erases the node's disk exited with code %d: %q", code, d.logOf(ctx, id))
 	}
 	return err
 }

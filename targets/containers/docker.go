@@ -144,7 +144,7 @@ func (d *docker) makeNetwork(ctx context.Context) error {
 		Name: d.ID, Driver: "bridge", Labels: d.labels(),
 	})
 	if err != nil {
-		return fmt.Errorf("create the network %s: %w", d.ID, err)
+		return fmt.Errorf("cannot create the network %s: %w", d.ID, err)
 	}
 	return d.joinNetwork(ctx)
 }
@@ -156,7 +156,7 @@ func (d *docker) joinNetwork(ctx context.Context) error {
 		return nil
 	}
 	if _, err := d.conn.docker.NetworkConnect(ctx, d.ID, client.NetworkConnectOptions{Container: own}); err != nil {
-		return fmt.Errorf("connect capsize's own container to the cluster network: %w", err)
+		return fmt.Errorf("cannot connect capsize's own container to the cluster network: %w", err)
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ func (d *docker) attach(ctx context.Context, id string) (*attachment, error) {
 	}
 	stream, err := d.openStream(ctx, id)
 	if err != nil {
-		return nil, fmt.Errorf("attach to the container: %w", err)
+		return nil, fmt.Errorf("cannot attach to the container: %w", err)
 	}
 
 	following, detach := context.WithCancel(context.WithoutCancel(ctx))

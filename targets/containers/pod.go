@@ -62,10 +62,10 @@ func (d *docker) name(node string) string { return d.ID + "-" + node }
 func (d *docker) MakeNode(ctx context.Context, node string) (made nodes.Place, err error) {
 	token := newToken()
 	if made.Sandbox, err = d.makeSandbox(ctx, node, token); err != nil {
-		return made, fmt.Errorf("start the sandbox container of %s: %w", node, err)
+		return made, fmt.Errorf("cannot start the sandbox container of %s: %w", node, err)
 	}
 	if err := d.readAddresses(ctx, &made); err != nil {
-		return made, fmt.Errorf("inspect the sandbox container of %s: %w", node, err)
+		return made, fmt.Errorf("cannot inspect the sandbox container of %s: %w", node, err)
 	}
 	made.Disk, made.Agent = dataFolder, agent.Dial(made.Addresses[agentPort], token)
 	return made, nil

@@ -125,16 +125,16 @@ func (d *docker) CanSqueeze(s harness.Squeeze) error {
 	cores := float64(d.conn.engine.CPUs)
 	switch {
 	case s.CPUs > 0 && !d.conn.engine.LimitsCPU:
-		return errors.New("this Docker engine cannot limit CPU time: rootless mode requires the cpu cgroup controller, which " +
-			"systemd can delegate to users")
+		return errors.New("this Docker engine cannot limit CPU time: in rootless mode, systemd must delegate " +
+			"the cpu cgroup controller to your user")
 	case s.Memory > 0 && !d.conn.engine.LimitsMemory:
 		return errors.New("this Docker engine cannot limit memory: the memory cgroup controller is missing or restricted to root")
 	case s.CPUs < 0 || s.CPUs > cores || (s.CPUs > 0 && s.CPUs < 0.01):
-		return fmt.Errorf("invalid CPU limit %g: must be between 0.01 and %g, the number of cores available to Docker", s.CPUs, cores)
+		return fmt.Errorf("invalid CPU limit %g: must be between 0.01 and %g cores (the number available to Docker)", s.CPUs, cores)
 	case s.Memory != 0 && s.Memory < minMemory:
 		return fmt.Errorf("invalid memory limit of %d bytes: Docker requires at least 6 MB", s.Memory)
 	case s.Memory > d.memory():
-		return fmt.Errorf("invalid memory limit of %d bytes: the node has only %d bytes", s.Memory, d.memory())
+		return fmt.Errorf("invalid memory limit of %d bytes: the limit exceeds the node's total memory of %d bytes", s.Memory, d.memory())
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func (t Target) Start(ctx context.Context, env harness.Env) (harness.Cluster, er
 	}
 	cluster, err := nodes.Start(ctx, host, env, t.Spec)
 	if err != nil {
-		return nil, fmt.Errorf("start %s: %w", t.Title, err)
+		return nil, fmt.Errorf("cannot start %s: %w", t.Title, err)
 	}
 	return cluster, nil
 }

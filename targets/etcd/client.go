@@ -49,7 +49,7 @@ func newClient(dial func(context.Context) (net.Conn, error), reads ...clientv3.O
 		},
 	})
 	if err != nil {
-		return nil, fmt.Errorf("create etcd client: %w", err)
+		return nil, fmt.Errorf("cannot create the etcd client: %w", err)
 	}
 	return &Client{etcd: conn, reads: reads}, nil
 }
@@ -64,7 +64,7 @@ func asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
 		},
 	})
 	if err != nil {
-		return nil, fmt.Errorf("create etcd client: %w", err)
+		return nil, fmt.Errorf("cannot create the etcd client: %w", err)
 	}
 	return &Client{etcd: conn}, nil
 }
@@ -136,7 +136,7 @@ func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) 
 func (c *Client) Append(ctx context.Context, key string, element int64) (revision int64, err error) {
 	answer, err := c.get(ctx, key) // always a linearizable read: with a stale list the transaction could only fail
 	if err != nil {
-		return 0, fmt.Errorf("%w: read the list: %w", harness.ErrNotApplied, err)
+		return 0, fmt.Errorf("%w: cannot read the list: %w", harness.ErrNotApplied, err)
 	}
 	list, written, err := listOf(answer)
 	if err != nil {

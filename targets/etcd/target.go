@@ -207,7 +207,8 @@ func current(ctx context.Context, c *nodes.Cluster) error {
 		case first == nil:
 			first = here
 		case here.RaftAppliedIndex != first.RaftAppliedIndex || here.Header.Revision != first.Header.Revision:
-			errs = append(errs, fmt.Errorf("%s is at applied index %d and revision %d, but another node is at index %d and revision %d", n.Name(),
+			errs = append(errs, fmt.Errorf("the nodes have not converged: %s has applied index %d (revision %d), "+
+				"but another node has index %d (revision %d)", n.Name(),
 				here.RaftAppliedIndex, here.Header.Revision, first.RaftAppliedIndex, first.Header.Revision))
 		}
 	}

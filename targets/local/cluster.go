@@ -61,10 +61,10 @@ func Start(ctx context.Context, env harness.Env, spec Spec) (*Cluster, error) {
 func (c *Cluster) build(env harness.Env) error {
 	var err error
 	if c.executable, err = os.Executable(); err != nil {
-		return fmt.Errorf("find the executable to run as a node: %w", err)
+		return fmt.Errorf("cannot find the executable to run as a node: %w", err)
 	}
 	if c.folder, err = os.MkdirTemp("", "capsize-"); err != nil {
-		return fmt.Errorf("create the data directory: %w", err)
+		return fmt.Errorf("cannot create the data directory: %w", err)
 	}
 	c.id = filepath.Base(c.folder) + "-" + strconv.Itoa(os.Getpid()) // unique on this machine
 	if c.reaper, err = StartReaper(); err != nil {
@@ -181,7 +181,7 @@ func (c *Cluster) stop(ctx context.Context) error {
 	}
 	if c.folder != "" {
 		if err := removeAll(c.folder); err != nil {
-			errs = append(errs, fmt.Errorf("remove the data directory: %w", err))
+			errs = append(errs, fmt.Errorf("cannot remove the data directory: %w", err))
 		}
 	}
 	if c.reaper != nil {
@@ -203,8 +203,8 @@ func (c *Cluster) Mend(_ context.Context, links []harness.Link) error {
 // CanShape refuses loss and rate limits: a proxy forwards byte streams, not packets.
 func (c *Cluster) CanShape(s harness.Shaping) error {
 	if s.Loss > 0 || s.Rate > 0 {
-		return errors.New("the local runtime can delay and reset connections, but it cannot drop packets or limit bandwidth, " +
-			"because its links are byte streams; use --runtime containers")
+		return errors.New("the local runtime cannot drop packets or limit bandwidth (it can only delay and reset connections); " +
+			"use --runtime containers")
 	}
 	return nil
 }
@@ -232,5 +232,5 @@ func (c *Cluster) Logs(_ context.Context, node string) (io.ReadCloser, error) {
 			return os.Open(n.log)
 		}
 	}
-	return nil, fmt.Errorf("read the logs of %s: no such node", node)
+	return nil, fmt.Errorf("cannot read the logs of %s: no such node", node)
 }

@@ -56,8 +56,8 @@ var called atomic.Bool
 
 // errNotCalled is the error of everything that would start a child process of a program without [Main].
 var errNotCalled = advice.Error{
-	Err: errors.New("this program does not call local.Main, so it cannot run nodes as child processes or " +
-		"clean up after being killed"),
+	Err: errors.New("this program does not call local.Main, which is needed to start nodes as child processes and " +
+		"to clean up if the program is killed"),
 	Do: "call local.Main at the start of main; in tests, add:\n" +
 		"         func TestMain(m *testing.M) { local.Main(targets.Services()); os.Exit(m.Run()) }",
 }

@@ -33,7 +33,7 @@ func newNetwork(names []string, address func(string) (string, bool), seeds rand.
 			p, err := newProxy(there, back, func() (string, bool) { return address(to) })
 			if err != nil {
 				w.close()
-				return nil, fmt.Errorf("start the proxy for the link from %s to %s: %w", from, to, err)
+				return nil, fmt.Errorf("cannot start the proxy for the link from %s to %s: %w", from, to, err)
 			}
 			w.proxies = append(w.proxies, p)
 		}

@@ -71,7 +71,7 @@ func (n *Node) Restart(context.Context) error {
 	n.acting.Lock()
 	defer n.acting.Unlock()
 	if n.stopped {
-		return fmt.Errorf("restart %s: the cluster was stopped", n.name)
+		return fmt.Errorf("cannot restart %s: the cluster was stopped", n.name)
 	}
 	if n.process() != nil {
 		return nil
@@ -84,7 +84,7 @@ func (n *Node) start() error {
 		n.cluster.event(harness.Event{Kind: harness.NodeLeads, Node: n.name, Term: term})
 	})
 	if err != nil {
-		return fmt.Errorf("start %s: %w", n.name, err)
+		return fmt.Errorf("cannot start %s: %w", n.name, err)
 	}
 	n.cluster.reaper.born(p.pid)
 	n.current.Store(p)

@@ -31,17 +31,17 @@ func StartReaper() (*Reaper, error) {
 	}
 	executable, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find the executable to run as the cleanup process: %w", err)
+		return nil, fmt.Errorf("cannot find the executable to run as the cleanup process: %w", err)
 	}
 	cmd := exec.Command(executable, nodeCommand, reaperName)
 	cmd.Env = append(os.Environ(), childVariable+"=1")
 	cmd.SysProcAttr = detached()
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
-		return nil, fmt.Errorf("start the cleanup process: %w", err)
+		return nil, fmt.Errorf("cannot start the cleanup process: %w", err)
 	}
 	if err := cmd.Start(); err != nil {
-		return nil, fmt.Errorf("start the cleanup process: %w", err)
+		return nil, fmt.Errorf("cannot start the cleanup process: %w", err)
 	}
 	return &Reaper{cmd: cmd, stdin: stdin}, nil
 }

@@ -132,7 +132,7 @@ type entry struct {
 // lock.
 func (n *node) keep(key string, v version) {
 	if err := n.disk.Encode(entry{key, v}); err != nil {
-		panic(fmt.Errorf("write the value to disk: %w", err))
+		panic(fmt.Errorf("cannot write the value to disk: %w", err))
 	}
 	n.set(key, v)
 }

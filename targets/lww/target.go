@@ -67,7 +67,7 @@ func (t target) Start(ctx context.Context, env harness.Env) (harness.Cluster, er
 	}
 	c, err := start(ctx, env)
 	if err != nil {
-		return nil, fmt.Errorf("start lww: %w", err)
+		return nil, fmt.Errorf("cannot start lww: %w", err)
 	}
 	return c, nil
 }

@@ -38,10 +38,11 @@ func New() nodes.Host { return &host{agents: map[string]*agent.Client{}, readMem
 func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error) {
 	h.Job = j
 	if j.Env.Image != "" {
-		return nil, advice.Refuse("the native runtime runs programs that are installed on the host, so it cannot use an image").Try("remove --image")
+		return nil, advice.Refuse("the native runtime cannot use a container image: it runs only programs that are installed on this machine").
+			Try("remove --image")
 	}
 	if j.Spec.Data != "" && j.Spec.Data != hub.Data {
-		return nil, fmt.Errorf("the native runtime mounts each node's disk at %s, but the target expects it at %s", hub.Data, j.Spec.Data)
+		return nil, fmt.Errorf("the native runtime mounts each node's disk at %s, but the target expects the disk at %s", hub.Data, j.Spec.Data)
 	}
 	h.cluster = hub.Cluster{Files: map[string]string{}, Sockets: sockets(), Token: rand.Text()}
 	h.cluster.DiskLimit, h.cluster.TmpLimit = diskSizes(h.readMemory().Total, len(j.Names), j.Env.DiskLimit)

@@ -97,7 +97,7 @@ func programFile() (*os.File, error) {
 	}
 	fd, err := unix.MemfdCreate(hub.Program, unix.MFD_CLOEXEC)
 	if err != nil {
-		return nil, fmt.Errorf("create an in-memory file for the node program: %w", err)
+		return nil, fmt.Errorf("cannot create an in-memory file for the node program: %w", err)
 	}
 	file := os.NewFile(uintptr(fd), hub.Program)
 	if _, err := file.Write(program); err != nil {

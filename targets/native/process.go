@@ -158,7 +158,7 @@ func (h *host) CanSqueeze(s harness.Squeeze) error {
 	case s.Memory != 0:
 		return advice.Error{Err: errors.New("the native runtime cannot limit a node's memory"), Do: "use --runtime containers, or limit only the CPU"}
 	case s.CPUs < 0.01 || s.CPUs > float64(cores):
-		return fmt.Errorf("invalid CPU limit %g: must be between 0.01 and %d, the number of cores on this host", s.CPUs, cores)
+		return fmt.Errorf("invalid CPU limit %g: must be between 0.01 and %d cores (the number on this machine)", s.CPUs, cores)
 	}
 	return nil
 }

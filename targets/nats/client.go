@@ -135,11 +135,11 @@ func getDirect(ctx context.Context, conn *nats.Conn, key string) (entry, error) 
 	case "404":
 		return entry{}, nil
 	default:
-		return entry{}, fmt.Errorf("direct get: status %s: %s", status, answer.Header.Get("Description"))
+		return entry{}, fmt.Errorf("the direct get request failed with status %s: %s", status, answer.Header.Get("Description"))
 	}
 	revision, err := strconv.ParseUint(answer.Header.Get(jetstream.SequenceHeader), 10, 64)
 	if err != nil {
-		return entry{}, fmt.Errorf("direct get: the response has no valid sequence number: %w", err)
+		return entry{}, fmt.Errorf("the response to a direct get request has no valid sequence number: %w", err)
 	}
 	return entry{answer.Data, revision}, nil
 }
@@ -161,7 +161,7 @@ func getFromLeader(ctx context.Context, conn *nats.Conn, key string) (entry, err
 		}
 	}
 	if err := json.Unmarshal(answer.Data, &body); err != nil {
-		return entry{}, fmt.Errorf("get: invalid response %q: %w", answer.Data, err)
+		return entry{}, fmt.Errorf("invalid response %q to a get request: %w", answer.Data, err)
 	}
 	switch {
 	case body.Error != nil && body.Error.ErrorCode == jetstream.JSErrCodeMessageNotFound:
@@ -169,7 +169,7 @@ func getFromLeader(ctx context.Context, conn *nats.Conn, key string) (entry, err
 	case body.Error != nil:
 		return entry{}, fmt.Errorf("get: %w", body.Error)
 	case body.Message == nil:
-		return entry{}, fmt.Errorf("get: the response %q contains no message", answer.Data)
+		return entry{}, fmt.Errorf("the response %q to a get request contains no message", answer.Data)
 	}
 	return entry{body.Message.Data, body.Message.Seq}, nil
 }

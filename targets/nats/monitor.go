@@ -88,7 +88,7 @@ func current(ctx context.Context, c *nodes.Cluster) error {
 		found++
 	}
 	if want := min(len(c.Members()), maxReplicas); found < want && len(errs) == 0 {
-		errs = append(errs, fmt.Errorf("only %d of %d replicas exist", found, want))
+		errs = append(errs, fmt.Errorf("only %d of the stream's %d replicas exist", found, want))
 	}
 	return errors.Join(errs...)
 }

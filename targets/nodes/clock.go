@@ -49,7 +49,7 @@ func (n *Node) ShiftClock(ctx context.Context, by harness.ClockShift) error {
 // ClockError asks the server for its time with Spec.Clock.
 func (n *Node) ClockError(ctx context.Context) (ahead, within time.Duration, err error) {
 	if n.cluster.spec.Clock == nil {
-		return 0, 0, errors.New("the server's protocol has no request for the current time")
+		return 0, 0, errors.New("the server's protocol provides no way to read the server's clock")
 	}
 	asked := time.Now()
 	told, err := n.cluster.spec.Clock(ctx, n)

@@ -160,7 +160,7 @@ func (c *Cluster) configureAgents(ctx context.Context) error {
 	}
 	var err error
 	if c.features, err = c.nodes[0].place.Agent.Features(ctx); err != nil {
-		return fmt.Errorf("query the agent on n1 for supported kernel features: %w", err)
+		return fmt.Errorf("cannot query the agent on n1 for supported kernel features: %w", err)
 	}
 	if why := c.features["cut"]; why != "" {
 		return fmt.Errorf("cannot partition the network: %s", why)

@@ -18,7 +18,7 @@ func (n *Node) CanWipe() error {
 // wrote elsewhere.
 func (n *Node) Wipe(ctx context.Context) error {
 	if err := n.CanWipe(); err != nil {
-		return fmt.Errorf("wipe %s: %w", n.name, err)
+		return fmt.Errorf("cannot wipe %s: %w", n.name, err)
 	}
 	n.acting.Lock()
 	defer n.acting.Unlock()
@@ -27,22 +27,22 @@ func (n *Node) Wipe(ctx context.Context) error {
 
 func (n *Node) wipe(ctx context.Context, joining bool) error {
 	if !n.down.Load() {
-		return fmt.Errorf("wipe %s: the node must be stopped first", n.name)
+		return fmt.Errorf("cannot wipe %s: the node must be stopped first", n.name)
 	}
 	n.keepLogs(ctx)
 	if err := n.each(func(id string) error { return n.cluster.host.RemoveProcess(ctx, id) }); err != nil {
-		return fmt.Errorf("wipe %s: %w", n.name, err)
+		return fmt.Errorf("cannot wipe %s: %w", n.name, err)
 	}
 	n.mu.Lock()
 	n.processes = nil
 	n.mu.Unlock()
 	if n.cluster.spec.Data != "" {
 		if err := n.cluster.host.Erase(ctx, n.name); err != nil {
-			return fmt.Errorf("wipe the disk of %s: %w", n.name, err)
+			return fmt.Errorf("cannot wipe the disk of %s: %w", n.name, err)
 		}
 	}
 	if err := n.makeProcesses(ctx, joining); err != nil {
-		return fmt.Errorf("wipe %s: %w", n.name, err)
+		return fmt.Errorf("cannot wipe %s: %w", n.name, err)
 	}
 	return n.syncDisk(ctx)
 }
@@ -94,7 +94,7 @@ func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
 	n.acting.Lock()
 	defer n.acting.Unlock()
 	if !n.down.Load() {
-		return 0, fmt.Errorf("discard the unsynced writes of %s: the node must be stopped first", n.name)
+		return 0, fmt.Errorf("cannot discard the unsynced writes of %s: the node must be stopped first", n.name)
 	}
 	return n.place.Agent.ForgetWrites(ctx)
 }

@@ -74,7 +74,7 @@ func (c *Cluster) summarizeLog(ctx context.Context, id string, since time.Time) 
 func (c *Cluster) LogSummary(ctx context.Context, node string) (string, error) {
 	n := c.Node(node)
 	if n == nil {
-		return "", fmt.Errorf("read the logs of %s: no such node", node)
+		return "", fmt.Errorf("cannot read the logs of %s: no such node", node)
 	}
 	// A crash that is being reported comes first, or its panic would be taken for a failure of a running process.
 	c.reporting.Lock()
@@ -195,12 +195,12 @@ func (c *Cluster) saveLog(ctx context.Context, path, id string) error {
 func (c *Cluster) Logs(ctx context.Context, node string) (io.ReadCloser, error) {
 	n := c.Node(node)
 	if n == nil {
-		return nil, fmt.Errorf("read the logs of %s: no such node", node)
+		return nil, fmt.Errorf("cannot read the logs of %s: no such node", node)
 	}
 	var text bytes.Buffer
 	for _, p := range n.made() {
 		if err := c.copyLog(ctx, &text, p.id, time.Time{}, 0); err != nil {
-			return nil, fmt.Errorf("read the %s log of %s: %w", p.name, node, err)
+			return nil, fmt.Errorf("cannot read the %s log of %s: %w", p.name, node, err)
 		}
 	}
 	return io.NopCloser(&text), nil

@@ -88,7 +88,7 @@ func (w *network) change(ctx context.Context, touched []string, change func(*fau
 func (w *network) apply(ctx context.Context, touched []string, to faultState) error {
 	return inParallel(touched, func(node string) error {
 		if err := w.members[node].place.Agent.Apply(ctx, to.forAgent(node)); err != nil {
-			return fmt.Errorf("update the network faults on %s: %w", node, err)
+			return fmt.Errorf("cannot update the network faults on %s: %w", node, err)
 		}
 		return nil
 	})
@@ -242,7 +242,7 @@ func (c *Cluster) counters(ctx context.Context) (map[string]agent.Counters, erro
 	err := inParallel(c.nodes, func(n *Node) error {
 		counted, err := n.place.Agent.Counters(ctx)
 		if err != nil {
-			return fmt.Errorf("read the traffic counters of %s: %w", n.name, err)
+			return fmt.Errorf("cannot read the traffic counters of %s: %w", n.name, err)
 		}
 		mu.Lock()
 		defer mu.Unlock()
@@ -284,7 +284,7 @@ const (
 func (c *Cluster) Probe(ctx context.Context) (map[harness.Link]bool, error) {
 	nonce := c.probes.Add(1)
 	if err := inParallel(c.nodes, func(n *Node) error { return n.place.Agent.Probe(ctx, nonce) }); err != nil {
-		return nil, fmt.Errorf("send probes: %w", err)
+		return nil, fmt.Errorf("cannot send probes: %w", err)
 	}
 	patience, cancel := context.WithTimeout(ctx, probePatience)
 	defer cancel()
@@ -301,7 +301,7 @@ func (c *Cluster) arrived(ctx context.Context, nonce uint64) (map[harness.Link]b
 	for _, to := range c.nodes {
 		peers, err := to.place.Agent.Probed(ctx, nonce)
 		if err != nil {
-			return nil, fmt.Errorf("read the probe results of %s: %w", to.name, err)
+			return nil, fmt.Errorf("cannot read the probe results of %s: %w", to.name, err)
 		}
 		for _, from := range c.nodes {
 			if from != to {

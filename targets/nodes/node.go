@@ -67,7 +67,7 @@ func (n *Node) DialPort(ctx context.Context, port int) (net.Conn, error) {
 	}
 	conn, err := n.cluster.host.Dial(ctx, address)
 	if err != nil {
-		return nil, fmt.Errorf("%w: connect to %s: %w", harness.ErrNotApplied, n.name, err)
+		return nil, fmt.Errorf("%w: cannot connect to %s: %w", harness.ErrNotApplied, n.name, err)
 	}
 	return conn, nil
 }
@@ -127,7 +127,7 @@ func (n *Node) makeProcesses(ctx context.Context, joining bool) error {
 			n.setProcess(process{name: p.Name, id: id, helper: i > 0 && p.Image == Sandbox})
 		}
 		if err != nil {
-			return fmt.Errorf("create process %s on %s: %w", p.Name, n.name, err)
+			return fmt.Errorf("cannot create process %s on %s: %w", p.Name, n.name, err)
 		}
 	}
 	return nil
@@ -179,7 +179,7 @@ func (n *Node) Restart(ctx context.Context) error {
 
 func (n *Node) start(ctx context.Context) error {
 	if n.stopped {
-		return fmt.Errorf("start %s: the cluster was stopped", n.name)
+		return fmt.Errorf("cannot start %s: the cluster was stopped", n.name)
 	}
 	if err := n.startAll(ctx, n.made()...); err != nil {
 		return err
@@ -194,7 +194,7 @@ func (n *Node) startAll(ctx context.Context, processes ...process) error {
 	for _, p := range processes {
 		started, err := n.startProcess(ctx, p)
 		if err != nil {
-			return fmt.Errorf("start process %s on %s: %w", p.name, n.name, err)
+			return fmt.Errorf("cannot start process %s on %s: %w", p.name, n.name, err)
 		}
 		if started && !reported {
 			n.cluster.env.Event(harness.Event{Kind: harness.NodeStarted, Node: n.name})
@@ -232,7 +232,7 @@ func (n *Node) Resume(ctx context.Context) error {
 // CanSqueeze returns an error for limits that the node's processes cannot have.
 func (n *Node) CanSqueeze(s harness.Squeeze) error {
 	if s.CPUs == 0 && s.Memory == 0 {
-		return errors.New("a squeeze must set a CPU limit or a memory limit")
+		return errors.New("the squeeze fault needs a CPU limit or a memory limit")
 	}
 	return n.cluster.host.CanSqueeze(s)
 }
@@ -258,7 +258,7 @@ func (n *Node) Pressure(ctx context.Context) (harness.Pressure, error) {
 	}
 	now, err := n.cluster.host.Pressure(ctx, processes[0].id)
 	if err != nil {
-		return harness.Pressure{}, fmt.Errorf("read the CPU and memory pressure of %s: %w", n.name, err)
+		return harness.Pressure{}, fmt.Errorf("cannot read the CPU and memory pressure of %s: %w", n.name, err)
 	}
 	return now, nil
 }

@@ -33,7 +33,7 @@ func (c *Cluster) waitReady(ctx context.Context) error {
 		if err := c.spec.Form(ctx, c); errors.As(err, new(withLog)) {
 			return err
 		} else if err != nil {
-			return withLog{fmt.Errorf("form the cluster: %w", err), c.nodes[0].logTails(ctx)}
+			return withLog{fmt.Errorf("cannot form the cluster: %w", err), c.nodes[0].logTails(ctx)}
 		}
 	}
 	if err := c.ready(ctx); err != nil || !c.spec.LeaderOptional {
@@ -76,7 +76,7 @@ func (c *Cluster) askVersion(ctx context.Context) error {
 	defer cancel()
 	name, version, err := c.spec.Version(asking, c.nodes[0])
 	if err != nil {
-		return fmt.Errorf("get the server version from n1: %w", err)
+		return fmt.Errorf("cannot get the server version from n1: %w", err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -257,7 +257,7 @@ func (m membership) RemoveMember(ctx context.Context, node string) error {
 		return err
 	}
 	if err := m.cluster.spec.Remove(ctx, m.cluster, node); err != nil {
-		return errors.Join(fmt.Errorf("remove %s from the cluster: %w", node, err), n.Restart(ctx))
+		return errors.Join(fmt.Errorf("cannot remove %s from the cluster: %w", node, err), n.Restart(ctx))
 	}
 	return nil
 }
@@ -278,7 +278,7 @@ func (m membership) AddMember(ctx context.Context, node string) error {
 		return err
 	}
 	if err := m.cluster.spec.Add(ctx, m.cluster, node); err != nil {
-		return fmt.Errorf("add %s to the cluster: %w", node, err)
+		return fmt.Errorf("cannot add %s to the cluster: %w", node, err)
 	}
 	return n.start(ctx)
 }

@@ -55,7 +55,7 @@ func (n *Node) DialLeader(ctx context.Context) (net.Conn, error) {
 		}()
 	})
 	if leader, why := n.route.known(); leader == "" && why != nil {
-		return nil, fmt.Errorf("%w: get the current leader from %s: %w", harness.ErrNotApplied, n.name, why)
+		return nil, fmt.Errorf("%w: cannot get the current leader from %s: %w", harness.ErrNotApplied, n.name, why)
 	} else if leader == "" {
 		return nil, fmt.Errorf("%w: %s reports no leader", harness.ErrNotApplied, n.name)
 	}

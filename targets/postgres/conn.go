@@ -39,7 +39,7 @@ func connect(ctx context.Context, dial nodes.Dialer, a nodes.Access) (conn, erro
 	var dialed atomic.Bool
 	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
 		if dialed.Swap(true) {
-			return nil, errors.New("this client does not open a second connection")
+			return nil, errors.New("reconnecting is disabled for this client")
 		}
 		return dial(ctx)
 	}

@@ -9,7 +9,7 @@
 //
 // # With Patroni
 //
-// Each node runs Patroni, PostgreSQL as a child process of Patroni, and a member of the etcd cluster that stores the
+// Each node runs Patroni, which starts PostgreSQL. It also runs a member of the etcd cluster that stores the
 // leader lock. The lock expires after 20 seconds, which is the minimum that Patroni allows. An isolated primary cannot
 // renew the lock and steps down after a few seconds. The fault kill:leader:postgres leaves Patroni running, and
 // kill:leader:etcd leaves both Patroni and PostgreSQL running.

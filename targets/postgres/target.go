@@ -111,7 +111,7 @@ func (s server) current(ctx context.Context, c *nodes.Cluster) error {
 	}
 	standbys, err := s.ask(ctx, c.Node(primary), "SELECT count(DISTINCT client_addr) FROM pg_stat_replication WHERE state = 'streaming'")
 	if all := len(c.Members()) - 1; err == nil && standbys != strconv.Itoa(all) {
-		return fmt.Errorf("%s of %d standbys are streaming from %s", standbys, all, primary)
+		return fmt.Errorf("only %s of %d standbys are streaming from %s", standbys, all, primary)
 	}
 	return err
 }

@@ -111,7 +111,7 @@ func (p *process) exchange(ctx context.Context, s *session, c call) ([]byte, err
 	case errors.As(s.err, new(advice.Error)):
 		return nil, s.err
 	case ctx.Err() != nil:
-		return nil, fmt.Errorf("the client did not write a response, or did not flush its output: %w", ctx.Err())
+		return nil, fmt.Errorf("no response arrived from the client program (check that it flushes its output): %w", ctx.Err())
 	case errors.Is(s.err, bufio.ErrTooLong):
 		return nil, fmt.Errorf("the response is longer than %s", harness.Size(longestAnswer))
 	}
@@ -184,10 +184,10 @@ func (p *process) outcome(c call, line []byte) ([]byte, error) {
 		case "info":
 			return nil, errors.New(why)
 		}
-		return nil, fmt.Errorf(`the client wrote %q: the field must be "value", "not", "aborted", "fail" or "info"`, p.quote(line))
+		return nil, fmt.Errorf(`the client wrote %q, but the field's name must be "value", "not", "aborted", "fail" or "info"`, p.quote(line))
 	}
 	if c.F == "read" || c.F == "dequeue" {
-		return nil, fmt.Errorf(`the client responded to a %s with {}: expected a "value" field, which may be null`, c.F)
+		return nil, fmt.Errorf(`the client's response to a %s was {}, but it must have a "value" field (which may be null)`, c.F)
 	}
 	return nil, nil
 }

@@ -36,7 +36,7 @@ func checkScript(name, path string) error {
 	words := strings.Fields(command)
 	switch {
 	case strings.HasPrefix(line, "\ufeff#!"):
-		return advice.Refuse("the script %s begins with a byte order mark, which hides its #! line", name).
+		return advice.Refuse("the script %s begins with a byte order mark, so its #! line is not recognized", name).
 			Try("save the script as UTF-8 without a byte order mark")
 	case strings.HasSuffix(line, "\r") && (isScript || filepath.Ext(path) == ".sh"):
 		return advice.Refuse("the script %s has Windows line endings (CRLF)", name).

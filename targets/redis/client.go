@@ -119,7 +119,7 @@ func (c *Client) write(ctx context.Context, command string, args ...any) (reply 
 // confirmed returns nil if enough replicas have the write, according to the reply of WAIT.
 func confirmed(answer any, wanted int, limit time.Duration) error {
 	if copies, isNumber := answer.(int64); !isNumber || copies < int64(wanted) {
-		return fmt.Errorf("%w (%v of %d within %s)", errUnconfirmed, answer, wanted, limit)
+		return fmt.Errorf("%w (%v of %d replicas confirmed within %s)", errUnconfirmed, answer, wanted, limit)
 	}
 	return nil
 }
@@ -197,7 +197,7 @@ return 1`
 func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) (revision int64, err error) {
 	reply, err := c.write(ctx, "EVAL", compareAndSet, 1, register(key), old, new)
 	if reply == int64(0) {
-		return 0, fmt.Errorf("%w: the value is not %d", harness.ErrConditionFailed, old)
+		return 0, fmt.Errorf("%w: the current value is not the expected value %d", harness.ErrConditionFailed, old)
 	}
 	return 0, err
 }

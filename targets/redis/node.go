@@ -24,16 +24,16 @@ func asked(ctx context.Context, dial nodes.Dialer, question func(*line) error, a
 // ready returns nil if the server answers, the sentinel finds a quorum, and the router reaches a primary.
 func ready(ctx context.Context, n *nodes.Node) error {
 	if err := asked(ctx, n.Port(redisPort), func(l *line) error { return nil }); err != nil {
-		return fmt.Errorf("check the server: %w", err)
+		return fmt.Errorf("the server's readiness check failed: %w", err)
 	}
 	if err := asked(ctx, n.Port(sentinelPort), func(l *line) error {
 		_, err := l.Do("SENTINEL", "ckquorum", group)
 		return err
 	}); err != nil {
-		return fmt.Errorf("check the sentinel's quorum: %w", err)
+		return fmt.Errorf("the sentinel's quorum check failed: %w", err)
 	}
 	if err := asked(ctx, n.DialLeader, func(l *line) error { return primary(l.Do("ROLE")) }); err != nil {
-		return fmt.Errorf("reach the primary through the router: %w", err)
+		return fmt.Errorf("cannot reach the primary through the router: %w", err)
 	}
 	return nil
 }
@@ -124,7 +124,7 @@ func current(ctx context.Context, c *nodes.Cluster) error {
 func behind(r replication, primary string, offset int64) error {
 	switch {
 	case r["master_host"] != primary:
-		return fmt.Errorf("replicates from %q instead of %s", r["master_host"], primary)
+		return fmt.Errorf("the node replicates from %q instead of %s", r["master_host"], primary)
 	case r["master_link_status"] != "up":
 		return fmt.Errorf("the replication link to the primary is %s", r["master_link_status"])
 	case r.number("slave_repl_offset") < offset:

@@ -158,7 +158,7 @@ func (c *Cluster) Stop(ctx context.Context) error {
 		select {
 		case <-m.over:
 		case <-ctx.Done():
-			errs = append(errs, fmt.Errorf("stop %s: the node's Serve function did not return after its context was canceled: %w",
+			errs = append(errs, fmt.Errorf("cannot stop %s: the node's Serve function did not return after its context was canceled: %w",
 				m.node.name, ctx.Err()))
 		}
 	}
@@ -257,7 +257,7 @@ func (c *Cluster) ClientTraffic(context.Context) (map[string]harness.Traffic, er
 func (c *Cluster) Logs(_ context.Context, node string) (io.ReadCloser, error) {
 	at := slices.IndexFunc(c.nodes, func(n *Node) bool { return n.name == node })
 	if at < 0 {
-		return nil, fmt.Errorf("read the logs of %s: no such node", node)
+		return nil, fmt.Errorf("cannot read the logs of %s: no such node", node)
 	}
 	return os.Open(c.nodes[at].log)
 }

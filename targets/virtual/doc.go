@@ -21,7 +21,7 @@
 //
 // A service with a replicated log can call [Machine.Applied] for each entry that it applies. A run then detects diverging replicas
 // even if no client observes the difference. [Machine.Reached] marks a code path that only some runs reach, and the summary of a batch
-// of runs reports how many runs reached it.
+// of runs reports how many runs reached that path.
 //
 // Simulated faults differ from faults on real processes in these ways:
 //

@@ -58,9 +58,9 @@ func (n *Node) awaitListener(ctx context.Context) error {
 	case <-n.machine.listening:
 		return nil
 	case <-n.machine.over:
-		return fmt.Errorf("start %s: the node exited before listening on a port: %s", n.name, n.machine.how)
+		return fmt.Errorf("cannot start %s: the node exited before listening on a port: %s", n.name, n.machine.how)
 	case <-ctx.Done():
-		return fmt.Errorf("start %s: the node is not listening on any port yet: %w", n.name, ctx.Err())
+		return fmt.Errorf("cannot start %s: the node is not listening on any port yet: %w", n.name, ctx.Err())
 	}
 }
 
@@ -69,7 +69,7 @@ func (n *Node) Restart(context.Context) error {
 	c := n.cluster
 	defer c.network.lock()()
 	if c.stopped {
-		return fmt.Errorf("restart %s: the cluster was stopped", n.name)
+		return fmt.Errorf("cannot restart %s: the cluster was stopped", n.name)
 	}
 	if n.running() {
 		return nil
@@ -174,7 +174,7 @@ func (n *Node) CanWipe() error { return nil }
 func (n *Node) Wipe(context.Context) error {
 	defer n.cluster.network.lock()()
 	if n.running() {
-		return fmt.Errorf("wipe %s: the node must be stopped first", n.name)
+		return fmt.Errorf("cannot wipe %s: the node must be stopped first", n.name)
 	}
 	n.disk.clear()
 	return nil
@@ -183,7 +183,7 @@ func (n *Node) Wipe(context.Context) error {
 // FillDisk fills the disk to the last byte.
 func (n *Node) FillDisk(context.Context) error {
 	if n.diskNow().limit == 0 {
-		return fmt.Errorf("fill the disk of %s: the disk has no size limit", n.name)
+		return fmt.Errorf("cannot fill the disk of %s: the disk has no size limit", n.name)
 	}
 	n.diskNow().fill()
 	return nil

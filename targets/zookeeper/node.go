@@ -174,7 +174,7 @@ func catchUp(ctx context.Context, n *nodes.Node) error {
 	}
 	defer s.close()
 	if _, err := call(ctx, s, func(conn *zk.Conn) (string, error) { return conn.Sync("/") }); err != nil {
-		return fmt.Errorf("sync %s with the leader: %w", n.Name(), err)
+		return fmt.Errorf("cannot sync %s with the leader: %w", n.Name(), err)
 	}
 	return nil
 }
@@ -192,7 +192,7 @@ func agree(all map[string]status, nodes int) error {
 		}
 	}
 	if len(all) != nodes || leaders != 1 {
-		return fmt.Errorf("%d of %d nodes responded, and %d reported being the leader", len(all), nodes, leaders)
+		return fmt.Errorf("%d of %d nodes responded and %d claimed to be the leader (expected all nodes and one leader)", len(all), nodes, leaders)
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func newSession(ctx context.Context, raw net.Conn, timeout time.Duration) (*sess
 		err = ctx.Err()
 	}
 	s.abandon()
-	return nil, fmt.Errorf("%w: start a session: %w", harness.ErrNotApplied, err)
+	return nil, fmt.Errorf("%w: cannot start a session: %w", harness.ErrNotApplied, err)
 }
 
 func (s *session) alive() bool {

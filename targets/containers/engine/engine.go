@@ -73,7 +73,7 @@ func (o opener) open(ctx context.Context) (*Engine, error) {
 			return engine, nil
 		}
 		if err := ctx.Err(); err != nil {
-			return nil, fmt.Errorf("connect to Docker: %w", err)
+			return nil, fmt.Errorf("cannot connect to Docker: %w", err)
 		}
 		tried = append(tried, try)
 	}

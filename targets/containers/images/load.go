@@ -87,10 +87,10 @@ func load(ctx context.Context, e *engine.Engine, tag string, changes []string, w
 	result, err := e.ImageImport(ctx, client.ImageImportSource{Source: from, SourceName: "-"}, tag,
 		client.ImageImportOptions{Changes: changes})
 	if err != nil {
-		return fmt.Errorf("import the image %s: %w", tag, err)
+		return fmt.Errorf("cannot import the image %s: %w", tag, err)
 	}
 	if err := read(ctx, result, nil); err != nil {
-		return fmt.Errorf("import the image %s: %w", tag, err)
+		return fmt.Errorf("cannot import the image %s: %w", tag, err)
 	}
 	return nil
 }

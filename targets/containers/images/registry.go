@@ -71,14 +71,14 @@ func login(image string) (string, error) {
 	if given := os.Getenv("DOCKER_AUTH_CONFIG"); given != "" {
 		var config dockercfg.Config
 		if err := json.Unmarshal([]byte(given), &config); err != nil {
-			return "", fmt.Errorf("read DOCKER_AUTH_CONFIG: %w", err)
+			return "", fmt.Errorf("cannot read DOCKER_AUTH_CONFIG: %w", err)
 		}
 		get = config.GetRegistryCredentials
 	}
 	user, password, err := get(host)
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("read the credentials for %s: %w", host, err)
+		return "", fmt.Errorf("cannot read the credentials for %s: %w", host, err)
 	case password == "":
 		return "", nil
 	case user == "":

@@ -101,7 +101,7 @@ func local(ctx context.Context, e *engine.Engine, name string) (client.ImageInsp
 		return client.ImageInspectResult{}, false, nil
 	}
 	if err != nil {
-		return client.ImageInspectResult{}, false, fmt.Errorf("inspect the image %s: %w", name, err)
+		return client.ImageInspectResult{}, false, fmt.Errorf("cannot inspect the image %s: %w", name, err)
 	}
 	return image, true, nil
 }

@@ -22,7 +22,7 @@ func Sandbox(ctx context.Context, e *engine.Engine, progress func(string)) (ref 
 		ref, err = imageOf(ctx, e, map[string][]byte{"capsize": program}, progress)
 	}
 	if err != nil {
-		return "", fmt.Errorf("build the sandbox image: %w", err)
+		return "", fmt.Errorf("cannot build the sandbox image: %w", err)
 	}
 	return ref, nil
 }

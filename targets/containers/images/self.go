@@ -43,7 +43,7 @@ func Self(ctx context.Context, e *engine.Engine, progress func(string)) (ref str
 		ref, err = imageOf(ctx, e, files, progress)
 	}
 	if err != nil {
-		return "", fmt.Errorf("build an image of this program: %w", err)
+		return "", fmt.Errorf("cannot build an image of this program: %w", err)
 	}
 	selfRefs[e.Host] = ref
 	return ref, nil
@@ -60,7 +60,7 @@ func selfFiles(ctx context.Context, e *engine.Engine, progress func(string)) (ma
 	}
 	running, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find the path of the running executable: %w", err)
+		return nil, fmt.Errorf("cannot find the path of the running executable: %w", err)
 	}
 	files, err := programFiles(ctx, running, e.Arch)
 	if !errors.Is(err, errForeign) {
@@ -124,7 +124,7 @@ const libraryFolder = "/lib"
 func addLibraries(ctx context.Context, files map[string][]byte, program, loader string) error {
 	listed, err := exec.CommandContext(ctx, loader, "--list", program).Output()
 	if err != nil {
-		return fmt.Errorf("list the shared libraries of %s with %s: %w", program, loader, err)
+		return fmt.Errorf("cannot list the shared libraries of %s with %s: %w", program, loader, err)
 	}
 	from := map[string]string{loader: loader}
 	for line := range strings.Lines(string(listed)) { // libc.so.6 => /lib/x86_64-linux-gnu/libc.so.6 (0x00007f0000000000)
@@ -134,7 +134,7 @@ func addLibraries(ctx context.Context, files map[string][]byte, program, loader 
 	}
 	for name, file := range from {
 		if files[strings.TrimPrefix(name, "/")], err = os.ReadFile(file); err != nil {
-			return fmt.Errorf("copy a shared library of %s: %w", program, err)
+			return fmt.Errorf("cannot copy a shared library of %s: %w", program, err)
 		}
 	}
 	return nil

@@ -34,7 +34,7 @@ func read(ctx context.Context, stream io.ReadCloser, heard func(jsonstream.Messa
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("read Docker's response: %w", err)
+			return fmt.Errorf("cannot read Docker's response: %w", err)
 		}
 		if m.Error != nil {
 			return errors.New(m.Error.Message)

@@ -74,7 +74,7 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 	result := Result{Job: job, Exit: exitEnvironment}
 	executable, err := os.Executable()
 	if err != nil {
-		result.Err = fmt.Errorf("locate the capsize executable: %w", err)
+		result.Err = fmt.Errorf("cannot locate the capsize executable: %w", err)
 		return result
 	}
 
@@ -91,7 +91,7 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 	cmd.Stderr = stderr
 	stdin, err := start(cmd)
 	if err != nil {
-		result.Err = fmt.Errorf("start a worker process: %w", err)
+		result.Err = fmt.Errorf("cannot start a worker process: %w", err)
 		return result
 	}
 
@@ -108,7 +108,7 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 	message, failed := strings.CutPrefix(response, errorPrefix)
 	switch {
 	case sendErr != nil:
-		result.Err = fmt.Errorf("send the plan to the worker process: %w", sendErr)
+		result.Err = fmt.Errorf("cannot send the plan to the worker process: %w", sendErr)
 	case failed:
 		result.Err = errors.New(message)
 	case response != "":

@@ -133,7 +133,7 @@ func (l *attemptLog) moveBestRun(p plans.Plan, dir string) error {
 	if err == nil && slices.ContainsFunc(l.attempts[key], func(a attempt) bool { return a.Run == info.ID }) {
 		return nil
 	}
-	return advice.Refuse("%s no longer contains the smallest run that an earlier shrink found", l.dir).
+	return advice.Refuse("cannot resume shrinking: the smallest run found so far is missing from %s", l.dir).
 		Try("choose another directory with --out to start over")
 }
 

@@ -1,7 +1,7 @@
 // Package shrink searches for the smallest plan that still reproduces a violation.
 //
 // [Run] first tries a few drastic reductions. It then removes one thing at a time, and keeps each reduction if the
-// violation still recurs about as often. With real processes, a sequential test on repeated runs decides that. In
+// violation still recurs about as often. With real processes, a sequential test compares the two rates. In
 // deterministic simulation, a seed reproduces a violation either always or never, so the search tries many seeds and
 // keeps a reduction as soon as one of them reproduces the violation.
 //
