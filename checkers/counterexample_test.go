@@ -138,11 +138,11 @@ var blamesTheWrite = []string{linearizable.AbortedRead, linearizable.Duplicate, 
 
 var (
 	namedProcess = regexp.MustCompile(`(?i)process (\d+)(?:'s (?:final )?([\w-]+))?`)
-	namedSpan    = regexp.MustCompile(`\(([\d.]+ s) to `)
+	namedSpan    = regexp.MustCompile(`(?:\(|between |at )([\d.]+ s)`)
 )
 
 // functionOf maps the nouns of explanations to functions, where the two differ.
-var functionOf = map[string]string{"compare-and-set": "cas", "lookup": "contains", "removal": "remove"}
+var functionOf = map[string]string{"compare-and-set": "cas", "lookup": "contains", "removal": "remove", "addition": "add"}
 
 // flawOfSentence checks that the explanation names the wrong operation, and none that is not shown.
 func flawOfSentence(a harness.Anomaly, wrong history.Pair) string {

@@ -294,9 +294,9 @@ func TestSequentialExplainsTheCycle(t *testing.T) {
 		1 ok read @x nil`).Pairs)
 	a := v.Anomalies[len(v.Anomalies)-1]
 	for _, want := range []string{
-		"process 0 wrote 1 on key x, then read nil on key y;",
-		"Process 0's read on key y must precede process 1's write of 2 on key y, which it did not observe",
-		"Process 1's read on key x must precede process 0's write of 1 on key x, which it did not observe",
+		"Process 0 wrote 1 on key x, then read nil on key y.",
+		"Process 0's read on key y did not observe process 1's write of 2 on key y, and so must precede it",
+		"Process 1's read on key x did not observe process 0's write of 1 on key x, and so must precede it",
 	} {
 		if !strings.Contains(a.Explanation, want) || len(a.Witness) != 4 {
 			t.Errorf("%d operations, and no %q in: %s", len(a.Witness), want, a.Explanation)
@@ -410,7 +410,7 @@ func TestCausal(t *testing.T) {
 		{"repeated values in another history", repeated + missEachOther, harness.Unknown, "a value was written more than once"},
 		{"repeated values beside a violation", repeated + reply + "nil", harness.Invalid, "missed"},
 		{"a refusal that a write explains", missEachOther + refused + "1 invoke write @c 2\n1 ok write @c", harness.Valid, ""},
-		{"a refusal that no write explains", missEachOther + refused, harness.Unknown, "why a compare-and-set failed"},
+		{"a refusal that no write explains", missEachOther + refused, harness.Unknown, "no write that could have caused the mismatch"},
 		{"only writes", "0 invoke write 1\n0 ok write", harness.Unknown, "no read succeeded"},
 	} {
 		v := check(t, harness.Causality(checkerOf(t, "cas-register")), parseHistory(t, c.history).Pairs)

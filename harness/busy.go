@@ -34,8 +34,8 @@ func tooBusy(rec Recorded, normal *float64) string {
 func waitsByClock(events []Event) string {
 	for _, e := range events {
 		if e.Kind == WaitsByClock {
-			return fmt.Sprintf("thread %s on %s sleeps until a wall-clock time, and the clock fault skews the program's clock but not "+
-				"the kernel's, so missing responses may not be the system's fault", e.Text, e.Node)
+			return fmt.Sprintf("timeouts may be an artifact of the clock fault, which skews the program's clock but not the kernel's. "+
+				"Thread %s on %s sleeps until a wall-clock time, so it may wake at the wrong moment", e.Text, e.Node)
 		}
 	}
 	return ""

@@ -50,7 +50,7 @@ func contain[T any](ctx context.Context, grace time.Duration, call func(context.
 	}
 	done := make(chan outcome, 1) // with room for one, so that an abandoned call can still end
 	go func() {
-		out := outcome{err: errors.New("the call exited its goroutine without returning")} // unless it returns
+		out := outcome{err: errors.New("the call ended its goroutine (runtime.Goexit) instead of returning")} // unless it returns
 		defer func() { done <- out }()
 		defer recovered(&out.err)
 		out.value, out.err = call(ctx)

@@ -38,9 +38,9 @@ func consensus(rec Recorded) []Finding {
 				}
 				entries = append(entries, between(rec, first, e, Finding{
 					Name: "different entries", Guarantee: SameEntries,
-					Summary: fmt.Sprintf("%s, at or before log index %d", who, e.Index),
-					Explanation: fmt.Sprintf("At %s, %s applied the log entry at index %d. The entries that it applied up to that index "+
-						"differ from the entries that %s.", At(e.At), e.Node, e.Index, other),
+					Summary: fmt.Sprintf("%s (at log index %d or earlier)", who, e.Index),
+					Explanation: fmt.Sprintf("At %[1]s, %[2]s applied the log entry at index %[3]d. The entries that %[2]s applied up to "+
+						"index %[3]d differ from the entries that %[4]s.", At(e.At), e.Node, e.Index, other),
 				}))
 			}
 		case e.Kind == NodeRemoved:

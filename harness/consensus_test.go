@@ -20,7 +20,7 @@ func TestWhatAReplicatedLogMayNotDo(t *testing.T) {
 		"one after the other":      {[]Event{leads("n1", 4), leads("n2", 5), leads("n1", 6)}, "", ""},
 		"one says it twice":        {[]Event{leads("n1", 4), leads("n1", 4)}, "", ""},
 		"terms are not known":      {[]Event{leads("n1", 0), leads("n2", 0)}, "", ""},
-		"different entries":        {[]Event{applied("n1", 7, "aa"), applied("n3", 7, "bb")}, SameEntries, "n1 and n3 applied different entries, at or before log index 7"},
+		"different entries":        {[]Event{applied("n1", 7, "aa"), applied("n3", 7, "bb")}, SameEntries, "n1 and n3 applied different entries (at log index 7 or earlier)"},
 		"others after a restart":   {[]Event{applied("n1", 7, "aa"), applied("n1", 7, "bb")}, SameEntries, "n1 applied different entries before and after its restart"},
 		"an applied entry is gone": {[]Event{{Kind: NodeRemoved, Node: "n2", Index: 7}}, SameEntries, "n2 removed entry 7 from its log"},
 		"the same entries":         {[]Event{applied("n1", 7, "aa"), applied("n3", 7, "aa"), applied("n3", 8, "bb")}, "", ""},

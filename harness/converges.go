@@ -72,7 +72,7 @@ func (r *run) agree(ctx context.Context, recorder *history.Recorder, follower *h
 		}
 	}
 	if err != nil {
-		return false, fmt.Errorf("read the history: %w", err)
+		return false, fmt.Errorf("cannot read the history: %w", err)
 	}
 	h.Strikes = r.lanes.snapshot()
 	check, _ := runChecker(ctx, Convergence(r.test.Workload.Checker), h, r.test.Budget)

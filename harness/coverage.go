@@ -62,13 +62,21 @@ func (c *coverer) rule(rule string, met bool, detail string, args ...any) {
 	c.rules = append(c.rules, CoverageRule{Rule: rule, Met: met, Detail: fmt.Sprintf(detail, args...)})
 }
 
+// allOf returns "all 5 nodes" or "the only node".
+func allOf(n int, noun string) string {
+	if n == 1 {
+		return "the only " + noun
+	}
+	return "all " + Counted(n, noun)
+}
+
 func (c *coverer) everyKind() {
 	var enough, few []string
 	for _, kind := range c.rec.Info.Kinds {
 		if n := c.kinds[kind]; n >= enoughOK {
-			enough = append(enough, fmt.Sprintf("%s %d ok", kind, n))
+			enough = append(enough, fmt.Sprintf("%s succeeded %s times", kind, Number(n)))
 		} else {
-			few = append(few, fmt.Sprintf("%d %s", n, kind))
+			few = append(few, fmt.Sprintf("%s succeeded %s", kind, Counted(n, "time")))
 		}
 	}
 	const rule = "every type of operation succeeded often enough"
@@ -76,7 +84,8 @@ func (c *coverer) everyKind() {
 	case len(c.rec.History.Pairs) == 0:
 		c.rule(rule, false, "no operation was invoked")
 	case len(few) > 0:
-		c.rule(rule, false, "too few operations succeeded: %s (at least %d of each type are needed)", strings.Join(few, ", "), enoughOK)
+		c.rule(rule, false, "too few operations succeeded: %s, but each type of operation must succeed at least %d times",
+			strings.Join(few, " and "), enoughOK)
 	default:
 		c.rule(rule, true, "%s", cmp.Or(strings.Join(enough, ", "), Counted(len(c.rec.History.Pairs), "operation")))
 	}
@@ -93,8 +102,7 @@ func (c *coverer) everyNode() {
 		c.rule("every node served requests", false, "no operation succeeded on %s", Listed(silent, 9))
 		return
 	}
-	c.rule("every node served requests", len(c.rec.Info.Nodes) > 0, "operations succeeded on %d of %d nodes",
-		len(c.rec.Info.Nodes), len(c.rec.Info.Nodes))
+	c.rule("every node served requests", len(c.rec.Info.Nodes) > 0, "operations succeeded on %s", allOf(len(c.rec.Info.Nodes), "node"))
 }
 
 // faults requires that at least one fault had an effect while operations were pending. See also [Results.judgeIdleFaults].
@@ -136,8 +144,11 @@ func (c *coverer) end() {
 	}
 	const rule = "the system was available at the end of the run"
 	if len(read) > 0 {
-		c.rule(rule, float64(n) >= enoughKeys*float64(len(read)), "%d of %s could be read after the load phase", n,
-			Counted(len(read), "key"))
+		keys := fmt.Sprintf("%d of %s", n, Counted(len(read), "key"))
+		if n == len(read) {
+			keys = allOf(n, "key")
+		}
+		c.rule(rule, float64(n) >= enoughKeys*float64(len(read)), "%s could be read after the load phase", keys)
 		return
 	}
 	end := loadEnd(c.rec.History, c.rec.Info)

@@ -47,16 +47,17 @@ func TestCoverage(t *testing.T) {
 	}{
 		"a sound run": {func(*Recorded) {}, ""},
 		"a kind that never succeeded": {func(rec *Recorded) { rec.Info.Kinds = []string{"read", "cas"} },
-			"every type of operation succeeded often enough (too few operations succeeded: 0 cas (at least 5 of each type are needed))"},
+			"every type of operation succeeded often enough (too few operations succeeded: cas succeeded 0 times, " +
+				"but each type of operation must succeed at least 5 times)"},
 		"no operation": {func(rec *Recorded) { rec.History.Pairs = nil },
 			"every type of operation succeeded often enough (no operation was invoked)"},
 		"a node that answered finally only": {func(rec *Recorded) {
 			fail(rec, func(p *history.Pair) bool { return p.Node == "n1" && !p.Final })
 		}, "every node served requests (no operation succeeded on n1)"},
 		"all was planned, nothing reached": {func(rec *Recorded) { rec.History.Strikes[0].State = history.Planned },
-			"a fault took effect (no fault took effect: partition:one: the load ended before the fault was due)"},
+			"a fault took effect (no fault took effect: partition:one (the load ended before the fault was due))"},
 		"all were skipped": {func(rec *Recorded) { rec.History.Strikes[0].State = history.Skipped },
-			"a fault took effect (no fault took effect: partition:one: it was not injected)"},
+			"a fault took effect (no fault took effect: partition:one (it was not injected))"},
 		"one was skipped, one not reached": {func(rec *Recorded) {
 			rec.History.Strikes = append(rec.History.Strikes, history.Strike{ID: 1, State: history.Skipped},
 				history.Strike{ID: 2, State: history.Planned})
@@ -64,12 +65,12 @@ func TestCoverage(t *testing.T) {
 		"it could not be injected": {func(rec *Recorded) {
 			s := &rec.History.Strikes[0]
 			s.State, s.Start, s.End, s.Error = history.Broken, 0, 0, "injection failed: no hands"
-		}, "a fault took effect (no fault took effect: partition:one: injection failed: no hands)"},
+		}, "a fault took effect (no fault took effect: partition:one (injection failed: no hands))"},
 		"no evidence": {func(rec *Recorded) {
 			rec.History.Strikes[0].TookEffect,
 				rec.History.Strikes[0].Evidence = false, ""
 		},
-			"a fault took effect (no fault took effect: partition:one: no effect was observed (no evidence))"},
+			"a fault took effect (no fault took effect: partition:one (no effect was observed))"},
 		"one of two had no effect": {func(rec *Recorded) {
 			struckBetween(&rec.History, 6*time.Second, 7*time.Second).TookEffect = false
 		}, ""},
@@ -79,7 +80,7 @@ func TestCoverage(t *testing.T) {
 					p.Call, p.Return = 2900*ms, 2901*ms
 				}
 			}
-		}, "a fault took effect (no fault took effect: partition:one: no operation was in progress while the fault was active)"},
+		}, "a fault took effect (no fault took effect: partition:one (no operation was in progress while the fault was active))"},
 		"nothing succeeded while it was on, as with kill:all": {func(rec *Recorded) {
 			fail(rec, func(p *history.Pair) bool { return p.Call >= 2990*ms && p.Call <= 5*time.Second })
 		}, ""},
@@ -119,7 +120,7 @@ func TestFaultsWithoutEffectAreNamed(t *testing.T) {
 		{Fault: "pause:one", State: history.Healed}, {Fault: "pause:one", State: history.Skipped},
 		{Fault: "clock:one", State: history.Planned},
 	}}
-	want := "pause:one: it was not injected, clock:one: the load ended before the fault was due"
+	want := "pause:one (it was not injected), clock:one (the load ended before the fault was due)"
 	if names := listIdle(idleFaults(Recorded{History: h})); names != want {
 		t.Errorf("%q", names)
 	}

@@ -43,7 +43,7 @@ func (t Test) withDefaults() (Test, error) {
 	case t.Rate != 0 && (t.Rate < 0.001 || t.Rate > 1e6):
 		return t, fmt.Errorf("%w: invalid rate %g: must be between 0.001 and 1000000 ops/s", ErrRefused, t.Rate)
 	case t.Nodes > maxNodes || t.Concurrency > maxConcurrency || t.Keys > maxKeys:
-		return t, fmt.Errorf("%w: a run can have at most %d nodes, %d clients, and %d keys in use at once", ErrRefused,
+		return t, fmt.Errorf("%w: a run can have at most %d nodes, %d clients and %d active keys", ErrRefused,
 			maxNodes, maxConcurrency, maxKeys)
 	}
 	setDefault(&t.Nodes, DefaultNodes)
@@ -69,7 +69,7 @@ func (t Test) withDefaults() (Test, error) {
 func (t Test) checkGuarantees() error {
 	for _, g := range AboutOf(t.Target).Promises {
 		if err := CheckGuarantee(g); err != nil {
-			return fmt.Errorf("%w: invalid promise of target %s: %w", ErrRefused, t.Target.Name(), err)
+			return fmt.Errorf("%w: target %s promises an invalid guarantee: %w", ErrRefused, t.Target.Name(), err)
 		}
 	}
 	for _, g := range t.Require.Guarantees {

@@ -46,7 +46,7 @@ type Injection struct {
 // Evidence says whether a fault took effect, and how that was measured.
 type Evidence struct {
 	TookEffect bool
-	Text       string // "31.2 kB held on 12 links", "pid 4711 in state T"
+	Text       string // one or more sentences: "The fault delayed 31.2 kB of traffic on 12 links."
 }
 
 // Nemesis decides which faults are injected, and when. Each nemesis of a test has its own lane: the faults of one lane

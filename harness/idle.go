@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -27,7 +28,7 @@ type idleFault struct {
 	due    bool   // it has such a strike within the time limit
 }
 
-func (f idleFault) String() string { return f.name + ": " + f.reason }
+func (f idleFault) String() string { return f.name + " (" + f.reason + ")" }
 
 // idleFaults returns the faults that never took effect, in the order of their first strikes.
 func idleFaults(rec Recorded) []idleFault {
@@ -63,9 +64,18 @@ func whyIdle(s history.Strike) string {
 	case s.CutShort():
 		return "the run ended before the fault had a measurable effect"
 	case !s.TookEffect:
-		return "no effect was observed (" + cmp.Or(s.Evidence, "no evidence") + ")"
+		return cmp.Or(asClause(s.Evidence), "no effect was observed")
 	}
 	return "no operation was in progress while the fault was active"
+}
+
+// asClause prepares evidence that is written as sentences for use inside another sentence.
+func asClause(evidence string) string {
+	text, isSentence := strings.CutSuffix(evidence, ".")
+	if isSentence && text != "" && 'A' <= text[0] && text[0] <= 'Z' {
+		return strings.ToLower(text[:1]) + text[1:]
+	}
+	return text
 }
 
 func listIdle(faults []idleFault) string {

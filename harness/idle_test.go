@@ -24,7 +24,7 @@ func TestARunThatDidNotTestAFaultIsNotPlainlyValid(t *testing.T) {
 		},
 		"it had no effect": {
 			strikes: script{{At: time.Second, Fault: useless}},
-			want:    Unknown, reason: "a fault never took effect: refuse:n1: no effect was observed (asked it)",
+			want:    Unknown, reason: "a fault never took effect: refuse:n1 (asked it)",
 		},
 		"it found no node": {
 			strikes: script{{At: time.Second, Fault: fakeFault{node: "n1", injectErr: ErrNoCandidate}}},
@@ -32,15 +32,15 @@ func TestARunThatDidNotTestAFaultIsNotPlainlyValid(t *testing.T) {
 		},
 		"an earlier fault overran its turn": {
 			strikes: script{{At: 8 * time.Second, For: time.Hour, Fault: fakeFault{node: "n3"}}, {At: 9 * time.Second, Fault: works}},
-			want:    Unknown, reason: "refuse:n1: the load ended before the fault was due",
+			want:    Unknown, reason: "refuse:n1 (the load ended before the fault was due)",
 		},
 		"it is optional": {
 			strikes: script{{At: time.Second, Fault: useless, Optional: true}},
-			want:    Valid, note: "a fault never took effect: refuse:n1: no effect was observed (asked it)",
+			want:    Valid, note: "a fault never took effect: refuse:n1 (asked it)",
 		},
 		"it is scheduled after the time limit": {
 			strikes: script{{At: time.Hour, Fault: works}},
-			want:    Valid, note: "a fault never took effect: refuse:n1: the load ended before the fault was due", neverInjected: []string{"refuse:n1"},
+			want:    Valid, note: "a fault never took effect: refuse:n1 (the load ended before the fault was due)", neverInjected: []string{"refuse:n1"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -69,8 +70,8 @@ func planLanes(test Test) ([][]Strike, error) {
 		for j := range planned[i] {
 			s := &planned[i][j]
 			if s.Fault == nil || s.At < 0 || s.For <= 0 {
-				return nil, fmt.Errorf("lane %d, injection %d: an injection needs a fault, a start time that is not negative, "+
-					"and a positive duration", i, j)
+				return nil, fmt.Errorf("invalid injection (lane %d, position %d): the fault must be set, the start time must not be negative, "+
+					"and the duration must be positive", i, j)
 			}
 			if s.When.After < 0 && test.Runtime != VirtualRuntime { // it is optional
 				s.When = Trigger{}
@@ -327,5 +328,9 @@ func askEvidence(ctx context.Context, ask func(context.Context) (Evidence, error
 
 // and combines two measurements. The fault took effect only if both say so.
 func (e Evidence) and(f Evidence) Evidence {
-	return Evidence{TookEffect: e.TookEffect && f.TookEffect, Text: e.Text + "; " + f.Text}
+	separator := "; "
+	if strings.HasSuffix(e.Text, ".") {
+		separator = " "
+	}
+	return Evidence{TookEffect: e.TookEffect && f.TookEffect, Text: e.Text + separator + f.Text}
 }

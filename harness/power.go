@@ -161,11 +161,15 @@ func (res *Results) measurePower(ctx context.Context, rec Recorded, verdict Verd
 		if slices.ContainsFunc(res.Findings, func(f Finding) bool { return f.Name == kind }) {
 			continue // the run noticed real ones; violations are planted only in the keys without them
 		}
-		rule := CoverageRule{Rule: "a " + kind + " would have been detected", Met: share >= enoughPower,
-			Detail: "the checker detected " + Percent(share) + " of the planted violations"}
+		noun := kind
+		if kind == "reordered" { // the only kind whose name is not a noun
+			noun = "reordering"
+		}
+		rule := CoverageRule{Rule: "a " + noun + " would have been detected", Met: share >= enoughPower,
+			Detail: "the checker detected " + Percent(share) + " of the violations planted in a copy of the history"}
 		if !rule.Met {
 			rule.Detail = fmt.Sprintf("a %s could have gone undetected: the checker missed %s of the planted violations of that type; %s",
-				kind, Percent(1-share), res.Advice[kind])
+				noun, Percent(1-share), res.Advice[kind])
 		}
 		res.requireSensitivity(rule)
 	}

@@ -89,10 +89,12 @@ func checkTriggers(schedule [][]Strike, runtime string) error {
 			}
 		}
 		if s.Until.After < 0 {
-			return fmt.Errorf("invalid trigger %q for the end of a fault: a fault can end after an event, but not before one", s.Until)
+			return fmt.Errorf("invalid trigger %q for the end of a fault: \"before\" is not allowed here; "+
+				"end the fault at the event or after it", s.Until)
 		}
 		if s.When.After < 0 && runtime != VirtualRuntime && !s.Optional {
-			return fmt.Errorf("the trigger %q needs the %s runtime: only deterministic simulation can predict an event", s.When, VirtualRuntime)
+			return fmt.Errorf("the trigger %q needs the %s runtime: "+
+				"capsize can inject a fault before an event only in deterministic simulation", s.When, VirtualRuntime)
 		}
 	}
 	return nil

@@ -102,7 +102,7 @@ func onAmount[A any](fault func(Targets, A) harness.Fault, parse func(string) (A
 	return func(arg string) (harness.Fault, error) {
 		nodes, text, given := strings.Cut(arg, ":")
 		if given && text == "" {
-			return nil, errors.New("missing value after the second colon")
+			return nil, errors.New("the fault has no value after its second colon")
 		}
 		targets, err := parseTargets(nodes)
 		var amount A

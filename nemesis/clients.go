@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -32,18 +31,18 @@ func (c clients) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	}
 	before, err := network.ClientTraffic(ctx)
 	if err != nil {
-		return harness.Injection{}, fmt.Errorf("read client traffic counters: %w", err)
+		return harness.Injection{}, fmt.Errorf("cannot read client traffic counters: %w", err)
 	}
-	all := strings.Join(victims, " ")
+	all := joinAnd(victims)
 	if err := network.CutClients(ctx, victims); err != nil {
-		return harness.Injection{}, fmt.Errorf("partition %s from clients: %w", all, err)
+		return harness.Injection{}, fmt.Errorf("cannot partition %s from clients: %w", all, err)
 	}
 	return harness.Injection{
 		Nodes:  victims,
 		Detail: all + " partitioned from clients",
 		Heal: func(ctx context.Context) error {
 			if err := network.MendClients(ctx, victims); err != nil {
-				return fmt.Errorf("reconnect clients to %s: %w", all, err)
+				return fmt.Errorf("cannot reconnect clients to %s: %w", all, err)
 			}
 			return nil
 		},
@@ -64,8 +63,11 @@ func heldFromClients(before, now map[string]harness.Traffic, nodes []string) har
 		parts[i] = fmt.Sprintf("%s at %s", harness.Size(held), name)
 	}
 	if sum == 0 {
-		return harness.Evidence{Text: "no traffic was held between clients and " + strings.Join(nodes, " ")}
+		return harness.Evidence{Text: "The fault blocked no client traffic at " + joinAnd(nodes) + "."}
 	}
-	text := fmt.Sprintf("%s held between clients and nodes (%s)", harness.Size(sum), strings.Join(parts, ", "))
+	text := fmt.Sprintf("The fault blocked %s of client traffic: %s.", harness.Size(sum), joinAnd(parts))
+	if len(nodes) == 1 {
+		text = fmt.Sprintf("The fault blocked %s of client traffic at %s.", harness.Size(sum), nodes[0])
+	}
 	return harness.Evidence{TookEffect: true, Text: text}
 }

@@ -47,8 +47,8 @@ func parseSkew(text string) (s skew, err error) {
 		s.upTo, err = time.ParseDuration(text)
 	}
 	if possible := math.Abs(s.Drift) <= 1 && (s.Offset+s.upTo).Abs() <= largestOffset; err != nil || s == (skew{}) || !possible {
-		return s, fmt.Errorf("invalid clock skew %q: use a fixed offset (+30s or -5s), a maximum random offset (10s), "+
-			"or a drift from -100%% to +100%%", text)
+		return s, fmt.Errorf("invalid clock skew %q: must be a fixed offset such as +30s or -5s, a bound for random offsets such as 10s, "+
+			"or a drift rate from -100%% to +100%%", text)
 	}
 	return s, nil
 }
@@ -135,14 +135,14 @@ func clocksOf(ctx context.Context, nodes []harness.Node) harness.Evidence {
 		ahead, within, err := n.(harness.ClockShifter).ClockError(ctx)
 		switch {
 		case err != nil:
-			return fmt.Sprintf("%s's clock could not be read: %v", n.Name(), err), nil
+			return fmt.Sprintf("The clock of %s could not be read: %v.", n.Name(), err), nil
 		case ahead.Abs() <= within:
-			return fmt.Sprintf("%s's clock is correct to within %s", n.Name(), harness.HowLong(within)), nil
+			return fmt.Sprintf("The clock of %s was correct to within %s.", n.Name(), harness.HowLong(within)), nil
 		}
 		wrong.Store(true)
-		return fmt.Sprintf("%s's clock is %s", n.Name(), offsetText(ahead)), nil
+		return fmt.Sprintf("The clock of %s was measured to be %s.", n.Name(), offsetText(ahead)), nil
 	})
-	return harness.Evidence{TookEffect: wrong.Load(), Text: strings.Join(parts, ", ")}
+	return harness.Evidence{TookEffect: wrong.Load(), Text: strings.Join(parts, " ")}
 }
 
 func offsetText(offset time.Duration) string {

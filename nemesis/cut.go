@@ -121,5 +121,5 @@ func tooFewToPartition(running int) error {
 	if running == 0 {
 		state = "no nodes are running"
 	}
-	return fmt.Errorf("%w: %s, and a partition needs at least 2", harness.ErrNoCandidate, state)
+	return fmt.Errorf("%w: %s, but a partition needs at least 2 running nodes", harness.ErrNoCandidate, state)
 }

@@ -387,7 +387,7 @@ func TestHealLeavesAloneWhatChanged(t *testing.T) {
 	killed := strike(t, nemesis.Kill(nemesis.Only("n3")), c, 1)
 	c.node("n3").state, c.node("n3").pid = harness.Running, 77 // restarted by something else
 	mustHeal(t, killed)
-	if e := proof(t, killed.EvidenceAfterHeal); !e.TookEffect || !strings.Contains(e.Text, "n3 restarted (pid 102 → 77)") {
+	if e := proof(t, killed.EvidenceAfterHeal); !e.TookEffect || !strings.Contains(e.Text, "from 102 to 77 on n3") {
 		t.Errorf("after the heal %+v", e)
 	}
 }
@@ -396,7 +396,7 @@ func TestAVictimThatDiedSinceIsNoDoubt(t *testing.T) {
 	c := newCluster(3)
 	injection := strike(t, nemesis.Pause(nemesis.AllNodes), c, 1)
 	c.node("n1").state = harness.Dead
-	if e := proof(t, injection.Evidence); !e.TookEffect || !strings.Contains(e.Text, "n1 (pid 100) is dead") {
+	if e := proof(t, injection.Evidence); !e.TookEffect || !strings.Contains(e.Text, "n1 (pid 100) was dead") {
 		t.Errorf("two of three are paused, yet %+v", e)
 	}
 	c.node("n2").state, c.node("n3").state = harness.Dead, harness.Dead

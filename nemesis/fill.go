@@ -58,7 +58,7 @@ func (f fill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	}
 	return harness.Injection{
 		Nodes:  names(filled),
-		Detail: "disk filled on " + strings.Join(names(filled), " "),
+		Detail: "disk filled on " + joinAnd(names(filled)),
 		MayEnd: true,
 		Heal:   func(ctx context.Context) error { return free(ctx, filled) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
@@ -108,11 +108,11 @@ func filledUp(ctx context.Context, victims []victim, before, first, now []int64)
 		if first[i] >= fullDisk || now[i] > before[i]/2 {
 			proof.TookEffect = false
 		}
-		parts[i] = fmt.Sprintf("%s has %s free (%s before the fault)", v.Name(), harness.Size(now[i]), harness.Size(before[i]))
+		parts[i] = fmt.Sprintf("Free disk space on %s went from %s to %s.", v.Name(), harness.Size(before[i]), harness.Size(now[i]))
 		if end := deathOf(ctx, v); end != "" {
-			parts[i] += " and " + strings.TrimPrefix(end, v.Name()+" ")
+			parts[i] += " " + end
 		}
 	}
-	proof.Text = strings.Join(parts, ", ")
+	proof.Text = strings.Join(parts, " ")
 	return proof
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -62,7 +61,7 @@ func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	links := around(all, victims)
 	before, err := network.Traffic(ctx)
 	if err != nil {
-		return harness.Injection{}, fmt.Errorf("read link traffic counters: %w", err)
+		return harness.Injection{}, fmt.Errorf("cannot read link traffic counters: %w", err)
 	}
 	if err := onLinks(ctx, "block", links, network.Cut); err != nil {
 		return harness.Injection{}, err
@@ -70,12 +69,12 @@ func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	going := startFlapping(ctx, network, links, f.period/2, rng)
 	return harness.Injection{
 		Nodes:  victims,
-		Detail: fmt.Sprintf("%s isolated and reconnected every %s", strings.Join(victims, " "), harness.HowLong(f.period)),
+		Detail: fmt.Sprintf("%s isolated and reconnected every %s", joinAnd(victims), harness.HowLong(f.period)),
 		Heal:   going.heal,
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			now, err := network.Traffic(ctx)
-			proof := heldSince(before, now, cut{links: links}, "held")
-			proof.Text = fmt.Sprintf("isolated %s; %s", harness.Counted(int(going.cuts.Load()), "time"), proof.Text)
+			proof := heldSince(before, now, cut{links: links}, "blocked")
+			proof.Text = fmt.Sprintf("The links were partitioned %s. %s", howOften(int(going.cuts.Load())), proof.Text)
 			return proof, err
 		},
 	}, nil
@@ -128,7 +127,7 @@ func (f *flapping) heal(ctx context.Context) error {
 	select {
 	case <-f.done:
 	case <-ctx.Done():
-		return fmt.Errorf("wait for the links to stop flapping: %w", ctx.Err())
+		return fmt.Errorf("the links did not stop flapping: %w", ctx.Err())
 	}
 	if f.isCut {
 		return errors.Join(f.failed, f.mend(ctx))

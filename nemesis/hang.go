@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -41,7 +40,7 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	}
 	return harness.Injection{
 		Nodes:  names(hung),
-		Detail: "disk writes blocked on " + strings.Join(names(hung), " "),
+		Detail: "disk writes blocked on " + joinAnd(names(hung)),
 		MayEnd: true,
 		Heal:   func(ctx context.Context) error { return revive(ctx, hung) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
@@ -50,9 +49,9 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 			parts := make([]string, len(now))
 			for i, n := range now {
 				proof.TookEffect = proof.TookEffect || n > before[i]
-				parts[i] = fmt.Sprintf("%s blocked on %s", harness.Counted(int(n-before[i]), "write"), chosen[i].Name())
+				parts[i] = fmt.Sprintf("%s on %s", countOrNo(int(n-before[i]), "disk write"), chosen[i].Name())
 			}
-			proof.Text = strings.Join(parts, ", ")
+			proof.Text = "The fault blocked " + joinAnd(parts) + "."
 			return proof, err
 		},
 	}, nil

@@ -44,7 +44,7 @@ func (k kill) strike(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 func ended(victims []victim, how string) harness.Injection {
 	injection := harness.Injection{
 		Nodes:  names(victims),
-		Detail: strings.Join(names(victims), " ") + " " + how,
+		Detail: joinAnd(names(victims)) + " " + how,
 		Heal:   func(ctx context.Context) error { return restart(ctx, victims) },
 	}
 	if allKnown(victims) {
@@ -65,7 +65,7 @@ func restart(ctx context.Context, victims []victim) error {
 // otherProcess returns the evidence that no node has the same process as before.
 func otherProcess(ctx context.Context, victims []victim) (harness.Evidence, error) {
 	proof := harness.Evidence{TookEffect: true}
-	var parts []string
+	var changes, sentences []string
 	for _, victim := range victims {
 		v, _, err := processState(ctx, victim.Node)
 		if err != nil {
@@ -73,11 +73,15 @@ func otherProcess(ctx context.Context, victims []victim) (harness.Evidence, erro
 		}
 		if v.PID == victim.before.PID {
 			proof.TookEffect = false
-			parts = append(parts, fmt.Sprintf("%s still has pid %d", victim.Name(), v.PID))
+			sentences = append(sentences, fmt.Sprintf("Node %s still had pid %d after the heal.", victim.Name(), v.PID))
 			continue
 		}
-		parts = append(parts, fmt.Sprintf("%s restarted (pid %d → %d)", victim.Name(), victim.before.PID, v.PID))
+		changes = append(changes, fmt.Sprintf("from %d to %d on %s", victim.before.PID, v.PID, victim.Name()))
 	}
-	proof.Text = strings.Join(parts, ", ")
+
+	if len(changes) > 0 {
+		sentences = append(sentences, "The restart changed the pid "+joinAnd(changes)+".")
+	}
+	proof.Text = strings.Join(sentences, " ")
 	return proof, nil
 }

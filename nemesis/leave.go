@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -43,13 +42,13 @@ func (l leave) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	for i, name := range victims {
 		if err := members.RemoveMember(ctx, name); err != nil {
-			err = fmt.Errorf("remove %s from the cluster: %w", name, err)
+			err = fmt.Errorf("cannot remove %s from the cluster: %w", name, err)
 			return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return admit(ctx, members, victims[:i+1]) })
 		}
 	}
 	return harness.Injection{
 		Nodes:  victims,
-		Detail: strings.Join(victims, " ") + " removed from the cluster",
+		Detail: joinAnd(victims) + " removed from the cluster",
 		Heal:   func(ctx context.Context) error { return admit(ctx, members, victims) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return membership(ctx, members, victims, false)
@@ -69,11 +68,11 @@ func expendable(ctx context.Context, cluster harness.Cluster, members harness.Me
 	}
 	all, err := members.Members(ctx)
 	if err != nil {
-		return 0, fmt.Errorf("list the cluster members: %w", err)
+		return 0, fmt.Errorf("cannot list the cluster members: %w", err)
 	}
 	most := 2*len(up) - len(all) - 1
 	if most < 1 || len(all) < 2 {
-		return 0, fmt.Errorf("%w: removing a node would leave no quorum (%d of %s running)",
+		return 0, fmt.Errorf("%w: removing a node would leave no quorum (running: %d of %s)",
 			harness.ErrNoCandidate, len(up), harness.Counted(len(all), "member"))
 	}
 	return min(most, len(up)-1), nil
@@ -84,7 +83,7 @@ func admit(ctx context.Context, members harness.Members, nodes []string) error {
 	var failed []error
 	for _, name := range nodes {
 		if err := members.AddMember(ctx, name); err != nil {
-			failed = append(failed, fmt.Errorf("add %s back to the cluster: %w", name, err))
+			failed = append(failed, fmt.Errorf("cannot add %s back to the cluster: %w", name, err))
 		}
 	}
 	return errors.Join(failed...)
@@ -94,13 +93,13 @@ func admit(ctx context.Context, members harness.Members, nodes []string) error {
 func membership(ctx context.Context, members harness.Members, nodes []string, want bool) (harness.Evidence, error) {
 	now, err := members.Members(ctx)
 	if err != nil {
-		return harness.Evidence{}, fmt.Errorf("list the cluster members: %w", err)
+		return harness.Evidence{}, fmt.Errorf("cannot list the cluster members: %w", err)
 	}
 	otherwise := slices.ContainsFunc(nodes, func(n string) bool { return slices.Contains(now, n) != want })
 
-	label := "members during the fault: "
+	label := "During the fault, the cluster consisted of "
 	if want {
-		label = "members after the heal: "
+		label = "After the heal, the cluster consisted of "
 	}
-	return harness.Evidence{TookEffect: !otherwise, Text: label + strings.Join(now, " ")}, nil
+	return harness.Evidence{TookEffect: !otherwise, Text: label + joinAnd(now) + "."}, nil
 }

@@ -40,7 +40,8 @@ func TestAllAtOneMoment(t *testing.T) {
 func TestStopSaysHowTheyEnded(t *testing.T) {
 	c := newCluster(3)
 	injection := strike(t, nemesis.Stop("n2"), c, 1)
-	if e := proof(t, injection.Evidence); !e.TookEffect || e.Text != "n2 (pid 101) is dead: exit code 0" {
+	if e := proof(t, injection.Evidence); !e.TookEffect ||
+		e.Text != `Node n2 (pid 101) was confirmed to be dead, with the exit status "exit code 0".` {
 		t.Errorf("the evidence is %+v", e)
 	}
 	mustHeal(t, injection)
@@ -79,7 +80,7 @@ func TestFill(t *testing.T) {
 		t.Errorf("the limit that was given became %d", env.DiskLimit)
 	}
 	injection := strike(t, f, c, 1)
-	want := "n1 has 0 B free (100 MB before the fault), n2 has 0 B free (100 MB before the fault)"
+	want := "Free disk space on n1 went from 100 MB to 0 B. Free disk space on n2 went from 100 MB to 0 B."
 	if e := proof(t, injection.Evidence); !e.TookEffect || e.Text != want {
 		t.Errorf("the evidence is %+v", e)
 	}
@@ -109,7 +110,7 @@ func TestExitedNodesAreRestarted(t *testing.T) {
 		c.node("n1").crash("killed by the kernel: out of memory")
 		c.node("n2").state, c.node("n2").pid = harness.Dead, 0
 		if e := proof(t, injection.Evidence); !e.TookEffect ||
-			!strings.Contains(e.Text, "is dead (killed by the kernel: out of memory)") {
+			!strings.Contains(e.Text, `exited with the status "killed by the kernel: out of memory".`) {
 			t.Errorf("%s: %+v", f.Name(), e)
 		}
 		mustHeal(t, injection)
@@ -132,12 +133,12 @@ func TestSqueezeSaysWhatPressed(t *testing.T) {
 		want  string
 		works bool
 	}{
-		{harness.Squeeze{}, "n2 was CPU-throttled for 100 ms in 1 scheduler period", true},
-		{harness.Squeeze{Memory: 64_000_000}, "n2 uses 64 MB of its 64 MB memory limit and hit the limit 1 time", true},
-		{harness.Squeeze{Memory: 75_000_000}, "n2 uses 70 MB of its 75 MB memory limit and hit the limit 0 times", true},
-		{harness.Squeeze{Memory: 900_000_000}, "n2 uses 70 MB of its 900 MB memory limit and hit the limit 0 times", false},
-		{harness.Squeeze{CPUs: 0.5, Memory: 900_000_000}, "n2 was CPU-throttled for 100 ms in 1 scheduler period, uses 70 MB of its " +
-			"900 MB memory limit and hit the limit 0 times", true},
+		{harness.Squeeze{}, "Node n2 was CPU-throttled for a total of 100 ms in 1 scheduler period.", true},
+		{harness.Squeeze{Memory: 64_000_000}, "Node n2 was using 64 MB of its 64 MB memory limit, and hit the limit once.", true},
+		{harness.Squeeze{Memory: 75_000_000}, "Node n2 was using 70 MB of its 75 MB memory limit, and never hit the limit.", true},
+		{harness.Squeeze{Memory: 900_000_000}, "Node n2 was using 70 MB of its 900 MB memory limit, and never hit the limit.", false},
+		{harness.Squeeze{CPUs: 0.5, Memory: 900_000_000}, "Node n2 was CPU-throttled for a total of 100 ms in 1 scheduler period. " +
+			"Node n2 was using 70 MB of its 900 MB memory limit, and never hit the limit.", true},
 	} {
 		c := newCluster(3)
 		injection := strike(t, nemesis.Squeeze("n2", test.left), c, 1)
@@ -158,7 +159,7 @@ func TestLeave(t *testing.T) {
 		t.Errorf("%v left, and the members are %v", injection.Nodes, c.members)
 	}
 	mustHeal(t, injection)
-	if e := proof(t, injection.EvidenceAfterHeal); !e.TookEffect || e.Text != "members after the heal: n1 n2 n3 n4 n5" {
+	if e := proof(t, injection.EvidenceAfterHeal); !e.TookEffect || e.Text != "After the heal, the cluster consisted of n1, n2, n3, n4 and n5." {
 		t.Errorf("after the heal %+v", e)
 	}
 	c.members = c.members[1:]

@@ -27,6 +27,6 @@ func (p partition) Inject(ctx context.Context, cluster harness.Cluster, rng *ran
 	if err != nil {
 		return harness.Injection{}, err
 	}
-	held := cutter{network.Cut, network.Mend, network.Traffic, "block", "restore", "held"}
+	held := cutter{network.Cut, network.Mend, network.Traffic, "block", "restore", "blocked"}
 	return held.inject(ctx, cluster, planned)
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -39,7 +38,7 @@ func (p pause) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	injection := harness.Injection{
 		Nodes:  names(paused),
-		Detail: strings.Join(names(paused), " ") + " paused",
+		Detail: joinAnd(names(paused)) + " paused",
 		Heal:   func(ctx context.Context) error { return resume(ctx, paused) },
 	}
 	if allKnown(paused) {

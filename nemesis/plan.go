@@ -32,7 +32,7 @@ func ParsePlan(kinds []Kind, spec string, interval, on time.Duration) ([]harness
 		return nil, nil
 	case SwarmName:
 		if interval > 0 || on > 0 {
-			return nil, errors.New("cannot set an interval or a fault duration for a swarm: it chooses both from the seed")
+			return nil, errors.New("cannot set an interval or a fault duration for the swarm nemesis, which chooses both from the seed")
 		}
 		return Swarm(), nil
 	}

@@ -59,7 +59,7 @@ func TestParseSaysWhatIsWrong(t *testing.T) {
 		"slow:one:-1s":                "invalid delay",
 		"slow:one:2h":                 "invalid delay",
 		"slow:n 1:1s":                 "or node names such as",
-		"slow:one:":                   "missing value after the second colon",
+		"slow:one:":                   "the fault has no value after its second colon",
 		"refuse:leadr":                `did you mean "leader"?`,
 		"swizzle:one":                 "takes no arguments",
 		"flap:one:1ms":                `invalid period "1ms"`,

@@ -108,7 +108,7 @@ func CheckPrototype(fault harness.Fault, p harness.Prototype) error {
 func needNodes[P any](fault string, cluster harness.Cluster) error {
 	nodes := cluster.Nodes()
 	if len(nodes) == 0 {
-		return unsupported(fault, errors.New("it has no nodes"))
+		return unsupported(fault, errors.New("the cluster has no nodes"))
 	}
 	for _, n := range nodes {
 		if err := need[P](fault, n); err != nil {
@@ -121,7 +121,7 @@ func needNodes[P any](fault string, cluster harness.Cluster) error {
 // needSize returns an error if the cluster has fewer nodes than the fault needs.
 func needSize(fault string, least int, cluster harness.Cluster) error {
 	if n := len(cluster.Nodes()); n < least {
-		return unsupported(fault, fmt.Errorf("it has %s, but the fault needs at least %d", harness.Counted(n, "node"), least))
+		return unsupported(fault, fmt.Errorf("the cluster has %s, but the fault needs at least %d", harness.Counted(n, "node"), least))
 	}
 	return nil
 }

@@ -24,7 +24,7 @@ func probed(ctx context.Context, cluster harness.Cluster, cut []harness.Link, pr
 	defer cancel()
 	arrived, err := prober.Probe(ctx)
 	if err != nil {
-		proof.Text += fmt.Sprintf("; probing the links failed: %v", err)
+		proof.Text += fmt.Sprintf(" The links could not be probed: %v.", err)
 		return proof
 	}
 	silent, through, open := 0, 0, 0
@@ -39,15 +39,28 @@ func probed(ctx context.Context, cluster harness.Cluster, cut []harness.Link, pr
 		}
 	}
 	others := len(arrived) - silent - through
+	blocked := someOf(silent, len(cut), "partitioned link")
 	switch {
 	case through > 0:
 		proof.TookEffect = false
+		proof.Text += fmt.Sprintf(" Probes were blocked on %s, so the partition was incomplete.", blocked)
+	case silent == len(cut) && proof.TookEffect:
+		proof.Text += fmt.Sprintf(" Probes confirmed the partition on %s.", someOf(silent, len(cut), "link"))
 	case silent == len(cut) && open > 0:
 		proof.TookEffect = true
+		proof.Text = fmt.Sprintf("Probes confirmed the partition on %s. The nodes sent no traffic of their own across the partition.",
+			someOf(silent, len(cut), "link"))
+	default:
+		proof.Text += fmt.Sprintf(" Probes were blocked on %s.", blocked)
 	}
-	proof.Text += fmt.Sprintf("; probes were blocked on %d of %s", silent, harness.Counted(len(cut), "partitioned link"))
-	if others > 0 {
-		proof.Text += fmt.Sprintf(" and got through on %d of %s", open, harness.Counted(others, "other link"))
+
+	switch {
+	case others == 0:
+	case open == others:
+		proof.Text += fmt.Sprintf(" As expected, probes got through on %s outside the partition.", someOf(open, others, "link"))
+	default:
+		proof.Text += fmt.Sprintf(" Probes were also lost on %s outside the partition, which can happen when a node is down or "+
+			"another fault is active.", someOf(others-open, others, "link"))
 	}
 	return proof
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -28,11 +27,11 @@ func (r reset) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	return harness.Injection{
 		Nodes:  hit.nodes,
-		Detail: "connections reset on " + strings.Join(hit.nodes, " "),
+		Detail: "connections reset on " + joinAnd(hit.nodes),
 		Heal:   func(context.Context) error { return nil },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			n, err := hit.since(ctx, func(t harness.Traffic) int64 { return t.Resets })
-			text := fmt.Sprintf("%s reset on %s", harness.Counted(int(n), "connection"), harness.Counted(len(hit.links), "link"))
+			text := fmt.Sprintf("The fault reset %s on %s.", countOrNo(int(n), "connection"), harness.Counted(len(hit.links), "link"))
 			return harness.Evidence{TookEffect: n > 0, Text: text}, err
 		},
 	}, nil

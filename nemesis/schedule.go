@@ -74,7 +74,8 @@ func ScheduleOf(kinds []Kind, lines []Line) ([][]harness.Strike, error) {
 		line := lines[i]
 		strike, err := line.strike(kinds)
 		if before, ok := last[line.Lane]; err == nil && ok && line.At-before.At < before.For {
-			err = fmt.Errorf("%s at %v overlaps %s (at %v for %v) in lane %d: move one of the two faults to a different lane",
+			err = fmt.Errorf("the fault %s starts at %v, while %s (start %v, duration %v) is still active in lane %d: "+
+				"move one of the two faults to a different lane",
 				line.Fault, line.At, before.Fault, before.At, before.For, line.Lane)
 		}
 		if err != nil {
@@ -137,7 +138,7 @@ func readRecorded(kinds []Kind, data []byte, name string) ([][]harness.Strike, e
 	for i, line := range Exactly(recorded) {
 		strike, err := line.strike(kinds)
 		if err != nil {
-			return nil, fmt.Errorf("%s: fault with id %d: %w", name, recorded[i].ID, err)
+			return nil, fmt.Errorf("%s: invalid fault with ID %d: %w", name, recorded[i].ID, err)
 		}
 		schedule = appendStrike(schedule, line.Lane, strike)
 	}

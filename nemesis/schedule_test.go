@@ -114,10 +114,10 @@ func TestReadScheduleSaysWhere(t *testing.T) {
 		"- {at: -5s, for: 3s, fault: kill}":             `invalid time "at: -5s": must be 0s (the start of the load) or later`,
 		"- {at: 5s, for: 3s, fault: kill, at: 6s}":      `f:1:34: duplicate key "at"`,
 		"- {at: 5s\n": "f:2:1: did not find expected",
-		"- {at: 5s, for: 3s, fault: kill}\n- {at: 7s, for: 1s, fault: pause}": `f:2:3: schedule entry 2: pause at 7s ` +
-			`overlaps kill (at 5s for 3s) in lane 0: move one of the two faults to a different lane`,
-		planned + `"fault":"kil","planned_for_ns":1}`:  `f: fault with id 0: unknown fault "kil"`,
-		planned + `"fault":"kill","planned_for_ns":0}`: `f: fault with id 0: invalid duration "for: 0s"`,
+		"- {at: 5s, for: 3s, fault: kill}\n- {at: 7s, for: 1s, fault: pause}": `f:2:3: schedule entry 2: the fault pause starts at 7s, ` +
+			`while kill (start 5s, duration 3s) is still active in lane 0: move one of the two faults to a different lane`,
+		planned + `"fault":"kil","planned_for_ns":1}`:  `f: invalid fault with ID 0: unknown fault "kil"`,
+		planned + `"fault":"kill","planned_for_ns":0}`: `f: invalid fault with ID 0: invalid duration "for: 0s"`,
 		`{"id":0,"lane":0,"fau`:                        "f contains no complete line",
 		`{"id":0,"fault":}` + "\n":                     "f:1:",
 	} {

@@ -15,14 +15,14 @@ type cutter struct {
 	traffic   func(context.Context) (map[harness.Link]harness.Traffic, error)
 
 	verb, undo string // for errors: cut, restore
-	kept       string // held, refused: what happened to the bytes that did not arrive
+	kept       string // blocked, refused: what the fault did to the bytes that did not arrive
 }
 
 // inject cuts the links of a plan.
 func (c cutter) inject(ctx context.Context, cluster harness.Cluster, planned cut) (harness.Injection, error) {
 	before, err := c.traffic(ctx)
 	if err != nil {
-		return harness.Injection{}, fmt.Errorf("read link traffic counters: %w", err)
+		return harness.Injection{}, fmt.Errorf("cannot read link traffic counters: %w", err)
 	}
 	if err := onLinks(ctx, c.verb, planned.links, c.cut); err != nil {
 		return harness.Injection{}, err
@@ -64,7 +64,7 @@ func (c cutter) evidence(ctx context.Context, cluster harness.Cluster, before ma
 ) (harness.Evidence, error) {
 	now, err := c.traffic(ctx)
 	if err != nil {
-		return harness.Evidence{}, fmt.Errorf("read link traffic counters: %w", err)
+		return harness.Evidence{}, fmt.Errorf("cannot read link traffic counters: %w", err)
 	}
 	return probed(ctx, cluster, planned.links, heldSince(before, now, planned, c.kept)), nil
 }
@@ -81,17 +81,18 @@ func heldSince(before, now map[harness.Link]harness.Traffic, c cut, kept string)
 	}
 	held, on := sum(c.links)
 	if held == 0 {
-		text := fmt.Sprintf("no traffic was %s on the %s", kept, harness.Counted(len(c.links), "partitioned link"))
-		return harness.Evidence{Text: text}
+		return harness.Evidence{Text: fmt.Sprintf("The fault %s no traffic on %s.", kept, harness.Counted(len(c.links), "partitioned link"))}
 	}
-	text := fmt.Sprintf("%s %s on %d of %s", harness.Size(held), kept, on, harness.Counted(len(c.links), "link"))
+
+	text := fmt.Sprintf("The fault %s %s of traffic on %s.", kept, harness.Size(held), someOf(on, len(c.links), "partitioned link"))
 	if len(c.flows) > 1 {
-		parts := make([]string, len(c.flows))
-		for i, f := range c.flows {
-			from, _ := sum(f.links)
-			parts[i] = fmt.Sprintf("%s from %s", harness.Size(from), f.from)
+		var senders []string
+		for _, f := range c.flows {
+			if from, _ := sum(f.links); from > 0 {
+				senders = append(senders, fmt.Sprintf("%s came from %s", harness.Size(from), f.from))
+			}
 		}
-		text += " (" + strings.Join(parts, ", ") + ")"
+		text += " Of the " + kept + " traffic, " + strings.Join(senders, ", and ") + "."
 	}
 	return harness.Evidence{TookEffect: true, Text: text}
 }

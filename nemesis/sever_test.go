@@ -36,7 +36,8 @@ func TestRefuseCutsEveryShape(t *testing.T) {
 	c := newCluster(3)
 	injection := strike(t, nemesis.Refuse("n1|n2,n3"), c, 1)
 	c.talk()
-	want := "400 B refused on 4 of 4 links (200 B from n1, 200 B from n2 n3)"
+	want := "The fault refused 400 B of traffic on all 4 partitioned links. " +
+		"Of the refused traffic, 200 B came from n1, and 200 B came from n2 and n3."
 	if e := proof(t, injection.Evidence); !strings.HasPrefix(e.Text, want) {
 		t.Errorf("the evidence is %q", e.Text)
 	}
@@ -45,7 +46,8 @@ func TestRefuseCutsEveryShape(t *testing.T) {
 func TestProbesProveAndDisprove(t *testing.T) {
 	c := newCluster(5)
 	injection := strike(t, nemesis.Partition("n1,n2|n3,n4,n5"), c, 1)
-	want := "probes were blocked on 12 of 12 partitioned links and got through on 8 of 8 other links"
+	want := "Probes confirmed the partition on all 12 links. The nodes sent no traffic of their own across the partition. " +
+		"As expected, probes got through on all 8 links outside the partition."
 	if e := proof(t, injection.Evidence); !e.TookEffect || !strings.Contains(e.Text, want) {
 		t.Errorf("probes do not come through, yet %+v", e)
 	}
@@ -53,19 +55,20 @@ func TestProbesProveAndDisprove(t *testing.T) {
 	c.mu.Lock()
 	delete(c.cuts, harness.Link{From: "n1", To: "n4"}) // mended by something else
 	c.mu.Unlock()
-	if e := proof(t, injection.Evidence); e.TookEffect || !strings.Contains(e.Text, "blocked on 11 of 12 partitioned links and got through on 8 of 8") {
+	if e := proof(t, injection.Evidence); e.TookEffect ||
+		!strings.Contains(e.Text, "11 of the 12 partitioned links, so the partition was incomplete. As expected, probes got through on all 8") {
 		t.Errorf("a probe came through, yet %+v", e)
 	}
 	all := newCluster(2)
 	alone := strike(t, nemesis.Partition(nemesis.One), all, 1)
-	if e := proof(t, alone.Evidence); e.TookEffect || !strings.Contains(e.Text, "blocked on 2 of 2 partitioned links") {
+	if e := proof(t, alone.Evidence); e.TookEffect || !strings.Contains(e.Text, "blocked on both partitioned links") {
 		t.Errorf("nothing shows that probes ever arrive, yet %+v", e)
 	}
 	if all.talk(); !proof(t, alone.Evidence).TookEffect {
 		t.Error("something was held, yet it did not take effect")
 	}
 	all.blind = errors.New("agent gone")
-	if e := proof(t, alone.Evidence); !e.TookEffect || !strings.Contains(e.Text, "probing the links failed: agent gone") {
+	if e := proof(t, alone.Evidence); !e.TookEffect || !strings.Contains(e.Text, "The links could not be probed: agent gone") {
 		t.Errorf("the probe failed: %+v", e)
 	}
 }
@@ -74,7 +77,7 @@ func TestClientsKeepTheOtherNodes(t *testing.T) {
 	c := newCluster(3)
 	injection := strike(t, nemesis.Clients("n1+n3"), c, 1)
 	c.talk()
-	want := "200 B held between clients and nodes (100 B at n1, 100 B at n3)"
+	want := "The fault blocked 200 B of client traffic: 100 B at n1 and 100 B at n3."
 	if e := proof(t, injection.Evidence); e.Text != want || len(c.cuts) > 0 {
 		t.Errorf("got %q, want %q; cut are %v", e.Text, want, c.cuts)
 	}
@@ -88,8 +91,8 @@ func TestClientsKeepTheOtherNodes(t *testing.T) {
 
 func TestLossAndThrottleSayWhatTheyDid(t *testing.T) {
 	for f, want := range map[harness.Fault]string{
-		nemesis.Loss("n2", 0.05):      "400 B dropped on 4 links",
-		nemesis.Throttle("n2", 9_000): "400 B delayed on 4 links",
+		nemesis.Loss("n2", 0.05):      "The fault dropped 400 B of traffic on 4 links.",
+		nemesis.Throttle("n2", 9_000): "The fault delayed 400 B of traffic on 4 links.",
 	} {
 		c := newCluster(3)
 		injection := strike(t, f, c, 1)
@@ -97,7 +100,7 @@ func TestLossAndThrottleSayWhatTheyDid(t *testing.T) {
 		if len(c.shapes) != 4 || shaping.Loss+float64(shaping.Rate) == 0 {
 			t.Errorf("%s: the links are shaped %v", f.Name(), c.shapes)
 		}
-		if e := proof(t, injection.Evidence); e.TookEffect || !strings.HasPrefix(e.Text, "no traffic was ") {
+		if e := proof(t, injection.Evidence); e.TookEffect || !strings.HasSuffix(e.Text, " no traffic on 4 links.") {
 			t.Errorf("%s: nothing was sent, yet %+v", f.Name(), e)
 		}
 		c.talk()
@@ -135,7 +138,8 @@ func TestFlapCutsAgainAndAgain(t *testing.T) {
 			t.Errorf("of 10 s the links were cut for %d and whole for %d hundredths", cut, whole)
 		}
 		e := proof(t, injection.Evidence)
-		if !e.TookEffect || !strings.HasPrefix(e.Text, "isolated 5") && !strings.HasPrefix(e.Text, "isolated 4") {
+		if !e.TookEffect || !strings.HasPrefix(e.Text, "The links were partitioned 5") &&
+			!strings.HasPrefix(e.Text, "The links were partitioned 4") {
 			t.Errorf("the evidence is %+v", e)
 		}
 		mustHeal(t, injection)
@@ -206,8 +210,8 @@ func TestSwizzleGoesOneByOne(t *testing.T) {
 				close(cutting)
 			}()
 			seen := steps(cutting)
-			_, first, _ := strings.Cut(injection.Detail, "isolated ")
-			first, second, _ := strings.Cut(first, ", then reconnected ")
+			_, first, _ := strings.Cut(strings.NewReplacer(",", "", " and ", " ").Replace(injection.Detail), "isolated ")
+			first, second, _ := strings.Cut(first, " then reconnected ")
 			order := strings.Fields(first)
 			sizes[len(order)] = true
 			if first == second && len(order) > 1 || !slices.Equal(sorted(order), sorted(strings.Fields(second))) {

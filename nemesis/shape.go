@@ -137,7 +137,7 @@ func apart(size int, groups ...[]string) cut {
 	sides := make([]string, len(groups))
 	for i, from := range groups {
 		sides[i] = strings.Join(from, " ")
-		out := flow{from: sides[i]}
+		out := flow{from: joinAnd(from)}
 		for j, to := range groups {
 			if i != j {
 				out.links = append(out.links, between(from, to)...)
@@ -192,6 +192,6 @@ func oneWay(victims, others []string, sending bool) cut {
 		from, to, words = others, victims, "%s cannot receive from %s"
 	}
 	c.links = between(from, to)
-	c.detail = fmt.Sprintf(words, strings.Join(victims, " "), strings.Join(others, " "))
+	c.detail = fmt.Sprintf(words, joinAnd(victims), joinAnd(others))
 	return c
 }

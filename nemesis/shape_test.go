@@ -248,14 +248,15 @@ func TestHeldBytesAreToldBySide(t *testing.T) {
 		c.talk()
 	}
 	e := proof(t, injection.Evidence)
-	if want := "12 kB held on 12 of 12 links (6 kB from n1 n2, 6 kB from n3 n4 n5)" +
-		"; probes were blocked on 12 of 12 partitioned links and got through on 8 of 8 other links"; e.Text != want {
+	if want := "The fault blocked 12 kB of traffic on all 12 partitioned links. " +
+		"Of the blocked traffic, 6 kB came from n1 and n2, and 6 kB came from n3, n4 and n5. " +
+		"Probes confirmed the partition on all 12 links. As expected, probes got through on all 8 links outside the partition."; e.Text != want {
 		t.Errorf("got  %q\nwant %q", e.Text, want)
 	}
 	quiet := newCluster(5)
 	quiet.blind = errors.New("no probe")
 	one := strike(t, nemesis.Partition(nemesis.OneWay), quiet, 1)
-	if e := proof(t, one.Evidence); e.TookEffect || !strings.HasPrefix(e.Text, "no traffic was held on the ") {
+	if e := proof(t, one.Evidence); e.TookEffect || !strings.HasPrefix(e.Text, "The fault blocked no traffic on ") {
 		t.Errorf("nobody talked, yet %+v", e)
 	}
 }

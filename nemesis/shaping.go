@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -45,10 +44,10 @@ func shape(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, targets
 	}
 	hit.links = around(all, hit.nodes)
 	if hit.before, err = hit.Traffic(ctx); err != nil {
-		return shaped{}, fmt.Errorf("read link traffic counters: %w", err)
+		return shaped{}, fmt.Errorf("cannot read link traffic counters: %w", err)
 	}
 	if err := hit.Shape(ctx, hit.links, s); err != nil {
-		return shaped{}, fmt.Errorf("apply traffic shaping to %s: %w", harness.Counted(len(hit.links), "link"), err)
+		return shaped{}, fmt.Errorf("cannot apply traffic shaping to %s: %w", harness.Counted(len(hit.links), "link"), err)
 	}
 	return hit, nil
 }
@@ -75,7 +74,7 @@ func (l lasting) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	links := harness.Counted(len(hit.links), "link")
 	return harness.Injection{
 		Nodes:  hit.nodes,
-		Detail: strings.Join(hit.nodes, " ") + " " + l.done,
+		Detail: joinAnd(hit.nodes) + " " + l.done,
 		Heal: func(ctx context.Context) error {
 			return onLinks(ctx, "remove traffic shaping from", hit.links, hit.Unshape)
 		},
@@ -86,9 +85,9 @@ func (l lasting) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 			}
 			n, err := hit.since(ctx, counter)
 			if n == 0 {
-				return harness.Evidence{Text: fmt.Sprintf("no traffic was %s on %s", seen, links)}, err
+				return harness.Evidence{Text: fmt.Sprintf("The fault %s no traffic on %s.", seen, links)}, err
 			}
-			return harness.Evidence{TookEffect: true, Text: fmt.Sprintf("%s %s on %s", harness.Size(n), seen, links)}, err
+			return harness.Evidence{TookEffect: true, Text: fmt.Sprintf("The fault %s %s of traffic on %s.", seen, harness.Size(n), links)}, err
 		},
 	}, nil
 }

@@ -77,7 +77,7 @@ func (s squeeze) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	}
 	return harness.Injection{
 		Nodes:    names(squeezed),
-		Detail:   strings.Join(names(squeezed), " ") + " limited to " + words(s.left),
+		Detail:   joinAnd(names(squeezed)) + " limited to " + words(s.left),
 		MayEnd:   s.left.Memory > 0,
 		Heal:     func(ctx context.Context) error { return release(ctx, squeezed) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) { return s.pressed(ctx, squeezed, before), nil },
@@ -101,9 +101,9 @@ func (s squeeze) pressed(ctx context.Context, victims []victim, before []harness
 	for i, v := range victims {
 		pressed, text := s.on(ctx, v, before[i])
 		proof.TookEffect = proof.TookEffect || pressed
-		parts[i] = v.Name() + " " + text
+		parts[i] = text
 	}
-	proof.Text = strings.Join(parts, "; ")
+	proof.Text = strings.Join(parts, " ")
 	return proof
 }
 
@@ -111,27 +111,31 @@ func (s squeeze) pressed(ctx context.Context, victims []victim, before []harness
 func (s squeeze) on(ctx context.Context, v victim, before harness.Pressure) (pressed bool, text string) {
 	all, err := pressures(ctx, v.Node)
 	if err != nil {
-		return false, err.Error()
+		return false, fmt.Sprintf("The effect on %s could not be measured: %v.", v.Name(), err)
 	}
 	now := all[0]
 	var parts []string
 	if s.left.CPUs > 0 {
 		periods := max(now.Periods-before.Periods, 0)
 		pressed = periods > 0
-		parts = append(parts, fmt.Sprintf("was CPU-throttled for %s in %s", harness.HowLong(max(now.Throttled-before.Throttled, 0)),
-			harness.Counted(int(periods), "scheduler period")))
+		parts = append(parts, fmt.Sprintf("Node %s was CPU-throttled for a total of %s in %s.", v.Name(),
+			harness.HowLong(max(now.Throttled-before.Throttled, 0)), harness.Counted(int(periods), "scheduler period")))
 	}
 	if s.left.Memory > 0 {
 		failures := max(now.Failures-before.Failures, 0)
 		inForce := now.Limit > 0 && now.Limit <= s.left.Memory
 		pressed = pressed || failures > 0 || inForce && now.Memory >= now.Limit*9/10
-		parts = append(parts, fmt.Sprintf("uses %s of its %s memory limit and hit the limit %s", harness.Size(now.Memory), harness.Size(now.Limit),
-			harness.Counted(int(failures), "time")))
+		hit := "never hit the limit"
+		if failures > 0 {
+			hit = "hit the limit " + howOften(int(failures))
+		}
+		parts = append(parts, fmt.Sprintf("Node %s was using %s of its %s memory limit, and %s.", v.Name(), harness.Size(now.Memory),
+			harness.Size(now.Limit), hit))
 	}
 	if end := deathOf(ctx, v); end != "" {
-		parts = append(parts, strings.TrimPrefix(end, v.Name()+" "))
+		parts = append(parts, end)
 	}
-	return pressed, strings.Join(parts, ", ")
+	return pressed, strings.Join(parts, " ")
 }
 
 // parseLimits reads cpu=CORES, memory=BYTES, or both with a comma between.

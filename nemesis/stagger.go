@@ -54,7 +54,7 @@ func (s stagger) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 		mend: func(ctx context.Context, _ []harness.Link) error {
 			return mendLinkByLink(ctx, steps, min(draw(pace, staggerSteps), swizzleAll/time.Duration(len(steps))), pace)
 		},
-		traffic: network.Traffic, verb: "block", undo: "restore", kept: "held or refused",
+		traffic: network.Traffic, verb: "block", undo: "restore", kept: "blocked or refused",
 	}
 	return inSteps.inject(ctx, cluster, planned)
 }

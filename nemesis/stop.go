@@ -55,10 +55,10 @@ func describeStop(ctx context.Context, victims []victim) string {
 	}
 
 	if len(killed) > 0 {
-		parts = append(parts, strings.Join(killed, " ")+" killed after the graceful shutdown timed out")
+		parts = append(parts, joinAnd(killed)+" killed after the graceful shutdown timed out")
 	}
 	if len(exited) > 0 {
-		parts = append(parts, strings.Join(exited, " ")+" stopped")
+		parts = append(parts, joinAnd(exited)+" stopped")
 	}
 	return strings.Join(parts, ", ")
 }

@@ -37,10 +37,10 @@ func TestSupportsSaysWhy(t *testing.T) {
 	}{
 		{nemesis.Pause(nemesis.One), bare{poor.nodes[1:]}, `the cluster does not support the fault "pause:one": its nodes cannot be paused`},
 		{nemesis.Kill(nemesis.Leader), bare{poor.nodes[1:]}, `does not report a leader`},
-		{nemesis.Kill(nemesis.Minority), newCluster(2), `it has 2 nodes, but the fault needs at least 3`},
+		{nemesis.Kill(nemesis.Minority), newCluster(2), `the cluster has 2 nodes, but the fault needs at least 3`},
 		{nemesis.Kill("n7"), newCluster(3), `unknown node "n7" (the nodes are n1 n2 n3)`},
 		{nemesis.Kill("n1+n1"), newCluster(3), `node n1 is listed twice`},
-		{nemesis.Partition(nemesis.One), newCluster(1), `it has 1 node, but the fault needs at least 2`},
+		{nemesis.Partition(nemesis.One), newCluster(1), `the cluster has 1 node, but the fault needs at least 2`},
 		{nemesis.Partition(nemesis.OneWay), newCluster(1), `at least 2`},
 		{nemesis.Partition(nemesis.Majority), newCluster(2), `at least 3`},
 		{nemesis.Partition(nemesis.Bridge), newCluster(2), `at least 3`},
@@ -129,11 +129,11 @@ func TestSlowAndResetSayWhatTheyDid(t *testing.T) {
 		t.Errorf("no traffic was sent since, yet %q", e.Text)
 	}
 	c.talk()
-	if e := proof(t, slow.Evidence); e.Text != "400 B delayed on 4 links" {
+	if e := proof(t, slow.Evidence); e.Text != "The fault delayed 400 B of traffic on 4 links." {
 		t.Errorf("the evidence is %q", e.Text)
 	}
 	reset := strike(t, nemesis.Reset("n2"), c, 1)
-	if e := proof(t, reset.Evidence); e.Text != "4 connections reset on 4 links" {
+	if e := proof(t, reset.Evidence); e.Text != "The fault reset 4 connections on 4 links." {
 		t.Errorf("the evidence is %q", e.Text)
 	}
 	mustHeal(t, reset)

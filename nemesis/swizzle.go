@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -42,12 +41,12 @@ func (s swizzle) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	}
 	all, back := nodeNames(cluster), anotherOrder(rng, order)
 	planned := isolated(all, order)
-	planned.detail = fmt.Sprintf("isolated %s, then reconnected %s", strings.Join(order, " "), strings.Join(back, " "))
+	planned.detail = fmt.Sprintf("isolated %s, then reconnected %s", joinAnd(order), joinAnd(back))
 	pace := rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))
 	inSteps := cutter{
 		cut:     func(ctx context.Context, _ []harness.Link) error { return cutOneByOne(ctx, network, all, order, pace) },
 		mend:    func(ctx context.Context, _ []harness.Link) error { return mendOneByOne(ctx, network, all, back, pace) },
-		traffic: network.Traffic, verb: "block", undo: "restore", kept: "held",
+		traffic: network.Traffic, verb: "block", undo: "restore", kept: "blocked",
 	}
 	return inSteps.inject(ctx, cluster, planned)
 }

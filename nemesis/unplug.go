@@ -47,5 +47,5 @@ func (u unplug) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.R
 	if err != nil {
 		return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return restart(ctx, killed) })
 	}
-	return ended(killed, fmt.Sprintf("lost power and %s of unsynced writes", harness.Size(lost.Load()))), nil
+	return ended(killed, fmt.Sprintf("lost power, which discarded %s of unsynced writes", harness.Size(lost.Load()))), nil
 }

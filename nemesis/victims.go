@@ -19,7 +19,7 @@ func processState(ctx context.Context, node harness.Node) (s harness.ProcessStat
 	}
 	s, err = inspector.ProcessState(ctx)
 	if err != nil {
-		return s, false, fmt.Errorf("read the process state of %s: %w", node.Name(), err)
+		return s, false, fmt.Errorf("cannot read the process state of %s: %w", node.Name(), err)
 	}
 	return s, true, nil
 }
@@ -121,16 +121,17 @@ func deathOf(ctx context.Context, v victim) string {
 	case err != nil || now.State != harness.Dead:
 		return ""
 	case now.How == "":
-		return v.Name() + " is dead"
+		return "Node " + v.Name() + " exited."
 	}
-	return fmt.Sprintf("%s is dead (%s)", v.Name(), now.How)
+	return fmt.Sprintf("Node %s exited with the status %q.", v.Name(), now.How)
 }
 
 // inState returns the evidence that all victims are in the given state. Victims that another fault has killed since are
 // ignored, unless none is left.
 func inState(ctx context.Context, victims []victim, want harness.RunState) (harness.Evidence, error) {
 	proof, whole := harness.Evidence{}, true
-	var parts []string
+	var states []string
+	nodesIn := map[string][]string{}
 	for _, victim := range victims {
 		v, _, err := processState(ctx, victim.Node)
 		if err != nil {
@@ -143,14 +144,30 @@ func inState(ctx context.Context, victims []victim, want harness.RunState) (harn
 		default:
 			whole = false
 		}
-		part := fmt.Sprintf("%s (pid %d) is %s", victim.Name(), victim.before.PID, v.State)
-		if v.State == harness.Dead && v.How != "" {
-			part += ": " + v.How
+
+		state := fmt.Sprint(v.State)
+		if v.State == want {
+			state = "confirmed to be " + state
 		}
-		parts = append(parts, part)
+		if v.State == harness.Dead && v.How != "" {
+			state += fmt.Sprintf(", with the exit status %q", v.How)
+		}
+		if nodesIn[state] == nil {
+			states = append(states, state)
+		}
+		nodesIn[state] = append(nodesIn[state], fmt.Sprintf("%s (pid %d)", victim.Name(), victim.before.PID))
+	}
+
+	var sentences []string
+	for _, state := range states {
+		format := "Nodes %s were %s."
+		if len(nodesIn[state]) == 1 {
+			format = "Node %s was %s."
+		}
+		sentences = append(sentences, fmt.Sprintf(format, joinAnd(nodesIn[state]), state))
 	}
 	proof.TookEffect = proof.TookEffect && whole
-	proof.Text = strings.Join(parts, ", ")
+	proof.Text = strings.Join(sentences, " ")
 	return proof, nil
 }
 
@@ -172,7 +189,7 @@ func asked[T any](nodes []harness.Node, what string, ask func(harness.Node) (T, 
 	all := make([]T, len(nodes))
 	err := harness.AtOnce(len(nodes), func(i int) (err error) {
 		if all[i], err = ask(nodes[i]); err != nil {
-			return fmt.Errorf("read the %s of %s: %w", what, nodes[i].Name(), err)
+			return fmt.Errorf("cannot read the %s of %s: %w", what, nodes[i].Name(), err)
 		}
 		return nil
 	})

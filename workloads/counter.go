@@ -146,7 +146,7 @@ func explainGrowth(c *linearizable.Counterexample, a, b *linearizable.Operation)
 	g, grown, since := growthBetween(c, a, b), amount(b), "up to that read"
 	if a != nil {
 		grown -= amount(a)
-		since = "since " + a.String()
+		since = fmt.Sprintf("since %s (%s)", a.Title(), a.When())
 	}
 	switch {
 	case g.least <= grown && grown <= g.most:
@@ -154,11 +154,11 @@ func explainGrowth(c *linearizable.Counterexample, a, b *linearizable.Operation)
 	case g.taken:
 		return linearizable.NonLinearizable, fmt.Sprintf("%s, but the net change %s must be between %d and %d.", b, since, g.least, g.most)
 	case grown > g.most:
-		return linearizable.PhantomIncrement, fmt.Sprintf("%s, but the increments %s total at most %d.", b, since, g.most)
+		return linearizable.PhantomIncrement, fmt.Sprintf("%s, but the sum of the increments %s is at most %d.", b, since, g.most)
 	case grown < 0 && a != nil:
 		return linearizable.CountDown, fmt.Sprintf("%s, and later %s, although the counter was not decremented.", a, b)
 	}
-	sentence = fmt.Sprintf("%s, but the acknowledged increments %s total %d.", b, since, g.least)
+	sentence = fmt.Sprintf("%s, but the sum of the acknowledged increments %s is %d.", b, since, g.least)
 	if neverCaughtUp(c, a, b) {
 		return linearizable.LostIncrement, sentence + " Every final read is too low."
 	}

@@ -56,6 +56,7 @@ func Example_datatype() {
 	}
 	// Output:
 	// invalid
-	// Process 0 invoked pop, which returned 2 (0.006 s to 0.007 s), but no linearization of these 3 stack operations explains that result.
-	// In the rest of the counterexample, process 0 invoked push 2 (0.002 s to 0.003 s); process 0 invoked push 3 (0.004 s to 0.005 s).
+	// Process 0 invoked pop, which returned 2 between 0.006 s and 0.007 s, but no linearization of these 3 stack operations explains that result.
+	// Process 0 invoked push 2 between 0.002 s and 0.003 s.
+	// Process 0 invoked push 3 between 0.004 s and 0.005 s.
 }

@@ -335,8 +335,8 @@ func explainFencedLock(c linearizable.Counterexample) (anomaly, sentence string)
 			earlier, _ := a.acquire.Output.(int64)
 			token, _ := b.acquire.Output.(int64)
 			if a != b && a.began(b) && token <= earlier {
-				return linearizable.TokenNotIncreasing, fmt.Sprintf("Fencing token %d was issued after token %d. %s after %s.",
-					token, earlier, begin(b.acquire), a.acquire)
+				return linearizable.TokenNotIncreasing, fmt.Sprintf("Fencing token %d was issued after token %d. %s, and later %s.",
+					token, earlier, begin(a.acquire), b.acquire)
 			}
 		}
 	}

@@ -87,7 +87,7 @@ func fencedLockModel() checkers.Model {
 			}
 		}
 		if answers > 1 && tokens == 0 {
-			return errors.New("acquire returned only 0 and 1: use --model lock if they mean false and true, " +
+			return errors.New("every acquire returned 0 or 1: use --model lock if these values mean false and true, " +
 				"or --model fenced-lock if they are fencing tokens")
 		}
 		return nil

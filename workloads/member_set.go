@@ -231,8 +231,8 @@ func explainMembers(c linearizable.Counterexample) (anomaly, sentence string) {
 			first, second := linearizable.Elements(a.Output), linearizable.Elements(b.Output)
 			lacks := func(all []any) func(any) bool { return func(e any) bool { return !has(all, e) } }
 			if a.F == read && b.F == read && slices.ContainsFunc(first, lacks(second)) && slices.ContainsFunc(second, lacks(first)) {
-				return linearizable.IncompatibleOrders, fmt.Sprintf("%s, and %s, but no linearization allows each read to include "+
-					"an element that the other is missing.", a, b)
+				return linearizable.IncompatibleOrders, fmt.Sprintf("%s, and %s. Each read includes an element that the other is missing, "+
+					"which no linearization allows.", a, b)
 			}
 		}
 	}

@@ -77,7 +77,7 @@ func (f *findings) lacks(behind []*step, write *step, last []step) {
 		return
 	}
 	if everywhere {
-		f.note(lostWrite, write, behind, fmt.Sprintf("%s no replica had %s, which %s", f.when(behind[0].op.Call), f.what(write),
+		f.note(lostWrite, write, behind, fmt.Sprintf("%s no replica had %s, although %s", f.when(behind[0].op.Call), f.what(write),
 			f.acknowledged(write, behind[0])), f.element)
 		return
 	}
@@ -92,7 +92,7 @@ func (f *findings) lacks(behind []*step, write *step, last []step) {
 		proof = append(proof, knows)
 	}
 	for _, a := range behind {
-		f.note(divergence, a, proof, fmt.Sprintf("%s %s was still missing %s, which %s", f.when(a.op.Call), replica(a.op), f.what(write),
+		f.note(divergence, a, proof, fmt.Sprintf("%s %s was still missing %s, although %s", f.when(a.op.Call), replica(a.op), f.what(write),
 			f.acknowledged(write, a)), f.element)
 	}
 }
@@ -157,7 +157,7 @@ func (f *findings) wrongSum(a *step, added int64) {
 func (f *findings) what(s *step) string {
 	switch {
 	case f.element != nil:
-		return words.Spell(f.element) + f.where()
+		return "element " + words.Spell(f.element) + f.where()
 	case s.Value == Present{}:
 		return f.object.key
 	}
@@ -182,9 +182,9 @@ func (f *findings) when(at time.Duration) string {
 // acknowledged says who had acknowledged a write or, without nodes, who had made it. If there was no heal since, it
 // says when.
 func (f *findings) acknowledged(write, missing *step) string {
-	text := write.op.Node + " had acknowledged"
+	text := write.op.Node + " had acknowledged the write"
 	if write.op.Node == "" {
-		text = fmt.Sprintf("process %d had %s", write.op.Process, map[Act]string{Write: "written", Add: "added", Remove: "removed"}[write.Act])
+		text = fmt.Sprintf("process %d had %s it", write.op.Process, map[Act]string{Write: "written", Add: "added", Remove: "removed"}[write.Act])
 	}
 	if gap := words.Gap(*write.op, *missing.op); write.op.Return >= f.healed && gap != "" {
 		text += " " + gap + " earlier"

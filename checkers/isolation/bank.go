@@ -202,8 +202,9 @@ func (b *bank) explainHalf(read history.Pair, off int64) string {
 		}
 		parts, _ := history.Elements(p.Input)
 		if amount, isInteger := parts[2].(int64); isInteger && amount == off {
-			return fmt.Sprintf(" The read may have observed only one side of a transfer of %d from account %s to account %s by %s (%s).",
-				amount, words.Spell(parts[0]), words.Spell(parts[1]), words.Who(p), words.Lasted(p))
+			return fmt.Sprintf(" The read may have observed only one side of a concurrent transfer. "+
+				"%s (%s) was moving an amount of %d from account %s to account %s.",
+				words.Upper(words.Whose(p, "transfer")), words.Lasted(p), amount, words.Spell(parts[0]), words.Spell(parts[1]))
 		}
 	}
 	return ""

@@ -116,10 +116,10 @@ func (f findings) addAbortedRead(h *txnHistory, t, write int32) {
 		writer := h.pairs[w.txn]
 		reason := ""
 		if writer.Error != "" {
-			reason = fmt.Sprintf(" (%s)", writer.Error)
+			reason = fmt.Sprintf(" The aborted transaction returned the error %q.", writer.Error)
 		}
-		return h.proveBy(t, []int32{w.txn}, "read %s from key %s, but the only writer of that value, %s, had aborted%s. "+
-			"This is an aborted read (G1a).", h.formatValue(w.value), h.formatKey(w.key), h.title(w.txn), reason)
+		return h.proveBy(t, []int32{w.txn}, "read %s from key %s, but the only writer of that value, %s, had aborted. "+
+			"This is an aborted read (G1a).%s", h.formatValue(w.value), h.formatKey(w.key), h.title(w.txn), reason)
 	})
 }
 

@@ -101,7 +101,7 @@ func (h *txnHistory) formatResult(op *microOp) string {
 	}
 	list := h.listRead(op)
 	if len(list) > maxListed {
-		return fmt.Sprintf("%d elements ending in %s", len(list), h.formatValue(list[len(list)-1]))
+		return fmt.Sprintf("a list of %d elements ending in %s", len(list), h.formatValue(list[len(list)-1]))
 	}
 	all := make([]any, len(list))
 	for i, id := range list {

@@ -17,8 +17,8 @@ func (l *listInference) addIncompatibleOrders(read int32) {
 		for n < len(list) && list[n] == elements[n] {
 			n++
 		}
-		p := l.proveBy(op.txn, []int32{other}, "and %s read key %s in incompatible orders: "+
-			"at position %d, the first read has %s and the second has %s.", l.title(other), l.formatKey(op.key), n+1,
+		p := l.proveBy(op.txn, []int32{other}, "and %s read key %s in incompatible orders. "+
+			"At position %d of the list, the first transaction read %s and the second read %s.", l.title(other), l.formatKey(op.key), n+1,
 			l.formatValue(list[n]), l.formatValue(elements[n]))
 		return l.about(p, list[n], elements[n])
 	})

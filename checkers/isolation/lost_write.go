@@ -36,8 +36,8 @@ func (h *txnHistory) findLostWrites(found findings, decided answers) []int32 {
 			if by := h.observed[missedBy]; by >= 0 && !h.lists {
 				witness = append(witness, h.ops[by].txn)
 			}
-			p := h.proveBy(op.txn, witness, "%s %s to key %s and committed, but the write was lost: %s (%s) returned %s.",
-				h.stored(), h.formatValue(op.value), h.formatKey(op.key), words.Whose(h.pairs[read.txn], "final read"),
+			p := h.proveBy(op.txn, witness, "%s %s to key %s and committed, but the write was lost. %s (%s) returned %s.",
+				h.stored(), h.formatValue(op.value), h.formatKey(op.key), words.Upper(words.Whose(h.pairs[read.txn], "final read")),
 				words.Lasted(h.pairs[read.txn]), h.formatResult(read))
 			return p
 		})

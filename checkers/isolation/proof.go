@@ -324,7 +324,7 @@ func (p *problem) explainWrites(s step) string {
 				p.formatKey(first.key), p.stored(), p.formatValue(second.value), p.explainOrder(s.from, s.to, first.key))
 		}
 	}
-	return "both wrote the same key, and {from} wrote it first"
+	return "both transactions wrote the same key, and {from} wrote it first"
 }
 
 // explainOrder says how it is known that a transaction wrote a register before another did.

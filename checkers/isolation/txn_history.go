@@ -228,7 +228,7 @@ func (h *txnHistory) idsOf(list any) ([]int64, error) {
 		}
 		return ids, nil
 	}
-	return nil, fmt.Errorf("a read returned %s, which is not a list: use --model rw-register for registers", words.Spell(list))
+	return nil, fmt.Errorf("a read returned %s, which is not a list; if the keys are registers, use --model rw-register", words.Spell(list))
 }
 
 func (h *txnHistory) valueOf(id valueID) any {

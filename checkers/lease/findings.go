@@ -49,7 +49,7 @@ func (f *findings) overlaps(l *lock) {
 		case t.Return < longest.until && longest.Return < t.until:
 			note(&f.split, []*history.Pair{t.Pair, longest.Pair, longest.release},
 				"Process %s acquired lock %s while the lease of process %s was still valid for another %s. "+
-					"The earlier lease was granted at %s for %s.",
+					"The earlier lease was granted at %s and had a duration of %s.",
 				who(t.Pair), t.Key, who(longest.Pair), harness.HowLong(longest.until-t.Return),
 				harness.At(longest.Return), harness.HowLong(lengthOf(longest.Pair)))
 			f.confirm(longest, t)

@@ -95,8 +95,8 @@ func locksOf(h history.History) (map[string]*lock, error) {
 				t.release, t.until = p, p.Call
 			}
 		case p.F != Acquire || lengthOf(p) <= 0 || p.Outcome == history.OK && !got && !refused(p):
-			return nil, fmt.Errorf("operation %d is not valid for model lease: expected a release, "+
-				"or a lease that takes a duration in milliseconds and returns a token or false", p.Index)
+			return nil, fmt.Errorf("operation %d is not valid for model lease: it must be a release or a lease; "+
+				"a lease takes a duration in milliseconds and returns a token, or false if it was refused", p.Index)
 		case p.Outcome == history.OK && got:
 			held[by] = &tenure{Pair: p, token: token, until: p.Call + time.Duration((1-early)*float64(lengthOf(p)))}
 			l.tenures, l.asks = append(l.tenures, held[by]), append(l.asks, p)

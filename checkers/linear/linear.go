@@ -135,7 +135,7 @@ type Result struct {
 }
 
 // ErrUnfit says that an object does not meet the conditions of a fast algorithm: most often a value was written twice.
-var ErrUnfit = errors.New("the history does not meet the fast algorithm's preconditions")
+var ErrUnfit = errors.New("the history does not meet the preconditions of the fast linearizability algorithm")
 
 // illegal makes an answer of at least one violation.
 func illegal(found []Result) Result {

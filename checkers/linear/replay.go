@@ -41,25 +41,25 @@ func replay(o *Object, m Model, order []int32, against func(op *Op, i int32) str
 	state := m.Init()
 	for nth, i := range order {
 		if i < 0 || int(i) >= len(o.Ops) {
-			return fmt.Errorf("position %d of the order refers to operation %d, but there are only %d operations", nth, i, len(o.Ops))
+			return fmt.Errorf("position %d of the linearization refers to operation %d, but there are only %d operations", nth, i, len(o.Ops))
 		}
 		if placed[i/64]&(1<<(i%64)) != 0 {
-			return fmt.Errorf("position %d of the order repeats operation %d", nth, i)
+			return fmt.Errorf("position %d of the linearization repeats operation %d", nth, i)
 		}
 		placed[i/64] |= 1 << (i % 64)
 		op := &o.Ops[i]
 		if why := against(op, i); why != "" {
-			return fmt.Errorf("operation %d at position %d of the order %s", i, nth, why)
+			return fmt.Errorf("operation %d at position %d of the linearization %s", i, nth, why)
 		}
 		next, fits := m.Step(state, op)
 		if !fits {
-			return fmt.Errorf("operation %d has a result that is not legal at position %d of the order", i, nth)
+			return fmt.Errorf("the result of operation %d is not legal at position %d of the linearization", i, nth)
 		}
 		state = next
 	}
 	for i := range o.Ops {
 		if !o.Ops[i].Pending() && placed[i/64]&(1<<(i%64)) == 0 {
-			return fmt.Errorf("operation %d completed but is missing from the order", i)
+			return fmt.Errorf("operation %d completed but is missing from the linearization", i)
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -225,15 +226,17 @@ func (e *elementsAudit) add(i int32) {
 		e.note(LostWrite, i, func() example {
 			op := e.op(i)
 			last := e.last[len(e.last)-1]
-			return e.example(v, []int32{i, last}, "%s, but the element is missing from the final reads, such as %s.", &op, e.reader(last))
+			return e.example(v, []int32{i, last}, "%s, but the element is missing from the final reads. "+
+				"For example, %s did not include %s.", &op, e.reader(last), e.spell(v))
 		})
 	case m.gone:
 		e.note(VanishedWrite, i, func() example {
 			op := e.op(i)
 			last := e.last[len(e.last)-1]
 			return e.example(v, []int32{i, m.placer, last},
-				"%s never completed, and %s included %s, but the element is missing from the final reads, such as %s.",
-				op.Title(), e.reader(m.placer), e.spell(v), e.reader(last))
+				"%[1]s included %[2]s, but the element is missing from the final reads. For example, %[3]s did not include %[2]s. "+
+					"%[4]s never completed.",
+				e.reader(m.placer), e.spell(v), e.reader(last), words.Upper(op.Title()))
 		})
 	}
 	if m.most > m.adds || m.most > 1 && e.keys.spec.fast == sets {

@@ -285,7 +285,7 @@ func (w *worker) replay(r *run, found *linear.Result) error {
 		}
 	})
 	if !possible {
-		return errors.New("the datatype's Apply function rejects the linearization: check the Kind of each Op")
+		return errors.New("the datatype's Apply function rejects the linearization: check that the Kind field of each Op is correct")
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func ExplainWrites(access func(*Operation) Access) func(c Counterexample) (anoma
 		}
 		for i := range c.Ops {
 			if op := &c.Ops[i]; op.Mismatch && (c.wrong == nil || op.Recorded == c.wrong) {
-				return SpuriousFailure, fmt.Sprintf("%s, but the expected value was current at that time in every possible order.", op)
+				return SpuriousFailure, fmt.Sprintf("%s, although the register held that value in every possible order of the operations.", op)
 			}
 		}
 		return NonLinearizable, ""
@@ -64,7 +64,7 @@ func (c *Counterexample) replacedTooOften(ops accesses) string {
 			continue
 		}
 		if len(replacers) > 2 {
-			return fmt.Sprintf("%d operations each replaced the same value, which was present only %s: %s.",
+			return fmt.Sprintf("%d operations each replaced the same value, which was present only %s. %s.",
 				len(replacers), Times(written), listed(replacers))
 		}
 

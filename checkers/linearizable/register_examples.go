@@ -84,8 +84,8 @@ func (r *registerAudit) gone(write, shown int32) example {
 
 	return example{
 		ops: r.operations(append(r.evidence(left), write, shown, last)...),
-		sentence: fmt.Sprintf("%s, but the %s was lost: %s (%s) returned %s, an older state.",
-			what, noun, words.Whose(*read.Recorded, "final read"), read.When(), Spell(read.Output)),
+		sentence: fmt.Sprintf("%s, but the %s was lost. %s (%s) returned %s, which is an older state.",
+			what, noun, words.Upper(words.Whose(*read.Recorded, "final read")), read.When(), Spell(read.Output)),
 	}
 }
 

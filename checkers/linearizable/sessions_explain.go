@@ -16,25 +16,23 @@ const maxListed = 12
 // explainSequential says why no order fits some operations. The steps may be missing.
 func (k keyed) explainSequential(steps []sessions.Step) string {
 	ops := merged(k.ops)
-	text := fmt.Sprintf("No legal order of these %d operations preserves each process's program order: %s.", len(ops), k.byProcess(ops))
+	text := fmt.Sprintf("No legal order of these %d operations preserves each process's program order. %s.", len(ops), k.byProcess(ops))
 	if len(steps) == 0 {
 		return text
 	}
 
 	for _, step := range steps {
 		before, after := k.op(step.Before), k.op(step.After)
-		var why string
 		switch {
 		case before.observes() && !after.observes():
-			why = "must precede " + k.title(after) + ", which it did not observe"
+			text += fmt.Sprintf(" %s did not observe %s, and so must precede it.", words.Upper(k.title(before)), k.title(after))
 		case !before.observes() && after.observes():
-			why = "must precede " + k.title(after) + ", which observed it"
+			text += fmt.Sprintf(" %s observed %s, and so must follow it.", words.Upper(k.title(after)), k.title(before))
 		default:
-			why = "must precede " + k.title(after) + " to explain the values that were read"
+			text += fmt.Sprintf(" The read results imply that %s came before %s.", k.title(before), k.title(after))
 		}
-		text += fmt.Sprintf(" %s %s.", words.Upper(k.title(before)), why)
 	}
-	return text + " Together with program order, these constraints form a cycle."
+	return text + " Together with program order, these ordering constraints form a cycle."
 }
 
 // explainCausal says why some operations are not causally consistent.
@@ -52,10 +50,10 @@ func (k keyed) explainCausal(steps []sessions.Step) string {
 	case 1:
 		text = missed[0] + ", which causally precedes it."
 	default:
-		text = "No order of the writes explains all reads: " + strings.Join(missed, ", and ") +
-			", although each write causally precedes the read that missed it."
+		text = "No order of the writes explains all reads. " + words.Upper(strings.Join(missed, ", and ")) +
+			". Each of these writes causally precedes the read that missed it."
 	}
-	return words.Upper(text) + " " + words.Upper(k.byProcess(ops)) + "."
+	return words.Upper(text) + " " + k.byProcess(ops) + "."
 }
 
 // byProcess lists what each process did, in its order.
@@ -72,12 +70,12 @@ func (k keyed) byProcess(ops []Operation) string {
 
 	var parts []string
 	for _, process := range processes {
-		parts = append(parts, fmt.Sprintf("process %d %s", process, strings.Join(did[process], ", then ")))
+		parts = append(parts, fmt.Sprintf("Process %d %s", process, strings.Join(did[process], ", then ")))
 	}
 	if more := len(ops) - maxListed; more > 0 {
-		parts = append(parts, "and "+harness.Counted(more, "later operation"))
+		parts = append(parts, "The counterexample also has "+harness.Counted(more, "later operation"))
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(parts, ". ")
 }
 
 func (k keyed) title(op *Operation) string { return op.Title() + k.where(op) }

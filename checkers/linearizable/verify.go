@@ -154,8 +154,12 @@ func (v *verifier) verify(pairs []history.Pair) error {
 			return err
 		}
 		if len(verdict.Undecided) > 0 || fits == (verdict.Validity == harness.Invalid) {
-			return fmt.Errorf("the checker disagrees with Apply (a legal order exists: %t; the checker's verdict is %s: %s)",
-				fits, verdict.Validity, verdict.Reason)
+			found := "no legal order"
+			if fits {
+				found = "a legal order"
+			}
+			return fmt.Errorf("the checker disagrees with Apply: the datatype's Apply function finds %s, but the checker's verdict is %s (%s)",
+				found, verdict.Validity, verdict.Reason)
 		}
 	}
 	if !fits || v.specs[0].without == nil {
@@ -180,7 +184,8 @@ func (v *verifier) verifyWithout(ops []Operation) error {
 		}
 		rest := v.specs[0].without(ops, gone)
 		if !v.legal(rest) {
-			return fmt.Errorf("a legal history becomes illegal when Without removes %s; the remaining operations are:\n%s",
+			return fmt.Errorf("a legal history becomes illegal when the datatype's Without function removes %s; "+
+				"the remaining operations are:\n%s",
 				strings.Join(titles, ", "), lines(rest))
 		}
 		ops = rest

@@ -51,7 +51,7 @@ func Vocabulary() []checkers.Term {
 		{Name: LostIncrement, Means: "an acknowledged increment is missing from the final count"},
 		{Name: PhantomIncrement, Means: "a counter exceeded the sum of all increments that could have taken effect"},
 		{Name: IncompatibleOrders, Means: "two reads returned states that cannot both belong to the history of one object"},
-		{Name: Reordered, Means: "a write became visible before an earlier write, or without it"},
+		{Name: Reordered, Means: "a later write became visible before an earlier write did"},
 		{Name: VanishedWrite, Means: "an indeterminate write was read but is missing from the final state (a dirty read in Jepsen)"},
 		{Name: StaleRead, Means: "a read returned an old value after a newer value had been acknowledged or read"},
 		{Name: MissedOwnWrite, Means: "a process read a value older than its own earlier write"},

@@ -47,7 +47,7 @@ func (op *Operation) verb() string {
 	case op.Pending:
 		return withValue("invoked "+op.F, op.Input)
 	case op.F == "cas" && len(oldAndNew) == 2 && op.Mismatch:
-		return "failed a compare-and-set that expected " + Spell(oldAndNew[0])
+		return "ran a compare-and-set that did not find " + Spell(oldAndNew[0])
 	case op.F == "cas" && len(oldAndNew) == 2:
 		return fmt.Sprintf("replaced %s with %s", Spell(oldAndNew[0]), Spell(oldAndNew[1]))
 	case op.F == "release" && op.Mismatch:
@@ -91,7 +91,7 @@ var pastTense = map[string]string{
 }
 
 // nouns names the functions whose own names do not read as nouns.
-var nouns = map[string]string{"cas": "compare-and-set", "contains": "lookup", "remove": "removal"}
+var nouns = map[string]string{"add": "addition", "cas": "compare-and-set", "contains": "lookup", "remove": "removal"}
 
 // Title names the operation: "process 2's write of 12".
 func (op *Operation) Title() string {
@@ -129,8 +129,22 @@ func (op *Operation) When() string {
 	return fmt.Sprintf("at %s, %s", harness.At(op.Recorded.Call), state)
 }
 
-// String says what the operation did and when: "process 4 on n3 read 9 (4.096 s to 4.098 s)".
-func (op *Operation) String() string { return fmt.Sprintf("%s (%s)", op.Did(), op.When()) }
+// String says what the operation did and when: "process 4 on n3 read 9 between 4.096 s and 4.098 s".
+func (op *Operation) String() string {
+	oldAndNew := Elements(op.Input)
+	switch {
+	case op.F == "cas" && op.Mismatch && !op.Pending && len(oldAndNew) == 2:
+		return fmt.Sprintf("%s (%s) reported that the value was not %s", words.Whose(*op.Recorded, nouns["cas"]), op.When(), Spell(oldAndNew[0]))
+	case op.Pending || !op.Recorded.Timed() || !op.Recorded.Returned():
+		return fmt.Sprintf("%s (%s)", op.Did(), op.When())
+	}
+
+	from, to := harness.At(op.Recorded.Call), harness.At(op.Recorded.Return)
+	if from == to {
+		return op.Did() + " at " + from
+	}
+	return fmt.Sprintf("%s between %s and %s", op.Did(), from, to)
+}
 
 // After says how long after another operation this one was invoked: "28 ms after process 2's write of 12 had
 // completed".
@@ -202,7 +216,7 @@ func (c *Counterexample) Summary() string {
 		return c.NoOrder() + " " + c.list()
 	}
 	others := slices.Delete(slices.Clone(c.Ops), at, at+1)
-	return fmt.Sprintf("%s, but no linearization of these %d %s operations explains that result. In the rest of the counterexample, %s.",
+	return fmt.Sprintf("%s, but no linearization of these %d %s operations explains that result. %s.",
 		words.Upper(c.Ops[at].String()), len(c.Ops), c.noun, listed(others))
 }
 
@@ -212,23 +226,24 @@ func bothReplaced(first, second, source *Operation) string {
 	if source != nil {
 		found = "the result of " + source.Title()
 	}
-	return fmt.Sprintf("%s, and %s, but only one of them could have observed %s.", first, second, found)
+	return fmt.Sprintf("Two operations both overwrote %s, although only one of them could have observed that state. %s, and %s.",
+		found, words.Upper(first.String()), second)
 }
 
 // list says what the operations did.
-func (c *Counterexample) list() string { return words.Upper(listed(c.Ops)) + "." }
+func (c *Counterexample) list() string { return listed(c.Ops) + "." }
 
-// listed says what the first few of some operations did.
+// listed says what the first few of some operations did, in one sentence each and without the final period.
 func listed(ops []Operation) string {
 	const most = 8
 	var all []string
 	for i := range ops[:min(len(ops), most)] {
-		all = append(all, ops[i].String())
+		all = append(all, words.Upper(ops[i].String()))
 	}
 	if len(ops) > most {
-		all = append(all, fmt.Sprintf("and %d more", len(ops)-most))
+		all = append(all, "The counterexample has "+harness.Counted(len(ops)-most, "more operation"))
 	}
-	return strings.Join(all, "; ")
+	return strings.Join(all, ". ")
 }
 
 // NoOrder is a sentence of an explanation: "These 3 register operations have no valid linearization."

@@ -243,12 +243,17 @@ func (c *Compared) story() string {
 		return "No run completed"
 	case c.Lost > 0 && losesData(*c.told):
 		text := fmt.Sprintf("%s, in %d of %s", c.Finding, c.LostWrites, harness.Counted(c.Runs, "run"))
+		if c.Runs == 1 {
+			text = "In the only run, " + c.Finding
+		}
 		if c.LostOverMS > 0 {
 			text += ", within a window of up to " + span(c.LostOverMS)
 		}
 		return text
+	case c.BadRuns > 0 && c.Runs == 1:
+		return "In the only run, " + lower(c.Finding)
 	case c.BadRuns > 0:
-		return fmt.Sprintf("Anomalies in %d of %s. Worst run: %s", c.BadRuns, harness.Counted(c.Runs, "run"), c.Finding)
+		return fmt.Sprintf("Anomalies occurred in %d of %s. In the worst run, %s", c.BadRuns, harness.Counted(c.Runs, "run"), lower(c.Finding))
 	case len(c.Hollow) == c.Runs:
 		return cmp.Or(c.Finding, "Every run was inconclusive")
 	}
@@ -261,7 +266,7 @@ func (c *Compared) story() string {
 		return c.Finding + ". No anomalies in " + runs
 	}
 	if c.Runs-len(c.Hollow) == 1 {
-		return "No anomalies in " + runs + ", which is too few to rule them out; use --runs"
+		return "No anomalies in " + runs + ". One run is too few to rule out anomalies, so add more with --runs"
 	}
 	return "No anomalies in " + runs + ", but they could still occur in up to " + harness.Percent(c.CouldBeBad) + " of runs (95% confidence)"
 }
@@ -273,7 +278,7 @@ func (c *Compared) notes() []string {
 		notes = append(notes, "This target does not promise the "+clean(string(g), 40)+" guarantee")
 	}
 	for _, e := range c.shown.Results.Exclusions {
-		notes = append(notes, "Its promises do not cover "+clean(e.String(), 60))
+		notes = append(notes, "This target's promises do not cover "+clean(e.String(), 60))
 	}
 	if c.Aborted > 0 {
 		notes = append(notes, harness.Percent(c.Aborted)+" of the operations were aborted because of conflicts")
@@ -286,7 +291,7 @@ func (c *Compared) notes() []string {
 			harness.Counted(len(left), "inconclusive run"), whyInconclusive(left[0].Results)))
 	}
 	if len(c.Equal) > 0 {
-		notes = append(notes, "Its results are statistically indistinguishable from those of "+strings.Join(c.Equal, ", "))
+		notes = append(notes, "This target's results are statistically indistinguishable from those of "+strings.Join(c.Equal, ", "))
 	}
 	return notes
 }
@@ -307,7 +312,7 @@ func (c *Compared) mark() string {
 	switch {
 	case c.told != nil && c.Runs > 0:
 		glyph, words := c.label(*c.told)
-		return glyph + " " + upper(words) + ":"
+		return glyph + " " + upper(words) + "."
 	case len(c.Hollow) == c.Runs || len(c.Open) > 0:
 		return "?"
 	case len(c.Unpromised) > 0 || c.checkedBeyondPromises() != "":

@@ -44,7 +44,7 @@ func missedText(f harness.Finding, phrases phrasebook) string {
 	focus := focusOf(f)
 	describe := func(op harness.OpResult) string { return clean(op.Node, 20) + " " + phrases.describe(op, focus) }
 	if sameExpectation(wrong, missed) {
-		return fmt.Sprintf("Two compare-and-sets both replaced the same write: %s, and %s", describe(missed), describe(wrong))
+		return fmt.Sprintf("Two compare-and-sets both replaced the same value: %s, and %s", describe(missed), describe(wrong))
 	}
 
 	// The sentence is an explanation only if the wrong operation shows the state that it found, and began after the other ended.

@@ -39,7 +39,7 @@ func TestHeadlineNamesWhatTheCheckerNamed(t *testing.T) {
 		"n3 returned 1 for k0, 3 ms after n1 acknowledged writing 2 to k0": {
 			Ops: inTurn(write(2), write(1), read(int64(1))), Impossible: 4, Focus: harness.Focus{Missed: new(0)},
 		},
-		"Two compare-and-sets both replaced the same write: n1 changed k0 from 1 to 2, and n3 changed k0 from 1 to 3": {
+		"Two compare-and-sets both replaced the same value: n1 changed k0 from 1 to 2, and n3 changed k0 from 1 to 3": {
 			Ops: inTurn(cas(1, 2), write(1), cas(1, 3)), Impossible: 4, Focus: harness.Focus{Missed: new(0)},
 		},
 		"n2 returned [1 … 220] (219 elements, without 117) for k0, 1 ms after n1 acknowledged appending 117 to k0": {

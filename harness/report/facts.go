@@ -223,7 +223,7 @@ func faultText(f harness.FaultResult) string {
 	text := clean(f.Fault, 40)
 	switch {
 	case f.Detail != "":
-		text += " (" + clean(f.Detail, 60) + ")"
+		text += " (" + clean(f.Detail, 90) + ")"
 	case len(f.Nodes) > 0:
 		text += " (" + nodeList(f.Nodes) + ")"
 	}

@@ -93,14 +93,14 @@ func fixtureStrikes() []history.Strike {
 		{ID: 1, Fault: "partition:minority", State: history.Healed, Nodes: []string{"n1", "n2"},
 			Sides: [][]string{{"n1", "n2"}, {"n3", "n4", "n5"}}, Detail: "n1 n2 | n3 n4 n5", Began: 4 * second,
 			Start: 4 * second,
-			End:   7 * second, TookEffect: true, Evidence: "31.2 kB held on 12 links"},
+			End:   7 * second, TookEffect: true, Evidence: "The fault blocked 31.2 kB of traffic on all 12 partitioned links."},
 		{ID: 2, Lane: 1, Fault: "kill:one", State: history.Healed, Nodes: []string{"n4"}, Detail: "n4",
 			Began: 6 * second,
 			Start: 6 * second, End: 8 * second, TookEffect: true, Evidence: "pid 4711 ended by SIGKILL; pid 4790 now"},
 		{ID: 3, Fault: "partition:leader", State: history.Healed, Nodes: []string{"n3"},
 			Sides: [][]string{{"n3"}, {"n1", "n2", "n4", "n5"}}, Detail: "n3 | n1 n2 n4 n5", Began: 11 * second,
 			Start: 11 * second,
-			End:   14 * second, TookEffect: true, Evidence: "18.4 kB held on 8 links"},
+			End:   14 * second, TookEffect: true, Evidence: "The fault blocked 18.4 kB of traffic on all 8 partitioned links."},
 	}
 }
 
@@ -229,7 +229,7 @@ func vacuous(ops int) Input {
 	missing := harness.CoverageRule{Rule: "keys were read in the end", Detail: "0 of 1 key could be read after the load"}
 	r.Coverage[len(r.Coverage)-1] = missing
 	r.Reason = "the run is inconclusive: " + missing.Detail
-	r.Faults[2].TookEffect, r.Faults[2].Evidence = false, "0 bytes held on 8 links"
+	r.Faults[2].TookEffect, r.Faults[2].Evidence = false, "The fault blocked no traffic on 8 partitioned links."
 	r.Checks[0].Verdict, r.Checks[0].Undecided = harness.Unknown, []string{"r3", "r9"}
 	return in
 }

@@ -31,7 +31,7 @@ func leaderText(f harness.Finding) string {
 			if e.Node != marked.Node {
 				return ""
 			}
-			return clean(e.Node, 20) + " became leader " + span(before) + " before that operation"
+			return clean(e.Node, 20) + " became leader " + span(before) + " before the anomalous operation began"
 		}
 	}
 	return ""
@@ -74,7 +74,7 @@ func judgement(r harness.Results) string {
 func guaranteeList(all []harness.Guarantee) string {
 	var names []string
 	for _, g := range all {
-		names = append(names, clean(string(g), 40))
+		names = append(names, asModifier(clean(string(g), 40)))
 	}
 	switch len(names) {
 	case 0:
@@ -85,19 +85,37 @@ func guaranteeList(all []harness.Guarantee) string {
 	return "the " + and(names) + " guarantees"
 }
 
+// asModifier quotes the name of a guarantee that would otherwise read as the verb of the sentence.
+func asModifier(guarantee string) string {
+	switch harness.Guarantee(guarantee) {
+	case harness.Converges, harness.Expires, harness.Recovers:
+		return `"` + guarantee + `"`
+	}
+	return guarantee
+}
+
 const notAViolation = "This is not a violation, because "
 
 func violates(guarantee string) string {
 	if guarantee == "" { // a checker of the user's need not name one
 		return "This violates the workload's specification"
 	}
-	return "This violates the " + guarantee + " guarantee"
+	return "This violates the " + asModifier(guarantee) + " guarantee"
 }
 
 // defaultText says what a program was held to that promised nothing.
 func defaultText(r harness.Results) string {
 	return "The run was checked against the default guarantee (" + heldTo(harness.Results{Promises: r.Promises}) +
 		"); use --promises to choose another"
+}
+
+// lower undoes upper, for a sentence that continues another.
+func lower(s string) string {
+	if word, _, _ := strings.Cut(s, " "); s == "" || strings.ContainsAny(word, ".:/") {
+		return s
+	}
+	first, size := utf8.DecodeRuneInString(s)
+	return string(unicode.ToLower(first)) + s[size:]
 }
 
 // upper begins a sentence with a capital letter, unless it begins with the name of a file, such as "a.edn:3:46:".

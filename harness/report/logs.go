@@ -77,7 +77,7 @@ func troubleLogs(in Input, first story, stories []story) (lines []logLine, about
 func logsAbout(r harness.Results, trouble bool, leftOut int) string {
 	about := "These are the last lines of each node's log"
 	if trouble {
-		about = "These lines were logged within two seconds of an anomaly or of a fault injection that failed"
+		about = "These lines were logged within two seconds of an anomaly or a failed fault injection"
 	}
 	if leftOut > 0 {
 		about += " (" + harness.Counted(leftOut, "more line") + " did not fit)"

@@ -80,7 +80,7 @@ func TestWithoutARequirementTheCheckedGuaranteeNeedsAPromise(t *testing.T) {
 }
 
 func TestAsDocumentedNeedsAPageAboutThatAnomaly(t *testing.T) {
-	for anomaly, want := range map[string]string{"lost write": "△ As documented:", "stale read": "△ Not promised:"} {
+	for anomaly, want := range map[string]string{"lost write": "△ As documented.", "stale read": "△ Not promised."} {
 		target := &Compared{Target: "kv", Documented: map[string]string{anomaly: vendorPage}}
 		target.Add(lossy())
 		for form, text := range forms(t, &Comparison{Targets: []*Compared{target}}) {
@@ -95,7 +95,7 @@ func TestABrokenPromiseIsNotConfusedWithAnUnpromisedLoss(t *testing.T) {
 	target := &Compared{Target: "kv"}
 	target.Add(lossy())
 	target.Add(violation(400))
-	if text := forms(t, &Comparison{Targets: []*Compared{target}})["text"]; !strings.Contains(text, "Broken promise: Anomalies in 2 of 2 runs") {
+	if text := forms(t, &Comparison{Targets: []*Compared{target}})["text"]; !strings.Contains(text, "Broken promise. Anomalies occurred in 2 of 2 runs") {
 		t.Error(text)
 	}
 }
@@ -137,9 +137,9 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 		needs, says, answer string
 	}{
 		"no loss":          {PowerLoss, fixtureOf(400), "✓ durable", "With power loss: no writes lost in 1 run", passes},
-		"unpromised loss":  {PowerLoss, lossy(), "✗ durable", "△ Not promised: With power loss: 3 writes were lost", fails},
-		"documented loss":  {PowerLoss, excused, "✗ durable", "△ As documented: With power loss: 3 writes were lost", fails},
-		"broken promise":   {PowerLoss, brokenPromise, "✗ durable", "✗ Broken promise: With power loss: 3 writes were lost", fails},
+		"unpromised loss":  {PowerLoss, lossy(), "✗ durable", "△ Not promised. With power loss: 3 writes were lost", fails},
+		"documented loss":  {PowerLoss, excused, "✗ durable", "△ As documented. With power loss: 3 writes were lost", fails},
+		"broken promise":   {PowerLoss, brokenPromise, "✗ durable", "✗ Broken promise. With power loss: 3 writes were lost", fails},
 		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no writes lost", "kv showed no violation, but does not promise the durable guarantee"},
 		"inconclusive":     {PowerLoss, vacuous(400), "? durable", "With power loss: inconclusive (0 of 1 key could be read", open},
 		"no final read":    {PowerLoss, down, "? durable", "With power loss: no call succeeded", open},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -50,7 +51,8 @@ func nextSteps(in Input) []step {
 	}
 	if r.Verdict == harness.Allowed {
 		if !r.Require.Given() && len(r.Findings) > 0 {
-			steps = append(steps, step{Text: fmt.Sprintf("use --require %s to treat this anomaly as a violation, or --require nothing to accept it",
+			steps = append(steps, step{Text: fmt.Sprintf(`use "--require %s" to treat this anomaly as a violation, `+
+				`or "--require nothing" to accept it`,
 				clean(string(r.Findings[0].Guarantee), 40))})
 		}
 		return steps
@@ -84,9 +86,9 @@ func unknownSteps(in Input) []step {
 		if f.TookEffect || r.Unfinished && f.State == string(history.Injected) { // that one was cut short
 			continue
 		}
-		why := cmp.Or(sentence(f.Evidence+" "+f.Error), "no evidence was recorded")
+		why := cmp.Or(strings.TrimSuffix(sentence(f.Evidence+" "+f.Error), "."), "No evidence was recorded")
 		steps = append(steps, step{
-			Text: fmt.Sprintf("fault #%d %s had no effect (%s). Make the fault longer or more severe, or check whether "+
+			Text: fmt.Sprintf("fault #%d %s had no effect. %s. Make the fault longer or more severe, or check whether "+
 				"the host supports it", f.ID, clean(f.Fault, 40), why),
 			Command: Advice("capsize doctor"),
 		})

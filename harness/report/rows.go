@@ -85,7 +85,7 @@ func faultRows(faults []harness.FaultResult) (rows []faultRow, more int) {
 		}
 		row := faultRow{ID: f.ID, Name: clean(f.Fault, 40), Detail: clean(f.Detail, 120), From: timeAt(f.StartMS),
 			For: "not healed", Took: f.TookEffect, Struck: struck(f), Effect: "no",
-			Evidence: cmp.Or(clean(f.Evidence, 300), "none"), Ops: harness.Number(f.OpsOverlapping),
+			Evidence: cmp.Or(clean(f.Evidence, 600), "none"), Ops: harness.Number(f.OpsOverlapping),
 			Hit:    silence(f.NoAnswer.Hit, f.NoAnswerReads.Hit, f.NoAnswerWrites.Hit),
 			Others: silence(f.NoAnswer.Others, f.NoAnswerReads.Others, f.NoAnswerWrites.Others),
 			Wrong:  percent(f.WrongAnswer.Hit) + " | " + percent(f.WrongAnswer.Others), Recovery: recoveryText(f.Recovery)}
@@ -99,7 +99,7 @@ func faultRows(faults []harness.FaultResult) (rows []faultRow, more int) {
 			row.Effect = "yes"
 		}
 		if f.Error != "" {
-			row.Evidence += "; " + clean(f.Error, 300)
+			row.Evidence = strings.TrimSuffix(row.Evidence, ".") + "; " + clean(f.Error, 300)
 		}
 		rows = append(rows, row)
 	}
@@ -166,12 +166,16 @@ func setupOf(in Input) []fact {
 		{"run", clean(info.ID, 120)}, {"status", clean(info.Status, 20)}, {"target", clean(info.Target, 120)},
 		{"planted bug", clean(info.Bug, 200)}, {"guarantees", heldTo(in.Results)},
 		{"workload", clean(info.Workload, 120)}, {"nemesis", clean(info.Nemesis, 200)}, {"nodes",
-			clean(strings.Join(info.Nodes, " "), 200)},
+			clean(strings.Join(info.Nodes, ", "), 200)},
 		{"clients", fmt.Sprint(info.Concurrency)}, {"rate", rate}, {"time limit", harness.HowLong(info.TimeLimit)},
-		{"operation timeout", harness.HowLong(info.OpTimeout)}, {"seed", fmt.Sprint(info.Seed)}, {"tuning", mapText(info.Tuning)},
-		{"command line", clean(commandLine(info.Argv), 1000)}, {"load phase", loadSpan(info)},
-		{"versions", mapText(withoutLibraries(info.Versions))}, {"host", mapText(info.Host)},
+		{"operation timeout", harness.HowLong(info.OpTimeout)}, {"seed", fmt.Sprint(info.Seed)},
 	}
+	for _, parameter := range tuningOf(info) {
+		list = append(list, fact{"tuning", parameter})
+	}
+	list = append(list,
+		fact{"command line", clean(commandLine(info.Argv), 1000)}, fact{"load phase", loadSpan(info)},
+		fact{"versions", mapText(withoutLibraries(info.Versions))}, fact{"host", mapText(info.Host)})
 	return given(list)
 }
 
@@ -179,13 +183,13 @@ func loadSpan(info harness.RunInfo) string {
 	if info.LoadEnd == 0 {
 		return "did not finish"
 	}
-	text := "ended at " + timeAt(milliseconds(info.LoadEnd))
+	text := "the load ended at " + timeAt(milliseconds(info.LoadEnd))
 	if info.FinalStart > 0 {
 		settled := "before the cluster reported that it had recovered"
 		if info.Recovered {
 			settled = "after the cluster had recovered"
 		}
-		text += fmt.Sprintf("; final reads began at %s, %s", timeAt(milliseconds(info.FinalStart)), settled)
+		text += fmt.Sprintf("; the final reads began at %s, %s", timeAt(milliseconds(info.FinalStart)), settled)
 	}
 	return text
 }

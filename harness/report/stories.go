@@ -69,11 +69,20 @@ func tell(f harness.Finding, r harness.Results) story {
 		s.Why = strings.TrimSuffix(sentence(f.Explanation), ".") + "."
 	}
 	rows, omitted := storyOf(f, r, maxDrawnOps)
-	s.ID, s.At, s.Rows, s.Brief = op.Index, op.CallMS, rows, clip(cmp.Or(s.Why, s.Title), 240)
+	s.ID, s.At, s.Rows, s.Brief = op.Index, op.CallMS, rows, clipSentences(cmp.Or(s.Why, s.Title), 240)
 	if omitted > 0 {
 		s.Why += " " + omittedText(omitted) + "."
 	}
 	return s
+}
+
+// clipSentences shortens a text like clip, but at the end of a sentence if there is one within the limit.
+func clipSentences(text string, limit int) string {
+	short := clip(text, limit)
+	if end := strings.LastIndex(short, ". "); short != text && end > 0 {
+		return short[:end] + ". …"
+	}
+	return short
 }
 
 // moments are times of a run in milliseconds, in increasing order.

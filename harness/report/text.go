@@ -154,7 +154,7 @@ func (p *printer) counterexample(in Input) {
 	if len(r.Findings) > 1 {
 		p.paragraph("  ", 2, p.style.plain, "Also found: "+alsoText(r.Findings[1:])+".")
 	}
-	if text := mapText(in.Info.Tuning); text != "" {
+	if text := strings.Join(tuningOf(in.Info), ", "); text != "" {
 		p.paragraph("  ", 2, p.style.plain, "Simulation parameters (--tuning): "+text+".")
 	}
 	if p.out.Len() > start {

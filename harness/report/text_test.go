@@ -68,7 +68,7 @@ func TestTextSaysWhatARunMustSay(t *testing.T) {
 		"violation": {20, []string{"✗ VIOLATION", "3 of 2311 reads were stale", "n3 returned 9 for r7, 310 ms after n5 returned 12 for r7.",
 			"n3 was partitioned from n1, n2, n4, n5", "This violates the linearizable guarantee, which raft/local-reads promises."},
 			[]string{"why Process 4 read 12", "still met sequential, monotonic-reads, durable", "exit        1"}},
-		"allowed": {22, []string{"△ STALE READS", "This is not a violation, because", "--require nothing to accept it"}, []string{"exit        6"}},
+		"allowed": {22, []string{"△ STALE READS", "This is not a violation, because", `"--require nothing" to accept it`}, []string{"exit        6"}},
 		"unknown": {24, []string{"? UNKNOWN", "had no effect", "had no effect"}, []string{"not met", "exit        3"}},
 		"error":   {8, []string{"! ERROR", "node n2 was not ready", "capsize doctor"}, []string{"no operations were recorded", "exit        4"}},
 	} {

@@ -43,8 +43,9 @@ type Result struct {
 // The causes of undecided answers.
 var (
 	errOverlap  = errors.New("a process ran two operations concurrently")
-	errRepeated = errors.New("a value was written more than once, so it is ambiguous which write a read observed; write each value only once per key")
-	errMismatch = errors.New("no write explains why a compare-and-set failed")
+	errRepeated = errors.New("a value was written more than once, so the checker cannot tell which write a read observed; " +
+		"write each value only once per key")
+	errMismatch = errors.New("a compare-and-set failed, but the history has no write that could have caused the mismatch")
 	errTooLarge = errors.New("the check exceeded its memory limit; raise --check-memory")
 )
 

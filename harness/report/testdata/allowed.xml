@@ -35,19 +35,22 @@
   errors      640 calls failed for certain, and 300 calls may or may not have taken effect. Wrong: 3 of 2311
               reads were stale, by up to 0.4 s.
   recovery    Recovery took at most 500 ms
-  met         every type of operation succeeded often enough (read 118 ok, write 123 ok, cas 116 ok)
-  met         every node served requests (operations succeeded on 5 of 5 nodes)
+  met         every type of operation succeeded often enough (read succeeded 118 times, write succeeded 123
+              times, cas succeeded 116 times)
+  met         every node served requests (operations succeeded on all 5 nodes)
   met         a fault took effect (3 faults took effect)
-  met         the system was available at the end of the run (5 of 5 keys could be read after the load phase)
-  met         a lost write would have been detected (the checker detected 83% of the planted violations)
-  met         a stale read would have been detected (the checker detected 100% of the planted violations)
+  met         the system was available at the end of the run (all 5 keys could be read after the load phase)
+  met         a lost write would have been detected (the checker detected 83% of the violations planted in a
+              copy of the history)
+  met         a stale read would have been detected (the checker detected 100% of the violations planted in a
+              copy of the history)
 
   unavailable during      affected nodes  other nodes      recovery
   #1 partition:minority              95%           8%  not measured
   #2 kill:one                        86%          32%        200 ms
   #3 partition:leader                93%          23%        500 ms
 
-  Use --require linearizable to treat this anomaly as a violation, or --require nothing to accept it.
+  Use "--require linearizable" to treat this anomaly as a violation, or "--require nothing" to accept it.
   rerun       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
               --seed 8821
   explain     capsize explain results/runs/20261123T123711Z-raft-register-k3f9

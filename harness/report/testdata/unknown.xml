@@ -20,11 +20,13 @@
   errors      32 operations definitely failed, and 11 operations may or may not have taken effect. No anomaly
               was found.
   recovery    Recovery took at most 500 ms
-  met         every type of operation succeeded often enough (read 118 ok, write 123 ok, cas 116 ok)
-  met         every node served requests (operations succeeded on 5 of 5 nodes)
+  met         every type of operation succeeded often enough (read succeeded 118 times, write succeeded 123
+              times, cas succeeded 116 times)
+  met         every node served requests (operations succeeded on all 5 nodes)
   met         a fault took effect (3 faults took effect)
-  met         the system was available at the end of the run (5 of 5 keys could be read after the load phase)
-  met         a lost write would have been detected (the checker detected 83% of the planted violations)
+  met         the system was available at the end of the run (all 5 keys could be read after the load phase)
+  met         a lost write would have been detected (the checker detected 83% of the violations planted in a
+              copy of the history)
   not met     keys were read in the end (0 of 1 key could be read after the load)
 
   unavailable during      affected nodes  other nodes      recovery
@@ -34,8 +36,8 @@
 
   The checker could not decide 2 keys. Give it more time, or use --keys to spread the load over more keys.
     capsize check results/runs/20261123T123711Z-raft-register-k3f9 --timeout 10m
-  Fault #3 partition:leader had no effect (0 bytes held on 8 links). Make the fault longer or more severe, or
-  check whether the host supports it.
+  Fault #3 partition:leader had no effect. The fault blocked no traffic on 8 partitioned links. Make the fault
+  longer or more severe, or check whether the host supports it.
     capsize doctor
   rerun       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
               --seed 8821

@@ -20,12 +20,15 @@
   errors      32 operations definitely failed, and 11 operations may or may not have taken effect. No anomaly
               was found.
   recovery    Recovery took at most 500 ms
-  met         every type of operation succeeded often enough (read 118 ok, write 123 ok, cas 116 ok)
-  met         every node served requests (operations succeeded on 5 of 5 nodes)
+  met         every type of operation succeeded often enough (read succeeded 118 times, write succeeded 123
+              times, cas succeeded 116 times)
+  met         every node served requests (operations succeeded on all 5 nodes)
   met         a fault took effect (3 faults took effect)
-  met         the system was available at the end of the run (5 of 5 keys could be read after the load phase)
-  met         a lost write would have been detected (the checker detected 83% of the planted violations)
-  met         a stale read would have been detected (the checker detected 100% of the planted violations)
+  met         the system was available at the end of the run (all 5 keys could be read after the load phase)
+  met         a lost write would have been detected (the checker detected 83% of the violations planted in a
+              copy of the history)
+  met         a stale read would have been detected (the checker detected 100% of the violations planted in a
+              copy of the history)
 
   unavailable during      affected nodes  other nodes      recovery
   #1 partition:minority              95%           8%  not measured
