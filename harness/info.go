@@ -48,6 +48,8 @@ type RunInfo struct {
 	Recovered  bool              `json:"settled"`            // whether the cluster had recovered before the final reads
 	Versions   map[string]string `json:"versions"`
 	Host       map[string]string `json:"host"`
+	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
+	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
 }
 
 // fail records that the run itself failed.
@@ -66,6 +68,7 @@ func newInfo(test Test, id string) RunInfo {
 		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning,
 		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
 		Exclusions: self.Exclusions,
+		TuningDocs: tuningDocs(test),
 		Host:       map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
 	}
 }

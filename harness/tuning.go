@@ -34,6 +34,20 @@ func SettingsOf(target Target) []Setting {
 	}, AboutOf(target).Settings...)
 }
 
+// tuningDocs returns the descriptions of the parameters that a test sets, or nil if it sets none.
+func tuningDocs(test Test) map[string]string {
+	if len(test.Tuning) == 0 {
+		return nil
+	}
+	docs := map[string]string{}
+	for _, s := range SettingsOf(test.Target) {
+		if _, isSet := test.Tuning[s.Name]; isSet {
+			docs[s.Name] = s.Doc
+		}
+	}
+	return docs
+}
+
 // DrawTuning gives another value to all settings, or to about half of them.
 func DrawTuning(rng *rand.Rand, settings []Setting, all bool) Tuning {
 	drawn := Tuning{}
