@@ -361,8 +361,8 @@ func TestFocusHasTheElementThatMatters(t *testing.T) {
 		model, history, says string
 		element              int64
 	}{
-		{"append", appended + did("1", "read nil", list("")), "did not include 10", 10},
-		{"append", appended + did("1", "read nil", list("10 77")), "included 77", 77},
+		{"append", appended + did("1", "read nil", list("")), "did not include element 10", 10},
+		{"append", appended + did("1", "read nil", list("10 77")), "included element 77", 77},
 		{
 			"register", did("0", "write "+list("10"), "nil") + did("0", "write "+strings.Replace(list("10"), "19", "77", 1), "nil") +
 				did("1", "read nil", list("10")),
@@ -393,7 +393,7 @@ func TestLongHistoriesWithoutTimes(t *testing.T) {
 		pairs[i].Call, pairs[i].Return = time.Duration(pairs[i].Index), time.Duration(pairs[i].End)
 	}
 	a := check(t, checkerOf(t, "register"), pairs).Anomalies[0]
-	const want = "1 of 1,501 reads was stale. Process 2 on n2 read 1 (events 3004 to 3005), after process 0's write of 2 had completed."
+	const want = "1 of 1,501 reads was stale. Process 2 on n2 read 1 (events 3004 to 3005), although process 0's write of 2 had already completed."
 	if got := a.Summary + ". " + a.Explanation; got != want {
 		t.Error(got)
 	}

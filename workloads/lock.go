@@ -322,7 +322,7 @@ func explainRefusal(ops []linearizable.Operation, holdings []*holding) string {
 	if released == nil {
 		return fmt.Sprintf("%s, although no process had acquired it.", begin(refusal))
 	}
-	return fmt.Sprintf("%s, %s, although no process had acquired it since.", begin(refusal), refusal.After(released))
+	return fmt.Sprintf("%s, %s. No process had acquired the lock since that release.", begin(refusal), refusal.After(released))
 }
 
 func explainFencedLock(c linearizable.Counterexample) (anomaly, sentence string) {

@@ -111,7 +111,7 @@ func (a *audit) operations(some ...int32) []Operation {
 // future explains an operation that found a value before it was written.
 func (a *audit) future(i, write int32) example {
 	op, w := a.op(i), a.op(write)
-	return example{ops: a.operations(i, write), sentence: fmt.Sprintf("%s, %s.", &op, op.Before(&w))}
+	return example{ops: a.operations(i, write), sentence: fmt.Sprintf("%s, %s.", &op, op.tooEarlyFor(&w))}
 }
 
 // aborted explains a write that failed, and whose value was found all the same.

@@ -145,14 +145,14 @@ func (e *elementsAudit) read(i int32) {
 	}
 	if unwritten >= 0 {
 		e.note(PhantomRead, i, func() example {
-			return e.example(unwritten, []int32{i}, "%s included %s, which no operation could have added.", e.reader(i), e.spell(unwritten))
+			return e.example(unwritten, []int32{i}, "%s included element %s, which no operation could have added.", e.reader(i), e.spell(unwritten))
 		})
 	}
 	if future >= 0 {
 		e.note(FutureRead, i, func() example {
 			w := e.elements[future].adder
 			read, add := e.op(i), e.op(w)
-			return e.example(future, []int32{i, w}, "%s included %s, %s.", e.reader(i), e.spell(future), read.Before(&add))
+			return e.example(future, []int32{i, w}, "%s included element %s, %s.", e.reader(i), e.spell(future), read.tooEarlyFor(&add))
 		})
 	}
 	if all := sort.Search(len(e.placed), func(n int) bool { return e.elements[e.placed[n]].placed >= o.Call }); some < all {
@@ -227,23 +227,23 @@ func (e *elementsAudit) add(i int32) {
 			op := e.op(i)
 			last := e.last[len(e.last)-1]
 			return e.example(v, []int32{i, last}, "%s, but the element is missing from the final reads. "+
-				"For example, %s did not include %s.", &op, e.reader(last), e.spell(v))
+				"For example, %s did not include element %s.", &op, e.reader(last), e.spell(v))
 		})
 	case m.gone:
 		e.note(VanishedWrite, i, func() example {
 			op := e.op(i)
 			last := e.last[len(e.last)-1]
 			return e.example(v, []int32{i, m.placer, last},
-				"%[1]s included %[2]s, but the element is missing from the final reads. For example, %[3]s did not include %[2]s. "+
+				"%[1]s included element %[2]s, but the element is missing from the final reads. For example, %[3]s did not include element %[2]s. "+
 					"%[4]s never completed.",
 				e.reader(m.placer), e.spell(v), e.reader(last), words.Upper(op.Title()))
 		})
 	}
 	if m.most > m.adds || m.most > 1 && e.keys.spec.fast == sets {
 		e.note(Duplicate, i, func() example {
-			op, why := e.op(i), "%s included %s %s, so %s took effect more than once."
+			op, why := e.op(i), "%s included element %s %s, so %s took effect more than once."
 			if m.adds > 1 && m.most > m.adds {
-				why = "%s included %s %s, which is more often than %s and the other writes of that element can explain."
+				why = "%s included element %s %s, which is more often than %s and the other writes of that element can explain."
 			}
 			return e.example(v, []int32{i, m.mostIn}, why, e.reader(m.mostIn), e.spell(v), Times(int(m.most)), op.Title())
 		})
@@ -265,7 +265,7 @@ func (e *elementsAudit) lacks(i int32, v value, shown int32) example {
 	if before.op.ReadOnly {
 		why = fmt.Sprintf("although %s had already included it", e.reader(shown))
 	}
-	stale := e.example(v, []int32{i, shown, e.elements[v].first}, "%s did not include %s, %s.", e.reader(i), e.spell(v), why)
+	stale := e.example(v, []int32{i, shown, e.elements[v].first}, "%s did not include element %s, %s.", e.reader(i), e.spell(v), why)
 	stale.missed = new(before.Recorded.Index)
 	return stale
 }

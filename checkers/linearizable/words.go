@@ -49,7 +49,7 @@ func (op *Operation) verb() string {
 	case op.F == "cas" && len(oldAndNew) == 2 && op.Mismatch:
 		return "ran a compare-and-set that did not find " + Spell(oldAndNew[0])
 	case op.F == "cas" && len(oldAndNew) == 2:
-		return fmt.Sprintf("replaced %s with %s", Spell(oldAndNew[0]), Spell(oldAndNew[1]))
+		return fmt.Sprintf("ran a successful compare-and-set from %s to %s", Spell(oldAndNew[0]), Spell(oldAndNew[1]))
 	case op.F == "release" && op.Mismatch:
 		return `got a "lock not held" error on release`
 	case op.F == "dequeue" && op.Output == nil:
@@ -109,6 +109,9 @@ func (op *Operation) Title() string {
 	if of == nil {
 		return title
 	}
+	if op.op != nil && op.op.Kind == Add {
+		return title + " of element " + Spell(of) // otherwise it reads as arithmetic
+	}
 	return title + " of " + Spell(of)
 }
 
@@ -146,10 +149,22 @@ func (op *Operation) String() string {
 	return fmt.Sprintf("%s between %s and %s", op.Did(), from, to)
 }
 
-// After says how long after another operation this one was invoked: "28 ms after process 2's write of 12 had
-// completed".
+// After returns a clause for an operation that missed the effect of an earlier one: "although process 2's write of 12 had
+// completed 28 ms earlier".
 func (op *Operation) After(other *Operation) string {
-	return fmt.Sprintf("%s %s had completed", words.After(*other.Recorded, *op.Recorded), other.Title())
+	if gap := words.Gap(*other.Recorded, *op.Recorded); gap != "" {
+		return fmt.Sprintf("although %s had completed %s earlier", other.Title(), gap)
+	}
+	return fmt.Sprintf("although %s had already completed", other.Title())
+}
+
+// tooEarlyFor returns a clause for an operation that observed a later one: "although process 2's write of 12 was not
+// invoked until 28 ms later".
+func (op *Operation) tooEarlyFor(other *Operation) string {
+	if gap := words.Gap(*op.Recorded, *other.Recorded); gap != "" {
+		return fmt.Sprintf("although %s was not invoked until %s later", other.Title(), gap)
+	}
+	return fmt.Sprintf("although %s had not been invoked yet", other.Title())
 }
 
 // Before says how long before another operation this one completed: "28 ms before process 2's write of 12 was invoked".
@@ -200,7 +215,7 @@ func (c *Counterexample) Unwritten(reader *Operation, writes func(op *Operation)
 		return AbortedRead, fmt.Sprintf("%s, but %s had failed, and no other operation wrote that value.", reader, failed.Title())
 	case later != nil:
 		c.show(later)
-		return FutureRead, fmt.Sprintf("%s, %s.", reader, reader.Before(later))
+		return FutureRead, fmt.Sprintf("%s, %s.", reader, reader.tooEarlyFor(later))
 	}
 	return PhantomRead, fmt.Sprintf("%s, but no operation could have written that value.", reader)
 }

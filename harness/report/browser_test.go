@@ -61,7 +61,7 @@ func TestBrowser(t *testing.T) {
 			if len(v.errors) != 0 {
 				t.Errorf("the browser complains: %v", v.errors)
 			}
-			for _, text := range []string{"Violation", "n3 returned 9 for r7, 310 ms after n5 returned 12 for r7", "n3 returned 9 for r7",
+			for _, text := range []string{"Violation", "n5 returned 12 for r7, but 310 ms later n3 returned 9 for r7", "n3 returned 9 for r7",
 				"acknowledged writing 12 to r7", "n3 was partitioned from n1, n2, n4, n5", "Responses by client", "capsize run raft"} {
 				if !strings.Contains(v.text, text) {
 					t.Errorf("%q is not on the page", text)

@@ -54,11 +54,11 @@ func missedText(f harness.Finding, phrases phrasebook) string {
 		return ""
 	}
 
-	after := "after"
+	later := "then"
 	if gap := wrong.CallMS - *missed.ReturnMS; gap > 0 && hasTimes(f) {
-		after = span(gap) + " after"
+		later = span(gap) + " later"
 	}
-	return fmt.Sprintf("%s, %s %s", describe(wrong), after, describe(missed))
+	return fmt.Sprintf("%s, but %s %s", describe(missed), later, describe(wrong))
 }
 
 // isMissed reports whether the wrong operation of a finding missed the effect of op.

@@ -36,13 +36,13 @@ func TestHeadlineNamesWhatTheCheckerNamed(t *testing.T) {
 	cas := func(from, to int64) harness.OpResult { return harness.OpResult{F: "cas", Input: []int64{from, to}} }
 	read := func(v any) harness.OpResult { return harness.OpResult{F: "read", Output: v} }
 	for want, f := range map[string]harness.Finding{
-		"n3 returned 1 for k0, 3 ms after n1 acknowledged writing 2 to k0": {
+		"n1 acknowledged writing 2 to k0, but 3 ms later n3 returned 1 for k0": {
 			Ops: inTurn(write(2), write(1), read(int64(1))), Impossible: 4, Focus: harness.Focus{Missed: new(0)},
 		},
-		"Two compare-and-sets both replaced the same value: n1 changed k0 from 1 to 2, and n3 changed k0 from 1 to 3": {
+		"Two compare-and-sets both replaced the same value: n1 applied CAS 1 → 2 to k0, and n3 applied CAS 1 → 3 to k0": {
 			Ops: inTurn(cas(1, 2), write(1), cas(1, 3)), Impossible: 4, Focus: harness.Focus{Missed: new(0)},
 		},
-		"n2 returned [1 … 220] (219 elements, without 117) for k0, 1 ms after n1 acknowledged appending 117 to k0": {
+		"n1 acknowledged appending 117 to k0, but 1 ms later n2 returned [1 … 220] (219 elements, without 117) for k0": {
 			Ops:        inTurn(harness.OpResult{F: "append", Input: int64(117)}, read(upTo(220, 117))),
 			Impossible: 2, Focus: harness.Focus{Missed: new(0)},
 		},

@@ -215,7 +215,11 @@ func duringText(a harness.Finding, faults []harness.FaultResult) string {
 	if len(on) == 0 {
 		return ""
 	}
-	return "during " + harness.Listed(on, 4)
+	const most = 4
+	if len(on) > most {
+		return "during " + harness.Listed(on, most)
+	}
+	return "during " + and(on)
 }
 
 // faultText names a fault and the nodes that it affected.

@@ -15,7 +15,7 @@ type phrasebook map[string]harness.Phrase
 var standardPhrases = phrasebook{
 	"read":   {Text: "returned {output} for {key}", IfEmpty: "returned no value for {key}"},
 	"write":  {Text: "acknowledged writing {input} to {key}"},
-	"cas":    {Text: "changed {key} from {old} to {new}"},
+	"cas":    {Text: "applied CAS {old} → {new} to {key}"},
 	"delete": {Text: "acknowledged deleting {key}"},
 	"append": {Text: "acknowledged appending {input} to {key}"},
 	"add":    {Text: "acknowledged adding {input} to {key}"},

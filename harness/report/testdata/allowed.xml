@@ -9,10 +9,10 @@
     <property name="report" value="results/runs/20261123T123711Z-raft-register-k3f9/report.html"></property>
   </properties>
   <testcase name="partition,kill seed=8821" classname="capsize.raft/local-reads.register" time="19.952">
-    <skipped message="n3 returned 9 for r7, 310 ms after n5 returned 12 for r7" type="allowed"><![CDATA[
+    <skipped message="n5 returned 12 for r7, but 310 ms later n3 returned 9 for r7" type="allowed"><![CDATA[
 △ STALE READS  raft/local-reads: 3 of 2311 reads were stale, by up to 0.4 s
 
-  n3 returned 9 for r7, 310 ms after n5 returned 12 for r7.
+  n5 returned 12 for r7, but 310 ms later n3 returned 9 for r7.
 
     11.000 s  n3 was partitioned from n1, n2, n4, n5  ══════════════════════════════════════════════════════
     11.671 s  n2 acknowledged writing 12 to r7         ├─────────────┤
