@@ -268,7 +268,7 @@ func (l *lanes) inject(ctx context.Context, s Strike) (injection Injection, bega
 		}()
 	}
 	if err == nil && injection.Heal == nil {
-		err = errors.New("the fault provides no way to heal it (Injection.Heal is nil)")
+		err = errors.New("the fault has no heal function (Injection.Heal is nil)")
 	}
 	return injection, began, err
 }

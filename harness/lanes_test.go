@@ -173,7 +173,7 @@ func TestHowAStrikeEnds(t *testing.T) {
 
 func TestAFaultWithoutACureIsRefused(t *testing.T) {
 	seen, _ := struck(t, 10*sec, []Strike{{At: sec, For: sec, Fault: cureless{}}})
-	if s := seen[0]; s.State != history.Broken || !strings.Contains(s.Error, "no way to heal") || s.Struck() {
+	if s := seen[0]; s.State != history.Broken || !strings.Contains(s.Error, "has no heal function") || s.Struck() {
 		t.Errorf("%+v", s)
 	}
 }

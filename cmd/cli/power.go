@@ -21,9 +21,9 @@ func (a *app) powerCommand() *cobra.Command {
 		Use:   "power FILE|RUN",
 		Short: "measure how likely a history is to reveal a violation",
 		Long: `The power command measures a history's detection power: how likely the checker
-is to notice a violation in that history. It inserts one artificial violation
-into each of many copies of the history, and prints the percentage of violations
-that the checker detects. The kinds of inserted violations, such as stale reads
+is to notice a violation in that history. It makes many copies of the history and
+plants one violation in each copy. It then prints the percentage of planted
+violations that the checker detects. The kinds of violations, such as stale reads
 and lost writes, depend on the datatype. The command accepts the same input as
 capsize check, and writes no files.
 
