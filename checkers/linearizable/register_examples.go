@@ -84,7 +84,7 @@ func (r *registerAudit) gone(write, shown int32) example {
 
 	return example{
 		ops: r.operations(append(r.evidence(left), write, shown, last)...),
-		sentence: fmt.Sprintf("%s, but the %s was lost. %s (%s) returned %s, which is an older state.",
+		sentence: fmt.Sprintf("%s, but the %s was lost. %s (%s) returned the older value %s.",
 			what, noun, words.Upper(words.Whose(*read.Recorded, "final read")), read.When(), Spell(read.Output)),
 	}
 }

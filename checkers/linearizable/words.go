@@ -137,7 +137,7 @@ func (op *Operation) String() string {
 	oldAndNew := Elements(op.Input)
 	switch {
 	case op.F == "cas" && op.Mismatch && !op.Pending && len(oldAndNew) == 2:
-		return fmt.Sprintf("%s (%s) reported that the value was not %s", words.Whose(*op.Recorded, nouns["cas"]), op.When(), Spell(oldAndNew[0]))
+		return fmt.Sprintf("%s (%s) expected %s and failed", words.Whose(*op.Recorded, nouns["cas"]), op.When(), Spell(oldAndNew[0]))
 	case op.Pending || !op.Recorded.Timed() || !op.Recorded.Returned():
 		return fmt.Sprintf("%s (%s)", op.Did(), op.When())
 	}

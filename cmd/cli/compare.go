@@ -135,7 +135,7 @@ func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.IntVar(&m.runs, "runs", m.runs, "number of runs per target")
 	flags.Float64Var(&m.rate, "rate", m.rate, "request rate in ops/s; some --for use cases have a lower default")
 	flags.DurationVar(&m.cut, "fault-duration", m.cut,
-		"duration of the partition; if you omit this flag, the partition lasts longer when a target needs more time to fail over")
+		"duration of the partition; the default is extended for targets that fail over slowly")
 	flags.StringVar(&m.runtime, "runtime", m.runtime, "runtime for the datastores: containers or native")
 	serverFlags{&m.own}.bind(flags)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")

@@ -50,8 +50,8 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 			`or "virtual" for deterministic simulation. The native runtime uses servers that are installed on this machine. `+
 			`Datastores use the native runtime by default if it is available`)
 	flags.StringVar(&p.Tuning, "tuning", p.Tuning,
-		"tuning `PARAMETERS` for a simulated cluster, "+`such as "disks=30ms,links=5ms", or "none" for no tuning `+
-			"(default: chosen from the seed with --nemesis swarm)")
+		"tuning `PARAMETERS` for a simulated cluster, "+`such as "disks=30ms,links=5ms", or "none" for no tuning; `+
+			"a swarm chooses them from the seed unless you set this flag")
 	flags.StringVar(&p.Image, "image", p.Image,
 		"container `IMAGE` to use instead of the target's default. "+
 			"If a node runs several processes, use PROCESS=IMAGE to change the image of one process")
