@@ -65,7 +65,7 @@ func patroni(synchronous bool) nodes.Spec {
 		return c.Members()[0].Until(ctx, func(ctx context.Context, n *nodes.Node) error {
 			_, members, err := nodes.Get(ctx, n.Port(patroniPort), "/cluster")
 			if err == nil && synchronous && !bytes.Contains(members, []byte("sync_standby")) {
-				return errors.New("Patroni has not chosen a synchronous standby yet, and it needs one for a failover")
+				return errors.New("no synchronous standby has been chosen yet, and Patroni needs one to fail over")
 			}
 			return cmp.Or(err, own.current(ctx, c))
 		})
