@@ -8,6 +8,9 @@ import (
 
 // TestDatatypes compares what the datatypes say about themselves with their Apply.
 func TestDatatypes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks each datatype against many random histories")
+	}
 	type op = linearizable.Operation
 	registerOps := []op{
 		{F: write, Input: 1}, {F: write, Input: 2}, {F: read}, {F: read, Output: 1}, {F: read, Output: 2}, {F: del},

@@ -80,6 +80,9 @@ func TestNowhereToWriteIsAnErrorOfTheEnvironment(t *testing.T) {
 }
 
 func TestEveryCaseWithARunPrintsOneObject(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs clusters in real time")
+	}
 	t.Parallel()
 	for _, c := range []struct {
 		args string
@@ -170,6 +173,9 @@ func sameStrike(a, b history.Strike) bool {
 }
 
 func TestAHugeLineIsRefused(t *testing.T) {
+	if testing.Short() {
+		t.Skip("writes a very large file")
+	}
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "huge.jsonl")
 	file, err := os.Create(path)

@@ -122,6 +122,9 @@ func TestTheCommandsOfARunCanBePasted(t *testing.T) {
 }
 
 func TestTheCommandsOfAMergedNightlyRunCanBePasted(t *testing.T) {
+	if testing.Short() {
+		t.Skip("performs a nightly run")
+	}
 	s := newTerminal(t)
 	const plan = `{target: lww, runtime: virtual, require: linearizable, nemesis: partition, nodes: 3, rate: 100, time_limit: 3s}`
 	printed := s.run(`echo '`+plan+`' >plan.yaml; capsize nightly plan.yaml --runs 1 --out part`, cli.ExitViolation)

@@ -33,6 +33,9 @@ func TestSimulatedTarget(t *testing.T) {
 // TestNodesAgreeAfterwards: whatever happens to the nodes and the links, in the end all nodes have every acknowledged
 // write.
 func TestNodesAgreeAfterwards(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates a long run of each workload")
+	}
 	eachWorkload(t, func(t *testing.T, test harness.Test) {
 		test.Target = target{name: "lww"}
 		test.Nemesis = append(test.Nemesis, nemesis.Every(4*time.Second, nemesis.Kill(nemesis.One)),
@@ -43,6 +46,9 @@ func TestNodesAgreeAfterwards(t *testing.T) {
 
 // TestNodesThatGiveUpNeverAgree: without a second attempt, what was written during a cut stays where it is.
 func TestNodesThatGiveUpNeverAgree(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates a long run of each workload")
+	}
 	eachWorkload(t, func(t *testing.T, test harness.Test) {
 		test.Target = target{name: "lww/send-once", once: true}
 		res := harnesstest.Search(t, 5, test)

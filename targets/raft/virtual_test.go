@@ -147,6 +147,9 @@ func TestFailFastStopsSoon(t *testing.T) {
 
 // A sound run with FailFast goes on to its end, whatever fails.
 func TestFailFastGoesOn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates long runs")
+	}
 	const limit = 12 * time.Second
 	for _, name := range []string{"set", "list-append", "rw-register", "long-fork", "bank"} {
 		r := simulate(t, harness.Test{
