@@ -37,7 +37,7 @@ linters:
     rules:
       - path: _test\.go
         linters: [errcheck, forbidigo, funlen, lll]
-      - path: cmd/capsize(-node)?/main\.go|targets/(local/main|native/hub/hub_linux)\.go|harness/virtualtime/bubble\.go
+      - path: cmd/capsize(-node)?/main\.go|targets/(local/main|native/hub/(hub|init)_linux)\.go|harness/virtualtime/bubble\.go
         linters: [forbidigo]
       - linters: [errcheck]
         text: ^Error return value is not checked # of a channel

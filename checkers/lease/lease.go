@@ -120,7 +120,8 @@ func check(_ context.Context, h history.History) (harness.Verdict, error) {
 	}
 	found := findings{
 		split: harness.Anomaly{Name: linearizable.SplitLock, Guarantee: harness.Exclusive, Summary: "locks were granted while another process held them"},
-		token: harness.Anomaly{Name: linearizable.TokenNotIncreasing, Guarantee: harness.Fencing, Summary: "fencing tokens were not greater than an earlier token"},
+		token: harness.Anomaly{Name: linearizable.TokenNotIncreasing, Guarantee: harness.Fencing,
+			Summary: "fencing tokens were not greater than an earlier token"},
 		stuck: harness.Anomaly{Name: StuckLock, Guarantee: harness.Expires, Summary: "lock refusals occurred long after the last lease had expired"},
 	}
 	for _, key := range slices.Sorted(maps.Keys(locks)) {

@@ -23,12 +23,7 @@ type nightlyOptions struct {
 	failOn string
 }
 
-func (a *app) nightlyCommand() *cobra.Command {
-	var o nightlyOptions
-	c := &cobra.Command{
-		Use:   "nightly [PLAN.yaml...]",
-		Short: "run a plan with many seeds and report new failures",
-		Long: `nightly tests every combination of the targets, workloads and faults in a plan.
+const nightlyHelp = `nightly tests every combination of the targets, workloads and faults in a plan.
 It repeats each test with new seeds until the time budget runs out. At the end,
 nightly compares the results with earlier nightly runs, and reports failures
 that are new or have become more frequent. An inconclusive run never counts as a
@@ -76,7 +71,14 @@ Exit codes:
 
 A failure counts as new only in the first nightly run that finds it. By default,
 a failure that is already known does not affect the exit code. To make known
-failures produce exit code 1 as well, pass --fail-on=known.`,
+failures produce exit code 1 as well, pass --fail-on=known.`
+
+func (a *app) nightlyCommand() *cobra.Command {
+	var o nightlyOptions
+	c := &cobra.Command{
+		Use:   "nightly [PLAN.yaml...]",
+		Short: "run a plan with many seeds and report new failures",
+		Long:  nightlyHelp,
 		Example: `  capsize nightly --budget 10m
   capsize nightly plan.yaml known/*.yaml --budget 4h
   capsize nightly plan.yaml --shard 3/8`,

@@ -68,7 +68,8 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 		return a.printJSON(power)
 	}
 	if len(power.Noticed) == 0 {
-		_, err := fmt.Fprintln(a.stdout, "no violations were planted: either every key already has a finding, or this\nmodel does not support planted violations")
+		_, err := fmt.Fprintln(a.stdout, "no violations were planted: either every key already has a finding, or this\n"+
+			"model does not support planted violations")
 		return err
 	}
 	table := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)

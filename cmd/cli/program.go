@@ -115,7 +115,8 @@ func (a *app) admit(p plans.Plan, from string) error {
 	}
 	shown := strings.ReplaceAll("\n"+strings.Join(commands, "\n"), "\n", "\n    ")
 	if !a.allowCommand {
-		return advice.Refuse("%s contains commands that would run on your machine:%s", from, shown).Try("if you trust these commands, add" + report.AllowCommand)
+		return advice.Refuse("%s contains commands that would run on your machine:%s", from, shown).
+			Try("if you trust these commands, add" + report.AllowCommand)
 	}
 	if !slices.Contains(a.admitted, shown) {
 		a.admitted = append(a.admitted, shown)

@@ -43,17 +43,7 @@ func (o *output) outFlag() string {
 	return " --out " + report.Quoted(o.out)
 }
 
-func (a *app) runCommand() *cobra.Command {
-	var p plans.Plan
-	var o output
-	var budget harness.Budget
-	var memory int64
-	var how judging
-	var runs, jobs int
-	c := &cobra.Command{
-		Use:   "run [TARGET|PLAN.yaml] [-- COMMAND]",
-		Short: "run a workload while injecting faults, then check the history",
-		Long: `run starts a cluster of TARGET (default raft) and runs a workload against it
+const runHelp = `run starts a cluster of TARGET (default raft) and runs a workload against it
 while injecting faults. It then heals the faults, performs final reads, and
 checks the recorded history. If you omit an option, capsize uses the value that
 the target recommends. If the target has a planted bug, its recommended options
@@ -97,7 +87,19 @@ Exit codes:
   5    correct, but a required availability, recovery time or latency was missed
   6    anomalies were found, but they break no promised guarantee; use --require
        to state which guarantees you need
-  130  interrupted`,
+  130  interrupted`
+
+func (a *app) runCommand() *cobra.Command {
+	var p plans.Plan
+	var o output
+	var budget harness.Budget
+	var memory int64
+	var how judging
+	var runs, jobs int
+	c := &cobra.Command{
+		Use:   "run [TARGET|PLAN.yaml] [-- COMMAND]",
+		Short: "run a workload while injecting faults, then check the history",
+		Long:  runHelp,
 		Example: `  capsize run
   capsize run raft --workload append --nemesis partition:leader,kill --seed 7
   capsize run raft/local-reads

@@ -61,7 +61,8 @@ func (k *targetKit) shape(shaper harness.Shaper, what string, s harness.Shaping,
 	if now := sum(); now != before {
 		shapeCounted.broken(k.t, "the %s counter went from %d to %d while no shaping was active", what, before, now)
 	}
-	k.must(shapeCounted, func(ctx context.Context) error { return shaper.Shape(ctx, links, s) }, "apply shaping (%s) to the links of %s", what, k.nodes[0].Name())
+	k.must(shapeCounted, func(ctx context.Context) error { return shaper.Shape(ctx, links, s) },
+		"apply shaping (%s) to the links of %s", what, k.nodes[0].Name())
 	err := k.retry(func() error {
 		for _, n := range k.nodes {
 			_, _ = k.put(n) // may fail; it only has to send something

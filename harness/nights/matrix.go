@@ -150,7 +150,8 @@ func (n *Night) outcomes(runs []Run) {
 	}
 	for _, all := range n.Outcomes {
 		slices.SortFunc(all, func(a, b Outcome) int {
-			return cmp.Or(cmp.Compare(a.Target, b.Target), cmp.Compare(b.Anomaly, a.Anomaly), cmp.Compare(b.Faults, a.Faults), cmp.Compare(a.Verdict, b.Verdict))
+			return cmp.Or(cmp.Compare(a.Target, b.Target), cmp.Compare(b.Anomaly, a.Anomaly),
+				cmp.Compare(b.Faults, a.Faults), cmp.Compare(a.Verdict, b.Verdict))
 		})
 	}
 }

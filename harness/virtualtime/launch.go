@@ -109,7 +109,8 @@ func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inex
 		if err != nil || code != exitAgain {
 			return nil, err
 		}
-		inexact = fmt.Errorf("gave up after %d attempts to start the simulation process, because the Go runtime started an unexpected number of threads", attempts)
+		inexact = fmt.Errorf("gave up after %d attempts to start the simulation process, "+
+			"because the Go runtime started an unexpected number of threads", attempts)
 	}
 	if len(due) > 0 {
 		return nil, fmt.Errorf("%w: a fault that starts before an event needs a deterministic simulation, which this machine cannot provide: %w",

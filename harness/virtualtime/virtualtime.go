@@ -106,18 +106,7 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	info.Env = env
 	info.Require = test.Require
 	info.Versions["binary"] = BuildID()
-	switch {
-	case ctx.Err() != nil:
-		info.Status, failure = "interrupted", nil
-	case failure != nil:
-		info.Status = "error"
-		info.Error = failure.Error()
-		info.ErrorKind = harness.ErrorKindOf(failure)
-	case info.ErrorKind == harness.ErrorRefused:
-		failure = advice.Refuse("%s", info.Error)
-	case info.Error != "":
-		failure = errors.New(info.Error)
-	}
+	failure = settleStatus(ctx, info, failure)
 	if err := folder.WriteJSON(store.RunFile, info); err != nil {
 		return harness.Results{Dir: folder.Dir}, errors.Join(failure, err)
 	}
@@ -126,6 +115,26 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 		results.Notes = append(results.Notes, "this run is not deterministic, so the same seed may produce a different history: "+inexact.Error())
 	}
 	return results, errors.Join(failure, results.Save(folder))
+}
+
+// settleStatus combines what the child recorded in info with the failure that the parent saw, if any. It updates info, and
+// returns the error of the run.
+func settleStatus(ctx context.Context, info *harness.RunInfo, failure error) error {
+	switch {
+	case ctx.Err() != nil:
+		info.Status = "interrupted"
+		return nil
+	case failure != nil:
+		info.Status = "error"
+		info.Error = failure.Error()
+		info.ErrorKind = harness.ErrorKindOf(failure)
+		return failure
+	case info.ErrorKind == harness.ErrorRefused:
+		return advice.Refuse("%s", info.Error)
+	case info.Error != "":
+		return errors.New(info.Error)
+	}
+	return nil
 }
 
 // BuildID returns the id that the linker gave to this program. It is the same for two programs only if they are the

@@ -40,7 +40,8 @@ func Targets() []harness.Target {
 	// The driver sends a command again when it has waited some seconds, and a list shows what was applied twice.
 	driver := containers.Target{Title: "redis/driver", Spec: spec(setting{}), Native: true, Doc: about("Sentinel; go-redis defaults (retries)", "append")}
 	driver.Spec.Dial, driver.Doc.Recommended.Nemesis, driver.Doc.Recommended.OpTimeout = asShipped, "partition:leader,pause:all", 2*cutDuration
-	valkey := containers.Target{Title: "valkey", Spec: spec(setting{program: "valkey-server"}), Native: true, Doc: about("Sentinel; asynchronous replication", "set")}
+	valkey := containers.Target{Title: "valkey", Spec: spec(setting{program: "valkey-server"}), Native: true,
+		Doc: about("Sentinel; asynchronous replication", "set")}
 	valkey.Spec.Image, valkey.Doc.Source = "valkey/valkey:8.1.8", valkeySentinel
 	valkey.Doc.Documented = map[string]string{"lost write": valkeySentinel}
 	return []harness.Target{
