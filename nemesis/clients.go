@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Clients cuts the links between nodes and their clients in both directions. Links between nodes are not affected. It
@@ -33,7 +34,7 @@ func (c clients) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	if err != nil {
 		return harness.Injection{}, fmt.Errorf("cannot read client traffic counters: %w", err)
 	}
-	all := joinAnd(victims)
+	all := prose.And(victims)
 	if err := network.CutClients(ctx, victims); err != nil {
 		return harness.Injection{}, fmt.Errorf("cannot partition %s from clients: %w", all, err)
 	}
@@ -63,9 +64,9 @@ func heldFromClients(before, now map[string]harness.Traffic, nodes []string) har
 		parts[i] = fmt.Sprintf("%s at %s", harness.Size(held), name)
 	}
 	if sum == 0 {
-		return harness.Evidence{Text: "The fault blocked no client traffic at " + joinAnd(nodes) + "."}
+		return harness.Evidence{Text: "The fault blocked no client traffic at " + prose.And(nodes) + "."}
 	}
-	text := fmt.Sprintf("The fault blocked %s of client traffic: %s.", harness.Size(sum), joinAnd(parts))
+	text := fmt.Sprintf("The fault blocked %s of client traffic: %s.", harness.Size(sum), prose.And(parts))
 	if len(nodes) == 1 {
 		text = fmt.Sprintf("The fault blocked %s of client traffic at %s.", harness.Size(sum), nodes[0])
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // DiskLimit is the size of each node's disk in bytes in a run with [Fill], unless the run sets another.
@@ -58,7 +59,7 @@ func (f fill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	}
 	return harness.Injection{
 		Nodes:  names(filled),
-		Detail: "disk filled on " + joinAnd(names(filled)),
+		Detail: "disk filled on " + prose.And(names(filled)),
 		MayEnd: true,
 		Heal:   func(ctx context.Context) error { return free(ctx, filled) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // FlapPeriod is the default time from one cut to the next of [Flap].
@@ -69,7 +70,7 @@ func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	going := startFlapping(ctx, network, links, f.period/2, rng)
 	return harness.Injection{
 		Nodes:  victims,
-		Detail: fmt.Sprintf("%s isolated and reconnected every %s", joinAnd(victims), harness.HowLong(f.period)),
+		Detail: fmt.Sprintf("%s isolated and reconnected every %s", prose.And(victims), harness.HowLong(f.period)),
 		Heal:   going.heal,
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			now, err := network.Traffic(ctx)

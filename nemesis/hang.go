@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Hang lets the disks of nodes hang: a write is neither safe nor refused until the heal. The heal also restarts nodes that
@@ -40,7 +41,7 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	}
 	return harness.Injection{
 		Nodes:  names(hung),
-		Detail: "disk writes blocked on " + joinAnd(names(hung)),
+		Detail: "disk writes blocked on " + prose.And(names(hung)),
 		MayEnd: true,
 		Heal:   func(ctx context.Context) error { return revive(ctx, hung) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
@@ -51,7 +52,7 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 				proof.TookEffect = proof.TookEffect || n > before[i]
 				parts[i] = fmt.Sprintf("%s on %s", countOrNo(int(n-before[i]), "disk write"), chosen[i].Name())
 			}
-			proof.Text = "The fault blocked " + joinAnd(parts) + "."
+			proof.Text = "The fault blocked " + prose.And(parts) + "."
 			return proof, err
 		},
 	}, nil

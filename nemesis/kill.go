@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Kill kills the processes of nodes without warning, all at the same time. The heal restarts them with the data on
@@ -44,7 +45,7 @@ func (k kill) strike(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 func ended(victims []victim, how string) harness.Injection {
 	injection := harness.Injection{
 		Nodes:  names(victims),
-		Detail: joinAnd(names(victims)) + " " + how,
+		Detail: prose.And(names(victims)) + " " + how,
 		Heal:   func(ctx context.Context) error { return restart(ctx, victims) },
 	}
 	if allKnown(victims) {
@@ -80,7 +81,7 @@ func otherProcess(ctx context.Context, victims []victim) (harness.Evidence, erro
 	}
 
 	if len(changes) > 0 {
-		sentences = append(sentences, "The restart changed the pid "+joinAnd(changes)+".")
+		sentences = append(sentences, "The restart changed the pid "+prose.And(changes)+".")
 	}
 	proof.Text = strings.Join(sentences, " ")
 	return proof, nil

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Leave removes nodes from the cluster, one after another. The heal adds them again with empty disks. It removes only
@@ -48,7 +49,7 @@ func (l leave) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	return harness.Injection{
 		Nodes:  victims,
-		Detail: joinAnd(victims) + " removed from the cluster",
+		Detail: prose.And(victims) + " removed from the cluster",
 		Heal:   func(ctx context.Context) error { return admit(ctx, members, victims) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return membership(ctx, members, victims, false)
@@ -101,5 +102,5 @@ func membership(ctx context.Context, members harness.Members, nodes []string, wa
 	if want {
 		label = "After the heal, the cluster consisted of "
 	}
-	return harness.Evidence{TookEffect: !otherwise, Text: label + joinAnd(now) + "."}, nil
+	return harness.Evidence{TookEffect: !otherwise, Text: label + prose.And(now) + "."}, nil
 }

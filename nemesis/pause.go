@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Pause freezes the processes of nodes until the heal. They keep their memory, connections and ports, and continue as
@@ -38,7 +39,7 @@ func (p pause) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	injection := harness.Injection{
 		Nodes:  names(paused),
-		Detail: joinAnd(names(paused)) + " paused",
+		Detail: prose.And(names(paused)) + " paused",
 		Heal:   func(ctx context.Context) error { return resume(ctx, paused) },
 	}
 	if allKnown(paused) {

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Reset resets the open connections between the nodes and all others, once. The nodes can connect again immediately, so
@@ -27,7 +28,7 @@ func (r reset) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	return harness.Injection{
 		Nodes:  hit.nodes,
-		Detail: "connections reset on " + joinAnd(hit.nodes),
+		Detail: "connections reset on " + prose.And(hit.nodes),
 		Heal:   func(context.Context) error { return nil },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			n, err := hit.since(ctx, func(t harness.Traffic) int64 { return t.Resets })

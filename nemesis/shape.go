@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Shape says which links a partition cuts. [One], [Minority], [Leader] and [LeaderOrOne] divide the cluster into these nodes and all
@@ -137,7 +138,7 @@ func apart(size int, groups ...[]string) cut {
 	sides := make([]string, len(groups))
 	for i, from := range groups {
 		sides[i] = strings.Join(from, " ")
-		out := flow{from: joinAnd(from)}
+		out := flow{from: prose.And(from)}
 		for j, to := range groups {
 			if i != j {
 				out.links = append(out.links, between(from, to)...)
@@ -192,6 +193,6 @@ func oneWay(victims, others []string, sending bool) cut {
 		from, to, words = others, victims, "%s cannot receive from %s"
 	}
 	c.links = between(from, to)
-	c.detail = fmt.Sprintf(words, joinAnd(victims), joinAnd(others))
+	c.detail = fmt.Sprintf(words, prose.And(victims), prose.And(others))
 	return c
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // shaped is the links that a fault has shaped, and their counters before.
@@ -74,7 +75,7 @@ func (l lasting) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	links := harness.Counted(len(hit.links), "link")
 	return harness.Injection{
 		Nodes:  hit.nodes,
-		Detail: joinAnd(hit.nodes) + " " + l.done,
+		Detail: prose.And(hit.nodes) + " " + l.done,
 		Heal: func(ctx context.Context) error {
 			return onLinks(ctx, "remove traffic shaping from", hit.links, hit.Unshape)
 		},

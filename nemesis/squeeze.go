@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // SqueezeCPUs is the default limit of [Squeeze], in cores.
@@ -77,7 +78,7 @@ func (s squeeze) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	}
 	return harness.Injection{
 		Nodes:    names(squeezed),
-		Detail:   joinAnd(names(squeezed)) + " limited to " + words(s.left),
+		Detail:   prose.And(names(squeezed)) + " limited to " + words(s.left),
 		MayEnd:   s.left.Memory > 0,
 		Heal:     func(ctx context.Context) error { return release(ctx, squeezed) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) { return s.pressed(ctx, squeezed, before), nil },

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Stop asks the processes of nodes to exit, as an operator would. The heal restarts them with the data on their disks.
@@ -55,10 +56,10 @@ func describeStop(ctx context.Context, victims []victim) string {
 	}
 
 	if len(killed) > 0 {
-		parts = append(parts, joinAnd(killed)+" killed after the graceful shutdown timed out")
+		parts = append(parts, prose.And(killed)+" killed after the graceful shutdown timed out")
 	}
 	if len(exited) > 0 {
-		parts = append(parts, joinAnd(exited)+" stopped")
+		parts = append(parts, prose.And(exited)+" stopped")
 	}
 	return strings.Join(parts, ", ")
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // processState returns the state of a node's process. A node without harness.ProcessInspector counts as running, but
@@ -164,7 +165,7 @@ func inState(ctx context.Context, victims []victim, want harness.RunState) (harn
 		if len(nodesIn[state]) == 1 {
 			format = "Node %s was %s."
 		}
-		sentences = append(sentences, fmt.Sprintf(format, joinAnd(nodesIn[state]), state))
+		sentences = append(sentences, fmt.Sprintf(format, prose.And(nodesIn[state]), state))
 	}
 	proof.TookEffect = proof.TookEffect && whole
 	proof.Text = strings.Join(sentences, " ")

@@ -2,19 +2,9 @@ package nemesis
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
-
-// joinAnd joins items as a sentence does: "n1, n2 and n3".
-func joinAnd(items []string) string {
-	if len(items) < 2 {
-		return strings.Join(items, "")
-	}
-	last := len(items) - 1
-	return strings.Join(items[:last], ", ") + " and " + items[last]
-}
 
 // someOf says how many of a total are meant: "3 of the 4 links", "all 4 links" or "both links".
 func someOf(n, total int, noun string) string {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Comparison is what several targets did under the same load and the same cut of the network.
@@ -67,9 +68,9 @@ func (c *Comparison) answer() string {
 	var parts []string
 	switch bad := len(c.Targets) - len(good) - len(unpromised) - len(open); {
 	case len(good) > 0 && bad > 0 && len(unpromised) == 0:
-		parts = append(parts, "only "+and(good)+did)
+		parts = append(parts, "only "+prose.And(good)+did)
 	case len(good) > 0:
-		parts = append(parts, and(good)+did)
+		parts = append(parts, prose.And(good)+did)
 	case bad > 0 && len(unpromised) == 0:
 		parts = append(parts, nobody)
 	}
@@ -77,7 +78,7 @@ func (c *Comparison) answer() string {
 		parts = append(parts, unpromisedClause(unpromised))
 	}
 	if len(open) > 0 {
-		parts = append(parts, "there is no verdict for "+and(open))
+		parts = append(parts, "there is no verdict for "+prose.And(open))
 	}
 
 	if c.For != "" {
@@ -105,7 +106,7 @@ func unpromisedClause(targets []*Compared) string {
 	for _, t := range targets {
 		names = append(names, t.qualifiedName())
 	}
-	return and(names) + " showed no violation, but do not promise every guarantee that you required"
+	return prose.And(names) + " showed no violation, but do not promise every guarantee that you required"
 }
 
 // caveat names the targets that avoided violations by giving up availability on both sides of the partition.
@@ -119,12 +120,7 @@ func (c *Comparison) caveat() string {
 	if len(stalled) == 0 {
 		return ""
 	}
-	return "The majority side of " + and(stalled) + " stopped accepting writes until the partition healed."
-}
-
-func and(names []string) string {
-	last := len(names) - 1
-	return strings.TrimPrefix(strings.Join(names[:last], ", ")+" and "+names[last], " and ")
+	return "The majority side of " + prose.And(stalled) + " stopped accepting writes until the partition healed."
 }
 
 // lede says what was required, in plain words, and what was done.

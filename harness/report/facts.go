@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // fact is a labelled sentence.
@@ -219,7 +220,7 @@ func duringText(a harness.Finding, faults []harness.FaultResult) string {
 	if len(on) > most {
 		return "during " + harness.Listed(on, most)
 	}
-	return "during " + and(on)
+	return "during " + prose.And(on)
 }
 
 // faultText names a fault and the nodes that it affected.

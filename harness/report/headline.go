@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // headline says what happened, in one sentence with names and values.
@@ -82,7 +83,7 @@ func guaranteeList(all []harness.Guarantee) string {
 	case 1:
 		return "the " + names[0] + " guarantee"
 	}
-	return "the " + and(names) + " guarantees"
+	return "the " + prose.And(names) + " guarantees"
 }
 
 // asModifier quotes the name of a guarantee that would otherwise read as the verb of the sentence.

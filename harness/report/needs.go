@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // standing is what the runs of a comparison have shown about one requirement. A later constant overrides an earlier one.
@@ -85,7 +86,7 @@ func (c *Compared) needsText() string {
 		all = append(all, "? "+need)
 	}
 	if len(c.Unpromised) > 0 {
-		all = append(all, "○ "+and(c.Unpromised)+": not promised, but no violation seen")
+		all = append(all, "○ "+prose.And(c.Unpromised)+": not promised, but no violation seen")
 	}
 	return clean(strings.Join(all, ", "), 400)
 }
