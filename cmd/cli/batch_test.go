@@ -37,7 +37,7 @@ func TestBatch(t *testing.T) {
 	}
 	jobs := []pool.Job{registerJob("simulated", 3*time.Second), registerJob("simulated/local-reads", 8*time.Second),
 		registerJob("unstartable", time.Second), registerJob("nothing", time.Second)}
-	jobs[0].Plan.Nemesis = "none" // on a busy machine, a short run under faults may prove nothing
+	jobs[0].Plan.Nemesis = "none" // on a busy machine, a short run under faults may be inconclusive
 	got := map[string]pool.Result{}
 	next := func() (pool.Job, bool) {
 		if len(jobs) == 0 {
