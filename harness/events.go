@@ -47,13 +47,17 @@ const (
 	// ends with Text as its error, and its history is never checked.
 	ClientFailed EventKind = "client-failed"
 	LogUnread    EventKind = "log-unread" // the node's log could not be searched for failures: Text says why
+	// Unsimulated means that a node did something that the simulator cannot reproduce, such as an unsupported system call. Text
+	// is a sentence that says what, and Log is the stack. The server may misbehave because of that, so no finding of the run
+	// counts as a violation.
+	Unsimulated EventKind = "unsimulated"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
 func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
-		NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread:
+		NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)
