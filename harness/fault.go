@@ -33,6 +33,9 @@ type Injection struct {
 	// MayEnd is true if the fault takes away something without which a process may end, such as its disk or memory.
 	// Such an end is not held against the system.
 	MayEnd bool
+	// Sites returns how often the fault has acted at each call site; see [Sites] for their names. It is called once the fault is in
+	// effect, and again just before Heal. It may be nil.
+	Sites func() map[string]int
 	// Heal ends the fault. It is called exactly once, even if the run is interrupted.
 	Heal func(ctx context.Context) error
 	// Evidence measures whether the fault took effect. It is called just before Heal. It may be nil if

@@ -214,10 +214,12 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 	l.log.Info("fault", "name", s.Fault.Name(), "detail", injection.Detail)
 	l.events.add(s.Fault.Name(), "starts")
 	started := l.events.count()
+	sites := askSites(ctx, injection)
 	l.update(id, func(entry *history.Strike) {
 		entry.State, entry.Began, entry.Start = history.Injected, began, now
 		entry.Nodes, entry.Sides, entry.OneWay, entry.Detail = injection.Nodes, injection.Sides, injection.OneWay, injection.Detail
 		entry.MayEnd = injection.MayEnd
+		entry.Sites = sites
 	})
 	if s.Until == (Trigger{}) {
 		Wait(ctx, s.For)
@@ -280,6 +282,7 @@ func (l *lanes) heal(ctx context.Context, id int, injection Injection) {
 	if injection.Evidence != nil {
 		proof = askEvidence(ctx, injection.Evidence)
 	}
+	sites := askSites(ctx, injection)
 	began, err := l.callHeal(ctx, injection)
 	end := time.Since(l.origin)
 	if injection.EvidenceAfterHeal != nil && err == nil {
@@ -293,6 +296,7 @@ func (l *lanes) heal(ctx context.Context, id int, injection Injection) {
 	l.update(id, func(entry *history.Strike) {
 		entry.State, entry.Heal, entry.End = history.Healed, began, end
 		entry.TookEffect, entry.Evidence = proof.TookEffect, proof.Text
+		entry.Sites = sites
 		if err != nil {
 			entry.State, entry.Error = history.Broken, fmt.Sprintf("healing failed: %v", err)
 		}
@@ -324,6 +328,20 @@ func askEvidence(ctx context.Context, ask func(context.Context) (Evidence, error
 		return Evidence{Text: fmt.Sprintf("could not measure whether the fault took effect: %v", err)}
 	}
 	return proof
+}
+
+// askSites returns the call sites at which a fault has acted so far, or nil if there are none or the fault cannot tell.
+func askSites(ctx context.Context, injection Injection) map[string]int {
+	if injection.Sites == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), evidenceLimit)
+	defer cancel()
+	sites, err := contain(ctx, faultGrace, func(context.Context) (map[string]int, error) { return injection.Sites(), nil })
+	if err != nil || len(sites) == 0 {
+		return nil
+	}
+	return sites
 }
 
 // and combines two measurements. The fault took effect only if both say so.

@@ -3,6 +3,7 @@ package nemesis
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -40,16 +41,19 @@ func All() []Kind {
 		{"stagger", "isolate nodes all at once, then restore their links one at a time",
 			[]string{"stagger", "stagger:leader", "stagger:n1+n2"}, onTargets(Stagger)},
 		{"pause", "freeze nodes, then resume them with their memory and connections intact",
-			[]string{"pause", "pause:minority", "pause:majority", "pause:leader", "pause:all", "pause:n1+n2"},
-			orProcess(Pause)},
+			[]string{"pause", "pause:minority", "pause:majority", "pause:leader", "pause:all", "pause:n1+n2", "pause:one:@any"},
+			orSite(orProcess(Pause))},
+		{"stall", "delay goroutines at some call sites of a simulated Go server (default: the seed chooses the sites and the delay)",
+			[]string{"stall", "stall:all", "stall:leader:50ms", "stall:all:50ms@wal/wal.go:812"}, parseStall},
 		{"kill", "crash nodes, then restart them with their existing data; kill:all restarts the whole cluster",
-			[]string{"kill", "kill:minority", "kill:majority", "kill:leader", "kill:all", "kill:n3"}, orProcess(Kill)},
+			[]string{"kill", "kill:minority", "kill:majority", "kill:leader", "kill:all", "kill:n3", "kill:one:@any"},
+			orSite(orProcess(Kill))},
 		{"stop", "shut nodes down gracefully, then restart them; stop:all is an orderly restart of the whole cluster",
 			[]string{"stop", "stop:minority", "stop:leader", "stop:all", "stop:n3"}, orProcess(Stop)},
 		{"wipe", "kill nodes and erase their disks; wiping a majority loses acknowledged writes",
 			[]string{"wipe", "wipe:leader", "wipe:majority", "wipe:n3"}, onTargets(Wipe)},
 		{"unplug", "simulate a power loss: kill nodes and discard their unsynced writes; use unplug:all to test durability",
-			[]string{"unplug", "unplug:leader", "unplug:all", "unplug:n3"}, onTargets(Unplug)},
+			[]string{"unplug", "unplug:leader", "unplug:all", "unplug:n3", "unplug:leader:@wal/wal.go:812"}, orSite(onTargets(Unplug))},
 		{"slow", "add network latency between nodes (default 200ms, ±50% jitter)",
 			[]string{"slow", "slow:leader", "slow:all:50ms", "slow:n1+n2:1s"}, onAmount(Slow, parseDelay)},
 		{"loss", "add packet loss between nodes (default 30%)",
@@ -135,6 +139,9 @@ func Parse(kinds []Kind, name string) (harness.Fault, error) {
 		return nil, fmt.Errorf("invalid fault %q: missing value after the colon", name)
 	}
 	fault, err := kind.New(arg)
+	if err != nil && strings.Contains(arg, ":@") && !slices.Contains(siteKinds, word) {
+		err = errNoSites
+	}
 	if err != nil {
 		return nil, fmt.Errorf("invalid fault %q: %w", name, err)
 	}

@@ -13,6 +13,7 @@
 //   - Degraded links between nodes: [Slow], [Loss], [Throttle] and [Reset].
 //   - Partitions between nodes and their clients: [Clients].
 //   - Process faults: [Pause], [Kill] and [Stop]. [Wipe] and [Unplug] also destroy data on disk.
+//   - Faults at call sites of a simulated Go server: [Stall] and [AtSite].
 //   - Resource faults: [Fill] and [Hang] for the disk, and [Squeeze] for CPU and memory.
 //   - Clock skew: [Clock].
 //   - Membership changes: [Leave].
@@ -34,7 +35,7 @@
 //   - Its choices depend only on its random number generator, the set of running nodes, the current leader, and the
 //     nodes that earlier faults in the run have affected.
 //   - It affects only running nodes, so two lanes do not affect the same node. If no node is eligible, Inject returns
-//     harness.ErrNoCandidate.
+//     harness.ErrNoCandidate. [Stall] is an exception, because it also applies to processes that start later.
 //   - It affects all of its nodes concurrently, unless acting on them in sequence is the purpose of the fault.
 //   - If Inject fails, it undoes any changes that it has already made.
 //   - Heal continues after an error, and skips nodes whose state has changed since the injection.

@@ -23,6 +23,8 @@ type node struct {
 	held     int64         // writes
 	left     harness.Squeeze
 	pressed  harness.Pressure
+	stalls   []*stalling // the active ones
+	ranTo    []harness.Sites
 
 	numb    bool          // its methods return nil and do nothing
 	failure error         // of Kill, Terminate, Pause, FillDisk, HangDisk, Squeeze
@@ -47,6 +49,7 @@ var (
 
 // work writes to the disk, and uses as much CPU and memory as the limits allow.
 func (n *node) work() {
+	n.passSites()
 	if n.hangs {
 		n.held++
 	}

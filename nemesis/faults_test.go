@@ -36,14 +36,15 @@ func (c *cluster) state() string {
 	defer c.mu.Unlock()
 	text := fmt.Sprint(c.cuts, c.refusals, c.shapes, c.clients, c.members)
 	for _, n := range c.nodes {
-		text += fmt.Sprint(" ", n.Name(), n.(*node).state, n.(*node).free, n.(*node).hangs, n.(*node).left, n.(*node).ahead)
+		text += fmt.Sprint(" ", n.Name(), n.(*node).state, n.(*node).free, n.(*node).hangs, n.(*node).left, n.(*node).ahead,
+			len(n.(*node).stalls))
 	}
 	return text
 }
 
 // idle are the kinds of faults that leave no evidence if the nodes do nothing. For partitions this is true only without
 // probes.
-var idle = []string{"partition", "refuse", "clients", "flap", "swizzle", "stagger", "slow", "loss", "throttle", "squeeze", "hang"}
+var idle = []string{"partition", "refuse", "clients", "flap", "swizzle", "stagger", "slow", "loss", "throttle", "squeeze", "hang", "stall"}
 
 func kindOf(f harness.Fault) string {
 	kind, _, _ := strings.Cut(f.Name(), ":")
@@ -127,6 +128,7 @@ func TestTheSeedFixesTheChoice(t *testing.T) {
 		for _, word := range []string{"leader", ":all", "n1", "n3"} {
 			fixed = fixed || strings.Contains(f.Name(), word)
 		}
+		fixed = fixed && f.Name() != "stall:all"                               // which chooses a delay
 		fixed = fixed && kindOf(f) != "stagger" && f.Name() != "clock:all:10s" // which choose an order, and offsets
 		if fixed != (len(details) == 1) {
 			t.Errorf("%s: 30 seeds made %d choices", f.Name(), len(details))
@@ -219,6 +221,9 @@ func TestOnlyRunningNodesAreHurt(t *testing.T) {
 
 func TestNobodyLeft(t *testing.T) {
 	for _, f := range everyFault(t) {
+		if strings.HasPrefix(f.Name(), "stall:all") {
+			continue // it includes nodes that do not run
+		}
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(5)
 			for _, n := range c.nodes {

@@ -25,20 +25,25 @@ func (k kill) Supports(cluster harness.Cluster) error {
 }
 
 func (k kill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
-	killed, err := k.strike(ctx, cluster, rng)
+	return k.injectAt(ctx, cluster, rng, nil)
+}
+
+func (k kill) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) (harness.Injection, error) {
+	killed, err := k.strike(ctx, cluster, rng, at)
 	if err != nil {
 		return harness.Injection{}, err
 	}
 	return ended(killed, "killed"), nil
 }
 
-// strike chooses nodes and kills them.
-func (k kill) strike(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) ([]victim, error) {
+// strike chooses nodes and kills them, at the breakpoint if there is one.
+func (k kill) strike(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) ([]victim, error) {
 	chosen, err := k.targets.choose(ctx, cluster, rng, len(cluster.Nodes()))
 	if err != nil {
 		return nil, err
 	}
-	return affect(ctx, chosen, "kill", func(n harness.Node) error { return n.(harness.Killer).Kill(ctx) }, restart)
+	kill := func(n harness.Node) error { return n.(harness.Killer).Kill(ctx) }
+	return affect(ctx, chosen, "kill", at.then(ctx, rng, kill), restart)
 }
 
 // ended returns the injection for nodes that stay dead until the heal restarts them.

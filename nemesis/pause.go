@@ -28,12 +28,16 @@ func (p pause) Supports(cluster harness.Cluster) error {
 }
 
 func (p pause) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
+	return p.injectAt(ctx, cluster, rng, nil)
+}
+
+func (p pause) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) (harness.Injection, error) {
 	chosen, err := p.targets.choose(ctx, cluster, rng, len(cluster.Nodes()))
 	if err != nil {
 		return harness.Injection{}, err
 	}
 	pause := func(n harness.Node) error { return n.(harness.Pauser).Pause(ctx) }
-	paused, err := affect(ctx, chosen, "pause", pause, resume)
+	paused, err := affect(ctx, chosen, "pause", at.then(ctx, rng, pause), resume)
 	if err != nil {
 		return harness.Injection{}, err
 	}

@@ -77,8 +77,10 @@ func splitPlan(kinds []Kind, spec string) [][]string {
 
 // The kinds whose choice can be more than names of nodes joined by a plus.
 var (
-	groupKinds  = []string{"partition", "refuse"}                                                           // groups of nodes, joined by commas
-	amountKinds = []string{"slow", "loss", "throttle", "flap", "squeeze", "clock", "kill", "stop", "pause"} // nodes, a colon and more
+	// groups of nodes, joined by commas
+	groupKinds = []string{"partition", "refuse"}
+	// nodes, a colon and more
+	amountKinds = []string{"slow", "loss", "throttle", "flap", "squeeze", "clock", "kill", "stop", "pause", "stall", "unplug"}
 )
 
 // inChoice reports whether the comma or plus at i belongs to the choice of the fault that starts at begin. That is the

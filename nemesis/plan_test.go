@@ -44,7 +44,7 @@ func TestParseReadsBackEveryName(t *testing.T) {
 
 func TestParseSaysWhatIsWrong(t *testing.T) {
 	for name, want := range map[string]string{
-		"":                            "expected one of partition, refuse, clients, flap, swizzle, stagger, pause, kill, stop",
+		"":                            "expected one of partition, refuse, clients, flap, swizzle, stagger, pause, stall, kill, stop",
 		"puase":                       `did you mean "pause"?`,
 		"earthquake":                  `unknown fault "earthquake"`,
 		"kill:":                       "missing value after the colon",
@@ -97,8 +97,8 @@ func TestCatalogue(t *testing.T) {
 		names = append(names, k.Name)
 	}
 	if !slices.Equal(names, []string{
-		"partition", "refuse", "clients", "flap", "swizzle", "stagger", "pause", "kill", "stop", "wipe", "unplug", "slow", "loss", "throttle",
-		"reset", "fill", "hang", "squeeze", "clock", "leave",
+		"partition", "refuse", "clients", "flap", "swizzle", "stagger", "pause", "stall", "kill", "stop", "wipe", "unplug", "slow", "loss",
+		"throttle", "reset", "fill", "hang", "squeeze", "clock", "leave",
 	}) {
 		t.Errorf("the kinds are %q", names)
 	}

@@ -12,27 +12,31 @@ import (
 
 // lacks says, for each optional interface that faults use, what a cluster without it cannot do and where that works.
 var lacks = map[reflect.Type]string{
-	reflect.TypeFor[harness.Killer]():          "its nodes cannot be killed and restarted",
-	reflect.TypeFor[harness.Pauser]():          "its nodes cannot be paused",
-	reflect.TypeFor[harness.Stopper]():         "its nodes cannot be shut down gracefully; " + worksWhenIsolated,
-	reflect.TypeFor[harness.DiskWiper]():       "its disks cannot be erased; " + worksWhenIsolated,
-	reflect.TypeFor[harness.DiskFiller]():      "its disks cannot be filled; " + worksWhenIsolated,
-	reflect.TypeFor[harness.DiskForgetter]():   "its disks cannot simulate a power loss; " + worksOnLinuxNodes,
-	reflect.TypeFor[harness.DiskHanger]():      "its disk writes cannot be blocked; this fault needs the virtual runtime",
-	reflect.TypeFor[harness.ResourceLimiter](): "its CPU and memory cannot be limited; " + worksOnLinuxNodes,
-	reflect.TypeFor[harness.ClockShifter]():    "its clocks cannot be skewed; " + worksWhenIsolated,
-	reflect.TypeFor[harness.Divisible]():       "its nodes have no separate processes; " + worksOnLinuxNodes,
-	reflect.TypeFor[harness.Network]():         "its network cannot be partitioned",
-	reflect.TypeFor[harness.Refuser]():         "its network cannot refuse connections; " + worksWhenIsolated,
-	reflect.TypeFor[harness.ClientNetwork]():   "its clients cannot be disconnected; " + worksWhenIsolated,
-	reflect.TypeFor[harness.Shaper]():          "its network cannot delay, drop or reset traffic",
-	reflect.TypeFor[harness.Members]():         "its membership cannot be changed; this fault needs etcd, or raft in the containers or virtual runtime",
-	reflect.TypeFor[harness.Leaders]():         `it does not report a leader; select nodes with "one", "minority" or a name such as "n1"`,
+	reflect.TypeFor[harness.Killer]():        "its nodes cannot be killed and restarted",
+	reflect.TypeFor[harness.Pauser]():        "its nodes cannot be paused",
+	reflect.TypeFor[harness.Stopper]():       "its nodes cannot be shut down gracefully; " + worksWhenIsolated,
+	reflect.TypeFor[harness.DiskWiper]():     "its disks cannot be erased; " + worksWhenIsolated,
+	reflect.TypeFor[harness.DiskFiller]():    "its disks cannot be filled; " + worksWhenIsolated,
+	reflect.TypeFor[harness.DiskForgetter](): "its disks cannot simulate a power loss; " + worksOnLinuxNodes + ", or " + simulatedServer,
+	reflect.TypeFor[harness.DiskHanger]():    "its disk writes cannot be blocked; this fault needs the virtual runtime",
+	reflect.TypeFor[harness.ResourceLimiter](): "its CPU and memory cannot be limited; " + worksOnLinuxNodes +
+		", or, for CPU only, " + simulatedServer,
+	reflect.TypeFor[harness.ClockShifter]():  "its clocks cannot be skewed; " + worksWhenIsolated,
+	reflect.TypeFor[harness.Divisible]():     "its nodes have no separate processes; " + worksOnLinuxNodes,
+	reflect.TypeFor[harness.Staller]():       "its goroutines cannot be stalled; this fault needs " + simulatedServer,
+	reflect.TypeFor[harness.Breakpointer]():  "its nodes cannot be stopped at a call site; this fault needs " + simulatedServer,
+	reflect.TypeFor[harness.Network]():       "its network cannot be partitioned",
+	reflect.TypeFor[harness.Refuser]():       "its network cannot refuse connections; " + worksWhenIsolated,
+	reflect.TypeFor[harness.ClientNetwork](): "its clients cannot be disconnected; " + worksWhenIsolated,
+	reflect.TypeFor[harness.Shaper]():        "its network cannot delay, drop or reset traffic",
+	reflect.TypeFor[harness.Members]():       "its membership cannot be changed; this fault needs etcd, or raft in the containers or virtual runtime",
+	reflect.TypeFor[harness.Leaders]():       `it does not report a leader; select nodes with "one", "minority" or a name such as "n1"`,
 }
 
 const (
 	worksWhenIsolated = "this fault needs the containers, native or virtual runtime"
 	worksOnLinuxNodes = "this fault needs the containers or native runtime"
+	simulatedServer   = `a Go server in simulation (--runtime virtual with "go run PACKAGE", etcd or NATS)`
 )
 
 // unsupported returns the error of Supports for a fault and a reason.

@@ -75,7 +75,7 @@ func TestSupportsSaysWhy(t *testing.T) {
 // TestCheckPrototype checks that a prototype is rejected for the faults that some runtime lacks, and for the same reason as
 // a running cluster.
 func TestCheckPrototype(t *testing.T) {
-	restricted := []string{"stop", "wipe", "fill", "unplug", "hang", "squeeze", "clock", "refuse", "clients", "leave"}
+	restricted := []string{"stop", "wipe", "fill", "unplug", "hang", "squeeze", "clock", "refuse", "clients", "leave", "stall"}
 	node := killableNode{"n1", nil}
 	cluster := bare{[]harness.Node{node}}
 	prototype := harness.Prototype{Cluster: cluster, Node: node}
@@ -90,7 +90,7 @@ func TestCheckPrototype(t *testing.T) {
 		}
 	}
 	for _, f := range everyFault(t) {
-		check(f, slices.Contains(restricted, kindOf(f)))
+		check(f, slices.Contains(restricted, kindOf(f)) || strings.Contains(f.Name(), "@"))
 	}
 	check(nemesis.OnProcess(nemesis.Kill(nemesis.One), "postgres"), true)
 }

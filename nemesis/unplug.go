@@ -34,7 +34,11 @@ func (u unplug) Supports(cluster harness.Cluster) error {
 }
 
 func (u unplug) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
-	killed, err := kill(u).strike(ctx, cluster, rng)
+	return u.injectAt(ctx, cluster, rng, nil)
+}
+
+func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) (harness.Injection, error) {
+	killed, err := kill(u).strike(ctx, cluster, rng, at)
 	if err != nil {
 		return harness.Injection{}, err
 	}

@@ -32,7 +32,7 @@ func (w wipe) Supports(cluster harness.Cluster) error {
 
 // Inject first kills all nodes and then empties their disks, so that no node runs while another is wiped.
 func (w wipe) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
-	killed, err := kill(w).strike(ctx, cluster, rng)
+	killed, err := kill(w).strike(ctx, cluster, rng, nil)
 	if err != nil {
 		return harness.Injection{}, err
 	}
