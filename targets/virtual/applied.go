@@ -20,7 +20,7 @@ type applied struct {
 // or if one of them has left one out or applied one twice, the run breaks [harness.SameEntries].
 func (m *Machine) Applied(index uint64, entry []byte) {
 	c := m.node.cluster
-	defer c.network.lock()()
+	defer c.lock()()
 	if m.how != "" || m.strayed {
 		return
 	}
@@ -50,7 +50,7 @@ func (m *Machine) Applied(index uint64, entry []byte) {
 // had applied one of them, the run breaks [harness.SameEntries].
 func (m *Machine) Removed(index uint64) {
 	c := m.node.cluster
-	defer c.network.lock()()
+	defer c.lock()()
 	if m.how == "" && index <= m.last {
 		c.event(harness.Event{Kind: harness.NodeRemoved, Node: m.node.name, Index: index})
 	}
@@ -59,7 +59,7 @@ func (m *Machine) Removed(index uint64) {
 // Restored reports that the state of this node is now that of a snapshot, which has all entries up to index. Only programs that
 // call [Machine.Applied] and make snapshots need it.
 func (m *Machine) Restored(index uint64) {
-	defer m.node.cluster.network.lock()()
+	defer m.node.cluster.lock()()
 	m.follow(index)
 }
 
@@ -75,7 +75,7 @@ func (m *Machine) follow(index uint64) {
 // runs say in how many of them each place was reached.
 func (m *Machine) Reached(place string) {
 	c := m.node.cluster
-	defer c.network.lock()()
+	defer c.lock()()
 	if !c.reached[place] {
 		c.reached[place] = true
 		c.event(harness.Event{Kind: harness.Reached, Node: m.node.name, Text: place})

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/simnet"
 )
 
 // Spec describes the nodes of a cluster.
@@ -36,13 +37,22 @@ const DefaultNodes = 5
 type Cluster struct {
 	spec    Spec
 	event   func(harness.Event)
-	network *network
+	network *simnet.Network
 	nodes   []*Node
-	reached map[string]bool // places; guarded by the network's lock
-	applied []applied       // by index; guarded by the network's lock
-	lives   []*Machine      // all that were ever started; guarded by the network's lock
-	stopped bool            // guarded by the network's lock
-	leader  string          // the last that [Machine.ReportLeader] was called for; guarded by the network's lock
+
+	// mu guards the following fields and the state of nodes and machines. It may be held while calling the network or a disk.
+	mu        sync.Mutex
+	reached   map[string]bool // places
+	applied   []applied       // by index
+	lives     []*Machine      // all that were ever started
+	stopped   bool
+	leader    string   // the last that [Machine.ReportLeader] was called for
+	portNames []string // see [Cluster.splitAddress]
+}
+
+func (c *Cluster) lock() (unlock func()) {
+	c.mu.Lock()
+	return c.mu.Unlock
 }
 
 // Start starts the nodes n1, n2, ... and returns when each listens. The target must wait by itself until the nodes have formed a cluster.
@@ -62,7 +72,7 @@ func Start(ctx context.Context, env harness.Env, spec Spec) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.network = newNetwork(names, env.Seed, slower)
+	c.network = simnet.New(names, env.Seed, slower)
 	err = ctx.Err()
 	for _, name := range names {
 		err = errors.Join(err, c.add(name, env))
@@ -97,7 +107,7 @@ const nodeStream = 1 << 32
 // add creates a node.
 func (c *Cluster) add(name string, env harness.Env) error {
 	n := &Node{
-		name: name, cluster: c, log: os.DevNull, resumed: sync.NewCond(&c.network.mu),
+		name: name, cluster: c, log: os.DevNull,
 		rng: rand.New(rand.NewPCG(env.Seed, nodeStream+uint64(len(c.nodes)))),
 	}
 	slowest, err := env.Tuning.Time(harness.SlowDisks)
@@ -140,16 +150,16 @@ func (c *Cluster) Members() []*Node { return c.nodes }
 // Leader returns the node that was the last to call [Machine.ReportLeader], or "" if there is none. With it, the cluster of
 // a target that reports its leaders can implement harness.Leaders.
 func (c *Cluster) Leader() string {
-	defer c.network.lock()()
+	defer c.lock()()
 	return c.leader
 }
 
 // Stop kills all nodes, and returns when their programs have returned.
 func (c *Cluster) Stop(ctx context.Context) error {
-	c.network.mu.Lock()
+	c.mu.Lock()
 	first := !c.stopped
 	c.stopped = true
-	c.network.mu.Unlock()
+	c.mu.Unlock()
 	var errs []error
 	for _, n := range c.nodes {
 		_ = n.Kill(ctx)
@@ -162,7 +172,7 @@ func (c *Cluster) Stop(ctx context.Context) error {
 				m.node.name, ctx.Err()))
 		}
 	}
-	time.Sleep(wakeTime) // a goroutine that was just resumed may still wait for its turn, and no time passes after the run
+	time.Sleep(simnet.MaxWakeDelay) // a resumed goroutine may still wait for its turn, and no time passes after the run
 	for _, n := range c.nodes {
 		if first && n.output != nil {
 			errs = append(errs, n.output.Close())
@@ -173,32 +183,32 @@ func (c *Cluster) Stop(ctx context.Context) error {
 
 // Cut holds everything that is sent over the links. A link that was cut several times must be mended as often.
 func (c *Cluster) Cut(ctx context.Context, links []harness.Link) error {
-	return c.network.on(ctx, links, (*link).cut)
+	return c.network.Cut(ctx, links)
 }
 
 // Mend undoes one cut of each link. When the last one is undone, what was held is delivered.
 func (c *Cluster) Mend(ctx context.Context, links []harness.Link) error {
-	return c.network.undo(ctx, links, "partitioned", (*link).mend)
+	return c.network.Mend(ctx, links)
 }
 
 // Refuse resets the connections over the links and refuses new ones.
 func (c *Cluster) Refuse(ctx context.Context, links []harness.Link) error {
-	return c.network.on(ctx, links, (*link).refuse)
+	return c.network.Refuse(ctx, links)
 }
 
 // Admit undoes one refusal of each link.
 func (c *Cluster) Admit(ctx context.Context, links []harness.Link) error {
-	return c.network.undo(ctx, links, "refusing connections", (*link).admit)
+	return c.network.Admit(ctx, links)
 }
 
 // CutClients holds everything between nodes and their clients.
 func (c *Cluster) CutClients(ctx context.Context, nodes []string) error {
-	return c.network.on(ctx, toClients(nodes), (*link).cut)
+	return c.network.CutClients(ctx, nodes)
 }
 
 // MendClients undoes one cut of each node.
 func (c *Cluster) MendClients(ctx context.Context, nodes []string) error {
-	return c.network.undo(ctx, toClients(nodes), "partitioned", (*link).mend)
+	return c.network.MendClients(ctx, nodes)
 }
 
 // CanShape returns nil: links can be shaped in every way. What is lost is sent again later, as TCP does.
@@ -206,51 +216,27 @@ func (c *Cluster) CanShape(harness.Shaping) error { return nil }
 
 // Shape degrades the links.
 func (c *Cluster) Shape(ctx context.Context, links []harness.Link, s harness.Shaping) error {
-	return c.network.on(ctx, links, func(l *link) { l.shape(s) })
+	return c.network.Shape(ctx, links, s)
 }
 
 // Unshape ends what Shape has begun.
 func (c *Cluster) Unshape(ctx context.Context, links []harness.Link) error {
-	return c.network.on(ctx, links, func(l *link) { l.shape(harness.Shaping{}) })
+	return c.network.Unshape(ctx, links)
 }
 
 // Probe reports which links deliver what is sent over them.
-func (c *Cluster) Probe(context.Context) (map[harness.Link]bool, error) {
-	defer c.network.lock()()
-	open := map[harness.Link]bool{}
-	for name, l := range c.network.links {
-		if l.betweenNodes() {
-			open[name] = l.cuts == 0 && l.refusals == 0
-		}
-	}
-	return open, nil
+func (c *Cluster) Probe(ctx context.Context) (map[harness.Link]bool, error) {
+	return c.network.Probe(ctx)
 }
 
 // Traffic returns the counters of every link between two nodes.
-func (c *Cluster) Traffic(context.Context) (map[harness.Link]harness.Traffic, error) {
-	defer c.network.lock()()
-	all := map[harness.Link]harness.Traffic{}
-	for name, l := range c.network.links {
-		if l.betweenNodes() {
-			all[name] = l.traffic
-		}
-	}
-	return all, nil
+func (c *Cluster) Traffic(ctx context.Context) (map[harness.Link]harness.Traffic, error) {
+	return c.network.Traffic(ctx)
 }
 
 // ClientTraffic returns the counters between each node and its clients.
-func (c *Cluster) ClientTraffic(context.Context) (map[string]harness.Traffic, error) {
-	defer c.network.lock()()
-	all := map[string]harness.Traffic{}
-	for _, n := range c.nodes {
-		var sum harness.Traffic
-		for _, name := range toClients([]string{n.name}) {
-			t := c.network.links[name].traffic
-			sum.Passed, sum.Held, sum.Resets = sum.Passed+t.Passed, sum.Held+t.Held, sum.Resets+t.Resets
-		}
-		all[n.name] = sum
-	}
-	return all, nil
+func (c *Cluster) ClientTraffic(ctx context.Context) (map[string]harness.Traffic, error) {
+	return c.network.ClientTraffic(ctx)
 }
 
 // Logs returns the log of a node, from all its starts.

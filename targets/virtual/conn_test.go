@@ -16,6 +16,7 @@ import (
 	"golang.org/x/net/nettest"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/simnet"
 )
 
 // started starts a cluster whose nodes run serve, and stops it with the test.
@@ -167,13 +168,13 @@ func TestLinks(t *testing.T) {
 			must(err)
 			return time.Since(began)
 		}
-		if late := arrives(other, conn); late < leastLatency || late > mostLatency {
+		if late := arrives(other, conn); late < simnet.MinLatency || late > simnet.MaxLatency {
 			t.Errorf("the latency is %s", late)
 		}
 
 		must(c.Cut(t.Context(), []harness.Link{there}))
 		must(c.Cut(t.Context(), []harness.Link{there}))
-		if late := arrives(conn, other); late > mostLatency {
+		if late := arrives(conn, other); late > simnet.MaxLatency {
 			t.Errorf("against a one-way cut it took %s", late)
 		}
 		if _, err := dial(10 * time.Second); !errors.Is(err, context.DeadlineExceeded) {
@@ -181,7 +182,7 @@ func TestLinks(t *testing.T) {
 		}
 		must(c.Mend(t.Context(), []harness.Link{there}))
 		time.AfterFunc(time.Minute, func() { _ = c.Mend(context.Background(), []harness.Link{there}) })
-		if late := arrives(other, conn); late < time.Minute || late > time.Minute+time.Second+mostLatency { // when TCP tries again
+		if late := arrives(other, conn); late < time.Minute || late > time.Minute+time.Second+simnet.MaxLatency { // when TCP tries again
 			t.Errorf("over a link that was cut for another minute it took %s", late)
 		}
 		if c.Mend(t.Context(), []harness.Link{there}) == nil {
@@ -190,7 +191,7 @@ func TestLinks(t *testing.T) {
 
 		slow := harness.Shaping{Delay: time.Second, Rate: 41} // a byte with its header takes a second
 		must(c.Shape(t.Context(), []harness.Link{there, back}, slow))
-		if late := arrives(other, conn); late < 2*time.Second || late > 2*time.Second+mostLatency {
+		if late := arrives(other, conn); late < 2*time.Second || late > 2*time.Second+simnet.MaxLatency {
 			t.Errorf("over a slow link it took %s", late)
 		}
 		must(c.Unshape(t.Context(), []harness.Link{there, back}))

@@ -11,11 +11,13 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/simnet"
 )
 
 // Machine is what the program of a node runs on, from one start of the node to its end.
 type Machine struct {
 	node      *Node
+	host      *simnet.Host
 	disk      *Disk
 	number    int
 	listening chan struct{} // closed at the first Listen
@@ -23,11 +25,10 @@ type Machine struct {
 	stop      context.CancelFunc
 	over      chan struct{} // closed when Serve has returned
 
-	// The network's lock guards these.
-	listeners  map[string]*listener // by port
-	terminated bool                 // Serve is to return
-	how        string               // it ended; "" while it runs
-	byItself   bool                 // it ended
+	// The cluster's lock guards these.
+	terminated bool   // Serve is to return
+	how        string // it ended; "" while it runs
+	byItself   bool   // it ended
 	// What it applied: see [Machine.Applied].
 	hash    uint64 // of all entries so far
 	follows bool   // hash has those before the next entry
@@ -39,7 +40,7 @@ type Machine struct {
 func (m *Machine) run(ctx context.Context) {
 	defer close(m.over)
 	err := m.serve(ctx)
-	defer m.node.cluster.network.lock()()
+	defer m.node.cluster.lock()()
 	switch {
 	case m.how != "": // somebody was faster
 	case m.terminated:
@@ -63,21 +64,17 @@ func (m *Machine) serve(ctx context.Context) (err error) {
 	return m.node.cluster.spec.Serve(ctx, m)
 }
 
-// end takes the network and the disk away from the program, and ends its context. The caller holds the network's lock.
+// end takes the network and the disk away from the program, and ends its context. The caller holds the cluster's lock.
 func (m *Machine) end(kind harness.EventKind, how string, unsynced bool) {
-	n, w := m.node, m.node.cluster.network
+	n := m.node
 	event := harness.Event{Kind: kind, Node: n.name, Text: how}
 	if kind == harness.NodeCrashed {
 		m.byItself, event.Log = true, harness.Excerpt(how)
 	}
 	m.how = how
-	n.resume()
+	n.thaw()
+	m.host.Crash()
 	n.disk = m.disk.replace(unsynced)
-	delete(w.machines, n.name)
-	for _, l := range m.listeners {
-		l.close()
-	}
-	w.disconnect(m)
 	m.stop()
 	n.cluster.event(event)
 }
@@ -98,65 +95,42 @@ func (m *Machine) Peers() []string {
 
 // Listen listens at a port, such as ":80". The network is "tcp".
 func (m *Machine) Listen(_, address string) (net.Listener, error) {
-	_, port, err := net.SplitHostPort(address)
+	_, port, err := m.node.cluster.splitAddress(address)
 	if err != nil {
 		return nil, err
 	}
-	w := m.node.cluster.network
-	defer w.lock()()
+
+	l, err := m.host.Listen(port)
 	switch {
-	case m.how != "":
+	case errors.Is(err, net.ErrClosed):
 		return nil, fmt.Errorf("listen on %s: node %s has stopped", address, m.node.name)
-	case m.listeners[port] != nil:
+	case err != nil:
 		return nil, fmt.Errorf("listen on %s: the port is already in use", address)
 	}
-	l := &listener{machine: m, port: port, changed: sync.NewCond(&w.mu)}
-	m.listeners[port] = l
 	m.once.Do(func() { close(m.listening) })
 	return l, nil
 }
 
 // DialContext connects to a port of a node, such as "n2:80". The network is "tcp".
 func (m *Machine) DialContext(ctx context.Context, _, address string) (net.Conn, error) {
-	host, port, err := net.SplitHostPort(address)
+	host, port, err := m.node.cluster.splitAddress(address)
 	if err != nil {
 		return nil, err
 	}
-	return m.node.cluster.network.dial(ctx, m, host, port)
+
+	conn, err := m.host.Dial(ctx, host, port, 0)
+	if err != nil {
+		return nil, err
+	}
+	return conn, nil
 }
 
 // Now returns the time. It waits while the node is paused, unlike time.Now. A program that acts when a timer fires can
 // call it first, so that it does not act while it is frozen. The caller must not hold a sync.Mutex that another goroutine
 // wants.
 func (m *Machine) Now() time.Time {
-	defer m.node.cluster.network.lock()()
-	m.awake()
+	m.host.AwaitResume()
 	return time.Now()
-}
-
-// wakeTime is how long a goroutine may wait for a core after the node was resumed.
-const wakeTime = time.Millisecond
-
-// awake returns when the node is not paused. After a pause, chance decides which goroutine goes on first. m is nil for
-// clients. The caller holds the network's lock.
-func (m *Machine) awake() {
-	for m != nil && m.node.paused {
-		m.node.resumed.Wait()
-		wait := time.Duration(m.node.rng.Int64N(int64(wakeTime)))
-		m.node.cluster.network.mu.Unlock()
-		time.Sleep(wait)
-		m.node.cluster.network.mu.Lock()
-	}
-}
-
-// send calls a function that sends something, or leaves that for later if the node is paused. m is nil for clients. The
-// caller holds the network's lock.
-func (m *Machine) send(do func()) {
-	if m != nil && m.node.paused {
-		m.node.unsent = append(m.node.unsent, do)
-		return
-	}
-	do()
 }
 
 // Disk returns the disk of the node, with what its last program has left there.
@@ -168,7 +142,7 @@ func (m *Machine) Log() *os.File { return m.node.output }
 // ReportLeader reports to the harness that this node has become the leader of a term.
 func (m *Machine) ReportLeader(term uint64) {
 	c := m.node.cluster
-	defer c.network.lock()()
+	defer c.lock()()
 	c.leader = m.node.name
 	c.event(harness.Event{Kind: harness.NodeLeads, Node: m.node.name, Term: term})
 }
@@ -178,7 +152,7 @@ func (m *Machine) Exit(why error) {
 	if why == nil {
 		why = errors.New("exit")
 	}
-	defer m.node.cluster.network.lock()()
+	defer m.node.cluster.lock()()
 	if m.how == "" {
 		m.end(harness.NodeCrashed, why.Error(), false)
 	}

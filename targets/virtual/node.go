@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
-	"sync"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
@@ -20,16 +19,14 @@ type Node struct {
 	cluster *Cluster
 	log     string // the file of output
 	output  *os.File
+	rng     *rand.Rand // belongs to the network once the node has started
 
-	// The network's lock guards these.
+	// The cluster's lock guards these.
 	machine *Machine // of the last start
 	disk    *Disk    // of machine while it runs, and then that of the next one
 	starts  int
 	clock   wallClock
 	paused  bool
-	resumed *sync.Cond
-	rng     *rand.Rand
-	unsent  []func() // what it has sent since it was paused
 }
 
 // Name returns the node's name, such as n1, which is also the name of its host.
@@ -41,11 +38,11 @@ func (n *Node) Dial(ctx context.Context) (harness.Client, error) { return n.clus
 // DialContext connects a client to a port of this node, whatever host the address names. It has the signature that
 // http.Transport wants. An error wraps harness.ErrNotApplied.
 func (n *Node) DialContext(ctx context.Context, _, address string) (net.Conn, error) {
-	_, port, err := net.SplitHostPort(address)
+	_, port, err := n.cluster.splitAddress(address)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
 	}
-	c, err := n.cluster.network.dial(ctx, nil, n.name, port)
+	c, err := n.cluster.network.Dial(ctx, n.name, port)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
 	}
@@ -67,7 +64,7 @@ func (n *Node) awaitListener(ctx context.Context) error {
 // Restart starts the node if it is down. It returns before the node serves.
 func (n *Node) Restart(context.Context) error {
 	c := n.cluster
-	defer c.network.lock()()
+	defer c.lock()()
 	if c.stopped {
 		return fmt.Errorf("cannot restart %s: the cluster was stopped", n.name)
 	}
@@ -76,12 +73,13 @@ func (n *Node) Restart(context.Context) error {
 	}
 	n.starts++
 	m := &Machine{
-		node: n, disk: n.disk, number: n.starts, listeners: map[string]*listener{},
+		node: n, disk: n.disk, number: n.starts, host: c.network.Boot(n.name, n.rng),
 		listening: make(chan struct{}), over: make(chan struct{}),
 	}
 	var ctx context.Context
 	ctx, m.stop = context.WithCancel(context.Background())
-	n.machine, c.network.machines[n.name], c.lives = m, m, append(c.lives, m)
+	n.machine = m
+	c.lives = append(c.lives, m)
 	c.event(harness.Event{Kind: harness.NodeStarted, Node: n.name})
 	go virtualtime.RunNode(n.name, func() { m.run(ctx) })
 	return nil
@@ -91,7 +89,7 @@ func (n *Node) running() bool { return n.machine != nil && n.machine.how == "" }
 
 // Kill ends the node at once, like a power failure. What it has not synced is lost.
 func (n *Node) Kill(context.Context) error {
-	defer n.cluster.network.lock()()
+	defer n.cluster.lock()()
 	if n.running() {
 		n.machine.end(harness.NodeStopped, "killed", true)
 	}
@@ -104,16 +102,16 @@ func (n *Node) Terminate(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	n.cluster.network.mu.Lock()
+	n.cluster.mu.Lock()
 	m := n.machine
 	m.terminated = true
-	n.cluster.network.mu.Unlock()
+	n.cluster.mu.Unlock()
 	m.stop()
 	select {
 	case <-m.over:
 		return nil
 	case <-ctx.Done():
-		defer n.cluster.network.lock()()
+		defer n.cluster.lock()()
 		if m.how == "" {
 			m.end(harness.NodeStopped, "killed after the stop timeout", true)
 			n.cluster.event(harness.Event{Kind: harness.Noticed, Node: n.name,
@@ -126,9 +124,10 @@ func (n *Node) Terminate(ctx context.Context) error {
 // Pause freezes the node: whatever its program does with its [Machine] waits until the node is resumed. What others send
 // arrives meanwhile, and can be read then.
 func (n *Node) Pause(context.Context) error {
-	defer n.cluster.network.lock()()
+	defer n.cluster.lock()()
 	if n.running() && !n.paused {
 		n.paused = true
+		n.machine.host.Pause()
 		n.disk.hold()
 	}
 	return nil
@@ -136,27 +135,25 @@ func (n *Node) Pause(context.Context) error {
 
 // Resume lets a paused node go on.
 func (n *Node) Resume(context.Context) error {
-	defer n.cluster.network.lock()()
-	n.resume()
+	defer n.cluster.lock()()
+	if n.paused {
+		n.thaw()
+		n.machine.host.Resume()
+	}
 	return nil
 }
 
-func (n *Node) resume() {
-	if !n.paused {
-		return
+// thaw ends a pause for everything but the network.
+func (n *Node) thaw() {
+	if n.paused {
+		n.paused = false
+		n.disk.release()
 	}
-	n.paused = false
-	n.disk.release()
-	for _, send := range n.unsent {
-		send()
-	}
-	n.unsent = nil
-	n.resumed.Broadcast()
 }
 
 // ProcessState reports whether the node is running, paused or dead. The PID is the number of its start.
 func (n *Node) ProcessState(context.Context) (harness.ProcessState, error) {
-	defer n.cluster.network.lock()()
+	defer n.cluster.lock()()
 	switch m := n.machine; {
 	case !n.running():
 		return harness.ProcessState{State: harness.Dead, How: m.how, ByItself: m.byItself}, nil
@@ -172,7 +169,7 @@ func (n *Node) CanWipe() error { return nil }
 
 // Wipe empties the disk of a dead node.
 func (n *Node) Wipe(context.Context) error {
-	defer n.cluster.network.lock()()
+	defer n.cluster.lock()()
 	if n.running() {
 		return fmt.Errorf("cannot wipe %s: the node must be stopped first", n.name)
 	}
@@ -208,14 +205,14 @@ func (n *Node) CanHangDisk() error {
 
 // HangDisk lets every [File.Sync] wait.
 func (n *Node) HangDisk(context.Context) error {
-	defer n.cluster.network.lock()()
+	defer n.cluster.lock()()
 	n.disk.hold()
 	return nil
 }
 
 // ReviveDisk undoes one HangDisk.
 func (n *Node) ReviveDisk(context.Context) error {
-	defer n.cluster.network.lock()()
+	defer n.cluster.lock()()
 	n.disk.release()
 	return nil
 }
@@ -229,6 +226,6 @@ func (n *Node) HeldWrites(context.Context) (int64, error) {
 }
 
 func (n *Node) diskNow() *Disk {
-	defer n.cluster.network.lock()()
+	defer n.cluster.lock()()
 	return n.disk
 }

@@ -1,0 +1,277 @@
+package simnet
+
+import (
+	"io"
+	"net"
+	"os"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// Conn is one end of a connection. It implements net.Conn.
+type Conn struct {
+	network       *Network
+	host          *Host // nil at a client's end, and at the server's end until the connection request arrives
+	local, remote Addr
+	peer          *Conn
+	out           stream
+	readable      sync.Cond // also signals the outcome of a dial
+	writable      sync.Cond
+
+	accepting   bool // this is the server's end
+	established bool
+	received    queue[[]byte] // chunks that have not been read
+	unread      int           // bytes that were written here and that the peer has neither read nor discarded
+	readClosed  bool          // the peer has finished sending
+	writeClosed bool
+	closed      bool  // at this end
+	err         error // why this end is unusable
+
+	readDeadline  time.Time
+	writeDeadline time.Time
+	readers       int // that are blocked
+	readTimer     *time.Timer
+	readTimerDue  time.Time // zero if the timer is not set
+}
+
+// Read implements net.Conn. It waits while the host is paused.
+func (c *Conn) Read(p []byte) (int, error) {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	if err := c.awaitData(len(p) > 0); err != nil || len(p) == 0 {
+		return 0, err
+	}
+
+	chunk := c.received.first()
+	n := copy(p, *chunk)
+	*chunk = (*chunk)[n:]
+	if len(*chunk) == 0 {
+		c.received.pop()
+	}
+	c.peer.freeRoom(n)
+	return n, nil
+}
+
+// Next is like Read, but returns the next chunk without copying it. The chunk is never empty and belongs to the caller.
+func (c *Conn) Next() ([]byte, error) {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	if err := c.awaitData(true); err != nil {
+		return nil, err
+	}
+
+	chunk := c.received.pop()
+	c.peer.freeRoom(len(chunk))
+	return chunk, nil
+}
+
+// awaitData waits until a chunk can be read. If no data is needed, it only checks for errors.
+func (c *Conn) awaitData(needed bool) error {
+	for {
+		c.host.awaitResume()
+		switch {
+		case c.err != nil:
+			return c.opError("read", c.err)
+		case expired(c.readDeadline):
+			return c.opError("read", os.ErrDeadlineExceeded)
+		case !needed || !c.received.empty():
+			return nil
+		case c.readClosed:
+			return io.EOF
+		}
+
+		c.readers++
+		c.setReadTimer()
+		c.readable.Wait()
+		c.readers--
+	}
+}
+
+// Write implements net.Conn. It never blocks, because the send buffer has no limit. Use [Conn.AwaitRoom] for flow control.
+func (c *Conn) Write(p []byte) (int, error) {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	if err := c.writeError(); err != nil {
+		return 0, err
+	}
+	if expired(c.writeDeadline) {
+		return 0, c.opError("write", os.ErrDeadlineExceeded)
+	}
+
+	if len(p) > 0 {
+		c.unread += len(p)
+		c.sendUnlessPaused(dataSegment, slices.Clone(p))
+	}
+	return len(p), nil
+}
+
+// AwaitRoom blocks until the room, which is window minus the bytes that were written here but not yet read by the peer, is at least
+// least. It fails if the connection is broken or closed, even if only for writing. It ignores deadlines.
+func (c *Conn) AwaitRoom(window, least int) (room int, err error) {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	for {
+		if err := c.writeError(); err != nil {
+			return 0, err
+		}
+		if room := window - c.unread; room >= least {
+			return room, nil
+		}
+		c.writable.Wait()
+	}
+}
+
+func (c *Conn) writeError() error {
+	switch {
+	case c.err != nil:
+		return c.opError("write", c.err)
+	case c.writeClosed:
+		return c.opError("write", syscall.EPIPE)
+	}
+	return nil
+}
+
+func (c *Conn) freeRoom(size int) {
+	c.unread -= size
+	c.writable.Broadcast()
+}
+
+// sendUnlessPaused sends a segment, or defers it until the host resumes.
+func (c *Conn) sendUnlessPaused(kind segmentKind, data []byte) {
+	if !c.host.paused() {
+		c.out.send(kind, data)
+		return
+	}
+	c.host.onResume(func() {
+		if kind != dataSegment || !c.host.crashed { // a process that is killed while paused sends no more data
+			c.out.send(kind, data)
+		}
+	})
+}
+
+// receive handles the arrival of a segment.
+func (c *Conn) receive(seg segment) {
+	switch seg.kind {
+	case dataSegment:
+		if c.err != nil {
+			c.out.send(resetSegment, nil)
+			return
+		}
+		c.received.push(seg.data)
+		c.readable.Broadcast()
+	case connectSegment:
+		c.answerDial()
+	case acceptSegment:
+		c.established = true
+		c.readable.Broadcast()
+	case refuseSegment:
+		c.fail(errRefused)
+	case finishSegment:
+		c.readClosed = true
+		c.readable.Broadcast()
+	case resetSegment:
+		c.fail(syscall.ECONNRESET)
+	}
+}
+
+// CloseWrite ends the sending direction.
+func (c *Conn) CloseWrite() error {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	if c.err != nil {
+		return c.opError("close", c.err)
+	}
+	c.finish()
+	return nil
+}
+
+func (c *Conn) finish() {
+	if c.writeClosed {
+		return
+	}
+	c.writeClosed = true
+	c.writable.Broadcast()
+	c.sendUnlessPaused(finishSegment, nil)
+}
+
+// Close implements net.Conn. The peer reads the remaining data and then io.EOF.
+func (c *Conn) Close() error {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	if c.closed {
+		return c.opError("close", net.ErrClosed)
+	}
+	if c.err == nil {
+		c.finish()
+	}
+	c.markClosed()
+	return nil
+}
+
+// Reset closes the connection with an RST. Once that arrives, the peer gets ECONNRESET, and loses the data that it has not read.
+func (c *Conn) Reset() {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	c.abort(net.ErrClosed)
+	c.markClosed()
+}
+
+func (c *Conn) markClosed() {
+	c.fail(net.ErrClosed)
+	c.err = net.ErrClosed // replaces an earlier error
+	c.closed = true
+	c.out.releaseIfDone()
+	c.peer.out.releaseIfDone()
+}
+
+// fail makes this end unusable without telling the peer.
+func (c *Conn) fail(err error) {
+	if c.err != nil {
+		return
+	}
+	c.err = err
+	c.closed = err == net.ErrClosed
+	c.readable.Broadcast()
+	c.writable.Broadcast()
+	if c.readTimer != nil {
+		c.readTimer.Stop()
+	}
+
+	// Discarded data frees room. Otherwise a blocked writer would never send the data that provokes a reset.
+	for _, chunk := range c.received.all() {
+		c.peer.freeRoom(len(chunk))
+	}
+	c.received.reset()
+}
+
+// abort makes this end unusable, and tells the peer as soon as the link allows.
+func (c *Conn) abort(err error) {
+	if c.err == nil {
+		c.fail(err)
+		c.out.send(resetSegment, nil)
+	}
+}
+
+// sever makes both ends unusable at once, beginning with the end that dialed.
+func (c *Conn) sever() {
+	if c.accepting {
+		c = c.peer
+	}
+	for _, end := range [...]*Conn{c, c.peer} {
+		end.fail(syscall.ECONNRESET)
+		end.out.inFlight.reset()
+		end.out.releaseIfDone()
+	}
+}
+
+// LocalAddr returns an [Addr].
+func (c *Conn) LocalAddr() net.Addr { return c.local }
+
+// RemoteAddr returns an [Addr].
+func (c *Conn) RemoteAddr() net.Addr { return c.remote }
+
+func (c *Conn) opError(op string, err error) error {
+	return &net.OpError{Op: op, Net: "tcp", Source: c.local, Addr: c.remote, Err: err}
+}
