@@ -1,0 +1,149 @@
+package powerloss
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+)
+
+// sectorSize is the unit that a disk writes atomically.
+const sectorSize = 512
+
+// Loss describes what a power loss has discarded.
+type Loss struct {
+	Bytes      int64 // written, but not synced
+	Entries    int   // creations, removals and renames
+	TornWrites int   // writes of which only the first sectors survived
+}
+
+// PowerLoss discards pending changes and makes the real directory match the result, which includes removing entries that were never
+// reported. No process may be using the directory. Afterwards everything is durable, and recreated entries have new inode numbers.
+//
+// Half of the time all pending directory changes are lost; otherwise a random prefix survives. The same choice is made for the pending
+// changes of each file, where the write after the prefix is torn at a sector boundary.
+func (d *Disk) PowerLoss(rng *rand.Rand) (Loss, error) {
+	r := &recovery{disk: d, rng: rng, survivors: map[*node]*survivor{}}
+	r.loseEntries()
+	r.loseData(d.root)
+	r.resetModel()
+
+	err := errors.Join(d.readErr, r.restore())
+	d.readErr = nil
+	if err != nil {
+		return r.loss, fmt.Errorf("simulate a power loss in %s: %w", d.path, err)
+	}
+	return r.loss, nil
+}
+
+// recovery is the state of one power loss.
+type recovery struct {
+	disk      *Disk
+	rng       *rand.Rand
+	loss      Loss
+	survivors map[*node]*survivor
+	access    access
+}
+
+// survivor is a node that exists after the power loss.
+type survivor struct {
+	stale     bool   // the real file may differ from the image
+	lostBytes int64  // of reported writes
+	path      string // of a real file that is known to match; "" if there is none yet
+}
+
+func sortedNames(entries map[string]*node) []string { return slices.Sorted(maps.Keys(entries)) }
+
+func (r *recovery) loseEntries() {
+	d := r.disk
+	pending := slices.DeleteFunc(d.pending, func(change *entryChange) bool { return change.settled })
+	d.pending = nil
+
+	// A prefix includes everything that its changes need.
+	kept := 0
+	if len(pending) > 0 && r.rng.IntN(2) == 0 {
+		kept = r.rng.IntN(len(pending) + 1)
+	}
+	for _, change := range pending[:kept] {
+		d.commit(change)
+	}
+	for _, change := range pending[kept:] {
+		*change = entryChange{settled: true}
+	}
+	r.loss.Entries = len(pending) - kept
+}
+
+// loseData finds the survivors at and below n, and decides the content of each file.
+func (r *recovery) loseData(n *node) {
+	if r.survivors[n] != nil {
+		return // a hard link
+	}
+	s := &survivor{}
+	r.survivors[n] = s
+
+	switch {
+	case n.dir != nil:
+		for _, name := range sortedNames(n.dir.durable) {
+			r.loseData(n.dir.durable[name])
+		}
+	case n.file != nil:
+		f := n.file
+		s.stale = f.mapped || len(f.unsynced()) > 0
+		if len(f.unsynced()) > 0 && r.rng.IntN(2) == 0 {
+			r.keepPrefix(f)
+		}
+		s.lostBytes = f.unsyncedBytes()
+		r.loss.Bytes += s.lostBytes
+		f.discardPending()
+	}
+}
+
+// keepPrefix makes a random prefix of a file's pending changes durable, and the first sectors of the next write.
+func (r *recovery) keepPrefix(f *file) {
+	if kept := r.rng.IntN(len(f.unsynced()) + 1); kept > 0 {
+		f.commitThrough(f.unsynced()[kept-1].sequence)
+	}
+	if len(f.unsynced()) == 0 {
+		return
+	}
+
+	next := f.unsynced()[0]
+	firstSector := next.offset / sectorSize
+	lastSector := (next.offset + next.length - 1) / sectorSize
+	if lastSector > firstSector {
+		tear := (firstSector + 1 + r.rng.Int64N(lastSector-firstSector)) * sectorSize
+		f.commitBytes(next.offset, tear-next.offset)
+		r.loss.TornWrites++
+	}
+}
+
+// resetModel forgets the nodes that did not survive, and makes the durable entries the current ones.
+func (r *recovery) resetModel() {
+	d := r.disk
+	for n := range d.nodes {
+		if r.survivors[n] == nil {
+			if n.file != nil && len(n.links) > 0 {
+				r.loss.Bytes += n.file.unsyncedBytes()
+			}
+			d.forget(n)
+		}
+		n.links = nil
+		n.refs = 0
+	}
+	d.root.resetEntries()
+}
+
+func (n *node) resetEntries() {
+	clear(n.dir.current)
+	clear(n.dir.latest)
+	n.dir.pending = nil
+	for _, name := range sortedNames(n.dir.durable) {
+		child := n.dir.durable[name]
+		child.refs++
+		entry{n, name}.setCurrent(child)
+		if child.dir != nil {
+			child.resetEntries()
+		}
+	}
+}
