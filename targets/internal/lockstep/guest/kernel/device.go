@@ -1,0 +1,76 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"syscall"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+)
+
+// device is a character device.
+type device struct {
+	openState
+	kind deviceKind
+}
+
+type deviceKind int
+
+const (
+	nullDevice deviceKind = iota + 1
+	zeroDevice
+	randomDevice
+	logDevice
+	assertionsDevice
+)
+
+// realLog is the real descriptor of the node's log. The runtime writes its panics there directly.
+const realLog = 2
+
+// deviceAt returns the kind of the device at a path, or 0. The node's root directory has an empty file for each, so that it exists.
+func deviceAt(path string) deviceKind {
+	switch path {
+	case "/dev/null", "/dev/stdin":
+		return nullDevice
+	case "/dev/zero":
+		return zeroDevice
+	case "/dev/random", "/dev/urandom":
+		return randomDevice
+	case "/dev/stdout", "/dev/stderr":
+		return logDevice
+	case wire.AssertionsPath:
+		return assertionsDevice
+	}
+	return 0
+}
+
+func openDevice(kind deviceKind, flags int) uintptr {
+	return open(&device{openState: openState{flags: flags & syscall.O_ACCMODE}, kind: kind}, flags)
+}
+
+func (d *device) read(buffer []byte) (int, syscall.Errno) {
+	switch d.kind {
+	case zeroDevice:
+		clear(buffer)
+		return len(buffer), 0
+	case randomDevice:
+		return fillRandom(buffer), 0
+	default:
+		return 0, 0
+	}
+}
+
+// write never fails. A log that has no room loses the data, which is no fault of the server.
+func (d *device) write(data []byte) (int, syscall.Errno) {
+	switch d.kind {
+	case logDevice:
+		_, _ = transfer(syscall.SYS_WRITE, realLog, data, 0)
+	case assertionsDevice:
+		line := data[:min(len(data), maxTransfer/2)]
+		report(wire.Frame{Kind: wire.Assertion, A: int64(len(line)), Data: appendStack(append([]byte(nil), line...))})
+	default:
+	}
+	return len(data), 0
+}
+
+func (d *device) close() {}

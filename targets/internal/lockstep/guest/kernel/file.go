@@ -1,0 +1,327 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"syscall"
+	"unsafe"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+)
+
+const blockSize = 4096
+
+// file is an open regular file or directory.
+type file struct {
+	openState
+	real   uintptr // the real descriptor
+	inode  *inode
+	offset int64
+	// entries holds the records of a directory that getdents has not returned yet.
+	entries [][]byte
+	listed  bool
+}
+
+// inode is what the kernel knows about a file that has been opened. Only this process modifies it.
+type inode struct {
+	number  uint64
+	onDisk  bool // it is below wire.DataDir
+	size    int64
+	modTime *int64
+}
+
+var (
+	inodes map[[2]uint64]*inode // by device and number
+
+	hungSyncs  waitQueue
+	lastSyncID int64
+)
+
+func bootFiles() {
+	inodes = map[[2]uint64]*inode{}
+	disk, _ := statAt(atCurrentDir, wire.DataDir, 0)
+	root, _ := statAt(atCurrentDir, "/", 0)
+	diskDevice = disk.Dev
+	rootDevice = root.Dev
+
+	// Neither the umask nor the limit on open files may be inherited from the user.
+	_, _ = linux(syscall.SYS_UMASK, 0o022)
+	var limit syscall.Rlimit
+	_, _ = linux(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, 0, uintptr(unsafe.Pointer(&limit)))
+	limit.Cur = limit.Max
+	_, _ = linux(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, uintptr(unsafe.Pointer(&limit)))
+
+	openDevice(nullDevice, syscall.O_RDONLY)
+	openDevice(logDevice, syscall.O_WRONLY)
+	openDevice(logDevice, syscall.O_WRONLY)
+}
+
+func inodeOf(status *syscall.Stat_t) *inode {
+	key := [2]uint64{status.Dev, status.Ino}
+	if inodes[key] == nil {
+		inodes[key] = &inode{number: status.Ino, onDisk: status.Dev == diskDevice, size: status.Size, modTime: modTimeOf(status)}
+	}
+	return inodes[key]
+}
+
+// journal reports a change to the file, if a power loss could undo it.
+func (n *inode) journal(frame wire.Frame) {
+	if n.onDisk && shared.Journal {
+		frame.ID = n.number
+		report(frame)
+	}
+}
+
+// canGrowTo reports whether the disk has room. A full disk still has the rest of the file's last block.
+func (n *inode) canGrowTo(size int64) bool {
+	allocated := (n.size + blockSize - 1) / blockSize * blockSize
+	return !n.onDisk || shared.DiskFree > 0 || size <= allocated
+}
+
+// onFile answers the calls that need a descriptor of a file.
+func (c *call) onFile() (uintptr, syscall.Errno) {
+	d := lookUp(c.int(0))
+	if d == nil {
+		return 0, syscall.EBADF
+	}
+	f, isFile := d.object.(*file)
+	if !isFile {
+		if c.trap == syscall.SYS_LSEEK || c.trap == syscall.SYS_PREAD64 || c.trap == syscall.SYS_PWRITE64 {
+			return 0, syscall.ESPIPE
+		}
+		return 0, syscall.EINVAL
+	}
+
+	switch c.trap {
+	case syscall.SYS_PWRITE64:
+		return count(f.writeAt(c.bytes(1), int64(c.args[3])))
+	case syscall.SYS_PWRITEV:
+		return count(f.writeAt(gather(c.vectors(1)), int64(c.args[3])))
+	case syscall.SYS_LSEEK:
+		return f.seek(int64(c.args[1]), c.int(2))
+	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC:
+		f.inode.sync()
+		return 0, 0
+	case sysSyncfs:
+		(&inode{onDisk: f.inode.onDisk}).sync()
+		return 0, 0
+	case syscall.SYS_FTRUNCATE:
+		return 0, f.truncate(int64(c.args[1]))
+	case syscall.SYS_FALLOCATE:
+		return 0, f.allocate(c.int(1), int64(c.args[2]+c.args[3]))
+	case syscall.SYS_FLOCK:
+		return c.lock(f)
+	case syscall.SYS_GETDENTS64:
+		return count(f.readDir(c.bytes(1)))
+	case syscall.SYS_FADVISE64, syscall.SYS_READAHEAD, syscall.SYS_SYNC_FILE_RANGE:
+		return 0, 0 // hints, which make nothing durable
+	}
+
+	c.args[0] = f.real
+	return c.pass()
+}
+
+func (f *file) read(buffer []byte) (int, syscall.Errno) {
+	n, errno := transfer(syscall.SYS_PREAD64, f.real, buffer, f.offset)
+	f.offset += int64(n)
+	return n, errno
+}
+
+// atOffset makes writeAt use and advance the file's offset.
+const atOffset = -1 << 63
+
+func (f *file) write(data []byte) (int, syscall.Errno) { return f.writeAt(data, atOffset) }
+
+func (f *file) writeAt(data []byte, requested int64) (int, syscall.Errno) {
+	ioPoint()
+
+	offset := requested
+	switch {
+	case f.flags&syscall.O_APPEND != 0:
+		offset = f.inode.size
+	case requested == atOffset:
+		offset = f.offset
+	}
+	data = data[:min(len(data), maxTransfer)]
+	if !f.inode.canGrowTo(offset + int64(len(data))) {
+		return 0, syscall.ENOSPC
+	}
+
+	n, errno := transfer(syscall.SYS_PWRITE64, f.real, data, offset)
+	if errno == syscall.ENOSPC {
+		report(wire.Frame{Kind: wire.OutOfSpace})
+	}
+	if n == 0 {
+		return 0, errno
+	}
+
+	end := offset + int64(n)
+	if requested == atOffset {
+		f.offset = end
+	}
+	f.inode.size = max(f.inode.size, end)
+	touch(f.inode.modTime)
+	f.inode.journal(wire.Frame{Kind: wire.Wrote, A: offset, Data: data[:n]})
+
+	if f.flags&syscall.O_DSYNC != 0 { // O_SYNC includes it
+		f.inode.sync()
+	}
+	return n, 0
+}
+
+func (f *file) seek(offset int64, whence int) (uintptr, syscall.Errno) {
+	const fromStart, fromCurrent = 0, 1
+	if whence == fromCurrent {
+		offset += f.offset
+		whence = fromStart
+	}
+
+	position, errno := linux(syscall.SYS_LSEEK, f.real, uintptr(offset), uintptr(whence))
+	if errno == 0 {
+		f.offset = int64(position)
+		f.listed = false
+	}
+	return position, errno
+}
+
+func (f *file) truncate(size int64) syscall.Errno {
+	ioPoint()
+	return f.resize(size)
+}
+
+func (f *file) resize(size int64) syscall.Errno {
+	if _, errno := linux(syscall.SYS_FTRUNCATE, f.real, uintptr(size)); errno != 0 {
+		return errno
+	}
+
+	f.inode.size = size
+	touch(f.inode.modTime)
+	f.inode.journal(wire.Frame{Kind: wire.Truncated, A: size})
+	return 0
+}
+
+// allocate extends the file without using memory for it: servers preallocate far more than a run writes.
+func (f *file) allocate(mode int, end int64) syscall.Errno {
+	const keepSize = 1
+
+	ioPoint()
+	switch {
+	case mode&^keepSize != 0:
+		return syscall.EOPNOTSUPP // as on a file system that cannot punch holes
+	case !f.inode.canGrowTo(end):
+		return syscall.ENOSPC
+	case mode == keepSize || end <= f.inode.size:
+		return 0
+	}
+	return f.resize(end)
+}
+
+// sync blocks the calling goroutine until what was written before the call is durable. Inode 0 stands for the whole disk.
+func (n *inode) sync() {
+	if !n.onDisk {
+		return
+	}
+	ioPoint()
+
+	lastSyncID++
+	id := lastSyncID
+	n.journal(wire.Frame{Kind: wire.SyncStarted, A: id})
+
+	sleep(shared.SyncLatency/2 + int64(random()%uint64(shared.SyncLatency/2+1)))
+	if shared.DiskHung {
+		shared.BlockedSyncs++
+	}
+	for shared.DiskHung {
+		hungSyncs.wait()
+	}
+
+	n.journal(wire.Frame{Kind: wire.SyncFinished, A: id})
+	ioPoint()
+}
+
+// The fcntl commands for locks that belong to an open file rather than to the process.
+const (
+	ofdGetLock     = 36
+	ofdSetLock     = 37
+	ofdSetLockWait = 38
+)
+
+// lock answers flock and the fcntl commands for locks. It polls instead of waiting, because waiting would block the only thread.
+func (c *call) lock(f *file) (uintptr, syscall.Errno) {
+	const pollInterval = 1e6
+
+	waits := true
+	switch command := c.int(1); {
+	case c.trap == syscall.SYS_FLOCK:
+		waits = command&syscall.LOCK_NB == 0
+		c.args[1] |= syscall.LOCK_NB
+	case command == syscall.F_SETLKW:
+		c.args[1] = syscall.F_SETLK
+	case command == ofdSetLockWait:
+		c.args[1] = ofdSetLock
+	default:
+		waits = false
+	}
+
+	c.args[0] = f.real
+	for {
+		result, errno := c.pass()
+		if !waits || errno != syscall.EAGAIN {
+			return result, errno
+		}
+		sleep(pollInterval)
+	}
+}
+
+// readDir returns directory records sorted by name. The real order depends on the version of Linux.
+func (f *file) readDir(buffer []byte) (int, syscall.Errno) {
+	if !f.listed {
+		if errno := f.list(); errno != 0 {
+			return 0, errno
+		}
+	}
+
+	n := 0
+	for len(f.entries) > 0 && n+len(f.entries[0]) <= len(buffer) {
+		n += copy(buffer[n:], f.entries[0])
+		f.entries = f.entries[1:]
+	}
+	if n == 0 && len(f.entries) > 0 {
+		return 0, syscall.EINVAL
+	}
+	return n, 0
+}
+
+func (f *file) list() syscall.Errno {
+	const lengthAt, nameAt = 16, 19 // in struct linux_dirent64
+
+	f.entries = nil
+	var chunk [2048]byte
+	for {
+		clear(chunk[:])
+		n, errno := transfer(syscall.SYS_GETDENTS64, f.real, chunk[:], 0)
+		if n == 0 {
+			f.listed = errno == 0
+			return errno
+		}
+
+		for records := append([]byte(nil), chunk[:n]...); len(records) > 0; {
+			length := *(*uint16)(unsafe.Pointer(&records[lengthAt]))
+			record := records[:length]
+			records = records[length:]
+
+			at := len(f.entries)
+			f.entries = append(f.entries, nil)
+			for ; at > 0 && string(f.entries[at-1][nameAt:]) > string(record[nameAt:]); at-- {
+				f.entries[at] = f.entries[at-1]
+			}
+			f.entries[at] = record
+		}
+	}
+}
+
+// close invalidates the real descriptor, because a goroutine may still be stalled in a call on the file.
+func (f *file) close() {
+	_, _ = linux(syscall.SYS_CLOSE, f.real)
+	f.real = ^uintptr(0)
+}

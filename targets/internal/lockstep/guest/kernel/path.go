@@ -1,0 +1,324 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"syscall"
+	"unsafe"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+)
+
+// The arguments of the calls whose names end in "at".
+const (
+	atCurrentDir = ^uintptr(99)
+	atNoFollow   = 0x100
+	atEmptyPath  = 0x1000
+)
+
+// The real device numbers of the node's two file systems.
+var diskDevice, rootDevice uint64
+
+// onPath answers the calls that take a path.
+func (c *call) onPath() (uintptr, syscall.Errno) {
+	switch c.trap {
+	case syscall.SYS_OPENAT:
+		return openFile(c.place(0), c.int(2), c.args[3])
+	case sysFstatat:
+		return 0, c.stat()
+	case syscall.SYS_MKDIRAT:
+		return 0, c.create(0)
+	case syscall.SYS_SYMLINKAT:
+		return 0, c.create(1)
+	case syscall.SYS_LINKAT:
+		c.place(0)
+		return 0, c.create(2)
+	case syscall.SYS_UNLINKAT:
+		return 0, c.remove()
+	case syscall.SYS_RENAMEAT, sysRenameat2:
+		return 0, c.rename()
+	case syscall.SYS_UTIMENSAT:
+		return 0, c.setTimes()
+	case syscall.SYS_TRUNCATE:
+		return 0, truncatePath(c.text(0), int64(c.args[1]))
+	case syscall.SYS_STATFS:
+		if _, errno := statAt(atCurrentDir, c.text(0), 0); errno != 0 {
+			return 0, errno
+		}
+		fallthrough
+	case syscall.SYS_FSTATFS:
+		*(*syscall.Statfs_t)(c.pointer(1)) = describeDisk()
+		return 0, 0
+	}
+
+	c.place(0)
+	return c.pass()
+}
+
+// place is a path with the real descriptor of the directory that it is relative to.
+type place struct {
+	dir  uintptr
+	path string
+}
+
+// place returns the directory argument i and the path that follows it. It also makes the argument a real descriptor, for pass.
+func (c *call) place(i int) place {
+	if c.int(i) != -100 { // AT_FDCWD
+		real := ^uintptr(0)
+		if d := lookUp(c.int(i)); d != nil {
+			if f, isFile := d.object.(*file); isFile {
+				real = f.real
+			}
+		}
+		c.args[i] = real
+	}
+	return place{c.args[i], c.text(i + 1)}
+}
+
+// splitPath returns the directory and the last element of a path.
+func splitPath(path string) (dir, name string) {
+	for len(path) > 1 && path[len(path)-1] == '/' {
+		path = path[:len(path)-1]
+	}
+	for i := len(path) - 1; i >= 0; i-- {
+		if path[i] == '/' {
+			return path[:max(i, 1)], path[i+1:]
+		}
+	}
+	return ".", path
+}
+
+// entry is a name in a directory.
+type entry struct {
+	dir  *inode // nil if there is no such directory
+	name string
+}
+
+func (p place) entry() entry {
+	dir, name := splitPath(p.path)
+	status, errno := statAt(p.dir, dir, 0)
+	if errno != 0 {
+		return entry{}
+	}
+	return entry{inodeOf(&status), name}
+}
+
+// changed reports a change to the entry's directory.
+func (e entry) changed(frame wire.Frame) {
+	if e.dir == nil {
+		return
+	}
+
+	touch(e.dir.modTime)
+	if e.dir.onDisk && shared.Journal {
+		frame.A = int64(e.dir.number)
+		report(frame)
+	}
+}
+
+// created reports a new entry. target is that of a symbolic link.
+func (p place) created(target string) {
+	status, errno := statAt(p.dir, p.path, atNoFollow)
+	if errno != 0 {
+		return
+	}
+	if status.Nlink == 1 || status.Mode&syscall.S_IFMT == syscall.S_IFDIR { // otherwise it is a hard link to an old file
+		touch(modTimeOf(&status))
+	}
+
+	e := p.entry()
+	e.changed(wire.Frame{Kind: wire.Created, ID: status.Ino, B: int64(status.Mode), Data: []byte(e.name + "\x00" + target)})
+}
+
+func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
+	const (
+		temporary = 0x400000 // O_TMPFILE without O_DIRECTORY
+		// The kernel implements these itself.
+		simulated = syscall.O_TRUNC | syscall.O_APPEND | syscall.O_SYNC | syscall.O_DIRECT
+		// F_GETFL does not return these.
+		forgotten = syscall.O_CREAT | syscall.O_EXCL | syscall.O_NOCTTY | syscall.O_TRUNC | syscall.O_CLOEXEC
+	)
+	if kind := deviceAt(p.path); kind != 0 {
+		return openDevice(kind, flags), 0
+	}
+	if flags&temporary != 0 {
+		return 0, syscall.EOPNOTSUPP
+	}
+
+	isNew := false
+	if flags&(syscall.O_CREAT|syscall.O_TRUNC) != 0 {
+		ioPoint()
+		_, errno := statAt(p.dir, p.path, 0)
+		isNew = errno == syscall.ENOENT
+	}
+	real, errno := linux(syscall.SYS_OPENAT, p.dir, uintptr(cString(p.path)), uintptr(flags&^simulated), mode)
+	if errno != 0 {
+		return 0, errno
+	}
+	if isNew {
+		p.created("")
+	}
+
+	status, _ := statAt(real, "", atEmptyPath)
+	f := &file{openState: openState{flags: flags &^ forgotten}, real: real, inode: inodeOf(&status)}
+	if flags&syscall.O_TRUNC != 0 && !isNew {
+		_ = f.resize(0) // it fails only for a file that is opened for reading, where O_TRUNC is undefined
+	}
+	return open(f, flags), 0
+}
+
+func truncatePath(path string, size int64) syscall.Errno {
+	fd, errno := openFile(place{atCurrentDir, path}, syscall.O_WRONLY, 0)
+	if errno != 0 {
+		return errno
+	}
+
+	errno = syscall.EINVAL
+	if f, isFile := lookUp(int(fd)).object.(*file); isFile {
+		errno = f.truncate(size)
+	}
+	closeDescriptor(int(fd))
+	return errno
+}
+
+// create answers a call that creates the entry at the directory argument i.
+func (c *call) create(i int) syscall.Errno {
+	ioPoint()
+	p := c.place(i)
+	if _, errno := c.pass(); errno != 0 {
+		return errno
+	}
+
+	target := ""
+	if c.trap == syscall.SYS_SYMLINKAT {
+		target = c.text(0)
+	}
+	p.created(target)
+	return 0
+}
+
+func (c *call) remove() syscall.Errno {
+	ioPoint()
+	e := c.place(0).entry()
+	if _, errno := c.pass(); errno != 0 {
+		return errno
+	}
+
+	e.changed(wire.Frame{Kind: wire.Removed, Data: []byte(e.name)})
+	return 0
+}
+
+func (c *call) rename() syscall.Errno {
+	const noReplace = 1
+	if c.trap == sysRenameat2 && c.int(4)&^noReplace != 0 {
+		return syscall.EINVAL // as on a file system that cannot exchange two entries
+	}
+
+	ioPoint()
+	from := c.place(0).entry()
+	to := c.place(2).entry()
+	if _, errno := c.pass(); errno != 0 {
+		return errno
+	}
+
+	if to.dir != nil {
+		touch(to.dir.modTime)
+		from.changed(wire.Frame{Kind: wire.Renamed, B: int64(to.dir.number), Data: []byte(from.name + "\x00" + to.name)})
+	}
+	return 0
+}
+
+func (c *call) stat() syscall.Errno {
+	result := (*syscall.Stat_t)(c.pointer(2))
+	p := c.place(0)
+	if deviceAt(p.path) != 0 {
+		return (&descriptor{object: &device{}}).stat(result)
+	}
+
+	status, errno := statAt(p.dir, p.path, c.args[3])
+	if errno == 0 {
+		*result = disguise(status)
+	}
+	return errno
+}
+
+// setTimes answers utimensat. Only the modification time is kept.
+func (c *call) setTimes() syscall.Errno {
+	const timeNow, timeOmit = 1<<30 - 1, 1<<30 - 2
+
+	p := c.place(0)
+	flags := c.args[3]
+	if c.pointer(1) == nil {
+		flags |= atEmptyPath
+	}
+	status, errno := statAt(p.dir, p.path, flags)
+	if errno != 0 {
+		return errno
+	}
+
+	times := (*[2]syscall.Timespec)(c.pointer(2))
+	modTime := modTimeOf(&status)
+	switch {
+	case times == nil || times[1].Nsec == timeNow:
+		touch(modTime)
+	case times[1].Nsec != timeOmit && modTime != nil:
+		*modTime = times[1].Nano()
+	}
+	return 0
+}
+
+// statBuffer saves an allocation for each real fstatat.
+var statBuffer syscall.Stat_t
+
+func statAt(dir uintptr, path string, flags uintptr) (syscall.Stat_t, syscall.Errno) {
+	_, errno := linux(sysFstatat, dir, uintptr(cString(path)), uintptr(unsafe.Pointer(&statBuffer)), flags)
+	return statBuffer, errno
+}
+
+// disguise replaces what differs between runs in the status of a file.
+func disguise(status syscall.Stat_t) syscall.Stat_t {
+	modified := shared.StartDate
+	if modTime := modTimeOf(&status); modTime != nil && *modTime != 0 {
+		modified = *modTime
+	}
+	status.Mtim = syscall.NsecToTimespec(modified)
+	status.Atim = status.Mtim
+	status.Ctim = status.Mtim
+
+	switch status.Dev {
+	case rootDevice:
+		status.Dev = 1
+	case diskDevice:
+		status.Dev = 2
+	default:
+		status.Dev = 3
+	}
+	return status
+}
+
+// modTimeOf returns where the modification time of a file is kept, or nil for a file of the host, which the node cannot modify.
+func modTimeOf(status *syscall.Stat_t) *int64 {
+	slots := uint64(len(shared.ModTimes))
+	switch status.Dev {
+	case diskDevice:
+		return &shared.ModTimes[2*status.Ino%slots]
+	case rootDevice:
+		return &shared.ModTimes[(2*status.Ino+1)%slots]
+	}
+	return nil
+}
+
+func touch(modTime *int64) {
+	if modTime != nil {
+		*modTime = now + wallOffset
+	}
+}
+
+func describeDisk() syscall.Statfs_t {
+	const ext4, size, inodes = 0xef53, 16 << 30, 1 << 20
+	free := uint64(shared.DiskFree / blockSize)
+	return syscall.Statfs_t{
+		Type: ext4, Bsize: blockSize, Frsize: blockSize, Namelen: 255,
+		Blocks: size / blockSize, Bfree: free, Bavail: free, Files: inodes, Ffree: inodes,
+	}
+}

@@ -1,0 +1,210 @@
+// Package wire defines the shared memory through which a simulated node and its coordinator take turns.
+//
+// The coordinator writes the time and the node's input, and passes the turn. The node runs until it has nothing left to do, writes its
+// output and the time of its next timer, and passes the turn back. That is one step. Only the side that has the turn touches the
+// memory.
+//
+// The package is compiled into servers, where it runs before any package is initialized. It must not import other packages, and its
+// variables must not need initialization.
+package wire
+
+import "unsafe"
+
+// The file descriptors that a node inherits, besides its standard output and error.
+const (
+	MemoryFD = 3 // holds a [Memory]
+	RootFD   = 4 // the node's root directory
+)
+
+// The values of [Control].Turn.
+const (
+	CoordinatorsTurn = 0
+	NodesTurn        = 1
+)
+
+// DataDir is the directory in which a node starts. It is the only one that a power loss affects.
+const DataDir = "/data"
+
+// AssertionsPath is the device to which the Antithesis SDK reports assertions.
+const AssertionsPath = "/dev/assertions"
+
+// Window is the size in bytes of a socket's send buffer and of its receive buffer.
+const Window = 1 << 20
+
+// SpinExitCode is the exit code of a node that has printed its stack in response to SIGVTALRM.
+const SpinExitCode = 125
+
+// QueueSize is the capacity in bytes of the input and of the output of a step. Pages that are never used cost nothing.
+const QueueSize = 32 << 20
+
+// Memory is the memory that a node shares with the coordinator. It outlives the node's processes, like the node's hardware.
+type Memory struct {
+	Control
+	// ModTimes holds the modification times of files, by inode number modulo its length. The real times would not be deterministic.
+	ModTimes [1 << 16]int64
+	Input    Queue
+	Output   Queue
+}
+
+// Control holds everything about a step that is not a [Frame]. Times and durations are in nanoseconds.
+type Control struct {
+	Turn uint32 // a futex
+
+	// The coordinator sets these before it starts a process.
+	Seed          [16]byte
+	Address       IP
+	Hostname      [16]byte // padded with zeros
+	YieldInterval int64    // the average number of scheduling points between two random yields
+	StartDate     int64    // the wall-clock time of files that were never modified
+
+	// Now is the monotonic clock. The coordinator sets it when a step starts, and the node when it ends: computing takes time.
+	Now int64
+	// NextTimer is when the node needs its next step even if it gets no input, or 0 for never.
+	NextTimer int64
+
+	// The coordinator may change these before each step.
+	WallOffset  int64 // the wall clock minus the monotonic clock
+	SyncLatency int64
+	DiskFree    int64 // bytes; if it is 0, files cannot grow
+	DiskHung    bool
+	Journal     bool // whether to report changes to the disk
+	Breakpoint  Selection
+	Stalls      [4]Selection
+
+	// The node counts these, as evidence of faults.
+	WallClockReads int64
+	BlockedSyncs   int64
+}
+
+// Selection selects call sites. The zero value selects none.
+type Selection struct {
+	Active  bool
+	Longest int64 // of a stall
+
+	// Hashes holds the [SiteHash] of each of Count named sites. If there are none, sites are selected by their rank, which is
+	// derived from Salt.
+	Count  int
+	Hashes [64]uint64
+	Salt   uint64
+	// A site is selected if its rank is below MaxRank. From the time ObserveUntil on, so is the site with the LowestRank so far.
+	// The node lowers LowestRank.
+	MaxRank      uint64
+	LowestRank   uint64
+	ObserveUntil int64
+}
+
+// SiteHash returns the FNV-1a hash of the name of a call site.
+func SiteHash(name string) uint64 {
+	hash := uint64(14695981039346656037)
+	for i := range len(name) {
+		hash ^= uint64(name[i])
+		hash *= 1099511628211
+	}
+	return hash
+}
+
+// IP is an IPv4 address, with its first byte in the highest bits.
+type IP uint32
+
+// Endpoint packs an address and a port into an argument of a [Frame].
+func Endpoint(ip IP, port uint16) int64 { return int64(ip)<<16 | int64(port) }
+
+// SplitEndpoint is the inverse of [Endpoint].
+func SplitEndpoint(endpoint int64) (IP, uint16) { return IP(endpoint >> 16), uint16(endpoint) }
+
+// Kind says what a [Frame] means, and what its fields hold.
+type Kind uint32
+
+// Frames about sockets. ID identifies the socket. The node assigns odd IDs, and the coordinator even ones.
+const (
+	Listen       Kind = iota + 1 // from the node: accept TCP connections on port A
+	ListenPacket                 // from the node: receive datagrams on port A
+	Dial                         // from the node: connect to endpoint A from port B
+	Close                        // from the node: close the socket; with a reset if A is 1
+	Blocked                      // from the node: the send buffer may be full, so send a Room frame
+	Throttle                     // from the node: the receive buffer is full if A is 1, and has room again if A is 0
+	Data                         // either way: bytes of a stream
+	Shutdown                     // either way: the end of a stream
+	Packet                       // either way: a datagram to or from endpoint A; the node sends it from port B
+	Accepted                     // to the node: listener ID has the new connection A from endpoint B
+	Connected                    // to the node: the Dial has succeeded
+	Failed                       // to the node: the connection has failed with errno A
+	Room                         // to the node: the send buffer has room for A bytes
+)
+
+// Frames in which the node reports changes to its disk. ID is an inode number.
+const (
+	Created      Kind = iota + 32 // in directory A with mode B; Data is the name, a zero byte and the target of a symbolic link
+	Removed                       // the name Data from directory A
+	Renamed                       // from directory A to directory B; Data is the old name, a zero byte and the new name
+	Wrote                         // Data at offset A
+	Truncated                     // to size A
+	Mapped                        // shared and writable
+	SyncStarted                   // A identifies the sync; ID 0 means the whole disk
+	SyncFinished                  // A identifies the sync
+)
+
+// Other frames.
+const (
+	Signal      Kind = iota + 64 // to the node: deliver signal A
+	Stalled                      // from the node: a goroutine has stalled at the site Data because of Stalls[A]
+	Stopped                      // from the node: the step has ended at the site Data because of the Breakpoint
+	Unsupported                  // from the node: Data is the stack of system call A; if B is not 0, only its variant B is unsupported
+	Assertion                    // from the node: Data is a write to AssertionsPath of A bytes, followed by the stack
+	OutOfSpace                   // from the node: the memory that holds its files is exhausted
+)
+
+// Frame is a message within a step.
+type Frame struct {
+	Kind Kind
+	ID   uint64
+	A, B int64
+	Data []byte
+}
+
+type header struct {
+	kind Kind
+	size uint32
+	id   uint64
+	a, b int64
+}
+
+const headerSize = int(unsafe.Sizeof(header{}))
+
+// Queue holds the frames of one step in one direction.
+type Queue struct {
+	Size  int // in bytes
+	Bytes [QueueSize]byte
+}
+
+// Put appends a frame, and reports whether there was room for it.
+func (q *Queue) Put(f Frame) bool {
+	end := q.Size + headerSize + aligned(len(f.Data))
+	if end > QueueSize {
+		return false
+	}
+
+	*(*header)(unsafe.Pointer(&q.Bytes[q.Size])) = header{f.Kind, uint32(len(f.Data)), f.ID, f.A, f.B}
+	copy(q.Bytes[q.Size+headerSize:], f.Data)
+	q.Size = end
+	return true
+}
+
+// At returns the frame at an offset, and the offset of the next frame. The frame's Data is valid until the queue is emptied. ok is
+// false at the end of the queue, or if the queue is corrupt.
+func (q *Queue) At(offset int) (f Frame, next int, ok bool) {
+	size := min(q.Size, QueueSize)
+	start := offset + headerSize
+	if start > size {
+		return Frame{}, 0, false
+	}
+
+	h := *(*header)(unsafe.Pointer(&q.Bytes[offset]))
+	next = start + aligned(int(h.size))
+	if next > size {
+		return Frame{}, 0, false
+	}
+	return Frame{Kind: h.kind, ID: h.id, A: h.a, B: h.b, Data: q.Bytes[start : start+int(h.size)]}, next, true
+}
+
+func aligned(size int) int { return (size + 7) &^ 7 }
