@@ -23,6 +23,9 @@ func (c *Cluster) prepareClocks(ctx context.Context) error {
 		return nil
 	}
 	if err := inParallel(c.nodes, func(n *Node) error {
+		if n.simulated != nil {
+			return nil
+		}
 		return errors.Join(n.place.Agent.ShiftClock(ctx, clock.Shift{Offset: 1}), n.place.Agent.ShiftClock(ctx, clock.Shift{}))
 	}); err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
@@ -40,14 +43,15 @@ func (n *Node) ShiftClock(ctx context.Context, by harness.ClockShift) error {
 	if err := n.CanShiftClock(); err != nil {
 		return err
 	}
-	if thread, _ := n.place.Agent.WaitsByClock(ctx); thread != "" { // if the agent is gone, the next call says so
-		n.cluster.env.Event(harness.Event{Kind: harness.WaitsByClock, Node: n.name, Text: printable(thread)})
-	}
-	return n.place.Agent.ShiftClock(ctx, clock.Shift(by))
+	return n.machine.ShiftClock(ctx, by)
 }
 
-// ClockError asks the server for its time with Spec.Clock.
+// ClockError returns how far the server's clock is ahead. On a real node, it asks the server with Spec.Clock.
 func (n *Node) ClockError(ctx context.Context) (ahead, within time.Duration, err error) {
+	return n.machine.ClockError(ctx)
+}
+
+func (n *Node) askClock(ctx context.Context) (ahead, within time.Duration, err error) {
 	if n.cluster.spec.Clock == nil {
 		return 0, 0, errors.New("the server's protocol provides no way to read the server's clock")
 	}

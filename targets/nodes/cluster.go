@@ -6,18 +6,13 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"log/slog"
 	"maps"
-	"net/netip"
 	"slices"
 	"strconv"
 	"sync"
-	"sync/atomic"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers/agent"
 )
 
 // DefaultNodes is the number of nodes if neither the user nor the Spec sets one.
@@ -25,17 +20,16 @@ const DefaultNodes = 5
 
 // Cluster is a running set of nodes.
 type Cluster struct {
-	id          string
-	names       []string // of the nodes
-	spec        Spec
-	env         harness.Env // see Job
-	host        Host
-	nodes       []*Node
-	network     *network
+	id    string
+	names []string // of the nodes
+	spec  Spec
+	env   harness.Env // see Job
+	host  Host
+	nodes []*Node
+	linkFaults
 	features    map[string]string // by the agents' names for them: "", or why the kernel lacks it
 	cannotShift error             // why clocks cannot be shifted
-	probes      atomic.Uint64
-	led         bool // the datastore has leaders; final when the cluster has started
+	led         bool              // the datastore has leaders; final when the cluster has started
 
 	mu       sync.Mutex // guards versions
 	versions map[string]string
@@ -106,7 +100,7 @@ func newID() string {
 
 func (c *Cluster) start(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{
-		c.open, c.makeNodes, c.configureAgents, c.startProcesses, c.waitReady, c.askVersion, c.syncDisks, c.prepareClocks,
+		c.open, c.makeNodes, c.connectInjectors, c.startProcesses, c.waitReady, c.askVersion, c.syncDisks, c.prepareClocks,
 	} {
 		if err := step(ctx); err != nil {
 			return err
@@ -127,67 +121,12 @@ func (c *Cluster) makeNodes(ctx context.Context) error {
 	for _, name := range c.names {
 		c.nodes = append(c.nodes, &Node{name: name, cluster: c})
 	}
-	c.network = newNetwork(c.nodes)
 	return inParallel(c.nodes, func(n *Node) (err error) {
 		if n.place, err = c.host.MakeNode(ctx, n.name); err != nil {
 			return err
 		}
 		return n.makeProcesses(ctx, false)
 	})
-}
-
-// configureAgents tells each agent the addresses of its peers, and asks one agent which network faults the kernel
-// supports.
-func (c *Cluster) configureAgents(ctx context.Context) error {
-	addresses := make([][]netip.Addr, len(c.nodes))
-	for i, n := range c.nodes {
-		var err error
-		if addresses[i], err = n.awaitAgent(ctx); err != nil {
-			return err
-		}
-	}
-	if err := inParallel(c.nodes, func(n *Node) error {
-		config := agent.Config{Peers: map[string]netip.Addr{}, Others: map[string][]netip.Addr{},
-			ClientPorts: c.spec.Ports, Seed: c.env.Seed}
-		for i, peer := range c.nodes {
-			if peer != n {
-				config.Peers[peer.name], config.Others[peer.name] = peer.place.Address, addresses[i]
-			}
-		}
-		return n.place.Agent.Configure(ctx, config)
-	}); err != nil {
-		return err
-	}
-	var err error
-	if c.features, err = c.nodes[0].place.Agent.Features(ctx); err != nil {
-		return fmt.Errorf("cannot query the agent on n1 for supported kernel features: %w", err)
-	}
-	if why := c.features["cut"]; why != "" {
-		return fmt.Errorf("cannot partition the network: %s", why)
-	}
-	return nil
-}
-
-// agentStartLimit is how long an agent may take to answer its first request.
-const agentStartLimit = 15 * time.Second
-
-// awaitAgent waits until the agent of a node answers, and returns every address of the node.
-func (n *Node) awaitAgent(ctx context.Context) ([]netip.Addr, error) {
-	limited, cancel := context.WithTimeout(ctx, agentStartLimit)
-	defer cancel()
-	for {
-		addresses, err := n.place.Agent.Addresses(limited)
-		if err == nil {
-			return addresses, nil
-		}
-		if harness.Wait(limited, 20*time.Millisecond) {
-			continue
-		}
-		if now, lost := n.cluster.host.State(ctx, n.place.Sandbox); lost == nil && now.Running && ctx.Err() == nil {
-			return nil, fmt.Errorf("the agent on %s %w: %w", n.name, ErrUnreachable, err)
-		}
-		return nil, fmt.Errorf("the agent on %s is not responding: %w\n%s", n.name, err, n.cluster.logTail(ctx, n.place.Sandbox).text)
-	}
 }
 
 func (c *Cluster) startProcesses(ctx context.Context) error {
@@ -205,6 +144,9 @@ func (c *Cluster) Nodes() []harness.Node {
 	nodes := make([]harness.Node, len(c.nodes))
 	for i, n := range c.nodes {
 		nodes[i] = n
+		if n.simulated != nil {
+			nodes[i] = simulatedNode{n, n.simulated}
+		}
 	}
 	return nodes
 }

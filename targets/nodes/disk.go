@@ -52,7 +52,7 @@ func (n *Node) FillDisk(ctx context.Context) error {
 	if err := n.requireDiskLimit(); err != nil {
 		return err
 	}
-	return n.place.Agent.FillDisk(ctx, n.place.Disk)
+	return n.machine.FillDisk(ctx)
 }
 
 // FreeDisk undoes FillDisk.
@@ -60,7 +60,7 @@ func (n *Node) FreeDisk(ctx context.Context) error {
 	if err := n.requireDiskLimit(); err != nil {
 		return err
 	}
-	return n.place.Agent.FreeDisk(ctx, n.place.Disk)
+	return n.machine.FreeDisk(ctx)
 }
 
 // DiskSpace returns the number of free bytes.
@@ -68,7 +68,7 @@ func (n *Node) DiskSpace(ctx context.Context) (int64, error) {
 	if err := n.requireDiskLimit(); err != nil {
 		return 0, err
 	}
-	return n.place.Agent.DiskSpace(ctx, n.place.Disk)
+	return n.machine.DiskSpace(ctx)
 }
 
 func (n *Node) requireDiskLimit() error {
@@ -96,7 +96,7 @@ func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
 	if !n.down.Load() {
 		return 0, fmt.Errorf("cannot discard the unsynced writes of %s: the node must be stopped first", n.name)
 	}
-	return n.place.Agent.ForgetWrites(ctx)
+	return n.machine.ForgetWrites(ctx)
 }
 
 // syncDisks makes safe what was written to set the cluster up, as it is in one that has run for a while.
@@ -108,5 +108,5 @@ func (n *Node) syncDisk(ctx context.Context) error {
 	if n.CanForget() != nil {
 		return nil
 	}
-	return n.place.Agent.SyncDisk(ctx)
+	return n.machine.SyncDisk(ctx)
 }

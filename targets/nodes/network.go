@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -16,9 +17,13 @@ import (
 // network holds the network faults in force. The agent of the receiving node applies the faults of a link. A change
 // goes to all affected agents in parallel, and is undone on all of them if one fails.
 type network struct {
-	members map[string]*Node
-	mu      sync.Mutex // guards state, and is held until the agents have answered
-	state   faultState
+	nodes    []*Node
+	members  map[string]*Node  // by name
+	features map[string]string // see Cluster
+	probes   atomic.Uint64
+
+	mu    sync.Mutex // guards state, and is held until the agents have answered
+	state faultState
 }
 
 // faultState counts how often each link is cut and refused and how often each node's clients are cut, because faults
@@ -29,8 +34,8 @@ type faultState struct {
 	clients        map[string]int
 }
 
-func newNetwork(nodes []*Node) *network {
-	w := &network{members: map[string]*Node{}, state: faultState{
+func newNetwork(nodes []*Node, features map[string]string) *network {
+	w := &network{nodes: nodes, features: features, members: map[string]*Node{}, state: faultState{
 		cuts: map[harness.Link]int{}, refusals: map[harness.Link]int{},
 		shapes: map[harness.Link]harness.Shaping{}, clients: map[string]int{},
 	}}
@@ -110,9 +115,9 @@ func (w *network) receivers(links []harness.Link) ([]string, error) {
 
 // add adds by to the count of each link, but never makes it negative.
 func add(counts func(*faultState) map[harness.Link]int, links []harness.Link, by int) func(*faultState) {
-	return func(w *faultState) {
+	return func(state *faultState) {
 		for _, l := range links {
-			counts(w)[l] = max(counts(w)[l]+by, 0)
+			counts(state)[l] = max(counts(state)[l]+by, 0)
 		}
 	}
 }
@@ -120,43 +125,43 @@ func add(counts func(*faultState) map[harness.Link]int, links []harness.Link, by
 func cutsOf(w *faultState) map[harness.Link]int     { return w.cuts }
 func refusalsOf(w *faultState) map[harness.Link]int { return w.refusals }
 
-func (c *Cluster) changeLinks(ctx context.Context, links []harness.Link, change func(*faultState)) error {
-	nodes, err := c.network.receivers(links)
+func (w *network) changeLinks(ctx context.Context, links []harness.Link, change func(*faultState)) error {
+	nodes, err := w.receivers(links)
 	if err != nil {
 		return err
 	}
-	return c.network.change(ctx, nodes, change)
+	return w.change(ctx, nodes, change)
 }
 
 // Cut drops all packets on the links. A link that was cut several times must be mended as often.
-func (c *Cluster) Cut(ctx context.Context, links []harness.Link) error {
-	return c.changeLinks(ctx, links, add(cutsOf, links, 1))
+func (w *network) Cut(ctx context.Context, links []harness.Link) error {
+	return w.changeLinks(ctx, links, add(cutsOf, links, 1))
 }
 
 // Mend undoes one cut of each link.
-func (c *Cluster) Mend(ctx context.Context, links []harness.Link) error {
-	return c.changeLinks(ctx, links, add(cutsOf, links, -1))
+func (w *network) Mend(ctx context.Context, links []harness.Link) error {
+	return w.changeLinks(ctx, links, add(cutsOf, links, -1))
 }
 
 // Refuse rejects all packets on the links. A link that was refused several times must be admitted as often.
-func (c *Cluster) Refuse(ctx context.Context, links []harness.Link) error {
-	return c.changeLinks(ctx, links, add(refusalsOf, links, 1))
+func (w *network) Refuse(ctx context.Context, links []harness.Link) error {
+	return w.changeLinks(ctx, links, add(refusalsOf, links, 1))
 }
 
 // Admit undoes one refusal of each link.
-func (c *Cluster) Admit(ctx context.Context, links []harness.Link) error {
-	return c.changeLinks(ctx, links, add(refusalsOf, links, -1))
+func (w *network) Admit(ctx context.Context, links []harness.Link) error {
+	return w.changeLinks(ctx, links, add(refusalsOf, links, -1))
 }
 
 // CanShape returns an error if the kernel does not support the shaping.
-func (c *Cluster) CanShape(s harness.Shaping) error {
+func (w *network) CanShape(s harness.Shaping) error {
 	for _, f := range []struct {
 		name   string
 		wanted bool
 	}{
 		{"delay", s.Delay > 0 || s.Jitter > 0}, {"loss", s.Loss > 0}, {"rate", s.Rate > 0}, {"reset", s.Reset},
 	} {
-		if why := c.features[f.name]; f.wanted && why != "" {
+		if why := w.features[f.name]; f.wanted && why != "" {
 			return errors.New(why)
 		}
 	}
@@ -164,16 +169,16 @@ func (c *Cluster) CanShape(s harness.Shaping) error {
 }
 
 // Shape delays, drops at random and rate-limits packets on the links, and resets their open connections.
-func (c *Cluster) Shape(ctx context.Context, links []harness.Link, s harness.Shaping) error {
-	if err := c.CanShape(s); err != nil {
+func (w *network) Shape(ctx context.Context, links []harness.Link, s harness.Shaping) error {
+	if err := w.CanShape(s); err != nil {
 		return err
 	}
 	reset := s.Reset
 	s.Reset = false
 	if s != (harness.Shaping{}) || !reset {
-		if err := c.changeLinks(ctx, links, func(w *faultState) {
+		if err := w.changeLinks(ctx, links, func(state *faultState) {
 			for _, l := range links {
-				w.shapes[l] = s
+				state.shapes[l] = s
 			}
 		}); err != nil {
 			return err
@@ -182,13 +187,13 @@ func (c *Cluster) Shape(ctx context.Context, links []harness.Link, s harness.Sha
 	if !reset {
 		return nil
 	}
-	return c.reset(ctx, links)
+	return w.reset(ctx, links)
 }
 
 // reset resets the connections between the two ends of each link. The receiver's agent closes its socket; if the
 // opposite direction is cut, the RST to the sender is lost, as in a real network.
-func (c *Cluster) reset(ctx context.Context, links []harness.Link) error {
-	nodes, err := c.network.receivers(links)
+func (w *network) reset(ctx context.Context, links []harness.Link) error {
+	nodes, err := w.receivers(links)
 	if err != nil {
 		return err
 	}
@@ -199,47 +204,47 @@ func (c *Cluster) reset(ctx context.Context, links []harness.Link) error {
 				peers = append(peers, l.From)
 			}
 		}
-		_, err := c.Node(node).place.Agent.ResetConnections(ctx, peers)
+		_, err := w.members[node].place.Agent.ResetConnections(ctx, peers)
 		return err
 	})
 }
 
 // Unshape ends delay, loss and rate limit.
-func (c *Cluster) Unshape(ctx context.Context, links []harness.Link) error {
-	return c.changeLinks(ctx, links, func(w *faultState) {
+func (w *network) Unshape(ctx context.Context, links []harness.Link) error {
+	return w.changeLinks(ctx, links, func(state *faultState) {
 		for _, l := range links {
-			delete(w.shapes, l)
+			delete(state.shapes, l)
 		}
 	})
 }
 
 // CutClients cuts the nodes off from their clients. A node that was cut off several times must be mended as often.
-func (c *Cluster) CutClients(ctx context.Context, nodes []string) error {
-	return c.changeClients(ctx, nodes, 1)
+func (w *network) CutClients(ctx context.Context, nodes []string) error {
+	return w.changeClients(ctx, nodes, 1)
 }
 
 // MendClients undoes one cut of each node's clients.
-func (c *Cluster) MendClients(ctx context.Context, nodes []string) error {
-	return c.changeClients(ctx, nodes, -1)
+func (w *network) MendClients(ctx context.Context, nodes []string) error {
+	return w.changeClients(ctx, nodes, -1)
 }
 
-func (c *Cluster) changeClients(ctx context.Context, nodes []string, by int) error {
+func (w *network) changeClients(ctx context.Context, nodes []string, by int) error {
 	for _, name := range nodes {
-		if c.Node(name) == nil {
+		if w.members[name] == nil {
 			return fmt.Errorf("unknown node %q", name)
 		}
 	}
-	return c.network.change(ctx, nodes, func(w *faultState) {
+	return w.change(ctx, nodes, func(state *faultState) {
 		for _, name := range nodes {
-			w.clients[name] = max(w.clients[name]+by, 0)
+			state.clients[name] = max(state.clients[name]+by, 0)
 		}
 	})
 }
 
-func (c *Cluster) counters(ctx context.Context) (map[string]agent.Counters, error) {
+func (w *network) counters(ctx context.Context) (map[string]agent.Counters, error) {
 	var mu sync.Mutex
 	all := map[string]agent.Counters{}
-	err := inParallel(c.nodes, func(n *Node) error {
+	err := inParallel(w.nodes, func(n *Node) error {
 		counted, err := n.place.Agent.Counters(ctx)
 		if err != nil {
 			return fmt.Errorf("cannot read the traffic counters of %s: %w", n.name, err)
@@ -253,8 +258,8 @@ func (c *Cluster) counters(ctx context.Context) (map[string]agent.Counters, erro
 }
 
 // Traffic returns the counters of every link.
-func (c *Cluster) Traffic(ctx context.Context) (map[harness.Link]harness.Traffic, error) {
-	counted, err := c.counters(ctx)
+func (w *network) Traffic(ctx context.Context) (map[harness.Link]harness.Traffic, error) {
+	counted, err := w.counters(ctx)
 	all := map[harness.Link]harness.Traffic{}
 	for node, of := range counted {
 		for peer, traffic := range of.Peers {
@@ -265,8 +270,8 @@ func (c *Cluster) Traffic(ctx context.Context) (map[harness.Link]harness.Traffic
 }
 
 // ClientTraffic returns the counters of the traffic between each node and its clients.
-func (c *Cluster) ClientTraffic(ctx context.Context) (map[string]harness.Traffic, error) {
-	counted, err := c.counters(ctx)
+func (w *network) ClientTraffic(ctx context.Context) (map[string]harness.Traffic, error) {
+	counted, err := w.counters(ctx)
 	all := map[string]harness.Traffic{}
 	for node, of := range counted {
 		all[node] = of.Clients
@@ -281,29 +286,29 @@ const (
 )
 
 // Probe sends a few datagrams over every link, and reports on which links one arrived within a second.
-func (c *Cluster) Probe(ctx context.Context) (map[harness.Link]bool, error) {
-	nonce := c.probes.Add(1)
-	if err := inParallel(c.nodes, func(n *Node) error { return n.place.Agent.Probe(ctx, nonce) }); err != nil {
+func (w *network) Probe(ctx context.Context) (map[harness.Link]bool, error) {
+	nonce := w.probes.Add(1)
+	if err := inParallel(w.nodes, func(n *Node) error { return n.place.Agent.Probe(ctx, nonce) }); err != nil {
 		return nil, fmt.Errorf("cannot send probes: %w", err)
 	}
 	patience, cancel := context.WithTimeout(ctx, probePatience)
 	defer cancel()
 	for {
-		arrived, err := c.arrived(ctx, nonce)
-		if err != nil || c.allOpen(arrived) || !harness.Wait(patience, probePace) {
+		arrived, err := w.arrived(ctx, nonce)
+		if err != nil || w.allOpen(arrived) || !harness.Wait(patience, probePace) {
 			return arrived, err
 		}
 	}
 }
 
-func (c *Cluster) arrived(ctx context.Context, nonce uint64) (map[harness.Link]bool, error) {
+func (w *network) arrived(ctx context.Context, nonce uint64) (map[harness.Link]bool, error) {
 	all := map[harness.Link]bool{}
-	for _, to := range c.nodes {
+	for _, to := range w.nodes {
 		peers, err := to.place.Agent.Probed(ctx, nonce)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the probe results of %s: %w", to.name, err)
 		}
-		for _, from := range c.nodes {
+		for _, from := range w.nodes {
 			if from != to {
 				all[harness.Link{From: from.name, To: to.name}] = slices.Contains(peers, from.name)
 			}
@@ -313,11 +318,11 @@ func (c *Cluster) arrived(ctx context.Context, nonce uint64) (map[harness.Link]b
 }
 
 // allOpen reports whether a probe arrived on every link that is neither cut nor refused. Only those are waited for.
-func (c *Cluster) allOpen(arrived map[harness.Link]bool) bool {
-	c.network.mu.Lock()
-	defer c.network.mu.Unlock()
+func (w *network) allOpen(arrived map[harness.Link]bool) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	for l, ok := range arrived {
-		hurt := c.network.state.cuts[l] > 0 || c.network.state.refusals[l] > 0
+		hurt := w.state.cuts[l] > 0 || w.state.refusals[l] > 0
 		if !ok && !hurt {
 			return false
 		}

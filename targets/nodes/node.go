@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/injector"
 )
 
 // Node is a member of a [Cluster]: a place that keeps its address, and its processes. Its methods may be called at any
@@ -21,7 +22,10 @@ type Node struct {
 	place   Place
 	route   route
 
-	acting  sync.Mutex // held during an action on the processes
+	machine   injector.Machine
+	simulated injector.SimulatedFaults // nil unless the host is a simulator
+
+	acting  actionLock // held during an action on the processes
 	down    atomic.Bool
 	ended   sync.Map // has the names of the processes that were ended alone
 	forced  sync.Map // has the names of the processes that were killed because they outlasted a stop

@@ -239,8 +239,11 @@ func (c *Cluster) withCapabilities() harness.Cluster {
 }
 
 // Prototype returns the types of the clusters that [Start] creates from the Spec, for harness.About.
-func (s Spec) Prototype(string) harness.Prototype {
+func (s Spec) Prototype(runtime string) harness.Prototype {
 	cluster := &Cluster{spec: s, led: s.Leader != nil}
+	if runtime == harness.VirtualRuntime {
+		return harness.Prototype{Cluster: cluster.withCapabilities(), Node: simulatedNode{}}
+	}
 	return harness.Prototype{Cluster: cluster.withCapabilities(), Node: (*Node)(nil)}
 }
 

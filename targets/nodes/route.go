@@ -32,7 +32,8 @@ func (s Spec) withRouter() Spec {
 
 // route is what the router of a node knows.
 type route struct {
-	following sync.Once
+	starting  actionLock // guards following
+	following bool
 	mu        sync.Mutex // guards what follows
 	leader    string     // "" if it was never told any
 	why       error      // it was not
@@ -46,20 +47,30 @@ func (n *Node) DialLeader(ctx context.Context) (net.Conn, error) {
 	if len(c.nodes) == 1 {
 		return n.DialPort(ctx, c.spec.Routed)
 	}
-	n.route.following.Do(func() {
-		n.follow(ctx)
-		go func() {
-			for harness.Wait(c.running, followPace) {
-				n.follow(c.running)
-			}
-		}()
-	})
+	n.startFollowing(ctx)
 	if leader, why := n.route.known(); leader == "" && why != nil {
 		return nil, fmt.Errorf("%w: cannot get the current leader from %s: %w", harness.ErrNotApplied, n.name, why)
 	} else if leader == "" {
 		return nil, fmt.Errorf("%w: %s reports no leader", harness.ErrNotApplied, n.name)
 	}
 	return n.DialPort(ctx, router.Port)
+}
+
+// startFollowing makes sure that the node's router has been told the leader, and is kept up to date.
+func (n *Node) startFollowing(ctx context.Context) {
+	n.route.starting.Lock()
+	defer n.route.starting.Unlock()
+	if n.route.following {
+		return
+	}
+
+	n.route.following = true
+	n.follow(ctx)
+	go func() {
+		for harness.Wait(n.cluster.running, followPace) {
+			n.follow(n.cluster.running)
+		}
+	}()
 }
 
 // follow tells the router of the node whom that takes for the leader. If it does not say, its last answer counts.

@@ -3,11 +3,13 @@
 package router
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -42,7 +44,11 @@ func Serve(ctx context.Context, args []string, ready func(address string)) error
 		return errors.Join(err, clients.Close())
 	}
 	ready(clients.Addr().String())
-	var r Router
+	return new(Router).Run(ctx, clients, control, args)
+}
+
+// Run is [Serve] with listeners for [Port] and [ControlPort].
+func (r *Router) Run(ctx context.Context, clients, control net.Listener, args []string) error {
 	ended := make(chan error, 2)
 	go func() { ended <- r.Forward(ctx, clients) }()
 	go func() {
@@ -72,6 +78,10 @@ func Tell(ctx context.Context, conn net.Conn, leader string) error {
 type Router struct {
 	// Refuse tells a client why its connection is not forwarded, before that is closed. It may be nil.
 	Refuse func(client net.Conn, why error)
+	// Dial connects to the leader. If it is nil, package net does.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Log receives a line for each change of the leader. If it is nil, the standard output does.
+	Log io.Writer
 
 	mu      sync.Mutex
 	address string
@@ -86,7 +96,7 @@ func (r *Router) Follow(address string) {
 	if address == r.address {
 		return
 	}
-	fmt.Printf("%s the leader changed to %q (was %q)\n", time.Now().UTC().Format(time.RFC3339Nano), address, r.address)
+	_, _ = fmt.Fprintf(cmp.Or[io.Writer](r.Log, os.Stdout), "%s the leader changed to %q (was %q)\n", time.Now().UTC().Format(time.RFC3339Nano), address, r.address)
 	if r.endTerm != nil {
 		r.endTerm()
 	}
@@ -111,7 +121,7 @@ func (r *Router) forward(ctx context.Context, client net.Conn) error {
 	if address == "" {
 		return errors.New("this node has not learned of a leader yet")
 	}
-	server, err := (&net.Dialer{Timeout: dialLimit}).DialContext(ctx, "tcp", address)
+	server, err := r.dial(ctx, address)
 	if err != nil {
 		return err
 	}
@@ -122,6 +132,15 @@ func (r *Router) forward(ctx context.Context, client net.Conn) error {
 	}()
 	_, _ = io.Copy(client, server)
 	return nil
+}
+
+func (r *Router) dial(ctx context.Context, address string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, dialLimit)
+	defer cancel()
+	if r.Dial != nil {
+		return r.Dial(ctx, "tcp", address)
+	}
+	return new(net.Dialer).DialContext(ctx, "tcp", address)
 }
 
 // accept serves each connection in a goroutine until ctx ends, and closes it afterwards.

@@ -1,0 +1,43 @@
+// Package injector declares what injects the faults of package nodes. On real nodes that is the agent, and in deterministic
+// simulation it is the host itself.
+package injector
+
+import (
+	"context"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// Network injects the faults of the links between nodes, and between nodes and clients.
+type Network interface {
+	harness.Network
+	harness.Refuser
+	harness.ClientNetwork
+	harness.Shaper
+	harness.Prober
+}
+
+// Machine injects the faults of one node's disk and clock.
+type Machine interface {
+	harness.DiskFiller
+	// SyncDisk makes everything on the disk durable.
+	SyncDisk(ctx context.Context) error
+	// ForgetWrites discards what is not durable, and returns its size in bytes. The node's processes must have exited.
+	ForgetWrites(ctx context.Context) (int64, error)
+	ShiftClock(ctx context.Context, by harness.ClockShift) error
+	ClockError(ctx context.Context) (ahead, within time.Duration, err error)
+}
+
+// SimulatedFaults are the faults that only a simulated node supports.
+type SimulatedFaults interface {
+	harness.DiskHanger
+	harness.Staller
+	harness.Breakpointer
+}
+
+// Simulator is a nodes.Host without agents. Its methods may be called once it has been opened.
+type Simulator interface {
+	Network() Network
+	Machine(node string) (Machine, SimulatedFaults)
+}
