@@ -15,6 +15,8 @@ type Setting struct {
 	Name   string
 	Doc    string   // one line
 	Values []string // besides the usual one
+	// Check is set instead of Values for a setting that a search never draws. It returns an error for an invalid value.
+	Check func(value string) error
 }
 
 // Tuning has a value for each [Setting] that is not as usual, by name.
@@ -29,8 +31,8 @@ const (
 // SettingsOf returns the settings of a target in virtual time: its own, and those of every simulated cluster.
 func SettingsOf(target Target) []Setting {
 	return append([]Setting{
-		{SlowDisks, "maximum fsync latency of each disk", []string{"5ms", "30ms"}},
-		{SlowLinks, "maximum extra latency of each network link", []string{"5ms", "20ms"}},
+		{Name: SlowDisks, Doc: "maximum fsync latency of each disk", Values: []string{"5ms", "30ms"}},
+		{Name: SlowLinks, Doc: "maximum extra latency of each network link", Values: []string{"5ms", "20ms"}},
 	}, AboutOf(target).Settings...)
 }
 
@@ -52,6 +54,9 @@ func tuningDocs(test Test) map[string]string {
 func DrawTuning(rng *rand.Rand, settings []Setting, all bool) Tuning {
 	drawn := Tuning{}
 	for _, s := range settings {
+		if len(s.Values) == 0 {
+			continue
+		}
 		if i := rng.IntN(2 * len(s.Values)); i < len(s.Values) || all {
 			drawn[s.Name] = s.Values[i%len(s.Values)]
 		}
@@ -112,10 +117,19 @@ func (t Test) checkTuning() error {
 		if err != nil {
 			return fmt.Errorf("%w: %w", ErrRefused, err)
 		}
-		if values := setting.Values; !slices.Contains(values, t.Tuning[name]) {
-			return fmt.Errorf("%w: invalid value %q for tuning parameter %s: must be %s", ErrRefused, t.Tuning[name], name,
-				strings.Join(values, " or "))
+		if err := setting.check(t.Tuning[name]); err != nil {
+			return fmt.Errorf("%w: invalid value %q for tuning parameter %s: %w", ErrRefused, t.Tuning[name], name, err)
 		}
+	}
+	return nil
+}
+
+func (s Setting) check(value string) error {
+	switch {
+	case s.Check != nil:
+		return s.Check(value)
+	case !slices.Contains(s.Values, value):
+		return fmt.Errorf("must be %s", strings.Join(s.Values, " or "))
 	}
 	return nil
 }
