@@ -36,7 +36,6 @@ func Attach() (seed []byte, start int64) {
 		print("This program was built for capsize's virtual runtime, and cannot run outside it.\n")
 		exit(2)
 	}
-	_, _ = linux(syscall.SYS_CLOSE, wire.MemoryFD)
 
 	shared = (*wire.Memory)(pointerAt(address))
 	return shared.Seed[:], shared.Now
@@ -56,7 +55,7 @@ func Boot() {
 
 // enterSandbox confines the process to its root directory, and gives up the capabilities that would let it leave.
 func enterSandbox() {
-	const capabilityVersion3, setNoNewPrivileges = 0x20080522, 38
+	const capabilityVersion3, setNoNewPrivileges, sysCloseRange = 0x20080522, 38, 436
 	capabilityHeader := [2]uint32{capabilityVersion3, 0}
 	var noCapabilities [6]uint32
 
@@ -69,7 +68,7 @@ func enterSandbox() {
 	must(linux(syscall.SYS_FCHDIR, wire.RootFD))
 	must(linux(syscall.SYS_CHROOT, uintptr(cString("."))))
 	must(linux(syscall.SYS_CHDIR, uintptr(cString(wire.DataDir))))
-	must(linux(syscall.SYS_CLOSE, wire.RootFD))
+	must(linux(sysCloseRange, wire.MemoryFD, 1<<31-1)) // including what the coordinator has inherited
 	must(linux(syscall.SYS_PRCTL, setNoNewPrivileges, 1))
 	must(linux(syscall.SYS_CAPSET, uintptr(unsafe.Pointer(&capabilityHeader)), uintptr(unsafe.Pointer(&noCapabilities))))
 }

@@ -1,0 +1,155 @@
+//go:build linux && (amd64 || arm64)
+
+package lockstep
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/powerloss"
+)
+
+// fastSync is the maximum latency of an fsync on a disk that was not tuned to be slow.
+const fastSync = 200 * time.Microsecond
+
+// apparentDiskSize is the free space that a node sees on a disk without a limit.
+const apparentDiskSize = 16 << 30
+
+// disk is what the coordinator knows about a node's data directory.
+type disk struct {
+	// model is nil until the disk has been synced for the first time, which happens only if a power loss is planned.
+	model  *powerloss.Disk
+	syncs  map[int64]powerloss.Sync // in progress
+	mapped []uint64                 // the inodes that were mapped before there was a model
+	hangs  int
+}
+
+// record applies a frame that reports a change to the disk.
+func (d *disk) record(frame wire.Frame) {
+	if d.model == nil {
+		if frame.Kind == wire.Mapped {
+			d.mapped = append(d.mapped, frame.ID)
+		}
+		return
+	}
+
+	switch frame.Kind {
+	case wire.Wrote:
+		d.model.Write(frame.ID, frame.A, frame.Data)
+	case wire.Truncated:
+		d.model.Truncate(frame.ID, frame.A)
+	case wire.Mapped:
+		d.model.Map(frame.ID)
+	case wire.Created:
+		name, target, _ := bytes.Cut(frame.Data, []byte{0})
+		d.model.Create(uint64(frame.A), frame.ID, string(name), uint32(frame.B), string(target))
+	case wire.Removed:
+		d.model.Remove(uint64(frame.A), string(frame.Data))
+	case wire.Renamed:
+		from, to, _ := bytes.Cut(frame.Data, []byte{0})
+		d.model.Rename(uint64(frame.A), string(from), uint64(frame.B), string(to))
+	case wire.SyncStarted:
+		d.syncs[frame.A] = d.model.BeginSync(frame.ID)
+	case wire.SyncFinished:
+		if started, ok := d.syncs[frame.A]; ok {
+			started.Finish()
+			delete(d.syncs, frame.A)
+		}
+	default:
+	}
+}
+
+// SyncDisk makes everything on the disk durable, and starts to track what is not.
+func (m *machine) SyncDisk(context.Context) error {
+	defer m.host.lock()()
+	model, err := powerloss.Load(m.root.path(wire.DataDir), m.host.Env.Tuning[journalSetting] != "")
+	if err != nil {
+		return fmt.Errorf("cannot read the disk of %s: %w", m.name, err)
+	}
+	for _, inode := range m.disk.mapped {
+		model.Map(inode)
+	}
+
+	m.disk = disk{model: model, syncs: map[int64]powerloss.Sync{}, hangs: m.disk.hangs}
+	m.shared.Journal = true
+	return nil
+}
+
+// ForgetWrites simulates a power loss.
+func (m *machine) ForgetWrites(context.Context) (int64, error) {
+	defer m.host.lock()()
+	if m.disk.model == nil {
+		return 0, errors.New("the disk has not been tracking its writes")
+	}
+
+	loss, err := m.disk.model.PowerLoss(m.rng)
+	for _, p := range m.processes {
+		if !isRouter(p.spec) {
+			_, _ = fmt.Fprintf(&p.log, "[capsize: the power loss discarded %d bytes and %d directory changes, and tore %d writes]\n",
+				loss.Bytes, loss.Entries, loss.TornWrites)
+		}
+	}
+	return loss.Bytes, err
+}
+
+func (m *machine) eraseDisk() error {
+	m.disk = disk{hangs: m.disk.hangs}
+	m.shared.Journal = false
+	return m.root.replaceDisk()
+}
+
+func (m *machine) diskSize() int64 { return cmp.Or(m.host.Env.DiskLimit, apparentDiskSize) }
+
+// FillDisk keeps files from growing.
+func (m *machine) FillDisk(context.Context) error {
+	defer m.host.lock()()
+	m.shared.DiskFree = 0
+	return nil
+}
+
+// FreeDisk undoes FillDisk.
+func (m *machine) FreeDisk(context.Context) error {
+	defer m.host.lock()()
+	m.shared.DiskFree = m.diskSize()
+	return nil
+}
+
+// DiskSpace returns the free space that the node sees.
+func (m *machine) DiskSpace(context.Context) (int64, error) {
+	defer m.host.lock()()
+	return m.shared.DiskFree, nil
+}
+
+// CanHangDisk returns nil.
+func (m *machine) CanHangDisk() error { return nil }
+
+// HangDisk blocks every fsync.
+func (m *machine) HangDisk(context.Context) error {
+	defer m.host.lock()()
+	m.disk.hangs++
+	m.shared.DiskHung = true
+	return nil
+}
+
+// ReviveDisk undoes one HangDisk.
+func (m *machine) ReviveDisk(context.Context) error {
+	defer m.host.lock()()
+	m.disk.hangs = max(m.disk.hangs-1, 0)
+	m.shared.DiskHung = m.disk.hangs > 0
+
+	if s := m.server(); s != nil {
+		signal(s.wake)
+	}
+	return nil
+}
+
+// HeldWrites returns how many fsyncs have been blocked.
+func (m *machine) HeldWrites(context.Context) (int64, error) {
+	defer m.host.lock()()
+	return m.shared.BlockedSyncs, nil
+}

@@ -1,0 +1,194 @@
+//go:build linux && (amd64 || arm64)
+
+package lockstep
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+)
+
+// handleReport handles a frame in which the node's kernel reports something about the server.
+func (s *server) handleReport(frame wire.Frame) {
+	m := s.machine
+	switch frame.Kind {
+	case wire.Stalled:
+		m.countStall(frame)
+	case wire.Unsupported:
+		m.reportSyscall(frame)
+	case wire.OutOfSpace:
+		m.reportUnsimulated(m.name+" wrote more than the simulator keeps in memory (1 GB on its disk and 256 MB in /tmp)", "", "")
+	case wire.Assertion:
+		size := min(max(frame.A, 0), int64(len(frame.Data)))
+		for line := range bytes.Lines(frame.Data[:size]) {
+			s.reportAssertion(line, frame.Data[size:])
+		}
+	default:
+	}
+}
+
+// reportOnce records an event, unless an earlier one had the same key.
+func (h *host) reportOnce(key string, event harness.Event) {
+	if !h.reported[key] {
+		h.reported[key] = true
+		h.Env.Event(event)
+	}
+}
+
+func (m *machine) reportUnsimulated(what, remedy, stack string) {
+	m.unsimulated = cmp.Or(m.unsimulated, what)
+	m.host.reportOnce(what, harness.Event{Kind: harness.Unsimulated, Node: m.name, Text: what + remedy, Log: stack})
+}
+
+func (m *machine) reportSyscall(frame wire.Frame) {
+	name := cmp.Or(syscallNames[frame.A], "syscall_"+strconv.FormatInt(frame.A, 10))
+	if slices.Contains(strings.Split(m.host.Env.Tuning[tolerateSetting], "+"), name) {
+		return
+	}
+
+	call := name
+	if frame.B != 0 {
+		call = fmt.Sprintf("%s with the argument %#x", name, frame.B)
+	}
+	m.reportUnsimulated(
+		fmt.Sprintf("%s made the system call %s, which the simulator does not support", m.name, call),
+		fmt.Sprintf(" (if the server can do without it, add --tuning %s=%s)", tolerateSetting, name),
+		serverStack(frame.Data),
+	)
+}
+
+// spinHeading precedes the stack that a spinning process prints.
+const spinHeading = "capsize stopped a goroutine that does not yield:\n"
+
+func (s *server) reportSpin() {
+	s.flushLog()
+	log := s.process.log.Read(s.process.logStart, nodelog.SummaryTail, nodelog.SummaryTail).Text
+	_, stack, _ := bytes.Cut(log, []byte(spinHeading))
+
+	reason := fmt.Sprintf("a goroutine computed for %s without blocking, and the simulator cannot preempt it", harness.HowLong(spinLimit))
+	s.process.state.Error = "stopped because " + reason
+	s.machine.reportUnsimulated(s.machine.name+" was stopped because "+reason, "", serverStack(stack))
+}
+
+// serverStack returns the start of a goroutine's stack, without the frames of the simulator.
+func serverStack(stack []byte) string {
+	lines := strings.Split(strings.TrimSpace(string(stack)), "\n")
+	for len(lines) > 3 && strings.HasPrefix(lines[1], "capsize/kernel.") {
+		lines = slices.Delete(lines, 1, 3) // a frame has two lines
+	}
+	return strings.Join(lines[:min(len(lines), nodelog.StackLines-1)], "\n")
+}
+
+// assertion is a line of the Antithesis SDK's local output.
+type assertion struct {
+	Assert struct {
+		Type      string          `json:"assert_type"`
+		Message   string          `json:"message"`
+		Hit       bool            `json:"hit"` // false if the assertion is only being declared
+		Condition bool            `json:"condition"`
+		Details   json.RawMessage `json:"details"`
+	} `json:"antithesis_assert"`
+}
+
+// reportAssertion records a failed Always or Unreachable as a failure, and a Sometimes or Reachable that held as a coverage marker.
+func (s *server) reportAssertion(line, stack []byte) {
+	var parsed assertion
+	if json.Unmarshal(line, &parsed) != nil || !parsed.Assert.Hit {
+		return
+	}
+
+	m := s.machine
+	a := parsed.Assert
+	message := strings.Join(strings.Fields(a.Message), " ")
+	switch {
+	case a.Condition && a.Type != "always":
+		m.host.reportOnce("reached "+message, harness.Event{Kind: harness.Reached, Node: m.name, Text: message})
+
+	case !a.Condition && a.Type != "sometimes":
+		text := "assertion failed: " + message + "\n"
+		if len(a.Details) > 0 {
+			text += "details: " + string(a.Details) + "\n"
+		}
+		text += serverStack(stack)
+
+		s.flushLog()
+		_, _ = fmt.Fprintln(&s.process.log, text)
+		m.host.reportOnce(m.name+" failed "+message, harness.Event{Kind: harness.NodeLogged, Node: m.name, Log: harness.Excerpt(text)})
+	}
+}
+
+// syscallNames names the unsupported system calls that Go servers are likely to make. The stack identifies any other.
+var syscallNames = map[int64]string{
+	unix.SYS_EXECVE:            "execve",
+	unix.SYS_CLONE:             "clone",
+	unix.SYS_CLONE3:            "clone3",
+	unix.SYS_WAIT4:             "wait4",
+	unix.SYS_WAITID:            "waitid",
+	unix.SYS_EPOLL_CREATE1:     "epoll_create1",
+	unix.SYS_EPOLL_CTL:         "epoll_ctl",
+	unix.SYS_EPOLL_PWAIT:       "epoll_pwait",
+	unix.SYS_PPOLL:             "ppoll",
+	unix.SYS_PSELECT6:          "pselect6",
+	unix.SYS_EVENTFD2:          "eventfd2",
+	unix.SYS_TIMERFD_CREATE:    "timerfd_create",
+	unix.SYS_SIGNALFD4:         "signalfd4",
+	unix.SYS_INOTIFY_INIT1:     "inotify_init1",
+	unix.SYS_INOTIFY_ADD_WATCH: "inotify_add_watch",
+	unix.SYS_FANOTIFY_INIT:     "fanotify_init",
+	unix.SYS_IO_SETUP:          "io_setup",
+	unix.SYS_IO_URING_SETUP:    "io_uring_setup",
+	unix.SYS_MEMFD_CREATE:      "memfd_create",
+	unix.SYS_MREMAP:            "mremap",
+	unix.SYS_MINCORE:           "mincore",
+	unix.SYS_MKNODAT:           "mknodat",
+	unix.SYS_SENDMMSG:          "sendmmsg",
+	unix.SYS_RECVMMSG:          "recvmmsg",
+	unix.SYS_SOCKET:            "socket",
+	unix.SYS_SOCKETPAIR:        "socketpair",
+	unix.SYS_SETSOCKOPT:        "setsockopt",
+	unix.SYS_SENDMSG:           "sendmsg",
+	unix.SYS_IOCTL:             "ioctl",
+	unix.SYS_FCNTL:             "fcntl",
+	unix.SYS_PRCTL:             "prctl",
+	unix.SYS_SETSID:            "setsid",
+	unix.SYS_SETPGID:           "setpgid",
+	unix.SYS_GETPGID:           "getpgid",
+	unix.SYS_GETPRIORITY:       "getpriority",
+	unix.SYS_SETUID:            "setuid",
+	unix.SYS_SETGID:            "setgid",
+	unix.SYS_CAPGET:            "capget",
+	unix.SYS_CHROOT:            "chroot",
+	unix.SYS_MOUNT:             "mount",
+	unix.SYS_UNSHARE:           "unshare",
+	unix.SYS_SETNS:             "setns",
+	unix.SYS_PTRACE:            "ptrace",
+	unix.SYS_BPF:               "bpf",
+	unix.SYS_PERF_EVENT_OPEN:   "perf_event_open",
+	unix.SYS_ADJTIMEX:          "adjtimex",
+	unix.SYS_CLOCK_SETTIME:     "clock_settime",
+	unix.SYS_CLOCK_NANOSLEEP:   "clock_nanosleep",
+	unix.SYS_CLOCK_GETRES:      "clock_getres",
+	unix.SYS_TIMES:             "times",
+	unix.SYS_SETITIMER:         "setitimer",
+	unix.SYS_RT_SIGACTION:      "rt_sigaction",
+	unix.SYS_RT_SIGPROCMASK:    "rt_sigprocmask",
+	unix.SYS_FUTEX:             "futex",
+	unix.SYS_SHMGET:            "shmget",
+	unix.SYS_SETXATTR:          "setxattr",
+	unix.SYS_FSETXATTR:         "fsetxattr",
+	unix.SYS_PREADV2:           "preadv2",
+	unix.SYS_PWRITEV2:          "pwritev2",
+	unix.SYS_TEE:               "tee",
+	unix.SYS_VMSPLICE:          "vmsplice",
+	unix.SYS_GETCPU:            "getcpu",
+}

@@ -1,0 +1,170 @@
+//go:build linux && (amd64 || arm64)
+
+package lockstep
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+	"github.com/capsize-dev/capsize/targets/native/hub"
+)
+
+// scratch is where the nodes' root directories are mounted, in the coordinator's own mount namespace. It exists on every host, has the
+// same name in every run, and holds nothing that the coordinator or a node needs.
+const scratch = "/sys"
+
+// The sizes of the file systems, which are kept in memory.
+const (
+	diskLimit = "1g"
+	rootLimit = "256m" // includes /tmp
+)
+
+func mountScratch() error {
+	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
+		return advice.Error{Err: fmt.Errorf("cannot mount the nodes' file systems: %w", err), Do: "capsize doctor"}
+	}
+	return mountMemory(scratch, "1m")
+}
+
+// mountMemory mounts an empty file system. Its inode numbers are deterministic.
+func mountMemory(dir, size string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	if err := unix.Mount("tmpfs", dir, "tmpfs", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "mode=755,size="+size); err != nil {
+		return fmt.Errorf("mount %s: %w", dir, err)
+	}
+	return nil
+}
+
+// root is the root directory of a node. It holds none of the host's files except those that are shown.
+type root struct {
+	dir string
+	fd  int
+}
+
+func makeRoot(name string, names, shown []string) (root, error) {
+	r := root{dir: filepath.Join(scratch, name)}
+	if err := errors.Join(mountMemory(r.dir, rootLimit), mountMemory(r.path(wire.DataDir), diskLimit)); err != nil {
+		return r, err
+	}
+
+	hosts := "127.0.0.1 localhost\n"
+	for i, other := range names {
+		hosts += hub.Address(i).String() + " " + other + "\n"
+	}
+	files := [][2]string{
+		{"/etc/hosts", hosts},
+		{"/etc/hostname", name + "\n"},
+		{"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"},
+		{"/etc/resolv.conf", ""},
+		{"/etc/passwd", "node:x:1000:1000::" + wire.DataDir + ":/bin/sh\n"},
+		{"/etc/group", "node:x:1000:\n"},
+		{serverPath, ""},
+	}
+	for _, file := range files {
+		if err := r.write(file[0], file[1]); err != nil {
+			return r, err
+		}
+	}
+
+	err := errors.Join(
+		os.Mkdir(r.path(hub.Tmp), 0o755),
+		os.Mkdir(r.path("/dev"), 0o755),
+		os.Symlink(hub.Tmp, r.path("/dev/shm")),
+		os.MkdirAll(r.path("/proc/self"), 0o755),
+		os.Symlink(serverPath, r.path("/proc/self/exe")),
+	)
+	for _, path := range slices.Compact(slices.Sorted(slices.Values(shown))) {
+		err = errors.Join(err, r.show(filepath.Clean(path)))
+	}
+	if err != nil {
+		return r, err
+	}
+
+	r.fd, err = unix.Open(r.dir, unix.O_DIRECTORY|unix.O_CLOEXEC, 0)
+	return r, err
+}
+
+// serverPath is what os.Executable returns on a node. The file is empty.
+const serverPath = "/usr/local/bin/server"
+
+// path returns the coordinator's name for a file of the node.
+func (r root) path(inside string) string { return filepath.Join(r.dir, inside) }
+
+// write creates a file. It does not follow a link that a node has left in its directory.
+func (r root) write(path, content string) error {
+	dir, err := os.OpenRoot(r.dir)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = dir.Close() }()
+
+	path = strings.TrimPrefix(path, "/")
+	return errors.Join(dir.MkdirAll(filepath.Dir(path), 0o755), dir.WriteFile(path, []byte(content), 0o644))
+}
+
+// show makes a file or directory of the host appear at the same path in the node, read-only.
+func (r root) show(path string) error {
+	isInside := func(dir string) bool { return strings.HasPrefix(path, dir+"/") }
+	switch {
+	case path == "/", slices.Contains(hub.Hidden, path), path == scratch, isInside("/dev"), isInside("/proc"), isInside(scratch):
+		return nil // the node has its own
+	case isInside(wire.DataDir):
+		return advice.Refuse("nodes cannot access %s, because each node's own disk is mounted at %s", path, wire.DataDir).
+			Try("move the file or directory out of " + wire.DataDir)
+	}
+
+	at := r.path(path)
+	if _, err := os.Lstat(at); err == nil {
+		return nil // it is in a directory that is shown, or the node has its own
+	}
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+	case info.IsDir():
+		err = os.MkdirAll(at, 0o755)
+	default:
+		err = r.write(path, "")
+	}
+
+	if err == nil {
+		err = unix.Mount(path, at, "", unix.MS_BIND|unix.MS_REC, "")
+	}
+	if err == nil {
+		readOnly := unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY | unix.MOUNT_ATTR_NOSUID | unix.MOUNT_ATTR_NODEV}
+		err = unix.MountSetattr(unix.AT_FDCWD, at, unix.AT_RECURSIVE, &readOnly)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot share %s with the nodes: %w", path, err)
+	}
+	return nil
+}
+
+func (r root) replaceDisk() error {
+	if err := unix.Unmount(r.path(wire.DataDir), unix.MNT_DETACH|unix.UMOUNT_NOFOLLOW); err != nil {
+		return fmt.Errorf("unmount the disk: %w", err)
+	}
+	return mountMemory(r.path(wire.DataDir), diskLimit)
+}
+
+// emptyTemp removes the node's temporary files. Files of the host that are shown there cannot be removed, and stay.
+func (r root) emptyTemp() error {
+	dir, err := os.OpenRoot(r.dir)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = dir.Close() }()
+
+	temp := strings.TrimPrefix(hub.Tmp, "/")
+	_ = dir.RemoveAll(temp)
+	return dir.MkdirAll(temp, 0o755)
+}

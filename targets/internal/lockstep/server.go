@@ -1,0 +1,289 @@
+//go:build linux && (amd64 || arm64)
+
+package lockstep
+
+import (
+	"encoding/binary"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+)
+
+// server is a real process of the server, which runs only during its steps.
+type server struct {
+	process *process
+	machine *machine
+	child   child
+	sockets sockets
+
+	wake    chan struct{} // signals new input, or the end of the instance
+	changed *sync.Cond    // signals the end of a pause or of the instance, and room for input
+	timer   *time.Timer
+
+	paused bool
+	gone   bool
+	steps  int
+}
+
+// server returns the running server, or nil.
+func (m *machine) server() *server {
+	for _, p := range m.processes {
+		if s, ok := p.running.(*server); ok {
+			return s
+		}
+	}
+	return nil
+}
+
+// Servers seed their random numbers with the time. If all nodes started at the same instant, their elections could tie forever.
+const maxStartDelay = time.Millisecond
+
+// yieldIntervals are the average numbers of scheduling points between random yields. Each process uses one of them.
+var yieldIntervals = []int64{16, 128, 1024}
+
+func startServer(p *process) (instance, error) {
+	m := p.machine
+	log, err := newLogFile()
+	if err != nil {
+		return nil, err
+	}
+
+	s := &server{
+		process: p, machine: m, child: child{log: log},
+		wake: make(chan struct{}, 1), changed: sync.NewCond(&m.host.mu), timer: time.NewTimer(time.Hour),
+	}
+	s.sockets = sockets{server: s, open: map[uint64]*socket{}}
+
+	// The runtime replaces a seed that has a word of zeros with real random bytes.
+	binary.LittleEndian.PutUint64(m.shared.Seed[:8], m.rng.Uint64()|1)
+	binary.LittleEndian.PutUint64(m.shared.Seed[8:], m.rng.Uint64()|1)
+	m.shared.YieldInterval = yieldIntervals[m.rng.IntN(len(yieldIntervals))]
+	m.shared.Input.Size = 0
+	clear(m.disk.syncs)
+
+	go s.run(time.Duration(m.rng.Int64N(int64(maxStartDelay))))
+	return s, nil
+}
+
+// run takes steps until the process has exited or was killed.
+func (s *server) run(startDelay time.Duration) {
+	defer s.machine.host.lock()()
+	defer s.timer.Stop()
+
+	s.sleep(startDelay)
+	for s.awaitResume() {
+		result := s.step()
+
+		// Others see the results of a computation only once it has taken its time.
+		s.sleep(result.duration)
+		if !s.awaitResume() {
+			return
+		}
+		s.sockets.transmit()
+
+		switch {
+		case result.exited:
+			s.release()
+			s.process.exit(result.exitCode)
+			return
+		case result.site != "":
+			s.holdAt(result.site)
+		default:
+			s.awaitWork(result.nextTimer)
+		}
+	}
+}
+
+// stepResult describes how a step ended.
+type stepResult struct {
+	duration  time.Duration
+	nextTimer int64  // see wire.Control
+	site      string // the breakpoint at which the node has stopped, or ""
+	exited    bool
+	exitCode  int
+}
+
+// logFlushInterval is the number of steps after which the log is moved to bounded memory.
+const logFlushInterval = 1024
+
+// step lets the node run until it is idle. It handles all of the node's output except for its network traffic.
+func (s *server) step() stepResult {
+	m := s.machine
+	start := time.Now().UnixNano()
+	m.shared.Now = start
+	m.shared.WallOffset = int64(m.host.dateOffset + m.clock.ahead())
+	m.shared.Output.Size = 0
+
+	result := s.takeTurn()
+	computed := time.Duration(m.shared.Now - start)
+	result.duration = computed + m.cpu.throttle(computed)
+	result.nextTimer = m.shared.NextTimer
+
+	m.shared.Input.Size = 0
+	s.changed.Broadcast()
+	select {
+	case <-s.wake:
+	default:
+	}
+
+	for frame := range frames(&m.shared.Output) {
+		switch {
+		case frame.Kind == wire.Stopped:
+			result.site = string(frame.Data)
+		case frame.Kind >= wire.Signal:
+			s.handleReport(frame)
+		case frame.Kind >= wire.Created:
+			m.disk.record(frame)
+		}
+	}
+
+	s.steps++
+	if s.steps%logFlushInterval == 0 {
+		s.flushLog()
+	}
+	return result
+}
+
+// takeTurn blocks the coordinator while the node runs. The first turn starts the real process.
+func (s *server) takeTurn() stepResult {
+	m := s.machine
+	if s.child.pid == 0 {
+		if err := s.child.start(m, s.process.spec.Command, s.environment()); err != nil {
+			m.host.Env.Lost(fmt.Errorf("cannot start the server on %s: %w", m.name, err))
+			return stepResult{exited: true, exitCode: 1}
+		}
+	} else {
+		giveTurn(&m.shared.Turn)
+	}
+
+	switch s.child.awaitTurn(&m.shared.Turn) {
+	case turnReturned:
+		return stepResult{}
+	case childSpun:
+		s.reportSpin()
+	case childKilled:
+		m.host.Env.Lost(fmt.Errorf("the server on %s was killed from outside the simulation, perhaps because the host is out of memory", m.name))
+	case childExited:
+	}
+	return stepResult{exited: true, exitCode: s.child.exitCode}
+}
+
+// environment returns the variables of the server, which inherits none.
+func (s *server) environment() []string {
+	values := map[string]string{"HOME": wire.DataDir, "ANTITHESIS_SDK_LOCAL_OUTPUT": wire.AssertionsPath}
+	maps.Copy(values, s.process.spec.Env)
+	for _, variable := range s.machine.host.Env.Variables {
+		name, value, _ := strings.Cut(variable, "=")
+		values[name] = value
+	}
+
+	// The user's PATH would make the run depend on the host, and the node has no programs.
+	values["PATH"] = "/usr/local/bin:/usr/bin:/bin"
+	values["GOMAXPROCS"] = "1"
+
+	var all []string
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		all = append(all, name+"="+values[name])
+	}
+	return all
+}
+
+// frames iterates over a queue.
+func frames(queue *wire.Queue) func(yield func(wire.Frame) bool) {
+	return func(yield func(wire.Frame) bool) {
+		frame, next, ok := queue.At(0)
+		for ok && yield(frame) {
+			frame, next, ok = queue.At(next)
+		}
+	}
+}
+
+// sleep lets virtual time pass, without the lock.
+func (s *server) sleep(duration time.Duration) {
+	s.machine.host.mu.Unlock()
+	time.Sleep(duration)
+	s.machine.host.mu.Lock()
+}
+
+// awaitResume waits while the process is paused, and reports whether it still exists.
+func (s *server) awaitResume() bool {
+	for s.paused && !s.gone {
+		s.changed.Wait()
+	}
+	return !s.gone
+}
+
+// awaitWork waits for input, or until the node's next timer.
+func (s *server) awaitWork(nextTimer int64) {
+	s.machine.host.mu.Unlock()
+	defer s.machine.host.mu.Lock()
+
+	if nextTimer == 0 {
+		<-s.wake
+		return
+	}
+	s.timer.Reset(time.Duration(nextTimer - time.Now().UnixNano()))
+	select {
+	case <-s.wake:
+	case <-s.timer.C:
+	}
+}
+
+// holdAt tells RunTo where the node has stopped. Virtual time passes only once its caller has injected the fault.
+func (s *server) holdAt(site string) {
+	m := s.machine
+	if m.shared.Breakpoint.Active {
+		m.shared.Breakpoint.Active = false
+		m.breakpoint <- site
+	}
+	s.sleep(time.Nanosecond)
+}
+
+// deliver adds a frame to the input of the next step.
+func (s *server) deliver(frame wire.Frame) {
+	if s.gone {
+		return
+	}
+	if !s.machine.shared.Input.Put(frame) {
+		s.machine.host.Env.Lost(fmt.Errorf("%s has received more input at once than the simulator can hold", s.machine.name))
+	}
+	signal(s.wake)
+}
+
+// inputIsFull reports whether new data has to wait for the next step.
+func (s *server) inputIsFull() bool { return s.machine.shared.Input.Size > wire.QueueSize/2 }
+
+func (s *server) kill() {
+	s.child.kill()
+	s.release()
+}
+
+// release frees what the process has held. Its connections are closed, as Linux does when a process exits.
+func (s *server) release() {
+	s.flushLog()
+	s.child.log.close()
+	s.gone = true
+	s.sockets.closeAll()
+	s.changed.Broadcast()
+	signal(s.wake)
+}
+
+func (s *server) signal(number syscall.Signal) {
+	s.deliver(wire.Frame{Kind: wire.Signal, A: int64(number)})
+}
+
+func (s *server) setPaused(paused bool) {
+	s.paused = paused
+	if !paused {
+		s.sockets.resume()
+		s.changed.Broadcast()
+	}
+}
+
+func (s *server) flushLog() { s.child.log.moveTo(&s.process.log) }
