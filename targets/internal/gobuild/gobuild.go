@@ -1,0 +1,157 @@
+// Package gobuild compiles the server of a "go run" command line for one of the runtimes, and caches the executable.
+//
+// Builds are reproducible: the same source, flags and toolchain give the same SHA-256 in any directory. A published module at an
+// exact version is built once, and then works offline. Any other package is passed to the go command once per process, so Go's
+// own cache decides what has to be compiled again.
+package gobuild
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/gorun"
+)
+
+// Request describes a build.
+type Request struct {
+	gorun.Command        // its Args are ignored
+	Name          string // of the executable, and of the server in messages
+	// Runtime is harness.NativeRuntime, ContainerRuntime or VirtualRuntime. Only a native server can use cgo.
+	Runtime string
+}
+
+// outcome is the result of a request in this process.
+type outcome struct {
+	turn   chan struct{} // a lock that can be given up when a context ends
+	server harness.Executable
+	err    error
+}
+
+// outcomes has an *outcome for each request, so that all runs of a batch use one executable even if the source changes meanwhile.
+var outcomes sync.Map
+
+// Build returns the executable for a request. It is safe for concurrent use, also by several processes, which then share one
+// build. The error of a mistake in the command line or in the source wraps harness.ErrRefused.
+func Build(ctx context.Context, r Request, progress func(string)) (harness.Executable, error) {
+	var err error
+	if r.Dir, err = filepath.Abs(r.Dir); err != nil {
+		return harness.Executable{}, err
+	}
+	r.Go = cmp.Or(r.Go, "go")
+	r.Args = nil
+
+	stored, _ := outcomes.LoadOrStore(fmt.Sprintf("%q", r), &outcome{turn: make(chan struct{}, 1)})
+	o := stored.(*outcome)
+	select {
+	case o.turn <- struct{}{}:
+		defer func() { <-o.turn }()
+	case <-ctx.Done():
+		return harness.Executable{}, ctx.Err()
+	}
+	if o.err != nil || markUsed(o.server) {
+		return o.server, o.err
+	}
+
+	server, err := build(ctx, r, progress)
+	if ctx.Err() != nil {
+		return harness.Executable{}, fmt.Errorf("the build of %s was interrupted: %w", r.Name, ctx.Err())
+	}
+	o.server = server
+	o.err = err
+	return server, err
+}
+
+// builder is the state of one build.
+type builder struct {
+	Request
+	progress func(string)
+	cache    cache
+	tool     toolchain
+	module   module // the zero value unless the package is PATH@VERSION
+	work     string // a temporary directory
+}
+
+func build(ctx context.Context, r Request, progress func(string)) (none harness.Executable, err error) {
+	b := &builder{Request: r, progress: progress}
+	if err := b.checkSystem(); err != nil {
+		return none, err
+	}
+	if b.cache, err = openCache(); err != nil {
+		return none, err
+	}
+	if err := b.identify(ctx); err != nil {
+		return none, err
+	}
+
+	key := b.key()
+	unlock, err := b.cache.lock(ctx, key, func() { progress("waiting for another process that is building " + r.Name) })
+	if err != nil {
+		return none, err
+	}
+	defer unlock()
+	previous, found := b.cache.lookUp(key)
+	if found && previous.Source != "" {
+		return previous, nil
+	}
+
+	if b.work, err = b.cache.tempDir(); err != nil {
+		return none, err
+	}
+	defer func() { _ = os.RemoveAll(b.work) }()
+	output := filepath.Join(b.work, "executable")
+	if found {
+		_ = os.Link(previous.Path, output) // the go command skips linking if its output is up to date
+	}
+	if err := b.compile(ctx, output); err != nil {
+		return none, err
+	}
+	defer b.cache.prune()
+	return b.cache.store(key, output, r.Name, harness.Executable{GoVersion: b.tool.GOVERSION, Source: b.source()})
+}
+
+// identify finds the toolchain, and the exact version of a published package.
+func (b *builder) identify(ctx context.Context) (err error) {
+	importPath, version := b.Versioned()
+	if version == "" {
+		b.tool, err = findToolchain(ctx, b.Go, b.Dir, b.environment()...)
+		return err
+	}
+
+	if b.tool, err = findToolchain(ctx, b.Go, b.Dir, append(b.environment(), outsideModules...)...); err != nil {
+		return err
+	}
+	if exactVersion.MatchString(version) {
+		return nil
+	}
+	b.progress("looking up " + b.Package[0])
+	if b.module, err = b.tool.findModule(ctx, importPath, version); err != nil {
+		return err
+	}
+	b.Package = []string{importPath + "@" + b.module.Version}
+	return nil
+}
+
+// source returns PACKAGE@VERSION for a published package, and otherwise "".
+func (b *builder) source() string {
+	if _, version := b.Versioned(); version == "" {
+		return ""
+	}
+	return b.Package[0]
+}
+
+// cacheFormat is part of every key. It must change whenever the same request is going to produce a different executable.
+const cacheFormat = "1"
+
+// key returns a hash of everything besides source files that determines the executable.
+func (b *builder) key() string {
+	dir := b.Dir
+	if b.source() != "" {
+		dir = ""
+	}
+	return hashOf(fmt.Sprintf("%q", []any{cacheFormat, dir, b.Package, b.Flags, b.Name, b.tool.settings, b.simulatorDigest()}))
+}

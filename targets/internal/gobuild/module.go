@@ -1,0 +1,165 @@
+package gobuild
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/version"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+)
+
+// module is a module as the go command describes it.
+type module struct {
+	Path, Version string
+	Dir           string
+	GoVersion     string // the go line of its go.mod
+}
+
+// exactVersion matches a version that always means the same source, unlike latest, v3.5 or the name of a branch.
+var exactVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+([-+][\w.+-]+)?$`)
+
+// notPublished matches the responses of module proxies and repositories to a module or version that does not exist.
+var notPublished = regexp.MustCompile(`404|410|not found|unknown revision|invalid version|no matching versions|malformed module path`)
+
+// findModule returns the module that provides a package at a version or a query, such as latest. It does not download the source.
+func (t toolchain) findModule(ctx context.Context, importPath, query string) (module, error) {
+	t = t.forPublished()
+	var first error
+	for prefix := importPath; prefix != "." && prefix != "/"; prefix = path.Dir(prefix) {
+		var found module
+		err := t.decode(ctx, &found, "list", "-m", "-json", prefix+"@"+query)
+		if err == nil {
+			return found, nil
+		}
+		first = cmp.Or(first, err)
+		if strings.Count(prefix, "/") <= 1 { // a host name alone is hardly ever a module
+			break
+		}
+	}
+
+	if first != nil && !notPublished.MatchString(first.Error()) {
+		return module{}, advice.Error{Err: fmt.Errorf("cannot download %s@%s", importPath, query)}.Because(first).
+			Try("check the network connection and GOPROXY")
+	}
+	refusal := advice.Refuse("cannot find version %s of %s", query, importPath)
+	if first != nil {
+		refusal = refusal.Because(first)
+	}
+	return module{}, refusal.Try("list the versions of its module: go list -m -versions " + importPath)
+}
+
+// forPublished returns the toolchain for requests about published modules, which must not depend on the user's own module.
+func (t toolchain) forPublished() toolchain {
+	root := filepath.VolumeName(t.dir) + string(filepath.Separator)
+	return t.in(root).with("GO111MODULE=on", "GOWORK=off", "GOFLAGS=-mod=mod")
+}
+
+// resolved has the results of [Resolve].
+var resolved sync.Map
+
+// Resolve returns the exact version that a query such as latest or v3.5 selects for a package. It gives the same result for the
+// life of the process. An exact version is returned as it is, without running the go command.
+func Resolve(ctx context.Context, importPath, query string) (string, error) {
+	if exactVersion.MatchString(query) {
+		return query, nil
+	}
+	key := importPath + "@" + query
+	if known, found := resolved.Load(key); found {
+		return known.(string), nil
+	}
+
+	tool, err := findToolchain(ctx, "go", os.TempDir(), outsideModules...)
+	if err != nil {
+		return "", err
+	}
+	found, err := tool.findModule(ctx, importPath, query)
+	if err != nil {
+		return "", err
+	}
+	known, _ := resolved.LoadOrStore(key, found.Version)
+	return known.(string), nil
+}
+
+// checkOut copies a published module into the work directory, makes it the main module of the build, and returns the directory of
+// the package in it. Building it in place is impossible: "go install" refuses a module with replace directives, and overlays cannot
+// change the module cache. As the main module, it keeps its own dependency versions and GODEBUG defaults.
+func (b *builder) checkOut(ctx context.Context) (dir string, err error) {
+	importPath, exact := b.Versioned()
+	b.progress("downloading " + b.source())
+	if b.module.Path == "" {
+		if b.module, err = b.tool.findModule(ctx, importPath, exact); err != nil {
+			return "", err
+		}
+	}
+	root := filepath.Join(b.work, "module")
+	if err := b.switchToolchain(ctx, root); err != nil {
+		return "", err
+	}
+
+	var download struct{ Dir, Error string }
+	text, err := b.tool.forPublished().run(ctx, nil, "mod", "download", "-json", b.module.Path+"@"+b.module.Version)
+	if json.Unmarshal(text, &download) == nil && download.Error != "" {
+		err = errors.New(download.Error)
+	}
+	if err != nil {
+		return "", advice.Error{Err: fmt.Errorf("cannot download %s", b.source())}.Because(err)
+	}
+	if err := errors.Join(os.RemoveAll(root), os.CopyFS(root, os.DirFS(download.Dir))); err != nil {
+		return "", err
+	}
+
+	dir = "." + strings.TrimPrefix(importPath, b.module.Path)
+	if _, err := os.Stat(filepath.Join(root, dir)); err != nil {
+		return "", advice.Refuse("the module %s@%s has no package %s", b.module.Path, b.module.Version, importPath)
+	}
+	return dir, b.detach(ctx, root)
+}
+
+// switchToolchain selects the toolchain for the module's Go version, and creates root as its working directory.
+func (b *builder) switchToolchain(ctx context.Context, root string) (err error) {
+	goMod := "module toolchain\n"
+	if b.module.GoVersion != "" {
+		goMod += "go " + b.module.GoVersion + "\n"
+	}
+	if err := errors.Join(os.Mkdir(root, 0o755), os.WriteFile(filepath.Join(root, "go.mod"), []byte(goMod), 0o644)); err != nil {
+		return err
+	}
+	if b.tool, err = findToolchain(ctx, b.Go, root, append(b.environment(), "GO111MODULE=on", "GOWORK=off")...); err != nil {
+		return err
+	}
+	if running := b.tool.release(); version.IsValid(running) && version.Compare(running, "go"+b.module.GoVersion) < 0 {
+		return tooOld(b.source(), b.module.GoVersion, running)
+	}
+	return b.pinToolchain()
+}
+
+// detach removes the replace directives that point to directories. Those hold other modules of the same repository, which are not
+// part of the download, so their published versions are used.
+func (b *builder) detach(ctx context.Context, root string) error {
+	if _, err := os.Stat(filepath.Join(root, "go.mod")); err != nil {
+		_, err := b.tool.run(ctx, nil, "mod", "init", b.module.Path)
+		return err
+	}
+	var goMod struct{ Replace []struct{ Old, New module } }
+	if err := b.tool.decode(ctx, &goMod, "mod", "edit", "-json"); err != nil {
+		return err
+	}
+
+	edit := []string{"mod", "edit", "-toolchain=none"}
+	for _, r := range goMod.Replace {
+		if r.New.Version == "" {
+			edit = append(edit, "-dropreplace="+strings.TrimSuffix(r.Old.Path+"@"+r.Old.Version, "@"))
+		}
+	}
+	_, err := b.tool.run(ctx, nil, edit...)
+	return err
+}

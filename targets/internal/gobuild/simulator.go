@@ -1,0 +1,153 @@
+package gobuild
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"go/version"
+	"maps"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest"
+)
+
+// checkSystem returns an error if the runtime of the request cannot run a server on this machine.
+func (b *builder) checkSystem() error { return checkSystem(b.Runtime, runtime.GOOS, runtime.GOARCH) }
+
+func checkSystem(where, goos, goarch string) error {
+	switch {
+	case goos != "linux" && where != harness.ContainerRuntime:
+		return advice.Error{
+			Err: fmt.Errorf("the %s runtime can run Go servers only on Linux, not on %s", where, goos),
+			Do:  "use --runtime containers, or run capsize in a Linux virtual machine",
+		}
+	case where == harness.VirtualRuntime && goarch != "amd64" && goarch != "arm64":
+		return advice.Error{
+			Err: fmt.Errorf("Go servers can be simulated only on amd64 and arm64, not on %s", goarch), //nolint:staticcheck // a name
+			Do:  "use --runtime containers",
+		}
+	}
+	return nil
+}
+
+// CanSimulate returns the version of the go command, or an error if this machine cannot build servers for simulation with it.
+func CanSimulate(ctx context.Context) (goVersion string, err error) {
+	if err := checkSystem(harness.VirtualRuntime, runtime.GOOS, runtime.GOARCH); err != nil {
+		return "", err
+	}
+	tool, err := findToolchain(ctx, "go", os.TempDir(), outsideModules...)
+	if err != nil {
+		return "", err
+	}
+	return tool.release(), checkRelease(tool.release())
+}
+
+// release returns the toolchain's version without the experiments that may follow it.
+func (t toolchain) release() string {
+	release, _, _ := strings.Cut(t.GOVERSION, " ")
+	return release
+}
+
+// checkRelease returns an error unless the simulator is known to work with the runtime of a Go release.
+func checkRelease(release string) error {
+	if slices.Contains(guest.GoVersions, version.Lang(release)) {
+		return nil
+	}
+	return advice.Error{
+		Err: fmt.Errorf("cannot simulate a server that is built with %s", release),
+		Why: "the simulator hooks into Go's runtime, and has been tested only with " + prose.And(guest.GoVersions),
+		Do:  "export GOTOOLCHAIN=" + guest.GoVersions[len(guest.GoVersions)-1] + ".0, or use --runtime native",
+	}
+}
+
+// simulatorDigest identifies the code that the build adds to the server.
+func (b *builder) simulatorDigest() string {
+	if b.Runtime != harness.VirtualRuntime {
+		return ""
+	}
+	return "simulator " + guest.Digest()
+}
+
+// pinToolchain makes the remaining commands of a build for simulation use the toolchain that has been selected. A toolchain in the
+// module cache is reached through a symbolic link, because the go command refuses overlays for files in that cache.
+func (b *builder) pinToolchain() (err error) {
+	if b.Runtime != harness.VirtualRuntime {
+		return nil
+	}
+	if err := checkRelease(b.tool.release()); err != nil {
+		return err
+	}
+	if !b.tool.inModuleCache(b.tool.GOROOT) {
+		return nil
+	}
+	if b.tool.GOROOT, err = b.cache.link(b.tool.GOROOT); err != nil {
+		return err
+	}
+	b.tool.program = filepath.Join(b.tool.GOROOT, "bin", "go")
+	b.tool = b.tool.with("GOROOT="+b.tool.GOROOT, "GOTOOLCHAIN=local")
+	return nil
+}
+
+func (t toolchain) inModuleCache(path string) bool {
+	return strings.HasPrefix(path, filepath.Clean(t.GOMODCACHE)+string(filepath.Separator))
+}
+
+// addSimulator returns the flags that compile the simulator into a main package. If the package is a list of files, it also returns
+// the files to add to that list.
+func (b *builder) addSimulator(ctx context.Context, main listedPackage) (flags, files []string, err error) {
+	overlay := map[string][]byte{}
+	if b.tool.inModuleCache(main.Dir) {
+		if main.Dir, overlay[b.tool.GOMOD], err = b.relocate(ctx, main); err != nil {
+			return nil, nil, err
+		}
+	}
+	added, err := guest.Prepare(b.tool.GOROOT, main.Dir, main.Module.Path)
+	if err != nil {
+		return nil, nil, fmt.Errorf("cannot add the simulator to %s: %w", b.Name, err)
+	}
+	maps.Copy(overlay, added.Overlay)
+
+	replace := map[string]string{}
+	for i, path := range slices.Sorted(maps.Keys(overlay)) {
+		replace[path] = filepath.Join(b.work, "overlay-"+strconv.Itoa(i))
+		if err := os.WriteFile(replace[path], overlay[path], 0o644); err != nil {
+			return nil, nil, err
+		}
+		if b.HasFiles() && filepath.Dir(path) == main.Dir {
+			dir, _ := filepath.Split(b.Package[0]) // the go command wants all files to spell their directory alike
+			files = append(files, dir+filepath.Base(path))
+		}
+	}
+	index, err := json.Marshal(map[string]any{"Replace": replace})
+	if err != nil {
+		return nil, nil, err
+	}
+
+	indexFile := filepath.Join(b.work, "overlay.json")
+	tags := strings.Fields(strings.ReplaceAll(b.flag("tags"), ",", " "))
+	flags = []string{
+		"-overlay=" + indexFile,
+		"-tags=" + strings.Join(append(tags, added.Tags...), ","),
+		"-ldflags=" + strings.TrimSpace(b.flag("ldflags")+" "+strings.Join(added.LDFlags, " ")),
+	}
+	return flags, files, os.WriteFile(indexFile, index, 0o644)
+}
+
+// relocate handles a main package that belongs to a dependency of the user's module. It returns the package's directory outside the
+// module cache, and a version of the user's go.mod that points there.
+func (b *builder) relocate(ctx context.Context, main listedPackage) (dir string, goMod []byte, err error) {
+	link, err := b.cache.link(main.Module.Dir)
+	if err != nil {
+		return "", nil, err
+	}
+	goMod, err = b.tool.run(ctx, nil, "mod", "edit", "-print", "-replace="+main.Module.Path+"="+link)
+	return link + strings.TrimPrefix(main.Dir, main.Module.Dir), goMod, err
+}
