@@ -35,7 +35,7 @@ const (
 
 // Run runs a test and judges the recorded history:
 //
-//  1. It creates the folder of the run and writes run.json.
+//  1. It builds the server, if the target is a [Builder]. Then it creates the folder of the run and writes run.json.
 //  2. The target starts a cluster. Run checks that the cluster supports the workload and the faults.
 //  3. Workers make calls, and faults are injected, until the time limit. Each event is written to disk as it happens.
 //  4. All faults are healed, even if something failed.
@@ -52,6 +52,9 @@ const (
 func Run(ctx context.Context, test Test) (Results, error) {
 	test, schedule, err := prepare(test)
 	if err != nil {
+		return Results{}, err
+	}
+	if test.Server, err = Build(ctx, test); err != nil {
 		return Results{}, err
 	}
 	if test.Runtime != NativeRuntime { // whose nodes inherit nothing
@@ -130,6 +133,7 @@ func newRun(test Test, schedule [][]Strike, folder store.Folder) (*run, error) {
 		return nil, err
 	}
 	r := &run{test: test, folder: folder, schedule: schedule, info: newInfo(test, folder.ID()), events: events}
+	r.info.SetServer(test.Server)
 	r.secrets = secretsOf(test.Target, r.info)
 	r.test.Log = r.secrets.Logger(test.Log)
 	r.lost, r.lose = context.WithCancelCause(context.Background())

@@ -54,6 +54,12 @@ type Installable interface {
 	Installed() error
 }
 
+// VersionSelector is an optional interface of a [Target] that can run other versions of its server. Users type NAME@VERSION.
+type VersionSelector interface {
+	// AtVersion returns the target for a version such as 3.5.2 or latest. The result's name ends with the exact version.
+	AtVersion(version string) (Target, error)
+}
+
 // About describes a target.
 type About struct {
 	Summary string // one line
@@ -127,7 +133,7 @@ type Env struct {
 	Runtime string // one of the target's About.Runtimes; "" means the first
 	Image   string // the container image; "" means the target's own
 	Tuning  Tuning // only in virtual time, with values from [SettingsOf]
-	Server  string // the path of the executable that the target has built for this run; "" if it has built none
+	Server  string // the path of the executable that a [Builder] has built for this run; "" if it has built none
 	// Variables are those of [Test].Env, as NAME=VALUE, for nodes that do not inherit the environment of this process.
 	Variables []string
 	// DiskLimit is the size in bytes of each node's disk, if a fault is going to fill it; 0 means no limit.

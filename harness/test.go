@@ -35,6 +35,8 @@ type Test struct {
 	Runtime string // one of the target's About.Runtimes; "" means the first
 	Image   string // the container image, instead of the target's own
 	Tuning  Tuning // of a cluster in virtual time
+	// Server is an earlier result of [Build] for this target and runtime. Without it, the run calls Build.
+	Server Executable
 	// Env has variables of the environment for the nodes: NAME=VALUE, or NAME for one that this process may have. In virtual
 	// time and in namespaces they get no others. Otherwise they are set in this process while the run lasts.
 	// The run's files have each entry as it is given here, so pass a secret by NAME.
@@ -56,6 +58,7 @@ type Phase string
 
 // The phases of a run, in order.
 const (
+	PhaseBuild  Phase = "build" // only if a [Builder] has something to do
 	PhaseStart  Phase = "start"
 	PhaseLoad   Phase = "load"
 	PhaseHeal   Phase = "heal"

@@ -25,9 +25,22 @@ func (v *liveView) followCheck(ctx context.Context, ops int, limit time.Duration
 func (v *liveView) followVirtual(ctx context.Context, test *harness.Test) (_ context.Context, stop func()) {
 	ctx, checked := watchCheck(ctx)
 	var simulated atomic.Int64
-	test.Watch = func(s harness.Status) { simulated.Store(int64(s.Elapsed)) }
+	var build atomic.Pointer[harness.Status] // the last report of the build
+	var building atomic.Bool
+	test.Watch = func(s harness.Status) {
+		if s.Phase == harness.PhaseBuild {
+			build.Store(&s)
+		} else {
+			simulated.Store(int64(s.Elapsed))
+		}
+		building.Store(s.Phase == harness.PhaseBuild)
+	}
 	began, limit := time.Now(), test.TimeLimit
 	return ctx, v.follow(func() progress {
+		if building.Load() {
+			began = time.Now()
+			return progress{done: build.Load().PhaseDetail}
+		}
 		s, done := checked(), time.Duration(simulated.Load())
 		if s.PhaseDetail = "checking"; s.ToCheck > 0 || s.Found || done >= limit {
 			return checkProgress(s)

@@ -1,8 +1,10 @@
 package plans
 
 import (
+	"cmp"
 	"errors"
 	"path"
+	"path/filepath"
 	"regexp"
 	"strings"
 
@@ -10,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/gorun"
 )
 
 // DefaultFile is the plan of a project's own server, in the folder where the user is.
@@ -59,8 +62,14 @@ var (
 	plainName   = regexp.MustCompile(`^[A-Za-z][\w-]*`)
 )
 
-// Name returns what to call the server of a command: its program, its script, or the last command of a shell.
+// Name returns what to call the server of a command: its program, its script, its Go package, or the last command of a shell.
 func (c Command) Name() string {
+	if run, _ := gorun.Parse(c); run != nil {
+		if run.Name() == "" { // the package is the current directory, or a parent of it
+			run.Dir, _ = filepath.Abs(run.Dir)
+		}
+		return cmp.Or(run.Name(), "server")
+	}
 	words := []string(c)
 	if len(c) > 2 && strings.HasSuffix(c[0], "sh") && strings.HasPrefix(c[1], "-") {
 		words = strings.Fields(lastCommand.ReplaceAllString(strings.TrimSpace(strings.ReplaceAll(c[2], "\\\n", " ")), ""))

@@ -50,10 +50,22 @@ func (c Parts) set(name string, values ...string) string {
 	return c.key(name) + between + strings.Join(values, "")
 }
 
-// Target returns the target with a name.
+// Target returns the target with a name. NAME@VERSION selects a version of a [harness.VersionSelector].
 func (c Parts) Target(name string) (harness.Target, error) {
 	target, err := harness.Find("target", name, c.Targets, harness.Target.Name)
-	return target, refused(err, "capsize list targets")
+	base, version, hasVersion := strings.Cut(name, "@")
+	if err == nil || !hasVersion {
+		return target, refused(err, "capsize list targets")
+	}
+
+	if target, err = c.Target(base); err != nil {
+		return nil, err
+	}
+	selector, selects := target.(harness.VersionSelector)
+	if !selects {
+		return nil, advice.Refuse("%s has only one version", base).Try("remove @" + version)
+	}
+	return selector.AtVersion(version)
 }
 
 // TargetOf returns the target that a plan names or describes.

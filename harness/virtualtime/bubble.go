@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
+	"github.com/capsize-dev/capsize/harness/virtualtime/internal/cryptorand"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
@@ -25,6 +26,9 @@ import (
 func Record(t *testing.T, test harness.Test) {
 	options := &recording.Options{Stop: childCheckpoint(), Secrets: secret.New(strings.Fields(os.Getenv(secretsVariable))...)}
 	test = recordedPart(test)
+	if test.Server.Path != "" {
+		keepFilesFromNodes()
+	}
 
 	// What the process did up to here has no effect on the history.
 	alignHeap()
@@ -65,7 +69,10 @@ func recordedPart(test harness.Test) harness.Test {
 	test.FailFast = false
 	test.Argv = nil
 	test.Repro = ""
-	test.Env = nil // the variables are in the environment of this process
+	test.Server = harness.Executable{Path: os.Getenv(cryptorand.ServerVariable)}
+	if test.Server.Path == "" {
+		test.Env = nil // the nodes run in this process, which has the variables
+	}
 
 	converges := slices.Contains(test.Require.Guarantees, harness.Converges)
 	test.Require = harness.Needs{}

@@ -1,17 +1,20 @@
 package virtualtime
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/virtualtime/internal/cryptorand"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
@@ -22,6 +25,10 @@ const outputFile = "output.log"
 // heldFolder is the path of the folder for a child that repeats exactly. It is the same for all runs: even the length
 // of a path would change where the child's memory is, and with it the order of some maps.
 const heldFolder = "/proc/self/fd/3"
+
+// heldServer is the path of the server's executable in a child, wherever the parent has found it. It follows the files of the
+// checkpoints.
+const heldServer = "/proc/self/fd/6"
 
 // tempFolder is the folder for a child's temporary files, in the folder of its run. Each child begins with an empty one.
 const tempFolder = "tmp"
@@ -42,9 +49,23 @@ func environment(folder string, variables, secrets []string) []string {
 	})
 }
 
-// variablesOf returns the variables of a test as NAME=VALUE.
+// secretNames returns the environment variables whose values must not appear in the files of a run.
+func secretNames(test harness.Test) []string {
+	names := secret.NamesInEnv(test.Env)
+	if keeper, ok := test.Target.(interface{ SecretVariables() []string }); ok {
+		names = append(names, keeper.SecretVariables()...)
+	}
+	return names
+}
+
+// variablesOf returns the variables that the child of a test needs, as NAME=VALUE.
 func variablesOf(test harness.Test) ([]string, error) {
-	variables, err := harness.Environ(test.Env)
+	wanted := test.Env
+	if test.Server.Path != "" {
+		// The nodes are processes with an environment of their own. The child needs only the values that the test leaves out.
+		wanted = append(secretNames(test), cryptorand.ServerVariable+"="+heldServer)
+	}
+	variables, err := harness.Environ(wanted)
 	for _, variable := range variables {
 		name, _, _ := strings.Cut(variable, "=")
 		for _, ours := range environment("", nil, nil) {
@@ -90,10 +111,20 @@ type launcher struct {
 	failFast  bool     // whether the next child is stopped at the first violation
 }
 
+// newLauncher builds the server of a test, if it has one, and returns a launcher that still lacks its folder.
+func newLauncher(ctx context.Context, test harness.Test, child Child) (_ launcher, err error) {
+	test.Runtime = cmp.Or(test.Runtime, harness.VirtualRuntime)
+	if test.Server, err = harness.Build(ctx, test); err != nil {
+		return launcher{}, err
+	}
+	variables, err := variablesOf(test)
+	return launcher{test: test, child: child, variables: variables}, err
+}
+
 // record starts children until one has recorded a run. It returns ErrNoTrace besides if the run does not repeat exactly.
 func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inexact, err error) {
 	due := duesOf(schedule)
-	secrets := secret.NamesInEnv(l.test.Env)
+	secrets := secretNames(l.test)
 	for range attempts {
 		code, err := l.start(ctx, due, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
 			cmd.Env = environment(heldFolder, l.variables, secrets)
@@ -118,6 +149,8 @@ func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inex
 	}
 	_, err = l.start(ctx, nil, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
 		cmd.Env = append(environment(l.folder.Dir, l.variables, secrets), "TMP="+l.folder.Path(tempFolder)) // as Windows has it
+		runtime.LockOSThread()                                                                              // a child in namespaces is killed when the thread that started it exits
+		defer runtime.UnlockOSThread()
 		if err := cmd.Start(); err != nil {
 			return 0, err
 		}
@@ -129,7 +162,7 @@ func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inex
 }
 
 // start runs a child in the way of run, and returns its exit code. An error says why it has recorded no complete run.
-func (l launcher) start(ctx context.Context, due []byte, run func(cmd *exec.Cmd, started func(*os.Process)) (int, error)) (int, error) {
+func (l launcher) start(ctx context.Context, due []byte, run runFunc) (int, error) {
 	folder := l.folder
 	if err := empty(folder); err != nil { // another child may have had to begin again
 		return 0, err
@@ -182,13 +215,30 @@ func (l launcher) start(ctx context.Context, due []byte, run func(cmd *exec.Cmd,
 	if inheritsFiles {
 		cmd.ExtraFiles = append([]*os.File{held}, checkpoints.childFiles...)
 	}
-	g := guard{checking: &checkpoints.checking}
-	code, err := run(cmd, func(p *os.Process) { g.begin(ctx, p, folder) })
+	return l.supervise(ctx, cmd, &guard{checking: &checkpoints.checking}, run)
+}
+
+// runFunc starts a child, passes its process to started, and returns its exit code.
+type runFunc func(cmd *exec.Cmd, started func(*os.Process)) (int, error)
+
+// supervise gives a child its server, if the test has one, and runs it under a guard.
+func (l launcher) supervise(ctx context.Context, cmd *exec.Cmd, g *guard, run runFunc) (int, error) {
+	if path := l.test.Server.Path; path != "" {
+		server, err := os.Open(path)
+		if err != nil {
+			return 0, err
+		}
+		defer func() { _ = server.Close() }()
+		cmd.ExtraFiles = append(cmd.ExtraFiles, server)
+		isolate(cmd)
+	}
+
+	code, err := run(cmd, func(p *os.Process) { g.begin(ctx, p, l.folder) })
 	stuck := g.end()
 	if err != nil || code == exitAgain || ctx.Err() != nil {
-		return code, err
+		return code, explainStart(cmd, err)
 	}
-	return code, outcome(folder, code, stuck)
+	return code, outcome(l.folder, code, stuck)
 }
 
 func empty(folder store.Folder) error {

@@ -1,6 +1,7 @@
 package virtualtime
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"debug/elf"
 	"encoding/binary"
@@ -26,7 +27,10 @@ func launch(cmd *exec.Cmd, seed uint64, started func(*os.Process)) (int, error) 
 	runtime.LockOSThread() // only the thread that started a process can trace it
 	defer runtime.UnlockOSThread()
 	// In a group of their own, all threads of the process can be waited for together.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Ptrace: true, Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	cmd.SysProcAttr = cmp.Or(cmd.SysProcAttr, &syscall.SysProcAttr{})
+	cmd.SysProcAttr.Setpgid = true
+	cmd.SysProcAttr.Ptrace = true
+	cmd.SysProcAttr.Pdeathsig = syscall.SIGKILL
 	if err := cmd.Start(); err != nil {
 		if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.ENOSYS) || errors.Is(err, syscall.EACCES) {
 			err = fmt.Errorf("%w: %w", ErrNoTrace, err)

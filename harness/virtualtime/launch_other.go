@@ -10,3 +10,9 @@ import (
 func launch(*exec.Cmd, uint64, func(*os.Process)) (int, error) { return 0, ErrNoTrace }
 
 func alignHeap() {}
+
+func isolate(*exec.Cmd) {}
+
+func explainStart(_ *exec.Cmd, err error) error { return err }
+
+func keepFilesFromNodes() {}

@@ -18,9 +18,13 @@
 // The history does not depend on anything that the nodes cannot observe. The child receives only the environment variables
 // listed in [harness.Test].Env, and a variable affects the run only if the child reads it. With FailFast, the parent process
 // checks the history and signals the child to stop.
+//
+// If the target is a [harness.Builder], the parent builds the server and the child inherits the open executable. That child runs in
+// new user, mount and network namespaces, with the capabilities to mount and chroot, so that it can sandbox the server's processes.
 package virtualtime
 
 import (
+	"cmp"
 	"context"
 	"debug/elf"
 	"errors"
@@ -57,11 +61,11 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	if err != nil {
 		return harness.Results{}, err
 	}
-	variables, err := variablesOf(test)
+	env, err := environ.Normalize(test.Env)
 	if err != nil {
 		return harness.Results{}, err
 	}
-	env, err := environ.Normalize(test.Env)
+	l, err := newLauncher(ctx, test, child)
 	if err != nil {
 		return harness.Results{}, err
 	}
@@ -71,7 +75,7 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 		return harness.Results{}, err
 	}
 	stop := watch(test, folder)
-	l := launcher{test: test, folder: folder, child: child, variables: variables}
+	l.folder = folder
 	var recorded harness.Recorded
 	var inexact, failure error
 	for final := false; ; {
@@ -91,9 +95,9 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	if err != nil && ctx.Err() != nil {
 		err = fmt.Errorf("the run ended before anything was recorded: %w", ctx.Err())
 	}
-	secrets := secret.New(secret.NamesInEnv(test.Env)...)
+	secrets := secret.New(secretNames(test)...)
 	if err != nil {
-		return harness.Results{}, errors.Join(secrets.Error(failure), err, os.RemoveAll(folder.Dir))
+		return harness.Results{}, errors.Join(secrets.Error(cmp.Or(failure, err)), os.RemoveAll(folder.Dir))
 	}
 	var redactErr error
 	if failure != nil || ctx.Err() != nil { // the child may not have got to redact its files
@@ -105,7 +109,9 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	info.ID, info.Started, info.Argv, info.Repro, info.Nemesis = folder.ID(), began, test.Argv, test.Repro, test.Plan
 	info.Env = env
 	info.Require = test.Require
+	info.Target = test.Target.Name() // only this process can resolve a version such as latest
 	info.Versions["binary"] = BuildID()
+	info.SetServer(l.test.Server)
 	failure = settleStatus(ctx, info, failure)
 	if err := folder.WriteJSON(store.RunFile, info); err != nil {
 		return harness.Results{Dir: folder.Dir}, errors.Join(failure, err)

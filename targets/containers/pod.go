@@ -185,6 +185,9 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 		Files:  files(p),
 		ConfigModifier: func(config *container.Config) {
 			config.User = p.User
+			if d.runsBuiltServer(p) {
+				config.WorkingDir = d.Spec.Data // as in the other runtimes
+			}
 			config.StopSignal = p.StopSignal // if it is empty, the engine takes the image's
 			config.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
 		},
@@ -205,6 +208,11 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 	}
 	if len(p.Command) > 0 {
 		request.Entrypoint, request.Cmd = p.Command[:1], p.Command[1:]
+	}
+	if d.runsBuiltServer(p) {
+		if err := d.addBuiltServer(&request); err != nil {
+			return "", err
+		}
 	}
 	ctx, cancel, err := creationContext(ctx)
 	if err != nil {

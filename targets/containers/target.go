@@ -3,8 +3,12 @@ package containers
 import (
 	"context"
 	"fmt"
+	"os/exec"
+	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -22,10 +26,20 @@ type Target struct {
 	Spec  nodes.Spec
 	// Native says that the nodes can also run without containers, if the server is installed on this machine.
 	Native bool
+	// Package is the import path of the server's main package, if it is written in Go and published as a module whose versions are
+	// the tags of Spec.Image. The target then also runs in the virtual runtime, and at any version.
+	Package string
+
+	version string // as in 3.5.2; "" means that of Spec.Image, or the one that is installed
 }
 
-// Name returns the title.
-func (t Target) Name() string { return t.Title }
+// Name returns the title, followed by the version if one is selected.
+func (t Target) Name() string {
+	if t.version == "" {
+		return t.Title
+	}
+	return t.Title + "@" + t.version
+}
 
 // About returns the entry in the catalogue.
 func (t Target) About() harness.About {
@@ -34,6 +48,10 @@ func (t Target) About() harness.About {
 	about.Runtimes = []string{harness.ContainerRuntime}
 	if t.Native {
 		about.Runtimes = append(about.Runtimes, harness.NativeRuntime)
+	}
+	if t.Package != "" {
+		about.Runtimes = append(about.Runtimes, harness.VirtualRuntime)
+		about.Settings = slices.Concat(about.Settings, lockstep.Settings)
 	}
 	if about.Recommended.Nodes == 0 {
 		about.Recommended.Nodes = t.Spec.Nodes
@@ -46,18 +64,34 @@ func (t Target) Installed() error {
 	if !t.Native {
 		return fmt.Errorf("%s runs only in containers", t.Title)
 	}
-	return native.Installed(t.Spec)
+	if t.version == "" {
+		return native.Installed(t.Spec)
+	}
+	if _, err := exec.LookPath("go"); err != nil {
+		return fmt.Errorf("%s has to be built with the go command: %w", t.Name(), err)
+	}
+	return native.Allowed()
 }
 
 // Start starts a cluster in the runtime of env and returns when it is ready.
 func (t Target) Start(ctx context.Context, env harness.Env) (harness.Cluster, error) {
+	if err := t.selectImage(&env); err != nil {
+		return nil, err
+	}
 	var host nodes.Host = &docker{}
-	if env.Runtime == harness.NativeRuntime {
+	switch env.Runtime {
+	case harness.NativeRuntime:
 		host = native.New()
+	case harness.VirtualRuntime:
+		if env.Image != "" {
+			return nil, advice.Refuse("the virtual runtime cannot use a container image: it builds the server from source").
+				Try("remove --image, and select a version as in " + t.Title + "@" + t.imageVersion())
+		}
+		host = lockstep.New()
 	}
 	cluster, err := nodes.Start(ctx, host, env, t.Spec)
 	if err != nil {
-		return nil, fmt.Errorf("cannot start %s: %w", t.Title, err)
+		return nil, fmt.Errorf("cannot start %s: %w", t.Name(), err)
 	}
 	return cluster, nil
 }

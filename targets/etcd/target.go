@@ -27,6 +27,9 @@ const (
 	lockNotes  = "https://etcd.io/docs/v3.6/learning/why/#notes-on-the-usage-of-lock-and-lease"
 )
 
+// mainPackage is the server's source since version 3.5.
+const mainPackage = "go.etcd.io/etcd/server/v3"
+
 // Targets returns etcd in its settings.
 func Targets() []harness.Target {
 	// etcd denies that a lease alone is mutually exclusive, and tells users to check revisions as fencing tokens.
@@ -35,8 +38,9 @@ func Targets() []harness.Target {
 
 	driver := spec()
 	driver.Dial = asShipped
+	local := spec(clientv3.WithSerializable())
 	return []harness.Target{
-		containers.Target{Title: "etcd", Spec: spec(), Native: true, Doc: harness.About{
+		containers.Target{Title: "etcd", Spec: spec(), Native: true, Package: mainPackage, Doc: harness.About{
 			Summary:     "linearizable reads (the default)",
 			Promises:    promises,
 			Source:      guarantees + " " + lockNotes,
@@ -44,7 +48,7 @@ func Targets() []harness.Target {
 			Client:      (*Client)(nil),
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
 		}},
-		containers.Target{Title: "etcd/serializable", Spec: spec(clientv3.WithSerializable()), Native: true, Doc: harness.About{
+		containers.Target{Title: "etcd/serializable", Spec: local, Native: true, Package: mainPackage, Doc: harness.About{
 			Summary:    "reads from each node's local state",
 			Promises:   []harness.Guarantee{harness.LinearizableWrites, harness.Durable, harness.DefiniteErrors},
 			Source:     guarantees,
@@ -55,7 +59,7 @@ func Targets() []harness.Target {
 				Duration: longCut, Interval: longInterval, OpTimeout: writeTimeout,
 			},
 		}},
-		containers.Target{Title: "etcd/driver", Spec: driver, Native: true, Doc: harness.About{
+		containers.Target{Title: "etcd/driver", Spec: driver, Native: true, Package: mainPackage, Doc: harness.About{
 			Summary:     "clientv3 defaults: all nodes, retries",
 			Promises:    promises,
 			Source:      guarantees + " " + lockNotes,

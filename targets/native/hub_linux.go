@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/userns"
 	"github.com/capsize-dev/capsize/targets/internal/nodeprogram"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
@@ -68,7 +69,7 @@ func makeNamespaces(ctx context.Context, all hub.Cluster) (*namespaces, error) {
 		if failed := (*os.PathError)(nil); errors.As(err, &failed) { // the path says nothing to the user
 			err = failed.Err
 		}
-		return nil, errors.Join(refused(err), ours.Close(), ready.Close())
+		return nil, errors.Join(userns.Refused(err), ours.Close(), ready.Close())
 	}
 	go func() {
 		_ = n.process.Wait()
@@ -85,7 +86,7 @@ func makeNamespaces(ctx context.Context, all hub.Cluster) (*namespaces, error) {
 		return nil, context.Cause(ctx)
 	}
 	first, _, _ := strings.Cut(n.lastWords(), "\n") // the rest is what followed from it
-	return nil, refused(errors.New(first))
+	return nil, userns.Refused(errors.New(first))
 }
 
 // programFile returns the program of the hub as a file in memory, of which nothing can be left.

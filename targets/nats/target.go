@@ -15,6 +15,7 @@ import (
 )
 
 const (
+	mainPackage = "github.com/nats-io/nats-server/v2"
 	clientPort  = 4222
 	monitorPort = 8222
 	data        = "/data"
@@ -49,7 +50,7 @@ func Targets() []harness.Target {
 		Duration: longCut, Interval: longInterval, TimeLimit: longRun, OpTimeout: writeTimeout,
 	}
 	target := func(title, summary string, s setting, plan harness.Recommendation) containers.Target {
-		return containers.Target{Title: title, Spec: s.spec(), Native: true, Doc: harness.About{
+		return containers.Target{Title: title, Spec: s.spec(), Native: true, Package: mainPackage, Doc: harness.About{
 			Summary:     summary,
 			Promises:    []harness.Guarantee{harness.LinearizableWrites, harness.MonotonicReads, harness.Durable, harness.DefiniteErrors, harness.Fencing},
 			Source:      sources,

@@ -27,9 +27,7 @@ func namedBy(arguments []string) named {
 	var found named
 	var folders []string
 	for _, argument := range arguments {
-		_, value, _ := strings.Cut(argument, "=")
-		words := strings.FieldsFunc(argument, func(r rune) bool { return strings.ContainsRune(" \t\n=,:;'\"()<>|&", r) })
-		for _, word := range slices.Concat([]string{argument, value}, strings.Split(argument, `"`), strings.Split(argument, "'"), words) {
+		for _, word := range wordsOf(argument) {
 			info, missing := os.Stat(word)
 			program, notInstalled := exec.LookPath(word)
 			switch {
@@ -47,6 +45,37 @@ func namedBy(arguments []string) named {
 	used := slices.DeleteFunc(filepath.SplitList(os.Getenv("PATH")), func(f string) bool { return !slices.Contains(folders, filepath.Clean(f)) })
 	found.path = strings.Join(append(used, usualPath), ":")
 	return found
+}
+
+// wordsOf returns the parts of an argument that could be names of files.
+func wordsOf(argument string) []string {
+	_, value, _ := strings.Cut(argument, "=")
+	words := strings.FieldsFunc(argument, func(r rune) bool { return strings.ContainsRune(" \t\n=,:;'\"()<>|&", r) })
+	return slices.Concat([]string{argument, value}, strings.Split(argument, `"`), strings.Split(argument, "'"), words)
+}
+
+// filesNamedBy is namedBy for nodes that run no programs of this machine. It looks only at absolute paths, so that a simulation
+// depends neither on PATH nor on the files in the current directory.
+func filesNamedBy(arguments []string) named {
+	found := named{path: usualPath}
+	for _, argument := range arguments {
+		for _, word := range wordsOf(argument) {
+			path := filepath.Clean(word)
+			if !filepath.IsAbs(path) || strings.HasPrefix(word, "//") || belongsToNode(path) || slices.Contains(found.files, path) {
+				continue // "//" is the rest of a URL
+			}
+			if info, err := os.Stat(path); err == nil && (info.IsDir() || info.Mode().IsRegular()) {
+				found.files = append(found.files, path)
+			}
+		}
+	}
+	return found
+}
+
+// belongsToNode reports whether a path means something of the node, even if this machine has it too.
+func belongsToNode(path string) bool {
+	within := func(dir string) bool { return strings.HasPrefix(path+"/", dir+"/") }
+	return path == "/" || slices.Contains(hub.Hidden, path) || slices.ContainsFunc([]string{hub.Data, "/dev", "/proc", "/sys"}, within)
 }
 
 // find returns the absolute path of a program as the user's shell would find it.

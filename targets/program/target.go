@@ -17,7 +17,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/etcd"
+	"github.com/capsize-dev/capsize/targets/internal/gobuild"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -36,6 +39,8 @@ type target struct {
 	stopSignal string
 	here       string
 	command    string // as it was written
+	name       string
+	source     *gobuild.Request // of a "go run" command; nil for any other
 }
 
 // Target returns the target of a plan that has a command. It is for plans.Parts.Program, and starts nothing.
@@ -50,7 +55,7 @@ func Target(p plans.Plan) (harness.Target, error) {
 	if p.Target != "" && !plainName.MatchString(p.Target) {
 		return nil, advice.Refuse("invalid target name %q", p.Target).Try("use at most 60 letters, digits and the characters / . _ = -")
 	}
-	t := &target{plan: p, command: p.Run.String()}
+	t := &target{plan: p, command: p.Run.String(), name: cmp.Or(p.Target, p.Run.Name())}
 	text := strings.Join(append(t.texts(), p.Login), "\n")
 	t.variables = append(secret.Names(text), secret.NamesInEnv(p.Env)...)
 	t.secrets = secret.New(t.variables...)
@@ -61,7 +66,10 @@ func Target(p plans.Plan) (harness.Target, error) {
 	if t.here, err = os.Getwd(); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(t.readPromises(), t.chooseProtocol(), checkPlaceholders(text), t.findPrograms()); err != nil {
+	if err := cmp.Or(t.readPromises(), t.chooseProtocol(), checkPlaceholders(text), t.readGoRun(), t.checkRuntime(p.Runtime)); err != nil {
+		return nil, t.secrets.Error(err)
+	}
+	if err := t.findPrograms(); err != nil {
 		return nil, t.secrets.Error(err)
 	}
 	return t, nil
@@ -113,7 +121,7 @@ func (t *target) chooseProtocol() (err error) {
 // findPrograms makes the paths of the programs and of what is shown absolute, because a node starts in its disk.
 func (t *target) findPrograms() error {
 	for _, command := range []*plans.Command{&t.plan.Run, &t.plan.Client} {
-		if len(*command) == 0 {
+		if len(*command) == 0 || command == &t.plan.Run && t.source != nil {
 			continue
 		}
 		path, err := find(t.first().fill((*command)[0]))
@@ -140,7 +148,7 @@ func (t *target) first() placeholders {
 }
 
 // Name returns the target of the plan, or else the name of the program.
-func (t *target) Name() string { return cmp.Or(t.plan.Target, t.plan.Run.Name()) }
+func (t *target) Name() string { return t.name }
 
 // About recommends three nodes, or one if nothing tells a node who it is or who the others are.
 func (t *target) About() harness.About {
@@ -157,33 +165,72 @@ func (t *target) About() harness.About {
 	if len(t.promises) > 0 && t.promises[0].Includes(harness.ReadUncommitted) {
 		r.Workload = "list-append"
 	}
-	return harness.About{
+	about := harness.About{
 		Summary: "your own server program", Command: t.command, Promises: t.promises, Client: t.protocol.Client,
-		Runtimes: []string{harness.NativeRuntime}, Recommended: r, Prototype: nodes.Spec{}.Prototype,
+		Runtimes: t.runtimes(), Recommended: r, Prototype: nodes.Spec{}.Prototype,
 	}
+	if t.source != nil {
+		about.Settings = lockstep.Settings
+	}
+	return about
 }
 
-// Start starts the nodes in namespaces, and returns when all of them serve.
+// Start starts the nodes in the runtime of env, and returns when all of them serve.
 func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, error) {
 	env.Nodes = cmp.Or(env.Nodes, t.About().Recommended.Nodes)
 	env.Variables = nil // they have placeholders, and are part of each process
-	var arguments []string
-	all := nodes.Names(env.Nodes)
-	for _, name := range all {
-		arguments = append(arguments, placeholders{nodes.Member{Name: name, Names: all}, t.here}.fillAll(t.texts())...)
+	arguments := t.arguments(env.Nodes)
+	if t.source != nil && env.Server == "" {
+		return nil, fmt.Errorf("cannot start %s, because it has not been built: set Env.Server to the result of harness.Build", t.name)
 	}
-	files := namedBy(arguments)
-	cluster, err := nodes.Start(ctx, native.New(), env, t.spec(files, env.Event))
+
+	var cluster harness.Cluster
+	var err error
+	switch env.Runtime {
+	case harness.VirtualRuntime:
+		cluster, err = nodes.Start(ctx, lockstep.New(), env, t.spec(filesNamedBy(arguments), nil))
+	case harness.ContainerRuntime:
+		spec := t.spec(filesNamedBy(arguments), nil)
+		spec.Image = nodes.Sandbox
+		cluster, err = containers.Start(ctx, env, spec)
+	default:
+		cluster, err = nodes.Start(ctx, native.New(), env, t.nativeSpec(env, arguments))
+	}
 	if err == nil || errors.As(err, new(advice.Error)) {
 		return cluster, t.secrets.Error(err)
 	}
 
+	files := namedBy(arguments)
 	explained := advice.Error{Err: err, Do: t.remedy(err, files)}
 	var script advice.Error
 	if errors.As(blameScript(err, files.files), &script) {
 		explained.Why, explained.Do = script.Err.Error(), script.Do
 	}
 	return nil, t.secrets.Error(explained)
+}
+
+// arguments returns the texts that may name files, as they are on each of the nodes.
+func (t *target) arguments(count int) []string {
+	texts := t.texts()
+	if t.source != nil {
+		texts = texts[1:] // the server's name is not that of a file
+	}
+	var arguments []string
+	all := nodes.Names(count)
+	for _, name := range all {
+		arguments = append(arguments, placeholders{nodes.Member{Name: name, Names: all}, t.here}.fillAll(texts)...)
+	}
+	return arguments
+}
+
+// nativeSpec describes nodes that can run the programs of this machine. A built server is named by its path, since a script may start it.
+func (t *target) nativeSpec(env harness.Env, arguments []string) nodes.Spec {
+	if t.source == nil {
+		return t.spec(namedBy(arguments), env.Event)
+	}
+	built := *t
+	built.plan.Run = slices.Concat([]string{env.Server}, t.plan.Run[1:])
+	return built.spec(namedBy(append(arguments, env.Server)), env.Event)
 }
 
 // access reads USER:PASSWORD/DATABASE. The placeholders come second, because a password may have any character.

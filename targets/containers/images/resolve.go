@@ -35,7 +35,7 @@ func Resolve(ctx context.Context, e *engine.Engine, image, override string, prog
 	names := []string{image, mirrored(image), own}
 	remedy := "run docker pull " + mirrored(image) + " with network access, or choose another image with --image NAME"
 	if override != "" {
-		image, names, remedy = override, []string{override, mirrored(override)}, "correct or remove --image"
+		image, names, remedy = override, []string{override, mirrored(override)}, "correct or remove --image, or the target's @VERSION"
 		if _, tag, tagged := strings.Cut(path.Base(override), ":"); tagged && standIn(override) == own && !strings.Contains(override, "@") {
 			names = append(names, own+":"+strings.TrimPrefix(tag, "v"))
 		}

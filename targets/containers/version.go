@@ -1,0 +1,89 @@
+package containers
+
+import (
+	"context"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/targets/internal/gobuild"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// versionQuery matches what can follow the @ in a target's name. 3.5 means the newest 3.5.x.
+var versionQuery = regexp.MustCompile(`^(latest|v?\d+\.\d+(\.\d+(-[\w.-]{1,60})?)?)$`)
+
+// resolveTimeout limits the lookup of a version such as latest.
+const resolveTimeout = time.Minute
+
+// AtVersion returns the target for another version of a server that has a Package.
+func (t Target) AtVersion(version string) (harness.Target, error) {
+	if t.Package == "" {
+		return nil, advice.Refuse("%s does not support @VERSION", t.Title).Try("remove @" + version + ", and choose the version with --image")
+	}
+	if !versionQuery.MatchString(version) {
+		return nil, advice.Refuse("invalid version %q for %s", version, t.Title).
+			Try("write " + t.Title + "@" + t.imageVersion() + " or " + t.Title + "@latest")
+	}
+	if version != "latest" {
+		version = "v" + strings.TrimPrefix(version, "v")
+	}
+
+	if !virtualtime.IsChild() { // whose parent has built the server
+		ctx, cancel := context.WithTimeout(context.Background(), resolveTimeout)
+		defer cancel()
+		var err error
+		if version, err = gobuild.Resolve(ctx, t.Package, version); err != nil {
+			return nil, err
+		}
+	}
+	t.version = strings.TrimPrefix(version, "v")
+	return t, nil
+}
+
+// splitImage splits the Spec's image into the version in its tag, and everything before that.
+func (t Target) splitImage() (prefix, version string) {
+	tag := t.Spec.Image[strings.LastIndexByte(t.Spec.Image, ':')+1:]
+	version = strings.TrimPrefix(tag, "v")
+	return strings.TrimSuffix(t.Spec.Image, version), version
+}
+
+func (t Target) imageVersion() string {
+	_, version := t.splitImage()
+	return version
+}
+
+// Build compiles the server from its module for the virtual runtime, and for the native runtime if a version is selected.
+func (t Target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Executable, error) {
+	fromSource := runtime == harness.VirtualRuntime || runtime == harness.NativeRuntime && t.version != ""
+	if t.Package == "" || !fromSource {
+		return harness.Executable{}, nil
+	}
+	version := t.version
+	if version == "" {
+		version = t.imageVersion()
+	}
+	return gobuild.Build(ctx, gobuild.Request{
+		Command: gorun.Command{Package: []string{t.Package + "@v" + version}},
+		Name:    t.Spec.Processes(nodes.Member{Name: "n1", Names: []string{"n1"}})[0].Command[0],
+		Runtime: runtime,
+	}, progress)
+}
+
+// selectImage makes env select the image of the target's version, if it has one.
+func (t Target) selectImage(env *harness.Env) error {
+	inContainers := env.Runtime == "" || env.Runtime == harness.ContainerRuntime
+	switch {
+	case t.version == "" || !inContainers:
+		return nil
+	case env.Image != "":
+		return advice.Refuse("%s and --image both select the server's version", t.Name()).Try("remove @" + t.version + " or --image")
+	}
+	prefix, _ := t.splitImage()
+	env.Image = prefix + t.version
+	return nil
+}

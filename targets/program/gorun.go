@@ -1,0 +1,83 @@
+package program
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/targets/internal/gobuild"
+)
+
+// readGoRun recognizes a "go run" command. It replaces the command of the plan with the one that nodes run: the name of the
+// executable and the program's arguments.
+func (t *target) readGoRun() error {
+	run, err := gorun.Parse(t.plan.Run)
+	if err != nil {
+		return advice.Refuse("invalid server command: %v", err).Try("write it as: go run [BUILD FLAGS] PACKAGE [ARGUMENTS]")
+	}
+	if run == nil {
+		return nil
+	}
+
+	build := t.plan.Run[:len(t.plan.Run)-len(run.Args)]
+	if i := slices.IndexFunc(build, aboutNodes.MatchString); i >= 0 {
+		return advice.Refuse("%s differs between nodes, but all nodes run the same executable", build[i]).
+			Try("move the placeholder behind the package, into the server's arguments")
+	}
+	name := cmp.Or(run.Name(), "server") // nodes can see it, so it must not depend on the current directory
+	of := t.first()
+	t.source = &gobuild.Request{
+		Command: gorun.Command{Go: run.Go, Dir: of.fill(run.Dir), Flags: of.fillAll(run.Flags), Package: of.fillAll(run.Package)},
+		Name:    name,
+	}
+	t.plan.Run = slices.Concat([]string{name}, run.Args)
+	return nil
+}
+
+// runtimes returns the runtimes that can run the command.
+func (t *target) runtimes() []string {
+	if t.source == nil {
+		return []string{harness.NativeRuntime}
+	}
+	return []string{harness.NativeRuntime, harness.ContainerRuntime, harness.VirtualRuntime}
+}
+
+// checkRuntime refuses the parts of the plan that need programs of this machine, in a runtime whose nodes have only the server.
+func (t *target) checkRuntime(runtime string) error {
+	if runtime != harness.VirtualRuntime && runtime != harness.ContainerRuntime {
+		return nil
+	}
+	unsupported := func(flag string) advice.Error {
+		return advice.Refuse("%s does not work in the %s runtime, where the server is the only program on a node", flag, runtime)
+	}
+	switch p := t.plan; {
+	case t.source == nil:
+		return advice.Refuse(`%s does not support the %s runtime: it runs only servers that capsize builds with "go run"`, t.Name(), runtime).
+			Try("use --runtime native; for a server in Go, write the command as: go run PACKAGE ARGUMENTS")
+	case len(p.Client) > 0:
+		return unsupported("--client").Try("use --speaks, or use --runtime native")
+	case p.Empty != "":
+		return unsupported("--empty").Try("let the server initialize an empty {data} itself, or use --runtime native")
+	case p.Formed != "":
+		return unsupported("--formed").Try("pass the other nodes to the server with {others:TEXT}, or use --runtime native")
+	case p.Image != "":
+		return advice.Refuse(`--image cannot be used with "go run", because capsize builds the server itself`).Try("remove --image")
+	case runtime == harness.ContainerRuntime && strings.Contains(strings.Join(t.texts(), " "), "{ip}"):
+		return advice.Refuse("{ip} does not work in the containers runtime, where Docker assigns the addresses").Try("use {name}")
+	}
+	return nil
+}
+
+// Build compiles the server of a "go run" command. Any other command needs no build.
+func (t *target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Executable, error) {
+	if err := t.checkRuntime(runtime); err != nil || t.source == nil {
+		return harness.Executable{}, err
+	}
+	request := *t.source
+	request.Runtime = cmp.Or(runtime, harness.NativeRuntime)
+	return gobuild.Build(ctx, request, progress)
+}
