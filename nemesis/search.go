@@ -22,36 +22,57 @@ var searchRates = []float64{60, 100, 200, 300}
 // clients, the rate of the calls and the settings of the cluster. Nemesis and Tuning leave it open if they are nil, so an
 // empty one means none.
 //
-// Half of the seeds have the lanes of [Swarm]. The others look for what goes wrong when leaders follow each other fast: some
-// make each of them fail, some the next one just before it is elected.
+// For a real server, the faults follow the target's About.Failover, and include power loss, clock skew and stalls. For a service
+// inside capsize's process, half of the seeds have the lanes of [Swarm]. The others look for what goes wrong when leaders follow each
+// other fast: some make each of them fail, some the next one just before it is elected.
 func Search(test harness.Test) harness.Test {
 	rng := rand.New(rand.NewPCG(test.Seed, 0))
-	style := rng.IntN(6)
-	hunts, lurks := style < 2, style == 2
-	settings := harness.SettingsOf(test.Target)
-	if lurks { // slow links and disks would blur what is aimed to a millisecond
-		settings = harness.AboutOf(test.Target).Settings
+	drawFor := drawForService
+	if isServer(test.Target) {
+		drawFor = drawForServer
 	}
-	drawn := harness.Test{
-		Nemesis: Swarm(), Nodes: 3 + 2*rng.IntN(2), Rate: draw(rng, searchRates), TimeLimit: searchTime,
-		Tuning: harness.DrawTuning(rng, settings, hunts || lurks),
-	}
-	clients := 2
-	switch {
-	case hunts: // the fewer nodes, the sooner two of them agree on something else
-		drawn.Nemesis, drawn.Nodes, drawn.Rate, clients = []harness.Nemesis{hunt{}}, 3, 300, 5
-	case lurks:
-		drawn.Nemesis, drawn.Nodes, drawn.TimeLimit = []harness.Nemesis{downfall{}, ambush{}}, 3, ambushTime
-	}
+	drawn, clientsPerNode := drawFor(rng, test.Target)
+
 	test.Nodes = cmp.Or(test.Nodes, drawn.Nodes)
 	if test.Nemesis == nil && test.Schedule == nil {
-		test.Nemesis, test.Plan = drawn.Nemesis, SwarmName
-		test.Concurrency = cmp.Or(test.Concurrency, clients*test.Nodes)
+		test.Nemesis = drawn.Nemesis
+		test.Plan = SwarmName
+		test.Concurrency = cmp.Or(test.Concurrency, clientsPerNode*test.Nodes)
 	}
 	if test.Tuning == nil {
 		test.Tuning = drawn.Tuning
 	}
 	test.Rate = cmp.Or(test.Rate, drawn.Rate)
 	test.TimeLimit = cmp.Or(test.TimeLimit, drawn.TimeLimit)
+	test.OpTimeout = cmp.Or(test.OpTimeout, drawn.OpTimeout)
 	return test
+}
+
+// drawForService draws the settings of one run of a service inside capsize's process.
+func drawForService(rng *rand.Rand, target harness.Target) (drawn harness.Test, clientsPerNode int) {
+	style := rng.IntN(6)
+	hunts := style < 2
+	lurks := style == 2
+
+	settings := harness.SettingsOf(target)
+	if lurks { // slow links and disks would blur what is aimed to a millisecond
+		settings = harness.AboutOf(target).Settings
+	}
+	drawn = harness.Test{
+		Nemesis: Swarm(), Nodes: 3 + 2*rng.IntN(2), Rate: draw(rng, searchRates), TimeLimit: searchTime,
+		Tuning: harness.DrawTuning(rng, settings, hunts || lurks),
+	}
+
+	switch {
+	case hunts: // the fewer nodes, the sooner two of them agree on something else
+		drawn.Nemesis = []harness.Nemesis{hunt{}}
+		drawn.Nodes = 3
+		drawn.Rate = 300
+		return drawn, 5
+	case lurks:
+		drawn.Nemesis = []harness.Nemesis{downfall{}, ambush{}}
+		drawn.Nodes = 3
+		drawn.TimeLimit = ambushTime
+	}
+	return drawn, 2
 }

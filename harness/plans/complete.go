@@ -1,6 +1,7 @@
 package plans
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -23,6 +24,10 @@ func (c Parts) Resolve(p Plan) (test harness.Test, complete, usual Plan, err err
 	return test, complete, usual, err
 }
 
+// simulatedServerRate is the default rate of a real server in simulation. Its cost follows the number of operations, and without a
+// limit it would serve thousands per virtual second.
+const simulatedServerRate = 100
+
 func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	p.Program = "" // it is about an earlier run
 	target, err := c.TargetOf(p)
@@ -40,6 +45,12 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	}
 	if p.IsSwarm() {
 		usual = c.drawn(target, *p.Seed).Under(usual)
+		// The target recommends these for its own faults.
+		usual.Interval = 0
+		usual.FaultDuration = 0
+	}
+	if _, isServer := target.(harness.Builder); isServer && p.Runtime == harness.VirtualRuntime {
+		usual.Rate = cmp.Or(usual.Rate, simulatedServerRate)
 	}
 	usual = usual.Under(Plan{Runtime: usualRuntime(p, target)}).Under(fallback)
 	p = p.Under(usual)
@@ -83,6 +94,7 @@ func (c Parts) drawn(target harness.Target, seed uint64) Plan {
 	t := nemesis.Search(harness.Test{Target: target, Seed: seed})
 	p := Plan{
 		Nodes: t.Nodes, Concurrency: strconv.Itoa(t.Concurrency/t.Nodes) + "n", Rate: t.Rate, TimeLimit: t.TimeLimit, Tuning: t.Tuning.String(),
+		OpTimeout: t.OpTimeout,
 	}
 	if served := c.ServedBy(target); slices.Contains(served, telling) && rand.New(rand.NewPCG(seed, 1)).IntN(2) == 0 {
 		p.Workload = telling
