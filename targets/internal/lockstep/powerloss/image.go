@@ -9,6 +9,9 @@ type page [pageSize]byte
 // zeroPage is never written to.
 var zeroPage page
 
+// isZero accepts up to a page of data.
+func isZero(data []byte) bool { return bytes.Equal(data, zeroPage[:len(data)]) }
+
 // pagePool keeps unused pages, because simulations run with the garbage collector mostly off.
 type pagePool []*page
 
@@ -51,7 +54,7 @@ func (m *image) write(offset int64, data []byte) {
 		length := min(len(data), pageSize-start)
 
 		p := m.pages[index]
-		if p == nil && !bytes.Equal(data[:length], zeroPage[:length]) {
+		if p == nil && !isZero(data[:length]) {
 			p = m.pool.get()
 			m.pages[index] = p
 		}

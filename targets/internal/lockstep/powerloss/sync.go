@@ -113,8 +113,10 @@ func (d *Disk) capture(f *file, actual *os.File, size int64) error {
 		f.recordTruncation(d.tick(), size)
 	}
 	return d.scan(actual, size, &f.durable, func(offset int64, data []byte) error {
-		length := int64(len(data))
-		if overwritten[offset/pageSize] || offset+length > truncatedAt || !bytes.Equal(data, f.durable.view(offset, length)) {
+		// Pages of zeros are treated like holes, because it varies between hosts which of them are allocated.
+		kept := min(max(truncatedAt-offset, 0), int64(len(data)))
+		unchanged := bytes.Equal(data[:kept], f.durable.view(offset, kept)) && isZero(data[kept:])
+		if !unchanged || overwritten[offset/pageSize] {
 			f.recordWrite(d.tick(), offset, data)
 		}
 		return nil
