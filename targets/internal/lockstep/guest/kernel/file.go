@@ -47,9 +47,9 @@ func bootFiles() {
 	// Neither the umask nor the limit on open files may be inherited from the user.
 	_, _ = linux(syscall.SYS_UMASK, 0o022)
 	var limit syscall.Rlimit
-	_, _ = linux(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, 0, uintptr(unsafe.Pointer(&limit)))
+	_, _ = linuxWithPointers(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, 0, uintptr(unsafe.Pointer(&limit)))
 	limit.Cur = limit.Max
-	_, _ = linux(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, uintptr(unsafe.Pointer(&limit)))
+	_, _ = linuxWithPointers(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, uintptr(unsafe.Pointer(&limit)))
 
 	openDevice(nullDevice, syscall.O_RDONLY)
 	openDevice(logDevice, syscall.O_WRONLY)

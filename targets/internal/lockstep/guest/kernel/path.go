@@ -151,7 +151,7 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 		_, errno := statAt(p.dir, p.path, 0)
 		isNew = errno == syscall.ENOENT
 	}
-	real, errno := linux(syscall.SYS_OPENAT, p.dir, uintptr(cString(p.path)), uintptr(flags&^simulated), mode)
+	real, errno := linuxWithPointers(syscall.SYS_OPENAT, p.dir, uintptr(cString(p.path)), uintptr(flags&^simulated), mode)
 	if errno != 0 {
 		return 0, errno
 	}
@@ -271,7 +271,7 @@ func (c *call) setTimes() syscall.Errno {
 var statBuffer syscall.Stat_t
 
 func statAt(dir uintptr, path string, flags uintptr) (syscall.Stat_t, syscall.Errno) {
-	_, errno := linux(sysFstatat, dir, uintptr(cString(path)), uintptr(unsafe.Pointer(&statBuffer)), flags)
+	_, errno := linuxWithPointers(sysFstatat, dir, uintptr(cString(path)), uintptr(unsafe.Pointer(&statBuffer)), flags)
 	return statBuffer, errno
 }
 

@@ -294,7 +294,7 @@ func createSocketFile(path string) syscall.Errno {
 		return 0
 	}
 
-	_, errno := linux(syscall.SYS_MKNODAT, atCurrentDir, uintptr(cString(path)), syscall.S_IFSOCK|0o777)
+	_, errno := linuxWithPointers(syscall.SYS_MKNODAT, atCurrentDir, uintptr(cString(path)), syscall.S_IFSOCK|0o777)
 	switch errno {
 	case 0:
 		place{atCurrentDir, path}.created("")

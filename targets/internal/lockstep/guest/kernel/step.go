@@ -66,11 +66,11 @@ func enterSandbox() {
 		}
 	}
 	must(linux(syscall.SYS_FCHDIR, wire.RootFD))
-	must(linux(syscall.SYS_CHROOT, uintptr(cString("."))))
-	must(linux(syscall.SYS_CHDIR, uintptr(cString(wire.DataDir))))
+	must(linuxWithPointers(syscall.SYS_CHROOT, uintptr(cString("."))))
+	must(linuxWithPointers(syscall.SYS_CHDIR, uintptr(cString(wire.DataDir))))
 	must(linux(sysCloseRange, wire.MemoryFD, 1<<31-1)) // including what the coordinator has inherited
 	must(linux(syscall.SYS_PRCTL, setNoNewPrivileges, 1))
-	must(linux(syscall.SYS_CAPSET, uintptr(unsafe.Pointer(&capabilityHeader)), uintptr(unsafe.Pointer(&noCapabilities))))
+	must(linuxWithPointers(syscall.SYS_CAPSET, uintptr(unsafe.Pointer(&capabilityHeader)), uintptr(unsafe.Pointer(&noCapabilities))))
 }
 
 // Pump is the goroutine that ends each step.

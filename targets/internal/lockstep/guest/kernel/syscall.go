@@ -177,10 +177,12 @@ func (c *call) pass() (uintptr, syscall.Errno) {
 	return result, errno
 }
 
-// linux makes a real system call. Pointers among its arguments must not point into the stack; a variable whose address is
-// converted in the argument list is moved to the heap.
+// linuxWithPointers is linux for arguments that are converted from pointers. The compiler moves what they point to off the stack.
 //
 //go:uintptrescapes
+func linuxWithPointers(trap uintptr, args ...uintptr) (uintptr, syscall.Errno) { return linux(trap, args...) }
+
+// linux makes a real system call. It does not allocate.
 func linux(trap uintptr, args ...uintptr) (uintptr, syscall.Errno) {
 	var all [6]uintptr
 	copy(all[:], args)
