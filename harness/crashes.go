@@ -16,7 +16,9 @@ func crashes(rec Recorded) []Finding {
 	var causes []string // in the order of their first events
 	events := map[string][]Event{}
 	for _, e := range rec.Events {
-		if e.Kind != NodeCrashed && e.Kind != NodeLogged || e.At < 0 || excused(e, rec.History.Strikes) || outOfSpace(e, rec) {
+		// A node may fail an assertion while the cluster starts, and keep running.
+		tooEarly := e.At < 0 && (e.Kind != NodeLogged || rec.Info.Error != "")
+		if e.Kind != NodeCrashed && e.Kind != NodeLogged || tooEarly || excused(e, rec.History.Strikes) || outOfSpace(e, rec) {
 			continue
 		}
 		cause := causeOf(e)
@@ -34,8 +36,13 @@ func crashes(rec Recorded) []Finding {
 			f.Explanation = fmt.Sprintf("The process on %s exited unexpectedly at %s: %s.", e.Node, At(e.At),
 				e.Text)
 			f.during(rec.History.Strikes, e.At, e.At)
-		} else { // nothing says when
+		} else {
 			f.Name, f.Summary = "failure in a log", fmt.Sprintf("%s logged a failure: %s", e.Node, cause)
+		}
+		// A later event comes from the search of the logs at the end of the run, so its time says nothing.
+		if e.Kind == NodeLogged && e.At >= 0 && e.At < rec.History.Duration() {
+			f.Explanation = fmt.Sprintf("The process on %s reported the failure at %s.", e.Node, At(e.At))
+			f.during(rec.History.Strikes, e.At, e.At)
 		}
 		if n > 1 {
 			f.Summary += fmt.Sprintf(" (and %d more with the same cause)", n-1)

@@ -22,6 +22,8 @@ func (res *Results) decide() {
 		res.Verdict, res.Reason = Invalid, res.broken(res.Findings[0])
 	case res.Error != "":
 		res.Verdict, res.Reason = Error, "the run failed: "+res.Error
+	case len(res.Unconfirmed) > 0:
+		res.Verdict, res.Reason = Unknown, res.unconfirmedReason()
 	case res.Unfinished:
 		res.Verdict = Unknown
 		res.Reason = fmt.Sprintf("the run was killed or is still in progress; no violation was found in the "+

@@ -50,7 +50,8 @@ func (f *Finding) show(witness []history.Pair, strikes []history.Strike) {
 // processes, and pauses of capsize itself.
 func (f *Finding) attach(events []Event) {
 	for _, e := range events {
-		if at := milliseconds(e.At); e.Kind != Noticed && len(f.Ops) > 0 && at >= f.Ops[0].CallMS-1000 && at <= f.end() {
+		at := milliseconds(e.At)
+		if e.Kind != Noticed && e.Kind != Unsimulated && len(f.Ops) > 0 && at >= f.Ops[0].CallMS-1000 && at <= f.end() {
 			f.Events = append(f.Events, e)
 		}
 	}

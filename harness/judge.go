@@ -148,6 +148,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	res.Missed = res.missed()
 	res.judgeIdleFaults(rec)
 	res.measurePower(ctx, rec, verdict)
+	res.judgeUnsimulated(rec.Events)
 	res.decide()
 	if ctx.Err() != nil && check.Verdict == Unknown && res.Error == "" && res.Verdict == Unknown {
 		res.Interrupted, res.Reason = true, "the check was interrupted: "+check.Reason
@@ -260,7 +261,7 @@ func faultResults(h history.History) []FaultResult {
 			ID: s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
 			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, OneWay: s.OneWay, // never null
 			StartMS: milliseconds(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
-			OpsOverlapping: overlapping[i],
+			OpsOverlapping: overlapping[i], Sites: s.Sites,
 		}
 		if s.End > 0 {
 			f.EndMS = new(milliseconds(cmp.Or(s.Heal, s.End)))

@@ -90,6 +90,11 @@ type Results struct {
 	busy       string         // see tooBusy
 	// Phrases describe the operations in reports, by function. Only earlier versions stored results without them.
 	Phrases map[string]Phrase `json:"phrases,omitzero"`
+	// Unsimulated lists what nodes did that the simulator cannot reproduce. The same action of several nodes is listed once.
+	Unsimulated []Event `json:"unsimulated,omitempty"`
+	// Unconfirmed holds the findings of a run with Unsimulated events, and Findings is then empty. The simulator may have caused
+	// them, so they make the verdict Unknown.
+	Unconfirmed []Finding `json:"unconfirmed,omitempty"`
 	// Recorded is the history that was checked; nil if the results were read from disk.
 	Recorded *Recorded `json:"-"`
 }
@@ -217,6 +222,8 @@ type FaultResult struct {
 	Evidence       string      `json:"evidence"`
 	OpsOverlapping int         `json:"ops_overlapping"`
 	Error          string      `json:"error,omitempty"`
+	// Sites says how often the fault acted at each call site of the server.
+	Sites map[string]int `json:"sites,omitempty"`
 	// The rest is about the time from StartMS to EndMS, and Recovery about the time after it.
 	NoAnswer       Sides `json:"no_answer"`
 	NoAnswerReads  Sides `json:"no_answer_reads"`
