@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/callsite"
 )
 
 // Kind is one kind of fault: the part of a fault's name before the colon.
@@ -139,7 +140,7 @@ func Parse(kinds []Kind, name string) (harness.Fault, error) {
 		return nil, fmt.Errorf("invalid fault %q: missing value after the colon", name)
 	}
 	fault, err := kind.New(arg)
-	if err != nil && strings.Contains(arg, ":@") && !slices.Contains(siteKinds, word) {
+	if err != nil && strings.Contains(arg, ":@") && !slices.Contains(callsite.Kinds, word) {
 		err = errNoSites
 	}
 	if err != nil {

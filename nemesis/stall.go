@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/callsite"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -43,11 +44,7 @@ func stallFraction(longest time.Duration) float64 {
 }
 
 func (s stall) Name() string {
-	amount := siteList(s.sites)
-	if s.longest > 0 {
-		amount = s.longest.String() + amount
-	}
-	return withAmount("stall", s.targets, amount, "")
+	return callsite.Join(withAmount("stall", s.targets, s.longest.String(), "0s"), s.sites)
 }
 
 func (stall) requirement() requirement { return nodeRequirement[harness.Staller](nil) }
@@ -126,7 +123,7 @@ func (s stall) evidence(counts map[string]int) harness.Evidence {
 	}
 
 	missed := slices.DeleteFunc(slices.Clone(s.sites), func(name string) bool {
-		return slices.ContainsFunc(sites, func(site string) bool { return site == name || strings.HasSuffix(site, "/"+name) })
+		return slices.ContainsFunc(sites, func(site string) bool { return callsite.Matches(name, site) })
 	})
 	if len(missed) > 0 {
 		sentences = append(sentences, "No goroutine reached "+strings.Join(missed, " or ")+".")

@@ -6,6 +6,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -34,6 +35,9 @@ func (a *app) shrinkCommand() *cobra.Command {
 shorter time limit. A reduction is kept if the smaller plan reproduces the
 violation about as often as before. Each candidate plan is run repeatedly until
 a statistical test accepts or rejects it.
+
+If the run has stalls or other faults at call sites, shrink also removes call
+sites, and lists the sites that remain.
 
 shrink stops when the plan cannot be reduced further or the time budget runs
 out. One run of the smallest plan is saved in the subdirectory run/ of the --out
@@ -195,9 +199,33 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 	run := shell.Path(o.RunDir)
 	fmt.Fprintf(w, "✓ %s:\n", o.Plan.Size())
 	fmt.Fprintf(w, "  the violation recurred %s: %s\n", frequency, o.anomaly())
+	o.printSites(w)
 	fmt.Fprintf(w, "  before  %s\n", o.original.plan.Size())
 	fmt.Fprintf(w, "  took    %s in %s; %s\n", harness.Counted(o.Runs, "run"), harness.HowLong(o.took), status)
 	advise(w, "  plan    %s\n", filepath.Join(o.RunDir, store.ReproFile))
 	advise(w, "  do      capsize explain %s\n", run)
 	advise(w, "          capsize export %s --to gotest\n", run+allowing(o.Plan))
+}
+
+// printSites lists the call sites of the smallest plan. It calls a site needed only if the search is complete, because an unfinished
+// search may have tried few seeds without the site, or none.
+func (o shrinkOutcome) printSites(w io.Writer) {
+	label := "sites"
+	for _, site := range o.Sites {
+		fmt.Fprintf(w, "  %-7s %s\n", label, report.Printable(site.Name+" ("+strings.Join(site.Faults, ", ")+")"))
+		label = ""
+
+		if site.RunsWithout == 0 {
+			continue
+		}
+		evidence := "the violation did not recur in " + harness.Counted(site.RunsWithout, "run") + " without it"
+		if o.Minimal {
+			evidence = "needed: " + evidence
+		}
+		fmt.Fprintf(w, "            %s\n", evidence)
+	}
+
+	if len(o.Sites) > 0 && !o.Minimal {
+		fmt.Fprintln(w, "          the violation may not need all of these sites")
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/callsite"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -63,7 +64,13 @@ func (p Plan) Boldest(res harness.Results) []Smaller {
 		}
 		all = append(all, Smaller{last.early(), "only the last fault"})
 	}
-	return append(all, Smaller{few.early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "stop after the violation"})
+	all = append(all, Smaller{few.early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "stop after the violation"})
+
+	// In simulation, a run that only ends earlier has the same history up to its end.
+	if p.Runtime == harness.VirtualRuntime && cut.TimeLimit < p.TimeLimit {
+		all = append(all, Smaller{p.until(cut.TimeLimit), "time limit " + harness.HowLong(cut.TimeLimit)})
+	}
+	return all
 }
 
 // tidy rounds the times of the faults, so that people can read them.
@@ -114,20 +121,35 @@ func (p Plan) withoutFaults() Plan {
 	return p
 }
 
-// withoutFault removes a fault. What waited for it comes at its time.
-func (p Plan) withoutFault(i int) Plan {
-	if len(p.Schedule) == 1 {
+func (p Plan) withoutFault(i int) Plan { return p.WithFault(i, "") }
+
+// WithFault returns a plan in which entry i of the schedule injects another fault, or is removed if fault is "". If no entry has the
+// old fault any more, the entries that waited for it wait for the new fault, or else come at their time.
+func (p Plan) WithFault(i int, fault string) Plan {
+	if fault == "" && len(p.Schedule) == 1 {
 		return p.withoutFaults()
 	}
-	gone := p.Schedule[i].Fault
-	p.Schedule = slices.Delete(slices.Clone(p.Schedule), i, i+1)
-	if slices.ContainsFunc(p.Schedule, func(l nemesis.Line) bool { return l.Fault == gone }) {
+
+	old := p.Schedule[i].Fault
+	p.Schedule = slices.Clone(p.Schedule)
+	p.Schedule[i].Fault = fault
+	if fault == "" {
+		p.Schedule = slices.Delete(p.Schedule, i, i+1)
+	}
+	if slices.ContainsFunc(p.Schedule, func(l nemesis.Line) bool { return l.Fault == old }) {
 		return p
 	}
+
 	for i := range p.Schedule {
 		for _, event := range []*string{&p.Schedule[i].When, &p.Schedule[i].Until} {
-			if t, err := harness.ParseTrigger(*event); err == nil && t.Who == gone {
-				*event = ""
+			t, err := harness.ParseTrigger(*event)
+			if err != nil || t.Who != old {
+				continue
+			}
+			*event = ""
+			if fault != "" {
+				t.Who = fault
+				*event = t.String()
 			}
 		}
 	}
@@ -148,7 +170,8 @@ func (p Plan) Smaller() []Smaller {
 		all = append(all, Smaller{p.withoutFaults(), "no faults"})
 	}
 	for i := len(p.Schedule) - 1; i >= 0; i-- {
-		all = append(all, Smaller{p.withoutFault(i), "without " + p.Schedule[i].Fault + " at " + harness.At(p.Schedule[i].At)})
+		name, _ := callsite.Split(p.Schedule[i].Fault)
+		all = append(all, Smaller{p.withoutFault(i), "without " + name + " at " + harness.At(p.Schedule[i].At)})
 	}
 	all = append(all, p.shorter()...)                          // each further run is shorter then
 	tuning, _ := harness.ParseTuning(cmp.Or(p.Tuning, "none")) // the plan was run
@@ -188,7 +211,8 @@ func (p Plan) shorter() []Smaller {
 			q.Schedule = slices.Clone(p.Schedule)
 			q.Schedule[i].For = half
 			q.TimeLimit -= l.For - half
-			all = append(all, Smaller{q, fmt.Sprintf("%s for %s", l.Fault, harness.HowLong(half))})
+			name, _ := callsite.Split(l.Fault)
+			all = append(all, Smaller{q, fmt.Sprintf("%s for %s", name, harness.HowLong(half))})
 		}
 	}
 	for _, limit := range []time.Duration{end, p.TimeLimit / 2, p.TimeLimit * 3 / 4, p.TimeLimit - finest} {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/callsite"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -225,7 +226,8 @@ func duringText(a harness.Finding, faults []harness.FaultResult) string {
 
 // faultText names a fault and the nodes that it affected.
 func faultText(f harness.FaultResult) string {
-	text := clean(f.Fault, 40)
+	name, _ := callsite.Split(f.Fault) // the detail names the sites
+	text := clean(name, 40)
 	switch {
 	case f.Detail != "":
 		text += " (" + clean(f.Detail, 90) + ")"

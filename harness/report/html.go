@@ -38,6 +38,10 @@ type page struct {
 	Next     []step
 	Commands []fact
 	Data     string // for the script
+	// The call sites that the faults named, and what the simulator could not reproduce.
+	Sites       []fact
+	MoreSites   int
+	Unsimulated []unsimulatedRow
 	// The rest is in closed sections. A section without content is left out.
 	Findings     []findingRow
 	MoreFindings int
@@ -79,6 +83,7 @@ type checkRow struct {
 }
 
 func pageOf(in Input) page {
+	in.Results = withUnconfirmed(in.Results)
 	r := in.Results
 	p := page{
 		Outcome: OutcomeOf(r), Target: clean(r.Target, 60), Setting: settingOf(in), Headline: headline(in), Clients: clientsPictureOf(in),
@@ -97,6 +102,11 @@ func pageOf(in Input) page {
 	if parts := strings.SplitN(p.Headline, ": ", 3); len(parts) == 3 && len(r.Findings) == 0 { // the details of a reason
 		p.Headline, p.Story.Lede = parts[0]+": "+parts[1], parts[2]
 	}
+	if r.Verdict == harness.Unknown && len(r.Unconfirmed) > 0 {
+		p.Headline = "The simulator may have caused this finding: " + sentence(r.Unconfirmed[0].Summary)
+	}
+	p.Unsimulated = unsimulatedRows(r)
+	p.Sites, p.MoreSites = namedSites(r, maxPageSites)
 	if p.Heat != nil && p.Story.Rows != nil && p.Story.At < milliseconds(loadLength(in)) {
 		p.Mark = 100 * p.Story.At / milliseconds(loadLength(in))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/callsite"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
@@ -20,12 +21,18 @@ type step struct {
 // DiskFull is the error message of a run whose directory ran out of space. Its kind is [harness.ErrorDiskFull].
 const DiskFull = "no space left on the disk, so the history ends early"
 
-// nextSteps returns suggestions unless the run is valid or a guarantee was broken.
+// nextSteps returns suggestions that follow from the verdict.
 func nextSteps(in Input) []step {
 	r := in.Results
 	var steps []step
 	if r.Verdict == harness.Invalid {
-		return nil
+		return siteSteps(in)
+	}
+	if len(r.Unsimulated) > 0 && r.Verdict != harness.Valid && r.ErrorKind != harness.ErrorDiskFull {
+		if r.Error != "" || len(r.Unconfirmed) > 0 {
+			return []step{nativeStep}
+		}
+		steps = append(steps, nativeStep)
 	}
 	if r.Error != "" {
 		if r.ErrorKind == harness.ErrorDiskFull {
@@ -87,6 +94,11 @@ func unknownSteps(in Input) []step {
 			continue
 		}
 		why := cmp.Or(strings.TrimSuffix(sentence(f.Evidence+" "+f.Error), "."), "No evidence was recorded")
+		if callsite.IsStall(f.Fault) && !callsite.Seeded(f.Fault) {
+			steps = append(steps, step{Text: fmt.Sprintf("fault #%d had no effect. %s. A call site must be a line that locks a mutex, "+
+				"uses a channel, reads the clock or does I/O; check the line numbers against this version of the server", f.ID, why)})
+			break
+		}
 		steps = append(steps, step{
 			Text: fmt.Sprintf("fault #%d %s had no effect. %s. Make the fault longer or more severe, or check whether "+
 				"the host supports it", f.ID, clean(f.Fault, 40), why),
@@ -113,7 +125,7 @@ func commands(in Input) []fact {
 	if in.Results.Repro != "" {
 		list = append(list, fact{"rerun", command(in.Results.Repro)})
 	}
-	if len(in.Results.Findings) > 0 {
+	if len(in.Results.Findings)+len(in.Results.Unconfirmed) > 0 {
 		list = append(list, fact{"explain", command("capsize explain " + runName(in) + in.CheckFlags)})
 	}
 	if in.Results.Ops.Total > 0 && runName(in) != "RUN" {

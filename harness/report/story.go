@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/callsite"
 )
 
 // storyRow is a step of a counterexample: when, what, and for how long. The terminal and the page show the same rows.
@@ -225,7 +226,8 @@ func answerBefore(f harness.Finding, marked harness.OpResult) *harness.OpResult 
 // faultSentence says what a fault did to which nodes.
 func faultSentence(f harness.FaultResult) string {
 	subject := nodesWere(f.Nodes)
-	name, rest, _ := strings.Cut(f.Fault, ":")
+	base, _ := callsite.Split(f.Fault)
+	name, rest, _ := strings.Cut(base, ":")
 	if _, process, one := strings.Cut(rest, ":"); one {
 		subject = clean(process, 20) + " on " + nodeList(f.Nodes) + " was"
 	}
@@ -237,7 +239,9 @@ func faultSentence(f harness.FaultResult) string {
 	case "clock":
 		return "clock skew: " + clean(f.Detail, 60)
 	case "unplug":
-		return nodeList(f.Nodes) + " lost power"
+		return nodeList(f.Nodes) + " lost power" + siteSuffix(f)
+	case "stall":
+		return nodeList(f.Nodes) + " stalled" + siteSuffix(f)
 	case "partition", "refuse":
 		if text := oneWaySentence(f.OneWay); text != "" {
 			return text
@@ -246,8 +250,11 @@ func faultSentence(f harness.FaultResult) string {
 			return nodesWere(f.Sides[0]) + " partitioned from " + nodeList(f.Sides[1])
 		}
 	case "pause":
-		return subject + " paused"
+		return subject + " paused" + siteSuffix(f)
 	case "kill", "stop":
+		if len(f.Sites) > 0 {
+			return subject + " killed" + siteSuffix(f)
+		}
 		return subject + " down"
 	}
 	return faultText(f)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/callsite"
 )
 
 // TextOptions holds the options of [Text] and [Explain].
@@ -160,6 +161,7 @@ func (p *printer) counterexample(in Input) {
 	if p.out.Len() > start {
 		p.line("")
 	}
+	p.sites(r)
 }
 
 // nameAndCount says what went wrong, and how often: stale read (18 times).
@@ -270,7 +272,8 @@ func (p *printer) outages(in Input) {
 			p.line("  " + p.style.dim(fmt.Sprintf("… %s in the HTML report", harness.Counted(len(struck)-i, "more fault"))))
 			return
 		}
-		row(fmt.Sprintf("#%d %s", f.ID, clean(f.Fault, 30)), percent(f.NoAnswer.Hit), percent(f.NoAnswer.Others),
+		name, _ := callsite.Split(f.Fault)
+		row(fmt.Sprintf("#%d %s", f.ID, clean(name, 30)), percent(f.NoAnswer.Hit), percent(f.NoAnswer.Others),
 			recoveryText(f.Recovery))
 	}
 }
@@ -288,7 +291,9 @@ func (p *printer) ending(in Input, most int) {
 		}
 	}
 	for _, note := range r.Notes {
-		p.paragraph("  ", 2, p.style.plain, upper(noteText(note))+".")
+		if !inReason(r, note) {
+			p.paragraph("  ", 2, p.style.plain, noteSentence(r, note))
+		}
 	}
 	if ran := ranText(in.Info); ran != "" && most < allCommands { // the full text has it above
 		p.labelled("tested", ran)

@@ -32,6 +32,8 @@ type attempt struct {
 	Hit  bool   `json:"hit,omitempty"` // the run reproduced the violation
 	Run  string `json:"run,omitempty"` // for a hit, the name of the run directory
 	Ops  int    `json:"ops,omitempty"` // for a hit, the length of the history
+	// Sites holds, for a hit, the call sites that the seed selected and the faults hit, by the ID of the fault.
+	Sites map[int][]string `json:"sites,omitempty"`
 }
 
 // attemptLog records every attempt, both in memory and in logFile.
@@ -71,6 +73,7 @@ func (l *attemptLog) add(key string, r pool.Result, hit bool) error {
 	if hit {
 		a.Run = filepath.Base(r.Dir)
 		a.Ops = r.Results.Ops.Total
+		a.Sites = hitSites(r.Results)
 		previous, ok := bestHit(l.onDisk(key))
 		if !ok {
 			obsolete = ""
@@ -91,6 +94,18 @@ func (l *attemptLog) rate(p plans.Plan) stats.Rate {
 		rate.Add(a.Hit)
 	}
 	return rate
+}
+
+// hitWithin reports whether one of the first n seeds of a simulated plan has reproduced the violation. It ignores later seeds, so that a
+// resumed search makes the same decision.
+func (l *attemptLog) hitWithin(p plans.Plan, n int) bool {
+	return slices.ContainsFunc(l.attempts[l.key(p)], func(a attempt) bool { return a.Hit && a.Seed-*p.Seed < uint64(n) })
+}
+
+// hitSites returns the Sites of a plan's best run.
+func (l *attemptLog) hitSites(p plans.Plan) map[int][]string {
+	best, _ := bestHit(l.attempts[l.key(p)])
+	return best.Sites
 }
 
 // sequentialTest replays a plan's attempts until the test is decided. It ignores later attempts, so that a resumed search

@@ -5,6 +5,9 @@
 // deterministic simulation, a seed reproduces a violation either always or never, so the search tries many seeds and
 // keeps a reduction as soon as one of them reproduces the violation.
 //
+// Rejecting a reduction in simulation costs a run for every seed. The search therefore starts with quick passes, which try few seeds,
+// and remove call sites and faults in large parts. Call sites that the seed selected are first replaced with their names.
+//
 // The outcome of every run is appended to a log in the output directory. A search that was killed resumes by replaying
 // that log.
 package shrink
@@ -34,6 +37,9 @@ const (
 	// seedsPerPlan is how many seeds are tried for each candidate plan in simulation.
 	seedsPerPlan = 100
 )
+
+// quickPasses holds the number of seeds for each candidate in the passes that precede the thorough pass in simulation.
+var quickPasses = []int{10, 30}
 
 // errDeadline unwinds the search when the deadline has passed.
 var errDeadline = errors.New("the time budget ran out")
@@ -68,6 +74,7 @@ type Result struct {
 	RunDir  string     // a run of Plan that contains the violation, or "" if the violation never recurred
 	Minimal bool       // the search was completed, so Plan cannot be reduced further
 	Runs    int        // the number of runs executed, not counting runs from the log
+	Sites   []Site     // the call sites that Plan names
 }
 
 // search is the state of one call to [Run].
@@ -77,6 +84,9 @@ type search struct {
 	runs    int
 	refused map[string]bool // keys of invalid plans, such as a partition of a single node
 	lastErr error           // why the most recent run without results failed
+
+	seeds       int            // how many seeds the current pass tries for each candidate in simulation
+	runsWithout map[string]int // by call site; see Site.RunsWithout
 }
 
 // Run searches for the smallest plan. Reaching the deadline or canceling ctx is not an error: Run then returns the
@@ -90,10 +100,10 @@ func Run(ctx context.Context, config Config) (Result, error) {
 		config.OnResume(logged)
 	}
 
-	s := &search{Config: config, log: log, refused: map[string]bool{}}
+	s := &search{Config: config, log: log, refused: map[string]bool{}, runsWithout: map[string]int{}}
 	smallest, expected, err := s.chooseStart(ctx)
 	if err == nil && expected > 0 {
-		smallest, err = s.reduce(ctx, smallest, expected)
+		smallest, err = s.reduceInPasses(ctx, smallest, expected)
 	}
 	if isFatal(ctx, err) {
 		return Result{}, err
@@ -113,6 +123,12 @@ func (s *search) chooseStart(ctx context.Context) (best plans.Plan, expected flo
 	best = s.Plan
 	original := plans.Smaller{Plan: s.Plan, How: "the original plan"}
 	for _, candidate := range append(s.Plan.Boldest(s.Results), original) {
+		// A bug that needs particular call sites rarely survives a drastic reduction, and runs of real servers are expensive.
+		s.seeds = seedsPerPlan
+		if usesSites(s.Plan) && candidate.How != original.How {
+			s.seeds = quickPasses[0]
+		}
+
 		accepted, err := s.try(ctx, candidate, stats.MaxExpected)
 		if accepted || s.log.rate(candidate.Plan).Fraction() > s.log.rate(best).Fraction() {
 			best = s.log.withBestSeed(candidate.Plan)
@@ -140,6 +156,20 @@ func needsMoreSamples(r stats.Rate) bool {
 	return r.Runs < sampleSize || (r.Hits < minHits && r.Runs < maxSampleSize)
 }
 
+// reduceInPasses runs the quick passes, if the plan is simulated, and then the thorough pass.
+func (s *search) reduceInPasses(ctx context.Context, smallest plans.Plan, expected float64) (_ plans.Plan, err error) {
+	if smallest.Runtime == harness.VirtualRuntime {
+		for _, s.seeds = range quickPasses {
+			if smallest, err = s.reduce(ctx, smallest, expected); err != nil {
+				return smallest, err
+			}
+		}
+	}
+
+	s.seeds = seedsPerPlan
+	return s.reduce(ctx, smallest, expected)
+}
+
 // reduce applies one reduction after another, until every remaining reduction makes the violation rarer than expected.
 func (s *search) reduce(ctx context.Context, smallest plans.Plan, expected float64) (plans.Plan, error) {
 	// One reduction can make another possible, so rejected reductions are retried in the next pass.
@@ -147,18 +177,21 @@ func (s *search) reduce(ctx context.Context, smallest plans.Plan, expected float
 		changed = false
 		rejected := map[string]bool{}
 		for {
-			candidates := smallest.Smaller()
-			i := slices.IndexFunc(candidates, func(c plans.Smaller) bool { return !rejected[c.How] })
+			candidates := s.candidates(smallest, s.seeds == seedsPerPlan)
+			i := slices.IndexFunc(candidates, func(c candidate) bool { return !rejected[c.How] })
 			if i < 0 {
 				break
 			}
 
-			accepted, err := s.try(ctx, candidates[i], expected)
+			accepted, err := s.try(ctx, candidates[i].Smaller, expected)
 			if err != nil {
 				return smallest, err
 			}
 			if !accepted {
 				rejected[candidates[i].How] = true
+				if rate := s.log.rate(candidates[i].Plan); candidates[i].site != "" && rate.Hits == 0 {
+					s.runsWithout[candidates[i].site] = rate.Runs
+				}
 				continue
 			}
 			smallest = s.log.withBestSeed(candidates[i].Plan)
@@ -208,11 +241,11 @@ func (s *search) testRate(ctx context.Context, p plans.Plan, expected float64) (
 	}
 }
 
-// testSeeds reports whether any of seedsPerPlan seeds reproduces the violation in simulation.
+// testSeeds reports whether any seed of the current pass reproduces the violation in simulation.
 func (s *search) testSeeds(ctx context.Context, p plans.Plan) (bool, error) {
-	found := func() bool { return s.log.rate(p).Hits > 0 }
-	for !found() && s.log.rate(p).Runs < seedsPerPlan {
-		completed, err := s.repeat(ctx, p, seedsPerPlan-s.log.rate(p).Runs, found)
+	found := func() bool { return s.log.hitWithin(p, s.seeds) }
+	for !found() && s.log.rate(p).Runs < s.seeds {
+		completed, err := s.repeat(ctx, p, s.seeds-s.log.rate(p).Runs, found)
 		if err != nil || completed == 0 {
 			return false, err
 		}
@@ -278,7 +311,7 @@ func (s *search) finish(ctx context.Context, smallest plans.Plan, minimal bool) 
 		}
 	}
 
-	result := Result{Plan: smallest, Rate: s.log.rate(smallest), Minimal: minimal, Runs: s.runs}
+	result := Result{Plan: smallest, Rate: s.log.rate(smallest), Minimal: minimal, Runs: s.runs, Sites: s.namedSites(smallest)}
 	if result.Rate.Runs == 0 && ctx.Err() == nil {
 		return Result{}, fmt.Errorf("no run could be completed: %w", cmp.Or(s.lastErr, errDeadline))
 	}

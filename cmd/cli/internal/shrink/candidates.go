@@ -1,0 +1,82 @@
+package shrink
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+)
+
+// maxParts is the largest number of parts into which a list is divided in order to remove one part.
+const maxParts = 8
+
+// candidate is a reduction to try.
+type candidate struct {
+	plans.Smaller
+	site string // the call site that it removes, if it changes nothing else
+}
+
+func newCandidate(p plans.Plan, how string) candidate {
+	return candidate{Smaller: plans.Smaller{Plan: p, How: how}}
+}
+
+// candidates returns the reductions of a plan in the order in which to try them. Unless all is set, it returns only the reductions
+// that remove a large part of a simulated plan.
+//
+// Call sites come before faults. Each fault is another chance to trigger the bug, so after faults have been removed, it takes more seeds
+// to tell whether a site matters.
+func (s *search) candidates(p plans.Plan, all bool) []candidate {
+	var list []candidate
+	sites := sitesOf(p)
+	if p.Runtime == harness.VirtualRuntime {
+		list = pinned(p, s.log.hitSites(p))
+		for _, part := range parts(len(sites)) {
+			list = append(list, withoutSites(p, sites[part.from:part.to]))
+		}
+		for _, part := range parts(len(p.Schedule)) {
+			if part.to-part.from > 1 {
+				list = append(list, withoutFaults(p, part))
+			}
+		}
+	}
+	if !all {
+		return list
+	}
+
+	for _, site := range sites {
+		list = append(list, withoutSites(p, []string{site}))
+	}
+	for _, smaller := range p.Smaller() {
+		list = append(list, candidate{Smaller: smaller})
+	}
+	return list
+}
+
+// part is a range of indexes, excluding to.
+type part struct{ from, to int }
+
+// parts returns the halves, quarters and eighths of a list of n elements, without empty and repeated parts. Later parts come first,
+// because removing late faults leaves the beginning of a run unchanged.
+func parts(n int) []part {
+	var all []part
+	for count := 2; count <= maxParts; count *= 2 {
+		for i := count - 1; i >= 0; i-- {
+			p := part{n * i / count, n * (i + 1) / count}
+			if p.from < p.to && !slices.Contains(all, p) {
+				all = append(all, p)
+			}
+		}
+	}
+	return all
+}
+
+// withoutFaults removes a part of a plan's schedule.
+func withoutFaults(p plans.Plan, removed part) candidate {
+	first := p.Schedule[removed.from]
+	how := fmt.Sprintf("without %d faults from %s in lane %d", removed.to-removed.from, harness.At(first.At), first.Lane)
+	for range removed.to - removed.from {
+		p = p.WithFault(removed.from, "")
+	}
+	return newCandidate(p, how)
+}

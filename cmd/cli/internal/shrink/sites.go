@@ -1,0 +1,146 @@
+package shrink
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/nemesis"
+)
+
+// Site is a call site that the smallest plan names.
+type Site struct {
+	Name   string
+	Faults []string // the faults that name it, without their sites
+	// RunsWithout is how many seeds were tried without this site alone. None of them reproduced the violation. If it is 0, nothing
+	// shows that the violation needs the site.
+	RunsWithout int
+}
+
+// hitSites returns the call sites at which the seed made each fault of a run act, by the fault's ID.
+func hitSites(res harness.Results) map[int][]string {
+	hit := map[int][]string{}
+	for _, f := range res.Faults {
+		sites := slices.SortedFunc(maps.Keys(f.Sites), callsite.Compare)
+		sites = slices.DeleteFunc(sites, func(site string) bool { return !callsite.Valid(site) })
+		if callsite.Seeded(f.Fault) && len(sites) > 0 {
+			hit[f.ID] = sites
+		}
+	}
+	return hit
+}
+
+// byFaultID returns the indexes of a plan's schedule in the order in which a run numbers its faults.
+func byFaultID(p plans.Plan) []int {
+	order := make([]int, len(p.Schedule))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(i, j int) int {
+		a, b := p.Schedule[i], p.Schedule[j]
+		return cmp.Or(cmp.Compare(a.Lane, b.Lane), cmp.Compare(a.At, b.At))
+	})
+	return order
+}
+
+// pinned returns plans that name the sites that a run of p has hit, instead of leaving them to the seed.
+//
+// Naming the sites of a stall does not change the run, so the first plan does that for all stalls at once. The other faults are pinned one
+// at a time, because they may then hit their site at a different moment.
+func pinned(p plans.Plan, hit map[int][]string) []candidate {
+	var all []candidate
+	stalls := p
+	pinnedStalls := 0
+
+	for id, i := range byFaultID(p) {
+		line := p.Schedule[i]
+		if !callsite.Seeded(line.Fault) || len(hit[id]) == 0 {
+			continue
+		}
+		base, _ := callsite.Split(line.Fault)
+		if callsite.IsStall(base) && len(hit[id]) <= harness.MaxSites {
+			stalls = stalls.WithFault(i, callsite.Join(base, hit[id]))
+			pinnedStalls++
+			continue
+		}
+
+		for sites := range slices.Chunk(hit[id], harness.MaxSites) {
+			how := fmt.Sprintf("%s at %s only at %s", base, harness.At(line.At), describeSites(sites))
+			all = append(all, newCandidate(p.WithFault(i, callsite.Join(base, sites)), how))
+		}
+	}
+
+	if pinnedStalls > 0 {
+		all = slices.Insert(all, 0, newCandidate(stalls, "name the sites of "+harness.Counted(pinnedStalls, "stall")))
+	}
+	return all
+}
+
+// sitesOf returns the distinct sites in the names of a plan's faults, including [callsite.Any].
+func sitesOf(p plans.Plan) []string {
+	var all []string
+	for _, line := range p.Schedule {
+		_, sites := callsite.Split(line.Fault)
+		all = append(all, sites...)
+	}
+	slices.SortFunc(all, callsite.Compare)
+	return slices.Compact(all)
+}
+
+// usesSites reports whether any fault of a plan acts at call sites.
+func usesSites(p plans.Plan) bool {
+	return len(sitesOf(p)) > 0 || slices.ContainsFunc(p.Schedule, func(l nemesis.Line) bool { return callsite.Seeded(l.Fault) })
+}
+
+// withoutSites removes sites from all faults. A stall that has no sites left is removed, and any other fault is then injected at its time.
+func withoutSites(p plans.Plan, removed []string) candidate {
+	for i, line := range slices.Backward(p.Schedule) {
+		base, sites := callsite.Split(line.Fault)
+		if sites == nil {
+			continue
+		}
+
+		sites = slices.DeleteFunc(sites, func(site string) bool { return slices.Contains(removed, site) })
+		if len(sites) == 0 && callsite.IsStall(base) {
+			base = ""
+		}
+		p = p.WithFault(i, callsite.Join(base, sites))
+	}
+
+	c := newCandidate(p, "without "+describeSites(removed))
+	if len(removed) == 1 {
+		c.site = removed[0]
+	}
+	return c
+}
+
+func describeSites(sites []string) string {
+	if len(sites) == 1 {
+		return "@" + sites[0]
+	}
+	return fmt.Sprintf("%d sites from @%s", len(sites), sites[0])
+}
+
+// namedSites returns the sites that a plan names, and what the search has learned about them.
+func (s *search) namedSites(p plans.Plan) []Site {
+	var all []Site
+	for _, name := range sitesOf(p) {
+		if name == callsite.Any {
+			continue
+		}
+
+		site := Site{Name: name, RunsWithout: s.runsWithout[name]}
+		for _, line := range p.Schedule {
+			base, sites := callsite.Split(line.Fault)
+			if slices.Contains(sites, name) && !slices.Contains(site.Faults, base) {
+				site.Faults = append(site.Faults, base)
+			}
+		}
+		all = append(all, site)
+	}
+	return all
+}

@@ -1,0 +1,106 @@
+package report
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/prose"
+)
+
+// The most call sites that the terminal and the page list.
+const (
+	maxTextSites = 6
+	maxPageSites = harness.MaxSites
+)
+
+// namedSites returns the call sites that the faults of a run with findings named and hit, with what happened at each. It returns at
+// most limit sites, and the number of sites left out.
+func namedSites(r harness.Results, limit int) (list []fact, more int) {
+	if len(r.Findings) == 0 {
+		return nil, 0
+	}
+
+	counts := map[string]map[string]int{} // by site, and by kind of fault
+	for _, f := range r.Faults {
+		if callsite.Seeded(f.Fault) {
+			continue
+		}
+		kind, _, _ := strings.Cut(f.Fault, ":")
+		for site, n := range f.Sites {
+			if counts[site] == nil {
+				counts[site] = map[string]int{}
+			}
+			counts[site][kind] += n
+		}
+	}
+
+	for _, site := range slices.SortedFunc(maps.Keys(counts), callsite.Compare) {
+		var parts []string
+		for _, kind := range slices.Sorted(maps.Keys(counts[site])) {
+			parts = append(parts, harness.Counted(counts[site][kind], clean(kind, 20)))
+		}
+		list = append(list, fact{clean(site, 100), prose.And(parts)})
+	}
+	shown := min(len(list), limit)
+	return list[:shown], len(list) - shown
+}
+
+// sites writes the call sites that the faults named. It does not say that the finding needs them, because only shrink can tell.
+func (p *printer) sites(r harness.Results) {
+	list, more := namedSites(r, maxTextSites)
+	if len(list) == 0 {
+		return
+	}
+
+	width := 0
+	for _, site := range list {
+		width = max(width, cells(site.Label))
+	}
+	p.line("  Faults were injected at these call sites:")
+	for _, site := range list {
+		// A long name pushes the rest to the next line, so that the name stays whole.
+		if 4+width+2+cells(site.Text) > p.width {
+			p.line("    " + p.style.bold(site.Label))
+			p.paragraph("      ", 6, p.style.plain, site.Text)
+			continue
+		}
+		p.line("    " + p.style.bold(pad(site.Label, width)) + "  " + site.Text)
+	}
+	if more > 0 {
+		p.line("    " + p.style.dim("… and "+harness.Counted(more, "more call site")))
+	}
+	p.line("")
+}
+
+// siteSteps suggests shrinking a violation if the seed selected call sites.
+func siteSteps(in Input) []step {
+	hit := map[string]int{}
+	for _, f := range in.Results.Faults {
+		if callsite.Seeded(f.Fault) {
+			maps.Copy(hit, f.Sites)
+		}
+	}
+	if len(hit) == 0 || in.Folder == "" || in.Info.Schema == "" {
+		return nil
+	}
+
+	return []step{{
+		Text: "faults were injected at " + harness.Counted(len(hit), "call site") +
+			" that the seed selected. To find the sites that the violation needs, shrink the run",
+		Command: command("capsize shrink " + runArguments(in.Folder, in.Info)),
+	}}
+}
+
+// siteSuffix returns " at FILE:LINE" for a fault that acted at one call site, the number of sites if there were more, and otherwise "".
+func siteSuffix(f harness.FaultResult) string {
+	if len(f.Sites) > 1 {
+		return " at " + harness.Counted(len(f.Sites), "call site")
+	}
+	for site := range f.Sites {
+		return " at " + clean(site, 60)
+	}
+	return ""
+}
