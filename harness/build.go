@@ -40,6 +40,11 @@ func (info *RunInfo) SetServer(e Executable) {
 	}
 }
 
+// Server returns the executable that the run used, without its path. It is the zero value if the target built none.
+func (info *RunInfo) Server() Executable {
+	return Executable{SHA256: info.Versions[serverHashKey], GoVersion: info.Versions[serverGoKey], Source: info.Versions[serverSourceKey]}
+}
+
 // Build returns the server of a test: Test.Server if that is set, and otherwise what the target builds, if it is a [Builder].
 // Progress is reported to Test.Watch and Test.Log. [Run] calls Build itself.
 func Build(ctx context.Context, test Test) (Executable, error) {

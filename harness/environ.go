@@ -30,7 +30,7 @@ func (t *Test) checkEnv() (err error) {
 	if possible := AboutOf(t.Target).Runtimes; where == "" && len(possible) > 0 {
 		where = possible[0]
 	}
-	if len(t.Env) > 0 && where == ContainerRuntime {
+	if len(t.Env) > 0 && where == ContainerRuntime && AboutOf(t.Target).Command == "" { // a user's server gets them with its command
 		return fmt.Errorf("%w: cannot set environment variables for %s, because it runs in containers", ErrRefused, t.Target.Name())
 	}
 	return nil

@@ -57,7 +57,7 @@ func Run(ctx context.Context, test Test) (Results, error) {
 	if test.Server, err = Build(ctx, test); err != nil {
 		return Results{}, err
 	}
-	if test.Runtime != NativeRuntime { // whose nodes inherit nothing
+	if test.Runtime != NativeRuntime && test.Server.Path == "" { // native nodes and built servers inherit nothing
 		unset, err := setEnv(test.Env)
 		defer unset()
 		if err != nil {

@@ -29,6 +29,9 @@ func (a *app) batch(ctx context.Context, o batchOptions, next func() (pool.Job, 
 	p := pool.Pool{
 		Jobs: o.jobs,
 		Execute: func(ctx context.Context, job pool.Job) pool.Result {
+			if failed := a.buildJob(ctx, &job, progress); failed != nil {
+				return *failed
+			}
 			// A simulation already runs in a child process, so it needs no worker.
 			if job.Plan.Runtime == harness.VirtualRuntime {
 				return a.runHere(ctx, o.out, job)
@@ -52,7 +55,7 @@ func (a *app) jobCommand() *cobra.Command {
 		Args:   cobra.ArbitraryArgs, // the job's name, which only labels the process
 		RunE: func(c *cobra.Command, _ []string) error {
 			a.inBatch = true
-			res, err := pool.Serve(c.Context(), os.Stdin, a.stdout, a.runPlan)
+			res, err := pool.Serve(c.Context(), os.Stdin, a.stdout, a.runJob)
 			if err != nil {
 				return err
 			}

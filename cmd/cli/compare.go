@@ -83,7 +83,8 @@ the guarantee, but no violation was seen.
 To include your own server, pass its plan file or the command that starts it, as
 you would for capsize run. If every datastore in the comparison is installed on
 the host, compare uses the installed servers. If any datastore is not installed,
-compare runs all the datastores in containers.
+compare runs all the datastores in containers. With --runtime virtual, every
+target is simulated, and there are no runs at maximum load.
 
 compare executes one run at a time and alternates between the targets, so that
 background load on the host affects all targets equally. If you interrupt compare,
@@ -99,6 +100,7 @@ Exit codes:
 		Example: `  capsize compare raft raft/leader-reads lww --runs 3
   capsize compare etcd etcd/serializable nats-kv redis redis/wait zookeeper
   capsize compare etcd redis --require durable,recovery=5s
+  capsize compare etcd@3.5.2 etcd@latest --runtime virtual
   capsize compare --for locks --runs 3`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 && m.use.name == "" {
@@ -116,7 +118,7 @@ Exit codes:
 			args = a.takeCommand(c, args, &m.own)
 			return a.compare(c.Context(), args, m, o)
 		},
-		ValidArgsFunction: cobra.FixedCompletions(a.catalogue.targetNames(), cobra.ShellCompDirectiveDefault),
+		ValidArgsFunction: a.completeTarget,
 	}
 	o.bind(c)
 	c.Flags().Lookup("json").Usage = "print the comparison as JSON"
@@ -136,7 +138,7 @@ func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.Float64Var(&m.rate, "rate", m.rate, "request rate in ops/s; some --for use cases have a lower default")
 	flags.DurationVar(&m.cut, "fault-duration", m.cut,
 		"duration of the partition; the default is extended for targets that fail over slowly")
-	flags.StringVar(&m.runtime, "runtime", m.runtime, "runtime for the datastores: containers or native")
+	flags.StringVar(&m.runtime, "runtime", m.runtime, `runtime for the datastores and for "go run" servers: containers or native; virtual simulates all targets`)
 	serverFlags{&m.own}.bind(flags)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")
 }
@@ -165,7 +167,10 @@ func (a *app) chooseServers(args []string, m *comparison) (names []string, err e
 			return nil, advice.Refuse("target %s is listed twice", p.Target)
 		}
 		m.failover = max(m.failover, harness.AboutOf(target).Failover)
-		if names = append(names, p.Target); !p.IsProgram() && plans.Runtimes(target)[0] == harness.ContainerRuntime {
+		names = append(names, p.Target)
+		// Targets that capsize brings along stay local, and other commands stay native, unless everything is simulated.
+		runtimes := plans.Runtimes(target)
+		if m.runtime == harness.VirtualRuntime || runtimes[0] != harness.LocalRuntime && slices.Contains(runtimes, harness.ContainerRuntime) {
 			p.Runtime = cmp.Or(m.runtime, p.Runtime)
 		}
 	}
@@ -232,6 +237,9 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 // describe summarizes how the targets were tested. complete is false if some of the planned runs were not executed.
 func (m *comparison) describe(complete bool) string {
 	partition := fmt.Sprintf("One of 3 nodes (the leader, if there is one) was isolated for %s.", harness.HowLong(m.cut))
+	if m.runtime == harness.VirtualRuntime {
+		partition += " All runs were simulated, so latencies do not include CPU time."
+	}
 	switch {
 	case !complete:
 		return fmt.Sprintf("%s The load was %g ops/s. The comparison ended before all runs had finished.", partition, m.rate)
@@ -273,7 +281,11 @@ func (a *app) compareRuns(ctx context.Context, targets []*report.Compared, m com
 		takes += t.Plan.TimeLimit + besidesLoad
 	}
 	options := batchOptions{out: o.out, jobs: 1, runs: len(trials)}
-	fmt.Fprintf(a.stderr, "starting %s; estimated time: %s\n", harness.Counted(options.runs, "run"), harness.HowLong(takes))
+	if m.runtime == harness.VirtualRuntime {
+		fmt.Fprintf(a.stderr, "starting %s\n", harness.Counted(options.runs, "simulated run"))
+	} else {
+		fmt.Fprintf(a.stderr, "starting %s; estimated time: %s\n", harness.Counted(options.runs, "run"), harness.HowLong(takes))
+	}
 	var now trial
 	next := func() (pool.Job, bool) {
 		if len(trials) == 0 || refused != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/targets/program"
@@ -42,6 +43,10 @@ Exit codes:
 			}
 			test, _, err := a.resolve(p)
 			if err = cmp.Or(err, a.parts().Serves(test)); err != nil {
+				return err
+			}
+			test.Runtime = harness.NativeRuntime
+			if test.Server, err = a.build(c.Context(), test); err != nil {
 				return err
 			}
 			return program.Examine(c.Context(), test, func(sentence string, broken error) {

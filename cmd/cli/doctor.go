@@ -21,6 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program"
 )
 
 func (a *app) doctorCommand() *cobra.Command {
@@ -32,8 +33,9 @@ func (a *app) doctorCommand() *cobra.Command {
 the output directory is writable and that the loopback interface works. Next,
 doctor starts, pauses, resumes and kills a node that runs as a local process. It
 then starts one node in Linux namespaces and another in Docker, and injects each
-kind of network, process and disk fault into both. The output shows the result
-of each check, with advice for the checks that failed.
+kind of network, process and disk fault into both. doctor also checks whether Go
+servers can be built and simulated. The output shows the result of each check,
+with advice for the checks that failed.
 
 The exit code is 0 if runs will work on this machine, and 4 if they will not.
 Namespaces and Docker are optional, because the raft and lww targets run as
@@ -57,7 +59,7 @@ type finding struct {
 func (a *app) doctor(ctx context.Context, o output) error {
 	sick := false
 	findings := []finding{examineSystem(), examineFolder(o.out), examineLoopback(), a.examineCluster(ctx),
-		examineVirtualTime()}
+		examineVirtualTime(), examineGoServers(ctx)}
 	for _, f := range slices.Concat(findings, a.examineNamespaces(ctx), a.examineContainers(ctx)) {
 		glyph, detail := "✓", f.detail
 		if f.err != nil {
@@ -127,6 +129,11 @@ func examineVirtualTime() finding {
 	return finding{what: "virtual", minor: true, err: virtualtime.Repeatable("version"),
 		detail: "simulated runs are deterministic: a seed repeats a run exactly",
 		advice: "you can still use --runtime virtual: a seed repeats the operations and faults, but the history may differ"}
+}
+
+func examineGoServers(ctx context.Context) finding {
+	version, err := program.CanSimulate(ctx)
+	return finding{what: "go servers", minor: true, err: err, detail: "Go servers can be built with " + version + " and simulated"}
 }
 
 // examineCluster starts one node of the default target, and pauses, resumes, kills and restarts it if possible.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"go/format"
 	"io"
+	"os"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
@@ -16,8 +17,10 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/gorun"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
@@ -99,6 +102,7 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 		return advice.Refuse("%s is a plan, but a Go test can only be exported from a recorded run with a violation", ref).
 			Try("capsize run " + shell.Path(ref) + allowing(s.plan))
 	}
+	s.plan.Run = goRunFrom(filepath.Dir(e.file), s.plan.Run)
 	text, err := regressionTest(s, isOwn())
 	if err == nil {
 		err = a.writeTo(ctx, e.file, func(w io.Writer) error { _, err := w.Write(text); return err })
@@ -107,6 +111,24 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 		fmt.Fprintf(a.stderr, "wrote %s\n  do     %s\n", e.file, goTestCommand(e.file, testName(s.want.Anomaly)))
 	}
 	return err
+}
+
+// goRunFrom returns a "go run" command that works in dir, where a Go test runs, as it does in the current directory. Any other command
+// is returned as it is.
+func goRunFrom(dir string, command plans.Command) plans.Command {
+	run, _ := gorun.Parse(command)
+	here, _ := os.Getwd()
+	there, _ := filepath.Abs(dir)
+	back, err := filepath.Rel(there, here)
+	if run == nil || err != nil || back == "." {
+		return command
+	}
+
+	if !filepath.IsAbs(run.Dir) && !strings.HasPrefix(run.Dir, "{") {
+		run.Dir = filepath.Join(back, run.Dir)
+	}
+	moved := slices.Concat([]string{run.Go, "-C", filepath.ToSlash(run.Dir), "run"}, run.Flags, run.Package, run.Args)
+	return each(moved, func(word string) string { return strings.ReplaceAll(word, "{here}", "{here}/"+filepath.ToSlash(back)) })
 }
 
 // goTestCommand returns the command that runs a test in a file.

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -24,6 +25,7 @@ type entry struct {
 	Exclusions  []harness.Exclusion     `json:"exclusions,omitempty"`
 	Documented  map[string]string       `json:"documented,omitempty"`
 	Runtimes    []string                `json:"runtimes,omitempty"`
+	Versioned   bool                    `json:"versioned,omitempty"` // the target accepts NAME@VERSION
 	Bug         string                  `json:"bug,omitempty"`
 	Recommended *harness.Recommendation `json:"recommended,omitempty"`
 	Functions   []string                `json:"functions,omitempty"`
@@ -136,9 +138,21 @@ func (a *app) writeTargets(entries []entry, bugs bool) {
 		}
 	}
 	a.writeServed(entries)
+	a.writeVersioned()
 	if hidden > 0 {
 		advise(a.stdout, "To see %d more targets with planted bugs: capsize list targets --bugs\n", hidden)
 	}
+}
+
+// writeVersioned prints which systems accept a version.
+func (a *app) writeVersioned() {
+	systems := slices.DeleteFunc(a.catalogue.versionedNames(), func(name string) bool { return strings.Contains(name, "/") })
+	if len(systems) == 0 {
+		return
+	}
+	text := fmt.Sprintf("In all their settings, %s also run with --runtime virtual, and accept a version: NAME@VERSION or NAME@latest.",
+		prose.And(systems))
+	fmt.Fprintf(a.stdout, "\n%s\n", strings.Join(wrap(text, width(a.stdout)), "\n"))
 }
 
 // writeServed prints which workloads the targets serve. The settings of one system serve the same.
@@ -192,5 +206,6 @@ func (e entry) lines(width int) []string {
 func (c Catalogue) targetEntry(t harness.Target) entry {
 	about := harness.AboutOf(t)
 	return entry{Name: t.Name(), Workloads: c.Parts().ServedBy(t), Summary: about.Summary, Promises: about.Promises, Source: about.Source,
-		Exclusions: about.Exclusions, Documented: about.Documented, Bug: about.Bug, Recommended: &about.Recommended, Runtimes: about.Runtimes}
+		Exclusions: about.Exclusions, Documented: about.Documented, Bug: about.Bug, Recommended: &about.Recommended, Runtimes: about.Runtimes,
+		Versioned: slices.Contains(c.versionedNames(), t.Name())}
 }

@@ -263,8 +263,14 @@ func versionOf(dir string) string {
 	if dir == "" || (store.Folder{Dir: dir}).ReadJSON(store.RunFile, &info) != nil {
 		return ""
 	}
-	if server := info.Versions["server"]; server != "" || info.Command != "" {
+	if server := info.Versions["server"]; server != "" {
 		return server
+	}
+	if hash := info.Server().SHA256; hash != "" {
+		return "build " + hash[:min(len(hash), 10)]
+	}
+	if info.Command != "" {
+		return ""
 	}
 	if commit := info.Versions["revision"]; commit != "" {
 		return "commit " + commit[:min(len(commit), 10)]

@@ -47,7 +47,8 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&p.Require, "require", p.Require, requireUsage)
 	flags.StringVar(&p.Runtime, "runtime", p.Runtime,
 		`where the nodes run: "local" for child processes, "containers" for Docker, "native" for Linux namespaces, `+
-			`or "virtual" for deterministic simulation. The native runtime uses servers that are installed on this machine. `+
+			`or "virtual" for deterministic simulation. The native runtime uses servers that are installed on this machine, `+
+			`or that capsize builds. `+
 			`Datastores use the native runtime by default if it is available`)
 	flags.StringVar(&p.Tuning, "tuning", p.Tuning,
 		"tuning `PARAMETERS` for a simulated cluster, "+`such as "disks=30ms,links=5ms", or "none" for no tuning; `+

@@ -66,7 +66,8 @@ func (commandFlag) Type() string { return "COMMAND" }
 func (a *app) takeCommand(c *cobra.Command, args []string, p *plans.Plan) []string {
 	dash := c.ArgsLenAtDash()
 	isOther := func(word string) bool {
-		return !plans.IsFile(word) && !slices.Contains(a.catalogue.targetNames(), word)
+		name, _, _ := strings.Cut(word, "@")
+		return !plans.IsFile(word) && !slices.Contains(a.catalogue.targetNames(), name)
 	}
 	if dash < 0 || !p.IsProgram() && !slices.ContainsFunc(args[dash:], isOther) {
 		return args

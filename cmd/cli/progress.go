@@ -25,22 +25,9 @@ func (v *liveView) followCheck(ctx context.Context, ops int, limit time.Duration
 func (v *liveView) followVirtual(ctx context.Context, test *harness.Test) (_ context.Context, stop func()) {
 	ctx, checked := watchCheck(ctx)
 	var simulated atomic.Int64
-	var build atomic.Pointer[harness.Status] // the last report of the build
-	var building atomic.Bool
-	test.Watch = func(s harness.Status) {
-		if s.Phase == harness.PhaseBuild {
-			build.Store(&s)
-		} else {
-			simulated.Store(int64(s.Elapsed))
-		}
-		building.Store(s.Phase == harness.PhaseBuild)
-	}
+	test.Watch = func(s harness.Status) { simulated.Store(int64(s.Elapsed)) }
 	began, limit := time.Now(), test.TimeLimit
 	return ctx, v.follow(func() progress {
-		if building.Load() {
-			began = time.Now()
-			return progress{done: build.Load().PhaseDetail}
-		}
 		s, done := checked(), time.Duration(simulated.Load())
 		if s.PhaseDetail = "checking"; s.ToCheck > 0 || s.Found || done >= limit {
 			return checkProgress(s)
@@ -91,6 +78,8 @@ type soFar struct {
 	began             time.Time
 	last              time.Time // when a run ended
 	runs, found, mute int       // found a violation, gave no verdict
+
+	building atomic.Pointer[string] // what the build of a server is doing; nil if there is none
 }
 
 // follow shows the progress of a batch until stop is called. What is written to a.stderr in between stands above it.
@@ -118,6 +107,9 @@ func (s *soFar) add(e pool.Result) {
 
 func (s *soFar) show(ctx context.Context, o batchOptions) {
 	p := s.progress(o, time.Now())
+	if detail := s.building.Load(); detail != nil {
+		p.left = *detail
+	}
 	if ctx.Err() == nil {
 		p.details = []string{faintStyle.Styled("Ctrl-C stops and keeps the results so far")}
 	}

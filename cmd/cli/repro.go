@@ -240,9 +240,10 @@ type repetition struct {
 	knownViolation
 	repro
 	recurrence
-	exact bool // each run is the same, so one is enough
-	begun int
-	why   error // why the first run without results had none
+	server harness.Executable // as it is now
+	exact  bool               // each run is the same, so one is enough
+	begun  int
+	why    error // why the first run without results had none
 }
 
 func (a *app) repro(ctx context.Context, ref string, r repro) error {
@@ -253,10 +254,14 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 	if err != nil {
 		return err
 	}
-	if err := a.checkPlan(s.plan); err != nil {
+	test, _, err := a.resolve(s.plan)
+	if err != nil {
 		return err
 	}
 	rep := &repetition{app: a, knownViolation: s, repro: r}
+	if rep.server, err = a.build(ctx, test); err != nil {
+		return err
+	}
 	if s.plan.Runtime == harness.VirtualRuntime {
 		rep.chooseSeeds()
 	}
@@ -391,7 +396,9 @@ func (r *repetition) tell() {
 			name += " --violation " + report.Quoted(r.violation)
 		}
 		bisect := report.BisectCommand(name + runs)
-		if r.plan.IsProgram() { // it is the user's server that changes
+		if r.plan.IsProgram() && r.server.Path != "" { // repro builds the server of each commit
+			bisect = "git bisect run " + report.Advice("capsize repro ") + name + runs + " --bisect"
+		} else if r.plan.IsProgram() { // it is the user's server that changes
 			bisect = "git bisect run " + shell.Script(report.Advice("make || exit 125; capsize repro"), name+runs, "--bisect")
 		}
 		advise(r.stdout, "  do     capsize explain %s\n         capsize shrink %s\n         %s\n", shell.Path(r.shown), name, bisect)

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -61,12 +63,18 @@ your own server requires Linux. The command can use these placeholders:
   {here}                  your current directory
   {env:NAME}              the environment variable NAME, which is kept secret
 
+If the command is "go run [BUILD FLAGS] PACKAGE [ARGUMENTS]", capsize builds the
+server itself. Such a server can also run with --runtime containers or --runtime
+virtual. PACKAGE is a directory, .go files, an import path or PATH@VERSION. The
+etcd and NATS targets run in the same three runtimes, and accept a version, as
+in etcd@3.5.2 or nats-kv@latest.
+
 If you give neither a target nor a command, capsize looks for a plan named
 capsize.yaml in the current directory.
 
-With --runtime virtual, the run is a deterministic simulation: all nodes share
-one process, and the network, disks and clock are simulated. A simulated run
-finishes quickly, and the same seed reproduces it exactly. If you simulate
+With --runtime virtual, the run is a deterministic simulation: the network,
+disks, clock and goroutine scheduling are simulated. A simulated run finishes
+quickly, and the same seed reproduces it exactly. If you simulate
 several runs with --runs, each seed chooses different values for the options
 that you did not set. For example, the faults, the number of nodes and the
 --tuning parameters vary between runs. The tuning parameters control the
@@ -105,6 +113,8 @@ func (a *app) runCommand() *cobra.Command {
   capsize run raft/local-reads
   capsize run --speaks http -- ./kv {others:{name}:8080}
   capsize run raft/lease --runtime virtual --runs 1000 --fail-fast
+  capsize run --runtime virtual --speaks http -- go run ./kv {others:{name}:8080}
+  capsize run etcd@3.5.2 --runtime virtual --runs 100 --fail-fast
   capsize run results/runs/latest/repro.yaml`,
 		RunE: func(c *cobra.Command, args []string) error {
 			budget.Memory = memory << 20
@@ -178,6 +188,9 @@ func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Bu
 		return err
 	}
 	if runs > 1 {
+		if _, err := a.build(ctx, test); err != nil { // or else each run would report the error
+			return err
+		}
 		options := harness.CheckOptionsOf(ctx)
 		options.Budget = budget
 		ctx = options.With(ctx)
@@ -204,13 +217,14 @@ func (a *app) resolve(p plans.Plan) (harness.Test, plans.Plan, error) {
 	return test, p, err
 }
 
-// runPlan resolves a plan and performs it.
-func (a *app) runPlan(ctx context.Context, p plans.Plan, out string) (harness.Results, error) {
-	test, p, err := a.resolve(p)
+// runJob resolves the plan of a job and performs it.
+func (a *app) runJob(ctx context.Context, job pool.Job, out string) (harness.Results, error) {
+	test, p, err := a.resolve(job.Plan)
 	if err != nil {
 		return harness.Results{}, err
 	}
 	test.Out, test.Argv = out, os.Args
+	test.Server = job.Server
 	test.Budget = harness.CheckOptionsOf(ctx).Budget
 	return a.perform(ctx, test, p)
 }
@@ -238,6 +252,10 @@ func (a *app) execute(ctx context.Context, test harness.Test, p plans.Plan) (har
 	if test.Runtime == harness.VirtualRuntime {
 		a.logger().Info("simulated nodes receive only the environment variables set with --env", "env", test.Env)
 		if a.soFar == nil {
+			var err error
+			if test.Server, err = a.build(ctx, test); err != nil {
+				return harness.Results{}, err
+			}
 			var stop func()
 			ctx, stop = a.newLiveView().followVirtual(ctx, &test)
 			defer stop()
@@ -270,9 +288,17 @@ func (a *app) present(res harness.Results, o output) error {
 	return report.Text(a.stdout, in, a.textOptions(o))
 }
 
-func (a *app) completeTargets(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+func (a *app) completeTargets(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return a.completeTarget(nil, nil, word)
+}
+
+// completeTarget completes the name of a target or, after an @, its version.
+func (a *app) completeTarget(_ *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+	if strings.Contains(word, "@") {
+		return each(a.catalogue.versionedNames(), func(name string) string { return name + "@latest" }), cobra.ShellCompDirectiveNoFileComp
 	}
 	return a.catalogue.targetNames(), cobra.ShellCompDirectiveDefault
 }

@@ -17,7 +17,9 @@ import (
 
 // chooseSeeds decides whether the recorded seed is repeated, or others are searched.
 func (r *repetition) chooseSeeds() {
-	if hash := virtualtime.BuildID(); hash != "" && r.plan.Program == hash {
+	program, server, _ := strings.Cut(r.plan.Program, "+")
+	sameProgram := program != "" && program == virtualtime.BuildID()
+	if sameProgram && server == r.server.SHA256 {
 		r.exact = true
 		return
 	}
@@ -25,8 +27,11 @@ func (r *repetition) chooseSeeds() {
 	if !r.given {
 		r.runs = plans.OtherSeeds
 	}
-	fmt.Fprintf(r.stderr, "the run was recorded by a different build, so its seed may not reproduce it; trying %s\n",
-		harness.Counted(r.runs, "seed"))
+	cause := "the run was recorded by a different build"
+	if sameProgram {
+		cause = "the server has changed since the run was recorded"
+	}
+	fmt.Fprintf(r.stderr, "%s, so its seed may not reproduce it; trying %s\n", cause, harness.Counted(r.runs, "seed"))
 }
 
 // sameHistory reports whether two runs have recorded the same, byte for byte.

@@ -95,7 +95,9 @@ func (a *app) furtherTrials(m comparison, t *report.Compared) []trial {
 	flatOut := base
 	flatOut.Schedule, flatOut.Nemesis, flatOut.TimeLimit = nil, "none", flatOutFor
 	flatOut.Rate, flatOut.Concurrency = 0, flatOutClients // the plan of a job says its rate, also if that is 0
-	add(report.FlatOut, flatOut)
+	if base.Runtime != harness.VirtualRuntime {           // where computing takes no time
+		add(report.FlatOut, flatOut)
+	}
 
 	// A crash comes twice and out of step, since a server that syncs each second may just have done so.
 	crashTwice := func(fault string, length time.Duration) plans.Plan {

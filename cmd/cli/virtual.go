@@ -65,7 +65,7 @@ const smallHeap = 200
 // runHere makes a run of a batch in virtual time. It needs no other process than the one that records.
 func (a *app) runHere(ctx context.Context, out string, job pool.Job) pool.Result {
 	collectAt(smallHeap)
-	res, err := a.runPlan(ctx, job.Plan, out)
+	res, err := a.runJob(ctx, job, out)
 	result := pool.Result{Job: job, Dir: res.Dir, Results: res, Exit: exitCode(res)}
 	switch {
 	case errors.Is(err, harness.ErrRefused):

@@ -77,9 +77,9 @@ func (k FaultKit) start(t testing.TB, fault harness.Fault, target harness.Target
 	k.Patience = cmp.Or(k.Patience, time.Minute)
 	k.Answer = cmp.Or(k.Answer, 2*time.Second)
 	k.Hold = cmp.Or(k.Hold, time.Second)
+	env := TargetKit{Nodes: k.Nodes, server: buildServer(t, target)}.env(t)
 	ctx, cancel := context.WithTimeout(t.Context(), k.Patience)
 	defer cancel()
-	env := TargetKit{Nodes: k.Nodes}.env(t)
 	if p, ok := fault.(harness.Preparer); ok {
 		p.Prepare(&env)
 	}

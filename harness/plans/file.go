@@ -19,7 +19,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/shell"
 	"github.com/capsize-dev/capsize/internal/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
@@ -120,9 +119,7 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 
 // Save writes the plan of a run to its folder, below a comment of some lines.
 func (p Plan) Save(folder store.Folder, comment string) error {
-	if p.Runtime == harness.VirtualRuntime {
-		p.Program = virtualtime.BuildID()
-	}
+	p = p.pinnedTo(folder)
 	head := "# " + strings.ReplaceAll(report.Advice(comment), "\n", "\n# ") + "\n"
 	return folder.WriteFile(store.ReproFile, append([]byte(head), p.Text()...))
 }

@@ -177,7 +177,11 @@ func (c Parts) searching(p Plan) []Repeated {
 		return []Repeated{{Plan: p}}
 	}
 	p.Target = target.Name()
-	if p.Runtime+p.Image != "" || p.saysFaults() || p.Interval+p.FaultDuration > 0 || strings.Contains(p.Require, "=") ||
+	simulate := p.Runtime == ""
+	if _, builds := target.(harness.Builder); builds { // that needs Linux and the go command, so the plan has to ask for it
+		simulate = p.Runtime == harness.VirtualRuntime
+	}
+	if !simulate || p.Image != "" || p.saysFaults() || p.Interval+p.FaultDuration > 0 || strings.Contains(p.Require, "=") ||
 		!slices.Contains(Runtimes(target), harness.VirtualRuntime) {
 		return []Repeated{{Plan: p}}
 	}

@@ -101,7 +101,7 @@ func (c Parts) OneWay(all []*Plan) error {
 		return nil
 	}
 	for _, p := range native {
-		if p.IsProgram() {
+		if target, _ := c.TargetOf(*p); !slices.Contains(Runtimes(target), harness.ContainerRuntime) {
 			return advice.Refuse("%s runs in Linux namespaces but %s runs in containers, so their disk and network speeds are not comparable",
 				cmp.Or(p.Target, p.Run.Name()), contained[0].Target).
 				Try("install the " + contained[0].Target + " server on the host, or set " + c.set("runtime", harness.ContainerRuntime) +

@@ -106,6 +106,11 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	}
 	defer func() { err = t.secrets.Error(err) }()
 
+	test.Runtime = harness.NativeRuntime // the contract is the same in every runtime
+	built, err := harness.Build(ctx, test)
+	if err != nil {
+		return err
+	}
 	extraLine := make(chan error, 1) // it is reported once
 	report := func(e harness.Event) {
 		if e.Kind == harness.ClientFailed {
@@ -114,7 +119,7 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	}
 	starting, cancel := context.WithTimeout(ctx, cmp.Or(test.StartTimeout, 20*time.Second))
 	defer cancel()
-	cluster, err := t.Start(starting, harness.Env{Nodes: test.Nodes, Event: report})
+	cluster, err := t.Start(starting, harness.Env{Nodes: test.Nodes, Event: report, Server: built.Path})
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/gorun"
 	"github.com/capsize-dev/capsize/targets/internal/gobuild"
+	"github.com/capsize-dev/capsize/targets/native"
 )
 
 // readGoRun recognizes a "go run" command. It replaces the command of the plan with the one that nodes run: the name of the
@@ -80,4 +81,12 @@ func (t *target) Build(ctx context.Context, runtime string, progress func(string
 	request := *t.source
 	request.Runtime = cmp.Or(runtime, harness.NativeRuntime)
 	return gobuild.Build(ctx, request, progress)
+}
+
+// CanSimulate returns the version of the go command, or an error that says why this machine cannot simulate Go servers.
+func CanSimulate(ctx context.Context) (goVersion string, err error) {
+	if goVersion, err = gobuild.CanSimulate(ctx); err != nil {
+		return "", err
+	}
+	return goVersion, native.Allowed()
 }

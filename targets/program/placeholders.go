@@ -2,6 +2,7 @@ package program
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -18,6 +19,7 @@ var (
 	// shell's.
 	placeholder = regexp.MustCompile(`\$?\{([a-z]+)(?::((?:[^{}]|\{[^{}]*\})*))?\}`)
 	aboutNodes  = regexp.MustCompile(`\{(name\}|ip\}|number\}|all:|others:)`)
+	aboveHere   = regexp.MustCompile(`\{here\}/(\.\./)+`)
 )
 
 // placeholders fills them in for one node.
@@ -28,6 +30,13 @@ type placeholders struct {
 
 // fill replaces the placeholders of a text. Other words in braces stay, such as those of JSON.
 func (p placeholders) fill(text string) string {
+	// A node sees a shared file, but not the directories that a path with ".." passes through.
+	if strings.Contains(text, "{here}/..") {
+		text = aboveHere.ReplaceAllStringFunc(text, func(found string) string {
+			return strings.TrimSuffix(filepath.Join(p.here, strings.TrimPrefix(found, "{here}")), "/") + "/"
+		})
+	}
+
 	index := slices.Index(p.Names, p.Name)
 	return placeholder.ReplaceAllStringFunc(text, func(found string) string {
 		inner := placeholder.FindStringSubmatch(found)[2]

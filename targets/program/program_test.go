@@ -26,6 +26,7 @@ func TestPlaceholders(t *testing.T) {
 	p := placeholders{nodes.Member{Name: "n2", Names: nodes.Names(3)}, "/project"}
 	for text, want := range map[string]string{
 		"{name} {number} {ip} {data} {here}/a": "n2 2 10.77.0.2 /data /project/a",
+		"-f={here}/../a {here}/..b":            "-f=/a /project/..b",
 		"{others:{name}:80} {name}":            "n1:80,n3:80 n2",
 		"{all:{number}={ip}}":                  "1=10.77.0.1,2=10.77.0.2,3=10.77.0.3",
 		"{env:WORD}":                           "{name}",

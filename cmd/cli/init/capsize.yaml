@@ -13,7 +13,8 @@
 #   {env:NAME}            an environment variable, which is redacted in reports
 
 # The command that starts the server. The server must stay in the foreground
-# and listen on 0.0.0.0.
+# and listen on 0.0.0.0. If the command is "go run PACKAGE ...", capsize builds
+# the server, and can also simulate it (--runtime virtual).
 <<key "run" .Run "./server --peers {others:{name}:8080}">>
 
 # A command that initializes an empty data directory before the server starts.

@@ -48,6 +48,7 @@ func (b *builder) compile(ctx context.Context, output string) error {
 	if err != nil {
 		return err
 	}
+	b.declareSources(ctx, flags, packages)
 	var extraFlags, extraFiles []string
 	if b.Runtime == harness.VirtualRuntime {
 		if extraFlags, extraFiles, err = b.addSimulator(ctx, main); err != nil {

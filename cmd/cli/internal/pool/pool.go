@@ -28,6 +28,8 @@ const pollInterval = time.Second
 type Job struct {
 	Name string // shown in messages and in the process list
 	Plan plans.Plan
+	// Server is the executable that has been built for the plan, if any.
+	Server harness.Executable
 }
 
 // Result is the outcome of a job.

@@ -47,19 +47,23 @@ type request struct {
 	Schedule string `json:"schedule,omitempty"`
 	Out      string `json:"out"`
 
+	Server harness.Executable `json:"server,omitzero"`
+
 	// The check options are not part of a plan.
 	Budget   harness.Budget `json:"budget,omitzero"`
 	Engine   string         `json:"engine,omitempty"`
 	EveryKey bool           `json:"every_key,omitempty"`
 }
 
-func newRequest(ctx context.Context, out string, p plans.Plan) request {
+func newRequest(ctx context.Context, out string, job Job) request {
+	p := job.Plan
 	options := harness.CheckOptionsOf(ctx)
 	return request{
 		Plan:     string(p.Text()),
 		File:     p.File,
 		Schedule: p.ScheduleFile,
 		Out:      out,
+		Server:   job.Server,
 		Budget:   options.Budget,
 		Engine:   options.Engine,
 		EveryKey: options.EveryKey,
@@ -79,7 +83,7 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 	}
 
 	// The timeout is independent of ctx, because an interrupted worker needs time to heal the cluster and check.
-	req := newRequest(ctx, out, job.Plan)
+	req := newRequest(ctx, out, job)
 	timeout, cancel := context.WithTimeout(context.Background(), job.Plan.StartTimeout+job.Plan.TimeLimit+req.Budget.Time+extraTime)
 	defer cancel()
 
@@ -135,8 +139,8 @@ func start(cmd *exec.Cmd) (io.WriteCloser, error) {
 	return stdin, cmd.Start()
 }
 
-// RunFunc executes a plan in the current process, and creates its run directory in out.
-type RunFunc func(ctx context.Context, p plans.Plan, out string) (harness.Results, error)
+// RunFunc executes a job in the current process, and creates its run directory in out.
+type RunFunc func(ctx context.Context, job Job, out string) (harness.Results, error)
 
 // Serve makes this process a worker. It reads one job from stdin, executes it with run, and reports the outcome on
 // stdout. It returns an error only if there is no run to report. If stdin is closed, Serve exits the process.
@@ -176,7 +180,7 @@ func serve(ctx context.Context, stdin *bufio.Reader, run RunFunc) (harness.Resul
 	ctx, interrupt := context.WithCancel(options.With(ctx))
 	defer interrupt()
 	go watchParent(stdin, interrupt)
-	return run(ctx, p, req.Out)
+	return run(ctx, Job{Plan: p, Server: req.Server}, req.Out)
 }
 
 // watchParent calls interrupt for each byte from the parent, and exits the process when the parent is gone.

@@ -2,6 +2,7 @@ package pool
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -22,9 +23,12 @@ func TestMain(m *testing.M) {
 }
 
 // fakeRun panics for the target "crash". For any other target, it returns an error that lists its check options.
-func fakeRun(ctx context.Context, p plans.Plan, _ string) (harness.Results, error) {
-	if p.Target == "crash" {
+func fakeRun(ctx context.Context, job Job, _ string) (harness.Results, error) {
+	if job.Plan.Target == "crash" {
 		panic("planted crash")
+	}
+	if job.Server.Path != "" {
+		return harness.Results{}, errors.New(job.Server.Path)
 	}
 	o := harness.CheckOptionsOf(ctx)
 	return harness.Results{}, fmt.Errorf("%v %d %s %t", o.Budget.Time, o.Budget.Memory, o.Engine, o.EveryKey)
@@ -37,6 +41,13 @@ func TestWorkerInheritsCheckOptions(t *testing.T) {
 	const want = "1m0s 1024 porcupine true"
 	if result.Err == nil || result.Err.Error() != want {
 		t.Errorf("the worker reported %v, want %s", result.Err, want)
+	}
+}
+
+func TestWorkerUsesTheServerOfItsParent(t *testing.T) {
+	job := Job{Plan: plans.Plan{Target: "kv"}, Server: harness.Executable{Path: "/cache/kv"}}
+	if result := RunInWorker(t.Context(), t.TempDir(), job); result.Err == nil || result.Err.Error() != job.Server.Path {
+		t.Errorf("the worker reported %v, want %s", result.Err, job.Server.Path)
 	}
 }
 
