@@ -1,0 +1,81 @@
+package main
+
+import (
+	"hash/crc32"
+	"net"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+func udpAddress(text string) *net.UDPAddr { return must(net.ResolveUDPAddr("udp", text)) }
+
+func localDatagrams(see observer) {
+	server := must(net.ListenUDP("udp", udpAddress("127.0.0.1:7300")))
+	client := must(net.ListenUDP("udp", udpAddress(":7301")))
+	see("addresses", server.LocalAddr(), client.LocalAddr(), server.RemoteAddr() == nil)
+	see("in use", errorOf(net.ListenUDP("udp", udpAddress(":7300"))))
+	see("buffers", server.SetReadBuffer(2<<20), server.SetWriteBuffer(2<<20))
+	see("no destination", errorOf(client.Write([]byte("x"))))
+	see("too large", errorOf(client.WriteTo(make([]byte, 65508), server.LocalAddr())))
+	see("nobody listens", errorOf(client.WriteTo([]byte("x"), udpAddress("127.0.0.1:7309"))))
+
+	buffer := make([]byte, 8)
+	for _, text := range []string{"one", "two", "", "longer than the buffer", "next"} {
+		must(client.WriteTo([]byte(text), server.LocalAddr()))
+		n, controlSize, flags, from, err := server.ReadMsgUDP(buffer, make([]byte, 64))
+		see("message "+text, buffer[:n], controlSize, flags&unix.MSG_TRUNC != 0, from, err)
+	}
+	_, _, err := server.WriteMsgUDP([]byte("reply"), nil, udpAddress("127.0.0.1:7301"))
+	check(err)
+	n, from, err := client.ReadFromUDPAddrPort(buffer)
+	see("reply", buffer[:n], from, err)
+
+	must(client.WriteTo([]byte("x"), udpAddress(*name+":7300")))
+	check(server.SetReadDeadline(time.Now().Add(settleTime)))
+	see("other address of the node", errorOf(readSome(server, 8)))
+	check(server.SetReadDeadline(time.Time{}))
+
+	connected := must(net.DialUDP("udp", udpAddress("127.0.0.1:7302"), udpAddress("127.0.0.1:7300")))
+	must(client.WriteTo([]byte("stranger"), connected.LocalAddr()))
+	must(server.WriteTo([]byte("partner"), connected.LocalAddr()))
+	see("connected", connected.RemoteAddr(), must(readSome(connected, 8)))
+
+	see("close while reading", interrupt(func() error { return errorOf(readSome(server, 8)) }, func() { check(server.Close()) }))
+	must(connected.Write([]byte("x")))
+	check(connected.SetReadDeadline(time.Now().Add(5 * time.Second)))
+	see("port unreachable", errorOf(readSome(connected, 8)))
+}
+
+func peerDatagrams(see observer) {
+	echo := must(net.ListenPacket("udp", ":7310"))
+	go func() {
+		buffer := make([]byte, 1<<16)
+		for {
+			if n, from, err := echo.ReadFrom(buffer); err == nil {
+				_, _ = echo.WriteTo(buffer[:n], from)
+			}
+		}
+	}()
+	ready := must(net.Listen("tcp", ":7310"))
+	go func() {
+		for errorOf(ready.Accept()) == nil {
+		}
+	}()
+	check(dialWhenReady("tcp", nextNode()+":7310").Close())
+
+	connected := must(net.Dial("udp", nextNode()+":7310"))
+	local := connected.LocalAddr().(*net.UDPAddr)
+	see("addresses", local.IP, local.Port >= 32768, connected.RemoteAddr())
+	for label, size := range map[string]int{"empty": 0, "small": 100, "fragmented": 9000, "largest": 65507} {
+		must(connected.Write(pattern(size)))
+		reply := must(readSome(connected, 1<<16))
+		see(label, len(reply), crc32.ChecksumIEEE([]byte(reply)))
+	}
+
+	unconnected := must(net.ListenPacket("udp4", *name+":0"))
+	must(unconnected.WriteTo([]byte("truncated"), connected.RemoteAddr()))
+	buffer := make([]byte, 5)
+	n, from, err := unconnected.ReadFrom(buffer)
+	see("unconnected", buffer[:n], from, err)
+}

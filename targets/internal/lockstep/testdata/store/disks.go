@@ -1,0 +1,147 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// A disk keeps elements across restarts. Each one is correct unless -omit leaves out a step.
+type disk interface {
+	load() []element
+	// save stores the elements. All but the last have been saved before.
+	save([]element) error
+}
+
+var disks = map[string]disk{"log": &logDisk{}, "snapshot": snapshotDisk{}, "mmap": &mappedDisk{}}
+
+// openDurably opens a file, and makes its name and current content durable.
+func openDurably(path string) *os.File {
+	file := must(os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644))
+	check(file.Sync())
+	check(syncDirectory())
+	return file
+}
+
+func syncDirectory() error {
+	dir, err := os.Open(".")
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
+}
+
+// encode pads an element to a record of this size. The record's only newline is its last byte.
+func encode(e element, size int) []byte {
+	return fmt.Appendf(nil, "%*s\n", size-1, must(json.Marshal(e)))
+}
+
+// decode returns the records before the first one that is incomplete or damaged.
+func decode(data []byte, size int) []element {
+	var elements []element
+	for record := range slices.Chunk(data, size) {
+		var e element
+		if len(record) < size || !bytes.HasSuffix(record, []byte("\n")) || json.Unmarshal(record, &e) != nil {
+			break
+		}
+		elements = append(elements, e)
+	}
+	return elements
+}
+
+// logRecordSize spans several sectors, so that a power loss can tear a record.
+const logRecordSize = 1999
+
+// logDisk appends a record for each element.
+type logDisk struct{ file *os.File }
+
+func (d *logDisk) load() []element {
+	d.file = openDurably("log")
+	data := must(io.ReadAll(d.file))
+	elements := decode(data, logRecordSize)
+	if intact := len(elements) * logRecordSize; intact < len(data) {
+		log.Printf("the log is torn: its size is %d", len(data))
+		if *omit == "repair" {
+			panic("cannot parse the last record")
+		}
+		check(d.file.Truncate(int64(intact)))
+		check(d.file.Sync())
+	}
+	return elements
+}
+
+func (d *logDisk) save(elements []element) error {
+	start := time.Now()
+	last := len(elements) - 1
+	_, err := d.file.WriteAt(encode(elements[last], logRecordSize), int64(last*logRecordSize))
+	if err != nil || *omit == "sync" {
+		return err
+	}
+
+	err = d.file.Sync()
+	if took := time.Since(start); took > time.Second {
+		log.Print("saving took ", took)
+	}
+	return err
+}
+
+// snapshotDisk replaces a file that has all elements.
+type snapshotDisk struct{}
+
+func (snapshotDisk) load() []element {
+	file := openDurably("snapshot")
+	defer file.Close()
+	var elements []element
+	if data := must(io.ReadAll(file)); len(data) > 0 {
+		check(json.Unmarshal(data, &elements))
+	}
+	return elements
+}
+
+func (snapshotDisk) save(elements []element) error {
+	file, err := os.Create("snapshot.new")
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(json.NewEncoder(file).Encode(elements), file.Sync(), file.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename("snapshot.new", "snapshot"); err != nil || *omit == "directory-sync" {
+		return err
+	}
+	return syncDirectory()
+}
+
+const (
+	mappedRecordSize = 64
+	mappedFileSize   = 256 << 10
+)
+
+// mappedDisk stores records in a shared mapping.
+type mappedDisk struct{ memory []byte }
+
+func (d *mappedDisk) load() []element {
+	file := openDurably("mapped")
+	defer file.Close()
+	check(file.Truncate(mappedFileSize))
+	check(file.Sync())
+	d.memory = must(unix.Mmap(int(file.Fd()), 0, mappedFileSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED))
+	return decode(d.memory, mappedRecordSize)
+}
+
+func (d *mappedDisk) save(elements []element) error {
+	last := len(elements) - 1
+	copy(d.memory[last*mappedRecordSize:], encode(elements[last], mappedRecordSize))
+	if *omit == "sync" {
+		return nil
+	}
+	return unix.Msync(d.memory, unix.MS_SYNC)
+}

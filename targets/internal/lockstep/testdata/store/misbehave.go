@@ -1,0 +1,81 @@
+package main
+
+import (
+	"encoding/json"
+	"log"
+	"os"
+	"os/exec"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// misbehave returns when the server should continue. A panic happens in a new goroutine, because package http recovers from others.
+func misbehave(how string) {
+	switch how {
+	case "inotify":
+		_, err := unix.InotifyInit1(0)
+		go crashOn(err)
+	case "exec":
+		go crashOn(exec.Command("/data/missing").Run())
+	case "panic":
+		go crashOn(os.ErrInvalid)
+	case "spin-atomic":
+		spinOnAtomic(setLater())
+	case "spin-gosched":
+		for done := setLater(); !done.Load(); {
+			runtime.Gosched()
+		}
+	case "spin-mutex":
+		var mu sync.Mutex
+		for done := setLater(); !done.Load(); {
+			mu.Lock()
+			mu.Unlock()
+		}
+	case "spin-clock":
+		for start := time.Now(); time.Since(start) < spinTime; {
+		}
+	case "assert-fails":
+		assert("always", "Always", false)
+	case "assert-holds":
+		assert("always", "Always", true)
+		assert("sometimes", "Sometimes", false)
+	default:
+		log.Fatal("unknown misbehavior ", how)
+	}
+	log.Print("continued after ", how)
+}
+
+func crashOn(err error) { check(err) }
+
+const spinTime = 20 * time.Millisecond
+
+// setLater returns a flag that a timer sets, so a goroutine that waits for the flag needs time to pass.
+func setLater() *atomic.Bool {
+	done := new(atomic.Bool)
+	time.AfterFunc(spinTime, func() { done.Store(true) })
+	return done
+}
+
+//go:noinline
+func spinOnAtomic(done *atomic.Bool) {
+	for !done.Load() {
+	}
+}
+
+// assert reports an assertion in the local output format of the Antithesis SDK. Like the SDK, it first declares the assertion with a
+// record that was not hit.
+func assert(kind, display string, condition bool) {
+	file := must(os.OpenFile(os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644))
+	defer file.Close()
+	for _, hit := range []bool{false, true} {
+		check(json.NewEncoder(file).Encode(map[string]any{"antithesis_assert": map[string]any{
+			"assert_type": kind, "display_type": display, "hit": hit, "must_hit": true, "condition": hit && condition,
+			"message": "the set is small", "id": "the set is small",
+			"location": map[string]any{"file": "misbehave.go", "function": "misbehave", "class": "main", "begin_line": 1, "begin_column": 0},
+		}}))
+	}
+}
