@@ -60,7 +60,7 @@ func observations(t *testing.T, source, log string) map[string]string {
 		found[label] = value
 	}
 	if !strings.Contains(log, "probe finished") {
-		t.Errorf("%s: the probe did not finish; its log ends with\n%s", source, log[max(0, len(log)-3000):])
+		t.Fatalf("%s: the probe did not finish; its log ends with\n%s", source, log[max(0, len(log)-3000):])
 	}
 	return found
 }

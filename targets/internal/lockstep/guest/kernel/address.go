@@ -25,6 +25,22 @@ type address struct {
 	ip   wire.IP
 	port uint16
 	path string
+	// file identifies the file at path, to which many paths may lead. It is nil for a name in the abstract namespace.
+	file *inode
+}
+
+func (a address) isAbstract() bool { return a.path == "" || a.path[0] == 0 }
+
+// resolve returns the address of a Unix socket with its file.
+func (a address) resolve() (address, syscall.Errno) {
+	if a.isAbstract() {
+		return a, 0
+	}
+	status, errno := statAt(atCurrentDir, a.path, 0)
+	if errno == 0 {
+		a.file = inodeOf(&status)
+	}
+	return a, errno
 }
 
 func isLoopback(ip wire.IP) bool { return ip>>24 == 127 || ip == loopbackIP6 }
@@ -109,7 +125,7 @@ func (a address) write(family int, raw unsafe.Pointer, size *uint32) {
 		length = syscall.SizeofSockaddrNetlink
 	default:
 		length = 2 + copy((*[syscall.SizeofSockaddrUnix]byte)(target)[2:], a.path)
-		if a.path != "" && a.path[0] != 0 {
+		if !a.isAbstract() {
 			length++
 		}
 	}

@@ -39,6 +39,7 @@ func (s *openState) notify(directions int32) {
 		}
 	}
 	s.blocked.wakeAll()
+	pollers.wakeAll()
 }
 
 // retry reports whether to repeat an operation that ended with errno. If the descriptor is a blocking one, it first waits.
@@ -160,6 +161,11 @@ func (c *call) onDescriptor() (uintptr, syscall.Errno) {
 		return 0, 0
 	case syscall.SYS_DUP:
 		return install(d.object, 0, false), 0
+	case sysDup2:
+		if c.int(0) == c.int(1) {
+			return c.args[1], 0
+		}
+		return d.duplicateAs(c.int(1), 0)
 	case syscall.SYS_DUP3:
 		return d.duplicateAs(c.int(1), c.int(2))
 	case syscall.SYS_FSTAT:

@@ -108,7 +108,7 @@ func (c *call) onFile() (uintptr, syscall.Errno) {
 	case syscall.SYS_FTRUNCATE:
 		return 0, f.truncate(int64(c.args[1]))
 	case syscall.SYS_FALLOCATE:
-		return 0, f.allocate(c.int(1), int64(c.args[2]+c.args[3]))
+		return 0, f.allocate(c.int(1), int64(c.args[2]), int64(c.args[3]))
 	case syscall.SYS_FLOCK:
 		return c.lock(f)
 	case syscall.SYS_GETDENTS64:
@@ -201,11 +201,15 @@ func (f *file) resize(size int64) syscall.Errno {
 }
 
 // allocate extends the file without using memory for it: servers preallocate far more than a run writes.
-func (f *file) allocate(mode int, end int64) syscall.Errno {
+func (f *file) allocate(mode int, offset, length int64) syscall.Errno {
 	const keepSize = 1
 
 	ioPoint()
-	switch {
+	switch end := offset + length; {
+	case offset < 0 || length <= 0:
+		return syscall.EINVAL
+	case f.flags&syscall.O_ACCMODE == syscall.O_RDONLY:
+		return syscall.EBADF
 	case mode&^keepSize != 0:
 		return syscall.EOPNOTSUPP // as on a file system that cannot punch holes
 	case !f.inode.canGrowTo(end):
@@ -213,7 +217,7 @@ func (f *file) allocate(mode int, end int64) syscall.Errno {
 	case mode == keepSize || end <= f.inode.size:
 		return 0
 	}
-	return f.resize(end)
+	return f.resize(offset + length)
 }
 
 // sync blocks the calling goroutine until what was written before the call is durable. Inode 0 stands for the whole disk.

@@ -16,10 +16,13 @@ type mapping struct {
 
 var mappings []*mapping
 
-// onMapping answers mmap, munmap and msync.
+// onMapping answers mmap, mremap, munmap and msync.
 func (c *call) onMapping() (uintptr, syscall.Errno) {
-	if c.trap == syscall.SYS_MMAP {
+	switch c.trap {
+	case syscall.SYS_MMAP:
 		return c.mapMemory()
+	case syscall.SYS_MREMAP:
+		return c.remap()
 	}
 
 	start := c.args[0]
@@ -33,6 +36,17 @@ func (c *call) onMapping() (uintptr, syscall.Errno) {
 		}
 	}
 	return c.pass()
+}
+
+func (c *call) remap() (uintptr, syscall.Errno) {
+	start, errno := c.pass()
+	for _, m := range mappings {
+		if errno == 0 && m.start == c.args[0] {
+			m.start = start
+			m.end = start + c.args[2]
+		}
+	}
+	return start, errno
 }
 
 func (c *call) mapMemory() (uintptr, syscall.Errno) {

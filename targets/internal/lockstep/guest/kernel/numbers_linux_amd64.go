@@ -4,6 +4,7 @@ import "syscall"
 
 // The system calls that package syscall does not name, or names differently on each architecture.
 const (
+	sysDup2          = syscall.SYS_DUP2
 	sysFstatat       = syscall.SYS_NEWFSTATAT
 	sysSyncfs        = 306
 	sysRenameat2     = 316

@@ -75,6 +75,29 @@ func (c *call) place(i int) place {
 	return place{c.args[i], c.text(i + 1)}
 }
 
+// followLinks returns the place to which a symbolic link leads, or p if it is not one.
+func (p place) followLinks() place {
+	const maxLinks, maxPath = 40, 4096
+
+	for range maxLinks {
+		if status, errno := statAt(p.dir, p.path, atNoFollow); errno != 0 || status.Mode&syscall.S_IFMT != syscall.S_IFLNK {
+			break
+		}
+		target := new([maxPath]byte)
+		n, errno := linuxWithPointers(syscall.SYS_READLINKAT, p.dir, uintptr(cString(p.path)), uintptr(unsafe.Pointer(target)), maxPath)
+		if errno != 0 {
+			break
+		}
+
+		dir, _ := splitPath(p.path)
+		p.path = string(target[:n])
+		if target[0] != '/' {
+			p.path = dir + "/" + p.path
+		}
+	}
+	return p
+}
+
 // splitPath returns the directory and the last element of a path.
 func splitPath(path string) (dir, name string) {
 	for len(path) > 1 && path[len(path)-1] == '/' {
@@ -156,7 +179,7 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 		return 0, errno
 	}
 	if isNew {
-		p.created("")
+		p.followLinks().created("")
 	}
 
 	status, _ := statAt(real, "", atEmptyPath)

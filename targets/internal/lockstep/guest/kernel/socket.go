@@ -262,7 +262,7 @@ func (s *socket) bind(to address) syscall.Errno {
 		s.local.port = processID
 		return 0
 	case s.family == syscall.AF_UNIX:
-		if errno := createSocketFile(to.path); errno != 0 {
+		if errno := createSocketFile(&to); errno != 0 {
 			return errno
 		}
 	case !isLocal(to.ip):
@@ -289,15 +289,19 @@ func (s *socket) expose(kind wire.Kind) {
 }
 
 // createSocketFile creates the file of a Unix socket, unless its name is in the abstract namespace.
-func createSocketFile(path string) syscall.Errno {
-	if path == "" || path[0] == 0 {
+func createSocketFile(at *address) syscall.Errno {
+	if at.isAbstract() {
+		if findBound(syscall.SOCK_STREAM, *at) != nil {
+			return syscall.EADDRINUSE
+		}
 		return 0
 	}
 
-	_, errno := linuxWithPointers(syscall.SYS_MKNODAT, atCurrentDir, uintptr(cString(path)), syscall.S_IFSOCK|0o777)
+	_, errno := linuxWithPointers(syscall.SYS_MKNODAT, atCurrentDir, uintptr(cString(at.path)), syscall.S_IFSOCK|0o777)
 	switch errno {
 	case 0:
-		place{atCurrentDir, path}.created("")
+		place{atCurrentDir, at.path}.created("")
+		*at, errno = at.resolve()
 	case syscall.EEXIST:
 		return syscall.EADDRINUSE
 	}
@@ -336,6 +340,8 @@ func (s *socket) conflictsAt(to address) bool {
 // accepts reports whether traffic for an address of this node reaches the bound socket.
 func (s *socket) accepts(to address) bool {
 	switch {
+	case s.local.file != nil:
+		return s.local.file == to.file
 	case s.family == syscall.AF_UNIX || s.local.ip != anyIP:
 		return s.local == to
 	case s.local.port != to.port:
@@ -348,9 +354,7 @@ func (s *socket) accepts(to address) bool {
 
 // findBound returns the listener or datagram socket at an address of this node, or nil.
 func findBound(kind int, to address) *socket {
-	// The file of a Unix socket may have been replaced, so the last socket counts.
-	for i := len(boundSockets) - 1; i >= 0; i-- {
-		s := boundSockets[i]
+	for _, s := range boundSockets {
 		if s.kind == kind && s.accepts(to) && (kind == syscall.SOCK_DGRAM || s.connection == listening) {
 			return s
 		}
@@ -380,10 +384,8 @@ func (s *socket) connect(to address) syscall.Errno {
 // route prepares the socket for sending to an address: it checks that there is a way, and assigns a port.
 func (s *socket) route(to *address) syscall.Errno {
 	if s.family == syscall.AF_UNIX {
-		if to.path == "" || to.path[0] == 0 {
-			return 0
-		}
-		_, errno := statAt(atCurrentDir, to.path, 0)
+		var errno syscall.Errno
+		*to, errno = to.resolve()
 		return errno
 	}
 
@@ -444,6 +446,9 @@ func (s *socket) getOption(level, name int, result []byte) {
 		value = int32(s.family)
 	case syscall.SO_RCVBUF, syscall.SO_SNDBUF:
 		value = wire.Window
+		if copy(bytesAt(&value), s.option(level, name)) > 0 {
+			value *= 2 // Linux adds room for its bookkeeping
+		}
 	case syscall.SO_ACCEPTCONN:
 		if s.connection == listening {
 			value = 1

@@ -230,11 +230,7 @@ func (s *socket) writeLocal(data []byte) (int, syscall.Errno) {
 
 // writeRemote does not track acknowledgments. It asks for room only once it has sent a whole window, which most connections never do.
 func (s *socket) writeRemote(data []byte) (int, syscall.Errno) {
-	if s.sendRoom == 0 {
-		if !s.awaitingRoom {
-			s.awaitingRoom = true
-			transmit(wire.Frame{Kind: wire.Blocked, ID: s.id})
-		}
+	if s.outOfRoom() {
 		return 0, syscall.EAGAIN
 	}
 
@@ -242,6 +238,15 @@ func (s *socket) writeRemote(data []byte) (int, syscall.Errno) {
 	s.sendRoom -= n
 	transmit(wire.Frame{Kind: wire.Data, ID: s.id, Data: data[:n]})
 	return n, 0
+}
+
+// outOfRoom reports whether the send buffer may be full. If so, the socket is notified once it has room.
+func (s *socket) outOfRoom() bool {
+	if s.sendRoom == 0 && !s.awaitingRoom {
+		s.awaitingRoom = true
+		transmit(wire.Frame{Kind: wire.Blocked, ID: s.id})
+	}
+	return s.sendRoom == 0
 }
 
 func (s *socket) shutdown(how int) syscall.Errno {

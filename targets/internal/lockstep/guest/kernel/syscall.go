@@ -63,7 +63,7 @@ func (c *call) answer() (uintptr, syscall.Errno) {
 func (c *call) dispatch() (uintptr, syscall.Errno) {
 	switch c.trap {
 	case syscall.SYS_READ, syscall.SYS_READV, syscall.SYS_WRITE, syscall.SYS_WRITEV, syscall.SYS_CLOSE, syscall.SYS_FCNTL,
-		syscall.SYS_IOCTL, syscall.SYS_DUP, syscall.SYS_DUP3, syscall.SYS_FSTAT:
+		syscall.SYS_IOCTL, syscall.SYS_DUP, sysDup2, syscall.SYS_DUP3, syscall.SYS_FSTAT:
 		return c.onDescriptor()
 
 	case syscall.SYS_PREAD64, syscall.SYS_PWRITE64, syscall.SYS_PREADV, syscall.SYS_PWRITEV, syscall.SYS_LSEEK, syscall.SYS_FSYNC,
@@ -77,7 +77,7 @@ func (c *call) dispatch() (uintptr, syscall.Errno) {
 		syscall.SYS_FACCESSAT, syscall.SYS_UTIMENSAT, syscall.SYS_TRUNCATE, syscall.SYS_STATFS, syscall.SYS_FSTATFS:
 		return c.onPath()
 
-	case syscall.SYS_MMAP, syscall.SYS_MUNMAP, syscall.SYS_MSYNC:
+	case syscall.SYS_MMAP, syscall.SYS_MREMAP, syscall.SYS_MUNMAP, syscall.SYS_MSYNC:
 		return c.onMapping()
 
 	case syscall.SYS_BIND, syscall.SYS_LISTEN, syscall.SYS_ACCEPT, syscall.SYS_ACCEPT4, syscall.SYS_CONNECT, syscall.SYS_SHUTDOWN,
@@ -90,13 +90,17 @@ func (c *call) dispatch() (uintptr, syscall.Errno) {
 		return 0, c.socketPair()
 	case syscall.SYS_PIPE2:
 		return 0, c.pipe()
+	case syscall.SYS_PPOLL:
+		return c.poll(), 0
 
 	case syscall.SYS_CHDIR, syscall.SYS_GETCWD, syscall.SYS_MADVISE, syscall.SYS_MPROTECT, syscall.SYS_GETPID, syscall.SYS_GETTID,
-		syscall.SYS_GETUID, syscall.SYS_GETEUID, syscall.SYS_GETGID, syscall.SYS_GETEGID:
+		syscall.SYS_GETUID, syscall.SYS_GETEUID, syscall.SYS_GETGID, syscall.SYS_GETEGID, syscall.SYS_GETPPID, syscall.SYS_UMASK:
 		return c.pass() // the sandbox makes these deterministic
 
-	case syscall.SYS_SENDFILE, syscall.SYS_SPLICE, sysCopyFileRange, sysStatx, sysOpenat2, sysFaccessat2, sysFchmodat2, sysPidfdOpen:
+	case syscall.SYS_SENDFILE, sysCopyFileRange, sysStatx, sysOpenat2, sysFaccessat2, sysFchmodat2, sysPidfdOpen:
 		return 0, syscall.ENOSYS // not every version of Linux has these, so callers fall back on other calls
+	case syscall.SYS_SPLICE:
+		return 0, syscall.EINVAL // the only error after which io.Copy falls back on read and write
 	}
 	return c.onSystem()
 }
@@ -180,7 +184,9 @@ func (c *call) pass() (uintptr, syscall.Errno) {
 // linuxWithPointers is linux for arguments that are converted from pointers. The compiler moves what they point to off the stack.
 //
 //go:uintptrescapes
-func linuxWithPointers(trap uintptr, args ...uintptr) (uintptr, syscall.Errno) { return linux(trap, args...) }
+func linuxWithPointers(trap uintptr, args ...uintptr) (uintptr, syscall.Errno) {
+	return linux(trap, args...)
+}
 
 // linux makes a real system call. It does not allocate.
 func linux(trap uintptr, args ...uintptr) (uintptr, syscall.Errno) {

@@ -33,6 +33,8 @@ func (c *call) onSystem() (uintptr, syscall.Errno) {
 		*(*syscall.Timeval)(c.pointer(0)) = syscall.NsecToTimeval(readClock(clockRealtime))
 	case syscall.SYS_NANOSLEEP:
 		sleep((*syscall.Timespec)(c.pointer(0)).Nano())
+	case syscall.SYS_SYNC:
+		(&inode{onDisk: true}).sync()
 	case syscall.SYS_KILL:
 		return 0, kill(c.int(0), c.int(1))
 	case syscall.SYS_TGKILL:

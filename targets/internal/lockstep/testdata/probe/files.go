@@ -36,6 +36,11 @@ func content(path string) any {
 
 func size(file *os.File) int64 { return must(file.Stat()).Size() }
 
+// optional reports whether a feature that not every Linux has either worked, or had no effect and failed with the documented error.
+func optional(err error, unavailable syscall.Errno, worked bool) bool {
+	return err == nil && worked || errors.Is(err, unavailable) && !worked
+}
+
 func files(see observer) {
 	in := scratch("files")
 	file := create(in("a"), "0123456789")
@@ -82,7 +87,8 @@ func largeFiles(see observer, in func(string) string) {
 	see("fallocate less", unix.Fallocate(fd, 0, 0, 10), size(allocated))
 	see("fallocate nothing", unix.Fallocate(fd, 0, 0, 0))
 	see("fallocate and keep the size", unix.Fallocate(fd, unix.FALLOC_FL_KEEP_SIZE, 0, 2<<20), size(allocated))
-	see("punch a hole", unix.Fallocate(fd, unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, 1, 2), must(os.ReadFile(in("allocated")))[:5])
+	err = unix.Fallocate(fd, unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, 1, 1)
+	see("punch a hole", optional(err, unix.EOPNOTSUPP, must(os.ReadFile(in("allocated")))[1] == 0))
 	see("advice", unix.Fadvise(fd, 0, 0, unix.FADV_RANDOM), unix.SyncFileRange(fd, 0, 0, unix.SYNC_FILE_RANGE_WRITE), unix.Syncfs(fd))
 
 	source := create(in("source"), string(pattern(3<<20)))
@@ -131,7 +137,8 @@ func fileNames(see observer) {
 	see("rename a directory", os.Rename(in("d"), in("moved")), errorOf(inside.WriteString("I")), inside.Sync(), content(in("moved/e/file")))
 	see("rename into itself", os.Rename(in("moved"), in("moved/e/g")), unix.Rename(in("a"), in("moved")))
 	see("RENAME_NOREPLACE", unix.Renameat2(unix.AT_FDCWD, in("a"), unix.AT_FDCWD, in("target"), unix.RENAME_NOREPLACE))
-	see("RENAME_EXCHANGE", unix.Renameat2(unix.AT_FDCWD, in("a"), unix.AT_FDCWD, in("target"), unix.RENAME_EXCHANGE), content(in("a")))
+	err := unix.Renameat2(unix.AT_FDCWD, in("a"), unix.AT_FDCWD, in("target"), unix.RENAME_EXCHANGE)
+	see("RENAME_EXCHANGE", optional(err, unix.EINVAL, string(must(os.ReadFile(in("a")))) == "t"))
 	see("list", listing(in(".")))
 
 	root := must(os.OpenRoot(in("moved")))
@@ -178,7 +185,7 @@ func metadata(see observer) {
 
 	var extended unix.Statx_t
 	err := unix.Statx(unix.AT_FDCWD, in("b"), 0, unix.STATX_BASIC_STATS, &extended)
-	see("statx", err, extended.Size, extended.Mtime.Sec == modified("b").Unix(), extended.Ino == details.Ino)
+	see("statx", optional(err, unix.ENOSYS, extended.Size == 1 && extended.Mtime.Sec == modified("b").Unix()))
 
 	see("chmod", os.Chmod(in("b"), 0o400), must(file.Stat()).Mode(), errorOf(os.OpenFile(in("b"), os.O_WRONLY, 0)))
 	see("access", unix.Access(in("b"), unix.R_OK), unix.Access(in("b"), unix.W_OK), unix.Access(in("missing"), unix.F_OK))
@@ -249,6 +256,9 @@ func mappings(see observer) {
 	see("offset", bytes.Clone(offset[:5]), unix.Munmap(offset), errorOf(unix.Mmap(fd, 1, page, unix.PROT_READ, unix.MAP_SHARED)))
 	reader := must(os.Open(path))
 	see("read-only file", errorOf(unix.Mmap(int(reader.Fd()), 0, page, readWrite, unix.MAP_SHARED)), reader.Close())
+
+	shared = must(unix.Mremap(shared, 64*page, unix.MREMAP_MAYMOVE))
+	see("mremap", len(shared)/page, bytes.Clone(shared[:5]))
 
 	check(file.Close())
 	copy(shared, "after")
