@@ -63,5 +63,11 @@ func (r *repetition) adviseSeeds() {
 	case run == report.ReproCommand:
 		run = "capsize run " + shell.Path(filepath.Join(r.name, store.ReproFile))
 	}
-	advise(r.stdout, "  To measure how often a violation occurs, try other seeds:\n         %s --runs 1000\n", report.Printable(run))
+	flags, hasCommand := strings.CutSuffix(run, afterDash(r.plan))
+	if hasCommand {
+		run = flags + " --runs 1000" + afterDash(r.plan)
+	} else {
+		run = strings.TrimSuffix(run, report.AllowCommand) + allowing(r.plan) + " --runs 1000"
+	}
+	advise(r.stdout, "  To measure how often a violation occurs, try other seeds:\n         %s\n", report.Printable(run))
 }

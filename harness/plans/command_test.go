@@ -16,6 +16,8 @@ func TestCommandsAndTheirNames(t *testing.T) {
 	for line, want := range map[string]string{
 		`./kv  {others:{name}:80}`:              `kv ["./kv" "{others:{name}:80}"]`,
 		`python3 -u "{here}/my db.py" '$a;b'`:   `my ["python3" "-u" "{here}/my db.py" "$a;b"]`,
+		`go run -tags a ./cmd/db x`:             `db ["go" "run" "-tags" "a" "./cmd/db" "x"]`,
+		`go run .`:                              `plans ["go" "run" "."]`,
 		`A=1 db`:                                `db ["sh" "-c" "A=1 db"]`,
 		"init && exec /bin/db \\\n --port $P\n": `db ["sh" "-c" "init && exec /bin/db \\\n --port $P"]`,
 	} {

@@ -20,15 +20,27 @@ import (
 // module is a module as the go command describes it.
 type module struct {
 	Path, Version string
-	Dir           string
-	GoVersion     string // the go line of its go.mod
+	Dir, GoMod    string
+}
+
+var goLine = regexp.MustCompile(`(?m)^go\s+(\d[\w.]*)`)
+
+// goVersion returns the version in the go line of the module's go.mod, or "" if there is none. The go command does not report a
+// version that is newer than itself.
+func (m module) goVersion() string {
+	text, _ := os.ReadFile(m.GoMod) // the download reports a module that cannot be read
+	if match := goLine.FindSubmatch(text); match != nil {
+		return string(match[1])
+	}
+	return ""
 }
 
 // exactVersion matches a version that always means the same source, unlike latest, v3.5 or the name of a branch.
 var exactVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+([-+][\w.+-]+)?$`)
 
 // notPublished matches the responses of module proxies and repositories to a module or version that does not exist.
-var notPublished = regexp.MustCompile(`404|410|not found|unknown revision|invalid version|no matching versions|malformed module path`)
+var notPublished = regexp.MustCompile(
+	`: 4(03|04|10) |not found|no such file|unknown revision|invalid version|no matching versions|malformed module path|unrecognized import`)
 
 // findModule returns the module that provides a package at a version or a query, such as latest. It does not download the source.
 func (t toolchain) findModule(ctx context.Context, importPath, query string) (module, error) {
@@ -40,16 +52,16 @@ func (t toolchain) findModule(ctx context.Context, importPath, query string) (mo
 		if err == nil {
 			return found, nil
 		}
+		if !notPublished.MatchString(err.Error()) || networkFailure.MatchString(err.Error()) {
+			return module{}, advice.Error{Err: fmt.Errorf("cannot download %s@%s", importPath, query)}.Because(err).
+				Try("check the network connection and GOPROXY")
+		}
 		first = cmp.Or(first, err)
 		if strings.Count(prefix, "/") <= 1 { // a host name alone is hardly ever a module
 			break
 		}
 	}
 
-	if first != nil && !notPublished.MatchString(first.Error()) {
-		return module{}, advice.Error{Err: fmt.Errorf("cannot download %s@%s", importPath, query)}.Because(first).
-			Try("check the network connection and GOPROXY")
-	}
 	refusal := advice.Refuse("cannot find version %s of %s", query, importPath)
 	if first != nil {
 		refusal = refusal.Because(first)
@@ -127,8 +139,9 @@ func (b *builder) checkOut(ctx context.Context) (dir string, err error) {
 // switchToolchain selects the toolchain for the module's Go version, and creates root as its working directory.
 func (b *builder) switchToolchain(ctx context.Context, root string) (err error) {
 	goMod := "module toolchain\n"
-	if b.module.GoVersion != "" {
-		goMod += "go " + b.module.GoVersion + "\n"
+	needed := b.module.goVersion()
+	if needed != "" {
+		goMod += "go " + needed + "\n"
 	}
 	if err := errors.Join(os.Mkdir(root, 0o755), os.WriteFile(filepath.Join(root, "go.mod"), []byte(goMod), 0o644)); err != nil {
 		return err
@@ -136,8 +149,8 @@ func (b *builder) switchToolchain(ctx context.Context, root string) (err error) 
 	if b.tool, err = findToolchain(ctx, b.Go, root, append(b.environment(), "GO111MODULE=on", "GOWORK=off")...); err != nil {
 		return err
 	}
-	if running := b.tool.release(); version.IsValid(running) && version.Compare(running, "go"+b.module.GoVersion) < 0 {
-		return tooOld(b.source(), b.module.GoVersion, running)
+	if running := b.tool.release(); version.IsValid(running) && version.Compare(running, "go"+needed) < 0 {
+		return tooOld(b.source(), needed, running)
 	}
 	return b.pinToolchain()
 }
