@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
@@ -62,9 +63,14 @@ func recordingPlan(p plans.Plan, test harness.Test) plans.Plan {
 // goes into the garbage collector.
 const smallHeap = 200
 
+// ballast keeps the heap of such a program from shrinking between two runs. Otherwise each run would fault in its memory again. The
+// ballast itself is never touched.
+var ballast = sync.OnceValue(func() []byte { return make([]byte, 16<<20) })
+
 // runHere makes a run of a batch in virtual time. It needs no other process than the one that records.
 func (a *app) runHere(ctx context.Context, out string, job pool.Job) pool.Result {
 	collectAt(smallHeap)
+	ballast()
 	res, err := a.runJob(ctx, job, out)
 	result := pool.Result{Job: job, Dir: res.Dir, Results: res, Exit: exitCode(res)}
 	switch {

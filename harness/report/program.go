@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"runtime/debug"
 	"strings"
+	"sync"
 
 	"github.com/capsize-dev/capsize/internal/shell"
 )
@@ -15,7 +16,7 @@ import (
 func Program() string {
 	name := strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")
 	executable, err := os.Executable()
-	build, known := debug.ReadBuildInfo()
+	build, known := buildInfo()
 	switch {
 	case strings.HasSuffix(name, ".test"): // it has no commands
 		return "capsize"
@@ -26,6 +27,9 @@ func Program() string {
 	}
 	return name
 }
+
+// buildInfo is cached because a report asks for it in every sentence.
+var buildInfo = sync.OnceValues(debug.ReadBuildInfo)
 
 // goRun returns the command that runs a program without installing it.
 func goRun(build *debug.BuildInfo) string {

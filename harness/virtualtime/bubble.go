@@ -6,13 +6,11 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
-	"runtime/pprof"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
-	_ "unsafe" // for linkname
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
@@ -32,7 +30,7 @@ func Record(t *testing.T, test harness.Test) {
 
 	// What the process did up to here has no effect on the history.
 	alignHeap()
-	beginAgainIfMoreThreads()
+	runtimerand.CheckThreads()
 	runtimerand.Align()
 	test = withDues(test)
 	done := make(chan error)
@@ -57,7 +55,7 @@ func Record(t *testing.T, test harness.Test) {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	beginAgainIfMoreThreads()
+	runtimerand.CheckThreads()
 }
 
 // recordedPart removes from a test everything that only the parent needs. Even copying such a field to run.json would change the
@@ -80,23 +78,6 @@ func recordedPart(test harness.Test) harness.Test {
 		test.Require.Guarantees = []harness.Guarantee{harness.Converges}
 	}
 	return test
-}
-
-// cgo reports whether this program has code in C, which starts two more threads. The runtime keeps this name for others.
-//
-//go:linkname cgo runtime.iscgo
-var cgo bool
-
-// beginAgainIfMoreThreads ends a process that has to repeat exactly and has more threads than usual. Each thread takes a
-// random number, so such a process does not repeat the others.
-func beginAgainIfMoreThreads() {
-	usual := 3
-	if cgo {
-		usual = 5
-	}
-	if os.Getenv(runtimerand.FolderVariable) == heldFolder && pprof.Lookup("threadcreate").Count() != usual {
-		os.Exit(exitAgain)
-	}
 }
 
 // collectEvery is how much virtual time passes from one garbage collection to the next.

@@ -69,12 +69,15 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 			return nil
 		case <-ticker.C:
 		}
-		idle, busy = idle+1, busy+1
-		if !allAsleep(p.Pid) {
-			idle = 0
-		}
 		if size := folderSize(folder); size != recorded || g.checking.Load() {
 			idle, busy, recorded = 0, 0, size
+			continue
+		}
+
+		idle++
+		busy++
+		if !allAsleep(p.Pid) {
+			idle = 0
 		}
 		switch {
 		case idle >= idleLimit:

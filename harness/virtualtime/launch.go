@@ -22,9 +22,7 @@ import (
 // outputFile has what a child printed, in the folder of its run. There is none if it printed nothing.
 const outputFile = "output.log"
 
-// heldFolder is the path of the folder for a child that repeats exactly. It is the same for all runs: even the length
-// of a path would change where the child's memory is, and with it the order of some maps.
-const heldFolder = "/proc/self/fd/3"
+const heldFolder = runtimerand.HeldFolder
 
 // heldServer is the path of the server's executable in a child, wherever the parent has found it. It follows the files of the
 // checkpoints.

@@ -48,8 +48,7 @@ type Child struct {
 	Input []byte   // the standard input; it must have everything that the command line does not say
 }
 
-// exitAgain is the exit code of a child that would not repeat exactly. Run starts another one.
-const exitAgain = 75
+const exitAgain = runtimerand.ExitAgain
 
 // attempts is how often a process is started for one run. About half of them can be used.
 const attempts = 50

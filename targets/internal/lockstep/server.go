@@ -219,19 +219,25 @@ func (s *server) awaitResume() bool {
 	return !s.gone
 }
 
+// inputInterval is how often a node takes input, like a network card that coalesces interrupts. Steps are most of a run's cost, and
+// this lets one step handle the responses of several peers.
+const inputInterval = time.Millisecond
+
 // awaitWork waits for input, or until the node's next timer.
 func (s *server) awaitWork(nextTimer int64) {
 	s.machine.host.mu.Unlock()
 	defer s.machine.host.mu.Lock()
 
-	if nextTimer == 0 {
-		<-s.wake
-		return
+	var timerDue <-chan time.Time
+	if nextTimer != 0 {
+		s.timer.Reset(time.Duration(nextTimer - time.Now().UnixNano()))
+		timerDue = s.timer.C
 	}
-	s.timer.Reset(time.Duration(nextTimer - time.Now().UnixNano()))
+
 	select {
 	case <-s.wake:
-	case <-s.timer.C:
+		time.Sleep(inputInterval - time.Duration(time.Now().UnixNano())%inputInterval)
+	case <-timerDue:
 	}
 }
 

@@ -14,11 +14,50 @@ import (
 // FolderVariable is in the environment of the processes that have to be alike, and names their folder.
 const FolderVariable = "CAPSIZE_VIRTUAL"
 
+// HeldFolder is the path of the folder for a process that must be deterministic. It is the same for all runs: even the length of a
+// path would change where the process's memory is, and with it the order of some maps.
+const HeldFolder = "/proc/self/fd/3"
+
+// ExitAgain is the exit code of a process that would not be deterministic. Its parent starts another one.
+const ExitAgain = 75
+
 func init() {
-	if _, alike := syscall.Getenv(FolderVariable); alike {
-		Align()
+	if _, alike := syscall.Getenv(FolderVariable); !alike {
+		return
+	}
+
+	// About half of all processes have too many threads by now. They exit before the other packages are initialized, which is slow.
+	if extraThreads() > 0 {
+		syscall.Exit(ExitAgain)
+	}
+	Align()
+}
+
+// CheckThreads exits if the process must be deterministic but has an unusual number of threads. Each thread takes a random number.
+func CheckThreads() {
+	if extraThreads() != 0 {
+		syscall.Exit(ExitAgain)
 	}
 }
+
+// extraThreads returns how many more threads than usual the process has, or 0 if that does not matter.
+func extraThreads() int {
+	if folder, _ := syscall.Getenv(FolderVariable); folder != HeldFolder {
+		return 0
+	}
+
+	usual := 3
+	if cgo {
+		usual = 5
+	}
+	threads, _ := runtime.ThreadCreateProfile(nil)
+	return threads - usual
+}
+
+// cgo reports whether this program has code in C, which starts two more threads. The runtime keeps this name for others.
+//
+//go:linkname cgo runtime.iscgo
+var cgo bool
 
 // The runtime keeps these names for others.
 //

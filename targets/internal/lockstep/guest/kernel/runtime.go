@@ -23,6 +23,9 @@ var stepDeadline int64
 //go:linkname countdown runtime.simCountdown
 var countdown int64
 
+//go:linkname startingStackSize runtime.startingStackSize
+var startingStackSize uint32
+
 // Between pin and unpin no other goroutine runs, not even for the garbage collector.
 //
 //go:linkname pin runtime.procPin

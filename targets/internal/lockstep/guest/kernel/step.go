@@ -27,7 +27,6 @@ var (
 	ballast []byte
 )
 
-const ballastSize = 12 << 20
 
 // Attach maps the shared memory, and returns the runtime's seed and the time. There is no heap yet.
 func Attach() (seed []byte, start int64) {
@@ -48,9 +47,17 @@ func Boot() {
 	bootFiles()
 	bootSockets()
 	bootSites()
-	ballast = make([]byte, ballastSize)
+	tuneRuntime()
 	beginStep()
 	unpin()
+}
+
+// tuneRuntime trades memory for time.
+func tuneRuntime() {
+	ballast = make([]byte, 12<<20)
+
+	// Servers start a goroutine for each request, and growing its stack is expensive.
+	startingStackSize = 16 << 10
 }
 
 // enterSandbox confines the process to its root directory, and gives up the capabilities that would let it leave.
