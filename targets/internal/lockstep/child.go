@@ -59,7 +59,7 @@ func (c *child) start(m *machine, command, environment []string) error {
 	atomic.StoreUint32(&m.shared.Turn, wire.NodesTurn)
 	pid, err := syscall.ForkExec(m.host.Env.Server, command, &syscall.ProcAttr{
 		Env: environment, Files: files,
-		Sys: &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWIPC},
+		Sys: &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWIPC, Pdeathsig: syscall.SIGKILL},
 	})
 	c.pid = pid
 	return err

@@ -172,7 +172,16 @@ func (t *sockets) attach(id uint64, conn *simnet.Conn) {
 
 	go func() {
 		reader := connReader{sockets: t, id: id, socket: s}
-		for reader.pass(conn.Next()) {
+		data, err := conn.Next()
+		for reader.pass(data, err) {
+			data, err = conn.Next()
+		}
+
+		// A peer that has closed its socket answers the next write with a reset. There is never more room than the window, so
+		// this waits for that failure.
+		if errors.Is(err, io.EOF) {
+			_, err = conn.AwaitRoom(wire.Window, wire.Window+1)
+			reader.pass(nil, err)
 		}
 	}()
 }

@@ -35,6 +35,7 @@ var hooks = map[string]map[string]string{
 		"unlockOSThread":       "return",
 		"notetsleepg":          "return simSleepOnNote(n, ns)",
 		"setcpuprofilerate":    "return",
+		"blockableSig":         "return false",
 		"sighandler":           "if sig == _SIGVTALRM { simReportSpin(info, ctxt, gp) }",
 
 		// The scheduler ends a step, and the seed decides whether a woken goroutine runs first or last.
@@ -49,6 +50,9 @@ var hooks = map[string]map[string]string{
 		"netpoll":      "return gList{}, 0",
 		"netpollBreak": "return",
 
+		// The runtime would take a simulated descriptor for a real one. A crash goes to the log in any case.
+		"setCrashFD": "return ^uintptr(0)",
+
 		// Scheduling points.
 		"chansend1":        "simPoint()",
 		"chanrecv1":        "simPoint()",
@@ -58,7 +62,8 @@ var hooks = map[string]map[string]string{
 		"time_runtimeNow":  "simPoint()",
 		"time_runtimeNano": "simPoint()",
 
-		// Memory is not returned to the host, because a run is short.
+		// Page faults are expensive, and a run is short: memory comes in huge pages and is never returned.
+		"sysAllocOS": "if p := simAllocMetadata(n); p != nil { return p }",
 		"sysMapOS":   "if simMapHeap(v, n) { return }",
 		"bgscavenge": "c <- 1; return",
 	},
@@ -74,6 +79,10 @@ var hooks = map[string]map[string]string{
 		"Gettimeofday": "return simGettimeofday(tv)",
 		"Time":         "return simTime(t)",
 		"forkExec":     "return 0, simExec()",
+	},
+	"internal/syscall/unix": {
+		"Fcntl": "if r, _, errno := syscall.Syscall(syscall.SYS_FCNTL, uintptr(fd), uintptr(cmd), uintptr(arg)); " +
+			"errno != 0 { return -1, errno } else { return int(r), nil }",
 	},
 	"os": {
 		"checkPidfd": "return syscall.ENOSYS", // it would start a process to find out

@@ -27,7 +27,6 @@ var (
 	ballast []byte
 )
 
-
 // Attach maps the shared memory, and returns the runtime's seed and the time. There is no heap yet.
 func Attach() (seed []byte, start int64) {
 	address, errno := linux(syscall.SYS_MMAP, 0, unsafe.Sizeof(*shared), syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED, wire.MemoryFD)
