@@ -6,6 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
 )
 
 // build returns the server of a test, and shows the progress if it has to be built.
@@ -14,6 +15,15 @@ func (a *app) build(ctx context.Context, test harness.Test) (harness.Executable,
 	defer view.Clear()
 	test.Watch = func(s harness.Status) { view.Show(progress{done: s.PhaseDetail}) }
 	return harness.Build(ctx, test)
+}
+
+// buildPlan is build for a plan. It also refuses a plan that no run could use.
+func (a *app) buildPlan(ctx context.Context, p plans.Plan) (harness.Executable, error) {
+	test, _, err := a.resolve(p)
+	if err != nil {
+		return harness.Executable{}, err
+	}
+	return a.build(ctx, test)
 }
 
 // buildJob builds the server of a job in this process, so that all runs of a command use the same executable even if its source is

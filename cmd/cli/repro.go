@@ -254,12 +254,8 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 	if err != nil {
 		return err
 	}
-	test, _, err := a.resolve(s.plan)
-	if err != nil {
-		return err
-	}
 	rep := &repetition{app: a, knownViolation: s, repro: r}
-	if rep.server, err = a.build(ctx, test); err != nil {
+	if rep.server, err = a.buildPlan(ctx, s.plan); err != nil {
 		return err
 	}
 	if s.plan.Runtime == harness.VirtualRuntime {
