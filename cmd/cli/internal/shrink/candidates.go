@@ -30,9 +30,10 @@ func (s *search) candidates(p plans.Plan, all bool) []candidate {
 	var list []candidate
 	sites := sitesOf(p)
 	if p.Runtime == harness.VirtualRuntime {
-		list = pinned(p, s.log.hitSites(p))
+		hit := s.log.hitSites(p)
+		list = slices.Concat(pinned(p, hit), withoutIdleStalls(p, hit))
 		for _, part := range parts(len(sites)) {
-			list = append(list, withoutSites(p, sites[part.from:part.to]))
+			list = append(list, withoutSites(p, part))
 		}
 		for _, part := range parts(len(p.Schedule)) {
 			if part.to-part.from > 1 {
@@ -44,8 +45,8 @@ func (s *search) candidates(p plans.Plan, all bool) []candidate {
 		return list
 	}
 
-	for _, site := range sites {
-		list = append(list, withoutSites(p, []string{site}))
+	for i := range sites {
+		list = append(list, withoutSites(p, part{i, i + 1}))
 	}
 	for _, smaller := range p.Smaller() {
 		list = append(list, candidate{Smaller: smaller})
@@ -73,8 +74,7 @@ func parts(n int) []part {
 
 // withoutFaults removes a part of a plan's schedule.
 func withoutFaults(p plans.Plan, removed part) candidate {
-	first := p.Schedule[removed.from]
-	how := fmt.Sprintf("without %d faults from %s in lane %d", removed.to-removed.from, harness.At(first.At), first.Lane)
+	how := fmt.Sprintf("without faults %d to %d of %d", removed.from+1, removed.to, len(p.Schedule))
 	for range removed.to - removed.from {
 		p = p.WithFault(removed.from, "")
 	}

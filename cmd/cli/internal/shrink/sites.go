@@ -49,8 +49,8 @@ func byFaultID(p plans.Plan) []int {
 
 // pinned returns plans that name the sites that a run of p has hit, instead of leaving them to the seed.
 //
-// Naming the sites of a stall does not change the run, so the first plan does that for all stalls at once. The other faults are pinned one
-// at a time, because they may then hit their site at a different moment.
+// Naming the sites of a stall hardly changes the run, so the first plan does that for all stalls at once. The other faults are pinned one
+// at a time, because they then hit their site at a different moment.
 func pinned(p plans.Plan, hit map[int][]string) []candidate {
 	var all []candidate
 	stalls := p
@@ -69,7 +69,10 @@ func pinned(p plans.Plan, hit map[int][]string) []candidate {
 		}
 
 		for sites := range slices.Chunk(hit[id], harness.MaxSites) {
-			how := fmt.Sprintf("%s at %s only at %s", base, harness.At(line.At), describeSites(sites))
+			how := fmt.Sprintf("fault %d at %s", i+1, sites[0])
+			if len(sites) > 1 {
+				how += fmt.Sprintf(" and %d more", len(sites)-1)
+			}
 			all = append(all, newCandidate(p.WithFault(i, callsite.Join(base, sites)), how))
 		}
 	}
@@ -78,6 +81,25 @@ func pinned(p plans.Plan, hit map[int][]string) []candidate {
 		all = slices.Insert(all, 0, newCandidate(stalls, "name the sites of "+harness.Counted(pinnedStalls, "stall")))
 	}
 	return all
+}
+
+// withoutIdleStalls returns a plan without the stalls whose seed selected no site that a run of p has reached, if there are any.
+func withoutIdleStalls(p plans.Plan, hit map[int][]string) []candidate {
+	var idle []int
+	for id, i := range byFaultID(p) {
+		if fault := p.Schedule[i].Fault; callsite.IsStall(fault) && callsite.Seeded(fault) && len(hit[id]) == 0 {
+			idle = append(idle, i)
+		}
+	}
+	if len(idle) == 0 {
+		return nil
+	}
+
+	slices.Sort(idle)
+	for _, i := range slices.Backward(idle) {
+		p = p.WithFault(i, "")
+	}
+	return []candidate{newCandidate(p, "without "+harness.Counted(len(idle), "idle stall"))}
 }
 
 // sitesOf returns the distinct sites in the names of a plan's faults, including [callsite.Any].
@@ -96,8 +118,12 @@ func usesSites(p plans.Plan) bool {
 	return len(sitesOf(p)) > 0 || slices.ContainsFunc(p.Schedule, func(l nemesis.Line) bool { return callsite.Seeded(l.Fault) })
 }
 
-// withoutSites removes sites from all faults. A stall that has no sites left is removed, and any other fault is then injected at its time.
-func withoutSites(p plans.Plan, removed []string) candidate {
+// withoutSites removes a part of [sitesOf] from all faults. A stall that has no sites left is removed, and any other fault is then
+// injected at its time.
+func withoutSites(p plans.Plan, of part) candidate {
+	all := sitesOf(p)
+	removed := all[of.from:of.to]
+
 	for i, line := range slices.Backward(p.Schedule) {
 		base, sites := callsite.Split(line.Fault)
 		if sites == nil {
@@ -111,18 +137,12 @@ func withoutSites(p plans.Plan, removed []string) candidate {
 		p = p.WithFault(i, callsite.Join(base, sites))
 	}
 
-	c := newCandidate(p, "without "+describeSites(removed))
-	if len(removed) == 1 {
-		c.site = removed[0]
+	if len(removed) > 1 {
+		return newCandidate(p, fmt.Sprintf("without sites %d to %d of %d", of.from+1, of.to, len(all)))
 	}
+	c := newCandidate(p, "without @"+removed[0])
+	c.site = removed[0]
 	return c
-}
-
-func describeSites(sites []string) string {
-	if len(sites) == 1 {
-		return "@" + sites[0]
-	}
-	return fmt.Sprintf("%d sites from @%s", len(sites), sites[0])
 }
 
 // namedSites returns the sites that a plan names, and what the search has learned about them.

@@ -109,7 +109,8 @@ func TestKeepsOnlyTheSitesThatTheViolationNeeds(t *testing.T) {
 			}
 
 			result := mustRun(t, config)
-			if !reflect.DeepEqual(result.Sites, test.want) || !slices.Equal(sitesOf(result.Plan), needed) || len(result.Plan.Schedule) != test.faults {
+			if !reflect.DeepEqual(result.Sites, test.want) || !slices.Equal(sitesOf(result.Plan), needed) ||
+				len(result.Plan.Schedule) != test.faults {
 				t.Errorf("got the sites %+v in the schedule %+v", result.Sites, result.Plan.Schedule)
 			}
 			if runsToSites == 0 || runsToSites > 400 {
@@ -140,15 +141,25 @@ func TestUntestedSitesAreNotNeeded(t *testing.T) {
 	}
 }
 
+func TestIdleStallsAreRemovedAtOnce(t *testing.T) {
+	p := plans.Plan{Schedule: []nemesis.Line{
+		{Fault: "stall:n3", Lane: 1}, {Fault: "stall:n1"}, {Fault: "stall:n2", At: time.Second}, {Fault: "kill:one:@any", Lane: 2},
+	}}
+	got := withoutIdleStalls(p, map[int][]string{1: {"a.go:1"}})
+	if len(got) != 1 || !slices.Equal(got[0].Schedule, p.Schedule[2:]) {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestTriggersFollowARenamedFault(t *testing.T) {
 	p := plans.Plan{Schedule: []nemesis.Line{
 		{Fault: "stall:all:@a.go:1@b.go:2"},
 		{Fault: "kill:one", Lane: 1, When: "5ms after stall:all:@a.go:1@b.go:2 starts"},
 	}}
-	if got := withoutSites(p, []string{"a.go:1"}).Schedule[1].When; got != "5ms after stall:all:@b.go:2 starts" {
+	if got := withoutSites(p, part{0, 1}).Schedule[1].When; got != "5ms after stall:all:@b.go:2 starts" {
 		t.Errorf("without one site, the trigger is %q", got)
 	}
-	if got := withoutSites(p, sitesOf(p)).Schedule; len(got) != 1 || got[0].When != "" {
+	if got := withoutSites(p, part{0, 2}).Schedule; len(got) != 1 || got[0].When != "" {
 		t.Errorf("without any sites, the schedule is %+v", got)
 	}
 }
