@@ -17,6 +17,10 @@ func headline(in Input) string {
 	if r := in.Results; (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0 {
 		return findingHeadline(r.Findings[0], r.Phrases)
 	}
+	// Only a page shows unconfirmed findings, and it names the unsimulated events below them.
+	if r := in.Results; r.Verdict == harness.Unknown && len(r.Unconfirmed) > 0 && len(r.Findings) > 0 {
+		return "The simulator may have caused this finding: " + sentence(r.Findings[0].Summary)
+	}
 	return upper(Brief(in.Results))
 }
 

@@ -102,9 +102,6 @@ func pageOf(in Input) page {
 	if parts := strings.SplitN(p.Headline, ": ", 3); len(parts) == 3 && len(r.Findings) == 0 { // the details of a reason
 		p.Headline, p.Story.Lede = parts[0]+": "+parts[1], parts[2]
 	}
-	if r.Verdict == harness.Unknown && len(r.Unconfirmed) > 0 {
-		p.Headline = "The simulator may have caused this finding: " + sentence(r.Unconfirmed[0].Summary)
-	}
 	p.Unsimulated = unsimulatedRows(r)
 	p.Sites, p.MoreSites = namedSites(r, maxPageSites)
 	if p.Heat != nil && p.Story.Rows != nil && p.Story.At < milliseconds(loadLength(in)) {

@@ -28,11 +28,8 @@ func nextSteps(in Input) []step {
 	if r.Verdict == harness.Invalid {
 		return siteSteps(in)
 	}
-	if len(r.Unsimulated) > 0 && r.Verdict != harness.Valid && r.ErrorKind != harness.ErrorDiskFull {
-		if r.Error != "" || len(r.Unconfirmed) > 0 {
-			return []step{nativeStep}
-		}
-		steps = append(steps, nativeStep)
+	if mayBlameSimulator(r) {
+		return []step{nativeStep}
 	}
 	if r.Error != "" {
 		if r.ErrorKind == harness.ErrorDiskFull {
@@ -65,6 +62,9 @@ func nextSteps(in Input) []step {
 		return steps
 	}
 	steps = append(steps, unknownSteps(in)...)
+	if len(steps) == 0 && len(r.Unsimulated) > 0 {
+		return []step{nativeStep}
+	}
 	if len(steps) == 0 && in.Info.Schema != "" { // a history from elsewhere cannot be repeated
 		steps = append(steps, step{Text: "collect more operations with a longer --time-limit, or try another --seed"})
 	}

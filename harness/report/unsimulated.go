@@ -10,6 +10,12 @@ import (
 // nativeStep is the advice for a run that the simulator may have spoiled.
 var nativeStep = step{Text: "to test the server without the simulator, run it with --runtime native"}
 
+// mayBlameSimulator reports whether an unsimulated event may have caused a finding, or the failure of the run.
+func mayBlameSimulator(r harness.Results) bool {
+	failed := r.Error != "" && r.ErrorKind != harness.ErrorDiskFull
+	return len(r.Unsimulated) > 0 && (failed || len(r.Unconfirmed) > 0)
+}
+
 // withUnconfirmed returns results whose findings include the unconfirmed ones, for reports that show each finding in detail.
 func withUnconfirmed(r harness.Results) harness.Results {
 	r.Findings = slices.Concat(r.Findings, r.Unconfirmed)
