@@ -153,7 +153,7 @@ func (b *breakpoint) describe(nodes []string) string {
 		nodesAt[site] = append(nodesAt[site], node)
 	}
 
-	wanted := someSites(b.names, "or")
+	wanted := cmp.Or(someSites(b.names, "or"), "the selected call site")
 	if len(b.names) > 2 {
 		wanted = "any of the " + wanted
 	}
@@ -162,7 +162,7 @@ func (b *breakpoint) describe(nodes []string) string {
 		who := prose.And(nodesAt[site])
 		switch {
 		case site == "":
-			parts[i] = fmt.Sprintf("%s did not reach %s within %s", who, cmp.Or(wanted, "the selected call site"), harness.HowLong(b.timeout))
+			parts[i] = fmt.Sprintf("%s did not reach %s within %s", who, wanted, harness.HowLong(b.timeout))
 		case len(sites) == 1:
 			parts[i] = "at " + site
 		default:

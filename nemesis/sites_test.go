@@ -50,7 +50,8 @@ func TestNamesWithSitesRoundTrip(t *testing.T) {
 		if err := nemesis.WriteSchedule(&file, schedule); err != nil {
 			t.Fatal(err)
 		}
-		if again, err := nemesis.ReadSchedule(nemesis.All(), strings.NewReader(file.String()), "s.yaml"); !reflect.DeepEqual(again, schedule) {
+		again, err := nemesis.ReadSchedule(nemesis.All(), strings.NewReader(file.String()), "s.yaml")
+		if !reflect.DeepEqual(again, schedule) {
 			t.Errorf("%s is read back as %v, %v", file.String(), again, err)
 		}
 	}
@@ -115,8 +116,9 @@ func TestStallEvidence(t *testing.T) {
 	for name, want := range map[string]harness.Evidence{
 		"stall:all": {TookEffect: true, Text: "Goroutines stalled 8 times at 4 call sites, most often at kv/kv.go:71 (2 times), " +
 			"kv/kv.go:80 (2 times) and wal/wal.go:812 (2 times)."},
-		"stall:n1:@wal.go:812@gone.go:1": {TookEffect: true, Text: "Goroutines stalled at wal/wal.go:812 (once). No goroutine reached gone.go:1."},
-		"stall:n1:@gone.go:1":            {Text: "No goroutine reached gone.go:1."},
+		"stall:n1:@wal.go:812@gone.go:1": {TookEffect: true, Text: "Goroutines stalled at wal/wal.go:812 (once). " +
+			"No goroutine reached gone.go:1."},
+		"stall:n1:@gone.go:1": {Text: "No goroutine reached gone.go:1."},
 	} {
 		c := newCluster(2)
 		injection := strike(t, mustParse(t, name), c, 1)
