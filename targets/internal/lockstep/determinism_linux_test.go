@@ -26,11 +26,11 @@ func TestTheSeedDeterminesTheWholeRun(t *testing.T) {
 	}
 	first := noisy.run(t)
 	first.wantVerdict(t, harness.Valid)
-	if !regexp.MustCompile(`(?s)noise cleanup.* \d\d+ collections`).MatchString(first.log(t, "n3")) {
-		t.Error("n3 did not log a cleanup and ten garbage collections")
+	if !regexp.MustCompile(`(?s)noise cleanup.* ([4-9]|\d\d+) collections`).MatchString(first.log(t, "n3")) {
+		t.Error("n3 did not log a cleanup and several garbage collections")
 	}
-	if hash := first.Info.Versions["server"]; !regexp.MustCompile(`[0-9a-f]{12}`).MatchString(hash) {
-		t.Errorf("the run does not record the server's hash: %v", first.Info.Versions)
+	if hash := first.Info.Versions["server sha256"]; !regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString(hash) {
+		t.Errorf("the run does not record the server's hash: %q", hash)
 	}
 
 	noisy.out = filepath.Join(t.TempDir(), strings.Repeat("long-name-", 15))

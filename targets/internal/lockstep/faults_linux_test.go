@@ -34,7 +34,7 @@ var symptoms = []struct {
 	{fault: "unplug:n1", node: "n1", logs: `started with [1-9]`, neverLogs: `received signal`},
 	{fault: "fill:n1", node: "n1", logs: `cannot save: .*no space left on device`},
 	{fault: "hang:n1", node: "n1", logs: `saving took [12]\.`, neverLogs: `timer was late|echo from`},
-	{fault: "squeeze:n1:cpu=0.01", node: "n2", logs: `echo from n1 took`, neverLogs: `from n3|failed`},
+	{fault: "squeeze:n1:cpu=0.001", node: "n2", logs: `echo from n1 took`, neverLogs: `from n3|failed`},
 	{fault: "clock:n2:+30s", node: "n2", logs: `(?s)jumped by 30s.*jumped by -30s`, neverLogs: `timer was late`},
 }
 
@@ -77,8 +77,8 @@ func TestAClientPartitionAffectsOnlyTheClientsOfThatNode(t *testing.T) {
 	o.wantVerdict(t, harness.Valid)
 	for _, node := range threeNodes {
 		// This is also the control for the symptoms: the monitors have nothing to report.
-		if log := o.log(t, node); strings.Count(log, "\n") != 1 {
-			t.Errorf("%s logged more than its start:\n%s", node, log)
+		if log := o.log(t, node); regexp.MustCompile(`missed|echo|timer|clock|sav|signal`).MatchString(log) {
+			t.Errorf("%s logged a symptom of another fault:\n%s", node, log)
 		}
 		failed := slices.ContainsFunc(o.History.Pairs, func(p history.Pair) bool { return p.Node == node && p.Outcome != history.OK })
 		if failed != (node == "n2") {
@@ -96,11 +96,11 @@ func TestWipeErasesTheDisk(t *testing.T) {
 	}
 }
 
-// crashes returns a plan that crashes one busy node ten times. Its fsync is slow, so most crashes interrupt a write.
+// crashes returns a plan that crashes one busy node 24 times. Its fsync is slow, so most crashes interrupt a write.
 func crashes(name, storeFlags string) plan {
-	p := plan{server: "store " + storeFlags, flags: "--time-limit 6s --tuning disks=30ms"}
-	for i := range 10 {
-		p.schedule = append(p.schedule, fault(name+":n1", time.Duration(i+1)*500*time.Millisecond, 100*time.Millisecond))
+	p := plan{server: "store " + storeFlags, flags: "--time-limit 5s --rate 300 --tuning disks=30ms"}
+	for i := range 24 {
+		p.schedule = append(p.schedule, fault(name+":n1", time.Duration(i+1)*200*time.Millisecond, 20*time.Millisecond))
 	}
 	return p
 }

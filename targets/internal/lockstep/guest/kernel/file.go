@@ -43,6 +43,9 @@ func bootFiles() {
 	root, _ := statAt(atCurrentDir, "/", 0)
 	diskDevice = disk.Dev
 	rootDevice = root.Dev
+	rootInode = root.Ino
+	temp, _ := statAt(atCurrentDir, "/tmp", 0)
+	tempInode = temp.Ino
 
 	// Neither the umask nor the limit on open files may be inherited from the user.
 	_, _ = linux(syscall.SYS_UMASK, 0o022)
@@ -50,6 +53,8 @@ func bootFiles() {
 	_, _ = linuxWithPointers(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, 0, uintptr(unsafe.Pointer(&limit)))
 	limit.Cur = limit.Max
 	_, _ = linuxWithPointers(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, uintptr(unsafe.Pointer(&limit)))
+
+	replaceVDSO() // the virtual library that Linux maps into every process
 
 	openDevice(nullDevice, syscall.O_RDONLY)
 	openDevice(logDevice, syscall.O_WRONLY)

@@ -19,6 +19,9 @@ const (
 // The real device numbers of the node's two file systems.
 var diskDevice, rootDevice uint64
 
+// The inode numbers of / and /tmp.
+var rootInode, tempInode uint64
+
 // onPath answers the calls that take a path.
 func (c *call) onPath() (uintptr, syscall.Errno) {
 	switch c.trap {
@@ -98,6 +101,25 @@ func (p place) followLinks() place {
 	return p
 }
 
+// isReadOnly reports whether the place is in the root file system, but not below /tmp. As on a native node, a server cannot keep its
+// data there, where a power loss would not affect it.
+func (p place) isReadOnly() bool {
+	for dir, _ := splitPath(p.path); ; dir += "/.." {
+		status, errno := statAt(p.dir, dir, 0)
+		switch {
+		case errno != 0, status.Dev != rootDevice, status.Ino == tempInode:
+			return false
+		case status.Ino == rootInode:
+			return true
+		}
+	}
+}
+
+func (p place) exists() bool {
+	_, errno := statAt(p.dir, p.path, atNoFollow)
+	return errno == 0
+}
+
 // splitPath returns the directory and the last element of a path.
 func splitPath(path string) (dir, name string) {
 	for len(path) > 1 && path[len(path)-1] == '/' {
@@ -174,6 +196,9 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 		_, errno := statAt(p.dir, p.path, 0)
 		isNew = errno == syscall.ENOENT
 	}
+	if modifies := flags&syscall.O_ACCMODE != syscall.O_RDONLY; (isNew || modifies) && p.isReadOnly() && (isNew || p.exists()) {
+		return 0, syscall.EROFS
+	}
 	real, errno := linuxWithPointers(syscall.SYS_OPENAT, p.dir, uintptr(cString(p.path)), uintptr(flags&^simulated), mode)
 	if errno != 0 {
 		return 0, errno
@@ -208,6 +233,9 @@ func truncatePath(path string, size int64) syscall.Errno {
 func (c *call) create(i int) syscall.Errno {
 	ioPoint()
 	p := c.place(i)
+	if p.isReadOnly() && !p.exists() {
+		return syscall.EROFS
+	}
 	if _, errno := c.pass(); errno != 0 {
 		return errno
 	}
@@ -222,7 +250,11 @@ func (c *call) create(i int) syscall.Errno {
 
 func (c *call) remove() syscall.Errno {
 	ioPoint()
-	e := c.place(0).entry()
+	p := c.place(0)
+	if p.isReadOnly() {
+		return syscall.EROFS
+	}
+	e := p.entry()
 	if _, errno := c.pass(); errno != 0 {
 		return errno
 	}
@@ -238,8 +270,13 @@ func (c *call) rename() syscall.Errno {
 	}
 
 	ioPoint()
-	from := c.place(0).entry()
-	to := c.place(2).entry()
+	source := c.place(0)
+	destination := c.place(2)
+	if source.isReadOnly() || destination.isReadOnly() {
+		return syscall.EROFS
+	}
+	from := source.entry()
+	to := destination.entry()
 	if _, errno := c.pass(); errno != 0 {
 		return errno
 	}
@@ -282,9 +319,11 @@ func (c *call) setTimes() syscall.Errno {
 	times := (*[2]syscall.Timespec)(c.pointer(2))
 	modTime := modTimeOf(&status)
 	switch {
+	case modTime == nil:
+		return syscall.EROFS
 	case times == nil || times[1].Nsec == timeNow:
 		touch(modTime)
-	case times[1].Nsec != timeOmit && modTime != nil:
+	case times[1].Nsec != timeOmit:
 		*modTime = times[1].Nano()
 	}
 	return 0

@@ -103,7 +103,8 @@ func openErrors(see observer, in func(string) string) {
 	see("not a directory", content(in("a/b")), content(in("a/")), errorOf(os.ReadDir(in("a"))))
 	see("is a directory", content(in(".")), errorOf(os.Create(in("."))), os.Truncate(in("."), 0))
 	see("name too long", errorOf(os.Create(in(string(bytes.Repeat([]byte("x"), 300))))))
-	see("read-only file system", errorOf(os.Create("/etc/new")), os.Mkdir("/new", 0o755))
+	see("read-only file system", errorOf(os.Create("/etc/new")), os.Mkdir("/new", 0o755), os.MkdirAll("/tmp/a/b", 0o755))
+	see("read-only file", errorOf(os.OpenFile("/etc/passwd", os.O_WRONLY, 0)), errorOf(os.OpenFile("/etc/missing", os.O_WRONLY, 0)))
 }
 
 func listing(dir string) []string {

@@ -22,9 +22,9 @@ import (
 func makeNoise() {
 	log.Println("noise process:", os.Getpid(), os.Getppid(), unix.Gettid(), runtime.NumCPU(), os.Args, os.Environ())
 	log.Println(os.Executable())
-	var retained [16][]byte
+	var retained [2][]byte
 	for round := 0; ; round++ {
-		block := make([]byte, 256<<10+rand.IntN(256<<10))
+		block := make([]byte, 1<<20+rand.IntN(2<<20))
 		retained[round%len(retained)] = block
 		runtime.AddCleanup(&block[0], func(round int) { log.Println("noise cleanup:", round) }, round)
 
@@ -93,6 +93,9 @@ func logSystem() {
 	}
 	dir := must(os.Open(os.TempDir()))
 	log.Println("noise directory:", must(dir.Readdirnames(3)), dir.Close())
+
+	var day unix.Timeval
+	log.Println("noise time:", unix.Gettimeofday(&day), day)
 
 	var usage unix.Rusage
 	var system unix.Sysinfo_t

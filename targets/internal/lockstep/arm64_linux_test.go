@@ -1,0 +1,68 @@
+package lockstep_test
+
+import (
+	"debug/elf"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest"
+)
+
+// crossBuildVariable enables the test below, which compiles the standard library again. CI's nightly workflow sets it.
+const crossBuildVariable = "CAPSIZE_TEST_CROSS_BUILD"
+
+// capsize builds only for the host's architecture, so this test passes the overlay to the go command itself.
+func TestTheProbeBuildsForSimulationOnARM64(t *testing.T) {
+	if os.Getenv(crossBuildVariable) == "" {
+		t.Skipf("set %s=1 to cross-compile the standard library", crossBuildVariable)
+	}
+	t.Setenv("GOARCH", "arm64")
+	t.Setenv("CGO_ENABLED", "0")
+	location := strings.Split(goCommand(t, "list", "-f", "{{context.GOROOT}}\n{{.Dir}}\n{{.Module.Path}}", "./testdata/probe"), "\n")
+	build, err := guest.Prepare(location[0], location[1], location[2])
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	replacements := map[string]string{}
+	for path, content := range build.Overlay {
+		replacements[path] = writeFile(t, filepath.Base(path), content)
+	}
+	overlay, err := json.Marshal(map[string]any{"Replace": replacements})
+	if err != nil {
+		t.Fatal(err)
+	}
+	executable := filepath.Join(t.TempDir(), "probe")
+	goCommand(t, "build", "-o", executable, "-overlay", writeFile(t, "overlay.json", overlay),
+		"-tags", strings.Join(build.Tags, ","), "-ldflags", strings.Join(build.LDFlags, " "), "./testdata/probe")
+
+	file, err := elf.Open(executable)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = file.Close() }()
+	symbols, err := file.Symbols()
+	if err != nil {
+		t.Fatal(err)
+	}
+	hasKernel := slices.ContainsFunc(symbols, func(s elf.Symbol) bool { return s.Name == "capsize/kernel.Syscall" })
+	if file.Machine != elf.EM_AARCH64 || !hasKernel {
+		t.Errorf("the executable is for %v, and contains the kernel: %t", file.Machine, hasKernel)
+	}
+}
+
+func goCommand(t *testing.T, args ...string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "go", args...)
+	cmd.Stderr = t.Output()
+	output, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%v: %v", cmd, err)
+	}
+	return string(output)
+}

@@ -1,0 +1,4 @@
+package kernel
+
+// replaceVDSO does nothing, because on arm64 only the runtime calls the vDSO.
+func replaceVDSO() {}
