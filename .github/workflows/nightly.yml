@@ -31,6 +31,23 @@ jobs:
       - run: go test ./checkers/linear -run Long -long 30000 -long-search 200000 -timeout 2h
       - run: go test ./checkers/isolation -run 'Long|Weak' -long 50000 -timeout 2h
       - run: go test -race ./harness/... ./checkers/... ./nemesis ./workloads ./targets/local ./targets/virtual -timeout 1h
+  simulator:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    env:
+      CAPSIZE_TEST_NATIVE: required
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: go test ./targets/internal/lockstep -run ARM64
+        env:
+          CAPSIZE_TEST_CROSS_BUILD: "1"
+      - run: go test ./targets/internal/lockstep -timeout 30m
+        env:
+          GOTOOLCHAIN: go1.27.0
   fuzz:
     runs-on: ubuntu-latest
     timeout-minutes: 120

@@ -34,7 +34,6 @@ var symptoms = []struct {
 	{fault: "unplug:n1", node: "n1", logs: `started with [1-9]`, neverLogs: `received signal`},
 	{fault: "fill:n1", node: "n1", logs: `cannot save: .*no space left on device`},
 	{fault: "hang:n1", node: "n1", logs: `saving took [12]\.`, neverLogs: `timer was late|echo from`},
-	{fault: "squeeze:n1:cpu=0.001", node: "n2", logs: `echo from n1 took`, neverLogs: `from n3|failed`},
 	{fault: "clock:n2:+30s", node: "n2", logs: `(?s)jumped by 30s.*jumped by -30s`, neverLogs: `timer was late`},
 }
 
@@ -84,6 +83,33 @@ func TestAClientPartitionAffectsOnlyTheClientsOfThatNode(t *testing.T) {
 		if failed != (node == "n2") {
 			t.Errorf("operations failed on %s: %t", node, failed)
 		}
+	}
+}
+
+func TestACPULimitSlowsDownResponses(t *testing.T) {
+	t.Parallel()
+	o := underFault(t, "squeeze:n1:cpu=0.01", "")
+	o.wantVerdict(t, harness.Valid)
+	medianLatency := func(from, to time.Duration) time.Duration {
+		var latencies []time.Duration
+		for _, p := range o.History.Pairs {
+			if p.Outcome == history.OK && from <= p.Call && p.Return < to {
+				latencies = append(latencies, p.Return-p.Call)
+			}
+		}
+		if len(latencies) == 0 {
+			t.Fatalf("no operation succeeded between %s and %s", from, to)
+		}
+		slices.Sort(latencies)
+		return latencies[len(latencies)/2]
+	}
+
+	limit := o.History.Strikes[0]
+	before := medianLatency(0, limit.Began)
+	during := medianLatency(limit.Start, limit.Heal)
+	after := medianLatency(limit.End, o.Info.LoadEnd)
+	if during < 2*max(before, after) {
+		t.Errorf("the median latency was %s before the limit, %s under it and %s after it", before, during, after)
 	}
 }
 

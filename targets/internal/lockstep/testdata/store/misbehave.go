@@ -39,10 +39,12 @@ func misbehave(how string) {
 		for start := time.Now(); time.Since(start) < spinTime; {
 		}
 	case "assert-fails":
-		assert("always", "Always", false)
+		assert("always", "Always", "the set is small", false)
 	case "assert-holds":
-		assert("always", "Always", true)
-		assert("sometimes", "Sometimes", false)
+		assert("always", "Always", "the set is small", true)
+		assert("sometimes", "Sometimes", "the set is empty", false)
+		// The SDK reports this about itself in every simulated server.
+		assert("always", "Always", "Go application under test compiled with CGO enabled", false)
 	default:
 		log.Fatal("unknown misbehavior ", how)
 	}
@@ -68,13 +70,13 @@ func spinOnAtomic(done *atomic.Bool) {
 
 // assert reports an assertion in the local output format of the Antithesis SDK. Like the SDK, it first declares the assertion with a
 // record that was not hit.
-func assert(kind, display string, condition bool) {
+func assert(kind, display, message string, condition bool) {
 	file := must(os.OpenFile(os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644))
 	defer file.Close()
 	for _, hit := range []bool{false, true} {
 		check(json.NewEncoder(file).Encode(map[string]any{"antithesis_assert": map[string]any{
 			"assert_type": kind, "display_type": display, "hit": hit, "must_hit": true, "condition": hit && condition,
-			"message": "the set is small", "id": "the set is small",
+			"message": message, "id": message,
 			"location": map[string]any{"file": "misbehave.go", "function": "misbehave", "class": "main", "begin_line": 1, "begin_column": 0},
 		}}))
 	}
