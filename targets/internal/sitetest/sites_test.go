@@ -53,7 +53,7 @@ type server struct {
 }
 
 var (
-	race      = server{"race", "--interval 200ms --fault-duration 140ms --time-limit 2s --rate 300 --keys 1 --concurrency 5"}
+	race      = server{"race", "--interval 200ms --fault-duration 140ms --time-limit 2s --rate 500 --keys 1 --concurrency 5"}
 	stateFile = server{"statefile", "--interval 400ms --fault-duration 20ms --time-limit 2s --rate 100 --keys 2 --concurrency 3"}
 )
 

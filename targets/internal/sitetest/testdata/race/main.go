@@ -1,5 +1,7 @@
-// Command race serves registers from memory. Its compare-and-set releases the lock between the comparison and the write, unless the
-// flag -fixed is set.
+// Command race serves registers from memory. Its compare-and-set releases the lock after the comparison, and does not compare again
+// unless the flag -fixed is set.
+//
+// The bug shows only if a whole other write happens in between. A write takes time, so a goroutine that merely yields cannot trigger it.
 package main
 
 import (
@@ -8,13 +10,17 @@ import (
 	"log"
 	"net/http"
 	"sync"
+	"time"
 )
 
-var (
-	fixed = flag.Bool("fixed", false, "hold the lock during the whole compare-and-set")
+const commitTime = 50 * time.Microsecond
 
-	mu     sync.Mutex
-	values = map[string]string{}
+var (
+	fixed = flag.Bool("fixed", false, "compare again before writing")
+
+	mu      sync.Mutex
+	values  = map[string]string{}
+	writing bool // a write is being committed
 )
 
 func main() {
@@ -46,14 +52,40 @@ func write(w http.ResponseWriter, r *http.Request) {
 	old := r.URL.Query().Get("old")
 
 	mu.Lock()
-	defer mu.Unlock()
-	if old != "" && values[key] != old {
-		http.Error(w, "the register has a different value", http.StatusConflict)
+	status := check(key, old)
+	mu.Unlock()
+	if status != http.StatusOK {
+		w.WriteHeader(status)
 		return
 	}
+
+	mu.Lock() // BUG: another write may have begun and ended since the comparison
 	if !*fixed {
-		mu.Unlock()
-		mu.Lock() // BUG: the value may have changed since the comparison
+		old = ""
 	}
+	if status = check(key, old); status != http.StatusOK {
+		mu.Unlock()
+		w.WriteHeader(status)
+		return
+	}
+	writing = true
+	mu.Unlock()
+
+	time.Sleep(commitTime)
+
+	mu.Lock()
 	values[key] = string(body)
+	writing = false
+	mu.Unlock()
+}
+
+// check returns the status of a write that expects the value old, or any value if old is "". The caller holds mu.
+func check(key, old string) int {
+	switch {
+	case writing:
+		return http.StatusTooManyRequests
+	case old != "" && values[key] != old:
+		return http.StatusConflict
+	}
+	return http.StatusOK
 }
