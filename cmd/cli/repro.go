@@ -284,12 +284,6 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 	return nil
 }
 
-// checkPlan refuses a plan that no run could use, such as one that names an environment variable which is not set.
-func (a *app) checkPlan(p plans.Plan) error {
-	_, _, err := a.resolve(p)
-	return err
-}
-
 // next returns the next run to make, if there is one.
 func (r *repetition) next() (pool.Job, bool) {
 	enough := r.begun >= r.runs || r.exact && r.begun > 0

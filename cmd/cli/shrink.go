@@ -87,7 +87,8 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 	if err := v.lookFor(wanted); err != nil {
 		return err
 	}
-	if err := a.checkPlan(v.plan); err != nil {
+	// The server is built first, so that the build does not use up the budget.
+	if _, err := a.buildPlan(ctx, v.plan); err != nil {
 		return err
 	}
 	if dir == "" {

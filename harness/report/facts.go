@@ -94,10 +94,14 @@ func facts(in Input) []fact {
 // ranText says which server ran and in which way, or returns "" if capsize brought it along.
 func ranText(info harness.RunInfo) string {
 	way := map[string]string{harness.NativeRuntime: "namespaces", harness.ContainerRuntime: "containers"}[info.Runtime]
+	if info.Runtime == harness.VirtualRuntime && info.Server().SHA256 != "" {
+		way = "simulation"
+	}
 	if way == "" || len(info.Nodes) == 0 {
 		return ""
 	}
-	parts := []string{info.Versions["server"], info.Versions["program"], harness.Counted(len(info.Nodes), "node") + " in " + way}
+	server := cmp.Or(info.Versions["server"], info.Server().Source)
+	parts := []string{server, info.Versions["program"], harness.Counted(len(info.Nodes), "node") + " in " + way}
 	return clean(strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", "), longestLine)
 }
 
