@@ -138,7 +138,8 @@ func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.Float64Var(&m.rate, "rate", m.rate, "request rate in ops/s; some --for use cases have a lower default")
 	flags.DurationVar(&m.cut, "fault-duration", m.cut,
 		"duration of the partition; the default is extended for targets that fail over slowly")
-	flags.StringVar(&m.runtime, "runtime", m.runtime, `runtime for the datastores and for "go run" servers: containers or native; virtual simulates all targets`)
+	flags.StringVar(&m.runtime, "runtime", m.runtime,
+		`runtime for the datastores and for "go run" servers: containers or native; virtual simulates all targets`)
 	serverFlags{&m.own}.bind(flags)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")
 }

@@ -113,7 +113,7 @@ func (a *app) runCommand() *cobra.Command {
   capsize run raft/local-reads
   capsize run --speaks http -- ./kv {others:{name}:8080}
   capsize run raft/lease --runtime virtual --runs 1000 --fail-fast
-  capsize run --runtime virtual --speaks http -- go run ./kv {others:{name}:8080}
+  capsize run --runtime virtual --speaks http -- go run ./server {name}
   capsize run etcd@3.5.2 --runtime virtual --runs 100 --fail-fast
   capsize run results/runs/latest/repro.yaml`,
 		RunE: func(c *cobra.Command, args []string) error {

@@ -57,7 +57,7 @@ func TestSimulatedNodesSeeNamedFilesButNoPrograms(t *testing.T) {
 	if err := os.WriteFile(config, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	arguments := []string{"--config=" + config, config, "sh", "/", "/tmp", "/data/db", "/dev/null", "http://etc:80", "/no/such/file", "files.go"}
+	arguments := []string{"--config=" + config, config, "sh", "/", "/tmp", "/data/db", "/dev/null", "http://etc:80", "/missing", "files.go"}
 	if got := filesNamedBy(arguments).files; !slices.Equal(got, []string{config}) {
 		t.Errorf("the nodes see %q, want only %s", got, config)
 	}

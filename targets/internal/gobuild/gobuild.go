@@ -122,7 +122,7 @@ func (b *builder) identify(ctx context.Context) (err error) {
 		return err
 	}
 
-	if b.tool, err = findToolchain(ctx, b.Go, b.Dir, append(b.environment(), outsideModules...)...); err != nil {
+	if b.tool, err = findToolchain(ctx, b.Go, rootDir, append(b.environment(), noWorkspace...)...); err != nil {
 		return err
 	}
 	if exactVersion.MatchString(version) {

@@ -148,7 +148,8 @@ func publishDB(t *testing.T, proxy, version, goLine string) {
 	files{"go.mod": "module example.com/api\n", "api.go": "package api\n\nconst Version = `" + version + "`\n"}.
 		publish(t, proxy, "example.com/api", version)
 	files{
-		"go.mod":         "module example.com/db\n\ngo " + goLine + "\n\nrequire example.com/api " + version + "\n\nreplace example.com/api => ../api\n",
+		"go.mod": "module example.com/db\n\ngo " + goLine + "\n\nrequire example.com/api " + version +
+			"\n\nreplace example.com/api => ../api\n",
 		"cmd/db/main.go": "package main\n\nimport \"example.com/api\"\n\nfunc main() { print(api.Version) }\n",
 	}.publish(t, proxy, "example.com/db", version)
 }
@@ -182,7 +183,8 @@ func TestPublishedVersionIsBuiltOnceAndWorksOffline(t *testing.T) {
 
 	latest := mustBuild(t, harness.NativeRuntime, "go run example.com/db/cmd/db@latest")
 	wantOutput(t, latest, "v1.1.0")
-	if version, err := Resolve(t.Context(), "example.com/db/cmd/db", "v1.0"); version != "v1.0.0" || latest.Source != "example.com/db/cmd/db@v1.1.0" {
+	version, err := Resolve(t.Context(), "example.com/db/cmd/db", "v1.0")
+	if version != "v1.0.0" || latest.Source != "example.com/db/cmd/db@v1.1.0" {
 		t.Errorf("v1.0 is %s (%v), and latest is %s", version, err, latest.Source)
 	}
 
@@ -192,7 +194,7 @@ func TestPublishedVersionIsBuiltOnceAndWorksOffline(t *testing.T) {
 	}
 	newProcess()
 	wantOutput(t, mustBuild(t, harness.NativeRuntime, "go run example.com/db/cmd/db@v1.0.0"), "v1.0.0")
-	_, err := Build(t.Context(), request(t, harness.NativeRuntime, "go run example.com/db/cmd/db@v1.2.0"), func(string) {})
+	_, err = Build(t.Context(), request(t, harness.NativeRuntime, "go run example.com/db/cmd/db@v1.2.0"), func(string) {})
 	if err == nil || errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "check the network") {
 		t.Errorf("a version that is not cached: %v", err)
 	}
@@ -214,7 +216,8 @@ func TestEveryKindOfPackageGetsTheSimulator(t *testing.T) {
 			t.Errorf("%s was built without the kernel (%v)", name, err)
 		}
 	}
-	if content, _ := os.ReadFile(mustBuild(t, harness.ContainerRuntime, "go run ./cmd").Path); bytes.Contains(content, []byte("capsize/kernel.")) {
+	ordinary, _ := os.ReadFile(mustBuild(t, harness.ContainerRuntime, "go run ./cmd").Path)
+	if bytes.Contains(ordinary, []byte("capsize/kernel.")) {
 		t.Error("the server for containers has the kernel")
 	}
 

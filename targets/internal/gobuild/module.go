@@ -71,8 +71,7 @@ func (t toolchain) findModule(ctx context.Context, importPath, query string) (mo
 
 // forPublished returns the toolchain for requests about published modules, which must not depend on the user's own module.
 func (t toolchain) forPublished() toolchain {
-	root := filepath.VolumeName(t.dir) + string(filepath.Separator)
-	return t.in(root).with("GO111MODULE=on", "GOWORK=off", "GOFLAGS=-mod=mod")
+	return t.in(rootDir).with("GOFLAGS=-mod=mod")
 }
 
 // resolved has the results of [Resolve].
@@ -89,7 +88,7 @@ func Resolve(ctx context.Context, importPath, query string) (string, error) {
 		return known.(string), nil
 	}
 
-	tool, err := findToolchain(ctx, "go", os.TempDir(), outsideModules...)
+	tool, err := findToolchain(ctx, "go", rootDir, noWorkspace...)
 	if err != nil {
 		return "", err
 	}
@@ -146,7 +145,7 @@ func (b *builder) switchToolchain(ctx context.Context, root string) (err error) 
 	if err := errors.Join(os.Mkdir(root, 0o755), os.WriteFile(filepath.Join(root, "go.mod"), []byte(goMod), 0o644)); err != nil {
 		return err
 	}
-	if b.tool, err = findToolchain(ctx, b.Go, root, append(b.environment(), "GO111MODULE=on", "GOWORK=off")...); err != nil {
+	if b.tool, err = findToolchain(ctx, b.Go, root, append(b.environment(), noWorkspace...)...); err != nil {
 		return err
 	}
 	if running := b.tool.release(); version.IsValid(running) && version.Compare(running, "go"+needed) < 0 {

@@ -43,7 +43,7 @@ func CanSimulate(ctx context.Context) (goVersion string, err error) {
 	if err := checkSystem(harness.VirtualRuntime, runtime.GOOS, runtime.GOARCH); err != nil {
 		return "", err
 	}
-	tool, err := findToolchain(ctx, "go", os.TempDir(), outsideModules...)
+	tool, err := findToolchain(ctx, "go", rootDir, noWorkspace...)
 	if err != nil {
 		return "", err
 	}

@@ -17,7 +17,8 @@ func (b *builder) declareSources(ctx context.Context, flags, packages []string) 
 	}
 	const paths = "{{if not .Standard}}{{.Dir}}\n{{with .Module}}{{.GoMod}}\n{{end}}" +
 		"{{range .EmbedFiles}}{{$.Dir}}/{{.}}\n{{end}}{{end}}"
-	listed, _ := b.tool.run(ctx, nil, slices.Concat([]string{"list", "-e", "-deps", "-f", paths}, flags, packages)...) // the build reports errors
+	args := slices.Concat([]string{"list", "-e", "-deps", "-f", paths}, flags, packages)
+	listed, _ := b.tool.run(ctx, nil, args...) // the build reports errors
 	for path := range strings.Lines(string(listed)) {
 		if path = strings.TrimSpace(path); path == "" || b.tool.inModuleCache(path) {
 			continue

@@ -38,8 +38,11 @@ type settings struct {
 var variables = strings.Fields(
 	"GOVERSION GOTOOLCHAIN GOFLAGS GOEXPERIMENT GOFIPS140 GOOS GOARCH GOAMD64 GOARM64 CGO_ENABLED GOROOT GOMODCACHE GOMOD")
 
-// outsideModules makes the go command ignore the go.mod and go.work files around its directory.
-var outsideModules = []string{"GO111MODULE=off", "GOWORK=off"}
+// noWorkspace makes the go command use modules, and ignore the user's go.work.
+var noWorkspace = []string{"GO111MODULE=on", "GOWORK=off"}
+
+// rootDir is a working directory that belongs to no module.
+const rootDir = string(filepath.Separator)
 
 // findToolchain returns the toolchain that the go command selects in a directory, according to GOTOOLCHAIN and go.mod.
 func findToolchain(ctx context.Context, name, dir string, env ...string) (toolchain, error) {
