@@ -89,7 +89,7 @@ const (
 const (
 	// exitPollInterval is how soon, in real time, the coordinator notices that a process has exited.
 	exitPollInterval = 10 * time.Millisecond
-	// spinLimit is how much real CPU time a step may take. A step ends after a millisecond of virtual time, so only a loop without
+	// spinLimit is how much real CPU time a step may take. A step ends after a few milliseconds of virtual time, so only a loop without
 	// a scheduling point comes near it.
 	spinLimit = 5 * time.Second
 )

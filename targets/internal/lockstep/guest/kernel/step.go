@@ -13,10 +13,10 @@ import (
 // In nanoseconds:
 const (
 	// maxStep is how long a node computes before it takes new input.
-	maxStep = 1e6
+	maxStep = 3e6
 	// lookahead is how long a node waits for its own next timer without ending the step. Input is delayed meanwhile, as it may be
-	// on a real machine. This saves a step for each fsync of a fast disk.
-	lookahead = 250e3
+	// on a real machine. This saves a step for each short stall, and for each fsync of a fast disk.
+	lookahead = 1e6
 )
 
 var (
