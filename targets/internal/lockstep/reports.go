@@ -80,10 +80,14 @@ func (s *server) reportSpin() {
 	s.machine.reportUnsimulated(s.machine.name+" was stopped because "+reason, "", serverStack(stack))
 }
 
-// serverStack returns the start of a goroutine's stack, without the frames of the simulator.
+// plumbing holds the prefixes of the functions between the server's code and the kernel.
+var plumbing = []string{"capsize/kernel.", "syscall.", "internal/", "os.", "github.com/antithesishq/antithesis-sdk-go/"}
+
+// serverStack returns the start of a goroutine's stack, from the server's own code on.
 func serverStack(stack []byte) string {
 	lines := strings.Split(strings.TrimSpace(string(stack)), "\n")
-	for len(lines) > 3 && strings.HasPrefix(lines[1], "capsize/kernel.") {
+	isPlumbing := func(prefix string) bool { return strings.HasPrefix(lines[1], prefix) }
+	for len(lines) > 3 && slices.ContainsFunc(plumbing, isPlumbing) {
 		lines = slices.Delete(lines, 1, 3) // a frame has two lines
 	}
 	return strings.Join(lines[:min(len(lines), nodelog.StackLines-1)], "\n")
@@ -100,10 +104,13 @@ type assertion struct {
 	} `json:"antithesis_assert"`
 }
 
+// cgoAssertion is what the SDK itself asserts at startup. It needs cgo only to talk to Antithesis's own platform.
+const cgoAssertion = "Go application under test compiled with CGO enabled"
+
 // reportAssertion records a failed Always or Unreachable as a failure, and a Sometimes or Reachable that held as a coverage marker.
 func (s *server) reportAssertion(line, stack []byte) {
 	var parsed assertion
-	if json.Unmarshal(line, &parsed) != nil || !parsed.Assert.Hit {
+	if json.Unmarshal(line, &parsed) != nil || !parsed.Assert.Hit || parsed.Assert.Message == cgoAssertion {
 		return
 	}
 
