@@ -229,7 +229,8 @@ func locks(see observer) {
 		lock(second, unix.F_OFD_SETLK, unix.F_WRLCK, 10))
 	holder := unix.Flock_t{Type: unix.F_RDLCK, Len: 1}
 	see("query", unix.FcntlFlock(second.Fd(), unix.F_OFD_GETLK, &holder), holder)
-	see("wait for a range", interrupt(func() error { return lock(second, unix.F_OFD_SETLKW, unix.F_WRLCK, 0) }, func() { check(first.Close()) }))
+	wait := func() error { return lock(second, unix.F_OFD_SETLKW, unix.F_WRLCK, 0) }
+	see("wait for a range", interrupt(wait, func() { check(first.Close()) }))
 }
 
 func mappings(see observer) {

@@ -246,7 +246,9 @@ func secureConnections(see observer) {
 	identity := must(tls.LoadX509KeyPair(*certFile, *keyFile))
 	roots := x509.NewCertPool()
 	roots.AddCert(identity.Leaf)
-	config := &tls.Config{Certificates: []tls.Certificate{identity}, RootCAs: roots, ClientCAs: roots, ClientAuth: tls.RequireAndVerifyClientCert}
+	config := &tls.Config{
+		Certificates: []tls.Certificate{identity}, RootCAs: roots, ClientCAs: roots, ClientAuth: tls.RequireAndVerifyClientCert,
+	}
 	server := http.Server{Addr: ":7443", TLSConfig: config.Clone(), Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = fmt.Fprint(w, *name, " ", r.Proto, " ", r.TLS.ServerName)
 	})}

@@ -77,7 +77,7 @@ func assert(kind, display, message string, condition bool) {
 		check(json.NewEncoder(file).Encode(map[string]any{"antithesis_assert": map[string]any{
 			"assert_type": kind, "display_type": display, "hit": hit, "must_hit": true, "condition": hit && condition,
 			"message": message, "id": message,
-			"location": map[string]any{"file": "misbehave.go", "function": "misbehave", "class": "main", "begin_line": 1, "begin_column": 0},
+			"location": map[string]any{"file": "misbehave.go", "function": "misbehave", "class": "main", "begin_line": 1},
 		}}))
 	}
 }
