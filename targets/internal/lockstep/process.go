@@ -131,6 +131,9 @@ func (p *process) kill() {
 
 // End kills or terminates a process, and waits until it has exited.
 func (h *host) End(ctx context.Context, id, signalName string) error {
+	// Watch reports the exit meanwhile. After an immediate restart, nobody could tell any more that capsize had caused it.
+	defer time.Sleep(time.Microsecond)
+
 	var exited chan struct{}
 	err := h.with(id, func(p *process) error {
 		if p.running == nil || signalName == "KILL" {
