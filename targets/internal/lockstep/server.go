@@ -26,9 +26,10 @@ type server struct {
 	changed *sync.Cond    // signals the end of a pause or of the instance, and room for input
 	timer   *time.Timer
 
-	paused bool
-	gone   bool
-	steps  int
+	paused    bool
+	lastPause pause
+	gone      bool
+	steps     int
 }
 
 // server returns the running server, or nil.
@@ -286,10 +287,14 @@ func (s *server) signal(number syscall.Signal) {
 
 func (s *server) setPaused(paused bool) {
 	s.paused = paused
-	if !paused {
-		s.sockets.resume()
-		s.changed.Broadcast()
+	if paused {
+		s.lastPause = pause{began: time.Now()}
+		return
 	}
+
+	s.lastPause.ended = time.Now()
+	s.lastPause.catchUp = catchUpTimes[s.machine.rng.IntN(len(catchUpTimes))]
+	s.changed.Broadcast()
 }
 
 func (s *server) flushLog() { s.child.log.moveTo(&s.process.log) }

@@ -6,9 +6,7 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"io"
 	"maps"
-	"net"
 	"net/netip"
 	"slices"
 	"syscall"
@@ -23,10 +21,6 @@ type sockets struct {
 	server *server
 	open   map[uint64]*socket
 	lastID uint64 // of an accepted connection
-
-	// resumes counts the pauses that have ended. catchUp is the longest delay of a connection after the last one.
-	resumes int
-	catchUp time.Duration
 }
 
 // socket is a listener, a port for datagrams, or a connection.
@@ -170,89 +164,8 @@ func (t *sockets) attach(id uint64, conn *simnet.Conn) {
 	s := &socket{conn: conn, close: func() { _ = conn.Close() }}
 	t.open[id] = s
 
-	go func() {
-		reader := connReader{sockets: t, id: id, socket: s}
-		data, err := conn.Next()
-		for reader.pass(data, err) {
-			data, err = conn.Next()
-		}
-
-		// A peer that has closed its socket answers the next write with a reset. There is never more room than the window, so
-		// this waits for that failure.
-		if errors.Is(err, io.EOF) {
-			_, err = conn.AwaitRoom(wire.Window, wire.Window+1)
-			reader.pass(nil, err)
-		}
-	}()
-}
-
-// catchUpDelays are the values of [sockets].catchUp.
-var catchUpDelays = []time.Duration{200 * time.Microsecond, 2 * time.Millisecond, 20 * time.Millisecond, 50 * time.Millisecond}
-
-// pacedChunks is how many chunks of a connection's backlog are delayed. The rest arrive together, which costs fewer steps.
-const pacedChunks = 6
-
-func (t *sockets) resume() {
-	t.resumes++
-	t.catchUp = catchUpDelays[t.server.machine.rng.IntN(len(catchUpDelays))]
-}
-
-// connReader passes the input of one connection to the node.
-type connReader struct {
-	*sockets
-	id     uint64
-	socket *socket
-
-	// backlog is how many more chunks to delay after a pause, and pace is the longest delay between two of them.
-	backlog int
-	pace    time.Duration
-}
-
-// pass delivers the result of a read, and reports whether to read again.
-func (r *connReader) pass(data []byte, err error) bool {
-	defer r.server.machine.host.lock()()
-	if errors.Is(err, net.ErrClosed) || !r.awaitTurn() {
-		return false
-	}
-
-	switch {
-	case err == nil:
-		r.server.deliver(wire.Frame{Kind: wire.Data, ID: r.id, Data: data})
-	case errors.Is(err, io.EOF):
-		r.server.deliver(wire.Frame{Kind: wire.Shutdown, ID: r.id})
-	default:
-		r.fail(r.id, err, syscall.ECONNRESET)
-	}
-	return err == nil
-}
-
-// awaitTurn waits until the node can take more input from the connection, and reports whether the socket is still open.
-//
-// A real process that resumes after a pause does not see all its sockets at once: its threads work through their backlogs in any order
-// and at different speeds. So each connection starts late by a random time, and then has its own pace. That lets a server handle an
-// old acknowledgment after a new request, but before the message that would tell it how much it has missed.
-func (r *connReader) awaitTurn() bool {
-	server := r.server
-	rng := server.machine.rng
-	if r.backlog > 0 {
-		r.backlog--
-		server.sleep(time.Duration(rng.Int64N(int64(r.pace) + 1)))
-	}
-
-	for r.open[r.id] == r.socket {
-		if !server.paused && !r.socket.throttled && !server.inputIsFull() {
-			return true
-		}
-
-		resumes := r.resumes
-		server.changed.Wait()
-		if r.resumes != resumes {
-			r.backlog = pacedChunks
-			r.pace = r.catchUp >> rng.IntN(6)
-			server.sleep(time.Duration(rng.Int64N(int64(r.catchUp))))
-		}
-	}
-	return false
+	reader := &connReader{server: t.server, id: id, socket: s, opened: time.Now()}
+	go reader.run()
 }
 
 // grantRoom waits until the peer has read some of what the node has sent.

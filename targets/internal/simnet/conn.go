@@ -22,9 +22,10 @@ type Conn struct {
 
 	accepting   bool // this is the server's end
 	established bool
-	received    queue[[]byte] // chunks that have not been read
-	unread      int           // bytes that were written here and that the peer has neither read nor discarded
-	readClosed  bool          // the peer has finished sending
+	received    queue[chunk] // chunks that have not been read
+	lastArrival time.Time
+	unread      int  // bytes that were written here and that the peer has neither read nor discarded
+	readClosed  bool // the peer has finished sending
 	writeClosed bool
 	closed      bool  // at this end
 	err         error // why this end is unusable
@@ -36,6 +37,12 @@ type Conn struct {
 	readTimerDue  time.Time // zero if the timer is not set
 }
 
+// chunk is the data of one write.
+type chunk struct {
+	data    []byte
+	arrived time.Time
+}
+
 // Read implements net.Conn. It waits while the host is paused.
 func (c *Conn) Read(p []byte) (int, error) {
 	c.network.mu.Lock()
@@ -44,10 +51,10 @@ func (c *Conn) Read(p []byte) (int, error) {
 		return 0, err
 	}
 
-	chunk := c.received.first()
-	n := copy(p, *chunk)
-	*chunk = (*chunk)[n:]
-	if len(*chunk) == 0 {
+	first := c.received.first()
+	n := copy(p, first.data)
+	first.data = first.data[n:]
+	if len(first.data) == 0 {
 		c.received.pop()
 	}
 	c.peer.freeRoom(n)
@@ -62,9 +69,17 @@ func (c *Conn) Next() ([]byte, error) {
 		return nil, err
 	}
 
-	chunk := c.received.pop()
-	c.peer.freeRoom(len(chunk))
-	return chunk, nil
+	next := c.received.pop()
+	c.peer.freeRoom(len(next.data))
+	c.lastArrival = next.arrived
+	return next.data, nil
+}
+
+// LastArrival returns when the chunk that Next has returned last reached this end.
+func (c *Conn) LastArrival() time.Time {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	return c.lastArrival
 }
 
 // awaitData waits until a chunk can be read. If no data is needed, it only checks for errors.
@@ -159,7 +174,7 @@ func (c *Conn) receive(seg segment) {
 			c.out.send(resetSegment, nil)
 			return
 		}
-		c.received.push(seg.data)
+		c.received.push(chunk{seg.data, time.Now()})
 		c.readable.Broadcast()
 	case connectSegment:
 		c.answerDial()
@@ -241,7 +256,7 @@ func (c *Conn) fail(err error) {
 
 	// Discarded data frees room. Otherwise a blocked writer would never send the data that provokes a reset.
 	for _, chunk := range c.received.all() {
-		c.peer.freeRoom(len(chunk))
+		c.peer.freeRoom(len(chunk.data))
 	}
 	c.received.reset()
 }

@@ -54,8 +54,6 @@ func bootFiles() {
 	limit.Cur = limit.Max
 	_, _ = linuxWithPointers(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, uintptr(unsafe.Pointer(&limit)))
 
-	replaceVDSO() // the virtual library that Linux maps into every process
-
 	openDevice(nullDevice, syscall.O_RDONLY)
 	openDevice(logDevice, syscall.O_WRONLY)
 	openDevice(logDevice, syscall.O_WRONLY)

@@ -43,6 +43,7 @@ func Attach() (seed []byte, start int64) {
 func Boot() {
 	pin()
 	enterSandbox()
+	replaceVDSO()
 	bootFiles()
 	bootSockets()
 	bootSites()
