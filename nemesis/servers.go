@@ -27,7 +27,7 @@ func isServer(target harness.Target) bool {
 }
 
 // operationBudgets are the numbers of operations in a run.
-var operationBudgets = []float64{500, 1000, 1500}
+var operationBudgets = []float64{400, 800, 1200}
 
 // drawForServer draws the settings of one run.
 func drawForServer(rng *rand.Rand, target harness.Target) (drawn harness.Test, clientsPerNode int) {
@@ -42,12 +42,15 @@ func drawForServer(rng *rand.Rand, target harness.Target) (drawn harness.Test, c
 	drawn.Tuning = harness.DrawTuning(rng, harness.SettingsOf(target), false)
 
 	lane := func(style serverStyle) harness.Nemesis { return serverLane{style, failover, about.Exclusions} }
-	switch rng.IntN(4) {
+	switch rng.IntN(6) {
 	case 0:
 		drawn.Nemesis = []harness.Nemesis{lane(crashLoop)}
-	case 1:
+	case 1, 2:
+		// Slow links keep messages in flight when the leader fails, and with three nodes a single late one completes a majority.
 		drawn.Nemesis = []harness.Nemesis{lane(failovers)}
-	case 2:
+		drawn.Tuning[harness.SlowLinks] = "20ms"
+		drawn.Nodes = 3
+	case 3:
 		drawn.Nemesis = []harness.Nemesis{lane(mixed)}
 	default:
 		drawn.Nemesis = []harness.Nemesis{lane(mixed), lane(draw(rng, []serverStyle{mixed, crashLoop, failovers}))}
@@ -83,9 +86,9 @@ var (
 	failovers = serverStyle{
 		faults: []harness.Fault{
 			Pause(LeaderOrOne), Pause(LeaderOrOne), Pause(LeaderOrOne), Partition(LeaderOrOne), Partition(LeaderOrOne),
-			Hang(LeaderOrOne), Kill(LeaderOrOne),
+			Pause(LeaderOrOne), Hang(LeaderOrOne), Kill(LeaderOrOne),
 		},
-		kinds: 1, durations: []float64{0.8, 1.2, 1.5}, calms: []float64{0.1, 0.3},
+		kinds: 1, durations: []float64{1, 1.3}, calms: []float64{0.1, 0.2},
 	}
 
 	mixed = serverStyle{
@@ -135,8 +138,21 @@ func (l serverLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	var strikes []harness.Strike
 	for at := jittered(rng, span/12); at < end; {
 		lasts := max(min(jittered(rng, duration), end-at), time.Millisecond)
-		strikes = append(strikes, harness.Strike{At: at, For: lasts, Fault: draw(rng, faults), Optional: true})
-		at += lasts + max(jittered(rng, calm), time.Millisecond)
+		fault := draw(rng, faults)
+		strikes = append(strikes, harness.Strike{At: at, For: lasts, Fault: fault, Optional: true})
+
+		pause := max(jittered(rng, calm), time.Millisecond)
+		if needsElection(fault) {
+			pause = max(pause, failover-lasts)
+		}
+		at += lasts + pause
 	}
 	return strikes
+}
+
+// needsElection reports whether a fault ends the leader's term. The next fault waits until there can be a new leader: until then it
+// would only cost restarts, which are the most expensive part of a run.
+func needsElection(fault harness.Fault) bool {
+	kind, targets, _ := strings.Cut(fault.Name(), ":")
+	return (kind == "kill" || kind == "unplug") && !strings.HasPrefix(targets, string(One))
 }
