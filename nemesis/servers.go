@@ -55,6 +55,9 @@ func drawForServer(rng *rand.Rand, target harness.Target) (drawn harness.Test, c
 	default:
 		drawn.Nemesis = []harness.Nemesis{lane(mixed), lane(draw(rng, []serverStyle{mixed, crashLoop, failovers}))}
 	}
+	if about.Recommended.Nodes == 1 { // more would be unrelated servers
+		drawn.Nodes = 1
+	}
 	if rng.IntN(4) > 0 {
 		drawn.Nemesis = append(drawn.Nemesis, lane(stalls))
 	}

@@ -36,6 +36,9 @@ func (p serverFlags) bind(flags *pflag.FlagSet) {
 		"`SCRIPT` that joins your server's nodes into a cluster; the script runs on node n1 after all nodes have started listening")
 	flags.StringVar(&p.StopSignal, "stop-signal", p.StopSignal,
 		"`SIGNAL` that is sent to your server when the \"stop\" fault is injected (default: SIGTERM, or SIGINT for postgres)")
+	flags.DurationVar(&p.Failover, "failover", p.Failover,
+		"how long your server's cluster takes to serve again after it loses its leader; this paces the faults of a simulated search "+
+			"(default 2s)")
 	flags.StringArrayVar(&p.Show, "show", p.Show,
 		"give your server read access to `PATH` (repeatable). By default, nodes cannot see directories such as /home")
 	flags.StringArrayVar(&p.Env, "env", p.Env,

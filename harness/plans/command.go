@@ -84,7 +84,8 @@ func (c Command) Name() string {
 
 // IsProgram reports whether the plan describes its server itself, instead of naming a target.
 func (p Plan) IsProgram() bool {
-	return len(p.Run)+len(p.Client)+len(p.Show) > 0 || p.Port != 0 || p.Speaks+p.Login+p.Promises+p.Empty+p.Formed+p.StopSignal != ""
+	return len(p.Run)+len(p.Client)+len(p.Show) > 0 || p.Port != 0 || p.Failover != 0 ||
+		p.Speaks+p.Login+p.Promises+p.Empty+p.Formed+p.StopSignal != ""
 }
 
 // Server returns a plan with only the keys that describe the server.
@@ -92,7 +93,7 @@ func (p Plan) Server() Plan {
 	return Plan{
 		Target: p.Target, Run: p.Run, Empty: p.Empty, Formed: p.Formed, Speaks: p.Speaks, Client: p.Client, Port: p.Port,
 		Login: p.Login, Promises: p.Promises, Show: p.Show, Env: p.Env, Runtime: p.Runtime, Image: p.Image, StartTimeout: p.StartTimeout,
-		StopSignal: p.StopSignal,
+		StopSignal: p.StopSignal, Failover: p.Failover,
 	}
 }
 

@@ -44,7 +44,7 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 		Keys: r.Keys, TimeLimit: r.TimeLimit, OpTimeout: r.OpTimeout, Interval: r.Interval, FaultDuration: r.Duration,
 	}
 	if p.IsSwarm() {
-		usual = c.drawn(target, *p.Seed).Under(usual)
+		usual = c.drawn(p, target, *p.Seed).Under(usual)
 		// The target recommends these for its own faults.
 		usual.Interval = 0
 		usual.FaultDuration = 0
@@ -90,13 +90,15 @@ func (p Plan) IsSwarm() bool {
 }
 
 // drawn returns what a run of a swarm in virtual time does where the plan leaves it open.
-func (c Parts) drawn(target harness.Target, seed uint64) Plan {
+func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 	t := nemesis.Search(harness.Test{Target: target, Seed: seed})
 	p := Plan{
 		Nodes: t.Nodes, Concurrency: strconv.Itoa(t.Concurrency/t.Nodes) + "n", Rate: t.Rate, TimeLimit: t.TimeLimit, Tuning: t.Tuning.String(),
 		OpTimeout: t.OpTimeout,
 	}
-	if served := c.ServedBy(target); slices.Contains(served, telling) && rand.New(rand.NewPCG(seed, 1)).IntN(2) == 0 {
+	// The HTTP client can make any call, so it does not show which datatypes the server has.
+	canAppend := given.Speaks != "http" && slices.Contains(c.ServedBy(target), telling)
+	if canAppend && rand.New(rand.NewPCG(seed, 1)).IntN(2) == 0 {
 		p.Workload = telling
 	}
 	return p
@@ -118,7 +120,7 @@ func (c Parts) Seeds(given, complete Plan) func(seed uint64) Plan {
 		p := complete
 		switch {
 		case open && seed%plainly == 0:
-			load := c.drawn(target, seed)
+			load := c.drawn(given, target, seed)
 			p = given.Under(Plan{Rate: load.Rate, TimeLimit: load.TimeLimit})
 		case open:
 			p = given

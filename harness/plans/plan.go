@@ -37,6 +37,8 @@ type Plan struct {
 	Show     []string `yaml:"show,omitempty"`
 	// StopSignal is what the stop fault sends to the server, such as SIGINT.
 	StopSignal string `yaml:"stop_signal,omitempty"`
+	// Failover is the server's harness.About.Failover.
+	Failover time.Duration `yaml:"failover,omitempty"`
 
 	Workload      string         `yaml:"workload,omitempty"`
 	Nemesis       string         `yaml:"nemesis,omitempty"`

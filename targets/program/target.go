@@ -52,6 +52,9 @@ func Target(p plans.Plan) (harness.Target, error) {
 		return nil, advice.Refuse("invalid server port %d", p.Port).
 			Try(fmt.Sprintf("use a port up to %d, except %d to %d, which capsize reserves", math.MaxUint16, hub.AgentPort, spawner.Port))
 	}
+	if p.Failover < 0 {
+		return nil, advice.Refuse("invalid failover time %s", p.Failover).Try("use a positive duration, such as 5s")
+	}
 	if p.Target != "" && !plainName.MatchString(p.Target) {
 		return nil, advice.Refuse("invalid target name %q", p.Target).Try("use at most 60 letters, digits and the characters / . _ = -")
 	}
@@ -167,7 +170,7 @@ func (t *target) About() harness.About {
 	}
 	about := harness.About{
 		Summary: "your own server program", Command: t.command, Promises: t.promises, Client: t.protocol.Client,
-		Runtimes: t.runtimes(), Recommended: r, Prototype: nodes.Spec{}.Prototype,
+		Runtimes: t.runtimes(), Recommended: r, Prototype: nodes.Spec{}.Prototype, Failover: t.plan.Failover,
 	}
 	if t.source != nil {
 		about.Settings = lockstep.Settings
