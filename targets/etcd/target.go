@@ -36,6 +36,8 @@ func Targets() []harness.Target {
 	promises := []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.Fencing, harness.Expires}
 	splitLocks := map[string]string{"split lock": lockNotes}
 
+	settings := []harness.Setting{snapshotSetting}
+
 	driver := spec()
 	driver.Dial = asShipped
 	local := spec(clientv3.WithSerializable())
@@ -45,6 +47,7 @@ func Targets() []harness.Target {
 			Promises:    promises,
 			Source:      guarantees + " " + lockNotes,
 			Documented:  splitLocks,
+			Settings:    settings,
 			Client:      (*Client)(nil),
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
 		}},
@@ -53,6 +56,7 @@ func Targets() []harness.Target {
 			Promises:   []harness.Guarantee{harness.LinearizableWrites, harness.Durable, harness.DefiniteErrors},
 			Source:     guarantees,
 			Documented: map[string]string{"stale read": guarantees, "split lock": lockNotes},
+			Settings:   settings,
 			Client:     (*Client)(nil),
 			Recommended: harness.Recommendation{
 				Workload: "register", Nemesis: "partition:leader",
@@ -64,6 +68,7 @@ func Targets() []harness.Target {
 			Promises:    promises,
 			Source:      guarantees + " " + lockNotes,
 			Documented:  splitLocks,
+			Settings:    settings,
 			Client:      (*Client)(nil),
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", OpTimeout: time.Second},
 		}},
@@ -129,6 +134,7 @@ func processes(m nodes.Member) []nodes.Process {
 	}
 	return []nodes.Process{{
 		Name: "etcd",
+		Env:  tuningVariables(m.Tuning),
 		Command: []string{
 			"etcd", "--name", m.Name, "--data-dir", data + "/etcd",
 			"--listen-client-urls", fmt.Sprintf("http://0.0.0.0:%d", clientPort),
@@ -141,6 +147,20 @@ func processes(m nodes.Member) []nodes.Process {
 			"--heartbeat-interval", "100", "--election-timeout", "1000", // its defaults, in milliseconds
 		},
 	}}
+}
+
+// snapshotSetting makes a simulated run reach code that etcd's defaults reach only after thousands of writes.
+var snapshotSetting = harness.Setting{
+	Name: "snapshots", Doc: "number of log entries between snapshots, and kept after each", Values: []string{"10", "100"},
+}
+
+// tuningVariables returns environment variables rather than flags, because a version that lacks a setting ignores its variable.
+func tuningVariables(tuning harness.Tuning) map[string]string {
+	entries, isSet := tuning[snapshotSetting.Name]
+	if !isSet {
+		return nil
+	}
+	return map[string]string{"ETCD_SNAPSHOT_COUNT": entries, "ETCD_SNAPSHOT_CATCHUP_ENTRIES": entries}
 }
 
 func peerURL(name string) string { return "http://" + name + ":" + peerPort }

@@ -125,7 +125,8 @@ func (n *Node) makeProcesses(ctx context.Context, joining bool) error {
 		n.joined++
 	}
 	c := n.cluster
-	for i, p := range c.spec.Processes(Member{Name: n.name, Names: c.names, Cluster: c.id, Joining: joining, Joined: n.joined}) {
+	member := Member{Name: n.name, Names: c.names, Cluster: c.id, Joining: joining, Joined: n.joined, Tuning: c.env.Tuning}
+	for i, p := range c.spec.Processes(member) {
 		id, err := c.host.MakeProcess(ctx, n.name, p)
 		if id != "" {
 			n.setProcess(process{name: p.Name, id: id, helper: i > 0 && p.Image == Sandbox})

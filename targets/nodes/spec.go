@@ -104,6 +104,8 @@ type Member struct {
 	Cluster string   // id of the cluster: letters, digits and dashes
 	Joining bool     // it joins a running cluster, see Spec.Add
 	Joined  int      // how often it has joined again
+	// Tuning has the values of the target's settings, in simulation.
+	Tuning harness.Tuning
 }
 
 // Each returns the format once for each node, in order, with every %s replaced by the node's name:
