@@ -19,9 +19,11 @@
 //   - local runs nodes as child processes of the capsize binary, connected through TCP proxies.
 //   - native runs installed servers in Linux namespaces.
 //   - containers runs servers in Docker.
-//   - virtual runs Go services in a deterministic simulation.
+//   - virtual runs Go services in a deterministic simulation, all in one process.
+//   - internal/lockstep runs unmodified Go servers in that simulation, one process for each node.
 //
-// Package nodes contains what native and containers share, including the Spec that describes a cluster.
+// Package nodes contains what native, containers and lockstep share, including the Spec that describes a cluster. Both simulations use
+// the network in internal/simnet. Package internal/gobuild compiles the servers that are given as Go packages.
 //
 // # Code that runs inside nodes
 //
@@ -35,4 +37,6 @@
 //   - program/spawner starts a user's client processes.
 //
 // Package internal/nodeprogram embeds the compiled program, which must be rebuilt after a change to any of these packages.
+//
+// A simulated node has no such program. Package internal/lockstep/guest is compiled into its server instead.
 package targets

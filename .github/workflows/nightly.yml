@@ -33,7 +33,7 @@ jobs:
       - run: go test -race ./harness/... ./checkers/... ./nemesis ./workloads ./targets/local ./targets/virtual -timeout 1h
   simulator:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     env:
       CAPSIZE_TEST_NATIVE: required
     steps:
@@ -48,6 +48,7 @@ jobs:
       - run: go test ./targets/internal/lockstep -timeout 30m
         env:
           GOTOOLCHAIN: go1.27.0
+      - run: go test ./targets/internal/lockstep -run PublishedBugs -v -from 1 -timeout 50m
   fuzz:
     runs-on: ubuntu-latest
     timeout-minutes: 120
