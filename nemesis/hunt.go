@@ -21,8 +21,12 @@ func (hunt) Plan(rng *rand.Rand, span time.Duration) (strikes []harness.Strike) 
 	if rng.IntN(3) > 0 {
 		faults = faults[:1] // what it keeps in memory matters, too
 	}
-	lasts := span / 20
-	for at := lasts; at < span*8/10; at += lasts {
+
+	// A strike may wait 3 s for an election, and a slow cluster then needs as long again to serve enough operations.
+	const strikeCount = 15
+	lasts := span / 28
+	for i := range time.Duration(strikeCount) {
+		at := (i + 1) * lasts
 		s := harness.Strike{At: at, For: lasts, Until: soon(), Fault: draw(rng, faults), Optional: true}
 		if len(strikes) > 0 { // the first leader was elected before the load
 			s.When = soon()

@@ -12,6 +12,7 @@ import (
 // sooner, and takes two runs.
 const (
 	searchTime = 10 * time.Second
+	huntTime   = 14 * time.Second
 	ambushTime = 5 * time.Second
 )
 
@@ -68,6 +69,7 @@ func drawForService(rng *rand.Rand, target harness.Target) (drawn harness.Test, 
 		drawn.Nemesis = []harness.Nemesis{hunt{}}
 		drawn.Nodes = 3
 		drawn.Rate = 300
+		drawn.TimeLimit = huntTime
 		return drawn, 5
 	case lurks:
 		drawn.Nemesis = []harness.Nemesis{downfall{}, ambush{}}
