@@ -42,15 +42,18 @@ func drawForServer(rng *rand.Rand, target harness.Target) (drawn harness.Test, c
 	drawn.Tuning = harness.DrawTuning(rng, harness.SettingsOf(target), false)
 
 	lane := func(style serverStyle) harness.Nemesis { return serverLane{style, failover, about.Exclusions} }
-	switch rng.IntN(6) {
-	case 0:
+	_, hasMembers := about.Prototype(harness.VirtualRuntime).Cluster.(harness.Members)
+	switch style := rng.IntN(12); {
+	case style < 2:
 		drawn.Nemesis = []harness.Nemesis{lane(crashLoop)}
-	case 1, 2:
+	case style < 6:
 		// Slow links keep messages in flight when the leader fails, and with three nodes a single late one completes a majority.
 		drawn.Nemesis = []harness.Nemesis{lane(failovers)}
 		drawn.Tuning[harness.SlowLinks] = "20ms"
 		drawn.Nodes = 3
-	case 3:
+	case style < 7 && hasMembers:
+		drawn.Nemesis = []harness.Nemesis{lane(reconfigurations)}
+	case style < 9:
 		drawn.Nemesis = []harness.Nemesis{lane(mixed)}
 	default:
 		drawn.Nemesis = []harness.Nemesis{lane(mixed), lane(draw(rng, []serverStyle{mixed, crashLoop, failovers}))}
@@ -95,11 +98,18 @@ var (
 	}
 
 	mixed = serverStyle{
-		faults: append(slices.Clone(swarmed),
+		faults: append(slices.DeleteFunc(slices.Clone(swarmed), func(f harness.Fault) bool { return f.Name() == Leave(One).Name() }),
 			Stop(One), Stop(LeaderOrOne), AtSite(Kill(LeaderOrOne)), AtSite(Pause(LeaderOrOne)), AtSite(Unplug(One)),
 			Unplug(LeaderOrOne), Unplug(Majority), Unplug(AllNodes), Flap(One, 0), Loss(One, 0),
 		),
 		kinds: 3, durations: []float64{0.1, 0.4, 1, 1.5}, calms: []float64{0.3, 0.6, 1},
+	}
+
+	// reconfigurations never runs beside a lane that takes nodes away. A change of membership waits for a healthy cluster, and no
+	// other fault can be healed meanwhile.
+	reconfigurations = serverStyle{
+		faults: []harness.Fault{Leave(One), Leave(One), Leave(LeaderOrOne), Kill(One), Unplug(One)},
+		kinds:  3, durations: []float64{0.1, 0.5}, calms: []float64{0.1, 0.5},
 	}
 
 	// stalls runs beside the other lanes. Each strike selects other call sites.

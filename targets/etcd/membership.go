@@ -37,12 +37,25 @@ func remove(ctx context.Context, c *nodes.Cluster, node string) error {
 // add adds a node to the membership. It retries, because etcd refuses for five seconds after a member was lost or
 // joined.
 func add(ctx context.Context, c *nodes.Cluster, node string) error {
-	return onOther(ctx, c, node, func(ctx context.Context, etcd *clientv3.Client) error {
+	err := onOther(ctx, c, node, func(ctx context.Context, etcd *clientv3.Client) error {
 		_, err := etcd.MemberAdd(ctx, []string{peerURL(node)})
 		if errors.Is(err, rpctypes.ErrPeerURLExist) {
 			return nil
 		}
 		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	// A new member exits if the peer that it asks has not applied the change yet. A linearizable read waits until a peer has, and a
+	// peer that does not respond here is unlikely to respond to the new member.
+	others := c.Members()
+	return harness.AtOnce(len(others), func(i int) error {
+		if others[i].Name() != node {
+			_ = ready(ctx, others[i])
+		}
+		return nil
 	})
 }
 

@@ -283,8 +283,21 @@ func (m membership) AddMember(ctx context.Context, node string) error {
 	if err := m.cluster.spec.Add(ctx, m.cluster, node); err != nil {
 		return fmt.Errorf("cannot add %s to the cluster: %w", node, err)
 	}
-	return n.start(ctx)
+	if err := n.start(ctx); err != nil {
+		return err
+	}
+
+	// A server may give up if a fault interrupts its first start, which is not the failure that the run is looking for. If the node
+	// does not become ready in time, the check for recovery says so later.
+	joining, cancel := context.WithTimeout(ctx, joinTimeout)
+	defer cancel()
+	for m.cluster.spec.Ready(joining, n) != nil && harness.Wait(joining, readyPace) {
+	}
+	return nil
 }
+
+// joinTimeout is how long AddMember waits for the new member to serve.
+const joinTimeout = 2 * time.Second
 
 // Members returns the names of the current members.
 func (m membership) Members(ctx context.Context) ([]string, error) {

@@ -124,9 +124,9 @@ var publishedBugs = []struct {
 	{"etcd@3.6.8", func(r harness.Results) bool { return hasFault(r, "pause") && r.Findings[0].Name == "stale read" }},
 	// The stream is gone after a crash.
 	{"nats-kv@2.10.22", func(r harness.Results) bool {
-		return slices.ContainsFunc(r.Findings, func(f harness.Finding) bool {
-			return f.Guarantee == harness.Recovers && strings.Contains(f.Summary+f.Explanation, "stream not found")
-		})
+		history, _ := os.ReadFile(filepath.Join(r.Dir, store.HistoryFile))
+		lastOperations := string(history[max(0, len(history)-1000):])
+		return r.Findings[0].Guarantee == harness.Recovers && strings.Contains(lastOperations, "stream not found")
 	}},
 }
 
@@ -172,6 +172,7 @@ func firstSeedThatShows(t *testing.T, out string, shows func(harness.Results) bo
 			t.Fatal(err)
 		}
 
+		results.Dir = dir
 		if results.Verdict == harness.Invalid && shows(results) && (!found || info.Seed < seed) {
 			seed = info.Seed
 			found = true
