@@ -12,7 +12,7 @@ func unwrapped(printed string) string { return strings.Join(strings.Fields(print
 
 func TestAnUnsupportedFaultIsRefusedBeforeTheStart(t *testing.T) {
 	for arguments, want := range map[string]string{
-		"etcd --nodes 3 --nemesis hang:leader":  "this fault needs the virtual runtime do choose another fault",
+		"etcd --nodes 3 --nemesis hang:leader":  "this fault needs the virtual runtime do --runtime virtual",
 		"nats-kv --nemesis kill,leave":          "this fault needs etcd, or raft",
 		"raft --nemesis hang":                   "do --runtime virtual",
 		"raft --nemesis unplug":                 "do --runtime containers",
