@@ -109,7 +109,7 @@ var (
 	// other fault can be healed meanwhile.
 	reconfigurations = serverStyle{
 		faults: []harness.Fault{Leave(One), Leave(One), Leave(LeaderOrOne), Kill(One), Unplug(One)},
-		kinds:  3, durations: []float64{0.1, 0.5}, calms: []float64{0.1, 0.5},
+		kinds:  3, durations: []float64{0.1, 0.5}, calms: []float64{2},
 	}
 
 	// stalls runs beside the other lanes. Each strike selects other call sites.

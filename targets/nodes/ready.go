@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -259,10 +260,20 @@ func (m membership) RemoveMember(ctx context.Context, node string) error {
 	if err := n.Kill(ctx); err != nil {
 		return err
 	}
-	if err := m.cluster.spec.Remove(ctx, m.cluster, node); err != nil {
-		return errors.Join(fmt.Errorf("cannot remove %s from the cluster: %w", node, err), n.Restart(ctx))
+	err := m.cluster.spec.Remove(ctx, m.cluster, node)
+	if err == nil {
+		return nil
 	}
-	return nil
+
+	// A request that timed out may still have taken effect. The node would then exit if it were restarted, so it stays down until
+	// AddMember.
+	err = fmt.Errorf("cannot remove %s from the cluster: %w", node, err)
+	listing, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)
+	defer cancel()
+	if members, unknown := m.Members(listing); unknown == nil && !slices.Contains(members, node) {
+		return err
+	}
+	return errors.Join(err, n.Restart(ctx))
 }
 
 // AddMember adds the node to the membership again and starts it with an empty disk. It does nothing if the node runs,
