@@ -172,6 +172,9 @@ func tables() map[string]string {
 		} else {
 			bugs = append(bugs, row(t.Name(), about.Bug, about.Recommended.Workload, about.Recommended.Nemesis))
 		}
+		if _, isServer := t.(harness.Builder); isServer {
+			continue // docs/simulation.md explains their settings at more length
+		}
 		for _, s := range harness.SettingsOf(t) {
 			if line := row(s.Name, s.Doc, s.Values...); !slices.Contains(settings, line) {
 				settings = append(settings, line)

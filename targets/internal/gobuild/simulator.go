@@ -31,7 +31,7 @@ func checkSystem(where, goos, goarch string) error {
 		}
 	case where == harness.VirtualRuntime && goarch != "amd64" && goarch != "arm64":
 		return advice.Error{
-			Err: fmt.Errorf("Go servers can be simulated only on amd64 and arm64, not on %s", goarch), //nolint:staticcheck // a name
+			Err: fmt.Errorf("the virtual runtime can run Go servers only on amd64 and arm64, not on %s", goarch),
 			Do:  "use --runtime containers",
 		}
 	}

@@ -23,9 +23,10 @@ var (
 	shared *wire.Memory
 	// hasTraffic is true if this step has output that other hosts are waiting for.
 	hasTraffic bool
-	// ballast raises the garbage collector's smallest heap goal. Its pages are never touched.
-	ballast []byte
 )
+
+// Ballast raises the garbage collector's smallest heap goal. Its pages are never touched.
+var Ballast []byte
 
 // Attach maps the shared memory, and returns the runtime's seed and the time. There is no heap yet.
 func Attach() (seed []byte, start int64) {
@@ -54,7 +55,7 @@ func Boot() {
 
 // tuneRuntime trades memory for time.
 func tuneRuntime() {
-	ballast = make([]byte, 12<<20)
+	Ballast = make([]byte, 12<<20)
 
 	// Servers start a goroutine for each request, and growing its stack is expensive.
 	startingStackSize = 16 << 10
