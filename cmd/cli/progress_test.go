@@ -13,18 +13,18 @@ import (
 func TestProgressText(t *testing.T) {
 	now := time.Now()
 	for want, c := range map[string]struct {
-		soFar soFar
+		soFar *soFar
 		o     batchOptions
 	}{
-		"0 of 1,000 runs · no violation yet": {soFar{began: now}, batchOptions{runs: 1000}},
+		"0 of 1,000 runs · no violation yet": {&soFar{began: now}, batchOptions{runs: 1000}},
 		"10 of 1,000 runs · 6 violations · 1 without a verdict · 16 min 30 s left": {
-			soFar{began: now.Add(-10 * time.Second), last: now, runs: 10, found: 6, mute: 1}, batchOptions{runs: 1000}},
-		"1 run · no violation yet · 3 h 20 min left": {soFar{began: now, runs: 1}, batchOptions{until: now.Add(200 * time.Minute)}},
-		"1 of 2 runs · no violation yet · 5 s left": {soFar{began: now.Add(-time.Hour), last: now, runs: 1},
+			&soFar{began: now.Add(-10 * time.Second), last: now, runs: 10, found: 6, mute: 1}, batchOptions{runs: 1000}},
+		"1 run · no violation yet · 3 h 20 min left": {&soFar{began: now, runs: 1}, batchOptions{until: now.Add(200 * time.Minute)}},
+		"1 of 2 runs · no violation yet · 5 s left": {&soFar{began: now.Add(-time.Hour), last: now, runs: 1},
 			batchOptions{runs: 2, until: now.Add(5 * time.Second)}},
 		"1 of 2 runs · no violation yet · 7 s left": {
-			soFar{began: now.Add(-13 * time.Second), last: now.Add(-3 * time.Second), runs: 1}, batchOptions{runs: 2}},
-		"7 runs · no violation yet": {soFar{runs: 7, began: now}, batchOptions{}},
+			&soFar{began: now.Add(-13 * time.Second), last: now.Add(-3 * time.Second), runs: 1}, batchOptions{runs: 2}},
+		"7 runs · no violation yet": {&soFar{runs: 7, began: now}, batchOptions{}},
 	} {
 		if got := c.soFar.progress(c.o, now).String(); got != want {
 			t.Errorf("%q, expected %q", got, want)
