@@ -288,6 +288,13 @@ func (c *call) rename() syscall.Errno {
 	return 0
 }
 
+// isProgram reports whether a path is where os/exec looks for a program. Every program appears to be installed there. A server that
+// needs one then tries to start it, which is reported as unsupported, instead of failing in a way that looks like its own fault.
+func isProgram(path string) bool {
+	dir, _ := splitPath(path)
+	return dir == "/usr/bin"
+}
+
 func (c *call) stat() syscall.Errno {
 	result := (*syscall.Stat_t)(c.pointer(2))
 	p := c.place(0)
@@ -296,6 +303,10 @@ func (c *call) stat() syscall.Errno {
 	}
 
 	status, errno := statAt(p.dir, p.path, c.args[3])
+	if errno == syscall.ENOENT && isProgram(p.path) {
+		*result = syscall.Stat_t{Mode: syscall.S_IFREG | 0o755, Nlink: 1, Blksize: blockSize}
+		return 0
+	}
 	if errno == 0 {
 		*result = disguise(status)
 	}

@@ -20,7 +20,7 @@ func misbehave(how string) {
 		_, err := unix.InotifyInit1(0)
 		go crashOn(err)
 	case "exec":
-		go crashOn(exec.Command("/data/missing").Run())
+		go crashOn(exec.Command("true").Run())
 	case "panic":
 		go crashOn(os.ErrInvalid)
 	case "spin-atomic":
