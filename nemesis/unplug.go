@@ -51,5 +51,20 @@ func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand
 	if err != nil {
 		return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return restart(ctx, killed) })
 	}
-	return ended(killed, fmt.Sprintf("lost power, which discarded %s of unsynced writes", harness.Size(lost.Load()))), nil
+
+	detail := fmt.Sprintf("lost power, which discarded %s of unsynced writes", harness.Size(lost.Load()))
+	if entries := lostEntries(killed); entries > 0 {
+		detail += " and " + harness.Counted(entries, "directory change")
+	}
+	return ended(killed, detail), nil
+}
+
+// lostEntries returns how many changes to directories the nodes have just lost. Only simulated nodes count them.
+func lostEntries(victims []victim) (total int) {
+	for _, v := range victims {
+		if counter, ok := v.Node.(interface{ LostEntries() int }); ok {
+			total += counter.LostEntries()
+		}
+	}
+	return total
 }

@@ -34,6 +34,8 @@ type SimulatedFaults interface {
 	harness.DiskHanger
 	harness.Staller
 	harness.Breakpointer
+	// LostEntries returns how many changes to directories the last power loss has discarded.
+	LostEntries() int
 }
 
 // Simulator is a nodes.Host without agents. Its methods may be called once it has been opened.

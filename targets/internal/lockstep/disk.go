@@ -23,10 +23,11 @@ const apparentDiskSize = 16 << 30
 // disk is what the coordinator knows about a node's data directory.
 type disk struct {
 	// model is nil until the disk has been synced for the first time, which happens only if a power loss is planned.
-	model  *powerloss.Disk
-	syncs  map[int64]powerloss.Sync // in progress
-	mapped []uint64                 // the inodes that were mapped before there was a model
-	hangs  int
+	model    *powerloss.Disk
+	syncs    map[int64]powerloss.Sync // in progress
+	mapped   []uint64                 // the inodes that were mapped before there was a model
+	hangs    int
+	lastLoss powerloss.Loss
 }
 
 // record applies a frame that reports a change to the disk.
@@ -88,6 +89,7 @@ func (m *machine) ForgetWrites(context.Context) (int64, error) {
 	}
 
 	loss, err := m.disk.model.PowerLoss(m.rng)
+	m.disk.lastLoss = loss
 	for _, p := range m.processes {
 		if !isRouter(p.spec) {
 			_, _ = fmt.Fprintf(&p.log, "[capsize: the power loss discarded %d bytes and %d directory changes, and tore %d writes]\n",
@@ -95,6 +97,12 @@ func (m *machine) ForgetWrites(context.Context) (int64, error) {
 		}
 	}
 	return loss.Bytes, err
+}
+
+// LostEntries returns how many changes to directories the last power loss has discarded.
+func (m *machine) LostEntries() int {
+	defer m.host.lock()()
+	return m.disk.lastLoss.Entries
 }
 
 func (m *machine) eraseDisk() error {

@@ -156,6 +156,11 @@ func TestOnlyPowerLossLosesUnsyncedWrites(t *testing.T) {
 			} else {
 				o.wantFinding(t, c.finding)
 			}
+
+			losesEntries := c.fault == "unplug" && strings.Contains(c.store, "directory-sync")
+			if losesEntries && !strings.Contains(o.file(t, "faults.jsonl"), "directory change") {
+				t.Error("no fault says that it has discarded a directory change")
+			}
 		})
 	}
 }

@@ -17,7 +17,7 @@ const (
 
 // Settings are the tuning parameters of every server in simulation.
 var Settings = []harness.Setting{
-	{Name: journalSetting, Doc: "any fsync also makes earlier directory changes durable, as on ext4", Values: []string{"ordered"}},
+	{Name: journalSetting, Doc: "any fsync also makes earlier directory changes durable", Values: []string{"ordered"}},
 	{Name: dateSetting, Doc: "the date on the nodes' clocks, such as 2027-03-01", Check: checkDate},
 	{Name: tolerateSetting, Doc: "unsupported system calls that the server can do without, joined by +", Check: checkCalls},
 }
