@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -198,8 +199,9 @@ func (c *ableCluster) AddMember(ctx context.Context, name string) error {
 
 type ableNode struct {
 	simulatedNode
-	bug   string
-	limit int64 // size of the disk
+	bug    string
+	limit  int64 // size of the disk
+	stalls atomic.Int32
 
 	mu       sync.Mutex // guards the rest
 	full     bool
@@ -253,6 +255,9 @@ func (n *ableNode) Dial(ctx context.Context) (harness.Client, error) {
 		n.pressure.Failures++
 	}
 	w := wrapped{Client: client.(*raft.Client)}
+	if n.stalls.Load() > 0 {
+		w.write = func(context.Context, *raft.Client, string, int64) (int64, error) { return 0, context.DeadlineExceeded }
+	}
 	if n.full {
 		w.write = func(context.Context, *raft.Client, string, int64) (int64, error) {
 			return 0, fmt.Errorf("%w: no space left on device", harness.ErrNotApplied)
@@ -394,3 +399,22 @@ func (n *ableNode) ClockError(context.Context) (ahead, within time.Duration, err
 	defer n.mu.Unlock()
 	return n.ahead, 0, nil
 }
+
+// Stall makes the node's writes time out, and counts one stall for each millisecond.
+func (n *ableNode) Stall(harness.Sites, time.Duration) harness.Stalling {
+	n.stalls.Add(1)
+	return ableStalling{n, time.Now()}
+}
+
+type ableStalling struct {
+	node  *ableNode
+	began time.Time
+}
+
+func (s ableStalling) Counts() map[string]int {
+	return map[string]int{"wal/wal.go:812": int(time.Since(s.began).Milliseconds())}
+}
+
+func (s ableStalling) Stop() { s.node.stalls.Add(-1) }
+
+func (n *ableNode) RunTo(context.Context, harness.Sites) string { return "wal/wal.go:812" }

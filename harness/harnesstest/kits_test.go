@@ -2,6 +2,7 @@ package harnesstest_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,7 +29,7 @@ func TestOurFaults(t *testing.T) {
 				continue
 			}
 			var target harness.Target = virtualRaft("raft")
-			if slices.Contains([]string{"throttle", "fill", "squeeze", "unplug", "clock"}, kind.Name) {
+			if slices.Contains([]string{"throttle", "fill", "squeeze", "unplug", "clock", "stall"}, kind.Name) || strings.Contains(name, "@") {
 				target = able{}
 			}
 			t.Run(name, func(t *testing.T) {
