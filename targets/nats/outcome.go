@@ -21,9 +21,10 @@ type refusal struct {
 }
 
 // refusals returns all such errors. They repeat what the store says, and a history shows if that was not true. In
-// 2.14.5 it was not always true of "wrong last sequence". For a moment after a cut is healed, the old leader leads
-// beside the new one. Both receive each message, and the client may get the refusal of one while the other stores the
-// message. A checker reports that as an aborted read.
+// 2.14.5 and 2.15.4 it is not always true of "wrong last sequence", with either code. For a moment after a partition
+// heals, the old leader leads beside the new one. Both receive each message, and the client may get the old leader's
+// refusal while the new leader stores the message. A checker reports that as an aborted read; see
+// docs/findings/nats-failover.md.
 //
 // Some errors are missing on purpose. The leader also returns "insufficient resources" and "store failed" if its own
 // disk fails while the other replicas have stored the message. And the library also returns "connection closed" for a

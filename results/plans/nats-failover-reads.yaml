@@ -1,0 +1,24 @@
+# Reproduces a known limitation of NATS (docs/findings/nats-failover.md): a deposed leader serves a client that has already read newer
+# values from the new leader.
+#
+#     capsize run results/plans/nats-failover-reads.yaml --runs 10 --seed 1
+expect: violation
+target: nats-kv@2.15.4
+runtime: virtual
+workload: append
+nodes: 3
+concurrency: 4n
+rate: 30
+keys: 3
+time_limit: 80s
+op_timeout: 1s
+schedule:
+  # Isolate the new leader just before the old leader returns, so that only the old leader responds to the third node.
+  - {at: 1s, for: 9.3s, fault: "partition:leader"}
+  - {at: 10s, for: 2s, fault: "partition:leader", lane: 1}
+  - {at: 21s, for: 9.3s, fault: "partition:leader"}
+  - {at: 30s, for: 2s, fault: "partition:leader", lane: 1}
+  - {at: 41s, for: 9.3s, fault: "partition:leader"}
+  - {at: 50s, for: 2s, fault: "partition:leader", lane: 1}
+  - {at: 61s, for: 9.3s, fault: "partition:leader"}
+  - {at: 70s, for: 2s, fault: "partition:leader", lane: 1}

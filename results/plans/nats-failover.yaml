@@ -1,0 +1,20 @@
+# Reproduces an open bug in NATS (docs/findings/nats-failover.md): after a partition heals, the deposed leader rejects a conditional
+# write that the new leader stores.
+#
+#     capsize run results/plans/nats-failover.yaml --runs 10 --seed 1
+expect: violation
+target: nats-kv@2.15.4
+runtime: virtual
+workload: append
+nodes: 3
+rate: 30
+keys: 3
+time_limit: 48s
+op_timeout: 250ms
+schedule:
+  # After 9.5 s, there is a new leader, and the old leader has not stepped down yet. The connections that carry Raft messages have usually
+  # just retransmitted in vain, so they stay silent for up to a second longer than the connections that carry writes.
+  - {at: 1s, for: 9.5s, fault: "partition:leader"}
+  - {at: 13s, for: 9.5s, fault: "partition:leader"}
+  - {at: 25s, for: 9.5s, fault: "partition:leader"}
+  - {at: 37s, for: 9.5s, fault: "partition:leader"}
