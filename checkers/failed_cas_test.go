@@ -66,3 +66,13 @@ func TestFailuresWithoutAMismatch(t *testing.T) {
 		}
 	}
 }
+
+func TestAMismatchThatTookEffectBreaksDefiniteErrors(t *testing.T) {
+	const start = "0 invoke write 1\n0 ok write\n1 invoke cas [2 3]\n1 fail cas unmet\n0 invoke read\n0 ok read "
+	for value, want := range map[string]harness.Validity{"3": harness.Invalid, "4": harness.Valid} {
+		verdict := check(t, checkerOf(t, "cas-register"), parseHistory(t, start+value).Pairs)
+		if got := verdict.Weaker[harness.DefiniteErrors]; got != want {
+			t.Errorf("after a read of %s, definite-errors is %s, want %s", value, got, want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // registerAudit is the audit of a register.
@@ -17,6 +18,9 @@ type registerAudit struct {
 	sessions map[int]*session // by process
 	deletes  []int32          // the operations that take the value away: each has a value of its own, without a text
 	hides    bool             // some acknowledged write was overwritten: nobody knows if it was there until then
+	// mismatches holds the compare-and-sets whose condition failed, by the identity of the value that they did not write. It is nil
+	// until it is needed.
+	mismatches map[any]int32
 }
 
 // slowestWrites are two values, of those whose writes were called by some time: the last ones to be in place.
@@ -68,6 +72,7 @@ func (r *registerAudit) read(i int32) {
 		return
 	case r.unwritten(o.Value):
 		r.note(PhantomRead, i, func() example { return r.phantom(i) })
+		r.blameMismatch(i)
 		return
 	case o.Return < v.called:
 		r.note(FutureRead, i, func() example { return r.future(i, v.writer) })
@@ -85,6 +90,28 @@ func (r *registerAudit) read(i int32) {
 		r.miss(NonMonotonicRead, i, s.read)
 	} else if !r.isDelete(o.Value) { // it is not certain which one it saw
 		s.read = i
+	}
+}
+
+// blameMismatch handles a read of a value that nothing wrote. If a compare-and-set would have written that value but reported that its
+// condition failed, then that report was wrong.
+func (r *registerAudit) blameMismatch(read int32) {
+	if r.mismatches == nil {
+		r.mismatches = map[any]int32{}
+		for i, o := range slices.Backward(r.object.Ops) {
+			if o.Kind == linear.CASMismatch {
+				_, proposed, _ := history.Two(r.pair(int32(i)).Input)
+				r.mismatches[history.Identity(proposed)] = int32(i)
+			}
+		}
+	}
+
+	o := &r.object.Ops[read]
+	key := history.Identity(r.texts[o.Value])
+	cas, found := r.mismatches[key]
+	if found && r.values[o.Value].writer < 0 && r.object.Ops[cas].Call <= o.Return {
+		delete(r.mismatches, key) // later reads show nothing new
+		r.note(AbortedRead, cas, func() example { return r.aborted(cas, read) })
 	}
 }
 
