@@ -147,7 +147,9 @@ func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inex
 	}
 	_, err = l.start(ctx, nil, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
 		cmd.Env = append(environment(l.folder.Dir, l.variables, secrets), "TMP="+l.folder.Path(tempFolder)) // as Windows has it
-		runtime.LockOSThread()                                                                              // a child in namespaces is killed when the thread that started it exits
+
+		// A child in namespaces is killed when the thread that started it exits.
+		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		if err := cmd.Start(); err != nil {
 			return 0, err

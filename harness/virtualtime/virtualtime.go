@@ -98,11 +98,7 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	if err != nil {
 		return harness.Results{}, errors.Join(secrets.Error(cmp.Or(failure, err)), os.RemoveAll(folder.Dir))
 	}
-	var redactErr error
-	if failure != nil || ctx.Err() != nil { // the child may not have got to redact its files
-		redactErr = secrets.RedactFiles(folder.Path(store.NodesDir))
-	}
-	redactErr = errors.Join(redactErr, secrets.RedactFiles(folder.Path(outputFile)))
+	redactErr := redact(folder, secrets, failure != nil || ctx.Err() != nil)
 	failure = errors.Join(secrets.Error(recordCrash(folder, &recorded, failure, secrets)), redactErr)
 	info := &recorded.Info
 	info.ID, info.Started, info.Argv, info.Repro, info.Nemesis = folder.ID(), began, test.Argv, test.Repro, test.Plan
@@ -120,6 +116,15 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 		results.Notes = append(results.Notes, "this run is not deterministic, so the same seed may produce a different history: "+inexact.Error())
 	}
 	return results, errors.Join(failure, results.Save(folder))
+}
+
+// redact removes secrets from the child's output. A child that ended early may not have redacted the nodes' logs either.
+func redact(folder store.Folder, secrets *secret.Redactor, endedEarly bool) error {
+	var err error
+	if endedEarly {
+		err = secrets.RedactFiles(folder.Path(store.NodesDir))
+	}
+	return errors.Join(err, secrets.RedactFiles(folder.Path(outputFile)))
 }
 
 // settleStatus combines what the child recorded in info with the failure that the parent saw, if any. It updates info, and

@@ -156,14 +156,19 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 
 	if len(t.plan.Client) > 0 && ctx.Err() == nil {
 		_ = c.Close() // which reads its last lines
-		var broken error
-		select {
-		case broken = <-extraLine:
-		default:
-		}
-		tell("The client writes exactly one line for each request", broken)
+		tell("The client writes exactly one line for each request", pending(extraLine))
 	}
 	return ctx.Err()
+}
+
+// pending returns the error that is waiting in a channel, or nil.
+func pending(errs <-chan error) error {
+	select {
+	case err := <-errs:
+		return err
+	default:
+		return nil
+	}
 }
 
 // test makes the call, and returns an error if the answer is wrong.

@@ -96,7 +96,8 @@ func (r *Router) Follow(address string) {
 	if address == r.address {
 		return
 	}
-	_, _ = fmt.Fprintf(cmp.Or[io.Writer](r.Log, os.Stdout), "%s the leader changed to %q (was %q)\n", time.Now().UTC().Format(time.RFC3339Nano), address, r.address)
+	log := cmp.Or[io.Writer](r.Log, os.Stdout)
+	_, _ = fmt.Fprintf(log, "%s the leader changed to %q (was %q)\n", time.Now().UTC().Format(time.RFC3339Nano), address, r.address)
 	if r.endTerm != nil {
 		r.endTerm()
 	}
