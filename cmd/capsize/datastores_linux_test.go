@@ -82,7 +82,10 @@ func TestDatastoresInNamespaces(t *testing.T) {
 			{
 				arguments: "postgres/read-committed -w list-append --nemesis none --rate 2000 --concurrency 10 --time-limit 3s",
 				shows:     "read skew",
-				tolerates: []string{"internal inconsistency", "fractured read", "causality violation", "lost update", "long fork", "write skew"},
+				tolerates: []string{
+					"internal inconsistency", "fractured read", "causality violation", "lost update", "long fork", "write skew",
+					"real-time violation", // a slow transaction misses one write, and its own write is missed by a later transaction
+				},
 			},
 			{arguments: "postgres/sync -w queue --nemesis partition:one"},
 			// A lease ends early only if its session's timer happens to fire during a jump, so the run continues until one does.
