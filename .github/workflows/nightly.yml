@@ -16,7 +16,10 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - uses: ./.github/actions/nightly
+        env:
+          GOTOOLCHAIN: auto # a simulated server may need a newer Go than capsize does
         with:
           plans: results/plans/*.yaml results/gallery/*/repro.yaml
           budget: 3h
