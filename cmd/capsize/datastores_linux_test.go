@@ -84,7 +84,8 @@ func TestDatastoresInNamespaces(t *testing.T) {
 				shows:     "read skew",
 				tolerates: []string{
 					"internal inconsistency", "fractured read", "causality violation", "lost update", "long fork", "write skew",
-					"real-time violation", // a slow transaction misses one write, and its own write is missed by a later transaction
+					// A slow transaction misses a concurrent write, and overlaps a transaction that began after that write.
+					"real-time violation", "stale read",
 				},
 			},
 			{arguments: "postgres/sync -w queue --nemesis partition:one"},
