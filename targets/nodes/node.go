@@ -300,7 +300,7 @@ func (s State) exitReason(byItself bool) string {
 	case s.Error != "":
 		return s.Error
 	case s.ExitCode == 137 && byItself: // the host can miss that the kernel did it
-		return "killed (exit code 137), probably by the kernel's out-of-memory killer"
+		return "killed (exit code 137), probably by the kernel: out of memory"
 	case s.ExitCode > 128 && s.ExitCode < 128+65:
 		return fmt.Sprintf("exit code %d (signal %d)", s.ExitCode, s.ExitCode-128)
 	}
