@@ -1,7 +1,6 @@
 package history
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -9,10 +8,8 @@ import (
 	"io"
 	"math"
 	"os"
+	"slices"
 )
-
-// maxValue is the length of the longest line that [ReadLines] takes.
-const maxValue = 1 << 20
 
 // ReadLines reads a file that has a JSON value on each line, as faults.jsonl and events.jsonl do. It ignores a last
 // line that was cut short when its writer died. If there is no such file, it returns nothing.
@@ -76,27 +73,33 @@ func wholeLines(file *os.File) (int64, error) {
 // parseLines reads values up to a last line that was cut short. People leave blank lines in what they write by hand.
 func parseLines[T any](r io.Reader, name string, blanks bool) ([]T, error) {
 	var all []T
-	lines := bufio.NewReaderSize(r, maxValue)
-	for number := 1; ; number++ {
-		line, err := lines.ReadSlice('\n')
-		if blanks && err == nil && len(bytes.TrimSpace(line)) == 0 {
-			continue
-		}
-		last := errors.Is(err, io.EOF)
-		var value T
-		if err == nil || last {
-			err = json.Unmarshal(line, &value)
-		}
-		if err != nil && last {
+	in := newLines(r, name)
+	for {
+		line, whole, err := in.next()
+		if errors.Is(err, io.EOF) {
 			return all, nil
 		}
 		if err != nil {
-			column, wrong := 1, new(json.SyntaxError)
-			if errors.As(err, &wrong) {
-				column = int(wrong.Offset)
-			}
-			return nil, &ParseError{Name: name, Line: number, Column: column, Text: err.Error(), Err: err}
+			return nil, err
 		}
-		all = append(all, value)
+		if blanks && len(bytes.TrimSpace(line)) == 0 {
+			continue
+		}
+
+		// With the newline, an error about a missing end points behind the last character.
+		var value T
+		err = json.Unmarshal(append(slices.Clip(line), '\n'), &value)
+		switch {
+		case err == nil:
+			all = append(all, value)
+		case !whole:
+			return all, nil
+		default:
+			column := 1
+			if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+				column = int(syntax.Offset)
+			}
+			return nil, &ParseError{Name: name, Line: in.number, Column: column, Text: err.Error(), Err: err}
+		}
 	}
 }

@@ -24,7 +24,12 @@ type lines struct {
 }
 
 func newLines(r io.Reader, name string) *lines {
-	return &lines{r: r, name: name, buf: make([]byte, 256<<10)}
+	// A search reads thousands of small files, and would spend its time on clearing large buffers.
+	size := int64(256 << 10)
+	if known := sizeOf(r); known > 0 {
+		size = min(size, max(known+1, 4<<10))
+	}
+	return &lines{r: r, name: name, buf: make([]byte, size)}
 }
 
 // next returns the next line without its newline, and whether it had one. The line is valid until the next call.
