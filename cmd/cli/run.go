@@ -199,7 +199,7 @@ func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Bu
 		return a.runMany(ctx, a.parts().Seeds(given, p), p, runs, jobs, o)
 	}
 	test.Out, test.Argv, test.Budget = o.out, os.Args, budget
-	res, err := a.perform(ctx, test, p)
+	res, err := a.perform(ctx, test, p, true)
 	if err != nil && res.Dir == "" {
 		return err
 	}
@@ -226,11 +226,11 @@ func (a *app) runJob(ctx context.Context, job pool.Job, out string) (harness.Res
 	test.Out, test.Argv = out, os.Args
 	test.Server = job.Server
 	test.Budget = harness.CheckOptionsOf(ctx).Budget
-	return a.perform(ctx, test, p)
+	return a.perform(ctx, test, p, !job.SkipReports)
 }
 
-// perform runs a test, shows its progress, and writes the reports. An error means that the harness failed.
-func (a *app) perform(ctx context.Context, test harness.Test, p plans.Plan) (harness.Results, error) {
+// perform runs a test, shows its progress, and saves the plan that repeats it. An error means that the harness failed.
+func (a *app) perform(ctx context.Context, test harness.Test, p plans.Plan, withReports bool) (harness.Results, error) {
 	res, err := a.execute(ctx, test, p)
 	if errors.Is(err, syscall.ENOSPC) {
 		// Skip the reports, which could not be written either.
@@ -242,9 +242,14 @@ func (a *app) perform(ctx context.Context, test harness.Test, p plans.Plan) (har
 	if res.Dir == "" || errors.Is(err, harness.ErrRefused) {
 		return res, err
 	}
-	if a.soFar == nil || exitCode(res) != ExitValid { // of many runs, nobody reads the pages of those that are valid
-		a.warn(errors.Join(report.Write(res), a.parts().Record(p, res)))
+	if a.soFar != nil && exitCode(res) == ExitValid {
+		return res, err // nobody reads the reports of a valid run in a batch
 	}
+
+	if withReports {
+		a.warn(report.Write(res))
+	}
+	a.warn(a.parts().Record(p, res))
 	return res, err
 }
 

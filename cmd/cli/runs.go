@@ -30,7 +30,7 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 		}
 		q := withSeed(*p.Seed + uint64(made))
 		made++
-		return pool.Job{Name: fmt.Sprintf("%s with seed %d", p.Target, *q.Seed), Plan: q}, true
+		return pool.Job{Name: fmt.Sprintf("%s with seed %d", p.Target, *q.Seed), Plan: q, SkipReports: all.Virtual}, true
 	}
 	options := batchOptions{out: o.out, runs: runs, jobs: jobs}
 	if all.Virtual && jobs == 0 {
@@ -39,6 +39,12 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 	err := a.batch(ctx, options, next, func(e pool.Result) {
 		needless := all.Add(report.Run{Seed: *e.Plan.Seed, Results: e.Results, Exit: e.Exit, Err: e.Err})
 		a.warn(os.RemoveAll(needless.Results.Dir))
+
+		// Rendering the reports takes a large part of a simulated run's time, and most runs repeat a known outcome.
+		isKept := e.Results.Dir != "" && e.Results.Dir != needless.Results.Dir
+		if e.SkipReports && isKept && e.Exit != ExitValid && e.Results.ErrorKind != harness.ErrorDiskFull {
+			a.warn(report.Write(e.Results))
+		}
 	})
 	kept := all.Kept()
 	if len(kept) == 0 {
@@ -73,7 +79,7 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 // repeats introduces a run in virtual time. It is made again, to say whether its history is the same.
 func (a *app) repeats(ctx context.Context, run report.Run, p plans.Plan) string {
 	dir := run.Results.Dir
-	again := a.runHere(ctx, filepath.Dir(dir), pool.Job{Plan: p})
+	again := a.runHere(ctx, filepath.Dir(dir), pool.Job{Plan: p, SkipReports: true})
 	history := "a different history"
 	if sameHistory(dir, again.Dir) {
 		history = "the same history"

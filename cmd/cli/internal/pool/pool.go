@@ -30,6 +30,8 @@ type Job struct {
 	Plan plans.Plan
 	// Server is the executable that has been built for the plan, if any.
 	Server harness.Executable
+	// SkipReports allows the run to leave out its reports, because the caller writes them for the few runs that it keeps.
+	SkipReports bool
 }
 
 // Result is the outcome of a job.
