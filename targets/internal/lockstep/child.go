@@ -65,15 +65,9 @@ func (c *child) start(m *machine, command, environment []string) error {
 	return err
 }
 
-// The operations of a futex that is shared between processes.
-const (
-	futexWait = 0
-	futexWake = 1
-)
-
 func giveTurn(turn *uint32) {
 	atomic.StoreUint32(turn, wire.NodesTurn)
-	_, _, _ = syscall.RawSyscall(syscall.SYS_FUTEX, uintptr(unsafe.Pointer(turn)), futexWake, 1)
+	_, _, _ = syscall.RawSyscall(syscall.SYS_FUTEX, uintptr(unsafe.Pointer(turn)), wire.FutexWake, 1)
 }
 
 // turnOutcome is how a node's turn has ended.
@@ -101,7 +95,7 @@ func (c *child) awaitTurn(turn *uint32) turnOutcome {
 	outcome := childExited
 
 	for atomic.LoadUint32(turn) == wire.NodesTurn {
-		_, _, errno := syscall.RawSyscall6(syscall.SYS_FUTEX, uintptr(unsafe.Pointer(turn)), futexWait, wire.NodesTurn,
+		_, _, errno := syscall.RawSyscall6(syscall.SYS_FUTEX, uintptr(unsafe.Pointer(turn)), wire.FutexWait, wire.NodesTurn,
 			uintptr(unsafe.Pointer(&timeout)), 0, 0)
 		if errno == 0 || errno == syscall.EAGAIN {
 			continue

@@ -23,11 +23,12 @@ const apparentDiskSize = 16 << 30
 // disk is what the coordinator knows about a node's data directory.
 type disk struct {
 	// model is nil until the disk has been synced for the first time, which happens only if a power loss is planned.
-	model    *powerloss.Disk
-	syncs    map[int64]powerloss.Sync // in progress
-	mapped   []uint64                 // the inodes that were mapped before there was a model
-	hangs    int
-	lastLoss powerloss.Loss
+	model  *powerloss.Disk
+	syncs  map[int64]powerloss.Sync // in progress
+	mapped []uint64                 // the inodes that were mapped before there was a model
+
+	hangs       int // the number of faults that block fsync
+	lostEntries int // in the last power loss
 }
 
 // record applies a frame that reports a change to the disk.
@@ -77,7 +78,6 @@ func (m *machine) SyncDisk(context.Context) error {
 	}
 
 	m.disk = disk{model: model, syncs: map[int64]powerloss.Sync{}, hangs: m.disk.hangs}
-	m.shared.Journal = true
 	return nil
 }
 
@@ -89,7 +89,7 @@ func (m *machine) ForgetWrites(context.Context) (int64, error) {
 	}
 
 	loss, err := m.disk.model.PowerLoss(m.rng)
-	m.disk.lastLoss = loss
+	m.disk.lostEntries = loss.Entries
 	for _, p := range m.processes {
 		if !isRouter(p.spec) {
 			_, _ = fmt.Fprintf(&p.log, "[capsize: the power loss discarded %d bytes and %d directory changes, and tore %d writes]\n",
@@ -102,12 +102,11 @@ func (m *machine) ForgetWrites(context.Context) (int64, error) {
 // LostEntries returns how many changes to directories the last power loss has discarded.
 func (m *machine) LostEntries() int {
 	defer m.host.lock()()
-	return m.disk.lastLoss.Entries
+	return m.disk.lostEntries
 }
 
 func (m *machine) eraseDisk() error {
 	m.disk = disk{hangs: m.disk.hangs}
-	m.shared.Journal = false
 	return m.root.replaceDisk()
 }
 
@@ -140,7 +139,6 @@ func (m *machine) CanHangDisk() error { return nil }
 func (m *machine) HangDisk(context.Context) error {
 	defer m.host.lock()()
 	m.disk.hangs++
-	m.shared.DiskHung = true
 	return nil
 }
 
@@ -148,7 +146,6 @@ func (m *machine) HangDisk(context.Context) error {
 func (m *machine) ReviveDisk(context.Context) error {
 	defer m.host.lock()()
 	m.disk.hangs = max(m.disk.hangs-1, 0)
-	m.shared.DiskHung = m.disk.hangs > 0
 
 	if s := m.server(); s != nil {
 		signal(s.wake)

@@ -119,6 +119,8 @@ func (s *server) step() stepResult {
 	start := time.Now().UnixNano()
 	m.shared.Now = start
 	m.shared.WallOffset = int64(m.host.dateOffset + m.clock.ahead())
+	m.shared.DiskHung = m.disk.hangs > 0
+	m.shared.Journal = m.disk.model != nil
 	m.shared.Output.Size = 0
 
 	result := s.takeTurn()

@@ -104,8 +104,6 @@ func Pump() {
 
 // exchange ends the step, and returns when the next one has begun. wake is the latest time for that, or 0 for never.
 func exchange(wake int64) {
-	const futexWait, futexWake = 0, 1
-
 	shared.Now = now
 	shared.NextTimer = wake
 	shared.WallClockReads += wallClockReads
@@ -113,9 +111,9 @@ func exchange(wake int64) {
 
 	turn := uintptr(unsafe.Pointer(&shared.Turn))
 	atomic.StoreUint32(&shared.Turn, wire.CoordinatorsTurn)
-	_, _ = linux(syscall.SYS_FUTEX, turn, futexWake, 1)
+	_, _ = linux(syscall.SYS_FUTEX, turn, wire.FutexWake, 1)
 	for atomic.LoadUint32(&shared.Turn) == wire.CoordinatorsTurn {
-		_, _ = linux(syscall.SYS_FUTEX, turn, futexWait, wire.CoordinatorsTurn)
+		_, _ = linux(syscall.SYS_FUTEX, turn, wire.FutexWait, wire.CoordinatorsTurn)
 	}
 
 	beginStep()

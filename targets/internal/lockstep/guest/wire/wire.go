@@ -22,6 +22,12 @@ const (
 	NodesTurn        = 1
 )
 
+// The futex(2) operations on [Control].Turn. They are not the private ones, because two processes share it.
+const (
+	FutexWait = 0
+	FutexWake = 1
+)
+
 // DataDir is the directory in which a node starts. It is the only one that a power loss affects.
 const DataDir = "/data"
 
@@ -30,9 +36,6 @@ const AssertionsPath = "/dev/assertions"
 
 // Window is the size in bytes of a socket's send buffer and of its receive buffer.
 const Window = 1 << 20
-
-// SpinExitCode is the exit code of a node that has printed its stack in response to SIGVTALRM.
-const SpinExitCode = 125
 
 // QueueSize is the capacity in bytes of the input and of the output of a step. Pages that are never used cost nothing.
 const QueueSize = 32 << 20
