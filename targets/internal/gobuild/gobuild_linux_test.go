@@ -230,6 +230,7 @@ func TestEveryKindOfPackageGetsTheSimulator(t *testing.T) {
 
 func TestMistakesAreExplained(t *testing.T) {
 	proxy := isolate(t)
+	publishDB(t, proxy, "v0.9.0", "1.26")
 	publishDB(t, proxy, "v1.0.0", "1.999")
 	t.Chdir(files{
 		"go.mod": goMod, "main.go": printing("1"), "lib/lib.go": "package lib\n", "typo/main.go": printing("missing"),
@@ -250,6 +251,9 @@ func TestMistakesAreExplained(t *testing.T) {
 		{"go run -exec sudo .", "remove -exec", true},
 		{"go -C nowhere run .", "there is no directory", true},
 		{"go run example.com/db/cmd/db@v1.5.0", "cannot find version v1.5.0", true},
+		{"go run example.com/db/cmd/db@v1.6.0", "use @v1.0.0, or list all versions", true},
+		{"go run example.com/typo@v1.0.0", "check the spelling", true},
+		{"go run example.com/db/cmd@v0.9.0", "has no package example.com/db/cmd", true},
 		{"go run example.com/db/cmd/db@v1.0.0", "export GOTOOLCHAIN=go1.999.0", false},
 		{"go -C future run .", "GOTOOLCHAIN=go1.", false},
 		{"go1.1 run .", "the go1.1 command is not installed", false},

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"go/version"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -66,7 +67,18 @@ func (t toolchain) findModule(ctx context.Context, importPath, query string) (mo
 	if first != nil {
 		refusal = refusal.Because(first)
 	}
-	return module{}, refusal.Try("list the versions of its module: go list -m -versions " + importPath)
+	return module{}, refusal.Try(t.adviseOnVersion(ctx, importPath, query))
+}
+
+// adviseOnVersion says what to do if a query selects no version. Only a module has a list of versions, and the package may be
+// in a subdirectory of its module.
+func (t toolchain) adviseOnVersion(ctx context.Context, importPath, query string) string {
+	if query != "latest" {
+		if latest, err := t.findModule(ctx, importPath, "latest"); err == nil {
+			return fmt.Sprintf("use @%s, or list all versions: go list -m -versions %s", latest.Version, latest.Path)
+		}
+	}
+	return "check the spelling of the package, and that GOPROXY and GOPRIVATE give access to its module"
 }
 
 // forPublished returns the toolchain for requests about published modules, which must not depend on the user's own module.
@@ -129,8 +141,9 @@ func (b *builder) checkOut(ctx context.Context) (dir string, err error) {
 	}
 
 	dir = "." + strings.TrimPrefix(importPath, b.module.Path)
-	if _, err := os.Stat(filepath.Join(root, dir)); err != nil {
-		return "", advice.Refuse("the module %s@%s has no package %s", b.module.Path, b.module.Version, importPath)
+	if sources, _ := fs.Glob(os.DirFS(filepath.Join(root, dir)), "*.go"); len(sources) == 0 {
+		return "", advice.Refuse("the module %s@%s has no package %s", b.module.Path, b.module.Version, importPath).
+			Try("name the directory that contains the server's func main")
 	}
 	return dir, b.detach(ctx, root)
 }
