@@ -83,6 +83,28 @@ func (t *target) Build(ctx context.Context, runtime string, progress func(string
 	return gobuild.Build(ctx, request, progress)
 }
 
+// mentionsMissingCgo reports whether a log has the error of a package that compiles to a stub without cgo, as go-sqlite3 does.
+func mentionsMissingCgo(log string) bool {
+	return mentions(log, "cgo_enabled=0", "requires cgo", "without cgo", "needs cgo")
+}
+
+// noticeMissingCgo returns a function that passes events to record. If a node fails in a stub, it also records an unsimulated event,
+// because the build for simulation has caused that failure.
+func noticeMissingCgo(record func(harness.Event)) func(harness.Event) {
+	if record == nil {
+		return nil
+	}
+	return func(e harness.Event) {
+		record(e)
+		if (e.Kind == harness.NodeCrashed || e.Kind == harness.NodeLogged) && mentionsMissingCgo(e.Log) {
+			record(harness.Event{
+				Kind: harness.Unsimulated, Node: e.Node, Log: e.Log,
+				Text: e.Node + " used a package that needs cgo, which the simulator does not support",
+			})
+		}
+	}
+}
+
 // CanSimulate returns the version of the go command, or an error that says why this machine cannot simulate Go servers.
 func CanSimulate(ctx context.Context) (goVersion string, err error) {
 	if goVersion, err = gobuild.CanSimulate(ctx); err != nil {

@@ -32,7 +32,7 @@ func (t *target) remedy(err error, files named) string {
 	case files.relative != "":
 		return fmt.Sprintf("write {here}/%s instead of %s, because each node starts in its own empty directory",
 			filepath.Clean(files.relative), files.relative)
-	case t.source != nil && mentions(log, "cgo_enabled=0", "requires cgo", "without cgo", "needs cgo"):
+	case t.source != nil && mentionsMissingCgo(log):
 		return "the server needs cgo: use --runtime native with CGO_ENABLED=1, or select a pure Go implementation with -tags"
 	case mentions(log, "read-only file system"):
 		return "configure the server to store its files in {data}; a node can write only to {data} and /tmp"

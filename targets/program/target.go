@@ -191,6 +191,7 @@ func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, e
 	var err error
 	switch env.Runtime {
 	case harness.VirtualRuntime:
+		env.Event = noticeMissingCgo(env.Event)
 		cluster, err = nodes.Start(ctx, lockstep.New(), env, t.spec(filesNamedBy(arguments), nil))
 	case harness.ContainerRuntime:
 		spec := t.spec(filesNamedBy(arguments), nil)
