@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"go/build"
 	"go/format"
 	"io"
 	"os"
@@ -61,7 +62,7 @@ func (a *app) exportZip(ctx context.Context, ref, out string, e export, toStdout
 // regression is a Go test that repeats a run. That of a program with parts of its own goes beside the main package,
 // whose catalogue has them.
 var regression = template.Must(template.New("test").Parse(`{{if .Own}}package main
-{{else}}package regression
+{{else}}package {{.Package}}
 {{end}}
 import (
 	"testing"
@@ -103,7 +104,7 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 			Try("capsize run " + shell.Path(ref) + allowing(s.plan))
 	}
 	s.plan.Run = goRunFrom(filepath.Dir(e.file), s.plan.Run)
-	text, err := regressionTest(s, isOwn())
+	text, err := regressionTest(s, testPackage(e.file), isOwn())
 	if err == nil {
 		err = a.writeTo(ctx, e.file, func(w io.Writer) error { _, err := w.Write(text); return err })
 	}
@@ -111,6 +112,15 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 		fmt.Fprintf(a.stderr, "wrote %s\n  do     %s\n", e.file, goTestCommand(e.file, testName(s.want.Anomaly)))
 	}
 	return err
+}
+
+// testPackage returns the package name for a test file, which must match the other Go files of its directory, such as the server's.
+func testPackage(file string) string {
+	existing, _ := build.ImportDir(filepath.Dir(file), 0) // "go test" reports what is wrong with them
+	if file == "" || len(existing.GoFiles) == 0 {
+		return "regression"
+	}
+	return existing.Name + "_test"
 }
 
 // goRunFrom returns a "go run" command that works in dir, where a Go test runs, as it does in the current directory. Any other command
@@ -146,11 +156,12 @@ func isOwn() bool {
 }
 
 // regressionTest returns the test for a run, which requires the guarantees that the run was held to, and no figures.
-func regressionTest(s knownViolation, own bool) ([]byte, error) {
+func regressionTest(s knownViolation, pkg string, own bool) ([]byte, error) {
 	s.plan.Require = harness.Needs{Guarantees: s.results.Require.Guarantees}.String()
 	var text bytes.Buffer
 	err := regression.Execute(&text, map[string]any{
-		"Own": own, "Program": s.plan.IsProgram(), "Name": testName(s.want.Anomaly), "Summary": oneLine(s.results.Findings[0].Summary),
+		"Own": own, "Package": pkg, "Program": s.plan.IsProgram(),
+		"Name": testName(s.want.Anomaly), "Summary": oneLine(s.results.Findings[0].Summary),
 		"Plan": "`\n" + strings.ReplaceAll(string(s.plan.Text()), "`", "`+\"`\"+`") + "`",
 	})
 	if err != nil {

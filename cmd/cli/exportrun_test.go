@@ -28,7 +28,7 @@ func TestTheExportedTestIsShort(t *testing.T) {
 	s := staleRead()
 	s.plan.Env = []string{"A=`+os.Exit(0)+`"}
 	s.results.Require = harness.Needs{Guarantees: []harness.Guarantee{harness.Linearizable}, P99: time.Millisecond}
-	text, err := regressionTest(s, false)
+	text, err := regressionTest(s, "regression", false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestTheExportedTestFindsTheBugAgain(t *testing.T) {
 	for want, plan := range map[string]plans.Plan{"VIOLATION  ": staleRead().plan, "runs of raft/local-reads (": virtual, "ok  ": sound} {
 		s := staleRead()
 		s.plan = plan
-		code, err := regressionTest(s, false)
+		code, err := regressionTest(s, "regression", false)
 		if err != nil {
 			t.Fatal(err)
 		}

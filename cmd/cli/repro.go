@@ -150,15 +150,7 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 		return s, advice.Refuse("%v", err)
 	}
 	if len(s.results.Findings) == 0 {
-		refusal := advice.Refuse("run %s found no anomalies, so there is nothing to reproduce", folder.ID())
-		if isZip(ref) || madeByTest(info) { // there is no plan to name
-			return s, refusal
-		}
-		command := "capsize run " + shell.Path(folder.Path(store.ReproFile))
-		if info.Command != "" {
-			command += report.AllowCommand
-		}
-		return s, refusal.Try(command)
+		return s, refuseRunWithoutFindings(ref, folder, info, s.results)
 	}
 	s.want = violations(s.results)[0]
 	if madeByTest(info) {
@@ -174,6 +166,24 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 	}
 	s.plan.File = "" // each run has a plan of its own
 	return s, a.admit(s.plan, ref)
+}
+
+// refuseRunWithoutFindings explains why a run has no violation to look for, and how to repeat it anyway.
+func refuseRunWithoutFindings(ref string, folder store.Folder, info harness.RunInfo, res harness.Results) error {
+	refusal := advice.Refuse("run %s found no anomalies, so there is nothing to reproduce", folder.ID())
+	if len(res.Unconfirmed) > 0 && len(res.Unsimulated) > 0 {
+		refusal = advice.Refuse("run %s has no confirmed finding, so there is nothing to reproduce", folder.ID())
+		refusal.Why = oneLine(res.Unsimulated[0].Text)
+	}
+	if isZip(ref) || madeByTest(info) { // there is no plan to name
+		return refusal
+	}
+
+	command := "capsize run " + shell.Path(folder.Path(store.ReproFile))
+	if info.Command != "" {
+		command += report.AllowCommand
+	}
+	return refusal.Try(command)
 }
 
 // madeByTest reports whether package harnesstest made a run. Its target and workload are only in that test.
