@@ -1,0 +1,145 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// lostText counts the lost writes.
+func (c *Compared) lostText() string {
+	if c.AtLeast {
+		return "≥" + harness.Number(c.Lost)
+	}
+	return harness.Number(c.Lost)
+}
+
+// story says in one sentence what was wrong, and in how many runs.
+func (c *Compared) story() string {
+	switch {
+	case c.Runs == 0:
+		return "No run completed"
+	case c.Lost > 0 && losesData(*c.told):
+		text := fmt.Sprintf("%s, in %d of %s", c.Finding, c.LostWrites, harness.Counted(c.Runs, "run"))
+		if c.Runs == 1 {
+			text = "In the only run, " + c.Finding
+		}
+		if c.LostOverMS > 0 {
+			text += ", within a window of up to " + span(c.LostOverMS)
+		}
+		return text
+	case c.BadRuns > 0 && c.Runs == 1:
+		return "In the only run, " + lower(c.Finding)
+	case c.BadRuns > 0:
+		return fmt.Sprintf("Anomalies occurred in %d of %s. In the worst run, %s", c.BadRuns, harness.Counted(c.Runs, "run"), lower(c.Finding))
+	case len(c.Hollow) == c.Runs:
+		return cmp.Or(c.Finding, "Every run was inconclusive")
+	}
+
+	runs := harness.Counted(c.Runs-len(c.Hollow), "run")
+	if len(c.trials) > 0 { // those runs may have had some
+		runs = harness.Counted(c.Runs-len(c.Hollow), "partition run")
+	}
+	if c.Finding != "" {
+		return c.Finding + ". No anomalies in " + runs
+	}
+	if c.Runs-len(c.Hollow) == 1 {
+		return "No anomalies in " + runs + ". One run is too few to rule out anomalies, so add more with --runs"
+	}
+	return "No anomalies in " + runs + ", but they could still occur in up to " + harness.Percent(c.CouldBeBad) + " of runs (95% confidence)"
+}
+
+// notes says what else there is to know: in short what failed, and which targets are alike.
+func (c *Compared) notes() []string {
+	var notes []string
+	if g := c.checkedBeyondPromises(); g != "" && c.BadRuns == 0 {
+		notes = append(notes, "This target does not promise the "+clean(string(g), 40)+" guarantee")
+	}
+	for _, e := range c.shown.Results.Exclusions {
+		notes = append(notes, "This target's promises do not cover "+clean(e.String(), 60))
+	}
+	if c.Aborted > 0 {
+		notes = append(notes, harness.Percent(c.Aborted)+" of the operations were aborted because of conflicts")
+	}
+	if n := len(c.Errors); n > 0 {
+		notes = append(notes, fmt.Sprintf("%s failed: %s", harness.Counted(n, "run"), c.Errors[0]))
+	}
+	if left := slices.DeleteFunc(slices.Clone(c.runs), func(in Input) bool { return conclusive(in.Results) }); len(left) > 0 {
+		notes = append(notes, fmt.Sprintf("The metrics exclude %s: %s",
+			harness.Counted(len(left), "inconclusive run"), whyInconclusive(left[0].Results)))
+	}
+	if len(c.Equal) > 0 {
+		notes = append(notes, "This target's results are statistically indistinguishable from those of "+strings.Join(c.Equal, ", "))
+	}
+	return notes
+}
+
+// label says what a finding means for the vendor. It is documented only if a page describes it.
+func (c *Compared) label(f harness.Finding) (glyph, words string) {
+	switch {
+	case f.Promised:
+		return "✗", "broken promise"
+	case c.sourceOf(f) != "":
+		return "△", "as documented"
+	}
+	return "△", "not promised"
+}
+
+// mark precedes the story.
+func (c *Compared) mark() string {
+	switch {
+	case c.told != nil && c.Runs > 0:
+		glyph, words := c.label(*c.told)
+		return glyph + " " + upper(words) + "."
+	case len(c.Hollow) == c.Runs || len(c.Open) > 0:
+		return "?"
+	case len(c.Unpromised) > 0 || c.checkedBeyondPromises() != "":
+		return "○"
+	}
+	return "✓"
+}
+
+// group is a heading of a comparison. The best come first.
+type group int
+
+const (
+	meetsNeeds group = iota
+	neverWrong
+	notSeen
+	missesNeeds
+	givesWrong
+	losesWrites
+	noVerdict
+	didNotRun
+)
+
+var groupNames = [...]string{
+	"Met your requirements", "No anomalies", "No violation seen, but not promised", "Did not meet your requirements",
+	"Returned incorrect results", "Lost acknowledged writes", "No verdict", "Did not run",
+}
+
+func (c *Compared) group(required bool) group {
+	switch {
+	case c.Runs == 0:
+		return didNotRun
+	case required && slices.Contains(slices.Collect(maps.Values(c.Needs)), false):
+		return missesNeeds
+	case required && len(c.Open) > 0:
+		return noVerdict
+	case required && len(c.Unpromised) > 0:
+		return notSeen
+	case required:
+		return meetsNeeds
+	case c.Lost > 0:
+		return losesWrites
+	case c.BadRuns > 0:
+		return givesWrong
+	case len(c.Hollow) == c.Runs:
+		return noVerdict
+	}
+	return neverWrong
+}
