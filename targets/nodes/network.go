@@ -133,12 +133,12 @@ func (w *network) changeLinks(ctx context.Context, links []harness.Link, change 
 	return w.change(ctx, nodes, change)
 }
 
-// Cut drops all packets on the links. A link that was cut several times must be mended as often.
+// Cut drops all packets on the links. A link that was cut several times must be healed as often.
 func (w *network) Cut(ctx context.Context, links []harness.Link) error {
 	return w.changeLinks(ctx, links, add(cutsOf, links, 1))
 }
 
-// Mend undoes one cut of each link.
+// Mend heals one cut of each link.
 func (w *network) Mend(ctx context.Context, links []harness.Link) error {
 	return w.changeLinks(ctx, links, add(cutsOf, links, -1))
 }
@@ -218,12 +218,12 @@ func (w *network) Unshape(ctx context.Context, links []harness.Link) error {
 	})
 }
 
-// CutClients cuts the nodes off from their clients. A node that was cut off several times must be mended as often.
+// CutClients cuts the nodes off from their clients. A node that was cut off several times must be healed as often.
 func (w *network) CutClients(ctx context.Context, nodes []string) error {
 	return w.changeClients(ctx, nodes, 1)
 }
 
-// MendClients undoes one cut of each node's clients.
+// MendClients heals one cut of each node's clients.
 func (w *network) MendClients(ctx context.Context, nodes []string) error {
 	return w.changeClients(ctx, nodes, -1)
 }
@@ -322,8 +322,8 @@ func (w *network) allOpen(arrived map[harness.Link]bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for l, ok := range arrived {
-		hurt := w.state.cuts[l] > 0 || w.state.refusals[l] > 0
-		if !ok && !hurt {
+		blocked := w.state.cuts[l] > 0 || w.state.refusals[l] > 0
+		if !ok && !blocked {
 			return false
 		}
 	}

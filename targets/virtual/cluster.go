@@ -181,12 +181,12 @@ func (c *Cluster) Stop(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// Cut holds everything that is sent over the links. A link that was cut several times must be mended as often.
+// Cut holds everything that is sent over the links. A link that was cut several times must be healed as often.
 func (c *Cluster) Cut(ctx context.Context, links []harness.Link) error {
 	return c.network.Cut(ctx, links)
 }
 
-// Mend undoes one cut of each link. When the last one is undone, what was held is delivered.
+// Mend heals one cut of each link. When the last one is healed, what was held is delivered.
 func (c *Cluster) Mend(ctx context.Context, links []harness.Link) error {
 	return c.network.Mend(ctx, links)
 }
@@ -206,7 +206,7 @@ func (c *Cluster) CutClients(ctx context.Context, nodes []string) error {
 	return c.network.CutClients(ctx, nodes)
 }
 
-// MendClients undoes one cut of each node.
+// MendClients heals one cut of each node.
 func (c *Cluster) MendClients(ctx context.Context, nodes []string) error {
 	return c.network.MendClients(ctx, nodes)
 }

@@ -75,7 +75,7 @@ func (c *Conn) Next() ([]byte, error) {
 	return next.data, nil
 }
 
-// LastArrival returns when the chunk that Next has returned last reached this end.
+// LastArrival returns the arrival time of the latest chunk that Next has returned.
 func (c *Conn) LastArrival() time.Time {
 	c.network.mu.Lock()
 	defer c.network.mu.Unlock()
@@ -122,16 +122,16 @@ func (c *Conn) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// AwaitRoom blocks until the room, which is window minus the bytes that were written here but not yet read by the peer, is at least
-// least. It fails if the connection is broken or closed, even if only for writing. It ignores deadlines.
-func (c *Conn) AwaitRoom(window, least int) (room int, err error) {
+// AwaitRoom blocks until a send window has room for the needed bytes. Bytes that were written here occupy the window until the peer
+// reads them. AwaitRoom fails if the connection is broken or closed, even if only for writing. It ignores deadlines.
+func (c *Conn) AwaitRoom(window, needed int) (room int, err error) {
 	c.network.mu.Lock()
 	defer c.network.mu.Unlock()
 	for {
 		if err := c.writeError(); err != nil {
 			return 0, err
 		}
-		if room := window - c.unread; room >= least {
+		if room := window - c.unread; room >= needed {
 			return room, nil
 		}
 		c.writable.Wait()

@@ -15,14 +15,14 @@ var _ interface {
 	harness.Prober
 } = (*Network)(nil)
 
-// Cut holds all segments on the links and drops their datagrams. A link that was cut several times must be mended as often.
+// Cut holds all segments on the links and drops their datagrams. A link that was cut several times must be healed as often.
 func (n *Network) Cut(ctx context.Context, links []harness.Link) error {
 	return n.apply(ctx, links, (*link).cut)
 }
 
-// Mend undoes one cut of each link. When the last cut is undone, the held segments are delivered.
+// Mend heals one cut of each link. When the last cut is healed, the held segments are delivered.
 func (n *Network) Mend(ctx context.Context, links []harness.Link) error {
-	return n.heal(ctx, links, "partitioned", (*link).mend)
+	return n.undo(ctx, links, "partitioned", (*link).heal)
 }
 
 // Refuse resets the connections over the links, refuses new ones and drops datagrams.
@@ -32,7 +32,7 @@ func (n *Network) Refuse(ctx context.Context, links []harness.Link) error {
 
 // Admit undoes one refusal of each link.
 func (n *Network) Admit(ctx context.Context, links []harness.Link) error {
-	return n.heal(ctx, links, "refusing connections", (*link).admit)
+	return n.undo(ctx, links, "refusing connections", (*link).admit)
 }
 
 // CutClients cuts the links between the nodes and their clients.
@@ -40,7 +40,7 @@ func (n *Network) CutClients(ctx context.Context, nodes []string) error {
 	return n.Cut(ctx, clientLinks(nodes...))
 }
 
-// MendClients undoes one CutClients of each node.
+// MendClients heals one CutClients of each node.
 func (n *Network) MendClients(ctx context.Context, nodes []string) error {
 	return n.Mend(ctx, clientLinks(nodes...))
 }
@@ -121,11 +121,11 @@ func (n *Network) apply(ctx context.Context, links []harness.Link, change func(*
 	return nil
 }
 
-// heal calls undo for each link, and fails if a link was not in the faulty state.
-func (n *Network) heal(ctx context.Context, links []harness.Link, state string, undo func(*link) bool) error {
+// undo calls revert for each link, and fails if a link was not in the faulty state.
+func (n *Network) undo(ctx context.Context, links []harness.Link, state string, revert func(*link) bool) error {
 	healthy := 0
 	err := n.apply(ctx, links, func(l *link) {
-		if !undo(l) {
+		if !revert(l) {
 			healthy++
 		}
 	})

@@ -107,8 +107,8 @@ func (l *link) cut() {
 	}
 }
 
-// mend undoes one cut. It returns false if there is none.
-func (l *link) mend() bool {
+// heal undoes one cut. It returns false if there is none.
+func (l *link) heal() bool {
 	if l.cuts == 0 {
 		return false
 	}

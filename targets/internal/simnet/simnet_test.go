@@ -231,13 +231,13 @@ func TestDatagramsAreDroppedForGood(t *testing.T) {
 	const size = headerSize + 1
 	simulate(t, func(f fixture) {
 		cut := func() { f.must(f.network.Cut(f.Context(), forward)) }
-		mend := func() { f.must(f.network.Mend(f.Context(), forward)) }
+		heal := func() { f.must(f.network.Mend(f.Context(), forward)) }
 
 		cut()
-		got := f.exchangeDatagrams(mend)
+		got := f.exchangeDatagrams(heal)
 		got = append(got, f.exchangeDatagrams(func() {
 			cut()
-			mend()
+			heal()
 		})...)
 		f.must(f.network.Refuse(f.Context(), forward))
 		got = append(got, f.exchangeDatagrams(func() { f.must(f.network.Admit(f.Context(), forward)) })...)
