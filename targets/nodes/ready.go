@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -225,7 +224,6 @@ type (
 		leaderCluster
 		membership
 	}
-	membership struct{ cluster *Cluster }
 )
 
 // withCapabilities returns the cluster with the optional interfaces that its Spec supports.
@@ -250,67 +248,3 @@ func (s Spec) Prototype(runtime string) harness.Prototype {
 
 // Leaders returns the leader that a majority of the nodes names.
 func (l leaderCluster) Leaders(ctx context.Context) ([]string, error) { return l.leaders(ctx) }
-
-// RemoveMember kills the node and removes it from the membership.
-func (m membership) RemoveMember(ctx context.Context, node string) error {
-	n := m.cluster.Node(node)
-	if n == nil {
-		return fmt.Errorf("unknown node %q", node)
-	}
-	if err := n.Kill(ctx); err != nil {
-		return err
-	}
-	err := m.cluster.spec.Remove(ctx, m.cluster, node)
-	if err == nil {
-		return nil
-	}
-
-	// A request that timed out may still have taken effect. The node would then exit if it were restarted, so it stays down until
-	// AddMember.
-	err = fmt.Errorf("cannot remove %s from the cluster: %w", node, err)
-	listing, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)
-	defer cancel()
-	if members, unknown := m.Members(listing); unknown == nil && !slices.Contains(members, node) {
-		return err
-	}
-	return errors.Join(err, n.Restart(ctx))
-}
-
-// AddMember adds the node to the membership again and starts it with an empty disk. It does nothing if the node runs,
-// because then it was never removed.
-func (m membership) AddMember(ctx context.Context, node string) error {
-	n := m.cluster.Node(node)
-	if n == nil {
-		return fmt.Errorf("unknown node %q", node)
-	}
-	n.acting.Lock()
-	defer n.acting.Unlock()
-	if !n.down.Load() {
-		return nil
-	}
-	if err := n.wipe(ctx, true); err != nil {
-		return err
-	}
-	if err := m.cluster.spec.Add(ctx, m.cluster, node); err != nil {
-		return fmt.Errorf("cannot add %s to the cluster: %w", node, err)
-	}
-	if err := n.start(ctx); err != nil {
-		return err
-	}
-
-	// A server may give up if a fault interrupts its first start, which is not the failure that the run is looking for. If the node
-	// does not become ready in time, the check for recovery says so later.
-	joining, cancel := context.WithTimeout(ctx, joinTimeout)
-	defer cancel()
-	for m.cluster.spec.Ready(joining, n) != nil && harness.Wait(joining, readyPace) {
-	}
-	return nil
-}
-
-// joinTimeout is how long AddMember waits for the new member to serve.
-const joinTimeout = 2 * time.Second
-
-// Members returns the names of the current members.
-func (m membership) Members(ctx context.Context) ([]string, error) {
-	return m.cluster.spec.Listed(ctx, m.cluster)
-}
