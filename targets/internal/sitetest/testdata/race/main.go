@@ -6,11 +6,11 @@ package main
 
 import (
 	"flag"
-	"io"
 	"log"
 	"net/http"
-	"sync"
 	"time"
+
+	"github.com/capsize-dev/capsize/targets/internal/sitetest/testdata/registers"
 )
 
 const commitTime = 50 * time.Microsecond
@@ -18,73 +18,55 @@ const commitTime = 50 * time.Microsecond
 var (
 	fixed = flag.Bool("fixed", false, "compare again before writing")
 
-	mu      sync.Mutex
-	values  = map[string]string{}
-	writing bool // a write is being committed
+	store   = registers.Store{Values: map[string]string{}}
+	writing bool // a write is being committed; guarded by the store's lock
 )
 
 func main() {
 	flag.Parse()
-	http.HandleFunc("GET /registers/{key}", read)
-	http.HandleFunc("PUT /registers/{key}", write)
-	log.Fatal(http.ListenAndServe(":8080", nil))
-}
-
-func read(w http.ResponseWriter, r *http.Request) {
-	mu.Lock()
-	value, found := values[r.PathValue("key")]
-	mu.Unlock()
-
-	if !found {
-		http.NotFound(w, r)
-		return
-	}
-	_, _ = io.WriteString(w, value)
+	log.Fatal(store.ListenAndServe(write))
 }
 
 func write(w http.ResponseWriter, r *http.Request) {
-	body, err := io.ReadAll(r.Body)
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
+	request, ok := registers.ParseWrite(w, r)
+	if !ok {
 		return
 	}
-	key := r.PathValue("key")
-	old := r.URL.Query().Get("old")
 
-	mu.Lock()
-	status := check(key, old)
-	mu.Unlock()
+	store.Lock()
+	status := check(request)
+	store.Unlock()
 	if status != http.StatusOK {
 		w.WriteHeader(status)
 		return
 	}
 
-	mu.Lock() // BUG: another write may have begun and ended since the comparison
+	store.Lock() // BUG: another write may have begun and ended since the comparison
 	if !*fixed {
-		old = ""
+		request.Old = ""
 	}
-	if status = check(key, old); status != http.StatusOK {
-		mu.Unlock()
+	if status = check(request); status != http.StatusOK {
+		store.Unlock()
 		w.WriteHeader(status)
 		return
 	}
 	writing = true
-	mu.Unlock()
+	store.Unlock()
 
 	time.Sleep(commitTime)
 
-	mu.Lock()
-	values[key] = string(body)
+	store.Lock()
+	store.Values[request.Key] = request.Value
 	writing = false
-	mu.Unlock()
+	store.Unlock()
 }
 
-// check returns the status of a write that expects the value old, or any value if old is "". The caller holds mu.
-func check(key, old string) int {
+// check returns the status that a write would have now. The caller holds the store's lock.
+func check(request registers.Write) int {
 	switch {
 	case writing:
 		return http.StatusTooManyRequests
-	case old != "" && values[key] != old:
+	case store.Conflicts(request):
 		return http.StatusConflict
 	}
 	return http.StatusOK

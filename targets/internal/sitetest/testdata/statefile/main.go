@@ -6,11 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
-	"io"
 	"log"
 	"net/http"
 	"os"
-	"sync"
+
+	"github.com/capsize-dev/capsize/targets/internal/sitetest/testdata/registers"
 )
 
 const stateFile = "state.json"
@@ -18,8 +18,7 @@ const stateFile = "state.json"
 var (
 	fixed = flag.Bool("fixed", false, "replace the file atomically")
 
-	mu     sync.Mutex
-	values = map[string]string{}
+	store = registers.Store{Values: map[string]string{}}
 )
 
 func main() {
@@ -27,10 +26,7 @@ func main() {
 	if err := load(); err != nil {
 		log.Fatal(err)
 	}
-
-	http.HandleFunc("GET /registers/{key}", read)
-	http.HandleFunc("PUT /registers/{key}", write)
-	log.Fatal(http.ListenAndServe(":8080", nil))
+	log.Fatal(store.ListenAndServe(write))
 }
 
 func load() error {
@@ -41,12 +37,12 @@ func load() error {
 	if len(data) == 0 {
 		return nil
 	}
-	return json.Unmarshal(data, &values)
+	return json.Unmarshal(data, &store.Values)
 }
 
 // save does not sync the file, so the state survives a crash of the process but not a power loss.
 func save() error {
-	data, err := json.Marshal(values)
+	data, err := json.Marshal(store.Values)
 	if err != nil {
 		return err
 	}
@@ -66,33 +62,19 @@ func save() error {
 	return os.Rename(name, stateFile)
 }
 
-func read(w http.ResponseWriter, r *http.Request) {
-	mu.Lock()
-	value, found := values[r.PathValue("key")]
-	mu.Unlock()
-
-	if !found {
-		http.NotFound(w, r)
-		return
-	}
-	_, _ = io.WriteString(w, value)
-}
-
 func write(w http.ResponseWriter, r *http.Request) {
-	body, err := io.ReadAll(r.Body)
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
+	request, ok := registers.ParseWrite(w, r)
+	if !ok {
 		return
 	}
-	key := r.PathValue("key")
 
-	mu.Lock()
-	defer mu.Unlock()
-	if old := r.URL.Query().Get("old"); old != "" && values[key] != old {
+	store.Lock()
+	defer store.Unlock()
+	if store.Conflicts(request) {
 		http.Error(w, "the register has a different value", http.StatusConflict)
 		return
 	}
-	values[key] = string(body)
+	store.Values[request.Key] = request.Value
 	if err := save(); err != nil {
 		log.Fatal(err)
 	}
