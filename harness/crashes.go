@@ -16,9 +16,7 @@ func crashes(rec Recorded) []Finding {
 	var causes []string // in the order of their first events
 	events := map[string][]Event{}
 	for _, e := range rec.Events {
-		// A node may fail an assertion while the cluster starts, and keep running.
-		tooEarly := e.At < 0 && (e.Kind != NodeLogged || rec.Info.Error != "")
-		if e.Kind != NodeCrashed && e.Kind != NodeLogged || tooEarly || excused(e, rec.History.Strikes) || outOfSpace(e, rec) {
+		if !isFailure(e, rec) {
 			continue
 		}
 		cause := causeOf(e)
@@ -29,27 +27,47 @@ func crashes(rec Recorded) []Finding {
 	}
 	var found []Finding
 	for _, cause := range causes {
-		e, n := events[cause][0], len(events[cause])
-		f := Finding{Guarantee: StaysUp, Count: n, Log: e.Log, Impossible: -1, Ops: []OpResult{}, Faults: []int{}}
-		if e.Kind == NodeCrashed {
-			f.Name, f.Summary = "crash", fmt.Sprintf("%s crashed at %s: %s", e.Node, At(e.At), cause)
-			f.Explanation = fmt.Sprintf("The process on %s exited unexpectedly at %s: %s.", e.Node, At(e.At),
-				e.Text)
-			f.during(rec.History.Strikes, e.At, e.At)
-		} else {
-			f.Name, f.Summary = "failure in a log", fmt.Sprintf("%s logged a failure: %s", e.Node, cause)
-		}
+		found = append(found, crashFinding(cause, events[cause], rec))
+	}
+	return found
+}
+
+// isFailure reports whether an event is a crash or a logged failure that counts against the system.
+func isFailure(e Event, rec Recorded) bool {
+	if e.Kind != NodeCrashed && e.Kind != NodeLogged {
+		return false
+	}
+	// Before the load, only a failed assertion counts, and only if the cluster started nevertheless.
+	if e.At < 0 && (e.Kind == NodeCrashed || rec.Info.Error != "") {
+		return false
+	}
+	return !excused(e, rec.History.Strikes) && !outOfSpace(e, rec)
+}
+
+// crashFinding describes the first of the events that have one cause.
+func crashFinding(cause string, events []Event, rec Recorded) Finding {
+	e := events[0]
+	f := Finding{Guarantee: StaysUp, Count: len(events), Log: e.Log, Impossible: -1, Ops: []OpResult{}, Faults: []int{}}
+
+	if e.Kind == NodeCrashed {
+		f.Name = "crash"
+		f.Summary = fmt.Sprintf("%s crashed at %s: %s", e.Node, At(e.At), cause)
+		f.Explanation = fmt.Sprintf("The process on %s exited unexpectedly at %s: %s.", e.Node, At(e.At), e.Text)
+		f.during(rec.History.Strikes, e.At, e.At)
+	} else {
+		f.Name = "failure in a log"
+		f.Summary = fmt.Sprintf("%s logged a failure: %s", e.Node, cause)
 		// A later event comes from the search of the logs at the end of the run, so its time says nothing.
-		if e.Kind == NodeLogged && e.At >= 0 && e.At < rec.History.Duration() {
+		if e.At >= 0 && e.At < rec.History.Duration() {
 			f.Explanation = fmt.Sprintf("The process on %s reported the failure at %s.", e.Node, At(e.At))
 			f.during(rec.History.Strikes, e.At, e.At)
 		}
-		if n > 1 {
-			f.Summary += fmt.Sprintf(" (and %d more with the same cause)", n-1)
-		}
-		found = append(found, f)
 	}
-	return found
+
+	if len(events) > 1 {
+		f.Summary += fmt.Sprintf(" (and %d more with the same cause)", len(events)-1)
+	}
+	return f
 }
 
 // causeOf returns the first line of a panic, or how the process ended.
