@@ -58,7 +58,7 @@ func Build(ctx context.Context, test Test) (Executable, error) {
 	}
 
 	began := time.Now()
-	secrets := secretsOf(test.Target, RunInfo{Env: test.Env})
+	secrets := secretsOf(test.Target, test.Env)
 	server, err := builder.Build(ctx, runtime, func(detail string) {
 		detail = secrets.Redact(detail)
 		if test.Log != nil {

@@ -134,7 +134,7 @@ func newRun(test Test, schedule [][]Strike, folder store.Folder) (*run, error) {
 	}
 	r := &run{test: test, folder: folder, schedule: schedule, info: newInfo(test, folder.ID()), events: events}
 	r.info.SetServer(test.Server)
-	r.secrets = secretsOf(test.Target, r.info)
+	r.secrets = secretsOf(test.Target, r.info.Env)
 	r.test.Log = r.secrets.Logger(test.Log)
 	r.lost, r.lose = context.WithCancelCause(context.Background())
 	r.watcher = newWatcher(r)

@@ -5,19 +5,12 @@ import (
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
-// secretKeeper is a target that passes environment variables to its nodes or clients, besides those of [Test].Env.
-type secretKeeper interface{ SecretVariables() []string }
-
 // secretsOf returns the redactor for the variables that a run records only by name.
 //
 // A run applies it to all text that it takes from a target, before that is stored or shown: errors, events, progress,
 // versions, log records, the record of the faults, and the files of the nodes. Reports need no redaction of their own.
-func secretsOf(target Target, info RunInfo) *secret.Redactor {
-	names := secret.NamesInEnv(info.Env)
-	if keeper, ok := target.(secretKeeper); ok {
-		names = append(names, keeper.SecretVariables()...)
-	}
-	return secret.New(names...)
+func secretsOf(target Target, variables []string) *secret.Redactor {
+	return secret.New(secret.NamesInRun(target, variables)...)
 }
 
 // redactStrikes returns a function that passes strikes on to record, without secrets.

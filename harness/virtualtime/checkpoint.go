@@ -13,12 +13,6 @@ import (
 // history. Instead, once per virtual second the child blocks at a checkpoint, and the parent replies whether to stop the load. Every
 // child does this, so it cannot tell whether the parent checks anything.
 
-// The child's file descriptors. Number 3 is heldFolder.
-const (
-	requestFD = 4
-	replyFD   = 5
-)
-
 // The parent's replies, of one byte each.
 const (
 	replyContinue byte = iota

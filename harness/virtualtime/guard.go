@@ -1,15 +1,12 @@
 package virtualtime
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -95,41 +92,6 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 	}
 	_ = p.Kill()
 	return stuck
-}
-
-// allAsleep reports whether neither a process nor any of its descendants has anything to do. A process that waits for a busy node is
-// not stuck.
-func allAsleep(pid int) bool {
-	return asleep(pid) && !slices.ContainsFunc(children(pid), func(child int) bool { return !allAsleep(child) })
-}
-
-// children returns the living child processes of a process. It reads the state of every process, because only some kernels list the
-// children of a thread.
-func children(parent int) []int {
-	var found []int
-	processes, _ := filepath.Glob("/proc/[0-9]*/stat")
-	for _, path := range processes {
-		text, _ := os.ReadFile(path) // the process may have exited
-		fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
-		if len(fields) > 1 && fields[0] != "Z" && fields[1] == strconv.Itoa(parent) {
-			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(path)))
-			found = append(found, pid)
-		}
-	}
-	return found
-}
-
-// asleep reports whether no thread of a process has anything to do. It is false where the system does not say.
-func asleep(pid int) bool {
-	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
-	for _, path := range threads {
-		text, err := os.ReadFile(path)
-		_, after, _ := strings.Cut(string(text), ") ") // the name of the program may have anything in it
-		if err != nil || !strings.HasPrefix(after, "S") && !strings.HasPrefix(after, "t") {
-			return false
-		}
-	}
-	return len(threads) > 0
 }
 
 // folderSize returns how much a run has recorded.

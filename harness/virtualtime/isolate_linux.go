@@ -41,7 +41,6 @@ func explainStart(cmd *exec.Cmd, err error) error {
 // keepFilesFromNodes keeps the processes that a child starts from inheriting its folder and its checkpoints. An open directory would
 // lead out of their sandbox.
 func keepFilesFromNodes() {
-	const folderFD = 3
 	for _, fd := range []int{folderFD, requestFD, replyFD} {
 		syscall.CloseOnExec(fd)
 	}

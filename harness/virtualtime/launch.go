@@ -22,10 +22,14 @@ import (
 // outputFile has what a child printed, in the folder of its run. There is none if it printed nothing.
 const outputFile = "output.log"
 
-const heldFolder = runtimerand.HeldFolder
+// The file descriptors that a child inherits. If it simulates a built server, number 6 is heldServer.
+const (
+	folderFD  = 3 // runtimerand.HeldFolder
+	requestFD = 4 // for checkpoints
+	replyFD   = 5
+)
 
-// heldServer is the path of the server's executable in a child, wherever the parent has found it. It follows the files of the
-// checkpoints.
+// heldServer is the path of the server's executable in a child, wherever the parent has found it.
 const heldServer = "/proc/self/fd/6"
 
 // tempFolder is the folder for a child's temporary files, in the folder of its run. Each child begins with an empty one.
@@ -47,21 +51,12 @@ func environment(folder string, variables, secrets []string) []string {
 	})
 }
 
-// secretNames returns the environment variables whose values must not appear in the files of a run.
-func secretNames(test harness.Test) []string {
-	names := secret.NamesInEnv(test.Env)
-	if keeper, ok := test.Target.(interface{ SecretVariables() []string }); ok {
-		names = append(names, keeper.SecretVariables()...)
-	}
-	return names
-}
-
 // variablesOf returns the variables that the child of a test needs, as NAME=VALUE.
 func variablesOf(test harness.Test) ([]string, error) {
 	wanted := test.Env
 	if test.Server.Path != "" {
 		// The nodes are processes with an environment of their own. The child needs only the values that the test leaves out.
-		wanted = append(secretNames(test), cryptorand.ServerVariable+"="+heldServer)
+		wanted = append(secret.NamesInRun(test.Target, test.Env), cryptorand.ServerVariable+"="+heldServer)
 	}
 	variables, err := harness.Environ(wanted)
 	for _, variable := range variables {
@@ -122,10 +117,10 @@ func newLauncher(ctx context.Context, test harness.Test, child Child) (_ launche
 // record starts children until one has recorded a run. It returns ErrNoTrace besides if the run does not repeat exactly.
 func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inexact, err error) {
 	due := duesOf(schedule)
-	secrets := secretNames(l.test)
+	secrets := secret.NamesInRun(l.test.Target, l.test.Env)
 	for range attempts {
 		code, err := l.start(ctx, due, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
-			cmd.Env = environment(heldFolder, l.variables, secrets)
+			cmd.Env = environment(runtimerand.HeldFolder, l.variables, secrets)
 			return launch(cmd, l.test.Seed, started)
 		})
 		if ctx.Err() != nil {
@@ -135,7 +130,7 @@ func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inex
 			inexact = err
 			break
 		}
-		if err != nil || code != exitAgain {
+		if err != nil || code != runtimerand.ExitAgain {
 			return nil, err
 		}
 		inexact = fmt.Errorf("gave up after %d attempts to start the simulation process, "+
@@ -235,7 +230,7 @@ func (l launcher) supervise(ctx context.Context, cmd *exec.Cmd, g *guard, run ru
 
 	code, err := run(cmd, func(p *os.Process) { g.begin(ctx, p, l.folder) })
 	stuck := g.end()
-	if err != nil || code == exitAgain || ctx.Err() != nil {
+	if err != nil || code == runtimerand.ExitAgain || ctx.Err() != nil {
 		return code, explainStart(cmd, err)
 	}
 	return code, outcome(l.folder, code, stuck)

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
 )
 
 // launchUntil launches this program, and calls kill with its process id at a step of its start, if it has so many.
@@ -29,7 +31,7 @@ func launchUntil(t *testing.T, step int, kill func(pid int)) (code int, reached 
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd.Env = environment(heldFolder, nil, nil)
+	cmd.Env = environment(runtimerand.HeldFolder, nil, nil)
 	code, err = launch(cmd, 1, func(*os.Process) {})
 	if errors.Is(err, ErrNoTrace) {
 		t.Skip(err)

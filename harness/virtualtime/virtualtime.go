@@ -48,8 +48,6 @@ type Child struct {
 	Input []byte   // the standard input; it must have everything that the command line does not say
 }
 
-const exitAgain = runtimerand.ExitAgain
-
 // attempts is how often a process is started for one run. About half of them can be used.
 const attempts = 50
 
@@ -94,7 +92,7 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	if err != nil && ctx.Err() != nil {
 		err = fmt.Errorf("the run ended before anything was recorded: %w", ctx.Err())
 	}
-	secrets := secret.New(secretNames(test)...)
+	secrets := secret.New(secret.NamesInRun(test.Target, test.Env)...)
 	if err != nil {
 		return harness.Results{}, errors.Join(secrets.Error(cmp.Or(failure, err)), os.RemoveAll(folder.Dir))
 	}

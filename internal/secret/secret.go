@@ -61,6 +61,19 @@ func NamesInEnv(variables []string) []string {
 	return names
 }
 
+// keeper is a target that passes environment variables to its nodes or clients, besides those of the test.
+type keeper interface{ SecretVariables() []string }
+
+// NamesInRun returns the variables whose values must not appear in the files of a run: those of [NamesInEnv], and those that the
+// target declares with a SecretVariables method.
+func NamesInRun(target any, variables []string) []string {
+	names := NamesInEnv(variables)
+	if k, ok := target.(keeper); ok {
+		names = append(names, k.SecretVariables()...)
+	}
+	return names
+}
+
 // New returns a redactor for the values that environment variables have now, or nil if there is nothing to redact.
 func New(names ...string) *Redactor {
 	var r *Redactor

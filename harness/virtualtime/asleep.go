@@ -1,0 +1,56 @@
+package virtualtime
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+)
+
+// allAsleep reports whether neither a process nor any of its descendants has anything to do. A process that waits for a busy node is
+// not stuck.
+func allAsleep(pid int) bool {
+	return asleep(pid) && !slices.ContainsFunc(children(pid), func(child int) bool { return !allAsleep(child) })
+}
+
+// asleep reports whether no thread of a process has anything to do. It is false where the system does not say.
+func asleep(pid int) bool {
+	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
+	for _, path := range threads {
+		if state, _ := readStat(path); state != stateSleeping && state != stateTraced {
+			return false
+		}
+	}
+	return len(threads) > 0
+}
+
+// children returns the living child processes of a process. It reads the state of every process, because only some kernels list the
+// children of a thread.
+func children(pid int) []int {
+	var found []int
+	processes, _ := filepath.Glob("/proc/[0-9]*/stat")
+	for _, path := range processes {
+		if state, parent := readStat(path); parent == pid && state != stateZombie {
+			child, _ := strconv.Atoi(filepath.Base(filepath.Dir(path)))
+			found = append(found, child)
+		}
+	}
+	return found
+}
+
+// States of a process or thread, as in proc_pid_stat(5).
+const (
+	stateSleeping = "S"
+	stateTraced   = "t"
+	stateZombie   = "Z"
+)
+
+// readStat returns the state and the parent's pid from a stat file in /proc, or zero values if the process has exited.
+func readStat(path string) (state string, parent int) {
+	text, _ := os.ReadFile(path)
+	afterName := text[bytes.LastIndexByte(text, ')')+1:] // the name of the program may contain parentheses
+	_, _ = fmt.Sscan(string(afterName), &state, &parent)
+	return state, parent
+}
