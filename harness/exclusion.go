@@ -27,8 +27,8 @@ func (e Exclusion) String() string {
 	return "the " + e.Fault + " fault"
 }
 
-// covers reports whether a fault, given by its full name such as unplug:all, is of the excluded kind.
-func (e Exclusion) covers(fault string) bool {
+// Covers reports whether a fault, given by its full name such as unplug:all, is of the excluded kind.
+func (e Exclusion) Covers(fault string) bool {
 	kind, _, _ := strings.Cut(fault, ":")
 	return kind == e.Fault
 }
@@ -39,7 +39,7 @@ func (res *Results) IsPromised(g Guarantee) bool {
 		return true
 	}
 	for _, e := range res.Exclusions {
-		injected := func(f FaultResult) bool { return f.State != string(history.Skipped) && e.covers(f.Fault) }
+		injected := func(f FaultResult) bool { return f.State != string(history.Skipped) && e.Covers(f.Fault) }
 		if g != DefiniteErrors && slices.ContainsFunc(res.Faults, injected) {
 			return false
 		}
@@ -94,7 +94,7 @@ type permittedLosses struct {
 func lossesOf(e Exclusion, h history.History) permittedLosses {
 	losses := permittedLosses{history: h, window: e.Window}
 	for _, s := range h.Strikes {
-		if s.Struck() && e.covers(s.Fault) {
+		if s.Struck() && e.Covers(s.Fault) {
 			losses.strikes = append(losses.strikes, s)
 		}
 	}

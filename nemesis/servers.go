@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -74,8 +73,8 @@ func drawForServer(rng *rand.Rand, target harness.Target) (drawn harness.Test, c
 type serverStyle struct {
 	faults []harness.Fault // the more useful ones appear more often
 	kinds  int             // the most faults that one run uses
-	// A run draws one duration for its faults and one for the calm after each. The duration 0 lasts to the end of the lane.
-	durations, calms []float64
+	// A run draws one duration for its faults and one for the gap after each. The duration 0 lasts to the end of the lane.
+	durations, gaps []float64
 }
 
 var (
@@ -85,7 +84,7 @@ var (
 			Kill(One), Kill(One), Kill(LeaderOrOne), AtSite(Kill(One)), Kill(Majority), Kill(AllNodes),
 			Unplug(One), AtSite(Unplug(One)), Unplug(Majority), Unplug(AllNodes),
 		},
-		kinds: 2, durations: []float64{0.01, 0.05, 0.2}, calms: []float64{0.2, 0.4, 1},
+		kinds: 2, durations: []float64{0.01, 0.05, 0.2}, gaps: []float64{0.2, 0.4, 1},
 	}
 
 	// failovers replaces each leader, and brings it back while it still believes that it leads.
@@ -94,7 +93,7 @@ var (
 			Pause(LeaderOrOne), Pause(LeaderOrOne), Pause(LeaderOrOne), Partition(LeaderOrOne), Partition(LeaderOrOne),
 			Pause(LeaderOrOne), Hang(LeaderOrOne), Kill(LeaderOrOne),
 		},
-		kinds: 1, durations: []float64{1, 1.3}, calms: []float64{0.1, 0.2},
+		kinds: 1, durations: []float64{1, 1.3}, gaps: []float64{0.1, 0.2},
 	}
 
 	mixed = serverStyle{
@@ -102,22 +101,22 @@ var (
 			Stop(One), Stop(LeaderOrOne), AtSite(Kill(LeaderOrOne)), AtSite(Pause(LeaderOrOne)), AtSite(Unplug(One)),
 			Unplug(LeaderOrOne), Unplug(Majority), Unplug(AllNodes), Flap(One, 0), Loss(One, 0),
 		),
-		kinds: 3, durations: []float64{0.1, 0.4, 1, 1.5}, calms: []float64{0.3, 0.6, 1},
+		kinds: 3, durations: []float64{0.1, 0.4, 1, 1.5}, gaps: []float64{0.3, 0.6, 1},
 	}
 
 	// reconfigurations never runs beside a lane that takes nodes away. A change of membership waits for a healthy cluster, and no
 	// other fault can be healed meanwhile.
 	reconfigurations = serverStyle{
 		faults: []harness.Fault{Leave(One), Leave(One), Leave(LeaderOrOne), Kill(One), Unplug(One)},
-		kinds:  3, durations: []float64{0.1, 0.5}, calms: []float64{2},
+		kinds:  3, durations: []float64{0.1, 0.5}, gaps: []float64{2},
 	}
 
 	// stalls runs beside the other lanes. Each strike selects other call sites.
-	stalls = serverStyle{faults: []harness.Fault{Stall(AllNodes, 0)}, kinds: 1, durations: []float64{0, 2}, calms: []float64{0.05}}
+	stalls = serverStyle{faults: []harness.Fault{Stall(AllNodes, 0)}, kinds: 1, durations: []float64{0, 2}, gaps: []float64{0.05}}
 
 	skews = serverStyle{
 		faults: []harness.Fault{Clock(One, harness.ClockShift{}), Clock(LeaderOrOne, harness.ClockShift{}), Clock(AllNodes, harness.ClockShift{})},
-		kinds:  2, durations: []float64{0.5, 2}, calms: []float64{0.2, 1},
+		kinds:  2, durations: []float64{0.5, 2}, gaps: []float64{0.2, 1},
 	}
 )
 
@@ -132,7 +131,7 @@ type serverLane struct {
 func (l serverLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	// A fault that the target's promises exclude would only hide the findings that count.
 	candidates := slices.DeleteFunc(slices.Clone(l.style.faults), func(f harness.Fault) bool {
-		return slices.ContainsFunc(l.excluded, func(e harness.Exclusion) bool { return strings.HasPrefix(f.Name(), e.Fault+":") })
+		return slices.ContainsFunc(l.excluded, func(e harness.Exclusion) bool { return e.Covers(f.Name()) })
 	})
 	if len(candidates) == 0 {
 		return nil
@@ -146,7 +145,7 @@ func (l serverLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	scale := func(failovers float64) time.Duration { return time.Duration(failovers * float64(failover)) }
 	end := span - failover
 	duration := cmp.Or(scale(draw(rng, l.style.durations)), 2*span)
-	calm := scale(draw(rng, l.style.calms))
+	gap := scale(draw(rng, l.style.gaps))
 
 	var strikes []harness.Strike
 	for at := jittered(rng, span/12); at < end; {
@@ -154,18 +153,25 @@ func (l serverLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 		fault := draw(rng, faults)
 		strikes = append(strikes, harness.Strike{At: at, For: lasts, Fault: fault, Optional: true})
 
-		pause := max(jittered(rng, calm), time.Millisecond)
+		rest := max(jittered(rng, gap), time.Millisecond)
 		if needsElection(fault) {
-			pause = max(pause, failover-lasts)
+			rest = max(rest, failover-lasts)
 		}
-		at += lasts + pause
+		at += lasts + rest
 	}
 	return strikes
 }
 
-// needsElection reports whether a fault ends the leader's term. The next fault waits until there can be a new leader: until then it
-// would only cost restarts, which are the most expensive part of a run.
+// needsElection reports whether a fault crashes the leader or a majority. The next fault waits until there can be a new leader: until
+// then it would only cost restarts, which are the most expensive part of a run.
 func needsElection(fault harness.Fault) bool {
-	kind, targets, _ := strings.Cut(fault.Name(), ":")
-	return (kind == "kill" || kind == "unplug") && !strings.HasPrefix(targets, string(One))
+	switch f := fault.(type) {
+	case kill:
+		return f.targets != One
+	case unplug:
+		return f.targets != One
+	case atSite:
+		return needsElection(f.fault)
+	}
+	return false
 }
