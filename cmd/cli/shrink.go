@@ -227,6 +227,6 @@ func (o shrinkOutcome) printSites(w io.Writer) {
 	}
 
 	if len(o.Sites) > 0 && !o.Minimal {
-		fmt.Fprintln(w, "          the violation may not need all of these sites")
+		fmt.Fprintln(w, "          the search is unfinished, so a listed site may not be needed")
 	}
 }
