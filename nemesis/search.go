@@ -23,13 +23,13 @@ var searchRates = []float64{60, 100, 200, 300}
 // clients, the rate of the calls and the settings of the cluster. Nemesis and Tuning leave it open if they are nil, so an
 // empty one means none.
 //
-// For a real server, the faults follow the target's About.Failover, and include power loss, clock skew and stalls. For a service
-// inside capsize's process, half of the seeds have the lanes of [Swarm]. The others look for what goes wrong when leaders follow each
-// other fast: some make each of them fail, some the next one just before it is elected.
+// For a real server, whose target is a [harness.Builder], the faults follow About.Failover, and include power loss, clock skew
+// and stalls. For a service inside capsize's process, half of the seeds have the lanes of [Swarm]. The others look for what goes wrong
+// when leaders follow each other fast: some make each of them fail, some the next one just before it is elected.
 func Search(test harness.Test) harness.Test {
 	rng := rand.New(rand.NewPCG(test.Seed, 0))
 	drawFor := drawForService
-	if isServer(test.Target) {
+	if _, isServer := test.Target.(harness.Builder); isServer {
 		drawFor = drawForServer
 	}
 	drawn, clientsPerNode := drawFor(rng, test.Target)

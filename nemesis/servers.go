@@ -15,20 +15,10 @@ import (
 // defaultFailover is assumed for a target that does not state its failover time.
 const defaultFailover = 2 * time.Second
 
-// isServer reports whether a target's simulated nodes are real processes, which have call sites.
-func isServer(target harness.Target) bool {
-	prototype := harness.AboutOf(target).Prototype
-	if prototype == nil {
-		return false
-	}
-	_, hasSites := prototype(harness.VirtualRuntime).Node.(harness.Staller)
-	return hasSites
-}
-
 // operationBudgets are the numbers of operations in a run.
 var operationBudgets = []float64{400, 800, 1200}
 
-// drawForServer draws the settings of one run.
+// drawForServer draws the settings of one run of a [harness.Builder].
 func drawForServer(rng *rand.Rand, target harness.Target) (drawn harness.Test, clientsPerNode int) {
 	about := harness.AboutOf(target)
 	failover := cmp.Or(about.Failover, defaultFailover)
@@ -41,7 +31,6 @@ func drawForServer(rng *rand.Rand, target harness.Target) (drawn harness.Test, c
 	drawn.Tuning = harness.DrawTuning(rng, harness.SettingsOf(target), false)
 
 	lane := func(style serverStyle) harness.Nemesis { return serverLane{style, failover, about.Exclusions} }
-	_, hasMembers := about.Prototype(harness.VirtualRuntime).Cluster.(harness.Members)
 	switch style := rng.IntN(12); {
 	case style < 2:
 		drawn.Nemesis = []harness.Nemesis{lane(crashLoop)}
@@ -50,7 +39,7 @@ func drawForServer(rng *rand.Rand, target harness.Target) (drawn harness.Test, c
 		drawn.Nemesis = []harness.Nemesis{lane(failovers)}
 		drawn.Tuning[harness.SlowLinks] = "20ms"
 		drawn.Nodes = 3
-	case style < 7 && hasMembers:
+	case style < 7 && canChangeMembers(about):
 		drawn.Nemesis = []harness.Nemesis{lane(reconfigurations)}
 	case style < 9:
 		drawn.Nemesis = []harness.Nemesis{lane(mixed)}
@@ -67,6 +56,15 @@ func drawForServer(rng *rand.Rand, target harness.Target) (drawn harness.Test, c
 		drawn.Nemesis = append(drawn.Nemesis, lane(skews))
 	}
 	return drawn, draw(rng, []int{2, 2, 4})
+}
+
+// canChangeMembers reports whether a target's simulated cluster is known to support membership changes.
+func canChangeMembers(about harness.About) bool {
+	if about.Prototype == nil {
+		return false
+	}
+	_, can := about.Prototype(harness.VirtualRuntime).Cluster.(harness.Members)
+	return can
 }
 
 // serverStyle is a kind of lane: which faults it draws from, and how it times them. Times are in failovers.
@@ -97,7 +95,7 @@ var (
 	}
 
 	mixed = serverStyle{
-		faults: append(slices.DeleteFunc(slices.Clone(swarmed), func(f harness.Fault) bool { return f.Name() == Leave(One).Name() }),
+		faults: append(slices.Clone(outages),
 			Stop(One), Stop(LeaderOrOne), AtSite(Kill(LeaderOrOne)), AtSite(Pause(LeaderOrOne)), AtSite(Unplug(One)),
 			Unplug(LeaderOrOne), Unplug(Majority), Unplug(AllNodes), Flap(One, 0), Loss(One, 0),
 		),

@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -22,13 +23,16 @@ type swarm struct {
 	mayRest bool // for some seeds it has no strike
 }
 
-// swarmed are the faults to draw from, the more useful ones more often.
-var swarmed = []harness.Fault{
+// outages are the faults that make nodes unreachable or unresponsive. The more useful ones appear more often.
+var outages = []harness.Fault{
 	Partition(LeaderOrOne), Partition(LeaderOrOne), Partition(One), Partition(One), Partition(Bridge), Partition(OneWay),
 	Partition(Mixed), Refuse(One), Swizzle(), Reset(AllNodes),
 	Kill(LeaderOrOne), Kill(LeaderOrOne), Kill(One), Kill(Majority), Kill(AllNodes), Pause(LeaderOrOne), Pause(One),
-	Hang(LeaderOrOne), Hang(One), Leave(One),
+	Hang(LeaderOrOne), Hang(One),
 }
+
+// swarmed are the faults that a lane of [Swarm] draws from.
+var swarmed = append(slices.Clone(outages), Leave(One))
 
 // hunting are the faults of a lane that strikes every new leader.
 var hunting = []harness.Fault{Partition(LeaderOrOne), Kill(LeaderOrOne), Pause(LeaderOrOne), Hang(LeaderOrOne)}
