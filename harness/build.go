@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"time"
 )
@@ -52,14 +51,10 @@ func Build(ctx context.Context, test Test) (Executable, error) {
 	if !builds || test.Server.Path != "" {
 		return test.Server, nil
 	}
-	runtime := test.Runtime
-	if runtimes := AboutOf(test.Target).Runtimes; len(runtimes) > 0 {
-		runtime = cmp.Or(runtime, runtimes[0])
-	}
 
 	began := time.Now()
 	secrets := secretsOf(test.Target, test.Env)
-	server, err := builder.Build(ctx, runtime, func(detail string) {
+	server, err := builder.Build(ctx, test.runtime(), func(detail string) {
 		detail = secrets.Redact(detail)
 		if test.Log != nil {
 			test.Log.Info("progress", "detail", detail)

@@ -26,11 +26,7 @@ func (t *Test) checkEnv() (err error) {
 	if t.Env, err = environ.Normalize(t.Env); err != nil {
 		return fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	where := t.Runtime
-	if possible := AboutOf(t.Target).Runtimes; where == "" && len(possible) > 0 {
-		where = possible[0]
-	}
-	if len(t.Env) > 0 && where == ContainerRuntime && AboutOf(t.Target).Command == "" { // a user's server gets them with its command
+	if t.runtime() == ContainerRuntime && len(t.Env) > 0 && AboutOf(t.Target).Command == "" { // a user's server gets them with its command
 		return fmt.Errorf("%w: cannot set environment variables for %s, because it runs in containers", ErrRefused, t.Target.Name())
 	}
 	return nil

@@ -53,6 +53,14 @@ type Test struct {
 	Preview bool
 }
 
+// runtime returns Runtime, or else the target's default runtime. It is "" if the target lists none.
+func (t *Test) runtime() string {
+	if runtimes := AboutOf(t.Target).Runtimes; t.Runtime == "" && len(runtimes) > 0 {
+		return runtimes[0]
+	}
+	return t.Runtime
+}
+
 // Phase is a phase of a run.
 type Phase string
 
