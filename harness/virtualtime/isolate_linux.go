@@ -1,7 +1,9 @@
 package virtualtime
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"syscall"
@@ -25,6 +27,40 @@ func isolate(cmd *exec.Cmd) {
 		AmbientCaps: []uintptr{unix.CAP_SYS_ADMIN, unix.CAP_SYS_CHROOT},
 		Pdeathsig:   syscall.SIGKILL,
 	}
+}
+
+// startTraced starts a child that stops before its first instruction.
+//
+// To map the user of a new namespace, package syscall forks this process instead of borrowing its memory. Every page of this process
+// then faults again, which costs up to a tenth of a run. A traced child waits anyway, so its user is mapped afterwards.
+func startTraced(cmd *exec.Cmd) error {
+	attr := cmd.SysProcAttr
+	attr.Ptrace = true
+	if attr.UidMappings == nil {
+		return cmd.Start()
+	}
+
+	user, group := attr.UidMappings[0], attr.GidMappings[0]
+	attr.UidMappings = nil
+	attr.GidMappings = nil
+	attr.Cloneflags |= syscall.CLONE_VM | syscall.CLONE_VFORK
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+
+	write := func(name, text string) error {
+		return os.WriteFile(fmt.Sprintf("/proc/%d/%s", cmd.Process.Pid, name), []byte(text), 0)
+	}
+	err := cmp.Or(
+		write("uid_map", fmt.Sprintf("%d %d 1", user.ContainerID, user.HostID)),
+		write("setgroups", "deny"),
+		write("gid_map", fmt.Sprintf("%d %d 1", group.ContainerID, group.HostID)),
+	)
+	if err != nil {
+		_ = cmd.Process.Kill()
+		_, _ = wait(cmd.Process.Pid, ended)
+	}
+	return err
 }
 
 // explainStart adds the cause and the remedy to the error of a child that could not start in namespaces. ErrNoTrace is left as it is:

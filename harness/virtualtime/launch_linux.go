@@ -29,9 +29,8 @@ func launch(cmd *exec.Cmd, seed uint64, started func(*os.Process)) (int, error) 
 	// In a group of their own, all threads of the process can be waited for together.
 	cmd.SysProcAttr = cmp.Or(cmd.SysProcAttr, &syscall.SysProcAttr{})
 	cmd.SysProcAttr.Setpgid = true
-	cmd.SysProcAttr.Ptrace = true
 	cmd.SysProcAttr.Pdeathsig = syscall.SIGKILL
-	if err := cmd.Start(); err != nil {
+	if err := startTraced(cmd); err != nil {
 		if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.ENOSYS) || errors.Is(err, syscall.EACCES) {
 			err = fmt.Errorf("%w: %w", ErrNoTrace, err)
 		}
