@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -342,6 +343,10 @@ func (r *run) settle(ctx context.Context) {
 	defer cancel()
 	if err := containErr(waiting, callGrace, recoverer.Recovered); err != nil {
 		r.test.Log.Warn("the cluster did not recover", "error", err)
+		if ctx.Err() == nil {
+			cause, _, _ := strings.Cut(err.Error(), "\n")
+			r.event(Event{Kind: Noticed, Text: "after the faults were healed, the cluster was still not ready: " + cause})
+		}
 		return
 	}
 	r.info.Recovered = true

@@ -115,6 +115,15 @@ func TestARunThatProvesNothingIsUnknown(t *testing.T) {
 	}
 }
 
+func TestANoteSaysWhyTheClusterDidNotRecover(t *testing.T) {
+	test := fakeTest(t)
+	test.Target = fakeTarget{settle: errors.New("n2 is behind\nits log")}
+	res, err := inBubble(t, test)
+	if notes := strings.Join(res.Notes, "\n"); err != nil || !strings.Contains(notes, "n2 is behind") || strings.Contains(notes, "its log") {
+		t.Errorf("got the notes %q and the error %v, want the first line of the cause", notes, err)
+	}
+}
+
 func lane(f Fault) []Nemesis {
 	return []Nemesis{script{{At: 3 * time.Second, For: 2 * time.Second, Fault: f}}}
 }
