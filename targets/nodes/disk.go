@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"github.com/capsize-dev/capsize/harness"
 )
 
 // CanWipe returns an error if the server cannot start again on an empty disk.
@@ -93,10 +95,16 @@ func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
 	}
 	n.acting.Lock()
 	defer n.acting.Unlock()
-	if !n.down.Load() {
+	if !n.down.Load() && !n.hasExited(ctx) {
 		return 0, fmt.Errorf("cannot discard the unsynced writes of %s: the node must be stopped first", n.name)
 	}
 	return n.machine.ForgetWrites(ctx)
+}
+
+// hasExited reports whether the server is dead. It may exit by itself while a fault waits for it to reach a call site.
+func (n *Node) hasExited(ctx context.Context) bool {
+	now, err := n.ProcessState(ctx)
+	return err == nil && now.State == harness.Dead
 }
 
 // syncDisks makes safe what was written to set the cluster up, as it is in one that has run for a while.

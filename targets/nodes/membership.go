@@ -32,7 +32,6 @@ func (m membership) RemoveMember(ctx context.Context, node string) error {
 
 	// A request that timed out may still have taken effect. The node would then exit if it were restarted, so it stays down until
 	// AddMember.
-	err = fmt.Errorf("cannot remove %s from the cluster: %w", node, err)
 	listing, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)
 	defer cancel()
 	if members, listErr := m.Members(listing); listErr == nil && !slices.Contains(members, node) {

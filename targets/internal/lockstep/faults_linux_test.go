@@ -165,6 +165,15 @@ func TestOnlyPowerLossLosesUnsyncedWrites(t *testing.T) {
 	}
 }
 
+func TestANodeThatCrashesOnItsWayToASiteStillLosesPower(t *testing.T) {
+	t.Parallel()
+	o := plan{server: "store -misbehave panic", schedule: []string{fault("unplug:n1:@never.go:1", 10*time.Millisecond, time.Second)}}.run(t)
+	o.wantFinding(t, "main.misbehave")
+	if log := o.log(t, "n1"); !strings.Contains(log, "the power loss discarded") {
+		t.Errorf("the node did not lose power:\n%s\n%s", log, o.output)
+	}
+}
+
 func TestACorrectStoreSurvivesWritesThatAreTornAtSectors(t *testing.T) {
 	t.Parallel()
 	const sectorSize, recordSize = 512, 1999

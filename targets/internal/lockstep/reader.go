@@ -31,11 +31,9 @@ func (r *connReader) run() {
 		data, err = conn.Next()
 	}
 
-	// A peer that has closed its socket answers the next write with a reset. There is never more room than the window, so this
-	// waits for that failure.
+	// A peer that has closed its socket answers the next write with a reset.
 	if errors.Is(err, io.EOF) {
-		_, err = conn.AwaitRoom(wire.Window, wire.Window+1)
-		r.pass(nil, err)
+		r.pass(nil, conn.AwaitWriteError())
 	}
 }
 

@@ -138,6 +138,16 @@ func (c *Conn) AwaitRoom(window, needed int) (room int, err error) {
 	}
 }
 
+// AwaitWriteError blocks until a write would fail, and returns that error. It ignores deadlines.
+func (c *Conn) AwaitWriteError() error {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	for c.writeError() == nil {
+		c.writable.Wait()
+	}
+	return c.writeError()
+}
+
 func (c *Conn) writeError() error {
 	switch {
 	case c.err != nil:
