@@ -46,7 +46,7 @@ func troubleLogs(in Input, first story, stories []story) (lines []logLine, about
 		return nil, ""
 	}
 	for _, node := range slices.Sorted(maps.Keys(in.Logs)) {
-		all := linesOf(node, in.Logs[node], originOf(in))
+		all := linesOf(node, in.Logs[node], logOrigin(in, in.Logs[node]))
 		for i, line := range all {
 			near, other := main.distance(line.ms), others.distance(line.ms)
 			switch {
@@ -116,6 +116,21 @@ func originOf(in Input) time.Time {
 		return in.Info.Started
 	}
 	return in.Info.Origin
+}
+
+// logOrigin returns time 0 of the history on the clock that wrote a log. The clock of a simulated server is a whole number of days
+// ahead of the history's, unless a certificate determined its date; the lines of such a log get the wrong time of day.
+func logOrigin(in Input, log []byte) time.Time {
+	origin := originOf(in)
+	if in.Info.Runtime != harness.VirtualRuntime {
+		return origin
+	}
+	for line := range strings.Lines(string(log)) {
+		if at, _, ok := stampOf(line, origin); ok {
+			return origin.Add(at.Sub(origin).Round(24 * time.Hour))
+		}
+	}
+	return origin
 }
 
 // failedFaults returns the beginnings and ends of the faults that failed or had no effect.

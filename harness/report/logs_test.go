@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/capsize-dev/capsize/harness"
 )
 
 func TestStampOf(t *testing.T) {
@@ -83,5 +85,17 @@ func TestLogsAreBounded(t *testing.T) {
 	}
 	if len(lines["n2"]) != 2 || len(lines["n4"]) != 3 {
 		t.Errorf("lines without a time: %v and %v", lines["n2"], lines["n4"])
+	}
+}
+
+func TestLogsOfASimulatedServerHaveAnotherDate(t *testing.T) {
+	in := violation(400)
+	want := pageOf(in).Logs
+
+	in.Info.Runtime = harness.VirtualRuntime
+	in.Info.Origin = in.Info.Origin.AddDate(-26, 0, 0)
+	got := pageOf(in).Logs
+	if len(got) == 0 || !slices.EqualFunc(got, want, func(a, b logLine) bool { return a.Node == b.Node && a.ms == b.ms }) {
+		t.Errorf("got the lines %v, want %v", got, want)
 	}
 }
