@@ -62,6 +62,9 @@ func (c *Compared) notes() []string {
 	for _, e := range c.shown.Results.Exclusions {
 		notes = append(notes, "This target's promises do not cover "+clean(e.String(), 60))
 	}
+	if i := slices.IndexFunc(c.runs, func(in Input) bool { return len(in.Results.Unsimulated) > 0 }); i >= 0 {
+		notes = append(notes, "In simulation, "+clean(c.runs[i].Results.Unsimulated[0].Text, 300))
+	}
 	if c.Aborted > 0 {
 		notes = append(notes, harness.Percent(c.Aborted)+" of the operations were aborted because of conflicts")
 	}

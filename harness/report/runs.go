@@ -29,6 +29,9 @@ type Runs struct {
 	ops    int
 	faults []harness.FaultResult
 	places harness.Places
+
+	unsimulated Run // of the runs with unsimulated events, the one with the lowest seed
+	unconfirmed int // runs whose findings do not count because of such events
 }
 
 // keptRun stands for all runs with its outcome.
@@ -48,6 +51,7 @@ func (r *Runs) Add(run Run) (needless Run) {
 			r.places = harness.Places{}
 		}
 		r.places.Add(run.Results)
+		r.addUnsimulated(run)
 	}
 	violation := ""
 	if run.Exit == exitViolation && len(run.Results.Findings) > 0 {
@@ -64,6 +68,16 @@ func (r *Runs) Add(run Run) (needless Run) {
 	}
 	needless, k.Run = k.Run, run
 	return needless
+}
+
+func (r *Runs) addUnsimulated(run Run) {
+	if len(run.Results.Unconfirmed) > 0 {
+		r.unconfirmed++
+	}
+	isFirst := len(r.unsimulated.Results.Unsimulated) == 0 || run.Seed < r.unsimulated.Seed
+	if len(run.Results.Unsimulated) > 0 && isFirst {
+		r.unsimulated = run
+	}
 }
 
 // Count returns how many runs had an exit code.
@@ -112,6 +126,12 @@ func (r *Runs) Together() harness.Results {
 	}
 	if n := r.Count(exitUnknown); n > 0 {
 		res.Notes = append(res.Notes, harness.Counted(n, "run")+" reached no verdict")
+	}
+	if r.unconfirmed > 0 {
+		res.Notes = append(res.Notes, harness.Counted(r.unconfirmed, "run")+" had findings that do not count, because the simulator may have caused them")
+	}
+	if events := r.unsimulated.Results.Unsimulated; len(events) > 0 {
+		res.Notes = append(res.Notes, fmt.Sprintf("with seed %d, %s", r.unsimulated.Seed, events[0].Text))
 	}
 	if r.runs < r.Wanted {
 		res.Notes = append(res.Notes, r.missing())

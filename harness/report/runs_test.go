@@ -1,6 +1,7 @@
 package report
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -45,5 +46,28 @@ func TestRuns(t *testing.T) {
 		if c.text != "" && all.String() != c.text {
 			t.Errorf("%s: %q, expected %q", name, all.String(), c.text)
 		}
+	}
+}
+
+func TestManyRunsNameAnUnsimulatedEvent(t *testing.T) {
+	const event = "n1 made the system call inotify_init1"
+	runs := Runs{Target: "server", Wanted: 3, Virtual: true}
+	compared := &Compared{Target: "server"}
+	for seed := range uint64(3) {
+		in := fixtureOf(200)
+		if seed > 0 {
+			in.Results.Unsimulated = []harness.Event{{Kind: harness.Unsimulated, Text: event}}
+		}
+		runs.Add(Run{Seed: seed, Exit: exitValid, Results: in.Results})
+		compared.Add(in)
+	}
+	comparison := Comparison{Targets: []*Compared{compared}}
+	comparison.Finish()
+
+	if text := runs.String(); !strings.Contains(text, "with seed 1, "+event) {
+		t.Errorf("the summary of the runs is %q", text)
+	}
+	if notes := strings.Join(compared.notes(), "; "); !strings.Contains(notes, event) {
+		t.Errorf("the notes of the comparison are %q", notes)
 	}
 }
