@@ -76,8 +76,15 @@ func (s *server) reportSpin() {
 	_, stack, _ := bytes.Cut(log, []byte(spinHeading))
 
 	reason := fmt.Sprintf("a goroutine computed for %s without blocking, and the simulator cannot preempt it", harness.HowLong(spinLimit))
-	s.process.state.Error = "stopped because " + reason
+	s.process.state.Error = "stopped by the simulator"
+	_, _ = fmt.Fprint(&s.process.log, spinFailure(stack))
 	s.machine.reportUnsimulated(s.machine.name+" was stopped because "+reason, "", serverStack(stack))
+}
+
+// spinFailure returns the top of a spinning goroutine's stack as a failure for the log. The report of a crash quotes the log from its
+// first failure on. Without one it quotes the last lines, which are the bottom of the stack.
+func spinFailure(stack []byte) string {
+	return "fatal error: stopped by the simulator\n" + serverStack(stack) + "\n"
 }
 
 // plumbing holds the prefixes of the functions between the server's code and the kernel.
