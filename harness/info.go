@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"time"
 )
 
@@ -50,6 +51,12 @@ type RunInfo struct {
 	Host       map[string]string `json:"host"`
 	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
+}
+
+// FromGoTest reports whether package harnesstest created the run. Its target and workload exist only in that test, so the command line
+// cannot repeat or shrink it.
+func (info RunInfo) FromGoTest() bool {
+	return strings.Contains(info.Repro, "go test ") && strings.Contains(info.Repro, " -capsize.seed=")
 }
 
 // fail records that the run itself failed.

@@ -153,7 +153,7 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 		return s, refuseRunWithoutFindings(ref, folder, info, s.results)
 	}
 	s.want = violations(s.results)[0]
-	if madeByTest(info) {
+	if info.FromGoTest() {
 		return s, advice.Refuse("run %s was created by a Go test, and only that test can repeat it", info.ID).
 			Try(oneLine(info.Repro) + "\n         add -capsize.time=5s for a shorter run; edit the test to change other options")
 	}
@@ -175,7 +175,7 @@ func refuseRunWithoutFindings(ref string, folder store.Folder, info harness.RunI
 		refusal = advice.Refuse("run %s has no confirmed finding, so there is nothing to reproduce", folder.ID())
 		refusal.Why = oneLine(res.Unsimulated[0].Text)
 	}
-	if isZip(ref) || madeByTest(info) { // there is no plan to name
+	if isZip(ref) || info.FromGoTest() { // there is no plan to name
 		return refusal
 	}
 
@@ -184,11 +184,6 @@ func refuseRunWithoutFindings(ref string, folder store.Folder, info harness.RunI
 		command += report.AllowCommand
 	}
 	return refusal.Try(command)
-}
-
-// madeByTest reports whether package harnesstest made a run. Its target and workload are only in that test.
-func madeByTest(info harness.RunInfo) bool {
-	return strings.Contains(info.Repro, "go test ") && strings.Contains(info.Repro, " -capsize.seed=")
 }
 
 // lookFor chooses another violation of the run than the worst one.

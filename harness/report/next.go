@@ -147,11 +147,16 @@ const (
 
 func pageCommands(in Input) []fact {
 	list := []fact{{toRepeat, command(in.Results.Repro)}}
-	if in.Results.Verdict == harness.Invalid && in.Folder != "" && in.Info.Schema != "" {
+	if in.Results.Verdict == harness.Invalid && canReplay(in) {
 		run := runArguments(in.Folder, in.Info)
 		list = append(list, fact{toCount, command("capsize repro " + run)}, fact{toShrink, command("capsize shrink " + run)})
 	}
 	return given(list)
+}
+
+// canReplay reports whether the commands repro and shrink accept the run.
+func canReplay(in Input) bool {
+	return in.Folder != "" && in.Info.Schema != "" && !in.Info.FromGoTest()
 }
 
 func given(list []fact) []fact {

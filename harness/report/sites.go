@@ -83,7 +83,7 @@ func siteSteps(in Input) []step {
 			maps.Copy(hit, f.Sites)
 		}
 	}
-	if len(hit) == 0 || in.Folder == "" || in.Info.Schema == "" {
+	if len(hit) == 0 || !canReplay(in) {
 		return nil
 	}
 

@@ -88,3 +88,16 @@ func TestAFailedAssertionShowsItsStack(t *testing.T) {
 		}
 	}
 }
+
+func TestARunOfGoTestIsNotOfferedToShrink(t *testing.T) {
+	in := violation(200)
+	in.Results.Faults[0].Fault = "stall:all"
+	in.Results.Faults[0].Sites = map[string]int{"kv/kv.go:71": 3}
+	in.Info.Repro = "go test example.com/kv -run '^TestKV$' -capsize.seed=7"
+
+	for name, text := range everyForm(t, in) {
+		if strings.Contains(text, " shrink ") || strings.Contains(text, toCount) {
+			t.Errorf("%s suggests a command that refuses the run", name)
+		}
+	}
+}
