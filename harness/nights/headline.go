@@ -77,6 +77,7 @@ func (n *Night) headline(first bool) string {
 	}
 	switch {
 	case left > 0 && left == tests, len(n.New)+n.moreFrequent()+len(n.Hidden) > 0:
+	case all > 0 && n.NoVerdict == all && n.Found == 0: // there are no other runs
 	case left+len(n.Silent) > 0, n.doubtful():
 		parts = append(parts, nothing+" in the other runs.")
 	default:

@@ -61,6 +61,7 @@ func TestJudge(t *testing.T) {
 		{"a failure elsewhere is new", slices.Concat(several("1", "a", 2, invalid, 9, valid), several("2", "a", 2, invalid, 9, valid),
 			several("2", "b", 2, invalid, 9, valid)), "1 new failure. 1 known failure still occurs.", 1},
 		{"few verdicts", several("2", "a", 2, unknown, 9, valid), "2 of 9 runs reached no verdict. No failures in the other runs.", 3},
+		{"no verdict at all", several("2", "a", 3, unknown, 3, valid), "3 of 3 runs reached no verdict.", 3},
 		{"one of many without a verdict", several("2", "a", 1, unknown, 99, valid), "No failures.", 0},
 		{"a cell without a verdict", slices.Concat(several("2", "a", 0, valid, 99, valid), several("2", "b", 0, unknown, 1, unknown)),
 			"1 test reached no verdict. No failures in the other runs.", 3},
