@@ -242,6 +242,9 @@ func runLine(e pool.Result, of testCase) nights.Run {
 		Verdict: res.Verdict, Version: versionOf(e.Dir), Took: e.Took.Round(time.Millisecond),
 	}
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
+	if len(res.Unsimulated) > 0 {
+		r.Unsimulated = res.Unsimulated[0].Text
+	}
 	switch {
 	case e.Err != nil:
 		r.Verdict = harness.Error

@@ -30,6 +30,9 @@ type Run struct {
 	Command string           `json:"command,omitempty"`
 	Took    time.Duration    `json:"took_ns,omitempty"`
 	Runs    int              `json:"runs,omitempty"` // that the line stands for, if there are several: see [Shorten]
+
+	// Unsimulated describes the first thing that the server did and the simulator cannot reproduce.
+	Unsimulated string `json:"unsimulated,omitempty"`
 }
 
 // NoVerdict reports whether the run proved nothing, so that it counts neither as passed nor as failed.

@@ -33,6 +33,9 @@ type Night struct {
 	Columns    []string    `json:"columns"`  // the faults, those with new failures first
 	Nights     []string    `json:"nights"`   // the last ones, of which Rows tell
 	Outcomes   [][]Outcome `json:"outcomes"` // for each of Nights
+
+	// Unsimulated holds the first run of each target that had an unsimulated event.
+	Unsimulated []Run `json:"unsimulated,omitempty"`
 }
 
 // State is what is known of a night besides its runs.
@@ -117,6 +120,7 @@ func Judge(state State, history []Run) Night {
 	n.count(tonight, before)
 	n.failures(tonight, before)
 	n.allow(tonight)
+	n.Unsimulated = firstUnsimulated(tonight)
 	n.matrix(append(before, tonight...))
 	n.outcomes(history)
 	n.Exit = n.exit()
@@ -193,6 +197,19 @@ func (n *Night) allow(tonight []Run) {
 		n.Allowed[i].Of = verdicts[n.Allowed[i].Target]
 	}
 	slices.SortStableFunc(n.Allowed, func(a, b Failure) int { return cmp.Or(strings.Compare(a.Target, b.Target), b.Runs-a.Runs) })
+}
+
+// firstUnsimulated returns the first run of each target that had an unsimulated event, whatever its verdict.
+func firstUnsimulated(runs []Run) []Run {
+	var first []Run
+	seen := map[string]bool{}
+	for _, r := range runs {
+		if r.Unsimulated != "" && !seen[r.Target] {
+			seen[r.Target] = true
+			first = append(first, r)
+		}
+	}
+	return first
 }
 
 func byName(a, b *Failure) int { return strings.Compare(a.String(), b.String()) }

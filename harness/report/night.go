@@ -71,6 +71,7 @@ func nightPageOf(n nights.Night) nightPage {
 		{hiddenBugs, runRows(n.Hidden)},
 		{"Why runs reached no verdict", reasonRows(n)},
 		{"Tests in which no run reached a verdict", runRows(n.Silent)},
+		{"Unsimulated events", unsimulatedRunRows(n.Unsimulated)},
 		{"Missed a required metric", runRows(n.Late)},
 		{skippedTests, skippedRows(n.NotReached)},
 		{refusedTests, refusedRows(n.Refused)},
@@ -80,6 +81,14 @@ func nightPageOf(n nights.Night) nightPage {
 		}
 	}
 	return p
+}
+
+func unsimulatedRunRows(runs []nights.Run) []listRow {
+	var rows []listRow
+	for _, r := range runs {
+		rows = append(rows, listRow{Name: clean(r.Target, 60), What: fmt.Sprintf("with seed %d, %s", r.Seed, clean(r.Unsimulated, 300))})
+	}
+	return rows
 }
 
 // addNews adds a card for each target.

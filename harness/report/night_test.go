@@ -153,3 +153,25 @@ func TestCommandsOfANight(t *testing.T) {
 		t.Errorf("a run that is gone is named: %+v", n)
 	}
 }
+
+func TestANightNamesUnsimulatedEventsOfValidRuns(t *testing.T) {
+	var history []nights.Run
+	for seed := range uint64(3) {
+		history = append(history, nights.Run{Night: "1", Cell: "kv", Target: "kv", Faults: "swarm", Seed: seed, Virtual: true,
+			Verdict: harness.Valid, Unsimulated: "n1 made the system call execve"})
+	}
+	n := nights.Judge(nights.State{Name: "1", Finished: true}, history)
+
+	var text, markdown bytes.Buffer
+	if err := NightText(&text, n, "nightly.html", TextOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if err := NightMarkdown(&markdown, n); err != nil {
+		t.Fatal(err)
+	}
+	for _, report := range []string{text.String(), markdown.String()} {
+		if n.Exit != 0 || strings.Count(report, "n1 made the system call execve") != 1 {
+			t.Errorf("want exit code 0 and the event once, got %d and:\n%s", n.Exit, report)
+		}
+	}
+}

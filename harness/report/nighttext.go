@@ -48,6 +48,9 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 		}
 		p.paragraph("  ", 2, p.style.plain, fmt.Sprintf("No verdict in %s: %s", harness.Counted(r.Runs, "run"), sentence(r.What)))
 	}
+	for _, r := range unsimulatedRunRows(n.Unsimulated) {
+		p.paragraph("  ", 2, p.style.plain, "Unsimulated event in "+r.Name+": "+r.What)
+	}
 	if len(n.NotReached) > 0 {
 		var names []string
 		for _, group := range skippedTargets(n.NotReached) {
