@@ -26,6 +26,7 @@ type idleFault struct {
 	reason string // of its last strike
 	named  bool   // it has a strike that is not optional, so the user or the target chose it, and not a swarm
 	due    bool   // it has such a strike within the time limit
+	tried  bool   // it has a strike that the end of the load neither prevented nor cut short
 }
 
 func (f idleFault) String() string { return f.name + " (" + f.reason + ")" }
@@ -47,6 +48,7 @@ func idleFaults(rec Recorded) []idleFault {
 		f := &idle[i]
 		if s.State != history.Planned || s.Detail != "" {
 			f.reason = whyIdle(s)
+			f.tried = f.tried || !s.CutShort()
 		}
 		if !s.Optional {
 			f.named = true
@@ -100,7 +102,9 @@ func (res *Results) judgeIdleFaults(rec Recorded) {
 			due = append(due, f)
 			continue
 		}
-		res.Notes = append(res.Notes, "a fault never took effect: "+f.String())
+		if f.tried || !rec.Info.StoppedAtViolation {
+			res.Notes = append(res.Notes, "a fault never took effect: "+f.String())
+		}
 		if f.named && rec.Info.Schema != "" {
 			res.NeverInjected = append(res.NeverInjected, f.name)
 		}

@@ -102,3 +102,19 @@ func TestLowSensitivityDoesNotReplaceAFinding(t *testing.T) {
 		})
 	}
 }
+
+func TestNoNoteOnAFaultThatFailFastPrevented(t *testing.T) {
+	for stopped, want := range map[bool]int{false: 2, true: 1} {
+		rec := soundRun()
+		rec.Info.StoppedAtViolation = stopped
+		rec.History.Strikes = append(rec.History.Strikes,
+			history.Strike{ID: 1, Fault: "kill:one", State: history.Skipped, Optional: true},
+			history.Strike{ID: 2, Fault: "pause:one", State: history.Planned, Optional: true})
+
+		var res Results
+		res.judgeIdleFaults(rec)
+		if len(res.Notes) != want || !strings.Contains(res.Notes[0], "kill:one") {
+			t.Errorf("stopped at a violation: %v; notes %q", stopped, res.Notes)
+		}
+	}
+}

@@ -51,6 +51,8 @@ type RunInfo struct {
 	Host       map[string]string `json:"host"`
 	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
+	// StoppedAtViolation is true if [Test].FailFast ended the load early.
+	StoppedAtViolation bool `json:"stopped_at_violation,omitempty"`
 }
 
 // FromGoTest reports whether package harnesstest created the run. Its target and workload exist only in that test, so the command line

@@ -317,6 +317,7 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 	cancel()
 	r.watcher.phase(PhaseHeal, "", healedBy)
 	group.Wait()
+	r.info.StoppedAtViolation = r.caught.Load()
 }
 
 // healErrors returns the errors of failed heals. After one, the cluster is not in a state for final reads.
