@@ -14,6 +14,7 @@ type printer struct {
 	out     bytes.Buffer
 	width   int
 	drawn   int // see draw
+	faults  int // the most faults in a timeline; 0 means all
 	style   style
 	program string
 	page    string

@@ -27,6 +27,17 @@ type TextOptions struct {
 // lines, unless options.Full asks for all facts. No line is wider than options.Width, except for a single long word of a
 // command or path, which must stay whole to be pasted.
 func Text(w io.Writer, in Input, options TextOptions) error {
+	text := renderText(in, options, maxTextFaults)
+	for faults := maxTextFaults; faults > 0 && !options.Full && bytes.Count(text, []byte("\n")) >= screenLines; faults-- {
+		in.Info.TuningDocs = nil // the descriptions of parameters matter less than any fault, so they go first
+		text = renderText(in, options, faults)
+	}
+	_, err := w.Write(text)
+	return err
+}
+
+// renderText returns the output of [Text]. Unless options.Full is set, its timeline has at most the given number of faults.
+func renderText(in Input, options TextOptions, faults int) []byte {
 	p := newPrinter(options)
 	below := 1 // commands at the end
 	if options.Runs == "" {
@@ -40,6 +51,7 @@ func Text(w io.Writer, in Input, options TextOptions) error {
 		p.full(in)
 	} else {
 		p.drawn = maxTextOps
+		p.faults = faults
 		p.trouble(in.Results)
 		p.counterexample(in)
 		above := p.out.Len()
@@ -50,8 +62,7 @@ func Text(w io.Writer, in Input, options TextOptions) error {
 			p.ending(in, below)
 		}
 	}
-	_, err := w.Write(p.out.Bytes())
-	return err
+	return p.out.Bytes()
 }
 
 // fullText is everything that [Text] can say, for CI services.
@@ -63,11 +74,15 @@ func fullText(in Input) string {
 
 // The most rows of the tables in the terminal. The page shows more.
 const (
-	maxTextRows  = 12
-	maxTextKinds = 4
-	maxTextOps   = 6
-	maxTextLines = 20
+	maxTextRows   = 12
+	maxTextKinds  = 4
+	maxTextOps    = 6
+	maxTextLines  = 20
+	maxTextFaults = 4
 )
+
+// screenLines is the height of a small terminal. The prompt takes the last line.
+const screenLines = 24
 
 // verdict writes the verdict and what came out.
 func (p *printer) verdict(r harness.Results, summary string) {
@@ -193,12 +208,17 @@ func alsoText(findings []harness.Finding) string {
 }
 
 func (p *printer) drawing(f harness.Finding, r harness.Results) {
+	var omitted int
+	r.Faults, omitted = nearestFaults(f, r.Faults, p.faults)
 	text := draw(f, r, p.width-6, p.drawn, p.style)
 	if text == "" {
 		return
 	}
 	for line := range strings.Lines(text) {
 		p.line("    " + strings.TrimSuffix(line, "\n"))
+	}
+	if omitted > 0 {
+		p.line("    " + p.style.dim("… "+harness.Counted(omitted, "more fault")+" in the HTML report"))
 	}
 	p.line("")
 }

@@ -209,3 +209,25 @@ func TestSilenceOfReadsAndWrites(t *testing.T) {
 		}
 	}
 }
+
+func TestATimelineOfManyFaultsFitsOnAScreen(t *testing.T) {
+	in := violation(400)
+	r := &in.Results
+	r.Faults = nil
+	r.Findings[0].Faults = nil
+	for id := range 30 {
+		start := 11500 + 15*float64(id)
+		r.Faults = append(r.Faults, harness.FaultResult{ID: id, Fault: "pause:one", State: "healed", TookEffect: true,
+			Nodes: []string{fmt.Sprint("m", id)}, StartMS: start, EndMS: new(start + 10)})
+		r.Findings[0].Faults = append(r.Findings[0].Faults, id)
+	}
+
+	text := textOf(t, in, TextOptions{})
+	omitted := fmt.Sprintf("… %d more faults", 30-strings.Count(text, " was paused"))
+	if strings.Count(text, "\n") >= screenLines || !strings.Contains(text, "m29 was paused") || !strings.Contains(text, omitted) {
+		t.Errorf("want one screen with the last fault and %q:\n%s", omitted, text)
+	}
+	if full := textOf(t, in, TextOptions{Full: true}); strings.Count(full, " was paused") != 30 {
+		t.Errorf("the full text omits faults:\n%s", full)
+	}
+}
