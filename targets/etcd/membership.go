@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -38,7 +39,16 @@ func remove(ctx context.Context, c *nodes.Cluster, node string) error {
 // joined.
 func add(ctx context.Context, c *nodes.Cluster, node string) error {
 	err := onOther(ctx, c, node, func(ctx context.Context, etcd *clientv3.Client) error {
-		_, err := etcd.MemberAdd(ctx, []string{peerURL(node)})
+		// An attempt that timed out may have succeeded. etcd would then reject this one for lack of a quorum, not as a duplicate.
+		members, err := etcd.MemberList(ctx)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(members.Members, func(m *pb.Member) bool { return nameOf(m) == node }) {
+			return nil
+		}
+
+		_, err = etcd.MemberAdd(ctx, []string{peerURL(node)})
 		if errors.Is(err, rpctypes.ErrPeerURLExist) {
 			return nil
 		}

@@ -219,7 +219,8 @@ func leader(ctx context.Context, n *nodes.Node) (name string, err error) {
 	return name, err
 }
 
-// current returns nil if all nodes have applied the same entries.
+// current returns nil if all nodes are at the same revision. It does not compare their applied indexes, because a node that has just
+// installed a snapshot reports its earlier index until it applies another entry.
 func current(ctx context.Context, c *nodes.Cluster) error {
 	var first *pb.StatusResponse
 	var errs []error
@@ -230,7 +231,7 @@ func current(ctx context.Context, c *nodes.Cluster) error {
 			errs = append(errs, fmt.Errorf("%s: %w", n.Name(), err))
 		case first == nil:
 			first = here
-		case here.RaftAppliedIndex != first.RaftAppliedIndex || here.Header.Revision != first.Header.Revision:
+		case here.Header.Revision != first.Header.Revision:
 			errs = append(errs, fmt.Errorf("the nodes have not converged: %s has applied index %d (revision %d), "+
 				"but another node has index %d (revision %d)", n.Name(),
 				here.RaftAppliedIndex, here.Header.Revision, first.RaftAppliedIndex, first.Header.Revision))
