@@ -207,12 +207,20 @@ func (c *Cluster) Recovered(ctx context.Context) error {
 	if c.spec.Current == nil {
 		return nil
 	}
+
+	var cause error
 	for {
 		asking, cancel := context.WithTimeout(ctx, askLimit)
 		err := c.spec.Current(asking, c)
 		cancel()
-		if err == nil || !harness.Wait(ctx, readyPace) {
-			return err
+		if err == nil {
+			return nil
+		}
+		if cause == nil || ctx.Err() == nil { // an attempt that was cut short says nothing
+			cause = err
+		}
+		if !harness.Wait(ctx, readyPace) {
+			return cause
 		}
 	}
 }
