@@ -119,7 +119,7 @@ func originOf(in Input) time.Time {
 }
 
 // logOrigin returns time 0 of the history on the clock that wrote a log. The clock of a simulated server is a whole number of days
-// ahead of the history's, unless a certificate determined its date; the lines of such a log get the wrong time of day.
+// ahead of the history's, unless a short-lived certificate determined its date; the lines of such a log get the wrong time of day.
 func logOrigin(in Input, log []byte) time.Time {
 	origin := originOf(in)
 	if in.Info.Runtime != harness.VirtualRuntime {

@@ -40,7 +40,13 @@ func startDate(setting string, shown []string) time.Time {
 	if defaultDate.After(validFrom.Add(margin)) && defaultDate.Before(validUntil.Add(-margin)) {
 		return defaultDate
 	}
-	return validFrom.Add(margin)
+
+	// Reports assume that a simulation starts at midnight when they place log lines on the timeline.
+	start := validFrom.Add(margin)
+	if midnight := start.Truncate(24 * time.Hour).Add(24 * time.Hour); midnight.Before(validUntil.Add(-margin)) {
+		return midnight
+	}
+	return start
 }
 
 // certificateExtensions are those of the files that are read in a shown directory.
