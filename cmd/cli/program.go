@@ -26,6 +26,21 @@ func (p serverFlags) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&p.Speaks, "speaks", p.Speaks, "`PROTOCOL` that your server speaks: "+strings.Join(program.Protocols(), ", "))
 	flags.Var(commandFlag{&p.Client}, "client",
 		"command that starts a custom client for your server, as an alternative to --speaks; the client exchanges JSON lines with capsize")
+	flags.StringArrayVar(&p.Calls, "call", p.Calls,
+		"request that your server needs for an operation, as `OPERATION=TEMPLATE` (repeatable), such as 'read=GET /{key} -> .value'")
+	flags.StringArrayVar(&p.Headers, "header", p.Headers,
+		"`HEADER` that is added to each HTTP request (repeatable), such as 'Authorization: Bearer {env:TOKEN}'")
+	flags.StringVar(&p.EmptyIf, "empty-if", p.EmptyIf, "`REGEXP` that matches your server's response when a key has no value")
+	flags.StringVar(&p.MismatchIf, "mismatch-if", p.MismatchIf,
+		"`REGEXP` that matches your server's response when the condition of a compare-and-set or a lock operation does not hold")
+	flags.StringVar(&p.FailedIf, "failed-if", p.FailedIf,
+		"`REGEXP` that matches your server's response when a request certainly had no effect; other errors are indeterminate")
+	flags.BoolVar(&p.NoContract, "no-contract", p.NoContract, "do not check, before the run, that your server supports the workload's operations")
+	flags.StringVar(&p.Ready, "ready", p.Ready, "`REQUEST` template or shell command that succeeds when a node of your server is ready")
+	flags.StringVar(&p.Leader, "leader", p.Leader,
+		"`REQUEST` template or shell command whose result names the leader of your cluster, such as 'GET /status -> .leader.id'")
+	flags.StringArrayVar(&p.Files, "file", p.Files,
+		"write a file on each node before your server starts, as `PATH=CONTENT` (repeatable); the content may contain placeholders")
 	flags.IntVar(&p.Port, "port", p.Port, "port that your server listens on (default: the protocol's standard port, or 8080)")
 	flags.StringVar(&p.Login, "login", p.Login,
 		"credentials that clients use to log in to your server, as `USER:PASSWORD/DB`; each part is optional")

@@ -84,8 +84,9 @@ func (c Command) Name() string {
 
 // IsProgram reports whether the plan describes its server itself, instead of naming a target.
 func (p Plan) IsProgram() bool {
-	return len(p.Run)+len(p.Client)+len(p.Show) > 0 || p.Port != 0 || p.Failover != 0 ||
-		p.Speaks+p.Login+p.Promises+p.Empty+p.Formed+p.StopSignal != ""
+	return len(p.Run)+len(p.Client)+len(p.Show)+len(p.Calls)+len(p.Headers)+len(p.Files)+len(p.Roles) > 0 ||
+		p.Speaks+p.Login+p.Promises+p.Empty+p.Formed+p.StopSignal+p.EmptyIf+p.MismatchIf+p.FailedIf+p.Ready+p.Leader != "" ||
+		p.Port != 0 || p.Failover != 0
 }
 
 // Server returns a plan with only the keys that describe the server.
@@ -93,7 +94,8 @@ func (p Plan) Server() Plan {
 	return Plan{
 		Target: p.Target, Run: p.Run, Empty: p.Empty, Formed: p.Formed, Speaks: p.Speaks, Client: p.Client, Port: p.Port,
 		Login: p.Login, Promises: p.Promises, Show: p.Show, Env: p.Env, Runtime: p.Runtime, Image: p.Image, StartTimeout: p.StartTimeout,
-		StopSignal: p.StopSignal, Failover: p.Failover,
+		StopSignal: p.StopSignal, Failover: p.Failover, Calls: p.Calls, Headers: p.Headers, EmptyIf: p.EmptyIf,
+		MismatchIf: p.MismatchIf, FailedIf: p.FailedIf, Files: p.Files, Ready: p.Ready, Leader: p.Leader, NoContract: p.NoContract, Roles: p.Roles,
 	}
 }
 
@@ -104,10 +106,21 @@ func (p Plan) Commands() (lines []string) {
 	}
 	for _, key := range [][2]string{
 		{"run", p.Run.String()}, {"empty", p.Empty}, {"formed", p.Formed}, {"client", p.Client.String()},
-		{"login", p.Login}, {"show", Command(p.Show).String()}, {"env", Command(p.Env).String()},
+		{"ready", p.Ready}, {"leader", p.Leader}, {"login", p.Login}, {"headers", Command(p.Headers).String()},
+		{"show", Command(p.Show).String()}, {"env", Command(p.Env).String()}, {"files", Command(p.Files).String()},
 	} {
 		if key[1] != "" {
 			lines = append(lines, key[0]+": "+strings.TrimSpace(key[1]))
+		}
+	}
+
+	for _, role := range p.Roles {
+		own := role.Plan.Commands()
+		if role.Plan.Image != "" {
+			own = append(own, "image: "+role.Plan.Image)
+		}
+		for _, line := range own {
+			lines = append(lines, role.Name+"."+line)
 		}
 	}
 	return lines

@@ -77,7 +77,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 			continue
 		}
 		command := "capsize nightly " + shell.Path(name)
-		if valueOf(root, "run") != nil {
+		if valueOf(root, "run") != nil || valueOf(root, "roles") != nil {
 			command += report.AllowCommand
 		}
 		return p, advice.Refuse("%s is not a plan for a single run: the key %q is allowed only in nightly plans", name, key).Try(command)
@@ -212,7 +212,19 @@ func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err
 		p.Show, err = f.list(value, anyWord)
 		return err
 	case key.Value == "env":
-		p.Env, err = f.variables(value)
+		p.Env, err = f.pairs(value, "=", func(text string) error { _, err := harness.Environ([]string{text}); return err })
+		return err
+	case key.Value == "calls":
+		p.Calls, err = f.pairs(value, "=", anyWord)
+		return err
+	case key.Value == "headers":
+		p.Headers, err = f.pairs(value, ": ", anyWord)
+		return err
+	case key.Value == "files":
+		p.Files, err = f.pairs(value, "=", anyWord)
+		return err
+	case key.Value == "roles":
+		p.Roles, err = f.roles(value)
 		return err
 	case key.Value == "schedule":
 		p.Schedule, err = yamlfile.DecodeList[nemesis.Line](string(f), value, `{at: 5s, for: 3s, fault: "partition:leader"}`)
@@ -248,17 +260,18 @@ func asMeant(key, value yaml.Node) string {
 	return ""
 }
 
-// variables reads variables of the environment: a list as on the command line, or keys with values.
-func (f planFile) variables(value *yaml.Node) ([]string, error) {
+// pairs reads a mapping, and joins each name to its value with the separator. It also accepts a list of such texts, as on the command
+// line, and checks each of those.
+func (f planFile) pairs(value *yaml.Node, separator string, check func(string) error) ([]string, error) {
 	if value.Kind != yaml.MappingNode {
-		return f.list(value, func(text string) error { _, err := harness.Environ([]string{text}); return err })
+		return f.list(value, check)
 	}
 	var all []string
 	for i := 0; i+1 < len(value.Content); i += 2 {
 		if value.Content[i+1].Kind != yaml.ScalarNode {
 			return nil, f.errorf(value.Content[i+1], "expected a single value, not a list or a mapping")
 		}
-		all = append(all, value.Content[i].Value+"="+value.Content[i+1].Value)
+		all = append(all, value.Content[i].Value+separator+value.Content[i+1].Value)
 	}
 	return all, nil
 }

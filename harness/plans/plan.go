@@ -39,6 +39,23 @@ type Plan struct {
 	StopSignal string `yaml:"stop_signal,omitempty"`
 	// Failover is the server's harness.About.Failover.
 	Failover time.Duration `yaml:"failover,omitempty"`
+	// Calls holds the templates of the server's requests, as OPERATION=TEMPLATE.
+	Calls   []string `yaml:"calls,omitempty"`
+	Headers []string `yaml:"headers,omitempty"` // of HTTP requests, as NAME: VALUE
+	// EmptyIf, MismatchIf and FailedIf are regular expressions for the responses to Calls. They recognize that a key has no value,
+	// that a condition did not hold, and that a request certainly had no effect.
+	EmptyIf    string `yaml:"empty_if,omitempty"`
+	MismatchIf string `yaml:"mismatch_if,omitempty"`
+	FailedIf   string `yaml:"failed_if,omitempty"`
+	// Files holds the files that are written on each node, as PATH=CONTENT.
+	Files []string `yaml:"files,omitempty"`
+	// Ready and Leader are templates or commands. One succeeds when a node serves, and the other names the leaders that it knows.
+	Ready  string `yaml:"ready,omitempty"`
+	Leader string `yaml:"leader,omitempty"`
+	// NoContract skips the check that the server's operations mean what capsize assumes.
+	NoContract bool `yaml:"no_contract,omitempty"`
+	// Roles describes a cluster whose nodes run different servers. It replaces Run.
+	Roles Roles `yaml:"roles,omitempty"`
 
 	Workload      string         `yaml:"workload,omitempty"`
 	Nemesis       string         `yaml:"nemesis,omitempty"`
@@ -86,6 +103,9 @@ func (p Plan) Under(q Plan) Plan {
 		p.Nemesis, p.Schedule, p.ScheduleFile = q.Nemesis, q.Schedule, q.ScheduleFile
 	}
 	p.Env = slices.Concat(q.Env, p.Env) // the last one of a name counts
+	p.Calls = overlay(q.Calls, p.Calls, "=")
+	p.Headers = overlay(q.Headers, p.Headers, ":")
+	p.Files = overlay(q.Files, p.Files, "=")
 	p.File = cmp.Or(p.File, q.File)
 
 	given := map[string]bool{}
@@ -102,6 +122,15 @@ func (p Plan) Under(q Plan) Plan {
 	maps.Copy(given, q.Given)
 	p.Given = given
 	return p
+}
+
+// overlay returns the pairs of base whose names top does not have, followed by top.
+func overlay(base, top []string, separator string) []string {
+	isReplaced := func(pair string) bool {
+		name, _, _ := strings.Cut(pair, separator)
+		return slices.ContainsFunc(top, func(other string) bool { return strings.HasPrefix(other, name+separator) })
+	}
+	return append(slices.DeleteFunc(slices.Clone(base), isReplaced), top...)
 }
 
 // zeroIsValue has the keys for which an explicit zero overrides a plan file or a recommendation, as "--rate 0" does.
