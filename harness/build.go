@@ -2,18 +2,23 @@ package harness
 
 import (
 	"context"
+	"strings"
 	"time"
 )
 
-// Builder is an optional interface of a [Target] that compiles its server. Build is called before every run, outside the start
-// timeout, so it should remember its result. [Target].Start receives the executable as [Env].Server.
+// Builder is an optional interface of a [Target] that compiles its servers. Build is called before every run, outside the start
+// timeout, so it should remember its result. [Target].Start receives the executables as [Env].Servers.
 //
 // In the virtual runtime, Build and Start are called in different processes.
 type Builder interface {
-	// Build returns the server for a runtime, or the zero value if that runtime needs no build. It reports what it is doing to
-	// progress, one call at a time.
-	Build(ctx context.Context, runtime string, progress func(string)) (Executable, error)
+	// Build returns the servers for a runtime, or none if that runtime needs no build. It reports what it is doing to progress, one
+	// call at a time.
+	Build(ctx context.Context, runtime string, progress func(string)) (Servers, error)
 }
+
+// Servers holds the executables that a [Builder] has built, by the name of the role that runs each. The server of a target without
+// roles has the key "".
+type Servers map[string]Executable
 
 // Executable is a server that a [Builder] has built.
 type Executable struct {
@@ -30,31 +35,45 @@ const (
 	serverSourceKey = "server source"
 )
 
-// SetServer records the executable that the run uses. It does nothing for the zero value.
-func (info *RunInfo) SetServer(e Executable) {
-	for key, value := range map[string]string{serverHashKey: e.SHA256, serverGoKey: e.GoVersion, serverSourceKey: e.Source} {
-		if value != "" {
-			info.Versions[key] = value
+// serverKey returns one of those keys for a role, such as "server sha256 db".
+func serverKey(key, role string) string { return strings.TrimSpace(key + " " + role) }
+
+// SetServers records the executables that the run uses.
+func (info *RunInfo) SetServers(servers Servers) {
+	for role, e := range servers {
+		for key, value := range map[string]string{serverHashKey: e.SHA256, serverGoKey: e.GoVersion, serverSourceKey: e.Source} {
+			if value != "" {
+				info.Versions[serverKey(key, role)] = value
+			}
 		}
 	}
 }
 
-// Server returns the executable that the run used, without its path. It is the zero value if the target built none.
-func (info *RunInfo) Server() Executable {
-	return Executable{SHA256: info.Versions[serverHashKey], GoVersion: info.Versions[serverGoKey], Source: info.Versions[serverSourceKey]}
+// Servers returns the executables that the run used, without their paths. There are none if the target built none.
+func (info *RunInfo) Servers() Servers {
+	servers := Servers{}
+	for key, hash := range info.Versions {
+		if role, isHash := strings.CutPrefix(key, serverHashKey); isHash {
+			role = strings.TrimSpace(role)
+			servers[role] = Executable{
+				SHA256: hash, GoVersion: info.Versions[serverKey(serverGoKey, role)], Source: info.Versions[serverKey(serverSourceKey, role)],
+			}
+		}
+	}
+	return servers
 }
 
-// Build returns the server of a test: Test.Server if that is set, and otherwise what the target builds, if it is a [Builder].
+// Build returns the servers of a test: Test.Servers if it has any, and otherwise what the target builds, if it is a [Builder].
 // Progress is reported to Test.Watch and Test.Log. [Run] calls Build itself.
-func Build(ctx context.Context, test Test) (Executable, error) {
+func Build(ctx context.Context, test Test) (Servers, error) {
 	builder, builds := test.Target.(Builder)
-	if !builds || test.Server.Path != "" {
-		return test.Server, nil
+	if !builds || len(test.Servers) > 0 {
+		return test.Servers, nil
 	}
 
 	began := time.Now()
 	secrets := secretsOf(test.Target, test.Env)
-	server, err := builder.Build(ctx, test.runtime(), func(detail string) {
+	servers, err := builder.Build(ctx, test.runtime(), func(detail string) {
 		detail = secrets.Redact(detail)
 		if test.Log != nil {
 			test.Log.Info("progress", "detail", detail)
@@ -63,5 +82,8 @@ func Build(ctx context.Context, test Test) (Executable, error) {
 			test.Watch(Status{Phase: PhaseBuild, PhaseDetail: detail, Elapsed: time.Since(began)})
 		}
 	})
-	return server, secrets.Error(err)
+	if err != nil {
+		return nil, secrets.Error(err)
+	}
+	return servers, nil
 }

@@ -55,10 +55,10 @@ func Run(ctx context.Context, test Test) (Results, error) {
 	if err != nil {
 		return Results{}, err
 	}
-	if test.Server, err = Build(ctx, test); err != nil {
+	if test.Servers, err = Build(ctx, test); err != nil {
 		return Results{}, err
 	}
-	if test.Runtime != NativeRuntime && test.Server.Path == "" { // native nodes and built servers inherit nothing
+	if test.Runtime != NativeRuntime && len(test.Servers) == 0 { // native nodes and built servers inherit nothing
 		unset, err := setEnv(test.Env)
 		defer unset()
 		if err != nil {
@@ -134,7 +134,7 @@ func newRun(test Test, schedule [][]Strike, folder store.Folder) (*run, error) {
 		return nil, err
 	}
 	r := &run{test: test, folder: folder, schedule: schedule, info: newInfo(test, folder.ID()), events: events}
-	r.info.SetServer(test.Server)
+	r.info.SetServers(test.Servers)
 	r.secrets = secretsOf(test.Target, r.info.Env)
 	r.test.Log = r.secrets.Logger(test.Log)
 	r.lost, r.lose = context.WithCancelCause(context.Background())

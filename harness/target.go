@@ -133,7 +133,8 @@ type Env struct {
 	Runtime string // one of the target's About.Runtimes; "" means the first
 	Image   string // the container image; "" means the target's own
 	Tuning  Tuning // only in virtual time, with values from [SettingsOf]
-	Server  string // the path of the executable that a [Builder] has built for this run; "" if it has built none
+	// Servers are the executables that a [Builder] has built for this run. In virtual time they have only their paths.
+	Servers Servers
 	// Variables are those of [Test].Env, as NAME=VALUE, for nodes that do not inherit the environment of this process.
 	Variables []string
 	// DiskLimit is the size in bytes of each node's disk, if a fault is going to fill it; 0 means no limit.

@@ -35,8 +35,8 @@ type Test struct {
 	Runtime string // one of the target's About.Runtimes; "" means the first
 	Image   string // the container image, instead of the target's own
 	Tuning  Tuning // of a cluster in virtual time
-	// Server is an earlier result of [Build] for this target and runtime. Without it, the run calls Build.
-	Server Executable
+	// Servers is an earlier result of [Build] for this target and runtime. Without it, the run calls Build.
+	Servers Servers
 	// Env has variables of the environment for the nodes: NAME=VALUE, or NAME for one that this process may have. In virtual
 	// time and in namespaces they get no others. Otherwise they are set in this process while the run lasts.
 	// The run's files have each entry as it is given here, so pass a secret by NAME.

@@ -20,8 +20,8 @@ type builtServer struct {
 
 func (s builtServer) About() harness.About { return s.about }
 
-func (builtServer) Build(context.Context, string, func(string)) (harness.Executable, error) {
-	return harness.Executable{}, nil
+func (builtServer) Build(context.Context, string, func(string)) (harness.Servers, error) {
+	return nil, nil
 }
 
 // searchedLanes returns the strikes of every lane that the search plans for a server in 200 seeds.

@@ -3,14 +3,17 @@ package cli
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 )
 
-// build returns the server of a test, and shows the progress if it has to be built.
-func (a *app) build(ctx context.Context, test harness.Test) (harness.Executable, error) {
+// build returns the servers of a test, and shows the progress if they have to be built.
+func (a *app) build(ctx context.Context, test harness.Test) (harness.Servers, error) {
 	view := a.newLiveView()
 	defer view.Clear()
 	test.Watch = func(s harness.Status) { view.Show(progress{done: s.PhaseDetail}) }
@@ -18,16 +21,16 @@ func (a *app) build(ctx context.Context, test harness.Test) (harness.Executable,
 }
 
 // buildPlan is build for a plan. It also refuses a plan that no run could use.
-func (a *app) buildPlan(ctx context.Context, p plans.Plan) (harness.Executable, error) {
+func (a *app) buildPlan(ctx context.Context, p plans.Plan) (harness.Servers, error) {
 	test, _, err := a.resolve(p)
 	if err != nil {
-		return harness.Executable{}, err
+		return nil, err
 	}
 	return a.build(ctx, test)
 }
 
-// buildJob builds the server of a job in this process, so that all runs of a command use the same executable even if its source is
-// edited meanwhile. If the build fails, buildJob returns the job's result.
+// buildJob builds the servers of a job in this process, so that all runs of a command use the same executables even if their source
+// is edited meanwhile. If the build fails, buildJob returns the job's result.
 func (a *app) buildJob(ctx context.Context, job *pool.Job, progress *soFar) (failed *pool.Result) {
 	target, _ := a.parts().TargetOf(job.Plan)
 	if _, builds := target.(harness.Builder); !builds {
@@ -43,7 +46,7 @@ func (a *app) buildJob(ctx context.Context, job *pool.Job, progress *soFar) (fai
 		reported = true
 		progress.building.Store(&s.PhaseDetail)
 	}
-	job.Server, err = harness.Build(ctx, test)
+	job.Servers, err = harness.Build(ctx, test)
 	if reported {
 		progress.building.Store(nil)
 	}
@@ -57,4 +60,14 @@ func (a *app) buildJob(ctx context.Context, job *pool.Job, progress *soFar) (fai
 		return &pool.Result{Job: *job, Err: err, Exit: ExitUsage}
 	}
 	return &pool.Result{Job: *job, Err: err, Exit: ExitEnvironment}
+}
+
+// buildsOf identifies built servers in a few characters each, as in "build 0123456789" or "app build 0123456789, db build 9876543210".
+func buildsOf(servers harness.Servers) string {
+	var builds []string
+	for _, role := range slices.Sorted(maps.Keys(servers)) {
+		hash := servers[role].SHA256
+		builds = append(builds, strings.TrimSpace(role+" build "+hash[:min(len(hash), 10)]))
+	}
+	return strings.Join(builds, ", ")
 }

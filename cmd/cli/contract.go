@@ -46,7 +46,7 @@ Exit codes:
 				return err
 			}
 			test.Runtime = harness.NativeRuntime
-			if test.Server, err = a.build(c.Context(), test); err != nil {
+			if test.Servers, err = a.build(c.Context(), test); err != nil {
 				return err
 			}
 			return program.Examine(c.Context(), test, func(sentence string, broken error) {

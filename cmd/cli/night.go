@@ -269,8 +269,8 @@ func versionOf(dir string) string {
 	if server := info.Versions["server"]; server != "" {
 		return server
 	}
-	if hash := info.Server().SHA256; hash != "" {
-		return "build " + hash[:min(len(hash), 10)]
+	if builds := buildsOf(info.Servers()); builds != "" {
+		return builds
 	}
 	if info.Command != "" {
 		return ""

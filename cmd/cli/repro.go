@@ -245,10 +245,10 @@ type repetition struct {
 	knownViolation
 	repro
 	recurrence
-	server harness.Executable // as it is now
-	exact  bool               // each run is the same, so one is enough
-	begun  int
-	why    error // why the first run without results had none
+	servers harness.Servers // as they are now
+	exact   bool            // each run is the same, so one is enough
+	begun   int
+	why     error // why the first run without results had none
 }
 
 func (a *app) repro(ctx context.Context, ref string, r repro) error {
@@ -260,7 +260,7 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 		return err
 	}
 	rep := &repetition{app: a, knownViolation: s, repro: r}
-	if rep.server, err = a.buildPlan(ctx, s.plan); err != nil {
+	if rep.servers, err = a.buildPlan(ctx, s.plan); err != nil {
 		return err
 	}
 	if s.plan.Runtime == harness.VirtualRuntime {
@@ -391,7 +391,7 @@ func (r *repetition) tell() {
 			name += " --violation " + report.Quoted(r.violation)
 		}
 		bisect := report.BisectCommand(name + runs)
-		if r.plan.IsProgram() && r.server.Path != "" { // repro builds the server of each commit
+		if r.plan.IsProgram() && len(r.servers) > 0 { // repro builds the server of each commit
 			bisect = "git bisect run " + report.Advice("capsize repro ") + name + runs + " --bisect"
 		} else if r.plan.IsProgram() { // it is the user's server that changes
 			bisect = "git bisect run " + shell.Script(report.Advice("make || exit 125; capsize repro"), name+runs, "--bisect")

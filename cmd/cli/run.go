@@ -224,7 +224,7 @@ func (a *app) runJob(ctx context.Context, job pool.Job, out string) (harness.Res
 		return harness.Results{}, err
 	}
 	test.Out, test.Argv = out, os.Args
-	test.Server = job.Server
+	test.Servers = job.Servers
 	test.Budget = harness.CheckOptionsOf(ctx).Budget
 	return a.perform(ctx, test, p, !job.SkipReports)
 }
@@ -258,7 +258,7 @@ func (a *app) execute(ctx context.Context, test harness.Test, p plans.Plan) (har
 		a.logger().Info("simulated nodes receive only the environment variables set with --env", "env", test.Env)
 		if a.soFar == nil {
 			var err error
-			if test.Server, err = a.build(ctx, test); err != nil {
+			if test.Servers, err = a.build(ctx, test); err != nil {
 				return harness.Results{}, err
 			}
 			var stop func()

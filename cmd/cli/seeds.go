@@ -11,15 +11,13 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // chooseSeeds decides whether the recorded seed is repeated, or others are searched.
 func (r *repetition) chooseSeeds() {
-	program, server, _ := strings.Cut(r.plan.Program, "+")
-	sameProgram := program != "" && program == virtualtime.BuildID()
-	if sameProgram && server == r.server.SHA256 {
+	changed := r.plan.CheckProgram(r.servers)
+	if changed == nil {
 		r.exact = true
 		return
 	}
@@ -27,11 +25,7 @@ func (r *repetition) chooseSeeds() {
 	if !r.given {
 		r.runs = plans.OtherSeeds
 	}
-	cause := "the run was recorded by a different build"
-	if sameProgram {
-		cause = "the server has changed since the run was recorded"
-	}
-	fmt.Fprintf(r.stderr, "%s, so its seed may not reproduce it; trying %s\n", cause, harness.Counted(r.runs, "seed"))
+	fmt.Fprintf(r.stderr, "%v, so its seed may not reproduce it; trying %s\n", changed, harness.Counted(r.runs, "seed"))
 }
 
 // sameHistory reports whether two runs have recorded the same, byte for byte.

@@ -46,6 +46,7 @@ func (a *app) runVirtual(ctx context.Context, test harness.Test, p plans.Plan) (
 // recordingPlan removes from a plan what only this process needs, so that the recording process gets the same input with and
 // without it. The environment variables reach that process through its environment, unless the nodes are separate processes.
 func recordingPlan(p plans.Plan, test harness.Test) plans.Plan {
+	p = p.WithVersionsOf(test.Servers) // as when the run is reproduced
 	p.FailFast = false
 	if _, builds := test.Target.(harness.Builder); !builds {
 		p.Env = nil

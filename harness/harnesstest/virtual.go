@@ -72,7 +72,7 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 	if *seedFlag != "" {
 		s.seeds = 1
 	}
-	test.Server, _ = harness.Build(t.Context(), test) // before the time limit begins; if it fails, so does the first run
+	test.Servers, _ = harness.Build(t.Context(), test) // before the time limit begins; if it fails, so does the first run
 	withSeed := func(seed uint64) harness.Test {
 		one := test
 		one.Seed = seed

@@ -30,6 +30,7 @@ const simulatedServerRate = 100
 
 func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	p.Program = "" // it is about an earlier run
+	p.Roles = c.withExactTargets(p.Roles)
 	target, err := c.TargetOf(p)
 	if err != nil {
 		return p, p, err

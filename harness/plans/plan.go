@@ -79,7 +79,7 @@ type Plan struct {
 	// Expect is "violation" in the plan of a known bug. Only nights read it.
 	Expect string `yaml:"expect,omitempty"`
 	// Program is the hash of the program that made a recorded run in virtual time. Only with it does the seed give the
-	// same history. If the target built a server, "+" and the SHA-256 of that server follow.
+	// same history. The hash of each server that the target built follows; see [Plan.CheckProgram].
 	Program string `yaml:"program,omitempty"`
 
 	ScheduleFile string          `yaml:"-"` // has the strikes, as [nemesis.ReadSchedule] reads them

@@ -1,6 +1,7 @@
 package plans_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -12,7 +13,7 @@ import (
 func TestASavedPlanPinsTheServer(t *testing.T) {
 	folder := store.Folder{Dir: t.TempDir()}
 	info := harness.RunInfo{Versions: map[string]string{}}
-	info.SetServer(harness.Executable{SHA256: "abc", Source: "example.com/db@v1.2.3"})
+	info.SetServers(harness.Servers{"": {SHA256: "abc", Source: "example.com/db@v1.2.3"}})
 	if err := folder.WriteJSON(store.RunFile, info); err != nil {
 		t.Fatal(err)
 	}
@@ -28,6 +29,51 @@ func TestASavedPlanPinsTheServer(t *testing.T) {
 		}
 		if p.Run[4] != "example.com/db@latest" {
 			t.Errorf("Save changed the caller's command to %s", p.Run)
+		}
+	}
+}
+
+func TestASavedPlanPinsTheServerOfEachRole(t *testing.T) {
+	app := harness.Executable{SHA256: "abc"}
+	db := harness.Executable{SHA256: "def", Source: "example.com/db@v1.2.3"}
+	other := harness.Executable{SHA256: "123"}
+
+	folder := store.Folder{Dir: t.TempDir()}
+	info := harness.RunInfo{Versions: map[string]string{}}
+	info.SetServers(harness.Servers{"app": app, "db": db})
+	if err := folder.WriteJSON(store.RunFile, info); err != nil {
+		t.Fatal(err)
+	}
+	p := plans.Plan{Runtime: harness.VirtualRuntime, Roles: plans.Roles{
+		{Name: "db", Plan: plans.Plan{Run: plans.Command{"go", "run", "example.com/db@latest"}}},
+		{Name: "app", Plan: plans.Plan{Run: plans.Command{"go", "run", "./app"}}},
+	}}
+	if err := p.Save(folder, "a plan"); err != nil {
+		t.Fatal(err)
+	}
+	saved, err := plans.Read(folder.Path(store.ReproFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if saved.Roles[0].Plan.Run[2] != db.Source || saved.Roles[1].Plan.Run[2] != "./app" {
+		t.Errorf("the saved commands are %s and %s", saved.Roles[0].Plan.Run, saved.Roles[1].Plan.Run)
+	}
+	if command := p.Roles[0].Plan.Run; command[2] != "example.com/db@latest" {
+		t.Errorf("Save changed the caller's command to %s", command)
+	}
+
+	if virtualtime.BuildID() == "" {
+		t.Skip("only an ELF executable has a build ID")
+	}
+	for want, servers := range map[string]harness.Servers{
+		"<nil>": {"app": app, "db": db},
+		"the server of the role db has changed since the run was recorded":         {"app": app, "db": other},
+		"the servers of the roles app, db have changed since the run was recorded": {"app": db, "db": app},
+		"the server has changed since the run was recorded":                        {"app": app},
+	} {
+		if got := fmt.Sprint(saved.CheckProgram(servers)); got != want {
+			t.Errorf("CheckProgram(%v) = %s, want %s", servers, got, want)
 		}
 	}
 }

@@ -94,13 +94,13 @@ func facts(in Input) []fact {
 // ranText says which server ran and in which way, or returns "" if capsize brought it along.
 func ranText(info harness.RunInfo) string {
 	way := map[string]string{harness.NativeRuntime: "namespaces", harness.ContainerRuntime: "containers"}[info.Runtime]
-	if info.Runtime == harness.VirtualRuntime && info.Server().SHA256 != "" {
+	if info.Runtime == harness.VirtualRuntime && len(info.Servers()) > 0 {
 		way = "simulation"
 	}
 	if way == "" || len(info.Nodes) == 0 {
 		return ""
 	}
-	server := cmp.Or(info.Versions["server"], info.Server().Source)
+	server := cmp.Or(info.Versions["server"], info.Servers()[""].Source)
 	parts := []string{server, info.Versions["program"], harness.Counted(len(info.Nodes), "node") + " in " + way}
 	return clean(strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", "), longestLine)
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
-	"github.com/capsize-dev/capsize/harness/virtualtime/internal/cryptorand"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
@@ -24,7 +23,7 @@ import (
 func Record(t *testing.T, test harness.Test) {
 	options := &recording.Options{Stop: childCheckpoint(), Secrets: secret.New(strings.Fields(os.Getenv(secretsVariable))...)}
 	test = recordedPart(test)
-	if test.Server.Path != "" {
+	if len(test.Servers) > 0 {
 		keepFilesFromNodes()
 	}
 
@@ -67,8 +66,8 @@ func recordedPart(test harness.Test) harness.Test {
 	test.FailFast = false
 	test.Argv = nil
 	test.Repro = ""
-	test.Server = harness.Executable{Path: os.Getenv(cryptorand.ServerVariable)}
-	if test.Server.Path == "" {
+	test.Servers = inheritedServers()
+	if len(test.Servers) == 0 {
 		test.Env = nil // the nodes run in this process, which has the variables
 	}
 

@@ -14,7 +14,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/harness/virtualtime/internal/cryptorand"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
@@ -22,15 +21,13 @@ import (
 // outputFile has what a child printed, in the folder of its run. There is none if it printed nothing.
 const outputFile = "output.log"
 
-// The file descriptors that a child inherits. If it simulates a built server, number 6 is heldServer.
+// The file descriptors that a child inherits.
 const (
-	folderFD  = 3 // runtimerand.HeldFolder
-	requestFD = 4 // for checkpoints
-	replyFD   = 5
+	folderFD      = 3 // runtimerand.HeldFolder
+	requestFD     = 4 // for checkpoints
+	replyFD       = 5
+	firstServerFD = 6 // if it simulates built servers
 )
-
-// heldServer is the path of the server's executable in a child, wherever the parent has found it.
-const heldServer = "/proc/self/fd/6"
 
 // tempFolder is the folder for a child's temporary files, in the folder of its run. Each child begins with an empty one.
 const tempFolder = "tmp"
@@ -54,9 +51,9 @@ func environment(folder string, variables, secrets []string) []string {
 // variablesOf returns the variables that the child of a test needs, as NAME=VALUE.
 func variablesOf(test harness.Test) ([]string, error) {
 	wanted := test.Env
-	if test.Server.Path != "" {
+	if len(test.Servers) > 0 {
 		// The nodes are processes with an environment of their own. The child needs only the values that the test leaves out.
-		wanted = append(secret.NamesInRun(test.Target, test.Env), cryptorand.ServerVariable+"="+heldServer)
+		wanted = append(secret.NamesInRun(test.Target, test.Env), serversVariable(test.Servers))
 	}
 	variables, err := harness.Environ(wanted)
 	for _, variable := range variables {
@@ -104,10 +101,10 @@ type launcher struct {
 	failFast  bool     // whether the next child is stopped at the first violation
 }
 
-// newLauncher builds the server of a test, if it has one, and returns a launcher that still lacks its folder.
+// newLauncher builds the servers of a test, if it has any, and returns a launcher that still lacks its folder.
 func newLauncher(ctx context.Context, test harness.Test, child Child) (_ launcher, err error) {
 	test.Runtime = cmp.Or(test.Runtime, harness.VirtualRuntime)
-	if test.Server, err = harness.Build(ctx, test); err != nil {
+	if test.Servers, err = harness.Build(ctx, test); err != nil {
 		return launcher{}, err
 	}
 	variables, err := variablesOf(test)
@@ -216,15 +213,19 @@ func (l launcher) start(ctx context.Context, due []byte, run runFunc) (int, erro
 // runFunc starts a child, passes its process to started, and returns its exit code.
 type runFunc func(cmd *exec.Cmd, started func(*os.Process)) (int, error)
 
-// supervise gives a child its server, if the test has one, and runs it under a guard.
+// supervise gives a child its servers, if the test has any, and runs it under a guard.
 func (l launcher) supervise(ctx context.Context, cmd *exec.Cmd, g *guard, run runFunc) (int, error) {
-	if path := l.test.Server.Path; path != "" {
-		server, err := os.Open(path)
-		if err != nil {
-			return 0, err
+	servers, err := openServers(l.test.Servers)
+	defer func() {
+		for _, server := range servers {
+			_ = server.Close()
 		}
-		defer func() { _ = server.Close() }()
-		cmd.ExtraFiles = append(cmd.ExtraFiles, server)
+	}()
+	if err != nil {
+		return 0, err
+	}
+	if len(servers) > 0 {
+		cmd.ExtraFiles = append(cmd.ExtraFiles, servers...)
 		isolate(cmd)
 	}
 

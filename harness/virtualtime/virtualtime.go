@@ -19,7 +19,7 @@
 // listed in [harness.Test].Env, and a variable affects the run only if the child reads it. With FailFast, the parent process
 // checks the history and signals the child to stop.
 //
-// If the target is a [harness.Builder], the parent builds the server and the child inherits the open executable. That child runs in
+// If the target is a [harness.Builder], the parent builds the servers and the child inherits the open executables. That child runs in
 // new user, mount and network namespaces, with the capabilities to mount and chroot, so that it can sandbox the server's processes.
 package virtualtime
 
@@ -104,7 +104,7 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	info.Require = test.Require
 	info.Target = test.Target.Name() // only this process can resolve a version such as latest
 	info.Versions["binary"] = BuildID()
-	info.SetServer(l.test.Server)
+	info.SetServers(l.test.Servers)
 	failure = settleStatus(ctx, info, failure)
 	if err := folder.WriteJSON(store.RunFile, info); err != nil {
 		return harness.Results{Dir: folder.Dir}, errors.Join(failure, err)

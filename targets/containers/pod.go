@@ -185,7 +185,7 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 		Files:  files(p),
 		ConfigModifier: func(config *container.Config) {
 			config.User = p.User
-			if d.runsBuiltServer(p) {
+			if p.Executable != "" {
 				config.WorkingDir = d.Spec.Data // as in the other runtimes
 			}
 			config.StopSignal = p.StopSignal // if it is empty, the engine takes the image's
@@ -209,8 +209,8 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 	if len(p.Command) > 0 {
 		request.Entrypoint, request.Cmd = p.Command[:1], p.Command[1:]
 	}
-	if d.runsBuiltServer(p) {
-		if err := d.addBuiltServer(&request); err != nil {
+	if p.Executable != "" {
+		if err := addBuiltServer(&request, p.Executable, d.Spec.Shown); err != nil {
 			return "", err
 		}
 	}

@@ -89,7 +89,7 @@ func (t Target) Start(ctx context.Context, env harness.Env) (harness.Cluster, er
 		}
 		host = lockstep.New()
 	}
-	cluster, err := nodes.Start(ctx, host, env, t.Spec)
+	cluster, err := nodes.Start(ctx, host, env, t.Spec.WithServer(env.Servers[""].Path))
 	if err != nil {
 		return nil, fmt.Errorf("cannot start %s: %w", t.Name(), err)
 	}

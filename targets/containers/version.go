@@ -58,20 +58,24 @@ func (t Target) imageVersion() string {
 }
 
 // Build compiles the server from its module for the virtual runtime, and for the native runtime if a version is selected.
-func (t Target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Executable, error) {
+func (t Target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) {
 	fromSource := runtime == harness.VirtualRuntime || runtime == harness.NativeRuntime && t.version != ""
 	if t.Package == "" || !fromSource {
-		return harness.Executable{}, nil
+		return nil, nil
 	}
 	version := t.version
 	if version == "" {
 		version = t.imageVersion()
 	}
-	return gobuild.Build(ctx, gobuild.Request{
+	server, err := gobuild.Build(ctx, gobuild.Request{
 		Command: gorun.Command{Package: []string{t.Package + "@v" + version}},
 		Name:    t.Spec.Processes(nodes.Member{Name: "n1", Names: []string{"n1"}})[0].Command[0],
 		Runtime: runtime,
 	}, progress)
+	if err != nil {
+		return nil, err
+	}
+	return harness.Servers{"": server}, nil
 }
 
 // selectImage makes env select the image of the target's version, if it has one.

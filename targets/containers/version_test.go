@@ -30,7 +30,7 @@ func TestVersionSelectsTheImage(t *testing.T) {
 		if err := target.(Target).selectImage(&env); err != nil || [2]string{target.Name(), env.Image} != want {
 			t.Errorf("%s is %s with the image %q (%v), want %q", typed, target.Name(), env.Image, err, want)
 		}
-		if server, err := harness.Build(t.Context(), harness.Test{Target: target}); err != nil || server.Path != "" {
+		if server, err := harness.Build(t.Context(), harness.Test{Target: target}); err != nil || len(server) > 0 {
 			t.Errorf("%s was built for containers: %+v, %v", typed, server, err)
 		}
 	}

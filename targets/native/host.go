@@ -47,7 +47,7 @@ func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error)
 	h.cluster = hub.Cluster{Files: map[string]string{}, Sockets: sockets(), Token: rand.Text()}
 	h.cluster.DiskLimit, h.cluster.TmpLimit = diskSizes(h.readMemory().Total, len(j.Names), j.Env.DiskLimit)
 	h.cluster.DisksForget = j.Env.DisksForget && h.CanForget() == nil // or else the fault is refused
-	paths, err := programs(j.Spec, j.Env.Server)
+	paths, err := programs(j.Spec)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error)
 	for _, n := range h.cluster.Nodes {
 		h.agents[n.Name] = agent.DialBy(h.made.dial, address(n, hub.AgentPort), h.cluster.Token)
 	}
-	if len(paths) == 0 || filepath.Base(paths[0]) == "sh" || j.Env.Server != "" { // that path says nothing about the server
+	if len(paths) == 0 || filepath.Base(paths[0]) == "sh" || len(j.Env.Servers) > 0 { // that path says nothing about the server
 		return nil, nil
 	}
 	return map[string]string{"program": paths[0]}, nil
@@ -73,7 +73,7 @@ func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error)
 
 // Installed returns nil if this machine has the programs of a Spec and allows namespaces, and otherwise why not.
 func Installed(spec nodes.Spec) error {
-	if _, err := programs(spec, ""); err != nil {
+	if _, err := programs(spec); err != nil {
 		return err
 	}
 	return Allowed()
@@ -93,7 +93,7 @@ var allowed = sync.OnceValue(func() error {
 })
 
 // programs returns the paths of the programs of this machine that a node runs, the server first.
-func programs(spec nodes.Spec, server string) ([]string, error) {
+func programs(spec nodes.Spec) ([]string, error) {
 	var paths []string
 	for _, p := range spec.Processes(nodes.Member{Name: "n1", Names: []string{"n1"}}) {
 		for _, name := range p.Runs {
@@ -103,7 +103,7 @@ func programs(spec nodes.Spec, server string) ([]string, error) {
 			}
 			paths = append(paths, path)
 		}
-		path, err := program(p, server)
+		path, err := program(p)
 		if err != nil {
 			return nil, err
 		}
@@ -153,11 +153,11 @@ func sockets() []string {
 // selfPath is the path at which the agent's program can start itself.
 const selfPath = "/proc/self/exe"
 
-// program returns the path of the program of a process. server is Env.Server, which commands refer to by its base name.
-func program(p nodes.Process, server string) (string, error) {
+// program returns the path of the program of a process.
+func program(p nodes.Process) (string, error) {
 	switch {
-	case server != "" && len(p.Command) > 0 && p.Command[0] == filepath.Base(server):
-		return server, nil
+	case p.Executable != "":
+		return p.Executable, nil
 	case p.Image == nodes.Sandbox:
 		return selfPath, nil
 	case p.Image == nodes.Self || len(p.Command) == 0:

@@ -42,7 +42,7 @@ func (h *host) on(ctx context.Context, id string, do func(*agent.Client, context
 
 // MakeProcess prepares a program. Its environment is that of the Spec and of the user's choice, and nothing else.
 func (h *host) MakeProcess(ctx context.Context, node string, p nodes.Process) (string, error) {
-	path, err := program(p, h.Env.Server)
+	path, err := program(p)
 	if err != nil {
 		return "", err
 	}

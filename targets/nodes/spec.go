@@ -64,6 +64,8 @@ type Process struct {
 	Env     map[string]string // added to the image's
 	Files   map[string]string // content by absolute path; written when the process is created
 	User    string            // "" means the image's
+	// Executable is the path of the program that Command[0] stands for, if a harness.Builder has built it. See [Spec.WithServer].
+	Executable string
 	// FileMode is that of the Files in a container, where root owns them; 0 means 0666. In a native node they are private.
 	FileMode fs.FileMode
 	// Runs has the programs that Command runs if it is a script, the server first. A native node needs them installed.

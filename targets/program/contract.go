@@ -119,7 +119,7 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	}
 	starting, cancel := context.WithTimeout(ctx, cmp.Or(test.StartTimeout, 20*time.Second))
 	defer cancel()
-	cluster, err := t.Start(starting, harness.Env{Nodes: test.Nodes, Event: report, Server: built.Path})
+	cluster, err := t.Start(starting, harness.Env{Nodes: test.Nodes, Event: report, Servers: built})
 	if err != nil {
 		return err
 	}

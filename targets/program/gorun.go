@@ -74,13 +74,17 @@ func (t *target) checkRuntime(runtime string) error {
 }
 
 // Build compiles the server of a "go run" command. Any other command needs no build.
-func (t *target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Executable, error) {
+func (t *target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) {
 	if err := t.checkRuntime(runtime); err != nil || t.source == nil {
-		return harness.Executable{}, err
+		return nil, err
 	}
 	request := *t.source
 	request.Runtime = cmp.Or(runtime, harness.NativeRuntime)
-	return gobuild.Build(ctx, request, progress)
+	server, err := gobuild.Build(ctx, request, progress)
+	if err != nil {
+		return nil, err
+	}
+	return harness.Servers{"": server}, nil
 }
 
 // mentionsMissingCgo reports whether a log has the error of a package that compiles to a stub without cgo, as go-sqlite3 does.

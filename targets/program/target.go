@@ -183,8 +183,9 @@ func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, e
 	env.Nodes = cmp.Or(env.Nodes, t.About().Recommended.Nodes)
 	env.Variables = nil // they have placeholders, and are part of each process
 	arguments := t.arguments(env.Nodes)
-	if t.source != nil && env.Server == "" {
-		return nil, fmt.Errorf("cannot start %s, because it has not been built: set Env.Server to the result of harness.Build", t.name)
+	server := env.Servers[""].Path
+	if t.source != nil && server == "" {
+		return nil, fmt.Errorf("cannot start %s, because it has not been built: set Env.Servers to the result of harness.Build", t.name)
 	}
 
 	var cluster harness.Cluster
@@ -192,9 +193,9 @@ func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, e
 	switch env.Runtime {
 	case harness.VirtualRuntime:
 		env.Event = noticeMissingCgo(env.Event)
-		cluster, err = nodes.Start(ctx, lockstep.New(), env, t.spec(filesNamedBy(arguments), nil))
+		cluster, err = nodes.Start(ctx, lockstep.New(), env, t.spec(filesNamedBy(arguments), nil).WithServer(server))
 	case harness.ContainerRuntime:
-		spec := t.spec(filesNamedBy(arguments), nil)
+		spec := t.spec(filesNamedBy(arguments), nil).WithServer(server)
 		spec.Image = nodes.Sandbox
 		cluster, err = containers.Start(ctx, env, spec)
 	default:
@@ -232,9 +233,10 @@ func (t *target) nativeSpec(env harness.Env, arguments []string) nodes.Spec {
 	if t.source == nil {
 		return t.spec(namedBy(arguments), env.Event)
 	}
+	server := env.Servers[""].Path
 	built := *t
-	built.plan.Run = slices.Concat([]string{env.Server}, t.plan.Run[1:])
-	return built.spec(namedBy(append(arguments, env.Server)), env.Event)
+	built.plan.Run = slices.Concat([]string{server}, t.plan.Run[1:])
+	return built.spec(namedBy(append(arguments, server)), env.Event)
 }
 
 // access reads USER:PASSWORD/DATABASE. The placeholders come second, because a password may have any character.

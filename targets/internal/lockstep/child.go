@@ -43,7 +43,7 @@ func mapShared() (*wire.Memory, int, error) {
 }
 
 // start starts the process, which has the turn.
-func (c *child) start(m *machine, command, environment []string) error {
+func (c *child) start(m *machine, executable string, command, environment []string) error {
 	const noAddressRandomization = 0x40000
 
 	// Addresses show in stack traces, and order maps with pointer keys. A container may forbid this; the Go heap is fixed even then.
@@ -57,7 +57,7 @@ func (c *child) start(m *machine, command, environment []string) error {
 	files[wire.RootFD] = uintptr(m.root.fd)
 
 	atomic.StoreUint32(&m.shared.Turn, wire.NodesTurn)
-	pid, err := syscall.ForkExec(m.host.Env.Server, command, &syscall.ProcAttr{
+	pid, err := syscall.ForkExec(executable, command, &syscall.ProcAttr{
 		Env: environment, Files: files,
 		Sys: &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWIPC, Pdeathsig: syscall.SIGKILL},
 	})

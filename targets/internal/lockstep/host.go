@@ -41,7 +41,7 @@ type host struct {
 
 var _ injector.Simulator = (*host)(nil)
 
-// New returns a host for one cluster, whose nodes run the executable at Env.Server.
+// New returns a host for one cluster, whose servers each have a nodes.Process.Executable.
 func New() nodes.Host {
 	return &host{processes: map[string]*process{}, exited: make(chan struct{}, 1), reported: map[string]bool{}}
 }
@@ -55,7 +55,7 @@ func (h *host) lock() (unlock func()) {
 func (h *host) Open(_ context.Context, job nodes.Job) (map[string]string, error) {
 	h.Job = job
 	switch {
-	case !virtualtime.IsChild() || job.Env.Server == "":
+	case !virtualtime.IsChild() || len(job.Env.Servers) == 0:
 		return nil, advice.Refuse("a server can be simulated only in a process that package virtualtime has started").
 			Try("run the test with package harnesstest or the command line")
 	case job.Env.Image != "":

@@ -51,8 +51,8 @@ func (h *host) MakeProcess(_ context.Context, node string, spec nodes.Process) (
 	defer h.lock()()
 	m := h.machine(node)
 	hasServer := slices.ContainsFunc(m.processes, func(p *process) bool { return !isRouter(p.spec) })
-	if !isRouter(spec) && (hasServer || spec.Image == nodes.Sandbox) {
-		return "", errors.New("a simulated node can run only one program")
+	if !isRouter(spec) && (hasServer || spec.Executable == "") {
+		return "", errors.New("a simulated node can run only one program, which capsize has built")
 	}
 
 	for _, path := range slices.Sorted(maps.Keys(spec.Files)) {

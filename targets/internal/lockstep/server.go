@@ -157,7 +157,7 @@ func (s *server) step() stepResult {
 func (s *server) takeTurn() stepResult {
 	m := s.machine
 	if s.child.pid == 0 {
-		if err := s.child.start(m, s.process.spec.Command, s.environment()); err != nil {
+		if err := s.child.start(m, s.process.spec.Executable, s.process.spec.Command, s.environment()); err != nil {
 			m.host.Env.Lost(fmt.Errorf("cannot start the server on %s: %w", m.name, err))
 			return stepResult{exited: true, exitCode: 1}
 		}

@@ -28,8 +28,8 @@ const pollInterval = time.Second
 type Job struct {
 	Name string // shown in messages and in the process list
 	Plan plans.Plan
-	// Server is the executable that has been built for the plan, if any.
-	Server harness.Executable
+	// Servers are the executables that have been built for the plan, if any.
+	Servers harness.Servers
 	// SkipReports allows the run to leave out its reports, because the caller writes them for the few runs that it keeps.
 	SkipReports bool
 }

@@ -47,7 +47,7 @@ type request struct {
 	Schedule string `json:"schedule,omitempty"`
 	Out      string `json:"out"`
 
-	Server harness.Executable `json:"server,omitzero"`
+	Servers harness.Servers `json:"servers,omitempty"`
 
 	// The check options are not part of a plan.
 	Budget   harness.Budget `json:"budget,omitzero"`
@@ -63,7 +63,7 @@ func newRequest(ctx context.Context, out string, job Job) request {
 		File:     p.File,
 		Schedule: p.ScheduleFile,
 		Out:      out,
-		Server:   job.Server,
+		Servers:  job.Servers,
 		Budget:   options.Budget,
 		Engine:   options.Engine,
 		EveryKey: options.EveryKey,
@@ -180,7 +180,7 @@ func serve(ctx context.Context, stdin *bufio.Reader, run RunFunc) (harness.Resul
 	ctx, interrupt := context.WithCancel(options.With(ctx))
 	defer interrupt()
 	go watchParent(stdin, interrupt)
-	return run(ctx, Job{Plan: p, Server: req.Server}, req.Out)
+	return run(ctx, Job{Plan: p, Servers: req.Servers}, req.Out)
 }
 
 // watchParent calls interrupt for each byte from the parent, and exits the process when the parent is gone.

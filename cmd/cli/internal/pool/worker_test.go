@@ -27,8 +27,8 @@ func fakeRun(ctx context.Context, job Job, _ string) (harness.Results, error) {
 	if job.Plan.Target == "crash" {
 		panic("planted crash")
 	}
-	if job.Server.Path != "" {
-		return harness.Results{}, errors.New(job.Server.Path)
+	if job.Servers["db"].Path != "" {
+		return harness.Results{}, errors.New(job.Servers["db"].Path)
 	}
 	o := harness.CheckOptionsOf(ctx)
 	return harness.Results{}, fmt.Errorf("%v %d %s %t", o.Budget.Time, o.Budget.Memory, o.Engine, o.EveryKey)
@@ -45,9 +45,9 @@ func TestWorkerInheritsCheckOptions(t *testing.T) {
 }
 
 func TestWorkerUsesTheServerOfItsParent(t *testing.T) {
-	job := Job{Plan: plans.Plan{Target: "kv"}, Server: harness.Executable{Path: "/cache/kv"}}
-	if result := RunInWorker(t.Context(), t.TempDir(), job); result.Err == nil || result.Err.Error() != job.Server.Path {
-		t.Errorf("the worker reported %v, want %s", result.Err, job.Server.Path)
+	job := Job{Plan: plans.Plan{Target: "kv"}, Servers: harness.Servers{"app": {Path: "/cache/app"}, "db": {Path: "/cache/kv"}}}
+	if result := RunInWorker(t.Context(), t.TempDir(), job); result.Err == nil || result.Err.Error() != job.Servers["db"].Path {
+		t.Errorf("the worker reported %v, want %s", result.Err, job.Servers["db"].Path)
 	}
 }
 

@@ -11,11 +11,11 @@ import (
 	_ "unsafe" // for linkname
 )
 
-// ServerVariable is in the environment of a process that simulates a built server, and has the path of the executable.
-const ServerVariable = "CAPSIZE_VIRTUAL_SERVER"
+// ServersVariable is in the environment of a process that simulates built servers, and lists their roles.
+const ServersVariable = "CAPSIZE_VIRTUAL_SERVERS"
 
 func init() {
-	if _, simulates := syscall.Getenv(ServerVariable); simulates {
+	if _, simulates := syscall.Getenv(ServersVariable); simulates {
 		rand.Reader = seeded{}
 	}
 }

@@ -1,0 +1,50 @@
+package virtualtime
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/virtualtime/internal/cryptorand"
+)
+
+// A child inherits the open executables of its servers, so its history cannot depend on where the parent has found them. They have
+// consecutive descriptors from firstServerFD, in the order of their roles' names.
+
+func rolesOf(servers harness.Servers) []string { return slices.Sorted(maps.Keys(servers)) }
+
+// serversVariable returns the variable that tells a child the roles of the servers that it inherits, as NAME=VALUE.
+func serversVariable(servers harness.Servers) string {
+	roles, _ := json.Marshal(rolesOf(servers)) // strings can always be encoded
+	return cryptorand.ServersVariable + "=" + string(roles)
+}
+
+// openServers opens the executables for a child. The caller closes the files, also if there is an error.
+func openServers(servers harness.Servers) ([]*os.File, error) {
+	var files []*os.File
+	for _, role := range rolesOf(servers) {
+		file, err := os.Open(servers[role].Path)
+		if err != nil {
+			return files, err
+		}
+		files = append(files, file)
+	}
+	return files, nil
+}
+
+// inheritedServers returns the servers of this process, which is a child.
+func inheritedServers() harness.Servers {
+	var roles []string
+	if json.Unmarshal([]byte(os.Getenv(cryptorand.ServersVariable)), &roles) != nil {
+		return nil // the variable is not set
+	}
+
+	servers := harness.Servers{}
+	for i, role := range roles {
+		servers[role] = harness.Executable{Path: fmt.Sprintf("/proc/self/fd/%d", firstServerFD+i)}
+	}
+	return servers
+}

@@ -1,0 +1,18 @@
+package nodes
+
+import "slices"
+
+// WithServer returns the Spec with a server, the first of its processes, that runs a built executable. The path "" changes nothing.
+func (s Spec) WithServer(path string) Spec {
+	if path == "" {
+		return s
+	}
+
+	processes := s.Processes
+	s.Processes = func(m Member) []Process {
+		all := slices.Clone(processes(m))
+		all[0].Executable = path
+		return all
+	}
+	return s
+}
