@@ -56,7 +56,7 @@ type Control struct {
 	// The coordinator sets these before it starts a process.
 	Seed          [16]byte
 	Address       IP
-	Hostname      [16]byte // padded with zeros
+	Hostname      [64]byte // padded with zeros
 	YieldInterval int64    // the average number of scheduling points between two random yields
 	StartDate     int64    // the wall-clock time of files that were never modified
 
