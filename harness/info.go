@@ -49,6 +49,8 @@ type RunInfo struct {
 	Recovered  bool              `json:"settled"`            // whether the cluster had recovered before the final reads
 	Versions   map[string]string `json:"versions"`
 	Host       map[string]string `json:"host"`
+	// LeftOut has the operations of the workload that the run did not use. They are not among Kinds.
+	LeftOut Omissions `json:"left_out,omitempty"`
 	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
 	// StoppedAtViolation is true if [Test].FailFast ended the load early.

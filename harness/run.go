@@ -37,7 +37,8 @@ const (
 // Run runs a test and judges the recorded history:
 //
 //  1. It builds the server, if the target is a [Builder]. Then it creates the folder of the run and writes run.json.
-//  2. The target starts a cluster. Run checks that the cluster supports the workload and the faults.
+//  2. The target starts a cluster. Run checks that the cluster supports the workload and the faults. For a user's
+//     server, it checks the workload's contract, and leaves out the operations that break it.
 //  3. Workers make calls, and faults are injected, until the time limit. Each event is written to disk as it happens.
 //  4. All faults are healed, even if something failed.
 //  5. The cluster recovers, and the final reads are made.
@@ -121,6 +122,9 @@ func prepare(test Test) (Test, [][]Strike, error) {
 	if err != nil {
 		return test, nil, err
 	}
+	if err := test.checkOperations(); err != nil {
+		return test, nil, err
+	}
 	schedule, err := planLanes(test)
 	if err != nil {
 		return test, nil, fmt.Errorf("%w: %w", ErrRefused, err)
@@ -190,6 +194,9 @@ func (r *run) record(ctx context.Context) (err error) {
 	if err := r.checkSupported(ctx); err != nil {
 		return err
 	}
+	if err := r.chooseOperations(ctx); err != nil {
+		return err
+	}
 	file, err := os.Create(r.folder.Path(store.HistoryFile))
 	if err != nil {
 		return err
@@ -249,7 +256,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	r.lanes.events = &r.happened
 
 	calls, final := r.test.Workload.New(Load{Keys: r.test.Keys, Nodes: r.info.Nodes, Workers: r.test.Concurrency,
-		EveryNode: mustConverge(r.info, r.test.Workload.Checker)})
+		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: r.info.LeftOut.operations()})
 	load := newLoad(r.test, r.nodes, recorder, origin, &r.meter, calls)
 	load.secrets = r.secrets
 	defer load.closing.Wait() // a client may report its own failure when it is closed

@@ -76,6 +76,10 @@ type About struct {
 	// Client is a client without a connection, such as (*client)(nil). Its methods say which workloads the target serves. Nobody
 	// calls them. Without it, a run is refused only when its cluster has started.
 	Client Client
+	// Operations lists the only operations, as in [Call].F, that its clients can make. If it is nil, they can make any.
+	Operations []string
+	// NoContract is set for a user's server that cannot be given the calls of [Workload].Contract, because it has no separate keys.
+	NoContract bool
 	// Prototype returns the types of its clusters in one of its runtimes. Without it, an unsupported fault is refused only when
 	// the cluster has started.
 	Prototype func(runtime string) Prototype

@@ -32,6 +32,11 @@ type Test struct {
 	Require Needs
 	Budget  Budget // of each check
 
+	// Without names operations to leave out, such as cas: see [Workload].Optional. Those of other workloads are ignored.
+	Without []string
+	// NoContract skips the check of [Workload].Contract, which is otherwise made before the load if the target is a user's server.
+	NoContract bool
+
 	Runtime string // one of the target's About.Runtimes; "" means the first
 	Image   string // the container image, instead of the target's own
 	Tuning  Tuning // of a cluster in virtual time

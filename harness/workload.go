@@ -46,6 +46,8 @@ type Load struct {
 	Workers int
 	// EveryNode asks for final reads of every key on every node: the nodes are to be compared.
 	EveryNode bool
+	// Without lists the operations that the generators must not make. It has only those of [Workload].Optional.
+	Without []string
 }
 
 // Workload says which calls are made, how a client makes them, and how the history is checked. It can be used for many
@@ -62,6 +64,12 @@ type Workload struct {
 	Accepts func(Client) error
 	// Kinds are the kinds of operations, as in [Call].F, that must have succeeded for a valid verdict to mean anything.
 	Kinds []string
+	// Optional has the kinds of operations that the workload can do without, each with what a report then says, such as
+	// "no compare-and-set: tested reads and writes". New must honor [Load].Without.
+	Optional map[string]string
+	// Contract returns the clauses that a user's server must keep, in the order in which they are tried. They use only keys that
+	// begin with key, which was never used before. The first call has no effect, and the second one has one. It may be nil.
+	Contract func(key string) []Clause
 	// Checker judges the history.
 	Checker Checker
 }

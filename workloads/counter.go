@@ -23,13 +23,14 @@ type CounterClient interface {
 // tells which increments it has. The history has add (the number) and read (the sum).
 func Counter() harness.Workload {
 	return harness.Workload{
-		Name:    "counter",
-		Doc:     "increment counters and read their values",
-		New:     newCounter,
-		Invoke:  invoker(invokeCounter),
-		Accepts: accepts[CounterClient]("counter"),
-		Kinds:   []string{add, read},
-		Checker: counter.Checker(harness.Budget{}),
+		Name:     "counter",
+		Doc:      "increment counters and read their values",
+		New:      newCounter,
+		Invoke:   invoker(invokeCounter),
+		Accepts:  accepts[CounterClient]("counter"),
+		Kinds:    []string{add, read},
+		Contract: counterContract,
+		Checker:  counter.Checker(harness.Budget{}),
 	}
 }
 

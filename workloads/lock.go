@@ -40,13 +40,14 @@ func FencedLock() harness.Workload {
 
 func lockWorkload(name, doc string, fenced bool, checker harness.Checker) harness.Workload {
 	return harness.Workload{
-		Name:    name,
-		Doc:     doc,
-		New:     newLock,
-		Invoke:  invoker(invokeLock(fenced)),
-		Accepts: accepts[LockClient](name),
-		Kinds:   []string{acquire, release},
-		Checker: checker,
+		Name:     name,
+		Doc:      doc,
+		New:      newLock,
+		Invoke:   invoker(invokeLock(fenced)),
+		Accepts:  accepts[LockClient](name),
+		Kinds:    []string{acquire, release},
+		Contract: lockContract,
+		Checker:  checker,
 	}
 }
 

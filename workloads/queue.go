@@ -37,13 +37,14 @@ func UnorderedQueue() harness.Workload {
 
 func queueWorkload(name, doc string, checker harness.Checker) harness.Workload {
 	return harness.Workload{
-		Name:    name,
-		Doc:     doc,
-		New:     newQueue,
-		Invoke:  invoker(invokeQueue),
-		Accepts: accepts[QueueClient](name),
-		Kinds:   []string{enqueue, dequeue},
-		Checker: checker,
+		Name:     name,
+		Doc:      doc,
+		New:      newQueue,
+		Invoke:   invoker(invokeQueue),
+		Accepts:  accepts[QueueClient](name),
+		Kinds:    []string{enqueue, dequeue},
+		Contract: queueContract,
+		Checker:  checker,
 	}
 }
 

@@ -3,6 +3,7 @@ package workloads
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
@@ -26,22 +27,27 @@ type RegisterClient interface {
 // read (its result nil if there was no value), write (the value) and cas ([old, new]).
 //
 // A compare-and-set expects a value that was written to the key lately, so that a good share succeeds although a
-// generator sees no results.
+// generator sees no results. If compare-and-set is left out, half of the calls are writes.
 func Register() harness.Workload {
 	return harness.Workload{
-		Name:    "register",
-		Doc:     "read, write and compare-and-set registers",
-		New:     newRegister,
-		Invoke:  invoker(invokeRegister),
-		Accepts: accepts[RegisterClient]("register"),
-		Kinds:   []string{read, write, cas},
-		Checker: casRegister.Checker(harness.Budget{}),
+		Name:     "register",
+		Doc:      "read, write and compare-and-set registers",
+		New:      newRegister,
+		Invoke:   invoker(invokeRegister),
+		Accepts:  accepts[RegisterClient]("register"),
+		Kinds:    []string{read, write, cas},
+		Optional: map[string]string{cas: "no compare-and-set: tested reads and writes"},
+		Contract: registerContract,
+		Checker:  casRegister.Checker(harness.Budget{}),
 	}
 }
 
 func newRegister(load harness.Load) (calls, final harness.Generator) {
 	r := &registers{ring: newKeyring(load, 5, 200)}
 	calls = gen.Mix(gen.Weight(2, gen.Func(r.read)), gen.Func(r.write), gen.Func(r.cas))
+	if slices.Contains(load.Without, cas) {
+		calls = gen.Mix(gen.Func(r.read), gen.Func(r.write))
+	}
 	return calls, finalReads(r.ring, load, 1, readKey)
 }
 

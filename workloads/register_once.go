@@ -1,6 +1,8 @@
 package workloads
 
 import (
+	"slices"
+
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/gen"
 )
@@ -22,16 +24,18 @@ func RegisterOnce() harness.Workload {
 
 func newRegisterOnce(load harness.Load) (calls, final harness.Generator) {
 	r := &registers{ring: newKeyring(load, 20, 6)}
-	return gen.Func(r.once), finalReads(r.ring, load, 1, readKey)
+	withCAS := !slices.Contains(load.Without, cas)
+	calls = gen.Func(func(ask harness.Ask) (harness.Call, bool) { return r.once(ask, withCAS) })
+	return calls, finalReads(r.ring, load, 1, readKey)
 }
 
 // once writes a new key. With others it makes reads, and two compare-and-sets to three of them.
-func (r *registers) once(ask harness.Ask) (harness.Call, bool) {
+func (r *registers) once(ask harness.Ask, withCAS bool) (harness.Call, bool) {
 	k := r.ring.favour(ask.Rand)
 	switch {
 	case len(k.recent) == 0:
 		return r.writeTo(k), true
-	case ask.Rand.IntN(5) < 3:
+	case !withCAS || ask.Rand.IntN(5) < 3:
 		return harness.Call{F: read, Key: k.name()}, true
 	}
 	r.written++

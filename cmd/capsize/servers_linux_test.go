@@ -104,7 +104,7 @@ func TestContract(t *testing.T) {
 	p.typed(line, 0, "✓ A request to a paused server")
 	p.typed("capsize contract --speaks http -- ./kv", 0)
 	p.typed("capsize contract --speaks http -w set -- ./kv", 1, "✗ An add operation succeeds", "POST /sets/capsize 8")
-	p.typed(`sed -i 's/"info"/"fail"/; s/int(text)/text/' client.py; `+line, 1, "✗ A request to a paused server", `response "7" expected 7`)
+	p.typed(`sed -i 's/"info"/"fail"/; s/int(text)/text/' client.py; `+line, 1, "✗ A request to a paused server", `response {"value": "7"} outcome invalid response expected 7`)
 }
 
 // TestEveryCommandWithAServer goes the way from init to a regression test.

@@ -18,15 +18,19 @@ func (a *app) contractCommand() *cobra.Command {
 	var p plans.Plan
 	c := &cobra.Command{
 		Use:   "contract [PLAN.yaml] [-- COMMAND]",
-		Short: "test that your client or HTTP API follows capsize's protocol",
-		Long: `The contract command checks that your --client program or your server's HTTP API
-follows the protocol that capsize expects. A client that breaks a rule of this
-protocol can make a correct server appear to have a bug.
+		Short: "test that your server or client follows capsize's protocol",
+		Long: `The contract command checks that your server, your --call templates or your
+--client program follow the protocol that capsize expects. A client that breaks
+a rule of this protocol can make a correct server appear to have a bug.
 
 The command starts your server and sends it a few operations from a workload.
-The operations are sent while the server is healthy, while it is paused, and
-after it has been killed. The output lists each rule of the protocol and whether
-the rule was followed.
+The operations are sent while the server is healthy. With HTTP, templates or
+your own client, they are also sent while it is paused, and after it has been
+killed. The output lists each rule of the protocol and whether the rule was
+followed.
+
+Every run of your server begins with a shorter and more lenient form of this
+check, which accepts stale responses and injects no faults.
 
 Exit codes:
 

@@ -242,6 +242,7 @@ func runLine(e pool.Result, of testCase) nights.Run {
 		Verdict: res.Verdict, Version: versionOf(e.Dir), Took: e.Took.Round(time.Millisecond),
 	}
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
+	r.LeftOut = res.LeftOut.String()
 	if len(res.Unsimulated) > 0 {
 		r.Unsimulated = res.Unsimulated[0].Text
 	}

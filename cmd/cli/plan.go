@@ -28,6 +28,8 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 	flags.StringVarP(&p.Workload, "workload", "w", p.Workload,
 		"`NAME` of the workload that the clients run, such as register, append, set or list-append "+
 			"(default: the target's recommended workload)")
+	flags.StringArrayVar(&p.Without, "without", p.Without,
+		"leave `OPERATION` out of the workload; the register workloads can run without cas (compare-and-set)")
 	flags.StringVar(&p.Nemesis, "nemesis", p.Nemesis,
 		"`FAULTS` to inject: "+`a fault name, a combination of faults, or "none". `+
 			`Faults that are separated by commas take turns, as in "partition,kill". `+

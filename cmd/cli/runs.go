@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -58,6 +59,9 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 	a.exit = worst.Exit
 	if err != nil {
 		a.exit = ExitInterrupted
+	}
+	if worst.Exit == ExitUsage && worst.Err != nil { // a worker passes on only the text of its refusal
+		return advice.Refuse("%v", worst.Err)
 	}
 	if worst.Results.Dir == "" {
 		return cmp.Or(worst.Err, err)

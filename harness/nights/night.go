@@ -36,6 +36,8 @@ type Night struct {
 
 	// Unsimulated holds the first run of each target that had an unsimulated event.
 	Unsimulated []Run `json:"unsimulated,omitempty"`
+	// LeftOut holds the first run of each target that left out an operation.
+	LeftOut []Run `json:"left_out,omitempty"`
 }
 
 // State is what is known of a night besides its runs.
@@ -120,7 +122,8 @@ func Judge(state State, history []Run) Night {
 	n.count(tonight, before)
 	n.failures(tonight, before)
 	n.allow(tonight)
-	n.Unsimulated = firstUnsimulated(tonight)
+	n.Unsimulated = firstOfEachTarget(tonight, func(r Run) bool { return r.Unsimulated != "" })
+	n.LeftOut = firstOfEachTarget(tonight, func(r Run) bool { return r.LeftOut != "" })
 	n.matrix(append(before, tonight...))
 	n.outcomes(history)
 	n.Exit = n.exit()
@@ -199,12 +202,12 @@ func (n *Night) allow(tonight []Run) {
 	slices.SortStableFunc(n.Allowed, func(a, b Failure) int { return cmp.Or(strings.Compare(a.Target, b.Target), b.Runs-a.Runs) })
 }
 
-// firstUnsimulated returns the first run of each target that had an unsimulated event, whatever its verdict.
-func firstUnsimulated(runs []Run) []Run {
+// firstOfEachTarget returns the first matching run of each target, whatever its verdict.
+func firstOfEachTarget(runs []Run, matches func(Run) bool) []Run {
 	var first []Run
 	seen := map[string]bool{}
 	for _, r := range runs {
-		if r.Unsimulated != "" && !seen[r.Target] {
+		if matches(r) && !seen[r.Target] {
 			seen[r.Target] = true
 			first = append(first, r)
 		}

@@ -83,6 +83,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 		return p, advice.Refuse("%s is not a plan for a single run: the key %q is allowed only in nightly plans", name, key).Try(command)
 	}
 	err = f.eachKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
+	p.NoContract = p.NoContract || p.predatesContract(text)
 	return p, err
 }
 
@@ -121,7 +122,7 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 func (p Plan) Save(folder store.Folder, comment string) error {
 	p = p.pinnedTo(folder)
 	head := "# " + strings.ReplaceAll(report.Advice(comment), "\n", "\n# ") + "\n"
-	return folder.WriteFile(store.ReproFile, append([]byte(head), p.Text()...))
+	return folder.WriteFile(store.ReproFile, append([]byte(head), p.storedText()...))
 }
 
 // planFile is the name of a file with a plan, for one run or many. All errors name the line and the column.
@@ -210,6 +211,9 @@ func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err
 		return err
 	case key.Value == "show":
 		p.Show, err = f.list(value, anyWord)
+		return err
+	case key.Value == "without":
+		p.Without, err = f.list(value, anyWord)
 		return err
 	case key.Value == "env":
 		p.Env, err = f.pairs(value, "=", func(text string) error { _, err := harness.Environ([]string{text}); return err })

@@ -21,7 +21,7 @@ import (
 )
 
 // Plan describes a run. A field that is zero means the recommendation of the target, or the default of the harness if
-// there is none. The exceptions are Rate, Keys, FailFast and Port, whose zero counts if Given has their key.
+// there is none. The exceptions are Rate, Keys, FailFast, Port and NoContract, whose zero counts if Given has their key.
 type Plan struct {
 	Target string `yaml:"target"`
 
@@ -58,6 +58,7 @@ type Plan struct {
 	Roles Roles `yaml:"roles,omitempty"`
 
 	Workload      string         `yaml:"workload,omitempty"`
+	Without       []string       `yaml:"without,omitempty"` // operations of the workload to leave out
 	Nemesis       string         `yaml:"nemesis,omitempty"`
 	Nodes         int            `yaml:"nodes,omitempty"`
 	Concurrency   string         `yaml:"concurrency,omitempty"` // "10" or "2n"
@@ -135,7 +136,7 @@ func overlay(base, top []string, separator string) []string {
 
 // zeroIsValue has the keys for which an explicit zero overrides a plan file or a recommendation, as "--rate 0" does.
 // For every other key, zero is the same as leaving the key out.
-var zeroIsValue = map[string]bool{"rate": true, "keys": true, "fail_fast": true, "port": true}
+var zeroIsValue = map[string]bool{"rate": true, "keys": true, "fail_fast": true, "port": true, "no_contract": true}
 
 // keys are those of a plan for one run, in the order of the fields of [Plan], which begins with them.
 var keys = func() (all []string) {

@@ -19,6 +19,7 @@ func (p Plan) pinnedTo(folder store.Folder) Plan {
 	var info harness.RunInfo
 	_ = folder.ReadJSON(store.RunFile, &info) // without it, the plan claims no server
 	servers := info.Servers()
+	p = p.leavingOut(info)
 
 	p = p.WithVersionsOf(servers)
 	if p.Runtime == harness.VirtualRuntime {

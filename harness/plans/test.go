@@ -23,6 +23,9 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 	if err != nil {
 		return harness.Test{}, err
 	}
+	if err := c.checkWithout(p); err != nil {
+		return harness.Test{}, err
+	}
 	if err := c.runsIn(target, p.Runtime); err != nil {
 		return harness.Test{}, err
 	}
@@ -60,6 +63,7 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 		Require: need, Target: target, Workload: workload, Nodes: p.Nodes, Concurrency: clients, Rate: p.Rate, Keys: p.Keys,
 		TimeLimit: p.TimeLimit, OpTimeout: p.OpTimeout, Seed: *p.Seed, FailFast: p.FailFast, Plan: p.Nemesis,
 		Runtime: p.Runtime, Image: p.Image, Env: p.Env, StartTimeout: p.StartTimeout, Tuning: tuning,
+		Without: p.Without, NoContract: p.NoContract,
 	}
 	return test, c.addFaults(p, &test)
 }

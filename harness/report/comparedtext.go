@@ -65,6 +65,9 @@ func (c *Compared) notes() []string {
 	if i := slices.IndexFunc(c.runs, func(in Input) bool { return len(in.Results.Unsimulated) > 0 }); i >= 0 {
 		notes = append(notes, "In simulation, "+clean(c.runs[i].Results.Unsimulated[0].Text, 300))
 	}
+	if i := slices.IndexFunc(c.runs, func(in Input) bool { return len(in.Results.LeftOut) > 0 }); i >= 0 {
+		notes = append(notes, upper(clean(c.runs[i].Results.LeftOut.String(), 200)))
+	}
 	if c.Aborted > 0 {
 		notes = append(notes, harness.Percent(c.Aborted)+" of the operations were aborted because of conflicts")
 	}

@@ -35,6 +35,7 @@ type page struct {
 	Heat     *heatmap
 	Clients  *clientsPicture
 	Figures  []fact
+	LeftOut  []omissionRow
 	Next     []step
 	Commands []fact
 	Data     string // for the script
@@ -99,9 +100,10 @@ func pageOf(in Input) page {
 		p.MoreWrong = max(len(r.WrongOps())-len(p.Stories), 0)
 		p.Cycle, p.Stack = cycleOf(r.Findings[0]), stackOf(r.Findings[0], 120, maxStack)
 	}
-	if parts := strings.SplitN(p.Headline, ": ", 3); len(parts) == 3 && len(r.Findings) == 0 { // the details of a reason
+	if parts := strings.SplitN(p.Headline, ": ", 3); len(parts) == 3 && len(r.Findings) == 0 && r.Verdict != harness.Valid { // the details of a reason
 		p.Headline, p.Story.Lede = parts[0]+": "+parts[1], parts[2]
 	}
+	p.LeftOut = omissionRows(r)
 	p.Unsimulated = unsimulatedRows(r)
 	p.Sites, p.MoreSites = namedSites(r, maxPageSites)
 	if p.Heat != nil && p.Story.Rows != nil && p.Story.At < milliseconds(loadLength(in)) {

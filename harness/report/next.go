@@ -35,6 +35,9 @@ func nextSteps(in Input) []step {
 		if r.ErrorKind == harness.ErrorDiskFull {
 			return []step{{Text: "free some disk space, or use --out to choose a directory on another disk"}}
 		}
+		if r.ErrorKind == harness.ErrorRefused {
+			return nil // the host is not the cause
+		}
 		if slices.ContainsFunc(in.Events, func(e harness.Event) bool { return e.Kind == harness.ClientFailed }) {
 			return nil // the error has its own remedy
 		}

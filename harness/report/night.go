@@ -72,6 +72,7 @@ func nightPageOf(n nights.Night) nightPage {
 		{"Why runs reached no verdict", reasonRows(n)},
 		{"Tests in which no run reached a verdict", runRows(n.Silent)},
 		{"Unsimulated events", unsimulatedRunRows(n.Unsimulated)},
+		{"Operations that were left out", omissionRunRows(n.LeftOut)},
 		{"Missed a required metric", runRows(n.Late)},
 		{skippedTests, skippedRows(n.NotReached)},
 		{refusedTests, refusedRows(n.Refused)},

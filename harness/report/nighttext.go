@@ -51,6 +51,9 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 	for _, r := range unsimulatedRunRows(n.Unsimulated) {
 		p.paragraph("  ", 2, p.style.plain, "Unsimulated event in "+r.Name+": "+r.What)
 	}
+	for _, r := range omissionRunRows(n.LeftOut) {
+		p.paragraph("  ", 2, p.style.plain, r.Name+": "+r.What)
+	}
 	if len(n.NotReached) > 0 {
 		var names []string
 		for _, group := range skippedTargets(n.NotReached) {

@@ -30,6 +30,8 @@ type Runs struct {
 	faults []harness.FaultResult
 	places harness.Places
 
+	leftOut harness.Omissions // by any of the runs
+
 	unsimulated Run // of the runs with unsimulated events, the one with the lowest seed
 	unconfirmed int // runs whose findings do not count because of such events
 }
@@ -52,6 +54,7 @@ func (r *Runs) Add(run Run) (needless Run) {
 		}
 		r.places.Add(run.Results)
 		r.addUnsimulated(run)
+		r.leftOut = addOmissions(r.leftOut, run.Results.LeftOut)
 	}
 	violation := ""
 	if run.Exit == exitViolation && len(run.Results.Findings) > 0 {
@@ -118,6 +121,7 @@ func (r *Runs) rank(k keptRun) int {
 func (r *Runs) Together() harness.Results {
 	res := harness.Results{Target: harness.Counted(r.runs, "run") + " of " + r.Target, Verdict: harness.Valid, Faults: r.faults}
 	res.Ops.Total = r.ops
+	res.LeftOut = r.leftOut
 	if len(struckFaults(r.faults)) == 0 {
 		res.Notes = append(res.Notes, "no faults were injected, so these runs say little about how the system handles failures")
 	}

@@ -135,6 +135,9 @@ func Brief(r harness.Results) string {
 		if len(r.Missed) > 0 {
 			text += "; the run did not meet " + clean(harness.Listed(r.Missed, 3), 200)
 		}
+		if len(r.LeftOut) > 0 {
+			text += "; " + clean(r.LeftOut.String(), 200)
+		}
 		return text
 	case (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0:
 		return cmp.Or(sentence(r.Findings[0].Summary), clean(r.Findings[0].Name, 60))
@@ -304,6 +307,7 @@ const allCommands = 3
 // ending writes the next steps, the notes, the path of the report, and some commands.
 func (p *printer) ending(in Input, most int) {
 	r := in.Results
+	p.omissions(r)
 	for _, step := range nextSteps(in) {
 		p.paragraph("  ", 2, p.style.plain, upper(step.Text)+".")
 		if step.Command != "" {

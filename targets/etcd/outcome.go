@@ -42,6 +42,8 @@ func classify(err error, sent bool) error {
 		return nil
 	case !sent:
 		return fmt.Errorf("%w: not sent: %w", harness.ErrNotApplied, err)
+	case status.Code(err) == codes.Unimplemented: // from another server that speaks a part of etcd's protocol
+		return fmt.Errorf("%w: %w", harness.ErrUnsupported, err)
 	}
 	for _, r := range refusals() {
 		if errors.Is(err, r.err) {

@@ -70,6 +70,10 @@ func outcome(err error) error {
 	if said := new(pgconn.PgError); errors.As(err, &said) && strings.HasPrefix(said.Code, "40") && said.Code != "40003" {
 		return fmt.Errorf("%w: %w", harness.ErrAborted, err)
 	}
+	const featureNotSupported = "0A000"
+	if said := new(pgconn.PgError); errors.As(err, &said) && said.Code == featureNotSupported {
+		return fmt.Errorf("%w: %w", harness.ErrUnsupported, err)
+	}
 	return err
 }
 

@@ -56,10 +56,11 @@ func (t *target) protocolOf(name string, spec nodes.Spec, open func(*nodes.Node,
 			}
 			c := open(n, a)
 			defer func() { _ = c.Close() }()
-			if _, err := c.carry(ctx, t.clauses()[0].call); !errors.Is(err, harness.ErrConditionFailed) {
-				return err
+			_, err := c.carry(ctx, t.probe())
+			if errors.Is(err, harness.ErrConditionFailed) || errors.Is(err, harness.ErrUnsupported) || errors.Is(err, harness.ErrMalformed) {
+				return nil // the node responds, and the contract check explains what is wrong with the response
 			}
-			return nil
+			return err
 		}
 		return spec
 	}}
@@ -74,6 +75,14 @@ func (t *target) quote(answer []byte) string {
 	return strings.ToValidUTF8(text, "")
 }
 
+// LastExchange implements [harness.Transcriber], if the carrier does.
+func (c *client) LastExchange() (request, response string) {
+	if t, ok := c.carrier.(harness.Transcriber); ok {
+		return t.LastExchange()
+	}
+	return "", ""
+}
+
 // do makes a call without a result.
 func (c *client) do(ctx context.Context, what call) (revision int64, err error) {
 	_, err = c.carry(ctx, what)
@@ -84,7 +93,7 @@ func (c *client) do(ctx context.Context, what call) (revision int64, err error) 
 func ask[T any](ctx context.Context, c *client, what call) (result T, revision int64, err error) {
 	text, err := c.carry(ctx, what)
 	if err == nil && len(bytes.TrimSpace(text)) > 0 && json.Unmarshal(text, &result) != nil {
-		err = fmt.Errorf("invalid response %q to a %s %s", c.quote(text), what.Type, what.F)
+		err = fmt.Errorf("%w %q to a %s %s", harness.ErrMalformed, c.quote(text), what.Type, what.F)
 	}
 	return result, 0, err
 }
@@ -159,7 +168,7 @@ func (c *client) Transact(ctx context.Context, steps []any) ([]any, error) {
 		return nil, err
 	}
 	if len(answers) != len(steps) || slices.ContainsFunc(answers, func(a []json.RawMessage) bool { return len(a) != 3 }) {
-		return nil, fmt.Errorf("invalid response to a transaction: expected %s of the form [f, key, value]", harness.Counted(len(steps), "step"))
+		return nil, fmt.Errorf("%w to a transaction: expected %s of the form [f, key, value]", harness.ErrMalformed, harness.Counted(len(steps), "step"))
 	}
 	done := make([]any, len(steps))
 	for i := range steps {
@@ -173,7 +182,7 @@ func (c *client) Transact(ctx context.Context, steps []any) ([]any, error) {
 		case json.Unmarshal(read, &list) == nil:
 			step[2] = list
 		default:
-			return nil, fmt.Errorf("invalid read result %q: expected a number, a list of numbers or null", c.quote(read))
+			return nil, fmt.Errorf("%w %q to a read: expected a number, a list of numbers or null", harness.ErrMalformed, c.quote(read))
 		}
 		done[i] = step
 	}

@@ -3,7 +3,6 @@ package program
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,106 +11,105 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// clause is a sentence of the contract, with a call that tests it.
-type clause struct {
-	sentence string
-	call     call
-	answers  string // those that are right, as JSON or one of the words below, with | between
-}
+// reservedKey is a key that the load never uses.
+const reservedKey = "capsize"
 
-// The answers without a value.
-const (
-	done    = "done"
-	not     = "not"
-	failed  = "fail"
-	unknown = "info"
-)
-
-// clauses returns the contract for the workload of the plan. The first call has no effect, and the second one has one.
-func (t *target) clauses() []clause {
-	const key = "capsize"
+// probe returns a call of the plan's workload that has no effect.
+func (t *target) probe() call {
 	switch cmp.Or(t.plan.Workload, t.About().Recommended.Workload) {
 	case "append":
-		return collection(call{"list", "append", key, nil}, "[]|null", "its elements in order", "[8,7]")
+		return call{"list", "read", reservedKey, nil}
 	case "set":
-		return collection(call{"set", "add", key, nil}, "[]|null", "its elements", "[8,7]|[7,8]")
+		return call{"set", "read", reservedKey, nil}
 	case "counter":
-		return collection(call{"counter", "add", key, nil}, "0|null", "the sum", "15")
+		return call{"counter", "read", reservedKey, nil}
 	case "queue", "unordered-queue":
-		dequeue := call{"queue", "dequeue", key, nil}
-		return []clause{
-			{"A dequeue from a new queue returns null", dequeue, "null"},
-			{"An enqueue succeeds", call{"queue", "enqueue", key, 7}, done},
-			{"A dequeue returns the enqueued value as a number", dequeue, "7"},
-			{"A dequeue removes the value from the queue", dequeue, "null"},
-		}
+		return call{"queue", "dequeue", reservedKey, nil}
 	case "lock", "fenced-lock":
-		return []clause{
-			{"Releasing a free lock is rejected", call{"lock", "release", key, "b"}, not},
-			{"Acquiring a free lock succeeds", call{"lock", "acquire", key, "a"}, done},
-			{"Acquiring a lock that another client holds is rejected", call{"lock", "acquire", key, "b"}, not},
-			{"Releasing a lock that another client holds is rejected", call{"lock", "release", key, "b"}, not},
-			{"The holder of a lock can release it", call{"lock", "release", key, "a"}, done},
-		}
-	case "list-append":
-		return transactions(key, "append", "[7]")
-	case "rw-register", "long-fork":
-		return transactions(key, "w", "7")
+		return call{"lock", "release", reservedKey, "b"}
+	case "list-append", "rw-register", "long-fork":
+		return call{"transaction", "txn", "", [][]any{{"r", reservedKey, nil}}}
 	}
-	read := call{"register", "read", key, nil}
-	return []clause{
-		{"A read of a new register returns null", read, "null"},
-		{"A write succeeds", call{"register", "write", key, 7}, done},
-		{"A read returns the written value as a number", read, "7"},
-		{"A write to one key does not affect another key", call{"register", "read", key + "2", nil}, "null"},
-		{"A compare-and-set on a new register is rejected", call{"register", "cas", key + "2", [2]int64{7, 8}}, not},
-		{"A compare-and-set that expects the wrong value is rejected", call{"register", "cas", key, [2]int64{6, 8}}, not},
-		{"A rejected compare-and-set leaves the value unchanged", read, "7"},
-		{"A compare-and-set that expects the current value succeeds", call{"register", "cas", key, [2]int64{7, 9}}, done},
-		{"A read returns the value that the compare-and-set wrote", read, "9"},
-	}
+	return call{"register", "read", reservedKey, nil}
 }
 
-func collection(add call, empty, what, both string) []clause {
-	read, first, second := call{add.Type, "read", add.Key, nil}, add, add
-	first.Value, second.Value = 8, 7
-	return []clause{
-		{"A new " + add.Type + " is empty", read, empty},
-		{"An " + add.F + " operation succeeds", first, done},
-		{"A second " + add.F + " operation succeeds", second, done},
-		{"A read of the " + add.Type + " returns " + what, read, both},
+// ContractAdvice says what to type if the workload needs the operation f, and the server does not provide it.
+func (t *target) ContractAdvice(f string) string {
+	switch {
+	case len(t.plan.Client) > 0:
+		return "correct the client's " + f + " operation, or choose another --workload"
+	case len(t.plan.Calls) > 0:
+		return "describe the request with --call '" + f + "=...', and the server's\n" +
+			"errors with --empty-if, --mismatch-if and --failed-if"
+	case t.plan.Speaks == "http":
+		return "choose another --workload, or describe the server's API, as in\n" +
+			"--call 'read=GET /{key}' --call 'write=PUT /{key} {value}'\n" +
+			"If it reports errors with status 200, add --empty-if and --failed-if"
+	case t.plan.Speaks == "redis":
+		return "choose another --workload, or describe the server's commands, as in\n" +
+			"--call 'read=GET {key}' --call 'write=SET {key} {value}'"
 	}
+	return "choose another --workload, or use --client COMMAND"
 }
 
-func transactions(key, write, read string) []clause {
-	txn := func(f string, value any) call { return call{"transaction", "txn", "", [][]any{{f, key, value}}} }
-	steps := func(f, value string) string { return fmt.Sprintf(`[[%q,%q,%s]]`, f, key, value) }
-	return []clause{
-		{"A transaction reads null from a new key", txn("r", nil), steps("r", "null") + "|" + steps("r", "[]")},
-		{"A transaction that writes returns its steps", txn(write, 7), steps(write, "7")},
-		{"A later transaction reads the written value", txn("r", nil), steps("r", read)},
-	}
-}
-
-// Examine starts the cluster of a [Target] with a user's client or for HTTP, and tests each sentence of the contract
-// on its first node. It tells each sentence, and how it was broken, or nil. An error means that it could not go on.
+// Examine starts the cluster of a user's server, and tests each rule of the workload's contract on the first node that serves clients.
+// It tells each rule, and how it was broken, or nil. An error means that it could not continue.
+//
+// Unlike the check before a run, it tolerates nothing: a response that is still stale after the operation timeout breaks its rule.
 func Examine(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) (err error) {
-	t, isProgram := test.Target.(*target)
-	if !isProgram || t.plan.Speaks != "" && t.plan.Speaks != "http" {
-		return advice.Refuse("%s uses a built-in client, so there is no contract to test", test.Target.Name()).
-			Try("use --client COMMAND or --speaks http")
+	about := harness.AboutOf(test.Target)
+	if about.Command == "" {
+		return advice.Refuse("%s is a built-in target, so there is no contract to test", test.Target.Name()).
+			Try("end the command line with -- COMMAND, and use --speaks PROTOCOL or --client COMMAND")
 	}
-	defer func() { err = t.secrets.Error(err) }()
+	if about.NoContract || test.Workload.Contract == nil {
+		return advice.Refuse("there is no contract to test for %s with the workload %s", test.Target.Name(), test.Workload.Name).
+			Try("choose another --workload, such as register")
+	}
+	if _, err := harness.Plan(test); err != nil {
+		return err
+	}
+	defer func() { err = secret.New(secret.NamesInRun(test.Target, test.Env)...).Error(err) }()
 
-	test.Runtime = harness.NativeRuntime // the contract is the same in every runtime
-	built, err := harness.Build(ctx, test)
+	extraLine := make(chan error, 1) // it is reported once
+	cluster, err := startForContract(ctx, test, extraLine)
 	if err != nil {
 		return err
 	}
-	extraLine := make(chan error, 1) // it is reported once
+	defer func() { err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx))) }()
+
+	e := examination{test: test, node: cluster.Nodes()[0], tell: tell}
+	e.examiner = harness.NewExaminer(test, e.node)
+	defer e.examiner.Close()
+	clauses := test.Workload.Contract(reservedKey)
+	e.whileHealthy(ctx, clauses)
+
+	// How the built-in clients classify errors does not depend on the user's code.
+	if _, isCarrier := about.Client.(carrier); isCarrier {
+		if err := e.underFaults(ctx, clauses[0].Call, clauses[1].Call); err != nil {
+			return err
+		}
+	}
+
+	e.examiner.Close() // which reads a client's last lines
+	t, _ := test.Target.(*target)
+	if extra := pending(extraLine); ctx.Err() == nil && (extra != nil || t != nil && len(t.plan.Client) > 0) {
+		tell("The client writes exactly one line for each request", extra)
+	}
+	return ctx.Err()
+}
+
+// startForContract starts the cluster of a test. extraLine receives the error of a client that breaks its protocol.
+func startForContract(ctx context.Context, test harness.Test, extraLine chan<- error) (harness.Cluster, error) {
+	test.Runtime = harness.NativeRuntime // the contract is the same in every runtime
+	built, err := harness.Build(ctx, test)
+	if err != nil {
+		return nil, err
+	}
 	report := func(e harness.Event) {
 		if e.Kind == harness.ClientFailed {
 			extraLine <- errors.New(e.Text)
@@ -119,46 +117,79 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	}
 	starting, cancel := context.WithTimeout(ctx, cmp.Or(test.StartTimeout, 20*time.Second))
 	defer cancel()
-	cluster, err := t.Start(starting, harness.Env{Nodes: test.Nodes, Event: report, Servers: built})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx))) }()
-	n := cluster.Nodes()[0].(*nodes.Node)
-	c, err := n.Dial(ctx)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = c.Close() }()
-	try := func(of clause) {
-		if broken := of.test(ctx, c.(*client), test.OpTimeout); ctx.Err() == nil {
-			tell(of.sentence, t.secrets.Error(broken))
+	return test.Target.Start(starting, harness.Env{Nodes: test.Nodes, Event: report, Servers: built})
+}
+
+// examination is the state of [Examine].
+type examination struct {
+	test     harness.Test
+	node     harness.Node
+	examiner *harness.Examiner
+	tell     func(sentence string, broken error)
+}
+
+// whileHealthy tries the clauses. To say that an optional operation is unsupported breaks no rule.
+func (e examination) whileHealthy(ctx context.Context, clauses []harness.Clause) {
+	responses := make([]harness.Response, len(clauses))
+	supported := map[string]bool{}
+	for i, c := range clauses {
+		responses[i] = e.examiner.Try(ctx, c)
+		if responses[i].Outcome != harness.CallUnsupported {
+			supported[c.Call.F] = true
 		}
 	}
-	clauses := t.clauses()
-	for _, of := range clauses {
-		try(of)
+	if ctx.Err() != nil {
+		return
 	}
-	read, write := clauses[0].call, clauses[1].call
-	server, err := n.Process(serverProcess)
-	if err == nil {
-		err = server.(harness.Pauser).Pause(ctx)
+
+	var missing []string
+	for i, c := range clauses {
+		switch f := c.Operation(); {
+		case supported[f] || e.test.Workload.Optional[f] == "":
+			e.tell(c.Rule, breach(c, responses[i]))
+		case !slices.Contains(missing, f):
+			missing = append(missing, f)
+			e.tell("The optional operation "+f+" is reported as unsupported, so runs leave it out", nil)
+		}
 	}
+}
+
+// underFaults tests what the client reports when the server is paused, and then when it is killed.
+func (e examination) underFaults(ctx context.Context, read, write harness.Call) error {
+	try := func(rule string, call harness.Call, want ...string) {
+		c := harness.Clause{Rule: rule, Call: call, Want: want}
+		if response := e.examiner.Try(ctx, c); ctx.Err() == nil {
+			e.tell(rule, breach(c, response))
+		}
+	}
+
+	server, err := e.node.(*nodes.Node).Process(serverProcess)
 	if err != nil {
 		return err
 	}
-	try(clause{"A request to a paused server is reported as indeterminate (info)", write, unknown})
+	if err := server.(harness.Pauser).Pause(ctx); err != nil {
+		return err
+	}
+	try("A request to a paused server is reported as indeterminate (info)", write, harness.CallUnknown)
+
 	if err := server.(harness.Killer).Kill(ctx); err != nil {
 		return err
 	}
-	try(clause{"A write to a killed server does not succeed", write, failed + "|" + unknown})
-	try(clause{"A read from a killed server returns an error, not an empty result", read, failed + "|" + unknown})
+	try("A write to a killed server does not succeed", write, harness.CallFailed, harness.CallUnknown)
+	try("A read from a killed server returns an error, not an empty result", read, harness.CallFailed, harness.CallUnknown)
+	return nil
+}
 
-	if len(t.plan.Client) > 0 && ctx.Err() == nil {
-		_ = c.Close() // which reads its last lines
-		tell("The client writes exactly one line for each request", pending(extraLine))
+// breach returns an error if a response is not the one that a clause wants.
+func breach(c harness.Clause, r harness.Response) error {
+	if r.In(c.Want) {
+		return nil
 	}
-	return ctx.Err()
+	outcome := r.Outcome
+	if outcome == "null" && c.Call.Value != nil {
+		outcome = harness.CallSucceeded
+	}
+	return fmt.Errorf("request   %s\nresponse  %s\noutcome   %s\nexpected  %s", r.Request, r.Text, outcome, strings.Join(c.Want, " or "))
 }
 
 // pending returns the error that is waiting in a channel, or nil.
@@ -169,35 +200,4 @@ func pending(errs <-chan error) error {
 	default:
 		return nil
 	}
-}
-
-// test makes the call, and returns an error if the answer is wrong.
-func (of clause) test(ctx context.Context, c *client, limit time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	result, err := c.carry(ctx, of.call)
-	answer := cmp.Or(strings.Join(strings.Fields(c.quote(result)), ""), "null")
-	switch {
-	case errors.Is(err, harness.ErrConditionFailed):
-		answer = not
-	case errors.Is(err, harness.ErrNotApplied):
-		answer = failed
-	case err != nil:
-		answer = unknown
-	case of.answers == done || len(result) == 0 && of.call.Value != nil:
-		answer = done
-	}
-	right := strings.Split(of.answers, "|")
-	if slices.Contains(right, answer) {
-		return nil
-	}
-	if err != nil {
-		answer += " (" + err.Error() + ")"
-	}
-	sent, _ := json.Marshal(of.call) // it is numbers and texts
-	if _, isWeb := c.carrier.(*web); isWeb {
-		method, path, body := of.call.request()
-		sent = fmt.Appendf(nil, "%s %s %s", method, path, body)
-	}
-	return fmt.Errorf("request   %s\nresponse  %s\nexpected  %s", sent, answer, strings.Join(right, " or "))
 }

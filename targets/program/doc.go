@@ -6,5 +6,5 @@
 //
 // Operations are sent by the built-in Redis, etcd or PostgreSQL client, by an HTTP client (http.go), or by a user's client process
 // that reads and writes lines of JSON (lines.go). The HTTP and JSON clients share one set of operations (client.go), and [Examine]
-// tests them against the documented contract (contract.go).
+// tests any client against the workload's contract (contract.go).
 package program

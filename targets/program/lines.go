@@ -44,6 +44,9 @@ type process struct {
 	quote       func([]byte) string
 	onExtraLine func(error)
 	session     *session // nil if no process runs
+
+	lastCall call
+	lastLine []byte // the response to lastCall; nil if none arrived
 }
 
 // session is the connection to one process of a client.
@@ -78,7 +81,15 @@ func (p *process) Close() error {
 	return nil
 }
 
+// LastExchange implements [harness.Transcriber].
+func (p *process) LastExchange() (request, response string) {
+	line, _ := json.Marshal(p.lastCall) // it is numbers and texts
+	return string(line), string(p.lastLine)
+}
+
 func (p *process) carry(ctx context.Context, c call) ([]byte, error) {
+	p.lastCall = c
+	p.lastLine = nil
 	if p.session != nil && p.session.suspect {
 		_ = p.Close()
 	}
@@ -105,6 +116,7 @@ func (p *process) exchange(ctx context.Context, s *session, c call) ([]byte, err
 		_ = s.conn.Close() // which ends the reader
 	}
 	line, answered := <-s.response
+	p.lastLine = line
 	switch {
 	case answered:
 		return p.outcome(c, line)
@@ -183,11 +195,16 @@ func (p *process) outcome(c call, line []byte) ([]byte, error) {
 			return nil, fmt.Errorf("%w: %s", harness.ErrNotApplied, why)
 		case "info":
 			return nil, errors.New(why)
+		case "unsupported":
+			if why == "false" || why == "null" {
+				return nil, fmt.Errorf(`the client wrote %q, but the value of "unsupported" must be true`, p.quote(line))
+			}
+			return nil, harness.NotApplied(harness.ErrUnsupported)
 		}
-		return nil, fmt.Errorf(`the client wrote %q, but the field's name must be "value", "not", "aborted", "fail" or "info"`, p.quote(line))
+		return nil, fmt.Errorf(`the client wrote %q, but the field's name must be "value", "not", "aborted", "fail", "info" or "unsupported"`, p.quote(line))
 	}
 	if c.F == "read" || c.F == "dequeue" {
-		return nil, fmt.Errorf(`the client's response to a %s was {}, but it must have a "value" field (which may be null)`, c.F)
+		return nil, fmt.Errorf(`%w {} to a %s: it must have a "value" field (which may be null)`, harness.ErrMalformed, c.F)
 	}
 	return nil, nil
 }

@@ -144,6 +144,7 @@ func TestWhatLinesMean(t *testing.T) {
 	for line, want := range map[string]error{
 		`{}`: nil, "{\"value\": null}\r": nil, `{"not":"x"}`: harness.ErrConditionFailed, `{"aborted":"x"}`: harness.ErrAborted,
 		`{"fail":"x"}`: harness.ErrNotApplied, `{"info":"x"}`: containerstest.ErrAny, `{"error":"x"}`: containerstest.ErrAny,
+		`{"unsupported":true}`: harness.ErrNotApplied, `{"unsupported":false}`: containerstest.ErrAny,
 		`{"fail":"x","info":"x"}`: containerstest.ErrAny, `null`: containerstest.ErrAny, `connecting`: containerstest.ErrAny,
 	} {
 		ours, theirs := net.Pipe()

@@ -1,0 +1,188 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+)
+
+// The timing of the contract check before a run. A healthy cluster needs a single round, and none of these.
+const (
+	contractTimeout = 5 * time.Second        // while no write is answered, as during a first election
+	contractRetries = time.Second            // once a write has been answered
+	contractPause   = 250 * time.Millisecond // between rounds
+	contractCatchUp = 500 * time.Millisecond // for a node to apply the writes of a round
+)
+
+// standing is what a response shows about a clause. Of the responses of all nodes and rounds, the greatest counts. A follower may
+// refuse what its leader supports, and if only some nodes misbehave, that is a bug for the load to find.
+type standing int
+
+const (
+	untried standing = iota
+	inconclusive
+	unsupported
+	tolerated
+	breached
+	upheld
+)
+
+// clauseResult is the response to the call of a clause.
+type clauseResult struct {
+	clause   Clause
+	response Response
+	standing standing
+}
+
+func resultOf(c Clause, response Response) clauseResult {
+	result := clauseResult{clause: c, response: response, standing: breached}
+	switch {
+	case response.In(c.Want):
+		result.standing = upheld
+	case response.In(c.Tolerated):
+		result.standing = tolerated
+	case response.Outcome == CallUnsupported:
+		result.standing = unsupported
+	case response.Outcome == CallFailed, response.Outcome == CallUnknown:
+		result.standing = inconclusive
+	}
+	return result
+}
+
+// broken reports whether the result rules out the clause's operation.
+func (c clauseResult) broken() bool { return c.standing == unsupported || c.standing == breached }
+
+func (c clauseResult) omission() Omission {
+	o := Omission{F: c.clause.Operation(), Request: c.response.Request, Response: c.response.Text}
+	switch {
+	case c.standing == unsupported:
+		o.Reason = "the server does not support " + o.F
+	case c.response.Outcome == CallMalformed:
+		o.Reason = "the server reported success, but its response to " + c.clause.Call.F + " is not a valid result"
+	case c.clause.Breach != "":
+		o.Reason = "the server " + c.clause.Breach
+	default:
+		o.Reason = "the server gave an unexpected response to " + c.clause.Call.F
+	}
+	return o
+}
+
+// checkContract tests the workload's contract on the healthy cluster of a user's server, and leaves out the operations that break it.
+// It refuses the run if the workload cannot do without one of them.
+func (r *run) checkContract(ctx context.Context) error {
+	about := AboutOf(r.test.Target)
+	if about.Command == "" || about.NoContract || r.test.NoContract || r.test.Workload.Contract == nil {
+		return nil
+	}
+	r.watcher.detail("checking which operations the server supports")
+	results := r.examineCluster(ctx)
+	if ctx.Err() != nil || r.lost.Err() != nil { // the load reports a lost cluster
+		return ctx.Err()
+	}
+
+	for _, result := range results {
+		if !result.broken() {
+			continue
+		}
+		if err := r.leaveOut(result.omission()); err != nil {
+			return err
+		}
+	}
+
+	if i := slices.IndexFunc(results, r.undecided); i >= 0 {
+		response := results[i].response
+		r.event(Event{Kind: Noticed, Text: fmt.Sprintf("the contract check was inconclusive: the response to %#q was %#q", response.Request, response.Text)})
+	}
+	return nil
+}
+
+// undecided reports whether the check has learned nothing about a clause whose operation the run uses.
+func (r *run) undecided(c clauseResult) bool {
+	return c.standing == inconclusive && !r.info.LeftOut.has(c.clause.Operation())
+}
+
+// examineCluster returns the best result for each clause. It makes further rounds, on new keys, while the cluster may still be starting.
+func (r *run) examineCluster(ctx context.Context) []clauseResult {
+	deadline := time.Now().Add(contractTimeout)
+	var best []clauseResult
+	for round := 1; ; round++ {
+		for _, results := range r.examineNodes(ctx, round) {
+			if best == nil {
+				best = results
+			}
+			for i, result := range results {
+				if result.standing > best[i].standing {
+					best[i] = result
+				}
+			}
+		}
+
+		if soon := time.Now().Add(contractRetries); slices.ContainsFunc(best, answeredWrite) && soon.Before(deadline) {
+			deadline = soon
+		}
+		if !r.worthRepeating(best) || time.Until(deadline) < 2*contractPause || r.lost.Err() != nil || !Wait(ctx, contractPause) {
+			return best
+		}
+	}
+}
+
+func answeredWrite(c clauseResult) bool {
+	return c.standing > inconclusive && slices.Contains(c.clause.Want, CallSucceeded)
+}
+
+// worthRepeating reports whether another round could change what the run does. A server that is still starting may respond with 404 to
+// everything, so one such response does not end the run.
+func (r *run) worthRepeating(results []clauseResult) bool {
+	dropped := map[string]bool{} // optional operations
+	for _, c := range results {
+		f := c.clause.Operation()
+		optional := r.test.Workload.Optional[f] != ""
+		if c.standing == breached && !optional {
+			return false
+		}
+		if c.broken() && optional {
+			dropped[f] = true
+		}
+	}
+	return slices.ContainsFunc(results, func(c clauseResult) bool {
+		return (c.standing == inconclusive || c.standing == unsupported) && !dropped[c.clause.Operation()]
+	})
+}
+
+// examineNodes tries the clauses on all nodes at once, each on keys of its own.
+func (r *run) examineNodes(ctx context.Context, round int) [][]clauseResult {
+	results := make([][]clauseResult, len(r.nodes))
+	var group sync.WaitGroup
+	for i, node := range r.nodes {
+		clauses := r.test.Workload.Contract(fmt.Sprintf("capsize-%s-%d", node.Name(), round))
+		group.Go(func() { results[i] = r.examineNode(ctx, node, clauses) })
+	}
+	group.Wait()
+	return results
+}
+
+func (r *run) examineNode(ctx context.Context, node Node, clauses []Clause) []clauseResult {
+	examiner := newExaminer(r.test, node, r.secrets, contractCatchUp)
+	defer examiner.Close()
+
+	results := make([]clauseResult, len(clauses))
+	skipped := r.info.LeftOut.operations()
+	for i, c := range clauses {
+		if slices.Contains(skipped, c.Operation()) {
+			continue
+		}
+		began := time.Now()
+		results[i] = resultOf(c, examiner.Try(ctx, c))
+		if results[i].broken() {
+			skipped = append(skipped, c.Operation())
+		}
+
+		// A node that does not respond costs one timeout in each round.
+		if ctx.Err() != nil || results[i].standing == inconclusive && time.Since(began) >= min(r.test.OpTimeout, contractRetries) {
+			break
+		}
+	}
+	return results
+}

@@ -1,0 +1,135 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Omission is an operation of the workload that a run left out.
+type Omission struct {
+	F       string `json:"f"`
+	Summary string `json:"summary"`          // "no compare-and-set: tested reads and writes"
+	Reason  string `json:"reason,omitempty"` // what the contract check found; empty if the operation was left out beforehand
+	// Request and Response show the reason.
+	Request  string `json:"request,omitempty"`
+	Response string `json:"response,omitempty"`
+}
+
+// Omissions are the operations that a run left out, each once.
+type Omissions []Omission
+
+// String returns the summaries.
+func (all Omissions) String() string {
+	summaries := make([]string, len(all))
+	for i, o := range all {
+		summaries[i] = o.Summary
+	}
+	return strings.Join(summaries, "; ")
+}
+
+func (all Omissions) has(f string) bool {
+	return slices.ContainsFunc(all, func(o Omission) bool { return o.F == f })
+}
+
+func (all Omissions) operations() []string {
+	var fs []string
+	for _, o := range all {
+		fs = append(fs, o.F)
+	}
+	return fs
+}
+
+// lacks reports whether the target's clients are known to have no way to make an operation.
+func (a About) lacks(f string) bool { return a.Operations != nil && !slices.Contains(a.Operations, f) }
+
+// checkOperations returns an error if the workload needs an operation that is known to be missing before the start.
+func (t Test) checkOperations() error {
+	about := AboutOf(t.Target)
+	for _, f := range t.Workload.Kinds {
+		switch {
+		case t.Workload.Optional[f] != "":
+		case slices.Contains(t.Without, f):
+			return fmt.Errorf("%w: the workload %s cannot run without %s", ErrRefused, t.Workload.Name, f)
+		case about.lacks(f):
+			return t.untestable(Omission{F: f, Reason: "no request is defined for " + f})
+		}
+	}
+	return nil
+}
+
+// chooseOperations decides which of the workload's operations the load uses, and records that in r.info.
+func (r *run) chooseOperations(ctx context.Context) error {
+	about := AboutOf(r.test.Target)
+	if err := r.leaveOutIf(about.lacks); err != nil {
+		return err
+	}
+	if err := r.checkContract(ctx); err != nil {
+		return err
+	}
+	// Test.Without comes last. A replay has it set to what the original run found out above, and in virtual time, both runs must do
+	// the same work to get the same history.
+	return r.leaveOutIf(func(f string) bool { return slices.Contains(r.test.Without, f) })
+}
+
+func (r *run) leaveOutIf(missing func(f string) bool) error {
+	for _, f := range r.test.Workload.Kinds {
+		if !missing(f) {
+			continue
+		}
+		if err := r.leaveOut(Omission{F: f}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// leaveOut removes an operation from the run, or returns an error if the workload cannot do without it.
+func (r *run) leaveOut(o Omission) error {
+	if r.info.LeftOut.has(o.F) {
+		return nil
+	}
+	o.Summary = r.test.Workload.Optional[o.F]
+	if o.Summary == "" {
+		return r.test.untestable(o)
+	}
+	r.info.LeftOut = append(r.info.LeftOut, o)
+	r.info.Kinds = slices.DeleteFunc(slices.Clone(r.info.Kinds), r.info.LeftOut.has)
+	return nil
+}
+
+// untestable returns the refusal of a test whose workload needs an operation that the server lacks.
+func (t Test) untestable(o Omission) error {
+	var advice string
+	if advisor, ok := t.Target.(interface{ ContractAdvice(f string) string }); ok {
+		advice = advisor.ContractAdvice(o.F)
+	}
+	return &untestableError{workload: t.Workload.Name, omission: o,
+		advice: cmp.Or(advice, "choose another --workload, or describe the server's requests with --call or --client")}
+}
+
+type untestableError struct {
+	workload string
+	omission Omission
+	advice   string
+}
+
+func (e *untestableError) Error() string {
+	text := "cannot run the workload " + e.workload + ": " + e.omission.Reason
+	if e.omission.Request == "" {
+		return text + "\n  do     " + strings.ReplaceAll(e.advice, "\n", "\n         ")
+	}
+	const indent = "\n            "
+	return text +
+		"\n  request   " + e.omission.Request +
+		"\n  response  " + e.omission.Response +
+		"\n  do        " + strings.ReplaceAll(e.advice, "\n", indent) +
+		indent + "(--no-contract skips this check)"
+}
+
+// Advice returns what to do, as advice.Error does.
+func (e *untestableError) Advice() string { return e.advice }
+
+func (e *untestableError) Is(target error) bool { return target == ErrRefused }

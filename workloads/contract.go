@@ -1,0 +1,125 @@
+package workloads
+
+import (
+	"fmt"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// In every contract, the first call has no effect, and the second call has one.
+//
+// A clause about a key or a value that was never written tolerates nothing, because no delay can explain a wrong response to it. The
+// other clauses tolerate what a stale server returns, and what a server returns that loses or repeats writes.
+
+// Outcomes of clauses.
+var (
+	success  = []string{harness.CallSucceeded}
+	mismatch = []string{harness.CallMismatch}
+	null     = []string{"null"}
+	anything = []string{harness.CallSucceeded, harness.CallMismatch}
+)
+
+const (
+	readUnwritten = "returned a value for a key that was never written"
+	readInvented  = "returned a value that was never written"
+	casUnwritten  = "accepted a compare-and-set from a value that was never written"
+)
+
+// otherKey returns a second key for a contract, to which nothing is written.
+func otherKey(key string) string { return key + "-other" }
+
+func registerContract(key string) []harness.Clause {
+	get := harness.Call{F: read, Key: key}
+	swap := func(key string, old, new int64) harness.Call {
+		return harness.Call{F: cas, Key: key, Value: []int64{old, new}}
+	}
+	return []harness.Clause{
+		{Rule: "A read of a new register returns null", Call: get, Want: null, Breach: readUnwritten},
+		{Rule: "A write succeeds", Call: harness.Call{F: write, Key: key, Value: int64(7)}, Want: success},
+		{Rule: "A read returns the written value as a number", Call: get, Want: []string{"7"}, Tolerated: null, Breach: readInvented},
+		{
+			Rule: "A write to one key does not affect another key", Call: harness.Call{F: read, Key: otherKey(key)},
+			Want: null, Breach: readUnwritten,
+		},
+		{
+			// Status 404 may mean that the key is missing, rather than the operation.
+			Rule: "A compare-and-set on a new register is rejected", Call: swap(otherKey(key), 7, 8),
+			Want: mismatch, Tolerated: []string{harness.CallUnsupported}, Breach: casUnwritten,
+		},
+		{Rule: "A compare-and-set that expects the wrong value is rejected", Call: swap(key, 6, 8), Want: mismatch, Breach: casUnwritten},
+		{Rule: "A rejected compare-and-set leaves the value unchanged", Call: get, Tests: cas, Want: []string{"7"}, Tolerated: anything},
+		{Rule: "A compare-and-set that expects the current value succeeds", Call: swap(key, 7, 9), Want: success, Tolerated: mismatch},
+		{Rule: "A read returns the value that the compare-and-set wrote", Call: get, Tests: cas, Want: []string{"9"}, Tolerated: anything},
+	}
+}
+
+// collection describes a datatype to which the operation f adds numbers, and which is read whole.
+type collection struct {
+	noun    string
+	f       string
+	empty   string   // the result of a read at first
+	content string   // what a read returns, in words
+	both    []string // the result of a read after 8 and 7 were added
+}
+
+var (
+	listContract    = collection{"list", push, "[]", "its elements in order", []string{"[8,7]"}}.contract
+	setContract     = collection{"set", add, "[]", "its elements", []string{"[8,7]", "[7,8]"}}.contract
+	counterContract = collection{"counter", add, "0", "the sum", []string{"15"}}.contract
+)
+
+func (c collection) contract(key string) []harness.Clause {
+	get := harness.Call{F: read, Key: key}
+	empty := []string{c.empty}
+	return []harness.Clause{
+		{Rule: "A new " + c.noun + " is empty", Call: get, Want: empty, Breach: readUnwritten},
+		{Rule: "An " + c.f + " operation succeeds", Call: harness.Call{F: c.f, Key: key, Value: int64(8)}, Want: success},
+		{Rule: "A second " + c.f + " operation succeeds", Call: harness.Call{F: c.f, Key: key, Value: int64(7)}, Want: success},
+		{Rule: "A read of the " + c.noun + " returns " + c.content, Call: get, Want: c.both, Tolerated: anything},
+		{
+			Rule: "An " + c.f + " operation does not affect another key", Call: harness.Call{F: read, Key: otherKey(key)},
+			Want: empty, Breach: readUnwritten,
+		},
+	}
+}
+
+func queueContract(key string) []harness.Clause {
+	take := harness.Call{F: dequeue, Key: key}
+	seven := []string{"7"}
+	return []harness.Clause{
+		{Rule: "A dequeue from a new queue returns null", Call: take, Want: null, Breach: readUnwritten},
+		{Rule: "An enqueue succeeds", Call: harness.Call{F: enqueue, Key: key, Value: int64(7)}, Want: success},
+		{
+			Rule: "An enqueue does not affect another queue", Call: harness.Call{F: dequeue, Key: otherKey(key)},
+			Want: null, Breach: readUnwritten,
+		},
+		{Rule: "A dequeue returns the enqueued value as a number", Call: take, Want: seven, Tolerated: null, Breach: readInvented},
+		{Rule: "A dequeue removes the value from the queue", Call: take, Want: null, Tolerated: seven, Breach: readInvented},
+	}
+}
+
+func lockContract(key string) []harness.Clause {
+	take := harness.Call{F: acquire, Key: key}
+	free := harness.Call{F: release, Key: key}
+	return []harness.Clause{
+		{Rule: "Releasing a free lock is rejected", Call: free, Second: true, Want: mismatch, Breach: "released a lock that was never acquired"},
+		{Rule: "Acquiring a free lock succeeds", Call: take, Want: success, Breach: "refused a lock that was never acquired"},
+		{Rule: "Acquiring a lock that another client holds is rejected", Call: take, Second: true, Want: mismatch, Tolerated: success},
+		{Rule: "Releasing a lock that another client holds is rejected", Call: free, Second: true, Want: mismatch, Tolerated: success},
+		{Rule: "The holder of a lock can release it", Call: free, Want: success, Tolerated: mismatch},
+	}
+}
+
+// txnContract returns the contract of transactions that write with the step f. written is what a read returns after that step wrote 7.
+func txnContract(f, written string) func(key string) []harness.Clause {
+	return func(key string) []harness.Clause {
+		get := harness.Call{F: transact, Value: []any{step(stepRead, key, nil)}}
+		put := harness.Call{F: transact, Value: []any{step(f, key, int64(7))}}
+		saw := func(value string) string { return fmt.Sprintf("[[%q,%q,%s]]", stepRead, key, value) }
+		return []harness.Clause{
+			{Rule: "A transaction reads null from a new key", Call: get, Want: []string{saw("null"), saw("[]")}, Breach: readUnwritten},
+			{Rule: "A transaction that writes returns its steps", Call: put, Want: success},
+			{Rule: "A later transaction reads the written value", Call: get, Want: []string{saw(written)}, Tolerated: anything},
+		}
+	}
+}
