@@ -1,5 +1,5 @@
-// Package router forwards connections to a cluster's leader, like an HAProxy instance that runs next to an application. It is
-// compiled into cmd/capsize-node, so it imports no other capsize package.
+// Package router forwards connections to a cluster's leader, like an HAProxy instance that runs next to an application, or to a node
+// that the client names. It is compiled into cmd/capsize-node, so it imports no other capsize package.
 package router
 
 import (
@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -21,11 +22,11 @@ const Service = "router"
 // The ports of a router in a node.
 const (
 	Port        = 7072 // for clients
-	ControlPort = 7073 // for [Tell]
+	ControlPort = 7073 // for [Tell] and [Tunnel]
 )
 
 const (
-	dialLimit   = 500 * time.Millisecond // for a connection to the leader
+	dialLimit   = 500 * time.Millisecond // for a connection to a server
 	longestName = 64
 )
 
@@ -51,16 +52,25 @@ func Serve(ctx context.Context, args []string, ready func(address string)) error
 func (r *Router) Run(ctx context.Context, clients, control net.Listener, args []string) error {
 	ended := make(chan error, 2)
 	go func() { ended <- r.Forward(ctx, clients) }()
-	go func() {
-		ended <- accept(ctx, control, func(conn net.Conn) {
-			var name string
-			if _, err := fmt.Fscanln(io.LimitReader(conn, longestName), &name); err == nil && slices.Contains(args[1:], name) {
-				r.Follow(net.JoinHostPort(name, args[0]))
-				_, _ = fmt.Fprintln(conn)
-			}
-		})
-	}()
+	go func() { ended <- accept(ctx, control, func(conn net.Conn) { r.control(ctx, conn, args[0], args[1:]) }) }()
 	return <-ended
+}
+
+// control serves the request of [Tell] or [Tunnel], which must name one of the nodes.
+func (r *Router) control(ctx context.Context, conn net.Conn, port string, nodes []string) {
+	request, err := readLine(conn, longestName)
+	name, isTunnel := strings.CutPrefix(request, tunnelPrefix)
+	if err != nil || !slices.Contains(nodes, name) {
+		return
+	}
+
+	address := net.JoinHostPort(name, port)
+	if isTunnel {
+		r.tunnel(ctx, conn, address)
+		return
+	}
+	r.Follow(address)
+	_, _ = fmt.Fprintln(conn)
 }
 
 // Tell names the leader on a connection to [ControlPort], waits until the router follows it, and closes the connection.
@@ -78,7 +88,7 @@ func Tell(ctx context.Context, conn net.Conn, leader string) error {
 type Router struct {
 	// Refuse tells a client why its connection is not forwarded, before that is closed. It may be nil.
 	Refuse func(client net.Conn, why error)
-	// Dial connects to the leader. If it is nil, package net does.
+	// Dial connects to a server. If it is nil, package net does.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Log receives a line for each change of the leader. If it is nil, the standard output does.
 	Log io.Writer
@@ -127,12 +137,17 @@ func (r *Router) forward(ctx context.Context, client net.Conn) error {
 		return err
 	}
 	defer context.AfterFunc(term, func() { _ = server.Close() })()
+	relay(client, server)
+	return nil
+}
+
+// relay copies data in both directions until either side ends. The caller must close the client afterwards.
+func relay(client, server net.Conn) {
 	go func() {
 		_, _ = io.Copy(server, client)
 		_ = server.Close()
 	}()
 	_, _ = io.Copy(client, server)
-	return nil
 }
 
 func (r *Router) dial(ctx context.Context, address string) (net.Conn, error) {
