@@ -57,21 +57,12 @@ func makeRoot(name string, names, shown []string) (root, error) {
 		return r, err
 	}
 
-	hosts := "127.0.0.1 localhost\n"
+	all := make([]hub.Node, len(names))
 	for i, other := range names {
-		hosts += hub.Address(i).String() + " " + other + "\n"
+		all[i] = hub.Node{Name: other, Address: hub.Address(i)}
 	}
-	files := [][2]string{
-		{"/etc/hosts", hosts},
-		{"/etc/hostname", name + "\n"},
-		{"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"},
-		{"/etc/resolv.conf", ""},
-		{"/etc/passwd", "node:x:1000:1000::" + wire.DataDir + ":/bin/sh\n"},
-		{"/etc/group", "node:x:1000:\n"},
-		{serverPath, ""},
-	}
-	for _, file := range files {
-		if err := r.write(file[0], file[1]); err != nil {
+	for _, file := range append(hub.NameFiles(name, all), hub.File{Path: serverPath}) {
+		if err := r.write(file.Path, file.Content); err != nil {
 			return r, err
 		}
 	}

@@ -1,6 +1,6 @@
 // Package hub contains the code that runs inside the namespaces of package native.
 //
-// The hub is the first process in those namespaces. Its network has a bridge that connects all nodes, and no route to the outside.
+// The hub is the first process in those namespaces. Its network has a bridge that connects all nodes, and no link to the outside.
 // The hub opens connections to the nodes on behalf of the harness, and passes the sockets to the harness. When the harness exits for
 // any reason, the hub exits too, and the kernel removes every remaining process, network interface and mount.
 //

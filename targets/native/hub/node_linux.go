@@ -39,6 +39,7 @@ func serveNode(ctx context.Context, _ []string, _ func(string)) error {
 	}{
 		{"set the hostname", func() error { return unix.Sethostname([]byte(me.Name)) }},
 		{"set up the network", func() error { return joinNetwork(me) }},
+		{"add the default route", addDefaultRoute},
 		{"create the file system", func() error { return makeRoot(in.Cluster, me) }},
 		{"mount the disk", func() (err error) {
 			if in.Cluster.DisksForget {

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"golang.org/x/sys/unix"
 )
@@ -205,25 +204,17 @@ func coverSockets(paths []string) error {
 
 // writeNames replaces the machine's files that say who is who.
 func writeNames(all Cluster, me Node) error {
-	hosts := []string{"127.0.0.1 localhost"}
-	for _, n := range all.Nodes {
-		hosts = append(hosts, n.Address.String()+" "+n.Name)
-	}
 	const own = "/.names"
 	if err := os.Mkdir(own, 0o755); err != nil {
 		return err
 	}
-	for name, text := range map[string]string{
-		"hosts": strings.Join(hosts, "\n"), "hostname": me.Name, "resolv.conf": "",
-		"nsswitch.conf": "passwd: files\ngroup: files\nhosts: files",
-		"passwd":        "node:x:1000:1000::" + Data + ":/bin/sh", "group": "node:x:1000:",
-	} {
-		from, at := filepath.Join(own, name), filepath.Join("/etc", name)
-		if err := os.WriteFile(from, []byte(text+"\n"), 0o644); err != nil {
+	for _, file := range NameFiles(me.Name, all.Nodes) {
+		from := filepath.Join(own, filepath.Base(file.Path))
+		if err := os.WriteFile(from, []byte(file.Content), 0o644); err != nil {
 			return err
 		}
-		at, err := filepath.EvalSymlinks(at)
-		if errors.Is(err, os.ErrNotExist) && name != "hosts" {
+		at, err := filepath.EvalSymlinks(file.Path)
+		if errors.Is(err, os.ErrNotExist) && file.Path != hostsFile {
 			continue // resolv.conf often is a link into a hidden folder
 		}
 		if err != nil {

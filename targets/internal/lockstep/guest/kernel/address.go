@@ -49,6 +49,8 @@ func isLocal(ip wire.IP) bool { return ip == anyIP || ip == shared.Address || is
 
 func inNetwork(ip wire.IP) bool { return (ip^shared.Address)>>(32-networkPrefix) == 0 }
 
+func isOutside(ip wire.IP) bool { return !isLocal(ip) && !inNetwork(ip) }
+
 // sourceFor returns the address from which the node reaches another.
 func sourceFor(destination wire.IP) wire.IP {
 	switch {

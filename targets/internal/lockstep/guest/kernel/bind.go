@@ -147,7 +147,7 @@ func (s *socket) route(to *address) syscall.Errno {
 		to.ip = loopbackIP
 	}
 	switch {
-	case !isLocal(to.ip) && !inNetwork(to.ip):
+	case to.ip == foreignIP6, isOutside(to.ip) && s.kind == syscall.SOCK_STREAM: // as in a native node, only UDP has a default route
 		return syscall.ENETUNREACH
 	case s.local.port != 0:
 		return 0

@@ -37,6 +37,9 @@ func (s *socket) sendDatagram(data []byte, to address) (int, syscall.Errno) {
 		return 0, errno
 	}
 
+	if s.family != syscall.AF_UNIX && isOutside(to.ip) {
+		return len(data), 0 // the default route leads nowhere
+	}
 	if s.family != syscall.AF_UNIX && !isLocal(to.ip) {
 		transmit(wire.Frame{Kind: wire.Packet, A: wire.Endpoint(to.ip, to.port), B: int64(s.local.port), Data: data})
 		return len(data), 0
