@@ -132,6 +132,9 @@ func (c *Cluster) makeNodes(ctx context.Context) error {
 func (c *Cluster) startProcesses(ctx context.Context) error {
 	c.env.Progress("starting " + harness.Counted(len(c.nodes), "node"))
 	c.watch()
+	if c.spec.Admit != nil {
+		return c.startInTurn(ctx)
+	}
 	return inParallel(c.nodes, func(n *Node) error {
 		n.acting.Lock()
 		defer n.acting.Unlock()

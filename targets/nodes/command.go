@@ -1,32 +1,129 @@
 package nodes
 
 import (
-	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kballard/go-shellquote"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // commandName is the name of the process of [Node.Run], whose end is no event.
 const commandName = "command"
 
-// Run runs a command beside the processes of a native node, one at a time, and waits for its end. If its exit code is
-// not 0, the error has the last lines that it wrote.
+// commandPollInterval is short because the nodes are asked for their leader right before a fault.
+const commandPollInterval = 10 * time.Millisecond
+
+// Run runs a command beside the processes of a node, one at a time, and waits for its end. In a container, it runs as the script of
+// [Node.Shell] does. If its exit code is not 0, the error is a [CommandError] with the last lines that it wrote.
 func (n *Node) Run(ctx context.Context, p Process) error {
+	if _, inContainer := n.cluster.host.(executor); inContainer {
+		_, err := n.Shell(ctx, shellquote.Join(p.Command...), nil)
+		return err
+	}
+
+	log, code, err := n.runProcess(ctx, p)
+	if err == nil && code == 0 {
+		return nil
+	}
+	return n.commandError(err, code, log)
+}
+
+// CommandError is the error of a command that ran, and exited with a code other than 0.
+type CommandError struct{ Code int }
+
+func (e CommandError) Error() string { return State{ExitCode: e.Code}.exitReason(true) }
+
+// executor is a host that runs a command inside of a process's container, where the programs of its image are.
+type executor interface {
+	// Exec returns the command's standard output.
+	Exec(ctx context.Context, id string, command []string) (string, error)
+}
+
+// captured runs the script in $0. A log mixes both streams, so the standard output follows at the end, after a line with the exit code.
+const captured = `exec 2>&1; output=$(/bin/sh -ec "$0"); printf '\n[capsize: exit code %s]\n%s' $? "$output"`
+
+var capturedOutput = regexp.MustCompile(`(?s)^(.*)\n\[capsize: exit code (\d+)\]\n(.*)$`)
+
+// Shell runs a shell script on the node, and returns its standard output without secrets. In a container, the script runs in the
+// server's image and environment, and env is ignored. If the script fails, the error is a [CommandError] with the last lines that it wrote.
+func (n *Node) Shell(ctx context.Context, script string, env map[string]string) (string, error) {
+	command := []string{"/bin/sh", "-c", captured, script}
+	var log string
+	var err error
+	if host, inContainer := n.cluster.host.(executor); !inContainer {
+		log, _, err = n.runProcess(ctx, Process{Command: command, Env: env})
+	} else if processes := n.made(); len(processes) > 0 {
+		log, err = host.Exec(ctx, processes[0].id, command)
+	}
+
+	parts := capturedOutput.FindStringSubmatch(log)
+	if err == nil && parts == nil {
+		err = errors.New("cannot run /bin/sh")
+	}
+	if err != nil {
+		return "", n.commandError(err, 0, log)
+	}
+	if code, _ := strconv.Atoi(parts[2]); code != 0 {
+		return "", n.commandError(nil, code, parts[1]+parts[3])
+	}
+	return n.cluster.redact(parts[3]), nil
+}
+
+// runProcess returns what a process wrote, secrets included, and its exit code. It kills the process if ctx ends first.
+func (n *Node) runProcess(ctx context.Context, p Process) (log string, code int, err error) {
+	if err := n.commanding.LockContext(ctx); err != nil {
+		return "", 0, err
+	}
+	defer n.commanding.Unlock()
+
 	p.Name = commandName
 	host := n.cluster.host
 	id, err := host.MakeProcess(ctx, n.name, p)
-	if err == nil {
-		err = host.Start(ctx, id)
+	if err != nil {
+		return "", 0, err
 	}
+
+	// Starting must not be abandoned halfway, or the process could outlive this call and block all later ones.
+	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), longestAsk)
+	err = host.Start(detached, id)
+	cancel()
 	now := State{Running: true}
 	for err == nil && now.Running {
-		harness.Wait(ctx, readyPace) // if ctx ends, the next call says so
+		harness.Wait(ctx, commandPollInterval) // if ctx ends, the next call says so
 		now, err = host.State(ctx, id)
 	}
-	if err == nil && now.ExitCode == 0 {
-		return nil
+
+	detached, cancel = context.WithTimeout(context.WithoutCancel(ctx), askLimit)
+	defer cancel()
+	if err != nil {
+		_ = host.End(detached, id, "KILL") // err says more
 	}
-	return withLog{cmp.Or(err, errors.New(now.exitReason(true))), n.cluster.logTail(ctx, id)}
+	var text strings.Builder
+	if failed := host.CopyLog(detached, &text, id, time.Time{}, 0); err == nil && failed != nil {
+		err = fmt.Errorf("cannot read the command's output: %w", failed)
+	}
+	return text.String(), now.ExitCode, err
+}
+
+// commandError returns err, or else the exit code, with the last lines of a log.
+func (n *Node) commandError(err error, code int, log string) error {
+	if err == nil {
+		err = CommandError{code}
+	}
+	return withLog{err, quoteLog(nodelog.LastLines(n.cluster.redact(log), tailLines))}
+}
+
+func (c *Cluster) redact(text string) string {
+	if c.spec.Redact == nil {
+		return text
+	}
+	return c.spec.Redact(text)
 }

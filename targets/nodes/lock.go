@@ -1,6 +1,9 @@
 package nodes
 
-import "sync"
+import (
+	"context"
+	"sync"
+)
 
 // actionLock is a mutex that may be held while waiting. In simulation, a goroutine that waits for a sync.Mutex stops virtual time,
 // so the holder would never finish. The zero value is unlocked.
@@ -9,9 +12,21 @@ type actionLock struct {
 	held chan struct{}
 }
 
-func (l *actionLock) Lock() {
+func (l *actionLock) Lock() { l.channel() <- struct{}{} }
+
+func (l *actionLock) channel() chan struct{} {
 	l.once.Do(func() { l.held = make(chan struct{}, 1) })
-	l.held <- struct{}{}
+	return l.held
+}
+
+// LockContext is Lock, except that it returns an error if ctx ends first.
+func (l *actionLock) LockContext(ctx context.Context) error {
+	select {
+	case l.channel() <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 func (l *actionLock) Unlock() { <-l.held }

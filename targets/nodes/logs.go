@@ -115,7 +115,12 @@ func (c *Cluster) logTail(ctx context.Context, id string) quotedLog {
 	if err := c.copyLog(ctx, &text, id, time.Time{}, tailLines); err != nil {
 		return quotedLog{text: "  (cannot read the log: " + err.Error() + ")"}
 	}
-	lines := strings.TrimSpace(printable(text.String()))
+	return quoteLog(text.String())
+}
+
+// quoteLog indents a part of a log for an error message.
+func quoteLog(text string) quotedLog {
+	lines := strings.TrimSpace(printable(text))
 	if lines == "" {
 		return quotedLog{text: noLog}
 	}

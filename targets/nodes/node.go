@@ -22,6 +22,9 @@ type Node struct {
 	place   Place
 	route   route
 
+	supervisor supervisor
+	commanding actionLock // held while a command runs beside the processes
+
 	machine   injector.Machine
 	simulated injector.SimulatedFaults // nil unless the host is a simulator
 

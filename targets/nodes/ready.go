@@ -21,13 +21,18 @@ const (
 	patience   = 5 * time.Second // until the progress says what a node waits for
 )
 
+// withStartLimit sets a deadline if the caller has set none.
+func withStartLimit(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, limited := ctx.Deadline(); limited {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, startLimit)
+}
+
 // waitReady forms the cluster and waits until it is ready.
 func (c *Cluster) waitReady(ctx context.Context) error {
-	if _, limited := ctx.Deadline(); !limited {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, startLimit)
-		defer cancel()
-	}
+	ctx, cancel := withStartLimit(ctx)
+	defer cancel()
 	if c.spec.Form != nil {
 		c.env.Progress("forming the cluster")
 		if err := c.spec.Form(ctx, c); errors.As(err, new(withLog)) {
@@ -63,7 +68,11 @@ func (w withLog) QuotesLog() bool { return w.log.hasLines }
 type exitError struct {
 	error
 	code int
+	node *Node
 }
+
+// IsJoiner reports whether the process belongs to a node other than the first.
+func (e exitError) IsJoiner() bool { return e.node != e.node.cluster.nodes[0] }
 
 // ExitCode is that of the process, as with exec.ExitError.
 func (e exitError) ExitCode() int { return e.code }
@@ -76,7 +85,7 @@ func (c *Cluster) askVersion(ctx context.Context) error {
 	defer cancel()
 	name, version, err := c.spec.Version(asking, c.nodes[0])
 	if err != nil {
-		return fmt.Errorf("cannot get the server version from n1: %w", err)
+		return fmt.Errorf("cannot get the server version from %s: %w", c.nodes[0].name, err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -113,6 +122,9 @@ func (c *Cluster) ready(ctx context.Context) error {
 		return nil
 	}
 	c.env.Progress("waiting for a leader")
+	if c.spec.Leaders != nil {
+		return c.awaitReportedLeader(ctx)
+	}
 	for {
 		leaders, err := c.leaders(ctx)
 		if err == nil && len(leaders) > 0 {
@@ -160,11 +172,14 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 
 // checkCrashed returns an error if a process of the node has ended.
 func (n *Node) checkCrashed(ctx context.Context) error {
-	for _, p := range n.made() {
+	for i, p := range n.made() {
 		now, err := n.cluster.host.State(ctx, p.id)
+		if i == 0 && n.supervisor.willRetry(now.Started) {
+			continue
+		}
 		if err == nil && !now.Running && !now.Started.IsZero() {
 			err := fmt.Errorf("process %s on %s exited during startup: %s", p.name, n.name, now.exitReason(true))
-			return withLog{exitError{err, now.ExitCode}, n.cluster.logTail(ctx, p.id)}
+			return withLog{exitError{err, now.ExitCode, n}, n.cluster.logTail(ctx, p.id)}
 		}
 	}
 	return nil
@@ -172,6 +187,11 @@ func (n *Node) checkCrashed(ctx context.Context) error {
 
 // leaders asks all nodes in parallel which node leads, and returns the one that a majority names.
 func (c *Cluster) leaders(ctx context.Context) ([]string, error) {
+	if c.spec.Leaders != nil {
+		names, _ := c.reportedLeaders(ctx, reportWait) // during a fault, nodes are expected to fail
+		return names, nil
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, leaderWait)
 	defer cancel()
 	votes := make(chan string, len(c.nodes))
@@ -254,5 +274,5 @@ func (s Spec) Prototype(runtime string) harness.Prototype {
 	return harness.Prototype{Cluster: cluster.withCapabilities(), Node: (*Node)(nil)}
 }
 
-// Leaders returns the leader that a majority of the nodes names.
+// Leaders returns the leaders that the nodes name: see Spec.Leader and Spec.Leaders.
 func (l leaderCluster) Leaders(ctx context.Context) ([]string, error) { return l.leaders(ctx) }

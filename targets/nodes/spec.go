@@ -35,11 +35,18 @@ type Spec struct {
 	// Form joins the nodes to a cluster, if they do not find each other by themselves. It is called once, when all
 	// processes run and before Ready; [Node.Until] repeats a step. It may be nil.
 	Form func(ctx context.Context, c *Cluster) error
+	// Admit is set if the first node founds the cluster and the others join it. The nodes then first start one after another, each when
+	// Admit has returned nil for the one before. It is polled. Restarts do not wait for it, but a restarted node that exits because it
+	// cannot join is started again.
+	Admit func(ctx context.Context, n *Node) error
 	// Ready returns nil when the node serves. It is polled.
 	Ready func(ctx context.Context, n *Node) error
 	// Leader returns the leader that this node knows, or "". The leader that a majority names counts. nil means that
 	// the datastore has no leaders.
 	Leader func(ctx context.Context, n *Node) (string, error)
+	// Leaders returns the leaders that this node knows, if there may be several or if some nodes do not know. The names that most of the
+	// non-empty results contain count. If Leaders is set, Leader must be too, but only steers the router.
+	Leaders func(ctx context.Context, n *Node) ([]string, error)
 	// Current returns nil when all replicas have the same data, and otherwise what is missing. It is polled when
 	// every node is ready and a leader is known. It may be nil.
 	Current func(ctx context.Context, c *Cluster) error

@@ -19,7 +19,7 @@ func (c *Cluster) watch() {
 			if e.Process != commandName {
 				c.reporting.RLock()
 				defer c.reporting.RUnlock()
-				c.env.Event(c.ending(ctx, e))
+				c.Node(e.Node).reportExit(ctx, e, c.ending(ctx, e))
 			}
 		})
 		if ctx.Err() == nil && gone != nil {

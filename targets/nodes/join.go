@@ -1,0 +1,204 @@
+package nodes
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodelog"
+)
+
+// startInTurn starts the nodes of a cluster that forms by joining: each one when Spec.Admit has succeeded for the one before.
+func (c *Cluster) startInTurn(ctx context.Context) error {
+	ctx, cancel := withStartLimit(ctx)
+	defer cancel()
+
+	for i, n := range c.nodes {
+		c.env.Progress(fmt.Sprintf("starting %s (%d of %d)", n.name, i+1, len(c.nodes)))
+		if err := n.Restart(ctx); err != nil {
+			return err
+		}
+
+		// The node may be waiting for an earlier one that has exited.
+		var exited error
+		err := n.Until(ctx, func(ctx context.Context, n *Node) error {
+			for _, earlier := range c.nodes[:i] {
+				if exited = earlier.checkCrashed(ctx); exited != nil {
+					return nil
+				}
+			}
+			return c.spec.Admit(ctx, n)
+		})
+		if err != nil {
+			return err
+		}
+		if exited != nil {
+			return exited
+		}
+	}
+	return nil
+}
+
+// A restarted joiner that cannot join is started again after rejoinInterval. Its exit counts as a crash when it has failed
+// maxRejoins times more although it could reach the founder, which by then has had the time to start and to elect a leader.
+const (
+	rejoinInterval = 500 * time.Millisecond
+	maxRejoins     = 10
+)
+
+// supervisor tracks the restarts of a node that joins the cluster at every start. A run of the node's server is identified by its
+// State.Started.
+type supervisor struct {
+	mu       sync.Mutex
+	active   bool      // a fault has ended the server at least once
+	retried  time.Time // the last run that the supervisor started itself
+	failures int       // of consecutive runs that could reach the founder
+	crashed  time.Time // the last run whose exit was reported
+	noted    bool      // the report says that the node was started again
+}
+
+// willRetry reports whether a run that has ended may still be followed by another.
+func (s *supervisor) willRetry(run time.Time) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.active && !s.crashed.Equal(run)
+}
+
+// reportExit reports the end of one of the node's processes.
+//
+// A joiner gets the arguments for joining at every start, because some servers need them to be part of a cluster at all. Many exit if
+// their request fails, which is no bug while a fault keeps the founder away. Such a joiner is started again, as a service manager
+// would do.
+func (n *Node) reportExit(ctx context.Context, e Exit, end harness.Event) {
+	c := n.cluster
+	processes := n.made()
+	if c.spec.Admit == nil || n == c.nodes[0] || len(processes) == 0 || e.Process != processes[0].name {
+		c.env.Event(end)
+		return
+	}
+
+	s := &n.supervisor
+	s.mu.Lock()
+	s.active = s.active || end.Kind == harness.NodeStopped
+	restarted := s.active
+	s.mu.Unlock()
+	if !restarted || end.Kind == harness.NodeStopped {
+		c.env.Event(end)
+		return
+	}
+
+	state, _ := c.host.State(ctx, e.ID) // it fails only if the cluster is lost
+	if end.Kind != harness.NodeCrashed || !c.blamesJoin(end.Log) {
+		n.giveUp(state.Started, end)
+		return
+	}
+	c.watching.Go(func() { n.rejoin(ctx, state.Started, end) })
+}
+
+// blamesJoin reports whether a log, which has no panic or other failure, ends with a line about joining or about the founder.
+func (c *Cluster) blamesJoin(log string) bool {
+	const lines = 3
+	founder := c.nodes[0]
+	words := regexp.MustCompile(`(?i)join|\b(` + regexp.QuoteMeta(founder.name) + `|` + regexp.QuoteMeta(founder.place.Address.String()) + `)\b`)
+	return !isFailure(log) && words.MatchString(nodelog.LastLines(log, lines))
+}
+
+// isFailure reports whether the excerpt of a log is a panic, a failed assertion or a data race.
+func isFailure(excerpt string) bool {
+	first, _, _ := strings.Cut(excerpt, "\n")
+	return nodelog.Marker(first) != ""
+}
+
+// rejoin starts a joiner again after a run that could not join, unless that has happened too often.
+func (n *Node) rejoin(ctx context.Context, run time.Time, end harness.Event) {
+	reachable := n.reachesFounder(ctx)
+
+	s := &n.supervisor
+	s.mu.Lock()
+	if !reachable || !s.retried.Equal(run) {
+		s.failures = 0
+	}
+	s.failures++
+	exhausted := s.failures > maxRejoins
+	noted := s.noted
+	s.noted = true
+	s.mu.Unlock()
+
+	if exhausted {
+		n.giveUp(run, end)
+		return
+	}
+	if !noted {
+		n.note("%s exited because it could not join %s after a restart; capsize starts it again until it can", n.name, n.cluster.nodes[0].name)
+	}
+	if !harness.Wait(ctx, rejoinInterval) {
+		return
+	}
+
+	n.acting.Lock()
+	defer n.acting.Unlock()
+	if n.down.Load() || n.wasEnded(n.made()[0].name) {
+		return // a fault has taken over, and will restart the node
+	}
+	if err := n.start(ctx); err != nil {
+		if ctx.Err() == nil {
+			n.giveUp(run, end)
+		}
+		return
+	}
+	state, _ := n.cluster.host.State(ctx, n.made()[0].id)
+	s.mu.Lock()
+	s.retried = state.Started
+	s.mu.Unlock()
+}
+
+// giveUp reports the exit of a restarted joiner, with a note if the plan may have caused it.
+func (n *Node) giveUp(run time.Time, end harness.Event) {
+	n.supervisor.mu.Lock()
+	n.supervisor.crashed = run
+	n.supervisor.mu.Unlock()
+
+	n.cluster.env.Event(end)
+	if end.Kind == harness.NodeCrashed && !isFailure(end.Log) {
+		n.note("%s was restarted with its arguments for joining; if it exited because it is already a member, "+
+			"or because %s no longer leads, the cause is the plan and not a bug", n.name, n.cluster.nodes[0].name)
+	}
+}
+
+// reachesFounder reports whether the founder runs and no partition separates it from the node.
+func (n *Node) reachesFounder(ctx context.Context) bool {
+	founder := n.cluster.nodes[0]
+	if now, err := founder.ProcessState(ctx); err != nil || now.State != harness.Running {
+		return false
+	}
+
+	there := harness.Link{From: n.name, To: founder.name}
+	back := harness.Link{From: founder.name, To: n.name}
+	if w, hasAgents := n.cluster.linkFaults.(*network); hasAgents { // a probe of theirs would disturb the evidence of a fault
+		return !w.isBlocked(there) && !w.isBlocked(back)
+	}
+	open, err := n.cluster.Probe(ctx)
+	return err == nil && open[there] && open[back]
+}
+
+func (w *network) isBlocked(l harness.Link) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.state.cuts[l] > 0 || w.state.refusals[l] > 0
+}
+
+// noteWipe warns that a founder without data cannot know that its cluster exists.
+func (n *Node) noteWipe() {
+	if c := n.cluster; c.spec.Admit != nil && n == c.nodes[0] && len(c.nodes) > 1 {
+		n.note("%s was wiped, and its arguments tell it to found a cluster; if it founds a second one, "+
+			"later anomalies are caused by the plan and not by a bug, so wipe only the other nodes", n.name)
+	}
+}
+
+func (n *Node) note(format string, args ...any) {
+	n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: fmt.Sprintf(format, args...)})
+}
