@@ -37,6 +37,8 @@ type route struct {
 	mu        sync.Mutex // guards what follows
 	leader    string     // "" if it was never told any
 	why       error      // it was not
+
+	unreachable sync.Map // has the last error of each peer that the router cannot reach, by name; not guarded by mu
 }
 
 // DialLeader connects to the port Spec.Routed of the leader that this node knows, through the node's router. So a cut

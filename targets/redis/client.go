@@ -2,6 +2,7 @@ package redis
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -9,35 +10,33 @@ import (
 	shipped "github.com/redis/go-redis/v9"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
-// Client is a connection to a node's router, which forwards it to the primary. It sends each command once. If a call
+// Client talks to the primary through a node's router. It sends each command once, unless a server redirects it. If a call
 // certainly had no effect, its error wraps harness.ErrNotApplied; after any other error of a write the outcome is
 // indeterminate. If the connection breaks, the next call opens a new one. Redis has no revisions, so all are 0.
 type Client struct {
-	connect func(ctx context.Context) (*line, error)
-	line    *line  // nil if there is none
-	wait    int    // number of replicas that must confirm a write
-	holder  string // as whom it last asked for a lock
+	conn   *resp.Conn
+	plain  bool   // reads do not ask for the role of the server
+	wait   int    // number of replicas that must confirm a write
+	holder string // as whom it last asked for a lock
 
 	failover *shipped.Client // if it is not nil, it makes the calls, and what is said above does not hold
 }
 
-// newClient makes a client that is connected to a primary.
-func newClient(ctx context.Context, connect func(context.Context) (*line, error), wait int) (*Client, error) {
-	c := &Client{connect: connect, wait: wait}
-	if err := c.connected(ctx); err != nil {
+// errUnconfirmed is the error of a write that the primary has, but too few replicas. A failover may lose it.
+var errUnconfirmed = errors.New("the primary applied the write, but too few replicas confirmed it")
+
+// errReplica is the error of a read that was answered by a replica.
+var errReplica = errors.New("the node is not a primary")
+
+// connect returns the client when it is connected.
+func connect(ctx context.Context, c *Client) (harness.Client, error) {
+	if err := c.conn.Connect(ctx); err != nil {
 		return nil, err
 	}
 	return c, nil
-}
-
-// connected opens a connection if there is none. Its error wraps harness.ErrNotApplied.
-func (c *Client) connected(ctx context.Context) (err error) {
-	if c.line == nil {
-		c.line, err = c.connect(ctx)
-	}
-	return err
 }
 
 // Close ends the connection.
@@ -45,29 +44,15 @@ func (c *Client) Close() error {
 	if c.failover != nil {
 		return c.failover.Close()
 	}
-	if c.line == nil {
-		return nil
-	}
-	line := c.line
-	c.line = nil
-	return line.Close()
+	return c.conn.Close()
 }
 
-// try makes one attempt on one connection. It closes the connection if there was no reply, so that nothing is sent
-// later and a late reply is not taken for that of another command. It also closes it after a refusal, because the
-// router may know another primary by now.
-func (c *Client) try(ctx context.Context, do func(*line) error) error {
-	if err := ctx.Err(); err != nil {
-		return fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
+// LastExchange returns the last command and its reply. It implements harness.Transcriber.
+func (c *Client) LastExchange() (request, response string) {
+	if c.failover != nil {
+		return "", ""
 	}
-	if err := c.connected(ctx); err != nil {
-		return err
-	}
-	err := c.line.within(ctx, func() error { return do(c.line) })
-	if c.line.Err() != nil || refused(err) {
-		_ = c.Close()
-	}
-	return outcome(err)
+	return c.conn.LastExchange()
 }
 
 // waitLimit is how long a write waits for replicas if its context has no deadline.
@@ -85,35 +70,36 @@ func replicaTimeout(ctx context.Context) time.Duration {
 // write sends a command and, if the setting requires it, waits until replicas have the write. It returns the reply to
 // the command, also if too few replicas confirmed it.
 func (c *Client) write(ctx context.Context, command string, args ...any) (reply any, err error) {
-	if c.failover != nil {
+	switch {
+	case c.failover != nil:
 		return c.retried(ctx, command, args)
+	case c.wait == 0:
+		return c.conn.Do(ctx, command, args...)
 	}
-	err = c.try(ctx, func(l *line) (err error) {
-		if c.wait == 0 {
-			reply, err = l.Do(command, args...)
-			return err
-		}
+
+	withWait := func(l *resp.Line, command string, args ...any) (any, error) {
 		limit := replicaTimeout(ctx)
 		_ = l.Send(command, args...) // Flush returns its error too
 		_ = l.Send("WAIT", c.wait, limit.Milliseconds())
 		if err := l.Flush(); err != nil {
-			return err
+			return nil, err
 		}
-		if reply, err = l.Receive(); l.Err() != nil {
-			return err
+		reply, err := l.Receive()
+		if l.Err() != nil {
+			return nil, err
 		}
 		copies, unconfirmed := l.Receive()
 		switch {
 		case err != nil:
-			return err
+			return nil, err
 		case l.Err() != nil:
-			return unconfirmed
+			return reply, unconfirmed
 		case unconfirmed != nil:
-			return fmt.Errorf("%w: %v", errUnconfirmed, unconfirmed) // %v: the write itself was not refused
+			return reply, fmt.Errorf("%w: %v", errUnconfirmed, unconfirmed) // %v: the write itself was not refused
 		}
-		return confirmed(copies, c.wait, limit)
-	})
-	return reply, err
+		return reply, confirmed(copies, c.wait, limit)
+	}
+	return c.conn.DoWith(ctx, withWait, command, args...)
 }
 
 // confirmed returns nil if enough replicas have the write, according to the reply of WAIT.
@@ -124,33 +110,33 @@ func confirmed(answer any, wanted int, limit time.Duration) error {
 	return nil
 }
 
-// read sends a command together with ROLE in one transaction. It returns an error if the node is not a primary.
+// read sends a command that changes nothing. Unless the client is plain, it returns an error if the node is not a primary.
 func (c *Client) read(ctx context.Context, command string, args ...any) (reply any, err error) {
-	if c.failover != nil {
+	switch {
+	case c.failover != nil:
 		return c.retried(ctx, command, args)
+	case c.plain:
+		return c.conn.Do(ctx, command, args...)
 	}
-	err = c.try(ctx, func(l *line) error {
-		if l.plain {
-			reply, err = l.Do(command, args...)
-			return err
-		}
-		_ = l.Send("MULTI") // Do returns the errors of all four
-		_ = l.Send("ROLE")
-		_ = l.Send(command, args...)
-		replies, err := driver.Values(l.Do("EXEC"))
-		if err != nil {
-			return err
-		}
-		if len(replies) != 2 {
-			return fmt.Errorf("a transaction of 2 commands returned %d replies", len(replies))
-		}
-		if refusal, isError := replies[1].(driver.Error); isError {
-			return refusal
-		}
-		reply = replies[1]
-		return primary(replies[0], nil)
-	})
-	return reply, err
+	return c.conn.DoWith(ctx, withRole, command, args...)
+}
+
+// withRole sends a command together with ROLE in one transaction. The transaction is pipelined, so that a read takes one round trip.
+func withRole(l *resp.Line, command string, args ...any) (any, error) {
+	_ = l.Send("MULTI") // Do returns the errors of all four
+	_ = l.Send("ROLE")
+	_ = l.Send(command, args...)
+	replies, err := driver.Values(l.Do("EXEC"))
+	if err != nil {
+		return nil, err
+	}
+	if len(replies) != 2 {
+		return nil, fmt.Errorf("a transaction of 2 commands returned %d replies", len(replies))
+	}
+	if refusal, isError := replies[1].(driver.Error); isError {
+		return nil, refusal
+	}
+	return replies[1], primary(replies[0], nil)
 }
 
 // primary returns nil if the reply of ROLE is that of a primary.
@@ -178,8 +164,21 @@ func number(reply any, err error) (value int64, found bool, revision int64, _ er
 	if err != nil || reply == nil {
 		return 0, false, 0, err
 	}
-	value, err = driver.Int64(reply, nil)
-	return value, err == nil, 0, err
+	if value, err = driver.Int64(withBytes(reply), nil); err != nil { // some servers send values as status replies
+		return 0, false, 0, fmt.Errorf("%w: expected a number: %w", harness.ErrMalformed, err)
+	}
+	return value, true, 0, nil
+}
+
+// numbers returns the result of a call whose reply is a list of numbers or nothing.
+func numbers(reply any, err error) (elements []int64, revision int64, _ error) {
+	if err != nil || reply == nil {
+		return nil, 0, err
+	}
+	if elements, err = driver.Int64s(withBytes(reply), nil); err != nil {
+		return nil, 0, fmt.Errorf("%w: expected a list of numbers: %w", harness.ErrMalformed, err)
+	}
+	return elements, 0, nil
 }
 
 // Write sets the register.
@@ -210,8 +209,7 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 
 // List returns the list.
 func (c *Client) List(ctx context.Context, key string) (elements []int64, revision int64, err error) {
-	elements, err = driver.Int64s(c.read(ctx, "LRANGE", list(key), 0, -1))
-	return elements, 0, err
+	return numbers(c.read(ctx, "LRANGE", list(key), 0, -1))
 }
 
 // AddMember adds the element to the set.
@@ -222,8 +220,7 @@ func (c *Client) AddMember(ctx context.Context, key string, element int64) (revi
 
 // Members returns the elements of the set.
 func (c *Client) Members(ctx context.Context, key string) (elements []int64, revision int64, err error) {
-	elements, err = driver.Int64s(c.read(ctx, "SMEMBERS", set(key)))
-	return elements, 0, err
+	return numbers(c.read(ctx, "SMEMBERS", set(key)))
 }
 
 // Increment adds delta to the counter.

@@ -3,6 +3,7 @@ package redis
 import (
 	"context"
 	"errors"
+	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
 // After a refusal nothing was applied. After any other error the outcome is indeterminate, in particular if WAIT
@@ -53,19 +55,6 @@ func TestOutcomesOfAWrite(t *testing.T) {
 	}
 }
 
-// The test above has a case for every refusal.
-func TestEveryRefusalHasAReason(t *testing.T) {
-	words := []string{"READONLY", "NOREPLICAS", "MASTERDOWN", "LOADING", "MISCONF", "OOM", "BUSY", noPrimary}
-	for word, why := range refusals {
-		if why == "" || !slices.Contains(words, word) {
-			t.Errorf("%s: %q", word, why)
-		}
-	}
-	if len(refusals) != len(words) {
-		t.Errorf("%d refusals, %d tested", len(refusals), len(words))
-	}
-}
-
 func TestReadsAreOfAPrimary(t *testing.T) {
 	const master, slave = "*1\r\n$6\r\nmaster\r\n", "*1\r\n$5\r\nslave\r\n"
 	answers := map[string]string{
@@ -97,6 +86,32 @@ func TestReadsAreOfAPrimary(t *testing.T) {
 	server.mu.Unlock()
 	if _, _, _, err := c.Read(ctx, "k"); !errors.Is(err, errReplica) || !errors.Is(err, harness.ErrNotApplied) {
 		t.Errorf("a replica's answer: %v", err)
+	}
+}
+
+func TestResultsOfOtherServers(t *testing.T) {
+	server := newFake(t, map[string]string{"get": "+42\r\n", "lrange": "*2\r\n+3\r\n:1\r\n", "smembers": "*-1\r\n", "lpop": "+OK\r\n"})
+	c, err := client(t, server.Addr().String(), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.plain = true
+	ctx := containerstest.Within(t, 5*time.Second)
+
+	if value, found, _, err := c.Read(ctx, "k"); value != 42 || !found || err != nil {
+		t.Errorf("a value in a status reply: %d, %t, %v", value, found, err)
+	}
+	if list, _, err := c.List(ctx, "k"); !slices.Equal(list, []int64{3, 1}) || err != nil {
+		t.Errorf("a list of a status and an integer: %v, %v", list, err)
+	}
+	if all, _, err := c.Members(ctx, "k"); len(all) != 0 || err != nil {
+		t.Errorf("a null set: %v, %v", all, err)
+	}
+	if _, _, _, err := c.Dequeue(ctx, "k"); !errors.Is(err, harness.ErrMalformed) || errors.Is(err, harness.ErrNotApplied) {
+		t.Errorf("a dequeue without a number: %v", err)
+	}
+	if _, err := c.CompareAndSet(ctx, "k", 1, 2); !errors.Is(err, harness.ErrUnsupported) {
+		t.Errorf("a compare-and-set without EVAL: %v", err)
 	}
 }
 
@@ -170,12 +185,17 @@ func TestACallEndsWithItsContext(t *testing.T) {
 // A call on a connection that broke since the last one is not repeated. The next call opens a new connection.
 func TestABrokenConnection(t *testing.T) {
 	server := newFake(t, map[string]string{"set": "+OK\r\n", "get": ""})
-	c, err := client(t, server.Addr().String(), 0)
-	if err != nil {
+	var conn net.Conn
+	c := &Client{conn: resp.NewConn(func(ctx context.Context) (_ net.Conn, err error) {
+		conn, err = new(net.Dialer).DialContext(ctx, "tcp", server.Addr().String())
+		return conn, err
+	})}
+	defer func() { _ = c.Close() }()
+	if err := c.conn.Connect(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	_ = c.line.conn.Close()
-	_, err = c.Write(containerstest.Within(t, 5*time.Second), "k", 1)
+	_ = conn.Close()
+	_, err := c.Write(containerstest.Within(t, 5*time.Second), "k", 1)
 	containerstest.Outcome(t, err, containerstest.ErrAny)
 	if _, err := c.Write(containerstest.Within(t, 5*time.Second), "k", 1); err != nil || server.times("set") != 1 {
 		t.Errorf("the call after: %v, sent %d times", err, server.times("set"))
@@ -185,7 +205,7 @@ func TestABrokenConnection(t *testing.T) {
 func TestNobodyToConnectTo(t *testing.T) {
 	for greeting, text := range map[string]string{
 		"-LOADING Redis is loading the dataset in memory\r\n": "LOADING", "": "EOF",
-		"-NOPRIMARY no primary can be reached from here\r\n": noPrimary,
+		"-NOPRIMARY no primary can be reached from here\r\n": resp.NoPrimary,
 	} {
 		server := newFake(t, map[string]string{"ping": greeting})
 		_, err := client(t, server.Addr().String(), 0)

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
 // fake is a server that speaks Redis' protocol and gives prepared replies.
@@ -111,15 +111,8 @@ func (f *fake) times(command string) int {
 // client makes a client of an address.
 func client(t *testing.T, address string, wait int) (*Client, error) {
 	t.Helper()
-	c, err := newClient(t.Context(), func(ctx context.Context) (*line, error) {
-		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
-		if err != nil {
-			return nil, fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
-		}
-		return newLine(ctx, conn)
-	}, wait)
-	if err == nil {
-		t.Cleanup(func() { _ = c.Close() })
-	}
-	return c, err
+	dial := func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp", address) }
+	c := &Client{conn: resp.NewConn(dial), wait: wait}
+	t.Cleanup(func() { _ = c.Close() })
+	return c, c.conn.Connect(t.Context())
 }

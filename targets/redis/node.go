@@ -4,35 +4,25 @@ import (
 	"context"
 	"fmt"
 	"strconv"
-	"strings"
 
 	driver "github.com/gomodule/redigo/redis"
 
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// asked opens a connection for one request.
-func asked(ctx context.Context, dial nodes.Dialer, question func(*line) error, auth ...any) error {
-	l, err := open(ctx, dial, auth...)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = l.Close() }()
-	return l.within(ctx, func() error { return question(l) })
-}
-
 // ready returns nil if the server answers, the sentinel finds a quorum, and the router reaches a primary.
 func ready(ctx context.Context, n *nodes.Node) error {
-	if err := asked(ctx, n.Port(redisPort), func(l *line) error { return nil }); err != nil {
+	if err := resp.Ask(ctx, n.Port(redisPort), func(l *resp.Line) error { return nil }); err != nil {
 		return fmt.Errorf("the server's readiness check failed: %w", err)
 	}
-	if err := asked(ctx, n.Port(sentinelPort), func(l *line) error {
+	if err := resp.Ask(ctx, n.Port(sentinelPort), func(l *resp.Line) error {
 		_, err := l.Do("SENTINEL", "ckquorum", group)
 		return err
 	}); err != nil {
 		return fmt.Errorf("the sentinel's quorum check failed: %w", err)
 	}
-	if err := asked(ctx, n.DialLeader, func(l *line) error { return primary(l.Do("ROLE")) }); err != nil {
+	if err := resp.Ask(ctx, n.DialLeader, func(l *resp.Line) error { return primary(l.Do("ROLE")) }); err != nil {
 		return fmt.Errorf("cannot reach the primary through the router: %w", err)
 	}
 	return nil
@@ -40,7 +30,7 @@ func ready(ctx context.Context, n *nodes.Node) error {
 
 // leader returns the node that the node's sentinel considers the primary.
 func leader(ctx context.Context, n *nodes.Node) (name string, err error) {
-	err = asked(ctx, n.Port(sentinelPort), func(l *line) error {
+	err = resp.Ask(ctx, n.Port(sentinelPort), func(l *resp.Line) error {
 		name, _, err = primaryOf(l)
 		return err
 	})
@@ -65,23 +55,12 @@ func (r replication) number(field string) int64 {
 }
 
 func replicationOf(ctx context.Context, n *nodes.Node) (r replication, err error) {
-	err = asked(ctx, n.Port(redisPort), func(l *line) error {
+	err = resp.Ask(ctx, n.Port(redisPort), func(l *resp.Line) error {
 		text, err := driver.String(l.Do("INFO", "replication"))
-		r = fields(text)
+		r = resp.Fields(text)
 		return err
 	})
 	return r, err
-}
-
-// fields parses the lines of INFO, which have the form name:value.
-func fields(text string) map[string]string {
-	all := map[string]string{}
-	for line := range strings.Lines(text) {
-		if name, value, found := strings.Cut(strings.TrimSpace(line), ":"); found {
-			all[name] = value
-		}
-	}
-	return all
 }
 
 // current returns nil if there is one primary, and every other node replicates from it and has caught up with the

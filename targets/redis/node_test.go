@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -38,7 +39,7 @@ func TestConfigs(t *testing.T) {
 }
 
 func TestBehind(t *testing.T) {
-	said := replication(fields("# Replication\r\nrole:slave\r\nmaster_host:n1\r\nmaster_link_status:up\r\n" +
+	said := replication(resp.Fields("# Replication\r\nrole:slave\r\nmaster_host:n1\r\nmaster_link_status:up\r\n" +
 		"slave_repl_offset:100\r\n"))
 	if err := behind(said, "n1", 100); err != nil {
 		t.Error(err)

@@ -3,84 +3,111 @@ package redis
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"time"
 
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// Protocol is how to talk to any server that speaks the protocol of Redis. If its nodes have roles, clients are taken
-// to the primary.
+// Protocol is how to talk to any server that speaks the protocol of Redis. The clients of a replica are taken to its primary, and
+// clients follow the redirects of a Redis Cluster.
 func Protocol() nodes.Protocol {
 	return nodes.Protocol{Name: "redis", Port: redisPort, Client: (*Client)(nil), Spec: func(a nodes.Access) nodes.Spec {
-		s := server{port: a.Port}
-		if a.User != "" {
-			s.auth = append(s.auth, a.User)
+		s := newServer(a)
+		return nodes.Spec{
+			Routed: a.Port, Leader: s.leader, Leaders: s.leaders, LeaderOptional: true,
+			Ready: s.ready, Dial: s.dial, Version: s.version, Clock: s.clock,
 		}
-		if a.Password != "" {
-			s.auth = append(s.auth, a.Password)
-		}
-		return nodes.Spec{Routed: a.Port, Leader: s.leader, LeaderOptional: true, Ready: s.ready, Dial: s.dial, Version: s.version, Clock: s.clock}
 	}}
 }
 
-// server is a server of which only the protocol is known. It may lack the commands INFO, ROLE and MULTI.
-type server struct {
-	port int
-	auth []any // the arguments of AUTH
-}
+// server is a server of which only the protocol is known.
+type server struct{ *resp.Server }
 
-// info returns a section of INFO, which is empty if the server lacks the command.
-func (s server) info(ctx context.Context, n *nodes.Node, section string) (said map[string]string, err error) {
-	err = asked(ctx, n.Port(s.port), func(l *line) error {
-		text, _ := driver.String(l.Do("INFO", section))
-		said = fields(text)
-		return l.Err()
-	}, s.auth...)
-	return said, err
-}
+func newServer(a nodes.Access) server { return server{resp.NewServer(a)} }
 
 // leader returns the node that this one replicates, or else itself.
 func (s server) leader(ctx context.Context, n *nodes.Node) (string, error) {
-	said, err := s.info(ctx, n, "replication")
+	said, err := s.Info(ctx, n, "replication")
 	if said["role"] == "slave" {
 		return n.Cluster().NameOf(said["master_host"]), err
 	}
 	return n.Name(), err
 }
 
+// leaders returns the primaries that this node knows. Outside Redis Cluster, only replicas name one: nodes that do not replicate
+// would each name themselves.
+func (s server) leaders(ctx context.Context, n *nodes.Node) ([]string, error) {
+	traits, err := s.Traits(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	if traits.Clustered {
+		return s.Primaries(ctx, n)
+	}
+
+	name, err := s.leader(ctx, n)
+	alone := len(n.Cluster().Members()) == 1
+	if err != nil || name == "" || name == n.Name() && !alone {
+		return nil, err
+	}
+	return []string{name}, nil
+}
+
+// ready returns nil if the node's clients can read. A server that lacks GET is ready as soon as it says so.
 func (s server) ready(ctx context.Context, n *nodes.Node) error {
-	return asked(ctx, n.DialLeader, func(l *line) error {
-		_, err := l.Do("GET", register("ready"))
+	conn := s.Client(n)
+	defer func() { _ = conn.Close() }()
+	if _, err := conn.Do(ctx, "GET", register("ready")); err != nil && !errors.Is(err, harness.ErrUnsupported) {
+		var reply resp.Error
+		if errors.As(err, &reply) {
+			return reply // whether a read was applied says nothing here
+		}
 		return err
-	}, s.auth...)
+	}
+
+	traits, err := s.Traits(ctx, n)
+	if err != nil || !traits.Clustered {
+		return err
+	}
+	return s.readyInCluster(ctx, n)
+}
+
+// readyInCluster returns nil if the node reaches every primary and, if it is a replica, could take over from its own.
+func (s server) readyInCluster(ctx context.Context, n *nodes.Node) error {
+	primaries, err := s.Primaries(ctx, n)
+	if err != nil {
+		return err
+	}
+	for _, name := range primaries {
+		conn, err := n.DialPeer(ctx, name)
+		if err != nil {
+			return err
+		}
+		_ = conn.Close()
+	}
+
+	said, err := s.Info(ctx, n, "replication")
+	if said["master_link_status"] == "down" {
+		return errors.New("the replication link to the primary is down")
+	}
+	return err
 }
 
 func (s server) dial(ctx context.Context, n *nodes.Node) (harness.Client, error) {
-	return newClient(ctx, func(ctx context.Context) (*line, error) {
-		l, err := open(ctx, n.DialLeader, s.auth...)
-		if err != nil {
-			return nil, err
-		}
-		err = l.within(ctx, func() error {
-			_ = l.Send("MULTI")
-			_ = l.Send("ROLE")
-			_, err := l.Do("EXEC")
-			l.plain = err != nil && !refused(err)
-			return l.Err()
-		})
-		if err != nil {
-			return nil, fmt.Errorf("%w: connect: %w", harness.ErrNotApplied, err)
-		}
-		return l, nil
-	}, 0)
+	traits, err := s.Traits(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	return connect(ctx, &Client{conn: s.Client(n), plain: !traits.HasRole})
 }
 
 func (s server) version(ctx context.Context, n *nodes.Node) (name, number string, err error) {
-	said, err := s.info(ctx, n, "server")
+	said, err := s.Info(ctx, n, "server")
 	if number := said["valkey_version"]; number != "" {
 		return "valkey", number, err
 	}
@@ -88,11 +115,10 @@ func (s server) version(ctx context.Context, n *nodes.Node) (name, number string
 }
 
 func (s server) clock(ctx context.Context, n *nodes.Node) (time.Time, error) {
+	conn := s.Direct(n)
+	defer func() { _ = conn.Close() }()
+	told, err := driver.Values(conn.Do(ctx, "TIME"))
 	var seconds, micros int64
-	err := asked(ctx, n.Port(s.port), func(l *line) error {
-		told, err := driver.Values(l.Do("TIME"))
-		_, malformed := driver.Scan(told, &seconds, &micros)
-		return cmp.Or(err, malformed)
-	}, s.auth...)
-	return time.Unix(seconds, micros*1000), err
+	_, malformed := driver.Scan(told, &seconds, &micros)
+	return time.Unix(seconds, micros*1000), cmp.Or(err, malformed)
 }

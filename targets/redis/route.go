@@ -10,14 +10,12 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/nodes/router"
 )
 
 // Router is the name of [Route] as a service: capsize node redis-router.
 const Router = "redis-router"
-
-// noPrimary is the first word of the error with which [Route] answers while it reaches no primary.
-const noPrimary = "NOPRIMARY"
 
 // Route is a router that asks a sentinel for the primary by itself, as a local.Service. A Spec with Routed does not
 // need it.
@@ -35,7 +33,7 @@ func Route(ctx context.Context, args []string, ready func(address string)) error
 	ready(clients.Addr().String())
 	r := router.Router{Refuse: func(client net.Conn, why error) {
 		_, _ = client.Read(make([]byte, 4096)) // its first command
-		_, _ = fmt.Fprintf(client, "-%s no primary can be reached from here: %v\r\n", noPrimary, why)
+		_, _ = fmt.Fprintf(client, "-%s no primary can be reached from here: %v\r\n", resp.NoPrimary, why)
 	}}
 	go func() {
 		for harness.Wait(ctx, 100*time.Millisecond) {

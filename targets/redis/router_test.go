@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
 // startRouter starts a router, and a sentinel that names the primary of the last call of names.
@@ -129,8 +130,8 @@ func TestAPrimaryThatCannotBeReached(t *testing.T) {
 	sentinel.names(t, gone)
 	eventually(t, func() error { // after the router has asked again
 		_, err := client(t, at, 0)
-		if containerstest.Outcome(t, err, harness.ErrNotApplied); !refused(err) || !strings.Contains(err.Error(), "refused") {
-			return fmt.Errorf("got %w, want an answer that says %s and why", err, noPrimary)
+		if containerstest.Outcome(t, err, harness.ErrNotApplied); !resp.Refused(err) || !strings.Contains(err.Error(), "refused") {
+			return fmt.Errorf("got %w, want an answer that says %s and why", err, resp.NoPrimary)
 		}
 		return nil
 	})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -101,9 +102,9 @@ func spec(s setting) nodes.Spec {
 		Leader:  leader,
 		Current: current,
 		Dial: func(ctx context.Context, n *nodes.Node) (harness.Client, error) {
-			return newClient(ctx, func(ctx context.Context) (*line, error) { return open(ctx, n.DialLeader) }, s.wait)
+			return connect(ctx, &Client{conn: resp.NewConn(n.DialLeader), wait: s.wait})
 		},
-		Version: server{port: redisPort}.version,
-		Clock:   server{port: redisPort}.clock,
+		Version: newServer(nodes.Access{Port: redisPort}).version,
+		Clock:   newServer(nodes.Access{Port: redisPort}).clock,
 	}
 }

@@ -1,0 +1,74 @@
+package resp
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	driver "github.com/gomodule/redigo/redis"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// Line is one connection to a server. The driver neither retries a command nor opens another connection: once a line is
+// broken, Err returns why.
+type Line struct {
+	driver.Conn
+	conn net.Conn
+}
+
+// open connects to a server, logs in if there are arguments for AUTH, and returns when the server has responded to a PING. Its error
+// wraps harness.ErrNotApplied.
+func open(ctx context.Context, dial nodes.Dialer, auth ...any) (*Line, error) {
+	conn, err := dial(ctx)
+	if err != nil {
+		return nil, harness.NotApplied(err)
+	}
+	l := &Line{Conn: driver.NewConn(conn, 0, 0), conn: conn}
+	if err := l.within(ctx, func() error { return l.greet(auth) }); err != nil {
+		_ = l.Close()
+		return nil, fmt.Errorf("%w: connect: %w", harness.ErrNotApplied, err)
+	}
+	return l, nil
+}
+
+// greet waits for each reply before it sends the next command, because some servers drop pipelined commands.
+func (l *Line) greet(auth []any) error {
+	if len(auth) > 0 {
+		if _, err := l.Do("AUTH", auth...); err != nil {
+			return err
+		}
+	}
+
+	// Any reply shows that a server is there, unless it says that the server cannot serve.
+	_, err := l.Do("PING")
+	if isUnsupported(err) || clusterRefusals[codeOf(err)] != "" {
+		return nil
+	}
+	return err
+}
+
+// within sends commands and receives their replies. If ctx ends first, it closes the line.
+func (l *Line) within(ctx context.Context, exchange func() error) error {
+	stop := context.AfterFunc(ctx, func() { _ = l.conn.Close() })
+	err := exchange()
+	if stop() {
+		return err
+	}
+	if l.Err() != nil {
+		err = ctx.Err()
+	}
+	_ = l.Close()
+	return err
+}
+
+// Ask opens a line for one request. The arguments of AUTH are optional.
+func Ask(ctx context.Context, dial nodes.Dialer, request func(*Line) error, auth ...any) error {
+	l, err := open(ctx, dial, auth...)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = l.Close() }()
+	return l.within(ctx, func() error { return request(l) })
+}
