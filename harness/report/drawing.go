@@ -42,6 +42,9 @@ func draw(f harness.Finding, run harness.Results, width, most int, st style) str
 		for _, line := range continuation(lines[1:], width-times-4) {
 			b.WriteString(pad("", times+4) + paint(line) + "\n")
 		}
+		for _, line := range r.errorLines(width-times-4, most <= maxTextOps) {
+			b.WriteString(pad("", times+4) + paint(line) + "\n")
+		}
 	}
 	if omitted > 0 {
 		b.WriteString(st.dim(omittedText(omitted)+".") + "\n")
@@ -85,6 +88,18 @@ func continuation(rest []string, width int) []string {
 	lines := wrap(strings.Join(rest, " "), width)
 	if last := maxContinuation - 1; len(lines) > maxContinuation {
 		lines = append(lines[:last], clip(strings.Join(lines[last:], " "), width))
+	}
+	return lines
+}
+
+// errorLines wraps the error of a row. In a brief drawing, which shares one screen with the verdict, it takes at most two lines.
+func (r storyRow) errorLines(width int, brief bool) []string {
+	if r.Error == "" {
+		return nil
+	}
+	lines := wrap("error: "+r.Error, width)
+	if brief && len(lines) > 2 {
+		return []string{lines[0], clip(strings.Join(lines[1:], " "), width)}
 	}
 	return lines
 }

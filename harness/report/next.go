@@ -26,7 +26,7 @@ func nextSteps(in Input) []step {
 	r := in.Results
 	var steps []step
 	if r.Verdict == harness.Invalid {
-		return siteSteps(in)
+		return append(siteSteps(in), failingKindSteps(in)...)
 	}
 	if mayBlameSimulator(r) {
 		return []step{nativeStep}
@@ -53,8 +53,11 @@ func nextSteps(in Input) []step {
 	if r.Verdict == harness.Valid && r.ByDefault {
 		steps = append(steps, step{Text: defaultText(r)})
 	}
-	if r.Verdict == harness.Valid || r.Error != "" {
+	if r.Error != "" {
 		return steps
+	}
+	if r.Verdict == harness.Valid {
+		return append(steps, failingKindSteps(in)...)
 	}
 	if r.Verdict == harness.Allowed {
 		if !r.Require.Given() && len(r.Findings) > 0 {
@@ -62,7 +65,7 @@ func nextSteps(in Input) []step {
 				`or "--require nothing" to accept it`,
 				clean(string(r.Findings[0].Guarantee), 40))})
 		}
-		return steps
+		return append(steps, failingKindSteps(in)...)
 	}
 	steps = append(steps, unknownSteps(in)...)
 	if len(steps) == 0 && len(r.Unsimulated) > 0 {
@@ -110,48 +113,6 @@ func unknownSteps(in Input) []step {
 		break
 	}
 	return append(steps, errorSteps(in)...)
-}
-
-// errorSteps returns advice for a run in which many operations were indeterminate, or none succeeded. A longer timeout helps only if they
-// timed out. Otherwise the cause is not known, so the step quotes the most frequent error.
-func errorSteps(in Input) []step {
-	ops := in.Results.Ops
-	share := float64(ops.Info) / float64(max(ops.Total, 1))
-	if in.Info.Schema == "" || ops.Total == 0 || share <= 0.2 && ops.OK > 0 {
-		return nil
-	}
-	outcome := history.Info
-	text := harness.Percent(share) + " of the operations were indeterminate"
-	if share <= 0.2 {
-		outcome = history.Fail
-		text = "no operation succeeded"
-	}
-
-	timeouts, others := 0, 0
-	counts := map[string]int{}
-	frequent := ""
-	for i := range in.History.Pairs {
-		p := &in.History.Pairs[i]
-		switch {
-		case p.Outcome != outcome || p.End < 0:
-		case p.Hung || p.Return-p.Call >= in.Info.OpTimeout*9/10: // a client may give up shortly before its deadline
-			timeouts++
-		default:
-			others++
-			counts[p.Error]++
-			if counts[p.Error] > counts[frequent] {
-				frequent = p.Error
-			}
-		}
-	}
-
-	switch {
-	case timeouts > others:
-		text += "; try a longer --op-timeout or a lower --rate"
-	case frequent != "":
-		text += `; the most frequent error was "` + clean(frequent, 200) + `"`
-	}
-	return []step{{Text: text}}
 }
 
 // runName returns the argument that names this run in a command.

@@ -45,6 +45,7 @@ function tell() {
     const row = make('li', '', r.Kind + (r.Bad ? ' bad' : '')), bar = make('i')
     bar.style = `left:${r.Left}%;width:${r.Width}%`
     row.append(make('time', r.Time), make('span', r.Text), make('div'))
+    if (r.Error) row.children[1].append(make('small', 'error: ' + r.Error))
     row.lastChild.append(bar)
     return row
   }))

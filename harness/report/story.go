@@ -16,6 +16,7 @@ import (
 type storyRow struct {
 	Time        string // "" for a gap, and in a history without times
 	Text        string
+	Error       string `json:",omitempty"` // of a failed or indeterminate operation
 	Kind        rowKind
 	Bad         bool
 	Left, Width float64 // of the bar, in percent
@@ -55,6 +56,9 @@ func storyOf(f harness.Finding, r harness.Results, most int) (rows []storyRow, o
 	for _, op := range f.Ops {
 		row := storyRow{Text: opSentence(op, f.Ops, r.Phrases, focus), Kind: openRow, Bad: op.Index == f.Impossible,
 			at: op.CallMS, from: op.CallMS, to: math.Inf(1)}
+		if op.Outcome != history.OK {
+			row.Error = errorText(op.Error)
+		}
 		if op.ReturnMS != nil && op.Outcome != history.Info {
 			row.Kind, row.to = answeredRow, *op.ReturnMS
 			if !row.Bad || before == nil {
