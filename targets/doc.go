@@ -35,6 +35,7 @@
 //   - native/hub sets up the namespaces of native nodes.
 //   - nodes/router forwards client connections to the leader.
 //   - program/spawner starts a user's client processes.
+//   - The module's internal/bridge carries the messages of a Maelstrom node. Package internal/maelstrom has its clients and services.
 //
 // Package internal/nodeprogram embeds the compiled program, which must be rebuilt after a change to any of these packages.
 //

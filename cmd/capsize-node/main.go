@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/capsize-dev/capsize/internal/bridge"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes/router"
@@ -21,6 +22,7 @@ func main() {
 	services := server.Services()
 	services[router.Service] = router.Serve
 	services[spawner.Service] = spawner.Serve
+	services[bridge.Service] = bridge.Serve
 	maps.Copy(services, hub.Services())
 	if len(os.Args) < 3 || os.Args[1] != "node" || services[os.Args[2]] == nil {
 		fail("usage: capsize node SERVICE [ARGUMENT...]")

@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	// When these change, Go must not take the results of this test from its cache.
+	_ "github.com/capsize-dev/capsize/internal/bridge"
 	_ "github.com/capsize-dev/capsize/targets/containers/agent/server"
 	_ "github.com/capsize-dev/capsize/targets/native/hub"
 	_ "github.com/capsize-dev/capsize/targets/nodes/router"
