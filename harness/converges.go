@@ -31,8 +31,11 @@ const Divergence = "divergence"
 
 // mustConverge reports whether [Converges] itself is promised or required. Where a stronger guarantee is, its check is enough.
 func mustConverge(info RunInfo, c Checker) bool {
-	return slices.Contains(slices.Concat(info.Promises, info.Require.Guarantees), Converges) && Convergence(c) != nil
+	return onlyConverges(c) || slices.Contains(slices.Concat(info.Promises, info.Require.Guarantees), Converges) && Convergence(c) != nil
 }
+
+// onlyConverges reports whether [Converges] is all that a checker checks.
+func onlyConverges(c Checker) bool { return Convergence(c) != nil && c.Guarantee() == Converges }
 
 // Between the rounds of final reads the nodes have time to agree: twice as much each time.
 const (
@@ -132,13 +135,18 @@ func lastAnswers(h history.History) history.History {
 	return h
 }
 
-// judgeConvergence adds the check of [Converges]. A run that was cut short, or on a machine that stood still, may not have given
-// the nodes the time to agree.
+// judgeConvergence adds the check of [Converges] to that of a stronger guarantee.
 func (res *Results) judgeConvergence(ctx context.Context, rec Recorded, checker Checker, budget Budget) {
+	check, verdict := checkConvergence(ctx, rec, checker, budget)
+	res.add(check, verdict.Anomalies, rec.History.Strikes)
+}
+
+// checkConvergence checks [Converges]. A run that was cut short, or on a machine that stood still, may not have given the nodes the
+// time to agree.
+func checkConvergence(ctx context.Context, rec Recorded, checker Checker, budget Budget) (Check, Verdict) {
 	c := Convergence(checker)
 	if rec.Info.Schema != "" && rec.Info.Status != "done" {
-		res.add(Check{Name: c.Name(), Guarantee: Converges, Reason: "the run ended before the nodes had time to converge"}, nil, nil)
-		return
+		return Check{Name: c.Name(), Guarantee: Converges, Reason: "the run ended before the nodes had time to converge"}, Verdict{}
 	}
 	check, verdict := runChecker(ctx, c, rec.History, budget)
 	if still := stillness(rec.Events); still != "" && check.Verdict == Invalid {
@@ -147,5 +155,5 @@ func (res *Results) judgeConvergence(ctx context.Context, rec Recorded, checker 
 			check.Verdict, check.Reason = Unknown, "the nodes had not converged by the end of the run, but "+stoodStill(still)
 		}
 	}
-	res.add(check, verdict.Anomalies, rec.History.Strikes)
+	return check, verdict
 }

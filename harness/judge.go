@@ -117,16 +117,12 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 		res.Faults = faultResults(h)
 		res.Coverage = coverage(rec)
 	})
-	judged, compared := h, mustConverge(info, checker)
-	if compared {
-		judged = lastAnswers(h)
-	}
-	check, verdict := checkRecordedOrder(ctx, checker, judged, budget, info.Require.Guarantees)
+	check, verdict := mainCheck(ctx, rec, checker, budget)
 	figures.Wait()
 	res.Phrases = map[string]Phrase{} // never nil, which marks the results of earlier versions
 	maps.Copy(res.Phrases, verdict.Phrases)
 	res.add(check, verdict.Anomalies, h.Strikes)
-	if compared {
+	if mustConverge(info, checker) && !onlyConverges(checker) {
 		res.judgeConvergence(ctx, rec, checker, budget)
 	}
 	if causal := Causality(checker); causal != nil && slices.Contains(slices.Concat(info.Promises, info.Require.Guarantees), Causal) {
@@ -155,6 +151,18 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	}
 	res.summarize()
 	return res
+}
+
+// mainCheck checks the guarantee of the checker itself.
+func mainCheck(ctx context.Context, rec Recorded, checker Checker, budget Budget) (Check, Verdict) {
+	if onlyConverges(checker) {
+		return checkConvergence(ctx, rec, checker, budget)
+	}
+	h := rec.History
+	if mustConverge(rec.Info, checker) {
+		h = lastAnswers(h)
+	}
+	return checkRecordedOrder(ctx, checker, h, budget, rec.Info.Require.Guarantees)
 }
 
 // abandonAfter is how long a checker may go on after its time limit.

@@ -13,6 +13,8 @@
 //   - [ListAppend] and [RWRegister]: run transactions over several lists or registers.
 //   - [Bank]: transfer money between accounts and read all balances.
 //   - [LongFork]: write each key once and read the keys in groups.
+//   - [GSet], [GCounter] and [Broadcast]: add to one eventually consistent object, as in Maelstrom.
+//   - [UniqueIDs]: generate IDs.
 //
 // # Adding a datatype
 //

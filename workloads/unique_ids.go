@@ -4,17 +4,48 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/gen"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 const generate = "generate"
 
-// uniqueIDs is the model of an ID generator, as in Maelstrom's and Jepsen's workloads. No workload of capsize makes
-// such calls. Uniqueness does not depend on any order, so the checker has no guarantee with weaker forms.
+// IDClient generates IDs that must be unique in the whole cluster.
+type IDClient interface {
+	// GenerateID returns a new ID, as an int64 or a string.
+	GenerateID(ctx context.Context) (id any, err error)
+}
+
+// UniqueIDs is the workload of an ID generator. The history has generate (its result is the ID).
+func UniqueIDs() harness.Workload {
+	return harness.Workload{
+		Name: "unique-ids",
+		Doc:  "generate IDs, which must all be different",
+		New: func(harness.Load) (calls, final harness.Generator) {
+			return gen.Repeat(harness.Call{F: generate}), gen.Of()
+		},
+		Invoke:  invoker(invokeGenerate),
+		Accepts: accepts[IDClient]("unique-ids"),
+		Kinds:   []string{generate},
+		Checker: uniqueIDs().Checker(harness.Budget{}),
+	}
+}
+
+func invokeGenerate(ctx context.Context, client IDClient, call harness.Call) (harness.Result, error) {
+	if call.F != generate || call.Value != nil {
+		return harness.Result{}, badCall("unique-ids", call)
+	}
+	id, err := client.GenerateID(ctx)
+	return answered(id, 0, err)
+}
+
+// uniqueIDs is the model of an ID generator, as in Maelstrom's and Jepsen's workloads. Uniqueness does not depend on any
+// order, so the checker has no guarantee with weaker forms.
 func uniqueIDs() checkers.Model {
 	checker := harness.CheckerFunc("unique-ids", "", checkUniqueIDs)
 	return checkers.Model{
@@ -42,7 +73,7 @@ func acceptUniqueIDs(h history.History) error {
 	return nil
 }
 
-func checkUniqueIDs(_ context.Context, h history.History) (harness.Verdict, error) {
+func checkUniqueIDs(ctx context.Context, h history.History) (harness.Verdict, error) {
 	if err := acceptUniqueIDs(h); err != nil {
 		return harness.Verdict{}, err
 	}
@@ -68,6 +99,7 @@ func checkUniqueIDs(_ context.Context, h history.History) (harness.Verdict, erro
 	}
 
 	v := harness.Verdict{Ops: duplicate.Of, Keys: len(h.Keys()), Stats: map[string]any{"model": "unique-ids"}}
+	v.Phrases = map[string]harness.Phrase{generate: {Text: "generated the ID {output}"}}
 	switch {
 	case duplicate.Count > 0:
 		duplicate.Summary = fmt.Sprintf("%s of %s duplicated an earlier ID", harness.Number(duplicate.Count),
@@ -80,8 +112,30 @@ func checkUniqueIDs(_ context.Context, h history.History) (harness.Verdict, erro
 	default:
 		v.Validity = harness.Valid
 		v.Reason = fmt.Sprintf("all %s are unique", harness.Counted(duplicate.Of, "ID"))
+		v.Plant = func(op int) []harness.Violation { return plantDuplicateID(ctx, h, op) }
 	}
 	return v, nil
+}
+
+// plantDuplicateID offers to give an operation the ID of the last successful operation before it.
+func plantDuplicateID(ctx context.Context, h history.History, op int) []harness.Violation {
+	again := h.Pairs[op]
+	if again.Outcome != history.OK {
+		return nil
+	}
+	return []harness.Violation{{Kind: harness.Duplicate, Try: func() harness.Planted {
+		for _, earlier := range slices.Backward(h.Pairs[:op]) {
+			if earlier.Outcome != history.OK || earlier.Key != again.Key {
+				continue
+			}
+			again.Output = earlier.Output
+			if v, _ := checkUniqueIDs(ctx, history.History{Pairs: []history.Pair{earlier, again}}); v.Validity == harness.Invalid {
+				return harness.Found
+			}
+			return harness.Missed
+		}
+		return harness.Impossible
+	}}}
 }
 
 // addDuplicateID counts an operation that returned the ID of an earlier one. The first such pair is the example.

@@ -231,11 +231,22 @@ func number(s step) int64 {
 // adds reports whether a sum is that of some of the amounts. Of very many sums it takes any for possible.
 func adds(sum int64, amounts []int64) bool {
 	const many = 1 << 16
+	var least, most int64 // of the sum of the remaining amounts
+	for _, amount := range amounts {
+		least += min(amount, 0)
+		most += max(amount, 0)
+	}
+
 	sums := map[int64]bool{0: true}
 	for _, amount := range amounts {
 		for _, s := range slices.Collect(maps.Keys(sums)) {
 			sums[s+amount] = true
 		}
+
+		// Usually nearly all of the amounts were added, or nearly none. Few partial sums can then still reach the sum.
+		least -= min(amount, 0)
+		most -= max(amount, 0)
+		maps.DeleteFunc(sums, func(s int64, _ bool) bool { return s+least > sum || s+most < sum })
 		if len(sums) > many {
 			return true
 		}

@@ -19,6 +19,8 @@ type reader struct {
 	asked    time.Duration // when the last of the reads was called
 	healed   time.Duration // when the last fault was over; 0 without faults
 	wiped    bool          // a fault took away the disk of a node, and with it what no other node had heard of
+
+	allowSingle bool // a cluster of one node can be checked
 }
 
 // object is what clients did with an object.
@@ -67,10 +69,10 @@ func (r *reader) read(h history.History) (missing string, err error) {
 	if len(r.replicas) == 0 {
 		r.replicas = r.answered
 	}
-	switch len(r.answered) {
-	case 0:
+	switch {
+	case len(r.answered) == 0:
 		missing = "no replica served a final read: " + howToRecord
-	case 1:
+	case len(r.answered) == 1 && !r.allowSingle:
 		missing = fmt.Sprintf("only %s served a final read: %s", r.answered[0], howToRecord)
 	}
 	return missing, err

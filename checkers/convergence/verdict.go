@@ -40,6 +40,9 @@ func (r *reader) verdict() harness.Verdict {
 		v.Reason = "no key had a final read on every replica"
 	case !changed:
 		v.Reason = "nothing was written, so the replicas could not have diverged"
+	case len(r.replicas) == 1:
+		v.Validity = harness.Valid
+		v.Reason = "the only replica had every acknowledged write in the final reads"
 	default:
 		v.Validity = harness.Valid
 		v.Reason = fmt.Sprintf("%d replicas agreed on %s in the final reads", len(r.replicas), harness.Counted(everywhere, "key"))

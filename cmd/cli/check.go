@@ -183,7 +183,7 @@ func (a *app) check(ctx context.Context, ref string, r reading, o output, save b
 	if slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Name == isolation.NegativeBalance }) {
 		res.Notes = append(res.Notes, "if account balances are allowed to be negative, add --negative-balances")
 	}
-	if _, broadcast := res.Kinds["broadcast"]; broadcast && res.Verdict == harness.Invalid && !res.Require.Given() {
+	if _, broadcast := res.Kinds["broadcast"]; broadcast && s.folder == nil && res.Verdict == harness.Invalid && !res.Require.Given() {
 		res.Notes = append(res.Notes, "Maelstrom requires only that broadcasts arrive eventually; to check just that, add --require converges")
 	}
 	if s.folder != nil {

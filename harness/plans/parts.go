@@ -80,8 +80,11 @@ func (c Parts) TargetOf(p Plan) (harness.Target, error) {
 	return c.Program(p)
 }
 
-// Workload returns the workload with a name.
+// Workload returns the workload with a name, which may be Maelstrom's name for it.
 func (c Parts) Workload(name string) (harness.Workload, error) {
+	if !slices.ContainsFunc(c.Workloads, func(w harness.Workload) bool { return w.Name == name }) {
+		name = cmp.Or(workloadAliases[name], name)
+	}
 	workload, err := harness.Find("workload", name, c.Workloads, func(w harness.Workload) string { return w.Name })
 	return workload, refused(err, "capsize list workloads")
 }

@@ -19,7 +19,7 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 	if err != nil {
 		return harness.Test{}, err
 	}
-	workload, err := c.Workload(p.Workload)
+	workload, err := c.Workload(p.workloadToRun())
 	if err != nil {
 		return harness.Test{}, err
 	}

@@ -1,0 +1,20 @@
+package plans
+
+import "cmp"
+
+// workloadAliases has the workloads that Maelstrom knows by another name.
+var workloadAliases = map[string]string{"lin-kv": "register", "txn-list-append": "list-append", "txn-rw-register": "rw-register"}
+
+// unkeyedWorkloads replace the workloads with many sets or counters for a Maelstrom node, which has only one.
+var unkeyedWorkloads = map[string]string{"set": "g-set", "counter": "g-counter"}
+
+// workloadToRun returns the name of the workload that the plan means.
+func (p Plan) workloadToRun() string {
+	if p.Speaks == "maelstrom" {
+		return cmp.Or(unkeyedWorkloads[p.Workload], p.Workload)
+	}
+	return p.Workload
+}
+
+// WorkloadName returns capsize's own name for the built-in workload that the plan means, or "" if the plan names none.
+func (p Plan) WorkloadName() string { return cmp.Or(workloadAliases[p.Workload], p.workloadToRun()) }
