@@ -43,14 +43,19 @@ func TestEveryWorkloadWouldShowViolations(t *testing.T) {
 		"unordered-queue": {"duplicate", "lost write"},
 		"list-append":     {"lost write", "missed write"}, "rw-register": {"lost write", "missed write"},
 		"bank": {"missed write"}, "long-fork": {"lost write", "missed write"},
+		"g-set": {"lost write"}, "g-counter": {"lost write"}, "broadcast": {"lost write"}, "unique-ids": {"duplicate"},
 	}
 	each(t, func(t *testing.T, w harness.Workload) {
 		calls, final := w.New(load(0))
 		all := take(t, calls, 1, 3000)
+		loaded := len(all)
 		for _, more := range drain(t, final, 10) {
 			all = append(all, more...)
 		}
 		h := record(t, w, all, func(i int) int { return i % 10 })
+		for i := loaded; i < len(all); i++ {
+			h.Pairs[i].Final = true
+		}
 		v, err := w.Checker.Check(t.Context(), h)
 		if err != nil || v.Validity != harness.Valid {
 			t.Fatalf("the history is %s: %s, %v", v.Validity, v.Reason, err)

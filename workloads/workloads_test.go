@@ -29,7 +29,7 @@ func each(t *testing.T, test func(*testing.T, harness.Workload)) {
 // register-once soon leaves some keys and keeps others.
 func eachKeyed(t *testing.T, test func(*testing.T, harness.Workload)) {
 	each(t, func(t *testing.T, w harness.Workload) {
-		if w.Name != "bank" && w.Name != "register-once" {
+		if w.Name != "bank" && w.Name != "register-once" && !slices.Contains(unkeyed, w.Name) {
 			test(t, w)
 		}
 	})
@@ -60,7 +60,7 @@ func TestTheSeedFixesTheCalls(t *testing.T) {
 		if !reflect.DeepEqual(calls(1), calls(1)) {
 			t.Error("one seed gave two series of calls: some state outlives the run")
 		}
-		if reflect.DeepEqual(calls(1), calls(2)) {
+		if reflect.DeepEqual(calls(1), calls(2)) && w.Name != "unique-ids" { // which has only one call
 			t.Error("two seeds gave the same calls")
 		}
 	})
@@ -440,6 +440,10 @@ func TestInvokeClassifiesErrors(t *testing.T) {
 		"rw-register":     {txn(step("r", "x", nil)), txn(step("r", "x", nil), step("w", "x", int64(1)))},
 		"long-fork":       {txn(step("r", "x", nil)), txn(step("w", "x", int64(1)))},
 		"bank":            {{F: "read"}, {F: "transfer", Value: []int64{0, 1, 2}}},
+		"g-set":           {{F: "read"}, {F: "add", Value: int64(1)}},
+		"g-counter":       {{F: "read"}, {F: "add", Value: int64(1)}},
+		"broadcast":       {{F: "read"}, {F: "broadcast", Value: int64(1)}},
+		"unique-ids":      {{F: "generate"}},
 	}
 	each(t, func(t *testing.T, w harness.Workload) {
 		for _, call := range calls[w.Name] {
