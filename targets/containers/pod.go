@@ -214,6 +214,9 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 			return "", err
 		}
 	}
+	if len(p.Wrapper) > 0 {
+		request.Entrypoint = slices.Concat([]string{nodes.Program, "node"}, p.Wrapper, request.Entrypoint)
+	}
 	ctx, cancel, err := creationContext(ctx)
 	if err != nil {
 		return "", err

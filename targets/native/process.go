@@ -47,6 +47,9 @@ func (h *host) MakeProcess(ctx context.Context, node string, p nodes.Process) (s
 		return "", err
 	}
 	command := append([]string{path}, p.Command[1:]...)
+	if len(p.Wrapper) > 0 {
+		command = slices.Concat([]string{selfPath, "node"}, p.Wrapper, command)
+	}
 	what := agent.Program{Name: p.Name, Command: command, Files: p.Files, Dir: hub.Data}
 	if len(p.Runs) > 0 {
 		folders := ""

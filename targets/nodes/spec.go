@@ -73,6 +73,9 @@ type Process struct {
 	User    string            // "" means the image's
 	// Executable is the path of the program that Command[0] stands for, if a harness.Builder has built it. See [Spec.WithServer].
 	Executable string
+	// Wrapper is a service of cmd/capsize-node with its first arguments. If it is set, that service runs instead of Command, and
+	// gets Command as its last arguments. A container needs the image [Sandbox] for that, and the simulator does not support it.
+	Wrapper []string
 	// FileMode is that of the Files in a container, where root owns them; 0 means 0666. In a native node they are private.
 	FileMode fs.FileMode
 	// Runs has the programs that Command runs if it is a script, the server first. A native node needs them installed.

@@ -44,6 +44,9 @@ func (t *target) runtimes() []string {
 	if t.source == nil {
 		return []string{harness.NativeRuntime}
 	}
+	if t.speaksMaelstrom() {
+		return []string{harness.NativeRuntime, harness.ContainerRuntime}
+	}
 	return []string{harness.NativeRuntime, harness.ContainerRuntime, harness.VirtualRuntime}
 }
 
@@ -56,6 +59,9 @@ func (t *target) checkRuntime(runtime string) error {
 		return advice.Refuse("%s does not work in the %s runtime, where the server is the only program on a node", flag, runtime)
 	}
 	switch p := t.plan; {
+	case t.speaksMaelstrom() && runtime == harness.VirtualRuntime:
+		return advice.Refuse("a Maelstrom node cannot run in the virtual runtime, which does not simulate stdin and stdout").
+			Try("use --runtime native")
 	case t.source == nil:
 		return advice.Refuse(`%s does not support the %s runtime: it runs only servers that capsize builds with "go run"`, t.Name(), runtime).
 			Try("use --runtime native; for a server in Go, write the command as: go run PACKAGE ARGUMENTS")

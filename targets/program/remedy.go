@@ -36,6 +36,8 @@ func (t *target) remedy(err error, files named) string {
 		return "the server needs cgo: use --runtime native with CGO_ENABLED=1, or select a pure Go implementation with -tags"
 	case mentions(log, "read-only file system"):
 		return "configure the server to store its files in {data}; a node can write only to {data} and /tmp"
+	case t.speaksMaelstrom():
+		return maelstromRemedy(err, log, exited)
 	case exited && exit.ExitCode() == 0:
 		return "run the server in the foreground, not as a daemon"
 	case mentions(response, "connection refused"):

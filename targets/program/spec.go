@@ -47,7 +47,7 @@ func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
 		return p
 	}
 	spec.Processes = func(m nodes.Member) []nodes.Process {
-		server := nodes.Process{Name: serverProcess, Command: t.plan.Run, StopSignal: t.stopSignal}
+		server := nodes.Process{Name: serverProcess, Command: t.plan.Run, StopSignal: t.stopSignal, Wrapper: t.wrapper(m)}
 		if t.plan.Empty != "" {
 			server.Command = slices.Concat([]string{"/bin/sh", "-c", prepared, t.plan.Empty}, t.plan.Run)
 		}

@@ -69,7 +69,7 @@ func Target(p plans.Plan) (harness.Target, error) {
 	if t.here, err = os.Getwd(); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(t.readPromises(), t.chooseProtocol(), checkPlaceholders(text), t.readGoRun(), t.checkRuntime(p.Runtime)); err != nil {
+	if err := cmp.Or(t.readPromises(), t.checkMaelstrom(), t.chooseProtocol(), checkPlaceholders(text), t.readGoRun(), t.checkRuntime(p.Runtime)); err != nil {
 		return nil, t.secrets.Error(err)
 	}
 	if err := t.findPrograms(); err != nil {
@@ -99,10 +99,10 @@ func (t *target) readPromises() error {
 }
 
 // Protocols returns the names of what a server can speak.
-func Protocols() []string { return []string{"redis", "etcd", "postgres", "http"} }
+func Protocols() []string { return []string{"redis", "etcd", "postgres", "http", maelstromName} }
 
 func (t *target) chooseProtocol() (err error) {
-	const choice = "use --speaks redis, etcd, postgres or http, or use --client COMMAND"
+	const choice = "use --speaks redis, etcd, postgres, http or maelstrom, or use --client COMMAND"
 	switch p := t.plan; {
 	case p.Speaks != "" && len(p.Client) > 0:
 		return advice.Refuse("--speaks and --client cannot be used together").Try("remove one of them from the command line or the plan")
@@ -114,7 +114,7 @@ func (t *target) chooseProtocol() (err error) {
 	case p.Speaks == "":
 		return advice.Refuse("no protocol or client is specified for %s", t.Name()).Try(choice)
 	}
-	all := []nodes.Protocol{redis.Protocol(), etcd.Protocol(), postgres.Protocol(), t.http()}
+	all := []nodes.Protocol{redis.Protocol(), etcd.Protocol(), postgres.Protocol(), t.http(), maelstromProtocol()}
 	if t.protocol, err = harness.Find("protocol", t.plan.Speaks, all, func(p nodes.Protocol) string { return p.Name }); err != nil {
 		return advice.Refuse("%v", err).Try(choice)
 	}
@@ -162,6 +162,9 @@ func (t *target) About() harness.About {
 	if cmp.Or(t.plan.Nodes, r.Nodes) == 1 {
 		r.Nemesis, r.Concurrency = "pause,kill", "6"
 	}
+	if t.speaksMaelstrom() {
+		t.recommendForMaelstrom(&r)
+	}
 	if len(t.plan.Client) > 0 {
 		r.OpTimeout = harness.DefaultOpTimeout // the first call includes the start of its process
 	}
@@ -180,6 +183,9 @@ func (t *target) About() harness.About {
 
 // Start starts the nodes in the runtime of env, and returns when all of them serve.
 func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, error) {
+	if t.speaksMaelstrom() && t.protocol.Spec == nil {
+		return t.startMaelstrom(ctx, env)
+	}
 	env.Nodes = cmp.Or(env.Nodes, t.About().Recommended.Nodes)
 	env.Variables = nil // they have placeholders, and are part of each process
 	arguments := t.arguments(env.Nodes)

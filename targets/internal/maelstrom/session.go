@@ -1,0 +1,193 @@
+package maelstrom
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"net"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/bridge"
+)
+
+// redialInterval is the pause between attempts to connect to a node that is down.
+const redialInterval = 50 * time.Millisecond
+
+// Dialer connects to bridge.Port on a node.
+type Dialer = func(context.Context) (net.Conn, error)
+
+// Session is the harness's link to one node, across restarts.
+type Session struct {
+	network *Network
+	node    string
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	mu      sync.Mutex
+	outbox  *bridge.Queue // of the current connection; nil if there is none
+	unready error         // why the node gets no requests from the workload's clients; nil if it does
+}
+
+// Close disconnects from the node.
+func (s *Session) Close() error {
+	s.cancel()
+	s.running.Wait()
+	return nil
+}
+
+func (s *Session) set(outbox *bridge.Queue, unready error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.outbox = outbox
+	s.unready = unready
+}
+
+// checkReady returns an error unless the node is connected and initialized.
+func (s *Session) checkReady() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.unready
+}
+
+// send queues a message for the node. After an error, it was not sent.
+func (s *Session) send(m bridge.Message) error {
+	line := encode(m)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case s.outbox == nil:
+		return s.unready
+	case !s.outbox.Put(line):
+		return fmt.Errorf("too many messages are waiting to be sent to %s", s.node)
+	}
+	return nil
+}
+
+func (s *Session) run(ctx context.Context, dial Dialer) {
+	for {
+		conn, err := dial(ctx)
+		if err == nil {
+			s.serve(ctx, conn)
+			err = fmt.Errorf("the connection to %s was closed", s.node)
+		}
+		s.set(nil, err)
+		if !harness.Wait(ctx, redialInterval) {
+			return
+		}
+	}
+}
+
+// serve exchanges messages through a connection until it ends.
+func (s *Session) serve(ctx context.Context, conn net.Conn) {
+	var helpers sync.WaitGroup
+	defer helpers.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	context.AfterFunc(ctx, func() { _ = conn.Close() })
+
+	outbox := bridge.NewQueue()
+	outbox.Put([]byte(bridge.Attach))
+	helpers.Go(func() { outbox.Drain(ctx, conn) })
+
+	lines := bridge.Lines(conn, 1)
+	if !lines.Scan() {
+		return
+	}
+	isNew := lines.Text() == string(bridge.TagNew)
+	helpers.Go(func() {
+		var err error
+		if isNew {
+			err = s.initialize(ctx, outbox)
+		}
+		outbox.Put(nil) // the bridge now delivers the messages of other nodes
+		s.set(outbox, err)
+	})
+
+	for lines.Scan() {
+		line := lines.Bytes()
+		if len(line) == 0 {
+			continue
+		}
+		if err := s.network.receive(s.node, line[0], line[1:]); err != nil {
+			s.network.violation(s.node, err)
+			<-ctx.Done() // reading on would only feed a flood
+			return
+		}
+	}
+}
+
+// SetupError says that a node has not accepted its init or topology message.
+type SetupError struct {
+	Node, Type string
+	Err        error // nil if the node has not responded yet
+}
+
+func (e SetupError) Error() string {
+	if e.Err == nil {
+		return fmt.Sprintf("%s has not responded to the %s message", e.Node, e.Type)
+	}
+	return fmt.Sprintf("%s did not accept the %s message: %v", e.Node, e.Type, e.Err)
+}
+
+// initialize sends the messages that a program gets when it has started. Each is sent once, and may take any time.
+func (s *Session) initialize(ctx context.Context, outbox *bridge.Queue) error {
+	requests := []Body{{"type": "init", "node_id": s.node, "node_ids": s.network.Nodes}}
+	if s.network.Topology {
+		requests = append(requests, Body{"type": "topology", "topology": grid(s.network.Nodes)})
+	}
+
+	c := s.network.NewClient(s.node)
+	defer func() { _ = c.Close() }()
+	for _, request := range requests {
+		failure := SetupError{Node: s.node, Type: request["type"].(string)}
+		s.set(outbox, failure)
+		if _, failure.Err = c.exchange(ctx, request); failure.Err != nil {
+			return failure
+		}
+	}
+	return nil
+}
+
+// grid arranges the nodes in the rows of a square, and returns the neighbors of each node.
+func grid(nodes []string) map[string][]string {
+	width := int(math.Ceil(math.Sqrt(float64(len(nodes)))))
+	neighbors := map[string][]string{}
+	connect := func(a, b string) {
+		neighbors[a] = append(neighbors[a], b)
+		neighbors[b] = append(neighbors[b], a)
+	}
+	for i, node := range nodes {
+		neighbors[node] = []string{}
+		if i >= width {
+			connect(node, nodes[i-width])
+		}
+		if i%width > 0 {
+			connect(node, nodes[i-1])
+		}
+	}
+	return neighbors
+}
+
+// Clock returns the wall clock of a node, as its bridge sees it.
+func Clock(ctx context.Context, dial Dialer) (time.Time, error) {
+	conn, err := dial(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+
+	if _, err := fmt.Fprintln(conn, bridge.Clock); err != nil {
+		return time.Time{}, err
+	}
+	lines := bridge.Lines(conn, 0)
+	lines.Scan()
+	ms, err := strconv.ParseInt(lines.Text(), 10, 64)
+	if err != nil {
+		return time.Time{}, fmt.Errorf("the node did not report its time: %w", err)
+	}
+	return time.UnixMilli(ms), nil
+}

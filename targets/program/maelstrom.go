@@ -1,0 +1,174 @@
+package program
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/bridge"
+	"github.com/capsize-dev/capsize/targets/internal/maelstrom"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+const maelstromName = "maelstrom"
+
+// maelstromRate is the default number of operations per second. Each read of a set returns all elements, and many nodes gossip
+// their whole state, so the cost of a run grows with the square of its operations.
+const maelstromRate = 100
+
+// eventualWorkloads check only that the nodes converge.
+var eventualWorkloads = []string{"g-set", "g-counter", "broadcast"}
+
+// chooseWorkload is the advice for a node that does not understand the requests of the workload.
+const chooseWorkload = "set --workload to the workload that the node implements: " +
+	"lin-kv, g-set, g-counter, broadcast, unique-ids, txn-list-append or txn-rw-register"
+
+func (t *target) speaksMaelstrom() bool { return t.plan.Speaks == maelstromName }
+
+// maelstromProtocol returns the protocol without its Spec, which differs between clusters: see startMaelstrom.
+func maelstromProtocol() nodes.Protocol {
+	return nodes.Protocol{Name: maelstromName, Port: bridge.Port, Client: (*maelstromClient)(nil)}
+}
+
+// maelstromWorkload returns capsize's name for the plan's workload.
+func (t *target) maelstromWorkload() string {
+	return cmp.Or(t.plan.WorkloadName(), t.About().Recommended.Workload)
+}
+
+// checkMaelstrom refuses the parts of a plan that cannot apply to a Maelstrom node.
+func (t *target) checkMaelstrom() error {
+	if !t.speaksMaelstrom() {
+		return nil
+	}
+	p := t.plan
+	for _, key := range []struct {
+		flag  string
+		isSet bool
+	}{{"--port", p.Port != 0}, {"--login", p.Login != ""}, {"--ready", p.Ready != ""}} {
+		if key.isSet {
+			return advice.Refuse("%s does not apply to a Maelstrom node, which uses only stdin and stdout", key.flag).Try("remove " + key.flag)
+		}
+	}
+
+	workload := t.maelstromWorkload()
+	for _, g := range t.promises {
+		if slices.Contains(eventualWorkloads, workload) && g != harness.Converges && g != harness.Nothing {
+			return advice.Refuse("the workload %s cannot check %s, only that the nodes converge", workload, g).Try("remove --promises")
+		}
+	}
+	return nil
+}
+
+// recommendForMaelstrom changes the defaults to what Maelstrom nodes are written for. They learn about each other from a message
+// instead of placeholders, and lose their state when they are killed.
+func (t *target) recommendForMaelstrom(r *harness.Recommendation) {
+	r.Nodes = 3
+	r.Rate = maelstromRate
+	r.Nemesis = "partition,pause"
+	r.Concurrency = ""
+	if t.plan.Nodes == 1 {
+		r.Nemesis = "pause"
+		r.Concurrency = "6"
+	}
+}
+
+// wrapper returns the nodes.Process.Wrapper of the server.
+func (t *target) wrapper(m nodes.Member) []string {
+	if !t.speaksMaelstrom() {
+		return nil
+	}
+	return append([]string{bridge.Service}, bridge.Arguments(m.Name, m.Names)...)
+}
+
+// startMaelstrom starts a cluster with a network of its own for its clients and services.
+func (t *target) startMaelstrom(ctx context.Context, env harness.Env) (harness.Cluster, error) {
+	// Readiness is polled until the start timeout, but some errors are final.
+	starting, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+
+	config := maelstrom.Config{
+		Nodes:    nodes.Names(cmp.Or(env.Nodes, t.About().Recommended.Nodes)),
+		Topology: t.maelstromWorkload() == "broadcast",
+		Seed:     env.Seed,
+		Quote:    t.quote,
+		OnViolation: func(node string, err error) {
+			if env.Event != nil {
+				env.Event(harness.Event{Kind: harness.ClientFailed, Node: node, Text: err.Error()})
+			}
+			abort(err)
+		},
+	}
+	spec := t.maelstromSpec(maelstrom.NewNetwork(config), abort)
+	own := *t
+	own.protocol.Spec = func(nodes.Access) nodes.Spec { return spec }
+
+	cluster, err := own.Start(starting, env)
+	if cause := context.Cause(starting); err != nil && cause != nil && ctx.Err() == nil {
+		return nil, t.secrets.Error(cause)
+	}
+	return cluster, err
+}
+
+// maelstromSpec describes how to talk to the nodes. A node is ready when it is initialized and serves a request, which may take
+// an election. refuse is called if a node cannot run the workload.
+func (t *target) maelstromSpec(network *maelstrom.Network, refuse func(error)) nodes.Spec {
+	workload := t.maelstromWorkload()
+	return nodes.Spec{
+		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
+			return t.newMaelstromClient(network.NewClient(n.Name())), nil
+		},
+		Ready: func(ctx context.Context, n *nodes.Node) error {
+			_, _ = n.Keep(maelstromName, func() (io.Closer, error) { return network.Connect(n.Name(), n.Port(bridge.Port)), nil })
+			c := t.newMaelstromClient(network.NewClient(n.Name()))
+			defer func() { _ = c.Close() }()
+
+			err := c.probe(ctx, workload)
+			var setup maelstrom.SetupError
+			switch {
+			case errors.As(err, &setup) && setup.Err != nil && setup.Type == "init":
+				refuse(advice.Refuse("%v", setup).Try("respond to init with init_ok"))
+			case errors.As(err, &setup) && setup.Err != nil:
+				refuse(advice.Refuse("%v", setup).Try(chooseWorkload))
+			case isMisunderstood(err):
+				request, _ := c.LastExchange()
+				refuse(advice.Refuse("%s cannot run the workload %s: it did not serve %s", n.Name(), workload, request).
+					Because(err).Try(chooseWorkload))
+			case errors.Is(err, context.DeadlineExceeded):
+				request, _ := c.LastExchange()
+				return fmt.Errorf("%s: %w", request, err)
+			}
+			return err
+		},
+		Clock: func(ctx context.Context, n *nodes.Node) (time.Time, error) {
+			return maelstrom.Clock(ctx, n.Port(bridge.Port))
+		},
+	}
+}
+
+// isMisunderstood reports whether an error shows that a node does not know the request.
+func isMisunderstood(err error) bool {
+	return errors.Is(err, harness.ErrUnsupported) || errors.Is(err, harness.ErrMalformed) || hasCode(err, maelstrom.MalformedRequest)
+}
+
+// maelstromRemedy returns advice for a Maelstrom node that did not become ready, or "".
+func maelstromRemedy(err error, log string, exited bool) string {
+	switch {
+	case mentions(log, "no module named", "cannot find module", "cannot load such file"):
+		return "share the directory of the node's other source files with --show DIR"
+	case mentions(log, "no handler", "no callback or handler"): // as Maelstrom's own libraries say
+		return chooseWorkload
+	case exited:
+		return ""
+	case errors.As(err, new(maelstrom.SetupError)):
+		return "respond to the message, end the response with a newline, and flush stdout"
+	case errors.Is(err, context.DeadlineExceeded):
+		return chooseWorkload
+	}
+	return ""
+}
