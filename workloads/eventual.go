@@ -16,7 +16,7 @@ const broadcast = "broadcast"
 
 // GSetClient adds elements to a system's only set, and reads that set.
 type GSetClient interface {
-	AddElement(ctx context.Context, element int64) error
+	Insert(ctx context.Context, element int64) error
 	// Elements returns the elements in any order. The slice is the caller's.
 	Elements(ctx context.Context) ([]int64, error)
 }
@@ -39,7 +39,7 @@ type GCounterClient interface {
 // has add (the element) and read ([]int64).
 func GSet() harness.Workload {
 	w := eventualObject{name: "g-set", f: add, change: convergence.Add, view: convergence.Members}
-	return eventual(w, "add unique elements to one eventually consistent set, and read it", GSetClient.AddElement, GSetClient.Elements)
+	return eventual(w, "add unique elements to one eventually consistent set, and read it", GSetClient.Insert, GSetClient.Elements)
 }
 
 // Broadcast is like [GSet], but the history has broadcast instead of add.

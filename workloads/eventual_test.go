@@ -13,7 +13,7 @@ import (
 // unkeyed are the workloads that have only one object.
 var unkeyed = []string{"g-set", "g-counter", "broadcast", "unique-ids"}
 
-func (s *store) AddElement(ctx context.Context, element int64) error {
+func (s *store) Insert(ctx context.Context, element int64) error {
 	_, err := s.AddMember(ctx, "", element)
 	return err
 }
@@ -24,7 +24,7 @@ func (s *store) Elements(ctx context.Context) ([]int64, error) {
 }
 
 func (s *store) Broadcast(ctx context.Context, message int64) error {
-	return s.AddElement(ctx, message)
+	return s.Insert(ctx, message)
 }
 
 func (s *store) Messages(ctx context.Context) ([]int64, error) { return s.Elements(ctx) }

@@ -77,6 +77,7 @@ func (c Parts) TargetOf(p Plan) (harness.Target, error) {
 		return nil, advice.Refuse("the plan contains a server command, but running commands from plans is not enabled").
 			Try("if you trust the plan, set plans.Parts.Program to program.Target")
 	}
+	p.Workload = p.WorkloadName()
 	return c.Program(p)
 }
 

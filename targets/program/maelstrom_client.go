@@ -136,7 +136,7 @@ func (c *maelstromClient) Transact(ctx context.Context, steps []any) ([]any, err
 	return c.keyed.Transact(ctx, steps)
 }
 
-func (c *maelstromClient) AddElement(ctx context.Context, element int64) error {
+func (c *maelstromClient) Insert(ctx context.Context, element int64) error {
 	_, err := c.Call(ctx, maelstrom.Body{"type": "add", "element": element})
 	return err
 }
