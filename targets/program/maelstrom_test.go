@@ -129,7 +129,7 @@ reply '"type":"init_ok"'
 		"endless line":        {`cat /dev/zero`, "wrote a line of more than"},
 		"flood of itself":     {`yes '{"src":"n1","dest":"n1","body":{"pad":"'"$(printf %9000s)"'"}}'`, "of unread messages"},
 		"another workload":    {`reply '"type":"error","code":10'`, "n1 cannot run the workload unique-ids"},
-		"crash":               {`echo oops >&2; exit 3`, "exit code 3\n  oops"},
+		"crash":               {`echo oops >&2; exit 3`, "exit code 3\n  | oops"},
 	}, func(t *testing.T, c [2]string) {
 		script := filepath.Join(t.TempDir(), "node.sh")
 		if err := os.WriteFile(script, []byte(library+c[0]+"\nsleep 60\n"), 0o600); err != nil {
