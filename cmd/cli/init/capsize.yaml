@@ -24,8 +24,8 @@
 # are listening, and is retried until it succeeds.
 <<key "formed" .Formed "admin join {others:{name}}">>
 
-# The server's protocol: redis, etcd, postgres or http. For any other protocol,
-# provide your own client, and test that client with capsize contract.
+# The server's protocol: redis, etcd, postgres, http or maelstrom. For any other
+# protocol, provide your own client, and test that client with capsize contract.
 <<key "speaks" .Speaks "http">>
 <<key "client" .Client "python3 {here}/client.py">>
 <<key "port" .Port "8080">>
