@@ -178,9 +178,21 @@ var bareBrace = regexp.MustCompile(`(?m)(: +|- |[\[,] *)\{(here|name|number|data
 // unindented matches a continued line whose next line is not indented.
 var unindented = regexp.MustCompile(`\\\r?\n\S`)
 
+// unquotedRequest matches the key and the value of a template or a rule that is not quoted, although it contains ": " or begins with [.
+var unquotedRequest = regexp.MustCompile(`(?m)^[ \t]*` +
+	`((?:\w+\.)?(?:read|write|cas|append|add|remove|contains|enqueue|dequeue|acquire|release)|ready|leader|\w+_if): +` +
+	`([^'"|>{#\s][^#\n]*:(?:[ \t].*?)?|\[.*[^\]\s])[ \t]*\r?$`)
+
+// requestInBraces matches an unquoted placeholder in calls that are written in YAML's flow style.
+var requestInBraces = regexp.MustCompile(`calls: +\{[^'"\n]*\{`)
+
 // syntaxAdvice says what to do if YAML has taken a part of a command for its own, or returns "".
 func syntaxAdvice(text []byte) string {
-	switch {
+	switch request := unquotedRequest.FindSubmatch(text); {
+	case request != nil:
+		return fmt.Sprintf("put the value in single quotes: %s: '%s'", request[1], bytes.ReplaceAll(request[2], []byte("'"), []byte("''")))
+	case requestInBraces.Match(text):
+		return "write each call on a line of its own below calls:, or put each template in single quotes"
 	case bareBrace.Match(text):
 		return "quote any value that begins with { or ["
 	case unindented.Match(text):

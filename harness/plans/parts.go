@@ -112,6 +112,10 @@ func (c Parts) ServedBy(target harness.Target) []string {
 	if client == nil {
 		return nil
 	}
+	// A client that is described by templates has the methods of every workload, but only some requests.
+	if described, ok := client.(interface{ ServesWorkload(name string) bool }); ok {
+		return c.workloads(func(w harness.Workload) bool { return described.ServesWorkload(w.Name) })
+	}
 	return c.workloads(func(w harness.Workload) bool { return w.Accepts == nil || w.Accepts(client) == nil })
 }
 

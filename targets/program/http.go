@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -16,12 +17,13 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/template"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // http returns the protocol of a server that has a path for each datatype.
 func (t *target) http() nodes.Protocol {
-	open := func(n *nodes.Node, a nodes.Access) carrier { return newWeb(n, a, t.quote) }
+	open := func(n *nodes.Node, a nodes.Access) carrier { return t.newWeb(n, a) }
 	p := t.protocolOf("http", nodes.Spec{LeaderOptional: true}, open)
 	common := p.Spec
 	p.Spec = func(a nodes.Access) nodes.Spec {
@@ -31,9 +33,13 @@ func (t *target) http() nodes.Protocol {
 			return nodes.DateOf(ctx, n.Port(a.Port), "/leader")
 		}
 		spec.Leader = func(ctx context.Context, n *nodes.Node) (string, error) {
-			w := newWeb(n, a, t.quote)
+			w := t.newWeb(n, a)
 			defer func() { _ = w.Close() }()
-			name, err := w.send(ctx, w.direct, http.MethodGet, "/leader", nil)
+			response, err := w.send(ctx, w.direct, request{template.Request{Method: http.MethodGet, Target: "/leader"}, true})
+			if err != nil {
+				return "", err
+			}
+			name, err := w.outcome(response)
 			return n.Cluster().NameOf(strings.Trim(string(name), "\" \r\n")), err
 		}
 		return spec
@@ -41,19 +47,37 @@ func (t *target) http() nodes.Protocol {
 	return p
 }
 
-// web is the carrier for HTTP.
+// web sends HTTP requests to a cluster. It is also the carrier for the built-in requests.
 type web struct {
 	node           string
 	access         nodes.Access
 	nameOf         func(host string) string // of a node of the cluster, or ""
 	direct, routed *http.Transport          // to the node that a request names, and to the leader
+	header         http.Header              // the user's, for every request
 	quote          func([]byte) string
+
+	lastRequest  request
+	lastResponse *response // nil if none arrived
 }
 
-func newWeb(n *nodes.Node, a nodes.Access, quote func([]byte) string) *web {
+// request is an HTTP request to any node.
+type request struct {
+	template.Request
+	readOnly bool // it may be sent twice
+}
+
+// response is the last response in a chain of redirects.
+type response struct {
+	request    *http.Request
+	status     int
+	body       []byte
+	unfollowed error // why a redirect was not followed
+}
+
+func (t *target) newWeb(n *nodes.Node, a nodes.Access) *web {
 	c := n.Cluster()
 	return &web{
-		node: n.Name(), access: a, nameOf: c.NameOf, quote: quote,
+		node: n.Name(), access: a, nameOf: c.NameOf, header: t.header, quote: t.quote,
 		direct: transport(func(ctx context.Context, host string) (net.Conn, error) {
 			return c.Node(c.NameOf(host)).DialPort(ctx, a.Port)
 		}),
@@ -75,16 +99,25 @@ func (w *web) Close() error {
 	return nil
 }
 
-// errMisdirected is the answer of a node that leaves a call to its leader.
-var errMisdirected = fmt.Errorf("%w: 421 Misdirected Request", harness.ErrNotApplied)
+// LastExchange implements [harness.Transcriber].
+func (w *web) LastExchange() (request, response string) {
+	if r := w.lastResponse; r != nil {
+		response = template.HTTPResponse(r.status, r.body).Describe(w.quote)
+	}
+	return w.lastRequest.String(), response
+}
 
 func (w *web) carry(ctx context.Context, c call) ([]byte, error) {
 	method, path, body := c.request()
-	answer, err := w.send(ctx, w.direct, method, path, body)
-	if errors.Is(err, errMisdirected) {
-		return w.send(ctx, w.routed, method, path, body)
+	r := request{template.Request{Method: method, Target: path, Body: body}, method == http.MethodGet}
+	if body != nil {
+		r.ContentType = "application/json"
 	}
-	return answer, err
+	response, err := w.exchange(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	return w.outcome(response)
 }
 
 // request returns a call in HTTP.
@@ -112,60 +145,102 @@ func (c call) request() (method, path string, body []byte) {
 // mostRedirects is how often a request is sent on.
 const mostRedirects = 5
 
+// exchange sends a request to the node, and then to its leader if the node responds that it is misdirected.
+func (w *web) exchange(ctx context.Context, r request) (*response, error) {
+	response, err := w.send(ctx, w.direct, r)
+	if err == nil && response.status == http.StatusMisdirectedRequest {
+		response, err = w.send(ctx, w.routed, r)
+	}
+	w.lastRequest = r
+	w.lastResponse = response
+	return response, err
+}
+
 // send sends a request to the node, and again to each node of the cluster that it is redirected to.
-func (w *web) send(ctx context.Context, by *http.Transport, method, path string, body []byte) ([]byte, error) {
-	address := fmt.Sprint("http://", w.node, ":", w.access.Port, path)
-	for range 1 + mostRedirects {
-		request, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
+func (w *web) send(ctx context.Context, by *http.Transport, r request) (*response, error) {
+	address := fmt.Sprint("http://", w.node, ":", w.access.Port, r.Target)
+	for followed := 0; ; followed++ {
+		request, err := w.newRequest(ctx, address, r)
 		if err != nil {
 			return nil, harness.NotApplied(err)
 		}
-		if body != nil {
-			request.Header.Set("Content-Type", "application/json")
-		}
-		if w.access.User+w.access.Password != "" {
-			request.SetBasicAuth(w.access.User, w.access.Password)
-		}
-		response, err := by.RoundTrip(request)
+		received, err := by.RoundTrip(request)
 		if err != nil {
 			return nil, err
 		}
-		answer, err := io.ReadAll(io.LimitReader(response.Body, longestAnswer+1))
-		_ = response.Body.Close()
-		to, nowhere := response.Location()
-		switch code := response.StatusCode; {
+		body, err := io.ReadAll(io.LimitReader(received.Body, longestAnswer+1))
+		_ = received.Body.Close()
+
+		last := &response{request: request, status: received.StatusCode, body: body}
+		to, nowhere := received.Location()
+		switch {
 		case err != nil:
 			return nil, err
-		case len(answer) > longestAnswer:
+		case len(body) > longestAnswer:
 			return nil, fmt.Errorf("the response is longer than %s", harness.Size(longestAnswer))
-		case code/100 != 3 || nowhere != nil || code == http.StatusSeeOther && method != http.MethodGet:
-			return w.outcome(request, code, answer)
+		case last.status/100 != 3 || nowhere != nil || last.status == http.StatusSeeOther && !r.readOnly:
+			return last, nil
 		case to.Scheme != "http" || w.nameOf(to.Host) == "" || cmp.Or(to.Port(), "80") != strconv.Itoa(w.access.Port):
-			return nil, fmt.Errorf("%w: redirected to %s, which is not a server in this cluster", harness.ErrNotApplied, w.quote([]byte(to.Redacted())))
+			last.unfollowed = fmt.Errorf("redirected to %s, which is not a server in this cluster", w.quote([]byte(to.Redacted())))
+			return last, nil
+		case followed == mostRedirects:
+			last.unfollowed = fmt.Errorf("redirected more than %d times", mostRedirects)
+			return last, nil
 		}
-		address, by = to.String(), w.direct
+		address = to.String()
+		by = w.direct
 	}
-	return nil, fmt.Errorf("%w: redirected more than %d times", harness.ErrNotApplied, mostRedirects)
 }
 
-// outcome says what an answer means.
-func (w *web) outcome(r *http.Request, code int, answer []byte) ([]byte, error) {
-	if code/100 == 2 {
-		return answer, nil
+func (w *web) newRequest(ctx context.Context, address string, r request) (*http.Request, error) {
+	request, err := http.NewRequestWithContext(ctx, r.Method, address, bytes.NewReader(r.Body))
+	if err != nil {
+		return nil, err
 	}
-	said := strings.TrimSuffix(fmt.Sprintf("%d %s: %s", code, http.StatusText(code), w.quote(answer)), ": ")
+	if r.ContentType != "" {
+		request.Header.Set("Content-Type", r.ContentType)
+	}
+	if w.access.User+w.access.Password != "" {
+		request.SetBasicAuth(w.access.User, w.access.Password)
+	}
+	maps.Copy(request.Header, w.header)
+	request.Host = cmp.Or(w.header.Get("Host"), request.Host)
+
+	// When a connection breaks, the transport repeats a request that looks idempotent, unless it cannot rewind the body.
+	// A server may well write on GET, and would be blamed for applying the write twice.
+	looksIdempotent := r.Method == http.MethodGet || r.Method == http.MethodHead ||
+		w.header["Idempotency-Key"] != nil || w.header["X-Idempotency-Key"] != nil
+	if looksIdempotent && !r.readOnly {
+		request.Body = io.NopCloser(bytes.NewReader(r.Body))
+		request.GetBody = nil
+	}
+	return request, nil
+}
+
+// outcome says what the response to a built-in request means.
+func (w *web) outcome(response *response) ([]byte, error) {
+	r, code := response.request, response.status
+	switch {
+	case code/100 == 2:
+		return response.body, nil
+	case response.unfollowed != nil:
+		return nil, fmt.Errorf("%w: %w", harness.ErrNotApplied, response.unfollowed)
+	}
+
+	said := errors.New(template.HTTPResponse(code, response.body).Describe(w.quote))
 	conditional := r.URL.Query().Has("old") || r.URL.Query().Has("by")
 	switch {
 	case conditional && (code == http.StatusConflict || code == http.StatusNotFound && r.Method == http.MethodDelete):
-		return nil, fmt.Errorf("%w: %s", harness.ErrConditionFailed, said)
+		return nil, fmt.Errorf("%w: %w", harness.ErrConditionFailed, said)
 	case code == http.StatusConflict:
-		return nil, fmt.Errorf("%w: %s", harness.ErrAborted, said)
+		return nil, fmt.Errorf("%w: %w", harness.ErrAborted, said)
 	case code == http.StatusNotFound && (r.Method == http.MethodGet || r.Method == http.MethodDelete):
 		return nil, nil
-	case code == http.StatusMisdirectedRequest:
-		return nil, errMisdirected
-	case code == http.StatusRequestTimeout || code == http.StatusSeeOther || code/100 != 3 && code/100 != 4:
-		return nil, errors.New(said)
+	case code == http.StatusNotFound || code == http.StatusMethodNotAllowed || code == http.StatusNotImplemented:
+		said = template.Unsupported(said)
 	}
-	return nil, fmt.Errorf("%w: %s", harness.ErrNotApplied, said)
+	if code == http.StatusRequestTimeout || code == http.StatusSeeOther || code/100 != 3 && code/100 != 4 {
+		return nil, said
+	}
+	return nil, fmt.Errorf("%w: %w", harness.ErrNotApplied, said)
 }

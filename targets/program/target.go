@@ -41,6 +41,7 @@ type target struct {
 	command    string // as it was written
 	name       string
 	source     *gobuild.Request // of a "go run" command; nil for any other
+	templates
 }
 
 // Target returns the target of a plan that has a command. It is for plans.Parts.Program, and starts nothing.
@@ -61,6 +62,7 @@ func Target(p plans.Plan) (harness.Target, error) {
 	t := &target{plan: p, command: p.Run.String(), name: cmp.Or(p.Target, p.Run.Name())}
 	text := strings.Join(append(t.texts(), p.Login), "\n")
 	t.variables = append(secret.Names(text), secret.NamesInEnv(p.Env)...)
+	t.variables = append(t.variables, secret.Names(slices.Concat(p.Calls, p.Headers, []string{p.Ready, p.Leader})...)...)
 	t.secrets = secret.New(t.variables...)
 	var err error
 	if t.stopSignal, err = stopSignalOf(p); err != nil {
@@ -103,6 +105,9 @@ func Protocols() []string { return []string{"redis", "etcd", "postgres", "http",
 
 func (t *target) chooseProtocol() (err error) {
 	const choice = "use --speaks redis, etcd, postgres, http or maelstrom, or use --client COMMAND"
+	if err := t.readTemplates(); err != nil {
+		return err
+	}
 	switch p := t.plan; {
 	case p.Speaks != "" && len(p.Client) > 0:
 		return advice.Refuse("--speaks and --client cannot be used together").Try("remove one of them from the command line or the plan")
@@ -110,6 +115,9 @@ func (t *target) chooseProtocol() (err error) {
 		return advice.Refuse("--login works only with --speaks redis, postgres or http").Try("remove --login, or the plan's login key")
 	case len(p.Client) > 0:
 		t.protocol = t.lines(nil)
+		return nil
+	case t.calls != nil:
+		t.protocol = t.templateProtocol()
 		return nil
 	case p.Speaks == "":
 		return advice.Refuse("no protocol or client is specified for %s", t.Name()).Try(choice)
@@ -174,6 +182,10 @@ func (t *target) About() harness.About {
 	about := harness.About{
 		Summary: "your own server program", Command: t.command, Promises: t.promises, Client: t.protocol.Client,
 		Runtimes: t.runtimes(), Recommended: r, Prototype: nodes.Spec{}.Prototype, Failover: t.plan.Failover,
+	}
+	if t.calls != nil {
+		about.Recommended.Workload = t.calls.Workloads()[0]
+		about.Operations = t.calls.Functions()
 	}
 	if t.source != nil {
 		about.Settings = lockstep.Settings

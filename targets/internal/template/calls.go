@@ -1,0 +1,311 @@
+package template
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/prose"
+)
+
+// Operation is an operation that can have a template.
+type Operation struct {
+	Datatype string
+	F        string
+	// Placeholders must all appear in the template. A request that omitted one would make a correct server look faulty.
+	Placeholders []string
+	Result       Result
+}
+
+// Name returns the qualified name, such as "counter.add".
+func (o Operation) Name() string { return o.Datatype + "." + o.F }
+
+var operations = []Operation{
+	{"register", "read", []string{"key"}, Number},
+	{"register", "write", []string{"key", "value"}, Ack},
+	{"register", "cas", []string{"key", "old", "new"}, Condition},
+	{"list", "read", []string{"key"}, List},
+	{"list", "append", []string{"key", "value"}, Ack},
+	{"set", "read", []string{"key"}, List},
+	{"set", "add", []string{"key", "value"}, Ack},
+	{"set", "remove", []string{"key", "value"}, Presence},
+	{"set", "contains", []string{"key", "value"}, Presence},
+	{"counter", "read", []string{"key"}, Number},
+	{"counter", "add", []string{"key", "value"}, Ack},
+	{"queue", "enqueue", []string{"key", "value"}, Ack},
+	{"queue", "dequeue", []string{"key"}, Number},
+	{"lock", "acquire", []string{"key", "holder"}, Condition},
+	{"lock", "release", []string{"key", "holder"}, Condition},
+}
+
+// workload is a workload that templates can serve.
+type workload struct {
+	name     string
+	datatype string
+	needs    []string // its operations, except cas, which is optional; the first has no effect on a new key
+}
+
+// workloads is in the order of preference. Templates do not show whether a queue is ordered or a lock has tokens, so the
+// workload that demands less comes first.
+var workloads = []workload{
+	{"register", "register", []string{"read", "write"}},
+	{"register-once", "register", []string{"read", "write"}},
+	{"append", "list", []string{"read", "append"}},
+	{"set", "set", []string{"read", "add"}},
+	{"member-set", "set", []string{"contains", "add", "remove"}},
+	{"counter", "counter", []string{"read", "add"}},
+	{"unordered-queue", "queue", []string{"dequeue", "enqueue"}},
+	{"queue", "queue", []string{"dequeue", "enqueue"}},
+	{"lock", "lock", []string{"release", "acquire"}},
+	{"fenced-lock", "lock", []string{"release", "acquire"}},
+}
+
+func workloadNamed(name string) workload {
+	if i := slices.IndexFunc(workloads, func(w workload) bool { return w.name == name }); i >= 0 {
+		return workloads[i]
+	}
+	return workload{}
+}
+
+// Call is an operation with its template.
+type Call struct {
+	Operation
+	*Template
+}
+
+// Calls holds the templates of a server.
+type Calls struct{ all []Call }
+
+// definition is a line of the form OPERATION=TEMPLATE.
+type definition struct {
+	name, source string
+	candidates   []Operation // that the name can mean
+}
+
+// ParseCalls parses lines of the form OPERATION=TEMPLATE. If the user has chosen a workload, the templates must serve it.
+func ParseCalls(lines []string, protocol Protocol, chosenWorkload string) (*Calls, error) {
+	definitions, err := readDefinitions(lines)
+	if err != nil {
+		return nil, err
+	}
+	// The datatype of add can decide that of read.
+	if err := resolve(definitions, "add", workloadNamed(chosenWorkload).datatype); err != nil {
+		return nil, err
+	}
+	if err := resolve(definitions, "read", ""); err != nil {
+		return nil, err
+	}
+
+	calls := &Calls{}
+	for _, d := range definitions {
+		op := d.candidates[0]
+		if _, isDuplicate := calls.Find(op.Datatype, op.F); isDuplicate {
+			return nil, advice.Refuse("the operation %s has two templates", op.Name()).Try("remove one of them")
+		}
+		t, err := parseCall(d, protocol)
+		if err != nil {
+			return nil, err
+		}
+		calls.all = append(calls.all, Call{op, t})
+	}
+	return calls, calls.checkComplete(chosenWorkload)
+}
+
+func readDefinitions(lines []string) ([]definition, error) {
+	var plain, qualified []string
+	for _, op := range operations {
+		qualified = append(qualified, op.Name())
+		if !slices.Contains(plain, op.F) {
+			plain = append(plain, op.F)
+		}
+	}
+
+	var definitions []definition
+	for _, line := range lines {
+		name, source, hasName := strings.Cut(line, "=")
+		d := definition{name: strings.TrimSpace(name), source: source}
+		for _, op := range operations {
+			if d.name == op.F || d.name == op.Name() {
+				d.candidates = append(d.candidates, op)
+			}
+		}
+		switch {
+		case !hasName || strings.ContainsAny(d.name, space):
+			return nil, advice.Refuse("the call %q does not name its operation", line).Try("write OPERATION=TEMPLATE, such as 'read=GET /{key}'")
+		case len(d.candidates) == 0:
+			return nil, advice.Refuse("unknown operation %q in the calls%s", d.name, harness.DidYouMean(d.name, slices.Concat(plain, qualified))).
+				Try("use " + or(plain))
+		case strings.TrimSpace(source) == "":
+			return nil, advice.Refuse("the template for %s is empty", d.name).Try("write the request, or remove the operation")
+		}
+		definitions = append(definitions, d)
+	}
+	return definitions, nil
+}
+
+// resolve decides which datatype an unqualified name belongs to: the only one that other calls use and that lacks the operation,
+// or else that of the chosen workload. It never guesses, because a counter that is checked as a set looks faulty.
+func resolve(definitions []definition, name, chosenDatatype string) error {
+	var datatypes, taken []string
+	for _, d := range definitions {
+		if len(d.candidates) == 1 {
+			datatypes = append(datatypes, d.candidates[0].Datatype)
+			taken = append(taken, d.candidates[0].Name())
+		}
+	}
+
+	for i, d := range definitions {
+		if d.name != name {
+			continue
+		}
+		free := filter(d.candidates, func(op Operation) bool { return !slices.Contains(taken, op.Name()) })
+		fitting := filter(free, func(op Operation) bool { return slices.Contains(datatypes, op.Datatype) })
+		if len(fitting) == 0 {
+			fitting = filter(free, func(op Operation) bool { return op.Datatype == chosenDatatype })
+		}
+
+		switch {
+		case len(fitting) == 1:
+			definitions[i].candidates = fitting
+		case len(fitting) > 1:
+			return advice.Refuse("the call %s is ambiguous, because the calls describe several datatypes", name).
+				Try("rename it to " + or(namesOf(fitting)) + ", and give each datatype its own " + name)
+		case name == "add":
+			return advice.Refuse("the call add is ambiguous: it could add to a set or to a counter").Try("rename it to set.add or counter.add")
+		default:
+			return advice.Refuse("the call read has no matching call that writes").
+				Try("add a template for write, append, set.add or counter.add, or remove read")
+		}
+	}
+	return nil
+}
+
+func filter(ops []Operation, keep func(Operation) bool) []Operation {
+	return slices.DeleteFunc(slices.Clone(ops), func(op Operation) bool { return !keep(op) })
+}
+
+func namesOf(ops []Operation) []string {
+	names := make([]string, len(ops))
+	for i, op := range ops {
+		names[i] = op.Name()
+	}
+	return names
+}
+
+// meanings says what each placeholder stands for.
+var meanings = map[string]string{
+	"key":    "the key",
+	"value":  "the number, which differs for each operation,",
+	"old":    "the expected value",
+	"new":    "the new value",
+	"holder": "the ID of the client that holds the lock",
+}
+
+func parseCall(d definition, protocol Protocol) (*Template, error) {
+	if protocol == Redis && ProtocolOf(d.source) == HTTP {
+		return nil, advice.Refuse("the template for %s is an HTTP request, but the server speaks redis", d.name).
+			Try("set speaks to http; if the key really begins with /, put it in quotes")
+	}
+	op := d.candidates[0]
+	t, err := Parse(d.name, d.source, protocol, op.Placeholders)
+	if err != nil {
+		return nil, err
+	}
+
+	if t.Port != 0 {
+		return nil, advice.Refuse("the template for %s names a port", d.name).Try(fmt.Sprintf("remove :%d, and set port to %[1]d", t.Port))
+	}
+	for _, name := range op.Placeholders {
+		if !slices.Contains(t.uses, name) {
+			return nil, advice.Refuse("the template for %s does not use {%s}: %s", d.name, name, strings.TrimSpace(d.source)).
+				Try(fmt.Sprintf("write {%s} where %s belongs", name, meanings[name]))
+		}
+	}
+	return t, nil
+}
+
+// checkComplete returns an error if the chosen workload lacks a template, or if a datatype has too few for any workload.
+func (c *Calls) checkComplete(chosenWorkload string) error {
+	served := c.Workloads()
+	for _, call := range c.all {
+		if slices.ContainsFunc(served, func(name string) bool { return workloadNamed(name).datatype == call.Datatype }) {
+			continue
+		}
+		i := slices.IndexFunc(workloads, func(w workload) bool {
+			return w.datatype == call.Datatype && (call.F == "cas" || slices.Contains(w.needs, call.F))
+		})
+		return advice.Refuse("the calls are not enough to test a %s", call.Datatype).Try(c.adviseAdding(workloads[i]))
+	}
+
+	if chosenWorkload == "" || slices.Contains(served, chosenWorkload) {
+		return nil
+	}
+	refusal := advice.Refuse("the calls do not support the workload %s%s", chosenWorkload, harness.DidYouMean(chosenWorkload, served))
+	choose := "set the workload to " + or(served)
+	if w := workloadNamed(chosenWorkload); w.name != "" {
+		return refusal.Try(choose + ", or " + c.adviseAdding(w))
+	}
+	return refusal.Try(choose)
+}
+
+func (c *Calls) adviseAdding(w workload) string {
+	return "add a template for " + prose.And(c.missing(w))
+}
+
+// missing returns the operations of a workload that have no template.
+func (c *Calls) missing(w workload) []string {
+	var names []string
+	for _, f := range w.needs {
+		if _, exists := c.Find(w.datatype, f); !exists {
+			names = append(names, w.datatype+"."+f)
+		}
+	}
+	return names
+}
+
+// Find returns the template of an operation.
+func (c *Calls) Find(datatype, f string) (call Call, exists bool) {
+	for _, call := range c.all {
+		if call.Datatype == datatype && call.F == f {
+			return call, true
+		}
+	}
+	return Call{}, false
+}
+
+// Workloads returns the names of the workloads that the templates can serve. The first is the default.
+func (c *Calls) Workloads() []string {
+	var names []string
+	for _, w := range workloads {
+		if len(c.missing(w)) == 0 {
+			names = append(names, w.name)
+		}
+	}
+	return names
+}
+
+// Functions returns the unqualified names of the operations that have templates.
+func (c *Calls) Functions() []string {
+	var names []string
+	for _, call := range c.all {
+		names = append(names, call.F)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Harmless returns an operation of the chosen workload, or of the default one, that has no effect on a new key.
+func (c *Calls) Harmless(chosenWorkload string) Operation {
+	w := workloadNamed(cmp.Or(chosenWorkload, c.Workloads()[0]))
+	call, _ := c.Find(w.datatype, w.needs[0])
+	return call.Operation
+}
+
+// IsHTTPCall reports whether a line of the form OPERATION=TEMPLATE describes an HTTP request.
+func IsHTTPCall(line string) bool {
+	_, source, _ := strings.Cut(line, "=")
+	return ProtocolOf(source) == HTTP || ProtocolOf(line) == HTTP
+}

@@ -1,0 +1,83 @@
+package template
+
+import (
+	"strings"
+	"testing"
+)
+
+// definitionsOf returns a valid Redis template for each name.
+func definitionsOf(names string) []string {
+	var lines []string
+	for name := range strings.FieldsSeq(names) {
+		for _, op := range operations {
+			if name == op.F || name == op.Name() {
+				lines = append(lines, name+"=DO "+strings.Join(braced(op.Placeholders), " "))
+				break
+			}
+		}
+	}
+	return lines
+}
+
+func TestTheTemplatesChooseTheWorkloads(t *testing.T) {
+	for _, c := range []struct{ names, chosen, want string }{
+		{"read write", "", "register register-once"},
+		{"cas write read", "register-once", "register register-once"},
+		{"read append", "", "append"},
+		{"read set.add", "", "set"},
+		{"counter.read add", "", "counter"},
+		{"read add", "counter", "counter"},
+		{"read add", "set", "set"},
+		{"add remove contains", "", "member-set"},
+		{"read add remove contains", "", "set member-set"},
+		{"enqueue dequeue", "", "unordered-queue queue"},
+		{"acquire release", "", "lock fenced-lock"},
+		{"read write list.read append", "", "register register-once append"},
+		{"read write enqueue dequeue", "", "register register-once unordered-queue queue"},
+	} {
+		calls, err := ParseCalls(definitionsOf(c.names), Redis, c.chosen)
+		if err != nil {
+			t.Errorf("%s: %v", c.names, err)
+		} else if got := strings.Join(calls.Workloads(), " "); got != c.want {
+			t.Errorf("%s: got %s, want %s", c.names, got, c.want)
+		}
+	}
+}
+
+func TestAmbiguousOrIncompleteCallsAreRefused(t *testing.T) {
+	for _, c := range []struct{ names, chosen, want string }{
+		{"read add", "", "rename it to set.add or counter.add"},
+		{"read add", "register", "rename it to set.add or counter.add"},
+		{"read write append", "register", "rename it to register.read or list.read"},
+		{"read", "", "add a template for write"},
+		{"write", "", "add a template for register.read"},
+		{"read cas", "", "add a template for register.write"},
+		{"read write enqueue", "", "add a template for queue.dequeue"},
+		{"contains", "", "add a template for set.add and set.remove"},
+		{"read counter.add", "set", "set the workload to counter, or add a template for set.read and set.add"},
+		{"read write", "bank", "set the workload to register or register-once"},
+		{"read write register.write", "", "register.write has two templates"},
+		{"read register.read write", "", "or remove read"},
+	} {
+		_, err := ParseCalls(definitionsOf(c.names), Redis, c.chosen)
+		wantRefusal(t, c.names, err, c.want)
+	}
+}
+
+func TestInvalidCallsAreRefused(t *testing.T) {
+	for line, want := range map[string]string{
+		"GET /{key}?a=b":              "OPERATION=TEMPLATE",
+		"raed=GET /{key}":             `did you mean "read"?`,
+		"write=":                      "the template for write is empty",
+		"write=PUT /{key}":            "does not use {value}",
+		"write=PUT /k {value}":        "does not use {key}",
+		"cas=PUT /{key} {value}":      "use {key}, {old}, {new} or {env:NAME}",
+		"write=PUT :81/{key} {value}": "set port to 81",
+	} {
+		_, err := ParseCalls([]string{line}, HTTP, "")
+		wantRefusal(t, line, err, want)
+	}
+
+	_, err := ParseCalls([]string{"write=PUT /{key} {value}"}, Redis, "")
+	wantRefusal(t, "HTTP for Redis", err, "set speaks to http")
+}

@@ -1,0 +1,80 @@
+package program
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
+	"github.com/capsize-dev/capsize/targets/internal/template"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// probe is a template that asks one node about itself or its cluster.
+type probe struct {
+	target   *target
+	template *template.Template
+}
+
+// parseProbe parses the value of the key ready or leader. It returns nil if the text is not a template.
+func (t *target) parseProbe(key, text string) (*probe, error) {
+	protocol := template.ProtocolOf(text)
+	if protocol == "" {
+		return nil, nil
+	}
+	if protocol == template.Redis && t.plan.Speaks != "" && t.plan.Speaks != string(template.Redis) {
+		return nil, advice.Refuse("%s looks like a Redis command, but the server speaks %s", key, t.plan.Speaks).
+			Try("write an HTTP request such as 'GET /status', or a shell command")
+	}
+
+	parsed, err := template.Parse(key, text, protocol, []string{"name"})
+	if err != nil {
+		return nil, err
+	}
+	return &probe{t, parsed}, nil
+}
+
+// ports returns the port that the probe needs besides the server's, if any.
+func (p *probe) ports() []int {
+	if port := p.template.Port; port != 0 && port != p.target.access().Port {
+		return []int{port}
+	}
+	return nil
+}
+
+// ask returns the node's result, with one line for each element of a list. It is empty if there is no value, and may contain secrets.
+func (p *probe) ask(ctx context.Context, n *nodes.Node) (string, error) {
+	response, values, err := p.send(ctx, n)
+	if err != nil {
+		return "", err
+	}
+	return p.template.Text(response, values, p.target.quote)
+}
+
+// ready returns an error if the request fails, or if the template picks a result that is false, 0 or empty.
+func (p *probe) ready(ctx context.Context, n *nodes.Node) error {
+	response, values, err := p.send(ctx, n)
+	if err != nil {
+		return err
+	}
+	return p.template.CheckReady(response, values, p.target.quote)
+}
+
+func (p *probe) send(ctx context.Context, n *nodes.Node) (template.Response, template.Values, error) {
+	access := p.target.access()
+	access.Port = cmp.Or(p.template.Port, access.Port)
+
+	var s sender
+	if p.template.Protocol == template.Redis {
+		s = redisSender{resp.NewServer(access).Direct(n)}
+	} else {
+		w := p.target.newWeb(n, access)
+		w.routed = w.direct // the router depends on the leader probe, and may not exist
+		s = webSender{w}
+	}
+	defer func() { _ = s.Close() }()
+
+	values := template.Values{"name": n.Name()}
+	response, err := s.send(ctx, p.template, values, true)
+	return response, values, err
+}
