@@ -43,8 +43,12 @@ func (r *run) start(ctx context.Context) error {
 			r.info.Versions[name] = r.secrets.Redact(version)
 		}
 	}
+	r.info.Roles = RolesOf(r.nodes)
 	for _, n := range r.nodes {
 		r.info.Nodes = append(r.info.Nodes, n.Name())
+		if r.info.Roles.Serves(n.Name()) {
+			r.serving = append(r.serving, n)
+		}
 	}
 	return nil
 }
@@ -99,6 +103,9 @@ func (r *run) checkSupported(ctx context.Context) error {
 	if len(r.nodes) == 0 {
 		return fmt.Errorf("%s started a cluster with no nodes", r.test.Target.Name())
 	}
+	if len(r.serving) == 0 {
+		return fmt.Errorf("%w: no role of %s serves clients", ErrRefused, r.test.Target.Name())
+	}
 	return containErr(ctx, callGrace, func(ctx context.Context) error {
 		for _, lane := range r.schedule {
 			for _, s := range lane {
@@ -113,9 +120,9 @@ func (r *run) checkSupported(ctx context.Context) error {
 		if r.test.Workload.Accepts == nil {
 			return nil
 		}
-		client, err := r.nodes[0].Dial(ctx)
+		client, err := r.serving[0].Dial(ctx)
 		if err != nil {
-			return fmt.Errorf("dial %s: %w", r.nodes[0].Name(), err)
+			return fmt.Errorf("dial %s: %w", r.serving[0].Name(), err)
 		}
 		defer func() { _ = client.Close() }()
 		if err := r.test.Workload.Accepts(client); err != nil {

@@ -8,17 +8,23 @@ import (
 // consensus returns what the nodes themselves reported that no replicated log may do: two of them led in one term, they applied
 // different entries, or one did not keep what it had applied. Clients may never notice, if the run ends before one of them reads from the wrong node.
 func consensus(rec Recorded) []Finding {
-	if wipedMajority(rec.History.Strikes, len(rec.Info.Nodes)) {
+	if wipedMajority(rec.History.Strikes, rec.Info) {
 		return nil // and with it terms and entries
 	}
-	leads, applies := map[uint64]Event{}, map[uint64]Event{}
+	// Each role has a replicated log of its own.
+	type position struct {
+		role   string
+		number uint64
+	}
+	leads, applies := map[position]Event{}, map[position]Event{}
 	var leaders, entries, removed []Finding
 	for _, e := range rec.Events {
+		role := rec.Info.Roles.Of(e.Node).Name
 		switch {
 		case e.Kind == NodeLeads && e.Term > 0:
-			first, known := leads[e.Term]
+			first, known := leads[position{role, e.Term}]
 			if !known {
-				leads[e.Term] = e
+				leads[position{role, e.Term}] = e
 			} else if first.Node != e.Node {
 				leaders = append(leaders, between(rec, first, e, Finding{
 					Name: "two leaders", Guarantee: OneLeader,
@@ -28,9 +34,9 @@ func consensus(rec Recorded) []Finding {
 				}))
 			}
 		case e.Kind == NodeApplied:
-			first, known := applies[e.Index]
+			first, known := applies[position{role, e.Index}]
 			if !known {
-				applies[e.Index] = e
+				applies[position{role, e.Index}] = e
 			} else if first.Hash != e.Hash {
 				who, other := first.Node+" and "+e.Node+" applied different entries", first.Node+" applied"
 				if first.Node == e.Node {

@@ -153,9 +153,9 @@ func (r *run) worthRepeating(results []clauseResult) bool {
 
 // examineNodes tries the clauses on all nodes at once, each on keys of its own.
 func (r *run) examineNodes(ctx context.Context, round int) [][]clauseResult {
-	results := make([][]clauseResult, len(r.nodes))
+	results := make([][]clauseResult, len(r.serving))
 	var group sync.WaitGroup
-	for i, node := range r.nodes {
+	for i, node := range r.serving {
 		clauses := r.test.Workload.Contract(fmt.Sprintf("capsize-%s-%d", node.Name(), round))
 		group.Go(func() { results[i] = r.examineNode(ctx, node, clauses) })
 	}

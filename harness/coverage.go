@@ -92,8 +92,9 @@ func (c *coverer) everyKind() {
 }
 
 func (c *coverer) everyNode() {
+	serving := c.rec.Info.ServingNodes()
 	var silent []string
-	for _, n := range c.rec.Info.Nodes {
+	for _, n := range serving {
 		if c.nodes[n] == 0 {
 			silent = append(silent, n)
 		}
@@ -102,7 +103,12 @@ func (c *coverer) everyNode() {
 		c.rule("every node served requests", false, "no operation succeeded on %s", Listed(silent, 9))
 		return
 	}
-	c.rule("every node served requests", len(c.rec.Info.Nodes) > 0, "operations succeeded on %s", allOf(len(c.rec.Info.Nodes), "node"))
+
+	nodes := allOf(len(serving), "node")
+	if len(serving) < len(c.rec.Info.Nodes) {
+		nodes += " with clients"
+	}
+	c.rule("every node served requests", len(serving) > 0, "operations succeeded on %s", nodes)
 }
 
 // faults requires that at least one fault had an effect while operations were pending. See also [Results.judgeIdleFaults].

@@ -190,9 +190,22 @@ func (res *Results) allowed(f Finding) string {
 	return fmt.Sprintf("%s, but %s promises only %s", f.Summary, res.Target, strings.Join(words(res.Promises), ", "))
 }
 
-// wipedMajority reports whether a fault emptied the disks of more than half of the nodes at once.
-func wipedMajority(strikes []history.Strike, nodes int) bool {
-	return slices.ContainsFunc(strikes, func(s history.Strike) bool {
-		return strings.HasPrefix(s.Fault, "wipe") && s.Struck() && 2*len(s.Nodes) > nodes
-	})
+// wipedMajority reports whether a fault emptied the disks of more than half of the nodes at once. With roles, the nodes of each role
+// count by themselves, because a role does not hold copies of another role's data.
+func wipedMajority(strikes []history.Strike, info RunInfo) bool {
+	for _, s := range strikes {
+		if !strings.HasPrefix(s.Fault, "wipe") || !s.Struck() {
+			continue
+		}
+		if len(info.Roles) == 0 && 2*len(s.Nodes) > len(info.Nodes) {
+			return true
+		}
+		for _, role := range info.Roles {
+			spared := slices.DeleteFunc(slices.Clone(role.Nodes), func(node string) bool { return slices.Contains(s.Nodes, node) })
+			if 2*len(spared) < len(role.Nodes) {
+				return true
+			}
+		}
+	}
+	return false
 }

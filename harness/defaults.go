@@ -46,8 +46,12 @@ func (t Test) withDefaults() (Test, error) {
 		return t, fmt.Errorf("%w: a run can have at most %d nodes, %d clients and %d active keys", ErrRefused,
 			maxNodes, maxConcurrency, maxKeys)
 	}
+	roles := AboutOf(t.Target).Roles
+	if len(roles) > 0 {
+		t.Nodes = len(roles.Nodes())
+	}
 	setDefault(&t.Nodes, DefaultNodes)
-	setDefault(&t.Concurrency, 2*t.Nodes)
+	setDefault(&t.Concurrency, 2*roles.CountServing(t.Nodes))
 	setDefault(&t.TimeLimit, DefaultTimeLimit)
 	setDefault(&t.OpTimeout, DefaultOpTimeout)
 	if t.Runtime == ContainerRuntime {

@@ -34,6 +34,7 @@ type RunInfo struct {
 	Workload    string        `json:"workload"`
 	Nemesis     string        `json:"nemesis"`
 	Nodes       []string      `json:"nodes"`
+	Roles       Roles         `json:"roles,omitempty"`
 	Concurrency int           `json:"concurrency"`
 	Rate        float64       `json:"rate"`
 	Keys        int           `json:"keys"`

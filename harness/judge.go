@@ -95,7 +95,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
 		NotMade: info.NotMade, Exclusions: info.Exclusions, ErrorKind: info.ErrorKind, LeftOut: info.LeftOut,
 		Error: info.Error, Nodes: info.Nodes, Repro: info.Repro, Notes: h.Notes, DurationMS: milliseconds(h.Duration()),
-		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec, wiped: wipedMajority(h.Strikes, len(info.Nodes)),
+		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec, wiped: wipedMajority(h.Strikes, info),
 	}
 	if res.Nodes == nil {
 		res.Nodes = []string{}

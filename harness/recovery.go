@@ -56,7 +56,7 @@ func finalOutage(rec Recorded) (o lastOutage, found bool) {
 	if !slices.ContainsFunc(rec.History.Strikes, history.Strike.Struck) {
 		return o, false // there was nothing to recover from
 	}
-	if rec.claimed || wipedMajority(rec.History.Strikes, len(rec.Info.Nodes)) || killed(rec) != "" || fullDisks(rec) != "" {
+	if rec.claimed || wipedMajority(rec.History.Strikes, rec.Info) || killed(rec) != "" || fullDisks(rec) != "" {
 		return o, false
 	}
 
@@ -90,7 +90,7 @@ func stillStarting(rec Recorded, o lastOutage) string {
 				restarted[e.Node] = e.At
 			}
 		case NodeStarting:
-			if at, ok := restarted[e.Node]; ok && !respondedSince(rec.History, e.Node, at) {
+			if at, ok := restarted[e.Node]; ok && !respondedSince(rec, e.Node, at) {
 				return fmt.Sprintf("%s was still starting %s after its restart (%s)", e.Node, HowLong(e.At-at), e.Text)
 			}
 		default:
@@ -102,10 +102,12 @@ func stillStarting(rec Recorded, o lastOutage) string {
 	return ""
 }
 
-// respondedSince reports whether a node responded to a call that was made after the given time.
-func respondedSince(h history.History, node string, since time.Duration) bool {
-	for i := range h.Pairs {
-		if p := &h.Pairs[i]; p.Node == node && p.Call >= since && p.Answered() {
+// respondedSince reports whether a node responded to a call that was made after the given time. A node without clients
+// responds through the other nodes.
+func respondedSince(rec Recorded, node string, since time.Duration) bool {
+	indirect := !rec.Info.Roles.Serves(node)
+	for i := range rec.History.Pairs {
+		if p := &rec.History.Pairs[i]; (indirect || p.Node == node) && p.Call >= since && p.Answered() {
 			return true
 		}
 	}

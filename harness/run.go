@@ -160,6 +160,7 @@ type run struct {
 	secrets  *secret.Redactor
 	cluster  Cluster // nil unless it has started
 	nodes    []Node
+	serving  []Node    // the nodes to which clients connect
 	ended    time.Time // from when the steps after the load are timed; at first, when the cluster had started
 	meter    meter
 	lanes    *lanes
@@ -255,9 +256,9 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	r.lanes = newLanes(r.cluster, origin, redactStrikes(r.secrets, strikes.Record), r.test.Log)
 	r.lanes.events = &r.happened
 
-	calls, final := r.test.Workload.New(Load{Keys: r.test.Keys, Nodes: r.info.Nodes, Workers: r.test.Concurrency,
+	calls, final := r.test.Workload.New(Load{Keys: r.test.Keys, Nodes: r.info.ServingNodes(), Workers: r.test.Concurrency,
 		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: r.info.LeftOut.operations()})
-	load := newLoad(r.test, r.nodes, recorder, origin, &r.meter, calls)
+	load := newLoad(r.test, r.serving, recorder, origin, &r.meter, calls)
 	load.secrets = r.secrets
 	defer load.closing.Wait() // a client may report its own failure when it is closed
 	r.runLoad(ctx, recorder, load)

@@ -84,6 +84,9 @@ type About struct {
 	// the cluster has started.
 	Prototype func(runtime string) Prototype
 
+	// Roles is set if the nodes run different servers. It fixes the number of nodes, which then implement [RoleMember].
+	Roles Roles
+
 	Command string // of a server program of the user's, as it was written
 	Bug     string // of a target with a planted bug: what is broken, in one line
 	// Runtimes lists where its nodes can run: [LocalRuntime], [ContainerRuntime], [NativeRuntime] or [VirtualRuntime], the
@@ -171,7 +174,7 @@ type Cluster interface {
 }
 
 // Node is a member of a cluster. Its optional interfaces are [Killer], [Stopper], [Pauser], [DiskWiper], [DiskFiller],
-// [DiskForgetter], [DiskHanger], [ResourceLimiter], [ClockShifter], [Divisible] and [ProcessInspector].
+// [DiskForgetter], [DiskHanger], [ResourceLimiter], [ClockShifter], [Divisible], [ProcessInspector] and [RoleMember].
 type Node interface {
 	Name() string
 	// Dial connects a client to this node. The client must never switch to another node and never retry a call.
