@@ -18,7 +18,7 @@ type Test struct {
 	// lane.
 	Schedule [][]Strike
 
-	Nodes        int           // 5
+	Nodes        int           // 5; ignored if the target has roles
 	Concurrency  int           // number of workers; two for each node
 	Rate         float64       // calls per second, an equal share for each worker; 0 means that workers do not pause
 	Keys         int           // how many keys are in use at once; the workload's own choice

@@ -41,7 +41,7 @@ type Invoker func(ctx context.Context, client Client, call Call) (Result, error)
 // Load describes the run that a workload makes generators for.
 type Load struct {
 	Keys  int      // how many keys to use at once; 0 means the workload's own choice
-	Nodes []string // the names of the nodes
+	Nodes []string // the names of the nodes that serve clients
 	// Workers is the number of workers; worker w talks to node w modulo the number of nodes.
 	Workers int
 	// EveryNode asks for final reads of every key on every node: the nodes are to be compared.

@@ -24,7 +24,7 @@ type Kind struct {
 // All returns the kinds of this package, in the order in which they are listed. Parse and the other functions that read
 // the names of faults take such a list, so a program can add kinds of its own.
 func All() []Kind {
-	return []Kind{
+	kinds := []Kind{
 		{"partition", "partition the network between nodes; traffic is held until the partition heals, and clients are not affected",
 			[]string{"partition", "partition:one", "partition:minority", "partition:majority", "partition:leader",
 				"partition:majorities-ring", "partition:bridge", "partition:one-way", "partition:n1,n2|n3,n4,n5"},
@@ -76,6 +76,10 @@ func All() []Kind {
 		{"leave", "remove nodes from the cluster membership, then add them back with empty disks",
 			[]string{"leave", "leave:minority", "leave:leader", "leave:n3"}, onTargets(Leave)},
 	}
+	for i, kind := range kinds {
+		kinds[i] = withSpellCheck(kind)
+	}
+	return kinds
 }
 
 func onShape(fault func(Shape) harness.Fault) func(string) (harness.Fault, error) {
@@ -127,7 +131,8 @@ func namesOf(kinds []Kind) []string {
 }
 
 // Parse reads the name of a fault: one of the kinds, and after a colon its choice. A bare partition or refuse is
-// [Mixed], any other bare kind of this package affects [One]. It reads back what a fault's Name returns.
+// [Mixed], any other bare kind of this package affects [One]. It reads back what a fault's Name returns. For a cluster
+// with roles, take the kinds from [WithRoles].
 func Parse(kinds []Kind, name string) (harness.Fault, error) {
 	word, arg, given := strings.Cut(strings.TrimSpace(name), ":")
 	kind, err := harness.Find("fault", word, kinds, func(k Kind) string { return k.Name })

@@ -11,7 +11,8 @@ import (
 )
 
 // Clients cuts the links between nodes and their clients in both directions. Links between nodes are not affected. It
-// needs harness.ClientNetwork. The evidence is the number of bytes held between the nodes and their clients.
+// needs harness.ClientNetwork. The evidence is the number of bytes held between the nodes and their clients. It selects only among the
+// nodes that serve clients.
 func Clients(targets Targets) harness.Fault { return clients{targets} }
 
 type clients struct{ targets Targets }
@@ -21,12 +22,17 @@ func (c clients) Name() string { return "clients:" + string(c.targets) }
 func (clients) requirement() requirement { return clusterRequirement[harness.ClientNetwork]() }
 
 func (c clients) Supports(cluster harness.Cluster) error {
-	return cmp.Or(checkRequirement(c, cluster), c.targets.supports(c.Name(), cluster))
+	if roles := rolesOf(cluster); len(roles) > 0 {
+		if err := checkSelector("clients", string(c.targets), roles); err != nil {
+			return unsupported(c.Name(), err)
+		}
+	}
+	return cmp.Or(checkRequirement(c, cluster), c.targets.supports(c.Name(), serving(cluster)))
 }
 
 func (c clients) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
 	network := cluster.(harness.ClientNetwork)
-	victims, err := chosenNames(ctx, c.targets, cluster, rng, len(cluster.Nodes()))
+	victims, err := chosenNames(ctx, c.targets, serving(cluster), rng, len(cluster.Nodes()))
 	if err != nil {
 		return harness.Injection{}, err
 	}

@@ -83,7 +83,7 @@ func (c clock) Prepare(env *harness.Env) { env.ClocksShift = true }
 func (clock) requirement() requirement { return nodeRequirement(harness.ClockShifter.CanShiftClock) }
 
 func (c clock) Supports(cluster harness.Cluster) error {
-	return cmp.Or(checkRequirement(c, cluster), c.targets.supports(c.Name(), cluster))
+	return cmp.Or(checkRequirement(c, c.targets.scope(cluster)), c.targets.supports(c.Name(), cluster))
 }
 
 func (c clock) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

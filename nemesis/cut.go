@@ -12,6 +12,15 @@ import (
 
 // plan chooses the links to cut.
 func (s Shape) plan(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (cut, error) {
+	roles := rolesOf(cluster)
+	if len(roles) > 1 || len(roles) == 1 && !slices.Contains(shapeWords, string(s)) {
+		return s.planByRole(ctx, cluster, rng)
+	}
+	return s.planPlain(ctx, cluster, rng)
+}
+
+// planPlain is plan for a shape that treats all nodes alike.
+func (s Shape) planPlain(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (cut, error) {
 	all := nodeNames(cluster)
 	up, err := running(ctx, cluster)
 	if err != nil {
@@ -38,7 +47,25 @@ func (s Shape) plan(ctx context.Context, cluster harness.Cluster, rng *rand.Rand
 	case Mixed:
 		return planMixed(ctx, cluster, rng)
 	}
-	return apart(len(all), s.groups()...), nil
+	if groups := s.groups(); groups != nil {
+		return apart(len(all), groups...), nil
+	}
+	return isolate(ctx, Targets(s), cluster, rng)
+}
+
+// isolate cuts the targets off from all other nodes. They are the first side.
+func isolate(ctx context.Context, t Targets, cluster harness.Cluster, rng *rand.Rand) (cut, error) {
+	all := nodeNames(cluster)
+	victims, err := chosenNames(ctx, t, cluster, rng, len(all)-1)
+	if err != nil {
+		return cut{}, err
+	}
+
+	up, err := running(ctx, cluster)
+	if err == nil && len(without(names(up), victims)) == 0 {
+		err = fmt.Errorf("%w: no node is running on the other side of the partition", harness.ErrNoCandidate)
+	}
+	return apart(len(all), victims, without(all, victims)), err
 }
 
 // planMixed picks a random shape that the cluster supports, and [Leader] for the first fault of a run. If there is no

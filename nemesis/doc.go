@@ -21,6 +21,14 @@
 // Kill(AllNodes) and Stop(AllNodes) restart the whole cluster. [All] lists the kinds of faults, and [Parse] creates a
 // fault from its name.
 //
+// # Roles
+//
+// If the nodes of a cluster implement harness.RoleMember, faults also select nodes by role:
+//
+//	nemesis.Pause("db")                                                  // pause:db, one node of the role
+//	nemesis.Kill(nemesis.InRole("db", nemesis.Leader))                   // kill:db.leader
+//	nemesis.Partition(nemesis.Groups([]string{"app"}, []string{"db"}))   // partition:app|db
+//
 // # Scheduling
 //
 // A harness.Nemesis decides when faults are injected. For example, [Every] injects them at regular intervals. Each

@@ -22,7 +22,7 @@ func (h hang) Name() string { return "hang:" + string(h.targets) }
 func (hang) requirement() requirement { return nodeRequirement(harness.DiskHanger.CanHangDisk) }
 
 func (h hang) Supports(cluster harness.Cluster) error {
-	return cmp.Or(checkRequirement(h, cluster), h.targets.supports(h.Name(), cluster))
+	return cmp.Or(checkRequirement(h, h.targets.scope(cluster)), h.targets.supports(h.Name(), cluster))
 }
 
 func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

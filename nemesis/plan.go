@@ -100,7 +100,10 @@ func inChoice(kinds []Kind, spec string, begin, i int) bool {
 	hasGroups := slices.Contains(groupKinds, kind)
 	words, joiner := targetWords, byte('+')
 	if hasGroups {
-		words, joiner = shapeWords, ','
+		words = shapeWords
+	}
+	if hasGroups && (spec[i] == ',' || strings.ContainsAny(choice, ",|")) {
+		joiner = ','
 	}
 	if spec[i] != joiner || choice == "" || slices.Contains(words, choice) {
 		return false
@@ -108,7 +111,7 @@ func inChoice(kinds []Kind, spec string, begin, i int) bool {
 	if joiner == '+' && (spec[i-1] == ' ' || strings.HasPrefix(spec[i+1:], " ")) {
 		return false
 	}
-	if hasGroups && strings.Contains(next, "|") {
+	if hasGroups && strings.Contains(next, "|") && !strings.Contains(next, ":") {
 		return true
 	}
 	word, _, hasChoice := strings.Cut(strings.TrimSpace(next), ":")

@@ -39,8 +39,11 @@ const (
 	simulatedServer   = `a Go server in simulation (--runtime virtual with "go run PACKAGE", etcd or NATS)`
 )
 
-// unsupported returns the error of Supports for a fault and a reason.
+// unsupported returns the error of Supports for a fault and a reason, or nil if there is no reason.
 func unsupported(fault string, reason error) error {
+	if reason == nil {
+		return nil
+	}
 	return fmt.Errorf("the cluster does not support the fault %q: %w", fault, reason)
 }
 

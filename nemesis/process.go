@@ -4,13 +4,14 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"unicode"
 
 	"github.com/capsize-dev/capsize/harness"
 )
 
 // OnProcess returns a [Kill], [Stop] or [Pause] that hits only one process of each of its nodes. It needs
-// harness.Divisible.
+// harness.Divisible. In a cluster with roles, it selects among the nodes that have the process.
 func OnProcess(fault harness.Fault, process string) harness.Fault { return onProcess{fault, process} }
 
 type onProcess struct {
@@ -65,35 +66,55 @@ func (o onProcess) Inject(ctx context.Context, cluster harness.Cluster, rng *ran
 
 // narrow returns the cluster as if each node had only the process.
 func (o onProcess) narrow(cluster harness.Cluster) (harness.Cluster, error) {
+	roles := rolesOf(cluster)
+	if len(roles) > 0 {
+		var err error
+		if roles, err = o.rolesWithProcess(cluster); err != nil {
+			return nil, err
+		}
+		cluster = newView(cluster, nodesNamed(cluster, roles.Nodes()), roles)
+	}
 	if err := checkRequirement(o, cluster); err != nil {
 		return nil, err
 	}
 
-	narrow := narrowed{Cluster: cluster}
+	var parts []harness.Node
 	for _, n := range cluster.Nodes() {
 		part, err := n.(harness.Divisible).Process(o.process)
 		if err != nil {
 			return nil, err
 		}
-		narrow.nodes = append(narrow.nodes, part)
+		parts = append(parts, part)
+	}
+	return newView(cluster, parts, roles), nil
+}
+
+// rolesWithProcess returns the roles whose nodes have the process. Every role that the fault names must have it.
+func (o onProcess) rolesWithProcess(cluster harness.Cluster) (harness.Roles, error) {
+	roles, targets := rolesOf(cluster), Targets(selectorOf(o.fault))
+	if err := checkTargets(targets, roles); err != nil {
+		return nil, unsupported(o.Name(), err)
 	}
 
-	if led, ok := cluster.(harness.Leaders); ok {
-		return narrowedLeaders{narrow, led}, nil
+	var having harness.Roles
+	var missing error
+	for _, role := range roles {
+		if len(among(role.Nodes, nodeNames(targets.scope(cluster)))) == 0 {
+			continue
+		}
+		if err := checkRequirement(o, within(cluster, role.Nodes)); err != nil {
+			missing = err
+			continue
+		}
+		having = append(having, role)
 	}
-	return narrow, nil
+	if missing == nil || len(having) > 0 && targets.named() == nil {
+		return having, nil
+	}
+
+	if _, isRole := roles.Named(o.process); isRole && targets.named() == nil {
+		kind, _, _ := strings.Cut(o.Name(), ":")
+		return nil, fmt.Errorf("%w; to select the role %s, write %s:%s", missing, o.process, kind, InRole(o.process, targets))
+	}
+	return nil, missing
 }
-
-type narrowed struct {
-	harness.Cluster
-	nodes []harness.Node
-}
-
-func (n narrowed) Nodes() []harness.Node { return n.nodes }
-
-type narrowedLeaders struct {
-	narrowed
-	led harness.Leaders
-}
-
-func (n narrowedLeaders) Leaders(ctx context.Context) ([]string, error) { return n.led.Leaders(ctx) }

@@ -27,12 +27,18 @@ func Exactly(strikes []history.Strike) []Line {
 // within a second of a change of leader, or of the start or end of another fault, waits for that event. A fault that hit
 // one node, which led, hits the leader again, whoever that is then.
 func Recorded(kinds []Kind, strikes []history.Strike, events []harness.Event) []Line {
+	return RecordedWithRoles(kinds, nil, strikes, events)
+}
+
+// RecordedWithRoles is [Recorded] for a cluster with roles, each of which may have its own leader.
+func RecordedWithRoles(kinds []Kind, roles harness.Roles, strikes []history.Strike, events []harness.Event) []Line {
+	kinds = WithRoles(kinds, roles)
 	lines := Exactly(strikes)
 	for i, s := range strikes {
 		if !s.Struck() {
 			continue
 		}
-		if name := onLeader(s, events); name != "" {
+		if name := onLeader(s, roles, events); name != "" {
 			if _, err := Parse(kinds, name); err == nil {
 				lines[i].Fault = name
 			}
@@ -47,27 +53,37 @@ func Recorded(kinds []Kind, strikes []history.Strike, events []harness.Event) []
 }
 
 // onLeader returns the name of a fault that hits the leader if that is what a strike did by chance, and "" otherwise.
-func onLeader(s history.Strike, events []harness.Event) string {
+func onLeader(s history.Strike, roles harness.Roles, events []harness.Event) string {
+	if len(s.Nodes) != 1 {
+		return ""
+	}
+	role := roles.Of(s.Nodes[0]).Name
 	leader := ""
 	for _, e := range events {
-		if e.Kind == harness.NodeLeads && e.At <= s.Began {
+		if e.Kind == harness.NodeLeads && e.At <= s.Began && roles.Of(e.Node).Name == role {
 			leader = e.Node
 		}
 	}
-	if len(s.Nodes) != 1 || s.Nodes[0] != leader {
+	if s.Nodes[0] != leader {
 		return ""
 	}
+
 	kind, choice, _ := strings.Cut(s.Fault, ":")
 	who, amount, more := strings.Cut(choice, ":")
 	mixedChoseOne := strings.HasPrefix(s.Detail, mixedPrefix(One)) || strings.HasPrefix(s.Detail, mixedPrefix(Leader))
 	isOne := who == One || who == LeaderOrOne || who == string(Mixed) && mixedChoseOne
+	selector := Targets(Leader)
+	if role != "" {
+		isOne = isOne || slices.Contains([]Targets{Leader, Targets(role), InRole(role, One), InRole(role, LeaderOrOne)}, Targets(who))
+		selector = InRole(role, Leader)
+	}
 	switch {
 	case !isOne:
 		return ""
 	case more:
-		return kind + ":" + Leader + ":" + amount
+		return kind + ":" + string(selector) + ":" + amount
 	}
-	return kind + ":" + Leader
+	return kind + ":" + string(selector)
 }
 
 // tied returns the trigger of the last event shortly before a strike, or "" if there is none or if it would be taken for

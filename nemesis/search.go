@@ -34,11 +34,12 @@ func Search(test harness.Test) harness.Test {
 	}
 	drawn, clientsPerNode := drawFor(rng, test.Target)
 
-	test.Nodes = cmp.Or(test.Nodes, drawn.Nodes)
+	roles := harness.AboutOf(test.Target).Roles
+	test.Nodes = cmp.Or(len(roles.Nodes()), test.Nodes, drawn.Nodes)
 	if test.Nemesis == nil && test.Schedule == nil {
 		test.Nemesis = drawn.Nemesis
 		test.Plan = SwarmName
-		test.Concurrency = cmp.Or(test.Concurrency, clientsPerNode*test.Nodes)
+		test.Concurrency = cmp.Or(test.Concurrency, clientsPerNode*roles.CountServing(test.Nodes))
 	}
 	if test.Tuning == nil {
 		test.Tuning = drawn.Tuning

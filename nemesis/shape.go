@@ -11,7 +11,9 @@ import (
 )
 
 // Shape says which links a partition cuts. [One], [Minority], [Leader] and [LeaderOrOne] divide the cluster into these nodes and all
-// others. [Majority] divides it into a random majority and the rest.
+// others. [Majority] divides it into a random majority and the rest. Any other [Targets] are cut off from all other nodes.
+//
+// In a cluster with roles, the groups of [Groups] may contain roles, and ROLE.SHAPE, such as "db.bridge", cuts only links within a role.
 type Shape string
 
 // The shapes that do not simply divide the cluster in two.
@@ -43,7 +45,7 @@ var shapeWords = []string{
 
 // groups returns the groups of a shape made by [Groups], and nil for others.
 func (s Shape) groups() [][]string {
-	if slices.Contains(shapeWords, string(s)) {
+	if !strings.ContainsAny(string(s), ",|") {
 		return nil
 	}
 	var groups [][]string
@@ -66,11 +68,8 @@ func (s Shape) least() int {
 
 // supports returns an error if the shape is not possible for the cluster.
 func (s Shape) supports(fault string, cluster harness.Cluster) error {
-	if groups := s.groups(); groups != nil {
-		if len(groups) < 2 {
-			return unsupported(fault, errors.New("a partition needs at least two groups of nodes, such as n1,n2|n3"))
-		}
-		return needNamed(fault, slices.Concat(groups...), cluster)
+	if !slices.Contains(shapeWords, string(s)) {
+		return s.supportsNamed(fault, cluster)
 	}
 	if s == Leader {
 		if err := need[harness.Leaders](fault, cluster); err != nil {
@@ -80,19 +79,38 @@ func (s Shape) supports(fault string, cluster harness.Cluster) error {
 	return needSize(fault, s.least(), cluster)
 }
 
+// supportsNamed is supports for a shape that names nodes or roles.
+func (s Shape) supportsNamed(fault string, cluster harness.Cluster) error {
+	groups, roles := s.groups(), rolesOf(cluster)
+	named := slices.Concat(groups...)
+	isolated := 0
+	if groups == nil {
+		named = strings.Split(string(s), "+")
+		isolated = len(Targets(s).fixedNodes(cluster))
+	}
+
+	switch {
+	case len(groups) == 1 || isolated == len(cluster.Nodes()):
+		return unsupported(fault, errors.New("a partition needs at least two groups of nodes, such as n1,n2|n3"))
+	case len(roles) > 0:
+		return unsupported(fault, checkShape(s, roles))
+	}
+	return needNamed(fault, named, cluster)
+}
+
+func unknownShape(arg string) error {
+	return fmt.Errorf("unknown partition shape %q: expected %s, a node such as n1, or groups of nodes such as n1,n2|n3,n4,n5",
+		arg, strings.Join(shapeWords, ", "))
+}
+
 func parseShape(arg string) (Shape, error) {
 	if arg == "" {
 		return Mixed, nil
 	}
-	if slices.Contains(shapeWords, arg) {
-		return Shape(arg), nil
-	}
 	if !strings.Contains(arg, "|") {
-		if near := harness.Nearest(arg, shapeWords); near != "" {
-			return "", fmt.Errorf("unknown partition shape %q (did you mean %q?)", arg, near)
+		if _, err := parseTargets(arg); err != nil {
+			return "", unknownShape(arg)
 		}
-		return "", fmt.Errorf("unknown partition shape %q: expected %s, or groups of nodes such as n1,n2|n3,n4,n5",
-			arg, strings.Join(shapeWords, ", "))
 	}
 	for _, group := range Shape(arg).groups() {
 		for _, name := range group {

@@ -59,7 +59,7 @@ func (s squeeze) requirement() requirement {
 }
 
 func (s squeeze) Supports(cluster harness.Cluster) error {
-	return cmp.Or(checkRequirement(s, cluster), s.targets.supports(s.Name(), cluster))
+	return cmp.Or(checkRequirement(s, s.targets.scope(cluster)), s.targets.supports(s.Name(), cluster))
 }
 
 func (s squeeze) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

@@ -87,13 +87,10 @@ func (s stall) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 
 // choose returns the nodes to stall.
 func (s stall) choose(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) ([]harness.Node, error) {
-	named := s.targets.named()
-	if s.targets != AllNodes && named == nil {
-		return s.targets.choose(ctx, cluster, rng, len(cluster.Nodes()))
+	if fixed := s.targets.fixedNodes(cluster); fixed != nil {
+		return fixed, nil
 	}
-	return slices.DeleteFunc(slices.Clone(cluster.Nodes()), func(n harness.Node) bool {
-		return named != nil && !slices.Contains(named, n.Name())
-	}), nil
+	return s.targets.choose(ctx, cluster, rng, len(cluster.Nodes()))
 }
 
 // evidence says how often goroutines stalled at the busiest sites, and which of the named sites were never reached.

@@ -16,6 +16,9 @@ import (
 // Targets says which nodes a fault affects: one of the constants, or [Only] the named nodes. A fault chooses among the
 // nodes that run. If fewer run than it needs, it affects all of those. The leader is among the nodes of the first fault
 // of a run. Later faults choose the nodes that were affected least so far, so that each node has its turn.
+//
+// In a cluster with roles, the name of a role means one of its nodes, and [InRole] applies a constant to the nodes of a role. [Only]
+// can combine both with the names of nodes. [Minority] and [Majority] by themselves apply to a role of at least three nodes, if any.
 type Targets string
 
 // These constants are [Targets] and, for a partition, also a [Shape].
@@ -54,6 +57,9 @@ func (t Targets) supports(fault string, cluster harness.Cluster) error {
 	case One, Majority, LeaderOrOne, AllNodes:
 		return needSize(fault, 1, cluster)
 	}
+	if roles := rolesOf(cluster); len(roles) > 0 {
+		return unsupported(fault, checkTargets(t, roles))
+	}
 	return needNamed(fault, t.named(), cluster)
 }
 
@@ -62,6 +68,9 @@ func (t Targets) supports(fault string, cluster harness.Cluster) error {
 func (t Targets) choose(
 	ctx context.Context, cluster harness.Cluster, rng *rand.Rand, most int,
 ) ([]harness.Node, error) {
+	if len(rolesOf(cluster)) > 0 {
+		return t.chooseByRole(ctx, cluster, rng, most)
+	}
 	if _, led := cluster.(harness.Leaders); t == Leader || t == LeaderOrOne && led {
 		node, err := leader(ctx, cluster, rng)
 		return []harness.Node{node}, err
@@ -130,7 +139,7 @@ func leader(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harne
 	var last error
 	for {
 		names, err := leaders.Leaders(patience)
-		if next := harness.NextLeader(ctx); next != "" {
+		if next := harness.NextLeader(ctx); slices.Contains(nodeNames(cluster), next) {
 			names, err = []string{next}, nil
 		}
 		if err != nil && patience.Err() == nil {
@@ -174,9 +183,6 @@ func parseTargets(arg string) (Targets, error) {
 	}
 	if slices.Contains(targetWords, arg) {
 		return Targets(arg), nil
-	}
-	if near := harness.Nearest(arg, targetWords); near != "" && !strings.ContainsAny(arg, "+0123456789") {
-		return "", fmt.Errorf("unknown node %q (did you mean %q?)", arg, near)
 	}
 	for name := range strings.SplitSeq(arg, "+") {
 		if !isNodeName(name) {

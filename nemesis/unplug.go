@@ -28,7 +28,7 @@ func (unplug) requirement() requirement { return nodeRequirement(harness.DiskFor
 func (u unplug) Supports(cluster harness.Cluster) error {
 	return cmp.Or(
 		needNodes[harness.Killer](u.Name(), cluster),
-		checkRequirement(u, cluster),
+		checkRequirement(u, u.targets.scope(cluster)),
 		u.targets.supports(u.Name(), cluster),
 	)
 }

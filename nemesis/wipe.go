@@ -25,7 +25,7 @@ func (wipe) requirement() requirement { return nodeRequirement(harness.DiskWiper
 func (w wipe) Supports(cluster harness.Cluster) error {
 	return cmp.Or(
 		needNodes[harness.Killer](w.Name(), cluster),
-		checkRequirement(w, cluster),
+		checkRequirement(w, w.targets.scope(cluster)),
 		w.targets.supports(w.Name(), cluster),
 	)
 }

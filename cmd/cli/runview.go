@@ -21,8 +21,9 @@ type runView struct {
 
 func (c *console) newRunView(test harness.Test) *runView {
 	v := &runView{liveView: c.newLiveView()}
+	nodes := cmp.Or(harness.AboutOf(test.Target).Roles.String(), harness.Counted(test.Nodes, "node"))
 	title := fmt.Sprintf("%s · %s · %s · %s · %s · %s · seed %d", test.Target.Name(), test.Workload.Name,
-		cmp.Or(test.Plan, "none"), harness.Counted(test.Nodes, "node"),
+		cmp.Or(test.Plan, "none"), nodes,
 		harness.Counted(test.Concurrency, "client"), harness.HowLong(test.TimeLimit), test.Seed)
 	if v.terminal {
 		title = faintStyle.Styled(shorten(title, v.width()))

@@ -116,6 +116,9 @@ func (p Plan) Commands() (lines []string) {
 
 	for _, role := range p.Roles {
 		own := role.Plan.Commands()
+		if !role.Plan.IsProgram() && len(role.Plan.Env) > 0 { // they may pass the user's secrets to the role
+			own = append(own, "env: "+Command(role.Plan.Env).String())
+		}
 		if role.Plan.Image != "" {
 			own = append(own, "image: "+role.Plan.Image)
 		}

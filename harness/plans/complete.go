@@ -93,8 +93,9 @@ func (p Plan) IsSwarm() bool {
 // drawn returns what a run of a swarm in virtual time does where the plan leaves it open.
 func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 	t := nemesis.Search(harness.Test{Target: target, Seed: seed})
+	serving := harness.AboutOf(target).Roles.CountServing(t.Nodes) // which is what a plan counts as its nodes
 	p := Plan{
-		Nodes: t.Nodes, Concurrency: strconv.Itoa(t.Concurrency/t.Nodes) + "n", Rate: t.Rate, TimeLimit: t.TimeLimit, Tuning: t.Tuning.String(),
+		Nodes: serving, Concurrency: strconv.Itoa(t.Concurrency/serving) + "n", Rate: t.Rate, TimeLimit: t.TimeLimit, Tuning: t.Tuning.String(),
 		OpTimeout: t.OpTimeout,
 	}
 	// The HTTP client can make any call, so it does not show which datatypes the server has.

@@ -31,6 +31,7 @@ type many struct {
 	workloads []string
 	faults    []string
 	settings  []Plan
+	hasRoles  bool // then the faults are checked when a plan is resolved, because they may name roles
 	common    Plan // the other keys, which are those of a plan for one run
 }
 
@@ -96,6 +97,7 @@ func (c Parts) readMany(path string) (many, error) {
 		return m, err
 	}
 
+	m.hasRoles = valueOf(root, "roles") != nil
 	err = file.eachKey(root, func(key, value *yaml.Node) error { return c.readKey(file, &m, key, value) })
 	switch {
 	case err != nil || m.named == nil:
@@ -117,6 +119,9 @@ func (c Parts) readKey(file planFile, m *many, key, value *yaml.Node) (err error
 		m.workloads, err = file.list(value, func(name string) error { _, err := c.Workload(name); return err })
 	case "nemesis", "faults":
 		m.faults, err = file.list(value, func(text string) error {
+			if m.hasRoles {
+				return nil
+			}
 			_, err := nemesis.ParsePlan(c.Faults, text, 0, 0)
 			return err
 		})

@@ -79,6 +79,7 @@ func mostNodes(where string) int {
 
 // addFaults sets the lanes or the schedule of the test.
 func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
+	c.Faults = nemesis.WithRoles(c.Faults, harness.AboutOf(test.Target).Roles)
 	switch {
 	case p.ScheduleFile != "" && p.Nemesis != "":
 		return advice.Refuse("%s and %s cannot be combined, because both determine when faults are injected", c.key("schedule"), c.key("nemesis")).

@@ -15,6 +15,9 @@ import (
 // clientsPicture shows what each client had over the load: a right answer, no answer or a wrong answer. Each client is a
 // line, and the clients of a node are together: from the top those of the nodes first, and then those of the others.
 type clientsPicture struct {
+	Backends  bool // some nodes have no clients
+	NameWidth int  // the length of the longest name of a node, if it needs more than the usual room
+
 	Nodes  []placed // the names, placed from the top
 	Height int      // in pixels, which are the units of the vertical axis
 	Paths  [3]string
@@ -49,7 +52,7 @@ const (
 )
 
 func clientsPictureOf(in Input, first ...string) *clientsPicture {
-	p := &clientsPicture{}
+	p := &clientsPicture{Backends: len(in.Info.ServingNodes()) < len(in.Info.Nodes)}
 	end, nodes := loadLength(in), map[int]string{}
 	cells := map[int]*[clientCells][3]time.Duration{}
 	for s := range in.Results.ClientTime(in.History, in.Info) {
@@ -87,6 +90,9 @@ func clientsPictureOf(in Input, first ...string) *clientsPicture {
 			continue
 		}
 		p.Nodes = append(p.Nodes, placed{fmt.Sprint(top), clean(node, 20)})
+		if length := len(clean(node, 20)); length > shortName {
+			p.NameWidth = max(p.NameWidth, length)
+		}
 		p.frame(in, node, top, end)
 		p.Height += nodeGap
 	}
@@ -96,6 +102,9 @@ func clientsPictureOf(in Input, first ...string) *clientsPicture {
 	p.Ticks = ticksOf(milliseconds(end))
 	return p
 }
+
+// shortName is the length of the longest name that fits beside the clients by default.
+const shortName = 6
 
 // loadLength returns how long the load took.
 func loadLength(in Input) time.Duration {
@@ -168,11 +177,13 @@ func drawRuns(paths []strings.Builder, cells, y, height int, kind func(x int) in
 	}
 }
 
-// frame draws a rectangle around the clients of a node for each fault that hit it.
+// frame draws a rectangle around the clients of a node for each fault that hit it, or that hit a node without clients, on which
+// any client may depend.
 func (p *clientsPicture) frame(in Input, node string, top int, end time.Duration) {
 	scale := clientCells / milliseconds(end)
 	for _, f := range struckFaults(in.Results.Faults) {
-		if to := healed(f, milliseconds(end)); f.StartMS < to && slices.Contains(f.Nodes, node) {
+		hit := slices.ContainsFunc(f.Nodes, func(n string) bool { return n == node || !in.Info.Roles.Serves(n) })
+		if to := healed(f, milliseconds(end)); f.StartMS < to && hit {
 			p.Faults = append(p.Faults, rectangle{num(f.StartMS * scale), fmt.Sprint(top - 1), num((to - f.StartMS) * scale),
 				fmt.Sprint(p.Height - top + 1), len(f.OneWay) > 0})
 		}

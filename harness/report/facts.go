@@ -101,8 +101,17 @@ func ranText(info harness.RunInfo) string {
 		return ""
 	}
 	server := cmp.Or(info.Versions["server"], info.Servers()[""].Source)
-	parts := []string{server, info.Versions["program"], harness.Counted(len(info.Nodes), "node") + " in " + way}
+	parts := []string{server, info.Versions["program"], nodesText(info) + " in " + way}
 	return clean(strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", "), longestLine)
+}
+
+// nodesText returns "5 nodes", or with roles "3 nodes (1 db, 2 app)".
+func nodesText(info harness.RunInfo) string {
+	text := harness.Counted(len(info.Nodes), "node")
+	if len(info.Roles) > 0 {
+		text += " (" + clean(info.Roles.String(), 120) + ")"
+	}
+	return text
 }
 
 // labelledLine matches a line of an error that has its own label, such as "  do     start Docker".

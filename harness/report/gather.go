@@ -93,7 +93,7 @@ func addCommands(f *nights.Failure, dir string) {
 	if folder.ReadJSON(store.RunFile, &info) != nil {
 		return
 	}
-	if len(f.Command) > longestCommand {
+	if f.Command == ReproCommand || len(f.Command) > longestCommand {
 		f.Command = planCommand(folder.Dir, info)
 	}
 	run := runArguments(folder.Dir, info)

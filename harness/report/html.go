@@ -131,8 +131,8 @@ func pageOf(in Input) page {
 // settingOf says what was run, such as "register, 5 nodes, 30 s".
 func settingOf(in Input) string {
 	parts := []string{clean(in.Results.Workload, 60)}
-	if n := len(in.Info.Nodes); n > 0 {
-		parts = append(parts, harness.Counted(n, "node"))
+	if len(in.Info.Nodes) > 0 {
+		parts = append(parts, nodesText(in.Info))
 	}
 	if in.Info.TimeLimit > 0 {
 		parts = append(parts, harness.HowLong(in.Info.TimeLimit))

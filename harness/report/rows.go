@@ -162,12 +162,16 @@ func setupOf(in Input) []fact {
 	if info.Rate > 0 {
 		rate = fmt.Sprintf("%s ops/s", num(info.Rate))
 	}
+	clients := fmt.Sprint(info.Concurrency)
+	if serving := info.ServingNodes(); len(serving) < len(info.Nodes) {
+		clients += ", on " + nodeList(serving)
+	}
 	list := []fact{
 		{"run", clean(info.ID, 120)}, {"status", clean(info.Status, 20)}, {"target", clean(info.Target, 120)},
 		{"planted bug", clean(info.Bug, 200)}, {"guarantees", heldTo(in.Results)},
 		{"workload", clean(info.Workload, 120)}, {"nemesis", clean(info.Nemesis, 200)}, {"nodes",
 			clean(strings.Join(info.Nodes, ", "), 200)},
-		{"clients", fmt.Sprint(info.Concurrency)}, {"rate", rate}, {"time limit", harness.HowLong(info.TimeLimit)},
+		{"clients", clients}, {"rate", rate}, {"time limit", harness.HowLong(info.TimeLimit)},
 		{"operation timeout", harness.HowLong(info.OpTimeout)}, {"seed", fmt.Sprint(info.Seed)},
 	}
 	for _, parameter := range tuningOf(info) {

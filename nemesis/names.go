@@ -1,0 +1,223 @@
+package nemesis
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// This file checks the names of nodes and roles in a fault, which is possible before a cluster is started.
+
+var roleName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
+
+// CheckRoleName returns an error if a role with this name could not be told apart from the other words in a list of faults.
+func CheckRoleName(name string) error {
+	switch {
+	case !roleName.MatchString(name):
+		return fmt.Errorf("invalid role name %q: must start with a lowercase letter, followed by lowercase letters, digits, - or _", name)
+	case slices.Contains(targetWords, name) || slices.Contains(shapeWords, name):
+		return fmt.Errorf("invalid role name %q: faults use this word to select nodes", name)
+	case slices.Contains(namesOf(All()), name) || slices.Contains([]string{"none", SwarmName, "fault"}, name):
+		return fmt.Errorf("invalid role name %q: this word has its own meaning in a list of faults", name)
+	}
+	return nil
+}
+
+// misspelling is the error for a name that is well-formed, but probably a mistyped selector. It comes with a valid fault, because in
+// a cluster with roles the name may be right: "app" is as close to "all" as "leadr" is to "leader".
+type misspelling struct{ error }
+
+// withSpellCheck makes a kind reject a selector that is probably mistyped.
+func withSpellCheck(kind Kind) Kind {
+	parse := kind.New
+	kind.New = func(arg string) (harness.Fault, error) {
+		fault, err := parse(arg)
+		if err != nil {
+			return fault, err
+		}
+		if err := checkSpelling(kind.Name, selectorOf(fault)); err != nil {
+			return fault, misspelling{err}
+		}
+		return fault, nil
+	}
+	return kind
+}
+
+// selectorOf returns the part of a built-in fault's name that selects nodes, or "" if there is none.
+func selectorOf(fault harness.Fault) string {
+	_, arg, _ := strings.Cut(fault.Name(), ":")
+	selector, _, _ := strings.Cut(arg, ":")
+	return selector
+}
+
+func checkSpelling(kind, selector string) error {
+	isShape := slices.Contains(groupKinds, kind)
+	what, words := "node", targetWords
+	if isShape {
+		what, words = "partition shape", shapeWords
+	}
+	if selector == "" || slices.Contains(words, selector) || strings.ContainsAny(selector, "|+0123456789") {
+		return nil
+	}
+
+	if near := harness.Nearest(selector, words); near != "" {
+		return fmt.Errorf("unknown %s %q (did you mean %q?)", what, selector, near)
+	}
+	if isShape {
+		return unknownShape(selector)
+	}
+	return nil
+}
+
+// WithRoles returns the kinds for a cluster with roles. Those of this package then accept exactly the roles and nodes that the cluster
+// has. Without roles, it returns the kinds unchanged.
+func WithRoles(kinds []Kind, roles harness.Roles) []Kind {
+	if len(roles) == 0 {
+		return kinds
+	}
+	builtIn := namesOf(All())
+	checked := slices.Clone(kinds)
+	for i, kind := range kinds {
+		if !slices.Contains(builtIn, kind.Name) {
+			continue
+		}
+		checked[i].New = func(arg string) (harness.Fault, error) {
+			if err := checkColon(kind.Name, arg, roles); err != nil {
+				return nil, err
+			}
+			fault, err := kind.New(arg)
+			if err != nil && !errors.As(err, new(misspelling)) {
+				return nil, err
+			}
+			return fault, checkSelector(kind.Name, selectorOf(fault), roles)
+		}
+	}
+	return checked
+}
+
+// checkColon rejects db:leader for db.leader. What follows a second colon is always a process or an amount.
+func checkColon(kind, arg string, roles harness.Roles) error {
+	name, word, _ := strings.Cut(arg, ":")
+	if _, isRole := roles.Named(name); isRole && slices.Contains(slices.Concat(targetWords, shapeWords), word) {
+		return fmt.Errorf("a dot joins a role and its selector (did you mean %q?)", kind+":"+name+"."+word)
+	}
+	return nil
+}
+
+// processKinds are the kinds of faults that can hit one process of a node.
+var processKinds = []string{"kill", "stop", "pause"}
+
+func checkSelector(kind, selector string, roles harness.Roles) error {
+	switch {
+	case selector == "":
+		return nil
+	case slices.Contains(groupKinds, kind):
+		return checkShape(Shape(selector), roles)
+	case kind == "clients":
+		return cmp.Or(checkTargets(Targets(selector), roles), checkServing(Targets(selector), roles))
+	}
+
+	err := checkTargets(Targets(selector), roles)
+	var unknown unknownName
+	if errors.As(err, &unknown) && !unknown.hasNear && slices.Contains(processKinds, kind) && roleName.MatchString(selector) {
+		return fmt.Errorf("%w; if it is a process, write %s:one:%s", err, kind, selector)
+	}
+	return err
+}
+
+// checkTargets returns an error if a cluster with these roles has no such nodes.
+func checkTargets(t Targets, roles harness.Roles) error {
+	if t == Leader && !slices.ContainsFunc(roles, func(r harness.Role) bool { return r.HasLeader }) {
+		return errors.New(`no role reports a leader; add the key "leader" to a role, or select a role by its name`)
+	}
+	return checkTerms(t.named(), roles, targetWords)
+}
+
+// checkShape is checkTargets for a partition.
+func checkShape(s Shape, roles harness.Roles) error {
+	switch {
+	case s == Leader:
+		return checkTargets(Leader, roles)
+	case slices.Contains(shapeWords, string(s)):
+		return nil
+	case s.groups() != nil:
+		return checkTerms(slices.Concat(s.groups()...), roles, targetWords)
+	case strings.Contains(string(s), "+"):
+		return checkTargets(Targets(s), roles)
+	}
+	return checkTerm(string(s), roles, slices.Concat(shapeWords, []string{string(AllNodes)}))
+}
+
+func checkTerms(terms []string, roles harness.Roles, words []string) error {
+	for i, text := range terms {
+		if slices.Contains(terms[:i], text) {
+			return fmt.Errorf("%s is listed twice", text)
+		}
+		if err := checkTerm(text, roles, words); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkTerm returns an error unless a term is a node, a role, or a role with one of the words.
+func checkTerm(text string, roles harness.Roles, words []string) error {
+	t := parseTerm(text, roles)
+	least := 1
+	if t.word == Minority || slices.Contains(innerShapes, t.word) {
+		least = Shape(t.word).least()
+	}
+
+	switch {
+	case t.role.Name == "" && slices.Contains(roles.Nodes(), text), t.role.Name == text:
+		return nil
+	case t.role.Name == "" && slices.Contains(words, text):
+		return fmt.Errorf("in a list of nodes, %q needs a role, as in %s.%s", text, roles[0].Name, text)
+	case t.role.Name == "":
+		return newUnknownName(text, roles, words)
+	case !slices.Contains(words, t.word):
+		return harness.NoSuch("the role "+t.role.Name+" has no selector", t.word, words)
+	case t.word == Leader && !t.role.HasLeader:
+		return fmt.Errorf(`the role %s does not report a leader; add the key "leader" to it, or select %s without one`, t.role.Name, t.role.Name)
+	case len(t.nodes) < least:
+		return fmt.Errorf("the role %s has %s, but %q needs at least %d", t.role.Name, harness.Counted(len(t.nodes), "node"), t.word, least)
+	}
+	return nil
+}
+
+// checkServing returns an error if the targets name nodes to which no client connects.
+func checkServing(t Targets, roles harness.Roles) error {
+	for _, text := range t.named() {
+		if node := parseTerm(text, roles).nodes[0]; !roles.Serves(node) {
+			return fmt.Errorf("no client connects to the role %s; use partition to cut it off from the other roles", roles.Of(node).Name)
+		}
+	}
+	return nil
+}
+
+// unknownName is the error for a name that is neither a role nor a node.
+type unknownName struct {
+	error
+	hasNear bool // it suggests a similar name
+}
+
+func newUnknownName(text string, roles harness.Roles, words []string) unknownName {
+	var known []string
+	for _, r := range roles {
+		known = append(known, r.Name)
+	}
+	if name, _, hasWord := strings.Cut(text, "."); hasWord {
+		return unknownName{harness.NoSuch("unknown role", name, known), true}
+	}
+
+	known = append(known, without(roles.Nodes(), known)...)
+	if hint := harness.DidYouMean(text, slices.Concat(known, words)); hint != "" {
+		return unknownName{fmt.Errorf("unknown role or node %q%s", text, hint), true}
+	}
+	return unknownName{harness.NoSuch("unknown role or node", text, known), false}
+}
