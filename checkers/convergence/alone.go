@@ -30,8 +30,8 @@ func (c aloneChecker) Check(_ context.Context, h history.History) (harness.Verdi
 }
 
 func (c aloneChecker) check(h history.History) (harness.Verdict, error) {
-	if !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return p.Final }) {
-		return harness.Verdict{Reason: "the history has no final reads"}, nil
+	if !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return p.Final && p.Outcome == history.OK }) {
+		return harness.Verdict{Reason: "no final read succeeded, so convergence could not be checked"}, nil
 	}
 	r := reader{steps: c.steps, byKey: map[string]*object{}, allowSingle: true}
 	if missing, err := r.read(h); err != nil || missing != "" {

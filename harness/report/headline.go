@@ -110,6 +110,9 @@ func violates(guarantee string) string {
 
 // defaultText says what a program was held to that promised nothing.
 func defaultText(r harness.Results) string {
+	if slices.Equal(r.Promises, []harness.Guarantee{harness.Converges}) { // the workload has no other guarantee to choose
+		return "This workload checks only that the nodes converge in the end, not whether reads are stale"
+	}
 	return "The run was checked against the default guarantee (" + heldTo(harness.Results{Promises: r.Promises}) +
 		"); use --promises to choose another"
 }

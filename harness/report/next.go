@@ -50,7 +50,7 @@ func nextSteps(in Input) []step {
 		steps = append(steps,
 			step{Text: "only a partial history was checked; let the run finish to get a full verdict"})
 	}
-	if r.Verdict == harness.Valid && r.ByDefault {
+	if r.Verdict == harness.Valid && r.ByDefault && !slices.Contains(r.Promises, "") {
 		steps = append(steps, step{Text: defaultText(r)})
 	}
 	if r.Error != "" {

@@ -102,6 +102,9 @@ func (s *Session) serve(ctx context.Context, conn net.Conn) {
 		if isNew {
 			err = s.initialize(ctx, outbox)
 		}
+		if ctx.Err() != nil {
+			return // the node has not rejected anything; it has exited
+		}
 		outbox.Put(nil) // the bridge now delivers the messages of other nodes
 		s.set(outbox, err)
 	})
