@@ -103,6 +103,29 @@ func TestMaelstromNodesUnderOtherFaults(t *testing.T) {
 	}, wantValid)
 }
 
+func TestAnUnreachablePeerBlocksNoOtherMessages(t *testing.T) {
+	nativetest.Need(t, "go")
+	res, err := runMaelstrom(t, examplePlan("g-set", "partition:n1|n2"), true)
+	if err != nil || res.Verdict != harness.Valid {
+		t.Fatalf("%s: %s; %v", res.Verdict, res.Reason, err)
+	}
+
+	// n3 can still reach both, so it passes on what n1 adds during the partition.
+	h := res.Recorded.History
+	var added []int64
+	for _, p := range h.Pairs {
+		elements, _ := p.Output.([]int64)
+		switch {
+		case p.Call < h.Strikes[0].Start || p.Return > h.Strikes[0].Heal:
+		case p.Node == "n1" && p.F == "add":
+			added = append(added, p.Input.(int64))
+		case p.Node == "n2" && slices.ContainsFunc(elements, func(e int64) bool { return slices.Contains(added, e) }):
+			return
+		}
+	}
+	t.Errorf("during the partition, n2 read none of the elements %v of n1", added)
+}
+
 func TestAMaelstromNodeInContainers(t *testing.T) {
 	containerstest.Need(t)
 	p := examplePlan("broadcast", "partition:n1|n2")
