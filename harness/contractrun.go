@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // The timing of the contract check before a run. A healthy cluster needs a single round, and none of these.
@@ -59,6 +61,8 @@ func (c clauseResult) omission() Omission {
 	switch {
 	case c.standing == unsupported:
 		o.Reason = "the server does not support " + o.F
+	case c.response.Outcome == CallMalformed && remedy.Of(c.response.err) != "":
+		o.Reason = "the response to " + c.clause.Call.F + " is unclear; " + remedy.Of(c.response.err)
 	case c.response.Outcome == CallMalformed:
 		o.Reason = "the server reported success, but its response to " + c.clause.Call.F + " is not a valid result"
 	case c.clause.Breach != "":

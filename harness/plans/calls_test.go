@@ -44,3 +44,10 @@ func TestAFlagReplacesOneTemplateOfAPlan(t *testing.T) {
 		t.Errorf("got %q and empty_if %q", p.Calls, p.EmptyIf)
 	}
 }
+
+func TestCallsThatSendAVariableAreShownForApproval(t *testing.T) {
+	p := parsed(t, "run: db\ncalls:\n  read: GET /{key}\n  write: PUT /{key}?token={env:TOKEN} {value}\n")
+	if got, want := p.Commands(), []string{"run: db", "call: write=PUT /{key}?token={env:TOKEN} {value}"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

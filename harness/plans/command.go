@@ -114,6 +114,12 @@ func (p Plan) Commands() (lines []string) {
 		}
 	}
 
+	for _, call := range p.Calls {
+		if strings.Contains(call, "{env:") { // it sends a variable of the user to the server
+			lines = append(lines, "call: "+call)
+		}
+	}
+
 	for _, role := range p.Roles {
 		own := role.Plan.Commands()
 		if !role.Plan.IsProgram() && len(role.Plan.Env) > 0 { // they may pass the user's secrets to the role

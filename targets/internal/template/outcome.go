@@ -28,16 +28,19 @@ const (
 	Presence                // like Boolean, and false if the key has no value
 )
 
-// Unclear is the error of a response that a rule or a path could explain. The outcome of the operation is indeterminate.
-type Unclear struct {
+// unclear is the error of a response that a rule or a path could explain. The outcome of the operation is indeterminate.
+type unclear struct {
 	error
-	Hint string // what the user could add to the plan
+	hint string // what the user could add to the plan
 }
 
-func (u Unclear) Error() string { return u.error.Error() + " (" + u.Hint + ")" }
-func (u Unclear) Unwrap() error { return u.error }
+func (u unclear) Error() string { return u.error.Error() + " (" + u.hint + ")" }
+func (u unclear) Unwrap() error { return u.error }
 
-// The hints of [Unclear].
+// Advice returns the hint, which the contract check shows.
+func (u unclear) Advice() string { return u.hint }
+
+// The hints of [unclear].
 const (
 	hintEmpty    = "if this means that the key has no value, set empty_if"
 	hintMismatch = "if this means that the condition did not hold, set mismatch_if"
@@ -65,7 +68,7 @@ func (t *Template) Outcome(kind Result, rules Rules, r Response, values Values, 
 
 	value, err := t.pick.from(r, values)
 	if missing := new(missingError); errors.As(err, missing) && kind != Ack {
-		err = Unclear{err, "if the server omits it when there is no value, write " + missing.path + "?"}
+		err = unclear{err, "correct the path, or write " + missing.path + "? if the server omits it to say that there is no value"}
 	}
 	if err == nil {
 		value, err = t.convert(kind, value, rules)
@@ -105,9 +108,9 @@ func unexplained(kind Result, rules Rules, r Response, quote Quote) error {
 	case r.status == http.StatusMethodNotAllowed, r.status == http.StatusNotImplemented, r.status == http.StatusNotFound && kind == Ack:
 		return unsupported{err}
 	case isAbsent && rules.empty == nil && (kind == Number || kind == List || kind == Presence):
-		return malformed{Unclear{err, hintEmpty}}
+		return malformed{unclear{err, hintEmpty}}
 	case (isAbsent || isConflict) && rules.mismatch == nil && (kind == Condition || kind == Token):
-		return malformed{Unclear{err, hintMismatch}}
+		return malformed{unclear{err, hintMismatch}}
 	}
 	return err
 }
@@ -130,7 +133,7 @@ func (t *Template) convert(kind Result, value any, rules Rules) (any, error) {
 	text, isScalar := scalar(value)
 	switch {
 	case !isScalar:
-		return nil, Unclear{errors.New("expected an integer"), hintPick}
+		return nil, unclear{errors.New("expected an integer"), hintPick}
 	case text == "":
 		return nil, nil
 	}
@@ -168,27 +171,27 @@ func (t *Template) checkAck(value any) error {
 	case !isScalar, text == "", notInteger == nil, successWord.MatchString(text):
 		return nil
 	}
-	return Unclear{errors.New("it could be an error message"), hintSuccess}
+	return unclear{errors.New("it could be an error message"), hintSuccess}
 }
 
 func (t *Template) checkCondition(value any, rules Rules) error {
 	text, isScalar := scalar(value)
-	unclear := errors.New("it does not show whether the condition held")
+	undecided := errors.New("it does not show whether the condition held")
 	switch {
 	case t.isNo(value):
 		return harness.ErrConditionFailed
 	case isYes(text), !isScalar && rules.mismatch != nil, isScalar && text == "" && t.Protocol == HTTP:
 		return nil
 	case !isScalar:
-		return Unclear{unclear, hintPick + ", or set mismatch_if"}
+		return unclear{undecided, hintPick + ", or set mismatch_if"}
 	}
-	return Unclear{unclear, hintMismatch + "; " + hintSuccess}
+	return unclear{undecided, hintMismatch + "; " + hintSuccess}
 }
 
 func (t *Template) token(value any) (any, error) {
 	text, _ := scalar(value)
 	if text == "0" {
-		return nil, Unclear{errors.New("0 could be a fencing token or a refusal"), hintMismatch}
+		return nil, unclear{errors.New("0 could be a fencing token or a refusal"), hintMismatch}
 	}
 	if t.isNo(value) {
 		return nil, harness.ErrConditionFailed
@@ -196,7 +199,7 @@ func (t *Template) token(value any) (any, error) {
 	if token, err := integer(text); err == nil && token > 0 {
 		return token, nil
 	}
-	return nil, Unclear{errors.New("expected a positive fencing token"), hintPick}
+	return nil, unclear{errors.New("expected a positive fencing token"), hintPick}
 }
 
 func (t *Template) boolean(value any) (any, error) {
@@ -207,7 +210,7 @@ func (t *Template) boolean(value any) (any, error) {
 	case text == "1" || strings.EqualFold(text, "true"):
 		return true, nil
 	}
-	return nil, Unclear{errors.New("expected true, false, 1 or 0"), hintPick}
+	return nil, unclear{errors.New("expected true, false, 1 or 0"), hintPick}
 }
 
 // maxExactFloat is the limit below which a float64 represents every integer.
@@ -233,7 +236,7 @@ func list(value any) ([]int64, error) {
 	text, isScalar := scalar(value)
 	notList := errors.New("expected a list of integers")
 	if !isArray && !isScalar {
-		return nil, Unclear{notList, hintPick}
+		return nil, unclear{notList, hintPick}
 	}
 	for _, field := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' || unicode.IsSpace(r) }) {
 		elements = append(elements, field)
@@ -243,7 +246,7 @@ func list(value any) ([]int64, error) {
 	for i, element := range elements {
 		text, isScalar := scalar(element)
 		if !isScalar {
-			return nil, Unclear{notList, "pick one value from each element, as in -> .[].value or -> .[][0]"}
+			return nil, unclear{notList, "pick one value from each element, as in -> .[].value or -> .[][0]"}
 		}
 		n, err := integer(text)
 		if err != nil {
