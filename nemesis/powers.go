@@ -30,12 +30,13 @@ var lacks = map[reflect.Type]string{
 	reflect.TypeFor[harness.ClientNetwork](): "its clients cannot be disconnected; " + worksWhenIsolated,
 	reflect.TypeFor[harness.Shaper]():        "its network cannot delay, drop or reset traffic",
 	reflect.TypeFor[harness.Members]():       "its membership cannot be changed; this fault needs etcd, or raft in the containers or virtual runtime",
-	reflect.TypeFor[harness.Leaders]():       `it does not report a leader; select nodes with "one", "minority" or a name such as "n1"`,
+	reflect.TypeFor[harness.Leaders]():       `it does not report a leader; select nodes with "one", "minority" or a name such as "n1", ` + addLeader,
 }
 
 const (
 	worksWhenIsolated = "this fault needs the containers, native or virtual runtime"
 	worksOnLinuxNodes = "this fault needs the containers or native runtime"
+	addLeader         = `or, for your own server, add "leader:" to the plan (or --leader) with a request or command that names the leader`
 	simulatedServer   = `a Go server in simulation (--runtime virtual with "go run PACKAGE", etcd or NATS)`
 )
 

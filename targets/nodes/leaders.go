@@ -89,8 +89,9 @@ func elect(nodes []string, answers [][]string) []string {
 // awaitReportedLeader waits until a node names a leader.
 func (c *Cluster) awaitReportedLeader(ctx context.Context) error {
 	var why error
-	for told := time.Now(); ; {
-		_, err := c.reportedLeaders(ctx, longestAsk)
+	told := time.Now()
+	for timeout := reportWait; ; timeout = min(2*timeout, longestAsk) {
+		_, err := c.reportedLeaders(ctx, timeout)
 		if err == nil {
 			return nil
 		}

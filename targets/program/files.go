@@ -25,7 +25,17 @@ type named struct {
 // namedBy looks for names in the arguments of commands. An argument may be a script, or a flag with its value.
 func namedBy(arguments []string) named {
 	var found named
-	var folders []string
+	var folders, managed []string
+	addProgram := func(program string) {
+		if behind := behindShim(program); behind != program {
+			managed = append(managed, filepath.Dir(behind))
+			found.share(behind)
+			return
+		}
+		folders = append(folders, filepath.Dir(program))
+		found.share(program)
+	}
+
 	for _, argument := range arguments {
 		for _, word := range wordsOf(argument) {
 			info, missing := os.Stat(word)
@@ -33,18 +43,37 @@ func namedBy(arguments []string) named {
 			switch {
 			case missing == nil && filepath.IsAbs(word):
 				if (info.IsDir() || info.Mode().IsRegular()) && !strings.HasPrefix(word, hub.Data+"/") {
-					found.files = append(found.files, word)
+					found.share(word)
+				}
+				if shim := shimOfScript(word, info); shim != "" {
+					addProgram(shim)
 				}
 			case notInstalled == nil && filepath.IsAbs(program):
-				found.files, folders = append(found.files, program), append(folders, filepath.Dir(program))
+				addProgram(program)
 			case missing == nil && info.Mode().IsRegular():
 				found.relative = cmp.Or(found.relative, word)
 			}
 		}
 	}
-	used := slices.DeleteFunc(filepath.SplitList(os.Getenv("PATH")), func(f string) bool { return !slices.Contains(folders, filepath.Clean(f)) })
+
+	var used []string
+	for _, folder := range filepath.SplitList(os.Getenv("PATH")) {
+		if shimPath.MatchString(filepath.Join(folder, "program")) {
+			used = append(used, slices.Compact(slices.Sorted(slices.Values(managed)))...)
+		} else if slices.Contains(folders, filepath.Clean(folder)) {
+			used = append(used, folder)
+		}
+	}
 	found.path = strings.Join(append(used, usualPath), ":")
 	return found
+}
+
+// share adds a file, and the installation that it cannot run without.
+func (n *named) share(path string) {
+	n.files = append(n.files, path)
+	if installation := installationOf(path); installation != "" {
+		n.files = append(n.files, installation)
+	}
 }
 
 // wordsOf returns the parts of an argument that could be names of files.
@@ -85,7 +114,7 @@ func find(program string) (string, error) {
 		if err := checkScript(program, path); err != nil {
 			return "", err
 		}
-		return filepath.Abs(path)
+		return filepath.Abs(behindShim(path))
 	}
 	refusal := advice.Refuse("cannot find an executable named %s", program)
 	switch info, missing := os.Stat(program); {

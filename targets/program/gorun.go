@@ -76,7 +76,7 @@ func (t *target) checkRuntime(runtime string) error {
 	case runtime == harness.ContainerRuntime && strings.Contains(strings.Join(t.texts(), " "), "{ip}"):
 		return advice.Refuse("{ip} does not work in the containers runtime, where Docker assigns the addresses").Try("use {name}")
 	}
-	return nil
+	return t.refuseStatusScripts(runtime)
 }
 
 // Build compiles the server of a "go run" command. Any other command needs no build.

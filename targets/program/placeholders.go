@@ -14,13 +14,26 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
+// maxNesting is how deep braces may be nested in the text of a placeholder.
+const maxNesting = 4
+
 var (
 	// placeholder matches {word} and {word:TEXT}, where TEXT may have braces of its own. With a $ in front it is the
 	// shell's.
-	placeholder = regexp.MustCompile(`\$?\{([a-z]+)(?::((?:[^{}]|\{[^{}]*\})*))?\}`)
-	aboutNodes  = regexp.MustCompile(`\{(name\}|ip\}|number\}|all:|others:)`)
-	aboveHere   = regexp.MustCompile(`\{here\}/(\.\./)+`)
+	placeholder = regexp.MustCompile(`\$?\{([a-z]+(?:-space[ds]?)?)(?::(` + balanced(maxNesting) + `))?\}`)
+	aboutNodes  = regexp.MustCompile(`\{(name\}|ip\}|number\}|(all|others)(-spaced)?:|joiners:|founder:)`)
+	aboveHere   = regexp.MustCompile(`\{here\}((?:/\.\.)+)([^\w.-]|$)`)
+	// spacedStart matches the start of a placeholder whose text may be several arguments.
+	spacedStart = regexp.MustCompile(`(?:^|[^$])(\{(?:joiners|founder|all-spaced|others-spaced):)`)
 )
+
+// balanced returns the pattern of a text whose braces are paired, and nested up to a depth.
+func balanced(depth int) string {
+	if depth == 0 {
+		return `[^{}]*`
+	}
+	return `(?:[^{}]|\{` + balanced(depth-1) + `\})*`
+}
 
 // placeholders fills them in for one node.
 type placeholders struct {
@@ -29,16 +42,12 @@ type placeholders struct {
 }
 
 // fill replaces the placeholders of a text. Other words in braces stay, such as those of JSON.
-func (p placeholders) fill(text string) string {
-	// A node sees a shared file, but not the directories that a path with ".." passes through.
-	if strings.Contains(text, "{here}/..") {
-		text = aboveHere.ReplaceAllStringFunc(text, func(found string) string {
-			return strings.TrimSuffix(filepath.Join(p.here, strings.TrimPrefix(found, "{here}")), "/") + "/"
-		})
-	}
+func (p placeholders) fill(text string) string { return p.expand(text, " ") }
 
+// expand is fill with the separator that the elements of a spaced list get.
+func (p placeholders) expand(text, space string) string {
 	index := slices.Index(p.Names, p.Name)
-	return placeholder.ReplaceAllStringFunc(text, func(found string) string {
+	return placeholder.ReplaceAllStringFunc(p.resolveParents(text), func(found string) string {
 		inner := placeholder.FindStringSubmatch(found)[2]
 		switch found {
 		case "{name}":
@@ -54,23 +63,59 @@ func (p placeholders) fill(text string) string {
 		case "{env:" + inner + "}":
 			return os.Getenv(inner)
 		case "{all:" + inner + "}":
-			return p.repeat(inner, "")
+			return strings.Join(p.repeat(inner, "", space), ",")
 		case "{others:" + inner + "}":
-			return p.repeat(inner, p.Name)
+			return strings.Join(p.repeat(inner, p.Name, space), ",")
+		case "{all-spaced:" + inner + "}":
+			return joinSpaced(p.repeat(inner, "", space), space)
+		case "{others-spaced:" + inner + "}":
+			return joinSpaced(p.repeat(inner, p.Name, space), space)
+		case "{founder:" + inner + "}":
+			return textIf(index == 0, p.expand(inner, space))
+		case "{joiners:" + inner + "}":
+			return textIf(index != 0, p.expand(inner, space))
 		}
-		return strings.Replace(found, ":"+inner, ":"+p.fill(inner), 1)
+		return strings.Replace(found, ":"+inner, ":"+p.expand(inner, space), 1)
 	})
 }
 
-// repeat returns the text for each node but one, with commas between.
-func (p placeholders) repeat(text, except string) string {
+// resolveParents replaces {here}/.. with the path of that directory. A node sees a shared file, but not the directories that a path
+// with ".." passes through.
+func (p placeholders) resolveParents(text string) string {
+	return aboveHere.ReplaceAllStringFunc(text, func(found string) string {
+		parts := aboveHere.FindStringSubmatch(found)
+		parent := filepath.Join(p.here, parts[1])
+		if parts[2] == "/" {
+			parent = strings.TrimSuffix(parent, "/")
+		}
+		return parent + parts[2]
+	})
+}
+
+// repeat returns the text for each node but one.
+func (p placeholders) repeat(text, except, space string) []string {
 	var all []string
 	for _, p.Name = range p.Names {
 		if p.Name != except {
-			all = append(all, p.fill(text))
+			all = append(all, p.expand(text, space))
 		}
 	}
-	return strings.Join(all, ",")
+	return all
+}
+
+// joinSpaced joins the elements of a spaced list. Whole lines, as in a configuration file, need nothing between them.
+func joinSpaced(elements []string, space string) string {
+	if len(elements) > 0 && strings.HasSuffix(elements[0], "\n") {
+		space = ""
+	}
+	return strings.Join(elements, space)
+}
+
+func textIf(condition bool, text string) string {
+	if condition {
+		return text
+	}
+	return ""
 }
 
 func (p placeholders) fillAll(words []string) []string {
@@ -82,22 +127,40 @@ func (p placeholders) fillAll(words []string) []string {
 }
 
 // checkPlaceholders returns an error for what was probably meant to be a placeholder, and for a variable that is not set.
-func checkPlaceholders(text string) error {
-	alone, withText := []string{"name", "number", "ip", "data", "here"}, []string{"all", "others", "env"}
+func checkPlaceholders(text string) error { return checkBraces(text, true) }
+
+// checkBraces is checkPlaceholders. Unless it is strict, it accepts an unknown {word}, which configuration files use for their own ends.
+func checkBraces(text string, strict bool) error {
+	if open := unclosed(text); open != "" {
+		return advice.Refuse("the placeholder %sTEXT} has no closing brace", open).Try("add } at the end of its text")
+	}
+
+	alone, lists := []string{"name", "number", "ip", "data", "here"}, []string{"all", "others", "env"}
+	misspelled := []string{"joiner", "founders", "all-space", "all-spaces", "others-space", "others-spaces", "other-spaced"}
 	for _, found := range placeholder.FindAllStringSubmatch(text, -1) {
 		whole, word, inner := found[0], found[1], found[2]
 		_, set := os.LookupEnv(inner)
+		nearList := !slices.Contains(lists, word) && !spacedStart.MatchString("{"+word+":") && harness.DidYouMean(word, lists) != ""
 		switch {
-		case whole[0] == '$', inner == "" && slices.Contains(alone, word):
+		case whole[0] == '$', inner == "" && (!strict || slices.Contains(alone, word)):
 		case word == "env" && inner != "" && !set:
 			return advice.Refuse("cannot expand %s: the environment variable is not set", whole).Try("export " + inner + "=VALUE")
-		case inner == "" || !slices.Contains(withText, word) && aboutNodes.MatchString(inner) && harness.DidYouMean(word, withText) != "":
-			return advice.Refuse("unknown placeholder %s", whole).
-				Try("use {name}, {number}, {ip}, {data}, {here}, {env:NAME}, {all:TEXT} or {others:TEXT}")
+		case inner == "", slices.Contains(misspelled, word), nearList && aboutNodes.MatchString(inner):
+			return advice.Refuse("unknown placeholder %s", strings.ReplaceAll(whole, "\n", " ")).
+				Try("use {name}, {number}, {ip}, {data}, {here}, {env:NAME}, {all:TEXT}, {others:TEXT}, " +
+					"{all-spaced:TEXT}, {others-spaced:TEXT}, {founder:TEXT} or {joiners:TEXT}")
 		}
-		if err := checkPlaceholders(inner); err != nil {
+		if err := checkBraces(inner, strict); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// unclosed returns the start of a placeholder for several arguments that the text does not close, or "".
+func unclosed(text string) string {
+	if open := spacedStart.FindStringSubmatch(placeholder.ReplaceAllString(text, "")); open != nil {
+		return open[1]
+	}
+	return ""
 }

@@ -4,8 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // startupFailure is the error of a node whose process was started, but exited or never became ready.
@@ -17,6 +21,9 @@ type startupFailure interface {
 // remedy returns advice for the common reasons why a program does not serve in a node, or "" if the cause is unknown.
 // It matches only text that the server or the operating system wrote.
 func (t *target) remedy(err error, files named) string {
+	if errors.As(err, new(nodes.LeaderError)) {
+		return `correct "leader", whose result must be the name, address or number of a node, or increase --start-timeout`
+	}
 	var failure startupFailure
 	if !errors.As(err, &failure) {
 		return ""
@@ -29,7 +36,7 @@ func (t *target) remedy(err error, files named) string {
 	log := failure.Log()
 	response := failure.Unwrap().Error()
 	switch {
-	case files.relative != "":
+	case files.relative != "" && !t.writesConfig(files.relative):
 		return fmt.Sprintf("write {here}/%s instead of %s, because each node starts in its own empty directory",
 			filepath.Clean(files.relative), files.relative)
 	case t.source != nil && mentionsMissingCgo(log):
@@ -40,12 +47,43 @@ func (t *target) remedy(err error, files named) string {
 		return maelstromRemedy(err, log, exited)
 	case exited && exit.ExitCode() == 0:
 		return "run the server in the foreground, not as a daemon"
-	case mentions(response, "connection refused"):
+	case exited && t.joinRemedy(err, log) != "":
+		return t.joinRemedy(err, log)
+	case errors.As(err, new(formedError)) && !mentions(log, "no such file", "not found"):
+		return `correct the "formed" script, which failed each time that it was run`
+	case errors.As(err, new(notReadyError)) && t.ready.script != "":
+		return `correct "ready", which must succeed on every healthy node, or increase --start-timeout`
+	case mentions(response, "connection refused") && !errors.As(err, new(formedError)):
 		return fmt.Sprintf("make the server listen on 0.0.0.0:%d, set its port with --port, or increase --start-timeout", t.access().Port)
 	case t.canLogIn() && mentions(response, "auth", "wrongpass", "does not exist"):
 		return "set the clients' credentials with --login USER:PASSWORD/DATABASE (each part is optional)"
+	case errors.As(err, new(noWriteError)):
+		return `correct the write, or use "ready" to say when the next node may start: without it, capsize waits for a write to succeed`
+	case errors.As(err, new(notReadyError)):
+		return `correct "ready", which must succeed on every healthy node, or increase --start-timeout`
 	case mentions(log, "no such file", "not found"):
 		return "if the missing file is in the host's /home, /root, /run or /tmp, share it with the nodes using --show PATH"
+	}
+	return ""
+}
+
+// failedJoin matches a line of a log that says that a node could not join. A usage message with a flag named join does not match.
+var failedJoin = regexp.MustCompile(`(?i)(fail|error|cannot|could not|unable).*join|join.*(fail|error|refused|timeout)`)
+
+// joinRemedy returns advice for a node that exited with a log, if that is because it could not join the cluster.
+func (t *target) joinRemedy(err error, log string) string {
+	const lines = 3
+	log = nodelog.LastLines(log, lines)
+	var exit interface{ IsJoiner() bool }
+	switch {
+	case !errors.As(err, &exit) || !exit.IsJoiner():
+		return ""
+	case !t.joins() && failedJoin.MatchString(log):
+		return "write the arguments for joining as {joiners:TEXT}, so that the nodes start one after another"
+	case t.joins() && mentions(log, "connection refused", "no such host"):
+		return "correct the address in {joiners:TEXT}: the first node was running, but the joiner could not connect to it"
+	case t.joins() && failedJoin.MatchString(log):
+		return `check the arguments in {joiners:TEXT}; if the first node was not ready for a joiner yet, use "ready" to say when it is`
 	}
 	return ""
 }

@@ -3,6 +3,7 @@ package program
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,7 +24,8 @@ const (
 // prepared runs the script in its first argument if the disk is new, and then the others as a command. A script that
 // was cut short begins again. What it wrote is synced; /tmp is emptied together with the disk, but forgets nothing.
 const prepared = `if [ ! -e /tmp/.capsize-prepared ]; then
-	find /data -mindepth 1 -delete && sh -ec "$0" && find /data -type f -exec sync {} + && : >/tmp/.capsize-prepared || exit
+	find /data -mindepth 1 -delete && { [ ! -d ` + configCopies + ` ] || cp -R ` + configCopies + `/. /data; } &&
+	sh -ec "$0" && find /data -type f -exec sync {} + && : >/tmp/.capsize-prepared || exit
 fi
 exec "$@"`
 
@@ -37,32 +39,22 @@ func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
 	spec := protocol.Spec(access)
 	spec.Ports, spec.Data = append([]int{access.Port}, spec.Ports...), hub.Data
 	spec.Shown, spec.Redact = files.files, t.secrets.RedactLog
-	complete := func(m nodes.Member, p nodes.Process) nodes.Process {
-		of := placeholders{m, t.here}
-		p.Command, p.Env = of.fillAll(p.Command), map[string]string{"PATH": files.path, "HOME": hub.Data}
-		for _, variable := range t.plan.Env {
-			name, value, _ := strings.Cut(variable, "=")
-			p.Env[name] = of.fill(value)
-		}
-		return p
+	spec.Processes = func(m nodes.Member) []nodes.Process { return t.processes(m, files, access) }
+
+	t.addStatusQueries(&spec, func(ctx context.Context, n *nodes.Node, script string) (string, error) {
+		of := placeholders{memberOf(n), t.here}
+		return n.Shell(ctx, of.fill(script), t.environment(of, files))
+	})
+	if t.joins() {
+		spec.Admit = t.admit(spec)
 	}
-	spec.Processes = func(m nodes.Member) []nodes.Process {
-		server := nodes.Process{Name: serverProcess, Command: t.plan.Run, StopSignal: t.stopSignal, Wrapper: t.wrapper(m)}
-		if t.plan.Empty != "" {
-			server.Command = slices.Concat([]string{"/bin/sh", "-c", prepared, t.plan.Empty}, t.plan.Run)
-		}
-		all := []nodes.Process{complete(m, server)}
-		if len(t.plan.Client) > 0 {
-			command := slices.Concat(t.plan.Client, []string{fmt.Sprint(m.Name, ":", access.Port)})
-			all = append(all, complete(m, nodes.SandboxProcess(clientProcess, spawner.Service, command...)))
-		}
-		return all
-	}
+
 	makeTables := spec.Form
 	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
 		if t.plan.Formed != "" {
-			first := nodes.Member{Name: "n1", Names: nodes.Names(len(c.Members()))}
-			if err := form(ctx, c, complete(first, nodes.Process{Command: []string{"/bin/sh", "-ec", t.plan.Formed}})); err != nil {
+			of := placeholders{memberOf(c.Members()[0]), t.here}
+			script := nodes.Process{Command: []string{"/bin/sh", "-ec", of.fill(t.plan.Formed)}, Env: t.environment(of, files)}
+			if err := form(ctx, c, script); err != nil {
 				return err
 			}
 		}
@@ -74,10 +66,54 @@ func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
 	return spec
 }
 
+// memberOf describes a running node for its placeholders.
+func memberOf(n *nodes.Node) nodes.Member {
+	m := nodes.Member{Name: n.Name()}
+	for _, other := range n.Cluster().Members() {
+		m.Names = append(m.Names, other.Name())
+	}
+	return m
+}
+
+// processes returns the server of a node, and the spawner of a user's clients.
+func (t *target) processes(m nodes.Member, files named, access nodes.Access) []nodes.Process {
+	of := placeholders{m, t.here}
+	server := nodes.Process{
+		Name: serverProcess, Command: of.fillCommand(t.plan.Run), Env: t.environment(of, files), Files: t.config(of),
+		StopSignal: t.stopSignal, Wrapper: t.wrapper(m),
+	}
+	if t.plan.Empty != "" {
+		server.Command = slices.Concat([]string{"/bin/sh", "-c", prepared, of.fill(t.plan.Empty)}, server.Command)
+	}
+	if len(t.plan.Client) == 0 {
+		return []nodes.Process{server}
+	}
+
+	command := append(of.fillCommand(t.plan.Client), fmt.Sprint(m.Name, ":", access.Port))
+	client := nodes.SandboxProcess(clientProcess, spawner.Service, command...)
+	client.Env = t.environment(of, files)
+	return []nodes.Process{server, client}
+}
+
+// environment returns the variables of every process on a node.
+func (t *target) environment(of placeholders, files named) map[string]string {
+	env := map[string]string{"PATH": files.path, "HOME": hub.Data}
+	for _, variable := range t.plan.Env {
+		name, value, _ := strings.Cut(variable, "=")
+		env[name] = of.fill(value)
+	}
+	return env
+}
+
 // formPace is the pause before a command that is to form the cluster is tried again.
 const formPace = 250 * time.Millisecond
 
-// form runs a command on the first node when all servers listen, and again until it succeeds.
+// formedError means that the plan's "formed" script exited with an error.
+type formedError struct{ error }
+
+func (e formedError) Unwrap() error { return e.error }
+
+// form runs a command on the first node when all servers listen, and again until it succeeds or a program of it cannot be run.
 func form(ctx context.Context, c *nodes.Cluster, command nodes.Process) error {
 	var failed error
 	for ctx.Err() == nil {
@@ -90,8 +126,15 @@ func form(ctx context.Context, c *nodes.Cluster, command nodes.Process) error {
 		if err == nil {
 			return nil
 		}
-		if failed == nil || ctx.Err() == nil {
-			failed = fmt.Errorf(`the "formed" script failed: %w`, err)
+
+		exit, exited := errors.AsType[nodes.CommandError](err)
+		err = fmt.Errorf(`the "formed" script failed: %w`, err)
+		if exited {
+			failed = formedError{err}
+		}
+		failed = cmp.Or(failed, err) // an attempt that was cut short says less than an earlier one
+		if exit.Code == exitNotFound || exit.Code == exitNotExecutable {
+			return failed
 		}
 		harness.Wait(ctx, formPace)
 	}

@@ -42,6 +42,8 @@ type target struct {
 	name       string
 	source     *gobuild.Request // of a "go run" command; nil for any other
 	templates
+
+	ready, leader statusQuery
 }
 
 // Target returns the target of a plan that has a command. It is for plans.Parts.Program, and starts nothing.
@@ -60,9 +62,9 @@ func Target(p plans.Plan) (harness.Target, error) {
 		return nil, advice.Refuse("invalid target name %q", p.Target).Try("use at most 60 letters, digits and the characters / . _ = -")
 	}
 	t := &target{plan: p, command: p.Run.String(), name: cmp.Or(p.Target, p.Run.Name())}
-	text := strings.Join(append(t.texts(), p.Login), "\n")
+	text := strings.Join(append(t.commandTexts(), p.Login), "\n")
 	t.variables = append(secret.Names(text), secret.NamesInEnv(p.Env)...)
-	t.variables = append(t.variables, secret.Names(slices.Concat(p.Calls, p.Headers, []string{p.Ready, p.Leader})...)...)
+	t.variables = append(t.variables, secret.Names(slices.Concat(p.Calls, p.Headers, p.Files, []string{p.Ready, p.Leader})...)...)
 	t.secrets = secret.New(t.variables...)
 	var err error
 	if t.stopSignal, err = stopSignalOf(p); err != nil {
@@ -71,7 +73,10 @@ func Target(p plans.Plan) (harness.Target, error) {
 	if t.here, err = os.Getwd(); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(t.readPromises(), t.checkMaelstrom(), t.chooseProtocol(), checkPlaceholders(text), t.readGoRun(), t.checkRuntime(p.Runtime)); err != nil {
+	if err := cmp.Or(t.readPromises(), t.checkMaelstrom(), t.chooseProtocol(), checkPlaceholders(text), t.readGoRun()); err != nil {
+		return nil, t.secrets.Error(err)
+	}
+	if err := cmp.Or(t.checkJoining(), t.checkConfig(), t.readStatusQueries(), t.checkRuntime(p.Runtime)); err != nil {
 		return nil, t.secrets.Error(err)
 	}
 	if err := t.findPrograms(); err != nil {
@@ -85,10 +90,16 @@ var plainName = regexp.MustCompile(`^\w[\w/.=-]{0,59}$`)
 // SecretVariables returns the environment variables whose values a run must keep out of its output.
 func (t *target) SecretVariables() []string { return t.variables }
 
-// texts returns all that may name files.
-func (t *target) texts() []string {
+// commandTexts returns the words of the commands and the other texts that the nodes start with.
+func (t *target) commandTexts() []string {
 	return slices.Concat(t.plan.Run, t.plan.Client, t.plan.Env, t.plan.Show, []string{t.plan.Empty, t.plan.Formed})
 }
+
+// serverTexts returns all that can tell a node about itself and the others.
+func (t *target) serverTexts() []string { return append(t.commandTexts(), t.plan.Files...) }
+
+// texts returns all that is expanded for a node, except templates.
+func (t *target) texts() []string { return append(t.serverTexts(), t.ready.script, t.leader.script) }
 
 func (t *target) readPromises() error {
 	for word := range strings.FieldsSeq(strings.ReplaceAll(t.plan.Promises, ",", " ")) {
@@ -164,7 +175,7 @@ func (t *target) Name() string { return t.name }
 // About recommends three nodes, or one if nothing tells a node who it is or who the others are.
 func (t *target) About() harness.About {
 	r := harness.Recommendation{Workload: "register", Nodes: 3, OpTimeout: time.Second}
-	if !slices.ContainsFunc(t.texts(), aboutNodes.MatchString) {
+	if !slices.ContainsFunc(t.serverTexts(), aboutNodes.MatchString) {
 		r.Nodes = 1
 	}
 	if cmp.Or(t.plan.Nodes, r.Nodes) == 1 {
@@ -234,14 +245,17 @@ func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, e
 
 // arguments returns the texts that may name files, as they are on each of the nodes.
 func (t *target) arguments(count int) []string {
-	texts := t.texts()
+	run := t.plan.Run
 	if t.source != nil {
-		texts = texts[1:] // the server's name is not that of a file
+		run = run[1:] // the server's name is not that of a file
 	}
+	others := t.texts()[len(t.plan.Run)+len(t.plan.Client):]
+
 	var arguments []string
 	all := nodes.Names(count)
 	for _, name := range all {
-		arguments = append(arguments, placeholders{nodes.Member{Name: name, Names: all}, t.here}.fillAll(texts)...)
+		of := placeholders{nodes.Member{Name: name, Names: all}, t.here}
+		arguments = slices.Concat(arguments, of.fillCommand(run), of.fillCommand(t.plan.Client), of.fillAll(others))
 	}
 	return arguments
 }

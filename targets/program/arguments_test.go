@@ -1,0 +1,131 @@
+package program
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+func placeholdersOf(node string) placeholders {
+	return placeholders{Member: nodes.Member{Name: node, Names: nodes.Names(3)}, here: "/my project/a"}
+}
+
+func TestPlaceholdersBecomeArguments(t *testing.T) {
+	t.Setenv("WORD", "a b")
+	for _, c := range []struct{ line, first, second string }{
+		{`db {joiners:-join n1:11000} raft`, `db|raft`, `db|-join|n1:11000|raft`},
+		{`db '{joiners:-join n1:11000}' raft`, `db|raft`, `db|-join|n1:11000|raft`},
+		{`db {founder:-new}{joiners:-join n1} ''`, `db|-new|`, `db|-join|n1|`},
+		{`db {joiners:--replicaof "n1 6379"}`, `db`, `db|--replicaof|n1 6379`},
+		{`db {others-spaced:--peer {name}}`, `db|--peer|n2|--peer|n3`, `db|--peer|n1|--peer|n3`},
+		{`db {all-spaced:{ip}}`, `db|10.77.0.1|10.77.0.2|10.77.0.3`, `db|10.77.0.1|10.77.0.2|10.77.0.3`},
+		{`db --peers={others-spaced:{name}} -j={joiners:n1}`, `db|--peers=n2 n3|-j=`, `db|--peers=n1 n3|-j=n1`},
+		{`db {joiners:-j {others:{name}:80} {others-spaced:{number}}}`, `db`, `db|-j|n1:80,n3:80|1|3`},
+		{`db '{joiners:{env:WORD} {here}/../b}'`, `db`, `db|a b|/my project/b`},
+		{`sh -c '{founder:db -new}{joiners:db -j n1}'`, `sh|-c|db -new`, `sh|-c|db -j n1`},
+		{`cd {here}/.. && db {joiners:-j n1} ${joiners:-x}`, `sh|-c|cd /my project && db  ${joiners:-x}`, `sh|-c|cd /my project && db -j n1 ${joiners:-x}`},
+	} {
+		command, err := plans.ParseCommand(c.line)
+		if err := errors.Join(err, checkPlaceholders(strings.Join(command, "\n"))); err != nil {
+			t.Errorf("%s: %v", c.line, err)
+		}
+		for node, want := range map[string]string{"n1": c.first, "n2": c.second} {
+			if got := strings.Join(placeholdersOf(node).fillCommand(command), "|"); got != want {
+				t.Errorf("%s on %s is %s, want %s", c.line, node, got, want)
+			}
+		}
+	}
+}
+
+func TestMistakesAboutJoiningAndFilesAreRefused(t *testing.T) {
+	for want, p := range map[string]plans.Plan{
+		"{joiners:TEXT} has no closing brace":   {Run: plans.Command{"true", "{joiners:-join", "{name}"}},
+		"unknown placeholder {joiner:-join n1}": {Run: plans.Command{"true", "{joiner:-join", "n1}"}},
+		"program cannot be chosen":              {Run: plans.Command{"{founder:true}{joiners:false}"}},
+		"all nodes run the same executable":     {Run: plans.Command{"go", "run", "-tags={founder:a}", "."}},
+		"expected PATH=CONTENT":                 {Files: []string{"a.conf"}},
+		"can write only to {data} and /tmp":     {Files: []string{"../etc/a.conf=1"}},
+		"it is a directory":                     {Files: []string{"conf/=1"}},
+		"both /data/a and /data/a/b":            {Files: []string{"a=1", "{data}/a/b=2"}},
+		"variable is not set":                   {Files: []string{"a={env:CAPSIZE_TEST_UNSET}"}},
+		"may have at most":                      {Files: []string{"a=" + strings.Repeat("x", maxConfigSize+1)}},
+		"unknown placeholder {node}":            {Leader: "echo {node}"},
+		"as --ready does not work":              {Run: plans.Command{"go", "run", "."}, Ready: "true", Runtime: harness.VirtualRuntime},
+	} {
+		p.Speaks = "http"
+		if p.Run == nil {
+			p.Run = plans.Command{"true"}
+		}
+		if _, err := Target(p); !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want a refusal with %q", err, want)
+		}
+	}
+}
+
+func TestConfigurationFiles(t *testing.T) {
+	server := &target{plan: plans.Plan{Files: []string{"conf/{name}.conf=a=%d{yyyy}\n{others-spaced:peer={name}\n}", "/tmp/id={number}"}}}
+	want := map[string]string{"/data/conf/n2.conf": "a=%d{yyyy}\npeer=n1\npeer=n3\n", "/tmp/id": "2"}
+	if got, err := server.config(placeholdersOf("n2")), server.checkConfig(); !maps.Equal(got, want) || err != nil {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}
+
+func TestWhatNamesALeader(t *testing.T) {
+	nameOf := func(host string) string {
+		return map[string]string{"n1": "n1", "n2": "n2", "n3": "n3", "10.77.0.2": "n2"}[host]
+	}
+	const unknown = "?"
+	for response, want := range map[string]string{
+		"n2\n": "n2", `"n2:1"`: "n2", "10.77.0.2:6379@16379": "n2", "http://n2:8080/": "n2", "2": "n2", "leader n2, term 3": "n2",
+		"n1\nn3": "n1 n3", `["n1","n3"]`: "n1 n3", "1,3": "n1 n3", "": "", "0": "", "-1": "", "null": "",
+		"4": unknown, "n9:1": unknown, "true": unknown, `{"leader":"n1","followers":["n2"]}`: unknown,
+	} {
+		names, understood := leadersIn(response, nodes.Names(3), nameOf)
+		got := strings.Join(names, " ")
+		if !understood {
+			got = unknown
+		}
+		if got != want {
+			t.Errorf("%q names %q, want %q", response, got, want)
+		}
+	}
+}
+
+func TestAShimIsReplacedByItsProgram(t *testing.T) {
+	dir, err := filepath.EvalSymlinks(t.TempDir())
+	if _, missing := os.Stat("/bin/sh"); err != nil || missing != nil {
+		t.Skip("needs a Unix shell")
+	}
+	root := filepath.Join(dir, ".pyenv")
+	installation := root + "/versions/3.1"
+	for path, script := range map[string]string{
+		root + "/shims/snake":       "#!/bin/sh\nexit 1",
+		root + "/bin/pyenv":         fmt.Sprintf("#!/bin/sh\n[ $1 = which ] && echo %s/bin/$2", installation),
+		installation + "/bin/snake": "#!/bin/sh",
+		dir + "/client":             "#!/usr/bin/env snake",
+	} {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(script), 0o755)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("PATH", root+"/shims")
+
+	if path, err := find("snake"); path != installation+"/bin/snake" {
+		t.Errorf("found %s, %v", path, err)
+	}
+	for _, argument := range []string{"exec snake a.py", dir + "/client"} {
+		found := namedBy([]string{argument})
+		if !slices.Contains(found.files, installation) || found.path != installation+"/bin:"+usualPath {
+			t.Errorf("%s names %+v", argument, found)
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package program
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/targets/native/hub"
+)
+
+// maxConfigSize limits all files of a node together. They travel to a native node in one message of its agent.
+const maxConfigSize = 128 << 10
+
+// configCopies is the directory with copies of the files in {data}, from which they are restored when "empty" clears the disk.
+const configCopies = hub.Tmp + "/.capsize-files"
+
+// checkConfig checks the plan's files, each of which is PATH=CONTENT.
+func (t *target) checkConfig() error {
+	var paths []string
+	size := 0
+	for _, file := range t.plan.Files {
+		name, content, found := strings.Cut(file, "=")
+		if !found || name == "" {
+			return advice.Refuse("invalid file %q: expected PATH=CONTENT", file).Try("write it like --file 'server.conf=id = {name}'")
+		}
+		if err := cmp.Or(checkPlaceholders(name), checkBraces(content, false), t.checkConfigPath(name)); err != nil {
+			return err
+		}
+
+		at := t.first().configPath(name)
+		for _, other := range paths {
+			if at == other || isBelow(at, other) || isBelow(other, at) {
+				return advice.Refuse("cannot write both %s and %s on a node", other, at).Try("remove one of the two files")
+			}
+		}
+		paths = append(paths, at)
+		size += len(content)
+	}
+
+	if size > maxConfigSize {
+		return advice.Refuse("the plan's files have %s, but may have at most %s", harness.Size(int64(size)), harness.Size(maxConfigSize)).
+			Try("keep large files on your machine, and name them as {here}/FILE")
+	}
+	return nil
+}
+
+func (t *target) checkConfigPath(name string) error {
+	at := t.first().configPath(name)
+	inContainer := t.plan.Image != "" || t.plan.Runtime == harness.ContainerRuntime
+	switch {
+	case strings.HasSuffix(name, "/") || at == hub.Data || at == hub.Tmp || at == "/":
+		return advice.Refuse("cannot write the file %s: it is a directory", name).Try("add the name of the file")
+	case strings.Contains(name, "{here}") || !inContainer && !isBelow(at, hub.Data) && !isBelow(at, hub.Tmp):
+		return advice.Refuse("cannot write the file %s: a node can write only to {data} and /tmp", name).
+			Try("use a relative path, such as " + path.Base(at) + ", and pass it to the server")
+	}
+	return nil
+}
+
+func isBelow(file, dir string) bool { return strings.HasPrefix(file, dir+"/") }
+
+// configPath returns the absolute path that a file has on the node.
+func (p placeholders) configPath(name string) string {
+	name = p.fill(name)
+	if path.IsAbs(name) {
+		return path.Clean(name)
+	}
+	return path.Join(hub.Data, name)
+}
+
+// config returns the content of a node's files, by their absolute paths.
+func (t *target) config(of placeholders) map[string]string {
+	files := map[string]string{}
+	for _, file := range t.plan.Files {
+		name, content, _ := strings.Cut(file, "=")
+		at := of.configPath(name)
+		files[at] = of.fill(content)
+		if t.plan.Empty != "" && isBelow(at, hub.Data) {
+			files[configCopies+strings.TrimPrefix(at, hub.Data)] = files[at]
+		}
+	}
+	return files
+}
+
+// writesConfig reports whether each node gets a file at a relative path.
+func (t *target) writesConfig(relative string) bool {
+	return slices.ContainsFunc(t.plan.Files, func(file string) bool {
+		name, _, _ := strings.Cut(file, "=")
+		return t.first().configPath(name) == path.Join(hub.Data, relative)
+	})
+}
