@@ -1,6 +1,10 @@
 package plans
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+)
 
 // workloadAliases has the workloads that Maelstrom knows by another name.
 var workloadAliases = map[string]string{"lin-kv": "register", "txn-list-append": "list-append", "txn-rw-register": "rw-register"}
@@ -18,3 +22,14 @@ func (p Plan) workloadToRun() string {
 
 // WorkloadName returns capsize's own name for the built-in workload that the plan means, or "" if the plan names none.
 func (p Plan) WorkloadName() string { return cmp.Or(workloadAliases[p.Workload], p.workloadToRun()) }
+
+// checkMaelstromRoles refuses a Maelstrom node as a role, because such a node can exchange messages only with nodes like itself.
+func (p Plan) checkMaelstromRoles() error {
+	for _, role := range p.Roles {
+		if role.Plan.Speaks == "maelstrom" {
+			return advice.Refuse("the role %s speaks maelstrom, but a Maelstrom node cannot be a role", role.Name).
+				Try("move its run and speaks keys to the top of the plan, and remove the roles")
+		}
+	}
+	return nil
+}

@@ -77,6 +77,9 @@ func (c Parts) TargetOf(p Plan) (harness.Target, error) {
 		return nil, advice.Refuse("the plan contains a server command, but running commands from plans is not enabled").
 			Try("if you trust the plan, set plans.Parts.Program to program.Target")
 	}
+	if err := p.checkMaelstromRoles(); err != nil {
+		return nil, err
+	}
 	p.Workload = p.WorkloadName()
 	return c.Program(p)
 }

@@ -185,6 +185,7 @@ func TestMaelstromPlans(t *testing.T) {
 		"--port does not apply":                   {Port: 80},
 		"cannot run in the virtual runtime":       {Runtime: harness.VirtualRuntime},
 		"g-set cannot check linearizable":         {Workload: "set", Promises: "linearizable"},
+		"cannot be a role":                        {Roles: []plans.Role{{Name: "app", Plan: node}}},
 		"node does not support the workload lock": {Workload: "lock"},
 	} {
 		test, _, _, err := maelstromParts.Resolve(p.Under(node))
