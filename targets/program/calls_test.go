@@ -147,3 +147,20 @@ func TestPlansThatMisuseTemplatesAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichProbesAreTemplates(t *testing.T) {
+	server := &target{plan: plans.Plan{Speaks: "http", Port: 8080}}
+	for text, want := range map[string][]int{"GET /status": nil, "GET :8080/status": nil, "GET :8008/status -> .leader": {8008}} {
+		if p, err := server.parseProbe("leader", text); err != nil || !slices.Equal(p.ports(), want) {
+			t.Errorf("%s: got %v, want a template with the additional ports %v", text, err, want)
+		}
+	}
+	if p, err := server.parseProbe("ready", "test -e started"); p != nil || err != nil {
+		t.Errorf("a shell command gives %v, %v", p, err)
+	}
+	for _, text := range []string{"GET status", "GET /{key}"} {
+		if _, err := server.parseProbe("ready", text); !errors.Is(err, harness.ErrRefused) {
+			t.Errorf("%s: got %v, want a refusal", text, err)
+		}
+	}
+}
