@@ -14,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -163,12 +164,8 @@ func testFilesSurviveFaults(t *testing.T, run plans.Command) {
 	}, harness.Env{Nodes: 2, DisksForget: true})
 
 	n := c.node(2)
-	unplug := func(ctx context.Context) error {
-		_, err := n.Forget(ctx)
-		return err
-	}
-	c.do(n.Kill, unplug, n.Restart, c.recovered)
-	c.do(n.Kill, n.Wipe, n.Restart, c.recovered, n.Kill, unplug, n.Restart, c.recovered)
+	c.do(n.Kill, unplug(n), n.Restart, c.recovered)
+	c.do(n.Kill, n.Wipe, n.Restart, c.recovered, n.Kill, unplug(n), n.Restart, c.recovered)
 	if log := c.log("n2"); strings.Count(log, "config: I am n2") != 2 { // a wipe starts a new log
 		t.Errorf("the log is:\n%s", log)
 	}
@@ -205,5 +202,38 @@ func testAdviceAtStartup(t *testing.T, run plans.Command) {
 				t.Errorf("got %v, want an error with %q", err, want)
 			}
 		})
+	}
+}
+
+func TestFilesAndJoiningInContainers(t *testing.T) {
+	containerstest.Need(t)
+	p := plans.Plan{
+		Run:   plans.Command{"go", "run", "./testdata/joiner", "-config", "conf/node", "{joiners:-join n1:8080}"},
+		Files: []string{"conf/node=I am {name}"}, Leader: "GET /status -> .leader", Speaks: "http",
+	}
+	target, err := Target(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	servers, err := target.(harness.Builder).Build(t.Context(), harness.ContainerRuntime, func(string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	c := mustStartJoiners(t, p, harness.Env{Nodes: 2, Runtime: harness.ContainerRuntime, Servers: servers, DisksForget: true})
+	n := c.node(2)
+	c.do(c.awaitLeaders("n1"), n.Kill, n.Wipe, n.Restart, c.recovered)
+	if n.CanForget() == nil {
+		c.do(n.Kill, unplug(n), n.Restart, c.recovered)
+	}
+	if log := c.log("n2"); !strings.Contains(log, "config: I am n2") || c.saw(harness.NodeCrashed, "") {
+		t.Errorf("the events are %+v, and the log is:\n%s", c.events, log)
+	}
+}
+
+func unplug(n *nodes.Node) func(context.Context) error {
+	return func(ctx context.Context) error {
+		_, err := n.Forget(ctx)
+		return err
 	}
 }
