@@ -11,7 +11,6 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/workloads"
 )
 
 var aboutJoining = regexp.MustCompile(`(^|[^$])\{(joiners|founder):`)
@@ -85,27 +84,79 @@ func (t *target) writeTo(ctx context.Context, n *nodes.Node) error {
 	}
 	defer func() { _ = client.Close() }()
 
-	workload := cmp.Or(t.plan.Workload, t.About().Recommended.Workload)
-	is := func(names ...string) bool { return slices.Contains(names, workload) }
-	err = harness.ErrUnsupported
-	if c, ok := client.(workloads.ListClient); ok && is("append") {
-		_, err = c.Append(ctx, joinKey, 1)
-	} else if c, ok := client.(workloads.SetClient); ok && is("set") {
-		_, err = c.AddMember(ctx, joinKey, 1)
-	} else if c, ok := client.(workloads.MemberSetClient); ok && is("member-set") {
-		_, _, err = c.AddElement(ctx, joinKey, 1)
-	} else if c, ok := client.(workloads.CounterClient); ok && is("counter") {
-		_, err = c.Increment(ctx, joinKey, 1)
-	} else if c, ok := client.(workloads.QueueClient); ok && is("queue", "unordered-queue") {
-		_, err = c.Enqueue(ctx, joinKey, 1)
-	} else if c, ok := client.(workloads.LockClient); ok && is("lock", "fenced-lock") {
-		_, _, _, err = c.Acquire(ctx, joinKey)
-	} else if c, ok := client.(workloads.TxnClient); ok && is("list-append") {
-		_, err = c.Transact(ctx, []any{[]any{"append", joinKey, int64(1)}})
-	} else if c, ok := client.(workloads.TxnClient); ok && is("rw-register", "long-fork") {
-		_, err = c.Transact(ctx, []any{[]any{"w", joinKey, int64(1)}})
-	} else if c, ok := client.(workloads.RegisterClient); ok {
-		_, err = c.Write(ctx, joinKey, 1)
+	switch cmp.Or(t.plan.Workload, t.About().Recommended.Workload) {
+	case "append":
+		return writeWith(ctx, client, appender.Append)
+	case "set":
+		return writeWith(ctx, client, setAdder.AddMember)
+	case "counter":
+		return writeWith(ctx, client, incrementer.Increment)
+	case "queue", "unordered-queue":
+		return writeWith(ctx, client, enqueuer.Enqueue)
+	case "member-set":
+		return callAs(client, func(c elementAdder) error {
+			_, _, err := c.AddElement(ctx, joinKey, 1)
+			return err
+		})
+	case "lock", "fenced-lock":
+		return callAs(client, func(c locker) error {
+			_, _, _, err := c.Acquire(ctx, joinKey)
+			return err
+		})
+	case "list-append":
+		return transact(ctx, client, "append")
+	case "rw-register", "long-fork":
+		return transact(ctx, client, "w")
 	}
-	return err
+	return writeWith(ctx, client, registerWriter.Write)
+}
+
+// The methods of the workloads' clients that have an effect. A target does not import the workloads.
+type (
+	registerWriter interface {
+		Write(context.Context, string, int64) (int64, error)
+	}
+	appender interface {
+		Append(context.Context, string, int64) (int64, error)
+	}
+	setAdder interface {
+		AddMember(context.Context, string, int64) (int64, error)
+	}
+	incrementer interface {
+		Increment(context.Context, string, int64) (int64, error)
+	}
+	enqueuer interface {
+		Enqueue(context.Context, string, int64) (int64, error)
+	}
+	elementAdder interface {
+		AddElement(context.Context, string, int64) (bool, int64, error)
+	}
+	locker interface {
+		Acquire(context.Context, string) (int64, bool, int64, error)
+	}
+	transactor interface {
+		Transact(context.Context, []any) ([]any, error)
+	}
+)
+
+// callAs calls do if the client implements C, and otherwise returns harness.ErrUnsupported.
+func callAs[C any](client harness.Client, do func(C) error) error {
+	if c, ok := client.(C); ok {
+		return do(c)
+	}
+	return harness.ErrUnsupported
+}
+
+func writeWith[C any](ctx context.Context, client harness.Client, method func(C, context.Context, string, int64) (int64, error)) error {
+	return callAs(client, func(c C) error {
+		_, err := method(c, ctx, joinKey, 1)
+		return err
+	})
+}
+
+func transact(ctx context.Context, client harness.Client, f string) error {
+	return callAs(client, func(c transactor) error {
+		_, err := c.Transact(ctx, []any{[]any{f, joinKey, int64(1)}})
+		return err
+	})
 }
