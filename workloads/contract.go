@@ -83,6 +83,20 @@ func (c collection) contract(key string) []harness.Clause {
 	}
 }
 
+// memberSetContract relies on the result false being a mismatch.
+func memberSetContract(key string) []harness.Clause {
+	call := func(f string, element int64) harness.Call { return harness.Call{F: f, Key: key, Value: element} }
+	const phantom = "reported that a set has an element that was never added"
+	return []harness.Clause{
+		{Rule: "A new set does not contain an element", Call: call(contains, 7), Want: mismatch, Breach: phantom},
+		{Rule: "Adding a new element returns true", Call: call(add, 7), Want: success, Breach: phantom},
+		{Rule: "A set contains the added element", Call: call(contains, 7), Want: success, Tolerated: mismatch},
+		{Rule: "A set does not contain another element", Call: call(contains, 8), Want: mismatch, Breach: phantom},
+		{Rule: "Removing another element returns false", Call: call(remove, 8), Want: mismatch, Breach: phantom},
+		{Rule: "Removing the added element returns true", Call: call(remove, 7), Want: success, Tolerated: mismatch},
+	}
+}
+
 func queueContract(key string) []harness.Clause {
 	take := harness.Call{F: dequeue, Key: key}
 	seven := []string{"7"}

@@ -50,10 +50,17 @@ func TestServersThatLackOperations(t *testing.T) {
 		p.typed(contractRun+"--runs 2 --speaks http"+partial+"read-only", 2, "does not support write", "response 404 Not Found", "--call")
 	})
 	run("reads are stale", func(p project) {
-		said := p.typed(contractRun+"--promises converges --require converges --speaks http"+partial+"late", 0)
+		said := p.typed(contractRun+"--speaks http"+partial+"late", 1, "VIOLATION")
 		if p.typed("grep -m1 cas results/runs/latest/history.jsonl", 0); strings.Contains(said, "compare-and-set:") {
 			p.Errorf("an operation was left out:\n%s", said)
 		}
+	})
+	run("the first writes fail", func(p project) {
+		p.typed("capsize contract --speaks http"+partial+"electing", 0, "✓ A write succeeds")
+	})
+	run("there is no template", func(p project) {
+		calls := "--no-contract --call 'read=GET /registers/{key}' --call 'write=PUT /registers/{key} {value}' --empty-if ^404"
+		p.typed(contractRun+calls+partial+"no-query", 0, noCAS)
 	})
 	run("Redis without EVAL", func(p project) {
 		server := "--speaks redis" + partial + "no-eval"
@@ -65,6 +72,6 @@ func TestServersThatLackOperations(t *testing.T) {
 		nativetest.Need(p.T, "/usr/bin/python3")
 		p.write("client.py", strings.Replace(readFile(p.T, root+"/targets/program/examples/client.py"), "def answer(call):\n",
 			"def answer(call):\n    if call['f'] == 'cas':\n        return {'unsupported': True}\n", 1))
-		p.typed(contractRun+"--time-limit 3s -c 2 --client '/usr/bin/python3 {here}/client.py'"+partial+"no-query", 0, noCAS, `response {"unsupported": true}`)
+		p.typed(contractRun+"--time-limit 2s -c 2 --client '/usr/bin/python3 {here}/client.py'"+partial+"no-query", 0, noCAS, `response {"unsupported": true}`)
 	})
 }

@@ -56,7 +56,7 @@ func (t *target) ContractAdvice(f string) string {
 	return "choose another --workload, or use --client COMMAND"
 }
 
-// Examine starts the cluster of a user's server, and tests each rule of the workload's contract on the first node that serves clients.
+// Examine starts the cluster of a user's server, and tests each rule of the workload's contract on one node that serves clients.
 // It tells each rule, and how it was broken, or nil. An error means that it could not continue.
 //
 // Unlike the check before a run, it tolerates nothing: a response that is still stale after the operation timeout breaks its rule.
@@ -82,7 +82,7 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	}
 	defer func() { err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx))) }()
 
-	e := examination{test: test, node: cluster.Nodes()[0], tell: tell}
+	e := examination{test: test, node: writableNode(ctx, test, cluster), tell: tell}
 	e.examiner = harness.NewExaminer(test, e.node)
 	defer e.examiner.Close()
 	clauses := test.Workload.Contract(reservedKey)
@@ -120,6 +120,42 @@ func startForContract(ctx context.Context, test harness.Test, extraLine chan<- e
 	return test.Target.Start(starting, harness.Env{Nodes: test.Nodes, Event: report, Servers: built})
 }
 
+// How long, and how often, writableNode looks for a node.
+const (
+	electionTimeout = 5 * time.Second
+	electionPoll    = 100 * time.Millisecond
+)
+
+// writableNode returns a node that responds to a write, or else the first node that serves clients. A cluster may be ready for reads
+// before it has elected a leader, and only the leader may accept writes.
+func writableNode(ctx context.Context, test harness.Test, cluster harness.Cluster) harness.Node {
+	roles := harness.RolesOf(cluster.Nodes())
+	serving := slices.DeleteFunc(slices.Clone(cluster.Nodes()), func(n harness.Node) bool { return !roles.Serves(n.Name()) })
+	write := test.Workload.Contract(reservedKey + "-writable")[1]
+
+	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
+	defer cancel()
+	for {
+		unsupported := 0
+		for _, n := range serving {
+			examiner := harness.NewExaminer(test, n)
+			outcome := examiner.Try(ctx, write).Outcome
+			examiner.Close()
+
+			switch outcome {
+			case harness.CallFailed, harness.CallUnknown:
+			case harness.CallUnsupported:
+				unsupported++
+			default:
+				return n
+			}
+		}
+		if unsupported == len(serving) || !harness.Wait(ctx, electionPoll) {
+			return serving[0]
+		}
+	}
+}
+
 // examination is the state of [Examine].
 type examination struct {
 	test     harness.Test
@@ -133,6 +169,9 @@ func (e examination) whileHealthy(ctx context.Context, clauses []harness.Clause)
 	responses := make([]harness.Response, len(clauses))
 	supported := map[string]bool{}
 	for i, c := range clauses {
+		if c.Tests != "" && !supported[c.Tests] && e.test.Workload.Optional[c.Tests] != "" {
+			continue // it would wait for the effect of a call that had none
+		}
 		responses[i] = e.examiner.Try(ctx, c)
 		if responses[i].Outcome != harness.CallUnsupported {
 			supported[c.Call.F] = true
@@ -145,6 +184,7 @@ func (e examination) whileHealthy(ctx context.Context, clauses []harness.Clause)
 	var missing []string
 	for i, c := range clauses {
 		switch f := c.Operation(); {
+		case responses[i].Outcome == "": // it was skipped
 		case supported[f] || e.test.Workload.Optional[f] == "":
 			e.tell(c.Rule, breach(c, responses[i]))
 		case !slices.Contains(missing, f):

@@ -4,6 +4,7 @@
 //	no-query    ignores the query, so a compare-and-set is a write
 //	always-200  is no-query, and reports errors with status 200
 //	read-only   responds to writes with 404
+//	electing    is complete, but its first writes fail
 //	late        is complete, but reads show a write only after a second
 //	no-eval     speaks the Redis protocol, with GET and SET only
 package main
@@ -18,6 +19,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -25,6 +27,7 @@ var (
 	mode    = os.Args[1]
 	values  sync.Map
 	visible = &values // what reads see
+	writes  atomic.Int32
 )
 
 func main() {
@@ -65,7 +68,10 @@ func write(w http.ResponseWriter, r *http.Request) {
 	case mode == "read-only":
 		http.NotFound(w, r)
 		return
-	case mode != "late" || old == "":
+	case mode == "electing" && writes.Add(1) <= 5:
+		http.Error(w, "no leader", http.StatusInternalServerError)
+		return
+	case mode != "late" && mode != "electing" || old == "":
 		values.Store(key, string(body))
 	case !values.CompareAndSwap(key, old, string(body)):
 		w.WriteHeader(http.StatusConflict)
@@ -77,7 +83,9 @@ func write(w http.ResponseWriter, r *http.Request) {
 			visible.Store(key, latest)
 		})
 	}
-	w.WriteHeader(http.StatusNoContent)
+	if mode == "whole-uri" {
+		w.WriteHeader(http.StatusNoContent)
+	}
 }
 
 func serveRedis() error {
