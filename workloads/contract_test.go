@@ -225,7 +225,7 @@ func TestARunWithNothingToTestIsRefused(t *testing.T) {
 
 func TestWhatDoesNotCountAgainstAServer(t *testing.T) {
 	for name, behave := range map[string]behavior{
-		"a follower that rejects writes": func(_ context.Context, node string, call harness.Call, serve func() (harness.Result, error)) (harness.Result, error) {
+		"a read-only follower": func(_ context.Context, node string, call harness.Call, serve func() (harness.Result, error)) (harness.Result, error) {
 			if node == "n1" && call.F != "read" {
 				return harness.Result{}, errNoSuchCommand
 			}
@@ -258,12 +258,13 @@ func TestWhatDoesNotCountAgainstAServer(t *testing.T) {
 func TestTheCheckOutlastsAnElection(t *testing.T) {
 	for election, leftOut := range map[time.Duration]int{3 * time.Second: 1, time.Hour: 0} {
 		elected := sync.OnceValue(func() time.Time { return time.Now().Add(election) })
-		run := runAgainst(t, workloads.Register(), func(ctx context.Context, node string, call harness.Call, serve func() (harness.Result, error)) (harness.Result, error) {
+		electing := func(ctx context.Context, node string, call harness.Call, serve func() (harness.Result, error)) (harness.Result, error) {
 			if call.F != "read" && !harness.Wait(ctx, time.Until(elected())) {
 				return harness.Result{}, ctx.Err()
 			}
 			return responding("cas", nil, nil)(ctx, node, call, serve)
-		})
+		}
+		run := runAgainst(t, workloads.Register(), electing)
 		if run.err != nil || len(run.LeftOut) != leftOut || run.took > 6*time.Second {
 			t.Errorf("with an election of %s: left out %v after %s (%v)", election, run.LeftOut, run.took, run.err)
 		}
