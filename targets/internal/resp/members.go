@@ -17,11 +17,12 @@ type member struct {
 
 // parseMembers reads lines of the form "ID IP:PORT@BUS FLAGS PRIMARY PING PONG EPOCH LINK SLOTS...", and skips any other.
 func parseMembers(text string) []member {
-	const firstSlot = 8
 	var members []member
 	for line := range strings.Lines(text) {
 		fields := strings.Fields(line)
-		if len(fields) < firstSlot {
+		// Some servers omit the epoch, so the position of the link state varies.
+		link := slices.IndexFunc(fields, func(field string) bool { return field == "connected" || field == "disconnected" })
+		if link < 3 {
 			continue
 		}
 		address, _, _ := strings.Cut(fields[1], "@")
@@ -29,7 +30,7 @@ func parseMembers(text string) []member {
 		members = append(members, member{
 			address: address,
 			myself:  slices.Contains(flags, "myself"),
-			primary: slices.Contains(flags, "master") && !slices.Contains(flags, "fail") && len(fields) > firstSlot,
+			primary: slices.Contains(flags, "master") && !slices.Contains(flags, "fail") && len(fields) > link+1,
 		})
 	}
 	return members

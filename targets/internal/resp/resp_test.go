@@ -120,13 +120,14 @@ b2 10.77.0.2:6379@16379,db2 master,fail? - 0 0 2 connected 5461-10922 [93->-a1]
 c3 10.77.0.3:6379@16379 master,fail - 0 0 3 disconnected 10923-16383
 d4 10.77.0.4:6379@6379 slave a1 0 0 connected 0-16383
 e5 10.77.0.5:6379@16379 master - 0 0 0 connected
-not a member
+f6 n6:6379@6379 master - 0 0 connected 0-16383
+not connected
 `
 
 func TestParseMembers(t *testing.T) {
 	want := []member{
 		{address: "10.77.0.1:6379", myself: true, primary: true}, {address: "10.77.0.2:6379", primary: true},
-		{address: "10.77.0.3:6379"}, {address: "10.77.0.4:6379"}, {address: "10.77.0.5:6379"},
+		{address: "10.77.0.3:6379"}, {address: "10.77.0.4:6379"}, {address: "10.77.0.5:6379"}, {address: "n6:6379", primary: true},
 	}
 	if got := parseMembers(clusterNodes); !slices.Equal(got, want) {
 		t.Errorf("got %+v", got)
@@ -148,6 +149,7 @@ func TestTraits(t *testing.T) {
 			"n1 CLUSTER": "-ERR This instance has cluster support disabled", "n1 INFO": bulk("role:master\r\n"),
 			"n1 ROLE": role, "n1 MULTI": "+OK", "n1 EXEC": "*0",
 		}},
+		"out of memory": {want: Traits{HasRole: true}, replies: replies{"n1 ROLE": role, "n1 MULTI": "+OK", "n1 EXEC": "-OOM no"}},
 		"Redis Cluster": {want: Traits{Clustered: true}, replies: replies{"n1 CLUSTER": bulk(clusterNodes)}},
 		"no leader yet": {fails: true, replies: replies{"n1 CLUSTER": "-CLUSTERDOWN The cluster is down"}},
 		"no server yet": {fails: true, replies: replies{"n1 PING": ""}},

@@ -103,13 +103,16 @@ func (s *Server) probe(ctx context.Context, dial nodes.Dialer) (Traits, error) {
 	}
 
 	hasRole, err := s.optional(ctx, dial, func(l *Line) error {
-		for _, command := range []string{"ROLE", "MULTI", "ROLE"} {
-			if _, err := l.Do(command); err != nil {
+		for _, command := range []string{"ROLE", "MULTI", "ROLE", "EXEC"} {
+			_, err := l.Do(command)
+			if Refused(err) { // such as OOM: the server knows the command
+				return nil
+			}
+			if err != nil {
 				return err
 			}
 		}
-		_, err := l.Do("EXEC")
-		return err
+		return nil
 	})
 	return Traits{Replicated: Fields(replication)["role"] != "", HasRole: hasRole}, err
 }
