@@ -34,6 +34,7 @@ func TestRemedyFitsTheCause(t *testing.T) {
 		"read-only file system":   {"http", loggedFailure{exitCode(1), "open /var/db: Read-only file system"}, "{data}"},
 		"missing file":            {"http", loggedFailure{exitCode(1), "open /home/a.conf: no such file or directory"}, "--show"},
 		"not listening":           {"http", loggedFailure{refused, "snapshot not found"}, "--port"},
+		"unformed Redis Cluster":  {"redis", loggedFailure{errors.New("CLUSTERDOWN Hash slot not served"), ""}, "--formed"},
 		"wrong login":             {"http", loggedFailure{denied, ""}, "--login"},
 		"protocol without logins": {"etcd", loggedFailure{denied, ""}, ""},
 		"HTTP status":             {"http", loggedFailure{errors.New("404 Not Found"), ""}, ""},

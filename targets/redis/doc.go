@@ -32,6 +32,10 @@
 //
 // None of these settings promises a guarantee during a failover, because Redis does not promise any.
 //
+// # Other servers
+//
+// [Protocol] uses the same client for any server that speaks the Redis protocol, including Redis Cluster.
+//
 // # Reads
 //
 // Replicas are stale by design, so each read is sent in a transaction with the ROLE command and fails if the node is

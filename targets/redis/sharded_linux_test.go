@@ -26,7 +26,7 @@ func startRedisCluster(t *testing.T) harness.Cluster {
 	target, err := program.Target(plans.Plan{
 		Speaks: "redis",
 		Run:    strings.Fields("redis-server --protected-mode no --cluster-enabled yes --cluster-node-timeout 2000 --repl-diskless-sync-delay 0"),
-		Formed: "redis-cli --cluster create $(echo {all:{ip}:6379} | tr , ' ') --cluster-replicas 1 --cluster-yes",
+		Formed: "redis-cli --cluster create {all-spaced:{ip}:6379} --cluster-replicas 1 --cluster-yes",
 	})
 	if err != nil {
 		t.Fatal(err)
