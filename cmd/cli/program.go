@@ -41,6 +41,7 @@ func (p serverFlags) bind(flags *pflag.FlagSet) {
 		"`REQUEST` template or shell command whose result names the leader of your cluster, such as 'GET /status -> .leader.id'")
 	flags.StringArrayVar(&p.Files, "file", p.Files,
 		"write a file on each node before your server starts, as `PATH=CONTENT` (repeatable); the content may contain placeholders")
+	flags.Var(commandFlag{&p.Entrypoint}, "entrypoint", "command that replaces the entrypoint of your server's --image")
 	flags.IntVar(&p.Port, "port", p.Port, "port that your server listens on (default: the protocol's standard port, or 8080)")
 	flags.StringVar(&p.Login, "login", p.Login,
 		"credentials that clients use to log in to your server, as `USER:PASSWORD/DB`; each part is optional")

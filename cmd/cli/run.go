@@ -153,7 +153,7 @@ func (a *app) runCommand() *cobra.Command {
 func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan, error) {
 	planFlags{&p}.remember(c.Flags())
 	args = a.takeCommand(c, args, &p)
-	if p.IsProgram() && p.Run == nil && len(args) > 0 && !plans.IsFile(args[0]) {
+	if p.IsProgram() && p.Run == nil && p.Image == "" && len(args) > 0 && !plans.IsFile(args[0]) {
 		return p, advice.Refuse(`you passed flags for testing your own server, but no server command after "--"`).
 			Try("end the command line with -- " + plans.Command(args).String())
 	}

@@ -84,7 +84,7 @@ func (c Command) Name() string {
 
 // IsProgram reports whether the plan describes its server itself, instead of naming a target.
 func (p Plan) IsProgram() bool {
-	return len(p.Run)+len(p.Client)+len(p.Show)+len(p.Calls)+len(p.Headers)+len(p.Files)+len(p.Roles) > 0 ||
+	return len(p.Run)+len(p.Entrypoint)+len(p.Client)+len(p.Show)+len(p.Calls)+len(p.Headers)+len(p.Files)+len(p.Roles) > 0 ||
 		p.Speaks+p.Login+p.Promises+p.Empty+p.Formed+p.StopSignal+p.EmptyIf+p.MismatchIf+p.FailedIf+p.Ready+p.Leader != "" ||
 		p.Port != 0 || p.Failover != 0
 }
@@ -96,6 +96,7 @@ func (p Plan) Server() Plan {
 		Login: p.Login, Promises: p.Promises, Show: p.Show, Env: p.Env, Runtime: p.Runtime, Image: p.Image, StartTimeout: p.StartTimeout,
 		StopSignal: p.StopSignal, Failover: p.Failover, Calls: p.Calls, Headers: p.Headers, EmptyIf: p.EmptyIf,
 		MismatchIf: p.MismatchIf, FailedIf: p.FailedIf, Files: p.Files, Ready: p.Ready, Leader: p.Leader, NoContract: p.NoContract, Roles: p.Roles,
+		Entrypoint: p.Entrypoint,
 	}
 }
 
@@ -104,7 +105,12 @@ func (p Plan) Commands() (lines []string) {
 	if !p.IsProgram() {
 		return nil
 	}
+	return p.commands()
+}
+
+func (p Plan) commands() (lines []string) {
 	for _, key := range [][2]string{
+		{"image", p.Image}, {"entrypoint", p.Entrypoint.String()},
 		{"run", p.Run.String()}, {"empty", p.Empty}, {"formed", p.Formed}, {"client", p.Client.String()},
 		{"ready", p.Ready}, {"leader", p.Leader}, {"login", p.Login}, {"headers", Command(p.Headers).String()},
 		{"show", Command(p.Show).String()}, {"env", Command(p.Env).String()}, {"files", Command(p.Files).String()},
@@ -121,14 +127,7 @@ func (p Plan) Commands() (lines []string) {
 	}
 
 	for _, role := range p.Roles {
-		own := role.Plan.Commands()
-		if !role.Plan.IsProgram() && len(role.Plan.Env) > 0 { // they may pass the user's secrets to the role
-			own = append(own, "env: "+Command(role.Plan.Env).String())
-		}
-		if role.Plan.Image != "" {
-			own = append(own, "image: "+role.Plan.Image)
-		}
-		for _, line := range own {
+		for _, line := range role.Plan.commands() {
 			lines = append(lines, role.Name+"."+line)
 		}
 	}

@@ -36,6 +36,7 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 		return p, p, err
 	}
 	p.Target = target.Name()
+	p.Roles = p.Roles.withSizesOf(target)
 	if p.Seed == nil {
 		p.Seed = new(rand.Uint64N(1_000_000)) //nolint:forbidigo // the only random choice without a seed; it is the seed, and is printed
 	}
@@ -99,7 +100,7 @@ func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 		OpTimeout: t.OpTimeout,
 	}
 	// The HTTP client can make any call, so it does not show which datatypes the server has.
-	canAppend := given.Speaks != "http" && slices.Contains(c.ServedBy(target), telling)
+	canAppend := given.Speaking().Speaks != "http" && slices.Contains(c.ServedBy(target), telling)
 	if canAppend && rand.New(rand.NewPCG(seed, 1)).IntN(2) == 0 {
 		p.Workload = telling
 	}

@@ -89,7 +89,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 
 // Text returns the plan as a file has it.
 func (p Plan) Text() []byte {
-	text, err := yaml.Dump(p)
+	text, err := yaml.Dump(p.withNodesInRole())
 	if err != nil {
 		panic(fmt.Sprintf("a plan is text and numbers: %v", err))
 	}
@@ -218,6 +218,9 @@ func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err
 		return err
 	case key.Value == "run":
 		p.Run, err = f.command(value)
+		return err
+	case key.Value == "entrypoint":
+		p.Entrypoint, err = f.command(value)
 		return err
 	case key.Value == "client":
 		p.Client, err = f.command(value)

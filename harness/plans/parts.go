@@ -81,6 +81,11 @@ func (c Parts) TargetOf(p Plan) (harness.Target, error) {
 		return nil, err
 	}
 	p.Workload = p.WorkloadName()
+
+	var err error
+	if p.Roles, err = c.withTargets(p.Roles); err != nil {
+		return nil, err
+	}
 	return c.Program(p)
 }
 

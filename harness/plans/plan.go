@@ -54,7 +54,9 @@ type Plan struct {
 	Leader string `yaml:"leader,omitempty"`
 	// NoContract skips the check that the server's operations mean what capsize assumes.
 	NoContract bool `yaml:"no_contract,omitempty"`
-	// Roles describes a cluster whose nodes run different servers. It replaces Run.
+	// Entrypoint replaces the entrypoint of Image. For a program that is an image, Run replaces only the image's command.
+	Entrypoint Command `yaml:"entrypoint,omitempty"`
+	// Roles describes a cluster whose nodes run different servers. It replaces Run, and Nodes overrides the size of the role that speaks.
 	Roles Roles `yaml:"roles,omitempty"`
 
 	Workload      string         `yaml:"workload,omitempty"`

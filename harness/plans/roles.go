@@ -1,12 +1,15 @@
 package plans
 
 import (
+	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/nemesis"
 )
 
 // Role is a group of nodes that run the same server.
@@ -14,15 +17,114 @@ type Role struct {
 	Name string
 	// Plan describes the server, as Run, Target or Image, and how many Nodes run it. It has only the keys that describe a server.
 	Plan Plan
+	// Target is the target that Plan names. Only the roles that Parts.Program receives have it.
+	Target harness.Target
 }
+
+// Speaks reports whether the role has a protocol or a client, so that the clients of the workload go to its nodes.
+func (r Role) Speaks() bool { return r.Plan.Speaks != "" || len(r.Plan.Client)+len(r.Plan.Calls) > 0 }
 
 // Roles is a mapping in a plan file, in which the order matters: roles start in that order.
 type Roles []Role
 
 // roleKeys are the keys of a plan that a role can have.
 var roleKeys = []string{
-	"run", "target", "image", "nodes", "port", "env", "files", "show", "empty", "formed", "ready", "leader", "stop_signal",
+	"run", "target", "image", "entrypoint", "nodes", "port", "env", "files", "show", "empty", "formed", "ready", "leader", "stop_signal",
 	"speaks", "client", "login", "calls", "headers", "empty_if", "mismatch_if", "failed_if",
+}
+
+// Speaking returns the plan of the role that speaks, or p itself if there is none.
+func (p Plan) Speaking() Plan {
+	if i := slices.IndexFunc(p.Roles, Role.Speaks); i >= 0 {
+		return p.Roles[i].Plan
+	}
+	return p
+}
+
+// totalNodes returns the size of the cluster of a complete plan. With roles, Plan.Nodes counts only those of the role that speaks.
+func (p Plan) totalNodes() int {
+	total := p.Nodes
+	for _, role := range p.Roles {
+		if !role.Speaks() {
+			total += role.Plan.Nodes
+		}
+	}
+	return total
+}
+
+// withNodes returns the roles with another number of nodes for one of them.
+func (r Roles) withNodes(i, nodes int) Roles {
+	r = slices.Clone(r)
+	r[i].Plan.Nodes = nodes
+	return r
+}
+
+// withSizesOf returns the roles with the number of nodes that a target gives to those that do not speak.
+func (r Roles) withSizesOf(target harness.Target) Roles {
+	for i, role := range r {
+		if known, found := harness.AboutOf(target).Roles.Named(role.Name); found && !role.Speaks() {
+			r = r.withNodes(i, len(known.Nodes))
+		}
+	}
+	return r
+}
+
+// withNodesInRole moves Plan.Nodes into the role that speaks. In a file, it would override that role's own key unnoticed.
+func (p Plan) withNodesInRole() Plan {
+	if i := slices.IndexFunc(p.Roles, Role.Speaks); i >= 0 && p.Nodes != 0 {
+		p.Roles = p.Roles.withNodes(i, p.Nodes)
+		p.Nodes = 0
+	}
+	return p
+}
+
+// smallerRoles returns the plans in which one of the roles that do not speak has fewer nodes.
+func (p Plan) smallerRoles() []Smaller {
+	var all []Smaller
+	for i, role := range p.Roles {
+		if role.Speaks() {
+			continue
+		}
+		for _, n := range fewer(role.Plan.Nodes, 1) {
+			q := p
+			q.Roles = p.Roles.withNodes(i, n)
+			all = append(all, Smaller{q, harness.Counted(n, role.Name+" node")})
+		}
+	}
+	return all
+}
+
+// withTargets returns the roles with the targets that they name. It refuses a name that faults could not select.
+func (c Parts) withTargets(roles Roles) (Roles, error) {
+	roles = slices.Clone(roles)
+	for i, role := range roles {
+		if err := nemesis.CheckRoleName(role.Name); err != nil {
+			return nil, refused(err, "rename the role, for example to app or db")
+		}
+		if role.Plan.Target == "" || len(role.Plan.Run) > 0 { // Parts.Program refuses a role with both
+			continue
+		}
+		var err error
+		if roles[i].Target, err = c.Target(role.Plan.Target); err != nil {
+			return nil, fmt.Errorf("role %s: %w", role.Name, err)
+		}
+	}
+	return roles, nil
+}
+
+// KeysForRoles returns the keys that the plan sets and that a role can have.
+func (p Plan) KeysForRoles() []string {
+	var set []string
+	for i, key := range keys {
+		if field := reflect.ValueOf(p).Field(i); slices.Contains(roleKeys, key) && !isEmpty(field) {
+			set = append(set, key)
+		}
+	}
+	return set
+}
+
+func isEmpty(field reflect.Value) bool {
+	return field.IsZero() || field.Kind() == reflect.Slice && field.Len() == 0
 }
 
 // MarshalYAML writes the roles as a mapping, each with the keys that it sets.
@@ -36,8 +138,8 @@ func (r Roles) MarshalYAML() (any, error) {
 
 		own := &yaml.Node{Kind: yaml.MappingNode}
 		for pair := range slices.Chunk(whole.Content, 2) {
-			isEmpty := pair[1].Kind == yaml.ScalarNode && pair[1].Value == ""
-			if slices.Contains(roleKeys, pair[0].Value) && !isEmpty {
+			isBlank := pair[1].Kind == yaml.ScalarNode && pair[1].Value == ""
+			if slices.Contains(roleKeys, pair[0].Value) && !isBlank {
 				own.Content = append(own.Content, pair...)
 			}
 		}

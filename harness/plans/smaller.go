@@ -32,7 +32,7 @@ const (
 
 // Size returns what counts when plans are compared.
 func (p Plan) Size() string {
-	parts := []string{harness.Counted(len(p.Schedule), "fault"), harness.Counted(p.Nodes, "node"),
+	parts := []string{harness.Counted(len(p.Schedule), "fault"), harness.Counted(p.totalNodes(), "node"),
 		harness.Counted(p.Clients(), "client")}
 	if p.Keys > 0 {
 		parts = append(parts, harness.Counted(p.Keys, "key"))
@@ -180,10 +180,15 @@ func (p Plan) Smaller() []Smaller {
 		delete(usual, name)
 		add("default tuning for "+name, func(q *Plan) { q.Tuning = usual.String() })
 	}
+	node := "node"
+	if i := slices.IndexFunc(p.Roles, Role.Speaks); i >= 0 {
+		node = p.Roles[i].Name + " node"
+	}
 	for _, n := range fewer(p.Nodes, 1) {
 		clients := strconv.Itoa(p.Clients()) // they stay when nodes go
-		add(harness.Counted(n, "node"), func(q *Plan) { q.Nodes, q.Concurrency = n, clients })
+		add(harness.Counted(n, node), func(q *Plan) { q.Nodes, q.Concurrency = n, clients })
 	}
+	all = append(all, p.smallerRoles()...)
 	for _, n := range fewer(p.Clients(), 1) {
 		add(harness.Counted(n, "client"), func(q *Plan) { q.Concurrency = strconv.Itoa(n) })
 	}

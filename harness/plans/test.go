@@ -32,8 +32,8 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 	if p.Nodes < 1 {
 		return harness.Test{}, advice.Refuse("invalid node count %d: a cluster needs at least 1 node", p.Nodes)
 	}
-	if most := mostNodes(p.Runtime); p.Nodes > most {
-		return harness.Test{}, advice.Refuse("too many nodes (%d): the limit for this host and runtime is %d", p.Nodes, most).
+	if most := mostNodes(p.Runtime); p.totalNodes() > most {
+		return harness.Test{}, advice.Refuse("too many nodes (%d): the limit for this host and runtime is %d", p.totalNodes(), most).
 			Try(c.set("nodes", "5"))
 	}
 	clients, ok := parseConcurrency(p.Concurrency, p.Nodes)
@@ -60,7 +60,7 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 		return harness.Test{}, advice.Refuse("%s: %v", c.key("tuning"), err)
 	}
 	test := harness.Test{
-		Require: need, Target: target, Workload: workload, Nodes: p.Nodes, Concurrency: clients, Rate: p.Rate, Keys: p.Keys,
+		Require: need, Target: target, Workload: workload, Nodes: p.totalNodes(), Concurrency: clients, Rate: p.Rate, Keys: p.Keys,
 		TimeLimit: p.TimeLimit, OpTimeout: p.OpTimeout, Seed: *p.Seed, FailFast: p.FailFast, Plan: p.Nemesis,
 		Runtime: p.Runtime, Image: p.Image, Env: p.Env, StartTimeout: p.StartTimeout, Tuning: tuning,
 		Without: p.Without, NoContract: p.NoContract,

@@ -25,10 +25,11 @@ type docker struct {
 	reaper       *local.Reaper
 	sandboxImage string
 	images       map[image]images.Resolved
-	overrides    map[string]string // the user's images by process; "" stands for all that have Spec.Image
-	volumes      []string          // the paths of the nodes' volumes, if disks that can forget are mounted in them
+	overrides    map[string]overrides // by role
+	volumes      []string             // the paths of the nodes' volumes, if disks that can forget are mounted in them
 	cannotForget error
 	helpers      atomic.Int64 // how many were made
+	memories     sync.Map     // the memory limit that a process was created with, by its id
 	outputs      sync.Map     // *output by the id of a process
 }
 
@@ -65,18 +66,23 @@ func (d *docker) fetchImages(ctx context.Context) (versions map[string]string, e
 	if d.sandboxImage, err = images.Sandbox(ctx, d.conn.engine, d.Env.Progress); err != nil {
 		return nil, err
 	}
-	d.images, versions = map[image]images.Resolved{}, map[string]string{}
-	processes := d.Spec.Processes(nodes.Member{Name: d.Names[0], Names: d.Names, Cluster: d.ID})
-	if err := d.readOverrides(processes); err != nil {
-		return nil, err
-	}
-	for _, p := range processes {
-		wanted := d.imageOf(p)
-		if _, found := d.images[wanted]; found {
-			continue
-		}
-		if d.images[wanted], err = d.fetchImage(ctx, wanted.name, wanted.override, versions); err != nil {
+
+	d.images = map[image]images.Resolved{}
+	d.overrides = map[string]overrides{}
+	versions = map[string]string{}
+	for _, role := range d.Roles {
+		processes := role.Spec.Processes(nodes.Member{Name: role.Nodes[0], Names: role.Nodes, Cluster: d.ID})
+		if d.overrides[role.Name], err = readOverrides(role.Image, processes); err != nil {
 			return nil, err
+		}
+		for _, p := range processes {
+			wanted := d.imageOf(role, p)
+			if _, found := d.images[wanted]; found {
+				continue
+			}
+			if d.images[wanted], err = d.fetchImage(ctx, role.Spec, wanted.name, wanted.override, versions); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return versions, nil
@@ -85,39 +91,43 @@ func (d *docker) fetchImages(ctx context.Context) (versions map[string]string, e
 // image is the image of a process, and the one that the user wants instead, if any.
 type image struct{ name, override string }
 
-// readOverrides reads Env.Image, which has IMAGE for that of the Spec and PROCESS=IMAGE, with commas between.
-func (d *docker) readOverrides(processes []nodes.Process) error {
-	d.overrides = map[string]string{}
-	for text := range strings.SplitSeq(d.Env.Image, ",") {
+// overrides holds the user's images by process. The key "" stands for all processes that have Spec.Image.
+type overrides map[string]string
+
+// readOverrides reads a comma-separated list of IMAGE, which replaces the image of the Spec, and PROCESS=IMAGE.
+func readOverrides(list string, processes []nodes.Process) (overrides, error) {
+	all := overrides{}
+	for text := range strings.SplitSeq(list, ",") {
 		process, override, named := strings.Cut(text, "=")
 		if !named {
 			process, override = "", text
 		} else if _, err := harness.Find("process", process, processes, func(p nodes.Process) string { return p.Name }); err != nil {
-			return advice.Refuse("--image: %v", err)
+			return nil, advice.Refuse("--image: %v", err)
 		}
-		d.overrides[process] = override
+		all[process] = override
 	}
-	return nil
+	return all, nil
 }
 
-func (d *docker) imageOf(p nodes.Process) image {
+func (d *docker) imageOf(role nodes.Role, p nodes.Process) image {
+	wanted := d.overrides[role.Name]
 	if p.Image == "" {
-		return image{d.Spec.Image, cmp.Or(d.overrides[p.Name], d.overrides[""])}
+		return image{role.Spec.Image, cmp.Or(wanted[p.Name], wanted[""])}
 	}
-	return image{p.Image, d.overrides[p.Name]}
+	return image{p.Image, wanted[p.Name]}
 }
 
 // fetchImage finds, pulls or makes an image, and notes the version of one that capsize does not make.
-func (d *docker) fetchImage(ctx context.Context, name, override string, versions map[string]string) (found images.Resolved, err error) {
+func (d *docker) fetchImage(ctx context.Context, spec nodes.Spec, name, override string, versions map[string]string) (found images.Resolved, err error) {
 	switch {
 	case name == nodes.Sandbox:
 		return images.Resolved{Ref: d.sandboxImage}, nil
 	case name == nodes.Self || name == "" && override == "":
 		found.Ref, err = images.Self(ctx, d.conn.engine, d.Env.Progress)
 		return found, err
-	case name == d.Spec.Image && override == "" && d.Spec.Build != "":
+	case name == spec.Image && override == "" && spec.Build != "":
 		if _, built, err := images.Find(ctx, d.conn.engine, name); err == nil && !built {
-			return found, advice.Error{Err: fmt.Errorf("image %s was not found locally and is not published in any registry", name), Do: d.Spec.Build}
+			return found, advice.Error{Err: fmt.Errorf("image %s was not found locally and is not published in any registry", name), Do: spec.Build}
 		}
 	}
 	if found, err = images.Resolve(ctx, d.conn.engine, name, override, d.Env.Progress); err != nil {

@@ -49,7 +49,7 @@ func TestErrorsOfTheEngineAreExplained(t *testing.T) {
 func TestEngineWithoutLimits(t *testing.T) {
 	able, unable := &engine.Engine{CPUs: 2, Memory: 1 << 30, LimitsCPU: true, LimitsMemory: true, Freezes: true}, &engine.Engine{CPUs: 2, Memory: 1 << 30}
 	for _, e := range []*engine.Engine{able, unable} {
-		d := &docker{conn: &connection{engine: e}}
+		d := &docker{Job: nodes.Job{Roles: make([]nodes.Role, 1)}, conn: &connection{engine: e}}
 		if limited := d.cpuTime() > 0; limited != e.LimitsCPU {
 			t.Errorf("%d ns of CPU time on %+v", d.cpuTime(), e)
 		}

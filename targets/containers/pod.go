@@ -64,11 +64,16 @@ func (d *docker) MakeNode(ctx context.Context, node string) (made nodes.Place, e
 	if made.Sandbox, err = d.makeSandbox(ctx, node, token); err != nil {
 		return made, fmt.Errorf("cannot start the sandbox container of %s: %w", node, err)
 	}
-	if err := d.readAddresses(ctx, &made); err != nil {
+	if err := d.readAddresses(ctx, &made, d.publishedPorts(node)); err != nil {
 		return made, fmt.Errorf("cannot inspect the sandbox container of %s: %w", node, err)
 	}
 	made.Disk, made.Agent = dataFolder, agent.Dial(made.Addresses[agentPort], token)
 	return made, nil
+}
+
+// publishedPorts returns the ports of a node to which this process connects.
+func (d *docker) publishedPorts(node string) []int {
+	return append([]int{agentPort}, d.RoleOf(node).Spec.Ports...)
 }
 
 // newToken returns a secret for an agent and this harness.
@@ -82,7 +87,7 @@ func newToken() string {
 func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string, err error) {
 	published := dockernet.PortMap{}
 	exposed := []string{}
-	for _, port := range append([]int{agentPort}, d.Spec.Ports...) {
+	for _, port := range d.publishedPorts(node) {
 		at, _ := dockernet.PortFrom(uint16(port), dockernet.TCP)
 		published[at] = []dockernet.PortBinding{{HostIP: netip.MustParseAddr("127.0.0.1")}}
 		exposed = append(exposed, at.String())
@@ -149,7 +154,7 @@ func boundedLog() container.LogConfig {
 }
 
 // readAddresses reads the address of a sandbox, and those at which its ports can be reached from here.
-func (d *docker) readAddresses(ctx context.Context, n *nodes.Place) error {
+func (d *docker) readAddresses(ctx context.Context, n *nodes.Place, ports []int) error {
 	seen, err := d.conn.docker.ContainerInspect(ctx, n.Sandbox, client.ContainerInspectOptions{})
 	if err != nil {
 		return err
@@ -166,7 +171,7 @@ func (d *docker) readAddresses(ctx context.Context, n *nodes.Place) error {
 			n.Addresses[int(port.Num())] = "127.0.0.1:" + b.HostPort
 		}
 	}
-	for _, port := range append([]int{agentPort}, d.Spec.Ports...) {
+	for _, port := range ports {
 		if d.conn.engine.Container != "" {
 			n.Addresses[port] = netip.AddrPortFrom(n.Address, uint16(port)).String()
 		}
@@ -179,14 +184,15 @@ func (d *docker) readAddresses(ctx context.Context, n *nodes.Place) error {
 
 // MakeProcess creates the container of a process in the network namespace of its node's sandbox.
 func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) (id string, err error) {
+	role := d.RoleOf(node)
 	request := testcontainers.ContainerRequest{
-		Name: d.name(node) + "-" + p.Name, Image: images.FullName(d.images[d.imageOf(p)].Ref), Env: p.Env,
+		Name: d.name(node) + "-" + p.Name, Image: images.FullName(d.images[d.imageOf(role, p)].Ref), Cmd: p.Args, Env: p.Env,
 		Labels: d.labels(labelNode, node, labelRole, p.Name),
 		Files:  files(p),
 		ConfigModifier: func(config *container.Config) {
 			config.User = p.User
 			if p.Executable != "" {
-				config.WorkingDir = d.Spec.Data // as in the other runtimes
+				config.WorkingDir = role.Spec.Data // as in the other runtimes
 			}
 			config.StopSignal = p.StopSignal // if it is empty, the engine takes the image's
 			config.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
@@ -198,11 +204,11 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 				host.PidMode = container.PidMode(host.NetworkMode)
 			}
 			host.LogConfig = boundedLog()
-			host.Memory = d.memory()
+			host.Memory = d.memory(role.Spec)
 			host.MemorySwap = host.Memory
 			host.NanoCPUs = d.cpuTime()
-			if d.Spec.Data != "" {
-				host.Mounts = []mount.Mount{d.diskAt(node, d.Spec.Data)}
+			if role.Spec.Data != "" {
+				host.Mounts = []mount.Mount{d.diskAt(node, role.Spec.Data)}
 			}
 		},
 	}
@@ -210,7 +216,10 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 		request.Entrypoint, request.Cmd = p.Command[:1], p.Command[1:]
 	}
 	if p.Executable != "" {
-		if err := addBuiltServer(&request, p.Executable, d.Spec.Shown); err != nil {
+		addBuiltServer(&request, p.Executable)
+	}
+	if p.Image == "" {
+		if err := addShownFiles(&request, role.Spec.Shown); err != nil {
 			return "", err
 		}
 	}
@@ -225,6 +234,7 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 	made, err := d.conn.provider.CreateContainer(ctx, request)
 	if made != nil {
 		id = made.GetContainerID()
+		d.memories.Store(id, d.memory(role.Spec))
 	}
 	return id, err
 }

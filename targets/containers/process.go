@@ -123,6 +123,11 @@ const minMemory = 6 << 20
 // CanSqueeze returns an error for limits that the engine does not accept.
 func (d *docker) CanSqueeze(s harness.Squeeze) error {
 	cores := float64(d.conn.engine.CPUs)
+	var memory int64
+	for _, role := range d.Roles {
+		memory = max(memory, d.memory(role.Spec))
+	}
+
 	switch {
 	case s.CPUs > 0 && !d.conn.engine.LimitsCPU:
 		return errors.New("this Docker engine cannot limit CPU time: in rootless mode, systemd must delegate " +
@@ -133,27 +138,31 @@ func (d *docker) CanSqueeze(s harness.Squeeze) error {
 		return fmt.Errorf("invalid CPU limit %g: must be between 0.01 and %g cores (the number available to Docker)", s.CPUs, cores)
 	case s.Memory != 0 && s.Memory < minMemory:
 		return fmt.Errorf("invalid memory limit of %d bytes: Docker requires at least 6 MB", s.Memory)
-	case s.Memory > d.memory():
-		return fmt.Errorf("invalid memory limit of %d bytes: the limit exceeds the node's total memory of %d bytes", s.Memory, d.memory())
+	case s.Memory > memory:
+		return fmt.Errorf("invalid memory limit of %d bytes: the limit exceeds the node's total memory of %d bytes", s.Memory, memory)
 	}
 	return nil
 }
 
 // Limit changes the limits of a container. The engine leaves one that is 0 as it is.
 func (d *docker) Limit(ctx context.Context, id string, s harness.Squeeze) error {
-	limits := container.Resources{NanoCPUs: int64(s.CPUs * 1e9), Memory: s.Memory, MemorySwap: s.Memory}
+	stored, _ := d.memories.Load(id)
+	total, _ := stored.(int64)
+	memory := min(s.Memory, total) // another role may have more
+
+	limits := container.Resources{NanoCPUs: int64(s.CPUs * 1e9), Memory: memory, MemorySwap: memory}
 	if s == (harness.Squeeze{}) {
-		limits = container.Resources{NanoCPUs: d.cpuTime(), Memory: d.memory(), MemorySwap: d.memory()}
+		limits = container.Resources{NanoCPUs: d.cpuTime(), Memory: total, MemorySwap: total}
 	}
 	_, err := d.conn.docker.ContainerUpdate(ctx, id, client.ContainerUpdateOptions{Resources: &limits})
 	return err
 }
 
-// memory is the memory limit of each process. There always is one, because Docker cannot remove a limit that was set
+// memory is the memory limit of each process of a Spec. There always is one, because Docker cannot remove a limit that was set
 // on a container created without one.
-func (d *docker) memory() int64 {
-	if d.Spec.Memory > 0 {
-		return d.Spec.Memory
+func (d *docker) memory(spec nodes.Spec) int64 {
+	if spec.Memory > 0 {
+		return spec.Memory
 	}
 	return d.conn.engine.Memory
 }

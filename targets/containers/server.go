@@ -10,14 +10,18 @@ import (
 // serverDir is where a container has the executable of a nodes.Process.
 const serverDir = "/usr/local/bin/"
 
-// addBuiltServer makes a container run an executable of this machine, and copies the shown files into it.
-func addBuiltServer(request *testcontainers.ContainerRequest, executable string, shownFiles []string) error {
-	add := func(from, to string) {
-		request.Files = append(request.Files, testcontainers.ContainerFile{HostFilePath: from, ContainerFilePath: to, FileMode: 0o555})
-	}
+// addBuiltServer makes a container run an executable of this machine.
+func addBuiltServer(request *testcontainers.ContainerRequest, executable string) {
 	request.Entrypoint = []string{serverDir + request.Entrypoint[0]}
-	add(executable, request.Entrypoint[0])
+	addFile(request, executable, request.Entrypoint[0])
+}
 
+func addFile(request *testcontainers.ContainerRequest, from, to string) {
+	request.Files = append(request.Files, testcontainers.ContainerFile{HostFilePath: from, ContainerFilePath: to, FileMode: 0o555})
+}
+
+// addShownFiles copies files and directories of this machine to the same paths in a container.
+func addShownFiles(request *testcontainers.ContainerRequest, shownFiles []string) error {
 	for _, shown := range shownFiles {
 		real, err := filepath.EvalSymlinks(shown)
 		if err != nil {
@@ -25,7 +29,7 @@ func addBuiltServer(request *testcontainers.ContainerRequest, executable string,
 		}
 		err = filepath.WalkDir(real, func(path string, entry fs.DirEntry, err error) error {
 			if err == nil && entry.Type().IsRegular() {
-				add(path, filepath.ToSlash(shown+path[len(real):]))
+				addFile(request, path, filepath.ToSlash(shown+path[len(real):]))
 			}
 			return err
 		})

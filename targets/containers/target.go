@@ -18,6 +18,9 @@ func Start(ctx context.Context, env harness.Env, spec nodes.Spec) (harness.Clust
 	return nodes.Start(ctx, &docker{}, env, spec)
 }
 
+// NewHost returns a host for one cluster of containers.
+func NewHost() nodes.Host { return &docker{} }
+
 // Target is a harness.Target whose nodes are containers, or native ones if it has them and is asked to. Several targets
 // may use the same datastore with other settings.
 type Target struct {
@@ -71,6 +74,13 @@ func (t Target) Installed() error {
 		return fmt.Errorf("%s has to be built with the go command: %w", t.Name(), err)
 	}
 	return native.Allowed()
+}
+
+// Role returns the target as a role of a larger cluster, which serves no clients. It uses the Runtime and the Image of env, and the
+// server that env has for this role.
+func (t Target) Role(name string, nodeNames []string, env harness.Env) (nodes.Role, error) {
+	err := t.selectImage(&env)
+	return nodes.Role{Name: name, Nodes: nodeNames, Spec: t.Spec.WithServer(env.Servers[name].Path), Image: env.Image}, err
 }
 
 // Start starts a cluster in the runtime of env and returns when it is ready.

@@ -52,8 +52,8 @@ func Targets() []harness.Target {
 	}
 }
 
-// start runs the server with its arguments. n1 founds the cluster, and the others copy its state. As an operator would,
-// it finds the position of a node that has crashed, and lets the one found a new cluster that was the last to leave.
+// start runs the server with its arguments. The first node, whose $0 is "founder", founds the cluster, and the others copy its state. As
+// an operator would, it finds the position of a node that has crashed, and lets the one found a new cluster that was the last to leave.
 const start = `if [ "$(id -u)" != 0 ] || [ ! -e ` + provider + ` ]; then
 	echo "unsupported image: it must run as root and contain ` + provider + `. The UBI variants do neither; use a tag without -ubi." >&2
 	exit 1
@@ -61,7 +61,7 @@ fi
 cd /data
 if [ ! -d db ]; then
 	mkdir db
-	if [ "$0" = n1 ]; then
+	if [ "$0" = founder ]; then
 		mariadb-install-db --no-defaults --datadir=/data/db --skip-test-db --skip-name-resolve ` + small + ` >/dev/null || exit
 		mkdir db/capsize
 		how=--wsrep-new-cluster
@@ -85,10 +85,14 @@ const galera = "gcache.size=16M;pc.wait_prim_timeout=PT1H"
 func spec(syncWait int) nodes.Spec {
 	return nodes.Spec{
 		Image: "mariadb:11.8.8", Ports: []int{port}, Data: "/data", Nodes: 3,
-		CannotWipe: "with an empty disk, n1 would bootstrap a second Galera cluster",
+		CannotWipe: "with an empty disk, the first node would bootstrap a second Galera cluster",
 		Processes: func(m nodes.Member) []nodes.Process {
+			part := "joiner"
+			if m.Name == m.Names[0] {
+				part = "founder"
+			}
 			return []nodes.Process{{Name: "mariadb", Command: []string{
-				"sh", "-c", start, m.Name, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",
+				"sh", "-c", start, part, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",
 				"--skip-grant-tables", "--skip-name-resolve",
 				"--binlog-format=ROW", "--innodb-autoinc-lock-mode=2", "--wsrep-on", "--wsrep-provider=" + provider,
 				"--wsrep-provider-options=" + galera, "--wsrep-cluster-address=gcomm://" + strings.Join(m.Names, ","),

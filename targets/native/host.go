@@ -41,34 +41,51 @@ func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error)
 		return nil, advice.Refuse("the native runtime cannot use a container image: it runs only programs that are installed on this machine").
 			Try("remove --image")
 	}
-	if j.Spec.Data != "" && j.Spec.Data != hub.Data {
-		return nil, fmt.Errorf("the native runtime mounts each node's disk at %s, but the target expects the disk at %s", hub.Data, j.Spec.Data)
-	}
 	h.cluster = hub.Cluster{Files: map[string]string{}, Sockets: sockets(), Token: rand.Text()}
 	h.cluster.DiskLimit, h.cluster.TmpLimit = diskSizes(h.readMemory().Total, len(j.Names), j.Env.DiskLimit)
 	h.cluster.DisksForget = j.Env.DisksForget && h.CanForget() == nil // or else the fault is refused
-	paths, err := programs(j.Spec)
-	if err != nil {
-		return nil, err
-	}
-	for _, path := range slices.Concat(paths, j.Spec.Shown) {
-		if err := h.show(path); err != nil {
+	versions := map[string]string{}
+	for _, role := range j.Roles {
+		server, err := h.share(role.Spec)
+		if err != nil {
 			return nil, err
+		}
+		// The path of a shell or of a built executable says nothing about the server.
+		if _, isBuilt := j.Env.Servers[role.Name]; server != "" && filepath.Base(server) != "sh" && !isBuilt {
+			versions[strings.TrimSpace("program "+role.Name)] = server
 		}
 	}
 	for i, name := range j.Names {
 		h.cluster.Nodes = append(h.cluster.Nodes, hub.Node{Name: name, Address: hub.Address(i)})
 	}
+	var err error
 	if h.made, err = makeNamespaces(ctx, h.cluster); err != nil {
 		return nil, err
 	}
 	for _, n := range h.cluster.Nodes {
 		h.agents[n.Name] = agent.DialBy(h.made.dial, address(n, hub.AgentPort), h.cluster.Token)
 	}
-	if len(paths) == 0 || filepath.Base(paths[0]) == "sh" || len(j.Env.Servers) > 0 { // that path says nothing about the server
-		return nil, nil
+	return versions, nil
+}
+
+// share lets the nodes see the programs and the shown files of a Spec. It returns the path of the server, or "" if that is part of capsize.
+func (h *host) share(spec nodes.Spec) (server string, err error) {
+	if spec.Data != "" && spec.Data != hub.Data {
+		return "", fmt.Errorf("the native runtime mounts each node's disk at %s, but the target expects the disk at %s", hub.Data, spec.Data)
 	}
-	return map[string]string{"program": paths[0]}, nil
+	paths, err := programs(spec)
+	if err != nil {
+		return "", err
+	}
+	for _, path := range slices.Concat(paths, spec.Shown) {
+		if err := h.show(path); err != nil {
+			return "", err
+		}
+	}
+	if len(paths) == 0 {
+		return "", nil
+	}
+	return paths[0], nil
 }
 
 // Installed returns nil if this machine has the programs of a Spec and allows namespaces, and otherwise why not.
@@ -179,7 +196,7 @@ func installed(name string) (string, error) {
 func (h *host) MakeNode(_ context.Context, node string) (nodes.Place, error) {
 	n := h.cluster.Nodes[slices.Index(h.Names, node)]
 	made := nodes.Place{Address: n.Address, Addresses: map[int]string{}, Disk: hub.Data, Agent: h.agents[node]}
-	for _, port := range h.Spec.Ports {
+	for _, port := range h.RoleOf(node).Spec.Ports {
 		made.Addresses[port] = address(n, port)
 	}
 	return made, nil

@@ -23,20 +23,20 @@ type simulatedNode struct {
 }
 
 // connectInjectors decides what injects the faults of the nodes, which must have their places.
-func (c *Cluster) connectInjectors(ctx context.Context) error {
-	if simulator, ok := c.host.(injector.Simulator); ok {
-		c.linkFaults = simulator.Network()
-		for _, n := range c.nodes {
+func (d *deployment) connectInjectors(ctx context.Context) error {
+	if simulator, ok := d.host.(injector.Simulator); ok {
+		d.linkFaults = simulator.Network()
+		for _, n := range d.allNodes {
 			n.machine, n.simulated = simulator.Machine(n.name)
 		}
 		return nil
 	}
 
-	for _, n := range c.nodes {
+	for _, n := range d.allNodes {
 		n.machine = agentMachine{n}
 	}
-	err := c.configureAgents(ctx)
-	c.linkFaults = newNetwork(c.nodes, c.features)
+	err := d.configureAgents(ctx)
+	d.linkFaults = newNetwork(d.allNodes, d.features)
 	return err
 }
 
@@ -75,18 +75,18 @@ func (m agentMachine) ClockError(ctx context.Context) (ahead, within time.Durati
 
 // configureAgents tells each agent the addresses of its peers, and asks one agent which network faults the kernel
 // supports.
-func (c *Cluster) configureAgents(ctx context.Context) error {
-	addresses := make([][]netip.Addr, len(c.nodes))
-	for i, n := range c.nodes {
+func (d *deployment) configureAgents(ctx context.Context) error {
+	addresses := make([][]netip.Addr, len(d.allNodes))
+	for i, n := range d.allNodes {
 		var err error
 		if addresses[i], err = n.awaitAgent(ctx); err != nil {
 			return err
 		}
 	}
-	if err := inParallel(c.nodes, func(n *Node) error {
+	if err := inParallel(d.allNodes, func(n *Node) error {
 		config := agent.Config{Peers: map[string]netip.Addr{}, Others: map[string][]netip.Addr{},
-			ClientPorts: c.spec.Ports, Seed: c.env.Seed}
-		for i, peer := range c.nodes {
+			ClientPorts: n.cluster.spec.Ports, Seed: d.env.Seed}
+		for i, peer := range d.allNodes {
 			if peer != n {
 				config.Peers[peer.name], config.Others[peer.name] = peer.place.Address, addresses[i]
 			}
@@ -96,10 +96,10 @@ func (c *Cluster) configureAgents(ctx context.Context) error {
 		return err
 	}
 	var err error
-	if c.features, err = c.nodes[0].place.Agent.Features(ctx); err != nil {
-		return fmt.Errorf("cannot query the agent on n1 for supported kernel features: %w", err)
+	if d.features, err = d.allNodes[0].place.Agent.Features(ctx); err != nil {
+		return fmt.Errorf("cannot query the agent on %s for supported kernel features: %w", d.allNodes[0].name, err)
 	}
-	if why := c.features["cut"]; why != "" {
+	if why := d.features["cut"]; why != "" {
 		return fmt.Errorf("cannot partition the network: %s", why)
 	}
 	return nil

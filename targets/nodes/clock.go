@@ -17,19 +17,19 @@ import (
 
 // prepareClocks shifts every clock by next to nothing and back. That shows whether it can be done, and stops each
 // process now instead of during a fault.
-func (c *Cluster) prepareClocks(ctx context.Context) error {
-	if !c.env.ClocksShift {
-		c.cannotShift = errors.New("the cluster was started without support for clock skew")
+func (d *deployment) prepareClocks(ctx context.Context) error {
+	if !d.env.ClocksShift {
+		d.cannotShift = errors.New("the cluster was started without support for clock skew")
 		return nil
 	}
-	if err := inParallel(c.nodes, func(n *Node) error {
+	if err := inParallel(d.allNodes, func(n *Node) error {
 		if n.simulated != nil {
 			return nil
 		}
 		return errors.Join(n.place.Agent.ShiftClock(ctx, clock.Shift{Offset: 1}), n.place.Agent.ShiftClock(ctx, clock.Shift{}))
 	}); err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
-		c.cannotShift = advice.Error{Err: fmt.Errorf("cannot skew clocks on this host: %s", first),
+		d.cannotShift = advice.Error{Err: fmt.Errorf("cannot skew clocks on this host: %s", first),
 			Do: "set kernel.yama.ptrace_scope below 3, and boot the kernel without proc_mem.force_override"}
 	}
 	return nil

@@ -109,8 +109,8 @@ func (n *Node) hasExited(ctx context.Context) bool {
 }
 
 // syncDisks makes safe what was written to set the cluster up, as it is in one that has run for a while.
-func (c *Cluster) syncDisks(ctx context.Context) error {
-	return inParallel(c.nodes, func(n *Node) error { return n.syncDisk(ctx) })
+func (d *deployment) syncDisks(ctx context.Context) error {
+	return inParallel(d.allNodes, func(n *Node) error { return n.syncDisk(ctx) })
 }
 
 func (n *Node) syncDisk(ctx context.Context) error {

@@ -11,6 +11,9 @@
 //   - A cluster is ready when every node serves requests and a majority agrees on a leader (ready.go).
 //   - Every process exit is recorded as an event, and the logs are saved in the run directory (watch.go, logs.go).
 //
+// [StartRoles] runs several Specs on one Host and in one network, such as an application and its database. Each [Role] is a Cluster of
+// its own, and a cluster without roles is a single role (role.go, deployment.go).
+//
 // As in a real outage, names and addresses do not change, open connections are not notified of a partition, and TCP retransmits lost
 // packets when its timers expire.
 package nodes

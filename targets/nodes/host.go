@@ -61,9 +61,10 @@ type Host interface {
 
 // Job is what a host is to run.
 type Job struct {
-	ID    string   // of the cluster
-	Names []string // of the nodes
-	Spec  Spec
+	ID    string      // of the cluster
+	Names []string    // of the nodes of all roles
+	Roles []Role      // at least one
+	Spec  Spec        // of the first role; see [Job.RoleOf]
 	Env   harness.Env // its Log and its functions but NodeDir are never nil
 }
 

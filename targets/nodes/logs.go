@@ -71,14 +71,14 @@ func (c *Cluster) summarizeLog(ctx context.Context, id string, since time.Time) 
 // LogSummary returns the failures and the last lines in the logs of a node's processes, including those from before a wipe.
 // Unlike [Cluster.Logs] it is small, however much the node wrote. It leaves out the router and a user's clients, whose
 // failures are not the server's.
-func (c *Cluster) LogSummary(ctx context.Context, node string) (string, error) {
-	n := c.Node(node)
+func (d *deployment) LogSummary(ctx context.Context, node string) (string, error) {
+	n := named(d.allNodes, node)
 	if n == nil {
 		return "", fmt.Errorf("cannot read the logs of %s: no such node", node)
 	}
 	// A crash that is being reported comes first, or its panic would be taken for a failure of a running process.
-	c.reporting.Lock()
-	defer c.reporting.Unlock()
+	d.reporting.Lock()
+	defer d.reporting.Unlock()
 	return n.summarizeLogs(ctx)
 }
 
@@ -197,14 +197,14 @@ func (c *Cluster) saveLog(ctx context.Context, path, id string) error {
 }
 
 // Logs returns the logs of a node's processes, one after the other, since they were created.
-func (c *Cluster) Logs(ctx context.Context, node string) (io.ReadCloser, error) {
-	n := c.Node(node)
+func (d *deployment) Logs(ctx context.Context, node string) (io.ReadCloser, error) {
+	n := named(d.allNodes, node)
 	if n == nil {
 		return nil, fmt.Errorf("cannot read the logs of %s: no such node", node)
 	}
 	var text bytes.Buffer
 	for _, p := range n.made() {
-		if err := c.copyLog(ctx, &text, p.id, time.Time{}, 0); err != nil {
+		if err := n.cluster.copyLog(ctx, &text, p.id, time.Time{}, 0); err != nil {
 			return nil, fmt.Errorf("cannot read the %s log of %s: %w", p.name, node, err)
 		}
 	}

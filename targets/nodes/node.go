@@ -60,7 +60,12 @@ func (n *Node) Cluster() *Cluster { return n.cluster }
 func (n *Node) Address(port int) string { return n.place.Addresses[port] }
 
 // Dial makes a client with Spec.Dial.
-func (n *Node) Dial(ctx context.Context) (harness.Client, error) { return n.cluster.spec.Dial(ctx, n) }
+func (n *Node) Dial(ctx context.Context) (harness.Client, error) {
+	if !n.cluster.servesClients {
+		return nil, fmt.Errorf("%w: the role %s does not serve clients", harness.ErrNotApplied, n.cluster.role)
+	}
+	return n.cluster.spec.Dial(ctx, n)
+}
 
 // DialPort connects to a client port of the node. Its errors wrap harness.ErrNotApplied, because nothing was sent. It
 // fails while the node is down, although a port that Docker publishes would accept the connection.
@@ -128,7 +133,9 @@ func (n *Node) makeProcesses(ctx context.Context, joining bool) error {
 		n.joined++
 	}
 	c := n.cluster
-	member := Member{Name: n.name, Names: c.names, Cluster: c.id, Joining: joining, Joined: n.joined, Tuning: c.env.Tuning}
+	member := n.Member()
+	member.Joining = joining
+	member.Joined = n.joined
 	for i, p := range c.spec.Processes(member) {
 		id, err := c.host.MakeProcess(ctx, n.name, p)
 		if id != "" {

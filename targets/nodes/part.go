@@ -18,7 +18,7 @@ type part struct {
 // Process returns the node as if it had only this process.
 func (n *Node) Process(name string) (harness.Node, error) {
 	var names []string
-	for _, p := range n.cluster.spec.Processes(Member{Name: n.name, Names: n.cluster.names, Cluster: n.cluster.id}) {
+	for _, p := range n.cluster.spec.Processes(n.Member()) {
 		switch {
 		case p.Name == name:
 			return part{n, name}, nil
@@ -52,6 +52,8 @@ func (p part) act(do func(Host, process) error) error {
 }
 
 func (p part) Name() string { return p.node.name }
+
+func (p part) Role() harness.Role { return p.node.Role() }
 
 func (p part) Dial(ctx context.Context) (harness.Client, error) { return p.node.Dial(ctx) }
 

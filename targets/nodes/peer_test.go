@@ -38,7 +38,8 @@ func (h *partitionedHost) Dial(context.Context, string) (net.Conn, error) {
 func TestOnlyTheFirstClientWaitsForAnUnreachablePeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		host := &partitionedHost{}
-		c := newCluster(host, harness.Env{Nodes: 3}, Spec{})
+		d, _ := newDeployment(host, harness.Env{}, []Role{{Nodes: Names(3)}})
+		c := d.roles[0]
 		defer c.unwatch()
 		n := &Node{name: "n1", cluster: c, place: Place{Addresses: map[int]string{router.ControlPort: "router"}}}
 

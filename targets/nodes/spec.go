@@ -28,7 +28,7 @@ type Spec struct {
 	Routed int
 	// LeaderOptional means that the datastore has no leaders if no majority names one when all nodes are first ready.
 	LeaderOptional bool
-	// Shown has the absolute paths of files and folders that native nodes can read, although their folder is hidden.
+	// Shown has the absolute paths of files and folders that native nodes can read, although their folder is hidden. Containers get copies.
 	Shown []string
 	// Redact takes secrets out of a log. It may be nil.
 	Redact func(string) string
@@ -68,6 +68,7 @@ type Process struct {
 	Name    string            // "redis", "sentinel"; also the name of its log file
 	Image   string            // if it differs from Spec.Image; see [SelfProcess]
 	Command []string          // program and arguments, instead of the image's
+	Args    []string          // instead of the image's command, if there is no Command; the image's entrypoint stays
 	Env     map[string]string // added to the image's
 	Files   map[string]string // content by absolute path; written when the process is created
 	User    string            // "" means the image's
@@ -112,7 +113,8 @@ func SandboxProcess(name, service string, args ...string) Process {
 // Member describes one node to Spec.Processes.
 type Member struct {
 	Name    string   // also its host name in the cluster's network
-	Names   []string // of all nodes, in order
+	Names   []string // of all nodes of its role, in order
+	Offset  int      // the number of nodes in the roles before its own
 	Cluster string   // id of the cluster: letters, digits and dashes
 	Joining bool     // it joins a running cluster, see Spec.Add
 	Joined  int      // how often it has joined again

@@ -12,25 +12,25 @@ import (
 const inspectLimit = 5 * time.Second
 
 // watch reports every process that ends, and when the cluster is lost.
-func (c *Cluster) watch() {
-	ctx := c.running
-	c.watching.Go(func() {
-		gone := c.host.Watch(ctx, func(e Exit) {
+func (d *deployment) watch() {
+	ctx := d.running
+	d.watching.Go(func() {
+		gone := d.host.Watch(ctx, func(e Exit) {
 			if e.Process != commandName {
-				c.reporting.RLock()
-				defer c.reporting.RUnlock()
-				c.Node(e.Node).reportExit(ctx, e, c.ending(ctx, e))
+				d.reporting.RLock()
+				defer d.reporting.RUnlock()
+				named(d.allNodes, e.Node).reportExit(ctx, e, d.ending(ctx, e))
 			}
 		})
 		if ctx.Err() == nil && gone != nil {
-			c.env.Lost(gone)
+			d.env.Lost(gone)
 		}
 	})
 }
 
 // ending describes how a process of a node has ended.
-func (c *Cluster) ending(ctx context.Context, e Exit) harness.Event {
-	n := c.Node(e.Node)
+func (d *deployment) ending(ctx context.Context, e Exit) harness.Event {
+	n := named(d.allNodes, e.Node)
 	end := harness.Event{Kind: harness.NodeCrashed, Node: n.name, Text: fmt.Sprint("exit code ", e.Code)}
 	if n.wasEnded(e.Process) {
 		end.Kind = harness.NodeStopped
@@ -38,7 +38,7 @@ func (c *Cluster) ending(ctx context.Context, e Exit) harness.Event {
 	}
 	ctx, cancel := context.WithTimeout(ctx, inspectLimit)
 	defer cancel()
-	now, err := c.host.State(ctx, e.ID)
+	now, err := d.host.State(ctx, e.ID)
 	if err == nil {
 		end.Text = now.exitReason(true)
 	}
@@ -49,9 +49,9 @@ func (c *Cluster) ending(ctx context.Context, e Exit) harness.Event {
 		end.Kind = harness.NodeKilled
 		return end
 	}
-	log, err := c.summarizeLog(ctx, e.ID, now.Started)
+	log, err := n.cluster.summarizeLog(ctx, e.ID, now.Started)
 	if err != nil {
-		c.env.Log.Warn("cannot read the log of an exited process", "node", n.name, "error", err)
+		d.env.Log.Warn("cannot read the log of an exited process", "node", n.name, "error", err)
 	}
 	end.Log = harness.Excerpt(log)
 	return end

@@ -29,7 +29,7 @@ func TestStartDropsRootWithWhatTheImageHas(t *testing.T) {
 				}
 			}
 
-			cmd := exec.CommandContext(t.Context(), "/bin/sh", "-c", strings.ReplaceAll(start, "/data", `"$PATH"`), "n1")
+			cmd := exec.CommandContext(t.Context(), "/bin/sh", "-c", strings.ReplaceAll(start, "/data", `"$PATH"`), "n1", "n1")
 			cmd.Env = []string{"PATH=" + dir}
 			if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), c.want) {
 				t.Errorf("%v: %s", err, out)

@@ -60,9 +60,12 @@ var settings = []string{
 	"unix_socket_directories=/tmp", "shared_buffers=32MB", "wal_keep_size=128MB", "deadlock_timeout=20ms", "wal_retrieve_retry_interval=500ms",
 }
 
-// start makes the data of a node if it has none, and runs the server with its arguments. PostgreSQL refuses to be
-// root, as it is in its image. The public images have gosu; the setpriv of Alpine's BusyBox cannot change the user.
-const start = `as=
+// start makes the data of a node if it has none, and runs the server. Its arguments are the names of the node and of the primary, and
+// then those of the server. PostgreSQL refuses to be root, as it is in its image. The public images have gosu; the setpriv of Alpine's
+// BusyBox cannot change the user.
+const start = `primary=$1
+shift
+as=
 if [ "$(id -u)" = 0 ]; then
 	chmod 1777 /data
 	as="gosu postgres"
@@ -71,11 +74,11 @@ fi
 cd /data
 until [ -d pg ]; do
 	rm -rf new
-	if [ "$0" = n1 ]; then
+	if [ "$0" = "$primary" ]; then
 		$as initdb -D new -U postgres -A trust -E UTF8 --locale=C --wal-segsize=4 --no-sync || exit
 		printf 'host all all all trust\nhost replication all all trust\n' >>new/pg_hba.conf
 	else
-		$as pg_basebackup -D new -h n1 -U postgres -R -c fast --no-sync || { sleep 0.3; continue; }
+		$as pg_basebackup -D new -h "$primary" -U postgres -R -c fast --no-sync || { sleep 0.3; continue; }
 	fi
 	mv new pg
 done
@@ -88,7 +91,7 @@ func streaming(s server, size int, waitsFor string) nodes.Spec {
 	spec.Image, spec.Ports, spec.Data, spec.Nodes = "postgres:17.11", []int{port}, "/data", size
 	spec.CannotWipe, spec.Current = "this target has no failover, so a wiped primary would restart with an empty database", s.current
 	spec.Processes = func(m nodes.Member) []nodes.Process {
-		command := []string{"sh", "-c", start, m.Name}
+		command := []string{"sh", "-c", start, m.Name, m.Names[0]}
 		for _, setting := range settings {
 			command = append(command, "-c", setting)
 		}
@@ -107,7 +110,7 @@ func streaming(s server, size int, waitsFor string) nodes.Spec {
 func (s server) current(ctx context.Context, c *nodes.Cluster) error {
 	primary, err := s.leader(ctx, c.Members()[0])
 	if err != nil || primary == "" {
-		return cmp.Or(err, errors.New("n1 does not report a primary"))
+		return cmp.Or(err, errors.New(c.Members()[0].Name()+" does not report a primary"))
 	}
 	standbys, err := s.ask(ctx, c.Node(primary), "SELECT count(DISTINCT client_addr) FROM pg_stat_replication WHERE state = 'streaming'")
 	if all := len(c.Members()) - 1; err == nil && standbys != strconv.Itoa(all) {

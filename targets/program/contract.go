@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -105,7 +106,11 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 
 // startForContract starts the cluster of a test. extraLine receives the error of a client that breaks its protocol.
 func startForContract(ctx context.Context, test harness.Test, extraLine chan<- error) (harness.Cluster, error) {
-	test.Runtime = harness.NativeRuntime // the contract is the same in every runtime
+	// The contract is the same in every runtime, so only images and datastores that are not installed need containers.
+	test.Runtime = harness.NativeRuntime
+	if roles, has := test.Target.(*roleSet); has && roles.Installed() != nil || test.Image != "" {
+		test.Runtime = plans.Runtimes(test.Target)[0]
+	}
 	built, err := harness.Build(ctx, test)
 	if err != nil {
 		return nil, err
@@ -117,7 +122,7 @@ func startForContract(ctx context.Context, test harness.Test, extraLine chan<- e
 	}
 	starting, cancel := context.WithTimeout(ctx, cmp.Or(test.StartTimeout, 20*time.Second))
 	defer cancel()
-	return test.Target.Start(starting, harness.Env{Nodes: test.Nodes, Event: report, Servers: built})
+	return test.Target.Start(starting, harness.Env{Nodes: test.Nodes, Runtime: test.Runtime, Event: report, Servers: built})
 }
 
 // How long, and how often, writableNode looks for a node.

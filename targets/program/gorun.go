@@ -41,6 +41,9 @@ func (t *target) readGoRun() error {
 
 // runtimes returns the runtimes that can run the command.
 func (t *target) runtimes() []string {
+	if t.isImage() {
+		return []string{harness.ContainerRuntime}
+	}
 	if t.source == nil {
 		return []string{harness.NativeRuntime}
 	}
@@ -52,7 +55,7 @@ func (t *target) runtimes() []string {
 
 // checkRuntime refuses the parts of the plan that need programs of this machine, in a runtime whose nodes have only the server.
 func (t *target) checkRuntime(runtime string) error {
-	if runtime != harness.VirtualRuntime && runtime != harness.ContainerRuntime {
+	if runtime != harness.VirtualRuntime && runtime != harness.ContainerRuntime || t.isImage() {
 		return nil
 	}
 	unsupported := func(flag string) advice.Error {
@@ -71,13 +74,13 @@ func (t *target) checkRuntime(runtime string) error {
 		return unsupported("--empty").Try("let the server initialize an empty {data} itself, or use --runtime native")
 	case p.Formed != "":
 		return unsupported("--formed").Try("pass the other nodes to the server with {others:TEXT}, or use --runtime native")
-	case p.Image != "":
-		return advice.Refuse(`--image cannot be used with "go run", because capsize builds the server itself`).Try("remove --image")
 	case runtime == harness.ContainerRuntime && strings.Contains(strings.Join(t.texts(), " "), "{ip}"):
-		return advice.Refuse("{ip} does not work in the containers runtime, where Docker assigns the addresses").Try("use {name}")
+		return errNoAddresses
 	}
 	return t.refuseStatusScripts(runtime)
 }
+
+var errNoAddresses = advice.Refuse("{ip} does not work in the containers runtime, where Docker assigns the addresses").Try("use {name}")
 
 // Build compiles the server of a "go run" command. Any other command needs no build.
 func (t *target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) {

@@ -55,7 +55,7 @@ func (p placeholders) expand(text, space string) string {
 		case "{number}":
 			return strconv.Itoa(index + 1)
 		case "{ip}":
-			return hub.Address(index).String()
+			return hub.Address(p.Offset + index).String()
 		case "{data}":
 			return hub.Data
 		case "{here}":

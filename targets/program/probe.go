@@ -31,6 +31,9 @@ func (t *target) parseProbe(key, text string) (*probe, error) {
 	if err != nil {
 		return nil, err
 	}
+	if parsed.Port == 0 && t.isSilent() && t.plan.Port == 0 {
+		return nil, advice.Refuse("%s is a request, but the role has no port", key).Try("add port: PORT to the role")
+	}
 	return &probe{t, parsed}, nil
 }
 

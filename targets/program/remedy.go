@@ -54,11 +54,11 @@ func (t *target) remedy(err error, files named) string {
 	case errors.As(err, new(notReadyError)) && t.ready.script != "":
 		return `correct "ready", which must succeed on every healthy node, or increase --start-timeout`
 	case mentions(response, "connection refused") && !errors.As(err, new(formedError)):
-		return fmt.Sprintf("make the server listen on 0.0.0.0:%d, set its port with --port, or increase --start-timeout", t.access().Port)
+		return fmt.Sprintf("make the server listen on 0.0.0.0:%d, set its port with %s, or increase --start-timeout", t.access().Port, t.option("port"))
 	case t.plan.Formed == "" && mentions(response, "clusterdown hash slot not served"):
 		return "assign the slots of the Redis Cluster with --formed 'redis-cli --cluster create {all-spaced:{ip}:6379} --cluster-yes'"
 	case t.canLogIn() && mentions(response, "auth", "wrongpass", "does not exist"):
-		return "set the clients' credentials with --login USER:PASSWORD/DATABASE (each part is optional)"
+		return "set the clients' credentials with " + t.option("login") + " USER:PASSWORD/DATABASE (each part is optional)"
 	case errors.As(err, new(noWriteError)):
 		return `correct the write, or use "ready" to say when the next node may start: without it, capsize waits for a write to succeed`
 	case errors.As(err, new(notReadyError)):

@@ -37,12 +37,15 @@ func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
 	}
 	access := t.access()
 	spec := protocol.Spec(access)
-	spec.Ports, spec.Data = append([]int{access.Port}, spec.Ports...), hub.Data
+	spec.Data = hub.Data
+	if access.Port != 0 { // a role that does not speak may have none
+		spec.Ports = append([]int{access.Port}, spec.Ports...)
+	}
 	spec.Shown, spec.Redact = files.files, t.secrets.RedactLog
 	spec.Processes = func(m nodes.Member) []nodes.Process { return t.processes(m, files, access) }
 
 	t.addStatusQueries(&spec, func(ctx context.Context, n *nodes.Node, script string) (string, error) {
-		of := placeholders{memberOf(n), t.here}
+		of := placeholders{n.Member(), t.here}
 		return n.Shell(ctx, of.fill(script), t.environment(of, files))
 	})
 	if t.joins() {
@@ -52,7 +55,7 @@ func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
 	makeTables := spec.Form
 	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
 		if t.plan.Formed != "" {
-			of := placeholders{memberOf(c.Members()[0]), t.here}
+			of := placeholders{c.Members()[0].Member(), t.here}
 			script := nodes.Process{Command: []string{"/bin/sh", "-ec", of.fill(t.plan.Formed)}, Env: t.environment(of, files)}
 			if err := form(ctx, c, script); err != nil {
 				return err
@@ -64,15 +67,6 @@ func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
 		return makeTables(ctx, c)
 	}
 	return spec
-}
-
-// memberOf describes a running node for its placeholders.
-func memberOf(n *nodes.Node) nodes.Member {
-	m := nodes.Member{Name: n.Name()}
-	for _, other := range n.Cluster().Members() {
-		m.Names = append(m.Names, other.Name())
-	}
-	return m
 }
 
 // processes returns the server of a node, and the spawner of a user's clients.
@@ -98,6 +92,9 @@ func (t *target) processes(m nodes.Member, files named, access nodes.Access) []n
 // environment returns the variables of every process on a node.
 func (t *target) environment(of placeholders, files named) map[string]string {
 	env := map[string]string{"PATH": files.path, "HOME": hub.Data}
+	if t.isImage() {
+		clear(env) // the image has its own
+	}
 	for _, variable := range t.plan.Env {
 		name, value, _ := strings.Cut(variable, "=")
 		env[name] = of.fill(value)

@@ -119,7 +119,7 @@ func (t *target) askLeaders(ctx context.Context, n *nodes.Node, run scriptRunner
 		return nil, fmt.Errorf(`"leader" failed: %w`, err)
 	}
 
-	names, understood := leadersIn(response, memberOf(n).Names, n.Cluster().NameOf)
+	names, understood := leadersIn(response, n.Member().Names, n.Cluster().NameOf)
 	if !understood {
 		return nil, fmt.Errorf(`the result of "leader" is %q, which is not the name, address or number of a node`, t.quote([]byte(response)))
 	}

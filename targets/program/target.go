@@ -32,6 +32,7 @@ import (
 // target is a server program.
 type target struct {
 	plan       plans.Plan
+	role       harness.Role // the zero value in a plan without roles
 	protocol   nodes.Protocol
 	promises   []harness.Guarantee
 	variables  []string // whose values are secrets
@@ -46,22 +47,35 @@ type target struct {
 	ready, leader statusQuery
 }
 
-// Target returns the target of a plan that has a command. It is for plans.Parts.Program, and starts nothing.
+// Target returns the target of a plan that has a command, an image or roles. It is for plans.Parts.Program, and starts nothing.
 func Target(p plans.Plan) (harness.Target, error) {
-	if len(p.Run) == 0 {
-		return nil, advice.Refuse("missing server command").Try("end the command line with -- COMMAND, or add run: COMMAND to the plan")
-	}
-	if p.Port < 0 || p.Port > math.MaxUint16 || p.Port >= hub.AgentPort && p.Port <= spawner.Port {
-		return nil, advice.Refuse("invalid server port %d", p.Port).
-			Try(fmt.Sprintf("use a port up to %d, except %d to %d, which capsize reserves", math.MaxUint16, hub.AgentPort, spawner.Port))
-	}
 	if p.Failover < 0 {
 		return nil, advice.Refuse("invalid failover time %s", p.Failover).Try("use a positive duration, such as 5s")
 	}
 	if p.Target != "" && !plainName.MatchString(p.Target) {
 		return nil, advice.Refuse("invalid target name %q", p.Target).Try("use at most 60 letters, digits and the characters / . _ = -")
 	}
-	t := &target{plan: p, command: p.Run.String(), name: cmp.Or(p.Target, p.Run.Name())}
+	if len(p.Roles) > 0 {
+		return newRoleSet(p)
+	}
+
+	t, err := newTarget(p, harness.Role{})
+	if err != nil {
+		return nil, err
+	}
+	return t, nil
+}
+
+// newTarget returns the target of a plan without roles, or of one role.
+func newTarget(p plans.Plan, role harness.Role) (*target, error) {
+	if len(p.Run) == 0 && p.Image == "" {
+		return nil, advice.Refuse("missing server command").Try("end the command line with -- COMMAND, or add run: COMMAND to the plan")
+	}
+	if p.Port < 0 || p.Port > math.MaxUint16 || p.Port >= hub.AgentPort && p.Port <= spawner.Port {
+		return nil, advice.Refuse("invalid server port %d", p.Port).
+			Try(fmt.Sprintf("use a port up to %d, except %d to %d, which capsize reserves", math.MaxUint16, hub.AgentPort, spawner.Port))
+	}
+	t := &target{plan: p, role: role, command: commandOf(p), name: nameOf(p)}
 	text := strings.Join(append(t.commandTexts(), p.Login), "\n")
 	t.variables = append(secret.Names(text), secret.NamesInEnv(p.Env)...)
 	t.variables = append(t.variables, secret.Names(slices.Concat(p.Calls, p.Headers, p.Files, []string{p.Ready, p.Leader})...)...)
@@ -76,7 +90,7 @@ func Target(p plans.Plan) (harness.Target, error) {
 	if err := cmp.Or(t.readPromises(), t.checkMaelstrom(), t.chooseProtocol(), checkPlaceholders(text), t.readGoRun()); err != nil {
 		return nil, t.secrets.Error(err)
 	}
-	if err := cmp.Or(t.checkJoining(), t.checkConfig(), t.readStatusQueries(), t.checkRuntime(p.Runtime)); err != nil {
+	if err := cmp.Or(t.checkImage(), t.checkJoining(), t.checkConfig(), t.readStatusQueries(), t.checkRuntime(p.Runtime)); err != nil {
 		return nil, t.secrets.Error(err)
 	}
 	if err := t.findPrograms(); err != nil {
@@ -92,7 +106,7 @@ func (t *target) SecretVariables() []string { return t.variables }
 
 // commandTexts returns the words of the commands and the other texts that the nodes start with.
 func (t *target) commandTexts() []string {
-	return slices.Concat(t.plan.Run, t.plan.Client, t.plan.Env, t.plan.Show, []string{t.plan.Empty, t.plan.Formed})
+	return slices.Concat(t.plan.Run, t.plan.Client, t.plan.Entrypoint, t.plan.Env, t.plan.Show, []string{t.plan.Empty, t.plan.Formed})
 }
 
 // serverTexts returns all that can tell a node about itself and the others.
@@ -130,6 +144,9 @@ func (t *target) chooseProtocol() (err error) {
 	case t.calls != nil:
 		t.protocol = t.templateProtocol()
 		return nil
+	case t.isSilent():
+		t.protocol = t.silent()
+		return nil
 	case p.Speaks == "":
 		return advice.Refuse("no protocol or client is specified for %s", t.Name()).Try(choice)
 	}
@@ -143,7 +160,7 @@ func (t *target) chooseProtocol() (err error) {
 // findPrograms makes the paths of the programs and of what is shown absolute, because a node starts in its disk.
 func (t *target) findPrograms() error {
 	for _, command := range []*plans.Command{&t.plan.Run, &t.plan.Client} {
-		if len(*command) == 0 || command == &t.plan.Run && t.source != nil {
+		if len(*command) == 0 || command == &t.plan.Run && t.source != nil || t.isImage() {
 			continue
 		}
 		path, err := find(t.first().fill((*command)[0]))
@@ -166,7 +183,8 @@ func (t *target) findPrograms() error {
 
 // first returns the placeholders for texts that are the same on every node.
 func (t *target) first() placeholders {
-	return placeholders{nodes.Member{Name: "n1", Names: []string{"n1"}}, t.here}
+	names := t.nodeNames(1)
+	return placeholders{nodes.Member{Name: names[0], Names: names}, t.here}
 }
 
 // Name returns the target of the plan, or else the name of the program.
@@ -210,37 +228,70 @@ func (t *target) Start(ctx context.Context, env harness.Env) (harness.Cluster, e
 		return t.startMaelstrom(ctx, env)
 	}
 	env.Nodes = cmp.Or(env.Nodes, t.About().Recommended.Nodes)
-	env.Variables = nil // they have placeholders, and are part of each process
-	arguments := t.arguments(env.Nodes)
-	server := env.Servers[""].Path
-	if t.source != nil && server == "" {
-		return nil, fmt.Errorf("cannot start %s, because it has not been built: set Env.Servers to the result of harness.Build", t.name)
+	env.Runtime = cmp.Or(env.Runtime, t.runtimes()[0])
+	host, env := hostFor(env)
+	if t.isImage() {
+		env.Image = "" // it is that of the Spec, and replaces none
+	}
+	spec, err := t.specFor(env)
+	if err != nil {
+		return nil, err
 	}
 
-	var cluster harness.Cluster
-	var err error
+	cluster, err := nodes.Start(ctx, host, env, spec)
+	if err != nil {
+		return nil, t.secrets.Error(t.explain(err, env.Nodes))
+	}
+	return cluster, nil
+}
+
+// hostFor returns the host for the runtime of env, and env as that host needs it.
+func hostFor(env harness.Env) (nodes.Host, harness.Env) {
+	env.Variables = nil // they have placeholders, and are part of each process
 	switch env.Runtime {
 	case harness.VirtualRuntime:
 		env.Event = noticeMissingCgo(env.Event)
-		cluster, err = nodes.Start(ctx, lockstep.New(), env, t.spec(filesNamedBy(arguments), nil).WithServer(server))
+		return lockstep.New(), env
 	case harness.ContainerRuntime:
-		spec := t.spec(filesNamedBy(arguments), nil).WithServer(server)
-		spec.Image = nodes.Sandbox
-		cluster, err = containers.Start(ctx, env, spec)
-	default:
-		cluster, err = nodes.Start(ctx, native.New(), env, t.nativeSpec(env, arguments))
+		return containers.NewHost(), env
 	}
-	if err == nil || errors.As(err, new(advice.Error)) {
-		return cluster, t.secrets.Error(err)
+	return native.New(), env
+}
+
+// specFor describes the nodes in the runtime of env.
+func (t *target) specFor(env harness.Env) (nodes.Spec, error) {
+	arguments := t.arguments(env.Nodes)
+	server := env.Servers[""].Path
+	switch {
+	case t.source != nil && server == "":
+		return nodes.Spec{}, fmt.Errorf("cannot start %s, because it has not been built: set Env.Servers to the result of harness.Build", t.name)
+	case t.isImage():
+		return t.imageSpec(env.Nodes), nil
+	case env.Runtime == harness.NativeRuntime:
+		return t.nativeSpec(env, arguments), nil
 	}
 
-	files := namedBy(arguments)
+	spec := t.spec(filesNamedBy(arguments), nil).WithServer(server)
+	spec.Image = nodes.Sandbox // only containers need one
+	return spec, nil
+}
+
+// explain adds advice to the error of a cluster that did not start.
+func (t *target) explain(err error, count int) error {
+	if errors.As(err, new(advice.Error)) {
+		return err
+	}
+
+	var files named
+	if !t.isImage() { // whose command names the image's files
+		files = namedBy(t.arguments(count))
+	}
 	explained := advice.Error{Err: err, Do: t.remedy(err, files)}
 	var script advice.Error
 	if errors.As(blameScript(err, files.files), &script) {
 		explained.Why, explained.Do = script.Err.Error(), script.Do
 	}
-	return nil, t.secrets.Error(explained)
+	return explained
 }
 
 // arguments returns the texts that may name files, as they are on each of the nodes.
@@ -252,7 +303,7 @@ func (t *target) arguments(count int) []string {
 	others := t.texts()[len(t.plan.Run)+len(t.plan.Client):]
 
 	var arguments []string
-	all := nodes.Names(count)
+	all := t.nodeNames(count)
 	for _, name := range all {
 		of := placeholders{nodes.Member{Name: name, Names: all}, t.here}
 		arguments = slices.Concat(arguments, of.fillCommand(run), of.fillCommand(t.plan.Client), of.fillAll(others))

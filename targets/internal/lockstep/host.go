@@ -60,8 +60,11 @@ func (h *host) Open(_ context.Context, job nodes.Job) (map[string]string, error)
 			Try("run the test with package harnesstest or the command line")
 	case job.Env.Image != "":
 		return nil, advice.Refuse("the virtual runtime cannot use a container image: it builds the server from source").Try("remove --image")
-	case job.Spec.Data != "" && job.Spec.Data != hub.Data:
-		return nil, fmt.Errorf("the virtual runtime mounts each node's disk at %s, but the target expects the disk at %s", hub.Data, job.Spec.Data)
+	}
+	for _, role := range job.Roles {
+		if data := role.Spec.Data; data != "" && data != hub.Data {
+			return nil, fmt.Errorf("the virtual runtime mounts each node's disk at %s, but the target expects the disk at %s", hub.Data, data)
+		}
 	}
 
 	slowLinks, err := job.Env.Tuning.Time(harness.SlowLinks)
@@ -73,7 +76,7 @@ func (h *host) Open(_ context.Context, job nodes.Job) (map[string]string, error)
 		return nil, err
 	}
 	h.network = simnet.New(job.Names, job.Env.Seed, slowLinks)
-	h.dateOffset = time.Until(startDate(job.Env.Tuning[dateSetting], job.Spec.Shown))
+	h.dateOffset = time.Until(startDate(job.Env.Tuning[dateSetting], job.Shown()))
 
 	if err := mountScratch(); err != nil {
 		return nil, err
@@ -101,7 +104,7 @@ func (h *host) Machine(node string) (injector.Machine, injector.SimulatedFaults)
 // MakeNode returns the place of a node, which Open has created.
 func (h *host) MakeNode(_ context.Context, node string) (nodes.Place, error) {
 	place := nodes.Place{Address: h.machine(node).address, Addresses: map[int]string{}}
-	for _, port := range h.Spec.Ports {
+	for _, port := range h.RoleOf(node).Spec.Ports {
 		place.Addresses[port] = netip.AddrPortFrom(place.Address, uint16(port)).String()
 	}
 	return place, nil

@@ -50,7 +50,7 @@ func newMachine(h *host, index int, slowDisks time.Duration) (*machine, error) {
 	m.network = h.network.Boot(m.name, m.rng)
 
 	var err error
-	if m.root, err = makeRoot(m.name, h.Names, h.Spec.Shown); err != nil {
+	if m.root, err = makeRoot(m.name, h.Names, h.RoleOf(m.name).Spec.Shown); err != nil {
 		return nil, err
 	}
 	if m.shared, m.sharedFD, err = mapShared(); err != nil {

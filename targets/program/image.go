@@ -1,0 +1,95 @@
+package program
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// isImage reports whether the server is a container image, whose command names the image's files and not those of this machine.
+func (t *target) isImage() bool { return t.plan.Image != "" }
+
+// nameOf returns what to call the server of a plan without roles.
+func nameOf(p plans.Plan) string {
+	if p.Image == "" {
+		return cmp.Or(p.Target, p.Run.Name())
+	}
+	repository, _, _ := strings.Cut(p.Image, "@")
+	repository, _, _ = strings.Cut(path.Base(repository), ":")
+	if !plainName.MatchString(repository) {
+		repository = "server"
+	}
+	return cmp.Or(p.Target, repository)
+}
+
+// commandOf returns the image and the command of a plan, as they were written.
+func commandOf(p plans.Plan) string {
+	words := []string{p.Image, p.Entrypoint.String(), p.Run.String()}
+	return strings.Join(slices.DeleteFunc(words, func(word string) bool { return word == "" }), " ")
+}
+
+// checkImage refuses what an image cannot do, and what only an image can.
+func (t *target) checkImage() error {
+	switch p := t.plan; {
+	case p.Image == "" && len(p.Entrypoint) > 0:
+		return advice.Refuse("an entrypoint needs an image").Try("add the image, or put the entrypoint at the start of the command")
+	case p.Image == "":
+		return nil
+	case t.source != nil:
+		return advice.Refuse(`--image cannot be used with "go run", because capsize builds the server itself`).Try("remove --image")
+	case p.Runtime == harness.NativeRuntime || p.Runtime == harness.VirtualRuntime:
+		return advice.Refuse("the %s runtime cannot use a container image", p.Runtime).Try("use --runtime containers, or remove --image")
+	case len(p.Client) > 0:
+		return advice.Refuse("--client does not work with an image, because the client is a program of this machine").Try("use --speaks or --call")
+	case p.Empty != "":
+		return advice.Refuse("--empty does not work with an image").Try("let the image's entrypoint initialize an empty {data}")
+	case strings.Contains(strings.Join(t.texts(), " "), "{ip}"):
+		return errNoAddresses
+	}
+	return nil
+}
+
+// imageSpec describes nodes that run the plan's image.
+func (t *target) imageSpec(count int) nodes.Spec {
+	spec := t.spec(named{files: t.filesForImage(count)}, nil)
+	spec.Image = t.plan.Image
+
+	processes := spec.Processes
+	spec.Processes = func(m nodes.Member) []nodes.Process {
+		all := processes(m)
+		server := &all[0]
+		if len(t.plan.Entrypoint) == 0 {
+			server.Args, server.Command = server.Command, nil
+		} else {
+			server.Command = slices.Concat(placeholders{Member: m, here: t.here}.fillCommand(t.plan.Entrypoint), server.Command)
+		}
+		return all
+	}
+	return spec
+}
+
+// filesForImage returns the files of this machine that are copied into the image. A path such as /etc/redis.conf means the image's own
+// file, so only the shown paths and those with {here} count.
+func (t *target) filesForImage(count int) []string {
+	paths := slices.Clone(t.plan.Show)
+	for _, text := range t.texts() {
+		for _, word := range wordsOf(text) {
+			if strings.HasPrefix(word, "{here}") {
+				paths = append(paths, word)
+			}
+		}
+	}
+
+	var filled []string
+	names := t.nodeNames(count)
+	for _, name := range names {
+		filled = append(filled, placeholders{Member: nodes.Member{Name: name, Names: names}, here: t.here}.fillAll(paths)...)
+	}
+	return filesNamedBy(filled).files
+}
