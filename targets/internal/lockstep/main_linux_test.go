@@ -53,6 +53,7 @@ var buildCapsize = sync.OnceValues(func() (string, error) {
 // A plan describes a run of the set workload. Without flags, it is a simulation of one node for 2 s with seed 1 and no faults.
 type plan struct {
 	server   string   // the package below testdata and its arguments, separated by spaces
+	file     string   // a plan file that describes the nodes and the workload, instead of server
 	flags    string   // flags of "capsize run", separated by spaces
 	schedule []string // the lines of a schedule, in YAML
 	out      string   // the output directory; the default is a temporary one
@@ -79,9 +80,13 @@ func (p plan) command(t *testing.T) (cmd *exec.Cmd, out string) {
 	if p.schedule != nil {
 		faults = []string{"--schedule", writeFile(t, "schedule.yaml", []byte(strings.Join(p.schedule, "\n")))}
 	}
-	const defaults = "run --runtime virtual --speaks http --workload set --nodes 1 --concurrency 6 --rate 100 --time-limit 2s --seed 1"
-	args := slices.Concat(strings.Fields(defaults), []string{"--out", p.out}, faults, strings.Fields(p.flags),
-		strings.Fields("-- go run ./testdata/"+p.server))
+	const defaults = "run --runtime virtual --concurrency 6 --rate 100 --time-limit 2s --seed 1"
+	args := slices.Concat(strings.Fields(defaults), []string{"--out", p.out}, faults)
+	if p.file != "" {
+		args = slices.Concat(args, strings.Fields(p.flags), []string{"--allow-command", writeFile(t, "plan.yaml", []byte(p.file))})
+	} else {
+		args = append(args, strings.Fields("--speaks http --workload set --nodes 1 "+p.flags+" -- go run ./testdata/"+p.server)...)
+	}
 
 	ctx, cancel := context.WithTimeout(t.Context(), runTimeout)
 	t.Cleanup(cancel)

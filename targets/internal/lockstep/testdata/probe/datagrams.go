@@ -79,3 +79,17 @@ func peerDatagrams(see observer) {
 	n, from, err := unconnected.ReadFrom(buffer)
 	see("unconnected", buffer[:n], from, err)
 }
+
+// outsideAddresses observes the default route, which leads nowhere. The addresses are reserved for documentation.
+func outsideAddresses(see observer) {
+	const outside = "192.0.2.1:7320"
+	connected := must(net.Dial("udp", outside))
+	see("addresses", connected.LocalAddr().(*net.UDPAddr).IP, connected.RemoteAddr())
+	see("send", errorOf(connected.Write([]byte("x"))))
+	check(connected.SetReadDeadline(time.Now().Add(settleTime)))
+	see("receive", errorOf(readSome(connected, 8)))
+
+	see("send unconnected", errorOf(must(net.ListenPacket("udp", ":0")).WriteTo([]byte("x"), udpAddress(outside))))
+	see("tcp", errorOf(net.DialTimeout("tcp", outside, time.Second)))
+	see("ipv6", errorOf(net.Dial("udp", "[2001:db8::1]:7320")))
+}

@@ -57,6 +57,7 @@ func observeAll() {
 		"file": files, "name": fileNames, "metadata": metadata, "lock": locks, "mmap": mappings, "device": devices, "pipe": pipes,
 		"timer": timers, "resolver": resolver, "interface": interfaces, "listener": listeners, "option": socketOptions,
 		"raw": rawSockets, "unix": unixSockets, "udp": localDatagrams, "udp peer": peerDatagrams, "tls": secureConnections,
+		"outside": outsideAddresses,
 	}
 	var group sync.WaitGroup
 	for title, observe := range sections {
