@@ -7,6 +7,8 @@ import (
 	"debug/buildinfo"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -197,6 +199,18 @@ func TestPublishedVersionIsBuiltOnceAndWorksOffline(t *testing.T) {
 	_, err = Build(t.Context(), request(t, harness.NativeRuntime, "go run example.com/db/cmd/db@v1.2.0"), func(string) {})
 	if err == nil || errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "check the network") {
 		t.Errorf("a version that is not cached: %v", err)
+	}
+}
+
+func TestAPackageIsFoundAlthoughTheFallbackOfTheProxyFails(t *testing.T) {
+	proxy := isolate(t)
+	publishDB(t, proxy, "v1.0.0", "1.21")
+	fallback := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }))
+	defer fallback.Close()
+	t.Setenv("GOPROXY", "file://"+proxy+","+fallback.URL)
+
+	if version, err := Resolve(t.Context(), "example.com/db/cmd/db", "latest"); version != "v1.0.0" || err != nil {
+		t.Errorf("the latest version is %q (%v), want v1.0.0", version, err)
 	}
 }
 

@@ -46,7 +46,7 @@ var notPublished = regexp.MustCompile(
 // findModule returns the module that provides a package at a version or a query, such as latest. It does not download the source.
 func (t toolchain) findModule(ctx context.Context, importPath, query string) (module, error) {
 	t = t.forPublished()
-	var first error
+	var first, unreachable error
 	for prefix := importPath; prefix != "." && prefix != "/"; prefix = path.Dir(prefix) {
 		var found module
 		err := t.decode(ctx, &found, "list", "-m", "-json", prefix+"@"+query)
@@ -54,8 +54,9 @@ func (t toolchain) findModule(ctx context.Context, importPath, query string) (mo
 			return found, nil
 		}
 		if !notPublished.MatchString(err.Error()) || networkFailure.MatchString(err.Error()) {
-			return module{}, advice.Error{Err: fmt.Errorf("cannot download %s@%s", importPath, query)}.Because(err).
-				Try("check the network connection and GOPROXY")
+			// A proxy does not have a path that is no module, so the go command has tried the next entry of GOPROXY. That one may be
+			// out of reach, although the proxy has the module.
+			unreachable = cmp.Or(unreachable, err)
 		}
 		first = cmp.Or(first, err)
 		if strings.Count(prefix, "/") <= 1 { // a host name alone is hardly ever a module
@@ -63,6 +64,10 @@ func (t toolchain) findModule(ctx context.Context, importPath, query string) (mo
 		}
 	}
 
+	if unreachable != nil {
+		return module{}, advice.Error{Err: fmt.Errorf("cannot download %s@%s", importPath, query)}.Because(unreachable).
+			Try("check the network connection and GOPROXY")
+	}
 	refusal := advice.Refuse("cannot find version %s of %s", query, importPath)
 	if first != nil {
 		refusal = refusal.Because(first)
