@@ -89,9 +89,15 @@ func (c *Cluster) askVersion(ctx context.Context) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if version != "" {
-		c.versions[name], c.versions["server"] = version, name+" "+version
+	if version == "" {
+		return nil
 	}
+	server := name + " " + version
+	if earlier := c.versions["server"]; earlier != "" { // of other roles
+		server = earlier + ", " + server
+	}
+	c.versions[name] = version
+	c.versions["server"] = server
 	return nil
 }
 

@@ -106,8 +106,13 @@ func TestSizesOfRoles(t *testing.T) {
 
 func TestShrinkingTriesEachRole(t *testing.T) {
 	_, complete := mustResolveRoles(t, `roles: {db: {run: "sh {name}"}, app: {run: sh, nodes: 2, speaks: http}}`)
+	recorded, err := plans.Parse(complete.Text(), "repro.yaml")
+	if err != nil || !strings.Contains(recorded.Size(), "5 nodes, 4 clients") {
+		t.Fatalf("the recorded plan has %s: %v", recorded.Size(), err)
+	}
+
 	got := map[string]string{}
-	for _, smaller := range complete.Smaller() {
+	for _, smaller := range recorded.Smaller() {
 		if strings.Contains(smaller.How, "node") {
 			test, _ := mustResolveRoles(t, string(smaller.Text()))
 			got[smaller.How] = harness.AboutOf(test.Target).Roles.String()
