@@ -19,13 +19,14 @@ func (p Plan) pinnedTo(folder store.Folder) Plan {
 	var info harness.RunInfo
 	_ = folder.ReadJSON(store.RunFile, &info) // without it, the plan claims no server
 	servers := info.Servers()
-	p = p.leavingOut(info)
 
 	p = p.WithVersionsOf(servers)
 	if p.Runtime == harness.VirtualRuntime {
 		p.Program = strings.Join(programHashes(servers), hashSeparator)
+		// The replay finds the same missing operations by itself. Any difference in its plan, even naming them, could change its history.
+		return p
 	}
-	return p
+	return p.leavingOut(info)
 }
 
 // WithVersionsOf returns the plan with the exact version of each published package that a "go run" command has built.

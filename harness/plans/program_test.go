@@ -77,3 +77,19 @@ func TestASavedPlanPinsTheServerOfEachRole(t *testing.T) {
 		}
 	}
 }
+
+func TestASimulatedRunSavesThePlanThatItWasGiven(t *testing.T) {
+	folder := store.Folder{Dir: t.TempDir()}
+	if err := folder.WriteJSON(store.RunFile, harness.RunInfo{LeftOut: harness.Omissions{{F: "cas"}}}); err != nil {
+		t.Fatal(err)
+	}
+
+	for runtime, want := range map[string]int{harness.NativeRuntime: 1, harness.VirtualRuntime: 0} {
+		if err := (plans.Plan{Runtime: runtime, Run: plans.Command{"go", "run", "."}}).Save(folder, "a plan"); err != nil {
+			t.Fatal(err)
+		}
+		if saved, err := plans.Read(folder.Path(store.ReproFile)); err != nil || len(saved.Without) != want {
+			t.Errorf("%s: the plan leaves out %q (%v), want %d operations", runtime, saved.Without, err, want)
+		}
+	}
+}

@@ -13,18 +13,18 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
-// runTwice runs a plan, and requires a second run to record the same files.
+// runTwice runs a plan, and requires a run of its repro.yaml to record the same files.
 func (p plan) runTwice(t *testing.T) outcome {
 	t.Helper()
 	p.out = t.TempDir()
 	first := p.run(t)
 	want := recordedFiles(t, p.out)
 
-	p.out = t.TempDir()
-	p.run(t)
-	for name, got := range recordedFiles(t, p.out) {
+	out := t.TempDir()
+	invoke(t, "run %s --allow-command --out %s", first.folder.Path(store.ReproFile), out)
+	for name, got := range recordedFiles(t, out) {
 		if a, b := firstDifference(want[name], got); a != b {
-			t.Errorf("%s differs between two runs of one seed:\n%s\n%s", name, a, b)
+			t.Errorf("%s differs between the run and its replay:\n%s\n%s", name, a, b)
 		}
 	}
 	return first
