@@ -19,7 +19,7 @@ type Test struct {
 	Schedule [][]Strike
 
 	Nodes        int           // 5; ignored if the target has roles
-	Concurrency  int           // number of workers; two for each node
+	Concurrency  int           // number of workers; two for each node that serves clients
 	Rate         float64       // calls per second, an equal share for each worker; 0 means that workers do not pause
 	Keys         int           // how many keys are in use at once; the workload's own choice
 	TimeLimit    time.Duration // of the load; 30 s

@@ -133,7 +133,7 @@ func checkSelector(kind, selector string, roles harness.Roles) error {
 // checkTargets returns an error if a cluster with these roles has no such nodes.
 func checkTargets(t Targets, roles harness.Roles) error {
 	if t == Leader && !slices.ContainsFunc(roles, func(r harness.Role) bool { return r.HasLeader }) {
-		return errors.New(`no role reports a leader; add the key "leader" to a role, or select a role by its name`)
+		return errors.New(`no role that the fault can select reports a leader; add the key "leader" to a role, or select a role by its name`)
 	}
 	return checkTerms(t.named(), roles, targetWords)
 }
@@ -203,7 +203,7 @@ func checkServing(t Targets, roles harness.Roles) error {
 // unknownName is the error for a name that is neither a role nor a node.
 type unknownName struct {
 	error
-	hasNear bool // it suggests a similar name
+	hasNear bool // it suggests a role or a node
 }
 
 func newUnknownName(text string, roles harness.Roles, words []string) unknownName {
@@ -216,8 +216,8 @@ func newUnknownName(text string, roles harness.Roles, words []string) unknownNam
 	}
 
 	known = append(known, without(roles.Nodes(), known)...)
-	if hint := harness.DidYouMean(text, slices.Concat(known, words)); hint != "" {
-		return unknownName{fmt.Errorf("unknown role or node %q%s", text, hint), true}
+	if near := harness.Nearest(text, slices.Concat(known, words)); near != "" {
+		return unknownName{fmt.Errorf("unknown role or node %q (did you mean %q?)", text, near), slices.Contains(known, near)}
 	}
 	return unknownName{harness.NoSuch("unknown role or node", text, known), false}
 }

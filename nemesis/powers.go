@@ -126,6 +126,16 @@ func needNodes[P any](fault string, cluster harness.Cluster) error {
 	return nil
 }
 
+// needLeader returns an error if the cluster cannot say which node leads.
+func needLeader(fault string, cluster harness.Cluster) error {
+	if roles := rolesOf(cluster); len(roles) > 0 {
+		if err := checkTargets(Leader, roles); err != nil {
+			return unsupported(fault, err)
+		}
+	}
+	return need[harness.Leaders](fault, cluster)
+}
+
 // needSize returns an error if the cluster has fewer nodes than the fault needs.
 func needSize(fault string, least int, cluster harness.Cluster) error {
 	if n := len(cluster.Nodes()); n < least {

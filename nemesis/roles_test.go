@@ -172,6 +172,7 @@ func TestWrongRolesAreRefusedWithoutACluster(t *testing.T) {
 		"kill:db.bridge":               `has no selector "bridge"`,
 		"kill:db:leader":               `did you mean "kill:db.leader"?`,
 		"kill:postgres":                "if it is a process, write kill:one:postgres",
+		"kill:server":                  "if it is a process, write kill:one:server",
 		"kill:app.leader":              "the role app does not report a leader",
 		"kill:app.minority":            `the role app has 2 nodes, but "minority" needs at least 3`,
 		"partition:db.majorities-ring": "needs at least 4",
@@ -193,7 +194,7 @@ func TestWhatARoleDoesNotSupport(t *testing.T) {
 		"db1: refused":                             nemesis.Wipe(nemesis.One),
 		`app1: unknown process "postgres"`:         nemesis.OnProcess(nemesis.Kill("app+db"), "postgres"),
 		"to select the role db, write kill:db.one": nemesis.OnProcess(nemesis.Kill(nemesis.One), "db"),
-		"does not report a leader":                 nemesis.Clients(nemesis.Leader),
+		"no role that the fault can select":        nemesis.Clients(nemesis.Leader),
 		"two groups":                               nemesis.Partition("db.all+cache+app.all"),
 	} {
 		if err := fault.Supports(newShop()); err == nil || !strings.Contains(err.Error(), want) {

@@ -72,7 +72,7 @@ func (s Shape) supports(fault string, cluster harness.Cluster) error {
 		return s.supportsNamed(fault, cluster)
 	}
 	if s == Leader {
-		if err := need[harness.Leaders](fault, cluster); err != nil {
+		if err := needLeader(fault, cluster); err != nil {
 			return err
 		}
 	}

@@ -53,7 +53,7 @@ func (t Targets) supports(fault string, cluster harness.Cluster) error {
 	case Minority:
 		return needSize(fault, 3, cluster)
 	case Leader:
-		return need[harness.Leaders](fault, cluster)
+		return needLeader(fault, cluster)
 	case One, Majority, LeaderOrOne, AllNodes:
 		return needSize(fault, 1, cluster)
 	}
