@@ -92,19 +92,50 @@ func (seedFlag) Type() string { return "number" }
 // remember records which flags were given, so that --rate 0 overrides a recommended rate.
 func (p planFlags) remember(flags *pflag.FlagSet) {
 	p.Given = make(map[string]bool)
-	flags.Visit(func(f *pflag.Flag) { p.Given[strings.ReplaceAll(f.Name, "-", "_")] = true })
+	flags.Visit(func(f *pflag.Flag) { p.Given[keyOfFlag(f.Name)] = true })
+}
+
+// keyOfFlag returns the key of a plan that a flag sets. A flag that is repeated for each item of a list has a singular name.
+func keyOfFlag(name string) string {
+	if name == "call" || name == "header" || name == "file" {
+		return name + "s"
+	}
+	return strings.ReplaceAll(name, "-", "_")
+}
+
+// maxInlineFiles is how many bytes of files a command line carries.
+const maxInlineFiles = 200
+
+// needsFile reports whether flags cannot describe the server of a plan, or only at a length that nobody would paste.
+func needsFile(p plans.Plan) bool {
+	return len(p.Roles) > 0 || len(strings.Join(p.Files, "")) > maxInlineFiles
 }
 
 // commandFor returns the command line that runs the plan again. It has only the flags that differ from usual, the plan
-// for the target without any flags. If the schedule comes from a plan file, the command runs that file, and if it comes
-// from nowhere, the plan that the run leaves in its folder.
+// for the target without any flags. If the schedule or a server that [needsFile] comes from a plan file, the command runs that file,
+// and if it comes from nowhere, the plan that the run leaves in its folder.
 func commandFor(p, usual plans.Plan) string {
-	what := p.Target
-	if p.Schedule != nil {
+	what, fromFile := p.Target, p.Schedule != nil || needsFile(p)
+	if fromFile {
 		what = p.File
 	}
-	if what == "" {
+	if what != "" && p.Schedule == nil && fromFile {
+		file, err := plans.Read(p.File)
+		if err != nil { // a plan for many runs cannot be run
+			return report.ReproCommand
+		}
+		file.Target = p.Target
+		usual = file.Under(usual)
+	}
+	if what == "" || len(strings.Join(added(p.Files, usual.Files), "")) > maxInlineFiles {
 		return report.ReproCommand
+	}
+
+	if fromFile { // these flags add to what the file has
+		p.Calls, usual.Calls = added(p.Calls, usual.Calls), nil
+		p.Headers, usual.Headers = added(p.Headers, usual.Headers), nil
+		p.Files, usual.Files = added(p.Files, usual.Files), nil
+		p.Env, usual.Env = added(p.Env, usual.Env), nil
 	}
 	usual.Seed = nil // it is always part of the command
 	if p.ScheduleFile != "" {
@@ -115,13 +146,18 @@ func commandFor(p, usual plans.Plan) string {
 		always = p.Given // the seed may have drawn the same by chance
 	}
 	command, flags := "capsize run "+shell.Path(what), changedFlags(planFlags{&p}, planFlags{&usual}, always)
-	if p.Schedule != nil {
+	if fromFile {
 		command += allowing(usual)
 	}
 	if !slices.Equal(p.Run, usual.Run) {
 		flags += afterDash(p)
 	}
 	return command + flags
+}
+
+// added returns the items that base does not have.
+func added(items, base []string) []string {
+	return slices.DeleteFunc(slices.Clone(items), func(item string) bool { return slices.Contains(base, item) })
 }
 
 // changedFlags returns the flags whose values differ from the usual ones, as they are typed, and those for the keys
@@ -134,7 +170,7 @@ func changedFlags(options, usual interface{ bind(*pflag.FlagSet) }, always map[s
 	text := ""
 	flags.VisitAll(func(f *pflag.Flag) {
 		value := f.DefValue
-		if value == others.Lookup(f.Name).DefValue && !always[strings.ReplaceAll(f.Name, "-", "_")] {
+		if value == others.Lookup(f.Name).DefValue && !always[keyOfFlag(f.Name)] {
 			return
 		}
 		if list, ok := f.Value.(pflag.SliceValue); ok {

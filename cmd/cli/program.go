@@ -103,7 +103,7 @@ func afterDash(p plans.Plan) string {
 	return " -- " + p.Run.String()
 }
 
-// orOwnPlan returns the arguments, or if there are none, capsize.yaml if it is here and has a command.
+// orOwnPlan returns the arguments, or if there are none, capsize.yaml if it is here and describes a server.
 func orOwnPlan(args []string) []string {
 	if len(args) > 0 {
 		return args
@@ -115,8 +115,11 @@ func orOwnPlan(args []string) []string {
 	defer func() { _ = file.Close() }()
 
 	text, _ := io.ReadAll(io.LimitReader(file, yamlfile.MaxSize))
-	if bytes.Contains(bytes.ReplaceAll(text, []byte{0}, nil), []byte("run:")) { // also in UTF-16
-		return []string{plans.DefaultFile}
+	text = bytes.ReplaceAll(text, []byte{0}, nil) // for UTF-16
+	for _, key := range []string{"run:", "roles:", "speaks:", "calls:"} {
+		if bytes.Contains(text, []byte(key)) {
+			return []string{plans.DefaultFile}
+		}
 	}
 	return nil
 }

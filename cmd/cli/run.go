@@ -160,7 +160,7 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 	if err := takes(0, 1, "takes one target or plan file", "capsize run raft")(c, args); err != nil {
 		return p, err
 	}
-	if p.Run == nil {
+	if isImage := p.Image != "" && p.IsProgram(); p.Run == nil && !isImage {
 		args = orOwnPlan(args)
 	}
 	switch {
