@@ -16,9 +16,11 @@ import (
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v4"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/compose"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // The files that init writes.
@@ -31,27 +33,60 @@ var (
 
 const workflowFile = ".github/workflows/capsize.yml"
 
-func (a *app) initCommand() *cobra.Command {
-	var p plans.Plan
-	c := &cobra.Command{
-		Use:   "init [-- COMMAND]",
-		Short: "create capsize.yaml and a nightly CI workflow for your server",
-		Long: `init creates capsize.yaml, a test plan for your server with explanatory
+const initHelp = `init creates capsize.yaml, a test plan for your server with explanatory
 comments. It also creates a GitHub Actions workflow that runs the plan every
 night. Describe the server with the same flags and command that you would pass
-to capsize run. Existing files are never overwritten.`,
+to capsize run. Existing files are never overwritten.
+
+Without a command, init translates a Compose file: the one that you name, or
+else compose.yaml or docker-compose.yml in the current directory. Each service
+becomes a role, and init lists what it could not translate. The flags then
+describe the service to which clients connect.`
+
+func (a *app) initCommand() *cobra.Command {
+	var p plans.Plan
+	var service string
+	c := &cobra.Command{
+		Use:   "init [COMPOSE.yaml] [-- COMMAND]",
+		Short: "create capsize.yaml and a nightly CI workflow for your server",
+		Long:  initHelp,
 		Example: `  capsize init
-  capsize init --speaks http -- ./kv {others:{name}:8080}`,
+  capsize init --speaks http -- ./kv {others:{name}:8080}
+  capsize init compose.yaml --service api`,
 		RunE: func(c *cobra.Command, args []string) error {
-			if len(args) > 0 && c.ArgsLenAtDash() != 0 {
-				return advice.Refuse(`the server command must come after "--"`).Try("capsize init -- " + plans.Command(args).String())
+			file, err := composeFileOf(args, c.ArgsLenAtDash())
+			switch {
+			case err != nil:
+				return err
+			case file != "":
+				return a.initCompose(file, service, p)
+			case service != "" || len(p.Entrypoint) > 0:
+				return advice.Refuse("--service and --entrypoint apply only to a Compose file").Try("name a Compose file, or remove the flag")
 			}
 			p.Run = args
 			return a.init(p)
 		},
 	}
 	serverFlags{&p}.bind(c.Flags())
+	c.Flags().StringVar(&service, "service", "",
+		"`NAME` of the Compose service to which clients connect (default: guessed from the ports and dependencies)")
 	return c
+}
+
+// composeFileOf returns the Compose file that init is to translate, or "" if there is none. dash is the index of the first argument
+// after "--", or -1.
+func composeFileOf(args []string, dash int) (string, error) {
+	switch {
+	case len(args) == 0:
+		return compose.Find(), nil
+	case dash == 0:
+		return "", nil
+	case !plans.IsFile(args[0]):
+		return "", advice.Refuse(`the server command must come after "--"`).Try("capsize init -- " + plans.Command(args).String())
+	case len(args) > 1:
+		return "", advice.Refuse("init takes either one Compose file or a command").Try("capsize init " + shell.Path(args[0]))
+	}
+	return args[0], nil
 }
 
 func (a *app) init(p plans.Plan) error {
@@ -62,41 +97,105 @@ func (a *app) init(p plans.Plan) error {
 	if len(p.Client) == 0 {
 		p.Speaks = cmp.Or(p.Speaks, "http")
 	}
-	var text bytes.Buffer
-	form := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"key": keyOrExample}).Parse(ownPlan))
-	if err := form.Execute(&text, p); err != nil {
-		return err
-	}
-	if err := errors.Join(a.writeNew(plans.DefaultFile, text.Bytes()), a.writeNew(workflowFile, workflow)); err != nil {
+	if _, err := a.writeProject(ownPlan, p); err != nil {
 		return err
 	}
 	advise(a.stdout, "  do     %s\n", next)
 	return nil
 }
 
-// keyOrExample returns a key of a plan with its value, or without one, a comment with an example.
-func keyOrExample(key string, value any, example string) (string, error) {
-	if reflect.ValueOf(value).IsZero() {
-		return "# " + key + ": " + example, nil
+// writeProject writes the plan from a template, and the workflow. It reports whether the plan is new.
+func (a *app) writeProject(form string, data any) (bool, error) {
+	functions := template.FuncMap{"key": keyOrExample, "field": roleField, "name": yamlText, "wrap": wrapped, "line": oneLine}
+	var text bytes.Buffer
+	if err := template.Must(template.New("").Delims("<<", ">>").Funcs(functions).Parse(form)).Execute(&text, data); err != nil {
+		return false, err
 	}
-	if command, is := value.(plans.Command); is {
-		if again, _ := plans.ParseCommand(command.String()); slices.Equal(again, command) {
-			value = command.String() // which is easier to read than a list
-		}
-	}
-	text, err := yaml.Dump(map[string]any{key: value})
-	return strings.TrimSpace(string(text)), err
+
+	wrote, planErr := a.writeNew(plans.DefaultFile, text.Bytes())
+	_, workflowErr := a.writeNew(workflowFile, workflow)
+	return wrote, errors.Join(planErr, workflowErr)
 }
 
-// writeNew writes a file unless there is one.
-func (a *app) writeNew(path string, content []byte) error {
+// keyOrExample returns a key of a plan with its value, or without one, a comment with an example.
+func keyOrExample(key string, value any, example string) (string, error) {
+	if isEmpty(value) {
+		return strings.Replace("# "+key+": "+example, ": \n", ":\n", 1), nil
+	}
+	return yamlText(map[string]any{key: readable(key, value)})
+}
+
+// roleField returns a new line with a key of a role, or "" if the key has no value.
+func roleField(key string, value any) (string, error) {
+	if isEmpty(value) {
+		return "", nil
+	}
+	text, err := yamlText(map[string]any{key: readable(key, value)})
+
+	var indented strings.Builder
+	for line := range strings.SplitSeq(text, "\n") {
+		indented.WriteString("\n")
+		if line != "" {
+			indented.WriteString("    " + line)
+		}
+	}
+	return indented.String(), err
+}
+
+func isEmpty(value any) bool {
+	v := reflect.ValueOf(value)
+	return v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0
+}
+
+func yamlText(value any) (string, error) {
+	text, err := yaml.Dump(value, yaml.WithLineWidth(-1))
+	return strings.TrimSuffix(string(text), "\n"), err
+}
+
+// pairSeparators has the keys whose lists of pairs can also be written as mappings.
+var pairSeparators = map[string]string{"calls": "=", "files": "=", "env": "=", "headers": ": "}
+
+// readable returns a value in the form that people would write: a command as a line, and pairs as a mapping.
+func readable(key string, value any) any {
+	if command, is := value.(plans.Command); is {
+		if again, _ := plans.ParseCommand(command.String()); slices.Equal(again, command) {
+			return command.String()
+		}
+	}
+	separator, hasPairs := pairSeparators[key]
+	if !hasPairs {
+		return value
+	}
+
+	mapping := &yaml.Node{Kind: yaml.MappingNode}
+	for _, pair := range value.([]string) {
+		name, text, found := strings.Cut(pair, separator)
+		if !found {
+			return value
+		}
+		mapping.Content = append(mapping.Content, scalar(name), scalar(text))
+	}
+	return mapping
+}
+
+// scalar returns a text as YAML. A block that ends in blank lines would absorb those that follow it in the plan, so that one is quoted.
+func scalar(text string) *yaml.Node {
+	node := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: text}
+	if strings.HasSuffix(text, "\n\n") || strings.TrimLeft(text, " \t\n") != text {
+		node.Style = yaml.DoubleQuotedStyle
+	}
+	return node
+}
+
+// writeNew writes a file unless there is one, and reports whether it did.
+func (a *app) writeNew(path string, content []byte) (bool, error) {
 	if _, err := os.Lstat(path); err == nil {
 		fmt.Fprintf(a.stdout, "%s already exists and was not changed\n", path)
-		return nil
+		return false, nil
 	}
 	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, content, 0o644)); err != nil {
-		return err
+		return false, err
 	}
 	fmt.Fprintln(a.stdout, "wrote", path)
-	return nil
+	return true, nil
 }

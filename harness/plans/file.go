@@ -143,6 +143,8 @@ func (f planFile) parse(text []byte) (*yaml.Node, error) {
 		return nil, advice.Refuse(`%s is empty: a plan needs at least one line, such as "target: raft"`, f)
 	case root.Kind != yaml.MappingNode:
 		return nil, f.errorf(root, "expected key-value pairs, such as target: raft")
+	case valueOf(root, "services") != nil:
+		return nil, advice.Refuse("%s is a Compose file, not a plan", f).Try("capsize init " + shell.Path(string(f)))
 	}
 	restoreContinuations(root, "")
 	return root, nil

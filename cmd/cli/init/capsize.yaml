@@ -8,6 +8,9 @@
 #   {name} {number} {ip}  the node's name, number and IP address
 #   {all:TEXT}            TEXT expanded for every node, comma-separated
 #   {others:TEXT}         TEXT expanded for every other node, comma-separated
+#   {founder:TEXT}        TEXT on n1, and nothing on the other nodes
+#   {joiners:TEXT}        TEXT on every node but n1. With either of these two,
+#                         the nodes first start one after another.
 #   {data}                the node's data directory
 #   {here}                the directory in which you run capsize
 #   {env:NAME}            an environment variable, which is redacted in reports
@@ -16,6 +19,9 @@
 # and listen on 0.0.0.0. If the command is "go run PACKAGE ...", capsize builds
 # the server, and can also simulate it (--runtime virtual).
 <<key "run" .Run "./server --peers {others:{name}:8080}">>
+
+# Configuration files to write on each node. They can use placeholders.
+<<key "files" .Files "{server.conf: \"id = {number}\"}">>
 
 # A command that initializes an empty data directory before the server starts.
 <<key "empty" .Empty "initdb -D pg">>
@@ -30,6 +36,29 @@
 <<key "client" .Client "python3 {here}/client.py">>
 <<key "port" .Port "8080">>
 <<key "login" .Login "user:{env:PASSWORD}/database">>
+
+# The requests that your server needs, for http and redis. The operations that
+# you list choose the workload. "->" picks the result out of a JSON response.
+<<key "calls" .Calls "\n#   read: GET /key/{key} -> .value\n#   write: PUT /key/{key} {value}">>
+<<key "headers" .Headers "{Authorization: \"Bearer {env:TOKEN}\"}">>
+
+# Regular expressions for the responses which mean that a key has no value, that
+# a compare-and-set found another value, and that a request had no effect. Any
+# other error leaves the outcome of its operation indeterminate.
+<<key "empty_if" .EmptyIf "not found">>
+<<key "mismatch_if" .MismatchIf "precondition failed">>
+<<key "failed_if" .FailedIf "not the leader">>
+
+# Before each run, capsize checks that the server supports the operations.
+<<key "no_contract" .NoContract "true">>
+
+# Requests or shell commands: one succeeds when a node is ready, and the other
+# returns the name of the leader, for faults such as kill:leader.
+<<key "ready" .Ready "GET /health">>
+<<key "leader" .Leader "GET /status -> .leader.id">>
+
+# How long the cluster takes to serve again after it loses its leader.
+<<key "failover" .Failover "2s">>
 
 # The signal that the stop fault sends to shut the server down cleanly.
 <<key "stop_signal" .StopSignal "SIGTERM">>

@@ -1,0 +1,114 @@
+package cli
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"strings"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/compose"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/nemesis"
+	"github.com/capsize-dev/capsize/targets/program"
+)
+
+// rolesPlan is the capsize.yaml for a Compose file.
+//
+//go:embed init/roles.yaml
+var rolesPlan string
+
+// composeForm is what rolesPlan is filled in with.
+type composeForm struct {
+	compose.Translation
+	File    string
+	Speaker *compose.Role
+	Flags   plans.Plan // for the keys that apply to the whole run
+}
+
+// initCompose is init for a Compose file. The flags describe the service to which clients connect.
+func (a *app) initCompose(file, service string, flags plans.Plan) error {
+	if len(flags.Client)+len(flags.Show) > 0 || flags.Empty != "" {
+		return advice.Refuse("--client, --empty and --show do not work with the images of %s", file).
+			Try("describe the service with --speaks and --call, or give your server's command: capsize init -- COMMAND")
+	}
+	translation, err := compose.Translate(file, checkRoleName)
+	if err != nil {
+		return err
+	}
+	speaker, err := translation.Speaker(service)
+	if err != nil {
+		return err
+	}
+	speaker.Plan = flags.Under(speaker.Plan)
+	speaker.Plan.Speaks = cmp.Or(speaker.Plan.Speaks, speaker.Protocol())
+
+	form := composeForm{translation, file, speaker, flags}
+	wrote, err := a.writeProject(rolesPlan, form)
+	if err != nil {
+		return err
+	}
+	if !wrote {
+		advise(a.stdout, "  do     rename %s to translate %s\n", plans.DefaultFile, report.Printable(file))
+		return nil
+	}
+	a.describeTranslation(form, service == "" && len(translation.Roles) > 1)
+	return nil
+}
+
+func checkRoleName(name string) error {
+	return cmp.Or(program.CheckRoleName(name), nemesis.CheckRoleName(name))
+}
+
+// describeTranslation prints the roles with their notes, and the next steps.
+func (a *app) describeTranslation(form composeForm, guessed bool) {
+	fmt.Fprintf(a.stdout, "\nroles from %s:\n", report.Printable(form.File))
+	for _, role := range form.Roles {
+		fmt.Fprintln(a.stdout, wrapped("  ", "    ", role.Name+": "+role.Plan.Image))
+		for _, note := range role.Notes {
+			fmt.Fprintln(a.stdout, wrapped("    ! ", "      ", note))
+		}
+	}
+	for _, note := range form.Notes {
+		fmt.Fprintln(a.stdout, wrapped("  ! ", "    ", note))
+	}
+
+	clients := fmt.Sprintf("Clients speak %s to %s.", form.Speaker.Plan.Speaks, form.Speaker.Name)
+	if guessed {
+		clients += " To choose another service, delete " + plans.DefaultFile + " and add --service NAME."
+	}
+	fmt.Fprintf(a.stdout, "\n%s\n", wrapped("", "", clients))
+
+	var steps []string
+	if form.Speaker.Plan.Speaks == "http" && len(form.Speaker.Plan.Calls) == 0 {
+		steps = append(steps, `describe its requests under "calls" in `+plans.DefaultFile)
+	}
+	for _, command := range form.Setup {
+		steps = append(steps, report.Printable(command))
+	}
+	steps = append(steps, "capsize run"+report.AllowCommand)
+	advise(a.stdout, "  do     %s\n", strings.Join(steps, "\n         "))
+}
+
+// wrapped returns a text from a file as printable lines of at most 80 columns, each after a prefix.
+func wrapped(first, others, text string) string {
+	const width = 80
+	text = report.Printable(strings.Join(strings.Fields(text), " "))
+
+	lines := []string{first}
+	for i, word := range strings.Fields(text) {
+		last := &lines[len(lines)-1]
+		switch {
+		case i == 0:
+			*last += word
+		case ansi.StringWidth(*last+" "+word) <= width:
+			*last += " " + word
+		default:
+			lines = append(lines, others+word)
+		}
+	}
+	return strings.Join(lines, "\n")
+}
