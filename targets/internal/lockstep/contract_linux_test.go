@@ -7,7 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
-// The plan of a stored run names the operations that its contract check left out. That must not change the history.
+// A replay must leave out the same operations as the contract check of the original run, without changing the history.
 func TestAReplayWithoutAnOperationHasTheSameHistory(t *testing.T) {
 	t.Parallel()
 	const server = "../../../../cmd/capsize/testdata/partial whole-uri"
@@ -17,8 +17,13 @@ func TestAReplayWithoutAnOperationHasTheSameHistory(t *testing.T) {
 		t.Fatalf("the run left out %q, want cas:\n%s", original.results.LeftOut, original.output)
 	}
 
-	replay := plan{server: server, flags: "--workload register --without cas"}.run(t)
-	if replay.file(t, store.HistoryFile) != original.file(t, store.HistoryFile) {
+	out := t.TempDir()
+	invoke(t, "run %s --allow-command --out %s", original.folder.Path(store.ReproFile), out)
+	folder, err := store.Resolve(out, store.Latest)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if replay := (outcome{folder: folder}); replay.file(t, store.HistoryFile) != original.file(t, store.HistoryFile) {
 		t.Error("the replay has another history")
 	}
 }
