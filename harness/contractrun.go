@@ -64,7 +64,7 @@ func (c clauseResult) omission() Omission {
 	case c.response.Outcome == CallMalformed && remedy.Of(c.response.err) != "":
 		o.Reason = "the response to " + c.clause.Call.F + " is unclear; " + remedy.Of(c.response.err)
 	case c.response.Outcome == CallMalformed:
-		o.Reason = "the server reported success, but its response to " + c.clause.Call.F + " is not a valid result"
+		o.Reason = "the response to " + c.clause.Call.F + " is not a valid result"
 	case c.clause.Breach != "":
 		o.Reason = "the server " + c.clause.Breach
 	default:

@@ -203,7 +203,7 @@ func TestARunWithNothingToTestIsRefused(t *testing.T) {
 		"does not support write\n  request   write capsize-n1-1 7\n  response  not applied: unsupported": {
 			workloads.Register(), responding("write", nil, errNoSuchCommand)},
 		"a key that was never written\n  request   read capsize-n1-1\n  response  0\n": {workloads.Register(), responding("read", int64(0), nil)},
-		"its response to read is not a valid result":                                   {workloads.Set(), responding("read", nil, harness.ErrMalformed)},
+		"the response to read is not a valid result":                                   {workloads.Set(), responding("read", nil, harness.ErrMalformed)},
 		"released a lock that was never acquired":                                      {workloads.Lock(), responding("release", nil, nil)},
 		"does not support txn":                                                         {workloads.ListAppend(), responding("txn", nil, errNoSuchCommand)},
 	} {

@@ -333,6 +333,22 @@ func TestNodeThatEndsAtOnce(t *testing.T) {
 	}
 }
 
+// Without the error, capsize would repeat the command until the start timeout.
+func TestAShellCommandFailsAtOnceInAnImageWithoutAShell(t *testing.T) {
+	t.Parallel()
+	containerstest.Need(t)
+	spec := broken(ticker)
+	spec.Ready = func(ctx context.Context, n *nodes.Node) error {
+		_, err := n.Shell(ctx, "true", nil)
+		return err
+	}
+
+	_, err := containers.Start(t.Context(), harness.Env{Nodes: 1, Run: "test"}, spec)
+	if err == nil || !strings.Contains(err.Error(), "has no /bin/sh") || strings.Contains(err.Error(), "in time") {
+		t.Errorf("got the error %v, want one about the missing shell", err)
+	}
+}
+
 // If the kernel kills a server that exceeds its memory limit, the notice must say so.
 func TestNodeOutOfMemory(t *testing.T) {
 	t.Parallel()

@@ -12,6 +12,7 @@ import (
 	"github.com/kballard/go-shellquote"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
@@ -52,6 +53,12 @@ const captured = `exec 2>&1; output=$(/bin/sh -ec "$0"); printf '\n[capsize: exi
 
 var capturedOutput = regexp.MustCompile(`(?s)^(.*)\n\[capsize: exit code (\d+)\]\n(.*)$`)
 
+// errNoShell is an error that no retry can cure.
+var errNoShell = advice.Error{
+	Err: errors.New("cannot run a shell command, because the node's image has no /bin/sh"),
+	Do:  "replace the command with a request template, such as GET /health, or use an image that has a shell",
+}
+
 // Shell runs a shell script on the node, and returns its standard output without secrets. In a container, the script runs in the
 // server's image and environment, and env is ignored. If the script fails, the error is a [CommandError] with the last lines that it wrote.
 func (n *Node) Shell(ctx context.Context, script string, env map[string]string) (string, error) {
@@ -66,6 +73,9 @@ func (n *Node) Shell(ctx context.Context, script string, env map[string]string) 
 
 	parts := capturedOutput.FindStringSubmatch(log)
 	if err == nil && parts == nil {
+		if strings.Contains(log, "/bin/sh: no such file") { // Docker writes this to the command's output
+			return "", errNoShell
+		}
 		err = errors.New("cannot run /bin/sh")
 	}
 	if err != nil {

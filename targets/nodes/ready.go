@@ -155,8 +155,8 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 			limit = min(2*limit, longestAsk)
 		}
 		cancel()
-		if err == nil {
-			return nil
+		if err == nil || errors.Is(err, errNoShell) {
+			return err
 		}
 		if why == nil || ctx.Err() == nil { // the last one was cut short, which says nothing
 			why = err
