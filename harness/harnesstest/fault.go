@@ -77,7 +77,7 @@ func (k FaultKit) start(t testing.TB, fault harness.Fault, target harness.Target
 	k.Patience = cmp.Or(k.Patience, time.Minute)
 	k.Answer = cmp.Or(k.Answer, 2*time.Second)
 	k.Hold = cmp.Or(k.Hold, time.Second)
-	env := TargetKit{Nodes: k.Nodes, servers: buildServers(t, target)}.env(t)
+	env := TargetKit{Nodes: k.Nodes, servers: new(buildServers(t, target))}.env(t)
 	ctx, cancel := context.WithTimeout(t.Context(), k.Patience)
 	defer cancel()
 	if p, ok := fault.(harness.Preparer); ok {

@@ -27,8 +27,8 @@ type TargetKit struct {
 	// Idle means that a node needs so little CPU time for a single client that a limit has no visible effect.
 	Idle bool
 
-	diskLimit int64 // size of each node's disk; 0 means no limit
-	servers   harness.Servers
+	diskLimit int64            // size of each node's disk; 0 means no limit
+	servers   *harness.Servers // a pointer, because a TargetKit must stay comparable
 }
 
 // The rules for targets.
@@ -87,7 +87,7 @@ func (k TargetKit) Test(t testing.TB, target harness.Target) {
 	if target.Name() == "" || slices.ContainsFunc([]byte(target.Name()), func(c byte) bool { return c <= ' ' }) {
 		targetName.broken(t, "the target's name is %q", target.Name())
 	}
-	k.servers = buildServers(t, target)
+	k.servers = new(buildServers(t, target))
 	leftBehind := labelled(t.Context(), func() { k.test(t, target) })
 	if left := leftBehind(k.Answer); len(left) > 0 {
 		stopLeaves.broken(t, "goroutines are still running after Stop, including:\n%s", left[0])
@@ -164,8 +164,12 @@ func buildServers(t testing.TB, target harness.Target) harness.Servers {
 
 func (k TargetKit) env(t testing.TB) harness.Env {
 	dir := t.TempDir()
+	var servers harness.Servers
+	if k.servers != nil {
+		servers = *k.servers
+	}
 	return harness.Env{
-		Nodes: k.Nodes, Run: "kit", DiskLimit: k.diskLimit, Servers: k.servers, Log: slog.New(slog.NewTextHandler(t.Output(), nil)), Seed: 1,
+		Nodes: k.Nodes, Run: "kit", DiskLimit: k.diskLimit, Servers: servers, Log: slog.New(slog.NewTextHandler(t.Output(), nil)), Seed: 1,
 		NodeDir: func(node string) (string, error) {
 			path := filepath.Join(dir, node)
 			return path, os.MkdirAll(path, 0o755)

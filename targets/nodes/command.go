@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kballard/go-shellquote"
-
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/nodelog"
@@ -22,14 +20,9 @@ const commandName = "command"
 // commandPollInterval is short because the nodes are asked for their leader right before a fault.
 const commandPollInterval = 10 * time.Millisecond
 
-// Run runs a command beside the processes of a node, one at a time, and waits for its end. In a container, it runs as the script of
-// [Node.Shell] does. If its exit code is not 0, the error is a [CommandError] with the last lines that it wrote.
+// Run runs a command beside the processes of a node, one at a time, and waits for its end. If its exit code is not 0, the error is a
+// [CommandError] with the last lines that it wrote.
 func (n *Node) Run(ctx context.Context, p Process) error {
-	if _, inContainer := n.cluster.host.(executor); inContainer {
-		_, err := n.Shell(ctx, shellquote.Join(p.Command...), nil)
-		return err
-	}
-
 	log, code, err := n.runProcess(ctx, p)
 	if err == nil && code == 0 {
 		return nil

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kballard/go-shellquote"
+
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -57,7 +59,7 @@ func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
 		if t.plan.Formed != "" {
 			of := placeholders{c.Members()[0].Member(), t.here}
 			script := nodes.Process{Command: []string{"/bin/sh", "-ec", of.fill(t.plan.Formed)}, Env: t.environment(of, files)}
-			if err := form(ctx, c, script); err != nil {
+			if err := t.form(ctx, c, script); err != nil {
 				return err
 			}
 		}
@@ -111,7 +113,7 @@ type formedError struct{ error }
 func (e formedError) Unwrap() error { return e.error }
 
 // form runs a command on the first node when all servers listen, and again until it succeeds or a program of it cannot be run.
-func form(ctx context.Context, c *nodes.Cluster, command nodes.Process) error {
+func (t *target) form(ctx context.Context, c *nodes.Cluster, command nodes.Process) error {
 	var failed error
 	for ctx.Err() == nil {
 		for _, n := range c.Members() {
@@ -119,7 +121,7 @@ func form(ctx context.Context, c *nodes.Cluster, command nodes.Process) error {
 				return cmp.Or(failed, err)
 			}
 		}
-		err := c.Members()[0].Run(ctx, command)
+		err := t.runFormed(ctx, c.Members()[0], command)
 		if err == nil {
 			return nil
 		}
@@ -136,6 +138,15 @@ func form(ctx context.Context, c *nodes.Cluster, command nodes.Process) error {
 		harness.Wait(ctx, formPace)
 	}
 	return cmp.Or(failed, ctx.Err())
+}
+
+// runFormed runs the command once. With an image, it runs inside the server's container, which has the image's programs.
+func (t *target) runFormed(ctx context.Context, n *nodes.Node, command nodes.Process) error {
+	if t.plan.Image == "" {
+		return n.Run(ctx, command)
+	}
+	_, err := n.Shell(ctx, shellquote.Join(command.Command...), nil)
+	return err
 }
 
 func listens(ctx context.Context, n *nodes.Node) error {
