@@ -139,7 +139,7 @@ func uniqueIDs(n *node) {
 }
 
 // transactions keeps the whole database under one key of a service, and commits with a compare-and-set. With the bug, that service is
-// only sequentially consistent, so a read-only transaction can miss a commit.
+// only sequentially consistent and read-only transactions skip the commit, so they can miss one.
 func transactions(n *node) {
 	service := "lin-kv"
 	if *bug {
@@ -149,12 +149,18 @@ func transactions(n *node) {
 		n.call(service, body{Type: "read"}, func(before body) {
 			lists := map[string][]any{}
 			_ = json.Unmarshal(before.Value, &lists) // at first, the key does not exist
+			readOnly := true
 			for i, step := range m.Body.Txn {
 				if key := fmt.Sprint(step[1]); step[0] == "append" {
+					readOnly = false
 					lists[key] = append(lists[key], step[2])
 				} else {
 					m.Body.Txn[i][2] = lists[key]
 				}
+			}
+			if *bug && readOnly {
+				n.reply(m, body{Txn: m.Body.Txn})
+				return
 			}
 
 			n.call(service, body{Type: "cas", From: before.Value, To: encode(lists), Create: true}, func(result body) {
