@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -54,6 +55,20 @@ func (t *target) admit(spec nodes.Spec) func(context.Context, *nodes.Node) error
 	}
 }
 
+// replicationTime is how long followers get to apply a write that the cluster has acknowledged.
+const replicationTime = 500 * time.Millisecond
+
+// commits is the Spec.Current of a server that has no way to report its progress. A restarted Raft node may serve reads from an empty
+// state until a leader has committed an entry, and final reads before that would make every write look lost.
+func (t *target) commits(ctx context.Context, c *nodes.Cluster) error {
+	members := c.Members()
+	if err := t.writeToAny(ctx, members[len(members)-1]); err != nil && !errors.Is(err, harness.ErrUnsupported) {
+		return err
+	}
+	harness.Wait(context.WithoutCancel(ctx), replicationTime)
+	return nil
+}
+
 // noWriteError means that the nodes that have started so far do not accept a write.
 type noWriteError struct{ error }
 
@@ -73,7 +88,7 @@ func (t *target) writeToAny(ctx context.Context, last *nodes.Node) error {
 	return noWriteError{fmt.Errorf("a write to %s failed: %w", members[0].Name(), first)}
 }
 
-// joinKey is the key that is written while the cluster forms. No workload uses it.
+// joinKey is the key that is written while the cluster forms or recovers. No workload uses it.
 const joinKey = "capsize-join"
 
 // writeTo makes a call with an effect. It is one of the plan's workload, because a user's client may know no others.

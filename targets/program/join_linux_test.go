@@ -123,7 +123,8 @@ func TestClustersThatFormByJoining(t *testing.T) {
 		t.Fatalf("%v\n%s", err, output)
 	}
 	for name, test := range map[string]func(*testing.T, plans.Command){
-		"restarted joiner": testRestartedJoiner, "rejected joiner": testRejectedJoiner, "files": testFilesSurviveFaults,
+		"restarted joiner": testRestartedJoiner, "recovery": testRecoveryWaitsForAWrite,
+		"rejected joiner": testRejectedJoiner, "files": testFilesSurviveFaults,
 		"templates": testStatusTemplates, "commands": testStatusCommands, "advice": testAdviceAtStartup,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -236,4 +237,18 @@ func unplug(n *nodes.Node) func(context.Context) error {
 		_, err := n.Forget(ctx)
 		return err
 	}
+}
+
+// A restarted founder responds to reads at once, but has not replayed its log until it leads again.
+func testRecoveryWaitsForAWrite(t *testing.T, run plans.Command) {
+	c := mustStartJoiners(t, plans.Plan{Run: run}, harness.Env{})
+	founder := c.node(1)
+	c.do(founder.Kill, founder.Restart, founder.Cluster().Recovered, func(ctx context.Context) error {
+		client, err := founder.Dial(ctx)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = client.Close() }()
+		return writeWith(ctx, client, registerWriter.Write)
+	})
 }
