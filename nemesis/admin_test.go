@@ -1,7 +1,9 @@
 package nemesis_test
 
 import (
+	"context"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -58,6 +60,27 @@ func TestAdminDoesNotWaitForItsCommand(t *testing.T) {
 			t.Errorf("Inject took %v; Discards is %t", time.Since(began), injection.Discards)
 		}
 	})
+}
+
+// The command has been sent by then, so the record must have it.
+func TestInterruptKillsEarlyIfTheLoadEnds(t *testing.T) {
+	for _, fault := range []string{"interrupt:n1:compact:10s", "interrupt:n1:compact@unreached.go:1"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(1)
+			c.node("n1").commandTime = time.Hour
+			ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+			defer cancel()
+
+			injection, err := mustParse(t, fault).Inject(ctx, c, rand.New(rand.NewPCG(1, 0)))
+			if err != nil || !injection.Discards || c.node("n1").state != harness.Dead {
+				t.Fatalf("%s: Inject returned %+v and %v, and n1 is %s", fault, injection, err, c.node("n1").state)
+			}
+			if e := proof(t, injection.Evidence); !e.TookEffect || !strings.Contains(e.Text, "killed 1ms into the command") {
+				t.Errorf("%s: the evidence is %+v", fault, e)
+			}
+			mustHeal(t, injection)
+		})
+	}
 }
 
 func TestInterruptCoversEachOrderOfMagnitude(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 const (
 	defaultWithin = 500 * time.Millisecond
 	maxWithin     = 10 * time.Second // below the harness's timeout for Inject
+	killTimeout   = 4 * time.Second  // below the time that the harness grants an Inject whose context has ended
 	// delayRange is the ratio of the longest to the shortest delay. A command may take a millisecond and its background work a
 	// second, so every order of magnitude is equally likely.
 	delayRange = 1000
@@ -85,19 +86,24 @@ func (i interrupt) injectAt(ctx context.Context, cluster harness.Cluster, rng *r
 	// A client that reconnects must not send its command again to the restarted node.
 	defer requests.abandon()
 
-	cuts := make(map[*adminRequest]*interruption, len(requests))
+	kills := make(map[*adminRequest]*interruption, len(requests))
 	for _, r := range requests {
-		cuts[r] = &interruption{}
+		kills[r] = &interruption{}
 	}
+	// A command cannot be taken back, so the end of ctx only brings the kill forward. An error would leave the command out of the
+	// record, and the checker would not know that it may have discarded records.
 	kill := at.then(ctx, rng, func(n harness.Node) error {
 		r := requests.of(n)
-		*cuts[r] = interruption{killed: true, after: time.Since(r.sent), late: r.hasReturned()}
+		*kills[r] = interruption{killed: true, after: time.Since(r.sent), late: r.hasReturned()}
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), killTimeout)
+		defer cancel()
 		return n.(harness.Killer).Kill(ctx)
 	})
+	began := time.Now()
 	killed, err := affect(ctx, chosen, "interrupt", func(n harness.Node) error {
 		requests.of(n).send(ctx)
-		if at == nil && !harness.Wait(ctx, delay) {
-			return ctx.Err()
+		if at == nil {
+			harness.Wait(ctx, delay)
 		}
 		return kill(n)
 	}, restart)
@@ -109,10 +115,10 @@ func (i interrupt) injectAt(ctx context.Context, cluster harness.Cluster, rng *r
 	injection.Discards = requests.discard()
 	injection.Detail = requests.String() + ", killed"
 	if at == nil {
-		injection.Detail += " after " + precisely(delay)
+		injection.Detail += " after " + precisely(min(delay, time.Since(began)))
 	}
 	injection.Evidence = allEvidence(func(ctx context.Context) (harness.Evidence, error) {
-		return requests.evidence(ctx, func(r *adminRequest) harness.Evidence { return cuts[r].evidence(r) }), nil
+		return requests.evidence(ctx, func(r *adminRequest) harness.Evidence { return kills[r].evidence(r) }), nil
 	}, injection.Evidence)
 	return injection, nil
 }
