@@ -89,6 +89,8 @@ type About struct {
 	Quorum bool
 	// AdminCommands lists the commands that any of its nodes has: see [Administrable]. Other commands are refused before the start.
 	AdminCommands []string
+	// NeedsPeers lists those of the AdminCommands that a single node rejects, such as a transfer of leadership.
+	NeedsPeers []string
 	// Upgrades has an entry for each role whose nodes can be upgraded during a run: see [Upgradable].
 	Upgrades []Upgrade
 

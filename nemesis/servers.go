@@ -96,7 +96,7 @@ func (r *serverRun) scenarios() []func() {
 			all = append(all, slices.Repeat([]func(){scenario}, weight)...)
 		}
 	}
-	hasCommands := len(r.about.AdminCommands) > 0
+	hasCommands := len(r.commands()) > 0
 
 	if r.drawn.Nodes == 1 {
 		offer(1, true, func() { r.combine(restarts) })
@@ -119,13 +119,21 @@ func (r *serverRun) scenarios() []func() {
 	return all
 }
 
+// commands returns the admin commands that suit the size of the cluster.
+func (r *serverRun) commands() []string {
+	if r.drawn.Nodes == 1 {
+		return without(r.about.AdminCommands, r.about.NeedsPeers)
+	}
+	return r.about.AdminCommands
+}
+
 // combine adds a lane for each style, sometimes an operator, and background faults.
 func (r *serverRun) combine(styles ...serverStyle) {
 	for _, style := range styles {
 		r.addLane(style)
 	}
 	if r.rng.IntN(4) == 0 {
-		r.addLane(operations(r.about.AdminCommands))
+		r.addLane(operations(r.commands()))
 	}
 	r.addBackground()
 }
@@ -154,7 +162,7 @@ func (r *serverRun) replaceLeaders() {
 }
 
 func (r *serverRun) operate() {
-	r.addLane(operations(r.about.AdminCommands))
+	r.addLane(operations(r.commands()))
 	r.addBackground()
 }
 
@@ -205,7 +213,7 @@ func (r *serverRun) preferThreeNodes() {
 
 func (r *serverRun) damage() {
 	between := []harness.Fault{Stop(One), Stop(LeaderOrOne), Stop(AllNodes)}
-	for _, command := range r.about.AdminCommands {
+	for _, command := range r.commands() {
 		between = append(between, Admin(One, command))
 	}
 	lane := damageLane{damage: r.usable(damages), between: r.usable(between), failover: r.failover}

@@ -132,6 +132,26 @@ func TestSearchUsesEachFeatureOfAServerInSomeRuns(t *testing.T) {
 	}
 }
 
+func TestSearchGivesASingleNodeNoCommandThatNeedsPeers(t *testing.T) {
+	about := replicated()
+	about.AdminCommands = []string{"compact", "step-down"}
+	about.NeedsPeers = []string{"step-down"}
+
+	for nodes, want := range map[int]bool{1: false, 3: true} {
+		got := false
+		tests, _ := featuresOf(harness.Test{Target: builtServer{about: about}, Nodes: nodes})
+		for _, test := range tests {
+			for _, lane := range test.Nemesis {
+				strikes := lane.Plan(rand.New(rand.NewPCG(test.Seed, 0)), test.TimeLimit)
+				got = got || slices.ContainsFunc(strikes, func(s harness.Strike) bool { return strings.Contains(s.Fault.Name(), "step-down") })
+			}
+		}
+		if got != want {
+			t.Errorf("with %d nodes, the search uses the command: %t, want %t", nodes, got, want)
+		}
+	}
+}
+
 func TestSearchDamagesFilesOnlyWhileNoOtherNodeCanFallBehind(t *testing.T) {
 	tests, runs := featuresOf(harness.Test{Target: builtServer{about: replicated()}})
 	for i, has := range runs {

@@ -55,6 +55,11 @@ func (t Target) About() harness.About {
 	}
 	about.Prototype = t.Spec.Prototype
 	about.AdminCommands = t.Spec.AdminCommands()
+	for _, command := range t.Spec.Admin {
+		if command.NeedsPeers {
+			about.NeedsPeers = append(slices.Clip(about.NeedsPeers), command.Name)
+		}
+	}
 	about.Runtimes = []string{harness.ContainerRuntime}
 	if t.Native {
 		about.Runtimes = append(about.Runtimes, harness.NativeRuntime)

@@ -17,7 +17,7 @@ func adminCommands() []nodes.AdminCommand {
 	return []nodes.AdminCommand{
 		{Name: "compact", Doc: "discard the history before the node's current revision, on all nodes", Run: compact, Discards: true},
 		{Name: "defragment", Doc: "rewrite the node's database file without its free pages", Run: defragment},
-		{Name: "transfer-leadership", Doc: "make the node the leader or, if it already is, the next member", Run: transferLeadership},
+		{Name: "transfer-leadership", Doc: "make the node the leader or, if it already is, the next member", Run: transferLeadership, NeedsPeers: true},
 	}
 }
 

@@ -17,8 +17,14 @@ const operator = "operator"
 // adminCommands returns the operator's commands. No request makes a replica compact its Raft log, but an orderly stop does.
 func adminCommands() []nodes.AdminCommand {
 	return []nodes.AdminCommand{
-		{Name: "transfer-leadership", Doc: "make the node the stream's leader, or make it step down if it is", Run: transferLeadership},
-		{Name: "transfer-meta-leadership", Doc: "transfer the leadership of the metadata, which the new leader snapshots", Run: transferMetaLeadership},
+		{
+			Name: "transfer-leadership", Doc: "make the node the stream's leader, or make it step down if it is",
+			Run: transferLeadership, NeedsPeers: true,
+		},
+		{
+			Name: "transfer-meta-leadership", Doc: "transfer the leadership of the metadata, which the new leader snapshots",
+			Run: transferMetaLeadership, NeedsPeers: true,
+		},
 		{Name: "backup", Doc: "download a snapshot of the stream's files", Run: backup},
 	}
 }

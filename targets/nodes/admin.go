@@ -13,6 +13,8 @@ type AdminCommand struct {
 	Doc  string // one line
 	// Discards is set if the command may discard old records of a log, as a compaction does. A subscription may then start after them.
 	Discards bool
+	// NeedsPeers is set if a cluster of one node rejects the command. A swarm then leaves it out.
+	NeedsPeers bool
 	// Run sends the command to the node as a client does, through [Node.DialPort], so that it also works in simulation. It must
 	// return when ctx ends or the node is killed, and it may be called for any node: a command for the leader has to find it. did
 	// is a clause for the report, such as "compacted the history up to revision 812", or "". The error should wrap

@@ -50,7 +50,9 @@ func patroni(synchronous bool) nodes.Spec {
 	spec.Image, spec.Build = "capsize-patroni:17", "docker build -t capsize-patroni:17 targets/postgres  # in a clone of the capsize repository"
 	spec.Ports, spec.Data, spec.Nodes, spec.Current = []int{port, patroniPort}, "/data", 3, own.current
 	spec.CheckOption = checkOption
-	spec.Admin = append(own.adminCommands(), nodes.AdminCommand{Name: "switchover", Doc: "make Patroni promote a standby", Run: own.switchover})
+	spec.Admin = append(own.adminCommands(), nodes.AdminCommand{
+		Name: "switchover", Doc: "make Patroni promote a standby", Run: own.switchover, NeedsPeers: true,
+	})
 	spec.Processes = func(m nodes.Member) []nodes.Process {
 		return []nodes.Process{{
 			Name: "patroni", User: "postgres", Command: []string{"patroni", "/tmp/patroni.yml"}, Children: []string{"postgres"},

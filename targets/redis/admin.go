@@ -20,7 +20,7 @@ func adminCommands() []nodes.AdminCommand {
 	return []nodes.AdminCommand{
 		{Name: "rewrite-aof", Doc: "rewrite the append-only file (BGREWRITEAOF)", Run: rewriteAOF.runOn},
 		{Name: "save", Doc: "write a snapshot (BGSAVE)", Run: save.runOn},
-		{Name: "switchover", Doc: "make the node's sentinel promote a replica (SENTINEL FAILOVER)", Run: switchover},
+		{Name: "switchover", Doc: "make the node's sentinel promote a replica (SENTINEL FAILOVER)", Run: switchover, NeedsPeers: true},
 	}
 }
 
