@@ -1,13 +1,13 @@
 package etcd
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/reserved"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -49,20 +49,14 @@ func wiring(m nodes.Member) []string {
 
 func peerURL(name string) string { return "http://" + name + ":" + peerPort }
 
+// reservedOptions has the flags of wiring, and those that would override them, move the log off the node's disk or split the cluster.
+var reservedOptions = reserved.Options{Wiring: []string{
+	"name", "data-dir", "listen-client-urls", "advertise-client-urls", "listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster*",
+	"config-file", "wal-dir", "force-new-cluster", "proxy", "discovery*",
+}}
+
 // checkOption refuses the flags that would break the wiring. etcd itself rejects unknown flags and invalid values.
-func checkOption(name, _ string) error {
-	switch {
-	case slices.Contains(wiring(nodes.Member{}), "--"+name):
-		return errors.New("capsize sets it to connect the nodes")
-	case name == "config-file":
-		return errors.New("etcd would ignore the flags that connect the nodes")
-	case name == "wal-dir":
-		return errors.New("the log must stay in the data directory, which disk faults affect")
-	case name == "force-new-cluster" || name == "proxy" || strings.HasPrefix(name, "discovery"):
-		return errors.New("the nodes would not form one cluster")
-	}
-	return nil
-}
+func checkOption(name, _ string) error { return reservedOptions.Check(name) }
 
 // setting is a tuning parameter, and how to tell etcd about it.
 type setting struct {

@@ -3,6 +3,7 @@ package etcd
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -49,6 +50,11 @@ func TestOptionsCannotBreakTheWiring(t *testing.T) {
 	} {
 		if err := checkOption(name, "1"); (err != nil) != refused {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+	for _, word := range wiring(nodes.Member{}) {
+		if name, isFlag := strings.CutPrefix(word, "--"); isFlag && checkOption(name, "1") == nil {
+			t.Errorf("an option can replace %s", word)
 		}
 	}
 }

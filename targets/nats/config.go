@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/reserved"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -172,14 +173,17 @@ func setField(config *jetstream.StreamConfig, field, value string) error {
 	return nil
 }
 
-// wiring has the keys, with their synonyms, that capsize needs for reaching the servers and for joining them to a cluster.
-var wiring = []string{
-	"server_name", "listen", "host", "net", "port", "http", "http_port", "monitor_port", "https", "https_port", "http_base_path", "tls",
-	"accounts", "authorization", "system_account", "system", "no_auth_user", "operator", "include", "log_file", "logfile", "store_dir", "storedir",
-	"jetstream.store_dir", "jetstream.storedir", "jetstream.store", "jetstream.enable", "jetstream.enabled",
-	"cluster.name", "cluster.listen", "cluster.host", "cluster.net", "cluster.port", "cluster.routes", "cluster.advertise",
-	"cluster.cluster_advertise", "gateway", "leaf", "leafnodes", "resolver",
-	"stream.name", "stream.subjects", "stream.mirror", "stream.no_ack",
+// reservedOptions has configuration keys, with their synonyms. A reserved block includes its keys.
+var reservedOptions = reserved.Options{
+	Wiring: []string{
+		"server_name", "listen", "host", "net", "port", "http", "http_port", "monitor_port", "https", "https_port", "http_base_path", "tls",
+		"accounts", "authorization", "system_account", "system", "no_auth_user", "operator", "log_file", "logfile", "store_dir", "storedir",
+		"jetstream.store_dir", "jetstream.storedir", "jetstream.store", "jetstream.enable", "jetstream.enabled",
+		"cluster.name", "cluster.listen", "cluster.host", "cluster.net", "cluster.port", "cluster.routes", "cluster.advertise",
+		"cluster.cluster_advertise", "gateway", "leaf", "leafnodes", "resolver",
+		"stream.name", "stream.subjects", "stream.mirror", "stream.no_ack",
+	},
+	Code: []string{"include"},
 }
 
 var optionName = regexp.MustCompile(`^\w+(\.\w+)*$`)
@@ -193,8 +197,13 @@ func checkOption(name, value string) error {
 		return errors.New("expected a configuration key, with dots for blocks, as in jetstream.sync_interval=10s")
 	case key == "jetstream" || key == "cluster" || key == "stream":
 		return fmt.Errorf("%s is a block; name one of its keys, as in %s.KEY=VALUE", key, key)
-	case slices.ContainsFunc(wiring, func(own string) bool { return key == own || strings.HasPrefix(key, own+".") }):
-		return errors.New("capsize needs its own value to form the cluster and to reach the servers")
+	}
+
+	path := strings.Split(key, ".")
+	for depth := range path {
+		if err := reservedOptions.Check(strings.Join(path[:depth+1], ".")); err != nil {
+			return err
+		}
 	}
 	if field, found := strings.CutPrefix(name, streamPrefix); found {
 		return setField(new(jetstream.StreamConfig), field, value)

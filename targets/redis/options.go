@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/reserved"
 )
 
 const (
@@ -58,14 +59,16 @@ func sentinelDirective(name string) string {
 	return name
 }
 
-// wiring has the directives, with their synonyms, that capsize needs for reaching the servers and sentinels and for joining them.
-var wiring = []string{
-	"port", "bind", "protected-mode", "dir", "daemonize", "logfile", "cluster-enabled", "requirepass", "user", "aclfile",
-	"replicaof", "slaveof", "replica-announce-ip", "slave-announce-ip", "replica-announce-port", "slave-announce-port",
-	"sentinel", "monitor", "myid", "announce-ip", "announce-port", "announce-hostnames", "resolve-hostnames", "known-replica", "known-sentinel",
+// reservedOptions has directives of servers and of sentinels, with their synonyms.
+var reservedOptions = reserved.Options{
+	Wiring: []string{
+		"port", "bind", "protected-mode", "dir", "daemonize", "logfile", "cluster-enabled", "requirepass", "user", "aclfile",
+		"replicaof", "slaveof", "replica-announce-ip", "slave-announce-ip", "replica-announce-port", "slave-announce-port",
+		"sentinel", "monitor", "myid", "announce-ip", "announce-port", "announce-hostnames", "resolve-hostnames",
+		"known-replica", "known-sentinel",
+	},
+	Code: []string{"include", "loadmodule", "enable-module-command", "notification-script", "client-reconfig-script"},
 }
-
-var runsCode = []string{"include", "loadmodule", "enable-module-command", "notification-script", "client-reconfig-script"}
 
 var directiveName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
 
@@ -76,12 +79,8 @@ func checkOption(name, value string) error {
 	switch {
 	case !directiveName.MatchString(directive):
 		return errors.New("expected a directive in lower case, as in appendfsync=always or sentinel.down-after-milliseconds=500")
-	case slices.Contains(runsCode, directive):
-		return errors.New("an option cannot load a file or run a program")
-	case slices.Contains(wiring, directive):
-		return errors.New("capsize needs its own value to form the cluster and to reach the servers")
 	case !isSentinel && (directive == quorumOption || slices.Contains(groupDirectives, directive)):
 		return fmt.Errorf("it configures the sentinels; use %s%s=%s", sentinelPrefix, name, value)
 	}
-	return nil
+	return reservedOptions.Check(directive)
 }

@@ -43,12 +43,12 @@ func TestCheckOption(t *testing.T) {
 		"appendfsync":                      "",
 		"sentinel.down-after-milliseconds": "",
 		"down-after-milliseconds":          "use sentinel.down-after-milliseconds=1",
-		"port":                             "needs its own value",
-		"sentinel.monitor":                 "needs its own value",
-		"sentinel":                         "needs its own value",
+		"port":                             "to connect the nodes",
+		"sentinel.monitor":                 "to connect the nodes",
+		"sentinel":                         "to connect the nodes",
 		"PORT":                             "lower case",
-		"loadmodule":                       "cannot load",
-		"sentinel.notification-script":     "cannot load",
+		"loadmodule":                       "can run other code",
+		"sentinel.notification-script":     "can run other code",
 	} {
 		err := checkOption(name, "1")
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
