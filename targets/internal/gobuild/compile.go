@@ -49,16 +49,25 @@ func (b *builder) compile(ctx context.Context, output string) error {
 		return err
 	}
 	b.declareSources(ctx, flags, packages)
-	var extraFlags, extraFiles []string
+	var sim simulator
 	if b.Runtime == harness.VirtualRuntime {
-		if extraFlags, extraFiles, err = b.addSimulator(ctx, main); err != nil {
+		if sim, err = b.addSimulator(ctx, main); err != nil {
 			return err
 		}
 	}
 
 	b.progress("compiling " + b.Name)
-	args := slices.Concat([]string{"build", "-v", "-o", output}, flags, extraFlags, packages, extraFiles)
-	if _, err := b.tool.run(ctx, b.follow(), args...); err != nil {
+	goBuild := func() error {
+		args := slices.Concat([]string{"build", "-v", "-o", output}, flags, sim.buildFlags(), packages, sim.files)
+		_, err := b.tool.run(ctx, b.follow(), args...)
+		return err
+	}
+	err = goBuild()
+	if sim.dropAssertions(err) {
+		b.progress("compiling " + b.Name + " without its assertions, which need cgo")
+		err = goBuild()
+	}
+	if err != nil {
 		return b.explain(ctx, err, flags, packages)
 	}
 	return nil

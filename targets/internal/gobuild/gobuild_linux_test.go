@@ -242,6 +242,21 @@ func TestEveryKindOfPackageGetsTheSimulator(t *testing.T) {
 	}
 }
 
+func TestAssertionsThatNeedCgoAreLeftOut(t *testing.T) {
+	isolate(t)
+	t.Chdir(files{
+		"go.mod":                   goMod,
+		"main.go":                  "package main\n\nimport _ \"example.com/db/antithesis-sdk-go\"\n\nfunc main() {}\n",
+		"antithesis-sdk-go/on.go":  "//go:build enable_antithesis_sdk\n\npackage sdk\n\nimport \"C\"\n",
+		"antithesis-sdk-go/off.go": "//go:build !enable_antithesis_sdk\n\npackage sdk\n",
+	}.writeTo(t, t.TempDir()))
+
+	info, err := buildinfo.ReadFile(mustBuild(t, harness.VirtualRuntime, "go run .").Path)
+	if err != nil || !strings.Contains(info.String(), "-tags=faketime\n") {
+		t.Errorf("the server does not have the simulator's other tags (%v):\n%s", err, info)
+	}
+}
+
 func TestMistakesAreExplained(t *testing.T) {
 	proxy := isolate(t)
 	publishDB(t, proxy, "v0.9.0", "1.26")

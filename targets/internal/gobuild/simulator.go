@@ -3,6 +3,7 @@ package gobuild
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"go/version"
 	"maps"
@@ -100,18 +101,42 @@ func (t toolchain) inModuleCache(path string) bool {
 	return strings.HasPrefix(path, filepath.Clean(t.GOMODCACHE)+string(filepath.Separator))
 }
 
-// addSimulator returns the flags that compile the simulator into a main package. If the package is a list of files, it also returns
-// the files to add to that list.
-func (b *builder) addSimulator(ctx context.Context, main listedPackage) (flags, files []string, err error) {
+// simulator has the arguments of "go build" that compile the simulator into a main package. The zero value adds nothing.
+type simulator struct {
+	flags []string
+	tags  []string // including the user's own
+	files []string // to add if the package is a list of files
+}
+
+func (s simulator) buildFlags() []string {
+	if s.tags == nil {
+		return nil
+	}
+	return append(slices.Clone(s.flags), "-tags="+strings.Join(s.tags, ","))
+}
+
+// dropAssertions removes the tag that enables the Antithesis SDK if a build has failed in that SDK, and reports whether it did. The
+// SDK's early releases compile without cgo only while they are disabled.
+func (s *simulator) dropAssertions(err error) bool {
+	var failure goError
+	if !errors.As(err, &failure) || !strings.Contains(failure.output, "antithesis-sdk-go") || !slices.Contains(s.tags, guest.AssertionsTag) {
+		return false
+	}
+	s.tags = slices.DeleteFunc(s.tags, func(tag string) bool { return tag == guest.AssertionsTag })
+	return true
+}
+
+// addSimulator writes the overlay for a main package.
+func (b *builder) addSimulator(ctx context.Context, main listedPackage) (sim simulator, err error) {
 	overlay := map[string][]byte{}
 	if b.tool.inModuleCache(main.Dir) {
 		if main.Dir, overlay[b.tool.GOMOD], err = b.relocate(ctx, main); err != nil {
-			return nil, nil, err
+			return sim, err
 		}
 	}
 	added, err := guest.Prepare(b.tool.GOROOT, main.Dir, main.Module.Path)
 	if err != nil {
-		return nil, nil, fmt.Errorf("cannot add the simulator to %s: %w", b.Name, err)
+		return sim, fmt.Errorf("cannot add the simulator to %s: %w", b.Name, err)
 	}
 	maps.Copy(overlay, added.Overlay)
 
@@ -119,26 +144,25 @@ func (b *builder) addSimulator(ctx context.Context, main listedPackage) (flags, 
 	for i, path := range slices.Sorted(maps.Keys(overlay)) {
 		replace[path] = filepath.Join(b.work, "overlay-"+strconv.Itoa(i))
 		if err := os.WriteFile(replace[path], overlay[path], 0o644); err != nil {
-			return nil, nil, err
+			return sim, err
 		}
 		if b.HasFiles() && filepath.Dir(path) == main.Dir {
 			dir, _ := filepath.Split(b.Package[0]) // the go command wants all files to spell their directory alike
-			files = append(files, dir+filepath.Base(path))
+			sim.files = append(sim.files, dir+filepath.Base(path))
 		}
 	}
 	index, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
-		return nil, nil, err
+		return sim, err
 	}
 
 	indexFile := filepath.Join(b.work, "overlay.json")
-	tags := strings.Fields(strings.ReplaceAll(b.flag("tags"), ",", " "))
-	flags = []string{
+	sim.tags = append(strings.Fields(strings.ReplaceAll(b.flag("tags"), ",", " ")), added.Tags...)
+	sim.flags = []string{
 		"-overlay=" + indexFile,
-		"-tags=" + strings.Join(append(tags, added.Tags...), ","),
 		"-ldflags=" + strings.TrimSpace(b.flag("ldflags")+" "+strings.Join(added.LDFlags, " ")),
 	}
-	return flags, files, os.WriteFile(indexFile, index, 0o644)
+	return sim, os.WriteFile(indexFile, index, 0o644)
 }
 
 // relocate handles a main package that belongs to a dependency of the user's module. It returns the package's directory outside the

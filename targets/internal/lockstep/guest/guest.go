@@ -48,9 +48,12 @@ const (
 	importPathInGuest = "capsize/"
 )
 
+// AssertionsTag enables the assertions of servers that use the Antithesis SDK's "default-no-op" releases. It is among the tags of a
+// [Build], but the simulator works without it.
+const AssertionsTag = "enable_antithesis_sdk"
+
 var (
-	// The last tag enables the assertions of servers that use the Antithesis SDK's "default-no-op" releases.
-	tags = []string{"faketime", "enable_antithesis_sdk"}
+	tags = []string{"faketime", AssertionsTag}
 	// The kernel links to names inside the runtime. Debug information would only slow down the linker.
 	linkerFlags = []string{"-checklinkname=0", "-w"}
 )
