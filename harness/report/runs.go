@@ -32,6 +32,8 @@ type Runs struct {
 
 	leftOut harness.Omissions // by any of the runs
 
+	partlyUpgraded int // runs that left a node with the old version
+
 	unsimulated Run // of the runs with unsimulated events, the one with the lowest seed
 	unconfirmed int // runs whose findings do not count because of such events
 }
@@ -54,6 +56,9 @@ func (r *Runs) Add(run Run) (needless Run) {
 		}
 		r.places.Add(run.Results)
 		r.addUnsimulated(run)
+		if len(notUpgraded(run.Results)) > 0 {
+			r.partlyUpgraded++
+		}
 		r.leftOut = addOmissions(r.leftOut, run.Results.LeftOut)
 	}
 	violation := ""
@@ -130,6 +135,9 @@ func (r *Runs) Together() harness.Results {
 	}
 	if n := r.Count(exitUnknown); n > 0 {
 		res.Notes = append(res.Notes, harness.Counted(n, "run")+" reached no verdict")
+	}
+	if r.partlyUpgraded > 0 {
+		res.Notes = append(res.Notes, "the upgrade was incomplete in "+harness.Counted(r.partlyUpgraded, "run"))
 	}
 	if r.unconfirmed > 0 {
 		res.Notes = append(res.Notes, harness.Counted(r.unconfirmed, "run")+" had findings that do not count, because the simulator may have caused them")

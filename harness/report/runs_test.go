@@ -49,6 +49,17 @@ func TestRuns(t *testing.T) {
 	}
 }
 
+func TestManyRunsCountIncompleteUpgrades(t *testing.T) {
+	runs := Runs{Target: "server", Wanted: 3}
+	for seed, at := range []*float64{new(10.0), nil, nil} {
+		upgrades := []harness.NodeUpgrade{{Node: "n1", AtMS: new(5.0)}, {Node: "n2", AtMS: at}}
+		runs.Add(Run{Seed: uint64(seed), Exit: exitValid, Results: harness.Results{Upgrades: upgrades}})
+	}
+	if text := runs.String(); !strings.Contains(text, "the upgrade was incomplete in 2 runs") {
+		t.Errorf("the summary of the runs is %q", text)
+	}
+}
+
 func TestManyRunsNameAnUnsimulatedEvent(t *testing.T) {
 	const event = "n1 made the system call inotify_init1"
 	runs := Runs{Target: "server", Wanted: 3, Virtual: true}
