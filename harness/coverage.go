@@ -135,31 +135,38 @@ func (c *coverer) end() {
 	if len(c.rec.History.Strikes) > 0 && !c.rec.Info.Recovered {
 		c.rule("the cluster recovered before the final reads", false, "the cluster did not recover in time for the final reads")
 	}
-	read := make(map[string]bool)
-	for i := range c.rec.History.Pairs {
-		if p := &c.rec.History.Pairs[i]; p.Final {
-			what := p.Key + fmt.Sprint(p.Input)          // a transaction has its keys in its input
-			if c.rec.Info.FinalAdaptive && p.Key != "" { // a failed call is retried with another input
-				what = p.Key
-			}
-			read[what] = read[what] || p.Outcome == history.OK
-		}
-	}
-	n := 0
-	for _, ok := range read {
-		if ok {
-			n++
-		}
-	}
 	const rule = "the system was available at the end of the run"
-	if len(read) > 0 {
-		keys := fmt.Sprintf("%d of %s", n, Counted(len(read), "key"))
-		if n == len(read) {
-			keys = allOf(n, "key")
+	if read, total := finalKeysRead(c.rec, 0); total > 0 {
+		keys := fmt.Sprintf("%d of %s", read, Counted(total, "key"))
+		if read == total {
+			keys = allOf(read, "key")
 		}
-		c.rule(rule, float64(n) >= enoughKeys*float64(len(read)), "%s could be read after the load phase", keys)
+		c.rule(rule, float64(read) >= enoughKeys*float64(total), "%s could be read after the load phase", keys)
 		return
 	}
 	end := loadEnd(c.rec.History, c.rec.Info)
 	c.rule(rule, c.last >= end-end/10, "the last operation succeeded at %s, and the load ended at %s", At(c.last), At(end))
+}
+
+// finalKeysRead counts the keys of the final reads, and those that were read successfully by a call at or after a time.
+func finalKeysRead(rec Recorded, since time.Duration) (read, total int) {
+	wasRead := map[string]bool{}
+	for i := range rec.History.Pairs {
+		p := &rec.History.Pairs[i]
+		if !p.Final {
+			continue
+		}
+		key := p.Key + fmt.Sprint(p.Input)         // a transaction has its keys in its input
+		if rec.Info.FinalAdaptive && p.Key != "" { // a failed call is retried with another input
+			key = p.Key
+		}
+		wasRead[key] = wasRead[key] || p.Outcome == history.OK && p.Call >= since
+	}
+
+	for _, ok := range wasRead {
+		if ok {
+			read++
+		}
+	}
+	return read, len(wasRead)
 }

@@ -124,7 +124,7 @@ func (d damage) masks(rec Recorded, findings []Finding, mayForward bool) []mask 
 	}
 
 	masks := []mask{{}, {writes: true, disputed: disputed}}
-	if until := rec.Info.DamagedDown; mayForward && d.served(rec) && readEverythingSince(rec.History, until) {
+	if until := rec.Info.DamagedDown; mayForward && d.served(rec) && readEverythingSince(rec, until) {
 		masks = append(masks, mask{forwardedUntil: until}, mask{writes: true, disputed: disputed, forwardedUntil: until})
 	}
 	return masks
@@ -138,25 +138,9 @@ func (d damage) served(rec Recorded) bool {
 }
 
 // readEverythingSince reports whether each key of the final reads was read successfully after a time that is not 0.
-func readEverythingSince(h history.History, since time.Duration) bool {
-	read := map[string]bool{}
-	for i := range h.Pairs {
-		p := &h.Pairs[i]
-		if !p.Final {
-			continue
-		}
-		key := p.Key
-		if key == "" {
-			key = fmt.Sprint(p.Input) // a transaction has its keys in its input
-		}
-		read[key] = read[key] || p.Call >= since && p.Answered()
-	}
-	for _, ok := range read {
-		if !ok {
-			return false
-		}
-	}
-	return since > 0 && len(read) > 0
+func readEverythingSince(rec Recorded, since time.Duration) bool {
+	read, total := finalKeysRead(rec, since)
+	return since > 0 && total > 0 && read == total
 }
 
 // judgeDamage makes the findings that only the damaged nodes are responsible for break [DetectsDamage] instead of their own guarantees.
