@@ -131,8 +131,8 @@ func lossExample(l *log, s *subscription, lost record) example {
 		e = passing(l, &s.records[i-1], s.records[i])
 	}
 
-	e.text = fmt.Sprintf("The write of %s to %s was %s at offset %d, but no final subscription delivered it. The final subscription %s %s.",
-		l.content(lost), l, reported(lost), lost.offset, where(s.records[0].op), e.text)
+	e.text = fmt.Sprintf("%s in %s was %s at offset %d, but no final subscription delivered it. The final subscription %s %s.",
+		l.writeOf(lost), l, reported(lost), lost.offset, where(s.records[0].op), e.text)
 	e.records = append(e.records, lost)
 	return e
 }

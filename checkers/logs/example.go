@@ -121,6 +121,14 @@ func (l *log) content(r record) string {
 	return fmt.Sprint(r.value)
 }
 
+// writeOf begins a sentence about the operation that wrote a record: "The write of 7", or "The delete of 7".
+func (l *log) writeOf(r record) string {
+	if r.value < 0 && !l.kafka {
+		return fmt.Sprintf("The delete of %d", -r.value)
+	}
+	return fmt.Sprintf("The write of %d", r.value)
+}
+
 func (l *log) describe(r record) string {
 	return fmt.Sprintf("%s at offset %d", l.content(r), r.offset)
 }

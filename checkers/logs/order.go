@@ -174,7 +174,7 @@ func (m *merger) noteWentBack(r, higher record) {
 	l := m.log
 	m.note(offsetWentBack, l, r, func() example {
 		return example{records: []record{r, higher}, text: fmt.Sprintf(
-			"The offsets of %s went back from %d to %d. The write of %s began after %s had been %s, but it got a lower offset.",
-			l, higher.offset, r.offset, l.content(r), l.describe(higher), reported(higher))}
+			"The offsets of %s went back from %d to %d. %s began after %s had been %s, but it got a lower offset.",
+			l, higher.offset, r.offset, l.writeOf(r), l.describe(higher), reported(higher))}
 	})
 }
