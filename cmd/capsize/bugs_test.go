@@ -2,12 +2,9 @@ package main
 
 import (
 	"bytes"
-	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -16,8 +13,8 @@ import (
 	"testing"
 	"text/tabwriter"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/targets"
 )
 
@@ -30,35 +27,14 @@ var only = flag.String("bugs", "", "with -seeds, only the planted bugs or mistak
 // where is the runtime of these runs.
 var where = flag.String("runtime", harness.VirtualRuntime, "where the nodes of planted bugs run: virtual or local")
 
-// asCapsize is the environment variable that makes the test binary run as capsize.
-const asCapsize = "CAPSIZE_TEST_BE_MAIN"
-
 func TestMain(m *testing.M) {
-	if os.Getenv(asCapsize) == rigged {
+	if os.Getenv(capsizetest.Variable) == rigged {
 		riggedMain()
 	}
-	if os.Getenv(asCapsize) != "" || (len(os.Args) > 1 && os.Args[1] == "node") || virtualtime.IsChild() {
+	if capsizetest.IsCapsize() {
 		main()
 	}
 	os.Exit(m.Run())
-}
-
-// capsize runs the program and returns the results it printed.
-func capsize(t *testing.T, args ...string) harness.Results {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
-	cmd.Env = append(os.Environ(), asCapsize+"=1")
-	var stdout, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	err := cmd.Run()
-	if exit := new(exec.ExitError); err != nil && !errors.As(err, &exit) {
-		t.Fatal(err)
-	}
-	var res harness.Results
-	if err := json.Unmarshal(stdout.Bytes(), &res); err != nil {
-		t.Fatalf("capsize %s: %v\nstdout: %s\nstderr: %s", strings.Join(args, " "), err, stdout.Bytes(), stderr.Bytes())
-	}
-	return res
 }
 
 // catch is a planted bug with the workload and faults that find it.
@@ -100,7 +76,7 @@ func (c catch) run(t *testing.T, seed int) harness.Results {
 	t.Helper()
 	args := []string{"run", c.target, "--fail-fast", "--json", "--seed", strconv.Itoa(seed), "--out", t.TempDir(),
 		"--runtime", *where}
-	return capsize(t, append(args, c.args...)...)
+	return capsizetest.Run(t, append(args, c.args...)...)
 }
 
 // everydaySeeds are tried in turn until one finds the bug.
@@ -138,14 +114,14 @@ func TestPlantedBugs(t *testing.T) {
 // TestKnownBugsArePlanned checks that a night looks for each planted bug, and for each anomaly of the gallery.
 func TestKnownBugsArePlanned(t *testing.T) {
 	const expectation = "\nexpect: violation\n"
-	planned := strings.FieldsFunc(readFile(t, "../../results/plans/bugs.yaml"), func(r rune) bool { return strings.ContainsRune(" ,[]\n", r) })
+	planned := strings.FieldsFunc(capsizetest.ReadFile(t, "../../results/plans/bugs.yaml"), func(r rune) bool { return strings.ContainsRune(" ,[]\n", r) })
 	for _, c := range catches() {
 		if !slices.Contains(planned, c.target) {
 			t.Errorf("%s is missing in results/plans/bugs.yaml", c.target)
 		}
 	}
 	for _, e := range exhibits() {
-		plan := readFile(t, filepath.Join(gallery, e.name, "repro.yaml"))
+		plan := capsizetest.ReadFile(t, filepath.Join(gallery, e.name, "repro.yaml"))
 		if strings.Contains(plan, expectation) != (e.shows != "") {
 			t.Errorf("%s shows %q, and its plan expects a violation: %v", e.name, e.shows, strings.Contains(plan, expectation))
 		}
@@ -186,7 +162,7 @@ func table(t *testing.T) {
 				times = append(times, res.DurationMS/1000)
 			}
 			out := t.TempDir()
-			sound := capsize(t, c.cleanArgs(out, seed)...)
+			sound := capsizetest.Run(t, c.cleanArgs(out, seed)...)
 			if sound.Verdict == c.clean() {
 				clean++
 			} else {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
@@ -20,12 +21,12 @@ func TestFlagsThatNodesNeverSeeKeepTheHistory(t *testing.T) {
 	// history returns the directory and the history of seed 5. Of several runs, that is the first.
 	history := func(args ...string) (dir, text string) {
 		out := filepath.Join(t.TempDir(), "runs")
-		res := capsize(t, slices.Concat([]string{"run", "--seed", "5", "--json", "--out", out}, args)...)
+		res := capsizetest.Run(t, slices.Concat([]string{"run", "--seed", "5", "--json", "--out", out}, args)...)
 		if res.Seed != 5 || res.Verdict != harness.Invalid {
 			t.Fatalf("%q: seed %d is %s (%s)", args, res.Seed, res.Verdict, res.Reason)
 		}
 		dir = filepath.Join(out, res.Run)
-		return dir, readFile(t, filepath.Join(dir, store.HistoryFile))
+		return dir, capsizetest.ReadFile(t, filepath.Join(dir, store.HistoryFile))
 	}
 
 	// The bug is certain to be found, and the load ends before --fail-fast first checks the history.

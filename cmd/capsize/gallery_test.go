@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -103,8 +104,8 @@ func TestGallery(t *testing.T) {
 				t.Fatal(err)
 			}
 			page := filepath.Join(t.TempDir(), store.ReportFile)
-			now := capsize(t, "check", "--json", folder, "--report", page)
-			if !strings.Contains(readFile(t, page), kept.Target) {
+			now := capsizetest.Run(t, "check", "--json", folder, "--report", page)
+			if !strings.Contains(capsizetest.ReadFile(t, page), kept.Target) {
 				t.Errorf("the regenerated report does not name the target %s", kept.Target)
 			}
 			if now.Verdict != kept.Verdict || len(now.Findings) != len(kept.Findings) {
@@ -112,7 +113,7 @@ func TestGallery(t *testing.T) {
 					len(kept.Findings))
 			}
 			if shown := e.shown(now); shown != (e.shows != "") {
-				t.Errorf("it is to show %q: %s", e.shows, strings.Join(names(now), ", "))
+				t.Errorf("it is to show %q: %s", e.shows, strings.Join(capsizetest.Anomalies(now), ", "))
 			}
 		})
 	}
@@ -120,15 +121,7 @@ func TestGallery(t *testing.T) {
 
 // shown reports whether a run has an anomaly of the kind. If there must be none, it reports whether it has any.
 func (e exhibit) shown(res harness.Results) bool {
-	return slices.ContainsFunc(names(res), func(name string) bool { return strings.Contains(name, e.shows) })
-}
-
-func names(res harness.Results) []string {
-	var all []string
-	for _, a := range res.Findings {
-		all = append(all, a.Name)
-	}
-	return all
+	return slices.ContainsFunc(capsizetest.Anomalies(res), func(name string) bool { return strings.Contains(name, e.shows) })
 }
 
 // makeGallery runs every plan several times, and keeps one run of each. TestManual puts them into the manual.
@@ -165,9 +158,9 @@ func (e exhibit) make(t *testing.T) {
 	for seed := 1; seed <= runs; seed++ {
 		out := filepath.Join(cmp.Or(*galleryRuns, t.TempDir()), e.name, strconv.Itoa(seed))
 		if _, err := os.Stat(out); err != nil {
-			capsize(t, "run", plan, "--json", "--seed", strconv.Itoa(seed), "--out", out)
+			capsizetest.Run(t, "run", plan, "--json", "--seed", strconv.Itoa(seed), "--out", out)
 		}
-		res := capsize(t, "check", "latest", "--json", "--save", "--out", out)
+		res := capsizetest.Run(t, "check", "latest", "--json", "--save", "--out", out)
 		res.Dir = filepath.Join(out, res.Run)
 		in, err := report.Gather(res)
 		if err != nil {
@@ -177,7 +170,7 @@ func (e exhibit) make(t *testing.T) {
 		good := e.shown(res) == (e.shows != "") && res.Error == ""
 		t.Logf("%s, seed %d: %s, %d anomalies; %s %s", e.name, seed, res.Verdict, len(res.Findings), res.Reason, res.Error)
 		sum.Runs++
-		for _, name := range names(res) {
+		for _, name := range capsizetest.Anomalies(res) {
 			sum.Names[name]++
 		}
 		switch {
@@ -263,7 +256,7 @@ func found(t *testing.T) (text, costs string) {
 	text = "| target | tested version | anomalies found (in how many runs) | last measured | plan |\n| --- | --- | --- | --- | --- |\n"
 	for _, e := range exhibits() {
 		var sum tally
-		if err := json.Unmarshal([]byte(readFile(t, filepath.Join(gallery, e.name, "tally.json"))), &sum); err != nil {
+		if err := json.Unmarshal([]byte(capsizetest.ReadFile(t, filepath.Join(gallery, e.name, "tally.json"))), &sum); err != nil {
 			t.Fatal(err)
 		}
 		var info harness.RunInfo

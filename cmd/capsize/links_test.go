@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 )
 
 var (
@@ -34,13 +36,13 @@ func TestLinksLeadSomewhere(t *testing.T) {
 		default:
 			return nil
 		}
-		for _, found := range pattern.FindAllStringSubmatch(fenced.ReplaceAllString(readFile(t, path), ""), -1) {
+		for _, found := range pattern.FindAllStringSubmatch(fenced.ReplaceAllString(capsizetest.ReadFile(t, path), ""), -1) {
 			to, anchor, _ := strings.Cut(strings.Join(found[1:], ""), "#")
 			page := path
 			if to != "" {
 				page = filepath.Join(from, to)
 			}
-			if _, err := os.Stat(page); err != nil || (anchor != "" && !hasHeading(readFile(t, page), anchor)) {
+			if _, err := os.Stat(page); err != nil || (anchor != "" && !hasHeading(capsizetest.ReadFile(t, page), anchor)) {
 				t.Errorf("%s: %s#%s is not there", path, to, anchor)
 			}
 		}

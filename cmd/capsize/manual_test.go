@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
@@ -33,7 +34,7 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 	parts["admin"] = adminTable()
 	parts["found"], parts["costs"] = found(t)
 	for _, page := range manualPages(t) {
-		text := readFile(t, page)
+		text := capsizetest.ReadFile(t, page)
 		now := generated.ReplaceAllStringFunc(text, func(part string) string {
 			name := generated.FindStringSubmatch(part)[1]
 			if parts[name] == "" {
@@ -53,10 +54,10 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 
 // TestManualQuotesTheExamples keeps the Go code of the pages working: all of it is in examples that have tests.
 func TestManualQuotesTheExamples(t *testing.T) {
-	examples := readFile(t, root+"/cmd/cli/testdata/own/main.go") + readFile(t, root+"/targets/virtual/quorum/store_test.go")
+	examples := capsizetest.ReadFile(t, root+"/cmd/cli/testdata/own/main.go") + capsizetest.ReadFile(t, root+"/targets/virtual/quorum/store_test.go")
 	quotes := 0
 	for _, page := range append(manualPages(t), root+"/README.md") {
-		for _, quote := range strings.Split(readFile(t, page), "```go\n")[1:] {
+		for _, quote := range strings.Split(capsizetest.ReadFile(t, page), "```go\n")[1:] {
 			quotes++
 			if code, _, _ := strings.Cut(quote, "```"); !strings.Contains(examples, code) {
 				t.Errorf("%s has Go code that is in no example:\n%s", page, code)
@@ -82,20 +83,11 @@ func manualPages(t *testing.T) []string {
 	return pages
 }
 
-func readFile(t *testing.T, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
 // says returns what capsize prints.
 func says(t *testing.T, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
-	cmd.Env = append(os.Environ(), asCapsize+"=1")
+	cmd.Env = append(os.Environ(), capsizetest.Variable+"=1")
 	text, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("capsize %s: %v", strings.Join(args, " "), err)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 )
 
@@ -19,7 +20,7 @@ func TestLateVotes(t *testing.T) {
 	}
 	const plan = "../../results/gallery/raft-as-published/repro.yaml"
 	search := func(plan, runs string) harness.Results {
-		return capsize(t, "run", plan, "--runs", runs, "--seed", "1", "--fail-fast", "--json", "--out", t.TempDir())
+		return capsizetest.Run(t, "run", plan, "--runs", runs, "--seed", "1", "--fail-fast", "--json", "--out", t.TempDir())
 	}
 	if res := search(plan, "400"); res.Verdict != harness.Invalid {
 		t.Errorf("the library as it is: %s, %s", res.Verdict, res.Reason)
@@ -36,7 +37,7 @@ func TestStaleCommit(t *testing.T) {
 	}
 	const plan = "../../results/plans/raft-stale-commit.yaml"
 	run := func(plan string, seed int) harness.Results {
-		return capsize(t, "run", plan, "--seed", strconv.Itoa(seed), "--json", "--out", t.TempDir())
+		return capsizetest.Run(t, "run", plan, "--seed", strconv.Itoa(seed), "--json", "--out", t.TempDir())
 	}
 
 	// About half of the seeds give a client a wrong response, so this ends after a few runs.
@@ -53,7 +54,7 @@ func TestStaleCommit(t *testing.T) {
 		t.Errorf("in %d runs of the library as it is, no client read a stale entry", seeds)
 	}
 
-	res := capsize(t, "run", withWorkarounds(t, plan), "--runs", "10", "--seed", "1", "--json", "--out", t.TempDir())
+	res := capsizetest.Run(t, "run", withWorkarounds(t, plan), "--runs", "10", "--seed", "1", "--json", "--out", t.TempDir())
 	if res.Verdict != harness.Valid {
 		t.Errorf("with the commit index limited: %s, %s", res.Verdict, res.Reason)
 	}
@@ -63,7 +64,7 @@ func TestStaleCommit(t *testing.T) {
 func withWorkarounds(t *testing.T, plan string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "sound.yaml")
-	text := strings.Replace(readFile(t, plan), "raft/as-published", "raft", 1)
+	text := strings.Replace(capsizetest.ReadFile(t, plan), "raft/as-published", "raft", 1)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -74,7 +75,7 @@ func (w *told) String() string {
 // command returns the command that runs capsize with the rigged targets, and with temp for temporary files.
 func command(temp string, args ...string) *exec.Cmd {
 	cmd := exec.Command(os.Args[0], args...)
-	cmd.Env = append(os.Environ(), asCapsize+"="+rigged, "TMPDIR="+temp, "TMP="+temp)
+	cmd.Env = append(os.Environ(), capsizetest.Variable+"="+rigged, "TMPDIR="+temp, "TMP="+temp)
 	return cmd
 }
 

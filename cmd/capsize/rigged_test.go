@@ -21,7 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/workloads"
 )
 
-// rigged is the value of [asCapsize] that adds targets which fail on purpose.
+// rigged is the value of [capsizetest.Variable] that adds targets which fail on purpose.
 const rigged = "rigged"
 
 // riggedMain is main with the rigged targets. It never returns.

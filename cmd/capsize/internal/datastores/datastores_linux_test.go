@@ -1,12 +1,12 @@
-package main
+package datastores
 
 import (
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/targets"
@@ -28,9 +28,9 @@ func (c trial) run(t *testing.T, runtime string) {
 	t.Helper()
 	arguments := strings.Fields("run --json --seed 1 --rate 150 --op-timeout 3s --time-limit 6s --fault-duration 1s " + c.arguments)
 	out := t.TempDir()
-	res := capsize(t, append(arguments, "--runtime", runtime, "--out", out)...)
+	res := capsizetest.Run(t, append(arguments, "--runtime", runtime, "--out", out)...)
 	if res.Error != "" || slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Promised }) {
-		t.Fatalf("%s with %v: %s", res.Verdict, names(res), res.Reason)
+		t.Fatalf("%s with %v: %s", res.Verdict, capsizetest.Anomalies(res), res.Reason)
 	}
 
 	expected := append([]string{c.shows}, c.tolerates...)
@@ -42,8 +42,8 @@ func (c trial) run(t *testing.T, runtime string) {
 			t.Errorf("unexpected %s: %s", f.Name, f.Summary)
 		}
 	}
-	if c.shows != "" && !slices.Contains(names(res), c.shows) {
-		t.Errorf("found %v, but no %s: %s", names(res), c.shows, res.Reason)
+	if c.shows != "" && !slices.Contains(capsizetest.Anomalies(res), c.shows) {
+		t.Errorf("found %v, but no %s: %s", capsizetest.Anomalies(res), c.shows, res.Reason)
 	}
 
 	if res.Ops.OK < 20 {
@@ -132,53 +132,5 @@ func TestDatastoresInContainers(t *testing.T) {
 			containerstest.Need(t, slices.DeleteFunc(targets.All(), func(target harness.Target) bool { return target.Name() != name })...)
 			c.run(t, "containers")
 		})
-	}
-}
-
-// A server whose restart is slow is inconclusive. One that has restarted and fails every call has not recovered.
-func TestRecoveryOfAServerProgram(t *testing.T) {
-	const server = `import http.server, os, sys, time
-if not os.path.exists("started"):
-    open("started", "w").close()
-    os.execv(sys.argv[1], sys.argv[1:2])
-if sys.argv[2] == "slow":
-    time.sleep(3600)
-class Broken(http.server.BaseHTTPRequestHandler):
-    def do_GET(self): self.send_error(500, "the index is corrupt")
-    do_PUT = do_GET
-http.server.ThreadingHTTPServer(("", 8080), Broken).serve_forever()
-`
-	const run = "capsize run --speaks http --promises nothing --nemesis kill --time-limit 6s --fault-duration 200ms --rate 50 --seed 1" +
-		" -- /usr/bin/python3 {here}/server.py {here}/kv "
-	t.Run("slow", func(t *testing.T) {
-		t.Parallel()
-		p := newProject(t, "/usr/bin/python3")
-		p.write("server.py", server)
-		p.typed(run+"slow", 3, "n1 was still starting")
-	})
-	t.Run("broken", func(t *testing.T) {
-		t.Parallel()
-		p := newProject(t, "/usr/bin/python3")
-		p.write("server.py", server)
-		p.typed(run+"broken", 1, "no operation succeeded in the", "after the last fault healed")
-	})
-}
-
-// Where the last write wins, the clocks decide which side of a cut loses its writes. Raft never looks at them.
-func TestWrongClocksInVirtualTime(t *testing.T) {
-	wrong := func(target, shift string) map[int]bool {
-		res := capsize(t, "run", target, "--runtime", "virtual", "--nemesis", "partition:n1|n2,n3 + clock:n1:"+shift, "-n", "3",
-			"--time-limit", "10s", "--rate", "50", "--seed", "1", "--json", "--out", t.TempDir())
-		seen := slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.Lane == 1 && f.TookEffect })
-		if res.Error != "" || seen != (target == "lww") {
-			t.Errorf("%s saw a wrong clock: %v; %s", target, seen, res.Error)
-		}
-		return res.WrongOps()
-	}
-	if maps.Equal(wrong("lww", "+1h"), wrong("lww", "-1h")) {
-		t.Error("the same writes are lost, whichever clock is ahead")
-	}
-	if ops := wrong("raft", "-1h"); len(ops) > 0 {
-		t.Errorf("raft has wrong operations: %v", ops)
 	}
 }

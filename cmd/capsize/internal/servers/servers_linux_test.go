@@ -1,11 +1,9 @@
-package main
+package servers
 
 import (
+	"flag"
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -15,61 +13,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
-
-// project is the folder of somebody who has capsize, kv and its client.
-type project struct {
-	*testing.T
-	dir string
-}
-
-func newProject(t *testing.T, programs ...string) project {
-	t.Helper()
-	nativetest.Need(t, append(programs, "bash", "go")...)
-	p := project{t, t.TempDir()}
-	const examples = root + "/targets/program/examples/"
-	if said, err := exec.Command("go", "build", "-o", p.dir, examples+"kv").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, said)
-	}
-	p.write("client.py", readFile(t, examples+"client.py"))
-	return p
-}
-
-func (p project) write(name, text string) {
-	p.Helper()
-	if err := os.WriteFile(filepath.Join(p.dir, name), []byte(text), 0o600); err != nil {
-		p.Fatal(err)
-	}
-}
-
-// typed runs a line in a shell, checks its exit code and that it says some things, and returns all that it said.
-func (p project) typed(line string, exit int, says ...string) string {
-	p.Helper()
-	self, _ := os.Executable()
-	cmd := exec.CommandContext(p.Context(), "bash", "-c", `capsize() { "$0" "$@"; }; `+line, self)
-	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), asCapsize+"=1")
-	said, _ := cmd.CombinedOutput()
-	if cmd.ProcessState.ExitCode() != exit {
-		p.Fatalf("%s\nexit code %d, want %d:\n%s", line, cmd.ProcessState.ExitCode(), exit, said)
-	}
-	for _, want := range says {
-		if !strings.Contains(strings.Join(strings.Fields(strings.ReplaceAll(string(said), "\\\n", "")), " "), want) {
-			p.Errorf("%s\ndoes not say %q:\n%s", line, want, said)
-		}
-	}
-	return string(said)
-}
-
-// example returns the block of a page of the manual that has a text.
-func example(t *testing.T, page, text string) string {
-	t.Helper()
-	for _, block := range regexp.MustCompile("(?s)```\\w+\n(.*?)\n```").FindAllStringSubmatch(readFile(t, root+"/docs/"+page), -1) {
-		if strings.Contains(block[1], text) {
-			return block[1]
-		}
-	}
-	t.Fatalf("%s has no example with %s", page, text)
-	return ""
-}
 
 // brief makes the runs of a line short and light.
 const brief = "export CAPSIZE_TIME_LIMIT=6s CAPSIZE_FAULT_DURATION=1s CAPSIZE_RATE=400 CAPSIZE_SEED=1 CAPSIZE_OP_TIMEOUT=3s; "
@@ -165,6 +108,8 @@ func TestWhatKeepsAServerFromStarting(t *testing.T) {
 	}
 }
 
+var seeds = flag.Int("seeds", 1, "number of seeds for each setting in TestUnplug")
+
 // TestUnplug cuts the power of three servers, each in a safe and an unsafe setting, with one seed or -seeds.
 func TestUnplug(t *testing.T) {
 	const load = "capsize run --workload register-once --rate 800 --time-limit 9s --op-timeout 3s --schedule cut.yaml "
@@ -180,7 +125,7 @@ func TestUnplug(t *testing.T) {
 			p := newProject(t, c.program)
 			p.write("capsize.yaml", example(t, "programs.md", "speaks: postgres"))
 			p.write("cut.yaml", `[{at: 5s, for: 200ms, fault: "unplug:all"}]`)
-			for seed := 1; seed <= max(1, *seeds); seed++ {
+			for seed := 1; seed <= *seeds; seed++ {
 				for exit, setting := range []string{c.safe, c.unsafe} {
 					p.typed(fmt.Sprint(load, "--seed ", seed, " ", setting), exit, []string{"VALID", "writes were lost"}[exit])
 					p.logWritesBeforeTheFault()
@@ -214,4 +159,33 @@ func (p project) logWritesBeforeTheFault() {
 		}
 	}
 	p.Logf("%s, seed %d: %d writes before the strike; %s", res.Target, res.Seed, writes, report.Brief(res))
+}
+
+// A server whose restart is slow is inconclusive. One that has restarted and fails every call has not recovered.
+func TestRecoveryOfAServerProgram(t *testing.T) {
+	const server = `import http.server, os, sys, time
+if not os.path.exists("started"):
+    open("started", "w").close()
+    os.execv(sys.argv[1], sys.argv[1:2])
+if sys.argv[2] == "slow":
+    time.sleep(3600)
+class Broken(http.server.BaseHTTPRequestHandler):
+    def do_GET(self): self.send_error(500, "the index is corrupt")
+    do_PUT = do_GET
+http.server.ThreadingHTTPServer(("", 8080), Broken).serve_forever()
+`
+	const run = "capsize run --speaks http --promises nothing --nemesis kill --time-limit 6s --fault-duration 200ms --rate 50 --seed 1" +
+		" -- /usr/bin/python3 {here}/server.py {here}/kv "
+	t.Run("slow", func(t *testing.T) {
+		t.Parallel()
+		p := newProject(t, "/usr/bin/python3")
+		p.write("server.py", server)
+		p.typed(run+"slow", 3, "n1 was still starting")
+	})
+	t.Run("broken", func(t *testing.T) {
+		t.Parallel()
+		p := newProject(t, "/usr/bin/python3")
+		p.write("server.py", server)
+		p.typed(run+"broken", 1, "no operation succeeded in the", "after the last fault healed")
+	})
 }

@@ -1,9 +1,10 @@
-package main
+package servers
 
 import (
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -12,7 +13,7 @@ const shortRun = "capsize run --nemesis none --time-limit 3s --rate 400 --op-tim
 func TestAFloodOfOutputHidesNoFailure(t *testing.T) {
 	t.Parallel()
 	p := newProject(t)
-	script := readFile(t, "testdata/chatty.sh")
+	script := capsizetest.ReadFile(t, "testdata/chatty.sh")
 	const panicked = "panic: runtime error: index out of range [recovered]"
 	for _, failure := range []string{panicked, "WARNING: DATA RACE"} {
 		p.write("chatty.sh", strings.Replace(script, panicked, failure, 1))
@@ -26,7 +27,7 @@ func TestAFloodOfOutputHidesNoFailure(t *testing.T) {
 func TestASecretThatTheServerRepeatsIsInNoOutput(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, "redis-server")
-	p.write("no-auth.yaml", readFile(t, "testdata/no-auth.yaml"))
+	p.write("no-auth.yaml", capsizetest.ReadFile(t, "testdata/no-auth.yaml"))
 	p.typed("PW=hunter2Zq9 capsize run no-auth.yaml --allow-command -v >said 2>&1", 4)
 	p.typed("cat said", 0, "'{env:PW}'")
 	p.typed("grep -r Zq9 said results", 1)
@@ -36,7 +37,7 @@ func TestASecretThatTheServerRepeatsIsInNoOutput(t *testing.T) {
 func TestASecretThatAClientRepeatsIsInNoOutput(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, "/usr/bin/python3")
-	p.write("leaky.py", "import os, urllib.parse\n"+strings.Replace(readFile(t, root+"/targets/program/examples/client.py"),
+	p.write("leaky.py", "import os, urllib.parse\n"+strings.Replace(capsizetest.ReadFile(t, root+"/targets/program/examples/client.py"),
 		"def answer(call):\n", `def answer(call):
     if call["key"] != "capsize":  # which asks whether the server is ready
         password = os.environ["PW"]
@@ -56,7 +57,7 @@ func TestAnExtraLineIsTheErrorOfTheClient(t *testing.T) {
 	p := newProject(t, "/usr/bin/python3")
 	const says = "the client wrote an unexpected line"
 	const untilItFails = "capsize run --nemesis none --time-limit 2m --rate 20 "
-	twice := readFile(t, "testdata/twice.py")
+	twice := capsizetest.ReadFile(t, "testdata/twice.py")
 	// This one repeats a response only after it has read the next call.
 	late := twice[:strings.Index(twice, "for n, line")] + `import time
 for n, line in enumerate(sys.stdin):

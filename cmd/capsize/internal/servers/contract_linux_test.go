@@ -1,10 +1,11 @@
-package main
+package servers
 
 import (
 	"os/exec"
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -70,7 +71,7 @@ func TestServersThatLackOperations(t *testing.T) {
 	})
 	run("the client says so", func(p project) {
 		nativetest.Need(p.T, "/usr/bin/python3")
-		p.write("client.py", strings.Replace(readFile(p.T, root+"/targets/program/examples/client.py"), "def answer(call):\n",
+		p.write("client.py", strings.Replace(capsizetest.ReadFile(p.T, root+"/targets/program/examples/client.py"), "def answer(call):\n",
 			"def answer(call):\n    if call['f'] == 'cas':\n        return {'unsupported': True}\n", 1))
 		p.typed(contractRun+"--time-limit 2s -c 2 --client '/usr/bin/python3 {here}/client.py'"+partial+"no-query", 0, noCAS, `response {"unsupported": true}`)
 	})

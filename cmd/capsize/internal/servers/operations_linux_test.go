@@ -1,10 +1,11 @@
-package main
+package servers
 
 import (
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
@@ -15,7 +16,7 @@ func newJournal(t *testing.T) project {
 	t.Helper()
 	nativetest.Need(t, "bash", "go", "git")
 	p := project{t, t.TempDir()}
-	p.write("main.go", readFile(t, root+"/targets/program/examples/journal/main.go"))
+	p.write("main.go", capsizetest.ReadFile(t, root+"/targets/program/examples/journal/main.go"))
 	p.write("go.mod", "module journal\n\ngo 1.26\n")
 	return p
 }

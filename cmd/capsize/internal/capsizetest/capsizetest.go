@@ -1,0 +1,81 @@
+// Package capsizetest runs a test binary as the capsize command, for end-to-end tests.
+//
+// Those tests mostly wait for real servers. They are spread over several packages so that each stays well within the ten minutes that
+// "go test" allows a package.
+package capsizetest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/cmd/cli"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/nemesis"
+	"github.com/capsize-dev/capsize/targets"
+	"github.com/capsize-dev/capsize/targets/local"
+	"github.com/capsize-dev/capsize/workloads"
+)
+
+// Variable is the environment variable that makes a test binary run as capsize.
+const Variable = "CAPSIZE_TEST_BE_MAIN"
+
+// IsCapsize reports whether this process was started as capsize, or by capsize, rather than to run tests.
+func IsCapsize() bool {
+	isNode := len(os.Args) > 1 && os.Args[1] == "node"
+	return os.Getenv(Variable) != "" || isNode || virtualtime.IsChild()
+}
+
+// Main is the body of a TestMain. It runs the tests, or capsize with its built-in parts, and returns the exit code.
+func Main(m *testing.M) int {
+	if !IsCapsize() {
+		return m.Run()
+	}
+	local.Main(targets.Services())
+	catalogue := cli.Catalogue{Targets: targets.All(), Workloads: workloads.All(), Faults: nemesis.All(), Models: workloads.Models()}
+	return cli.Main(context.Background(), catalogue, os.Args[1:])
+}
+
+// Run runs capsize with arguments that include --json, and returns the results that it printed, whatever its exit code.
+func Run(t *testing.T, args ...string) harness.Results {
+	t.Helper()
+	var stdout, stderr bytes.Buffer
+	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
+	cmd.Env = append(os.Environ(), Variable+"=1")
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
+	if err := cmd.Run(); err != nil && !errors.As(err, new(*exec.ExitError)) {
+		t.Fatal(err)
+	}
+
+	var res harness.Results
+	if err := json.Unmarshal(stdout.Bytes(), &res); err != nil {
+		t.Fatalf("capsize %s: %v\nstdout: %s\nstderr: %s", strings.Join(args, " "), err, stdout.Bytes(), stderr.Bytes())
+	}
+	return res
+}
+
+// Anomalies returns the name of each finding.
+func Anomalies(res harness.Results) []string {
+	var names []string
+	for _, f := range res.Findings {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+// ReadFile returns the content of a file, or ends the test.
+func ReadFile(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}

@@ -1,0 +1,71 @@
+package servers
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+)
+
+// root is the repository's directory.
+const root = "../../../.."
+
+// project is the directory of a user who has capsize, kv and its client.
+type project struct {
+	*testing.T
+	dir string
+}
+
+func newProject(t *testing.T, programs ...string) project {
+	t.Helper()
+	nativetest.Need(t, append(programs, "bash", "go")...)
+	p := project{t, t.TempDir()}
+	const examples = root + "/targets/program/examples/"
+	if said, err := exec.Command("go", "build", "-o", p.dir, examples+"kv").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, said)
+	}
+	p.write("client.py", capsizetest.ReadFile(t, examples+"client.py"))
+	return p
+}
+
+func (p project) write(name, text string) {
+	p.Helper()
+	if err := os.WriteFile(filepath.Join(p.dir, name), []byte(text), 0o600); err != nil {
+		p.Fatal(err)
+	}
+}
+
+// typed runs a line in a shell, checks its exit code and that it says some things, and returns all that it said.
+func (p project) typed(line string, exit int, says ...string) string {
+	p.Helper()
+	self, _ := os.Executable()
+	cmd := exec.CommandContext(p.Context(), "bash", "-c", `capsize() { "$0" "$@"; }; `+line, self)
+	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), capsizetest.Variable+"=1")
+	said, _ := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != exit {
+		p.Fatalf("%s\nexit code %d, want %d:\n%s", line, cmd.ProcessState.ExitCode(), exit, said)
+	}
+	for _, want := range says {
+		if !strings.Contains(strings.Join(strings.Fields(strings.ReplaceAll(string(said), "\\\n", "")), " "), want) {
+			p.Errorf("%s\ndoes not say %q:\n%s", line, want, said)
+		}
+	}
+	return string(said)
+}
+
+// example returns the block of a page of the manual that has a text.
+func example(t *testing.T, page, text string) string {
+	t.Helper()
+	for _, block := range regexp.MustCompile("(?s)```\\w+\n(.*?)\n```").FindAllStringSubmatch(capsizetest.ReadFile(t, root+"/docs/"+page), -1) {
+		if strings.Contains(block[1], text) {
+			return block[1]
+		}
+	}
+	t.Fatalf("%s has no example with %s", page, text)
+	return ""
+}
