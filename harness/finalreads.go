@@ -34,7 +34,7 @@ const (
 	longestPause = 4 * time.Second
 )
 
-// quietTime is how long the final reads of a user's server must stay the same before a missing write counts as lost.
+// quietTime is how long the final reads must stay the same before a missing write counts as lost.
 const quietTime = 3 * time.Second
 
 // readUntilDeadline is [run.readInTheEnd] within the time that a run has for its final reads.
@@ -50,8 +50,8 @@ func (r *run) readOnce(ctx context.Context, round *load) {
 	round.run(ctx)
 }
 
-// readInTheEnd makes the final reads. It repeats them until ctx ends, while nodes that must converge have not, or while a user's
-// server may still be catching up.
+// readInTheEnd makes the final reads. It repeats them until ctx ends, while nodes that must converge have not, or while writes
+// that the reads lack may still arrive.
 func (r *run) readInTheEnd(ctx context.Context, recorder *history.Recorder, load *load, final Generator) error {
 	if _, ok := final.(Observer); ok {
 		r.info.FinalAdaptive = true
@@ -124,11 +124,12 @@ func (r *run) agree(ctx context.Context, h history.History) bool {
 	return check.Verdict == Valid
 }
 
-// catchUp watches a user's server apply late writes. Built-in targets do not need it, because their [Recoverer] asks the replicas
-// how far they are.
+// catchUp watches late writes arrive in the final reads.
 type catchUp struct {
 	run     *run
 	checker LagChecker
+	// recovered is set for a built-in target, whose [Recoverer] has waited for an election and asked the replicas how far they are.
+	recovered bool
 
 	seen      map[finalAnswer]bool
 	examined  int       // operations of the history
@@ -143,10 +144,13 @@ type finalAnswer struct {
 // newCatchUp returns nil if the run does not wait for late writes.
 func (r *run) newCatchUp() *catchUp {
 	checker := lagCheckerOf(r.test.Workload.Checker)
-	if r.info.Command == "" || checker == nil {
+	recovered := r.info.Command == ""
+	// Once the replicas have caught up, one read shows the whole state of a key. A queue, whose replicas cannot be compared, may still
+	// hold more elements than one round dequeues.
+	if checker == nil || recovered && Convergence(r.test.Workload.Checker) != nil {
 		return nil
 	}
-	return &catchUp{run: r, checker: checker, seen: map[finalAnswer]bool{}}
+	return &catchUp{run: r, checker: checker, recovered: recovered, seen: map[finalAnswer]bool{}}
 }
 
 // continues reports whether the round of final reads that has just ended lacks writes that may still arrive.
@@ -161,6 +165,9 @@ func (c *catchUp) continues(ctx context.Context, h history.History) bool {
 	if c.sawNewAnswer(h) {
 		c.changedAt = time.Now()
 	}
+	if c.recovered {
+		return time.Since(c.changedAt) < quietTime
+	}
 	return time.Since(c.changedAt) < quietTime+AboutOf(c.run.test.Target).Failover
 }
 
@@ -168,7 +175,7 @@ func (c *catchUp) continues(ctx context.Context, h history.History) bool {
 // committed an entry, so an unchanged state means nothing before that.
 func (c *catchUp) awaitElection(ctx context.Context) {
 	test := c.run.test
-	if test.Workload.Contract == nil || AboutOf(test.Target).NoContract {
+	if c.recovered || test.Workload.Contract == nil || AboutOf(test.Target).NoContract {
 		return
 	}
 

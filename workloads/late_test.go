@@ -102,6 +102,32 @@ func TestTheFinalReadsOfABuiltInTargetAreMadeOnce(t *testing.T) {
 	}
 }
 
+// A NATS consumer can report for a while that its queue is empty. The backlog is then longer than one round of final dequeues.
+func TestTheBacklogOfABuiltInQueueIsDrained(t *testing.T) {
+	builtIn := func(_ *harness.Test, about *harness.About) { about.Command = "" }
+	for _, w := range []harness.Workload{workloads.Queue(), workloads.UnorderedQueue()} {
+		calls := 0
+		var mu sync.Mutex
+		withholding := func(_ context.Context, _ string, call harness.Call, serve func() (harness.Result, error)) (harness.Result, error) {
+			mu.Lock()
+			defer mu.Unlock()
+			if calls++; call.F == "dequeue" && calls < 90 {
+				return harness.Result{}, nil
+			}
+			return serve()
+		}
+		oneKey := func(test *harness.Test, _ *harness.About) { test.Keys = 1 }
+		run := runAgainst(t, w, withholding, durable, builtIn, oneKey)
+		if run.err != nil || run.Verdict != harness.Allowed || run.reportsLoss() || run.Recorded.Info.FinalRepeats == 0 {
+			t.Errorf("%s: %s (%s) after %d repeats (%v)", w.Name, run.Verdict, run.Reason, run.Recorded.Info.FinalRepeats, run.err)
+		}
+
+		if run := runAgainst(t, w, backlog(0, 10), durable, light, builtIn); run.Verdict != harness.Invalid || !run.reportsLoss() {
+			t.Errorf("%s with lost elements: %s (%s)", w.Name, run.Verdict, run.Reason)
+		}
+	}
+}
+
 // Until it has a leader again, a restarted server rejects writes and serves reads from an empty state.
 func TestAnEmptyStateDuringAnElectionIsNotALoss(t *testing.T) {
 	w := workloads.Register()

@@ -278,9 +278,30 @@ func explainEmpty(c *linearizable.Counterexample, empty *linearizable.Operation,
 		if everDequeued(c, e) {
 			return linearizable.FalseEmpty, sentence + " The element was dequeued later."
 		}
+		if other := withheld(c, empty); other != nil {
+			return linearizable.FalseEmpty, fmt.Sprintf("%s The queue also held %s, which was dequeued later.", sentence, linearizable.Spell(other))
+		}
 		return linearizable.LostWrite, sentence + " The element was never dequeued."
 	}
 	return linearizable.FalseEmpty, ""
+}
+
+// withheld returns an element that was in the queue when a dequeue found it empty, and first came out later, or nil. Such a dequeue
+// does not prove that any other element is lost.
+func withheld(c *linearizable.Counterexample, empty *linearizable.Operation) any {
+	held := map[any]bool{}
+	for op := range c.History {
+		switch element := linearizable.Identity(op.Output); {
+		case op.Pending || op.Failed:
+		case op.F == enqueue && op.Precedes(empty):
+			held[linearizable.Identity(op.Input)] = true
+		case op.F == dequeue && held[element] && empty.Precedes(op):
+			return op.Output
+		case op.F == dequeue:
+			delete(held, element)
+		}
+	}
+	return nil
 }
 
 // everDequeued reports whether an element came out at any time, also after the end of the counterexample.

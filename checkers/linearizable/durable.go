@@ -14,10 +14,13 @@ import (
 // shows them, and has not if all final reads miss one. A last read that is stale but not final could mean either.
 func (r *run) durable(ctx context.Context, key int, v *view) harness.Validity {
 	if r.spec.isQueue() {
-		if r.spec.overdue(r.keys.possibleOperations(key)) != nil {
-			return harness.Invalid
+		switch ops := r.keys.possibleOperations(key); {
+		case r.spec.overdue(ops) == nil:
+			return harness.Valid
+		case r.spec.provenLoss(ops) == nil:
+			return harness.Unknown // the queue was not drained
 		}
-		return harness.Valid
+		return harness.Invalid
 	}
 
 	questions := v.readsByQuestion()

@@ -5,11 +5,44 @@ import (
 	"slices"
 )
 
-// overdue returns operations that show that a queue has lost an element, or nil. Duplicates and other anomalies do not
+// provenLoss is overdue without the dequeues that are known to have wrongly found the queue empty. A queue that withheld one element
+// may have withheld another.
+func (s *spec) provenLoss(ops []Operation) []Operation {
+	firstDequeue := map[any]int{} // the Call of each element's first dequeue
+	for _, op := range slices.Backward(ops) {
+		if op.op.Kind != Enqueue && !op.Pending && op.Output != nil {
+			firstDequeue[Identity(op.Output)] = op.Call
+		}
+	}
+
+	// A stay is a time during which the queue certainly held an element.
+	type stay struct{ from, until int }
+	var stays []stay
+	for _, op := range ops {
+		if until, delivered := firstDequeue[Identity(op.Input)]; delivered && op.op.Kind == Enqueue && !op.Pending {
+			stays = append(stays, stay{op.Return, until})
+		}
+	}
+	slices.SortFunc(stays, func(a, b stay) int { return cmp.Compare(a.from, b.from) })
+
+	var credible []Operation
+	heldUntil := -1 // the latest end of the stays that began before the operation
+	for _, op := range ops {
+		for ; len(stays) > 0 && stays[0].from < op.Call; stays = stays[1:] {
+			heldUntil = max(heldUntil, stays[0].until)
+		}
+		if isEmpty := op.op.Kind != Enqueue && op.observes(); !isEmpty || heldUntil < op.Return {
+			credible = append(credible, op)
+		}
+	}
+	return s.overdue(credible)
+}
+
+// overdue returns operations that show that an element is missing from a queue, or nil. Duplicates and other anomalies do not
 // matter for that.
 //
 // An acknowledged element that no dequeue returned is due once a later dequeue has found the queue empty or, in a FIFO
-// queue, has returned a later element. It is lost unless a pending dequeue can have taken it by then.
+// queue, has returned a later element. It is missing unless a pending dequeue can have taken it by then.
 func (s *spec) overdue(ops []Operation) []Operation {
 	delivered := map[any]int{} // by element: its first dequeue
 	var takers []int

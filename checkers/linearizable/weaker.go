@@ -226,7 +226,7 @@ func (r *run) proveWeaker(ctx context.Context, key int, g harness.Guarantee) boo
 	s := r.shrinkerFor(g)
 	ops = r.relaxed(g, ops, r.results[key].lost())
 	if g == harness.Durable && r.spec.isQueue() {
-		ops = r.spec.overdue(r.keys.possibleOperations(key))
+		ops = r.spec.provenLoss(r.keys.possibleOperations(key))
 	}
 	if !s.illegal(ctx, ops) {
 		return false
