@@ -67,7 +67,8 @@ func (d damage) describe() string {
 	return strings.Join(sentences, " ")
 }
 
-// mask says which responses after the damage are ignored. The results of the damaged nodes' reads always are.
+// mask says which responses after the damage are ignored. The results of the damaged nodes' reads always are. A dequeue that found
+// its queue empty counts as a read: if it became indeterminate, it could explain the loss of an element.
 type mask struct {
 	// writes makes the damaged nodes' writes indeterminate. That is a separate step because it can make a check much harder.
 	writes bool
@@ -90,7 +91,7 @@ func (d damage) hide(h history.History, m mask) history.History {
 		own := p.End >= 0 && d.hadHit(p.Node, p.Return)
 		forwarded := p.End >= 0 && p.Call < m.forwardedUntil && d.hadBegun(p.Return)
 		if own || forwarded {
-			if p.OnlyReads() {
+			if p.OnlyReads() || p.F == "dequeue" && p.Answered() && p.Output == nil {
 				continue
 			}
 			p.ConditionFailed = false // that is a statement about the data too
@@ -156,6 +157,9 @@ func (res *Results) judgeDamage(ctx context.Context, rec Recorded, verdict Verdi
 		return rec, verdict
 	}
 	res.Notes = append(res.Notes, d.notes(rec.Events)...)
+	if since := rec.Info.DamagedDown; since > 0 && d.served(rec) && !readEverythingSince(rec, since) {
+		res.Notes = append(res.Notes, "not every key could be read without "+d.subject()+", so the other nodes' copies are unverified")
+	}
 
 	standard, stated := res.standard()
 	breaks := func(f Finding) bool {
@@ -184,7 +188,17 @@ func (res *Results) judgeDamage(ctx context.Context, rec Recorded, verdict Verdi
 			break
 		}
 	}
+	rest.Findings = slices.DeleteFunc(rest.Findings, func(f Finding) bool { // which must not hide a suspect of the same name
+		return !breaks(f) && slices.ContainsFunc(suspects, func(suspect Finding) bool { return suspect.Name == f.Name })
+	})
 	res.adopt(rest, suspects, d, used)
+
+	// The anomalies of the other nodes may break no other stated guarantee, and must not pass for a sign that the damage was detected.
+	if !res.checked(DetectsDamage) && slices.Contains(slices.Concat(res.Promises, res.Require.Guarantees), DetectsDamage) {
+		check.Reason = fmt.Sprintf("%s, also on undamaged nodes, so it is unclear whether the damage spread or is unrelated; "+
+			"repeat the run without damage", suspects[0].Summary)
+		res.Checks = append(res.Checks, check)
+	}
 	return masked, verdict
 }
 

@@ -37,6 +37,7 @@ type fragileStore struct {
 	mu        sync.Mutex
 	nodes     []harness.Node
 	values    map[string][]int64
+	dequeued  map[string]int // how many of each key's values
 	forgotten map[string]int // how many values each key had at the damage
 	restarted time.Time      // of n1, with the damage; zero until then
 	down      map[string]bool
@@ -50,6 +51,7 @@ func (s *fragileStore) Stop(context.Context) error { return nil }
 func (s *fragileStore) Start(_ context.Context, env harness.Env) (harness.Cluster, error) {
 	s.event = env.Event
 	s.values = map[string][]int64{}
+	s.dequeued = map[string]int{}
 	s.down = map[string]bool{}
 	for i := range env.Nodes {
 		s.nodes = append(s.nodes, fragileNode{s, fmt.Sprint("n", i+1)})
@@ -204,4 +206,20 @@ func (c *fragileClient) CompareAndSet(_ context.Context, key string, expected, v
 		c.store.values[key] = append(values, value)
 		return nil
 	})
+}
+
+func (c *fragileClient) Enqueue(ctx context.Context, key string, value int64) (int64, error) {
+	return c.AddMember(ctx, key, value)
+}
+
+func (c *fragileClient) Dequeue(_ context.Context, key string) (value int64, found bool, revision int64, err error) {
+	err = c.serve(key, func(values []int64, forgotten int) error {
+		if next := max(c.store.dequeued[key], forgotten); next < len(values) {
+			value = values[next]
+			found = true
+			c.store.dequeued[key] = next + 1
+		}
+		return nil
+	})
+	return value, found, 0, err
 }

@@ -63,6 +63,14 @@ func TestOnlyDamageThatSpreadsIsAViolation(t *testing.T) {
 	}
 }
 
+func TestElementsThatEveryNodeLostAreNotBlamedOnTheDamagedOne(t *testing.T) {
+	for r, want := range map[reaction]harness.Validity{repairs: harness.Valid, spreads: harness.Invalid} {
+		test := damageTest(t, workloads.UnorderedQueue(), r)
+		test.Target.(*fragileStore).promises = []harness.Guarantee{harness.Durable}
+		wantVerdict(t, test, want)
+	}
+}
+
 func TestConvergenceDoesNotWaitForADamagedNode(t *testing.T) {
 	for r, want := range map[reaction]harness.Validity{exits: harness.Valid, lies: harness.Allowed, spreads: harness.Invalid} {
 		t.Run(string(r), func(t *testing.T) {
@@ -79,7 +87,9 @@ func TestDetectsDamageCountsWherePromisedOrRequired(t *testing.T) {
 	promised.Target.(*fragileStore).promises = append(detects, harness.Linearizable)
 	wantVerdict(t, promised, harness.Invalid)
 
-	for r, want := range map[reaction]harness.Validity{lies: harness.Invalid, exits: harness.Valid, repairs: harness.Valid} {
+	for r, want := range map[reaction]harness.Validity{
+		lies: harness.Invalid, exits: harness.Valid, repairs: harness.Valid, spreads: harness.Unknown,
+	} {
 		required := damageTest(t, workloads.Set(), r)
 		required.Target.(*fragileStore).promises = []harness.Guarantee{harness.Nothing}
 		required.Require.Guarantees = detects

@@ -100,7 +100,7 @@ func NextLeader(ctx context.Context) string {
 type overlapsKey struct{}
 
 // Overlaps reports whether a fault of another lane is in effect during [Fault].Inject. That fault cannot be healed until Inject
-// returns, so Inject should not wait long for something that it may prevent, such as an election.
+// returns, so Inject should not wait long for something that it may prevent, such as an election, except in [AllowOtherFaults].
 func Overlaps(ctx context.Context) bool {
 	overlaps, _ := ctx.Value(overlapsKey{}).(bool)
 	return overlaps

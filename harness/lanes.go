@@ -36,7 +36,7 @@ type lanes struct {
 	origin  time.Time
 	record  func(history.Strike) error
 	log     *slog.Logger
-	// acting is a lock, held while a fault is injected or healed. It is a channel because in a testing/synctest bubble
+	// acting is the lock behind each [turn]. It is a channel because in a testing/synctest bubble
 	// the clock stands still while a goroutine waits for a mutex.
 	acting chan struct{}
 	events *occurrences // what strikes can wait for
@@ -188,7 +188,7 @@ func (l *lanes) victims() map[string]int {
 
 // strike injects one fault, waits, and heals it.
 func (l *lanes) strike(ctx context.Context, id int, s Strike) {
-	injection, began, err := l.inject(ctx, s)
+	injection, began, err := l.inject(ctx, id, s)
 	now := time.Since(l.origin)
 	switch {
 	case errors.Is(err, ErrNothingLeft):
@@ -236,8 +236,9 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 
 // inject waits until no other lane is acting and injects the fault, unless the load has ended by then. began is when
 // Inject was called: the fault cannot have had an effect earlier.
-func (l *lanes) inject(ctx context.Context, s Strike) (injection Injection, began time.Duration, err error) {
-	defer l.lock()()
+func (l *lanes) inject(ctx context.Context, id int, s Strike) (injection Injection, began time.Duration, err error) {
+	ctx, endTurn := takeTurn(ctx, l.acting)
+	defer endTurn()
 	if ctx.Err() != nil {
 		return Injection{}, 0, ctx.Err()
 	}
@@ -269,6 +270,7 @@ func (l *lanes) inject(ctx context.Context, s Strike) (injection Injection, bega
 	if errors.Is(err, errAbandoned) {
 		go func() { // if it is in effect after all, it must not stay so
 			if injection, ok := <-late; ok && injection.Heal != nil {
+				l.update(id, func(entry *history.Strike) { entry.Damaged = injection.Damaged }) // no heal undoes that
 				_, _ = l.callHeal(context.WithoutCancel(ctx), injection)
 			}
 		}()
@@ -307,15 +309,10 @@ func (l *lanes) heal(ctx context.Context, id int, injection Injection) {
 	})
 }
 
-// lock waits until no other lane is acting, and returns the function that unlocks.
-func (l *lanes) lock() (unlock func()) {
-	l.acting <- struct{}{}
-	return func() { <-l.acting }
-}
-
 // callHeal waits until no other lane is acting and heals the fault. began is when Heal was called.
 func (l *lanes) callHeal(ctx context.Context, injection Injection) (began time.Duration, err error) {
-	defer l.lock()()
+	ctx, endTurn := takeTurn(ctx, l.acting)
+	defer endTurn()
 	ctx, cancel := context.WithTimeout(ctx, healLimit)
 	defer cancel()
 	began = time.Since(l.origin)

@@ -223,6 +223,43 @@ func TestLanesOverlapButActOneAtATime(t *testing.T) {
 	}
 }
 
+func TestAFaultCanWaitForTheHealOfAnother(t *testing.T) {
+	var log []string
+	healed := false
+	partition := actingFault{name: "partition", log: &log, heal: func(context.Context) error {
+		healed = true
+		return nil
+	}}
+	leave := actingFault{name: "leave", log: &log, heal: func(ctx context.Context) error {
+		for !healed { // only a lane that is acting reads or writes it
+			if err := AllowOtherFaults(ctx, func() error { Wait(ctx, sec/3); return ctx.Err() }); err != nil {
+				return err
+			}
+		}
+		return nil
+	}}
+
+	seen, _ := struck(t, 20*sec, []Strike{{At: sec, For: 2 * sec, Fault: leave}}, []Strike{{At: 2 * sec, For: 3 * sec, Fault: partition}})
+	if s := seen[0]; s.State != history.Healed || s.End < 5*sec || s.End > 6*sec || seen[1].End != 5*sec {
+		t.Errorf("%q: %+v", log, seen)
+	}
+}
+
+func TestAnAbandonedHealDoesNotKeepOtherFaultsWaiting(t *testing.T) {
+	stuck := actingFault{name: "stuck", heal: func(ctx context.Context) error {
+		return AllowOtherFaults(ctx, func() error {
+			time.Sleep(healLimit + 2*faultGrace)
+			return nil
+		})
+	}}
+	later := Strike{At: healLimit + 3*faultGrace, For: sec, Fault: actingFault{name: "later"}}
+
+	seen, _ := struck(t, 2*healLimit, []Strike{{At: sec, For: sec, Fault: stuck}}, []Strike{later})
+	if seen[0].State != history.Broken || seen[1].State != history.Healed || seen[1].Began != later.At {
+		t.Errorf("%+v", seen)
+	}
+}
+
 func TestTheEndOfTheLoad(t *testing.T) {
 	var log []string
 	quick := actingFault{name: "quick", log: &log}

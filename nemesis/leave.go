@@ -41,15 +41,26 @@ func (l leave) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	if err != nil {
 		return harness.Injection{}, err
 	}
+
+	detail := prose.And(victims) + " removed from the cluster"
 	for i, name := range victims {
-		if err := members.RemoveMember(ctx, name); err != nil {
-			err = fmt.Errorf("cannot remove %s from the cluster: %w", name, err)
-			return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return admit(ctx, members, victims[:i+1]) })
+		err := members.RemoveMember(ctx, name)
+		if err == nil {
+			continue
 		}
+		victims = victims[:i+1]
+		if ctx.Err() == nil || errors.Is(err, harness.ErrNoCandidate) {
+			err = fmt.Errorf("cannot remove %s from the cluster: %w", name, err)
+			return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return admit(ctx, members, victims) })
+		}
+		// Another fault may have taken the quorum away, or the load has ended. The heal has more time than an undo.
+		detail = fmt.Sprintf("%s killed; the removal of %s was not confirmed in time", prose.And(victims), name)
+		break
 	}
+
 	return harness.Injection{
 		Nodes:  victims,
-		Detail: prose.And(victims) + " removed from the cluster",
+		Detail: detail,
 		Heal:   func(ctx context.Context) error { return admit(ctx, members, victims) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return membership(ctx, members, victims, false)
@@ -63,14 +74,17 @@ func (l leave) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 // expendable returns how many running members can be removed one by one so that the running ones always are a majority
 // of the remaining members.
 func expendable(ctx context.Context, cluster harness.Cluster, members harness.Members) (int, error) {
+	all, err := members.Members(ctx) // first, because other faults may act while it waits for a quorum
+	if err != nil && ctx.Err() != nil {
+		return 0, fmt.Errorf("%w: the cluster did not list its members in time", harness.ErrNoCandidate)
+	} else if err != nil {
+		return 0, fmt.Errorf("cannot list the cluster members: %w", err)
+	}
 	up, err := running(ctx, cluster)
 	if err != nil {
 		return 0, err
 	}
-	all, err := members.Members(ctx)
-	if err != nil {
-		return 0, fmt.Errorf("cannot list the cluster members: %w", err)
-	}
+
 	up = slices.DeleteFunc(up, isDamaged) // it may exit at any time
 	most := 2*len(up) - len(all) - 1
 	if most < 1 || len(all) < 2 {

@@ -1,6 +1,7 @@
 package nemesis_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -180,6 +181,22 @@ func TestLeaveLeavesAMajority(t *testing.T) {
 		if len(injection.Nodes) != test.most || errors.Is(err, harness.ErrNoCandidate) != (test.most == 0) {
 			t.Errorf("of %d with %d dead %v left (%v), want %d", test.size, test.dead, injection.Nodes, err, test.most)
 		}
+	}
+}
+
+func TestARemovalThatTimesOutIsLeftToTheHeal(t *testing.T) {
+	c := newCluster(5)
+	c.keeps = "n2"
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+
+	injection, err := nemesis.Leave("n2").Inject(ctx, c, seeded(1))
+	if err != nil || !strings.Contains(injection.Detail, "the removal of n2 was not confirmed") || proof(t, injection.Evidence).TookEffect {
+		t.Fatalf("Inject returned %+v and %v", injection, err)
+	}
+	mustHeal(t, injection)
+	if state := c.node("n2").state; state != harness.Running {
+		t.Errorf("after the heal, n2 is %s", state)
 	}
 }
 

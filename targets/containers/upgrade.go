@@ -46,10 +46,23 @@ func (t Target) WithUpgrade(version string) (harness.Target, error) {
 	}
 	next := selected.(Target)
 	if next.version == t.version {
-		return nil, advice.Refuse("cannot upgrade %s to the version that it starts with", t.Name()).
-			Try("start with an older version, or test restarts with the fault stop")
+		return nil, t.sameVersion()
 	}
 	return upgrading{t, next, next.version}, nil
+}
+
+func (t Target) sameVersion() error {
+	return advice.Refuse("cannot upgrade %s to the version that it starts with", t.Name()).
+		Try("start with an older version, or test restarts with the fault stop")
+}
+
+// changesNothing reports whether the runtime would start with the new version. That of an installed server is not known.
+func (u upgrading) changesNothing(env harness.Env) bool {
+	if env.Image != "" {
+		return env.Image == u.version
+	}
+	isDefault := u.version == u.old.imageVersion() || u.version == u.old.Spec.Image
+	return isDefault && u.old.version == "" && env.Runtime != harness.NativeRuntime
 }
 
 func (u upgrading) Name() string { return u.old.Name() }
@@ -96,6 +109,9 @@ func (u upgrading) Start(ctx context.Context, env harness.Env) (harness.Cluster,
 
 // combine returns the old target with a Spec that also has the new version, for the runtime of env.
 func (u upgrading) combine(role string, env harness.Env) (Target, error) {
+	if u.changesNothing(env) {
+		return Target{}, u.old.sameVersion()
+	}
 	server := env.Servers[harness.UpgradedServer(role)]
 	env.Servers = harness.Servers{role: server}
 	env.Image = "" // it selects the old version

@@ -46,6 +46,15 @@ func TestUpgradesSelectAnImageOrAnExecutable(t *testing.T) {
 		t.Errorf("native nodes run %s and %s, and see %v", old.Executable, next.Executable, role.Spec.Shown)
 	}
 
+	for version, image := range map[string]string{"1.0.0": "", "example.com/db:v1.0.0": "", "old/db:0": "old/db:0"} {
+		target, err := db.WithUpgrade(version)
+		if err == nil {
+			_, err = target.(upgrading).Role("store", []string{"store"}, harness.Env{Runtime: harness.ContainerRuntime, Image: image})
+		}
+		if err == nil || !strings.Contains(err.Error(), "the version that it starts with") {
+			t.Errorf("an upgrade to %s from the image %q: %v", version, image, err)
+		}
+	}
 	if _, err := db.WithUpgrade("next"); err == nil || !strings.Contains(err.Error(), "upgrade to a version such as 1.0.0") {
 		t.Errorf("an invalid version: %v", err)
 	}

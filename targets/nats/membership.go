@@ -13,8 +13,6 @@ import (
 )
 
 const (
-	// removeTimeout leaves time for two elections, because the removed node may have been the leader.
-	removeTimeout = 25 * time.Second
 	joinTimeout   = 8 * time.Second
 	retryInterval = 100 * time.Millisecond
 )
@@ -96,9 +94,6 @@ func isConfirmed(leader metaGroup, views []metaGroup) bool {
 // listed returns the nodes that are members of the cluster. A server joins by itself some time after its start, so listed waits briefly
 // if a running node is missing.
 func listed(ctx context.Context, c *nodes.Cluster) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, removeTimeout)
-	defer cancel()
-
 	for deadline := time.Now().Add(joinTimeout); ; {
 		_, names, err := servers(ctx, c)
 		if err != nil {
@@ -124,9 +119,6 @@ func listed(ctx context.Context, c *nodes.Cluster) ([]string, error) {
 
 // remove evicts the server of a node that is down, as "nats server cluster peer-remove" does, and waits until it is no longer listed.
 func remove(ctx context.Context, c *nodes.Cluster, node string) error {
-	ctx, cancel := context.WithTimeout(ctx, removeTimeout)
-	defer cancel()
-
 	var refusal error
 	for {
 		leader, names, err := servers(ctx, c)

@@ -72,7 +72,8 @@ func (m agentMachine) ShiftClock(ctx context.Context, by harness.ClockShift) err
 	if thread, _ := n.place.Agent.WaitsByClock(ctx); thread != "" { // if the agent is gone, the next call says so
 		n.cluster.env.Event(harness.Event{Kind: harness.WaitsByClock, Node: n.name, Text: printable(thread)})
 	}
-	return n.place.Agent.ShiftClock(ctx, clock.Shift(by))
+	// The first shift of a process stops its threads, and one that waits for its disk does not stop.
+	return m.hang.relax(ctx, disk.Working, func() error { return n.place.Agent.ShiftClock(ctx, clock.Shift(by)) })
 }
 
 func (m agentMachine) ClockError(ctx context.Context) (ahead, within time.Duration, err error) {

@@ -2,9 +2,7 @@ package nodes
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -16,7 +14,8 @@ const joinTimeout = 2 * time.Second
 // membership implements harness.Members with the functions of a [Spec].
 type membership struct{ cluster *Cluster }
 
-// RemoveMember kills the node and removes it from the membership.
+// RemoveMember kills the node and removes it from the membership. After an error the node stays down until AddMember, because a
+// request that timed out may still take effect, and a server exits when it learns that it was removed.
 func (m membership) RemoveMember(ctx context.Context, node string) error {
 	n := m.cluster.Node(node)
 	if n == nil {
@@ -25,19 +24,19 @@ func (m membership) RemoveMember(ctx context.Context, node string) error {
 	if err := n.Kill(ctx); err != nil {
 		return err
 	}
-	err := m.cluster.spec.Remove(ctx, m.cluster, node)
-	if err == nil {
+	n.leaving.Store(true)
+	return m.finishRemoval(ctx, n)
+}
+
+func (m membership) finishRemoval(ctx context.Context, n *Node) error {
+	if !n.leaving.Load() {
 		return nil
 	}
-
-	// A request that timed out may still have taken effect. The node would then exit if it were restarted, so it stays down until
-	// AddMember.
-	listing, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)
-	defer cancel()
-	if members, listErr := m.Members(listing); listErr == nil && !slices.Contains(members, node) {
+	if err := harness.AllowOtherFaults(ctx, func() error { return m.cluster.spec.Remove(ctx, m.cluster, n.name) }); err != nil {
 		return err
 	}
-	return errors.Join(err, n.Restart(ctx))
+	n.leaving.Store(false)
+	return nil
 }
 
 // AddMember adds the node to the membership again and starts it with an empty disk. It does nothing if the node runs,
@@ -47,18 +46,25 @@ func (m membership) AddMember(ctx context.Context, node string) error {
 	if n == nil {
 		return fmt.Errorf("unknown node %q", node)
 	}
-	n.acting.Lock()
-	defer n.acting.Unlock()
 	if !n.down.Load() {
 		return nil
 	}
-	if err := n.wipe(ctx, true); err != nil {
+
+	// A member that loses its disk would forget its votes and its log, so it must be removed first.
+	if err := m.finishRemoval(ctx, n); err != nil {
+		return fmt.Errorf("cannot complete the removal of %s: %w", node, err)
+	}
+	n.acting.Lock()
+	err := n.wipe(ctx, true)
+	n.acting.Unlock()
+	if err != nil {
 		return err
 	}
-	if err := m.cluster.spec.Add(ctx, m.cluster, node); err != nil {
+
+	if err := harness.AllowOtherFaults(ctx, func() error { return m.cluster.spec.Add(ctx, m.cluster, node) }); err != nil {
 		return fmt.Errorf("cannot add %s to the cluster: %w", node, err)
 	}
-	if err := n.start(ctx); err != nil {
+	if err := n.Restart(ctx); err != nil {
 		return err
 	}
 	m.awaitJoin(ctx, n)
@@ -78,6 +84,10 @@ func (m membership) awaitJoin(ctx context.Context, n *Node) {
 }
 
 // Members returns the names of the current members.
-func (m membership) Members(ctx context.Context) ([]string, error) {
-	return m.cluster.spec.Listed(ctx, m.cluster)
+func (m membership) Members(ctx context.Context) (names []string, err error) {
+	err = harness.AllowOtherFaults(ctx, func() (err error) {
+		names, err = m.cluster.spec.Listed(ctx, m.cluster)
+		return err
+	})
+	return names, err
 }

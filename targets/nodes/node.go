@@ -30,12 +30,13 @@ type Node struct {
 
 	acting  actionLock // held during an action on the processes
 	down    atomic.Bool
-	ended   sync.Map // has the names of the processes that were ended alone
-	forced  sync.Map // has the names of the processes that were killed because they outlasted a stop
-	warned  sync.Map // has the names of the processes for which the report says so
-	stopped bool     // by Cluster.Stop: the node never starts again; guarded by acting
-	joined  int      // how often it was removed and has joined again; guarded by acting
-	joining bool     // its disk was last emptied for that purpose; guarded by acting
+	leaving atomic.Bool // its removal from the membership has begun, but is not confirmed
+	ended   sync.Map    // has the names of the processes that were ended alone
+	forced  sync.Map    // has the names of the processes that were killed because they outlasted a stop
+	warned  sync.Map    // has the names of the processes for which the report says so
+	stopped bool        // by Cluster.Stop: the node never starts again; guarded by acting
+	joined  int         // how often it was removed and has joined again; guarded by acting
+	joining bool        // its disk was last emptied for that purpose; guarded by acting
 
 	upgraded atomic.Bool
 

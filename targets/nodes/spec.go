@@ -64,8 +64,8 @@ type Spec struct {
 	// Clock asks the server for its time. Without it, the fault clock has no evidence.
 	Clock func(ctx context.Context, n *Node) (time.Time, error)
 	// Remove and Add remove a node from the membership and add it again by requests to the other nodes. The runtime
-	// kills the node before Remove, and starts it on an empty disk with Member.Joining set after Add. Listed returns
-	// the current members. All three are nil if the membership cannot be changed.
+	// kills the node before Remove, and starts it on an empty disk with Member.Joining set after Add. A Remove that
+	// fails is repeated. Listed returns the current members. All three are nil if the membership cannot be changed.
 	Remove, Add func(ctx context.Context, c *Cluster, node string) error
 	Listed      func(ctx context.Context, c *Cluster) ([]string, error)
 	// Admin lists the operator's commands, for the faults admin and interrupt.
