@@ -63,6 +63,9 @@ func TestKafka(t *testing.T) {
 		if notes := strings.Join(Model().Unchecked(h), "\n"); !strings.Contains(notes, c.unchecked) {
 			t.Errorf("%s: the notes do not mention %s: %s", name, c.unchecked, notes)
 		}
+		if strings.Contains(c.then, txn) && v.Weaker[harness.Durable] != harness.Unknown {
+			t.Errorf("%s: durable is %s, although transactions are not checked", name, v.Weaker[harness.Durable])
+		}
 		checkWitnesses(t, v)
 	}
 }

@@ -75,15 +75,22 @@ func unchecked(h history.History) []string {
 	if err != nil {
 		return nil
 	}
+
+	var notes []string
+	logs := slices.Collect(maps.Values(r.logs))
 	if r.kafka {
-		return r.uncheckedInKafka()
+		notes = r.uncheckedInKafka()
+	} else if slices.ContainsFunc(logs, (*log).hasLateStart) {
+		notes = append(notes, "not checked: whether the server was allowed to discard the records before a subscription that started late")
 	}
-	for _, l := range r.logs {
-		if slices.ContainsFunc(l.subscriptions, func(s *subscription) bool { return s.hasStart && s.start > s.from }) {
-			return []string{"not checked: whether the server was allowed to discard the records before a subscription that started late"}
-		}
+	if !slices.ContainsFunc(logs, func(l *log) bool { return l.final }) {
+		notes = append(notes, "not checked: the loss of a record after its delivery, because the history has no final reads")
 	}
-	return nil
+	return notes
+}
+
+func (l *log) hasLateStart() bool {
+	return slices.ContainsFunc(l.subscriptions, func(s *subscription) bool { return s.hasStart && s.start > s.from })
 }
 
 // Checker returns the checker of [harness.OrderedLog].

@@ -36,10 +36,6 @@ func (f *findings) verdict(interrupted bool) harness.Verdict {
 			undecided = cmp.Or(undecided, why)
 		}
 	}
-	if f.transactions > 0 {
-		undecided = cmp.Or(undecided, fmt.Sprintf("no anomaly was found in the individual sends and polls, but the history has %s, "+
-			"and capsize does not check Kafka transactions", harness.Counted(f.transactions, "transaction")))
-	}
 
 	switch {
 	case len(v.Anomalies) > 0:
@@ -48,9 +44,6 @@ func (f *findings) verdict(interrupted bool) harness.Verdict {
 	case undecided != "":
 		v.Validity = harness.Unknown
 		v.Reason = undecided
-		if f.transactions > 0 {
-			clear(v.Weaker) // none of them is verified for the transactions
-		}
 	}
 	return v
 }
@@ -74,11 +67,16 @@ func (f *findings) whyUnknown(g harness.Guarantee, interrupted bool) string {
 	case f.delivered == 0:
 		return "no subscription delivered any record"
 	case g == harness.Durable && f.unseen > 0 && f.unseenIn.final:
-		return fmt.Sprintf("the final subscriptions stalled or failed before they reached %s (the first is in %s), which may or may not be lost",
+		return fmt.Sprintf("the final subscriptions stalled, failed or ran out of time before they reached %s (the first is in %s), "+
+			"which may or may not be lost",
 			harness.Counted(f.unseen, "acknowledged record"), f.unseenIn)
 	case g == harness.Durable && f.unseen > 0:
 		return fmt.Sprintf("no poll returned %s (the first is in %s), and without a final read a lost record looks like an unread one",
 			harness.Counted(f.unseen, "acknowledged record"), f.unseenIn)
+	}
+	if f.doubts[g] == "" && f.transactions > 0 {
+		return fmt.Sprintf("the history has %s, and capsize checks only their individual sends and polls",
+			harness.Counted(f.transactions, "Kafka transaction"))
 	}
 	return f.doubts[g]
 }
