@@ -66,7 +66,7 @@ func (c *Client) Balances(ctx context.Context) (balances [][2]int64, err error) 
 			}
 			balance, err := balanceOf(entry)
 			if err != nil {
-				return nil, err
+				balance = corrupt
 			}
 			balances = append(balances, [2]int64{account, balance})
 		}

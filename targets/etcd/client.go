@@ -125,8 +125,7 @@ func (c *Client) Read(ctx context.Context, key string) (value int64, found bool,
 	if err != nil || len(answer.Kvs) == 0 {
 		return 0, false, revisionOf(answer), err
 	}
-	value, err = strconv.ParseInt(string(answer.Kvs[0].Value), 10, 64)
-	return value, true, revisionOf(answer), err
+	return numberOf(string(answer.Kvs[0].Value)), true, revisionOf(answer), nil
 }
 
 // Write sets the value of the key.
@@ -163,8 +162,10 @@ func (c *Client) List(ctx context.Context, key string) (elements []int64, revisi
 	if err != nil {
 		return nil, 0, err
 	}
-	elements, _, err = listOf(answer)
-	return elements, revisionOf(answer), err
+	if elements, _, err = listOf(answer); err != nil {
+		elements = []int64{corrupt}
+	}
+	return elements, revisionOf(answer), nil
 }
 
 // AddMember adds the element to the set.
@@ -180,13 +181,21 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 		return nil, 0, err
 	}
 	for _, kv := range answer.Kvs {
-		element, err := strconv.ParseInt(strings.TrimPrefix(string(kv.Key), key+"/"), 10, 64)
-		if err != nil {
-			return nil, 0, fmt.Errorf("set %s has the invalid member %q: %w", key, kv.Key, err)
-		}
-		elements = append(elements, element)
+		elements = append(elements, numberOf(strings.TrimPrefix(string(kv.Key), key+"/")))
 	}
 	return elements, revisionOf(answer), nil
+}
+
+// corrupt is the result of a read whose value is not one that a client can have written. An error would hide from the checker that the
+// server returned wrong data.
+const corrupt int64 = -1
+
+func numberOf(text string) int64 {
+	number, err := strconv.ParseInt(text, 10, 64)
+	if err != nil {
+		return corrupt
+	}
+	return number
 }
 
 // listOf decodes a list. It also returns the revision at which the list was last written, or 0 if there is none.

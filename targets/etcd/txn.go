@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -68,9 +69,7 @@ func (c *Client) Transact(ctx context.Context, ops []any) ([]any, error) {
 
 	for i, r := range response.Responses {
 		if read := &steps[executes[i]]; read.f == stepRead {
-			if read.value, err = decodeValue(first(r.GetResponseRange().GetKvs())); err != nil {
-				return nil, err
-			}
+			read.value = readValue(first(r.GetResponseRange().GetKvs()))
 		}
 	}
 	done := make([]any, len(steps))
@@ -186,6 +185,18 @@ func decodeValue(entry *mvccpb.KeyValue) (any, error) {
 		return nil, fmt.Errorf("key %s has the invalid value %q: %w", entry.Key, entry.Value, err)
 	}
 	return list, nil
+}
+
+// readValue is decodeValue for the result of a read, which shows a corrupt value to the checker.
+func readValue(entry *mvccpb.KeyValue) any {
+	value, err := decodeValue(entry)
+	switch {
+	case err == nil:
+		return value
+	case bytes.ContainsAny(entry.Value, "[]"):
+		return []int64{corrupt}
+	}
+	return corrupt
 }
 
 func first(entries []*mvccpb.KeyValue) *mvccpb.KeyValue {

@@ -3,11 +3,13 @@ package etcd
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -129,5 +131,15 @@ func TestBank(t *testing.T) {
 	between(func() { s.compacted = s.revision })
 	if balances, err := c.Balances(ctx); !errors.Is(err, harness.ErrNotApplied) {
 		t.Errorf("balances at a compacted revision: %v, %v", balances, err)
+	}
+}
+
+func TestACorruptValueIsReadAsOneThatNobodyWrote(t *testing.T) {
+	for text, want := range map[string]any{
+		"17": int64(17), "1w": corrupt, "[1,2]": []int64{1, 2}, "[1l2]": []int64{corrupt}, "Y1,2]": []int64{corrupt},
+	} {
+		if got := readValue(&mvccpb.KeyValue{Value: []byte(text)}); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s is read as %v, want %v", text, got, want)
+		}
 	}
 }
