@@ -303,6 +303,12 @@ func (f planFile) pairs(value *yaml.Node, separator string, check func(string) e
 
 // options reads a mapping or a list of options.
 func (f planFile) options(value *yaml.Node) ([]string, error) {
+	for i := 0; value.Kind == yaml.MappingNode && i+1 < len(value.Content); i += 2 {
+		if name, given := value.Content[i], value.Content[i+1]; given.ShortTag() == "!!null" && given.Value == "" {
+			return nil, f.errorf(name, "option %q has no value; if it is part of the previous value, put that value in quotes", name.Value)
+		}
+	}
+
 	pairs, err := f.pairs(value, "=", anyWord)
 	if err != nil {
 		return nil, err

@@ -93,6 +93,7 @@ func TestMistakesNameTheLineAndTheRemedy(t *testing.T) {
 		"---\n":                                     "plan.yaml is empty: a plan needs at least one line",
 		"run: db \\\nspeaks: http":                  `plan.yaml:1:6: the command ends with a backslash`,
 		"run: db \\\n--sync always\nspeaks: http\n": `do     indent the line after a \`,
+		"target: db\noptions: {path: a,b}":          `plan.yaml:2:19: option "b" has no value`,
 		"run: db\nworkloads: [set]":                 " --allow-command",
 	} {
 		p, err := plans.Read(written(t, text))

@@ -116,14 +116,21 @@ var experimentalIn35 = []string{"snapshot-catchup-entries", "compaction-batch-li
 // tuningVariables returns environment variables rather than flags, because a version that lacks a flag ignores its variable. It leaves
 // out what an option sets, since etcd exits if it gets both the variable and the flag.
 func tuningVariables(m nodes.Member) map[string]string {
+	isOption := func(flag string) bool {
+		return slices.ContainsFunc(m.Options.Names(), func(option string) bool { return strings.TrimPrefix(option, experimental) == flag })
+	}
+
 	variables := map[string]string{}
 	for _, s := range allSettings() {
 		value, isSet := m.Tuning[s.name]
 		if !isSet {
 			continue
 		}
+		if s.name == "elections" && (isOption("election-timeout") || isOption("heartbeat-interval")) {
+			continue // etcd refuses to start unless the two are in proportion
+		}
 		for flag, value := range s.flags(value) {
-			if slices.ContainsFunc(m.Options.Names(), func(option string) bool { return strings.TrimPrefix(option, experimental) == flag }) {
+			if isOption(flag) {
 				continue
 			}
 			if strings.HasPrefix(m.Version, "3.5.") && slices.Contains(experimentalIn35, flag) {

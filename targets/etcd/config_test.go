@@ -26,6 +26,11 @@ func TestOptionsReplaceTuning(t *testing.T) {
 		t.Errorf("the command is %v", p.Command)
 	}
 
+	heartbeats := nodes.Member{Tuning: harness.Tuning{"elections": "300ms"}, Options: harness.Options{"heartbeat-interval": "100"}}
+	if variables := tuningVariables(heartbeats); len(variables) > 0 {
+		t.Errorf("beside an option for the heartbeats, the variables are %v", variables)
+	}
+
 	if p := Process(m); len(p.Env) > 0 || !slices.Equal(p.Command, processes(nodes.Member{})[0].Command) {
 		t.Errorf("a member for another datastore got that datastore's configuration: %v", p)
 	}

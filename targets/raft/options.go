@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -92,6 +93,9 @@ func (t target) WithOptions(options harness.Options) (harness.Target, error) {
 		if !slices.Contains(optionNames(), name) {
 			return nil, advice.Refuse("unknown option %q of %s%s", name, t.name, harness.DidYouMean(name, optionNames())).
 				Try("use one of: " + strings.Join(optionNames(), ", "))
+		}
+		if count, err := strconv.Atoi(options[name]); err == nil && count < 1 { // the service would use its default instead
+			return nil, advice.Refuse("invalid option %s=%s of %s: must be positive", name, options[name], t.name)
 		}
 		t.args = append(slices.Clip(t.args), "-"+name+"="+options[name])
 		if _, err := parseOptions(slices.Concat(anyNode.Args(), t.args)); err != nil {

@@ -1,6 +1,11 @@
 package raft
 
-import "testing"
+import (
+	"errors"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
+)
 
 func TestOptionsAreChecked(t *testing.T) {
 	whole := []string{"-cluster", "c", "-node", "n1", "-data", "d", "-peers", "n2=127.0.0.1:1,n3=127.0.0.1:2"}
@@ -20,5 +25,14 @@ func TestOptionsAreChecked(t *testing.T) {
 	}
 	if _, err := parseOptions(whole[2:]); err == nil {
 		t.Error("a node without a cluster")
+	}
+}
+
+func TestOptionsTakeEffectOrAreRefused(t *testing.T) {
+	if got := (tuning{election: 20 * heartbeatTimeout}).scaled(rpcTimeout); got != 20*rpcTimeout {
+		t.Errorf("with a long election timeout, an RPC times out after %v", got)
+	}
+	if _, err := (target{name: Service}).WithOptions(harness.Options{"kept": "0"}); !errors.Is(err, harness.ErrRefused) {
+		t.Errorf("kept=0: %v", err)
 	}
 }

@@ -3,6 +3,7 @@ package raft
 import (
 	"flag"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -62,7 +63,7 @@ func (t tuning) apply(c *hraft.Config) {
 
 // scaled returns a time-out that fits to that of elections.
 func (t tuning) scaled(usual time.Duration) time.Duration {
-	return usual * t.election / heartbeatTimeout
+	return time.Duration(math.Round(float64(usual) * float64(t.election) / float64(heartbeatTimeout))) // the product can overflow an integer
 }
 
 // oftenSnapshot is how often a node looks whether there are enough entries for a snapshot, if it makes them more often than
