@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -194,10 +195,21 @@ func (res *Results) allowed(f Finding) string {
 
 // wipedMajority reports whether a fault emptied the disks of more than half of the nodes at once. Nodes that were damaged count too.
 func wipedMajority(strikes []history.Strike, info RunInfo) bool {
+	_, wiped := firstMajorityWipe(strikes, info)
+	return wiped
+}
+
+// firstMajorityWipe returns when the first fault began for which wipedMajority holds.
+func firstMajorityWipe(strikes []history.Strike, info RunInfo) (began time.Duration, found bool) {
 	damaged := damageIn(strikes).nodes()
-	return slices.ContainsFunc(strikes, func(s history.Strike) bool {
-		return strings.HasPrefix(s.Fault, "wipe") && s.Struck() && isMajority(slices.Concat(s.Nodes, damaged), info)
-	})
+	for _, s := range strikes {
+		isWipe := strings.HasPrefix(s.Fault, "wipe") && s.Struck() && isMajority(slices.Concat(s.Nodes, damaged), info)
+		if isWipe && (!found || s.Began < began) {
+			began = s.Began
+			found = true
+		}
+	}
+	return began, found
 }
 
 // isMajority reports whether some nodes are more than half of all. With roles, the nodes of each role count by themselves, because a

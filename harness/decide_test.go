@@ -88,6 +88,23 @@ func TestWhichVerdictWins(t *testing.T) {
 	}
 }
 
+func TestAWipeExcusesOnlyWhatItCanHaveCaused(t *testing.T) {
+	early, late := OpResult{ReturnMS: new(2000.0)}, OpResult{ReturnMS: new(26000.0)}
+	res := Results{wiped: true, wipedAt: 25 * time.Second}
+	for name, c := range map[string]struct {
+		ops     []OpResult
+		excused bool
+	}{
+		"an offset that is used again after the wipe": {[]OpResult{early, late}, true},
+		"an offset that is used twice before it":      {[]OpResult{early, early}, false},
+		"a record that nobody wrote":                  {[]OpResult{late}, false},
+	} {
+		if got := res.followsFromWipe(&Finding{Guarantee: OneOrder, Ops: c.ops}); got != c.excused {
+			t.Errorf("%s is excused: %t", name, got)
+		}
+	}
+}
+
 func TestBoundedIsSaidInWords(t *testing.T) {
 	fault := func(name string, hit, others *float64) FaultResult {
 		return FaultResult{Fault: name, StartMS: 3000, NoAnswer: Sides{hit, others}}

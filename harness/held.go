@@ -20,7 +20,14 @@ func (res *Results) BrokenPromise(f Finding) Guarantee {
 // followsFromWipe reports whether a wipe of a majority explains a finding. No system can keep what was on those disks, and a log that
 // starts again uses its offsets again.
 func (res *Results) followsFromWipe(f *Finding) bool {
-	return res.wiped && slices.Contains([]Guarantee{Durable, OneOrder, Gapless, InOrder}, f.Guarantee)
+	if !res.wiped || !slices.Contains([]Guarantee{Durable, OneOrder, Gapless, InOrder}, f.Guarantee) {
+		return false
+	}
+	if len(f.Ops) == 1 && f.Guarantee != Durable {
+		return false // the operation is impossible by itself, such as the delivery of a record that nobody wrote
+	}
+	afterWipe := func(op OpResult) bool { return op.ReturnMS == nil || *op.ReturnMS >= milliseconds(res.wipedAt) }
+	return len(f.Ops) == 0 || slices.ContainsFunc(f.Ops, afterWipe)
 }
 
 // narrowedTo makes an inconclusive check valid, if it has verified all of its guarantees that are promised or required.

@@ -95,8 +95,9 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
 		NotMade: info.NotMade, Exclusions: info.Exclusions, ErrorKind: info.ErrorKind, LeftOut: info.LeftOut, Options: info.Options,
 		Error: info.Error, Nodes: info.Nodes, Repro: info.Repro, Notes: h.Notes, DurationMS: milliseconds(h.Duration()),
-		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec, wiped: wipedMajority(h.Strikes, info),
+		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec,
 	}
+	res.wipedAt, res.wiped = firstMajorityWipe(h.Strikes, info)
 	if res.Nodes == nil {
 		res.Nodes = []string{}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -90,6 +91,7 @@ type Results struct {
 	Repro      string         `json:"repro"` // a command to paste
 	Dir        string         `json:"-"`     // the run's folder on this machine
 	wiped      bool           // the disks of a majority were emptied at once
+	wipedAt    time.Duration  // when that first began
 	busy       string         // see tooBusy
 	// Phrases describe the operations in reports, by function. Only earlier versions stored results without them.
 	Phrases map[string]Phrase `json:"phrases,omitzero"`
