@@ -46,6 +46,10 @@ func (t Test) withDefaults() (Test, error) {
 		return t, fmt.Errorf("%w: a run can have at most %d nodes, %d clients and %d active keys", ErrRefused,
 			maxNodes, maxConcurrency, maxKeys)
 	}
+	if t.Retention && AboutOf(t.Target).NoRetention {
+		return t, fmt.Errorf("%w: retention cannot be used with %s, whose client cannot tell discarded records from lost ones; "+
+			"turn off the server's retention limits instead", ErrRefused, t.Target.Name())
+	}
 	roles := AboutOf(t.Target).Roles
 	if len(roles) > 0 {
 		t.Nodes = len(roles.Nodes())

@@ -80,6 +80,9 @@ type About struct {
 	Operations []string
 	// NoContract is set for a user's server that cannot be given the calls of [Workload].Contract, because it has no separate keys.
 	NoContract bool
+	// NoRetention is set if its clients cannot report that a subscription starts later than requested. [Test].Retention is then refused,
+	// because discarded records would count as lost.
+	NoRetention bool
 	// Prototype returns the types of its clusters in one of its runtimes. Without it, an unsupported fault is refused only when
 	// the cluster has started.
 	Prototype func(runtime string) Prototype

@@ -2,12 +2,13 @@ package nats
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/capsize-dev/capsize/targets/internal/feed"
 )
 
 const (
@@ -98,7 +99,7 @@ func (c *Client) unsubscribe() {
 // poll returns the next records of the subscription, which an error ends.
 func (c *Client) poll(ctx context.Context, limit int) ([][2]int64, error) {
 	if c.subscription == nil {
-		return nil, errors.New("the client has no subscription")
+		return nil, feed.ErrNoSubscription
 	}
 	records, err := c.subscription.pull(ctx, limit)
 	if err != nil {

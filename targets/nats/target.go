@@ -77,6 +77,7 @@ func (s setting) target(title, summary string, plan harness.Recommendation) cont
 		Recommended: plan,
 		Failover:    longCut,
 		Quorum:      true,
+		NoRetention: true,
 		Settings:    s.settings(),
 	}
 	switch {

@@ -53,10 +53,9 @@ func (c *client) Poll(ctx context.Context, limit int) ([][2]int64, error) {
 	return c.cursor.Poll(ctx, limit, c.fetch)
 }
 
-// fetch implements feed.Fetch. A server need not know about limits, because the next fetch returns the surplus again.
+// fetch implements feed.Fetch.
 func (c *client) fetch(ctx context.Context, key string, from int64, limit int) ([][2]int64, error) {
-	records, err := c.askRecords(ctx, call{logType, "fetch", key, fetchRange{from, limit}})
-	return records[:min(len(records), limit)], err
+	return c.askRecords(ctx, call{logType, "fetch", key, fetchRange{from, limit}})
 }
 
 func (c *client) askOffset(ctx context.Context, what call) (int64, error) {

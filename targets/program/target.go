@@ -226,6 +226,7 @@ func (t *target) About() harness.About {
 		Summary: "your own server program", Command: t.command, Promises: t.promises, Client: t.protocol.Client,
 		Runtimes: t.runtimes(), Recommended: r, Prototype: nodes.Spec{}.Prototype, Failover: t.plan.Failover,
 		AdminCommands: t.adminNames(),
+		NoRetention:   len(t.plan.Client) == 0 && t.protocol.Name != "etcd", // the others read by offset
 	}
 	if t.next != nil {
 		about.Upgrades = []harness.Upgrade{t.upgrade}

@@ -10,6 +10,7 @@ import (
 	shipped "github.com/redis/go-redis/v9"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
@@ -22,8 +23,8 @@ type Client struct {
 	wait   int    // number of replicas that must confirm a write
 	holder string // as whom it last asked for a lock
 
-	offsets offsets // of the entries of streams
-	cursor  cursor  // of its subscription
+	offsets offsets     // of the entries of streams
+	cursor  feed.Cursor // of its subscription
 
 	failover *shipped.Client // if it is not nil, it makes the calls, and what is said above does not hold
 }

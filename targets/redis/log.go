@@ -2,7 +2,6 @@ package redis
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strconv"
@@ -12,17 +11,9 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
-
-// pollWait is how long a poll lets entries accumulate. Without it, each entry would be an operation.
-const pollWait = 50 * time.Millisecond
-
-// cursor is the position of a subscription. The server keeps no state for it.
-type cursor struct {
-	key  string // "" if there is no subscription
-	next int64  // offset
-}
 
 // AppendRecord adds an entry to a stream, and returns the offset of the ID that the server chose.
 func (c *Client) AppendRecord(ctx context.Context, key string, value int64) (offset int64, err error) {
@@ -35,37 +26,26 @@ func (c *Client) AppendRecord(ctx context.Context, key string, value int64) (off
 
 // Subscribe sets the offset from which [Client.Poll] reads. Streams are never trimmed, so the start is always from.
 func (c *Client) Subscribe(ctx context.Context, key string, from int64) (start int64, err error) {
-	c.cursor = cursor{}
+	c.cursor = feed.Cursor{}
 	if _, err := c.read(ctx, "XLEN", stream(key)); err != nil { // so that a node without a primary does not count as available
 		return 0, err
 	}
-	c.cursor = cursor{key: stream(key), next: from}
+	c.cursor.Seek(key, from)
 	return from, nil
 }
 
 // Poll returns the next entries as pairs of offset and value. An error ends the subscription.
 func (c *Client) Poll(ctx context.Context, limit int) ([][2]int64, error) {
-	at := c.cursor
-	c.cursor = cursor{}
-	if at.key == "" {
-		return nil, errors.New("the client has no subscription")
-	}
-	harness.Wait(ctx, pollWait)
+	return c.cursor.Poll(ctx, limit, c.fetch)
+}
 
-	reply, err := c.read(ctx, "XRANGE", at.key, c.offsets.id(at.next), "+", "COUNT", limit)
+// fetch implements feed.Fetch.
+func (c *Client) fetch(ctx context.Context, key string, from int64, limit int) ([][2]int64, error) {
+	reply, err := c.read(ctx, "XRANGE", stream(key), c.offsets.id(from), "+", "COUNT", limit)
 	if err != nil {
 		return nil, err
 	}
-	records, err := c.records(reply)
-	if err != nil {
-		return nil, err
-	}
-
-	if len(records) > 0 {
-		at.next = records[len(records)-1][0] + 1
-	}
-	c.cursor = at
-	return records, nil
+	return c.records(reply)
 }
 
 // records decodes the reply of XRANGE.

@@ -2,7 +2,8 @@ package feed
 
 import "context"
 
-// Fetch returns up to limit records of a log as [offset, value], beginning with the first whose offset is at least from.
+// Fetch returns records of a log as [offset, value], beginning with the first whose offset is at least from. It may return more than
+// limit.
 type Fetch func(ctx context.Context, key string, from int64, limit int) ([][2]int64, error)
 
 // Cursor is a subscription to a server that is read by offset. The zero value is a client without a subscription.
@@ -10,6 +11,8 @@ type Cursor struct {
 	key  string
 	next int64
 	open bool
+	// surplus has the records beyond the limit of the last fetch. Fetching them again would take quadratic time.
+	surplus [][2]int64
 }
 
 // Seek replaces the subscription with one that starts at an offset.
@@ -22,13 +25,20 @@ func (c *Cursor) Poll(ctx context.Context, limit int, fetch Fetch) ([][2]int64, 
 	if !c.open {
 		return nil, ErrNoSubscription
 	}
-	records, err := fetch(ctx, c.key, c.next, limit)
-	if err != nil {
-		c.open = false
-		return nil, err
+	if len(c.surplus) == 0 {
+		fetched, err := fetch(ctx, c.key, c.next, limit)
+		if err != nil {
+			c.open = false
+			return nil, err
+		}
+		c.surplus = fetched
 	}
-	if len(records) > 0 {
-		c.next = records[len(records)-1][0] + 1
+
+	count := min(len(c.surplus), limit)
+	records := c.surplus[:count:count]
+	c.surplus = c.surplus[count:]
+	if count > 0 {
+		c.next = records[count-1][0] + 1
 	}
 	return records, nil
 }

@@ -72,3 +72,23 @@ func TestAPollNeedsASubscription(t *testing.T) {
 		}
 	}
 }
+
+func TestACursorFetchesEachRecordOnceFromAServerWithoutLimits(t *testing.T) {
+	log := [][2]int64{{0, 7}, {1, 8}, {2, 9}}
+	var requested []int64
+	fetch := func(_ context.Context, _ string, from int64, _ int) ([][2]int64, error) {
+		requested = append(requested, from)
+		return log[from:], nil
+	}
+
+	var c Cursor
+	c.Seek("k", 0)
+	for _, want := range [][][2]int64{log[:2], log[2:], nil} {
+		if records, err := c.Poll(t.Context(), 2, fetch); err != nil || !slices.Equal(records, want) {
+			t.Errorf("got %v (%v), want %v", records, err, want)
+		}
+	}
+	if !slices.Equal(requested, []int64{0, 3}) {
+		t.Errorf("the cursor fetched from the offsets %v", requested)
+	}
+}
