@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -181,5 +182,40 @@ func TestMistakesInAListOfBugs(t *testing.T) {
 		if _, err := a.readCases(t.Context(), []string{plans.DefaultFile}); err == nil || !strings.HasPrefix(err.Error(), plans.DefaultFile+":"+want) {
 			t.Errorf("%s\ngot %v, want %s", text, err, want)
 		}
+	}
+}
+
+func TestASwarmDrawsTheWorkloadsThatItCanRun(t *testing.T) {
+	a := newApp()
+	a.catalogue = everything()
+	for _, c := range []struct {
+		target, concurrency string
+		drawsLog            bool
+	}{{"etcd", "2n", false}, {"etcd", "4n", true}, {"redis", "", true}} {
+		drawsLog := false
+		for seed := range uint64(60) {
+			given := plans.Plan{Target: c.target, Concurrency: c.concurrency, Nemesis: "swarm", Runtime: harness.ContainerRuntime, Seed: &seed}
+			_, p, err := a.resolve(given)
+			if err != nil {
+				t.Fatalf("%+v, seed %d: %v", c, seed, err)
+			}
+			drawsLog = drawsLog || p.Workload == "log"
+		}
+		if drawsLog != c.drawsLog {
+			t.Errorf("%+v: the swarm draws log: %t", c, drawsLog)
+		}
+	}
+}
+
+func TestRetentionNeedsAClientThatCanReportIt(t *testing.T) {
+	a := newApp()
+	a.catalogue = everything()
+	test, _, err := a.resolve(plans.Plan{Target: "nats-stream", Workload: "log", Retention: true, Runtime: harness.ContainerRuntime})
+	if err == nil {
+		test.Out = t.TempDir()
+		_, err = harness.Run(t.Context(), test)
+	}
+	if !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "cannot tell discarded records from lost ones") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -1,6 +1,7 @@
 package plans
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -36,7 +37,7 @@ func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 
 	rng := rand.New(rand.NewPCG(seed, 1))
 	if isServer && !given.IsProgram() {
-		p.Workload = c.drawWorkload(rng, target, need)
+		p.Workload = c.drawWorkload(rng, target, need, Plan{Concurrency: given.Concurrency, Nodes: cmp.Or(given.Nodes, p.Nodes)})
 		return p
 	}
 	// The client of a user's server can make calls that the server may not know, and the HTTP client can make any.
@@ -52,16 +53,22 @@ func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 const telling = "append"
 
 // drawWorkload returns a workload that a built-in server serves and promises something about, or "" for the recommended one. It first
-// draws what is checked, so that the many datatypes of one checker do not crowd out logs and transactions.
-func (c Parts) drawWorkload(rng *rand.Rand, target harness.Target, need harness.Needs) string {
+// draws what is checked, so that the many datatypes of one checker do not crowd out logs and transactions. given has the cluster's size,
+// and the concurrency if the user chose it.
+func (c Parts) drawWorkload(rng *rand.Rand, target harness.Target, need harness.Needs, given Plan) string {
 	served := c.ServedBy(target)
 	claims := slices.Concat(harness.AboutOf(target).Promises, need.Guarantees)
+	// Such a server can still crash or fail to recover, under any workload.
+	claimsNothing := slices.Equal(claims, []harness.Guarantee{harness.Nothing})
 
 	var checked []harness.Guarantee
 	names := map[harness.Guarantee][]string{}
 	for _, w := range c.Workloads {
 		checksAll := !slices.ContainsFunc(need.Guarantees, func(g harness.Guarantee) bool { return !w.Checks(g) })
-		if !slices.Contains(served, w.Name) || !checksAll || !canRefute(w, claims) {
+		if !slices.Contains(served, w.Name) || !checksAll || w.Checker == nil || !claimsNothing && !canRefute(w, claims) {
+			continue
+		}
+		if given.Concurrency != "" && w.CheckClients(given.Clients(), given.Nodes) != nil {
 			continue
 		}
 		g := w.Checker.Guarantee()
@@ -91,9 +98,6 @@ const recommendedEvery = 6
 
 // canRefute reports whether a workload's checker decides one of the guarantees, or a part of one.
 func canRefute(w harness.Workload, guarantees []harness.Guarantee) bool {
-	if w.Checker == nil {
-		return false
-	}
 	checked := w.Checker.Guarantee()
 	return slices.ContainsFunc(guarantees, func(g harness.Guarantee) bool { return checked.Includes(g) || g.Includes(checked) })
 }
