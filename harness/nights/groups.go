@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // Group is the failed runs of a swarm that have an anomaly and probably a cause in common. Different bugs can have the same anomaly, and
@@ -36,7 +37,11 @@ func AnomaliesOf(res harness.Results) Names {
 		if res.Verdict == harness.Invalid && !f.Promised && !f.Required {
 			continue
 		}
-		if line, _, _ := strings.Cut(f.Log, "\n"); line != "" {
+		line, _, _ := strings.Cut(f.Log, "\n")
+		if nodelog.Marker(line) == "" { // without a panic, the excerpt is the end of the log
+			line = nodelog.LastLines(f.Log, 1)
+		}
+		if line != "" {
 			names = append(names, f.Name+" ("+signatureOf(line)+")")
 		} else {
 			names = append(names, f.Name)

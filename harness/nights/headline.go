@@ -30,7 +30,7 @@ func (n *Night) exit() int {
 	erred := slices.ContainsFunc(n.Silent, func(r Run) bool { return r.Verdict == harness.Error })
 	never := slices.ContainsFunc(n.NotReached, func(s Skipped) bool { return s.Last == "" })
 	switch {
-	case len(n.New)+n.moreFrequent() > 0, n.FailOn == FailOnKnown && len(n.Known) > 0:
+	case len(n.New)+n.moreFrequent()+n.unfixed() > 0, n.FailOn == FailOnKnown && len(n.Known) > 0:
 		return 1
 	case erred, len(n.Missing) > 0:
 		return 4
@@ -66,6 +66,7 @@ func (n *Night) headline(first bool) string {
 	}
 	say(len(n.New), "1 new failure.", "%d new failures.")
 	say(n.moreFrequent(), "1 known failure became more frequent.", "%d known failures became more frequent.")
+	say(n.unfixed(), "1 bug occurs in its fixed version.", "%d bugs occur in their fixed versions.")
 	say(len(n.Hidden), "1 known bug was not found.", "%d known bugs were not found.")
 	if !n.doubtful() {
 		say(len(n.Silent), "1 test reached no verdict.", "%d tests reached no verdict.")
@@ -76,7 +77,7 @@ func (n *Night) headline(first bool) string {
 		parts = append(parts, fmt.Sprintf("%d of %s did not fit in the time budget.", left, harness.Counted(tests, "test")))
 	}
 	switch {
-	case left > 0 && left == tests, len(n.New)+n.moreFrequent()+len(n.Hidden) > 0:
+	case left > 0 && left == tests, len(n.New)+n.moreFrequent()+n.unfixed()+len(n.Hidden) > 0:
 	case all > 0 && n.NoVerdict == all && n.Found == 0: // there are no other runs
 	case left+len(n.Silent) > 0, n.doubtful():
 		parts = append(parts, nothing+" in the other runs.")

@@ -426,3 +426,13 @@ func TestQueueLeavesWhatIsKnown(t *testing.T) {
 		t.Errorf("runs: %v; expected 100, 1000 and 1000", made)
 	}
 }
+
+func TestABugThatRemainsInItsFixedVersionFailsTheNight(t *testing.T) {
+	bug := PublishedBug{Name: "db#1", Target: "db@1", Fixed: "db@2"}
+	for verdict, want := range map[harness.Validity]int{harness.Valid: 0, harness.Allowed: 1} {
+		n := Judge(State{Name: "2", Finished: true, Published: []PublishedBug{bug}}, []Run{run("2", bug.CellName(true), 1, verdict)})
+		if n.Exit != want || strings.Contains(n.Headline, "1 bug occurs in its fixed version") != (want == 1) {
+			t.Errorf("%s: %q, exit code %d", verdict, n.Headline, n.Exit)
+		}
+	}
+}

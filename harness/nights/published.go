@@ -94,3 +94,14 @@ func attemptsOf(runs []Run) Attempts {
 	}
 	return a
 }
+
+// unfixed counts the published bugs that showed on their fixed target, whether or not their anomaly breaks a promise.
+func (n *Night) unfixed() int {
+	count := 0
+	for _, s := range n.Scores {
+		if s.Fixed.Found > 0 {
+			count++
+		}
+	}
+	return count
+}

@@ -9,6 +9,7 @@ bugs:
     target: etcd@3.5.2
     fixed: etcd@3.6.14
     anomalies: [stale read, reordered, lost write]
+    runs: 80 # only about one run in ten shows it
     runtime: virtual
     workload: set
     nodes: 3

@@ -12,12 +12,13 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
-// quickestBugs are entries of the scoreboard's plan that need no other build than that of TestDatastoresRepeatExactly.
-var quickestBugs = []string{"nats-lazy-fsync", "nats#7549"}
+// quickestBugs are the two quickest entries of the scoreboard's plan, and two of NATS that need no other build than that of
+// TestDatastoresRepeatExactly.
+var quickestBugs = []string{"etcd#14110", "etcd#18810", "nats-lazy-fsync", "nats#7549"}
 
 func TestTheQuickestPublishedBugsAreFound(t *testing.T) {
 	if os.Getenv(datastoresVariable) == "" {
-		t.Skipf("this test compiles NATS; set %s=required to run it", datastoresVariable)
+		t.Skipf("this test compiles etcd and NATS; set %s=required to run it", datastoresVariable)
 	}
 	out := t.TempDir()
 	invoke(t, "nightly %s --runs 2 --out %s", planOfBugs(t, quickestBugs), out)
