@@ -65,6 +65,8 @@ type RunInfo struct {
 	UnverifiedRead *UnverifiedRead `json:"unverified_read,omitempty"`
 	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
+	// ManualRecovery is that of the target's [About].
+	ManualRecovery string `json:"manual_recovery,omitempty"`
 	// Retention is [Test].Retention.
 	Retention bool `json:"retention,omitempty"`
 	// Upgrades is that of the target's [About]. The events say when each node was upgraded.
@@ -94,11 +96,12 @@ func newInfo(test Test, id string) RunInfo {
 		Runtime: test.Runtime, Env: test.Env, Rate: test.Rate, Keys: test.Keys, TimeLimit: test.TimeLimit,
 		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning, Options: OptionsIn(test.Target.Name()),
 		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
-		Exclusions: self.Exclusions,
-		Upgrades:   self.Upgrades,
-		TuningDocs: tuningDocs(test),
-		Retention:  test.Retention,
-		Host:       map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
+		Exclusions:     self.Exclusions,
+		ManualRecovery: self.ManualRecovery,
+		Upgrades:       self.Upgrades,
+		TuningDocs:     tuningDocs(test),
+		Retention:      test.Retention,
+		Host:           map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
 	}
 }
 

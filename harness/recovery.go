@@ -32,6 +32,7 @@ func (res *Results) judgeRecovery(rec Recorded) {
 	summary := "no operation succeeded in the " + HowLong(o.length()) + " after the last fault healed"
 	for _, excuse := range []struct{ rule, why string }{
 		{"the system could do without the damaged nodes", damageIn(rec.History.Strikes).indispensable(rec)},
+		{"the system could recover without an operator", needsOperator(rec)},
 		{"the nodes had enough time to restart", stillStarting(rec, o)},
 	} {
 		if excuse.why != "" {
@@ -79,6 +80,21 @@ func finalOutage(rec Recorded) (o lastOutage, found bool) {
 		finalReads = finalReads || p.Final
 	}
 	return o, finalReads && o.length() >= recoveryTime
+}
+
+// needsOperator says why the system may be waiting for an operator, or returns "". The faults need not overlap, because a node that
+// was restarted may not have rejoined when the next one fails.
+func needsOperator(rec Recorded) string {
+	var affected []string
+	for _, s := range rec.History.Strikes {
+		if s.Struck() {
+			affected = append(affected, s.Nodes...)
+		}
+	}
+	if rec.Info.ManualRecovery == "" || !isMajority(affected, rec.Info) {
+		return ""
+	}
+	return "the faults hit a majority of the nodes, after which the system may need an operator (" + rec.Info.ManualRecovery + ")"
 }
 
 // stillStarting says why the nodes may not have finished starting by the end of an outage, or returns "".

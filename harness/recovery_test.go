@@ -33,6 +33,28 @@ func TestASystemThatStaysSilentHasNotRecovered(t *testing.T) {
 	}
 }
 
+func TestASystemThatNeedsAnOperatorIsNotAccused(t *testing.T) {
+	rec := Recorded{Info: RunInfo{Nodes: []string{"n1", "n2", "n3"}}}
+	hit := func(node string) {
+		rec.History.Strikes = append(rec.History.Strikes, history.Strike{State: history.Healed, Start: 1, Nodes: []string{node}})
+	}
+	hit("n1")
+	hit("n1")
+	rec.Info.ManualRecovery = "https://example.com/bootstrap"
+	if why := needsOperator(rec); why != "" {
+		t.Errorf("after faults on one node: %s", why)
+	}
+
+	hit("n2")
+	if why := needsOperator(rec); !strings.Contains(why, "example.com/bootstrap") {
+		t.Errorf("after faults on two nodes: %q", why)
+	}
+	rec.Info.ManualRecovery = ""
+	if why := needsOperator(rec); why != "" {
+		t.Errorf("without such a page: %s", why)
+	}
+}
+
 func TestWithoutAFaultThereIsNothingToRecoverFrom(t *testing.T) {
 	var h history.History
 	call(&h, "read", "n1", time.Second, time.Minute, history.Info)

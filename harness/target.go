@@ -70,6 +70,9 @@ type About struct {
 	Source   string // the addresses of the documentation, with spaces between
 	// Exclusions are the kinds of fault that the promises do not cover.
 	Exclusions []Exclusion
+	// ManualRecovery is the address of a page that says that the system may need an operator after it has lost a majority of its nodes.
+	// A run whose faults hit a majority, and that never recovers, is then inconclusive.
+	ManualRecovery string
 	// Documented maps the name of an anomaly, such as "stale read", to the address of a page that says that it can occur
 	// in this setting. It does not affect verdicts: a comparison calls other anomalies "not promised".
 	Documented map[string]string

@@ -36,7 +36,7 @@ func TestOptionsReplaceOwnValuesAndTuning(t *testing.T) {
 		{"postgres/sync,synchronous_standby_names=ANY 2 (n2,,n3)", "none", "ANY 1 (*)", "synchronous_standby_names=ANY 2 (n2,n3)"},
 		{"postgres/patroni,shared_buffers=1MB", "buffers=512kB", "512kB", `shared_buffers: "1MB"`},
 		{"postgres/patroni,ttl=30", "none", "ttl: 20", "ttl: 30"},
-		{"mariadb,gcache.size=1M", "gcache=128K", "128K", "gcache.size=1M;pc.wait_prim_timeout"},
+		{"mariadb,gcache.size=1M", "gcache=512K", "512K", "gcache.size=1M;pc.wait_prim_timeout"},
 		{"mariadb,wsrep_provider_options=gcache.size=1M; gcs.fc_limit=2", "none", "16M", "gcache.size=1M;gcs.fc_limit=2;pc.wait_prim_timeout"},
 		{"zookeeper,snapCount=7", "snapshots=100", "snapCount=100", "snapCount=7"},
 		{`zookeeper,syncLimit=9\`, "none", "syncLimit=4", `syncLimit=9\\` + "\n"},

@@ -13,7 +13,8 @@ import (
 // The tuning parameters reach code that a short run with few clients never does.
 var (
 	cacheSetting = harness.Setting{
-		Name: "gcache", Doc: "size of the write-set cache; with a small one, a returning node needs a full state transfer", Values: []string{"128K"},
+		// A smaller cache can lose the write sets that the donor needs during the transfer itself, which then fails.
+		Name: "gcache", Doc: "size of the write-set cache; with a small one, a returning node needs a full state transfer", Values: []string{"512K"},
 	}
 	applierSetting = harness.Setting{Name: "appliers", Doc: "number of threads that apply replicated transactions", Values: []string{"4"}}
 	flowSetting    = harness.Setting{Name: "flow-control", Doc: "queued transactions at which a node pauses the others", Values: []string{"1"}}

@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -28,6 +29,7 @@ const port = 3306
 const (
 	reference   = "https://mariadb.com/docs/galera-cluster/reference" // promises that no data is lost
 	limitations = reference + "/mariadb-galera-cluster-known-limitations"
+	bootstrap   = "https://mariadb.com/docs/galera-cluster/high-availability/resetting-the-quorum-cluster-bootstrap"
 )
 
 // Targets returns MariaDB in its settings.
@@ -39,7 +41,7 @@ func Targets() []harness.Target {
 		}
 		return containers.Target{Title: title, Spec: spec(syncWait), Doc: harness.About{
 			Summary: summary, Promises: []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
-			Source: limitations + " " + reference, Documented: documented,
+			Source: limitations + " " + reference, Documented: documented, ManualRecovery: bootstrap,
 			Client: (*sqlclient.Client)(nil), Settings: settings, Failover: 10 * time.Second,
 			Recommended: harness.Recommendation{
 				Workload: "list-append", Nemesis: "partition:one", Rate: 200, OpTimeout: time.Second,
@@ -60,6 +62,7 @@ const start = `if [ "$(id -u)" != 0 ] || [ ! -e ` + provider + ` ]; then
 	exit 1
 fi
 cd /data
+rm -f db/*.pid # of a state transfer that was cut short; the next one would wait for whichever process has that number now
 if [ ! -d db ]; then
 	mkdir db
 	if [ "$0" = founder ]; then
@@ -74,6 +77,10 @@ elif grep -q 'safe_to_bootstrap: 1' db/grastate.dat; then
 	how=--wsrep-new-cluster
 fi
 exec mariadbd "$@" $how`
+
+// gaveUpJoining matches what Galera logs before it aborts because a state transfer has failed.
+var gaveUpJoining = regexp.MustCompile(`Will never receive state|Failed to receive state|State transfer cannot be completed|` +
+	`State transfer request failed unrecoverably|Receiving IST failed|SST failed for position|SST request callback failed`)
 
 const provider = "/usr/lib/galera/libgalera_smm.so"
 
@@ -97,7 +104,7 @@ func spec(syncWait int) nodes.Spec {
 				"--wsrep-node-name=" + m.Name, "--wsrep-node-address=" + m.Name, fmt.Sprint("--wsrep-sync-wait=", syncWait),
 			}, strings.Fields(small), arguments(m))}}
 		},
-		Form: form, Ready: ready, CheckOption: checkOption, Admin: adminCommands,
+		Form: form, Ready: ready, CheckOption: checkOption, Admin: adminCommands, GaveUpJoining: gaveUpJoining.MatchString,
 		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return client(n), nil },
 		Clock: func(ctx context.Context, n *nodes.Node) (time.Time, error) {
 			return nodes.UnixMilli(ask(ctx, n, "SELECT FLOOR(UNIX_TIMESTAMP(SYSDATE(3)) * 1000)"))

@@ -62,10 +62,11 @@ type supervisor struct {
 }
 
 // willRetry reports whether a run that has ended may still be followed by another.
-func (s *supervisor) willRetry(run time.Time) bool {
+func (n *Node) willRetry(run time.Time) bool {
+	s := &n.supervisor
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.active && !s.crashed.Equal(run)
+	return (s.active || n.cluster.spec.GaveUpJoining != nil) && !s.crashed.Equal(run)
 }
 
 // reportExit reports the end of one of the node's processes.
@@ -76,7 +77,7 @@ func (s *supervisor) willRetry(run time.Time) bool {
 func (n *Node) reportExit(ctx context.Context, e Exit, end harness.Event) {
 	c := n.cluster
 	processes := n.made()
-	if c.spec.Admit == nil || n == c.nodes[0] || len(processes) == 0 || e.Process != processes[0].name {
+	if !n.isJoiner() && c.spec.GaveUpJoining == nil || len(processes) == 0 || e.Process != processes[0].name {
 		c.env.Event(end)
 		return
 	}
@@ -84,19 +85,35 @@ func (n *Node) reportExit(ctx context.Context, e Exit, end harness.Event) {
 	s := &n.supervisor
 	s.mu.Lock()
 	s.active = s.active || end.Kind == harness.NodeStopped
-	restarted := s.active
+	supervised := s.active || c.spec.GaveUpJoining != nil
 	s.mu.Unlock()
-	if !restarted || end.Kind == harness.NodeStopped {
+	if !supervised || end.Kind == harness.NodeStopped {
 		c.env.Event(end)
 		return
 	}
 
 	state, _ := c.host.State(ctx, e.ID) // it fails only if the cluster is lost
-	if end.Kind != harness.NodeCrashed || !c.blamesJoin(end.Log) {
+	if end.Kind != harness.NodeCrashed || !c.couldNotJoin(ctx, e.ID, state.Started, end.Log) {
 		n.giveUp(state.Started, end)
 		return
 	}
 	c.watching.Go(func() { n.rejoin(ctx, state.Started, end) })
+}
+
+// isJoiner reports whether the node gets arguments for joining the founder at every start.
+func (n *Node) isJoiner() bool { return n.cluster.spec.Admit != nil && n != n.cluster.nodes[0] }
+
+// couldNotJoin reports whether a run of a server has ended because it could not join the cluster.
+func (c *Cluster) couldNotJoin(ctx context.Context, id string, run time.Time, excerpt string) bool {
+	if c.spec.GaveUpJoining == nil {
+		return c.blamesJoin(excerpt)
+	}
+	const lines = 100 // a server logs its shutdown after the cause
+	ctx, cancel := context.WithTimeout(ctx, inspectLimit)
+	defer cancel()
+	var log strings.Builder
+	err := c.copyLog(ctx, &log, id, run, lines)
+	return err == nil && !isFailure(excerpt) && c.spec.GaveUpJoining(log.String())
 }
 
 // blamesJoin reports whether a log, which has no panic or other failure, ends with a line about joining or about the founder.
@@ -133,7 +150,11 @@ func (n *Node) rejoin(ctx context.Context, run time.Time, end harness.Event) {
 		return
 	}
 	if !noted {
-		n.note("%s exited because it could not join %s after a restart; capsize starts it again until it can", n.name, n.cluster.nodes[0].name)
+		what := "rejoin the cluster"
+		if n.isJoiner() {
+			what = "join " + n.cluster.nodes[0].name + " after a restart"
+		}
+		n.note("%s exited because it could not %s; capsize starts it again until it can", n.name, what)
 	}
 	if !harness.Wait(ctx, rejoinInterval) {
 		return
@@ -163,7 +184,7 @@ func (n *Node) giveUp(run time.Time, end harness.Event) {
 	n.supervisor.mu.Unlock()
 
 	n.cluster.env.Event(end)
-	if end.Kind == harness.NodeCrashed && !isFailure(end.Log) {
+	if n.isJoiner() && end.Kind == harness.NodeCrashed && !isFailure(end.Log) {
 		n.note("%s was restarted with its arguments for joining; if it exited because it is already a member, "+
 			"or because %s no longer leads, the cause is the plan and not a bug", n.name, n.cluster.nodes[0].name)
 	}

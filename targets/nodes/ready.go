@@ -181,7 +181,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 func (n *Node) checkCrashed(ctx context.Context) error {
 	for i, p := range n.made() {
 		now, err := n.cluster.host.State(ctx, p.id)
-		if i == 0 && n.supervisor.willRetry(now.Started) {
+		if i == 0 && n.willRetry(now.Started) {
 			continue
 		}
 		if err == nil && !now.Running && !now.Started.IsZero() {

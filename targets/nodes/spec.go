@@ -46,6 +46,9 @@ type Spec struct {
 	// Admit has returned nil for the one before. It is polled. Restarts do not wait for it, but a restarted node that exits because it
 	// cannot join is started again.
 	Admit func(ctx context.Context, n *Node) error
+	// GaveUpJoining reports whether the last lines of a server's log say that it exited on purpose, because it could not rejoin the
+	// cluster. Such a server is started again, as its service manager would do. It may be nil.
+	GaveUpJoining func(log string) bool
 	// Ready returns nil when the node serves. It is polled.
 	Ready func(ctx context.Context, n *Node) error
 	// Leader returns the leader that this node knows, or "". The leader that a majority names counts. nil means that

@@ -2,8 +2,11 @@ package nodes_test
 
 import (
 	"context"
+	"io"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -47,5 +50,52 @@ func TestKillingANodeIsOneEvent(t *testing.T) {
 	}
 	if want := []harness.EventKind{harness.NodeStopped, harness.NodeKilled}; !slices.Equal(kinds, want) {
 		t.Errorf("got %v, want %v", kinds, want)
+	}
+}
+
+// logging is a killable host whose processes all have the same log.
+type logging struct {
+	killable
+	log string
+}
+
+func (l logging) CopyLog(_ context.Context, to io.Writer, _ string, _ time.Time, _ int) error {
+	_, err := io.WriteString(to, l.log)
+	return err
+}
+
+func TestAServerThatGaveUpJoiningIsStartedAgain(t *testing.T) {
+	for log, want := range map[string]harness.EventKind{
+		"no donor\n" + strings.Repeat("shutting down\n", 20): harness.NodeStarted,
+		"no donor\npanic: nil map\n":                         harness.NodeCrashed,
+		"the index is corrupt\n":                             harness.NodeCrashed,
+	} {
+		f := newFake(t)
+		seen := make(chan harness.Event, 20)
+		cluster, err := nodes.Start(t.Context(), logging{killable{f}, log}, harness.Env{Nodes: 2, Event: func(e harness.Event) { seen <- e }}, nodes.Spec{
+			Processes:     func(nodes.Member) []nodes.Process { return []nodes.Process{{Name: "server"}} },
+			Ready:         func(context.Context, *nodes.Node) error { return nil },
+			GaveUpJoining: func(log string) bool { return strings.Contains(log, "no donor") },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = cluster.Stop(context.Background()) })
+		await := func(kinds ...harness.EventKind) harness.EventKind {
+			for {
+				if e := <-seen; slices.Contains(kinds, e.Kind) {
+					return e.Kind
+				}
+			}
+		}
+
+		for range cluster.Nodes() {
+			await(harness.NodeStarted)
+		}
+		f.set("n1/server", nodes.State{ExitCode: 134, Started: time.Now()})
+		f.exits <- nodes.Exit{Node: "n1", Process: "server", ID: "n1/server", Code: 134}
+		if got := await(harness.NodeStarted, harness.NodeCrashed); got != want {
+			t.Errorf("after the log %q, the next event is %s, want %s", log, got, want)
+		}
 	}
 }
