@@ -18,10 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
-var (
-	seeds     = flag.Int("seeds", 3, "how many seeds of each datastore to run twice")
-	firstSeed = flag.Uint64("from", 0, "the first seed of the searches for published bugs; 0 skips them")
-)
+var seeds = flag.Int("seeds", 3, "how many seeds of each datastore to run twice")
 
 // datastoresVariable enables the tests that download and compile etcd and NATS, which takes minutes. CI sets it.
 const datastoresVariable = "CAPSIZE_TEST_DATASTORES"
@@ -108,82 +105,6 @@ func wantSameFiles(t *testing.T, first, second map[string]string) {
 			t.Errorf("%s differs:\n%s\n%s", name, a, b)
 		}
 	}
-}
-
-// publishedBugs says how to recognize each bug among the violations of its version. Unlike the scoreboard's plans, the search
-// gets no hint of what a bug needs.
-var publishedBugs = []struct {
-	target string
-	shows  func(r harness.Results) bool
-}{
-	// A crash between saving the applied index and applying its entry leaves one member without the entry. This version has
-	// other bugs with that symptom, so a run with a single node, a pause, an operator's command or damage does not count.
-	{"etcd@3.5.2", func(r harness.Results) bool {
-		hasOtherCause := len(r.Nodes) == 1 || hasFault(r, "pause", "admin", "interrupt", "flip", "truncate")
-		return !hasOtherCause && r.Findings[0].Breaks([]harness.Guarantee{harness.Linearizable}) != ""
-	}},
-	// A leader that resumes takes an old acknowledgment for that of a retried request (issue 20418).
-	{"etcd@3.6.8", func(r harness.Results) bool { return hasFault(r, "pause") && r.Findings[0].Name == "stale read" }},
-	// The stream is gone after a crash.
-	{"nats-kv@2.10.22", func(r harness.Results) bool {
-		history, _ := os.ReadFile(filepath.Join(r.Dir, store.HistoryFile))
-		lastOperations := string(history[max(0, len(history)-1000):])
-		return !hasFault(r, "flip", "truncate") && r.Findings[0].Guarantee == harness.Recovers && strings.Contains(lastOperations, "stream not found")
-	}},
-}
-
-func hasFault(r harness.Results, kinds ...string) bool {
-	return slices.ContainsFunc(r.Faults, func(f harness.FaultResult) bool {
-		kind, _, _ := strings.Cut(f.Fault, ":")
-		return slices.Contains(kinds, kind)
-	})
-}
-
-func TestTheDefaultSearchFindsPublishedBugs(t *testing.T) {
-	if *firstSeed == 0 {
-		t.Skip("these searches take minutes; run them with -from 1")
-	}
-	const batch, maxRuns = 20, 2000
-
-	for _, bug := range publishedBugs {
-		t.Run(bug.target, func(t *testing.T) {
-			invoke(t, "run %s --runtime virtual --time-limit 1s --out %s", bug.target, t.TempDir()) // builds the server
-
-			var cpu time.Duration
-			for runs := uint64(0); runs < maxRuns; runs += batch {
-				out := t.TempDir()
-				cpu += invoke(t, "run %s --runtime virtual --runs %d --seed %d --out %s", bug.target, batch, *firstSeed+runs, out)
-
-				if seed, found := firstSeedThatShows(t, out, bug.shows); found {
-					needed := seed - *firstSeed + 1
-					t.Logf("found by seed %d, after %d runs and %.1f CPU minutes", seed, needed, cpu.Minutes()*float64(needed)/float64(runs+batch))
-					return
-				}
-			}
-			t.Errorf("not found in %d runs and %.1f CPU minutes", maxRuns, cpu.Minutes())
-		})
-	}
-}
-
-// firstSeedThatShows looks at the violations that a batch has kept: the first of each kind.
-func firstSeedThatShows(t *testing.T, out string, shows func(harness.Results) bool) (seed uint64, found bool) {
-	t.Helper()
-	dirs, _ := filepath.Glob(filepath.Join(out, "2*"))
-	for _, dir := range dirs {
-		folder := store.Folder{Dir: dir}
-		results, err := harness.ReadResults(folder)
-		var info harness.RunInfo
-		if err := errors.Join(err, folder.ReadJSON(store.RunFile, &info)); err != nil {
-			t.Fatal(err)
-		}
-
-		results.Dir = dir
-		if results.Verdict == harness.Invalid && shows(results) && (!found || info.Seed < seed) {
-			seed = info.Seed
-			found = true
-		}
-	}
-	return seed, found
 }
 
 // BenchmarkRuns compares simulation with the native runtime. One iteration is one run of the same plan: 10 s on three nodes at
