@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -45,11 +46,15 @@ func withPatroni() []harness.Target {
 	}
 }
 
+// etcdFailedAtStart matches the traceback with which Patroni exits if its first request to etcd times out.
+var etcdFailedAtStart = regexp.MustCompile(`(?s)dcs/etcd3\.py", line \d+, in __init__.*MaxRetryError`)
+
 func patroni(synchronous bool) nodes.Spec {
 	spec := own.spec()
 	spec.Image, spec.Build = "capsize-patroni:17", "docker build -t capsize-patroni:17 targets/postgres  # in a clone of the capsize repository"
 	spec.Ports, spec.Data, spec.Nodes, spec.Current = []int{port, patroniPort}, "/data", 3, own.current
 	spec.CheckOption = checkOption
+	spec.GaveUpJoining = etcdFailedAtStart.MatchString
 	spec.Admin = append(own.adminCommands(), nodes.AdminCommand{
 		Name: "switchover", Doc: "make Patroni promote a standby", Run: own.switchover, NeedsPeers: true,
 	})
