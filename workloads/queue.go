@@ -289,12 +289,20 @@ func explainEmpty(c *linearizable.Counterexample, empty *linearizable.Operation,
 // withheld returns an element that was in the queue when a dequeue found it empty, and first came out later, or nil. Such a dequeue
 // does not prove that any other element is lost.
 func withheld(c *linearizable.Counterexample, empty *linearizable.Operation) any {
+	enqueues := map[any]int{} // an element that was enqueued twice may have been absent in between
+	for op := range c.History {
+		if op.F == enqueue && !op.Failed {
+			enqueues[linearizable.Identity(op.Input)]++
+		}
+	}
+
 	held := map[any]bool{}
 	for op := range c.History {
 		switch element := linearizable.Identity(op.Output); {
 		case op.Pending || op.Failed:
 		case op.F == enqueue && op.Precedes(empty):
-			held[linearizable.Identity(op.Input)] = true
+			input := linearizable.Identity(op.Input)
+			held[input] = enqueues[input] == 1
 		case op.F == dequeue && held[element] && empty.Precedes(op):
 			return op.Output
 		case op.F == dequeue:

@@ -9,17 +9,21 @@ import (
 // may have withheld another.
 func (s *spec) provenLoss(ops []Operation) []Operation {
 	firstDequeue := map[any]int{} // the Call of each element's first dequeue
+	enqueues := map[any]int{}
 	for _, op := range slices.Backward(ops) {
-		if op.op.Kind != Enqueue && !op.Pending && op.Output != nil {
+		if op.op.Kind == Enqueue {
+			enqueues[Identity(op.Input)]++
+		} else if !op.Pending && op.Output != nil {
 			firstDequeue[Identity(op.Output)] = op.Call
 		}
 	}
 
-	// A stay is a time during which the queue certainly held an element.
+	// A stay is a time during which the queue certainly held an element. One that was enqueued twice may have been absent in between.
 	type stay struct{ from, until int }
 	var stays []stay
 	for _, op := range ops {
-		if until, delivered := firstDequeue[Identity(op.Input)]; delivered && op.op.Kind == Enqueue && !op.Pending {
+		element := Identity(op.Input)
+		if until, delivered := firstDequeue[element]; delivered && op.op.Kind == Enqueue && !op.Pending && enqueues[element] == 1 {
 			stays = append(stays, stay{op.Return, until})
 		}
 	}
