@@ -103,6 +103,9 @@ func TestAWipeExcusesOnlyWhatItCanHaveCaused(t *testing.T) {
 			t.Errorf("%s is excused: %t", name, got)
 		}
 	}
+	if !res.followsFromWipe(&Finding{Guarantee: Durable, Ops: []OpResult{early, early}}) {
+		t.Error("an element that was withheld before the wipe, and then erased by it, counts as lost")
+	}
 }
 
 func TestBoundedIsSaidInWords(t *testing.T) {

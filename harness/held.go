@@ -23,7 +23,10 @@ func (res *Results) followsFromWipe(f *Finding) bool {
 	if !res.wiped || !slices.Contains([]Guarantee{Durable, OneOrder, Gapless, InOrder}, f.Guarantee) {
 		return false
 	}
-	if len(f.Ops) == 1 && f.Guarantee != Durable {
+	if f.Guarantee == Durable {
+		return true // even an early example counts as a loss only because the write was missing at the end
+	}
+	if len(f.Ops) == 1 {
 		return false // the operation is impossible by itself, such as the delivery of a record that nobody wrote
 	}
 	afterWipe := func(op OpResult) bool { return op.ReturnMS == nil || *op.ReturnMS >= milliseconds(res.wipedAt) }
