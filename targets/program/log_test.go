@@ -19,12 +19,13 @@ func TestAPollContinuesAfterTheLastRecordThatItReturned(t *testing.T) {
 	if start, err := c.Subscribe(t.Context(), "k", 3); start != 3 || err != nil {
 		t.Fatalf("the subscription starts at %d: %v", start, err)
 	}
-	for range 2 { // the second poll repeats the records, which is for the checker to find
-		if records, err := c.Poll(t.Context(), 2); err != nil || !slices.Equal(records, [][2]int64{{4, 7}, {9, 8}}) {
+	// The second poll returns the surplus of the first. The third repeats the records, which is for the checker to find.
+	for _, want := range [][][2]int64{{{4, 7}, {9, 8}}, {{12, 9}}, {{4, 7}, {9, 8}}} {
+		if records, err := c.Poll(t.Context(), 2); err != nil || !slices.Equal(records, want) {
 			t.Errorf("polled %v: %v", records, err)
 		}
 	}
-	if want := []string{"/logs/k?from=3&limit=1", "/logs/k?from=3&limit=2", "/logs/k?from=10&limit=2"}; !slices.Equal(requests, want) {
+	if want := []string{"/logs/k?from=3&limit=1", "/logs/k?from=3&limit=2", "/logs/k?from=13&limit=2"}; !slices.Equal(requests, want) {
 		t.Errorf("the server got %q", requests)
 	}
 }

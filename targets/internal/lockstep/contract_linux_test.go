@@ -10,7 +10,7 @@ import (
 // A replay must leave out the same operations as the contract check of the original run, without changing the history.
 func TestAReplayWithoutAnOperationHasTheSameHistory(t *testing.T) {
 	t.Parallel()
-	const server = "../../../../cmd/capsize/testdata/partial whole-uri"
+	const server = "../../../../cmd/capsize/internal/servers/testdata/partial whole-uri"
 	original := plan{server: server, flags: "--workload register"}.run(t)
 	original.wantVerdict(t, harness.Valid)
 	if len(original.results.LeftOut) != 1 {
