@@ -30,7 +30,7 @@ const lateBy = 3 * time.Second
 
 // lanes injects and heals faults as planned and records each step. The lanes run concurrently, but only one fault is
 // injected or healed at a time: a fault first asks which nodes are up and then picks some, and another fault must not
-// change that in between.
+// change that in between. The exception is a fault that waits in [AllowOtherFaults].
 type lanes struct {
 	cluster Cluster
 	origin  time.Time

@@ -5,26 +5,42 @@ import (
 	"slices"
 )
 
-// provenLoss is overdue without the dequeues that are known to have wrongly found the queue empty. A queue that withheld one element
-// may have withheld another.
-func (s *spec) provenLoss(ops []Operation) []Operation {
-	firstDequeue := map[any]int{} // the Call of each element's first dequeue
-	enqueues := map[any]int{}
-	for _, op := range slices.Backward(ops) {
-		if op.op.Kind == Enqueue {
-			enqueues[Identity(op.Input)]++
-		} else if !op.Pending && op.Output != nil {
-			firstDequeue[Identity(op.Output)] = op.Call
+// queueIndex locates the operations on each element of a queue.
+type queueIndex struct {
+	enqueues  map[any]int // by element: how often it was enqueued
+	delivered map[any]int // by element: the position of its first dequeue
+	takers    []int       // the positions of the pending dequeues, in order
+}
+
+func indexQueue(ops []Operation) queueIndex {
+	index := queueIndex{enqueues: map[any]int{}, delivered: map[any]int{}}
+	for i, op := range slices.Backward(ops) {
+		switch {
+		case op.op.Kind == Enqueue:
+			index.enqueues[Identity(op.Input)]++
+		case op.Pending:
+			index.takers = append(index.takers, i)
+		case op.Output != nil:
+			index.delivered[Identity(op.Output)] = i
 		}
 	}
+	slices.Reverse(index.takers)
+	return index
+}
+
+// provenLoss is like overdue, but ignores the dequeues that are known to have wrongly found the queue empty. A queue that withheld one
+// element may have withheld another.
+func (s *spec) provenLoss(ops []Operation) []Operation {
+	index := indexQueue(ops)
 
 	// A stay is a time during which the queue certainly held an element. One that was enqueued twice may have been absent in between.
 	type stay struct{ from, until int }
 	var stays []stay
 	for _, op := range ops {
 		element := Identity(op.Input)
-		if until, delivered := firstDequeue[element]; delivered && op.op.Kind == Enqueue && !op.Pending && enqueues[element] == 1 {
-			stays = append(stays, stay{op.Return, until})
+		dequeue, wasDelivered := index.delivered[element]
+		if wasDelivered && op.op.Kind == Enqueue && !op.Pending && index.enqueues[element] == 1 {
+			stays = append(stays, stay{op.Return, ops[dequeue].Call})
 		}
 	}
 	slices.SortFunc(stays, func(a, b stay) int { return cmp.Compare(a.from, b.from) })
@@ -48,18 +64,7 @@ func (s *spec) provenLoss(ops []Operation) []Operation {
 // An acknowledged element that no dequeue returned is due once a later dequeue has found the queue empty or, in a FIFO
 // queue, has returned a later element. It is missing unless a pending dequeue can have taken it by then.
 func (s *spec) overdue(ops []Operation) []Operation {
-	delivered := map[any]int{} // by element: its first dequeue
-	var takers []int
-	for i, op := range slices.Backward(ops) {
-		switch {
-		case op.op.Kind == Enqueue:
-		case op.Pending:
-			takers = append(takers, i)
-		case op.Output != nil:
-			delivered[Identity(op.Output)] = i
-		}
-	}
-	slices.Reverse(takers)
+	index := indexQueue(ops)
 
 	// A sign is an operation that shows that the elements enqueued before it should have come out.
 	type sign struct{ op, dequeue int }
@@ -69,15 +74,9 @@ func (s *spec) overdue(ops []Operation) []Operation {
 	}
 	var signs []sign // the later an operation, the earlier it stands here; each returns before those in front of it
 	var due []missing
-	enqueues := map[any]int{}
-	for i := range ops {
-		if ops[i].op.Kind == Enqueue {
-			enqueues[Identity(ops[i].Input)]++
-		}
-	}
 	for i, op := range slices.Backward(ops) {
 		element := Identity(op.Input)
-		dequeue, wasDelivered := delivered[element]
+		dequeue, wasDelivered := index.delivered[element]
 		switch {
 		case op.op.Kind != Enqueue && op.observes():
 			dequeue = i
@@ -89,7 +88,7 @@ func (s *spec) overdue(ops []Operation) []Operation {
 				due = append(due, missing{i, signs[later-1]})
 			}
 			continue
-		case s.fast != queues || enqueues[element] > 1:
+		case s.fast != queues || index.enqueues[element] > 1:
 			continue
 		}
 		if len(signs) == 0 || ops[dequeue].Return < ops[signs[len(signs)-1].dequeue].Return {
@@ -103,10 +102,10 @@ func (s *spec) overdue(ops []Operation) []Operation {
 		gone[m.enqueue] = false
 		gone[m.op] = false
 		gone[m.dequeue] = false
-		if n == len(takers) || ops[takers[n]].Call > ops[m.dequeue].Return {
+		if n == len(index.takers) || ops[index.takers[n]].Call > ops[m.dequeue].Return {
 			return kept(ops, gone)
 		}
-		gone[takers[n]] = false
+		gone[index.takers[n]] = false
 	}
 	return nil
 }

@@ -50,7 +50,7 @@ const (
 	maxRejoins     = 10
 )
 
-// supervisor tracks the restarts of a node that joins the cluster at every start. A run of the node's server is identified by its
+// supervisor tracks the restarts of a node whose server exits if it cannot join the cluster. A run of that server is identified by its
 // State.Started.
 type supervisor struct {
 	mu       sync.Mutex
@@ -61,19 +61,22 @@ type supervisor struct {
 	noted    bool      // the report says that the node was started again
 }
 
+// isSupervised reports whether the node's server is started again if it exits because it cannot join. The supervisor's lock must be held.
+func (n *Node) isSupervised() bool { return n.supervisor.active || n.cluster.spec.GaveUpJoining != nil }
+
 // willRetry reports whether a run that has ended may still be followed by another.
 func (n *Node) willRetry(run time.Time) bool {
 	s := &n.supervisor
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return (s.active || n.cluster.spec.GaveUpJoining != nil) && !s.crashed.Equal(run)
+	return n.isSupervised() && !s.crashed.Equal(run)
 }
 
 // reportExit reports the end of one of the node's processes.
 //
 // A joiner gets the arguments for joining at every start, because some servers need them to be part of a cluster at all. Many exit if
 // their request fails, which is no bug while a fault keeps the founder away. Such a joiner is started again, as a service manager
-// would do.
+// would do. So is a server that [Spec].GaveUpJoining recognizes.
 func (n *Node) reportExit(ctx context.Context, e Exit, end harness.Event) {
 	c := n.cluster
 	processes := n.made()
@@ -85,7 +88,7 @@ func (n *Node) reportExit(ctx context.Context, e Exit, end harness.Event) {
 	s := &n.supervisor
 	s.mu.Lock()
 	s.active = s.active || end.Kind == harness.NodeStopped
-	supervised := s.active || c.spec.GaveUpJoining != nil
+	supervised := n.isSupervised()
 	s.mu.Unlock()
 	if !supervised || end.Kind == harness.NodeStopped {
 		c.env.Event(end)
