@@ -3,7 +3,6 @@ package nemesis_test
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -71,7 +70,7 @@ func TestInterruptKillsEarlyIfTheLoadEnds(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 			defer cancel()
 
-			injection, err := mustParse(t, fault).Inject(ctx, c, rand.New(rand.NewPCG(1, 0)))
+			injection, err := mustParse(t, fault).Inject(ctx, c, seeded(1))
 			if err != nil || !injection.Discards || c.node("n1").state != harness.Dead {
 				t.Fatalf("%s: Inject returned %+v and %v, and n1 is %s", fault, injection, err, c.node("n1").state)
 			}

@@ -42,6 +42,8 @@ func durable(test *harness.Test, about *harness.About) {
 	test.Rate = 100
 }
 
+func builtIn(_ *harness.Test, about *harness.About) { about.Command = "" }
+
 // light keeps the history short, because the search for a sequential order of a faulty queue is slow.
 func light(test *harness.Test, _ *harness.About) { test.Rate = 25 }
 
@@ -96,7 +98,6 @@ func TestCompleteFinalReadsAreMadeOnce(t *testing.T) {
 }
 
 func TestTheFinalReadsOfABuiltInTargetAreMadeOnce(t *testing.T) {
-	builtIn := func(_ *harness.Test, about *harness.About) { about.Command = "" }
 	if run := runAgainst(t, workloads.Set(), backlog(0, 30), durable, builtIn); !run.reportsLoss() || run.finalTime() > time.Second {
 		t.Errorf("%s after %s of final reads", run.Reason, run.finalTime())
 	}
@@ -104,7 +105,6 @@ func TestTheFinalReadsOfABuiltInTargetAreMadeOnce(t *testing.T) {
 
 // A NATS consumer can report for a while that its queue is empty. The backlog is then longer than one round of final dequeues.
 func TestTheBacklogOfABuiltInQueueIsDrained(t *testing.T) {
-	builtIn := func(_ *harness.Test, about *harness.About) { about.Command = "" }
 	for _, w := range []harness.Workload{workloads.Queue(), workloads.UnorderedQueue()} {
 		calls := 0
 		var mu sync.Mutex

@@ -217,7 +217,7 @@ func TestALateStartNeedsAnExplanation(t *testing.T) {
 		if v.Validity != c.want || v.Weaker[harness.Durable] != c.want {
 			t.Errorf("%s: %s, and durable is %s; want %s: %s", name, v.Validity, v.Weaker[harness.Durable], c.want, v.Reason)
 		}
-		if notes := Model().Unchecked(s.History); len(notes) == 0 || !strings.Contains(notes[0], "a subscription that started late") {
+		if notes := Model().Unchecked(s.History); len(notes) != 1 || !strings.Contains(notes[0], "a subscription that started late") {
 			t.Errorf("%s: a file with this history would get the notes %q", name, notes)
 		}
 		if c.want == harness.Unknown && !strings.Contains(v.Reason, "started at offset 3 instead of 1") {
