@@ -49,7 +49,8 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 	flags.DurationVar(&p.Interval, "interval", p.Interval, "average time between faults (default 5s)")
 	flags.DurationVar(&p.FaultDuration, "fault-duration", p.FaultDuration, "average duration of each fault (default 3s)")
 	flags.BoolVar(&p.Retention, "retention", p.Retention,
-		"accept that the servers discard old log records by themselves, so that a subscription may start later than requested")
+		"accept that the servers discard old log records by themselves, so that a subscription may start later than requested; "+
+			"needs etcd or --client")
 	flags.StringVar(&p.Require, "require", p.Require, requireUsage)
 	flags.StringVar(&p.Runtime, "runtime", p.Runtime,
 		`where the nodes run: "local" for child processes, "containers" for Docker, "native" for Linux namespaces, `+
