@@ -14,7 +14,7 @@ import (
 // call, so that an outage would hardly show among the calls.
 
 const (
-	// patience is how long a client may wait for an answer. A longer wait is time without an answer.
+	// patience is how long a client may wait for an answer, plus [Regions.Allowance]. A longer wait is time without an answer.
 	patience = 300 * time.Millisecond
 	// The cluster has recovered when the share of time without an answer is, for a second, at most recoveredSlack above
 	// that before the first fault.
@@ -64,7 +64,7 @@ func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
 				if wrong[p.Index] {
 					all.Answer = WrongAnswer
 				}
-				if p.Return-p.Call > patience {
+				if p.Return-p.Call > patience+info.Regions.Allowance() {
 					wait := Span{From: p.Call, To: min(p.Return, all.To), Call: p}
 					if all.From = wait.To; !yield(wait) {
 						return
@@ -141,7 +141,8 @@ func undisturbed(id int, heal time.Duration, all []history.Strike, end time.Dura
 	return end
 }
 
-func (o *outage) add(s Span) {
+// add counts a span. A fetch, such as a dequeue, does not end the write outage: it can succeed while nothing can be stored.
+func (o *outage) add(s Span, isFetch bool) {
 	if s.To > o.from && s.From < o.to {
 		side, kind := &o.others, 1
 		if slices.Contains(o.strike.Nodes, s.Call.Node) {
@@ -151,7 +152,8 @@ func (o *outage) add(s Span) {
 			kind = 0
 		}
 		side[kind].add(s, o.from, o.to)
-		if at := s.Call.Return; side == &o.others && kind == 1 && s.Call.Outcome == history.OK && at > o.from && at < o.to {
+		stored := kind == 1 && !isFetch && s.Call.Outcome == history.OK
+		if at := s.Call.Return; side == &o.others && stored && at > o.from && at < o.to {
 			o.written = append(o.written, at)
 		}
 	}
@@ -233,8 +235,9 @@ func (res *Results) measure(h history.History, info RunInfo) (normal *float64) {
 		before.add(s, 0, calm)
 		since.add(s, first, end)
 		nodes[s.Call.Node] = true
+		isFetch := res.Phrases[s.Call.F].IfEmpty != ""
 		for _, o := range outages {
-			o.add(s)
+			o.add(s, isFetch)
 		}
 	}
 	if silent := since.share(NoAnswer); silent != nil {

@@ -584,3 +584,21 @@ func TestResultsHoldNoNullWhereAListBelongs(t *testing.T) {
 		}
 	}
 }
+
+func TestADequeueDoesNotEndTheWriteOutage(t *testing.T) {
+	var h history.History
+	for at := time.Duration(0); at < twoNodes.LoadEnd; at += 100 * ms {
+		f := "enqueue"
+		if at > 2*time.Second && at < 6*time.Second {
+			f = "dequeue"
+		}
+		call(&h, f, "n2", at, at+ms, history.OK).Process = 1
+	}
+	struckBetween(&h, 2*time.Second, 8*time.Second)
+
+	res := Results{Faults: faultResults(h), Phrases: earlierPhrases()}
+	res.measure(h, twoNodes)
+	if got := res.Faults[0]; !about(got.OthersWriteMS, 4000) {
+		t.Errorf("want an outage of 4 s: %+v", got)
+	}
+}

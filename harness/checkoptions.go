@@ -16,6 +16,8 @@ type CheckOptions struct {
 	Found func()
 	// VerdictOnly asks for the verdict and the anomalies, and not which weaker guarantees an invalid history has.
 	VerdictOnly bool
+	// SkipPower leaves out the measurement of a run's detection power. A verdict of valid then means only that nothing was found.
+	SkipPower bool
 	// Engine names what alone decides linearizability, such as porcupine for a second opinion: one of
 	// linearizable.Engines.
 	Engine string

@@ -59,7 +59,7 @@ func (r *run) env() Env {
 	env := Env{
 		Nodes: r.test.Nodes, Run: r.folder.ID(), NodeDir: r.folder.NodeDir, Log: r.test.Log, Seed: r.test.Seed,
 		Runtime: r.test.Runtime, Image: r.test.Image, Tuning: r.test.Tuning, Variables: variables, Servers: r.test.Servers,
-		Event: r.report, Progress: r.watcher.detail, Lost: r.lose, Workload: r.test.Workload,
+		Event: r.report, Progress: r.watcher.detail, Lost: r.lose, Workload: r.test.Workload, Regions: r.test.Regions,
 	}
 	for _, lane := range r.schedule {
 		for _, s := range lane {

@@ -40,6 +40,7 @@ func coverage(rec Recorded) []CoverageRule {
 	}
 	c.everyKind()
 	c.everyNode()
+	c.regionDelay()
 	c.faults()
 	c.end()
 	c.enoughSpace()

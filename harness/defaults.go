@@ -54,13 +54,17 @@ func (t Test) withDefaults() (Test, error) {
 	if len(roles) > 0 {
 		t.Nodes = len(roles.Nodes())
 	}
+	setDefault(&t.Nodes, t.Regions.Nodes())
 	setDefault(&t.Nodes, DefaultNodes)
+	if err := t.checkRegions(); err != nil {
+		return t, err
+	}
 	setDefault(&t.Concurrency, max(2, t.Workload.MinClients, t.Workload.DefaultClients)*roles.CountServing(t.Nodes))
 	if err := t.Workload.CheckClients(t.Concurrency, roles.CountServing(t.Nodes)); err != nil {
 		return t, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
 	setDefault(&t.TimeLimit, DefaultTimeLimit)
-	setDefault(&t.OpTimeout, DefaultOpTimeout)
+	setDefault(&t.OpTimeout, DefaultOpTimeout+t.Regions.Allowance())
 	if t.Runtime == ContainerRuntime {
 		setDefault(&t.StartTimeout, defaultStartContainers)
 	}

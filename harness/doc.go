@@ -31,6 +31,7 @@
 //  6. Report. Package report renders the contents of the run directory.
 //
 // Because the verdict depends only on the files, `capsize check` can recheck a run later and get the same result.
+// Package internal/investigate replays a simulated run for `capsize why`, `capsize debug` and `capsize repro --futures`.
 //
 // # How the verdict is computed
 //

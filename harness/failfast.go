@@ -180,7 +180,14 @@ func (r *run) checkpoint() {
 		return
 	}
 	if r.shouldStop() {
-		r.caught.Store(true)
+		r.endLoad(false)
+	}
+}
+
+// endLoad ends the load early, unless it is over.
+func (r *run) endLoad(finalReads bool) {
+	if load := r.loading.Load(); load != nil && load.ctx.Err() == nil {
+		r.caught.Store(!finalReads)
 		load.cancel()
 	}
 }

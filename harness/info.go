@@ -73,12 +73,21 @@ type RunInfo struct {
 	Upgrades []Upgrade `json:"upgrades,omitempty"`
 	// StoppedAtViolation is true if [Test].FailFast ended the load early.
 	StoppedAtViolation bool `json:"stopped_at_violation,omitempty"`
+	// GoTest is [Test].GoTest, in a simulated run.
+	GoTest string `json:"go_test,omitempty"`
+	// Regions is [Test].Regions.
+	Regions Regions `json:"regions,omitzero"`
+	// RegionBytes is the traffic between the regions since the start of the load. RegionBytesDelayed is the part that was delayed.
+	RegionBytes        int64 `json:"region_bytes,omitempty"`
+	RegionBytesDelayed int64 `json:"region_bytes_delayed,omitempty"`
+	// Overrides is that of the target's [About].
+	Overrides []Override `json:"overrides,omitempty"`
 }
 
 // FromGoTest reports whether package harnesstest created the run. Its target and workload exist only in that test, so the command line
-// cannot repeat or shrink it.
+// cannot shrink it or repeat it by itself.
 func (info RunInfo) FromGoTest() bool {
-	return strings.Contains(info.Repro, "go test ") && strings.Contains(info.Repro, " -capsize.seed=")
+	return info.GoTest != "" || strings.Contains(info.Repro, "go test ") && strings.Contains(info.Repro, " -capsize.seed=")
 }
 
 // fail records that the run itself failed.
@@ -99,8 +108,10 @@ func newInfo(test Test, id string) RunInfo {
 		Exclusions:     self.Exclusions,
 		ManualRecovery: self.ManualRecovery,
 		Upgrades:       self.Upgrades,
+		Overrides:      self.Overrides,
 		TuningDocs:     tuningDocs(test),
 		Retention:      test.Retention,
+		Regions:        test.Regions,
 		Host:           map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
 	}
 }

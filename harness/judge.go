@@ -107,6 +107,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	figures.Go(func() {
 		res.count(h)
 		res.Faults = faultResults(h)
+		res.Regions = regionResults(rec)
 		rules = coverage(withoutDamagedNodes(rec))
 	})
 	verdict := res.runChecks(ctx, rec, checker, budget)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // How long a fault may take to be injected, measured and healed, and how long after that it is abandoned. These limits
@@ -202,6 +203,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 		// The load ended, and Inject left the cluster as it was.
 		if began > 0 {
 			l.update(id, func(entry *history.Strike) {
+				entry.Began = began
 				entry.Detail = fmt.Sprintf("the load ended %s into the injection, before the fault was active", HowLong(now-began))
 			})
 		}
@@ -241,6 +243,9 @@ func (l *lanes) inject(ctx context.Context, id int, s Strike) (injection Injecti
 	defer endTurn()
 	if ctx.Err() != nil {
 		return Injection{}, 0, ctx.Err()
+	}
+	if replay.Omits(id) {
+		return Injection{}, 0, ErrNothingLeft
 	}
 	began = time.Since(l.origin)
 	if s.Next > 0 {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
@@ -99,12 +100,12 @@ func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Ti
 	calls Generator) *load {
 	l := &load{
 		test: test, recorder: recorder, meter: meter, calls: calls, origin: origin,
-		rng: rand.New(rand.NewPCG(test.Seed, streamLoad)), stop: make(chan struct{}), closing: new(sync.WaitGroup),
+		rng: replay.Rand(test.Seed, streamLoad), stop: make(chan struct{}), closing: new(sync.WaitGroup),
 	}
 	for id := range test.Concurrency {
 		l.workers = append(l.workers, &worker{
 			id: id, process: id, node: nodes[id%len(nodes)],
-			rng: rand.New(rand.NewPCG(test.Seed, streamWorker+uint64(id))),
+			rng: replay.Rand(test.Seed, streamWorker+uint64(id)),
 		})
 	}
 	return l

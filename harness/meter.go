@@ -10,6 +10,8 @@ import (
 
 // meter counts operations for [Status], while the load runs. The results are computed from the history instead.
 type meter struct {
+	allowance time.Duration // see [Regions.Allowance]
+
 	mu      sync.Mutex
 	counts  OpCounts
 	recent  []time.Duration // a sample of the latencies of successful operations since last
@@ -60,7 +62,7 @@ func (m *meter) fill(s *Status) {
 	now := time.Now()
 	s.Waiting = 0
 	for _, since := range m.waiting {
-		if !since.IsZero() && now.Sub(since) > patience {
+		if !since.IsZero() && now.Sub(since) > patience+m.allowance {
 			s.Waiting++
 		}
 	}

@@ -246,7 +246,7 @@ type Shaping struct {
 
 // Shaper is implemented by clusters whose links can be slowed down, made lossy, and reset. A [Shaping] replaces the
 // earlier one of the link and lasts until Unshape. One that only resets connections leaves the earlier one in place and
-// needs no Unshape. If Shape returns an error, it has changed nothing.
+// needs no Unshape. If Shape returns an error, it has changed nothing. Faults get the Shaper from [ShaperOf].
 type Shaper interface {
 	// CanShape returns an error that says why, if links cannot be shaped like this.
 	CanShape(s Shaping) error

@@ -149,7 +149,7 @@ func (o outcomes) advice(causes map[string]string) map[string]string {
 // measurePower adds what the run would have noticed to the conditions for a valid verdict. After a broken promise it
 // does not matter, and without a decision there is nothing to measure.
 func (res *Results) measurePower(ctx context.Context, rec Recorded, verdict Verdict) {
-	if res.holdTo() || res.Checks[0].Verdict == Unknown {
+	if res.holdTo() || res.Checks[0].Verdict == Unknown || CheckOptionsOf(ctx).SkipPower {
 		return
 	}
 	res.Power = verdict.Power(ctx, rec.History)

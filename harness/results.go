@@ -102,6 +102,8 @@ type Results struct {
 	Unconfirmed []Finding `json:"unconfirmed,omitempty"`
 	// Upgrades has an entry for each node that was to be upgraded.
 	Upgrades []NodeUpgrade `json:"upgrades,omitempty"`
+	// Regions has an entry for each region, if the nodes were placed in regions.
+	Regions []RegionResult `json:"regions,omitempty"`
 	// Recorded is the history that was checked; nil if the results were read from disk.
 	Recorded *Recorded `json:"-"`
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
@@ -142,6 +143,7 @@ func newRun(test Test, schedule [][]Strike, folder store.Folder) (*run, error) {
 	r.secrets = secretsOf(test.Target, r.info.Env)
 	r.test.Log = r.secrets.Logger(test.Log)
 	r.lost, r.lose = context.WithCancelCause(context.Background())
+	r.meter.allowance = test.Regions.Allowance()
 	r.watcher = newWatcher(r)
 	return r, nil
 }
@@ -164,6 +166,7 @@ type run struct {
 	ended    time.Time // from when the steps after the load are timed; at first, when the cluster had started
 	meter    meter
 	lanes    *lanes
+	regions  *regionShaper // nil without regions
 	watcher  *watcher
 	caught   atomic.Bool // the load was stopped at a violation
 	found    atomic.Bool // see Status.Found
@@ -199,6 +202,9 @@ func (r *run) record(ctx context.Context) (err error) {
 	if err := r.chooseOperations(ctx); err != nil {
 		return err
 	}
+	if err := r.delayRegions(ctx); err != nil {
+		return err
+	}
 	file, err := os.Create(r.folder.Path(store.HistoryFile))
 	if err != nil {
 		return err
@@ -206,6 +212,7 @@ func (r *run) record(ctx context.Context) (err error) {
 	origin := time.Now()
 	r.info.Origin = origin
 	r.events.begin(origin)
+	replay.Begin(origin)
 	// written again, now with the nodes and the origin, so that the run can be judged even if this process is killed
 	if err := r.folder.WriteJSON(store.RunFile, r.info); err != nil {
 		return errors.Join(err, file.Close())
@@ -215,6 +222,7 @@ func (r *run) record(ctx context.Context) (err error) {
 	var clock sync.WaitGroup
 	clock.Go(func() { r.watchClock(ticking) })
 	err = r.loadAndFinalReads(ctx, recorder, origin)
+	r.recordRegionTraffic(ctx)
 	stop()
 	clock.Wait()
 	return errors.Join(err, wrap("write the history", recorder.Close()), wrap("write the history", file.Close()))
@@ -225,7 +233,8 @@ const stall = time.Second
 
 // watchClock records when this process stood still, for example because the machine was overloaded.
 //
-// It also makes the checkpoints. They have no timer of their own, since in virtual time that would change the history of every seed.
+// It also makes the checkpoints, and ends the load of a shortened replay. These have no timer of their own, since in virtual time that
+// would change the history of every seed.
 func (r *run) watchClock(ctx context.Context) {
 	lastCheckpoint := time.Now()
 	for last := time.Now(); Wait(ctx, stall/10); last = time.Now() {
@@ -235,6 +244,9 @@ func (r *run) watchClock(ctx context.Context) {
 		if time.Since(lastCheckpoint) >= failFastEvery {
 			r.checkpoint()
 			lastCheckpoint = time.Now()
+		}
+		if end, finalReads := replay.EndsLoad(); end {
+			r.endLoad(finalReads)
 		}
 	}
 }
@@ -273,6 +285,9 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	if err != nil || ctx.Err() != nil || recorder.Err() != nil {
 		return err
 	}
+	if end, finalReads := replay.EndsLoad(); end && !finalReads { // the experiment is only about the load
+		return nil
+	}
 	r.settle(ctx)
 	if final != nil && !r.caught.Load() {
 		doing := "reading every key"
@@ -301,7 +316,7 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 		healing, cancel := outliving(loading, healedBy)
 		defer cancel()
 		err := containErr(healing, 0, func(context.Context) error {
-			r.lanes.run(loading, r.schedule)
+			r.lanes.run(r.regions.attach(loading), r.schedule)
 			return nil
 		})
 		r.lanes.close(err)

@@ -89,6 +89,9 @@ type About struct {
 	// Prototype returns the types of its clusters in one of its runtimes. Without it, an unsupported fault is refused only when
 	// the cluster has started.
 	Prototype func(runtime string) Prototype
+	// LabelMessages returns a labeler for one connection between two nodes, when the messages of a simulated run are recorded. HTTP,
+	// gRPC and the TCP transport of hashicorp/raft are labelled without it.
+	LabelMessages func() MessageLabeler
 
 	// Quorum is set if the nodes are peers that replicate by majority. Such a cluster keeps its promises with a single node, and outlives
 	// any minority of its nodes. A swarm then also tests single nodes and damaged files.
@@ -113,6 +116,12 @@ type About struct {
 	// Failover is how long a cut must last until the other nodes serve again, if that is more than a few seconds. A
 	// comparison cuts that long, and a run waits twice that much longer for the cluster to recover.
 	Failover time.Duration
+	// Startup is roughly how long a cluster takes to become ready on two cores, if that is more than two seconds. It is only used
+	// to estimate how long a comparison takes.
+	Startup time.Duration
+	// Overrides lists every setting that differs from the vendor's default, including the user's options. It omits the settings that
+	// only connect the nodes, such as ports and names.
+	Overrides []Override
 }
 
 // Prototype holds a cluster and a node that are never started or called, such as (*node)(nil). Their optional interfaces say
@@ -154,6 +163,8 @@ type Env struct {
 	Seed    uint64       // for simulated targets
 	// Workload is that of the run, for a target whose server may know no other operations. It may be the zero value.
 	Workload Workload
+	// Regions is [Test].Regions, for clients that connect directly to other nodes. The harness itself delays the links between nodes.
+	Regions Regions
 
 	Runtime string // one of the target's About.Runtimes; "" means the first
 	Image   string // the container image; "" means the target's own

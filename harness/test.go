@@ -32,6 +32,10 @@ type Test struct {
 	Require Needs
 	Budget  Budget // of each check
 
+	// Regions delays the traffic between groups of nodes during the load and the final reads. The cluster must be a [Shaper]. The regions
+	// set the default of Nodes, and add their Allowance to the default of OpTimeout.
+	Regions Regions
+
 	// Without names operations to leave out, such as cas: see [Workload].Optional. Those of other workloads are ignored.
 	Without []string
 	// NoContract skips the check of [Workload].Contract, which is otherwise made before the load if the target is a user's server.
@@ -57,6 +61,9 @@ type Test struct {
 	Now   func() time.Time // the clock for the name of the run's folder; time.Now
 	Log   *slog.Logger     // nil means no log
 	Watch func(Status)     // called about ten times a second and at each change of phase, from one goroutine; may be nil
+	// GoTest identifies the Go test that runs this one, so that the command line can have it replay the run. It is the import path of
+	// the package and the name of the test, separated by a space. Package harnesstest sets it.
+	GoTest string
 	// Preview checks the history during the load, so that Watch learns early of a wrong answer. It takes up to a twentieth of a core.
 	Preview bool
 }
@@ -95,7 +102,7 @@ type Status struct {
 	Ops         OpCounts      // completed so far; Total includes the pending ones
 	Rate        float64       // completions per second over the last second
 	Latency     Latency       // over the last second or so
-	Waiting     int           // workers that have had no answer for longer than 300 ms
+	Waiting     int           // workers that have had no answer for longer than 300 ms, plus the regions' Allowance
 	Nodes       []NodeStatus
 	Faults      []history.Strike // the active ones
 	Checked     int              // keys checked, in PhaseCheck

@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -111,9 +112,20 @@ func (w *watcher) loop() {
 func (w *watcher) recordLeaders(before, now []NodeStatus) {
 	for i, n := range now {
 		if n.Leader && (before == nil || !before[i].Leader) && !w.run.tellsLeader.Load() {
-			w.run.event(Event{Kind: NodeLeads, Node: n.Name})
+			w.run.event(Event{Kind: NodeLeads, Node: n.Name, OtherLeaders: otherLeaders(n.Name, now, w.run.info.Roles)})
 		}
 	}
+}
+
+// otherLeaders returns [Event].OtherLeaders for a leader. It allocates nothing if the node is the only leader of its role.
+func otherLeaders(leader string, nodes []NodeStatus, roles Roles) string {
+	var others []string
+	for _, n := range nodes {
+		if n.Leader && n.Name != leader && roles.Of(n.Name).Name == roles.Of(leader).Name {
+			others = append(others, n.Name)
+		}
+	}
+	return strings.Join(others, ",")
 }
 
 // watchesLoad reports whether the run is in a phase in which the cluster can be queried.

@@ -125,3 +125,53 @@ func TestARunThatFailsIsWatchedToItsEnd(t *testing.T) {
 		t.Errorf("the last phase was %q, error %v", last, err)
 	}
 }
+
+// sharded is a target with two leaders, of which the second changes after a second of the load.
+type sharded struct{ fakeTarget }
+
+type shardedCluster struct {
+	*fakeCluster
+	polls *atomic.Int64
+}
+
+func (s sharded) Start(ctx context.Context, env Env) (Cluster, error) {
+	c, err := s.fakeTarget.Start(ctx, env)
+	if err != nil {
+		return nil, err
+	}
+	return shardedCluster{c.(*fakeCluster), new(atomic.Int64)}, nil
+}
+
+func (c shardedCluster) Leaders(context.Context) ([]string, error) {
+	if c.polls.Add(1) <= 2 {
+		return []string{"n1", "n2"}, nil
+	}
+	return []string{"n1", "n3"}, nil
+}
+
+func TestAnElectionNamesTheLeadersOfOtherShards(t *testing.T) {
+	test := fakeTest(t)
+	test.Target = sharded{}
+	res, err := inBubble(t, test)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rec, err := Open(store.Folder{Dir: res.Dir})
+	var got []string
+	for _, e := range rec.Events {
+		got = append(got, e.Node+" with "+e.OtherLeaders)
+	}
+	if want := []string{"n1 with n2", "n2 with n1", "n3 with n1"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q (%v), want %q", got, err, want)
+	}
+}
+
+func TestTheOnlyLeaderOfARoleHasNoOtherLeaders(t *testing.T) {
+	roles := Roles{{Name: "db", Nodes: []string{"db1", "db2"}}, {Name: "app", Nodes: []string{"app1"}}}
+	nodes := []NodeStatus{{Name: "db1", Leader: true}, {Name: "db2"}, {Name: "app1", Leader: true}}
+	var others string
+	allocations := testing.AllocsPerRun(10, func() { others = otherLeaders("db1", nodes, roles) })
+	if others != "" || allocations != 0 {
+		t.Errorf("got %q with %v allocations", others, allocations)
+	}
+}

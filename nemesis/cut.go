@@ -12,6 +12,9 @@ import (
 
 // plan chooses the links to cut.
 func (s Shape) plan(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (cut, error) {
+	if Targets(s).isRegion(cluster) {
+		return isolateRegion(ctx, Targets(s), cluster, rng)
+	}
 	roles := rolesOf(cluster)
 	if len(roles) > 1 || len(roles) == 1 && !slices.Contains(shapeWords, string(s)) {
 		return s.planByRole(ctx, cluster, rng)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // FlapPeriod is the default time from one cut to the next of [Flap].
@@ -102,7 +103,7 @@ func startFlapping(ctx context.Context, network harness.Network, links []harness
 	ctx = context.WithoutCancel(ctx)
 	going, end := context.WithCancel(ctx)
 	f.end = end
-	pace := rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64())) // the rng of Inject must not be used after it returns
+	pace := replay.Rand(rng.Uint64(), rng.Uint64()) // the rng of Inject must not be used after it returns
 	go func() {
 		defer close(f.done)
 		for f.failed == nil && harness.Wait(going, jittered(pace, half)) {

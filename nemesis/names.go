@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/regions"
 )
 
 // This file checks the names of nodes and roles in a fault, which is possible before a cluster is started.
@@ -44,12 +45,15 @@ func checkSpelling(kind, selector string) error {
 	if isShape {
 		what, words = "partition shape", shapeWords
 	}
-	if selector == "" || slices.Contains(words, selector) || strings.ContainsAny(selector, "|+0123456789") {
+	if selector == "" || selector == regions.Any || slices.Contains(words, selector) || strings.ContainsAny(selector, "|+0123456789") {
 		return nil
 	}
 
 	if near := harness.Nearest(selector, words); near != "" {
 		return fmt.Errorf("unknown %s %q (did you mean %q?)", what, selector, near)
+	}
+	if isShape && harness.Nearest(selector, []string{regions.Any}) != "" {
+		return fmt.Errorf("unknown %s %q (did you mean %q?)", what, selector, regions.Any)
 	}
 	if isShape {
 		return unknownShape(selector)
@@ -103,7 +107,7 @@ var processName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
 
 func checkSelector(kind, selector string, roles harness.Roles) error {
 	switch {
-	case selector == "":
+	case selector == "", namesRegion(selector, roles):
 		return nil
 	case slices.Contains(groupKinds, kind):
 		return checkShape(Shape(selector), roles)
@@ -126,6 +130,9 @@ const addLeader = `add the key "leader" to a role that is not a built-in target`
 func checkTargets(t Targets, roles harness.Roles) error {
 	if t == Leader && !slices.ContainsFunc(roles, func(r harness.Role) bool { return r.HasLeader }) {
 		return errors.New(`no role that the fault can select reports a leader; select a role by its name, or ` + addLeader)
+	}
+	if namesRegion(string(t), roles) {
+		return nil
 	}
 	return checkTerms(t.named(), roles, targetWords)
 }

@@ -142,7 +142,7 @@ func drawRole(rng *rand.Rand, roles harness.Roles, least int) (harness.Role, boo
 // scope returns the part of a cluster in which the targets may select. Only its nodes have to support the fault.
 func (t Targets) scope(cluster harness.Cluster) harness.Cluster {
 	roles := rolesOf(cluster)
-	if len(roles) == 0 || t.named() == nil || checkTargets(t, roles) != nil {
+	if len(roles) == 0 || t.named() == nil || t.isRegion(cluster) || checkTargets(t, roles) != nil {
 		return cluster
 	}
 	var names []string
@@ -156,6 +156,9 @@ func (t Targets) scope(cluster harness.Cluster) harness.Cluster {
 func (t Targets) fixedNodes(cluster harness.Cluster) []harness.Node {
 	if t == AllNodes {
 		return cluster.Nodes()
+	}
+	if t.isRegion(cluster) {
+		return nil
 	}
 	var names []string
 	for _, text := range t.named() {

@@ -28,6 +28,7 @@ var searchRates = []float64{60, 100, 200, 300}
 // for what goes wrong when leaders follow each other fast: some make each of them fail, some the next one just before it is elected.
 // Such a service in real time gets only the lanes of [Swarm]. A test without a runtime counts as one in virtual time.
 func Search(test harness.Test) harness.Test {
+	test.Nodes = cmp.Or(test.Nodes, test.Regions.Nodes())
 	rng := rand.New(rand.NewPCG(test.Seed, 0))
 	var drawn harness.Test
 	var clientsPerNode int
@@ -52,7 +53,9 @@ func Search(test harness.Test) harness.Test {
 	}
 	test.Rate = cmp.Or(test.Rate, drawn.Rate)
 	test.TimeLimit = cmp.Or(test.TimeLimit, drawn.TimeLimit)
-	test.OpTimeout = cmp.Or(test.OpTimeout, drawn.OpTimeout)
+	if drawn.OpTimeout > 0 {
+		test.OpTimeout = cmp.Or(test.OpTimeout, drawn.OpTimeout+test.Regions.Allowance())
+	}
 	return test
 }
 

@@ -68,6 +68,9 @@ func (s Shape) least() int {
 
 // supports returns an error if the shape is not possible for the cluster.
 func (s Shape) supports(fault string, cluster harness.Cluster) error {
+	if Targets(s).isRegion(cluster) {
+		return nil
+	}
 	if !slices.Contains(shapeWords, string(s)) {
 		return s.supportsNamed(fault, cluster)
 	}

@@ -39,7 +39,7 @@ func around(all, some []string) []harness.Link {
 func shape(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, targets Targets, s harness.Shaping,
 ) (hit shaped, err error) {
 	all := nodeNames(cluster)
-	hit.Shaper = cluster.(harness.Shaper)
+	hit.Shaper = harness.ShaperOf(ctx, cluster)
 	if hit.nodes, err = chosenNames(ctx, targets, cluster, rng, len(all)); err != nil {
 		return shaped{}, err
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // staggerSteps are about how long [Stagger] waits from one link to the next.
@@ -41,7 +42,7 @@ func (s stagger) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	for _, step := range steps {
 		planned.detail += fmt.Sprintf(" %s-%s (%s)", step.links[0].From, step.links[0].To, step.kept)
 	}
-	pace := rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64())) // the rng of Inject must not be used after it returns
+	pace := replay.Rand(rng.Uint64(), rng.Uint64()) // the rng of Inject must not be used after it returns
 	inSteps := cutter{
 		cut: func(ctx context.Context, _ []harness.Link) error {
 			for i, step := range steps {

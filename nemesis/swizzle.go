@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // The time between two steps, and the limit for all cuts or all mends. Together they stay well below the time limit of
@@ -43,7 +44,7 @@ func (s swizzle) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	all, back := nodeNames(cluster), anotherOrder(rng, order)
 	planned := isolated(all, order)
 	planned.detail = fmt.Sprintf("isolated %s, then reconnected %s", prose.And(order), prose.And(back))
-	pace := rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))
+	pace := replay.Rand(rng.Uint64(), rng.Uint64())
 	inSteps := cutter{
 		cut:     func(ctx context.Context, _ []harness.Link) error { return cutOneByOne(ctx, network, all, order, pace) },
 		mend:    func(ctx context.Context, _ []harness.Link) error { return mendOneByOne(ctx, network, all, back, pace) },

@@ -19,6 +19,9 @@ import (
 //
 // In a cluster with roles, the name of a role means one of its nodes, and [InRole] applies a constant to the nodes of a role. [Only]
 // can combine both with the names of nodes. [Minority] and [Majority] by themselves apply to a role of at least three nodes, if any.
+//
+// In a test with regions, "r2" means the nodes of the second region, and "region" means a region with a minority of the nodes,
+// preferably the leader's. See [CheckRegions].
 type Targets string
 
 // These constants are [Targets] and, for a partition, also a [Shape].
@@ -57,6 +60,9 @@ func (t Targets) supports(fault string, cluster harness.Cluster) error {
 	case One, Majority, LeaderOrOne, AllNodes:
 		return needSize(fault, 1, cluster)
 	}
+	if t.isRegion(cluster) {
+		return supportsRegion(fault)
+	}
 	if roles := rolesOf(cluster); len(roles) > 0 {
 		return unsupported(fault, checkTargets(t, roles))
 	}
@@ -68,6 +74,9 @@ func (t Targets) supports(fault string, cluster harness.Cluster) error {
 func (t Targets) choose(
 	ctx context.Context, cluster harness.Cluster, rng *rand.Rand, most int,
 ) ([]harness.Node, error) {
+	if t.isRegion(cluster) {
+		return t.chooseRegion(ctx, cluster, rng, most)
+	}
 	if len(rolesOf(cluster)) > 0 {
 		return t.chooseByRole(ctx, cluster, rng, most)
 	}

@@ -57,7 +57,9 @@ func exhibits() []exhibit {
 		{name: "redis-wait", shows: "read"},
 		{name: "redis-min-replicas", shows: "lost"},
 		{name: "redis-driver", shows: "duplicate"},
+		{name: "redis-cluster", shows: "lost"},
 		{name: "valkey", shows: "lost"},
+		{name: "valkey-cluster", shows: "lost"},
 		{name: "nats-kv", shows: "stale read"},
 		{name: "nats-kv-direct-get", shows: "stale read"},
 		{name: "nats-kv-sync-always"},
@@ -72,6 +74,7 @@ func exhibits() []exhibit {
 		{name: "postgres-read-committed", shows: "lost update"},
 		{name: "postgres-async"},
 		{name: "postgres-sync"},
+		{name: "postgres-standby-reads", shows: "stale read"},
 		{name: "postgres-patroni", shows: "lost"},
 		{name: "postgres-patroni-sync"},
 		{name: "postgres-driver", shows: "stale read"},
@@ -168,6 +171,7 @@ func (e exhibit) make(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		in.Results.Faults = in.Results.Faults[:min(len(in.Results.Faults), 1)] // the table of costs is about the first fault
 		together.Add(in)
 		good := e.shown(res) == (e.shows != "") && res.Error == ""
 		t.Logf("%s, seed %d: %s, %d anomalies; %s %s", e.name, seed, res.Verdict, len(res.Findings), res.Reason, res.Error)

@@ -31,6 +31,17 @@ func takes(least, most int, what, do string) cobra.PositionalArgs {
 	}
 }
 
+// splitAtDash returns the arguments before "--" and those after it. The first argument is never among the latter, because a "--" before
+// it only ends the flags.
+func splitAtDash(c *cobra.Command, args []string) (before, after []string) {
+	dash := c.ArgsLenAtDash()
+	if dash < 0 {
+		return args, nil
+	}
+	dash = min(max(dash, 1), len(args))
+	return args[:dash], args[dash:]
+}
+
 func noArgs(c *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
@@ -42,13 +53,17 @@ func noArgs(c *cobra.Command, args []string) error {
 // renamed has the old names of flags, which are deprecated. They still work, and so do their environment variables.
 var renamed = map[string]string{"duration": "fault-duration", "output": "file"}
 
+// typedOnly is the annotation of a flag that no environment variable sets, because another command has a flag of that name with another
+// meaning.
+const typedOnly = "typed-only"
+
 // fromEnvironment sets every flag that was not typed from its environment variable: --op-timeout from
 // CAPSIZE_OP_TIMEOUT.
 func fromEnvironment(c *cobra.Command) (err error) {
 	set := func(f *pflag.Flag, name string) {
 		variable := "CAPSIZE_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 		value, found := os.LookupEnv(variable)
-		if f.Changed || !found || name == "help" {
+		if f.Changed || !found || name == "help" || f.Annotations[typedOnly] != nil {
 			return
 		}
 		if e := c.Flags().Set(name, value); e != nil {

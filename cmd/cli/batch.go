@@ -18,6 +18,8 @@ type batchOptions struct {
 	jobs  int       // the number of concurrent runs; 0 adapts it to the host
 	runs  int       // the number of runs in all batches of the command, or 0 if that is unknown
 	until time.Time // the end of the command's time budget, if it has one
+	// progress replaces the count of violations and the estimate from the average run. It may be nil.
+	progress func() progress
 }
 
 // batch executes jobs as [pool.Pool.Run] does, and displays the progress. Anything that next and done write to a.stderr

@@ -44,10 +44,12 @@ func (a *app) buildJob(ctx context.Context, job *pool.Job, progress *soFar) (fai
 	reported := false
 	test.Watch = func(s harness.Status) {
 		reported = true
+		job.Enter(harness.PhaseBuild)
 		progress.building.Store(&s.PhaseDetail)
 	}
 	job.Servers, err = harness.Build(ctx, test)
 	if reported {
+		job.Enter(harness.PhaseStart)
 		progress.building.Store(nil)
 	}
 

@@ -42,6 +42,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/investigate"
 )
 
 // The exit codes. For several runs, the first that occurs in the order 1, 4, 3, 5, 6, 0 is used.
@@ -149,6 +150,7 @@ To get started, run: capsize demo`,
 	}
 	for _, readsPlans := range []*cobra.Command{
 		a.runCommand(), a.contractCommand(), a.compareCommand(), a.nightlyCommand(), a.reproCommand(), a.shrinkCommand(), a.exportCommand(),
+		a.whyCommand(), a.debugCommand(),
 	} {
 		root.AddCommand(a.bindAllow(readsPlans))
 	}
@@ -206,7 +208,7 @@ func (c *console) complain(err error) int {
 	if errors.Is(err, harness.ErrRefused) {
 		code = ExitUsage
 	}
-	if errors.Is(err, memlimit.ErrExceeded) {
+	if errors.Is(err, memlimit.ErrExceeded) || errors.Is(err, investigate.ErrNotIdentical) {
 		code = ExitUnknown
 	}
 	if errors.Is(err, context.Canceled) {

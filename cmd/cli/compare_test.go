@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 )
 
@@ -16,7 +14,9 @@ func TestTheComparisonIsAlwaysPrinted(t *testing.T) {
 		var out strings.Builder
 		a := &app{console: console{stdout: &out}}
 		page := filepath.Join(t.TempDir(), "missing", "compare.html")
-		err := a.presentComparison(report.Comparison{Targets: []*report.Compared{{Target: "lww"}}}, comparison{page: page}, o)
+		all := report.Comparison{Targets: []*report.Compared{{Target: "lww"}}}
+		all.Finish()
+		err := a.presentComparison(all, comparison{page: page}, o)
 		if err == nil || !strings.Contains(out.String(), "lww") || strings.Contains(out.String(), page) {
 			t.Errorf("%v, and printed:\n%s", err, &out)
 		}
@@ -24,25 +24,12 @@ func TestTheComparisonIsAlwaysPrinted(t *testing.T) {
 }
 
 func TestAnIncompleteComparisonClaimsNoRunCount(t *testing.T) {
-	m := comparison{runs: 100, rate: usualRate, cut: usualCut}
-	if got := m.describe(true); !strings.Contains(got, "tested 100 times") {
+	m := comparison{runs: 100}
+	if got := m.describeRuns(true); !strings.Contains(got, "tested 100 times") {
 		t.Errorf("complete: %s", got)
 	}
-	if got := m.describe(false); strings.Contains(got, "100") || !strings.Contains(got, "ended before all runs had finished") {
+	if got := m.describeRuns(false); strings.Contains(got, "100") || !strings.Contains(got, "ended before all runs had finished") {
 		t.Errorf("incomplete: %s", got)
-	}
-}
-
-func TestAComparisonCountsTheNodesOfRoles(t *testing.T) {
-	m := comparison{runs: 1, rate: usualRate, cut: usualCut, servers: map[string]plans.Plan{"shop": {}, "etcd": {}}}
-	m.addLayout("etcd", nil)
-	if got := m.describe(true); !strings.HasPrefix(got, "One of 3 nodes") {
-		t.Errorf("without roles: %s", got)
-	}
-
-	m.addLayout("shop", harness.Roles{{Name: "db", Nodes: []string{"db"}}, {Name: "app", Nodes: []string{"app1", "app2", "app3"}}})
-	if got := m.describe(true); strings.Contains(got, "of 3") || !strings.Contains(got, "shop had 4 nodes (1 db, 3 app); every other target had 3.") {
-		t.Errorf("with roles: %s", got)
 	}
 }
 

@@ -6,12 +6,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/leftover"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
@@ -45,13 +45,7 @@ func (f *folders) folderOf(out, ref string) (store.Folder, error) {
 	if _, err := os.Stat(ref); err != nil {
 		return store.Folder{}, advice.Refuse("%v", err)
 	}
-	old, _ := filepath.Glob(filepath.Join(os.TempDir(), zipPrefix+"*")) // the pattern is correct
-	for _, dir := range old {
-		if info, err := os.Stat(dir); err == nil && time.Since(info.ModTime()) > 24*time.Hour {
-			_ = os.RemoveAll(dir) // its process was killed
-		}
-	}
-	dir, err := os.MkdirTemp("", zipPrefix)
+	dir, err := leftover.TempDir(zipPrefix)
 	if err != nil {
 		return store.Folder{}, fmt.Errorf("cannot create a temporary directory to extract %s: %w", ref, err)
 	}

@@ -40,12 +40,10 @@ func (s knownViolation) anomaly() string { return cmp.Or(s.want.Anomaly, "any vi
 
 // knownViolation reads the run, the zip or the plan that ref names.
 func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolation, error) {
-	beside := filepath.Join(filepath.Dir(ref), store.RunFile)
-	if _, err := os.Stat(beside); plans.IsFile(ref) && err != nil {
+	ref = runOfPlan(ref)
+	if plans.IsFile(ref) {
 		p, err := a.readPlan(ref)
 		return knownViolation{name: ref, plan: p}, err
-	} else if plans.IsFile(ref) {
-		ref = filepath.Dir(ref) // the plan of a run
 	}
 	folder, err := a.folderOf(out, ref)
 	if err != nil {
@@ -70,15 +68,30 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 		return s, advice.Refuse("run %s was created by a Go test, and only that test can repeat it", info.ID).
 			Try(oneLine(info.Repro) + "\n         add -capsize.time=5s for a shorter run; edit the test to change other options")
 	}
-	if s.plan, err = plans.Read(folder.Path(store.ReproFile)); err != nil {
-		return s, err
+	s.plan, err = a.planOfRun(ref, folder, info)
+	return s, err
+}
+
+// runOfPlan returns the directory of a run if ref is the plan in that directory, and otherwise ref.
+func runOfPlan(ref string) string {
+	if _, err := os.Stat(filepath.Join(filepath.Dir(ref), store.RunFile)); err == nil && plans.IsFile(ref) {
+		return filepath.Dir(ref)
 	}
-	if _, err := a.parts().Target(s.plan.Target); err != nil && !s.plan.IsProgram() && len(info.Argv) > 0 {
-		return s, advice.Refuse("run %s uses the target %s, which is not built into this executable", info.ID, s.plan.Target).
+	return ref
+}
+
+// planOfRun reads the plan that repeats a run. ref is how the user has named the run.
+func (a *app) planOfRun(ref string, folder store.Folder, info harness.RunInfo) (plans.Plan, error) {
+	p, err := plans.Read(folder.Path(store.ReproFile))
+	if err != nil {
+		return p, err
+	}
+	if _, err := a.parts().Target(p.Target); err != nil && !p.IsProgram() && len(info.Argv) > 0 {
+		return p, advice.Refuse("run %s uses the target %s, which is not built into this executable", info.ID, p.Target).
 			Try("repeat this command with the executable that recorded the run: " + oneLine(filepath.Base(info.Argv[0])))
 	}
-	s.plan.File = "" // each run has a plan of its own
-	return s, a.admit(s.plan, ref)
+	p.File = "" // each run has a plan of its own
+	return p, a.admit(p, ref)
 }
 
 // refuseRunWithoutFindings explains why a run has no violation to look for, and how to repeat it anyway.

@@ -18,6 +18,7 @@ import (
 type progress struct {
 	done, found, left string   // each may be ""
 	share             float64  // of the work that is done; 0 if that is not known
+	activities        []string // what each run in progress is doing, also without a terminal
 	details           []string // further lines for a terminal
 }
 
@@ -76,7 +77,7 @@ func (v *liveView) Show(p progress) {
 	default:
 		v.pause = min(2*v.pause, rarestLine)
 		v.due = now.Add(v.pause)
-		fmt.Fprintln(v.w, "  "+p.String())
+		fmt.Fprintln(v.w, strings.Join(append([]string{"  " + p.String()}, p.activities...), "\n    "))
 	}
 }
 
@@ -86,7 +87,7 @@ func (p progress) lines(width int) []string {
 	if p.share > 0 {
 		lines = append(lines, "    "+bar(p.share, min(width-5, 60)))
 	}
-	for _, line := range p.details {
+	for _, line := range slices.Concat(p.activities, p.details) {
 		lines = append(lines, "    "+line)
 	}
 	for i := range lines {

@@ -172,6 +172,9 @@ func summaryOf(c testCase) string {
 	if c.plan.Nodes > 0 {
 		parts = append(parts, harness.Counted(c.plan.Nodes, "node"))
 	}
+	if c.plan.Regions != "" {
+		parts = append(parts, "regions "+c.plan.Regions)
+	}
 	if c.plan.Tuning != "" {
 		parts = append(parts, c.plan.Tuning)
 	}

@@ -39,6 +39,9 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 	flags.IntVarP(&p.Nodes, "nodes", "n", p.Nodes,
 		"number of nodes in the cluster (default 5; "+
 			"for your own server, 3 if it uses node placeholders or --speaks maelstrom, and 1 otherwise)")
+	flags.StringVar(&p.Regions, "regions", p.Regions,
+		"place the nodes in regions, given as `SIZES:RTT`. For example, 2+2+1:70ms is five nodes in three regions, "+
+			`with a round-trip time of 70ms between any two regions; "none" means no regions`)
 	flags.StringVarP(&p.Concurrency, "concurrency", "c", p.Concurrency,
 		"number of concurrent clients, such as 10; 2n means two clients per node (default 2n)")
 	flags.Float64Var(&p.Rate, "rate", p.Rate,

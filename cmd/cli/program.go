@@ -133,8 +133,9 @@ func (a *app) bindAllow(c *cobra.Command) *cobra.Command {
 }
 
 // admit shows the commands of a plan from a file, and refuses them unless the user has allowed it.
-func (a *app) admit(p plans.Plan, from string) error {
-	commands := p.Commands()
+func (a *app) admit(p plans.Plan, from string) error { return a.admitCommands(p.Commands(), from) }
+
+func (a *app) admitCommands(commands []string, from string) error {
 	if len(commands) == 0 {
 		return nil
 	}

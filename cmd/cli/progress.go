@@ -107,6 +107,9 @@ func (s *soFar) add(e pool.Result) {
 
 func (s *soFar) show(ctx context.Context, o batchOptions) {
 	p := s.progress(o, time.Now())
+	if o.progress != nil {
+		p = o.progress()
+	}
 	if detail := s.building.Load(); detail != nil {
 		p.left = *detail
 	}

@@ -6,20 +6,21 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/stats"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/stats"
 )
 
 // recurrence counts what runs have shown.
 type recurrence struct {
-	rate   stats.Rate           // of the violation, among the runs with a verdict
-	silent int                  // runs without a verdict
-	others []nights.Fingerprint // one for each run that showed only others
-	shown  string               // the folder of the last run with the violation
-	exits  []int
+	rate      stats.Rate           // of the violation, among the runs with a verdict
+	silent    int                  // runs without a verdict
+	others    []nights.Fingerprint // one for each run that showed only others
+	shown     string               // the folder of the last run with the violation
+	shownSeed uint64
+	exits     []int
 }
 
 func (t *recurrence) add(e pool.Result, want nights.Fingerprint) (hit bool) {
@@ -27,7 +28,9 @@ func (t *recurrence) add(e pool.Result, want nights.Fingerprint) (hit bool) {
 	found := violations(e.Results)
 	switch {
 	case slices.Contains(found, want):
-		t.shown, hit = e.Dir, true
+		hit = true
+		t.shown = e.Dir
+		t.shownSeed = e.Results.Seed
 	case len(found) > 0:
 		t.others = append(t.others, found[0])
 	case !answered(e):
@@ -69,8 +72,11 @@ func (r *repetition) tell() {
 	if r.rate.Hits > 0 {
 		mark = "✗"
 	}
-	if r.exact {
+	switch {
+	case r.exact:
 		what = r.exactly()
+	case r.settings.given() && r.otherSeeds && r.rate.Hits > 0: // the search stopped at its first success, so it has no rate
+		what = fmt.Sprintf("the violation recurred with seed %d: %s", r.shownSeed, r.anomaly())
 	}
 	if r.rate.Runs == 0 && !r.exact {
 		fmt.Fprintf(r.stdout, "? cannot tell how often the violation recurs: %s produced no verdict\n",
@@ -93,6 +99,10 @@ func (r *repetition) tell() {
 		fmt.Fprintf(r.stdout, "  %s produced no verdict\n", harness.Counted(r.silent, "additional run"))
 	}
 	if r.bisect {
+		return
+	}
+	if r.settings.given() {
+		printNewLogs(r.stdout, r.difference, r.shown)
 		return
 	}
 	if r.rate.Hits > 0 {
@@ -122,5 +132,9 @@ func (r *repetition) adviseNextSteps() {
 	} else if r.plan.IsProgram() { // it is the user's server that changes
 		bisect = "git bisect run " + shell.Script(report.Advice("make || exit 125; capsize repro"), name+runs, "--bisect")
 	}
-	advise(r.stdout, "  do     capsize explain %s\n         capsize shrink %s\n         %s\n", shell.Path(r.shown), name, bisect)
+	advise(r.stdout, "  do     capsize explain %s\n", shell.Path(r.shown))
+	if r.plan.Runtime == harness.VirtualRuntime {
+		advise(r.stdout, "         capsize why %s\n", shell.Path(r.shown)+allowing(r.plan))
+	}
+	advise(r.stdout, "         capsize shrink %s\n         %s\n", name, bisect)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/investigate"
 )
 
 // repro is the options for repeating a run.
@@ -26,6 +27,8 @@ type repro struct {
 	bisect     bool
 	violation  string // "" means the worst of the run
 	otherSeeds bool   // each run has another seed
+	futures    bool
+	settings   serverSettings
 }
 
 // defaultAttempts is how often a run is repeated. A violation that shows in one run of seven is then met with 95 %
@@ -35,13 +38,24 @@ const defaultAttempts = 20
 func (a *app) reproCommand() *cobra.Command {
 	var r repro
 	c := &cobra.Command{
-		Use:   "repro RUN|PLAN|ZIP",
+		Use:   "repro RUN|PLAN|ZIP [-- SERVER ARGUMENTS]",
 		Short: "repeat a run and measure how often its violation recurs",
 		Long: `repro repeats RUN many times with the same operations and faults, and reports
 how often the original violation recurs. Any other violations are listed
 separately. If you pass a PLAN instead of a RUN, repro takes the first violation
 that it finds and reports how often that violation recurs. ZIP is an archive of
 a run, created with "capsize export RUN --to zip".
+
+To get more logs for the same failure, change the server's settings with --env,
+with --option, or with arguments after "--", which are appended to the command
+of your own server. For a simulated run, repro says whether the history stayed
+the same. If it did not, repro tries other seeds until the violation recurs.
+
+To test a fix for a simulated run, use --futures. After any change to the code,
+a single seed may miss the bug by luck. --futures therefore replays the run up
+to the decisive moment that "capsize why" has found, and continues many times
+with other random numbers. It looks for the violation that "capsize why" has
+explained.
 
 With --bisect, repro uses the exit codes that git bisect run expects. The exit
 code is 1 (bad) as soon as the violation recurs, and 0 (good) if no run
@@ -65,9 +79,18 @@ different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
 5, 6, 0.`,
 		Example: `  capsize repro latest-failed
   capsize repro latest-failed --runs 50 --jobs 2
-  capsize repro bug.zip --until-fail`,
-		Args: takes(1, 1, "takes one run", "capsize repro latest-failed"),
+  capsize repro bug.zip --until-fail
+  capsize repro latest-failed --option log-level=debug
+  capsize repro latest-failed --allow-command --env LOG=debug -- --verbose
+  capsize repro latest-failed --futures`,
 		RunE: func(c *cobra.Command, args []string) error {
+			args, r.settings.arguments = splitAtDash(c, args)
+			if err := takes(1, 1, "takes one run", "capsize repro latest-failed")(c, args); err != nil {
+				return err
+			}
+			if r.futures && r.untilFail {
+				return advice.Refuse("--futures and --until-fail cannot be combined").Try("use --runs to set the number of futures")
+			}
 			if r.runs < 1 || r.jobs < 0 {
 				return advice.Refuse("--runs must be at least 1, and --jobs cannot be negative")
 			}
@@ -90,6 +113,11 @@ different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
 	c.Flags().StringVar(&r.violation, "violation", "", violationUsage)
 	c.Flags().BoolVar(&r.untilFail, "until-fail", false, "repeat until the violation recurs (use --runs to set a limit)")
 	c.Flags().BoolVar(&r.bisect, "bisect", false, "use the exit codes of git bisect run: 0 (good), 1 (bad) or 125 (skip)")
+	c.Flags().BoolVar(&r.futures, "futures", false, "test a fix by running futures of a simulated run from its decisive moment")
+	r.settings.bind(c.Flags())
+	for _, name := range []string{"env", "option", "futures"} {
+		_ = c.Flags().SetAnnotation(name, typedOnly, []string{"true"}) // the flags exist
+	}
 	return c
 }
 
@@ -107,16 +135,36 @@ type repetition struct {
 	exact   bool            // each run is the same, so one is enough
 	begun   int
 	why     error // why the first run without results had none
+	// difference compares the original history with that of its seed now. It is nil unless the run is simulated.
+	difference *investigate.Difference
 }
 
 func (a *app) repro(ctx context.Context, ref string, r repro) error {
+	if r.futures {
+		return a.reproFutures(ctx, ref, r)
+	}
+	if r.settings.given() && a.isFromGoTest(ref, r.out) {
+		return a.reproGoTest(ctx, ref, r)
+	}
+
 	s, err := a.knownViolation(ctx, ref, r.out)
 	if err == nil {
 		err = s.lookFor(r.violation)
 	}
+	if err == nil {
+		s.plan, err = r.settings.applyTo(s.plan)
+	}
 	if err != nil {
 		return err
 	}
+	if len(r.settings.options) > 0 && s.want != (nights.Fingerprint{}) {
+		_, complete, err := a.resolve(s.plan)
+		if err != nil {
+			return err
+		}
+		s.want.Target = complete.Target // options are a part of its name
+	}
+
 	rep := &repetition{app: a, knownViolation: s, repro: r}
 	if rep.servers, err = a.buildPlan(ctx, s.plan); err != nil {
 		return err
@@ -169,13 +217,10 @@ func (r *repetition) done(e pool.Result) {
 	if r.want == (nights.Fingerprint{}) && len(e.Results.Findings) > 0 {
 		r.want = violations(e.Results)[0]
 	}
-	if r.exact && e.Err == nil && r.results.Dir != "" && !sameHistory(r.results.Dir, e.Dir) {
-		r.exact = false
-		fmt.Fprintln(r.stderr, "the same seed produced a different history on this host; measuring how often the violation recurs instead")
-	}
 	hit := r.add(e, r.want)
 	r.why = cmp.Or(r.why, e.Err)
 	fmt.Fprintf(r.stderr, "  run %-3d %s\n", len(r.exits), whatHappened(e, hit))
+	r.compareWithOriginal(e, hit)
 }
 
 // whatHappened describes the result of a run in a line.

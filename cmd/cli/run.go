@@ -154,9 +154,7 @@ func (a *app) runCommand() *cobra.Command {
 	c.Flags().IntVar(&jobs, "jobs", 0, "with --runs, the "+jobsUsage)
 	c.Flags().DurationVar(&budget.Time, "check-timeout", 0, checkTimeoutUsage)
 	c.Flags().Int64Var(&memory, "check-memory", 0, checkMemoryUsage)
-	complete(c, "speaks", program.Protocols())
-	complete(c, "workload", a.catalogue.workloadNames())
-	complete(c, "nemesis", each(a.catalogue.Faults, func(k nemesis.Kind) string { return k.Name }))
+	a.completePlanFlags(c)
 	return c
 }
 
@@ -214,7 +212,7 @@ func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Bu
 		return a.runMany(ctx, a.parts().Seeds(given, p), p, runs, jobs, o)
 	}
 	test.Out, test.Argv, test.Budget = o.out, os.Args, budget
-	res, err := a.perform(ctx, test, p, true)
+	res, err := a.perform(ctx, test, pool.Job{Plan: p})
 	if err != nil && res.Dir == "" {
 		return err
 	}
@@ -241,12 +239,14 @@ func (a *app) runJob(ctx context.Context, job pool.Job, out string) (harness.Res
 	test.Out, test.Argv = out, os.Args
 	test.Servers = job.Servers
 	test.Budget = harness.CheckOptionsOf(ctx).Budget
-	return a.perform(ctx, test, p, !job.SkipReports)
+	test.Watch = job.WatchPhases()
+	job.Plan = p
+	return a.perform(ctx, test, job)
 }
 
-// perform runs a test, shows its progress, and saves the plan that repeats it. An error means that the harness failed.
-func (a *app) perform(ctx context.Context, test harness.Test, p plans.Plan, withReports bool) (harness.Results, error) {
-	res, err := a.execute(ctx, test, p)
+// perform runs a test, shows its progress, and saves the job's complete plan. An error means that the harness failed.
+func (a *app) perform(ctx context.Context, test harness.Test, job pool.Job) (harness.Results, error) {
+	res, err := a.execute(ctx, test, job.Plan)
 	if errors.Is(err, syscall.ENOSPC) {
 		// Skip the reports, which could not be written either.
 		res.Error = report.DiskFull
@@ -257,14 +257,14 @@ func (a *app) perform(ctx context.Context, test harness.Test, p plans.Plan, with
 	if res.Dir == "" || errors.Is(err, harness.ErrRefused) {
 		return res, err
 	}
-	if a.soFar != nil && exitCode(res) == ExitValid {
+	if a.soFar != nil && exitCode(res) == ExitValid && !job.KeepValid {
 		return res, err // nobody reads the reports of a valid run in a batch
 	}
 
-	if withReports {
+	if !job.SkipReports {
 		a.warn(report.Write(res))
 	}
-	a.warn(a.parts().Record(p, res))
+	a.warn(a.parts().Record(job.Plan, res))
 	return res, err
 }
 
@@ -286,7 +286,11 @@ func (a *app) execute(ctx context.Context, test harness.Test, p plans.Plan) (har
 	defer view.Clear()
 	logs := a.console
 	logs.stderr = view
-	test.Log, test.Watch, test.Preview = logs.logger(), view.watch, !a.inBatch
+	test.Log = logs.logger()
+	test.Preview = !a.inBatch
+	if test.Watch == nil {
+		test.Watch = view.watch
+	}
 	defer context.AfterFunc(ctx, view.interrupted)()
 	return harness.Run(ctx, test)
 }
@@ -321,6 +325,13 @@ func (a *app) completeTarget(_ *cobra.Command, _ []string, word string) ([]strin
 		return each(a.catalogue.builtFromSource(), func(name string) string { return name + "@latest" }), cobra.ShellCompDirectiveNoFileComp
 	}
 	return a.catalogue.targetNames(), cobra.ShellCompDirectiveDefault
+}
+
+// completePlanFlags completes the flags that run and compare have in common.
+func (a *app) completePlanFlags(c *cobra.Command) {
+	complete(c, "speaks", program.Protocols())
+	complete(c, "workload", a.catalogue.workloadNames())
+	complete(c, "nemesis", each(a.catalogue.Faults, func(k nemesis.Kind) string { return k.Name }))
 }
 
 // complete completes a flag with the words that it takes.

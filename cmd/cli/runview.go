@@ -22,6 +22,9 @@ type runView struct {
 func (c *console) newRunView(test harness.Test) *runView {
 	v := &runView{liveView: c.newLiveView()}
 	nodes := cmp.Or(harness.AboutOf(test.Target).Roles.String(), harness.Counted(test.Nodes, "node"))
+	if test.Regions.Nodes() > 0 {
+		nodes += " in regions " + test.Regions.String()
+	}
 	title := fmt.Sprintf("%s · %s · %s · %s · %s · %s · seed %d", test.Target.Name(), test.Workload.Name,
 		cmp.Or(test.Plan, "none"), nodes,
 		harness.Counted(test.Concurrency, "client"), harness.HowLong(test.TimeLimit), test.Seed)

@@ -1,38 +1,74 @@
 package cli
 
 import (
-	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/investigate"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // chooseSeeds decides whether the recorded seed is repeated, or others are searched.
 func (r *repetition) chooseSeeds() {
 	changed := r.plan.CheckProgram(r.servers)
-	if changed == nil {
+	if changed == nil || r.settings.given() && r.results.Dir != "" { // then the first run shows whether the history is the same
 		r.exact = true
 		return
 	}
+	r.searchSeeds()
+	fmt.Fprintf(r.stderr, "%v, so its seed may not reproduce it; trying %s\n", changed, harness.Counted(r.runs, "seed"))
+}
+
+// searchSeeds gives each further run another seed. With other settings for the server, the user wants one failing run and not a rate.
+func (r *repetition) searchSeeds() {
+	r.exact = false
 	r.otherSeeds = true
+	r.untilFail = r.untilFail || r.settings.given()
 	if !r.given {
 		r.runs = plans.OtherSeeds
 	}
-	fmt.Fprintf(r.stderr, "%v, so its seed may not reproduce it; trying %s\n", changed, harness.Counted(r.runs, "seed"))
+}
+
+// compareWithOriginal notes whether a simulated run with the original seed had the original history, and decides how to continue if not.
+func (r *repetition) compareWithOriginal(e pool.Result, hit bool) {
+	if r.plan.Runtime != harness.VirtualRuntime || e.Err != nil || r.results.Dir == "" || *e.Plan.Seed != *r.plan.Seed {
+		return
+	}
+	difference, err := investigate.CompareHistories(store.Folder{Dir: r.results.Dir}, store.Folder{Dir: e.Dir})
+	difference.Differs = difference.Differs || err != nil
+	r.difference = &difference
+
+	switch {
+	case !difference.Differs || !r.exact:
+	case r.settings.given():
+		r.searchSeeds()
+		if !hit {
+			fmt.Fprintf(r.stderr, "the history has changed, so the violation is sought in up to %s\n", harness.Counted(r.runs, "seed"))
+		}
+	default:
+		r.exact = false
+		fmt.Fprintln(r.stderr, "the same seed produced a different history on this host; measuring how often the violation recurs instead")
+	}
+}
+
+// historyText says whether a replay had the history of the original run.
+func historyText(d investigate.Difference) string {
+	if d.Differs {
+		return "differs from the original run from " + harness.At(d.At) + " on"
+	}
+	return "identical to the original run"
 }
 
 // sameHistory reports whether two runs have recorded the same, byte for byte.
 func sameHistory(dir, other string) bool {
-	first, errFirst := os.ReadFile(store.Folder{Dir: dir}.Path(store.HistoryFile))
-	second, errSecond := os.ReadFile(store.Folder{Dir: other}.Path(store.HistoryFile))
-	return errFirst == nil && errSecond == nil && bytes.Equal(first, second)
+	difference, err := investigate.CompareHistories(store.Folder{Dir: dir}, store.Folder{Dir: other})
+	return err == nil && !difference.Differs
 }
 
 // exactly describes the only run of a repetition that is always the same.

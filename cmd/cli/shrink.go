@@ -13,7 +13,6 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/shrink"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/stats"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -22,6 +21,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/why"
 )
 
 func (a *app) shrinkCommand() *cobra.Command {
@@ -96,16 +97,19 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 		dir = "shrunk-" + v.results.Run[max(0, len(v.results.Run)-4):]
 	}
 
+	explanation, _ := why.Read(store.Folder{Dir: v.results.Dir}) // it only says what to try first
+
 	began := time.Now()
 	deadline := began.Add(budget)
 	result, err := shrink.Run(ctx, shrink.Config{
-		Plan:       v.plan,
-		Results:    v.results,
-		MinClients: workload.MinClients,
-		Violation:  v.want.String(),
-		Reproduces: func(res harness.Results) bool { return slices.Contains(violations(res), v.want) },
-		Dir:        dir,
-		Deadline:   deadline,
+		Plan:         v.plan,
+		Results:      v.results,
+		MinClients:   workload.MinClients,
+		NeedsNoFault: explanation != nil && explanation.NeedsNoFault() && explanation.Violation.Finding.Name == v.want.Anomaly,
+		Violation:    v.want.String(),
+		Reproduces:   func(res harness.Results) bool { return slices.Contains(violations(res), v.want) },
+		Dir:          dir,
+		Deadline:     deadline,
 		RunBatch: func(ctx context.Context, out string, next func() (pool.Job, bool), done func(pool.Result)) error {
 			return a.batch(ctx, batchOptions{out: out, jobs: jobs, until: deadline}, next, done)
 		},

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/shrink"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/stats"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/stats"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

@@ -3,8 +3,6 @@ package cli
 import (
 	"slices"
 	"testing"
-
-	"github.com/capsize-dev/capsize/harness/report"
 )
 
 func TestRequireAddsToAUse(t *testing.T) {
@@ -14,10 +12,9 @@ func TestRequireAddsToAUse(t *testing.T) {
 		{"sessions", "durable, linearizable,nothing", "read-your-writes,durable,linearizable"},
 		{"", "durable", "durable"},
 	} {
-		a, m := &app{catalogue: everything()}, usualComparison
-		m.use.name, m.require = c.use, c.require
-		if _, _, err := a.settle([]string{"raft"}, &m); err != nil || m.require != c.want {
-			t.Errorf("--for %q --require %q requires %q, want %q (%v)", c.use, c.require, m.require, c.want, err)
+		_, trials := trialsOf(t, "raft --for="+c.use, "--require", c.require)
+		if got := trials[0].plan.Require; got != c.want {
+			t.Errorf("--for %q --require %q requires %q, want %q", c.use, c.require, got, c.want)
 		}
 	}
 }
@@ -29,18 +26,13 @@ func TestFurtherRunsOfAUse(t *testing.T) {
 		"locks": {"maximum load: " + locks, "power loss: ", "clock skew: " + locks, "a leader restart: " + locks},
 		"money": {"maximum load: snapshot-isolation,durable", "power loss: durable"},
 	} {
-		a, m := &app{catalogue: everything()}, usualComparison
-		m.use.name, m.require, m.runtime = use, "recovery=5s", "containers"
-		if _, _, err := a.settle([]string{"postgres/sync"}, &m); err != nil {
-			t.Fatal(err)
-		}
-
+		a, trials := trialsOf(t, "postgres/sync --require recovery=5s --for "+use)
 		var got []string
-		for _, trial := range a.furtherTrials(m, &report.Compared{Target: "postgres/sync"}) {
-			if _, _, err := a.resolve(trial.Plan); err != nil {
+		for _, trial := range trials[1:] {
+			if _, _, err := a.resolve(trial.plan); err != nil {
 				t.Errorf("%s, with %s: %v", use, trial.kind, err)
 			}
-			got = append(got, string(trial.kind)+": "+trial.Plan.Require)
+			got = append(got, string(trial.kind)+": "+trial.plan.Require)
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: %q, want %q", use, got, want)

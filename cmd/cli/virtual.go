@@ -36,11 +36,20 @@ func (a *app) recordVirtual() error {
 
 // runVirtual runs a test in virtual time, in a process that gets its plan.
 func (a *app) runVirtual(ctx context.Context, test harness.Test, p plans.Plan) (harness.Results, error) {
-	p, err := p.Planned(test)
+	child, err := virtualChild(test, p)
 	if err != nil {
 		return harness.Results{}, err
 	}
-	return virtualtime.Run(ctx, test, virtualtime.Child{Input: recordingPlan(p, test).Text()})
+	return virtualtime.Run(ctx, test, child)
+}
+
+// virtualChild says how to start the process that records a test. p is the complete plan of that test.
+func virtualChild(test harness.Test, p plans.Plan) (virtualtime.Child, error) {
+	p, err := p.Planned(test)
+	if err != nil {
+		return virtualtime.Child{}, err
+	}
+	return virtualtime.Child{Input: recordingPlan(p, test).Text()}, nil
 }
 
 // recordingPlan removes from a plan what only this process needs, so that the recording process gets the same input with and
@@ -72,6 +81,7 @@ var ballast = sync.OnceValue(func() []byte { return make([]byte, 16<<20) })
 func (a *app) runHere(ctx context.Context, out string, job pool.Job) pool.Result {
 	collectAt(smallHeap)
 	ballast()
+	job.OnPhase = nil // the phases of a simulation say nothing about real time
 	res, err := a.runJob(ctx, job, out)
 	result := pool.Result{Job: job, Dir: res.Dir, Results: res, Exit: exitCode(res)}
 	switch {

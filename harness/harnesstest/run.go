@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/investigate"
 )
 
 // The testing package parses these flags before the first test.
@@ -185,7 +186,7 @@ func again(t testing.TB, test harness.Test) string {
 			set += name + `="${` + name + `?}" `
 		}
 	}
-	return fmt.Sprintf("%sgo test %s -run '%s' -capsize.seed=%d", set, importPath(), pattern(t.Name()), test.Seed)
+	return fmt.Sprintf("%sgo test %s -run '%s' -capsize.seed=%d", set, importPath(), investigate.TestPattern(t.Name()), test.Seed)
 }
 
 // importPath returns the import path of the package under test, or "." if it is not known.

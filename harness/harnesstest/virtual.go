@@ -3,9 +3,9 @@ package harnesstest
 import (
 	"cmp"
 	"encoding/json"
+	"flag"
 	"os"
 	"runtime"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/investigate"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -67,6 +68,7 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 	t.Helper()
 	test.Runtime = harness.VirtualRuntime
 	recordVirtual(t, test, s.open)
+	test.GoTest = importPath() + " " + t.Name()
 	repro := test.Repro
 	complete(t, &test, red)
 	if *seedFlag != "" {
@@ -80,6 +82,8 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 		one.Repro = cmp.Or(repro, again(t, one))
 		return one
 	}
+	serveInvestigation(t, withSeed(test.Seed))
+
 	var lock sync.Mutex
 	var workers sync.WaitGroup
 	began, all := time.Now(), report.Runs{Virtual: true}
@@ -123,16 +127,34 @@ type flags struct {
 
 // runVirtual runs a test in virtual time, in another process of this test binary that runs t alone.
 func runVirtual(t testing.TB, test harness.Test) (harness.Results, error) {
-	input, err := json.Marshal(flags{test.Seed, test.TimeLimit})
-	if err != nil {
-		return harness.Results{}, err
-	}
-	child := virtualtime.Child{Args: []string{"-test.run=" + pattern(t.Name())}, Input: input}
-	return virtualtime.Run(t.Context(), test, child)
+	return virtualtime.Run(t.Context(), test, childOf(t, test))
 }
 
-// pattern matches the name of one test.
-func pattern(name string) string { return "^" + strings.ReplaceAll(name, "/", "$/^") + "$" }
+// childOf says how to start the process that records a test.
+func childOf(t testing.TB, test harness.Test) virtualtime.Child {
+	input, _ := json.Marshal(flags{test.Seed, test.TimeLimit}) // numbers can always be encoded
+	return virtualtime.Child{Args: []string{"-test.run=" + investigate.TestPattern(t.Name())}, Input: input}
+}
+
+var investigateFlag = flag.String(investigate.RequestFlag, "", "used by the commands capsize why, debug and repro to replay a run of this test")
+
+// serveInvestigation replays a stored run of the test if the command line has started this process for that. Then t ends here.
+func serveInvestigation(t testing.TB, test harness.Test) {
+	if *investigateFlag == "" {
+		return
+	}
+
+	test.Log = nil
+	if err := investigate.ServeDelegated(t.Context(), *investigateFlag, investigate.Subject{Test: test, Child: childOf(t, test)}); err != nil {
+		t.Fatal(err)
+	}
+
+	// The binary would print PASS, which the user could mistake for a verdict.
+	if discard, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0); err == nil {
+		os.Stdout = discard
+	}
+	t.SkipNow()
+}
 
 // recordVirtual records the test if this process was started for that. Then t ends here.
 func recordVirtual(t testing.TB, test harness.Test, open func(harness.Test) harness.Test) {

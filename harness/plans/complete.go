@@ -30,6 +30,11 @@ const simulatedServerRate = 100
 func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	p.Program = "" // it is about an earlier run
 	p.Roles = c.withExactTargets(p.Roles)
+	regionNodes := 0
+	if len(p.Roles) == 0 { // roles have their own sizes
+		regionNodes = p.regions().Nodes()
+	}
+	p.Nodes = cmp.Or(p.Nodes, regionNodes)
 	target, err := c.TargetOf(p)
 	if err != nil {
 		return p, p, err
@@ -57,6 +62,8 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 		usual.Rate = cmp.Or(usual.Rate, simulatedServerRate)
 	}
 	usual = usual.Under(fallback)
+	usual.Nodes = cmp.Or(regionNodes, usual.Nodes)
+	usual.OpTimeout += p.regions().Allowance()
 	usual.Concurrency = c.usualConcurrency(p, usual)
 	p = p.Under(usual)
 	if p.Env, err = c.environ(p); err != nil {

@@ -215,6 +215,9 @@ func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err
 		p.Given = map[string]bool{}
 	}
 	p.Given[key.Value] = true
+	if _, err := harness.ParseRegions(p.Regions); err != nil && key.Value == "regions" {
+		return f.errorf(value, "%v", err).Try("regions: " + exampleRegions)
+	}
 	if p.Expect != "" && p.Expect != "violation" {
 		return f.errorf(value, `invalid value %q for expect: must be "violation"`, p.Expect)
 	}

@@ -71,6 +71,7 @@ type Plan struct {
 	Without       []string       `yaml:"without,omitempty"` // operations of the workload to leave out
 	Nemesis       string         `yaml:"nemesis,omitempty"`
 	Nodes         int            `yaml:"nodes,omitempty"`
+	Regions       string         `yaml:"regions,omitempty"`     // as in "2+2+1:70ms"
 	Concurrency   string         `yaml:"concurrency,omitempty"` // "10" or "2n"
 	Rate          float64        `yaml:"rate"`
 	Keys          int            `yaml:"keys"`

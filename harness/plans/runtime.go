@@ -40,11 +40,14 @@ func (c Parts) runsIn(target harness.Target, runtime string) error {
 // supportsFaults returns an error if the target is known not to support a fault of the test in its runtime. The advice names the
 // target's runtimes that do.
 func (c Parts) supportsFaults(test harness.Test) error {
+	lanes, err := harness.Plan(test)
+	if err := c.checkRegionFaults(test, slices.Concat(lanes...)); err != nil {
+		return err
+	}
 	prototype := harness.AboutOf(test.Target).Prototype
 	if prototype == nil {
 		return nil
 	}
-	lanes, err := harness.Plan(test)
 	if err != nil {
 		return err
 	}

@@ -34,6 +34,9 @@ const (
 func (p Plan) Size() string {
 	parts := []string{harness.Counted(len(p.Schedule), "fault"), harness.Counted(p.totalNodes(), "node"),
 		harness.Counted(p.Clients(), "client")}
+	if count := len(p.regions().Sizes); count > 0 {
+		parts[1] += " in " + harness.Counted(count, "region")
+	}
 	if p.Keys > 0 {
 		parts = append(parts, harness.Counted(p.Keys, "key"))
 	}
@@ -72,7 +75,7 @@ func (p Plan) Boldest(res harness.Results) []Smaller {
 	if p.Runtime == harness.VirtualRuntime && cut.TimeLimit < p.TimeLimit {
 		all = append(all, Smaller{p.until(cut.TimeLimit), "time limit " + harness.HowLong(cut.TimeLimit)})
 	}
-	return withConsistentUpgrades(all)
+	return withConsistentUpgrades(p.fitRegions(all))
 }
 
 // tidy rounds the times of the faults, so that people can read them.
@@ -182,6 +185,9 @@ func (p Plan) Smaller() []Smaller {
 		delete(usual, name)
 		add("default tuning for "+name, func(q *Plan) { q.Tuning = usual.String() })
 	}
+	if p.regions().Nodes() > 0 {
+		add("no regions", func(q *Plan) { q.Regions = "" })
+	}
 	node := "node"
 	if i := slices.IndexFunc(p.Roles, Role.Speaks); i >= 0 {
 		node = p.Roles[i].Name + " node"
@@ -201,7 +207,7 @@ func (p Plan) Smaller() []Smaller {
 	for _, n := range keys {
 		add(harness.Counted(n, "key"), func(q *Plan) { q.Keys = n })
 	}
-	return withConsistentUpgrades(all)
+	return withConsistentUpgrades(p.fitRegions(all))
 }
 
 // shorter returns plans that take less time.

@@ -29,12 +29,18 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 	if err := c.runsIn(target, p.Runtime); err != nil {
 		return harness.Test{}, err
 	}
+	if err := c.checkRegions(p, target); err != nil {
+		return harness.Test{}, err
+	}
 	if p.Nodes < 1 {
 		return harness.Test{}, advice.Refuse("invalid node count %d: a cluster needs at least 1 node", p.Nodes)
 	}
 	if most := mostNodes(p.Runtime); p.totalNodes() > most {
-		return harness.Test{}, advice.Refuse("too many nodes (%d): the limit for this host and runtime is %d", p.totalNodes(), most).
-			Try(c.set("nodes", "5"))
+		do := c.set("nodes", "5")
+		if p.regions().Nodes() > 0 {
+			do = c.set("regions", exampleRegions)
+		}
+		return harness.Test{}, advice.Refuse("too many nodes (%d): the limit for this host and runtime is %d", p.totalNodes(), most).Try(do)
 	}
 	clients, ok := parseConcurrency(p.Concurrency, p.Nodes)
 	if !ok {
@@ -60,7 +66,7 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 		Require: need, Target: target, Workload: workload, Nodes: p.totalNodes(), Concurrency: clients, Rate: p.Rate, Keys: p.Keys,
 		TimeLimit: p.TimeLimit, OpTimeout: p.OpTimeout, Seed: *p.Seed, FailFast: p.FailFast, Plan: p.Nemesis,
 		Runtime: p.Runtime, Image: p.Image, Env: p.Env, StartTimeout: p.StartTimeout, Tuning: tuning,
-		Without: p.Without, NoContract: p.NoContract, Retention: p.Retention,
+		Without: p.Without, NoContract: p.NoContract, Retention: p.Retention, Regions: p.regions(),
 	}
 	if err := c.addFaults(p, &test); err != nil {
 		return test, err

@@ -83,23 +83,22 @@ func TestEveryPageInABrowser(t *testing.T) {
 	browser := startBrowser(t)
 	foreign := violation(400)
 	foreign.Info, foreign.Folder = harness.RunInfo{}, ""
-	compared := &Compared{Target: "raft/local-reads"}
-	compared.Add(violation(400))
-	comparison := Comparison{Targets: []*Compared{compared}}
-	comparison.Finish()
+	comparison := everyTradeoff()
 	page := func(in Input) func(io.Writer) error { return func(w io.Writer) error { return HTML(w, in) } }
 	for name, c := range map[string]struct {
 		render func(io.Writer) error
 		seen   string // without scrolling
 	}{
 		"violation":    {page(violation(400)), "n3 returned 9 for r7"},
+		"explained":    {page(withExplanation(violation(400))), "Why: stale read"},
+		"many nodes":   {page(inLargeCluster(withExplanation(violation(400)))), "Why: stale read"},
 		"transactions": {page(skewed()), "append 3 to y"},
 		"allowed":      {page(allowed(400)), "n3 returned 9 for r7"},
 		"valid":        {page(fixtureOf(400)), "Responses by client"},
 		"unknown":      {page(vacuous(400)), "? Unknown"},
 		"error":        {page(broken(400)), "! Error"},
 		"elsewhere":    {page(foreign), "n3 returned 9 for r7"},
-		"comparison":   {comparison.HTML, "raft/local-reads"},
+		"comparison":   {comparison.HTML, "Availability to all clients"},
 		"night":        {func(w io.Writer) error { return NightHTML(w, aNight("")) }, "Regression in db"},
 		"hostile":      {page(poisoned(strings.Join(hostile()[:5], " "))), "Violation"},
 	} {
@@ -131,10 +130,7 @@ func TestEveryPageInABrowser(t *testing.T) {
 // TestPagesOnPaper: what a screen folds or scrolls is printed whole, and in dark ink also where the screen is dark.
 func TestPagesOnPaper(t *testing.T) {
 	browser := startBrowser(t)
-	compared := &Compared{Target: "raft/local-reads"}
-	compared.Add(violation(400))
-	comparison := Comparison{Targets: []*Compared{compared}}
-	comparison.Finish()
+	comparison := everyTradeoff()
 	var others [2]strings.Builder
 	if err := errors.Join(comparison.HTML(&others[0]), NightHTML(&others[1], aNight(""))); err != nil {
 		t.Fatal(err)
@@ -148,7 +144,7 @@ func TestPagesOnPaper(t *testing.T) {
 			}
 			if lost := evaluate[[]string](page, `[
 				...[...document.querySelectorAll(".scroll, pre, #log")].filter(e => e.scrollWidth > e.clientWidth + 1 || e.scrollHeight > e.clientHeight + 1),
-				...[...document.querySelectorAll("details > :is(p, ul, dl, div)")].filter(e => !e.checkVisibility()),
+				...[...document.querySelectorAll("details > :is(p, ul, dl, div):not(.scripted)")].filter(e => !e.checkVisibility()),
 			].map(e => e.textContent.slice(0, 80))`); len(lost) > 0 {
 				t.Errorf("%s: these are cut or folded: %q", name, lost)
 			}

@@ -24,6 +24,7 @@ type pageData struct {
 	First          int     // the ID of the story that the page begins with
 	Wrong          int     // operations, with those that have no story
 	End, Low, High float64 // of the axes, in milliseconds
+	Allowance      float64 `json:",omitempty"` // see harness.Regions.Allowance
 	Strips         []strip
 	Clients        int          // 0 if each process is one
 	Windows        [][2]float64 // in which Calls lacks nothing
@@ -38,6 +39,7 @@ type pageData struct {
 // dataOf returns the data of the script as JSON, deflated, in base64.
 func dataOf(in Input, p *page) string {
 	d := pageData{Stories: p.Stories, First: p.Story.ID, End: milliseconds(loadLength(in)), Clients: in.Info.Concurrency}
+	d.Allowance = milliseconds(in.Info.Regions.Allowance())
 	wrong := in.Results.WrongOps()
 	d.Wrong = len(wrong)
 	if p.Heat == nil {

@@ -47,7 +47,8 @@ func TestComparison(t *testing.T) {
 	if want := []string{"sound", "again", "stale", "lossy", "hollow", "mute"}; !slices.Equal(order, want) {
 		t.Errorf("the order is %v, expected %v", order, want)
 	}
-	if sound.Runs != 4 || len(sound.Errors) != 1 || sound.BadRuns != 0 || stale.BadRuns != 3 || lossy.LostWrites != 3 || lossy.Lost != 9 {
+	if sound.Runs != 4 || len(sound.Errors) != 1 || sound.BadRuns != 0 || stale.BadRuns != 3 || lossy.LostWrites != 3 || lossy.Lost != 9 ||
+		lossy.Finding != "9 of 717 acknowledged writes were lost" {
 		t.Errorf("%+v\n%+v\n%+v", sound, stale, lossy)
 	}
 	if !slices.Equal(sound.Equal, []string{"again"}) || len(stale.Equal) > 0 {
@@ -57,7 +58,7 @@ func TestComparison(t *testing.T) {
 		t.Errorf("the needs are %v %v, %v, and %v %v", sound.Needs, sound.Open, stale.Needs, hollow.Needs, hollow.Open)
 	}
 	for name, render := range map[string]func(*strings.Builder) error{
-		"text":     func(b *strings.Builder) error { return c.Text(b, TextOptions{}) },
+		"text":     func(b *strings.Builder) error { return c.Text(b, TextOptions{Full: true}) },
 		"markdown": func(b *strings.Builder) error { return c.Markdown(b) },
 		"page":     func(b *strings.Builder) error { return c.HTML(b) },
 	} {
@@ -65,8 +66,8 @@ func TestComparison(t *testing.T) {
 		if err := render(&b); err != nil {
 			t.Fatal(err)
 		}
-		for _, want := range []string{"sound", "9 of 717 acknowledged writes were lost", "No run completed", "?"} {
-			if !strings.Contains(b.String(), want) {
+		for _, want := range []string{"sound", "3 of 239 acknowledged writes were lost", "No run completed", "?"} {
+			if !strings.Contains(strings.Join(strings.Fields(b.String()), " "), want) {
 				t.Errorf("the %s does not say %q:\n%s", name, want, b.String())
 			}
 		}

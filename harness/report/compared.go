@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // Compared is one target of a comparison. Shares are of the clients' time while the network was cut. All figures are of
@@ -47,18 +46,35 @@ type Compared struct {
 	CouldBeBad float64 `json:"could_be_bad,omitempty"`
 	Cost
 
-	kinds     [2][2]tally  // of the reads and of the writes: on the side that was cut off, and on the other
-	silent    [2][]float64 // the shares of each measured run, the same
-	wrong     []float64    // of each measured run
-	writes    []float64    // the median latency in each measured run
-	runs      []Input
-	measured  []Input          // the conclusive runs
-	shown     Input            // the worst run, or the middle one if none was bad
-	told      *harness.Finding // the one that Finding is about
-	toldTrial Trial            // the further run that it is of, or ""
-	trials    []trialResult
-	standings map[string]standing
-	hasRoles  bool
+	// Tradeoff says what the target kept and what it gave up.
+	Tradeoff string `json:"tradeoff"`
+	// Available says whether the target met the availability need of the comparison. It is nil if no run measured that.
+	Available *bool `json:"available,omitempty"`
+	// Metrics has the numbers that the reports show. Unlike the totals above, each comes from one run: the run with the median
+	// value, or for writes_lost, the worst run.
+	Metrics map[string]Reading `json:"metrics,omitempty"`
+	// Regions has the latencies in the run of the metric write_latency.
+	Regions []harness.RegionResult `json:"regions,omitempty"`
+	// Overrides lists the settings that differ from the vendor's defaults.
+	Overrides []harness.Override `json:"overrides,omitempty"`
+	// Conditions says how this target was tested, as far as that differs from the other targets.
+	Conditions   string           `json:"conditions,omitempty"`
+	TrialFolders map[Trial]string `json:"additional_runs,omitempty"`
+
+	kinds      [2][2]tally  // of the reads and of the writes: on the side that was cut off, and on the other
+	silent     [2][]float64 // the shares of each measured run, the same
+	wrong      []float64    // of each measured run
+	writes     []float64    // the median latency in each measured run
+	runs       []Input
+	measured   []Input          // the conclusive runs
+	shown      Input            // the worst run, or the middle one if none was bad
+	told       *harness.Finding // the one that Finding is about
+	toldTrial  Trial            // the further run that it is of, or ""
+	toldFolder string
+	tradeoff   tradeoff
+	trials     []trialResult
+	standings  map[string]standing
+	hasRoles   bool
 }
 
 // versionText returns the version of the target's server. With roles, that is the version of a datastore behind the target.
@@ -75,9 +91,10 @@ func (c *Compared) Add(in Input) {
 	r := in.Results
 	c.Folders, c.Versions = append(c.Folders, in.Folder), in.Info.Versions
 	c.hasRoles = len(in.Info.Roles) > 0
-	if r.Error != "" || len(struckFaults(r.Faults)) == 0 {
+	hadFaults := len(struckFaults(r.Faults)) > 0 || isFaultless(in)
+	if r.Error != "" || !hadFaults && len(r.Findings) == 0 {
 		first, _, _ := strings.Cut(r.Error, "\n")
-		c.Errors = append(c.Errors, cmp.Or(sentence(first), "no partition was injected: "+sentence(r.Reason)))
+		c.Errors = append(c.Errors, cmp.Or(sentence(first), "no fault was injected: "+sentence(r.Reason)))
 		return
 	}
 
@@ -95,21 +112,24 @@ func (c *Compared) Add(in Input) {
 	if r.Verdict == harness.Unknown {
 		c.Hollow = append(c.Hollow, sentence(r.Reason))
 	}
-	if conclusive(r) {
+	if conclusive(r) && hadFaults && !in.Info.StoppedAtViolation {
 		c.measure(in)
 	}
 }
 
+// isFaultless reports whether a run was meant to have no faults.
+func isFaultless(in Input) bool { return in.Info.Nemesis == "none" }
+
 // measure adds the availability and the latency of a run.
 func (c *Compared) measure(in Input) {
 	c.measured = append(c.measured, in)
-	kinds := during(in, struckFaults(in.Results.Faults)[0])
+	kinds := during(in, measuredFaults(in))
 	both := sum(slices.Concat(kinds[0][:], kinds[1][:])...)
 	for i := range kinds {
 		c.kinds[i] = [2]tally{sum(c.kinds[i][0], kinds[i][0]), sum(c.kinds[i][1], kinds[i][1])}
 		c.silent[i] = append(c.silent[i], value(sum(kinds[i][:]...).share(harness.NoAnswer)))
 	}
-	c.wrong, c.writes = append(c.wrong, value(both.share(harness.WrongAnswer))), append(c.writes, latency(in, 1, 0.5))
+	c.wrong, c.writes = append(c.wrong, value(both.share(harness.WrongAnswer))), append(c.writes, latency(in, 1).P50)
 
 	all := sum(slices.Concat(c.kinds[0][:], c.kinds[1][:])...)
 	c.NoAnswer, c.Wrong, c.WriteP50 = all.share(harness.NoAnswer), all.share(harness.WrongAnswer), median(c.writes)
@@ -118,32 +138,9 @@ func (c *Compared) measure(in Input) {
 
 func promised(f harness.Finding) bool { return f.Promised }
 
-func losesData(f harness.Finding) bool { return f.Breaks([]harness.Guarantee{harness.Durable}) != "" }
-
-// lossFindings returns the findings that count the lost writes of a run. Others that break durability, such as lost
-// updates, may be about the same writes, so they count only if there are no others.
-func lossFindings(r harness.Results) []harness.Finding {
-	var direct, indirect []harness.Finding
-	for _, f := range r.Findings {
-		if f.Guarantee == harness.Durable {
-			direct = append(direct, f)
-		} else if losesData(f) {
-			indirect = append(indirect, f)
-		}
-	}
-	if len(direct) > 0 {
-		return direct
-	}
-	return indirect
-}
-
 // countLost adds the lost writes of a run, and those that were acknowledged.
 func (c *Compared) countLost(in Input) {
-	lost := 0
-	for _, f := range lossFindings(in.Results) {
-		lost += lostBy(f, in.History)
-		c.AtLeast = c.AtLeast || f.AtLeast
-	}
+	lost, atLeast := lostWrites(in)
 	if lost == 0 && !conclusive(in.Results) {
 		return // it does not show that its writes survived
 	}
@@ -152,33 +149,15 @@ func (c *Compared) countLost(in Input) {
 		c.LostWrites++
 	}
 	c.Lost += lost
-	phrases := phrasebook(in.Results.Phrases)
-	for i := range in.History.Pairs {
-		if p := &in.History.Pairs[i]; p.Outcome == history.OK && !p.OnlyReads() && !phrases.fetches(p.F) {
-			c.Acknowledged++
-		}
-	}
-}
-
-// lostBy returns how many writes a finding shows to be lost. All the wrong reads of one key may have missed the same one.
-func lostBy(f harness.Finding, h history.History) int {
-	lost, read := f.Count, map[string]bool{}
-	for _, index := range f.Wrong {
-		if p := h.Find(index); p != nil && p.OnlyReads() {
-			if read[p.Key] {
-				lost--
-			}
-			read[p.Key] = true
-		}
-	}
-	return lost
+	c.AtLeast = c.AtLeast || atLeast
+	c.Acknowledged += acknowledgedWrites(in)
 }
 
 // choose sets the run that is shown, and the finding.
 func (c *Compared) choose() {
 	switch {
 	case c.BadRuns > 0:
-		c.shown = slices.MaxFunc(c.runs, func(a, b Input) int { return slices.Compare(severityOf(a.Results), severityOf(b.Results)) })
+		c.shown = slices.MaxFunc(c.runs, func(a, b Input) int { return slices.Compare(severityOf(a), severityOf(b)) })
 	case len(c.measured) > 0:
 		middle := slices.Index(c.silent[1], median(c.silent[1]))
 		c.shown = c.measured[middle]
@@ -197,7 +176,9 @@ func (c *Compared) choose() {
 }
 
 // severityOf returns the keys by which runs are ordered from the best to the worst.
-func severityOf(r harness.Results) []int {
+func severityOf(in Input) []int {
+	r := in.Results
+	lost, _ := lostWrites(in)
 	brokenPromise, wrong := 0, 0
 	for _, f := range r.Findings {
 		wrong += f.Count
@@ -205,7 +186,7 @@ func severityOf(r harness.Results) []int {
 			brokenPromise = 1
 		}
 	}
-	return []int{brokenPromise, len(r.Findings), wrong}
+	return []int{brokenPromise, lost, len(r.Findings), wrong}
 }
 
 // chooseFinding sets what the row says first: a promise that a partition broke, or else lost writes, or else the worst
@@ -213,18 +194,23 @@ func severityOf(r harness.Results) []int {
 func (c *Compared) chooseFinding() {
 	if c.BadRuns == 0 {
 		if t := c.decisiveTrial(); t != nil {
-			c.told, c.toldTrial, c.Finding = t.finding, t.kind, t.title()+": "+t.text
+			c.told = &t.anomaly.Finding
+			c.toldTrial = t.kind
+			c.toldFolder = t.folder
+			c.Finding = t.title() + ": " + t.text
 		}
 		return
 	}
 
 	findings := c.shown.Results.Findings
 	c.told = &findings[max(slices.IndexFunc(findings, promised), 0)]
+	c.toldFolder = c.shown.Folder
 	c.Finding = cmp.Or(upper(sentence(c.told.Summary)), clean(c.told.Name, 60))
 	for _, in := range c.runs {
 		if lost := lossFindings(in.Results); len(lost) > 0 && (lost[0].Promised || !c.told.Promised) {
 			c.told = &lost[0]
-			c.Finding = fmt.Sprintf("%s of %s acknowledged writes were lost", c.lostText(), harness.Number(c.Acknowledged))
+			c.toldFolder = c.Metrics[metricLost].Folder
+			c.Finding = fmt.Sprintf("%s of %s acknowledged writes were lost", countText(c.Lost, c.AtLeast), harness.Number(c.Acknowledged))
 			return
 		}
 	}

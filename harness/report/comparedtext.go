@@ -3,20 +3,11 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 )
-
-// lostText counts the lost writes.
-func (c *Compared) lostText() string {
-	if c.AtLeast {
-		return "≥" + harness.Number(c.Lost)
-	}
-	return harness.Number(c.Lost)
-}
 
 // story says in one sentence what was wrong, and in how many runs.
 func (c *Compared) story() string {
@@ -24,14 +15,12 @@ func (c *Compared) story() string {
 	case c.Runs == 0:
 		return "No run completed"
 	case c.Lost > 0 && losesData(*c.told):
-		text := fmt.Sprintf("%s, in %d of %s", c.Finding, c.LostWrites, harness.Counted(c.Runs, "run"))
+		worst := c.Metrics[metricLost]
+		lost := worst.Text + " " + worst.Detail + " acknowledged writes were lost"
 		if c.Runs == 1 {
-			text = "In the only run, " + c.Finding
+			return "In the only run, " + lost
 		}
-		if c.LostOverMS > 0 {
-			text += ", within a window of up to " + span(c.LostOverMS)
-		}
-		return text
+		return fmt.Sprintf("Writes were lost in %d of %s. In the worst run, %s", c.LostWrites, harness.Counted(c.Runs, "run"), lost)
 	case c.BadRuns > 0 && c.Runs == 1:
 		return "In the only run, " + lower(c.Finding)
 	case c.BadRuns > 0:
@@ -62,14 +51,11 @@ func (c *Compared) notes() []string {
 	for _, e := range c.shown.Results.Exclusions {
 		notes = append(notes, "This target's promises do not cover "+clean(e.String(), 60))
 	}
-	if i := slices.IndexFunc(c.runs, func(in Input) bool { return len(in.Results.Unsimulated) > 0 }); i >= 0 {
-		notes = append(notes, "In simulation, "+clean(c.runs[i].Results.Unsimulated[0].Text, 300))
+	if note := c.unsimulatedNote(); note != "" {
+		notes = append(notes, note)
 	}
 	if i := slices.IndexFunc(c.runs, func(in Input) bool { return len(in.Results.LeftOut) > 0 }); i >= 0 {
 		notes = append(notes, upper(clean(c.runs[i].Results.LeftOut.String(), 200)))
-	}
-	if c.Aborted > 0 {
-		notes = append(notes, harness.Percent(c.Aborted)+" of the operations were aborted because of conflicts")
 	}
 	if n := len(c.Errors); n > 0 {
 		notes = append(notes, fmt.Sprintf("%s failed: %s", harness.Counted(n, "run"), c.Errors[0]))
@@ -79,9 +65,17 @@ func (c *Compared) notes() []string {
 			harness.Counted(len(left), "inconclusive run"), whyInconclusive(left[0].Results)))
 	}
 	if len(c.Equal) > 0 {
-		notes = append(notes, "This target's results are statistically indistinguishable from those of "+strings.Join(c.Equal, ", "))
+		notes = append(notes, "This target's results are statistically indistinguishable from those of "+clean(strings.Join(c.Equal, ", "), longestLine))
 	}
 	return notes
+}
+
+func (c *Compared) unsimulatedNote() string {
+	at := slices.IndexFunc(c.runs, func(in Input) bool { return len(in.Results.Unsimulated) > 0 })
+	if at < 0 {
+		return ""
+	}
+	return "In simulation, " + clean(c.runs[at].Results.Unsimulated[0].Text, 300)
 }
 
 // label says what a finding means for the vendor. It is documented only if a page describes it.
@@ -107,45 +101,4 @@ func (c *Compared) mark() string {
 		return "○"
 	}
 	return "✓"
-}
-
-// group is a heading of a comparison. The best come first.
-type group int
-
-const (
-	meetsNeeds group = iota
-	neverWrong
-	notSeen
-	missesNeeds
-	givesWrong
-	losesWrites
-	noVerdict
-	didNotRun
-)
-
-var groupNames = [...]string{
-	"Met your requirements", "No anomalies", "No violation seen, but not promised", "Did not meet your requirements",
-	"Returned incorrect results", "Lost acknowledged writes", "No verdict", "Did not run",
-}
-
-func (c *Compared) group(required bool) group {
-	switch {
-	case c.Runs == 0:
-		return didNotRun
-	case required && slices.Contains(slices.Collect(maps.Values(c.Needs)), false):
-		return missesNeeds
-	case required && len(c.Open) > 0:
-		return noVerdict
-	case required && len(c.Unpromised) > 0:
-		return notSeen
-	case required:
-		return meetsNeeds
-	case c.Lost > 0:
-		return losesWrites
-	case c.BadRuns > 0:
-		return givesWrong
-	case len(c.Hollow) == c.Runs:
-		return noVerdict
-	}
-	return neverWrong
 }

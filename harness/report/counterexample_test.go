@@ -84,7 +84,7 @@ func TestShortenedListsShowWhatMatters(t *testing.T) {
 				txn(step("r", "y", []int64{}), step("append", "x", int64(117)))),
 		},
 	} {
-		drawn := draw(f, harness.Results{}, 74, maxTextOps, style{})
+		drawn := draw(f, harness.Results{}, nil, 74, maxTextOps, style{})
 		text := strings.Map(func(r rune) rune {
 			if strings.ContainsRune("├─┤ \n", r) {
 				return -1
@@ -117,7 +117,7 @@ func TestDrawnOpsKeepWhatIsNamed(t *testing.T) {
 func TestRowsNameTheirKeysIfThereAreSeveral(t *testing.T) {
 	ops := inTurn(harness.OpResult{F: "push", Input: int64(1)}, harness.OpResult{F: "read"})
 	ops[1].Key = "k1"
-	rows, _ := storyOf(harness.Finding{Ops: ops, Impossible: -1}, harness.Results{}, maxDrawnOps)
+	rows, _ := storyOf(harness.Finding{Ops: ops, Impossible: -1}, harness.Results{}, nil, maxDrawnOps)
 	if rows[0].Text != "n1 acknowledged push 1 on key k0" || rows[1].Text != "n2 returned no value for k1" {
 		t.Errorf("the rows are %+v", rows)
 	}

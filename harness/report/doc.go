@@ -16,7 +16,9 @@
 //   - phrases.go: descriptions of single operations, built from the datatype's [harness.Phrase] values
 //   - stories.go, calls.go: the remaining timelines and the nearby operations, which run.js displays on demand
 //   - clients.go: the charts of responses by client and of latency
-//   - compare.go, compared.go, needs.go, trials.go, tally.go, cost.go: comparisons
+//   - why.go, sequence*.go: the conclusions of `capsize why`, and their sequence diagram
+//   - metrics*.go, tally.go, losses.go: the numbers that a run contributes to a comparison
+//   - compare*.go, needs.go, trials.go, cost.go: comparisons; tradeoff*.go: their headline and picture
 //   - night*.go: nightly runs
 //   - runs.go: the summary of many runs that differ only in their seeds
 //   - facts.go, rows.go: labelled sentences and table rows

@@ -7,13 +7,13 @@ import (
 )
 
 // draw draws the counterexample of a finding as text of at most width columns, with at most so many operations, steps of a
-// cycle, or lines of a stack. Time runs from left to right. It also shows the faults of the run that were active.
+// cycle, or lines of a stack. Time runs from left to right. It also shows the faults of the run that were active, and the rows of [leaderRows].
 //
 //	3.355 s  n1 was partitioned from n2, n3   ════════════════
 //	5.580 s  n2 acknowledged writing 12 to x  ├────┤
 //	         62 ms later                            ·······
 //	5.642 s  n1 returned 9 for x                           ├─┤
-func draw(f harness.Finding, run harness.Results, width, most int, st style) string {
+func draw(f harness.Finding, run harness.Results, leaders []storyRow, width, most int, st style) string {
 	if len(f.Ops) == 0 {
 		return stackOf(f, width, most)
 	}
@@ -27,7 +27,7 @@ func draw(f harness.Finding, run harness.Results, width, most int, st style) str
 		return b.String()
 	}
 	const narrowestBar = 12
-	rows, omitted := storyOf(f, run, most)
+	rows, omitted := storyOf(f, run, leaders, most)
 	times, texts := 0, 0
 	for _, r := range rows {
 		times, texts = max(times, cells(r.Time)), max(texts, cells(r.Text))
@@ -91,7 +91,7 @@ func (r storyRow) paint(st style) func(string) string {
 // bars has the beginning, the middle and the end of each kind of bar.
 var bars = map[rowKind][3]string{
 	answeredRow: {"├", "─", "┤"}, openRow: {"├", "┄", ">"}, struckRow: {"═", "═", "═"}, oneWayRow: {"╌", "╌", "╌"},
-	eventRow: {"•"}, gapRow: {"·", "·", "·"},
+	eventRow: {"•"}, leaderRow: {"━", "━", "━"}, gapRow: {"·", "·", "·"},
 }
 
 func (r storyRow) bar(room int) string {

@@ -9,7 +9,7 @@ import (
 
 func TestACrashIsShownWithItsStack(t *testing.T) {
 	crash := harness.Finding{Log: "panic: \x1b[31mred\n" + strings.Repeat("\tmain.go:7\n", 100)}
-	text := draw(crash, harness.Results{}, 80, maxDrawnOps, style{})
+	text := draw(crash, harness.Results{}, nil, 80, maxDrawnOps, style{})
 	if !strings.HasPrefix(text, "panic: \\x1b[31mred\n  main.go:7\n") || strings.Count(text, "\n") != maxStack {
 		t.Errorf("it is shown as\n%s", text)
 	}

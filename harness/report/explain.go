@@ -19,9 +19,10 @@ func Explain(w io.Writer, in Input, means func(name string) string, options Text
 	if text := title(in); text != "" {
 		p.line("  " + p.style.dim(clip(text, p.width-2)))
 	}
+	leaders := leadershipsOf(in.Events, in.Info.Roles)
 	for i, a := range r.Findings {
 		p.line("")
-		p.violation(i+1, a, r, means(a.Name))
+		p.violation(i+1, a, r, leaders, means(a.Name))
 	}
 	p.line("")
 	if len(r.Findings) == 0 {
@@ -86,7 +87,7 @@ func kindsOf(n int, what string) string {
 }
 
 // violation writes one violation.
-func (p *printer) violation(number int, a harness.Finding, r harness.Results, means string) {
+func (p *printer) violation(number int, a harness.Finding, r harness.Results, leaders []leadership, means string) {
 	name := fmt.Sprintf("%d. %s", number, clean(a.Name, 60))
 	if a.Key != "" {
 		name += " on key " + clean(a.Key, 40)
@@ -96,7 +97,7 @@ func (p *printer) violation(number int, a harness.Finding, r harness.Results, me
 		p.paragraph("   ", 3, p.style.plain, means)
 	}
 	p.line("")
-	p.drawing(a, r)
+	p.drawing(a, r, leaders)
 	if text := sentence(a.Explanation); text != "" {
 		p.labelled("why", text)
 	}

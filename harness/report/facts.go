@@ -84,6 +84,7 @@ func facts(in Input) []fact {
 		}
 		list = append(list, fact{"operations", text})
 	}
+	list = append(list, fact{"regions", regionsText(regionRows(r.Regions))})
 	list = append(list, fact{"downtime", sentence(r.Bounded)}, fact{"errors", sentence(r.Observable)},
 		fact{"recovery", sentence(r.Recoverable)})
 	for _, c := range r.Coverage {

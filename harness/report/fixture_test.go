@@ -132,6 +132,7 @@ func fixtureOf(ops int) Input {
 		})
 	in.Results = harness.Judge(context.Background(), harness.Recorded{Info: in.Info, History: h}, checker, harness.Budget{})
 	in.Results.Checks[0].DurationMS = 812
+	in.Events = []harness.Event{leads("n1", 2, -70), leads("n3", 3, 4600), leads("n5", 4, 11_500)}
 	return in
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/why"
 )
 
 // maxLog is how many bytes at the end of a node's log are considered.
@@ -42,6 +43,7 @@ func Gather(res harness.Results) (Input, error) {
 		return in, nil
 	}
 	in.Results.Repro = againCommand(res, in.Info)
+	in.why, _ = why.Read(folder) // a report can do without it
 	for _, node := range in.Info.Nodes {
 		if log, err := folder.NodeLogs(node, maxLog); err == nil && len(log) > 0 { // a report can do without it
 			in.Logs[node] = log

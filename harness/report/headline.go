@@ -24,6 +24,9 @@ func headline(in Input) string {
 	return upper(Brief(in.Results))
 }
 
+// Example describes the example of one of a run's findings, in a sentence with names and values.
+func Example(r harness.Results, f harness.Finding) string { return findingHeadline(f, r.Phrases) }
+
 // leaderText says whether the node of the marked operation had become the leader within a second before it.
 func leaderText(f harness.Finding) string {
 	marked, ok := markedOp(f)
@@ -128,9 +131,9 @@ func lower(s string) string {
 	return string(unicode.ToLower(first)) + s[size:]
 }
 
-// upper begins a sentence with a capital letter, unless it begins with the name of a file, such as "a.edn:3:46:".
+// upper begins a sentence with a capital letter, unless it begins with the name of a node or a file, such as "n1" or "a.edn:3:46:".
 func upper(s string) string {
-	if word, _, _ := strings.Cut(s, " "); s == "" || strings.ContainsAny(strings.TrimRight(word, ".:"), ".:/") {
+	if word, _, _ := strings.Cut(s, " "); s == "" || strings.ContainsAny(strings.TrimRight(word, ".:"), ".:/0123456789") {
 		return s
 	}
 	first, size := utf8.DecodeRuneInString(s)

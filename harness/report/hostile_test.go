@@ -72,9 +72,12 @@ func poisoned(evil string) Input {
 		p := &in.History.Pairs[i]
 		p.Key, p.F, p.Node, p.Error, p.Input, p.Output = evil, evil, evil, evil, evil, evil
 	}
+	for i := range in.Events {
+		in.Events[i].Node = evil
+	}
 	line := strings.ReplaceAll(evil, "\n", " ") + "\n" // each is a row
 	in.Logs[evil] = []byte("2026-11-23T12:37:22.9Z " + line + line)
-	return in
+	return poisonExplanation(in, evil)
 }
 
 // TestHostileStrings renders an input full of each hostile string, and checks that the reports are intact.

@@ -32,9 +32,13 @@ type page struct {
 	Mark     float64 // where it is on the time axis, in percent; 0 if it is not
 	Cycle    []cycleRow
 	Stack    string // of a crash
+	Why      *whySection
 	Heat     *heatmap
 	Clients  *clientsPicture
+	Leaders  *leaderBand
 	Figures  []fact
+	Metrics  []fact
+	Regions  []regionRow
 	LeftOut  []omissionRow
 	Next     []step
 	Commands []fact
@@ -89,7 +93,7 @@ func pageOf(in Input) page {
 	p := page{
 		Outcome: OutcomeOf(r), Target: targetName(r.Target), Setting: settingOf(in), Headline: headline(in), Clients: clientsPictureOf(in),
 		Figures: figuresOf(in), Next: nextSteps(in), Commands: pageCommands(in), Heat: heatmapOf(in), Checks: checkRows(r),
-		Setup: setupOf(in),
+		Setup: setupOf(in), Leaders: leaderBandOf(in), Why: whySectionOf(in), Metrics: metricFacts(in), Regions: regionRows(r.Regions),
 	}
 	for i := range p.Next {
 		p.Next[i].Text = upper(p.Next[i].Text)
@@ -127,6 +131,9 @@ func pageOf(in Input) page {
 	p.Data = dataOf(in, &p)
 	return p
 }
+
+// NameWidth returns the room, in characters, that the names beside the time chart need, or 0 if the default is enough.
+func (p page) NameWidth() int { return nameWidth(p.Clients, p.Leaders) }
 
 // settingOf says what was run, such as "register, 5 nodes, 30 s".
 func settingOf(in Input) string {

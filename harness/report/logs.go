@@ -34,17 +34,27 @@ type logLine struct {
 var stamp = regexp.MustCompile(`(\d{4}[-/]\d\d[-/]\d\d|\d\d [A-Z][a-z]{2} \d{4})[T ] ?(\d?\d:\d\d:\d\d(?:[.,]\d{1,9})?)(?: ?(Z|UTC|[+-]\d\d:?\d\d))?`)
 
 // troubleLogs returns one list of what all nodes logged near the stories and near faults that failed, with the first story
-// in it. about says which lines these are.
+// in it. For a valid run, it returns the lines near the first failover. about says which lines these are.
 func troubleLogs(in Input, first story, stories []story) (lines []logLine, about string) {
 	main, others := failedFaults(in.Results), momentsOf(stories)
 	for _, row := range first.Rows {
-		if row.Time != "" {
+		if row.Time != "" && row.Kind != leaderRow { // an election long ago would take the room of the anomaly's lines
 			main = append(main, row.at)
 		}
 	}
-	if slices.Sort(main); len(main) == 0 && in.Results.Verdict == harness.Valid && in.Results.Error == "" {
-		return nil, ""
+	slices.Sort(main)
+	about = "These lines were logged within two seconds of an anomaly or a failed fault injection"
+	switch {
+	case len(main) == 0 && in.Results.Verdict == harness.Valid && in.Results.Error == "":
+		about = "These lines were logged within two seconds of the first fault or of the end of its write outage"
+		main = firstFailover(in)
+		if len(main) == 0 {
+			return nil, ""
+		}
+	case len(main) == 0:
+		about = "These are the last lines of each node's log"
 	}
+
 	for _, node := range slices.Sorted(maps.Keys(in.Logs)) {
 		all := linesOf(node, in.Logs[node], logOrigin(in, in.Logs[node]))
 		for i, line := range all {
@@ -64,7 +74,7 @@ func troubleLogs(in Input, first story, stories []story) (lines []logLine, about
 		return nil, ""
 	}
 	kept := fitting(lines)
-	about = logsAbout(in.Results, len(main) > 0, len(lines)-len(kept))
+	about = logsAbout(in.Results, about, len(lines)-len(kept))
 	for _, row := range first.Rows {
 		if row.Time != "" {
 			kept = append(kept, logLine{At: row.Time, Text: row.Text, Class: map[bool]string{false: "told", true: "told bad"}[row.Bad], ms: row.at})
@@ -74,11 +84,20 @@ func troubleLogs(in Input, first story, stories []story) (lines []logLine, about
 	return kept, about
 }
 
-func logsAbout(r harness.Results, trouble bool, leftOut int) string {
-	about := "These are the last lines of each node's log"
-	if trouble {
-		about = "These lines were logged within two seconds of an anomaly or a failed fault injection"
+// firstFailover returns when the first fault began, and when the other nodes served writes again.
+func firstFailover(in Input) moments {
+	faults := measuredFaults(in)
+	if len(faults) == 0 {
+		return nil
 	}
+	f := faults[0]
+	if f.OthersWriteMS == nil {
+		return moments{f.StartMS, max(f.StartMS, healed(f, milliseconds(loadLength(in))))}
+	}
+	return moments{f.StartMS, f.StartMS + *f.OthersWriteMS}
+}
+
+func logsAbout(r harness.Results, about string, leftOut int) string {
 	if leftOut > 0 {
 		about += " (" + harness.Counted(leftOut, "more line") + " did not fit)"
 	}
@@ -143,10 +162,15 @@ func failedFaults(r harness.Results) (list moments) {
 	return list
 }
 
+// color matches the escape sequences with which servers such as NATS color their logs.
+var color = regexp.MustCompile("\x1b\\[[0-9;]*m")
+
+func withoutColors(log []byte) string { return string(color.ReplaceAll(log, nil)) }
+
 // linesOf splits a log. A line without a time has that of the line above.
 func linesOf(node string, log []byte, origin time.Time) (lines []logLine) {
 	ms := math.Inf(1)
-	for text := range strings.Lines(string(log)) {
+	for text := range strings.Lines(withoutColors(log)) {
 		if at, rest, ok := stampOf(text, origin); ok {
 			ms, text = milliseconds(at.Sub(origin)), rest
 		}

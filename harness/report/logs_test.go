@@ -58,7 +58,8 @@ func TestWhichLinesAreShown(t *testing.T) {
 		"around a violation and its fault": {violation(400), 10, true},
 		"around a fault without effect":    {vacuous(400), 14, false},
 		"the last ones after an error":     {broken(400), tailLines, false},
-		"none of a valid run":              {fixtureOf(400), 0, false},
+		"around a valid run's first fault": {fixtureOf(400), 9, false},
+		"none without faults":              {faultless(), 0, false},
 	} {
 		p := pageOf(c.in)
 		if lines := linesByNode(p); len(lines["n2"]) != c.lines || (lines[""] != nil) != c.story {

@@ -43,7 +43,7 @@ func TestTheKillThatLostAWriteIsShown(t *testing.T) {
 			t.Errorf("the text lacks %q:\n%s", want, text)
 		}
 	}
-	if strings.Contains(text, "started") || strings.Count(text, "became leader") != 1 {
+	if strings.Contains(text, "started") || strings.Count(text, "was first seen as leader") != 1 {
 		t.Errorf("events take the lines of faults:\n%s", text)
 	}
 	if when := whenText(f, in.Results.Faults); !strings.Contains(when, "fault #9 kill:one") || !strings.Contains(when, "24 more faults") {

@@ -2,7 +2,7 @@ package report
 
 import (
 	"encoding/json"
-	"slices"
+	"maps"
 	"strings"
 	"testing"
 
@@ -33,7 +33,7 @@ func forms(t *testing.T, c *Comparison) map[string]string {
 	t.Helper()
 	c.Finish()
 	var text, markdown, page strings.Builder
-	for _, err := range []error{c.Text(&text, TextOptions{}), c.Markdown(&markdown), c.HTML(&page)} {
+	for _, err := range []error{c.Text(&text, TextOptions{Full: true}), c.Markdown(&markdown), c.HTML(&page)} {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +48,7 @@ func TestOnlyAPromiseGetsATick(t *testing.T) {
 	sound.Add(held(fixtureOf(400), harness.Linearizable, harness.Linearizable))
 
 	for form, text := range forms(t, &Comparison{Targets: []*Compared{lucky}, Require: "linearizable"}) {
-		if strings.Contains(text, "✓") || strings.Contains(strings.ToLower(text), "met your requirements") ||
+		if strings.Contains(text, "✓") || !strings.Contains(text, "but without promising it") ||
 			!strings.Contains(text, "○ linearizable: not promised, but no violation seen") {
 			t.Errorf("%s: %s", form, text)
 		}
@@ -60,8 +60,7 @@ func TestOnlyAPromiseGetsATick(t *testing.T) {
 
 	both := Comparison{Targets: []*Compared{lucky, sound}, Require: "linearizable"}
 	both.Finish()
-	const want = "Under a network partition, sound met your requirements; " +
-		"lucky showed no violation, but does not promise the linearizable guarantee."
+	const want = "Under a network partition, sound stayed both correct and available; so did lucky, but without promising it."
 	if both.Answer != want || both.Targets[0] != sound || sound.needsText() != "✓ linearizable" {
 		t.Errorf("%s; first is %s; %s", both.Answer, both.Targets[0].Target, sound.needsText())
 	}
@@ -110,11 +109,11 @@ func TestNoFigureComesFromAnInconclusiveRun(t *testing.T) {
 	}
 	(&Comparison{Targets: []*Compared{alone, mixed, onlyInconclusive}}).Finish()
 
-	if !slices.Equal(mixed.figures(), alone.figures()) || *mixed.NoAnswer != *alone.NoAnswer || mixed.Rate != 0 {
-		t.Errorf("%v and %v ops/s with an inconclusive run, %v without", mixed.figures(), mixed.Rate, alone.figures())
+	if !maps.Equal(mixed.Metrics, alone.Metrics) || *mixed.NoAnswer != *alone.NoAnswer || mixed.Rate != 0 {
+		t.Errorf("%v and %v ops/s with an inconclusive run, %v without", mixed.Metrics, mixed.Rate, alone.Metrics)
 	}
-	if slices.ContainsFunc(onlyInconclusive.figures(), func(f figure) bool { return f.Value != "–" }) || onlyInconclusive.NoAnswer != nil {
-		t.Errorf("%v", onlyInconclusive.figures())
+	if len(onlyInconclusive.Metrics) > 0 || onlyInconclusive.NoAnswer != nil {
+		t.Errorf("%v", onlyInconclusive.Metrics)
 	}
 	if alone.AddFlatOut(fixtureOf(400)); alone.Rate == 0 {
 		t.Error("a conclusive run gives no throughput")
@@ -130,7 +129,7 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 	down.Results.Verdict = harness.Invalid
 	down.Results.Findings = []harness.Finding{{Guarantee: harness.Recovers, Promised: true, Summary: "no call succeeded"}}
 
-	const passes, fails, open = "kv met your requirements", "no target met your requirements", "there is no verdict for kv"
+	const passes, fails, open = "kv stayed both correct and available", "no target stayed both correct and available", "there is no verdict for kv"
 	for name, c := range map[string]struct {
 		kind                Trial
 		run                 Input
@@ -140,9 +139,9 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 		"unpromised loss":  {PowerLoss, lossy(), "✗ durable", "△ Not promised. With power loss: 3 writes were lost", fails},
 		"documented loss":  {PowerLoss, excused, "✗ durable", "△ As documented. With power loss: 3 writes were lost", fails},
 		"broken promise":   {PowerLoss, brokenPromise, "✗ durable", "✗ Broken promise. With power loss: 3 writes were lost", fails},
-		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no writes lost", "kv showed no violation, but does not promise the durable guarantee"},
+		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no writes lost", passes + ", but without promising it"},
 		"inconclusive":     {PowerLoss, vacuous(400), "? durable", "With power loss: inconclusive (0 of 1 key could be read", open},
-		"no final read":    {PowerLoss, down, "? durable", "With power loss: no call succeeded", open},
+		"no final read":    {PowerLoss, down, "? durable", "With power loss: no call succeeded", fails},
 		"lost in restart":  {Restart, lossy(), "✗ durable", "With a leader restart: 3 writes were lost", fails},
 		"lost under load":  {FlatOut, lossy(), "✗ durable", "With maximum load: 3 writes were lost", fails},
 		"overloaded":       {FlatOut, vacuous(400), "✓ durable", "With maximum load: inconclusive", passes},
@@ -159,14 +158,13 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 	}
 }
 
-func TestTheAnswerSaysWhatWasNotTestedAndWhatWasGivenUp(t *testing.T) {
+func TestTheAnswerSaysWhatWasNotTested(t *testing.T) {
 	in := held(fixtureOf(400), harness.Durable, harness.Durable)
-	in.Results.Faults[0].OthersWriteMS = nil
 	target := &Compared{Target: "kv"}
 	target.Add(in)
 	target.SkipTrial(PowerLoss, "its disk is not simulated")
 	for form, text := range forms(t, &Comparison{Targets: []*Compared{target}, Require: "durable", For: "queues"}) {
-		for _, want := range []string{"not tested with power loss", "its disk is not simulated", "The majority side of kv stopped accepting writes"} {
+		for _, want := range []string{"not tested with power loss", "its disk is not simulated"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("the %s lacks %q: %s", form, want, text)
 			}

@@ -153,6 +153,9 @@ func commands(in Input) []fact {
 	if len(in.Results.Findings)+len(in.Results.Unconfirmed) > 0 {
 		list = append(list, fact{"explain", command("capsize explain " + runName(in) + in.CheckFlags)})
 	}
+	if len(in.Results.Findings) > 0 && canInvestigate(in) {
+		list = append(list, fact{"why", whyCommand(in)})
+	}
 	if in.Results.Ops.Total > 0 && runName(in) != "RUN" {
 		check := "capsize check " + runName(in) + in.CheckFlags
 		if check != in.Results.Repro {
@@ -168,6 +171,10 @@ const (
 	toCount  = "Measure how often it recurs"
 	toShrink = "Find the smallest failing run"
 	toBisect = "Find the first bad commit"
+
+	toFindCause = "Find what causes it"
+	toDebug     = "Watch it in a debugger"
+	toTestFix   = "Test a fix"
 )
 
 func pageCommands(in Input) []fact {
@@ -176,7 +183,25 @@ func pageCommands(in Input) []fact {
 		run := runArguments(in.Folder, in.Info)
 		list = append(list, fact{toCount, command("capsize repro " + run)}, fact{toShrink, command("capsize shrink " + run)})
 	}
+	if len(in.Results.Findings) > 0 && canInvestigate(in) {
+		list = append(list, investigationCommands(in)...)
+	}
 	return given(list)
+}
+
+// canInvestigate reports whether the commands why and debug accept the run.
+func canInvestigate(in Input) bool {
+	return in.Info.Runtime == harness.VirtualRuntime && (canReplay(in) || in.Folder != "" && in.Info.GoTest != "")
+}
+
+func whyCommand(in Input) string { return command("capsize why " + runArguments(in.Folder, in.Info)) }
+
+func investigationCommands(in Input) []fact {
+	run := runArguments(in.Folder, in.Info)
+	if in.why == nil || in.why.Moment == nil {
+		return []fact{{toFindCause, whyCommand(in)}, {toDebug, command("capsize debug " + run)}}
+	}
+	return []fact{{toDebug, command(in.why.DebugCommand(run))}, {toTestFix, command("capsize repro " + run + " --futures")}}
 }
 
 // canReplay reports whether the commands repro and shrink accept the run.
@@ -190,7 +215,7 @@ func given(list []fact) []fact {
 
 // runArguments returns what a command needs to run the plan in a folder.
 func runArguments(folder string, info harness.RunInfo) string {
-	if info.Command != "" {
+	if info.Command != "" || info.GoTest != "" {
 		return shell.Path(folder) + AllowCommand
 	}
 	return shell.Path(folder)

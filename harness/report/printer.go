@@ -15,14 +15,17 @@ type printer struct {
 	width   int
 	drawn   int // see draw
 	faults  int // the most faults in a timeline; 0 means all
+	leaders int // see leaderRows
 	style   style
 	program string
 	page    string
+
+	leaderLines int // written so far; they do not displace the table of unavailability
 }
 
 func newPrinter(options TextOptions) *printer {
 	p := &printer{width: max(60, options.Width), drawn: maxDrawnOps, style: style{on: options.Color}, program: cmp.Or(options.Program, Program()),
-		page: options.Page}
+		page: options.Page, leaders: maxExampleLeaders}
 	if options.Width == 0 {
 		p.width = 80
 	}

@@ -44,7 +44,7 @@ func goRun(build *debug.BuildInfo) string {
 
 // advised matches a command in a text, unless it has a path. Texts name the program capsize, so that they can be stored and
 // compared.
-var advised = regexp.MustCompile(`(^|[^/\w-])capsize (--help|(run|demo|compare|nightly|merge|repro|shrink|check|explain|power|export|` +
+var advised = regexp.MustCompile(`(^|[^/\w-])capsize (--help|(run|demo|compare|nightly|merge|repro|shrink|why|debug|check|explain|power|export|` +
 	`init|contract|ls|show|list|doctor|clean|version|completion)\b)`)
 
 // Advice returns a text in which the commands are as this user types them.

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/why"
 )
 
 // Input is what a report is made from. Fields may be left at their zero value; the report then says less.
@@ -24,6 +25,8 @@ type Input struct {
 	// CheckFlags has the flags with which the history was checked, quoted, each after a space. Commands that check it again
 	// need them.
 	CheckFlags string
+
+	why *why.Explanation // nil unless capsize why has analyzed the run
 }
 
 // Write writes the reports of a run to its folder, as [WriteFiles] does.

@@ -174,11 +174,11 @@ func setupOf(in Input) []fact {
 		{"planted bug", clean(info.Bug, 200)}, {"guarantees", heldTo(in.Results)},
 		{"workload", clean(info.Workload, 120)}, {"nemesis", clean(info.Nemesis, 200)}, {"nodes",
 			clean(strings.Join(info.Nodes, ", "), 200)},
-		{"clients", clients}, {"rate", rate}, {"time limit", harness.HowLong(info.TimeLimit)},
+		{"regions", clean(info.Regions.String(), 120)}, {"clients", clients}, {"rate", rate}, {"time limit", harness.HowLong(info.TimeLimit)},
 		{"operation timeout", harness.HowLong(info.OpTimeout)}, {"seed", fmt.Sprint(info.Seed)},
 	}
 	list = append(list, configurationFacts(info)...)
-	list = append(list,
+	list = append(list, fact{"non-default settings", overridesText(info.Overrides)},
 		fact{"command line", clean(commandLine(info.Argv), 1000)}, fact{"load phase", loadSpan(info)},
 		fact{"versions", mapText(withoutLibraries(info.Versions))}, fact{"host", mapText(info.Host)})
 	return given(list)

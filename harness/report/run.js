@@ -4,12 +4,14 @@ const all = selector => [...document.querySelectorAll(selector)]
 const make = (tag, textContent = '', className = '') => Object.assign(document.createElement(tag), {textContent, className})
 const clamp = (x, low, high) => Math.min(high, Math.max(low, x))
 const least = (list, by) => list.reduce((best, x) => best && by(best) <= by(x) ? best : x, null)
+const distinct = list => [...new Set(list)].sort(new Intl.Collator('en', {numeric: true}).compare)
 
 const packed = Uint8Array.from(atob($('#data').textContent.replaceAll('-', '+').replaceAll('_', '/')), c => c.charCodeAt())
 const data = await new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream('deflate'))).json()
 const stories = data.Stories ?? [], strips = data.Strips ?? [], calls = unpack(data.Calls)
 const area = $('#area'), tip = $('#tip'), brush = $('#brush')
-let story, cursor, shown = [], from = 0, to = data.End
+const logLines = all('#log tr:not(.told)')
+let story, cursor, logMoment, shown = [], from = 0, to = data.End
 
 // A call owns the time of its client until the next one.
 function unpack(c) {
@@ -65,7 +67,38 @@ function tellInLog() {
   scrollLog($('#log .bad') ?? $('#log .told'))
 }
 const lineAfter = seconds => all('#log tr').find(row => !(parseFloat(row.cells[0].textContent) <= seconds)) ?? null
-const scrollLog = row => { if (row) $('#log').scrollTop = row.offsetTop - $('#log').clientHeight / 2 }
+
+// Centres a row of the log. If the filters hide the row, it centres the next visible one.
+function scrollLog(row) {
+  if (!row) return
+  logMoment = row
+  while (row?.classList.contains('unmatched')) row = row.nextElementSibling
+  $('#log').scrollTop = row ? row.offsetTop - $('#log').clientHeight / 2 : $('#log').scrollHeight
+}
+
+// Hides the log lines that do not match the filters. The rows of the timeline stay.
+function filterLog() {
+  const node = $('#log-node').value, text = $('#log-text').value.toLowerCase()
+  let count = 0
+  for (const line of logLines) {
+    const matches = (!node || line.cells[1].textContent == node) && line.cells[2].textContent.toLowerCase().includes(text)
+    line.classList.toggle('unmatched', !matches)
+    if (matches) count++
+  }
+  const total = logLines.length + (logLines.length == 1 ? ' line' : ' lines')
+  $('#log-clear').hidden = !node && !text
+  if (!node && !text) $('#log-count').textContent = total
+  else if (count) $('#log-count').textContent = `${count} of ${total}`
+  else $('#log-count').textContent = `No match in the ${total} on this page. The complete logs may have one.`
+  scrollLog(logMoment)
+}
+
+function clearLogFilters() {
+  $('#log-node').value = ''
+  $('#log-text').value = ''
+  $('#log-text').focus()
+  filterLog()
+}
 
 // Places in the two pictures, which are 1000 wide.
 const X = t => (t - from) / (to - from) * 1000
@@ -80,6 +113,7 @@ function draw() {
   drawCalls(fine ? shown : [])
   for (const g of all('.coarse')) g.style.display = fine ? 'none' : ''
   for (const g of all('.moves')) g.setAttribute('transform', `translate(${X(0)} 0) scale(${data.End / (to - from)} 1)`)
+  $('#leaders')?.setAttribute('style', `--start:${from};--end:${to}`)
   drawTicks()
   $('#all').hidden = !closer
   $('#hint').textContent = closer && !whole
@@ -90,7 +124,7 @@ function draw() {
 }
 
 function drawCalls(some) {
-  const patience = 300, dot = 3000 / area.clientWidth
+  const patience = 300 + (data.Allowance ?? 0), dot = 3000 / area.clientWidth
   const bars = {none: '', right: '', wrong: ''}, dots = {...bars}
   for (const c of some) {
     dots[c.kind] += box(X(c.t), Y(c), dot, 3)
@@ -125,8 +159,11 @@ function showEverything() {
   zoom(0, data.End)
 }
 
+// The distance from the top of the area to the clients' lines, which are below the band of leaders.
+const stripsTop = () => ($('#strips') ?? area).getBoundingClientRect().top - area.getBoundingClientRect().top
+
 // Says what a call was; nothing for null.
-function point(call, top = call?.strip?.Y ?? 0) {
+function point(call, top = stripsTop() + (call?.strip?.Y ?? 0)) {
   cursor = call
   tip.hidden = !call
   if (!call) return
@@ -153,7 +190,9 @@ function under(x, y) {
     const far = c => Math.hypot(beside(c.t), Y(c) - below)
     return least(shown.filter(c => far(c) < 20), far)
   }
-  const strip = least(strips, s => Math.abs(s.Y + s.H / 2 - y)), own = shown.filter(c => c.strip == strip)
+  const down = y - stripsTop()
+  if ($('#leaders') && down < 0) return null
+  const strip = least(strips, s => Math.abs(s.Y + s.H / 2 - down)), own = shown.filter(c => c.strip == strip)
   const far = c => Math.max(beside(c.t), -beside(c.end), 0)
   return least(own.filter(c => c.kind == 'wrong' && far(c) < 4), far) ?? own.findLast(c => !far(c)) // a wrong answer is easily missed
 }
@@ -206,7 +245,6 @@ function followKeys() {
 
 for (const part of all('.scripted')) part.hidden = false
 if (area) {
-  const distinct = list => [...new Set(list)].sort(new Intl.Collator('en', {numeric: true}).compare)
   for (const key of distinct(calls.flatMap(c => c.keys).filter(Boolean))) $('#key').add(new Option(key, key))
   for (const client of distinct(calls.map(c => c.client))) {
     const node = strips.find(s => s.Client == client)?.Node
@@ -217,6 +255,13 @@ if (area) {
   followPointer()
   followKeys()
   draw()
+}
+if ($('#log')) {
+  for (const node of distinct(logLines.map(line => line.cells[1].textContent))) $('#log-node').add(new Option(node, node))
+  $('#log-node').onchange = filterLog
+  $('#log-text').oninput = filterLog
+  $('#log-clear').onclick = clearLogFilters
+  filterLog()
 }
 if (stories.length) {
   window.onhashchange = () => { tell(); $('h1').scrollIntoView({block: 'nearest'}) }

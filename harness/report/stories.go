@@ -22,7 +22,8 @@ type story struct {
 // [harness.MaxProofs], each finding has its share, from all over the run.
 func storiesOf(in Input) (first story, all []story) {
 	findings := in.Results.Findings[:min(len(in.Results.Findings), maxFindings)]
-	first = tell(findings[0], in.Results)
+	leaders := leadershipsOf(in.Events, in.Info.Roles)
+	first = tell(findings[0], in.Results, leaders)
 	first.Title = headline(in)
 	if cycleOf(findings[0]) != nil { // which is drawn
 		first.Why = ""
@@ -38,7 +39,7 @@ func storiesOf(in Input) (first story, all []story) {
 			examples = append(examples, f.WithExample(p, in.History, in.Events))
 		}
 		for _, e := range examples {
-			if s := tell(e, in.Results); !slices.ContainsFunc(all, func(told story) bool { return told.ID == s.ID }) {
+			if s := tell(e, in.Results, leaders); !slices.ContainsFunc(all, func(told story) bool { return told.ID == s.ID }) {
 				all = append(all, s)
 			}
 		}
@@ -48,7 +49,7 @@ func storiesOf(in Input) (first story, all []story) {
 }
 
 // tell returns the story of the example of a finding.
-func tell(f harness.Finding, r harness.Results) story {
+func tell(f harness.Finding, r harness.Results, leaders []leadership) story {
 	s := story{ID: -1, Name: clean(f.Name, 80), Title: findingHeadline(f, r.Phrases)}
 	r.Findings = []harness.Finding{f}
 	if s.Lede = judgement(r); s.Lede != "" {
@@ -68,7 +69,7 @@ func tell(f harness.Finding, r harness.Results) story {
 	if exampleText(f, r.Phrases) != "" || cycleOf(f) != nil {
 		s.Why = strings.TrimSuffix(sentence(f.Explanation), ".") + "."
 	}
-	rows, omitted := storyOf(f, r, maxDrawnOps)
+	rows, omitted := storyOf(f, r, leaderRows(f, r.Faults, leaders, maxExampleLeaders), maxDrawnOps)
 	s.ID, s.At, s.Rows, s.Brief = op.Index, op.CallMS, rows, clipSentences(cmp.Or(s.Why, s.Title), 240)
 	if omitted > 0 {
 		s.Why += " " + omittedText(omitted) + "."

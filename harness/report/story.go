@@ -33,6 +33,7 @@ const (
 	struckRow   rowKind = "fault"
 	oneWayRow   rowKind = "fault way"
 	eventRow    rowKind = "event"
+	leaderRow   rowKind = "leader"
 	gapRow      rowKind = "gap"
 )
 
@@ -40,8 +41,8 @@ const (
 const maxDrawnOps = 24
 
 // storyOf tells the example of a finding in the order of time, with at most so many operations. An operation stands at its answer,
-// but after a gap at its call, so that the difference of the two rows is the gap.
-func storyOf(f harness.Finding, r harness.Results, most int) (rows []storyRow, omitted int) {
+// but after a gap at its call, so that the difference of the two rows is the gap. leaders is the result of [leaderRows].
+func storyOf(f harness.Finding, r harness.Results, leaders []storyRow, most int) (rows []storyRow, omitted int) {
 	if len(f.Ops) == 0 {
 		return nil, 0
 	}
@@ -52,7 +53,7 @@ func storyOf(f harness.Finding, r harness.Results, most int) (rows []storyRow, o
 	f.Ops, omitted = drawnOps(f, r.Phrases, most)
 	marked, _ := markedOp(f)
 	before := answerBefore(f, marked)
-	rows = background(f, r.Faults)
+	rows = slices.Concat(leaders, background(f, r.Faults))
 	for _, op := range f.Ops {
 		row := storyRow{Text: opSentence(op, f, r.Phrases, focus), Kind: openRow, Bad: op.Index == f.Impossible,
 			at: op.CallMS, from: op.CallMS, to: math.Inf(1)}
@@ -162,7 +163,7 @@ func eventText(e harness.Event) string {
 	node := clean(e.Node, 20)
 	switch e.Kind {
 	case harness.NodeLeads:
-		return node + " became leader"
+		return electionText(e.Node, e.Term)
 	case harness.NodeStarted:
 		return node + " started"
 	case harness.NodeUpgraded:

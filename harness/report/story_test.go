@@ -13,7 +13,7 @@ func TestProofWithoutTimes(t *testing.T) {
 	rows, _ := storyOf(harness.Finding{Impossible: 2, Ops: []harness.OpResult{
 		{Index: 0, End: 1, Process: 0, F: "write", Outcome: history.OK, ReturnMS: none},
 		{Index: 2, End: 3, Process: 1, F: "read", Outcome: history.OK, ReturnMS: none},
-	}}, harness.Results{}, maxDrawnOps)
+	}}, harness.Results{}, nil, maxDrawnOps)
 	if write, read := rows[0], rows[1]; len(rows) != 2 || write.Left+write.Width >= read.Left || read.Time != "" {
 		t.Errorf("the rows are %+v", rows)
 	}

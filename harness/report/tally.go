@@ -33,9 +33,13 @@ func sum(all ...tally) (t tally) {
 	return t
 }
 
+func (t tally) total() time.Duration {
+	return t.time[harness.NoAnswer] + t.time[harness.RightAnswer] + t.time[harness.WrongAnswer]
+}
+
 // share returns the share of the time with such an answer, or nil if there was no time.
 func (t tally) share(a harness.Answer) *float64 {
-	all := t.time[harness.NoAnswer] + t.time[harness.RightAnswer] + t.time[harness.WrongAnswer]
+	all := t.total()
 	if all == 0 {
 		return nil
 	}
@@ -61,24 +65,34 @@ func callsOf(sides [2]tally) Calls {
 	return c
 }
 
-// during returns what the clients' reads and writes came to during a fault.
-func during(in Input, f harness.FaultResult) (kinds [2][2]tally) {
-	of := func(p *history.Pair) *tally {
-		if slices.Contains(f.Nodes, p.Node) {
-			return &kinds[kindOf(p)][0]
-		}
-		return &kinds[kindOf(p)][1]
+// during returns what the clients' reads and writes came to during faults that do not overlap, or without any, during the whole load.
+func during(in Input, faults []harness.FaultResult) (kinds [2][2]tally) {
+	if len(faults) == 0 {
+		faults = []harness.FaultResult{{}}
 	}
-	from, to := duration(f.StartMS), duration(healed(f, milliseconds(loadLength(in))))
+	end := milliseconds(loadLength(in))
 	for s := range in.Results.ClientTime(in.History, in.Info) {
-		of(s.Call).time[s.Answer] += max(min(s.To, to)-max(s.From, from), 0)
-	}
-	for i := range in.History.Pairs {
-		if p := &in.History.Pairs[i]; p.Call >= from && p.Call < to {
-			k := of(p)
-			k.made++
-			if !p.Answered() {
-				k.failed++
+		for i := range faults {
+			f := &faults[i]
+			from := duration(f.StartMS)
+			if s.To < from {
+				continue
+			}
+			to := duration(healed(*f, end))
+			if s.From >= to {
+				continue
+			}
+
+			t := &kinds[kindOf(s.Call)][1]
+			if slices.Contains(f.Nodes, s.Call.Node) {
+				t = &kinds[kindOf(s.Call)][0]
+			}
+			t.time[s.Answer] += max(min(s.To, to)-max(s.From, from), 0)
+			if beginsCall := s.From == s.Call.Call; beginsCall && s.From >= from {
+				t.made++
+				if !s.Call.Answered() {
+					t.failed++
+				}
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -31,18 +32,44 @@ func Text(w io.Writer, in Input, options TextOptions) error {
 	if options.Runs != "" {
 		screen-- // the caller lists the seeds below
 	}
-	text := renderText(in, options, maxTextFaults)
-	for faults := maxTextFaults; faults > 0 && !options.Full && bytes.Count(text, []byte("\n")) >= screen; faults-- {
-		in.Info.TuningDocs = nil // the descriptions of parameters matter less than any fault, so they go first
-		text = renderText(in, options, faults)
+	text := renderText(in, options, maxTextFaults, maxExampleLeaders)
+	tooLong := func() bool { return !options.Full && bytes.Count(text, []byte("\n")) >= screen }
+
+	// The descriptions of parameters go first, then all leaders but one, then faults, and only then the last leader.
+	if tooLong() {
+		in.Info.TuningDocs = nil
+		text = renderText(in, options, maxTextFaults, maxExampleLeaders)
+	}
+	for leaders := 1; leaders >= 0; leaders-- {
+		for faults := maxTextFaults; faults > 0 && tooLong(); faults-- {
+			text = renderText(in, options, faults, leaders)
+		}
+	}
+	if !options.Full {
+		text = withWhyCommand(text, in, options, screen)
 	}
 	_, err := w.Write(text)
 	return err
 }
 
-// renderText returns the output of [Text]. Unless options.Full is set, its timeline has at most the given number of faults.
-func renderText(in Input, options TextOptions, faults int) []byte {
+// withWhyCommand appends the command that explains a simulated violation, if the screen has room for it.
+func withWhyCommand(text []byte, in Input, options TextOptions, screen int) []byte {
+	if in.Results.Verdict != harness.Invalid || !canInvestigate(in) {
+		return text
+	}
 	p := newPrinter(options)
+	p.pasted("why", p.command(whyCommand(in)))
+	if longer := slices.Concat(text, p.out.Bytes()); bytes.Count(longer, []byte("\n")) < screen {
+		return longer
+	}
+	return text
+}
+
+// renderText returns the output of [Text]. Unless options.Full is set, its timeline has at most the given numbers of faults and
+// of leaders that served its operations.
+func renderText(in Input, options TextOptions, faults, leaders int) []byte {
+	p := newPrinter(options)
+	p.leaders = leaders
 	below := 1 // commands at the end
 	if options.Runs == "" {
 		p.verdict(in.Results, summaryLine(in))
@@ -61,7 +88,7 @@ func renderText(in Input, options TextOptions, faults int) []byte {
 		above := p.out.Len()
 		p.silence(in.Results)
 		p.ending(in, below)
-		if len(in.Results.Findings) > 0 && bytes.Count(p.out.Bytes(), []byte("\n")) > maxTextLines {
+		if len(in.Results.Findings) > 0 && bytes.Count(p.out.Bytes(), []byte("\n")) > maxTextLines+p.leaderLines {
 			p.out.Truncate(above) // the page has the table
 			p.ending(in, below)
 		}
@@ -167,7 +194,7 @@ func (p *printer) counterexample(in Input) {
 		p.paragraph("  ", 2, p.style.plain, text+".")
 		p.line("")
 	}
-	p.drawing(f, r)
+	p.drawing(f, r, leadershipsOf(in.Events, in.Info.Roles))
 	if text := exampleText(f, r.Phrases); text != "" {
 		p.paragraph("  ", 2, p.style.plain, text+".")
 		p.line("")
@@ -218,7 +245,7 @@ func alsoText(findings []harness.Finding) string {
 	return harness.Listed(parts, 3)
 }
 
-func (p *printer) drawing(f harness.Finding, r harness.Results) {
+func (p *printer) drawing(f harness.Finding, r harness.Results, leaders []leadership) {
 	var omitted []harness.FaultResult
 	if len(f.Ops) > 0 && cycleOf(f) == nil { // only a timeline shows faults
 		r.Faults, omitted = nearestFaults(f, r.Faults, p.faults)
@@ -227,7 +254,11 @@ func (p *printer) drawing(f harness.Finding, r harness.Results) {
 		f.Events = essentialEvents(f.Events)
 	}
 
-	text := draw(f, r, p.width-6, p.drawn, p.style)
+	rows := leaderRows(f, r.Faults, leaders, p.leaders)
+	if cycleOf(f) == nil {
+		p.leaderLines = len(rows)
+	}
+	text := draw(f, r, rows, p.width-6, p.drawn, p.style)
 	if text == "" {
 		return
 	}
@@ -316,7 +347,7 @@ func (p *printer) outages(in Input) {
 }
 
 // allCommands is how many commands there can be at the end.
-const allCommands = 3
+const allCommands = 4
 
 // ending writes the next steps, the notes, the path of the report, and some commands.
 func (p *printer) ending(in Input, most int) {

@@ -65,7 +65,7 @@ func TestTextSaysWhatARunMustSay(t *testing.T) {
 	}{
 		"valid": {12, []string{"✓ VALID", "raft: no anomalies in 400 operations under 3 faults", "unavailable during"},
 			[]string{"linearizable: valid (400 operations on", "a fault took effect (3 faults took effect)", "exit        0"}},
-		"violation": {20, []string{"✗ VIOLATION", "3 of 2311 reads were stale", "n5 returned 12 for r7, but 310 ms later n3 returned 9 for r7.",
+		"violation": {22, []string{"✗ VIOLATION", "3 of 2311 reads were stale", "n5 returned 12 for r7, but 310 ms later n3 returned 9 for r7.",
 			"n3 was partitioned from n1, n2, n4, n5", "This violates the linearizable guarantee, which raft/local-reads promises."},
 			[]string{"why Process 4 read 12", "still met sequential, monotonic-reads, durable", "exit        1"}},
 		"allowed": {22, []string{"△ STALE READS", "This is not a violation, because", `"--require nothing" to accept it`}, []string{"exit        6"}},
@@ -167,7 +167,7 @@ func TestAdviceFollowsTheKindOfError(t *testing.T) {
 
 func Example_drawing() {
 	in := violation(400)
-	fmt.Print(draw(in.Results.Findings[0], in.Results, 76, maxDrawnOps, style{}))
+	fmt.Print(draw(in.Results.Findings[0], in.Results, nil, 76, maxDrawnOps, style{}))
 	// Output:
 	// 11.000 s  n3 was partitioned from n1, n2, n4, n5  ══════════════════════════
 	// 11.671 s  n2 acknowledged writing 12 to r7        ├─────┤

@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -25,7 +24,7 @@ type trialResult struct {
 	kind    Trial
 	text    string
 	folder  string
-	finding *harness.Finding // the first that matters to the comparison, or nil
+	anomaly *observedAnomaly // the worst that matters to the comparison, or nil
 }
 
 func (t trialResult) title() string { return "With " + string(t.kind) }
@@ -43,7 +42,7 @@ func (c *Compared) AddWrongClock(in Input) { c.AddTrial(ClockSkew, in) }
 // If it has a fault, a guarantee that it required and could not check is undecided, whatever the partitions showed.
 func (c *Compared) AddTrial(kind Trial, in Input) {
 	r := in.Results
-	result := trialResult{kind: kind, folder: in.Folder, finding: c.holdAgainst(r.Findings)}
+	result := trialResult{kind: kind, folder: in.Folder, anomaly: c.holdAgainst(in, kind)}
 
 	decided := conclusive(r)
 	for need, s := range standings(r) {
@@ -60,8 +59,8 @@ func (c *Compared) AddTrial(kind Trial, in Input) {
 	}
 
 	switch {
-	case result.finding != nil:
-		result.text = sentence(result.finding.Summary)
+	case result.anomaly != nil:
+		result.text = sentence(result.anomaly.Summary)
 	case !decided:
 		result.text = "inconclusive (" + whyInconclusive(r) + ")"
 	case kind == FlatOut:
@@ -85,6 +84,12 @@ func (c *Compared) SkipTrial(kind Trial, reason string) {
 
 func (c *Compared) record(result trialResult) {
 	c.trials = append(c.trials, result)
+	if result.folder != "" {
+		if c.TrialFolders == nil {
+			c.TrialFolders = map[Trial]string{}
+		}
+		c.TrialFolders[result.kind] = result.folder
+	}
 	switch result.kind {
 	case PowerLoss:
 		c.PowerCut = result.text
@@ -95,26 +100,29 @@ func (c *Compared) record(result trialResult) {
 	}
 }
 
-// holdAgainst counts the findings of a further run against the promises and requirements. It returns the first that
+// holdAgainst counts the findings of a further run against the promises and requirements. It returns the worst that
 // breaks one or loses data, or nil.
-func (c *Compared) holdAgainst(findings []harness.Finding) (first *harness.Finding) {
-	for i, f := range findings {
+func (c *Compared) holdAgainst(in Input, kind Trial) (worst *observedAnomaly) {
+	for _, f := range in.Results.Findings {
 		broken := c.brokenNeeds(f)
 		for _, need := range broken {
 			c.raise(need, needBroken)
 		}
 		c.BrokePromise = c.BrokePromise || f.Promised
-		if first == nil && (f.Promised || len(broken) > 0 || losesData(f)) {
-			first = &findings[i]
+		if !f.Promised && len(broken) == 0 && !losesData(f) {
+			continue
+		}
+		if a := c.observe(f, in, kind); worst == nil || a.level > worst.level {
+			worst = &a
 		}
 	}
-	return first
+	return worst
 }
 
 // decisiveTrial returns the first further run that broke a promise or a requirement, or nil.
 func (c *Compared) decisiveTrial() *trialResult {
 	for i, t := range c.trials {
-		if t.finding != nil && (t.finding.Promised || len(c.brokenNeeds(*t.finding)) > 0) {
+		if t.anomaly != nil && (t.anomaly.Promised || len(c.brokenNeeds(t.anomaly.Finding)) > 0) {
 			return &c.trials[i]
 		}
 	}
@@ -147,15 +155,4 @@ func whyInconclusive(r harness.Results) string {
 		return Brief(r)
 	}
 	return "the checker could not decide whether the requirements were met"
-}
-
-// throughput returns the calls per second that were answered and not aborted.
-func throughput(in Input) float64 {
-	calls := 0
-	for i := range in.History.Pairs {
-		if p := &in.History.Pairs[i]; p.Answered() && !p.Aborted && !p.Final {
-			calls++
-		}
-	}
-	return math.Round(float64(calls) / loadLength(in).Seconds())
 }

@@ -10,6 +10,8 @@
 //	    repro.yaml      a plan that repeats the run
 //	    report.html     the report, which is also written as report.md and junit.xml
 //	    nodes/n1/...    the nodes' logs
+//	    why.json        what the violation needs, if capsize why has found that out
+//	    messages.jsonl  the messages between the nodes, if capsize why has recorded them
 //
 // There is no separate index of runs, so run directories can be moved, copied and deleted freely.
 package store
@@ -42,6 +44,10 @@ const (
 	ReproFile   = "repro.yaml" // the plan that repeats the run
 	ReportFile  = "report.html"
 	NodesDir    = "nodes"
+
+	// capsize why adds these.
+	WhyFile      = "why.json"
+	MessagesFile = "messages.jsonl"
 )
 
 // The links to the last runs. [Resolve] accepts them as names of runs.

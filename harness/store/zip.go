@@ -10,11 +10,12 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // packed are the files of a run that a zip has, as patterns of [path.Match].
 var packed = []string{
-	RunFile, HistoryFile, FaultsFile, EventsFile, ResultsFile, ReproFile, ReportFile, "report.md", "junit.xml",
+	RunFile, HistoryFile, FaultsFile, EventsFile, ResultsFile, ReproFile, ReportFile, "report.md", "junit.xml", WhyFile,
 	NodesDir + "/*/*.log",
 }
 
@@ -84,7 +85,7 @@ func Unpack(file, dir string) (Folder, error) {
 		if run == "" {
 			run = id
 		}
-		if !fs.ValidPath(entry.Name) || id != run || !isPacked(name) || !entry.Mode().IsRegular() {
+		if !fs.ValidPath(entry.Name) || id != run || strings.ContainsFunc(id, unicode.IsControl) || !isPacked(name) || !entry.Mode().IsRegular() {
 			return Folder{}, fmt.Errorf("%s is not a run archive: it contains the unexpected file %.100q", file, entry.Name)
 		}
 		n, err := unpack(entry, root, left)

@@ -15,12 +15,14 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // Record records the test in a bubble, in a process that [Run] started. The folder of the run then has everything,
 // errors included. Outside of a Go test, t is new(testing.T).
 func Record(t *testing.T, test harness.Test) {
+	replay.Load()
 	options := &recording.Options{Stop: childCheckpoint(), Secrets: secret.New(strings.Fields(os.Getenv(secretsVariable))...)}
 	test = recordedPart(test)
 	if len(test.Servers) > 0 {
@@ -66,6 +68,7 @@ func recordedPart(test harness.Test) harness.Test {
 	test.FailFast = false
 	test.Argv = nil
 	test.Repro = ""
+	test.GoTest = ""
 	test.Servers = inheritedServers()
 	if len(test.Servers) == 0 {
 		test.Env = nil // the nodes run in this process, which has the variables

@@ -2,11 +2,14 @@ package virtualtime
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"os"
 	"runtime"
 	"sync"
 	"sync/atomic"
+
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // Checking a history inside the child would draw the runtime's random numbers and move its heap, and so change the rest of the
@@ -48,8 +51,9 @@ type checkpoints struct {
 	serving           sync.WaitGroup
 }
 
-// serveCheckpoints replies to each request with the result of stop, until close is called.
-func serveCheckpoints(ctx context.Context, stop func(context.Context) bool) (*checkpoints, error) {
+// serveCheckpoints replies to each request with the result of stop, until close is called. If the child reports that it is held, it
+// continues when hold returns.
+func serveCheckpoints(ctx context.Context, stop func(context.Context) bool, hold func(replay.Held)) (*checkpoints, error) {
 	requests, childRequests, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -61,11 +65,11 @@ func serveCheckpoints(ctx context.Context, stop func(context.Context) bool) (*ch
 
 	c := &checkpoints{childFiles: []*os.File{childRequests, childReplies}, requests: requests, replies: replies}
 	ctx, c.cancel = context.WithCancel(ctx)
-	c.serving.Go(func() { c.serve(ctx, stop) })
+	c.serving.Go(func() { c.serve(ctx, stop, hold) })
 	return c, nil
 }
 
-func (c *checkpoints) serve(ctx context.Context, stop func(context.Context) bool) {
+func (c *checkpoints) serve(ctx context.Context, stop func(context.Context) bool, hold func(replay.Held)) {
 	message := make([]byte, 1)
 	for {
 		if _, err := c.requests.Read(message); err != nil {
@@ -73,13 +77,19 @@ func (c *checkpoints) serve(ctx context.Context, stop func(context.Context) bool
 		}
 
 		c.checking.Store(true)
-		message[0] = replyContinue
-		if stop(ctx) {
-			message[0] = replyStop
+		reply := replyContinue
+		if message[0] == replay.HoldRequest {
+			var held replay.Held
+			if binary.Read(c.requests, binary.NativeEndian, &held) != nil {
+				return
+			}
+			hold(held)
+		} else if stop(ctx) {
+			reply = replyStop
 		}
 		c.checking.Store(false)
 
-		if _, err := c.replies.Write(message); err != nil {
+		if _, err := c.replies.Write([]byte{reply}); err != nil {
 			return
 		}
 	}

@@ -37,6 +37,8 @@ type guard struct {
 	stuck error
 	// checking is true while the process waits for its parent at a checkpoint, which may take long.
 	checking *atomic.Bool
+	// debugged is true if a debugger may stop the process for any length of time, so that it never counts as stuck.
+	debugged bool
 }
 
 func (g *guard) begin(ctx context.Context, p *os.Process, folder store.Folder) {
@@ -66,7 +68,7 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 			return nil
 		case <-ticker.C:
 		}
-		if size := folderSize(folder); size != recorded || g.checking.Load() {
+		if size := folderSize(folder); size != recorded || g.checking.Load() || g.debugged {
 			idle, busy, recorded = 0, 0, size
 			continue
 		}

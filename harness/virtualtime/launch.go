@@ -11,10 +11,13 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
@@ -23,9 +26,9 @@ const outputFile = "output.log"
 
 // The file descriptors that a child inherits.
 const (
-	folderFD      = 3 // runtimerand.HeldFolder
-	requestFD     = 4 // for checkpoints
-	replyFD       = 5
+	folderFD      = 3                // runtimerand.HeldFolder
+	requestFD     = replay.RequestFD // for checkpoints
+	replyFD       = replay.ReplyFD
 	firstServerFD = 6 // if it simulates built servers
 )
 
@@ -77,7 +80,7 @@ func Repeatable(args ...string) error {
 	if err != nil {
 		return err
 	}
-	code, err := launch(cmd, 0, func(*os.Process) {})
+	code, err := launch(cmd, 0, false, func(*os.Process) {})
 	if err == nil && code != 0 {
 		err = fmt.Errorf("a process started under ptrace exited with code %d", code)
 	}
@@ -97,28 +100,41 @@ type launcher struct {
 	test      harness.Test
 	folder    store.Folder
 	child     Child
-	variables []string // NAME=VALUE
-	failFast  bool     // whether the next child is stopped at the first violation
+	schedule  [][]harness.Strike // the passes fill in when the strikes before an event are due
+	env       []string           // Test.Env, as run.json has it
+	variables []string           // of the child, as NAME=VALUE
+	failFast  bool               // whether the next child is stopped at the first violation
+
+	order  replay.Order
+	onHold func(Held) // see [Replayer.Replay]
 }
 
 // newLauncher builds the servers of a test, if it has any, and returns a launcher that still lacks its folder.
 func newLauncher(ctx context.Context, test harness.Test, child Child) (_ launcher, err error) {
-	test.Runtime = cmp.Or(test.Runtime, harness.VirtualRuntime)
-	if test.Servers, err = harness.Build(ctx, test); err != nil {
-		return launcher{}, err
+	l := launcher{test: test, child: child}
+	if l.schedule, err = harness.Plan(test); err != nil {
+		return l, err
 	}
-	variables, err := variablesOf(test)
-	return launcher{test: test, child: child, variables: variables}, err
+	if l.env, err = environ.Normalize(test.Env); err != nil {
+		return l, err
+	}
+
+	l.test.Runtime = cmp.Or(test.Runtime, harness.VirtualRuntime)
+	if l.test.Servers, err = harness.Build(ctx, l.test); err != nil {
+		return l, err
+	}
+	l.variables, err = variablesOf(l.test)
+	return l, err
 }
 
 // record starts children until one has recorded a run. It returns ErrNoTrace besides if the run does not repeat exactly.
-func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inexact, err error) {
-	due := duesOf(schedule)
+func (l launcher) record(ctx context.Context) (inexact, err error) {
+	due := duesOf(l.schedule)
 	secrets := secret.NamesInRun(l.test.Target, l.test.Env)
 	for range attempts {
 		code, err := l.start(ctx, due, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
 			cmd.Env = environment(runtimerand.HeldFolder, l.variables, secrets)
-			return launch(cmd, l.test.Seed, started)
+			return launch(cmd, l.test.Seed, l.order.Hold, started)
 		})
 		if ctx.Err() != nil {
 			return nil, nil
@@ -132,6 +148,9 @@ func (l launcher) record(ctx context.Context, schedule [][]harness.Strike) (inex
 		}
 		inexact = fmt.Errorf("gave up after %d attempts to start the simulation process, "+
 			"because the Go runtime started an unexpected number of threads", attempts)
+	}
+	if l.order != (replay.Order{}) {
+		return inexact, nil
 	}
 	if len(due) > 0 {
 		return nil, fmt.Errorf("%w: a fault that starts before an event needs a deterministic simulation, which this machine cannot provide: %w",
@@ -183,12 +202,11 @@ func (l launcher) start(ctx context.Context, due []byte, run runFunc) (int, erro
 		return 0, err
 	}
 	defer func() { _ = os.RemoveAll(folder.Path(tempFolder)) }()
-	if len(due) > 0 {
-		if err := os.WriteFile(folder.Path(dueFile), due, 0o600); err != nil {
-			return 0, err
-		}
+	if err := l.leaveInstructions(due); err != nil {
+		return 0, err
 	}
 
+	var pid atomic.Int64
 	monitor := harness.NewMonitor(l.test, folder)
 	defer monitor.Close()
 	checkpoints, err := serveCheckpoints(ctx, func(ctx context.Context) bool {
@@ -197,6 +215,8 @@ func (l launcher) start(ctx context.Context, due []byte, run runFunc) (int, erro
 		}
 		violated, _ := monitor.Violated(ctx) // the final check reports a file that cannot be read
 		return violated
+	}, func(held replay.Held) {
+		l.onHold(Held{At: held.At, Simulation: int(pid.Load()), Node: int(held.PID)})
 	})
 	if err != nil {
 		return 0, err
@@ -207,7 +227,26 @@ func (l launcher) start(ctx context.Context, due []byte, run runFunc) (int, erro
 	if inheritsFiles {
 		cmd.ExtraFiles = append([]*os.File{held}, checkpoints.childFiles...)
 	}
-	return l.supervise(ctx, cmd, &guard{checking: &checkpoints.checking}, run)
+	g := &guard{checking: &checkpoints.checking, debugged: l.order.Hold}
+	return l.supervise(ctx, cmd, g, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
+		return run(cmd, func(p *os.Process) {
+			pid.Store(int64(p.Pid))
+			started(p)
+		})
+	})
+}
+
+// leaveInstructions writes the files that tell a child how it differs from other children with the same input.
+func (l launcher) leaveInstructions(due []byte) error {
+	if len(due) > 0 {
+		if err := os.WriteFile(l.folder.Path(dueFile), due, 0o600); err != nil {
+			return err
+		}
+	}
+	if l.order == (replay.Order{}) {
+		return nil
+	}
+	return os.WriteFile(l.folder.Path(replay.OrderFile), l.order.Bytes(), 0o600)
 }
 
 // runFunc starts a child, passes its process to started, and returns its exit code.

@@ -13,6 +13,8 @@ import (
 	"os/exec"
 	"runtime"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // Keys of the auxiliary vector, in which Linux tells a new process where things are in its memory.
@@ -22,8 +24,8 @@ const (
 )
 
 // launch starts a process whose runtime is seeded from the seed, sees no time pass and has no monitor thread. It returns the
-// exit code, which is -1 if the process was killed.
-func launch(cmd *exec.Cmd, seed uint64, started func(*os.Process)) (int, error) {
+// exit code, which is -1 if the process was killed. A debugger can attach to the process only if it is debuggable.
+func launch(cmd *exec.Cmd, seed uint64, debuggable bool, started func(*os.Process)) (int, error) {
 	runtime.LockOSThread() // only the thread that started a process can trace it
 	defer runtime.UnlockOSThread()
 	// In a group of their own, all threads of the process can be waited for together.
@@ -38,7 +40,7 @@ func launch(cmd *exec.Cmd, seed uint64, started func(*os.Process)) (int, error) 
 	}
 	started(cmd.Process)
 	pid := cmd.Process.Pid
-	status, err := steer(pid, seed)
+	status, err := steer(pid, seed, debuggable)
 	if err != nil {
 		_ = cmd.Process.Kill()
 	}
@@ -56,7 +58,7 @@ func launch(cmd *exec.Cmd, seed uint64, started func(*os.Process)) (int, error) 
 
 // steer prepares the runtime of a process that has just been started, and lets it run as soon as it has a monitor
 // thread. That thread never begins. It returns the last status of the process.
-func steer(pid int, seed uint64) (syscall.WaitStatus, error) {
+func steer(pid int, seed uint64, debuggable bool) (syscall.WaitStatus, error) {
 	status, err := wait(pid, stoppedOrEnded)
 	if err != nil || ended(status) {
 		return status, err
@@ -73,7 +75,34 @@ func steer(pid int, seed uint64) (syscall.WaitStatus, error) {
 			return status, err
 		}
 	}
+	if debuggable {
+		if err := endNewThread(pid); err != nil {
+			return status, fmt.Errorf("cannot prepare the simulation process for a debugger: %w", err)
+		}
+	}
 	return status, syscall.PtraceDetach(pid)
+}
+
+// endNewThread makes the thread that a process has just created exit before its first instruction. Otherwise that thread would stay
+// traced by this process, and a thread can have only one tracer.
+func endNewThread(pid int) error {
+	message, err := syscall.PtraceGetEventMsg(pid)
+	if err != nil {
+		return err
+	}
+	thread := int(message)
+
+	// Its first stop may have been waited for already, in which case the first attempt succeeds.
+	var registers unix.PtraceRegs
+	err = unix.PtraceGetRegs(thread, &registers)
+	if errors.Is(err, syscall.ESRCH) {
+		_, _ = syscall.Wait4(thread, nil, syscall.WALL, nil)
+		err = unix.PtraceGetRegs(thread, &registers)
+	}
+	if err != nil {
+		return err
+	}
+	return cmp.Or(repeatAsExit(&registers), unix.PtraceSetRegs(thread, &registers), syscall.PtraceDetach(thread))
 }
 
 // auxiliary returns the value of a key in the auxiliary vector of a process.

@@ -32,7 +32,7 @@ func launchUntil(t *testing.T, step int, kill func(pid int)) (code int, reached 
 		t.Fatal(err)
 	}
 	cmd.Env = environment(runtimerand.HeldFolder, nil, nil)
-	code, err = launch(cmd, 1, func(*os.Process) {})
+	code, err = launch(cmd, 1, false, func(*os.Process) {})
 	if errors.Is(err, ErrNoTrace) {
 		t.Skip(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"os/exec"
 )
 
-func launch(*exec.Cmd, uint64, func(*os.Process)) (int, error) { return 0, ErrNoTrace }
+func launch(*exec.Cmd, uint64, bool, func(*os.Process)) (int, error) { return 0, ErrNoTrace }
 
 func alignHeap() {}
 

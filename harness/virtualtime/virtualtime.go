@@ -24,22 +24,17 @@
 package virtualtime
 
 import (
-	"cmp"
 	"context"
 	"debug/elf"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
-	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // Child says how to start this program so that it calls [Record].
@@ -54,95 +49,32 @@ const attempts = 50
 // Run records a test in another process and judges it here. Results and error are those of [harness.Run]. Test.Watch learns
 // only how much of the load was recorded.
 func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, error) {
-	schedule, err := harness.Plan(test)
-	if err != nil {
-		return harness.Results{}, err
-	}
-	env, err := environ.Normalize(test.Env)
-	if err != nil {
-		return harness.Results{}, err
-	}
 	l, err := newLauncher(ctx, test, child)
 	if err != nil {
 		return harness.Results{}, err
 	}
 	began := time.Now()
-	folder, err := store.Create(test.Out, began, test.Target.Name(), test.Workload.Name)
-	if err != nil {
+	if l.folder, err = store.Create(test.Out, began, test.Target.Name(), test.Workload.Name); err != nil {
 		return harness.Results{}, err
 	}
-	stop := watch(test, folder)
-	l.folder = folder
-	var recorded harness.Recorded
-	var inexact, failure error
-	for final := false; ; {
-		// A pass that finds out when an event happens must not stop early: the event may come after the violation.
-		l.failFast = test.FailFast && (final || allDue(schedule))
-		inexact, failure = l.record(ctx, schedule)
-		recorded, err = harness.Open(folder)
-		if err != nil || failure != nil || ctx.Err() != nil || l.failFast {
-			break
-		}
-		final = !recorded.Foresee(schedule)
-		if final && !test.FailFast {
-			break
-		}
-	}
+
+	stop := watch(test, l.folder)
+	p := l.recordPasses(ctx)
 	stop()
-	if err != nil && ctx.Err() != nil {
-		err = fmt.Errorf("the run ended before anything was recorded: %w", ctx.Err())
+	if p.unreadable != nil {
+		return harness.Results{}, errors.Join(l.explainUnreadable(ctx, p), os.RemoveAll(l.folder.Dir))
 	}
-	secrets := secret.New(secret.NamesInRun(test.Target, test.Env)...)
-	if err != nil {
-		return harness.Results{}, errors.Join(secrets.Error(cmp.Or(failure, err)), os.RemoveAll(folder.Dir))
-	}
-	redactErr := redact(folder, secrets, failure != nil || ctx.Err() != nil)
-	failure = errors.Join(secrets.Error(recordCrash(folder, &recorded, failure, secrets)), redactErr)
-	info := &recorded.Info
-	info.ID, info.Started, info.Argv, info.Repro, info.Nemesis = folder.ID(), began, test.Argv, test.Repro, test.Plan
-	info.Env = env
-	info.Require = test.Require
-	info.Target = test.Target.Name() // only this process can resolve a version such as latest
-	info.Versions["binary"] = BuildID()
-	info.SetServers(l.test.Servers)
-	failure = settleStatus(ctx, info, failure)
-	if err := folder.WriteJSON(store.RunFile, info); err != nil {
-		return harness.Results{Dir: folder.Dir}, errors.Join(failure, err)
-	}
-	results := harness.Judge(ctx, recorded, test.Workload.Checker, test.Budget)
-	if inexact != nil {
-		results.Notes = append(results.Notes, "this run is not deterministic, so the same seed may produce a different history: "+inexact.Error())
-	}
-	return results, errors.Join(failure, results.Save(folder))
-}
 
-// redact removes secrets from the child's output. A child that ended early may not have redacted the nodes' logs either.
-func redact(folder store.Folder, secrets *secret.Redactor, endedEarly bool) error {
-	var err error
-	if endedEarly {
-		err = secrets.RedactFiles(folder.Path(store.NodesDir))
+	failure := l.complete(ctx, &p)
+	p.Info.Started = began
+	if err := l.folder.WriteJSON(store.RunFile, p.Info); err != nil {
+		return harness.Results{Dir: l.folder.Dir}, errors.Join(failure, err)
 	}
-	return errors.Join(err, secrets.RedactFiles(folder.Path(outputFile)))
-}
-
-// settleStatus combines what the child recorded in info with the failure that the parent saw, if any. It updates info, and
-// returns the error of the run.
-func settleStatus(ctx context.Context, info *harness.RunInfo, failure error) error {
-	switch {
-	case ctx.Err() != nil:
-		info.Status = "interrupted"
-		return nil
-	case failure != nil:
-		info.Status = "error"
-		info.Error = failure.Error()
-		info.ErrorKind = harness.ErrorKindOf(failure)
-		return failure
-	case info.ErrorKind == harness.ErrorRefused:
-		return advice.Refuse("%s", info.Error)
-	case info.Error != "":
-		return errors.New(info.Error)
+	results := harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)
+	if p.inexact != nil {
+		results.Notes = append(results.Notes, "this run is not deterministic, so the same seed may produce a different history: "+p.inexact.Error())
 	}
-	return nil
+	return results, errors.Join(failure, results.Save(l.folder))
 }
 
 // BuildID returns the id that the linker gave to this program. It is the same for two programs only if they are the

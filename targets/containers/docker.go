@@ -152,9 +152,9 @@ func (d *docker) fetchImage(ctx context.Context, spec nodes.Spec, name, override
 	case name == nodes.Self || name == "" && override == "":
 		found.Ref, err = images.Self(ctx, d.conn.engine, d.Env.Progress)
 		return found, err
-	case name == spec.Image && override == "" && spec.Build != "":
-		if _, built, err := images.Find(ctx, d.conn.engine, name); err == nil && !built {
-			return found, advice.Error{Err: fmt.Errorf("image %s was not found locally and is not published in any registry", name), Do: spec.Build}
+	case name == spec.Image && override == "" && spec.Build+spec.Dockerfile != "":
+		if err := d.buildImage(ctx, spec); err != nil {
+			return found, err
 		}
 	}
 	if found, err = images.Resolve(ctx, d.conn.engine, name, override, d.Env.Progress); err != nil {
@@ -166,6 +166,20 @@ func (d *docker) fetchImage(ctx context.Context, spec nodes.Spec, name, override
 	}
 	versions["image "+name] = version
 	return found, nil
+}
+
+// buildImage builds an image that no registry has, unless the engine has it.
+func (d *docker) buildImage(ctx context.Context, spec nodes.Spec) error {
+	if _, exists, err := images.Find(ctx, d.conn.engine, spec.Image); exists || err != nil {
+		return err
+	}
+	if spec.Dockerfile == "" {
+		return advice.Error{Err: fmt.Errorf("image %s was not found locally and is not published in any registry", spec.Image), Do: spec.Build}
+	}
+	if err := images.Build(ctx, d.conn.engine, spec.Image, spec.Dockerfile, d.Env.Progress); err != nil {
+		return advice.Error{Err: fmt.Errorf("cannot build the image %s: %w", spec.Image, err), Do: spec.Build}
+	}
+	return nil
 }
 
 // makeNetwork creates the cluster's own bridge network.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os/exec"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -32,6 +33,9 @@ type Target struct {
 	// Package is the import path of the server's main package, if it is written in Go and published as a module whose versions are
 	// the tags of Spec.Image. The target then also runs in the virtual runtime, and at any version.
 	Package string
+	// Failover returns harness.About.Failover for the given options, which may change the server's timeouts. If it is nil,
+	// Doc.Failover applies.
+	Failover func(harness.Options) time.Duration
 
 	version string // as in 3.5.2; "" means that of Spec.Image, or the one that is installed
 }
@@ -52,6 +56,10 @@ func (t Target) About() harness.About {
 	about.Settings = slices.Clone(about.Settings)
 	for i := range about.Settings {
 		about.Settings[i].AnyRuntime = true // Spec.Processes applies them
+	}
+	about.Overrides = t.Spec.Options.Overrides(about.Overrides)
+	if t.Failover != nil {
+		about.Failover = t.Failover(t.Spec.Options)
 	}
 	about.Prototype = t.Spec.Prototype
 	about.AdminCommands = t.Spec.AdminCommands()

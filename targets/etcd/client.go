@@ -64,7 +64,7 @@ func asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
 	conn, err := clientv3.New(clientv3.Config{
 		Endpoints: n.AndOthers("http://%s:" + strconv.Itoa(clientPort)), Logger: zap.NewNop(),
 		DialOptions: []grpc.DialOption{
-			grpc.WithContextDialer(func(ctx context.Context, to string) (net.Conn, error) { return n.Cluster().DialContext(ctx, "tcp", to) }),
+			grpc.WithContextDialer(func(ctx context.Context, to string) (net.Conn, error) { return n.DialContext(ctx, "tcp", to) }),
 			grpc.WithStatsHandler(sentTracker{}), grpc.WithNoProxy(),
 		},
 	})

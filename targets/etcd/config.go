@@ -7,9 +7,22 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/internal/reserved"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
+
+// presets only names defaults: etcd runs as it is shipped.
+var presets = preset.Table{
+	{Name: "election-timeout", Value: "1000", Default: "1000", Timeout: true},
+	{Name: "heartbeat-interval", Value: "100", Default: "100", Timeout: true},
+	preset.Unchanged("unsafe-no-fsync", "false"),
+	preset.Unchanged("pre-vote", "true"),
+}
+
+func failover(options harness.Options) time.Duration {
+	return preset.RaftFailover(presets.Duration("election-timeout", options, time.Millisecond))
+}
 
 // Process returns a member of etcd for the node of another datastore, whose disk is at /data. The member's options and tuning belong
 // to that datastore, and are ignored.

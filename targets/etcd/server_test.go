@@ -205,14 +205,32 @@ func (s *fakeServer) Txn(_ context.Context, r *pb.TxnRequest) (*pb.TxnResponse, 
 	return &pb.TxnResponse{Header: s.header(), Succeeded: true, Responses: responses}, nil
 }
 
-// Watch serves one watch on a stream. Like etcd, it confirms a watch on a compacted revision before it cancels it.
+// Watch serves any number of watches on a stream. Like etcd, it confirms a watch on a compacted revision before it cancels it. It ignores
+// cancel requests, because the library discards the events of a watch that it has closed.
 func (s *fakeServer) Watch(stream pb.Watch_WatchServer) error {
-	request, err := stream.Recv()
-	if err != nil {
-		return err
+	var watches sync.WaitGroup
+	defer watches.Wait()
+
+	var sending sync.Mutex
+	for id := int64(0); ; id++ {
+		request, err := stream.Recv()
+		if err != nil {
+			return err
+		}
+		send := func(response *pb.WatchResponse) error {
+			sending.Lock()
+			defer sending.Unlock()
+			response.WatchId = id
+			return stream.Send(response)
+		}
+		if watch := request.GetCreateRequest(); watch != nil {
+			watches.Go(func() { _ = s.serveWatch(stream.Context(), watch, send) }) // Recv reports a broken stream
+		}
 	}
-	watch := request.GetCreateRequest()
-	if err := stream.Send(&pb.WatchResponse{Header: &pb.ResponseHeader{}, Created: true}); err != nil {
+}
+
+func (s *fakeServer) serveWatch(ctx context.Context, watch *pb.WatchCreateRequest, send func(*pb.WatchResponse) error) error {
+	if err := send(&pb.WatchResponse{Header: &pb.ResponseHeader{}, Created: true}); err != nil {
 		return err
 	}
 
@@ -231,12 +249,12 @@ func (s *fakeServer) Watch(stream pb.Watch_WatchServer) error {
 		changed := s.changed
 		s.mu.Unlock()
 
-		if err := stream.Send(response); err != nil {
+		if err := send(response); err != nil {
 			return err
 		}
 		select {
 		case <-changed:
-		case <-stream.Context().Done():
+		case <-ctx.Done():
 			return nil
 		}
 	}

@@ -39,38 +39,47 @@ func Targets() []harness.Target {
 	driver.Dial = asShipped
 	local := spec(clientv3.WithSerializable())
 	return []harness.Target{
-		containers.Target{Title: "etcd", Spec: spec(), Native: true, Package: mainPackage, Doc: harness.About{
+		containers.Target{Title: "etcd", Spec: spec(), Native: true, Package: mainPackage, Failover: failover, Doc: harness.About{
 			Summary:     "linearizable reads (the default)",
 			Promises:    promises,
 			Source:      guarantees + " " + lockNotes,
 			Documented:  splitLocks,
 			Settings:    settings(),
+			Overrides:   presets,
 			Client:      (*Client)(nil),
 			Quorum:      true,
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
+
+			LabelMessages: newLabeler,
 		}},
-		containers.Target{Title: "etcd/serializable", Spec: local, Native: true, Package: mainPackage, Doc: harness.About{
+		containers.Target{Title: "etcd/serializable", Spec: local, Native: true, Package: mainPackage, Failover: failover, Doc: harness.About{
 			Summary:    "reads from each node's local state",
 			Promises:   []harness.Guarantee{harness.LinearizableWrites, harness.Serializable, harness.Durable, harness.DefiniteErrors, harness.OrderedLog},
 			Source:     guarantees,
 			Documented: map[string]string{"stale read": guarantees, "split lock": lockNotes},
 			Settings:   settings(),
+			Overrides:  presets,
 			Client:     (*Client)(nil),
 			Quorum:     true,
 			Recommended: harness.Recommendation{
 				Workload: "register", Nemesis: "partition:leader",
 				Duration: longCut, Interval: longInterval, OpTimeout: writeTimeout,
 			},
+
+			LabelMessages: newLabeler,
 		}},
-		containers.Target{Title: "etcd/driver", Spec: driver, Native: true, Package: mainPackage, Doc: harness.About{
+		containers.Target{Title: "etcd/driver", Spec: driver, Native: true, Package: mainPackage, Failover: failover, Doc: harness.About{
 			Summary:     "clientv3 defaults: all nodes, retries",
 			Promises:    promises,
 			Source:      guarantees + " " + lockNotes,
 			Documented:  splitLocks,
 			Settings:    settings(),
+			Overrides:   presets,
 			Client:      (*Client)(nil),
 			Quorum:      true,
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", OpTimeout: time.Second},
+
+			LabelMessages: newLabeler,
 		}},
 	}
 }

@@ -71,6 +71,20 @@ func TestAWatchOutlivesTheCallThatCreatedIt(t *testing.T) {
 	})
 }
 
+// The library closes a watch asynchronously, so the next subscription may share its gRPC stream.
+func TestSubscribeWhileAnotherWatchIsOpen(t *testing.T) {
+	withEachWatch(t, func(ctx context.Context, t *testing.T, c *Client) {
+		appendRecords(ctx, t, c, "k", 7)
+		if _, err := c.watch(ctx, "other", 1); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Subscribe(ctx, "k", 1); err != nil {
+			t.Fatal(err)
+		}
+		wantRecords(ctx, t, c, [2]int64{2, 7})
+	})
+}
+
 func TestOnlyACompactionMovesTheStart(t *testing.T) {
 	withEachWatch(t, func(ctx context.Context, t *testing.T, c *Client) {
 		appendRecords(ctx, t, c, "k", 1, 2, 3, 4) // at the revisions 2 to 5

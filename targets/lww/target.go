@@ -49,6 +49,9 @@ func (t target) About() harness.About {
 		Prototype:   prototype,
 		Settings:    []harness.Setting{syncSetting},
 	}
+	if t.syncInterval != 0 && t.syncInterval != defaultSyncInterval {
+		about.Overrides = []harness.Override{{Name: syncSetting.Name, Value: t.syncInterval.String(), Default: defaultSyncInterval.String()}}
+	}
 	if t.once {
 		about.Summary, about.Bug = "lww with a planted bug", "updates that cannot be replicated during a partition are never resent"
 		about.Recommended = harness.Recommendation{Workload: "set", Nemesis: "partition:one", Rate: 500, TimeLimit: 15 * time.Second}

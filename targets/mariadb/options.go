@@ -1,11 +1,15 @@
 package mariadb
 
 import (
+	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/internal/reserved"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -52,12 +56,59 @@ func checkOption(name, _ string) error {
 // providerOptions is the option that holds those of Galera, as NAME=VALUE pairs between semicolons.
 const providerOptions = "wsrep_provider_options"
 
+// serverPresets are options of the server.
+func serverPresets(syncWait int) preset.Table {
+	return slices.Concat(preset.Table{
+		{Name: "wsrep_sync_wait", Value: strconv.Itoa(syncWait), Default: "0"},
+		preset.Unchanged("innodb_flush_log_at_trx_commit", "1"),
+		preset.Unchanged("transaction_isolation", "REPEATABLE-READ"),
+	}, sizePresets, preset.Table{
+		// Galera requires these two.
+		{Name: "binlog_format", Value: "ROW", Default: "MIXED"},
+		{Name: "innodb_autoinc_lock_mode", Value: "2", Default: "1"},
+	})
+}
+
+// sizePresets keep the state small that a joining node must copy.
+var sizePresets = preset.Table{
+	{Name: "innodb_buffer_pool_size", Value: "32M", Default: "128M"},
+	{Name: "innodb_log_file_size", Value: "8M", Default: "96M"},
+	{Name: "innodb_undo_tablespaces", Value: "0", Default: "3"},
+}
+
+// suspectTimeout is the time after which the majority evicts a silent node.
+const suspectTimeout = "evs.suspect_timeout"
+
+// galeraPresets are options of the Galera provider.
+var galeraPresets = preset.Table{
+	{Name: suspectTimeout, Value: "PT5S", Default: "PT5S", Timeout: true},
+	{Name: "gcache.size", Value: "16M", Default: "128M"},
+	// A starting node exits if it finds no majority in this time. It has no effect on failover.
+	{Name: "pc.wait_prim_timeout", Value: "PT1H", Default: "PT30S"},
+}
+
+func flags(presets preset.Table) []string {
+	var all []string
+	for _, pair := range presets.Values().Pairs() {
+		all = append(all, "--"+pair)
+	}
+	return all
+}
+
+func failover(options harness.Options) time.Duration {
+	const defaultDetection = 5 * time.Second
+	const serving = 5 * time.Second
+
+	_, galera := splitOptions(options)
+	// Galera writes durations as in ISO 8601: PT1M30S.
+	detection, _ := time.ParseDuration(strings.TrimPrefix(strings.ToLower(galera[suspectTimeout]), "pt"))
+	return max(detection, defaultDetection) + serving
+}
+
 // arguments returns the server's arguments for the tuning and the options. They follow all others, and the last value of a name counts.
-// Options with a dot in their name belong to Galera.
 func arguments(m nodes.Member) []string {
 	var server []string
-	// A node that starts waits for a majority however long that takes.
-	galera := harness.Options{"gcache.size": "16M", "pc.wait_prim_timeout": "PT1H"}
+	galera := galeraPresets.Values()
 
 	if size, isSet := m.Tuning[cacheSetting.Name]; isSet {
 		galera["gcache.size"] = size
@@ -69,8 +120,17 @@ func arguments(m nodes.Member) []string {
 		server = append(server, "--wsrep-slave-threads="+threads)
 	}
 
-	for _, name := range m.Options.Names() {
-		switch value := m.Options[name]; {
+	serverOptions, galeraOptions := splitOptions(m.Options)
+	server = append(server, serverOptions...)
+	maps.Copy(galera, galeraOptions)
+	return append(server, "--"+providerOptions+"="+strings.Join(galera.Pairs(), ";"))
+}
+
+// splitOptions separates the server's flags from Galera's options, which have a dot in their name.
+func splitOptions(options harness.Options) (server []string, galera harness.Options) {
+	galera = harness.Options{}
+	for _, name := range options.Names() {
+		switch value := options[name]; {
 		case canonical(name) == providerOptions:
 			for pair := range strings.SplitSeq(value, ";") {
 				if key, value, _ := strings.Cut(pair, "="); strings.TrimSpace(key) != "" {
@@ -83,5 +143,5 @@ func arguments(m nodes.Member) []string {
 			server = append(server, "--"+name+"="+value)
 		}
 	}
-	return append(server, "--"+providerOptions+"="+strings.Join(galera.Pairs(), ";"))
+	return server, galera
 }

@@ -12,7 +12,6 @@ package mariadb
 import (
 	"context"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -39,10 +38,11 @@ func Targets() []harness.Target {
 		if syncWait == 0 {
 			documented["stale read"] = limitations
 		}
-		return containers.Target{Title: title, Spec: spec(syncWait), Doc: harness.About{
+		return containers.Target{Title: title, Spec: spec(syncWait), Failover: failover, Doc: harness.About{
 			Summary: summary, Promises: []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
 			Source: limitations + " " + reference, Documented: documented, ManualRecovery: bootstrap,
-			Client: (*sqlclient.Client)(nil), Settings: settings, Failover: 10 * time.Second,
+			Client: (*sqlclient.Client)(nil), Settings: settings, Overrides: slices.Concat(serverPresets(syncWait), galeraPresets),
+			Startup: 22 * time.Second,
 			Recommended: harness.Recommendation{
 				Workload: "list-append", Nemesis: "partition:one", Rate: 200, OpTimeout: time.Second,
 				Duration: 10 * time.Second, Interval: 20 * time.Second, TimeLimit: 40 * time.Second,
@@ -57,7 +57,7 @@ func Targets() []harness.Target {
 
 // start runs the server with its arguments. The first node, whose $0 is "founder", founds the cluster, and the others copy its state. As
 // an operator would, it finds the position of a node that has crashed, and lets the one found a new cluster that was the last to leave.
-const start = `if [ "$(id -u)" != 0 ] || [ ! -e ` + provider + ` ]; then
+var start = `if [ "$(id -u)" != 0 ] || [ ! -e ` + provider + ` ]; then
 	echo "unsupported image: it must run as root and contain ` + provider + `. The UBI variants do neither; use a tag without -ubi." >&2
 	exit 1
 fi
@@ -66,7 +66,7 @@ rm -f db/*.pid # of a state transfer that was cut short; the next one would wait
 if [ ! -d db ]; then
 	mkdir db
 	if [ "$0" = founder ]; then
-		mariadb-install-db --no-defaults --datadir=/data/db --skip-test-db --skip-name-resolve ` + small + ` >/dev/null || exit
+		mariadb-install-db --no-defaults --datadir=/data/db --skip-test-db --skip-name-resolve ` + strings.Join(flags(sizePresets), " ") + ` >/dev/null || exit
 		mkdir db/capsize
 		how=--wsrep-new-cluster
 	fi
@@ -84,9 +84,6 @@ var gaveUpJoining = regexp.MustCompile(`Will never receive state|Failed to recei
 
 const provider = "/usr/lib/galera/libgalera_smm.so"
 
-// small keeps the state small that a node must copy.
-const small = "--innodb-buffer-pool-size=32M --innodb-log-file-size=8M --innodb-undo-tablespaces=0"
-
 func spec(syncWait int) nodes.Spec {
 	return nodes.Spec{
 		Image: "mariadb:11.8.8", Ports: []int{port}, Data: "/data", Nodes: 3,
@@ -99,10 +96,10 @@ func spec(syncWait int) nodes.Spec {
 			return []nodes.Process{{Name: "mariadb", Command: slices.Concat([]string{
 				"sh", "-c", start, part, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",
 				"--skip-grant-tables", "--skip-name-resolve",
-				"--binlog-format=ROW", "--innodb-autoinc-lock-mode=2", "--wsrep-on", "--wsrep-provider=" + provider,
+				"--wsrep-on", "--wsrep-provider=" + provider,
 				"--wsrep-cluster-address=gcomm://" + strings.Join(m.Names, ","),
-				"--wsrep-node-name=" + m.Name, "--wsrep-node-address=" + m.Name, fmt.Sprint("--wsrep-sync-wait=", syncWait),
-			}, strings.Fields(small), arguments(m))}}
+				"--wsrep-node-name=" + m.Name, "--wsrep-node-address=" + m.Name,
+			}, flags(serverPresets(syncWait)), arguments(m))}}
 		},
 		Form: form, Ready: ready, CheckOption: checkOption, Admin: adminCommands, GaveUpJoining: gaveUpJoining.MatchString,
 		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return client(n), nil },

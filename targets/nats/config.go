@@ -47,6 +47,25 @@ func (s setting) settings() (all []harness.Setting) {
 	return all
 }
 
+// overrides compares the configuration with the server's defaults, and a bucket with one that the key-value API creates.
+func (s setting) overrides() []harness.Override {
+	syncs := harness.Override{Name: syncKey, Value: "2m", Default: "2m"}
+	if s.sync {
+		syncs.Value = "always"
+	}
+	all := []harness.Override{syncs}
+
+	if !s.queues {
+		bucket, _ := s.streamConfig(nodes.Member{}) // only options can be invalid
+		all = append(all,
+			harness.Override{Name: "stream.max_age", Value: bucket.MaxAge.String(), Default: "0s"},
+			harness.Override{Name: "stream.max_msgs_per_subject", Value: decimal(bucket.MaxMsgsPerSubject), Default: "1"},
+			harness.Override{Name: "stream.allow_direct", Value: strconv.FormatBool(bucket.AllowDirect), Default: "true"},
+		)
+	}
+	return append(all, harness.Override{Name: "stream.num_replicas", Value: fmt.Sprintf("min(nodes, %d)", maxReplicas), Default: "1"})
+}
+
 // config returns the configuration of a server. Clients cannot reach the addresses of the other servers, so these are
 // not advertised.
 func (s setting) config(m nodes.Member) string {

@@ -74,11 +74,15 @@ func (s setting) target(title, summary string, plan harness.Recommendation) cont
 		Exclusions:  s.exclusions(),
 		Documented:  map[string]string{"stale read": overview, "missed own write": overview},
 		Client:      s.wrap(nil),
+		Startup:     3 * time.Second,
 		Recommended: plan,
 		Failover:    longCut,
 		Quorum:      true,
 		NoRetention: true,
 		Settings:    s.settings(),
+		Overrides:   s.overrides(),
+
+		LabelMessages: newLabeler,
 	}
 	switch {
 	case s.queues:

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -62,6 +63,9 @@ func (n *Node) Cluster() *Cluster { return n.cluster }
 
 // Address returns the address of a client port, like 127.0.0.1:32768. Restarts do not change it.
 func (n *Node) Address(port int) string { return n.place.Addresses[port] }
+
+// IP returns the address at which the other nodes reach this one, for servers that accept no host names. Restarts do not change it.
+func (n *Node) IP() netip.Addr { return n.place.Address }
 
 // Dial makes a client with Spec.Dial.
 func (n *Node) Dial(ctx context.Context) (harness.Client, error) {

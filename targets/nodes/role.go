@@ -31,6 +31,9 @@ func StartRoles(ctx context.Context, h Host, env harness.Env, roles []Role) (har
 	if len(roles) == 0 || slices.ContainsFunc(roles, func(r Role) bool { return len(r.Nodes) == 0 }) {
 		return nil, errors.New("a cluster needs at least one role, and each role needs at least one node")
 	}
+	if err := checkSizes(roles); err != nil {
+		return nil, err
+	}
 
 	d, job := newDeployment(h, env, roles)
 	if err := d.deploy(ctx, job); err != nil {

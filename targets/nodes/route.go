@@ -113,16 +113,25 @@ func (c *Cluster) NameOf(host string) string {
 }
 
 // DialContext connects to a client port of any node, by "n1:2379" or by the address of an earlier connection. It is
-// for drivers that choose nodes themselves, and reaches nothing else.
+// for drivers that choose nodes themselves, and reaches nothing else. It ignores regions, so clients should use [Node.DialContext].
 func (c *Cluster) DialContext(ctx context.Context, _, address string) (net.Conn, error) {
+	n, port, err := c.serverAt(address)
+	if err != nil {
+		return nil, err
+	}
+	return n.DialPort(ctx, port)
+}
+
+// serverAt returns the node and the client port that an address refers to.
+func (c *Cluster) serverAt(address string) (*Node, int, error) {
 	for _, n := range c.nodes {
 		for _, port := range c.spec.Ports {
 			if address == n.Address(port) || c.NameOf(address) == n.name && strings.HasSuffix(address, fmt.Sprint(":", port)) {
-				return n.DialPort(ctx, port)
+				return n, port, nil
 			}
 		}
 	}
-	return nil, fmt.Errorf("%w: %q is not a server in this cluster", harness.ErrNotApplied, address)
+	return nil, 0, fmt.Errorf("%w: %q is not a server in this cluster", harness.ErrNotApplied, address)
 }
 
 // AndOthers is [Member.Each] with this node first.

@@ -15,6 +15,8 @@ type Spec struct {
 	Image string
 	// Build is the command that makes the image, if no registry has it.
 	Build string
+	// Dockerfile is the text from which capsize builds that image on first use. Build is then only suggested if that fails.
+	Dockerfile string
 	// Processes returns the processes of a node, the server first. They share the node's address and disk, and are
 	// killed, paused and restarted together.
 	Processes  func(m Member) []Process
@@ -22,6 +24,7 @@ type Spec struct {
 	Data       string // folder of the data, on a disk that survives a kill
 	CannotWipe string // why a node cannot start again on an empty disk, in a sentence; "" if it can
 	Nodes      int    // default number of nodes; 0 means 5
+	MinNodes   int    // a smaller cluster is refused
 	Memory     int64  // limit for each process in bytes; 0 means no limit
 	// Routed is one of the Ports, if only the leader serves there. Each node then has a router that follows what
 	// Leader says of that node: see [Node.DialLeader].

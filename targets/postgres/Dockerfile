@@ -1,4 +1,4 @@
-# PostgreSQL with Patroni. Patroni has no public image, so build this one with:
+# PostgreSQL with Patroni. Patroni has no public image, so capsize builds this one on first use. To build it yourself:
 #   docker build -t capsize-patroni:17 targets/postgres
 FROM postgres:17.11-trixie
 RUN apt-get update \

@@ -19,6 +19,9 @@
 // Each node has a router that forwards the node's clients to the primary that the local server follows. Each operation
 // is one transaction, implemented by package sqlclient.
 //
+// The postgres/standby-reads setting sends read-only operations to the client's own node instead. They run at
+// repeatable read, the strongest level that a standby supports.
+//
 // The postgres/driver setting bypasses the router. It gives pgx the addresses of all nodes, and pgx connects to a node
 // that accepts writes. pgx cancels a statement that times out, but never retries a transaction.
 package postgres

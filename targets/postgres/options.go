@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -11,14 +12,59 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/internal/reserved"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// defaults are the parameters of every server. A deadlock is found soon, because short transactions on few keys have many.
-var defaults = harness.Options{
-	"unix_socket_directories": "/tmp", "shared_buffers": "32MB", "wal_keep_size": "128MB", "deadlock_timeout": "20ms",
-	"wal_retrieve_retry_interval": "500ms",
+// commonPresets are parameters of every server.
+var commonPresets = preset.Table{
+	preset.Unchanged("synchronous_commit", "on"),
+	preset.Unchanged("fsync", "on"),
+	preset.Unchanged("full_page_writes", "on"),
+	{Name: "wal_retrieve_retry_interval", Value: "500ms", Default: "5s", Timeout: true},
+	// Short transactions on few keys often deadlock. With the default, they would time out and count as unavailability.
+	{Name: "deadlock_timeout", Value: "20ms", Default: "1s"},
+	{Name: "shared_buffers", Value: "32MB", Default: "128MB"},
+}
+
+// standbyNames is the parameter that says for which standbys a commit waits.
+const standbyNames = "synchronous_standby_names"
+
+// streamingPresets are the parameters of a server without Patroni.
+func streamingPresets(waitsFor string) preset.Table {
+	return slices.Concat(
+		preset.Table{{Name: standbyNames, Value: cmp.Or(waitsFor, `""`), Default: `""`}},
+		commonPresets,
+		preset.Table{{Name: "wal_keep_size", Value: "128MB", Default: "0"}},
+	)
+}
+
+var patroniTimeouts = preset.Table{
+	{Name: "ttl", Value: "20", Default: "30", Timeout: true},
+	{Name: "loop_wait", Value: "2", Default: "10", Timeout: true},
+	{Name: "retry_timeout", Value: "4", Default: "10", Timeout: true},
+}
+
+// patroniPresets are the keys of Patroni and the parameters of its server.
+func patroniPresets(synchronous bool) preset.Table {
+	return slices.Concat(patroniTimeouts, preset.Table{
+		{Name: "synchronous_mode", Value: strconv.FormatBool(synchronous), Default: "false"},
+		{Name: "synchronous_mode_strict", Value: strconv.FormatBool(synchronous), Default: "false"},
+		{Name: "use_pg_rewind", Value: "true", Default: "false"},
+		{Name: "remove_data_directory_on_rewind_failure", Value: "true", Default: "false"},
+	}, commonPresets)
+}
+
+// isolationOption replaces the isolation level that clients request.
+const isolationOption = "default_transaction_isolation"
+
+// overrides adds the settings that are not in the server's configuration: clients request the isolation level, and initdb fixes the
+// size of a WAL segment.
+func (s server) overrides(presets preset.Table) []harness.Override {
+	level := preset.Table{{Name: isolationOption, Value: strings.ToLower(s.level), Default: "read committed"}}
+	segments := preset.Table{{Name: "wal_segment_size", Value: "4MB", Default: "16MB"}}
+	return slices.Concat(presets[:1], level, presets[1:], segments) // only the first preset matters more than the level
 }
 
 // The tuning parameters reach code that a short run on a small database never does.
@@ -46,10 +92,23 @@ func canonical(name string) string { return strings.ToLower(strings.ReplaceAll(n
 
 func checkOption(name, _ string) error { return reservedOptions.Check(canonical(name)) }
 
-// configuration returns the defaults, replaced in turn by those of the setting, the tuning and the options.
-func configuration(m nodes.Member, ofSetting harness.Options) harness.Options {
-	all := maps.Clone(defaults)
-	maps.Copy(all, ofSetting)
+// canonicalOptions returns the options under their canonical names.
+func canonicalOptions(options harness.Options) harness.Options {
+	renamed := harness.Options{}
+	for _, name := range options.Names() {
+		renamed[canonical(name)] = options[name]
+	}
+	return renamed
+}
+
+// configuration returns the presets, replaced in turn by the tuning and the options.
+func configuration(m nodes.Member, presets preset.Table) harness.Options {
+	all := presets.Values()
+	all["unix_socket_directories"] = "/tmp"
+	if len(m.Names) == 1 { // a commit would wait forever
+		delete(all, standbyNames)
+	}
+
 	if size, isSet := m.Tuning[bufferSetting.Name]; isSet {
 		all["shared_buffers"] = size
 	}
@@ -63,9 +122,7 @@ func configuration(m nodes.Member, ofSetting harness.Options) harness.Options {
 		all["commit_siblings"] = "0"
 	}
 
-	for _, name := range m.Options.Names() {
-		all[canonical(name)] = m.Options[name]
-	}
+	maps.Copy(all, canonicalOptions(m.Options))
 	return all
 }
 
@@ -82,18 +139,9 @@ var (
 	}
 )
 
-// patroniConfiguration returns the keys of Patroni and the parameters of PostgreSQL.
-func patroniConfiguration(m nodes.Member, synchronous bool) harness.Options {
-	return configuration(m, harness.Options{
-		"ttl": "20", "loop_wait": "2", "retry_timeout": "4",
-		"synchronous_mode": strconv.FormatBool(synchronous), "synchronous_mode_strict": strconv.FormatBool(synchronous),
-		"use_pg_rewind": "true", "remove_data_directory_on_rewind_failure": "true",
-	})
-}
-
 // isOff reports whether Patroni reads a value as false.
 func isOff(value string) bool {
-	return slices.Contains([]string{"false", "off", "no", "0"}, strings.ToLower(value))
+	return slices.Contains([]string{"", "false", "off", "no", "0"}, strings.ToLower(value))
 }
 
 // plainScalar matches the values that need no quotes, so that YAML reads them as numbers and booleans.

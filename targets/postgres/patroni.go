@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	_ "embed" // for the Dockerfile
 	"errors"
 	"fmt"
 	"regexp"
@@ -20,19 +21,31 @@ import (
 
 const patroniPort = 8008
 
+//go:embed Dockerfile
+var dockerfile string
+
 const replicationModes = "https://patroni.readthedocs.io/en/latest/replication_modes.html"
 
-// failover is how long the lock of a leader lasts, and some seconds for its successor to serve.
-const failover = 30 * time.Second
+// failover returns how long the leader lock lasts, plus the time until a successor has served writes. The successor may have to retry a
+// request to etcd. It needs one cycle to promote itself, and another to choose a synchronous standby.
+func failover(options harness.Options) time.Duration {
+	seconds := func(name string) time.Duration {
+		return patroniTimeouts.Duration(name, canonicalOptions(options), time.Second)
+	}
+	const minTTL = 20 * time.Second // Patroni raises a lower value
+	const margin = 2 * time.Second
+	return max(seconds("ttl"), minTTL) + seconds("retry_timeout") + 2*seconds("loop_wait") + margin
+}
 
 // withPatroni returns the targets in which Patroni promotes a standby.
 func withPatroni() []harness.Target {
 	target := func(title, summary string, synchronous bool, promises ...harness.Guarantee) containers.Target {
 		doc := about(summary, replicationModes, harness.Recommendation{
-			Nemesis: "partition:leader", Duration: failover * 10 / 7, Interval: 70 * time.Second, TimeLimit: 70 * time.Second,
+			Nemesis: "partition:leader", Duration: failover(nil) * 10 / 7, Interval: 70 * time.Second, TimeLimit: 70 * time.Second,
 		}, promises...)
-		doc.Failover = failover
-		return containers.Target{Title: title, Spec: patroni(synchronous), Doc: doc, Native: true}
+		doc.Overrides = own.overrides(patroniPresets(synchronous))
+		doc.Startup = 15 * time.Second
+		return containers.Target{Title: title, Spec: patroni(synchronous), Doc: doc, Native: true, Failover: failover}
 	}
 	// Patroni's documentation warns that a commit which is cancelled while it waits can be read, and lost later.
 	driver := target("postgres/driver", "patroni-sync with pgx defaults", true, harness.Nothing)
@@ -46,12 +59,14 @@ func withPatroni() []harness.Target {
 	}
 }
 
-// etcdFailedAtStart matches the traceback with which Patroni exits if its first request to etcd times out.
-var etcdFailedAtStart = regexp.MustCompile(`(?s)dcs/etcd3\.py", line \d+, in __init__.*MaxRetryError`)
+// etcdFailedAtStart matches the traceback with which Patroni exits if its first request to etcd times out, or arrives before
+// the members have agreed on a cluster version.
+var etcdFailedAtStart = regexp.MustCompile(`(?s)dcs/etcd3\.py", line \d+, in __init__.*(MaxRetryError|'not_decided')`)
 
 func patroni(synchronous bool) nodes.Spec {
 	spec := own.spec()
 	spec.Image, spec.Build = "capsize-patroni:17", "docker build -t capsize-patroni:17 targets/postgres  # in a clone of the capsize repository"
+	spec.Dockerfile = dockerfile
 	spec.Ports, spec.Data, spec.Nodes, spec.Current = []int{port, patroniPort}, "/data", 3, own.current
 	spec.CheckOption = checkOption
 	spec.GaveUpJoining = etcdFailedAtStart.MatchString
@@ -71,7 +86,7 @@ func patroni(synchronous bool) nodes.Spec {
 			return err
 		}
 		first := c.Members()[0]
-		needsStandby := !isOff(patroniConfiguration(first.Member(), synchronous)["synchronous_mode"])
+		needsStandby := !isOff(configuration(first.Member(), patroniPresets(synchronous))["synchronous_mode"])
 		err := first.Until(ctx, func(ctx context.Context, n *nodes.Node) error {
 			_, members, err := nodes.Get(ctx, n.Port(patroniPort), "/cluster")
 			if err == nil && needsStandby && !bytes.Contains(members, []byte("sync_standby")) {
@@ -104,7 +119,7 @@ postgresql:
   basebackup: [{checkpoint: fast}, no-sync]
   pg_hba: [local all all trust, host all all all trust, host replication all all trust]
   authentication: {superuser: {username: postgres}, replication: {username: replicator}}
-`, m.Name, dynamicConfiguration(patroniConfiguration(m, synchronous)))
+`, m.Name, dynamicConfiguration(configuration(m, patroniPresets(synchronous))))
 }
 
 // asShipped returns a client that leaves it to the driver to find the primary. It asks its own node first.
@@ -113,7 +128,7 @@ func (s server) asShipped(_ context.Context, n *nodes.Node) (harness.Client, err
 	if err != nil {
 		return nil, err
 	}
-	config.DialFunc, config.ValidateConnect = n.Cluster().DialContext, pgconn.ValidateConnectTargetSessionAttrsReadWrite
+	config.DialFunc, config.ValidateConnect = n.DialContext, pgconn.ValidateConnectTargetSessionAttrsReadWrite
 	client := s.client(n)
 	client.Connect = func(ctx context.Context) (sqlclient.Conn, error) {
 		opened, err := pgconn.ConnectConfig(ctx, config)

@@ -49,9 +49,17 @@ func (s server) spec() nodes.Spec {
 func (s server) client(n *nodes.Node) *client {
 	return &client{Client: &sqlclient.Client{
 		// A standby, whose data is stale by design, refuses READ WRITE.
-		Dialect: sqlclient.Dialect{Begin: "BEGIN ISOLATION LEVEL " + s.level + ", READ WRITE", Upsert: "ON CONFLICT (k) DO UPDATE SET"},
+		Dialect: sqlclient.Dialect{Begin: begin(n, s.level, "READ WRITE"), Upsert: "ON CONFLICT (k) DO UPDATE SET"},
 		Connect: func(ctx context.Context) (sqlclient.Conn, error) { return connect(ctx, n.DialLeader, s.Access) },
 	}}
+}
+
+// begin returns the statement that starts a transaction. It leaves the isolation level to the server if an option sets one.
+func begin(n *nodes.Node, level, accessMode string) string {
+	if _, isSet := canonicalOptions(n.Member().Options)[isolationOption]; isSet {
+		return "BEGIN " + accessMode
+	}
+	return "BEGIN ISOLATION LEVEL " + level + ", " + accessMode
 }
 
 func (s server) form(ctx context.Context, c *nodes.Cluster) error {

@@ -31,13 +31,11 @@ func Targets() []harness.Target {
 		for _, anomaly := range permitted {
 			doc.Documented[anomaly] = isolation
 		}
-		return containers.Target{Title: title, Spec: streaming(server{own.Access, level}, 1, ""), Native: true, Doc: doc}
+		return withoutFailover(title, doc, server{own.Access, level}, 1, "")
 	}
 	replicated := func(title, summary, waitsFor string) harness.Target {
-		return containers.Target{
-			Title: title, Spec: streaming(own, 3, waitsFor), Native: true,
-			Doc: about(summary, replication, harness.Recommendation{Nemesis: "partition:leader,kill"}, harness.Serializable, harness.Linearizable),
-		}
+		doc := about(summary, replication, harness.Recommendation{Nemesis: "partition:leader,kill"}, harness.Serializable, harness.Linearizable)
+		return withoutFailover(title, doc, own, 3, waitsFor)
 	}
 	return append([]harness.Target{
 		alone("postgres", own.level, harness.Serializable),
@@ -47,7 +45,15 @@ func Targets() []harness.Target {
 			"internal inconsistency", "fractured read", "read skew", "lost update", "write skew"),
 		replicated("postgres/async", "asynchronous standbys, no failover", ""),
 		replicated("postgres/sync", "one synchronous standby, no failover", "ANY 1 (*)"),
+		standbyReads(),
 	}, withPatroni()...)
+}
+
+// withoutFailover returns a target whose primary is always the first node.
+func withoutFailover(title string, doc harness.About, s server, size int, waitsFor string) containers.Target {
+	doc.Startup = 5 * time.Second
+	doc.Overrides = s.overrides(streamingPresets(waitsFor))
+	return containers.Target{Title: title, Spec: streaming(s, size, waitsFor), Native: true, Doc: doc}
 }
 
 func about(summary, source string, r harness.Recommendation, promises ...harness.Guarantee) harness.About {
@@ -88,12 +94,8 @@ func streaming(s server, size int, waitsFor string) nodes.Spec {
 	spec.CheckOption = checkOption
 	spec.Admin = s.adminCommands()
 	spec.Processes = func(m nodes.Member) []nodes.Process {
-		ofSetting := harness.Options{}
-		if len(m.Names) > 1 {
-			ofSetting["synchronous_standby_names"] = waitsFor
-		}
 		command := []string{"sh", "-c", start, m.Name, m.Names[0]}
-		for _, parameter := range configuration(m, ofSetting).Pairs() {
+		for _, parameter := range configuration(m, streamingPresets(waitsFor)).Pairs() {
 			command = append(command, "-c", parameter)
 		}
 		return []nodes.Process{{

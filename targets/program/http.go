@@ -79,7 +79,7 @@ func (t *target) newWeb(n *nodes.Node, a nodes.Access) *web {
 	return &web{
 		node: n.Name(), access: a, nameOf: c.NameOf, header: t.header, quote: t.quote,
 		direct: transport(func(ctx context.Context, host string) (net.Conn, error) {
-			return c.Node(c.NameOf(host)).DialPort(ctx, a.Port)
+			return n.DialContext(ctx, "tcp", net.JoinHostPort(c.NameOf(host), strconv.Itoa(a.Port)))
 		}),
 		routed: transport(func(ctx context.Context, _ string) (net.Conn, error) { return n.DialLeader(ctx) }),
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/messages/wire"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -147,6 +148,7 @@ func (s *roleSet) About() harness.About {
 	about.Settings = nil
 	about.AdminCommands = nil
 	about.Upgrades = nil
+	about.LabelMessages = nil
 	about.Recommended.Nodes = s.speakerNodes
 	if len(s.roles) > 1 {
 		about.Recommended.Nemesis = "" // even a single node that speaks has a network to lose
@@ -161,6 +163,7 @@ func (s *roleSet) About() harness.About {
 		own := harness.AboutOf(r.target())
 		about.Failover = max(about.Failover, own.Failover)
 		addCapabilities(&about, r.Name, own)
+		about.LabelMessages = combineLabelers(about.LabelMessages, own.LabelMessages)
 
 		// The default faults would heal before the datastore fails over.
 		if slow, usual := own.Recommended, &about.Recommended; len(r.Nodes) > 1 && slow.Duration > usual.Duration {
@@ -193,6 +196,18 @@ func addCapabilities(whole *harness.About, role string, own harness.About) {
 		upgrade.Role = role
 		whole.Upgrades = append(whole.Upgrades, upgrade)
 	}
+}
+
+// combineLabelers returns a value for [harness.About].LabelMessages that tries two others, of which either may be nil. A connection does not
+// say which role it belongs to, but each labeler recognizes only its own protocol.
+func combineLabelers(first, second func() harness.MessageLabeler) func() harness.MessageLabeler {
+	switch {
+	case first == nil:
+		return second
+	case second == nil:
+		return first
+	}
+	return func() harness.MessageLabeler { return wire.FirstOf(first(), second()) }
 }
 
 // Build compiles the server of each role that needs it.

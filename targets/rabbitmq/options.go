@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/internal/reserved"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -28,12 +30,35 @@ var reservedOptions = reserved.Options{
 
 func checkOption(name, _ string) error { return reservedOptions.Check(name) }
 
+// tickTime is the number of seconds after which a silent node counts as lost, give or take a quarter.
+const tickTime = "net_ticktime"
+
+// presets are keys of rabbitmq.conf.
+var presets = preset.Table{
+	{Name: tickTime, Value: "5", Default: "60", Timeout: true},
+	{Name: "cluster_partition_handling", Value: "pause_minority", Default: "ignore"},
+}
+
+// schedulers makes an idle node leave the cores to the others.
+const schedulers = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
+
+var erlangPresets = preset.Table{{Name: "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", Value: schedulers, Default: `""`}}
+
+func failover(options harness.Options) time.Duration {
+	// Detection takes up to 1.25 tick times, and the queues may stall again for a few seconds after that.
+	const serving = 8 * time.Second
+	outage := presets.Duration(tickTime, options, time.Second) * 3 / 2
+	return outage.Truncate(time.Second) + serving
+}
+
 // config returns the content of rabbitmq.conf.
 func config(m nodes.Member) string {
 	all := harness.Options{
-		"loopback_users": "none", "log.console": "true", "log.file": "false", "cluster_partition_handling": "pause_minority",
+		"loopback_users": "none", "log.console": "true", "log.file": "false",
 		"cluster_formation.peer_discovery_backend": "classic_config",
 	}
+	maps.Copy(all, presets.Values())
+	delete(all, tickTime) // see erlangArguments
 	for i, name := range m.Names {
 		all[fmt.Sprint("cluster_formation.classic_config.nodes.", i+1)] = "rabbit@" + name
 	}
@@ -52,12 +77,10 @@ func config(m nodes.Member) string {
 	return text.String()
 }
 
-// erlangArguments returns the arguments of the virtual machine. They make a node count as lost after five seconds instead of a minute, and
-// an idle node leave the cores to others.
+// erlangArguments returns the arguments of the virtual machine.
 func erlangArguments(m nodes.Member) string {
-	const schedulers = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
-	if _, isSet := m.Options["net_ticktime"]; isSet { // an argument would override the file
+	if _, isSet := m.Options[tickTime]; isSet { // an argument would override the file
 		return schedulers
 	}
-	return "-kernel net_ticktime 5 " + schedulers
+	return fmt.Sprintf("-kernel %s %d %s", tickTime, presets.Number(tickTime, nil), schedulers)
 }

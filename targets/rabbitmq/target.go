@@ -20,9 +20,11 @@ const port = 5672
 
 // Targets returns RabbitMQ.
 func Targets() []harness.Target {
-	return []harness.Target{containers.Target{Title: "rabbitmq", Spec: spec(), Doc: harness.About{
+	return []harness.Target{containers.Target{Title: "rabbitmq", Spec: spec(), Failover: failover, Doc: harness.About{
 		Summary: "quorum queues, publisher confirms", Promises: []harness.Guarantee{harness.Durable},
-		Source: "https://www.rabbitmq.com/docs/quorum-queues", Client: (*Client)(nil), Failover: 15 * time.Second, Settings: settings,
+		Source: "https://www.rabbitmq.com/docs/quorum-queues", Client: (*Client)(nil), Settings: settings,
+		Overrides: slices.Concat(presets, erlangPresets),
+		Startup:   18 * time.Second,
 		Recommended: harness.Recommendation{
 			Workload: "unordered-queue", Nemesis: "partition:one", Rate: 50,
 			Duration: 15 * time.Second, Interval: 40 * time.Second, TimeLimit: 45 * time.Second,

@@ -88,7 +88,6 @@ type configured struct {
 
 // WithOptions returns the target with more flags for its nodes.
 func (t target) WithOptions(options harness.Options) (harness.Target, error) {
-	anyNode := local.Membership{Cluster: simulatedID, Node: "n1", Data: "/", Listen: simulatedPort}
 	for _, name := range options.Names() {
 		if !slices.Contains(optionNames(), name) {
 			return nil, advice.Refuse("unknown option %q of %s%s", name, t.name, harness.DidYouMean(name, optionNames())).
@@ -98,7 +97,7 @@ func (t target) WithOptions(options harness.Options) (harness.Target, error) {
 			return nil, advice.Refuse("invalid option %s=%s of %s: must be positive", name, options[name], t.name)
 		}
 		t.args = append(slices.Clip(t.args), "-"+name+"="+options[name])
-		if _, err := parseOptions(slices.Concat(anyNode.Args(), t.args)); err != nil {
+		if _, err := t.nodeOptions(); err != nil {
 			return nil, advice.Refuse("cannot set the option %s of %s: %w", name, t.name, err)
 		}
 	}
@@ -108,6 +107,12 @@ func (t target) WithOptions(options harness.Options) (harness.Target, error) {
 	}
 	t.name = options.After(t.name)
 	return configured{t, options}, nil
+}
+
+// nodeOptions parses the target's flags as a node would.
+func (t target) nodeOptions() (options, error) {
+	anyNode := local.Membership{Cluster: simulatedID, Node: "n1", Data: "/", Listen: simulatedPort}
+	return parseOptions(slices.Concat(anyNode.Args(), t.args))
 }
 
 // promisesFor returns the promises of the setting that serves reads in this way.

@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,7 +66,7 @@ func process(data string) machine {
 
 // openNode starts a node on the data of its disk, if there is any.
 func openNode(o options, m machine) (*node, error) {
-	log := hclog.New(&hclog.LoggerOptions{Name: o.Node, Level: hclog.Info, Output: m.log, TimeFn: m.now})
+	log := hclog.New(&hclog.LoggerOptions{Name: o.Node, Level: logLevel(), Output: m.log, TimeFn: m.now})
 	stored, err := openData(o, m)
 	if err != nil {
 		return nil, fmt.Errorf("open the data files: %w", err)
@@ -159,14 +160,8 @@ func cutTail(log hraft.LogStore) error {
 // startRaft starts the library. All nodes begin with the same configuration, so any of them may be the first leader. A
 // node with a log uses the configuration in it.
 func (n *node) startRaft() error {
-	config := hraft.DefaultConfig()
+	config := n.libraryConfig()
 	config.LocalID = hraft.ServerID(n.identity())
-	config.HeartbeatTimeout, config.ElectionTimeout = heartbeatTimeout, electionTimeout
-	config.LeaderLeaseTimeout, config.CommitTimeout = leaseTimeout, commitTimeout
-	config.SnapshotInterval, config.SnapshotThreshold = snapshotInterval, snapshotThreshold
-	config.TrailingLogs = trailingLogs
-	n.tuning.apply(config)
-	config.BatchApplyCh = true // the library takes a group of writes at once
 	config.Logger = n.log.Named("raft")
 	n.transport = newTransport(n)
 	exists, err := hraft.HasExistingState(n.disk, n.disk, n.disk)
@@ -339,3 +334,6 @@ func (n *node) close() {
 	n.running.Wait()
 	_ = n.disk.close()
 }
+
+// logLevel returns the level that the environment variable RAFT_LOG names, such as debug. The default is info.
+func logLevel() hclog.Level { return cmp.Or(hclog.LevelFromString(os.Getenv("RAFT_LOG")), hclog.Info) }

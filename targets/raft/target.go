@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/virtual"
 )
@@ -34,6 +35,11 @@ func (t target) About() harness.About {
 	about.Settings = settings
 	about.Client = (*Client)(nil)
 	about.Prototype = prototype
+	about.LabelMessages = newLabeler
+
+	flags, _ := t.nodeOptions() // WithOptions has checked them
+	about.Overrides = flags.overrides()
+	about.Failover = preset.RaftFailover(flags.election)
 	return about
 }
 

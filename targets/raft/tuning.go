@@ -2,6 +2,7 @@ package raft
 
 import (
 	"flag"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -43,6 +44,44 @@ func tuned(t harness.Tuning) (args []string) {
 		}
 	}
 	return args
+}
+
+// libraryConfig returns the configuration that all nodes share.
+func (t tuning) libraryConfig() *hraft.Config {
+	config := hraft.DefaultConfig()
+	config.HeartbeatTimeout = heartbeatTimeout
+	config.ElectionTimeout = electionTimeout
+	config.LeaderLeaseTimeout = leaseTimeout
+	config.CommitTimeout = commitTimeout
+	config.SnapshotInterval = snapshotInterval
+	config.SnapshotThreshold = snapshotThreshold
+	config.TrailingLogs = trailingLogs
+	config.BatchApplyCh = true // the library takes a group of writes at once
+	t.apply(config)
+	return config
+}
+
+// overrides compares the configuration with the library's DefaultConfig. A field without an option has the library's name.
+func (o options) overrides() []harness.Override {
+	var all []harness.Override
+	compare := func(name string, value, byDefault any) {
+		if value != byDefault {
+			all = append(all, harness.Override{Name: name, Value: fmt.Sprint(value), Default: fmt.Sprint(byDefault), Timeout: name == "election"})
+		}
+	}
+
+	own := o.libraryConfig()
+	library := hraft.DefaultConfig()
+	compare("reads", o.reads, Consensus)
+	compare("election", own.ElectionTimeout, library.ElectionTimeout) // HeartbeatTimeout is equal to it in both
+	compare("LeaderLeaseTimeout", own.LeaderLeaseTimeout, library.LeaderLeaseTimeout)
+	compare("CommitTimeout", own.CommitTimeout, library.CommitTimeout)
+	compare("snapshots", own.SnapshotThreshold, library.SnapshotThreshold)
+	compare("SnapshotInterval", own.SnapshotInterval, library.SnapshotInterval)
+	compare("kept", own.TrailingLogs, library.TrailingLogs)
+	compare("message", own.MaxAppendEntries, library.MaxAppendEntries)
+	compare("BatchApplyCh", own.BatchApplyCh, library.BatchApplyCh)
+	return all
 }
 
 // apply changes the configuration of the library.

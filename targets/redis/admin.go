@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	driver "github.com/gomodule/redigo/redis"
@@ -16,11 +17,11 @@ import (
 // progressInterval is the time between two requests for the progress of a command.
 const progressInterval = 20 * time.Millisecond
 
-func adminCommands() []nodes.AdminCommand {
+func adminCommands(switchoverDoc string, switchover func(context.Context, *nodes.Node) (string, error)) []nodes.AdminCommand {
 	return []nodes.AdminCommand{
 		{Name: "rewrite-aof", Doc: "rewrite the append-only file (BGREWRITEAOF)", Run: rewriteAOF.runOn},
 		{Name: "save", Doc: "write a snapshot (BGSAVE)", Run: save.runOn},
-		{Name: "switchover", Doc: "make the node's sentinel promote a replica (SENTINEL FAILOVER)", Run: switchover, NeedsPeers: true},
+		{Name: "switchover", Doc: switchoverDoc, Run: switchover, NeedsPeers: true},
 	}
 }
 
@@ -92,4 +93,40 @@ func switchover(ctx context.Context, n *nodes.Node) (did string, err error) {
 		}
 	}
 	return "", fmt.Errorf("%s is still the primary: %w", old, ctx.Err())
+}
+
+// clusterSwitchover starts a manual failover in the node's shard, and waits until the replica has become the primary.
+func clusterSwitchover(ctx context.Context, n *nodes.Node) (did string, err error) {
+	replica, err := replicaInShard(ctx, n)
+	if err != nil {
+		return "", err
+	}
+	if _, err := send(ctx, replica, "CLUSTER", "FAILOVER"); err != nil {
+		return "", err
+	}
+
+	for harness.Wait(ctx, progressInterval) {
+		r, err := replicationOf(ctx, replica)
+		if err != nil {
+			return "", err
+		}
+		if r["role"] == "master" {
+			return "made " + replica.Name() + " the primary of its shard", nil
+		}
+	}
+	return "", fmt.Errorf("%s is still a replica: %w", replica.Name(), ctx.Err())
+}
+
+// replicaInShard returns the node if it is a replica, and otherwise its first replica.
+func replicaInShard(ctx context.Context, n *nodes.Node) (*nodes.Node, error) {
+	r, err := replicationOf(ctx, n)
+	if err != nil || r["role"] != "master" {
+		return n, err
+	}
+	host, _, _ := strings.Cut(strings.TrimPrefix(r["slave0"], "ip="), ",")
+	replica := n.Cluster().Node(n.Cluster().NameOf(host))
+	if replica == nil {
+		return nil, fmt.Errorf("%s has no connected replica", n.Name())
+	}
+	return replica, nil
 }

@@ -9,21 +9,25 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // redisConfig returns the initial configuration of the server. Sentinels change it later.
-func redisConfig(m nodes.Member, more []string) string {
-	lines := []string{
-		"port 6379", "bind 0.0.0.0", "protected-mode no", "dir /data",
-		"appendonly yes", "appendfsync everysec", `save ""`,
-		"replica-announce-ip " + m.Name,
-		"repl-timeout 5", "repl-ping-replica-period 1", "repl-diskless-sync-delay 0",
-	}
+func redisConfig(m nodes.Member, own []harness.Override) string {
+	wiring := []string{"replica-announce-ip " + m.Name}
 	if first := m.Names[0]; m.Name != first {
-		lines = append(lines, "replicaof "+first+" 6379")
+		wiring = append(wiring, "replicaof "+first+" 6379")
 	}
-	lines = append(lines, more...)
+	return serverConfig(m, wiring, own)
+}
+
+// serverConfig returns a redis.conf with the given lines, a target's own overrides and those of all targets, the tuning and the options.
+func serverConfig(m nodes.Member, wiring []string, own []harness.Override) string {
+	lines := append([]string{"port 6379", "bind 0.0.0.0", "protected-mode no", "dir /data"}, wiring...)
+	for _, o := range slices.Concat(own, serverOverrides) {
+		lines = setDirective(lines, o.Name, o.Value)
+	}
 	for _, t := range tunings {
 		if value, isSet := m.Tuning[t.Name]; isSet {
 			lines = setDirective(lines, t.directive, value)
@@ -45,8 +49,9 @@ func sentinelConfig(m nodes.Member) string {
 		"sentinel resolve-hostnames yes", "sentinel announce-hostnames yes", "sentinel announce-ip " + m.Name,
 		"sentinel myid " + sentinelID(m, m.Name),
 		fmt.Sprintf("sentinel monitor %s %s 6379 %s", group, m.Names[0], quorum),
-		"sentinel down-after-milliseconds " + group + " 1000",
-		"sentinel failover-timeout " + group + " 3000",
+	}
+	for _, o := range sentinelOverrides {
+		lines = setDirective(lines, sentinelDirective(strings.TrimPrefix(o.Name, sentinelPrefix)), o.Value)
 	}
 	for i, name := range m.Names {
 		if i > 0 {

@@ -1,9 +1,9 @@
-// Package redis runs Redis with Sentinel as a system under test. A cluster has one primary and asynchronous replicas.
-// Every node also runs a sentinel, which takes part in electing the next primary.
+// Package redis runs Redis with Sentinel or in cluster mode as a system under test. With Sentinel, there is one primary with
+// asynchronous replicas. Every node also runs a sentinel, which takes part in electing the next primary.
 //
 // # Nodes
 //
-// Each node runs three processes at the same address: the server, a sentinel and a router. Faults kill, pause or
+// With Sentinel, each node runs three processes at the same address: the server, a sentinel and a router. Faults kill, pause or
 // partition all three together.
 //
 // The router plays the role of an HAProxy sidecar or a Sentinel-aware client library. It forwards connections to the
@@ -29,8 +29,15 @@
 //     (min-replicas-to-write 1). Writes acknowledged during those two seconds are still lost.
 //   - redis/driver: go-redis queries the sentinels directly, and resends any command that received no response.
 //   - valkey: like redis, but with the Valkey server.
+//   - redis/cluster, valkey/cluster: see below.
 //
 // None of these settings promises a guarantee during a failover, because Redis does not promise any.
+//
+// # Cluster mode
+//
+// redis/cluster and valkey/cluster have three shards and no sentinels. They need at least six nodes, and further nodes are additional
+// replicas. A client sends each command to its own node, and follows redirects through that node's router, so it stays on its node's side
+// of a partition. An isolated primary acknowledges writes until cluster-node-timeout expires, and discards them after a failover.
 //
 // # Options
 //
@@ -49,6 +56,7 @@
 //
 // # Reads
 //
-// Replicas are stale by design, so each read is sent in a transaction with the ROLE command and fails if the node is
+// Replicas are stale by design. In cluster mode, they redirect reads to their primary.
+// With Sentinel, each read is sent in a transaction with the ROLE command and fails if the node is
 // not a primary. Stale reads can still come from a deposed node that considers itself the primary.
 package redis

@@ -2,6 +2,7 @@ package redis
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 
@@ -27,6 +28,31 @@ func ready(ctx context.Context, n *nodes.Node) error {
 	}
 	return nil
 }
+
+// awaitReplicas waits for the first sync of each replica, which repl-diskless-sync-delay postpones. An earlier fault would find the
+// replicas empty.
+func awaitReplicas(ctx context.Context, c *nodes.Cluster) error { return awaitAll(ctx, c, synced) }
+
+// awaitAll repeats a request to each node in turn until it succeeds.
+func awaitAll(ctx context.Context, c *nodes.Cluster, request func(context.Context, *nodes.Node) error) error {
+	for _, n := range c.Members() {
+		if err := n.Until(ctx, request); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// synced returns nil unless the node is a replica without a link to its primary.
+func synced(ctx context.Context, n *nodes.Node) error {
+	r, err := replicationOf(ctx, n)
+	if r["master_link_status"] == "down" {
+		return errLinkDown
+	}
+	return err
+}
+
+var errLinkDown = errors.New("the replication link to the primary is down")
 
 // leader returns the node that the node's sentinel considers the primary.
 func leader(ctx context.Context, n *nodes.Node) (name string, err error) {

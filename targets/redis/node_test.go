@@ -27,7 +27,7 @@ func TestConfigs(t *testing.T) {
 	if text := redisConfig(member("n1"), nil); strings.Contains(text, "replicaof") {
 		t.Errorf("the first node begins as a replica:\n%s", text)
 	}
-	text := redisConfig(member("n3"), []string{"min-replicas-to-write 1"})
+	text := redisConfig(member("n3"), minReplicasOverrides)
 	has(t, text, "replicaof n1 6379", "replica-announce-ip n3", "appendonly yes", "min-replicas-to-write 1")
 	text = sentinelConfig(member("n2"))
 	has(t, text, "sentinel monitor capsize n1 6379 2", "sentinel known-replica capsize n2 6379",
@@ -58,11 +58,15 @@ func TestTargets(t *testing.T) {
 	for _, target := range Targets() {
 		about := target.(harness.Describer).About()
 		names[target.Name()] = true
-		if !slices.Equal(about.Promises, []harness.Guarantee{harness.Nothing}) || about.Recommended.Nodes != 3 || about.Recommended.Workload == "" {
+		size := 3
+		if strings.HasSuffix(target.Name(), "/cluster") {
+			size = 6
+		}
+		if !slices.Equal(about.Promises, []harness.Guarantee{harness.Nothing}) || about.Recommended.Nodes != size || about.Recommended.Workload == "" {
 			t.Errorf("%s: %+v", target.Name(), about)
 		}
 	}
-	if !names["redis"] || !names["redis/wait"] || !names["redis/min-replicas"] || len(names) != 5 {
+	if !names["redis"] || !names["redis/wait"] || !names["redis/min-replicas"] || len(names) != 7 {
 		t.Errorf("the targets are %v", names)
 	}
 }

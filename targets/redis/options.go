@@ -84,3 +84,15 @@ func checkOption(name, value string) error {
 	}
 	return reservedOptions.Check(directive)
 }
+
+var reservedInCluster = reserved.Options{
+	Wiring: []string{"cluster-config-file", "cluster-port", "cluster-announce-*", "cluster-preferred-endpoint-type"},
+}
+
+// checkClusterOption is [checkOption] for a server in cluster mode.
+func checkClusterOption(name, value string) error {
+	if strings.HasPrefix(name, sentinelPrefix) || name == quorumOption || slices.Contains(groupDirectives, name) {
+		return fmt.Errorf("this target has no sentinels; its failure detection depends on %s", nodeTimeout.Name)
+	}
+	return cmp.Or(checkOption(name, value), reservedInCluster.Check(name))
+}

@@ -20,7 +20,7 @@ func TestOptionsReplaceOwnValuesAndTuning(t *testing.T) {
 		"appendfsync": "always", "save": "60 1", "repl-backlog-size": "2mb", "min-replicas-to-write": "2", "notify-keyspace-events": "",
 		"sentinel.down-after-milliseconds": "300", "sentinel.quorum": "1", "sentinel.loglevel": "debug",
 	}
-	server := redisConfig(m, []string{"min-replicas-to-write 1"})
+	server := redisConfig(m, minReplicasOverrides)
 	sentinel := sentinelConfig(m)
 
 	has(t, server, "appendfsync always", "save 60 1", "repl-backlog-size 2mb", "auto-aof-rewrite-min-size 1kb", "min-replicas-to-write 2",

@@ -93,7 +93,7 @@ func (s server) readyInCluster(ctx context.Context, n *nodes.Node) error {
 
 	said, err := s.Info(ctx, n, "replication")
 	if said["master_link_status"] == "down" {
-		return errors.New("the replication link to the primary is down")
+		return errLinkDown
 	}
 	return err
 }

@@ -61,7 +61,32 @@ func keysByOwner(t *testing.T, n harness.Node) (own, foreign string) {
 
 func TestAPartitionedPrimaryOfRedisClusterLosesWrites(t *testing.T) {
 	t.Parallel()
-	cluster := startRedisCluster(t)
+	testPartitionedPrimary(t, startRedisCluster(t))
+}
+
+func TestTheBuiltInCluster(t *testing.T) {
+	t.Parallel()
+	nativetest.Need(t, "redis-server")
+	target, err := plans.Parts{Targets: redis.Targets()}.Target("redis/cluster,cluster-node-timeout=2000")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx := containerstest.Within(t, 2*time.Minute)
+	cluster, err := target.Start(ctx, harness.Env{Runtime: harness.NativeRuntime})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cluster.Stop(context.Background()) })
+
+	testPartitionedPrimary(t, cluster)
+
+	if did, err := cluster.Nodes()[0].(*nodes.Node).Administer(ctx, "switchover"); err != nil || !strings.Contains(did, "n4") {
+		t.Errorf("a switchover on n1: %q, %v", did, err)
+	}
+}
+
+// testPartitionedPrimary isolates the last primary, and expects the failover to lose its write.
+func testPartitionedPrimary(t *testing.T, cluster harness.Cluster) {
 	ctx := containerstest.Within(t, time.Minute)
 	primaries, err := cluster.(harness.Leaders).Leaders(ctx)
 	if len(primaries) != 3 || err != nil {

@@ -21,7 +21,7 @@ var quiet = sync.OnceFunc(logging.Disable)
 func asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
 	quiet()
 	return &Client{offsets: offsetsOf(n.Cluster()), failover: shipped.NewFailoverClient(&shipped.FailoverOptions{
-		MasterName: group, SentinelAddrs: n.AndOthers("%s:" + strconv.Itoa(sentinelPort)), Dialer: n.Cluster().DialContext,
+		MasterName: group, SentinelAddrs: n.AndOthers("%s:" + strconv.Itoa(sentinelPort)), Dialer: n.DialContext,
 		ContextTimeoutEnabled: true,
 	})}, nil
 }

@@ -1,8 +1,8 @@
 package redis
 
 import (
-	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -19,55 +19,69 @@ const (
 	limit       = 40 * time.Second
 )
 
-// Both pages say that Sentinel does not guarantee to retain acknowledged writes during failures.
-const (
-	redisSentinel  = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/"
-	valkeySentinel = "https://valkey.io/topics/sentinel/"
+// product is Redis or Valkey.
+type product struct {
+	name, program, image string
+	// Both pages say that acknowledged writes can be lost during failures.
+	sentinelPage, clusterPage string
+}
+
+var (
+	redis = product{
+		name: "redis", program: "redis-server", image: "redis:8.2.9",
+		sentinelPage: "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
+		clusterPage:  "https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/",
+	}
+	valkey = product{
+		name: "valkey", program: "valkey-server", image: "valkey/valkey:8.1.8",
+		sentinelPage: "https://valkey.io/topics/sentinel/",
+		clusterPage:  "https://valkey.io/topics/cluster-spec/",
+	}
 )
 
-// Targets returns Redis in its settings, and Valkey.
+// Targets returns Redis and Valkey in their settings.
 func Targets() []harness.Target {
-	about := func(summary, workload string) harness.About {
-		return harness.About{
-			Summary: summary, Promises: []harness.Guarantee{harness.Nothing},
-			Source: redisSentinel, Documented: map[string]string{"lost write": redisSentinel},
-			Client: (*Client)(nil), Settings: settings(),
-			Recommended: harness.Recommendation{
-				Workload: workload, Nemesis: "partition:leader", Rate: 200,
-				TimeLimit: limit, Interval: interval, Duration: cutDuration,
-			},
-		}
-	}
+	plain := setting{summary: "asynchronous replication", workload: "set"}
+	wait := setting{suffix: "/wait", summary: "WAIT 1 after each write", workload: "register", wait: 1}
+	minReplicas := setting{suffix: "/min-replicas", summary: "min-replicas-to-write 1", workload: "set", overrides: minReplicasOverrides}
+
 	// The driver sends a command again when it has waited some seconds, and a list shows what was applied twice.
-	driver := containers.Target{Title: "redis/driver", Spec: spec(setting{}), Native: true, Doc: about("Sentinel; go-redis defaults (retries)", "append")}
-	driver.Spec.Dial, driver.Doc.Recommended.Nemesis, driver.Doc.Recommended.OpTimeout = asShipped, "partition:leader,pause:all", 2*cutDuration
-	valkey := containers.Target{Title: "valkey", Spec: spec(setting{program: "valkey-server"}), Native: true,
-		Doc: about("Sentinel; asynchronous replication", "set")}
-	valkey.Spec.Image, valkey.Doc.Source = "valkey/valkey:8.1.8", valkeySentinel
-	valkey.Doc.Documented = map[string]string{"lost write": valkeySentinel}
+	driver := redis.sentinelTarget(setting{suffix: "/driver", summary: "go-redis defaults (retries)", workload: "append"})
+	driver.Spec.Dial = asShipped
+	driver.Doc.Recommended.Nemesis = "partition:leader,pause:all"
+	driver.Doc.Recommended.OpTimeout = 2 * cutDuration
+
 	return []harness.Target{
-		containers.Target{
-			Title: "redis", Spec: spec(setting{}), Native: true,
-			Doc: about("Sentinel; asynchronous replication", "set"),
-		},
-		containers.Target{
-			Title: "redis/wait", Spec: spec(setting{wait: 1}), Native: true,
-			Doc: about("Sentinel; WAIT 1 after each write", "register"),
-		},
-		containers.Target{
-			Title: "redis/min-replicas",
-			Spec:  spec(setting{config: []string{"min-replicas-to-write 1", "min-replicas-max-lag 2"}}), Native: true,
-			Doc: about("Sentinel; min-replicas-to-write 1", "set"),
-		},
-		driver, valkey,
+		redis.sentinelTarget(plain), redis.sentinelTarget(wait), redis.sentinelTarget(minReplicas), driver, redis.clusterTarget(),
+		valkey.sentinelTarget(plain), valkey.clusterTarget(),
 	}
 }
 
-// setting is the difference between the targets.
+// setting is the difference between the targets that use Sentinel.
 type setting struct {
-	program string   // "" means redis-server
-	config  []string // lines of redis.conf
-	wait    int      // number of replicas that must confirm a write
+	suffix, summary, workload string
+
+	overrides []harness.Override // directives of redis.conf
+	wait      int                // number of replicas that must confirm a write
+}
+
+func (p product) sentinelTarget(s setting) containers.Target {
+	doc := about("Sentinel; "+s.summary, s.workload, p.sentinelPage)
+	doc.Overrides = slices.Concat(s.overrides, sentinelOverrides, serverOverrides)
+	return containers.Target{Title: p.name + s.suffix, Doc: doc, Spec: p.sentinelSpec(s), Native: true, Failover: sentinelFailover}
+}
+
+func about(summary, workload, page string) harness.About {
+	return harness.About{
+		Summary: summary, Promises: []harness.Guarantee{harness.Nothing},
+		Source: page, Documented: map[string]string{"lost write": page},
+		Client: (*Client)(nil), Settings: settings(),
+		Startup: 3 * time.Second,
+		Recommended: harness.Recommendation{
+			Workload: workload, Nemesis: "partition:leader", Rate: 200,
+			TimeLimit: limit, Interval: interval, Duration: cutDuration,
+		},
+	}
 }
 
 // The ports of a node, and the sentinels' name for the primary.
@@ -77,18 +91,21 @@ const (
 	group        = "capsize"
 )
 
-func spec(s setting) nodes.Spec {
-	program := cmp.Or(s.program, "redis-server")
+const memoryLimit = 256 << 20
+
+func (p product) serverProcess(config string) nodes.Process {
+	const path = "/data/redis.conf"
+	return nodes.Process{Name: "redis", Command: []string{p.program, path}, Files: map[string]string{path: config}}
+}
+
+func (p product) sentinelSpec(s setting) nodes.Spec {
 	return nodes.Spec{
-		Image: "redis:8.2.9",
+		Image: p.image,
 		Processes: func(m nodes.Member) []nodes.Process {
 			return []nodes.Process{
+				p.serverProcess(redisConfig(m, s.overrides)),
 				{
-					Name: "redis", Command: []string{program, "/data/redis.conf"},
-					Files: map[string]string{"/data/redis.conf": redisConfig(m, s.config)},
-				},
-				{
-					Name: "sentinel", Command: []string{program, "/data/sentinel.conf", "--sentinel"},
+					Name: "sentinel", Command: []string{p.program, "/data/sentinel.conf", "--sentinel"},
 					Files: map[string]string{"/data/sentinel.conf": sentinelConfig(m)},
 				},
 			}
@@ -97,11 +114,12 @@ func spec(s setting) nodes.Spec {
 		Routed:      redisPort,
 		Data:        "/data",
 		Nodes:       3,
-		Memory:      256 << 20,
+		Memory:      memoryLimit,
+		Form:        awaitReplicas,
 		Ready:       ready,
 		Leader:      leader,
 		Current:     current,
-		Admin:       adminCommands(),
+		Admin:       adminCommands("make the node's sentinel promote a replica (SENTINEL FAILOVER)", switchover),
 		CheckOption: checkOption,
 		Dial: func(ctx context.Context, n *nodes.Node) (harness.Client, error) {
 			return connect(ctx, &Client{conn: resp.NewConn(n.DialLeader), wait: s.wait, offsets: offsetsOf(n.Cluster())})

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/simnet"
 )
 
@@ -108,7 +108,7 @@ const nodeStream = 1 << 32
 func (c *Cluster) add(name string, env harness.Env) error {
 	n := &Node{
 		name: name, cluster: c, log: os.DevNull,
-		rng: rand.New(rand.NewPCG(env.Seed, nodeStream+uint64(len(c.nodes)))),
+		rng: replay.Rand(env.Seed, nodeStream+uint64(len(c.nodes))),
 	}
 	slowest, err := env.Tuning.Time(harness.SlowDisks)
 	if err != nil {

@@ -21,6 +21,7 @@ type Client struct {
 	session   *session      // nil if there is none
 	timeout   time.Duration // of its sessions
 	syncReads bool
+	options   harness.Options // of the server
 }
 
 func newClient(ctx context.Context, connect func(context.Context, time.Duration) (*session, error), syncReads bool) (*Client, error) {

@@ -15,7 +15,11 @@ import (
 // Lease creates an ephemeral znode, unless it exists. The token is its zxid, and the lease is the session, on which a
 // client relies for two thirds of its timeout.
 func (c *Client) Lease(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) {
-	if timeout := length * 3 / 2; c.timeout != timeout || c.session != nil && c.session.holds {
+	timeout := length * 3 / 2
+	if err := checkSessionTimeout(timeout, c.options); err != nil {
+		return 0, false, harness.NotApplied(err)
+	}
+	if c.timeout != timeout || c.session != nil && c.session.holds {
 		_ = c.Close()
 		c.timeout = timeout
 	}
@@ -34,6 +38,23 @@ func (c *Client) Lease(ctx context.Context, key string, length time.Duration) (t
 		return 0, false, fmt.Errorf("the lock was acquired, but its fencing token could not be read: %v", err) // %v: it had an effect
 	}
 	return made.stat.Czxid, true, nil
+}
+
+// checkSessionTimeout returns an error if the server would silently change the timeout. Its locks would then seem split or stuck.
+func checkSessionTimeout(timeout time.Duration, options harness.Options) error {
+	bound := func(name string, defaultTicks time.Duration) time.Duration {
+		if set := presets.Duration(name, options, time.Millisecond); set > 0 {
+			return set
+		}
+		return defaultTicks * presets.Duration("tickTime", options, time.Millisecond)
+	}
+	if timeout < bound("minSessionTimeout", 2) {
+		return fmt.Errorf("a lease needs a session timeout of %s: set the option minSessionTimeout=%d", timeout, timeout.Milliseconds())
+	}
+	if timeout > bound("maxSessionTimeout", 20) {
+		return fmt.Errorf("a lease needs a session timeout of %s: set the option maxSessionTimeout=%d", timeout, timeout.Milliseconds())
+	}
+	return nil
 }
 
 // EndLease deletes the znode. That is the client's own as long as the session lasts.

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/internal/reserved"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -28,13 +30,42 @@ var reservedOptions = reserved.Options{
 
 func checkOption(name, _ string) error { return reservedOptions.Check(name) }
 
-// config returns the content of zoo.cfg. A node counts as lost after syncLimit ticks, which is two seconds.
+// presets are keys of zoo.cfg. An ensemble has no built-in initLimit or syncLimit, so the default timeouts are those of zoo_sample.cfg.
+var presets = preset.Table{
+	{Name: "tickTime", Value: "500", Default: "2000", Timeout: true},
+	{Name: "syncLimit", Value: "4", Default: "5", Timeout: true},
+	{Name: "initLimit", Value: "20", Default: "10", Timeout: true},
+	preset.Unchanged("forceSync", "yes"),
+	{Name: "maxClientCnxns", Value: "0", Default: "60"}, // all clients come from one address
+	{Name: "admin.enableServer", Value: "false", Default: "true"},
+}
+
+// javaPresets are environment variables of zkServer.sh, which let several nodes share a small host.
+var javaPresets = preset.Table{
+	{Name: "ZK_SERVER_HEAP", Value: "192", Default: "1000"}, // MB
+	{Name: "SERVER_JVMFLAGS", Value: "-XX:+UseSerialGC -XX:TieredStopAtLevel=1", Default: `""`},
+}
+
+// detectionTime returns after how long a silent node counts as lost.
+func detectionTime(options harness.Options) time.Duration {
+	tick := presets.Duration("tickTime", options, time.Millisecond)
+	return presets.Duration("syncLimit", options, tick)
+}
+
+func failover(options harness.Options) time.Duration {
+	if detectionTime(options) <= detectionTime(nil) {
+		return 0
+	}
+	const electionAndServing = 10 * time.Second
+	return detectionTime(options) + electionAndServing
+}
+
+// config returns the content of zoo.cfg.
 func config(m nodes.Member) string {
 	all := harness.Options{
-		"dataDir": "/data", "clientPort": "2181", "tickTime": "500", "initLimit": "20", "syncLimit": "4",
-		"standaloneEnabled": "false", "quorumListenOnAllIPs": "true", "admin.enableServer": "false", "4lw.commands.whitelist": "srvr,cons",
-		"maxClientCnxns": "0", // all clients come from one address
+		"dataDir": "/data", "clientPort": "2181", "standaloneEnabled": "false", "quorumListenOnAllIPs": "true", "4lw.commands.whitelist": "srvr,cons",
 	}
+	maps.Copy(all, presets.Values())
 	for i, name := range m.Names {
 		all[fmt.Sprint("server.", i+1)] = name + ":2888:3888"
 	}

@@ -27,7 +27,7 @@ const (
 func Targets() []harness.Target {
 	return []harness.Target{
 		containers.Target{
-			Title: "zookeeper", Spec: spec(false), Native: true,
+			Title: "zookeeper", Spec: spec(false), Native: true, Failover: failover,
 			Doc: harness.About{
 				Summary:    "reads from each node's local state",
 				Promises:   promises,
@@ -35,13 +35,15 @@ func Targets() []harness.Target {
 				Documented: map[string]string{"stale read": guarantees},
 				Client:     (*Client)(nil),
 				Settings:   settings,
+				Overrides:  slices.Concat(presets, javaPresets),
+				Startup:    5 * time.Second,
 				Recommended: harness.Recommendation{
 					Workload: "register", Nemesis: "partition:one", Rate: 200, Interval: 6 * time.Second,
 				},
 			},
 		},
 		containers.Target{
-			Title: "zookeeper/sync-read", Spec: spec(true), Native: true,
+			Title: "zookeeper/sync-read", Spec: spec(true), Native: true, Failover: failover,
 			Doc: harness.About{
 				Summary:    "calls sync before each read",
 				Promises:   promises,
@@ -49,6 +51,8 @@ func Targets() []harness.Target {
 				Documented: map[string]string{"stale read": guarantees},
 				Client:     (*Client)(nil),
 				Settings:   settings,
+				Overrides:  slices.Concat(presets, javaPresets),
+				Startup:    5 * time.Second,
 				Recommended: harness.Recommendation{
 					Workload: "register", Nemesis: "partition,pause,kill", Rate: 200, Interval: 8 * time.Second,
 				},
@@ -63,14 +67,12 @@ func spec(syncReads bool) nodes.Spec {
 	return nodes.Spec{
 		Image: "zookeeper:3.9.5",
 		Processes: func(m nodes.Member) []nodes.Process {
+			variables := javaPresets.Values()
+			variables["ZOO_LOG_DIR"] = "/tmp"
 			return []nodes.Process{{
 				Name: "zookeeper", Command: []string{"zkServer.sh", "start-foreground", "/data/zoo.cfg"},
-				Runs: []string{"zkServer.sh", "java"},
-				Env: map[string]string{
-					"ZOO_LOG_DIR":     "/tmp",
-					"ZK_SERVER_HEAP":  "192", // MB
-					"SERVER_JVMFLAGS": "-XX:+UseSerialGC -XX:TieredStopAtLevel=1",
-				},
+				Runs:  []string{"zkServer.sh", "java"},
+				Env:   variables,
 				Files: map[string]string{"/data/zoo.cfg": config(m), "/data/myid": fmt.Sprintln(number(m))},
 			}}
 		},
@@ -82,7 +84,13 @@ func spec(syncReads bool) nodes.Spec {
 		Leader:  leader,
 		Current: current,
 		Dial: func(ctx context.Context, n *nodes.Node) (harness.Client, error) {
-			return newClient(ctx, func(ctx context.Context, timeout time.Duration) (*session, error) { return open(ctx, n, timeout) }, syncReads)
+			connect := func(ctx context.Context, timeout time.Duration) (*session, error) { return open(ctx, n, timeout) }
+			client, err := newClient(ctx, connect, syncReads)
+			if err != nil {
+				return nil, err
+			}
+			client.options = n.Member().Options
+			return client, nil
 		},
 		Version: version,
 		Clock:   clock,

@@ -14,7 +14,9 @@
 
   n5 returned 12 for r7, but 310 ms later n3 returned 9 for r7.
 
+     4.600 s  n3 was leader (term 3) until 11.500 s   ━━
     11.000 s  n3 was partitioned from n1, n2, n4, n5  ══════════════════════════════════════════════════════
+    11.500 s  n5 became leader (term 4)               ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━
     11.671 s  n2 acknowledged writing 12 to r7         ├─────────────┤
     11.682 s  n5 returned 12 for r7                                    ├┤
               310 ms later                                             ···································

@@ -203,3 +203,27 @@ func TestWhatIsResolved(t *testing.T) {
 	tiny(t, e, override, "none")
 	resolves(override, override, false)
 }
+
+func TestBuild(t *testing.T) {
+	t.Parallel()
+	e := docker(t)
+	base, err := imageOf(t.Context(), e, map[string][]byte{"capsize": []byte(t.TempDir())}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	name := fmt.Sprintf("capsize-test-built:%d", os.Getpid())
+	remove(t, e, base)
+	remove(t, e, name)
+
+	err = Build(t.Context(), e, name, "FROM "+base+"\nRUN [\"/missing\"]\n", nil)
+	if _, exists, _ := Find(t.Context(), e, name); exists || err == nil || !strings.Contains(err.Error(), "/missing") {
+		t.Errorf("after a failed step, the image exists: %v; error: %v", exists, err)
+	}
+
+	if err := Build(t.Context(), e, name, "# a comment\nFROM "+base+"\nLABEL built=yes\n", nil); err != nil {
+		t.Fatal(err)
+	}
+	if image, exists, err := local(t.Context(), e, name); !exists || image.Config.Labels["built"] != "yes" {
+		t.Errorf("got %+v, %v", image.Config, err)
+	}
+}

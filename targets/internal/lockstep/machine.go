@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 	"github.com/capsize-dev/capsize/targets/internal/simnet"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -46,7 +47,7 @@ const machineStream = 1 << 40
 
 func newMachine(h *host, index int, slowDisks time.Duration) (*machine, error) {
 	m := &machine{host: h, name: h.Names[index], address: hub.Address(index)}
-	m.rng = rand.New(rand.NewPCG(h.Env.Seed, machineStream+uint64(index)))
+	m.rng = replay.Rand(h.Env.Seed, machineStream+uint64(index))
 	m.network = h.network.Boot(m.name, m.rng)
 
 	var err error

@@ -67,6 +67,9 @@ func (r *connReader) awaitTurn() bool {
 
 		delay := r.backlogDelay()
 		if delay <= 0 {
+			delay = r.socket.conn.Deliver()
+		}
+		if delay <= 0 {
 			return true
 		}
 		s.sleep(delay)

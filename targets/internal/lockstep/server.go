@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
@@ -29,6 +30,7 @@ type server struct {
 	paused    bool
 	lastPause pause
 	gone      bool
+	reseeded  bool // its runtime has skipped random numbers for a future
 	steps     int
 }
 
@@ -116,6 +118,11 @@ const logFlushInterval = 1024
 // step lets the node run until it is idle. It handles all of the node's output except for its network traffic.
 func (s *server) step() stepResult {
 	m := s.machine
+	if skip := replay.Step(); skip > 0 && !s.reseeded {
+		s.reseeded = true
+		m.shared.SkipDraws = skip
+	}
+
 	start := time.Now().UnixNano()
 	m.shared.Now = start
 	m.shared.WallOffset = int64(m.host.dateOffset + m.clock.ahead())
@@ -161,6 +168,7 @@ func (s *server) takeTurn() stepResult {
 			m.host.Env.Lost(fmt.Errorf("cannot start the server on %s: %w", m.name, err))
 			return stepResult{exited: true, exitCode: 1}
 		}
+		replay.SetProcess(m.name, s.child.pid)
 	} else {
 		giveTurn(&m.shared.Turn)
 	}
@@ -278,6 +286,7 @@ func (s *server) release() {
 	s.flushLog()
 	s.child.log.close()
 	s.gone = true
+	replay.SetProcess(s.machine.name, 0)
 	s.sockets.closeAll()
 	s.changed.Broadcast()
 	signal(s.wake)

@@ -39,6 +39,8 @@ type peers interface {
 	// nameOf returns the node whose server has this address, or "".
 	nameOf(address string) string
 	dial(ctx context.Context, node string) (net.Conn, error)
+	// probe starts to check which servers are reachable, so that dial fails at once for the others.
+	probe()
 }
 
 // NewConn returns a Conn to one server, which follows no redirects. The arguments of AUTH are optional.
@@ -144,7 +146,22 @@ func (c *Conn) try(ctx context.Context, node string, send Sender) (reply any, er
 		_ = l.Close()
 		delete(c.lines, node)
 	}
+	if node != home && errors.Is(err, context.DeadlineExceeded) {
+		c.recheckPeers()
+	}
 	return reply, err
+}
+
+// recheckPeers follows a timeout of one peer, because a partition may have cut off the others too. A client that waited for each in turn
+// would miss the few seconds in which its isolated primary still acknowledges writes.
+func (c *Conn) recheckPeers() {
+	for node, l := range c.lines {
+		if node != home {
+			_ = l.Close()
+			delete(c.lines, node)
+		}
+	}
+	c.peers.probe()
 }
 
 // line returns the connection to a node. Its error wraps harness.ErrNotApplied.

@@ -14,8 +14,9 @@ import (
 // fakeCluster is a set of servers on port 6379 that give prepared replies. The client's own server is n1. Like some real servers, they
 // respond only to the first command in each read.
 type fakeCluster struct {
-	// replies has the replies by node and first word, as in "n1 GET". An empty reply closes the connection.
+	// replies has the replies by node and first word, as in "n1 GET". An empty reply closes the connection, and "hang" sends nothing.
 	replies map[string]string
+	probes  int
 
 	mu       sync.Mutex
 	received []string // in the form of the keys of replies, without PING
@@ -40,6 +41,8 @@ func (f *fakeCluster) dial(_ context.Context, node string) (net.Conn, error) {
 	return near, nil
 }
 
+func (f *fakeCluster) probe() { f.probes++ }
+
 func (f *fakeCluster) dialHome(ctx context.Context) (net.Conn, error) { return f.dial(ctx, "n1") }
 
 func (f *fakeCluster) serve(node string, conn net.Conn) {
@@ -63,6 +66,8 @@ func (f *fakeCluster) serve(node string, conn net.Conn) {
 			reply = "+PONG"
 		case !known:
 			reply = "-Error command " + command + " not supported"
+		case reply == "hang":
+			continue
 		case reply == "":
 			return
 		}

@@ -2,6 +2,7 @@ package resp
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,8 +13,12 @@ import (
 type member struct {
 	address string
 	myself  bool
-	primary bool // it owns slots, and the cluster has not declared it failed
+	primary bool   // it owns slots, and the cluster has not declared it failed
+	healthy bool   // it has joined, and is not suspected of having failed
+	role    string // its ID, the ID of its primary, and its slots
 }
+
+var unhealthyFlags = []string{"fail", "fail?", "handshake", "noaddr"}
 
 // parseMembers reads lines of the form "ID IP:PORT@BUS FLAGS PRIMARY PING PONG EPOCH LINK SLOTS...", and skips any other.
 func parseMembers(text string) []member {
@@ -31,6 +36,8 @@ func parseMembers(text string) []member {
 			address: address,
 			myself:  slices.Contains(flags, "myself"),
 			primary: slices.Contains(flags, "master") && !slices.Contains(flags, "fail") && len(fields) > link+1,
+			healthy: !slices.ContainsFunc(flags, func(flag string) bool { return slices.Contains(unhealthyFlags, flag) }),
+			role:    fmt.Sprint(fields[0], " ", fields[3], " ", fields[link+1:]),
 		})
 	}
 	return members
@@ -50,4 +57,18 @@ func (s *Server) Primaries(ctx context.Context, n *nodes.Node) ([]string, error)
 		}
 	}
 	return names, err
+}
+
+// Topology reduces a reply to CLUSTER NODES to one entry for each node, so that nodes which agree about all roles and slots have equal
+// results. It returns an error if any node is not a healthy member.
+func Topology(text string) ([]string, error) {
+	var roles []string
+	for _, m := range parseMembers(text) {
+		if !m.healthy {
+			return nil, fmt.Errorf("the node at %s is considered unreachable", m.address)
+		}
+		roles = append(roles, m.role)
+	}
+	slices.Sort(roles)
+	return roles, nil
 }

@@ -55,6 +55,21 @@ func TestRedirects(t *testing.T) {
 	}
 }
 
+func TestATimeoutOfOnePeerRechecksAll(t *testing.T) {
+	cluster := &fakeCluster{replies: replies{"n1 GET": "-MOVED 7 n2:6379", "n2 GET": ":1", "n1 SET": "-MOVED 8 n3:6379", "n3 SET": "hang"}}
+	c := cluster.client(t)
+	if _, err := c.Do(testContext(t), "GET", "a"); err != nil || cluster.probes != 0 {
+		t.Fatalf("got %v after %d probes", err, cluster.probes)
+	}
+
+	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
+	defer cancel()
+	_, err := c.Do(ctx, "SET", "b", 1)
+	if err == nil || errors.Is(err, harness.ErrNotApplied) || cluster.probes != 1 || c.lines["n2"] != nil {
+		t.Errorf("got %v after %d probes, with the connections %v", err, cluster.probes, c.lines)
+	}
+}
+
 func TestAConnToOneServerFollowsNoRedirect(t *testing.T) {
 	cluster := &fakeCluster{replies: replies{"n1 GET": "-MOVED 7 n2:6379"}}
 	c := NewConn(cluster.dialHome)
@@ -129,8 +144,22 @@ func TestParseMembers(t *testing.T) {
 		{address: "10.77.0.1:6379", myself: true, primary: true}, {address: "10.77.0.2:6379", primary: true},
 		{address: "10.77.0.3:6379"}, {address: "10.77.0.4:6379"}, {address: "10.77.0.5:6379"}, {address: "n6:6379", primary: true},
 	}
-	if got := parseMembers(clusterNodes); !slices.Equal(got, want) {
+	same := func(a, b member) bool {
+		return a.address == b.address && a.myself == b.myself && a.primary == b.primary
+	}
+	if got := parseMembers(clusterNodes); !slices.EqualFunc(got, want, same) {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestTopology(t *testing.T) {
+	const primary = "a1 10.77.0.1:6379@16379 master - 5 6 1 connected 0-16383\n"
+	want, _ := Topology("a1 :6379@16379 myself,master - 0 0 1 connected 0-16383\nb2 10.77.0.2:6379@16379 slave a1 7 8 1 connected\n")
+	for role, agrees := range map[string]bool{"myself,slave a1": true, "myself,master -": false, "slave,fail? a1": false} {
+		got, err := Topology("b2 10.77.0.2:6379@16379 " + role + " 0 0 1 connected\n" + primary)
+		if slices.Equal(got, want) != agrees || (err != nil) != strings.Contains(role, "fail") {
+			t.Errorf("%s: got %q, %v", role, got, err)
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	driver "github.com/gomodule/redigo/redis"
 
@@ -69,6 +70,21 @@ func (p nodePeers) nameOf(address string) string {
 
 func (p nodePeers) dial(ctx context.Context, node string) (net.Conn, error) {
 	return p.node.DialPeer(ctx, node)
+}
+
+// probeTimeout is longer than a router tries to reach a peer.
+const probeTimeout = time.Second
+
+func (p nodePeers) probe() {
+	for _, peer := range p.node.Cluster().Members() {
+		go func() {
+			ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
+			defer cancel()
+			if conn, err := p.dial(ctx, peer.Name()); err == nil { // the node remembers a failure
+				_ = conn.Close()
+			}
+		}()
+	}
 }
 
 // Traits says which optional features a server has. For a clustered server, the others do not matter and are false.

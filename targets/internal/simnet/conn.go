@@ -8,6 +8,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // Conn is one end of a connection. It implements net.Conn.
@@ -24,8 +26,9 @@ type Conn struct {
 	established bool
 	received    queue[chunk] // chunks that have not been read
 	lastArrival time.Time
-	unread      int  // bytes that were written here and that the peer has neither read nor discarded
-	readClosed  bool // the peer has finished sending
+	lastNumber  uint32 // of the latest chunk that Next has returned
+	unread      int    // bytes that were written here and that the peer has neither read nor discarded
+	readClosed  bool   // the peer has finished sending
 	writeClosed bool
 	closed      bool  // at this end
 	err         error // why this end is unusable
@@ -41,6 +44,7 @@ type Conn struct {
 type chunk struct {
 	data    []byte
 	arrived time.Time
+	number  uint32 // see replay.Send; 0 once the chunk has been delivered
 }
 
 // Read implements net.Conn. It waits while the host is paused.
@@ -52,6 +56,9 @@ func (c *Conn) Read(p []byte) (int, error) {
 	}
 
 	first := c.received.first()
+	replay.Report(first.number, replay.Delivered)
+	first.number = 0
+
 	n := copy(p, first.data)
 	first.data = first.data[n:]
 	if len(first.data) == 0 {
@@ -61,7 +68,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// Next is like Read, but returns the next chunk without copying it. The chunk is never empty and belongs to the caller.
+// Next is like Read, but returns the next chunk without copying it. The chunk is never empty and belongs to the caller, which must
+// call [Conn.Deliver] before it passes the chunk to the node's process.
 func (c *Conn) Next() ([]byte, error) {
 	c.network.mu.Lock()
 	defer c.network.mu.Unlock()
@@ -72,7 +80,28 @@ func (c *Conn) Next() ([]byte, error) {
 	next := c.received.pop()
 	c.peer.freeRoom(len(next.data))
 	c.lastArrival = next.arrived
+	c.lastNumber = next.number
 	return next.data, nil
+}
+
+// Deliver records that the node's process takes the latest chunk that Next has returned. If a replay withholds that chunk, Deliver
+// instead returns how long the caller must wait before it tries again.
+func (c *Conn) Deliver() (wait time.Duration) {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	if wait := c.withheldFor(c.lastNumber); wait > 0 {
+		return wait
+	}
+
+	replay.Report(c.lastNumber, replay.Delivered)
+	c.lastNumber = 0
+	return 0
+}
+
+// withheldFor returns how much longer a replay keeps a message from the process. It is withheld here rather than on the link, so that
+// the backlog of a paused process can be withheld without changing anything before the process resumes.
+func (c *Conn) withheldFor(message uint32) time.Duration {
+	return replay.Withholds(message, replay.Endpoint(c.remote), replay.Endpoint(c.local))
 }
 
 // LastArrival returns the arrival time of the latest chunk that Next has returned.
@@ -91,8 +120,14 @@ func (c *Conn) awaitData(needed bool) error {
 			return c.opError("read", c.err)
 		case expired(c.readDeadline):
 			return c.opError("read", os.ErrDeadlineExceeded)
-		case !needed || !c.received.empty():
+		case !needed:
 			return nil
+		case !c.received.empty():
+			wait := c.withheldFor(c.received.first().number)
+			if wait == 0 {
+				return nil
+			}
+			time.AfterFunc(wait, c.readable.Broadcast)
 		case c.readClosed:
 			return io.EOF
 		}
@@ -178,14 +213,13 @@ func (c *Conn) sendUnlessPaused(kind segmentKind, data []byte) {
 
 // receive handles the arrival of a segment.
 func (c *Conn) receive(seg segment) {
+	if seg.kind == dataSegment {
+		c.receiveData(seg)
+		return
+	}
+
+	replay.Report(seg.number, replay.Delivered)
 	switch seg.kind {
-	case dataSegment:
-		if c.err != nil {
-			c.out.send(resetSegment, nil)
-			return
-		}
-		c.received.push(chunk{seg.data, time.Now()})
-		c.readable.Broadcast()
 	case connectSegment:
 		c.answerDial()
 	case acceptSegment:
@@ -199,6 +233,18 @@ func (c *Conn) receive(seg segment) {
 	case resetSegment:
 		c.fail(syscall.ECONNRESET)
 	}
+}
+
+func (c *Conn) receiveData(seg segment) {
+	if c.err != nil {
+		replay.Report(seg.number, replay.Dropped)
+		c.out.send(resetSegment, nil)
+		return
+	}
+
+	replay.Report(seg.number, replay.Arrived)
+	c.received.push(chunk{data: seg.data, arrived: time.Now(), number: seg.number})
+	c.readable.Broadcast()
 }
 
 // CloseWrite ends the sending direction.
@@ -266,9 +312,11 @@ func (c *Conn) fail(err error) {
 
 	// Discarded data frees room. Otherwise a blocked writer would never send the data that provokes a reset.
 	for _, chunk := range c.received.all() {
+		replay.Report(chunk.number, replay.Dropped)
 		c.peer.freeRoom(len(chunk.data))
 	}
 	c.received.reset()
+	replay.Report(c.lastNumber, replay.Dropped)
 }
 
 // abort makes this end unusable, and tells the peer as soon as the link allows.
@@ -286,7 +334,7 @@ func (c *Conn) sever() {
 	}
 	for _, end := range [...]*Conn{c, c.peer} {
 		end.fail(syscall.ECONNRESET)
-		end.out.inFlight.reset()
+		end.out.drop()
 		end.out.releaseIfDone()
 	}
 }

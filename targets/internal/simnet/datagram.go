@@ -4,6 +4,8 @@ import (
 	"io"
 	"slices"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // datagram is an unreliable message in flight.
@@ -11,7 +13,8 @@ type datagram struct {
 	from, to Addr
 	data     []byte
 	link     *link
-	outages  int // of the link, when the datagram was sent
+	outages  int32  // of the link, when the datagram was sent
+	number   uint32 // see replay.Send
 }
 
 func (d datagram) size() int64 { return headerSize + int64(len(d.data)) }
@@ -65,11 +68,14 @@ func (h *Host) sendDatagram(from, to Addr, data []byte) {
 	}
 
 	d := datagram{from: from, to: to, data: data, link: l, outages: l.outages}
+	d.number = l.announce(replay.Datagram, from, to, data)
 	if !l.open() {
 		l.traffic.Held += d.size()
+		replay.Report(d.number, replay.Dropped)
 		return
 	}
 	if l.loses(d.size()) {
+		replay.Report(d.number, replay.Dropped)
 		return
 	}
 
@@ -79,14 +85,18 @@ func (h *Host) sendDatagram(from, to Addr, data []byte) {
 
 // routeDatagram counts a datagram that is due, and returns its receiver, or nil if it is dropped.
 func (n *Network) routeDatagram(d datagram) *packetListener {
-	if d.link.outages != d.outages {
+	if d.link.outages != d.outages || replay.Withholds(d.number, replay.Endpoint(d.from), replay.Endpoint(d.to)) > 0 {
 		d.link.traffic.Held += d.size()
+		replay.Report(d.number, replay.Dropped)
 		return nil
 	}
 
 	d.link.traffic.Passed += d.size()
-	if h := n.running(d.to.Host); h != nil {
-		return h.packetListeners[d.to.Port]
+	h := n.running(d.to.Host)
+	if h == nil || h.packetListeners[d.to.Port] == nil {
+		replay.Report(d.number, replay.Dropped)
+		return nil
 	}
-	return nil
+	replay.Report(d.number, replay.Delivered)
+	return h.packetListeners[d.to.Port]
 }

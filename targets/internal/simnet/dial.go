@@ -89,7 +89,7 @@ func (c *Conn) handshake(ctx context.Context) error {
 	}
 
 	if c.err == nil {
-		c.out.inFlight.reset() // a canceled request is not retransmitted
+		c.out.drop() // a canceled request is not retransmitted
 		c.abort(ctx.Err())
 	}
 	return c.err

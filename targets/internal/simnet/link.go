@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // The one-way latency of a link without faults.
@@ -32,7 +33,7 @@ type link struct {
 	cuts         int
 	mutes        int // cuts that let handshakes pass
 	refusals     int
-	outages      int // how often the link was cut or refused so far
+	outages      int32 // how often the link was cut or refused so far
 	shaping      harness.Shaping
 	busyUntil    time.Time // when everything that was sent at the limited rate has passed
 	streams      []*stream // of connections that are open or still have segments in flight
@@ -40,6 +41,14 @@ type link struct {
 }
 
 func (l *link) betweenNodes() bool { return l.From != Clients && l.To != Clients && l.From != l.To }
+
+// announce reports a new message to package replay, and returns its number. Only messages between two nodes have one.
+func (l *link) announce(kind replay.Kind, from, to Addr, data []byte) uint32 {
+	if !l.betweenNodes() {
+		return 0
+	}
+	return replay.Send(kind, replay.Endpoint(from), replay.Endpoint(to), data)
+}
 
 func (l *link) open() bool { return l.cuts == 0 && l.refusals == 0 }
 
@@ -109,6 +118,7 @@ func (l *link) cut() {
 		segments := s.inFlight.all()
 		for i := range segments {
 			segments[i].heldSince = now
+			replay.Report(segments[i].number, replay.Blocked)
 		}
 	}
 }

@@ -1,17 +1,19 @@
 // Package simnet is an in-memory network for simulated hosts. It carries TCP-like connections and datagrams over links that can be
 // partitioned, refused and shaped. Inside a synctest bubble, its behavior depends only on the seed and on the order of calls.
 //
+// Everything that one node sends to another is reported to package replay, which can record or withhold it.
+//
 // All methods are safe for concurrent use.
 package simnet
 
 import (
-	"math/rand/v2"
 	"net"
 	"strconv"
 	"sync"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // Clients is the name of the host on which all clients run.
@@ -49,7 +51,7 @@ func New(names []string, seed uint64, slower time.Duration) *Network {
 
 	for _, from := range hosts {
 		for _, to := range hosts {
-			l := &link{Link: harness.Link{From: from, To: to}, rng: rand.New(rand.NewPCG(seed, uint64(len(n.links))))}
+			l := &link{Link: harness.Link{From: from, To: to}, rng: replay.Rand(seed, uint64(len(n.links)))}
 			if slower > 0 {
 				l.extraLatency = time.Duration(l.rng.Int64N(int64(slower)))
 			}

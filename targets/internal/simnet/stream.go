@@ -3,22 +3,25 @@ package simnet
 import (
 	"slices"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
-type segmentKind uint8
+type segmentKind = replay.Kind
 
 const (
-	dataSegment    segmentKind = iota
-	connectSegment             // SYN
-	acceptSegment              // SYN-ACK
-	refuseSegment              // RST in response to SYN
-	finishSegment              // FIN
-	resetSegment               // RST
+	dataSegment    = replay.Data
+	connectSegment = replay.Connect
+	acceptSegment  = replay.Accept
+	refuseSegment  = replay.Refuse
+	finishSegment  = replay.Close
+	resetSegment   = replay.Reset
 )
 
 // segment is one message of a connection.
 type segment struct {
 	kind      segmentKind
+	number    uint32 // see replay.Send; 0 unless it is between two nodes
 	data      []byte
 	heldSince time.Time // when a partition began to hold it
 	arrival   time.Time // unless the link is cut
@@ -36,8 +39,10 @@ type stream struct {
 
 // send delivers a segment after the link's latency, or after the partition if the link is cut.
 func (s *stream) send(kind segmentKind, data []byte) {
-	seg := s.inFlight.push(segment{kind: kind, data: data})
+	number := s.link.announce(kind, s.sender.local, s.sender.remote, data)
+	seg := s.inFlight.push(segment{kind: kind, number: number, data: data})
 	if s.link.holds(kind) {
+		replay.Report(number, replay.Blocked)
 		s.link.traffic.Held += seg.size()
 		seg.heldSince = time.Now()
 		return
@@ -88,6 +93,14 @@ func (s *stream) deliver() {
 		s.sender.peer.receive(seg)
 	}
 	s.releaseIfDone()
+}
+
+// drop discards the segments in flight.
+func (s *stream) drop() {
+	for _, seg := range s.inFlight.all() {
+		replay.Report(seg.number, replay.Dropped)
+	}
+	s.inFlight.reset()
 }
 
 // releaseIfDone removes the stream from its link once both ends are unusable and nothing is in flight.

@@ -70,7 +70,7 @@ func TestEveryCommandWithAServer(t *testing.T) {
 		{"shrink bug.zip --budget 3s --jobs 2", 0, "the violation recurred"},
 		{"export bug.zip --to gotest", 0, "Program: program.Target"},
 		{"nightly --runs 1", 1, "kv"},
-		{"compare capsize.yaml --runs 1 --fault-duration 1s --require linearizable", 1, "✗ linearizable"},
+		{"compare capsize.yaml --runs 1 --fault-duration 1s --require linearizable --full", 1, "✗ linearizable"},
 	} {
 		p.typed("capsize "+c.line, 2, "contains commands that would run on your machine: run: ./kv", "add --allow-command")
 		p.typed("capsize "+c.line+" --allow-command", c.exit, c.says)
@@ -139,10 +139,10 @@ func TestUnplug(t *testing.T) {
 func TestComparisonForAUse(t *testing.T) {
 	t.Parallel()
 	nativetest.NeedUnplug(t)
-	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s",
+	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s --full",
 		"--appendonly yes", "--appendonly yes --appendfsync no").Replace(example(t, "programs.md", "--speaks redis"))
 	newProject(t, "redis-server").typed(line, 1,
-		"✗ durable", "With power loss:", "writes were lost", "With maximum load:", "For sessions, no target met your requirements.")
+		"✗ durable", "With power loss:", "writes were lost", "With maximum load:", "For sessions, no target stayed both correct and available.")
 }
 
 func (p project) logWritesBeforeTheFault() {

@@ -21,8 +21,8 @@ const (
 	exitInterrupted = 130
 )
 
-// pollInterval is how often a waiting pool checks whether enough memory has become free for another run.
-const pollInterval = time.Second
+// pollInterval is how often a waiting pool checks whether there is another job, and enough free memory for it.
+const pollInterval = 250 * time.Millisecond
 
 // Job describes one run.
 type Job struct {
@@ -32,6 +32,31 @@ type Job struct {
 	Servers harness.Servers
 	// SkipReports allows the run to leave out its reports, because the caller writes them for the few runs that it keeps.
 	SkipReports bool
+	// KeepValid asks for the reports and the plan of a valid simulated run, which a search does not need.
+	KeepValid bool
+	// OnPhase is called when a run in real time reaches a phase. It may be nil.
+	OnPhase func(harness.Phase)
+}
+
+// Enter calls OnPhase, if there is one.
+func (j Job) Enter(phase harness.Phase) {
+	if j.OnPhase != nil {
+		j.OnPhase(phase)
+	}
+}
+
+// WatchPhases returns a function for harness.Test.Watch that calls OnPhase once for each phase, or nil if OnPhase is nil.
+func (j Job) WatchPhases() func(harness.Status) {
+	if j.OnPhase == nil {
+		return nil
+	}
+	var current harness.Phase
+	return func(s harness.Status) {
+		if s.Phase != current {
+			current = s.Phase
+			j.OnPhase(current)
+		}
+	}
 }
 
 // Result is the outcome of a job.

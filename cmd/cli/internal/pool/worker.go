@@ -25,12 +25,13 @@ import (
 // WorkerCommand is the hidden subcommand that [RunInWorker] starts. The program must handle it by calling [Serve].
 //
 // The first line of the worker's stdin is a request in JSON. Each further byte interrupts the run. End of input means
-// that the parent has died, so the worker exits immediately. On stdout, the worker prints either the run directory, or
-// errorPrefix followed by an error message.
+// that the parent has died, so the worker exits immediately. On stdout, the worker prints a line with phasePrefix for
+// each phase, if that was requested. It then prints either the run directory, or errorPrefix followed by an error message.
 const WorkerCommand = "job"
 
 const (
 	errorPrefix = "! "
+	phasePrefix = "\x00" // no path begins with it
 
 	// extraTime is how long a worker may take in addition to the plan's start timeout and time limit.
 	extraTime = 15 * time.Minute
@@ -46,6 +47,7 @@ type request struct {
 	File     string `json:"file,omitempty"`
 	Schedule string `json:"schedule,omitempty"`
 	Out      string `json:"out"`
+	Phases   bool   `json:"phases,omitempty"`
 
 	Servers harness.Servers `json:"servers,omitempty"`
 
@@ -63,6 +65,7 @@ func newRequest(ctx context.Context, out string, job Job) request {
 		File:     p.File,
 		Schedule: p.ScheduleFile,
 		Out:      out,
+		Phases:   job.OnPhase != nil,
 		Servers:  job.Servers,
 		Budget:   options.Budget,
 		Engine:   options.Engine,
@@ -87,7 +90,7 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 	timeout, cancel := context.WithTimeout(context.Background(), job.Plan.StartTimeout+job.Plan.TimeLimit+req.Budget.Time+extraTime)
 	defer cancel()
 
-	var stdout bytes.Buffer
+	stdout := responseWriter{onPhase: job.Enter}
 	stderr := &tailBuffer{limit: stderrLimit}
 	cmd := exec.CommandContext(timeout, executable, WorkerCommand, job.Name)
 	cmd.Args[0] = os.Args[0] // reports name the program as the user typed it
@@ -108,7 +111,7 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 	stop()
 
 	result.Exit = cmd.ProcessState.ExitCode()
-	response := strings.TrimSpace(stdout.String())
+	response := strings.TrimSpace(string(stdout.response))
 	message, failed := strings.CutPrefix(response, errorPrefix)
 	switch {
 	case sendErr != nil:
@@ -148,7 +151,7 @@ func Serve(ctx context.Context, stdin io.Reader, stdout io.Writer, run RunFunc) 
 	// Ctrl-C in a terminal also reaches the workers. Ignore it, even the second time: the parent decides what happens.
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM)
 
-	res, err := serve(ctx, bufio.NewReader(stdin), run)
+	res, err := serve(ctx, bufio.NewReader(stdin), stdout, run)
 	if err != nil && (res.Dir == "" || errors.Is(err, harness.ErrRefused)) {
 		fmt.Fprint(stdout, errorPrefix, err)
 		return res, err
@@ -159,7 +162,7 @@ func Serve(ctx context.Context, stdin io.Reader, stdout io.Writer, run RunFunc) 
 	return res, nil
 }
 
-func serve(ctx context.Context, stdin *bufio.Reader, run RunFunc) (harness.Results, error) {
+func serve(ctx context.Context, stdin *bufio.Reader, stdout io.Writer, run RunFunc) (harness.Results, error) {
 	line, err := stdin.ReadBytes('\n')
 	if err != nil {
 		return harness.Results{}, advice.Refuse("%q is an internal command and cannot be run directly", WorkerCommand).
@@ -180,7 +183,12 @@ func serve(ctx context.Context, stdin *bufio.Reader, run RunFunc) (harness.Resul
 	ctx, interrupt := context.WithCancel(options.With(ctx))
 	defer interrupt()
 	go watchParent(stdin, interrupt)
-	return run(ctx, Job{Plan: p, Servers: req.Servers}, req.Out)
+
+	job := Job{Plan: p, Servers: req.Servers}
+	if req.Phases {
+		job.OnPhase = func(phase harness.Phase) { fmt.Fprintf(stdout, "%s%s\n", phasePrefix, phase) }
+	}
+	return run(ctx, job, req.Out)
 }
 
 // watchParent calls interrupt for each byte from the parent, and exits the process when the parent is gone.
@@ -190,6 +198,25 @@ func watchParent(stdin *bufio.Reader, interrupt func()) {
 			os.Exit(exitInterrupted) //nolint:forbidigo // a run must not outlive its pool, and nobody would read the result
 		}
 		interrupt()
+	}
+}
+
+// responseWriter is the stdout of a worker. It passes the phases on as they arrive, and keeps what follows them.
+type responseWriter struct {
+	onPhase  func(harness.Phase)
+	response []byte
+}
+
+func (w *responseWriter) Write(p []byte) (int, error) {
+	w.response = append(w.response, p...)
+	for {
+		line, rest, isComplete := bytes.Cut(w.response, []byte("\n"))
+		phase, isPhase := bytes.CutPrefix(line, []byte(phasePrefix))
+		if !isComplete || !isPhase {
+			return len(p), nil
+		}
+		w.onPhase(harness.Phase(phase))
+		w.response = rest
 	}
 }
 

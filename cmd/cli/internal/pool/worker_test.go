@@ -57,3 +57,15 @@ func TestWorkerCrashIsNotAUsageError(t *testing.T) {
 		t.Errorf("exit code %d, error %v", result.Exit, result.Err)
 	}
 }
+
+func TestPhasesAreSeparatedFromTheResponse(t *testing.T) {
+	phases := ""
+	w := responseWriter{onPhase: func(phase harness.Phase) { phases += string(phase) + "," }}
+	const response = errorPrefix + "first line\n" + phasePrefix + "quoted from a log\n"
+	for _, b := range []byte(phasePrefix + "start\n" + phasePrefix + "final reads\n" + response) {
+		_, _ = w.Write([]byte{b})
+	}
+	if phases != "start,final reads," || string(w.response) != response {
+		t.Errorf("phases %q, response %q", phases, w.response)
+	}
+}

@@ -10,12 +10,12 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/stats"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/stats"
 )
 
 // The contents of the output directory.

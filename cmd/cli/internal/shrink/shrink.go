@@ -23,9 +23,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/stats"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/stats"
 )
 
 const (
@@ -53,6 +53,8 @@ type Config struct {
 	Results harness.Results // the results of the original run; the first finding is the violation to preserve
 	// MinClients is [harness.Workload].MinClients of the plan's workload.
 	MinClients int
+	// NeedsNoFault is set if the violation has been seen in a replay without faults.
+	NeedsNoFault bool
 
 	// Violation identifies the violation in the log, so that searches for different violations can share Dir.
 	Violation string
@@ -124,12 +126,20 @@ func isFatal(ctx context.Context, err error) bool {
 func (s *search) chooseStart(ctx context.Context) (best plans.Plan, expected float64, err error) {
 	best = s.Plan
 	original := plans.Smaller{Plan: s.Plan, How: "the original plan"}
-	for _, candidate := range append(s.Plan.Boldest(s.Results), original) {
+	candidates := append(s.Plan.Boldest(s.Results), original)
+
+	// This comes before the load is reduced, after which the violation may be too rare without faults to be seen again.
+	if s.NeedsNoFault && len(s.Plan.Schedule) > 0 {
+		faultless := withoutFaults(s.Plan, part{0, len(s.Plan.Schedule)}).Plan
+		candidates = slices.Insert(candidates, 0, plans.Smaller{Plan: faultless, How: "no faults"})
+	}
+
+	for _, candidate := range candidates {
 		candidate.Plan = s.withEnoughClients(candidate.Plan)
 
 		// A bug that needs particular call sites rarely survives a drastic reduction, and runs of real servers are expensive.
 		s.seeds = seedsPerPlan
-		if usesSites(s.Plan) && candidate.How != original.How {
+		if usesSites(candidate.Plan) && candidate.How != original.How {
 			s.seeds = quickPasses[0]
 		}
 

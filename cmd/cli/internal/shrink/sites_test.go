@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/stats"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/stats"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

@@ -54,8 +54,8 @@ const AssertionsTag = "enable_antithesis_sdk"
 
 var (
 	tags = []string{"faketime", AssertionsTag}
-	// The kernel links to names inside the runtime. Debug information would only slow down the linker.
-	linkerFlags = []string{"-checklinkname=0", "-w"}
+	// The kernel links to names inside the runtime. The debug information is for capsize debug; compressing it would slow down the linker.
+	linkerFlags = []string{"-checklinkname=0", "-compressdwarf=false"}
 )
 
 // Build describes what "go build" needs to compile a server for simulation.

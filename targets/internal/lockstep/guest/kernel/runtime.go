@@ -63,6 +63,9 @@ func timeSleep(nanoseconds int64)
 //go:linkname random runtime.rand
 func random() uint64
 
+//go:linkname cheapRandom runtime.cheaprand
+func cheapRandom() uint32
+
 //go:linkname framePointer runtime.getfp
 func framePointer() uintptr
 

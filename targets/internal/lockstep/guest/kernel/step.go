@@ -125,6 +125,10 @@ func beginStep() {
 	stepDeadline = now + maxStep
 	hasTraffic = false
 	updateSelections()
+	for ; shared.SkipDraws > 0; shared.SkipDraws-- {
+		random()
+		cheapRandom()
+	}
 	if !shared.DiskHung {
 		hungSyncs.wakeAll()
 	}

@@ -73,6 +73,7 @@ type Control struct {
 	Journal     bool // whether to report changes to the disk
 	Breakpoint  Selection
 	Stalls      [4]Selection
+	SkipDraws   int64 // how many random numbers the runtime must discard; the node sets it back to 0
 
 	// The node counts these, as evidence of faults.
 	WallClockReads int64

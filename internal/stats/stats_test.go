@@ -69,3 +69,24 @@ func TestSequentialTestIsAccurateAndShort(t *testing.T) {
 		}
 	}
 }
+
+func TestExceeds(t *testing.T) {
+	// The comments have the one-sided p-values of Fisher's exact test.
+	for _, c := range []struct {
+		rate, other Rate
+		want        bool
+	}{
+		{Rate{4, 4}, Rate{0, 4}, true},     // 1/70
+		{Rate{3, 4}, Rate{0, 4}, false},    // 1/14
+		{Rate{4, 10}, Rate{0, 10}, true},   // 0.043
+		{Rate{3, 10}, Rate{0, 10}, false},  // 0.105
+		{Rate{10, 10}, Rate{5, 10}, true},  // 0.016
+		{Rate{0, 10}, Rate{10, 10}, false}, // 1
+		{Rate{10, 10}, Rate{}, false},
+		{Rate{}, Rate{0, 20}, false},
+	} {
+		if got := c.rate.Exceeds(c.other); got != c.want {
+			t.Errorf("%+v exceeds %+v: %v", c.rate, c.other, got)
+		}
+	}
+}

@@ -18,8 +18,8 @@ const errorRate = 0.05
 
 // Rate counts how many runs reproduced a violation.
 type Rate struct {
-	Hits int // runs that reproduced the violation
-	Runs int // all runs, including the hits
+	Hits int `json:"hits"` // runs that reproduced the violation
+	Runs int `json:"runs"` // all runs, including the hits
 }
 
 // Add counts one run.
@@ -69,6 +69,19 @@ func (r Rate) RunsToRuleOut() int {
 		r.Runs++
 	}
 	return int(math.Ceil(math.Log(errorRate) / math.Log1p(-r.Fraction())))
+}
+
+// Exceeds reports whether the rate is higher than another one with 95% confidence, by Fisher's exact test.
+func (r Rate) Exceeds(other Rate) bool {
+	hits := r.Hits + other.Hits
+	runs := r.Runs + other.Runs
+
+	// If both rates were equal, this would be the probability that at least r.Hits of all hits are among the runs of r.
+	chance := 0.0
+	for own := r.Hits; own <= min(hits, r.Runs); own++ {
+		chance += math.Exp(nights.Choose(r.Runs, own) + nights.Choose(other.Runs, hits-own) - nights.Choose(runs, hits))
+	}
+	return chance < errorRate-1e-9 // rounding must not decide a tie
 }
 
 // bisect returns the largest probability for which holds is true. holds must be true below that value and false above it.

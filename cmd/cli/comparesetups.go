@@ -1,0 +1,257 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
+)
+
+// setup is one row of a comparison: a target, and the conditions under which it runs.
+type setup struct {
+	name    string
+	plan    plans.Plan // of its first run
+	about   harness.About
+	regions harness.Regions
+	row     *report.Compared
+}
+
+// The conditions of a comparison that neither a flag nor a plan sets.
+const (
+	usualNodes     = 3
+	usualRate      = 200
+	usualOpTimeout = time.Second
+)
+
+// showsLosses is a workload whose registers are written once, so that no later write hides one that was lost.
+const showsLosses = "register-once"
+
+// chooseSetups returns the setups that the arguments name, with complete plans. A flag overrides the key of a plan. Targets without a
+// plan run under the conditions of the first plan.
+func (a *app) chooseSetups(args []string, m *comparison) ([]*setup, error) {
+	setups, err := a.readSetups(args, m)
+	if err != nil {
+		return nil, err
+	}
+
+	var shared plans.Plan
+	if at := slices.IndexFunc(setups, func(s *setup) bool { return s.plan.File != "" }); at >= 0 {
+		shared = conditionsOf(setups[at].plan)
+	}
+	flags := m.conditions
+	flags.Workload = cmp.Or(flags.Workload, m.use.workload)
+	flags.Require = requirementsOf(setups, m)
+
+	var failover time.Duration
+	for _, s := range setups {
+		if s.plan.File == "" {
+			s.plan = s.plan.Under(shared)
+		}
+		s.plan = flags.Under(s.plan)
+		if err := a.completeSetup(s, m); err != nil {
+			return nil, err
+		}
+		failover = max(failover, s.about.Failover)
+	}
+	if err := nameSetups(setups); err != nil {
+		return nil, err
+	}
+
+	for _, s := range setups {
+		s.plan.File = "" // running that file would not repeat these runs
+		if err := a.scheduleFaults(s, failover); err != nil {
+			return nil, err
+		}
+	}
+	if err := a.parts().OneWay(each(setups, func(s *setup) *plans.Plan { return &s.plan })); err != nil {
+		return nil, err
+	}
+	return setups, a.checkSetups(setups)
+}
+
+func (a *app) readSetups(args []string, m *comparison) (setups []*setup, err error) {
+	if len(args) == 0 && !m.own.IsProgram() {
+		args = m.use.targets
+	}
+	for _, arg := range args {
+		p := plans.Plan{Target: arg}
+		if plans.IsFile(arg) {
+			if p, err = a.readPlan(arg); err != nil {
+				return nil, err
+			}
+		}
+		setups = append(setups, &setup{plan: p})
+	}
+	if m.own.IsProgram() {
+		setups = append(setups, &setup{plan: m.own})
+	}
+	return setups, nil
+}
+
+// conditionsOf returns the keys of a plan that apply to any server: the size of the cluster, the load and the faults.
+func conditionsOf(p plans.Plan) plans.Plan {
+	return plans.Plan{
+		Nodes: p.Nodes, Regions: p.Regions, Workload: p.Workload, Without: p.Without, Concurrency: p.Concurrency, Rate: p.Rate, Keys: p.Keys,
+		TimeLimit: p.TimeLimit, OpTimeout: p.OpTimeout, Seed: p.Seed,
+		Nemesis: p.Nemesis, Schedule: p.Schedule, Interval: p.Interval, FaultDuration: p.FaultDuration,
+		Given: map[string]bool{"rate": p.Given["rate"], "keys": p.Given["keys"]},
+	}
+}
+
+// requirementsOf returns the requirements of the use, followed by those of --require or else of all plans.
+func requirementsOf(setups []*setup, m *comparison) string {
+	ofPlans := strings.Join(each(setups, func(s *setup) string { return s.plan.Require }), ",")
+	var all []string
+	for need := range strings.SplitSeq(m.use.require+","+cmp.Or(m.conditions.Require, ofPlans), ",") {
+		need = strings.TrimSpace(need)
+		if need != "" && !slices.Contains(all, need) {
+			all = append(all, need)
+		}
+	}
+	if len(all) > 1 {
+		all = slices.DeleteFunc(all, func(need string) bool { return need == string(harness.Nothing) })
+	}
+	return strings.Join(all, ",")
+}
+
+// completeSetup looks up the target of a setup, and fills in everything that its plan leaves open except for the faults.
+func (a *app) completeSetup(s *setup, m *comparison) (err error) {
+	p := &s.plan
+	if s.regions, err = harness.ParseRegions(p.Regions); err != nil {
+		return advice.Refuse("%v", err).Try("--regions 2+2+1:70ms")
+	}
+	*p = p.Under(a.usualLoad(s, m.use))
+	target, err := a.parts().TargetOf(*p)
+	if err != nil {
+		return err
+	}
+	s.name = target.Name()
+	p.Target = s.name
+	p.Options = nil // they are now in the name
+
+	if p.Nodes == 0 && s.regions.Nodes() == 0 {
+		p.Nodes = comparedNodes(*p, harness.AboutOf(target))
+	}
+	// Targets that capsize brings along stay local, and other commands stay native, unless everything is simulated.
+	runtimes := plans.Runtimes(target)
+	if m.runtime == harness.VirtualRuntime || runtimes[0] != harness.LocalRuntime && slices.Contains(runtimes, harness.ContainerRuntime) {
+		p.Runtime = cmp.Or(m.runtime, p.Runtime)
+	}
+	if m.defaults {
+		a.restoreTimeouts(p)
+	}
+
+	target, err = a.parts().TargetOf(*p)
+	s.about = harness.AboutOf(target)
+	return err
+}
+
+func (a *app) usualLoad(s *setup, u use) plans.Plan {
+	workload := showsLosses
+	if !slices.Contains(a.catalogue.workloadNames(), workload) {
+		workload = "register" // this program was built without it
+	}
+	found, _ := a.parts().Workload(cmp.Or(s.plan.Workload, workload)) // resolving the plan reports the error
+	return plans.Plan{
+		Workload:    workload,
+		Concurrency: fmt.Sprintf("%dn", max(2, found.MinClients, found.DefaultClients)),
+		Rate:        cmp.Or(u.rate, usualRate),
+		OpTimeout:   usualOpTimeout + s.regions.Allowance(),
+		Seed:        new(usualComparison.seed),
+	}
+}
+
+// comparedNodes returns the size of a cluster whose plan has no key "nodes". A sharded datastore needs more than the usual number,
+// and roles have their own sizes.
+func comparedNodes(p plans.Plan, about harness.About) int {
+	if len(p.Roles) > 0 || about.Recommended.Nodes > harness.DefaultNodes {
+		return about.Recommended.Nodes
+	}
+	return usualNodes
+}
+
+// restoreTimeouts adds the options that give each built-in server of a plan its vendor's timeouts. The user's own options stay.
+func (a *app) restoreTimeouts(p *plans.Plan) {
+	if !p.IsProgram() {
+		p.Target = a.withVendorTimeouts(p.Target)
+	}
+	p.Roles = slices.Clone(p.Roles)
+	for i, role := range p.Roles {
+		if role.Plan.Target != "" {
+			p.Roles[i].Plan.Target = a.withVendorTimeouts(role.Plan.Target)
+		}
+	}
+}
+
+func (a *app) withVendorTimeouts(fullName string) string {
+	name, pairs := harness.SplitOptions(fullName)
+	plain, _ := a.parts().Target(name) // it was found before, with its options
+	var defaults []string
+	for _, o := range harness.AboutOf(plain).Overrides {
+		if o.Timeout {
+			defaults = append(defaults, o.Name+"="+o.Default)
+		}
+	}
+	options, _ := harness.ParseOptions(append(defaults, pairs...))
+	return options.After(name)
+}
+
+// nameSetups names a setup after its plan file if another one has the same target.
+func nameSetups(setups []*setup) error {
+	count := map[string]int{}
+	for _, s := range setups {
+		count[s.name]++
+	}
+	taken := map[string]bool{}
+	for _, s := range setups {
+		if count[s.name] > 1 {
+			s.name = cmp.Or(s.plan.File, s.name)
+		}
+		if taken[s.name] {
+			return advice.Refuse("target %s is listed twice", s.name)
+		}
+		taken[s.name] = true
+	}
+	return nil
+}
+
+// checkSetups refuses a setup that cannot run, and creates the rows of the others.
+func (a *app) checkSetups(setups []*setup) error {
+	for _, s := range setups {
+		test, complete, err := a.resolve(s.plan)
+		if err == nil {
+			err = a.parts().Serves(test)
+		}
+		if err != nil {
+			return err
+		}
+		s.plan.Runtime = complete.Runtime
+		s.plan.Nodes = complete.Nodes
+		s.row = &report.Compared{
+			Target: s.name, Summary: cmp.Or(s.about.Bug, s.about.Summary), Documented: s.about.Documented, Overrides: a.overridesOf(s),
+		}
+	}
+	return nil
+}
+
+// overridesOf returns the non-default settings of a setup, including those of the datastores among its roles.
+func (a *app) overridesOf(s *setup) []harness.Override {
+	all := slices.Clone(s.about.Overrides)
+	for _, role := range s.plan.Roles {
+		if role.Plan.Target == "" {
+			continue
+		}
+		target, _ := a.parts().Target(role.Plan.Target) // it was found before
+		for _, o := range harness.AboutOf(target).Overrides {
+			o.Name = role.Name + ": " + o.Name
+			all = append(all, o)
+		}
+	}
+	return all
+}

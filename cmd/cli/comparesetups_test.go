@@ -1,0 +1,160 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/timetable"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+)
+
+// trialsOf returns the runs of capsize compare with the given arguments. Only those in unsplit may contain spaces.
+func trialsOf(t *testing.T, arguments string, unsplit ...string) (*app, []*trial) {
+	t.Helper()
+	a := &app{catalogue: everything(), console: console{stderr: io.Discard}, allowCommand: true}
+	m := usualComparison
+	m.conditions = plans.Plan{Rate: usualRate, FaultDuration: usualCut}
+	var flags pflag.FlagSet
+	flags.SetInterspersed(true)
+	m.bind(&flags)
+	if err := flags.Parse(append(strings.Fields("--runs 1 --runtime containers "+arguments), unsplit...)); err != nil {
+		t.Fatal(err)
+	}
+	if err := m.accept(&flags); err != nil {
+		t.Fatal(err)
+	}
+	setups, err := a.chooseSetups(flags.Args(), &m)
+	if err != nil {
+		t.Fatalf("%s: %v", arguments, err)
+	}
+	return a, a.trials(setups, m)
+}
+
+func inDirectoryWith(t *testing.T, files map[string]string) {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	for name, text := range files {
+		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func outlineOf(t *trial) string {
+	text := fmt.Sprintf("%s: %d nodes, %v", t.setup.name, t.plan.Nodes, t.plan.TimeLimit)
+	for _, line := range t.plan.Schedule {
+		text += fmt.Sprintf(", %s %v+%v", line.Fault, line.At, line.For)
+	}
+	return text
+}
+
+func TestTheNodesAndFaultsOfAComparison(t *testing.T) {
+	inDirectoryWith(t, map[string]string{
+		"five.yaml":     "{target: raft, nodes: 5, nemesis: 'partition:minority + slow:all:50ms'}",
+		"plain.yaml":    "{target: raft}",
+		"short.yaml":    "{target: raft, time_limit: 15s, nemesis: 'kill:one,pause:one'}",
+		"repeated.yaml": "{target: raft, time_limit: 14s, interval: 5s, fault_duration: 1s}",
+		"fixed.yaml":    "{target: raft, schedule: [{at: 2s, for: 4s, fault: 'kill:n2'}]}",
+	})
+	const five = "5 nodes, 17s, partition:minority 3s+8s, slow:all:50ms 3s+8s"
+	for arguments, want := range map[string]string{
+		"raft":                              "raft: 3 nodes, 17s, partition:one 3s+8s",
+		"redis/cluster":                     "redis/cluster: 6 nodes, 17s, partition:one 3s+8s",
+		"raft --nemesis none":               "raft: 3 nodes, 11s",
+		"raft --regions 2+2+1:70ms":         "raft: 5 nodes, 20s, partition:region 6s+8s",
+		"five.yaml lww":                     "raft: " + five + "; lww: " + five,
+		"five.yaml plain.yaml":              "five.yaml: " + five + "; plain.yaml: 3 nodes, 17s, partition:one 3s+8s",
+		"five.yaml -n 4 --nemesis kill:one": "raft: 4 nodes, 17s, kill:one 3s+8s",
+		"short.yaml":                        "raft: 3 nodes, 15s, kill:one 3s+4s, pause:one 9s+4s",
+		"repeated.yaml":                     "raft: 3 nodes, 14s, partition:one 3s+1s, partition:one 8s+1s",
+		"fixed.yaml":                        "raft: 3 nodes, 12s, kill:n2 2s+4s",
+		"etcd postgres/patroni":             "etcd: 3 nodes, 39s, partition:one 3s+30s; postgres/patroni: 3 nodes, 48s, partition:one 3s+30s",
+	} {
+		_, trials := trialsOf(t, arguments)
+		if got := strings.Join(each(trials, outlineOf), "; "); got != want {
+			t.Errorf("%s:\n got %s\nwant %s", arguments, got, want)
+		}
+	}
+}
+
+func TestAComparisonKeepsTheKeysOfAPlan(t *testing.T) {
+	inDirectoryWith(t, map[string]string{"plan.yaml": `{target: etcd, workload: register, without: [cas], nodes: 4, regions: "2+2:10ms",
+  concurrency: "9", rate: 0, keys: 2, time_limit: 9s, op_timeout: 2s, seed: 7, fail_fast: true, retention: true, require: durable,
+  runtime: containers, image: "etcd:mine", tuning: snapshots=10, start_timeout: 9s, schedule: [{at: 1s, for: 1s, fault: kill}]}`})
+	want, err := plans.Read("plan.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, trials := trialsOf(t, "plan.yaml lww")
+	if got := trials[0].plan.Text(); string(got) != string(want.Text()) {
+		t.Errorf("got\n%s\nwant\n%s", got, want.Text())
+	}
+	if got := trials[1].plan; !reflect.DeepEqual(conditionsOf(got), conditionsOf(want)) || got.Require != "durable" || got.Image+got.Tuning != "" {
+		t.Errorf("the target without a plan has\n%s", got.Text())
+	}
+}
+
+func TestDefaultsRestoreTheTimeoutsThatTheUserDidNotSet(t *testing.T) {
+	const own = "redis,sentinel.down-after-milliseconds=5000"
+	_, trials := trialsOf(t, "redis "+own+" --defaults")
+	for i, want := range []string{"redis []", own + " [sentinel.down-after-milliseconds=5000 (default 30000)]"} {
+		row := trials[i].setup.row
+		var timeouts []harness.Override
+		for _, o := range row.Overrides {
+			if o.Timeout {
+				timeouts = append(timeouts, o)
+			}
+		}
+		if got := fmt.Sprint(row.Target, " ", timeouts); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+	if p := trials[0].plan; !strings.Contains(p.Target, "down-after-milliseconds=30000") || p.Schedule[0].For < 35*time.Second {
+		t.Errorf("%s is partitioned for %v", p.Target, p.Schedule[0].For)
+	}
+}
+
+func TestARowSaysHowItsConditionsDiffer(t *testing.T) {
+	inDirectoryWith(t, map[string]string{"shop.yaml": `{target: shop, roles: {db: {target: zookeeper, nodes: 1},
+  app: {image: "shop:1", speaks: http, nodes: 3}}}`})
+	_, trials := trialsOf(t, "shop.yaml etcd")
+	shop, etcd := trials[0].setup, trials[1].setup
+	shared := describeConditions([]*setup{shop, etcd})
+	if !strings.HasPrefix(shared, "One node") || shop.row.Conditions != "The cluster had 4 nodes (1 db, 3 app)." ||
+		etcd.row.Conditions != "The cluster had 3 nodes." {
+		t.Errorf("shared: %s\nshop: %s\netcd: %s", shared, shop.row.Conditions, etcd.row.Conditions)
+	}
+
+	if got := fmt.Sprint(shop.row.Overrides); !strings.Contains(got, "db: tickTime=") {
+		t.Errorf("the settings of the role are missing: %s", got)
+	}
+	_, trials = trialsOf(t, "shop.yaml --defaults")
+	if got := fmt.Sprint(trials[0].setup.row.Overrides); strings.Contains(got, "tickTime") {
+		t.Errorf("with --defaults: %s", got)
+	}
+}
+
+func TestProgressNamesTheTargetAndThePhase(t *testing.T) {
+	_, trials := trialsOf(t, "raft lww")
+	table := timetable.New(each(trials, (*trial).timing), 2)
+	began := time.Now()
+	table.Start(began)
+	table.Enter(0, harness.PhaseLoad, began)
+	now := began.Add(5 * time.Second)
+	table.Start(now)
+
+	got := strings.Join(trialProgress(trials, table, began, now).lines(80), "\n")
+	for _, want := range []string{"0 of 2 runs · about ", "raft, run 1 of 1: partition, 5 of 17 s", "lww, run 1 of 1: starting the cluster"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q is missing:\n%s", want, got)
+		}
+	}
+}

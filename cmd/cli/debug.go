@@ -1,0 +1,107 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/investigate"
+)
+
+const debugHelp = `debug replays a simulated run, holds it just before its first violation, and
+opens the Delve debugger there. Simulated time is frozen while the process is
+stopped, so no timeout expires. Breakpoints, stepping and printing do not change
+the run. When you leave Delve, the run finishes, and debug reports whether the
+history stayed identical.
+
+A server such as etcd has one process for each node, and Delve attaches to the
+process of --node. The raft target and services in a Go test run all nodes in
+one process. There, the Delve command "nodebreak" sets a breakpoint for --node
+alone. The command "now" prints the simulated time.
+
+With --listen, Delve waits for an editor instead of using the terminal.
+Arguments after "--" are passed to Delve.
+
+Exit codes:
+
+  0    the history stayed identical
+  2    usage error
+  3    the history changed, or the run did not finish
+  4    Delve is not installed, or could not attach
+  130  interrupted`
+
+func (a *app) debugCommand() *cobra.Command {
+	var o output
+	var at time.Duration
+	var options investigate.DebugOptions
+	c := &cobra.Command{
+		Use:   "debug RUN [-- DELVE FLAGS]",
+		Short: "replay a simulated run up to some moment, and open a debugger",
+		Long:  debugHelp,
+		Example: `  capsize debug latest-failed
+  capsize debug latest-failed --at 1.95s --node n2
+  capsize debug latest-failed --listen 127.0.0.1:2345`,
+		RunE: func(c *cobra.Command, args []string) error {
+			args, options.Args = splitAtDash(c, args)
+			if err := takes(1, 1, "takes one run", "capsize debug latest-failed")(c, args); err != nil {
+				return err
+			}
+			if err := checkListen(options.Listen); err != nil {
+				return err
+			}
+			if c.Flags().Changed("at") {
+				options.At = &at
+			}
+			return a.debug(c.Context(), args[0], o.out, options)
+		},
+		ValidArgsFunction: a.completeRuns(&o),
+	}
+	c.Flags().StringVar(&o.out, "out", store.DefaultOut, outUsage)
+	c.Flags().DurationVar(&at, "at", 0, "simulated time at which to hold the run, as in its report (default: just before the first violation)")
+	c.Flags().StringVar(&options.Node, "node", "", "`NAME` of the node to debug (default: the node of the first violation)")
+	c.Flags().StringVar(&options.Listen, "listen", "", "wait for an editor at `ADDRESS`, such as 127.0.0.1:2345, instead of using the terminal")
+	return c
+}
+
+// checkListen refuses an address without a host, because Delve would then let the whole network run code on this machine.
+func checkListen(address string) error {
+	if address == "" || strings.HasPrefix(address, "unix:") {
+		return nil
+	}
+	if host, port, err := net.SplitHostPort(address); err != nil || host == "" || port == "" {
+		return advice.Refuse("invalid --listen %q: must have a host and a port", address).Try("--listen 127.0.0.1:2345")
+	}
+	return nil
+}
+
+func (a *app) debug(ctx context.Context, ref, out string, options investigate.DebugOptions) error {
+	run, err := a.simulatedRun(ref, out, "capsize debug")
+	if err != nil {
+		return err
+	}
+	response, err := a.investigate(ctx, run, investigate.Request{Debug: &options})
+	if err != nil {
+		return err
+	}
+
+	switch result := response.Debug; {
+	case !result.Difference.Differs:
+		fmt.Fprintln(a.stdout, "✓ the history stayed identical under the debugger")
+	case result.Unfinished:
+		a.exit = ExitUnknown
+		fmt.Fprintf(a.stdout, "? the run did not finish; its history was identical up to %s\n", harness.At(result.Difference.At))
+		fmt.Fprintln(a.stdout, `  do     answer "n" when Delve offers to kill the process`)
+	default:
+		a.exit = ExitUnknown
+		fmt.Fprintf(a.stdout, "? the history changed under the debugger, from %s on\n", harness.At(result.Difference.At))
+		fmt.Fprintln(a.stdout, `  why    Delve's commands "call" and "set" change the run`)
+	}
+	return nil
+}

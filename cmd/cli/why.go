@@ -1,0 +1,154 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/investigate"
+	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/why"
+)
+
+const whyHelp = `why finds out what the earliest violation of a simulated run needs: which
+faults, which messages between the nodes, and from which moment it is likely.
+
+The evidence consists of futures. A future is a replay that is identical to the
+run up to some moment, and uses other random numbers from then on. It fails if
+it has the same violation. why compares futures with and without each fault, and
+withholds messages to see which of them must arrive.
+
+why adds a sequence diagram to the run's report.html. It also writes why.json,
+and messages.jsonl, which lists every message between two nodes. A zip is first
+extracted to the --out directory.
+
+Exit codes:
+
+  0    the violation was analyzed
+  2    usage error
+  3    the replay did not match the run, or the time budget ran out
+  4    the replays failed
+  130  interrupted`
+
+func (a *app) whyCommand() *cobra.Command {
+	var o output
+	var request investigate.Request
+	var options investigate.WhyOptions
+	c := &cobra.Command{
+		Use:   "why RUN",
+		Short: "find the faults and messages that a simulated violation needs",
+		Long:  whyHelp,
+		Example: `  capsize why latest-failed
+  capsize why latest-failed --futures 30 --violation "lost write"
+  capsize why latest-failed --futures 0`,
+		Args: takes(1, 1, "takes one run", "capsize why latest-failed"),
+		RunE: func(c *cobra.Command, args []string) error {
+			switch {
+			case options.Futures < 0 || options.Futures > 0 && options.Futures < investigate.MinFutures || options.Futures > why.MaxFutures:
+				return advice.Refuse("invalid --futures %d: must be 0, or from %d to %d", options.Futures, investigate.MinFutures, why.MaxFutures)
+			case options.Budget <= 0 || request.Jobs < 0:
+				return advice.Refuse("--budget must be a positive duration such as 10m, and --jobs cannot be negative")
+			}
+			request.Why = &options
+			return a.why(c.Context(), args[0], o, request)
+		},
+		ValidArgsFunction: a.completeRuns(&o),
+	}
+	c.Flags().StringVar(&o.out, "out", store.DefaultOut, outUsage)
+	c.Flags().BoolVar(&o.json, "json", false, "print the explanation as JSON (the format of why.json) instead of text")
+	c.Flags().IntVar(&options.Futures, "futures", investigate.DefaultFutures,
+		"maximum number of futures for each question; more futures give surer answers, and 0 only records the messages and draws the diagram")
+	c.Flags().DurationVar(&options.Budget, "budget", 10*time.Minute, "time budget for the futures")
+	c.Flags().StringVar(&request.Violation, "violation", "",
+		`name of the violation to explain, such as "stale read" (default: the run's earliest violation)`)
+	c.Flags().IntVar(&request.Jobs, "jobs", 0, "number of concurrent replays (default: one for each processor)")
+	return c
+}
+
+func (a *app) why(ctx context.Context, ref string, o output, request investigate.Request) error {
+	run, err := a.simulatedRun(ref, o.out, "capsize why")
+	if err == nil {
+		err = a.extract(&run, o.out)
+	}
+	if err != nil {
+		return err
+	}
+	response, err := a.investigate(ctx, run, request)
+	if err != nil {
+		return err
+	}
+
+	e := response.Why
+	switch {
+	case ctx.Err() != nil:
+		a.exit = ExitInterrupted
+	case e.Incomplete:
+		a.exit = ExitUnknown
+	}
+
+	res, err := a.resultsOf(context.WithoutCancel(ctx), run.folder)
+	if err == nil {
+		err = report.Write(res)
+	}
+	a.warn(err)
+
+	if o.json {
+		return a.printJSON(e)
+	}
+	printExplanation(a.stdout, e, res, run)
+	return nil
+}
+
+// whyLabelWidth is the width of the first column of an explanation.
+const whyLabelWidth = 12
+
+func printExplanation(w io.Writer, e *why.Explanation, res harness.Results, run simulatedRun) {
+	v := e.Violation
+	headline := v.Finding.Name + " at " + harness.At(v.At)
+	if example := report.Example(res, v.Finding); !strings.EqualFold(example, v.Finding.Name) {
+		headline += ": " + example
+	}
+	fmt.Fprintln(w, hanging("✗ ", oneLine(headline), width(w)))
+	fmt.Fprintln(w)
+	printConclusions(w, "faults", e.FaultConclusions())
+	printConclusions(w, "moment", e.MomentConclusions())
+	printConclusions(w, "messages", e.MessageConclusions())
+
+	basis := harness.Counted(e.Replays, "replay") + ". " + why.Legend
+	switch {
+	case e.Futures == 0:
+		basis = harness.Counted(e.Diagram.Recorded, "message") + " in a replay with an identical history; no futures were run"
+	case e.Incomplete:
+		basis = "incomplete: interrupted, or stopped by --budget, after " + harness.Counted(e.Replays, "replay")
+	}
+	fmt.Fprintln(w, hanging("  evidence  ", basis, width(w)))
+
+	fmt.Fprintf(w, "  diagram   %s\n", shell.Path(run.folder.Path(store.ReportFile)))
+	advise(w, "  debug     %s\n", e.DebugCommand(run.name))
+	if e.Moment != nil {
+		advise(w, "  test fix  capsize repro %s --futures\n", run.name)
+	}
+}
+
+func printConclusions(w io.Writer, label string, conclusions []why.Conclusion) {
+	for _, c := range conclusions {
+		lead := fmt.Sprintf("  %-*s", whyLabelWidth-2, label)
+		label = ""
+		if c.Time != "" {
+			lead += c.Time + "  "
+		}
+
+		fmt.Fprintln(w, hanging(lead, oneLine(c.Text), width(w)))
+		if c.Evidence != "" {
+			fmt.Fprintln(w, hanging(strings.Repeat(" ", whyLabelWidth+2), c.Evidence, width(w)))
+		}
+	}
+}

@@ -1,0 +1,216 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/internal/regions"
+)
+
+// regionShaper is a cluster's [Shaper] as faults see it in a run with regions. It adds the regions' delay to every shaping of a link
+// between two regions, and hides that delay in the counters.
+type regionShaper struct {
+	Shaper
+	members [][]string
+	distant []Link // the links between regions
+	oneWay  time.Duration
+	initial map[Link]Traffic // the counters when the delay began
+
+	mu       sync.Mutex     // guards the fields below, which hold values of Traffic.Delayed for distant links
+	baseline map[Link]int64 // when a fault began to shape the link; missing if no fault shapes it
+	byFaults map[Link]int64 // during earlier faults
+}
+
+type shaperKey struct{}
+
+// ShaperOf returns the [Shaper] that [Fault].Inject should use, or nil if the cluster is not one. In a run with [Regions], the result
+// preserves the delay between the regions, which the cluster's own Shape and Unshape would replace.
+func ShaperOf(ctx context.Context, cluster Cluster) Shaper {
+	if shaper, ok := ctx.Value(shaperKey{}).(*regionShaper); ok {
+		return shaper
+	}
+	shaper, _ := cluster.(Shaper)
+	return shaper
+}
+
+// attach returns the context for faults. The receiver is nil in a run without regions.
+func (s *regionShaper) attach(ctx context.Context) context.Context {
+	if s == nil {
+		return ctx
+	}
+	return context.WithValue(regions.WithMembers(ctx, s.members), shaperKey{}, s)
+}
+
+// delayRegions starts the delay between the regions, which lasts until the cluster stops.
+func (r *run) delayRegions(ctx context.Context) error {
+	if r.test.Regions.Nodes() == 0 {
+		return nil
+	}
+	if err := r.test.Regions.checkNodes(len(r.nodes)); err != nil {
+		return err
+	}
+	shaper, ok := r.cluster.(Shaper)
+	if !ok {
+		return refuseRegions(r.test.Target, errCannotDelay)
+	}
+	s := newRegionShaper(shaper, r.test.Regions, r.info.Nodes)
+	r.regions = s
+
+	ctx, cancel := context.WithTimeout(ctx, injectLimit)
+	defer cancel()
+	return containErr(ctx, callGrace, func(ctx context.Context) (err error) {
+		delay := Shaping{Delay: s.oneWay}
+		if err := shaper.CanShape(delay); err != nil {
+			return refuseRegions(r.test.Target, err)
+		}
+		if err := shaper.Shape(ctx, s.distant, delay); err != nil {
+			return wrap("cannot delay the traffic between the regions", err)
+		}
+		s.initial, err = shaper.Traffic(ctx)
+		return wrap("cannot read link traffic counters", err)
+	})
+}
+
+func newRegionShaper(shaper Shaper, r Regions, nodes []string) *regionShaper {
+	s := &regionShaper{Shaper: shaper, members: r.members(nodes), oneWay: r.RoundTrip / 2, baseline: map[Link]int64{}, byFaults: map[Link]int64{}}
+	for i, from := range nodes {
+		for j, to := range nodes {
+			if regions.Of(r.Sizes, i) != regions.Of(r.Sizes, j) {
+				s.distant = append(s.distant, Link{From: from, To: to})
+			}
+		}
+	}
+	return s
+}
+
+// split separates the links within a region from the links between regions.
+func (s *regionShaper) split(links []Link) (near, distant []Link) {
+	for _, l := range links {
+		hasBothEnds := func(nodes []string) bool { return slices.Contains(nodes, l.From) && slices.Contains(nodes, l.To) }
+		if slices.ContainsFunc(s.members, hasBothEnds) {
+			near = append(near, l)
+		} else {
+			distant = append(distant, l)
+		}
+	}
+	return near, distant
+}
+
+func (s *regionShaper) Shape(ctx context.Context, links []Link, shaping Shaping) error {
+	if shaping == (Shaping{Reset: true}) { // it leaves the delay in place
+		return s.Shaper.Shape(ctx, links, shaping)
+	}
+	near, distant := s.split(links)
+	if err := s.Shaper.Shape(ctx, near, shaping); err != nil {
+		return err
+	}
+	if err := s.shapeDistant(ctx, distant, shaping); err != nil {
+		undoing, cancel := context.WithTimeout(context.WithoutCancel(ctx), faultGrace)
+		defer cancel()
+		return errors.Join(err, s.Unshape(undoing, links))
+	}
+	return nil
+}
+
+func (s *regionShaper) shapeDistant(ctx context.Context, links []Link, shaping Shaping) error {
+	shaping.Delay += s.oneWay
+	if err := s.Shaper.Shape(ctx, links, shaping); err != nil {
+		return err
+	}
+
+	// The packets in flight have only the regions' delay, and some runtimes count a packet when it arrives.
+	Wait(ctx, s.oneWay)
+	now, err := s.Shaper.Traffic(ctx)
+	if err != nil {
+		return err
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, l := range links {
+		s.byFaults[l] = s.delayedByFaults(l, now[l])
+		s.baseline[l] = now[l].Delayed
+	}
+	return nil
+}
+
+func (s *regionShaper) Unshape(ctx context.Context, links []Link) error {
+	near, distant := s.split(links)
+	now, _ := s.Shaper.Traffic(ctx) // without counters, the links must still be healed
+	if err := errors.Join(s.Shaper.Unshape(ctx, near), s.Shaper.Shape(ctx, distant, Shaping{Delay: s.oneWay})); err != nil {
+		return err
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, l := range distant {
+		s.byFaults[l] = s.delayedByFaults(l, now[l])
+		delete(s.baseline, l)
+	}
+	return nil
+}
+
+func (s *regionShaper) Traffic(ctx context.Context) (map[Link]Traffic, error) {
+	all, err := s.Shaper.Traffic(ctx)
+	all = maps.Clone(all)
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, l := range s.distant {
+		if traffic, found := all[l]; found {
+			traffic.Delayed = s.delayedByFaults(l, traffic)
+			all[l] = traffic
+		}
+	}
+	return all, err
+}
+
+// delayedByFaults returns how much a distant link has delayed while faults shaped it. The caller holds the lock.
+func (s *regionShaper) delayedByFaults(l Link, now Traffic) int64 {
+	if baseline, isShaped := s.baseline[l]; isShaped {
+		return s.byFaults[l] + max(now.Delayed-baseline, 0)
+	}
+	return s.byFaults[l]
+}
+
+// recordRegionTraffic records the evidence that the delay took effect. It does so even if the run was interrupted.
+func (r *run) recordRegionTraffic(ctx context.Context) {
+	s := r.regions
+	if s == nil || r.lost.Err() != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), faultGrace)
+	defer cancel()
+	now, err := contain(ctx, callGrace, s.Shaper.Traffic)
+	if err != nil {
+		r.event(Event{Kind: Noticed, Text: "could not measure the traffic between the regions: " + err.Error()})
+		return
+	}
+
+	for _, l := range s.distant {
+		passed := now[l].Passed - s.initial[l].Passed
+		r.info.RegionBytes += passed
+		r.info.RegionBytesDelayed += min(now[l].Delayed-s.initial[l].Delayed, passed) // some runtimes count a packet when it is sent
+	}
+}
+
+// enoughDelayed is the fraction of the traffic between regions that must have been delayed. It is below 1 because a packet in flight may
+// be in only one of the two counters.
+const enoughDelayed = 0.9
+
+// regionDelay requires that the delay between the regions took effect.
+func (c *coverer) regionDelay() {
+	const rule = "the traffic between the regions was delayed"
+	switch info := &c.rec.Info; {
+	case len(info.Regions.Sizes) == 0:
+	case info.RegionBytes <= 0:
+		c.rule(rule, false, "no traffic between the regions was measured, so there is no evidence that the delay took effect")
+	default:
+		fraction := float64(info.RegionBytesDelayed) / float64(info.RegionBytes)
+		c.rule(rule, fraction >= enoughDelayed, "%s of the traffic between the regions (%s) was delayed", Percent(fraction), Size(info.RegionBytes))
+	}
+}

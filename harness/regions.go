@@ -1,0 +1,214 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/regions"
+	"github.com/capsize-dev/capsize/internal/remedy"
+)
+
+// Regions places the nodes of a cluster, in their order, in regions that are equally far apart. The zero value means no regions.
+type Regions struct {
+	Sizes     []int         `json:"sizes"` // the number of nodes in each region
+	RoundTrip time.Duration `json:"round_trip_ns"`
+}
+
+// RegionResult is the latency that the clients in one region saw before the first fault.
+type RegionResult struct {
+	Name  string   `json:"name"` // r1, r2, and so on
+	Nodes []string `json:"nodes"`
+	// Leader is set if the cluster had a single leader at that time, and it was in this region.
+	Leader bool    `json:"leader,omitempty"`
+	Reads  Latency `json:"reads"`
+	Writes Latency `json:"writes"`
+}
+
+const (
+	minRoundTrip = time.Millisecond
+	// maxRoundTrip is below the 500 ms within which a node's router must connect to the leader.
+	maxRoundTrip = 400 * time.Millisecond
+	// healthyRoundTrips is enough for an SQL transaction of several statements that opens its connection and waits for a replica.
+	healthyRoundTrips = 10
+)
+
+// ParseRegions reads the sizes of the regions and the round-trip time between them, as in "2+2+1:70ms". "" and "none" mean no regions.
+func ParseRegions(text string) (Regions, error) {
+	if text == "" || text == "none" {
+		return Regions{}, nil
+	}
+	r, err := parseRegions(text)
+	if err != nil {
+		return Regions{}, fmt.Errorf("invalid regions %q: %w", text, err)
+	}
+	return r, nil
+}
+
+func parseRegions(text string) (r Regions, err error) {
+	sizes, roundTrip, found := strings.Cut(text, ":")
+	if !found {
+		return r, errors.New("expected the number of nodes in each region, a colon and the round-trip time")
+	}
+	for size := range strings.SplitSeq(sizes, "+") {
+		nodes, err := strconv.Atoi(size)
+		if err != nil {
+			return r, fmt.Errorf(`%q is not a number of nodes; join the sizes of the regions with "+"`, size)
+		}
+		r.Sizes = append(r.Sizes, nodes)
+	}
+	if r.RoundTrip, err = time.ParseDuration(roundTrip); err != nil {
+		return r, fmt.Errorf("the round-trip time %q is not a duration with a unit", roundTrip)
+	}
+	return r, r.validate()
+}
+
+func (r Regions) validate() error {
+	switch {
+	case len(r.Sizes) < 2:
+		return errors.New("there must be at least 2 regions")
+	case slices.Min(r.Sizes) < 1:
+		return errors.New("each region needs at least 1 node")
+	case slices.Max(r.Sizes) > maxNodes || r.Nodes() > maxNodes:
+		return fmt.Errorf("a run can have at most %d nodes", maxNodes)
+	case r.RoundTrip < minRoundTrip || r.RoundTrip > maxRoundTrip:
+		return fmt.Errorf("the round-trip time must be from %s to %s", minRoundTrip, maxRoundTrip)
+	}
+	return nil
+}
+
+// String returns the regions as [ParseRegions] reads them, or "" if there are none.
+func (r Regions) String() string {
+	if len(r.Sizes) == 0 {
+		return ""
+	}
+	sizes := make([]string, len(r.Sizes))
+	for i, size := range r.Sizes {
+		sizes[i] = strconv.Itoa(size)
+	}
+	return strings.Join(sizes, "+") + ":" + r.RoundTrip.String()
+}
+
+// Nodes returns the number of nodes in all regions.
+func (r Regions) Nodes() int {
+	total := 0
+	for _, size := range r.Sizes {
+		total += size
+	}
+	return total
+}
+
+// Allowance returns how much longer a healthy operation may take because of the regions. It is added to the default operation timeout,
+// and to the latency above which a response counts as unavailable.
+func (r Regions) Allowance() time.Duration { return healthyRoundTrips * r.RoundTrip }
+
+// members returns the nodes of each region.
+func (r Regions) members(nodes []string) [][]string {
+	members := make([][]string, len(r.Sizes))
+	for position, node := range nodes {
+		if i := regions.Of(r.Sizes, position); i >= 0 {
+			members[i] = append(members[i], node)
+		}
+	}
+	return members
+}
+
+// checkRegions refuses regions that are invalid, or that the target is known not to support.
+func (t *Test) checkRegions() error {
+	if len(t.Regions.Sizes) == 0 && t.Regions.RoundTrip == 0 {
+		return nil
+	}
+	if err := t.Regions.validate(); err != nil {
+		return fmt.Errorf("%w: invalid regions %q: %w", ErrRefused, t.Regions, err)
+	}
+	if err := t.Regions.checkNodes(t.Nodes); err != nil {
+		return err
+	}
+	if prototype := AboutOf(t.Target).Prototype; prototype != nil {
+		if _, ok := prototype(t.runtime()).Cluster.(Shaper); !ok {
+			return refuseRegions(t.Target, errCannotDelay)
+		}
+	}
+	return nil
+}
+
+func (r Regions) checkNodes(nodes int) error {
+	if nodes != r.Nodes() {
+		return fmt.Errorf("%w: the regions %s have %d nodes, but the cluster has %d", ErrRefused, r, r.Nodes(), nodes)
+	}
+	return nil
+}
+
+var errCannotDelay = errors.New("its network cannot delay traffic")
+
+func refuseRegions(target Target, cause error) error {
+	return remedy.With(fmt.Errorf("%w: cannot place %s in regions: %w", ErrRefused, target.Name(), cause),
+		"choose another --runtime, or pass --regions none")
+}
+
+// regionResults returns [Results].Regions.
+func regionResults(rec Recorded) []RegionResult {
+	if rec.Info.Regions.Nodes() == 0 || rec.Info.Regions.Nodes() != len(rec.Info.Nodes) {
+		return nil
+	}
+	until := never
+	for _, s := range rec.History.Strikes {
+		if s.Struck() {
+			until = min(until, s.Began)
+		}
+	}
+	leaders := leadersBefore(rec.Events, min(until, loadEnd(rec.History, rec.Info)))
+
+	var results []RegionResult
+	for i, nodes := range rec.Info.Regions.members(rec.Info.Nodes) {
+		result := RegionResult{Name: regions.Name(i), Nodes: nodes}
+		isElsewhere := func(node string) bool { return !slices.Contains(nodes, node) }
+		result.Leader = len(leaders) > 0 && !slices.ContainsFunc(leaders, isElsewhere)
+		result.Reads, result.Writes = latenciesOn(rec.History, nodes, until)
+		results = append(results, result)
+	}
+	return results
+}
+
+// leadersBefore returns the nodes that led, one after another, from the start of the load until a time. It returns nil if several
+// nodes led at once.
+func leadersBefore(events []Event, until time.Duration) []string {
+	var leaders []string
+	for _, e := range events {
+		switch {
+		case e.Kind != NodeLeads || e.At >= until:
+		case e.OtherLeaders != "":
+			return nil
+		case e.At <= 0:
+			leaders = []string{e.Node}
+		default:
+			leaders = append(leaders, e.Node)
+		}
+	}
+	return leaders
+}
+
+// latenciesOn returns the latency of the load's successful operations on some nodes that returned before a time. It leaves out the
+// first call of each process, which includes connecting.
+func latenciesOn(h history.History, nodes []string, until time.Duration) (reads, writes Latency) {
+	var readTimes, writeTimes []time.Duration
+	connected := map[int]bool{}
+	for i := range h.Pairs {
+		p := &h.Pairs[i]
+		switch {
+		case p.Final || !slices.Contains(nodes, p.Node):
+		case !connected[p.Process]:
+			connected[p.Process] = true
+		case p.Outcome != history.OK || p.Return >= until:
+		case p.OnlyReads():
+			readTimes = append(readTimes, p.Latency())
+		default:
+			writeTimes = append(writeTimes, p.Latency())
+		}
+	}
+	return latencyOf(readTimes), latencyOf(writeTimes)
+}

@@ -1,0 +1,193 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// comparedRow is a target as the page, the terminal and the Markdown show it.
+type comparedRow struct {
+	Group                    string // "" if it is that of the row above
+	Target, Version, Summary string
+	Tradeoff                 []link
+	Mark, Story              string // what went wrong, and in how many runs
+	Source                   string // the page that documents it
+	StoryLink                string // to the run that the story is about
+	Needs, Notes             string
+	Conditions, Overrides    string
+	Trials                   []trialRow
+	Broken                   bool
+	Answered                 [4]answeredCell // reads and writes on the minority side, and then on the majority side
+	Figures                  []figure
+	Regions                  []regionRow
+	RegionsLink              string
+	Picture                  *clientsPicture
+	Link                     string  // to the run in the picture
+	Length                   float64 // of that run, in percent of the longest one, so that all pictures have the same time scale
+}
+
+// link is a text that may lead to the page of a run.
+type link struct{ Text, Href string }
+
+func (c *Comparison) link(r Reading) link { return link{cmp.Or(r.Text, "–"), c.href(r.Folder)} }
+
+func (c *Comparison) href(folder string) string { return linkTo(folder, filepath.Dir(c.Page)) }
+
+func (c *Comparison) links(text citedText) (all []link) {
+	for _, part := range text {
+		all = append(all, link{part.Text, c.href(part.Folder)})
+	}
+	return all
+}
+
+type answeredCell struct {
+	link
+	About, Width, Wrong string
+}
+
+// figure is a column of a row.
+type figure struct {
+	Label string
+	Reading
+	Href string
+}
+
+// trialRow is a sentence about one run, usually an additional one. Source is the page that documents its finding.
+type trialRow struct{ Title, Text, Link, Source string }
+
+func (c *Comparison) rows() []comparedRow {
+	var longest time.Duration
+	for _, t := range c.Targets {
+		longest = max(longest, loadLength(t.shown))
+	}
+
+	var rows []comparedRow
+	for i, t := range c.Targets {
+		r := c.row(t)
+		r.Length = 100 * loadLength(t.shown).Seconds() / longest.Seconds()
+		if i == 0 || t.tradeoff.group != c.Targets[i-1].tradeoff.group {
+			r.Group = groupNames[t.tradeoff.group]
+		}
+		rows = append(rows, r)
+	}
+	return rows
+}
+
+func (c *Comparison) row(t *Compared) comparedRow {
+	terms := c.terms()
+	r := comparedRow{
+		Target: targetName(t.Target), Version: clean(t.versionText(), 60), Summary: clean(t.Summary, 200),
+		Tradeoff: c.links(t.tradeoffText(terms)),
+		Mark:     t.mark(), Story: t.story(), StoryLink: c.href(t.toldFolder),
+		Broken: t.told != nil && t.told.Promised, Source: clean(t.Source, 200),
+		Needs: t.needsText(), Conditions: clean(t.Conditions, longestSentence), Overrides: overridesText(t.Overrides),
+		Trials: c.trialRows(t), Figures: c.figures(t), Link: c.href(t.Shown),
+		Regions: regionRows(t.Regions), RegionsLink: c.href(t.Metrics[metricWriteLatency].Folder),
+		Answered: [...]answeredCell{
+			c.answeredCell("Reads, "+terms.Hit, t.Metrics[metricMinorityReads]),
+			c.answeredCell("Writes, "+terms.Hit, t.Metrics[metricMinorityWrites]),
+			c.answeredCell("Reads, "+terms.Others, t.Metrics[metricMajorityReads]),
+			c.answeredCell("Writes, "+terms.Others, t.Metrics[metricMajorityWrites]),
+		},
+	}
+	if text := abortedText(t.Metrics); text != "" {
+		r.Trials = append(r.Trials, trialRow{Title: "Aborted because of conflicts", Text: text, Link: c.href(t.Metrics[metricAborted].Folder)})
+	}
+	if notes := t.notes(); len(notes) > 0 {
+		r.Notes = strings.Join(notes, ". ") + "."
+	}
+	if t.Runs > 0 {
+		r.Picture = clientsPictureOf(t.shown, affectedAt(measuredFaults(t.shown), 0)...)
+	}
+	return r
+}
+
+func (c *Comparison) answeredCell(about string, r Reading) answeredCell {
+	if r.Text != "" {
+		about = fmt.Sprintf("%s: available %s of the time, incorrect %s of the time", about, r.Text, harness.Percent(r.wrong))
+	}
+	return answeredCell{c.link(r), about, num(100 * r.value), num(100 * r.wrong)}
+}
+
+func (c *Comparison) figures(t *Compared) []figure {
+	all := []figure{
+		{Label: "writes lost", Reading: t.Metrics[metricLost]},
+		{Label: c.terms().Outage, Reading: t.Metrics[metricOutage]},
+		{Label: "recovery time", Reading: t.Metrics[metricRecovery]},
+		{Label: "write latency", Reading: t.Metrics[metricWriteLatency]},
+	}
+	for i, f := range all {
+		all[i].Text = cmp.Or(f.Text, "–")
+		all[i].Href = c.href(f.Folder)
+	}
+	return all
+}
+
+// trialRows describes the additional runs of a target, except for one that the story is about.
+func (c *Comparison) trialRows(t *Compared) (rows []trialRow) {
+	for _, trial := range t.trials {
+		if trial.kind == t.toldTrial && t.Runs > 0 {
+			continue
+		}
+		row := trialRow{Title: trial.title(), Text: trial.text, Link: c.href(trial.folder)}
+		if a := trial.anomaly; a != nil {
+			_, words := t.label(a.Finding)
+			row.Text += " (" + words + ")"
+			if !a.Promised {
+				row.Source = clean(t.sourceOf(a.Finding), 200)
+			}
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// trialsText is the sentences about the additional runs, each followed by a space.
+func (r *comparedRow) trialsText() string {
+	text := ""
+	for _, trial := range r.Trials {
+		text += trial.Title + ": " + trial.Text + ". "
+	}
+	return text
+}
+
+// setupText is the sentences about the regions and the configuration of a row.
+func (r *comparedRow) setupText() (sentences []string) {
+	if len(r.Regions) > 0 {
+		sentences = append(sentences, upper(regionsText(r.Regions))+".")
+	}
+	if r.Conditions != "" {
+		sentences = append(sentences, r.Conditions)
+	}
+	if r.Overrides != "" {
+		sentences = append(sentences, "Non-default settings: "+r.Overrides+".")
+	}
+	return sentences
+}
+
+// sources returns the pages behind each "as documented" of the row.
+func (r *comparedRow) sources() []string {
+	var all []string
+	for _, trial := range append([]trialRow{{Source: r.Source}}, r.Trials...) {
+		if trial.Source != "" && !slices.Contains(all, trial.Source) {
+			all = append(all, trial.Source)
+		}
+	}
+	return all
+}
+
+// affectedAt returns the nodes of the last fault that had begun at a time, or before all faults, those of the first.
+func affectedAt(faults []harness.FaultResult, at time.Duration) (nodes []string) {
+	for i, f := range faults {
+		if i == 0 || duration(f.StartMS) <= at {
+			nodes = f.Nodes
+		}
+	}
+	return nodes
+}

@@ -1,0 +1,76 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+func losesData(f harness.Finding) bool { return f.Breaks([]harness.Guarantee{harness.Durable}) != "" }
+
+// lossFindings returns the findings that count the lost writes of a run. Others that break durability, such as lost
+// updates, may be about the same writes, so they count only if there are no others.
+func lossFindings(r harness.Results) []harness.Finding {
+	var direct, indirect []harness.Finding
+	for _, f := range r.Findings {
+		if f.Guarantee == harness.Durable {
+			direct = append(direct, f)
+		} else if losesData(f) {
+			indirect = append(indirect, f)
+		}
+	}
+	if len(direct) > 0 {
+		return direct
+	}
+	return indirect
+}
+
+func lostWrites(in Input) (lost int, atLeast bool) {
+	for _, f := range lossFindings(in.Results) {
+		lost += lostBy(f, in.History)
+		atLeast = atLeast || f.AtLeast
+	}
+	return lost, atLeast
+}
+
+func acknowledgedWrites(in Input) (count int) {
+	phrases := phrasebook(in.Results.Phrases)
+	for i := range in.History.Pairs {
+		if p := &in.History.Pairs[i]; p.Outcome == history.OK && !p.OnlyReads() && !phrases.fetches(p.F) {
+			count++
+		}
+	}
+	return count
+}
+
+// lostBy returns how many writes a finding shows to be lost. All the wrong reads of one key may have missed the same one.
+func lostBy(f harness.Finding, h history.History) int {
+	lost, read := f.Count, map[string]bool{}
+	for _, index := range f.Wrong {
+		if p := h.Find(index); p != nil && p.OnlyReads() {
+			if read[p.Key] {
+				lost--
+			}
+			read[p.Key] = true
+		}
+	}
+	return lost
+}
+
+// lostOver returns the time from the first lost write of a run to the last.
+func lostOver(in Input) float64 {
+	var times []time.Duration
+	for _, f := range in.Results.Findings {
+		for _, index := range f.Wrong {
+			if p := in.History.Find(index); p != nil && f.Guarantee == harness.Durable && !p.Final {
+				times = append(times, p.Call)
+			}
+		}
+	}
+	if len(times) == 0 {
+		return 0
+	}
+	return milliseconds(slices.Max(times) - slices.Min(times))
+}

@@ -1,0 +1,220 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// The page of a run and a comparison both take their numbers from metricsOf, so a number in a comparison is always on the page
+// that it links to.
+
+// Reading is the value of a metric in one run.
+type Reading struct {
+	Text   string `json:"text"`
+	Detail string `json:"detail,omitempty"` // such as the 99th percentile beside a median
+	Folder string `json:"folder"`           // the run's directory
+
+	value float64 // a fraction, a count or milliseconds; it orders the runs
+	wrong float64 // for an availability, the fraction of time with incorrect responses
+}
+
+// String returns the text, followed by the detail in parentheses.
+func (r Reading) String() string {
+	if r.Detail == "" {
+		return r.Text
+	}
+	return r.Text + " (" + r.Detail + ")"
+}
+
+// The names of the metrics. They are the keys of [Compared].Metrics.
+const (
+	metricAvailability   = "availability"
+	metricMinority       = "minority_availability"
+	metricMinorityReads  = "minority_read_availability"
+	metricMinorityWrites = "minority_write_availability"
+	metricMajority       = "majority_availability"
+	metricMajorityReads  = "majority_read_availability"
+	metricMajorityWrites = "majority_write_availability"
+	metricLost           = "writes_lost"
+	metricOutage         = "majority_write_outage"
+	metricRecovery       = "recovery_time"
+	metricReadLatency    = "read_latency"
+	metricWriteLatency   = "write_latency"
+	metricAborted        = "aborted"
+	metricThroughput     = "throughput"
+)
+
+// instantMS is the shortest outage that is reported as a number. A client may take this long to send its next request.
+const instantMS = 300
+
+// metricsOf returns the metrics of a run. It omits those that the run could not measure.
+func metricsOf(in Input) map[string]Reading {
+	all := map[string]Reading{}
+	faults := measuredFaults(in)
+	addAvailability(all, during(in, faults))
+	addLatency(all, in)
+
+	if lost, known := lostReading(in); known {
+		all[metricLost] = lost
+	}
+	if outage, known := longestOutage(faults); known {
+		all[metricOutage] = delayReading(outage)
+	}
+	switch recovery := longestRecovery(faults); {
+	case recovery.RecoveryMS != nil:
+		all[metricRecovery] = delayReading(*recovery.RecoveryMS)
+	case recovery.UnrecoveredMS > 0:
+		all[metricRecovery] = Reading{Text: ">" + span(recovery.UnrecoveredMS), value: recovery.UnrecoveredMS}
+	}
+	if ops := in.Results.Ops; ops.Total > 0 {
+		aborted := float64(ops.Aborted) / float64(ops.Total)
+		all[metricAborted] = Reading{Text: harness.Percent(aborted), value: aborted}
+	}
+	if in.Info.Rate == 0 {
+		if rate := throughput(in); rate > 0 {
+			all[metricThroughput] = Reading{Text: harness.Number(int(rate)) + " ops/s", value: rate}
+		}
+	}
+
+	for name, reading := range all {
+		reading.Folder = in.Folder
+		all[name] = reading
+	}
+	return all
+}
+
+// measuredFaults returns the faults during which availability is measured. Faults of different lanes overlap and have different
+// sides, so only one lane counts: that of the first partition, or else that of the first fault.
+func measuredFaults(in Input) []harness.FaultResult {
+	faults := struckFaults(in.Results.Faults)
+	if len(faults) == 0 {
+		return nil
+	}
+	lane := faults[max(slices.IndexFunc(faults, isolatesMinority), 0)].Lane
+	return slices.DeleteFunc(faults, func(f harness.FaultResult) bool { return f.Lane != lane })
+}
+
+func isolatesMinority(f harness.FaultResult) bool {
+	return len(f.Sides) == 2 && 2*len(f.Nodes) < len(f.Sides[0])+len(f.Sides[1])
+}
+
+func addAvailability(all map[string]Reading, kinds [2][2]tally) {
+	reads, writes := kinds[0], kinds[1]
+	for name, t := range map[string]tally{
+		metricAvailability:   sum(reads[0], reads[1], writes[0], writes[1]),
+		metricMinority:       sum(reads[0], writes[0]),
+		metricMinorityReads:  reads[0],
+		metricMinorityWrites: writes[0],
+		metricMajority:       sum(reads[1], writes[1]),
+		metricMajorityReads:  reads[1],
+		metricMajorityWrites: writes[1],
+	} {
+		if available := t.answered(); available != nil {
+			all[name] = Reading{Text: percent(available), value: *available, wrong: value(t.share(harness.WrongAnswer))}
+		}
+	}
+}
+
+func addLatency(all map[string]Reading, in Input) {
+	for kind, name := range []string{metricReadLatency, metricWriteLatency} {
+		if l := latency(in, kind); l.P50 > 0 {
+			all[name] = Reading{Text: span(l.P50), Detail: "p99 " + span(l.P99), value: l.P50}
+		}
+	}
+}
+
+// lostReading counts the lost writes. Without a proven loss, the count is known only if the run checked durability.
+func lostReading(in Input) (r Reading, known bool) {
+	lost, atLeast := lostWrites(in)
+	r = Reading{Text: countText(lost, atLeast), Detail: "of " + harness.Number(acknowledgedWrites(in)), value: float64(lost)}
+	if lost > 0 {
+		return r, true
+	}
+
+	r.Text = "none"
+	isDurable := func(c harness.Check) bool {
+		return c.Verdict == harness.Valid && c.Guarantee.Includes(harness.Durable) || c.Weaker[harness.Durable] == harness.Valid
+	}
+	return r, conclusive(in.Results) && slices.ContainsFunc(in.Results.Checks, isDurable)
+}
+
+func countText(n int, atLeast bool) string {
+	if atLeast {
+		return "≥" + harness.Number(n)
+	}
+	return harness.Number(n)
+}
+
+func delayReading(ms float64) Reading {
+	switch {
+	case math.IsInf(ms, 1):
+		return Reading{Text: "until healed", value: ms}
+	case ms < instantMS:
+		return Reading{Text: "<" + span(instantMS), value: ms}
+	}
+	return Reading{Text: span(ms), value: ms}
+}
+
+// longestOutage returns the longest time in which the nodes that a fault spared acknowledged no write. It is infinite if that lasted
+// until the heal, and unknown if no fault spared a node with clients.
+func longestOutage(faults []harness.FaultResult) (ms float64, known bool) {
+	for _, f := range faults {
+		if f.NoAnswer.Others != nil {
+			ms = max(ms, *cmp.Or(f.OthersWriteMS, new(math.Inf(1))))
+			known = true
+		}
+	}
+	return ms, known
+}
+
+func longestRecovery(faults []harness.FaultResult) (longest harness.Recovery) {
+	for _, f := range faults {
+		if f.Recovery != (harness.Recovery{}) && compareRecoveries(f.Recovery, longest) >= 0 {
+			longest = f.Recovery
+		}
+	}
+	return longest
+}
+
+func compareRecoveries(a, b harness.Recovery) int {
+	return cmp.Compare(value(a.RecoveryMS)+a.UnrecoveredMS, value(b.RecoveryMS)+b.UnrecoveredMS)
+}
+
+// latency returns how long the reads (0) or the writes (1) took before the first fault. The first call of
+// each client is left out, because it connects.
+func latency(in Input, kind int) harness.Latency {
+	end := loadLength(in)
+	for _, f := range struckFaults(in.Results.Faults) {
+		end = min(end, duration(f.StartMS))
+	}
+
+	var took []float64
+	connected := map[int]bool{}
+	for i := range in.History.Pairs {
+		p := &in.History.Pairs[i]
+		if connected[p.Process] && kindOf(p) == kind && p.Outcome == history.OK && p.Return < end {
+			took = append(took, milliseconds(p.Latency()))
+		}
+		connected[p.Process] = true
+	}
+	if len(took) == 0 {
+		return harness.Latency{}
+	}
+	slices.Sort(took)
+	return harness.Latency{P50: took[len(took)/2], P99: took[int(0.99*float64(len(took)))], Max: took[len(took)-1]}
+}
+
+// throughput returns the calls per second that were answered and not aborted.
+func throughput(in Input) float64 {
+	calls := 0
+	for i := range in.History.Pairs {
+		if p := &in.History.Pairs[i]; p.Answered() && !p.Aborted && !p.Final {
+			calls++
+		}
+	}
+	return math.Round(float64(calls) / loadLength(in).Seconds())
+}

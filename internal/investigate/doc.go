@@ -1,0 +1,18 @@
+// Package investigate replays a simulated run to find out why it failed.
+//
+// A [Request] asks for one of four things, and [Serve] carries it out: an explanation of the earliest violation (capsize why), a replay
+// under a debugger (capsize debug), futures that test a fix (capsize repro --futures), or a replay with more environment variables. Both
+// are plain data, so that the command line can pass a request to the Go test that has created a run.
+//
+// An explanation comes from experiments. Each one is a full replay with a [replay.Order] that leaves the past unchanged:
+//
+//   - violation.go finds the earliest violation by checking prefixes of the history. That needs no replay.
+//   - horizon.go decides how early the experiments can end.
+//   - moment.go bisects over time for the moment from which the futures fail.
+//   - faults.go omits one fault at a time.
+//   - messages.go withholds each connection's messages, and bisects over those of a connection that matters.
+//   - diagram.go selects what the run's page draws.
+//
+// Samples stop as soon as they have decided a question, regardless of the order in which concurrent replays finish. The same run and options
+// therefore give the same explanation, unless a check or the whole analysis runs out of time.
+package investigate

@@ -1,0 +1,58 @@
+// Package preset derives a server's configuration from the table that a target reports as harness.About.Overrides, so that the two agree.
+package preset
+
+import (
+	"strconv"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// Table lists a target's settings, with the most consequential first.
+type Table []harness.Override
+
+// Unchanged returns an entry for a setting that keeps the vendor's default. It is reported only if an option changes it.
+func Unchanged(name, value string) harness.Override {
+	return harness.Override{Name: name, Value: value, Default: value}
+}
+
+// Values returns the settings that the server must be given.
+func (t Table) Values() harness.Options {
+	values := harness.Options{}
+	for _, setting := range t {
+		if setting.Value != setting.Default {
+			values[setting.Name] = setting.Value
+		}
+	}
+	return values
+}
+
+// Number returns the integer value of a setting, after the options are applied. It ignores an option that is not an integer, which is
+// for the server to reject.
+func (t Table) Number(name string, options harness.Options) int {
+	if number, err := strconv.ParseInt(options[name], 10, 32); err == nil {
+		return int(number)
+	}
+	for _, setting := range t {
+		if setting.Name == name {
+			number, _ := strconv.Atoi(setting.Value)
+			return number
+		}
+	}
+	return 0
+}
+
+// Duration is [Table.Number] for a setting that counts units of time.
+func (t Table) Duration(name string, options harness.Options, unit time.Duration) time.Duration {
+	return time.Duration(t.Number(name, options)) * unit
+}
+
+// RaftFailover returns harness.About.Failover for a Raft election timeout. Up to the usual second, any partition is long enough.
+func RaftFailover(electionTimeout time.Duration) time.Duration {
+	if electionTimeout <= time.Second {
+		return 0
+	}
+	// A follower waits for up to two timeouts, and as long again after a split vote.
+	const serving = 4 * time.Second
+	return 4*electionTimeout + serving
+}

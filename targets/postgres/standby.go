@@ -1,0 +1,126 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/sqlclient"
+)
+
+const (
+	// hotStandby says that a standby is eventually consistent, and shows a transaction once it has replayed the commit.
+	hotStandby = "https://www.postgresql.org/docs/17/hot-standby.html"
+	// caveats says that a read on a standby can see a state that no serial order of the primary's transactions produces.
+	caveats = "https://www.postgresql.org/docs/17/mvcc-caveats.html"
+)
+
+// standbyReads returns the target in which each node serves the read-only operations of its clients.
+func standbyReads() harness.Target {
+	// Snapshot isolation does not hold across nodes. A standby shows commits in the order of the WAL, but the primary may not.
+	doc := about("reads from asynchronous standbys", hotStandby+" "+caveats, harness.Recommendation{Nemesis: "partition:leader"},
+		harness.LinearizableWrites, harness.ReadAtomic, harness.Durable, harness.Converges, harness.DefiniteErrors)
+	doc.Client = (*standbyClient)(nil)
+	doc.Documented = map[string]string{
+		"stale read": hotStandby, "missed own write": hotStandby, "non-monotonic read": hotStandby, "causality violation": hotStandby,
+		"count going down": hotStandby, "real-time violation": hotStandby, "long fork": caveats, "write skew": caveats,
+	}
+
+	target := withoutFailover("postgres/standby-reads", doc, own, 3, "")
+	target.Spec.Dial = own.dialStandby
+	target.Spec.Current = own.replayed
+	target.Spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
+		if err := own.form(ctx, c); err != nil {
+			return err
+		}
+		// Reads fail until the tables have reached the standbys.
+		return c.Members()[0].Until(ctx, func(ctx context.Context, _ *nodes.Node) error { return own.replayed(ctx, c) })
+	}
+	return target
+}
+
+// replayed returns nil if every standby shows all transactions that the primary has committed. A standby that is merely streaming may
+// lag, and the writes that its final reads lack would count as lost.
+func (s server) replayed(ctx context.Context, c *nodes.Cluster) error {
+	if err := s.current(ctx, c); err != nil {
+		return err
+	}
+
+	// Unlike the flush position, the insert position includes the latest commits with synchronous_commit=off. Assigning a transaction
+	// ID adds a commit record after it, so that the primary soon sends the WAL up to there.
+	primary := c.Members()[0]
+	position, err := s.ask(ctx, primary, "SELECT pg_current_wal_insert_lsn() WHERE txid_current() > 0")
+	if err != nil {
+		return err
+	}
+	for _, standby := range c.Members()[1:] {
+		if err := s.awaitReplay(ctx, standby, position); err != nil {
+			return fmt.Errorf("%s has not replayed the WAL of %s: %w", standby.Name(), primary.Name(), err)
+		}
+	}
+	return nil
+}
+
+// awaitReplay waits until a standby has replayed the WAL up to a position.
+func (s server) awaitReplay(ctx context.Context, standby *nodes.Node, position string) error {
+	const pollInterval = 50 * time.Millisecond
+	for {
+		reached, err := s.ask(ctx, standby, "SELECT pg_last_wal_replay_lsn() >= '"+position+"'")
+		if err != nil || reached == "t" {
+			return err
+		}
+		if !harness.Wait(ctx, pollInterval) {
+			return ctx.Err()
+		}
+	}
+}
+
+// standbyClient sends read-only operations to its own node, and all others to the primary.
+type standbyClient struct {
+	*client
+	local *sqlclient.Client
+}
+
+func (s server) dialStandby(_ context.Context, n *nodes.Node) (harness.Client, error) {
+	local := &sqlclient.Client{
+		Dialect: sqlclient.Dialect{Begin: begin(n, "REPEATABLE READ", "READ ONLY")}, // a standby refuses SERIALIZABLE
+		Connect: func(ctx context.Context) (sqlclient.Conn, error) { return connect(ctx, n.Port(s.Port), s.Access) },
+	}
+	return &standbyClient{client: s.client(n), local: local}, nil
+}
+
+func (c *standbyClient) Read(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
+	return c.local.Read(ctx, key)
+}
+
+func (c *standbyClient) List(ctx context.Context, key string) (elements []int64, revision int64, err error) {
+	return c.local.List(ctx, key)
+}
+
+func (c *standbyClient) Members(ctx context.Context, key string) (elements []int64, revision int64, err error) {
+	return c.local.Members(ctx, key)
+}
+
+func (c *standbyClient) Counter(ctx context.Context, key string) (value, revision int64, err error) {
+	return c.local.Counter(ctx, key)
+}
+
+func (c *standbyClient) Balances(ctx context.Context) (balances [][2]int64, err error) {
+	return c.local.Balances(ctx)
+}
+
+func (c *standbyClient) Transact(ctx context.Context, steps []any) (done []any, err error) {
+	isWrite := func(step any) bool { return step.([]any)[0] != "r" }
+	if slices.ContainsFunc(steps, isWrite) {
+		return c.client.Transact(ctx, steps)
+	}
+	return c.local.Transact(ctx, steps)
+}
+
+func (c *standbyClient) Close() error {
+	return errors.Join(c.local.Close(), c.client.Close())
+}
