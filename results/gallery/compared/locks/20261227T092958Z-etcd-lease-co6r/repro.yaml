@@ -1,0 +1,23 @@
+# Repeat the operations and fault schedule of run 20261227T092958Z-etcd-lease-co6r with:
+# capsize run repro.yaml
+target: etcd
+workload: lease
+nodes: 3
+concurrency: 2n
+rate: 100
+keys: 0
+time_limit: 24s
+op_timeout: 1s
+seed: 1
+fail_fast: false
+require: exclusive,fencing,expires
+runtime: containers
+schedule:
+- at: 4s
+  for: 200ms
+  fault: kill:leader
+  seed: 8301082307532097718
+- at: 9.5s
+  for: 200ms
+  fault: kill:leader
+  seed: 1133448004688129539
