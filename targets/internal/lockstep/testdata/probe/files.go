@@ -314,11 +314,15 @@ func pipes(see observer) {
 	see("mode", must(reader.Stat()).Mode().Type(), errorOf(reader.Seek(0, io.SeekStart)), writer.Sync())
 	see("wrong end", errorOf(reader.WriteString("x")), errorOf(readSome(writer, 1)))
 	see("blocked read", interrupt(read, func() { must(writer.WriteString("x")) }))
-	check(writer.SetWriteDeadline(time.Now().Add(4 * settleTime)))
+	go func() {
+		// The deadline is set once the write has begun. On a busy host, it could otherwise pass before anything is written.
+		must(readExactly(reader, 1))
+		check(writer.SetWriteDeadline(time.Now().Add(settleTime)))
+	}()
 	n, err := writer.Write(make([]byte, 4<<20))
 	see("full", n > 0, err)
 	check(writer.Close())
-	see("drained", len(must(io.ReadAll(reader))) == n, read())
+	see("drained", len(must(io.ReadAll(reader))) == n-1, read())
 
 	reader, writer, err = os.Pipe()
 	check(err)

@@ -107,11 +107,11 @@ func pattern(size int) []byte {
 	return data
 }
 
-// writeUntilBlocked writes until the buffers are full, and returns the number of bytes.
+// writeUntilBlocked writes until the buffers are full, and returns the number of bytes. It hangs if they cannot hold 64 KiB.
 func writeUntilBlocked(conn net.Conn) (int, error) {
 	const limit = 64 << 20
 	chunk := make([]byte, 64<<10)
-	total := 0
+	total := must(conn.Write(chunk)) // without a deadline, which on a busy host could pass before the write begins
 	for total < limit {
 		check(conn.SetWriteDeadline(time.Now().Add(4 * settleTime)))
 		n, err := conn.Write(chunk)
@@ -286,7 +286,7 @@ var scenarios = []struct {
 	{"backpressure",
 		func(e end) {
 			written, err := writeUntilBlocked(e)
-			e.see("blocked", written >= 64<<10, err)
+			e.see("blocked", err)
 			e.meet()
 			e.send("!")
 			check(e.CloseWrite())
