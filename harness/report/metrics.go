@@ -20,6 +20,8 @@ type Reading struct {
 
 	value float64 // a fraction, a count or milliseconds; it orders the runs
 	wrong float64 // for an availability, the fraction of time with incorrect responses
+	// partial marks an outage in which some writes succeeded while many clients had no response, as when one shard is down.
+	partial bool
 }
 
 // String returns the text, followed by the detail in parentheses.
@@ -62,7 +64,7 @@ func metricsOf(in Input) map[string]Reading {
 		all[metricLost] = lost
 	}
 	if outage, known := longestOutage(faults); known {
-		all[metricOutage] = delayReading(outage)
+		all[metricOutage] = outageReading(outage, (1-all[metricMajority].value)*meanFaultLength(in))
 	}
 	switch recovery := longestRecovery(faults); {
 	case recovery.RecoveryMS != nil:
@@ -157,6 +159,19 @@ func delayReading(ms float64) Reading {
 		return Reading{Text: "<" + span(instantMS), value: ms}
 	}
 	return Reading{Text: span(ms), value: ms}
+}
+
+// partialSlackMS is how much longer than the write outage the clients may be without a response. They can still be waiting for
+// a request to time out when the first write succeeds.
+const partialSlackMS = 2000
+
+// outageReading reports the time without any write, unless that understates the clients' average time without a response.
+func outageReading(outageMS, downtimeMS float64) Reading {
+	outage := delayReading(outageMS)
+	if downtimeMS <= outageMS+partialSlackMS {
+		return outage
+	}
+	return Reading{Text: "partial", Detail: "some writes after " + outage.Text, value: downtimeMS, partial: true}
 }
 
 // longestOutage returns the longest time in which the nodes that a fault spared acknowledged no write. It is infinite if that lasted

@@ -97,18 +97,12 @@ func (c *Compared) groupFor(t tradeoff) group {
 	return keptBoth
 }
 
-const (
-	// partialSlackMS is how much longer than the write outage the clients may be without a response. They can still be waiting for
-	// a request to time out when the first write succeeds.
-	partialSlackMS = 2000
-	// minAvailability is the fraction of time in which clients need responses if the write outage does not describe a target.
-	minAvailability = 0.5
-)
+// minAvailability is the fraction of time in which clients need responses if the write outage does not describe a target.
+const minAvailability = 0.5
 
 // availability is how a target served the majority side.
 type availability struct {
 	outageMS float64
-	partial  bool // some writes succeeded while many clients had no response, as when one shard is down
 	resumed  bool // before the fault healed
 }
 
@@ -119,15 +113,14 @@ func (c *Compared) availability() availability {
 		return availability{resumed: c.Metrics[metricAvailability].value >= minAvailability}
 	}
 
-	downtime := (1 - c.Metrics[metricMajority].value) * meanFaultLength(c.measured[0])
-	if downtime <= outage.value+partialSlackMS {
+	if !outage.partial {
 		return availability{outageMS: outage.value, resumed: !math.IsInf(outage.value, 1)}
 	}
 	var late []float64
 	for _, in := range c.measured {
 		late = append(late, lateAvailability(in))
 	}
-	return availability{outageMS: downtime, partial: true, resumed: median(late) >= minAvailability}
+	return availability{outageMS: outage.value, resumed: median(late) >= minAvailability}
 }
 
 // lateAvailability returns the availability of the majority side in the last quarter of the faults.
@@ -151,12 +144,13 @@ func meanFaultLength(in Input) float64 {
 // worstAnomaly returns the anomaly that the headline names. At the same level, a partition run precedes the additional runs.
 func (c *Compared) worstAnomaly() (worst *observedAnomaly) {
 	consider := func(a observedAnomaly) {
-		isLarger := worst != nil && a.trial == worst.trial && a.Name == worst.Name && a.Count > worst.Count
-		if worst == nil || a.level > worst.level || a.level == worst.level && isLarger {
+		lostMore := worst != nil && a.level == lostWrite && a.trial == worst.trial && a.Count > worst.Count
+		if worst == nil || a.level > worst.level || lostMore {
 			worst = &a
 		}
 	}
-	for _, in := range c.runs {
+	// The run that the row shows comes first, so that the headline and the row state the same count.
+	for _, in := range slices.Concat([]Input{c.shown}, c.runs) {
 		for _, f := range in.Results.Findings {
 			consider(c.observe(f, in, ""))
 		}

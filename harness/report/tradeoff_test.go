@@ -70,7 +70,8 @@ func TestTheHeadlineStatesTheTradeoff(t *testing.T) {
 - slow lost nothing, but accepted no writes for 2.5 s.
 - stalled lost nothing, but accepted no writes until the partition healed.
 - lossy stayed available, but lost 3 writes.
-- hopeless lost 3 writes and accepted no writes until the partition healed.
+- hopeless lost 3 writes and left the majority unable to write until the
+  partition healed.
 `
 	if got := screenOf(t, c); !strings.HasPrefix(got, want) || !strings.Contains(got, "down-after=1000 (default 30000)") {
 		t.Error(got)
@@ -98,6 +99,9 @@ func TestTheHeadlineInSpecialCases(t *testing.T) {
 		if i%7 > 0 {
 			sharded.History.Pairs[i].Outcome = history.Info
 		}
+	}
+	if got := metricsOf(sharded)[metricOutage].String(); got != "partial (some writes after <300 ms)" {
+		t.Errorf("the write outage with an unavailable shard is %s", got)
 	}
 	slow := withOutage(fixtureOf(400), 100)
 	slow.Results.Require.Available = 0.99
@@ -234,5 +238,18 @@ func TestAToleratedLossDoesNotHideABrokenRequirement(t *testing.T) {
 	c.Finish()
 	if !strings.Contains(c.Answer, "no target stayed") || !strings.Contains(target.Tradeoff, "missed own write") {
 		t.Error(c.Answer, target.Tradeoff)
+	}
+}
+
+func TestTheHeadlineAndTheRowCiteTheSameRun(t *testing.T) {
+	larger, worse := allowed(400), allowed(400)
+	larger.Results.Findings[0].Count = 10
+	worse.Results.Findings = append(worse.Results.Findings, harness.Finding{Name: "missed own write", Guarantee: harness.ReadYourWrites, Count: 1})
+	target := targetWith("kv", larger, worse)
+
+	c := Comparison{Targets: []*Compared{target}}
+	c.Finish()
+	if target.Shown != "kv-1" || !strings.Contains(target.Tradeoff, "3 stale reads") {
+		t.Error(target.Shown, target.Tradeoff)
 	}
 }

@@ -119,17 +119,22 @@ func (c *Compared) consistencyText() citedText {
 
 func (c *Compared) availabilityText(terms faultTerms) citedText {
 	outage, hasSides := c.Metrics[metricOutage]
+	noWrites := "accepted no writes "
+	if c.tradeoff.level == lostWrite {
+		noWrites = "left the " + terms.Others + " unable to write " // the lost writes were accepted somewhere
+	}
+
 	switch t := c.tradeoff; {
 	case math.IsInf(outage.value, 1):
-		return citedText{{Text: "accepted no writes "}, {Text: "until the " + terms.Fault + " healed", Folder: outage.Folder}}
+		return citedText{{Text: noWrites}, {Text: "until the " + terms.Fault + " healed", Folder: outage.Folder}}
 	case len(t.missed) > 0:
 		return uncited("missed " + clean(prose.And(t.missed), 200))
 	case !hasSides:
 		return citedText{{Text: "responded "}, c.Metrics[metricAvailability], {Text: " of the time"}}
-	case t.partial:
+	case outage.partial:
 		return citedText{{Text: "served the " + terms.Others + " "}, c.Metrics[metricMajority], {Text: " of the time"}}
 	case !t.available:
-		return citedText{{Text: "accepted no writes for "}, outage}
+		return citedText{{Text: noWrites + "for "}, outage}
 	case outage.value < instantMS:
 		return uncited("stayed available")
 	}
