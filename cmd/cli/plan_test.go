@@ -180,7 +180,7 @@ func TestPlansThatMakeNoSense(t *testing.T) {
 		`unknown workload "apend" (did you mean "append"?)`:  {"advised", "--workload", "apend"},
 		"at least 1 node":                                   {"advised", "--nodes", "-1"},
 		"--concurrency: must be a total number":             {"advised", "--concurrency", "many"},
-		"must not be negative":                              {"advised", "--time-limit", "-1s"},
+		"--time-limit must not be negative":                 {"advised", "--time-limit", "-1s"},
 		`unknown runtime "docker"`:                          {"advised", "--runtime", "docker"},
 		"--schedule and --nemesis cannot be combined":       {"advised", "--schedule", "x", "--nemesis", "kill"},
 		"cannot read the schedule /nowhere/x: no such":      {"advised", "--schedule", "/nowhere/x"},

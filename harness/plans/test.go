@@ -51,8 +51,8 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 	if err := c.checkClients(p, workload); err != nil {
 		return harness.Test{}, err
 	}
-	if p.TimeLimit < 0 || p.OpTimeout < 0 || p.Interval < 0 || p.FaultDuration < 0 || p.Rate < 0 || p.Keys < 0 {
-		return harness.Test{}, advice.Refuse("%s, %s and all durations must not be negative", c.key("rate"), c.key("keys"))
+	if key := p.negativeKey(); key != "" {
+		return harness.Test{}, advice.Refuse("%s must not be negative", c.key(key))
 	}
 	need, err := c.requirements(p, workload)
 	if err != nil {
@@ -174,4 +174,23 @@ func (p Plan) Planned(test harness.Test) (Plan, error) {
 		}
 	}
 	return p, nil
+}
+
+// negativeKey returns the first key of the load or the faults that has a negative value, or "".
+func (p Plan) negativeKey() string {
+	switch {
+	case p.TimeLimit < 0:
+		return "time_limit"
+	case p.OpTimeout < 0:
+		return "op_timeout"
+	case p.Interval < 0:
+		return "interval"
+	case p.FaultDuration < 0:
+		return "fault_duration"
+	case p.Rate < 0:
+		return "rate"
+	case p.Keys < 0:
+		return "keys"
+	}
+	return ""
 }
