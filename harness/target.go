@@ -116,8 +116,8 @@ type About struct {
 	// Failover is how long a cut must last until the other nodes serve again, if that is more than a few seconds. A
 	// comparison cuts that long, and a run waits twice that much longer for the cluster to recover.
 	Failover time.Duration
-	// Startup is roughly how long a cluster takes to become ready on two cores, if that is more than two seconds. It is only used
-	// to estimate how long a comparison takes.
+	// Startup is roughly how long a cluster takes to become ready on two cores, if that is more than two seconds. A comparison
+	// uses it to estimate its duration, and to leave time for a restart.
 	Startup time.Duration
 	// Overrides lists every setting that differs from the vendor's default, including the user's options. It omits the settings that
 	// only connect the nodes, such as ports and names.

@@ -55,7 +55,7 @@ func (a *app) scheduleFaults(s *setup, failover time.Duration) error {
 		p.TimeLimit = cmp.Or(p.TimeLimit, s.baseline()+usualCut)
 		return nil
 	}
-	if err := s.takeTurns(lanes, max(usualCut, failover)); err != nil {
+	if err := s.takeTurns(lanes, max(s.shortestFault(), failover)); err != nil {
 		return err
 	}
 	if length := p.Schedule[0].For; length < s.about.Failover {
@@ -121,6 +121,14 @@ func (s *setup) baseline() time.Duration {
 	}
 	length = max(length, usualBaseline, enoughRoundTrips*s.regions.RoundTrip)
 	return min(length, 4*usualBaseline).Round(time.Second)
+}
+
+// shortestFault leaves time for a second election between regions, where candidates often split the first vote.
+func (s *setup) shortestFault() time.Duration {
+	if s.regions.Nodes() > 0 {
+		return 2 * usualCut
+	}
+	return usualCut
 }
 
 // recovery returns how long the load continues after a fault.

@@ -69,7 +69,7 @@ func TestTheNodesAndFaultsOfAComparison(t *testing.T) {
 		"raft":                              "raft: 3 nodes, 17s, partition:one 3s+8s",
 		"redis/cluster":                     "redis/cluster: 6 nodes, 17s, partition:one 3s+8s",
 		"raft --nemesis none":               "raft: 3 nodes, 11s",
-		"raft --regions 2+2+1:70ms":         "raft: 5 nodes, 20s, partition:region 6s+8s",
+		"raft --regions 2+2+1:70ms":         "raft: 5 nodes, 28s, partition:region 6s+16s",
 		"five.yaml lww":                     "raft: " + five + "; lww: " + five,
 		"five.yaml plain.yaml":              "five.yaml: " + five + "; plain.yaml: 3 nodes, 17s, partition:one 3s+8s",
 		"five.yaml -n 4 --nemesis kill:one": "raft: 4 nodes, 17s, kill:one 3s+8s",

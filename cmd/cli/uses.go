@@ -76,7 +76,8 @@ func (a *app) furtherTrials(s *setup, u use) []*trial {
 
 	// A crash comes twice and out of step, since a server that syncs each second may just have done so.
 	crashTwice := func(fault string, length time.Duration) plans.Plan {
-		recovery := time.Second + max(crashAfter, s.about.Failover)
+		// The cluster must serve again in between, or the second crash would have no writes to lose.
+		recovery := time.Second + max(crashAfter, s.about.Failover, s.about.Startup*3/2)
 		p := base
 		p.Schedule = []nemesis.Line{
 			{At: crashAfter, For: length, Fault: fault},

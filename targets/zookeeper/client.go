@@ -22,6 +22,8 @@ type Client struct {
 	timeout   time.Duration // of its sessions
 	syncReads bool
 	options   harness.Options // of the server
+	// createFirst is set while the keys that the client writes are new.
+	createFirst bool
 }
 
 func newClient(ctx context.Context, connect func(context.Context, time.Duration) (*session, error), syncReads bool) (*Client, error) {
@@ -125,15 +127,19 @@ func (c *Client) Read(ctx context.Context, key string) (value int64, found bool,
 	return value, err == nil, d.stat.Mzxid, err
 }
 
-// Write sets the register. If the znode does not exist, it creates it; if another client has created it in between,
-// it sets it again. Each step is only taken if the one before certainly had no effect.
+// Write sets the register. ZooKeeper has no request that both creates and sets a znode, so Write begins with the one that the previous
+// write needed. It sends another request only if the one before certainly had no effect.
 func (c *Client) Write(ctx context.Context, key string, value int64) (revision int64, err error) {
 	path, bytes := register(key), decimal(value)
-	revision, err = c.set(ctx, path, bytes, -1)
-	if errors.Is(err, zk.ErrNoNode) {
+	if !c.createFirst {
+		revision, err = c.set(ctx, path, bytes, -1)
+		c.createFirst = errors.Is(err, zk.ErrNoNode)
+	}
+	if c.createFirst {
 		err = c.create(ctx, path, bytes)
 	}
 	if errors.Is(err, zk.ErrNodeExists) {
+		c.createFirst = false
 		revision, err = c.set(ctx, path, bytes, -1)
 	}
 	return revision, outcome(err)

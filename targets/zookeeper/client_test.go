@@ -132,3 +132,20 @@ func TestAServerThatServesNobody(t *testing.T) {
 	_, err := client(t, listener.Addr().String(), false)
 	containerstest.Outcome(t, err, harness.ErrNotApplied)
 }
+
+// A second request would double the write latency that a comparison reports.
+func TestWriteBeginsWithTheRequestThatWorkedLast(t *testing.T) {
+	server := newFake(t, map[int32][]int32{opSet: {noNode, ok}, opCreate: {ok, ok, nodeExists}})
+	c, err := client(t, server.Addr().String(), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, key := range []string{"a", "b", "a", "b"} {
+		if _, err := c.Write(t.Context(), key, 1); err != nil {
+			t.Fatal(err)
+		}
+		if got, want := server.times(opSet)+server.times(opCreate), []int{2, 3, 5, 6}[i]; got != want {
+			t.Errorf("%d requests after write %d, want %d", got, i+1, want)
+		}
+	}
+}
