@@ -55,7 +55,7 @@ func (a *app) scheduleFaults(s *setup, failover time.Duration) error {
 		p.TimeLimit = cmp.Or(p.TimeLimit, s.baseline()+usualCut)
 		return nil
 	}
-	if err := s.takeTurns(lanes, max(s.shortestFault(), failover)); err != nil {
+	if err := s.takeTurns(lanes, max(usualCut, failover)); err != nil {
 		return err
 	}
 	if length := p.Schedule[0].For; length < s.about.Failover {
@@ -123,12 +123,13 @@ func (s *setup) baseline() time.Duration {
 	return min(length, 4*usualBaseline).Round(time.Second)
 }
 
-// shortestFault leaves time for a second election between regions, where candidates often split the first vote.
-func (s *setup) shortestFault() time.Duration {
+// failover returns how long the target may need to serve again. Between regions, candidates often split the first vote, so it includes
+// a second election.
+func (s *setup) failover() time.Duration {
 	if s.regions.Nodes() > 0 {
-		return 2 * usualCut
+		return max(s.about.Failover, 2*usualCut)
 	}
-	return usualCut
+	return s.about.Failover
 }
 
 // recovery returns how long the load continues after a fault.

@@ -57,7 +57,7 @@ func (a *app) chooseSetups(args []string, m *comparison) ([]*setup, error) {
 		if err := a.completeSetup(s, m); err != nil {
 			return nil, err
 		}
-		failover = max(failover, s.about.Failover)
+		failover = max(failover, s.failover())
 	}
 	if err := nameSetups(setups); err != nil {
 		return nil, err

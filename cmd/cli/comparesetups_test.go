@@ -60,6 +60,7 @@ func TestTheNodesAndFaultsOfAComparison(t *testing.T) {
 	inDirectoryWith(t, map[string]string{
 		"five.yaml":     "{target: raft, nodes: 5, nemesis: 'partition:minority + slow:all:50ms'}",
 		"plain.yaml":    "{target: raft}",
+		"distant.yaml":  "{target: lww, regions: '1+1+1:70ms'}",
 		"short.yaml":    "{target: raft, time_limit: 15s, nemesis: 'kill:one,pause:one'}",
 		"repeated.yaml": "{target: raft, time_limit: 14s, interval: 5s, fault_duration: 1s}",
 		"fixed.yaml":    "{target: raft, schedule: [{at: 2s, for: 4s, fault: 'kill:n2'}]}",
@@ -70,6 +71,7 @@ func TestTheNodesAndFaultsOfAComparison(t *testing.T) {
 		"redis/cluster":                     "redis/cluster: 6 nodes, 17s, partition:one 3s+8s",
 		"raft --nemesis none":               "raft: 3 nodes, 11s",
 		"raft --regions 2+2+1:70ms":         "raft: 5 nodes, 28s, partition:region 6s+16s",
+		"distant.yaml plain.yaml":           "lww: 3 nodes, 28s, partition:region 6s+16s; raft: 3 nodes, 25s, partition:one 3s+16s",
 		"five.yaml lww":                     "raft: " + five + "; lww: " + five,
 		"five.yaml plain.yaml":              "five.yaml: " + five + "; plain.yaml: 3 nodes, 17s, partition:one 3s+8s",
 		"five.yaml -n 4 --nemesis kill:one": "raft: 4 nodes, 17s, kill:one 3s+8s",
