@@ -188,6 +188,8 @@ func TestLinesThatAreRefused(t *testing.T) {
 		{op(`,"rev":1.5}`), `53: found "1.5", expected a revision (an integer)`},
 		{op(`,"due":-4}`), `53: found "-4", expected a time in nanoseconds that is not negative`},
 		{op(`,"v":01}`), `51: found "01", expected a number`},
+		{op(`,"x":01}`), `51: found "01", expected a value`},
+		{op(`,"x":-00.5}`), `51: found "-00.5", expected a value`},
 		{op(`,"v":truely}`), `51: found "truely", expected true or false`},
 		{op(`,v:1}`), `47: found "v", expected a quoted field name`},
 		{op(`,"v" 1}`), `51: found "1", expected ':'`},

@@ -68,7 +68,9 @@ func isFloat(word []byte) bool {
 	if i < len(word) && word[i] == '-' {
 		i++
 	}
-	if !digits() {
+	if i < len(word) && word[i] == '0' {
+		i++ // JSON allows no digit after a leading zero
+	} else if !digits() {
 		return false
 	}
 	if i < len(word) && word[i] == '.' {

@@ -86,6 +86,8 @@ func FuzzJSONL(f *testing.F) {
 func FuzzJSONLAgainstEncodingJSON(f *testing.F) {
 	f.Add([]byte(lineInvoke))
 	f.Add([]byte(`{"p":0,"type":"info","f":"r","v":[1.0,2e-3,-0,"\u0041"],"x":{"y":[1e5]},"final":true}`))
+	f.Add([]byte(`{"p":0,"type":"info","f":"","":[00]}`))
+	f.Add([]byte(`{"p":0,"type":"info","f":"","":[0,-0,0.5,0e1,10]}`))
 	f.Fuzz(func(t *testing.T, line []byte) {
 		op, err := ParseJSON(line)
 		if err == nil && bytes.IndexFunc(line, func(r rune) bool { return r == '\ufffd' }) < 0 && !json.Valid(line) {
