@@ -42,6 +42,8 @@ func (t Test) withDefaults() (Test, error) {
 		return t, fmt.Errorf("%w: nodes, concurrency, rate, keys, time limit and operation timeout must not be negative", ErrRefused)
 	case t.Rate != 0 && (t.Rate < 0.001 || t.Rate > 1e6):
 		return t, fmt.Errorf("%w: invalid rate %g: must be between 0.001 and 1000000 ops/s", ErrRefused, t.Rate)
+	case t.Precreate && t.Workload.Precreate != nil && (t.Rate == 0 || t.Rate*t.TimeLimit.Seconds() > maxPrecreatedOps):
+		return t, fmt.Errorf("%w: precreate needs a rate, such as 50, that limits the run to %s operations", ErrRefused, Number(maxPrecreatedOps))
 	case t.Nodes > maxNodes || t.Concurrency > maxConcurrency || t.Keys > maxKeys:
 		return t, fmt.Errorf("%w: a run can have at most %d nodes, %d clients and %d active keys", ErrRefused,
 			maxNodes, maxConcurrency, maxKeys)

@@ -202,6 +202,9 @@ func (r *run) record(ctx context.Context) (err error) {
 	if err := r.chooseOperations(ctx); err != nil {
 		return err
 	}
+	if err := r.precreate(ctx); err != nil {
+		return err
+	}
 	if err := r.delayRegions(ctx); err != nil {
 		return err
 	}

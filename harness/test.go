@@ -43,6 +43,9 @@ type Test struct {
 	// Retention says that the servers discard old records of their logs by themselves. Without it, a subscription may start later
 	// than requested only after a fault that discards records.
 	Retention bool
+	// Precreate creates the workload's queues before the load instead of on first use, so that availability does not include their
+	// creation. It needs a Rate, and has no effect without [Workload].Precreate.
+	Precreate bool
 
 	Runtime string // one of the target's About.Runtimes; "" means the first
 	Image   string // the container image, instead of the target's own

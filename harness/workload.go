@@ -84,6 +84,9 @@ type Workload struct {
 	// Contract returns the clauses that a user's server must keep, in the order in which they are tried. They use only keys that
 	// begin with key, which was never used before. The first call has no effect, and the second one has one. It may be nil.
 	Contract func(key string) []Clause
+	// Precreate returns the calls that create every key of a load with a number of operations: see [Test].Precreate. They are not
+	// recorded, so they must not change any result. It may be nil.
+	Precreate func(load Load, operations int) []Call
 	// Checker judges the history.
 	Checker Checker
 	// MinClients is how many clients each node needs, if the workload gives them different roles. A test with fewer is refused.

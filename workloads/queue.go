@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -20,6 +21,12 @@ type QueueClient interface {
 	Dequeue(ctx context.Context, key string) (value int64, found bool, revision int64, err error)
 }
 
+// QueueCreator is an optional interface of a [QueueClient] whose system has to create a queue before its first use.
+type QueueCreator interface {
+	// CreateQueue creates an empty queue, unless it exists.
+	CreateQueue(ctx context.Context, key string) error
+}
+
 // Queue is the workload of queues that are first in, first out. The history has enqueue (a value unique to the run) and
 // dequeue (its result nil if the queue was empty).
 //
@@ -37,14 +44,15 @@ func UnorderedQueue() harness.Workload {
 
 func queueWorkload(name, doc string, checker harness.Checker) harness.Workload {
 	return harness.Workload{
-		Name:     name,
-		Doc:      doc,
-		New:      newQueue,
-		Invoke:   invoker(invokeQueue),
-		Accepts:  accepts[QueueClient](name),
-		Kinds:    []string{enqueue, dequeue},
-		Contract: queueContract,
-		Checker:  checker,
+		Name:      name,
+		Doc:       doc,
+		New:       newQueue,
+		Invoke:    invoker(invokeQueue),
+		Accepts:   accepts[QueueClient](name),
+		Kinds:     []string{enqueue, dequeue},
+		Contract:  queueContract,
+		Checker:   checker,
+		Precreate: queueCreations,
 	}
 }
 
@@ -52,8 +60,23 @@ func queueWorkload(name, doc string, checker harness.Checker) harness.Workload {
 // so that one of them could be lost without a trace: the shorter the life, the fewer there are.
 const queueLife = 40
 
+// queuesInUse is the default number of queues that are in use at a time.
+const queuesInUse = 5
+
+// createQueue is the name of a call that is never recorded.
+const createQueue = "create"
+
+func queueCreations(load harness.Load, operations int) []harness.Call {
+	// The first and the last queue in each position of the ring get fewer calls than the others.
+	calls := make([]harness.Call, operations/queueLife+2*cmp.Or(load.Keys, queuesInUse))
+	for i := range calls {
+		calls[i] = harness.Call{F: createQueue, Key: keyName(i)}
+	}
+	return calls
+}
+
 func newQueue(load harness.Load) (calls, final harness.Generator) {
-	q := &queueCalls{ring: newKeyring(load, 5, queueLife)}
+	q := &queueCalls{ring: newKeyring(load, queuesInUse, queueLife)}
 	return gen.Func(q.next), gen.Seq(gen.Func(q.drain), finalReads(q.ring, load, 1, dequeueKey))
 }
 
@@ -99,6 +122,11 @@ func invokeQueue(ctx context.Context, client QueueClient, call harness.Call) (ha
 		return done(client.Enqueue(ctx, call.Key, value))
 	case call.F == dequeue && call.Value == nil:
 		return found(client.Dequeue(ctx, call.Key))
+	case call.F == createQueue:
+		if creator, creates := client.(QueueCreator); creates {
+			return harness.Result{}, creator.CreateQueue(ctx, call.Key)
+		}
+		return harness.Result{}, nil
 	}
 	return harness.Result{}, badCall("queue", call)
 }

@@ -184,7 +184,7 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 	}
 
 	refused := a.runTrials(ctx, a.trials(setups, m), m.jobs, o.out)
-	setting := []string{describeConditions(setups), m.use.caveat, m.describeRuns(refused == nil && ctx.Err() == nil)}
+	setting := []string{describeConditions(setups), m.describeRuns(refused == nil && ctx.Err() == nil)}
 	all := report.Comparison{
 		Targets:     each(setups, func(s *setup) *report.Compared { return s.row }),
 		Command:     a.commandForComparison(args, m),

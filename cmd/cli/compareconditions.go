@@ -83,6 +83,9 @@ func (s *setup) loadText() string {
 	if p.Keys > 0 {
 		details = append(details, harness.Counted(p.Keys, "key"))
 	}
+	if p.Precreate {
+		details = append(details, "queues that were created beforehand")
+	}
 	return fmt.Sprintf("The workload %s ran %s, with %s.", p.Workload, rate, prose.And(details))
 }
 

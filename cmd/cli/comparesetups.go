@@ -98,9 +98,9 @@ func (a *app) readSetups(args []string, m *comparison) (setups []*setup, err err
 func conditionsOf(p plans.Plan) plans.Plan {
 	return plans.Plan{
 		Nodes: p.Nodes, Regions: p.Regions, Workload: p.Workload, Without: p.Without, Concurrency: p.Concurrency, Rate: p.Rate, Keys: p.Keys,
-		TimeLimit: p.TimeLimit, OpTimeout: p.OpTimeout, Seed: p.Seed,
+		TimeLimit: p.TimeLimit, OpTimeout: p.OpTimeout, Seed: p.Seed, Precreate: p.Precreate,
 		Nemesis: p.Nemesis, Schedule: p.Schedule, Interval: p.Interval, FaultDuration: p.FaultDuration,
-		Given: map[string]bool{"rate": p.Given["rate"], "keys": p.Given["keys"]},
+		Given: map[string]bool{"rate": p.Given["rate"], "keys": p.Given["keys"], "precreate": p.Given["precreate"]},
 	}
 }
 
@@ -127,6 +127,10 @@ func (a *app) completeSetup(s *setup, m *comparison) (err error) {
 		return advice.Refuse("%v", err).Try("--regions 2+2+1:70ms")
 	}
 	*p = p.Under(a.usualLoad(s, m.use))
+	// Applications use queues that exist. Creating one during a partition can take seconds, which would dominate the availability.
+	workload, _ := a.parts().Workload(p.Workload) // resolving the plan reports the error
+	*p = p.Under(plans.Plan{Precreate: workload.Precreate != nil && p.Rate > 0})
+
 	target, err := a.parts().TargetOf(*p)
 	if err != nil {
 		return err

@@ -160,3 +160,20 @@ func TestProgressNamesTheTargetAndThePhase(t *testing.T) {
 		}
 	}
 }
+
+func TestQueuesExistBeforeThePartition(t *testing.T) {
+	inDirectoryWith(t, map[string]string{"lazy.yaml": "target: rabbitmq\nprecreate: false\n"})
+	for arguments, want := range map[string]bool{
+		"--for queues":                       true,
+		"-w queue rabbitmq redis":            true,
+		"--for queues lazy.yaml nats-stream": false,
+		"--for sessions":                     false,
+	} {
+		_, trials := trialsOf(t, arguments)
+		for _, run := range trials {
+			if run.plan.Precreate != (want && run.kind == "") {
+				t.Errorf("%s: %s has precreate: %t", arguments, run.name, run.plan.Precreate)
+			}
+		}
+	}
+}

@@ -54,6 +54,8 @@ func (p planFlags) bind(flags *pflag.FlagSet) {
 	flags.BoolVar(&p.Retention, "retention", p.Retention,
 		"accept that the servers discard old log records by themselves, so that a subscription may start later than requested; "+
 			"needs etcd or --client")
+	flags.BoolVar(&p.Precreate, "precreate", p.Precreate,
+		"create the queues of RabbitMQ or NATS before the load instead of on first use; needs --rate")
 	flags.StringVar(&p.Require, "require", p.Require, requireUsage)
 	flags.StringVar(&p.Runtime, "runtime", p.Runtime,
 		`where the nodes run: "local" for child processes, "containers" for Docker, "native" for Linux namespaces, `+

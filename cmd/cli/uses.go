@@ -17,7 +17,6 @@ type use struct {
 	maxOutage time.Duration
 	rate      float64
 	targets   []string // if the user names none
-	caveat    string   // what a reader must know about the workload
 	leases    bool     // its guarantees depend on clocks, and on state that a server may keep only in memory
 }
 
@@ -34,7 +33,6 @@ var uses = []use{
 	},
 	{
 		name: "queues", workload: "unordered-queue", require: "durable", maxOutage: 30 * time.Second, rate: 50,
-		caveat:  "The workload keeps creating queues, so availability includes their creation.",
 		targets: []string{"rabbitmq", "nats-stream", "redis", "postgres/patroni-sync"},
 	},
 	{
@@ -64,6 +62,7 @@ func (a *app) furtherTrials(s *setup, u use) []*trial {
 	base := s.plan
 	base.Nemesis = ""
 	base.Schedule = nil
+	base.Precreate = false // a new queue must survive a crash too
 
 	if base.Runtime != harness.VirtualRuntime { // where computing takes no time
 		flatOut := base

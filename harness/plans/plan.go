@@ -21,7 +21,8 @@ import (
 )
 
 // Plan describes a run. A field that is zero means the recommendation of the target, or the default of the harness if
-// there is none. The exceptions are Rate, Keys, FailFast, Port, NoContract and Retention, whose zero counts if Given has their key.
+// there is none. The exceptions are Rate, Keys, FailFast, Port, NoContract, Retention and Precreate, whose zero counts if Given has
+// their key.
 type Plan struct {
 	Target string `yaml:"target"`
 	// Options are NAME=VALUE pairs for a built-in server. They replace those in Target. A complete plan has them all in Target.
@@ -82,6 +83,7 @@ type Plan struct {
 	Seed          *uint64        `yaml:"seed,omitempty"`
 	FailFast      bool           `yaml:"fail_fast"`
 	Retention     bool           `yaml:"retention,omitempty"`
+	Precreate     bool           `yaml:"precreate,omitempty"`
 	Require       string         `yaml:"require,omitempty"`
 	Runtime       string         `yaml:"runtime,omitempty"`
 	Image         string         `yaml:"image,omitempty"`
@@ -150,7 +152,9 @@ func overlay(base, top []string, separator string) []string {
 
 // zeroIsValue has the keys for which an explicit zero overrides a plan file or a recommendation, as "--rate 0" does.
 // For every other key, zero is the same as leaving the key out.
-var zeroIsValue = map[string]bool{"rate": true, "keys": true, "fail_fast": true, "port": true, "no_contract": true, "retention": true}
+var zeroIsValue = map[string]bool{
+	"rate": true, "keys": true, "fail_fast": true, "port": true, "no_contract": true, "retention": true, "precreate": true,
+}
 
 // keys are those of a plan for one run, in the order of the fields of [Plan], which begins with them.
 var keys = func() (all []string) {

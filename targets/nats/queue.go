@@ -26,6 +26,17 @@ type QueueClient struct {
 // Close closes the connection.
 func (q *QueueClient) Close() error { return q.client.Close() }
 
+// CreateQueue creates the consumer of a queue, unless it exists.
+func (q *QueueClient) CreateQueue(ctx context.Context, key string) error {
+	js, err := q.client.jetStream(ctx)
+	if err != nil {
+		return err
+	}
+	_, err = js.CreateConsumer(ctx, stream, jetstream.ConsumerConfig{Durable: key, FilterSubject: subject + key, AckWait: ackWait})
+	q.consumers[key] = err == nil
+	return err
+}
+
 // Enqueue publishes the value.
 func (q *QueueClient) Enqueue(ctx context.Context, key string, value int64) (revision int64, err error) {
 	_, err = q.client.put(ctx, key, decimal(value))
@@ -36,8 +47,7 @@ func (q *QueueClient) Enqueue(ctx context.Context, key string, value int64) (rev
 func (q *QueueClient) Dequeue(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
 	js, err := q.client.jetStream(ctx)
 	if err == nil && !q.consumers[key] {
-		_, err = js.CreateConsumer(ctx, stream, jetstream.ConsumerConfig{Durable: key, FilterSubject: subject + key, AckWait: ackWait})
-		q.consumers[key] = err == nil
+		err = q.CreateQueue(ctx, key)
 	}
 	if err != nil {
 		return 0, false, 0, harness.NotApplied(err)

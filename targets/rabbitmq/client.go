@@ -89,6 +89,11 @@ func (s *session) declare(queue string) error {
 	return harness.NotApplied(err)
 }
 
+// CreateQueue declares a quorum queue, whose leader is the client's node.
+func (c *Client) CreateQueue(ctx context.Context, queue string) error {
+	return c.try(ctx, func(s *session) error { return s.declare(queue) })
+}
+
 // Enqueue publishes the value, and waits until that is confirmed.
 func (c *Client) Enqueue(ctx context.Context, queue string, value int64) (revision int64, err error) {
 	return 0, c.try(ctx, func(s *session) error {
