@@ -39,6 +39,9 @@ type Node struct {
 	joined  int         // how often it was removed and has joined again; guarded by acting
 	joining bool        // its disk was last emptied for that purpose; guarded by acting
 
+	// restarted has the names of the processes that run again while the node is down because its other processes are still starting.
+	restarted sync.Map
+
 	upgraded atomic.Bool
 
 	mu        sync.Mutex // guards what follows
@@ -220,6 +223,7 @@ func (n *Node) start(ctx context.Context) error {
 	if n.stopped {
 		return fmt.Errorf("cannot start %s: the cluster was stopped", n.name)
 	}
+	defer n.restarted.Clear()
 	if err := n.startAll(ctx, n.made()...); err != nil {
 		return err
 	}
@@ -249,6 +253,9 @@ func (n *Node) startProcess(ctx context.Context, p process) (started bool, err e
 	}
 	if err := n.cluster.host.Start(ctx, p.id); err != nil {
 		return false, err
+	}
+	if n.down.Load() {
+		n.restarted.Store(p.name, true)
 	}
 	n.ended.Delete(p.name)
 	n.forced.Delete(p.name)

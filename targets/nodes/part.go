@@ -102,5 +102,6 @@ func (p part) ProcessState(ctx context.Context) (harness.ProcessState, error) {
 // wasEnded reports whether the harness has ended a process of the node.
 func (n *Node) wasEnded(process string) bool {
 	_, alone := n.ended.Load(process)
-	return alone || n.down.Load()
+	_, restarted := n.restarted.Load(process)
+	return alone || !restarted && n.down.Load()
 }

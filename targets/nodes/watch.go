@@ -35,7 +35,7 @@ func (d *deployment) watch() {
 func (n *Node) stoppedWithServer(process string) bool {
 	_, alone := n.ended.Load(process)
 	processes := n.made()
-	return n.down.Load() && !alone && len(processes) > 0 && process != processes[0].name
+	return n.wasEnded(process) && !alone && len(processes) > 0 && process != processes[0].name
 }
 
 // ending describes how a process of a node has ended.

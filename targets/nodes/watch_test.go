@@ -99,3 +99,55 @@ func TestAServerThatGaveUpJoiningIsStartedAgain(t *testing.T) {
 		}
 	}
 }
+
+// hooked is a killable host that calls a function before it starts a process.
+type hooked struct {
+	killable
+	beforeStart func(id string)
+}
+
+func (h *hooked) Start(ctx context.Context, id string) error {
+	h.beforeStart(id)
+	return h.killable.Start(ctx, id)
+}
+
+func TestACrashDuringARestartIsNotTakenForTheFault(t *testing.T) {
+	f := newFake(t)
+	host := &hooked{killable{f}, func(string) {}}
+	exits := make(chan harness.EventKind, 10)
+	onEvent := func(e harness.Event) {
+		if e.Kind == harness.NodeStopped || e.Kind == harness.NodeCrashed {
+			exits <- e.Kind
+		}
+	}
+	cluster, err := nodes.Start(t.Context(), host, harness.Env{Nodes: 1, Event: onEvent}, nodes.Spec{
+		Processes: func(nodes.Member) []nodes.Process { return []nodes.Process{{Name: "server"}, {Name: "sidecar"}} },
+		Ready:     func(context.Context, *nodes.Node) error { return nil },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cluster.Stop(context.Background()) })
+
+	var kinds []harness.EventKind
+	exit := func(code int) {
+		f.exits <- nodes.Exit{Node: "n1", Process: "server", ID: "n1/server", Code: code}
+		kinds = append(kinds, <-exits)
+	}
+	host.beforeStart = func(id string) {
+		if id == "n1/sidecar" {
+			exit(2)
+		}
+	}
+	node := cluster.(*nodes.Cluster).Members()[0]
+	for _, action := range []func(context.Context) error{node.Kill, node.Restart, node.Kill} {
+		if err := action(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	exit(137)
+
+	if want := []harness.EventKind{harness.NodeCrashed, harness.NodeStopped}; !slices.Equal(kinds, want) {
+		t.Errorf("got %v, want %v", kinds, want)
+	}
+}
