@@ -1,7 +1,6 @@
 package gobuild
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -12,12 +11,13 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/git"
 )
 
 // exportRevision copies the files of the request's git revision into the work directory, and points the request at the copy. It
 // reads the repository, and changes neither its working tree nor its index.
 func (b *builder) exportRevision(ctx context.Context) error {
-	top, err := git(ctx, b.Dir, nil, "rev-parse", "--show-toplevel")
+	top, err := git.Run(ctx, b.Dir, nil, "rev-parse", "--show-toplevel")
 	if errors.Is(err, exec.ErrNotFound) {
 		return advice.Error{Err: fmt.Errorf("cannot build the revision %s: git is not installed", b.Revision), Do: "install git"}
 	}
@@ -25,22 +25,15 @@ func (b *builder) exportRevision(ctx context.Context) error {
 		return advice.Refuse("cannot build the revision %s: git cannot read a repository at %s", b.Revision, b.Dir).Because(err).
 			Try("run capsize in your server's git repository, or name the other version's package or command instead of a revision")
 	}
-	if b.commit, err = git(ctx, top, nil, "rev-parse", "--verify", "--quiet", "--end-of-options", b.Revision+"^{commit}"); err != nil {
+	if b.commit, err = git.Resolve(ctx, top, b.Revision+"^{commit}"); err != nil {
 		return advice.Refuse("unknown git revision %q in %s", b.Revision, top).
 			Try("name a tag, a branch or a commit; in a shallow clone, fetch it first")
 	}
 
 	b.progress("checking out " + b.Revision)
 	tree := filepath.Join(b.work, "tree")
-	// Unlike "git archive", a temporary index also yields the files that are marked export-ignore.
-	index := []string{"GIT_INDEX_FILE=" + filepath.Join(b.work, "index")}
-	for _, args := range [][]string{
-		{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false", "read-tree", b.commit},
-		{"checkout-index", "--all", "--prefix=" + tree + string(filepath.Separator)},
-	} {
-		if _, err := git(ctx, top, index, args...); err != nil {
-			return fmt.Errorf("cannot check out the revision %s: %w", b.Revision, err)
-		}
+	if err := git.Export(ctx, top, b.commit, tree); err != nil {
+		return fmt.Errorf("cannot check out the revision %s: %w", b.Revision, err)
 	}
 	return b.moveTo(top, tree)
 }
@@ -83,19 +76,4 @@ func (b *builder) pathInCopy(path, top, tree string) (string, error) {
 			Try("commit the server's package, or choose a revision that has it")
 	}
 	return moved, nil
-}
-
-// git runs a git command in a directory, and returns its output. An error has what git has said.
-func git(ctx context.Context, dir string, env []string, args ...string) (string, error) {
-	command := exec.CommandContext(ctx, "git", args...)
-	command.Dir = dir
-	command.Env = append(os.Environ(), env...)
-	var messages bytes.Buffer
-	command.Stderr = &messages
-
-	output, err := command.Output()
-	if text := strings.TrimSpace(messages.String()); err != nil && text != "" {
-		err = errors.New(text)
-	}
-	return strings.TrimSpace(string(output)), err
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/git"
 )
 
 func TestRevisions(t *testing.T) {
@@ -20,7 +21,7 @@ func TestRevisions(t *testing.T) {
 	}.writeTo(t, t.TempDir())
 	run := func(args ...string) string {
 		t.Helper()
-		output, err := git(t.Context(), repository, []string{"GIT_CONFIG_GLOBAL=/dev/null"}, args...)
+		output, err := git.Run(t.Context(), repository, []string{"GIT_CONFIG_GLOBAL=/dev/null"}, args...)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/subprocess"
 )
 
 // toolchain is a go command with its directory and environment.
@@ -108,7 +109,7 @@ func (t toolchain) run(ctx context.Context, consume func(line string) bool, args
 	if err != nil {
 		return nil, err
 	}
-	defer tieToParent(cmd)()
+	defer subprocess.TieToParent(cmd)()
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}

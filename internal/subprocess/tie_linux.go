@@ -1,4 +1,4 @@
-package gobuild
+package subprocess
 
 import (
 	"os/exec"
@@ -6,9 +6,9 @@ import (
 	"syscall"
 )
 
-// tieToParent makes a command end with this process, and its compilers end when the command is canceled. The caller must call
+// TieToParent makes a command end with this process, and its children end when the command is canceled. The caller must call
 // release after the command has ended.
-func tieToParent(cmd *exec.Cmd) (release func()) {
+func TieToParent(cmd *exec.Cmd) (release func()) {
 	runtime.LockOSThread() // the signal is sent when the starting thread exits
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
