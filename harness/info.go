@@ -82,6 +82,8 @@ type RunInfo struct {
 	RegionBytesDelayed int64 `json:"region_bytes_delayed,omitempty"`
 	// Overrides is that of the target's [About].
 	Overrides []Override `json:"overrides,omitempty"`
+	// Checkout is [Test].Checkout.
+	Checkout Checkout `json:"checkout,omitzero"`
 }
 
 // FromGoTest reports whether package harnesstest created the run. Its target and workload exist only in that test, so the command line
@@ -111,6 +113,7 @@ func newInfo(test Test, id string) RunInfo {
 		Overrides:      self.Overrides,
 		TuningDocs:     tuningDocs(test),
 		Retention:      test.Retention,
+		Checkout:       test.Checkout,
 		Regions:        test.Regions,
 		Host:           map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
 	}

@@ -67,6 +67,8 @@ type Test struct {
 	// GoTest identifies the Go test that runs this one, so that the command line can have it replay the run. It is the import path of
 	// the package and the name of the test, separated by a space. Package harnesstest sets it.
 	GoTest string
+	// Checkout is the state of the repository of a user's server, for run.json.
+	Checkout Checkout
 	// Preview checks the history during the load, so that Watch learns early of a wrong answer. It takes up to a twentieth of a core.
 	Preview bool
 }

@@ -55,7 +55,7 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 // TestManualQuotesTheExamples keeps the Go code of the pages working: all of it is in examples that have tests.
 func TestManualQuotesTheExamples(t *testing.T) {
 	examples := capsizetest.ReadFile(t, root+"/cmd/cli/testdata/own/main.go") + capsizetest.ReadFile(t, root+"/targets/virtual/quorum/store_test.go") +
-		capsizetest.ReadFile(t, "internal/replays/testdata/cache/cache_test.go")
+		capsizetest.ReadFile(t, "internal/replays/testdata/cache/cache_test.go") + capsizetest.ReadFile(t, root+"/targets/program/examples/relay/main.go")
 	quotes := 0
 	for _, page := range append(manualPages(t), root+"/README.md") {
 		for _, quote := range strings.Split(capsizetest.ReadFile(t, page), "```go\n")[1:] {

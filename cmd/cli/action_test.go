@@ -58,4 +58,10 @@ func TestNightlyActionWithAProgram(t *testing.T) {
 	if code != 0 || !strings.Contains(page, "scoreboard") {
 		t.Errorf("the branch has no page of the team's target: %s", page)
 	}
+
+	// The script has deleted the directory in which it made the runs.
+	pages, _ := run("git", "--git-dir", origin, "grep", "-hoE", "capsize (repro|shrink|explain|check) [^ <]+", "nights", "--", "*.html", "*.md")
+	if published := strings.Count(pages, " origin/nights:runs/"); published < 4 || published != strings.Count(pages, "\n") {
+		t.Errorf("the published commands must refer to the branch:\n%s", pages)
+	}
 }

@@ -53,9 +53,15 @@ func noArgs(c *cobra.Command, args []string) error {
 // renamed has the old names of flags, which are deprecated. They still work, and so do their environment variables.
 var renamed = map[string]string{"duration": "fault-duration", "output": "file"}
 
-// typedOnly is the annotation of a flag that no environment variable sets, because another command has a flag of that name with another
-// meaning.
+// typedOnly is the annotation of a flag that no environment variable sets, because that variable may be meant for something else.
 const typedOnly = "typed-only"
+
+// ignoreEnvironment keeps [fromEnvironment] from setting some flags.
+func ignoreEnvironment(flags *pflag.FlagSet, names ...string) {
+	for _, name := range names {
+		_ = flags.SetAnnotation(name, typedOnly, []string{"true"}) // fails only if there is no such flag
+	}
+}
 
 // fromEnvironment sets every flag that was not typed from its environment variable: --op-timeout from
 // CAPSIZE_OP_TIMEOUT.

@@ -31,6 +31,7 @@ func (a *app) batch(ctx context.Context, o batchOptions, next func() (pool.Job, 
 	p := pool.Pool{
 		Jobs: o.jobs,
 		Execute: func(ctx context.Context, job pool.Job) pool.Result {
+			job.Checkout = a.project.checkoutOf(job.Plan)
 			if failed := a.buildJob(ctx, &job, progress); failed != nil {
 				return *failed
 			}

@@ -175,7 +175,7 @@ func (a *app) check(ctx context.Context, ref string, r reading, o output, save b
 	if err != nil {
 		return err
 	}
-	if save && (s.folder == nil || isZip(ref)) {
+	if save && (s.folder == nil || isPacked(ref)) {
 		return advice.Refuse("cannot save results for %s: --save works only on a run directory", ref).
 			Try("remove --save")
 	}

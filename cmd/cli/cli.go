@@ -62,6 +62,7 @@ type app struct {
 	catalogue Catalogue
 	console
 	folders
+	project   project
 	exit      int    // the exit code of a command that returned no error
 	onlyFiles bool   // the command has no flags for plans
 	soFar     *soFar // what the runs of the command have shown; nil if it makes none
@@ -128,6 +129,7 @@ network partitions, pauses and crashes. It records every client operation, then
 checks the recorded history for violations.
 
 To get started, run: capsize demo`,
+		Version:       version().String(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args: func(c *cobra.Command, args []string) error {
@@ -139,6 +141,9 @@ To get started, run: capsize demo`,
 		},
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
+	root.SetVersionTemplate("{{.Version}}\n")
+	root.Flags().Bool("version", false, "print the version of capsize")
+	ignoreEnvironment(root.Flags(), "version")
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return flagError(c, err) })
 	root.PersistentFlags().StringVar(&a.color, "color", "auto", "when to use color: auto, always or never")
 	root.PersistentFlags().BoolVarP(&a.verbose, "verbose", "v", false, "write detailed logs to stderr")
@@ -156,7 +161,7 @@ To get started, run: capsize demo`,
 	}
 	root.AddCommand(a.demoCommand(), a.initCommand(), a.mergeCommand(), a.checkCommand(), a.explainCommand(), a.powerCommand(),
 		a.lsCommand(), a.showCommand(), a.listCommand(), a.doctorCommand(), a.cleanCommand(), a.versionCommand(),
-		a.jobCommand())
+		a.jobCommand(), a.manCommand())
 	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		return pflag.NormalizedName(cmp.Or(renamed[name], name))
 	})

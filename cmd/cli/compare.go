@@ -175,7 +175,7 @@ func (a *app) commandForComparison(args []string, m comparison) string {
 }
 
 func (a *app) compare(ctx context.Context, args []string, m comparison, o output) error {
-	setups, err := a.chooseSetups(args, &m)
+	setups, err := a.chooseSetups(ctx, args, &m)
 	if err != nil {
 		return err
 	}

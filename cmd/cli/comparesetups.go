@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,7 +35,7 @@ const showsLosses = "register-once"
 
 // chooseSetups returns the setups that the arguments name, with complete plans. A flag overrides the key of a plan. Targets without a
 // plan run under the conditions of the first plan.
-func (a *app) chooseSetups(args []string, m *comparison) ([]*setup, error) {
+func (a *app) chooseSetups(ctx context.Context, args []string, m *comparison) ([]*setup, error) {
 	setups, err := a.readSetups(args, m)
 	if err != nil {
 		return nil, err
@@ -54,6 +55,9 @@ func (a *app) chooseSetups(args []string, m *comparison) ([]*setup, error) {
 			s.plan = s.plan.Under(shared)
 		}
 		s.plan = flags.Under(s.plan)
+		if err := a.prepare(ctx, s.plan); err != nil {
+			return nil, err
+		}
 		if err := a.completeSetup(s, m); err != nil {
 			return nil, err
 		}

@@ -31,7 +31,7 @@ func trialsOf(t *testing.T, arguments string, unsplit ...string) (*app, []*trial
 	if err := m.accept(&flags); err != nil {
 		t.Fatal(err)
 	}
-	setups, err := a.chooseSetups(flags.Args(), &m)
+	setups, err := a.chooseSetups(t.Context(), flags.Args(), &m)
 	if err != nil {
 		t.Fatalf("%s: %v", arguments, err)
 	}

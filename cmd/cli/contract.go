@@ -45,6 +45,9 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+			if err := a.prepare(c.Context(), p); err != nil {
+				return err
+			}
 			test, _, err := a.resolve(p)
 			if err = cmp.Or(err, a.parts().Serves(test)); err != nil {
 				return err

@@ -18,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/outdir"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -95,7 +96,7 @@ func examineSystem() finding {
 
 func examineFolder(out string) finding {
 	f := finding{what: "directory", advice: "choose another directory with --out DIR, or free some disk space"}
-	if f.err = os.MkdirAll(out, 0o755); f.err != nil {
+	if f.err = outdir.Create(out); f.err != nil {
 		return f
 	}
 	file, err := os.CreateTemp(out, ".doctor-*")

@@ -104,6 +104,9 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 			Try("capsize run " + shell.Path(ref) + allowing(s.plan))
 	}
 	s.plan.Run = goRunFrom(filepath.Dir(e.file), s.plan.Run)
+	if back := pathBack(filepath.Dir(e.file)); s.plan.Build != "" && back != "." {
+		s.plan.Build = "cd " + shell.Path(filepath.ToSlash(back)) + "\n" + s.plan.Build
+	}
 	text, err := regressionTest(s, testPackage(e.file), isOwn())
 	if err == nil {
 		err = a.writeTo(ctx, e.file, func(w io.Writer) error { _, err := w.Write(text); return err })
@@ -127,10 +130,8 @@ func testPackage(file string) string {
 // is returned as it is.
 func goRunFrom(dir string, command plans.Command) plans.Command {
 	run, _ := gorun.Parse(command)
-	here, _ := os.Getwd()
-	there, _ := filepath.Abs(dir)
-	back, err := filepath.Rel(there, here)
-	if run == nil || err != nil || back == "." {
+	back := pathBack(dir)
+	if run == nil || back == "." {
 		return command
 	}
 
@@ -139,6 +140,17 @@ func goRunFrom(dir string, command plans.Command) plans.Command {
 	}
 	moved := slices.Concat([]string{run.Go, "-C", filepath.ToSlash(run.Dir), "run"}, run.Flags, run.Package, run.Args)
 	return each(moved, func(word string) string { return strings.ReplaceAll(word, "{here}", "{here}/"+filepath.ToSlash(back)) })
+}
+
+// pathBack returns the relative path from dir to the current directory, or "." if there is none.
+func pathBack(dir string) string {
+	here, _ := os.Getwd()
+	there, _ := filepath.Abs(dir)
+	back, err := filepath.Rel(there, here)
+	if err != nil {
+		return "."
+	}
+	return back
 }
 
 // goTestCommand returns the command that runs a test in a file.

@@ -20,16 +20,17 @@ const zipPrefix = "capsize-zip-"
 
 // folders finds the folders of runs, also of those in a zip.
 type folders struct {
-	unpacked   map[string]string // the zip of each run that was unpacked, by its folder
+	unpacked   map[string]string // the name of each run that was unpacked, by its folder
 	checkFlags string            // of the history that was read last; see report.Input.CheckFlags
 }
 
-func isZip(ref string) bool { return strings.HasSuffix(ref, ".zip") }
+// isPacked reports whether ref names a run that has no directory: one in a zip file, or on a git branch.
+func isPacked(ref string) bool { return strings.HasSuffix(ref, ".zip") || isPublished(ref) }
 
-// folderOf returns the folder of a run, as [store.Resolve] finds it. A zip of a run is unpacked until this command
+// folderOf returns the folder of a run, as [store.Resolve] finds it. A packed run is unpacked until this command
 // ends.
 func (f *folders) folderOf(out, ref string) (store.Folder, error) {
-	if !isZip(ref) {
+	if !isPacked(ref) {
 		folder, err := store.Resolve(out, ref)
 		switch {
 		case errors.Is(err, store.ErrNoRun) && isFolder(ref):
@@ -42,22 +43,34 @@ func (f *folders) folderOf(out, ref string) (store.Folder, error) {
 		}
 		return folder, nil
 	}
-	if _, err := os.Stat(ref); err != nil {
-		return store.Folder{}, advice.Refuse("%v", err)
-	}
+
 	dir, err := leftover.TempDir(zipPrefix)
 	if err != nil {
 		return store.Folder{}, fmt.Errorf("cannot create a temporary directory to extract %s: %w", ref, err)
 	}
-	folder, err := store.Unpack(ref, dir)
+	folder, err := unpack(ref, dir)
 	if err != nil {
 		_ = os.RemoveAll(dir)
-		return folder, advice.Refuse("%v", err).Try("use a zip file created by capsize export RUN --to zip")
+		return folder, err
 	}
 	if f.unpacked == nil {
 		f.unpacked = map[string]string{}
 	}
 	f.unpacked[folder.Dir] = ref
+	return folder, nil
+}
+
+func unpack(ref, dir string) (store.Folder, error) {
+	if isPublished(ref) {
+		return unpackPublished(ref, dir)
+	}
+	if _, err := os.Stat(ref); err != nil {
+		return store.Folder{}, advice.Refuse("%v", err)
+	}
+	folder, err := store.Unpack(ref, dir)
+	if err != nil {
+		return folder, advice.Refuse("%v", err).Try("use a zip file created by capsize export RUN --to zip")
+	}
 	return folder, nil
 }
 
@@ -76,18 +89,24 @@ func (f *folders) removeUnpacked() {
 func (f *folders) gather(res harness.Results) (report.Input, error) {
 	in, err := report.Gather(res)
 	in.CheckFlags = f.checkFlags
-	if zip, ok := f.unpacked[in.Folder]; ok {
-		in.Folder, in.Results.Repro = zip, "capsize repro "+shell.Path(zip)
-		if in.Info.Command != "" {
-			in.Results.Repro += report.AllowCommand
-		}
+	if ref, ok := f.unpacked[in.Folder]; ok {
+		referTo(&in, ref)
 	}
 	return in, err
 }
 
+// referTo makes the commands of a report use the name of a packed run.
+func referTo(in *report.Input, ref string) {
+	in.Folder = ref
+	in.Results.Repro = "capsize repro " + shell.Path(ref)
+	if in.Info.Command != "" {
+		in.Results.Repro += report.AllowCommand
+	}
+}
+
 // runOf returns the folder of the run that ref names, and none if ref is the name of another file than its history.
 func (f *folders) runOf(out, ref string) (store.Folder, error) {
-	if info, err := os.Stat(ref); err != nil || !info.Mode().IsRegular() || isZip(ref) {
+	if info, err := os.Stat(ref); err != nil || !info.Mode().IsRegular() || isPacked(ref) {
 		return f.folderOf(out, ref)
 	}
 	folder := store.Folder{Dir: filepath.Dir(ref)}

@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/investigate"
+	"github.com/capsize-dev/capsize/internal/outdir"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
@@ -42,7 +43,7 @@ func (a *app) simulatedRun(ref, out, command string) (run simulatedRun, err erro
 	}
 
 	run.name = shell.Path(run.folder.Dir)
-	if isZip(ref) {
+	if isPacked(ref) {
 		run.name = shell.Path(ref)
 	}
 	if run.info.Runtime != harness.VirtualRuntime {
@@ -110,7 +111,7 @@ func (a *app) extract(run *simulatedRun, out string) error {
 	_, err := os.Stat(kept.Dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		if err := os.CopyFS(kept.Dir, os.DirFS(run.folder.Dir)); err != nil {
+		if err := errors.Join(outdir.Create(out), os.CopyFS(kept.Dir, os.DirFS(run.folder.Dir))); err != nil {
 			return fmt.Errorf("cannot extract the run: %w", err)
 		}
 	case !sameHistory(kept.Dir, run.folder.Dir):
@@ -127,6 +128,9 @@ func (a *app) extract(run *simulatedRun, out string) error {
 
 // investigate carries out a request about a run, and shows its progress.
 func (a *app) investigate(ctx context.Context, run simulatedRun, request investigate.Request) (response investigate.Response, err error) {
+	if err := a.prepare(ctx, run.plan); err != nil {
+		return response, err
+	}
 	collectAt(smallHeap)
 	if request.Dir, err = filepath.Abs(run.folder.Dir); err != nil {
 		return response, err

@@ -50,7 +50,7 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 		return knownViolation{}, err
 	}
 	s := knownViolation{name: folder.Dir} // latest will soon be another run
-	if isZip(ref) {
+	if isPacked(ref) {
 		s.name = ref
 	}
 	if s.results, err = a.resultsOf(ctx, folder); err != nil {
@@ -101,7 +101,7 @@ func refuseRunWithoutFindings(ref string, folder store.Folder, info harness.RunI
 		refusal = advice.Refuse("run %s has no confirmed finding, so there is nothing to reproduce", folder.ID())
 		refusal.Why = oneLine(res.Unsimulated[0].Text)
 	}
-	if isZip(ref) || info.FromGoTest() { // there is no plan to name
+	if isPacked(ref) || info.FromGoTest() { // there is no plan to name
 		return refusal
 	}
 

@@ -13,11 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/outdir"
 )
 
 func (a *app) mergeCommand() *cobra.Command {
@@ -54,7 +54,7 @@ func (a *app) merge(dirs []string, out string) error {
 	}
 	history = nights.Latest(history)
 	slices.SortStableFunc(history, func(a, b nights.Run) int { return strings.Compare(a.Night, b.Night) })
-	if err := os.MkdirAll(out, 0o755); err != nil {
+	if err := outdir.Create(out); err != nil {
 		return advice.Refuse("cannot create the --out directory: %v", err)
 	}
 	unlock, err := lock(filepath.Join(out, historyFile))
@@ -63,7 +63,7 @@ func (a *app) merge(dirs []string, out string) error {
 	}
 	defer unlock()
 	for _, p := range parts {
-		if err := copyRuns(p.dir, out); err != nil {
+		if err := copyRuns(p.dir, out, state.PublishedOn); err != nil {
 			return err
 		}
 	}
@@ -108,6 +108,7 @@ func readParts(dirs []string) ([]part, nights.State, error) {
 		all.Spent = max(all.Spent, p.state.Spent)
 		all.FailOn = cmp.Or(all.FailOn, p.state.FailOn)
 		all.Plan = append(all.Plan, p.state.Plan...)
+		all.PublishedOn = cmp.Or(all.PublishedOn, p.state.PublishedOn)
 		all.Host = cmp.Or(all.Host, p.state.Host)
 		if all.Published == nil { // every shard has the whole list
 			all.Published = p.state.Published
@@ -142,7 +143,7 @@ func missing(finished map[string]bool) []string {
 }
 
 // copyRuns copies the folders of runs that are not there yet.
-func copyRuns(from, to string) error {
+func copyRuns(from, to, publishedOn string) error {
 	entries, err := os.ReadDir(filepath.Join(from, keptRuns))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -151,18 +152,10 @@ func copyRuns(from, to string) error {
 		target := filepath.Join(to, keptRuns, e.Name())
 		if _, missing := os.Stat(target); e.IsDir() && missing != nil {
 			err = errors.Join(err, os.CopyFS(target, os.DirFS(filepath.Join(from, keptRuns, e.Name()))))
-			rewriteReports(target)
+			rewriteReports(target, publishedOn)
 		}
 	}
 	return err
-}
-
-// rewriteReports writes the reports of a copied run again, because their commands name its directory. If that fails, as
-// for a run of another version, the copied reports stay.
-func rewriteReports(dir string) {
-	if res, err := harness.ReadResults(store.Folder{Dir: dir}); err == nil {
-		_ = report.Write(res)
-	}
 }
 
 // fromJob is the value of --shard without a value.

@@ -18,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/outdir"
 )
 
 // The files of nightly, in the folder --out.
@@ -70,6 +71,9 @@ func openNight(cases []testCase, o nightlyOptions, out *console) (*night, error)
 	if o.failOn != failOnNew && o.failOn != nights.FailOnKnown {
 		return nil, advice.Refuse("invalid --fail-on %q: must be new or known", o.failOn)
 	}
+	if o.publishedOn != "" && !remoteBranch.MatchString(o.publishedOn) {
+		return nil, advice.Refuse("invalid --published-on %q: must be REMOTE/BRANCH", o.publishedOn).Try("--published-on origin/nights")
+	}
 	n := &night{nightlyOptions: o, cases: map[string]testCase{}, console: out}
 	if count > 1 {
 		n.state.Shard = fmt.Sprintf("%d/%d", index, count)
@@ -88,7 +92,7 @@ func openNight(cases []testCase, o nightlyOptions, out *console) (*night, error)
 			n.cases[c.Name] = c
 		}
 	}
-	if err := os.MkdirAll(o.out, 0o755); err != nil {
+	if err := outdir.Create(o.out); err != nil {
 		return nil, advice.Refuse("cannot create the --out directory: %v", err)
 	}
 	return n, nil
@@ -121,6 +125,7 @@ func (n *night) begin(now time.Time) (err error) {
 	slices.SortFunc(cases, func(a, b nights.Cell) int { return strings.Compare(a.Name, b.Name) })
 	n.state.Plan, n.state.FailOn = cases, strings.TrimPrefix(n.failOn, failOnNew)
 	n.state.Published = n.bugs
+	n.state.PublishedOn = n.publishedOn
 	n.state.Host = fmt.Sprintf("%s/%s with %s", runtime.GOOS, runtime.GOARCH, harness.Counted(runtime.NumCPU(), "core"))
 	n.queue = nights.NewQueue(cases, n.history, n.state.Name, n.runs)
 	_, err = n.write()
@@ -177,6 +182,9 @@ func (n *night) end(e pool.Result) error {
 	}
 	if e.Dir != "" && n.keeps(r) {
 		r.Folder = keptRuns + "/" + filepath.Base(e.Dir)
+		if n.publishedOn != "" {
+			rewriteReports(e.Dir, n.publishedOn)
+		}
 	} else if err := os.RemoveAll(e.Dir); err != nil {
 		return err
 	}
@@ -201,7 +209,7 @@ func runLine(e pool.Result, of testCase) nights.Run {
 	res := e.Results
 	r := nights.Run{
 		Cell: of.Name, Target: of.Target, Faults: of.Faults, Seed: *e.Plan.Seed, Virtual: of.Virtual, Bug: of.Bug,
-		Verdict: res.Verdict, Version: versionOf(e.Dir), Took: e.Took.Round(time.Millisecond),
+		Verdict: res.Verdict, Version: versionOf(e.Dir), Took: e.Took.Round(time.Millisecond), Checkout: e.Checkout,
 	}
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
 	r.LeftOut = res.LeftOut.String()

@@ -37,6 +37,9 @@ func (a *app) readCases(ctx context.Context, args []string) ([]testCase, error) 
 		if err := a.admit(r.Plan, fileOf(r)); err != nil {
 			return nil, err
 		}
+		if err := a.prepare(ctx, r.Plan); err != nil {
+			return nil, err
+		}
 		if r.Published == nil {
 			together = append(together, &repeated[i].Plan)
 		}

@@ -21,6 +21,8 @@ type nightlyOptions struct {
 	runs   int
 	shard  string
 	failOn string
+
+	publishedOn string
 }
 
 const nightlyHelp = `nightly tests every combination of the targets, workloads and faults in a plan.
@@ -53,10 +55,15 @@ not trigger a planted bug. A target with a planted bug is therefore also tested
 with the workload and faults that the target recommends.
 
 If a plan specifies neither a runtime nor faults, nightly uses deterministic
-simulation for every target that supports it. Simulated runs are fast. In a
+simulation for in-process targets such as raft. To simulate etcd, NATS or your
+own Go server, set "runtime: virtual". Simulated runs are fast. In a
 "swarm" test, the faults, cluster size, load and tuning parameters vary from
 seed to seed. The time budget is divided equally among the tests. However, a
 test that keeps finding the same failure gets less time, unless it is a swarm.
+
+For your own server, each run records the commit of your git repository, and the
+report says between which two commits a failure began. If the plan builds the
+server, the report also has a command that bisects these commits.
 
 The reports nightly.html, nightly.md, nightly.json and junit.xml are written to
 the --out directory. That directory also keeps a log of all runs so far. To
@@ -106,6 +113,8 @@ func (a *app) nightlyCommand() *cobra.Command {
 	c.Flags().Lookup("shard").NoOptDefVal = fromJob
 	c.Flags().StringVar(&o.failOn, "fail-on", failOnNew,
 		`which failures cause exit code 1: "new" for new failures only, or "known" for both new and known failures`)
+	c.Flags().StringVar(&o.publishedOn, "published-on", "", "`REMOTE/BRANCH` to which you will push the --out directory, such as origin/nights. "+
+		"The commands in the reports then work in any clone")
 	return c
 }
 

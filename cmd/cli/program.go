@@ -24,6 +24,8 @@ import (
 type serverFlags struct{ *plans.Plan }
 
 func (p serverFlags) bind(flags *pflag.FlagSet) {
+	flags.StringVar(&p.Build, "build", p.Build, "`SCRIPT` that builds your server; it runs once, in the current directory, before the first run")
+	ignoreEnvironment(flags, "build")
 	flags.StringVar(&p.Speaks, "speaks", p.Speaks, "`PROTOCOL` that your server speaks: "+strings.Join(program.Protocols(), ", "))
 	flags.Var(commandFlag{&p.Client}, "client",
 		"command that starts a custom client for your server, as an alternative to --speaks; the client exchanges JSON lines with capsize")

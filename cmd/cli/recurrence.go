@@ -52,20 +52,6 @@ func answered(e pool.Result) bool {
 		!slices.ContainsFunc(res.Checks, func(c harness.Check) bool { return c.Verdict == harness.Unknown })
 }
 
-// cannotTell tells git bisect to skip a commit.
-const cannotTell = 125
-
-// bisected returns the exit code for git bisect run.
-func (t *recurrence) bisected(runs int) int {
-	switch {
-	case t.rate.Hits > 0:
-		return ExitViolation
-	case t.rate.Runs < runs:
-		return cannotTell
-	}
-	return ExitValid
-}
-
 // tell prints how often the violation recurred.
 func (r *repetition) tell() {
 	mark, what := "✓", fmt.Sprintf("the violation recurred in %s: %s", r.rate, r.anomaly())
@@ -127,7 +113,7 @@ func (r *repetition) adviseNextSteps() {
 		name += " --violation " + report.Quoted(r.violation)
 	}
 	bisect := report.BisectCommand(name + runs)
-	if r.plan.IsProgram() && len(r.servers) > 0 { // repro builds the server of each commit
+	if r.plan.IsProgram() && (len(r.servers) > 0 || r.plan.Build != "") { // repro builds the server of each commit
 		bisect = "git bisect run " + report.Advice("capsize repro ") + name + runs + " --bisect"
 	} else if r.plan.IsProgram() { // it is the user's server that changes
 		bisect = "git bisect run " + shell.Script(report.Advice("make || exit 125; capsize repro"), name+runs, "--bisect")

@@ -99,9 +99,8 @@ different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
 			}
 			r.given = c.Flags().Changed("runs")
 			err := a.repro(c.Context(), args[0], r)
-			if err != nil && r.bisect { // git would take any other code for a verdict on the commit
-				advise(a.stderr, "! %s\n  exit %d\n", report.Printable(err.Error()), cannotTell)
-				a.exit, err = cannotTell, nil
+			if r.bisect {
+				return a.skipCommit(err)
 			}
 			return err
 		},
@@ -115,9 +114,7 @@ different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
 	c.Flags().BoolVar(&r.bisect, "bisect", false, "use the exit codes of git bisect run: 0 (good), 1 (bad) or 125 (skip)")
 	c.Flags().BoolVar(&r.futures, "futures", false, "test a fix by running futures of a simulated run from its decisive moment")
 	r.settings.bind(c.Flags())
-	for _, name := range []string{"env", "option", "futures"} {
-		_ = c.Flags().SetAnnotation(name, typedOnly, []string{"true"}) // the flags exist
-	}
+	ignoreEnvironment(c.Flags(), "env", "option", "futures")
 	return c
 }
 
@@ -154,6 +151,9 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 	if err == nil {
 		s.plan, err = r.settings.applyTo(s.plan)
 	}
+	if err == nil {
+		err = a.prepare(ctx, s.plan)
+	}
 	if err != nil {
 		return err
 	}
@@ -172,26 +172,31 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 	if s.plan.Runtime == harness.VirtualRuntime {
 		rep.chooseSeeds()
 	}
-	o := batchOptions{out: r.out, jobs: r.jobs, runs: rep.runs}
+	return rep.repeat(ctx)
+}
+
+// repeat makes the runs, prints what they showed, and sets the exit code.
+func (r *repetition) repeat(ctx context.Context) (err error) {
+	o := batchOptions{out: r.out, jobs: r.jobs, runs: r.runs}
 	if r.untilFail {
 		o.runs = 0 // nobody knows
 	}
 	for more := true; more && err == nil; { // the batch ends when next has no run, and more may be needed after all
-		before := rep.begun
-		err = a.batch(ctx, o, rep.next, rep.done)
-		more = rep.begun > before
+		before := r.begun
+		err = r.batch(ctx, o, r.next, r.done)
+		more = r.begun > before
 	}
 	switch {
 	case err != nil:
-		a.exit = ExitInterrupted
+		r.exit = ExitInterrupted
 	case r.bisect:
-		a.exit = rep.bisected(rep.runs)
-	case rep.rate.Runs == 0 && rep.why != nil:
-		return fmt.Errorf("no run produced a verdict: %w", rep.why)
+		r.exit = r.bisected(r.runs)
+	case r.rate.Runs == 0 && r.why != nil:
+		return fmt.Errorf("no run produced a verdict: %w", r.why)
 	default:
-		a.exit = report.WorstExit(rep.exits)
+		r.exit = report.WorstExit(r.exits)
 	}
-	rep.tell()
+	r.tell()
 	return nil
 }
 
@@ -216,6 +221,11 @@ func (r *repetition) next() (pool.Job, bool) {
 func (r *repetition) done(e pool.Result) {
 	if r.want == (nights.Fingerprint{}) && len(e.Results.Findings) > 0 {
 		r.want = violations(e.Results)[0]
+	}
+	for _, found := range violations(e.Results) {
+		if r.want == (nights.Fingerprint{Anomaly: found.Anomaly}) { // only its name was known
+			r.want = found
+		}
 	}
 	hit := r.add(e, r.want)
 	r.why = cmp.Or(r.why, e.Err)

@@ -114,6 +114,7 @@ func (a *app) runCommand() *cobra.Command {
 	var memory int64
 	var how judging
 	var runs, jobs int
+	var bisect string
 	c := &cobra.Command{
 		Use:   "run [TARGET|PLAN.yaml] [-- COMMAND]",
 		Short: "run a workload while injecting faults, then check the history",
@@ -126,7 +127,10 @@ func (a *app) runCommand() *cobra.Command {
   capsize run --runtime virtual --speaks http -- go run ./server {name}
   capsize run etcd@3.5.2 --runtime virtual --runs 100 --fail-fast
   capsize run results/runs/latest/repro.yaml`,
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			if bisect != "" {
+				defer func() { err = a.skipCommit(err) }()
+			}
 			budget.Memory = memory << 20
 			p, err := a.planOf(c, args, p)
 			if err != nil {
@@ -142,6 +146,15 @@ func (a *app) runCommand() *cobra.Command {
 			if jobs < 0 {
 				return advice.Refuse("invalid --jobs %d: must not be negative", jobs).Try("--jobs 2, or remove the flag")
 			}
+			if bisect != "" && o.json {
+				return advice.Refuse("--bisect and --json cannot be combined").Try("remove --json; the exit code is the result")
+			}
+			if err := a.prepare(ctx, p); err != nil {
+				return err
+			}
+			if bisect != "" {
+				return a.bisectPlan(withBudget(ctx, budget), p, repro{violation: bisect, out: o.out, runs: runs, jobs: jobs})
+			}
 			return a.run(ctx, p, o, budget, runs, jobs)
 		},
 		ValidArgsFunction: a.completeTargets,
@@ -154,6 +167,9 @@ func (a *app) runCommand() *cobra.Command {
 	c.Flags().IntVar(&jobs, "jobs", 0, "with --runs, the "+jobsUsage)
 	c.Flags().DurationVar(&budget.Time, "check-timeout", 0, checkTimeoutUsage)
 	c.Flags().Int64Var(&memory, "check-memory", 0, checkMemoryUsage)
+	c.Flags().StringVar(&bisect, "bisect", "", "look for `VIOLATION`, such as \"stale read\", in up to --runs runs, "+
+		"and use the exit codes of git bisect run: 0 (good), 1 (bad) or 125 (skip)")
+	ignoreEnvironment(c.Flags(), "bisect")
 	a.completePlanFlags(c)
 	return c
 }
@@ -204,12 +220,8 @@ func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Bu
 		if _, err := a.build(ctx, test); err != nil { // or else each run would report the error
 			return err
 		}
-		options := harness.CheckOptionsOf(ctx)
-		options.Budget = budget
-		ctx = options.With(ctx)
-
 		given.Seed = p.Seed
-		return a.runMany(ctx, a.parts().Seeds(given, p), p, runs, jobs, o)
+		return a.runMany(withBudget(ctx, budget), a.parts().Seeds(given, p), p, runs, jobs, o)
 	}
 	test.Out, test.Argv, test.Budget = o.out, os.Args, budget
 	res, err := a.perform(ctx, test, pool.Job{Plan: p})
@@ -223,10 +235,18 @@ func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Bu
 	return a.present(res, o)
 }
 
+// withBudget sets the budget of each check in a batch.
+func withBudget(ctx context.Context, budget harness.Budget) context.Context {
+	options := harness.CheckOptionsOf(ctx)
+	options.Budget = budget
+	return options.With(ctx)
+}
+
 // resolve completes a plan, and converts it to a test that knows the command to repeat it.
 func (a *app) resolve(p plans.Plan) (harness.Test, plans.Plan, error) {
 	test, p, usual, err := a.parts().Resolve(p)
 	test.Repro = commandFor(p, usual)
+	test.Checkout = a.project.checkoutOf(p)
 	return test, p, err
 }
 
@@ -238,6 +258,7 @@ func (a *app) runJob(ctx context.Context, job pool.Job, out string) (harness.Res
 	}
 	test.Out, test.Argv = out, os.Args
 	test.Servers = job.Servers
+	test.Checkout = job.Checkout
 	test.Budget = harness.CheckOptionsOf(ctx).Budget
 	test.Watch = job.WatchPhases()
 	job.Plan = p

@@ -88,7 +88,7 @@ func (r *repetition) adviseSeeds() {
 	switch {
 	case r.results.Dir == "":
 		run = "capsize run " + shell.Path(r.name)
-	case run == report.ReproCommand && isZip(r.name):
+	case run == report.ReproCommand && isPacked(r.name):
 		return
 	case run == report.ReproCommand:
 		run = "capsize run " + shell.Path(filepath.Join(r.name, store.ReproFile))

@@ -56,7 +56,7 @@ func (a *app) show(ctx context.Context, ref string, o output) error {
 
 // checkAndSave returns the command that gives a run new results. A zip cannot be changed, so it is only checked.
 func checkAndSave(ref string, folder store.Folder) string {
-	if isZip(ref) {
+	if isPacked(ref) {
 		return "capsize check " + shell.Path(ref)
 	}
 	return "capsize check " + shell.Path(folder.Dir) + " --save"

@@ -89,6 +89,9 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 		return err
 	}
 	// The server is built first, so that the build does not use up the budget.
+	if err := a.prepare(ctx, v.plan); err != nil {
+		return err
+	}
 	if _, err := a.buildPlan(ctx, v.plan); err != nil {
 		return err
 	}

@@ -25,11 +25,7 @@ func (a *app) versionCommand() *cobra.Command {
 			if asJSON {
 				return json.NewEncoder(a.stdout).Encode(v)
 			}
-			fmt.Fprintf(a.stdout, "capsize %s (%s, %s/%s", v.Version, v.Go, v.OS, v.Arch)
-			if v.Revision != "" {
-				fmt.Fprintf(a.stdout, ", revision %.12s", v.Revision)
-			}
-			fmt.Fprintln(a.stdout, ")")
+			fmt.Fprintln(a.stdout, v)
 			return nil
 		},
 	}
@@ -44,6 +40,14 @@ type versionInfo struct {
 	Arch     string            `json:"arch"`
 	Revision string            `json:"revision,omitempty"`
 	Modules  map[string]string `json:"modules,omitempty"`
+}
+
+func (v versionInfo) String() string {
+	build := fmt.Sprintf("%s, %s/%s", v.Go, v.OS, v.Arch)
+	if v.Revision != "" {
+		build += fmt.Sprintf(", revision %.12s", v.Revision)
+	}
+	return fmt.Sprintf("capsize %s (%s)", v.Version, build)
 }
 
 func version() versionInfo {

@@ -60,6 +60,7 @@ func recordingPlan(p plans.Plan, test harness.Test) plans.Plan {
 	if _, builds := test.Target.(harness.Builder); !builds {
 		p.Env = nil
 	}
+	p.Build = ""
 	p.Expect = ""
 	p.Program = ""
 	p.Require = ""

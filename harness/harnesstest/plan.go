@@ -7,6 +7,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/buildscript"
 )
 
 // RunPlan runs a plan as [Run] runs a test. The plan is the name of a file, such as the repro.yaml of a run, or its
@@ -27,6 +29,10 @@ func RunPlan(t testing.TB, plan string, parts plans.Parts) harness.Results {
 	}
 	if p.Seed == nil {
 		p.Seed = new(uint64) // as in Run, no test depends on chance
+	}
+	// Without Parts.Program, the caller has not allowed commands. A process that records a simulation uses its parent's build.
+	if err == nil && parts.Program != nil && !virtualtime.IsChild() {
+		err = buildscript.Run(t.Context(), p.Build, t.Output())
 	}
 	var test harness.Test
 	if err == nil {

@@ -31,6 +31,8 @@ type Run struct {
 	Took    time.Duration    `json:"took_ns,omitempty"`
 	Runs    int              `json:"runs,omitempty"` // that the line stands for, if there are several: see [Shorten]
 
+	// Checkout is that of a user's server.
+	Checkout harness.Checkout `json:"checkout,omitzero"`
 	// LeftOut says which operations of the workload the run did not use.
 	LeftOut string `json:"left_out,omitempty"`
 	// Unsimulated describes the first thing that the server did and the simulator cannot reproduce.

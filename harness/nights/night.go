@@ -59,6 +59,9 @@ type State struct {
 
 	Published []PublishedBug `json:"published,omitempty"` // that the plans list
 	Host      string         `json:"host,omitempty"`      // such as "linux/amd64 with 2 cores"
+
+	// PublishedOn is the remote branch to which the directory is pushed, such as origin/nights. Commands refer to the runs there.
+	PublishedOn string `json:"published_on,omitempty"`
 }
 
 // FailOnKnown is the [State].FailOn of a night that is red as long as there are any failures.
@@ -101,6 +104,9 @@ type Failure struct {
 	Repro  string `json:"repro,omitempty"`
 	Shrink string `json:"shrink,omitempty"`
 	Bisect string `json:"bisect,omitempty"`
+	// BadCommit is the first commit of a user's server that had the failure. GoodCommit is the last one that was tested before it.
+	GoodCommit harness.Checkout `json:"good_commit,omitzero"`
+	BadCommit  harness.Checkout `json:"bad_commit,omitzero"`
 }
 
 const (
@@ -172,6 +178,7 @@ func (n *Night) failures(tonight, before []Run) {
 		f.Runs, f.Of = rate(now, f.Fingerprint, cells[f.Fingerprint])
 		f.Folder = cmp.Or(f.Folder, folders[f.Fingerprint])
 		f.Before, f.BeforeOf = rate(earlier, f.Fingerprint, cells[f.Fingerprint])
+		f.GoodCommit, f.BadCommit = commitsOf(all, f.Fingerprint, cells[f.Fingerprint])
 		if f.Since == all[0].Night {
 			f.Since = ""
 		}

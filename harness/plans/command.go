@@ -86,14 +86,14 @@ func (c Command) Name() string {
 // IsProgram reports whether the plan describes its server itself, instead of naming a target.
 func (p Plan) IsProgram() bool {
 	return len(p.Run)+len(p.Entrypoint)+len(p.Client)+len(p.Show)+len(p.Calls)+len(p.Headers)+len(p.Files)+len(p.Roles)+len(p.Admin) > 0 ||
-		p.Speaks+p.Login+p.Promises+p.Empty+p.Formed+p.StopSignal+p.EmptyIf+p.MismatchIf+p.FailedIf+p.Ready+p.Leader != "" ||
+		p.Build+p.Speaks+p.Login+p.Promises+p.Empty+p.Formed+p.StopSignal+p.EmptyIf+p.MismatchIf+p.FailedIf+p.Ready+p.Leader != "" ||
 		p.Port != 0 || p.Failover != 0
 }
 
 // Server returns a plan with only the keys that describe the server.
 func (p Plan) Server() Plan {
 	return Plan{
-		Target: p.Target, Run: p.Run, Empty: p.Empty, Formed: p.Formed, Speaks: p.Speaks, Client: p.Client, Port: p.Port,
+		Target: p.Target, Build: p.Build, Run: p.Run, Empty: p.Empty, Formed: p.Formed, Speaks: p.Speaks, Client: p.Client, Port: p.Port,
 		Login: p.Login, Promises: p.Promises, Show: p.Show, Env: p.Env, Runtime: p.Runtime, Image: p.Image, StartTimeout: p.StartTimeout,
 		StopSignal: p.StopSignal, Failover: p.Failover, Calls: p.Calls, Headers: p.Headers, EmptyIf: p.EmptyIf,
 		MismatchIf: p.MismatchIf, FailedIf: p.FailedIf, Files: p.Files, Ready: p.Ready, Leader: p.Leader, NoContract: p.NoContract, Roles: p.Roles,
@@ -111,7 +111,7 @@ func (p Plan) Commands() (lines []string) {
 
 func (p Plan) commands() (lines []string) {
 	for _, key := range [][2]string{
-		{"image", p.Image}, {"entrypoint", p.Entrypoint.String()},
+		{"build", p.Build}, {"image", p.Image}, {"entrypoint", p.Entrypoint.String()},
 		{"run", p.Run.String()}, {"empty", p.Empty}, {"formed", p.Formed}, {"client", p.Client.String()},
 		{"ready", p.Ready}, {"leader", p.Leader}, {"login", p.Login}, {"headers", Command(p.Headers).String()},
 		{"show", Command(p.Show).String()}, {"env", Command(p.Env).String()}, {"files", Command(p.Files).String()},

@@ -27,7 +27,7 @@ var (
 )
 
 // shellKeys are the keys whose values are commands or scripts.
-var shellKeys = []string{"run", "client", "empty", "formed"}
+var shellKeys = []string{"build", "run", "client", "empty", "formed"}
 
 // markContinuations puts a mark before the backslashes at the end of each line.
 func markContinuations(text []byte) []byte {

@@ -29,6 +29,7 @@ type Plan struct {
 	Options []string `yaml:"options,omitempty"`
 
 	// These describe a server program, of which Target is only the name then. See package targets/program.
+	Build    string   `yaml:"build,omitempty"` // a script for the host, which must have run before the plan is resolved
 	Run      Command  `yaml:"run,omitempty"`
 	Empty    string   `yaml:"empty,omitempty"`  // a script that prepares an empty disk
 	Formed   string   `yaml:"formed,omitempty"` // a script that joins the nodes

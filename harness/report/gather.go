@@ -1,11 +1,9 @@
 package report
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
@@ -60,7 +58,7 @@ func againCommand(res harness.Results, info harness.RunInfo) string {
 			return planCommand(res.Dir, info) + " --require " + Quoted(res.Require.String())
 		}
 	}
-	if res.Repro == ReproCommand || len(res.Repro) > longestCommand {
+	if needsRunDirectory(res.Repro) {
 		return planCommand(res.Dir, info)
 	}
 	return res.Repro
@@ -75,7 +73,7 @@ func planCommand(dir string, info harness.RunInfo) string {
 func GatherNight(n nights.Night, dir string) nights.Night {
 	for _, failures := range [][]nights.Failure{n.New, n.Known} {
 		for i := range failures {
-			addCommands(&failures[i], dir)
+			addCommands(&failures[i], dir, n.PublishedOn)
 		}
 	}
 	for _, outcomes := range n.Outcomes {
@@ -87,25 +85,4 @@ func GatherNight(n nights.Night, dir string) nights.Night {
 		}
 	}
 	return n
-}
-
-func addCommands(f *nights.Failure, dir string) {
-	var info harness.RunInfo
-	folder := store.Folder{Dir: filepath.Join(dir, f.Folder)}
-	if folder.ReadJSON(store.RunFile, &info) != nil {
-		return
-	}
-	if f.Command == ReproCommand || len(f.Command) > longestCommand {
-		f.Command = planCommand(folder.Dir, info)
-	}
-	run := runArguments(folder.Dir, info)
-	f.Repro, f.Shrink = "capsize repro "+run, "capsize shrink "+run
-	bad, known := strings.CutPrefix(f.Version, "commit ")
-	good, alsoKnown := strings.CutPrefix(f.LastGood, "commit ")
-	if !known || !alsoKnown {
-		return
-	}
-	// With five times the runs that it takes on average, less than one bad commit in a hundred passes.
-	f.Bisect = fmt.Sprintf("git bisect start %s %s && ", Quoted(bad), Quoted(good)) +
-		BisectCommand(fmt.Sprintf("%s --runs %d", run, max(12, 5*f.Of/max(f.Runs, 1))))
 }

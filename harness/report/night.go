@@ -46,6 +46,8 @@ type failureRow struct {
 	Kind     string // lost writes under kill:all
 	Often    string // 2 of 10 runs
 	Since    string
+	Commits  string // between which commits of the user's repository it began
+	Bisect   string
 	Report   string
 	Command  string
 	Commands []fact // that one, and what to do next
@@ -278,11 +280,13 @@ func failureRowOf(f nights.Failure, mark string) failureRow {
 		Kind: clean(several(f.Anomaly)+" under "+underOf(f.Faults), 200), Often: fmt.Sprintf("%d of %s", f.Runs, harness.Counted(f.Of, "run")),
 	}
 	r.Report = reportIn(f.Folder)
-	r.Commands = given([]fact{{toRepeat, r.Command}, {toCount, command(f.Repro)}, {toShrink, command(f.Shrink)}, {toBisect, command(f.Bisect)}})
+	r.Commits = commitRangeText(f)
+	r.Bisect = clean(Advice(f.Bisect), 2*longestCommand) // it contains the recorded command
+	r.Commands = given([]fact{{toRepeat, r.Command}, {toCount, command(f.Repro)}, {toShrink, command(f.Shrink)}, {toBisect, r.Bisect}})
 	switch {
 	case mark == "New" && f.BeforeOf > 0:
 		r.Since = harness.Counted(max(f.GoodRuns, f.BeforeOf), "earlier run") + " did not have this failure; the most recent ran on " + day(f.LastGoodNight)
-		if f.LastGood != "" && f.Version != "" {
+		if f.LastGood != "" && f.Version != "" && r.Commits == "" {
 			r.Since = "First seen in " + clean(f.Version, 60) + ". " + r.Since + " with " + clean(f.LastGood, 60)
 		}
 	case mark == "New":

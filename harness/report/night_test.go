@@ -71,7 +71,7 @@ func TestNight(t *testing.T) {
 	if err := xml.Unmarshal([]byte(text(NightJUnit)), &suite); err != nil {
 		t.Fatal(err)
 	}
-	if suite.Failures != 1 || suite.Skipped != 2 || suite.Errors == 0 || suite.Tests != len(suite.Cases) {
+	if suite.Failures != 2 || suite.Skipped != 1 || suite.Errors == 0 || suite.Tests != len(suite.Cases) {
 		t.Errorf("%d failures, %d skipped, %d errors in %d of %d tests", suite.Failures, suite.Skipped, suite.Errors, suite.Tests,
 			len(suite.Cases))
 	}

@@ -11,9 +11,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 )
 
-// NightJUnit writes a test case for each target under each of the faults, and for each test that needs a look. A failure that
-// is new or became more frequent is a failure, and a test without a verdict an error. A known failure is skipped, unless the
-// night is to fail on it, and so is a test that was not reached.
+// NightJUnit writes a test case for each target under each of the faults, and for each test that needs a look. Every failure is
+// reported as one, whether it is new or known. A test without a verdict is an error, and a test that was not reached is skipped.
 func NightJUnit(w io.Writer, n nights.Night) error {
 	suite := junitSuite{Name: "capsize nightly", Time: fmt.Sprintf("%.0f", n.Spent.Seconds()),
 		Timestamp: n.Began.UTC().Format("2006-01-02T15:04:05")}
@@ -28,10 +27,8 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 			problem := &junitProblem{Message: fmt.Sprintf("%d of %s failed", last.New+last.Known, harness.Counted(last.All(), "run")),
 				Text: failuresText(n, row.Target, n.Columns[j])}
 			switch {
-			case last.New > 0, last.Known > 0 && n.FailOn == nights.FailOnKnown, moreFrequent(n, row.Target, n.Columns[j]):
+			case last.New+last.Known > 0:
 				test.Failure = problem
-			case last.Known > 0:
-				test.Skipped = problem
 			case last.NoVerdict == last.All():
 				problem.Message = "no run reached a verdict"
 				test.Error = problem
@@ -86,10 +83,4 @@ func failuresText(n nights.Night, target, faults string) string {
 		}
 	}
 	return b.String()
-}
-
-func moreFrequent(n nights.Night, target, faults string) bool {
-	return slices.ContainsFunc(n.Known, func(f nights.Failure) bool {
-		return f.MoreFrequent > 0 && f.Target == target && f.Faults == faults
-	})
 }

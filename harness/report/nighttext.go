@@ -21,6 +21,9 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 			break
 		}
 		printNews(p, f)
+		if f.Commits != "" {
+			p.paragraph("  ", 2, p.style.plain, f.Commits+".")
+		}
 		if night.Title != "" {
 			p.paragraph("  ", 2, p.style.plain, f.Since+".")
 		}
@@ -106,6 +109,12 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 		m.block(fmt.Sprintf("**%s** %s: %s. %s in %s. %s.", f.Mark, escaped(f.Target), escaped(f.What), escaped(upper(f.Kind)), f.Often,
 			escaped(f.Since)))
 		m.fence(f.Command)
+		if f.Commits != "" {
+			m.block(escaped(f.Commits) + ".")
+		}
+		if f.Bisect != "" {
+			m.fence(f.Bisect)
+		}
 		var others []string
 		for _, o := range f.Others {
 			others = append(others, fmt.Sprintf("%s in %s", escaped(o.Kind), o.Often))

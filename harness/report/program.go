@@ -18,7 +18,7 @@ func Program() string {
 	executable, err := os.Executable()
 	build, known := buildInfo()
 	switch {
-	case strings.HasSuffix(name, ".test"): // it has no commands
+	case strings.HasSuffix(name, ".test"), strings.HasSuffix(executable, ".test") && name == "capsize": // it has no commands
 		return "capsize"
 	case err == nil && known && strings.Contains(executable, "go-build") && build.Path != "command-line-arguments":
 		return goRun(build)

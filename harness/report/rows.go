@@ -171,7 +171,7 @@ func setupOf(in Input) []fact {
 	}
 	list := []fact{
 		{"run", clean(info.ID, 120)}, {"status", clean(info.Status, 20)}, {"target", clean(info.Target, 120)},
-		{"planted bug", clean(info.Bug, 200)}, {"guarantees", heldTo(in.Results)},
+		{"commit", commitText(info.Checkout)}, {"planted bug", clean(info.Bug, 200)}, {"guarantees", heldTo(in.Results)},
 		{"workload", clean(info.Workload, 120)}, {"nemesis", clean(info.Nemesis, 200)}, {"nodes",
 			clean(strings.Join(info.Nodes, ", "), 200)},
 		{"regions", clean(info.Regions.String(), 120)}, {"clients", clients}, {"rate", rate}, {"time limit", harness.HowLong(info.TimeLimit)},

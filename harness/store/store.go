@@ -31,6 +31,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/internal/outdir"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
@@ -72,7 +73,7 @@ func (f Folder) Path(elem ...string) string {
 
 // Create creates the folder of a new run under out. Its name consists of the time, the parts and a random id.
 func Create(out string, now time.Time, parts ...string) (Folder, error) {
-	if err := os.MkdirAll(out, 0o755); err != nil {
+	if err := outdir.Create(out); err != nil {
 		return Folder{}, fmt.Errorf("cannot create the output directory: %w (choose another directory with --out)", err)
 	}
 	name := now.UTC().Format(timeFormat)

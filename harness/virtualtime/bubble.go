@@ -69,6 +69,7 @@ func recordedPart(test harness.Test) harness.Test {
 	test.Argv = nil
 	test.Repro = ""
 	test.GoTest = ""
+	test.Checkout = harness.Checkout{}
 	test.Servers = inheritedServers()
 	if len(test.Servers) == 0 {
 		test.Env = nil // the nodes run in this process, which has the variables

@@ -66,6 +66,7 @@ func (l launcher) complete(ctx context.Context, p *pass) error {
 	info.Argv = l.test.Argv
 	info.Repro = l.test.Repro
 	info.GoTest = l.test.GoTest
+	info.Checkout = l.test.Checkout
 	info.Nemesis = l.test.Plan
 	info.Env = l.env
 	info.Require = l.test.Require

@@ -19,10 +19,13 @@ inputs:
   branch:
     description: Branch that stores the HTML report and the run history. Do not use it for anything else. You can serve it with GitHub Pages.
     default: nights
+  page-url:
+    description: Address at which the branch is served, for the link in the job summary. By default, the summary links to the branch.
+    default: ""
 runs:
   using: composite
   steps:
-    - uses: actions/setup-go@v5
+    - uses: actions/setup-go@v7
       with:
         go-version-file: ${{ github.action_path }}/../../../go.mod
         cache: false
@@ -36,4 +39,5 @@ runs:
         FAIL_ON: ${{ inputs.fail-on }}
         CAPSIZE_ALLOW_COMMAND: ${{ inputs.allow-command }}
         BRANCH: ${{ inputs.branch }}
+        PAGE_URL: ${{ inputs.page-url }}
         GOTOOLCHAIN: auto # your program may need a newer Go version than capsize does

@@ -17,6 +17,10 @@
 #   {here}                the directory in which you run capsize
 #   {env:NAME}            an environment variable, which is redacted in reports
 
+# A shell command that builds the server in this directory. With it, a nightly
+# report can bisect a failure to the commit that introduced it.
+<<key "build" .Build "make server">>
+
 # The command that starts the server. The server must stay in the foreground
 # and listen on 0.0.0.0. If the command is "go run PACKAGE ...", capsize builds
 # the server, and can also simulate it (--runtime virtual).

@@ -13,6 +13,10 @@
 <<wrap "# NOTE " "#      " .>>
 <<- end>>
 
+# A shell command that builds the images in this directory. With it, a nightly
+# report can bisect a failure to the commit that introduced it.
+<<key "build" .Flags.Build "docker compose build">>
+
 # Roles start in this order. A role with one node has the role's name as its
 # host name; several nodes are numbered, as in app1 and app2. {env:NAME} is an
 # environment variable, which is redacted in reports.

@@ -8,8 +8,8 @@ jobs:
   nightly:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      # Build or install your server here.
+      - uses: actions/checkout@v7
+      # Install your server here, or the tools that "build" in capsize.yaml needs.
       - name: Allow the user namespaces that capsize runs nodes in
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - uses: capsize-dev/capsize/.github/actions/nightly@main

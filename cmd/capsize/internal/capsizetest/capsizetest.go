@@ -11,6 +11,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -78,4 +79,16 @@ func ReadFile(t *testing.T, path string) string {
 		t.Fatal(err)
 	}
 	return string(text)
+}
+
+// ShellEnviron returns an environment in which capsize is in PATH, and git works without the user's configuration.
+func ShellEnviron(t *testing.T) []string {
+	t.Helper()
+	bin := t.TempDir()
+	self, _ := os.Executable()
+	if err := os.Symlink(self, filepath.Join(bin, "capsize")); err != nil {
+		t.Fatal(err)
+	}
+	return append(os.Environ(), Variable+"=1", "PATH="+bin+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+os.DevNull,
+		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.com", "GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.com")
 }

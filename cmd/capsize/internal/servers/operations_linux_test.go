@@ -42,8 +42,8 @@ func TestOperationsFindPlantedBugs(t *testing.T) {
 func TestAnUpgradeBetweenRevisionsIsRepeatedExactly(t *testing.T) {
 	t.Parallel()
 	p := newJournal(t)
-	const commit = "git -c user.name=test -c user.email=test@example.com commit -qam next; "
-	p.typed("export GIT_CONFIG_GLOBAL=/dev/null; git init -q; git add .; "+commit+`sed -i 's/= "decimal"/= "hex"/' main.go`, 0)
+	const commit = "git commit -qam next; "
+	p.typed("git init -q; git add .; "+commit+`sed -i 's/= "decimal"/= "hex"/' main.go`, 0)
 	p.typed(briefly+"capsize run --speaks http -w set --runtime virtual --nemesis kill --upgrade-from HEAD -- go run . {name}", 1)
 
 	res, err := harness.ReadResults(store.Folder{Dir: filepath.Join(p.dir, "results/runs/latest")})
@@ -52,5 +52,5 @@ func TestAnUpgradeBetweenRevisionsIsRepeatedExactly(t *testing.T) {
 	}
 
 	// The recorded plan must name the commit, and not HEAD.
-	p.typed("export GIT_CONFIG_GLOBAL=/dev/null; "+commit+"capsize repro latest --allow-command", 1, "reproduced exactly")
+	p.typed(commit+"capsize repro latest --allow-command", 1, "reproduced exactly")
 }

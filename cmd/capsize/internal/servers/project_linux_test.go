@@ -43,9 +43,9 @@ func (p project) write(name, text string) {
 // typed runs a line in a shell, checks its exit code and that it says some things, and returns all that it said.
 func (p project) typed(line string, exit int, says ...string) string {
 	p.Helper()
-	self, _ := os.Executable()
-	cmd := exec.CommandContext(p.Context(), "bash", "-c", `capsize() { "$0" "$@"; }; `+line, self)
-	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), capsizetest.Variable+"=1")
+	cmd := exec.CommandContext(p.Context(), "bash", "-c", line)
+	cmd.Dir = p.dir
+	cmd.Env = capsizetest.ShellEnviron(p.T)
 	said, _ := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != exit {
 		p.Fatalf("%s\nexit code %d, want %d:\n%s", line, cmd.ProcessState.ExitCode(), exit, said)

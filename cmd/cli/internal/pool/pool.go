@@ -30,6 +30,8 @@ type Job struct {
 	Plan plans.Plan
 	// Servers are the executables that have been built for the plan, if any.
 	Servers harness.Servers
+	// Checkout is the state of the user's repository before the build.
+	Checkout harness.Checkout
 	// SkipReports allows the run to leave out its reports, because the caller writes them for the few runs that it keeps.
 	SkipReports bool
 	// KeepValid asks for the reports and the plan of a valid simulated run, which a search does not need.

@@ -49,7 +49,8 @@ type request struct {
 	Out      string `json:"out"`
 	Phases   bool   `json:"phases,omitempty"`
 
-	Servers harness.Servers `json:"servers,omitempty"`
+	Servers  harness.Servers  `json:"servers,omitempty"`
+	Checkout harness.Checkout `json:"checkout,omitzero"`
 
 	// The check options are not part of a plan.
 	Budget   harness.Budget `json:"budget,omitzero"`
@@ -67,6 +68,7 @@ func newRequest(ctx context.Context, out string, job Job) request {
 		Out:      out,
 		Phases:   job.OnPhase != nil,
 		Servers:  job.Servers,
+		Checkout: job.Checkout,
 		Budget:   options.Budget,
 		Engine:   options.Engine,
 		EveryKey: options.EveryKey,
@@ -184,7 +186,7 @@ func serve(ctx context.Context, stdin *bufio.Reader, stdout io.Writer, run RunFu
 	defer interrupt()
 	go watchParent(stdin, interrupt)
 
-	job := Job{Plan: p, Servers: req.Servers}
+	job := Job{Plan: p, Servers: req.Servers, Checkout: req.Checkout}
 	if req.Phases {
 		job.OnPhase = func(phase harness.Phase) { fmt.Fprintf(stdout, "%s%s\n", phasePrefix, phase) }
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/outdir"
 	"github.com/capsize-dev/capsize/internal/stats"
 )
 
@@ -45,7 +46,7 @@ type attemptLog struct {
 
 // openLog creates the output directory if necessary, and returns its log with the number of attempts already in it.
 func openLog(dir, violation string) (*attemptLog, int, error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := outdir.Create(dir); err != nil {
 		return nil, 0, advice.Refuse("%v", err).Try("choose another directory with --out")
 	}
 	earlier, err := history.ReadLines[attempt](filepath.Join(dir, logFile))

@@ -1,0 +1,67 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/buildscript"
+	"github.com/capsize-dev/capsize/internal/git"
+	"github.com/capsize-dev/capsize/internal/gorun"
+)
+
+// project is the directory in which the user tests their own server.
+type project struct {
+	checkout harness.Checkout // zero outside a git repository
+	prepared []string         // the build scripts of the plans so far, including empty ones
+}
+
+// prepare notes the commit of the user's repository, and runs the plan's build script unless this command has already run it. It must
+// be called after the plan is admitted, and before it is resolved, because resolving looks for the server's files.
+func (a *app) prepare(ctx context.Context, p plans.Plan) error {
+	if !p.IsProgram() || slices.Contains(a.project.prepared, p.Build) {
+		return nil
+	}
+	if len(a.project.prepared) == 0 { // a build may change tracked files
+		a.project.checkout = readCheckout(ctx)
+	}
+	a.project.prepared = append(a.project.prepared, p.Build)
+
+	if p.Build != "" {
+		fmt.Fprintln(a.stderr, "running the build command")
+	}
+	return buildscript.Run(ctx, p.Build, a.stderr)
+}
+
+// checkoutOf returns what a run of the plan records about the repository.
+func (pr *project) checkoutOf(p plans.Plan) harness.Checkout {
+	if !p.IsProgram() || pr.checkout.Commit == "" {
+		return harness.Checkout{}
+	}
+	checkout := pr.checkout
+	checkout.Built = buildsLocalSource(p)
+	return checkout
+}
+
+// buildsLocalSource reports whether running the plan rebuilds a server from the working tree.
+func buildsLocalSource(p plans.Plan) bool {
+	if run, _ := gorun.Parse(p.Run); run != nil && !strings.Contains(strings.Join(run.Package, " "), "@") {
+		return true
+	}
+	return p.Build != "" || slices.ContainsFunc(p.Roles, func(role plans.Role) bool { return buildsLocalSource(role.Plan) })
+}
+
+// readCheckout describes the repository of the current directory. Without git or a commit, it returns the zero value.
+func readCheckout(ctx context.Context) harness.Checkout {
+	head, err := git.Run(ctx, "", nil, "log", "-1", "--no-show-signature", "--format=%H %<(100,trunc)%s")
+	if err != nil {
+		return harness.Checkout{}
+	}
+	commit, subject, _ := strings.Cut(head, " ")
+	dir, _ := git.Run(ctx, "", nil, "rev-parse", "--show-prefix")
+	changes, err := git.Run(ctx, "", nil, "--no-optional-locks", "status", "--porcelain", "--untracked-files=no")
+	return harness.Checkout{Commit: commit, Subject: subject, Modified: changes != "" || err != nil, Dir: strings.TrimSuffix(dir, "/")}
+}
