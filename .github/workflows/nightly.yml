@@ -12,25 +12,30 @@ jobs:
     permissions:
       contents: write # to push the report and the run history to the "nights" branch
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update -qq && sudo apt-get install -qq -y redis-server # for the native runs of published.yaml
+      - run: docker build -t capsize-patroni:17 targets/postgres
       - uses: ./.github/actions/nightly
         env:
           GOTOOLCHAIN: auto # a simulated server may need a newer Go than capsize does
         with:
-          # results/plans/published.yaml adds scoreboard.md to the report
-          plans: results/plans/*.yaml results/gallery/*/repro.yaml
+          # results/plans/published.yaml adds scoreboard.md to the report. The plans that only illustrate a finding are left out.
+          plans: >-
+            results/plans/bugs.yaml results/plans/published.yaml results/plans/raft*.yaml
+            results/plans/datastores.yaml results/plans/locks.yaml results/plans/queues.yaml
+            results/plans/etcd-snapshot.yaml results/plans/nats-crashes.yaml results/plans/nats-failover*.yaml
+            results/gallery/*/repro.yaml
           budget: 3h
   checkers:
     runs-on: ubuntu-latest
     timeout-minutes: 240
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - run: go test ./checkers/linear -run Long -long 30000 -long-search 200000 -timeout 2h
@@ -42,8 +47,8 @@ jobs:
     env:
       CAPSIZE_TEST_NATIVE: required
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
@@ -58,8 +63,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - run: .ci/fuzz 3000000x
