@@ -1,0 +1,109 @@
+package tutorial
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+)
+
+const (
+	root    = "../../../.."
+	example = "targets/program/examples/relay"
+)
+
+// step is a command of the tutorial, with the output that the page shows.
+type step struct{ command, shown string }
+
+func readSteps(t *testing.T) []step {
+	var steps []step
+	for _, block := range regexp.MustCompile("(?s)```console(\n.*?)```").FindAllStringSubmatch(capsizetest.ReadFile(t, root+"/docs/tutorial.md"), -1) {
+		for _, text := range strings.Split(block[1], "\n$ ")[1:] {
+			command, shown, _ := strings.Cut(text, "\n")
+			steps = append(steps, step{command, shown})
+		}
+	}
+	return steps
+}
+
+// newClone returns a directory that stands in for a clone: it has the example, and its packages can import capsize.
+func newClone(t *testing.T) string {
+	dir := t.TempDir()
+	if err := os.CopyFS(filepath.Join(dir, example), os.DirFS(filepath.Join(root, example))); err != nil {
+		t.Fatal(err)
+	}
+	checkout, err := filepath.Abs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const module = "github.com/capsize-dev/capsize"
+	goMod := strings.Replace(capsizetest.ReadFile(t, root+"/go.mod"), module, "example.org/clone", 1)
+	goMod += fmt.Sprintf("\nrequire %s v0.0.0\n\nreplace %[1]s => %q\n", module, checkout)
+	for name, text := range map[string]string{"go.mod": goMod, "go.sum": capsizetest.ReadFile(t, root+"/go.sum")} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func TestTutorial(t *testing.T) {
+	nativetest.Need(t, "bash", "go", "sed")
+
+	// Each pattern must match both the page and the real output.
+	expected := []struct {
+		command string
+		exit    int
+		pattern string
+	}{
+		{"cp", 0, ""},
+		{"cd", 0, ""},
+		{"cat", 0, regexp.QuoteMeta(capsizetest.ReadFile(t, filepath.Join(root, example, "capsize.yaml")))},
+		{"export", 0, ""},
+		{"capsize run", 1, `VIOLATION  relay: .* stale`},
+		{"capsize explain", 1, `stale read on key`},
+		{"capsize shrink", 0, `the violation recurred in .*: stale read`},
+		{"capsize run", 1, `repeating its seed gave the same history`},
+		{"capsize why", 0, `partition:n1: needed`},
+		{"capsize shrink", 0, `✓ 1 fault, `},
+		{"capsize export", 0, `wrote stale_test.go`},
+		{"go test", 1, `(?s)FAIL: TestStaleRead.*VIOLATION`},
+		{"sed", 0, ""},
+		{"go test", 0, `PASS`},
+		{"capsize repro", 0, `✓ 0 of 20 futures`},
+		{"capsize run", 0, `✓ VALID`},
+	}
+	steps := readSteps(t)
+	if len(steps) != len(expected) {
+		t.Fatalf("the tutorial has %d commands, but this test knows %d", len(steps), len(expected))
+	}
+
+	clone := newClone(t)
+	env := capsizetest.ShellEnviron(t)
+	state := "" // the earlier commands that have changed the shell itself
+	for i, s := range steps {
+		want := expected[i]
+		pattern := regexp.MustCompile(want.pattern)
+		if !strings.HasPrefix(s.command, want.command) || !pattern.MatchString(s.shown) {
+			t.Fatalf("step %d should run %s and show %#q, but is:\n$ %s\n%s", i+1, want.command, pattern, s.command, s.shown)
+		}
+
+		shell := exec.CommandContext(t.Context(), "bash", "-ec", state+s.command)
+		shell.Dir = clone
+		shell.Env = env
+		output, err := shell.CombinedOutput()
+		if shell.ProcessState.ExitCode() != want.exit || !pattern.Match(output) {
+			t.Fatalf("$ %s\n%s\ngot %v, want exit code %d and %#q", s.command, output, err, want.exit, pattern)
+		}
+		if want.command == "cd" || want.command == "export" {
+			state += s.command + "\n"
+		}
+	}
+}
