@@ -14,7 +14,7 @@ builds:
     env: [CGO_ENABLED=0]
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
-    flags: [-trimpath]
+    flags: [-trimpath, -buildvcs=true] # the version and the revision come from git
     # GoReleaser strips executables by default, but capsize debug needs the debug information.
     ldflags: ["-s=false"]
     mod_timestamp: "{{ .CommitTimestamp }}"

@@ -8,4 +8,4 @@ nemesis: partition:n1,kill:n2
 interval: 2s
 fault_duration: 1500ms
 time_limit: 4s
-rate: 200
+rate: 100
