@@ -125,6 +125,7 @@ func FuzzEDN(f *testing.F) {
 		"[{:type :invoke, :f :f, :process :x, :time 5.0, :value #jepsen.independent.Tuple{:key 1 :value {2 3}}}]",
 		"{:type :ok :f :drain :process 0 :value [1 2]} {:type :ok :value [[:r 1 nil]]} {:type :invoke :f :read :process 0 :index 1}",
 		"{:process :nemesis :type :info :f :start} #_ #_ {} {} ; c\n{:process :nemesis :type :info :f :stop}",
+		"\n{:type :info :f :start} #_ #_",
 		"#jepsen.history.Op{:type :info :process 0 :f :f}", "{:type :invoke :f :f :process 0 :value #<a<b>> :time -1 :index -1}",
 		"^{:a 1} {:type :invoke :f \"\\ud83d\\ude00\\377\" :process 99999999999999999999 :value ##NaN}", strings.Repeat("[", 100),
 		"{:type :invoke :f :f :process 0 :value [##NaN ##-Inf #inst \"2026\" #\"re\" #'v 'q \\newline \\u0041]}\n{:type :ok :process 0",

@@ -114,8 +114,9 @@ const anOperation = `an operation such as {:type :invoke, :f :read, :value nil, 
 // mapped reads an operation that is a map in EDN or JSON. The brackets around all of them say nothing.
 func (d *records) mapped(r *record) (at int, p problem) {
 	for {
+		at = d.i
 		if p := d.gap(0); p != nil {
-			return 0, p
+			return at, p
 		}
 		at = d.i
 		switch {
