@@ -304,7 +304,7 @@ func failureRowOf(f nights.Failure, mark string) failureRow {
 
 func underOf(faults string) string {
 	switch faults {
-	case "":
+	case "", "none":
 		return "no faults"
 	case "swarm":
 		return "a swarm of faults"
