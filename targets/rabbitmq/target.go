@@ -24,7 +24,7 @@ func Targets() []harness.Target {
 		Summary: "quorum queues, publisher confirms", Promises: []harness.Guarantee{harness.Durable},
 		Source: "https://www.rabbitmq.com/docs/quorum-queues", Client: (*Client)(nil), Settings: settings,
 		Overrides: slices.Concat(presets, erlangPresets),
-		Startup:   18 * time.Second,
+		Startup:   30 * time.Second, // while other runs share two cores; a comparison spaces its power losses by this time
 		Recommended: harness.Recommendation{
 			Workload: "unordered-queue", Nemesis: "partition:one", Rate: 50,
 			Duration: 15 * time.Second, Interval: 40 * time.Second, TimeLimit: 45 * time.Second,
