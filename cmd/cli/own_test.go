@@ -7,11 +7,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/cli"
+	"github.com/capsize-dev/capsize/cmd/internal/moduletest"
 	"github.com/capsize-dev/capsize/harness"
 )
 
@@ -135,25 +135,13 @@ func buildOwn(t *testing.T) string {
 // cache has all of them.
 func newModule(t *testing.T, file string) (dir string) {
 	t.Helper()
-	here, err := filepath.Abs(filepath.Join("..", ".."))
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir = t.TempDir()
-	for name, from := range map[string]string{"main.go": file, "go.sum": filepath.Join(here, "go.sum"),
-		"go.mod": filepath.Join(here, "go.mod")} {
-		text, err := os.ReadFile(from)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if name == "go.mod" {
-			const module = "github.com/capsize-dev/capsize"
-			text = append(bytes.Replace(text, []byte("module "+module), []byte("module example.org/own"), 1),
-				"\nrequire "+module+" v0.0.0\n\nreplace "+module+" => "+strconv.Quote(here)+"\n"...)
-		}
-		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
-			t.Fatal(err)
-		}
+	dir = moduletest.New(t, filepath.Join("..", ".."))
+	if err := os.WriteFile(filepath.Join(dir, "main.go"), text, 0o600); err != nil {
+		t.Fatal(err)
 	}
 	return dir
 }

@@ -1,7 +1,6 @@
 package tutorial
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/cmd/internal/moduletest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -34,22 +34,9 @@ func readSteps(t *testing.T) []step {
 
 // newClone returns a directory that stands in for a clone: it has the example, and its packages can import capsize.
 func newClone(t *testing.T) string {
-	dir := t.TempDir()
+	dir := moduletest.New(t, root)
 	if err := os.CopyFS(filepath.Join(dir, example), os.DirFS(filepath.Join(root, example))); err != nil {
 		t.Fatal(err)
-	}
-	checkout, err := filepath.Abs(root)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	const module = "github.com/capsize-dev/capsize"
-	goMod := strings.Replace(capsizetest.ReadFile(t, root+"/go.mod"), module, "example.org/clone", 1)
-	goMod += fmt.Sprintf("\nrequire %s v0.0.0\n\nreplace %[1]s => %q\n", module, checkout)
-	for name, text := range map[string]string{"go.mod": goMod, "go.sum": capsizetest.ReadFile(t, root+"/go.sum")} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
 	}
 	return dir
 }
