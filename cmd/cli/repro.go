@@ -219,11 +219,9 @@ func (r *repetition) next() (pool.Job, bool) {
 }
 
 func (r *repetition) done(e pool.Result) {
-	if r.want == (nights.Fingerprint{}) && len(e.Results.Findings) > 0 {
-		r.want = violations(e.Results)[0]
-	}
+	// Without a recorded run, at most the name of the violation is known. The first match supplies the rest.
 	for _, found := range violations(e.Results) {
-		if r.want == (nights.Fingerprint{Anomaly: found.Anomaly}) { // only its name was known
+		if r.want == (nights.Fingerprint{}) || r.want == (nights.Fingerprint{Anomaly: found.Anomaly}) {
 			r.want = found
 		}
 	}
