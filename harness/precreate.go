@@ -9,7 +9,7 @@ import (
 // precreateTimeout applies to the creation of one key, which may include an election.
 const precreateTimeout = 30 * time.Second
 
-// maxPrecreatedOps limits the number of keys that are created.
+// maxPrecreatedOps limits the operations of a load, and with them the number of keys that are created for it.
 const maxPrecreatedOps = 1_000_000
 
 // precreate creates the keys of the load if the test asks for that. The nodes take turns, because many systems place a key's leader on

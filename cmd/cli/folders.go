@@ -15,10 +15,10 @@ import (
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
-// zipPrefix begins the names of the folders where zips are unpacked.
+// zipPrefix begins the names of the folders where runs are unpacked.
 const zipPrefix = "capsize-zip-"
 
-// folders finds the folders of runs, also of those in a zip.
+// folders finds the folders of runs, including packed runs.
 type folders struct {
 	unpacked   map[string]string // the name of each run that was unpacked, by its folder
 	checkFlags string            // of the history that was read last; see report.Input.CheckFlags
@@ -85,7 +85,7 @@ func (f *folders) removeUnpacked() {
 	}
 }
 
-// gather returns the input for the reports. What was unpacked is called by the name of its zip.
+// gather returns the input for the reports. A packed run keeps the name that the user gave.
 func (f *folders) gather(res harness.Results) (report.Input, error) {
 	in, err := report.Gather(res)
 	in.CheckFlags = f.checkFlags

@@ -94,13 +94,13 @@ func (a *app) refuseRealRun(run simulatedRun, command string) error {
 		"\n         searches for the same violation in simulation")
 }
 
-// extract copies a run that was unpacked from a zip into out, so that files that are added to it outlive this command.
+// extract copies a run that was unpacked into out, so that files that are added to it outlive this command.
 func (a *app) extract(run *simulatedRun, out string) error {
 	if _, unpacked := a.unpacked[run.folder.Dir]; !unpacked {
 		return nil
 	}
 
-	// The zip chooses the name and the page, so neither is trusted: the name could be latest-failed.
+	// The zip or branch chooses the name and the page, so neither is trusted: the name could be latest-failed.
 	name := run.folder.ID()
 	if _, err := store.Started(name); err != nil {
 		name = "extracted-" + name

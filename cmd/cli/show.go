@@ -54,7 +54,7 @@ func (a *app) show(ctx context.Context, ref string, o output) error {
 	return nil
 }
 
-// checkAndSave returns the command that gives a run new results. A zip cannot be changed, so it is only checked.
+// checkAndSave returns the command that gives a run new results. A packed run cannot be changed, so it is only checked.
 func checkAndSave(ref string, folder store.Folder) string {
 	if isPacked(ref) {
 		return "capsize check " + shell.Path(ref)

@@ -31,7 +31,7 @@ type Run struct {
 	Took    time.Duration    `json:"took_ns,omitempty"`
 	Runs    int              `json:"runs,omitempty"` // that the line stands for, if there are several: see [Shorten]
 
-	// Checkout is that of a user's server.
+	// Checkout is the state of the repository in which a user's own server was tested.
 	Checkout harness.Checkout `json:"checkout,omitzero"`
 	// LeftOut says which operations of the workload the run did not use.
 	LeftOut string `json:"left_out,omitempty"`
