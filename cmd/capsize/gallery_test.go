@@ -113,15 +113,24 @@ func TestGallery(t *testing.T) {
 			if !strings.Contains(capsizetest.ReadFile(t, page), kept.Target) {
 				t.Errorf("the regenerated report does not name the target %s", kept.Target)
 			}
-			if now.Verdict != kept.Verdict || len(now.Findings) != len(kept.Findings) {
-				t.Errorf("judged again: %s, %d anomalies; kept: %s, %d", now.Verdict, len(now.Findings), kept.Verdict,
-					len(kept.Findings))
+			if got, want := verdictOf(now), verdictOf(kept); got != want {
+				t.Errorf("the verdict has changed\nnow:      %s\nrecorded: %s", got, want)
 			}
 			if shown := e.shown(now); shown != (e.shows != "") {
 				t.Errorf("it is to show %q: %s", e.shows, strings.Join(capsizetest.Anomalies(now), ", "))
 			}
 		})
 	}
+}
+
+// verdictOf returns the parts of the results that a new version of capsize must not change.
+func verdictOf(res harness.Results) string {
+	text := fmt.Sprintf("%s, exit code %d", res.Verdict, report.OutcomeOf(res).Exit)
+	for _, f := range res.Findings {
+		text += fmt.Sprintf("; %d × %s (breaks %s, promised: %t, required: %t, excluded: %t)",
+			f.Count, f.Name, f.Guarantee, f.Promised, f.Required, f.Excluded != nil)
+	}
+	return text
 }
 
 // shown reports whether a run has an anomaly of the kind. If there must be none, it reports whether it has any.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -14,6 +15,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/messages"
+	"github.com/capsize-dev/capsize/internal/why"
 )
 
 // stored returns the files or folders of earlier versions that match a pattern.
@@ -115,6 +118,9 @@ func withInstalledPrograms(t *testing.T, p plans.Plan) plans.Plan {
 			command[0] = self
 		}
 	}
+	for _, role := range p.Roles {
+		withInstalledPrograms(t, role.Plan)
+	}
 	return p
 }
 
@@ -148,6 +154,34 @@ func TestStoredRunsAreListed(t *testing.T) {
 			if line := fmt.Sprintf("%s %s: %s,", commitOf(t, folder), r.ID, r.Verdict); !strings.Contains(string(list), line) {
 				t.Errorf("ls says %s (%s), unlike runs.txt", line, r.Reason)
 			}
+		}
+	}
+}
+
+// TestStoredExplanations reads what capsize why stored, with every field.
+func TestStoredExplanations(t *testing.T) {
+	for _, path := range stored(t, "runs", "*", store.WhyFile) {
+		folder := store.Folder{Dir: filepath.Dir(path)}
+		if explanation, err := why.Read(folder); err != nil || explanation.Violation.Finding.Name == "" {
+			t.Errorf("%s: read %+v, %v", path, explanation, err)
+		}
+		decodesWhole[why.Explanation](t, path)
+		decodesWhole[messages.Message](t, folder.Path(store.MessagesFile))
+	}
+}
+
+// decodesWhole fails unless a file is a sequence of JSON values whose keys are all fields of T.
+func decodesWhole[T any](t *testing.T, path string) {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil || len(text) == 0 {
+		t.Fatalf("%s is missing or empty (%v)", path, err)
+	}
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.DisallowUnknownFields()
+	for decoder.More() {
+		if err := decoder.Decode(new(T)); err != nil {
+			t.Fatalf("%s: %v", path, err)
 		}
 	}
 }

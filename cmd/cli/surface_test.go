@@ -21,6 +21,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/messages"
+	"github.com/capsize-dev/capsize/internal/why"
 )
 
 // TestWhatIsReleasedIsStillThere compares what people type, and what their programs read, with the list of the release.
@@ -35,6 +37,8 @@ func TestWhatIsReleasedIsStillThere(t *testing.T) {
 		keysOf("results.json "+harness.ResultsSchema, reflect.TypeFor[harness.Results]()),
 		keysOf("faults.jsonl", reflect.TypeFor[history.Strike]()),
 		keysOf("events.jsonl", reflect.TypeFor[harness.Event]()),
+		keysOf("why.json "+why.Schema, reflect.TypeFor[why.Explanation]()),
+		keysOf("messages.jsonl", reflect.TypeFor[messages.Message]()),
 		keysOf("nightly.json", reflect.TypeFor[nights.Night]()),
 		keysOf("history of nights", reflect.TypeFor[nights.Run]()))
 	added := keeps(t, "surface.txt", lines)

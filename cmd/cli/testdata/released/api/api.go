@@ -13,6 +13,7 @@ import (
 	checkers_lease "github.com/capsize-dev/capsize/checkers/lease"
 	checkers_linear "github.com/capsize-dev/capsize/checkers/linear"
 	checkers_linearizable "github.com/capsize-dev/capsize/checkers/linearizable"
+	checkers_logs "github.com/capsize-dev/capsize/checkers/logs"
 	cmd_cli "github.com/capsize-dev/capsize/cmd/cli"
 	harness "github.com/capsize-dev/capsize/harness"
 	harness_advice "github.com/capsize-dev/capsize/harness/advice"
@@ -87,6 +88,7 @@ func _(v harness_history.Builder) {
 	var _ func(format string, args ...any) = v.Note
 }
 
+var _ harness_history.Retention = harness_history.DiscardsRecords
 var _ func(v any) (list []any, isList bool) = harness_history.Elements
 var _ error = harness_history.ErrEmpty
 var _ harness_history.Type = harness_history.Fail
@@ -122,11 +124,15 @@ var _ harness_history.StrikeState = harness_history.Healed
 
 func _(v harness_history.History) {
 	_ = harness_history.History{
-		Pairs:   *new([]harness_history.Pair),
-		Strikes: *new([]harness_history.Strike),
-		Lines:   *new(int),
-		Notes:   *new([]string),
-		Unclear: *new(string),
+		Pairs:     *new([]harness_history.Pair),
+		Strikes:   *new([]harness_history.Strike),
+		Lines:     *new(int),
+		Notes:     *new([]string),
+		Unclear:   *new(string),
+		Order:     *new(harness_history.Order),
+		Untimed:   *new(bool),
+		Initial:   *new(int),
+		Retention: *new(harness_history.Retention),
 	}
 	var _ func(first []harness_history.Pair) harness_history.History = v.After
 	var _ func() map[string][]harness_history.Pair = v.ByKey
@@ -134,6 +140,7 @@ func _(v harness_history.History) {
 	var _ func(index int) *harness_history.Pair = v.Find
 	var _ func() []string = v.Keys
 	var _ func() string = v.Misread
+	var _ func(process int) (relaxed harness_history.History, original map[int]int) = v.Relaxed
 }
 
 var _ func(v any) any = harness_history.Identity
@@ -141,6 +148,7 @@ var _ harness_history.Type = harness_history.Info
 var _ harness_history.StrikeState = harness_history.Injected
 var _ harness_history.Type = harness_history.Invoke
 var _ func(v any) bool = harness_history.IsList
+var _ harness_history.Retention = harness_history.KeepsRecords
 var _ int = harness_history.MaxDepth
 var _ int = harness_history.MaxLine
 
@@ -179,6 +187,8 @@ func _(v harness_history.Op) {
 	}
 	var _ func() bool = v.Answered
 }
+func _(v harness_history.Order) {
+}
 func _(v harness_history.Pair) {
 	_ = harness_history.Pair{
 		Index:           *new(int),
@@ -206,6 +216,7 @@ func _(v harness_history.Pair) {
 	var _ func() bool = v.OnlyReads
 	var _ func(q harness_history.Pair) bool = v.Precedes
 	var _ func() bool = v.Returned
+	var _ func() bool = v.Timed
 }
 func _(v harness_history.ParseError) {
 	_ = harness_history.ParseError{
@@ -221,6 +232,7 @@ func _(v harness_history.ParseError) {
 
 var _ func(line []byte) (harness_history.Op, error) = harness_history.ParseJSON
 var _ harness_history.StrikeState = harness_history.Planned
+var _ harness_history.Order = harness_history.ProcessOrder
 var _ func(r io.Reader, name string, opts harness_history.ReadOptions) (harness_history.History, string, error) = harness_history.Read
 var _ func(path string, opts harness_history.ReadOptions) (harness_history.History, string, error) = harness_history.ReadFile
 var _ func(r io.Reader, name string) (harness_history.History, error) = harness_history.ReadJSONL
@@ -233,12 +245,16 @@ func _(v harness_history.ReadOptions) {
 		Format:      *new(string),
 		Independent: *new(bool),
 		Literal:     *new(bool),
+		ExactTypes:  *new(bool),
+		NoGuess:     *new(bool),
+		NoKeys:      *new(bool),
 	}
 }
 
 var _ func(text []byte, name string) ([]harness_history.Strike, error) = harness_history.ReadStrikes
 var _ func(path string) ([]harness_history.Strike, error) = harness_history.ReadStrikesFile
 var _ func(r io.Reader, name string) ([]byte, error) = harness_history.ReadText
+var _ harness_history.Order = harness_history.RealTime
 
 func _(v harness_history.Recorder) {
 	_ = harness_history.Recorder{}
@@ -246,10 +262,14 @@ func _(v harness_history.Recorder) {
 	var _ func(op harness_history.Op) (index int, at time.Duration) = v.Complete
 	var _ func() error = v.Err
 	var _ func() <-chan struct{} = v.Failed
+	var _ func() error = v.Flush
 	var _ func(op harness_history.Op) (index int, at time.Duration) = v.Invoke
 	var _ func() int = v.Lines
 }
+func _(v harness_history.Retention) {
+}
 
+var _ harness_history.Retention = harness_history.RetentionUnknown
 var _ harness_history.StrikeState = harness_history.Skipped
 
 func _(v harness_history.Strike) {
@@ -276,6 +296,9 @@ func _(v harness_history.Strike) {
 		TookEffect: *new(bool),
 		Evidence:   *new(string),
 		Error:      *new(string),
+		Discards:   *new(bool),
+		Sites:      *new(map[string]int),
+		Damaged:    *new([]string),
 	}
 	var _ func() bool = v.CutShort
 	var _ func(from time.Duration, to time.Duration) bool = v.Overlaps
@@ -286,6 +309,7 @@ func _(v harness_history.StrikeState) {
 }
 
 var _ func(r io.Reader) io.Reader = harness_history.Text
+var _ harness_history.Order = harness_history.TiedTimes
 var _ func(v any) (first any, second any, ok bool) = harness_history.Two
 
 func _(v harness_history.Type) {
@@ -322,6 +346,7 @@ var _ string = harness_store.HistoryFile
 var _ string = harness_store.Latest
 var _ string = harness_store.LatestFailed
 var _ func(out string) ([]harness_store.Folder, error) = harness_store.List
+var _ string = harness_store.MessagesFile
 var _ string = harness_store.NodesDir
 var _ func(path string, write func(io.Writer) error) error = harness_store.Replace
 var _ string = harness_store.ReportFile
@@ -331,23 +356,52 @@ var _ string = harness_store.ResultsFile
 var _ string = harness_store.RunFile
 var _ func(id string) (time.Time, error) = harness_store.Started
 var _ func(file string, dir string) (harness_store.Folder, error) = harness_store.Unpack
+var _ string = harness_store.WhyFile
 
 func _(v harness.About) {
 	_ = harness.About{
-		Summary:     *new(string),
-		Promises:    *new([]harness.Guarantee),
-		Source:      *new(string),
-		Client:      *new(harness.Client),
-		Command:     *new(string),
-		Bug:         *new(string),
-		Runtimes:    *new([]string),
-		Settings:    *new([]harness.Setting),
-		Recommended: *new(harness.Recommendation),
-		Failover:    *new(time.Duration),
+		Summary:        *new(string),
+		Promises:       *new([]harness.Guarantee),
+		Source:         *new(string),
+		Exclusions:     *new([]harness.Exclusion),
+		ManualRecovery: *new(string),
+		Documented:     *new(map[string]string),
+		Client:         *new(harness.Client),
+		Operations:     *new([]string),
+		NoContract:     *new(bool),
+		NoRetention:    *new(bool),
+		Prototype:      *new(func(runtime string) harness.Prototype),
+		LabelMessages:  *new(func() harness.MessageLabeler),
+		Quorum:         *new(bool),
+		AdminCommands:  *new([]string),
+		NeedsPeers:     *new([]string),
+		Upgrades:       *new([]harness.Upgrade),
+		Roles:          *new(harness.Roles),
+		Command:        *new(string),
+		Bug:            *new(string),
+		Runtimes:       *new([]string),
+		Settings:       *new([]harness.Setting),
+		Recommended:    *new(harness.Recommendation),
+		Failover:       *new(time.Duration),
+		Startup:        *new(time.Duration),
+		Overrides:      *new([]harness.Override),
 	}
 }
 
 var _ func(t harness.Target) harness.About = harness.AboutOf
+
+func _(v harness.Administrable) {
+	var _ harness.Administrable = *new(interface {
+		AdminCommands() []string
+		Administer(ctx context.Context, command string) (did string, err error)
+		Discards(command string) bool
+	})
+	var _ func() []string = v.AdminCommands
+	var _ func(ctx context.Context, command string) (did string, err error) = v.Administer
+	var _ func(command string) bool = v.Discards
+}
+
+var _ func(ctx context.Context, wait func() error) error = harness.AllowOtherFaults
 var _ harness.Validity = harness.Allowed
 
 func _(v harness.Anomaly) {
@@ -357,6 +411,7 @@ func _(v harness.Anomaly) {
 		Also:        *new([]harness.Guarantee),
 		Key:         *new(string),
 		Explanation: *new(string),
+		Focus:       *new(harness.Focus),
 		Witness:     *new([]harness_history.Pair),
 		Impossible:  *new(int),
 		Count:       *new(int),
@@ -382,7 +437,14 @@ func _(v harness.Ask) {
 
 var _ func(t time.Duration) string = harness.At
 var _ func(n int, do func(i int) error) error = harness.AtOnce
+var _ func(ctx context.Context, w harness.Workload, nodes []harness.Node, timeout time.Duration) (harness.Node, error) = harness.AwaitWritable
 
+func _(v harness.Breakpointer) {
+	var _ harness.Breakpointer = *new(interface {
+		RunTo(ctx context.Context, at harness.Sites) string
+	})
+	var _ func(ctx context.Context, at harness.Sites) string = v.RunTo
+}
 func _(v harness.Budget) {
 	_ = harness.Budget{
 		Time:   *new(time.Duration),
@@ -391,17 +453,32 @@ func _(v harness.Budget) {
 }
 
 var _ func(ctx context.Context) harness.Budget = harness.BudgetOf
+var _ func(ctx context.Context, test harness.Test) (harness.Servers, error) = harness.Build
 
+func _(v harness.Builder) {
+	var _ harness.Builder = *new(interface {
+		Build(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error)
+	})
+	var _ func(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) = v.Build
+}
 func _(v harness.Call) {
 	_ = harness.Call{
 		F:     *new(string),
 		Key:   *new(string),
 		Value: *new(any),
+		Pause: *new(time.Duration),
 	}
 }
 
+var _ string = harness.CallFailed
+var _ string = harness.CallMalformed
+var _ string = harness.CallMismatch
+var _ string = harness.CallSucceeded
+var _ string = harness.CallUnknown
+var _ string = harness.CallUnsupported
 var _ func(g harness.Guarantee) string = harness.CannotCheck
 var _ harness.Guarantee = harness.Causal
+var _ func(c harness.Checker) harness.Checker = harness.Causality
 
 func _(v harness.Check) {
 	_ = harness.Check{
@@ -409,6 +486,7 @@ func _(v harness.Check) {
 		Verdict:    *new(harness.Validity),
 		Guarantee:  *new(harness.Guarantee),
 		Weaker:     *new(map[harness.Guarantee]harness.Validity),
+		WhyUnknown: *new(map[harness.Guarantee]string),
 		Reason:     *new(string),
 		Ops:        *new(int),
 		Keys:       *new(int),
@@ -426,6 +504,7 @@ func _(v harness.CheckOptions) {
 		Progress:    *new(func(done int, total int)),
 		Found:       *new(func()),
 		VerdictOnly: *new(bool),
+		SkipPower:   *new(bool),
 		Engine:      *new(string),
 		EveryKey:    *new(bool),
 		Overdraft:   *new(bool),
@@ -448,10 +527,36 @@ func _(v harness.Checker) {
 
 var _ func(name string, g harness.Guarantee, check func(context.Context, harness_history.History) (harness.Verdict, error)) harness.Checker = harness.CheckerFunc
 
+func _(v harness.Checkout) {
+	_ = harness.Checkout{
+		Commit:   *new(string),
+		Subject:  *new(string),
+		Modified: *new(bool),
+		Dir:      *new(string),
+		Built:    *new(bool),
+	}
+}
+func _(v harness.Clause) {
+	_ = harness.Clause{
+		Rule:      *new(string),
+		Call:      *new(harness.Call),
+		Tests:     *new(string),
+		Second:    *new(bool),
+		Want:      *new([]string),
+		Tolerated: *new([]string),
+		Breach:    *new(string),
+		Value:     *new(func() any),
+		Outcome:   *new(func(result any) string),
+	}
+	var _ func() string = v.Operation
+}
 func _(v harness.Client) {
 	var _ harness.Client = *new(interface{ Close() error })
 	var _ func() error = v.Close
 }
+
+var _ harness.EventKind = harness.ClientFailed
+
 func _(v harness.ClientNetwork) {
 	var _ harness.ClientNetwork = *new(interface {
 		ClientTraffic(ctx context.Context) (map[string]harness.Traffic, error)
@@ -486,6 +591,12 @@ func _(v harness.Cluster) {
 	var _ func() []harness.Node = v.Nodes
 	var _ func(ctx context.Context) error = v.Stop
 }
+func _(v harness.Configurable) {
+	var _ harness.Configurable = *new(interface {
+		WithOptions(harness.Options) (harness.Target, error)
+	})
+	var _ func(harness.Options) (harness.Target, error) = v.WithOptions
+}
 
 var _ string = harness.ContainerRuntime
 var _ func(c harness.Checker) harness.Checker = harness.Convergence
@@ -497,6 +608,13 @@ func _(v harness.CoverageRule) {
 		Rule:   *new(string),
 		Met:    *new(bool),
 		Detail: *new(string),
+	}
+}
+func _(v harness.Damage) {
+	_ = harness.Damage{
+		Truncate: *new(bool),
+		Pattern:  *new(string),
+		Seed:     *new(uint64),
 	}
 }
 
@@ -511,8 +629,19 @@ func _(v harness.Describer) {
 	var _ func() harness.About = v.About
 }
 
+var _ harness.Guarantee = harness.DetectsDamage
 var _ func(word string, names []string) string = harness.DidYouMean
 
+func _(v harness.DiskDamager) {
+	var _ harness.DiskDamager = *new(interface {
+		CanDamage() error
+		DamageDisk(ctx context.Context, d harness.Damage) (did string, err error)
+		Damaged() bool
+	})
+	var _ func() error = v.CanDamage
+	var _ func(ctx context.Context, d harness.Damage) (did string, err error) = v.DamageDisk
+	var _ func() bool = v.Damaged
+}
 func _(v harness.DiskFiller) {
 	var _ harness.DiskFiller = *new(interface {
 		DiskSpace(ctx context.Context) (free int64, err error)
@@ -531,6 +660,9 @@ func _(v harness.DiskForgetter) {
 	var _ func() error = v.CanForget
 	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
 }
+
+var _ harness.EventKind = harness.DiskFull
+
 func _(v harness.DiskHanger) {
 	var _ harness.DiskHanger = *new(interface {
 		CanHangDisk() error
@@ -564,6 +696,7 @@ func _(v harness.Divisible) {
 var _ func(rng *math_rand_v2.Rand, settings []harness.Setting, all bool) harness.Tuning = harness.DrawTuning
 var _ string = harness.Duplicate
 var _ harness.Guarantee = harness.Durable
+var _ string = harness.EnoughDiskSpace
 
 func _(v harness.Env) {
 	_ = harness.Env{
@@ -572,12 +705,16 @@ func _(v harness.Env) {
 		NodeDir:     *new(func(node string) (string, error)),
 		Log:         *new(*log_slog.Logger),
 		Seed:        *new(uint64),
+		Workload:    *new(harness.Workload),
+		Regions:     *new(harness.Regions),
 		Runtime:     *new(string),
 		Image:       *new(string),
 		Tuning:      *new(harness.Tuning),
+		Servers:     *new(harness.Servers),
 		Variables:   *new([]string),
 		DiskLimit:   *new(int64),
 		DisksForget: *new(bool),
+		DisksHang:   *new(bool),
 		ClocksShift: *new(bool),
 		Progress:    *new(func(string)),
 		Event:       *new(func(harness.Event)),
@@ -588,23 +725,35 @@ func _(v harness.Env) {
 var _ func(variables []string) ([]string, error) = harness.Environ
 var _ error = harness.ErrAborted
 var _ error = harness.ErrConditionFailed
+var _ error = harness.ErrMalformed
 var _ error = harness.ErrNoCandidate
 var _ error = harness.ErrNotApplied
+var _ error = harness.ErrNothingLeft
 var _ error = harness.ErrOtherResults
 var _ error = harness.ErrRefused
+var _ error = harness.ErrUnsupported
 var _ harness.Validity = harness.Error
+var _ harness.ErrorKind = harness.ErrorDiskFull
+
+func _(v harness.ErrorKind) {
+}
+
+var _ func(err error) harness.ErrorKind = harness.ErrorKindOf
+var _ harness.ErrorKind = harness.ErrorRefused
+var _ harness.ErrorKind = harness.ErrorWithLog
 
 func _(v harness.Event) {
 	_ = harness.Event{
-		At:    *new(time.Duration),
-		Kind:  *new(harness.EventKind),
-		Node:  *new(string),
-		Term:  *new(uint64),
-		Text:  *new(string),
-		Log:   *new(string),
-		For:   *new(time.Duration),
-		Index: *new(uint64),
-		Hash:  *new(string),
+		At:           *new(time.Duration),
+		Kind:         *new(harness.EventKind),
+		Node:         *new(string),
+		Term:         *new(uint64),
+		Text:         *new(string),
+		Log:          *new(string),
+		For:          *new(time.Duration),
+		Index:        *new(uint64),
+		Hash:         *new(string),
+		OtherLeaders: *new(string),
 	}
 }
 func _(v harness.EventKind) {
@@ -616,9 +765,36 @@ func _(v harness.Evidence) {
 		Text:       *new(string),
 	}
 }
+func _(v harness.Examiner) {
+	_ = harness.Examiner{}
+	var _ func() = v.Close
+	var _ func(ctx context.Context, c harness.Clause) harness.Response = v.Try
+}
 
 var _ func(log string) string = harness.Excerpt
+
+func _(v harness.Exclusion) {
+	_ = harness.Exclusion{
+		Fault:  *new(string),
+		Window: *new(time.Duration),
+		Source: *new(string),
+	}
+	var _ func(fault string) bool = v.Covers
+	var _ func() string = v.String
+}
+
 var _ harness.Guarantee = harness.Exclusive
+
+func _(v harness.Executable) {
+	_ = harness.Executable{
+		Path:      *new(string),
+		SHA256:    *new(string),
+		GoVersion: *new(string),
+		Source:    *new(string),
+		Revision:  *new(string),
+	}
+}
+
 var _ harness.Guarantee = harness.Expires
 
 func _(v harness.Fault) {
@@ -647,6 +823,7 @@ func _(v harness.FaultResult) {
 		Evidence:       *new(string),
 		OpsOverlapping: *new(int),
 		Error:          *new(string),
+		Sites:          *new(map[string]int),
 		NoAnswer:       *new(harness.Sides),
 		NoAnswerReads:  *new(harness.Sides),
 		NoAnswerWrites: *new(harness.Sides),
@@ -670,6 +847,7 @@ func _(v harness.Finding) {
 		Also:        *new([]harness.Guarantee),
 		Promised:    *new(bool),
 		Required:    *new(bool),
+		Excluded:    *new(*harness.Exclusion),
 		Summary:     *new(string),
 		Count:       *new(int),
 		AtLeast:     *new(bool),
@@ -680,6 +858,7 @@ func _(v harness.Finding) {
 		Check:       *new(string),
 		Key:         *new(string),
 		Explanation: *new(string),
+		Focus:       *new(harness.Focus),
 		Impossible:  *new(int),
 		Ops:         *new([]harness.OpResult),
 		Faults:      *new([]int),
@@ -690,7 +869,18 @@ func _(v harness.Finding) {
 	var _ func(p harness.Proof, h harness_history.History, events []harness.Event) harness.Finding = v.WithExample
 }
 
+var _ func(ctx context.Context, w harness.Workload, nodes []harness.Node, timeout time.Duration) (harness.Node, error) = harness.FirstWritable
+
+func _(v harness.Focus) {
+	_ = harness.Focus{
+		Missed:   *new(*int),
+		Elements: *new([]any),
+		Did:      *new(map[int]string),
+	}
+}
+
 var _ harness.Planted = harness.Found
+var _ harness.Guarantee = harness.Gapless
 
 func _(v harness.Generator) {
 	var _ harness.Generator = *new(interface {
@@ -709,6 +899,7 @@ func _(v harness.Guarantee) {
 var _ func() []harness.Guarantee = harness.Guarantees
 var _ func(d time.Duration) string = harness.HowLong
 var _ harness.Planted = harness.Impossible
+var _ harness.Guarantee = harness.InOrder
 
 func _(v harness.Injection) {
 	_ = harness.Injection{
@@ -717,6 +908,9 @@ func _(v harness.Injection) {
 		OneWay:            *new([][2]string),
 		Detail:            *new(string),
 		MayEnd:            *new(bool),
+		Damaged:           *new([]string),
+		Discards:          *new(bool),
+		Sites:             *new(func() map[string]int),
 		Heal:              *new(func(ctx context.Context) error),
 		Evidence:          *new(func(ctx context.Context) (harness.Evidence, error)),
 		EvidenceAfterHeal: *new(func(ctx context.Context) (harness.Evidence, error)),
@@ -741,6 +935,12 @@ func _(v harness.Killer) {
 	})
 	var _ func(ctx context.Context) error = v.Kill
 	var _ func(ctx context.Context) error = v.Restart
+}
+func _(v harness.LagChecker) {
+	var _ harness.LagChecker = *new(interface {
+		Lags(harness_history.History) bool
+	})
+	var _ func(harness_history.History) bool = v.Lags
 }
 func _(v harness.Latency) {
 	_ = harness.Latency{
@@ -775,10 +975,12 @@ func _(v harness.Load) {
 		Nodes:     *new([]string),
 		Workers:   *new(int),
 		EveryNode: *new(bool),
+		Without:   *new([]string),
 	}
 }
 
 var _ string = harness.LocalRuntime
+var _ harness.EventKind = harness.LogUnread
 
 func _(v harness.Logs) {
 	var _ harness.Logs = *new(interface {
@@ -789,6 +991,7 @@ func _(v harness.Logs) {
 
 var _ string = harness.LostWrite
 var _ int = harness.MaxProofs
+var _ int = harness.MaxSites
 
 func _(v harness.Members) {
 	var _ harness.Members = *new(interface {
@@ -799,6 +1002,17 @@ func _(v harness.Members) {
 	var _ func(ctx context.Context, node string) error = v.AddMember
 	var _ func(ctx context.Context) ([]string, error) = v.Members
 	var _ func(ctx context.Context, node string) error = v.RemoveMember
+}
+func _(v harness.MessageLabel) {
+	_ = harness.MessageLabel{
+		Kind:       *new(string),
+		Term:       *new(uint64),
+		Detail:     *new(string),
+		FromLeader: *new(bool),
+		Plumbing:   *new(bool),
+	}
+}
+func _(v harness.MessageLabeler) {
 }
 
 var _ harness.Planted = harness.Missed
@@ -811,6 +1025,11 @@ func _(v harness.Moment) {
 		What:  *new(string),
 	}
 	var _ func() string = v.String
+}
+func _(v harness.Monitor) {
+	_ = harness.Monitor{}
+	var _ func() = v.Close
+	var _ func(ctx context.Context) (bool, error) = v.Violated
 }
 
 var _ harness.Guarantee = harness.MonotonicReads
@@ -846,6 +1065,8 @@ func _(v harness.Network) {
 	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 }
 
+var _ func(test harness.Test, node harness.Node) *harness.Examiner = harness.NewExaminer
+var _ func(test harness.Test, folder harness_store.Folder) *harness.Monitor = harness.NewMonitor
 var _ func(ctx context.Context) string = harness.NextLeader
 var _ harness.Answer = harness.NoAnswer
 var _ func(what string, word string, known []string) error = harness.NoSuch
@@ -866,6 +1087,7 @@ var _ harness.EventKind = harness.NodeLeads
 var _ harness.EventKind = harness.NodeLogged
 var _ harness.EventKind = harness.NodeRemoved
 var _ harness.EventKind = harness.NodeStarted
+var _ harness.EventKind = harness.NodeStarting
 
 func _(v harness.NodeStatus) {
 	_ = harness.NodeStatus{
@@ -877,12 +1099,44 @@ func _(v harness.NodeStatus) {
 }
 
 var _ harness.EventKind = harness.NodeStopped
+
+func _(v harness.NodeUpgrade) {
+	_ = harness.NodeUpgrade{
+		Node: *new(string),
+		From: *new(string),
+		To:   *new(string),
+		AtMS: *new(*float64),
+	}
+}
+
+var _ harness.EventKind = harness.NodeUpgraded
 var _ func(err error) error = harness.NotApplied
 var _ harness.Planted = harness.NotPlanted
 var _ harness.Guarantee = harness.Nothing
 var _ harness.EventKind = harness.Noticed
 var _ func(n int) string = harness.Number
+
+func _(v harness.Observer) {
+	var _ harness.Observer = *new(interface {
+		Observe(worker int, call harness.Call, completion harness_history.Op)
+	})
+	var _ func(worker int, call harness.Call, completion harness_history.Op) = v.Observe
+}
+func _(v harness.Omission) {
+	_ = harness.Omission{
+		F:        *new(string),
+		Summary:  *new(string),
+		Reason:   *new(string),
+		Request:  *new(string),
+		Response: *new(string),
+	}
+}
+func _(v harness.Omissions) {
+	var _ func() string = v.String
+}
+
 var _ harness.Guarantee = harness.OneLeader
+var _ harness.Guarantee = harness.OneOrder
 
 func _(v harness.OpCounts) {
 	_ = harness.OpCounts{
@@ -916,8 +1170,32 @@ func _(v harness.OpResult) {
 
 var _ func(p harness_history.Pair) harness.OpResult = harness.OpResultOf
 var _ func(folder harness_store.Folder) (harness.Recorded, error) = harness.Open
+
+func _(v harness.Options) {
+	var _ func(name string) string = v.After
+	var _ func() []string = v.Names
+	var _ func(own []harness.Override) []harness.Override = v.Overrides
+	var _ func() []string = v.Pairs
+}
+
+var _ func(fullName string) harness.Options = harness.OptionsIn
+var _ harness.Guarantee = harness.OrderedLog
+var _ func(ctx context.Context) bool = harness.Overlaps
+
+func _(v harness.Override) {
+	_ = harness.Override{
+		Name:    *new(string),
+		Value:   *new(string),
+		Default: *new(string),
+		Timeout: *new(bool),
+	}
+	var _ func() string = v.String
+}
+
 var _ func(text string) (harness.Trigger, error) = harness.ParseMoment
 var _ func(text string) (_ harness.Needs, _ error) = harness.ParseNeeds
+var _ func(pairs []string) (harness.Options, error) = harness.ParseOptions
+var _ func(text string) (harness.Regions, error) = harness.ParseRegions
 var _ func(text string) (harness.Trigger, error) = harness.ParseTrigger
 var _ func(text string) (_ harness.Tuning, _ error) = harness.ParseTuning
 var _ harness.RunState = harness.Paused
@@ -936,6 +1214,7 @@ var _ func(share float64) string = harness.Percent
 func _(v harness.Phase) {
 }
 
+var _ harness.Phase = harness.PhaseBuild
 var _ harness.Phase = harness.PhaseCheck
 var _ harness.Phase = harness.PhaseDone
 var _ harness.Phase = harness.PhaseFinal
@@ -945,6 +1224,14 @@ var _ harness.Phase = harness.PhaseReport
 var _ harness.Phase = harness.PhaseStart
 var _ harness.Phase = harness.PhaseStop
 
+func _(v harness.Phrase) {
+	_ = harness.Phrase{
+		Text:    *new(string),
+		IfEmpty: *new(string),
+		IfFalse: *new(string),
+		IfValue: *new(string),
+	}
+}
 func _(v harness.Places) {
 	var _ func(r harness.Results) = v.Add
 	var _ func(runs int) string = v.Text
@@ -995,6 +1282,7 @@ func _(v harness.ProcessState) {
 		PID:      *new(int),
 		How:      *new(string),
 		ByItself: *new(bool),
+		Forced:   *new(bool),
 	}
 }
 
@@ -1006,6 +1294,13 @@ func _(v harness.Proof) {
 		Ops:         *new([]int),
 		Key:         *new(string),
 		Explanation: *new(string),
+		Focus:       *new(harness.Focus),
+	}
+}
+func _(v harness.Prototype) {
+	_ = harness.Prototype{
+		Cluster: *new(harness.Cluster),
+		Node:    *new(harness.Node),
 	}
 }
 
@@ -1013,7 +1308,9 @@ var _ harness.EventKind = harness.Reached
 var _ harness.Guarantee = harness.ReadAtomic
 var _ harness.Guarantee = harness.ReadCommitted
 var _ func(folder harness_store.Folder) (harness.Results, error) = harness.ReadResults
+var _ harness.Guarantee = harness.ReadUncommitted
 var _ harness.Guarantee = harness.ReadYourWrites
+var _ string = harness.ReadsSawWrites
 
 func _(v harness.Recommendation) {
 	_ = harness.Recommendation{
@@ -1065,6 +1362,24 @@ func _(v harness.Refuser) {
 	var _ func(ctx context.Context, links []harness.Link) error = v.Refuse
 	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 }
+func _(v harness.RegionResult) {
+	_ = harness.RegionResult{
+		Name:   *new(string),
+		Nodes:  *new([]string),
+		Leader: *new(bool),
+		Reads:  *new(harness.Latency),
+		Writes: *new(harness.Latency),
+	}
+}
+func _(v harness.Regions) {
+	_ = harness.Regions{
+		Sizes:     *new([]int),
+		RoundTrip: *new(time.Duration),
+	}
+	var _ func() time.Duration = v.Allowance
+	var _ func() int = v.Nodes
+	var _ func() string = v.String
+}
 
 var _ string = harness.Reordered
 var _ harness.Guarantee = harness.RepeatableRead
@@ -1085,6 +1400,26 @@ func _(v harness.ResourceLimiter) {
 	var _ func(ctx context.Context) error = v.Release
 	var _ func(ctx context.Context, s harness.Squeeze) error = v.Squeeze
 }
+func _(v harness.Response) {
+	_ = harness.Response{
+		Outcome: *new(string),
+		Request: *new(string),
+		Text:    *new(string),
+	}
+	var _ func(outcomes []string) bool = v.In
+}
+func _(v harness.ResponseCutter) {
+	var _ harness.ResponseCutter = *new(interface {
+		CutResponses(ctx context.Context, nodes []string) error
+		MendResponses(ctx context.Context, nodes []string) error
+		harness.ClientNetwork
+	})
+	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
+	var _ func(ctx context.Context, nodes []string) error = v.CutClients
+	var _ func(ctx context.Context, nodes []string) error = v.CutResponses
+	var _ func(ctx context.Context, nodes []string) error = v.MendClients
+	var _ func(ctx context.Context, nodes []string) error = v.MendResponses
+}
 func _(v harness.Result) {
 	_ = harness.Result{
 		Value:    *new(any),
@@ -1093,44 +1428,58 @@ func _(v harness.Result) {
 }
 func _(v harness.Results) {
 	_ = harness.Results{
-		Schema:      *new(string),
-		Run:         *new(string),
-		Target:      *new(string),
-		Workload:    *new(string),
-		Seed:        *new(uint64),
-		Verdict:     *new(harness.Validity),
-		Reason:      *new(string),
-		Promises:    *new([]harness.Guarantee),
-		ByDefault:   *new(bool),
-		Require:     *new(harness.Needs),
-		Missed:      *new([]string),
-		Vacuous:     *new(bool),
-		Interrupted: *new(bool),
-		Unfinished:  *new(bool),
-		Error:       *new(string),
-		Bounded:     *new(string),
-		Observable:  *new(string),
-		Recoverable: *new(string),
-		Checks:      *new([]harness.Check),
-		Findings:    *new([]harness.Finding),
-		Ops:         *new(harness.OpCounts),
-		Kinds:       *new(map[string]harness.OpCounts),
-		NotMade:     *new(int),
-		Available:   *new(*float64),
-		Recovery:    *new(harness.Recovery),
-		Latency:     *new(harness.Latency),
-		Faults:      *new([]harness.FaultResult),
-		Coverage:    *new([]harness.CoverageRule),
-		Reached:     *new([]string),
-		Power:       *new(harness.Power),
-		Nodes:       *new([]string),
-		DurationMS:  *new(float64),
-		Notes:       *new([]string),
-		Repro:       *new(string),
-		Dir:         *new(string),
-		Recorded:    *new(*harness.Recorded),
+		Schema:        *new(string),
+		Run:           *new(string),
+		Target:        *new(string),
+		Options:       *new(harness.Options),
+		Workload:      *new(string),
+		Seed:          *new(uint64),
+		Verdict:       *new(harness.Validity),
+		Reason:        *new(string),
+		Inconclusive:  *new(string),
+		Promises:      *new([]harness.Guarantee),
+		Exclusions:    *new([]harness.Exclusion),
+		ByDefault:     *new(bool),
+		Require:       *new(harness.Needs),
+		Missed:        *new([]string),
+		LeftOut:       *new(harness.Omissions),
+		NeverInjected: *new([]string),
+		Vacuous:       *new(bool),
+		Interrupted:   *new(bool),
+		Unfinished:    *new(bool),
+		Error:         *new(string),
+		ErrorKind:     *new(harness.ErrorKind),
+		Bounded:       *new(string),
+		Observable:    *new(string),
+		Recoverable:   *new(string),
+		Checks:        *new([]harness.Check),
+		Findings:      *new([]harness.Finding),
+		Ops:           *new(harness.OpCounts),
+		Kinds:         *new(map[string]harness.OpCounts),
+		NotMade:       *new(int),
+		Available:     *new(*float64),
+		Recovery:      *new(harness.Recovery),
+		Latency:       *new(harness.Latency),
+		Faults:        *new([]harness.FaultResult),
+		Coverage:      *new([]harness.CoverageRule),
+		Reached:       *new([]string),
+		Power:         *new(harness.Power),
+		Nodes:         *new([]string),
+		DurationMS:    *new(float64),
+		Notes:         *new([]string),
+		Repro:         *new(string),
+		Dir:           *new(string),
+		Phrases:       *new(map[string]harness.Phrase),
+		Unsimulated:   *new([]harness.Event),
+		Unconfirmed:   *new([]harness.Finding),
+		Upgrades:      *new([]harness.NodeUpgrade),
+		Regions:       *new([]harness.RegionResult),
+		Recorded:      *new(*harness.Recorded),
 	}
+	var _ func(f harness.Finding) harness.Guarantee = v.BrokenPromise
 	var _ func(h harness_history.History, info harness.RunInfo) iter.Seq[harness.Span] = v.ClientTime
+	var _ func(g harness.Guarantee) bool = v.IsPromised
+	var _ func() bool = v.LacksPower
 	var _ func() map[string]harness.Validity = v.Met
 	var _ func(folder harness_store.Folder) error = v.Save
 	var _ func() map[int]bool = v.WrongOps
@@ -1138,43 +1487,91 @@ func _(v harness.Results) {
 
 var _ string = harness.ResultsSchema
 var _ harness.Answer = harness.RightAnswer
+
+func _(v harness.Role) {
+	_ = harness.Role{
+		Name:          *new(string),
+		Nodes:         *new([]string),
+		ServesClients: *new(bool),
+		HasLeader:     *new(bool),
+	}
+}
+func _(v harness.RoleMember) {
+	var _ harness.RoleMember = *new(interface{ Role() harness.Role })
+	var _ func() harness.Role = v.Role
+}
+func _(v harness.Roles) {
+	var _ func(nodes int) int = v.CountServing
+	var _ func(name string) (harness.Role, bool) = v.Named
+	var _ func() []string = v.Nodes
+	var _ func(node string) harness.Role = v.Of
+	var _ func(node string) bool = v.Serves
+	var _ func() string = v.String
+}
+
+var _ func(nodes []harness.Node) harness.Roles = harness.RolesOf
 var _ func(ctx context.Context, test harness.Test) (harness.Results, error) = harness.Run
 
 func _(v harness.RunInfo) {
 	_ = harness.RunInfo{
-		Schema:      *new(string),
-		ID:          *new(string),
-		Status:      *new(string),
-		Error:       *new(string),
-		Started:     *new(time.Time),
-		Origin:      *new(time.Time),
-		Argv:        *new([]string),
-		Repro:       *new(string),
-		Target:      *new(string),
-		Promises:    *new([]harness.Guarantee),
-		Require:     *new(harness.Needs),
-		Command:     *new(string),
-		Bug:         *new(string),
-		Runtime:     *new(string),
-		Env:         *new([]string),
-		Workload:    *new(string),
-		Nemesis:     *new(string),
-		Nodes:       *new([]string),
-		Concurrency: *new(int),
-		Rate:        *new(float64),
-		Keys:        *new(int),
-		TimeLimit:   *new(time.Duration),
-		OpTimeout:   *new(time.Duration),
-		Seed:        *new(uint64),
-		Tuning:      *new(harness.Tuning),
-		Kinds:       *new([]string),
-		LoadEnd:     *new(time.Duration),
-		FinalStart:  *new(time.Duration),
-		NotMade:     *new(int),
-		Recovered:   *new(bool),
-		Versions:    *new(map[string]string),
-		Host:        *new(map[string]string),
+		Schema:             *new(string),
+		ID:                 *new(string),
+		Status:             *new(string),
+		Error:              *new(string),
+		ErrorKind:          *new(harness.ErrorKind),
+		Started:            *new(time.Time),
+		Origin:             *new(time.Time),
+		Argv:               *new([]string),
+		Repro:              *new(string),
+		Target:             *new(string),
+		Promises:           *new([]harness.Guarantee),
+		Exclusions:         *new([]harness.Exclusion),
+		Require:            *new(harness.Needs),
+		Command:            *new(string),
+		Bug:                *new(string),
+		Runtime:            *new(string),
+		Env:                *new([]string),
+		Workload:           *new(string),
+		Nemesis:            *new(string),
+		Nodes:              *new([]string),
+		Roles:              *new(harness.Roles),
+		Concurrency:        *new(int),
+		Rate:               *new(float64),
+		Keys:               *new(int),
+		TimeLimit:          *new(time.Duration),
+		OpTimeout:          *new(time.Duration),
+		Seed:               *new(uint64),
+		Tuning:             *new(harness.Tuning),
+		Options:            *new(harness.Options),
+		Kinds:              *new([]string),
+		LoadEnd:            *new(time.Duration),
+		FinalStart:         *new(time.Duration),
+		NotMade:            *new(int),
+		Recovered:          *new(bool),
+		Versions:           *new(map[string]string),
+		Host:               *new(map[string]string),
+		LeftOut:            *new(harness.Omissions),
+		FinalRepeats:       *new(int),
+		FinalAdaptive:      *new(bool),
+		DamagedDown:        *new(time.Duration),
+		CatchingUp:         *new(bool),
+		UnverifiedRead:     *new(*harness.UnverifiedRead),
+		TuningDocs:         *new(map[string]string),
+		ManualRecovery:     *new(string),
+		Retention:          *new(bool),
+		Upgrades:           *new([]harness.Upgrade),
+		StoppedAtViolation: *new(bool),
+		GoTest:             *new(string),
+		Regions:            *new(harness.Regions),
+		RegionBytes:        *new(int64),
+		RegionBytesDelayed: *new(int64),
+		Overrides:          *new([]harness.Override),
+		Checkout:           *new(harness.Checkout),
 	}
+	var _ func() bool = v.FromGoTest
+	var _ func() harness.Servers = v.Servers
+	var _ func() []string = v.ServingNodes
+	var _ func(servers harness.Servers) = v.SetServers
 }
 
 var _ string = harness.RunSchema
@@ -1187,14 +1584,20 @@ var _ harness.Guarantee = harness.SameEntries
 var _ harness.Guarantee = harness.Sequential
 var _ harness.Guarantee = harness.Serializable
 
+func _(v harness.Servers) {
+	var _ func(next harness.Servers) harness.Servers = v.WithUpgrade
+}
 func _(v harness.Setting) {
 	_ = harness.Setting{
-		Name:   *new(string),
-		Doc:    *new(string),
-		Values: *new([]string),
+		Name:       *new(string),
+		Doc:        *new(string),
+		Values:     *new([]string),
+		Check:      *new(func(value string) error),
+		AnyRuntime: *new(bool),
 	}
 }
 
+var _ func(target harness.Target, runtime string) []harness.Setting = harness.SettingsIn
 var _ func(target harness.Target) []harness.Setting = harness.SettingsOf
 
 func _(v harness.Shaper) {
@@ -1209,6 +1612,9 @@ func _(v harness.Shaper) {
 	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Unshape
 }
+
+var _ func(ctx context.Context, cluster harness.Cluster) harness.Shaper = harness.ShaperOf
+
 func _(v harness.Shaping) {
 	_ = harness.Shaping{
 		Delay:  *new(time.Duration),
@@ -1222,6 +1628,13 @@ func _(v harness.Sides) {
 	_ = harness.Sides{
 		Hit:    *new(*float64),
 		Others: *new(*float64),
+	}
+}
+func _(v harness.Sites) {
+	_ = harness.Sites{
+		Names:    *new([]string),
+		Fraction: *new(float64),
+		Seed:     *new(uint64),
 	}
 }
 
@@ -1238,6 +1651,9 @@ func _(v harness.Span) {
 		Call:   *new(*harness_history.Pair),
 	}
 }
+
+var _ func(fullName string) (name string, pairs []string) = harness.SplitOptions
+
 func _[T any]() {
 	var _ func(all []T, most int) []T = harness.Spread[T]
 }
@@ -1250,6 +1666,23 @@ func _(v harness.Squeeze) {
 
 var _ string = harness.StaleRead
 var _ harness.EventKind = harness.Stalled
+
+func _(v harness.Staller) {
+	var _ harness.Staller = *new(interface {
+		Stall(at harness.Sites, longest time.Duration) harness.Stalling
+	})
+	var _ func(at harness.Sites, longest time.Duration) harness.Stalling = v.Stall
+}
+func _(v harness.Stalling) {
+	var _ harness.Stalling = *new(interface {
+		Counts() map[string]int
+		Stop()
+	})
+	var _ func() map[string]int = v.Counts
+	var _ func() = v.Stop
+}
+
+var _ string = harness.StateSettled
 
 func _(v harness.Status) {
 	_ = harness.Status{
@@ -1322,9 +1755,15 @@ func _(v harness.Test) {
 		FailFast:     *new(bool),
 		Require:      *new(harness.Needs),
 		Budget:       *new(harness.Budget),
+		Regions:      *new(harness.Regions),
+		Without:      *new([]string),
+		NoContract:   *new(bool),
+		Retention:    *new(bool),
+		Precreate:    *new(bool),
 		Runtime:      *new(string),
 		Image:        *new(string),
 		Tuning:       *new(harness.Tuning),
+		Servers:      *new(harness.Servers),
 		Env:          *new([]string),
 		Out:          *new(string),
 		Argv:         *new([]string),
@@ -1333,6 +1772,8 @@ func _(v harness.Test) {
 		Now:          *new(func() time.Time),
 		Log:          *new(*log_slog.Logger),
 		Watch:        *new(func(harness.Status)),
+		GoTest:       *new(string),
+		Checkout:     *new(harness.Checkout),
 		Preview:      *new(bool),
 	}
 }
@@ -1344,6 +1785,12 @@ func _(v harness.Traffic) {
 		Delayed: *new(int64),
 		Lost:    *new(int64),
 	}
+}
+func _(v harness.Transcriber) {
+	var _ harness.Transcriber = *new(interface {
+		LastExchange() (request string, response string)
+	})
+	var _ func() (request string, response string) = v.LastExchange
 }
 func _(v harness.Trigger) {
 	_ = harness.Trigger{
@@ -1360,6 +1807,42 @@ func _(v harness.Tuning) {
 
 var _ harness.Validity = harness.Unknown
 var _ harness.Planted = harness.Unseen
+var _ harness.EventKind = harness.Unsimulated
+
+func _(v harness.UnverifiedRead) {
+	_ = harness.UnverifiedRead{
+		F:        *new(string),
+		Request:  *new(string),
+		Response: *new(string),
+	}
+}
+func _(v harness.Upgradable) {
+	var _ harness.Upgradable = *new(interface {
+		WithUpgrade(version string) (harness.Target, error)
+	})
+	var _ func(version string) (harness.Target, error) = v.WithUpgrade
+}
+func _(v harness.Upgrade) {
+	_ = harness.Upgrade{
+		Role: *new(string),
+		From: *new(string),
+		To:   *new(string),
+	}
+}
+
+var _ func(role string) string = harness.UpgradedServer
+
+func _(v harness.Upgrader) {
+	var _ harness.Upgrader = *new(interface {
+		NextVersion() (version string, upgraded bool)
+		Serving(ctx context.Context) (version string, err error)
+		Upgrade(ctx context.Context) error
+	})
+	var _ func() (version string, upgraded bool) = v.NextVersion
+	var _ func(ctx context.Context) (version string, err error) = v.Serving
+	var _ func(ctx context.Context) error = v.Upgrade
+}
+
 var _ harness.Validity = harness.Valid
 
 func _(v harness.Validity) {
@@ -1369,21 +1852,30 @@ func _(v harness.Validity) {
 }
 func _(v harness.Verdict) {
 	_ = harness.Verdict{
-		Validity:  *new(harness.Validity),
-		Reason:    *new(string),
-		Ops:       *new(int),
-		Keys:      *new(int),
-		Undecided: *new([]string),
-		Anomalies: *new([]harness.Anomaly),
-		Weaker:    *new(map[harness.Guarantee]harness.Validity),
-		Stats:     *new(map[string]any),
-		Plant:     *new(func(op int) []harness.Violation),
+		Validity:      *new(harness.Validity),
+		Reason:        *new(string),
+		Ops:           *new(int),
+		Keys:          *new(int),
+		Undecided:     *new([]string),
+		Anomalies:     *new([]harness.Anomaly),
+		Weaker:        *new(map[harness.Guarantee]harness.Validity),
+		WhyUnknown:    *new(map[harness.Guarantee]string),
+		Phrases:       *new(map[string]harness.Phrase),
+		Stats:         *new(map[string]any),
+		Plant:         *new(func(op int) []harness.Violation),
+		WhyUndetected: *new(map[string]string),
 	}
 	var _ func(ctx context.Context, h harness_history.History) harness.Power = v.Power
 }
 
 var _ func(ctx context.Context) bool = harness.VerdictOnly
 
+func _(v harness.VersionSelector) {
+	var _ harness.VersionSelector = *new(interface {
+		AtVersion(version string) (harness.Target, error)
+	})
+	var _ func(version string) (harness.Target, error) = v.AtVersion
+}
 func _(v harness.Versioned) {
 	var _ harness.Versioned = *new(interface{ Versions() map[string]string })
 	var _ func() map[string]string = v.Versions
@@ -1408,14 +1900,20 @@ var _ func(ctx context.Context, counts map[string]int) context.Context = harness
 
 func _(v harness.Workload) {
 	_ = harness.Workload{
-		Name:    *new(string),
-		Doc:     *new(string),
-		New:     *new(func(harness.Load) (calls harness.Generator, final harness.Generator)),
-		Invoke:  *new(harness.Invoker),
-		Accepts: *new(func(harness.Client) error),
-		Kinds:   *new([]string),
-		Checker: *new(harness.Checker),
+		Name:           *new(string),
+		Doc:            *new(string),
+		New:            *new(func(harness.Load) (calls harness.Generator, final harness.Generator)),
+		Invoke:         *new(harness.Invoker),
+		Accepts:        *new(func(harness.Client) error),
+		Kinds:          *new([]string),
+		Optional:       *new(map[string]string),
+		Contract:       *new(func(key string) []harness.Clause),
+		Precreate:      *new(func(load harness.Load, operations int) []harness.Call),
+		Checker:        *new(harness.Checker),
+		MinClients:     *new(int),
+		DefaultClients: *new(int),
 	}
+	var _ func(clients int, nodes int) error = v.CheckClients
 	var _ func(g harness.Guarantee) bool = v.Checks
 }
 
@@ -1432,6 +1930,7 @@ func _(v checkers.Model) {
 		Common:    *new(bool),
 		Accepts:   *new(func(harness_history.History) error),
 		Checker:   *new(func(harness.Budget) harness.Checker),
+		Unchecked: *new(func(harness_history.History) []string),
 	}
 }
 
@@ -1450,6 +1949,7 @@ func _(v checkers_convergence.Act) {
 }
 
 var _ checkers_convergence.Act = checkers_convergence.Add
+var _ func(steps checkers_convergence.Steps) harness.Checker = checkers_convergence.Alone
 var _ checkers_convergence.Act = checkers_convergence.Change
 var _ func(steps checkers_convergence.Steps) harness.Checker = checkers_convergence.Checker
 var _ checkers_convergence.Act = checkers_convergence.Increase
@@ -1477,20 +1977,6 @@ func _(v checkers_convergence.Steps) {
 var _ checkers_convergence.Act = checkers_convergence.Sum
 var _ func() []checkers.Term = checkers_convergence.Vocabulary
 var _ checkers_convergence.Act = checkers_convergence.Write
-var _ func(rules checkers_isolation.BankRules) harness.Checker = checkers_isolation.Bank
-
-func _(v checkers_isolation.BankRules) {
-	_ = checkers_isolation.BankRules{
-		Total:     *new(int64),
-		Overdraft: *new(bool),
-	}
-}
-
-var _ func() harness.Checker = checkers_isolation.ListAppend
-var _ func() []checkers.Model = checkers_isolation.Models
-var _ string = checkers_isolation.NegativeBalance
-var _ func() harness.Checker = checkers_isolation.RWRegister
-var _ func() []checkers.Term = checkers_isolation.Vocabulary
 
 func _(v checkers_linear.Answer) {
 }
@@ -1654,6 +2140,20 @@ func _(v checkers_linear.Zones) {
 	var _ func() checkers_linear.Model = v.Model
 }
 
+var _ func(rules checkers_isolation.BankRules) harness.Checker = checkers_isolation.Bank
+
+func _(v checkers_isolation.BankRules) {
+	_ = checkers_isolation.BankRules{
+		Total:     *new(int64),
+		Overdraft: *new(bool),
+	}
+}
+
+var _ func() harness.Checker = checkers_isolation.ListAppend
+var _ func() []checkers.Model = checkers_isolation.Models
+var _ string = checkers_isolation.NegativeBalance
+var _ func() harness.Checker = checkers_isolation.RWRegister
+var _ func() []checkers.Term = checkers_isolation.Vocabulary
 var _ string = checkers_linearizable.AbortedRead
 
 func _(v checkers_linearizable.Access) {
@@ -1668,6 +2168,7 @@ func _(v checkers_linearizable.Access) {
 var _ checkers_linearizable.Kind = checkers_linearizable.Add
 var _ checkers_linearizable.Kind = checkers_linearizable.Append
 var _ checkers_linearizable.Kind = checkers_linearizable.CAS
+var _ string = checkers_linearizable.CausalityViolation
 var _ checkers_linearizable.Kind = checkers_linearizable.Contains
 var _ string = checkers_linearizable.CountDown
 
@@ -1738,6 +2239,7 @@ func _(v checkers_linearizable.Op) {
 		Refuses:  *new(bool),
 		Kind:     *new(checkers_linearizable.Kind),
 		Answer:   *new(func(recorded any) any),
+		Phrase:   *new(harness.Phrase),
 	}
 }
 func _(v checkers_linearizable.Operation) {
@@ -1794,6 +2296,20 @@ var _ func() harness.Checker = checkers_lease.Checker
 var _ func() checkers.Model = checkers_lease.Model
 var _ string = checkers_lease.Release
 var _ string = checkers_lease.StuckLock
+var _ string = checkers_logs.AbortedRead
+var _ string = checkers_logs.Append
+var _ func() harness.Checker = checkers_logs.Checker
+var _ string = checkers_logs.Delete
+var _ func() checkers.Model = checkers_logs.Model
+var _ string = checkers_logs.OffsetConflict
+var _ string = checkers_logs.OffsetWentBack
+var _ string = checkers_logs.PhantomRecord
+var _ string = checkers_logs.Poll
+var _ string = checkers_logs.RecordBeforeStart
+var _ string = checkers_logs.SkippedRecord
+var _ string = checkers_logs.Subscribe
+var _ string = checkers_logs.SubscriptionWentBack
+var _ func() []checkers.Term = checkers_logs.Vocabulary
 
 func _(v harness_advice.Error) {
 	_ = harness_advice.Error{
@@ -1801,6 +2317,7 @@ func _(v harness_advice.Error) {
 		Why: *new(string),
 		Do:  *new(string),
 	}
+	var _ func() string = v.Advice
 	var _ func(why error) harness_advice.Error = v.Because
 	var _ func() string = v.Error
 	var _ func(do string) harness_advice.Error = v.Try
@@ -1808,8 +2325,19 @@ func _(v harness_advice.Error) {
 }
 
 var _ func(format string, args ...any) harness_advice.Error = harness_advice.Refuse
+var _ func(res harness.Results) harness_nights.Names = harness_nights.AnomaliesOf
 var _ func(path string, runs ...harness_nights.Run) error = harness_nights.Append
 
+func _(v harness_nights.Attempts) {
+	_ = harness_nights.Attempts{
+		Runs:      *new(int),
+		Found:     *new(int),
+		Unrelated: *new(int),
+		NoVerdict: *new(int),
+		Median:    *new(time.Duration),
+	}
+	var _ func() time.Duration = v.TimePerFind
+}
 func _(v harness_nights.Cell) {
 	_ = harness_nights.Cell{
 		Name:    *new(string),
@@ -1819,6 +2347,8 @@ func _(v harness_nights.Cell) {
 		Bug:     *new(string),
 		Seed:    *new(uint64),
 		Seldom:  *new(bool),
+		Swarm:   *new(bool),
+		Runs:    *new(int),
 	}
 }
 
@@ -1844,6 +2374,8 @@ func _(v harness_nights.Failure) {
 		Repro:         *new(string),
 		Shrink:        *new(string),
 		Bisect:        *new(string),
+		GoodCommit:    *new(harness.Checkout),
+		BadCommit:     *new(harness.Checkout),
 	}
 	var _ func() string = v.String
 }
@@ -1858,33 +2390,59 @@ func _(v harness_nights.Fingerprint) {
 }
 
 var _ func(res harness.Results, faults string) harness_nights.Fingerprint = harness_nights.FingerprintOf
+
+func _(v harness_nights.Group) {
+	_ = harness_nights.Group{
+		Target:    *new(string),
+		Anomalies: *new([]string),
+		Faults:    *new([]string),
+		Runs:      *new(int),
+		After:     *new(time.Duration),
+		Seed:      *new(uint64),
+		Folder:    *new(string),
+		Command:   *new(string),
+	}
+}
+
+var _ func(res harness.Results) harness_nights.Names = harness_nights.InjectedOf
 var _ func(state harness_nights.State, history []harness_nights.Run) harness_nights.Night = harness_nights.Judge
 var _ func(runs []harness_nights.Run) []harness_nights.Run = harness_nights.Latest
+
+func _(v harness_nights.Names) {
+	var _ func() []string = v.List
+}
+
+var _ func(names ...string) harness_nights.Names = harness_nights.NamesOf
 var _ func(cells []harness_nights.Cell, history []harness_nights.Run, night string, runs int) *harness_nights.Queue = harness_nights.NewQueue
 
 func _(v harness_nights.Night) {
 	_ = harness_nights.Night{
-		State:      *new(harness_nights.State),
-		Headline:   *new(string),
-		Exit:       *new(int),
-		Runs:       *new(int),
-		Virtual:    *new(int),
-		NoVerdict:  *new(int),
-		Slow:       *new(int),
-		New:        *new([]harness_nights.Failure),
-		Known:      *new([]harness_nights.Failure),
-		Allowed:    *new([]harness_nights.Failure),
-		Hidden:     *new([]harness_nights.Run),
-		Found:      *new(int),
-		Silent:     *new([]harness_nights.Run),
-		Reasons:    *new([]harness_nights.Reason),
-		NotReached: *new([]harness_nights.Skipped),
-		Late:       *new([]harness_nights.Run),
-		Refused:    *new([]harness_nights.Run),
-		Rows:       *new([]harness_nights.Row),
-		Columns:    *new([]string),
-		Nights:     *new([]string),
-		Outcomes:   *new([][]harness_nights.Outcome),
+		State:       *new(harness_nights.State),
+		Headline:    *new(string),
+		Exit:        *new(int),
+		Runs:        *new(int),
+		Virtual:     *new(int),
+		NoVerdict:   *new(int),
+		Slow:        *new(int),
+		New:         *new([]harness_nights.Failure),
+		Known:       *new([]harness_nights.Failure),
+		Allowed:     *new([]harness_nights.Failure),
+		Hidden:      *new([]harness_nights.Run),
+		Found:       *new(int),
+		Silent:      *new([]harness_nights.Run),
+		Reasons:     *new([]harness_nights.Reason),
+		NotReached:  *new([]harness_nights.Skipped),
+		Late:        *new([]harness_nights.Run),
+		Refused:     *new([]harness_nights.Run),
+		Rows:        *new([]harness_nights.Row),
+		Columns:     *new([]string),
+		Nights:      *new([]string),
+		Outcomes:    *new([][]harness_nights.Outcome),
+		Unsimulated: *new([]harness_nights.Run),
+		LeftOut:     *new([]harness_nights.Run),
+		Undecided:   *new([]harness_nights.Reason),
+		Groups:      *new([]harness_nights.Group),
+		Scores:      *new([]harness_nights.Score),
 	}
 }
 func _(v harness_nights.Outcome) {
@@ -1897,6 +2455,21 @@ func _(v harness_nights.Outcome) {
 		Command: *new(string),
 		Folders: *new([]string),
 	}
+}
+func _(v harness_nights.PublishedBug) {
+	_ = harness_nights.PublishedBug{
+		Name:      *new(string),
+		Link:      *new(string),
+		Symptom:   *new(string),
+		Target:    *new(string),
+		Fixed:     *new(string),
+		Anomalies: *new([]string),
+		NotFound:  *new(string),
+		File:      *new(string),
+		FoundBy:   *new(string),
+	}
+	var _ func(fixed bool) string = v.CellName
+	var _ func(findings []harness.Finding) bool = v.ShownBy
 }
 func _(v harness_nights.Queue) {
 	_ = harness_nights.Queue{}
@@ -1923,27 +2496,43 @@ func _(v harness_nights.Row) {
 }
 func _(v harness_nights.Run) {
 	_ = harness_nights.Run{
-		Night:   *new(string),
-		Cell:    *new(string),
-		Target:  *new(string),
-		Faults:  *new(string),
-		Seed:    *new(uint64),
-		Virtual: *new(bool),
-		Bug:     *new(string),
-		Verdict: *new(harness.Validity),
-		Slow:    *new(bool),
-		Refused: *new(bool),
-		Failure: *new(harness_nights.Fingerprint),
-		What:    *new(string),
-		Version: *new(string),
-		Folder:  *new(string),
-		Command: *new(string),
-		Took:    *new(time.Duration),
-		Runs:    *new(int),
+		Night:       *new(string),
+		Cell:        *new(string),
+		Target:      *new(string),
+		Faults:      *new(string),
+		Seed:        *new(uint64),
+		Virtual:     *new(bool),
+		Bug:         *new(string),
+		Verdict:     *new(harness.Validity),
+		Slow:        *new(bool),
+		Refused:     *new(bool),
+		Failure:     *new(harness_nights.Fingerprint),
+		What:        *new(string),
+		Version:     *new(string),
+		Folder:      *new(string),
+		Command:     *new(string),
+		Took:        *new(time.Duration),
+		Runs:        *new(int),
+		Checkout:    *new(harness.Checkout),
+		LeftOut:     *new(string),
+		Unsimulated: *new(string),
+		Anomalies:   *new(harness_nights.Names),
+		Injected:    *new(harness_nights.Names),
+		After:       *new(time.Duration),
+		Unrelated:   *new(bool),
+		Undecided:   *new(bool),
 	}
+	var _ func(others []harness_nights.Run) bool = v.AddsTo
 	var _ func() bool = v.Failed
 	var _ func() bool = v.Found
 	var _ func() bool = v.NoVerdict
+}
+func _(v harness_nights.Score) {
+	_ = harness_nights.Score{
+		Bug:      *new(harness_nights.PublishedBug),
+		Affected: *new(harness_nights.Attempts),
+		Fixed:    *new(harness_nights.Attempts),
+	}
 }
 
 var _ func(history []harness_nights.Run, tonight string) []harness_nights.Run = harness_nights.Shorten
@@ -1956,14 +2545,17 @@ func _(v harness_nights.Skipped) {
 }
 func _(v harness_nights.State) {
 	_ = harness_nights.State{
-		Name:     *new(string),
-		Began:    *new(time.Time),
-		Spent:    *new(time.Duration),
-		Finished: *new(bool),
-		Shard:    *new(string),
-		Missing:  *new([]string),
-		Plan:     *new([]harness_nights.Cell),
-		FailOn:   *new(string),
+		Name:        *new(string),
+		Began:       *new(time.Time),
+		Spent:       *new(time.Duration),
+		Finished:    *new(bool),
+		Shard:       *new(string),
+		Missing:     *new([]string),
+		Plan:        *new([]harness_nights.Cell),
+		FailOn:      *new(string),
+		Published:   *new([]harness_nights.PublishedBug),
+		Host:        *new(string),
+		PublishedOn: *new(string),
 	}
 }
 func _(v harness_nights.Tally) {
@@ -1990,6 +2582,9 @@ func _(v harness_report.Calls) {
 		Wrong:    *new(harness.Sides),
 	}
 }
+
+var _ harness_report.Trial = harness_report.ClockSkew
+
 func _(v harness_report.Compared) {
 	_ = harness_report.Compared{
 		Target:       *new(string),
@@ -2009,29 +2604,43 @@ func _(v harness_report.Compared) {
 		WriteP50:     *new(float64),
 		Needs:        *new(map[string]bool),
 		Open:         *new([]string),
+		Unpromised:   *new([]string),
+		Untested:     *new([]string),
 		Equal:        *new([]string),
 		Errors:       *new([]string),
 		Versions:     *new(map[string]string),
 		Folders:      *new([]string),
 		Shown:        *new(string),
 		BrokePromise: *new(bool),
+		Source:       *new(string),
+		Documented:   *new(map[string]string),
 		CouldBeBad:   *new(float64),
 		Cost:         *new(harness_report.Cost),
+		Tradeoff:     *new(string),
+		Available:    *new(*bool),
+		Metrics:      *new(map[string]harness_report.Reading),
+		Regions:      *new([]harness.RegionResult),
+		Overrides:    *new([]harness.Override),
+		Conditions:   *new(string),
+		TrialFolders: *new(map[harness_report.Trial]string),
 	}
 	var _ func(in harness_report.Input) = v.Add
 	var _ func(in harness_report.Input) = v.AddFlatOut
 	var _ func(in harness_report.Input) = v.AddPowerCut
+	var _ func(kind harness_report.Trial, in harness_report.Input) = v.AddTrial
 	var _ func(in harness_report.Input) = v.AddWrongClock
+	var _ func(kind harness_report.Trial, reason string) = v.SkipTrial
 }
 func _(v harness_report.Comparison) {
 	_ = harness_report.Comparison{
-		Targets: *new([]*harness_report.Compared),
-		Command: *new(string),
-		Setting: *new(string),
-		Require: *new(string),
-		For:     *new(string),
-		Answer:  *new(string),
-		Page:    *new(string),
+		Targets:     *new([]*harness_report.Compared),
+		Command:     *new(string),
+		Setting:     *new(string),
+		Require:     *new(string),
+		For:         *new(string),
+		MaxOutageMS: *new(float64),
+		Answer:      *new(string),
+		Page:        *new(string),
 	}
 	var _ func() = v.Finish
 	var _ func(w io.Writer) error = v.HTML
@@ -2049,24 +2658,28 @@ func _(v harness_report.Cost) {
 		Rate:          *new(float64),
 		PowerCut:      *new(string),
 		WrongClock:    *new(string),
+		Restart:       *new(string),
 	}
 }
 
 var _ string = harness_report.DiskFull
+var _ func(r harness.Results, f harness.Finding) string = harness_report.Example
 var _ func(w io.Writer, in harness_report.Input, means func(name string) string, options harness_report.TextOptions) error = harness_report.Explain
 var _ func(r harness.Results) harness_report.Outcome = harness_report.Explained
+var _ harness_report.Trial = harness_report.FlatOut
 var _ func(res harness.Results) (harness_report.Input, error) = harness_report.Gather
 var _ func(n harness_nights.Night, dir string) harness_nights.Night = harness_report.GatherNight
 var _ func(w io.Writer, in harness_report.Input) error = harness_report.HTML
 
 func _(v harness_report.Input) {
 	_ = harness_report.Input{
-		Info:    *new(harness.RunInfo),
-		Results: *new(harness.Results),
-		History: *new(harness_history.History),
-		Events:  *new([]harness.Event),
-		Logs:    *new(map[string][]byte),
-		Folder:  *new(string),
+		Info:       *new(harness.RunInfo),
+		Results:    *new(harness.Results),
+		History:    *new(harness_history.History),
+		Events:     *new([]harness.Event),
+		Logs:       *new(map[string][]byte),
+		Folder:     *new(string),
+		CheckFlags: *new(string),
 	}
 }
 
@@ -2075,6 +2688,7 @@ var _ func(w io.Writer, in harness_report.Input) error = harness_report.Markdown
 var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightHTML
 var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightJUnit
 var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightMarkdown
+var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightScoreboard
 var _ func(w io.Writer, n harness_nights.Night, page string, options harness_report.TextOptions) error = harness_report.NightText
 
 func _(v harness_report.Outcome) {
@@ -2088,10 +2702,22 @@ func _(v harness_report.Outcome) {
 }
 
 var _ func(r harness.Results) harness_report.Outcome = harness_report.OutcomeOf
+var _ harness_report.Trial = harness_report.PowerLoss
 var _ func(text string) string = harness_report.Printable
 var _ func() string = harness_report.Program
 var _ func(word string) string = harness_report.Quoted
+
+func _(v harness_report.Reading) {
+	_ = harness_report.Reading{
+		Text:   *new(string),
+		Detail: *new(string),
+		Folder: *new(string),
+	}
+	var _ func() string = v.String
+}
+
 var _ string = harness_report.ReproCommand
+var _ harness_report.Trial = harness_report.Restart
 
 func _(v harness_report.Run) {
 	_ = harness_report.Run{
@@ -2128,6 +2754,8 @@ func _(v harness_report.TextOptions) {
 		Runs:    *new(string),
 	}
 }
+func _(v harness_report.Trial) {
+}
 
 var _ func(exits []int) int = harness_report.WorstExit
 var _ func(results harness.Results) error = harness_report.Write
@@ -2142,15 +2770,38 @@ func _(v harness_virtualtime.Child) {
 }
 
 var _ error = harness_virtualtime.ErrNoTrace
+
+func _(v harness_virtualtime.Held) {
+	_ = harness_virtualtime.Held{
+		At:         *new(time.Duration),
+		Simulation: *new(int),
+		Node:       *new(int),
+	}
+}
+
 var _ func() bool = harness_virtualtime.IsChild
+var _ func(ctx context.Context, test harness.Test, child harness_virtualtime.Child, folder harness_store.Folder) (*harness_virtualtime.Replayer, harness.Recorded, error) = harness_virtualtime.NewReplayer
 var _ func(t *testing.T, test harness.Test) = harness_virtualtime.Record
 var _ func(args ...string) error = harness_virtualtime.Repeatable
+
+func _(v harness_virtualtime.Replayer) {
+	_ = harness_virtualtime.Replayer{}
+	var _ = v.Replay
+	var _ func() harness.Servers = v.Servers
+}
+
 var _ func(ctx context.Context, test harness.Test, child harness_virtualtime.Child) (harness.Results, error) = harness_virtualtime.Run
 var _ func(name string, program func()) = harness_virtualtime.RunNode
+var _ func(targets nemesis.Targets, command string) harness.Fault = nemesis.Admin
 var _ func() []nemesis.Kind = nemesis.All
 var _ nemesis.Targets = nemesis.AllNodes
+var _ func(fault harness.Fault, sites ...string) harness.Fault = nemesis.AtSite
 var _ nemesis.Shape = nemesis.Bridge
+var _ func(fault harness.Fault, p harness.Prototype) error = nemesis.CheckPrototype
+var _ func(fault harness.Fault, test harness.Test) error = nemesis.CheckRegions
+var _ func(fault harness.Fault, about harness.About) error = nemesis.CheckTarget
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Clients
+var _ func(targets nemesis.Targets) harness.Fault = nemesis.ClientsOneWay
 var _ func(targets nemesis.Targets, by harness.ClockShift) harness.Fault = nemesis.Clock
 var _ time.Duration = nemesis.DefaultInterval
 var _ time.Duration = nemesis.DefaultOn
@@ -2160,8 +2811,13 @@ var _ func(strikes []harness_history.Strike) []nemesis.Line = nemesis.Exactly
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Fill
 var _ func(targets nemesis.Targets, period time.Duration) harness.Fault = nemesis.Flap
 var _ time.Duration = nemesis.FlapPeriod
+var _ func(targets nemesis.Targets, pattern string) harness.Fault = nemesis.Flip
 var _ func(groups ...[]string) nemesis.Shape = nemesis.Groups
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Hang
+var _ func(role string, selector nemesis.Targets) nemesis.Targets = nemesis.InRole
+var _ func(targets nemesis.Targets, command string, within time.Duration) harness.Fault = nemesis.Interrupt
+var _ func(word string) bool = nemesis.IsKeyword
+var _ func(fault harness.Fault) bool = nemesis.IsUpgrade
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Kill
 
 func _(v nemesis.Kind) {
@@ -2206,8 +2862,10 @@ var _ func(shape nemesis.Shape) harness.Fault = nemesis.Partition
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Pause
 var _ func(kinds []nemesis.Kind, r io.Reader, name string) ([][]harness.Strike, error) = nemesis.ReadSchedule
 var _ func(kinds []nemesis.Kind, strikes []harness_history.Strike, events []harness.Event) []nemesis.Line = nemesis.Recorded
+var _ func(kinds []nemesis.Kind, roles harness.Roles, strikes []harness_history.Strike, events []harness.Event) []nemesis.Line = nemesis.RecordedWithRoles
 var _ func(shape nemesis.Shape) harness.Fault = nemesis.Refuse
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Reset
+var _ func(nodes int) harness.Nemesis = nemesis.RollingUpgrade
 
 func _(v nemesis.Rotation) {
 	_ = nemesis.Rotation{
@@ -2229,6 +2887,7 @@ var _ time.Duration = nemesis.SlowDelay
 var _ func(targets nemesis.Targets, left harness.Squeeze) harness.Fault = nemesis.Squeeze
 var _ float64 = nemesis.SqueezeCPUs
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Stagger
+var _ func(targets nemesis.Targets, longest time.Duration, sites ...string) harness.Fault = nemesis.Stall
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Stop
 var _ func() []harness.Nemesis = nemesis.Swarm
 var _ string = nemesis.SwarmName
@@ -2239,9 +2898,13 @@ func _(v nemesis.Targets) {
 
 var _ func(targets nemesis.Targets, bytesPerSecond int64) harness.Fault = nemesis.Throttle
 var _ int = nemesis.ThrottleRate
+var _ func(targets nemesis.Targets, pattern string) harness.Fault = nemesis.Truncate
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Unplug
+var _ func(targets nemesis.Targets) harness.Fault = nemesis.Upgrade
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Wipe
+var _ func(kinds []nemesis.Kind, roles harness.Roles) []nemesis.Kind = nemesis.WithRoles
 var _ func(w io.Writer, schedule [][]harness.Strike) error = nemesis.WriteSchedule
+var _ func(name string) error = harness_plans.CheckRoleName
 
 func _(v harness_plans.Command) {
 	var _ func() string = v.Name
@@ -2264,6 +2927,7 @@ func _(v harness_plans.Parts) {
 		Program:   *new(func(harness_plans.Plan) (harness.Target, error)),
 		Flags:     *new(bool),
 	}
+	var _ func(name string, canSimulate func() bool) ([]harness_plans.Repeated, error) = v.Broadest
 	var _ func(g harness.Guarantee) []string = v.Checking
 	var _ func(all []*harness_plans.Plan) error = v.OneWay
 	var _ func(paths []string) ([]harness_plans.Repeated, error) = v.ReadMany
@@ -2279,6 +2943,8 @@ func _(v harness_plans.Parts) {
 func _(v harness_plans.Plan) {
 	_ = harness_plans.Plan{
 		Target:        *new(string),
+		Options:       *new([]string),
+		Build:         *new(string),
 		Run:           *new(harness_plans.Command),
 		Empty:         *new(string),
 		Formed:        *new(string),
@@ -2288,9 +2954,27 @@ func _(v harness_plans.Plan) {
 		Login:         *new(string),
 		Promises:      *new(string),
 		Show:          *new([]string),
+		StopSignal:    *new(string),
+		Failover:      *new(time.Duration),
+		Calls:         *new([]string),
+		Headers:       *new([]string),
+		EmptyIf:       *new(string),
+		MismatchIf:    *new(string),
+		FailedIf:      *new(string),
+		Files:         *new([]string),
+		Ready:         *new(string),
+		Leader:        *new(string),
+		Admin:         *new([]string),
+		UpgradeTo:     *new(string),
+		UpgradeFrom:   *new(string),
+		NoContract:    *new(bool),
+		Entrypoint:    *new(harness_plans.Command),
+		Roles:         *new(harness_plans.Roles),
 		Workload:      *new(string),
+		Without:       *new([]string),
 		Nemesis:       *new(string),
 		Nodes:         *new(int),
+		Regions:       *new(string),
 		Concurrency:   *new(string),
 		Rate:          *new(float64),
 		Keys:          *new(int),
@@ -2300,6 +2984,8 @@ func _(v harness_plans.Plan) {
 		FaultDuration: *new(time.Duration),
 		Seed:          *new(*uint64),
 		FailFast:      *new(bool),
+		Retention:     *new(bool),
+		Precreate:     *new(bool),
 		Require:       *new(string),
 		Runtime:       *new(string),
 		Image:         *new(string),
@@ -2314,39 +3000,70 @@ func _(v harness_plans.Plan) {
 		Given:         *new(map[string]bool),
 	}
 	var _ func(res harness.Results) []harness_plans.Smaller = v.Boldest
+	var _ func(servers harness.Servers) error = v.CheckProgram
 	var _ func() int = v.Clients
 	var _ func() (lines []string) = v.Commands
 	var _ func() bool = v.IsProgram
 	var _ func() bool = v.IsSwarm
+	var _ func() []string = v.KeysForRoles
 	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
 	var _ func(folder harness_store.Folder, comment string) error = v.Save
 	var _ func() harness_plans.Plan = v.Server
 	var _ func() string = v.Size
 	var _ func() []harness_plans.Smaller = v.Smaller
+	var _ func() harness_plans.Plan = v.Speaking
 	var _ func() []byte = v.Text
 	var _ func(q harness_plans.Plan) harness_plans.Plan = v.Under
+	var _ func(i int, fault string) harness_plans.Plan = v.WithFault
+	var _ func(servers harness.Servers) harness_plans.Plan = v.WithVersionsOf
+	var _ func() string = v.WorkloadName
+}
+func _(v harness_plans.PublishedTest) {
+	_ = harness_plans.PublishedTest{
+		Bug:   *new(harness_nights.PublishedBug),
+		Fixed: *new(bool),
+		Runs:  *new(int),
+	}
 }
 
 var _ func(path string) (harness_plans.Plan, error) = harness_plans.Read
 
 func _(v harness_plans.Repeated) {
 	_ = harness_plans.Repeated{
-		Plan:   *new(harness_plans.Plan),
-		Seldom: *new(bool),
-		Added:  *new(bool),
+		Plan:      *new(harness_plans.Plan),
+		Seldom:    *new(bool),
+		Added:     *new(bool),
+		Published: *new(*harness_plans.PublishedTest),
 	}
 	var _ func(res harness.Results) []harness_plans.Smaller = v.Boldest
+	var _ func(servers harness.Servers) error = v.CheckProgram
 	var _ func() int = v.Clients
 	var _ func() (lines []string) = v.Commands
 	var _ func() bool = v.IsProgram
 	var _ func() bool = v.IsSwarm
+	var _ func() []string = v.KeysForRoles
 	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
 	var _ func(folder harness_store.Folder, comment string) error = v.Save
 	var _ func() harness_plans.Plan = v.Server
 	var _ func() string = v.Size
 	var _ func() []harness_plans.Smaller = v.Smaller
+	var _ func() harness_plans.Plan = v.Speaking
 	var _ func() []byte = v.Text
 	var _ func(q harness_plans.Plan) harness_plans.Plan = v.Under
+	var _ func(i int, fault string) harness_plans.Plan = v.WithFault
+	var _ func(servers harness.Servers) harness_plans.Plan = v.WithVersionsOf
+	var _ func() string = v.WorkloadName
+}
+func _(v harness_plans.Role) {
+	_ = harness_plans.Role{
+		Name:   *new(string),
+		Plan:   *new(harness_plans.Plan),
+		Target: *new(harness.Target),
+	}
+	var _ func() bool = v.Speaks
+}
+func _(v harness_plans.Roles) {
+	var _ func() (any, error) = v.MarshalYAML
 }
 
 var _ func(target harness.Target) []string = harness_plans.Runtimes
@@ -2358,17 +3075,23 @@ func _(v harness_plans.Smaller) {
 		How:  *new(string),
 	}
 	var _ func(res harness.Results) []harness_plans.Smaller = v.Boldest
+	var _ func(servers harness.Servers) error = v.CheckProgram
 	var _ func() int = v.Clients
 	var _ func() (lines []string) = v.Commands
 	var _ func() bool = v.IsProgram
 	var _ func() bool = v.IsSwarm
+	var _ func() []string = v.KeysForRoles
 	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
 	var _ func(folder harness_store.Folder, comment string) error = v.Save
 	var _ func() harness_plans.Plan = v.Server
 	var _ func() string = v.Size
 	var _ func() []harness_plans.Smaller = v.Smaller
+	var _ func() harness_plans.Plan = v.Speaking
 	var _ func() []byte = v.Text
 	var _ func(q harness_plans.Plan) harness_plans.Plan = v.Under
+	var _ func(i int, fault string) harness_plans.Plan = v.WithFault
+	var _ func(servers harness.Servers) harness_plans.Plan = v.WithVersionsOf
+	var _ func() string = v.WorkloadName
 }
 func _(v targets_containers_agent_clock.Shift) {
 	_ = targets_containers_agent_clock.Shift{
@@ -2387,7 +3110,14 @@ var _ func(folder string) (*targets_native_disk.Disk, error) = targets_native_di
 func _(v targets_native_disk.Disk) {
 	_ = targets_native_disk.Disk{}
 	var _ func() (int64, error) = v.Forget
+	var _ func(mode targets_native_disk.Mode) (blocked int64, err error) = v.SetMode
 	var _ func() error = v.Sync
+}
+
+var _ targets_native_disk.Mode = targets_native_disk.Hanging
+var _ targets_native_disk.Mode = targets_native_disk.Killable
+
+func _(v targets_native_disk.Mode) {
 }
 
 var _ func(at string, device string, process *os_exec.Cmd) (*targets_native_disk.Disk, error) = targets_native_disk.Mount
@@ -2398,6 +3128,7 @@ var _ string = targets_native_disk.SharedFiles
 var _ string = targets_native_disk.SharedReady
 var _ string = targets_native_disk.SharedService
 var _ string = targets_native_disk.SharedSocket
+var _ targets_native_disk.Mode = targets_native_disk.Working
 var _ string = targets_containers_agent_server.Addresses
 
 func _(v targets_containers_agent_server.Answer) {
@@ -2408,6 +3139,7 @@ func _(v targets_containers_agent_server.Answer) {
 }
 
 var _ string = targets_containers_agent_server.Apply
+var _ string = targets_containers_agent_server.AwaitFullDisk
 
 func _(v targets_containers_agent_server.Config) {
 	_ = targets_containers_agent_server.Config{
@@ -2427,7 +3159,14 @@ func _(v targets_containers_agent_server.Counters) {
 		Clients: *new(targets_containers_agent_server.Traffic),
 	}
 }
+func _(v targets_containers_agent_server.Damage) {
+	_ = targets_containers_agent_server.Damage{
+		Dir: *new(string),
+	}
+}
 
+var _ string = targets_containers_agent_server.DamageDisk
+var _ string = targets_containers_agent_server.DamageService
 var _ string = targets_containers_agent_server.DiskSpace
 
 func _(v targets_containers_agent_server.End) {
@@ -2476,6 +3215,9 @@ func _(v targets_containers_agent_server.LogPart) {
 		Program: *new(string),
 		From:    *new(int64),
 		Text:    *new([]byte),
+		Summary: *new(bool),
+		Omitted: *new([]byte),
+		Size:    *new(int64),
 	}
 }
 func _(v targets_containers_agent_server.Machine) {
@@ -2535,6 +3277,7 @@ var _ func(ctx context.Context, args []string, ready func(address string)) error
 var _ func(ctx context.Context, listen string, token string, m targets_containers_agent_server.Machine, ready func(address string)) error = targets_containers_agent_server.ServeMachine
 var _ string = targets_containers_agent_server.Service
 var _ func() map[string]func(ctx context.Context, args []string, ready func(address string)) error = targets_containers_agent_server.Services
+var _ string = targets_containers_agent_server.SetDiskMode
 
 func _(v targets_containers_agent_server.Shaping) {
 	_ = targets_containers_agent_server.Shaping{
@@ -2561,10 +3304,11 @@ var _ string = targets_containers_agent_server.StartProgram
 
 func _(v targets_containers_agent_server.State) {
 	_ = targets_containers_agent_server.State{
-		Drop:       *new([]string),
-		Refuse:     *new([]string),
-		Shape:      *new(map[string]targets_containers_agent_server.Shaping),
-		ClientsCut: *new(bool),
+		Drop:         *new([]string),
+		Refuse:       *new([]string),
+		Shape:        *new(map[string]targets_containers_agent_server.Shaping),
+		ClientsCut:   *new(bool),
+		ResponsesCut: *new(bool),
 	}
 }
 
@@ -2588,9 +3332,11 @@ func _(v targets_containers_agent.Client) {
 	_ = targets_containers_agent.Client{}
 	var _ func(ctx context.Context) ([]net_netip.Addr, error) = v.Addresses
 	var _ func(ctx context.Context, state targets_containers_agent.State) error = v.Apply
+	var _ func(ctx context.Context, dirs []string) (full string, err error) = v.AwaitFullDisk
 	var _ func() error = v.Close
 	var _ func(ctx context.Context, config targets_containers_agent.Config) error = v.Configure
 	var _ func(ctx context.Context) (targets_containers_agent.Counters, error) = v.Counters
+	var _ = v.DamageDisk
 	var _ func(ctx context.Context, folder string) (int64, error) = v.DiskSpace
 	var _ func(ctx context.Context, name string, kill bool) error = v.EndProgram
 	var _ func(ctx context.Context, folder string) error = v.Erase
@@ -2605,9 +3351,11 @@ func _(v targets_containers_agent.Client) {
 	var _ func(ctx context.Context, nonce uint64) ([]string, error) = v.Probed
 	var _ func(ctx context.Context) (*targets_containers_agent_server.Ended, error) = v.ProgramEnd
 	var _ func(ctx context.Context, to io.Writer, name string, from int64) error = v.ProgramLog
+	var _ func(ctx context.Context, to io.Writer, name string, from int64) error = v.ProgramLogSummary
 	var _ func(ctx context.Context, name string) (targets_containers_agent_server.Running, error) = v.ProgramState
 	var _ func(ctx context.Context, peers []string) (int, error) = v.ResetConnections
 	var _ func(ctx context.Context, name string) error = v.ResumeProgram
+	var _ func(ctx context.Context, mode targets_native_disk.Mode) (blocked int64, err error) = v.SetDiskMode
 	var _ func(ctx context.Context, by targets_containers_agent_clock.Shift) error = v.ShiftClock
 	var _ func(ctx context.Context, program string, name string, signal string) (oldest targets_containers_agent_server.Running, err error) = v.SignalChildren
 	var _ func(ctx context.Context, name string) error = v.StartProgram
@@ -2655,10 +3403,11 @@ var _ string = targets_containers_agent.Service
 
 func _(v targets_containers_agent.State) {
 	_ = targets_containers_agent.State{
-		Drop:       *new([]string),
-		Refuse:     *new([]string),
-		Shape:      *new(map[string]harness.Shaping),
-		ClientsCut: *new(bool),
+		Drop:         *new([]string),
+		Refuse:       *new([]string),
+		Shape:        *new(map[string]harness.Shaping),
+		ClientsCut:   *new(bool),
+		ResponsesCut: *new(bool),
 	}
 }
 
@@ -2826,9 +3575,18 @@ func _(v targets_containers_engine.Unreachable) {
 	var _ func() targets_containers_engine.Kind = v.Kind
 }
 
+var _ func(ctx context.Context, e *targets_containers_engine.Engine, name string, dockerfile string, progress func(string)) error = targets_containers_images.Build
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, image string) (found targets_containers_images.Resolved, ok bool, err error) = targets_containers_images.Find
 var _ func(image string) string = targets_containers_images.FullName
 var _ func(arch string) ([]byte, error) = targets_containers_images.NodeProgram
+
+func _(v targets_containers_images.NotFoundError) {
+	_ = targets_containers_images.NotFoundError{
+		Image: *new(string),
+	}
+	var _ func() string = v.Error
+}
+
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, image string, override string, progress func(string)) (targets_containers_images.Resolved, error) = targets_containers_images.Resolve
 
 func _(v targets_containers_images.Resolved) {
@@ -2841,68 +3599,6 @@ func _(v targets_containers_images.Resolved) {
 
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, progress func(string)) (ref string, err error) = targets_containers_images.Sandbox
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, progress func(string)) (ref string, err error) = targets_containers_images.Self
-
-func _(v targets_local.Cluster) {
-	_ = targets_local.Cluster{}
-	var _ func(s harness.Shaping) error = v.CanShape
-	var _ func(_ context.Context, links []harness.Link) error = v.Cut
-	var _ func() string = v.ID
-	var _ func(_ context.Context, node string) (io.ReadCloser, error) = v.Logs
-	var _ func() []*targets_local.Node = v.Members
-	var _ func(_ context.Context, links []harness.Link) error = v.Mend
-	var _ func() []harness.Node = v.Nodes
-	var _ func(_ context.Context, links []harness.Link, s harness.Shaping) error = v.Shape
-	var _ func(ctx context.Context) error = v.Stop
-	var _ func(context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
-	var _ func(_ context.Context, links []harness.Link) error = v.Unshape
-}
-
-var _ func() bool = targets_local.IsChild
-var _ func(services map[string]targets_local.Service) = targets_local.Main
-
-func _(v targets_local.Membership) {
-	_ = targets_local.Membership{
-		Cluster: *new(string),
-		Node:    *new(string),
-		Data:    *new(string),
-		Listen:  *new(string),
-		Peers:   *new(map[string]string),
-	}
-	var _ func() []string = v.Args
-	var _ func(flags *flag.FlagSet) = v.Flags
-	var _ func() error = v.Validate
-}
-func _(v targets_local.Node) {
-	_ = targets_local.Node{}
-	var _ func() (string, error) = v.Address
-	var _ func(ctx context.Context) (harness.Client, error) = v.Dial
-	var _ func(ctx context.Context) error = v.Kill
-	var _ func() string = v.Name
-	var _ func(ctx context.Context) error = v.Pause
-	var _ func(context.Context) (harness.ProcessState, error) = v.ProcessState
-	var _ func(context.Context) error = v.Restart
-	var _ func(context.Context) error = v.Resume
-}
-func _(v targets_local.Reaper) {
-	_ = targets_local.Reaper{}
-	var _ func() error = v.Dismiss
-	var _ func(service string, args ...string) = v.Finally
-}
-
-var _ func(term uint64) = targets_local.ReportLeader
-
-func _(v targets_local.Service) {
-}
-func _(v targets_local.Spec) {
-	_ = targets_local.Spec{
-		Service: *new(string),
-		Args:    *new([]string),
-		Dial:    *new(func(ctx context.Context, node *targets_local.Node) (harness.Client, error)),
-	}
-}
-
-var _ func(ctx context.Context, env harness.Env, spec targets_local.Spec) (*targets_local.Cluster, error) = targets_local.Start
-var _ func() (*targets_local.Reaper, error) = targets_local.StartReaper
 var _ func(index int) net_netip.Addr = targets_native_hub.Address
 var _ int = targets_native_hub.AgentPort
 
@@ -2912,6 +3608,7 @@ func _(v targets_native_hub.Cluster) {
 		Files:       *new(map[string]string),
 		Sockets:     *new([]string),
 		DiskLimit:   *new(int64),
+		TmpLimit:    *new(int64),
 		DisksForget: *new(bool),
 		Token:       *new(string),
 	}
@@ -2919,7 +3616,16 @@ func _(v targets_native_hub.Cluster) {
 
 var _ int = targets_native_hub.ControlFile
 var _ string = targets_native_hub.Data
+
+func _(v targets_native_hub.File) {
+	_ = targets_native_hub.File{
+		Path:    *new(string),
+		Content: *new(string),
+	}
+}
+
 var _ []string = targets_native_hub.Hidden
+var _ func(self string, all []targets_native_hub.Node) []targets_native_hub.File = targets_native_hub.NameFiles
 var _ net_netip.Prefix = targets_native_hub.Network
 
 func _(v targets_native_hub.Node) {
@@ -2936,20 +3642,26 @@ var _ func(from *net.UnixConn) (text string, file *os.File, err error) = targets
 var _ func(to *net.UnixConn, text string, file syscall.Conn) error = targets_native_hub.Send
 var _ string = targets_native_hub.Service
 var _ func() map[string]func(ctx context.Context, args []string, ready func(string)) error = targets_native_hub.Services
+var _ string = targets_native_hub.StopSignalVariable
+var _ string = targets_native_hub.Tmp
 var _ int = targets_nodes_router.ControlPort
 var _ int = targets_nodes_router.Port
 
 func _(v targets_nodes_router.Router) {
 	_ = targets_nodes_router.Router{
 		Refuse: *new(func(client net.Conn, why error)),
+		Dial:   *new(func(ctx context.Context, network string, address string) (net.Conn, error)),
+		Log:    *new(io.Writer),
 	}
 	var _ func(address string) = v.Follow
 	var _ func(ctx context.Context, clients net.Listener) error = v.Forward
+	var _ func(ctx context.Context, clients net.Listener, control net.Listener, args []string) error = v.Run
 }
 
 var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_nodes_router.Serve
 var _ string = targets_nodes_router.Service
 var _ func(ctx context.Context, conn net.Conn, leader string) error = targets_nodes_router.Tell
+var _ func(ctx context.Context, conn net.Conn, node string) error = targets_nodes_router.Tunnel
 
 func _(v targets_nodes.Access) {
 	_ = targets_nodes.Access{
@@ -2959,6 +3671,15 @@ func _(v targets_nodes.Access) {
 		Database: *new(string),
 	}
 }
+func _(v targets_nodes.AdminCommand) {
+	_ = targets_nodes.AdminCommand{
+		Name:       *new(string),
+		Doc:        *new(string),
+		Discards:   *new(bool),
+		NeedsPeers: *new(bool),
+		Run:        *new(func(ctx context.Context, n *targets_nodes.Node) (did string, err error)),
+	}
+}
 func _(v targets_nodes.Cluster) {
 	_ = targets_nodes.Cluster{}
 	var _ func(ctx context.Context, links []harness.Link) error = v.Admit
@@ -2966,12 +3687,15 @@ func _(v targets_nodes.Cluster) {
 	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Cut
 	var _ func(ctx context.Context, nodes []string) error = v.CutClients
+	var _ func(ctx context.Context, nodes []string) error = v.CutResponses
 	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
 	var _ func() string = v.ID
+	var _ func(ctx context.Context, node string) (string, error) = v.LogSummary
 	var _ func(ctx context.Context, node string) (io.ReadCloser, error) = v.Logs
 	var _ func() []*targets_nodes.Node = v.Members
 	var _ func(ctx context.Context, links []harness.Link) error = v.Mend
 	var _ func(ctx context.Context, nodes []string) error = v.MendClients
+	var _ func(ctx context.Context, nodes []string) error = v.MendResponses
 	var _ func(host string) string = v.NameOf
 	var _ func(name string) *targets_nodes.Node = v.Node
 	var _ func() []harness.Node = v.Nodes
@@ -2984,6 +3708,13 @@ func _(v targets_nodes.Cluster) {
 	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Unshape
 	var _ func() map[string]string = v.Versions
+	var _ func() harness.Workload = v.Workload
+}
+func _(v targets_nodes.CommandError) {
+	_ = targets_nodes.CommandError{
+		Code: *new(int),
+	}
+	var _ func() string = v.Error
 }
 
 var _ func(ctx context.Context, dial targets_nodes.Dialer, path string) (time.Time, error) = targets_nodes.DateOf
@@ -3065,17 +3796,32 @@ func _(v targets_nodes.Job) {
 	_ = targets_nodes.Job{
 		ID:    *new(string),
 		Names: *new([]string),
+		Roles: *new([]targets_nodes.Role),
 		Spec:  *new(targets_nodes.Spec),
 		Env:   *new(harness.Env),
 	}
+	var _ func(node string) targets_nodes.Role = v.RoleOf
+	var _ func() []string = v.Shown
+}
+func _(v targets_nodes.LeaderError) {
+	_ = targets_nodes.LeaderError{
+		Err: *new(error),
+	}
+	var _ func() string = v.Error
+	var _ func() error = v.Unwrap
 }
 func _(v targets_nodes.Member) {
 	_ = targets_nodes.Member{
-		Name:    *new(string),
-		Names:   *new([]string),
-		Cluster: *new(string),
-		Joining: *new(bool),
-		Joined:  *new(int),
+		Name:     *new(string),
+		Names:    *new([]string),
+		Offset:   *new(int),
+		Cluster:  *new(string),
+		Joining:  *new(bool),
+		Joined:   *new(int),
+		Upgraded: *new(bool),
+		Tuning:   *new(harness.Tuning),
+		Version:  *new(string),
+		Options:  *new(harness.Options),
 	}
 	var _ func(format string) []string = v.Each
 }
@@ -3085,25 +3831,40 @@ var _ func(nodes int) []string = targets_nodes.Names
 func _(v targets_nodes.Node) {
 	_ = targets_nodes.Node{}
 	var _ func(port int) string = v.Address
+	var _ func() []string = v.AdminCommands
+	var _ func(ctx context.Context, command string) (did string, err error) = v.Administer
 	var _ func(format string) []string = v.AndOthers
+	var _ func() error = v.CanDamage
 	var _ func() error = v.CanForget
+	var _ func() error = v.CanHangDisk
 	var _ func() error = v.CanPause
 	var _ func() error = v.CanShiftClock
 	var _ func(s harness.Squeeze) error = v.CanSqueeze
 	var _ func() error = v.CanWipe
 	var _ func(ctx context.Context) (ahead time.Duration, within time.Duration, err error) = v.ClockError
 	var _ func() *targets_nodes.Cluster = v.Cluster
+	var _ func(ctx context.Context, d harness.Damage) (did string, err error) = v.DamageDisk
+	var _ func() bool = v.Damaged
 	var _ func(ctx context.Context) (harness.Client, error) = v.Dial
+	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
 	var _ func(ctx context.Context) (net.Conn, error) = v.DialLeader
+	var _ func(ctx context.Context, peer string) (net.Conn, error) = v.DialPeer
 	var _ func(ctx context.Context, port int) (net.Conn, error) = v.DialPort
+	var _ func(command string) bool = v.Discards
 	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
 	var _ func(ctx context.Context) error = v.FillDisk
 	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
 	var _ func(ctx context.Context) error = v.FreeDisk
+	var _ func(ctx context.Context) error = v.HangDisk
+	var _ func(ctx context.Context) (int64, error) = v.HeldWrites
+	var _ func() net_netip.Addr = v.IP
+	var _ func() bool = v.IsFounder
 	var _ func() int = v.Joined
 	var _ func(name string, open func() (io.Closer, error)) (io.Closer, error) = v.Keep
 	var _ func(ctx context.Context) error = v.Kill
+	var _ func() targets_nodes.Member = v.Member
 	var _ func() string = v.Name
+	var _ func() (version string, upgraded bool) = v.NextVersion
 	var _ func(ctx context.Context) error = v.Pause
 	var _ func(port int) targets_nodes.Dialer = v.Port
 	var _ func(ctx context.Context) (harness.Pressure, error) = v.Pressure
@@ -3112,11 +3873,16 @@ func _(v targets_nodes.Node) {
 	var _ func(ctx context.Context) error = v.Release
 	var _ func(ctx context.Context) error = v.Restart
 	var _ func(ctx context.Context) error = v.Resume
+	var _ func(ctx context.Context) error = v.ReviveDisk
+	var _ func() harness.Role = v.Role
 	var _ func(ctx context.Context, p targets_nodes.Process) error = v.Run
+	var _ func(ctx context.Context) (version string, err error) = v.Serving
+	var _ func(ctx context.Context, script string, env map[string]string) (string, error) = v.Shell
 	var _ func(ctx context.Context, by harness.ClockShift) error = v.ShiftClock
 	var _ func(ctx context.Context, s harness.Squeeze) error = v.Squeeze
 	var _ func(ctx context.Context) error = v.Terminate
 	var _ func(ctx context.Context, request func(context.Context, *targets_nodes.Node) error) error = v.Until
+	var _ func(ctx context.Context) error = v.Upgrade
 	var _ func(ctx context.Context) error = v.Wipe
 }
 func _(v targets_nodes.Place) {
@@ -3130,15 +3896,20 @@ func _(v targets_nodes.Place) {
 }
 func _(v targets_nodes.Process) {
 	_ = targets_nodes.Process{
-		Name:     *new(string),
-		Image:    *new(string),
-		Command:  *new([]string),
-		Env:      *new(map[string]string),
-		Files:    *new(map[string]string),
-		User:     *new(string),
-		FileMode: *new(io_fs.FileMode),
-		Runs:     *new([]string),
-		Children: *new([]string),
+		Name:       *new(string),
+		Image:      *new(string),
+		Command:    *new([]string),
+		Args:       *new([]string),
+		Env:        *new(map[string]string),
+		Files:      *new(map[string]string),
+		User:       *new(string),
+		Executable: *new(string),
+		Wrapper:    *new([]string),
+		FileMode:   *new(io_fs.FileMode),
+		Runs:       *new([]string),
+		Children:   *new([]string),
+		StopSignal: *new(string),
+		Upgraded:   *new(bool),
 	}
 }
 
@@ -3152,7 +3923,25 @@ func _(v targets_nodes.Protocol) {
 		Spec:   *new(func(targets_nodes.Access) targets_nodes.Spec),
 	}
 }
+func _(v targets_nodes.Role) {
+	_ = targets_nodes.Role{
+		Name:          *new(string),
+		Nodes:         *new([]string),
+		Spec:          *new(targets_nodes.Spec),
+		ServesClients: *new(bool),
+		Image:         *new(string),
+	}
+}
+func _(v targets_nodes.RoleError) {
+	_ = targets_nodes.RoleError{
+		Role: *new(string),
+		Err:  *new(error),
+	}
+	var _ func() string = v.Error
+	var _ func() error = v.Unwrap
+}
 
+var _ func(role string, count int) []string = targets_nodes.RoleNodes
 var _ string = targets_nodes.Sandbox
 var _ func(name string, service string, args ...string) targets_nodes.Process = targets_nodes.SandboxProcess
 var _ string = targets_nodes.Self
@@ -3160,32 +3949,48 @@ var _ func(name string, service string, args ...string) targets_nodes.Process = 
 
 func _(v targets_nodes.Spec) {
 	_ = targets_nodes.Spec{
-		Image:          *new(string),
-		Build:          *new(string),
-		Processes:      *new(func(m targets_nodes.Member) []targets_nodes.Process),
-		Ports:          *new([]int),
-		Data:           *new(string),
-		CannotWipe:     *new(string),
-		Nodes:          *new(int),
-		Memory:         *new(int64),
-		Routed:         *new(int),
-		LeaderOptional: *new(bool),
-		Shown:          *new([]string),
-		Redact:         *new(func(string) string),
-		Form:           *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
-		Ready:          *new(func(ctx context.Context, n *targets_nodes.Node) error),
-		Leader:         *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
-		Current:        *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
-		Dial:           *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
-		Version:        *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
-		Clock:          *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
-		Remove:         *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
-		Add:            *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
-		Listed:         *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
+		Image:           *new(string),
+		Build:           *new(string),
+		Dockerfile:      *new(string),
+		Processes:       *new(func(m targets_nodes.Member) []targets_nodes.Process),
+		Ports:           *new([]int),
+		Data:            *new(string),
+		CannotWipe:      *new(string),
+		Nodes:           *new(int),
+		MinNodes:        *new(int),
+		Memory:          *new(int64),
+		Routed:          *new(int),
+		LeaderOptional:  *new(bool),
+		Shown:           *new([]string),
+		CheckOption:     *new(func(name string, value string) error),
+		Options:         *new(harness.Options),
+		SelectedVersion: *new(string),
+		Redact:          *new(func(string) string),
+		Form:            *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Admit:           *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		GaveUpJoining:   *new(func(log string) bool),
+		Ready:           *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		Leader:          *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
+		Leaders:         *new(func(ctx context.Context, n *targets_nodes.Node) ([]string, error)),
+		Current:         *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Dial:            *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
+		Version:         *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
+		Clock:           *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
+		Remove:          *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Add:             *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Listed:          *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
+		Admin:           *new([]targets_nodes.AdminCommand),
+		UpgradeTo:       *new(string),
+		UpgradeImage:    *new(string),
 	}
+	var _ func() []string = v.AdminCommands
+	var _ func(runtime string) harness.Prototype = v.Prototype
+	var _ func(path string) targets_nodes.Spec = v.WithServer
+	var _ func(version string, next targets_nodes.Spec) targets_nodes.Spec = v.WithUpgrade
 }
 
 var _ func(ctx context.Context, h targets_nodes.Host, env harness.Env, spec targets_nodes.Spec) (harness.Cluster, error) = targets_nodes.Start
+var _ func(ctx context.Context, h targets_nodes.Host, env harness.Env, roles []targets_nodes.Role) (harness.Cluster, error) = targets_nodes.StartRoles
 
 func _(v targets_nodes.State) {
 	_ = targets_nodes.State{
@@ -3200,6 +4005,68 @@ func _(v targets_nodes.State) {
 }
 
 var _ func(answer string, err error) (time.Time, error) = targets_nodes.UnixMilli
+
+func _(v targets_local.Cluster) {
+	_ = targets_local.Cluster{}
+	var _ func(s harness.Shaping) error = v.CanShape
+	var _ func(_ context.Context, links []harness.Link) error = v.Cut
+	var _ func() string = v.ID
+	var _ func(_ context.Context, node string) (io.ReadCloser, error) = v.Logs
+	var _ func() []*targets_local.Node = v.Members
+	var _ func(_ context.Context, links []harness.Link) error = v.Mend
+	var _ func() []harness.Node = v.Nodes
+	var _ func(_ context.Context, links []harness.Link, s harness.Shaping) error = v.Shape
+	var _ func(ctx context.Context) error = v.Stop
+	var _ func(context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
+	var _ func(_ context.Context, links []harness.Link) error = v.Unshape
+}
+
+var _ func() bool = targets_local.IsChild
+var _ func(services map[string]targets_local.Service) = targets_local.Main
+
+func _(v targets_local.Membership) {
+	_ = targets_local.Membership{
+		Cluster: *new(string),
+		Node:    *new(string),
+		Data:    *new(string),
+		Listen:  *new(string),
+		Peers:   *new(map[string]string),
+	}
+	var _ func() []string = v.Args
+	var _ func(flags *flag.FlagSet) = v.Flags
+	var _ func() error = v.Validate
+}
+func _(v targets_local.Node) {
+	_ = targets_local.Node{}
+	var _ func() (string, error) = v.Address
+	var _ func(ctx context.Context) (harness.Client, error) = v.Dial
+	var _ func(ctx context.Context) error = v.Kill
+	var _ func() string = v.Name
+	var _ func(ctx context.Context) error = v.Pause
+	var _ func(context.Context) (harness.ProcessState, error) = v.ProcessState
+	var _ func(context.Context) error = v.Restart
+	var _ func(context.Context) error = v.Resume
+}
+func _(v targets_local.Reaper) {
+	_ = targets_local.Reaper{}
+	var _ func() error = v.Dismiss
+	var _ func(service string, args ...string) = v.Finally
+}
+
+var _ func(term uint64) = targets_local.ReportLeader
+
+func _(v targets_local.Service) {
+}
+func _(v targets_local.Spec) {
+	_ = targets_local.Spec{
+		Service: *new(string),
+		Args:    *new([]string),
+		Dial:    *new(func(ctx context.Context, node *targets_local.Node) (harness.Client, error)),
+	}
+}
+
+var _ func(ctx context.Context, env harness.Env, spec targets_local.Spec) (*targets_local.Cluster, error) = targets_local.Start
+var _ func() (*targets_local.Reaper, error) = targets_local.StartReaper
 var _ func() error = targets_native.Allowed
 var _ func(spec targets_nodes.Spec) error = targets_native.Installed
 var _ func() targets_nodes.Host = targets_native.New
@@ -3213,12 +4080,15 @@ func _(v targets_containers.Cluster) {
 	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Cut
 	var _ func(ctx context.Context, nodes []string) error = v.CutClients
+	var _ func(ctx context.Context, nodes []string) error = v.CutResponses
 	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
 	var _ func() string = v.ID
+	var _ func(ctx context.Context, node string) (string, error) = v.LogSummary
 	var _ func(ctx context.Context, node string) (io.ReadCloser, error) = v.Logs
 	var _ func() []*targets_nodes.Node = v.Members
 	var _ func(ctx context.Context, links []harness.Link) error = v.Mend
 	var _ func(ctx context.Context, nodes []string) error = v.MendClients
+	var _ func(ctx context.Context, nodes []string) error = v.MendResponses
 	var _ func(host string) string = v.NameOf
 	var _ func(name string) *targets_nodes.Node = v.Node
 	var _ func() []harness.Node = v.Nodes
@@ -3231,6 +4101,7 @@ func _(v targets_containers.Cluster) {
 	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Unshape
 	var _ func() map[string]string = v.Versions
+	var _ func() harness.Workload = v.Workload
 }
 
 var _ int = targets_containers.DefaultNodes
@@ -3265,36 +4136,59 @@ var _ func(ctx context.Context) ([]targets_containers.Leftover, error) = targets
 
 func _(v targets_containers.Member) {
 	_ = targets_containers.Member{
-		Name:    *new(string),
-		Names:   *new([]string),
-		Cluster: *new(string),
-		Joining: *new(bool),
-		Joined:  *new(int),
+		Name:     *new(string),
+		Names:    *new([]string),
+		Offset:   *new(int),
+		Cluster:  *new(string),
+		Joining:  *new(bool),
+		Joined:   *new(int),
+		Upgraded: *new(bool),
+		Tuning:   *new(harness.Tuning),
+		Version:  *new(string),
+		Options:  *new(harness.Options),
 	}
 	var _ func(format string) []string = v.Each
 }
+
+var _ func() targets_nodes.Host = targets_containers.NewHost
+
 func _(v targets_containers.Node) {
 	_ = targets_containers.Node{}
 	var _ func(port int) string = v.Address
+	var _ func() []string = v.AdminCommands
+	var _ func(ctx context.Context, command string) (did string, err error) = v.Administer
 	var _ func(format string) []string = v.AndOthers
+	var _ func() error = v.CanDamage
 	var _ func() error = v.CanForget
+	var _ func() error = v.CanHangDisk
 	var _ func() error = v.CanPause
 	var _ func() error = v.CanShiftClock
 	var _ func(s harness.Squeeze) error = v.CanSqueeze
 	var _ func() error = v.CanWipe
 	var _ func(ctx context.Context) (ahead time.Duration, within time.Duration, err error) = v.ClockError
 	var _ func() *targets_nodes.Cluster = v.Cluster
+	var _ func(ctx context.Context, d harness.Damage) (did string, err error) = v.DamageDisk
+	var _ func() bool = v.Damaged
 	var _ func(ctx context.Context) (harness.Client, error) = v.Dial
+	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
 	var _ func(ctx context.Context) (net.Conn, error) = v.DialLeader
+	var _ func(ctx context.Context, peer string) (net.Conn, error) = v.DialPeer
 	var _ func(ctx context.Context, port int) (net.Conn, error) = v.DialPort
+	var _ func(command string) bool = v.Discards
 	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
 	var _ func(ctx context.Context) error = v.FillDisk
 	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
 	var _ func(ctx context.Context) error = v.FreeDisk
+	var _ func(ctx context.Context) error = v.HangDisk
+	var _ func(ctx context.Context) (int64, error) = v.HeldWrites
+	var _ func() net_netip.Addr = v.IP
+	var _ func() bool = v.IsFounder
 	var _ func() int = v.Joined
 	var _ func(name string, open func() (io.Closer, error)) (io.Closer, error) = v.Keep
 	var _ func(ctx context.Context) error = v.Kill
+	var _ func() targets_nodes.Member = v.Member
 	var _ func() string = v.Name
+	var _ func() (version string, upgraded bool) = v.NextVersion
 	var _ func(ctx context.Context) error = v.Pause
 	var _ func(port int) targets_nodes.Dialer = v.Port
 	var _ func(ctx context.Context) (harness.Pressure, error) = v.Pressure
@@ -3303,24 +4197,34 @@ func _(v targets_containers.Node) {
 	var _ func(ctx context.Context) error = v.Release
 	var _ func(ctx context.Context) error = v.Restart
 	var _ func(ctx context.Context) error = v.Resume
+	var _ func(ctx context.Context) error = v.ReviveDisk
+	var _ func() harness.Role = v.Role
 	var _ func(ctx context.Context, p targets_nodes.Process) error = v.Run
+	var _ func(ctx context.Context) (version string, err error) = v.Serving
+	var _ func(ctx context.Context, script string, env map[string]string) (string, error) = v.Shell
 	var _ func(ctx context.Context, by harness.ClockShift) error = v.ShiftClock
 	var _ func(ctx context.Context, s harness.Squeeze) error = v.Squeeze
 	var _ func(ctx context.Context) error = v.Terminate
 	var _ func(ctx context.Context, request func(context.Context, *targets_nodes.Node) error) error = v.Until
+	var _ func(ctx context.Context) error = v.Upgrade
 	var _ func(ctx context.Context) error = v.Wipe
 }
 func _(v targets_containers.Process) {
 	_ = targets_containers.Process{
-		Name:     *new(string),
-		Image:    *new(string),
-		Command:  *new([]string),
-		Env:      *new(map[string]string),
-		Files:    *new(map[string]string),
-		User:     *new(string),
-		FileMode: *new(io_fs.FileMode),
-		Runs:     *new([]string),
-		Children: *new([]string),
+		Name:       *new(string),
+		Image:      *new(string),
+		Command:    *new([]string),
+		Args:       *new([]string),
+		Env:        *new(map[string]string),
+		Files:      *new(map[string]string),
+		User:       *new(string),
+		Executable: *new(string),
+		Wrapper:    *new([]string),
+		FileMode:   *new(io_fs.FileMode),
+		Runs:       *new([]string),
+		Children:   *new([]string),
+		StopSignal: *new(string),
+		Upgraded:   *new(bool),
 	}
 }
 
@@ -3337,65 +4241,94 @@ func _(v targets_containers.Removed) {
 }
 
 var _ string = targets_containers.Sandbox
-var _ func(name string, service string, args ...string) targets_containers.Process = targets_containers.SandboxProcess
+var _ func(name string, service string, args ...string) targets_nodes.Process = targets_containers.SandboxProcess
 var _ string = targets_containers.Self
-var _ func(name string, service string, args ...string) targets_containers.Process = targets_containers.SelfProcess
+var _ func(name string, service string, args ...string) targets_nodes.Process = targets_containers.SelfProcess
 var _ func(ctx context.Context, args []string, _ func(string)) error = targets_containers.ServeClean
 var _ func(ctx context.Context, args []string, ready func(string)) error = targets_containers.ServeEraser
 var _ func() map[string]targets_local.Service = targets_containers.Services
 
 func _(v targets_containers.Spec) {
 	_ = targets_containers.Spec{
-		Image:          *new(string),
-		Build:          *new(string),
-		Processes:      *new(func(m targets_nodes.Member) []targets_nodes.Process),
-		Ports:          *new([]int),
-		Data:           *new(string),
-		CannotWipe:     *new(string),
-		Nodes:          *new(int),
-		Memory:         *new(int64),
-		Routed:         *new(int),
-		LeaderOptional: *new(bool),
-		Shown:          *new([]string),
-		Redact:         *new(func(string) string),
-		Form:           *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
-		Ready:          *new(func(ctx context.Context, n *targets_nodes.Node) error),
-		Leader:         *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
-		Current:        *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
-		Dial:           *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
-		Version:        *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
-		Clock:          *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
-		Remove:         *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
-		Add:            *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
-		Listed:         *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
+		Image:           *new(string),
+		Build:           *new(string),
+		Dockerfile:      *new(string),
+		Processes:       *new(func(m targets_nodes.Member) []targets_nodes.Process),
+		Ports:           *new([]int),
+		Data:            *new(string),
+		CannotWipe:      *new(string),
+		Nodes:           *new(int),
+		MinNodes:        *new(int),
+		Memory:          *new(int64),
+		Routed:          *new(int),
+		LeaderOptional:  *new(bool),
+		Shown:           *new([]string),
+		CheckOption:     *new(func(name string, value string) error),
+		Options:         *new(harness.Options),
+		SelectedVersion: *new(string),
+		Redact:          *new(func(string) string),
+		Form:            *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Admit:           *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		GaveUpJoining:   *new(func(log string) bool),
+		Ready:           *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		Leader:          *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
+		Leaders:         *new(func(ctx context.Context, n *targets_nodes.Node) ([]string, error)),
+		Current:         *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Dial:            *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
+		Version:         *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
+		Clock:           *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
+		Remove:          *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Add:             *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Listed:          *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
+		Admin:           *new([]targets_nodes.AdminCommand),
+		UpgradeTo:       *new(string),
+		UpgradeImage:    *new(string),
 	}
+	var _ func() []string = v.AdminCommands
+	var _ func(runtime string) harness.Prototype = v.Prototype
+	var _ func(path string) targets_nodes.Spec = v.WithServer
+	var _ func(version string, next targets_nodes.Spec) targets_nodes.Spec = v.WithUpgrade
 }
 
-var _ func(ctx context.Context, env harness.Env, spec targets_containers.Spec) (harness.Cluster, error) = targets_containers.Start
+var _ func(ctx context.Context, env harness.Env, spec targets_nodes.Spec) (harness.Cluster, error) = targets_containers.Start
 
 func _(v targets_containers.Target) {
 	_ = targets_containers.Target{
-		Title:  *new(string),
-		Doc:    *new(harness.About),
-		Spec:   *new(targets_containers.Spec),
-		Native: *new(bool),
+		Title:    *new(string),
+		Doc:      *new(harness.About),
+		Spec:     *new(targets_nodes.Spec),
+		Native:   *new(bool),
+		Package:  *new(string),
+		Failover: *new(func(harness.Options) time.Duration),
 	}
 	var _ func() harness.About = v.About
+	var _ func(version string) (harness.Target, error) = v.AtVersion
+	var _ func(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) = v.Build
 	var _ func() error = v.Installed
 	var _ func() string = v.Name
+	var _ func(name string, nodeNames []string, env harness.Env) (targets_nodes.Role, error) = v.Role
 	var _ func(ctx context.Context, env harness.Env) (harness.Cluster, error) = v.Start
+	var _ func(options harness.Options) (harness.Target, error) = v.WithOptions
+	var _ func(version string) (harness.Target, error) = v.WithUpgrade
 }
 func _(v targets_etcd.Client) {
 	_ = targets_etcd.Client{}
 	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
 	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
+	var _ func(ctx context.Context) (balances [][2]int64, err error) = v.Balances
 	var _ func() error = v.Close
 	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.DeleteRecord
 	var _ func(ctx context.Context, key string) error = v.EndLease
 	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
+	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
+	var _ func(ctx context.Context, ops []any) ([]any, error) = v.Transact
+	var _ func(ctx context.Context, from int64, to int64, amount int64) error = v.Transfer
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
 }
 
@@ -3451,6 +4384,7 @@ func _(v targets_redis.Client) {
 	_ = targets_redis.Client{}
 	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
 	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
 	var _ func() error = v.Close
 	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
 	var _ func(ctx context.Context, key string) (value int64, revision int64, err error) = v.Counter
@@ -3458,10 +4392,13 @@ func _(v targets_redis.Client) {
 	var _ func(ctx context.Context, key string) error = v.EndLease
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Enqueue
 	var _ func(ctx context.Context, key string, delta int64) (revision int64, err error) = v.Increment
+	var _ func() (request string, response string) = v.LastExchange
 	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
+	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
 }
 
@@ -3469,6 +4406,7 @@ var _ func() targets_nodes.Protocol = targets_redis.Protocol
 var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_redis.Route
 var _ string = targets_redis.Router
 var _ func() []harness.Target = targets_redis.Targets
+var _ func(ctx context.Context) (goVersion string, err error) = targets_program.CanSimulate
 var _ func(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) (err error) = targets_program.Examine
 var _ func() []string = targets_program.Protocols
 var _ func(p harness_plans.Plan) (harness.Target, error) = targets_program.Target
@@ -3498,20 +4436,22 @@ func _(v targets_virtual.Cluster) {
 	_ = targets_virtual.Cluster{}
 	var _ func(ctx context.Context, links []harness.Link) error = v.Admit
 	var _ func(harness.Shaping) error = v.CanShape
-	var _ func(context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
+	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Cut
 	var _ func(ctx context.Context, nodes []string) error = v.CutClients
+	var _ func(ctx context.Context, nodes []string) error = v.CutResponses
 	var _ func() string = v.Leader
 	var _ func(_ context.Context, node string) (io.ReadCloser, error) = v.Logs
 	var _ func() []*targets_virtual.Node = v.Members
 	var _ func(ctx context.Context, links []harness.Link) error = v.Mend
 	var _ func(ctx context.Context, nodes []string) error = v.MendClients
+	var _ func(ctx context.Context, nodes []string) error = v.MendResponses
 	var _ func() []harness.Node = v.Nodes
-	var _ func(context.Context) (map[harness.Link]bool, error) = v.Probe
+	var _ func(ctx context.Context) (map[harness.Link]bool, error) = v.Probe
 	var _ func(ctx context.Context, links []harness.Link) error = v.Refuse
 	var _ func(ctx context.Context, links []harness.Link, s harness.Shaping) error = v.Shape
 	var _ func(ctx context.Context) error = v.Stop
-	var _ func(context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
+	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Unshape
 }
 
@@ -3604,9 +4544,13 @@ func _(v targets_nats.Client) {
 }
 func _(v targets_nats.QueueClient) {
 	_ = targets_nats.QueueClient{}
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
 	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string) error = v.CreateQueue
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Dequeue
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Enqueue
+	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
+	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
 }
 
 var _ func() []harness.Target = targets_nats.Targets
@@ -3614,6 +4558,7 @@ var _ func() []harness.Target = targets_nats.Targets
 func _(v targets_rabbitmq.Client) {
 	_ = targets_rabbitmq.Client{}
 	var _ func() error = v.Close
+	var _ func(ctx context.Context, queue string) error = v.CreateQueue
 	var _ func(ctx context.Context, queue string) (value int64, found bool, revision int64, err error) = v.Dequeue
 	var _ func(ctx context.Context, queue string, value int64) (revision int64, err error) = v.Enqueue
 }
@@ -3651,22 +4596,26 @@ func _(v targets_raft.Client) {
 	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
 	var _ func(ctx context.Context, node string) error = v.AddVoter
 	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
 	var _ func(ctx context.Context) (balances [][2]int64, err error) = v.Balances
 	var _ func() error = v.Close
 	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
 	var _ func(ctx context.Context) error = v.Connect
 	var _ func(ctx context.Context, key string, element int64) (present bool, revision int64, err error) = v.Contains
 	var _ func(ctx context.Context, key string) (value int64, revision int64, err error) = v.Counter
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.DeleteRecord
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Dequeue
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Enqueue
 	var _ func(ctx context.Context, key string, delta int64) (revision int64, err error) = v.Increment
 	var _ func(ctx context.Context) (leader string, voters []string, err error) = v.Leader
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
+	var _ func(ctx context.Context, limit int) (records [][2]int64, err error) = v.Poll
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
 	var _ func(ctx context.Context, key string) (revision int64, err error) = v.Release
 	var _ func(ctx context.Context, key string, element int64) (removed bool, revision int64, err error) = v.RemoveElement
 	var _ func(ctx context.Context, node string) error = v.RemoveVoter
+	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
 	var _ func(ctx context.Context, ops []any) ([]any, error) = v.Transact
 	var _ func(ctx context.Context, from int64, to int64, amount int64) error = v.Transfer
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
@@ -3759,6 +4708,17 @@ func _(v workloads.BankClient) {
 	var _ func(ctx context.Context, from int64, to int64, amount int64) error = v.Transfer
 }
 
+var _ func() harness.Workload = workloads.Broadcast
+
+func _(v workloads.BroadcastClient) {
+	var _ workloads.BroadcastClient = *new(interface {
+		Broadcast(ctx context.Context, message int64) error
+		Messages(ctx context.Context) ([]int64, error)
+	})
+	var _ func(ctx context.Context, message int64) error = v.Broadcast
+	var _ func(ctx context.Context) ([]int64, error) = v.Messages
+}
+
 var _ func(name string) (harness.Workload, error) = workloads.ByName
 var _ func() harness.Workload = workloads.Counter
 
@@ -3772,6 +4732,34 @@ func _(v workloads.CounterClient) {
 }
 
 var _ func() harness.Workload = workloads.FencedLock
+var _ func() harness.Workload = workloads.GCounter
+
+func _(v workloads.GCounterClient) {
+	var _ workloads.GCounterClient = *new(interface {
+		AddDelta(ctx context.Context, delta int64) error
+		Total(ctx context.Context) (int64, error)
+	})
+	var _ func(ctx context.Context, delta int64) error = v.AddDelta
+	var _ func(ctx context.Context) (int64, error) = v.Total
+}
+
+var _ func() harness.Workload = workloads.GSet
+
+func _(v workloads.GSetClient) {
+	var _ workloads.GSetClient = *new(interface {
+		Elements(ctx context.Context) ([]int64, error)
+		Insert(ctx context.Context, element int64) error
+	})
+	var _ func(ctx context.Context) ([]int64, error) = v.Elements
+	var _ func(ctx context.Context, element int64) error = v.Insert
+}
+func _(v workloads.IDClient) {
+	var _ workloads.IDClient = *new(interface {
+		GenerateID(ctx context.Context) (id any, err error)
+	})
+	var _ func(ctx context.Context) (id any, err error) = v.GenerateID
+}
+
 var _ func() harness.Workload = workloads.Lease
 
 func _(v workloads.LeaseClient) {
@@ -3805,6 +4793,19 @@ func _(v workloads.LockClient) {
 	var _ func(ctx context.Context, key string) (revision int64, err error) = v.Release
 }
 
+var _ func() harness.Workload = workloads.Log
+
+func _(v workloads.LogClient) {
+	var _ workloads.LogClient = *new(interface {
+		AppendRecord(ctx context.Context, key string, value int64) (offset int64, err error)
+		Poll(ctx context.Context, limit int) ([][2]int64, error)
+		Subscribe(ctx context.Context, key string, from int64) (start int64, err error)
+	})
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
+	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
+	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
+}
+
 var _ func() harness.Workload = workloads.LongFork
 var _ func() harness.Workload = workloads.MemberSet
 
@@ -3829,6 +4830,12 @@ func _(v workloads.QueueClient) {
 	})
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Dequeue
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Enqueue
+}
+func _(v workloads.QueueCreator) {
+	var _ workloads.QueueCreator = *new(interface {
+		CreateQueue(ctx context.Context, key string) error
+	})
+	var _ func(ctx context.Context, key string) error = v.CreateQueue
 }
 
 var _ func() harness.Workload = workloads.RWRegister
@@ -3863,8 +4870,20 @@ func _(v workloads.TxnClient) {
 	var _ func(ctx context.Context, ops []any) ([]any, error) = v.Transact
 }
 
+var _ func() harness.Workload = workloads.UniqueIDs
 var _ func() harness.Workload = workloads.UnorderedQueue
+var _ func() harness.Workload = workloads.Watch
 
+func _(v workloads.WatchClient) {
+	var _ workloads.WatchClient = *new(interface {
+		DeleteRecord(ctx context.Context, key string, value int64) (offset int64, err error)
+		workloads.LogClient
+	})
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.DeleteRecord
+	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
+	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
+}
 func _(v harness_harnesstest.CheckerCases) {
 	_ = harness_harnesstest.CheckerCases{
 		Valid:   *new([]harness_history.History),

@@ -1,0 +1,23 @@
+# Repeat the operations and fault schedule of run 20261228T065518Z-raft-register-lhtd with:
+# capsize run repro.yaml
+target: raft
+workload: register
+nodes: 3
+concurrency: '3'
+rate: 30
+keys: 1
+time_limit: 4s
+op_timeout: 5s
+seed: 1
+fail_fast: false
+runtime: virtual
+schedule:
+- at: 833.515456ms
+  for: 954.255789ms
+  fault: wipe:one
+  seed: 8301082307532097718
+- at: 1.893799666s
+  for: 877.246829ms
+  fault: wipe:one
+  seed: 1133448004688129539
+program: MDdnzLRWnUfCknyA6lev/Lpqwen3xxpqz9bmxyBbF/YauUjj27xcP0XVsGfIsC/zR4RPprHtMfhpZGYdav1
