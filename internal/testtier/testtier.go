@@ -1,0 +1,84 @@
+// Package testtier declares the tiers of capsize's own tests. Each tier includes the ones above it.
+//
+//	go test -short ./...                    unit tests
+//	go test ./...                           also scripts, local clusters and simulations; needs only Go
+//	CAPSIZE_TEST_SYSTEM=1 go test ./...     also datastores, containers, namespaces, the browser, Delve and the tutorial
+//	CAPSIZE_TEST_NIGHTLY=1 go test ./...    also sweeps over seeds, detection rates and long searches
+//
+// The tier depends only on the command, never on what is installed. From the system tier on, a missing prerequisite is a failure.
+package testtier
+
+import (
+	"os"
+	"testing"
+)
+
+// The environment variables that select a tier when they are 1. The -short flag overrides both.
+const (
+	systemVariable  = "CAPSIZE_TEST_SYSTEM"
+	nightlyVariable = "CAPSIZE_TEST_NIGHTLY"
+)
+
+// IsSystem reports whether the system tier is running, by itself or as part of the nightly tier.
+func IsSystem() bool { return isSet(systemVariable) || IsNightly() }
+
+// IsNightly reports whether the nightly tier is running.
+func IsNightly() bool { return isSet(nightlyVariable) }
+
+func isSet(variable string) bool { return os.Getenv(variable) == "1" && !testing.Short() }
+
+// System skips the test unless the system tier is running. It returns [Prerequisite] of t, for the helper that checks what the test needs:
+//
+//	nativetest.Need(testtier.System(t), "redis-server")
+func System(t testing.TB) testing.TB {
+	t.Helper()
+	if !IsSystem() {
+		t.Skipf("this test is in the system tier; run it with %s=1 and without -short", systemVariable)
+	}
+	return Prerequisite(t)
+}
+
+// Nightly is like [System] for the nightly tier.
+func Nightly(t testing.TB) testing.TB {
+	t.Helper()
+	if !IsNightly() {
+		t.Skipf("this test is in the nightly tier; run it with %s=1 and without -short", nightlyVariable)
+	}
+	return Prerequisite(t)
+}
+
+// Sweep returns the size of a sweep, such as a number of seeds or a list of settings: full in the nightly tier, and sample otherwise.
+func Sweep[T any](sample, full T) T {
+	if IsNightly() {
+		return full
+	}
+	return sample
+}
+
+// Prerequisite returns t for reporting a missing prerequisite. In the system tier, skipping through the result fails the test, so
+// that CI cannot pass by skipping.
+func Prerequisite(t testing.TB) testing.TB {
+	if IsSystem() {
+		return unskippable{t}
+	}
+	return t
+}
+
+type unskippable struct{ testing.TB }
+
+func (t unskippable) Skip(args ...any) {
+	t.Helper()
+	t.Log(args...)
+	t.SkipNow()
+}
+
+func (t unskippable) Skipf(format string, args ...any) {
+	t.Helper()
+	t.Logf(format, args...)
+	t.SkipNow()
+}
+
+func (t unskippable) SkipNow() {
+	t.Helper()
+	t.Fatal("a prerequisite of the system tier is missing; .ci/run installs them all")
+}
