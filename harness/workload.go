@@ -67,8 +67,12 @@ type Load struct {
 // Workload says which calls are made, how a client makes them, and how the history is checked. It can be used for many
 // runs, because New creates all state.
 type Workload struct {
+	// Name identifies the workload in plans and stored runs. It implies nothing about the workload's behavior.
 	Name string
 	Doc  string // one line
+	// Datatype says what each key holds: "register", "list", "set", "counter", "queue", "lock", "fenced-lock" or "log". It decides which
+	// call templates of a user's server the workload needs, and a swarm favors lists. It is empty for any other kind of data.
+	Datatype string
 	// New returns new generators: one for the load, which never ends, and one for the final reads after the cluster has
 	// recovered, which does. The second may be nil.
 	New    func(Load) (calls, final Generator)

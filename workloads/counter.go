@@ -25,6 +25,7 @@ func Counter() harness.Workload {
 	return harness.Workload{
 		Name:     "counter",
 		Doc:      "increment counters and read their values",
+		Datatype: "counter",
 		New:      newCounter,
 		Invoke:   invoker(invokeCounter),
 		Accepts:  accepts[CounterClient]("counter"),

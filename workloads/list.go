@@ -26,6 +26,7 @@ func Append() harness.Workload {
 	return harness.Workload{
 		Name:     "append",
 		Doc:      "append unique elements to lists and read the lists",
+		Datatype: "list",
 		New:      newAppend,
 		Invoke:   invoker(invokeAppend),
 		Accepts:  accepts[ListClient]("append"),

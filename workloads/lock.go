@@ -39,9 +39,14 @@ func FencedLock() harness.Workload {
 }
 
 func lockWorkload(name, doc string, fenced bool, checker harness.Checker) harness.Workload {
+	datatype := "lock"
+	if fenced {
+		datatype = "fenced-lock"
+	}
 	return harness.Workload{
 		Name:     name,
 		Doc:      doc,
+		Datatype: datatype,
 		New:      newLock,
 		Invoke:   invoker(invokeLock(fenced)),
 		Accepts:  accepts[LockClient](name),

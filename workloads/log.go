@@ -51,8 +51,9 @@ func logWorkload[C LogClient](name, doc string, deletes bool) harness.Workload {
 		kinds = append(kinds, logs.Delete)
 	}
 	return harness.Workload{
-		Name: name,
-		Doc:  doc,
+		Name:     name,
+		Doc:      doc,
+		Datatype: "log",
 		New: func(load harness.Load) (calls, final harness.Generator) {
 			l := newLogCalls(load, deletes)
 			return l, &logFinalReads{load: l}

@@ -29,6 +29,7 @@ func MemberSet() harness.Workload {
 	return harness.Workload{
 		Name:     "member-set",
 		Doc:      "add, remove and look up individual set elements",
+		Datatype: "set",
 		New:      newMemberSet,
 		Invoke:   invoker(invokeMemberSet),
 		Accepts:  accepts[MemberSetClient]("member-set"),

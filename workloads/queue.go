@@ -46,6 +46,7 @@ func queueWorkload(name, doc string, checker harness.Checker) harness.Workload {
 	return harness.Workload{
 		Name:      name,
 		Doc:       doc,
+		Datatype:  "queue",
 		New:       newQueue,
 		Invoke:    invoker(invokeQueue),
 		Accepts:   accepts[QueueClient](name),

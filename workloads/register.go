@@ -32,6 +32,7 @@ func Register() harness.Workload {
 	return harness.Workload{
 		Name:     "register",
 		Doc:      "read, write and compare-and-set registers",
+		Datatype: "register",
 		New:      newRegister,
 		Invoke:   invoker(invokeRegister),
 		Accepts:  accepts[RegisterClient]("register"),

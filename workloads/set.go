@@ -26,6 +26,7 @@ func Set() harness.Workload {
 	return harness.Workload{
 		Name:     "set",
 		Doc:      "add unique elements to sets and read the sets, both during the load and after the last heal",
+		Datatype: "set",
 		New:      newSet,
 		Invoke:   invoker(invokeSet),
 		Accepts:  accepts[SetClient]("set"),
