@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func TestAFullDiskEndsTheRun(t *testing.T) {
@@ -116,7 +117,7 @@ func smallDisk(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := unix.Mount("capsize-test", dir, "tmpfs", 0, "size=256k"); err != nil {
-		t.Skipf("needs to mount a small disk: %v", err)
+		testtier.Prerequisite(t).Skipf("needs to mount a small disk: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := unix.Unmount(dir, 0); err != nil {

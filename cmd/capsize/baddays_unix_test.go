@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // pausedSoon is a schedule of one long pause.
@@ -50,7 +51,7 @@ func TestNothingOutlivesAKilledRunAndItsRecordIsJudged(t *testing.T) {
 	p.paused(t)
 	folder := p.folder(t)
 	path := folder.Path(store.HistoryFile)
-	moment := int64(rand.N(200_000))
+	moment := testtier.Sweep(100_000, rand.Int64N(200_000))
 	eventually(t, fmt.Sprintf("%d bytes of history", moment), func() bool {
 		info, err := os.Stat(path)
 		return err == nil && info.Size() > moment

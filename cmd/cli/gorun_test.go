@@ -9,6 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
@@ -44,16 +45,16 @@ func runGoScript(t *testing.T, name string, variables ...string) {
 }
 
 func TestCommandsWithASimulatedGoServer(t *testing.T) {
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	runGoScript(t, "commands")
 }
 
 func TestOneGoRunCommandInEveryRuntime(t *testing.T) {
 	for _, runtime := range []string{"native", "virtual", "containers"} {
 		t.Run(runtime, func(t *testing.T) {
-			nativetest.Need(t, "go")
+			nativetest.Need(testtier.System(t), "go")
 			if runtime == "containers" {
-				containerstest.Need(t)
+				containerstest.Need(testtier.System(t))
 			}
 			runGoScript(t, "inputs", "RUNTIME="+runtime)
 		})

@@ -28,6 +28,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestBrowser opens the report in a real browser. The page must make no requests and report no errors, be readable
@@ -155,12 +156,10 @@ func TestPagesOnPaper(t *testing.T) {
 	}
 }
 
-// startBrowser starts a browser. It skips the test if there is none.
+// startBrowser starts a browser. It puts the test in the system tier.
 func startBrowser(t *testing.T) context.Context {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts a browser")
-	}
+	testtier.System(t)
 	path := ""
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "headless-shell"} {
 		if found, err := exec.LookPath(name); err == nil && path == "" {
@@ -168,11 +167,7 @@ func startBrowser(t *testing.T) context.Context {
 		}
 	}
 	if path == "" {
-		const why = "no chromium, chromium-browser or google-chrome in PATH; install one: apt-get install -y chromium"
-		if os.Getenv("CAPSIZE_TEST_BROWSER") == "required" {
-			t.Fatal(why)
-		}
-		t.Skip(why)
+		t.Fatal("no chromium, chromium-browser or google-chrome in PATH; install one: apt-get install -y chromium")
 	}
 	options := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]), chromedp.ExecPath(path),
 		chromedp.NoSandbox)

@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 )
 
 // It does not run in parallel with tests that have clusters, which would look left behind.
 func TestStartGivesUpAndLeavesNothing(t *testing.T) {
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	before, err := containers.Leftovers(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +46,7 @@ func TestStartGivesUpAndLeavesNothing(t *testing.T) {
 // The reaper cleans up after a harness that crashed or was killed.
 func TestReaperCleansUpAfterTheHarness(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	for _, how := range []string{"kill", "panic"} {
 		t.Run(how, func(t *testing.T) {
 			cmd := exec.Command(os.Args[0])

@@ -14,6 +14,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
@@ -51,7 +52,7 @@ func (l *events) of(node string) (kinds []harness.EventKind, last string) {
 // start starts a cluster whose nodes run a service of this program.
 func start(t *testing.T, env harness.Env) harness.Cluster {
 	t.Helper()
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	env.Runtime, env.Run = harness.ContainerRuntime, "test"
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
@@ -321,7 +322,7 @@ func broken(service string, args ...string) nodes.Spec {
 
 func TestNodeThatEndsAtOnce(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	_, err := containers.Start(t.Context(), harness.Env{Nodes: 1, Run: "test"}, broken("raft", "-nonsense"))
 	if err == nil {
 		t.Fatal("it started")
@@ -336,7 +337,7 @@ func TestNodeThatEndsAtOnce(t *testing.T) {
 // Without the error, capsize would repeat the command until the start timeout.
 func TestAShellCommandFailsAtOnceInAnImageWithoutAShell(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	spec := broken(ticker)
 	spec.Ready = func(ctx context.Context, n *nodes.Node) error {
 		_, err := n.Shell(ctx, "true", nil)
@@ -352,7 +353,7 @@ func TestAShellCommandFailsAtOnceInAnImageWithoutAShell(t *testing.T) {
 // If the kernel kills a server that exceeds its memory limit, the notice must say so.
 func TestNodeOutOfMemory(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	spec := broken(glutton)
 	spec.Memory = 16 << 20 // with less, the kernel may read the program from the disk again and again, for minutes
 	_, err := containers.Start(t.Context(), harness.Env{Nodes: 1, Run: "test"}, spec)

@@ -14,6 +14,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -47,7 +48,7 @@ func forgetful(t *testing.T, env harness.Env) (*nodes.Node, string) {
 	env.Nodes, env.DisksForget = 1, true
 	cluster := start(t, env)
 	node := members(t, cluster)[0]
-	containerstest.NeedUnplug(t, node)
+	containerstest.NeedUnplug(testtier.System(t), node)
 	return node, id(cluster) + "-n1-forgetful-disk-1"
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -21,7 +22,7 @@ func TestADiskThatHangsBlocksOnlyTheServer(t *testing.T) {
 	t.Parallel()
 	cluster := start(t, harness.Env{Nodes: 1, DisksForget: true, DisksHang: true})
 	n := members(t, cluster)[0]
-	containerstest.NeedUnplug(t, n)
+	containerstest.NeedUnplug(testtier.System(t), n)
 
 	var held int64
 	awaitSync := func(ctx context.Context) (err error) {

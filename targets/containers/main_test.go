@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -154,7 +155,7 @@ func serving(service string, args ...string) nodes.Spec {
 func startSpec(t *testing.T, size int, spec nodes.Spec,
 	start func(context.Context, harness.Env, nodes.Spec) (harness.Cluster, error)) *nodes.Cluster {
 	t.Helper()
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	cluster, err := start(t.Context(), harness.Env{Nodes: size, Run: "test"}, spec)
 	if err != nil {
 		t.Fatal(err)

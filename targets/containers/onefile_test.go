@@ -14,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
@@ -143,7 +144,7 @@ func leaderOverHTTP(ctx context.Context, n *nodes.Node) (string, error) {
 
 func TestADatastoreInOneFile(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t, httpEtcd)
+	containerstest.Need(testtier.System(t), httpEtcd)
 	harnesstest.Run(t, harness.Test{
 		Target: httpEtcd, Workload: workloads.Register(), Runtime: harness.ContainerRuntime, Nodes: 3, Seed: 1,
 		TimeLimit: 12 * time.Second, Nemesis: []harness.Nemesis{

@@ -12,6 +12,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/containers/images"
@@ -81,7 +82,7 @@ func TestPartitionWithIPv6(t *testing.T) {
 // on 127.0.0.1 of the machine.
 func TestFromInsideAContainer(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	e := docker(t)
 	socket, local := strings.CutPrefix(e.Host, "unix://")
 	if !local {
@@ -118,7 +119,7 @@ func TestFromInsideAContainer(t *testing.T) {
 // Testcontainers puts the mirror of a company before the names of images. The sandbox's image is on no mirror.
 func TestExaminationWithAMirror(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestExamination$")
 	cmd.Env = append(os.Environ(), "TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX=127.0.0.1:1/nowhere")
 	if said, err := cmd.CombinedOutput(); err != nil {
@@ -128,7 +129,7 @@ func TestExaminationWithAMirror(t *testing.T) {
 
 func TestExamination(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	found, err := containers.Examine(t.Context(), harness.Env{Run: "test"})
 	if err != nil {
 		t.Fatal(err)
@@ -137,7 +138,7 @@ func TestExamination(t *testing.T) {
 		t.Errorf("it says too little: %+v", found)
 	}
 	for name, why := range found.Processes {
-		if why != "" && (name != "unplug" || os.Getenv(containerstest.Required) == "required") { // not every engine has FUSE
+		if why != "" {
 			t.Errorf("%s: %q", name, why)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -24,13 +25,13 @@ func TestMain(m *testing.M) {
 // TestTargetKit runs the tests that every target must pass. All settings share the Spec, so one is enough.
 func TestTargetKit(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t, Targets()...)
+	containerstest.Need(testtier.System(t), Targets()...)
 	harnesstest.TargetKit{Answer: time.Second, Patience: 2 * time.Minute}.Test(t, Targets()[0])
 }
 
 func start(t *testing.T) harness.Cluster {
 	t.Helper()
-	containerstest.Need(t, Targets()...)
+	containerstest.Need(testtier.System(t), Targets()...)
 	return containerstest.Start(t, Targets()[0])
 }
 

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -104,7 +105,7 @@ func expectOutput(t *testing.T, n *nodes.Node, script, want string) {
 // unpluggable starts a node whose disk can lose unsynced writes, and whose server does nothing.
 func unpluggable(t *testing.T, diskSize int64, shown ...string) *nodes.Node {
 	t.Helper()
-	nativetest.NeedUnplug(t)
+	nativetest.NeedUnplug(testtier.System(t))
 	return started(t, harness.Env{Nodes: 1, DisksForget: true, DiskLimit: diskSize}, "exec sleep 1000", shown...).Node("n1")
 }
 
@@ -228,7 +229,7 @@ func TestMappedPagesAreLostWithoutMsync(t *testing.T) {
 
 func TestPagesMappedBeforeTheClusterIsReadyAreDurable(t *testing.T) {
 	t.Parallel()
-	nativetest.NeedUnplug(t)
+	nativetest.NeedUnplug(testtier.System(t))
 	script := "mkdir d; printf old >d/a; " + mapVariable + "=d/a " + executable(t) + " stay"
 	cluster, err := nodes.Start(t.Context(), native.New(), harness.Env{Nodes: 1, DisksForget: true}, nodes.Spec{
 		Processes: func(nodes.Member) []nodes.Process {

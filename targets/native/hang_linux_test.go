@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -26,7 +27,7 @@ func succeed(t *testing.T, steps ...func(context.Context) error) {
 // hanging starts a node whose disk hangs, and returns when its server is blocked in a sync.
 func hanging(t *testing.T, env harness.Env) *nodes.Node {
 	t.Helper()
-	nativetest.NeedUnplug(t)
+	nativetest.NeedUnplug(testtier.System(t))
 	env.Nodes = 1
 	env.DisksHang = true
 	const script = `until [ -e /tmp/go ]; do sleep 0.01; done; rm /tmp/go
@@ -78,7 +79,7 @@ func TestAClusterStopsWhileADiskHangs(t *testing.T) {
 
 func TestDamageSparesTheConfigurationAndSurvivesAPowerLoss(t *testing.T) {
 	t.Parallel()
-	nativetest.NeedUnplug(t)
+	nativetest.NeedUnplug(testtier.System(t))
 	cluster, err := nodes.Start(t.Context(), native.New(), harness.Env{Nodes: 1, DisksForget: true}, nodes.Spec{
 		Processes: func(nodes.Member) []nodes.Process {
 			return []nodes.Process{{Name: "server", Command: []string{"sleep", "1000"}, Files: map[string]string{"/data/server.conf": "port 1"}}}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -67,7 +68,7 @@ func start(ctx context.Context, env harness.Env, script string, shown ...string)
 // started skips the test where the machine does not allow namespaces.
 func started(t *testing.T, env harness.Env, script string, shown ...string) *nodes.Cluster {
 	t.Helper()
-	nativetest.Need(t)
+	nativetest.Need(testtier.System(t))
 	c, err := start(t.Context(), env, script, shown...)
 	if err != nil {
 		t.Fatal(err)

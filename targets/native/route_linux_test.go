@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 // The test only looks routes up, for an address that is reserved for documentation. It sends nothing.
 func TestTheDefaultRouteLeadsNowhere(t *testing.T) {
-	nativetest.Need(t, "ip")
+	nativetest.Need(testtier.System(t), "ip")
 	c := started(t, harness.Env{Nodes: 2}, `PATH=/usr/sbin:/usr/bin:/sbin:/bin
 		ip route get 192.0.2.1 ipproto udp | grep -o -e 'via [0-9.]*' -e 'src [0-9.]*'
 		ip route get 10.77.0.1 ipproto tcp | grep -o 'dev eth0'

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/memory"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -22,9 +23,9 @@ func unusedMemory() memory.Status { return memory.Status{Total: smallMemory, Ava
 // idleCluster starts nodes that do nothing, on a machine with the given memory.
 func idleCluster(t *testing.T, env harness.Env, read func() memory.Status) *nodes.Cluster {
 	t.Helper()
-	nativetest.Need(t)
+	nativetest.Need(testtier.System(t))
 	if env.DisksForget {
-		nativetest.NeedUnplug(t)
+		nativetest.NeedUnplug(testtier.System(t))
 	}
 	cluster, err := nodes.Start(t.Context(), native.NewWithMemory(read), env, nodes.Spec{
 		Processes: func(nodes.Member) []nodes.Process {

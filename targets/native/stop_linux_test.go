@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 func TestAProgramGetsItsStopSignal(t *testing.T) {
-	nativetest.Need(t)
+	nativetest.Need(testtier.System(t))
 	const script = "trap 'exit 42' INT; trap '' TERM; env | grep SIGNAL; echo end; while :; do sleep 0.05; done"
 	cluster, err := nodes.Start(t.Context(), native.New(), harness.Env{Nodes: 1}, nodes.Spec{
 		Processes: func(nodes.Member) []nodes.Process {

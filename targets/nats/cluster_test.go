@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -21,14 +22,14 @@ func TestMain(m *testing.M) {
 // TestTargetKit runs the tests that every target must pass. The settings differ only in how they read and sync.
 func TestTargetKit(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t, Targets()...)
+	containerstest.Need(testtier.System(t), Targets()...)
 	harnesstest.TargetKit{Answer: 2 * time.Second}.Test(t, Targets()[0])
 }
 
 // A follower that is cut off answers a direct get from its old state. It finds no leader for any other read.
 func TestReadsOfANodeThatIsCutOff(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t, Targets()...)
+	containerstest.Need(testtier.System(t), Targets()...)
 	usual, direct := Targets()[0], Targets()[1]
 	cluster := containerstest.Start(t, direct)
 	first := containerstest.Dial[*Client](t, cluster.Nodes()[0])

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -20,7 +21,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestStandbyReads(t *testing.T) {
-	containerstest.Need(t, standbyReads())
+	containerstest.Need(testtier.System(t), standbyReads())
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -39,7 +40,7 @@ rate: 1000
 `
 
 func TestRedisTemplatesServeEveryDatatype(t *testing.T) {
-	nativetest.Need(t, "redis-server")
+	nativetest.Need(testtier.System(t), "redis-server")
 	for _, workload := range []string{"register", "append", "set", "member-set", "counter", "queue", "fenced-lock"} {
 		t.Run(workload, func(t *testing.T) {
 			results := harnesstest.RunPlan(t, redisTemplates+"workload: "+workload, templateParts)
@@ -51,7 +52,7 @@ func TestRedisTemplatesServeEveryDatatype(t *testing.T) {
 }
 
 func TestProbesAskOneNode(t *testing.T) {
-	nativetest.Need(t, "redis-server")
+	nativetest.Need(testtier.System(t), "redis-server")
 	made, err := Target(plans.Plan{Run: plans.Command{"redis-server", "--protected-mode", "no"}, Speaks: "redis"})
 	if err != nil {
 		t.Fatal(err)
@@ -77,7 +78,7 @@ func TestProbesAskOneNode(t *testing.T) {
 
 func TestTemplatesFindTheBugOfASimulatedServer(t *testing.T) {
 	if !virtualtime.IsChild() {
-		nativetest.Need(t, "go")
+		nativetest.Need(testtier.System(t), "go")
 	}
 	test, _, _, err := templateParts.Resolve(plans.Plan{
 		Run:     plans.Command{"go", "run", "./examples/kv", "{others:{name}:8080}"},

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/workloads"
@@ -19,7 +20,7 @@ import (
 
 func TestAGoTestFindsTheBugOfASimulatedServer(t *testing.T) {
 	if !virtualtime.IsChild() {
-		nativetest.Need(t, "go")
+		nativetest.Need(testtier.System(t), "go")
 	}
 	parts := plans.Parts{Workloads: workloads.All(), Faults: nemesis.All(), Program: Target}
 	test, _, _, err := parts.Resolve(plans.Plan{

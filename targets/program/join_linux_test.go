@@ -14,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -117,7 +118,7 @@ func (c *joinedCluster) log(node string) string {
 }
 
 func TestClustersThatFormByJoining(t *testing.T) {
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	server := filepath.Join(t.TempDir(), "joiner")
 	if output, err := exec.Command("go", "build", "-o", server, "./testdata/joiner").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, output)
@@ -162,7 +163,7 @@ func testRejectedJoiner(t *testing.T, run plans.Command) {
 }
 
 func testFilesSurviveFaults(t *testing.T, run plans.Command) {
-	nativetest.NeedUnplug(t)
+	nativetest.NeedUnplug(testtier.System(t))
 	c := mustStartJoiners(t, plans.Plan{
 		Run: append(run, "-config", "conf/node"), Files: []string{"conf/node=I am {name}"}, Empty: "cat conf/node > copy",
 	}, harness.Env{Nodes: 2, DisksForget: true})
@@ -210,7 +211,7 @@ func testAdviceAtStartup(t *testing.T, run plans.Command) {
 }
 
 func TestFilesAndJoiningInContainers(t *testing.T) {
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	p := plans.Plan{
 		Run:   plans.Command{"go", "run", "./testdata/joiner", "-config", "conf/node", "{joiners:-join n1:8080}"},
 		Files: []string{"conf/node=I am {name}"}, Leader: "GET /status -> .leader", Speaks: "http",

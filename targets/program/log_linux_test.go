@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
@@ -24,7 +25,7 @@ func runLogPlan(t *testing.T, p plans.Plan) (harness.Results, error) {
 }
 
 func TestTheBugOfTheExampleLogIsFound(t *testing.T) {
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	templates := []string{
 		"append=POST /logs/{key} {value}", "delete=DELETE /logs/{key}?value={value}",
 		"fetch=GET /logs/{key}?from={offset}&limit={limit} -> [][0], [][1]",
@@ -51,8 +52,8 @@ func TestTheBugOfTheExampleLogIsFound(t *testing.T) {
 }
 
 func TestTheExampleClientOfALogKeepsTheContract(t *testing.T) {
-	nativetest.Need(t, "go")
-	nativetest.Need(t, "/usr/bin/python3")
+	nativetest.Need(testtier.System(t), "go")
+	nativetest.Need(testtier.System(t), "/usr/bin/python3")
 	test, _, _, err := templateParts.Resolve(plans.Plan{
 		Run: plans.Command{"go", "run", "./examples/log"}, Client: plans.Command{"/usr/bin/python3", "{here}/examples/log/client.py"}, Workload: "watch",
 	})
@@ -73,7 +74,7 @@ func TestTheExampleClientOfALogKeepsTheContract(t *testing.T) {
 }
 
 func TestRedisTemplatesServeALog(t *testing.T) {
-	nativetest.Need(t, "redis-server")
+	nativetest.Need(testtier.System(t), "redis-server")
 	run := func(t *testing.T, calls ...string) (harness.Results, error) {
 		return runLogPlan(t, plans.Plan{
 			Run: plans.Command{"redis-server", "--protected-mode", "no"}, Speaks: "redis", Calls: calls, Nemesis: "none", TimeLimit: 500 * time.Millisecond,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
@@ -82,7 +83,7 @@ func wantValid(t *testing.T, p plans.Plan) {
 }
 
 func TestCorrectMaelstromNodesAreValid(t *testing.T) {
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	cases := map[string]plans.Plan{}
 	for _, workload := range []string{"lin-kv", "g-set", "g-counter", "broadcast", "unique-ids", "kafka", "txn-list-append"} {
 		cases[workload] = examplePlan(workload, "partition:n1|n2,n3")
@@ -91,7 +92,7 @@ func TestCorrectMaelstromNodesAreValid(t *testing.T) {
 }
 
 func TestTheBugsOfMaelstromNodesAreFound(t *testing.T) {
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	atOnce(t, map[string][2]string{
 		"cached reads":            {"lin-kv", "stale read"},
 		"set without retries":     {"g-set", "divergence"},
@@ -115,7 +116,7 @@ func TestTheBugsOfMaelstromNodesAreFound(t *testing.T) {
 }
 
 func TestMaelstromNodesUnderOtherFaults(t *testing.T) {
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	single := examplePlan("broadcast", "pause:n1")
 	single.Nodes = 1
 	atOnce(t, map[string]plans.Plan{
@@ -129,7 +130,7 @@ func TestMaelstromNodesUnderOtherFaults(t *testing.T) {
 }
 
 func TestAnUnreachablePeerBlocksNoOtherMessages(t *testing.T) {
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	res, err := runMaelstrom(t, examplePlan("g-set", "partition:n1|n2"))
 	if err != nil || res.Verdict != harness.Valid {
 		t.Fatalf("%s: %s; %v", res.Verdict, res.Reason, err)
@@ -152,7 +153,7 @@ func TestAnUnreachablePeerBlocksNoOtherMessages(t *testing.T) {
 }
 
 func TestAMaelstromNodeInContainers(t *testing.T) {
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	p := examplePlan("broadcast", "partition:n1|n2")
 	p.Runtime = harness.ContainerRuntime
 	p.Nodes = 2
@@ -160,7 +161,7 @@ func TestAMaelstromNodeInContainers(t *testing.T) {
 }
 
 func TestMaelstromNodesThatBreakTheProtocol(t *testing.T) {
-	nativetest.Need(t, "sh", "yes")
+	nativetest.Need(testtier.System(t), "sh", "yes")
 	// reply answers the next request. The harness writes the fields of a message in a fixed order.
 	const library = `reply() {
 	read -r line || exit

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/redis"
@@ -39,7 +40,7 @@ func runRoles(t *testing.T, text string) (harness.Results, error) {
 }
 
 func TestARetryInFrontOfRedisIsCaught(t *testing.T) {
-	nativetest.Need(t, "go", "redis-server")
+	nativetest.Need(testtier.System(t), "go", "redis-server")
 	for flags, want := range map[string]harness.Validity{"-retry": harness.Invalid, "": harness.Valid} {
 		t.Run("orders "+flags, func(t *testing.T) {
 			t.Parallel()
@@ -55,7 +56,7 @@ func TestARetryInFrontOfRedisIsCaught(t *testing.T) {
 }
 
 func TestARetryInFrontOfAnImageIsCaught(t *testing.T) {
-	containerstest.Need(t, redis.Targets()[0])
+	containerstest.Need(testtier.System(t), redis.Targets()[0])
 	results, err := runRoles(t, ordersPlan("{image: 'redis:8.2.9', entrypoint: "+redisCommand+", port: 6379}", "-retry"))
 	if err != nil || results.Verdict != harness.Invalid {
 		t.Fatalf("the verdict is %s (%s): %v", results.Verdict, results.Reason, err)
@@ -64,7 +65,7 @@ func TestARetryInFrontOfAnImageIsCaught(t *testing.T) {
 
 func TestRolesInSimulation(t *testing.T) {
 	if !virtualtime.IsChild() {
-		nativetest.Need(t, "go")
+		nativetest.Need(testtier.System(t), "go")
 	}
 	test, _ := mustResolveRoles(t, `
 roles:
@@ -95,7 +96,7 @@ func startRoles(t *testing.T, text string, env harness.Env) (harness.Cluster, er
 }
 
 func TestABuiltInTargetKeepsItsLeaderAndItsRecovery(t *testing.T) {
-	nativetest.Need(t, "redis-server", "redis-cli")
+	nativetest.Need(testtier.System(t), "redis-server", "redis-cli")
 	t.Parallel()
 	// The application exits unless the primary is ready before it, and has the address that {ip} says.
 	cluster, err := startRoles(t, `
@@ -135,7 +136,7 @@ roles:
 }
 
 func TestARoleThatFormsByJoining(t *testing.T) {
-	nativetest.Need(t, "redis-server", "redis-cli")
+	nativetest.Need(testtier.System(t), "redis-server", "redis-cli")
 	t.Parallel()
 	// The founder is the first node of its role, not of the cluster. Only nodes that have their file listen on the port.
 	cluster, err := startRoles(t, `
@@ -158,7 +159,7 @@ roles:
 }
 
 func TestTheCrashOfARoleWithoutClientsIsAnEvent(t *testing.T) {
-	nativetest.Need(t, "redis-server", "redis-cli")
+	nativetest.Need(testtier.System(t), "redis-server", "redis-cli")
 	t.Parallel()
 	crashes := make(chan harness.Event, 10)
 	record := func(e harness.Event) {
@@ -189,7 +190,7 @@ roles:
 }
 
 func TestARoleThatStartsTooEarlyGetsAdvice(t *testing.T) {
-	nativetest.Need(t)
+	nativetest.Need(testtier.System(t))
 	t.Parallel()
 	_, err := startRoles(t, `
 roles:

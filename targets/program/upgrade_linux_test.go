@@ -7,12 +7,13 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 func TestANodeKeepsItsDiskAndItsVersion(t *testing.T) {
-	nativetest.Need(t, "sh")
+	nativetest.Need(testtier.System(t), "sh")
 	server := func(version string) plans.Command {
 		return plans.Command{"sh", "-c", "echo " + version + " >> starts; echo edited > config; exec sleep 600"}
 	}

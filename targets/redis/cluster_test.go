@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -27,7 +28,7 @@ func TestMain(m *testing.M) {
 // router burdens the server of another node, too little for a squeeze to show.
 func TestTargetKit(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t, Targets()...)
+	containerstest.Need(testtier.System(t), Targets()...)
 	harnesstest.TargetKit{Answer: 3 * time.Second, Patience: 2 * time.Minute, Idle: true}.Test(t, Targets()[0])
 }
 
@@ -41,7 +42,7 @@ type started struct {
 
 func start(t *testing.T, name string) started {
 	t.Helper()
-	containerstest.Need(t, Targets()...)
+	containerstest.Need(testtier.System(t), Targets()...)
 	i := slices.IndexFunc(Targets(), func(target harness.Target) bool { return target.Name() == name })
 	cluster := containerstest.Start(t, Targets()[i])
 	return started{cluster, cluster.(harness.Network), cluster.(harness.Leaders), cluster.(harness.Recoverer)}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
@@ -22,7 +23,7 @@ import (
 // startRedisCluster starts three primaries with one replica each.
 func startRedisCluster(t *testing.T) harness.Cluster {
 	t.Helper()
-	nativetest.Need(t, "redis-server", "redis-cli")
+	nativetest.Need(testtier.System(t), "redis-server", "redis-cli")
 	target, err := program.Target(plans.Plan{
 		Speaks: "redis",
 		Run:    strings.Fields("redis-server --protected-mode no --cluster-enabled yes --cluster-node-timeout 2000 --repl-diskless-sync-delay 0"),
@@ -66,7 +67,7 @@ func TestAPartitionedPrimaryOfRedisClusterLosesWrites(t *testing.T) {
 
 func TestTheBuiltInCluster(t *testing.T) {
 	t.Parallel()
-	nativetest.Need(t, "redis-server")
+	nativetest.Need(testtier.System(t), "redis-server")
 	target, err := plans.Parts{Targets: redis.Targets()}.Target("redis/cluster,cluster-node-timeout=2000")
 	if err != nil {
 		t.Fatal(err)

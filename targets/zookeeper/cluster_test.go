@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -21,14 +22,14 @@ func TestMain(m *testing.M) {
 // The settings differ only in their reads.
 func TestTargetKit(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t, Targets()...)
+	containerstest.Need(testtier.System(t), Targets()...)
 	harnesstest.TargetKit{Answer: 3 * time.Second, Patience: 2 * time.Minute}.Test(t, Targets()[1])
 }
 
 // A node that is cut off answers what it can answer alone.
 func TestNodesThatAreCutOff(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(t, Targets()...)
+	containerstest.Need(testtier.System(t), Targets()...)
 	cluster := containerstest.Start(t, Targets()[0])
 	t.Run("follower", func(t *testing.T) { testAFollowerThatIsCutOff(t, cluster) })
 	t.Run("leader", func(t *testing.T) { testASyncOfTheLeaderAsksNobody(t, cluster) })

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // The tests run in their own network namespace, the hub. Each agent has a namespace on a bridge of the hub, as in
@@ -74,20 +75,13 @@ func serveForTest() int {
 	return 0
 }
 
-// needRoot skips the test if it cannot create namespaces.
+// needRoot puts a test in the system tier, and checks that it can create namespaces.
 func needRoot(t testing.TB) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("creates network namespaces")
+	system := testtier.System(t)
+	if os.Getenv(roleVariable) != roleHub {
+		system.Skip("network namespaces need root: sudo -E go test ./targets/containers/agent")
 	}
-	if os.Getenv(roleVariable) == roleHub {
-		return
-	}
-	const why = "network namespaces need root: sudo -E go test ./targets/containers/agent"
-	if os.Getenv("CAPSIZE_TEST_DOCKER") == "required" {
-		t.Fatal(why)
-	}
-	t.Skip(why)
 }
 
 // member is a node of a test: a namespace with an agent.

@@ -13,8 +13,8 @@ import (
 	"github.com/capsize-dev/capsize/targets/containers/images"
 )
 
-// Required is an environment variable. If it is "required", a test without Docker fails instead of being skipped. CI
-// sets it, so that a green run cannot be one in which the tests were skipped.
+// Required is an environment variable. If it is "required", a test without Docker fails instead of being skipped. Set it
+// in CI, so that a green run cannot be one in which the tests were skipped.
 const Required = "CAPSIZE_TEST_DOCKER"
 
 // openLimit is how long connecting to the engine may take.

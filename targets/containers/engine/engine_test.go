@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // fake is an engine of one API version, on its own socket.
@@ -379,12 +381,10 @@ func TestACanceledOpen(t *testing.T) {
 
 // TestTheEngineOfThisMachine connects to the real engine.
 func TestTheEngineOfThisMachine(t *testing.T) {
+	testtier.System(t)
 	e, err := Open(t.Context())
 	if err != nil {
-		if os.Getenv("CAPSIZE_TEST_DOCKER") == "required" {
-			t.Fatal(err)
-		}
-		t.Skipf("needs Docker; CAPSIZE_TEST_DOCKER=required go test ./targets/containers/engine insists: %v", err)
+		t.Fatalf("this test requires Docker: %v", err)
 	}
 	defer func() { _ = e.Close() }()
 	if e.Version == "" || e.API < "1.40" || e.Arch == "" || e.Memory < 1<<28 || e.CPUs < 1 || e.KernelVersion == "" ||

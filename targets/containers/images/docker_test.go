@@ -14,21 +14,17 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 
 // docker connects to this machine's engine.
 func docker(t *testing.T) *engine.Engine {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("needs Docker")
-	}
+	testtier.System(t)
 	e, err := engine.Open(t.Context())
 	if err != nil {
-		if os.Getenv("CAPSIZE_TEST_DOCKER") == "required" {
-			t.Fatal(err)
-		}
-		t.Skipf("needs Docker; CAPSIZE_TEST_DOCKER=required go test ./targets/containers/images insists: %v", err)
+		t.Fatalf("this test requires Docker: %v", err)
 	}
 	t.Cleanup(func() { _ = e.Close() })
 	return e

@@ -16,6 +16,7 @@ import (
 
 	"github.com/moby/moby/client"
 
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 
@@ -55,9 +56,10 @@ const (
 // startRegistry starts a registry on this machine that only lets in the user, and returns its address.
 func startRegistry(t *testing.T) string {
 	t.Helper()
+	testtier.System(t)
 	program, err := exec.LookPath("docker-registry")
 	if err != nil {
-		t.Skip("needs a registry: apt-get install docker-registry")
+		t.Fatal("needs a registry: apt-get install docker-registry")
 	}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

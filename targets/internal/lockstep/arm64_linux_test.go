@@ -3,24 +3,19 @@ package lockstep_test
 import (
 	"debug/elf"
 	"encoding/json"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest"
 )
 
-// crossBuildVariable enables the test below, which compiles the standard library again. CI's nightly workflow sets it.
-const crossBuildVariable = "CAPSIZE_TEST_CROSS_BUILD"
-
 // capsize builds only for the host's architecture, so this test passes the overlay to the go command itself.
 func TestTheProbeBuildsForSimulationOnARM64(t *testing.T) {
-	if os.Getenv(crossBuildVariable) == "" {
-		t.Skipf("set %s=1 to cross-compile the standard library", crossBuildVariable)
-	}
+	testtier.Nightly(t) // it compiles the standard library again
 	t.Setenv("GOARCH", "arm64")
 	t.Setenv("CGO_ENABLED", "0")
 	location := strings.Split(goCommand(t, "list", "-f", "{{context.GOROOT}}\n{{.Dir}}\n{{.Module.Path}}", "./testdata/probe"), "\n")

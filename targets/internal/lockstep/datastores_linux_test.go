@@ -15,18 +15,16 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 var seeds = flag.Int("seeds", 3, "how many seeds of each datastore to run twice")
 
-// datastoresVariable enables the tests that download and compile etcd and NATS, which takes minutes. CI sets it.
-const datastoresVariable = "CAPSIZE_TEST_DATASTORES"
-
 // invoke runs the capsize binary, and returns the CPU time of all its processes. A verdict is not a failure.
 func invoke(tb testing.TB, format string, args ...any) time.Duration {
 	tb.Helper()
-	nativetest.Need(tb, "go")
+	nativetest.Need(testtier.Prerequisite(tb), "go")
 	capsize, err := buildCapsize()
 	if err != nil {
 		tb.Fatal(err)
@@ -68,9 +66,7 @@ func recordedFiles(t *testing.T, out string) map[string]string {
 
 // This test loads every CPU, so it does not run in parallel with others.
 func TestDatastoresRepeatExactly(t *testing.T) {
-	if os.Getenv(datastoresVariable) == "" {
-		t.Skipf("this test compiles etcd and NATS; set %s=required to run it", datastoresVariable)
-	}
+	testtier.System(t)
 
 	for _, target := range []string{"etcd", "nats-kv"} {
 		t.Run(target, func(t *testing.T) {

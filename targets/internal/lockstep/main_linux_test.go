@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -67,7 +68,7 @@ func fault(name string, at, duration time.Duration) string {
 // command returns the command that runs the plan, and its output directory.
 func (p plan) command(t *testing.T) (cmd *exec.Cmd, out string) {
 	t.Helper()
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.Prerequisite(t), "go")
 	capsize, err := buildCapsize()
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // quickestBugs are the two quickest entries of the scoreboard's plan, and two of NATS that need no other build than that of
@@ -17,9 +18,7 @@ import (
 var quickestBugs = []string{"etcd#14110", "etcd#18810", "nats-lazy-fsync", "nats#7549"}
 
 func TestTheQuickestPublishedBugsAreFound(t *testing.T) {
-	if os.Getenv(datastoresVariable) == "" {
-		t.Skipf("this test compiles etcd and NATS; set %s=required to run it", datastoresVariable)
-	}
+	testtier.System(t)
 	out := t.TempDir()
 	invoke(t, "nightly %s --runs 2 --out %s", planOfBugs(t, quickestBugs), out)
 

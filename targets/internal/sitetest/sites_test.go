@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
@@ -110,7 +111,7 @@ func hitSites(dir string) []string {
 }
 
 func TestStallFindsARaceAndShrinkNamesItsLine(t *testing.T) {
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	race.run(t, cli.ExitValid, "none")
 	race.run(t, cli.ExitValid, "stall:all:2ms", "-fixed")
 
@@ -140,7 +141,7 @@ func TestStallFindsARaceAndShrinkNamesItsLine(t *testing.T) {
 }
 
 func TestKillAtASiteFindsATruncatedFile(t *testing.T) {
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	stateFile.run(t, cli.ExitValid, "kill:one")
 	stateFile.run(t, cli.ExitValid, "kill:one:@any", "-fixed")
 	stateFile.run(t, cli.ExitViolation, "kill:one:@any")

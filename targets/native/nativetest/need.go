@@ -11,7 +11,7 @@ import (
 )
 
 // Required is an environment variable. If it is "required", a test that lacks namespaces, FUSE or a server fails instead
-// of being skipped. CI sets it.
+// of being skipped. Set it in CI.
 const Required = "CAPSIZE_TEST_NATIVE"
 
 // Need skips the test if nodes cannot run in namespaces here, or if one of the programs is not installed. It also skips the

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -30,6 +31,6 @@ func (t inContainers) Start(ctx context.Context, env harness.Env) (harness.Clust
 
 // In containers the target has every power that this runtime gives, and keeps every contract.
 func TestTargetKit(t *testing.T) {
-	containerstest.Need(t)
+	containerstest.Need(testtier.System(t))
 	harnesstest.TestTarget(t, inContainers{Targets()[0].(target)})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
@@ -107,7 +108,7 @@ func TestDatastoresInNamespaces(t *testing.T) {
 		for _, c := range trials {
 			t.Run(c.arguments, func(t *testing.T) {
 				t.Parallel()
-				nativetest.Need(t, program)
+				nativetest.Need(testtier.System(t), program)
 				c.run(t, "native")
 			})
 		}
@@ -129,7 +130,7 @@ func TestDatastoresInContainers(t *testing.T) {
 		name, _, _ := strings.Cut(c.arguments, " ")
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			containerstest.Need(t, slices.DeleteFunc(targets.All(), func(target harness.Target) bool { return target.Name() != name })...)
+			containerstest.Need(testtier.System(t), slices.DeleteFunc(targets.All(), func(target harness.Target) bool { return target.Name() != name })...)
 			c.run(t, "containers")
 		})
 	}

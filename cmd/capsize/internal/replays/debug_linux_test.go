@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"flag"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -14,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/delve"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -21,15 +21,12 @@ var seeds = flag.Int("seeds", 1, "how many seeds of each system TestReplaysAreId
 
 const identical = "the history stayed identical"
 
-// needDelve returns the path of Delve, or skips the test.
+// needDelve returns the path of Delve.
 func (u user) needDelve() string {
 	u.Helper()
 	program, err := delve.Find(u.Context())
-	if err != nil && os.Getenv("CAPSIZE_TEST_DEBUGGER") == "required" {
-		u.Fatal(err)
-	}
 	if err != nil {
-		u.Skip(err)
+		u.Fatal(err)
 	}
 	return program
 }
@@ -45,10 +42,7 @@ func recordTarget(target string) recorder {
 	return func(u user, seed int) store.Folder {
 		u.Helper()
 		if target != "raft" {
-			nativetest.Need(u.T, "go")
-			if os.Getenv("CAPSIZE_TEST_DATASTORES") == "" {
-				u.Skipf("this test compiles %s; set CAPSIZE_TEST_DATASTORES=required to run it", target)
-			}
+			nativetest.Need(testtier.System(u.T), "go")
 		}
 
 		const options = "--runtime virtual --nodes 3 --rate 100 --time-limit 6s --nemesis partition,kill,pause --interval 2s --fault-duration 1s"

@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -54,11 +55,9 @@ type user struct {
 
 func newUser(t *testing.T) user {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("builds capsize, and replays runs many times")
-	}
+	testtier.System(t)
 	if err := virtualtime.Repeatable("-test.run=^$"); err != nil {
-		t.Skip("runs cannot be replayed exactly on this machine: ", err)
+		t.Fatal("runs cannot be replayed exactly on this machine: ", err)
 	}
 	t.Parallel()
 	if err := build(); err != nil {
@@ -122,7 +121,7 @@ var caches = map[string]recorder{"server": recordCacheServer, "go test": recordC
 
 func recordCacheServer(u user, seed int) store.Folder {
 	u.Helper()
-	nativetest.Need(u.T, "go")
+	nativetest.Need(testtier.System(u.T), "go")
 	u.expect(u.command("run testdata/cache/plan.yaml --seed %d", seed), cli.ExitViolation)
 	return u.resolve(store.Latest)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/messages"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/internal/why"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
@@ -162,7 +163,7 @@ func TestAPausedServiceTakesItsMessagesWhenItResumes(t *testing.T) {
 
 func TestWhyFindsAMessageInTheBacklogOfAPausedServer(t *testing.T) {
 	u := newUser(t)
-	nativetest.Need(t, "go")
+	nativetest.Need(testtier.System(t), "go")
 	u.expect(u.command("run testdata/cache/paused.yaml --seed 1"), cli.ExitViolation)
 	run := u.resolve(store.Latest)
 	output := u.expect(u.command("why %s", run.Dir), cli.ExitValid, "crash", "pause:n1: needed", "ms old): needed")

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -31,7 +32,7 @@ time_limit: 6s
 
 func TestAPublishedNightlyRunLeadsToTheGuiltyCommit(t *testing.T) {
 	t.Parallel()
-	nativetest.Need(t, "bash", "go", "git")
+	nativetest.Need(testtier.System(t), "bash", "go", "git")
 	home := project{t, t.TempDir()}
 	home.typed("git init -q --bare -b main origin && git init -q -b main ci && git -C ci remote add origin ../origin && mkdir ci/server", 0)
 	ci := project{t, filepath.Join(home.dir, "ci", "server")}

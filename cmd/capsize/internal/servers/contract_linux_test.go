@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -17,7 +18,7 @@ const (
 // TestServersThatLackOperations runs the servers of testdata/partial.
 func TestServersThatLackOperations(t *testing.T) {
 	t.Parallel()
-	nativetest.Need(t, "bash", "go")
+	nativetest.Need(testtier.System(t), "bash", "go")
 	built := t.TempDir()
 	if said, err := exec.Command("go", "build", "-o", built, "./testdata/partial").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, said)
@@ -70,7 +71,7 @@ func TestServersThatLackOperations(t *testing.T) {
 		p.typed("capsize contract --op-timeout 30s "+server, 0, "✓ The optional operation cas is reported as unsupported")
 	})
 	run("the client says so", func(p project) {
-		nativetest.Need(p.T, "/usr/bin/python3")
+		nativetest.Need(testtier.System(p.T), "/usr/bin/python3")
 		p.write("client.py", strings.Replace(capsizetest.ReadFile(p.T, root+"/targets/program/examples/client.py"), "def answer(call):\n",
 			"def answer(call):\n    if call['f'] == 'cas':\n        return {'unsupported': True}\n", 1))
 		p.typed(contractRun+"--time-limit 2s -c 2 --client '/usr/bin/python3 {here}/client.py'"+partial+"no-query", 0, noCAS, `response {"unsupported": true}`)

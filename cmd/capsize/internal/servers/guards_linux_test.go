@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -78,7 +79,7 @@ for n, line in enumerate(sys.stdin):
 
 func TestAScriptThatCannotStartIsExplained(t *testing.T) {
 	t.Parallel()
-	nativetest.Need(t, "bash")
+	nativetest.Need(testtier.System(t), "bash")
 	p := project{t, t.TempDir()}
 	const crlf, missing = "has Windows line endings (CRLF)", "no-such-shell, which is not installed"
 	for _, c := range []struct {

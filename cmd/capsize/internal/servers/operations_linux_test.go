@@ -8,13 +8,14 @@ import (
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 // newJournal returns a project that has the source of the example server with planted bugs.
 func newJournal(t *testing.T) project {
 	t.Helper()
-	nativetest.Need(t, "bash", "go", "git")
+	nativetest.Need(testtier.System(t), "bash", "go", "git")
 	p := project{t, t.TempDir()}
 	p.write("main.go", capsizetest.ReadFile(t, root+"/targets/program/examples/journal/main.go"))
 	p.write("go.mod", "module journal\n\ngo 1.26\n")

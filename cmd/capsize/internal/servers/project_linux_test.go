@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -23,7 +24,7 @@ type project struct {
 
 func newProject(t *testing.T, programs ...string) project {
 	t.Helper()
-	nativetest.Need(t, append(programs, "bash", "go")...)
+	nativetest.Need(testtier.System(t), append(programs, "bash", "go")...)
 	p := project{t, t.TempDir()}
 	const examples = root + "/targets/program/examples/"
 	if said, err := exec.Command("go", "build", "-o", p.dir, examples+"kv").CombinedOutput(); err != nil {

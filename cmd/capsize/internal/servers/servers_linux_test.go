@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -121,7 +122,7 @@ func TestUnplug(t *testing.T) {
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
-			nativetest.NeedUnplug(t)
+			nativetest.NeedUnplug(testtier.System(t))
 			p := newProject(t, c.program)
 			p.write("capsize.yaml", example(t, "programs.md", "speaks: postgres"))
 			p.write("cut.yaml", `[{at: 5s, for: 200ms, fault: "unplug:all"}]`)
@@ -138,7 +139,7 @@ func TestUnplug(t *testing.T) {
 // TestComparisonForAUse: this Redis has no failover, so it loses nothing in a cut of the network. But it never syncs.
 func TestComparisonForAUse(t *testing.T) {
 	t.Parallel()
-	nativetest.NeedUnplug(t)
+	nativetest.NeedUnplug(testtier.System(t))
 	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s --full",
 		"--appendonly yes", "--appendonly yes --appendfsync no").Replace(example(t, "programs.md", "--speaks redis"))
 	newProject(t, "redis-server").typed(line, 1,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/cmd/internal/moduletest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -42,7 +43,7 @@ func newClone(t *testing.T) string {
 }
 
 func TestTutorial(t *testing.T) {
-	nativetest.Need(t, "bash", "go", "sed")
+	nativetest.Need(testtier.System(t), "bash", "go", "sed")
 
 	// Each pattern must match both the page and the real output.
 	expected := []struct {
