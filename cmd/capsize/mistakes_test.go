@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -17,11 +18,15 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/nemesis"
+	"github.com/capsize-dev/capsize/targets"
+	"github.com/capsize-dev/capsize/workloads"
 )
 
 // from makes TestMistakes search somewhere else.
-var from = flag.Uint64("from", 1, "with -seeds, the first seed of TestMistakes")
+var from = flag.Uint64("from", 1, "the first seed of TestMistakes")
 
 // mistake is one that implementations of Raft have made.
 type mistake struct {
@@ -87,9 +92,6 @@ var mistakes = []mistake{
 // mistakeVariable switches a mistake on. Its value always has the same length, because another length gives another
 // history.
 const mistakeVariable = "RAFT_MISTAKE"
-
-// seedsVariable has the seeds that are run, each between spaces. The others are left out.
-const seedsVariable = "MISTAKE_SEEDS"
 
 // asked is added to the library.
 const asked = `package raft
@@ -164,13 +166,6 @@ func plant(t *testing.T) overlay {
 	o.write(t, "go.mod", o.read(t, "go.mod")+"\nreplace "+path+" => ./"+library+"\n")
 	edits := []edit{
 		{"targets/raft/serve.go", `func openNode\(.+`, "$0\nif m.replica != nil { hraft.Reached = m.replica.Reached }"},
-		// the runs without a violation also say what they reached
-		{"cmd/cli/runs.go", `os\.RemoveAll\(needless`, "func(string) error { return nil }(needless"},
-		{"cmd/cli/runs.go", `"runtime"`, "$0\n\"strings\""},
-		{"cmd/cli/runs.go", `next := func\(\) \(pool\.Job, bool\) \{`, `$0
-			for made < runs && !strings.Contains(os.Getenv("` + seedsVariable + `"), fmt.Sprintf(" %d ", *p.Seed+uint64(made))) {
-				made++
-			}`},
 	}
 	for _, m := range mistakes {
 		edits = append(edits, m.edits...)
@@ -205,56 +200,79 @@ func (o overlay) build(t *testing.T) (program string) {
 	return program
 }
 
-// searched is what many runs with one mistake, or none, have shown.
-type searched struct {
-	harness.Results
-	reached map[string]string // the seeds that got to the place of each mistake, for seedsVariable
-	cpu     time.Duration
-}
+// mistakeSeeds is the length of a search in the nightly tier.
+const mistakeSeeds = 200
 
-// search makes the runs of the Raft target that have these seeds, with a mistake.
-func search(t *testing.T, program, mistake, these string, flags ...string) searched {
+// runWithMistake makes the run that `capsize run raft --runtime virtual --runs N` has for a seed, with a mistake switched on. It returns
+// the results and the CPU time.
+func runWithMistake(t *testing.T, program, mistake string, seed uint64) (harness.Results, time.Duration) {
 	t.Helper()
-	out := filepath.Join(t.TempDir(), "runs")
-	args := []string{"run", "raft", "--runtime", harness.VirtualRuntime,
-		"--runs", strconv.Itoa(*seeds), "--seed", strconv.FormatUint(*from, 10),
-		"--env", fmt.Sprintf("%s=%-20s", mistakeVariable, mistake), "--json", "--out", out}
-	cmd := exec.CommandContext(t.Context(), program, append(args, flags...)...)
-	cmd.Env = append(os.Environ(), seedsVariable+"="+these)
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	stdout, err := cmd.Output()
-	if exit := new(exec.ExitError); err != nil && !errors.As(err, &exit) {
-		t.Fatal(err)
+	parts := plans.Parts{Targets: targets.All(), Workloads: workloads.All(), Faults: nemesis.All()}
+	given := plans.Plan{
+		Target: "raft", Runtime: harness.VirtualRuntime, Seed: &seed, FailFast: true,
+		Env: []string{fmt.Sprintf("%s=%-20s", mistakeVariable, mistake)},
 	}
-	s := searched{reached: map[string]string{}, cpu: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()}
-	if err := json.Unmarshal(stdout, &s.Results); err != nil {
-		t.Fatalf("%s: %v\n%s", cmd, err, stderr.Bytes())
-	}
-	folders, err := store.List(out)
+	_, complete, _, err := parts.Resolve(given)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, folder := range folders {
-		var run harness.Results
-		if err := folder.ReadJSON(store.ResultsFile, &run); err != nil {
-			t.Fatal(err)
-		}
-		for _, place := range run.Reached {
-			s.reached[place] += fmt.Sprintf(" %d ", run.Seed)
-		}
-	}
-	if err := os.RemoveAll(out); err != nil {
+
+	dir := t.TempDir()
+	defer func() { _ = os.RemoveAll(dir) }() // a search has hundreds of runs
+	plan := filepath.Join(dir, "plan.yaml")
+	if err := os.WriteFile(plan, parts.Seeds(given, complete)(seed).Text(), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return s
+
+	cmd := exec.CommandContext(t.Context(), program, "run", plan, "--allow-command", "--json", "--out", filepath.Join(dir, "runs"))
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	stdout, err := cmd.Output()
+	if err != nil && !errors.As(err, new(*exec.ExitError)) {
+		t.Fatal(err)
+	}
+	var res harness.Results
+	if err := json.Unmarshal(stdout, &res); err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, stderr.Bytes())
+	}
+	return res, cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 }
 
-// TestMistakes checks that the mistakes fit the library. With -seeds it measures how soon capsize finds each of them in
-// that many runs, and prints the table of docs/performance.md.
+// control runs some seeds without a mistake. It returns the seeds that reached the place of each mistake, and the CPU seconds per run.
+func control(t *testing.T, program string, runs int) (reached map[string][]uint64, cpuPerRun float64) {
+	t.Helper()
+	reached = map[string][]uint64{}
+	var total time.Duration
+	for seed := *from; seed < *from+uint64(runs); seed++ {
+		res, cpu := runWithMistake(t, program, "none", seed)
+		if res.Verdict == harness.Invalid {
+			t.Errorf("seed %d finds a violation without any mistake: %s", seed, res.Reason)
+		}
+		total += cpu
+		for _, place := range res.Reached {
+			reached[place] = append(reached[place], seed)
+		}
+	}
+	return reached, total.Seconds() / float64(runs)
+}
+
+// search runs a list of seeds with a mistake, and returns the first violation.
+func search(t *testing.T, program, mistake string, seeds []uint64) (res harness.Results, found bool) {
+	t.Helper()
+	for _, seed := range seeds {
+		if res, _ = runWithMistake(t, program, mistake, seed); res.Verdict == harness.Invalid {
+			return res, true
+		}
+	}
+	return res, false
+}
+
+// TestMistakes checks that the mistakes fit the library. In the nightly tier, or with -seeds, it also measures how soon capsize finds
+// each of them, and prints the table of docs/performance.md.
 func TestMistakes(t *testing.T) {
 	o := plant(t)
-	if *seeds == 0 || t.Failed() {
+	runs := cmp.Or(*seeds, testtier.Sweep(0, mistakeSeeds))
+	if runs == 0 || t.Failed() {
 		return
 	}
 	wanted, err := regexp.Compile(*only)
@@ -262,16 +280,9 @@ func TestMistakes(t *testing.T) {
 		t.Fatalf("-bugs: %v", err)
 	}
 	program := o.build(t)
-	var all strings.Builder
-	for i := range *seeds {
-		fmt.Fprintf(&all, " %d ", *from+uint64(i))
-	}
-	sound := search(t, program, "none", all.String())
-	each := sound.cpu.Seconds() / float64(*seeds)
-	t.Logf("without a mistake: %s, %s (%.2f CPU s a run)", sound.Verdict, sound.Reason, each)
-	if sound.Verdict == harness.Invalid {
-		t.Errorf("seed %d finds a violation without any mistake: %s", sound.Seed, sound.Reason)
-	}
+	reached, cpuPerRun := control(t, program, runs)
+	t.Logf("%d runs without a mistake took %.2f CPU s each, including their reports", runs, cpuPerRun)
+
 	var out bytes.Buffer
 	w := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "mistake\treached\truns\tCPU s\tfound as")
@@ -282,16 +293,13 @@ func TestMistakes(t *testing.T) {
 		}
 		tried++
 		// A run that does not get to the place is the same with the mistake as without it.
-		reached, run, as := sound.reached[m.name], *seeds, "not found"
-		if reached != "" {
-			if s := search(t, program, m.name, reached, "--fail-fast"); s.Verdict == harness.Invalid {
-				found++
-				run, as = int(s.Seed-*from)+1, s.Findings[0].Name
-				t.Logf("%s: %s (--seed %d)", m.what, s.Reason, s.Seed)
-			}
+		run, as := runs, "not found"
+		if res, ok := search(t, program, m.name, reached[m.name]); ok {
+			found++
+			run, as = int(res.Seed-*from)+1, res.Findings[0].Name
+			t.Logf("%s: %s (--seed %d)", m.what, res.Reason, res.Seed)
 		}
-		fmt.Fprintf(w, "%s\t%.0f%%\t%d\t%.1f\t%s\n", m.what, 100*float64(len(strings.Fields(reached)))/float64(*seeds), run,
-			float64(run)*each, as)
+		fmt.Fprintf(w, "%s\t%.0f%%\t%d\t%.1f\t%s\n", m.what, 100*float64(len(reached[m.name]))/float64(runs), run, float64(run)*cpuPerRun, as)
 	}
 	if err := w.Flush(); err != nil {
 		t.Fatal(err)
