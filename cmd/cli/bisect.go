@@ -7,10 +7,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
-
-// cannotTell tells git bisect to skip a commit.
-const cannotTell = 125
 
 // bisectPlan looks for a violation with consecutive seeds of a plan. Unlike "repro --bisect", it needs no recorded run, so its
 // command line works in any clone.
@@ -41,7 +39,7 @@ func (t *recurrence) bisected(runs int) int {
 	case t.rate.Hits > 0:
 		return ExitViolation
 	case t.rate.Runs < runs:
-		return cannotTell
+		return exitcode.SkipCommit
 	}
 	return ExitValid
 }
@@ -52,7 +50,7 @@ func (a *app) skipCommit(err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
-	advise(a.stderr, "! %s\n  exit %d\n", report.Printable(err.Error()), cannotTell)
-	a.exit = cannotTell
+	advise(a.stderr, "! %s\n  exit %d\n", report.Printable(err.Error()), exitcode.SkipCommit)
+	a.exit = exitcode.SkipCommit
 	return nil
 }

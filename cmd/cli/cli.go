@@ -42,19 +42,20 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/investigate"
 )
 
 // The exit codes. For several runs, the first that occurs in the order 1, 4, 3, 5, 6, 0 is used.
 const (
-	ExitValid       = 0
-	ExitViolation   = 1 // a promise or a requirement was broken; nothing else ever exits 1
-	ExitUsage       = 2 // a wrong command line, plan or file; also the exit code of Go after a panic
-	ExitUnknown     = 3 // undecided, or the run could not have found a violation
-	ExitEnvironment = 4 // the run itself failed: a node did not start, the disk is full
-	ExitTooSlow     = 5 // correct, but a required figure was missed
-	ExitAllowed     = 6 // something went wrong that was neither promised nor required
-	ExitInterrupted = 130
+	ExitValid       = exitcode.Valid       // 0
+	ExitViolation   = exitcode.Violation   // 1: a promise or a requirement was broken; nothing else ever exits 1
+	ExitUsage       = exitcode.Usage       // 2: a wrong command line, plan or file; also the exit code of Go after a panic
+	ExitUnknown     = exitcode.Unknown     // 3: undecided, or the run could not have found a violation
+	ExitEnvironment = exitcode.Environment // 4: the run itself failed: a node did not start, the disk is full
+	ExitTooSlow     = exitcode.TooSlow     // 5: correct, but a required figure was missed
+	ExitAllowed     = exitcode.Allowed     // 6: something went wrong that was neither promised nor required
+	ExitInterrupted = exitcode.Interrupted // 130
 )
 
 // app is one execution of the program.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/investigate"
 )
 
@@ -34,7 +35,7 @@ func (a *app) reproFutures(ctx context.Context, ref string, r repro) error {
 	case verdict == harness.Valid:
 		a.exit = ExitValid
 	case r.bisect && !recurred:
-		a.exit = cannotTell
+		a.exit = exitcode.SkipCommit
 	case verdict == harness.Invalid:
 		a.exit = ExitViolation
 	default:

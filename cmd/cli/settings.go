@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/investigate"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
@@ -124,7 +125,7 @@ func (a *app) reproGoTest(ctx context.Context, ref string, r repro) error {
 		text = "the violation did not recur, but the history has changed"
 	}
 	if r.bisect && a.exit != ExitValid && a.exit != ExitViolation {
-		a.exit = cannotTell
+		a.exit = exitcode.SkipCommit
 	}
 
 	fmt.Fprintln(a.stdout, hanging(mark+" ", oneLine(text), width(a.stdout)))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
 // doubtful reports whether so many runs gave no verdict that the night proves little.
@@ -31,15 +32,15 @@ func (n *Night) exit() int {
 	never := slices.ContainsFunc(n.NotReached, func(s Skipped) bool { return s.Last == "" })
 	switch {
 	case len(n.New)+n.moreFrequent()+n.unfixed() > 0, n.FailOn == FailOnKnown && len(n.Known) > 0:
-		return 1
+		return exitcode.Violation
 	case erred, len(n.Missing) > 0:
-		return 4
+		return exitcode.Environment
 	case n.Runs+n.Virtual+n.Found == 0, len(n.Silent)+len(n.Hidden) > 0, never, n.doubtful():
-		return 3
+		return exitcode.Unknown
 	case n.Slow > 0:
-		return 5
+		return exitcode.TooSlow
 	}
-	return 0
+	return exitcode.Valid
 }
 
 func (n *Night) headline(first bool) string {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
 // JUnit writes the verdict as one test case in the JUnit XML that CI servers read. A violation is a failure. An unknown
@@ -42,7 +43,7 @@ func JUnit(w io.Writer, in Input) error {
 	case r.Verdict != harness.Valid:
 		test.Error = problem
 	}
-	if o.Exit == 0 {
+	if o.Exit == exitcode.Valid {
 		test.Out = &junitText{"\n" + fullText(in)}
 	}
 	suite.add(test)

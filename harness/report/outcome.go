@@ -1,36 +1,14 @@
 package report
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-)
-
-// The exit codes. Package cli explains them.
-const (
-	exitValid       = 0
-	exitViolation   = 1
-	exitUsage       = 2
-	exitUnknown     = 3
-	exitEnvironment = 4
-	exitSlow        = 5
-	exitAllowed     = 6
-	exitInterrupted = 130
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
 // WorstExit returns the exit code for many runs.
-func WorstExit(exits []int) int {
-	for _, code := range severity {
-		if slices.Contains(exits, code) {
-			return code
-		}
-	}
-	return exitValid
-}
-
-// severity has the exit codes in the order in which they count for many runs.
-var severity = []int{exitInterrupted, exitViolation, exitUsage, exitEnvironment, exitUnknown, exitSlow, exitAllowed, exitValid}
+func WorstExit(exits []int) int { return exitcode.Worst(exits) }
 
 // Outcome is the verdict of a run in the forms that people and programs read.
 type Outcome struct {
@@ -44,18 +22,18 @@ type Outcome struct {
 // OutcomeOf returns the outcome of a run. A violation takes precedence over an error of the environment, and that over
 // an interrupt.
 func OutcomeOf(r harness.Results) Outcome {
-	o := Outcome{Glyph: "?", Word: "UNKNOWN", Class: "unknown", Exit: exitUnknown, Meaning: "the result is inconclusive"}
+	o := Outcome{Glyph: "?", Word: "UNKNOWN", Class: "unknown", Exit: exitcode.Unknown, Meaning: "the result is inconclusive"}
 	switch r.Verdict {
 	case harness.Invalid:
-		return Outcome{Glyph: "✗", Word: "VIOLATION", Class: "violation", Exit: exitViolation, Meaning: "a guarantee was violated"}
+		return Outcome{Glyph: "✗", Word: "VIOLATION", Class: "violation", Exit: exitcode.Violation, Meaning: "a guarantee was violated"}
 	case harness.Error:
-		return Outcome{Glyph: "!", Word: "ERROR", Class: "error", Exit: exitEnvironment,
+		return Outcome{Glyph: "!", Word: "ERROR", Class: "error", Exit: exitcode.Environment,
 			Meaning: "the test environment failed, not the target"}
 	case harness.Allowed:
-		o = Outcome{Glyph: "△", Word: wentWrong(r.Findings), Class: "allowed", Exit: exitAllowed,
+		o = Outcome{Glyph: "△", Word: wentWrong(r.Findings), Class: "allowed", Exit: exitcode.Allowed,
 			Meaning: "an anomaly was found that violates no promise"}
 		if r.Require.Given() {
-			o.Exit, o.Meaning = exitValid, "all requirements were met"
+			o.Exit, o.Meaning = exitcode.Valid, "all requirements were met"
 		}
 	case harness.Valid:
 		o = Outcome{Glyph: "✓", Word: "VALID", Class: "valid", Meaning: "no anomalies were found"}
@@ -65,9 +43,9 @@ func OutcomeOf(r harness.Results) Outcome {
 	}
 	switch {
 	case r.Interrupted:
-		o.Exit, o.Meaning = exitInterrupted, "the run was interrupted, and its partial history was checked"
+		o.Exit, o.Meaning = exitcode.Interrupted, "the run was interrupted, and its partial history was checked"
 	case len(r.Missed) > 0 && r.Verdict != harness.Unknown:
-		o.Exit, o.Meaning = exitSlow, "requirements not met: "+strings.Join(r.Missed, ", ")
+		o.Exit, o.Meaning = exitcode.TooSlow, "requirements not met: "+strings.Join(r.Missed, ", ")
 		if r.Verdict == harness.Valid {
 			o.Word, o.Class = "VALID, but too slow", "slow"
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
 // Run is one of [Runs].
@@ -47,7 +48,7 @@ type keptRun struct {
 
 // Add counts a run. It returns the one that is not kept, whose folder nobody needs.
 func (r *Runs) Add(run Run) (needless Run) {
-	if run.Exit != exitInterrupted {
+	if run.Exit != exitcode.Interrupted {
 		r.runs++
 		r.ops += run.Results.Ops.Total
 		r.faults = append(r.faults, run.Results.Faults...)
@@ -62,7 +63,7 @@ func (r *Runs) Add(run Run) (needless Run) {
 		r.leftOut = addOmissions(r.leftOut, run.Results.LeftOut)
 	}
 	violation := ""
-	if run.Exit == exitViolation && len(run.Results.Findings) > 0 {
+	if run.Exit == exitcode.Violation && len(run.Results.Findings) > 0 {
 		violation = run.Results.Findings[0].Name
 	}
 	i := slices.IndexFunc(r.kept, func(k keptRun) bool { return k.Exit == run.Exit && k.violation == violation })
@@ -99,7 +100,7 @@ func (r *Runs) Count(exit int) (n int) {
 }
 
 // Bad reports whether a run was neither valid nor without a verdict.
-func (r *Runs) Bad() bool { return r.runs > r.Count(exitValid)+r.Count(exitUnknown) }
+func (r *Runs) Bad() bool { return r.runs > r.Count(exitcode.Valid)+r.Count(exitcode.Unknown) }
 
 // Kept returns the runs that were kept. The first says most about the system: it has the worst outcome, and is one that was
 // interrupted only if all were.
@@ -114,12 +115,12 @@ func (r *Runs) Kept() []Run {
 
 func (r *Runs) rank(k keptRun) int {
 	switch {
-	case k.Exit == exitInterrupted:
-		return len(severity) + 1
-	case k.Exit == exitUnknown && r.Virtual && k.count < r.Count(exitValid):
-		return len(severity)
+	case k.Exit == exitcode.Interrupted:
+		return exitcode.Rank(exitcode.Valid) + 2
+	case k.Exit == exitcode.Unknown && r.Virtual && k.count < r.Count(exitcode.Valid):
+		return exitcode.Rank(exitcode.Valid) + 1
 	}
-	return slices.Index(severity, k.Exit)
+	return exitcode.Rank(k.Exit)
 }
 
 // Together returns the results of runs that were valid, but for a few that proved nothing.
@@ -133,7 +134,7 @@ func (r *Runs) Together() harness.Results {
 	if places := r.places.Text(r.runs); places != "" {
 		res.Notes = append(res.Notes, places)
 	}
-	if n := r.Count(exitUnknown); n > 0 {
+	if n := r.Count(exitcode.Unknown); n > 0 {
 		res.Notes = append(res.Notes, harness.Counted(n, "run")+" reached no verdict")
 	}
 	if r.partlyUpgraded > 0 {
@@ -159,13 +160,13 @@ func (r *Runs) missing() string {
 // String says how many runs had the worst outcome, and what the others showed.
 func (r *Runs) String() string {
 	worst := r.Kept()[0]
-	if worst.Exit == exitValid {
+	if worst.Exit == exitcode.Valid {
 		res := r.Together()
 		return res.Target + ": " + strings.Join(append([]string{Brief(res)}, res.Notes...), "; ")
 	}
 	n := r.Count(worst.Exit)
 	text := fmt.Sprintf("%d of %s of %s (%s)", n, harness.Counted(r.runs, "run"), r.Target, harness.Percent(float64(n)/float64(r.runs)))
-	if silent := r.Count(exitUnknown) + r.Count(exitEnvironment); worst.Exit == exitViolation && silent > 0 {
+	if silent := r.Count(exitcode.Unknown) + r.Count(exitcode.Environment); worst.Exit == exitcode.Violation && silent > 0 {
 		text += "; " + harness.Counted(silent, "run") + " reached no verdict"
 	}
 	if r.runs < r.Wanted {

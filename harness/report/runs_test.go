@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
 func TestRuns(t *testing.T) {
@@ -23,15 +24,15 @@ func TestRuns(t *testing.T) {
 		text     string
 		needless int
 	}{
-		"interrupted": {[]Run{finished(exitInterrupted, 1, ""), finished(exitValid, 3, ""), finished(exitViolation, 5, "stale read"),
-			finished(exitUnknown, 2, ""), finished(exitViolation, 4, "stale read"), finished(exitViolation, 6, "lost write")}, false, 4,
+		"interrupted": {[]Run{finished(exitcode.Interrupted, 1, ""), finished(exitcode.Valid, 3, ""), finished(exitcode.Violation, 5, "stale read"),
+			finished(exitcode.Unknown, 2, ""), finished(exitcode.Violation, 4, "stale read"), finished(exitcode.Violation, 6, "lost write")}, false, 4,
 			"3 of 5 runs of raft (60%); 1 run reached no verdict; interrupted with 95 runs remaining. Also found: lost write in 1 run (--seed 6)", 1},
-		"undecided": {[]Run{finished(exitUnknown, 12, ""), finished(exitValid, 13, ""), finished(exitUnknown, 11, "")}, true, 11,
+		"undecided": {[]Run{finished(exitcode.Unknown, 12, ""), finished(exitcode.Valid, 13, ""), finished(exitcode.Unknown, 11, "")}, true, 11,
 			"2 of 3 runs of raft (67%); interrupted with 97 runs remaining", 1},
-		"mostly valid": {[]Run{finished(exitUnknown, 11, ""), finished(exitValid, 13, ""), finished(exitValid, 12, "")}, true, 12,
+		"mostly valid": {[]Run{finished(exitcode.Unknown, 11, ""), finished(exitcode.Valid, 13, ""), finished(exitcode.Valid, 12, "")}, true, 12,
 			"3 runs of raft: no anomalies in 30 operations; no faults were injected, so these runs say little about how the system " +
 				"handles failures; 1 run reached no verdict; interrupted with 97 runs remaining", 1},
-		"nothing else": {[]Run{finished(exitInterrupted, 21, "")}, false, 21, "", 0},
+		"nothing else": {[]Run{finished(exitcode.Interrupted, 21, "")}, false, 21, "", 0},
 	} {
 		all := Runs{Target: "raft", Wanted: 100, Virtual: c.virtual}
 		needless := 0
@@ -53,7 +54,7 @@ func TestManyRunsCountIncompleteUpgrades(t *testing.T) {
 	runs := Runs{Target: "server", Wanted: 3}
 	for seed, at := range []*float64{new(10.0), nil, nil} {
 		upgrades := []harness.NodeUpgrade{{Node: "n1", AtMS: new(5.0)}, {Node: "n2", AtMS: at}}
-		runs.Add(Run{Seed: uint64(seed), Exit: exitValid, Results: harness.Results{Upgrades: upgrades}})
+		runs.Add(Run{Seed: uint64(seed), Exit: exitcode.Valid, Results: harness.Results{Upgrades: upgrades}})
 	}
 	if text := runs.String(); !strings.Contains(text, "the upgrade was incomplete in 2 runs") {
 		t.Errorf("the summary of the runs is %q", text)
@@ -69,7 +70,7 @@ func TestManyRunsNameAnUnsimulatedEvent(t *testing.T) {
 		if seed > 0 {
 			in.Results.Unsimulated = []harness.Event{{Kind: harness.Unsimulated, Text: event}}
 		}
-		runs.Add(Run{Seed: seed, Exit: exitValid, Results: in.Results})
+		runs.Add(Run{Seed: seed, Exit: exitcode.Valid, Results: in.Results})
 		compared.Add(in)
 	}
 	comparison := Comparison{Targets: []*Compared{compared}}

@@ -12,13 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-)
-
-// The exit codes that the pool interprets or assigns. They must match the constants in package cli.
-const (
-	exitUsage       = 2
-	exitEnvironment = 4
-	exitInterrupted = 130
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
 // pollInterval is how often a waiting pool checks whether there is another job, and enough free memory for it.
@@ -79,7 +73,7 @@ func (r Result) HasVerdict() bool {
 
 // Refused reports whether the plan was invalid. Repeating such a job is pointless.
 func (r Result) Refused() bool {
-	return r.Exit == exitUsage
+	return r.Exit == exitcode.Usage
 }
 
 // Reason returns the message of Err, which must not be nil. It omits the prefix that marks a refusal, because Refused
@@ -130,7 +124,7 @@ func (p Pool) Run(ctx context.Context, next func() (Job, bool), done func(Result
 			g.finish(result)
 			// An interrupt can surface as any kind of error, depending on the phase that the run was in.
 			if ctx.Err() != nil && !result.HasVerdict() {
-				result.Exit = exitInterrupted
+				result.Exit = exitcode.Interrupted
 				result.Results.Interrupted = true
 			}
 			done(result)

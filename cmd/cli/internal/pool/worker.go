@@ -20,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
 // WorkerCommand is the hidden subcommand that [RunInWorker] starts. The program must handle it by calling [Serve].
@@ -80,7 +81,7 @@ func newRequest(ctx context.Context, out string, job Job) request {
 //
 // Canceling ctx interrupts the run, which still checks its history. If this process dies, the worker exits immediately.
 func RunInWorker(ctx context.Context, out string, job Job) Result {
-	result := Result{Job: job, Exit: exitEnvironment}
+	result := Result{Job: job, Exit: exitcode.Environment}
 	executable, err := os.Executable()
 	if err != nil {
 		result.Err = fmt.Errorf("cannot locate the capsize executable: %w", err)
@@ -127,7 +128,7 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 		result.Err = errors.New("the run timed out, so its worker process was killed")
 	default:
 		// A Go panic exits with code 2, which must not be mistaken for a usage error.
-		result.Exit = exitEnvironment
+		result.Exit = exitcode.Environment
 		result.Err = fmt.Errorf("the worker process exited unexpectedly: %v\n%s", waitErr, bytes.TrimSpace(stderr.data))
 	}
 	return result
@@ -197,7 +198,7 @@ func serve(ctx context.Context, stdin *bufio.Reader, stdout io.Writer, run RunFu
 func watchParent(stdin *bufio.Reader, interrupt func()) {
 	for {
 		if _, err := stdin.ReadByte(); err != nil {
-			os.Exit(exitInterrupted) //nolint:forbidigo // a run must not outlive its pool, and nobody would read the result
+			os.Exit(exitcode.Interrupted) //nolint:forbidigo // a run must not outlive its pool, and nobody would read the result
 		}
 		interrupt()
 	}

@@ -11,13 +11,14 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
 // TestMain lets the test binary act as a worker. Package cli tests workers that execute real runs.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == WorkerCommand {
 		_, _ = Serve(context.Background(), os.Stdin, os.Stdout, fakeRun)
-		os.Exit(exitEnvironment)
+		os.Exit(exitcode.Environment)
 	}
 	os.Exit(m.Run())
 }
@@ -53,7 +54,7 @@ func TestWorkerUsesTheServerOfItsParent(t *testing.T) {
 
 func TestWorkerCrashIsNotAUsageError(t *testing.T) {
 	result := RunInWorker(t.Context(), t.TempDir(), Job{Plan: plans.Plan{Target: "crash"}})
-	if result.Exit != exitEnvironment || result.Err == nil || !strings.Contains(result.Err.Error(), "planted crash") {
+	if result.Exit != exitcode.Environment || result.Err == nil || !strings.Contains(result.Err.Error(), "planted crash") {
 		t.Errorf("exit code %d, error %v", result.Exit, result.Err)
 	}
 }
