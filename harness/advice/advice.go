@@ -18,7 +18,7 @@ type Error struct {
 func (e Error) Error() string {
 	text := e.Err.Error()
 	if e.Why != "" {
-		text += "\n  why    " + e.Why
+		text += remedy.WhyLine(e.Why)
 	}
 	if e.Do != "" {
 		text += remedy.Line(e.Do)

@@ -7,8 +7,28 @@ import (
 	"strings"
 )
 
+// The layout of an error's cause and advice.
+const (
+	WhyLabel = "  why    "
+	DoLabel  = "  do     "
+	NextLine = "\n         " // continues either
+)
+
 // Line returns the line with which the text of an error ends if it has advice, including the newline before it.
-func Line(do string) string { return "\n  do     " + do }
+func Line(do string) string { return "\n" + DoLabel + do }
+
+// WhyLine returns the line with the cause of an error, including the newline before it.
+func WhyLine(why string) string { return "\n" + WhyLabel + why }
+
+// Verbatim marks an error whose advice is, or ends with, a command to paste. Such advice is printed as it is, and is never wrapped.
+func Verbatim(err error) error { return verbatim{err} }
+
+type verbatim struct{ error }
+
+func (v verbatim) Unwrap() error { return v.error }
+
+// IsVerbatim reports whether [Verbatim] has marked an error.
+func IsVerbatim(err error) bool { return errors.As(err, new(verbatim)) }
 
 // With returns an error with advice, for the packages that package advice imports. The advice may have several lines.
 func With(err error, do string) error { return advised{err, do} }
@@ -19,7 +39,7 @@ type advised struct {
 }
 
 func (a advised) Error() string {
-	return a.error.Error() + Line(strings.ReplaceAll(a.do, "\n", "\n         "))
+	return a.error.Error() + Line(strings.ReplaceAll(a.do, "\n", NextLine))
 }
 
 func (a advised) Unwrap() error { return a.error }

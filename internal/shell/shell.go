@@ -60,6 +60,15 @@ func Path(path string) string {
 	return Quote(path)
 }
 
+// Join returns the words of a server's command as they are typed.
+func Join(command []string) string {
+	words := JoinPlaceholders(command)
+	for i, word := range words {
+		words[i] = Quote(word)
+	}
+	return strings.Join(words, " ")
+}
+
 // Script returns a command that has sh run a script: before, then arguments that are already quoted, then after.
 func Script(before, arguments, after string) string {
 	if strings.Contains(arguments, "$'") { // sh may be dash, which cannot read that, so the user's shell has to
