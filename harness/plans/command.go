@@ -6,13 +6,14 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/kballard/go-shellquote"
 	"go.yaml.in/yaml/v4"
 
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/internal/plankey"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
@@ -48,13 +49,7 @@ var (
 )
 
 // String returns the command as it is typed.
-func (c Command) String() string {
-	words := shell.JoinPlaceholders(c)
-	for i, word := range words {
-		words[i] = report.Quoted(word)
-	}
-	return strings.Join(words, " ")
-}
+func (c Command) String() string { return shell.Join(c) }
 
 var (
 	// interpreter matches the programs whose name says nothing about the server.
@@ -85,21 +80,11 @@ func (c Command) Name() string {
 
 // IsProgram reports whether the plan describes its server itself, instead of naming a target.
 func (p Plan) IsProgram() bool {
-	return len(p.Run)+len(p.Entrypoint)+len(p.Client)+len(p.Show)+len(p.Calls)+len(p.Headers)+len(p.Files)+len(p.Roles)+len(p.Admin) > 0 ||
-		p.Build+p.Speaks+p.Login+p.Promises+p.Empty+p.Formed+p.StopSignal+p.EmptyIf+p.MismatchIf+p.FailedIf+p.Ready+p.Leader != "" ||
-		p.Port != 0 || p.Failover != 0
+	return slices.ContainsFunc(keys, func(key plankey.Key) bool { return key.Is(plankey.Program) && key.IsSetIn(&p) })
 }
 
 // Server returns a plan with only the keys that describe the server.
-func (p Plan) Server() Plan {
-	return Plan{
-		Target: p.Target, Build: p.Build, Run: p.Run, Empty: p.Empty, Formed: p.Formed, Speaks: p.Speaks, Client: p.Client, Port: p.Port,
-		Login: p.Login, Promises: p.Promises, Show: p.Show, Env: p.Env, Runtime: p.Runtime, Image: p.Image, StartTimeout: p.StartTimeout,
-		StopSignal: p.StopSignal, Failover: p.Failover, Calls: p.Calls, Headers: p.Headers, EmptyIf: p.EmptyIf,
-		MismatchIf: p.MismatchIf, FailedIf: p.FailedIf, Files: p.Files, Ready: p.Ready, Leader: p.Leader, NoContract: p.NoContract, Roles: p.Roles,
-		Entrypoint: p.Entrypoint, Options: p.Options, Admin: p.Admin, UpgradeTo: p.UpgradeTo, UpgradeFrom: p.UpgradeFrom,
-	}
-}
+func (p Plan) Server() Plan { return plankey.Only(keys, plankey.Program|plankey.Server, p) }
 
 // Commands returns, as keys with values, what the plan would run on this machine and what that would get to see.
 func (p Plan) Commands() (lines []string) {
@@ -110,21 +95,22 @@ func (p Plan) Commands() (lines []string) {
 }
 
 func (p Plan) commands() (lines []string) {
-	for _, key := range [][2]string{
-		{"build", p.Build}, {"image", p.Image}, {"entrypoint", p.Entrypoint.String()},
-		{"run", p.Run.String()}, {"empty", p.Empty}, {"formed", p.Formed}, {"client", p.Client.String()},
-		{"ready", p.Ready}, {"leader", p.Leader}, {"login", p.Login}, {"headers", Command(p.Headers).String()},
-		{"show", Command(p.Show).String()}, {"env", Command(p.Env).String()}, {"files", Command(p.Files).String()},
-		{"admin", Command(p.Admin).String()}, {"upgrade_to", p.UpgradeTo}, {"upgrade_from", p.UpgradeFrom},
-	} {
-		if key[1] != "" {
-			lines = append(lines, key[0]+": "+strings.TrimSpace(key[1]))
+	for _, key := range keysThat(plankey.Executes) {
+		if !key.IsSetIn(&p) {
+			continue
 		}
+		value, isText := key.In(&p).Interface().(string)
+		if !isText {
+			value = Command(p.textsOf(key)).String()
+		}
+		lines = append(lines, key.Name+": "+strings.TrimSpace(value))
 	}
 
-	for _, call := range p.Calls {
-		if strings.Contains(call, "{env:") { // it sends a variable of the user to the server
-			lines = append(lines, "call: "+call)
+	for _, key := range keysThat(plankey.SendsVariables) {
+		for _, item := range p.textsOf(key) {
+			if strings.Contains(item, "{env:") {
+				lines = append(lines, key.FlagName()+": "+item)
+			}
 		}
 	}
 

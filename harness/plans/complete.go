@@ -10,7 +10,6 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/internal/environ"
-	"github.com/capsize-dev/capsize/nemesis"
 )
 
 // Resolve fills what a plan leaves open, with what its target recommends and a random seed, and converts it to a test.
@@ -95,35 +94,3 @@ func (c Parts) environ(p Plan) ([]string, error) {
 	all, err := environ.Normalize(variables)
 	return all, refused(err, "")
 }
-
-// plainly is how many runs of a search there are for each one with the faults that the target recommends.
-const plainly = 4
-
-// Seeds returns the plans of many runs. In virtual time, what the user has left open differs from seed to seed: most
-// runs are swarms. Others, and all runs of a planted bug, do what the target recommends.
-func (c Parts) Seeds(given, complete Plan) func(seed uint64) Plan {
-	target, _ := c.TargetOf(complete) // it was found before
-	open := !given.saysFaults() && complete.Runtime == harness.VirtualRuntime && harness.AboutOf(target).Bug == ""
-	return func(seed uint64) Plan {
-		p := complete
-		switch {
-		case open && seed%plainly == 0:
-			load := c.drawn(given.Under(Plan{Runtime: complete.Runtime}), target, seed)
-			if _, isServer := target.(harness.Builder); isServer { // a heavy load is worth its cost only with the fault that needs it
-				load.Rate = min(load.Rate, simulatedServerRate)
-			}
-			p = given.Under(Plan{Rate: load.Rate, TimeLimit: load.TimeLimit})
-		case open:
-			p = given
-			p.Nemesis = nemesis.SwarmName
-		case complete.IsSwarm():
-			p = given
-		}
-		p.Seed = &seed
-		return p
-	}
-}
-
-// OtherSeeds is under how many seeds a violation is looked for that was found in virtual time. Its own seed gives the
-// same history again only to the same program.
-const OtherSeeds = 200

@@ -1,12 +1,14 @@
 package plans
 
 import (
+	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/capsize-dev/capsize/internal/plankey"
 )
 
 // YAML folds the lines of most scalars into one. That turns a backslash at the end of a line, which continues a shell
@@ -25,9 +27,6 @@ var (
 	markedBackslashes = regexp.MustCompile(continuedMark + `(\\+)([ \t]*\n|[ \t]+)`)
 	withoutMarks      = strings.NewReplacer(continuedMark, "", wrappedMark, "")
 )
-
-// shellKeys are the keys whose values are commands or scripts.
-var shellKeys = []string{"build", "run", "client", "empty", "formed"}
 
 // markContinuations puts a mark before the backslashes at the end of each line.
 func markContinuations(text []byte) []byte {
@@ -60,16 +59,22 @@ func restoreContinuations(node *yaml.Node, key string) {
 		default:
 			childKey := node.Content[i-1].Value
 			// Plan.Text writes a command as a list, and never folds a block.
-			if childKey == "run" || childKey == "client" || child.Style&yaml.FoldedStyle != 0 {
+			if holdsCommand(childKey) || child.Style&yaml.FoldedStyle != 0 {
 				child.Value = strings.ReplaceAll(child.Value, wrappedMark, continuedMark)
 			}
 			restoreContinuations(child, childKey)
 		}
 	}
-	if slices.Contains(shellKeys, key) && node.Style&yaml.LiteralStyle == 0 {
+	if declared, _ := keyNamed(key); declared.Is(plankey.Shell) && node.Style&yaml.LiteralStyle == 0 {
 		node.Value = unfold(node)
 	}
 	node.Value = withoutMarks.Replace(node.Value)
+}
+
+// holdsCommand reports whether the value of a key is a [Command].
+func holdsCommand(name string) bool {
+	key, found := keyNamed(name)
+	return found && key.In(&Plan{}).Type() == reflect.TypeFor[Command]()
 }
 
 // unfold returns a scalar with a newline after each marked backslash that is not itself escaped.

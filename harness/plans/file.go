@@ -15,9 +15,10 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -59,11 +60,9 @@ func Parse(text []byte, name string) (p Plan, err error) {
 		if valueOf(root, key) == nil {
 			continue
 		}
-		command := "capsize nightly " + shell.Path(name)
-		if valueOf(root, "run") != nil || valueOf(root, "roles") != nil {
-			command += report.AllowCommand
-		}
-		return p, advice.Refuse("%s is not a plan for a single run: the key %q is allowed only in nightly plans", name, key).Try(command)
+		nightly := cmdline.New("nightly", name).Allowing(valueOf(root, "run") != nil || valueOf(root, "roles") != nil)
+		refusal := advice.Refuse("%s is not a plan for a single run: the key %q is allowed only in nightly plans", name, key)
+		return p, remedy.Verbatim(refusal.Try(nightly.Typed()))
 	}
 	err = f.eachKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
 	p.NoContract = p.NoContract || p.predatesContract(text)
@@ -96,17 +95,14 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 		return nil // the user has the strikes in a file
 	}
 	folder := store.Folder{Dir: res.Dir}
-	command := report.ReproCommand
-	if p.IsProgram() {
-		command += report.AllowCommand
-	}
-	return p.Save(folder, "Repeat the operations and fault schedule of run "+folder.ID()+" with:\n"+command)
+	again := cmdline.New("run", store.ReproFile).Allowing(p.IsProgram())
+	return p.Save(folder, "Repeat the operations and fault schedule of run "+folder.ID()+" with:\n"+again.Typed())
 }
 
 // Save writes the plan of a run to its folder, below a comment of some lines.
 func (p Plan) Save(folder store.Folder, comment string) error {
 	p = p.pinnedTo(folder)
-	head := "# " + strings.ReplaceAll(report.Advice(comment), "\n", "\n# ") + "\n"
+	head := "# " + strings.ReplaceAll(comment, "\n", "\n# ") + "\n"
 	return folder.WriteFile(store.ReproFile, append([]byte(head), p.storedText()...))
 }
 
@@ -127,7 +123,7 @@ func (f planFile) parse(text []byte) (*yaml.Node, error) {
 	case root.Kind != yaml.MappingNode:
 		return nil, f.errorf(root, "expected key-value pairs, such as target: raft")
 	case valueOf(root, "services") != nil:
-		return nil, advice.Refuse("%s is a Compose file, not a plan", f).Try("capsize init " + shell.Path(string(f)))
+		return nil, remedy.Verbatim(advice.Refuse("%s is a Compose file, not a plan", f).Try(cmdline.New("init", string(f)).Typed()))
 	}
 	restoreContinuations(root, "")
 	return root, nil
@@ -188,34 +184,50 @@ func syntaxAdvice(text []byte) string {
 	return ""
 }
 
-// setting reads a key of a plan for one run. A list of requirements is accepted too. The other keys are for the error.
-func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err error) {
-	key.Value = cmp.Or(renamed[key.Value], key.Value)
-	switch known := slices.Concat(keys, others); {
-	case !slices.Contains(known, key.Value):
-		return f.unknownKey(key, known)
-	case key.Value == "require" && value.Kind == yaml.SequenceNode:
-		words, err := f.list(value, func(word string) error { _, err := harness.ParseNeeds(word); return err })
-		p.Require = strings.Join(words, ",")
-		return err
-	case key.Value == "promises":
-		words, err := f.list(value, anyWord)
-		p.Promises = strings.Join(words, ",")
+// setting reads a key of a plan for one run. The other keys are for the error.
+func (f planFile) setting(p *Plan, name, value *yaml.Node, others ...string) error {
+	key, found := keyNamed(name.Value)
+	if !found {
+		return f.unknownKey(name, slices.Concat(namesOf(keys), others))
+	}
+	name.Value = key.Name
+
+	var err error
+	switch field := key.In(p).Addr().Interface().(type) {
+	case *Command:
+		*field, err = f.command(value)
+	case *[]string:
+		*field, err = f.items(key, value)
+	case *Roles:
+		*field, err = f.roles(value)
+	case *[]nemesis.Line:
+		*field, err = yamlfile.DecodeList[nemesis.Line](string(f), value, `{at: 5s, for: 3s, fault: "partition:leader"}`)
+	default:
+		err = f.single(p, key, name, value)
+	}
+	return err
+}
+
+// single reads a key that holds one value.
+func (f planFile) single(p *Plan, key plankey.Key, name, value *yaml.Node) error {
+	// A list is not noted in Given, and promises never is. That would add a flag to the stored names of some nightly swarms.
+	if key.Is(plankey.CommaList) && (value.Kind == yaml.SequenceNode || key.Name == "promises") {
+		words, err := f.items(key, value)
+		key.In(p).SetString(strings.Join(words, ","))
 		return err
 	}
-	if isStructured, err := f.structured(p, key.Value, value); isStructured {
-		return err
-	}
-	if err := set(p, key, value); err != nil && value.Kind == yaml.ScalarNode {
-		return f.errorf(value, "invalid value %q for %s", value.Value, key.Value).Try(asMeant(*key, *value))
+
+	if err := set(p, name, value); err != nil && value.Kind == yaml.ScalarNode {
+		return f.errorf(value, "invalid value %q for %s", value.Value, key.Name).Try(asMeant(*name, *value))
 	} else if err != nil {
-		return f.errorf(value, "%s must be a single value, not a list or a mapping", key.Value)
+		return f.errorf(value, "%s must be a single value, not a list or a mapping", key.Name)
 	}
 	if p.Given == nil {
 		p.Given = map[string]bool{}
 	}
-	p.Given[key.Value] = true
-	if _, err := harness.ParseRegions(p.Regions); err != nil && key.Value == "regions" {
+	p.Given[key.Name] = true
+
+	if _, err := harness.ParseRegions(p.Regions); err != nil && key.Name == "regions" {
 		return f.errorf(value, "%v", err).Try("regions: " + exampleRegions)
 	}
 	if p.Expect != "" && p.Expect != "violation" {
@@ -224,39 +236,22 @@ func (f planFile) setting(p *Plan, key, value *yaml.Node, others ...string) (err
 	return nil
 }
 
-// structured reads the value of a key that holds a list or a mapping, and reports whether the key is one of those.
-func (f planFile) structured(p *Plan, key string, value *yaml.Node) (isStructured bool, err error) {
-	switch key {
-	case "run":
-		p.Run, err = f.command(value)
-	case "entrypoint":
-		p.Entrypoint, err = f.command(value)
-	case "client":
-		p.Client, err = f.command(value)
-	case "show":
-		p.Show, err = f.list(value, anyWord)
-	case "without":
-		p.Without, err = f.list(value, anyWord)
-	case "env":
-		p.Env, err = f.pairs(value, "=", func(text string) error { _, err := harness.Environ([]string{text}); return err })
+// items reads a key that holds a list. Some items are checked here already, so that the error can name their line.
+func (f planFile) items(key plankey.Key, value *yaml.Node) ([]string, error) {
+	check := anyWord
+	switch key.Name {
 	case "options":
-		p.Options, err = f.options(value)
-	case "calls":
-		p.Calls, err = f.pairs(value, "=", anyWord)
-	case "admin":
-		p.Admin, err = f.pairs(value, "=", anyWord)
-	case "headers":
-		p.Headers, err = f.pairs(value, ": ", anyWord)
-	case "files":
-		p.Files, err = f.pairs(value, "=", anyWord)
-	case "roles":
-		p.Roles, err = f.roles(value)
-	case "schedule":
-		p.Schedule, err = yamlfile.DecodeList[nemesis.Line](string(f), value, `{at: 5s, for: 3s, fault: "partition:leader"}`)
-	default:
-		return false, nil
+		return f.options(value)
+	case "env":
+		check = func(text string) error { _, err := harness.Environ([]string{text}); return err }
+	case "require":
+		check = func(text string) error { _, err := harness.ParseNeeds(text); return err }
 	}
-	return true, err
+
+	if key.Separator != "" {
+		return f.pairs(value, key.Separator, check)
+	}
+	return f.list(value, check)
 }
 
 // unknownKey returns the error for a key that is not among the known ones.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"go.yaml.in/yaml/v4"
@@ -199,17 +198,18 @@ func (c Parts) searching(p Plan) []Repeated {
 	if _, builds := target.(harness.Builder); builds { // that needs Linux and the go command, so the plan has to ask for it
 		simulate = p.Runtime == harness.VirtualRuntime
 	}
-	if !simulate || p.Image != "" || p.saysFaults() || p.Interval+p.FaultDuration > 0 || strings.Contains(p.Require, "=") ||
-		!slices.Contains(Runtimes(target), harness.VirtualRuntime) {
+	if !simulate || p.Image != "" || p.constrainsFaults() || !slices.Contains(Runtimes(target), harness.VirtualRuntime) {
 		return []Repeated{{Plan: p}}
 	}
 	p.Runtime = harness.VirtualRuntime
-	if harness.AboutOf(target).Bug != "" || p.Expect != "" {
+	if !p.leavesFaultsOpen(target) {
 		return []Repeated{{Plan: p}}
 	}
 	swarm := p
 	swarm.Nemesis = nemesis.SwarmName
-	return []Repeated{{Plan: swarm}, {Plan: p.Under(Plan{Rate: 200, TimeLimit: 10 * time.Second}), Seldom: true}}
+	recommended := cmp.Or(harness.AboutOf(target).Recommended.Nemesis, fallback.Nemesis)
+	plain := p.Under(Plan{Nemesis: recommended, Rate: 200, TimeLimit: 10 * time.Second})
+	return []Repeated{{Plan: swarm}, {Plan: plain, Seldom: true}}
 }
 
 // Broadest returns the widest search for a target with a full name. A real server is simulated if it can be and canSimulate, which is

@@ -31,8 +31,8 @@ func refused(err error, do string) error {
 
 // key names a key of a plan as the user does.
 func (c Parts) key(name string) string {
-	if c.Flags {
-		return "--" + strings.ReplaceAll(name, "_", "-")
+	if key, _ := keyNamed(name); c.Flags && key.FlagName() != "" {
+		return "--" + key.FlagName()
 	}
 	return name
 }
@@ -130,11 +130,7 @@ func (c Parts) TargetOf(p Plan) (harness.Target, error) {
 
 // refuseOptions returns the error for options in the plan of a user's server, whose configuration format capsize does not know.
 func (c Parts) refuseOptions(p Plan) error {
-	key := "options"
-	if c.Flags {
-		key = "--option"
-	}
-	refusal := advice.Refuse("%s applies only to built-in targets", key)
+	refusal := advice.Refuse("%s applies only to built-in targets", c.key("options"))
 	if len(p.Roles) > 0 {
 		return refusal.Try("add the option to a role's command, or to its built-in target: target: NAME," + p.Options[0])
 	}

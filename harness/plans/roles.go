@@ -3,7 +3,6 @@ package plans
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/plankey"
 )
 
 // Role is a group of nodes that run the same server.
@@ -30,10 +30,7 @@ func (r Role) Speaks() bool { return r.Plan.Speaks != "" || len(r.Plan.Client)+l
 type Roles []Role
 
 // roleKeys are the keys of a plan that a role can have.
-var roleKeys = []string{
-	"run", "target", "image", "entrypoint", "nodes", "port", "env", "files", "show", "empty", "formed", "ready", "leader", "stop_signal",
-	"speaks", "client", "login", "calls", "headers", "empty_if", "mismatch_if", "failed_if", "admin", "upgrade_to", "upgrade_from",
-}
+var roleKeys = namesOf(keysThat(plankey.Role))
 
 // Speaking returns the plan of the role that speaks, or p itself if there is none.
 func (p Plan) Speaking() Plan {
@@ -105,8 +102,10 @@ func (r Roles) fewestNodes(i int) int {
 		if j == i {
 			continue
 		}
-		p := other.Plan
-		texts := slices.Concat(p.Run, p.Entrypoint, p.Client, p.Env, p.Files, []string{p.Empty, p.Formed, p.Ready, p.Leader})
+		var texts []string
+		for _, key := range keysThat(plankey.NamesNodes) {
+			texts = append(texts, other.Plan.textsOf(key)...)
+		}
 		for _, found := range node.FindAllStringSubmatch(strings.Join(texts, " "), -1) {
 			if number, _ := strconv.Atoi(found[1]); number <= r[i].Plan.Nodes {
 				fewest = max(fewest, number, 2) // the only node of a role has no number
@@ -142,17 +141,7 @@ func (c Parts) withTargets(roles Roles) (Roles, error) {
 
 // KeysForRoles returns the keys that the plan sets and that a role can have.
 func (p Plan) KeysForRoles() []string {
-	var set []string
-	for i, key := range keys {
-		if field := reflect.ValueOf(p).Field(i); slices.Contains(roleKeys, key) && !isEmpty(field) {
-			set = append(set, key)
-		}
-	}
-	return set
-}
-
-func isEmpty(field reflect.Value) bool {
-	return field.IsZero() || field.Kind() == reflect.Slice && field.Len() == 0
+	return namesOf(slices.DeleteFunc(keysThat(plankey.Role), func(key plankey.Key) bool { return !key.IsSetIn(&p) }))
 }
 
 // MarshalYAML writes the roles as a mapping, each with the keys that it sets.
@@ -201,7 +190,7 @@ func (f planFile) roleSetting(p *Plan, key, value *yaml.Node) error {
 		return f.setting(p, key, value)
 	case key.Value == "options":
 		return f.errorf(key, "a role has no key options").Try(`add them to the name of its built-in target: target: "NAME,OPTION=VALUE"`)
-	case slices.Contains(keys, key.Value):
+	case slices.Contains(namesOf(keys), key.Value):
 		return f.errorf(key, "the key %q applies to the whole run, not to a role", key.Value).Try("move it to the top level of the plan")
 	}
 	unknown := f.unknownKey(key, roleKeys)

@@ -176,21 +176,12 @@ func (p Plan) Planned(test harness.Test) (Plan, error) {
 	return p, nil
 }
 
-// negativeKey returns the first key of the load or the faults that has a negative value, or "".
+// negativeKey returns the first key that has a negative value, or "".
 func (p Plan) negativeKey() string {
-	switch {
-	case p.TimeLimit < 0:
-		return "time_limit"
-	case p.OpTimeout < 0:
-		return "op_timeout"
-	case p.Interval < 0:
-		return "interval"
-	case p.FaultDuration < 0:
-		return "fault_duration"
-	case p.Rate < 0:
-		return "rate"
-	case p.Keys < 0:
-		return "keys"
+	for _, key := range keys {
+		if value := key.In(&p); value.CanInt() && value.Int() < 0 || value.CanFloat() && value.Float() < 0 {
+			return key.Name
+		}
 	}
 	return ""
 }

@@ -1,0 +1,287 @@
+package plans
+
+import (
+	"time"
+
+	"github.com/capsize-dev/capsize/nemesis"
+)
+
+import key "github.com/capsize-dev/capsize/internal/plankey"
+
+// Plan describes a run. A field that is zero means the recommendation of the target, or the default of the harness if
+// there is none. For a few fields, such as Rate, a zero counts if Given has their key: see "Plans" in docs/files.md.
+type Plan struct {
+	Target string `yaml:"target"`
+	// Options are NAME=VALUE pairs for a built-in server. They replace those in Target. A complete plan has them all in Target.
+	Options []string `yaml:"options,omitempty"`
+
+	// These describe a server program, of which Target is only the name then. See package targets/program.
+	Build    string   `yaml:"build,omitempty"` // a script for the host, which must have run before the plan is resolved
+	Run      Command  `yaml:"run,omitempty"`
+	Empty    string   `yaml:"empty,omitempty"`  // a script that prepares an empty disk
+	Formed   string   `yaml:"formed,omitempty"` // a script that joins the nodes
+	Speaks   string   `yaml:"speaks,omitempty"`
+	Client   Command  `yaml:"client,omitempty"` // instead of Speaks
+	Port     int      `yaml:"port,omitempty"`
+	Login    string   `yaml:"login,omitempty"` // USER:PASSWORD/DATABASE
+	Promises string   `yaml:"promises,omitempty"`
+	Show     []string `yaml:"show,omitempty"`
+	// StopSignal is what the stop fault sends to the server, such as SIGINT.
+	StopSignal string `yaml:"stop_signal,omitempty"`
+	// Failover is the server's harness.About.Failover.
+	Failover time.Duration `yaml:"failover,omitempty"`
+	// Calls holds the templates of the server's requests, as OPERATION=TEMPLATE.
+	Calls   []string `yaml:"calls,omitempty"`
+	Headers []string `yaml:"headers,omitempty"` // of HTTP requests, as NAME: VALUE
+	// EmptyIf, MismatchIf and FailedIf are regular expressions for the responses to Calls. They recognize that a key has no value,
+	// that a condition did not hold, and that a request certainly had no effect.
+	EmptyIf    string `yaml:"empty_if,omitempty"`
+	MismatchIf string `yaml:"mismatch_if,omitempty"`
+	FailedIf   string `yaml:"failed_if,omitempty"`
+	// Files holds the files that are written on each node, as PATH=CONTENT.
+	Files []string `yaml:"files,omitempty"`
+	// Ready and Leader are templates or commands. One succeeds when a node serves, and the other names the leaders that it knows.
+	Ready  string `yaml:"ready,omitempty"`
+	Leader string `yaml:"leader,omitempty"`
+	// Admin holds an operator's commands for the faults admin and interrupt, as NAME=TEMPLATE or NAME=SCRIPT.
+	Admin []string `yaml:"admin,omitempty"`
+	// UpgradeTo is the version to which the fault upgrade changes nodes, also for a built-in target. UpgradeFrom is the git revision
+	// with which the nodes of a "go run" command start.
+	UpgradeTo   string `yaml:"upgrade_to,omitempty"`
+	UpgradeFrom string `yaml:"upgrade_from,omitempty"`
+	// NoContract skips the check that the server's operations mean what capsize assumes.
+	NoContract bool `yaml:"no_contract,omitempty"`
+	// Entrypoint replaces the entrypoint of Image. For a program that is an image, Run replaces only the image's command.
+	Entrypoint Command `yaml:"entrypoint,omitempty"`
+	// Roles describes a cluster whose nodes run different servers. It replaces Run, and Nodes overrides the size of the role that speaks.
+	Roles Roles `yaml:"roles,omitempty"`
+
+	Workload      string         `yaml:"workload,omitempty"`
+	Without       []string       `yaml:"without,omitempty"` // operations of the workload to leave out
+	Nemesis       string         `yaml:"nemesis,omitempty"`
+	Nodes         int            `yaml:"nodes,omitempty"`
+	Regions       string         `yaml:"regions,omitempty"`     // as in "2+2+1:70ms"
+	Concurrency   string         `yaml:"concurrency,omitempty"` // "10" or "2n"
+	Rate          float64        `yaml:"rate"`
+	Keys          int            `yaml:"keys"`
+	TimeLimit     time.Duration  `yaml:"time_limit,omitempty"`
+	OpTimeout     time.Duration  `yaml:"op_timeout,omitempty"`
+	Interval      time.Duration  `yaml:"interval,omitempty"`
+	FaultDuration time.Duration  `yaml:"fault_duration,omitempty"`
+	Seed          *uint64        `yaml:"seed,omitempty"`
+	FailFast      bool           `yaml:"fail_fast"`
+	Retention     bool           `yaml:"retention,omitempty"`
+	Precreate     bool           `yaml:"precreate,omitempty"`
+	Require       string         `yaml:"require,omitempty"`
+	Runtime       string         `yaml:"runtime,omitempty"`
+	Image         string         `yaml:"image,omitempty"`
+	Env           []string       `yaml:"env,omitempty"` // NAME=VALUE, or NAME, whose value is never recorded
+	Tuning        string         `yaml:"tuning,omitempty"`
+	StartTimeout  time.Duration  `yaml:"start_timeout,omitempty"`
+	Schedule      []nemesis.Line `yaml:"schedule,omitempty"`
+	// Expect is "violation" in the plan of a known bug. Only nights read it.
+	Expect string `yaml:"expect,omitempty"`
+	// Program is the hash of the program that made a recorded run in virtual time. Only with it does the seed give the
+	// same history. The hash of each server that the target built follows; see [Plan.CheckProgram].
+	Program string `yaml:"program,omitempty"`
+
+	ScheduleFile string          `yaml:"-"` // has the strikes, as [nemesis.ReadSchedule] reads them
+	File         string          `yaml:"-"` // the plan file, if there is one
+	Given        map[string]bool `yaml:"-"` // the keys that a flag or a file has
+}
+
+// declarations has one entry for each key of [Plan]. A command has its flags in this order, and the names of nightly tests are such
+// commands, so the released entries must keep their order.
+var declarations = key.Declare[Plan]([]key.Key{
+	{
+		Name: "target", Traits: key.Server | key.Role, Page: "options.md#a-targets-full-name",
+		Help: "the target to test, optionally with a version and options; for your own server, its name in reports",
+	}, {
+		Name: "workload", Traits: key.Condition, Group: key.Workload, Shorthand: "w", Page: "verdicts.md#what-is-checked-and-how",
+		Help: "`NAME` of the workload that the clients run, such as register, append, set or list-append " +
+			"(default: the target's recommended workload)",
+	}, {
+		Name: "without", Traits: key.Condition, Group: key.Workload, Page: "clients.md#missing-operations",
+		Help: "leave `OPERATION` out of the workload; the register workloads can run without cas (compare-and-set)",
+	}, {
+		Name: "nemesis", Traits: key.Condition, Group: key.Faults, Page: "faults.md",
+		Help: "`FAULTS` to inject: " + `a fault name, a combination of faults, or "none". ` +
+			`Faults that are separated by commas take turns, as in "partition,kill". ` +
+			`Faults that are joined by "+" are injected independently and can overlap, as in "kill:one + pause:leader". ` +
+			`The value "swarm" chooses a random mix of faults for each seed`,
+	}, {
+		Name: "nodes", Traits: key.Role | key.Condition, Group: key.Cluster, Shorthand: "n",
+		Help: "number of nodes in the cluster (default 5; " +
+			"for your own server, 3 if it uses node placeholders or --speaks maelstrom, and 1 otherwise)",
+	}, {
+		Name: "regions", Traits: key.Condition, Group: key.Cluster, Page: "regions.md",
+		Help: "place the nodes in regions, given as `SIZES:RTT`. For example, 2+2+1:70ms is five nodes in three regions, " +
+			`with a round-trip time of 70ms between any two regions; "none" means no regions`,
+	}, {
+		Name: "concurrency", Traits: key.Condition, Group: key.Workload, Shorthand: "c",
+		Help: "number of concurrent clients, such as 10; 2n means two clients per node (default 2n)",
+	}, {
+		Name: "rate", Traits: key.Condition | key.ZeroIsValue, Group: key.Workload,
+		Help: "total operations per second, divided evenly among the clients; 0 means no limit",
+	}, {
+		Name: "keys", Traits: key.Condition | key.ZeroIsValue, Group: key.Workload,
+		Help: "number of keys in use at a time (default: depends on the workload)",
+	}, {
+		Name: "time_limit", Traits: key.Condition, Group: key.Workload,
+		Help: "how long the clients run the workload (default 30s)",
+	}, {
+		Name: "op_timeout", Traits: key.Condition, Group: key.Workload,
+		Help: "timeout for each operation (default 5s)",
+	}, {
+		Name: "interval", Traits: key.Condition, Group: key.Faults,
+		Help: "average time between faults (default 5s)",
+	}, {
+		Name: "fault_duration", OldName: "duration", Traits: key.Condition, Group: key.Faults,
+		Help: "average duration of each fault (default 3s)",
+	}, {
+		Name: "retention", Traits: key.ZeroIsValue, Group: key.Workload, Page: "logs.md",
+		Help: "accept that the servers discard old log records by themselves, so that a subscription may start later than requested; " +
+			"needs etcd or --client",
+	}, {
+		Name: "precreate", Traits: key.Condition | key.ZeroIsValue, Group: key.Workload,
+		Help: "create the queues of RabbitMQ or NATS before the load instead of on first use; needs --rate",
+	}, {
+		Name: "require", Traits: key.CommaList, Group: key.Run, Page: "verdicts.md#promises-and-requirements",
+		Help: "comma-separated `LIST` of requirements. " +
+			`A requirement is either a guarantee (see "capsize list guarantees") or a performance limit, such as available=99%, ` +
+			`recovery=5s or p99=50ms. If you need no guarantees, pass the value "nothing"`,
+	}, {
+		Name: "runtime", Traits: key.Server, Group: key.Cluster,
+		Help: `where the nodes run: "local" for child processes, "containers" for Docker, "native" for Linux namespaces, ` +
+			`or "virtual" for deterministic simulation. The native runtime uses servers that are installed on this machine, ` +
+			`or that capsize builds. Datastores use the native runtime by default if it is available`,
+	}, {
+		Name: "options", Traits: key.Server, Separator: "=", Group: key.Cluster, Flag: "option", Page: "options.md",
+		Help: "set an option of a built-in server, as `NAME=VALUE` in the server's own spelling, such as snapshot-count=100 (repeatable). " +
+			"It replaces the value that capsize or --tuning would set",
+	}, {
+		Name: "tuning", Group: key.Cluster,
+		Help: "tuning `PARAMETERS`, " + `such as "snapshots=10" or, in simulation, "disks=30ms,links=5ms"; "none" means no tuning; ` +
+			"a swarm chooses them from the seed unless you set this flag",
+	}, {
+		Name: "image", Traits: key.Server | key.Role | key.Executes, Group: key.Cluster,
+		Help: "container `IMAGE` to use instead of the target's default. " +
+			"If a node runs several processes, use PROCESS=IMAGE to change the image of one process",
+	}, {
+		Name: "upgrade_to", Traits: key.Server | key.Role | key.Executes, Group: key.Faults, Page: "operations.md",
+		Help: "upgrade the nodes one at a time to `VERSION` during the run. For a built-in target, give a version or an image. " +
+			`For your own server, give a git revision or module version of a "go run" command, a tag of its image, another program, ` +
+			"or a whole command",
+	}, {
+		Name: "upgrade_from", Traits: key.Server | key.Role | key.Executes, Group: key.Faults, Page: "operations.md#your-own-server",
+		Help: "start the nodes of a \"go run\" command at the git `REVISION`, and upgrade them to your working tree or to --upgrade-to",
+	}, {
+		Name: "admin", Traits: key.Program | key.Role | key.Executes, Separator: "=", Group: key.Faults,
+		Page: "operations.md#your-own-commands",
+		Help: "define an operator's command of your server for the faults admin and interrupt, as `NAME=REQUEST` with a request template " +
+			"or a shell command (repeatable), such as 'compact=POST /compact'",
+	}, {
+		Name: "build", Traits: key.Program | key.Executes | key.Shell | key.TypedOnly, Group: key.OwnServer,
+		Page: "programs.md#building-the-server",
+		Help: "`SCRIPT` that builds your server; it runs once, in the current directory, before the first run",
+	}, {
+		Name: "run", Traits: key.Program | key.Role | key.Executes | key.Shell | key.NamesNodes, Page: "programs.md#capsizeyaml",
+		Help: `the command that starts your server, as a shell command line or a list of arguments; on the command line, it follows "--"`,
+	}, {
+		Name: "speaks", Traits: key.Program | key.Role, Group: key.Requests, Page: "clients.md",
+		Help: "`PROTOCOL` that your server speaks",
+	}, {
+		Name: "client", Traits: key.Program | key.Role | key.Executes | key.Shell | key.NamesNodes, Group: key.Requests, Page: "clients.md",
+		Help: "command that starts a custom client for your server, as an alternative to --speaks; " +
+			"the client exchanges JSON lines with capsize",
+	}, {
+		Name: "calls", Traits: key.Program | key.Role | key.SendsVariables, Separator: "=", Group: key.Requests, Flag: "call", Page: "calls.md",
+		Help: "request that your server needs for an operation, as `OPERATION=TEMPLATE` (repeatable), such as 'read=GET /{key} -> .value'",
+	}, {
+		Name: "headers", Traits: key.Program | key.Role | key.Executes, Separator: ": ", Group: key.Requests, Flag: "header", Page: "calls.md",
+		Help: "`HEADER` that is added to each HTTP request (repeatable), such as 'Authorization: Bearer {env:TOKEN}'",
+	}, {
+		Name: "empty_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#rules",
+		Help: "`REGEXP` that matches your server's response when a key has no value",
+	}, {
+		Name: "mismatch_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#rules",
+		Help: "`REGEXP` that matches your server's response when the condition of a compare-and-set or a lock operation does not hold",
+	}, {
+		Name: "failed_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#rules",
+		Help: "`REGEXP` that matches your server's response when a request certainly had no effect; other errors are indeterminate",
+	}, {
+		Name: "no_contract", Traits: key.Server | key.ZeroIsValue, Group: key.Requests, Page: "clients.md#the-contract-check",
+		Help: "do not check, before the run, that your server supports the workload's operations",
+	}, {
+		Name: "ready", Traits: key.Program | key.Role | key.Executes | key.NamesNodes, Group: key.Requests,
+		Page: "programs.md#readiness-and-the-leader",
+		Help: "`REQUEST` template or shell command that succeeds when a node of your server is ready",
+	}, {
+		Name: "leader", Traits: key.Program | key.Role | key.Executes | key.NamesNodes, Group: key.Requests,
+		Page: "programs.md#readiness-and-the-leader",
+		Help: "`REQUEST` template or shell command whose result names the leader of your cluster, such as 'GET /status -> .leader.id'",
+	}, {
+		Name: "files", Traits: key.Program | key.Role | key.Executes | key.NamesNodes, Separator: "=", Group: key.OwnServer, Flag: "file",
+		Page: "programs.md#configuration-files",
+		Help: "write a file on each node before your server starts, as `PATH=CONTENT` (repeatable); the content may contain placeholders",
+	}, {
+		Name: "entrypoint", Traits: key.Program | key.Role | key.Executes | key.Shell | key.NamesNodes, Group: key.OwnServer,
+		Help: "command that replaces the entrypoint of your server's --image",
+	}, {
+		Name: "port", Traits: key.Program | key.Role | key.ZeroIsValue, Group: key.Requests,
+		Help: "port that your server listens on (default: the protocol's standard port, or 8080)",
+	}, {
+		Name: "login", Traits: key.Program | key.Role | key.Executes, Group: key.Requests, Page: "programs.md#capsizeyaml",
+		Help: "credentials that clients use to log in to your server, as `USER:PASSWORD/DB`; each part is optional",
+	}, {
+		Name: "promises", Traits: key.Program | key.CommaList, Group: key.OwnServer, Page: "verdicts.md#promises-and-requirements",
+		Help: "comma-separated `LIST` of guarantees that your server promises (default: the strongest guarantee that the workload can check)",
+	}, {
+		Name: "empty", Traits: key.Program | key.Role | key.Executes | key.Shell | key.NamesNodes, Group: key.OwnServer,
+		Page: "programs.md#capsizeyaml",
+		Help: "`SCRIPT` that initializes a node's empty disk before your server starts",
+	}, {
+		Name: "formed", Traits: key.Program | key.Role | key.Executes | key.Shell | key.NamesNodes, Group: key.OwnServer,
+		Page: "programs.md#capsizeyaml",
+		Help: "`SCRIPT` that joins your server's nodes into a cluster; the script runs on node n1 after all nodes have started listening",
+	}, {
+		Name: "stop_signal", Traits: key.Program | key.Role, Group: key.OwnServer, Page: "programs.md#capsizeyaml",
+		Help: "`SIGNAL` that is sent to your server when the \"stop\" fault is injected (default: SIGTERM, or SIGINT for postgres)",
+	}, {
+		Name: "failover", Traits: key.Program, Group: key.OwnServer, Page: "programs.md#capsizeyaml",
+		Help: "how long your server's cluster takes to serve again after it loses its leader; " +
+			"this paces the faults of a simulated search (default 2s)",
+	}, {
+		Name: "show", Traits: key.Program | key.Role | key.Executes, Group: key.OwnServer, Page: "programs.md#capsizeyaml",
+		Help: "give your server read access to `PATH` (repeatable). By default, nodes cannot see directories such as /home",
+	}, {
+		Name: "env", Traits: key.Server | key.Role | key.Executes | key.NamesNodes, Separator: "=", Group: key.OwnServer,
+		Help: "set an environment variable on the nodes, as `NAME=VALUE` (repeatable). " +
+			"If you give only NAME, the value is taken from your environment and is not saved with the run. " +
+			"Nodes in the native and virtual runtimes do not inherit your environment variables",
+	}, {
+		Name: "roles", Traits: key.Program, Page: "roles.md",
+		Help: "the groups of nodes that run different servers, as a mapping from the name of each role to its keys",
+	}, {
+		Name: "start_timeout", Traits: key.Server, Group: key.Cluster,
+		Help: "how long to wait for the cluster to become ready (default 1m; 5m with containers, to allow for pulling images)",
+	}, {
+		Name: "schedule", Traits: key.Condition, Group: key.Faults, FlagField: "ScheduleFile", Page: "faults.md#schedules",
+		Help: "inject faults according to the schedule in `FILE`. " +
+			`The file can be the faults.jsonl of an earlier run, or a YAML list of entries with the keys "at", "for" and "fault"`,
+		InFile: "a list of faults with their times, which replaces nemesis; the flag takes a file with such a list",
+	}, {
+		Name: "seed", Traits: key.Condition, Group: key.Run,
+		Help: "random seed that determines the operations and the fault schedule (default: chosen at random and printed)",
+	}, {
+		Name: "fail_fast", Traits: key.ZeroIsValue, Group: key.Run,
+		Help: "stop at the first violation; with --runs, also skip the remaining runs",
+	}, {
+		Name: "expect", Page: "nights.md",
+		Help: `"violation" if the plan reproduces a known bug; only capsize nightly reads this key`,
+	}, {
+		Name: "program",
+		Help: `the build ID of the binary that performed a simulated run, as recorded in repro.yaml. If capsize built the server, "+" and ` +
+			"the server's SHA-256 follow. The same seed reproduces the same history only with the same binaries",
+	},
+}...)
