@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/plankey"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/containers"
@@ -32,6 +35,7 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 	parts["commands"] = commands(t)
 	parts["tuning"] = tuningTable()
 	parts["admin"] = adminTable()
+	parts["keys"] = keyTable()
 	parts["found"], parts["costs"] = found(t)
 	for _, page := range manualPages(t) {
 		text := capsizetest.ReadFile(t, page)
@@ -213,6 +217,44 @@ func tuningTable() string {
 		for _, s := range harness.SettingsIn(t, harness.ContainerRuntime) {
 			rows = append(rows, "`"+t.Name()+"` | "+row(s.Name, s.Doc, s.Values...))
 		}
+	}
+	return "| " + strings.Join(rows, " |\n| ") + " |\n"
+}
+
+// keyTable lists the keys of a plan for one run, under the groups of their flags.
+func keyTable() string {
+	keys := plans.Declarations()
+	slices.SortStableFunc(keys, func(a, b plankey.Key) int {
+		return slices.Index(plankey.Groups, a.Group) - slices.Index(plankey.Groups, b.Group)
+	})
+	notes := []struct {
+		trait plankey.Traits
+		text  string
+	}{
+		{plankey.Program, "own server"}, {plankey.Role, "role"}, {plankey.Executes | plankey.SendsVariables, "approval"},
+		{plankey.Shell, "shell"}, {plankey.ZeroIsValue, "zero counts"},
+	}
+
+	rows := []string{"key | flag | meaning | notes", "--- | --- | --- | ---"}
+	for _, key := range keys {
+		name := "`" + key.Name + "`"
+		if key.Page != "" {
+			name = fmt.Sprintf("[%s](%s)", name, key.Page)
+		}
+		flag := ""
+		if key.FlagName() != "" {
+			flag = "`--" + key.FlagName() + "`"
+		}
+		var marks []string
+		for _, note := range notes {
+			if key.Is(note.trait) {
+				marks = append(marks, note.text)
+			}
+		}
+		if key.Separator != "" {
+			marks = append(marks, "pairs")
+		}
+		rows = append(rows, strings.Join([]string{name, flag, cmp.Or(key.InFile, key.Help), strings.Join(marks, ", ")}, " | "))
 	}
 	return "| " + strings.Join(rows, " |\n| ") + " |\n"
 }

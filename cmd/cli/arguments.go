@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 )
@@ -51,15 +52,16 @@ func noArgs(c *cobra.Command, args []string) error {
 }
 
 // renamed has the old names of flags, which are deprecated. They still work, and so do their environment variables.
-var renamed = map[string]string{"duration": "fault-duration", "output": "file"}
-
-// typedOnly is the annotation of a flag that no environment variable sets, because that variable may be meant for something else.
-const typedOnly = "typed-only"
+var renamed = func() map[string]string {
+	names := planflags.OldNames()
+	names["output"] = "file"
+	return names
+}()
 
 // ignoreEnvironment keeps [fromEnvironment] from setting some flags.
 func ignoreEnvironment(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {
-		_ = flags.SetAnnotation(name, typedOnly, []string{"true"}) // fails only if there is no such flag
+		_ = flags.SetAnnotation(name, planflags.TypedOnly, []string{"true"}) // fails only if there is no such flag
 	}
 }
 
@@ -69,7 +71,7 @@ func fromEnvironment(c *cobra.Command) (err error) {
 	set := func(f *pflag.Flag, name string) {
 		variable := "CAPSIZE_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 		value, found := os.LookupEnv(variable)
-		if f.Changed || !found || name == "help" || f.Annotations[typedOnly] != nil {
+		if f.Changed || !found || name == "help" || f.Annotations[planflags.TypedOnly] != nil {
 			return
 		}
 		if e := c.Flags().Set(name, value); e != nil {

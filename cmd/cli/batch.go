@@ -2,14 +2,13 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 )
 
 // batchOptions configures a batch and its progress display.
@@ -22,30 +21,22 @@ type batchOptions struct {
 	progress func() progress
 }
 
-// batch executes jobs as [pool.Pool.Run] does, and displays the progress. Anything that next and done write to a.stderr
+// batch executes jobs as [runner.Runner.Batch] does, and displays the progress. Anything that next and done write to a.stderr
 // appears above the progress display.
 func (a *app) batch(ctx context.Context, o batchOptions, next func() (pool.Job, bool), done func(pool.Result)) error {
-	progress, stop := a.follow()
-	defer stop()
-
-	p := pool.Pool{
-		Jobs: o.jobs,
-		Execute: func(ctx context.Context, job pool.Job) pool.Result {
-			job.Checkout = a.project.checkoutOf(job.Plan)
-			if failed := a.buildJob(ctx, &job, progress); failed != nil {
-				return *failed
-			}
-			// A simulation already runs in a child process, so it needs no worker.
-			if job.Plan.Runtime == harness.VirtualRuntime {
-				return a.runHere(ctx, o.out, job)
-			}
-			return pool.RunInWorker(ctx, o.out, job)
-		},
-		OnWait:      func() { progress.show(ctx, o) },
-		OnInterrupt: func() { fmt.Fprintln(a.stderr, "! "+interruptedText) },
+	if a.soFar == nil {
+		a.soFar = &soFar{view: a.newLiveView(), began: time.Now()}
 	}
-	return p.Run(ctx, next, func(result pool.Result) {
-		progress.add(result)
+	stderr := a.stderr
+	a.stderr = a.soFar.view
+	defer func() {
+		a.soFar.view.Clear()
+		a.stderr = stderr
+	}()
+
+	options := runner.BatchOptions{Out: o.out, Jobs: o.jobs, Progress: batchDisplay{a.soFar, ctx, o}}
+	return a.runner().Batch(ctx, options, next, func(result pool.Result) {
+		a.soFar.add(result)
 		done(result)
 	})
 }
@@ -57,8 +48,7 @@ func (a *app) jobCommand() *cobra.Command {
 		Hidden: true,
 		Args:   cobra.ArbitraryArgs, // the job's name, which only labels the process
 		RunE: func(c *cobra.Command, _ []string) error {
-			a.inBatch = true
-			res, err := pool.Serve(c.Context(), os.Stdin, a.stdout, a.runJob)
+			res, err := a.runner().Serve(c.Context(), os.Stdin, a.stdout)
 			if err != nil {
 				return err
 			}

@@ -127,11 +127,10 @@ func TestSimulatedHistoriesDoNotDependOnJobs(t *testing.T) {
 	a := asCapsize(t)
 	a.catalogue = everything()
 	given := plans.Plan{Target: "raft", Runtime: harness.VirtualRuntime, Nodes: 3, TimeLimit: 2 * time.Second, Seed: new(uint64(1))}
-	_, complete, err := a.resolve(given)
+	series, err := a.runner().Series(given)
 	if err != nil {
 		t.Fatal(err)
 	}
-	withSeed := a.parts().Seeds(given, complete)
 
 	// record returns the run directory of each seed.
 	record := func(jobs int) map[uint64]string {
@@ -141,7 +140,7 @@ func TestSimulatedHistoriesDoNotDependOnJobs(t *testing.T) {
 				return pool.Job{}, false
 			}
 			seed++
-			return pool.Job{Plan: withSeed(seed)}, true
+			return pool.Job{Plan: series.WithSeed(seed)}, true
 		}
 		dirs := map[uint64]string{}
 		err := a.batch(t.Context(), batchOptions{out: t.TempDir(), jobs: jobs}, next, func(r pool.Result) {

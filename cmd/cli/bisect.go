@@ -6,28 +6,25 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
-// bisectPlan looks for a violation with consecutive seeds of a plan. Unlike "repro --bisect", it needs no recorded run, so its
+// bisectPlan looks for a violation in the runs of "run --runs". Unlike "repro --bisect", it needs no recorded run, so its
 // command line works in any clone.
 func (a *app) bisectPlan(ctx context.Context, given plans.Plan, options repro) error {
-	_, p, err := a.resolve(given)
+	series, err := a.runner().Series(given)
+	if err == nil && options.runs == 1 { // without --runs, the command is a single run and not a search
+		series, err = a.runner().Series(series.Plan)
+	}
 	if err != nil {
 		return err
-	}
-	sought := knownViolation{name: p.Target, plan: p, want: nights.Fingerprint{Anomaly: options.violation}}
-	if p.IsSwarm() { // each seed chooses what the user has left open
-		given.Seed = p.Seed
-		given.Runtime = p.Runtime
-		sought.plan = given
 	}
 
 	options.bisect = true
 	options.otherSeeds = true
-	rep := &repetition{app: a, knownViolation: sought, repro: options}
-	if rep.servers, err = a.buildPlan(ctx, p); err != nil {
+	sought := knownViolation{name: series.Plan.Target, plan: series.Plan, want: nights.Fingerprint{Anomaly: options.violation}}
+	rep := &repetition{app: a, knownViolation: sought, repro: options, series: series}
+	if rep.servers, err = a.runner().Build(ctx, series.Test); err != nil {
 		return err
 	}
 	return rep.repeat(ctx)
@@ -50,7 +47,7 @@ func (a *app) skipCommit(err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
-	advise(a.stderr, "! %s\n  exit %d\n", report.Printable(err.Error()), exitcode.SkipCommit)
+	a.printError(err, exitcode.SkipCommit)
 	a.exit = exitcode.SkipCommit
 	return nil
 }

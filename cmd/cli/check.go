@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -13,10 +12,12 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/isolation"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // reading is the options for reading and checking a history.
@@ -91,7 +92,7 @@ func (r *reading) bind(c *cobra.Command, models []string) {
 }
 
 func (r *reading) bindRequire(c *cobra.Command) {
-	c.Flags().Var((*commaList)(&r.require), "require", requireUsage)
+	c.Flags().Var((*commaList)(&r.require), "require", planflags.Help("require"))
 }
 
 // commaList is a comma-separated flag that may be repeated, so that no requirement is silently dropped.
@@ -111,32 +112,23 @@ var verdictFlags = []string{
 	"timeout", "check-memory",
 }
 
-// given returns those of the named flags that are on the command line, quoted for a shell and each after a space.
-func (r reading) given(names ...string) string {
-	var line strings.Builder
+// given returns those of the named flags that are on the command line.
+func (r reading) given(names ...string) []cmdline.Flag {
+	var flags []cmdline.Flag
 	for _, name := range names {
-		if !r.changed(name) {
-			continue
-		}
-		flag := r.parsed.Lookup(name)
-		switch value := flag.Value.String(); {
-		case flag.Value.Type() != "bool":
-			fmt.Fprintf(&line, " --%s %s", name, report.Quoted(value))
-		case value == "true":
-			fmt.Fprintf(&line, " --%s", name)
-		default:
-			fmt.Fprintf(&line, " --%s=false", name)
+		if r.changed(name) {
+			flags = append(flags, planflags.Typed(r.parsed.Lookup(name))...)
 		}
 	}
-	return line.String()
+	return flags
 }
 
 // witnessFlags returns the flags, besides --model, for checking operations that were taken from the history. They are
 // written with their keys and initial values, and as they were understood.
-func (r reading) witnessFlags() string {
+func (r reading) witnessFlags() []cmdline.Flag {
 	flags := r.given("negative-balances", "require")
 	if r.options().ExactTypes {
-		flags += " --no-guess"
+		return append(flags, cmdline.Switch("no-guess"))
 	}
 	return flags
 }

@@ -25,25 +25,21 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/memlimit"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/gcpercent"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/investigate"
 )
 
 // The exit codes. For several runs, the first that occurs in the order 1, 4, 3, 5, 6, 0 is used.
@@ -63,37 +59,24 @@ type app struct {
 	catalogue Catalogue
 	console
 	folders
-	project   project
-	exit      int    // the exit code of a command that returned no error
-	onlyFiles bool   // the command has no flags for plans
-	soFar     *soFar // what the runs of the command have shown; nil if it makes none
-	inBatch   bool   // this process makes one run for another one, so nobody watches it
+	exit       int            // the exit code of a command that returned no error
+	lazyRunner *runner.Runner // see [app.runner]
+	soFar      *soFar         // what the batches of the command have shown; nil before the first
 
 	allowCommand bool     // plans from files may run commands
 	admitted     []string // those commands, as they were shown
-}
-
-// gcPercent is the GOGC of the program. A check holds a history of hundreds of thousands of operations in memory, next
-// to the cluster under test. This value saves much of that memory and costs little time.
-const gcPercent = 30
-
-// collectAt sets the GOGC of the program, unless the user has.
-func collectAt(percent int) {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(percent)
-	}
 }
 
 // Main runs one command line and returns the exit code.
 func Main(ctx context.Context, catalogue Catalogue, args []string) int {
 	a := &app{catalogue: catalogue, console: console{stdout: os.Stdout, stderr: os.Stderr}}
 	if virtualtime.IsChild() {
-		if err := a.recordVirtual(); err != nil {
+		if err := a.runner().RecordVirtual(os.Stdin); err != nil {
 			return a.complain(err)
 		}
 		return ExitValid
 	}
-	collectAt(gcPercent)
+	gcpercent.LongHistories()
 	ctx, stop := interruptible(ctx)
 	defer stop()
 	defer a.removeUnpacked()
@@ -166,12 +149,7 @@ To get started, run: capsize demo`,
 	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		return pflag.NormalizedName(cmp.Or(renamed[name], name))
 	})
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages |",
-		fmt.Sprintf(".FlagUsagesWrapped %d |", helpWidth)))
-	for _, c := range append(root.Commands(), root) {
-		c.Long, c.Example = folded(report.Advice(c.Long), helpWidth), report.Advice(c.Example)
-		c.LocalFlags().VisitAll(func(f *pflag.Flag) { f.Usage = report.Advice(f.Usage) })
-	}
+	formatHelp(root)
 	return root
 }
 
@@ -186,46 +164,13 @@ func commandNames(root *cobra.Command) []string {
 	return names
 }
 
-// helpWidth is the width of the help in columns. It does not depend on the terminal, so that quotes of it look the
-// same.
-const helpWidth = 80
-
-// folded wraps each paragraph to the width, except those that begin with a space.
-func folded(text string, width int) string {
-	paragraphs := strings.Split(text, "\n\n")
-	for i, paragraph := range paragraphs {
-		if !strings.HasPrefix(paragraph, " ") {
-			paragraphs[i] = strings.Join(wrap(paragraph, width), "\n")
-		}
+// runner returns the runner of this command. Its errors say which flag to type.
+func (a *app) runner() *runner.Runner {
+	if a.lazyRunner == nil {
+		a.lazyRunner = &runner.Runner{Parts: a.catalogue.Parts(), Display: display{&a.console}}
+		a.lazyRunner.Parts.Flags = true
 	}
-	return strings.Join(paragraphs, "\n\n")
-}
-
-// parts returns what plans can name. Errors say what to type.
-func (a *app) parts() plans.Parts {
-	parts := a.catalogue.Parts()
-	parts.Flags = !a.onlyFiles
-	return parts
-}
-
-// complain prints an error and returns its exit code.
-func (c *console) complain(err error) int {
-	code := ExitEnvironment
-	if errors.Is(err, harness.ErrRefused) {
-		code = ExitUsage
-	}
-	if errors.Is(err, memlimit.ErrExceeded) || errors.Is(err, investigate.ErrNotIdentical) {
-		code = ExitUnknown
-	}
-	if errors.Is(err, context.Canceled) {
-		code = ExitInterrupted
-	}
-	text := report.Advice("! " + report.Printable(err.Error())) // it may quote a file from anywhere
-	if isTerminal(c.stderr) {                                   // in a log, each part stays on one line, where grep finds it
-		text = foldError(text, width(c.stderr))
-	}
-	fmt.Fprintf(c.stderr, "%s\n  exit %d\n", text, code)
-	return code
+	return a.lazyRunner
 }
 
 // exitCode returns the exit code for the results, which is the one in the reports.

@@ -12,10 +12,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // comparison holds the flags of compare.
@@ -115,7 +117,7 @@ func (a *app) compareCommand() *cobra.Command {
 // bind defines the flags that say what is compared, with the present values as their defaults.
 func (m *comparison) bind(flags *pflag.FlagSet) {
 	p := &m.conditions
-	flags.StringVar(&p.Require, "require", p.Require, requireUsage)
+	flags.StringVar(&p.Require, "require", p.Require, planflags.Help("require"))
 	flags.StringVar(&m.use.name, "for", m.use.name,
 		"choose the workload, requirements and targets for the use case `USE`: "+strings.Join(each(uses, useName), ", "))
 	flags.StringVarP(&p.Workload, "workload", "w", p.Workload, "workload to run (default "+showsLosses+", or the workload that --for selects)")
@@ -133,7 +135,7 @@ func (m *comparison) bind(flags *pflag.FlagSet) {
 		"duration of each fault; the default is extended for targets that fail over slowly")
 	flags.StringVar(&m.runtime, "runtime", m.runtime,
 		`runtime for the datastores and for "go run" servers: containers or native; virtual simulates all targets`)
-	serverFlags{&m.own}.bind(flags)
+	planflags.BindServer(flags, &m.own)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")
 }
 
@@ -163,15 +165,16 @@ func (m *comparison) accept(flags *pflag.FlagSet) (err error) {
 	return nil
 }
 
-// commandForComparison returns the command that repeats a comparison whose plans have been read.
-func (a *app) commandForComparison(args []string, m comparison) string {
-	usual := usualComparison
-	command := strings.TrimSpace("capsize compare " + plans.Command(args).String())
-	command += changedFlags(&m, &usual, map[string]bool{"seed": m.conditions.Seed != nil})
-	if len(a.admitted) > 0 {
-		command += report.AllowCommand
+// command returns the command that repeats a comparison. hasCommands says whether any of its plans contains commands.
+func (m comparison) command(args []string, hasCommands bool) cmdline.Command {
+	var always []string
+	if m.conditions.Seed != nil {
+		always = []string{"seed"}
 	}
-	return command + afterDash(m.own)
+	usual := usualComparison
+	command := cmdline.New("compare", args...).Add(planflags.Changed(m.bind, usual.bind, always...)...)
+	command.Server = m.own.Run
+	return command.Allowing(hasCommands)
 }
 
 func (a *app) compare(ctx context.Context, args []string, m comparison, o output) error {
@@ -187,7 +190,7 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 	setting := []string{describeConditions(setups), m.describeRuns(refused == nil && ctx.Err() == nil)}
 	all := report.Comparison{
 		Targets:     each(setups, func(s *setup) *report.Compared { return s.row }),
-		Command:     a.commandForComparison(args, m),
+		Command:     m.command(args, len(a.admitted) > 0).String(),
 		Setting:     strings.Join(slices.DeleteFunc(setting, func(text string) bool { return text == "" }), " "),
 		Require:     setups[0].plan.Require,
 		For:         m.use.name,

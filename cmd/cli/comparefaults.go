@@ -47,7 +47,7 @@ func (a *app) scheduleFaults(s *setup, failover time.Duration) error {
 		p.Nemesis = isolateNode
 	}
 
-	lanes, err := nemesis.ParsePlan(nemesis.WithRoles(a.parts().Faults, s.about.Roles), p.Nemesis, 0, 0)
+	lanes, err := nemesis.ParsePlan(nemesis.WithRoles(a.runner().Parts.Faults, s.about.Roles), p.Nemesis, 0, 0)
 	if err != nil {
 		return advice.Refuse("%v", err).Try("capsize list faults")
 	}

@@ -31,9 +31,7 @@ func (a *app) trials(setups []*setup, m comparison) []*trial {
 	var all []*trial
 	for run := range m.runs {
 		for _, s := range setups {
-			p := s.plan
-			p.Seed = new(*p.Seed + uint64(run))
-			all = append(all, &trial{name: fmt.Sprintf("%s, run %d of %d", s.name, run+1, m.runs), plan: p, setup: s})
+			all = append(all, &trial{name: fmt.Sprintf("%s, run %d of %d", s.name, run+1, m.runs), plan: s.series.Nth(run), setup: s})
 		}
 	}
 	if m.use.name == "" {

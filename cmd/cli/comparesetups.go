@@ -8,16 +8,19 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/plankey"
 )
 
 // setup is one row of a comparison: a target, and the conditions under which it runs.
 type setup struct {
 	name    string
 	plan    plans.Plan // of its first run
+	series  runner.Series
 	about   harness.About
 	regions harness.Regions
 	row     *report.Compared
@@ -55,7 +58,7 @@ func (a *app) chooseSetups(ctx context.Context, args []string, m *comparison) ([
 			s.plan = s.plan.Under(shared)
 		}
 		s.plan = flags.Under(s.plan)
-		if err := a.prepare(ctx, s.plan); err != nil {
+		if err := a.runner().Prepare(ctx, s.plan); err != nil {
 			return nil, err
 		}
 		if err := a.completeSetup(s, m); err != nil {
@@ -73,7 +76,7 @@ func (a *app) chooseSetups(ctx context.Context, args []string, m *comparison) ([
 			return nil, err
 		}
 	}
-	if err := a.parts().OneWay(each(setups, func(s *setup) *plans.Plan { return &s.plan })); err != nil {
+	if err := a.runner().Parts.OneWay(each(setups, func(s *setup) *plans.Plan { return &s.plan })); err != nil {
 		return nil, err
 	}
 	return setups, a.checkSetups(setups)
@@ -100,12 +103,15 @@ func (a *app) readSetups(args []string, m *comparison) (setups []*setup, err err
 
 // conditionsOf returns the keys of a plan that apply to any server: the size of the cluster, the load and the faults.
 func conditionsOf(p plans.Plan) plans.Plan {
-	return plans.Plan{
-		Nodes: p.Nodes, Regions: p.Regions, Workload: p.Workload, Without: p.Without, Concurrency: p.Concurrency, Rate: p.Rate, Keys: p.Keys,
-		TimeLimit: p.TimeLimit, OpTimeout: p.OpTimeout, Seed: p.Seed, Precreate: p.Precreate,
-		Nemesis: p.Nemesis, Schedule: p.Schedule, Interval: p.Interval, FaultDuration: p.FaultDuration,
-		Given: map[string]bool{"rate": p.Given["rate"], "keys": p.Given["keys"], "precreate": p.Given["precreate"]},
+	keys := plans.Declarations()
+	conditions := plankey.Only(keys, plankey.Condition, p)
+	conditions.Given = map[string]bool{}
+	for _, key := range keys {
+		if key.Is(plankey.Condition) && p.Given[key.Name] {
+			conditions.Given[key.Name] = true
+		}
 	}
+	return conditions
 }
 
 // requirementsOf returns the requirements of the use, followed by those of --require or else of all plans.
@@ -132,10 +138,10 @@ func (a *app) completeSetup(s *setup, m *comparison) (err error) {
 	}
 	*p = p.Under(a.usualLoad(s, m.use))
 	// Applications use queues that exist. Creating one during a partition can take seconds, which would dominate the availability.
-	workload, _ := a.parts().Workload(p.Workload) // resolving the plan reports the error
+	workload, _ := a.runner().Parts.Workload(p.Workload) // resolving the plan reports the error
 	*p = p.Under(plans.Plan{Precreate: workload.Precreate != nil && p.Rate > 0})
 
-	target, err := a.parts().TargetOf(*p)
+	target, err := a.runner().Parts.TargetOf(*p)
 	if err != nil {
 		return err
 	}
@@ -155,7 +161,7 @@ func (a *app) completeSetup(s *setup, m *comparison) (err error) {
 		a.restoreTimeouts(p)
 	}
 
-	target, err = a.parts().TargetOf(*p)
+	target, err = a.runner().Parts.TargetOf(*p)
 	s.about = harness.AboutOf(target)
 	return err
 }
@@ -165,13 +171,14 @@ func (a *app) usualLoad(s *setup, u use) plans.Plan {
 	if !slices.Contains(a.catalogue.workloadNames(), workload) {
 		workload = "register" // this program was built without it
 	}
-	found, _ := a.parts().Workload(cmp.Or(s.plan.Workload, workload)) // resolving the plan reports the error
+	found, _ := a.runner().Parts.Workload(cmp.Or(s.plan.Workload, workload)) // resolving the plan reports the error
 	return plans.Plan{
 		Workload:    workload,
 		Concurrency: fmt.Sprintf("%dn", max(2, found.MinClients, found.DefaultClients)),
 		Rate:        cmp.Or(u.rate, usualRate),
 		OpTimeout:   usualOpTimeout + s.regions.Allowance(),
 		Seed:        new(usualComparison.seed),
+		Given:       map[string]bool{"keys": true}, // every target gets the workload's number of keys, not its own recommendation
 	}
 }
 
@@ -199,7 +206,7 @@ func (a *app) restoreTimeouts(p *plans.Plan) {
 
 func (a *app) withVendorTimeouts(fullName string) string {
 	name, pairs := harness.SplitOptions(fullName)
-	plain, _ := a.parts().Target(name) // it was found before, with its options
+	plain, _ := a.runner().Parts.Target(name) // it was found before, with its options
 	var defaults []string
 	for _, o := range harness.AboutOf(plain).Overrides {
 		if o.Timeout {
@@ -232,15 +239,18 @@ func nameSetups(setups []*setup) error {
 // checkSetups refuses a setup that cannot run, and creates the rows of the others.
 func (a *app) checkSetups(setups []*setup) error {
 	for _, s := range setups {
-		test, complete, err := a.resolve(s.plan)
+		run, err := a.runner().Resolve(s.plan)
 		if err == nil {
-			err = a.parts().Serves(test)
+			err = a.runner().Parts.Serves(run.Test)
 		}
 		if err != nil {
 			return err
 		}
-		s.plan.Runtime = complete.Runtime
-		s.plan.Nodes = complete.Nodes
+		s.plan.Runtime = run.Plan.Runtime
+		s.plan.Nodes = run.Plan.Nodes
+		if s.series, err = a.runner().Series(s.plan); err != nil {
+			return err
+		}
 		s.row = &report.Compared{
 			Target: s.name, Summary: cmp.Or(s.about.Bug, s.about.Summary), Documented: s.about.Documented, Overrides: a.overridesOf(s),
 		}
@@ -255,7 +265,7 @@ func (a *app) overridesOf(s *setup) []harness.Override {
 		if role.Plan.Target == "" {
 			continue
 		}
-		target, _ := a.parts().Target(role.Plan.Target) // it was found before
+		target, _ := a.runner().Parts.Target(role.Plan.Target) // it was found before
 		for _, o := range harness.AboutOf(target).Overrides {
 			o.Name = role.Name + ": " + o.Name
 			all = append(all, o)

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // console is what the user sees, and how.
@@ -62,9 +63,14 @@ func (c *console) textOptions(o output) report.TextOptions {
 	}
 }
 
-// advise prints a text. The commands in it, such as capsize check, are printed as this user types them.
+// advise prints constant advice. The commands that it mentions, such as capsize demo, are printed as this user types them.
 func advise(w io.Writer, format string, args ...any) {
 	_, _ = io.WriteString(w, report.Advice(fmt.Sprintf(format, args...)))
+}
+
+// printSteps prints what the user can do next.
+func printSteps(w io.Writer, steps ...string) {
+	fmt.Fprintln(w, remedy.DoLabel+strings.Join(steps, remedy.NextLine))
 }
 
 // warn prints an error that occurred while results were written. The verdict is not affected.

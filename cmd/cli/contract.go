@@ -1,13 +1,12 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
@@ -45,15 +44,19 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if err := a.prepare(c.Context(), p); err != nil {
+			if err := a.runner().Prepare(c.Context(), p); err != nil {
 				return err
 			}
-			test, _, err := a.resolve(p)
-			if err = cmp.Or(err, a.parts().Serves(test)); err != nil {
+			run, err := a.runner().Resolve(p)
+			if err == nil {
+				err = a.runner().Parts.Serves(run.Test)
+			}
+			if err != nil {
 				return err
 			}
+			test := run.Test
 			test.Runtime = harness.NativeRuntime
-			if test.Servers, err = a.build(c.Context(), test); err != nil {
+			if test.Servers, err = a.runner().Build(c.Context(), test); err != nil {
 				return err
 			}
 			return program.Examine(c.Context(), test, func(sentence string, broken error) {
@@ -66,12 +69,7 @@ Exit codes:
 			})
 		},
 	}
-	serverFlags{&p}.bind(c.Flags())
-	var all pflag.FlagSet
-	planFlags{&p}.bind(&all)
-	for _, name := range []string{"workload", "nodes", "op-timeout", "start-timeout"} {
-		c.Flags().AddFlag(all.Lookup(name))
-	}
+	planflags.BindServer(c.Flags(), &p, "workload", "nodes", "op_timeout", "start_timeout")
 	c.Flags().Lookup("start-timeout").Usage = "how long to wait for the server to respond to its first request (default 20s)"
 	return c
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -76,10 +75,14 @@ func demoExit(clean, buggy harness.Results) int {
 }
 
 func (a *app) demoRun(ctx context.Context, target string, o output, seed uint64) (harness.Results, error) {
-	res, err := a.runJob(ctx, pool.Job{Plan: plans.Plan{
+	run, err := a.runner().Resolve(plans.Plan{
 		Target: target, Workload: "register", Nemesis: "partition:leader", TimeLimit: demoLimit,
 		Interval: 4 * time.Second, FaultDuration: 3 * time.Second, Seed: &seed, FailFast: target == demoBug,
-	}}, o.out)
+	})
+	if err != nil {
+		return harness.Results{}, err
+	}
+	res, err := a.runner().Run(ctx, run, o.out)
 	if err != nil {
 		return res, err
 	}

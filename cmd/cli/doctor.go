@@ -142,7 +142,7 @@ func (a *app) examineCluster(ctx context.Context) finding {
 	f := finding{what: "cluster", advice: "see the error above, or use capsize run -v for a detailed log"}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	target, err := a.parts().Target(plans.DefaultTarget)
+	target, err := a.runner().Parts.Target(plans.DefaultTarget)
 	if err != nil {
 		f.err = err
 		return f

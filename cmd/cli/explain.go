@@ -18,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // explanation is the options for showing and writing violations.
@@ -191,7 +192,7 @@ func nearKeys(key string, keys []string) []string {
 
 // writeWitness writes the operations that prove the violations to the files of the options. flags are those
 // that check needs to read them as the history was read.
-func (a *app) writeWitness(ctx context.Context, e explanation, h history.History, res harness.Results, flags string) error {
+func (a *app) writeWitness(ctx context.Context, e explanation, h history.History, res harness.Results, flags []cmdline.Flag) error {
 	witness, proved := witnessOf(h, res.Findings)
 	for i, file := range e.files {
 		if file == "" {
@@ -205,22 +206,22 @@ func (a *app) writeWitness(ctx context.Context, e explanation, h history.History
 		if err := a.writeHistory(ctx, file, witness, form); err != nil {
 			return err
 		}
-		advise(a.stderr, "wrote %s (%s) to %s (%s)\n  do     capsize check %s%s\n",
-			harness.Counted(proved, "counterexample"), harness.Counted(len(witness.Pairs), "operation"), file, form,
-			report.Quoted(file), modelFlag(res)+flags)
+		fmt.Fprintf(a.stderr, "wrote %s (%s) to %s (%s)\n",
+			harness.Counted(proved, "counterexample"), harness.Counted(len(witness.Pairs), "operation"), file, form)
+		printSteps(a.stderr, withModel(cmdline.New("check", file), res).Add(flags...).Typed())
 	}
 	return nil
 }
 
-// modelFlag returns the flag for checking a part of the history. Without it, the model of the part may be guessed
+// withModel adds the flag for checking a part of the history. Without it, the model of the part may be guessed
 // wrongly.
-func modelFlag(res harness.Results) string {
+func withModel(check cmdline.Command, res harness.Results) cmdline.Command {
 	for _, c := range res.Checks {
 		if model, ok := c.Stats["model"].(string); ok {
-			return " --model " + model
+			return check.With("model", model)
 		}
 	}
-	return ""
+	return check
 }
 
 // witnessOf returns the operations that prove the first violation of each key, and the number of these violations. The

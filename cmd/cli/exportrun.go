@@ -19,8 +19,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/gorun"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
@@ -51,11 +51,10 @@ func (a *app) exportZip(ctx context.Context, ref, out string, e export, toStdout
 	if err := replaceWith(ctx, e.file, folder.Pack); err != nil {
 		return err
 	}
-	repro := "capsize repro " + shell.Path(e.file)
-	if info := new(harness.RunInfo); folder.ReadJSON(store.RunFile, info) == nil && info.Command != "" {
-		repro += report.AllowCommand
-	}
-	advise(a.stderr, "wrote %s\n  do     %s\n", e.file, repro)
+	var info harness.RunInfo
+	_ = folder.ReadJSON(store.RunFile, &info) // without it, repro says what is missing
+	fmt.Fprintln(a.stderr, "wrote", e.file)
+	printSteps(a.stderr, cmdline.New("repro", e.file).Allowing(info.Command != "").Typed())
 	return nil
 }
 
@@ -100,8 +99,8 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 		return err
 	}
 	if len(s.results.Findings) == 0 {
-		return advice.Refuse("%s is a plan, but a Go test can only be exported from a recorded run with a violation", ref).
-			Try("capsize run " + shell.Path(ref) + allowing(s.plan))
+		refusal := advice.Refuse("%s is a plan, but a Go test can only be exported from a recorded run with a violation", ref)
+		return suggest(refusal, cmdline.New("run", ref).Allowing(s.plan.IsProgram()))
 	}
 	s.plan.Run = goRunFrom(filepath.Dir(e.file), s.plan.Run)
 	if back := pathBack(filepath.Dir(e.file)); s.plan.Build != "" && back != "." {

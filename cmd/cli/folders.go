@@ -11,8 +11,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/leftover"
-	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // zipPrefix begins the names of the folders where runs are unpacked.
@@ -21,7 +21,7 @@ const zipPrefix = "capsize-zip-"
 // folders finds the folders of runs, including packed runs.
 type folders struct {
 	unpacked   map[string]string // the name of each run that was unpacked, by its folder
-	checkFlags string            // of the history that was read last; see report.Input.CheckFlags
+	checkFlags []cmdline.Flag    // of the history that was read last; see report.Input.CheckFlags
 }
 
 // isPacked reports whether ref names a run that has no directory: one in a zip file, or on a git branch.
@@ -34,8 +34,7 @@ func (f *folders) folderOf(out, ref string) (store.Folder, error) {
 		folder, err := store.Resolve(out, ref)
 		switch {
 		case errors.Is(err, store.ErrNoRun) && isFolder(ref):
-			return folder, advice.Refuse("%s is not a run directory", ref).
-				Try("capsize ls --out " + report.Quoted(ref))
+			return folder, suggest(advice.Refuse("%s is not a run directory", ref), cmdline.New("ls").With("out", ref))
 		case errors.Is(err, store.ErrNoRun):
 			return folder, advice.Refuse("%s is neither a file nor a run", ref).Because(err)
 		case err != nil:
@@ -88,7 +87,9 @@ func (f *folders) removeUnpacked() {
 // gather returns the input for the reports. A packed run keeps the name that the user gave.
 func (f *folders) gather(res harness.Results) (report.Input, error) {
 	in, err := report.Gather(res)
-	in.CheckFlags = f.checkFlags
+	for _, flag := range f.checkFlags {
+		in.CheckFlags += " " + flag.String()
+	}
 	if ref, ok := f.unpacked[in.Folder]; ok {
 		referTo(&in, ref)
 	}
@@ -96,12 +97,9 @@ func (f *folders) gather(res harness.Results) (report.Input, error) {
 }
 
 // referTo makes the commands of a report use the name of a packed run.
-func referTo(in *report.Input, ref string) {
+func referTo(in *report.Input, ref string, reproFlags ...cmdline.Flag) {
 	in.Folder = ref
-	in.Results.Repro = "capsize repro " + shell.Path(ref)
-	if in.Info.Command != "" {
-		in.Results.Repro += report.AllowCommand
-	}
+	in.Results.Repro = cmdline.New("repro", ref).Allowing(in.Info.Command != "").Add(reproFlags...).String()
 }
 
 // runOf returns the folder of the run that ref names, and none if ref is the name of another file than its history.

@@ -8,19 +8,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
-	"slices"
-	"strings"
 	"text/template"
 
 	"github.com/spf13/cobra"
-	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/compose"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // The files that init writes.
@@ -67,7 +63,7 @@ func (a *app) initCommand() *cobra.Command {
 			return a.init(p)
 		},
 	}
-	serverFlags{&p}.bind(c.Flags())
+	planflags.BindServer(c.Flags(), &p)
 	c.Flags().StringVar(&service, "service", "",
 		"`NAME` of the Compose service to which clients connect (default: guessed from the ports and dependencies)")
 	return c
@@ -82,15 +78,15 @@ func composeFileOf(args []string, dash int) (string, error) {
 	case dash == 0:
 		return "", nil
 	case !plans.IsFile(args[0]):
-		return "", advice.Refuse(`the server command must come after "--"`).Try("capsize init -- " + plans.Command(args).String())
+		return "", suggest(advice.Refuse(`the server command must come after "--"`), cmdline.Command{Subcommand: "init", Server: args})
 	case len(args) > 1:
-		return "", advice.Refuse("init takes either one Compose file or a command").Try("capsize init " + shell.Path(args[0]))
+		return "", suggest(advice.Refuse("init takes either one Compose file or a command"), cmdline.New("init", args[0]))
 	}
 	return args[0], nil
 }
 
 func (a *app) init(p plans.Plan) error {
-	next := "capsize run" + report.AllowCommand
+	next := cmdline.New("run").Allowing(true).Typed()
 	if len(p.Run) == 0 {
 		p.Run, next = plans.Command{"./server", "{others:{name}:8080}"}, "put your server's command in "+plans.DefaultFile+", then: "+next
 	}
@@ -100,91 +96,20 @@ func (a *app) init(p plans.Plan) error {
 	if _, err := a.writeProject(ownPlan, p); err != nil {
 		return err
 	}
-	advise(a.stdout, "  do     %s\n", next)
+	printSteps(a.stdout, next)
 	return nil
 }
 
 // writeProject writes the plan from a template, and the workflow. It reports whether the plan is new.
 func (a *app) writeProject(form string, data any) (bool, error) {
-	functions := template.FuncMap{"key": keyOrExample, "field": roleField, "name": yamlText, "wrap": wrapped, "line": oneLine}
 	var text bytes.Buffer
-	if err := template.Must(template.New("").Delims("<<", ">>").Funcs(functions).Parse(form)).Execute(&text, data); err != nil {
+	if err := template.Must(template.New("").Delims("<<", ">>").Funcs(new(planForm).functions()).Parse(form)).Execute(&text, data); err != nil {
 		return false, err
 	}
 
 	wrote, planErr := a.writeNew(plans.DefaultFile, text.Bytes())
 	_, workflowErr := a.writeNew(workflowFile, workflow)
 	return wrote, errors.Join(planErr, workflowErr)
-}
-
-// keyOrExample returns a key of a plan with its value, or without one, a comment with an example.
-func keyOrExample(key string, value any, example string) (string, error) {
-	if isEmpty(value) {
-		return strings.Replace("# "+key+": "+example, ": \n", ":\n", 1), nil
-	}
-	return yamlText(map[string]any{key: readable(key, value)})
-}
-
-// roleField returns a new line with a key of a role, or "" if the key has no value.
-func roleField(key string, value any) (string, error) {
-	if isEmpty(value) {
-		return "", nil
-	}
-	text, err := yamlText(map[string]any{key: readable(key, value)})
-
-	var indented strings.Builder
-	for line := range strings.SplitSeq(text, "\n") {
-		indented.WriteString("\n")
-		if line != "" {
-			indented.WriteString("    " + line)
-		}
-	}
-	return indented.String(), err
-}
-
-func isEmpty(value any) bool {
-	v := reflect.ValueOf(value)
-	return v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0
-}
-
-func yamlText(value any) (string, error) {
-	text, err := yaml.Dump(value, yaml.WithLineWidth(-1))
-	return strings.TrimSuffix(string(text), "\n"), err
-}
-
-// pairSeparators has the keys whose lists of pairs can also be written as mappings.
-var pairSeparators = map[string]string{"calls": "=", "files": "=", "env": "=", "headers": ": "}
-
-// readable returns a value in the form that people would write: a command as a line, and pairs as a mapping.
-func readable(key string, value any) any {
-	if command, is := value.(plans.Command); is {
-		if again, _ := plans.ParseCommand(command.String()); slices.Equal(again, shell.JoinPlaceholders(command)) {
-			return command.String()
-		}
-	}
-	separator, hasPairs := pairSeparators[key]
-	if !hasPairs {
-		return value
-	}
-
-	mapping := &yaml.Node{Kind: yaml.MappingNode}
-	for _, pair := range value.([]string) {
-		name, text, found := strings.Cut(pair, separator)
-		if !found {
-			return value
-		}
-		mapping.Content = append(mapping.Content, scalar(name), scalar(text))
-	}
-	return mapping
-}
-
-// scalar returns a text as YAML. A block that ends in blank lines would absorb those that follow it in the plan, so that one is quoted.
-func scalar(text string) *yaml.Node {
-	node := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: text}
-	if strings.HasSuffix(text, "\n\n") || strings.TrimLeft(text, " \t\n") != text {
-		node.Style = yaml.DoubleQuotedStyle
-	}
-	return node
 }
 
 // writeNew writes a file unless there is one, and reports whether it did.

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // rolesPlan is the capsize.yaml for a Compose file.
@@ -50,7 +51,7 @@ func (a *app) initCompose(file, service string, flags plans.Plan) error {
 		return err
 	}
 	if !wrote {
-		advise(a.stdout, "  do     rename %s to translate %s\n", plans.DefaultFile, report.Printable(file))
+		printSteps(a.stdout, "rename "+plans.DefaultFile+" to translate "+report.Printable(file))
 		return nil
 	}
 	a.describeTranslation(form, service == "" && len(translation.Roles) > 1)
@@ -83,8 +84,8 @@ func (a *app) describeTranslation(form composeForm, guessed bool) {
 	for _, command := range form.Setup {
 		steps = append(steps, report.Printable(command))
 	}
-	steps = append(steps, "capsize run"+report.AllowCommand)
-	advise(a.stdout, "  do     %s\n", strings.Join(steps, "\n         "))
+	steps = append(steps, cmdline.New("run").Allowing(true).Typed())
+	printSteps(a.stdout, steps...)
 }
 
 // wrapped returns a text from a file as printable lines of at most 80 columns, each after a prefix.

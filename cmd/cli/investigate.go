@@ -9,11 +9,12 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/gcpercent"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/investigate"
 	"github.com/capsize-dev/capsize/internal/outdir"
 	"github.com/capsize-dev/capsize/internal/shell"
@@ -23,7 +24,7 @@ import (
 type simulatedRun struct {
 	folder store.Folder
 	info   harness.RunInfo
-	name   string // the arguments with which another command names it
+	ref    string // how another command names it
 
 	plan   plans.Plan
 	goTest *investigate.GoTest
@@ -33,7 +34,7 @@ type simulatedRun struct {
 func (a *app) simulatedRun(ref, out, command string) (run simulatedRun, err error) {
 	ref = runOfPlan(ref)
 	if plans.IsFile(ref) {
-		return run, advice.Refuse("%s is a plan, but %s needs a recorded run", ref, command).Try("capsize run " + shell.Path(ref))
+		return run, suggest(advice.Refuse("%s is a plan, but %s needs a recorded run", ref, command), cmdline.New("run", ref))
 	}
 	if run.folder, err = a.folderOf(out, ref); err != nil {
 		return run, err
@@ -42,9 +43,9 @@ func (a *app) simulatedRun(ref, out, command string) (run simulatedRun, err erro
 		return run, advice.Refuse("%v", err)
 	}
 
-	run.name = shell.Path(run.folder.Dir)
+	run.ref = run.folder.Dir
 	if isPacked(ref) {
-		run.name = shell.Path(ref)
+		run.ref = ref
 	}
 	if run.info.Runtime != harness.VirtualRuntime {
 		return run, a.refuseRealRun(run, command)
@@ -52,7 +53,6 @@ func (a *app) simulatedRun(ref, out, command string) (run simulatedRun, err erro
 
 	if !run.info.FromGoTest() {
 		run.plan, err = a.planOfRun(ref, run.folder, run.info)
-		run.name += allowing(run.plan)
 		return run, err
 	}
 
@@ -61,7 +61,6 @@ func (a *app) simulatedRun(ref, out, command string) (run simulatedRun, err erro
 		return run, err
 	}
 	run.goTest = &test
-	run.name += report.AllowCommand
 	commands := []string{run.searchCommand()}
 	if len(run.info.Env) > 0 {
 		commands = append(commands, "env: "+plans.Command(run.info.Env).String())
@@ -69,10 +68,15 @@ func (a *app) simulatedRun(ref, out, command string) (run simulatedRun, err erro
 	return run, a.admitCommands(commands, ref)
 }
 
+// command returns a command that replays the run.
+func (r simulatedRun) command(subcommand string) cmdline.Command {
+	return cmdline.New(subcommand, r.ref).Allowing(r.goTest != nil || r.plan.IsProgram())
+}
+
 // searchCommand returns the command that looks for a failing run of the current build.
 func (r simulatedRun) searchCommand() string {
 	if r.goTest == nil {
-		return "capsize repro " + r.name
+		return r.command("repro").Typed()
 	}
 	return "go test " + r.goTest.Package + " -run " + shell.Quote(investigate.TestPattern(r.goTest.Name))
 }
@@ -86,12 +90,12 @@ func (a *app) refuseRealRun(run simulatedRun, command string) error {
 		return refusal
 	}
 
-	target, err := a.parts().TargetOf(p)
+	target, err := a.runner().Parts.TargetOf(p)
 	if _, unpacked := a.unpacked[run.folder.Dir]; err != nil || unpacked || !slices.Contains(plans.Runtimes(target), harness.VirtualRuntime) {
-		return refusal.Try("capsize shrink " + run.name + allowing(p) + "\n         finds the faults that the violation needs")
+		return suggest(refusal, cmdline.New("shrink", run.ref).Allowing(p.IsProgram()), "finds the faults that the violation needs")
 	}
-	return refusal.Try("capsize run " + shell.Path(planFile) + allowing(p) + " --runtime virtual --runs 300 --fail-fast" +
-		"\n         searches for the same violation in simulation")
+	search := cmdline.New("run", planFile).Allowing(p.IsProgram()).With("runtime", harness.VirtualRuntime).With("runs", 300)
+	return suggest(refusal, search.Enable("fail-fast"), "searches for the same violation in simulation")
 }
 
 // extract copies a run that was unpacked into out, so that files that are added to it outlive this command.
@@ -119,19 +123,16 @@ func (a *app) extract(run *simulatedRun, out string) error {
 	}
 
 	run.folder = kept
-	run.name = shell.Path(kept.Dir)
-	if run.goTest != nil || run.plan.IsProgram() {
-		run.name += report.AllowCommand
-	}
+	run.ref = kept.Dir
 	return nil
 }
 
 // investigate carries out a request about a run, and shows its progress.
 func (a *app) investigate(ctx context.Context, run simulatedRun, request investigate.Request) (response investigate.Response, err error) {
-	if err := a.prepare(ctx, run.plan); err != nil {
+	if err := a.runner().Prepare(ctx, run.plan); err != nil {
 		return response, err
 	}
-	collectAt(smallHeap)
+	gcpercent.ManyShortHistories()
 	if request.Dir, err = filepath.Abs(run.folder.Dir); err != nil {
 		return response, err
 	}
@@ -152,16 +153,16 @@ func (a *app) investigate(ctx context.Context, run simulatedRun, request investi
 		return run.goTest.Serve(ctx, request, show)
 	}
 
-	test, p, err := a.resolve(run.plan)
+	resolved, err := a.runner().Resolve(run.plan)
 	if err != nil {
 		return response, err
 	}
-	if test.Servers, err = a.build(ctx, test); err != nil {
+	if resolved.Test.Servers, err = a.runner().Build(ctx, resolved.Test); err != nil {
 		return response, err
 	}
-	child, err := virtualChild(test, p)
+	child, err := resolved.VirtualChild()
 	if err != nil {
 		return response, err
 	}
-	return investigate.Serve(ctx, investigate.Subject{Test: test, Child: child, Progress: show}, request)
+	return investigate.Serve(ctx, investigate.Subject{Test: resolved.Test, Child: child, Progress: show}, request)
 }

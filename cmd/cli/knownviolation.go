@@ -13,9 +13,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // violations returns what went wrong in a run, the worst first. The faults are left out: they are those of the plan.
@@ -54,7 +54,7 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 		s.name = ref
 	}
 	if s.results, err = a.resultsOf(ctx, folder); err != nil {
-		return s, advice.Refuse("%v", err).Try(checkAndSave(ref, folder))
+		return s, suggest(advice.Refuse("%v", err), checkAndSave(ref, folder))
 	}
 	var info harness.RunInfo
 	if err := folder.ReadJSON(store.RunFile, &info); err != nil {
@@ -65,8 +65,8 @@ func (a *app) knownViolation(ctx context.Context, ref, out string) (knownViolati
 	}
 	s.want = violations(s.results)[0]
 	if info.FromGoTest() {
-		return s, advice.Refuse("run %s was created by a Go test, and only that test can repeat it", info.ID).
-			Try(oneLine(info.Repro) + "\n         add -capsize.time=5s for a shorter run; edit the test to change other options")
+		return s, remedy.Verbatim(advice.Refuse("run %s was created by a Go test, and only that test can repeat it", info.ID).
+			Try(oneLine(info.Repro) + remedy.NextLine + "add -capsize.time=5s for a shorter run; edit the test to change other options"))
 	}
 	s.plan, err = a.planOfRun(ref, folder, info)
 	return s, err
@@ -86,7 +86,7 @@ func (a *app) planOfRun(ref string, folder store.Folder, info harness.RunInfo) (
 	if err != nil {
 		return p, err
 	}
-	if _, err := a.parts().Target(p.Target); err != nil && !p.IsProgram() && len(info.Argv) > 0 {
+	if _, err := a.runner().Parts.Target(p.Target); err != nil && !p.IsProgram() && len(info.Argv) > 0 {
 		return p, advice.Refuse("run %s uses the target %s, which is not built into this executable", info.ID, p.Target).
 			Try("repeat this command with the executable that recorded the run: " + oneLine(filepath.Base(info.Argv[0])))
 	}
@@ -104,12 +104,7 @@ func refuseRunWithoutFindings(ref string, folder store.Folder, info harness.RunI
 	if isPacked(ref) || info.FromGoTest() { // there is no plan to name
 		return refusal
 	}
-
-	command := "capsize run " + shell.Path(folder.Path(store.ReproFile))
-	if info.Command != "" {
-		command += report.AllowCommand
-	}
-	return refusal.Try(command)
+	return suggest(refusal, cmdline.New("run", folder.Path(store.ReproFile)).Allowing(info.Command != ""))
 }
 
 // lookFor chooses another violation of the run than the worst one.

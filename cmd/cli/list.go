@@ -174,7 +174,8 @@ func (a *app) writeServed(entries []entry) {
 	for _, e := range entries {
 		system, _, _ := strings.Cut(e.Name, "/")
 		commands, isListed := listed[system]
-		if more := added(e.Admin, commands); isListed && len(more) > 0 {
+		more := slices.DeleteFunc(slices.Clone(e.Admin), func(name string) bool { return slices.Contains(commands, name) })
+		if isListed && len(more) > 0 {
 			rows = append(rows, entry{Name: e.Name, Summary: "further admin commands: " + strings.Join(more, ", ")})
 		} else if !isListed {
 			rows = append(rows, a.systemRows(system, e)...)

@@ -17,7 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 func (a *app) lsCommand() *cobra.Command {
@@ -69,7 +69,7 @@ func (a *app) ls(ctx context.Context, o output) error {
 		return a.printJSON(runs)
 	}
 	if len(runs) == 0 {
-		advise(a.stderr, "no runs in %s yet; start one with capsize run%s\n", report.Printable(o.out), o.outFlag())
+		fmt.Fprintf(a.stderr, "no runs in %s yet; start one with %s\n", report.Printable(o.out), o.finding(cmdline.New("run")).Typed())
 		return nil
 	}
 	table := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
@@ -83,7 +83,8 @@ func (a *app) ls(ctx context.Context, o output) error {
 			r.ID[strings.LastIndexByte(r.ID, '-')+1:], shorten(r.brief, room))
 	}
 	if slices.ContainsFunc(runs, func(r runEntry) bool { return r.again }) {
-		advise(a.stderr, "runs recorded by an earlier version were rechecked; to store the new results, use capsize check RUN%s --save\n", o.outFlag())
+		save := o.finding(cmdline.New("check", "RUN")).Enable("save")
+		fmt.Fprintf(a.stderr, "runs recorded by an earlier version were rechecked; to store the new results, use %s\n", save.Typed())
 	}
 	return table.Flush()
 }
@@ -110,7 +111,7 @@ func (a *app) describe(ctx context.Context, f store.Folder, all bool) runEntry {
 	case err != nil:
 		r.Reason = err.Error()
 	case !judged:
-		r.Reason = report.Advice(r.Status + ", not checked yet (capsize check " + shell.Path(f.Dir) + ")")
+		r.Reason = r.Status + ", not checked yet (" + cmdline.New("check", f.Dir).Typed() + ")"
 	default:
 		r.Verdict, r.Reason = res.Verdict.String(), res.Reason
 		r.mark, r.brief = report.OutcomeOf(res).Glyph, report.Short(res)

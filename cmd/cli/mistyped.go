@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // checkQuotes refuses the two common mistakes with quotes on a command line that ends with a server's command. args are the
@@ -31,8 +32,8 @@ func checkQuotes(p plans.Plan, args []string) error {
 	if err != nil {
 		return nil // there is no such program, and the target says so
 	}
-	return advice.Refuse("the server's command is in quotes, so all of it was taken for the name of a program").
-		Try("end the command line with -- " + command.String())
+	return remedy.Verbatim(advice.Refuse("the server's command is in quotes, so all of it was taken for the name of a program").
+		Try("end the command line with -- " + command.String()))
 }
 
 func isExecutable(name string) bool {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -18,6 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/outdir"
 )
 
@@ -158,21 +160,15 @@ func (n *night) next() (pool.Job, bool) {
 	if !ok {
 		return pool.Job{}, false
 	}
-	c := n.cases[picked.Name]
-	p := c.plan
-	p.Seed = &seed
-	return pool.Job{Name: c.Name + seedFlagOf(seed), Plan: p}, true
+	return pool.Job{Name: fmt.Sprintf("%s --seed %d", picked.Name, seed), Label: picked.Name, Plan: n.cases[picked.Name].planOf(seed)}, true
 }
-
-// seedFlagOf is what the name of a run has behind that of its test case.
-func seedFlagOf(seed uint64) string { return fmt.Sprintf(" --seed %d", seed) }
 
 func (n *night) spent() time.Duration { return n.before + time.Since(n.resumed) }
 
 // end adds a run to the history, and removes its folder unless it is worth keeping. A run that was interrupted counts
 // only if it found something; it is made again.
 func (n *night) end(e pool.Result) error {
-	r := runLine(e, n.cases[strings.TrimSuffix(e.Name, seedFlagOf(*e.Plan.Seed))])
+	r := runLine(e, n.cases[e.Label])
 	r.Night = n.state.Name
 	if r.Failed() {
 		r.After = n.spent().Round(time.Second)
@@ -213,8 +209,11 @@ func runLine(e pool.Result, of testCase) nights.Run {
 	}
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
 	r.LeftOut = res.LeftOut.String()
-	if of.Swarm {
+	switch {
+	case e.Plan.IsSwarm():
 		r.Injected = nights.InjectedOf(res)
+	case of.Swarm: // this seed of a search has the recommended faults
+		r.Faults = of.series.Plan.Nemesis
 	}
 	if len(res.Unsimulated) > 0 {
 		r.Unsimulated = res.Unsimulated[0].Text
@@ -227,14 +226,25 @@ func runLine(e pool.Result, of testCase) nights.Run {
 	case r.Verdict != harness.Valid:
 		r.Failure = nights.FingerprintOf(res, r.Faults)
 		r.What = cmp.Or(res.Inconclusive, report.Brief(res))
-		r.Command = res.Repro
+		r.Command = rerunCommand(e)
 		r.Undecided = r.Verdict == harness.Unknown && !res.Vacuous
 		r.Anomalies = nights.AnomaliesOf(res)
 		r.Unrelated = of.published != nil && r.Found() && !of.published.ShownBy(res.Findings)
 	case r.Slow:
-		r.What, r.Command = "did not meet "+strings.Join(res.Missed, ", "), res.Repro
+		r.What, r.Command = "did not meet "+strings.Join(res.Missed, ", "), rerunCommand(e)
 	}
 	return r
+}
+
+// rerunCommand returns the command that repeats a run. That of a simulated server names its faults even if they are the recommended ones,
+// because the bisect command adds --runs to it, which would turn most seeds into swarms.
+func rerunCommand(e pool.Result) string {
+	command, isReadable := cmdline.Parse(e.Results.Repro)
+	isSimulatedServer := e.Plan.IsProgram() && e.Plan.Runtime == harness.VirtualRuntime
+	if !isReadable || !isSimulatedServer || e.Plan.Nemesis == "" || command.Has("nemesis") || e.Results.Repro == report.ReproCommand {
+		return e.Results.Repro
+	}
+	return command.With("nemesis", e.Plan.Nemesis).String()
 }
 
 // versionOf returns the version of the system under test: that of its server, or else the commit of this program.
@@ -256,6 +266,16 @@ func versionOf(dir string) string {
 		return "commit " + commit[:min(len(commit), 10)]
 	}
 	return ""
+}
+
+// buildsOf identifies built servers in a few characters each, as in "build 0123456789" or "app build 0123456789, db build 9876543210".
+func buildsOf(servers harness.Servers) string {
+	var builds []string
+	for _, role := range slices.Sorted(maps.Keys(servers)) {
+		hash := servers[role].SHA256
+		builds = append(builds, strings.TrimSpace(role+" build "+hash[:min(len(hash), 10)]))
+	}
+	return strings.Join(builds, ", ")
 }
 
 // keeps reports whether the folder of a run is kept.

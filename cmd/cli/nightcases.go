@@ -10,18 +10,21 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/program"
 )
 
 // testCase is a plan that is run with one seed after the other.
 type testCase struct {
 	nights.Cell
-	plan      plans.Plan           // complete, unless each seed draws the rest
+	series    runner.Series
+	failFast  bool
 	added     bool                 // no plan has it
 	published *nights.PublishedBug // that it tests, or that is only listed because it was never found
 }
@@ -37,14 +40,14 @@ func (a *app) readCases(ctx context.Context, args []string) ([]testCase, error) 
 		if err := a.admit(r.Plan, fileOf(r)); err != nil {
 			return nil, err
 		}
-		if err := a.prepare(ctx, r.Plan); err != nil {
+		if err := a.runner().Prepare(ctx, r.Plan); err != nil {
 			return nil, err
 		}
 		if r.Published == nil {
 			together = append(together, &repeated[i].Plan)
 		}
 	}
-	if err := a.parts().OneWay(together); err != nil {
+	if err := a.runner().Parts.OneWay(together); err != nil {
 		return nil, err
 	}
 
@@ -88,7 +91,7 @@ func (a *app) readRepeated(ctx context.Context, args []string) ([]plans.Repeated
 			files = append(files, arg)
 			continue
 		}
-		search, err := a.parts().Broadest(arg, canSimulate)
+		search, err := a.runner().Parts.Broadest(arg, canSimulate)
 		switch {
 		case err == nil:
 			searches = append(searches, search...)
@@ -101,33 +104,44 @@ func (a *app) readRepeated(ctx context.Context, args []string) ([]plans.Repeated
 	if len(files) == 0 && len(args) > 0 {
 		return searches, nil
 	}
-	fromFiles, err := a.parts().ReadMany(files)
+	fromFiles, err := a.runner().Parts.ReadMany(files)
 	return append(fromFiles, searches...), err
 }
 
-// testCase completes a plan. Its name is the command that runs it, without the seed.
+// planOf returns the plan of the run that has a seed.
+func (c testCase) planOf(seed uint64) plans.Plan {
+	p := c.series.WithSeed(seed)
+	p.FailFast = c.failFast
+	p.Expect = ""
+	return p
+}
+
+// testCase completes a plan. Its name is the arguments of the command that runs it, without the seed.
 func (a *app) testCase(r plans.Repeated) (testCase, error) {
-	test, p, err := a.resolve(r.Plan)
+	series, err := a.runner().Series(r.Plan)
 	if err != nil {
 		return testCase{}, err
 	}
-	c := testCase{plan: p, added: r.Added}
-	if p.IsSwarm() {
-		c.Swarm = true
-		c.plan = r.Plan
-		c.plan.Runtime = p.Runtime
+
+	p := series.Plan
+	c := testCase{series: series, added: r.Added}
+	c.Name = series.Command.Without("seed").Renaming("fault-duration", "duration").Arguments() // as in the stored nightly runs
+	c.Target = p.Target
+	c.Virtual = p.Runtime == harness.VirtualRuntime
+	c.Seed = *p.Seed
+	c.Seldom = r.Seldom
+	c.Swarm = series.HasSwarms()
+	c.Faults = cmp.Or(p.Nemesis, "schedule "+p.File)
+	if c.Swarm {
+		c.Faults = nemesis.SwarmName
 	}
-	c.Target, c.Faults = p.Target, cmp.Or(p.Nemesis, "schedule "+p.File)
-	c.Virtual, c.Seed, c.Seldom = p.Runtime == harness.VirtualRuntime, *p.Seed, r.Seldom
-	c.Name = strings.Replace(strings.TrimPrefix(test.Repro, "capsize run "), seedFlagOf(c.Seed), "", 1)
-	c.Name = strings.Replace(c.Name, " --fault-duration ", " --duration ", 1) // stored nights have the old name of the flag
-	if harness.AboutOf(test.Target).Bug != "" {
+
+	if harness.AboutOf(series.Test.Target).Bug != "" {
 		c.Bug = p.Target // some faults may not show it
 	} else if p.Expect != "" {
 		c.Bug = c.Name
 	}
-	c.plan.FailFast = p.FailFast || c.Bug != ""
-	c.plan.Expect = ""
+	c.failFast = p.FailFast || c.Bug != ""
 	return c, nil
 }
 
@@ -149,7 +163,7 @@ func (a *app) publishedCase(r plans.Repeated) (testCase, error) {
 	if r.Published.Fixed {
 		c.Bug = ""
 	}
-	c.plan.FailFast = r.FailFast // the first violation may be another one
+	c.failFast = r.FailFast // the first violation may be another one
 	if r.Schedule != nil {
 		c.Faults = scheduledFaults(r.Plan)
 	}
@@ -171,15 +185,16 @@ var callSites = regexp.MustCompile(`:?@[^\s,]+`)
 
 // summaryOf says in a few words what a test does: "watch under admin:one:compact; 1 node; virtual".
 func summaryOf(c testCase) string {
-	parts := []string{cmp.Or(c.plan.Workload, "any workload") + " under " + callSites.ReplaceAllString(c.Faults, " at a call site")}
-	if c.plan.Nodes > 0 {
-		parts = append(parts, harness.Counted(c.plan.Nodes, "node"))
+	p := c.planOf(c.Seed)
+	parts := []string{cmp.Or(p.Workload, "any workload") + " under " + callSites.ReplaceAllString(c.Faults, " at a call site")}
+	if p.Nodes > 0 {
+		parts = append(parts, harness.Counted(p.Nodes, "node"))
 	}
-	if c.plan.Regions != "" {
-		parts = append(parts, "regions "+c.plan.Regions)
+	if p.Regions != "" {
+		parts = append(parts, "regions "+p.Regions)
 	}
-	if c.plan.Tuning != "" {
-		parts = append(parts, c.plan.Tuning)
+	if p.Tuning != "" {
+		parts = append(parts, p.Tuning)
 	}
-	return strings.Join(append(parts, c.plan.Runtime), "; ")
+	return strings.Join(append(parts, p.Runtime), "; ")
 }

@@ -53,7 +53,7 @@ func TestTheBroadestSearchVariesInEveryRuntime(t *testing.T) {
 	a := newApp()
 	a.catalogue = everything()
 	for _, canSimulate := range []bool{true, false} {
-		search, err := a.parts().Broadest("etcd", func() bool { return canSimulate })
+		search, err := a.runner().Parts.Broadest("etcd", func() bool { return canSimulate })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -64,10 +64,9 @@ func TestTheBroadestSearchVariesInEveryRuntime(t *testing.T) {
 
 		drawn := map[string]bool{}
 		for seed := range uint64(100) {
-			swarm.plan.Seed = &seed
-			test, p, err := a.resolve(swarm.plan)
+			test, p, err := resolve(a, swarm.planOf(seed))
 			if err == nil {
-				err = a.parts().Serves(test)
+				err = a.runner().Parts.Serves(test)
 			}
 			if err != nil {
 				t.Fatalf("seed %d: %v", seed, err)
@@ -80,7 +79,7 @@ func TestTheBroadestSearchVariesInEveryRuntime(t *testing.T) {
 		}
 		for _, want := range []string{"register", "log", "watch", "list-append", "1 node", "3 nodes", "snapshots"} {
 			if !drawn[want] {
-				t.Errorf("in %s, no seed has %s: %v", swarm.plan.Runtime, want, slices.Sorted(maps.Keys(drawn)))
+				t.Errorf("in %s, no seed has %s: %v", swarm.series.Plan.Runtime, want, slices.Sorted(maps.Keys(drawn)))
 			}
 		}
 	}
@@ -195,7 +194,7 @@ func TestASwarmDrawsTheWorkloadsThatItCanRun(t *testing.T) {
 		drawsLog := false
 		for seed := range uint64(60) {
 			given := plans.Plan{Target: c.target, Concurrency: c.concurrency, Nemesis: "swarm", Runtime: harness.ContainerRuntime, Seed: &seed}
-			_, p, err := a.resolve(given)
+			_, p, err := resolve(a, given)
 			if err != nil {
 				t.Fatalf("%+v, seed %d: %v", c, seed, err)
 			}
@@ -210,7 +209,7 @@ func TestASwarmDrawsTheWorkloadsThatItCanRun(t *testing.T) {
 func TestRetentionNeedsAClientThatCanReportIt(t *testing.T) {
 	a := newApp()
 	a.catalogue = everything()
-	test, _, err := a.resolve(plans.Plan{Target: "nats-stream", Workload: "log", Retention: true, Runtime: harness.ContainerRuntime})
+	test, _, err := resolve(a, plans.Plan{Target: "nats-stream", Workload: "log", Retention: true, Runtime: harness.ContainerRuntime})
 	if err == nil {
 		test.Out = t.TempDir()
 		_, err = harness.Run(t.Context(), test)

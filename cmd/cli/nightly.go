@@ -119,7 +119,7 @@ func (a *app) nightlyCommand() *cobra.Command {
 }
 
 func (a *app) nightly(ctx context.Context, args []string, o nightlyOptions) error {
-	a.onlyFiles = true
+	a.runner().Parts.Flags = false // this command has no flags for plans
 	cases, err := a.readCases(ctx, args)
 	if err != nil {
 		return err
@@ -130,7 +130,8 @@ func (a *app) nightly(ctx context.Context, args []string, o nightlyOptions) erro
 	}
 	for _, c := range cases {
 		if c.added {
-			advise(a.stderr, "the plan may not trigger the known bug in %s, so this test was added: capsize run %s\n", c.Target, c.Name)
+			fmt.Fprintf(a.stderr, "the plan may not trigger the known bug in %s, so this test was added: %s\n", c.Target,
+				c.series.Command.Without("seed").Typed())
 		}
 	}
 	unlock, err := lock(n.path(historyFile))

@@ -271,7 +271,7 @@ func TestNightsSearch(t *testing.T) {
 		if !ok {
 			break
 		}
-		test, p, err := a.resolve(j.Plan)
+		test, p, err := resolve(a, j.Plan)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
@@ -41,11 +42,11 @@ func typed(t *testing.T, words ...string) (plans.Plan, error) {
 	t.Helper()
 	var p plans.Plan
 	flags := pflag.NewFlagSet("run", pflag.ContinueOnError)
-	planFlags{&p}.bind(flags)
+	planflags.Bind(flags, &p)
 	if err := flags.Parse(words); err != nil {
 		return p, err
 	}
-	planFlags{&p}.remember(flags)
+	p.Given = planflags.Given(flags)
 	switch args := flags.Args(); {
 	case len(args) == 1 && plans.IsFile(args[0]):
 		file, err := plans.Read(args[0])
@@ -59,13 +60,19 @@ func typed(t *testing.T, words ...string) (plans.Plan, error) {
 	return p, nil
 }
 
+// resolve returns the test and the complete plan.
+func resolve(a *app, p plans.Plan) (harness.Test, plans.Plan, error) {
+	run, err := a.runner().Resolve(p)
+	return run.Test, run.Plan, err
+}
+
 func resolved(t *testing.T, words ...string) (harness.Test, plans.Plan) {
 	t.Helper()
 	p, err := typed(t, words...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	test, p, err := newApp().resolve(p)
+	test, p, err := resolve(newApp(), p)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,16 +105,6 @@ func split(command string) []string {
 }
 
 var samePlan = cmp.Options{cmpopts.IgnoreFields(plans.Plan{}, "Given")}
-
-func TestThePrintedClientIsTheSameCommand(t *testing.T) {
-	for _, client := range []plans.Command{{"python3", "my client.py"}, {"sh", "-c", "cd /x\n\texec ./c 'a;b' \"$1\""}, {"c", "it's; so"}} {
-		var again plans.Command
-		line := commandFlag{&client}.String()
-		if err := (commandFlag{&again}).Set(line); err != nil || !cmp.Equal(again, client) {
-			t.Errorf("--client %q is read as %q, want %q: %v", line, []string(again), []string(client), err)
-		}
-	}
-}
 
 func TestThePrintedCommandIsTheSamePlan(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "it's a $HOME")
@@ -189,7 +186,7 @@ func TestPlansThatMakeNoSense(t *testing.T) {
 	} {
 		p, err := typed(t, words...)
 		if err == nil {
-			_, _, err = newApp().resolve(p)
+			_, _, err = resolve(newApp(), p)
 		}
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, expected %q", words, err, want)

@@ -79,20 +79,7 @@ type soFar struct {
 	last              time.Time // when a run ended
 	runs, found, mute int       // found a violation, gave no verdict
 
-	building atomic.Pointer[string] // what the build of a server is doing; nil if there is none
-}
-
-// follow shows the progress of a batch until stop is called. What is written to a.stderr in between stands above it.
-func (a *app) follow() (s *soFar, stop func()) {
-	if a.soFar == nil {
-		a.soFar = &soFar{view: a.newLiveView(), began: time.Now()}
-	}
-	stderr := a.stderr
-	a.stderr = a.soFar.view
-	return a.soFar, func() {
-		a.soFar.view.Clear()
-		a.stderr = stderr
-	}
+	building atomic.Pointer[string] // what the build of a server is doing; nil or "" if there is none
 }
 
 func (s *soFar) add(e pool.Result) {
@@ -110,7 +97,7 @@ func (s *soFar) show(ctx context.Context, o batchOptions) {
 	if o.progress != nil {
 		p = o.progress()
 	}
-	if detail := s.building.Load(); detail != nil {
+	if detail := s.building.Load(); detail != nil && *detail != "" {
 		p.left = *detail
 	}
 	if ctx.Err() == nil {

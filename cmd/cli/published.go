@@ -14,7 +14,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/git"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // A nightly directory can be published on a branch. Its runs are then named as git names them: origin/nights:runs/NAME.
@@ -47,7 +49,8 @@ func unpackPublished(ref, dir string) (store.Folder, error) {
 	}
 	tree, err := git.Resolve(ctx, top, ref)
 	if err != nil {
-		return store.Folder{}, advice.Refuse("the branch %s does not contain %s", branch, run).Try("git ls-tree --full-tree " + branch + ":" + keptRuns)
+		refusal := advice.Refuse("the branch %s does not contain %s", branch, run)
+		return store.Folder{}, remedy.Verbatim(refusal.Try("git ls-tree --full-tree " + branch + ":" + keptRuns))
 	}
 
 	// A symbolic link in the branch must not lead to the user's files, and line endings must stay as they were recorded.
@@ -85,8 +88,7 @@ func rewriteReports(dir, publishedOn string) {
 		return
 	}
 	if publishedOn != "" {
-		referTo(&in, publishedOn+":"+keptRuns+"/"+filepath.Base(dir))
-		in.Results.Repro += " --runs 1"
+		referTo(&in, publishedOn+":"+keptRuns+"/"+filepath.Base(dir), cmdline.Flag{Name: "runs", Value: "1"})
 	}
 	_ = report.WriteFiles(dir, in)
 }

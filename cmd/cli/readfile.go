@@ -14,8 +14,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // fileFlags are the flags that say how to read a history file.
@@ -112,8 +112,8 @@ func (a *app) readFile(path string, r reading) (subject, error) {
 		file.Notes = append(file.Notes, file.model.Unchecked(file.History)...)
 	}
 
-	info := harness.RunInfo{ID: path, Workload: file.model.Name, Repro: "capsize check " + report.Quoted(path)}
-	info.Repro += r.given(verdictFlags...)
+	again := cmdline.New("check", path).Add(r.given(verdictFlags...)...)
+	info := harness.RunInfo{ID: path, Workload: file.model.Name, Repro: again.String()}
 	s := subject{Recorded: harness.Recorded{Info: info, History: file.History}, budget: r.budget()}
 
 	switch {

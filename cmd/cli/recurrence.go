@@ -9,6 +9,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/shell"
 	"github.com/capsize-dev/capsize/internal/stats"
 )
@@ -101,26 +103,34 @@ func (r *repetition) tell() {
 
 // adviseNextSteps prints the commands that explain, shrink and bisect a violation that has recurred.
 func (r *repetition) adviseNextSteps() {
-	name, runs := shell.Path(r.name), fmt.Sprintf(" --runs %d", r.rate.RunsToRuleOut())
+	name := r.name
 	if r.results.Dir == "" {
-		name = shell.Path(r.shown) // of a plan, which cannot be shrunk
+		name = r.shown // a plan cannot be shrunk
 	}
-	if r.plan.Runtime == harness.VirtualRuntime {
-		runs = "" // other programs need other seeds, and more of them
-	}
-	name += allowing(r.plan)
+	shrink := cmdline.New("shrink", name).Allowing(r.plan.IsProgram())
 	if r.violation != "" {
-		name += " --violation " + report.Quoted(r.violation)
+		shrink = shrink.With("violation", r.violation)
 	}
-	bisect := report.BisectCommand(name + runs)
-	if r.plan.IsProgram() && (len(r.servers) > 0 || r.plan.Build != "") { // repro builds the server of each commit
-		bisect = "git bisect run " + report.Advice("capsize repro ") + name + runs + " --bisect"
-	} else if r.plan.IsProgram() { // it is the user's server that changes
-		bisect = "git bisect run " + shell.Script(report.Advice("make || exit 125; capsize repro"), name+runs, "--bisect")
-	}
-	advise(r.stdout, "  do     capsize explain %s\n", shell.Path(r.shown))
+
+	steps := []string{cmdline.New("explain", r.shown).Typed()}
+	repro := shrink.As("repro")
 	if r.plan.Runtime == harness.VirtualRuntime {
-		advise(r.stdout, "         capsize why %s\n", shell.Path(r.shown)+allowing(r.plan))
+		steps = append(steps, cmdline.New("why", r.shown).Allowing(r.plan.IsProgram()).Typed())
+	} else { // in simulation, other programs need other seeds, and more of them
+		repro = repro.With("runs", r.rate.RunsToRuleOut())
 	}
-	advise(r.stdout, "         capsize shrink %s\n         %s\n", name, bisect)
+	steps = append(steps, shrink.Typed(), r.bisectCommand(repro))
+	printSteps(r.stdout, steps...)
+}
+
+// bisectCommand returns the command that builds the system under test from each commit, and then runs repro with --bisect.
+func (r *repetition) bisectCommand(repro cmdline.Command) string {
+	switch {
+	case !r.plan.IsProgram():
+		return report.BisectCommand(repro.Arguments())
+	case len(r.servers) > 0 || r.plan.Build != "": // repro builds the server itself
+		return "git bisect run " + repro.Enable("bisect").Typed()
+	}
+	script := fmt.Sprintf("make || exit %d; %s", exitcode.SkipCommit, cmdline.New("repro").Typed())
+	return "git bisect run " + shell.Script(script, repro.Arguments(), "--bisect")
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
@@ -128,6 +129,7 @@ type repetition struct {
 	knownViolation
 	repro
 	recurrence
+	series  runner.Series
 	servers harness.Servers // as they are now
 	exact   bool            // each run is the same, so one is enough
 	begun   int
@@ -152,21 +154,21 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 		s.plan, err = r.settings.applyTo(s.plan)
 	}
 	if err == nil {
-		err = a.prepare(ctx, s.plan)
+		err = a.runner().Prepare(ctx, s.plan)
 	}
 	if err != nil {
 		return err
 	}
+	series, err := a.runner().Series(s.plan)
+	if err != nil {
+		return err
+	}
 	if len(r.settings.options) > 0 && s.want != (nights.Fingerprint{}) {
-		_, complete, err := a.resolve(s.plan)
-		if err != nil {
-			return err
-		}
-		s.want.Target = complete.Target // options are a part of its name
+		s.want.Target = series.Plan.Target // options are a part of its name
 	}
 
-	rep := &repetition{app: a, knownViolation: s, repro: r}
-	if rep.servers, err = a.buildPlan(ctx, s.plan); err != nil {
+	rep := &repetition{app: a, knownViolation: s, repro: r, series: series}
+	if rep.servers, err = a.runner().Build(ctx, series.Test); err != nil {
 		return err
 	}
 	if s.plan.Runtime == harness.VirtualRuntime {
@@ -212,7 +214,7 @@ func (r *repetition) next() (pool.Job, bool) {
 	}
 	p := r.plan
 	if r.otherSeeds {
-		p.Seed = new(*p.Seed + uint64(r.begun))
+		p = r.series.Nth(r.begun)
 	}
 	r.begun++
 	return pool.Job{Name: fmt.Sprintf("%s, run %d", r.name, r.begun), Plan: p}, true

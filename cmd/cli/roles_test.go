@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 )
@@ -69,7 +70,7 @@ func TestTheRerunCommandHasEveryServerFlag(t *testing.T) {
 	want.Target = "kv"
 	want.Run = plans.Command{"./kv"}
 
-	command := commandFor(want, plans.Plan{})
+	command := planflags.Command(want, plans.Plan{}).String()
 	flags, hasCommand := strings.CutSuffix(command, " -- ./kv")
 	got, err := typed(t, split(flags)[2:]...)
 	got.Run = want.Run
@@ -81,7 +82,7 @@ func TestTheRerunCommandHasEveryServerFlag(t *testing.T) {
 func TestTheRerunCommandNamesThePlanFile(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const roles = "roles:\n  db: {run: sleep 9}\n  app: {run: sleep 9, nodes: 2, speaks: http}\nnemesis: pause:app\n"
-	long := strings.Repeat("x", maxInlineFiles)
+	long := strings.Repeat("x", 200) // with its name, too long for a command line
 	writeFile(t, "roles.yaml", roles+"env: {A: b}\n")
 	writeFile(t, "files.yaml", "run: sleep 9\nspeaks: http\nfiles: {a: "+long+"}\n")
 	writeFile(t, "nightly.yaml", roles+"workloads: [register, set]\n")
@@ -97,11 +98,11 @@ func TestTheRerunCommandNamesThePlanFile(t *testing.T) {
 		}
 	}
 
-	nightly, err := newApp().parts().ReadMany([]string{"nightly.yaml"})
+	nightly, err := newApp().runner().Parts.ReadMany([]string{"nightly.yaml"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if test, _, err := newApp().resolve(nightly[0].Plan); err != nil || test.Repro != report.ReproCommand {
+	if test, _, err := resolve(newApp(), nightly[0].Plan); err != nil || test.Repro != report.ReproCommand {
 		t.Errorf("a run of a nightly plan is repeated with %q, %v", test.Repro, err)
 	}
 }
@@ -109,7 +110,7 @@ func TestTheRerunCommandNamesThePlanFile(t *testing.T) {
 func TestAnUnknownRoleIsRefusedBeforeTheRun(t *testing.T) {
 	p, err := plans.Parse([]byte("roles: {store: {run: sleep 9}, app: {run: sleep 9, speaks: http}}\nnemesis: pause:stor"), "plan")
 	if err == nil {
-		_, _, err = newApp().resolve(p)
+		_, _, err = resolve(newApp(), p)
 	}
 	if err == nil || !strings.Contains(err.Error(), `did you mean "store"?`) {
 		t.Errorf("got %v", err)
@@ -145,7 +146,7 @@ services:
 	if api := p.Roles[1].Plan; api.Speaks != "http" || len(api.Calls) != 2 || p.Promises != "durable" {
 		t.Errorf("the flags were lost:\n%s", text)
 	}
-	if test, _, err := newApp().resolve(p); err != nil || test.Nodes != 2 {
+	if test, _, err := resolve(newApp(), p); err != nil || test.Nodes != 2 {
 		t.Errorf("got %d nodes, %v:\n%s", test.Nodes, err, text)
 	}
 

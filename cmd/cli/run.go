@@ -6,16 +6,17 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/program"
 )
@@ -37,12 +38,12 @@ func (o *output) bind(c *cobra.Command) {
 	c.Flags().BoolVar(&o.json, "json", false, "print the results as JSON (the format of results.json) instead of text")
 }
 
-// outFlag returns the flag that another command needs to find the same runs, if any.
-func (o *output) outFlag() string {
+// finding returns a command that finds the same runs.
+func (o *output) finding(c cmdline.Command) cmdline.Command {
 	if o.out == store.DefaultOut {
-		return ""
+		return c
 	}
-	return " --out " + report.Quoted(o.out)
+	return c.With("out", o.out)
 }
 
 const runHelp = `run starts a cluster of TARGET (default raft) and runs a workload against it
@@ -149,17 +150,18 @@ func (a *app) runCommand() *cobra.Command {
 			if bisect != "" && o.json {
 				return advice.Refuse("--bisect and --json cannot be combined").Try("remove --json; the exit code is the result")
 			}
-			if err := a.prepare(ctx, p); err != nil {
+			if err := a.runner().Prepare(ctx, p); err != nil {
 				return err
 			}
+			ctx = withBudget(ctx, budget)
 			if bisect != "" {
-				return a.bisectPlan(withBudget(ctx, budget), p, repro{violation: bisect, out: o.out, runs: runs, jobs: jobs})
+				return a.bisectPlan(ctx, p, repro{violation: bisect, out: o.out, runs: runs, jobs: jobs})
 			}
-			return a.run(ctx, p, o, budget, runs, jobs)
+			return a.run(ctx, p, o, runs, jobs)
 		},
 		ValidArgsFunction: a.completeTargets,
 	}
-	planFlags{&p}.bind(c.Flags())
+	planflags.Bind(c.Flags(), &p)
 	o.bind(c)
 	how.bind(c)
 	c.Flags().IntVar(&runs, "runs", 1, "number of runs; the runs use consecutive seeds and execute in parallel. "+
@@ -176,11 +178,11 @@ func (a *app) runCommand() *cobra.Command {
 
 // planOf adds the arguments of a command to the plan of its flags: a target or a plan, and a command after --.
 func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan, error) {
-	planFlags{&p}.remember(c.Flags())
+	p.Given = planflags.Given(c.Flags())
 	args = a.takeCommand(c, args, &p)
 	if p.IsProgram() && p.Run == nil && p.Image == "" && len(args) > 0 && !plans.IsFile(args[0]) {
-		return p, advice.Refuse(`you passed flags for testing your own server, but no server command after "--"`).
-			Try("end the command line with -- " + plans.Command(args).String())
+		return p, remedy.Verbatim(advice.Refuse(`you passed flags for testing your own server, but no server command after "--"`).
+			Try("end the command line with -- " + plans.Command(args).String()))
 	}
 	if err := checkQuotes(p, args); err != nil {
 		return p, err
@@ -199,32 +201,26 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 		return a.underFile(p, args[0])
 	}
 	p.Target = args[0]
-	if _, err := a.parts().Target(p.Target); err != nil && !p.IsProgram() && slices.Contains(a.catalogue.workloadNames(), p.Target) {
-		return p, advice.Refuse("%s is a workload, not a target", p.Target).
-			Try("capsize run " + plans.DefaultTarget + " --workload " + p.Target)
+	if _, err := a.runner().Parts.Target(p.Target); err != nil && !p.IsProgram() && slices.Contains(a.catalogue.workloadNames(), p.Target) {
+		return p, suggest(advice.Refuse("%s is a workload, not a target", p.Target), cmdline.New("run", plans.DefaultTarget).With("workload", p.Target))
 	}
 	return p, nil
 }
 
-func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Budget, runs, jobs int) error {
-	given := p
-	test, p, err := a.resolve(p)
+func (a *app) run(ctx context.Context, given plans.Plan, o output, runs, jobs int) error {
+	series, err := a.runner().Series(given)
 	if err == nil {
-		err = a.parts().Serves(test)
+		err = a.runner().Parts.Serves(series.Test)
 	}
 	if err != nil {
 		return err
 	}
-	a.note(shortenedFaults(test, given.FaultDuration))
+	a.note(shortenedFaults(series.Test, given.FaultDuration))
 	if runs > 1 {
-		if _, err := a.build(ctx, test); err != nil { // or else each run would report the error
-			return err
-		}
-		given.Seed = p.Seed
-		return a.runMany(withBudget(ctx, budget), a.parts().Seeds(given, p), p, runs, jobs, o)
+		return a.runMany(ctx, series, runs, jobs, o)
 	}
-	test.Out, test.Argv, test.Budget = o.out, os.Args, budget
-	res, err := a.perform(ctx, test, pool.Job{Plan: p})
+
+	res, err := a.runner().Run(ctx, series.Resolved, o.out)
 	if err != nil && res.Dir == "" {
 		return err
 	}
@@ -235,85 +231,11 @@ func (a *app) run(ctx context.Context, p plans.Plan, o output, budget harness.Bu
 	return a.present(res, o)
 }
 
-// withBudget sets the budget of each check in a batch.
+// withBudget sets the budget of each check.
 func withBudget(ctx context.Context, budget harness.Budget) context.Context {
 	options := harness.CheckOptionsOf(ctx)
 	options.Budget = budget
 	return options.With(ctx)
-}
-
-// resolve completes a plan, and converts it to a test that knows the command to repeat it.
-func (a *app) resolve(p plans.Plan) (harness.Test, plans.Plan, error) {
-	test, p, usual, err := a.parts().Resolve(p)
-	test.Repro = commandFor(p, usual)
-	test.Checkout = a.project.checkoutOf(p)
-	return test, p, err
-}
-
-// runJob resolves the plan of a job and performs it.
-func (a *app) runJob(ctx context.Context, job pool.Job, out string) (harness.Results, error) {
-	test, p, err := a.resolve(job.Plan)
-	if err != nil {
-		return harness.Results{}, err
-	}
-	test.Out, test.Argv = out, os.Args
-	test.Servers = job.Servers
-	test.Checkout = job.Checkout
-	test.Budget = harness.CheckOptionsOf(ctx).Budget
-	test.Watch = job.WatchPhases()
-	job.Plan = p
-	return a.perform(ctx, test, job)
-}
-
-// perform runs a test, shows its progress, and saves the job's complete plan. An error means that the harness failed.
-func (a *app) perform(ctx context.Context, test harness.Test, job pool.Job) (harness.Results, error) {
-	res, err := a.execute(ctx, test, job.Plan)
-	if errors.Is(err, syscall.ENOSPC) {
-		// Skip the reports, which could not be written either.
-		res.Error = report.DiskFull
-		res.ErrorKind = harness.ErrorDiskFull
-		res.Notes = nil
-		return res, err
-	}
-	if res.Dir == "" || errors.Is(err, harness.ErrRefused) {
-		return res, err
-	}
-	if a.soFar != nil && exitCode(res) == ExitValid && !job.KeepValid {
-		return res, err // nobody reads the reports of a valid run in a batch
-	}
-
-	if !job.SkipReports {
-		a.warn(report.Write(res))
-	}
-	a.warn(a.parts().Record(job.Plan, res))
-	return res, err
-}
-
-func (a *app) execute(ctx context.Context, test harness.Test, p plans.Plan) (harness.Results, error) {
-	if test.Runtime == harness.VirtualRuntime {
-		a.logger().Info("simulated nodes receive only the environment variables set with --env", "env", test.Env)
-		if a.soFar == nil {
-			var err error
-			if test.Servers, err = a.build(ctx, test); err != nil {
-				return harness.Results{}, err
-			}
-			var stop func()
-			ctx, stop = a.newLiveView().followVirtual(ctx, &test)
-			defer stop()
-		}
-		return a.runVirtual(ctx, test, p)
-	}
-	view := a.newRunView(test)
-	defer view.Clear()
-	logs := a.console
-	logs.stderr = view
-	test.Log = logs.logger()
-	test.Preview = !a.inBatch
-	if test.Watch == nil {
-		test.Watch = view.watch
-	}
-	defer context.AfterFunc(ctx, view.interrupted)()
-	return harness.Run(ctx, test)
 }
 
 // present prints the results as one JSON object or as text.

@@ -11,6 +11,7 @@ import (
 	"runtime"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -20,7 +21,12 @@ import (
 
 // runMany makes runs with one seed after the other. It says what they found together, and shows the first one that
 // found a violation, or else the worst.
-func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p plans.Plan, runs, jobs int, o output) error {
+func (a *app) runMany(ctx context.Context, series runner.Series, runs, jobs int, o output) error {
+	if _, err := a.runner().Build(ctx, series.Test); err != nil { // or else each run would report the error
+		return err
+	}
+
+	p := series.Plan
 	all := report.Runs{Target: p.Target, Wanted: runs, Virtual: p.Runtime == harness.VirtualRuntime}
 	sums := newTotals(runs)
 	made := 0
@@ -31,7 +37,7 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 		if made == all.Wanted || all.Count(ExitUsage) > 0 {
 			return pool.Job{}, false
 		}
-		q := withSeed(*p.Seed + uint64(made))
+		q := series.Nth(made)
 		made++
 		return pool.Job{Name: fmt.Sprintf("%s with seed %d", p.Target, *q.Seed), Plan: q, SkipReports: all.Virtual}, true
 	}
@@ -50,11 +56,11 @@ func (a *app) runMany(ctx context.Context, withSeed func(uint64) plans.Plan, p p
 			a.warn(report.Write(e.Results))
 		}
 	})
-	return a.presentMany(ctx, &all, sums, withSeed, o, err)
+	return a.presentMany(ctx, &all, sums, series, o, err)
 }
 
 // presentMany sets the exit code of many runs, and prints their results. err is the error of an interrupted batch.
-func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, withSeed func(uint64) plans.Plan, o output, err error) error {
+func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, series runner.Series, o output, err error) error {
 	kept := all.Kept()
 	if len(kept) == 0 {
 		a.exit = ExitInterrupted
@@ -86,7 +92,7 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, w
 	}
 	o.runs = all.String() + "\nThe first of these runs:"
 	if all.Virtual && worst.Exit == ExitViolation && ctx.Err() == nil {
-		o.runs = all.String() + "\n" + a.repeats(ctx, worst, withSeed(worst.Seed))
+		o.runs = all.String() + "\n" + a.repeats(ctx, worst, series.WithSeed(worst.Seed))
 	}
 	if err := a.present(worst.Results, o); err != nil {
 		return err
@@ -98,7 +104,7 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, w
 // repeats introduces a run in virtual time. It is made again, to say whether its history is the same.
 func (a *app) repeats(ctx context.Context, run report.Run, p plans.Plan) string {
 	dir := run.Results.Dir
-	again := a.runHere(ctx, filepath.Dir(dir), pool.Job{Plan: p, SkipReports: true})
+	again := a.runner().Simulate(ctx, pool.Job{Plan: p, SkipReports: true}, filepath.Dir(dir))
 	history := "a different history"
 	if sameHistory(dir, again.Dir) {
 		history = "the same history"

@@ -3,15 +3,14 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/investigate"
-	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // chooseSeeds decides whether the recorded seed is repeated, or others are searched.
@@ -84,20 +83,19 @@ func (r *repetition) exactly() string {
 
 // adviseSeeds prints the command that tells how rare a violation is.
 func (r *repetition) adviseSeeds() {
-	run := strings.Replace(r.results.Repro, seedFlagOf(*r.plan.Seed), "", 1)
-	switch {
+	var run cmdline.Command
+	switch recorded, isReadable := cmdline.Parse(r.results.Repro); {
 	case r.results.Dir == "":
-		run = "capsize run " + shell.Path(r.name)
-	case run == report.ReproCommand && isPacked(r.name):
+		run = cmdline.New("run", r.name)
+	case isReadable && r.results.Repro != report.ReproCommand:
+		run = recorded.Without("seed")
+	case isPacked(r.name):
 		return
-	case run == report.ReproCommand:
-		run = "capsize run " + shell.Path(filepath.Join(r.name, store.ReproFile))
+	default:
+		run = cmdline.New("run", filepath.Join(r.name, store.ReproFile))
 	}
-	flags, hasCommand := strings.CutSuffix(run, afterDash(r.plan))
-	if hasCommand {
-		run = flags + " --runs 1000" + afterDash(r.plan)
-	} else {
-		run = strings.TrimSuffix(run, report.AllowCommand) + allowing(r.plan) + " --runs 1000"
-	}
-	advise(r.stdout, "  To measure how often a violation occurs, try other seeds:\n         %s\n", report.Printable(run))
+
+	namesFile := len(run.Server) == 0
+	run = run.Allowing(namesFile && r.plan.IsProgram()).With("runs", 1000)
+	fmt.Fprintf(r.stdout, "  To measure how often a violation occurs, try other seeds:\n         %s\n", run.Typed())
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 func (a *app) showCommand() *cobra.Command {
@@ -43,9 +43,9 @@ func (a *app) show(ctx context.Context, ref string, o output) error {
 	res, err := a.resultsOf(ctx, folder)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return advice.Refuse("run %s has not been checked yet", folder.ID()).Try(checkAndSave(ref, folder))
+		return suggest(advice.Refuse("run %s has not been checked yet", folder.ID()), checkAndSave(ref, folder))
 	case err != nil:
-		return advice.Refuse("%v", err).Try(checkAndSave(ref, folder))
+		return suggest(advice.Refuse("%v", err), checkAndSave(ref, folder))
 	}
 	a.exit = exitCode(res)
 	if err := a.present(res, o); err != nil {
@@ -55,11 +55,11 @@ func (a *app) show(ctx context.Context, ref string, o output) error {
 }
 
 // checkAndSave returns the command that gives a run new results. A packed run cannot be changed, so it is only checked.
-func checkAndSave(ref string, folder store.Folder) string {
+func checkAndSave(ref string, folder store.Folder) cmdline.Command {
 	if isPacked(ref) {
-		return "capsize check " + shell.Path(ref)
+		return cmdline.New("check", ref)
 	}
-	return "capsize check " + shell.Path(folder.Dir) + " --save"
+	return cmdline.New("check", folder.Dir).Enable("save")
 }
 
 // resultsOf returns the results of a run. If they have the format of another version, the run is judged again, and

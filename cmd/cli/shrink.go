@@ -20,7 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/stats"
 	"github.com/capsize-dev/capsize/internal/why"
 )
@@ -82,20 +82,24 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 		return err
 	}
 	if v.want == (nights.Fingerprint{}) {
-		return advice.Refuse("%s is a plan, but shrink needs a recorded run with a violation", ref).
-			Try("capsize run " + shell.Path(ref) + allowing(v.plan))
+		refusal := advice.Refuse("%s is a plan, but shrink needs a recorded run with a violation", ref)
+		return suggest(refusal, cmdline.New("run", ref).Allowing(v.plan.IsProgram()))
 	}
 	if err := v.lookFor(wanted); err != nil {
 		return err
 	}
 	// The server is built first, so that the build does not use up the budget.
-	if err := a.prepare(ctx, v.plan); err != nil {
+	if err := a.runner().Prepare(ctx, v.plan); err != nil {
 		return err
 	}
-	if _, err := a.buildPlan(ctx, v.plan); err != nil {
+	original, err := a.runner().Resolve(v.plan)
+	if err != nil {
 		return err
 	}
-	workload, _ := a.parts().Workload(v.plan.WorkloadName()) // each run reports an unknown workload itself
+	if _, err := a.runner().Build(ctx, original.Test); err != nil {
+		return err
+	}
+	workload, _ := a.runner().Parts.Workload(v.plan.WorkloadName()) // each run reports an unknown workload itself
 	if dir == "" {
 		dir = "shrunk-" + v.results.Run[max(0, len(v.results.Run)-4):]
 	}
@@ -113,6 +117,13 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 		Reproduces:   func(res harness.Results) bool { return slices.Contains(violations(res), v.want) },
 		Dir:          dir,
 		Deadline:     deadline,
+		NthRun: func(p plans.Plan, n int) plans.Plan {
+			series, err := a.runner().Series(p)
+			if err != nil {
+				return p // its run reports the error
+			}
+			return series.Nth(n)
+		},
 		RunBatch: func(ctx context.Context, out string, next func() (pool.Job, bool), done func(pool.Result)) error {
 			return a.batch(ctx, batchOptions{out: out, jobs: jobs, until: deadline}, next, done)
 		},
@@ -169,8 +180,9 @@ func (o shrinkOutcome) anomaly() string { return report.Printable(o.original.ano
 // save adds the plan, the counterexample and new reports to the run directory of the smallest plan.
 func (o shrinkOutcome) save(ctx context.Context) error {
 	folder := store.Folder{Dir: o.RunDir}
+	again := cmdline.New("run", store.ReproFile).Allowing(o.Plan.IsProgram())
 	comment := fmt.Sprintf("The smallest plan found that reproduces this violation: %s in %s.\n", o.anomaly(), o.Plan.Target) +
-		fmt.Sprintf("The violation recurred in %s. To repeat it: capsize run %s", o.Rate, store.ReproFile+allowing(o.Plan))
+		fmt.Sprintf("The violation recurred in %s. To repeat it: %s", o.Rate, again.Typed())
 	if err := o.Plan.Save(folder, comment); err != nil {
 		return err
 	}
@@ -206,15 +218,14 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 		status = "run the same command again to continue shrinking"
 	}
 
-	run := shell.Path(o.RunDir)
 	fmt.Fprintf(w, "✓ %s:\n", o.Plan.Size())
 	fmt.Fprintf(w, "  the violation recurred %s: %s\n", frequency, o.anomaly())
 	o.printSites(w)
 	fmt.Fprintf(w, "  before  %s\n", o.original.plan.Size())
 	fmt.Fprintf(w, "  took    %s in %s; %s\n", harness.Counted(o.Runs, "run"), harness.HowLong(o.took), status)
-	advise(w, "  plan    %s\n", filepath.Join(o.RunDir, store.ReproFile))
-	advise(w, "  do      capsize explain %s\n", run)
-	advise(w, "          capsize export %s --to gotest\n", run+allowing(o.Plan))
+	fmt.Fprintf(w, "  plan    %s\n", filepath.Join(o.RunDir, store.ReproFile))
+	fmt.Fprintf(w, "  do      %s\n", cmdline.New("explain", o.RunDir).Typed())
+	fmt.Fprintf(w, "          %s\n", cmdline.New("export", o.RunDir).Allowing(o.Plan.IsProgram()).With("to", "gotest").Typed())
 }
 
 // printSites lists the call sites of the smallest plan. It calls a site needed only if the search is complete, because an unfinished

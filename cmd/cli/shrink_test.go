@@ -123,6 +123,11 @@ func TestSeedsRepeatOnlyWithTheSameProgram(t *testing.T) {
 	}{virtualtime.BuildID(): {1, []uint64{7}}, "another": {200, []uint64{7, 8}}, "": {200, []uint64{7, 8}}} {
 		r := repetition{app: &app{console: console{stderr: io.Discard}}, knownViolation: recorded(), repro: repro{runs: defaultAttempts}}
 		r.plan.Program = program
+		r.catalogue = everything()
+		var err error
+		if r.series, err = r.runner().Series(r.plan); err != nil {
+			t.Fatal(err)
+		}
 		r.chooseSeeds()
 		for _, seed := range want.seeds {
 			if j, ok := r.next(); !ok || *j.Plan.Seed != seed {

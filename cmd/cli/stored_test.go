@@ -94,7 +94,7 @@ func repeatable(t *testing.T, dir string) {
 		s, err = a.knownViolation(t.Context(), copied(t, filepath.Join(dir, store.ReproFile)), "")
 	}
 	if err == nil {
-		_, _, err = a.resolve(withInstalledPrograms(t, s.plan))
+		_, _, err = resolve(a, withInstalledPrograms(t, s.plan))
 	}
 	if err != nil {
 		t.Errorf("it cannot be repeated: %v", err)
@@ -251,7 +251,7 @@ func TestStoredPlans(t *testing.T) {
 		}
 		p, err := plans.Read(path)
 		if err == nil {
-			_, _, err = a.resolve(p)
+			_, _, err = resolve(a, p)
 		}
 		if err != nil {
 			t.Errorf("run: %v", err)

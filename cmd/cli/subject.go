@@ -227,7 +227,7 @@ func (a *app) checkerOf(workload string, r reading) (harness.Checker, error) {
 		}
 		return a.checkerOfModel(m, false), nil
 	}
-	w, err := a.parts().Workload(workload)
+	w, err := a.runner().Parts.Workload(workload)
 	return w.Checker, err
 }
 

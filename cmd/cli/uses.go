@@ -56,7 +56,7 @@ const (
 func (a *app) furtherTrials(s *setup, u use) []*trial {
 	var all []*trial
 	add := func(kind report.Trial, p plans.Plan) {
-		p.Require = checkable(a.parts(), p)
+		p.Require = checkable(a.runner().Parts, p)
 		all = append(all, &trial{name: s.name + ", with " + string(kind), plan: p, setup: s, kind: kind})
 	}
 	base := s.plan
@@ -69,7 +69,7 @@ func (a *app) furtherTrials(s *setup, u use) []*trial {
 		flatOut.Nemesis = "none"
 		flatOut.TimeLimit = flatOutFor
 		flatOut.Concurrency = flatOutClients
-		flatOut.Rate = 0 // no rate limit; a worker does not replace it with the target's default
+		flatOut = plans.Plan{Given: map[string]bool{"rate": true}}.Under(flatOut) // no rate limit
 		add(report.FlatOut, flatOut)
 	}
 
@@ -87,8 +87,8 @@ func (a *app) furtherTrials(s *setup, u use) []*trial {
 	}
 	unplugged := crashTwice("unplug:all", time.Second)
 	unplugged.OpTimeout = max(base.OpTimeout, 3*time.Second+s.regions.Allowance())
-	target, _ := a.parts().TargetOf(base) // it was found before
-	if slices.Contains(a.parts().ServedBy(target), showsLosses) {
+	target, _ := a.runner().Parts.TargetOf(base) // it was found before
+	if slices.Contains(a.runner().Parts.ServedBy(target), showsLosses) {
 		unplugged.Workload = showsLosses
 	}
 	add(report.PowerLoss, unplugged)

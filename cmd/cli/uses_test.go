@@ -29,7 +29,7 @@ func TestFurtherRunsOfAUse(t *testing.T) {
 		a, trials := trialsOf(t, "postgres/sync --require recovery=5s --for "+use)
 		var got []string
 		for _, trial := range trials[1:] {
-			if _, _, err := a.resolve(trial.plan); err != nil {
+			if _, _, err := resolve(a, trial.plan); err != nil {
 				t.Errorf("%s, with %s: %v", use, trial.kind, err)
 			}
 			got = append(got, string(trial.kind)+": "+trial.plan.Require)
@@ -42,7 +42,7 @@ func TestFurtherRunsOfAUse(t *testing.T) {
 
 func TestThePlanOfLocksHasAShortRestart(t *testing.T) {
 	a := &app{catalogue: everything()}
-	all, err := a.parts().ReadMany([]string{"../../results/plans/locks.yaml"})
+	all, err := a.runner().Parts.ReadMany([]string{"../../results/plans/locks.yaml"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -132,9 +132,9 @@ func printExplanation(w io.Writer, e *why.Explanation, res harness.Results, run 
 	fmt.Fprintln(w, hanging("  evidence  ", basis, width(w)))
 
 	fmt.Fprintf(w, "  diagram   %s\n", shell.Path(run.folder.Path(store.ReportFile)))
-	advise(w, "  debug     %s\n", e.DebugCommand(run.name))
+	fmt.Fprintf(w, "  debug     %s\n", e.AtDecision(run.command("debug")).Typed())
 	if e.Moment != nil {
-		advise(w, "  test fix  capsize repro %s --futures\n", run.name)
+		fmt.Fprintf(w, "  test fix  %s\n", run.command("repro").Enable("futures").Typed())
 	}
 }
 

@@ -75,7 +75,7 @@ func (c *Comparison) HTML(w io.Writer) error {
 	return pages().ExecuteTemplate(w, "compare.html", map[string]any{
 		"Answer": c.Answer, "Plot": c.plot(), "Terms": c.terms(), "Criteria": c.criteria(false), "Timeouts": c.timeoutsText(),
 		"Method": c.method(), "Rows": c.rows(), "Columns": c.figures(new(Compared)),
-		"Commands": []fact{{toRepeat, command(c.Command)}},
+		"Commands": []fact{{toRepeat, recordedCommand(c.Command)}},
 	})
 }
 
@@ -109,7 +109,7 @@ func (c *Comparison) Markdown(w io.Writer) error {
 		}
 	}
 	m.block(escaped(c.method()))
-	m.fence(command(c.Command))
+	m.fence(recordedCommand(c.Command))
 	_, err := w.Write(m.out.Bytes())
 	return err
 }

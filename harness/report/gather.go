@@ -8,6 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/why"
 )
 
@@ -15,7 +16,7 @@ import (
 const maxLog = 4 << 20
 
 // AllowCommand follows a command that runs the plan of a server program.
-const AllowCommand = " --allow-command"
+const AllowCommand = " --" + cmdline.AllowFlag
 
 // ReproCommand runs the plan in the folder of a run. The reports add the path of the folder, which may have moved.
 const ReproCommand = "capsize run " + store.ReproFile
@@ -55,18 +56,18 @@ func Gather(res harness.Results) (Input, error) {
 func againCommand(res harness.Results, info harness.RunInfo) string {
 	if res.Require.Given() && res.Require.String() != info.Require.String() { // the run was checked again, with --require
 		if _, err := os.Stat(filepath.Join(res.Dir, store.ReproFile)); err == nil {
-			return planCommand(res.Dir, info) + " --require " + Quoted(res.Require.String())
+			return planCommand(res.Dir, info).With("require", res.Require.String()).String()
 		}
 	}
 	if needsRunDirectory(res.Repro) {
-		return planCommand(res.Dir, info)
+		return planCommand(res.Dir, info).String()
 	}
 	return res.Repro
 }
 
 // planCommand returns the command that runs the plan in the directory of a run.
-func planCommand(dir string, info harness.RunInfo) string {
-	return "capsize run " + runArguments(filepath.Join(dir, store.ReproFile), info)
+func planCommand(dir string, info harness.RunInfo) cmdline.Command {
+	return replayCommand("run", filepath.Join(dir, store.ReproFile), info)
 }
 
 // GatherNight completes a night from its folder: failures get their commands, and runs that are gone lose their links.

@@ -133,7 +133,7 @@ func junitProperties(in Input) []junitProperty {
 	add("seed", fmt.Sprint(in.Results.Seed))
 	add("run", in.Results.Run)
 	add("held to", heldTo(in.Results))
-	add("repro", command(in.Results.Repro))
+	add("repro", recordedCommand(in.Results.Repro))
 	if in.Folder != "" {
 		add("report", in.Folder+"/report.html")
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/callsite"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // step is a suggestion what to do next, possibly with a command to paste.
@@ -45,7 +45,7 @@ func nextSteps(in Input) []step {
 			return nil // the log of the program says why
 		}
 		if !slices.ContainsFunc(errorDetails(r.Error), func(f fact) bool { return f.Label == "do" }) {
-			steps = append(steps, step{"check whether the host has everything that capsize needs", Advice("capsize doctor")})
+			steps = append(steps, step{"check whether the host has everything that capsize needs", suggested(cmdline.New("doctor"))})
 		}
 	}
 	if (r.Interrupted || r.Unfinished) && r.Ops.Total > 0 {
@@ -108,7 +108,7 @@ func unknownSteps(in Input) []step {
 		steps = append(steps, step{
 			Text: "the checker could not decide " + harness.Counted(undecided, "key") +
 				". Give it more time, or use --keys to spread the load over more keys",
-			Command: command("capsize check " + runName(in) + in.CheckFlags + " --timeout 10m"),
+			Command: recheckCommand(in, "check") + " --timeout 10m",
 		})
 	}
 	for _, f := range struckFaults(r.Faults) {
@@ -124,7 +124,7 @@ func unknownSteps(in Input) []step {
 		steps = append(steps, step{
 			Text: fmt.Sprintf("fault #%d %s had no effect. %s. Make the fault longer or more severe, or check whether "+
 				"the host supports it", f.ID, clean(f.Fault, 40), why),
-			Command: Advice("capsize doctor"),
+			Command: suggested(cmdline.New("doctor")),
 		})
 		break
 	}
@@ -139,28 +139,27 @@ func comparesOneNode(in Input) bool {
 	return len(in.Info.ServingNodes()) == 1 && len(checks) > 1 && slices.ContainsFunc(checks[1:], undecided)
 }
 
-// runName returns the argument that names this run in a command.
-func runName(in Input) string {
-	return shell.Path(cmp.Or(in.Folder, in.Results.Run, "RUN"))
+// recheckCommand returns a command that checks the history again, with the same flags.
+func recheckCommand(in Input, subcommand string) string {
+	c := cmdline.New(subcommand, cmp.Or(in.Folder, in.Results.Run, "RUN"))
+	return clean(c.Typed()+in.CheckFlags, longestCommand)
 }
 
 // commands returns the commands that repeat, explain and check the run.
 func commands(in Input) []fact {
 	var list []fact
 	if in.Results.Repro != "" {
-		list = append(list, fact{"rerun", command(in.Results.Repro)})
+		list = append(list, fact{"rerun", recordedCommand(in.Results.Repro)})
 	}
 	if len(in.Results.Findings)+len(in.Results.Unconfirmed) > 0 {
-		list = append(list, fact{"explain", command("capsize explain " + runName(in) + in.CheckFlags)})
+		list = append(list, fact{"explain", recheckCommand(in, "explain")})
 	}
 	if len(in.Results.Findings) > 0 && canInvestigate(in) {
 		list = append(list, fact{"why", whyCommand(in)})
 	}
-	if in.Results.Ops.Total > 0 && runName(in) != "RUN" {
-		check := "capsize check " + runName(in) + in.CheckFlags
-		if check != in.Results.Repro {
-			list = append(list, fact{"check", command(check)})
-		}
+	check := recheckCommand(in, "check")
+	if in.Results.Ops.Total > 0 && in.Folder+in.Results.Run != "" && check != recordedCommand(in.Results.Repro) {
+		list = append(list, fact{"check", check})
 	}
 	return list
 }
@@ -178,10 +177,10 @@ const (
 )
 
 func pageCommands(in Input) []fact {
-	list := []fact{{toRepeat, command(in.Results.Repro)}}
+	list := []fact{{toRepeat, recordedCommand(in.Results.Repro)}}
 	if in.Results.Verdict == harness.Invalid && canReplay(in) {
-		run := runArguments(in.Folder, in.Info)
-		list = append(list, fact{toCount, command("capsize repro " + run)}, fact{toShrink, command("capsize shrink " + run)})
+		repro := replayCommand("repro", in.Folder, in.Info)
+		list = append(list, fact{toCount, suggested(repro)}, fact{toShrink, suggested(repro.As("shrink"))})
 	}
 	if len(in.Results.Findings) > 0 && canInvestigate(in) {
 		list = append(list, investigationCommands(in)...)
@@ -194,14 +193,14 @@ func canInvestigate(in Input) bool {
 	return in.Info.Runtime == harness.VirtualRuntime && (canReplay(in) || in.Folder != "" && in.Info.GoTest != "")
 }
 
-func whyCommand(in Input) string { return command("capsize why " + runArguments(in.Folder, in.Info)) }
+func whyCommand(in Input) string { return suggested(replayCommand("why", in.Folder, in.Info)) }
 
 func investigationCommands(in Input) []fact {
-	run := runArguments(in.Folder, in.Info)
+	debug := replayCommand("debug", in.Folder, in.Info)
 	if in.why == nil || in.why.Moment == nil {
-		return []fact{{toFindCause, whyCommand(in)}, {toDebug, command("capsize debug " + run)}}
+		return []fact{{toFindCause, whyCommand(in)}, {toDebug, suggested(debug)}}
 	}
-	return []fact{{toDebug, command(in.why.DebugCommand(run))}, {toTestFix, command("capsize repro " + run + " --futures")}}
+	return []fact{{toDebug, suggested(in.why.AtDecision(debug))}, {toTestFix, suggested(debug.As("repro").Enable("futures"))}}
 }
 
 // canReplay reports whether the commands repro and shrink accept the run.
@@ -213,10 +212,7 @@ func given(list []fact) []fact {
 	return slices.DeleteFunc(list, func(f fact) bool { return f.Text == "" })
 }
 
-// runArguments returns what a command needs to run the plan in a folder.
-func runArguments(folder string, info harness.RunInfo) string {
-	if info.Command != "" || info.GoTest != "" {
-		return shell.Path(folder) + AllowCommand
-	}
-	return shell.Path(folder)
+// replayCommand returns a command that executes the plan of a run. ref names the run or its plan.
+func replayCommand(subcommand, ref string, info harness.RunInfo) cmdline.Command {
+	return cmdline.New(subcommand, ref).Allowing(info.Command != "" || info.GoTest != "")
 }

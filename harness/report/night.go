@@ -276,13 +276,13 @@ func nightAbout(n nights.Night) string {
 
 func failureRowOf(f nights.Failure, mark string) failureRow {
 	r := failureRow{
-		Mark: mark, Target: targetName(f.Target), What: sentence(f.What), Command: command(f.Command),
+		Mark: mark, Target: targetName(f.Target), What: sentence(f.What), Command: recordedCommand(f.Command),
 		Kind: clean(several(f.Anomaly)+" under "+underOf(f.Faults), 200), Often: fmt.Sprintf("%d of %s", f.Runs, harness.Counted(f.Of, "run")),
 	}
 	r.Report = reportIn(f.Folder)
 	r.Commits = commitRangeText(f)
-	r.Bisect = clean(Advice(f.Bisect), 2*longestCommand) // it contains the recorded command
-	r.Commands = given([]fact{{toRepeat, r.Command}, {toCount, command(f.Repro)}, {toShrink, command(f.Shrink)}, {toBisect, r.Bisect}})
+	r.Bisect = clean(f.Bisect, 2*longestCommand) // it contains the recorded command
+	r.Commands = given([]fact{{toRepeat, r.Command}, {toCount, recordedCommand(f.Repro)}, {toShrink, recordedCommand(f.Shrink)}, {toBisect, r.Bisect}})
 	switch {
 	case mark == "New" && f.BeforeOf > 0:
 		r.Since = harness.Counted(max(f.GoodRuns, f.BeforeOf), "earlier run") + " did not have this failure; the most recent ran on " + day(f.LastGoodNight)

@@ -9,6 +9,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
@@ -17,25 +19,25 @@ func addCommands(f *nights.Failure, dir, publishedOn string) {
 	var info harness.RunInfo
 	folder := store.Folder{Dir: filepath.Join(dir, f.Folder)}
 	if folder.ReadJSON(store.RunFile, &info) != nil { // CI may keep only history.jsonl between nightly runs
-		f.Bisect = bisectServer(f, "")
+		f.Bisect = bisectServer(f, nil)
 		return
 	}
 
-	run := runArguments(folder.Dir, info)
+	repro := replayCommand("repro", folder.Dir, info)
 	rerun := planCommand(folder.Dir, info)
 	if publishedOn != "" {
-		run = runArguments(publishedOn+":"+f.Folder, info)
-		rerun = "capsize repro " + run + " --runs 1"
+		repro = replayCommand("repro", publishedOn+":"+f.Folder, info)
+		rerun = repro.With("runs", 1)
 	}
-	f.Repro = "capsize repro " + run
-	f.Shrink = "capsize shrink " + run
+	f.Repro = repro.String()
+	f.Shrink = repro.As("shrink").String()
 	if info.Command != "" {
-		f.Bisect = bisectServer(f, run)
+		f.Bisect = bisectServer(f, &repro)
 	} else {
-		f.Bisect = bisectProgram(f, run)
+		f.Bisect = bisectProgram(f, repro)
 	}
 	if needsRunDirectory(f.Command) {
-		f.Command = rerun
+		f.Command = rerun.String()
 	}
 }
 
@@ -49,18 +51,18 @@ func needsRunDirectory(command string) bool {
 func bisectRuns(f *nights.Failure) int { return max(12, 5*f.Of/max(f.Runs, 1)) }
 
 // bisectProgram returns the command that finds the first bad commit of a target that is compiled into this program, or "".
-func bisectProgram(f *nights.Failure, run string) string {
+func bisectProgram(f *nights.Failure, repro cmdline.Command) string {
 	bad, known := strings.CutPrefix(f.Version, "commit ")
 	good, alsoKnown := strings.CutPrefix(f.LastGood, "commit ")
 	if !known || !alsoKnown {
 		return ""
 	}
-	return fmt.Sprintf("git bisect start %s %s && ", Quoted(bad), Quoted(good)) + BisectCommand(fmt.Sprintf("%s --runs %d", run, bisectRuns(f)))
+	return fmt.Sprintf("git bisect start %s %s && ", Quoted(bad), Quoted(good)) + BisectCommand(repro.With("runs", bisectRuns(f)).Arguments())
 }
 
 // bisectServer returns the command that finds the first bad commit of the user's server, or "". It refers to the recorded run only if
-// it must, because a fresh clone does not have the nightly directory.
-func bisectServer(f *nights.Failure, run string) string {
+// it must, because a fresh clone does not have the nightly directory. repro is nil if the run is gone.
+func bisectServer(f *nights.Failure, repro *cmdline.Command) string {
 	good := shortHash(f.GoodCommit)
 	bad := shortHash(f.BadCommit)
 	if good == "" || bad == "" || !f.BadCommit.Built || f.BadCommit.Modified {
@@ -68,18 +70,18 @@ func bisectServer(f *nights.Failure, run string) string {
 	}
 
 	var test string
-	arguments, isRun := strings.CutPrefix(f.Command, "capsize run ")
+	run, isReadable := cmdline.Parse(f.Command)
 	switch {
-	case isRun && !needsRunDirectory(f.Command):
-		test = fmt.Sprintf("capsize run --bisect %s --runs %d %s", Quoted(f.Anomaly), bisectRuns(f), arguments)
-	case run != "":
-		test = fmt.Sprintf("capsize repro %s --runs %d --bisect", run, bisectRuns(f))
+	case isReadable && run.Subcommand == "run" && !needsRunDirectory(f.Command):
+		test = run.With("bisect", f.Anomaly).With("runs", bisectRuns(f)).Typed()
+	case repro != nil:
+		test = repro.With("runs", bisectRuns(f)).Enable("bisect").Typed()
 	default:
 		return ""
 	}
 
 	if dir := f.BadCommit.Dir; dir != "" { // git bisect runs in the root of the repository
-		test = `sh -c 'cd "$0" || exit 125; exec "$@"' ` + shell.Path(dir) + " " + test
+		test = fmt.Sprintf(`sh -c 'cd "$0" || exit %d; exec "$@"' %s %s`, exitcode.SkipCommit, shell.Path(dir), test)
 	}
 	return fmt.Sprintf("git bisect start %s %s && git bisect run %s", bad, good, test)
 }

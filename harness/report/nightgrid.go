@@ -100,7 +100,7 @@ func outcomeRows(outcomes []nights.Outcome) (rows []outcomeRow) {
 		default:
 			row.What = "no verdict under " + underOf(o.Faults)
 		}
-		row.What, row.Command = clean(row.What, 200), command(o.Command)
+		row.What, row.Command = clean(row.What, 200), recordedCommand(o.Command)
 		for _, folder := range o.Folders {
 			row.Reports = append(row.Reports, reportIn(folder))
 		}

@@ -26,7 +26,7 @@ func groupRows(groups []nights.Group) []groupRow {
 		}
 		rows = append(rows, groupRow{
 			Target: targetName(g.Target), Anomalies: clean(strings.Join(g.Anomalies, ", "), 300), Faults: faults,
-			Runs: harness.Counted(g.Runs, "run"), After: wholeSeconds(g.After), Report: reportIn(g.Folder), Command: command(g.Command), Seed: g.Seed,
+			Runs: harness.Counted(g.Runs, "run"), After: wholeSeconds(g.After), Report: reportIn(g.Folder), Command: recordedCommand(g.Command), Seed: g.Seed,
 		})
 	}
 	return rows

@@ -79,7 +79,7 @@ func failuresText(n nights.Night, target, faults string) string {
 	for _, f := range append(slices.Clip(n.New), n.Known...) {
 		if f.Target == target && f.Faults == faults {
 			fmt.Fprintf(&b, "\n%s, %d of %s: %s\n%s\n", clean(f.Anomaly, 60), f.Runs, harness.Counted(f.Of, "run"), sentence(f.What),
-				command(f.Command))
+				recordedCommand(f.Command))
 		}
 	}
 	return b.String()

@@ -11,7 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // NightScoreboard writes a Markdown page of the published bugs that a night's plans list, and of how well they were found.
@@ -19,7 +19,7 @@ func NightScoreboard(w io.Writer, n nights.Night) error {
 	var files, tested, missed []string
 	found := 0
 	for _, s := range n.Scores {
-		if file := shell.Path(s.Bug.File); !slices.Contains(files, file) {
+		if file := s.Bug.File; !slices.Contains(files, file) {
 			files = append(files, file)
 		}
 		if s.Bug.NotFound != "" {
@@ -39,7 +39,7 @@ func NightScoreboard(w io.Writer, n nights.Night) error {
 		found, harness.Counted(len(n.Scores), "bug")))
 	m.block(fmt.Sprintf("The figures are from a nightly run of %s on %s.\nThis command measures them again, and writes this page as `scoreboard.md`:",
 		wholeSeconds(n.Spent), cellText(cmp.Or(n.Host, "an unknown host"))))
-	m.fence("capsize nightly " + clean(strings.Join(files, " "), longestCommand))
+	m.fence(clean(cmdline.New("nightly", files...).String(), longestCommand))
 	m.block("| bug | symptom | plan | with the bug | found in | time per find | without the bug | found in |\n" +
 		"| --- | --- | --- | --- | --- | --: | --- | --- |\n" + strings.Join(tested, "\n"))
 	m.block("The time per find is the median duration of a run, divided by the fraction of runs that found the bug. It includes starting the\n" +

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // printer collects the output line by line.
@@ -53,7 +55,7 @@ func (p *printer) paragraph(head string, columns int, paint func(string) string,
 
 // command returns a command as this user would type it.
 func (p *printer) command(text string) string {
-	return advice(p.program, text)
+	return cmdline.Retype(text, p.program)
 }
 
 func (p *printer) exit(o Outcome) {

@@ -90,7 +90,7 @@ func siteSteps(in Input) []step {
 	return []step{{
 		Text: "faults were injected at " + harness.Counted(len(hit), "call site") +
 			" that the seed selected. To find the sites that the violation needs, shrink the run",
-		Command: command("capsize shrink " + runArguments(in.Folder, in.Info)),
+		Command: suggested(replayCommand("shrink", in.Folder, in.Info)),
 	}}
 }
 

@@ -129,7 +129,7 @@ func (p *printer) runs(in Input, text string) {
 	p.verdict(in.Results, clean(together, longestSentence))
 	p.paragraph("  ", 2, p.style.plain, clean(which, longestSentence))
 	if again := in.Results.Repro; again != "" {
-		p.pasted("", p.command(command(again)))
+		p.pasted("", p.command(clean(again, longestCommand)))
 	}
 	p.line("")
 	p.paragraph("  ", 2, p.style.bold, upper(Brief(in.Results))+".")

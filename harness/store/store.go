@@ -31,8 +31,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/outdir"
-	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // The files in the folder of a run.
@@ -293,11 +293,11 @@ func Resolve(out, ref string) (Folder, error) {
 	case 1:
 		return found[0], nil
 	case 0:
-		list := "capsize ls"
+		list := cmdline.New("ls")
 		if out != DefaultOut {
-			list += " --out " + shell.Quote(out)
+			list = list.With("out", out)
 		}
-		return Folder{}, fmt.Errorf("%w: %q does not match any of the runs in %s (list them with %s)", ErrNoRun, ref, out, list)
+		return Folder{}, fmt.Errorf("%w: %q does not match any of the runs in %s (list them with %s)", ErrNoRun, ref, out, list.Typed())
 	}
 	return Folder{}, fmt.Errorf("%w: the prefix %q is ambiguous: it matches %d runs, including %s and %s; use a longer prefix",
 		ErrNoRun, ref, len(found), found[0].ID(), found[1].ID())

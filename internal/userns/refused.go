@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Refused adds the cause and the remedy to the error of a machine that does not allow namespaces.
@@ -40,5 +41,5 @@ func explain(err error, root string, isRoot bool) error {
 	default:
 		found.Do = "use --runtime containers"
 	}
-	return found
+	return remedy.Verbatim(found)
 }

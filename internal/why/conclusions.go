@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/stats"
 )
 
@@ -156,9 +156,9 @@ func (e *Explanation) MessageConclusions() []Conclusion {
 // fraction returns "3 of 10".
 func fraction(r stats.Rate) string { return harness.Number(r.Hits) + " of " + harness.Number(r.Runs) }
 
-// DebugCommand returns the command with which a debugger can watch the violation being decided: just before the last message that it
+// AtDecision adds the flags with which the debug command stops where the violation is decided: just before the last message that it
 // needs, or else at the decisive moment. run is how the command names the run.
-func (e *Explanation) DebugCommand(run string) string {
+func (e *Explanation) AtDecision(debug cmdline.Command) cmdline.Command {
 	at := e.Violation.Began
 	node := e.Violation.Node
 	if e.Moment != nil && e.Moment.Before != nil {
@@ -174,9 +174,9 @@ func (e *Explanation) DebugCommand(run string) string {
 		}
 	}
 
-	command := fmt.Sprintf("capsize debug %s --at %s", run, at.Truncate(time.Millisecond))
+	debug = debug.With("at", at.Truncate(time.Millisecond))
 	if node != "" {
-		command += " --node " + shell.Quote(node)
+		debug = debug.With("node", node)
 	}
-	return command
+	return debug
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // shebangLimit is how much of a script's first line Linux reads.
@@ -39,8 +40,8 @@ func checkScript(name, path string) error {
 		return advice.Refuse("the script %s begins with a byte order mark, so its #! line is not recognized", name).
 			Try("save the script as UTF-8 without a byte order mark")
 	case strings.HasSuffix(line, "\r") && (isScript || filepath.Ext(path) == ".sh"):
-		return advice.Refuse("the script %s has Windows line endings (CRLF)", name).
-			Try(`sed -i 's/\r$//' ` + plans.Command{name}.String())
+		return remedy.Verbatim(advice.Refuse("the script %s has Windows line endings (CRLF)", name).
+			Try(`sed -i 's/\r$//' ` + plans.Command{name}.String()))
 	case !isScript || len(words) == 0:
 		return nil
 	}

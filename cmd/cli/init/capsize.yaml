@@ -77,6 +77,7 @@
 # are hidden from nodes unless this file names them, for example in show.
 <<key "env" .Env "[LOG_LEVEL=debug]">>
 <<key "show" .Show "[lib]">>
+<<- otherKeys .>>
 
 # Test parameters (see capsize list workloads and capsize list faults).
 # nodes: 3

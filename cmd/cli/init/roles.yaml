@@ -56,18 +56,14 @@ roles:
 <<- field "failed_if" .FailedIf>>
 <<- end>>
 <<- field "files" .Files>>
+<<- otherFields .>>
 <<- end>>
 <<- end>>
 
 # The guarantees that the application promises (see capsize list guarantees). By
 # default, capsize assumes the strongest guarantee.
 <<key "promises" .Flags.Promises "linearizable">>
-<<- if .Flags.Failover>>
-<<key "failover" .Flags.Failover "">>
-<<- end>>
-<<- if .Flags.NoContract>>
-no_contract: true
-<<- end>>
+<<- otherKeys .Flags>>
 
 # Test parameters (see capsize list workloads and capsize list faults).
 # workload: register

@@ -22,6 +22,8 @@ const pollInterval = 250 * time.Millisecond
 type Job struct {
 	Name string // shown in messages and in the process list
 	Plan plans.Plan
+	// Label tells the caller to which of its tests a result belongs.
+	Label string
 	// Servers are the executables that have been built for the plan, if any.
 	Servers harness.Servers
 	// Checkout is the state of the user's repository before the build.

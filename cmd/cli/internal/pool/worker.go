@@ -49,6 +49,8 @@ type request struct {
 	Schedule string `json:"schedule,omitempty"`
 	Out      string `json:"out"`
 	Phases   bool   `json:"phases,omitempty"`
+	// Given replaces that of the parsed plan, because a file has "rate: 0" even if nobody set the rate.
+	Given map[string]bool `json:"given,omitempty"`
 
 	Servers  harness.Servers  `json:"servers,omitempty"`
 	Checkout harness.Checkout `json:"checkout,omitzero"`
@@ -68,6 +70,7 @@ func newRequest(ctx context.Context, out string, job Job) request {
 		Schedule: p.ScheduleFile,
 		Out:      out,
 		Phases:   job.OnPhase != nil,
+		Given:    p.Given,
 		Servers:  job.Servers,
 		Checkout: job.Checkout,
 		Budget:   options.Budget,
@@ -181,6 +184,7 @@ func serve(ctx context.Context, stdin *bufio.Reader, stdout io.Writer, run RunFu
 	}
 	p.File = req.File
 	p.ScheduleFile = req.Schedule
+	p.Given = req.Given
 
 	options := harness.CheckOptions{Budget: req.Budget, Engine: req.Engine, EveryKey: req.EveryKey}
 	ctx, interrupt := context.WithCancel(options.With(ctx))

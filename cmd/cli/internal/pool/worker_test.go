@@ -23,10 +23,13 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// fakeRun panics for the target "crash". For any other target, it returns an error that lists its check options.
+// fakeRun panics for the target "crash". For any other target, it returns an error that describes the job.
 func fakeRun(ctx context.Context, job Job, _ string) (harness.Results, error) {
 	if job.Plan.Target == "crash" {
 		panic("planted crash")
+	}
+	if job.Plan.Target == "rate" {
+		return harness.Results{}, fmt.Errorf("%g", job.Plan.Under(plans.Plan{Rate: 100}).Rate)
 	}
 	if job.Servers["db"].Path != "" {
 		return harness.Results{}, errors.New(job.Servers["db"].Path)
@@ -42,6 +45,15 @@ func TestWorkerInheritsCheckOptions(t *testing.T) {
 	const want = "1m0s 1024 porcupine true"
 	if result.Err == nil || result.Err.Error() != want {
 		t.Errorf("the worker reported %v, want %s", result.Err, want)
+	}
+}
+
+func TestWorkerTellsAnOpenRateFromNoLimit(t *testing.T) {
+	for want, given := range map[string]map[string]bool{"100": nil, "0": {"rate": true}} {
+		result := RunInWorker(t.Context(), t.TempDir(), Job{Plan: plans.Plan{Target: "rate", Given: given}})
+		if result.Err == nil || result.Err.Error() != want {
+			t.Errorf("with the keys %v, the worker reported the rate %v, want %s", given, result.Err, want)
+		}
 	}
 }
 

@@ -64,6 +64,8 @@ type Config struct {
 	Dir      string    // the output directory
 	Deadline time.Time // no run starts after this time
 	RunBatch BatchFunc
+	// NthRun returns the plan of a run in a series of simulations with consecutive seeds. The runs are counted from 0.
+	NthRun func(p plans.Plan, n int) plans.Plan
 
 	// OnResume is called if Dir contains the log of an earlier search, with the number of runs in that log.
 	OnResume func(runs int)
@@ -289,7 +291,7 @@ func (s *search) repeat(ctx context.Context, p plans.Plan, n int, stop func() bo
 		job := pool.Job{Name: p.Size(), Plan: p}
 		// Repeating a seed in simulation would only repeat its history.
 		if p.Runtime == harness.VirtualRuntime {
-			job.Plan.Seed = new(*p.Seed + uint64(logged+started))
+			job.Plan = s.NthRun(p, logged+started)
 		}
 		started++
 		return job, true

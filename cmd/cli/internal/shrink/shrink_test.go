@@ -46,6 +46,11 @@ func (f *fakeSystem) runBatch(ctx context.Context, out string, next func() (pool
 	return ctx.Err()
 }
 
+func nthRun(p plans.Plan, n int) plans.Plan {
+	p.Seed = new(*p.Seed + uint64(n))
+	return p
+}
+
 // runPairs returns a BatchFunc that starts two jobs before either finishes. If reversed is set, the second finishes first.
 func (f *fakeSystem) runPairs(reversed bool) BatchFunc {
 	return func(_ context.Context, out string, next func() (pool.Job, bool), done func(pool.Result)) error {
@@ -107,6 +112,7 @@ func (f *fakeSystem) config(dir string) Config {
 		Reproduces: func(res harness.Results) bool { return len(res.Findings) > 0 },
 		Dir:        dir,
 		Deadline:   time.Now().Add(time.Hour),
+		NthRun:     nthRun,
 		RunBatch:   f.runBatch,
 	}
 }

@@ -1,4 +1,4 @@
-package cli
+package runner
 
 import (
 	"context"
@@ -19,21 +19,21 @@ type project struct {
 	prepared []string         // the build scripts of the plans so far, including empty ones
 }
 
-// prepare notes the commit of the user's repository, and runs the plan's build script unless this command has already run it. It must
+// Prepare notes the commit of the user's repository, and runs the plan's build script unless this command has already run it. It must
 // be called after the plan is admitted, and before it is resolved, because resolving looks for the server's files.
-func (a *app) prepare(ctx context.Context, p plans.Plan) error {
-	if !p.IsProgram() || slices.Contains(a.project.prepared, p.Build) {
+func (r *Runner) Prepare(ctx context.Context, p plans.Plan) error {
+	if !p.IsProgram() || slices.Contains(r.project.prepared, p.Build) {
 		return nil
 	}
-	if len(a.project.prepared) == 0 { // a build may change tracked files
-		a.project.checkout = readCheckout(ctx)
+	if len(r.project.prepared) == 0 { // a build may change tracked files
+		r.project.checkout = readCheckout(ctx)
 	}
-	a.project.prepared = append(a.project.prepared, p.Build)
+	r.project.prepared = append(r.project.prepared, p.Build)
 
 	if p.Build != "" {
-		fmt.Fprintln(a.stderr, "running the build command")
+		fmt.Fprintln(r.Display.Log(), "running the build command")
 	}
-	return buildscript.Run(ctx, p.Build, a.stderr)
+	return buildscript.Run(ctx, p.Build, r.Display.Log())
 }
 
 // checkoutOf returns what a run of the plan records about the repository.

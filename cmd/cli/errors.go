@@ -1,0 +1,102 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/memlimit"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/investigate"
+	"github.com/capsize-dev/capsize/internal/remedy"
+)
+
+// complain prints an error and returns its exit code.
+func (c *console) complain(err error) int {
+	code := ExitEnvironment
+	if errors.Is(err, harness.ErrRefused) {
+		code = ExitUsage
+	}
+	if errors.Is(err, memlimit.ErrExceeded) || errors.Is(err, investigate.ErrNotIdentical) {
+		code = ExitUnknown
+	}
+	if errors.Is(err, context.Canceled) {
+		code = ExitInterrupted
+	}
+	c.printError(err, code)
+	return code
+}
+
+func (c *console) printError(err error, code int) {
+	columns := math.MaxInt // in a log, each part stays on one line, where grep finds it
+	if isTerminal(c.stderr) {
+		columns = width(c.stderr)
+	}
+	fmt.Fprintf(c.stderr, "%s\n  exit %d\n", errorText(err, columns), code)
+}
+
+// errorText lays out an error. It wraps the first line of what happened, of the cause and of the advice. Further lines quote commands,
+// files or logs, and stay as they are. So does advice that is to be pasted.
+func errorText(err error, width int) string {
+	what, why, do := partsOf(err)
+
+	part := func(label, text string) string {
+		text = report.Advice(report.Printable(text)) // it may quote a file from anywhere
+		first, rest, hasMore := strings.Cut(text, "\n")
+		if utf8.RuneCountInString(label+first) <= width {
+			return label + text
+		}
+		if hasMore {
+			rest = "\n" + rest
+		}
+		return hanging(label, first, width) + rest
+	}
+
+	text := part("! ", what)
+	if why != "" {
+		text += "\n" + part(remedy.WhyLabel, why)
+	}
+	switch {
+	case do != "" && remedy.IsVerbatim(err):
+		text += remedy.Line(report.Printable(do))
+	case do != "":
+		text += "\n" + part(remedy.DoLabel, do)
+	}
+	return text
+}
+
+// partsOf returns what happened, its cause and the advice. A part stays in what if another error has added text after it.
+func partsOf(err error) (what, why, do string) {
+	what = err.Error()
+	if rest, found := strings.CutSuffix(what, remedy.Line(remedy.Of(err))); found {
+		what, do = rest, remedy.Of(err)
+	}
+	explained, _ := errors.AsType[advice.Error](err)
+	if rest, found := strings.CutSuffix(what, remedy.WhyLine(explained.Why)); found {
+		what, why = rest, explained.Why
+	}
+	return what, why, do
+}
+
+// suggest adds a command to a refusal as its advice. A comment goes on the next line.
+func suggest(refusal advice.Error, command cmdline.Command, comment ...string) error {
+	lines := append([]string{command.Typed()}, comment...)
+	return remedy.Verbatim(refusal.Try(strings.Join(lines, remedy.NextLine)))
+}
+
+// quotedWord matches a word, which extends over any text in single quotes. An apostrophe inside a word starts no such text.
+var quotedWord = regexp.MustCompile(`'[^']*'\S*|\S+`)
+
+// hanging wraps a text that follows a label, and aligns the further lines with the first.
+func hanging(label, text string, width int) string {
+	indent := len([]rune(label))
+	lines := wrapWords(quotedWord.FindAllString(text, -1), width-indent)
+	return label + strings.Join(lines, "\n"+strings.Repeat(" ", indent))
+}

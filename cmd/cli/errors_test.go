@@ -1,0 +1,33 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+)
+
+func TestErrorsAreFoldedButCommandsAreNot(t *testing.T) {
+	const quoted = "\n    run: a quoted command that is longer than the line"
+	unsupported := advice.Refuse("the cluster does not support the fault")
+	rerun := cmdline.New("run", "raft").With("workload", "register").With("seed", 7)
+
+	for want, err := range map[string]error{
+		"! the cluster does not support\n  the fault\n  do     capsize run raft --workload register --seed 7": suggest(unsupported, rerun),
+		"! role a: short\n  do     capsize run raft --workload register --seed 7\n         repeats it": fmt.Errorf("role a: %w",
+			suggest(advice.Refuse("short"), rerun, "repeats it")),
+		"! short:" + quoted: advice.Refuse("short:" + quoted),
+		"! short\n  why    the file is not where\n         it was\n  do     set the node's\n         --ready\n         'GET /a -> .b' too": advice.
+			Refuse("short").Because(errors.New("the file is not where it was")).Try("set the node's --ready 'GET /a -> .b' too"),
+	} {
+		if got := errorText(err, 30); got != want {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
+		if got := errorText(err, math.MaxInt); got != "! "+err.Error() {
+			t.Errorf("in a log, got\n%s\nwant\n! %s", got, err)
+		}
+	}
+}

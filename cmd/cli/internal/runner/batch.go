@@ -1,0 +1,110 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/gcpercent"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/exitcode"
+)
+
+// BatchOptions configures a batch.
+type BatchOptions struct {
+	Out      string // the parent of the run directories
+	Jobs     int    // the number of concurrent runs; 0 adapts it to the host
+	Progress Progress
+}
+
+// Progress shows how far a batch is.
+type Progress interface {
+	// Building says what the build of a server is doing, or "" once it has ended. Any goroutine may call it.
+	Building(detail string)
+	// Waiting is called at least once per second.
+	Waiting()
+	// Interrupted is called once if the batch is interrupted.
+	Interrupted()
+}
+
+// Batch executes jobs as [pool.Pool.Run] does.
+func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Job, bool), done func(pool.Result)) error {
+	perform := func(ctx context.Context, job pool.Job) pool.Result {
+		job.Checkout = r.project.checkoutOf(job.Plan)
+		if err := r.buildJob(ctx, &job, o.Progress); err != nil {
+			return pool.Result{Job: job, Err: err, Exit: exitOf(cmp.Or(ctx.Err(), err))}
+		}
+		// A simulation already runs in a child process, so it needs no worker.
+		if job.Plan.Runtime == harness.VirtualRuntime {
+			return r.Simulate(ctx, job, o.Out)
+		}
+		return pool.RunInWorker(ctx, o.Out, job)
+	}
+	p := pool.Pool{Jobs: o.Jobs, Execute: perform, OnWait: o.Progress.Waiting, OnInterrupt: o.Progress.Interrupted}
+	return p.Run(ctx, next, done)
+}
+
+// Simulate performs a job in virtual time without displaying it.
+func (r *Runner) Simulate(ctx context.Context, job pool.Job, out string) pool.Result {
+	gcpercent.ManyShortHistories()
+	job.OnPhase = nil // the phases of a simulation say nothing about real time
+
+	var res harness.Results
+	run, err := r.resolveJob(ctx, job, out)
+	if err == nil {
+		res, err = execute(ctx, run)
+	}
+	hasDirectory := isRecorded(&res, err)
+	result := pool.Result{Job: job, Dir: res.Dir, Results: res, Exit: report.OutcomeOf(res).Exit}
+	if res.Dir == "" || errors.Is(err, harness.ErrRefused) {
+		result.Err = err
+		result.Exit = exitOf(err)
+	}
+
+	if hasDirectory && (result.Exit != exitcode.Valid || job.KeepValid) { // nobody reads the reports of a valid run in a search
+		if !job.SkipReports {
+			r.Display.Warn(report.Write(res))
+		}
+		r.Display.Warn(r.Parts.Record(run.Plan, res))
+	}
+	return result
+}
+
+// Serve makes this process a worker of a batch: see [pool.Serve].
+func (r *Runner) Serve(ctx context.Context, stdin io.Reader, stdout io.Writer) (harness.Results, error) {
+	return pool.Serve(ctx, stdin, stdout, func(ctx context.Context, job pool.Job, out string) (harness.Results, error) {
+		run, err := r.resolveJob(ctx, job, out)
+		if err != nil {
+			return harness.Results{}, err
+		}
+		res, err := r.follow(ctx, run) // the parent quotes the end of the display if this process crashes
+		if isRecorded(&res, err) {
+			r.save(run, res)
+		}
+		return res, err
+	})
+}
+
+func (r *Runner) resolveJob(ctx context.Context, job pool.Job, out string) (Resolved, error) {
+	run, err := r.Resolve(job.Plan)
+	run.Test.Out = out
+	run.Test.Budget = harness.CheckOptionsOf(ctx).Budget
+	run.Test.Servers = job.Servers
+	run.Test.Checkout = job.Checkout
+	run.Test.Watch = job.WatchPhases()
+	return run, err
+}
+
+// exitOf returns the exit code of a job that has no results.
+func exitOf(err error) int {
+	switch {
+	case errors.Is(err, harness.ErrRefused):
+		return exitcode.Usage
+	case errors.Is(err, context.Canceled):
+		return exitcode.Interrupted
+	}
+	return exitcode.Environment
+}
