@@ -119,6 +119,7 @@ func (a *app) readFile(path string, r reading) (subject, error) {
 	switch {
 	case file.misfit == nil:
 		s.checker = a.checkerOfModel(file.model, file.model.Common && !r.options().ExactTypes)
+		s.kinds = file.model.Functions
 	case onlyReads(file.History):
 		// Reads alone fit many models, and prove nothing in any of them.
 		s.History.Unclear = "the history contains only reads, so there are no writes to check them against"

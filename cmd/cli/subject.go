@@ -21,6 +21,7 @@ import (
 type subject struct {
 	harness.Recorded
 	checker harness.Checker
+	kinds   []string // of the operations that the checker's workload or model has
 	budget  harness.Budget
 	folder  *store.Folder // of the run; nil if the history is a single file
 	view    *liveView     // nil if nobody waits for the check
@@ -89,7 +90,7 @@ func (a *app) read(ctx context.Context, ref string, r reading, out string) (cont
 	if err := s.begin(r.initial); err != nil {
 		return ctx, s, advice.Refuse("--initial: %v", err)
 	}
-	if r.overdraft && s.checker.Name() != "bank" {
+	if r.overdraft && !slices.Contains(s.kinds, "transfer") {
 		return ctx, s, advice.Refuse("--negative-balances applies only to bank histories, but %s is checked as %s", ref, s.Info.Workload)
 	}
 	return ctx, s, a.holdTo(&s, r.require)
@@ -215,20 +216,22 @@ func (a *app) readRun(folder store.Folder, r reading) (subject, error) {
 	if err != nil {
 		return subject{}, advice.Refuse("%v", err)
 	}
-	checker, err := a.checkerOf(rec.Info.Workload, r)
-	return subject{Recorded: rec, checker: checker, budget: r.budget(), folder: &folder}, err
-}
+	s := subject{Recorded: rec, budget: r.budget(), folder: &folder}
 
-func (a *app) checkerOf(workload string, r reading) (harness.Checker, error) {
 	if r.model != "" {
 		m, err := a.catalogue.model(r.model)
 		if err != nil {
-			return nil, err
+			return s, err
 		}
-		return a.checkerOfModel(m, false), nil
+		s.checker = a.checkerOfModel(m, false)
+		s.kinds = m.Functions
+		return s, nil
 	}
-	w, err := a.runner().Parts.Workload(workload)
-	return w.Checker, err
+
+	w, err := a.runner().Parts.Workload(rec.Info.Workload)
+	s.checker = w.Checker
+	s.kinds = w.Kinds
+	return s, err
 }
 
 func (a *app) checkerOfModel(m checkers.Model, guess bool) harness.Checker {

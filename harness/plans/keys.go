@@ -3,6 +3,7 @@ package plans
 import (
 	"time"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -88,6 +89,8 @@ type Plan struct {
 	ScheduleFile string          `yaml:"-"` // has the strikes, as [nemesis.ReadSchedule] reads them
 	File         string          `yaml:"-"` // the plan file, if there is one
 	Given        map[string]bool `yaml:"-"` // the keys that a flag or a file has
+	// ResolvedWorkload is the workload that Workload names. [Parts] sets it in the plan that it passes to Parts.Program.
+	ResolvedWorkload *harness.Workload `yaml:"-"`
 }
 
 // declarations has one entry for each key of [Plan]. A command has its flags in this order, and the names of nightly tests are such

@@ -119,6 +119,9 @@ func (c Parts) TargetOf(p Plan) (harness.Target, error) {
 	if err := p.checkMaelstromRoles(); err != nil {
 		return nil, err
 	}
+	if w, err := c.Workload(p.workloadToRun()); err == nil { // an unknown name is reported when the plan becomes a test
+		p.ResolvedWorkload = &w
+	}
 	p.Workload = p.WorkloadName()
 
 	var err error
@@ -168,11 +171,16 @@ func (c Parts) ServedBy(target harness.Target) []string {
 	if client == nil {
 		return nil
 	}
-	// A client that is described by templates has the methods of every workload, but only some requests.
-	if described, ok := client.(interface{ ServesWorkload(name string) bool }); ok {
-		return c.workloads(func(w harness.Workload) bool { return described.ServesWorkload(w.Name) })
-	}
-	return c.workloads(func(w harness.Workload) bool { return w.Accepts == nil || w.Accepts(client) == nil })
+	described, isDescribed := client.(describedClient)
+	return c.workloads(func(w harness.Workload) bool {
+		hasMethods := w.Accepts == nil || w.Accepts(client) == nil
+		return hasMethods && (!isDescribed || described.ServesWorkload(w))
+	})
+}
+
+// describedClient is a client that is described by templates. It has the methods of many workloads, but only some requests.
+type describedClient interface {
+	ServesWorkload(harness.Workload) bool
 }
 
 // Serves returns an error if the target of a test is known to lack its workload or one of its faults.

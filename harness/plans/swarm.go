@@ -41,16 +41,24 @@ func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 		return p
 	}
 	// The client of a user's server can make calls that the server may not know, and the HTTP client can make any.
-	canAppend := given.Speaking().Speaks != "http" && slices.Contains(c.ServedBy(target), telling)
-	if canAppend && rng.IntN(2) == 0 {
-		p.Workload = telling
+	list := c.listWorkload(target)
+	if given.Speaking().Speaks != "http" && list != "" && rng.IntN(2) == 0 {
+		p.Workload = list
 	}
 	return p
 }
 
-// telling is a workload whose reads show every write, and so also one that was lost or applied twice before the last
-// one.
-const telling = "append"
+// listWorkload returns the first workload of lists that a target serves, or "". A read of a list shows every write, and so also one
+// that was lost or applied twice before the last one.
+func (c Parts) listWorkload(target harness.Target) string {
+	served := c.ServedBy(target)
+	for _, w := range c.Workloads {
+		if w.Datatype == "list" && slices.Contains(served, w.Name) {
+			return w.Name
+		}
+	}
+	return ""
+}
 
 // drawWorkload returns a workload that a built-in server serves and promises something about, or "" for the recommended one. It first
 // draws what is checked, so that the many datatypes of one checker do not crowd out logs and transactions. given has the cluster's size,

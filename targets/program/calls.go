@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -54,7 +55,8 @@ func (t *target) readTemplates() (err error) {
 	if t.rules, err = template.ParseRules(p.EmptyIf, p.MismatchIf, p.FailedIf); err != nil {
 		return err
 	}
-	t.calls, err = template.ParseCalls(p.Calls, protocol, p.Workload)
+	// A plan that did not come through plans.Parts has only the name of its workload.
+	t.calls, err = template.ParseCalls(p.Calls, protocol, cmp.Or(p.ResolvedWorkload, template.Recommendation(p.Workload)))
 	return err
 }
 
@@ -78,10 +80,10 @@ func (t *target) templateProtocol() nodes.Protocol {
 		}
 
 		spec.Dial = func(_ context.Context, n *nodes.Node) (harness.Client, error) {
-			return t.newTemplateClient(open(n)), nil
+			return t.newTemplateClient(open(n), n.Cluster().Workload()), nil
 		}
 		spec.Ready = func(ctx context.Context, n *nodes.Node) error {
-			c := t.newTemplateClient(open(n))
+			c := t.newTemplateClient(open(n), n.Cluster().Workload())
 			defer func() { _ = c.Close() }()
 			if err := t.respondsTo(ctx, n, c); err != nil {
 				return err
@@ -203,15 +205,13 @@ type templateClient struct {
 	calls *template.Calls
 }
 
-func (t *target) newTemplateClient(s sender) *templateClient {
-	carrier := &templateCarrier{sender: s, templates: t.templates, wantsTokens: t.plan.Workload == "fenced-lock", quote: t.quote}
+func (t *target) newTemplateClient(s sender, w harness.Workload) *templateClient {
+	carrier := &templateCarrier{sender: s, templates: t.templates, wantsTokens: w.Datatype == template.FencedLock, quote: t.quote}
 	return &templateClient{client: &client{carrier: carrier, holder: rand.Text(), quote: t.quote}, calls: t.calls}
 }
 
 // ServesWorkload reports whether the workload has all the templates that it needs.
-func (c *templateClient) ServesWorkload(name string) bool {
-	return slices.Contains(c.calls.Workloads(), name)
-}
+func (c *templateClient) ServesWorkload(w harness.Workload) bool { return c.calls.Serves(w) }
 
 func (c *templateClient) AddElement(ctx context.Context, key string, element int64) (bool, int64, error) {
 	return ask[bool](ctx, c.client, call{memberSet, "add", key, element})

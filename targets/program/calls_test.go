@@ -35,7 +35,7 @@ func servedTemplates(t *testing.T, p plans.Plan, handler http.HandlerFunc) *temp
 	w := served(t, handler).carrier.(*web)
 	w.header = server.header
 	w.quote = server.quote
-	return server.newTemplateClient(webSender{w})
+	return server.newTemplateClient(webSender{w}, harness.Workload{})
 }
 
 func TestTemplatesAreSentWithHeadersAndWithoutLeakingThem(t *testing.T) {

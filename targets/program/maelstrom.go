@@ -22,9 +22,6 @@ const maelstromName = "maelstrom"
 // their whole state, so the cost of a run grows with the square of its operations.
 const maelstromRate = 100
 
-// eventualWorkloads check only that the nodes converge.
-var eventualWorkloads = []string{"g-set", "g-counter", "broadcast"}
-
 // chooseWorkload is the advice for a node that does not understand the requests of the workload.
 const chooseWorkload = "set --workload to the workload that the node implements: " +
 	"lin-kv, g-set, g-counter, broadcast, unique-ids, kafka, txn-list-append or txn-rw-register"
@@ -34,11 +31,6 @@ func (t *target) speaksMaelstrom() bool { return t.plan.Speaks == maelstromName 
 // maelstromProtocol returns the protocol without its Spec, which differs between clusters: see startMaelstrom.
 func maelstromProtocol() nodes.Protocol {
 	return nodes.Protocol{Name: maelstromName, Port: bridge.Port, Client: (*maelstromClient)(nil)}
-}
-
-// maelstromWorkload returns capsize's name for the plan's workload.
-func (t *target) maelstromWorkload() string {
-	return cmp.Or(t.plan.WorkloadName(), t.About().Recommended.Workload)
 }
 
 // checkMaelstrom refuses the parts of a plan that cannot apply to a Maelstrom node.
@@ -56,10 +48,13 @@ func (t *target) checkMaelstrom() error {
 		}
 	}
 
-	workload := t.maelstromWorkload()
+	w := p.ResolvedWorkload
+	if w == nil || w.Checker == nil || w.Checker.Guarantee() != harness.Converges {
+		return nil
+	}
 	for _, g := range t.promises {
-		if slices.Contains(eventualWorkloads, workload) && g != harness.Converges && g != harness.Nothing {
-			return advice.Refuse("the workload %s cannot check %s, only that the nodes converge", workload, g).Try("remove --promises")
+		if g != harness.Converges && g != harness.Nothing {
+			return advice.Refuse("the workload %s cannot check %s, only that the nodes converge", w.Name, g).Try("remove --promises")
 		}
 	}
 	return nil
@@ -94,7 +89,7 @@ func (t *target) startMaelstrom(ctx context.Context, env harness.Env) (harness.C
 
 	config := maelstrom.Config{
 		Nodes:    nodes.Names(cmp.Or(env.Nodes, t.About().Recommended.Nodes)),
-		Topology: t.maelstromWorkload() == "broadcast",
+		Topology: slices.Contains(env.Workload.Kinds, "broadcast"),
 		Seed:     env.Seed,
 		Quote:    t.quote,
 		OnViolation: func(node string, err error) {
@@ -118,7 +113,6 @@ func (t *target) startMaelstrom(ctx context.Context, env harness.Env) (harness.C
 // maelstromSpec describes how to talk to the nodes. A node is ready when it is initialized and serves a request, which may take
 // an election. refuse is called if a node cannot run the workload.
 func (t *target) maelstromSpec(network *maelstrom.Network, refuse func(error)) nodes.Spec {
-	workload := t.maelstromWorkload()
 	return nodes.Spec{
 		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
 			return t.newMaelstromClient(network.NewClient(n.Name())), nil
@@ -137,7 +131,7 @@ func (t *target) maelstromSpec(network *maelstrom.Network, refuse func(error)) n
 				refuse(advice.Refuse("%v", setup).Try(chooseWorkload))
 			case isMisunderstood(err):
 				request, _ := c.LastExchange()
-				refuse(advice.Refuse("%s cannot run the workload %s: it did not serve %s", n.Name(), workload, request).
+				refuse(advice.Refuse("%s cannot run the workload %s: it did not serve %s", n.Name(), maelstromWorkload(n).Name, request).
 					Because(err).Try(chooseWorkload))
 			case errors.Is(err, context.DeadlineExceeded):
 				request, _ := c.LastExchange()
@@ -153,12 +147,18 @@ func (t *target) maelstromSpec(network *maelstrom.Network, refuse func(error)) n
 
 // probeMaelstrom makes a request of the run's workload that does not affect its checks.
 func probeMaelstrom(ctx context.Context, n *nodes.Node, c *maelstromClient) error {
-	w := n.Cluster().Workload()
-	if w.Invoke == nil { // the cluster was started without a run
-		w = plainRegister
-	}
+	w := maelstromWorkload(n)
 	_, err := w.Invoke(ctx, c, harmlessCall(w))
 	return err
+}
+
+// maelstromWorkload returns the workload that a node must serve.
+func maelstromWorkload(n *nodes.Node) harness.Workload {
+	w := n.Cluster().Workload()
+	if w.Invoke == nil { // the cluster was started without a run
+		return plainRegister
+	}
+	return w
 }
 
 // harmlessCall returns the first call of a workload's contract. The workloads without keys have no contract, but they have either a

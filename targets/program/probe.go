@@ -111,6 +111,7 @@ func (t *target) probeWorkload(n *nodes.Node) harness.Workload {
 
 // plainRegister stands in for a workload that has no contract. A target does not import the workloads.
 var plainRegister = harness.Workload{
+	Name: "register",
 	Contract: func(key string) []harness.Clause {
 		return []harness.Clause{{Call: harness.Call{F: "read", Key: key}}, {Call: harness.Call{F: "write", Key: key, Value: int64(1)}}}
 	},

@@ -62,6 +62,7 @@ func newRole(whole plans.Plan, given plans.Role, all harness.Roles) (role, error
 	p.Show = slices.Concat(whole.Show, p.Show)
 	if r.ServesClients {
 		p.Workload = whole.Workload
+		p.ResolvedWorkload = whole.ResolvedWorkload
 		p.Promises = whole.Promises
 		p.NoContract = whole.NoContract
 	}

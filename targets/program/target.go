@@ -232,7 +232,7 @@ func (t *target) About() harness.About {
 		about.Upgrades = []harness.Upgrade{t.upgrade}
 	}
 	if t.calls != nil {
-		about.Recommended.Workload = t.calls.Workloads()[0]
+		about.Recommended.Workload = t.calls.Recommended()[0]
 		about.Operations = t.calls.Functions()
 	}
 	if t.source != nil {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Operation is an operation that can have a template.
@@ -44,37 +43,6 @@ var operations = []Operation{
 	{"log", "delete", []string{"key", "value"}, Offset},
 }
 
-// workload is a workload that templates can serve.
-type workload struct {
-	name     string
-	datatype string
-	needs    []string // its operations, except cas, which is optional; the first has no effect on a new key
-}
-
-// workloads is in the order of preference. Templates do not show whether a queue is ordered or a lock has tokens, so the
-// workload that demands less comes first.
-var workloads = []workload{
-	{"register", "register", []string{"read", "write"}},
-	{"register-once", "register", []string{"read", "write"}},
-	{"append", "list", []string{"read", "append"}},
-	{"set", "set", []string{"read", "add"}},
-	{"member-set", "set", []string{"contains", "add", "remove"}},
-	{"counter", "counter", []string{"read", "add"}},
-	{"unordered-queue", "queue", []string{"dequeue", "enqueue"}},
-	{"queue", "queue", []string{"dequeue", "enqueue"}},
-	{"lock", "lock", []string{"release", "acquire"}},
-	{"fenced-lock", "lock", []string{"release", "acquire"}},
-	{"log", "log", []string{"fetch", "append"}},
-	{"watch", "log", []string{"fetch", "append", "delete"}},
-}
-
-func workloadNamed(name string) workload {
-	if i := slices.IndexFunc(workloads, func(w workload) bool { return w.name == name }); i >= 0 {
-		return workloads[i]
-	}
-	return workload{}
-}
-
 // Call is an operation with its template.
 type Call struct {
 	Operation
@@ -90,15 +58,19 @@ type definition struct {
 	candidates   []Operation // that the name can mean
 }
 
-// ParseCalls parses lines of the form OPERATION=TEMPLATE. If the user has chosen a workload, the templates must serve it.
-func ParseCalls(lines []string, protocol Protocol, chosenWorkload string) (*Calls, error) {
+// ParseCalls parses lines of the form OPERATION=TEMPLATE. The templates must serve the chosen workload, unless it is nil.
+func ParseCalls(lines []string, protocol Protocol, chosen *harness.Workload) (*Calls, error) {
 	definitions, err := readDefinitions(lines)
 	if err != nil {
 		return nil, err
 	}
-	resolveAppend(definitions, workloadNamed(chosenWorkload).datatype)
+	var chosenDatatype string
+	if chosen != nil {
+		chosenDatatype = datatypeOf(*chosen)
+	}
+	resolveAppend(definitions, chosenDatatype)
 	// The datatype of add can decide that of read.
-	if err := resolve(definitions, "add", workloadNamed(chosenWorkload).datatype); err != nil {
+	if err := resolve(definitions, "add", chosenDatatype); err != nil {
 		return nil, err
 	}
 	if err := resolve(definitions, "read", ""); err != nil {
@@ -117,7 +89,11 @@ func ParseCalls(lines []string, protocol Protocol, chosenWorkload string) (*Call
 		}
 		calls.all = append(calls.all, Call{op, t})
 	}
-	return calls, calls.checkComplete(chosenWorkload)
+
+	if err := calls.checkComplete(); err != nil || chosen == nil {
+		return calls, err
+	}
+	return calls, calls.checkServes(*chosen)
 }
 
 func readDefinitions(lines []string) ([]definition, error) {
@@ -254,45 +230,6 @@ func parseCall(d definition, protocol Protocol) (*Template, error) {
 	return t, nil
 }
 
-// checkComplete returns an error if the chosen workload lacks a template, or if a datatype has too few for any workload.
-func (c *Calls) checkComplete(chosenWorkload string) error {
-	served := c.Workloads()
-	for _, call := range c.all {
-		if slices.ContainsFunc(served, func(name string) bool { return workloadNamed(name).datatype == call.Datatype }) {
-			continue
-		}
-		i := slices.IndexFunc(workloads, func(w workload) bool {
-			return w.datatype == call.Datatype && (call.F == "cas" || slices.Contains(w.needs, call.F))
-		})
-		return advice.Refuse("the calls are not enough to test a %s", call.Datatype).Try(c.adviseAdding(workloads[i]))
-	}
-
-	if chosenWorkload == "" || slices.Contains(served, chosenWorkload) {
-		return nil
-	}
-	refusal := advice.Refuse("the calls do not support the workload %s%s", chosenWorkload, harness.DidYouMean(chosenWorkload, served))
-	choose := "set the workload to " + or(served)
-	if w := workloadNamed(chosenWorkload); w.name != "" {
-		return refusal.Try(choose + ", or " + c.adviseAdding(w))
-	}
-	return refusal.Try(choose)
-}
-
-func (c *Calls) adviseAdding(w workload) string {
-	return "add a template for " + prose.And(c.missing(w))
-}
-
-// missing returns the operations of a workload that have no template.
-func (c *Calls) missing(w workload) []string {
-	var names []string
-	for _, f := range w.needs {
-		if _, exists := c.Find(w.datatype, f); !exists {
-			names = append(names, w.datatype+"."+f)
-		}
-	}
-	return names
-}
-
 // Find returns the template of an operation.
 func (c *Calls) Find(datatype, f string) (call Call, exists bool) {
 	for _, call := range c.all {
@@ -303,25 +240,11 @@ func (c *Calls) Find(datatype, f string) (call Call, exists bool) {
 	return Call{}, false
 }
 
-// Workloads returns the names of the workloads that the templates can serve. The first is the default.
-func (c *Calls) Workloads() []string {
-	var names []string
-	for _, w := range workloads {
-		if len(c.missing(w)) == 0 {
-			names = append(names, w.name)
-		}
-	}
-	return names
-}
-
-// Functions returns the unqualified names of the operations that have templates. A fetch provides subscribe and poll.
+// Functions returns the unqualified names of the operations that have templates.
 func (c *Calls) Functions() []string {
 	var names []string
 	for _, call := range c.all {
-		names = append(names, call.F)
-		if call.Result == Records {
-			names = append(names, "subscribe", "poll")
-		}
+		names = append(names, call.functions()...)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -1,9 +1,37 @@
 package template
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/workloads"
 )
+
+// builtIn returns the built-in workload with a name, or nil for "".
+func builtIn(t *testing.T, name string) *harness.Workload {
+	t.Helper()
+	if name == "" {
+		return nil
+	}
+	w, err := workloads.ByName(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &w
+}
+
+// servedWorkloads returns the sorted names of the built-in workloads with a datatype that the templates serve.
+func servedWorkloads(calls *Calls) []string {
+	var names []string
+	for _, w := range workloads.All() {
+		if w.Datatype != "" && calls.Serves(w) {
+			names = append(names, w.Name)
+		}
+	}
+	return slices.Sorted(slices.Values(names))
+}
 
 // definitionsOf returns a valid Redis template for each name.
 func definitionsOf(names string) []string {
@@ -38,13 +66,39 @@ func TestTheTemplatesChooseTheWorkloads(t *testing.T) {
 		{"read write list.read append", "", "register register-once append"},
 		{"read write enqueue dequeue", "", "register register-once unordered-queue queue"},
 	} {
-		calls, err := ParseCalls(definitionsOf(c.names), Redis, c.chosen)
+		calls, err := ParseCalls(definitionsOf(c.names), Redis, builtIn(t, c.chosen))
 		if err != nil {
 			t.Errorf("%s: %v", c.names, err)
-		} else if got := strings.Join(calls.Workloads(), " "); got != c.want {
-			t.Errorf("%s: got %s, want %s", c.names, got, c.want)
+			continue
+		}
+
+		want := strings.Fields(c.want) // the first is the default
+		if got := calls.Recommended()[0]; got != want[0] {
+			t.Errorf("%s: the default is %s, want %s", c.names, got, want[0])
+		}
+		slices.Sort(want)
+		if got := servedWorkloads(calls); !slices.Equal(got, want) {
+			t.Errorf("%s: got %s, want %s", c.names, got, want)
 		}
 	}
+}
+
+func TestRecommendationsAgreeWithTheWorkloads(t *testing.T) {
+	for _, r := range recommended {
+		w := builtIn(t, r.Name)
+		if w.Datatype != r.Datatype || !slices.Equal(required(*w), r.Kinds) {
+			t.Errorf("%s is a %s with %v, but is recommended for a %s with %v", w.Name, w.Datatype, required(*w), r.Datatype, r.Kinds)
+		}
+	}
+}
+
+func TestAWorkloadWithoutADatatypeNeedsOnlyItsOperations(t *testing.T) {
+	own := &harness.Workload{Name: "own", Kinds: []string{"read", "write"}}
+	if _, err := ParseCalls(definitionsOf("read write"), Redis, own); err != nil {
+		t.Error(err)
+	}
+	_, err := ParseCalls(definitionsOf("read append"), Redis, own)
+	wantRefusal(t, "without a write", err, "the calls do not support the workload own")
 }
 
 func TestAmbiguousOrIncompleteCallsAreRefused(t *testing.T) {
@@ -60,11 +114,11 @@ func TestAmbiguousOrIncompleteCallsAreRefused(t *testing.T) {
 		{"read counter.add", "set", "set the workload to counter, or add a template for set.read and set.add"},
 		{"append", "log", "add a template for log.fetch"},
 		{"append fetch", "watch", "add a template for log.delete"},
-		{"read write", "bank", "set the workload to register or register-once"},
+		{"read write enqueue dequeue", "bank", "set the workload to register or unordered-queue"},
 		{"read write register.write", "", "register.write has two templates"},
 		{"read register.read write", "", "or remove read"},
 	} {
-		_, err := ParseCalls(definitionsOf(c.names), Redis, c.chosen)
+		_, err := ParseCalls(definitionsOf(c.names), Redis, builtIn(t, c.chosen))
 		wantRefusal(t, c.names, err, c.want)
 	}
 }
@@ -83,10 +137,10 @@ func TestInvalidCallsAreRefused(t *testing.T) {
 		"cas=PUT /{key} {value}":                 "use {key}, {old}, {new} or {env:NAME}",
 		"write=PUT :81/{key} {value}":            "set port to 81",
 	} {
-		_, err := ParseCalls([]string{line}, HTTP, "")
+		_, err := ParseCalls([]string{line}, HTTP, nil)
 		wantRefusal(t, line, err, want)
 	}
 
-	_, err := ParseCalls([]string{"write=PUT /{key} {value}"}, Redis, "")
+	_, err := ParseCalls([]string{"write=PUT /{key} {value}"}, Redis, nil)
 	wantRefusal(t, "HTTP for Redis", err, "set speaks to http")
 }
