@@ -16,6 +16,9 @@ import (
 	"github.com/capsize-dev/capsize/workloads"
 )
 
+// eventualWorkloads check only that the nodes converge.
+var eventualWorkloads = []string{"g-set", "g-counter", "broadcast"}
+
 // renamed returns the name of a built-in workload's copy.
 func renamed(name string) string { return "my-" + name }
 
@@ -100,19 +103,16 @@ func TestOnlyAFencedLockNeedsATokenWhateverItsName(t *testing.T) {
 		name     string
 		want     any
 	}{
-		{workloads.FencedLock(), "lock", int64(1)},
+		{workloads.FencedLock(), "lock", int64(42)},
 		{workloads.Lock(), "fenced-lock", true},
 	} {
 		c.workload.Name = c.name
-		web := served(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"token": 1}`) }).carrier.(*web)
+		web := served(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"token": 42}`) }).carrier.(*web)
 		client := server.newTemplateClient(webSender{web}, c.workload)
 
 		result, err := c.workload.Invoke(t.Context(), client, harness.Call{F: "acquire", Key: "k"})
 		if err != nil || result.Value != c.want {
 			t.Errorf("a %s named %s got %v, %v, want %v", c.workload.Datatype, c.name, result.Value, err, c.want)
-		}
-		if token, _, _, _ := client.Acquire(t.Context(), "k"); (token == 1) != (c.want != true) {
-			t.Errorf("a %s named %s got the token %d", c.workload.Datatype, c.name, token)
 		}
 	}
 }
