@@ -27,8 +27,7 @@ type Comparison struct {
 func (c *Comparison) Finish() {
 	terms := c.terms()
 	for _, t := range c.Targets {
-		t.measureCost()
-		t.chooseReadings()
+		t.summarize()
 		t.choose()
 		t.tradeoff = c.assess(t)
 		t.Tradeoff = targetName(t.Target) + " " + t.tradeoffText(terms).String()

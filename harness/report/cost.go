@@ -24,26 +24,38 @@ type Cost struct {
 	Restart    string  `json:"restart,omitempty"`      // what a short restart of the leader did
 }
 
-// measureCost sums up the conclusive runs.
-func (c *Compared) measureCost() {
+// summarize measures each conclusive run once, and derives the metrics and the cost from those measurements.
+func (c *Compared) summarize() {
+	runs := make([]measurement, len(c.measured))
+	for i, in := range c.measured {
+		runs[i] = measure(in)
+	}
+	c.chooseReadings(runs)
+	c.sumUpCost(runs)
+}
+
+// sumUpCost sets the JSON keys of [Cost]. They cannot be read from the chosen readings, which rank the runs by other numbers: a latency
+// by its median instead of its 99th percentile, and a partial outage by the clients' downtime.
+func (c *Compared) sumUpCost(runs []measurement) {
 	var writes, reads, gaps []float64
 	var recoveries []harness.Recovery
 	aborted, calls := 0, 0
 	for _, in := range c.runs {
 		c.LostOverMS = max(c.LostOverMS, lostOver(in))
 	}
-	for _, in := range c.measured {
-		faults := measuredFaults(in)
-		writes = append(writes, latency(in, 1).P99)
-		reads = append(reads, latency(in, 0).P99)
-		if gap, known := longestOutage(faults); known {
-			gaps = append(gaps, gap)
+	for _, m := range runs {
+		writes = append(writes, m.writes.P99)
+		reads = append(reads, m.reads.P99)
+		if m.hasOutage {
+			gaps = append(gaps, m.outageMS)
 		}
-		if recovery := longestRecovery(faults); recovery != (harness.Recovery{}) {
-			recoveries = append(recoveries, recovery)
+		if m.recovery != (harness.Recovery{}) {
+			recoveries = append(recoveries, m.recovery)
 		}
-		aborted, calls = aborted+in.Results.Ops.Aborted, calls+in.Results.Ops.Total
+		aborted += m.in.Results.Ops.Aborted
+		calls += m.in.Results.Ops.Total
 	}
+
 	c.WriteP99, c.ReadP99, c.Aborted = median(writes), median(reads), float64(aborted)/float64(max(calls, 1))
 	if gap := median(gaps); len(gaps) > 0 && !math.IsInf(gap, 1) {
 		c.OthersWriteMS = &gap
@@ -55,10 +67,10 @@ func (c *Compared) measureCost() {
 }
 
 // chooseReadings takes each metric from the conclusive run with the median value, and the lost writes from the worst run.
-func (c *Compared) chooseReadings() {
+func (c *Compared) chooseReadings(runs []measurement) {
 	readings := map[string][]Reading{}
-	for _, in := range c.measured {
-		for name, reading := range metricsOf(in) {
+	for _, m := range runs {
+		for name, reading := range m.metrics() {
 			readings[name] = append(readings[name], reading)
 		}
 	}

@@ -53,20 +53,41 @@ const (
 // instantMS is the shortest outage that is reported as a number. A client may take this long to send its next request.
 const instantMS = 300
 
+// measurement has the numbers of a run from which both its metrics and the [Cost] of its target are derived.
+type measurement struct {
+	in        Input
+	faults    []harness.FaultResult // see measuredFaults
+	reads     harness.Latency
+	writes    harness.Latency
+	outageMS  float64 // see longestOutage
+	hasOutage bool
+	recovery  harness.Recovery
+}
+
+func measure(in Input) measurement {
+	m := measurement{in: in, faults: measuredFaults(in), reads: latency(in, 0), writes: latency(in, 1)}
+	m.outageMS, m.hasOutage = longestOutage(m.faults)
+	m.recovery = longestRecovery(m.faults)
+	return m
+}
+
 // metricsOf returns the metrics of a run. It omits those that the run could not measure.
-func metricsOf(in Input) map[string]Reading {
+func metricsOf(in Input) map[string]Reading { return measure(in).metrics() }
+
+func (m measurement) metrics() map[string]Reading {
+	in := m.in
 	all := map[string]Reading{}
-	faults := measuredFaults(in)
-	addAvailability(all, during(in, faults))
-	addLatency(all, in)
+	addAvailability(all, during(in, m.faults))
+	addLatency(all, metricReadLatency, m.reads)
+	addLatency(all, metricWriteLatency, m.writes)
 
 	if lost, known := lostReading(in); known {
 		all[metricLost] = lost
 	}
-	if outage, known := longestOutage(faults); known {
-		all[metricOutage] = outageReading(outage, (1-all[metricMajority].value)*meanFaultLength(in))
+	if m.hasOutage {
+		all[metricOutage] = outageReading(m.outageMS, (1-all[metricMajority].value)*meanFaultLength(in))
 	}
-	switch recovery := longestRecovery(faults); {
+	switch recovery := m.recovery; {
 	case recovery.RecoveryMS != nil:
 		all[metricRecovery] = delayReading(*recovery.RecoveryMS)
 	case recovery.UnrecoveredMS > 0:
@@ -121,11 +142,9 @@ func addAvailability(all map[string]Reading, kinds [2][2]tally) {
 	}
 }
 
-func addLatency(all map[string]Reading, in Input) {
-	for kind, name := range []string{metricReadLatency, metricWriteLatency} {
-		if l := latency(in, kind); l.P50 > 0 {
-			all[name] = Reading{Text: span(l.P50), Detail: "p99 " + span(l.P99), value: l.P50}
-		}
+func addLatency(all map[string]Reading, name string, l harness.Latency) {
+	if l.P50 > 0 {
+		all[name] = Reading{Text: span(l.P50), Detail: "p99 " + span(l.P99), value: l.P50}
 	}
 }
 
