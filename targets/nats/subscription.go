@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// pollWait is how long the server collects messages for one poll.
-	pollWait = 50 * time.Millisecond
+	// pullExpiry is how long the server collects messages for one poll. The client buffers nothing, so it needs no [feed.Feed].
+	pullExpiry = 50 * time.Millisecond
 	// consumerLifetime is how long the server keeps a consumer that nobody polls.
 	consumerLifetime = 10 * time.Second
 	// maxPlacements is how many consumers one subscription creates before it gives up. With five replicas, about one subscription
@@ -111,7 +111,7 @@ func (c *Client) poll(ctx context.Context, limit int) ([][2]int64, error) {
 
 // pull requests a batch, and reads until it is complete or the server says that the request has expired.
 func (s *subscription) pull(ctx context.Context, limit int) (records [][2]int64, err error) {
-	request := fmt.Appendf(nil, `{"batch":%d,"expires":%d}`, limit, pollWait.Nanoseconds())
+	request := fmt.Appendf(nil, `{"batch":%d,"expires":%d}`, limit, pullExpiry.Nanoseconds())
 	if err := s.conn.PublishRequest("$JS.API.CONSUMER.MSG.NEXT."+stream+"."+s.consumer, s.inbox.Subject, request); err != nil {
 		return nil, err
 	}
