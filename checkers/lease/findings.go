@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -37,7 +36,10 @@ func note(a *harness.Anomaly, ops []*history.Pair, format string, args ...any) {
 }
 
 func who(p *history.Pair) string {
-	return strings.TrimSuffix(fmt.Sprintf("%d on %s", p.Process, p.Node), " on ")
+	if p.Node == "" {
+		return fmt.Sprint(p.Process)
+	}
+	return fmt.Sprintf("%d on %s", p.Process, p.Node)
 }
 
 // overlaps finds the processes that got a lock on which another one could still rely.

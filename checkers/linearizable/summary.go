@@ -3,7 +3,6 @@ package linearizable
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -42,22 +41,23 @@ func (p *partition) count() (c counts) {
 
 // summaries say what operations did wrong, and how many could have.
 var summaries = map[string]struct {
-	noun string
-	said string
-	of   func(counts) int
+	noun    string
+	passive bool // said follows "was" or "were"
+	said    string
+	of      func(counts) int
 }{
-	StaleRead:        {"read", "were stale", counts.read},
-	PhantomRead:      {"read", "returned a value that was never written", counts.read},
-	FutureRead:       {"read", "returned a value before it was written", counts.read},
-	MissedOwnWrite:   {"read", "missed the process's own earlier write", counts.read},
-	NonMonotonicRead: {"read", "returned a value older than one the same process had already read", counts.read},
-	LostWrite:        {"acknowledged write", "were lost", func(c counts) int { return c.acknowledged }},
-	LostDelete:       {"acknowledged delete", "were undone", func(c counts) int { return c.deleted }},
-	Duplicate:        {"write", "took effect twice", func(c counts) int { return c.acknowledged + c.unanswered }},
-	VanishedWrite:    {"indeterminate write", "were read and then lost", func(c counts) int { return c.unanswered }},
-	AbortedRead:      {"failed write", "took effect", func(c counts) int { return c.failed }},
-	LostUpdate:       {"successful compare-and-set", "overwrote a newer value", func(c counts) int { return c.replaced }},
-	SpuriousFailure:  {"failed compare-and-set", "should have succeeded", func(c counts) int { return c.refused }},
+	StaleRead:        {"read", true, "stale", counts.read},
+	PhantomRead:      {"read", false, "returned a value that was never written", counts.read},
+	FutureRead:       {"read", false, "returned a value before it was written", counts.read},
+	MissedOwnWrite:   {"read", false, "missed the process's own earlier write", counts.read},
+	NonMonotonicRead: {"read", false, "returned a value older than one the same process had already read", counts.read},
+	LostWrite:        {"acknowledged write", true, "lost", func(c counts) int { return c.acknowledged }},
+	LostDelete:       {"acknowledged delete", true, "undone", func(c counts) int { return c.deleted }},
+	Duplicate:        {"write", false, "took effect twice", func(c counts) int { return c.acknowledged + c.unanswered }},
+	VanishedWrite:    {"indeterminate write", true, "read and then lost", func(c counts) int { return c.unanswered }},
+	AbortedRead:      {"failed write", false, "took effect", func(c counts) int { return c.failed }},
+	LostUpdate:       {"successful compare-and-set", false, "overwrote a newer value", func(c counts) int { return c.replaced }},
+	SpuriousFailure:  {"failed compare-and-set", false, "should have succeeded", func(c counts) int { return c.refused }},
 }
 
 func (c counts) read() int { return c.reads }
@@ -77,10 +77,13 @@ func (r *run) summarize() {
 			if a.Count == a.Of {
 				least = ""
 			}
-			a.Summary = fmt.Sprintf("%s%s of %s %s", least, count, harness.Counted(a.Of, s.noun), s.said)
-			if a.Count == 1 {
-				a.Summary = strings.Replace(a.Summary, " were ", " was ", 1)
+			said := s.said
+			if s.passive && a.Count == 1 {
+				said = "was " + said
+			} else if s.passive {
+				said = "were " + said
 			}
+			a.Summary = fmt.Sprintf("%s%s of %s %s", least, count, harness.Counted(a.Of, s.noun), said)
 		} else if a.Summary = meaning(a.Name); a.Count > 1 {
 			a.Summary += fmt.Sprintf(" (shown by %s%s %s)", least, count, r.keys.pluralNoun(a.Wrong))
 		}

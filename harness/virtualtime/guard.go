@@ -120,8 +120,8 @@ const (
 )
 
 // blockers returns, from what a Go program prints when it is asked for its goroutines, those that stop the virtual
-// time: what they wait for, and where.
-func blockers(dump string) string {
+// time: what they wait for, and where. onMutex reports whether one of them waits for a mutex.
+func blockers(dump string) (description string, onMutex bool) {
 	var text strings.Builder
 	shown := 0
 	for _, goroutine := range strings.Split(dump, "\n\n") {
@@ -130,6 +130,7 @@ func blockers(dump string) string {
 			continue
 		}
 		shown++
+		onMutex = onMutex || strings.HasPrefix(match[1], "sync.Mutex") || strings.HasPrefix(match[1], "sync.RWMutex")
 		fmt.Fprintf(&text, "\n  %s:", match[1])
 		frames := slices.DeleteFunc(frame.FindAllStringSubmatch(goroutine, -1), func(f []string) bool {
 			return strings.HasPrefix(f[1], "runtime.") || strings.HasPrefix(f[1], "internal/") || strings.HasPrefix(f[1], "sync.")
@@ -138,5 +139,5 @@ func blockers(dump string) string {
 			fmt.Fprintf(&text, "\n    %s at %s", f[1], f[2])
 		}
 	}
-	return text.String()
+	return text.String(), onMutex
 }

@@ -16,8 +16,8 @@ var locking = regexp.MustCompile(`^\s*(defer )?([^\s(]+)\.(Lock|RLock|Unlock|RUn
 
 // diagnose returns why virtual time stands still, from what a Go program prints when it is asked for its goroutines.
 func diagnose(stuck error, dump string) error {
-	waiting := blockers(dump)
-	if !strings.Contains(waiting, "\n  sync.Mutex") && !strings.Contains(waiting, "\n  sync.RWMutex") {
+	waiting, onMutex := blockers(dump)
+	if !onMutex {
 		return fmt.Errorf("%w%s", stuck, waiting)
 	}
 	return advice.Error{Err: fmt.Errorf("%w%s%s", errHeld, holders(dump), waiting),

@@ -61,7 +61,11 @@ func (g raftGroup) qualify(label wire.Label) wire.Label {
 	label.Kind = prefixes[g] + label.Kind
 	label.FromLeader = false
 	if label.Term > 0 { // it cannot be compared with the stream's terms
-		label.Detail = strings.TrimSuffix(fmt.Sprintf("its own term %d, %s", label.Term, label.Detail), ", ")
+		detail := fmt.Sprintf("its own term %d", label.Term)
+		if label.Detail != "" {
+			detail += ", " + label.Detail
+		}
+		label.Detail = detail
 		label.Term = 0
 	}
 

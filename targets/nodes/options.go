@@ -31,7 +31,8 @@ func (d *deployment) explainOptions(ctx context.Context, err error) error {
 	if name == "" {
 		return advice.Error{Err: err, Do: "if the server starts without options, correct or remove " + strings.Join(options.Names(), " or ")}
 	}
-	if strings.HasSuffix(err.Error(), line) {
+	var quoted withLog
+	if errors.As(err, &quoted) && strings.HasSuffix(quoted.Log(), line) { // the error shows it already
 		line = ""
 	}
 	return advice.Error{Err: err, Why: line, Do: "correct or remove the option " + name}
