@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // ResultsSchema names the shape of results.json.
@@ -25,8 +26,8 @@ func ReadResults(folder store.Folder) (Results, error) {
 		return Results{}, err
 	}
 	if res.Schema != ResultsSchema {
-		return Results{}, fmt.Errorf("%s has schema %q, expected %q: %w; recheck the run with capsize check --save %s",
-			folder.Path(store.ResultsFile), res.Schema, ResultsSchema, ErrOtherResults, folder.Dir)
+		return Results{}, fmt.Errorf("%s has schema %q, expected %q: %w; recheck the run with %s",
+			folder.Path(store.ResultsFile), res.Schema, ResultsSchema, ErrOtherResults, cmdline.New("check", folder.Dir).Enable("save"))
 	}
 	for i := range res.Findings {
 		res.Findings[i].Explanation = withoutFaults(res.Findings[i].Explanation)

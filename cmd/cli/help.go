@@ -31,7 +31,7 @@ func formatHelp(root *cobra.Command) {
 	}
 }
 
-// flagSections lists the flags of a command. The flags of a plan are listed under their groups, and the command's other flags last.
+// flagSections lists the flags of a command. Its own flags come first, and then the flags of a plan, under their groups.
 func flagSections(c *cobra.Command) string {
 	groups := map[plankey.Group]*pflag.FlagSet{}
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
@@ -43,18 +43,11 @@ func flagSections(c *cobra.Command) string {
 	})
 
 	var sections []string
-	add := func(heading string, flags *pflag.FlagSet) {
-		if flags != nil {
+	for _, group := range append([]plankey.Group{""}, plankey.Groups...) {
+		if flags := groups[group]; flags != nil {
+			heading := strings.TrimSpace(string(group) + " Flags:")
 			sections = append(sections, heading+"\n"+strings.TrimRight(flags.FlagUsagesWrapped(helpWidth), "\n"))
 		}
-	}
-	for _, group := range plankey.Groups {
-		add(string(group)+" Flags:", groups[group])
-	}
-	if len(sections) == 0 {
-		add("Flags:", groups[""])
-	} else {
-		add("Other Flags:", groups[""])
 	}
 	return strings.Join(sections, "\n\n")
 }

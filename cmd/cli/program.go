@@ -60,7 +60,7 @@ func (a *app) admitCommands(commands []string, from string) error {
 	shown := strings.ReplaceAll("\n"+strings.Join(commands, "\n"), "\n", "\n    ")
 	if !a.allowCommand {
 		return advice.Refuse("%s contains commands that would run on your machine:%s", from, shown).
-			Try("if you trust these commands, add" + report.AllowCommand)
+			Try("if you trust these commands, add --" + cmdline.AllowFlag)
 	}
 	if !slices.Contains(a.admitted, shown) {
 		a.admitted = append(a.admitted, shown)

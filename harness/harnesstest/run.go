@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/investigate"
 )
 
@@ -174,7 +175,7 @@ func where(dir, repro string) string {
 		return "rerun    " + repro
 	}
 	evidence := filepath.Join(dir, store.ReportFile) + "   (history.jsonl and run.json are in the same directory)"
-	return fmt.Sprintf("evidence %s\nrerun    %s\nrecheck  capsize check %s", evidence, repro, report.Quoted(dir))
+	return fmt.Sprintf("evidence %s\nrerun    %s\nrecheck  %s", evidence, repro, cmdline.New("check", dir))
 }
 
 // again returns the command that repeats a run. It names the variables that came from outside of the test, so that a
