@@ -181,7 +181,7 @@ func TestALostDiskExcusesWhatItHadAlone(t *testing.T) {
 		{"kill:one", "[1]", harness.Invalid}, {"wipe:one", "[1]", harness.Valid}, {"wipe:one", "[1 2]", harness.Invalid},
 	} {
 		h := parseHistory(t, did("0", "add 1", "1")+did("1", "add 2", "2")+did("0", "read", "final [1]")+did("1", "read", "final "+c.answer))
-		h.Strikes = []history.Strike{{Fault: c.fault, State: history.Healed, Began: 1, Start: 1, End: 2}}
+		h.Strikes = []history.Strike{{Fault: c.fault, State: history.Healed, Began: 1, Start: 1, End: 2, Effects: history.InferEffects(c.fault)}}
 		if v, err := harness.Convergence(checkerOf(t, "set")).Check(t.Context(), h); err != nil || v.Validity != c.want {
 			t.Errorf("%s, and n1 has %s: %s (%s), %v", c.fault, c.answer, v.Validity, v.Reason, err)
 		}

@@ -8,9 +8,8 @@ import (
 // consensus returns what the nodes themselves reported that no replicated log may do: two of them led in one term, they applied
 // different entries, or one did not keep what it had applied. Clients may never notice, if the run ends before one of them reads from the wrong node.
 func consensus(rec Recorded) []Finding {
-	if wipedMajority(rec.History.Strikes, rec.Info) {
-		return nil // and with it terms and entries
-	}
+	wiped := majorityWipes(rec).first()
+
 	// Each role has a replicated log of its own.
 	type position struct {
 		role   string
@@ -21,6 +20,7 @@ func consensus(rec Recorded) []Finding {
 	for _, e := range rec.Events {
 		role := rec.Info.Roles.Of(e.Node).Name
 		switch {
+		case e.At >= wiped: // the nodes have forgotten their terms and entries
 		case e.Kind == NodeLeads && e.Term > 0:
 			first, known := leads[position{role, e.Term}]
 			if !known {

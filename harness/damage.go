@@ -164,7 +164,7 @@ func (res *Results) judgeDamage(ctx context.Context, rec Recorded, verdict Verdi
 	standard, stated := res.standard()
 	breaks := func(f Finding) bool {
 		// An operation that is impossible by itself, such as a read of a value that nobody wrote, is wrong however little is promised.
-		return f.Excluded == nil && (f.Guarantee == "" || f.Breaks(standard) != "" || len(f.Ops) == 1)
+		return f.Excluded == nil && !f.Erased && (f.Guarantee == "" || f.Breaks(standard) != "" || len(f.Ops) == 1)
 	}
 	suspects := slices.DeleteFunc(slices.Clone(res.Findings), func(f Finding) bool { return !breaks(f) })
 	if len(suspects) == 0 {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -84,13 +83,10 @@ func (res *Results) add(check Check, anomalies []Anomaly, strikes []history.Stri
 func (res *Results) holdTo() bool {
 	for i := range res.Findings {
 		f := &res.Findings[i]
-		if res.followsFromWipe(f) {
+		if f.Erased {
 			continue
 		}
 		f.Promised = f.Guarantee == "" || f.Guarantee.operational() || f.Excluded == nil && f.Breaks(res.Promises) != ""
-		if f.Guarantee == Sequential && f.Key == "" && res.wiped {
-			f.Promised = false // writes that are lost from some keys leave no order across keys
-		}
 		f.Required = f.Breaks(res.Require.Guarantees) != ""
 	}
 	slices.SortStableFunc(res.Findings, func(a, b Finding) int { return a.rank() - b.rank() })
@@ -179,7 +175,7 @@ func (res *Results) broken(f Finding) string {
 // allowed returns the reason for a verdict of Allowed.
 func (res *Results) allowed(f Finding) string {
 	switch {
-	case res.followsFromWipe(&f):
+	case f.Erased:
 		return f.Summary + ", after the disks of a majority of nodes were wiped"
 	case f.Guarantee == DetectsDamage:
 		return f.Summary + ", but detects-damage is neither promised nor required"
@@ -191,25 +187,6 @@ func (res *Results) allowed(f Finding) string {
 		return fmt.Sprintf("%s, but %s makes no promise about its data", f.Summary, res.Target)
 	}
 	return fmt.Sprintf("%s, but %s promises only %s", f.Summary, res.Target, strings.Join(words(res.Promises), ", "))
-}
-
-// wipedMajority reports whether a fault emptied the disks of more than half of the nodes at once. Nodes that were damaged count too.
-func wipedMajority(strikes []history.Strike, info RunInfo) bool {
-	_, wiped := firstMajorityWipe(strikes, info)
-	return wiped
-}
-
-// firstMajorityWipe returns when the first fault began for which wipedMajority holds.
-func firstMajorityWipe(strikes []history.Strike, info RunInfo) (began time.Duration, found bool) {
-	damaged := damageIn(strikes).nodes()
-	for _, s := range strikes {
-		isWipe := strings.HasPrefix(s.Fault, "wipe") && s.Struck() && isMajority(slices.Concat(s.Nodes, damaged), info)
-		if isWipe && (!found || s.Began < began) {
-			began = s.Began
-			found = true
-		}
-	}
-	return began, found
 }
 
 // isMajority reports whether some nodes are more than half of all. With roles, the nodes of each role count by themselves, because a

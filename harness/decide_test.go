@@ -75,7 +75,7 @@ func TestWhichVerdictWins(t *testing.T) {
 		"every system promises the rest": {Results{Target: "db", Promises: promise(Nothing),
 			Checks: []Check{{Verdict: Invalid}}, Findings: []Finding{{Summary: "oversold"}}}, Invalid, false, "oversold"},
 		"no majority kept its disk": {Results{Target: "db", Promises: promise(Linearizable), Checks: []Check{wrong},
-			Findings: []Finding{lost}, wiped: true}, Allowed, false, "were lost"},
+			Findings: []Finding{{Summary: lost.Summary, Guarantee: Durable, Erased: true}}}, Allowed, false, "were lost"},
 		"not measured": {Results{Checks: []Check{valid}, Require: Needs{Recovery: time.Second}}, Unknown, false,
 			"the requirement recovery=1s could not be checked, because no fault was injected"},
 		"decided anew after a write": {Results{Verdict: Invalid, Vacuous: true, Checks: []Check{valid}}, Valid, false, "fit"},
@@ -85,26 +85,6 @@ func TestWhichVerdictWins(t *testing.T) {
 			t.Errorf("%s: %s, vacuous %t, %q; expected %s, %t, %q", name, c.res.Verdict, c.res.Vacuous, c.res.Reason,
 				c.verdict, c.vacuous, c.reason)
 		}
-	}
-}
-
-func TestAWipeExcusesOnlyWhatItCanHaveCaused(t *testing.T) {
-	early, late := OpResult{ReturnMS: new(2000.0)}, OpResult{ReturnMS: new(26000.0)}
-	res := Results{wiped: true, wipedAt: 25 * time.Second}
-	for name, c := range map[string]struct {
-		ops     []OpResult
-		excused bool
-	}{
-		"an offset that is used again after the wipe": {[]OpResult{early, late}, true},
-		"an offset that is used twice before it":      {[]OpResult{early, early}, false},
-		"a record that nobody wrote":                  {[]OpResult{late}, false},
-	} {
-		if got := res.followsFromWipe(&Finding{Guarantee: OneOrder, Ops: c.ops}); got != c.excused {
-			t.Errorf("%s is excused: %t", name, got)
-		}
-	}
-	if !res.followsFromWipe(&Finding{Guarantee: Durable, Ops: []OpResult{early, early}}) {
-		t.Error("an element that was withheld before the wipe, and then erased by it, counts as lost")
 	}
 }
 

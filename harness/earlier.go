@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -30,6 +31,43 @@ func readInfo(folder store.Folder) (Recorded, error) {
 		rec.Events[i].Kind = Noticed
 	}
 	return rec, nil
+}
+
+// storedResults is results.json as any release with the current schema has written it.
+type storedResults struct {
+	Results
+	Faults []storedFault `json:"faults"`
+}
+
+type storedFault struct {
+	FaultResult
+	Effects *history.Effects `json:"effects"` // nil in earlier releases
+}
+
+// current fills in what earlier releases did not store.
+func (file storedResults) current() Results {
+	res := file.Results
+	if file.Faults != nil {
+		res.Faults = make([]FaultResult, len(file.Faults))
+	}
+	for i, f := range file.Faults {
+		res.Faults[i] = f.FaultResult
+		switch {
+		case f.Effects != nil:
+			res.Faults[i].Effects = *f.Effects
+		case f.State != string(history.Skipped):
+			res.Faults[i].Effects = history.InferEffects(f.Fault)
+		}
+	}
+
+	for i := range res.Findings {
+		res.Findings[i].Explanation = withoutFaults(res.Findings[i].Explanation)
+	}
+	res.ErrorKind = cmp.Or(res.ErrorKind, earlierErrorKind(res.Error))
+	if res.Phrases == nil {
+		res.Phrases = earlierPhrases()
+	}
+	return res
 }
 
 // correctPromises withdraws the promises that earlier versions recorded for built-in datastores, and that their vendors

@@ -12,8 +12,8 @@ import (
 	"github.com/capsize-dev/capsize/workloads"
 )
 
-// timeline parses steps such as "3 write k 1", "4 refused k 1", "5 read k 1", "9 final k null" and "4 unplug:all". Each
-// begins with its time in seconds. One process makes all calls.
+// timeline parses steps such as "3 write k 1", "4 refused k 1", "5 read k 1", "9 final k null", "2 release k fail" and
+// "4 unplug:all". Each begins with its time in seconds. One process makes all calls.
 func timeline(t *testing.T, steps string) history.History {
 	t.Helper()
 	var lines strings.Builder
@@ -23,9 +23,13 @@ func timeline(t *testing.T, steps string) history.History {
 		var action, key, value string
 		if n, _ := fmt.Sscan(step, &at, &action, &key, &value); n == 2 {
 			at *= time.Second
+			nodes := []string{"n1"}
+			if strings.HasSuffix(action, ":all") {
+				nodes = []string{"n1", "n2", "n3"}
+			}
 			strikes = append(strikes, history.Strike{
-				ID: len(strikes) + 1, Fault: action, State: history.Healed, TookEffect: true, Nodes: []string{"n1"},
-				Began: at, Start: at + time.Millisecond, End: at + time.Second/2,
+				ID: len(strikes) + 1, Fault: action, State: history.Healed, TookEffect: true, Nodes: nodes,
+				Began: at, Start: at + time.Millisecond, End: at + time.Second/2, Effects: history.InferEffects(action),
 			})
 			continue
 		}
@@ -33,6 +37,9 @@ func timeline(t *testing.T, steps string) history.History {
 		f, input, outcome := "read", "null", "ok"
 		if action == "write" || action == "refused" {
 			f, input = "write", value
+		}
+		if action == "acquire" || action == "release" {
+			f, outcome, value = action, value, "true"
 		}
 		if action == "refused" {
 			outcome = "fail"

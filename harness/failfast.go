@@ -99,7 +99,12 @@ func (m *Monitor) Violated(ctx context.Context) (bool, error) {
 	if d := damageIn(recent.Strikes); len(d) > 0 {
 		recent = d.hide(recent, mask{writes: true, forwardedUntil: never})
 	}
-	return m.violates(ctx, recent), nil
+	rec, err := readInfo(m.folder) // for the nodes, of which a wipe may have erased a majority
+	if err != nil {
+		return false, err
+	}
+	rec.History = recent
+	return m.violates(ctx, rec), nil
 }
 
 // Close releases the history file.
@@ -111,7 +116,8 @@ func (m *Monitor) Close() {
 
 // violates reports whether a part of the history breaks something that is promised or required. Which weaker guarantees
 // it breaks is only decided if that matters.
-func (m *Monitor) violates(ctx context.Context, h history.History) bool {
+func (m *Monitor) violates(ctx context.Context, rec Recorded) bool {
+	h := rec.History
 	budget := m.test.Budget
 	if !m.test.FailFast {
 		budget.Time = failFastEvery // a hard key is left to the real check
@@ -129,7 +135,7 @@ func (m *Monitor) violates(ctx context.Context, h history.History) bool {
 		about := AboutOf(m.test.Target)
 		res := Results{Promises: about.Promises, Exclusions: about.Exclusions, Require: m.test.Require}
 		res.add(check, verdict.Anomalies, h.Strikes)
-		res.exclude(h)
+		res.excuseLosses(ctx, rec, m.test.Workload.Checker, budget)
 		if res.holdTo() {
 			return true
 		}

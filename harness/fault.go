@@ -5,6 +5,8 @@ import (
 	"errors"
 	"math/rand/v2"
 	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // Fault is one way to disturb a cluster, such as a partition or a kill, and to heal it again.
@@ -30,6 +32,8 @@ type Injection struct {
 	Sides  [][]string  // of a partition: the groups of nodes that cannot reach each other; otherwise nil
 	OneWay [][2]string // from and to of each link that is cut while the way back is open
 	Detail string      // in a few words: "n1 n2 | n3 n4 n5"
+	// Effects says what the fault does to Nodes. Verdicts and reports depend on it, and not on the fault's name.
+	Effects history.Effects
 	// MayEnd is true if the fault takes away something without which a process may end, such as its disk or memory.
 	// Such an end is not held against the system.
 	MayEnd bool

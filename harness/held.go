@@ -17,22 +17,6 @@ func (res *Results) BrokenPromise(f Finding) Guarantee {
 	return f.Breaks(res.Promises)
 }
 
-// followsFromWipe reports whether a wipe of a majority explains a finding. No system can keep what was on those disks, and a log that
-// starts again uses its offsets again.
-func (res *Results) followsFromWipe(f *Finding) bool {
-	if !res.wiped || !slices.Contains([]Guarantee{Durable, OneOrder, Gapless, InOrder}, f.Guarantee) {
-		return false
-	}
-	if f.Guarantee == Durable {
-		return true // even an early example counts as a loss only because the write was missing at the end
-	}
-	if len(f.Ops) == 1 {
-		return false // the operation is impossible by itself, such as the delivery of a record that nobody wrote
-	}
-	afterWipe := func(op OpResult) bool { return op.ReturnMS == nil || *op.ReturnMS >= milliseconds(res.wipedAt) }
-	return len(f.Ops) == 0 || slices.ContainsFunc(f.Ops, afterWipe)
-}
-
 // narrowedTo makes an inconclusive check valid, if it has verified all of its guarantees that are promised or required.
 func (c Check) narrowedTo(info RunInfo) Check {
 	held := slices.DeleteFunc(slices.Concat(info.Promises, info.Require.Guarantees), func(g Guarantee) bool { return !c.Guarantee.Includes(g) })

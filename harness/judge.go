@@ -97,7 +97,6 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 		Error: info.Error, Nodes: info.Nodes, Repro: info.Repro, Notes: h.Notes, DurationMS: milliseconds(h.Duration()),
 		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec,
 	}
-	res.wipedAt, res.wiped = firstMajorityWipe(h.Strikes, info)
 	if res.Nodes == nil {
 		res.Nodes = []string{}
 	}
@@ -171,7 +170,7 @@ func (res *Results) runChecks(ctx context.Context, rec Recorded, checker Checker
 		res.add(check, verdict.Anomalies, rec.History.Strikes)
 	}
 	res.withdrawUnproven(rec)
-	res.exclude(rec.History)
+	res.excuseLosses(ctx, rec, checker, budget)
 	return verdict
 }
 
@@ -292,7 +291,7 @@ func faultResults(h history.History) []FaultResult {
 			ID: s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
 			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, OneWay: s.OneWay, // never null
 			StartMS: milliseconds(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
-			OpsOverlapping: overlapping[i], Sites: s.Sites,
+			OpsOverlapping: overlapping[i], Sites: s.Sites, Effects: s.Effects,
 		}
 		if s.End > 0 {
 			f.EndMS = new(milliseconds(cmp.Or(s.Heal, s.End)))

@@ -222,6 +222,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 	l.update(id, func(entry *history.Strike) {
 		entry.State, entry.Began, entry.Start = history.Injected, began, now
 		entry.Nodes, entry.Sides, entry.OneWay, entry.Detail = injection.Nodes, injection.Sides, injection.OneWay, injection.Detail
+		entry.Effects = injection.Effects
 		entry.MayEnd = injection.MayEnd
 		entry.Damaged = injection.Damaged
 		entry.Discards = injection.Discards

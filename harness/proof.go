@@ -55,15 +55,20 @@ func keptProofs(all []Proof) []Proof {
 
 // WithExample returns the finding with one of its proofs as its example.
 func (f Finding) WithExample(p Proof, h history.History, events []Event) Finding {
-	var witness []history.Pair
-	for _, index := range p.Ops {
-		if op := h.Find(index); op != nil {
-			witness = append(witness, *op)
-		}
-	}
 	f.Key, f.Explanation, f.Impossible = p.Key, p.Explanation, p.Wrong
 	f.Focus = p.Focus
-	f.show(witness, h.Strikes)
+	f.show(operationsOf(p, h), h.Strikes)
 	f.attach(events)
 	return f
+}
+
+// operationsOf returns the operations of a proof, in the order of their invocations.
+func operationsOf(p Proof, h history.History) []history.Pair {
+	var ops []history.Pair
+	for _, index := range slices.Sorted(slices.Values(p.Ops)) {
+		if op := h.Find(index); op != nil {
+			ops = append(ops, *op)
+		}
+	}
+	return ops
 }

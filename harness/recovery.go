@@ -61,7 +61,7 @@ func finalOutage(rec Recorded) (o lastOutage, found bool) {
 	if !slices.ContainsFunc(rec.History.Strikes, history.Strike.Struck) {
 		return o, false // there was nothing to recover from
 	}
-	if rec.claimed || wipedMajority(rec.History.Strikes, rec.Info) || killed(rec) != "" || fullDisks(rec) != "" {
+	if rec.claimed || len(majorityWipes(rec)) > 0 || killed(rec) != "" || fullDisks(rec) != "" {
 		return o, false
 	}
 

@@ -1,10 +1,8 @@
 package harness
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -20,21 +18,15 @@ var ErrOtherResults = errors.New("the file was written by a different version of
 // ReadResults reads results.json of a run. It refuses those of earlier versions, because their verdict meant something
 // else: [Open] and [Judge] say what the run shows. `capsize check --save` replaces them.
 func ReadResults(folder store.Folder) (Results, error) {
-	var res Results
-	err := folder.ReadJSON(store.ResultsFile, &res)
+	var file storedResults
+	err := folder.ReadJSON(store.ResultsFile, &file)
+	res := file.current()
 	if err != nil && (res.Schema == "" || res.Schema == ResultsSchema) { // others may have values of other types
 		return Results{}, err
 	}
 	if res.Schema != ResultsSchema {
 		return Results{}, fmt.Errorf("%s has schema %q, expected %q: %w; recheck the run with %s",
 			folder.Path(store.ResultsFile), res.Schema, ResultsSchema, ErrOtherResults, cmdline.New("check", folder.Dir).Enable("save"))
-	}
-	for i := range res.Findings {
-		res.Findings[i].Explanation = withoutFaults(res.Findings[i].Explanation)
-	}
-	res.ErrorKind = cmp.Or(res.ErrorKind, earlierErrorKind(res.Error))
-	if res.Phrases == nil {
-		res.Phrases = earlierPhrases()
 	}
 	res.Dir = folder.Dir
 	return res, nil
@@ -91,8 +83,6 @@ type Results struct {
 	Notes      []string       `json:"notes,omitempty"`
 	Repro      string         `json:"repro"` // a command to paste
 	Dir        string         `json:"-"`     // the run's folder on this machine
-	wiped      bool           // the disks of a majority were emptied at once
-	wipedAt    time.Duration  // when that first began
 	busy       string         // see tooBusy
 	// Phrases describe the operations in reports, by function. Only earlier versions stored results without them.
 	Phrases map[string]Phrase `json:"phrases,omitzero"`
@@ -139,6 +129,8 @@ type Finding struct {
 	Wrong     []int       `json:"wrong,omitempty"`    // the index in history.jsonl of each wrong operation
 	Proofs    []Proof     `json:"proofs,omitempty"`   // of the wrong operations; of MaxProofs from all over the run if there are more
 	StaleMS   float64     `json:"stale_ms,omitempty"`
+	// Erased is true if a fault that erased the disks of a majority explains it. It then breaks neither a promise nor a requirement.
+	Erased bool `json:"erased,omitempty"`
 	// The rest shows one example.
 	Check       string     `json:"check"`
 	Key         string     `json:"key"`
@@ -232,6 +224,8 @@ type FaultResult struct {
 	Evidence       string      `json:"evidence"`
 	OpsOverlapping int         `json:"ops_overlapping"`
 	Error          string      `json:"error,omitempty"`
+	// Effects is what the fault did.
+	Effects history.Effects `json:"effects"`
 	// Sites says how often the fault acted at each call site of the server.
 	Sites map[string]int `json:"sites,omitempty"`
 	// The rest is about the time from StartMS to EndMS, and Recovery about the time after it.

@@ -104,8 +104,8 @@ func TestEachRoleHasItsOwnQuorum(t *testing.T) {
 	roles := Roles{{Name: "a", Nodes: []string{"a1", "a2", "a3"}}, {Name: "b", Nodes: []string{"b1", "b2", "b3"}}}
 	info := RunInfo{Nodes: roles.Nodes(), Roles: roles}
 	for nodes, want := range map[string]bool{"a1 a2": true, "a1 b1": false} {
-		wipe := history.Strike{Fault: "wipe:a.majority", State: history.Healed, Start: 1, Nodes: strings.Fields(nodes)}
-		if got := wipedMajority([]history.Strike{wipe}, info); got != want {
+		wipe := history.Strike{Effects: history.Effects{ErasesDisks: true}, State: history.Healed, Start: 1, Nodes: strings.Fields(nodes)}
+		if got := len(majorityWipes(Recorded{Info: info, History: history.History{Strikes: []history.Strike{wipe}}})) > 0; got != want {
 			t.Errorf("wiping %s counts as a majority: %t, want %t", nodes, got, want)
 		}
 	}

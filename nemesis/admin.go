@@ -10,7 +10,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/adminname"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // Admin runs an operator's command, such as compact, on nodes. If command is "", each strike chooses one from its seed. The command
@@ -24,7 +25,7 @@ type admin struct {
 }
 
 func newAdmin(targets Targets, command string) admin {
-	if command == adminname.Any {
+	if command == faultname.Any {
 		command = ""
 	}
 	return admin{targets, command}
@@ -33,7 +34,6 @@ func newAdmin(targets Targets, command string) admin {
 func (a admin) Name() string {
 	return strings.TrimSuffix("admin:"+string(a.targets)+":"+a.command, ":")
 }
-func (a admin) selector() string { return string(a.targets) }
 
 func (admin) requirement() requirement { return nodeRequirement[harness.Administrable](nil) }
 
@@ -134,6 +134,7 @@ func (a admin) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	return harness.Injection{
 		Nodes:    names(chosen),
 		Detail:   requests.String(),
+		Effects:  history.Effects{Administers: true},
 		Discards: requests.discard(),
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return requests.evidence(ctx, responseEvidence), nil

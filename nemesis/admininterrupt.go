@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/adminname"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 const (
@@ -42,9 +42,9 @@ func parseInterrupt(arg string) (harness.Fault, error) {
 	}, func(text string) (i interrupt, err error) {
 		command, limit, hasLimit := strings.Cut(text, ":")
 		if _, err := time.ParseDuration(command); err == nil {
-			return i, fmt.Errorf("the delay must follow a command, as in interrupt:one:%s:%s", adminname.Any, command)
+			return i, fmt.Errorf("the delay must follow a command, as in interrupt:one:%s:%s", faultname.Any, command)
 		}
-		if i.admin.command, err = adminname.Parse(command); err != nil || !hasLimit {
+		if i.admin.command, err = faultname.ParseCommand(command); err != nil || !hasLimit {
 			return i, err
 		}
 		if i.within, err = time.ParseDuration(limit); err != nil || i.within <= 0 || i.within > maxWithin {
@@ -58,14 +58,13 @@ func (i interrupt) Name() string {
 	name := "interrupt:" + string(i.admin.targets)
 	switch {
 	case i.within > 0:
-		return name + ":" + cmp.Or(i.admin.command, adminname.Any) + ":" + i.within.String()
+		return name + ":" + cmp.Or(i.admin.command, faultname.Any) + ":" + i.within.String()
 	case i.admin.command != "":
 		return name + ":" + i.admin.command
 	}
 	return name
 }
 
-func (i interrupt) selector() string                      { return i.admin.selector() }
 func (i interrupt) requirement() requirement              { return i.admin.requirement() }
 func (i interrupt) checkTarget(about harness.About) error { return i.admin.checkTarget(about) }
 
@@ -112,6 +111,7 @@ func (i interrupt) injectAt(ctx context.Context, cluster harness.Cluster, rng *r
 	}
 
 	injection := ended(killed, "killed")
+	injection.Effects.Administers = true
 	injection.Discards = requests.discard()
 	injection.Detail = requests.String() + ", killed"
 	if at == nil {

@@ -7,8 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/adminname"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // Kind is one kind of fault: the part of a fault's name before the colon.
@@ -22,76 +21,112 @@ type Kind struct {
 	New func(arg string) (harness.Fault, error)
 }
 
-// All returns the kinds of this package, in the order in which they are listed. Parse and the other functions that read
-// the names of faults take such a list, so a program can add kinds of its own.
-func All() []Kind {
-	kinds := []Kind{
+// trait is something that the parser must know about a kind of this package.
+type trait uint8
+
+const (
+	takesGroups    trait = 1 << iota // its selector is a [Shape], in which commas join the nodes of a group
+	takesArgument                    // its selector may be followed by a colon and more
+	takesProcess                     // that argument is one process of a node
+	refusesRegions                   // it has its own rules about which nodes it may affect, which a whole region would bypass
+)
+
+// declaration is a [Kind] of this package, with its traits.
+type declaration struct {
+	name     string
+	doc      string
+	examples []string
+	parse    func(arg string) (harness.Fault, error)
+	traits   trait
+}
+
+// declarations is the list of the built-in faults.
+func declarations() []declaration {
+	return []declaration{
 		{"partition", "partition the network between nodes; traffic is held until the partition heals, and clients are not affected",
 			[]string{"partition", "partition:one", "partition:minority", "partition:majority", "partition:leader",
 				"partition:majorities-ring", "partition:bridge", "partition:one-way", "partition:n1,n2|n3,n4,n5"},
-			onShape(Partition)},
+			onShape(Partition), takesGroups},
 		{"refuse", "partition the network with immediate errors: open connections are reset and new connections are refused",
 			[]string{"refuse", "refuse:one", "refuse:leader", "refuse:bridge", "refuse:one-way", "refuse:n1,n2|n3,n4,n5"},
-			onShape(Refuse)},
+			onShape(Refuse), takesGroups},
 		{"clients", "partition nodes from their clients, but not from each other; one-way drops only the responses",
 			[]string{"clients", "clients:minority", "clients:leader", "clients:all", "clients:n1+n2", "clients:one-way", "clients:leader:one-way"},
-			parseClients},
+			parseClients, takesArgument},
 		{"flap", "repeatedly isolate and reconnect nodes (default period about 500ms)",
-			[]string{"flap", "flap:leader", "flap:minority:200ms", "flap:n1+n2:1s"}, onAmount(Flap, parsePeriod)},
+			[]string{"flap", "flap:leader", "flap:minority:200ms", "flap:n1+n2:1s"}, onAmount(Flap, parsePeriod), takesArgument},
 		{"swizzle", "isolate nodes one at a time, then reconnect them one at a time in a different order",
-			[]string{"swizzle"}, withoutChoice(Swizzle)},
+			[]string{"swizzle"}, withoutChoice(Swizzle), 0},
 		{"stagger", "isolate nodes all at once, then restore their links one at a time",
-			[]string{"stagger", "stagger:leader", "stagger:n1+n2"}, onTargets(Stagger)},
+			[]string{"stagger", "stagger:leader", "stagger:n1+n2"}, onTargets(Stagger), 0},
 		{"pause", "freeze nodes, then resume them with their memory and connections intact",
 			[]string{"pause", "pause:minority", "pause:majority", "pause:leader", "pause:all", "pause:n1+n2", "pause:one:@any"},
-			orSite(orProcess(Pause))},
+			orSite(orProcess(Pause)), takesArgument | takesProcess},
 		{"stall", "delay goroutines at some call sites of a simulated Go server (default: the seed chooses the sites and the delay)",
-			[]string{"stall", "stall:all", "stall:leader:50ms", "stall:all:50ms@wal/wal.go:812"}, parseStall},
+			[]string{"stall", "stall:all", "stall:leader:50ms", "stall:all:50ms@wal/wal.go:812"}, parseStall, takesArgument},
 		{"kill", "crash nodes, then restart them with their existing data; kill:all restarts the whole cluster",
 			[]string{"kill", "kill:minority", "kill:majority", "kill:leader", "kill:all", "kill:n3", "kill:one:@any"},
-			orSite(orProcess(Kill))},
+			orSite(orProcess(Kill)), takesArgument | takesProcess},
 		{"stop", "shut nodes down gracefully, then restart them; stop:all is an orderly restart of the whole cluster",
-			[]string{"stop", "stop:minority", "stop:leader", "stop:all", "stop:n3"}, orProcess(Stop)},
+			[]string{"stop", "stop:minority", "stop:leader", "stop:all", "stop:n3"}, orProcess(Stop), takesArgument | takesProcess},
 		{"wipe", "kill nodes and erase their disks; wiping a majority loses acknowledged writes",
-			[]string{"wipe", "wipe:leader", "wipe:majority", "wipe:n3"}, onTargets(Wipe)},
+			[]string{"wipe", "wipe:leader", "wipe:majority", "wipe:n3"}, onTargets(Wipe), refusesRegions},
 		{"unplug", "simulate a power loss: kill nodes and discard their unsynced writes; use unplug:all to test durability",
-			[]string{"unplug", "unplug:leader", "unplug:all", "unplug:n3", "unplug:leader:@wal/wal.go:812"}, orSite(onTargets(Unplug))},
+			[]string{"unplug", "unplug:leader", "unplug:all", "unplug:n3", "unplug:leader:@wal/wal.go:812"}, orSite(onTargets(Unplug)),
+			takesArgument},
 		{"flip", "stop nodes, invert one bit in a data file, and restart them; a run damages at most a minority",
-			[]string{"flip", "flip:leader", "flip:minority:*.wal", "flip:n3:msgs/*.blk"}, onFiles(Flip)},
+			[]string{"flip", "flip:leader", "flip:minority:*.wal", "flip:n3:msgs/*.blk"}, onFiles(Flip),
+			takesArgument | refusesRegions},
 		{"truncate", "stop nodes, cut off the end of a data file, and restart them; a run damages at most a minority",
-			[]string{"truncate", "truncate:leader", "truncate:n3:*.wal"}, onFiles(Truncate)},
+			[]string{"truncate", "truncate:leader", "truncate:n3:*.wal"}, onFiles(Truncate), takesArgument | refusesRegions},
 		{"slow", "add network latency between nodes (default 200ms, ±50% jitter)",
-			[]string{"slow", "slow:leader", "slow:all:50ms", "slow:n1+n2:1s"}, onAmount(Slow, parseDelay)},
+			[]string{"slow", "slow:leader", "slow:all:50ms", "slow:n1+n2:1s"}, onAmount(Slow, parseDelay), takesArgument},
 		{"loss", "add packet loss between nodes (default 30%)",
-			[]string{"loss", "loss:leader", "loss:all:5%", "loss:n1+n2:50%"}, onAmount(Loss, parseShare)},
+			[]string{"loss", "loss:leader", "loss:all:5%", "loss:n1+n2:50%"}, onAmount(Loss, parseShare), takesArgument},
 		{"throttle", "limit the bandwidth between nodes (default 16kB/s per link)",
-			[]string{"throttle", "throttle:leader", "throttle:all:10kB/s", "throttle:n1+n2:1MB/s"}, onAmount(Throttle, parseRate)},
+			[]string{"throttle", "throttle:leader", "throttle:all:10kB/s", "throttle:n1+n2:1MB/s"}, onAmount(Throttle, parseRate),
+			takesArgument},
 		{"reset", "reset the open connections between nodes once",
-			[]string{"reset", "reset:leader", "reset:all"}, onTargets(Reset)},
+			[]string{"reset", "reset:leader", "reset:all"}, onTargets(Reset), 0},
 		{"fill", "fill the nodes' disks completely",
-			[]string{"fill", "fill:leader", "fill:all", "fill:n1+n2"}, onTargets(Fill)},
+			[]string{"fill", "fill:leader", "fill:all", "fill:n1+n2"}, onTargets(Fill), 0},
 		{"hang", "block fsync and synchronous writes until the fault is healed",
-			[]string{"hang", "hang:leader", "hang:all", "hang:n1+n2"}, onTargets(Hang)},
+			[]string{"hang", "hang:leader", "hang:all", "hang:n1+n2"}, onTargets(Hang), 0},
 		{"squeeze", "limit the nodes' CPU and memory (default 0.1 cores and no memory limit)",
 			[]string{"squeeze", "squeeze:leader", "squeeze:all:cpu=0.2", "squeeze:one:memory=64MB",
-				"squeeze:n1+n2:cpu=0.1,memory=64MB"}, onAmount(Squeeze, parseLimits)},
+				"squeeze:n1+n2:cpu=0.1,memory=64MB"}, onAmount(Squeeze, parseLimits), takesArgument},
 		{"clock", "skew the wall clock by a fixed offset, a random offset or a drift (default: 100ms to 2h ahead or behind)",
 			[]string{"clock", "clock:one:+30s", "clock:leader:-5s", "clock:all:10s", "clock:minority:+1%"},
-			onAmount(func(t Targets, by skew) harness.Fault { return clock{t, by} }, parseSkew)},
+			onAmount(func(t Targets, by skew) harness.Fault { return clock{t, by} }, parseSkew), takesArgument},
 		{"leave", "remove nodes from the cluster membership, then add them back with empty disks",
-			[]string{"leave", "leave:minority", "leave:leader", "leave:n3"}, onTargets(Leave)},
+			[]string{"leave", "leave:minority", "leave:leader", "leave:n3"}, onTargets(Leave), refusesRegions},
 		{"admin", "run an operator's command, such as a compaction (default: the seed chooses one of the target's commands)",
-			[]string{"admin", "admin:one:compact", "admin:leader:transfer-leadership", "admin:all:defragment"}, onAmount(Admin, adminname.Parse)},
+			[]string{"admin", "admin:one:compact", "admin:leader:transfer-leadership", "admin:all:defragment"}, onAmount(Admin, faultname.ParseCommand),
+			takesArgument | refusesRegions},
 		{"interrupt", "start an operator's command, kill the node during it (default: within 500ms), then restart the node",
 			[]string{"interrupt", "interrupt:one:defragment", "interrupt:leader:compact:400ms", "interrupt:one:any:5ms",
-				"interrupt:one:defragment@wal/wal.go:812"}, orSite(parseInterrupt)},
+				"interrupt:one:defragment@wal/wal.go:812"}, orSite(parseInterrupt), takesArgument | refusesRegions},
 		{"upgrade", "stop nodes gracefully, then restart them on the same disks with the version that --upgrade-to names",
-			[]string{"upgrade", "upgrade:leader", "upgrade:all", "upgrade:n3"}, onTargets(Upgrade)},
+			[]string{"upgrade", "upgrade:leader", "upgrade:all", "upgrade:n3"}, onTargets(Upgrade), refusesRegions},
 	}
-	for i, kind := range kinds {
-		kinds[i] = withSpellCheck(kind)
+}
+
+// All returns the kinds of this package, in the order in which they are listed. Parse and the other functions that read
+// the names of faults take such a list, so a program can add kinds of its own.
+func All() []Kind {
+	var kinds []Kind
+	for _, d := range declarations() {
+		kinds = append(kinds, withSpellCheck(Kind{Name: d.name, Doc: d.doc, Examples: d.examples, New: d.parse}))
 	}
 	return kinds
+}
+
+func isBuiltIn(kind string) bool {
+	return slices.ContainsFunc(declarations(), func(d declaration) bool { return d.name == kind })
+}
+
+func hasTrait(kind string, t trait) bool {
+	return slices.ContainsFunc(declarations(), func(d declaration) bool { return d.name == kind && d.traits&t != 0 })
 }
 
 func onShape(fault func(Shape) harness.Fault) func(string) (harness.Fault, error) {
@@ -157,7 +192,7 @@ func Parse(kinds []Kind, name string) (harness.Fault, error) {
 		return nil, fmt.Errorf("invalid fault %q: missing value after the colon", name)
 	}
 	fault, err := kind.New(arg)
-	if err != nil && strings.Contains(arg, ":@") && !slices.Contains(callsite.Kinds, word) {
+	if err != nil && strings.Contains(arg, ":@") && !slices.Contains(faultname.SiteKinds, word) {
 		err = errNoSites
 	}
 	if err != nil {

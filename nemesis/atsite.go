@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -39,7 +39,7 @@ type instantFault interface {
 	injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) (harness.Injection, error)
 }
 
-var errNoSites = errors.New("only the faults " + prose.And(callsite.Kinds) + " accept call sites, and only for a whole node")
+var errNoSites = errors.New("only the faults " + prose.And(faultname.SiteKinds) + " accept call sites, and only for a whole node")
 
 // orSite extends the parser of a fault with :@any and :@SITE...
 func orSite(parse func(string) (harness.Fault, error)) func(string) (harness.Fault, error) {
@@ -63,9 +63,9 @@ func (a atSite) check() error {
 
 func (a atSite) Name() string {
 	if a.sites == nil {
-		return callsite.Join(a.fault.Name(), []string{callsite.Any})
+		return faultname.JoinSites(a.fault.Name(), []string{faultname.Any})
 	}
-	return callsite.Join(a.fault.Name(), a.sites)
+	return faultname.JoinSites(a.fault.Name(), a.sites)
 }
 
 func (a atSite) Prepare(env *harness.Env) {

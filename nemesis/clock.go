@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // Clock sets the wall clock of nodes wrong, as NTP or a person may, and right again at the heal. The monotonic clock
@@ -108,7 +109,7 @@ func (c clock) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	first := clocksOf(ctx, chosen) // by the heal, another fault may have taken a server down
 	return harness.Injection{
-		Nodes: names(shifted), Detail: strings.Join(details, ", "),
+		Nodes: names(shifted), Detail: strings.Join(details, ", "), Effects: history.Effects{ShiftsClocks: true},
 		Heal: func(ctx context.Context) error { return setRight(ctx, shifted) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			if last := clocksOf(ctx, chosen); last.TookEffect || !first.TookEffect {

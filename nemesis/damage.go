@@ -81,8 +81,6 @@ func (d damage) Name() string {
 	return name
 }
 
-func (d damage) selector() string { return string(d.targets) }
-
 func (damage) requirement() requirement { return nodeRequirement(harness.DiskDamager.CanDamage) }
 
 func (d damage) Supports(cluster harness.Cluster) error {
@@ -153,6 +151,7 @@ func (d damage) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.R
 	// Damage cannot be undone, so it must be recorded even if another node had nothing to damage.
 	injection := ended(stopped, "")
 	injection.Detail = strings.Join(details, "; ")
+	injection.Effects.Damages = true
 	injection.Damaged = damaged
 	injection.EvidenceAfterHeal = nil // a damaged node may refuse to start
 	return injection, nil

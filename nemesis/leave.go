@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -59,9 +60,10 @@ func (l leave) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 
 	return harness.Injection{
-		Nodes:  victims,
-		Detail: detail,
-		Heal:   func(ctx context.Context) error { return admit(ctx, members, victims) },
+		Nodes:   victims,
+		Detail:  detail,
+		Effects: history.Effects{Restarts: true, ErasesDisks: true, RemovesMembers: true},
+		Heal:    func(ctx context.Context) error { return admit(ctx, members, victims) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return membership(ctx, members, victims, false)
 		},

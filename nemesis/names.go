@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/regions"
 )
 
@@ -17,6 +18,14 @@ import (
 // IsKeyword reports whether a word has its own meaning in a list of faults, so that it cannot be the name of a role.
 func IsKeyword(word string) bool {
 	return slices.Contains(slices.Concat(targetWords, shapeWords, namesOf(All()), []string{"none", SwarmName, "fault"}), word)
+}
+
+// selectorOf returns the [Targets] or the [Shape] of a built-in fault, or "" if it has none.
+func selectorOf(fault harness.Fault) string {
+	if name := faultname.Parse(fault.Name()); isBuiltIn(name.Kind) {
+		return name.Selector
+	}
+	return ""
 }
 
 // misspelling is the error for a name that is well-formed, but probably a mistyped selector. It comes with a valid fault, because in
@@ -40,7 +49,7 @@ func withSpellCheck(kind Kind) Kind {
 }
 
 func checkSpelling(kind, selector string) error {
-	isShape := slices.Contains(groupKinds, kind)
+	isShape := hasTrait(kind, takesGroups)
 	what, words := "node", targetWords
 	if isShape {
 		what, words = "partition shape", shapeWords
@@ -67,10 +76,9 @@ func WithRoles(kinds []Kind, roles harness.Roles) []Kind {
 	if len(roles) == 0 {
 		return kinds
 	}
-	builtIn := namesOf(All())
 	checked := slices.Clone(kinds)
 	for i, kind := range kinds {
-		if !slices.Contains(builtIn, kind.Name) {
+		if !isBuiltIn(kind.Name) {
 			continue
 		}
 		checked[i].New = func(arg string) (harness.Fault, error) {
@@ -99,9 +107,6 @@ func checkColon(kind, arg string, roles harness.Roles) error {
 	return nil
 }
 
-// processKinds are the kinds of faults that can hit one process of a node.
-var processKinds = []string{"kill", "stop", "pause"}
-
 // processName matches a selector that could be meant as the name of a process.
 var processName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
 
@@ -109,7 +114,7 @@ func checkSelector(kind, selector string, roles harness.Roles) error {
 	switch {
 	case selector == "", namesRegion(selector, roles):
 		return nil
-	case slices.Contains(groupKinds, kind):
+	case hasTrait(kind, takesGroups):
 		return checkShape(Shape(selector), roles)
 	case kind == "clients":
 		return cmp.Or(checkTargets(Targets(selector), roles), checkServing(Targets(selector), roles))
@@ -117,7 +122,7 @@ func checkSelector(kind, selector string, roles harness.Roles) error {
 
 	err := checkTargets(Targets(selector), roles)
 	var unknown unknownName
-	if errors.As(err, &unknown) && !unknown.hasNear && slices.Contains(processKinds, kind) && processName.MatchString(selector) {
+	if errors.As(err, &unknown) && !unknown.hasNear && hasTrait(kind, takesProcess) && processName.MatchString(selector) {
 		return fmt.Errorf("%w; if it is a process, write %s:one:%s", err, kind, selector)
 	}
 	return err

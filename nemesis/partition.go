@@ -28,5 +28,7 @@ func (p partition) Inject(ctx context.Context, cluster harness.Cluster, rng *ran
 		return harness.Injection{}, err
 	}
 	held := cutter{network.Cut, network.Mend, network.Traffic, "block", "restore", "blocked"}
-	return held.inject(ctx, cluster, planned)
+	injection, err := held.inject(ctx, cluster, planned)
+	injection.Effects.Partitions = true
+	return injection, err
 }

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -42,9 +43,10 @@ func (p pause) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.
 		return harness.Injection{}, err
 	}
 	injection := harness.Injection{
-		Nodes:  names(paused),
-		Detail: prose.And(names(paused)) + " paused",
-		Heal:   func(ctx context.Context) error { return resume(ctx, paused) },
+		Nodes:   names(paused),
+		Detail:  prose.And(names(paused)) + " paused",
+		Effects: history.Effects{Pauses: true},
+		Heal:    func(ctx context.Context) error { return resume(ctx, paused) },
 	}
 	if allKnown(paused) {
 		injection.Evidence = func(ctx context.Context) (harness.Evidence, error) {

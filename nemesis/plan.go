@@ -75,17 +75,6 @@ func splitPlan(kinds []Kind, spec string) [][]string {
 	return lanes
 }
 
-// The kinds whose choice can be more than names of nodes joined by a plus.
-var (
-	// groups of nodes, joined by commas
-	groupKinds = []string{"partition", "refuse"}
-	// nodes, a colon and more
-	amountKinds = []string{
-		"clients", "flip", "truncate",
-		"slow", "loss", "throttle", "flap", "squeeze", "clock", "kill", "stop", "pause", "stall", "unplug", "admin", "interrupt",
-	}
-)
-
 // inChoice reports whether the comma or plus at i belongs to the choice of the fault that starts at begin. That is the
 // case if the choice names nodes, this kind joins them with that character, and no other fault follows.
 func inChoice(kinds []Kind, spec string, begin, i int) bool {
@@ -100,7 +89,7 @@ func inChoice(kinds []Kind, spec string, begin, i int) bool {
 	if kind == "clock" && strings.HasSuffix(spec[:i+1], ":+") {
 		return true
 	}
-	hasGroups := slices.Contains(groupKinds, kind)
+	hasGroups := hasTrait(kind, takesGroups)
 	words, joiner := targetWords, byte('+')
 	if hasGroups {
 		words = shapeWords
@@ -118,5 +107,5 @@ func inChoice(kinds []Kind, spec string, begin, i int) bool {
 		return true
 	}
 	word, _, hasChoice := strings.Cut(strings.TrimSpace(next), ":")
-	return !slices.Contains(namesOf(kinds), word) && (!hasChoice || slices.Contains(amountKinds, kind))
+	return !slices.Contains(namesOf(kinds), word) && (!hasChoice || hasTrait(kind, takesArgument))
 }

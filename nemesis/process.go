@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 	"unicode"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // OnProcess returns a [Kill], [Stop] or [Pause] that hits only one process of each of its nodes. It needs
@@ -58,6 +58,7 @@ func (o onProcess) Inject(ctx context.Context, cluster harness.Cluster, rng *ran
 	}
 	injection, err := o.fault.Inject(ctx, narrow, rng)
 	injection.Detail = o.process + " on " + injection.Detail
+	injection.Effects.Process = o.process
 	if injection.EvidenceAfterHeal != nil {
 		injection.Evidence = nil // it need not stay dead: another process may restart it
 	}
@@ -113,7 +114,7 @@ func (o onProcess) rolesWithProcess(cluster harness.Cluster) (harness.Roles, err
 	}
 
 	if _, isRole := roles.Named(o.process); isRole && targets.named() == nil {
-		kind, _, _ := strings.Cut(o.Name(), ":")
+		kind := faultname.Kind(o.Name())
 		return nil, fmt.Errorf("%w; to select the role %s, write %s:%s", missing, o.process, kind, InRole(o.process, targets))
 	}
 	return nil, missing

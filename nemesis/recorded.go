@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // soon is how long after an event a strike must have come to be tied to it.
@@ -68,8 +69,8 @@ func onLeader(s history.Strike, roles harness.Roles, events []harness.Event) str
 		return ""
 	}
 
-	kind, choice, _ := strings.Cut(s.Fault, ":")
-	who, amount, more := strings.Cut(choice, ":")
+	name := faultname.Parse(s.Fault)
+	who := name.Selector
 	mixedChoseOne := strings.HasPrefix(s.Detail, mixedPrefix(One)) || strings.HasPrefix(s.Detail, mixedPrefix(Leader))
 	isOne := who == One || who == LeaderOrOne || who == string(Mixed) && mixedChoseOne
 	selector := Targets(Leader)
@@ -77,13 +78,11 @@ func onLeader(s history.Strike, roles harness.Roles, events []harness.Event) str
 		isOne = isOne || slices.Contains([]Targets{Leader, Targets(role), InRole(role, One), InRole(role, LeaderOrOne)}, Targets(who))
 		selector = InRole(role, Leader)
 	}
-	switch {
-	case !isOne:
+	if !isOne {
 		return ""
-	case more:
-		return kind + ":" + string(selector) + ":" + amount
 	}
-	return kind + ":" + string(selector)
+	name.Selector = string(selector)
+	return name.String()
 }
 
 // tied returns the trigger of the last event shortly before a strike, or "" if there is none or if it would be taken for

@@ -30,5 +30,7 @@ func (r refuse) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.R
 		return harness.Injection{}, err
 	}
 	refused := cutter{refuser.Refuse, refuser.Admit, refuser.Traffic, "refuse connections on", "restore", "refused"}
-	return refused.inject(ctx, cluster, planned)
+	injection, err := refused.inject(ctx, cluster, planned)
+	injection.Effects.Partitions = true
+	return injection, err
 }

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/regions"
 )
 
@@ -26,12 +26,9 @@ func (t Targets) isRegion(cluster harness.Cluster) bool {
 	return regions.IsSelector(string(t)) && namesRegion(string(t), rolesOf(cluster)) && !slices.Contains(nodeNames(cluster), string(t))
 }
 
-// nodeOnlyKinds have their own rules about which nodes they may affect, which a whole region would bypass.
-var nodeOnlyKinds = []string{"wipe", "flip", "truncate", "leave", "admin", "interrupt", "upgrade"}
-
 // supportsRegion returns an error if a fault cannot select a region.
 func supportsRegion(fault string) error {
-	if kind, _, _ := strings.Cut(fault, ":"); slices.Contains(nodeOnlyKinds, kind) {
+	if kind := faultname.Kind(fault); hasTrait(kind, refusesRegions) {
 		return fmt.Errorf("the fault %s cannot select a region; name the nodes instead, as in %[1]s:n1+n2", kind)
 	}
 	return nil

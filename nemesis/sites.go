@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // cutSites splits the argument of a fault into the part before its call sites and the sites, which are nil if there are none.
@@ -18,7 +18,7 @@ func cutSites(arg string) (before string, sites []string) {
 
 	// A node's name may contain "@", as in rabbit@n1.
 	startsList := before == "" || strings.Contains(before, ":") || slices.Contains(targetWords, before)
-	if !startsList && list != callsite.Any && !strings.Contains(list, ".go") {
+	if !startsList && list != faultname.Any && !strings.Contains(list, ".go") {
 		return arg, nil
 	}
 	return strings.TrimSuffix(before, ":"), strings.Split(list, "@")
@@ -32,9 +32,9 @@ func checkSites(sites []string) error {
 
 	for i, site := range sites {
 		switch {
-		case site == callsite.Any:
-			return fmt.Errorf("@%s cannot be combined with other call sites", callsite.Any)
-		case !callsite.Valid(site):
+		case site == faultname.Any:
+			return fmt.Errorf("@%s cannot be combined with other call sites", faultname.Any)
+		case !faultname.ValidSite(site):
 			return fmt.Errorf("invalid call site %q: expected FILE.go:LINE with at most one directory, such as @wal/wal.go:812", site)
 		case slices.Contains(sites[:i], site):
 			return fmt.Errorf("the call site %s is listed twice", site)
@@ -45,7 +45,7 @@ func checkSites(sites []string) error {
 
 // namedSites returns a copy of the sites, or nil if they leave the choice to the seed.
 func namedSites(sites []string) []string {
-	if len(sites) == 0 || len(sites) == 1 && sites[0] == callsite.Any {
+	if len(sites) == 0 || len(sites) == 1 && sites[0] == faultname.Any {
 		return nil
 	}
 	return slices.Clone(sites)

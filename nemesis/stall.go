@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -44,7 +45,7 @@ func stallFraction(longest time.Duration) float64 {
 }
 
 func (s stall) Name() string {
-	return callsite.Join(withAmount("stall", s.targets, s.longest.String(), "0s"), s.sites)
+	return faultname.JoinSites(withAmount("stall", s.targets, s.longest.String(), "0s"), s.sites)
 }
 
 func (stall) requirement() requirement { return nodeRequirement[harness.Staller](nil) }
@@ -79,6 +80,7 @@ func (s stall) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	return harness.Injection{
 		Nodes:    names(chosen),
 		Detail:   fmt.Sprintf("%s stalled for up to %s at %s", prose.And(names(chosen)), harness.HowLong(longest), where),
+		Effects:  history.Effects{Stalls: true},
 		Sites:    active.counts,
 		Heal:     active.stop,
 		Evidence: func(context.Context) (harness.Evidence, error) { return s.evidence(active.counts()), nil },
@@ -120,7 +122,7 @@ func (s stall) evidence(counts map[string]int) harness.Evidence {
 	}
 
 	missed := slices.DeleteFunc(slices.Clone(s.sites), func(name string) bool {
-		return slices.ContainsFunc(sites, func(site string) bool { return callsite.Matches(name, site) })
+		return slices.ContainsFunc(sites, func(site string) bool { return faultname.MatchesSite(name, site) })
 	})
 	if len(missed) > 0 {
 		sentences = append(sentences, "No goroutine reached "+strings.Join(missed, " or ")+".")

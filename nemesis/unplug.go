@@ -56,7 +56,9 @@ func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand
 	if entries := lostEntries(killed); entries > 0 {
 		detail += " and " + harness.Counted(entries, "directory change")
 	}
-	return ended(killed, detail), nil
+	injection := ended(killed, detail)
+	injection.Effects.LosesUnsynced = true
+	return injection, nil
 }
 
 // lostEntries returns how many changes to directories the nodes have just lost. Only simulated nodes count them.

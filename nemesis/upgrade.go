@@ -35,8 +35,7 @@ func IsUpgrade(fault harness.Fault) bool {
 	return is
 }
 
-func (u upgrade) Name() string     { return "upgrade:" + string(u.targets) }
-func (u upgrade) selector() string { return string(u.targets) }
+func (u upgrade) Name() string { return "upgrade:" + string(u.targets) }
 
 func (upgrade) requirement() requirement { return nodeRequirement[harness.Upgrader](nil) }
 
@@ -111,6 +110,7 @@ func (u upgrade) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 
 	injection := ended(stopped, "stopped")
 	injection.Detail = describeStop(ctx, stopped) + ", then upgraded to " + nextVersions(chosen)
+	injection.Effects.Upgrades = true
 	injection.Heal = func(ctx context.Context) error {
 		err := each(stopped, "upgrade", func(n harness.Node) error { return n.(harness.Upgrader).Upgrade(ctx) })
 		return errors.Join(err, restart(ctx, stopped))

@@ -54,7 +54,10 @@ func (w wipe) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	if err != nil {
 		return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return restart(ctx, killed) })
 	}
-	return ended(killed, "killed and wiped"), nil
+
+	injection := ended(killed, "killed and wiped")
+	injection.Effects.ErasesDisks = true
+	return injection, nil
 }
 
 // joinersOf returns the names of the nodes that join a node's cluster. It returns nil unless the node is a founder.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/harness"
@@ -49,10 +50,11 @@ func TestALogMayStartAgainOnlyAfterAWipeOfAMajority(t *testing.T) {
 		t.Errorf("%s: %s", lost.Name, res.Reason)
 	}
 
+	// The server starts before the load, so it clears its logs shortly before the load ends.
 	for nodes, isViolation := range map[string]bool{"n1": true, "n1 n2": false} {
 		rec.History.Strikes = []history.Strike{{
-			Fault: "wipe", Nodes: strings.Fields(nodes), State: history.Healed, TookEffect: true,
-			Began: logLoadTime / 2, Start: logLoadTime / 2, Heal: logLoadTime, End: logLoadTime,
+			Fault: "wipe", Effects: history.Effects{ErasesDisks: true}, Nodes: strings.Fields(nodes), State: history.Healed, TookEffect: true,
+			Began: logLoadTime - time.Second/4, Start: logLoadTime, Heal: logLoadTime, End: logLoadTime,
 		}}
 		res := judgeLog(t, rec, harness.OrderedLog)
 		isViolated := func(f harness.Finding) bool { return f.Name == logs.OffsetConflict && f.Promised }

@@ -3,7 +3,6 @@ package convergence
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
@@ -44,7 +43,7 @@ func (r *reader) read(h history.History) (missing string, err error) {
 			return fmt.Sprintf("the fault %s was never healed, so the replicas had no chance to converge", s.Fault), nil
 		}
 		r.healed = max(r.healed, s.End)
-		r.wiped = r.wiped || strings.HasPrefix(s.Fault, "wipe") || strings.HasPrefix(s.Fault, "leave")
+		r.wiped = r.wiped || s.Effects.ErasesDisks
 	}
 	for i := range h.Pairs {
 		if node := h.Pairs[i].Node; node != "" && !slices.Contains(r.replicas, node) {

@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // trial is a run of a comparison.
@@ -174,8 +175,7 @@ func (t *trial) phaseText(status timetable.Status) string {
 		case line.At+line.For <= status.Loaded:
 			stage = "recovering"
 		case line.At <= status.Loaded:
-			kind, _, _ := strings.Cut(line.Fault, ":")
-			active = append(active, kind)
+			active = append(active, faultname.Kind(line.Fault))
 		}
 	}
 	if t.plan.IsSwarm() {

@@ -159,7 +159,11 @@ func TestNodeWords(t *testing.T) {
 		"‖ n paused":          {State: harness.Paused, Faults: []string{"pause:one"}},
 	} {
 		n.Name = "n"
-		if got, _ := nodeWord(n); got != want {
+		var active []history.Strike
+		for _, fault := range n.Faults {
+			active = append(active, history.Strike{Nodes: []string{n.Name}, Effects: history.InferEffects(fault)})
+		}
+		if got, _ := nodeWord(n, active); got != want {
 			t.Errorf("%q, expected %q", got, want)
 		}
 	}

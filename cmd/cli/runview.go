@@ -3,12 +3,15 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // runView puts the status of a run into a live view. Each phase gets a line that stays: on a terminal when it is over, and in a log
@@ -99,7 +102,7 @@ func (v *runView) details() []string {
 	}
 	var nodes, on []string
 	for _, n := range s.Nodes {
-		word, style := nodeWord(n)
+		word, style := nodeWord(n, s.Faults)
 		nodes = append(nodes, style.Styled(word))
 	}
 	faults := faintStyle.Styled("no active fault")
@@ -112,7 +115,8 @@ func (v *runView) details() []string {
 }
 
 // nodeWord shows a node with a glyph and, if it is not a healthy follower, a word.
-func nodeWord(n harness.NodeStatus) (string, ansi.Style) {
+func nodeWord(n harness.NodeStatus, active []history.Strike) (string, ansi.Style) {
+	partitioned := func(s history.Strike) bool { return s.Effects.Partitions && slices.Contains(s.Nodes, n.Name) }
 	switch {
 	case n.State == harness.Dead:
 		return "✕ " + n.Name + " dead", faultStyle
@@ -120,12 +124,10 @@ func nodeWord(n harness.NodeStatus) (string, ansi.Style) {
 		return "‖ " + n.Name + " paused", faultStyle
 	case len(n.Faults) > 0 && n.Leader:
 		return "◌ " + n.Name + " leader, faulted", faultStyle
+	case slices.ContainsFunc(active, partitioned):
+		return "◌ " + n.Name + " partitioned", faultStyle
 	case len(n.Faults) > 0:
-		kind, _, _ := strings.Cut(n.Faults[0], ":")
-		if kind == "partition" {
-			kind = "partitioned"
-		}
-		return "◌ " + n.Name + " " + kind, faultStyle
+		return "◌ " + n.Name + " " + faultname.Kind(n.Faults[0]), faultStyle
 	case n.Leader:
 		return "◉ " + n.Name + " leader", okStyle
 	}

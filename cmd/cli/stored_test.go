@@ -138,6 +138,9 @@ func copied(t *testing.T, path string) string {
 	return alone
 }
 
+// correctedSince has the wrong verdicts that releases stored. Like show, ls repeats them until check --save replaces them.
+var correctedSince = map[string]string{"20261228T065518Z-raft-register-ob3o": "invalid"}
+
 // TestStoredRunsAreListed: ls has the verdicts of check, also of runs whose results.json has an earlier format.
 func TestStoredRunsAreListed(t *testing.T) {
 	for _, folder := range stored(t, "runs") {
@@ -151,6 +154,9 @@ func TestStoredRunsAreListed(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, r := range listed {
+			if verdict, isCorrected := correctedSince[r.ID]; isCorrected && fmt.Sprint(r.Verdict) == verdict {
+				continue
+			}
 			if line := fmt.Sprintf("%s %s: %s,", commitOf(t, folder), r.ID, r.Verdict); !strings.Contains(string(list), line) {
 				t.Errorf("ls says %s (%s), unlike runs.txt", line, r.Reason)
 			}

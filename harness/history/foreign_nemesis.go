@@ -74,6 +74,7 @@ func (n *nemesisLog) strikes(end time.Duration) ([]Strike, string) {
 			open, started = append(open, len(all)), append(started, a.f)
 			s := Strike{ID: len(all), Fault: faultName(a.f), State: Injected, Detail: shorten(a.value), PlannedAt: a.began,
 				PlannedFor: end - a.done, Began: a.began, Start: max(a.done, 1), TookEffect: a.over}
+			s.Effects = InferEffects(s.Fault)
 			if a.over {
 				s.Evidence = "the nemesis recorded: " + cmp.Or(s.Detail, "done")
 			}

@@ -141,6 +141,8 @@ type Strike struct {
 	Sites map[string]int `json:"sites,omitempty"`
 	// Damaged has the nodes whose stored data the fault has corrupted. They count as damaged for the rest of the run.
 	Damaged []string `json:"damaged,omitempty"`
+	// Effects is what the fault did. It is written even if it is empty, because only the records of earlier releases lack it.
+	Effects Effects `json:"effects"`
 }
 
 // StrikeState is how far a strike got.

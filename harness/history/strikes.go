@@ -55,21 +55,38 @@ func (r *FaultRecorder) Err() error {
 // ReadStrikesFile reads faults.jsonl. It returns the last state of each strike, in the order of their ids. Where there
 // is no such file there were no strikes.
 func ReadStrikesFile(path string) ([]Strike, error) {
-	lines, err := ReadLines[Strike](path)
+	lines, err := ReadLines[strikeLine](path)
 	return lastStates(lines), err
 }
 
 // ReadStrikes reads the text of a faults.jsonl; name is what errors call it.
 func ReadStrikes(text []byte, name string) ([]Strike, error) {
-	lines, err := parseLines[Strike](bytes.NewReader(text), name, true)
+	lines, err := parseLines[strikeLine](bytes.NewReader(text), name, true)
 	return lastStates(lines), err
 }
 
-func lastStates(lines []Strike) []Strike {
+// strikeLine is a line of faults.jsonl.
+type strikeLine struct {
+	Strike
+	Effects *Effects `json:"effects"` // nil in the records of earlier releases
+}
+
+func (l strikeLine) strike() Strike {
+	s := l.Strike
+	s.State = cmp.Or(s.State, Planned) // a line without a state does not say that anything happened
+	switch {
+	case l.Effects != nil:
+		s.Effects = *l.Effects
+	case s.Struck():
+		s.Effects = InferEffects(s.Fault)
+	}
+	return s
+}
+
+func lastStates(lines []strikeLine) []Strike {
 	last := make(map[int]Strike)
-	for _, s := range lines {
-		s.State = cmp.Or(s.State, Planned) // a line without a state does not say that anything happened
-		last[s.ID] = s
+	for _, line := range lines {
+		last[line.ID] = line.strike()
 	}
 	return slices.SortedFunc(maps.Values(last), func(a, b Strike) int { return cmp.Compare(a.ID, b.ID) })
 }

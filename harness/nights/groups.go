@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
@@ -59,9 +60,6 @@ func signatureOf(line string) string {
 	return string(signature[:min(len(signature), maxRunes)])
 }
 
-// commandName matches the last part of a fault's name if it says what is done, as in admin:one:compact, and not how much or where.
-var commandName = regexp.MustCompile(`^[a-z][a-z_-]*$`)
-
 // InjectedOf returns the kinds of fault that took effect in a run, in alphabetical order: "interrupt:compact", "kill".
 func InjectedOf(res harness.Results) Names {
 	var kinds []string
@@ -69,13 +67,7 @@ func InjectedOf(res harness.Results) Names {
 		if !f.TookEffect || f.State == string(history.Skipped) {
 			continue
 		}
-		withoutSites, _, _ := strings.Cut(f.Fault, "@")
-		parts := strings.Split(withoutSites, ":")
-		kind := parts[0]
-		if len(parts) > 2 && commandName.MatchString(parts[2]) {
-			kind += ":" + parts[2]
-		}
-		kinds = append(kinds, kind)
+		kinds = append(kinds, faultname.Parse(f.Fault).Action())
 	}
 	slices.Sort(kinds)
 	return NamesOf(kinds...)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/regions"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -65,8 +66,8 @@ func (p Plan) fitRegions(all []Smaller) []Smaller {
 		r := shrunkTo(s.regions(), s.totalNodes())
 		s.Regions = r.String()
 		lacksRegion := func(l nemesis.Line) bool {
-			parts := strings.FieldsFunc(l.Fault, func(c rune) bool { return c == ':' || c == '@' })
-			return len(parts) > 1 && regions.IsSelector(parts[1]) && !regions.Exists(parts[1], len(r.Sizes))
+			selector := faultname.Parse(l.Fault).Selector
+			return regions.IsSelector(selector) && !regions.Exists(selector, len(r.Sizes))
 		}
 		if !slices.ContainsFunc(s.Schedule, lacksRegion) {
 			kept = append(kept, s)

@@ -3,10 +3,10 @@ package plans
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -75,18 +75,31 @@ func (c Parts) supportsFaults(test harness.Test) error {
 }
 
 // usualRuntime returns where the nodes of a plan run if it does not say: an installed server is preferred to an image.
-func usualRuntime(p Plan, target harness.Target) string {
+func (c Parts) usualRuntime(p Plan, target harness.Target) string {
 	installable, is := target.(harness.Installable)
-	if is && p.Image == "" && !p.limitsMemory() && installable.Installed() == nil {
+	if is && p.Image == "" && !c.limitsMemory(p, target) && installable.Installed() == nil {
 		return harness.NativeRuntime
 	}
 	return Runtimes(target)[0]
 }
 
 // limitsMemory reports whether the plan has the one fault that containers can have and native nodes cannot.
-func (p Plan) limitsMemory() bool {
-	file, _ := readText(p.ScheduleFile) // whoever reads the schedule gets the error
-	return strings.Contains(p.Nemesis+faultNames(p.Schedule)+string(file), "memory=")
+func (c Parts) limitsMemory(p Plan, target harness.Target) bool {
+	test := harness.Test{Target: target}
+	if p.IsSwarm() || c.addFaults(p, &test) != nil { // whoever converts the plan gets the error
+		return false
+	}
+
+	var faults []harness.Fault
+	for _, s := range slices.Concat(test.Schedule...) {
+		faults = append(faults, s.Fault)
+	}
+	for _, lane := range test.Nemesis {
+		if rotation, ok := lane.(nemesis.Rotation); ok {
+			faults = append(faults, rotation.Faults...)
+		}
+	}
+	return slices.ContainsFunc(faults, func(f harness.Fault) bool { return faultname.Parse(f.Name()).LimitsMemory() })
 }
 
 // OneWay chooses between native nodes and containers for all plans that leave it open, so that their figures can be
@@ -98,7 +111,7 @@ func (c Parts) OneWay(all []*Plan) error {
 		if err != nil || p.Runtime != "" { // whoever completes the plan gets the error
 			continue
 		}
-		switch usualRuntime(*p, target) {
+		switch c.usualRuntime(*p, target) {
 		case harness.NativeRuntime:
 			native = append(native, p)
 		case harness.ContainerRuntime:

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -175,7 +175,7 @@ func (p Plan) Smaller() []Smaller {
 		all = append(all, Smaller{p.withoutFaults(), "no faults"})
 	}
 	for i := len(p.Schedule) - 1; i >= 0; i-- {
-		name, _ := callsite.Split(p.Schedule[i].Fault)
+		name := faultname.WithoutSites(p.Schedule[i].Fault)
 		all = append(all, Smaller{p.withoutFault(i), "without " + name + " at " + harness.At(p.Schedule[i].At)})
 	}
 	all = append(all, p.shorter()...)                          // each further run is shorter then
@@ -224,7 +224,7 @@ func (p Plan) shorter() []Smaller {
 			q.Schedule = slices.Clone(p.Schedule)
 			q.Schedule[i].For = half
 			q.TimeLimit -= l.For - half
-			name, _ := callsite.Split(l.Fault)
+			name := faultname.WithoutSites(l.Fault)
 			all = append(all, Smaller{q, fmt.Sprintf("%s for %s", name, harness.HowLong(half))})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -88,10 +89,7 @@ func (p Plan) withExactUpgrade(old, next harness.Executable) Plan {
 func withConsistentUpgrades(all []Smaller) []Smaller {
 	var kept []Smaller
 	for _, s := range all {
-		upgrades := slices.ContainsFunc(s.Schedule, func(l nemesis.Line) bool {
-			kind, _, _ := strings.Cut(l.Fault, ":")
-			return kind == "upgrade"
-		})
+		upgrades := slices.ContainsFunc(s.Schedule, func(l nemesis.Line) bool { return faultname.Parse(l.Fault).IsUpgrade() })
 		if upgrades {
 			kept = append(kept, s)
 			continue

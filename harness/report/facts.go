@@ -9,7 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -257,7 +257,7 @@ func duringText(a harness.Finding, faults []harness.FaultResult) string {
 
 // faultText names a fault and the nodes that it affected.
 func faultText(f harness.FaultResult) string {
-	name, _ := callsite.Split(f.Fault) // the detail names the sites
+	name := faultname.WithoutSites(f.Fault) // the detail names the sites
 	text := clean(name, 40)
 	switch {
 	case f.Detail != "":

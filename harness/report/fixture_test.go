@@ -90,14 +90,14 @@ func (s simulation) hurt(p *history.Pair, latency *time.Duration, rng *rand.Rand
 func fixtureStrikes() []history.Strike {
 	second := time.Second
 	return []history.Strike{
-		{ID: 1, Fault: "partition:minority", State: history.Healed, Nodes: []string{"n1", "n2"},
+		{ID: 1, Fault: "partition:minority", State: history.Healed, Effects: history.Effects{Partitions: true}, Nodes: []string{"n1", "n2"},
 			Sides: [][]string{{"n1", "n2"}, {"n3", "n4", "n5"}}, Detail: "n1 n2 | n3 n4 n5", Began: 4 * second,
 			Start: 4 * second,
 			End:   7 * second, TookEffect: true, Evidence: "The fault blocked 31.2 kB of traffic on all 12 partitioned links."},
-		{ID: 2, Lane: 1, Fault: "kill:one", State: history.Healed, Nodes: []string{"n4"}, Detail: "n4",
+		{ID: 2, Lane: 1, Fault: "kill:one", State: history.Healed, Effects: history.Effects{Restarts: true}, Nodes: []string{"n4"}, Detail: "n4",
 			Began: 6 * second,
 			Start: 6 * second, End: 8 * second, TookEffect: true, Evidence: "pid 4711 ended by SIGKILL; pid 4790 now"},
-		{ID: 3, Fault: "partition:leader", State: history.Healed, Nodes: []string{"n3"},
+		{ID: 3, Fault: "partition:leader", State: history.Healed, Effects: history.Effects{Partitions: true}, Nodes: []string{"n3"},
 			Sides: [][]string{{"n3"}, {"n1", "n2", "n4", "n5"}}, Detail: "n3 | n1 n2 n4 n5", Began: 11 * second,
 			Start: 11 * second,
 			End:   14 * second, TookEffect: true, Evidence: "The fault blocked 18.4 kB of traffic on all 8 partitioned links."},

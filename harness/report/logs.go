@@ -101,7 +101,7 @@ func logsAbout(r harness.Results, about string, leftOut int) string {
 	if leftOut > 0 {
 		about += " (" + harness.Counted(leftOut, "more line") + " did not fit)"
 	}
-	if slices.ContainsFunc(r.Faults, func(f harness.FaultResult) bool { return strings.HasPrefix(f.Fault, "clock") }) {
+	if slices.ContainsFunc(r.Faults, func(f harness.FaultResult) bool { return f.Effects.ShiftsClocks }) {
 		about += ". Timestamps from a node with clock skew are also skewed"
 	}
 	return about + ". The complete logs are under nodes/ in the run directory."

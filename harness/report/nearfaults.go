@@ -9,7 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // nearestFaults chooses at most limit of the faults that were active during a counterexample, and returns the others separately. Both
@@ -28,11 +28,11 @@ func nearestFaults(f harness.Finding, all []harness.FaultResult, limit int) (kep
 	tiers := map[int]int{} // by fault ID
 	seen := map[string]bool{}
 	for _, fault := range ranked {
-		kind := faultKind(fault)
+		kind := faultname.Kind(fault.Fault)
 		switch {
 		case seen[kind]:
 			tiers[fault.ID] = repeated
-		case f.Guarantee == harness.Durable && slices.Contains(destructiveKinds, kind):
+		case f.Guarantee == harness.Durable && destroysData(fault.Effects):
 			tiers[fault.ID] = destructive
 		default:
 			tiers[fault.ID] = firstOfKind
@@ -51,8 +51,8 @@ func nearestFaults(f harness.Finding, all []harness.FaultResult, limit int) (kep
 	return kept, omitted
 }
 
-// destructiveKinds are the faults after which a node has lost its memory or part of its disk.
-var destructiveKinds = []string{"kill", "stop", "unplug", "wipe", "interrupt"}
+// destroysData reports whether a node has lost its memory or part of its disk after a fault.
+func destroysData(e history.Effects) bool { return e.Restarts || e.LosesUnsynced || e.ErasesDisks }
 
 // anchorsOf returns a few operations of a counterexample whose nearby faults matter: the wrong one, and then the latest. A write is
 // usually lost soon after it was acknowledged, and noticed much later, so for lost data only the writes count.
@@ -107,19 +107,12 @@ func essentialEvents(events []harness.Event) []harness.Event {
 	return kept
 }
 
-// faultKind returns "kill" for "kill:leader".
-func faultKind(f harness.FaultResult) string {
-	base, _ := callsite.Split(f.Fault)
-	kind, _, _ := strings.Cut(base, ":")
-	return kind
-}
-
 // moreFaultsText returns a phrase such as "7 more faults (5 pause, 2 kill)".
 func moreFaultsText(omitted []harness.FaultResult) string {
 	var kinds []string
 	counts := map[string]int{}
 	for _, f := range omitted {
-		kind := faultKind(f)
+		kind := faultname.Kind(f.Fault)
 		if counts[kind] == 0 {
 			kinds = append(kinds, kind)
 		}

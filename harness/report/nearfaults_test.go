@@ -21,7 +21,7 @@ func lostAmongFaults(faults ...string) Input {
 	for i, fault := range faults {
 		start := 2000 + 1000*float64(i)
 		in.Results.Faults = append(in.Results.Faults, harness.FaultResult{ID: i + 1, Fault: fault, State: "healed", TookEffect: true,
-			Nodes: []string{"n1"}, StartMS: start, EndMS: new(start + 500)})
+			Nodes: []string{"n1"}, StartMS: start, EndMS: new(start + 500), Effects: history.InferEffects(fault)})
 		lost.Faults = append(lost.Faults, i+1)
 	}
 	for _, at := range []time.Duration{27, 28, 29} {

@@ -125,7 +125,8 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 	excused, brokenPromise, spared, down := lossy(), lossy(), fixtureOf(400), vacuous(400)
 	excused.Results.Findings[0].Excluded = &powerLossExcluded
 	brokenPromise.Results.Findings[0].Promised = true
-	spared.Results.Exclusions, spared.Results.Faults[1].Fault = []harness.Exclusion{powerLossExcluded}, "unplug:all"
+	spared.Results.Exclusions = []harness.Exclusion{powerLossExcluded}
+	spared.Results.Faults[1].Effects.LosesUnsynced = true
 	down.Results.Verdict = harness.Invalid
 	down.Results.Findings = []harness.Finding{{Guarantee: harness.Recovers, Promised: true, Summary: "no call succeeded"}}
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/callsite"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // step is a suggestion what to do next, possibly with a command to paste.
@@ -62,7 +62,7 @@ func nextSteps(in Input) []step {
 		return append(steps, failingKindSteps(in)...)
 	}
 	if r.Verdict == harness.Allowed {
-		if !r.Require.Given() && len(r.Findings) > 0 {
+		if !r.Require.Given() && len(r.Findings) > 0 && !r.Findings[0].Erased { // no requirement applies after such a wipe
 			steps = append(steps, step{Text: fmt.Sprintf(`use "--require %s" to treat this anomaly as a violation, `+
 				`or "--require nothing" to accept it`,
 				clean(string(r.Findings[0].Guarantee), 40))})
@@ -116,7 +116,7 @@ func unknownSteps(in Input) []step {
 			continue
 		}
 		why := cmp.Or(strings.TrimSuffix(sentence(f.Evidence+" "+f.Error), "."), "No evidence was recorded")
-		if callsite.IsStall(f.Fault) && !callsite.Seeded(f.Fault) {
+		if f.Effects.Stalls && len(faultname.Parse(f.Fault).Sites) > 0 {
 			steps = append(steps, step{Text: fmt.Sprintf("fault #%d had no effect. %s. A call site must be a line that locks a mutex, "+
 				"uses a channel, reads the clock or does I/O; check the line numbers against this version of the server", f.ID, why)})
 			break

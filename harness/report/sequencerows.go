@@ -10,7 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/messages"
 	"github.com/capsize-dev/capsize/internal/why"
 )
@@ -117,18 +117,15 @@ func (b *sequenceBuilder) addFault(s history.Strike, result harness.FaultResult,
 
 // healSentence says how a fault ended.
 func healSentence(s history.Strike) string {
-	base, _ := callsite.Split(s.Fault)
-	kind, _, _ := strings.Cut(base, ":")
-	switch kind {
-	case "kill", "stop", "unplug", "wipe", "interrupt", "flip", "truncate":
+	switch {
+	case s.Effects.Restarts:
 		return nodeList(s.Nodes) + " restarted"
-	case "pause":
+	case s.Effects.Pauses:
 		return nodeList(s.Nodes) + " resumed"
-	}
-	if len(s.Sides) > 0 {
+	case len(s.Sides) > 0:
 		return "the partition healed"
 	}
-	return "the " + clean(kind, 40) + " fault ended"
+	return "the " + clean(faultname.Kind(s.Fault), 40) + " fault ended"
 }
 
 func (b *sequenceBuilder) addMoment() {

@@ -3,10 +3,9 @@ package report
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -25,10 +24,10 @@ func namedSites(r harness.Results, limit int) (list []fact, more int) {
 
 	counts := map[string]map[string]int{} // by site, and by kind of fault
 	for _, f := range r.Faults {
-		if callsite.Seeded(f.Fault) {
+		if faultname.Seeded(f.Fault) {
 			continue
 		}
-		kind, _, _ := strings.Cut(f.Fault, ":")
+		kind := faultname.Kind(f.Fault)
 		for site, n := range f.Sites {
 			if counts[site] == nil {
 				counts[site] = map[string]int{}
@@ -37,7 +36,7 @@ func namedSites(r harness.Results, limit int) (list []fact, more int) {
 		}
 	}
 
-	for _, site := range slices.SortedFunc(maps.Keys(counts), callsite.Compare) {
+	for _, site := range slices.SortedFunc(maps.Keys(counts), faultname.CompareSites) {
 		var parts []string
 		for _, kind := range slices.Sorted(maps.Keys(counts[site])) {
 			parts = append(parts, harness.Counted(counts[site][kind], clean(kind, 20)))
@@ -79,7 +78,7 @@ func (p *printer) sites(r harness.Results) {
 func siteSteps(in Input) []step {
 	hit := map[string]int{}
 	for _, f := range in.Results.Faults {
-		if callsite.Seeded(f.Fault) {
+		if faultname.Seeded(f.Fault) {
 			maps.Copy(hit, f.Sites)
 		}
 	}

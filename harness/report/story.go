@@ -9,7 +9,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/callsite"
 )
 
 // storyRow is a step of a counterexample: when, what, and for how long. The terminal and the page show the same rows.
@@ -238,37 +237,30 @@ func answerBefore(f harness.Finding, marked harness.OpResult) *harness.OpResult 
 // faultSentence says what a fault did to which nodes.
 func faultSentence(f harness.FaultResult) string {
 	subject := nodesWere(f.Nodes)
-	base, _ := callsite.Split(f.Fault)
-	name, rest, _ := strings.Cut(base, ":")
-	if _, process, one := strings.Cut(rest, ":"); one {
-		subject = clean(process, 20) + " on " + nodeList(f.Nodes) + " was"
-	}
-	if len(f.Nodes) == 0 && name != "partition" && name != "refuse" && name != "clock" {
-		return faultText(f) // a history from elsewhere may not say which nodes were affected
+	if f.Effects.Process != "" {
+		subject = clean(f.Effects.Process, 20) + " on " + nodeList(f.Nodes) + " was"
 	}
 
-	switch name {
-	case "clock":
+	switch e := f.Effects; {
+	case e.ShiftsClocks:
 		return "clock skew: " + clean(f.Detail, 60)
-	case "upgrade":
+	case e.Partitions && oneWaySentence(f.OneWay) != "":
+		return oneWaySentence(f.OneWay)
+	case e.Partitions && len(f.Sides) == 2:
+		return nodesWere(f.Sides[0]) + " partitioned from " + nodeList(f.Sides[1])
+	case len(f.Nodes) == 0: // a history from elsewhere may not say which nodes were affected
+	case e.ErasesDisks, e.Damages, e.Administers: // only the detail says what happened besides the restart
+	case e.Upgrades:
 		return clean(f.Detail, 90)
-	case "unplug":
+	case e.LosesUnsynced:
 		return nodeList(f.Nodes) + " lost power" + siteSuffix(f)
-	case "stall":
+	case e.Stalls:
 		return nodeList(f.Nodes) + " stalled" + siteSuffix(f)
-	case "partition", "refuse":
-		if text := oneWaySentence(f.OneWay); text != "" {
-			return text
-		}
-		if len(f.Sides) == 2 {
-			return nodesWere(f.Sides[0]) + " partitioned from " + nodeList(f.Sides[1])
-		}
-	case "pause":
+	case e.Pauses:
 		return subject + " paused" + siteSuffix(f)
-	case "kill", "stop":
-		if len(f.Sites) > 0 {
-			return subject + " killed" + siteSuffix(f)
-		}
+	case e.Restarts && len(f.Sites) > 0:
+		return subject + " killed" + siteSuffix(f)
+	case e.Restarts:
 		return subject + " down"
 	}
 	return faultText(f)

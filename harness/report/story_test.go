@@ -27,6 +27,10 @@ func TestFaultSentence(t *testing.T) {
 		"patroni on n2, n3 was paused":            {Fault: "pause:majority:patroni", Nodes: sides[1]},
 		"kill":                                    {Fault: "kill"},
 	} {
+		f.Effects = history.InferEffects(f.Fault)
+		if f.Effects != (history.Effects{}) && len(f.Nodes)+len(f.Sides) > 0 {
+			f.Fault = "renamed" // the sentence must come from the effects
+		}
 		if got := faultSentence(f); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // TextOptions holds the options of [Text] and [Explain].
@@ -287,7 +287,7 @@ func (p *printer) full(in Input) {
 func (p *printer) silence(r harness.Results) {
 	kinds, names := map[string][]harness.FaultResult{}, []string{}
 	for _, f := range struckFaults(r.Faults) {
-		name, _, _ := strings.Cut(clean(f.Fault, 30), ":")
+		name := clean(faultname.Kind(f.Fault), 30)
 		if kinds[name] == nil {
 			names = append(names, name)
 		}
@@ -340,7 +340,7 @@ func (p *printer) outages(in Input) {
 			p.line("  " + p.style.dim(fmt.Sprintf("… %s in the HTML report", harness.Counted(len(struck)-i, "more fault"))))
 			return
 		}
-		name, _ := callsite.Split(f.Fault)
+		name := faultname.WithoutSites(f.Fault)
 		row(fmt.Sprintf("#%d %s", f.ID, clean(name, 30)), percent(f.NoAnswer.Hit), percent(f.NoAnswer.Others),
 			recoveryText(f.Recovery))
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 )
 
 func textOf(t *testing.T, in Input, options TextOptions) string {
@@ -217,7 +218,7 @@ func TestATimelineOfManyFaultsFitsOnAScreen(t *testing.T) {
 	r.Findings[0].Faults = nil
 	for id := range 30 {
 		start := 11500 + 15*float64(id)
-		r.Faults = append(r.Faults, harness.FaultResult{ID: id, Fault: "pause:one", State: "healed", TookEffect: true,
+		r.Faults = append(r.Faults, harness.FaultResult{ID: id, Fault: "pause:one", State: "healed", Effects: history.Effects{Pauses: true}, TookEffect: true,
 			Nodes: []string{fmt.Sprint("m", id)}, StartMS: start, EndMS: new(start + 10)})
 		r.Findings[0].Faults = append(r.Findings[0].Faults, id)
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/why"
 )
 
@@ -163,8 +163,8 @@ func (a *analysis) marks() map[time.Duration]mark {
 
 // faultName returns a fault's name with its nodes, and without its call sites.
 func faultName(s history.Strike) string {
-	name, _ := callsite.Split(s.Fault)
-	if len(s.Nodes) == 0 || slices.Contains(strings.Split(name, ":"), strings.Join(s.Nodes, "+")) {
+	name := faultname.WithoutSites(s.Fault)
+	if len(s.Nodes) == 0 || faultname.Parse(name).Selector == strings.Join(s.Nodes, "+") {
 		return name
 	}
 	return name + " on " + harness.Listed(s.Nodes, 3)

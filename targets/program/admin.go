@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/adminname"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -23,7 +23,7 @@ func (t *target) readAdmin() error {
 		if strings.TrimSpace(text) == "" {
 			return advice.Refuse("invalid admin command %q: expected NAME=REQUEST", entry).Try("write it like --admin 'compact=POST /compact'")
 		}
-		if err := adminname.Check(name); err != nil {
+		if err := faultname.CheckCommand(name); err != nil {
 			return advice.Refuse("%s: %v", t.option("admin"), err).Try("use a name such as compact or step-down")
 		}
 		if slices.ContainsFunc(t.admin, func(c adminCommand) bool { return c.name == name }) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -25,9 +25,9 @@ type Site struct {
 func hitSites(res harness.Results) map[int][]string {
 	hit := map[int][]string{}
 	for _, f := range res.Faults {
-		sites := slices.SortedFunc(maps.Keys(f.Sites), callsite.Compare)
-		sites = slices.DeleteFunc(sites, func(site string) bool { return !callsite.Valid(site) })
-		if callsite.Seeded(f.Fault) && len(sites) > 0 {
+		sites := slices.SortedFunc(maps.Keys(f.Sites), faultname.CompareSites)
+		sites = slices.DeleteFunc(sites, func(site string) bool { return !faultname.ValidSite(site) })
+		if faultname.Seeded(f.Fault) && len(sites) > 0 {
 			hit[f.ID] = sites
 		}
 	}
@@ -58,12 +58,12 @@ func pinned(p plans.Plan, hit map[int][]string) []candidate {
 
 	for id, i := range byFaultID(p) {
 		line := p.Schedule[i]
-		if !callsite.Seeded(line.Fault) || len(hit[id]) == 0 {
+		if !faultname.Seeded(line.Fault) || len(hit[id]) == 0 {
 			continue
 		}
-		base, _ := callsite.Split(line.Fault)
-		if callsite.IsStall(base) && len(hit[id]) <= harness.MaxSites {
-			stalls = stalls.WithFault(i, callsite.Join(base, hit[id]))
+		base := faultname.WithoutSites(line.Fault)
+		if faultname.IsStall(base) && len(hit[id]) <= harness.MaxSites {
+			stalls = stalls.WithFault(i, faultname.JoinSites(base, hit[id]))
 			pinnedStalls++
 			continue
 		}
@@ -73,7 +73,7 @@ func pinned(p plans.Plan, hit map[int][]string) []candidate {
 			if len(sites) > 1 {
 				how += fmt.Sprintf(" and %d more", len(sites)-1)
 			}
-			all = append(all, newCandidate(p.WithFault(i, callsite.Join(base, sites)), how))
+			all = append(all, newCandidate(p.WithFault(i, faultname.JoinSites(base, sites)), how))
 		}
 	}
 
@@ -87,7 +87,7 @@ func pinned(p plans.Plan, hit map[int][]string) []candidate {
 func withoutIdleStalls(p plans.Plan, hit map[int][]string) []candidate {
 	var idle []int
 	for id, i := range byFaultID(p) {
-		if fault := p.Schedule[i].Fault; callsite.IsStall(fault) && callsite.Seeded(fault) && len(hit[id]) == 0 {
+		if fault := p.Schedule[i].Fault; faultname.IsStall(fault) && faultname.Seeded(fault) && len(hit[id]) == 0 {
 			idle = append(idle, i)
 		}
 	}
@@ -102,20 +102,20 @@ func withoutIdleStalls(p plans.Plan, hit map[int][]string) []candidate {
 	return []candidate{newCandidate(p, "without "+harness.Counted(len(idle), "idle stall"))}
 }
 
-// sitesOf returns the distinct sites in the names of a plan's faults, including [callsite.Any].
+// sitesOf returns the distinct sites in the names of a plan's faults, including [faultname.Any].
 func sitesOf(p plans.Plan) []string {
 	var all []string
 	for _, line := range p.Schedule {
-		_, sites := callsite.Split(line.Fault)
+		_, sites := faultname.SplitSites(line.Fault)
 		all = append(all, sites...)
 	}
-	slices.SortFunc(all, callsite.Compare)
+	slices.SortFunc(all, faultname.CompareSites)
 	return slices.Compact(all)
 }
 
 // usesSites reports whether any fault of a plan acts at call sites.
 func usesSites(p plans.Plan) bool {
-	return len(sitesOf(p)) > 0 || slices.ContainsFunc(p.Schedule, func(l nemesis.Line) bool { return callsite.Seeded(l.Fault) })
+	return len(sitesOf(p)) > 0 || slices.ContainsFunc(p.Schedule, func(l nemesis.Line) bool { return faultname.Seeded(l.Fault) })
 }
 
 // withoutSites removes a part of [sitesOf] from all faults. A stall that has no sites left is removed, and any other fault is then
@@ -125,16 +125,16 @@ func withoutSites(p plans.Plan, of part) candidate {
 	removed := all[of.from:of.to]
 
 	for i, line := range slices.Backward(p.Schedule) {
-		base, sites := callsite.Split(line.Fault)
+		base, sites := faultname.SplitSites(line.Fault)
 		if sites == nil {
 			continue
 		}
 
 		sites = slices.DeleteFunc(sites, func(site string) bool { return slices.Contains(removed, site) })
-		if len(sites) == 0 && callsite.IsStall(base) {
+		if len(sites) == 0 && faultname.IsStall(base) {
 			base = ""
 		}
-		p = p.WithFault(i, callsite.Join(base, sites))
+		p = p.WithFault(i, faultname.JoinSites(base, sites))
 	}
 
 	if len(removed) > 1 {
@@ -149,13 +149,13 @@ func withoutSites(p plans.Plan, of part) candidate {
 func (s *search) namedSites(p plans.Plan) []Site {
 	var all []Site
 	for _, name := range sitesOf(p) {
-		if name == callsite.Any {
+		if name == faultname.Any {
 			continue
 		}
 
 		site := Site{Name: name, RunsWithout: s.runsWithout[name]}
 		for _, line := range p.Schedule {
-			base, sites := callsite.Split(line.Fault)
+			base, sites := faultname.SplitSites(line.Fault)
 			if slices.Contains(sites, name) && !slices.Contains(site.Faults, base) {
 				site.Faults = append(site.Faults, base)
 			}

@@ -12,18 +12,18 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/callsite"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/stats"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
 // actsAt returns the sites at which a fault of the fake system acts. A line's seed says how many sites it selects.
 func actsAt(line nemesis.Line) []string {
-	base, sites := callsite.Split(line.Fault)
-	if !callsite.Seeded(line.Fault) {
+	base, sites := faultname.SplitSites(line.Fault)
+	if !faultname.Seeded(line.Fault) {
 		return sites
 	}
-	if !callsite.IsStall(base) {
+	if !faultname.IsStall(base) {
 		return []string{"wal/wal.go:812"}
 	}
 
@@ -42,7 +42,7 @@ func siteSearch(t *testing.T, selected uint64, needed ...string) (*fakeSystem, C
 		kills := false
 		for _, line := range p.Schedule {
 			sites = append(sites, actsAt(line)...)
-			base, _ := callsite.Split(line.Fault)
+			base := faultname.WithoutSites(line.Fault)
 			kills = kills || base == "kill:one"
 		}
 

@@ -1,0 +1,65 @@
+package history
+
+import "github.com/capsize-dev/capsize/internal/faultname"
+
+// Effects says what a fault did to the nodes that it affected. Verdicts and reports depend on the effects and not on the fault's name,
+// so a user's fault is treated like a built-in fault with the same effects. The zero value excuses no anomaly.
+type Effects struct {
+	// ErasesDisks means that the nodes come back without their data. No system can keep the writes that a majority has lost.
+	ErasesDisks bool `json:"erases_disks,omitempty"`
+	// RemovesMembers means that the nodes first left the cluster, so the remaining members must keep the data even if the nodes
+	// were a majority.
+	RemovesMembers bool `json:"removes_members,omitempty"`
+	// LosesUnsynced means that the nodes' disks discard the writes that were not fsynced, as in a power loss.
+	LosesUnsynced bool `json:"loses_unsynced,omitempty"`
+	// Damages means that files of the nodes are corrupted. [Strike].Damaged says on which of them that succeeded.
+	Damages bool `json:"damages,omitempty"`
+	// Administers means that the nodes run an operator's command.
+	Administers bool `json:"administers,omitempty"`
+	// Restarts means that the nodes are down until the heal, and lose their memory.
+	Restarts bool `json:"restarts,omitempty"`
+	// Upgrades means that the nodes restart with another version of their server.
+	Upgrades bool `json:"upgrades,omitempty"`
+	// Pauses means that the nodes are frozen until the heal.
+	Pauses bool `json:"pauses,omitempty"`
+	// Stalls means that some of the nodes' goroutines are delayed, while the others keep running.
+	Stalls bool `json:"stalls,omitempty"`
+	// ShiftsClocks means that the nodes' wall clocks are skewed, and with them the timestamps in their logs.
+	ShiftsClocks bool `json:"shifts_clocks,omitempty"`
+	// Partitions means that links between nodes are cut for the whole duration of the fault, and then restored together.
+	Partitions bool `json:"partitions,omitempty"`
+	// Process is the name of the only process that is restarted or paused on each node. "" means the whole node.
+	Process string `json:"process,omitempty"`
+}
+
+// unrecordedEffects has the effects of the faults whose records have none, by kind. It describes earlier releases, so a new fault is
+// never added here.
+var unrecordedEffects = map[string]Effects{
+	"partition": {Partitions: true},
+	"refuse":    {Partitions: true},
+	"pause":     {Pauses: true},
+	"stall":     {Stalls: true},
+	"clock":     {ShiftsClocks: true},
+	"kill":      {Restarts: true},
+	"stop":      {Restarts: true},
+	"flip":      {Restarts: true, Damages: true},
+	"truncate":  {Restarts: true, Damages: true},
+	"admin":     {Administers: true},
+	"interrupt": {Restarts: true, Administers: true},
+	"upgrade":   {Restarts: true, Upgrades: true},
+	"unplug":    {Restarts: true, LosesUnsynced: true},
+	"wipe":      {Restarts: true, ErasesDisks: true},
+	"leave":     {Restarts: true, ErasesDisks: true, RemovesMembers: true},
+}
+
+// InferEffects returns the effects of a fault whose record has none, from its name. Such a record comes from an earlier release or from
+// another tool. The readers of histories and results call it themselves.
+func InferEffects(fault string) Effects {
+	name := faultname.Parse(fault)
+	effects := unrecordedEffects[name.Kind]
+	switch name.Kind {
+	case "kill", "stop", "pause":
+		effects.Process = name.Argument
+	}
+	return effects
+}

@@ -1,0 +1,31 @@
+package nemesis_test
+
+import (
+	"testing"
+	"testing/synctest"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// A stored run must get the same verdict and reports as a new run with the same faults.
+func TestFaultsDeclareTheEffectsThatOldRecordsGet(t *testing.T) {
+	compared := 0
+	for _, f := range everyFault(t) {
+		synctest.Test(t, func(t *testing.T) {
+			injection := strike(t, f, newCluster(5), 1)
+			mustHeal(t, injection)
+
+			want := history.InferEffects(f.Name())
+			if want == (history.Effects{}) {
+				return // it may be newer than those records
+			}
+			compared++
+			if injection.Effects != want {
+				t.Errorf("%s declares %+v, but an old record of it gets %+v", f.Name(), injection.Effects, want)
+			}
+		})
+	}
+	if compared == 0 {
+		t.Error("no fault was compared")
+	}
+}
