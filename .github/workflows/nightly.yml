@@ -30,35 +30,37 @@ jobs:
             results/plans/etcd-snapshot.yaml results/plans/nats-crashes.yaml results/plans/nats-failover*.yaml
             results/gallery/*/repro.yaml
           budget: 3h
-  checkers:
+  tests:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
-      - run: go test ./checkers/linear -run Long -long 30000 -long-search 200000 -timeout 2h
-      - run: go test ./checkers/isolation -run 'Long|Weak' -long 50000 -timeout 2h
-      - run: go test -race ./harness/... ./checkers/... ./nemesis ./workloads ./targets/local ./targets/virtual -timeout 1h
-  simulator:
+      - run: sudo --preserve-env=PATH,GOCACHE,GOMODCACHE CAPSIZE_TEST_NIGHTLY=1 .ci/run
+  race:
     runs-on: ubuntu-latest
     timeout-minutes: 120
-    env:
-      CAPSIZE_TEST_NATIVE: required
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: go.mod
+      - run: go test -race ./harness/... ./checkers/... ./nemesis ./workloads ./targets/local ./targets/virtual -timeout 1h
+  newer-go:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: go test ./targets/internal/lockstep -run ARM64
+      - run: go test ./targets/internal/lockstep -timeout 1h
         env:
-          CAPSIZE_TEST_CROSS_BUILD: "1"
-      - run: go test ./targets/internal/lockstep -timeout 30m
-        env:
+          CAPSIZE_TEST_SYSTEM: "1"
           GOTOOLCHAIN: go1.27.0
-      - run: go test ./targets/internal/lockstep -run PublishedBugs -v -from 1 -timeout 50m
   fuzz:
     runs-on: ubuntu-latest
     timeout-minutes: 120
