@@ -7,13 +7,14 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestManyDeletes: one wrong read of a long register that was deleted again and again is found within the usual budget,
 // and all weaker guarantees are decided, except durability: the wrong read is the last one, and not final.
 func TestManyDeletes(t *testing.T) {
 	if testing.Short() {
-		t.Skip("checks a history of 100,000 operations")
+		t.Skip("checks a history of 10,000 operations or more")
 	}
 	t.Parallel()
 	var pairs []history.Pair
@@ -24,7 +25,7 @@ func TestManyDeletes(t *testing.T) {
 			Index: line, End: line + 1, Call: at1(line), Return: at1(line + 1),
 		})
 	}
-	for n := range int64(25_000) {
+	for n := range testtier.Sweep[int64](2_500, 25_000) {
 		do("write", n, nil)
 		do("read", nil, n)
 		do("delete", nil, nil)

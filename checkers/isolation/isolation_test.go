@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 var long = flag.Int("long", 0, "histories of each sort that TestLong compares with every order")
@@ -111,12 +112,15 @@ func TestAgainstEveryOrder(t *testing.T) {
 	compare(t, 100)
 }
 
-// TestLong is the same for nightly runs: -long 50000 compares 1.2 million histories.
+// longRounds is the number of histories of each sort in the long comparisons.
+func longRounds() int { return max(*long, testtier.Sweep(0, 50_000)) }
+
+// TestLong is the same for the nightly tier, where it compares 1.2 million histories.
 func TestLong(t *testing.T) {
-	if *long == 0 {
-		t.Skip("only with -long N")
+	if longRounds() == 0 {
+		t.Skip("only in the nightly tier, or with -long N")
 	}
-	compare(t, *long)
+	compare(t, longRounds())
 }
 
 // TestListsNeedNoSearch checks that the order of a correct history of lists is found at once, and not by a search.

@@ -221,7 +221,7 @@ func TestWeakAgainstTheAxioms(t *testing.T) {
 			{txns: 5, processes: 2, keys: 1, stale: 40},
 		} {
 			rng := rand.New(rand.NewPCG(31, uint64(n)))
-			for range max(200, *long) {
+			for range max(200, longRounds()) {
 				h := g.generate(rng)
 				want := newAxioms(h, level).holds(level)
 				v := judge(t, RWRegister(), h)

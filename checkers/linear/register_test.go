@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 var long = flag.Int("long", 0, "how many random objects of each sort TestLong tries")
@@ -196,14 +198,15 @@ func TestNotForZones(t *testing.T) {
 // TestLong is TestRegisterAgainstEveryOrder for as many objects as -long says:
 // go test ./checkers/linear -run TestLong -long 30000 -v.
 func TestLong(t *testing.T) {
-	if *long == 0 {
-		t.Skip("takes long; go test ./checkers/linear -run TestLong -long 30000 does it")
+	rounds := max(*long, testtier.Sweep(0, 30_000))
+	if rounds == 0 {
+		t.Skip("only in the nightly tier, or with -long N")
 	}
 	for nth, d := range registers() {
 		t.Run(fmt.Sprintf("%+v", d), func(t *testing.T) {
 			t.Parallel()
 			rng, seen, z := rand.New(rand.NewPCG(7, uint64(nth))), tally{}, new(Zones)
-			for range *long {
+			for range rounds {
 				d.ops, d.processes = 3+rng.IntN(7), 2+rng.IntN(3)
 				against(t, d, rng, z.Decide, seen)
 			}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 var searchLong = flag.Int("long-search", 0, "small objects of each sort that TestSearchLong compares with every order")
@@ -87,10 +89,11 @@ func TestSearchAgainstEveryOrder(t *testing.T) {
 
 // TestSearchLong does the same for long: -long-search 20000 makes a million objects.
 func TestSearchLong(t *testing.T) {
-	if *searchLong == 0 {
-		t.Skip("only with -long-search N")
+	rounds := max(*searchLong, testtier.Sweep(0, 200_000))
+	if rounds == 0 {
+		t.Skip("only in the nightly tier, or with -long-search N")
 	}
-	compareSearch(t, *searchLong)
+	compareSearch(t, rounds)
 }
 
 // TestLargerSearchAgainstEveryOrder does the same with more operations.

@@ -36,9 +36,8 @@ func TestAFullDiskEndsTheRun(t *testing.T) {
 
 // Two of three nodes die for good. If they crashed, that is a violation; if somebody killed them, nothing is known.
 func TestNodesThatDieForGood(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts Raft clusters")
-	}
+	testtier.System(t) // each run waits 30 s for the nodes
+	t.Parallel()
 	for signal, c := range map[syscall.Signal]struct {
 		exit int
 		say  string
@@ -80,9 +79,8 @@ func TestNodesThatDieForGood(t *testing.T) {
 // TestADiskThatFillsUp keeps the runs on a disk that is soon full, so that neither run.json nor results.json can be
 // written at the end. It needs root.
 func TestADiskThatFillsUp(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts Raft clusters")
-	}
+	testtier.System(t)
+	t.Parallel()
 	for target, c := range map[string]struct {
 		exit  int
 		want  harness.Validity
@@ -117,7 +115,7 @@ func smallDisk(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := unix.Mount("capsize-test", dir, "tmpfs", 0, "size=256k"); err != nil {
-		testtier.Prerequisite(t).Skipf("needs to mount a small disk: %v", err)
+		t.Fatalf("needs to mount a small disk: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := unix.Unmount(dir, 0); err != nil {

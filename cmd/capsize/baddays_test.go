@@ -135,7 +135,7 @@ func TestARunCanBeRunAgain(t *testing.T) {
 		t.Skip("takes five runs")
 	}
 	t.Parallel()
-	load := []string{"--workload", "register", "--time-limit", "2s", "--seed", "7"}
+	load := []string{"--workload", "register", "--time-limit", "2s", "--rate", "300", "--seed", "7"}
 	first := launch(t, append([]string{"run", "simulated", "--nemesis", "kill:one,partition:one + pause:one",
 		"--interval", "600ms", "--fault-duration", "200ms"}, load...)...)
 	first.exits(t, 0, 3)

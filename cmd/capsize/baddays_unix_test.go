@@ -126,6 +126,7 @@ func TestCtrlCInEveryPhase(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts Raft clusters")
 	}
+	t.Parallel()
 	for _, phase := range []harness.Phase{
 		harness.PhaseStart, harness.PhaseLoad, harness.PhaseHeal, harness.PhaseFinal, harness.PhaseStop, harness.PhaseCheck,
 	} {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets"
 )
 
@@ -34,6 +35,7 @@ func TestMain(m *testing.M) {
 	if capsizetest.IsCapsize() {
 		main()
 	}
+	testtier.Overlap(4)
 	os.Exit(m.Run())
 }
 
@@ -72,19 +74,19 @@ func catches() []catch {
 }
 
 // run runs the planted bug until it is found.
-func (c catch) run(t *testing.T, seed int) harness.Results {
+func (c catch) run(t *testing.T, seed int, flags ...string) harness.Results {
 	t.Helper()
 	args := []string{"run", c.target, "--fail-fast", "--json", "--seed", strconv.Itoa(seed), "--out", t.TempDir(),
 		"--runtime", *where}
-	return capsizetest.Run(t, append(args, c.args...)...)
+	return capsizetest.Run(t, slices.Concat(args, c.args, flags)...)
 }
 
-// everydaySeeds are tried in turn until one finds the bug.
-var everydaySeeds = [...]int{1, 2, 3}
+// maxSeeds is how many seeds are tried until one finds the bug. The first almost always does, but its history changes with capsize.
+const maxSeeds = 6
 
-// TestPlantedBugs checks that capsize finds each planted bug without any flag but the seed, and some also with other
-// workloads. With -seeds it prints the table of docs/performance.md instead, which also has runs of the clean target
-// with the same flags.
+// TestPlantedBugs checks that capsize finds each planted bug with the settings that it recommends, and in the nightly tier
+// some also with other workloads. With -seeds it prints the table of docs/performance.md instead, which also has runs
+// of the clean target with the same flags.
 func TestPlantedBugs(t *testing.T) {
 	if len(catches()) < 8 {
 		t.Fatalf("the catalogue holds only %d planted bugs", len(catches()))
@@ -94,13 +96,18 @@ func TestPlantedBugs(t *testing.T) {
 		return
 	}
 	if testing.Short() {
-		t.Skip("runs clusters for minutes; go test without -short does it")
+		t.Skip("simulates a run of each planted bug")
 	}
+	t.Parallel()
 	for _, c := range catches() {
 		t.Run(strings.TrimPrefix(c.name(), "raft/"), func(t *testing.T) {
+			if c.args != nil {
+				testtier.Nightly(t)
+			}
 			var tried []string
-			for _, seed := range everydaySeeds {
-				res := c.run(t, seed)
+			for seed := 1; seed <= maxSeeds; seed++ {
+				// The timeout does not change the history. After a violation, deciding the weaker guarantees can take much longer.
+				res := c.run(t, seed, "--check-timeout", "3s")
 				if res.Verdict == harness.Invalid {
 					return
 				}

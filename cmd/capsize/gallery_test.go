@@ -94,6 +94,7 @@ func TestGallery(t *testing.T) {
 		makeGallery(t)
 		return
 	}
+	t.Parallel()
 	for _, e := range exhibits() {
 		t.Run(e.name, func(t *testing.T) {
 			folder := filepath.Join(gallery, e.name)

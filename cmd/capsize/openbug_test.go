@@ -10,14 +10,13 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestLateVotes runs the plan of docs/findings/hashicorp-raft.md, whose times fit every program: they depend on what happens in
 // each run.
 func TestLateVotes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("searches many seeds")
-	}
+	testtier.Nightly(t)
 	const plan = "../../results/gallery/raft-as-published/repro.yaml"
 	search := func(plan, runs string) harness.Results {
 		return capsizetest.Run(t, "run", plan, "--runs", runs, "--seed", "1", "--fail-fast", "--json", "--out", t.TempDir())
@@ -32,9 +31,7 @@ func TestLateVotes(t *testing.T) {
 
 // TestStaleCommit runs the plan of docs/findings/hashicorp-raft.md in which a follower commits entries that it never compared.
 func TestStaleCommit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("searches many seeds")
-	}
+	testtier.Nightly(t)
 	const plan = "../../results/plans/raft-stale-commit.yaml"
 	run := func(plan string, seed int) harness.Results {
 		return capsizetest.Run(t, "run", plan, "--seed", strconv.Itoa(seed), "--json", "--out", t.TempDir())

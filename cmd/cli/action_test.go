@@ -11,17 +11,17 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/cli"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestNightlyActionWithAProgram runs the script of the GitHub action in the repository of a team, with the team's
 // program.
 func TestNightlyActionWithAProgram(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program and runs a night")
-	}
+	testtier.System(t)
+	t.Parallel()
 	for _, tool := range []string{"bash", "git"} {
 		if _, err := exec.LookPath(tool); err != nil {
-			t.Skip("needs ", tool)
+			t.Fatal("needs ", tool)
 		}
 	}
 	action, err := filepath.Abs(filepath.Join("..", "..", ".github", "actions", "nightly"))
@@ -29,7 +29,7 @@ func TestNightlyActionWithAProgram(t *testing.T) {
 		t.Fatal(err)
 	}
 	team, origin := newModule(t, filepath.Join("testdata", "own", "main.go")), t.TempDir()
-	plan := "targets: [scoreboard]\nworkloads: [high-score]\nfaults: [amnesia]\ntime_limit: 1s\ninterval: 500ms\nrate: 300\n"
+	plan := "targets: [scoreboard]\nworkloads: [high-score]\nfaults: [amnesia]\ntime_limit: 1s\ninterval: 500ms\nrate: 300\nseed: 1\n"
 	if err := os.WriteFile(filepath.Join(team, "plan.yaml"), []byte(plan), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -31,6 +33,7 @@ var (
 
 func TestMain(m *testing.M) {
 	local.Main(targets.Services())
+	testtier.Overlap(4)
 	testscript.Main(m, map[string]func(){
 		"capsize": func() {
 			catalogue := cli.Catalogue{
@@ -118,15 +121,25 @@ func (c *hangingClient) Read(ctx context.Context, key string) (int64, bool, int6
 
 // TestScripts runs the scripts in testdata/script, which are command lines with the expected output.
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir: filepath.Join("testdata", "script"), UpdateScripts: *update, RequireUniqueNames: true,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "waitfile": waitFile,
 			"tear": tear, "replace": replace, "lines": lines},
+		Condition: condition,
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("TERM", "dumb")
 			return nil
 		},
 	})
+}
+
+// condition evaluates [system], which is true in the system tier.
+func condition(name string) (bool, error) {
+	if name != "system" {
+		return false, fmt.Errorf("unknown condition %q", name)
+	}
+	return testtier.IsSystem(), nil
 }
 
 // exits runs a command and checks its exit code: exits 3 capsize ...

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -46,9 +47,8 @@ func TestTheExportedTestIsShort(t *testing.T) {
 // TestTheExportedTestFindsTheBugAgain compiles the test and runs it with the bug, in real and in virtual time, and with
 // a sound system.
 func TestTheExportedTestFindsTheBugAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles and runs a test")
-	}
+	testtier.System(t)
+	t.Parallel()
 	dir, err := os.MkdirTemp("testdata", "exported") // inside of this module, whose packages it imports
 	if err != nil {
 		t.Fatal(err)

@@ -13,14 +13,13 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/cmd/internal/moduletest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestPartsOfYourOwn builds a command line in another module, with parts that this module does not know, and uses each
 // of them.
 func TestPartsOfYourOwn(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a program")
-	}
+	testtier.System(t)
 	own := buildOwn(t)
 	runs := t.TempDir()
 	run := func(args ...string) (harness.Results, int) {
@@ -53,7 +52,7 @@ func TestPartsOfYourOwn(t *testing.T) {
 		"__complete run --nemesis am":                            "amnesia",
 		"run scoreboard --workload high-score --nemesis amnesai": `did you mean "amnesia"?`,
 		"show nowhere":                                           "list them with own ls",
-		"run scoreboard --workload high-score --nemesis amnesia --time-limit 1s --interval 500ms --rate 300 --runtime virtual --out " + runs: "VIOLATION",
+		"run " + strings.Join(load, " ") + " --nemesis amnesia --rate 300 --runtime virtual --out " + runs: "VIOLATION",
 		"repro --help":    "own repro latest-failed",
 		"completion bash": "__start_own",
 	} {

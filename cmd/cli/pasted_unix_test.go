@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // terminal is a user's shell in an empty directory.
@@ -34,7 +35,7 @@ const staleReads = "raft/local-reads --runtime virtual --nodes 3 --rate 400 --ti
 func newTerminal(t *testing.T, env ...string) terminal {
 	t.Helper()
 	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip("needs bash")
+		testtier.Prerequisite(t).Skip("needs bash")
 	}
 	t.Parallel()
 	return terminal{t: t, dir: t.TempDir(), env: slices.Concat(os.Environ(), env, []string{"AWKWARD=" + awkward})}
@@ -126,7 +127,7 @@ func TestTheCommandsOfAMergedNightlyRunCanBePasted(t *testing.T) {
 		t.Skip("performs a nightly run")
 	}
 	s := newTerminal(t)
-	const plan = `{target: lww, runtime: virtual, require: linearizable, nemesis: partition, nodes: 3, rate: 100, time_limit: 3s}`
+	const plan = `{target: lww, runtime: virtual, require: linearizable, nemesis: partition, nodes: 3, rate: 100, time_limit: 3s, seed: 1}`
 	printed := s.run(`echo '`+plan+`' >plan.yaml; capsize nightly plan.yaml --runs 1 --out part`, cli.ExitViolation)
 	printed += s.run(`capsize merge part --out "$AWKWARD"`, cli.ExitViolation)
 	s.run(`rm -r part`, 0)
@@ -141,7 +142,7 @@ func TestAVariableByNameIsInNoOutput(t *testing.T) {
 	printed := s.run(`capsize run `+staleReads+` --runs 6 --fail-fast --seed 1 --env PW --verbose`, cli.ExitViolation)
 	printed += s.run(`capsize repro latest-failed`, cli.ExitViolation)
 	printed += s.run(`capsize export latest-failed --to gotest`, 0)
-	const plan = `{target: lww, runtime: virtual, nemesis: none, time_limit: 1s, rate: 50, env: [PW]}`
+	const plan = `{target: lww, runtime: virtual, nemesis: none, time_limit: 1s, rate: 50, env: [PW], seed: 1}`
 	printed += s.run(`echo '`+plan+`' >plan.yaml; capsize run plan.yaml --require nothing`, cli.ExitValid, cli.ExitUnknown)
 	if strings.Contains(printed, secret) || !strings.Contains(printed, "--env PW") {
 		t.Errorf("want the name and not the value:\n%s", printed)

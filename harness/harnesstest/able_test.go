@@ -13,6 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/raft"
 )
@@ -322,9 +323,7 @@ func (n *ableNode) Pressure(context.Context) (harness.Pressure, error) {
 }
 
 func TestTargetKitKnowsEveryPower(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the conformance kit many times")
-	}
+	testtier.System(t)
 	for bug, words := range map[string]string{
 		"":                                "",
 		"cannot be wiped":                 "", // CanWipe says so, and the kit does not try

@@ -31,6 +31,7 @@ func Example() {
 			Runtime:   harness.VirtualRuntime,
 			Workload:  workloads.Register(),
 			Nemesis:   []harness.Nemesis{nemesis.Every(2*time.Second, nemesis.Partition(nemesis.Majority))},
+			Rate:      200,
 			TimeLimit: 3 * time.Second,
 			Out:       out,
 		})

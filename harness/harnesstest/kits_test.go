@@ -11,19 +11,20 @@ import (
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
 // TestOurFaults takes every fault that the catalogue names as an example through the kit, on the simulated store where
-// that can suffer it.
+// that can suffer it. Outside the nightly tier, it takes only the first example of each kind.
 func TestOurFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs the conformance kit on every built-in fault")
 	}
 	beyondRaft := []string{"throttle", "fill", "squeeze", "unplug", "clock", "stall", "flip", "truncate", "admin", "interrupt", "upgrade"}
 	for _, kind := range nemesis.All() {
-		for _, name := range kind.Examples {
+		for _, name := range testtier.Sweep(kind.Examples[:1], kind.Examples) {
 			fault, err := nemesis.Parse(nemesis.All(), name)
 			if err != nil {
 				t.Errorf("%s: %v", name, err)

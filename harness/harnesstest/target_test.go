@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/raft"
 )
 
@@ -83,9 +84,7 @@ func (mute) Close() error { return nil }
 func nothing(context.Context, fullNode) error { return nil }
 
 func TestTargetKit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the conformance kit many times")
-	}
+	testtier.System(t)
 	clean := virtualRaft("raft")
 	as := func(change func(*raft.Client) harness.Client) func(context.Context, fullNode) (harness.Client, error) {
 		return func(ctx context.Context, n fullNode) (harness.Client, error) {
@@ -267,8 +266,6 @@ func TestHangingCallsAreFound(t *testing.T) {
 
 // TestTargetKitInRealTime runs without a fake clock and takes a few seconds.
 func TestTargetKitInRealTime(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the conformance kit in real time")
-	}
+	testtier.System(t)
 	harnesstest.TargetKit{Answer: 300 * time.Millisecond}.Test(t, virtualRaft("raft"))
 }

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 const (
@@ -195,7 +197,7 @@ func TestSharedListsStayApart(t *testing.T) {
 // A value means the same whatever was read before it.
 func TestValuesDoNotDependOnOthers(t *testing.T) {
 	if testing.Short() {
-		t.Skip("decodes 50,000 random values")
+		t.Skip("decodes thousands of random values")
 	}
 	rng := rand.New(rand.NewPCG(5, 5))
 	pick := func(from ...string) string { return from[rng.IntN(len(from))] }
@@ -204,7 +206,7 @@ func TestValuesDoNotDependOnOthers(t *testing.T) {
 		return "[" + strings.TrimRight(list, ", ") + pick("", "", "", "2", ",13", ",13,14", ",3.0", `,"]"`, ",[3,4]", " ") + "]"
 	}
 	d, known := decoder{in: newInterner()}, newInterner()
-	for range 50_000 {
+	for range testtier.Sweep(10_000, 50_000) {
 		var steps []string
 		for range 1 + rng.IntN(3) {
 			steps = append(steps, fmt.Sprintf(`[%s,%s,%s]`, pick(`"r"`, `"append"`), pick("1", `"a"`, `"]"`, `[1]`), pick("null", "5", numbers())))

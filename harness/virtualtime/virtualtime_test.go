@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/raft"
 	"github.com/capsize-dev/capsize/targets/virtual"
@@ -68,7 +69,7 @@ func lanes(t *testing.T, plan string) []harness.Nemesis {
 // TestSeedFixesTheRecord: two processes with one seed write the same files, of a sound cluster and of one with a bug.
 func TestSeedFixesTheRecord(t *testing.T) {
 	if testing.Short() {
-		t.Skip("simulates 100 seeds twice each")
+		t.Skip("simulates several seeds twice each")
 	}
 	needRepeatableRuns(t)
 	targets := map[string]harness.Target{}
@@ -76,7 +77,7 @@ func TestSeedFixesTheRecord(t *testing.T) {
 		targets[target.Name()] = target
 	}
 	var seeds sync.Map // by history
-	for seed := range 100 {
+	for seed := range testtier.Sweep(10, 100) {
 		name := []string{"raft", "raft/lease"}[seed%2]
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel() // on a busy machine, what goes by its clock comes out differently each time

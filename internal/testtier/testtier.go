@@ -2,14 +2,17 @@
 //
 //	go test -short ./...                    unit tests
 //	go test ./...                           also scripts, local clusters and simulations; needs only Go
-//	CAPSIZE_TEST_SYSTEM=1 go test ./...     also datastores, containers, namespaces, the browser, Delve and the tutorial
+//	CAPSIZE_TEST_SYSTEM=1 go test ./...     also datastores, containers, namespaces, the browser, Delve, compiled programs and long waits
 //	CAPSIZE_TEST_NIGHTLY=1 go test ./...    also sweeps over seeds, detection rates and long searches
 //
 // The tier depends only on the command, never on what is installed. From the system tier on, a missing prerequisite is a failure.
 package testtier
 
 import (
+	"flag"
 	"os"
+	"runtime"
+	"strconv"
 	"testing"
 )
 
@@ -53,6 +56,14 @@ func Sweep[T any](sample, full T) T {
 		return full
 	}
 	return sample
+}
+
+// Overlap lets at least n parallel tests run at once, unless -parallel is given. Call it from the TestMain of a package whose tests
+// mostly wait, and would otherwise leave a small machine idle.
+func Overlap(n int) {
+	if err := flag.Set("test.parallel", strconv.Itoa(max(n, runtime.GOMAXPROCS(0)))); err != nil {
+		panic(err)
+	}
 }
 
 // Prerequisite returns t for reporting a missing prerequisite. In the system tier, skipping through the result fails the test, so

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/virtual"
@@ -20,9 +21,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestTarget(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the conformance kit in real time")
-	}
+	testtier.System(t)
 	harnesstest.TestTarget(t, target{name: "lww"})
 }
 
@@ -40,7 +39,7 @@ func TestNodesAgreeAfterwards(t *testing.T) {
 		test.Target = target{name: "lww"}
 		test.Nemesis = append(test.Nemesis, nemesis.Every(4*time.Second, nemesis.Kill(nemesis.One)),
 			nemesis.Every(5*time.Second, nemesis.Pause(nemesis.One)))
-		harnesstest.RunSeeds(t, 3, test)
+		harnesstest.RunSeeds(t, testtier.Sweep(1, 3), test)
 	})
 }
 

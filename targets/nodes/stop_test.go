@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -86,9 +87,7 @@ func (f *fake) SignalChildren(ctx context.Context, id, name, signal string) (nod
 }
 
 func TestAStopOfAChildProcessWaitsOrKills(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the stop timeout")
-	}
+	testtier.System(t)
 	t.Parallel()
 	var events eventList
 	cluster, err := nodes.Start(t.Context(), newFake(t), harness.Env{Nodes: 2, Event: events.add}, nodes.Spec{

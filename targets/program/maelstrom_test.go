@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -64,14 +65,19 @@ func runDiverging(t *testing.T, p plans.Plan) (harness.Results, error) {
 }
 
 // atOnce runs subtests concurrently. They mostly sleep, so they need not be limited to the number of cores as with t.Parallel.
+// Too many clusters would starve each other on a busy host, and make their runs inconclusive.
 func atOnce[C any](t *testing.T, cases map[string]C, test func(*testing.T, C)) {
-	done := make(chan bool)
+	const maxClusters = 3
+	slots := make(chan struct{}, maxClusters)
+	var group sync.WaitGroup
 	for name, c := range cases {
-		go func() { done <- t.Run(name, func(t *testing.T) { test(t, c) }) }()
+		slots <- struct{}{}
+		group.Go(func() {
+			defer func() { <-slots }()
+			t.Run(name, func(t *testing.T) { test(t, c) })
+		})
 	}
-	for range cases {
-		<-done
-	}
+	group.Wait()
 }
 
 func wantValid(t *testing.T, p plans.Plan) {

@@ -42,6 +42,7 @@ func deposed(t *testing.T, c *Cluster) *Client {
 // The bugs of reads: after another leader has acknowledged a write, the cut node still answers with the value before.
 // TestCutLeaderIsReplacedAndReadsNothingStale is the same for the clean target.
 func TestBugsOfReadsAnswerStale(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"raft/local-reads", "raft/leader-reads", "raft/lease", "raft/reads=local"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -56,6 +57,7 @@ func TestBugsOfReadsAnswerStale(t *testing.T) {
 // A node that is cut off says that the value is not 2, though it is: it has not heard of it. The clean target's does not
 // answer.
 func TestStaleCASIsRefusedByEveryNode(t *testing.T) {
+	t.Parallel()
 	for name, want := range map[string]bool{"raft": false, "raft/stale-cas": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -122,6 +124,7 @@ func TestForgetfulLosesEverything(t *testing.T) {
 
 // A follower whose leader's answers are held submits the write again.
 func TestDoubleApplyAppendsTwice(t *testing.T) {
+	t.Parallel()
 	for name, want := range map[string][]int64{"raft": {7}, "raft/double-apply": {7, 7}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -154,6 +157,7 @@ func TestDoubleApplyAppendsTwice(t *testing.T) {
 
 // A node that is cut off acknowledges no write, unless it elects itself.
 func TestSplitBrainAcknowledgesOnTheMinority(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"raft", "raft/split-brain"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -198,6 +202,7 @@ func TestSplitBrainAcknowledgesOnTheMinority(t *testing.T) {
 }
 
 func TestLeaderTokensStartAgain(t *testing.T) {
+	t.Parallel()
 	for name, want := range map[string]int64{"raft": 4, "raft/leader-tokens": 1} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -228,6 +233,7 @@ func TestLeaderTokensStartAgain(t *testing.T) {
 }
 
 func TestANewLeaderTakesBackTheLastWrites(t *testing.T) {
+	t.Parallel()
 	for name, want := range map[string]int64{"raft": 2, "raft/failover-writes": 1} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/local"
 )
 
 func TestMain(m *testing.M) {
 	local.Main(map[string]local.Service{Service: Serve})
+	testtier.Overlap(6)
 	os.Exit(m.Run())
 }
 

@@ -12,5 +12,6 @@ func TestTargetKit(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a Raft cluster in real time")
 	}
+	t.Parallel()
 	harnesstest.TargetKit{Answer: 500 * time.Millisecond}.Test(t, Targets()[0])
 }

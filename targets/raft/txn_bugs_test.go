@@ -75,6 +75,7 @@ var anomalies = map[string]func(ctx context.Context, clients []*Client, key stri
 
 // Each bug shows its anomaly after some rounds, and the clean target shows none of them.
 func TestBugsOfTransactionsShow(t *testing.T) {
+	t.Parallel()
 	for name, round := range anomalies {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

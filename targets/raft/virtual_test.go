@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/virtual"
 	"github.com/capsize-dev/capsize/workloads"
@@ -99,9 +100,7 @@ func TestSimulatedRunsAreValid(t *testing.T) {
 
 // A night reports a bug once, and not again for another seed. So the worst finding of each run must be of the same kind.
 func TestRunsOfOneBugShareAFingerprint(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates many runs")
-	}
+	testtier.Nightly(t)
 	for _, bug := range []string{"lease", "double-apply", "local-reads"} {
 		t.Run(bug, func(t *testing.T) {
 			t.Parallel()

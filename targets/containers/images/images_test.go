@@ -19,6 +19,7 @@ import (
 	"github.com/moby/moby/api/types/jsonstream"
 	"github.com/moby/moby/client"
 
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 
@@ -89,9 +90,7 @@ const nodePackage = "github.com/capsize-dev/capsize/cmd/capsize-node"
 
 func TestProgramsAreCompiledForAnotherMachine(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("compiles two programs")
-	}
+	testtier.System(t)
 	other := &engine.Engine{OS: "linux", Arch: map[string]string{"amd64": "arm64", "arm64": "amd64"}[runtime.GOARCH]}
 	for _, pkg := range []string{nodePackage, "github.com/capsize-dev/capsize/targets/containers/agent/server.test"} {
 		program := filepath.Join(t.TempDir(), "program")

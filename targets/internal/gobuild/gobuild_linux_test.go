@@ -21,18 +21,17 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // isolate gives a test empty caches for servers and modules, and a module proxy in the directory that it returns. Compiled packages
 // stay shared.
 func isolate(t *testing.T) (proxy string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("this test runs the go command")
-	}
+	testtier.System(t)
 	compiled, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
-		t.Skipf("this test requires the go command: %v", err)
+		t.Fatalf("this test requires the go command: %v", err)
 	}
 	proxy = t.TempDir()
 	for name, value := range map[string]string{

@@ -9,12 +9,13 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/git"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func TestRevisions(t *testing.T) {
 	isolate(t)
 	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip("this test requires git")
+		testtier.System(t).Skip("this test requires git")
 	}
 	repository := files{
 		"go.mod": goMod, "cmd/db/main.go": printing(`"committed"`), ".gitattributes": "cmd export-ignore\n",

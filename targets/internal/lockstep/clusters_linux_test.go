@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // runTwice runs a plan, and requires a run of its repro.yaml to record the same files.
@@ -58,6 +59,7 @@ leader: GET /status -> .founder
 `
 
 func TestATemplatedClusterFormsByJoining(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	const length = 200 * time.Millisecond
 	o := plan{file: joiningCluster, flags: "--time-limit 4s", schedule: []string{
@@ -92,6 +94,7 @@ workload: set
 `
 
 func TestEachRoleRunsItsOwnServer(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	const app = "front-of-the-store"
 	o := plan{file: twoRoles, flags: "--time-limit 5s --op-timeout 200ms", schedule: []string{

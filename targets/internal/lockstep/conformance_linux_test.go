@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 var threeNodes = []string{"n1", "n2", "n3"}
 
 // To compare another release of Go, run this test with GOTOOLCHAIN set.
 func TestSimulatedNodesObserveTheSameAsNativeNodes(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	const minObservations = 500
 	cert, key := certificate(t)
@@ -102,6 +104,7 @@ func certificate(t *testing.T) (certFile, keyFile string) {
 }
 
 func TestTheDateIsFixedUnlessItIsTuned(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	for flags, want := range map[string]string{"": "2026/01/01 ", "--tuning date=2031-05-06": "2031/05/06 "} {
 		if log := (plan{server: "store", flags: flags}).run(t).log(t, "n1"); !strings.HasPrefix(log, want) {

@@ -5,10 +5,12 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // A replay must leave out the same operations as the contract check of the original run, without changing the history.
 func TestAReplayWithoutAnOperationHasTheSameHistory(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	const server = "../../../../cmd/capsize/internal/servers/testdata/partial whole-uri"
 	original := plan{server: server, flags: "--workload register"}.run(t)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func withDamage(serverFlags string, later ...string) plan {
@@ -18,6 +19,7 @@ func withDamage(serverFlags string, later ...string) plan {
 }
 
 func TestTheVerdictSaysHowFarDamageHasSpread(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	for flags, want := range map[string]harness.Validity{"-checksum": harness.Valid, "": harness.Allowed, "-repair": harness.Invalid} {
 		t.Run(flags, func(t *testing.T) {
@@ -35,6 +37,7 @@ func TestTheVerdictSaysHowFarDamageHasSpread(t *testing.T) {
 }
 
 func TestDamageIsDeterministicAndSurvivesAPowerLoss(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	p := withDamage("", fault("unplug:n1", 1250*time.Millisecond, 100*time.Millisecond))
 	p.flags = "--nodes 3 --promises durable --require detects-damage"
@@ -54,6 +57,7 @@ func TestDamageIsDeterministicAndSurvivesAPowerLoss(t *testing.T) {
 }
 
 func TestRequestsTakeEffectWhileResponsesAreDropped(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	o := underFault(t, "clients:n2:one-way", "--op-timeout 200ms")
 	o.wantVerdict(t, harness.Valid)

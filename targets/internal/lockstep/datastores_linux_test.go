@@ -1,6 +1,7 @@
 package lockstep_test
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -19,7 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
-var seeds = flag.Int("seeds", 3, "how many seeds of each datastore to run twice")
+var seeds = flag.Int("seeds", 0, "how many seeds of each datastore to run twice (default 1, and 20 in the nightly tier)")
 
 // invoke runs the capsize binary, and returns the CPU time of all its processes. A verdict is not a failure.
 func invoke(tb testing.TB, format string, args ...any) time.Duration {
@@ -67,6 +68,7 @@ func recordedFiles(t *testing.T, out string) map[string]string {
 // This test loads every CPU, so it does not run in parallel with others.
 func TestDatastoresRepeatExactly(t *testing.T) {
 	testtier.System(t)
+	runs := cmp.Or(*seeds, testtier.Sweep(1, 20))
 
 	for _, target := range []string{"etcd", "nats-kv"} {
 		t.Run(target, func(t *testing.T) {
@@ -76,12 +78,12 @@ func TestDatastoresRepeatExactly(t *testing.T) {
 			secondOut := func(i int) string { return firstOut(i) + strings.Repeat("-again", 20) }
 
 			// One run at a time leaves the machine otherwise idle. Then several run at once, beside goroutines that spin.
-			for i := range *seeds {
+			for i := range runs {
 				invoke(t, command, target, 1+i, firstOut(i))
 			}
 			underLoad(func() {
 				t.Run("loaded", func(t *testing.T) {
-					for i := range *seeds {
+					for i := range runs {
 						t.Run(fmt.Sprint("seed=", 1+i), func(t *testing.T) {
 							t.Parallel()
 							invoke(t, command, target, 1+i, secondOut(i))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 const monitoredStore = "store -name {name} -peers {others:{name}} -monitor"
@@ -53,6 +54,7 @@ func underFault(t *testing.T, name, flags string) outcome {
 }
 
 func TestTheServerNoticesEachFault(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	for _, s := range symptoms {
 		t.Run(s.fault+s.flags, func(t *testing.T) {
@@ -87,6 +89,7 @@ func TestAClientPartitionAffectsOnlyTheClientsOfThatNode(t *testing.T) {
 }
 
 func TestACPULimitSlowsDownResponses(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	o := underFault(t, "squeeze:n1:cpu=0.01", "")
 	o.wantVerdict(t, harness.Valid)
@@ -133,7 +136,7 @@ func crashes(name, storeFlags string) plan {
 
 func TestOnlyPowerLossLosesUnsyncedWrites(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
+	for i, c := range []struct {
 		fault, store string
 		finding      string // empty if the store is correct under this fault
 	}{
@@ -149,6 +152,9 @@ func TestOnlyPowerLossLosesUnsyncedWrites(t *testing.T) {
 		{"unplug", "-disk mmap -omit sync", "lost"},
 	} {
 		t.Run(c.fault+" "+c.store, func(t *testing.T) {
+			if i > 1 { // the first pair shows the difference between the two faults
+				testtier.System(t)
+			}
 			t.Parallel()
 			o := crashes(c.fault, c.store).run(t)
 			if c.finding == "" {
@@ -166,6 +172,7 @@ func TestOnlyPowerLossLosesUnsyncedWrites(t *testing.T) {
 }
 
 func TestANodeThatCrashesOnItsWayToASiteStillLosesPower(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	o := plan{server: "store -misbehave panic", schedule: []string{fault("unplug:n1:@never.go:1", 10*time.Millisecond, time.Second)}}.run(t)
 	o.wantFinding(t, "main.misbehave")
@@ -193,6 +200,7 @@ func TestACorrectStoreSurvivesWritesThatAreTornAtSectors(t *testing.T) {
 }
 
 func TestTheRouterForwardsMisdirectedRequests(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	o := plan{server: "store -name {name} -misdirect", flags: "--nodes 3"}.run(t)
 	o.wantVerdict(t, harness.Valid)

@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func TestAClusterFormsByJoining(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	p := plan{
 		server: "../../../program/testdata/joiner -config conf/id {joiners:-join n1:8080}",

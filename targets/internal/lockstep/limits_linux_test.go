@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func misbehave(t *testing.T, how, flags string) outcome {
@@ -24,6 +25,7 @@ func (o outcome) wantUnsimulated(t *testing.T, texts ...string) {
 }
 
 func TestACrashAfterAnUnsupportedSystemCallIsNotAViolation(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	for how, call := range map[string]string{"inotify": "inotify_init1", "exec": "execve"} {
 		t.Run(how, func(t *testing.T) {
@@ -41,16 +43,19 @@ func TestACrashAfterAnUnsupportedSystemCallIsNotAViolation(t *testing.T) {
 }
 
 func TestACrashAfterAToleratedSystemCallIsAViolation(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	misbehave(t, "inotify", "--tuning tolerate=inotify_init1").wantFinding(t, "function not implemented", "main.crashOn")
 }
 
 func TestAnEndlessLoopIsStoppedWithItsStack(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	misbehave(t, "spin-atomic", "").wantUnsimulated(t, "main.spinOnAtomic")
 }
 
 func TestHarmlessBehaviorIsValid(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	for _, how := range []string{"spin-gosched", "spin-mutex", "spin-clock", "assert-holds"} {
 		t.Run(how, func(t *testing.T) {
@@ -70,6 +75,7 @@ func TestAPanicIsAFindingWithItsStack(t *testing.T) {
 }
 
 func TestAFailedAssertionIsAFindingWithItsStack(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	misbehave(t, "assert-fails", "").wantFinding(t, "the set is small", "main.misbehave", "misbehave.go:")
 }

@@ -15,9 +15,11 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func TestANodeCannotUseTheHostsFilesOrSockets(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	tcp, udp := listenOnHost(t)
 	hidden := writeFile(t, "hidden", []byte("private"))
@@ -82,6 +84,7 @@ func listenOnHost(t *testing.T) (*net.TCPListener, *net.UDPConn) {
 }
 
 func TestNothingIsLeftAfterCapsizeIsKilled(t *testing.T) {
+	testtier.System(t)
 	t.Parallel()
 	cmd, out := plan{server: monitoredStore, flags: "--nodes 3 --time-limit 1h"}.command(t)
 	temporary := t.TempDir()

@@ -28,6 +28,7 @@ nemesis: partition:n2
 interval: 2s
 fault_duration: 1500ms
 time_limit: 6s
+seed: 1
 `
 
 func TestAPublishedNightlyRunLeadsToTheGuiltyCommit(t *testing.T) {
