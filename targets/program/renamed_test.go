@@ -123,7 +123,8 @@ func TestASwarmChoosesARenamedListWorkloadForTheSameSeeds(t *testing.T) {
 	lists := 0
 	for seed := range uint64(8) {
 		p := plans.Plan{
-			Run: plans.Command{"go", "run", "./db"}, Speaks: "redis", Seed: &seed, Runtime: harness.VirtualRuntime, Nemesis: nemesis.SwarmName,
+			Run: plans.Command{"go", "run", "./db"}, Speaks: "redis", Seed: &seed,
+			Runtime: harness.VirtualRuntime, Nemesis: nemesis.SwarmName,
 		}
 		before, _, _, err := original.Resolve(p)
 		after, _, _, errAfter := withCopies.Resolve(p)
