@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // enoughOK is how many operations of a kind must have succeeded for that kind to count as tested.
@@ -63,14 +64,6 @@ func (c *coverer) rule(rule string, met bool, detail string, args ...any) {
 	c.rules = append(c.rules, CoverageRule{Rule: rule, Met: met, Detail: fmt.Sprintf(detail, args...)})
 }
 
-// allOf returns "all 5 nodes" or "the only node".
-func allOf(n int, noun string) string {
-	if n == 1 {
-		return "the only " + noun
-	}
-	return "all " + Counted(n, noun)
-}
-
 func (c *coverer) everyKind() {
 	var enough, few []string
 	for _, kind := range c.rec.Info.Kinds {
@@ -105,7 +98,7 @@ func (c *coverer) everyNode() {
 		return
 	}
 
-	nodes := allOf(len(serving), "node")
+	nodes := prose.SomeOf(len(serving), len(serving), "node")
 	if len(serving) < len(c.rec.Info.Nodes) {
 		nodes += " with clients"
 	}
@@ -140,7 +133,7 @@ func (c *coverer) end() {
 	if read, total := finalKeysRead(c.rec, 0); total > 0 {
 		keys := fmt.Sprintf("%d of %s", read, Counted(total, "key"))
 		if read == total {
-			keys = allOf(read, "key")
+			keys = prose.SomeOf(read, total, "key")
 		}
 		c.rule(rule, float64(read) >= enoughKeys*float64(total), "%s could be read after the load phase", keys)
 		return

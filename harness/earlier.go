@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -15,8 +14,9 @@ import (
 func readInfo(folder store.Folder) (Recorded, error) {
 	var file struct {
 		RunInfo
-		Claim   string  `json:"claim"`
-		Notices []Event `json:"notices"` // without a kind
+		Claim     string     `json:"claim"`
+		Notices   []Event    `json:"notices"` // without a kind
+		ErrorKind *ErrorKind `json:"error_kind"`
 	}
 	if err := folder.ReadJSON(store.RunFile, &file); err != nil {
 		return Recorded{}, err
@@ -26,7 +26,7 @@ func readInfo(folder store.Folder) (Recorded, error) {
 		rec.Info.Promises = promisesOf(file.Claim)
 	}
 	correctPromises(&rec.Info)
-	rec.Info.ErrorKind = cmp.Or(rec.Info.ErrorKind, earlierErrorKind(rec.Info.Error))
+	rec.Info.ErrorKind = storedErrorKind(file.ErrorKind, rec.Info.Error)
 	for i := range rec.Events {
 		rec.Events[i].Kind = Noticed
 	}
@@ -36,7 +36,8 @@ func readInfo(folder store.Folder) (Recorded, error) {
 // storedResults is results.json as any release with the current schema has written it.
 type storedResults struct {
 	Results
-	Faults []storedFault `json:"faults"`
+	Faults    []storedFault `json:"faults"`
+	ErrorKind *ErrorKind    `json:"error_kind"` // nil only in earlier releases
 }
 
 type storedFault struct {
@@ -60,10 +61,12 @@ func (file storedResults) current() Results {
 		}
 	}
 
-	for i := range res.Findings {
-		res.Findings[i].Explanation = withoutFaults(res.Findings[i].Explanation)
+	if file.ErrorKind == nil {
+		for i := range res.Findings {
+			res.Findings[i].Explanation = withoutFaults(res.Findings[i].Explanation)
+		}
 	}
-	res.ErrorKind = cmp.Or(res.ErrorKind, earlierErrorKind(res.Error))
+	res.ErrorKind = storedErrorKind(file.ErrorKind, res.Error)
 	if res.Phrases == nil {
 		res.Phrases = earlierPhrases()
 	}
@@ -94,9 +97,11 @@ func correctPromises(info *RunInfo) {
 	}
 }
 
-// earlierErrorKind classifies the error of a run by its text, because earlier versions did not record its kind.
-func earlierErrorKind(text string) ErrorKind {
+// storedErrorKind returns the recorded kind of a run's error. If an earlier release recorded none, it classifies the error by its text.
+func storedErrorKind(recorded *ErrorKind, text string) ErrorKind {
 	switch {
+	case recorded != nil:
+		return *recorded
 	case text == "no space left on the disk, so the history ends early":
 		return ErrorDiskFull
 	case strings.Contains(text, "\n  |"):

@@ -111,6 +111,7 @@ func TestEarlierErrorsGetTheirKind(t *testing.T) {
 		`, "error": "n1 exited\n  | bad option"`:                            ErrorWithLog,
 		`, "error": "n1 exited"`:                                            "",
 		`, "error": "n1 exited\n  | bad option", "error_kind": "refused"`:   ErrorRefused,
+		`, "error": "n1 exited\n  | bad option", "error_kind": ""`:          "",
 	} {
 		if got := Judge(t.Context(), earlierRun(t, fields), nil, Budget{}).ErrorKind; got != want {
 			t.Errorf("%s: kind %q, want %q", fields, got, want)

@@ -6,28 +6,15 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Number formats a number with a comma between thousands.
-func Number(n int) string {
-	digits := strconv.Itoa(n)
-	for at := len(digits) - 3; at > 0 && digits[at-1] != '-'; at -= 3 {
-		digits = digits[:at] + "," + digits[at:]
-	}
-	return digits
-}
+func Number(n int) string { return prose.Number(n) }
 
 // Counted returns a number with its noun, in the plural unless n is 1.
-func Counted(n int, word string) string {
-	switch {
-	case n == 1:
-	case strings.HasSuffix(word, "ss"): // losses
-		word += "es"
-	case !strings.HasSuffix(word, "s"): // the fault called clients
-		word += "s"
-	}
-	return Number(n) + " " + word
-}
+func Counted(n int, word string) string { return prose.Counted(n, word) }
 
 // Percent formats a share between 0 and 1. It returns 0% and 100% only if that is exact, and has a decimal only close to them.
 func Percent(share float64) string {

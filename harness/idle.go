@@ -3,7 +3,6 @@ package harness
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -65,19 +64,12 @@ func whyIdle(s history.Strike) string {
 		return cmp.Or(s.Error, s.Detail, "it was not injected")
 	case s.CutShort():
 		return "the run ended before the fault had a measurable effect"
+	case !s.TookEffect && s.Evidence != "":
+		return `evidence: "` + s.Evidence + `"`
 	case !s.TookEffect:
-		return cmp.Or(asClause(s.Evidence), "no effect was observed")
+		return "no effect was observed"
 	}
 	return "no operation was in progress while the fault was active"
-}
-
-// asClause prepares evidence that is written as sentences for use inside another sentence.
-func asClause(evidence string) string {
-	text, isSentence := strings.CutSuffix(evidence, ".")
-	if isSentence && text != "" && 'A' <= text[0] && text[0] <= 'Z' {
-		return strings.ToLower(text[:1]) + text[1:]
-	}
-	return text
 }
 
 func listIdle(faults []idleFault) string {

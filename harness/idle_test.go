@@ -24,7 +24,7 @@ func TestARunThatDidNotTestAFaultIsNotPlainlyValid(t *testing.T) {
 		},
 		"it had no effect": {
 			strikes: script{{At: time.Second, Fault: useless}},
-			want:    Unknown, reason: "a fault never took effect: refuse:n1 (asked it)",
+			want:    Unknown, reason: `a fault never took effect: refuse:n1 (evidence: "asked it")`,
 		},
 		"it found no node": {
 			strikes: script{{At: time.Second, Fault: fakeFault{node: "n1", injectErr: ErrNoCandidate}}},
@@ -36,7 +36,7 @@ func TestARunThatDidNotTestAFaultIsNotPlainlyValid(t *testing.T) {
 		},
 		"it is optional": {
 			strikes: script{{At: time.Second, Fault: useless, Optional: true}},
-			want:    Valid, note: "a fault never took effect: refuse:n1 (asked it)",
+			want:    Valid, note: `a fault never took effect: refuse:n1 (evidence: "asked it")`,
 		},
 		"it is scheduled after the time limit": {
 			strikes: script{{At: time.Hour, Fault: works}},

@@ -18,7 +18,7 @@ type RunInfo struct {
 	ID          string        `json:"id"`     // the folder's name
 	Status      string        `json:"status"` // running, done, interrupted, error
 	Error       string        `json:"error,omitempty"`
-	ErrorKind   ErrorKind     `json:"error_kind,omitempty"`
+	ErrorKind   ErrorKind     `json:"error_kind"` // written even if empty: only earlier releases leave it out
 	Started     time.Time     `json:"started"`
 	Origin      time.Time     `json:"origin"` // time 0 of the history: the start of the load
 	Argv        []string      `json:"argv,omitempty"`

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -251,7 +252,7 @@ func (res *Results) count(h history.History) {
 			latencies = append(latencies, p.Latency())
 		}
 	}
-	res.Latency = latencyOf(latencies)
+	res.Latency = Latency(latency.Of(latencies))
 }
 
 func (c *OpCounts) add(p *history.Pair) {

@@ -1,11 +1,11 @@
 package harness
 
 import (
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 )
 
 // meter counts operations for [Status], while the load runs. The results are computed from the history instead.
@@ -37,7 +37,7 @@ func (m *meter) invoked(worker int) {
 	}
 }
 
-func (m *meter) completed(worker int, op history.Op, latency time.Duration) {
+func (m *meter) completed(worker int, op history.Op, took time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if op.Answered() {
@@ -48,9 +48,9 @@ func (m *meter) completed(worker int, op history.Op, latency time.Duration) {
 		return
 	}
 	if len(m.recent) < meterSample {
-		m.recent = append(m.recent, latency)
+		m.recent = append(m.recent, took)
 	} else {
-		m.recent[m.seen%meterSample] = latency
+		m.recent[m.seen%meterSample] = took
 	}
 	m.seen++
 }
@@ -72,27 +72,10 @@ func (m *meter) fill(s *Status) {
 	if since := now.Sub(m.last); since >= time.Second {
 		ended := m.counts.OK + m.counts.Fail + m.counts.Info
 		m.rate = float64(ended-m.lastEnd) / since.Seconds()
-		m.latency = latencyOf(m.recent)
+		m.latency = Latency(latency.Of(m.recent))
 		m.last, m.lastEnd, m.recent, m.seen = now, ended, m.recent[:0], 0
 	}
 	s.Ops, s.Rate, s.Latency = m.counts, m.rate, m.latency
-}
-
-// latencyOf returns the quantiles of some latencies, and sorts them.
-func latencyOf(latencies []time.Duration) Latency {
-	if len(latencies) == 0 {
-		return Latency{}
-	}
-	slices.Sort(latencies)
-	return Latency{P50: milliseconds(quantile(latencies, 0.5)), P99: milliseconds(quantile(latencies, 0.99)),
-		Max: milliseconds(latencies[len(latencies)-1])}
-}
-
-// quantile returns the smallest element of a sorted list that is at least as large as the share q of the elements (nearest
-// rank).
-func quantile(sorted []time.Duration, q float64) time.Duration {
-	at := int(q*float64(len(sorted)) + 0.999999)
-	return sorted[min(max(at-1, 0), len(sorted)-1)]
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

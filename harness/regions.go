@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/internal/regions"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
@@ -155,20 +155,16 @@ func regionResults(rec Recorded) []RegionResult {
 	if rec.Info.Regions.Nodes() == 0 || rec.Info.Regions.Nodes() != len(rec.Info.Nodes) {
 		return nil
 	}
-	until := never
-	for _, s := range rec.History.Strikes {
-		if s.Struck() {
-			until = min(until, s.Began)
-		}
-	}
-	leaders := leadersBefore(rec.Events, min(until, loadEnd(rec.History, rec.Info)))
+	leaders := leadersBefore(rec.Events, min(latency.FirstFault(rec.History), loadEnd(rec.History, rec.Info)))
 
 	var results []RegionResult
 	for i, nodes := range rec.Info.Regions.members(rec.Info.Nodes) {
 		result := RegionResult{Name: regions.Name(i), Nodes: nodes}
 		isElsewhere := func(node string) bool { return !slices.Contains(nodes, node) }
 		result.Leader = len(leaders) > 0 && !slices.ContainsFunc(leaders, isElsewhere)
-		result.Reads, result.Writes = latenciesOn(rec.History, nodes, until)
+		reads, writes := latency.BeforeFaults(rec.History, nodes...)
+		result.Reads = Latency(reads)
+		result.Writes = Latency(writes)
 		results = append(results, result)
 	}
 	return results
@@ -190,25 +186,4 @@ func leadersBefore(events []Event, until time.Duration) []string {
 		}
 	}
 	return leaders
-}
-
-// latenciesOn returns the latency of the load's successful operations on some nodes that returned before a time. It leaves out the
-// first call of each process, which includes connecting.
-func latenciesOn(h history.History, nodes []string, until time.Duration) (reads, writes Latency) {
-	var readTimes, writeTimes []time.Duration
-	connected := map[int]bool{}
-	for i := range h.Pairs {
-		p := &h.Pairs[i]
-		switch {
-		case p.Final || !slices.Contains(nodes, p.Node):
-		case !connected[p.Process]:
-			connected[p.Process] = true
-		case p.Outcome != history.OK || p.Return >= until:
-		case p.OnlyReads():
-			readTimes = append(readTimes, p.Latency())
-		default:
-			writeTimes = append(writeTimes, p.Latency())
-		}
-	}
-	return latencyOf(readTimes), latencyOf(writeTimes)
 }

@@ -61,10 +61,10 @@ type Results struct {
 	// Unfinished is true if the run is still going on, or if its process was killed.
 	Unfinished  bool      `json:"unfinished,omitempty"`
 	Error       string    `json:"error,omitempty"` // why the run itself failed
-	ErrorKind   ErrorKind `json:"error_kind,omitempty"`
-	Bounded     string    `json:"bounded"`     // for how long the clients had no answer, in a sentence or two
-	Observable  string    `json:"observable"`  // which errors and wrong answers the clients got
-	Recoverable string    `json:"recoverable"` // how soon the cluster was as available as before
+	ErrorKind   ErrorKind `json:"error_kind"`      // written even if empty: only earlier releases leave it out
+	Bounded     string    `json:"bounded"`         // for how long the clients had no answer, in a sentence or two
+	Observable  string    `json:"observable"`      // which errors and wrong answers the clients got
+	Recoverable string    `json:"recoverable"`     // how soon the cluster was as available as before
 	Checks      []Check   `json:"checks"`
 	// Findings are what went wrong: first what breaks a promise or a requirement, and then the clearest.
 	Findings  []Finding           `json:"findings"`

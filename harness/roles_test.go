@@ -74,7 +74,7 @@ func TestClientsGoOnlyToTheRoleThatServes(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, res := range []Results{res, Judge(t.Context(), rec, workload.Checker, Budget{})} {
-			if rule := ruleNamed(res, "every node served requests"); !rule.Met || rule.Detail != "operations succeeded on all 2 nodes with clients" {
+			if rule := ruleNamed(res, "every node served requests"); !rule.Met || rule.Detail != "operations succeeded on both nodes with clients" {
 				t.Errorf("got %+v", rule)
 			}
 			if f := res.Faults[0]; f.NoAnswer.Hit != nil || f.NoAnswer.Others == nil || f.RecoveryMS == nil {

@@ -72,21 +72,21 @@ func (c clients) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 		return harness.Injection{}, fmt.Errorf("cannot read client traffic counters: %w", err)
 	}
 	all := prose.And(victims)
-	cut, mend := network.CutClients, network.MendClients
+	block, restore := network.CutClients, network.MendClients
 	detail := all + " partitioned from clients"
 	if c.oneWay {
 		cutter := cluster.(harness.ResponseCutter)
-		cut, mend = cutter.CutResponses, cutter.MendResponses
+		block, restore = cutter.CutResponses, cutter.MendResponses
 		detail = "responses from " + all + " to clients dropped"
 	}
-	if err := cut(ctx, victims); err != nil {
+	if err := block(ctx, victims); err != nil {
 		return harness.Injection{}, fmt.Errorf("cannot partition %s from clients: %w", all, err)
 	}
 	return harness.Injection{
 		Nodes:  victims,
 		Detail: detail,
 		Heal: func(ctx context.Context) error {
-			if err := mend(ctx, victims); err != nil {
+			if err := restore(ctx, victims); err != nil {
 				return fmt.Errorf("cannot reconnect clients to %s: %w", all, err)
 			}
 			return nil

@@ -76,7 +76,7 @@ func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			now, err := network.Traffic(ctx)
 			proof := heldSince(before, now, cut{links: links}, "blocked")
-			proof.Text = fmt.Sprintf("The links were partitioned %s. %s", howOften(int(going.cuts.Load())), proof.Text)
+			proof.Text = fmt.Sprintf("The links were partitioned %s. %s", prose.Times(int(going.cuts.Load())), proof.Text)
 			return proof, err
 		},
 	}, nil

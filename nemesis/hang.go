@@ -52,7 +52,7 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 			parts := make([]string, len(now))
 			for i, n := range now {
 				proof.TookEffect = proof.TookEffect || n > before[i]
-				parts[i] = fmt.Sprintf("%s on %s", countOrNo(int(n-before[i]), "disk write"), chosen[i].Name())
+				parts[i] = fmt.Sprintf("%s on %s", prose.CountOrNo(int(n-before[i]), "disk write"), chosen[i].Name())
 			}
 			proof.Text = "The fault blocked " + prose.And(parts) + "."
 			return proof, err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // probeLimit is the time limit for probes.
@@ -39,17 +40,17 @@ func probed(ctx context.Context, cluster harness.Cluster, cut []harness.Link, pr
 		}
 	}
 	others := len(arrived) - silent - through
-	blocked := someOf(silent, len(cut), "partitioned link")
+	blocked := prose.SomeOf(silent, len(cut), "partitioned link")
 	switch {
 	case through > 0:
 		proof.TookEffect = false
 		proof.Text += fmt.Sprintf(" Probes were blocked on %s, so the partition was incomplete.", blocked)
 	case silent == len(cut) && proof.TookEffect:
-		proof.Text += fmt.Sprintf(" Probes confirmed the partition on %s.", someOf(silent, len(cut), "link"))
+		proof.Text += fmt.Sprintf(" Probes confirmed the partition on %s.", prose.SomeOf(silent, len(cut), "link"))
 	case silent == len(cut) && open > 0:
 		proof.TookEffect = true
 		proof.Text = fmt.Sprintf("Probes confirmed the partition on %s. The nodes sent no traffic of their own across the partition.",
-			someOf(silent, len(cut), "link"))
+			prose.SomeOf(silent, len(cut), "link"))
 	default:
 		proof.Text += fmt.Sprintf(" Probes were blocked on %s.", blocked)
 	}
@@ -57,10 +58,10 @@ func probed(ctx context.Context, cluster harness.Cluster, cut []harness.Link, pr
 	switch {
 	case others == 0:
 	case open == others:
-		proof.Text += fmt.Sprintf(" As expected, probes got through on %s outside the partition.", someOf(open, others, "link"))
+		proof.Text += fmt.Sprintf(" As expected, probes got through on %s outside the partition.", prose.SomeOf(open, others, "link"))
 	default:
 		proof.Text += fmt.Sprintf(" Probes were also lost on %s outside the partition, which can happen when a node is down or "+
-			"another fault is active.", someOf(others-open, others, "link"))
+			"another fault is active.", prose.SomeOf(others-open, others, "link"))
 	}
 	return proof
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // cutter is a way to cut links: it holds what is sent, or refuses it.
@@ -84,7 +85,7 @@ func heldSince(before, now map[harness.Link]harness.Traffic, c cut, kept string)
 		return harness.Evidence{Text: fmt.Sprintf("The fault %s no traffic on %s.", kept, harness.Counted(len(c.links), "partitioned link"))}
 	}
 
-	text := fmt.Sprintf("The fault %s %s of traffic on %s.", kept, harness.Size(held), someOf(on, len(c.links), "partitioned link"))
+	text := fmt.Sprintf("The fault %s %s of traffic on %s.", kept, harness.Size(held), prose.SomeOf(on, len(c.links), "partitioned link"))
 	if len(c.flows) > 1 {
 		var senders []string
 		for _, f := range c.flows {

@@ -114,8 +114,8 @@ func TestNamingTheSitesKeepsTheSeedAndTheDelay(t *testing.T) {
 
 func TestStallEvidence(t *testing.T) {
 	for name, want := range map[string]harness.Evidence{
-		"stall:all": {TookEffect: true, Text: "Goroutines stalled 8 times at 4 call sites, most often at kv/kv.go:71 (2 times), " +
-			"kv/kv.go:80 (2 times) and wal/wal.go:812 (2 times)."},
+		"stall:all": {TookEffect: true, Text: "Goroutines stalled 8 times at 4 call sites, most often at kv/kv.go:71 (twice), " +
+			"kv/kv.go:80 (twice) and wal/wal.go:812 (twice)."},
 		"stall:n1:@wal.go:812@gone.go:1": {TookEffect: true, Text: "Goroutines stalled at wal/wal.go:812 (once). " +
 			"No goroutine reached gone.go:1."},
 		"stall:n1:@gone.go:1": {Text: "No goroutine reached gone.go:1."},

@@ -128,7 +128,7 @@ func (s squeeze) on(ctx context.Context, v victim, before harness.Pressure) (pre
 		pressed = pressed || failures > 0 || inForce && now.Memory >= now.Limit*9/10
 		hit := "never hit the limit"
 		if failures > 0 {
-			hit = "hit the limit " + howOften(int(failures))
+			hit = "hit the limit " + prose.Times(int(failures))
 		}
 		parts = append(parts, fmt.Sprintf("Node %s was using %s of its %s memory limit, and %s.", v.Name(), harness.Size(now.Memory),
 			harness.Size(now.Limit), hit))

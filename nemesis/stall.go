@@ -106,7 +106,7 @@ func (s stall) evidence(counts map[string]int) harness.Evidence {
 	for i, site := range sites {
 		total += counts[site]
 		if i < listed {
-			busiest = append(busiest, fmt.Sprintf("%s (%s)", site, howOften(counts[site])))
+			busiest = append(busiest, fmt.Sprintf("%s (%s)", site, prose.Times(counts[site])))
 		}
 	}
 
@@ -114,7 +114,7 @@ func (s stall) evidence(counts map[string]int) harness.Evidence {
 	switch {
 	case len(sites) > listed:
 		sentences = append(sentences, fmt.Sprintf("Goroutines stalled %s at %s, most often at %s.",
-			howOften(total), harness.Counted(len(sites), "call site"), prose.And(busiest)))
+			prose.Times(total), harness.Counted(len(sites), "call site"), prose.And(busiest)))
 	case len(sites) > 0:
 		sentences = append(sentences, "Goroutines stalled at "+prose.And(busiest)+".")
 	case s.sites == nil:

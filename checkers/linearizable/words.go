@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Same reports whether two values of a history are equal. They can be lists, which Go does not compare.
@@ -177,15 +178,7 @@ func (op *Operation) Before(other *Operation) string {
 }
 
 // Times writes how often something happened: "once".
-func Times(n int) string {
-	switch n {
-	case 1:
-		return "once"
-	case 2:
-		return "twice"
-	}
-	return fmt.Sprintf("%d times", n)
-}
+func Times(n int) string { return prose.Times(n) }
 
 // Unwritten explains an operation that returned a value that cannot have been written by then; writes reports whether
 // an operation writes that value. It returns "" if another operation can have written it.

@@ -1,4 +1,4 @@
-// Package prose formats lists for use in the sentences of messages and reports.
+// Package prose formats lists and counts for use in the sentences of messages and reports.
 package prose
 
 import "strings"
