@@ -300,7 +300,7 @@ func (res *Results) WrongOps() map[int]bool {
 
 // missed returns the required figures that the run did not reach, as the user wrote them.
 func (res *Results) missed() []string {
-	if res.busy != "" {
+	if res.UnreliableTiming != "" {
 		return nil
 	}
 	var missed []string
@@ -322,8 +322,8 @@ func (res *Results) missed() []string {
 func (res *Results) unmeasured() string {
 	known := func(f FaultResult) bool { return f.RecoveryMS != nil || f.least() > milliseconds(res.Require.Recovery) }
 	switch need := res.Require; {
-	case need.figures() && res.busy != "":
-		return fmt.Sprintf("the requirement %s could not be checked: %s", need, res.busy)
+	case need.figures() && res.UnreliableTiming != "":
+		return fmt.Sprintf("the requirement %s could not be checked: %s", need, res.UnreliableTiming)
 	case need.Available > 0 && res.Available == nil:
 		return fmt.Sprintf("the requirement %s could not be checked, because availability was not measured",
 			Needs{Available: need.Available})

@@ -13,6 +13,15 @@ const hardlyServed = 0.1
 
 func stoodStill(still string) string { return "the host was overloaded (" + still + ")" }
 
+// judgeTiming sets UnreliableTiming. baseline is the share of the clients' time without an answer before the first fault.
+func (res *Results) judgeTiming(rec Recorded, baseline *float64) {
+	res.UnreliableTiming = tooBusy(rec, baseline)
+	if waits := waitsByClock(rec.Events); waits != "" {
+		res.UnreliableTiming = waits
+		res.Notes = append(res.Notes, waits)
+	}
+}
+
 // tooBusy says why it proves nothing that clients had no answer, or a late one, or returns "". What they were answered stays
 // proven. normal is the share of their time without an answer before the first fault.
 func tooBusy(rec Recorded, normal *float64) string {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
@@ -24,7 +25,7 @@ func (r *run) start(ctx context.Context) error {
 	starting, cancel := context.WithTimeout(ctx, r.test.StartTimeout)
 	defer cancel()
 	env := r.env()
-	cluster, err := contain(starting, startGrace, func(ctx context.Context) (Cluster, error) {
+	cluster, err := contain.Call(starting, startGrace, func(ctx context.Context) (Cluster, error) {
 		cluster, err := r.test.Target.Start(ctx, env)
 		if err == nil && ctx.Err() != nil { // nobody may be waiting for it any more
 			return nil, errors.Join(ctx.Err(), cluster.Stop(context.WithoutCancel(ctx)))
@@ -106,7 +107,7 @@ func (r *run) checkSupported(ctx context.Context) error {
 	if len(r.serving) == 0 {
 		return fmt.Errorf("%w: no role of %s serves clients", ErrRefused, r.test.Target.Name())
 	}
-	return containErr(ctx, callGrace, func(ctx context.Context) error {
+	return contain.Do(ctx, callGrace, func(ctx context.Context) error {
 		for _, lane := range r.schedule {
 			for _, s := range lane {
 				if err := s.Fault.Supports(r.cluster); err != nil && !s.Optional {
@@ -146,7 +147,7 @@ func (r *run) stop(ctx context.Context) (stopped func() error) {
 	done := make(chan error, 1)
 	go func() {
 		defer cancel()
-		done <- containErr(waiting, 0, func(context.Context) error {
+		done <- contain.Do(waiting, 0, func(context.Context) error {
 			stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
 			defer cancel()
 			return r.cluster.Stop(stopping)

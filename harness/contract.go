@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
@@ -126,7 +127,7 @@ func (e *Examiner) call(ctx context.Context, c Clause) Response {
 		slot = &e.clients[1]
 	}
 	if *slot == nil {
-		client, err := contain(ctx, Grace, e.node.Dial)
+		client, err := contain.Call(ctx, Grace, e.node.Dial)
 		if err != nil {
 			return e.describe(c.Call, Response{Outcome: CallFailed, err: err})
 		}
@@ -134,7 +135,7 @@ func (e *Examiner) call(ctx context.Context, c Clause) Response {
 	}
 
 	client := *slot
-	response, err := contain(ctx, Grace, func(ctx context.Context) (Response, error) {
+	response, err := contain.Call(ctx, Grace, func(ctx context.Context) (Response, error) {
 		result, err := e.invoke(ctx, client, c.Call)
 		response := Response{Outcome: outcomeOf(result, err), result: result.Value, err: err}
 		if t, ok := client.(Transcriber); ok {
@@ -229,5 +230,5 @@ func closeClient(slot *Client) {
 
 	ctx, cancel := context.WithTimeout(context.Background(), Grace)
 	defer cancel()
-	_ = containErr(ctx, 0, func(context.Context) error { return client.Close() })
+	_ = contain.Do(ctx, 0, func(context.Context) error { return client.Close() })
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 )
 
 // damagedReadTime limits the final reads in which damaged nodes take part, and then the wait for the others to do without them.
@@ -62,7 +63,7 @@ func isDead(ctx context.Context, n Node) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, evidenceLimit)
 	defer cancel()
-	state, err := contain(ctx, callGrace, inspector.ProcessState)
+	state, err := contain.Call(ctx, callGrace, inspector.ProcessState)
 	return err == nil && state.State == Dead
 }
 
@@ -114,7 +115,7 @@ func (r *run) stopDamaged(ctx context.Context, nodes []Node, limit time.Duration
 		if !ok {
 			return errors.New(nodes[i].Name() + " cannot be shut down")
 		}
-		return containErr(stopping, faultGrace, stopper.Terminate)
+		return contain.Do(stopping, faultGrace, stopper.Terminate)
 	}); err != nil {
 		return err
 	}
@@ -122,7 +123,7 @@ func (r *run) stopDamaged(ctx context.Context, nodes []Node, limit time.Duration
 	waiting, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if recoverer, ok := r.cluster.(Recoverer); ok {
-		_ = containErr(waiting, callGrace, recoverer.Recovered)
+		_ = contain.Do(waiting, callGrace, recoverer.Recovered)
 	}
 	if r.test.Workload.Contract != nil && !AboutOf(r.test.Target).NoContract {
 		_, _ = AwaitWritable(waiting, r.test.Workload, r.serving, r.test.OpTimeout)

@@ -16,7 +16,7 @@ func (res *Results) decide() {
 	res.Vacuous = false
 	res.Inconclusive = ""
 	missing := slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
-	open := res.undecided()
+	open := cmp.Or(res.undecided(), res.unmeasured())
 	switch {
 	case broken:
 		res.Verdict, res.Reason = Invalid, res.broken(res.Findings[0])
@@ -50,8 +50,8 @@ func (res *Results) markInconclusive(unmet CoverageRule) {
 	res.Vacuous = true
 
 	why := unmet.Detail
-	if res.busy != "" && unmet.Rule != onlyOurKills {
-		why = res.busy
+	if res.UnreliableTiming != "" && unmet.Rule != onlyOurKills {
+		why = res.UnreliableTiming
 	}
 	if len(res.Findings) > 0 {
 		res.Reason = res.Findings[0].Summary + "; otherwise the run is inconclusive: " + why
@@ -136,7 +136,7 @@ func (res *Results) undecided() string {
 			}
 		}
 	}
-	return res.unmeasured()
+	return ""
 }
 
 // matters reports whether it matters that a check did not decide. It does not if the user has said what they need, and

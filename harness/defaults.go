@@ -28,7 +28,6 @@ const (
 	defaultStart     = 60 * time.Second
 	// images may have to be pulled or built first
 	defaultStartContainers = 5 * time.Minute
-	defaultCheck           = 2 * time.Minute
 )
 
 // withDefaults sets the fields that are zero to their defaults, and returns an error if the test makes no sense.

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -30,27 +29,4 @@ func (t *Test) checkEnv() (err error) {
 		return fmt.Errorf("%w: cannot set environment variables for %s, because it runs in containers", ErrRefused, t.Target.Name())
 	}
 	return nil
-}
-
-// setEnv sets variables in this process, whose nodes inherit them. It returns how to undo that.
-func setEnv(variables []string) (undo func(), err error) {
-	undo = func() {}
-	for _, variable := range variables {
-		name, value, hasValue := strings.Cut(variable, "=")
-		before, set := os.LookupEnv(name)
-		if !hasValue || set && before == value {
-			continue
-		}
-		err = errors.Join(err, os.Setenv(name, value))
-		last := undo
-		undo = func() {
-			if set {
-				_ = os.Setenv(name, before)
-			} else {
-				_ = os.Unsetenv(name)
-			}
-			last()
-		}
-	}
-	return undo, err
 }

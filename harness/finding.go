@@ -46,6 +46,13 @@ func (f *Finding) show(witness []history.Pair, strikes []history.Strike) {
 	}
 }
 
+// attachEvents adds the events around its example to each finding.
+func (res *Results) attachEvents(events []Event) {
+	for i := range res.Findings {
+		res.Findings[i].attach(events)
+	}
+}
+
 // attach adds what happened to the nodes around the example: changes of leader, starts and ends of
 // processes, and pauses of capsize itself.
 func (f *Finding) attach(events []Event) {

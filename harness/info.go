@@ -9,7 +9,7 @@ import (
 )
 
 // RunSchema is the version of the format of run.json. A field that changes its meaning needs a new version, and a
-// translation in earlier.go.
+// translation in check_earlier.go.
 const RunSchema = "capsize.run/1"
 
 // RunInfo is the content of run.json: the inputs of a run. It is written before the run starts and again when it ends.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/harness/store"
 )
@@ -89,54 +90,70 @@ func (res *Results) Save(folder store.Folder) error {
 // verdict unknown. Judging the same record twice gives the same verdict unless a time limit came into play. When ctx
 // ends before the checker has decided, Results.Interrupted is set.
 func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Results {
-	h, info := rec.History, rec.Info
-	res := Results{
-		Schema: ResultsSchema, Run: info.ID, Target: info.Target, Workload: info.Workload, Seed: info.Seed,
-		ByDefault: info.Command != "" && len(info.Promises) == 0,
-		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
-		NotMade: info.NotMade, Exclusions: info.Exclusions, ErrorKind: info.ErrorKind, LeftOut: info.LeftOut, Options: info.Options,
-		Error: info.Error, Nodes: info.Nodes, Repro: info.Repro, Notes: h.Notes, DurationMS: milliseconds(h.Duration()),
-		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec,
-	}
-	if res.Nodes == nil {
-		res.Nodes = []string{}
-	}
+	res := newResults(rec)
 	res.noteEvents(rec)
+
+	// 1. Count what happened. For a long history this takes as long as the next step, so they run concurrently.
 	var rules []CoverageRule
-	var figures sync.WaitGroup // they take as long as the check where the history is long
-	figures.Go(func() {
-		res.count(h)
-		res.Faults = faultResults(h)
+	var counting sync.WaitGroup
+	counting.Go(func() {
+		res.count(rec.History)
+		res.Faults = faultResults(rec.History)
 		res.Regions = regionResults(rec)
 		rules = coverage(withoutDamagedNodes(rec))
 	})
+
+	// 2. Find the anomalies in the history, and mark those that a permitted loss or a damaged node explains.
 	verdict := res.runChecks(ctx, rec, checker, budget)
-	figures.Wait()
+	counting.Wait()
 	res.Coverage = slices.Insert(rules, 0, res.Coverage...)
 	checked, verdict := res.judgeDamage(ctx, rec, verdict, checker, budget)
-	for i := range res.Findings {
-		res.Findings[i].attach(rec.Events)
-	}
+	res.attachEvents(rec.Events)
+
+	// 3. Add what the nodes themselves reported.
 	res.Findings = append(res.Findings, crashes(rec)...)
 	res.Findings = append(res.Findings, consensus(withoutDamagedEvents(rec))...)
-	res.busy = tooBusy(rec, res.measure(withoutDamagedClients(h), info))
-	if waits := waitsByClock(rec.Events); waits != "" {
-		res.busy, res.Notes = waits, append(res.Notes, waits)
-	}
-	res.judgeRecovery(rec)
 	res.Reached = reached(rec.Events)
+
+	// 4. Measure availability, for which the findings say which responses were wrong, and hold the system to its figures.
+	baseline := res.measure(withoutDamagedClients(rec.History), rec.Info)
+	res.judgeTiming(rec, baseline)
+	res.judgeRecovery(rec)
 	res.Missed = res.missed()
 	res.excuseOutages(rec)
+
+	// 5. Determine whether the run could have found a violation, and whether its findings can be trusted.
 	res.recordUpgrades(rec)
 	res.judgeIdleFaults(rec)
 	res.measurePower(ctx, checked, verdict)
 	res.judgeUnsimulated(rec.Events)
+
+	// 6. Combine all of that into the verdict.
 	res.decide()
-	if ctx.Err() != nil && res.Checks[0].Verdict == Unknown && res.Error == "" && res.Verdict == Unknown {
-		res.Interrupted, res.Reason = true, "the check was interrupted: "+res.Checks[0].Reason
-	}
+	res.noteInterruption(ctx)
 	res.summarize()
 	return res
+}
+
+// newResults returns results with what they repeat from the record.
+func newResults(rec Recorded) Results {
+	h, info := rec.History, rec.Info
+	return Results{
+		Schema: ResultsSchema, Run: info.ID, Target: info.Target, Workload: info.Workload, Seed: info.Seed,
+		ByDefault: info.Command != "" && len(info.Promises) == 0,
+		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
+		NotMade: info.NotMade, Exclusions: info.Exclusions, ErrorKind: info.ErrorKind, LeftOut: info.LeftOut, Options: info.Options,
+		Error: info.Error, Nodes: append([]string{}, info.Nodes...), Repro: info.Repro, Notes: h.Notes, DurationMS: milliseconds(h.Duration()),
+		Findings: []Finding{}, Checks: []Check{}, Recorded: &rec,
+	}
+}
+
+// noteInterruption gives the reason for an unknown verdict if ctx ended before the checker had decided.
+func (res *Results) noteInterruption(ctx context.Context) {
+	if ctx.Err() != nil && res.Checks[0].Verdict == Unknown && res.Error == "" && res.Verdict == Unknown {
+		res.Interrupted = true
+		res.Reason = "the check was interrupted: " + res.Checks[0].Reason
+	}
 }
 
 // noteEvents adds the notes about what happened during the run.
@@ -188,6 +205,9 @@ func mainCheck(ctx context.Context, rec Recorded, checker Checker, budget Budget
 	return checkRecordedOrder(ctx, checker, h, budget, rec.Info.Require.Guarantees)
 }
 
+// defaultCheck is the time limit of a check.
+const defaultCheck = 2 * time.Minute
+
 // abandonAfter is how long a checker may go on after its time limit.
 const abandonAfter = 30 * time.Second
 
@@ -201,11 +221,10 @@ func runChecker(ctx context.Context, checker Checker, h history.History, budget 
 		return Check{Name: checker.Name(), Guarantee: checker.Guarantee(), Reason: "the history was not checked: " + h.Unclear}, Verdict{}
 	}
 	ctx = WithBudget(ctx, budget)
-	setDefault(&budget.Time, defaultCheck)
-	ctx, cancel := context.WithTimeout(ctx, budget.Time)
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(budget.Time, defaultCheck))
 	defer cancel()
 	began := time.Now()
-	verdict, err := contain(ctx, abandonAfter, func(ctx context.Context) (Verdict, error) {
+	verdict, err := contain.Call(ctx, abandonAfter, func(ctx context.Context) (Verdict, error) {
 		return checker.Check(ctx, h)
 	})
 	check := Check{Name: checker.Name(), Guarantee: checker.Guarantee(), DurationMS: milliseconds(time.Since(began))}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
 
@@ -199,7 +200,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 			entry.State, entry.Began, entry.Detail = history.Skipped, began, err.Error()
 		})
 		return
-	case err != nil && ctx.Err() != nil && !errors.Is(err, errAbandoned):
+	case err != nil && ctx.Err() != nil && !errors.Is(err, contain.ErrAbandoned):
 		// The load ended, and Inject left the cluster as it was.
 		if began > 0 {
 			l.update(id, func(entry *history.Strike) {
@@ -260,7 +261,7 @@ func (l *lanes) inject(ctx context.Context, id int, s Strike) (injection Injecti
 	// At the end of the load, Inject may finish: an engine might freeze a node after nobody waits for that any more.
 	defer context.AfterFunc(load, func() { time.AfterFunc(finishing, cancel) })()
 	late := make(chan Injection, 1)
-	injection, err = contain(ctx, faultGrace, func(ctx context.Context) (Injection, error) {
+	injection, err = contain.Call(ctx, faultGrace, func(ctx context.Context) (Injection, error) {
 		defer close(late)
 		if s.Optional {
 			if err := s.Fault.Supports(l.cluster); err != nil {
@@ -273,7 +274,7 @@ func (l *lanes) inject(ctx context.Context, id int, s Strike) (injection Injecti
 		}
 		return injection, err
 	})
-	if errors.Is(err, errAbandoned) {
+	if errors.Is(err, contain.ErrAbandoned) {
 		go func() { // if it is in effect after all, it must not stay so
 			if injection, ok := <-late; ok && injection.Heal != nil {
 				l.update(id, func(entry *history.Strike) { entry.Damaged = injection.Damaged }) // no heal undoes that
@@ -322,7 +323,7 @@ func (l *lanes) callHeal(ctx context.Context, injection Injection) (began time.D
 	ctx, cancel := context.WithTimeout(ctx, healLimit)
 	defer cancel()
 	began = time.Since(l.origin)
-	return began, containErr(ctx, faultGrace, injection.Heal)
+	return began, contain.Do(ctx, faultGrace, injection.Heal)
 }
 
 // askEvidence calls a function of an [Injection] that returns evidence. If it fails, the fault counts as having had no
@@ -330,7 +331,7 @@ func (l *lanes) callHeal(ctx context.Context, injection Injection) (began time.D
 func askEvidence(ctx context.Context, ask func(context.Context) (Evidence, error)) Evidence {
 	ctx, cancel := context.WithTimeout(ctx, evidenceLimit)
 	defer cancel()
-	proof, err := contain(ctx, faultGrace, ask)
+	proof, err := contain.Call(ctx, faultGrace, ask)
 	if err != nil {
 		return Evidence{Text: fmt.Sprintf("could not measure whether the fault took effect: %v", err)}
 	}
@@ -344,7 +345,7 @@ func askSites(ctx context.Context, injection Injection) map[string]int {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), evidenceLimit)
 	defer cancel()
-	sites, err := contain(ctx, faultGrace, func(context.Context) (map[string]int, error) { return injection.Sites(), nil })
+	sites, err := contain.Call(ctx, faultGrace, func(context.Context) (map[string]int, error) { return injection.Sites(), nil })
 	if err != nil || len(sites) == 0 {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
@@ -158,7 +159,7 @@ func (l *load) work(w *worker, replacement bool) {
 		if client != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), Grace)
 			old := client // if it hangs, the worker goes on with another one
-			_ = containErr(ctx, 0, func(context.Context) error { return old.Close() })
+			_ = contain.Do(ctx, 0, func(context.Context) error { return old.Close() })
 			cancel()
 		}
 	}
@@ -306,7 +307,7 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 
 // invoke makes the call, after connecting if necessary. If it cannot connect, the call certainly had no effect.
 func (l *load) invoke(ctx context.Context, w *worker, client *Client, call Call) (result Result, err error) {
-	defer recovered(&err)
+	defer contain.Recover(&err)
 	if *client == nil {
 		c, err := w.node.Dial(ctx)
 		if err != nil {

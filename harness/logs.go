@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
@@ -38,7 +39,7 @@ func (r *run) searchLogs() {
 
 	_ = AtOnce(len(r.nodes), func(i int) error {
 		node := r.nodes[i].Name()
-		failures, err := contain(ctx, 0, func(ctx context.Context) ([]string, error) { return r.failuresInLog(ctx, node) })
+		failures, err := contain.Call(ctx, 0, func(ctx context.Context) ([]string, error) { return r.failuresInLog(ctx, node) })
 		for _, failure := range failures {
 			r.event(Event{Kind: NodeLogged, Node: node, Log: failure})
 		}

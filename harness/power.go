@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 )
 
 // Violation is a way in which an operation of a history could have gone wrong.
@@ -76,7 +77,7 @@ func (v Verdict) Power(ctx context.Context, h history.History) Power {
 	}
 	ctx, cancel := context.WithTimeout(ctx, defaultCheck)
 	defer cancel()
-	power, err := contain(ctx, abandonAfter, func(ctx context.Context) (Power, error) {
+	power, err := contain.Call(ctx, abandonAfter, func(ctx context.Context) (Power, error) {
 		all, during := outcomes{}, outcomes{}
 		drawn := rand.New(rand.NewPCG(0, 0)).Perm(len(h.Pairs)) // any seed will do, as long as it is always the same
 		for _, op := range drawn[:min(len(drawn), mostDrawn)] {

@@ -26,7 +26,7 @@ func (o lastOutage) length() time.Duration { return o.lastCall - o.healed }
 // the run is inconclusive instead.
 func (res *Results) judgeRecovery(rec Recorded) {
 	o, found := finalOutage(rec)
-	if !found || res.busy != "" {
+	if !found || res.UnreliableTiming != "" {
 		return
 	}
 	summary := "no operation succeeded in the " + HowLong(o.length()) + " after the last fault healed"

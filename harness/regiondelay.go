@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/internal/regions"
 )
 
@@ -30,7 +31,7 @@ type shaperKey struct{}
 // ShaperOf returns the [Shaper] that [Fault].Inject should use, or nil if the cluster is not one. In a run with [Regions], the result
 // preserves the delay between the regions, which the cluster's own Shape and Unshape would replace.
 func ShaperOf(ctx context.Context, cluster Cluster) Shaper {
-	if shaper, ok := ctx.Value(shaperKey{}).(*regionShaper); ok {
+	if shaper, ok := ctx.Value(shaperKey{}).(Shaper); ok {
 		return shaper
 	}
 	shaper, _ := cluster.(Shaper)
@@ -62,7 +63,7 @@ func (r *run) delayRegions(ctx context.Context) error {
 
 	ctx, cancel := context.WithTimeout(ctx, injectLimit)
 	defer cancel()
-	return containErr(ctx, callGrace, func(ctx context.Context) (err error) {
+	return contain.Do(ctx, callGrace, func(ctx context.Context) (err error) {
 		delay := Shaping{Delay: s.oneWay}
 		if err := shaper.CanShape(delay); err != nil {
 			return refuseRegions(r.test.Target, err)
@@ -185,7 +186,7 @@ func (r *run) recordRegionTraffic(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), faultGrace)
 	defer cancel()
-	now, err := contain(ctx, callGrace, s.Shaper.Traffic)
+	now, err := contain.Call(ctx, callGrace, s.Shaper.Traffic)
 	if err != nil {
 		r.event(Event{Kind: Noticed, Text: "could not measure the traffic between the regions: " + err.Error()})
 		return

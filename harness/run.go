@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/replay"
@@ -61,7 +63,7 @@ func Run(ctx context.Context, test Test) (Results, error) {
 		return Results{}, err
 	}
 	if test.Runtime != NativeRuntime && len(test.Servers) == 0 { // native nodes and built servers inherit nothing
-		unset, err := setEnv(test.Env)
+		unset, err := environ.Set(test.Env)
 		defer unset()
 		if err != nil {
 			return Results{}, err
@@ -318,7 +320,7 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 	group.Go(func() {
 		healing, cancel := outliving(loading, healedBy)
 		defer cancel()
-		err := containErr(healing, 0, func(context.Context) error {
+		err := contain.Do(healing, 0, func(context.Context) error {
 			r.lanes.run(r.regions.attach(loading), r.schedule)
 			return nil
 		})
@@ -370,7 +372,7 @@ func (r *run) settle(ctx context.Context) {
 	r.watcher.phase(PhaseHeal, "waiting for every replica to catch up", settledBy)
 	waiting, cancel := context.WithDeadline(ctx, r.ended.Add(settledBy))
 	defer cancel()
-	if err := containErr(waiting, callGrace, recoverer.Recovered); err != nil {
+	if err := contain.Do(waiting, callGrace, recoverer.Recovered); err != nil {
 		r.test.Log.Warn("the cluster did not recover", "error", err)
 		if ctx.Err() == nil {
 			cause, _, _ := strings.Cut(err.Error(), "\n")

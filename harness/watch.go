@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
 )
 
 // watcher follows the nodes during the load. It calls Test.Watch, if there is one, with the [Status] of the run, and
@@ -138,14 +139,14 @@ func (s *Status) watchesLoad() bool {
 func (w *watcher) askNodes(ctx context.Context) []NodeStatus {
 	var leaders []string
 	if l, ok := w.run.cluster.(Leaders); ok {
-		leaders, _ = contain(ctx, 0, l.Leaders)
+		leaders, _ = contain.Call(ctx, 0, l.Leaders)
 	}
 	nodes := make([]NodeStatus, len(w.run.nodes))
 	_ = AtOnce(len(nodes), func(i int) error {
 		n := w.run.nodes[i]
 		nodes[i] = NodeStatus{Name: n.Name(), Leader: slices.Contains(leaders, n.Name())}
 		if p, ok := n.(ProcessInspector); ok {
-			state, _ := contain(ctx, 0, p.ProcessState)
+			state, _ := contain.Call(ctx, 0, p.ProcessState)
 			nodes[i].State = state.State
 		}
 		return nil

@@ -3,6 +3,7 @@
 package environ
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -29,4 +30,27 @@ func Normalize(variables []string) ([]string, error) {
 		all = append(all, entries[name])
 	}
 	return all, nil
+}
+
+// Set sets variables in this process, whose nodes inherit them. It returns how to undo that.
+func Set(variables []string) (undo func(), err error) {
+	undo = func() {}
+	for _, variable := range variables {
+		name, value, hasValue := strings.Cut(variable, "=")
+		before, set := os.LookupEnv(name)
+		if !hasValue || set && before == value {
+			continue
+		}
+		err = errors.Join(err, os.Setenv(name, value))
+		last := undo
+		undo = func() {
+			if set {
+				_ = os.Setenv(name, before)
+			} else {
+				_ = os.Unsetenv(name)
+			}
+			last()
+		}
+	}
+	return undo, err
 }
