@@ -15,49 +15,53 @@
 //   - harness/virtualtime runs a test in deterministic simulation, where a seed reproduces a run exactly.
 //   - harness/harnesstest runs tests from `go test`, and provides conformance tests for targets, faults and checkers.
 //
-// # The steps of a run
+// # The three jobs
 //
-// [Run] takes a [Test] and performs these steps (run.go):
+// The prefix of a file's name says which job it belongs to. References run in one direction, and a test in internal/tidy keeps it so.
 //
-//  1. Start. A [Target] starts a [Cluster] of [Node]s (cluster.go).
-//  2. Load. Workers take operations from the [Workload]'s [Generator] and send them through a [Client] (load.go). Every
+//   - api_*.go has the contracts that users implement, such as [Target], [Workload], [Fault] and [Checker], with the types in them and
+//     helpers for implementing them. It refers to nothing else.
+//   - check_*.go turns a record into a verdict. It refers to api, and knows nothing about how a run is executed.
+//   - run_*.go executes a [Test], and refers to both.
+//
+// # Executing a run
+//
+// [Run] performs these steps (run_steps.go):
+//
+//  1. Start. A [Target] starts a [Cluster] of [Node]s (run_cluster.go).
+//  2. Load. Workers take operations from the [Workload]'s [Generator] and send them through a [Client] (run_load.go). Every
 //     invocation and completion is written to history.jsonl as it happens.
-//  3. Faults. During the load, each [Fault] is injected and healed at the times that its [Nemesis] planned (lanes.go), and
-//     each step is written to faults.jsonl. Other events, such as elections and crashes, go to events.jsonl (events.go).
+//  3. Faults. During the load, each [Fault] is injected and healed at the times that its [Nemesis] planned (run_lanes.go). Each step
+//     is written to faults.jsonl, with the fault's effects. Elections, crashes and other events go to events.jsonl (run_events.go).
 //  4. Final reads. After all faults have healed and the cluster has recovered, every key is read again. If the system
-//     must converge, the final reads are repeated until all nodes agree (converges.go).
-//  5. Verdict. The files are read back from disk, [Judge] computes the verdict from them, and the result is written to
-//     results.json.
+//     must converge, the final reads are repeated until all nodes agree (run_finalreads.go).
+//  5. Verdict. The files are read back from disk and checked, and the result is written to results.json (run_finish.go).
 //  6. Report. Package report renders the contents of the run directory.
 //
-// Because the verdict depends only on the files, `capsize check` can recheck a run later and get the same result.
 // Package internal/investigate replays a simulated run for `capsize why`, `capsize debug` and `capsize repro --futures`.
 //
-// # How the verdict is computed
+// # Checking a record
 //
-// [Judge] (judge.go) first collects the findings:
+// [Open] reads a run directory (check_record.go), and translates the records of earlier releases (check_earlier.go). The verdict
+// depends only on those files, so `capsize check` can recheck a run later. The body of [Judge] (check_judge.go) lists the steps:
 //
-//   - The workload's [Checker] looks for anomalies in the history. If the history does not record the full order of its
-//     operations, partial_order.go keeps only the anomalies that hold in every possible order.
-//   - exclusion.go marks the findings that are explained by a fault that the target's promises do not cover.
-//   - crashes.go reports nodes that exited unexpectedly or logged a failure.
-//   - consensus.go reports two leaders in one term, and replicated logs that diverge.
-//   - recovery.go reports a system that stays unavailable after the last fault has healed.
-//
-// It then determines whether the run could have found a violation:
-//
-//   - coverage.go checks that enough operations succeeded, on every node and until the end of the run.
-//   - idle.go checks that the planned faults took effect.
-//   - power.go measures detection power by planting violations in copies of the history.
-//   - busy.go and fulldisk.go recognize an overloaded host and a full disk, which are not the system's fault.
-//
-// Finally, availability.go measures availability and recovery time, and decide.go combines all results into the verdict.
+//  1. It counts the operations and the faults (check_count.go), and checks that enough operations succeeded, on every node and until
+//     the end of the run (check_coverage.go).
+//  2. The workload's [Checker] looks for anomalies. Those that depend on an order that was not recorded are dropped
+//     (check_partial_order.go). Those that a permitted loss (check_losses.go) or a damaged node (check_damage.go) explains are marked.
+//  3. It adds the nodes that exited or logged a failure (check_crashes.go), two leaders in one term, and replicated logs that diverge
+//     (check_consensus.go).
+//  4. It measures availability (check_availability.go), recognizes an overloaded host (check_timing.go), and reports a system that
+//     stays unavailable after the last fault (check_recovery.go).
+//  5. It checks that the planned faults took effect (check_idle.go), and measures detection power by planting violations in copies of
+//     the history (check_power.go).
+//  6. It combines all of that into the verdict (check_decide.go).
 //
 // # Where to add things
 //
 // Add a system under test to package targets, a fault to nemesis, a datatype to workloads, and a checking algorithm to
 // checkers. Package harness imports none of these packages. If a fault needs a new capability from a node or a cluster, add
-// an optional interface to optional.go, next to [Killer] and [Network].
+// an optional interface to api_capabilities.go, next to [Killer] and [Network].
 //
 // # Rules
 //
@@ -67,5 +71,6 @@
 //     outcome is indeterminate.
 //   - Every call into a target, a fault or a checker has a deadline. A call that ignores its deadline is abandoned, and a
 //     panic is converted to an error.
+//   - Verdicts and reports depend on the effects that a fault declares in its [Injection], and not on its name.
 //   - The seed determines the operations and the fault schedule.
 package harness

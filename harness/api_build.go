@@ -1,0 +1,46 @@
+package harness
+
+import (
+	"context"
+	"maps"
+	"strings"
+)
+
+// Builder is an optional interface of a [Target] that compiles its servers. Build is called before every run, outside the start
+// timeout, so it should remember its result. [Target].Start receives the executables as [Env].Servers.
+//
+// In the virtual runtime, Build and Start are called in different processes.
+type Builder interface {
+	// Build returns the servers for a runtime, or none if that runtime needs no build. It reports what it is doing to progress, one
+	// call at a time.
+	Build(ctx context.Context, runtime string, progress func(string)) (Servers, error)
+}
+
+// Servers holds the executables that a [Builder] has built, by the name of the role that runs each. The server of a target without
+// roles has the key "". The new version of an upgrade has the key that [UpgradedServer] returns.
+type Servers map[string]Executable
+
+// UpgradedServer returns the key in [Servers] of the version to which a role is upgraded.
+func UpgradedServer(role string) string { return strings.TrimSpace(role + " (upgraded)") }
+
+// WithUpgrade returns the servers together with those of the new version.
+func (s Servers) WithUpgrade(next Servers) Servers {
+	if len(next) == 0 {
+		return s
+	}
+	both := Servers{}
+	maps.Copy(both, s)
+	for role, server := range next {
+		both[UpgradedServer(role)] = server
+	}
+	return both
+}
+
+// Executable is a server that a [Builder] has built.
+type Executable struct {
+	Path      string
+	SHA256    string // of the file, in hexadecimal
+	GoVersion string // the toolchain that built it, such as go1.26.8
+	Source    string // PACKAGE@VERSION with the exact version, if it was built from a published module
+	Revision  string `json:",omitempty"` // the hash of the commit, if it was built from a git revision
+}

@@ -1,0 +1,101 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/capsize-dev/capsize/internal/nodelog"
+)
+
+// Event is something that happened to a node, or to capsize itself, beside the calls and the faults. See [Env].Event.
+type Event struct {
+	At   time.Duration `json:"at_ns"` // since the start of the load; negative if earlier. Env.Event sets it
+	Kind EventKind     `json:"kind"`
+	Node string        `json:"node,omitempty"`
+	Term uint64        `json:"term,omitempty"`   // of NodeLeads: the term of the leader, where it is known
+	Text string        `json:"text,omitempty"`   // how the process ended: "exit status 2"; of Noticed, what happened
+	Log  string        `json:"log,omitempty"`    // what the node wrote about it: see [Excerpt]
+	For  time.Duration `json:"for_ns,omitempty"` // of Stalled: how long
+	// Index is of NodeApplied and NodeRemoved: an entry of the replicated log. Hash is of all that the node has applied up to there.
+	Index uint64 `json:"index,omitempty"`
+	Hash  string `json:"hash,omitempty"`
+	// OtherLeaders is of NodeLeads, in a cluster with one leader per shard: the other nodes of the same role that are leaders at
+	// this time, comma-separated. The node replaces only the leaders that are not listed.
+	OtherLeaders string `json:"other_leaders,omitempty"`
+}
+
+// EventKind says what has happened.
+type EventKind string
+
+// The kinds of events.
+const (
+	NodeLeads   EventKind = "leads"   // the node became the leader
+	NodeStarted EventKind = "started" // the process of the node started
+	NodeStopped EventKind = "stopped" // the process ended because capsize ended it
+	NodeCrashed EventKind = "crashed" // the process ended by itself
+	NodeKilled  EventKind = "killed"  // the process got a SIGKILL that capsize did not send
+	NodeLogged  EventKind = "logged"  // the log of a running node has a panic, a data race or a failed assertion
+	NodeApplied EventKind = "applied" // the node applied an entry that others applied differently
+	NodeRemoved EventKind = "removed" // the node removed an entry from its log that it had applied
+	Reached     EventKind = "reached" // the service got to a place that it marks: Text is its name
+	Stalled     EventKind = "stalled" // capsize itself stood still
+	Noticed     EventKind = "noticed" // anything else that belongs in the report
+
+	NodeUpgraded EventKind = "upgraded"       // from now on, the node starts with the version Text
+	NodeStarting EventKind = "starting"       // the server had not finished starting when capsize stopped waiting; Text is the evidence
+	WaitsByClock EventKind = "waits-by-clock" // the thread Text waits for a time of a wall clock that is shifted
+	DiskFull     EventKind = "disk-full"      // the node ran out of space although no fault filled its disk: Text says where
+	// ClientFailed means that a client broke its protocol, so that responses may be recorded for the wrong calls. The run
+	// ends with Text as its error, and its history is never checked.
+	ClientFailed EventKind = "client-failed"
+	LogUnread    EventKind = "log-unread" // the node's log could not be searched for failures: Text says why
+	// Unsimulated means that a node did something that the simulator cannot reproduce, such as an unsupported system call. Text
+	// is a sentence that says what, and Log is the stack. The server may misbehave because of that, so no finding of the run
+	// counts as a violation.
+	Unsimulated EventKind = "unsimulated"
+)
+
+// UnmarshalText refuses a word that is no kind of event.
+func (k *EventKind) UnmarshalText(text []byte) error {
+	switch *k = EventKind(text); *k {
+	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
+		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated:
+		return nil
+	}
+	return fmt.Errorf("unknown event kind %q", text)
+}
+
+// How much of a log an event quotes at most.
+const (
+	tailLines = 10
+	lineBytes = 300
+)
+
+// Excerpt returns the part of a node's log that says why its process ended: a panic, a failed assertion or a data race
+// with its stack, or else the last lines.
+func Excerpt(log string) string {
+	lines := strings.Split(strings.TrimSpace(log), "\n")
+	if i := slices.IndexFunc(lines, isTrouble); i >= 0 {
+		return quoted(lines[i:min(len(lines), i+nodelog.StackLines)])
+	}
+	return quoted(lines[max(0, len(lines)-tailLines):])
+}
+
+func isTrouble(line string) bool { return nodelog.Marker(line) != "" }
+
+// quoted joins lines, without the control characters that a terminal would obey.
+func quoted(lines []string) string {
+	short := make([]string, len(lines))
+	for i, line := range lines {
+		short[i] = strings.ToValidUTF8(nodelog.Shorten(line, lineBytes), "")
+	}
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) && r != '\n' && r != '\t' {
+			return -1
+		}
+		return r
+	}, strings.Join(short, "\n"))
+}

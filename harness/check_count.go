@@ -1,0 +1,93 @@
+package harness
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
+)
+
+func (res *Results) count(h history.History) {
+	res.Kinds = make(map[string]OpCounts)
+	latencies := make([]time.Duration, 0, len(h.Pairs))
+	for i := range h.Pairs {
+		p := &h.Pairs[i]
+		kind := res.Kinds[p.F]
+		kind.add(p)
+		res.Kinds[p.F] = kind
+		res.Ops.add(p)
+		if p.Answered() && !p.Final {
+			latencies = append(latencies, p.Latency())
+		}
+	}
+	res.Latency = Latency(latency.Of(latencies))
+}
+
+func (c *OpCounts) add(p *history.Pair) {
+	c.Total++
+	c.end(p.Outcome, p.Hung, p.ConditionFailed, p.Aborted)
+}
+
+// end counts the outcome of an operation.
+func (c *OpCounts) end(outcome history.Type, hung, conditionFailed, aborted bool) {
+	switch outcome {
+	case history.OK:
+		c.OK++
+	case history.Fail:
+		c.Fail++
+	case history.Info, history.Invoke:
+		c.Info++
+	}
+	if hung {
+		c.Hung++
+	}
+	if aborted {
+		c.Aborted++
+	}
+	if conditionFailed {
+		c.ConditionFailed++
+	}
+}
+
+func faultResults(h history.History) []FaultResult {
+	results := []FaultResult{}
+	overlapping := overlaps(h)
+	for i, s := range h.Strikes {
+		if s.State == history.Planned {
+			continue
+		}
+		f := FaultResult{
+			ID: s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
+			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, OneWay: s.OneWay, // never null
+			StartMS: milliseconds(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
+			OpsOverlapping: overlapping[i], Sites: s.Sites, Effects: s.Effects,
+		}
+		if s.End > 0 {
+			f.EndMS = new(milliseconds(cmp.Or(s.Heal, s.End)))
+		}
+		results = append(results, f)
+	}
+	return results
+}
+
+// overlaps counts, for each strike, the operations of the load that were pending while it was on.
+func overlaps(h history.History) []int {
+	counts := make([]int, len(h.Strikes))
+	for i := range h.Pairs {
+		p := &h.Pairs[i]
+		if p.Final {
+			continue
+		}
+		end := p.Return
+		if p.End < 0 {
+			end = p.Call // without a completion it counts where it began
+		}
+		for j := range h.Strikes {
+			if h.Strikes[j].Overlaps(p.Call, end) {
+				counts[j]++
+			}
+		}
+	}
+	return counts
+}

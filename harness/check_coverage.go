@@ -1,0 +1,194 @@
+package harness
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/prose"
+)
+
+// enoughOK is how many operations of a kind must have succeeded for that kind to count as tested.
+const enoughOK = 5
+
+// enoughKeys is the share of keys whose final read must have succeeded. Lost writes show in the final reads, so a key
+// that could not be read may hide one.
+const enoughKeys = 0.9
+
+// coverage checks whether a run did what it was to do, as far as [PowerOf] cannot tell. A foreign history was to do
+// nothing, and the rules about faults apply only if some were planned.
+func coverage(rec Recorded) []CoverageRule {
+	if rec.Info.Schema == "" {
+		return []CoverageRule{}
+	}
+	c := &coverer{rec: rec, kinds: map[string]int{}, nodes: map[string]int{}}
+	for i := range rec.History.Pairs {
+		if p := &rec.History.Pairs[i]; p.Outcome == history.OK {
+			c.kinds[p.F]++
+			if !p.Final {
+				c.nodes[p.Node]++
+				c.last = max(c.last, p.Return)
+			}
+		}
+	}
+	if by := killed(rec); by != "" {
+		c.rule(onlyOurKills, false, "something other than capsize killed %s", by)
+	}
+	if unread := unreadLogs(rec.Events); unread != "" {
+		c.rule("every log was searched for failures", false, "capsize could not search the log of %s", unread)
+	}
+	c.everyKind()
+	c.everyNode()
+	c.regionDelay()
+	c.faults()
+	c.end()
+	c.enoughSpace()
+	return c.rules
+}
+
+// onlyOurKills is the first rule that is not met if something else killed nodes, which is then why nobody had an answer.
+const onlyOurKills = "no node was killed by anything other than capsize"
+
+type coverer struct {
+	rec   Recorded
+	kinds map[string]int // operations that succeeded, by function
+	nodes map[string]int // those of the load, by node
+	last  time.Duration  // when the last one of the load succeeded
+	rules []CoverageRule
+}
+
+// rule adds a condition. If it is not met, the detail is a clause that says so, because it becomes the reason of the verdict.
+func (c *coverer) rule(rule string, met bool, detail string, args ...any) {
+	c.rules = append(c.rules, CoverageRule{Rule: rule, Met: met, Detail: fmt.Sprintf(detail, args...)})
+}
+
+func (c *coverer) everyKind() {
+	var enough, few []string
+	for _, kind := range c.rec.Info.Kinds {
+		if n := c.kinds[kind]; n >= enoughOK {
+			enough = append(enough, fmt.Sprintf("%s succeeded %s times", kind, Number(n)))
+		} else {
+			few = append(few, fmt.Sprintf("%s succeeded %s", kind, Counted(n, "time")))
+		}
+	}
+	const rule = "every type of operation succeeded often enough"
+	switch {
+	case len(c.rec.History.Pairs) == 0:
+		c.rule(rule, false, "no operation was invoked")
+	case len(few) > 0:
+		c.rule(rule, false, "too few operations succeeded: %s, but each type of operation must succeed at least %d times",
+			strings.Join(few, " and "), enoughOK)
+	default:
+		c.rule(rule, true, "%s", cmp.Or(strings.Join(enough, ", "), Counted(len(c.rec.History.Pairs), "operation")))
+	}
+}
+
+func (c *coverer) everyNode() {
+	serving := c.rec.Info.ServingNodes()
+	var silent []string
+	for _, n := range serving {
+		if c.nodes[n] == 0 {
+			silent = append(silent, n)
+		}
+	}
+	if len(silent) > 0 {
+		c.rule("every node served requests", false, "no operation succeeded on %s", Listed(silent, 9))
+		return
+	}
+
+	nodes := prose.SomeOf(len(serving), len(serving), "node")
+	if len(serving) < len(c.rec.Info.Nodes) {
+		nodes += " with clients"
+	}
+	c.rule("every node served requests", len(serving) > 0, "operations succeeded on %s", nodes)
+}
+
+// faults requires that at least one fault had an effect while operations were pending. See also [Results.judgeIdleFaults].
+func (c *coverer) faults() {
+	strikes := c.rec.History.Strikes
+	if len(strikes) == 0 {
+		return
+	}
+	effective := effects(c.rec.History)
+	if len(effective) == 0 {
+		c.rule("a fault took effect", false, "no fault took effect: %s", listIdle(idleFaults(c.rec)))
+		return
+	}
+	worked := 0
+	for _, n := range effective {
+		worked += n
+	}
+	c.rule("a fault took effect", true, "%s took effect", Counted(worked, "fault"))
+}
+
+// end requires that the system still served in the end: that the keys could be read, or without final reads, that calls
+// succeeded in the last tenth of the load.
+func (c *coverer) end() {
+	if len(c.rec.History.Strikes) > 0 && !c.rec.Info.Recovered {
+		c.rule("the cluster recovered before the final reads", false, "the cluster did not recover in time for the final reads")
+	}
+	const rule = "the system was available at the end of the run"
+	if read, total := finalKeysRead(c.rec, 0); total > 0 {
+		keys := fmt.Sprintf("%d of %s", read, Counted(total, "key"))
+		if read == total {
+			keys = prose.SomeOf(read, total, "key")
+		}
+		c.rule(rule, float64(read) >= enoughKeys*float64(total), "%s could be read after the load phase", keys)
+		return
+	}
+	end := loadEnd(c.rec.History, c.rec.Info)
+	c.rule(rule, c.last >= end-end/10, "the last operation succeeded at %s, and the load ended at %s", At(c.last), At(end))
+}
+
+// finalKeysRead counts the keys of the final reads, and those that were read successfully by a call at or after a time.
+func finalKeysRead(rec Recorded, since time.Duration) (read, total int) {
+	wasRead := map[string]bool{}
+	for i := range rec.History.Pairs {
+		p := &rec.History.Pairs[i]
+		if !p.Final {
+			continue
+		}
+		key := p.Key + fmt.Sprint(p.Input)         // a transaction has its keys in its input
+		if rec.Info.FinalAdaptive && p.Key != "" { // a failed call is retried with another input
+			key = p.Key
+		}
+		wasRead[key] = wasRead[key] || p.Outcome == history.OK && p.Call >= since
+	}
+
+	for _, ok := range wasRead {
+		if ok {
+			read++
+		}
+	}
+	return read, len(wasRead)
+}
+
+// enoughDelayed is the fraction of the traffic between regions that must have been delayed. It is below 1 because a packet in flight may
+// be in only one of the two counters.
+const enoughDelayed = 0.9
+
+// regionDelay requires that the delay between the regions took effect.
+func (c *coverer) regionDelay() {
+	const rule = "the traffic between the regions was delayed"
+	switch info := &c.rec.Info; {
+	case len(info.Regions.Sizes) == 0:
+	case info.RegionBytes <= 0:
+		c.rule(rule, false, "no traffic between the regions was measured, so there is no evidence that the delay took effect")
+	default:
+		fraction := float64(info.RegionBytesDelayed) / float64(info.RegionBytes)
+		c.rule(rule, fraction >= enoughDelayed, "%s of the traffic between the regions (%s) was delayed", Percent(fraction), Size(info.RegionBytes))
+	}
+}
+
+// unreadLogs describes the logs that could not be searched for failures, or returns "".
+func unreadLogs(events []Event) string {
+	var all []string
+	for _, e := range events {
+		if e.Kind == LogUnread {
+			all = append(all, fmt.Sprintf("%s (%s)", e.Node, e.Text))
+		}
+	}
+	return Listed(all, 1)
+}

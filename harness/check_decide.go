@@ -1,0 +1,241 @@
+package harness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// decide combines the findings, the checks and the coverage into the verdict. A broken promise counts whatever else
+// went wrong. Without one, the verdict is Unknown if the run was not able to show any.
+func (res *Results) decide() {
+	broken := res.holdTo()
+	res.Vacuous = false
+	res.Inconclusive = ""
+	missing := slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
+	open := cmp.Or(res.undecided(), res.unmeasured())
+	switch {
+	case broken:
+		res.Verdict, res.Reason = Invalid, res.broken(res.Findings[0])
+	case res.Error != "":
+		res.Verdict, res.Reason = Error, "the run failed: "+res.Error
+	case len(res.Unconfirmed) > 0:
+		res.Verdict, res.Reason = Unknown, res.unconfirmedReason()
+	case res.Unfinished:
+		res.Verdict = Unknown
+		res.Reason = fmt.Sprintf("the run was killed or is still in progress; no violation was found in the "+
+			"%s recorded so far", HowLong(duration(res.DurationMS)))
+	case res.Interrupted:
+		res.Verdict = Unknown
+		res.Reason = fmt.Sprintf("the run was interrupted after %s; no violation was found up to that point",
+			HowLong(duration(res.DurationMS)))
+	case open != "":
+		res.Verdict, res.Reason = Unknown, open
+	case missing >= 0:
+		res.markInconclusive(res.Coverage[missing])
+	case len(res.Findings) > 0:
+		res.Verdict, res.Reason = Allowed, res.allowed(res.Findings[0])
+	default:
+		decided := slices.IndexFunc(res.Checks, func(c Check) bool { return c.Verdict == Valid })
+		res.Verdict, res.Reason = Valid, res.Checks[max(decided, 0)].Reason
+	}
+}
+
+// markInconclusive sets the verdict of a run that did not meet a coverage rule. The reason begins with what the run did prove.
+func (res *Results) markInconclusive(unmet CoverageRule) {
+	res.Verdict = Unknown
+	res.Vacuous = true
+
+	why := unmet.Detail
+	if res.UnreliableTiming != "" && unmet.Rule != onlyOurKills {
+		why = res.UnreliableTiming
+	}
+	if len(res.Findings) > 0 {
+		res.Reason = res.Findings[0].Summary + "; otherwise the run is inconclusive: " + why
+		return
+	}
+	res.Reason = "the run is inconclusive: " + why
+	res.Inconclusive = why
+}
+
+// add adds what a check found.
+func (res *Results) add(check Check, anomalies []Anomaly, strikes []history.Strike) {
+	res.Checks = append(res.Checks, check)
+	if len(res.Promises) == 0 {
+		res.Promises = []Guarantee{check.Guarantee}
+	}
+	for _, a := range anomalies {
+		same := slices.IndexFunc(res.Findings, func(f Finding) bool { return f.Name == a.Name && f.Check != check.Name })
+		if same < 0 {
+			res.Findings = append(res.Findings, findingOf(a, check, strikes))
+			continue
+		}
+		f := &res.Findings[same] // another check has shown it
+		f.Also = slices.Concat(f.Also, []Guarantee{a.Guarantee}, a.Also)
+	}
+}
+
+// holdTo marks the findings that break a promise or a requirement, and puts them first. It reports whether there are
+// any.
+func (res *Results) holdTo() bool {
+	for i := range res.Findings {
+		f := &res.Findings[i]
+		if f.Erased {
+			continue
+		}
+		f.Promised = f.Guarantee == "" || f.Guarantee.operational() || f.Excluded == nil && f.Breaks(res.Promises) != ""
+		f.Required = f.Breaks(res.Require.Guarantees) != ""
+	}
+	slices.SortStableFunc(res.Findings, func(a, b Finding) int { return a.rank() - b.rank() })
+	return len(res.Findings) > 0 && res.Findings[0].held()
+}
+
+// rank sorts findings: first what breaks a promise or a requirement, and of that, lost data.
+func (f *Finding) rank() int {
+	rank := 0
+	if !f.held() {
+		rank = 2
+	}
+	if f.Guarantee != Durable {
+		rank++
+	}
+	return rank
+}
+
+// held reports whether the finding breaks a promise or a requirement.
+func (f *Finding) held() bool { return f.Promised || f.Required }
+
+// Breaks returns the first of the guarantees that the finding breaks, or "".
+func (f *Finding) Breaks(all []Guarantee) Guarantee {
+	a := Anomaly{Guarantee: f.Guarantee, Also: f.Also}
+	if i := slices.IndexFunc(all, a.Breaks); i >= 0 {
+		return all[i]
+	}
+	return ""
+}
+
+// undecided says what could not be decided of the guarantees that the history is held to, or returns "".
+func (res *Results) undecided() string {
+	if len(res.Checks) == 0 {
+		return "nothing was checked"
+	}
+	held := slices.Concat(res.Promises, res.Require.Guarantees)
+	for _, c := range res.Checks {
+		if c.Verdict == Unknown && res.matters(c, held) {
+			return cmp.Or(c.Reason, "the check was inconclusive")
+		}
+		for _, g := range held {
+			if c.Verdict == Invalid && g != c.Guarantee && c.Guarantee.Includes(g) && c.Weaker[g] == Unknown && !res.checked(g) {
+				if why := c.WhyUnknown[g]; why != "" {
+					return fmt.Sprintf("the check for %s was inconclusive: %s", g, why)
+				}
+				return fmt.Sprintf("the check for %s was inconclusive, but the history is not %s: %s", g, c.Guarantee, c.Reason)
+			}
+		}
+	}
+	return ""
+}
+
+// matters reports whether it matters that a check did not decide. It does not if the user has said what they need, and
+// other checks are about that.
+func (res *Results) matters(c Check, held []Guarantee) bool {
+	others := false
+	for _, g := range held {
+		if g == c.Guarantee || c.Guarantee.Includes(g) && !res.checked(g) {
+			return true
+		}
+		others = others || res.checked(g)
+	}
+	return !others || !res.Require.Given()
+}
+
+// checked reports whether a guarantee has a check of its own.
+func (res *Results) checked(g Guarantee) bool {
+	return slices.ContainsFunc(res.Checks, func(c Check) bool { return c.Guarantee == g })
+}
+
+// broken returns the reason for an invalid verdict.
+func (res *Results) broken(f Finding) string {
+	switch {
+	case f.Guarantee == "" || f.Guarantee.operational():
+		return f.Summary
+	case res.Target == "" && !f.Required:
+		return fmt.Sprintf("%s, which violates the %s guarantee", f.Summary, f.Breaks(res.Promises))
+	case f.Required:
+		return fmt.Sprintf("%s, which violates the %s requirement", f.Summary, f.Breaks(res.Require.Guarantees))
+	case res.ByDefault:
+		return fmt.Sprintf("%s, which violates %s, the guarantee assumed for %s by default", f.Summary, f.Breaks(res.Promises), res.Target)
+	}
+	return f.Summary + ", although " + res.promiseText(res.BrokenPromise(f))
+}
+
+// allowed returns the reason for a verdict of Allowed.
+func (res *Results) allowed(f Finding) string {
+	switch {
+	case f.Erased:
+		return f.Summary + ", after the disks of a majority of nodes were wiped"
+	case f.Guarantee == DetectsDamage:
+		return f.Summary + ", but detects-damage is neither promised nor required"
+	case f.Excluded != nil:
+		return fmt.Sprintf("%s, but the promises of %s do not cover %s", f.Summary, res.Target, f.Excluded)
+	case res.Target == "":
+		return fmt.Sprintf("%s, which %s does not rule out", f.Summary, res.Require)
+	case slices.Contains(res.Promises, Nothing):
+		return fmt.Sprintf("%s, but %s makes no promise about its data", f.Summary, res.Target)
+	}
+	return fmt.Sprintf("%s, but %s promises only %s", f.Summary, res.Target, strings.Join(words(res.Promises), ", "))
+}
+
+// isMajority reports whether some nodes are more than half of all. With roles, the nodes of each role count by themselves, because a
+// role does not hold copies of another role's data.
+func isMajority(nodes []string, info RunInfo) bool {
+	if len(info.Roles) == 0 {
+		return 2*len(slices.Compact(slices.Sorted(slices.Values(nodes)))) > len(info.Nodes)
+	}
+	return slices.ContainsFunc(info.Roles, func(role Role) bool {
+		spared := slices.DeleteFunc(slices.Clone(role.Nodes), func(node string) bool { return slices.Contains(nodes, node) })
+		return 2*len(spared) < len(role.Nodes)
+	})
+}
+
+// BrokenPromise returns the promise that a finding breaks, or "". Among several, it prefers the guarantee that the finding's check is
+// about, so that a record lost from a log breaks ordered-log rather than linearizable.
+func (res *Results) BrokenPromise(f Finding) Guarantee {
+	for _, c := range res.Checks {
+		if c.Name == f.Check && slices.Contains(res.Promises, c.Guarantee) && f.Breaks([]Guarantee{c.Guarantee}) != "" {
+			return c.Guarantee
+		}
+	}
+	return f.Breaks(res.Promises)
+}
+
+// narrowedTo makes an inconclusive check valid, if it has verified all of its guarantees that are promised or required.
+func (c Check) narrowedTo(info RunInfo) Check {
+	held := slices.DeleteFunc(slices.Concat(info.Promises, info.Require.Guarantees), func(g Guarantee) bool { return !c.Guarantee.Includes(g) })
+	isOpen := func(g Guarantee) bool { return c.Weaker[g] != Valid }
+	// Without promises, the check's own guarantee is promised. Without WhyUnknown, the doubt may concern the whole history.
+	if c.Verdict != Unknown || len(info.Promises) == 0 || len(c.WhyUnknown) == 0 || len(held) == 0 || slices.ContainsFunc(held, isOpen) {
+		return c
+	}
+
+	slices.Sort(held)
+	held = slices.Compact(held)
+	c.Reason = fmt.Sprintf("the history of %s satisfies %s; the check for %s was inconclusive: %s",
+		Counted(c.Ops, "operation"), strings.Join(words(held), ", "), c.Guarantee, c.Reason)
+	c.Verdict = Valid
+	c.Guarantee = held[0]
+	return c
+}
+
+// promiseText completes a sentence about a broken promise: "etcd promises durable". A vendor's promise is about its own
+// configuration, so a run with options says that they may have voided it.
+func (res *Results) promiseText(g Guarantee) string {
+	if len(OptionsIn(res.Target)) == 0 {
+		return fmt.Sprintf("%s promises %s", res.Target, g)
+	}
+	name, pairs := SplitOptions(res.Target)
+	return fmt.Sprintf("%s promises %s, unless this run's options void that promise (%s)", name, g, strings.Join(pairs, ", "))
+}

@@ -1,0 +1,180 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// loss is a moment at which a fault may lose acknowledged writes without the system being to blame.
+type loss struct {
+	strike history.Strike
+	window time.Duration // the age of the oldest write that may be lost; 0 means any age
+}
+
+// losses are the permitted losses of a run. They explain an anomaly if one of them lies within its proof.
+type losses []loss
+
+// majorityWipes returns the faults that erased the disks of more than half of the nodes at once. Damaged nodes count too.
+func majorityWipes(rec Recorded) losses {
+	damaged := damageIn(rec.History.Strikes).nodes()
+	var all losses
+	for _, s := range rec.History.Strikes {
+		if s.Struck() && wipes(s.Effects) && isMajority(slices.Concat(s.Nodes, damaged), rec.Info) {
+			all = append(all, loss{strike: s})
+		}
+	}
+	return all
+}
+
+// excludedBy returns the faults that an exclusion covers.
+func excludedBy(e Exclusion, h history.History) losses {
+	var all losses
+	for _, s := range h.Strikes {
+		if s.Struck() && e.covers(s.Fault, s.Effects) {
+			all = append(all, loss{strike: s, window: e.Window})
+		}
+	}
+	return all
+}
+
+// first returns when the earliest loss began, or [never].
+func (all losses) first() time.Duration {
+	began := never
+	for _, l := range all {
+		began = min(began, l.strike.Began)
+	}
+	return began
+}
+
+// excuseLosses marks the findings that permitted losses explain completely. No system can survive the wipe of a majority, so that
+// excuses a requirement too. An exclusion excuses only a promise.
+func (res *Results) excuseLosses(ctx context.Context, rec Recorded, checker Checker, budget Budget) {
+	h := rec.History
+	isLegal := func(ops []history.Pair) bool {
+		check, _ := runChecker(WithVerdictOnly(ctx), checker, history.History{Pairs: ops}, budget)
+		return check.Verdict == Valid
+	}
+
+	wiped := majorityWipes(rec)
+	for i := range res.Findings {
+		f := &res.Findings[i]
+		if !f.mayFollowFromLoss() {
+			continue
+		}
+
+		promised := f.Breaks(res.Promises) != ""
+		if len(wiped) > 0 {
+			unexplained := wiped.unexplained(f, h, isLegal)
+			f.Erased = len(unexplained) == 0
+			if !f.Erased && (promised || f.Breaks(res.Require.Guarantees) != "") {
+				res.showUnexplained(f, unexplained, h, "the disks of a majority of the nodes were wiped")
+			}
+		}
+
+		for _, e := range res.Exclusions {
+			excluded := excludedBy(e, h)
+			if f.Erased || f.Excluded != nil || !promised || len(excluded) == 0 {
+				continue
+			}
+			if unexplained := slices.Concat(wiped, excluded).unexplained(f, h, isLegal); len(unexplained) > 0 {
+				res.showUnexplained(f, unexplained, h, fmt.Sprintf("the promises of %s do not cover %s", res.Target, e))
+				continue
+			}
+			f.Excluded = &e
+		}
+	}
+}
+
+// showUnexplained notes that an excuse does not apply to some operations, and makes one of them the example, which must prove the
+// violation.
+func (res *Results) showUnexplained(f *Finding, unexplained []int, h history.History, excuse string) {
+	isUnexplained := func(p Proof) bool { return slices.Contains(unexplained, p.Wrong) }
+	if at := slices.IndexFunc(f.Proofs, isUnexplained); at >= 0 {
+		*f = f.WithExample(f.Proofs[at], h, nil)
+	}
+	res.Notes = append(res.Notes, fmt.Sprintf("%s: %s, but that fault cannot explain %s (the first is at index %d)",
+		f.Name, excuse, Counted(len(unexplained), "anomalous operation"), unexplained[0]))
+}
+
+// mayFollowFromLoss reports whether a loss of writes can cause this kind of finding. It cannot crash a node.
+func (f *Finding) mayFollowFromLoss() bool {
+	return f.Guarantee != "" && !f.Guarantee.operational() && len(f.Ops) > 0
+}
+
+// unexplained returns the wrong operations of a finding that no loss explains, sorted by Index.
+func (all losses) unexplained(f *Finding, h history.History, isLegal func([]history.Pair) bool) []int {
+	example := Proof{Wrong: f.Impossible}
+	for _, op := range f.Ops {
+		example.Ops = append(example.Ops, op.Index)
+	}
+	if example.Wrong < 0 {
+		example.Wrong = slices.Max(example.Ops)
+	}
+
+	blamesFailure := f.Breaks([]Guarantee{DefiniteErrors}) != ""
+	var wrong []int
+	for _, proof := range append([]Proof{example}, f.Proofs...) {
+		ops := operationsOf(proof, h)
+		explains := func(l loss) bool {
+			// A loss cannot make a failed write take effect, but it can look the same: a lock is free after a failed release.
+			return l.liesWithin(ops) && (!blamesFailure || isLegal(l.survivors(ops)))
+		}
+		if !slices.ContainsFunc(all, explains) {
+			wrong = append(wrong, proof.Wrong)
+		}
+	}
+	// A lost write must itself precede the fault. This covers all of them, while a finding keeps only some proofs.
+	for _, index := range f.Wrong {
+		op := h.Find(index)
+		if f.Guarantee != Durable || op == nil || op.OnlyReads() || op.Input == nil {
+			continue // a dequeue has no input
+		}
+		if !slices.ContainsFunc(all, func(l loss) bool { return l.mayUndo(op) }) {
+			wrong = append(wrong, index)
+		}
+	}
+
+	slices.Sort(wrong)
+	return slices.Compact(wrong)
+}
+
+// liesWithin reports whether the loss may have undone one operation of a proof, and another completed after it.
+func (l loss) liesWithin(proof []history.Pair) bool {
+	before, after := false, false
+	for _, op := range proof {
+		before = before || l.mayUndo(&op)
+		after = after || op.Returned() && op.Return >= l.strike.Began
+	}
+	return before && after
+}
+
+// survivors returns a proof without the writes that were acknowledged before the loss, and that it may have undone.
+func (l loss) survivors(proof []history.Pair) []history.Pair {
+	return slices.DeleteFunc(slices.Clone(proof), func(op history.Pair) bool {
+		return op.Outcome == history.OK && !op.OnlyReads() && op.Return <= l.strike.Start && l.mayUndo(&op)
+	})
+}
+
+// mayUndo reports whether an operation was invoked before the loss, and recently enough to be lost in it.
+func (l loss) mayUndo(op *history.Pair) bool {
+	recent := l.window == 0 || !op.Returned() || op.Return >= l.strike.Began-l.window
+	return op.Call <= l.strike.Start && recent
+}
+
+// IsPromised reports whether the target promises a guarantee under the faults of this run.
+func (res *Results) IsPromised(g Guarantee) bool {
+	if g.operational() {
+		return true
+	}
+	for _, e := range res.Exclusions {
+		injected := func(f FaultResult) bool { return f.State != string(history.Skipped) && e.covers(f.Fault, f.Effects) }
+		if g != DefiniteErrors && slices.ContainsFunc(res.Faults, injected) {
+			return false
+		}
+	}
+	return slices.ContainsFunc(res.Promises, func(promise Guarantee) bool { return promise.Includes(g) })
+}

@@ -1,0 +1,236 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/store"
+)
+
+// Recorded is a run as it is on disk, which is all that is judged.
+type Recorded struct {
+	Info    RunInfo
+	History history.History
+	Events  []Event
+
+	claimed bool // the record is of an earlier version: see readInfo
+}
+
+// Open reads a run's folder. A run that was killed is read as far as it got. The files that are not there yet are
+// taken as empty, but run.json must be there.
+func Open(folder store.Folder) (Recorded, error) {
+	rec, err := readInfo(folder)
+	if err != nil {
+		return rec, err
+	}
+	if rec.Info.Schema != RunSchema {
+		return rec, fmt.Errorf("%s has schema %q, expected %q: the file was written by a different version of capsize",
+			folder.Path(store.RunFile), rec.Info.Schema, RunSchema)
+	}
+	if rec.History, err = readHistory(folder.Path(store.HistoryFile)); err != nil {
+		return rec, err
+	}
+	if rec.History.Strikes, err = history.ReadStrikesFile(folder.Path(store.FaultsFile)); err != nil {
+		return rec, err
+	}
+	rec.History.Retention = history.KeepsRecords
+	if rec.Info.Retention {
+		rec.History.Retention = history.DiscardsRecords
+	}
+	events, err := history.ReadLines[Event](folder.Path(store.EventsFile))
+	rec.Events = append(rec.Events, events...)
+	if slices.ContainsFunc(events, func(e Event) bool { return e.Kind == ClientFailed }) {
+		rec.History.Unclear = "a client violated the client protocol, so responses may have been matched to the wrong requests"
+	}
+	return rec, err
+}
+
+// readHistory reads the ops of a run. A file without a line is a run without an op, not a broken file.
+func readHistory(path string) (history.History, error) {
+	info, err := os.Stat(path)
+	if errors.Is(err, os.ErrNotExist) || (err == nil && info.Size() == 0) {
+		return history.History{}, nil
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return history.History{}, err
+	}
+	defer func() { _ = file.Close() }()
+	return history.ReadJSONL(file, path)
+}
+
+// RunSchema is the version of the format of run.json. A field that changes its meaning needs a new version, and a
+// translation in check_earlier.go.
+const RunSchema = "capsize.run/1"
+
+// RunInfo is the content of run.json: the inputs of a run. It is written before the run starts and again when it ends.
+type RunInfo struct {
+	Schema      string        `json:"schema"` // RunSchema
+	ID          string        `json:"id"`     // the folder's name
+	Status      string        `json:"status"` // running, done, interrupted, error
+	Error       string        `json:"error,omitempty"`
+	ErrorKind   ErrorKind     `json:"error_kind"` // written even if empty: only earlier releases leave it out
+	Started     time.Time     `json:"started"`
+	Origin      time.Time     `json:"origin"` // time 0 of the history: the start of the load
+	Argv        []string      `json:"argv,omitempty"`
+	Repro       string        `json:"repro"`
+	Target      string        `json:"target"`
+	Promises    []Guarantee   `json:"promises"`             // none means the strongest that the workload checks
+	Exclusions  []Exclusion   `json:"exclusions,omitempty"` // faults that the promises do not cover
+	Require     Needs         `json:"require,omitzero"`     // what the user required besides
+	Command     string        `json:"command,omitempty"`    // of a server program of the user's
+	Bug         string        `json:"bug,omitempty"`
+	Runtime     string        `json:"runtime,omitempty"`
+	Env         []string      `json:"env,omitempty"` // of Test.Env, as NAME=VALUE
+	Workload    string        `json:"workload"`
+	Nemesis     string        `json:"nemesis"`
+	Nodes       []string      `json:"nodes"`
+	Roles       Roles         `json:"roles,omitempty"`
+	Concurrency int           `json:"concurrency"`
+	Rate        float64       `json:"rate"`
+	Keys        int           `json:"keys"`
+	TimeLimit   time.Duration `json:"time_limit_ns"`
+	OpTimeout   time.Duration `json:"op_timeout_ns"`
+	Seed        uint64        `json:"seed"`
+	Tuning      Tuning        `json:"tuning,omitempty"`
+	Options     Options       `json:"options,omitempty"` // those in Target
+	Kinds       []string      `json:"kinds"`             // the kinds of operations that must have succeeded
+	// LoadEnd and FinalStart are relative to Origin. They are 0 if the run did not get that far.
+	LoadEnd    time.Duration     `json:"load_end_ns"`
+	FinalStart time.Duration     `json:"final_start_ns"`
+	NotMade    int               `json:"not_made,omitempty"` // calls that fell due while their worker waited, with Rate
+	Recovered  bool              `json:"settled"`            // whether the cluster had recovered before the final reads
+	Versions   map[string]string `json:"versions"`
+	Host       map[string]string `json:"host"`
+	// LeftOut has the operations of the workload that the run did not use. They are not among Kinds.
+	LeftOut Omissions `json:"left_out,omitempty"`
+	// FinalRepeats is how often the final reads were repeated because the server had not caught up.
+	FinalRepeats int `json:"final_repeats,omitempty"`
+	// FinalAdaptive is true if the final reads chose their calls from the responses: see [Observer].
+	FinalAdaptive bool `json:"final_adaptive,omitempty"`
+	// DamagedDown is when the final reads began for which all damaged nodes were down, relative to Origin. It is 0 if there were none.
+	DamagedDown time.Duration `json:"damaged_down_ns,omitempty"`
+	// CatchingUp is true if the run ended while the final reads lacked writes that could still have arrived.
+	CatchingUp bool `json:"catching_up,omitempty"`
+	// UnverifiedRead is set if reads are templates, and the contract check did not see one return a written value.
+	UnverifiedRead *UnverifiedRead `json:"unverified_read,omitempty"`
+	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
+	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
+	// ManualRecovery is that of the target's [About].
+	ManualRecovery string `json:"manual_recovery,omitempty"`
+	// Retention is [Test].Retention.
+	Retention bool `json:"retention,omitempty"`
+	// Upgrades is that of the target's [About]. The events say when each node was upgraded.
+	Upgrades []Upgrade `json:"upgrades,omitempty"`
+	// StoppedAtViolation is true if [Test].FailFast ended the load early.
+	StoppedAtViolation bool `json:"stopped_at_violation,omitempty"`
+	// GoTest is [Test].GoTest, in a simulated run.
+	GoTest string `json:"go_test,omitempty"`
+	// Regions is [Test].Regions.
+	Regions Regions `json:"regions,omitzero"`
+	// RegionBytes is the traffic between the regions since the start of the load. RegionBytesDelayed is the part that was delayed.
+	RegionBytes        int64 `json:"region_bytes,omitempty"`
+	RegionBytesDelayed int64 `json:"region_bytes_delayed,omitempty"`
+	// Overrides is that of the target's [About].
+	Overrides []Override `json:"overrides,omitempty"`
+	// Checkout is [Test].Checkout.
+	Checkout Checkout `json:"checkout,omitzero"`
+}
+
+// FromGoTest reports whether package harnesstest created the run. Its target and workload exist only in that test, so the command line
+// cannot shrink it or repeat it by itself.
+func (info RunInfo) FromGoTest() bool {
+	return info.GoTest != "" || strings.Contains(info.Repro, "go test ") && strings.Contains(info.Repro, " -capsize.seed=")
+}
+
+// Checkout is the state of the git repository in which a user's own server was tested.
+type Checkout struct {
+	Commit   string `json:"commit"`             // the full hash
+	Subject  string `json:"subject,omitempty"`  // the first line of the commit's message
+	Modified bool   `json:"modified,omitempty"` // tracked files had uncommitted changes
+	Dir      string `json:"dir,omitempty"`      // where capsize ran, relative to the root of the repository
+	// Built is true if the plan builds the server. Otherwise the server may come from another commit.
+	Built bool `json:"built,omitempty"`
+}
+
+// The keys of [RunInfo].Versions that describe an [Executable].
+const (
+	serverHashKey   = "server sha256"
+	serverGoKey     = "server go"
+	serverSourceKey = "server source"
+	serverCommitKey = "server commit"
+)
+
+// serverKey returns one of those keys for a role, such as "server sha256 db".
+func serverKey(key, role string) string { return strings.TrimSpace(key + " " + role) }
+
+// SetServers records the executables that the run uses.
+func (info *RunInfo) SetServers(servers Servers) {
+	for role, e := range servers {
+		values := map[string]string{serverHashKey: e.SHA256, serverGoKey: e.GoVersion, serverSourceKey: e.Source, serverCommitKey: e.Revision}
+		for key, value := range values {
+			if value != "" {
+				info.Versions[serverKey(key, role)] = value
+			}
+		}
+	}
+}
+
+// Servers returns the executables that the run used, without their paths. There are none if the target built none.
+func (info *RunInfo) Servers() Servers {
+	servers := Servers{}
+	for key, hash := range info.Versions {
+		if role, isHash := strings.CutPrefix(key, serverHashKey); isHash {
+			role = strings.TrimSpace(role)
+			servers[role] = Executable{
+				SHA256: hash, GoVersion: info.Versions[serverKey(serverGoKey, role)], Source: info.Versions[serverKey(serverSourceKey, role)],
+				Revision: info.Versions[serverKey(serverCommitKey, role)],
+			}
+		}
+	}
+	return servers
+}
+
+// ServingNodes returns the names of the nodes to which clients connected.
+func (info RunInfo) ServingNodes() []string {
+	return slices.DeleteFunc(slices.Clone(info.Nodes), func(node string) bool { return !info.Roles.Serves(node) })
+}
+
+// Omission is an operation of the workload that a run left out.
+type Omission struct {
+	F       string `json:"f"`
+	Summary string `json:"summary"`          // "no compare-and-set: tested reads and writes"
+	Reason  string `json:"reason,omitempty"` // what the contract check found; empty if the operation was left out beforehand
+	// Request and Response show the reason.
+	Request  string `json:"request,omitempty"`
+	Response string `json:"response,omitempty"`
+}
+
+// Omissions are the operations that a run left out, each once.
+type Omissions []Omission
+
+// String returns the summaries.
+func (all Omissions) String() string {
+	summaries := make([]string, len(all))
+	for i, o := range all {
+		summaries[i] = o.Summary
+	}
+	return strings.Join(summaries, "; ")
+}
+
+func (all Omissions) has(f string) bool {
+	return slices.ContainsFunc(all, func(o Omission) bool { return o.F == f })
+}
+
+func (all Omissions) operations() []string {
+	var fs []string
+	for _, o := range all {
+		fs = append(fs, o.F)
+	}
+	return fs
+}

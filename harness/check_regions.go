@@ -1,0 +1,57 @@
+package harness
+
+import (
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/internal/latency"
+	"github.com/capsize-dev/capsize/internal/regions"
+)
+
+// RegionResult is the latency that the clients in one region saw before the first fault.
+type RegionResult struct {
+	Name  string   `json:"name"` // r1, r2, and so on
+	Nodes []string `json:"nodes"`
+	// Leader is set if the cluster had a single leader at that time, and it was in this region.
+	Leader bool    `json:"leader,omitempty"`
+	Reads  Latency `json:"reads"`
+	Writes Latency `json:"writes"`
+}
+
+// regionResults returns [Results].Regions.
+func regionResults(rec Recorded) []RegionResult {
+	if rec.Info.Regions.Nodes() == 0 || rec.Info.Regions.Nodes() != len(rec.Info.Nodes) {
+		return nil
+	}
+	leaders := leadersBefore(rec.Events, min(latency.FirstFault(rec.History), loadEnd(rec.History, rec.Info)))
+
+	var results []RegionResult
+	for i, nodes := range rec.Info.Regions.members(rec.Info.Nodes) {
+		result := RegionResult{Name: regions.Name(i), Nodes: nodes}
+		isElsewhere := func(node string) bool { return !slices.Contains(nodes, node) }
+		result.Leader = len(leaders) > 0 && !slices.ContainsFunc(leaders, isElsewhere)
+		reads, writes := latency.BeforeFaults(rec.History, nodes...)
+		result.Reads = Latency(reads)
+		result.Writes = Latency(writes)
+		results = append(results, result)
+	}
+	return results
+}
+
+// leadersBefore returns the nodes that led, one after another, from the start of the load until a time. It returns nil if several
+// nodes led at once.
+func leadersBefore(events []Event, until time.Duration) []string {
+	var leaders []string
+	for _, e := range events {
+		switch {
+		case e.Kind != NodeLeads || e.At >= until:
+		case e.OtherLeaders != "":
+			return nil
+		case e.At <= 0:
+			leaders = []string{e.Node}
+		default:
+			leaders = append(leaders, e.Node)
+		}
+	}
+	return leaders
+}

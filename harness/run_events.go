@@ -1,0 +1,157 @@
+package harness
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/nodelog"
+)
+
+// eventLog writes events.jsonl, a line for each event as it happens. It may be used by several goroutines.
+type eventLog struct {
+	mu     sync.Mutex
+	file   *os.File
+	origin time.Time // zero until the load starts
+	early  []Event   // those before origin, with their time since opened
+	opened time.Time
+	told   map[string]string // by node: the Log of its events
+	err    error             // the first one of the file
+}
+
+func newEventLog(path string) (*eventLog, error) {
+	file, err := os.Create(path)
+	if err != nil {
+		return nil, err
+	}
+	return &eventLog{file: file, opened: time.Now(), told: map[string]string{}}, nil
+}
+
+// add records an event that happens now. It does nothing once the log is closed.
+func (l *eventLog) add(e Event) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.told[e.Node] += e.Log
+	if l.origin.IsZero() {
+		e.At = time.Since(l.opened)
+		l.early = append(l.early, e)
+		return
+	}
+	e.At = time.Since(l.origin)
+	l.write(e)
+}
+
+// begin sets time 0.
+func (l *eventLog) begin(origin time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.origin = origin
+	for _, e := range l.early {
+		e.At -= origin.Sub(l.opened)
+		l.write(e)
+	}
+	l.early = nil
+}
+
+func (l *eventLog) write(e Event) {
+	if l.file == nil {
+		return
+	}
+	line, err := json.Marshal(e)
+	if err == nil {
+		_, err = l.file.Write(append(line, '\n'))
+	}
+	if l.err == nil {
+		l.err = err
+	}
+}
+
+// close ends the record, and returns the first error.
+func (l *eventLog) close() error {
+	if l.origin.IsZero() {
+		l.begin(time.Now())
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	err := errors.Join(l.err, l.file.Close())
+	l.file = nil
+	return wrap("write the events", err)
+}
+
+// quotedLogs returns what the events of a node have quoted from its log.
+func (l *eventLog) quotedLogs(node string) string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.told[node]
+}
+
+// logSearchTimeout is how long the search of the nodes' logs may take at the end of a run.
+const logSearchTimeout = 8 * time.Second
+
+// logSummarizer is a cluster that searches the logs of its nodes while they are written. The summary of a node has the
+// failures in its log, and is small however much the node wrote.
+type logSummarizer interface {
+	LogSummary(ctx context.Context, node string) (string, error)
+}
+
+// searchLogs records the nodes whose log has a panic, a failed assertion or a data race that no crash explains, and those
+// whose log could not be searched to its end.
+func (r *run) searchLogs() {
+	if _, ok := r.cluster.(Logs); !ok || r.lost.Err() != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), logSearchTimeout)
+	defer cancel()
+
+	_ = AtOnce(len(r.nodes), func(i int) error {
+		node := r.nodes[i].Name()
+		failures, err := contain.Call(ctx, 0, func(ctx context.Context) ([]string, error) { return r.failuresInLog(ctx, node) })
+		for _, failure := range failures {
+			r.event(Event{Kind: NodeLogged, Node: node, Log: failure})
+		}
+		if err != nil {
+			r.event(Event{Kind: LogUnread, Node: node, Text: err.Error()})
+		}
+		return nil
+	})
+}
+
+// failuresInLog returns the first failure in a node's log that no event has quoted yet. If a fault could excuse that one,
+// it also returns the first that no fault excuses.
+func (r *run) failuresInLog(ctx context.Context, node string) ([]string, error) {
+	log, err := r.openLog(ctx, node)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = log.Close() }()
+
+	known := r.events.quotedLogs(node)
+	scanner := nodelog.Scanner{Ignore: func(line string) bool {
+		return strings.Contains(known, r.secrets.Redact(quoted([]string{line})))
+	}}
+	_, err = io.Copy(&scanner, log)
+
+	var found []string
+	for _, failure := range scanner.Failures() {
+		text := quoted(failure.Lines)
+		if len(found) == 0 || nodelog.Unsound(text) && !slices.ContainsFunc(found, nodelog.Unsound) {
+			found = append(found, text)
+		}
+	}
+	return found, err
+}
+
+func (r *run) openLog(ctx context.Context, node string) (io.ReadCloser, error) {
+	if cluster, ok := r.cluster.(logSummarizer); ok {
+		summary, err := cluster.LogSummary(ctx, node)
+		return io.NopCloser(strings.NewReader(summary)), err
+	}
+	return r.cluster.(Logs).Logs(ctx, node)
+}

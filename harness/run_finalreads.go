@@ -1,0 +1,233 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/store"
+)
+
+// lagCheckerOf returns the [LagChecker] of a checker, or nil.
+func lagCheckerOf(c Checker) LagChecker {
+	if lag, ok := c.(LagChecker); ok {
+		return lag
+	}
+	lag, _ := Convergence(c).(LagChecker)
+	return lag
+}
+
+// The pause between two rounds of final reads doubles each time.
+const (
+	firstPause   = 100 * time.Millisecond
+	longestPause = 4 * time.Second
+)
+
+// quietTime is how long the final reads must stay the same before a missing write counts as lost.
+const quietTime = 3 * time.Second
+
+// readUntilDeadline is [run.readInTheEnd] within the time that a run has for its final reads.
+func (r *run) readUntilDeadline(ctx context.Context, recorder *history.Recorder, load *load, final Generator) error {
+	ctx, cancel := context.WithDeadline(ctx, r.ended.Add(readBy))
+	defer cancel()
+	return r.readInTheEnd(ctx, recorder, load, final)
+}
+
+// readOnce makes one round of final reads.
+func (r *run) readOnce(ctx context.Context, round *load) {
+	r.finalReads = round
+	round.run(ctx)
+}
+
+// readInTheEnd makes the final reads. It repeats them until ctx ends, while nodes that must converge have not, or while writes
+// that the reads lack may still arrive.
+func (r *run) readInTheEnd(ctx context.Context, recorder *history.Recorder, load *load, final Generator) error {
+	if _, ok := final.(Observer); ok {
+		r.info.FinalAdaptive = true
+		r.readOnce(ctx, load.finalLoad(final))
+		return nil
+	}
+
+	reads := &kept{from: final, calls: map[int][]Call{}}
+	r.readOnce(ctx, load.finalLoad(reads))
+	converges := mustConverge(r.info, r.test.Workload.Checker)
+	if r.info.Command != "" && lacksReplicas(r.info, r.test.Workload.Checker) { // a built-in target's stored runs have the repeats
+		converges = false
+	}
+	catchUp := r.newCatchUp()
+	if !converges && catchUp == nil {
+		return nil
+	}
+
+	file, err := os.Open(r.folder.Path(store.HistoryFile))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = file.Close() }()
+	follower := history.Follow(file, file.Name())
+
+	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+		h, complete, err := r.recordedSoFar(ctx, recorder, follower)
+		if !complete {
+			return err
+		}
+		r.info.CatchingUp = catchUp != nil && catchUp.continues(ctx, h)
+		if r.info.CatchingUp {
+			pause = min(pause, quietTime/6)
+		} else if !converges || r.agree(ctx, h) {
+			return nil
+		}
+
+		if !Wait(ctx, pause) {
+			return nil
+		}
+		if catchUp != nil {
+			r.info.FinalRepeats++
+		}
+		load = load.finalLoad(reads.again())
+		r.readOnce(ctx, load)
+	}
+}
+
+// recordedSoFar returns the history up to now. It is not complete if there is an error, or if ctx ends first.
+func (r *run) recordedSoFar(ctx context.Context, recorder *history.Recorder, follower *history.Follower) (h history.History, complete bool, err error) {
+	// Built-in targets wait for the recorder instead, because that wait is part of their histories in virtual time.
+	if r.info.Command != "" && recorder.Flush() != nil {
+		return h, false, nil // closing the recorder reports the error
+	}
+	for h, err = follower.Read(); err == nil && h.Lines < recorder.Lines(); h, err = follower.Read() {
+		if !Wait(ctx, history.FlushEvery/5) {
+			return h, false, nil
+		}
+	}
+	if err != nil {
+		return h, false, fmt.Errorf("cannot read the history: %w", err)
+	}
+	h.Strikes = r.lanes.snapshot()
+	return h, true, nil
+}
+
+// agree reports whether the nodes have answered alike, with everything that was acknowledged.
+func (r *run) agree(ctx context.Context, h history.History) bool {
+	check, _ := runChecker(ctx, Convergence(r.test.Workload.Checker), withoutSilentReplicas(h), r.test.Budget)
+	return check.Verdict == Valid
+}
+
+// catchUp watches late writes arrive in the final reads.
+type catchUp struct {
+	run     *run
+	checker LagChecker
+	// recovered is set for a built-in target, whose [Recoverer] has waited for an election and asked the replicas how far they are.
+	recovered bool
+
+	seen      map[finalAnswer]bool
+	examined  int       // operations of the history
+	changedAt time.Time // when a final read last returned something new; zero until the first round that lags
+}
+
+type finalAnswer struct {
+	question
+	output string
+}
+
+// newCatchUp returns nil if the run does not wait for late writes.
+func (r *run) newCatchUp() *catchUp {
+	checker := lagCheckerOf(r.test.Workload.Checker)
+	recovered := r.info.Command == ""
+	// Once the replicas have caught up, one read shows the whole state of a key. A queue, whose replicas cannot be compared, may still
+	// hold more elements than one round dequeues.
+	if checker == nil || recovered && Convergence(r.test.Workload.Checker) != nil {
+		return nil
+	}
+	return &catchUp{run: r, checker: checker, recovered: recovered, seen: map[finalAnswer]bool{}}
+}
+
+// continues reports whether the round of final reads that has just ended lacks writes that may still arrive.
+func (c *catchUp) continues(ctx context.Context, h history.History) bool {
+	if !c.checker.Lags(h) {
+		return false
+	}
+	if c.changedAt.IsZero() {
+		c.run.watcher.detail("waiting for writes that the final reads lack")
+		c.awaitElection(ctx)
+	}
+	if c.sawNewAnswer(h) {
+		c.changedAt = time.Now()
+	}
+	if c.recovered {
+		return time.Since(c.changedAt) < quietTime
+	}
+	return time.Since(c.changedAt) < quietTime+AboutOf(c.run.test.Target).Failover
+}
+
+// awaitElection waits until the cluster accepts a write. A restarted Raft node may serve reads from an empty state until a leader has
+// committed an entry, so an unchanged state means nothing before that.
+func (c *catchUp) awaitElection(ctx context.Context) {
+	test := c.run.test
+	if c.recovered || test.Workload.Contract == nil || AboutOf(test.Target).NoContract {
+		return
+	}
+
+	// A cluster that has lost its data may never accept a write again, and the remaining time is needed to prove the loss.
+	ctx, cancel := context.WithDeadline(ctx, c.run.ended.Add(settledBy))
+	defer cancel()
+	_, _ = AwaitWritable(ctx, test.Workload, c.run.serving, test.OpTimeout)
+}
+
+// sawNewAnswer reports whether a final read since the last call returned something that it never had. Going back to an earlier
+// result is no progress: a node may forward each read to another replica.
+func (c *catchUp) sawNewAnswer(h history.History) bool {
+	before := len(c.seen)
+	for ; c.examined < len(h.Pairs); c.examined++ {
+		if p := &h.Pairs[c.examined]; p.Final && p.Outcome == history.OK {
+			c.seen[finalAnswer{questionOf(p), canonical(p.Output)}] = true
+		}
+	}
+	return len(c.seen) > before
+}
+
+// canonical returns a text for a result that does not depend on the order of its elements, which a server may shuffle.
+func canonical(result any) string {
+	elements, isList := history.Elements(result)
+	if !isList {
+		return fmt.Sprint(result)
+	}
+	texts := make([]string, len(elements))
+	for i, e := range elements {
+		texts[i] = fmt.Sprint(e)
+	}
+	slices.Sort(texts)
+	return fmt.Sprint(texts)
+}
+
+// kept is a generator whose calls can be made again.
+type kept struct {
+	from  Generator
+	calls map[int][]Call // by worker
+}
+
+func (k *kept) Next(ask Ask) (Call, bool) {
+	call, more := k.from.Next(ask)
+	if more {
+		k.calls[ask.Worker] = append(k.calls[ask.Worker], call)
+	}
+	return call, more
+}
+
+// again returns a generator of the same calls for the same workers.
+func (k *kept) again() Generator { return &again{maps.Clone(k.calls)} }
+
+type again struct{ left map[int][]Call }
+
+func (a *again) Next(ask Ask) (Call, bool) {
+	left := a.left[ask.Worker]
+	if len(left) == 0 {
+		return Call{}, false
+	}
+	a.left[ask.Worker] = left[1:]
+	return left[0], true
+}

@@ -1,0 +1,60 @@
+package harness
+
+import (
+	"fmt"
+	"runtime"
+	"runtime/debug"
+)
+
+func newInfo(test Test, id string) RunInfo {
+	self := AboutOf(test.Target)
+	return RunInfo{
+		Schema: RunSchema, ID: id, Status: "running", Started: test.Now(), Argv: test.Argv, Repro: test.Repro,
+		Target: test.Target.Name(), Workload: test.Workload.Name, Nemesis: test.Plan, Concurrency: test.Concurrency,
+		Runtime: test.Runtime, Env: test.Env, Rate: test.Rate, Keys: test.Keys, TimeLimit: test.TimeLimit,
+		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning, Options: OptionsIn(test.Target.Name()),
+		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
+		Exclusions:     self.Exclusions,
+		ManualRecovery: self.ManualRecovery,
+		Upgrades:       self.Upgrades,
+		Overrides:      self.Overrides,
+		TuningDocs:     tuningDocs(test),
+		Retention:      test.Retention,
+		Checkout:       test.Checkout,
+		Regions:        test.Regions,
+		Host:           map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
+	}
+}
+
+// versions returns the versions of this program and of the modules in it, so that a result can be traced to its code.
+func versions() map[string]string {
+	found := map[string]string{"go": runtime.Version()}
+	build, ok := debug.ReadBuildInfo()
+	if !ok {
+		return found
+	}
+	found[build.Main.Path] = build.Main.Version
+	for _, dep := range build.Deps {
+		found[dep.Path] = dep.Version
+	}
+	for _, s := range build.Settings {
+		if s.Key == "vcs.revision" {
+			found["revision"] = s.Value
+		}
+	}
+	return found
+}
+
+// tuningDocs returns the descriptions of the parameters that a test sets, or nil if it sets none.
+func tuningDocs(test Test) map[string]string {
+	if len(test.Tuning) == 0 {
+		return nil
+	}
+	docs := map[string]string{}
+	for _, s := range SettingsOf(test.Target) {
+		if _, isSet := test.Tuning[s.Name]; isSet {
+			docs[s.Name] = s.Doc
+		}
+	}
+	return docs
+}

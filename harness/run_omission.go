@@ -1,0 +1,90 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/capsize-dev/capsize/internal/remedy"
+)
+
+// lacks reports whether the target's clients are known to have no way to make an operation.
+func (a About) lacks(f string) bool { return a.Operations != nil && !slices.Contains(a.Operations, f) }
+
+// checkOperations returns an error if the workload needs an operation that is known to be missing before the start.
+func (t Test) checkOperations() error {
+	about := AboutOf(t.Target)
+	for _, f := range t.Workload.Kinds {
+		switch {
+		case t.Workload.Optional[f] != "":
+		case slices.Contains(t.Without, f):
+			return fmt.Errorf("%w: the workload %s cannot run without %s", ErrRefused, t.Workload.Name, f)
+		case about.lacks(f):
+			return t.untestable(Omission{F: f, Reason: "no request is defined for " + f})
+		}
+	}
+	return nil
+}
+
+// chooseOperations decides which of the workload's operations the load uses, and records that in r.info.
+func (r *run) chooseOperations(ctx context.Context) error {
+	about := AboutOf(r.test.Target)
+	if err := r.leaveOutIf(about.lacks); err != nil {
+		return err
+	}
+	if err := r.checkContract(ctx); err != nil {
+		return err
+	}
+	// Test.Without comes last. A replay has it set to what the original run found out above, and in virtual time, both runs must do
+	// the same work to get the same history.
+	return r.leaveOutIf(func(f string) bool { return slices.Contains(r.test.Without, f) })
+}
+
+func (r *run) leaveOutIf(missing func(f string) bool) error {
+	for _, f := range r.test.Workload.Kinds {
+		if !missing(f) {
+			continue
+		}
+		if err := r.leaveOut(Omission{F: f}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// leaveOut removes an operation from the run, or returns an error if the workload cannot do without it.
+func (r *run) leaveOut(o Omission) error {
+	if r.info.LeftOut.has(o.F) {
+		return nil
+	}
+	o.Summary = r.test.Workload.Optional[o.F]
+	if o.Summary == "" {
+		return r.test.untestable(o)
+	}
+	r.info.LeftOut = append(r.info.LeftOut, o)
+	r.info.Kinds = slices.DeleteFunc(slices.Clone(r.info.Kinds), r.info.LeftOut.has)
+	return nil
+}
+
+// untestable returns the refusal of a test whose workload needs an operation that the server lacks.
+func (t Test) untestable(o Omission) error {
+	var advice string
+	if advisor, ok := t.Target.(interface{ ContractAdvice(f string) string }); ok {
+		advice = advisor.ContractAdvice(o.F)
+	}
+	advice = cmp.Or(advice, "choose another --workload, or describe the server's requests with --call or --client")
+
+	text := "cannot run the workload " + t.Workload.Name + ": " + o.Reason
+	if o.Request != "" {
+		text += "\n  sent   " + o.Request + "\n  got    " + o.Response
+		advice += "\n(--no-contract skips this check)"
+	}
+	return remedy.With(untestableError(text), advice)
+}
+
+type untestableError string
+
+func (e untestableError) Error() string { return string(e) }
+
+func (untestableError) Is(target error) bool { return target == ErrRefused }

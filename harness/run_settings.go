@@ -1,0 +1,236 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/internal/environ"
+	"github.com/capsize-dev/capsize/harness/store"
+)
+
+// Test describes a run. It can be run many times. The comments beside the fields give the defaults, which apply to
+// fields that are zero.
+type Test struct {
+	Target   Target
+	Workload Workload
+	// Nemesis plans the faults, one lane for each. There may be none.
+	Nemesis []Nemesis
+	// Schedule, if it is not nil, replaces the plans of Nemesis, to repeat an earlier run. It has one slice for each
+	// lane.
+	Schedule [][]Strike
+
+	Nodes        int           // 5; ignored if the target has roles
+	Concurrency  int           // number of workers; two for each node that serves clients
+	Rate         float64       // calls per second, an equal share for each worker; 0 means that workers do not pause
+	Keys         int           // how many keys are in use at once; the workload's own choice
+	TimeLimit    time.Duration // of the load; 30 s
+	OpTimeout    time.Duration // of one call; 5 s
+	StartTimeout time.Duration // until the cluster is ready; 60 s, and 5 min in containers
+	Seed         uint64        // determines the calls and the schedule of faults
+	FailFast     bool          // stop the load at the first violation of what is promised or required
+	// Require is what the system must guarantee, whatever its target promises. Without it, a run in which something
+	// went wrong that was not promised is [Allowed], which is no success.
+	Require Needs
+	Budget  Budget // of each check
+
+	// Regions delays the traffic between groups of nodes during the load and the final reads. The cluster must be a [Shaper]. The regions
+	// set the default of Nodes, and add their Allowance to the default of OpTimeout.
+	Regions Regions
+
+	// Without names operations to leave out, such as cas: see [Workload].Optional. Those of other workloads are ignored.
+	Without []string
+	// NoContract skips the check of [Workload].Contract, which is otherwise made before the load if the target is a user's server.
+	NoContract bool
+	// Retention says that the servers discard old records of their logs by themselves. Without it, a subscription may start later
+	// than requested only after a fault that discards records.
+	Retention bool
+	// Precreate creates the workload's queues before the load instead of on first use, so that availability does not include their
+	// creation. It needs a Rate, and has no effect without [Workload].Precreate.
+	Precreate bool
+
+	Runtime string // one of the target's About.Runtimes; "" means the first
+	Image   string // the container image, instead of the target's own
+	Tuning  Tuning // with values from [SettingsIn]
+	// Servers is an earlier result of [Build] for this target and runtime. Without it, the run calls Build.
+	Servers Servers
+	// Env has variables of the environment for the nodes: NAME=VALUE, or NAME for one that this process may have. In virtual
+	// time and in namespaces they get no others. Otherwise they are set in this process while the run lasts.
+	// The run's files have each entry as it is given here, so pass a secret by NAME.
+	Env []string
+
+	Out   string           // the folder in which the run gets its folder; results/runs
+	Argv  []string         // the command line, for run.json
+	Repro string           // the command that repeats the run, for run.json
+	Plan  string           // the nemesis as the user wrote it, for run.json
+	Now   func() time.Time // the clock for the name of the run's folder; time.Now
+	Log   *slog.Logger     // nil means no log
+	Watch func(Status)     // called about ten times a second and at each change of phase, from one goroutine; may be nil
+	// GoTest identifies the Go test that runs this one, so that the command line can have it replay the run. It is the import path of
+	// the package and the name of the test, separated by a space. Package harnesstest sets it.
+	GoTest string
+	// Checkout is the state of the repository of a user's server, for run.json.
+	Checkout Checkout
+	// Preview checks the history during the load, so that Watch learns early of a wrong answer. It takes up to a twentieth of a core.
+	Preview bool
+}
+
+// runtime returns Runtime, or else the target's default runtime. It is "" if the target lists none.
+func (t *Test) runtime() string {
+	if runtimes := AboutOf(t.Target).Runtimes; t.Runtime == "" && len(runtimes) > 0 {
+		return runtimes[0]
+	}
+	return t.Runtime
+}
+
+// The largest run. Anything beyond it is a mistake that would take all memory before the first call.
+const (
+	maxConcurrency = 100_000
+	maxKeys        = 1_000_000
+)
+
+// ErrRefused is wrapped by the error of [Run] if the test is invalid, if the target does not support the workload or
+// one of the faults. No call was made then.
+var ErrRefused = errors.New("refused")
+
+// Defaults of a [Test].
+const (
+	DefaultNodes     = 5
+	DefaultTimeLimit = 30 * time.Second
+	DefaultOpTimeout = 5 * time.Second
+	defaultStart     = 60 * time.Second
+	// images may have to be pulled or built first
+	defaultStartContainers = 5 * time.Minute
+)
+
+// withDefaults sets the fields that are zero to their defaults, and returns an error if the test makes no sense.
+func (t Test) withDefaults() (Test, error) {
+	switch {
+	case t.Target == nil:
+		return t, fmt.Errorf("%w: a test needs a target", ErrRefused)
+	case t.Workload.New == nil || t.Workload.Invoke == nil:
+		return t, fmt.Errorf("%w: a test needs a workload whose New and Invoke fields are set", ErrRefused)
+	case t.Nodes < 0 || t.Concurrency < 0 || t.Rate < 0 || t.Keys < 0 || t.TimeLimit < 0 || t.OpTimeout < 0:
+		return t, fmt.Errorf("%w: nodes, concurrency, rate, keys, time limit and operation timeout must not be negative", ErrRefused)
+	case t.Rate != 0 && (t.Rate < 0.001 || t.Rate > 1e6):
+		return t, fmt.Errorf("%w: invalid rate %g: must be between 0.001 and 1000000 ops/s", ErrRefused, t.Rate)
+	case t.Precreate && t.Workload.Precreate != nil && (t.Rate == 0 || t.Rate*t.TimeLimit.Seconds() > maxPrecreatedOps):
+		return t, fmt.Errorf("%w: precreate needs a rate, such as 50, that limits the run to %s operations", ErrRefused, Number(maxPrecreatedOps))
+	case t.Nodes > maxNodes || t.Concurrency > maxConcurrency || t.Keys > maxKeys:
+		return t, fmt.Errorf("%w: a run can have at most %d nodes, %d clients and %d active keys", ErrRefused,
+			maxNodes, maxConcurrency, maxKeys)
+	}
+	if t.Retention && AboutOf(t.Target).NoRetention {
+		return t, fmt.Errorf("%w: retention cannot be used with %s, whose client cannot tell discarded records from lost ones; "+
+			"turn off the server's retention limits instead", ErrRefused, t.Target.Name())
+	}
+	roles := AboutOf(t.Target).Roles
+	if len(roles) > 0 {
+		t.Nodes = len(roles.Nodes())
+	}
+	setDefault(&t.Nodes, t.Regions.Nodes())
+	setDefault(&t.Nodes, DefaultNodes)
+	if err := t.checkRegions(); err != nil {
+		return t, err
+	}
+	setDefault(&t.Concurrency, max(2, t.Workload.MinClients, t.Workload.DefaultClients)*roles.CountServing(t.Nodes))
+	if err := t.Workload.CheckClients(t.Concurrency, roles.CountServing(t.Nodes)); err != nil {
+		return t, fmt.Errorf("%w: %w", ErrRefused, err)
+	}
+	setDefault(&t.TimeLimit, DefaultTimeLimit)
+	setDefault(&t.OpTimeout, DefaultOpTimeout+t.Regions.Allowance())
+	if t.Runtime == ContainerRuntime {
+		setDefault(&t.StartTimeout, defaultStartContainers)
+	}
+	setDefault(&t.StartTimeout, defaultStart)
+	setDefault(&t.Out, store.DefaultOut)
+	if t.Now == nil {
+		t.Now = time.Now
+	}
+	if t.Log == nil {
+		t.Log = slog.New(slog.DiscardHandler)
+	}
+	return t, errors.Join(t.checkEnv(), t.checkTuning(), t.checkGuarantees())
+}
+
+// checkGuarantees returns an error if the target promises or the user requires something that does not exist, or if the
+// user requires something that the workload cannot check.
+func (t Test) checkGuarantees() error {
+	for _, g := range AboutOf(t.Target).Promises {
+		if err := CheckGuarantee(g); err != nil {
+			return fmt.Errorf("%w: target %s promises an invalid guarantee: %w", ErrRefused, t.Target.Name(), err)
+		}
+	}
+	for _, g := range t.Require.Guarantees {
+		if err := CheckGuarantee(g); err != nil {
+			return fmt.Errorf("%w: invalid requirement: %w", ErrRefused, err)
+		}
+		if !t.Workload.Checks(g) {
+			return fmt.Errorf("%w: workload %q %s", ErrRefused, t.Workload.Name, CannotCheck(g))
+		}
+	}
+	return nil
+}
+
+func setDefault[T comparable](field *T, value T) {
+	var zero T
+	if *field == zero {
+		*field = value
+	}
+}
+
+// checkTuning returns an error if the test has a value that its cluster cannot have.
+func (t Test) checkTuning() error {
+	settings := SettingsOf(t.Target)
+	for _, name := range slices.Sorted(maps.Keys(t.Tuning)) {
+		setting, err := Find("tuning parameter", name, settings, func(s Setting) string { return s.Name })
+		if err != nil {
+			return fmt.Errorf("%w: %w", ErrRefused, err)
+		}
+		if !setting.appliesIn(t.Runtime) {
+			return fmt.Errorf("%w: tuning (%s=%s) is supported only in the %s runtime", ErrRefused, name, t.Tuning[name], VirtualRuntime)
+		}
+		if err := setting.check(t.Tuning[name]); err != nil {
+			return fmt.Errorf("%w: invalid value %q for tuning parameter %s: %w", ErrRefused, t.Tuning[name], name, err)
+		}
+	}
+	return nil
+}
+
+func (s Setting) check(value string) error {
+	switch {
+	case s.Check != nil:
+		return s.Check(value)
+	case !slices.Contains(s.Values, value):
+		return fmt.Errorf("must be %s", strings.Join(s.Values, " or "))
+	}
+	return nil
+}
+
+// Environ returns the variables of [Test].Env as NAME=VALUE, sorted, each once: the last one counts. One that is given as NAME
+// has the value of this process, and is left out if it has none.
+func Environ(variables []string) ([]string, error) {
+	all, err := environ.Normalize(variables)
+	for i, variable := range all {
+		if !strings.Contains(variable, "=") {
+			all[i] += "=" + os.Getenv(variable)
+		}
+	}
+	return all, err
+}
+
+// checkEnv puts the variables into the form that is recorded, and refuses those that would not reach the nodes.
+func (t *Test) checkEnv() (err error) {
+	if t.Env, err = environ.Normalize(t.Env); err != nil {
+		return fmt.Errorf("%w: %w", ErrRefused, err)
+	}
+	if t.runtime() == ContainerRuntime && len(t.Env) > 0 && AboutOf(t.Target).Command == "" { // a user's server gets them with its command
+		return fmt.Errorf("%w: cannot set environment variables for %s, because it runs in containers", ErrRefused, t.Target.Name())
+	}
+	return nil
+}

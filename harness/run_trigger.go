@@ -1,0 +1,208 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// supported returns an error if the trigger depends on a node that the cluster does not have.
+func (t Trigger) supported(nodes []string) error {
+	if t.What == "leads" && !slices.Contains(nodes, t.Who) {
+		return fmt.Errorf("unknown node %q in the trigger %q%s", t.Who, t, expectedOneOf(nodes))
+	}
+	return nil
+}
+
+// checkTriggers returns an error if a strike waits for a fault that is not in the schedule, or if it is to come before an event and
+// no earlier run can tell when that is.
+func checkTriggers(schedule [][]Strike, runtime string) error {
+	names := map[string]bool{"fault": true}
+	for _, s := range slices.Concat(schedule...) {
+		if s.Fault != nil {
+			names[s.Fault.Name()] = true
+		}
+	}
+	for _, s := range slices.Concat(schedule...) {
+		for _, t := range []Trigger{s.When, s.Until} {
+			if ofFault := t.What == "starts" || t.What == "ends"; ofFault && !names[t.Who] {
+				return fmt.Errorf("the trigger %q refers to the fault %q, which is not in the schedule", t, t.Who)
+			}
+		}
+		if s.Until.After < 0 {
+			return fmt.Errorf("invalid trigger %q for the end of a fault: \"before\" is not allowed here; "+
+				"end the fault at the event or after it", s.Until)
+		}
+		if s.When.After < 0 && runtime != VirtualRuntime && !s.Optional {
+			return fmt.Errorf("the trigger %q needs the %s runtime: "+
+				"capsize can inject a fault before an event only in deterministic simulation", s.When, VirtualRuntime)
+		}
+	}
+	return nil
+}
+
+// occurrence is something that a [Trigger] can count from.
+type occurrence struct {
+	at        time.Time
+	who, what string
+}
+
+func (h occurrence) is(t Trigger) bool {
+	switch t.Who {
+	case "leader":
+		return h.what == "leads"
+	case "fault":
+		return h.what == t.What
+	}
+	return h.who == t.Who && h.what == t.What
+}
+
+// occurrences has what happened in a run so far. It may be used by several goroutines.
+type occurrences struct {
+	mu   sync.Mutex
+	all  []occurrence
+	more chan struct{} // closed when there is one more; nil if nobody waits
+}
+
+// add records what happens now.
+func (hs *occurrences) add(who, what string) {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	hs.all = append(hs.all, occurrence{time.Now(), who, what})
+	if hs.more != nil {
+		close(hs.more)
+		hs.more = nil
+	}
+}
+
+// count returns how much has happened so far.
+func (hs *occurrences) count() int {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	return len(hs.all)
+}
+
+// first returns when the event of a trigger happened first, leaving out the oldest events. Otherwise it returns a channel
+// that is closed when there is more to look at.
+func (hs *occurrences) first(t Trigger, old int) (at time.Time, more <-chan struct{}) {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	for _, h := range hs.all[old:] {
+		if h.is(t) {
+			return h.at, nil
+		}
+	}
+	if hs.more == nil {
+		hs.more = make(chan struct{})
+	}
+	return time.Time{}, hs.more
+}
+
+// await waits for a trigger, for which the oldest events do not count. If its event does not happen before latest, it
+// waits until latest. It reports whether ctx did not end first.
+func (hs *occurrences) await(ctx context.Context, t Trigger, old int, latest time.Time) bool {
+	timer := time.NewTimer(time.Until(latest))
+	defer timer.Stop()
+	for {
+		at, more := hs.first(t, old)
+		if more == nil {
+			return Wait(ctx, time.Until(at.Add(t.After)))
+		}
+		select {
+		case <-more:
+		case <-timer.C:
+			return ctx.Err() == nil
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// Foresee sets Due of the next strikes that come before an event, from a recorded run of the same schedule in which they did not
+// come. It reports whether there were any. A run that repeats exactly up to them then has them at the right time.
+//
+// Strikes before one event become known together, because the first of them may prevent it. Those after them have to wait for the
+// next run, which may have other events.
+func (rec Recorded) Foresee(schedule [][]Strike) bool {
+	type expected struct {
+		strike     *Strike
+		due, event time.Duration
+		leads      string // after the event
+	}
+	var all []expected
+	next := expected{due: rec.Info.TimeLimit}
+	strikes := rec.History.Strikes
+	for _, lane := range schedule {
+		if i, free := waiting(lane, strikes); i >= 0 {
+			e := expected{strike: &lane[i]}
+			e.event, e.leads = rec.first(lane[i].When, free)
+			e.due = e.event + lane[i].When.After
+			if latest := max(lane[i].At+lateBy, free); e.due > latest {
+				e.due, e.event, e.leads = latest, latest, ""
+			}
+			all = append(all, e)
+			if e.due < next.due {
+				next = e
+			}
+		}
+		strikes = strikes[min(len(lane), len(strikes)):]
+	}
+	for _, e := range all {
+		if e.event == next.event {
+			e.strike.Due, e.strike.Next = e.due, 1+slices.Index(rec.Info.Nodes, e.leads)
+		}
+	}
+	return next.strike != nil
+}
+
+// waiting returns the index of the strike of a lane that comes before an event and is not known yet, and when the one before it had
+// ended. The index is -1 if there is none, or if the run ended before its turn.
+func waiting(lane []Strike, recorded []history.Strike) (i int, free time.Duration) {
+	free = 1 // a Due of 0 is not known
+	for i, s := range lane {
+		if i >= len(recorded) || recorded[i].State == history.Injected {
+			break
+		}
+		if recorded[i].State == history.Planned {
+			if s.When.After < 0 && s.Due == 0 {
+				return i, free
+			}
+			break
+		}
+		free = max(free, recorded[i].Began, recorded[i].End)
+	}
+	return -1, 0
+}
+
+// first returns when the event of a trigger first happened so late that the trigger was not before free, and who leads after it if
+// it is a change of leader.
+func (rec Recorded) first(t Trigger, free time.Duration) (first time.Duration, leads string) {
+	first = math.MaxInt64
+	look := func(at time.Duration, who, what string) {
+		if (occurrence{who: who, what: what}).is(t) && at+t.After >= free && at < first {
+			first, leads = at, ""
+			if what == "leads" {
+				leads = who
+			}
+		}
+	}
+	for _, e := range rec.Events {
+		if e.Kind == NodeLeads {
+			look(e.At, e.Node, "leads")
+		}
+	}
+	for _, s := range rec.History.Strikes {
+		if s.Struck() {
+			look(s.Start, s.Fault, "starts")
+		}
+		if s.End > 0 {
+			look(s.End, s.Fault, "ends")
+		}
+	}
+	return first, leads
+}
