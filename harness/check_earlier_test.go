@@ -78,7 +78,8 @@ func TestAnExplanationOfAnEarlierRunEndsBeforeTheFaults(t *testing.T) {
 		"It was stale.":                                             "It was stale.",
 	} {
 		folder := store.Folder{Dir: t.TempDir()}
-		if err := folder.WriteJSON(store.ResultsFile, Results{Schema: ResultsSchema, Findings: []Finding{{Explanation: stored}}}); err != nil {
+		earlier := map[string]any{"schema": ResultsSchema, "findings": []Finding{{Explanation: stored}}}
+		if err := folder.WriteJSON(store.ResultsFile, earlier); err != nil {
 			t.Fatal(err)
 		}
 		if res, err := ReadResults(folder); err != nil || res.Findings[0].Explanation != want {

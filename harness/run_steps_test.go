@@ -78,7 +78,7 @@ func TestARunThatProvesNothingIsUnknown(t *testing.T) {
 		"nothing succeeded": {func(test *Test) { test.Target = fakeTarget{answer: never} },
 			"the cluster was barely available before the first fault, or the host was overloaded (clients got no response for 100% of the time)"},
 		"a fault without effect": {func(test *Test) { test.Nemesis = lane(fakeFault{node: "n2", noEffect: true}) },
-			"refuse:n2 (asked it)"},
+			`refuse:n2 (evidence: "asked it")`},
 		"a fault that broke": {func(test *Test) {
 			test.Nemesis = lane(fakeFault{injectErr: errors.New("no hands")})
 		}, "no hands"},
