@@ -13,9 +13,7 @@ import (
 // TestManyDeletes: one wrong read of a long register that was deleted again and again is found within the usual budget,
 // and all weaker guarantees are decided, except durability: the wrong read is the last one, and not final.
 func TestManyDeletes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("checks a history of 10,000 operations or more")
-	}
+	testtier.System(t)
 	t.Parallel()
 	var pairs []history.Pair
 	do := func(f string, input, output any) {
@@ -25,7 +23,7 @@ func TestManyDeletes(t *testing.T) {
 			Index: line, End: line + 1, Call: at1(line), Return: at1(line + 1),
 		})
 	}
-	for n := range testtier.Sweep[int64](2_500, 25_000) {
+	for n := range int64(25_000) {
 		do("write", n, nil)
 		do("read", nil, n)
 		do("delete", nil, nil)

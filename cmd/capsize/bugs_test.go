@@ -118,6 +118,19 @@ func TestPlantedBugs(t *testing.T) {
 	}
 }
 
+// TestABugIsFoundInLocalProcesses is the counterpart of TestTwoRunsAtOnceDoNotMeet, in which correct local clusters pass.
+func TestABugIsFoundInLocalProcesses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a Raft cluster")
+	}
+	t.Parallel()
+	res := capsizetest.Run(t, "run", "raft/lost-append", "--runtime", "local", "--nodes", "3", "--fail-fast", "--seed", "1",
+		"--json", "--out", t.TempDir())
+	if res.Verdict != harness.Invalid {
+		t.Errorf("%s: %s", res.Verdict, res.Reason)
+	}
+}
+
 // TestKnownBugsArePlanned checks that a night looks for each planted bug, and for each anomaly of the gallery.
 func TestKnownBugsArePlanned(t *testing.T) {
 	const expectation = "\nexpect: violation\n"

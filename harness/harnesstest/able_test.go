@@ -363,9 +363,7 @@ func TestTargetKitKnowsEveryPower(t *testing.T) {
 
 // TestFaultKitFindsFaultsWithoutEffect: the kit reports faults whose evidence shows no effect.
 func TestFaultKitFindsFaultsWithoutEffect(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the conformance kit many times")
-	}
+	testtier.System(t)
 	for bug, fault := range map[string]harness.Fault{
 		"refuse does nothing": nemesis.Refuse(nemesis.One), "clients are not cut off": nemesis.Clients(nemesis.One),
 		"fill does nothing":    nemesis.Fill(nemesis.One),

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // cutOff is a correct fault that cuts one node off from the others.
@@ -126,9 +127,7 @@ func (w worse) Inject(ctx context.Context, c harness.Cluster, rng *rand.Rand) (h
 }
 
 func TestFaultKit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the conformance kit many times")
-	}
+	testtier.System(t)
 	changed := func(change func(*harness.Injection)) worse { return worse{Fault: cutOff{}, change: change} }
 	noEvidence := func(context.Context) (harness.Evidence, error) { return harness.Evidence{}, nil }
 	strikes := 0

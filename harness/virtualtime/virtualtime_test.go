@@ -77,7 +77,12 @@ func TestSeedFixesTheRecord(t *testing.T) {
 		targets[target.Name()] = target
 	}
 	var seeds sync.Map // by history
-	for seed := range testtier.Sweep(10, 100) {
+	const allSeeds = 100
+	count := testtier.Sweep(10, allSeeds)
+	if virtualtime.IsChild() {
+		count = allSeeds // it does not know the tier, and runs only the subtest that its parent names
+	}
+	for seed := range count {
 		name := []string{"raft", "raft/lease"}[seed%2]
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel() // on a busy machine, what goes by its clock comes out differently each time

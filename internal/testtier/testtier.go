@@ -6,6 +6,8 @@
 //	CAPSIZE_TEST_NIGHTLY=1 go test ./...    also sweeps over seeds, detection rates and long searches
 //
 // The tier depends only on the command, never on what is installed. From the system tier on, a missing prerequisite is a failure.
+//
+// A child process of package virtualtime does not inherit the variables, so a test that has one must ask for its tier only in the parent.
 package testtier
 
 import (

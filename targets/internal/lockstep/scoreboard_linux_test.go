@@ -18,7 +18,7 @@ import (
 var quickestBugs = []string{"etcd#14110", "etcd#18810", "nats-lazy-fsync", "nats#7549"}
 
 func TestTheQuickestPublishedBugsAreFound(t *testing.T) {
-	testtier.System(t)
+	testtier.Nightly(t)
 	out := t.TempDir()
 	invoke(t, "nightly %s --runs 2 --out %s", planOfBugs(t, quickestBugs), out)
 

@@ -4,13 +4,16 @@ import (
 	"flag"
 	"fmt"
 	"testing"
+
+	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
-// TestMain handles -short for the whole package, so that the tests stay exactly as the manual quotes them.
+// TestMain puts the whole package in the system tier, so that the tests stay exactly as the manual quotes them.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if testing.Short() {
-		fmt.Println("skipping all tests: each of them simulates many seeds")
+	if !testtier.IsSystem() && !virtualtime.IsChild() {
+		fmt.Println("skipping all tests: they simulate many seeds; set CAPSIZE_TEST_SYSTEM=1 to run them")
 		return
 	}
 	m.Run()

@@ -68,6 +68,9 @@ func TestReplaysAreIdentical(t *testing.T) {
 		"nats":    {recordTarget("nats-kv"), "server.(*raft).applyCommit"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "etcd" { // NATS already stands for the real servers, and is much smaller
+				testtier.Nightly(t)
+			}
 			u := newUser(t)
 			u.needDelve()
 			for seed := 1; seed <= *seeds; seed++ {
