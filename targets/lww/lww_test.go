@@ -39,7 +39,7 @@ func TestNodesAgreeAfterwards(t *testing.T) {
 		test.Target = target{name: "lww"}
 		test.Nemesis = append(test.Nemesis, nemesis.Every(4*time.Second, nemesis.Kill(nemesis.One)),
 			nemesis.Every(5*time.Second, nemesis.Pause(nemesis.One)))
-		harnesstest.RunSeeds(t, testtier.Sweep(1, 3), test)
+		harnesstest.RunSeeds(t, 3, test)
 	})
 }
 

@@ -3,6 +3,7 @@ package tidy
 import (
 	"go/ast"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -18,7 +19,7 @@ func TestTestsThatNeedAServerNameTheirTier(t *testing.T) {
 		if !strings.HasSuffix(path, "_test.go") {
 			return
 		}
-		source, err := os.ReadFile(path)
+		source, err := os.ReadFile(filepath.Join("..", "..", "..", path))
 		if err != nil {
 			t.Fatal(err)
 		}
