@@ -21,7 +21,7 @@ func TestNoFaultGetsTheCorrectTargetAccused(t *testing.T) {
 				t.Log("the simulated target does not support this fault") // no skip, which would mean a missing prerequisite
 				return
 			}
-			res := runUnder(t, Targets()[0], faults)
+			res := harnesstest.Search(t, 1, testUnder(t, Targets()[0], faults))
 
 			if res.Verdict == harness.Invalid || res.Verdict == harness.Error {
 				t.Errorf("%s: %s", res.Verdict, res.Reason)
@@ -39,10 +39,23 @@ func TestAWipeDoesNotHideAPlantedBug(t *testing.T) {
 	wipe := nemesis.Wipe(nemesis.AllNodes)
 	for name, faults := range map[string][]harness.Fault{"before": {isolate, wipe}, "after": {wipe, isolate, isolate}} {
 		t.Run(name, func(t *testing.T) {
-			if res := runUnder(t, named(t, "raft/local-reads"), faults); res.Verdict != harness.Invalid {
+			test := testUnder(t, named(t, "raft/local-reads"), faults)
+			if res := harnesstest.Search(t, 1, test); res.Verdict != harness.Invalid {
 				t.Errorf("%s: %s", res.Verdict, res.Reason)
 			}
 		})
+	}
+}
+
+func TestFailFastContinuesAfterAPermittedLoss(t *testing.T) {
+	test := testUnder(t, Targets()[0], []harness.Fault{nemesis.Wipe(nemesis.AllNodes)})
+	test.Workload = workloads.Append() // every later read lacks the erased elements
+	test.TimeLimit = 6 * time.Second
+	test.FailFast = true
+
+	res := harnesstest.Search(t, 1, test)
+	if len(res.Findings) == 0 || res.Verdict == harness.Invalid || res.Recorded.Info.StoppedAtViolation {
+		t.Errorf("%s (%s); stopped early: %t", res.Verdict, res.Reason, res.Recorded.Info.StoppedAtViolation)
 	}
 }
 
@@ -54,25 +67,26 @@ func supportedExamples(kind nemesis.Kind) []harness.Fault {
 	}
 
 	about := harness.AboutOf(Targets()[0])
+	prototype := about.Prototype(harness.VirtualRuntime)
 	var faults []harness.Fault
 	for _, name := range names {
 		fault, err := nemesis.Parse(nemesis.All(), name)
-		if err == nil && nemesis.CheckTarget(fault, about) == nil && nemesis.CheckPrototype(fault, about.Prototype(harness.VirtualRuntime)) == nil {
+		if err == nil && nemesis.CheckTarget(fault, about) == nil && nemesis.CheckPrototype(fault, prototype) == nil {
 			faults = append(faults, fault)
 		}
 	}
 	return faults
 }
 
-// runUnder simulates a light load, and injects the faults in turn.
-func runUnder(t *testing.T, target harness.Target, faults []harness.Fault) harness.Results {
+// testUnder returns a test with a light load, which injects the faults in turn.
+func testUnder(t *testing.T, target harness.Target, faults []harness.Fault) harness.Test {
 	const interval = 1500 * time.Millisecond
 	var lane []harness.Strike
 	for i, fault := range faults {
 		lane = append(lane, harness.Strike{At: time.Duration(i)*interval + interval/3, For: interval / 2, Fault: fault, Optional: true})
 	}
-	return harnesstest.Search(t, 1, harness.Test{
+	return harness.Test{
 		Target: target, Workload: workloads.Register(), Nodes: 5, Rate: 50, Keys: 2, OpTimeout: time.Second, Tuning: harness.Tuning{},
 		Schedule: [][]harness.Strike{lane}, TimeLimit: time.Duration(len(faults)+1) * interval, Out: t.TempDir(),
-	})
+	}
 }

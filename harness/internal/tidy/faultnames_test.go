@@ -166,7 +166,8 @@ func (f nameFlow) isConstant(e ast.Expr) bool {
 }
 
 // splitsText matches the functions of strings and regexp that look inside a text.
-var splitsText = regexp.MustCompile(`^strings\.(Cut|Split|Fields|Has|Contains|Index|LastIndex|Trim(Prefix|Suffix)|EqualFold)|\.(Match|Find\w*)String`)
+var splitsText = regexp.MustCompile(
+	`^strings\.(Cut|Split|Fields|Has|Contains|Index|LastIndex|Trim(Prefix|Suffix)|EqualFold)|\.(Match|Find\w*)String`)
 
 // misuse says what a node does to a name that only the parser may do, or returns "".
 func (f nameFlow) misuse(n ast.Node) string {

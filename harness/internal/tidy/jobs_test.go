@@ -86,7 +86,8 @@ func wrongReferences(t *testing.T, sources map[string]any, imports importer.Look
 	for id, object := range info.Uses {
 		from, to := positions.Position(id.Pos()), positions.Position(object.Pos())
 		if object.Pkg() == checked && jobOf(to.Filename) > jobOf(from.Filename) {
-			found = append(found, fmt.Sprintf("%s:%d refers to %s in %s", filepath.Base(from.Filename), from.Line, id.Name, filepath.Base(to.Filename)))
+			found = append(found, fmt.Sprintf("%s:%d refers to %s in %s", filepath.Base(from.Filename), from.Line, id.Name,
+				filepath.Base(to.Filename)))
 		}
 	}
 	slices.Sort(found)
