@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -16,10 +17,13 @@ import (
 // same.
 const helpWidth = 80
 
+// registerFlagSections writes to a global table of cobra, which concurrent commands read.
+var registerFlagSections = sync.OnceFunc(func() { cobra.AddTemplateFunc("capsizeFlags", flagSections) })
+
 // formatHelp fits the help of all commands to the width, and names the program in it as the user does.
 func formatHelp(root *cobra.Command) {
 	const ownFlags = "Flags:\n{{.LocalFlags.FlagUsages | trimTrailingWhitespaces}}"
-	cobra.AddTemplateFunc("capsizeFlags", flagSections)
+	registerFlagSections()
 	layout := strings.Replace(root.UsageTemplate(), ownFlags, "{{capsizeFlags .}}", 1)
 	layout = strings.ReplaceAll(layout, ".FlagUsages |", fmt.Sprintf(".FlagUsagesWrapped %d |", helpWidth))
 	root.SetUsageTemplate(layout)
