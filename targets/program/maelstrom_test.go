@@ -237,3 +237,6 @@ func TestMaelstromPlans(t *testing.T) {
 		}
 	}
 }
+
+// eventualWorkloads check only that the nodes converge.
+var eventualWorkloads = []string{"g-set", "g-counter", "broadcast"}

@@ -16,9 +16,6 @@ import (
 	"github.com/capsize-dev/capsize/workloads"
 )
 
-// eventualWorkloads check only that the nodes converge.
-var eventualWorkloads = []string{"g-set", "g-counter", "broadcast"}
-
 // renamed returns the name of a built-in workload's copy.
 func renamed(name string) string { return "my-" + name }
 

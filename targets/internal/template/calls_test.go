@@ -22,11 +22,11 @@ func builtIn(t *testing.T, name string) *harness.Workload {
 	return &w
 }
 
-// servedWorkloads returns the sorted names of the built-in workloads with a datatype that the templates serve.
+// servedWorkloads returns the sorted names of the built-in workloads that the templates serve.
 func servedWorkloads(calls *Calls) []string {
 	var names []string
 	for _, w := range workloads.All() {
-		if w.Datatype != "" && calls.Serves(w) {
+		if calls.Serves(w) {
 			names = append(names, w.Name)
 		}
 	}
@@ -92,13 +92,15 @@ func TestRecommendationsAgreeWithTheWorkloads(t *testing.T) {
 	}
 }
 
-func TestAWorkloadWithoutADatatypeNeedsOnlyItsOperations(t *testing.T) {
+func TestAUsersWorkloadNeedsADatatype(t *testing.T) {
 	own := &harness.Workload{Name: "own", Kinds: []string{"read", "write"}}
+	_, err := ParseCalls(definitionsOf("read write"), Redis, own)
+	wantRefusal(t, "without a datatype", err, "the calls do not support the workload own")
+
+	own.Datatype = "register"
 	if _, err := ParseCalls(definitionsOf("read write"), Redis, own); err != nil {
 		t.Error(err)
 	}
-	_, err := ParseCalls(definitionsOf("read append"), Redis, own)
-	wantRefusal(t, "without a write", err, "the calls do not support the workload own")
 }
 
 func TestAmbiguousOrIncompleteCallsAreRefused(t *testing.T) {

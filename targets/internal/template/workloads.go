@@ -43,9 +43,11 @@ func (c *Calls) Recommended() []string {
 	return names
 }
 
-// Serves reports whether each operation that a workload needs has a template of the workload's datatype. If it declares no datatype,
-// any template for the operation counts.
+// Serves reports whether each operation that a workload needs has a template of the workload's datatype.
 func (c *Calls) Serves(w harness.Workload) bool {
+	if w.Datatype == "" {
+		return false
+	}
 	for _, f := range required(w) {
 		if !slices.ContainsFunc(c.all, func(call Call) bool { return call.provides(w, f) }) {
 			return false
@@ -69,7 +71,7 @@ func datatypeOf(w harness.Workload) string {
 
 // provides reports whether a template for o can perform the operation f of a workload.
 func (o Operation) provides(w harness.Workload, f string) bool {
-	return (w.Datatype == "" || datatypeOf(w) == o.Datatype) && slices.Contains(o.functions(), f)
+	return datatypeOf(w) == o.Datatype && slices.Contains(o.functions(), f)
 }
 
 // functions returns the names that an operation has in plans and in workloads. A fetch provides subscribe and poll.
@@ -103,7 +105,7 @@ func (c *Calls) checkServes(w harness.Workload) error {
 	}
 
 	do := "set the workload to " + or(c.Recommended())
-	if missing := c.missing(w); w.Datatype != "" && len(missing) > 0 {
+	if missing := c.missing(w); len(missing) > 0 {
 		do += ", or add a template for " + prose.And(missing)
 	}
 	return advice.Refuse("the calls do not support the workload %s", w.Name).Try(do)
