@@ -19,6 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/outdir"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -257,7 +258,7 @@ func examined(what string, ways map[string]string) []finding {
 			works = append(works, name)
 			continue
 		}
-		why, do, _ := strings.Cut(why, "\n  do     ")
+		why, do := remedy.CutAdvice(why)
 		not = append(not, finding{what: name, minor: true, err: fmt.Errorf("%s", why),
 			advice: cmp.Or(do, "do not use faults that need this feature in --nemesis (see capsize list faults)")})
 	}

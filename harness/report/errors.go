@@ -3,11 +3,11 @@ package report
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/operror"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -24,12 +24,7 @@ const (
 )
 
 // errorText returns an operation's error for display, without the prefix that only repeats its outcome.
-func errorText(err string) string {
-	for _, prefix := range []string{harness.ErrNotApplied.Error() + ": ", "outcome unknown: "} {
-		err = strings.TrimPrefix(err, prefix)
-	}
-	return clean(err, maxErrorLength)
-}
+func errorText(err string) string { return clean(operror.Cause(err), maxErrorLength) }
 
 // errorSteps explains an inconclusive run by the errors of its operations, if there were many.
 func errorSteps(in Input) []step {

@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // fact is a labelled sentence.
@@ -132,29 +132,22 @@ func nodesText(info harness.RunInfo) string {
 	return text
 }
 
-// labelledLine matches a line of an error that has its own label, such as "  do     start Docker".
-var labelledLine = regexp.MustCompile(`^ +([a-z]+) {2,}(.*)$`)
-
 // errorDetails returns the lines of an error after the first: why it happened, what to do, the end of a server's log.
 func errorDetails(message string) []fact {
-	_, rest, _ := strings.Cut(message, "\n")
+	_, details := remedy.Details(message)
 	var list []fact
-	for line := range strings.SplitSeq(rest, "\n") {
-		switch found := labelledLine.FindStringSubmatch(line); {
-		case strings.TrimSpace(line) == "":
-		case found != nil:
-			list = append(list, fact{found[1], sentence(found[2])})
-		case len(list) > 0 && (list[len(list)-1].Label == "log" || list[len(list)-1].Label == "" || indented(line)):
-			list = append(list, fact{"", clean(strings.TrimSpace(line), longestLine)})
+	for _, d := range details {
+		switch {
+		case d.Label != "":
+			list = append(list, fact{d.Label, sentence(d.Text)})
+		case len(list) > 0 && (list[len(list)-1].Label == "log" || list[len(list)-1].Label == "" || d.Continues):
+			list = append(list, fact{"", clean(d.Text, longestLine)})
 		default:
-			list = append(list, fact{"log", clean(strings.TrimSpace(line), longestLine)})
+			list = append(list, fact{"log", clean(d.Text, longestLine)})
 		}
 	}
 	return list
 }
-
-// indented reports whether a line continues the text of the line above.
-func indented(line string) bool { return strings.HasPrefix(line, strings.Repeat(" ", 9)) }
 
 // checkedText lists the checks, with the number of operations and keys, and their results.
 func checkedText(in Input) string {

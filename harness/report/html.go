@@ -104,8 +104,9 @@ func pageOf(in Input) page {
 		p.MoreWrong = max(len(r.WrongOps())-len(p.Stories), 0)
 		p.Cycle, p.Stack = cycleOf(r.Findings[0]), stackOf(r.Findings[0], 120, maxStack)
 	}
-	if parts := strings.SplitN(p.Headline, ": ", 3); len(parts) == 3 && len(r.Findings) == 0 && r.Verdict != harness.Valid { // the details of a reason
-		p.Headline, p.Story.Lede = parts[0]+": "+parts[1], parts[2]
+	if len(r.Findings) == 0 && r.Verdict != harness.Valid && cells(p.Headline) > longestReasonAsHeadline {
+		p.Story.Lede = p.Headline
+		p.Headline = upper(p.Outcome.Meaning)
 	}
 	p.LeftOut = omissionRows(r)
 	p.Unsimulated = unsimulatedRows(r)
@@ -158,3 +159,6 @@ func findingRowOf(f harness.Finding, faults []harness.FaultResult) findingRow {
 	}
 	return row
 }
+
+// longestReasonAsHeadline is the length above which the reason of a run without a verdict goes below the page's headline.
+const longestReasonAsHeadline = 100

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // step is a suggestion what to do next, possibly with a command to paste.
@@ -44,7 +45,7 @@ func nextSteps(in Input) []step {
 		if in.Info.Command != "" && r.ErrorKind == harness.ErrorWithLog {
 			return nil // the log of the program says why
 		}
-		if !slices.ContainsFunc(errorDetails(r.Error), func(f fact) bool { return f.Label == "do" }) {
+		if _, do := remedy.CutAdvice(r.Error); do == "" {
 			steps = append(steps, step{"check whether the host has everything that capsize needs", suggested(cmdline.New("doctor"))})
 		}
 	}
@@ -91,8 +92,8 @@ var ruleRemedies = map[string]string{
 func unknownSteps(in Input) []step {
 	r := in.Results
 	for _, c := range r.Coverage {
-		if remedy := ruleRemedies[c.Rule]; remedy != "" && !c.Met {
-			return []step{{Text: remedy}}
+		if text := ruleRemedies[c.Rule]; text != "" && !c.Met {
+			return []step{{Text: text}}
 		}
 	}
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // nightPage is a night as its page shows it.
@@ -142,12 +143,12 @@ func runRows(runs []nights.Run) []listRow {
 	return rows
 }
 
-// refusedRows has a row for each reason, without its details.
+// refusedRows has a row for each reason, without its advice.
 func refusedRows(runs []nights.Run) []listRow {
 	var rows []listRow
 	var tests []int // of each row
 	for _, r := range runs {
-		why, _, _ := strings.Cut(r.What, ": ")
+		why, _ := remedy.Details(r.What)
 		row := listRow{Name: targetName(r.Target), What: sentence(why)}
 		i := slices.Index(rows, row)
 		if i < 0 {

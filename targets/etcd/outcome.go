@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/operror"
 )
 
 // refusal is an error of the server after which the request certainly has no effect.
@@ -52,7 +53,7 @@ func classify(err error, sent bool) error {
 			return fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
 		}
 	}
-	return fmt.Errorf("outcome unknown: %w", err)
+	return operror.Indeterminate(err)
 }
 
 // sentKey is the context key of a flag that is set when a part of the request was sent.

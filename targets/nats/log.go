@@ -7,8 +7,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/capsize-dev/capsize/internal/operror"
 )
 
 // AppendRecord publishes the value, and returns its sequence number in the stream. The message has an ID, which is what NATS requires
@@ -16,7 +19,7 @@ import (
 func (q *QueueClient) AppendRecord(ctx context.Context, key string, value int64) (offset int64, err error) {
 	offset, err = q.client.put(ctx, key, decimal(value), jetstream.WithMsgID(key+"/"+decimal(value)))
 	if err == nil && offset == 0 {
-		return 0, errors.New("outcome unknown: the acknowledgement has no sequence number")
+		return 0, operror.Indeterminate(errors.New("the acknowledgement has no sequence number"))
 	}
 	return offset, err
 }

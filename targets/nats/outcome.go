@@ -7,6 +7,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/operror"
 )
 
 // codeTTLDisabled is the server's error for a message with a time to live in a stream that allows none.
@@ -65,5 +66,5 @@ func classify(err error) error {
 			return fmt.Errorf("%w: %w", harness.ErrConditionFailed, err)
 		}
 	}
-	return fmt.Errorf("outcome unknown: %w", err)
+	return operror.Indeterminate(err)
 }

@@ -2,11 +2,13 @@ package raft
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/operror"
 )
 
 // Client is a connection to one node. It sends each call once. An error wraps harness.ErrNotApplied when the call
@@ -60,7 +62,7 @@ func (r response) err() error {
 	case r.Outcome == notApplied:
 		return fmt.Errorf("%w: %s", harness.ErrNotApplied, r.Error)
 	default:
-		return fmt.Errorf("outcome unknown: %s", r.Error)
+		return operror.Indeterminate(errors.New(r.Error))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/operror"
 )
 
 // definite lists the errors after which a call certainly has no effect, with the reason. After any other error the
@@ -34,5 +35,5 @@ func outcome(err error) error {
 			return fmt.Errorf("%w: %w", c.as, err)
 		}
 	}
-	return fmt.Errorf("outcome unknown: %w", err)
+	return operror.Indeterminate(err)
 }

@@ -9,6 +9,7 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/operror"
 )
 
 // Error is an error reply, in the server's words.
@@ -53,7 +54,7 @@ func outcome(err error) error {
 	case Refused(err):
 		return harness.NotApplied(err)
 	}
-	return fmt.Errorf("outcome unknown: %w", err)
+	return operror.Indeterminate(err)
 }
 
 // Refused reports whether err is a reply with which a server declined to execute a command that it has.
