@@ -13,6 +13,8 @@ import (
 type loss struct {
 	strike history.Strike
 	window time.Duration // the age of the oldest write that may be lost; 0 means any age
+	// forked has the nodes that kept their data, if the others began a different log. They may show the old state at any later time.
+	forked []string
 }
 
 // losses are the permitted losses of a run. They explain an anomaly if one of them lies within its proof.
@@ -24,10 +26,19 @@ func majorityWipes(rec Recorded) losses {
 	var all losses
 	for _, s := range rec.History.Strikes {
 		if s.Struck() && wipes(s.Effects) && isMajority(slices.Concat(s.Nodes, damaged), rec.Info) {
-			all = append(all, loss{strike: s})
+			all = append(all, loss{strike: s, forked: forkedBy(s, rec)})
 		}
 	}
 	return all
+}
+
+// forkedBy returns the nodes that a wipe spared, if nodes reported afterwards that they had applied different entries.
+func forkedBy(wipe history.Strike, rec Recorded) []string {
+	showsFork := func(e Event) bool { return e.Kind == NodeApplied && e.At >= wipe.Began }
+	if !slices.ContainsFunc(rec.Events, showsFork) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(rec.Info.Nodes), func(node string) bool { return slices.Contains(wipe.Nodes, node) })
 }
 
 // excludedBy returns the faults that an exclusion covers.
@@ -142,11 +153,12 @@ func (all losses) unexplained(f *Finding, h history.History, isLegal func([]hist
 	return slices.Compact(wrong)
 }
 
-// liesWithin reports whether the loss may have undone one operation of a proof, and another completed after it.
+// liesWithin reports whether the loss may have undone one operation of a proof or a forked node served it, and another completed
+// after the loss.
 func (l loss) liesWithin(proof []history.Pair) bool {
 	before, after := false, false
 	for _, op := range proof {
-		before = before || l.mayUndo(&op)
+		before = before || l.mayUndo(&op) || slices.Contains(l.forked, op.Node)
 		after = after || op.Returned() && op.Return >= l.strike.Began
 	}
 	return before && after

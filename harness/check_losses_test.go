@@ -51,6 +51,27 @@ func TestAWipeExcusesOnlyWhatItExplains(t *testing.T) {
 	}
 }
 
+// All calls go to n1, which may serve the state from before the wipe only if it was spared, and the others began a different log.
+func TestASparedNodeMayKeepTheOldHistory(t *testing.T) {
+	fork := []harness.Event{{At: 3 * time.Second / 2, Kind: harness.NodeApplied, Node: "n2", Index: 3}}
+	for name, c := range map[string]struct {
+		wiped  []string
+		events []harness.Event
+		want   harness.Validity
+	}{
+		"spared, after a fork": {[]string{"n2", "n3"}, fork, harness.Allowed},
+		"spared, without one":  {[]string{"n2", "n3"}, nil, harness.Invalid},
+		"wiped, after a fork":  {[]string{"n1", "n2"}, fork, harness.Invalid},
+	} {
+		rec := recordOf(t, "1 wipe:majority; 2 write a 1; 3 read a null; 9 final a 1")
+		rec.History.Strikes[0].Nodes = c.wiped
+		rec.Events = c.events
+		if res := judgeRegisters(t, rec); res.Verdict != c.want {
+			t.Errorf("%s: %s (%s), want %s", name, res.Verdict, res.Reason, c.want)
+		}
+	}
+}
+
 func TestAWipeCanLookLikeAFailedRelease(t *testing.T) {
 	for steps, want := range map[string]harness.Validity{
 		"1 acquire a ok; 2 wipe:all; 3 release a fail; 4 acquire a ok":                 harness.Allowed,
