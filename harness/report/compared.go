@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 )
 
 // Compared is one target of a comparison. Shares are of the clients' time while the network was cut. All figures are of
@@ -129,7 +130,9 @@ func (c *Compared) measure(in Input) {
 		c.kinds[i] = [2]tally{sum(c.kinds[i][0], kinds[i][0]), sum(c.kinds[i][1], kinds[i][1])}
 		c.silent[i] = append(c.silent[i], value(sum(kinds[i][:]...).share(harness.NoAnswer)))
 	}
-	c.wrong, c.writes = append(c.wrong, value(both.share(harness.WrongAnswer))), append(c.writes, latency(in, 1).P50)
+	_, writes := latency.BeforeFaults(in.History)
+	c.wrong = append(c.wrong, value(both.share(harness.WrongAnswer)))
+	c.writes = append(c.writes, writes.P50)
 
 	all := sum(slices.Concat(c.kinds[0][:], c.kinds[1][:])...)
 	c.NoAnswer, c.Wrong, c.WriteP50 = all.share(harness.NoAnswer), all.share(harness.WrongAnswer), median(c.writes)

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 )
 
 // The page of a run and a comparison both take their numbers from metricsOf, so a number in a comparison is always on the page
@@ -65,7 +65,8 @@ type measurement struct {
 }
 
 func measure(in Input) measurement {
-	m := measurement{in: in, faults: measuredFaults(in), reads: latency(in, 0), writes: latency(in, 1)}
+	reads, writes := latency.BeforeFaults(in.History)
+	m := measurement{in: in, faults: measuredFaults(in), reads: harness.Latency(reads), writes: harness.Latency(writes)}
 	m.outageMS, m.hasOutage = longestOutage(m.faults)
 	m.recovery = longestRecovery(m.faults)
 	return m
@@ -216,30 +217,6 @@ func longestRecovery(faults []harness.FaultResult) (longest harness.Recovery) {
 
 func compareRecoveries(a, b harness.Recovery) int {
 	return cmp.Compare(value(a.RecoveryMS)+a.UnrecoveredMS, value(b.RecoveryMS)+b.UnrecoveredMS)
-}
-
-// latency returns how long the reads (0) or the writes (1) took before the first fault. The first call of
-// each client is left out, because it connects.
-func latency(in Input, kind int) harness.Latency {
-	end := loadLength(in)
-	for _, f := range struckFaults(in.Results.Faults) {
-		end = min(end, duration(f.StartMS))
-	}
-
-	var took []float64
-	connected := map[int]bool{}
-	for i := range in.History.Pairs {
-		p := &in.History.Pairs[i]
-		if connected[p.Process] && kindOf(p) == kind && p.Outcome == history.OK && p.Return < end {
-			took = append(took, milliseconds(p.Latency()))
-		}
-		connected[p.Process] = true
-	}
-	if len(took) == 0 {
-		return harness.Latency{}
-	}
-	slices.Sort(took)
-	return harness.Latency{P50: took[len(took)/2], P99: took[int(0.99*float64(len(took)))], Max: took[len(took)-1]}
 }
 
 // throughput returns the calls per second that were answered and not aborted.

@@ -22,9 +22,6 @@ var jobs = []string{"api", "check", "run"}
 
 // jobOf returns the position of a file's job in jobs, or -1.
 func jobOf(path string) int {
-	if filepath.Base(path) == "workload.go" {
-		return 0
-	}
 	prefix, _, _ := strings.Cut(strings.TrimSuffix(filepath.Base(path), "_test.go"), "_")
 	return slices.Index(jobs, prefix)
 }
