@@ -105,16 +105,16 @@ func (r *run) checkSupported(ctx context.Context) error {
 		return fmt.Errorf("%s started a cluster with no nodes", r.test.Target.Name())
 	}
 	if len(r.serving) == 0 {
-		return fmt.Errorf("%w: no role of %s serves clients", ErrRefused, r.test.Target.Name())
+		return refuse("no role of %s serves clients", r.test.Target.Name())
 	}
 	return contain.Do(ctx, callGrace, func(ctx context.Context) error {
 		for _, lane := range r.schedule {
 			for _, s := range lane {
 				if err := s.Fault.Supports(r.cluster); err != nil && !s.Optional {
-					return fmt.Errorf("%w: cannot run %s with %s: %w", ErrRefused, r.test.Target.Name(), s.Fault.Name(), err)
+					return refuse("cannot run %s with %s: %w", r.test.Target.Name(), s.Fault.Name(), err)
 				}
 				if err := cmp.Or(s.When.supported(r.info.Nodes), s.Until.supported(r.info.Nodes)); err != nil {
-					return fmt.Errorf("%w: %w", ErrRefused, err)
+					return refuse("%w", err)
 				}
 			}
 		}
@@ -127,7 +127,7 @@ func (r *run) checkSupported(ctx context.Context) error {
 		}
 		defer func() { _ = client.Close() }()
 		if err := r.test.Workload.Accepts(client); err != nil {
-			return fmt.Errorf("%w: %s does not support the workload %q: %w", ErrRefused, r.test.Target.Name(),
+			return refuse("%s does not support the workload %q: %w", r.test.Target.Name(),
 				r.test.Workload.Name, err)
 		}
 		return nil

@@ -3,7 +3,6 @@ package harness
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/capsize-dev/capsize/internal/remedy"
@@ -19,7 +18,7 @@ func (t Test) checkOperations() error {
 		switch {
 		case t.Workload.Optional[f] != "":
 		case slices.Contains(t.Without, f):
-			return fmt.Errorf("%w: the workload %s cannot run without %s", ErrRefused, t.Workload.Name, f)
+			return refuse("the workload %s cannot run without %s", t.Workload.Name, f)
 		case about.lacks(f):
 			return t.untestable(Omission{F: f, Reason: "no request is defined for " + f})
 		}
@@ -80,11 +79,5 @@ func (t Test) untestable(o Omission) error {
 		text += "\n  sent   " + o.Request + "\n  got    " + o.Response
 		advice += "\n(--no-contract skips this check)"
 	}
-	return remedy.With(untestableError(text), advice)
+	return remedy.With(refuse("%s", text), advice)
 }
-
-type untestableError string
-
-func (e untestableError) Error() string { return string(e) }
-
-func (untestableError) Is(target error) bool { return target == ErrRefused }

@@ -3,7 +3,6 @@ package harness
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -20,7 +19,7 @@ func (t *Test) checkRegions() error {
 		return nil
 	}
 	if err := t.Regions.validate(); err != nil {
-		return fmt.Errorf("%w: invalid regions %q: %w", ErrRefused, t.Regions, err)
+		return refuse("invalid regions %q: %w", t.Regions, err)
 	}
 	if err := t.Regions.checkNodes(t.Nodes); err != nil {
 		return err
@@ -35,7 +34,7 @@ func (t *Test) checkRegions() error {
 
 func (r Regions) checkNodes(nodes int) error {
 	if nodes != r.Nodes() {
-		return fmt.Errorf("%w: the regions %s have %d nodes, but the cluster has %d", ErrRefused, r, r.Nodes(), nodes)
+		return refuse("the regions %s have %d nodes, but the cluster has %d", r, r.Nodes(), nodes)
 	}
 	return nil
 }
@@ -43,7 +42,7 @@ func (r Regions) checkNodes(nodes int) error {
 var errCannotDelay = errors.New("its network cannot delay traffic")
 
 func refuseRegions(target Target, cause error) error {
-	return remedy.With(fmt.Errorf("%w: cannot place %s in regions: %w", ErrRefused, target.Name(), cause),
+	return remedy.With(refuse("cannot place %s in regions: %w", target.Name(), cause),
 		"choose another --runtime, or pass --regions none")
 }
 

@@ -98,6 +98,15 @@ const (
 // one of the faults. No call was made then.
 var ErrRefused = errors.New("refused")
 
+// refuse returns an [ErrRefused] whose text is only the reason.
+func refuse(format string, args ...any) error { return refusal{fmt.Errorf(format, args...)} }
+
+type refusal struct{ error }
+
+func (r refusal) Unwrap() error { return r.error }
+
+func (refusal) Is(target error) bool { return target == ErrRefused }
+
 // Defaults of a [Test].
 const (
 	DefaultNodes     = 5
@@ -112,22 +121,22 @@ const (
 func (t Test) withDefaults() (Test, error) {
 	switch {
 	case t.Target == nil:
-		return t, fmt.Errorf("%w: a test needs a target", ErrRefused)
+		return t, refuse("a test needs a target")
 	case t.Workload.New == nil || t.Workload.Invoke == nil:
-		return t, fmt.Errorf("%w: a test needs a workload whose New and Invoke fields are set", ErrRefused)
+		return t, refuse("a test needs a workload whose New and Invoke fields are set")
 	case t.Nodes < 0 || t.Concurrency < 0 || t.Rate < 0 || t.Keys < 0 || t.TimeLimit < 0 || t.OpTimeout < 0:
-		return t, fmt.Errorf("%w: nodes, concurrency, rate, keys, time limit and operation timeout must not be negative", ErrRefused)
+		return t, refuse("nodes, concurrency, rate, keys, time limit and operation timeout must not be negative")
 	case t.Rate != 0 && (t.Rate < 0.001 || t.Rate > 1e6):
-		return t, fmt.Errorf("%w: invalid rate %g: must be between 0.001 and 1000000 ops/s", ErrRefused, t.Rate)
+		return t, refuse("invalid rate %g: must be between 0.001 and 1000000 ops/s", t.Rate)
 	case t.Precreate && t.Workload.Precreate != nil && (t.Rate == 0 || t.Rate*t.TimeLimit.Seconds() > maxPrecreatedOps):
-		return t, fmt.Errorf("%w: precreate needs a rate, such as 50, that limits the run to %s operations", ErrRefused, Number(maxPrecreatedOps))
+		return t, refuse("precreate needs a rate, such as 50, that limits the run to %s operations", Number(maxPrecreatedOps))
 	case t.Nodes > maxNodes || t.Concurrency > maxConcurrency || t.Keys > maxKeys:
-		return t, fmt.Errorf("%w: a run can have at most %d nodes, %d clients and %d active keys", ErrRefused,
+		return t, refuse("a run can have at most %d nodes, %d clients and %d active keys",
 			maxNodes, maxConcurrency, maxKeys)
 	}
 	if t.Retention && AboutOf(t.Target).NoRetention {
-		return t, fmt.Errorf("%w: retention cannot be used with %s, whose client cannot tell discarded records from lost ones; "+
-			"turn off the server's retention limits instead", ErrRefused, t.Target.Name())
+		return t, refuse("retention cannot be used with %s, whose client cannot tell discarded records from lost ones; "+
+			"turn off the server's retention limits instead", t.Target.Name())
 	}
 	roles := AboutOf(t.Target).Roles
 	if len(roles) > 0 {
@@ -140,7 +149,7 @@ func (t Test) withDefaults() (Test, error) {
 	}
 	setDefault(&t.Concurrency, max(2, t.Workload.MinClients, t.Workload.DefaultClients)*roles.CountServing(t.Nodes))
 	if err := t.Workload.CheckClients(t.Concurrency, roles.CountServing(t.Nodes)); err != nil {
-		return t, fmt.Errorf("%w: %w", ErrRefused, err)
+		return t, refuse("%w", err)
 	}
 	setDefault(&t.TimeLimit, DefaultTimeLimit)
 	setDefault(&t.OpTimeout, DefaultOpTimeout+t.Regions.Allowance())
@@ -163,15 +172,15 @@ func (t Test) withDefaults() (Test, error) {
 func (t Test) checkGuarantees() error {
 	for _, g := range AboutOf(t.Target).Promises {
 		if err := CheckGuarantee(g); err != nil {
-			return fmt.Errorf("%w: target %s promises an invalid guarantee: %w", ErrRefused, t.Target.Name(), err)
+			return refuse("target %s promises an invalid guarantee: %w", t.Target.Name(), err)
 		}
 	}
 	for _, g := range t.Require.Guarantees {
 		if err := CheckGuarantee(g); err != nil {
-			return fmt.Errorf("%w: invalid requirement: %w", ErrRefused, err)
+			return refuse("invalid requirement: %w", err)
 		}
 		if !t.Workload.Checks(g) {
-			return fmt.Errorf("%w: workload %q %s", ErrRefused, t.Workload.Name, CannotCheck(g))
+			return refuse("workload %q %s", t.Workload.Name, CannotCheck(g))
 		}
 	}
 	return nil
@@ -190,13 +199,13 @@ func (t Test) checkTuning() error {
 	for _, name := range slices.Sorted(maps.Keys(t.Tuning)) {
 		setting, err := Find("tuning parameter", name, settings, func(s Setting) string { return s.Name })
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrRefused, err)
+			return refuse("%w", err)
 		}
 		if !setting.appliesIn(t.Runtime) {
-			return fmt.Errorf("%w: tuning (%s=%s) is supported only in the %s runtime", ErrRefused, name, t.Tuning[name], VirtualRuntime)
+			return refuse("tuning (%s=%s) is supported only in the %s runtime", name, t.Tuning[name], VirtualRuntime)
 		}
 		if err := setting.check(t.Tuning[name]); err != nil {
-			return fmt.Errorf("%w: invalid value %q for tuning parameter %s: %w", ErrRefused, t.Tuning[name], name, err)
+			return refuse("invalid value %q for tuning parameter %s: %w", t.Tuning[name], name, err)
 		}
 	}
 	return nil
@@ -227,10 +236,10 @@ func Environ(variables []string) ([]string, error) {
 // checkEnv puts the variables into the form that is recorded, and refuses those that would not reach the nodes.
 func (t *Test) checkEnv() (err error) {
 	if t.Env, err = environ.Normalize(t.Env); err != nil {
-		return fmt.Errorf("%w: %w", ErrRefused, err)
+		return refuse("%w", err)
 	}
 	if t.runtime() == ContainerRuntime && len(t.Env) > 0 && AboutOf(t.Target).Command == "" { // a user's server gets them with its command
-		return fmt.Errorf("%w: cannot set environment variables for %s, because it runs in containers", ErrRefused, t.Target.Name())
+		return refuse("cannot set environment variables for %s, because it runs in containers", t.Target.Name())
 	}
 	return nil
 }

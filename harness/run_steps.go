@@ -130,7 +130,7 @@ func prepare(test Test) (Test, [][]Strike, error) {
 	}
 	schedule, err := planLanes(test)
 	if err != nil {
-		return test, nil, fmt.Errorf("%w: %w", ErrRefused, err)
+		return test, nil, refuse("%w", err)
 	}
 	return test, schedule, nil
 }

@@ -193,7 +193,7 @@ func (t *trial) addToRow() {
 	case t.result.Results.Interrupted:
 		t.skip("interrupted")
 	case t.result.Refused():
-		t.skip(t.result.Reason())
+		t.skip(t.result.Err.Error())
 	case t.kind == "":
 		t.setup.row.Add(t.gather())
 	default:

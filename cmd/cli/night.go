@@ -222,7 +222,7 @@ func runLine(e pool.Result, of testCase) nights.Run {
 	case e.Err != nil:
 		r.Verdict = harness.Error
 		r.Refused = e.Refused()
-		r.What = e.Reason()
+		r.What = e.Err.Error()
 	case r.Verdict != harness.Valid:
 		r.Failure = nights.FingerprintOf(res, r.Faults)
 		r.What = cmp.Or(res.Inconclusive, report.Brief(res))

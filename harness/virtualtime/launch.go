@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
@@ -63,7 +64,7 @@ func variablesOf(test harness.Test) ([]string, error) {
 		name, _, _ := strings.Cut(variable, "=")
 		for _, ours := range environment("", nil, nil) {
 			if strings.HasPrefix(ours, name+"=") {
-				return nil, fmt.Errorf("%w: cannot set the environment variable %s: the virtual runtime sets it to a fixed value", harness.ErrRefused, name)
+				return nil, advice.Refuse("cannot set the environment variable %s: the virtual runtime sets it to a fixed value", name)
 			}
 		}
 	}
@@ -153,8 +154,7 @@ func (l launcher) record(ctx context.Context) (inexact, err error) {
 		return inexact, nil
 	}
 	if len(due) > 0 {
-		return nil, fmt.Errorf("%w: a fault that starts before an event needs a deterministic simulation, which this machine cannot provide: %w",
-			harness.ErrRefused, inexact)
+		return nil, advice.Refuse("a fault that starts before an event needs a deterministic simulation, which this machine cannot provide: %w", inexact)
 	}
 	_, err = l.start(ctx, nil, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
 		cmd.Env = append(environment(l.folder.Dir, l.variables, secrets), "TMP="+l.folder.Path(tempFolder)) // as Windows has it

@@ -7,7 +7,6 @@ package pool
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -76,12 +75,6 @@ func (r Result) HasVerdict() bool {
 // Refused reports whether the plan was invalid. Repeating such a job is pointless.
 func (r Result) Refused() bool {
 	return r.Exit == exitcode.Usage
-}
-
-// Reason returns the message of Err, which must not be nil. It omits the prefix that marks a refusal, because Refused
-// already provides that information.
-func (r Result) Reason() string {
-	return strings.TrimPrefix(r.Err.Error(), harness.ErrRefused.Error()+": ")
 }
 
 // Pool executes jobs concurrently. Only Execute is required.
