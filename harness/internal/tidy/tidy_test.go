@@ -1,5 +1,5 @@
-// Package tidy tests rules for the source code. It checks which packages may import each other, directly or indirectly, and
-// that every package has a package comment.
+// Package tidy tests rules for the source code. It checks which packages and files may refer to each other, that each concept has one
+// definition, that nothing depends on the name of a fault or a workload, and that every package has a package comment.
 package tidy
 
 import (

@@ -26,8 +26,7 @@ func TestNoCodeChoosesByTheNameOfAWorkload(t *testing.T) {
 	folders := map[string][]*ast.File{}
 	positions := token.NewFileSet()
 	eachFile(t, func(folder, path string, _ *ast.File) {
-		isAllowed := slices.ContainsFunc(mayKnowWorkloadNames, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
-		if isAllowed || strings.HasSuffix(path, "_test.go") {
+		if beginsWithAny(path, mayKnowWorkloadNames) || strings.HasSuffix(path, "_test.go") {
 			return
 		}
 		file, err := parser.ParseFile(positions, filepath.Join("..", "..", "..", path), nil, parser.SkipObjectResolution)
