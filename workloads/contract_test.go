@@ -134,6 +134,9 @@ func TestACorrectServerKeepsEveryContractInOneRound(t *testing.T) {
 
 // A server that acknowledges writes and never shows them is infinitely stale to the check, and loses writes to the checker.
 func TestLostWritesAreAViolationAndNoRefusal(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates a run of each workload")
+	}
 	for _, w := range withContracts() {
 		forgetful := func(ctx context.Context, _ string, call harness.Call, _ func() (harness.Result, error)) (harness.Result, error) {
 			return w.Invoke(ctx, newStore(), call)

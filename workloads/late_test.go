@@ -105,6 +105,9 @@ func TestTheFinalReadsOfABuiltInTargetAreMadeOnce(t *testing.T) {
 
 // A NATS consumer can report for a while that its queue is empty. The backlog is then longer than one round of final dequeues.
 func TestTheBacklogOfABuiltInQueueIsDrained(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates a long run")
+	}
 	for _, w := range []harness.Workload{workloads.Queue(), workloads.UnorderedQueue()} {
 		calls := 0
 		var mu sync.Mutex
@@ -155,6 +158,9 @@ func templated(w harness.Workload) func(*harness.Test, *harness.About) {
 }
 
 func TestAReadTemplateThatNeverFindsAnythingProvesNoLoss(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates several runs")
+	}
 	for _, w := range []harness.Workload{workloads.Register(), workloads.Set(), workloads.Counter(), workloads.UnorderedQueue()} {
 		mistyped := func(ctx context.Context, _ string, call harness.Call, serve func() (harness.Result, error)) (harness.Result, error) {
 			if observes(call) {

@@ -38,6 +38,9 @@ func record(t *testing.T, w harness.Workload, calls []harness.Call, workers func
 
 // Every workload shows nearly every violation if nothing disturbs it, and the same history gives the same shares.
 func TestEveryWorkloadWouldShowViolations(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates a run of each workload")
+	}
 	kinds := map[string][]string{
 		"append": {"duplicate", "lost write", "reordered", "stale read"}, "queue": {"duplicate", "lost write", "reordered"},
 		"unordered-queue": {"duplicate", "lost write"},

@@ -137,6 +137,9 @@ func TestTheCommandsOfAMergedNightlyRunCanBePasted(t *testing.T) {
 }
 
 func TestAVariableByNameIsInNoOutput(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates several runs")
+	}
 	const secret = "hunter2Zq9"
 	s := newTerminal(t, "PW="+secret)
 	printed := s.run(`capsize run `+staleReads+` --runs 6 --fail-fast --seed 1 --env PW --verbose`, cli.ExitViolation)

@@ -46,6 +46,9 @@ func TestOurFaults(t *testing.T) {
 
 // TestOurCheckers takes the checkers through the kit, with histories of runs on a clean target and on one with a bug.
 func TestOurCheckers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates six runs")
+	}
 	for _, c := range []struct {
 		workload harness.Workload
 		bug      string

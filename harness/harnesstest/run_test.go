@@ -122,6 +122,9 @@ func (losing) About() harness.About {
 }
 
 func TestWhatIsOnlyAllowedFailsUntilATestSaysWhatItNeeds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates several runs")
+	}
 	for need, want := range map[harness.Guarantee]string{
 		"": "ALLOWED  ", harness.Nothing: "", harness.Linearizable: "\n✗ VIOLATION  ",
 	} {

@@ -40,6 +40,9 @@ func TestSubscriptionsDeliverWhatTheNodeHasApplied(t *testing.T) {
 
 // The correct service gets the same faults and the same snapshots as each bug.
 func TestBugsOfLogsAreFoundAndTheCorrectServicePasses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates two runs for each bug")
+	}
 	const maxSeeds = 5
 	for bug, anomalies := range map[string][]string{
 		"snapshot-gap": {logs.SkippedRecord}, "log-replay": {logs.RecordBeforeStart}, "lost-delete": {logs.SkippedRecord},
