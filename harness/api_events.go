@@ -25,6 +25,8 @@ type Event struct {
 	// OtherLeaders is of NodeLeads, in a cluster with one leader per shard: the other nodes of the same role that are leaders at
 	// this time, comma-separated. The node replaces only the leaders that are not listed.
 	OtherLeaders string `json:"other_leaders,omitempty"`
+	// Action is of Unsimulated: Text without the node's name at its beginning, so that the same action of several nodes is listed once.
+	Action string `json:"action,omitempty"`
 }
 
 // EventKind says what has happened.

@@ -159,3 +159,18 @@ func earlierPhrases() map[string]Phrase {
 		"release": {Text: "released {key}"},
 	}
 }
+
+// withActions supplies [Event].Action where an earlier release recorded only the text.
+func withActions(events []Event) []Event {
+	for i, e := range events {
+		if action, beginsWithNode := strings.CutPrefix(e.Text, e.Node+" "); e.Kind == Unsimulated && e.Action == "" && beginsWithNode {
+			events[i].Action = action
+		}
+	}
+	return events
+}
+
+// isEarlierGoTest recognizes a run of a Go test by its command, for the releases that did not record the test.
+func isEarlierGoTest(info RunInfo) bool {
+	return strings.Contains(info.Repro, "go test ") && strings.Contains(info.Repro, " -capsize.seed=")
+}

@@ -43,7 +43,7 @@ func Open(folder store.Folder) (Recorded, error) {
 		rec.History.Retention = history.DiscardsRecords
 	}
 	events, err := history.ReadLines[Event](folder.Path(store.EventsFile))
-	rec.Events = append(rec.Events, events...)
+	rec.Events = append(rec.Events, withActions(events)...)
 	if slices.ContainsFunc(events, func(e Event) bool { return e.Kind == ClientFailed }) {
 		rec.History.Unclear = "a client violated the client protocol, so responses may have been matched to the wrong requests"
 	}
@@ -129,7 +129,7 @@ type RunInfo struct {
 	Upgrades []Upgrade `json:"upgrades,omitempty"`
 	// StoppedAtViolation is true if [Test].FailFast ended the load early.
 	StoppedAtViolation bool `json:"stopped_at_violation,omitempty"`
-	// GoTest is [Test].GoTest, in a simulated run.
+	// GoTest is [Test].GoTest. Earlier releases recorded it only in a simulated run.
 	GoTest string `json:"go_test,omitempty"`
 	// Regions is [Test].Regions.
 	Regions Regions `json:"regions,omitzero"`
@@ -145,7 +145,7 @@ type RunInfo struct {
 // FromGoTest reports whether package harnesstest created the run. Its target and workload exist only in that test, so the command line
 // cannot shrink it or repeat it by itself.
 func (info RunInfo) FromGoTest() bool {
-	return info.GoTest != "" || strings.Contains(info.Repro, "go test ") && strings.Contains(info.Repro, " -capsize.seed=")
+	return info.GoTest != "" || isEarlierGoTest(info)
 }
 
 // Checkout is the state of the git repository in which a user's own server was tested.

@@ -1,8 +1,8 @@
 package harness
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/internal/prose"
 )
@@ -18,7 +18,7 @@ func unsimulated(events []Event) []Event {
 		if e.Kind != Unsimulated {
 			continue
 		}
-		action, beginsWithNode := strings.CutPrefix(e.Text, e.Node+" ")
+		action := cmp.Or(e.Action, e.Text)
 		i := slices.Index(actions, action)
 		if i < 0 {
 			i = len(merged)
@@ -26,7 +26,7 @@ func unsimulated(events []Event) []Event {
 			actions = append(actions, action)
 		}
 
-		if beginsWithNode && !slices.Contains(nodes[action], e.Node) {
+		if e.Action != "" && !slices.Contains(nodes[action], e.Node) {
 			nodes[action] = append(nodes[action], e.Node)
 			slices.Sort(nodes[action])
 			merged[i].Text = prose.And(nodes[action]) + " " + action

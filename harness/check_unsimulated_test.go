@@ -9,10 +9,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
-const unsupportedCall = " made the system call inotify_init1, which the simulator does not support"
+const unsupportedCall = "made the system call inotify_init1, which the simulator does not support"
 
 func unsimulatedOn(node string) Event {
-	return Event{Kind: Unsimulated, Node: node, Text: node + unsupportedCall, Log: "main.watch()\n\t" + node + ".go:12"}
+	return Event{Kind: Unsimulated, Node: node, Text: node + " " + unsupportedCall, Action: unsupportedCall, Log: "main.watch()\n\t" + node + ".go:12"}
 }
 
 func TestUnsimulatedEventsAreMerged(t *testing.T) {
@@ -20,9 +20,17 @@ func TestUnsimulatedEventsAreMerged(t *testing.T) {
 	merged := unsimulated([]Event{unsimulatedOn("n3"), spins, unsimulatedOn("n1"), {Kind: Noticed}, unsimulatedOn("n3"), spins})
 
 	first := unsimulatedOn("n3")
-	first.Text = "n1 and n3" + unsupportedCall
+	first.Text = "n1 and n3 " + unsupportedCall
 	if want := []Event{first, spins}; !slices.Equal(merged, want) {
 		t.Errorf("got %+v, want %+v", merged, want)
+	}
+}
+
+func TestEarlierEventsGetTheirAction(t *testing.T) {
+	earlier := unsimulatedOn("n1")
+	earlier.Action = ""
+	if got := withActions([]Event{earlier}); got[0] != unsimulatedOn("n1") {
+		t.Errorf("got %+v", got[0])
 	}
 }
 
@@ -42,7 +50,7 @@ func TestAnUnsimulatedEventMakesFindingsInconclusive(t *testing.T) {
 			test.Require = Needs{Guarantees: []Guarantee{StaysUp}}
 			test.Target = eventful{after: 4 * time.Second, events: c.events}
 			res, err := inBubble(t, test)
-			if err != nil || res.Verdict != c.want || len(res.Findings) > 0 || !slices.Contains(res.Notes, "n1"+unsupportedCall) {
+			if err != nil || res.Verdict != c.want || len(res.Findings) > 0 || !slices.Contains(res.Notes, "n1 "+unsupportedCall) {
 				t.Fatalf("got %v (%s) with the notes %q, %v", res.Verdict, res.Reason, res.Notes, err)
 			}
 

@@ -86,6 +86,7 @@ func (r *run) report(e Event) {
 // event records what a target reports, or what the run itself noticed.
 func (r *run) event(e Event) {
 	e.Text = r.secrets.Redact(e.Text)
+	e.Action = r.secrets.Redact(e.Action)
 	e.Log = r.secrets.Redact(e.Log)
 	r.test.Log.Info("event", "kind", e.Kind, "node", e.Node, "text", e.Text)
 	r.events.add(e)

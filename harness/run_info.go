@@ -21,6 +21,7 @@ func newInfo(test Test, id string) RunInfo {
 		TuningDocs:     tuningDocs(test),
 		Retention:      test.Retention,
 		Checkout:       test.Checkout,
+		GoTest:         test.GoTest,
 		Regions:        test.Regions,
 		Host:           map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
 	}

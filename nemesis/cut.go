@@ -92,13 +92,15 @@ func planMixed(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (cu
 		shape = One
 		planned, err = shape.plan(ctx, cluster, rng)
 	}
-	planned.detail = mixedPrefix(shape) + planned.detail
-	return planned, err
+	return planned.chosenAs(shape), err
 }
 
-// mixedPrefix starts the detail of a [Mixed] partition. It is the only record of the chosen shape in faults.jsonl, and
-// [Recorded] reads it back from stored runs, so it must not change.
-func mixedPrefix(chosen Shape) string { return string(chosen) + ": " }
+// chosenAs notes which shape a [Mixed] partition chose.
+func (c cut) chosenAs(shape Shape) cut {
+	c.chosen = shape
+	c.detail = string(shape) + ": " + c.detail
+	return c
+}
 
 // oneWayVictims returns the leader in half of the cases, and otherwise a random minority.
 func oneWayVictims(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, most int) ([]string, error) {

@@ -1,6 +1,7 @@
 package nemesis_test
 
 import (
+	"fmt"
 	"testing"
 	"testing/synctest"
 
@@ -15,7 +16,12 @@ func TestFaultsDeclareTheEffectsThatOldRecordsGet(t *testing.T) {
 			injection := strike(t, f, newCluster(5), 1)
 			mustHeal(t, injection)
 
-			want := history.InferEffects(f.Name())
+			line := fmt.Appendf(nil, `{"fault":%q,"state":"healed","start_ns":1,"detail":%q}`+"\n", f.Name(), injection.Detail)
+			old, err := history.ReadStrikes(line, "faults.jsonl")
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := old[0].Effects
 			if want == (history.Effects{}) {
 				return // it may be newer than those records
 			}

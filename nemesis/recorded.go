@@ -3,7 +3,6 @@ package nemesis
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -71,7 +70,7 @@ func onLeader(s history.Strike, roles harness.Roles, events []harness.Event) str
 
 	name := faultname.Parse(s.Fault)
 	who := name.Selector
-	mixedChoseOne := strings.HasPrefix(s.Detail, mixedPrefix(One)) || strings.HasPrefix(s.Detail, mixedPrefix(Leader))
+	mixedChoseOne := s.Effects.Shape == One || s.Effects.Shape == Leader
 	isOne := who == One || who == LeaderOrOne || who == string(Mixed) && mixedChoseOne
 	selector := Targets(Leader)
 	if role != "" {

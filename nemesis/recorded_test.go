@@ -16,7 +16,7 @@ func TestWhatIsRecordedIsTiedToEvents(t *testing.T) {
 			Start: from + 10*ms, Heal: to, End: to + 10*ms, State: history.Healed, Nodes: nodes}
 	}
 	mixed := struck(0, "partition:mixed", 9000*ms, 9500*ms, "n3")
-	mixed.Detail = "one: n3 | n1 n2"
+	mixed.Effects.Shape = "one"
 	late := struck(0, "pause:one", 12000*ms, 12500*ms, "n3")
 	late.State, late.Start = history.Planned, 0
 	strikes := []history.Strike{

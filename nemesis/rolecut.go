@@ -71,8 +71,7 @@ func planMixedByRole(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 		shape = One
 		planned, err = shape.plan(ctx, cluster, rng)
 	}
-	planned.detail = mixedPrefix(shape) + planned.detail
-	return planned, err
+	return planned.chosenAs(shape), err
 }
 
 // planGroups cuts groups of terms apart. A role stands for those of its nodes that no other term selects, so that db.leader|db cuts the

@@ -132,6 +132,7 @@ type cut struct {
 	sides    [][]string // groups of nodes that cannot reach each other
 	affected []string   // nodes
 	detail   string
+	chosen   Shape // the shape that a mixed partition chose; otherwise ""
 }
 
 // flow is the cut links from one side to all others.

@@ -60,6 +60,7 @@ func complete(t testing.TB, test *harness.Test, red *bool) {
 	if test.Log == nil {
 		test.Log = slog.New(slog.NewTextHandler(t.Output(), nil))
 	}
+	test.GoTest = importPath() + " " + t.Name()
 	if test.Repro == "" {
 		test.Repro = again(t, *test)
 	}

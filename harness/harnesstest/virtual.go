@@ -68,7 +68,6 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 	t.Helper()
 	test.Runtime = harness.VirtualRuntime
 	recordVirtual(t, test, s.open)
-	test.GoTest = importPath() + " " + t.Name()
 	repro := test.Repro
 	complete(t, &test, red)
 	if *seedFlag != "" {

@@ -1,6 +1,10 @@
 package history
 
-import "github.com/capsize-dev/capsize/internal/faultname"
+import (
+	"strings"
+
+	"github.com/capsize-dev/capsize/internal/faultname"
+)
 
 // Effects says what a fault did to the nodes that it affected. Verdicts and reports depend on the effects and not on the fault's name,
 // so a user's fault is treated like a built-in fault with the same effects. The zero value excuses no anomaly.
@@ -28,6 +32,8 @@ type Effects struct {
 	ShiftsClocks bool `json:"shifts_clocks,omitempty"`
 	// Partitions means that links between nodes are cut for the whole duration of the fault, and then restored together.
 	Partitions bool `json:"partitions,omitempty"`
+	// Shape is the shape that a mixed partition chose, such as "leader". It is "" for any other fault.
+	Shape string `json:"shape,omitempty"`
 	// Process is the name of the only process that is restarted or paused on each node. "" means the whole node.
 	Process string `json:"process,omitempty"`
 }
@@ -50,6 +56,16 @@ var unrecordedEffects = map[string]Effects{
 	"unplug":    {Restarts: true, LosesUnsynced: true},
 	"wipe":      {Restarts: true, ErasesDisks: true},
 	"leave":     {Restarts: true, ErasesDisks: true, RemovesMembers: true},
+}
+
+// unrecordedEffectsOf returns the effects of a strike that an earlier release recorded. The detail of a mixed partition began with
+// its shape.
+func unrecordedEffectsOf(s Strike) Effects {
+	effects := InferEffects(s.Fault)
+	if shape, _, found := strings.Cut(s.Detail, ": "); found && faultname.Parse(s.Fault).Selector == "mixed" {
+		effects.Shape = shape
+	}
+	return effects
 }
 
 // InferEffects returns the effects of a fault whose record has none, from its name. Such a record comes from an earlier release or from

@@ -78,7 +78,7 @@ func (l strikeLine) strike() Strike {
 	case l.Effects != nil:
 		s.Effects = *l.Effects
 	case s.Struck():
-		s.Effects = InferEffects(s.Fault)
+		s.Effects = unrecordedEffectsOf(s)
 	}
 	return s
 }

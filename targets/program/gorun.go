@@ -132,10 +132,8 @@ func noticeMissingCgo(record func(harness.Event)) func(harness.Event) {
 	return func(e harness.Event) {
 		record(e)
 		if (e.Kind == harness.NodeCrashed || e.Kind == harness.NodeLogged) && mentionsMissingCgo(e.Log) {
-			record(harness.Event{
-				Kind: harness.Unsimulated, Node: e.Node, Log: e.Log,
-				Text: e.Node + " used a package that needs cgo, which the simulator does not support",
-			})
+			const action = "used a package that needs cgo, which the simulator does not support"
+			record(harness.Event{Kind: harness.Unsimulated, Node: e.Node, Log: e.Log, Text: e.Node + " " + action, Action: action})
 		}
 	}
 }

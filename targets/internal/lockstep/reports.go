@@ -27,7 +27,7 @@ func (s *server) handleReport(frame wire.Frame) {
 	case wire.Unsupported:
 		m.reportSyscall(frame)
 	case wire.OutOfSpace:
-		m.reportUnsimulated(m.name+" wrote more than the simulator keeps in memory (1 GB on its disk and 256 MB in /tmp)", "", "")
+		m.reportUnsimulated("wrote more than the simulator keeps in memory (1 GB on its disk and 256 MB in /tmp)", "", "")
 	case wire.Assertion:
 		size := min(max(frame.A, 0), int64(len(frame.Data)))
 		for line := range bytes.Lines(frame.Data[:size]) {
@@ -45,9 +45,10 @@ func (h *host) reportOnce(key string, event harness.Event) {
 	}
 }
 
-func (m *machine) reportUnsimulated(what, remedy, stack string) {
+func (m *machine) reportUnsimulated(action, remedy, stack string) {
+	what := m.name + " " + action
 	m.unsimulated = cmp.Or(m.unsimulated, what)
-	m.host.reportOnce(what, harness.Event{Kind: harness.Unsimulated, Node: m.name, Text: what + remedy, Log: stack})
+	m.host.reportOnce(what, harness.Event{Kind: harness.Unsimulated, Node: m.name, Text: what + remedy, Action: action + remedy, Log: stack})
 }
 
 func (m *machine) reportSyscall(frame wire.Frame) {
@@ -61,7 +62,7 @@ func (m *machine) reportSyscall(frame wire.Frame) {
 		call = fmt.Sprintf("%s with the argument %#x", name, frame.B)
 	}
 	m.reportUnsimulated(
-		fmt.Sprintf("%s made the system call %s, which the simulator does not support", m.name, call),
+		fmt.Sprintf("made the system call %s, which the simulator does not support", call),
 		fmt.Sprintf(" (if the server can do without it, add --tuning %s=%s)", tolerateSetting, name),
 		serverStack(frame.Data),
 	)
@@ -78,7 +79,7 @@ func (s *server) reportSpin() {
 	reason := fmt.Sprintf("a goroutine computed for %s without blocking, and the simulator cannot preempt it", harness.HowLong(spinLimit))
 	s.process.state.Error = "stopped by the simulator"
 	_, _ = fmt.Fprint(&s.process.log, spinFailure(stack))
-	s.machine.reportUnsimulated(s.machine.name+" was stopped because "+reason, "", serverStack(stack))
+	s.machine.reportUnsimulated("was stopped because "+reason, "", serverStack(stack))
 }
 
 // spinFailure returns the top of a spinning goroutine's stack as a failure for the log. The report of a crash quotes the log from its
