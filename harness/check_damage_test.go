@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -64,6 +65,7 @@ func TestOnlyDamageThatSpreadsIsAViolation(t *testing.T) {
 }
 
 func TestElementsThatEveryNodeLostAreNotBlamedOnTheDamagedOne(t *testing.T) {
+	testtier.System(t)
 	for r, want := range map[reaction]harness.Validity{repairs: harness.Valid, spreads: harness.Invalid} {
 		test := damageTest(t, workloads.UnorderedQueue(), r)
 		test.Target.(*fragileStore).promises = []harness.Guarantee{harness.Durable}

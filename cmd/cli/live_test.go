@@ -78,7 +78,7 @@ func busy(nodes int) harness.Status {
 		Phase: harness.PhaseLoad, Elapsed: 12300 * time.Millisecond, Limit: 30 * time.Second, Rate: 123456,
 		Ops:     harness.OpCounts{Total: 1234567, OK: 1000000, Fail: 200000, ConditionFailed: 100000, Info: 34567, Hung: 1234},
 		Latency: harness.Latency{P50: 1234.5, P99: 12345.6},
-		Faults: []history.Strike{{Fault: "partition:majorities-ring",
+		Faults: []history.Strike{{Fault: "partition:majorities-ring", Nodes: []string{"n4"}, Effects: history.Effects{Partitions: true},
 			Detail: "n1 n2 n3 | n2 n3 n4 | n3 n4 n5 | n4 n5 n1"},
 			{Fault: "kill:one", Detail: "n5"}},
 	}

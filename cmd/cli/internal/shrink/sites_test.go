@@ -81,6 +81,9 @@ func siteSearch(t *testing.T, selected uint64, needed ...string) (*fakeSystem, C
 }
 
 func TestKeepsOnlyTheSitesThatTheViolationNeeds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("performs five long searches")
+	}
 	stall := func(name string) Site { return Site{name, []string{"stall:all:50ms"}, seedsPerPlan} }
 	for name, test := range map[string]struct {
 		selected uint64
