@@ -216,11 +216,16 @@ func runWithMistake(t *testing.T, program, mistake string, seed uint64) (harness
 	if err != nil {
 		t.Fatal(err)
 	}
+	// A file cannot leave the rate open, so it gets the values that the seed chooses.
+	_, chosen, _, err := parts.Resolve(parts.Seeds(given, complete)(seed))
+	if err != nil {
+		t.Fatal(err)
+	}
 
 	dir := t.TempDir()
 	defer func() { _ = os.RemoveAll(dir) }() // a search has hundreds of runs
 	plan := filepath.Join(dir, "plan.yaml")
-	if err := os.WriteFile(plan, parts.Seeds(given, complete)(seed).Text(), 0o600); err != nil {
+	if err := os.WriteFile(plan, chosen.Text(), 0o600); err != nil {
 		t.Fatal(err)
 	}
 
