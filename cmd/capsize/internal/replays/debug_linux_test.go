@@ -68,7 +68,7 @@ func TestReplaysAreIdentical(t *testing.T) {
 		"nats":    {recordTarget("nats-kv"), "server.(*raft).applyCommit"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name == "etcd" { // NATS already stands for the real servers, and is much smaller
+			if name == "etcd" || name == "nats" { // Delve takes minutes to load them; "server" is simulated in the same way
 				testtier.Nightly(t)
 			}
 			u := newUser(t)
