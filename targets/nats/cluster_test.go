@@ -22,7 +22,7 @@ func TestMain(m *testing.M) {
 // TestTargetKit runs the tests that every target must pass. The settings differ only in how they read and sync.
 func TestTargetKit(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(testtier.Nightly(t), Targets()...) // it starts a cluster for each rule
+	containerstest.Need(testtier.Nightly(t), Targets()...) // it takes minutes; etcd has it in the system tier
 	harnesstest.TargetKit{Answer: 2 * time.Second}.Test(t, Targets()[0])
 }
 

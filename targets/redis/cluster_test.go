@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 // router burdens the server of another node, too little for a squeeze to show.
 func TestTargetKit(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(testtier.Nightly(t), Targets()...) // it starts a cluster for each rule
+	containerstest.Need(testtier.Nightly(t), Targets()...) // it takes minutes; etcd has it in the system tier
 	harnesstest.TargetKit{Answer: 3 * time.Second, Patience: 2 * time.Minute, Idle: true}.Test(t, Targets()[0])
 }
 

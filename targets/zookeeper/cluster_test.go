@@ -22,7 +22,7 @@ func TestMain(m *testing.M) {
 // The settings differ only in their reads.
 func TestTargetKit(t *testing.T) {
 	t.Parallel()
-	containerstest.Need(testtier.Nightly(t), Targets()...) // it starts a cluster for each rule
+	containerstest.Need(testtier.Nightly(t), Targets()...) // it takes minutes; etcd has it in the system tier
 	harnesstest.TargetKit{Answer: 3 * time.Second, Patience: 2 * time.Minute}.Test(t, Targets()[1])
 }
 
