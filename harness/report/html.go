@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"strings"
@@ -105,7 +106,7 @@ func pageOf(in Input) page {
 		p.Cycle, p.Stack = cycleOf(r.Findings[0]), stackOf(r.Findings[0], 120, maxStack)
 	}
 	if len(r.Findings) == 0 && r.Verdict != harness.Valid && cells(p.Headline) > longestReasonAsHeadline {
-		p.Story.Lede = p.Headline
+		p.Story.Lede = upper(cmp.Or(sentence(r.Inconclusive), p.Headline))
 		p.Headline = upper(p.Outcome.Meaning)
 	}
 	p.LeftOut = omissionRows(r)
