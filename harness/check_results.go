@@ -84,7 +84,7 @@ type Results struct {
 	Notes      []string       `json:"notes,omitempty"`
 	Repro      string         `json:"repro"` // a command to paste
 	Dir        string         `json:"-"`     // the run's folder on this machine
-	// UnreliableTiming says why timeouts and latencies prove nothing about the system, for example because the host was overloaded.
+	// UnreliableTiming says why timeouts and latencies are inconclusive, for example because the host was overloaded.
 	UnreliableTiming string `json:"unreliable_timing,omitempty"`
 	// Phrases describe the operations in reports, by function. Only earlier versions stored results without them.
 	Phrases map[string]Phrase `json:"phrases,omitzero"`
