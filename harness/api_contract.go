@@ -34,6 +34,9 @@ type Clause struct {
 	Tolerated []string
 	// Breach says what the server did if the outcome is neither wanted nor tolerated, such as "accepted a stale token".
 	Breach string
+	// Required refuses the run after a breach, even if the workload could do without the operation. It is for a breach that shows a
+	// mistake in the plan.
+	Required bool
 
 	// Value, if set, returns the argument of Call. With Outcome, it lets a clause depend on the results of earlier clauses.
 	Value func() any

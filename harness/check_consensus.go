@@ -8,7 +8,7 @@ import (
 // consensus returns what the nodes themselves reported that no replicated log may do: two of them led in one term, they applied
 // different entries, or one did not keep what it had applied. Clients may never notice, if the run ends before one of them reads from the wrong node.
 func consensus(rec Recorded) []Finding {
-	wiped := majorityWipes(rec).first()
+	wiped := firstPermittedWipe(rec)
 
 	// Each role has a replicated log of its own.
 	type position struct {

@@ -53,9 +53,13 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	res.judgeIdleFaults(rec)
 	res.measurePower(ctx, checked, verdict)
 	res.judgeUnsimulated(rec.Events)
+	res.judgeFailover(rec)
 
 	// 6. Combine all of that into the verdict.
 	res.decide()
+	res.noteDoubtedRejections()
+	res.noteFinalWait(rec)
+	res.noteJournal(rec)
 	res.noteInterruption(ctx)
 	res.summarize()
 	return res
@@ -102,6 +106,7 @@ func (res *Results) runChecks(ctx context.Context, rec Recorded, checker Checker
 	if mustConverge(rec.Info, checker) {
 		rec.History = withoutSilentReplicas(rec.History)
 	}
+	rec.History = res.doubtRejections(rec)
 	check, verdict := mainCheck(ctx, rec, checker, budget)
 	res.Phrases = map[string]Phrase{} // never nil, which marks the results of earlier versions
 	maps.Copy(res.Phrases, verdict.Phrases)

@@ -42,14 +42,27 @@ func forkedBy(wipe history.Strike, rec Recorded) []string {
 }
 
 // excludedBy returns the faults that an exclusion covers.
-func excludedBy(e Exclusion, h history.History) losses {
+func excludedBy(e Exclusion, rec Recorded) losses {
 	var all losses
-	for _, s := range h.Strikes {
+	for _, s := range rec.History.Strikes {
 		if s.Struck() && e.covers(s.Fault, s.Effects) {
-			all = append(all, loss{strike: s, window: e.Window})
+			l := loss{strike: s, window: e.Window}
+			if wipes(s.Effects) {
+				l.forked = forkedBy(s, rec)
+			}
+			all = append(all, l)
 		}
 	}
 	return all
+}
+
+// firstPermittedWipe returns when nodes first lost their disks in a way that the system need not survive, or [never].
+func firstPermittedWipe(rec Recorded) time.Duration {
+	all := majorityWipes(rec)
+	for _, e := range rec.Info.Exclusions {
+		all = append(all, excludedBy(e, rec)...)
+	}
+	return slices.DeleteFunc(all, func(l loss) bool { return !wipes(l.strike.Effects) }).first()
 }
 
 // first returns when the earliest loss began, or [never].
@@ -87,7 +100,7 @@ func (res *Results) excuseLosses(ctx context.Context, rec Recorded, checker Chec
 		}
 
 		for _, e := range res.Exclusions {
-			excluded := excludedBy(e, h)
+			excluded := excludedBy(e, rec)
 			if f.Erased || f.Excluded != nil || !promised || len(excluded) == 0 {
 				continue
 			}

@@ -119,6 +119,10 @@ type RunInfo struct {
 	CatchingUp bool `json:"catching_up,omitempty"`
 	// UnverifiedRead is set if reads are templates, and the contract check did not see one return a written value.
 	UnverifiedRead *UnverifiedRead `json:"unverified_read,omitempty"`
+	// UnverifiedConditions has the conditional operations of a user's server, such as cas, that the contract check did not see succeed.
+	UnverifiedConditions []string `json:"unverified_conditions,omitempty"`
+	// JournalReplay is set if the run was replayed with an ordered journal.
+	JournalReplay JournalReplay `json:"journal_replay,omitzero"`
 	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
 	// ManualRecovery is that of the target's [About].

@@ -97,6 +97,11 @@ type Results struct {
 	Upgrades []NodeUpgrade `json:"upgrades,omitempty"`
 	// Regions has an entry for each region, if the nodes were placed in regions.
 	Regions []RegionResult `json:"regions,omitempty"`
+	// Failover is "observed" if other nodes took over during some fault. It is "none" if they never did, although a fault on a minority
+	// stopped their writes. Otherwise it is empty.
+	Failover string `json:"failover,omitempty"`
+	// JournalReplay is set if a finding followed a simulated power loss.
+	JournalReplay JournalReplay `json:"journal_replay,omitzero"`
 	// Recorded is the history that was checked; nil if the results were read from disk.
 	Recorded *Recorded `json:"-"`
 }

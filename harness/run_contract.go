@@ -80,7 +80,11 @@ func (r *run) checkContract(ctx context.Context) error {
 	if w := r.test.Workload; about.Operations != nil && w.Contract != nil && lagCheckerOf(w.Checker) != nil {
 		r.info.UnverifiedRead = &UnverifiedRead{F: w.Contract("")[0].Call.F}
 	}
-	if about.Command == "" || about.NoContract || r.test.NoContract || r.test.Workload.Contract == nil {
+	if about.Command == "" || about.NoContract || r.test.Workload.Contract == nil {
+		return nil
+	}
+	r.info.UnverifiedConditions = unverifiedConditions(r.test.Workload.Contract(""), nil)
+	if r.test.NoContract {
 		return nil
 	}
 	r.watcher.detail("checking which operations the server supports")
@@ -93,17 +97,35 @@ func (r *run) checkContract(ctx context.Context) error {
 		if !result.broken() {
 			continue
 		}
+		if result.standing == breached && result.clause.Required && !slices.Contains(r.test.Without, result.clause.Operation()) {
+			return r.test.untestable(result.omission())
+		}
 		if err := r.leaveOut(result.omission()); err != nil {
 			return err
 		}
 	}
 
 	r.verifyRead(results)
+	r.info.UnverifiedConditions = unverifiedConditions(r.test.Workload.Contract(""), results)
 	if i := slices.IndexFunc(results, r.undecided); i >= 0 {
 		response := results[i].response
 		r.event(Event{Kind: Noticed, Text: fmt.Sprintf("the contract check was inconclusive: the response to %#q was %#q", response.Request, response.Text)})
 	}
 	return nil
+}
+
+// unverifiedConditions returns the conditional operations of a contract that did not succeed in its results, if there are any.
+func unverifiedConditions(clauses []Clause, results []clauseResult) []string {
+	var unverified []string
+	for _, c := range clauses {
+		succeeded := func(r clauseResult) bool {
+			return r.clause.Call.F == c.Call.F && r.response.In([]string{CallSucceeded})
+		}
+		if c.isConditional() && !slices.ContainsFunc(results, succeeded) && !slices.Contains(unverified, c.Call.F) {
+			unverified = append(unverified, c.Call.F)
+		}
+	}
+	return unverified
 }
 
 // verifyRead records whether a read returned what had been written. If it did not, the server may only be stale, so the load decides.

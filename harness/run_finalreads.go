@@ -27,8 +27,14 @@ const (
 	longestPause = 4 * time.Second
 )
 
-// quietTime is how long the final reads must stay the same before a missing write counts as lost.
+// quietTime is the least time for which the final reads must stay the same before a missing write counts as lost.
 const quietTime = 3 * time.Second
+
+// quietFailovers is how many of its failover times a server gets in addition. With the usual two seconds, that reaches [readBy].
+const quietFailovers = 16
+
+// lastRoundMargin is how long before the deadline the last round of final reads should have ended.
+const lastRoundMargin = 500 * time.Millisecond
 
 // readUntilDeadline is [run.readInTheEnd] within the time that a run has for its final reads.
 func (r *run) readUntilDeadline(ctx context.Context, recorder *history.Recorder, load *load, final Generator) error {
@@ -53,7 +59,9 @@ func (r *run) readInTheEnd(ctx context.Context, recorder *history.Recorder, load
 	}
 
 	reads := &kept{from: final, calls: map[int][]Call{}}
+	began := time.Now()
 	r.readOnce(ctx, load.finalLoad(reads))
+	roundTime := time.Since(began)
 	converges := mustConverge(r.info, r.test.Workload.Checker)
 	if r.info.Command != "" && lacksReplicas(r.info, r.test.Workload.Checker) { // a built-in target's stored runs have the repeats
 		converges = false
@@ -75,13 +83,23 @@ func (r *run) readInTheEnd(ctx context.Context, recorder *history.Recorder, load
 		if !complete {
 			return err
 		}
-		r.info.CatchingUp = catchUp != nil && catchUp.continues(ctx, h)
-		if r.info.CatchingUp {
-			pause = min(pause, quietTime/6)
-		} else if !converges || r.agree(ctx, h) {
+		lags := catchUp != nil && catchUp.observe(ctx, h)
+		r.info.CatchingUp = lags && catchUp.isChanging()
+		if !(lags && catchUp.isWorthWaiting(h)) && (!converges || r.agree(ctx, h)) {
 			return nil
 		}
 
+		if lags && time.Since(catchUp.changedAt) < quietTime {
+			pause = min(pause, quietTime/6)
+		}
+		if deadline, _ := ctx.Deadline(); lags {
+			// A round that the deadline cuts short would leave some keys with an earlier response.
+			if left := time.Until(deadline) - roundTime - lastRoundMargin; left >= firstPause {
+				pause = min(pause, left)
+			} else if !r.info.CatchingUp && !converges {
+				return nil
+			}
+		}
 		if !Wait(ctx, pause) {
 			return nil
 		}
@@ -96,7 +114,7 @@ func (r *run) readInTheEnd(ctx context.Context, recorder *history.Recorder, load
 // recordedSoFar returns the history up to now. It is not complete if there is an error, or if ctx ends first.
 func (r *run) recordedSoFar(ctx context.Context, recorder *history.Recorder, follower *history.Follower) (h history.History, complete bool, err error) {
 	// Built-in targets wait for the recorder instead, because that wait is part of their histories in virtual time.
-	if r.info.Command != "" && recorder.Flush() != nil {
+	if !r.reportsRecovery() && recorder.Flush() != nil {
 		return h, false, nil // closing the recorder reports the error
 	}
 	for h, err = follower.Read(); err == nil && h.Lines < recorder.Lines(); h, err = follower.Read() {
@@ -121,12 +139,14 @@ func (r *run) agree(ctx context.Context, h history.History) bool {
 type catchUp struct {
 	run     *run
 	checker LagChecker
-	// recovered is set for a built-in target, whose [Recoverer] has waited for an election and asked the replicas how far they are.
+	// recovered is set for a target in Go whose [Recoverer] has waited for an election and asked the replicas how far they are.
 	recovered bool
 
 	seen      map[finalAnswer]bool
 	examined  int       // operations of the history
 	changedAt time.Time // when a final read last returned something new; zero until the first round that lags
+	// longestGap is the longest time between two changes. A server that applies its writes in batches is quiet for so long.
+	longestGap time.Duration
 }
 
 type finalAnswer struct {
@@ -134,10 +154,17 @@ type finalAnswer struct {
 	output string
 }
 
+// reportsRecovery reports whether the target knows when its replicas have caught up. The [Recoverer] of a user's program knows only
+// that the nodes respond.
+func (r *run) reportsRecovery() bool {
+	_, isRecoverer := r.cluster.(Recoverer)
+	return isRecoverer && r.info.Command == ""
+}
+
 // newCatchUp returns nil if the run does not wait for late writes.
 func (r *run) newCatchUp() *catchUp {
 	checker := lagCheckerOf(r.test.Workload.Checker)
-	recovered := r.info.Command == ""
+	recovered := r.reportsRecovery()
 	// Once the replicas have caught up, one read shows the whole state of a key. A queue, whose replicas cannot be compared, may still
 	// hold more elements than one round dequeues.
 	if checker == nil || recovered && Convergence(r.test.Workload.Checker) != nil {
@@ -146,29 +173,55 @@ func (r *run) newCatchUp() *catchUp {
 	return &catchUp{run: r, checker: checker, recovered: recovered, seen: map[finalAnswer]bool{}}
 }
 
-// continues reports whether the round of final reads that has just ended lacks writes that may still arrive.
-func (c *catchUp) continues(ctx context.Context, h history.History) bool {
+// observe reports whether the round of final reads that has just ended lacks writes.
+func (c *catchUp) observe(ctx context.Context, h history.History) bool {
 	if !c.checker.Lags(h) {
 		return false
 	}
 	if c.changedAt.IsZero() {
 		c.run.watcher.detail("waiting for writes that the final reads lack")
 		c.awaitElection(ctx)
-	}
-	if c.sawNewAnswer(h) {
 		c.changedAt = time.Now()
 	}
+	if c.sawNewAnswer(h) {
+		c.longestGap = max(c.longestGap, time.Since(c.changedAt))
+		c.changedAt = time.Now()
+	}
+	return true
+}
+
+// isChanging reports whether the final reads have changed so recently that a missing write cannot count as lost yet.
+func (c *catchUp) isChanging() bool {
 	if c.recovered {
 		return time.Since(c.changedAt) < quietTime
 	}
-	return time.Since(c.changedAt) < quietTime+AboutOf(c.run.test.Target).Failover
+	return time.Since(c.changedAt) < quietTime+AboutOf(c.run.test.Target).Failover+c.longestGap
+}
+
+// isWorthWaiting reports whether to read again. Writes that would be reported as lost are awaited until the deadline, unless the target
+// says how fast it is.
+func (c *catchUp) isWorthWaiting(h history.History) bool {
+	if c.isChanging() {
+		return true
+	}
+	if c.recovered || !c.suspectsLoss(h) {
+		return false
+	}
+	failover := AboutOf(c.run.test.Target).Failover
+	return failover == 0 || time.Since(c.changedAt) < quietTime+quietFailovers*failover
+}
+
+// suspectsLoss reports whether final reads that lag may prove a loss. They do not if the replicas merely disagree.
+func (c *catchUp) suspectsLoss(h history.History) bool {
+	replicas, compares := Convergence(c.run.test.Workload.Checker).(interface{ LagsEverywhere(history.History) bool })
+	return !compares || replicas.LagsEverywhere(h)
 }
 
 // awaitElection waits until the cluster accepts a write. A restarted Raft node may serve reads from an empty state until a leader has
 // committed an entry, so an unchanged state means nothing before that.
 func (c *catchUp) awaitElection(ctx context.Context) {
 	test := c.run.test
-	if c.recovered || test.Workload.Contract == nil || AboutOf(test.Target).NoContract {
+	if c.run.info.Command == "" || test.Workload.Contract == nil || AboutOf(test.Target).NoContract {
 		return
 	}
 

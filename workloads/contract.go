@@ -23,6 +23,7 @@ const (
 	readUnwritten = "returned a value for a key that was never written"
 	readInvented  = "returned a value that was never written"
 	casUnwritten  = "accepted a compare-and-set from a value that was never written"
+	casReversed   = "rejected a valid compare-and-set, but accepted one with its values reversed, so {old} and {new} may be swapped"
 )
 
 // otherKey returns a second key for a contract, to which nothing is written.
@@ -50,6 +51,11 @@ func registerContract(key string) []harness.Clause {
 		{Rule: "A rejected compare-and-set leaves the value unchanged", Call: get, Tests: cas, Want: []string{"7"}, Tolerated: anything},
 		{Rule: "A compare-and-set that expects the current value succeeds", Call: swap(key, 7, 9), Want: success, Tolerated: mismatch},
 		{Rule: "A read returns the value that the compare-and-set wrote", Call: get, Tests: cas, Want: []string{"9"}, Tolerated: anything},
+		{
+			// The register still has 7 only if the valid compare-and-set was rejected.
+			Rule: "A compare-and-set does not take its new value for the expected value", Call: swap(key, 5, 7),
+			Want: mismatch, Breach: casReversed, Required: true,
+		},
 	}
 }
 

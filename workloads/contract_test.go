@@ -141,7 +141,7 @@ func TestLostWritesAreAViolationAndNoRefusal(t *testing.T) {
 		forgetful := func(ctx context.Context, _ string, call harness.Call, _ func() (harness.Result, error)) (harness.Result, error) {
 			return w.Invoke(ctx, newStore(), call)
 		}
-		run := runAgainst(t, w, forgetful)
+		run := runAgainst(t, w, forgetful, shortWait)
 		if run.err != nil || run.Verdict != harness.Invalid || len(run.LeftOut) > 0 || run.took > time.Second {
 			t.Errorf("%s: %s (%s), left out %v after %s (%v)", w.Name, run.Verdict, run.Reason, run.LeftOut, run.took, run.err)
 		}

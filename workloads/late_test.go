@@ -42,10 +42,22 @@ func durable(test *harness.Test, about *harness.About) {
 	test.Rate = 100
 }
 
-func builtIn(_ *harness.Test, about *harness.About) { about.Command = "" }
+func builtIn(test *harness.Test, about *harness.About) {
+	about.Command = ""
+	test.Target = recoverer{test.Target.(*server)}
+}
+
+// recoverer is a server that reports when its replicas have caught up.
+type recoverer struct{ *server }
+
+func (r recoverer) Start(context.Context, harness.Env) (harness.Cluster, error) { return r, nil }
+func (recoverer) Recovered(context.Context) error                               { return nil }
 
 // light keeps the history short, because the search for a sequential order of a faulty queue is slow.
 func light(test *harness.Test, _ *harness.About) { test.Rate = 25 }
+
+// shortWait ends the final reads of a server that loses writes after a few seconds.
+func shortWait(_ *harness.Test, about *harness.About) { about.Failover = time.Millisecond }
 
 func (run contractRun) reportsLoss() bool {
 	return slices.ContainsFunc(run.Findings, func(f harness.Finding) bool { return f.Breaks([]harness.Guarantee{harness.Durable}) != "" })
@@ -74,9 +86,82 @@ func TestLateWritesAreNotLost(t *testing.T) {
 func TestALateServerThatLosesWritesIsAViolation(t *testing.T) {
 	for _, w := range withPlainWrites() {
 		run := runAgainst(t, w, backlog(400*time.Millisecond, 10), durable, light)
-		if run.err != nil || run.Verdict != harness.Invalid || !run.reportsLoss() || run.finalTime() > 8*time.Second {
+		if run.err != nil || run.Verdict != harness.Invalid || !run.reportsLoss() || !run.notes("waited 34.5 s after the load") {
+			t.Errorf("%s: %s (%s) with the notes %q (%v)", w.Name, run.Verdict, run.Reason, run.Notes, run.err)
+		}
+	}
+}
+
+func (run contractRun) notes(text string) bool {
+	return strings.Contains(strings.Join(run.Notes, "\n"), text)
+}
+
+// batched returns a server that applies each write at once, but serves reads from an empty state until a delay has passed.
+func batched(w harness.Workload, delay time.Duration) behavior {
+	var mu sync.Mutex
+	visible := newStore()
+	began := sync.OnceValue(time.Now)
+	return func(ctx context.Context, _ string, call harness.Call, serve func() (harness.Result, error)) (harness.Result, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		isDue := time.Since(began()) > delay
+		switch {
+		case isDue || strings.Contains(fmt.Sprint(call), "capsize"):
+			return serve()
+		case (&history.Pair{F: call.F, Input: call.Value}).OnlyReads() || call.F == "contains":
+			return w.Invoke(ctx, visible, call)
+		case call.F == "dequeue":
+			return harness.Result{}, nil
+		}
+		return serve()
+	}
+}
+
+func TestTheFinalReadsWaitForABatchUntilTheDeadline(t *testing.T) {
+	for _, w := range withContracts() {
+		if !w.Checks(harness.Durable) || !w.Checks(harness.Converges) && !slices.Contains(w.Kinds, "dequeue") {
+			continue // a lock has no final reads
+		}
+		run := runAgainst(t, w, batched(w, 30*time.Second), durable, light)
+		if run.err != nil || run.Verdict == harness.Invalid || run.reportsLoss() || run.finalTime() < 27*time.Second {
 			t.Errorf("%s: %s (%s) after %s of final reads (%v)", w.Name, run.Verdict, run.Reason, run.finalTime(), run.err)
 		}
+	}
+}
+
+func TestOneStaleReplicaIsNotAwaitedUntilTheDeadline(t *testing.T) {
+	for _, w := range []harness.Workload{workloads.Register(), workloads.Set(), workloads.Counter()} {
+		frozen := func(ctx context.Context, node string, call harness.Call, serve func() (harness.Result, error)) (harness.Result, error) {
+			if node == "n2" && observes(call) {
+				return w.Invoke(ctx, newStore(), call)
+			}
+			return serve()
+		}
+		if run := runAgainst(t, w, frozen, durable, light); run.reportsLoss() || run.finalTime() > 5*time.Second {
+			t.Errorf("%s: %s after %s of final reads", w.Name, run.Reason, run.finalTime())
+		}
+	}
+}
+
+func TestTheFailoverTimeDecidesHowLongTheFinalReadsWait(t *testing.T) {
+	w := workloads.Set()
+	failover := func(d time.Duration) func(*harness.Test, *harness.About) {
+		return func(_ *harness.Test, about *harness.About) { about.Failover = d }
+	}
+	run := runAgainst(t, w, backlog(0, 10), durable, light, failover(100*time.Millisecond))
+	if !run.reportsLoss() || run.finalTime() > 8*time.Second || !run.notes("--failover") {
+		t.Errorf("a short wait: %s after %s of final reads, with the notes %q", run.Reason, run.finalTime(), run.Notes)
+	}
+	if run := runAgainst(t, w, batched(w, 45*time.Second), durable, light, failover(10*time.Second)); run.Verdict != harness.Allowed {
+		t.Errorf("a long wait: %s (%s)", run.Verdict, run.Reason)
+	}
+}
+
+func TestATargetInGoIsAwaitedUnlessItReportsItsRecovery(t *testing.T) {
+	w := workloads.Set()
+	inGo := func(_ *harness.Test, about *harness.About) { about.Command = "" }
+	if run := runAgainst(t, w, batched(w, 20*time.Second), durable, light, inGo); run.Verdict != harness.Allowed || run.reportsLoss() {
+		t.Errorf("%s (%s)", run.Verdict, run.Reason)
 	}
 }
 
@@ -168,13 +253,13 @@ func TestAReadTemplateThatNeverFindsAnythingProvesNoLoss(t *testing.T) {
 			}
 			return serve()
 		}
-		run := runAgainst(t, w, mistyped, light, templated(w))
+		run := runAgainst(t, w, mistyped, light, shortWait, templated(w))
 		if run.Verdict != harness.Unknown || len(run.Findings) > 0 || !strings.Contains(run.Reason, "wrong: after a write, the response to `") {
 			t.Errorf("%s: %s (%s)", w.Name, run.Verdict, run.Reason)
 		}
 
 		noContract := func(test *harness.Test, _ *harness.About) { test.NoContract = true }
-		if run := runAgainst(t, w, mistyped, light, templated(w), noContract); run.Verdict != harness.Unknown || len(run.Findings) > 0 {
+		if run := runAgainst(t, w, mistyped, light, shortWait, templated(w), noContract); run.Verdict != harness.Unknown || len(run.Findings) > 0 {
 			t.Errorf("%s without the contract check: %s (%s)", w.Name, run.Verdict, run.Reason)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // story says in one sentence what was wrong, and in how many runs.
@@ -49,6 +50,11 @@ func (c *Compared) notes() []string {
 		notes = append(notes, "This target does not promise the "+clean(string(g), 40)+" guarantee")
 	}
 	for _, e := range c.shown.Results.Exclusions {
+		// Few systems survive erased disks, so saying this of one target would suggest that the others do.
+		injected := func(f harness.FaultResult) bool { return e.Covers(f.Fault) }
+		if history.InferEffects(e.Fault).ErasesDisks && !slices.ContainsFunc(c.shown.Results.Faults, injected) {
+			continue
+		}
 		notes = append(notes, "This target's promises do not cover "+clean(e.String(), 60))
 	}
 	if note := c.unsimulatedNote(); note != "" {

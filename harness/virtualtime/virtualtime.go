@@ -35,6 +35,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // Child says how to start this program so that it calls [Record].
@@ -47,7 +48,7 @@ type Child struct {
 const attempts = 50
 
 // Run records a test in another process and judges it here. Results and error are those of [harness.Run]. Test.Watch learns
-// only how much of the load was recorded.
+// only how much of the load was recorded. A run with a finding after a power loss is replayed once: see [harness.JournalReplay].
 func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, error) {
 	l, err := newLauncher(ctx, test, child)
 	if err != nil {
@@ -71,6 +72,12 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 		return harness.Results{Dir: l.folder.Dir}, errors.Join(failure, err)
 	}
 	results := harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)
+	if results.JournalReplay.Outcome == replay.Skipped && p.inexact == nil && !replay.SkipsJournal(ctx) {
+		if p.Info.JournalReplay = l.replayJournal(ctx, results); p.Info.JournalReplay.Outcome != replay.Skipped {
+			failure = errors.Join(failure, l.folder.WriteJSON(store.RunFile, p.Info))
+			results = harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)
+		}
+	}
 	if p.inexact != nil {
 		results.Notes = append(results.Notes, "this run is not deterministic, so the same seed may produce a different history: "+p.inexact.Error())
 	}

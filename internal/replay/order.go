@@ -37,6 +37,10 @@ type Order struct {
 	// EndAt, unless it is 0, ends the load early. FinalReads says whether the final reads are made nevertheless.
 	EndAt      time.Duration
 	FinalReads bool
+
+	// OrderedJournal gives the disks of simulated servers the journal of [JournalParameter]. Unlike that parameter, it leaves the input
+	// of the run as it is, so the history stays the same until a power loss.
+	OrderedJournal bool
 }
 
 // Bytes returns the content of [OrderFile]. Only the same executable can read it.
@@ -49,7 +53,7 @@ func bytesOf[T any](value *T) []byte {
 
 // ChangesRun reports whether the replay may have another history than the original run.
 func (o *Order) ChangesRun() bool {
-	return o.Future != 0 || o.Omit != Faults{} || o.Withhold != Stream{} || o.EndAt != 0
+	return o.Future != 0 || o.Omit != Faults{} || o.Withhold != Stream{} || o.EndAt != 0 || o.OrderedJournal
 }
 
 // Name is the name of a node, padded with zeros.

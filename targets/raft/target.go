@@ -18,6 +18,9 @@ import (
 // Service is the name of the hidden command that runs a node: capsize node raft.
 const Service = "raft"
 
+// lostStateSource is Ongaro's dissertation on Raft. Its section 3.8 says that a server cannot safely rejoin after losing its state.
+const lostStateSource = "https://github.com/ongardie/dissertation"
+
 // target is a setting of the service, or a planted bug.
 type target struct {
 	name  string
@@ -36,6 +39,10 @@ func (t target) About() harness.About {
 	about.Client = (*Client)(nil)
 	about.Prototype = prototype
 	about.LabelMessages = newLabeler
+	if about.Bug == "" {
+		// A wiped node rejoins under its old name, and may then vote against the entries that it has acknowledged.
+		about.Exclusions = []harness.Exclusion{{Fault: "wipe", Source: lostStateSource}}
+	}
 
 	flags, _ := t.nodeOptions() // WithOptions has checked them
 	about.Overrides = flags.overrides()

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/powerloss"
@@ -70,7 +71,8 @@ func (d *disk) record(frame wire.Frame) {
 // SyncDisk makes everything on the disk durable, and starts to track what is not.
 func (m *machine) SyncDisk(context.Context) error {
 	defer m.host.lock()()
-	model, err := powerloss.Load(m.root.path(wire.DataDir), m.host.Env.Tuning[journalSetting] != "")
+	ordered := m.host.Env.Tuning[journalSetting] != "" || replay.OrdersJournal()
+	model, err := powerloss.Load(m.root.path(wire.DataDir), ordered)
 	if err != nil {
 		return fmt.Errorf("cannot read the disk of %s: %w", m.name, err)
 	}

@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // The names of the tuning parameters.
 const (
-	journalSetting  = "journal"
+	journalSetting  = replay.JournalParameter
 	dateSetting     = "date"
 	tolerateSetting = "tolerate"
 )

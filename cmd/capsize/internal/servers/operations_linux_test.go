@@ -22,7 +22,7 @@ func newJournal(t *testing.T) project {
 	return p
 }
 
-const briefly = "export CAPSIZE_TIME_LIMIT=5s CAPSIZE_INTERVAL=1s CAPSIZE_RATE=100 CAPSIZE_SEED=1; "
+const briefly = "export CAPSIZE_TIME_LIMIT=5s CAPSIZE_INTERVAL=1s CAPSIZE_RATE=100 CAPSIZE_SEED=1 CAPSIZE_FAILOVER=10ms; "
 
 func TestOperationsFindPlantedBugs(t *testing.T) {
 	t.Parallel()

@@ -15,8 +15,9 @@ import (
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
-// brief makes the runs of a line short and light.
-const brief = "export CAPSIZE_TIME_LIMIT=6s CAPSIZE_FAULT_DURATION=1s CAPSIZE_RATE=400 CAPSIZE_SEED=1 CAPSIZE_OP_TIMEOUT=3s; "
+// brief makes the runs of a line short and light. The failover time shortens the wait for lost writes.
+const brief = "export CAPSIZE_TIME_LIMIT=6s CAPSIZE_FAULT_DURATION=1s CAPSIZE_RATE=400 CAPSIZE_SEED=1 CAPSIZE_OP_TIMEOUT=3s " +
+	"CAPSIZE_FAILOVER=10ms; "
 
 func TestExamplesOfServers(t *testing.T) {
 	for _, c := range []struct {
@@ -56,7 +57,7 @@ func TestEveryCommandWithAServer(t *testing.T) {
 	t.Parallel()
 	p := newProject(t)
 	p.typed("capsize init --speaks http -- ./kv {others:{name}:8080}", 0, "wrote capsize.yaml", "workflows/capsize.yml")
-	p.typed(`printf 'time_limit: 2s\nrate: 400\nnemesis: kill:all\nfault_duration: 200ms\nworkload: register-once\n' >>capsize.yaml; capsize init`, 0, "already exists and was not changed")
+	p.typed(`printf 'time_limit: 2s\nrate: 400\nnemesis: kill:all\nfault_duration: 200ms\nworkload: register-once\nfailover: 10ms\n' >>capsize.yaml; capsize init`, 0, "already exists and was not changed")
 	said := p.typed("capsize run --allow-command --formed $'true\\ntest \"it\\'s  so\"'", 1, "from capsize.yaml: run: ./kv")
 	_, again, _ := strings.Cut(said, "  rerun")
 	p.typed("mv capsize.yaml other.yaml; "+again, 1, "writes were lost")
@@ -113,7 +114,7 @@ var seeds = flag.Int("seeds", 1, "number of seeds for each setting in TestUnplug
 
 // TestUnplug cuts the power of three servers, each in a safe and an unsafe setting, with one seed or -seeds.
 func TestUnplug(t *testing.T) {
-	const load = "capsize run --workload register-once --rate 800 --time-limit 9s --op-timeout 3s --schedule cut.yaml "
+	const load = "capsize run --workload register-once --rate 800 --time-limit 9s --op-timeout 3s --failover 10ms --schedule cut.yaml "
 	etcd := strings.TrimPrefix(example(t, "programs.md", "--speaks etcd"), "capsize run ")
 	const redis, postgres = "--speaks redis -- redis-server --protected-mode no --appendonly yes --appendfsync ",
 		"capsize.yaml --allow-command --promises linearizable -- postgres -D pg -h 0.0.0.0 -k /tmp -c fsync="
@@ -140,7 +141,7 @@ func TestUnplug(t *testing.T) {
 func TestComparisonForAUse(t *testing.T) {
 	t.Parallel()
 	nativetest.NeedUnplug(testtier.System(t))
-	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s --full",
+	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s --failover 10ms --full",
 		"--appendonly yes", "--appendonly yes --appendfsync no").Replace(example(t, "programs.md", "--speaks redis"))
 	newProject(t, "redis-server").typed(line, 1,
 		"✗ durable", "With power loss:", "writes were lost", "With maximum load:", "For sessions, no target stayed both correct and available.")

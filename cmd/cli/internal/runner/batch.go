@@ -32,6 +32,7 @@ type Progress interface {
 
 // Batch executes jobs as [pool.Pool.Run] does.
 func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Job, bool), done func(pool.Result)) error {
+	var replays journalReplays
 	perform := func(ctx context.Context, job pool.Job) pool.Result {
 		job.Checkout = r.project.checkoutOf(job.Plan)
 		if err := r.buildJob(ctx, &job, o.Progress); err != nil {
@@ -39,7 +40,9 @@ func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Jo
 		}
 		// A simulation already runs in a child process, so it needs no worker.
 		if job.Plan.Runtime == harness.VirtualRuntime {
-			return r.Simulate(ctx, job, o.Out)
+			result := r.Simulate(replays.limit(ctx, job.Plan), job, o.Out)
+			replays.count(result)
+			return result
 		}
 		return pool.RunInWorker(ctx, o.Out, job)
 	}

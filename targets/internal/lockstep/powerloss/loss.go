@@ -60,10 +60,14 @@ func (r *recovery) loseEntries() {
 	pending := slices.DeleteFunc(d.pending, func(change *entryChange) bool { return change.settled })
 	d.pending = nil
 
+	// The numbers are drawn even if nothing is pending, so that a replay with an ordered journal loses the same data of each file.
+	keepsSome := r.rng.IntN(2) == 0
+	fraction := r.rng.Float64()
+
 	// A prefix includes everything that its changes need.
 	kept := 0
-	if len(pending) > 0 && r.rng.IntN(2) == 0 {
-		kept = r.rng.IntN(len(pending) + 1)
+	if keepsSome {
+		kept = int(fraction * float64(len(pending)+1))
 	}
 	for _, change := range pending[:kept] {
 		d.commit(change)

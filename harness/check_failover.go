@@ -1,0 +1,92 @@
+package harness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// The values of [Results].Failover.
+const (
+	failoverObserved = "observed"
+	failoverMissing  = "none"
+)
+
+// enoughWrites is how many writes the other nodes must have acknowledged just before a fault, for their silence to mean an outage.
+const enoughWrites = 5
+
+// judgeFailover notes if the faults stopped the cluster's writes and none lasted until they resumed. The verdict stays, because a system
+// need not have a failover at all.
+func (res *Results) judgeFailover(rec Recorded) {
+	stalls := 0
+	var longest time.Duration
+	for _, s := range rec.History.Strikes {
+		if !s.Effects.Partitions && !s.Effects.Restarts && !s.Effects.Pauses || s.State != history.Healed || !s.TookEffect {
+			continue
+		}
+		switch {
+		case res.failedOver(s, rec):
+			res.Failover = failoverObserved
+			return
+		case sparesMajority(s, rec) && stopsWrites(s, rec.History):
+			stalls++
+			longest = max(longest, s.Heal-s.Start)
+		}
+	}
+	if stalls == 0 {
+		return
+	}
+
+	res.Failover = failoverMissing
+	if len(res.Findings) == 0 && res.UnreliableTiming == "" {
+		res.Notes = append(res.Notes, fmt.Sprintf("no failover was tested: during %s of up to %s, the other nodes acknowledged no write; "+
+			"if the system can fail over, use a longer --fault-duration", Counted(stalls, "fault"), HowLong(longest)))
+	}
+}
+
+// failedOver reports whether another node became the leader during a fault, or the other nodes' writes resumed after an outage.
+func (res *Results) failedOver(s history.Strike, rec Recorded) bool {
+	tookOver := func(e Event) bool {
+		return e.Kind == NodeLeads && e.At > s.Began && e.At <= s.Heal && !slices.Contains(s.Nodes, e.Node)
+	}
+	if slices.ContainsFunc(rec.Events, tookOver) {
+		return true
+	}
+
+	f := res.Faults[slices.IndexFunc(res.Faults, func(f FaultResult) bool { return f.ID == s.ID })]
+	unavailable := f.NoAnswerWrites.Others
+	hadOutage := unavailable != nil && *unavailable*float64(s.Heal-s.Start) >= float64(patience)
+	return hadOutage && writesBeside(s, rec.History, s.Start, s.Heal) > 0
+}
+
+// sparesMajority reports whether a fault, with those that overlapped it, left a majority of the nodes alone.
+func sparesMajority(s history.Strike, rec Recorded) bool {
+	var affected []string
+	for _, other := range rec.History.Strikes {
+		if other.Struck() && other.Began <= s.Heal && (other.End == 0 || other.End >= s.Began) {
+			affected = append(affected, other.Nodes...)
+		}
+	}
+	return len(s.Nodes) > 0 && !isMajority(affected, rec.Info)
+}
+
+// stopsWrites reports whether the other nodes acknowledged no write during a fault, although they did in the same time before it.
+func stopsWrites(s history.Strike, h history.History) bool {
+	return writesBeside(s, h, s.Start, s.Heal) == 0 && writesBeside(s, h, s.Began-(s.Heal-s.Start), s.Began) >= enoughWrites
+}
+
+// writesBeside counts the writes that began and succeeded between two times, on the nodes that a fault spared.
+func writesBeside(s history.Strike, h history.History, from, to time.Duration) int {
+	first, _ := slices.BinarySearchFunc(h.Pairs, from, func(p history.Pair, at time.Duration) int { return cmp.Compare(p.Call, at) })
+	count := 0
+	for i := first; i < len(h.Pairs) && h.Pairs[i].Call < to; i++ {
+		p := &h.Pairs[i]
+		if p.Outcome == history.OK && p.Return < to && p.Input != nil && !p.OnlyReads() && !slices.Contains(s.Nodes, p.Node) {
+			count++
+		}
+	}
+	return count
+}

@@ -1,0 +1,67 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/replay"
+)
+
+// JournalReplay says whether a finding after a simulated power loss also occurs on a disk on which any fsync makes earlier directory
+// changes durable, as with the tuning parameter journal=ordered.
+type JournalReplay struct {
+	Finding string `json:"finding"` // its name
+	// Outcome is "remains", "disappears", "inconclusive", or "skipped" if the run was not replayed.
+	Outcome string `json:"outcome"`
+}
+
+// noteJournal says whether the first finding after a simulated power loss depends on the disk's journal.
+func (res *Results) noteJournal(rec Recorded) {
+	powerLoss := firstPowerLoss(rec.History)
+	isSimulatedServer := rec.Info.Runtime == VirtualRuntime && len(rec.Info.Servers()) > 0
+	if powerLoss == never || !isSimulatedServer || rec.Info.Tuning[replay.JournalParameter] != "" {
+		return
+	}
+	mayFollow := func(f Finding) bool {
+		returnsLater := func(op OpResult) bool { return op.ReturnMS == nil || duration(*op.ReturnMS) >= powerLoss }
+		return !f.Erased && (len(f.Ops) == 0 || slices.ContainsFunc(f.Ops, returnsLater))
+	}
+	first := slices.IndexFunc(res.Findings, mayFollow)
+	if first < 0 {
+		return
+	}
+
+	res.JournalReplay = rec.Info.JournalReplay
+	if !slices.ContainsFunc(res.Findings, func(f Finding) bool { return f.Name == res.JournalReplay.Finding }) {
+		res.JournalReplay = JournalReplay{Finding: res.Findings[first].Name, Outcome: replay.Skipped}
+	}
+	res.Notes = append(res.Notes, res.JournalReplay.note())
+}
+
+// firstPowerLoss returns when a fault first discarded unsynced writes, or [never].
+func firstPowerLoss(h history.History) time.Duration {
+	first := never
+	for _, s := range h.Strikes {
+		if s.Struck() && s.Effects.LosesUnsynced {
+			first = min(first, s.Began)
+		}
+	}
+	return first
+}
+
+func (j JournalReplay) note() string {
+	const tuning = "--tuning " + replay.JournalParameter + "=ordered"
+	subject := fmt.Sprintf("the finding %q", j.Finding)
+	switch j.Outcome {
+	case replay.Remains:
+		return subject + " does not depend on a missing directory fsync: it remained in a replay with " + tuning
+	case replay.Disappears:
+		return subject + " probably depends on a missing directory fsync, which some file systems forgive: it disappeared in a replay " +
+			"with " + tuning + "; the two histories differ after a power loss, so confirm it with that flag and --runs"
+	case replay.Skipped:
+		return subject + " may depend on a missing directory fsync; to find out, repeat the run with " + tuning
+	}
+	return subject + " may depend on a missing directory fsync: a replay with " + tuning + " was inconclusive"
+}
