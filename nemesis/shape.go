@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -20,14 +21,14 @@ type Shape string
 const (
 	// MajoritiesRing arranges the nodes in a ring, where each node can reach only its nearest neighbours: every node
 	// reaches a majority, and no two nodes reach the same one. It comes from Jepsen, and needs at least four nodes.
-	MajoritiesRing Shape = "majorities-ring"
+	MajoritiesRing Shape = faultname.MajoritiesRing
 	// Bridge divides the cluster into halves that both can reach one node. This node is a follower if possible.
-	Bridge Shape = "bridge"
+	Bridge Shape = faultname.Bridge
 	// OneWay cuts links in one direction: the leader or a random minority cannot send to the others, or cannot receive
 	// from them.
-	OneWay Shape = "one-way"
+	OneWay Shape = faultname.OneWay
 	// Mixed is a random one of the shapes that the cluster supports, chosen anew for each injection.
-	Mixed Shape = "mixed"
+	Mixed Shape = faultname.Mixed
 )
 
 // Groups cuts all links between the given groups of nodes. Nodes in no group keep all their links.
@@ -39,9 +40,7 @@ func Groups(groups ...[]string) Shape {
 	return Shape(strings.Join(sides, "|"))
 }
 
-var shapeWords = []string{
-	One, Minority, Majority, Leader, LeaderOrOne, string(MajoritiesRing), string(Bridge), string(OneWay), string(Mixed),
-}
+var shapeWords = faultname.Shapes()
 
 // groups returns the groups of a shape made by [Groups], and nil for others.
 func (s Shape) groups() [][]string {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // Targets says which nodes a fault affects: one of the constants, or [Only] the named nodes. A fault chooses among the
@@ -26,21 +27,21 @@ type Targets string
 
 // These constants are [Targets] and, for a partition, also a [Shape].
 const (
-	One      = "one"      // one node
-	Minority = "minority" // a minority: from one node to as many as still leave a majority
-	Majority = "majority" // a majority, as small as possible
-	Leader   = "leader"   // the current leader; a random one if there are several
+	One      = faultname.One      // one node
+	Minority = faultname.Minority // a minority: from one node to as many as still leave a majority
+	Majority = faultname.Majority // a majority, as small as possible
+	Leader   = faultname.Leader   // the current leader; a random one if there are several
 	// LeaderOrOne is the leader, or one node if the cluster cannot say who leads.
-	LeaderOrOne = "leader-or-one"
+	LeaderOrOne = faultname.LeaderOrOne
 )
 
 // AllNodes is all nodes that run.
-const AllNodes Targets = "all"
+const AllNodes Targets = faultname.All
 
 // Only returns the named nodes.
 func Only(nodes ...string) Targets { return Targets(strings.Join(nodes, "+")) }
 
-var targetWords = []string{One, Minority, Majority, Leader, LeaderOrOne, string(AllNodes)}
+var targetWords = faultname.Selectors()
 
 // named returns the names given to [Only], and nil for the constants.
 func (t Targets) named() []string {
