@@ -32,7 +32,9 @@ func (c checker) LagsEverywhere(h history.History) bool {
 	r.replicas = r.replicas[:1] // each response is judged as if its replica were the only one
 
 	return slices.ContainsFunc(r.objects, func(o *object) bool {
-		isComplete := func(answer step) bool { return !r.lacksWrite(&object{key: o.key, changes: o.changes, last: []step{answer}}) }
+		isComplete := func(answer step) bool {
+			return !r.lacksWrite(&object{key: o.key, changes: o.changes, last: []step{answer}})
+		}
 		return len(o.last) > 0 && !slices.ContainsFunc(o.last, isComplete)
 	})
 }
