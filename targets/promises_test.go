@@ -28,7 +28,8 @@ func TestNoTargetPromisesWhatItsVendorDisclaims(t *testing.T) {
 		}
 
 		syncsLate := strings.HasPrefix(system, "nats") && !strings.HasSuffix(target.Name(), "/sync-always")
-		if excludes := len(about.Exclusions) > 0; excludes != syncsLate {
+		rejoinsWithoutState := system == "raft" && about.Bug == ""
+		if excludes := len(about.Exclusions) > 0; excludes != (syncsLate || rejoinsWithoutState) {
 			t.Errorf("%s excludes %v", target.Name(), about.Exclusions)
 		}
 	}

@@ -259,7 +259,8 @@ func TestAReadTemplateThatNeverFindsAnythingProvesNoLoss(t *testing.T) {
 		}
 
 		noContract := func(test *harness.Test, _ *harness.About) { test.NoContract = true }
-		if run := runAgainst(t, w, mistyped, light, shortWait, templated(w), noContract); run.Verdict != harness.Unknown || len(run.Findings) > 0 {
+		run = runAgainst(t, w, mistyped, light, shortWait, templated(w), noContract)
+		if run.Verdict != harness.Unknown || len(run.Findings) > 0 {
 			t.Errorf("%s without the contract check: %s (%s)", w.Name, run.Verdict, run.Reason)
 		}
 	}

@@ -53,7 +53,9 @@ func (w warnings) Warn(err error) {
 	}
 }
 
-var raftPlan = plans.Plan{Target: "raft", Runtime: harness.VirtualRuntime, Nodes: 5, Regions: "2+2+1:10ms", Rate: 40, OpTimeout: time.Second}
+var raftPlan = plans.Plan{
+	Target: "raft", Runtime: harness.VirtualRuntime, Nodes: 5, Regions: "2+2+1:10ms", Rate: 40, OpTimeout: time.Second,
+}
 
 // replicated returns the plan of the server in testdata, which is correct unless it has flags.
 func replicated(flags ...string) plans.Plan {
