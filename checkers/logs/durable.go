@@ -10,15 +10,17 @@ import (
 
 // deliveries has the values that reached a subscriber.
 type deliveries struct {
-	ever    map[int64]bool
+	latest  map[int64]*record // the delivery whose poll was invoked last
 	finally map[int64]*record // through a final subscription
 }
 
 func deliveriesOf(l *log) deliveries {
-	d := deliveries{ever: make(map[int64]bool, len(l.writes)), finally: map[int64]*record{}}
+	d := deliveries{latest: make(map[int64]*record, len(l.writes)), finally: map[int64]*record{}}
 	for _, s := range l.subscriptions {
 		for i, r := range s.records {
-			d.ever[r.value] = true
+			if other := d.latest[r.value]; other == nil || other.op.Index < r.op.Index {
+				d.latest[r.value] = &s.records[i]
+			}
 			if s.final {
 				d.finally[r.value] = &s.records[i]
 			}
@@ -32,7 +34,7 @@ func deliveriesOf(l *log) deliveries {
 func (f *findings) checkStarts(l *log, order []record, d deliveries, h history.History) (explained []*subscription) {
 	var undelivered []record
 	if h.Retention == history.RetentionUnknown {
-		undelivered = slices.DeleteFunc(slices.Clone(order), func(r record) bool { return d.ever[r.value] })
+		undelivered = slices.DeleteFunc(slices.Clone(order), func(r record) bool { return d.latest[r.value] != nil })
 	}
 
 	for _, s := range l.subscriptions {
@@ -75,31 +77,39 @@ func unexplainedStart(l *log, s *subscription, omitted int, retention history.Re
 }
 
 // checkDurability decides what became of each acknowledged write, and returns the values that were lost. In a history without final
-// operations, any delivery counts as evidence that a write was kept.
+// operations, any delivery counts as evidence that a write was kept, unless a Kafka consumer later read the log from its start without it.
 func (f *findings) checkDurability(l *log, d deliveries, discarding []*subscription) (lost map[int64]bool) {
-	kept := func(value int64) bool { return d.finally[value] != nil || !l.final && d.ever[value] }
 	readers := slices.DeleteFunc(slices.Clone(l.subscriptions), func(s *subscription) bool { return !s.final || len(s.records) == 0 })
+	polled := polledRecordsOf(l)
 
 	lost = map[int64]bool{}
 	f.acknowledged += len(l.acknowledged) + len(l.unplaced)
 	for _, r := range l.acknowledged {
 		// A reader stops at its own marker, so a later marker may reach nobody.
-		if kept(r.value) || r.op.Final {
+		if d.finally[r.value] != nil || r.op.Final {
 			continue
 		}
-		passed := slices.IndexFunc(readers, func(s *subscription) bool { return l.passes(s, r) })
-		switch {
+		latest := d.latest[r.value]
+		passed := slices.IndexFunc(readers, func(s *subscription) bool {
+			return l.passes(s, r) && (l.final || latest == nil || latest.op.End < s.records[0].op.Index)
+		})
+		switch later := polled.proofOfLoss(r); {
 		case passed >= 0:
 			lost[r.value] = true
 			f.note(lostWrite, l, r, func() example { return lossExample(l, readers[passed], r) })
-		case slices.ContainsFunc(discarding, func(s *subscription) bool { return s.from <= r.offset && r.offset < s.start }):
+		case !l.final && latest != nil:
+		case later != nil && latest == nil:
+			lost[r.value] = true
+			f.note(lostWrite, l, r, func() example { return neverPolledExample(l, r, *later) })
+		case slices.ContainsFunc(discarding, func(s *subscription) bool { return s.from <= r.offset && r.offset < s.start }),
+			slices.ContainsFunc(readers, func(s *subscription) bool { return s.wasTrimmed(r.offset) }):
 			f.discarded++
 		default:
 			f.noteUnseen(l)
 		}
 	}
 	for _, value := range l.unplaced {
-		if !kept(value) {
+		if d.finally[value] == nil && (l.final || d.latest[value] == nil) {
 			f.noteUnseen(l)
 		}
 	}
@@ -109,7 +119,7 @@ func (f *findings) checkDurability(l *log, d deliveries, discarding []*subscript
 // passes reports whether a subscription went past the place of an acknowledged record: it reached the record's offset, or a marker
 // that was written later.
 func (l *log) passes(s *subscription, r record) bool {
-	if r.offset < s.first() {
+	if r.offset < s.first() || s.wasTrimmed(r.offset) {
 		return false
 	}
 	last := s.records[len(s.records)-1]
@@ -134,5 +144,8 @@ func lossExample(l *log, s *subscription, lost record) example {
 	e.text = fmt.Sprintf("%s in %s was %s at offset %d, but no final subscription delivered it. The final subscription %s %s.",
 		l.writeOf(lost), l, reported(lost), lost.offset, where(s.records[0].op), e.text)
 	e.records = append(e.records, lost)
-	return e
+	if l.kafka {
+		e.start = s
+	}
+	return l.withCommit(e, lost)
 }

@@ -15,6 +15,8 @@ type example struct {
 	text    string
 	records []record
 	start   *subscription // set if it matters where this subscription started
+	// whole has further operations, which are shown with all of their records.
+	whole []*history.Pair
 }
 
 // proof returns the operations of an example, with the writes of its records, so that they are a history by themselves. In the witness,
@@ -33,14 +35,21 @@ func (e example) proof(l *log, wrong *history.Pair) (proof harness.Proof, witnes
 		ops[s.opened.Index] = s.opened
 	}
 
+	for _, p := range e.whole {
+		ops[p.Index] = p
+	}
+
 	proof = harness.Proof{Wrong: wrong.Index, Ops: slices.Sorted(maps.Keys(ops)), Key: l.key, Explanation: e.text}
 	proof.Focus.Did = map[int]string{}
 	for _, index := range proof.Ops {
 		p := *ops[index]
 		if records := reports[index]; len(records) > 0 {
 			proof.Focus.Did[index] = l.did(records)
-			if p.F == Poll {
+			if p.F == Poll && !slices.Contains(e.whole, ops[index]) {
 				p.Output = l.pollResult(records)
+				if l.kafka {
+					p.Input = []any{[]any{Poll}}
+				}
 			}
 		}
 		witness = append(witness, p)
@@ -51,13 +60,25 @@ func (e example) proof(l *log, wrong *history.Pair) (proof harness.Proof, witnes
 // withAcknowledgements returns the records of the example and the acknowledgements of their values, once each and in the order of delivery.
 func (e example) withAcknowledgements(l *log) []record {
 	all := slices.Clone(e.records)
-	for _, r := range l.acknowledged {
-		if !slices.Contains(all, r) && slices.ContainsFunc(e.records, func(other record) bool { return other.value == r.value }) {
-			all = append(all, r)
+	for _, r := range e.records {
+		if acknowledgement, exists := l.acknowledgement(r.value); exists && !slices.Contains(all, acknowledgement) {
+			all = append(all, acknowledgement)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b record) int { return a.sequence - b.sequence })
 	return all
+}
+
+// acknowledgement returns the record with which the write of a value was acknowledged, if there is one.
+func (l *log) acknowledgement(value int64) (record, bool) {
+	if l.acknowledgements == nil {
+		l.acknowledgements = make(map[int64]record, len(l.acknowledged))
+		for _, r := range l.acknowledged {
+			l.acknowledgements[r.value] = r
+		}
+	}
+	r, exists := l.acknowledgements[value]
+	return r, exists
 }
 
 // subscriptions returns those whose beginning the example must show. Without it, two subscriptions of one process would look like one.

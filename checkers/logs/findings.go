@@ -19,6 +19,10 @@ const (
 	duplicate
 	phantom
 	aborted
+	precommitted
+	valueMissing
+	deleteOfPhantom
+	deleteOfAborted
 	offsetWentBack
 	skip
 	subscriptionWentBack
@@ -41,6 +45,14 @@ var kinds = [...]struct {
 		"poll", "delivered a record that no client had written"},
 	aborted: {AbortedRead, harness.DefiniteErrors, "a subscription delivered the record of a failed write (G1a)",
 		"poll", "delivered the record of a failed write"},
+	precommitted: {precommittedRead, harness.OrderedLog, "a poll returned a record of a transaction that had not committed yet",
+		"operation", "polled a record of a transaction that had not committed yet"},
+	valueMissing: {missingValue, harness.OrderedLog, "a delete did not find an acknowledged value that no client had deleted",
+		"delete", "did not find an acknowledged value"},
+	deleteOfPhantom: {phantomDelete, harness.OrderedLog, "a delete succeeded for a value that had not been appended",
+		"delete", "removed a value that had not been appended"},
+	deleteOfAborted: {abortedDelete, harness.DefiniteErrors, "a delete succeeded for a value whose append had failed",
+		"delete", "removed the value of a failed write"},
 	offsetWentBack: {OffsetWentBack, harness.OneOrder, "a write got a lower offset than a record that existed before the write began",
 		"write", "got a lower offset than an earlier write"},
 	skip: {SkippedRecord, harness.Gapless, "a subscription went past a record of the log without delivering it",
@@ -74,7 +86,7 @@ type findings struct {
 	lossLeftGap bool                         // a subscription skipped a lost record
 	doubts      map[harness.Guarantee]string // the first reason for not calling a guarantee verified
 
-	acknowledged, delivered, skipped, discarded, transactions int
+	acknowledged, delivered, skipped, discarded int
 
 	unseen                int  // acknowledged records that are neither known to be kept nor known to be lost
 	unseenIn              *log // the first log with one

@@ -28,6 +28,9 @@ func TestKafka(t *testing.T) {
 	assign, subscribe := edn("assign", "[5 6]", "ok", "[5 6]"), edn("subscribe", "[5 6]", "ok", "[5 6]")
 	all, first, last := polled("{5 [[0 0] [2 -1] [4 2]], 6 [[0 0]]}"), polled("{5 [[0 0]]}"), polled("{5 [[4 2]]}")
 	txn := edn("txn", "[[:send 6 1] [:poll]]", "ok", "[[:send 6 [1 1]] [:poll {}]]")
+	indeterminate := edn("txn", "[[:send 5 7] [:send 6 8]]", "info", "[[:send 5 [5 7]] [:send 6 [1 8]]]")
+	timeout := edn("poll", "[[:poll]]", "info", "[[:poll]]")
+	seek := edn("assign", "[5 6], :seek-to-beginning? true", "ok", "[5 6]")
 
 	for name, c := range map[string]struct {
 		then      string
@@ -49,8 +52,23 @@ func TestKafka(t *testing.T) {
 		"a send without offset":   {assign + all + edn("send", "[[:send 6 1]]", "ok", "[[:send 6 [nil 1]]]"), harness.Unknown, "", ""},
 		"an indeterminate send":   {assign + all + edn("send", "[[:send 6 1]]", "info", "[[:send 6 1]]") + polled("{6 [[3 1]]}"), harness.Valid, "", ""},
 		"a failed send":           {assign + all + edn("send", "[[:send 6 1]]", "fail", "[[:send 6 1]]") + polled("{6 [[3 1]]}"), harness.Invalid, AbortedRead, ""},
-		"a transaction":           {assign + all + txn + polled("{6 [[1 1]]}"), harness.Unknown, "", "transactions"},
-		"a transaction's records": {assign + all + txn + polled("{6 [[1 1] [2 1]]}"), harness.Invalid, harness.Duplicate, "transactions"},
+		"a transaction":           {assign + all + txn + polled("{6 [[1 1]]}"), harness.Valid, "", ""},
+		"a transaction's records": {assign + all + txn + polled("{6 [[1 1] [2 1]]}"), harness.Invalid, harness.Duplicate, ""},
+
+		"no poll returns a record":                       {assign + first + assign + last, harness.Invalid, harness.LostWrite, ""},
+		"a poll without a response may have returned it": {assign + first + timeout + last, harness.Unknown, "", ""},
+		"a failed poll returned it":                      {assign + first + edn("poll", "[[:poll]]", "fail", "[[:poll {5 [[2 -1]], 6 [[0 0]]}]]") + last, harness.Valid, "", ""},
+		"a seek shows the loss":                          {assign + first + timeout + seek + polled("{5 [[0 0] [4 2]]}"), harness.Invalid, harness.LostWrite, ""},
+		"a loss after the delivery":                      {assign + all + seek + last, harness.Invalid, harness.LostWrite, ""},
+		"a seek that stops early":                        {assign + all + seek + first, harness.Valid, "", ""},
+		"another seek finds the records":                 {seek + last + seek + all, harness.Invalid, SkippedRecord, ""},
+
+		"an unseen transaction":     {assign + all + indeterminate, harness.Valid, "", "interleave"},
+		"a whole transaction":       {assign + all + indeterminate + polled("{5 [[5 7]], 6 [[1 8]]}"), harness.Valid, "", ""},
+		"half a transaction so far": {assign + all + indeterminate + polled("{5 [[5 7]]}"), harness.Unknown, "", ""},
+		"a torn transaction":        {assign + all + indeterminate + sent(6, 2, 9) + polled("{5 [[5 7]], 6 [[2 9]]}"), harness.Invalid, harness.LostWrite, ""},
+		"sends out of order":        {edn("txn", "[[:send 6 7] [:send 6 8]]", "ok", "[[:send 6 [2 7]] [:send 6 [1 8]]]"), harness.Invalid, OffsetWentBack, ""},
+		"a poll of its own send":    {assign + all + edn("txn", "[[:send 6 1] [:poll]]", "ok", "[[:send 6 [1 1]] [:poll {6 [[1 1]]}]]"), harness.Invalid, precommittedRead, ""},
 	} {
 		h, _, err := history.Read(strings.NewReader(sends+c.then), name, history.ReadOptions{Literal: true})
 		if err != nil {
@@ -63,10 +81,25 @@ func TestKafka(t *testing.T) {
 		if notes := strings.Join(Model().Unchecked(h), "\n"); !strings.Contains(notes, c.unchecked) {
 			t.Errorf("%s: the notes do not mention %s: %s", name, c.unchecked, notes)
 		}
-		if strings.Contains(c.then, txn) && v.Weaker[harness.Durable] != harness.Unknown {
-			t.Errorf("%s: durable is %s, although transactions are not checked", name, v.Weaker[harness.Durable])
-		}
 		checkWitnesses(t, v)
+	}
+}
+
+func TestMalformedKafkaResultsAreNotJudged(t *testing.T) {
+	for want, text := range map[string]string{
+		"offsets must be integers": edn("send", "[[:send 1 2]]", "ok", "[[:send 1 [:a 2]]]"),
+		"the same sends and polls": edn("txn", "[[:send 1 2] [:poll]]", "ok", "[[:send 1 [0 2]]]"),
+		"as its invocation":        edn("send", "[[:send 1 2]]", "ok", "[[:send 1 [0 3]]]"),
+		"what each poll returned":  edn("poll", "[[:poll]]", "ok", "[[:poll]]"),
+		"[offset value] pairs":     edn("poll", "[[:poll]]", "fail", "[[:poll {1 [2]}]]"),
+	} {
+		h, _, err := history.Read(strings.NewReader(text), "history", history.ReadOptions{Literal: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Checker().Check(t.Context(), h); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
 	}
 }
 

@@ -3,7 +3,8 @@
 // A history consists of these operations:
 //
 //   - "append" takes a positive integer that is unique within the log, and returns the offset of its record.
-//   - "delete" takes an appended value, and returns the offset of a new record with the negative value.
+//   - "delete" takes an appended value, and returns the offset of a new record with the negative value. If its condition
+//     fails, the server did not find the value.
 //   - "subscribe" takes an offset, and returns the offset at which the process's new subscription starts.
 //   - "poll" returns the next records of that subscription, each as [offset value]. A poll that is not ok ends the subscription.
 //
@@ -15,6 +16,7 @@
 //
 // A write is lost if no final subscription delivered it, although one of them went past it. A final reader first appends a marker.
 // Delivering the marker counts as going past every earlier write, which distinguishes a lost tail from a stalled subscription.
+// Kafka histories have no markers. There, a write is also lost if no poll returned it, although one returned a later record.
 package logs
 
 import (
@@ -47,6 +49,14 @@ const (
 	RecordBeforeStart    = "record before the start"
 )
 
+// The names of the anomalies of deletes and transactions.
+const (
+	missingValue     = "missing value"
+	phantomDelete    = "phantom delete"
+	abortedDelete    = "delete of a failed write"
+	precommittedRead = "precommitted read"
+)
+
 const modelName = "log"
 
 // Model returns the model for capsize check.
@@ -55,7 +65,7 @@ func Model() checkers.Model {
 		Name: modelName,
 		Doc:  "an ordered log per key; supports append, delete, subscribe and poll, and the kafka workloads of Jepsen and Maelstrom",
 		// Without txn, so that the error about a malformed history of transactions comes from their own models.
-		Functions: []string{Append, Delete, Subscribe, Poll, kafkaSend, kafkaAssign, kafkaCrash, kafkaDebug},
+		Functions: []string{Append, Delete, Subscribe, Poll, kafkaSend, kafkaAssign, kafkaSeek, kafkaCrash, kafkaDebug},
 		Accepts:   accepts,
 		Checker:   func(harness.Budget) harness.Checker { return Checker() },
 		Unchecked: unchecked,
@@ -83,10 +93,14 @@ func unchecked(h history.History) []string {
 	} else if slices.ContainsFunc(logs, (*log).hasLateStart) {
 		notes = append(notes, "not checked: whether the server was allowed to discard the records before a subscription that started late")
 	}
-	if !slices.ContainsFunc(logs, func(l *log) bool { return l.final }) {
+	if !slices.ContainsFunc(logs, (*log).hasFinalReads) {
 		notes = append(notes, "not checked: the loss of a record after its delivery, because the history has no final reads")
 	}
 	return notes
+}
+
+func (l *log) hasFinalReads() bool {
+	return l.final || slices.ContainsFunc(l.subscriptions, func(s *subscription) bool { return s.final })
 }
 
 func (l *log) hasLateStart() bool {
@@ -102,7 +116,8 @@ func check(ctx context.Context, h history.History) (harness.Verdict, error) {
 		return harness.Verdict{}, err
 	}
 
-	found := findings{transactions: r.transactions}
+	var found findings
+	found.checkTransactions(r)
 	intact := planter{}
 	for _, key := range slices.Sorted(maps.Keys(r.logs)) {
 		before := found.noted
@@ -130,16 +145,20 @@ func (f *findings) check(ctx context.Context, l *log, h history.History) []recor
 	order := f.merge(l)
 	deliveries := deliveriesOf(l)
 	discarded := f.checkStarts(l, order, deliveries, h)
-	lost := f.checkDurability(l, deliveries, discarded)
+
+	trims := trimsOf(l, order, h)
+	var gaps []gap
 	for _, s := range l.subscriptions {
 		if ctx.Err() != nil {
 			break
 		}
 		monotonic := f.checkProgress(l, s)
-		for _, g := range gapsIn(s, order, monotonic) {
-			f.noteGap(l, g, lost, deliveries)
-		}
+		gaps = append(gaps, trims.excuse(s, gapsIn(s, order, monotonic))...)
 	}
+
+	lost := f.checkDurability(l, deliveries, discarded)
+	f.noteGaps(l, gaps, order, lost, deliveries)
+	f.checkRefusedDeletes(l, lost, deliveries, h)
 	return order
 }
 

@@ -298,6 +298,8 @@ func TestMalformedHistoriesAreNotJudged(t *testing.T) {
 		"must be an integer offset": func(s *script) { s.call(0, Append, int64(5), history.OK, nil) },
 		"must be integer offsets":   func(s *script) { s.call(1, Subscribe, int64(1), history.OK, nil) },
 		"[offset value] pairs":      func(s *script) { s.call(1, Poll, int64(1), history.OK, []int64{1, 10}) },
+		"one line per operation":    func(s *script) { s.call(1, Poll, []any{[]int64{1, 10}}, history.OK, []any{[]int64{1, 10}}) },
+		"a key in every operation":  func(s *script) { s.poll(1, 1); s.Pairs[1].Key = "" },
 		"the function must be":      func(s *script) { s.call(1, "read", nil, history.OK, nil) },
 	} {
 		var s script

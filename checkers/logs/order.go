@@ -52,6 +52,8 @@ func (f *findings) merge(l *log) []record {
 	m.sound = slices.DeleteFunc(m.sound, func(p *placement) bool { return p.disputed && p.via != nil })
 	slices.SortStableFunc(m.sound, func(a, b *placement) int { return cmp.Compare(a.offset, b.offset) })
 	m.checkRealTime()
+	m.checkSendOrders()
+	m.checkDeletes()
 	order := make([]record, len(m.sound))
 	for i, p := range m.sound {
 		order[i] = p.record

@@ -57,7 +57,7 @@ func (l intactLog) excerpt(r record) (part *log, via *subscription) {
 		return plantedOffset
 	}
 
-	part = &log{key: l.key, writes: l.writes}
+	part = &log{key: l.key, kafka: l.kafka, writes: l.writes, blindPolls: l.blindPolls}
 	for _, known := range window {
 		if known.via == nil {
 			known.offset = renumber(known.offset)
@@ -69,6 +69,10 @@ func (l intactLog) excerpt(r record) (part *log, via *subscription) {
 		short := &subscription{hasStart: s.hasStart, from: renumber(s.start), start: renumber(s.start), final: s.final}
 		for ; len(records) > 0 && records[0].offset <= window[len(window)-1].offset; records = records[1:] {
 			short.records = append(short.records, record{offset: renumber(records[0].offset), value: records[0].value, op: records[0].op, via: short})
+		}
+		if len(short.records) > 0 && s.wasTrimmed(window[0].offset) {
+			short.start = short.records[0].offset
+			short.from = short.start
 		}
 		if len(short.records) > 0 {
 			part.subscriptions = append(part.subscriptions, short)

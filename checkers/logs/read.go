@@ -1,8 +1,11 @@
 package logs
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -23,6 +26,7 @@ type subscription struct {
 	from, start int64
 	final       bool
 	records     []record
+	trimmed     []offsetRange // what it passed over because a fault may have discarded it, in ascending order
 }
 
 // log is what happened to one key.
@@ -31,14 +35,26 @@ type log struct {
 	kafka         bool                    // a negative value is then no delete
 	final         bool                    // the history has final operations, of this log or another
 	writes        map[int64]*history.Pair // with any outcome, by the value of their record
-	acknowledged  []record                // in the order of their invocations
+	acknowledged  []record                // with the sends of indeterminate transactions that are known to have committed
 	unplaced      []int64                 // values that were acknowledged without an offset
 	subscriptions []*subscription
+
+	refusedDeletes []*history.Pair // that did not find their value
+	// hidesTrims is true if no subscription of the history started late, so its clients may be unable to report discarded records.
+	hidesTrims bool
+
+	// These are for Kafka histories.
+	sendOrders [][2]int64              // the values of successive sends of one operation
+	committed  map[int64]*history.Pair // by the value of an indeterminate send: a poll that shows that its transaction committed
+	blindPolls *blindPolls             // of all logs
+
+	acknowledgements map[int64]record // by value; nil until an example needs them
 }
 
 // consumer is the state of one process.
 type consumer struct {
 	resetBy       *history.Pair
+	key           string                   // of its latest subscribe
 	subscriptions map[string]*subscription // by key
 	inGroup       bool                     // the server may move its position between any two polls
 }
@@ -50,9 +66,12 @@ type reader struct {
 	// touched has one record for each operation that reported any, by the operation's Index. Violations are planted there.
 	touched map[int]keyedRecord
 
-	final                          bool // any operation is final
-	kafka, groups                  bool // groups is true if any consumer was ever in a group
-	polls, delivered, transactions int
+	final            bool // any operation is final
+	kafka, groups    bool // groups is true if any consumer was ever in a group
+	polls, delivered int
+
+	transactions []*transaction
+	blindPolls   blindPolls
 }
 
 type keyedRecord struct {
@@ -65,7 +84,7 @@ func read(h history.History) (*reader, error) {
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
 		add := r.add
-		if isKafka(p) {
+		if r.isKafka(p) {
 			add = r.addKafka
 		}
 		if err := add(p); err != nil {
@@ -73,12 +92,23 @@ func read(h history.History) (*reader, error) {
 		}
 	}
 
-	// The final reads may have been cut off before they got to a log.
+	if r.logs[""] != nil && len(r.logs) > 1 {
+		return nil, errors.New("model log needs a key in every operation or in none, except in a poll after a subscribe")
+	}
+
+	r.commitObserved()
+	r.blindPolls.index()
+	hidesTrims := !slices.ContainsFunc(slices.Collect(maps.Values(r.logs)), (*log).hasLateStart)
 	for _, l := range r.logs {
-		l.final = r.final
+		l.final = r.final // the final reads may have been cut off before they got to this log
+		l.hidesTrims = hidesTrims
 	}
 	return r, nil
 }
+
+// errOneLine is for a poll whose argument is a copy of its records, because the file has no invocations.
+var errOneLine = errors.New("the file has one line per operation, but an append needs both its value and its offset: " +
+	"record the value in an invocation, and the offset in its completion")
 
 func (r *reader) add(p *history.Pair) error {
 	r.final = r.final || p.Final
@@ -89,11 +119,14 @@ func (r *reader) add(p *history.Pair) error {
 		return r.addSubscribe(p)
 	case Poll:
 		r.polls++
+		if history.IsList(p.Input) {
+			return errOneLine
+		}
 		if p.Outcome != history.OK {
 			r.reset(p)
 			return nil
 		}
-		return r.deliver(p, p.Key, p.Output)
+		return r.deliver(p, cmp.Or(p.Key, r.consumer(p).key), p.Output)
 	}
 	return errors.New("the function must be append, delete, subscribe or poll")
 }
@@ -109,6 +142,10 @@ func (r *reader) addWrite(p *history.Pair) error {
 	if p.F == Delete {
 		value = -value
 	}
+	if p.F == Delete && p.Outcome == history.Fail && p.ConditionFailed {
+		l := r.log(p.Key)
+		l.refusedDeletes = append(l.refusedDeletes, p)
+	}
 	return r.write(p, p.Key, value, p.Output)
 }
 
@@ -123,6 +160,7 @@ func (r *reader) addSubscribe(p *history.Pair) error {
 		return errors.New("its value and its result must be integer offsets")
 	}
 
+	r.consumer(p).key = p.Key
 	s := r.subscription(p, p.Key)
 	s.hasStart = true
 	s.from = from
@@ -139,19 +177,22 @@ func (r *reader) write(p *history.Pair, key string, value int64, offset any) err
 	case p.Outcome != history.Fail:
 		return fmt.Errorf("operation %d wrote the same value, but the values in a log must be unique", earlier.Index)
 	}
-	if p.Outcome != history.OK {
-		return nil
+	if p.Outcome == history.OK {
+		r.acknowledge(p, l, value, offset)
 	}
+	return nil
+}
 
+// acknowledge adds a write that is known to have taken effect. offset is nil if it is not known.
+func (r *reader) acknowledge(p *history.Pair, l *log, value int64, offset any) {
 	at, isPlaced := offset.(int64)
 	if !isPlaced {
 		l.unplaced = append(l.unplaced, value)
-		return nil
+		return
 	}
 	written := record{offset: at, value: value, op: p}
 	l.acknowledged = append(l.acknowledged, written)
-	r.touched[p.Index] = keyedRecord{key, written}
-	return nil
+	r.touched[p.Index] = keyedRecord{l.key, written}
 }
 
 var errNoRecords = errors.New("a poll must return a list of [offset value] pairs of integers")
@@ -181,7 +222,7 @@ func (r *reader) deliver(p *history.Pair, key string, records any) error {
 
 func (r *reader) log(key string) *log {
 	if r.logs[key] == nil {
-		r.logs[key] = &log{key: key, kafka: r.kafka, writes: map[int64]*history.Pair{}}
+		r.logs[key] = &log{key: key, kafka: r.kafka, writes: map[int64]*history.Pair{}, blindPolls: &r.blindPolls}
 	}
 	return r.logs[key]
 }

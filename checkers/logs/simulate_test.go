@@ -22,6 +22,7 @@ type simulation struct {
 	records   [][]int64 // as [offset value]
 	compacted int64     // the offsets below it are gone
 	values    int64
+	live      []int64 // acknowledged values that no client has tried to delete
 	late      []int64 // the values of writes that timed out, and may still take effect
 }
 
@@ -121,9 +122,13 @@ func (s *simulation) step(c *client) {
 
 func (s *simulation) choose(c *client) history.Op {
 	switch {
+	case c.process < simulatedWriters && len(s.live) > 0 && s.rng.IntN(3) == 0:
+		value := s.live[0]
+		s.live = s.live[1:]
+		return history.Op{F: Delete, Value: value}
 	case c.process < simulatedWriters:
 		s.values++
-		return history.Op{F: []string{Append, Append, Delete}[s.rng.IntN(3)], Value: s.values}
+		return history.Op{F: Append, Value: s.values}
 	case !c.open || s.rng.IntN(20) == 0:
 		return history.Op{F: Subscribe, Value: 1 + s.rng.Int64N(s.head()+20)}
 	}
@@ -157,6 +162,9 @@ func (s *simulation) serve(c *client) history.Op {
 		s.late = append(s.late, input)
 	default:
 		response.Value = s.apply(input)
+		if input > 0 && input%2 == 0 {
+			s.live = append(s.live, input)
+		}
 	}
 	return response
 }
@@ -169,7 +177,7 @@ func TestACorrectLogIsValid(t *testing.T) {
 	}
 }
 
-// victim is an acknowledged record in the middle of a poll before the final reads.
+// victim is an acknowledged record in the middle of a poll before the final reads. No client deletes it, because its value is odd or negative.
 type victim struct {
 	h           history.History
 	poll, write *history.Pair
@@ -188,7 +196,7 @@ func chooseVictim(h history.History, rng *rand.Rand) victim {
 		v.at = 1 + rng.IntN(len(v.records)-2)
 		v.record = v.records[v.at].([]int64)
 		for i := range h.Pairs {
-			if p := &h.Pairs[i]; p.F != Subscribe && p.Output == any(v.record[0]) {
+			if p := &h.Pairs[i]; p.F != Subscribe && p.Output == any(v.record[0]) && (v.record[1] < 0 || v.record[1]%2 == 1) {
 				v.write = p
 				return v
 			}
@@ -240,4 +248,26 @@ func BenchmarkCheck(b *testing.B) {
 	}
 	b.ReportMetric(float64(len(h.Pairs)), "operations")
 	b.ReportMetric(float64(v.Stats["delivered"].(int)), "deliveries")
+}
+
+// BenchmarkSkipsFarAhead has many subscriptions that each skip the whole log. The time per record must not grow with its length.
+func BenchmarkSkipsFarAhead(b *testing.B) {
+	for _, records := range []int64{10_000, 40_000, 200_000} {
+		var s script
+		for offset := int64(1); offset <= records; offset++ {
+			s.appendAt(offset)
+			if offset%10 == 0 {
+				s.subscribe(1, 1, 1)
+				s.poll(1, offset)
+			}
+		}
+		b.Run(fmt.Sprint(records), func(b *testing.B) {
+			for b.Loop() {
+				if v := verdictOf(b, s.History); v.Validity != harness.Invalid {
+					b.Fatal(v.Validity)
+				}
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/float64(records), "ns/record")
+		})
+	}
 }

@@ -31,11 +31,12 @@ func (f *findings) checkProgress(l *log, s *subscription) (monotonic bool) {
 	return monotonic
 }
 
-// gap is a stretch of a log that a subscription passed without delivering it.
+// gap is a stretch of a log that a subscription passed without delivering it. It holds positions in the log's order instead of
+// records, so that its cost does not depend on its length.
 type gap struct {
-	missing []record
-	before  *record // nil at the start of the subscription
-	after   record
+	from, to int     // to is exclusive
+	before   *record // nil at the start of the subscription
+	after    record
 }
 
 // gapsIn follows a subscription along the order of its log. A record that arrives late is out of order, but not missing.
@@ -43,29 +44,28 @@ func gapsIn(s *subscription, order []record, monotonic bool) []gap {
 	if len(s.records) == 0 {
 		return nil
 	}
-	var arrived map[int64]bool // by offset
+	arrived := s.records
 	if !monotonic {
-		arrived = make(map[int64]bool, len(s.records))
-		for _, r := range s.records {
-			arrived[r.offset] = true
-		}
+		arrived = slices.SortedFunc(slices.Values(s.records), func(a, b record) int { return cmp.Compare(a.offset, b.offset) })
 	}
+	arrived = arrived[position(arrived, s.first()):]
 
 	var gaps []gap
 	var before *record
-	ahead := order[position(order, s.first()):]
+	next := position(order, s.first())
 	for i, r := range s.records {
 		if r.offset < s.first() || before != nil && r.offset <= before.offset {
 			continue
 		}
-		var missing []record
-		for ; len(ahead) > 0 && ahead[0].offset <= r.offset; ahead = ahead[1:] {
-			if ahead[0].offset < r.offset && !arrived[ahead[0].offset] {
-				missing = append(missing, ahead[0])
+		for ; len(arrived) > 0 && arrived[0].offset <= r.offset; arrived = arrived[1:] {
+			offset := arrived[0].offset
+			if next < len(order) && order[next].offset < offset {
+				gaps = append(gaps, gap{from: next, to: position(order, offset), before: before, after: r})
+				next = gaps[len(gaps)-1].to
 			}
-		}
-		if len(missing) > 0 {
-			gaps = append(gaps, gap{missing, before, r})
+			for next < len(order) && order[next].offset == offset {
+				next++
+			}
 		}
 		before = &s.records[i]
 	}
@@ -78,29 +78,52 @@ func position(records []record, offset int64) int {
 	return i
 }
 
-// noteGap reports the records of a gap as skipped, except those that are already reported as lost.
-func (f *findings) noteGap(l *log, g gap, lost map[int64]bool, deliveries deliveries) {
-	skipped := slices.DeleteFunc(g.missing, func(r record) bool { return lost[r.value] })
-	if len(skipped) < len(g.missing) {
-		f.lossLeftGap = true
-	}
-	if len(skipped) == 0 {
+// noteGaps reports the records in gaps as skipped, except those that are already reported as lost.
+func (f *findings) noteGaps(l *log, gaps []gap, order []record, lost map[int64]bool, deliveries deliveries) {
+	if len(gaps) == 0 {
 		return
 	}
-
-	for _, r := range skipped {
-		if r.via == nil && !deliveries.ever[r.value] {
-			f.doubt(harness.Durable, func() string {
-				return fmt.Sprintf("%s of %s was skipped and never delivered, and no final subscription shows whether it was lost", l.describe(r), l)
-			})
+	var notLost, undelivered []int // positions in the order
+	for i, r := range order {
+		if lost[r.value] {
+			continue
+		}
+		notLost = append(notLost, i)
+		if r.via == nil && deliveries.latest[r.value] == nil {
+			undelivered = append(undelivered, i)
 		}
 	}
 
-	// The example outlives this call, so it must not hold on to the whole gap.
-	first, count := skipped[0], len(skipped)
+	for _, g := range gaps {
+		skipped := g.among(notLost)
+		if len(skipped) < g.to-g.from {
+			f.lossLeftGap = true
+		}
+		if doubtful := g.among(undelivered); len(doubtful) > 0 {
+			f.doubt(harness.Durable, func() string {
+				return fmt.Sprintf("%s of %s was skipped and never delivered, and no final subscription shows whether it was lost",
+					l.describe(order[doubtful[0]]), l)
+			})
+		}
+		if len(skipped) > 0 {
+			f.noteSkip(l, g, order[skipped[0]], len(skipped), deliveries)
+		}
+	}
+}
+
+// among returns those of some ascending positions that are in the gap.
+func (g gap) among(positions []int) []int {
+	from, _ := slices.BinarySearch(positions, g.from)
+	to, _ := slices.BinarySearch(positions, g.to)
+	return positions[from:to]
+}
+
+func (f *findings) noteSkip(l *log, g gap, first record, count int, deliveries deliveries) {
 	before, after := g.before, g.after
 	if other := deliveries.finally[first.value]; after.via.final && other != nil && other.offset == first.offset {
 		first = *other // it shows that the record was only skipped, and not lost
+	} else if other := deliveries.latest[first.value]; l.kafka && other != nil && other.offset == first.offset {
+		first = *other
 	}
 	f.skipped += count
 	f.note(skip, l, after, func() example {
@@ -111,7 +134,7 @@ func (f *findings) noteGap(l *log, g gap, lost map[int64]bool, deliveries delive
 		e := passing(l, before, after)
 		e.records = append(e.records, first)
 		e.text = fmt.Sprintf("%s skipped %s. It %s, although offset %d was %s.", l.subscriber(after), what, e.text, first.offset, reported(first))
-		if first.via != nil && len(deliveries.finally) > 0 && deliveries.finally[first.value] == nil {
+		if first.via != nil && !l.kafka && len(deliveries.finally) > 0 && deliveries.finally[first.value] == nil {
 			e.text += " That write was never acknowledged, and no final subscription delivered it, so it may have been delivered " +
 				"before it was committed."
 		}

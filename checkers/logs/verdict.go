@@ -71,12 +71,8 @@ func (f *findings) whyUnknown(g harness.Guarantee, interrupted bool) string {
 			"which may or may not be lost",
 			harness.Counted(f.unseen, "acknowledged record"), f.unseenIn)
 	case g == harness.Durable && f.unseen > 0:
-		return fmt.Sprintf("no poll returned %s (the first is in %s), and without a final read a lost record looks like an unread one",
+		return fmt.Sprintf("no poll returned %s (the first is in %s), and without a complete final read a lost record looks like an unread one",
 			harness.Counted(f.unseen, "acknowledged record"), f.unseenIn)
-	}
-	if f.doubts[g] == "" && f.transactions > 0 {
-		return fmt.Sprintf("the history has %s, and capsize checks only their individual sends and polls",
-			harness.Counted(f.transactions, "Kafka transaction"))
 	}
 	return f.doubts[g]
 }
