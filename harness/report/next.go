@@ -78,7 +78,7 @@ func nextSteps(in Input) []step {
 	if len(steps) == 0 && in.Info.Schema != "" && !r.LacksPower() {
 		steps = append(steps, step{Text: "collect more operations with a longer --time-limit, or try another --seed"})
 	}
-	return steps
+	return append(steps, heldSteps(in)...)
 }
 
 // ruleRemedies has the advice for the coverage rules that explain an unknown verdict by themselves.

@@ -46,8 +46,8 @@ func TestConvergenceOfOneNodeGetsItsOwnAdvice(t *testing.T) {
 	for nodes, want := range map[string]string{"n1": "--nodes", "n1 n2": "--time-limit"} {
 		in := Input{Info: harness.RunInfo{Schema: harness.RunSchema, Nodes: strings.Fields(nodes)}}
 		in.Results.Checks = []harness.Check{{Guarantee: harness.Linearizable, Verdict: harness.Valid}, {Guarantee: harness.Converges}}
-		if steps := nextSteps(in); len(steps) != 1 || !strings.Contains(steps[0].Text, want) {
-			t.Errorf("%s: got %v, want %s", nodes, steps, want)
+		if steps := nextSteps(in); len(steps) != 2 || !strings.Contains(steps[0].Text, want) || !strings.HasSuffix(steps[1].Text, "held: linearizable") {
+			t.Errorf("%s: got %v, want %s and the guarantee that held", nodes, steps, want)
 		}
 	}
 }
