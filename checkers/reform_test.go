@@ -20,11 +20,14 @@ func TestVerdictsSurviveChangesOfForm(t *testing.T) {
 		"a list of one":    func(v any) any { return []any{v} },
 		"a map":            func(v any) any { return []any{[]any{"value", v}} },
 		"text in a map":    func(v any) any { return []any{[]any{"value", fmt.Sprint(v)}} },
-		"behind a version": func(v any) any { return []any{"v7", v} },
+		"behind a version": func(v any) any { return []any{int64(700), v} },
 	}
 	for _, model := range []string{"register", "cas-register", "append", "set", "queue", "unordered-queue", "counter"} {
 		for name, change := range changes {
 			if model == "counter" && name != "text" { // a list would be that of a set
+				continue
+			}
+			if (model == "append" || model == "set") && name == "behind a version" { // an operation can keep only one version
 				continue
 			}
 			wrong := 0

@@ -13,6 +13,7 @@ var catalogue = []struct {
 	model    checkers.Model
 	workload func() harness.Workload
 }{
+	{subkeys(), nil},
 	{versionedRegister.Model(), nil},
 	{register.Model(), nil},
 	{casRegister.Model(), Register},

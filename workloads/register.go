@@ -8,6 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/gen"
+	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // RegisterClient reads and writes single values by key. A revision is the position in the system's own order at which
@@ -160,6 +161,12 @@ var versionedRegister = linearizable.Datatype[any]{
 	Apply:   applyToRegister,
 	Explain: linearizable.ExplainWrites((*linearizable.Operation).Access),
 	Accepts: func(op linearizable.Operation) error {
+		if _, second, isPair := history.Two(op.Recorded.Output); op.F == read && isPair && op.Recorded.Outcome == history.OK {
+			if _, isRevision := second.(int64); !isRevision && second != nil {
+				return fmt.Errorf("expected [value revision] with an integer revision as the result, got %v", op.Recorded.Output)
+			}
+		}
+
 		_, revision := op.Output.(int64)
 		// Jepsen's clients answer with the input. A list that was written is no reason to take what is read for [value
 		// revision].

@@ -2,6 +2,7 @@ package isolation
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/harness"
@@ -39,11 +40,25 @@ func accepts(model string, h history.History) error {
 			return fmt.Errorf("model %s does not support %q", model, f)
 		}
 	}
-	if model == "bank" && transfers {
+	if model == "bank" && (transfers || readsBalances(h)) {
 		return nil
 	}
 	if guess := guess(h); guess != model {
 		return fmt.Errorf("the history matches model %s, not %s", guess, model)
 	}
 	return nil
+}
+
+// readsBalances reports whether some read returned a map from several accounts to integer balances. Such reads can contradict each
+// other without any transfer.
+func readsBalances(h history.History) bool {
+	isOther := func(row any) bool {
+		_, balance, _ := history.Two(row)
+		_, isInteger := balance.(int64)
+		return !isInteger
+	}
+	return slices.ContainsFunc(h.Pairs, func(p history.Pair) bool {
+		rows, _ := p.Output.([]any)
+		return p.Outcome == history.OK && len(rows) > 1 && !slices.ContainsFunc(rows, isOther)
+	})
 }

@@ -173,14 +173,17 @@ func historyOf(folder store.Folder) (history.History, error) {
 
 // readHistory reads a file from anywhere.
 func readHistory(path string, options history.ReadOptions) (history.History, error) {
-	h, _, err := history.ReadFile(path, options)
-	switch {
-	case err == nil:
+	h, format, err := history.ReadFile(path, options)
+	if err == nil {
 		return h, nil
-	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
-		return h, advice.Refuse("%v", err)
 	}
-	return h, advice.Refuse("%v", err).Try("set --format; capsize list formats shows the supported formats")
+
+	// Only a syntax error in the first line casts doubt on the format. If none was recognized, the error has its own remedy.
+	parse, isParse := errors.AsType[*history.ParseError](err)
+	if isParse && format != "" && parse.Line == 1 && parse.Err == nil {
+		return h, advice.Refuse("%v", err).Try("set --format; capsize list formats shows the supported formats")
+	}
+	return h, advice.Refuse("%v", err)
 }
 
 // writeHistory writes a history as [console.writeTo] does.

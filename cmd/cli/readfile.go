@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -124,11 +125,24 @@ func (a *app) readFile(path string, r reading) (subject, error) {
 		// Reads alone fit many models, and prove nothing in any of them.
 		s.History.Unclear = "the history contains only reads, so there are no writes to check them against"
 		s.checker = unknownModel
+	case a.hasOneCandidate(file.History):
+		return s, advice.Refuse("%s: %v", path, file.misfit)
 	default:
 		return s, advice.Refuse("%s: %v", path, file.misfit).
 			Try("choose a model with --model: " + strings.Join(a.catalogue.modelNames(), ", "))
 	}
 	return s, nil
+}
+
+// hasOneCandidate reports whether only one model has all the functions of a history, so that choosing a model cannot help.
+func (a *app) hasOneCandidate(h history.History) bool {
+	candidates := 0
+	for _, m := range a.catalogue.Models {
+		if !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return !slices.Contains(m.Functions, p.F) }) {
+			candidates++
+		}
+	}
+	return candidates == 1
 }
 
 // unknownModel stands in for the checker of a history that is never checked, because it is unclear.
@@ -140,19 +154,40 @@ func onlyReads(h history.History) bool {
 	})
 }
 
-// jepsenHistories are where the history is in the directory of a Jepsen or Maelstrom test, or in one above it.
-var jepsenHistories = []string{"history.edn", "history.txt", "latest/history.edn", "store/latest/history.edn"}
+// jepsenStore is the binary file in which Jepsen keeps a test.
+const jepsenStore = "test.jepsen"
+
+// jepsenHistory returns the file with the history of a Jepsen or Maelstrom test, in the test's directory or in one above it, or "".
+// An interrupted test has only its log. The binary store comes last, because reading it only yields an explanation.
+func jepsenHistory(dir string) string {
+	empty := ""
+	for _, test := range []string{".", "latest", filepath.Join("store", "latest")} {
+		for _, name := range []string{"history.edn", "history.txt", "jepsen.log", jepsenStore} {
+			path := filepath.Join(dir, test, name)
+			info, err := os.Stat(path)
+			if err != nil || !info.Mode().IsRegular() {
+				continue
+			}
+			if info.Size() > 0 {
+				return path
+			}
+			empty = cmp.Or(empty, path)
+		}
+	}
+	return empty
+}
 
 // locate returns the directory of the run that ref names, or else the path of a history file.
 func (a *app) locate(ref, out string) (run store.Folder, path string, err error) {
 	run, err = a.runOf(out, ref)
-	if err != nil {
-		for _, name := range jepsenHistories {
-			path := filepath.Join(ref, filepath.FromSlash(name))
-			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
-				return store.Folder{}, asArgument(path), nil
-			}
-		}
+	switch {
+	case err != nil:
+		path = jepsenHistory(ref)
+	case run.Dir == "" && filepath.Base(ref) == jepsenStore:
+		path = jepsenHistory(filepath.Dir(ref))
+	}
+	if path != "" {
+		return store.Folder{}, asArgument(path), nil
 	}
 	return run, asArgument(ref), err
 }

@@ -56,7 +56,7 @@ func TestFlagsTurnOffGuessesAboutTypes(t *testing.T) {
 		{"0 write 4", "1 read [4]"},
 		{"0 write [4]", "1 read 4"},
 		{"0 write 4", "1 read {:value 4}"},
-		{"0 write 4", "1 read [:v7 4]"},
+		{"0 write 4", "1 read [7 4]"},
 		{"0 write true", `1 read "true"`},
 		{`0 write "a"`, `1 read "a\n"`},
 		{"0 write 4", "1 read 4", "0 write 5", `1 read "5"`},

@@ -24,9 +24,9 @@
 // History.Notes.
 //
 // Read also interprets values (see [ReadOptions.Literal]). For example, it extracts keys from [key value] pairs, takes
-// a written value from the write's response, and treats a numeric string as a number. If it cannot interpret an
-// operation, it sets [History.Unclear], and the history is not checked. [ReadJSONL] does not interpret values. [Write]
-// writes a history as JSON Lines or EDN.
+// a written value from the write's response, and treats a numeric string as a number. A guess never discards a part
+// of a value. If Read cannot interpret an operation without doing so, it sets [History.Unclear], and the history is not
+// checked. [ReadJSONL] does not interpret values. [Write] writes a history as JSON Lines or EDN.
 //
 // A file may contain one line per operation instead of two. The reader then uses the start and end times on each line,
 // if present, and always preserves the order of operations within a process. History.Order reports how much is known

@@ -18,6 +18,7 @@ type forms struct {
 	json   bool // colons separate, and null is nil
 	floats bool // 12.0 is not the integer 12
 	keyed  bool // a value was marked as one of jepsen.independent
+	sets   int  // how many sets were read
 }
 
 // gap skips what separates forms: space, commas, comments and discarded forms.
@@ -172,6 +173,7 @@ func (d *forms) tagged(depth int) (any, problem) {
 	d.i++
 	switch {
 	case d.i < len(d.b) && d.b[d.i] == '{':
+		d.sets++
 		set, p := d.sequence('}', depth)
 		return sorted(set), p
 	case d.i < len(d.b) && d.b[d.i] == '"': // a regular expression

@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -14,12 +15,18 @@ const (
 	firstNamed = 1 << 30 // the first process that has a name, until all numbers in the file are known
 )
 
+// A history has no place for the field :seek-to-beginning? of a Kafka assign, so such an assign is a function of its own.
+const kafkaAssign, kafkaSeek = "assign", "seek-to-beginning"
+
+// errField is the cause of an error in an operation whose syntax is right.
+var errField = errors.New("missing or invalid field")
+
 // take makes a record of the fields on the stack. It returns an error if one that is needed is missing or not
 // understood.
 func (d *records) take(r *record, at int) problem {
 	defer func() { d.stack = d.stack[:0] }()
 	bad := func(format string, args ...any) problem {
-		return &ParseError{Column: at + 1, Text: fmt.Sprintf(format, args...)}
+		return &ParseError{Column: at + 1, Text: fmt.Sprintf(format, args...), Err: errField}
 	}
 	for field := range slices.Chunk(d.stack, 2) {
 		if field[1] == nil {
@@ -33,6 +40,9 @@ func (d *records) take(r *record, at int) problem {
 		if wrong := d.takePorcupine(r, fields); wrong != "" {
 			return bad("%s", wrong)
 		}
+	}
+	if r.seeks && r.F == kafkaAssign {
+		r.F = kafkaSeek
 	}
 	missing := r.missing()
 	if missing == "" {
@@ -125,6 +135,8 @@ func (d *records) setRare(r *record, name string, v any) {
 		r.Due = time.Duration(max(due, 0))
 	case "final", "final?":
 		r.Final = v == true
+	case "seek-to-beginning?", "seek-to-beginning":
+		r.seeks = v == true
 	case "hung":
 		r.Hung = v == true
 	case "aborted":

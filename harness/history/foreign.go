@@ -18,6 +18,7 @@ type foreign struct {
 	nemesis       nemesisLog
 	unusedProcess int          // the lowest number above those of all processes
 	echoed        map[int]bool // see hints
+	sets          bool         // see hints
 	inferred      int          // invocations that the file does not have
 
 	// Counts of lines, for the notes.
@@ -61,7 +62,7 @@ func readForeign(in *source, name, format string, opts ReadOptions) (History, hi
 		h.b.Note("the last line does not end in a newline, so its value may be truncated")
 	}
 	in.note(&h.b)
-	return h.finish(), hints{keyed: d.keyed, echoed: h.echoed}, nil
+	return h.finish(), hints{keyed: d.keyed, sets: h.sets, echoed: h.echoed}, nil
 }
 
 // numberProcesses gives the processes that have names the lowest numbers above those in the file.
@@ -166,13 +167,14 @@ func (h *foreign) add(r *record) problem {
 
 // complete fills in what only one of the two records of an operation says.
 func (h *foreign) complete(call *Pair, op *Op, r *record) problem {
-	if r.seen&seenF == 0 || call.F == "txn" {
+	if r.seen&seenF == 0 || call.F == "txn" || call.F == kafkaSeek && op.F == kafkaAssign {
 		op.F = call.F
 	}
+	h.sets = h.sets || r.hasSet && op.Type == OK && roleOf(op.F) == reads
 	call.Final = call.Final || op.Final
 	call.Key = cmp.Or(call.Key, op.Key)
 	if op.Key != "" && op.Key != call.Key {
-		return r.bad("process %d invokes %s on key %s but completes it on key %s", op.Process, op.F, call.Key, op.Key)
+		return r.bad("process %d invokes %s on key %q but completes it on key %q", op.Process, op.F, call.Key, op.Key)
 	}
 	return nil
 }

@@ -116,6 +116,9 @@ func refuseBinary(in *lines, head []byte) error {
 		return in.errorAt(1, 1, "this is a zip archive: extract it first")
 	}
 	if at := bytes.IndexByte(head, 0); at >= 0 {
+		if bytes.HasPrefix(head, []byte("JEPSEN")) {
+			return in.errorAt(1, 1, "this is Jepsen's binary store, which capsize cannot read: check the test's history.edn or jepsen.log")
+		}
 		return in.errorAt(1, at+1, "found a NUL byte: this is a binary file, but a history must be text")
 	}
 	return nil

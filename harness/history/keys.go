@@ -7,8 +7,9 @@ import (
 )
 
 // takeKeys takes the keys from values that are [key value], as jepsen.independent writes them: if the user said that
-// they are, or if nothing else makes sense. Operations that need no key, such as a read of all keys, are left out.
-func (h *History) takeKeys(told, marked bool) error {
+// they are, or if nothing else makes sense. Operations without a key that changed nothing are left out, but a read that
+// returned a value is left out only if the user said so.
+func (h *guesser) takeKeys(told bool) error {
 	k := keysIn(h.Pairs, told)
 	switch odd := k.odd; {
 	case k.known:
@@ -21,10 +22,16 @@ func (h *History) takeKeys(told, marked bool) error {
 			odd.Index, odd.F, cmp.Or(textOf(odd.Input), "nil"))
 		return nil
 	case told:
-	case odd != nil, !k.asked && !k.nested && (!marked || k.idle != nil):
+	case odd != nil, !k.asked && !k.nested && (!h.keyed || k.idle != nil):
+		return nil
+	case k.unkeyedRead != nil:
+		h.refuse(fmt.Sprintf("values have the form [key value], but operation %d (%s) read %s without a key; --independent ignores such reads",
+			k.unkeyedRead.Index, k.unkeyedRead.F, shorten(textOf(k.unkeyedRead.Output))))
 		return nil
 	}
 	switch keys := h.splitKeys(); {
+	case h.Unclear != "":
+		return nil
 	case keys == 0:
 		return errors.New("cannot split the history into independent keys: no operation's value is a [key value] pair")
 	case !told && keys == 1:
@@ -48,6 +55,8 @@ type keying struct {
 	nested bool  // a compare-and-set has the input [key [old new]]
 	idle   *Pair // the first operation without a key that certainly changed nothing
 	odd    *Pair // the first other one without a key
+
+	unkeyedRead *Pair // the first read without a key that returned a value
 }
 
 func keysIn(pairs []Pair, told bool) (k keying) {
@@ -67,6 +76,9 @@ func keysIn(pairs []Pair, told bool) (k keying) {
 			k.asked = k.asked || does == reads && rest == nil
 		case does == reads || p.Outcome == Fail:
 			k.idle = cmp.Or(k.idle, p)
+			if p.Outcome == OK && p.Output != nil {
+				k.unkeyedRead = cmp.Or(k.unkeyedRead, p)
+			}
 		default:
 			k.odd = cmp.Or(k.odd, p)
 		}
@@ -78,13 +90,12 @@ func keysIn(pairs []Pair, told bool) (k keying) {
 }
 
 // splitKeys takes apart the values that are [key value], and returns the number of keys.
-func (h *History) splitKeys() int {
+func (h *guesser) splitKeys() int {
 	keys := make(map[string]string) // one copy of each
-	for i := range h.Pairs {
-		p := &h.Pairs[i]
+	h.convert(func(p *Pair) {
 		key, rest, ok := splitKey(p.Input)
 		if !ok {
-			continue
+			return
 		}
 		if _, seen := keys[key]; !seen {
 			keys[key] = key
@@ -93,7 +104,7 @@ func (h *History) splitKeys() int {
 		if key, rest, ok := splitKey(p.Output); ok && key == p.Key {
 			p.Output = rest
 		}
-	}
+	})
 	return len(keys)
 }
 
@@ -108,20 +119,22 @@ func splitKey(v any) (key string, rest any, ok bool) {
 
 // takeVersions takes the versions from values that are [version value], as in Jepsen's tests of etcd. Only answers know
 // the version: that part is nil in every invocation.
-func (h *History) takeVersions(echoed map[int]bool) {
-	at := h.versionsAt(echoed)
+func (h *guesser) takeVersions() {
+	at := h.versionsAt(h.echoed)
 	if at < 0 {
 		return
 	}
-	for i := range h.Pairs {
-		p := &h.Pairs[i]
+	converted := h.convert(func(p *Pair) {
+		keepVersion(p, at)
 		for _, v := range []*any{&p.Input, &p.Output} {
 			if first, second, ok := Two(*v); ok {
 				*v = [...]any{second, first}[at]
 			}
 		}
+	})
+	if converted {
+		h.note("guessed that values have the form [version value], and did not check the versions")
 	}
-	h.note("guessed that values have the form [version value], and ignored the versions")
 }
 
 // versionsAt returns which part of the values is a version, or -1.

@@ -8,24 +8,25 @@ import (
 // hints are what a file says about its values besides the values themselves.
 type hints struct {
 	keyed bool // a value was marked as one of jepsen.independent
+	sets  bool // the completion of a read has an EDN set
 	// echoed has the operations without an invocation, by Index. Their input is a copy of their output.
 	echoed map[int]bool
 }
 
 // understand brings the values of a history into the form that checkers expect, whoever wrote them. Everything that it
 // guesses is a note. If it finds an operation that it cannot understand, the history is [History.Unclear].
-func (h *History) understand(opts ReadOptions, found hints) error {
+func (h *guesser) understand(opts ReadOptions) error {
 	if !opts.NoKeys {
-		if err := h.takeKeys(opts.Independent, found.keyed); err != nil || h.Unclear != "" {
+		if err := h.takeKeys(opts.Independent); err != nil || h.Unclear != "" {
 			return err
 		}
 	}
 	if !opts.NoGuess {
-		h.takeVersions(found.echoed)
+		h.takeVersions()
 	}
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
-		if !found.echoed[p.Index] {
+		if !h.echoed[p.Index] {
 			continue
 		}
 		if role := roleOf(p.F); role == reads || role == takes || p.F == "generate" {
@@ -36,11 +37,18 @@ func (h *History) understand(opts ReadOptions, found hints) error {
 		return nil
 	}
 
+	h.checkPredicateReads()
 	h.takeErrors(!opts.NoGuess)
 	if opts.NoGuess {
 		return nil
 	}
 
+	h.checkReadArguments()
+	if h.Unclear != "" {
+		return nil
+	}
+
+	h.takeInserts()
 	chosen := h.takeAnswers()
 	if opts.ExactTypes {
 		h.takeEmptyValues()

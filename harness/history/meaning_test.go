@@ -38,8 +38,8 @@ func (c understood) test(t *testing.T) {
 
 func TestKeysAndVersionsInValues(t *testing.T) {
 	for name, c := range map[string]understood{
-		"a read of all keys is left out": {
-			"0 invoke write [a 1]\n0 ok write [a 1]\n0 invoke read nil\n0 ok read {a 1}\n0 invoke read [a nil]\n0 ok read [a 1]",
+		"a read of all keys that timed out is left out": {
+			"0 invoke write [a 1]\n0 ok write [a 1]\n0 invoke read nil\n0 info read nil\n0 invoke read [a nil]\n0 ok read [a 1]",
 			[]string{"0 writea 1 -> 1 ok 0-1", "0 reada <nil> -> 1 ok 4-5"},
 			"1 operation was ignored because of a missing key, starting with operation 2 (read)",
 		},
@@ -128,7 +128,7 @@ func TestPlainChangesOfForm(t *testing.T) {
 
 		"a version before the value":   {"write 41; read [2 41]", "41 41", "the list [2,41] means the number 41"},
 		"a version beside the value":   {"write 41; read {:value 41 :version 2}", "41 41", "means the number 41"},
-		"a lifetime beside the value":  {"write {:ttl 9 :value 41}; read 41", "41 41", "means the number 41"},
+		"a lifetime beside the value":  {"write {:ttl 9 :value 41}; read 41", "[[ttl 9] [value 41]] 41", ""},
 		"a revision behind the value":  {"write 41; read [41 2]", "41 [41 2]", ""}, // the model versioned-register
 		"either may be what was meant": {"write 41; write 2; read [41 2 9]", "41 2 [41 2 9]", ""},
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -78,7 +79,7 @@ func Read(r io.Reader, name string, opts ReadOptions) (History, string, error) {
 		h, format, found, err = readOther(r, name, opts)
 	}
 	if err == nil {
-		err = h.understand(opts, found)
+		err = (&guesser{&h, found}).understand(opts)
 	}
 	if err == nil && !isOwn && opts.Format == "" {
 		h.Notes = append([]string{"guessed the format " + format + " from the file's contents"}, h.Notes...)
@@ -164,7 +165,7 @@ func guessFormat(in *source, name string) (string, error) {
 		return "", emptyError(at)
 	case jsonObject.Match(text):
 		return FormatJSONL, nil
-	case !ednMap.Match(text) && inLog.Match(text):
+	case !ednMap.Match(text) && inLog.Match(text), filepath.Base(name) == "jepsen.log": // its operations follow a long setup
 		return FormatLog, nil
 	case bytes.IndexByte([]byte("{([;#"), text[0]) >= 0:
 		return FormatEDN, nil

@@ -16,6 +16,8 @@ type record struct {
 	span         *span // nil unless it has a field that may be a start or an end
 	drained      bool  // an element that a drain took, at any time while it ran
 	inferred     bool  // an invocation that has no line of its own
+	hasSet       bool  // one of its fields has an EDN set
+	seeks        bool  // a Kafka consumer returns to the beginning of its logs
 }
 
 // records reads the operations of others, one after the other. It keeps no more of the file than it needs for one of
@@ -52,7 +54,9 @@ func (d *records) next() (r *record, err error) {
 	for {
 		from := d.i
 		r = new(record)
+		sets := d.sets
 		at, p := d.read(r)
+		r.hasSet = d.sets > sets
 		end := d.i
 		if p != nil {
 			end = p.Column

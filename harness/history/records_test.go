@@ -82,7 +82,7 @@ func TestKeyInOneRecordOnly(t *testing.T) {
 		}
 	}
 	_, _, err := Read(strings.NewReader(call+"\n"+end), "h", ReadOptions{})
-	if err == nil || err.Error() != "h:2:1: process 0 invokes write on key a but completes it on key b" {
+	if err == nil || err.Error() != `h:2:1: process 0 invokes write on key "a" but completes it on key "b"` {
 		t.Error(err)
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 // reform brings the values into one form if what was read fits what was written only then: the file was misread, and
 // the system is not wrong.
-func (h *History) reform() {
+func (h *guesser) reform() {
 	at := placesIn(h.Pairs)
 	if at.grows && !at.whole && h.openLists() {
 		at = placesIn(h.Pairs)
@@ -33,7 +33,7 @@ func (h *History) reform() {
 
 // takeEmptyValues takes a read of "", [] or false for a read of nothing, unless such a value was written. It is how
 // many clients return a missing key, and no change to the type of a written value.
-func (h *History) takeEmptyValues() {
+func (h *guesser) takeEmptyValues() {
 	at := placesIn(h.Pairs)
 	if !at.known || at.whole || at.grows {
 		return
@@ -53,34 +53,44 @@ func (h *History) takeEmptyValues() {
 		return
 	}
 
-	h.noteForm(read, nil)
-	for i := range h.Pairs {
-		at.change(&h.Pairs[i], func(v any) any {
-			if isEmpty(v) {
-				return nil
-			}
-			return v
-		})
+	emptied := func(v any) any {
+		if isEmpty(v) {
+			return nil
+		}
+		return v
+	}
+	if h.convert(func(p *Pair) { at.change(p, emptied) }) {
+		h.noteForm(read, nil)
 	}
 }
 
 // openLists makes lists of the answers "[1, 2]" and {"value": [1, 2]}, and reports whether there were any.
-func (h *History) openLists() (some bool) {
+func (h *guesser) openLists() bool {
 	if slices.ContainsFunc(h.Pairs, func(p Pair) bool { return roleOf(p.F) == adds && IsList(p.Input) }) {
 		return false
 	}
-	for i := range h.Pairs {
-		p := &h.Pairs[i]
-		list, ok := opened(p.Output)
-		if !ok || roleOf(p.F) != reads || p.Outcome != OK {
-			continue
+	listIn := func(p *Pair) any {
+		if roleOf(p.F) != reads || p.Outcome != OK {
+			return nil
 		}
-		if !some {
-			h.noteForm(p.Output, list)
-		}
-		p.Output, some = list, true
+		list, _ := opened(p.Output)
+		return list
 	}
-	return some
+	first := slices.IndexFunc(h.Pairs, func(p Pair) bool { return listIn(&p) != nil })
+	if first < 0 {
+		return false
+	}
+
+	example := h.Pairs[first]
+	converted := h.convert(func(p *Pair) {
+		if list := listIn(p); list != nil {
+			p.Output = list
+		}
+	})
+	if converted {
+		h.noteForm(example.Output, listIn(&example))
+	}
+	return converted
 }
 
 // noteForm notes that a value was taken for another one.
@@ -155,8 +165,8 @@ func (h *History) matches(at places, odd []sight, f form) (all []match) {
 }
 
 // fit brings the values into the form in which most of what was read fits what was written, and reports whether
-// anything does.
-func (h *History) fit(at places, odd []sight, lists bool) bool {
+// anything does. If that form would discard a part of a value, the history is unclear instead.
+func (h *guesser) fit(at places, odd []sight, lists bool) bool {
 	part, all := 0, h.matches(at, odd, form{on: every})
 	if lists && len(all) < len(odd) {
 		part, all = h.partOf(at, odd, all)
@@ -171,15 +181,22 @@ func (h *History) fit(at places, odd []sight, lists bool) bool {
 			examples = append(examples, m)
 		}
 	}
+	converted := h.convert(func(p *Pair) {
+		if part == 1 || part == 2 {
+			keepVersion(p, 2-part)
+		}
+		at.change(p, f.of)
+	})
+	if !converted {
+		return true
+	}
+
 	for _, m := range examples {
 		v := m.read.value
 		if m.read.identity(f) == m.read.identity(form{}) {
 			v = m.written.value
 		}
 		h.noteForm(v, f.of(v))
-	}
-	for i := range h.Pairs {
-		at.change(&h.Pairs[i], f.of)
 	}
 	return true
 }
@@ -229,7 +246,7 @@ func isVersioned(odd []sight) bool {
 
 // makeNumbers makes numbers of the values if all of them spell one. Counters need numbers, and a text that fits nothing
 // is at least shown as what it is.
-func (h *History) makeNumbers(at places) {
+func (h *guesser) makeNumbers(at places) {
 	f, numbers, example := form{on: spelt | nothing}, true, any(nil)
 	h.values(at, func(_ place, v any, _ bool) {
 		n := f.of(v)
@@ -241,9 +258,8 @@ func (h *History) makeNumbers(at places) {
 	if !numbers || example == nil {
 		return
 	}
-	h.noteForm(example, f.of(example))
-	for i := range h.Pairs {
-		at.change(&h.Pairs[i], f.of)
+	if h.convert(func(p *Pair) { at.change(p, f.of) }) {
+		h.noteForm(example, f.of(example))
 	}
 }
 

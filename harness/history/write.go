@@ -46,7 +46,12 @@ func WriteFormats() []string { return []string{FormatJSONL, FormatEDN} }
 // appendEDN appends an operation as Jepsen writes it.
 func appendEDN(dst []byte, op Op) []byte {
 	dst = fmt.Appendf(dst, "{:index %d, :time %d, :type :%s, :process %d, :f ", op.Index, op.Time, op.Type, op.Process)
-	dst = append(appendKeyword(dst, op.F), ", :value "...)
+	if op.F == kafkaSeek {
+		dst = append(appendKeyword(dst, kafkaAssign), ", :seek-to-beginning? true"...)
+	} else {
+		dst = appendKeyword(dst, op.F)
+	}
+	dst = append(dst, ", :value "...)
 	if op.Key == "" {
 		dst = appendForm(dst, op.Value)
 	} else {
