@@ -29,9 +29,9 @@ func TestASecretThatTheServerRepeatsIsInNoOutput(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, "redis-server")
 	p.write("no-auth.yaml", capsizetest.ReadFile(t, "testdata/no-auth.yaml"))
-	p.typed("PW=hunter2Zq9 capsize run no-auth.yaml --allow-command -v >said 2>&1", 4)
+	p.typed("PW=hunter2Zq.9 capsize run no-auth.yaml --allow-command -v >said 2>&1", 4)
 	p.typed("cat said", 0, "'{env:PW}'")
-	p.typed("grep -r Zq9 said results", 1)
+	p.typed("grep -rF Zq.9 said results", 1)
 	p.typed("grep 'more time' said", 1) // waiting does not help against a wrong password
 }
 
@@ -46,11 +46,11 @@ func TestASecretThatAClientRepeatsIsInNoOutput(t *testing.T) {
         return {"fail": password + " " + urllib.parse.quote(password) + " " + "x" * 160 + password}
 `, 1))
 	const flags = `--env PW --client '/usr/bin/python3 {here}/leaky.py' -- ./kv >>said 2>&1`
-	const password = `export PW='Zq9"&ü Zq9 and more'; `
+	const password = `export PW='Zq.9"&ü Zq.9 and more'; ` // with a dot, which the page's base64 cannot contain by chance
 	p.typed(password+shortRun+flags, 3)
 	p.typed(password+"capsize contract "+flags, 1)
 	p.typed("grep -F {env:PW} -l said results/runs/latest/{history.jsonl,nodes/n1/client.log}", 0, "said", "history.jsonl", "client.log")
-	p.typed("grep -r Zq9 said results", 1)
+	p.typed("grep -rF Zq.9 said results", 1)
 }
 
 func TestAnExtraLineIsTheErrorOfTheClient(t *testing.T) {
