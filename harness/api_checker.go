@@ -66,6 +66,8 @@ type Verdict struct {
 	WhyUnknown map[Guarantee]string
 	// Phrases describe the operations in reports, by function. It may be nil.
 	Phrases map[string]Phrase
+	// Ledger says which responses the checker used. If it is nil, a checker that reaches a verdict is taken to have used all of them.
+	Ledger *Ledger `json:"-"`
 	// Stats are further facts about the check, for results.json.
 	Stats map[string]any
 	// Plant names the ways in which an operation, given by its position in Pairs, could have gone wrong, so that the

@@ -13,15 +13,23 @@ func (res *Results) count(h history.History) {
 	latencies := make([]time.Duration, 0, len(h.Pairs))
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
-		kind := res.Kinds[p.F]
-		kind.add(p)
-		res.Kinds[p.F] = kind
-		res.Ops.add(p)
+		res.countOperation(p)
 		if p.Answered() && !p.Final {
 			latencies = append(latencies, p.Latency())
 		}
 	}
 	res.Latency = Latency(latency.Of(latencies))
+
+	for i := range h.Keyless {
+		res.countOperation(&h.Keyless[i])
+	}
+}
+
+func (res *Results) countOperation(p *history.Pair) {
+	kind := res.Kinds[p.F]
+	kind.add(p)
+	res.Kinds[p.F] = kind
+	res.Ops.add(p)
 }
 
 func (c *OpCounts) add(p *history.Pair) {

@@ -16,7 +16,7 @@ func (res *Results) decide() {
 	res.Vacuous = false
 	res.Inconclusive = ""
 	missing := slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
-	open := cmp.Or(res.undecided(), res.unmeasured())
+	open := cmp.Or(res.Accounting.doubt(), res.undecided(), res.unmeasured(), res.Unmeasured)
 	switch {
 	case broken:
 		res.Verdict, res.Reason = Invalid, res.broken(res.Findings[0])
@@ -40,7 +40,7 @@ func (res *Results) decide() {
 		res.Verdict, res.Reason = Allowed, res.allowed(res.Findings[0])
 	default:
 		decided := slices.IndexFunc(res.Checks, func(c Check) bool { return c.Verdict == Valid })
-		res.Verdict, res.Reason = Valid, res.Checks[max(decided, 0)].Reason
+		res.Verdict, res.Reason = Valid, res.Accounting.qualify(res.Checks[max(decided, 0)].Reason)
 	}
 }
 

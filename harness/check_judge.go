@@ -31,6 +31,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 
 	// 2. Find the anomalies in the history, and mark those that a permitted loss or a damaged node explains.
 	verdict := res.runChecks(ctx, rec, checker, budget)
+	res.account(rec.History, res.Checks[0], verdict.Ledger)
 	counting.Wait()
 	res.Coverage = slices.Insert(rules, 0, res.Coverage...)
 	checked, verdict := res.judgeDamage(ctx, rec, verdict, checker, budget)
@@ -119,6 +120,7 @@ func (res *Results) runChecks(ctx context.Context, rec Recorded, checker Checker
 		res.add(check, verdict.Anomalies, rec.History.Strikes)
 	}
 	res.withdrawUnproven(rec)
+	res.findCorruptValues(rec.History)
 	res.excuseLosses(ctx, rec, checker, budget)
 	return verdict
 }
@@ -171,6 +173,9 @@ func runChecker(ctx context.Context, checker Checker, h history.History, budget 
 	}
 	if check.Verdict == Unknown && check.Reason == "" {
 		check.Reason = "the checker reached no verdict and gave no reason"
+	}
+	if !verdict.Ledger.isFor(h) {
+		verdict.Ledger = nil
 	}
 	verdict.Anomalies = complete(verdict)
 	return check, verdict

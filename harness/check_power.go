@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -18,6 +19,8 @@ type Power struct {
 	Noticed  map[string]float64 `json:"power,omitempty"`
 	InFaults map[string]float64 `json:"power_in_faults,omitempty"` // of those that happened while a fault was on
 	Advice   map[string]string  `json:"-"`                         // the cause or what would help, for the kinds below enoughPower
+	// Unmeasured says why the measurement failed, for example because it timed out. The other fields are then empty.
+	Unmeasured string `json:"power_unmeasured,omitempty"`
 }
 
 const (
@@ -68,10 +71,13 @@ func (v Verdict) Power(ctx context.Context, h history.History) Power {
 				return Power{}, ctx.Err()
 			}
 		}
-		return Power{all.shares(), during.shares(), all.advice(v.WhyUndetected)}, nil
+		return Power{Noticed: all.shares(), InFaults: during.shares(), Advice: all.advice(v.WhyUndetected)}, nil
 	})
-	if err != nil {
-		return Power{}
+	switch {
+	case errors.Is(err, context.DeadlineExceeded):
+		return Power{Unmeasured: "the measurement of the detection power timed out"}
+	case err != nil:
+		return Power{Unmeasured: "the measurement of the detection power failed: " + err.Error()}
 	}
 	return power
 }
@@ -125,6 +131,11 @@ func (res *Results) measurePower(ctx context.Context, rec Recorded, verdict Verd
 		return
 	}
 	res.Power = verdict.Power(ctx, rec.History)
+	if res.Unmeasured != "" && !res.needsPower(rec) {
+		res.Notes = append(res.Notes, res.Unmeasured)
+		res.Unmeasured = ""
+	}
+
 	most := 0.0
 	for _, kind := range slices.Sorted(maps.Keys(res.Noticed)) {
 		share := res.Noticed[kind]
@@ -151,6 +162,12 @@ func (res *Results) measurePower(ctx context.Context, rec Recorded, verdict Verd
 		res.Notes = append(res.Notes, "this history has low detection power: the checker detected "+detected+
 			" of the violations planted in it")
 	}
+}
+
+// needsPower reports whether the verdict depends on the detection power. That of a history file does not, because others chose what it
+// records. For a run with findings, see [Results.requireSensitivity].
+func (res *Results) needsPower(rec Recorded) bool {
+	return rec.Info.Schema != "" && (len(res.Findings) == 0 || res.Require.Given())
 }
 
 func violationNoun(kind string) string {

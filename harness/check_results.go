@@ -68,12 +68,13 @@ type Results struct {
 	Recoverable string    `json:"recoverable"`     // how soon the cluster was as available as before
 	Checks      []Check   `json:"checks"`
 	// Findings are what went wrong: first what breaks a promise or a requirement, and then the clearest.
-	Findings  []Finding           `json:"findings"`
-	Ops       OpCounts            `json:"ops"`
-	Kinds     map[string]OpCounts `json:"kinds"`     // by function
-	NotMade   int                 `json:"not_made"`  // at a fixed rate: calls that fell due while their client waited
-	Available *float64            `json:"available"` // share of the clients' time with an answer, from the first fault on
-	Recovery                      // the longest after a fault
+	Findings   []Finding           `json:"findings"`
+	Ops        OpCounts            `json:"ops"`
+	Accounting Accounting          `json:"accounting,omitzero"`
+	Kinds      map[string]OpCounts `json:"kinds"`     // by function
+	NotMade    int                 `json:"not_made"`  // at a fixed rate: calls that fell due while their client waited
+	Available  *float64            `json:"available"` // share of the clients' time with an answer, from the first fault on
+	Recovery                       // the longest after a fault
 	Latency
 	Faults     []FaultResult  `json:"faults"`
 	Coverage   []CoverageRule `json:"coverage"`

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
@@ -299,6 +300,7 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	if err != nil {
 		op.Type, op.Value, op.Revision, op.Error = classify(err), call.Value, 0, l.secrets.Redact(err.Error())
 		op.ConditionFailed, op.Aborted = errors.Is(err, ErrConditionFailed), errors.Is(err, ErrAborted)
+		op.Malformed = errors.Is(err, ErrMalformed) && !errors.Is(err, remedy.ErrLacksRule)
 	}
 	_, ended := l.recorder.Complete(op)
 	l.meter.completed(w.id, op, ended-began)

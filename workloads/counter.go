@@ -56,7 +56,7 @@ var counter = linearizable.Datatype[int64]{
 	Name: "counter",
 	Doc:  "an integer counter per key, initially 0; supports add and read",
 	Ops: []linearizable.Op{
-		{F: add, Kind: linearizable.Increase}, {F: read, ReadOnly: true, Kind: linearizable.ReadSum},
+		{F: add, Kind: linearizable.Increase, IgnoresResult: true}, {F: read, ReadOnly: true, Kind: linearizable.ReadSum},
 	},
 	Apply: func(sum int64, op linearizable.Operation) (int64, bool) {
 		if op.F == add {

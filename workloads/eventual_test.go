@@ -49,7 +49,7 @@ func finalRead(node string, value any) history.Pair {
 }
 
 func TestEventualWorkloadsCheckOnlyTheLastReads(t *testing.T) {
-	sets := []history.Pair{ok("add", 1, nil), ok("add", 2, nil), ok("read", nil, []int{})}
+	sets := []history.Pair{ok("add", 1, nil), ok("add", 2, nil), ok("read", nil, nil)}
 	for name, c := range map[string]struct {
 		workload harness.Workload
 		reads    []history.Pair

@@ -74,7 +74,7 @@ var list = linearizable.Datatype[string]{
 	Doc:  "an append-only list per key; read returns the whole list",
 	Noun: "list",
 	Ops: []linearizable.Op{
-		{F: push, Kind: linearizable.Append},
+		{F: push, Kind: linearizable.Append, IgnoresResult: true},
 		{F: read, ReadOnly: true, Kind: linearizable.ReadAll},
 	},
 	Apply: func(elements string, op linearizable.Operation) (string, bool) {

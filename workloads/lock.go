@@ -107,8 +107,8 @@ func invokeLock(fenced bool) func(context.Context, LockClient, harness.Call) (ha
 // lockOps returns the functions of a lock. answer says what Apply gets for what an acquire returned.
 func lockOps(answer func(any) any) []linearizable.Op {
 	return []linearizable.Op{
-		{F: acquire, Answer: answer, Phrase: acquirePhrase},
-		{F: release, Refuses: true, Phrase: releasePhrase},
+		{F: acquire, Answer: answer, IgnoresResult: true, Phrase: acquirePhrase},
+		{F: release, Refuses: true, IgnoresResult: true, Phrase: releasePhrase},
 	}
 }
 

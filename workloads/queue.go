@@ -137,7 +137,7 @@ var queue = linearizable.Datatype[string]{
 	Name: "queue",
 	Doc:  "a FIFO queue per key; supports enqueue and dequeue (nil if the queue is empty)",
 	Ops: []linearizable.Op{
-		{F: enqueue, Kind: linearizable.Enqueue},
+		{F: enqueue, Kind: linearizable.Enqueue, IgnoresResult: true},
 		{F: dequeue, Kind: linearizable.Dequeue, Phrase: dequeuePhrase},
 	},
 	Apply: func(elements string, op linearizable.Operation) (string, bool) {
@@ -171,7 +171,7 @@ var unorderedQueue = linearizable.Datatype[bag]{
 	Doc:  "a queue per key that may deliver elements in any order; supports enqueue and dequeue",
 	Noun: "queue",
 	Ops: []linearizable.Op{
-		{F: enqueue, Kind: linearizable.Enqueue},
+		{F: enqueue, Kind: linearizable.Enqueue, IgnoresResult: true},
 		{F: dequeue, Kind: linearizable.DequeueAny, Phrase: dequeuePhrase},
 	},
 	Apply: func(b bag, op linearizable.Operation) (bag, bool) {

@@ -107,11 +107,11 @@ func invokeRegister(ctx context.Context, client RegisterClient, call harness.Cal
 
 var (
 	readOp  = linearizable.Op{F: read, ReadOnly: true, Kind: linearizable.Read}
-	writeOp = linearizable.Op{F: write, Kind: linearizable.Write}
+	writeOp = linearizable.Op{F: write, Kind: linearizable.Write, IgnoresResult: true}
 	// deleteOp takes the value away. What others return for it is not checked: the old value, a revision, or whether
 	// there was one.
 	deleteOp = linearizable.Op{F: del, Kind: linearizable.Delete}
-	casOp    = linearizable.Op{F: cas, Kind: linearizable.CAS}
+	casOp    = linearizable.Op{F: cas, Kind: linearizable.CAS, IgnoresResult: true}
 )
 
 // register is a value that is read and written. Its state is the value, nil at first.

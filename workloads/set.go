@@ -58,7 +58,7 @@ var growingSet = linearizable.Datatype[string]{
 	Name: "set",
 	Doc:  "a grow-only set per key; supports add and read, which returns all members",
 	Ops: []linearizable.Op{
-		{F: add, Kind: linearizable.Add},
+		{F: add, Kind: linearizable.Add, IgnoresResult: true},
 		{F: read, ReadOnly: true, Kind: linearizable.ReadMembers},
 	},
 	Apply: func(members string, op linearizable.Operation) (string, bool) {

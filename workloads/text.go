@@ -11,7 +11,7 @@ var text = linearizable.Datatype[string]{
 	Name: "text",
 	Doc:  "a string per key; supports write, append and read",
 	Ops: []linearizable.Op{
-		{F: read, ReadOnly: true}, {F: write}, {F: push},
+		{F: read, ReadOnly: true}, {F: write, IgnoresResult: true}, {F: push, IgnoresResult: true},
 	},
 	Apply: func(state string, op linearizable.Operation) (string, bool) {
 		switch op.F {

@@ -84,11 +84,13 @@ func checkUniqueIDs(ctx context.Context, h history.History) (harness.Verdict, er
 	}
 	first := make(map[keyedID]*history.Pair)
 	duplicate := harness.Anomaly{Name: "duplicate ID"}
+	ledger := harness.NewLedger(h)
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
 		if p.Outcome != history.OK {
 			continue
 		}
+		ledger.Use(i)
 		duplicate.Of++
 		id := keyedID{p.Key, history.Identity(p.Output)}
 		if earlier := first[id]; earlier != nil {
@@ -98,7 +100,7 @@ func checkUniqueIDs(ctx context.Context, h history.History) (harness.Verdict, er
 		}
 	}
 
-	v := harness.Verdict{Ops: duplicate.Of, Keys: len(h.Keys()), Stats: map[string]any{"model": "unique-ids"}}
+	v := harness.Verdict{Ops: duplicate.Of, Keys: len(h.Keys()), Ledger: ledger, Stats: map[string]any{"model": "unique-ids"}}
 	v.Phrases = map[string]harness.Phrase{generate: {Text: "generated the ID {output}"}}
 	switch {
 	case duplicate.Count > 0:

@@ -26,6 +26,9 @@ func (c aloneChecker) Check(_ context.Context, h history.History) (harness.Verdi
 	if v.Validity == harness.Valid {
 		v.Plant = func(op int) []harness.Violation { return c.violations(h, op) }
 	}
+	if v.Validity != harness.Unknown {
+		v.Ledger = c.ledger(h)
+	}
 	return v, err
 }
 

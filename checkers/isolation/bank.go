@@ -34,7 +34,9 @@ func (c bankChecker) Check(ctx context.Context, h history.History) (harness.Verd
 	if err := b.parse(); err != nil {
 		return harness.Verdict{}, err
 	}
-	return b.verdict(), nil
+	v := b.verdict()
+	v.Ledger = b.ledger(h)
+	return v, nil
 }
 
 type bank struct {
@@ -50,6 +52,7 @@ type bank struct {
 type bankRead struct {
 	pair            int32
 	total           int64
+	accounts        []any  // their identities
 	missing         string // the first account without a balance, or "": with one, the total means nothing
 	overdrawn       string // the first account with a negative balance, or ""
 	negativeBalance int64
@@ -98,6 +101,7 @@ func parseBalances(output any) (bankRead, error) {
 		amount, isInteger := balance.(int64)
 		correct = correct && (isInteger || balance == nil)
 		r.total += amount
+		r.accounts = append(r.accounts, history.Identity(account))
 		if balance == nil && r.missing == "" {
 			r.missing = words.Spell(account)
 		}

@@ -60,6 +60,9 @@ func (c txnChecker) Check(ctx context.Context, in history.History) (harness.Verd
 	decided := h.judge(ctx, c.infer(h, found), found)
 	v := h.verdict(c.name, found, c.judgeWeakest(ctx, h, found, decided))
 	v.Plant = c.plant(h)
+	if v.Validity != harness.Unknown {
+		v.Ledger = transactionLedger(in)
+	}
 	return v, nil
 }
 

@@ -131,11 +131,29 @@ func check(_ context.Context, h history.History) (harness.Verdict, error) {
 	}
 	v := found.verdict()
 	v.Ops, v.Keys = len(h.Pairs), len(locks)
+	v.Ledger = ledgerOf(h)
 	v.Phrases = map[string]harness.Phrase{
 		Acquire: {Text: "granted {key} for {input} ms, token {output}", IfFalse: "reported {key} as held"},
 		Release: {Text: "released {key}"},
 	}
 	return v, found.err
+}
+
+// ledgerOf accounts for the responses of a history that [locksOf] has accepted. A release may find that its lease has expired, whatever
+// the client's clock says.
+func ledgerOf(h history.History) *harness.Ledger {
+	ledger := harness.NewLedger(h)
+	for i := range h.Pairs {
+		switch p := &h.Pairs[i]; {
+		case p.F == Release:
+			ledger.UseOutcome(i)
+		case p.Outcome == history.OK:
+			ledger.Use(i)
+		default:
+			ledger.Skip(i, "a refused lease must succeed with the result false")
+		}
+	}
+	return ledger
 }
 
 func (f *findings) verdict() harness.Verdict {

@@ -54,7 +54,9 @@ func (c checker) Check(ctx context.Context, h history.History) (harness.Verdict,
 	}
 	r := &run{checker: c, keys: keys, results: make([]result, len(keys.keys)), started: time.Now(), examples: map[string][]Operation{}}
 	r.check(ctx)
-	return r.verdict(ctx), nil
+	v := r.verdict(ctx)
+	v.Ledger = r.ledger(h)
+	return v, nil
 }
 
 // result is what is known of one key.

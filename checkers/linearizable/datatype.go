@@ -49,6 +49,9 @@ type Op struct {
 	// Refuses says that an answer "the condition did not hold" tells something about the object: [Operation.Mismatch].
 	// A CAS needs no such mark.
 	Refuses bool
+	// IgnoresResult says that Apply does not examine all of a successful result. A result that is unlike those of the other operations
+	// then makes the verdict unknown: see [harness.Ledger.UseOutcome].
+	IgnoresResult bool
 	// Kind tells what the function does, if it is a known one. Registers, lists, sets and queues whose Ops all have a
 	// Kind are checked by a fast algorithm.
 	Kind Kind

@@ -179,6 +179,8 @@ func (d *decoder) rare(field byte, op *Op) problem {
 		return d.bool(&op.Aborted)
 	case 'u':
 		return d.bool(&op.ConditionFailed)
+	case 'm':
+		return d.bool(&op.Malformed)
 	}
 	d.seen |= seenField
 	return d.skip(0)
@@ -212,6 +214,8 @@ func fieldOf(name []byte) byte {
 		return 'a'
 	case "unmet":
 		return 'u'
+	case "malformed":
+		return 'm'
 	}
 	return 0
 }

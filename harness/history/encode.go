@@ -66,6 +66,9 @@ func appendRest(dst []byte, op *Op) []byte {
 	if op.ConditionFailed {
 		dst = append(dst, `,"unmet":true`...)
 	}
+	if op.Malformed {
+		dst = append(dst, `,"malformed":true`...)
+	}
 	return append(dst, '}', '\n')
 }
 

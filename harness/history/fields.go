@@ -141,6 +141,8 @@ func (d *records) setRare(r *record, name string, v any) {
 		r.Hung = v == true
 	case "aborted":
 		r.Aborted = v == true
+	case "malformed":
+		r.Malformed = v == true
 	case "unmet":
 		r.ConditionFailed = v == true
 	default:

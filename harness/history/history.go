@@ -21,6 +21,8 @@ type History struct {
 	Initial int
 	// Retention says whether the system discards old records of its logs by itself.
 	Retention Retention
+	// Keyless has the operations of a file that are not in Pairs because they lack the key that all others have. None changed anything.
+	Keyless []Pair
 }
 
 // Retention is what is known about how long a system keeps the records of its logs.
@@ -149,6 +151,7 @@ func (b *Builder) Add(op Op) error {
 		p.End, p.Return, p.Outcome, p.Output = op.Index, op.Time, op.Type, op.Value
 		p.Revision, p.Error, p.Hung = op.Revision, op.Error, op.Hung
 		p.ConditionFailed, p.Aborted = op.ConditionFailed, op.Aborted
+		p.Malformed = op.Malformed
 	}
 	b.next, b.last = op.Index+1, op.Time
 	b.history.Lines++

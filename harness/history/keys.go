@@ -41,8 +41,8 @@ func (h *guesser) takeKeys(told bool) error {
 	}
 	if k.idle != nil {
 		example := fmt.Sprintf("operation %d (%s)", k.idle.Index, k.idle.F)
-		left := h.leaveOut(func(p *Pair) bool { return p.Key == "" })
-		h.noteSome(left, "operation", "ignored because of a missing key, starting with "+example)
+		h.setKeylessAside()
+		h.noteSome(len(h.Keyless), "operation", "ignored because of a missing key, starting with "+example)
 	}
 	return nil
 }

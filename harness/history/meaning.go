@@ -132,17 +132,17 @@ func (h *History) noteSome(n int, what, became string) {
 	}
 }
 
-// leaveOut removes operations, and returns how many there were.
-func (h *History) leaveOut(which func(*Pair) bool) int {
-	before := len(h.Pairs)
+// setKeylessAside moves the operations without a key from Pairs to Keyless.
+func (h *History) setKeylessAside() {
 	h.Pairs = slices.DeleteFunc(h.Pairs, func(p Pair) bool {
-		if !which(&p) {
+		if p.Key != "" {
 			return false
 		}
-		if h.Lines--; p.End >= 0 {
+		h.Keyless = append(h.Keyless, p)
+		h.Lines--
+		if p.End >= 0 {
 			h.Lines--
 		}
 		return true
 	})
-	return before - len(h.Pairs)
 }

@@ -62,6 +62,7 @@ type Op struct {
 	Hung            bool          // on an info: the client ignored its deadline and was abandoned
 	ConditionFailed bool          // on a fail: the system answered that the call's condition did not hold
 	Aborted         bool          // on a fail: the system answered that it gave the call up because of a conflict
+	Malformed       bool          // on a fail or an info: the system reported success, but Error quotes a result that cannot be parsed
 }
 
 // Answered reports whether the system served the call, even if it said no.
@@ -80,6 +81,7 @@ type Pair struct {
 	Hung            bool
 	ConditionFailed bool
 	Aborted         bool
+	Malformed       bool
 	F               string
 	Key             string
 	Node            string

@@ -25,7 +25,7 @@ func (f porcupineFields) take(names ...string) (value any, found bool) {
 func (f porcupineFields) leftover() string {
 	var names []string
 	for name, v := range f {
-		if !slices.Contains([]any{nil, false, int64(0), "", Identity([]int64{})}, Identity(v)) {
+		if !isGoZero(v) {
 			names = append(names, name)
 		}
 	}
@@ -33,6 +33,11 @@ func (f porcupineFields) leftover() string {
 		return ""
 	}
 	return slices.Min(names)
+}
+
+// isGoZero reports whether a value is what a field of a Go struct has if nothing was assigned to it.
+func isGoZero(v any) bool {
+	return slices.Contains([]any{nil, false, int64(0), "", Identity([]int64{})}, Identity(v))
 }
 
 // fieldsOf returns the fields of a value that was a map in the file.
@@ -190,7 +195,9 @@ func takeOutput(r *record, v any) (wrong string) {
 	}
 
 	r.Value = value
-	if does == swaps || does == writes || does == adds && value != true && value != false {
+	_, isBool := value.(bool)
+	saysNothing := isGoZero(value) || isBool
+	if (does == swaps || does == writes) && saysNothing || does == adds && saysNothing && !isBool {
 		r.Value = r.span.input
 	}
 	return ""

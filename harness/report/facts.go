@@ -83,6 +83,7 @@ func facts(in Input) []fact {
 			text += fmt.Sprintf("; latency p50 %s, p99 %s, max %s", span(r.P50), span(r.P99), span(r.Max))
 		}
 		list = append(list, fact{"operations", text})
+		list = append(list, accountingRows(r)...)
 	}
 	list = append(list, fact{"regions", regionsText(regionRows(r.Regions))})
 	list = append(list, fact{"downtime", sentence(r.Bounded)}, fact{"errors", sentence(r.Observable)},

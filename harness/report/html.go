@@ -59,6 +59,7 @@ type page struct {
 	LogsAbout    string
 	Coverage     []harness.CoverageRule
 	Checks       []checkRow
+	Accounting   []fact
 	Notes        []string
 	Setup        []fact
 }
@@ -109,6 +110,7 @@ func pageOf(in Input) page {
 		p.Story.Lede = upper(cmp.Or(sentence(r.Inconclusive), p.Headline))
 		p.Headline = upper(p.Outcome.Meaning)
 	}
+	p.Accounting = accountingRows(r)
 	p.LeftOut = omissionRows(r)
 	p.Unsimulated = unsimulatedRows(r)
 	p.Sites, p.MoreSites = namedSites(r, maxPageSites)

@@ -170,6 +170,9 @@ func Brief(r harness.Results) string {
 		if len(r.LeftOut) > 0 {
 			text += "; " + clean(r.LeftOut.String(), 200)
 		}
+		for _, group := range r.Accounting.Reasons {
+			text += "; " + clean(group.String(), 200)
+		}
 		return text
 	case (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0:
 		return cmp.Or(sentence(r.Findings[0].Summary), clean(r.Findings[0].Name, 60))

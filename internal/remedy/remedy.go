@@ -60,3 +60,7 @@ func QuotesLog(err error) bool {
 	var quoting interface{ QuotesLog() bool }
 	return errors.As(err, &quoting) && quoting.QuotesLog()
 }
+
+// ErrLacksRule marks an error response that the contract check shows as malformed, because the plan seems to lack a rule for it. During
+// the load it is an ordinary error: the server did not report success.
+var ErrLacksRule = errors.New("no rule matches the error response")

@@ -10,6 +10,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
 // The bank of workloads.BankClient. An account has no key until its first transfer.
@@ -80,7 +81,7 @@ func balanceOf(entry *mvccpb.KeyValue) (int64, error) {
 	}
 	balance, err := strconv.ParseInt(string(entry.Value), 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("%s has the invalid balance %q: %w", entry.Key, entry.Value, err)
+		return 0, parse.Malformed("a balance", entry.Value)
 	}
 	return balance, nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -205,7 +206,7 @@ func listOf(answer *clientv3.GetResponse) (list []int64, written int64, err erro
 	}
 	kv := answer.Kvs[0]
 	if err := json.Unmarshal(kv.Value, &list); err != nil {
-		return nil, 0, fmt.Errorf("list %s has the invalid value %q: %w", kv.Key, kv.Value, err)
+		return nil, 0, parse.Malformed("a list of integers", kv.Value)
 	}
 	return list, kv.ModRevision, nil
 }

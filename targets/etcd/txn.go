@@ -11,6 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
 // The functions of a transaction's steps.
@@ -182,7 +183,7 @@ func decodeValue(entry *mvccpb.KeyValue) (any, error) {
 	}
 	var list []int64
 	if err := json.Unmarshal(entry.Value, &list); err != nil {
-		return nil, fmt.Errorf("key %s has the invalid value %q: %w", entry.Key, entry.Value, err)
+		return nil, parse.Malformed("an integer or a list of integers", entry.Value)
 	}
 	return list, nil
 }

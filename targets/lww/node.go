@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/capsize-dev/capsize/targets/local"
 )
 
@@ -270,5 +271,9 @@ func post(ctx context.Context, client *http.Client, url string, in, out any) err
 		text, _ := io.ReadAll(io.LimitReader(reply.Body, 200))
 		return fmt.Errorf("%s: %s", reply.Status, text)
 	}
-	return json.NewDecoder(reply.Body).Decode(out)
+	text, err := io.ReadAll(reply.Body)
+	if err != nil {
+		return err
+	}
+	return parse.JSON(text, out)
 }

@@ -3,8 +3,8 @@ package nats
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
@@ -28,7 +28,7 @@ func (c *Client) request(ctx context.Context, api string, body, result any) erro
 
 	var status struct{ Error *jetstream.APIError }
 	if err := json.Unmarshal(response.Data, &status); err != nil {
-		return fmt.Errorf("invalid response %q to %s: %w", response.Data, api, err)
+		return parse.Malformed("a JSON response to "+api, response.Data)
 	}
 	if status.Error != nil {
 		return status.Error
@@ -36,5 +36,5 @@ func (c *Client) request(ctx context.Context, api string, body, result any) erro
 	if result == nil {
 		return nil
 	}
-	return json.Unmarshal(response.Data, result)
+	return parse.JSON(response.Data, result)
 }

@@ -3,7 +3,6 @@ package nats
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -14,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
 const (
@@ -141,11 +141,11 @@ func getDirect(ctx context.Context, conn *nats.Conn, key string) (entry, error) 
 	default:
 		return entry{}, fmt.Errorf("the direct get request failed with status %s: %s", status, answer.Header.Get("Description"))
 	}
-	revision, err := strconv.ParseUint(answer.Header.Get(jetstream.SequenceHeader), 10, 64)
+	revision, err := parse.Integer(answer.Header.Get(jetstream.SequenceHeader))
 	if err != nil {
 		return entry{}, fmt.Errorf("the response to a direct get request has no valid sequence number: %w", err)
 	}
-	return entry{answer.Data, revision}, nil
+	return entry{answer.Data, uint64(revision)}, nil
 }
 
 func getFromLeader(ctx context.Context, conn *nats.Conn, key string) (entry, error) {
@@ -164,8 +164,8 @@ func getFromLeader(ctx context.Context, conn *nats.Conn, key string) (entry, err
 			Data []byte
 		}
 	}
-	if err := json.Unmarshal(answer.Data, &body); err != nil {
-		return entry{}, fmt.Errorf("invalid response %q to a get request: %w", answer.Data, err)
+	if err := parse.JSON(answer.Data, &body); err != nil {
+		return entry{}, fmt.Errorf("get: %w", err)
 	}
 	switch {
 	case body.Error != nil && body.Error.ErrorCode == jetstream.JSErrCodeMessageNotFound:
@@ -207,7 +207,7 @@ func (c *Client) Read(ctx context.Context, key string) (value int64, found bool,
 	if err != nil || e.revision == 0 {
 		return 0, false, 0, err
 	}
-	value, err = strconv.ParseInt(string(e.data), 10, 64)
+	value, err = parse.Integer(e.data)
 	return value, true, int64(e.revision), err
 }
 
@@ -274,10 +274,7 @@ func (e entry) list() (elements []int64, err error) {
 	if e.revision == 0 {
 		return nil, nil
 	}
-	if err := json.Unmarshal(e.data, &elements); err != nil {
-		return nil, errors.Join(fmt.Errorf("message %d is not a valid list: %q", e.revision, e.data), err)
-	}
-	return elements, nil
+	return parse.List(e.data)
 }
 
 func decimal(value int64) string { return strconv.FormatInt(value, 10) }

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
 // ackWait is how long after a delivery without an acknowledgement a message is delivered again.
@@ -59,7 +59,7 @@ func (q *QueueClient) Dequeue(ctx context.Context, key string) (value int64, fou
 	if err := message.AckSync(nats.Context(ctx)); err != nil {
 		return 0, false, 0, fmt.Errorf("acknowledge %s: %w", message.Data, err)
 	}
-	value, err = strconv.ParseInt(string(message.Data), 10, 64)
+	value, err = parse.Integer(message.Data)
 	return value, true, 0, err
 }
 

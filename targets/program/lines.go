@@ -180,7 +180,7 @@ func isObject(line []byte) bool {
 func (p *process) outcome(c call, line []byte) ([]byte, error) {
 	var said map[string]json.RawMessage
 	if json.Unmarshal(line, &said) != nil || said == nil || len(said) > 1 {
-		return nil, fmt.Errorf("the client wrote %q: expected a JSON object with at most one field", p.quote(line))
+		return nil, fmt.Errorf("%w: the client wrote %q: expected a JSON object with at most one field", harness.ErrMalformed, p.quote(line))
 	}
 	for field, value := range said {
 		why := p.quote(bytes.Trim(value, `"`))
@@ -201,7 +201,8 @@ func (p *process) outcome(c call, line []byte) ([]byte, error) {
 			}
 			return nil, harness.NotApplied(harness.ErrUnsupported)
 		}
-		return nil, fmt.Errorf(`the client wrote %q, but the field's name must be "value", "not", "aborted", "fail", "info" or "unsupported"`, p.quote(line))
+		return nil, fmt.Errorf(`%w: the client wrote %q, but the field's name must be "value", "not", "aborted", "fail", "info" or "unsupported"`,
+			harness.ErrMalformed, p.quote(line))
 	}
 	if c.F == "read" || c.F == "dequeue" || c.F == "poll" {
 		return nil, fmt.Errorf(`%w {} to a %s: it must have a "value" field (which may be null)`, harness.ErrMalformed, c.F)

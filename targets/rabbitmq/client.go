@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -123,7 +124,7 @@ func (c *Client) Dequeue(ctx context.Context, queue string) (value int64, found 
 		}
 		message, some, err := s.channel.Get(queue, true)
 		if found = some; found {
-			value, err = strconv.ParseInt(string(message.Body), 10, 64)
+			value, err = parse.Integer(message.Body)
 		}
 		return err
 	})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
@@ -169,7 +170,7 @@ func number(reply any, err error) (value int64, found bool, revision int64, _ er
 		return 0, false, 0, err
 	}
 	if value, err = driver.Int64(withBytes(reply), nil); err != nil { // some servers send values as status replies
-		return 0, false, 0, fmt.Errorf("%w: expected a number: %w", harness.ErrMalformed, err)
+		return 0, false, 0, parse.Malformed("an integer", resp.Format(reply))
 	}
 	return value, true, 0, nil
 }
@@ -180,7 +181,7 @@ func numbers(reply any, err error) (elements []int64, revision int64, _ error) {
 		return nil, 0, err
 	}
 	if elements, err = driver.Int64s(withBytes(reply), nil); err != nil {
-		return nil, 0, fmt.Errorf("%w: expected a list of numbers: %w", harness.ErrMalformed, err)
+		return nil, 0, parse.Malformed("a list of integers", resp.Format(reply))
 	}
 	return elements, 0, nil
 }

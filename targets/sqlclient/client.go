@@ -12,10 +12,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
 // Conn is a connection to a server.
@@ -79,7 +79,7 @@ func (t *txn) numbers(format string, values ...any) []int64 {
 
 func (t *txn) parse(cells ...string) (all []int64) {
 	for word := range strings.FieldsSeq(strings.Join(cells, " ")) {
-		n, err := strconv.ParseInt(word, 10, 64)
+		n, err := parse.Integer(word)
 		all, t.err = append(all, n), cmp.Or(t.err, err)
 	}
 	return all

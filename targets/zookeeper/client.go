@@ -11,6 +11,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
 // Client is a session with one node. It sends each request once. If a call certainly had no effect, its error wraps
@@ -123,7 +124,7 @@ func (c *Client) Read(ctx context.Context, key string) (value int64, found bool,
 	if err != nil || d.stat == nil {
 		return 0, false, 0, err
 	}
-	value, err = strconv.ParseInt(string(d.bytes), 10, 64)
+	value, err = parse.Integer(d.bytes)
 	return value, err == nil, d.stat.Mzxid, err
 }
 
@@ -174,7 +175,7 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 	if err != nil {
 		return 0, harness.NotApplied(err)
 	}
-	elements, err := decode(now.bytes)
+	elements, err := parse.List(now.bytes)
 	if err != nil {
 		return 0, harness.NotApplied(err)
 	}
@@ -189,7 +190,7 @@ func (c *Client) List(ctx context.Context, key string) (elements []int64, revisi
 	if err != nil || d.stat == nil {
 		return nil, 0, err
 	}
-	elements, err = decode(d.bytes)
+	elements, err = parse.List(d.bytes)
 	return elements, d.stat.Mzxid, err
 }
 
@@ -226,9 +227,9 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 		return nil, 0, harness.NotApplied(err)
 	}
 	for _, name := range all.names {
-		element, err := strconv.ParseInt(name, 10, 64)
+		element, err := parse.Integer(name)
 		if err != nil {
-			return nil, 0, fmt.Errorf("invalid set member %q: %w", name, err)
+			return nil, 0, err
 		}
 		elements = append(elements, element)
 	}
@@ -241,10 +242,3 @@ func list(key string) string     { return "/list-" + key }
 func set(key string) string      { return "/set-" + key }
 
 func decimal(n int64) []byte { return strconv.AppendInt(nil, n, 10) }
-
-func decode(bytes []byte) (elements []int64, err error) {
-	if err := json.Unmarshal(bytes, &elements); err != nil {
-		return nil, fmt.Errorf("invalid list %q: %w", bytes, err)
-	}
-	return elements, nil
-}

@@ -37,7 +37,7 @@ func ask(ctx context.Context, n *nodes.Node) (status, error) {
 	if err != nil {
 		return status{}, err
 	}
-	return parse(text)
+	return parseStatus(text)
 }
 
 // say returns the answer to a four-letter word.
@@ -74,7 +74,7 @@ func clock(ctx context.Context, n *nodes.Node) (time.Time, error) {
 	return nodes.UnixMilli(text, err)
 }
 
-func parse(text string) (s status, err error) {
+func parseStatus(text string) (s status, err error) {
 	for line := range strings.Lines(text) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		switch name {

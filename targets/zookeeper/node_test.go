@@ -19,13 +19,13 @@ Node count: 5
 `
 
 func TestParse(t *testing.T) {
-	s, err := parse(answer)
+	s, err := parseStatus(answer)
 	if err != nil || s.mode != leads || s.term() != 2 || s.version != "3.8.0" {
 		t.Errorf("got %+v, %v", s, err)
 	}
 	for _, text := range []string{"", "This ZooKeeper instance is not currently serving requests\n",
 		"srvr is not executed because it is not in the whitelist.\n", "Mode: leader\nZxid: zero\n"} {
-		if s, err := parse(text); err == nil {
+		if s, err := parseStatus(text); err == nil {
 			t.Errorf("%q is %+v", text, s)
 		}
 	}

@@ -199,21 +199,21 @@ func (c *Conn) record(reply any, err error) {
 func (c *Conn) LastExchange() (request, response string) {
 	request = c.command
 	for _, arg := range c.args {
-		request += " " + format(arg)
+		request += " " + Format(arg)
 	}
 	if status, isText := c.reply.(string); isText || c.reply == nil {
 		return request, status
 	}
-	return request, format(c.reply)
+	return request, Format(c.reply)
 }
 
-// format returns an argument or a reply on one line.
-func format(value any) string {
+// Format returns an argument or a reply on one line.
+func Format(value any) string {
 	switch value := value.(type) {
 	case nil:
 		return "(nil)"
 	case []byte:
-		return format(string(value))
+		return Format(string(value))
 	case string:
 		if value == "" || strings.ContainsAny(value, " \r\n") {
 			return strconv.Quote(value)
@@ -221,7 +221,7 @@ func format(value any) string {
 	case []any:
 		elements := make([]string, len(value))
 		for i, element := range value {
-			elements[i] = format(element)
+			elements[i] = Format(element)
 		}
 		return "[" + strings.Join(elements, " ") + "]"
 	}

@@ -12,6 +12,7 @@ import (
 	"unicode"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Result is the kind of result that an operation has.
@@ -95,16 +96,20 @@ func (t *Template) result(kind Result, rules Rules, r Response, values Values) (
 	return t.convert(kind, value, rules)
 }
 
-// malformed and unsupported mark an error without changing its text.
+// malformed, lacksRule and unsupported mark an error without changing its text.
 type (
 	malformed   struct{ error }
+	lacksRule   struct{ error }
 	unsupported struct{ error }
 )
 
 // Unsupported returns an error with the same text that also wraps harness.ErrUnsupported.
 func Unsupported(err error) error { return unsupported{err} }
 
-func (m malformed) Unwrap() []error   { return []error{m.error, harness.ErrMalformed} }
+func (m malformed) Unwrap() []error { return []error{m.error, harness.ErrMalformed} }
+func (l lacksRule) Unwrap() []error {
+	return []error{l.error, harness.ErrMalformed, remedy.ErrLacksRule}
+}
 func (u unsupported) Unwrap() []error { return []error{u.error, harness.ErrUnsupported} }
 
 var soundsAbsent = regexp.MustCompile(`(?i)key.*(not.?found|not exist)|no rows|no such key|^not.?found`)
@@ -119,9 +124,9 @@ func unexplained(kind Result, rules Rules, r Response, quote Quote) error {
 	case r.status == http.StatusMethodNotAllowed, r.status == http.StatusNotImplemented, r.status == http.StatusNotFound && (kind == Ack || kind == Offset):
 		return unsupported{err}
 	case isAbsent && rules.empty == nil && (kind == Number || kind == List || kind == Presence || kind == Records):
-		return malformed{unclear{err, hintEmpty}}
+		return lacksRule{unclear{err, hintEmpty}}
 	case (isAbsent || isConflict) && rules.mismatch == nil && (kind == Condition || kind == Token):
-		return malformed{unclear{err, hintMismatch}}
+		return lacksRule{unclear{err, hintMismatch}}
 	}
 	return err
 }

@@ -7,11 +7,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/capsize-dev/capsize/harness"
 )
 
 // Store is a node. The clients ask for /sets/KEY, which any node serves by asking /local/KEY of all nodes. GET reads a
@@ -146,5 +149,12 @@ func Ask(ctx context.Context, c *http.Client, method, url string, elements []int
 	if response.StatusCode != http.StatusOK {
 		return nil, errors.New(response.Status)
 	}
-	return set, json.NewDecoder(response.Body).Decode(&set)
+	text, err := io.ReadAll(response.Body)
+	if err != nil {
+		return nil, err
+	}
+	if json.Unmarshal(text, &set) != nil {
+		return nil, fmt.Errorf("%w: expected a set, but got %q", harness.ErrMalformed, text)
+	}
+	return set, nil
 }
