@@ -32,6 +32,8 @@
   checked     linearizable: invalid (400 operations on 16 keys, checked in 812 ms); promised or required:
               nothing
   operations  357 succeeded, 32 failed, 11 indeterminate; latency p50 992 µs, p99 700 ms, max 900 ms
+  accounting  400 operations: 357 checked, 11 indeterminate, 32 failed without effect, 0 malformed, 0
+              unchecked
   downtime    After the first fault began, the system was unavailable to clients for 19% of the time. For
               nodes that a fault did not target, the worst unavailability was 32%, during kill:one at 6.000 s.
   errors      640 calls failed for certain, and 300 calls may or may not have taken effect. Wrong: 3 of 2311
