@@ -88,6 +88,9 @@ func (res *Results) account(h history.History, check Check, ledger *Ledger) {
 			a.note(p, "the check was inconclusive", false) // its own reason decides the verdict
 		case ledger == nil:
 			a.Checked++ // a checker without a ledger answers for the whole history
+		case !isResponse(&ledger.pairs[i]): // see [Results.doubtRejections]
+			a.Unchecked++
+			a.note(p, "that operation never succeeded", false)
 		case ledger.uses[i] == skipped:
 			a.Unchecked++
 			a.note(p, ledger.reasons[i], false)
