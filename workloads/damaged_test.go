@@ -30,7 +30,7 @@ func TestDamagedEvidence(t *testing.T) {
 		t.Run(w.Name, func(t *testing.T) {
 			t.Parallel()
 			h := validHistory(t, w, 300)
-			if v, err := w.Checker.Check(t.Context(), h); err != nil || v.Ledger == nil && w.Checker.Guarantee() != harness.OrderedLog {
+			if v, err := w.Checker.Check(t.Context(), h); err != nil || v.Ledger == nil {
 				t.Errorf("the checker must return a ledger (%v)", err)
 			}
 			for _, format := range formats {

@@ -182,6 +182,7 @@ func checkSubkeys(_ context.Context, h history.History) (harness.Verdict, error)
 	}
 
 	v := harness.Verdict{Ops: len(h.Pairs), Keys: len(parsed.writes), Stats: map[string]any{"model": subkeysName}}
+	v.Ledger = subkeyLedger(h)
 	v.Phrases = map[string]harness.Phrase{read: {Text: "returned {output}"}, write: {Text: "inserted the rows of the key {input}"}}
 	for _, a := range []harness.Anomaly{holes, phantoms} {
 		if a.Count > 0 {
@@ -202,6 +203,21 @@ func checkSubkeys(_ context.Context, h history.History) (harness.Verdict, error)
 		v.Reason = fmt.Sprintf("every read that found a row also found all earlier rows (%s)", harness.Counted(len(parsed.reads), "read"))
 	}
 	return v, nil
+}
+
+func subkeyLedger(h history.History) *harness.Ledger {
+	ledger := harness.NewLedger(h)
+	for i := range h.Pairs {
+		switch p := &h.Pairs[i]; {
+		case p.Outcome != history.OK:
+			ledger.Skip(i, "no operation of the model subkeys has a condition that can fail")
+		case p.F == write:
+			ledger.UseOutcome(i)
+		default:
+			ledger.Use(i)
+		}
+	}
+	return ledger
 }
 
 // addWrongRead counts a read in an anomaly. The first one is the example. write may be nil.

@@ -130,6 +130,7 @@ func check(ctx context.Context, h history.History) (harness.Verdict, error) {
 	v := found.verdict(ctx.Err() != nil)
 	v.Ops = len(h.Pairs)
 	v.Keys = len(r.logs)
+	v.Ledger = ledgerOf(h)
 	v.Plant = func(op int) []harness.Violation { return intact.violations(&h.Pairs[op], r.touched) }
 	if found.discarded > 0 {
 		v.WhyUndetected = whyUndetectedAfterDiscards()
