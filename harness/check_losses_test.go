@@ -137,6 +137,18 @@ func TestTwoLeadersCountUntilAMajorityIsWiped(t *testing.T) {
 	}
 }
 
+func TestAnExclusionExcusesTheWipeOfAMinority(t *testing.T) {
+	for want, exclusions := range map[harness.Validity][]harness.Exclusion{harness.Allowed: {{Fault: "wipe"}}, harness.Invalid: nil} {
+		rec := recordOf(t, "1 write a 1; 5 wipe:one; 9 final a null")
+		rec.History.Strikes[0].Nodes = []string{"n2"}
+		rec.Info.Exclusions = exclusions
+		rec.Events = []harness.Event{{At: 6 * time.Second, Kind: harness.NodeRemoved, Node: "n1", Index: 3}}
+		if res := judgeRegisters(t, rec); res.Verdict != want {
+			t.Errorf("%s (%s), want %s", res.Verdict, res.Reason, want)
+		}
+	}
+}
+
 func TestOnlyResultsWithoutEffectsGetThemFromTheName(t *testing.T) {
 	folder := store.Folder{Dir: t.TempDir()}
 	stored := `{"schema": "` + harness.ResultsSchema + `", "faults": [
