@@ -167,6 +167,20 @@ type CheckOptions struct {
 	Overdraft bool
 }
 
+type neededKey struct{}
+
+// withNeeded returns a context in which only some guarantees are promised or required.
+func withNeeded(ctx context.Context, needed []Guarantee) context.Context {
+	return context.WithValue(ctx, neededKey{}, needed)
+}
+
+// IsNeeded reports whether the verdict may depend on a weaker guarantee of a history that lacks the checker's own. A checker should spend
+// little time on the others. Outside of [Judge], every guarantee is needed.
+func IsNeeded(ctx context.Context, weaker, own Guarantee) bool {
+	needed, isKnown := ctx.Value(neededKey{}).([]Guarantee)
+	return !isKnown || slices.ContainsFunc(needed, func(g Guarantee) bool { return g != own && g.Includes(weaker) })
+}
+
 // Budget limits a check. A field that is zero means the checker's own limit or, if it has none, the default.
 type Budget struct {
 	Time   time.Duration // default 2 minutes, which a checker's own limit cannot exceed

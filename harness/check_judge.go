@@ -135,6 +135,9 @@ func mainCheck(ctx context.Context, rec Recorded, checker Checker, budget Budget
 	if mustConverge(rec.Info, checker) || rec.Info.FinalRepeats > 0 && Convergence(checker) != nil {
 		h = lastAnswers(h)
 	}
+	if h.Order == history.RealTime { // otherwise the verdict is derived from weaker guarantees
+		ctx = withNeeded(ctx, slices.Concat(rec.Info.Promises, rec.Info.Require.Guarantees))
+	}
 	return checkRecordedOrder(ctx, checker, h, budget, rec.Info.Require.Guarantees)
 }
 

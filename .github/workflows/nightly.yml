@@ -61,6 +61,17 @@ jobs:
         env:
           CAPSIZE_TEST_SYSTEM: "1"
           GOTOOLCHAIN: go1.27.0
+  speed:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # for the released commit
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: go.mod
+      - run: .ci/speed
   fuzz:
     runs-on: ubuntu-latest
     timeout-minutes: 120

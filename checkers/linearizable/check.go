@@ -79,6 +79,7 @@ type run struct {
 	found    []harness.Anomaly
 	examples map[string][]Operation // of the findings, by name
 	weaker   map[harness.Guarantee]harness.Validity
+	skipped  []harness.Guarantee // the weaker guarantees that were not searched for
 	// staleAtEnd is set if durability is unknown because the last read of a key is stale and not final.
 	staleAtEnd atomic.Bool
 	started    time.Time

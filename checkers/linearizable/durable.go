@@ -2,6 +2,7 @@ package linearizable
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
@@ -166,8 +167,15 @@ func (r *run) explainEnd() {
 
 // whyUnknown says what would help to decide the weaker guarantees that are unknown.
 func (r *run) whyUnknown() map[harness.Guarantee]string {
-	if r.weaker[harness.Durable] != harness.Unknown || !r.staleAtEnd.Load() {
+	why := map[harness.Guarantee]string{}
+	for _, g := range r.skipped {
+		why[g] = fmt.Sprintf("the history is long, so it is checked only with --require %s", g)
+	}
+	if r.weaker[harness.Durable] == harness.Unknown && r.staleAtEnd.Load() {
+		why[harness.Durable] = words.LostOrLate
+	}
+	if len(why) == 0 {
 		return nil
 	}
-	return map[harness.Guarantee]string{harness.Durable: words.LostOrLate}
+	return why
 }

@@ -23,7 +23,12 @@ func (r *run) audit(ctx context.Context) {
 	if r.spec.audits() {
 		r.each(bad, func(w *worker, _, key int) { r.results[key].merge(r.auditKey(w, key, len(bad) >= harness.MaxProofs)) })
 	} else if !harness.CheckOptionsOf(ctx).VerdictOnly {
-		ctx, cancel := context.WithTimeout(ctx, min(r.budget.Time/20, time.Until(r.end))) // the verdict is known
+		// The verdict is known, so counting the anomalies of a long history gets only as much time as finding the first.
+		limit := min(r.budget.Time/20, time.Until(r.end))
+		if r.keys.taken > maxUnneeded {
+			limit = min(limit, time.Since(r.started))
+		}
+		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		r.each(bad, func(w *worker, _, key int) { r.recount(ctx, w, key) })
 	}

@@ -53,6 +53,9 @@ func withdraw(a *harness.Anomaly, g harness.Guarantee) {
 // sequentialHistory decides whether the history is sequentially consistent. If it is not, it returns the operations on
 // the keys that show it.
 func (r *run) sequentialHistory(ctx context.Context) (harness.Validity, []Operation) {
+	if r.skips(ctx, harness.Sequential) {
+		return harness.Unknown, nil
+	}
 	each, key := r.haveAll(ctx, harness.Sequential)
 	switch {
 	case each == harness.Invalid:

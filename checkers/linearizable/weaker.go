@@ -35,6 +35,10 @@ func (r *run) findWeaker(ctx context.Context) {
 			r.weaker[g] = harness.Invalid
 			continue
 		}
+		if r.skips(ctx, g) {
+			r.weaker[g] = harness.Unknown
+			continue
+		}
 		validity, key := r.haveAll(ctx, g)
 		if validity == harness.Invalid && !r.provenByLoss(ctx, key, g) && !r.provenByExample(ctx, g) && !r.proveWeaker(ctx, key, g) {
 			validity = harness.Unknown
@@ -43,6 +47,21 @@ func (r *run) findWeaker(ctx context.Context) {
 	}
 	r.weaker[harness.Sequential] = r.findSequential(ctx)
 	r.explainEnd()
+}
+
+// maxUnneeded is the number of operations up to which a guarantee is searched for although it is neither promised nor required. A limit
+// on the size, unlike one on the time, gives the same report in every check.
+const maxUnneeded = 50_000
+
+// skips reports whether a weaker guarantee is left undecided, and notes that for the verdict. Durability never is, because lost data is
+// the finding that matters most.
+func (r *run) skips(ctx context.Context, g harness.Guarantee) bool {
+	isAudited := r.spec.audits() && g != harness.Sequential && g != harness.LinearizableWrites
+	if r.keys.taken <= maxUnneeded || isAudited || g == harness.Durable || harness.IsNeeded(ctx, g, harness.Linearizable) {
+		return false
+	}
+	r.skipped = append(r.skipped, g)
+	return true
 }
 
 // provenByLoss reports whether the writes of a key fail to be linearizable only because some are lost. It then notes
