@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/envfile"
 )
 
 // Test describes a run. It can be run many times. The comments beside the fields give the defaults, which apply to
@@ -227,7 +227,7 @@ func Environ(variables []string) ([]string, error) {
 	all, err := environ.Normalize(variables)
 	for i, variable := range all {
 		if !strings.Contains(variable, "=") {
-			all[i] += "=" + os.Getenv(variable)
+			all[i] += "=" + envfile.Get(variable)
 		}
 	}
 	return all, err

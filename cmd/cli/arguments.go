@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/envfile"
 )
 
 // many is for [takes], if there is no upper limit.
@@ -66,7 +67,7 @@ func ignoreEnvironment(flags *pflag.FlagSet, names ...string) {
 }
 
 // fromEnvironment sets every flag that was not typed from its environment variable: --op-timeout from
-// CAPSIZE_OP_TIMEOUT.
+// CAPSIZE_OP_TIMEOUT. It also reads the env files.
 func fromEnvironment(c *cobra.Command) (err error) {
 	set := func(f *pflag.Flag, name string) {
 		variable := "CAPSIZE_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
@@ -83,6 +84,9 @@ func fromEnvironment(c *cobra.Command) (err error) {
 		if f := c.Flags().Lookup(old); f != nil {
 			set(f, old)
 		}
+	}
+	if unreadable := envfile.Load(); unreadable != nil && err == nil {
+		return advice.Refuse("%v", unreadable).Try("correct the file, or unset " + envfile.ListVariable)
 	}
 	return err
 }

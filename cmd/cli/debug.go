@@ -40,6 +40,7 @@ Exit codes:
 func (a *app) debugCommand() *cobra.Command {
 	var o output
 	var at time.Duration
+	var allowRemote bool
 	var options investigate.DebugOptions
 	c := &cobra.Command{
 		Use:   "debug RUN [-- DELVE FLAGS]",
@@ -53,7 +54,7 @@ func (a *app) debugCommand() *cobra.Command {
 			if err := takes(1, 1, "takes one run", "capsize debug latest-failed")(c, args); err != nil {
 				return err
 			}
-			if err := checkListen(options.Listen); err != nil {
+			if err := checkListen(options.Listen, allowRemote); err != nil {
 				return err
 			}
 			if c.Flags().Changed("at") {
@@ -67,16 +68,24 @@ func (a *app) debugCommand() *cobra.Command {
 	c.Flags().DurationVar(&at, "at", 0, "simulated time at which to hold the run, as in its report (default: just before the first violation)")
 	c.Flags().StringVar(&options.Node, "node", "", "`NAME` of the node to debug (default: the node of the first violation)")
 	c.Flags().StringVar(&options.Listen, "listen", "", "wait for an editor at `ADDRESS`, such as 127.0.0.1:2345, instead of using the terminal")
+	c.Flags().BoolVar(&allowRemote, "allow-remote", false,
+		"let --listen use an address other than loopback; anyone who can connect can then run code as your user")
+	ignoreEnvironment(c.Flags(), "allow-remote")
 	return c
 }
 
-// checkListen refuses an address without a host, because Delve would then let the whole network run code on this machine.
-func checkListen(address string) error {
+// checkListen refuses an address beyond loopback unless the user allows it. Delve checks there neither a password nor who its client is.
+func checkListen(address string, allowRemote bool) error {
 	if address == "" || strings.HasPrefix(address, "unix:") {
 		return nil
 	}
-	if host, port, err := net.SplitHostPort(address); err != nil || host == "" || port == "" {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil || host == "" || port == "" {
 		return advice.Refuse("invalid --listen %q: must have a host and a port", address).Try("--listen 127.0.0.1:2345")
+	}
+	if isLoopback := host == "localhost" || net.ParseIP(host).IsLoopback(); !isLoopback && !allowRemote {
+		return advice.Refuse("--listen %s is not a loopback address, so anyone who can connect could run code as your user", address).
+			Try("use --listen 127.0.0.1:" + port + ", or add --allow-remote")
 	}
 	return nil
 }

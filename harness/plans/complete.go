@@ -3,13 +3,13 @@ package plans
 import (
 	"cmp"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/internal/environ"
+	"github.com/capsize-dev/capsize/internal/envfile"
 )
 
 // Resolve fills what a plan leaves open, with what its target recommends and a random seed, and converts it to a test.
@@ -83,7 +83,7 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 func (c Parts) environ(p Plan) ([]string, error) {
 	variables := slices.Clone(p.Env)
 	for i, name := range variables {
-		if _, set := os.LookupEnv(name); !set && name != "" && !strings.Contains(name, "=") {
+		if _, set := envfile.Lookup(name); !set && name != "" && !strings.Contains(name, "=") {
 			return nil, advice.Refuse("the environment variable %s is not set", name).
 				Try("export " + name + "=VALUE")
 		}

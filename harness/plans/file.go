@@ -248,6 +248,9 @@ func (f planFile) items(key plankey.Key, value *yaml.Node) ([]string, error) {
 		check = func(text string) error { _, err := harness.ParseNeeds(text); return err }
 	}
 
+	if key.Separator != "" && value.ShortTag() == "!!null" {
+		return nil, nil
+	}
 	if key.Separator != "" {
 		return f.pairs(value, key.Separator, check)
 	}

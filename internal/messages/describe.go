@@ -23,6 +23,7 @@ type connection struct {
 	id       int
 	dialer   replay.Stream            // the direction of the first message
 	labelers []harness.MessageLabeler // the first one that recognizes a message labels it; nil after it has panicked
+	earlier  map[bool]string          // by whether the dialer sent them: the last bytes of each direction, if there are secrets
 }
 
 // newDefaultLabeler returns a labeler for the protocols that are recognized on any target's connections.
@@ -45,12 +46,29 @@ func (c *connection) describe(m *Message, fromDialer bool, content []byte, secre
 		}
 	}
 
+	continued, placeholder := c.continuedSecret(fromDialer, content, secrets)
 	if m.Kind == "" {
-		m.Excerpt = excerpt(content, secrets)
+		m.Excerpt = excerpt(placeholder, content[continued:], secrets)
 		return
+	}
+	if continued > 0 {
+		m.Detail = placeholder // a labeler may have quoted the rest of the secret
 	}
 	m.Kind = printable(secrets.Redact(m.Kind), maxKind)
 	m.Detail = printable(secrets.Redact(m.Detail), maxDetail)
+}
+
+// continuedSecret returns how many bytes at the start of a message are the rest of a secret, and their replacement.
+func (c *connection) continuedSecret(fromDialer bool, content []byte, secrets *secret.Redactor) (length int, placeholder string) {
+	if secrets == nil {
+		return 0, ""
+	}
+	earlier := c.earlier[fromDialer]
+	length, placeholder = secrets.Continuation(earlier, string(content[:min(len(content), secret.StreamContext)]))
+
+	earlier += string(content[max(len(content)-secret.StreamContext, 0):])
+	c.earlier[fromDialer] = earlier[max(len(earlier)-secret.StreamContext, 0):]
+	return length, placeholder
 }
 
 // label calls a labeler. One that panics on what a server wrote is not called again, and the messages keep their excerpts.
@@ -82,13 +100,13 @@ func printable(text string, limit int) string {
 }
 
 // excerpt returns the first runs of printable ASCII in a message, as strings(1) finds them.
-func excerpt(content []byte, secrets *secret.Redactor) string {
+func excerpt(prefix string, content []byte, secrets *secret.Redactor) string {
 	const (
 		searched    = 1 << 10
 		shortestRun = 4
 	)
 	// Secrets are replaced first, because a part of one could no longer be recognized. Like a log, the text may end within one.
-	text := secrets.RedactLog(string(content[:min(len(content), searched)]))
+	text := prefix + secrets.RedactLog(string(content[:min(len(content), searched)]))
 
 	var runs []string
 	for run := range strings.FieldsFuncSeq(text, func(r rune) bool { return r < ' ' || r > '~' }) {

@@ -113,7 +113,7 @@ func (d *decoder) connectionOf(m Message, stream replay.Stream) *connection {
 		return c
 	}
 
-	c := &connection{id: m.ID, dialer: stream}
+	c := &connection{id: m.ID, dialer: stream, earlier: map[bool]string{}}
 	if m.Type == Connect {
 		c.labelers = []harness.MessageLabeler{newDefaultLabeler()}
 		if d.NewLabeler != nil {

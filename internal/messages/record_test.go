@@ -134,3 +134,21 @@ func TestABrokenRecordIsAnError(t *testing.T) {
 		t.Error("a message was delivered that had not been sent")
 	}
 }
+
+func TestASecretInSeveralWritesIsRedacted(t *testing.T) {
+	t.Setenv("TOKEN", "alpha-bravo-charlie-delta")
+	r := &record{}
+	r.send(100, replay.Connect, there, "")
+	r.send(101, replay.Data, there, "auth alpha-")
+	r.send(102, replay.Data, back, "pong")
+	r.send(103, replay.Data, there, "bravo-")
+	r.send(104, replay.Data, there, "charlie-delta next")
+
+	var got []string
+	for _, m := range r.read(t, Reader{Secrets: secret.New("TOKEN")})[1:] {
+		got = append(got, m.Excerpt)
+	}
+	if want := []string{"auth {env:TOKEN}", "pong", "{env:TOKEN}", "{env:TOKEN} next"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -8,12 +8,12 @@ package secret
 import (
 	"encoding/base64"
 	"errors"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/capsize-dev/capsize/internal/envfile"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
@@ -78,7 +78,7 @@ func NamesInRun(target any, variables []string) []string {
 func New(names ...string) *Redactor {
 	var r *Redactor
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		for _, text := range forms(os.Getenv(name)) {
+		for _, text := range forms(envfile.Get(name)) {
 			if r == nil {
 				r = &Redactor{}
 			}
@@ -195,6 +195,27 @@ func (r *Redactor) RedactLog(text string) string {
 		return r.Redact(text)
 	}
 	return strings.TrimSuffix(r.Redact(text+ellipsis), ellipsis)
+}
+
+// StreamContext is how many of a stream's earlier bytes [Redactor.Continuation] needs. It covers a secret of that length, and each line
+// of a longer one.
+const StreamContext = 1 << 10
+
+// Continuation finds a secret that began in the earlier bytes of a stream. It returns the number of bytes at the start of text that
+// belong to it, and their replacement. The secret may continue after the text.
+func (r *Redactor) Continuation(earlier, text string) (length int, placeholder string) {
+	if r == nil {
+		return 0, ""
+	}
+	stream := earlier + text + ellipsis
+	for i := range len(earlier) {
+		for _, p := range r.byFirstByte[stream[i]] {
+			if end := min(i+p.match(stream[i:])-len(earlier), len(text)); end > length {
+				length, placeholder = end, p.placeholder
+			}
+		}
+	}
+	return length, placeholder
 }
 
 // Error returns an error whose text has no secret. If there was one, the result can be tested with errors.Is, but not

@@ -4,10 +4,12 @@ package yamlfile
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"go.yaml.in/yaml/v4"
 
@@ -70,10 +72,10 @@ func Parse(name string, text []byte) (root *yaml.Node, err error) {
 		var document yaml.Node
 		err := loader.Load(&document)
 		if errors.Is(err, io.EOF) {
-			return root, nil
+			return root, checkExpandedSize(name, root)
 		}
 		if err != nil {
-			return nil, syntaxError(name, err)
+			return nil, syntaxError(name, text, err)
 		}
 
 		switch {
@@ -89,11 +91,34 @@ func Parse(name string, text []byte) (root *yaml.Node, err error) {
 
 func isNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" }
 
-func syntaxError(name string, err error) error {
+func syntaxError(name string, text []byte, err error) error {
 	if where := new(yaml.LoadError); errors.As(err, &where) && where.Mark.Line > 0 {
+		// The parser may notice a mistake only in the next line.
+		if stray := cmp.Or(strayText(name, text, where.Mark.Line), strayText(name, text, where.Mark.Line-1)); stray != nil {
+			return stray
+		}
 		return advice.Refuse("%s:%d:%d: %s", name, where.Mark.Line, where.Mark.Column, where.Message)
 	}
 	return advice.Refuse("%s is not valid YAML: %v", name, err)
+}
+
+// strayText explains a syntax error in a line that an editor, a web page or a chat has changed, or returns nil.
+func strayText(name string, text []byte, number int) error {
+	lines := strings.Split(string(text), "\n")
+	if number < 1 || number > len(lines) {
+		return nil
+	}
+	line := lines[number-1]
+	indentation := strings.TrimSuffix(line, strings.TrimLeft(line, " \t\u00a0"))
+	switch {
+	case strings.Contains(indentation, "\t"):
+		return advice.Refuse("%s:%d: the line is indented with a tab, which YAML does not allow", name, number).Try("indent with spaces")
+	case strings.Contains(line, "\u00a0"):
+		return advice.Refuse("%s:%d: the line has a no-break space (U+00A0)", name, number).Try("replace it with an ordinary space")
+	case strings.HasPrefix(strings.TrimSpace(line), "```"):
+		return advice.Refuse("%s:%d: the line is a Markdown code fence", name, number).Try("remove the lines that begin with ```")
+	}
+	return nil
 }
 
 // Errorf returns an error at the position of a node in a file.

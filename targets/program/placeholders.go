@@ -1,7 +1,6 @@
 package program
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/envfile"
 	"github.com/capsize-dev/capsize/internal/placeholdernames"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -62,7 +62,7 @@ func (p placeholders) expand(text, space string) string {
 		case "{here}":
 			return p.here
 		case "{env:" + inner + "}":
-			return os.Getenv(inner)
+			return envfile.Get(inner)
 		case "{all:" + inner + "}":
 			return strings.Join(p.repeat(inner, "", space), ",")
 		case "{others:" + inner + "}":
@@ -140,7 +140,7 @@ func checkBraces(text string, strict bool) error {
 	misspelled := []string{"joiner", "founders", "all-space", "all-spaces", "others-space", "others-spaces", "other-spaced"}
 	for _, found := range placeholder.FindAllStringSubmatch(text, -1) {
 		whole, word, inner := found[0], found[1], found[2]
-		_, set := os.LookupEnv(inner)
+		_, set := envfile.Lookup(inner)
 		nearList := !slices.Contains(lists, word) && !spacedStart.MatchString("{"+word+":") && harness.DidYouMean(word, lists) != ""
 		switch {
 		case whole[0] == '$', inner == "" && (!strict || slices.Contains(placeholdernames.Plain, word)):

@@ -9,6 +9,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/capsize-dev/capsize/internal/envfile"
 )
 
 // Normalize returns the variables in the form that is recorded: sorted by name, with only the last entry for each name.
@@ -20,7 +22,7 @@ func Normalize(variables []string) ([]string, error) {
 		if name == "" || strings.Contains(variable, "\x00") {
 			return nil, fmt.Errorf("invalid environment variable %q: expected NAME=VALUE or NAME", variable)
 		}
-		if _, isSet := os.LookupEnv(name); hasValue || isSet {
+		if _, isSet := envfile.Lookup(name); hasValue || isSet {
 			entries[name] = variable
 		}
 	}

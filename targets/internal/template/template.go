@@ -10,7 +10,6 @@ package template
 import (
 	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/envfile"
 )
 
 // Protocol is the name of a protocol that templates can be written for.
@@ -114,7 +114,7 @@ func (t text) fill(values Values) string {
 
 		value := values[p.placeholder]
 		if variable, isEnv := strings.CutPrefix(p.placeholder, "env:"); isEnv {
-			value = os.Getenv(variable)
+			value = envfile.Get(variable)
 		}
 		if p.escape != nil {
 			value = p.escape(value)
@@ -165,7 +165,7 @@ func (p *parser) use(name string, offset int) error {
 		if variable == "" {
 			return p.errorAt(offset, "{env:} names no variable").Try("write {env:NAME}")
 		}
-		if _, isSet := os.LookupEnv(variable); !isSet {
+		if _, isSet := envfile.Lookup(variable); !isSet {
 			return p.errorAt(offset, "the environment variable %s is not set", variable).Try("export " + variable + "=VALUE")
 		}
 		return nil

@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/envfile"
 	"github.com/capsize-dev/capsize/internal/yamlfile"
 )
 
@@ -70,7 +71,8 @@ type project struct {
 	dir      string
 	root     *yaml.Node
 	mappings mappings
-	dotEnv   []string // the names of the variables in the file .env
+	dotEnv   map[string]string // the variables of the file .env
+	envFiles []string          // those that the plan needs
 	// envFileOf has, for each variable of an env file, the first file that sets it.
 	envFileOf map[string]string
 }
@@ -91,7 +93,9 @@ func Translate(path string) (Translation, error) {
 		return Translation{}, err
 	}
 	p := &project{path: path, dir: filepath.Dir(path), root: root, mappings: mappings{}, envFileOf: map[string]string{}}
-	p.dotEnv, _ = p.variablesIn(".env") // the file is optional
+	if err := p.readDotEnv(); err != nil {
+		return Translation{}, err
+	}
 
 	services := p.mappings.of(p.mappings.of(root).get("services"))
 	switch {
@@ -100,6 +104,10 @@ func Translate(path string) (Translation, error) {
 			Try("name a Compose file, or give your server's command: capsize init -- COMMAND")
 	case len(services) > maxServices:
 		return Translation{}, advice.Refuse("%s has too many services (%d): the maximum is %d", path, len(services), maxServices)
+	}
+
+	if err := p.checkInheritedSize(services); err != nil {
+		return Translation{}, err
 	}
 
 	p.noteTopLevel()
@@ -115,7 +123,22 @@ func Translate(path string) (Translation, error) {
 	p.name()
 	p.noteHostNames()
 	p.noteBraces()
+	p.setupEnvFiles()
 	return p.Translation, nil
+}
+
+// readDotEnv reads the file .env, which is optional.
+func (p *project) readDotEnv() error {
+	content, _, _ := p.read(envfile.DotEnv)
+	variables, err := envfile.Parse(content, os.LookupEnv)
+	if err != nil {
+		return advice.Refuse("%s: %v", p.resolvePath(envfile.DotEnv), err)
+	}
+	p.dotEnv = map[string]string{}
+	for _, v := range variables {
+		p.dotEnv[v.Name] = v.Value
+	}
+	return nil
 }
 
 func parse(path string) (*yaml.Node, error) {

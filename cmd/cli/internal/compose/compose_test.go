@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/shell"
 )
 
 // inProject makes a directory named shop with the files the current one.
@@ -132,7 +133,8 @@ configs:
 
 func TestInterpolation(t *testing.T) {
 	t.Setenv("SET", "hunter2")
-	t.Setenv("UNSET", "")
+	t.Setenv("UNSET", "") // restores it afterwards
+	_ = os.Unsetenv("UNSET")
 	for text, want := range map[string]string{
 		"$SET/${SET}x":            "{env:SET}/{env:SET}x",
 		"${SET:-a} ${UNSET-a}":    "{env:SET} a",
@@ -185,7 +187,7 @@ secrets:
 	}}})
 	wantNotes(t, got, "add the tag", "tls.key may contain", "redis.conf may contain", "url.conf may contain", "outside of the project",
 		"./link was not copied")
-	for _, command := range []string{"set -a; . ./.env; set +a", "set -a; . ./app.env; set +a", `export FILE_DB_TXT="$(cat db.txt)"`} {
+	for _, command := range []string{"export CAPSIZE_ENV_FILE=" + shell.Quote(".env"+string(filepath.ListSeparator)+"app.env"), `export FILE_DB_TXT="$(cat db.txt)"`} {
 		if !slices.Contains(got.Setup, command) {
 			t.Errorf("the setup %q lacks %s", got.Setup, command)
 		}
@@ -238,6 +240,32 @@ func TestBadFilesAreRefused(t *testing.T) {
 		inProject(t, map[string]string{"compose.yaml": content})
 		if _, err := Translate("compose.yaml"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", content, err, want)
+		}
+	}
+}
+
+func TestAnEmptyVariableIsSet(t *testing.T) {
+	t.Setenv("EMPTY", "")
+	inProject(t, map[string]string{".env": "BLANK=\n", "compose.yaml": `
+services:
+  app: {image: app, environment: {A: "${EMPTY-fallback}", B: "${BLANK:-fallback}", C: "${BLANK+set}", D: "${BLANK:+set}"}}
+`})
+	want := []string{"A={env:EMPTY}", "B=fallback", "C=set", "D="}
+	if got := translated(t).Roles[0].Plan.Env; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestFilesThatExpandTooMuchAreRefused(t *testing.T) {
+	aliases := "x-s: &s " + strings.Repeat("a", 100_000) + "\nservices: {a: {image: x, command: [" + strings.Repeat("*s,", 20_000) + "]}}"
+	chain := "services:\n  s0: {image: x, environment: {A: " + strings.Repeat("a", 20_000) + "}}\n"
+	for i := range 150 {
+		chain += fmt.Sprintf("  s%d: {extends: s%d}\n", i+1, i)
+	}
+	for _, content := range []string{aliases, chain} {
+		inProject(t, map[string]string{"compose.yaml": content})
+		if _, err := Translate("compose.yaml"); err == nil || !strings.Contains(err.Error(), "larger than the limit") {
+			t.Errorf("got %v", err)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/capsize-dev/capsize/internal/envfile"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
@@ -68,7 +69,7 @@ func (s *service) config(key string, item *yaml.Node) {
 	file := s.literal(key, defined.get("file"))
 	var err error
 	switch variable := text(defined.get("environment")); {
-	case variable != "" && leadingName(variable) == variable:
+	case envfile.IsName(variable):
 		s.addFile(target, s.project.placeholder(variable))
 	case file != "" && key == "secrets":
 		s.addFile(target, s.project.secretFile(file))

@@ -43,6 +43,25 @@ func (p *project) translateAll(services mapping) error {
 	return nil
 }
 
+// maxInheritedSize limits the size of all services together with the keys that they inherit. A plan is several times as large.
+const maxInheritedSize = yamlfile.MaxSize / 4
+
+// checkInheritedSize refuses a file whose services multiply their keys with extends.
+func (p *project) checkInheritedSize(services mapping) error {
+	size := 0
+	for _, e := range services {
+		s := &service{project: p}
+		for _, key := range s.extended(services, e.key, nil) {
+			size += yamlfile.ExpandedSize(key.value)
+		}
+		if size > maxInheritedSize {
+			return yamlfile.Errorf(p.path, e.value, "with their aliases and extends, the services are larger than the limit of %d MB",
+				maxInheritedSize>>20).Try("remove the services that the test does not need")
+		}
+	}
+	return nil
+}
+
 // oneShotServices returns the services for whose exit another service waits, such as migrations.
 func (p *project) oneShotServices(services mapping) []string {
 	var names []string
@@ -334,12 +353,16 @@ func (s *service) environment() {
 		if file == "" {
 			continue
 		}
-		names, err := s.project.variablesIn(file)
+		variables, err := s.project.variablesIn(file)
 		if err != nil {
 			s.role.note("env_file: %s was not read, because %v; add its variables to env", file, err)
 			continue
 		}
-		s.project.source(file)
+		var names []string
+		for _, v := range variables {
+			names = appendNew(names, v.Name)
+		}
+		s.project.useEnvFile(file)
 		s.project.noteConflicts(file, names)
 		for _, name := range names {
 			s.role.Plan.Env = addPair(s.role.Plan.Env, name, "{env:"+name+"}")

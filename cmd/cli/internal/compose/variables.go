@@ -3,168 +3,94 @@ package compose
 import (
 	"os"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
-	"sync"
 
+	"github.com/capsize-dev/capsize/internal/envfile"
 	"github.com/capsize-dev/capsize/internal/shell"
 )
 
-// variable is a reference such as $NAME, ${NAME} or ${NAME:-default}.
-type variable struct {
-	name     string
-	operator byte   // '-' for a default, '+' for an alternative, '?' if it is required, or 0
-	argument string // what follows the operator, with its own references
+// lookup returns the value that Compose would find for a variable.
+func (p *project) lookup(name string) (value string, isSet bool) {
+	if value, isSet = os.LookupEnv(name); !isSet {
+		value, isSet = p.dotEnv[name]
+	}
+	return value, isSet
 }
 
-// maxNesting limits references within the defaults of references.
-const maxNesting = 8
-
-// interpolate replaces each reference in a text, and $$ with $. What is not a valid reference stays as it is.
-func interpolate(text string, replace func(variable) string) string {
-	var out strings.Builder
-	for {
-		before, after, found := strings.Cut(text, "$")
-		out.WriteString(before)
-		if !found {
-			return out.String()
-		}
-
-		v, rest, ok := cutVariable(after)
-		if ok {
-			out.WriteString(replace(v))
-			text = rest
-			continue
-		}
-		out.WriteByte('$')
-		text = strings.TrimPrefix(after, "$")
-	}
-}
-
-// cutVariable reads the reference that follows a dollar sign.
-func cutVariable(text string) (v variable, rest string, ok bool) {
-	inner, isBraced := strings.CutPrefix(text, "{")
-	v.name = leadingName(inner)
-	inner = inner[len(v.name):]
-	if v.name == "" || !isBraced {
-		return v, inner, v.name != ""
-	}
-
-	end := closingBrace(inner)
-	if end < 0 {
-		return v, "", false
-	}
-	if modifier := strings.TrimPrefix(inner[:end], ":"); modifier != "" {
-		v.operator = modifier[0]
-		v.argument = modifier[1:]
-	}
-	return v, inner[end+1:], v.operator == 0 || strings.IndexByte("-+?", v.operator) >= 0
-}
-
-func leadingName(text string) string {
-	for i, c := range []byte(text) {
-		isLetter := c == '_' || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
-		if !isLetter && (i == 0 || c < '0' || c > '9') {
-			return text[:i]
-		}
-	}
-	return text
-}
-
-// closingBrace returns the index of the brace that closes one which was opened before the text, or -1.
-func closingBrace(text string) int {
-	depth := 1
-	for i := 0; i < len(text) && depth <= maxNesting; i++ {
-		switch text[i] {
-		case '{':
-			depth++
-		case '}':
-			depth--
-		}
-		if depth == 0 {
-			return i
-		}
-	}
-	return -1
-}
-
-// isSet reports whether Compose would find a value for a variable.
 func (p *project) isSet(name string) bool {
-	return os.Getenv(name) != "" || slices.Contains(p.dotEnv, name)
+	_, isSet := p.lookup(name)
+	return isSet
 }
 
 // expand translates a text in which capsize accepts placeholders. A default applies unless the variable is set now.
 func (p *project) expand(text string) string {
-	return interpolate(text, func(v variable) string {
-		switch isSet := p.isSet(v.name); {
-		case v.operator == '-' && !isSet, v.operator == '+' && isSet:
-			return p.expand(v.argument)
-		case v.operator == '+':
+	return envfile.Interpolate(text, func(v envfile.Reference) string {
+		switch isSet := v.IsSatisfied(p.lookup(v.Name)); {
+		case v.Operator == '-' && !isSet, v.Operator == '+' && isSet:
+			return p.expand(v.Argument)
+		case v.Operator == '+':
 			return ""
 		}
-		return p.placeholder(v.name)
+		return p.placeholder(v.Name)
 	})
 }
 
 // placeholder returns the placeholder for a variable, and records how to set it.
 func (p *project) placeholder(name string) string {
+	_, isInDotEnv := p.dotEnv[name]
 	switch {
-	case slices.Contains(p.dotEnv, name):
-		p.source(".env")
-	case os.Getenv(name) == "":
+	case isInDotEnv:
+		p.useEnvFile(envfile.DotEnv)
+	case !p.isSet(name):
 		p.setup("export " + name + "=VALUE")
 	}
 	return "{env:" + name + "}"
 }
 
-// source records that the variables of a file must be exported.
-func (p *project) source(file string) {
-	path := p.resolvePath(file)
-	if !filepath.IsAbs(path) {
-		path = "./" + path // or the shell would search its PATH
+// useEnvFile records that capsize must read the variables of a file when it runs.
+func (p *project) useEnvFile(file string) {
+	p.envFiles = appendNew(p.envFiles, filepath.Clean(p.resolvePath(file)))
+}
+
+// setupEnvFiles adds the command that names the env files. A shell must not read them itself, because it would execute their values.
+func (p *project) setupEnvFiles() {
+	if len(p.envFiles) > 0 {
+		p.setup("export " + envfile.ListVariable + "=" + shell.Quote(strings.Join(p.envFiles, string(filepath.ListSeparator))))
 	}
-	p.setup("set -a; . " + shell.Quote(path) + "; set +a")
 }
 
 // literal translates a text in which capsize accepts no placeholders, so that only defaults can be used. It reports false if a
 // variable has none.
 func (p *project) literal(text string) (result string, ok bool) {
 	ok = true
-	result = interpolate(text, func(v variable) string {
-		if v.name == "PWD" { // Compose is usually run where its file is
+	result = envfile.Interpolate(text, func(v envfile.Reference) string {
+		if v.Name == "PWD" { // Compose is usually run where its file is
 			return "."
 		}
-		if v.operator != '-' {
+		if v.Operator != '-' {
 			ok = false
 			return ""
 		}
-		if p.isSet(v.name) {
-			p.note("the default of the variable %s was used for an image, a number or a path, although the variable is set", v.name)
+		if v.IsSatisfied(p.lookup(v.Name)) {
+			p.note("the default of the variable %s was used for an image, a number or a path, although the variable is set", v.Name)
 		}
-		inner, innerOK := p.literal(v.argument)
+		inner, innerOK := p.literal(v.Argument)
 		ok = ok && innerOK
 		return inner
 	})
 	return result, ok
 }
 
-// assignment matches a variable in an env file, including a quoted value that has several lines.
-var assignment = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?m)^[ \t]*(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*[=:][ \t]*(?:"(?:\\.|[^"\\])*"|'[^']*')?`)
-})
-
-// variablesIn returns the names of the variables that an env file sets.
-func (p *project) variablesIn(file string) ([]string, error) {
+// variablesIn returns the variables that an env file sets.
+func (p *project) variablesIn(file string) ([]envfile.Variable, error) {
 	content, _, err := p.read(file)
-	var names []string
-	for _, match := range assignment().FindAllStringSubmatch(content, -1) {
-		names = appendNew(names, match[1])
+	if err != nil {
+		return nil, err
 	}
-	return names, err
+	return envfile.Parse(content, p.lookup)
 }
 
-// noteConflicts names the variables that an env file shares with another one. They all come from the user's one environment.
+// noteConflicts names the variables that an env file shares with another one. All roles share one set of variables.
 func (p *project) noteConflicts(file string, names []string) {
 	file = filepath.Clean(file)
 	for _, name := range names {
