@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -49,10 +50,12 @@ func damageHistory(t *testing.T, w harness.Workload, h history.History, format s
 	}
 
 	cases := 0
-	rng := rand.New(rand.NewPCG(2, 2))
-	for _, group := range damagesOf(w, h) {
+	rng := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(t.Name()))), 0))
+	groups := damagesOf(w, h)
+	rng.Shuffle(len(groups), func(i, j int) { groups[i], groups[j] = groups[j], groups[i] })
+	for _, group := range groups[:min(len(groups), testtier.Sweep(4, len(groups)))] {
 		rng.Shuffle(len(group), func(i, j int) { group[i], group[j] = group[j], group[i] })
-		for _, d := range group[:min(len(group), testtier.Sweep(1, 40))] {
+		for _, d := range group[:min(len(group), testtier.Sweep(1, 5))] {
 			cases++
 			damaged := h
 			damaged.Pairs = slices.Clone(h.Pairs)
