@@ -93,6 +93,7 @@ type search struct {
 
 	seeds       int            // how many seeds the current pass tries for each candidate in simulation
 	runsWithout map[string]int // by call site; see Site.RunsWithout
+	needsFault  bool           // a plan without faults has missed the violation with every seed of the thorough pass
 }
 
 // Run searches for the smallest plan. Reaching the deadline or canceling ctx is not an error: Run then returns the
@@ -259,13 +260,25 @@ func (s *search) testRate(ctx context.Context, p plans.Plan, expected float64) (
 
 // testSeeds reports whether any seed of the current pass reproduces the violation in simulation.
 func (s *search) testSeeds(ctx context.Context, p plans.Plan) (bool, error) {
-	found := func() bool { return s.log.hitWithin(p, s.seeds) }
-	for !found() && s.log.rate(p).Runs < s.seeds {
-		completed, err := s.repeat(ctx, p, s.seeds-s.log.rate(p).Runs, found)
+	// Every accepted reduction yields another plan without faults. Only the first of them is worth every seed.
+	seeds := s.seeds
+	isFaultless := len(p.Schedule) == 0 && len(s.Plan.Schedule) > 0
+	if isFaultless && s.needsFault {
+		seeds = quickPasses[0]
+	}
+
+	found := func() bool { return s.log.hitWithin(p, seeds) }
+	for !found() && s.log.rate(p).Runs < seeds {
+		completed, err := s.repeat(ctx, p, seeds-s.log.rate(p).Runs, found)
 		if err != nil || completed == 0 {
 			return false, err
 		}
 	}
+
+	if isFaultless && found() {
+		s.NeedsNoFault = true
+	}
+	s.needsFault = !s.NeedsNoFault && (s.needsFault || isFaultless && seeds == seedsPerPlan)
 	return found(), nil
 }
 
@@ -303,8 +316,8 @@ func (s *search) repeat(ctx context.Context, p plans.Plan, n int, stop func() bo
 		if r.Refused() {
 			s.refused[key] = true
 		}
-		// A run that broke down is no evidence for or against the plan.
-		if r.Err != nil || r.Results.Error != "" || r.Results.Interrupted {
+		// A run that broke down is no evidence for or against the plan, unless the violation ended it.
+		if r.Err != nil || r.Results.Error != "" && !s.Reproduces(r.Results) || r.Results.Interrupted {
 			s.lastErr = cmp.Or(r.Err, s.lastErr)
 			_ = os.RemoveAll(r.Dir)
 			return

@@ -18,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/stats"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -256,6 +257,32 @@ func TestSearchesSeedsInSimulation(t *testing.T) {
 
 	p := mustRun(t, config).Plan
 	if len(p.Schedule) != 1 || p.Nodes != 3 || p.Clients() != 2 || !system.triggers(p) {
+		t.Errorf("the smallest plan is %+v", p)
+	}
+}
+
+func TestTriesEverySeedOnOnlyOnePlanWithoutFaults(t *testing.T) {
+	system := newFakeSystem(t, 1, isolatesLeader)
+	config := system.config(t.TempDir())
+	config.Plan.Runtime = harness.VirtualRuntime
+	var runs []int
+	config.OnTested = func(candidate plans.Smaller, rate stats.Rate, _ bool) {
+		if len(candidate.Schedule) == 0 {
+			runs = append(runs, rate.Runs)
+		}
+	}
+
+	mustRun(t, config)
+	if len(runs) < 2 || runs[0] != seedsPerPlan || slices.Max(runs[1:]) > quickPasses[0] {
+		t.Errorf("the plans without faults had %v runs", runs)
+	}
+}
+
+func TestRemovesTheFaultsOfARareViolationThatNeedsNone(t *testing.T) {
+	system := newFakeSystem(t, 1, func(p plans.Plan) bool { return len(p.Schedule) > 0 || *p.Seed%80 == 0 })
+	config := system.config(t.TempDir())
+	config.Plan.Runtime = harness.VirtualRuntime
+	if p := mustRun(t, config).Plan; len(p.Schedule) > 0 {
 		t.Errorf("the smallest plan is %+v", p)
 	}
 }
