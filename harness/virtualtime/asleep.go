@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
+	"time"
 )
 
 // allAsleep reports whether neither a process nor any of its descendants has anything to do. A process that waits for a busy node is
@@ -24,6 +26,25 @@ func asleep(pid int) bool {
 		}
 	}
 	return len(threads) > 0
+}
+
+// cpuTime returns the CPU time that a process and its descendants have used, or 0 where the system does not say.
+func cpuTime(pid int) time.Duration {
+	const (
+		utime, cstime = 11, 14                // the first and last CPU time among the fields of statFields
+		tick          = 10 * time.Millisecond // USER_HZ
+	)
+	var total time.Duration
+	if fields := statFields(fmt.Sprintf("/proc/%d/stat", pid)); len(fields) > cstime {
+		for _, field := range fields[utime : cstime+1] {
+			ticks, _ := strconv.Atoi(field)
+			total += time.Duration(ticks) * tick
+		}
+	}
+	for _, child := range children(pid) {
+		total += cpuTime(child)
+	}
+	return total
 }
 
 // children returns the living child processes of a process. It reads the state of every process, because only some kernels list the
@@ -49,8 +70,17 @@ const (
 
 // readStat returns the state and the parent's pid from a stat file in /proc, or zero values if the process has exited.
 func readStat(path string) (state string, parent int) {
+	fields := statFields(path)
+	if len(fields) < 2 {
+		return "", 0
+	}
+	parent, _ = strconv.Atoi(fields[1])
+	return fields[0], parent
+}
+
+// statFields returns the fields of a stat file from the state on.
+func statFields(path string) []string {
 	text, _ := os.ReadFile(path)
 	afterName := text[bytes.LastIndexByte(text, ')')+1:] // the name of the program may contain parentheses
-	_, _ = fmt.Sscan(string(afterName), &state, &parent)
-	return state, parent
+	return strings.Fields(string(afterName))
 }

@@ -18,10 +18,11 @@ import (
 
 // When a run counts as stuck. The limits are measured in such a way that a busy machine does not reach them.
 const (
-	lookEvery = time.Second
-	idleLimit = 5                // times in a row, no thread of the process had anything to do
-	busyLimit = 100              // times in a row, it had, but recorded nothing
-	dumpLimit = 10 * time.Second // for printing the goroutines
+	lookEvery   = time.Second
+	idleLimit   = 5                 // samples in a row in which every process was asleep and had used no CPU time
+	busyLimit   = 100 * time.Second // of CPU time in which nothing was recorded
+	silentLimit = 1000              // samples in which nothing was recorded, however little CPU time they took
+	dumpLimit   = 10 * time.Second  // for printing the goroutines
 )
 
 var (
@@ -58,7 +59,8 @@ func (g *guard) end() error {
 func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (stuck error) {
 	ticker := time.NewTicker(lookEvery)
 	defer ticker.Stop()
-	idle, busy, recorded := 0, 0, int64(0)
+	var quiet silence
+	var recorded int64
 	for stuck == nil {
 		select {
 		case <-g.over:
@@ -69,21 +71,10 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 		case <-ticker.C:
 		}
 		if size := folderSize(folder); size != recorded || g.checking.Load() || g.debugged {
-			idle, busy, recorded = 0, 0, size
+			quiet, recorded = silence{}, size
 			continue
 		}
-
-		idle++
-		busy++
-		if !allAsleep(p.Pid) {
-			idle = 0
-		}
-		switch {
-		case idle >= idleLimit:
-			stuck = errIdle
-		case busy >= busyLimit:
-			stuck = errBusy
-		}
+		stuck = quiet.observe(allAsleep(p.Pid), cpuTime(p.Pid))
 	}
 	_ = p.Signal(syscall.SIGQUIT) // prints all goroutines
 	select {
@@ -94,6 +85,37 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 	}
 	_ = p.Kill()
 	return stuck
+}
+
+// silence is a period in which a run has recorded nothing.
+type silence struct {
+	samples, idle     int
+	firstCPU, lastCPU time.Duration
+}
+
+// observe adds a sample, and returns an error if the run is stuck. The coordinator and the nodes take turns and are sampled one after
+// another, so all of them can appear to be asleep in a healthy run. Their CPU time still grows then.
+func (s *silence) observe(isAsleep bool, cpu time.Duration) error {
+	if s.samples == 0 {
+		s.firstCPU = cpu
+		s.lastCPU = cpu
+	}
+	s.samples++
+	s.idle++
+	if !isAsleep || cpu != s.lastCPU {
+		s.idle = 0
+	}
+	s.lastCPU = cpu
+
+	switch {
+	case s.idle >= idleLimit, s.samples >= silentLimit && isAsleep:
+		return errIdle
+	case cpu-s.firstCPU >= busyLimit, s.samples >= silentLimit:
+		return errBusy
+	case cpu == 0 && time.Duration(s.samples)*lookEvery >= busyLimit: // the system does not report CPU time
+		return errBusy
+	}
+	return nil
 }
 
 // folderSize returns how much a run has recorded.

@@ -1,6 +1,7 @@
 package virtualtime
 
 import (
+	"errors"
 	"os/exec"
 	"syscall"
 	"testing"
@@ -16,7 +17,9 @@ func TestWaitingForABusyChildIsNotIdle(t *testing.T) {
 		}
 		pid := cmd.Process.Pid
 
-		settled := func() bool { return len(children(pid)) == 1 && asleep(pid) && allAsleep(pid) == idle }
+		settled := func() bool {
+			return len(children(pid)) == 1 && asleep(pid) && allAsleep(pid) == idle && (idle || cpuTime(pid) >= 30*time.Millisecond)
+		}
 		deadline := time.Now().Add(time.Minute)
 		for !settled() && time.Now().Before(deadline) {
 			time.Sleep(time.Millisecond)
@@ -26,5 +29,28 @@ func TestWaitingForABusyChildIsNotIdle(t *testing.T) {
 		}
 		_ = syscall.Kill(-pid, syscall.SIGKILL)
 		_ = cmd.Wait()
+	}
+}
+
+func TestARunOnABusyMachineIsNotStuck(t *testing.T) {
+	for name, c := range map[string]struct {
+		isAsleep  bool
+		perSample time.Duration // of CPU time
+		want      error
+		after     int // samples
+	}{
+		"blocked":                       {true, 0, errIdle, idleLimit},
+		"spinning":                      {false, time.Second, errBusy, 101},
+		"taking turns between samples":  {true, 50 * time.Millisecond, errIdle, silentLimit},
+		"running with a fifth of a CPU": {false, time.Second / 5, errBusy, 501},
+	} {
+		var quiet silence
+		var err error
+		for cpu := time.Second; err == nil; cpu += c.perSample {
+			err = quiet.observe(c.isAsleep, cpu)
+		}
+		if !errors.Is(err, c.want) || quiet.samples != c.after {
+			t.Errorf("%s: after %d samples, want %d: %v", name, quiet.samples, c.after, err)
+		}
 	}
 }
