@@ -50,7 +50,7 @@ func (t *target) remedy(err error, files named) string {
 		return "run the server in the foreground, not as a daemon"
 	case exited && t.joinRemedy(err, log) != "":
 		return t.joinRemedy(err, log)
-	case errors.As(err, new(formedError)) && !mentions(log, "no such file", "not found"):
+	case errors.As(err, new(formedError)) && !mentions(log, "no such file") && !missingCommand.MatchString(log):
 		return `correct the "formed" script, which failed each time that it was run`
 	case errors.As(err, new(notReadyError)) && !t.readyUsesServerPort():
 		return `correct "ready", which must succeed on every healthy node` + orWaitLonger(failure.Unwrap())
@@ -66,11 +66,14 @@ func (t *target) remedy(err error, files named) string {
 		return `correct "ready", which must succeed on every healthy node` + orWaitLonger(failure.Unwrap())
 	case !exited && !mayNeedTime(failure.Unwrap()) && !mentions(log, "no such file") && !errors.As(err, new(formedError)):
 		return t.responseRemedy(response)
-	case mentions(log, "no such file"), mentions(log, "not found") && (exited || errors.As(err, new(formedError))):
+	case mentions(log, "no such file"), missingCommand.MatchString(log) && (exited || errors.As(err, new(formedError))):
 		return "if the missing file is in the host's /home, /root, /run or /tmp, share it with the nodes using --show PATH"
 	}
 	return ""
 }
+
+// missingCommand matches what shells and os/exec say about a missing file, but not a message such as "key not found".
+var missingCommand = regexp.MustCompile(`(?i)(sh|: \d+|line \d+|exec): \S+: not found|(command|file) not found`)
 
 // readyUsesServerPort reports whether "ready" is a request to the clients' port, so that advice about that port applies to it.
 func (t *target) readyUsesServerPort() bool {

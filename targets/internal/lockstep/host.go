@@ -10,7 +10,9 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -204,12 +206,23 @@ func signal(wake chan<- struct{}) {
 	}
 }
 
-// Explain adds to the error of a cluster that did not start what the simulator could not do for it.
+// Explain adds to the error of a cluster that did not start what the simulator could not do for it. An unsupported system call is
+// the cause only if the server has logged its error.
 func (h *host) Explain(_ context.Context, err error) error {
 	defer h.lock()()
-	for _, m := range h.machines {
-		if m.unsimulated != "" {
-			return advice.Error{Err: err, Why: m.unsimulated, Do: "use --runtime native"}
+	return explain(err, h.machines)
+}
+
+func explain(err error, machines []*machine) error {
+	var quoting interface{ Log() string }
+	blamesCall := errors.As(err, &quoting) && strings.Contains(quoting.Log(), syscall.ENOSYS.Error())
+	for _, m := range machines {
+		cause := m.exceeded
+		if cause == "" && blamesCall {
+			cause = m.unsupported
+		}
+		if cause != "" {
+			return advice.Error{Err: err, Why: cause, Do: "use --runtime native"}
 		}
 	}
 	return err

@@ -38,8 +38,10 @@ type machine struct {
 	stalls     [len(wire.Control{}.Stalls)]*stalling
 	breakpoint chan<- string // receives the site at which the node has stopped; nil unless RunTo is waiting
 
-	// unsimulated describes the first thing that the node did and the simulator cannot.
-	unsimulated string
+	// exceeded describes the first limit of the simulator that the node exceeded.
+	exceeded string
+	// unsupported describes the node's latest unsupported system call. Many servers continue after one.
+	unsupported string
 }
 
 // machineStream keeps the random numbers of machines apart from those of links.

@@ -27,7 +27,7 @@ func (s *server) handleReport(frame wire.Frame) {
 	case wire.Unsupported:
 		m.reportSyscall(frame)
 	case wire.OutOfSpace:
-		m.reportUnsimulated("wrote more than the simulator keeps in memory (1 GB on its disk and 256 MB in /tmp)", "", "")
+		m.reportExceeded("wrote more than the simulator keeps in memory (1 GB on its disk and 256 MB in /tmp)", "")
 	case wire.Assertion:
 		size := min(max(frame.A, 0), int64(len(frame.Data)))
 		for line := range bytes.Lines(frame.Data[:size]) {
@@ -47,13 +47,20 @@ func (h *host) reportOnce(key string, event harness.Event) {
 
 func (m *machine) reportUnsimulated(action, remedy, stack string) {
 	what := m.name + " " + action
-	m.unsimulated = cmp.Or(m.unsimulated, what)
 	m.host.reportOnce(what, harness.Event{Kind: harness.Unsimulated, Node: m.name, Text: what + remedy, Action: action + remedy, Log: stack})
+}
+
+func (m *machine) reportExceeded(action, stack string) {
+	m.exceeded = cmp.Or(m.exceeded, m.name+" "+action)
+	m.reportUnsimulated(action, "", stack)
 }
 
 func (m *machine) reportSyscall(frame wire.Frame) {
 	name := cmp.Or(syscallNames[frame.A], "syscall_"+strconv.FormatInt(frame.A, 10))
 	if slices.Contains(strings.Split(m.host.Env.Tuning[tolerateSetting], "+"), name) {
+		note := fmt.Sprintf("the system call %s failed on %s because the simulator does not support it; "+
+			"confirm any violation with --runtime native", name, m.name)
+		m.host.reportOnce("tolerated "+name, harness.Event{Kind: harness.Noticed, Node: m.name, Text: note})
 		return
 	}
 
@@ -61,8 +68,10 @@ func (m *machine) reportSyscall(frame wire.Frame) {
 	if frame.B != 0 {
 		call = fmt.Sprintf("%s with the argument %#x", name, frame.B)
 	}
+	action := fmt.Sprintf("made the system call %s, which the simulator does not support", call)
+	m.unsupported = m.name + " " + action
 	m.reportUnsimulated(
-		fmt.Sprintf("made the system call %s, which the simulator does not support", call),
+		action,
 		fmt.Sprintf(" (if the server can do without it, add --tuning %s=%s)", tolerateSetting, name),
 		serverStack(frame.Data),
 	)
@@ -79,7 +88,7 @@ func (s *server) reportSpin() {
 	reason := fmt.Sprintf("a goroutine computed for %s without blocking, and the simulator cannot preempt it", harness.HowLong(spinLimit))
 	s.process.state.Error = "stopped by the simulator"
 	_, _ = fmt.Fprint(&s.process.log, spinFailure(stack))
-	s.machine.reportUnsimulated("was stopped because "+reason, "", serverStack(stack))
+	s.machine.reportExceeded("was stopped because "+reason, serverStack(stack))
 }
 
 // spinFailure returns the top of a spinning goroutine's stack as a failure for the log. The report of a crash quotes the log from its
