@@ -37,11 +37,44 @@ func isFailure(e Event, rec Recorded) bool {
 	if e.Kind != NodeCrashed && e.Kind != NodeLogged {
 		return false
 	}
-	// Before the load, only a failed assertion counts, and only if the cluster started nevertheless.
-	if e.At < 0 && (e.Kind == NodeCrashed || rec.Info.Error != "") {
+	if isBeforeLoad(e, rec) && !isStartupFailure(e, rec.Info) {
 		return false
 	}
 	return !excused(e, rec.History.Strikes) && !outOfSpace(e, rec)
+}
+
+// isBeforeLoad reports whether an event happened during startup or the contract check. If the load never began, time 0 is the end of
+// the run, and in virtual time an event can have exactly that time.
+func isBeforeLoad(e Event, rec Recorded) bool {
+	return e.At < 0 || rec.Info.Error != "" && rec.Info.Origin.IsZero() && rec.History.Duration() == 0
+}
+
+// isStartupFailure reports whether a crash or a logged failure before the load is a bug. A server that refuses to start may only have
+// rejected its configuration, and many do that with an assertion, or with a panic that quotes the cause.
+func isStartupFailure(e Event, info RunInfo) bool {
+	line, stack, _ := strings.Cut(e.Log, "\n")
+	switch marker := nodelog.Marker(line); {
+	case info.Error == "":
+		return e.Kind == NodeLogged || marker != ""
+	case marker == "", nodelog.IsAssertion(line):
+		return false
+	case marker == "fatal error: " && !strings.Contains(stack, "goroutine "): // a message of the server, not of the Go runtime
+		return false
+	}
+	return !blamesSetup(line, info)
+}
+
+// setupErrors are the errors that a server gets if its command does not suit the node, or if it was built without cgo.
+var setupErrors = []string{
+	"read-only file system", "no such file or directory", "permission denied", "address already in use", "cannot assign requested address",
+	"flag provided but not defined", "unknown flag", "cgo_enabled=0", "requires cgo", "without cgo", "needs cgo",
+}
+
+// blamesSetup reports whether the message of a panic has one of setupErrors, or names an option that the user gave the server.
+func blamesSetup(message string, info RunInfo) bool {
+	fold := func(text string) string { return strings.ToLower(strings.ReplaceAll(text, "-", "_")) }
+	isNamed := func(phrase string) bool { return strings.Contains(fold(message), fold(phrase)) }
+	return slices.ContainsFunc(setupErrors, isNamed) || slices.ContainsFunc(OptionsIn(info.Target).Names(), isNamed)
 }
 
 // crashFinding describes the first of the events that have one cause.
@@ -49,12 +82,17 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 	e := events[0]
 	f := Finding{Guarantee: StaysUp, Count: len(events), Log: e.Log, Impossible: -1, Ops: []OpResult{}, Faults: []int{}}
 
-	if e.Kind == NodeCrashed {
+	switch {
+	case e.Kind == NodeCrashed && isBeforeLoad(e, rec):
+		f.Name = "crash"
+		f.Summary = fmt.Sprintf("%s crashed before the load: %s", e.Node, cause)
+		f.Explanation = fmt.Sprintf("The process on %s exited before any fault was injected: %s.", e.Node, e.Text)
+	case e.Kind == NodeCrashed:
 		f.Name = "crash"
 		f.Summary = fmt.Sprintf("%s crashed at %s%s: %s", e.Node, At(e.At), afterUpgrade(e, rec), cause)
 		f.Explanation = fmt.Sprintf("The process on %s exited unexpectedly at %s: %s.", e.Node, At(e.At), e.Text)
 		f.during(rec.History.Strikes, e.At, e.At)
-	} else {
+	default:
 		f.Name = "failure in a log"
 		f.Summary = fmt.Sprintf("%s logged a failure: %s", e.Node, cause)
 		// A later event comes from the search of the logs at the end of the run, so its time says nothing.

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -71,6 +72,76 @@ func TestAProcessThatEndsByItselfIsAFinding(t *testing.T) {
 				t.Errorf("notes: %q", res.Notes)
 			}
 		})
+	}
+}
+
+// failingStart is a target whose n2 exits during startup.
+type failingStart struct {
+	fakeTarget
+	log     string
+	isFatal bool // the cluster does not start
+}
+
+func (f failingStart) Start(ctx context.Context, env Env) (Cluster, error) {
+	env.Event(Event{Kind: NodeCrashed, Node: "n2", Text: "exit status 2", Log: f.log})
+	if f.isFatal {
+		return nil, errors.New("n2 exited during startup")
+	}
+	time.Sleep(time.Second)
+	return f.fakeTarget.Start(ctx, env)
+}
+
+func TestAPanicBeforeTheLoadIsAFinding(t *testing.T) {
+	for name, c := range map[string]struct {
+		target failingStart
+		want   Validity
+	}{
+		"the cluster does not start": {failingStart{log: goPanic, isFatal: true}, Invalid},
+		"the other nodes start":      {failingStart{log: goPanic}, Invalid},
+		"an error of the runtime":    {failingStart{log: "fatal error: concurrent map writes\n\ngoroutine 1", isFatal: true}, Invalid},
+		"a rejected flag":            {failingStart{log: "flag provided but not defined: -x", isFatal: true}, Error},
+		"a rejected configuration":   {failingStart{log: "fatal error: no peers are configured", isFatal: true}, Error},
+		"an asserted configuration":  {failingStart{log: "AssertionError: --port is required", isFatal: true}, Error},
+		"a wrong directory":          {failingStart{log: "panic: mkdir /db: read-only file system\n\ngoroutine 1", isFatal: true}, Error},
+	} {
+		t.Run(name, func(t *testing.T) {
+			test := fakeTest(t)
+			test.Target = c.target
+			res, _ := inBubble(t, test)
+			message, _, _ := strings.Cut(c.target.log, "\n")
+			if res.Verdict != c.want || c.want == Invalid && res.Reason != "n2 crashed before the load: "+message {
+				t.Fatalf("%s: %s", res.Verdict, res.Reason)
+			}
+
+			rec, err := Open(store.Folder{Dir: res.Dir})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if again := Judge(t.Context(), rec, test.Workload.Checker, Budget{}); again.Reason != res.Reason {
+				t.Errorf("the stored run is %s: %s", again.Verdict, again.Reason)
+			}
+		})
+	}
+}
+
+func TestARefusalAfterAPanicIsAViolation(t *testing.T) {
+	for log, want := range map[string]Validity{goPanic: Invalid, "shutting down": Error} {
+		test := fakeTest(t)
+		test.Target = failingStart{log: log}
+		test.Workload.Accepts = func(Client) error { return errors.New("no reads") }
+		if res, err := inBubble(t, test); res.Verdict != want || errors.Is(err, ErrRefused) != (want == Error) {
+			t.Errorf("%s (%s), error %v", res.Verdict, res.Reason, err)
+		}
+	}
+}
+
+func TestAPanicThatNamesAnOptionIsNoFinding(t *testing.T) {
+	crash := Event{At: -time.Second, Kind: NodeCrashed, Node: "n1", Log: "panic: heartbeat_interval must be positive"}
+	for target, want := range map[string]int{"etcd,heartbeat-interval=0": 0, "etcd,snapshot-count=1": 1} {
+		rec := Recorded{Events: []Event{crash}, Info: RunInfo{Target: target, Error: "n1 exited during startup"}}
+		if found := crashes(rec); len(found) != want {
+			t.Errorf("%s: the findings are %+v", target, found)
+		}
 	}
 }
 

@@ -57,6 +57,9 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 		results.decide()
 	}
 	r.watcher.phase(PhaseDone, "", 0)
+	if results.Verdict == Invalid && errors.Is(failure, ErrRefused) { // a crash broke the contract, so the test is not at fault
+		failure = errors.New(failure.Error())
+	}
 	return results, failure
 }
 

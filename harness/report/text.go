@@ -137,6 +137,9 @@ func (p *printer) runs(in Input, text string) {
 
 // trouble writes why the run itself failed: the last lines of the error.
 func (p *printer) trouble(r harness.Results) {
+	if r.Verdict == harness.Invalid && r.Ops.Total == 0 {
+		return // a crash ended the run before the load, and its finding quotes the log
+	}
 	const most = 6
 	list := errorDetails(r.Error)
 	for _, f := range list[max(0, len(list)-most):] {

@@ -46,11 +46,11 @@ func crashOf(output string) error {
 	return nil
 }
 
-// recordCrash adds the event to a run that the crash has ended, at the last moment that was recorded. Any other failure, and a
-// crash before the load, is returned.
+// recordCrash adds the event to a run that the crash has ended, at the last moment that was recorded. It returns any other failure,
+// and also a crash before the load, because that run has no history.
 func recordCrash(folder store.Folder, run *harness.Recorded, failure error, secrets *secret.Redactor) error {
 	var c *crash
-	if !errors.As(failure, &c) || run.Info.Origin.IsZero() {
+	if !errors.As(failure, &c) {
 		return failure
 	}
 	e := harness.Event{At: run.History.Duration(), Kind: harness.NodeCrashed, Node: c.node, Text: "a goroutine panicked",
@@ -59,6 +59,14 @@ func recordCrash(folder store.Folder, run *harness.Recorded, failure error, secr
 		e.At = max(e.At, earlier.At)
 	}
 	run.Events = append(run.Events, e)
+	err := appendEvent(folder, e)
+	if run.Info.Origin.IsZero() {
+		return errors.Join(failure, err)
+	}
+	return err
+}
+
+func appendEvent(folder store.Folder, e harness.Event) error {
 	line, err := json.Marshal(e)
 	if err != nil {
 		return err

@@ -81,6 +81,9 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	if p.inexact != nil {
 		results.Notes = append(results.Notes, "this run is not deterministic, so the same seed may produce a different history: "+p.inexact.Error())
 	}
+	if results.Verdict == harness.Invalid && errors.Is(failure, harness.ErrRefused) { // as in harness.Run
+		failure = errors.New(failure.Error())
+	}
 	return results, errors.Join(failure, results.Save(l.folder))
 }
 

@@ -288,3 +288,18 @@ func TestAPanicOfANodeIsItsCrash(t *testing.T) {
 		t.Errorf("the finding is %q, with this log:\n%s", f.Summary, f.Log)
 	}
 }
+
+// slowlyBrittle is still starting when its n2 panics.
+type slowlyBrittle struct{ brittle }
+
+func (b slowlyBrittle) Start(ctx context.Context, env harness.Env) (harness.Cluster, error) {
+	defer time.Sleep(2 * time.Second)
+	return b.brittle.Start(ctx, env)
+}
+
+func TestAPanicOfAStartingNodeIsItsCrash(t *testing.T) {
+	results, _ := run(t, harness.Test{Target: slowlyBrittle{}, Workload: workloads.Register()})
+	if results.Verdict != harness.Invalid || results.Reason != "n2 crashed before the load: panic: overboard" {
+		t.Errorf("%s: %s", results.Verdict, results.Reason)
+	}
+}

@@ -34,6 +34,12 @@ func Unsound(text string) bool {
 	return false
 }
 
+// IsAssertion reports whether a line is the first line of a failed assertion.
+func IsAssertion(line string) bool {
+	marker := unsoundMarker(line)
+	return marker == "AssertionError" || marker == "assertion failed"
+}
+
 func unsoundMarker(line string) string {
 	for _, marker := range [...]string{"WARNING: DATA RACE", "WARNING: ThreadSanitizer", "ERROR: AddressSanitizer"} {
 		if strings.Contains(line, marker) {

@@ -22,6 +22,7 @@ type deployment struct {
 	features    map[string]string // by the agents' names for them: "", or why the kernel lacks it
 	cannotShift error             // why clocks cannot be shifted
 	damaged     sync.Map          // has the names of the nodes with damaged files
+	panicked    sync.Map          // has the ids of the processes whose exit was reported with a failure from their log
 
 	mu       sync.Mutex // guards versions
 	versions map[string]string

@@ -2,6 +2,7 @@ package nodes_test
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -23,6 +25,7 @@ type fake struct {
 	t          *testing.T
 	fails      bool   // each process ends as soon as it is started
 	refuses    string // the node whose agent refuses all faults
+	log        string // of each process, instead of a panic
 
 	mu        sync.Mutex // guards what follows
 	processes map[string]nodes.State
@@ -107,7 +110,11 @@ func (f *fake) set(id string, to nodes.State) {
 	f.processes[id] = to
 }
 
-func (f *fake) CopyLog(_ context.Context, to io.Writer, id string, _ time.Time, _ int) error {
+func (f *fake) CopyLog(_ context.Context, to io.Writer, id string, _ time.Time, tail int) error {
+	if f.log != "" {
+		_, err := io.WriteString(to, nodelog.LastLines(f.log, cmp.Or(tail, len(f.log))))
+		return err
+	}
 	_, err := fmt.Fprintf(to, "panic: %s is \x1b[31mbro\r\x7f\u0085ken\n", id)
 	return err
 }

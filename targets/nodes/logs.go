@@ -118,6 +118,23 @@ func (c *Cluster) logTail(ctx context.Context, id string) quotedLog {
 	return quoteLog(text.String())
 }
 
+// exitMessage returns the first line of a failure in a log, or else the complaint that precedes a usage text, or else "".
+func exitMessage(log string) string {
+	var message, previous string
+	for line := range strings.Lines(log) {
+		line = strings.TrimRight(line, " \n")
+		if nodelog.Marker(line) != "" {
+			return nodelog.Shorten(line, maxComplaint)
+		}
+		isUsage := strings.HasPrefix(strings.ToLower(line), "usage")
+		if message == "" && isUsage && complaint.MatchString(previous) {
+			message = nodelog.Shorten(previous, maxComplaint)
+		}
+		previous = cmp.Or(line, previous)
+	}
+	return message
+}
+
 // quoteLog indents a part of a log for an error message.
 func quoteLog(text string) quotedLog {
 	lines := strings.TrimSpace(printable(text))

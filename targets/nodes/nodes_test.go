@@ -27,6 +27,37 @@ func TestProcessThatEndsAtOnce(t *testing.T) {
 	}
 }
 
+// The fake's watcher reports none of these exits, as when the start fails before the watcher has seen them.
+func TestAFailedStartShowsTheServersMessage(t *testing.T) {
+	filler := strings.Repeat("\tanother line\n", 40)
+	for message, c := range map[string]struct {
+		rest    string
+		crashes int
+	}{
+		"panic: nil map":                    {"\n\ngoroutine 1 [running]:\n", 3},
+		"flag provided but not defined: -x": {"\nUsage of server:\n", 0},
+	} {
+		f, seen := newFake(t), make(chan harness.Event, 20)
+		f.fails = true
+		f.log = "starting\n" + message + c.rest + filler
+		_, err := f.start(harness.Env{Event: func(e harness.Event) { seen <- e }})
+		if err == nil || !strings.Contains(err.Error(), "exit code 4: "+message+"\n  | "+message+"\n") {
+			t.Errorf("the error lacks %q:\n%v", message, err)
+		}
+
+		close(seen)
+		crashes := 0
+		for e := range seen {
+			if e.Kind == harness.NodeCrashed && strings.HasPrefix(e.Log, message) {
+				crashes++
+			}
+		}
+		if crashes != c.crashes {
+			t.Errorf("%s: %d crashes were reported, want %d", message, crashes, c.crashes)
+		}
+	}
+}
+
 func TestCrashIsAnEventWithItsLog(t *testing.T) {
 	f, seen := newFake(t), make(chan harness.Event, 10)
 	if _, err := f.start(harness.Env{Event: func(e harness.Event) { seen <- e }}); err != nil {

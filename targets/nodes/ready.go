@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 const (
@@ -185,11 +186,28 @@ func (n *Node) checkCrashed(ctx context.Context) error {
 			continue
 		}
 		if err == nil && !now.Running && !now.Started.IsZero() {
-			err := fmt.Errorf("process %s on %s exited during startup: %s", p.name, n.name, now.exitReason(true))
-			return withLog{exitError{err, now.ExitCode, n}, n.cluster.logTail(ctx, p.id)}
+			return n.startupExit(ctx, p, now)
 		}
 	}
 	return nil
+}
+
+// startupExit returns the error for a process that has exited. It includes a message that a stack or a usage text has pushed out of view.
+func (n *Node) startupExit(ctx context.Context, p process, state State) error {
+	err := fmt.Errorf("process %s on %s exited during startup: %s", p.name, n.name, state.exitReason(true))
+	tail := n.cluster.logTail(ctx, p.id)
+
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)
+	defer cancel()
+	log, _ := n.cluster.summarizeLog(ctx, p.id, state.Started) // the tail says so if the log is unreadable
+	const visibleLines = 4                                     // in a short report
+	if message := exitMessage(printable(log)); !strings.Contains(nodelog.LastLines(tail.text, visibleLines), message) {
+		err = fmt.Errorf("%w: %s", err, message)
+		if !strings.Contains(tail.text, message) {
+			tail = quotedLog{text: quoteLog(message+"\n…").text + "\n" + tail.text, hasLines: true}
+		}
+	}
+	return withLog{exitError{err, state.ExitCode, n}, tail}
 }
 
 // leaders asks all nodes in parallel which node leads, and returns the one that a majority names.

@@ -38,6 +38,7 @@ func StartRoles(ctx context.Context, h Host, env harness.Env, roles []Role) (har
 	d, job := newDeployment(h, env, roles)
 	if err := d.deploy(ctx, job); err != nil {
 		err = h.Explain(ctx, d.explainOptions(ctx, err))
+		d.reportStartupFailures(context.WithoutCancel(ctx))
 		return nil, errors.Join(err, d.Stop(context.WithoutCancel(ctx)))
 	}
 

@@ -20,7 +20,11 @@ func (d *deployment) watch() {
 				d.reporting.RLock()
 				defer d.reporting.RUnlock()
 				if n := named(d.allNodes, e.Node); !n.stoppedWithServer(e.Process) {
-					n.reportExit(ctx, e, d.ending(ctx, e))
+					end := d.ending(ctx, e)
+					if isFailure(end.Log) {
+						d.panicked.Store(e.ID, true)
+					}
+					n.reportExit(ctx, e, end)
 				}
 			}
 		})
@@ -28,6 +32,29 @@ func (d *deployment) watch() {
 			d.env.Lost(gone)
 		}
 	})
+}
+
+// reportStartupFailures stops watching a cluster that did not start, and reports the panics that the watcher had not reported yet.
+func (d *deployment) reportStartupFailures(ctx context.Context) {
+	d.unwatch()
+	d.watching.Wait()
+
+	ctx, cancel := context.WithTimeout(ctx, inspectLimit)
+	defer cancel()
+	for _, n := range d.allNodes {
+		for _, p := range n.made() {
+			if _, reported := d.panicked.Load(p.id); reported || p.helper {
+				continue
+			}
+			now, err := d.host.State(ctx, p.id)
+			if err != nil || now.Running || now.Started.IsZero() {
+				continue
+			}
+			if end := d.ending(ctx, Exit{Node: n.name, Process: p.name, ID: p.id, Code: now.ExitCode}); isFailure(end.Log) {
+				d.env.Event(end)
+			}
+		}
+	}
 }
 
 // stoppedWithServer reports whether a process other than the node's server has ended because the whole node was stopped. That is one
