@@ -191,6 +191,9 @@ func pageCommands(in Input) []fact {
 
 // canInvestigate reports whether the commands why and debug accept the run.
 func canInvestigate(in Input) bool {
+	if in.Results.Error != "" && in.Results.Ops.Total == 0 {
+		return false // a crash before the load leaves no history to compare a replay with
+	}
 	return in.Info.Runtime == harness.VirtualRuntime && (canReplay(in) || in.Folder != "" && in.Info.GoTest != "")
 }
 
