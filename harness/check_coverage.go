@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // enoughOK is how many operations of a kind must have succeeded for that kind to count as tested.
@@ -73,7 +74,7 @@ func (c *coverer) everyKind() {
 			few = append(few, fmt.Sprintf("%s succeeded %s", kind, Counted(n, "time")))
 		}
 	}
-	const rule = "every type of operation succeeded often enough"
+	const rule = rulename.EnoughOperations
 	switch {
 	case len(c.rec.History.Pairs) == 0:
 		c.rule(rule, false, "no operation was invoked")
@@ -94,7 +95,7 @@ func (c *coverer) everyNode() {
 		}
 	}
 	if len(silent) > 0 {
-		c.rule("every node served requests", false, "no operation succeeded on %s", Listed(silent, 9))
+		c.rule(rulename.EveryNode, false, "no operation succeeded on %s", Listed(silent, 9))
 		return
 	}
 
@@ -102,7 +103,7 @@ func (c *coverer) everyNode() {
 	if len(serving) < len(c.rec.Info.Nodes) {
 		nodes += " with clients"
 	}
-	c.rule("every node served requests", len(serving) > 0, "operations succeeded on %s", nodes)
+	c.rule(rulename.EveryNode, len(serving) > 0, "operations succeeded on %s", nodes)
 }
 
 // faults requires that at least one fault had an effect while operations were pending. See also [Results.judgeIdleFaults].
@@ -113,23 +114,23 @@ func (c *coverer) faults() {
 	}
 	effective := effects(c.rec.History)
 	if len(effective) == 0 {
-		c.rule("a fault took effect", false, "no fault took effect: %s", listIdle(idleFaults(c.rec)))
+		c.rule(rulename.SomeFault, false, "no fault took effect: %s", listIdle(idleFaults(c.rec)))
 		return
 	}
 	worked := 0
 	for _, n := range effective {
 		worked += n
 	}
-	c.rule("a fault took effect", true, "%s took effect", Counted(worked, "fault"))
+	c.rule(rulename.SomeFault, true, "%s took effect", Counted(worked, "fault"))
 }
 
 // end requires that the system still served in the end: that the keys could be read, or without final reads, that calls
 // succeeded in the last tenth of the load.
 func (c *coverer) end() {
 	if len(c.rec.History.Strikes) > 0 && !c.rec.Info.Recovered {
-		c.rule("the cluster recovered before the final reads", false, "the cluster did not recover in time for the final reads")
+		c.rule(rulename.Recovered, false, "the cluster did not recover in time for the final reads")
 	}
-	const rule = "the system was available at the end of the run"
+	const rule = rulename.AvailableAtEnd
 	if read, total := finalKeysRead(c.rec, 0); total > 0 {
 		keys := fmt.Sprintf("%d of %s", read, Counted(total, "key"))
 		if read == total {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // effects counts, by the names of the faults, the strikes that took effect while an operation was pending.
@@ -104,6 +105,6 @@ func (res *Results) judgeIdleFaults(rec Recorded) {
 
 	// If none took effect at all, a rule says so already.
 	if len(due) > 0 && len(effects(rec.History)) > 0 {
-		res.requireSensitivity(CoverageRule{Rule: "every fault took effect", Detail: "a fault never took effect: " + listIdle(due)})
+		res.requireSensitivity(CoverageRule{Rule: rulename.EveryFault, Detail: "a fault never took effect: " + listIdle(due)})
 	}
 }

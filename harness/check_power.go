@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // Power says which share of violations a checker would have noticed in a history, by their kind. It is empty if every
@@ -179,7 +180,7 @@ func violationNoun(kind string) string {
 
 // detectionRule names the coverage rule about the power for a kind of violation.
 func detectionRule(kind string) string {
-	return "a " + violationNoun(kind) + " would have been detected"
+	return "a " + violationNoun(kind) + rulename.Detected
 }
 
 // LacksPower reports whether the first coverage rule that the run did not meet is about its [Power]. The detail of such a rule gives

@@ -7,6 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // bisectPlan looks for a violation in the runs of "run --runs". Unlike "repro --bisect", it needs no recorded run, so its
@@ -35,7 +36,7 @@ func (t *recurrence) bisected(runs int) int {
 	switch {
 	case t.rate.Hits > 0:
 		return ExitViolation
-	case t.rate.Runs < runs:
+	case t.rate.Runs < runs, t.tally.Has(runcount.Unconfirmed): // the finding may be the violation
 		return exitcode.SkipCommit
 	}
 	return ExitValid

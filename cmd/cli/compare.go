@@ -18,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // comparison holds the flags of compare.
@@ -71,8 +72,9 @@ Exit codes:
 
   0  every target was tested, and no run violated a requirement
   1  a target violated a required guarantee
-  3  a requirement could not be verified for a target
-  4  a target could not be run
+  3  a requirement could not be verified for a target, or a run had an
+     unconfirmed finding, an undecided check or a failure to recover
+  4  a target could not be run, or one of its runs failed
   5  a target missed a performance requirement`
 
 func (a *app) compareCommand() *cobra.Command {
@@ -186,7 +188,8 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 		return err
 	}
 
-	refused := a.runTrials(ctx, a.trials(setups, m), m.jobs, o.out)
+	trials := a.trials(setups, m)
+	refused := a.runTrials(ctx, trials, m.jobs, o.out)
 	setting := []string{describeConditions(setups), m.describeRuns(refused == nil && ctx.Err() == nil)}
 	all := report.Comparison{
 		Targets:     each(setups, func(s *setup) *report.Compared { return s.row }),
@@ -198,16 +201,26 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 		Page:        m.page,
 	}
 	all.Finish()
-	a.exit = exitOf(all)
+	a.exit = exitOf(all, trials)
 	if ctx.Err() != nil {
 		a.exit = ExitInterrupted
 	}
 	return errors.Join(refused, a.presentComparison(all, m, o))
 }
 
-// exitOf returns the exit code: 0 unless a target did not run, or does not meet what was required.
-func exitOf(all report.Comparison) int {
-	var exits []int
+// anyWeakRuns is the tolerated share of weak runs for a command that says by itself whether the other runs suffice.
+const anyWeakRuns = 1
+
+// exitOf returns the exit code of a comparison: that of its requirements, or of its runs without a verdict.
+func exitOf(all report.Comparison, trials []*trial) int {
+	var tally runcount.Tally
+	for _, t := range trials {
+		if t.result != nil && t.kind == "" { // an additional run without a verdict leaves its requirements open
+			tally.Add(runcount.Run{Exit: t.result.Exit, Cause: runcount.CauseOf(t.result.Results)})
+		}
+	}
+
+	exits := []int{tally.Doubt(anyWeakRuns)}
 	for _, t := range all.Targets {
 		if t.Runs == 0 {
 			exits = append(exits, ExitEnvironment)

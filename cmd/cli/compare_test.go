@@ -47,7 +47,7 @@ func TestExitOfAComparison(t *testing.T) {
 		ExitTooSlow:     {of(map[string]bool{"recovery=5s": false}), &ran},
 		ExitEnvironment: {{}, of(nil, "durable")},
 	} {
-		if got := exitOf(report.Comparison{Targets: targets}); got != want {
+		if got := exitOf(report.Comparison{Targets: targets}, nil); got != want {
 			t.Errorf("%d, expected %d", got, want)
 		}
 	}

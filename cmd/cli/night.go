@@ -21,6 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/outdir"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // The files of nightly, in the folder --out.
@@ -38,7 +39,7 @@ const (
 	// resumable is how long after its beginning an interrupted night goes on. Later, a new one begins.
 	resumable = 12 * time.Hour
 	// keptOfFailure is how many runs of each failure are kept, of all nights; keptSilent is how many without a verdict,
-	// of each night.
+	// of each night and cause.
 	keptOfFailure = 3
 	keptSilent    = 10
 	// keptOfSwarm replaces keptOfFailure for the runs of a swarm that may have another cause than those that are kept.
@@ -228,6 +229,7 @@ func runLine(e pool.Result, of testCase) nights.Run {
 		r.What = cmp.Or(res.Inconclusive, report.Brief(res))
 		r.Command = rerunCommand(e)
 		r.Undecided = r.Verdict == harness.Unknown && !res.Vacuous
+		r.Cause = string(runcount.CauseOf(res))
 		r.Anomalies = nights.AnomaliesOf(res)
 		r.Unrelated = of.published != nil && r.Found() && !of.published.ShownBy(res.Findings)
 	case r.Slow:
@@ -292,7 +294,8 @@ func (n *night) keeps(r nights.Run) bool {
 		if other.Failed() {
 			kept = append(kept, other)
 		}
-		if r.Failed() && other.Failure == r.Failure || r.NoVerdict() && other.NoVerdict() && other.Night == r.Night {
+		sameCause := r.NoVerdict() && other.NoVerdict() && other.Night == r.Night && other.Cause == r.Cause
+		if r.Failed() && other.Failure == r.Failure || sameCause {
 			alike++
 		}
 	}

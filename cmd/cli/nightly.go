@@ -76,8 +76,9 @@ Exit codes:
   0  no new failures
   1  a failure is new or has become more frequent
   3  a test was inconclusive, did not find its known bug, or has never been
-     run because the budget ran out
-  4  a test could not run
+     run because the budget ran out; or a run had an unconfirmed finding, an
+     undecided check or a failure to recover
+  4  a test could not run, or one of its runs failed
   5  a run missed a performance requirement
 
 A failure counts as new only in the first nightly run that finds it. By default,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // followCheck shows how far the check of some operations is, until stop is called.
@@ -74,22 +75,17 @@ func loadProgress(done, all, took time.Duration) progress {
 
 // soFar is what the runs of a command have shown until now, in all its batches.
 type soFar struct {
-	view              *liveView
-	began             time.Time
-	last              time.Time // when a run ended
-	runs, found, mute int       // found a violation, gave no verdict
+	view   *liveView
+	began  time.Time
+	last   time.Time // when a run ended
+	counts runcount.Counts
 
 	building atomic.Pointer[string] // what the build of a server is doing; nil or "" if there is none
 }
 
 func (s *soFar) add(e pool.Result) {
-	s.runs, s.last = s.runs+1, time.Now()
-	switch {
-	case e.Results.Verdict == harness.Invalid:
-		s.found++
-	case !e.HasVerdict():
-		s.mute++
-	}
+	s.last = time.Now()
+	s.counts.Add(e.Exit)
 }
 
 func (s *soFar) show(ctx context.Context, o batchOptions) {
@@ -108,19 +104,20 @@ func (s *soFar) show(ctx context.Context, o batchOptions) {
 
 // progress says how many runs were made, what they found, and how long the others will take.
 func (s *soFar) progress(o batchOptions, now time.Time) progress {
-	p := progress{done: harness.Counted(s.runs, "run"), found: "no violation yet"}
+	runs := s.counts.Total()
+	p := progress{done: harness.Counted(runs, "run"), found: "no violation yet"}
 	if o.runs > 0 {
-		p.done, p.share = fmt.Sprintf("%s of %s", harness.Number(s.runs), harness.Counted(o.runs, "run")), float64(s.runs)/float64(o.runs)
+		p.done, p.share = fmt.Sprintf("%s of %s", harness.Number(runs), harness.Counted(o.runs, "run")), float64(runs)/float64(o.runs)
 	}
-	if s.found > 0 {
-		p.found = harness.Counted(s.found, "violation")
+	if s.counts.Violations > 0 {
+		p.found = harness.Counted(s.counts.Violations, "violation")
 	}
-	if s.mute > 0 {
-		p.found += fmt.Sprintf(" · %d without a verdict", s.mute)
+	if s.counts.NoVerdict() > 0 {
+		p.found += fmt.Sprintf(" · %d without a verdict", s.counts.NoVerdict())
 	}
 	left, known := time.Duration(0), false
-	if o.runs > 0 && s.runs > 0 {
-		all := s.last.Sub(s.began) / time.Duration(s.runs) * time.Duration(max(o.runs-s.runs, 0))
+	if o.runs > 0 && runs > 0 {
+		all := s.last.Sub(s.began) / time.Duration(runs) * time.Duration(max(o.runs-runs, 0))
 		left, known = max(all-now.Sub(s.last), 0), true
 	}
 	if !o.until.IsZero() {

@@ -8,23 +8,26 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 func TestProgressText(t *testing.T) {
 	now := time.Now()
+	one := runcount.Counts{Valid: 1}
 	for want, c := range map[string]struct {
 		soFar *soFar
 		o     batchOptions
 	}{
 		"0 of 1,000 runs · no violation yet": {&soFar{began: now}, batchOptions{runs: 1000}},
 		"10 of 1,000 runs · 6 violations · 1 without a verdict · 16 min 30 s left": {
-			&soFar{began: now.Add(-10 * time.Second), last: now, runs: 10, found: 6, mute: 1}, batchOptions{runs: 1000}},
-		"1 run · no violation yet · 3 h 20 min left": {&soFar{began: now, runs: 1}, batchOptions{until: now.Add(200 * time.Minute)}},
-		"1 of 2 runs · no violation yet · 5 s left": {&soFar{began: now.Add(-time.Hour), last: now, runs: 1},
+			&soFar{began: now.Add(-10 * time.Second), last: now, counts: runcount.Counts{Valid: 3, Violations: 6, Unknown: 1}},
+			batchOptions{runs: 1000}},
+		"1 run · no violation yet · 3 h 20 min left": {&soFar{began: now, counts: one}, batchOptions{until: now.Add(200 * time.Minute)}},
+		"1 of 2 runs · no violation yet · 5 s left": {&soFar{began: now.Add(-time.Hour), last: now, counts: one},
 			batchOptions{runs: 2, until: now.Add(5 * time.Second)}},
 		"1 of 2 runs · no violation yet · 7 s left": {
-			&soFar{began: now.Add(-13 * time.Second), last: now.Add(-3 * time.Second), runs: 1}, batchOptions{runs: 2}},
-		"7 runs · no violation yet": {&soFar{runs: 7, began: now}, batchOptions{}},
+			&soFar{began: now.Add(-13 * time.Second), last: now.Add(-3 * time.Second), counts: one}, batchOptions{runs: 2}},
+		"7 runs · no violation yet": {&soFar{counts: runcount.Counts{Valid: 7}, began: now}, batchOptions{}},
 	} {
 		if got := c.soFar.progress(c.o, now).String(); got != want {
 			t.Errorf("%q, expected %q", got, want)
@@ -34,11 +37,11 @@ func TestProgressText(t *testing.T) {
 
 func TestProgressCountsOnlyVerdicts(t *testing.T) {
 	var s soFar
-	s.add(pool.Result{Results: harness.Results{Verdict: harness.Invalid}})
-	s.add(pool.Result{Results: harness.Results{Verdict: harness.Valid}})
-	s.add(pool.Result{Results: harness.Results{Verdict: harness.Unknown}})
-	if s.runs != 3 || s.found != 1 || s.mute != 1 {
-		t.Errorf("%d runs, %d violations, %d without a verdict", s.runs, s.found, s.mute)
+	for _, exit := range []int{ExitViolation, ExitValid, ExitUnknown, ExitEnvironment} {
+		s.add(pool.Result{Exit: exit})
+	}
+	if got, want := s.progress(batchOptions{}, time.Now()).String(), "4 runs · 1 violation · 2 without a verdict"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/runcount"
 	"github.com/capsize-dev/capsize/internal/shell"
 	"github.com/capsize-dev/capsize/internal/stats"
 )
@@ -22,11 +23,11 @@ type recurrence struct {
 	others    []nights.Fingerprint // one for each run that showed only others
 	shown     string               // the folder of the last run with the violation
 	shownSeed uint64
-	exits     []int
+	tally     runcount.Tally // no run is excused, because each was expected to show the violation
 }
 
 func (t *recurrence) add(e pool.Result, want nights.Fingerprint) (hit bool) {
-	t.exits = append(t.exits, e.Exit)
+	t.tally.Add(runcount.Run{Seed: seedOf(e), Exit: e.Exit, Cause: runcount.CauseOf(e.Results)})
 	found := violations(e.Results)
 	switch {
 	case slices.Contains(found, want):
@@ -43,11 +44,19 @@ func (t *recurrence) add(e pool.Result, want nights.Fingerprint) (hit bool) {
 	return hit
 }
 
+// seedOf returns the seed of a run, even if the run has no results.
+func seedOf(e pool.Result) uint64 {
+	if e.Plan.Seed != nil {
+		return *e.Plan.Seed
+	}
+	return e.Results.Seed
+}
+
 // answered reports whether a run would have shown a violation that its plan is known to show. The run may be too small
 // to show others, which makes its verdict unknown.
 func answered(e pool.Result) bool {
 	res := e.Results
-	if e.Err != nil || res.Error != "" || res.Interrupted || res.Unfinished {
+	if e.Err != nil || res.Error != "" || res.Interrupted || res.Unfinished || len(res.Unconfirmed) > 0 {
 		return false
 	}
 	return !slices.ContainsFunc(res.Coverage, func(c harness.CoverageRule) bool { return !c.Met }) &&
@@ -57,8 +66,11 @@ func answered(e pool.Result) bool {
 // tell prints how often the violation recurred.
 func (r *repetition) tell() {
 	mark, what := "✓", fmt.Sprintf("the violation recurred in %s: %s", r.rate, r.anomaly())
-	if r.rate.Hits > 0 {
+	switch {
+	case r.rate.Hits > 0:
 		mark = "✗"
+	case r.tally.Doubt(anyWeakRuns) != ExitValid:
+		mark = "?"
 	}
 	switch {
 	case r.exact:
@@ -68,7 +80,8 @@ func (r *repetition) tell() {
 	}
 	if r.rate.Runs == 0 && !r.exact {
 		fmt.Fprintf(r.stdout, "? cannot tell how often the violation recurs: %s produced no verdict\n",
-			harness.Counted(len(r.exits), "run"))
+			harness.Counted(r.tally.Total(), "run"))
+		r.tellReasons()
 		return
 	}
 	fmt.Fprintf(r.stdout, "%s %s\n", mark, report.Printable(what))
@@ -86,6 +99,7 @@ func (r *repetition) tell() {
 	if r.silent > 0 {
 		fmt.Fprintf(r.stdout, "  %s produced no verdict\n", harness.Counted(r.silent, "additional run"))
 	}
+	r.tellReasons()
 	if r.bisect {
 		return
 	}
@@ -98,6 +112,13 @@ func (r *repetition) tell() {
 	}
 	if r.exact {
 		r.adviseSeeds()
+	}
+}
+
+// tellReasons prints why runs have no verdict.
+func (r *repetition) tellReasons() {
+	for _, reason := range r.tally.Reasons() {
+		fmt.Fprintf(r.stdout, "  no verdict: %s\n", reason)
 	}
 }
 

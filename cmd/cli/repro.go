@@ -196,7 +196,7 @@ func (r *repetition) repeat(ctx context.Context) (err error) {
 	case r.rate.Runs == 0 && r.why != nil:
 		return fmt.Errorf("no run produced a verdict: %w", r.why)
 	default:
-		r.exit = report.WorstExit(r.exits)
+		r.exit = r.tally.Exit()
 	}
 	r.tell()
 	return nil
@@ -206,7 +206,7 @@ func (r *repetition) repeat(ctx context.Context) (err error) {
 func (r *repetition) next() (pool.Job, bool) {
 	enough := r.begun >= r.runs || r.exact && r.begun > 0
 	if r.bisect { // a run without a verdict is repeated, but not for ever
-		running := r.begun - len(r.exits)
+		running := r.begun - r.tally.Total()
 		enough = r.rate.Runs+running >= r.runs || r.begun >= 2*r.runs
 	}
 	if enough || r.rate.Hits > 0 && (r.untilFail || r.bisect) {
@@ -229,7 +229,7 @@ func (r *repetition) done(e pool.Result) {
 	}
 	hit := r.add(e, r.want)
 	r.why = cmp.Or(r.why, e.Err)
-	fmt.Fprintf(r.stderr, "  run %-3d %s\n", len(r.exits), whatHappened(e, hit))
+	fmt.Fprintf(r.stderr, "  run %-3d %s\n", r.tally.Total(), whatHappened(e, hit))
 	r.compareWithOriginal(e, hit)
 }
 

@@ -78,7 +78,13 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 		return advice.Refuse("%v", worst.Err)
 	}
 	if worst.Results.Dir == "" {
+		if sums.Completed > 1 { // the error is that of one run
+			fmt.Fprintf(a.stderr, "%s\n", report.Printable(all.String()))
+		}
 		return cmp.Or(worst.Err, err)
+	}
+	if worst.Exit != ExitValid && worst.Exit != ExitInterrupted && worst.Results.ErrorKind != harness.ErrorDiskFull {
+		a.warn(writeWithSummary(worst.Results, all))
 	}
 	a.warn(store.Folder{Dir: worst.Results.Dir}.Point(worst.Exit == ExitViolation))
 	if o.json {
@@ -99,6 +105,12 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 	}
 	_, err = io.WriteString(a.stdout, sums.seedLine(worst.Exit, width(a.stdout)))
 	return err
+}
+
+// writeWithSummary writes the reports of the run that stands for all runs, so that they also account for the others.
+func writeWithSummary(res harness.Results, all *report.Runs) error {
+	res.Notes = append([]string{"this run is the first of " + all.String()}, res.Notes...)
+	return report.Write(res)
 }
 
 // repeats introduces a run in virtual time. It is made again, to say whether its history is the same.

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // resultsWithTotals is what "run --runs N --json" prints: the results of the worst run, with one more key.
@@ -20,14 +21,9 @@ type resultsWithTotals struct {
 
 // totals counts the runs of "run --runs N" by their exit codes.
 type totals struct {
-	Requested  int `json:"requested"`
-	Completed  int `json:"completed"` // the sum of the next six; runs that were interrupted or skipped are not counted
-	Valid      int `json:"valid"`
-	Violations int `json:"violations"`
-	Unknown    int `json:"unknown"`
-	Errors     int `json:"errors"`
-	TooSlow    int `json:"too_slow"`
-	Allowed    int `json:"allowed"`
+	Requested int `json:"requested"`
+	Completed int `json:"completed"` // the sum of Counts; runs that were interrupted or skipped are not counted
+	runcount.Counts
 	Operations int `json:"operations"`
 
 	NotValid []seedOutcome `json:"not_valid"` // ordered by seed
@@ -35,9 +31,10 @@ type totals struct {
 
 // seedOutcome is a run that was not valid.
 type seedOutcome struct {
-	Seed    uint64 `json:"seed"`
-	Exit    int    `json:"exit"`
-	Finding string `json:"finding,omitempty"` // the name of the most severe one
+	Seed    uint64         `json:"seed"`
+	Exit    int            `json:"exit"`
+	Finding string         `json:"finding,omitempty"` // the name of the most severe one
+	Cause   runcount.Cause `json:"cause,omitempty"`   // of an unknown verdict
 	// Repro has the options that the seed chose. It is empty if the command needs the run's directory, which may not be kept.
 	Repro string `json:"repro,omitempty"`
 }
@@ -47,29 +44,17 @@ func newTotals(requested int) *totals {
 }
 
 func (t *totals) add(e pool.Result) {
-	switch e.Exit {
-	case ExitInterrupted:
+	if e.Exit == ExitInterrupted {
 		return
-	case ExitValid:
-		t.Valid++
-	case ExitViolation:
-		t.Violations++
-	case ExitUnknown:
-		t.Unknown++
-	case ExitTooSlow:
-		t.TooSlow++
-	case ExitAllowed:
-		t.Allowed++
-	default:
-		t.Errors++
 	}
-	t.Completed++
+	t.Add(e.Exit)
+	t.Completed = t.Total()
 	t.Operations += e.Results.Ops.Total
 	if e.Exit == ExitValid {
 		return
 	}
 
-	outcome := seedOutcome{Seed: *e.Plan.Seed, Exit: e.Exit}
+	outcome := seedOutcome{Seed: *e.Plan.Seed, Exit: e.Exit, Cause: runcount.CauseOf(e.Results)}
 	if len(e.Results.Findings) > 0 {
 		outcome.Finding = e.Results.Findings[0].Name
 	}

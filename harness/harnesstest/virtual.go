@@ -23,7 +23,8 @@ import (
 //
 // What the test leaves open is drawn from the seed, so that each run searches in another place: the faults, if Nemesis
 // and Schedule are nil, the number of nodes, the rate of the calls, and how slow disks and links are. An empty Nemesis
-// means no faults. A run may prove nothing, as long as most of them do.
+// means no faults. A run may be too weak to find anything, as long as most runs have a verdict. Any other
+// inconclusive run fails t.
 //
 // Each run has a process of its own, in which the test binary runs t alone. Of the variables of the environment, it has
 // only those that test.Env names. The run begins when t calls RunSeeds or Run, where t ends in that process; so t can
@@ -54,7 +55,7 @@ type search struct {
 // asItIs draws nothing.
 func asItIs(test harness.Test) harness.Test { return test }
 
-// run fails t unless all runs are good, but for a few that proved nothing.
+// run fails t unless all runs are good, except for a few that were too weak to find anything.
 func (s search) run(t testing.TB, test harness.Test) harness.Results {
 	t.Helper()
 	red := false

@@ -2,11 +2,9 @@ package nights
 
 import (
 	"cmp"
-	"regexp"
-	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // covered is what a night knows of a test.
@@ -26,12 +24,7 @@ func (c *covered) searched() bool { return c.most >= cmp.Or(c.planned, knownBugT
 func (n *Night) count(tonight, before []Run) {
 	tests := map[string]*covered{}
 	var order []string
-	balance := map[string]int{} // by cell: how many more runs gave a verdict than did not
-	for _, r := range tonight {
-		if balance[r.Cell]++; r.NoVerdict() {
-			balance[r.Cell] -= 2
-		}
-	}
+	var tally runcount.Tally
 	for _, r := range tonight {
 		name := r.test()
 		if tests[name] == nil {
@@ -53,13 +46,7 @@ func (n *Night) count(tonight, before []Run) {
 		} else {
 			n.Runs++
 		}
-		excused := r.Virtual && r.Verdict == harness.Unknown && balance[r.Cell] > 0 // some seeds leave hardly a moment without a fault
-		if r.NoVerdict() && !excused {
-			n.NoVerdict++
-			n.Reasons = withRun(n.Reasons, r)
-		} else if excused && r.Undecided {
-			n.Undecided = withRun(n.Undecided, r)
-		}
+		tally.Add(r.counted())
 		if r.Slow {
 			c.slow = r
 			n.Slow++
@@ -70,9 +57,7 @@ func (n *Night) count(tonight, before []Run) {
 			c.planned = cell.Runs
 		}
 	}
-	for _, reasons := range [][]Reason{n.Reasons, n.Undecided} {
-		slices.SortStableFunc(reasons, func(a, b Reason) int { return b.Runs - a.Runs })
-	}
+	n.account(&tally)
 	for _, name := range order {
 		n.classify(tests[name])
 	}
@@ -97,26 +82,23 @@ func (n *Night) classify(c *covered) {
 	}
 }
 
-// varying matches what differs between runs with the same reason: details in brackets, and words with a number.
-var varying = regexp.MustCompile(`\(.*\)|\S*\d\S*`)
-
-// withRun adds a run without a verdict to those with the same reason.
-func withRun(reasons []Reason, r Run) []Reason {
-	same := func(text string) string {
-		return strings.Join(strings.Fields(varying.ReplaceAllString(text, "")), " ")
+// account records the counts of the runs, and the reasons of those without a verdict.
+func (n *Night) account(tally *runcount.Tally) {
+	n.Counts = Counts(tally.Counts)
+	n.doubt = tally.Doubt(fewVerdicts)
+	for _, r := range tally.Reasons() {
+		example := r.Example
+		reason := Reason{
+			Runs: r.Runs, What: example.What, Cells: r.Tests, Folder: example.Folder,
+			Cause: string(example.Cause), Seed: example.Seed, Command: example.Command,
+		}
+		if r.Excused {
+			n.Excused = append(n.Excused, reason)
+			continue
+		}
+		n.NoVerdict += r.Runs
+		n.Reasons = append(n.Reasons, reason)
 	}
-	i := slices.IndexFunc(reasons, func(o Reason) bool { return same(o.What) == same(r.What) })
-	if i < 0 {
-		i = len(reasons)
-		reasons = append(reasons, Reason{What: r.What})
-	}
-	reason := &reasons[i]
-	reason.Runs++
-	reason.Cells = appendNew(reason.Cells, r.Cell)
-	if reason.Folder == "" && r.Folder != "" {
-		reason.What, reason.Folder = r.What, r.Folder
-	}
-	return reasons
 }
 
 // skip finds the tests of the plan that were not reached, and the known bugs for which the search was cut short.

@@ -7,11 +7,19 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
-// doubtful reports whether so many runs gave no verdict that the night proves little.
+// doubtful reports whether the headline counts the runs without a verdict: if they are many, or if one cannot be excused and its
+// test is not already counted as having no verdict.
 func (n *Night) doubtful() bool {
-	return float64(n.NoVerdict) > fewVerdicts*float64(n.Runs+n.Virtual)
+	hasVerdicts := func(cell string) bool {
+		return !slices.ContainsFunc(n.Silent, func(r Run) bool { return r.Cell == cell })
+	}
+	isUnexcusable := func(r Reason) bool {
+		return !runcount.Cause(r.Cause).IsWeak() && slices.ContainsFunc(r.Cells, hasVerdicts)
+	}
+	return float64(n.NoVerdict) > fewVerdicts*float64(n.Runs+n.Virtual) || slices.ContainsFunc(n.Reasons, isUnexcusable)
 }
 
 // moreFrequent counts the known failures that became more frequent.
@@ -33,9 +41,9 @@ func (n *Night) exit() int {
 	switch {
 	case len(n.New)+n.moreFrequent()+n.unfixed() > 0, n.FailOn == FailOnKnown && len(n.Known) > 0:
 		return exitcode.Violation
-	case erred, len(n.Missing) > 0:
+	case erred, len(n.Missing) > 0, n.doubt == exitcode.Environment:
 		return exitcode.Environment
-	case n.Runs+n.Virtual+n.Found == 0, len(n.Silent)+len(n.Hidden) > 0, never, n.doubtful():
+	case n.Runs+n.Virtual+n.Found == 0, len(n.Silent)+len(n.Hidden) > 0, never, n.doubt != exitcode.Valid:
 		return exitcode.Unknown
 	case n.Slow > 0:
 		return exitcode.TooSlow
@@ -64,6 +72,11 @@ func (n *Night) headline(first bool) string {
 	}
 	if n.doubtful() {
 		parts = append(parts, fmt.Sprintf("%d of %s reached no verdict.", n.NoVerdict, harness.Counted(all, "run")))
+	}
+	for _, r := range n.Reasons {
+		if cause := runcount.Cause(r.Cause); cause != "" && !cause.IsWeak() {
+			parts = append(parts, fmt.Sprintf("%s had %s.", harness.Counted(r.Runs, "run"), cause.Phrase()))
+		}
 	}
 	say(len(n.New), "1 new failure.", "%d new failures.")
 	say(n.moreFrequent(), "1 known failure became more frequent.", "%d known failures became more frequent.")

@@ -9,6 +9,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // Run is a line of the history.
@@ -49,6 +51,8 @@ type Run struct {
 	// Undecided is set if the verdict is unknown because of a check, as when replicas disagree without proof of a violation, and not
 	// because the run did too little.
 	Undecided bool `json:"undecided,omitempty"`
+	// Cause classifies an unknown verdict, as "no-recovery" or "low-power" do. A run without it is never excused.
+	Cause string `json:"cause,omitempty"`
 }
 
 // Names is a list of names, joined so that it is comparable.
@@ -75,6 +79,30 @@ func (n Names) List() []string {
 
 // NoVerdict reports whether the run proved nothing, so that it counts neither as passed nor as failed.
 func (r Run) NoVerdict() bool { return r.Verdict == harness.Unknown || r.Verdict == harness.Error }
+
+// isUnexcusable reports whether the run has no verdict for another reason than that it was too weak.
+func (r Run) isUnexcusable() bool { return r.NoVerdict() && !runcount.Cause(r.Cause).IsWeak() }
+
+// counted returns the run as a tally takes it.
+func (r Run) counted() runcount.Run {
+	exit := exitcode.Valid
+	switch {
+	case r.Verdict == harness.Invalid:
+		exit = exitcode.Violation
+	case r.Verdict == harness.Error:
+		exit = exitcode.Environment
+	case r.Verdict == harness.Unknown:
+		exit = exitcode.Unknown
+	case r.Slow:
+		exit = exitcode.TooSlow
+	case r.Verdict == harness.Allowed:
+		exit = exitcode.Allowed
+	}
+	return runcount.Run{
+		Test: r.Cell, Seed: r.Seed, Exit: exit, Simulated: r.Virtual,
+		Cause: runcount.Cause(r.Cause), What: r.What, Folder: r.Folder, Command: r.Command,
+	}
+}
 
 // Failed reports whether the run broke a guarantee although no known bug was to be found.
 func (r Run) Failed() bool { return r.Verdict == harness.Invalid && r.Bug == "" }

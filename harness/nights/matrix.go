@@ -21,6 +21,8 @@ type Tally struct {
 	New       int `json:"new"`
 	Known     int `json:"known"`
 	NoVerdict int `json:"no_verdict"`
+	// Unexcused counts those of NoVerdict that were not merely too weak.
+	Unexcused int `json:"unexcused,omitempty"`
 }
 
 // matrix tallies the last nights of each target under each of the faults of this night.
@@ -93,6 +95,9 @@ func (t *Tally) add(r Run, isNew bool) {
 	switch {
 	case r.NoVerdict():
 		t.NoVerdict += r.count()
+		if r.isUnexcusable() {
+			t.Unexcused += r.count()
+		}
 	case !r.Failed():
 		t.Passed += r.count()
 	case isNew:

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // Night is what a night found, as in nightly.json. The zero value has proved nothing.
@@ -25,7 +26,7 @@ type Night struct {
 	Hidden     []Run       `json:"hidden"`            // known bugs that were no longer found: the last run of each
 	Found      int         `json:"found"`             // known bugs that were found
 	Silent     []Run       `json:"silent"`            // the last run of each cell that gave no verdict
-	Reasons    []Reason    `json:"reasons"`           // of the runs that NoVerdict counts, the most frequent first
+	Reasons    []Reason    `json:"reasons"`           // of the runs that NoVerdict counts, failures to recover first
 	NotReached []Skipped   `json:"not_reached"`       // what the time was too short for
 	Late       []Run       `json:"late"`              // the last run of each cell that was slower than required
 	Refused    []Run       `json:"refused"`
@@ -38,13 +39,22 @@ type Night struct {
 	Unsimulated []Run `json:"unsimulated,omitempty"`
 	// LeftOut holds the first run of each target that left out an operation.
 	LeftOut []Run `json:"left_out,omitempty"`
-	// Undecided holds the reasons of the runs with [Run].Undecided that NoVerdict does not count, the most frequent first.
+	// Undecided is empty, because Reasons includes such runs. Earlier releases excused them, and listed them here.
 	Undecided []Reason `json:"undecided,omitempty"`
 	// Groups separates the failed runs of swarms by anomaly and likely cause, in the order in which they were found.
 	Groups []Group `json:"groups,omitempty"`
 	// Scores has an entry for each of [State].Published.
 	Scores []Score `json:"scores,omitempty"`
+	// Counts has the outcomes of the runs. They add up to Runs plus Virtual.
+	Counts Counts `json:"counts"`
+	// Excused holds the reasons of the simulated runs that NoVerdict does not count, because they were only too weak.
+	Excused []Reason `json:"excused,omitempty"`
+
+	doubt int // the exit code that the runs without a verdict cause
 }
+
+// Counts counts runs by outcome, in the fields Valid, Violations, Allowed, TooSlow, Unknown and Errors.
+type Counts runcount.Counts
 
 // State is what is known of a night besides its runs.
 type State struct {
@@ -69,10 +79,13 @@ const FailOnKnown = "known"
 
 // Reason is why some runs gave no verdict.
 type Reason struct {
-	Runs   int      `json:"runs"`
-	What   string   `json:"what"`             // in the example
-	Cells  []string `json:"cells"`            // whose runs they are
-	Folder string   `json:"folder,omitempty"` // of the example
+	Runs    int      `json:"runs"`
+	What    string   `json:"what"`              // in the example
+	Cells   []string `json:"cells"`             // whose runs they are
+	Folder  string   `json:"folder,omitempty"`  // of the example
+	Cause   string   `json:"cause,omitempty"`   // see [Run]
+	Seed    uint64   `json:"seed"`              // of the example
+	Command string   `json:"command,omitempty"` // repeats the example
 }
 
 // Skipped is a test that was not reached, or a known bug that was not looked for often enough to say that it is gone.
@@ -115,7 +128,7 @@ const (
 	// confidence is how sure it must be that some failure became more frequent. So no more than one night in a hundred is
 	// red by chance.
 	confidence = 0.99
-	// fewVerdicts is the share of runs without a verdict that makes a night doubtful.
+	// fewVerdicts is the share of weak runs that a night tolerates.
 	fewVerdicts = 0.1
 )
 

@@ -12,10 +12,14 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 func run(night, cell string, seed uint64, verdict harness.Validity) Run {
 	r := Run{Night: night, Cell: cell, Target: cell, Faults: "kill", Seed: seed, Verdict: verdict}
+	if verdict == harness.Unknown {
+		r.Cause = string(runcount.LowPower)
+	}
 	if verdict == harness.Invalid {
 		r.Failure = Fingerprint{cell, harness.Linearizable, "stale read", "kill"}
 	}
@@ -63,6 +67,7 @@ func TestJudge(t *testing.T) {
 		{"few verdicts", several("2", "a", 2, unknown, 9, valid), "2 of 9 runs reached no verdict. No failures in the other runs.", 3},
 		{"no verdict at all", several("2", "a", 3, unknown, 3, valid), "3 of 3 runs reached no verdict.", 3},
 		{"one of many without a verdict", several("2", "a", 1, unknown, 99, valid), "No failures.", 0},
+		{"one of many failed", several("2", "a", 1, failed, 99, valid), "1 of 99 runs reached no verdict. No failures in the other runs.", 4},
 		{"a cell without a verdict", slices.Concat(several("2", "a", 0, valid, 99, valid), several("2", "b", 0, unknown, 1, unknown)),
 			"1 test reached no verdict. No failures in the other runs.", 3},
 		{"a cell that always erred", slices.Concat(several("2", "a", 0, valid, 99, valid), several("2", "b", 0, failed, 1, failed)),
@@ -143,9 +148,13 @@ func TestReasons(t *testing.T) {
 	for i, what := range []string{"n1 did not answer (3 of 9)", "n2 did not answer (4 of 7 or 8)", "out of time after 2m0s", "out of time after 2m1s",
 		"n4 did not answer"} {
 		history[i].What = what
+		history[i].Cause = "" // as in earlier releases
 	}
 	history[1].Cell, history[1].Folder = "b", "runs/x"
-	want := []Reason{{3, "n2 did not answer (4 of 7 or 8)", []string{"a", "b"}, "runs/x"}, {2, "out of time after 2m0s", []string{"a"}, ""}}
+	want := []Reason{
+		{Runs: 3, What: "n2 did not answer (4 of 7 or 8)", Cells: []string{"a", "b"}, Folder: "runs/x", Seed: 1},
+		{Runs: 2, What: "out of time after 2m0s", Cells: []string{"a"}, Seed: 2},
+	}
 	if got := Judge(State{Name: "1"}, history).Reasons; !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v\nexpected %+v", got, want)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // Compared is one target of a comparison. Shares are of the clients' time while the network was cut. All figures are of
@@ -76,6 +77,7 @@ type Compared struct {
 	trials     []trialResult
 	standings  map[string]standing
 	hasRoles   bool
+	outcomes   runcount.Tally
 }
 
 // versionText returns the version of the target's server. With roles, that is the version of a datastore behind the target.
@@ -92,6 +94,8 @@ func (c *Compared) Add(in Input) {
 	r := in.Results
 	c.Folders, c.Versions = append(c.Folders, in.Folder), in.Info.Versions
 	c.hasRoles = len(in.Info.Roles) > 0
+	counted := runcount.Run{Seed: r.Seed, Exit: OutcomeOf(r).Exit, Cause: runcount.CauseOf(r)}
+	c.outcomes.Add(counted)
 	hadFaults := len(struckFaults(r.Faults)) > 0 || isFaultless(in)
 	if r.Error != "" || !hadFaults && len(r.Findings) == 0 {
 		first, _, _ := strings.Cut(r.Error, "\n")
@@ -106,6 +110,9 @@ func (c *Compared) Add(in Input) {
 		c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
 	}
 	for need, s := range standings(r) {
+		if s == needUnchecked && counted.Cause == runcount.Unconfirmed {
+			s = needUndecided // the other runs cannot disprove the finding
+		}
 		c.raise(need, s)
 	}
 	c.countLost(in)
@@ -116,6 +123,17 @@ func (c *Compared) Add(in Input) {
 	if conclusive(r) && hadFaults && !in.Info.StoppedAtViolation {
 		c.measure(in)
 	}
+}
+
+// doubts lists the reasons of the runs without a verdict, except for runs that were only too weak.
+func (c *Compared) doubts() string {
+	var all []string
+	for _, reason := range c.outcomes.Reasons() {
+		if !reason.Example.Cause.IsWeak() {
+			all = append(all, reason.String())
+		}
+	}
+	return strings.Join(all, ", ")
 }
 
 // isFaultless reports whether a run was meant to have no faults.

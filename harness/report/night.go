@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // nightPage is a night as its page shows it.
@@ -73,8 +74,8 @@ func nightPageOf(n nights.Night) nightPage {
 	for _, list := range []nightList{
 		{allowedFailures, allowedRows(n.Allowed)},
 		{hiddenBugs, runRows(n.Hidden)},
-		{"Why runs reached no verdict", reasonRows(n, n.Reasons)},
-		{"Simulated runs that a check could not decide", reasonRows(n, n.Undecided)},
+		{noVerdictReasons, reasonRows(n, n.Reasons)},
+		{"Simulated runs that were too weak, and are excused", reasonRows(n, n.Excused)},
 		{"Tests in which no run reached a verdict", runRows(n.Silent)},
 		{"Unsimulated events", unsimulatedRunRows(n.Unsimulated)},
 		{"Operations that were left out", omissionRunRows(n.LeftOut)},
@@ -114,11 +115,12 @@ func (p *nightPage) addNews(failures []nights.Failure, mark string) {
 
 // The titles of lists that are also in the file for CI servers.
 const (
-	hiddenBugs      = "Known bugs that were not found"
-	silentTests     = "No verdict"
-	skippedTests    = "Did not fit in the time budget"
-	refusedTests    = "Not supported by the target"
-	allowedFailures = "Anomalies that violate no promise"
+	hiddenBugs       = "Known bugs that were not found"
+	noVerdictReasons = "Why runs reached no verdict"
+	silentTests      = "No verdict"
+	skippedTests     = "Did not fit in the time budget"
+	refusedTests     = "Not supported by the target"
+	allowedFailures  = "Anomalies that violate no promise"
 )
 
 // allowedRows has a row for each target.
@@ -181,7 +183,8 @@ func reasonRows(n nights.Night, reasons []nights.Reason) []listRow {
 				tests = append(tests, test)
 			}
 		}
-		rows = append(rows, listRow{name, sentence(r.What) + " (tests: " + harness.Listed(tests, 5) + ")", reportIn(r.Folder)})
+		what := fmt.Sprintf("%s (seed %d; tests: %s)", sentence(r.What), r.Seed, harness.Listed(tests, 5))
+		rows = append(rows, listRow{name, what, reportIn(r.Folder)})
 	}
 	return rows
 }
@@ -264,6 +267,9 @@ func nightAbout(n nights.Night) string {
 		runs, bugs = bugs, ""
 	}
 	text := fmt.Sprintf("Nightly run of %s: %s in %s", n.Began.Format("2 January"), runs, harness.HowLong(n.Spent))
+	if counts := runcount.Counts(n.Counts); counts.Valid < counts.Total() {
+		text += " (" + counts.String() + ")"
+	}
 	if bugs != "" {
 		text += ". " + upper(bugs)
 	}

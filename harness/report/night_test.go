@@ -15,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
 // aNight returns a night with a new and a known failure, and a test without a verdict. All texts come from elsewhere.
@@ -54,7 +55,7 @@ func TestNight(t *testing.T) {
 	for _, want := range []string{"Nightly run of 12 December: 21 runs in 3 h 52 min", "<i>New</i>db: 6 reads were stale",
 		"<h1>Regression in db.", "<b>stale reads under kill</b><span>4 of 10 runs",
 		"40 earlier runs did not have this failure; the most recent ran on 11 Dec.", "stale reads under partition",
-		"since the first nightly run", "nobody answered", "<td>4 of 10 failed", "<th>1 of 21 runs</th><td>nobody answered (tests: mute under kill)</td>",
+		"since the first nightly run", "nobody answered", "<td>4 of 10 failed", "<th>1 of 21 runs</th><td>nobody answered (seed 0; tests: mute under kill)</td>",
 		"<th>late</th><td>has never been run</td>", "<td>not run"} {
 		if !strings.Contains(html, want) {
 			t.Errorf("the page does not say %q", want)
@@ -176,11 +177,11 @@ func TestANightNamesUnsimulatedEventsOfValidRuns(t *testing.T) {
 	}
 }
 
-func TestANightNamesUndecidedRunsWithoutFailing(t *testing.T) {
+func TestANightExcusesOnlyWeakRuns(t *testing.T) {
 	history := []nights.Run{
 		{Verdict: harness.Valid}, {Verdict: harness.Valid}, {Verdict: harness.Valid},
-		{Verdict: harness.Unknown, What: "too few operations"},
-		{Verdict: harness.Unknown, What: "the replicas disagreed", Undecided: true},
+		{Verdict: harness.Unknown, What: "too few operations", Cause: "few-operations"},
+		{Verdict: harness.Unknown, What: "the replicas disagreed", Cause: "undecided"},
 	}
 	for i := range history {
 		r := &history[i]
@@ -193,16 +194,25 @@ func TestANightNamesUndecidedRunsWithoutFailing(t *testing.T) {
 	}
 	n := nights.Judge(nights.State{Name: "1", Finished: true}, history)
 
-	var text, markdown bytes.Buffer
+	var text, markdown, junit bytes.Buffer
+	if err := NightJUnit(&junit, n); err != nil {
+		t.Fatal(err)
+	}
 	if err := NightText(&text, n, "nightly.html", TextOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	if err := NightMarkdown(&markdown, n); err != nil {
 		t.Fatal(err)
 	}
-	for _, report := range []string{text.String(), markdown.String()} {
-		if n.Exit != 0 || !strings.Contains(report, "replicas disagreed") || strings.Contains(report, "few operations") {
-			t.Errorf("want exit code 0 and only the undecided run, got %d and:\n%s", n.Exit, report)
+	if n.Exit != exitcode.Unknown || n.NoVerdict != 1 || !strings.Contains(junit.String(), `errors="2" skipped="1"`) {
+		t.Errorf("the exit code is %d, %d runs are not excused, and JUnit is:\n%s", n.Exit, n.NoVerdict, &junit)
+	}
+	for _, report := range []string{text.String(), markdown.String(), junit.String()} {
+		report = strings.Join(strings.Fields(report), " ")
+		for _, want := range []string{"1 run had an undecided check", "3 valid, 2 inconclusive", "disagreed", "seed 4", "few operations", "seed 3"} {
+			if !strings.Contains(report, want) {
+				t.Errorf("%q is missing in:\n%s", want, report)
+			}
 		}
 	}
 }

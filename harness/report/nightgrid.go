@@ -79,7 +79,7 @@ func gridCellOf(t nights.Tally) gridCell {
 		return gridCell{"wrong", "✗", of(t.New+t.Known, "failed")}
 	case t.Known > 0:
 		return gridCell{"known", "•", of(t.Known, "failed")}
-	case t.NoVerdict > t.Passed:
+	case t.NoVerdict > t.Passed, t.Unexcused > 0:
 		return gridCell{"none", "?", of(t.NoVerdict, "reached no verdict")}
 	case t.Passed > 0:
 		return gridCell{"passed", "✓", of(t.Passed, "passed")}

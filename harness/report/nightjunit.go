@@ -9,13 +9,17 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // NightJUnit writes a test case for each target under each of the faults, and for each test that needs a look. Every failure is
-// reported as one, whether it is new or known. A test without a verdict is an error, and a test that was not reached is skipped.
+// reported as one, whether it is new or known. A test without a verdict is an error, and so is each reason for which runs
+// make the night inconclusive. Other reasons, and a test that was not reached, are skipped.
 func NightJUnit(w io.Writer, n nights.Night) error {
 	suite := junitSuite{Name: "capsize nightly", Time: fmt.Sprintf("%.0f", n.Spent.Seconds()),
 		Timestamp: n.Began.UTC().Format("2006-01-02T15:04:05")}
+	suite.Properties = []junitProperty{{"headline", n.Headline}, {"runs", runcount.Counts(n.Counts).String()}}
 	p := nightPageOf(n)
 	for i, row := range n.Rows {
 		for j, tallies := range row.Cells {
@@ -32,6 +36,9 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 			case last.NoVerdict == last.All():
 				problem.Message = "no run reached a verdict"
 				test.Error = problem
+			case last.Unexcused > 0:
+				problem.Message = fmt.Sprintf("%d of %s reached no verdict", last.NoVerdict, harness.Counted(last.All(), "run"))
+				test.Error = problem
 			}
 			suite.add(test)
 		}
@@ -45,6 +52,15 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 			test.Error = problem
 		}
 		suite.add(test)
+	}
+	for i, r := range slices.Concat(n.Reasons, n.Excused) {
+		cause := runcount.Cause(r.Cause)
+		isHarmless := i >= len(n.Reasons) || cause.IsWeak() && n.Exit == exitcode.Valid
+		what := fmt.Sprintf("%s, such as seed %d: %s", harness.Counted(r.Runs, "run"), r.Seed, r.What)
+		other(noVerdictReasons, fmt.Sprintf("%d. %s", i+1, cmp.Or(r.Cause, "other")), what, isHarmless)
+	}
+	for _, shard := range n.Missing {
+		other("Missing shards", shard, "the shard did not finish", false)
 	}
 	for _, r := range n.Hidden {
 		other(hiddenBugs, r.Bug, r.What, false)

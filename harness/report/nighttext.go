@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // NightText writes what a terminal shows after a night: the headline, the new failures, and where the page is.
@@ -39,9 +40,8 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 			p.paragraph("    ", 4, p.style.plain, r.Name+": "+r.What)
 		}
 	}
-	for _, r := range slices.Concat(n.Reasons[:min(len(n.Reasons), most)], n.Undecided[:min(len(n.Undecided), most)]) {
-		p.paragraph("  ", 2, p.style.plain, fmt.Sprintf("No verdict in %s: %s", harness.Counted(r.Runs, "run"), sentence(r.What)))
-	}
+	printReasons(p, "No verdict", n.Reasons)
+	printReasons(p, "No verdict (excused)", n.Excused)
 	for _, r := range unsimulatedRunRows(n.Unsimulated) {
 		p.paragraph("  ", 2, p.style.plain, "Unsimulated event in "+r.Name+": "+r.What)
 	}
@@ -63,6 +63,20 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 	p.line("  " + page)
 	_, err := w.Write(p.out.Bytes())
 	return err
+}
+
+func printReasons(p *printer, label string, reasons []nights.Reason) {
+	const most = 10 // more than there are causes; only errors have so many reasons
+	for i, r := range reasons {
+		if i == most {
+			p.line(fmt.Sprintf("  and %d more", len(reasons)-most))
+			break
+		}
+		p.paragraph("  ", 2, p.style.plain, fmt.Sprintf("%s in %s: %s (seed %d)", label, harness.Counted(r.Runs, "run"), sentence(r.What), r.Seed))
+		if r.Command != "" && !runcount.Cause(r.Cause).IsWeak() {
+			p.pasted("", recordedCommand(r.Command))
+		}
+	}
 }
 
 func printNews(p *printer, f newsCard) {
@@ -90,7 +104,7 @@ func soundTargets(n nights.Night) []string {
 		for _, tallies := range row.Cells {
 			last := tallies[len(tallies)-1]
 			runs[row.Target] += last.Passed
-			wrong[row.Target] = wrong[row.Target] || last.New+last.Known > 0
+			wrong[row.Target] = wrong[row.Target] || last.New+last.Known+last.Unexcused > 0
 		}
 	}
 	names = slices.DeleteFunc(slices.Compact(names), func(name string) bool { return wrong[name] || runs[name] == 0 })

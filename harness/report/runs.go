@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // Run is one of [Runs].
@@ -18,15 +19,15 @@ type Run struct {
 	Err     error           // why the run itself failed
 }
 
-// Runs adds up runs that differ in their seeds. Of each outcome, and of each violation by its name, it keeps the run with the lowest
-// seed.
+// Runs adds up runs that differ in their seeds. Of each outcome, of each violation by its name, and of each cause of an unknown verdict,
+// it keeps the run with the lowest seed.
 type Runs struct {
 	Target  string
 	Wanted  int  // how many runs there were to be
-	Virtual bool // some may prove nothing: some seeds leave hardly a moment without a fault
+	Virtual bool // a minority of the runs may be too weak to find anything
 
 	kept   []keptRun
-	runs   int // without those that were interrupted
+	tally  runcount.Tally
 	ops    int
 	faults []harness.FaultResult
 	places harness.Places
@@ -36,20 +37,25 @@ type Runs struct {
 	partlyUpgraded int // runs that left a node with the old version
 
 	unsimulated Run // of the runs with unsimulated events, the one with the lowest seed
-	unconfirmed int // runs whose findings do not count because of such events
+
+	failedOver, stalled bool // in some run, other nodes took over during a fault, or never did
 }
 
 // keptRun stands for all runs with its outcome.
 type keptRun struct {
 	Run
 	violation string
+	counted   runcount.Run
 	count     int
 }
 
 // Add counts a run. It returns the one that is not kept, whose folder nobody needs.
 func (r *Runs) Add(run Run) (needless Run) {
+	counted := runcount.Run{Seed: run.Seed, Exit: run.Exit, Simulated: r.Virtual, Cause: runcount.CauseOf(run.Results)}
+	r.tally.Add(counted)
 	if run.Exit != exitcode.Interrupted {
-		r.runs++
+		r.failedOver = r.failedOver || run.Results.Failover == "observed"
+		r.stalled = r.stalled || run.Results.Failover == "none"
 		r.ops += run.Results.Ops.Total
 		r.faults = append(r.faults, run.Results.Faults...)
 		if r.places == nil {
@@ -66,9 +72,11 @@ func (r *Runs) Add(run Run) (needless Run) {
 	if run.Exit == exitcode.Violation && len(run.Results.Findings) > 0 {
 		violation = run.Results.Findings[0].Name
 	}
-	i := slices.IndexFunc(r.kept, func(k keptRun) bool { return k.Exit == run.Exit && k.violation == violation })
+	i := slices.IndexFunc(r.kept, func(k keptRun) bool {
+		return k.Exit == run.Exit && k.violation == violation && k.counted.Cause == counted.Cause
+	})
 	if i < 0 {
-		r.kept = append(r.kept, keptRun{run, violation, 1})
+		r.kept = append(r.kept, keptRun{run, violation, counted, 1})
 		return Run{}
 	}
 	k := &r.kept[i]
@@ -80,9 +88,6 @@ func (r *Runs) Add(run Run) (needless Run) {
 }
 
 func (r *Runs) addUnsimulated(run Run) {
-	if len(run.Results.Unconfirmed) > 0 {
-		r.unconfirmed++
-	}
 	isFirst := len(r.unsimulated.Results.Unsimulated) == 0 || run.Seed < r.unsimulated.Seed
 	if len(run.Results.Unsimulated) > 0 && isFirst {
 		r.unsimulated = run
@@ -100,12 +105,14 @@ func (r *Runs) Count(exit int) (n int) {
 }
 
 // Bad reports whether a run was neither valid nor without a verdict.
-func (r *Runs) Bad() bool { return r.runs > r.Count(exitcode.Valid)+r.Count(exitcode.Unknown) }
+func (r *Runs) Bad() bool { return r.tally.Total() > r.Count(exitcode.Valid)+r.Count(exitcode.Unknown) }
 
 // Kept returns the runs that were kept. The first says most about the system: it has the worst outcome, and is one that was
 // interrupted only if all were.
 func (r *Runs) Kept() []Run {
-	slices.SortFunc(r.kept, func(a, b keptRun) int { return cmp.Or(r.rank(a)-r.rank(b), cmp.Compare(a.Seed, b.Seed)) })
+	slices.SortFunc(r.kept, func(a, b keptRun) int {
+		return cmp.Or(r.rank(a)-r.rank(b), a.counted.Cause.Rank()-b.counted.Cause.Rank(), cmp.Compare(a.Seed, b.Seed))
+	})
 	runs := make([]Run, len(r.kept))
 	for i, k := range r.kept {
 		runs[i] = k.Run
@@ -117,44 +124,53 @@ func (r *Runs) rank(k keptRun) int {
 	switch {
 	case k.Exit == exitcode.Interrupted:
 		return exitcode.Rank(exitcode.Valid) + 2
-	case k.Exit == exitcode.Unknown && r.Virtual && k.count < r.Count(exitcode.Valid):
+	case r.tally.Excuses(k.counted):
 		return exitcode.Rank(exitcode.Valid) + 1
 	}
 	return exitcode.Rank(k.Exit)
 }
 
-// Together returns the results of runs that were valid, but for a few that proved nothing.
+// Together returns the results of runs that were valid, except for a few that were too weak to find anything.
 func (r *Runs) Together() harness.Results {
-	res := harness.Results{Target: harness.Counted(r.runs, "run") + " of " + r.Target, Verdict: harness.Valid, Faults: r.faults}
+	res := harness.Results{Target: harness.Counted(r.tally.Total(), "run") + " of " + r.Target, Verdict: harness.Valid, Faults: r.faults}
 	res.Ops.Total = r.ops
 	res.LeftOut = r.leftOut
 	if len(struckFaults(r.faults)) == 0 {
 		res.Notes = append(res.Notes, "no faults were injected, so these runs say little about how the system handles failures")
 	}
-	if places := r.places.Text(r.runs); places != "" {
+	if places := r.places.Text(r.tally.Total()); places != "" {
 		res.Notes = append(res.Notes, places)
 	}
-	if n := r.Count(exitcode.Unknown); n > 0 {
-		res.Notes = append(res.Notes, harness.Counted(n, "run")+" reached no verdict")
+	if r.tally.NoVerdict() > 0 {
+		res.Notes = append(res.Notes, r.tally.Counts.String()+": "+r.reasons())
+	}
+	if r.stalled && !r.failedOver {
+		res.Notes = append(res.Notes, "no failover was tested in any run; if the system can fail over, use a longer --fault-duration")
 	}
 	if r.partlyUpgraded > 0 {
 		res.Notes = append(res.Notes, "the upgrade was incomplete in "+harness.Counted(r.partlyUpgraded, "run"))
 	}
-	if r.unconfirmed > 0 {
-		res.Notes = append(res.Notes, harness.Counted(r.unconfirmed, "run")+" had findings that do not count, because the simulator may have caused them")
-	}
 	if events := r.unsimulated.Results.Unsimulated; len(events) > 0 {
 		res.Notes = append(res.Notes, fmt.Sprintf("with seed %d, %s", r.unsimulated.Seed, events[0].Text))
 	}
-	if r.runs < r.Wanted {
+	if r.tally.Total() < r.Wanted {
 		res.Notes = append(res.Notes, r.missing())
 	}
 	return res
 }
 
+// reasons says why runs have no verdict, with a seed for each reason.
+func (r *Runs) reasons() string {
+	var all []string
+	for _, reason := range r.tally.Reasons() {
+		all = append(all, reason.String())
+	}
+	return strings.Join(all, ", ")
+}
+
 // missing says that the runs were interrupted.
 func (r *Runs) missing() string {
-	return fmt.Sprintf("interrupted with %s remaining", harness.Counted(r.Wanted-r.runs, "run"))
+	return fmt.Sprintf("interrupted with %s remaining", harness.Counted(r.Wanted-r.tally.Total(), "run"))
 }
 
 // String says how many runs had the worst outcome, and what the others showed.
@@ -165,11 +181,11 @@ func (r *Runs) String() string {
 		return res.Target + ": " + strings.Join(append([]string{Brief(res)}, res.Notes...), "; ")
 	}
 	n := r.Count(worst.Exit)
-	text := fmt.Sprintf("%d of %s of %s (%s)", n, harness.Counted(r.runs, "run"), r.Target, harness.Percent(float64(n)/float64(r.runs)))
-	if silent := r.Count(exitcode.Unknown) + r.Count(exitcode.Environment); worst.Exit == exitcode.Violation && silent > 0 {
-		text += "; " + harness.Counted(silent, "run") + " reached no verdict"
+	text := fmt.Sprintf("%d of %s of %s (%s)", n, harness.Counted(r.tally.Total(), "run"), r.Target, harness.Percent(float64(n)/float64(r.tally.Total())))
+	if n < r.tally.Total() {
+		text += "; in all, " + r.tally.Counts.String()
 	}
-	if r.runs < r.Wanted {
+	if r.tally.Total() < r.Wanted {
 		text += "; " + r.missing()
 	}
 	var others []string
@@ -181,7 +197,10 @@ func (r *Runs) String() string {
 	if slices.Sort(others); len(others) > 0 {
 		text += ". Also found: " + strings.Join(others, ", ")
 	}
-	if places := r.places.Text(r.runs); places != "" {
+	if r.tally.NoVerdict() > 0 {
+		text += ". No verdict: " + r.reasons()
+	}
+	if places := r.places.Text(r.tally.Total()); places != "" {
 		text += ". " + upper(places)
 	}
 	return text

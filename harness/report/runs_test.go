@@ -6,17 +6,23 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 func TestRuns(t *testing.T) {
 	finished := func(exit int, seed uint64, anomaly string) Run {
 		run := Run{Seed: seed, Exit: exit}
 		run.Results.Ops.Total = 10
+		if exit == exitcode.Unknown {
+			run.Results.Vacuous = true
+			run.Results.Coverage = []harness.CoverageRule{{Rule: rulename.SomeFault}}
+		}
 		if anomaly != "" {
 			run.Results.Findings = []harness.Finding{{Name: anomaly}}
 		}
 		return run
 	}
+	unconfirmed := Run{Seed: 14, Exit: exitcode.Unknown, Results: harness.Results{Unconfirmed: []harness.Finding{{Name: "stale read"}}}}
 	for name, c := range map[string]struct {
 		runs     []Run
 		virtual  bool
@@ -26,12 +32,17 @@ func TestRuns(t *testing.T) {
 	}{
 		"interrupted": {[]Run{finished(exitcode.Interrupted, 1, ""), finished(exitcode.Valid, 3, ""), finished(exitcode.Violation, 5, "stale read"),
 			finished(exitcode.Unknown, 2, ""), finished(exitcode.Violation, 4, "stale read"), finished(exitcode.Violation, 6, "lost write")}, false, 4,
-			"3 of 5 runs of raft (60%); 1 run reached no verdict; interrupted with 95 runs remaining. Also found: lost write in 1 run (--seed 6)", 1},
+			"3 of 5 runs of raft (60%); in all, 1 valid, 3 violating, 1 inconclusive; interrupted with 95 runs remaining. " +
+				"Also found: lost write in 1 run (--seed 6). No verdict: a fault without effect in 1 run (--seed 2)", 1},
 		"undecided": {[]Run{finished(exitcode.Unknown, 12, ""), finished(exitcode.Valid, 13, ""), finished(exitcode.Unknown, 11, "")}, true, 11,
-			"2 of 3 runs of raft (67%); interrupted with 97 runs remaining", 1},
+			"2 of 3 runs of raft (67%); in all, 1 valid, 2 inconclusive; interrupted with 97 runs remaining. " +
+				"No verdict: a fault without effect in 2 runs (--seed 11)", 1},
 		"mostly valid": {[]Run{finished(exitcode.Unknown, 11, ""), finished(exitcode.Valid, 13, ""), finished(exitcode.Valid, 12, "")}, true, 12,
 			"3 runs of raft: no anomalies in 30 operations; no faults were injected, so these runs say little about how the system " +
-				"handles failures; 1 run reached no verdict; interrupted with 97 runs remaining", 1},
+				"handles failures; 2 valid, 1 inconclusive: a fault without effect in 1 run (--seed 11); interrupted with 97 runs remaining", 1},
+		"unconfirmed": {[]Run{finished(exitcode.Valid, 12, ""), finished(exitcode.Valid, 13, ""), unconfirmed}, true, 14,
+			"1 of 3 runs of raft (33%); in all, 2 valid, 1 inconclusive; interrupted with 97 runs remaining. " +
+				"No verdict: an unconfirmed finding in 1 run (--seed 14)", 1},
 		"nothing else": {[]Run{finished(exitcode.Interrupted, 21, "")}, false, 21, "", 0},
 	} {
 		all := Runs{Target: "raft", Wanted: 100, Virtual: c.virtual}

@@ -53,6 +53,11 @@ func (c *Comparison) answer() string {
 	if len(open) > 0 {
 		parts = append(parts, "there is no verdict for "+prose.And(open))
 	}
+	for _, t := range c.Targets { // without a conclusive run, a target's own sentence gives the reason
+		if doubts := t.doubts(); doubts != "" && len(t.measured) > 0 {
+			parts = append(parts, targetName(t.Target)+" had "+doubts)
+		}
+	}
 
 	setting := c.terms().setting
 	if c.For != "" {

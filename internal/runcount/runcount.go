@@ -1,0 +1,218 @@
+// Package runcount accounts for many runs. It decides for every command how runs are counted, which inconclusive runs are excused,
+// and which exit code the others cause.
+package runcount
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/exitcode"
+)
+
+// Counts counts runs by their exit codes. Every run that was not interrupted is in exactly one field.
+type Counts struct {
+	Valid      int `json:"valid"`
+	Violations int `json:"violations"`
+	Unknown    int `json:"unknown"`
+	Errors     int `json:"errors"`
+	TooSlow    int `json:"too_slow"`
+	Allowed    int `json:"allowed"`
+}
+
+// Add counts a run.
+func (c *Counts) Add(exit int) {
+	switch exit {
+	case exitcode.Interrupted:
+	case exitcode.Valid:
+		c.Valid++
+	case exitcode.Violation:
+		c.Violations++
+	case exitcode.Unknown:
+		c.Unknown++
+	case exitcode.TooSlow:
+		c.TooSlow++
+	case exitcode.Allowed:
+		c.Allowed++
+	default:
+		c.Errors++
+	}
+}
+
+// NoVerdict returns the number of runs that were inconclusive or failed.
+func (c Counts) NoVerdict() int { return c.Unknown + c.Errors }
+
+// Total returns the number of runs.
+func (c Counts) Total() int { return c.Valid + c.Violations + c.TooSlow + c.Allowed + c.NoVerdict() }
+
+// String lists the counts that are not zero: "12 valid, 8 inconclusive".
+func (c Counts) String() string {
+	var parts []string
+	add := func(n int, outcome string) {
+		if n > 0 {
+			parts = append(parts, harness.Number(n)+" "+outcome)
+		}
+	}
+	add(c.Valid, "valid")
+	add(c.Violations, "violating")
+	add(c.Allowed, "with allowed anomalies")
+	add(c.TooSlow, "too slow")
+	add(c.Unknown, "inconclusive")
+	add(c.Errors, "failed")
+	return strings.Join(parts, ", ")
+}
+
+// Run is what a [Tally] needs to know of a run.
+type Run struct {
+	Test string // the same for runs that differ only in their seeds
+	Seed uint64
+	Exit int
+	// Simulated runs may be excused, because some seeds leave hardly a moment without a fault.
+	Simulated bool
+
+	// The rest matters only for a run without a verdict.
+	Cause   Cause
+	What    string
+	Folder  string // "" if the run was not kept
+	Command string
+}
+
+func (r Run) hasVerdict() bool {
+	var c Counts
+	c.Add(r.Exit)
+	return c.NoVerdict() == 0
+}
+
+// varying matches what differs between runs with the same reason: details in brackets, and words with a number.
+var varying = regexp.MustCompile(`\(.*\)|\S*\d\S*`)
+
+// reasonKey is the same for runs with the same reason.
+type reasonKey struct {
+	failed, excused bool
+	cause           Cause
+	text            string
+}
+
+func (r Run) reasonKey(excused bool) reasonKey {
+	key := reasonKey{failed: r.Exit != exitcode.Unknown, excused: excused, cause: r.Cause}
+	if r.Cause == "" { // errors, and the runs of earlier releases, have only a text
+		key.text = strings.Join(strings.Fields(varying.ReplaceAllString(r.What, "")), " ")
+	}
+	return key
+}
+
+// isBetterExample prefers a run that can be opened, and then the lowest seed.
+func (r Run) isBetterExample(than Run) bool {
+	if isKept := r.Folder != ""; isKept != (than.Folder != "") {
+		return isKept
+	}
+	return r.Test == than.Test && r.Seed < than.Seed
+}
+
+// Reason stands for the runs that have no verdict for the same reason.
+type Reason struct {
+	Example Run
+	Runs    int
+	Tests   []string
+	Excused bool // the runs were simulated and too weak, and most runs of their tests have a verdict
+}
+
+// String describes the reason with a seed: "an undecided check in 2 runs (--seed 7)".
+func (r Reason) String() string {
+	phrase := r.Example.Cause.Phrase()
+	if r.Example.Exit != exitcode.Unknown {
+		phrase = "an error"
+	}
+	return fmt.Sprintf("%s in %s (--seed %d)", phrase, harness.Counted(r.Runs, "run"), r.Example.Seed)
+}
+
+// Tally collects runs. The zero value has none.
+type Tally struct {
+	Counts
+	exits     []int          // each once, of the runs that have a verdict or were interrupted
+	balance   map[string]int // by test: how many more runs have a verdict than have none
+	noVerdict []Run
+}
+
+// Add adds a run.
+func (t *Tally) Add(r Run) {
+	t.Counts.Add(r.Exit)
+	if t.balance == nil {
+		t.balance = map[string]int{}
+	}
+	if !r.hasVerdict() {
+		t.balance[r.Test]--
+		t.noVerdict = append(t.noVerdict, r)
+		return
+	}
+
+	if r.Exit != exitcode.Interrupted {
+		t.balance[r.Test]++
+	}
+	if !slices.Contains(t.exits, r.Exit) {
+		t.exits = append(t.exits, r.Exit)
+	}
+}
+
+// Excuses reports whether a run is excused by the others.
+func (t *Tally) Excuses(r Run) bool {
+	return r.Exit == exitcode.Unknown && r.Cause.IsWeak() && r.Simulated && t.balance[r.Test] > 0
+}
+
+// Reasons returns the reasons of all runs without a verdict, in the order of their causes, and then the most frequent first.
+func (t *Tally) Reasons() []Reason {
+	var reasons []Reason
+	index := map[reasonKey]int{}
+	for _, r := range t.noVerdict {
+		key := r.reasonKey(t.Excuses(r))
+		if _, isKnown := index[key]; !isKnown {
+			index[key] = len(reasons)
+			reasons = append(reasons, Reason{Example: r, Excused: key.excused})
+		}
+		reason := &reasons[index[key]]
+		reason.Runs++
+		if !slices.Contains(reason.Tests, r.Test) {
+			reason.Tests = append(reason.Tests, r.Test)
+		}
+		if r.isBetterExample(reason.Example) {
+			reason.Example = r
+		}
+	}
+	slices.SortStableFunc(reasons, func(a, b Reason) int {
+		return cmp.Or(a.Example.Cause.Rank()-b.Example.Cause.Rank(), b.Runs-a.Runs)
+	})
+	return reasons
+}
+
+// Has reports whether some run has no verdict because of a cause.
+func (t *Tally) Has(cause Cause) bool {
+	return slices.ContainsFunc(t.noVerdict, func(r Run) bool { return r.Cause == cause })
+}
+
+// Doubt returns the exit code that the runs without a verdict cause. Weak runs that are not excused cause none as long as they are
+// at most the tolerated share of all runs. Every other run counts, however rare it is.
+func (t *Tally) Doubt(tolerated float64) int {
+	var exits []int
+	weak := 0
+	for _, r := range t.noVerdict {
+		switch {
+		case t.Excuses(r):
+		case r.Exit == exitcode.Unknown && r.Cause.IsWeak():
+			weak++
+		case r.Exit == exitcode.Unknown, r.Exit == exitcode.Usage:
+			exits = append(exits, r.Exit)
+		default:
+			exits = append(exits, exitcode.Environment)
+		}
+	}
+	if float64(weak) > tolerated*float64(t.Total()) {
+		exits = append(exits, exitcode.Unknown)
+	}
+	return exitcode.Worst(exits)
+}
+
+// Exit returns the most severe exit code of the runs that are not excused.
+func (t *Tally) Exit() int { return exitcode.Worst(append(slices.Clip(t.exits), t.Doubt(0))) }

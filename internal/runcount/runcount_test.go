@@ -1,0 +1,88 @@
+package runcount
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/rulename"
+)
+
+func vacuous(unmet ...string) harness.Results {
+	res := harness.Results{Vacuous: true}
+	for _, rule := range unmet {
+		res.Coverage = append(res.Coverage, harness.CoverageRule{Rule: rule})
+	}
+	return res
+}
+
+func TestOnlyAWeakRunIsExcused(t *testing.T) {
+	withFinding := vacuous(rulename.EnoughOperations)
+	withFinding.Findings = []harness.Finding{{Name: "stale read"}}
+	undecided := vacuous(rulename.EnoughOperations)
+	undecided.Vacuous = false
+
+	for _, c := range []struct {
+		res  harness.Results
+		want Cause
+		exit int
+	}{
+		{vacuous(rulename.EnoughOperations), FewOperations, exitcode.Valid},
+		{vacuous("a stale read" + rulename.Detected), LowPower, exitcode.Valid},
+		{vacuous(rulename.EnoughOperations, rulename.Recovered), NoRecovery, exitcode.Unknown},
+		{vacuous(rulename.SomeFault, "a rule that is added later"), UnmetRule, exitcode.Unknown},
+		{vacuous(), "", exitcode.Unknown},
+		{withFinding, Anomaly, exitcode.Unknown},
+		{undecided, Undecided, exitcode.Unknown},
+		{harness.Results{Unconfirmed: withFinding.Findings}, Unconfirmed, exitcode.Unknown},
+	} {
+		var tally Tally
+		for range 99 {
+			tally.Add(Run{Exit: exitcode.Valid, Simulated: true})
+		}
+		cause := CauseOf(c.res)
+		tally.Add(Run{Exit: exitcode.Unknown, Simulated: true, Cause: cause})
+		if cause != c.want || tally.Exit() != c.exit || tally.Doubt(0.1) != c.exit {
+			t.Errorf("got the cause %q and exit code %d, want %q and %d", cause, tally.Exit(), c.want, c.exit)
+		}
+	}
+}
+
+func TestWeakRunsNeedSimulationAndAMajority(t *testing.T) {
+	for _, c := range []struct {
+		weak Run
+		want int
+	}{
+		{Run{Test: "a", Simulated: true}, exitcode.Valid},
+		{Run{Test: "b", Simulated: true}, exitcode.Unknown},
+		{Run{Test: "a"}, exitcode.Unknown},
+	} {
+		var tally Tally
+		tally.Add(Run{Test: "a"})
+		tally.Add(Run{Test: "a"})
+		c.weak.Exit = exitcode.Unknown
+		c.weak.Cause = LowPower
+		tally.Add(c.weak)
+		if got := tally.Exit(); got != c.want {
+			t.Errorf("%+v: got exit code %d, want %d", c.weak, got, c.want)
+		}
+	}
+}
+
+func TestEveryRunIsCountedAndEveryReasonHasASeed(t *testing.T) {
+	var tally Tally
+	for _, r := range []Run{
+		{Seed: 1}, {Seed: 2, Exit: exitcode.Violation}, {Seed: 3, Exit: exitcode.Environment}, {Seed: 4, Exit: exitcode.Interrupted},
+		{Seed: 6, Exit: exitcode.Unknown, Cause: LowPower, What: "one text"},
+		{Seed: 5, Exit: exitcode.Unknown, Cause: LowPower, What: "another text"},
+		{Seed: 7, Exit: exitcode.Unknown, Cause: NoRecovery},
+	} {
+		tally.Add(r)
+	}
+	const want = "6: 1 valid, 1 violating, 3 inconclusive, 1 failed " +
+		"[a failure to recover in 1 run (--seed 7) an error in 1 run (--seed 3) too little detection power in 2 runs (--seed 5)]"
+	if got := fmt.Sprintf("%d: %s %s", tally.Total(), tally.Counts, tally.Reasons()); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
