@@ -43,6 +43,9 @@ func figuresOf(in Input) []fact {
 
 // strongest returns the strongest guarantee that the history has.
 func strongest(r harness.Results) string {
+	if r.Accounting.Malformed > 0 {
+		return "unknown" // the checks did not see those responses
+	}
 	kept := cmp.Or(keptGuarantees(r)...)
 	for _, c := range r.Checks {
 		if c.Verdict == harness.Valid {
