@@ -47,14 +47,15 @@ func TestNodesThatDieForGood(t *testing.T) {
 	} {
 		t.Run(signal.String(), func(t *testing.T) {
 			t.Parallel()
-			p := launch(t, "run", "raft", "--json", "--nodes", "3", "--nemesis", "none", "--time-limit", "3s",
+			p := launch(t, "run", "raft", "--json", "--nodes", "3", "--nemesis", "none", "--time-limit", "10s",
 				"--seed", "1")
 			if !p.told.await("  load") {
 				t.Fatalf("the load never began:\n%s", p.told)
 			}
-			eventually(t, "some history", func() bool {
-				info, err := os.Stat(p.folder(t).Path(store.HistoryFile))
-				return err == nil && info.Size() > 50_000
+			// The nodes must die during the load, however few operations a busy machine completes.
+			eventually(t, "a successful operation", func() bool {
+				recorded, err := os.ReadFile(p.folder(t).Path(store.HistoryFile))
+				return err == nil && bytes.Contains(recorded, []byte(`"type":"ok"`))
 			})
 			victims := 0
 			for _, pid := range processes(t, p.temp) {
