@@ -57,8 +57,9 @@ func (c txnChecker) Check(ctx context.Context, in history.History) (harness.Verd
 		return harness.Verdict{}, err
 	}
 	found := findings{}
-	decided := h.judge(ctx, c.infer(h, found), found)
+	decided, within := h.judge(ctx, c.infer(h, found), found)
 	v := h.verdict(c.name, found, c.judgeWeakest(ctx, h, found, decided))
+	within.explain(&v)
 	v.Plant = c.plant(h)
 	if v.Validity != harness.Unknown {
 		v.Ledger = transactionLedger(in)
@@ -113,11 +114,11 @@ func tooLarge(in history.History, limit int64) string {
 const enough = 3
 
 // judge decides which levels some transactions have, and reports the smallest contradictions.
-func (h *txnHistory) judge(ctx context.Context, part []int32, found findings) answers {
+func (h *txnHistory) judge(ctx context.Context, part []int32, found findings) (answers, scope) {
 	if len(found) > 0 {
 		harness.TellFound(ctx)
 	}
-	decided := h.decideAll(ctx, part)
+	decided, within := h.decideAll(ctx, part)
 	var lost []int32
 	if len(found) > 0 || decided[harness.StrictSerializable] == harness.Invalid {
 		lost = h.findLostWrites(found, decided)
@@ -131,16 +132,17 @@ func (h *txnHistory) judge(ctx context.Context, part []int32, found findings) an
 			part = slices.DeleteFunc(part, func(t int32) bool { return slices.Contains(lost, t) })
 		}
 		for range enough {
-			answer, near := h.decide(ctx, level, part)
+			searched := within.of(level, part)
+			answer, near := h.decide(ctx, level, searched)
 			if answer != harness.Invalid {
 				break
 			}
-			wrong := h.smallest(ctx, level, part, near)
+			wrong := h.smallest(ctx, level, searched, near)
 			found.addContradiction(ctx, h, wrong)
 			part = slices.DeleteFunc(part, func(t int32) bool { return t == wrong[len(wrong)-1] })
 		}
 	}
-	return decided
+	return decided, within
 }
 
 func (h *txnHistory) verdict(model string, found findings, decided answers) harness.Verdict {

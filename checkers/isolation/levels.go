@@ -21,9 +21,10 @@ func levels() []harness.Guarantee {
 // answers says which levels some transactions have. One that takes too long is missing.
 type answers map[harness.Guarantee]harness.Validity
 
-// decideAll decides every level.
-func (h *txnHistory) decideAll(ctx context.Context, part []int32) answers {
+// decideAll decides every level within the scope that it returns.
+func (h *txnHistory) decideAll(ctx context.Context, part []int32) (answers, scope) {
 	all := answers{}
+	var within scope
 	// Most histories have a high level, and then the lower ones need no search.
 	for _, level := range []harness.Guarantee{
 		harness.StrictSerializable, harness.ReadCommitted, harness.ReadAtomic, harness.Causal, harness.Serializable,
@@ -32,14 +33,20 @@ func (h *txnHistory) decideAll(ctx context.Context, part []int32) answers {
 		if all[level] != harness.Unknown {
 			continue
 		}
-		answer, _ := h.decide(ctx, level, part)
+		answer, near := h.decide(ctx, level, within.of(level, part))
+		if level == harness.StrictSerializable && answer == harness.Invalid {
+			within = scopeAround(ctx, part, near)
+		}
+		if answer == harness.Valid && within.limits(level) {
+			continue // the other transactions may lack it
+		}
 		for _, other := range levels() {
 			if answer == harness.Valid && level.Includes(other) || answer == harness.Invalid && other.Includes(level) {
 				all[other] = answer
 			}
 		}
 	}
-	return all
+	return all, within
 }
 
 // lowest returns the weakest of the guarantees that are broken.

@@ -189,7 +189,7 @@ func (p *problem) isLostUpdate(cycle []step) bool {
 
 // addContradiction reports transactions that do not have a level although they would without any one of them.
 func (f findings) addContradiction(ctx context.Context, h *txnHistory, part []int32) {
-	broken := h.decideAll(ctx, part)
+	broken, _ := h.decideAll(ctx, part)
 	level := levels()[slices.IndexFunc(levels(), func(g harness.Guarantee) bool { return broken[g] == harness.Invalid })]
 	p := h.problemOf(part)
 	cycle := p.cycle(level)

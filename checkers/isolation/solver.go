@@ -127,11 +127,19 @@ func (s *solver) addInitialReads() {
 			s.graph.addEdge(s.snapshot(r.txn), writers[r.key], rw)
 		}
 	}
+
+	updated := map[int32][]int32{} // by the keys of updates: their writers
 	for _, r := range updates {
-		for _, w := range s.writes {
-			if w.key == r.key {
-				s.graph.addEdge(r.txn, w.txn, rw)
-			}
+		updated[r.key] = nil
+	}
+	for _, w := range s.writes {
+		if txns, isUpdated := updated[w.key]; isUpdated {
+			updated[w.key] = append(txns, w.txn)
+		}
+	}
+	for _, r := range updates {
+		for _, writer := range updated[r.key] {
+			s.graph.addEdge(r.txn, writer, rw)
 		}
 	}
 }

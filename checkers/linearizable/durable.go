@@ -2,9 +2,9 @@ package linearizable
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
+	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
 	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness"
@@ -169,7 +169,7 @@ func (r *run) explainEnd() {
 func (r *run) whyUnknown() map[harness.Guarantee]string {
 	why := map[harness.Guarantee]string{}
 	for _, g := range r.skipped {
-		why[g] = fmt.Sprintf("the history is long, so it is checked only with --require %s", g)
+		why[g] = unneeded.Reason(g)
 	}
 	if r.weaker[harness.Durable] == harness.Unknown && r.staleAtEnd.Load() {
 		why[harness.Durable] = words.LostOrLate

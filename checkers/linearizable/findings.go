@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -25,7 +26,7 @@ func (r *run) audit(ctx context.Context) {
 	} else if !harness.CheckOptionsOf(ctx).VerdictOnly {
 		// The verdict is known, so counting the anomalies of a long history gets only as much time as finding the first.
 		limit := min(r.budget.Time/20, time.Until(r.end))
-		if r.keys.taken > maxUnneeded {
+		if r.keys.taken > unneeded.MaxOperations {
 			limit = min(limit, time.Since(r.started))
 		}
 		ctx, cancel := context.WithTimeout(ctx, limit)

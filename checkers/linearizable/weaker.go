@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -49,15 +50,11 @@ func (r *run) findWeaker(ctx context.Context) {
 	r.explainEnd()
 }
 
-// maxUnneeded is the number of operations up to which a guarantee is searched for although it is neither promised nor required. A limit
-// on the size, unlike one on the time, gives the same report in every check.
-const maxUnneeded = 50_000
-
 // skips reports whether a weaker guarantee is left undecided, and notes that for the verdict. Durability never is, because lost data is
 // the finding that matters most.
 func (r *run) skips(ctx context.Context, g harness.Guarantee) bool {
 	isAudited := r.spec.audits() && g != harness.Sequential && g != harness.LinearizableWrites
-	if r.keys.taken <= maxUnneeded || isAudited || g == harness.Durable || harness.IsNeeded(ctx, g, harness.Linearizable) {
+	if r.keys.taken <= unneeded.MaxOperations || isAudited || g == harness.Durable || harness.IsNeeded(ctx, g, harness.Linearizable) {
 		return false
 	}
 	r.skipped = append(r.skipped, g)
