@@ -168,3 +168,15 @@ func TestAFailedPowerMeasurementIsReported(t *testing.T) {
 		})
 	}
 }
+
+func TestACorruptReadIsIncorrectRatherThanUnavailable(t *testing.T) {
+	h := oneByOne(writeOfOne, readOfOne, garbledRead, readOfOne)
+	res := judgeHistory(t, h, workloads.Register().Checker)
+	answers := map[harness.Answer]int{}
+	for span := range res.ClientTime(h, harness.RunInfo{Concurrency: 1, LoadEnd: time.Minute}) {
+		answers[span.Answer]++
+	}
+	if want := (map[harness.Answer]int{harness.RightAnswer: 3, harness.WrongAnswer: 1}); !reflect.DeepEqual(answers, want) {
+		t.Errorf("got %v, want %v", answers, want)
+	}
+}

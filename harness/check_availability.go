@@ -59,7 +59,7 @@ func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
 				all.To = begins
 			}
 			next[client] = p.Call
-			if p.Answered() {
+			if p.Answered() || p.Malformed && wrong[p.Index] {
 				all.Answer = RightAnswer
 				if wrong[p.Index] {
 					all.Answer = WrongAnswer

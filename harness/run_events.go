@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/substitute"
 )
 
 // eventLog writes events.jsonl, a line for each event as it happens. It may be used by several goroutines.
@@ -154,4 +156,16 @@ func (r *run) openLog(ctx context.Context, node string) (io.ReadCloser, error) {
 		return io.NopCloser(strings.NewReader(summary)), err
 	}
 	return r.cluster.(Logs).Logs(ctx, node)
+}
+
+// quoteSubstitutes returns an observer that adds a note about the first value that a client replaced with a number.
+func (r *run) quoteSubstitutes() substitute.Observer {
+	var first sync.Once
+	return func(text string, number int64) {
+		first.Do(func() {
+			note := fmt.Sprintf("a server returned the corrupt value %.200q; the history has %d in place of such values",
+				r.secrets.Redact(text), number)
+			r.events.add(Event{Kind: Noticed, Text: note})
+		})
+	}
 }

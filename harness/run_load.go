@@ -22,7 +22,8 @@ type load struct {
 	recorder *history.Recorder
 	meter    *meter
 	secrets  *secret.Redactor
-	final    bool // these are the final reads: marked in the history, and not limited by Test.Rate
+	values   context.Context // the parent of each call's context; it never ends
+	final    bool            // these are the final reads: marked in the history, and not limited by Test.Rate
 
 	origin time.Time // time 0 of the history
 
@@ -101,7 +102,7 @@ const (
 func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Time, meter *meter,
 	calls Generator) *load {
 	l := &load{
-		test: test, recorder: recorder, meter: meter, calls: calls, origin: origin,
+		test: test, recorder: recorder, meter: meter, calls: calls, origin: origin, values: context.Background(),
 		rng: replay.Rand(test.Seed, streamLoad), stop: make(chan struct{}), closing: new(sync.WaitGroup),
 	}
 	for id := range test.Concurrency {
@@ -118,7 +119,7 @@ func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Ti
 func (l *load) finalLoad(final Generator) *load {
 	next := &load{
 		test: l.test, recorder: l.recorder, meter: l.meter, calls: final, origin: l.origin, final: true,
-		secrets: l.secrets, rng: l.rng, stop: make(chan struct{}), closing: l.closing,
+		secrets: l.secrets, values: l.values, rng: l.rng, stop: make(chan struct{}), closing: l.closing,
 	}
 	for _, w := range l.workers {
 		next.workers = append(next.workers, &worker{
@@ -290,7 +291,7 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	deadline := time.Now().Add(l.test.OpTimeout)
 	number := w.begin(op, deadline)
 
-	ctx, cancel := context.WithDeadline(context.Background(), deadline)
+	ctx, cancel := context.WithDeadline(l.values, deadline)
 	result, err := l.invoke(ctx, w, client, call)
 	cancel()
 	if !w.end(number) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/substitute"
 )
 
 func recordedOf(t *testing.T, res Results) Recorded {
@@ -301,5 +302,17 @@ func TestPreviewTellsOfAWrongAnswerAndStopsNothing(t *testing.T) {
 		if lies != (looks < 8) || faults == 0 { // a lock may be refused for long while a fault is on
 			t.Errorf("lies %t: it looked %d times, and knew of %d faults", lies, looks, faults)
 		}
+	}
+}
+
+func TestASubstitutedValueIsQuotedOnce(t *testing.T) {
+	test := fakeTest(t)
+	test.Target = fakeTarget{answer: func(ctx context.Context, _ string, _ int) (Result, error) {
+		substitute.For(ctx, "1\x00", -1)
+		return okAfter(ctx, 5*time.Millisecond)
+	}}
+	res, err := inBubble(t, test)
+	if notes := strings.Join(res.Notes, "\n"); err != nil || strings.Count(notes, `"1\x00"; the history has -1`) != 1 {
+		t.Errorf("the notes are %q: %v", res.Notes, err)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/substitute"
 )
 
 // Every random generator of a run is seeded with the run's seed and one of these numbers, so that an additional random
@@ -278,6 +279,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: r.info.LeftOut.operations()})
 	load := newLoad(r.test, r.serving, recorder, origin, &r.meter, calls)
 	load.secrets = r.secrets
+	load.values = substitute.WithObserver(load.values, r.quoteSubstitutes())
 	defer load.closing.Wait() // a client may report its own failure when it is closed
 	r.runLoad(ctx, recorder, load)
 	r.ended = load.ended.Add(2 * AboutOf(r.test.Target).Failover)

@@ -10,6 +10,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
@@ -67,7 +68,7 @@ func (c *Client) Balances(ctx context.Context) (balances [][2]int64, err error) 
 			}
 			balance, err := balanceOf(entry)
 			if err != nil {
-				balance = corrupt
+				balance = substitute.For(ctx, string(entry.GetValue()), corrupt)
 			}
 			balances = append(balances, [2]int64{account, balance})
 		}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -126,7 +127,7 @@ func (c *Client) Read(ctx context.Context, key string) (value int64, found bool,
 	if err != nil || len(answer.Kvs) == 0 {
 		return 0, false, revisionOf(answer), err
 	}
-	return numberOf(string(answer.Kvs[0].Value)), true, revisionOf(answer), nil
+	return numberOf(ctx, string(answer.Kvs[0].Value)), true, revisionOf(answer), nil
 }
 
 // Write sets the value of the key.
@@ -164,7 +165,7 @@ func (c *Client) List(ctx context.Context, key string) (elements []int64, revisi
 		return nil, 0, err
 	}
 	if elements, _, err = listOf(answer); err != nil {
-		elements = []int64{corrupt}
+		elements = []int64{substitute.For(ctx, string(answer.Kvs[0].Value), corrupt)}
 	}
 	return elements, revisionOf(answer), nil
 }
@@ -182,19 +183,18 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 		return nil, 0, err
 	}
 	for _, kv := range answer.Kvs {
-		elements = append(elements, numberOf(strings.TrimPrefix(string(kv.Key), key+"/")))
+		elements = append(elements, numberOf(ctx, strings.TrimPrefix(string(kv.Key), key+"/")))
 	}
 	return elements, revisionOf(answer), nil
 }
 
-// corrupt is the result of a read whose value is not one that a client can have written. An error would hide from the checker that the
-// server returned wrong data.
+// corrupt is the result of a read whose value is not one that a client can have written.
 const corrupt int64 = -1
 
-func numberOf(text string) int64 {
+func numberOf(ctx context.Context, text string) int64 {
 	number, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
-		return corrupt
+		return substitute.For(ctx, text, corrupt)
 	}
 	return number
 }

@@ -11,6 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
@@ -70,7 +71,7 @@ func (c *Client) Transact(ctx context.Context, ops []any) ([]any, error) {
 
 	for i, r := range response.Responses {
 		if read := &steps[executes[i]]; read.f == stepRead {
-			read.value = readValue(first(r.GetResponseRange().GetKvs()))
+			read.value = readValue(ctx, first(r.GetResponseRange().GetKvs()))
 		}
 	}
 	done := make([]any, len(steps))
@@ -189,15 +190,16 @@ func decodeValue(entry *mvccpb.KeyValue) (any, error) {
 }
 
 // readValue is decodeValue for the result of a read, which shows a corrupt value to the checker.
-func readValue(entry *mvccpb.KeyValue) any {
+func readValue(ctx context.Context, entry *mvccpb.KeyValue) any {
 	value, err := decodeValue(entry)
-	switch {
-	case err == nil:
+	if err == nil {
 		return value
-	case bytes.ContainsAny(entry.Value, "[]"):
-		return []int64{corrupt}
 	}
-	return corrupt
+	number := substitute.For(ctx, string(entry.Value), corrupt)
+	if bytes.ContainsAny(entry.Value, "[]") {
+		return []int64{number}
+	}
+	return number
 }
 
 func first(entries []*mvccpb.KeyValue) *mvccpb.KeyValue {

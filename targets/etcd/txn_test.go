@@ -14,6 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/substitute"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 )
 
@@ -138,8 +139,27 @@ func TestACorruptValueIsReadAsOneThatNobodyWrote(t *testing.T) {
 	for text, want := range map[string]any{
 		"17": int64(17), "1w": corrupt, "[1,2]": []int64{1, 2}, "[1l2]": []int64{corrupt}, "Y1,2]": []int64{corrupt},
 	} {
-		if got := readValue(&mvccpb.KeyValue{Value: []byte(text)}); !reflect.DeepEqual(got, want) {
+		if got := readValue(t.Context(), &mvccpb.KeyValue{Value: []byte(text)}); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s is read as %v, want %v", text, got, want)
 		}
+	}
+}
+
+func TestEveryReadReportsTheTextOfACorruptValue(t *testing.T) {
+	var texts []string
+	ctx := substitute.WithObserver(t.Context(), func(text string, _ int64) { texts = append(texts, text) })
+	c := clientOf(t, dialTo(serve(t).address))
+	for _, key := range []string{"k0", "set/1w"} {
+		if _, err := c.put(ctx, key, "1w"); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	_, _, _, readErr := c.Read(ctx, "k0")
+	_, _, listErr := c.List(ctx, "k0")
+	_, _, setErr := c.Members(ctx, "set")
+	_, txnErr := c.Transact(ctx, []any{readStep("k0")})
+	if err := errors.Join(readErr, listErr, setErr, txnErr); err != nil || !reflect.DeepEqual(texts, []string{"1w", "1w", "1w", "1w"}) {
+		t.Errorf("four reads reported %q: %v", texts, err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 )
 
@@ -57,7 +58,7 @@ func (c *Client) Subscribe(ctx context.Context, key string, from int64) (start i
 	}
 
 	// The watch outlives this call, so ctx limits only its creation.
-	watchCtx, stop := context.WithCancel(context.Background())
+	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer context.AfterFunc(ctx, stop)()
 	next, err := c.watch(watchCtx, key, from)
 	if err != nil {
@@ -65,7 +66,7 @@ func (c *Client) Subscribe(ctx context.Context, key string, from int64) (start i
 		return 0, err
 	}
 	c.feed = feed.New(stop)
-	go forward(next, key, c.feed)
+	go forward(watchCtx, next, key, c.feed)
 	return from, nil
 }
 
@@ -154,7 +155,7 @@ func resumingWatch(ctx context.Context, etcd *clientv3.Client, prefix string, fr
 }
 
 // forward adds the events of a watch to the feed, until either ends.
-func forward(next watchResponses, key string, records *feed.Feed) {
+func forward(ctx context.Context, next watchResponses, key string, records *feed.Feed) {
 	for {
 		response, err := next()
 		switch {
@@ -170,7 +171,7 @@ func forward(next watchResponses, key string, records *feed.Feed) {
 		}
 
 		for _, event := range response.Events {
-			if !records.Add(event.GetKv().GetModRevision(), recordValue(key, event)) {
+			if !records.Add(event.GetKv().GetModRevision(), recordValue(ctx, key, event)) {
 				return
 			}
 		}
@@ -179,16 +180,16 @@ func forward(next watchResponses, key string, records *feed.Feed) {
 
 // recordValue returns the value of an event's record. For an event that no client can have caused, it returns 0, which is never
 // appended, so that the checker reports the record.
-func recordValue(key string, event *mvccpb.Event) int64 {
+func recordValue(ctx context.Context, key string, event *mvccpb.Event) int64 {
 	name, inLog := strings.CutPrefix(string(event.GetKv().GetKey()), key+"/")
 	value, err := strconv.ParseInt(name, 10, 64)
 	switch {
 	case !inLog || err != nil:
-		return 0
+		return substitute.For(ctx, name, 0)
 	case event.Type == mvccpb.Event_DELETE:
 		return -value
 	case string(event.Kv.Value) != name:
-		return 0
+		return substitute.For(ctx, string(event.Kv.Value), 0)
 	}
 	return value
 }

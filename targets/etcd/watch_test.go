@@ -111,7 +111,7 @@ func TestForward(t *testing.T) {
 		{Canceled: true, CompactRevision: 20},
 	}
 	records := feed.New(func() {})
-	forward(func() (next *pb.WatchResponse, _ error) {
+	forward(t.Context(), func() (next *pb.WatchResponse, _ error) {
 		next = responses[0]
 		responses = responses[1:]
 		return next, nil

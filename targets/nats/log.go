@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/internal/operror"
+	"github.com/capsize-dev/capsize/internal/substitute"
 )
 
 // AppendRecord publishes the value, and returns its sequence number in the stream. The message has an ID, which is what NATS requires
@@ -63,16 +64,15 @@ func (w watchClient) Poll(ctx context.Context, limit int) ([][2]int64, error) {
 	return w.poll(ctx, limit)
 }
 
-// recordValue returns the value of a delivered message. If the message has no number, the result is 0, which no client writes: a
-// checker then reports the record, whereas an error would hide it.
-func recordValue(message *nats.Msg) int64 {
+// recordValue returns the value of a delivered message. If the message has no number, the result is 0, which no client writes.
+func recordValue(ctx context.Context, message *nats.Msg) int64 {
 	text := string(message.Data)
 	if message.Header.Get(operationHeader) == deleteOperation {
 		text = fmt.Sprint("-", message.Subject[strings.LastIndex(message.Subject, ".")+1:])
 	}
 	value, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
-		return 0
+		return substitute.For(ctx, text, 0)
 	}
 	return value
 }

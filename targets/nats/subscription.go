@@ -136,7 +136,7 @@ func (s *subscription) pull(ctx context.Context, limit int) (records [][2]int64,
 		if position.Sequence.Consumer != s.delivered {
 			return nil, fmt.Errorf("the consumer sent its delivery %d instead of %d", position.Sequence.Consumer, s.delivered)
 		}
-		records = append(records, [2]int64{int64(position.Sequence.Stream), recordValue(message)})
+		records = append(records, [2]int64{int64(position.Sequence.Stream), recordValue(ctx, message)})
 	}
 	return records, nil
 }

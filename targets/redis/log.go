@@ -11,6 +11,7 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -45,11 +46,11 @@ func (c *Client) fetch(ctx context.Context, key string, from int64, limit int) (
 	if err != nil {
 		return nil, err
 	}
-	return c.records(reply)
+	return c.records(ctx, reply)
 }
 
 // records decodes the reply of XRANGE.
-func (c *Client) records(reply any) (records [][2]int64, err error) {
+func (c *Client) records(ctx context.Context, reply any) (records [][2]int64, err error) {
 	entries, isList := withBytes(reply).([]any)
 	if !isList && reply != nil {
 		return nil, fmt.Errorf("%w: expected a list of stream entries", harness.ErrMalformed)
@@ -70,7 +71,10 @@ func (c *Client) records(reply any) (records [][2]int64, err error) {
 		if err != nil {
 			return nil, err
 		}
-		value, _ := strconv.ParseInt(text, 10, 64) // a corrupt value becomes 0, which no client appends, so the checker reports it
+		value, err := strconv.ParseInt(text, 10, 64)
+		if err != nil {
+			value = substitute.For(ctx, text, 0)
+		}
 		records = append(records, [2]int64{offset, value})
 	}
 	return records, nil
