@@ -64,6 +64,7 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	usual.Nodes = cmp.Or(regionNodes, usual.Nodes)
 	usual.OpTimeout += p.regions().Allowance()
 	usual.Concurrency = c.usualConcurrency(p, usual)
+	usual.Keys = cmp.Or(usual.Keys, c.swarmKeys(p.Under(usual)))
 	p = p.Under(usual)
 	if p.Env, err = c.environ(p); err != nil {
 		return p, p, err

@@ -48,6 +48,19 @@ func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 	return p
 }
 
+// swarmQueues is the number of queues that a simulated swarm uses at a time. An indeterminate dequeue can hide a loss in its queue, and
+// a swarm has so many that they must be spread widely. With the usual five, a third of the runs of NATS lack the power to show a loss.
+const swarmQueues = 20
+
+// swarmKeys returns the default number of keys of a complete plan, or 0 to leave it to the workload.
+func (c Parts) swarmKeys(p Plan) int {
+	workload, err := c.Workload(p.workloadToRun())
+	if err == nil && workload.Datatype == "queue" && p.IsSwarm() && p.Runtime == harness.VirtualRuntime {
+		return swarmQueues
+	}
+	return 0
+}
+
 // listWorkload returns the first workload of lists that a target serves, or "". A read of a list shows every write, and so also one
 // that was lost or applied twice before the last one.
 func (c Parts) listWorkload(target harness.Target) string {
