@@ -183,9 +183,10 @@ func (a *app) usualLoad(s *setup, u use) plans.Plan {
 }
 
 // comparedNodes returns the size of a cluster whose plan has no key "nodes". A sharded datastore needs more than the usual number,
-// and roles have their own sizes.
+// and roles have their own sizes. Copies of a server that knows of no peers would be unrelated stores, and would be accused.
 func comparedNodes(p plans.Plan, about harness.About) int {
-	if len(p.Roles) > 0 || about.Recommended.Nodes > harness.DefaultNodes {
+	isStandalone := p.IsProgram() && about.Recommended.Nodes == 1
+	if isStandalone || len(p.Roles) > 0 || about.Recommended.Nodes > harness.DefaultNodes {
 		return about.Recommended.Nodes
 	}
 	return usualNodes

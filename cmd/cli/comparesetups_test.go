@@ -59,6 +59,8 @@ func outlineOf(t *trial) string {
 func TestTheNodesAndFaultsOfAComparison(t *testing.T) {
 	inDirectoryWith(t, map[string]string{
 		"five.yaml":     "{target: raft, nodes: 5, nemesis: 'partition:minority + slow:all:50ms'}",
+		"alone.yaml":    "{run: kv, image: kv, speaks: http, nemesis: none}",
+		"peers.yaml":    "{run: 'kv {name}', image: kv, speaks: http, nemesis: none}",
 		"plain.yaml":    "{target: raft}",
 		"distant.yaml":  "{target: lww, regions: '1+1+1:70ms'}",
 		"short.yaml":    "{target: raft, time_limit: 15s, nemesis: 'kill:one,pause:one'}",
@@ -69,6 +71,8 @@ func TestTheNodesAndFaultsOfAComparison(t *testing.T) {
 	for arguments, want := range map[string]string{
 		"raft":                              "raft: 3 nodes, 17s, partition:one 3s+8s",
 		"redis/cluster":                     "redis/cluster: 6 nodes, 17s, partition:one 3s+8s",
+		"alone.yaml":                        "kv: 1 nodes, 11s",
+		"peers.yaml":                        "kv: 3 nodes, 11s",
 		"raft --nemesis none":               "raft: 3 nodes, 11s",
 		"raft --regions 2+2+1:70ms":         "raft: 5 nodes, 28s, partition:region 6s+16s",
 		"distant.yaml plain.yaml":           "lww: 3 nodes, 28s, partition:region 6s+16s; raft: 3 nodes, 25s, partition:one 3s+16s",
