@@ -208,9 +208,6 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 	return errors.Join(refused, a.presentComparison(all, m, o))
 }
 
-// anyWeakRuns is the tolerated share of weak runs for a command that says by itself whether the other runs suffice.
-const anyWeakRuns = 1
-
 // exitOf returns the exit code of a comparison: that of its requirements, or of its runs without a verdict.
 func exitOf(all report.Comparison, trials []*trial) int {
 	var tally runcount.Tally
@@ -220,7 +217,7 @@ func exitOf(all report.Comparison, trials []*trial) int {
 		}
 	}
 
-	exits := []int{tally.Doubt(anyWeakRuns)}
+	exits := []int{ExitValid}
 	for _, t := range all.Targets {
 		if t.Runs == 0 {
 			exits = append(exits, ExitEnvironment)
@@ -238,7 +235,7 @@ func exitOf(all report.Comparison, trials []*trial) int {
 			}
 		}
 	}
-	return report.WorstExit(exits)
+	return tally.Summarize(runcount.Policy{MaxWeak: runcount.AnyWeak, Verdicts: exits}).Exit
 }
 
 // presentComparison prints the comparison, also if its page can't be written.

@@ -69,7 +69,7 @@ func (r *repetition) tell() {
 	switch {
 	case r.rate.Hits > 0:
 		mark = "✗"
-	case r.tally.Doubt(anyWeakRuns) != ExitValid:
+	case r.tally.Summarize(runcount.Policy{}).Doubts != "":
 		mark = "?"
 	}
 	switch {
@@ -117,7 +117,7 @@ func (r *repetition) tell() {
 
 // tellReasons prints why runs have no verdict.
 func (r *repetition) tellReasons() {
-	for _, reason := range r.tally.Reasons() {
+	for _, reason := range r.tally.Summarize(runcount.Policy{}).Reasons {
 		fmt.Fprintf(r.stdout, "  no verdict: %s\n", reason)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/investigate"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // repro is the options for repeating a run.
@@ -196,7 +197,7 @@ func (r *repetition) repeat(ctx context.Context) (err error) {
 	case r.rate.Runs == 0 && r.why != nil:
 		return fmt.Errorf("no run produced a verdict: %w", r.why)
 	default:
-		r.exit = r.tally.Exit()
+		r.exit = r.tally.Summarize(runcount.Policy{}).Exit
 	}
 	r.tell()
 	return nil

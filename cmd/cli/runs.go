@@ -70,7 +70,7 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 	if last := kept[len(kept)-1]; last.Exit == ExitInterrupted && len(kept) > 1 {
 		a.warn(os.RemoveAll(last.Results.Dir))
 	}
-	a.exit = worst.Exit
+	a.exit = all.Exit()
 	if err != nil {
 		a.exit = ExitInterrupted
 	}
@@ -83,8 +83,8 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 		}
 		return cmp.Or(worst.Err, err)
 	}
-	if worst.Exit != ExitValid && worst.Exit != ExitInterrupted && worst.Results.ErrorKind != harness.ErrorDiskFull {
-		a.warn(writeWithSummary(worst.Results, all))
+	if worst.Exit != ExitInterrupted && worst.Results.ErrorKind != harness.ErrorDiskFull {
+		a.warn(all.Write())
 	}
 	a.warn(store.Folder{Dir: worst.Results.Dir}.Point(worst.Exit == ExitViolation))
 	if o.json {
@@ -105,12 +105,6 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 	}
 	_, err = io.WriteString(a.stdout, sums.seedLine(worst.Exit, width(a.stdout)))
 	return err
-}
-
-// writeWithSummary writes the reports of the run that stands for all runs, so that they also account for the others.
-func writeWithSummary(res harness.Results, all *report.Runs) error {
-	res.Notes = append([]string{"this run is the first of " + all.String()}, res.Notes...)
-	return report.Write(res)
 }
 
 // repeats introduces a run in virtual time. It is made again, to say whether its history is the same.

@@ -44,6 +44,9 @@ func Run(t testing.TB, test harness.Test) harness.Results {
 	red := false
 	complete(t, &test, &red)
 	results, err := harness.Run(t.Context(), test)
+	if results.Dir != "" {
+		logReportError(t, report.Write(results))
+	}
 	tell(t, test, results, err, &red)
 	return results
 }
@@ -66,14 +69,16 @@ func complete(t testing.TB, test *harness.Test, red *bool) {
 	}
 }
 
-// tell writes the reports of a run. Unless the run is good, it sets red and fails t.
+func logReportError(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Logf("could not write the report (the verdict is not affected): %v", err)
+	}
+}
+
+// tell sets red and fails t, unless the run is good.
 func tell(t testing.TB, test harness.Test, results harness.Results, err error, red *bool) {
 	t.Helper()
-	if results.Dir != "" {
-		if reportErr := report.Write(results); reportErr != nil {
-			t.Logf("could not write the report (the verdict is not affected): %v", reportErr)
-		}
-	}
 	problem := ""
 	switch {
 	case results.Verdict == harness.Invalid:

@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/investigate"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -24,7 +25,7 @@ import (
 // What the test leaves open is drawn from the seed, so that each run searches in another place: the faults, if Nemesis
 // and Schedule are nil, the number of nodes, the rate of the calls, and how slow disks and links are. An empty Nemesis
 // means no faults. A run may be too weak to find anything, as long as most runs have a verdict. Any other
-// inconclusive run fails t.
+// inconclusive or failed run fails t, but the search continues, because a later seed may show a violation.
 //
 // Each run has a process of its own, in which the test binary runs t alone. Of the variables of the environment, it has
 // only those that test.Env names. The run begins when t calls RunSeeds or Run, where t ends in that process; so t can
@@ -38,14 +39,15 @@ func RunSeeds(t testing.TB, seeds int, test harness.Test) harness.Results {
 // Search is [RunSeeds] for a bug that must be found: it does not fail t if a run is not valid.
 func Search(t testing.TB, seeds int, test harness.Test) harness.Results {
 	t.Helper()
-	_, found := search{seeds: seeds, open: nemesis.Search}.find(t, test, new(bool))
+	_, all := search{seeds: seeds, open: nemesis.Search}.find(t, test, new(bool))
+	found := all.Kept()[0]
 	if found.Err != nil {
 		t.Fatalf("the run failed, so there is no verdict on the system under test: %v", found.Err)
 	}
 	return found.Results
 }
 
-// search makes runs with one seed after the other, until one is not valid.
+// search makes runs with one seed after the other, until one finds something.
 type search struct {
 	seeds  int
 	within time.Duration                   // no more runs begin then; 0 means that there is time for all
@@ -59,13 +61,25 @@ func asItIs(test harness.Test) harness.Test { return test }
 func (s search) run(t testing.TB, test harness.Test) harness.Results {
 	t.Helper()
 	red := false
-	test, shown := s.find(t, test, &red)
+	test, all := s.find(t, test, &red)
+	logReportError(t, all.Write())
+	shown := all.Kept()[0]
 	tell(t, test, shown.Results, shown.Err, &red)
 	return shown.Results
 }
 
-// find returns the run that says most about the system, with its test.
-func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, report.Run) {
+// maxFailedStarts is the number of runs after which a search gives up if all of them have failed.
+const maxFailedStarts = 3
+
+// isOver reports whether a search has found something, or cannot run at all. A single failed run must not hide what later seeds show.
+func isOver(all *report.Runs) bool {
+	found := all.Count(exitcode.Violation) + all.Count(exitcode.Allowed) + all.Count(exitcode.TooSlow)
+	completed := all.Count(exitcode.Valid) + all.Count(exitcode.Unknown)
+	return found > 0 || completed == 0 && all.Count(exitcode.Environment) >= maxFailedStarts
+}
+
+// find returns the runs, and the test of the run that says most about the system.
+func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, *report.Runs) {
 	t.Helper()
 	test.Runtime = harness.VirtualRuntime
 	recordVirtual(t, test, s.open)
@@ -88,7 +102,7 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 	var workers sync.WaitGroup
 	began, all := time.Now(), report.Runs{Virtual: true}
 	more := func() bool {
-		return all.Wanted < max(s.seeds, 1) && !all.Bad() && (s.within == 0 || time.Since(began) < s.within || all.Wanted == 0)
+		return all.Wanted < max(s.seeds, 1) && !isOver(&all) && (s.within == 0 || time.Since(began) < s.within || all.Wanted == 0)
 	}
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
@@ -115,7 +129,7 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 	}
 	all.Target = cmp.Or(kept[0].Results.Target, "a test that cannot run")
 	t.Log(all.String())
-	return withSeed(kept[0].Seed), kept[0]
+	return withSeed(kept[0].Seed), &all
 }
 
 // flags is what a process that runs one test in virtual time is told by its standard input. Its command line is the

@@ -20,8 +20,8 @@ type covered struct {
 // searched reports whether a known bug was looked for often enough to say that it is gone: see [Queue].
 func (c *covered) searched() bool { return c.most >= cmp.Or(c.planned, knownBugTries) }
 
-// count counts the runs, and finds what gave no verdict, and why, and what was not reached.
-func (n *Night) count(tonight, before []Run) {
+// count finds the tests that gave no verdict or were not reached, and returns the tally of the runs.
+func (n *Night) count(tonight, before []Run) *runcount.Tally {
 	tests := map[string]*covered{}
 	var order []string
 	var tally runcount.Tally
@@ -57,11 +57,11 @@ func (n *Night) count(tonight, before []Run) {
 			c.planned = cell.Runs
 		}
 	}
-	n.account(&tally)
 	for _, name := range order {
 		n.classify(tests[name])
 	}
 	n.skip(tests, before)
+	return &tally
 }
 
 // classify adds a test to the list or the count for its outcome, if there is one.
@@ -82,15 +82,15 @@ func (n *Night) classify(c *covered) {
 	}
 }
 
-// account records the counts of the runs, and the reasons of those without a verdict.
-func (n *Night) account(tally *runcount.Tally) {
-	n.Counts = Counts(tally.Counts)
-	n.doubt = tally.Doubt(fewVerdicts)
-	for _, r := range tally.Reasons() {
+// account records the exit code, the counts of the runs, and the reasons of those without a verdict.
+func (n *Night) account(summary runcount.Summary) {
+	n.Counts = Counts(summary.Counts)
+	n.Exit = summary.Exit
+	for _, r := range summary.Reasons {
 		example := r.Example
 		reason := Reason{
 			Runs: r.Runs, What: example.What, Cells: r.Tests, Folder: example.Folder,
-			Cause: string(example.Cause), Seed: example.Seed, Command: example.Command,
+			Cause: string(example.Cause), Seed: example.Seed, Command: example.Command, Tolerated: r.Tolerated,
 		}
 		if r.Excused {
 			n.Excused = append(n.Excused, reason)

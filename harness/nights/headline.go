@@ -33,17 +33,17 @@ func (n *Night) moreFrequent() int {
 	return count
 }
 
-// exit returns the exit code: 1 for a failure that is new or became more frequent, or for any if the user wants that.
+// exitOfTests returns 1 for a failure that is new or became more frequent, or for any if the user wants that.
 // Otherwise it is 4 or 3 if the night was not able to show that nothing is wrong, and 5 if something was slower than required.
-func (n *Night) exit() int {
+func (n *Night) exitOfTests() int {
 	erred := slices.ContainsFunc(n.Silent, func(r Run) bool { return r.Verdict == harness.Error })
 	never := slices.ContainsFunc(n.NotReached, func(s Skipped) bool { return s.Last == "" })
 	switch {
 	case len(n.New)+n.moreFrequent()+n.unfixed() > 0, n.FailOn == FailOnKnown && len(n.Known) > 0:
 		return exitcode.Violation
-	case erred, len(n.Missing) > 0, n.doubt == exitcode.Environment:
+	case erred, len(n.Missing) > 0:
 		return exitcode.Environment
-	case n.Runs+n.Virtual+n.Found == 0, len(n.Silent)+len(n.Hidden) > 0, never, n.doubt != exitcode.Valid:
+	case n.Runs+n.Virtual+n.Found == 0, len(n.Silent)+len(n.Hidden) > 0, never:
 		return exitcode.Unknown
 	case n.Slow > 0:
 		return exitcode.TooSlow
@@ -51,7 +51,7 @@ func (n *Night) exit() int {
 	return exitcode.Valid
 }
 
-func (n *Night) headline(first bool) string {
+func (n *Night) headline(summary runcount.Summary, first bool) string {
 	var parts []string
 	nothing := "No new failures"
 	if first {
@@ -73,10 +73,9 @@ func (n *Night) headline(first bool) string {
 	if n.doubtful() {
 		parts = append(parts, fmt.Sprintf("%d of %s reached no verdict.", n.NoVerdict, harness.Counted(all, "run")))
 	}
-	for _, r := range n.Reasons {
-		if cause := runcount.Cause(r.Cause); cause != "" && !cause.IsWeak() {
-			parts = append(parts, fmt.Sprintf("%s had %s.", harness.Counted(r.Runs, "run"), cause.Phrase()))
-		}
+	hasCause := func(r Reason) bool { return r.Cause != "" } // without any, the list would only repeat the count
+	if summary.Doubts != "" && slices.ContainsFunc(n.Reasons, hasCause) {
+		parts = append(parts, "There was "+summary.Doubts+".")
 	}
 	say(len(n.New), "1 new failure.", "%d new failures.")
 	say(n.moreFrequent(), "1 known failure became more frequent.", "%d known failures became more frequent.")

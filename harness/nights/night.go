@@ -49,8 +49,6 @@ type Night struct {
 	Counts Counts `json:"counts"`
 	// Excused holds the reasons of the simulated runs that NoVerdict does not count, because they were only too weak.
 	Excused []Reason `json:"excused,omitempty"`
-
-	doubt int // the exit code that the runs without a verdict cause
 }
 
 // Counts counts runs by outcome, in the fields Valid, Violations, Allowed, TooSlow, Unknown and Errors.
@@ -86,6 +84,8 @@ type Reason struct {
 	Cause   string   `json:"cause,omitempty"`   // see [Run]
 	Seed    uint64   `json:"seed"`              // of the example
 	Command string   `json:"command,omitempty"` // repeats the example
+	// Tolerated is true if the runs were weak, and few enough not to affect the exit code.
+	Tolerated bool `json:"tolerated,omitempty"`
 }
 
 // Skipped is a test that was not reached, or a known bug that was not looked for often enough to say that it is gone.
@@ -147,7 +147,7 @@ func Judge(state State, history []Run) Night {
 			before = append(before, r)
 		}
 	}
-	n.count(tonight, before)
+	tally := n.count(tonight, before)
 	n.failures(tonight, before)
 	n.allow(tonight)
 	n.Groups = groupsOf(tonight)
@@ -156,8 +156,10 @@ func Judge(state State, history []Run) Night {
 	n.LeftOut = firstOfEachTarget(tonight, func(r Run) bool { return r.LeftOut != "" })
 	n.matrix(append(before, tonight...))
 	n.outcomes(history)
-	n.Exit = n.exit()
-	n.Headline = n.headline(len(before) == 0)
+
+	summary := tally.Summarize(runcount.Policy{MaxWeak: fewVerdicts, Verdicts: []int{n.exitOfTests()}})
+	n.account(summary)
+	n.Headline = n.headline(summary, len(before) == 0)
 	return n
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // TestComparison: targets are grouped by what they give up. A run that failed is not counted, and one without a verdict proves
@@ -34,6 +35,8 @@ func TestComparison(t *testing.T) {
 		in = fixtureOf(400)
 		in.Results.Require = need
 		in.Results.Verdict, in.Results.Reason = harness.Unknown, "too few writes succeeded"
+		in.Results.Vacuous = true
+		in.Results.Coverage = []harness.CoverageRule{{Rule: rulename.EnoughOperations, Detail: in.Results.Reason}}
 		hollow.Add(in)
 	}
 	sound.Add(broken(400))

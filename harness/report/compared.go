@@ -89,6 +89,9 @@ func (c *Compared) versionText() string {
 	return version
 }
 
+// suspectCauses are those of inconclusive runs that may contain a violation. The other runs of a target cannot disprove it.
+var suspectCauses = []runcount.Cause{runcount.Unconfirmed, runcount.Undecided, runcount.NoRecovery}
+
 // Add adds a run.
 func (c *Compared) Add(in Input) {
 	r := in.Results
@@ -110,8 +113,8 @@ func (c *Compared) Add(in Input) {
 		c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
 	}
 	for need, s := range standings(r) {
-		if s == needUnchecked && counted.Cause == runcount.Unconfirmed {
-			s = needUndecided // the other runs cannot disprove the finding
+		if s == needUnchecked && slices.Contains(suspectCauses, counted.Cause) {
+			s = needUndecided
 		}
 		c.raise(need, s)
 	}
@@ -126,15 +129,7 @@ func (c *Compared) Add(in Input) {
 }
 
 // doubts lists the reasons of the runs without a verdict, except for runs that were only too weak.
-func (c *Compared) doubts() string {
-	var all []string
-	for _, reason := range c.outcomes.Reasons() {
-		if !reason.Example.Cause.IsWeak() {
-			all = append(all, reason.String())
-		}
-	}
-	return strings.Join(all, ", ")
-}
+func (c *Compared) doubts() string { return c.outcomes.Summarize(runcount.Policy{}).Doubts }
 
 // isFaultless reports whether a run was meant to have no faults.
 func isFaultless(in Input) bool { return in.Info.Nemesis == "none" }

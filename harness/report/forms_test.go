@@ -13,6 +13,8 @@ func TestJUnitDialect(t *testing.T) {
 	interrupted.Results.Interrupted = true
 	broke := violation(400)
 	broke.Results.Error = "disk full"
+	slow := fixtureOf(400)
+	slow.Results.Missed = []string{"p99=1ms"}
 	set := violation(400)
 	set.Results.Checks[0].Name = "set"
 	for name, test := range map[string]struct {
@@ -23,6 +25,7 @@ func TestJUnitDialect(t *testing.T) {
 		"violation":                       {violation(400), "linearizability", ""},
 		"violation of another check":      {set, "set", ""},
 		"violation, and the disk is full": {broke, "linearizability", ""},
+		"too slow":                        {slow, "slow", ""},
 		"unknown":                         {vacuous(400), "", "unknown"},
 		"environment":                     {broken(400), "", "environment"},
 		"interrupted":                     {interrupted, "", "interrupted"},
@@ -95,5 +98,14 @@ func TestForeignHistory(t *testing.T) {
 		if strings.Contains(text, "seed 8821") || strings.Contains(text, "/report.html") {
 			t.Errorf("%s speaks of a run that there was none of", name)
 		}
+	}
+}
+
+func TestNoGuaranteeIsClaimedBesideMalformedResponses(t *testing.T) {
+	res := fixtureOf(400).Results
+	claimed := strongest(res)
+	res.Accounting.Malformed = 1
+	if got := strongest(res); got != "unknown" || claimed == got {
+		t.Errorf("the strongest guarantee is %q with a malformed response, and %q without", got, claimed)
 	}
 }

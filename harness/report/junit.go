@@ -9,10 +9,11 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
-// JUnit writes the verdict as one test case in the JUnit XML that CI servers read. A violation is a failure. An unknown
-// verdict, a failed environment and an interrupted run are errors. What went wrong but was allowed is skipped.
+// JUnit writes the verdict as one test case in the JUnit XML that CI servers read. A violation or a missed requirement is a failure.
+// An unknown verdict, a failed environment and an interrupted run are errors. What went wrong but was allowed is skipped.
 func JUnit(w io.Writer, in Input) error {
 	r, o := in.Results, OutcomeOf(in.Results)
 	name := strings.Join(nonEmpty(r.Target, r.Workload, in.Info.Nemesis), "/")
@@ -38,6 +39,9 @@ func JUnit(w io.Writer, in Input) error {
 	case r.Interrupted:
 		problem.Type = "interrupted"
 		test.Error = problem
+	case o.Exit == exitcode.TooSlow:
+		problem.Message = o.Meaning
+		test.Failure = problem
 	case r.Verdict == harness.Allowed:
 		test.Skipped = problem
 	case r.Verdict != harness.Valid:
@@ -47,7 +51,46 @@ func JUnit(w io.Writer, in Input) error {
 		test.Out = &junitText{"\n" + fullText(in)}
 	}
 	suite.add(test)
+
+	if in.search != nil {
+		suite.Properties = append(suite.Properties, junitProperty{"runs", in.search.Counts.String()})
+		for i, reason := range in.search.Reasons {
+			suite.addReason(i, reason)
+		}
+	}
 	return suite.write(w)
+}
+
+func (suite *junitSuite) add(test junitCase) {
+	suite.Tests++
+	switch {
+	case test.Failure != nil:
+		suite.Failures++
+	case test.Error != nil:
+		suite.Errors++
+	case test.Skipped != nil:
+		suite.Skipped++
+	}
+	suite.Cases = append(suite.Cases, test)
+}
+
+// addProblem adds a test case that is an error or is skipped.
+func (suite *junitSuite) addProblem(title, name, what string, skipped bool) {
+	test := junitCase{Name: clean(name, 200), Class: "capsize." + title}
+	problem := &junitProblem{Message: cmp.Or(sentence(what), title), Type: title}
+	if skipped {
+		test.Skipped = problem
+	} else {
+		test.Error = problem
+	}
+	suite.add(test)
+}
+
+// addReason adds a test case for runs without a verdict. It is an error exactly if they affect the exit code.
+func (suite *junitSuite) addReason(index int, r runcount.Reason) {
+	name := fmt.Sprintf("%d. %s", index+1, cmp.Or(r.Example.Cause, "other"))
+	what := fmt.Sprintf("%s, such as seed %d: %s", harness.Counted(r.Runs, "run"), r.Example.Seed, r.Example.What)
+	suite.addProblem(noVerdictReasons, name, what, r.Tolerated)
 }
 
 func (suite junitSuite) write(w io.Writer) error {

@@ -16,7 +16,7 @@ const (
 	needUnchecked  standing = iota // no partition run has decided it
 	needHeld                       // promised, and checked without a violation
 	needUnpromised                 // checked without a violation, which may be luck
-	needUndecided                  // a run had an unconfirmed finding, or a further run could not check it
+	needUndecided                  // a run may contain a violation, or a further run could not check it
 	needBroken
 )
 

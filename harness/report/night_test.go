@@ -209,7 +209,7 @@ func TestANightExcusesOnlyWeakRuns(t *testing.T) {
 	}
 	for _, report := range []string{text.String(), markdown.String(), junit.String()} {
 		report = strings.Join(strings.Fields(report), " ")
-		for _, want := range []string{"1 run had an undecided check", "3 valid, 2 inconclusive", "disagreed", "seed 4", "few operations", "seed 3"} {
+		for _, want := range []string{"an undecided check in 1 run", "3 valid, 2 inconclusive", "disagreed", "seed 4", "few operations", "seed 3"} {
 			if !strings.Contains(report, want) {
 				t.Errorf("%q is missing in:\n%s", want, report)
 			}

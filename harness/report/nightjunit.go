@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
@@ -43,51 +41,26 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 			suite.add(test)
 		}
 	}
-	other := func(title, name, what string, skipped bool) {
-		test := junitCase{Name: clean(name, 200), Class: "capsize." + title}
-		problem := &junitProblem{Message: cmp.Or(sentence(what), title), Type: title}
-		if skipped {
-			test.Skipped = problem
-		} else {
-			test.Error = problem
-		}
-		suite.add(test)
-	}
 	for i, r := range slices.Concat(n.Reasons, n.Excused) {
-		cause := runcount.Cause(r.Cause)
-		isHarmless := i >= len(n.Reasons) || cause.IsWeak() && n.Exit == exitcode.Valid
-		what := fmt.Sprintf("%s, such as seed %d: %s", harness.Counted(r.Runs, "run"), r.Seed, r.What)
-		other(noVerdictReasons, fmt.Sprintf("%d. %s", i+1, cmp.Or(r.Cause, "other")), what, isHarmless)
+		example := runcount.Run{Seed: r.Seed, Cause: runcount.Cause(r.Cause), What: r.What}
+		suite.addReason(i, runcount.Reason{Example: example, Runs: r.Runs, Tolerated: r.Tolerated})
 	}
 	for _, shard := range n.Missing {
-		other("Missing shards", shard, "the shard did not finish", false)
+		suite.addProblem("Missing shards", shard, "the shard did not finish", false)
 	}
 	for _, r := range n.Hidden {
-		other(hiddenBugs, r.Bug, r.What, false)
+		suite.addProblem(hiddenBugs, r.Bug, r.What, false)
 	}
 	for _, r := range n.Silent {
-		other(silentTests, r.Cell, r.What, false)
+		suite.addProblem(silentTests, r.Cell, r.What, false)
 	}
 	for _, s := range n.NotReached {
-		other(skippedTests, s.Name, "the time budget ran out before this test", true)
+		suite.addProblem(skippedTests, s.Name, "the time budget ran out before this test", true)
 	}
 	for _, r := range n.Refused {
-		other(refusedTests, r.Cell, r.What, true)
+		suite.addProblem(refusedTests, r.Cell, r.What, true)
 	}
 	return suite.write(w)
-}
-
-func (suite *junitSuite) add(test junitCase) {
-	suite.Tests++
-	switch {
-	case test.Failure != nil:
-		suite.Failures++
-	case test.Error != nil:
-		suite.Errors++
-	case test.Skipped != nil:
-		suite.Skipped++
-	}
-	suite.Cases = append(suite.Cases, test)
 }
 
 func failuresText(n nights.Night, target, faults string) string {

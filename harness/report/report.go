@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/runcount"
 	"github.com/capsize-dev/capsize/internal/why"
 )
 
@@ -26,7 +27,8 @@ type Input struct {
 	// need them.
 	CheckFlags string
 
-	why *why.Explanation // nil unless capsize why has analyzed the run
+	why    *why.Explanation  // nil unless capsize why has analyzed the run
+	search *runcount.Summary // nil unless the run stands for many
 }
 
 // Write writes the reports of a run to its folder, as [WriteFiles] does.

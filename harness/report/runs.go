@@ -52,6 +52,11 @@ type keptRun struct {
 // Add counts a run. It returns the one that is not kept, whose folder nobody needs.
 func (r *Runs) Add(run Run) (needless Run) {
 	counted := runcount.Run{Seed: run.Seed, Exit: run.Exit, Simulated: r.Virtual, Cause: runcount.CauseOf(run.Results)}
+	counted.What = run.Results.Reason
+	if run.Err != nil {
+		counted.What = run.Err.Error()
+	}
+	counted.What, _, _ = strings.Cut(counted.What, "\n") // an excerpt of a log would make each error a reason of its own
 	r.tally.Add(counted)
 	if run.Exit != exitcode.Interrupted {
 		r.failedOver = r.failedOver || run.Results.Failover == "observed"
@@ -130,6 +135,30 @@ func (r *Runs) rank(k keptRun) int {
 	return exitcode.Rank(k.Exit)
 }
 
+func (r *Runs) summary() runcount.Summary { return r.tally.Summarize(runcount.Policy{}) }
+
+// Exit returns the exit code of all runs together.
+func (r *Runs) Exit() int { return r.summary().Exit }
+
+// Write writes the reports of the first run of [Runs.Kept], which then also account for the other runs. It does nothing if there is
+// no such run, or if that has no directory.
+func (r *Runs) Write() error {
+	kept := r.Kept()
+	if len(kept) == 0 || kept[0].Results.Dir == "" {
+		return nil
+	}
+	in, err := Gather(kept[0].Results)
+	if err != nil {
+		return err
+	}
+
+	if r.tally.Total() > 1 {
+		in.Results.Notes = append([]string{"this run is the first of " + r.String()}, in.Results.Notes...)
+		in.search = new(r.summary())
+	}
+	return WriteFiles(kept[0].Results.Dir, in)
+}
+
 // Together returns the results of runs that were valid, except for a few that were too weak to find anything.
 func (r *Runs) Together() harness.Results {
 	res := harness.Results{Target: harness.Counted(r.tally.Total(), "run") + " of " + r.Target, Verdict: harness.Valid, Faults: r.faults}
@@ -161,11 +190,11 @@ func (r *Runs) Together() harness.Results {
 
 // reasons says why runs have no verdict, with a seed for each reason.
 func (r *Runs) reasons() string {
-	var all []string
-	for _, reason := range r.tally.Reasons() {
-		all = append(all, reason.String())
+	s := r.summary()
+	if s.Doubts != "" && s.Weaknesses != "" {
+		return s.Doubts + ", " + s.Weaknesses
 	}
-	return strings.Join(all, ", ")
+	return s.Doubts + s.Weaknesses
 }
 
 // missing says that the runs were interrupted.

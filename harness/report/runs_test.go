@@ -1,6 +1,7 @@
 package report
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -92,5 +93,61 @@ func TestManyRunsNameAnUnsimulatedEvent(t *testing.T) {
 	}
 	if notes := strings.Join(compared.notes(), "; "); !strings.Contains(notes, event) {
 		t.Errorf("the notes of the comparison are %q", notes)
+	}
+}
+
+func TestJUnitOfManyRunsHasEachReason(t *testing.T) {
+	in := violation(400)
+	weak := harness.Results{Vacuous: true, Coverage: []harness.CoverageRule{{Rule: rulename.SomeFault}}}
+	runs := Runs{Virtual: true}
+	for seed := range uint64(3) {
+		runs.Add(Run{Seed: seed, Exit: exitcode.Violation, Results: in.Results})
+	}
+	runs.Add(Run{Seed: 3, Exit: exitcode.Unknown, Results: weak})
+	runs.Add(Run{Seed: 4, Exit: exitcode.Environment, Err: errors.New("n1 did not start")})
+	in.search = new(runs.summary())
+
+	var text strings.Builder
+	if err := JUnit(&text, in); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		`tests="3" failures="1" errors="1" skipped="1"`, "3 violating, 1 inconclusive, 1 failed", "seed 4: n1 did not start",
+	} {
+		if !strings.Contains(text.String(), want) {
+			t.Errorf("%q is missing from:\n%s", want, &text)
+		}
+	}
+}
+
+func TestOneSuspectRunKeepsATargetFromBeingCorrect(t *testing.T) {
+	unmet := func(rule string) func(*harness.Results) {
+		return func(r *harness.Results) {
+			r.Vacuous = true
+			r.Coverage = []harness.CoverageRule{{Rule: rule}}
+		}
+	}
+	for name, c := range map[string]struct {
+		change    func(*harness.Results)
+		isSuspect bool
+	}{
+		"unconfirmed": {func(r *harness.Results) { r.Unconfirmed = []harness.Finding{{Name: "stale read"}} }, true},
+		"undecided":   {func(*harness.Results) {}, true},
+		"no recovery": {unmet(rulename.Recovered), true},
+		"weak":        {unmet(rulename.EnoughOperations), false},
+	} {
+		inconclusive := fixtureOf(200)
+		inconclusive.Results.Verdict = harness.Unknown
+		c.change(&inconclusive.Results)
+
+		compared := &Compared{Target: "server"}
+		compared.Add(fixtureOf(200))
+		compared.Add(fixtureOf(200))
+		compared.Add(inconclusive)
+		comparison := Comparison{Targets: []*Compared{compared}}
+		comparison.Finish()
+		if answer := comparison.answer(); strings.Contains(answer, "no verdict for server") != c.isSuspect {
+			t.Errorf("%s: %s", name, answer)
+		}
 	}
 }

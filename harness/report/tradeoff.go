@@ -87,7 +87,7 @@ func (c *Compared) groupFor(t tradeoff) group {
 		return onlyAvailable
 	case incorrect:
 		return keptNeither
-	case len(c.Open) > 0 || len(c.measured) == 0:
+	case len(c.Open) > 0 || len(c.measured) == 0 || slices.ContainsFunc(suspectCauses, c.outcomes.Has):
 		return noVerdict
 	case !t.available:
 		return onlyCorrect

@@ -106,6 +106,9 @@ func (c *Compared) whyNoVerdict() string {
 	if len(c.measured) == 0 {
 		return strings.TrimSuffix(whyInconclusive(c.runs[0].Results), ".")
 	}
+	if len(c.Open) == 0 {
+		return "an inconclusive run may contain a violation"
+	}
 	return clean(prose.And(c.Open), 200) + " could not be checked"
 }
 
@@ -201,7 +204,7 @@ func (c *Comparison) availabilityNeed() string {
 	terms := c.terms()
 	lacksSides := func(t *Compared) bool { return len(t.measured) > 0 && t.Metrics[metricOutage].Text == "" }
 	switch {
-	case slices.ContainsFunc(c.Targets, lacksSides):
+	case terms == noFaultTerms, slices.ContainsFunc(c.Targets, lacksSides):
 		return "clients get responses at least " + harness.Percent(minAvailability) + " of the time"
 	case c.MaxOutageMS > 0:
 		return "the " + terms.Others + " can write again within " + span(c.MaxOutageMS)

@@ -1,10 +1,8 @@
-// Package runcount accounts for many runs. It decides for every command how runs are counted, which inconclusive runs are excused,
-// and which exit code the others cause.
+// Package runcount accounts for many runs. [Tally.Summarize] decides for every command how runs are counted, which inconclusive runs
+// are excused, and what the others mean for the headline, the exit code and JUnit.
 package runcount
 
 import (
-	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -86,6 +84,8 @@ func (r Run) hasVerdict() bool {
 	return c.NoVerdict() == 0
 }
 
+func (r Run) isWeak() bool { return r.Exit == exitcode.Unknown && r.Cause.IsWeak() }
+
 // varying matches what differs between runs with the same reason: details in brackets, and words with a number.
 var varying = regexp.MustCompile(`\(.*\)|\S*\d\S*`)
 
@@ -110,23 +110,6 @@ func (r Run) isBetterExample(than Run) bool {
 		return isKept
 	}
 	return r.Test == than.Test && r.Seed < than.Seed
-}
-
-// Reason stands for the runs that have no verdict for the same reason.
-type Reason struct {
-	Example Run
-	Runs    int
-	Tests   []string
-	Excused bool // the runs were simulated and too weak, and most runs of their tests have a verdict
-}
-
-// String describes the reason with a seed: "an undecided check in 2 runs (--seed 7)".
-func (r Reason) String() string {
-	phrase := r.Example.Cause.Phrase()
-	if r.Example.Exit != exitcode.Unknown {
-		phrase = "an error"
-	}
-	return fmt.Sprintf("%s in %s (--seed %d)", phrase, harness.Counted(r.Runs, "run"), r.Example.Seed)
 }
 
 // Tally collects runs. The zero value has none.
@@ -159,60 +142,10 @@ func (t *Tally) Add(r Run) {
 
 // Excuses reports whether a run is excused by the others.
 func (t *Tally) Excuses(r Run) bool {
-	return r.Exit == exitcode.Unknown && r.Cause.IsWeak() && r.Simulated && t.balance[r.Test] > 0
-}
-
-// Reasons returns the reasons of all runs without a verdict, in the order of their causes, and then the most frequent first.
-func (t *Tally) Reasons() []Reason {
-	var reasons []Reason
-	index := map[reasonKey]int{}
-	for _, r := range t.noVerdict {
-		key := r.reasonKey(t.Excuses(r))
-		if _, isKnown := index[key]; !isKnown {
-			index[key] = len(reasons)
-			reasons = append(reasons, Reason{Example: r, Excused: key.excused})
-		}
-		reason := &reasons[index[key]]
-		reason.Runs++
-		if !slices.Contains(reason.Tests, r.Test) {
-			reason.Tests = append(reason.Tests, r.Test)
-		}
-		if r.isBetterExample(reason.Example) {
-			reason.Example = r
-		}
-	}
-	slices.SortStableFunc(reasons, func(a, b Reason) int {
-		return cmp.Or(a.Example.Cause.Rank()-b.Example.Cause.Rank(), b.Runs-a.Runs)
-	})
-	return reasons
+	return r.isWeak() && r.Simulated && t.balance[r.Test] > 0
 }
 
 // Has reports whether some run has no verdict because of a cause.
 func (t *Tally) Has(cause Cause) bool {
 	return slices.ContainsFunc(t.noVerdict, func(r Run) bool { return r.Cause == cause })
 }
-
-// Doubt returns the exit code that the runs without a verdict cause. Weak runs that are not excused cause none as long as they are
-// at most the tolerated share of all runs. Every other run counts, however rare it is.
-func (t *Tally) Doubt(tolerated float64) int {
-	var exits []int
-	weak := 0
-	for _, r := range t.noVerdict {
-		switch {
-		case t.Excuses(r):
-		case r.Exit == exitcode.Unknown && r.Cause.IsWeak():
-			weak++
-		case r.Exit == exitcode.Unknown, r.Exit == exitcode.Usage:
-			exits = append(exits, r.Exit)
-		default:
-			exits = append(exits, exitcode.Environment)
-		}
-	}
-	if float64(weak) > tolerated*float64(t.Total()) {
-		exits = append(exits, exitcode.Unknown)
-	}
-	return exitcode.Worst(exits)
-}
-
-// Exit returns the most severe exit code of the runs that are not excused.
-func (t *Tally) Exit() int { return exitcode.Worst(append(slices.Clip(t.exits), t.Doubt(0))) }

@@ -43,8 +43,13 @@ func TestOnlyAWeakRunIsExcused(t *testing.T) {
 		}
 		cause := CauseOf(c.res)
 		tally.Add(Run{Exit: exitcode.Unknown, Simulated: true, Cause: cause})
-		if cause != c.want || tally.Exit() != c.exit || tally.Doubt(0.1) != c.exit {
-			t.Errorf("got the cause %q and exit code %d, want %q and %d", cause, tally.Exit(), c.want, c.exit)
+		strict := tally.Summarize(Policy{})
+		lenient := tally.Summarize(Policy{MaxWeak: AnyWeak, Verdicts: []int{exitcode.Valid}})
+		if passes := c.exit == exitcode.Valid; lenient.Reasons[0].Tolerated != passes || (lenient.Doubts == "") != passes {
+			t.Errorf("%q: the summary contradicts exit code %d: %+v", cause, c.exit, lenient)
+		}
+		if cause != c.want || strict.Exit != c.exit || lenient.Exit != c.exit {
+			t.Errorf("got the cause %q and exit code %d, want %q and %d", cause, strict.Exit, c.want, c.exit)
 		}
 	}
 }
@@ -64,7 +69,7 @@ func TestWeakRunsNeedSimulationAndAMajority(t *testing.T) {
 		c.weak.Exit = exitcode.Unknown
 		c.weak.Cause = LowPower
 		tally.Add(c.weak)
-		if got := tally.Exit(); got != c.want {
+		if got := tally.Summarize(Policy{}).Exit; got != c.want {
 			t.Errorf("%+v: got exit code %d, want %d", c.weak, got, c.want)
 		}
 	}
@@ -82,7 +87,23 @@ func TestEveryRunIsCountedAndEveryReasonHasASeed(t *testing.T) {
 	}
 	const want = "6: 1 valid, 1 violating, 3 inconclusive, 1 failed " +
 		"[a failure to recover in 1 run (--seed 7) an error in 1 run (--seed 3) too little detection power in 2 runs (--seed 5)]"
-	if got := fmt.Sprintf("%d: %s %s", tally.Total(), tally.Counts, tally.Reasons()); got != want {
+	if got := fmt.Sprintf("%d: %s %s", tally.Total(), tally.Counts, tally.Summarize(Policy{}).Reasons); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestAPolicyReplacesOnlyTheVerdicts(t *testing.T) {
+	var tally Tally
+	tally.Add(Run{Test: "a", Exit: exitcode.Violation})
+	accepting := Policy{Verdicts: []int{exitcode.Valid}}
+	if got := tally.Summarize(accepting).Exit; got != exitcode.Valid {
+		t.Errorf("an accepted violation gives exit code %d", got)
+	}
+
+	tally.Add(Run{Test: "a", Exit: exitcode.Environment, What: "the disk is full"})
+	tally.Add(Run{Test: "b", Exit: exitcode.Environment, What: "the node did not start"})
+	got := tally.Summarize(accepting)
+	if got.Exit != exitcode.Environment || got.Doubts != "an error in 2 runs" || len(got.Reasons) != 2 {
+		t.Errorf("two different errors give %+v", got)
 	}
 }

@@ -1,6 +1,7 @@
 package brokensystems
 
 import (
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"flag"
@@ -24,7 +25,7 @@ import (
 var casesSeed = flag.Uint64("cases.seed", 1, "the seed from which TestBrokenSystemsAreReported chooses its sample")
 
 // maxRounds is how many seeds with the bug are tried until one shows it. A command must report the first that does.
-const maxRounds = 8
+const maxRounds = 16
 
 // shortLimits are the time limits of the first rounds. They show most bugs, and cost much less than the recommended limits.
 var shortLimits = []string{"3s", "6s"}
@@ -45,19 +46,30 @@ func TestBrokenSystemsAreReported(t *testing.T) {
 	for _, s := range testtier.Sweep(sample[chosen:chosen+1], all) {
 		t.Run(s.Name(), func(t *testing.T) {
 			t.Parallel()
-			testCommands(t, s)
+			recommended := s.About().Recommended
+			plan := fmt.Sprintf("target: %s\nworkload: %s\nnemesis: %q\n", s.Name(), recommended.Workload, recommended.Nemesis)
+			testCommands(t, subject{plan, s.unsimulated})
 		})
 	}
 }
 
-func testCommands(t *testing.T, s system) {
+// subject is a system that has a bug with some seeds.
+type subject struct {
+	plan        string // without a runtime, a seed and a time limit
+	unsimulated bool   // its findings are unconfirmed
+}
+
+func testCommands(t *testing.T, s subject) {
 	runs := strconv.Itoa(period)
 	var broken harness.Guarantee
 	t.Run("run", func(t *testing.T) {
 		c := untilShown(t, s, func(c *call) { c.capsize("run", c.planFile, "--seed", strconv.Itoa(c.lastSeed)) })
 		c.expect(`^✗ VIOLATION`, `^\? UNKNOWN .*inotify_init1`)
 		c.expectJUnit(c.shown.Dir)
-		broken = slices.Concat(c.shown.Findings, c.shown.Unconfirmed)[0].Guarantee
+
+		// With other seeds, the same bug may break another part of the promise.
+		finding := slices.Concat(c.shown.Findings, c.shown.Unconfirmed)[0]
+		broken = cmp.Or(c.shown.BrokenPromise(finding), finding.Guarantee)
 	})
 	t.Run("runs", func(t *testing.T) {
 		c := untilShown(t, s, func(c *call) { c.capsize("run", c.planFile, "--runs", runs) })
@@ -65,7 +77,7 @@ func testCommands(t *testing.T, s system) {
 		c.expectJUnit(c.shown.Dir)
 	})
 	t.Run("nightly and merge", func(t *testing.T) {
-		const violation, unconfirmed = `^[^:]*1 new failure`, `^[^:]* had an unconfirmed finding`
+		const violation, unconfirmed = `^[^:]*1 new failure`, `^[^:]* an unconfirmed finding in`
 		c := untilShown(t, s, func(c *call) { c.capsize("nightly", c.planFile, "--runs", runs) })
 		c.expect(violation, unconfirmed)
 		c.expectJUnit(c.out)
@@ -76,11 +88,19 @@ func testCommands(t *testing.T, s system) {
 		c.expect(violation, unconfirmed)
 		c.expectJUnit(c.out)
 	})
+	const incorrect, noVerdict = `no target stayed both correct and available`, `there is no verdict for .*(unconfirmed finding|inotify_init1)`
 	t.Run("compare", func(t *testing.T) {
+		c := untilShown(t, s, func(c *call) { c.capsize("compare", c.planFile, "--runs", runs, "--page", "") })
+		if !s.unsimulated {
+			c.want = exitcode.Valid // a comparison fails only for what the user requires
+		}
+		c.expect(incorrect, noVerdict)
+	})
+	t.Run("compare with a requirement", func(t *testing.T) {
 		c := untilShown(t, s, func(c *call) {
 			c.capsize("compare", c.planFile, "--runs", runs, "--require", string(broken), "--page", "")
 		})
-		c.expect(`no target stayed both correct and available`, `there is no verdict for .*(had an unconfirmed finding|inotify_init1)`)
+		c.expect(incorrect, noVerdict)
 		c.expectJUnit(c.shown.Dir)
 	})
 	t.Run("go test", func(t *testing.T) {
@@ -94,7 +114,7 @@ func testCommands(t *testing.T, s system) {
 // call is one command that searches [period] seeds, of which the last has the bug.
 type call struct {
 	t              *testing.T
-	system         system
+	subject        subject
 	lastSeed       int
 	plan, planFile string
 	out            string
@@ -105,7 +125,7 @@ type call struct {
 }
 
 // untilShown calls a command with further seeds until one of its stored runs shows the bug, whatever the command says about it.
-func untilShown(t *testing.T, s system, command func(*call)) *call {
+func untilShown(t *testing.T, s subject, command func(*call)) *call {
 	t.Helper()
 	var c *call
 	for round := range maxRounds {
@@ -119,17 +139,15 @@ func untilShown(t *testing.T, s system, command func(*call)) *call {
 	return nil
 }
 
-func newCall(t *testing.T, s system, round int) *call {
+func newCall(t *testing.T, s subject, round int) *call {
 	lastSeed := (round + 1) * period
-	c := &call{t: t, system: s, lastSeed: lastSeed, planFile: filepath.Join(t.TempDir(), "plan.yaml"), out: t.TempDir()}
+	c := &call{t: t, subject: s, lastSeed: lastSeed, planFile: filepath.Join(t.TempDir(), "plan.yaml"), out: t.TempDir()}
 	c.want = exitcode.Violation
 	if s.unsimulated {
 		c.want = exitcode.Unknown
 	}
 
-	recommended := s.About().Recommended
-	c.plan = fmt.Sprintf("target: %s\nruntime: virtual\nworkload: %s\nnemesis: %q\nseed: %d\nfail_fast: true\n",
-		s.Name(), recommended.Workload, recommended.Nemesis, lastSeed-period+1)
+	c.plan = s.plan + fmt.Sprintf("runtime: virtual\nseed: %d\nfail_fast: true\n", lastSeed-period+1)
 	if round < len(shortLimits) {
 		c.plan += "time_limit: " + shortLimits[round] + "\n"
 	}
@@ -144,7 +162,7 @@ func (c *call) capsize(args ...string) { c.execute(append(args, "--out", c.out).
 func (c *call) execute(args ...string) {
 	var stdout, stderr strings.Builder
 	cmd := exec.CommandContext(c.t.Context(), os.Args[0], args...)
-	cmd.Env = append(os.Environ(), planVariable+"="+c.plan, outVariable+"="+c.out)
+	cmd.Env = append(os.Environ(), planVariable+"="+c.plan, outVariable+"="+c.out, "CAPSIZE_ALLOW_COMMAND=true")
 	cmd.Stdout = &stdout
 	cmd.Stderr = &stderr
 	if err := cmd.Run(); err != nil && !errors.As(err, new(*exec.ExitError)) {
@@ -173,7 +191,7 @@ func (c *call) findShown() bool {
 func (c *call) expect(violation, unconfirmed string) {
 	c.t.Helper()
 	pattern := violation
-	if c.system.unsimulated {
+	if c.subject.unsimulated {
 		pattern = unconfirmed
 	}
 	unwrapped := strings.Join(strings.Fields(c.stdout), " ")
@@ -194,7 +212,7 @@ func (c *call) expectJUnit(dir string) {
 		err = xml.Unmarshal(text, &suite)
 	}
 	reported := suite.Failures
-	if c.system.unsimulated {
+	if c.subject.unsimulated {
 		reported = suite.Errors
 	}
 	if err != nil || reported == 0 {

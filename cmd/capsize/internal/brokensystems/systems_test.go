@@ -102,6 +102,7 @@ func TestOfAUser(t *testing.T) {
 		t.Fatal(err)
 	}
 	test.Env = append(test.Env, planVariable)
+	test.Require.Guarantees = []harness.Guarantee{harness.Nothing} // or else an allowed anomaly fails the test before the bug does
 	test.Out = os.Getenv(outVariable)
 	harnesstest.RunSeeds(t, period, test)
 }

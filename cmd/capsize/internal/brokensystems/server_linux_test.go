@@ -1,0 +1,17 @@
+package brokensystems
+
+import (
+	"testing"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+)
+
+// The systems of the catalogue run inside capsize's process, and can only report an unsupported call. This server makes one.
+func TestAServerWithAnUnsupportedCallIsReported(t *testing.T) {
+	nativetest.Need(testtier.System(t))
+	testCommands(t, subject{
+		plan:        "run: go run ./testdata/watcher\nspeaks: http\nworkload: register\nnemesis: none\nrate: 50\n",
+		unsimulated: true,
+	})
+}
