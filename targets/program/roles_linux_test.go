@@ -16,7 +16,8 @@ import (
 	"github.com/capsize-dev/capsize/targets/redis"
 )
 
-// ordersPlan is the orders service in front of a role db that is paused once.
+// ordersPlan is the orders service in front of a role db that is paused once. The pause blocks each client in one operation, and only an
+// append can take effect twice. Half of the operations are reads, so n clients miss the bug once in 2^n runs.
 func ordersPlan(db, flags string) string {
 	return `
 roles:
@@ -25,7 +26,8 @@ roles:
 workload: append
 schedule: [{at: 1s, for: 800ms, fault: "pause:db"}]
 time_limit: 3s
-rate: 100
+concurrency: 24
+rate: 200
 seed: 1
 `
 }
