@@ -33,7 +33,7 @@ var examples = []struct {
 		f.create("b", "new")
 		f.rename("b", "a")
 		f.sync(".")
-	}, []string{"a=", "a=new"}},
+	}, []string{"a=", "a=\x00\x00\x00", "a=new"}},
 	{"ordered", true, func(f *fixture) {
 		f.create("b", "new")
 		f.sync("b")
@@ -44,14 +44,27 @@ var examples = []struct {
 		f.sync("a")
 		f.write("a", 4, "2")
 		f.write("a", 5, "3")
-	}, []string{"a=old1", "a=old12", "a=old123"}},
+	}, []string{"a=old1", "a=old1\x00", "a=old1\x00\x00", "a=old12", "a=old12\x00", "a=old123"}},
 	{"overwrite", false, func(f *fixture) { f.write("a", 0, "new") }, []string{"a=new", "a=old"}},
 	{"truncate", false, func(f *fixture) {
 		f.truncate("a", 1)
 		f.truncate("a", 2)
-	}, []string{"a=o", "a=o\x00", "a=old"}},
-	{"torn write", false, func(f *fixture) { f.write("a", 3, strings.Repeat("x", 600)) },
-		[]string{"a=old", "a=old" + strings.Repeat("x", 509), "a=old" + strings.Repeat("x", 600)}},
+	}, []string{"a=o", "a=o\x00", "a=o\x00\x00", "a=old"}},
+	{"torn write", false, func(f *fixture) { f.write("a", 3, strings.Repeat("x", 600)) }, []string{
+		"a=old",
+		"a=old" + strings.Repeat("\x00", 600),
+		"a=old" + strings.Repeat("\x00", 509) + strings.Repeat("x", 91),
+		"a=old" + strings.Repeat("x", 509),
+		"a=old" + strings.Repeat("x", 509) + strings.Repeat("\x00", 91),
+		"a=old" + strings.Repeat("x", 600),
+	}},
+	{"a failed sync loses the data, although the next one succeeds", false, func(f *fixture) {
+		f.write("a", 1, "lost")
+		f.failSync("a", true)
+		f.failSync("a", false)
+		f.write("a", 5, "kept")
+		f.sync("a")
+	}, []string{"a=old\x00\x00kept"}},
 	{"overlapping syncs", false, func(f *fixture) {
 		f.write("a", 0, "1")
 		first := f.beginSync("a")
@@ -112,7 +125,7 @@ func TestExamples(t *testing.T) {
 	for _, example := range examples {
 		t.Run(example.name, func(t *testing.T) {
 			outcomes := map[string]bool{}
-			for seed := range uint64(32) {
+			for seed := range uint64(128) {
 				f := newFixture(t, example.ordered)
 				f.create("a", "old")
 				f.load(example.ordered)
@@ -146,8 +159,36 @@ func TestMappedFile(t *testing.T) {
 	second.Finish()
 	f.must(unix.Munmap(memory))
 
-	if loss := f.powerLoss(1); f.read("a") != "old" || loss != (Loss{Bytes: 2}) {
+	if loss := f.loseEverything(); f.read("a") != "old" || loss != (Loss{Bytes: 3}) {
 		t.Errorf("got %q and %+v", f.read("a"), loss)
+	}
+}
+
+// The first byte of each of three pages changes, and only the second page is synced.
+func TestPagesOutsideASyncedRangeSurviveInAnyCombination(t *testing.T) {
+	for _, isMapped := range []bool{false, true} {
+		outcomes := map[string]bool{}
+		for seed := range uint64(128) {
+			f := newFixture(t, false)
+			f.create("a", strings.Repeat("o", 3*pageSize))
+			f.syncAll()
+			write := f.write
+			if isMapped {
+				f.disk.Map(f.stat("a").inode)
+				write = f.writeUnreported
+			}
+			for index := range int64(3) {
+				write("a", index*pageSize, "n")
+			}
+
+			f.disk.BeginRangeSync(f.stat("a").inode, Range{pageSize, 2 * pageSize}).Finish()
+			f.powerLoss(seed)
+			content := f.read("a")
+			outcomes[string([]byte{content[0], content[pageSize], content[2*pageSize]})] = true
+		}
+		if got, want := slices.Sorted(maps.Keys(outcomes)), []string{"nnn", "nno", "onn", "ono"}; !slices.Equal(got, want) {
+			t.Errorf("with a mapping %t: got %q, want %q", isMapped, got, want)
+		}
 	}
 }
 

@@ -108,15 +108,20 @@ func withFile(path string, inode uint64, flag int, use func(actual *os.File, siz
 	return errors.Join(use(actual, found.size), actual.Close())
 }
 
-// scan calls visit, in order, with the real content of each page below size at which the real file or the image has data. The content
-// is valid only during the call.
-func (d *Disk) scan(actual *os.File, size int64, m *image, visit func(offset int64, data []byte) error) error {
+// scan calls visit, in order, with the real content of each page in a range at which the real file or the image has data. The range must
+// lie within the file. The content is valid only during the call.
+func (d *Disk) scan(actual *os.File, r Range, m *image, visit func(offset int64, data []byte) error) error {
+	first := r.Start / pageSize
+	size := r.End
 	imagePages := slices.Sorted(maps.Keys(m.pages))
-	for offset := int64(0); offset < size; {
+	imagePages = slices.DeleteFunc(imagePages, func(index int64) bool { return index < first })
+
+	for offset := first * pageSize; offset < size; {
 		start, end, err := nextExtent(actual, offset, size)
 		if err != nil {
 			return err
 		}
+		start = min(start, size)
 		if start < size {
 			start -= start % pageSize
 		}

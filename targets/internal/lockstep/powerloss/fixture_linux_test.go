@@ -108,6 +108,16 @@ func (f *fixture) beginSync(path string) Sync { return f.disk.BeginSync(f.stat(p
 func (f *fixture) sync(path string)           { f.beginSync(path).Finish() }
 func (f *fixture) syncAll()                   { f.disk.BeginSync(0).Finish() }
 
+// failSync fails a sync of a file, and checks whether that loses anything.
+func (f *fixture) failSync(path string, wantLoss bool) {
+	f.Helper()
+	failed, err := f.disk.FailSync(f.stat(path).inode)
+	f.must(err)
+	if hasLost := len(failed) > 0; hasLost != wantLoss {
+		f.Errorf("the failed sync lost the writes of the inodes %v", failed)
+	}
+}
+
 func (f *fixture) powerLoss(seed uint64) Loss {
 	f.Helper()
 	loss, err := f.disk.PowerLoss(rand.New(rand.NewPCG(seed, 1)))

@@ -55,7 +55,7 @@ func (d *Disk) loadEntries(dir *directory, path string, actual status, granted *
 func (d *Disk) loadContent(content *image, path string, actual status) error {
 	return withFile(path, actual.inode, os.O_RDONLY, func(file *os.File, size int64) error {
 		content.truncate(size)
-		return d.scan(file, size, &image{}, func(offset int64, data []byte) error {
+		return d.scan(file, Range{0, size}, &image{}, func(offset int64, data []byte) error {
 			content.write(offset, data)
 			return nil
 		})

@@ -8,25 +8,20 @@ import (
 	"slices"
 )
 
-// sectorSize is the unit that a disk writes atomically.
-const sectorSize = 512
-
 // Loss describes what a power loss has discarded.
 type Loss struct {
 	Bytes      int64 // written, but not synced
 	Entries    int   // creations, removals and renames
-	TornWrites int   // writes of which only the first sectors survived
+	TornWrites int   // writes of which only some sectors survived
 }
 
 // PowerLoss discards pending changes and makes the real directory match the result, which includes removing entries that were never
 // reported. No process may be using the directory. Afterwards everything is durable, and recreated entries have new inode numbers.
 //
-// Half of the time all pending directory changes are lost; otherwise a random prefix survives. The same choice is made for the pending
-// changes of each file, where the write after the prefix is torn at a sector boundary.
+// Half of the time all pending directory changes are lost; otherwise a random prefix survives. See [file.loseUnsynced] for the data.
 func (d *Disk) PowerLoss(rng *rand.Rand) (Loss, error) {
-	r := &recovery{disk: d, rng: rng, survivors: map[*node]*survivor{}}
-	r.loseEntries()
-	r.loseData(d.root)
+	d.captureAllMapped()
+	r := d.chooseSurvivors(rng)
 	r.resetModel()
 
 	err := errors.Join(d.readErr, r.restore())
@@ -35,6 +30,14 @@ func (d *Disk) PowerLoss(rng *rand.Rand) (Loss, error) {
 		return r.loss, fmt.Errorf("simulate a power loss in %s: %w", d.path, err)
 	}
 	return r.loss, nil
+}
+
+// chooseSurvivors decides what is durable after a power loss. It does not touch the real files.
+func (d *Disk) chooseSurvivors(rng *rand.Rand) *recovery {
+	r := &recovery{disk: d, rng: rng, survivors: map[*node]*survivor{}}
+	r.loseEntries()
+	r.loseData(d.root)
+	return r
 }
 
 // recovery is the state of one power loss.
@@ -48,9 +51,8 @@ type recovery struct {
 
 // survivor is a node that exists after the power loss.
 type survivor struct {
-	stale     bool   // the real file may differ from the image
-	lostBytes int64  // of reported writes
-	path      string // of a real file that is known to match; "" if there is none yet
+	stale bool   // the real file may differ from the image
+	path  string // of a real file that is known to match; "" if there is none yet
 }
 
 func sortedNames(entries map[string]*node) []string { return slices.Sorted(maps.Keys(entries)) }
@@ -92,33 +94,8 @@ func (r *recovery) loseData(n *node) {
 			r.loseData(n.dir.durable[name])
 		}
 	case n.file != nil:
-		f := n.file
-		s.stale = f.mapped || len(f.unsynced()) > 0
-		if len(f.unsynced()) > 0 && r.rng.IntN(2) == 0 {
-			r.keepPrefix(f)
-		}
-		s.lostBytes = f.unsyncedBytes()
-		r.loss.Bytes += s.lostBytes
-		f.discardPending()
-	}
-}
-
-// keepPrefix makes a random prefix of a file's pending changes durable, and the first sectors of the next write.
-func (r *recovery) keepPrefix(f *file) {
-	if kept := r.rng.IntN(len(f.unsynced()) + 1); kept > 0 {
-		f.commitThrough(f.unsynced()[kept-1].sequence)
-	}
-	if len(f.unsynced()) == 0 {
-		return
-	}
-
-	next := f.unsynced()[0]
-	firstSector := next.offset / sectorSize
-	lastSector := (next.offset + next.length - 1) / sectorSize
-	if lastSector > firstSector {
-		tear := (firstSector + 1 + r.rng.Int64N(lastSector-firstSector)) * sectorSize
-		f.commitBytes(next.offset, tear-next.offset)
-		r.loss.TornWrites++
+		s.stale = n.file.mapped || len(n.file.pending) > 0
+		n.file.loseUnsynced(r.rng, &r.loss)
 	}
 }
 

@@ -78,8 +78,7 @@ func (w *workload) permits(h *history, path string) bool {
 
 	permitted := h.states[h.synced:]
 	if !h.isDir {
-		content := w.read(path)
-		return slices.ContainsFunc(permitted, func(s state) bool { return s.content == content })
+		return isMixOf(w.read(path), permitted)
 	}
 	for _, name := range names {
 		if !slices.ContainsFunc(permitted, func(s state) bool { return w.permits(s.entries[name], filepath.Join(path, name)) }) {
@@ -87,6 +86,21 @@ func (w *workload) permits(h *history, path string) bool {
 		}
 	}
 	return true
+}
+
+// isMixOf reports whether each byte of a file is from one of its states, and whether the size lies between their sizes. A state has zeros
+// beyond its end.
+func isMixOf(content string, states []state) bool {
+	for i := range len(content) {
+		hasByte := func(s state) bool {
+			return i < len(s.content) && s.content[i] == content[i] || i >= len(s.content) && content[i] == 0
+		}
+		if !slices.ContainsFunc(states, hasByte) {
+			return false
+		}
+	}
+	return slices.ContainsFunc(states, func(s state) bool { return len(s.content) <= len(content) }) &&
+		slices.ContainsFunc(states, func(s state) bool { return len(s.content) >= len(content) })
 }
 
 var names = []string{"a", "b", "c"}
@@ -147,15 +161,8 @@ func (w *workload) changeData(path string) {
 		return
 	}
 
-	// The oracle learns the torn states by observing a real write that is made sector by sector.
 	data := strings.Repeat(string(rune('a'+w.rng.IntN(26))), 1+w.rng.IntN(pageSize+sectorSize))
-	for done := 0; done < len(data); {
-		length := min(len(data)-done, sectorSize-(offset+done)%sectorSize)
-		w.writeUnreported(path, int64(offset+done), data[:length])
-		w.observe(path, w.byInode)
-		done += length
-	}
-	w.disk.Write(w.stat(path).inode, int64(offset), []byte(data))
+	w.write(path, int64(offset), data)
 }
 
 func (w *workload) startSync(path string) {

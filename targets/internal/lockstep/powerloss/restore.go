@@ -54,7 +54,7 @@ func (r *recovery) prune(n *node, path string, dir status) error {
 		if child.file == nil || repaired || !s.stale && actual.size == child.file.durable.size {
 			return nil
 		}
-		return r.repair(child, path)
+		return r.disk.repair(child, path)
 	})
 }
 
@@ -81,40 +81,23 @@ func (r *recovery) remove(path string, actual status) error {
 }
 
 // repair rewrites the pages of a real file that differ from the image.
-func (r *recovery) repair(n *node, path string) error {
+func (d *Disk) repair(n *node, path string) error {
 	durable := &n.file.durable
-	var differing int64
-	err := withFile(path, n.inode, os.O_RDWR, func(actual *os.File, size int64) error {
+	return withFile(path, n.inode, os.O_RDWR, func(actual *os.File, size int64) error {
 		if size != durable.size {
 			if err := actual.Truncate(durable.size); err != nil {
 				return err
 			}
 		}
-		return r.disk.scan(actual, durable.size, durable, func(offset int64, data []byte) error {
+		return d.scan(actual, Range{0, durable.size}, durable, func(offset int64, data []byte) error {
 			wanted := durable.view(offset, int64(len(data)))
 			if bytes.Equal(data, wanted) {
 				return nil
 			}
-			differing += countDifferences(data, wanted)
 			_, err := actual.WriteAt(wanted, offset)
 			return err
 		})
 	})
-
-	// Writes through a mapping are not reported, so they are only visible here.
-	if n.file.mapped {
-		r.loss.Bytes += max(0, differing-r.survivors[n].lostBytes)
-	}
-	return err
-}
-
-func countDifferences(a, b []byte) (count int64) {
-	for i := range a {
-		if a[i] != b[i] {
-			count++
-		}
-	}
-	return count
 }
 
 // complete creates the durable entries below a directory that are missing after prune.

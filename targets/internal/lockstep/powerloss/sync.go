@@ -2,6 +2,7 @@ package powerloss
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -12,6 +13,7 @@ import (
 type Sync struct {
 	disk      *Disk
 	node      *node          // nil for the whole disk
+	bytes     Range          // of a file
 	through   uint64         // the sequence number of the last change that it covers
 	creations []*entryChange // of node, if it is a directory, and of the directories above it
 }
@@ -22,19 +24,21 @@ type Sync struct {
 // with the earlier changes that they depend on. As on every Linux file system, a sync also makes the creation of a synced directory
 // durable, and the creation of the directories above the synced inode.
 func (d *Disk) BeginSync(inode uint64) Sync {
-	if inode == 0 {
-		for n := range d.nodes {
-			d.captureMapped(n)
-		}
-		return Sync{disk: d, through: d.clock}
+	if inode != 0 {
+		return d.BeginRangeSync(inode, wholeFile)
 	}
+	d.captureAllMapped()
+	return Sync{disk: d, bytes: wholeFile, through: d.clock}
+}
 
+// BeginRangeSync is BeginSync for a part of a file, as msync(2) does it. Writes outside the range stay pending.
+func (d *Disk) BeginRangeSync(inode uint64, r Range) Sync {
 	n := d.byInode[inode]
 	if n == nil {
 		return Sync{}
 	}
-	d.captureMapped(n)
-	return Sync{disk: d, node: n, through: d.clock, creations: n.appendPendingCreations(nil)}
+	d.captureMapped(n, r)
+	return Sync{disk: d, node: n, bytes: r, through: d.clock, creations: n.appendPendingCreations(nil)}
 }
 
 func (n *node) appendPendingCreations(creations []*entryChange) []*entryChange {
@@ -62,25 +66,60 @@ func (s Sync) Finish() {
 	}
 
 	if s.node != nil {
-		d.syncNode(s.node, s.through)
+		s.finishNode(s.node)
 		return
 	}
 	for n := range d.nodes {
-		d.syncNode(n, s.through)
+		s.finishNode(n)
 	}
 }
 
-func (d *Disk) syncNode(n *node, through uint64) {
+func (s Sync) finishNode(n *node) {
 	switch {
 	case n.file != nil:
-		n.file.commitThrough(through)
+		n.file.commit(s.through, s.bytes)
 	case n.dir != nil:
-		n.dir.pending = d.commitThrough(n.dir.pending, through)
+		n.dir.pending = s.disk.commitThrough(n.dir.pending, s.through)
 	}
 }
 
-// captureMapped records the unreported changes of a mapped file as pending writes. A file without a name cannot be read.
-func (d *Disk) captureMapped(n *node) {
+// FailSync discards the unsynced writes of a file, or of all files if inode is 0, and returns the inodes that had any. A file keeps its
+// size, and its real content reverts to what is durable. Linux does that when it cannot write pages back: it marks them as clean, and may
+// evict them at any time. No process may be running.
+func (d *Disk) FailSync(inode uint64) (failed []uint64, err error) {
+	for n := range d.nodes {
+		path, isNamed := d.currentPath(n)
+		if n.file == nil || !isNamed || inode != 0 && inode != n.inode {
+			continue
+		}
+		d.captureMapped(n, wholeFile)
+		if n.file.unsyncedBytes() == 0 {
+			continue
+		}
+
+		n.file.keepOnlySize()
+		failed = append(failed, n.inode)
+		err = errors.Join(err, d.repair(n, path))
+	}
+	return failed, err
+}
+
+// keepOnlySize makes the truncations and the current size durable, and discards the pending writes.
+func (f *file) keepOnlySize() {
+	for _, change := range f.pending {
+		f.durable.truncate(change.sizeAfter(f.durable.size))
+	}
+	f.discardPending()
+}
+
+func (d *Disk) captureAllMapped() {
+	for n := range d.nodes {
+		d.captureMapped(n, wholeFile)
+	}
+}
+
+// captureMapped records the unreported changes in a range of a mapped file as pending writes. A file without a name cannot be read.
+func (d *Disk) captureMapped(n *node, r Range) {
 	if n.file == nil || !n.file.mapped {
 		return
 	}
@@ -89,30 +128,29 @@ func (d *Disk) captureMapped(n *node) {
 		return
 	}
 
-	err := withFile(path, n.inode, os.O_RDONLY, func(actual *os.File, size int64) error { return d.capture(n.file, actual, size) })
+	err := withFile(path, n.inode, os.O_RDONLY, func(actual *os.File, size int64) error { return d.capture(n.file, actual, size, r) })
 	if err != nil && d.readErr == nil {
-		d.readErr = fmt.Errorf("sync a memory-mapped file: %w", err)
+		d.readErr = fmt.Errorf("read a memory-mapped file: %w", err)
 	}
 }
 
-func (d *Disk) capture(f *file, actual *os.File, size int64) error {
+func (d *Disk) capture(f *file, actual *os.File, size int64, r Range) error {
 	// A page that equals the durable image must still be recorded if a pending change would overwrite it.
 	overwritten := map[int64]bool{}
 	truncatedAt := int64(math.MaxInt64)
-	for _, change := range f.unsynced() {
-		if change.isTruncation() {
+	for _, change := range f.pending {
+		if change.isTruncation {
 			truncatedAt = min(truncatedAt, change.offset)
-			continue
 		}
-		for index := change.offset / pageSize; index*pageSize < change.offset+change.length; index++ {
+		for index := change.offset / pageSize; change.isWrite() && index*pageSize < change.end(); index++ {
 			overwritten[index] = true
 		}
 	}
 
-	if size != f.durable.size || len(f.unsynced()) > 0 {
+	if size != f.size() {
 		f.recordTruncation(d.tick(), size)
 	}
-	return d.scan(actual, size, &f.durable, func(offset int64, data []byte) error {
+	return d.scan(actual, Range{r.Start, min(r.End, size)}, &f.durable, func(offset int64, data []byte) error {
 		// Pages of zeros are treated like holes, because it varies between hosts which of them are allocated.
 		kept := min(max(truncatedAt-offset, 0), int64(len(data)))
 		unchanged := bytes.Equal(data[:kept], f.durable.view(offset, kept)) && isZero(data[kept:])
