@@ -3,7 +3,6 @@ package native_test
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/targets/internal/ext4test"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -66,6 +66,9 @@ var powerLosses = []struct{ name, does, left string }{
 	{"replace, then fsync an untouched file", replace + "sync d/b", notRenamed},
 	{"replace and sync the directory", replace + "sync .", replaced},
 	{"replace and fsync the file again", replace + "sync a", replaced},
+	{"replace and fdatasync the file", replace + "sync -d a", notRenamed},
+	{"replace and syncfs", "printf x >>d/b; " + replace + "sync -f .", "a=new d d/b=keptx"},
+	{"replace and sync", "printf x >>d/b; " + replace + "sync", "a=new d d/b=keptx"},
 	{"replace, then overwrite a log and fsync", replace + "sleep 0.02; printf x 1<>.zeroed; sync .zeroed", replaced},
 	{"replace, then append to a log", replace + "printf x >>.zeroed; sync -d .zeroed", replaced},
 	{"replace, then write to a sparse log", replace + "printf x 1<>.sparse; sync -d .sparse", replaced},
@@ -131,28 +134,23 @@ func TestDisksForgetWhatWasNotSynced(t *testing.T) {
 	}
 }
 
-var withExt4 = flag.Bool("ext4", false, "check the expected results of a power loss against ext4; needs root and mkfs.ext4")
-
-// TestExt4LosesTheSame runs the same scripts on an ext4 image. A copy of the mounted image is what a power loss would leave.
 func TestExt4LosesTheSame(t *testing.T) {
-	if !*withExt4 {
-		t.Skip("mounts loop devices, so it runs only with -ext4")
+	image := ext4test.Mount(t)
+	shell := func(dir, script string) string {
+		cmd := exec.CommandContext(t.Context(), "sh", "-ec", script)
+		cmd.Dir = dir
+		output, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s\n%v: %s", script, err, output)
+		}
+		return strings.TrimSpace(string(output))
 	}
+
 	for _, c := range powerLosses {
-		t.Run(c.name, func(t *testing.T) {
-			cmd := exec.CommandContext(t.Context(), "unshare", "--mount", "sh", "-ec", `
-				truncate -s 16M image; mkfs.ext4 -q -b 4096 image; mkdir before after
-				mount -o loop,commit=600 image before
-				(cd before; `+setUp+c.does+`
-				cp ../image ../copy)
-				mount -o loop copy after
-				cd after; rmdir lost+found; `+listFiles)
-			cmd.Dir = t.TempDir()
-			left, err := cmd.CombinedOutput()
-			if got := strings.TrimSpace(string(left)); err != nil || got != c.left {
-				t.Errorf("got %s, want %s; error %v", got, c.left, err)
-			}
-		})
+		dir := image.AfterPowerLoss(func(dir string) { shell(dir, setUp+c.does) })
+		if got := shell(dir, listFiles); got != c.left {
+			t.Errorf("%s: got %s, want %s", c.name, got, c.left)
+		}
 	}
 }
 

@@ -38,11 +38,14 @@ const (
 // request is what a [Disk] asks of its process.
 type request struct {
 	Forget bool
-	Mode   *Mode // without either, it is a request to sync
+	Mode   *Mode
+	Fail   *Failures
+	// CountErrors asks for the number of I/O errors. A request without any field is a request to sync.
+	CountErrors bool
 }
 
 type answer struct {
-	Count int64 // of the bytes lost, or of the syncs blocked
+	Count int64 // of the bytes lost, the syncs blocked or the I/O errors
 	Error string
 }
 
@@ -102,21 +105,28 @@ func cover(at, device string) (kernel, covered *os.File, err error) {
 // Sync makes everything on the disk durable.
 func (d *Disk) Sync() error {
 	// Pages that were written through mmap(2) are still in the kernel's cache. Only fsync(2) waits until FUSE has them.
-	_ = filepath.WalkDir(d.path, func(path string, entry os.DirEntry, err error) error {
-		if err == nil && entry.Type().IsRegular() {
-			syncIfPresent(path)
-		}
-		return nil // a running server may remove files meanwhile
-	})
+	_ = syncTree(d.path) // a fault may make it fail
 	_, err := d.ask(request{})
 	return err
 }
 
-func syncIfPresent(path string) {
-	if fd, err := unix.Open(path, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK|unix.O_CLOEXEC, 0); err == nil {
-		_ = unix.Fsync(fd)
-		_ = unix.Close(fd)
+// syncTree syncs all files below a directory, except those that a running server removes meanwhile, and commits the journal.
+func syncTree(dir string) (err error) {
+	_ = filepath.WalkDir(dir, func(path string, entry os.DirEntry, unreadable error) error {
+		if unreadable == nil && entry.Type().IsRegular() {
+			err = errors.Join(err, syncIfPresent(path))
+		}
+		return nil
+	})
+	return errors.Join(err, syncIfPresent(dir))
+}
+
+func syncIfPresent(path string) error {
+	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return nil
 	}
+	return errors.Join(unix.Fsync(fd), unix.Close(fd))
 }
 
 // Forget undoes all that was not synced, and returns how many written bytes that were. No process may have a file of
@@ -125,6 +135,15 @@ func (d *Disk) Forget() (int64, error) { return d.ask(request{Forget: true}) }
 
 // SetMode changes the mode of the disk unless it is "", and returns how many syncs the disk has blocked so far.
 func (d *Disk) SetMode(mode Mode) (blocked int64, err error) { return d.ask(request{Mode: &mode}) }
+
+// Fail changes which operations fail.
+func (d *Disk) Fail(failing Failures) error {
+	_, err := d.ask(request{Fail: &failing})
+	return err
+}
+
+// Errors returns how many operations have failed because of [Disk.Fail].
+func (d *Disk) Errors() (int64, error) { return d.ask(request{CountErrors: true}) }
 
 func (d *Disk) ask(r request) (int64, error) {
 	d.mu.Lock()
@@ -197,7 +216,13 @@ func (r request) of(j *journal) answer {
 	}
 	j.Lock()
 	defer j.Unlock()
-	if !r.Forget {
+	switch {
+	case r.Fail != nil:
+		j.failing = *r.Fail
+		return answer{}
+	case r.CountErrors:
+		return answer{Count: j.ioErrors}
+	case !r.Forget:
 		j.syncAll()
 		return answer{}
 	}

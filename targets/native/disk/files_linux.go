@@ -19,11 +19,15 @@ import (
 type node struct {
 	*fs.LoopbackNode
 	journal *journal
-	emptied bool // the file was truncated to zero; guarded by the journal's lock
+
+	// The journal's lock guards these.
+	emptied      bool                   // the file was truncated to zero
+	closed       bool                   // and has been closed since
+	hasSyncError map[fs.FileHandle]bool // has each open file
 }
 
 func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbedder {
-	return &node{LoopbackNode: child.(*fs.LoopbackNode), journal: n.journal}
+	return &node{LoopbackNode: child.(*fs.LoopbackNode), journal: n.journal, hasSyncError: map[fs.FileHandle]bool{}}
 }
 
 // at returns the path of an entry of this folder, or with "" the node's own.
@@ -60,9 +64,15 @@ func (n *node) change(open fs.FileHandle, space int64, before func(*unsynced) er
 }
 
 func (n *node) Write(ctx context.Context, f fs.FileHandle, data []byte, at int64) (written uint32, errno syscall.Errno) {
+	if n.journal.fails(func(failing Failures) bool { return failing.Writes }) {
+		return 0, syscall.EIO
+	}
+
 	end := at + int64(len(data))
 	before := func(u *unsynced) error {
-		u.beforeWrite(at, end)
+		if resizes := u.beforeWrite(at, end); resizes {
+			n.journal.changed[n.inode()] = true
+		}
 		return n.journal.beforeOverwrite(u, at, end)
 	}
 	write := func() syscall.Errno {
@@ -71,7 +81,7 @@ func (n *node) Write(ctx context.Context, f fs.FileHandle, data []byte, at int64
 	}
 	errno = n.change(f, int64(len(data)), before, write, func(u *unsynced) {
 		u.written += int64(written)
-		n.journal.written[n.inode()] = true
+		n.journal.touched[n.inode()] = true
 	})
 	return written, errno
 }
@@ -95,7 +105,7 @@ func (n *node) Allocate(ctx context.Context, f fs.FileHandle, at, size uint64, m
 
 func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut) syscall.Errno {
 	set := func() syscall.Errno {
-		n.journal.changed[n.inode()] = true
+		n.journal.touched[n.inode()] = true
 		return n.LoopbackNode.Setattr(ctx, f, in, out)
 	}
 	size, truncates := in.GetSize()
@@ -107,20 +117,39 @@ func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn,
 
 	before := func(u *unsynced) error { return n.journal.beforeDiscard(u, int64(size), math.MaxInt64) }
 	return n.change(f, 0, before, set, func(u *unsynced) {
+		n.journal.changed[n.inode()] = true
 		u.truncated(int64(size))
-		n.emptied = n.emptied || size == 0
+		if size == 0 {
+			n.emptied = true
+			n.closed = false
+		}
 	})
 }
 
 // Flush is called for every close(2). ext4 flushes an emptied file only at the last close, but FUSE reports that one
-// asynchronously, so it could arrive after a sync that the program made later.
+// asynchronously, so it could arrive after a sync that the program made later. So each close flushes, until the file is opened again.
 func (n *node) Flush(context.Context, fs.FileHandle) syscall.Errno {
 	n.journal.Lock()
 	defer n.journal.unlock()
 	if n.emptied {
+		n.closed = true
 		n.journal.flush(n.inode())
 	}
 	return fs.OK
+}
+
+func (n *node) opened(f fs.FileHandle) {
+	n.journal.Lock()
+	defer n.journal.unlock()
+	n.emptied = n.emptied && !n.closed
+	n.hasSyncError[f] = false
+}
+
+func (n *node) Release(ctx context.Context, f fs.FileHandle) syscall.Errno {
+	n.journal.Lock()
+	delete(n.hasSyncError, f)
+	n.journal.Unlock()
+	return f.(fs.FileReleaser).Release(ctx)
 }
 
 // CopyFileRange makes the kernel copy by reading and writing.
@@ -132,17 +161,16 @@ func (n *node) CopyFileRange(context.Context, fs.FileHandle, uint64, *fs.Inode, 
 // dataSync is the flag by which FUSE tells fdatasync(2) from fsync(2).
 const dataSync = 1
 
-func (n *node) Fsync(ctx context.Context, _ fs.FileHandle, flags uint32) syscall.Errno {
+func (n *node) Fsync(ctx context.Context, f fs.FileHandle, flags uint32) syscall.Errno {
 	if !n.journal.syncs.pass(ctx) {
 		return syscall.EINTR
 	}
 	n.journal.Lock()
 	defer n.journal.unlock()
-	if n.IsDir() {
-		n.journal.commit()
-	} else {
-		n.journal.syncFile(n.inode(), flags&dataSync != 0)
+	if !n.IsDir() {
+		return n.syncFile(f, flags&dataSync != 0)
 	}
+	n.journal.commit()
 	return fs.OK
 }
 
@@ -163,11 +191,15 @@ func (n *node) OpendirHandle(ctx context.Context, flags uint32) (fs.FileHandle, 
 
 // Open leaves out O_DIRECT, which a folder in memory may refuse.
 func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
-	return n.LoopbackNode.Open(ctx, flags&^unix.O_DIRECT)
+	open, how, errno := n.LoopbackNode.Open(ctx, flags&^unix.O_DIRECT)
+	if errno == fs.OK {
+		n.opened(open)
+	}
+	return open, how, errno
 }
 
-// add makes a new entry of this folder.
-func (n *node) add(name string, do func() (*fs.Inode, syscall.Errno)) (*fs.Inode, syscall.Errno) {
+// add makes a new entry of this folder, and adds its inode to a set of the journal.
+func (n *node) add(name string, inodes map[uint64]bool, do func() (*fs.Inode, syscall.Errno)) (*fs.Inode, syscall.Errno) {
 	n.journal.Lock()
 	defer n.journal.unlock()
 	n.journal.makeRoom(0)
@@ -175,34 +207,37 @@ func (n *node) add(name string, do func() (*fs.Inode, syscall.Errno)) (*fs.Inode
 	made, errno := do()
 	if path := n.at(name); errno == fs.OK {
 		n.journal.names = append(n.journal.names, func() error { return os.Remove(path) })
-		n.journal.changed[made.StableAttr().Ino] = true
+		inodes[made.StableAttr().Ino] = true
 	}
 	return made, errno
 }
 
 func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out *fuse.EntryOut,
 ) (made *fs.Inode, open fs.FileHandle, how uint32, errno syscall.Errno) {
-	made, errno = n.add(name, func() (*fs.Inode, syscall.Errno) {
+	made, errno = n.add(name, n.journal.changed, func() (*fs.Inode, syscall.Errno) {
 		made, open, how, errno = n.LoopbackNode.Create(ctx, name, flags&^unix.O_DIRECT, mode, out)
 		return made, errno
 	})
+	if errno == fs.OK {
+		made.Operations().(*node).opened(open)
+	}
 	return made, open, how, errno
 }
 
 func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
-	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mkdir(ctx, name, mode, out) })
+	return n.add(name, n.journal.changed, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mkdir(ctx, name, mode, out) })
 }
 
 func (n *node) Mknod(ctx context.Context, name string, mode, device uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
-	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mknod(ctx, name, mode, device, out) })
+	return n.add(name, n.journal.changed, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mknod(ctx, name, mode, device, out) })
 }
 
 func (n *node) Link(ctx context.Context, to fs.InodeEmbedder, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
-	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Link(ctx, to, name, out) })
+	return n.add(name, n.journal.touched, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Link(ctx, to, name, out) })
 }
 
 func (n *node) Symlink(ctx context.Context, to, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
-	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Symlink(ctx, to, name, out) })
+	return n.add(name, n.journal.changed, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Symlink(ctx, to, name, out) })
 }
 
 // remove removes an entry of this folder.
@@ -254,10 +289,10 @@ func (n *node) Rename(_ context.Context, name string, parent fs.InodeEmbedder, n
 	}
 
 	n.journal.names = append(n.journal.names, undo)
-	n.journal.changed[moved.Ino] = true
+	n.journal.touched[moved.Ino] = true
 	switch {
 	case exchanges:
-		n.journal.changed[other.Ino] = true
+		n.journal.touched[other.Ino] = true
 	case taken:
 		n.journal.flush(moved.Ino)
 	}

@@ -2,6 +2,7 @@ package disk
 
 import (
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -30,15 +31,18 @@ type journal struct {
 
 	syncs gate // has a lock of its own
 
+	failing  Failures
+	ioErrors int64 // how many operations have failed because of that
+
 	// The running transaction: the changes of metadata since the last commit.
-	changed map[uint64]bool // the inodes that they concern
-	written map[uint64]bool // the inodes with a new modification time, which fdatasync ignores
+	changed map[uint64]bool // the inodes that are new, or have a new size or new blocks
+	touched map[uint64]bool // the inodes with new times, links or attributes, which fdatasync ignores
 	names   []func() error  // undo the changes of names; the oldest first
 	kept    int             // how many files are in the directory removed; their names are their indexes
 }
 
 func newJournal(undoLimit int64) *journal {
-	return &journal{files: map[uint64]*unsynced{}, changed: map[uint64]bool{}, written: map[uint64]bool{}, undoLimit: undoLimit}
+	return &journal{files: map[uint64]*unsynced{}, changed: map[uint64]bool{}, touched: map[uint64]bool{}, undoLimit: undoLimit}
 }
 
 // unlock ends a change. If the undo data has outgrown its limit, everything becomes durable, as it does when Linux has
@@ -72,20 +76,24 @@ func (j *journal) track(path string, inode uint64) (*unsynced, error) {
 	}
 
 	synced := length{content: stat.Size, size: stat.Size}
-	j.files[inode] = &unsynced{fd: fd, durable: synced, pending: synced, pages: map[int64][]byte{}}
+	j.files[inode] = &unsynced{fd: fd, durable: synced, pending: synced, pages: map[int64][]byte{}, firstNewBlock: noNewBlock}
 	return j.files[inode], nil
 }
 
 // beforeOverwrite saves the synced content of a range.
 func (j *journal) beforeOverwrite(u *unsynced, from, to int64) error {
-	for at := from / page * page; at < min(to, u.durable.content); at += page {
-		bytes, err := u.savePage(at)
-		if err != nil {
-			return err
-		}
-		j.pageBytes += bytes
+	defer j.account(u)()
+	err := u.savePages(u.pages, from, min(to, u.durable.content))
+	if u.flushed != nil {
+		err = errors.Join(err, u.savePages(u.flushed, from, min(to, u.pending.content)))
 	}
-	return nil
+	return err
+}
+
+// account returns a function that adds to pageBytes how the saved pages of a file have changed since.
+func (j *journal) account(u *unsynced) func() {
+	before := u.savedBytes()
+	return func() { j.pageBytes += u.savedBytes() - before }
 }
 
 // beforeDiscard saves the synced content of a range that is about to become a hole. The range may be huge, so this skips
@@ -116,7 +124,7 @@ func (j *journal) beforeRemoval(path string) (undo func() error, err error) {
 
 	kept := keptAt(j.kept)
 	j.kept++
-	j.changed[was.Ino] = true
+	j.touched[was.Ino] = true
 	return func() error { return os.Rename(kept, path) }, unix.Link(path, kept)
 }
 
@@ -141,8 +149,9 @@ func (j *journal) makeRoom(bytes int64) {
 
 // flush makes the next commit include the new content of a file.
 func (j *journal) flush(inode uint64) {
-	if u := j.files[inode]; u != nil && u.allocates {
-		u.flushed = true
+	if u := j.files[inode]; u != nil && u.allocates() {
+		defer j.account(u)()
+		u.flush()
 		j.changed[inode] = true
 	}
 }
@@ -150,7 +159,7 @@ func (j *journal) flush(inode uint64) {
 // syncFile is fsync(2) of a file, or fdatasync(2) if dataOnly is set.
 func (j *journal) syncFile(inode uint64, dataOnly bool) {
 	u := j.files[inode]
-	needsCommit := j.changed[inode] || j.written[inode] && !dataOnly || u != nil && u.allocates
+	needsCommit := j.changed[inode] || j.touched[inode] && !dataOnly || u != nil && u.allocates()
 	j.syncContent(inode)
 	if needsCommit {
 		j.commit()
@@ -161,7 +170,7 @@ func (j *journal) syncFile(inode uint64, dataOnly bool) {
 func (j *journal) syncContent(inode uint64) {
 	if u := j.files[inode]; u != nil {
 		_ = unix.Close(u.fd)
-		j.pageBytes -= int64(len(u.pages)) * page
+		j.pageBytes -= u.savedBytes()
 		delete(j.files, inode)
 	}
 }
@@ -172,21 +181,29 @@ func (j *journal) commit() {
 		_ = os.Remove(keptAt(i)) // it may have been brought back
 	}
 
+	maps.Copy(j.changed, j.touched)
 	for inode := range j.changed {
 		var now unix.Stat_t
 		switch u := j.files[inode]; {
 		case u == nil:
-		case u.flushed, unix.Fstat(u.fd, &now) == nil && now.Nlink == 0: // closing a removed file frees its space
+		case unix.Fstat(u.fd, &now) == nil && now.Nlink == 0: // closing a removed file frees its space
+			j.syncContent(inode)
+		case u.flushed != nil && len(u.flushed) == 0 && u.pending.content == now.Size: // nothing has changed since the flush
 			j.syncContent(inode)
 		default:
-			j.pageBytes -= u.commit()
+			j.commitFile(u)
 		}
 	}
 
 	clear(j.changed)
-	clear(j.written)
+	clear(j.touched)
 	j.names = nil
 	j.kept = 0
+}
+
+func (j *journal) commitFile(u *unsynced) {
+	defer j.account(u)()
+	u.commit()
 }
 
 // syncAll makes everything durable.

@@ -3,6 +3,7 @@ package disk
 import (
 	"errors"
 	"maps"
+	"math"
 
 	"golang.org/x/sys/unix"
 )
@@ -18,20 +19,32 @@ type unsynced struct {
 	pages   map[int64][]byte // the content at the last sync, by offset, where it has changed
 	written int64            // bytes
 
-	allocates bool // a write needs new blocks or a new size, so even fdatasync commits the journal
-	flushed   bool // the next commit makes the content durable
+	// flushed replaces pages at the next commit. It is nil unless the content was written back since the last one.
+	flushed       map[int64][]byte
+	firstNewBlock int64 // the lowest offset at which a write needs a new block, or noNewBlock
 }
+
+const noNewBlock = math.MaxInt64
+
+// allocates reports whether a write needs new blocks, so that even fdatasync commits the journal.
+func (u *unsynced) allocates() bool { return u.firstNewBlock != noNewBlock }
 
 // length describes a file that has synced content up to the offset content, and zeros from there up to size.
 type length struct{ content, size int64 }
 
-// beforeWrite records whether writing a range allocates space: it does in a hole, in preallocated space, and beyond
-// the end of the file.
-func (u *unsynced) beforeWrite(from, to int64) {
-	for at := from; at < to && !u.allocates; at += page {
-		u.allocates = u.nextData(at) != at
+// beforeWrite records whether writing a range allocates blocks: it does in a hole and in preallocated space. It reports whether the write
+// only extends the file within its last block. ext4 journals such a size at once, and any other size together with the data.
+func (u *unsynced) beforeWrite(from, to int64) (resizes bool) {
+	for at := from / page * page; at < min(to, u.firstNewBlock); at += page {
+		if u.nextData(at) != at {
+			u.firstNewBlock = at
+		}
 	}
-	u.allocates = u.allocates || u.nextData(to-1) != to-1
+	if u.allocates() || to <= u.pending.size {
+		return false
+	}
+	u.pending.size = to
+	return true
 }
 
 // nextData returns the first offset from at on that is not in a hole, or -1.
@@ -43,36 +56,56 @@ func (u *unsynced) nextData(at int64) int64 {
 	return next
 }
 
-// savePage saves the page at an offset unless that was done before, and returns how much memory it took.
-func (u *unsynced) savePage(at int64) (int64, error) {
-	if u.pages[at] != nil {
-		return 0, nil
+// savePages adds the pages of a range to a set, unless it has them already.
+func (u *unsynced) savePages(saved map[int64][]byte, from, to int64) error {
+	for at := from / page * page; at < to; at += page {
+		if saved[at] != nil {
+			continue
+		}
+		old := make([]byte, page)
+		if _, err := unix.Pread(u.fd, old, at); err != nil {
+			return err
+		}
+		saved[at] = old
 	}
-	old := make([]byte, page)
-	if _, err := unix.Pread(u.fd, old, at); err != nil {
-		return 0, err
-	}
-	u.pages[at] = old
-	return page, nil
+	return nil
+}
+
+// savedBytes returns how much memory the saved pages take.
+func (u *unsynced) savedBytes() int64 { return int64(len(u.pages)+len(u.flushed)) * page }
+
+func (u *unsynced) size() (int64, error) {
+	var stat unix.Stat_t
+	err := unix.Fstat(u.fd, &stat)
+	return stat.Size, err
 }
 
 // truncated records that the size of the file was set.
 func (u *unsynced) truncated(size int64) {
 	u.pending = length{content: min(u.pending.content, size), size: size}
-	if size == 0 {
-		u.allocates = false
-		u.flushed = false
+	if size <= u.firstNewBlock {
+		u.firstNewBlock = noNewBlock
 	}
 }
 
-// commit makes the pending length durable, and returns how much memory that freed.
-func (u *unsynced) commit() int64 {
-	before := len(u.pages)
-	if u.pending.content < u.durable.content {
-		maps.DeleteFunc(u.pages, func(at int64, _ []byte) bool { return at >= u.pending.content })
+// flush makes the present content part of the next commit.
+func (u *unsynced) flush() {
+	if size, err := u.size(); err == nil {
+		u.pending = length{content: size, size: size}
+		u.flushed = map[int64][]byte{}
+		u.firstNewBlock = noNewBlock
 	}
+}
+
+// commit makes the pending length durable, and the content if it was flushed.
+func (u *unsynced) commit() {
+	if u.flushed != nil {
+		u.written = min(u.written, int64(len(u.flushed))*page)
+		u.pages = u.flushed
+		u.flushed = nil
+	}
+	maps.DeleteFunc(u.pages, func(at int64, _ []byte) bool { return at >= u.pending.content })
 	u.durable = u.pending
-	return int64(before-len(u.pages)) * page
 }
 
 // dropAppended is the first step of undoing the changes. It only frees space.

@@ -11,6 +11,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/targets/native/disk"
 )
 
 // programUser is the user that programs see themselves as. Some servers refuse to run as root, and none may change the
@@ -58,9 +60,12 @@ func serveInit(ctx context.Context, args []string, _ func(string)) error {
 		}
 	}
 	self := []syscall.SysProcIDMap{{ContainerID: programUser, HostID: 0, Size: 1}}
-	program, err := os.StartProcess(command[0], command, &os.ProcAttr{
-		Env: variables, Files: []*os.File{os.Stdin, os.Stdout, os.Stderr},
-		Sys: &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWUSER, UidMappings: self, GidMappings: self},
+	var program *os.Process
+	disk.WithSync(Data, func() {
+		program, err = os.StartProcess(command[0], command, &os.ProcAttr{
+			Env: variables, Files: []*os.File{os.Stdin, os.Stdout, os.Stderr},
+			Sys: &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWUSER, UidMappings: self, GidMappings: self},
+		})
 	})
 	if err != nil {
 		return fmt.Errorf("cannot start %s: %w", command[0], errors.Unwrap(err))

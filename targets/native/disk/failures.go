@@ -1,0 +1,8 @@
+package disk
+
+// Failures says which operations of a disk fail with EIO.
+type Failures struct {
+	Reads, Writes bool
+	// Syncs makes the sync of a file fail if it has unsynced writes. The writes are lost then, so the next sync succeeds.
+	Syncs bool
+}
