@@ -14,6 +14,12 @@ type Killer interface {
 	Restart(ctx context.Context) error
 }
 
+// PowerSwitch is implemented by a [Killer] whose machine can lose power. The other nodes then get no notice: they find out by a
+// timeout, or by a reset after Restart. If a node lacks this method, a power loss uses Kill.
+type PowerSwitch interface {
+	PowerOff(ctx context.Context) error
+}
+
 // Pauser is implemented by nodes that can be frozen (SIGSTOP). A paused node keeps its memory, connections and ports. If the machine
 // may be unable to do so, the node also has the method CanPause() error, which says why.
 type Pauser interface {
@@ -97,6 +103,28 @@ type DiskHanger interface {
 	// HeldWrites returns how many writes have had to wait since the cluster started.
 	HeldWrites(ctx context.Context) (int64, error)
 }
+
+// DiskFailer is implemented by nodes whose disk can fail with EIO. It needs [Env].DisksForget. If FailDisk was called several times for an
+// operation, RepairDisk must be called as often. Both work whatever state the node is in.
+type DiskFailer interface {
+	// CanFailDisk returns an error that says why, if the disk of this node cannot fail.
+	CanFailDisk() error
+	FailDisk(ctx context.Context, op DiskOperation) error
+	RepairDisk(ctx context.Context, op DiskOperation) error
+	// DiskErrors returns how many operations have failed since the cluster started.
+	DiskErrors(ctx context.Context) (int64, error)
+}
+
+// DiskOperation is what a [DiskFailer] makes fail.
+type DiskOperation string
+
+// The operations of a disk.
+const (
+	DiskRead  DiskOperation = "read"
+	DiskWrite DiskOperation = "write" // a failed write has no effect
+	// DiskSync fails if the file has unsynced writes. As on Linux, they are lost, and the next sync succeeds.
+	DiskSync DiskOperation = "fsync"
+)
 
 // ClockShifter is implemented by nodes whose wall clock can be set wrong. It needs [Env].ClocksShift.
 type ClockShifter interface {

@@ -208,7 +208,8 @@ type Cluster interface {
 }
 
 // Node is a member of a cluster. Its optional interfaces are [Killer], [Stopper], [Pauser], [DiskWiper], [DiskFiller],
-// [DiskForgetter], [DiskHanger], [ResourceLimiter], [ClockShifter], [Divisible], [ProcessInspector] and [RoleMember].
+// [PowerSwitch], [DiskForgetter], [DiskHanger], [DiskFailer], [ResourceLimiter], [ClockShifter], [Divisible], [ProcessInspector] and
+// [RoleMember].
 type Node interface {
 	Name() string
 	// Dial connects a client to this node. The client must never switch to another node and never retry a call.

@@ -118,14 +118,23 @@ func causeOf(e Event) string {
 }
 
 // excused reports whether a fault had taken away the disk or memory of a process that failed. That excuses neither a
-// data race nor a failed assertion. A damaged file excuses everything: an assertion is one way to detect it.
+// data race nor a failed assertion. A damaged file excuses everything, and an I/O error excuses an assertion: that is one way to detect them.
 func excused(e Event, strikes []history.Strike) bool {
-	if damageIn(strikes).hadHit(e.Node, e.At) {
+	if damageIn(strikes).hadHit(e.Node, e.At) || assertsOnIOError(e, strikes) {
 		return true
 	}
 	return !nodelog.Unsound(e.Log) && slices.ContainsFunc(strikes, func(s history.Strike) bool {
 		wasOn := s.Overlaps(e.At, e.At) || e.Kind == NodeLogged && s.Struck() // nothing says when it was logged
 		return s.MayEnd && wasOn && slices.Contains(s.Nodes, e.Node)
+	})
+}
+
+// assertsOnIOError reports whether an assertion failed while the node's disk returned errors, or later with such an error in its text.
+func assertsOnIOError(e Event, strikes []history.Strike) bool {
+	line, _, _ := strings.Cut(e.Log, "\n")
+	return nodelog.IsAssertion(line) && slices.ContainsFunc(strikes, func(s history.Strike) bool {
+		isCause := s.Overlaps(e.At, e.At) || s.Struck() && s.Began <= e.At && strings.Contains(e.Log, "input/output error")
+		return s.Effects.FailsDisks && isCause && slices.Contains(s.Nodes, e.Node)
 	})
 }
 

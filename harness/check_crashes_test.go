@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -180,6 +181,30 @@ func TestEventsAreReadBack(t *testing.T) {
 		_, err := Open(store.Folder{Dir: res.Dir})
 		if (err != nil) != (want != "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40q: %v", text, err)
+		}
+	}
+}
+
+func TestAnIOErrorExcusesOnlyTheAssertionsThatItCauses(t *testing.T) {
+	failing := history.Strike{
+		State: history.Healed, Nodes: []string{"n1"}, MayEnd: true, Effects: history.Effects{FailsDisks: true},
+		Began: 2 * time.Second, Start: 2 * time.Second, Heal: 3 * time.Second, End: 3 * time.Second,
+	}
+	const assertion, quotingTheError = "assertion failed: flushed", "assertion failed: flushed\nwrite log: input/output error"
+	for _, c := range []struct {
+		event Event
+		want  bool
+	}{
+		{Event{Node: "n1", At: 2500 * time.Millisecond, Log: assertion}, true},
+		{Event{Node: "n1", At: time.Minute, Log: quotingTheError}, true},
+		{Event{Node: "n1", At: time.Minute, Log: assertion}, false},
+		{Event{Node: "n1", At: time.Second, Log: quotingTheError}, false},
+		{Event{Node: "n2", At: 2500 * time.Millisecond, Log: assertion}, false},
+		{Event{Node: "n1", At: 2500 * time.Millisecond, Log: "WARNING: DATA RACE"}, false},
+	} {
+		c.event.Kind = NodeLogged
+		if got := excused(c.event, []history.Strike{failing}); got != c.want {
+			t.Errorf("%+v is excused: %t", c.event, got)
 		}
 	}
 }

@@ -40,11 +40,11 @@ func (res *Results) noteJournal(rec Recorded) {
 	res.Notes = append(res.Notes, res.JournalReplay.note())
 }
 
-// firstPowerLoss returns when a fault first discarded unsynced writes, or [never].
+// firstPowerLoss returns when a node first lost power, or [never].
 func firstPowerLoss(h history.History) time.Duration {
 	first := never
 	for _, s := range h.Strikes {
-		if s.Struck() && s.Effects.LosesUnsynced {
+		if s.Struck() && s.Effects.LosesPower() {
 			first = min(first, s.Began)
 		}
 	}

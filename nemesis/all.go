@@ -92,6 +92,8 @@ func declarations() []declaration {
 			[]string{"fill", "fill:leader", "fill:all", "fill:n1+n2"}, onTargets(Fill), 0},
 		{"hang", "block fsync and synchronous writes until the fault is healed",
 			[]string{"hang", "hang:leader", "hang:all", "hang:n1+n2"}, onTargets(Hang), 0},
+		{"eio", "make disk reads, writes or fsyncs fail with EIO, then restart the nodes; a failed fsync loses the unsynced writes",
+			[]string{"eio", "eio:leader:fsync", "eio:minority:write", "eio:n3:read"}, onAmount(EIO, parseDiskOperation), takesArgument},
 		{"squeeze", "limit the nodes' CPU and memory (default 0.1 cores and no memory limit)",
 			[]string{"squeeze", "squeeze:leader", "squeeze:all:cpu=0.2", "squeeze:one:memory=64MB",
 				"squeeze:n1+n2:cpu=0.1,memory=64MB"}, onAmount(Squeeze, parseLimits), takesArgument},

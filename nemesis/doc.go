@@ -14,7 +14,7 @@
 //   - Partitions between nodes and their clients: [Clients].
 //   - Process faults: [Pause], [Kill] and [Stop]. [Wipe] and [Unplug] also destroy data on disk.
 //   - Faults at call sites of a simulated Go server: [Stall] and [AtSite].
-//   - Resource faults: [Fill] and [Hang] for the disk, and [Squeeze] for CPU and memory.
+//   - Resource faults: [Fill], [Hang] and [EIO] for the disk, and [Squeeze] for CPU and memory.
 //   - Clock skew: [Clock].
 //   - Membership changes: [Leave].
 //

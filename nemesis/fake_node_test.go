@@ -21,6 +21,8 @@ type node struct {
 	byItself bool
 	free     int64 // bytes of the disk
 	hangs    bool
+	failing  harness.DiskOperation
+	ioErrors int64
 	ahead    time.Duration // of its clock
 	held     int64         // writes
 	left     harness.Squeeze
@@ -35,7 +37,7 @@ type node struct {
 	slow    time.Duration // how long Kill and Restart take
 	stuck   error         // of Restart, Resume, FreeDisk, ReviveDisk, Release
 	mute    error         // of ProcessInspector
-	narrow  error         // of CanSqueeze, CanHangDisk and CanPause
+	narrow  error         // of CanSqueeze, CanHangDisk, CanFailDisk and CanPause
 }
 
 var (
@@ -52,6 +54,9 @@ var (
 // work writes to the disk, and uses as much CPU and memory as the limits allow.
 func (n *node) work() {
 	n.passSites()
+	if n.failing != "" {
+		n.ioErrors++
+	}
 	if n.hangs {
 		n.held++
 	}
@@ -166,6 +171,24 @@ func (n *node) ReviveDisk(context.Context) error {
 }
 
 func (n *node) HeldWrites(context.Context) (int64, error) { return n.held, nil }
+
+func (n *node) CanFailDisk() error { return n.narrow }
+
+func (n *node) FailDisk(_ context.Context, op harness.DiskOperation) error {
+	if n.failure == nil && !n.numb {
+		n.failing = op
+	}
+	return n.failure
+}
+
+func (n *node) RepairDisk(context.Context, harness.DiskOperation) error {
+	if n.stuck == nil {
+		n.failing = ""
+	}
+	return n.stuck
+}
+
+func (n *node) DiskErrors(context.Context) (int64, error) { return n.ioErrors, nil }
 
 func (n *node) CanSqueeze(harness.Squeeze) error { return n.narrow }
 

@@ -37,14 +37,14 @@ func (c *cluster) state() string {
 	text := fmt.Sprint(c.cuts, c.refusals, c.shapes, c.clients, c.members)
 	for _, n := range c.nodes {
 		text += fmt.Sprint(" ", n.Name(), n.(*node).state, n.(*node).free, n.(*node).hangs, n.(*node).left, n.(*node).ahead,
-			len(n.(*node).stalls))
+			len(n.(*node).stalls), n.(*node).failing)
 	}
 	return text
 }
 
 // idle are the kinds of faults that leave no evidence if the nodes do nothing. For partitions this is true only without
 // probes.
-var idle = []string{"partition", "refuse", "clients", "flap", "swizzle", "stagger", "slow", "loss", "throttle", "squeeze", "hang", "stall"}
+var idle = []string{"partition", "refuse", "clients", "flap", "swizzle", "stagger", "slow", "loss", "throttle", "squeeze", "hang", "eio", "stall"}
 
 func kindOf(f harness.Fault) string {
 	kind, _, _ := strings.Cut(f.Name(), ":")

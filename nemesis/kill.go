@@ -30,20 +30,24 @@ func (k kill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 }
 
 func (k kill) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) (harness.Injection, error) {
-	killed, err := k.strike(ctx, cluster, rng, at)
+	killed, err := k.strike(ctx, cluster, rng, at, killNode)
 	if err != nil {
 		return harness.Injection{}, err
 	}
 	return ended(killed, "killed"), nil
 }
 
-// strike chooses nodes and kills them, at the breakpoint if there is one.
-func (k kill) strike(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) ([]victim, error) {
+func killNode(ctx context.Context, n harness.Node) error { return n.(harness.Killer).Kill(ctx) }
+
+// strike chooses nodes and kills them with end, at the breakpoint if there is one.
+func (k kill) strike(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint,
+	end func(context.Context, harness.Node) error,
+) ([]victim, error) {
 	chosen, err := k.targets.choose(ctx, cluster, rng, len(cluster.Nodes()))
 	if err != nil {
 		return nil, err
 	}
-	kill := func(n harness.Node) error { return n.(harness.Killer).Kill(ctx) }
+	kill := func(n harness.Node) error { return end(ctx, n) }
 	return affect(ctx, chosen, "kill", at.then(ctx, rng, kill), restart)
 }
 

@@ -98,7 +98,7 @@ func TestCatalogue(t *testing.T) {
 	}
 	if !slices.Equal(names, []string{
 		"partition", "refuse", "clients", "flap", "swizzle", "stagger", "pause", "stall", "kill", "stop", "wipe", "unplug", "flip", "truncate",
-		"slow", "loss", "throttle", "reset", "fill", "hang", "squeeze", "clock", "leave", "admin", "interrupt", "upgrade",
+		"slow", "loss", "throttle", "reset", "fill", "hang", "eio", "squeeze", "clock", "leave", "admin", "interrupt", "upgrade",
 	}) {
 		t.Errorf("the kinds are %q", names)
 	}

@@ -20,6 +20,7 @@ var lacks = map[reflect.Type]string{
 	reflect.TypeFor[harness.DiskFiller]():    "its disks cannot be filled; " + worksWhenIsolated,
 	reflect.TypeFor[harness.DiskForgetter](): "its disks cannot simulate a power loss; " + worksOnLinuxNodes + ", or " + simulatedServer,
 	reflect.TypeFor[harness.DiskDamager]():   "its files cannot be damaged; " + worksOnLinuxNodes + ", or " + simulatedServer,
+	reflect.TypeFor[harness.DiskFailer]():    "its disks cannot return errors; " + worksOnLinuxNodes + ", or " + simulatedServer,
 	reflect.TypeFor[harness.DiskHanger]():    "its disk writes cannot be blocked; " + worksWhenIsolated,
 	reflect.TypeFor[harness.ResourceLimiter](): "its CPU and memory cannot be limited; " + worksOnLinuxNodes +
 		", or, for CPU only, " + simulatedServer,

@@ -40,6 +40,7 @@ var (
 		faults: append(slices.Clone(outages),
 			Stop(One), Stop(LeaderOrOne), AtSite(Kill(LeaderOrOne)), AtSite(Pause(LeaderOrOne)), AtSite(Unplug(One)),
 			Unplug(LeaderOrOne), Unplug(Majority), Unplug(AllNodes), Flap(One, 0), Loss(One, 0),
+			EIO(One, ""), EIO(LeaderOrOne, ""),
 		),
 		kinds: 3, durations: []float64{0.1, 0.4, 1, 1.5}, gaps: []float64{0.3, 0.6, 1},
 	}

@@ -257,6 +257,9 @@ func (r *serverRun) canUse(fault harness.Fault) bool {
 	if _, kills := fault.(interrupt); kills && !r.canUse(Kill(One)) {
 		return false
 	}
+	if failure, isEIO := fault.(eio); isEIO && !r.canUse(Unplug(failure.targets)) { // both lose unsynced writes
+		return false
+	}
 	if slices.ContainsFunc(r.about.Exclusions, func(e harness.Exclusion) bool { return e.Covers(fault.Name()) }) {
 		return false
 	}

@@ -11,8 +11,8 @@ import (
 )
 
 // Unplug cuts the power of nodes: they are killed, and their disks forget what was not synced. The heal restarts them.
-// It needs harness.Killer and harness.DiskForgetter. The evidence is that of [Kill], and the detail says how much was
-// forgotten, which is nothing if the system had synced it all.
+// It needs harness.Killer and harness.DiskForgetter, and uses harness.PowerSwitch if it can. The evidence is that of [Kill], and the
+// detail says how much was forgotten, which is nothing if the system had synced it all.
 //
 // One node alone mostly loses what others still have, so unplug:all is the test.
 func Unplug(targets Targets) harness.Fault { return unplug{targets} }
@@ -38,7 +38,7 @@ func (u unplug) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.R
 }
 
 func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) (harness.Injection, error) {
-	killed, err := kill(u).strike(ctx, cluster, rng, at)
+	killed, err := kill(u).strike(ctx, cluster, rng, at, powerOff)
 	if err != nil {
 		return harness.Injection{}, err
 	}
@@ -59,6 +59,13 @@ func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand
 	injection := ended(killed, detail)
 	injection.Effects.LosesUnsynced = true
 	return injection, nil
+}
+
+func powerOff(ctx context.Context, n harness.Node) error {
+	if power, ok := n.(harness.PowerSwitch); ok {
+		return power.PowerOff(ctx)
+	}
+	return killNode(ctx, n)
 }
 
 // lostEntries returns how many changes to directories the nodes have just lost. Only simulated nodes count them.

@@ -204,6 +204,8 @@ type ableNode struct {
 	limit  int64 // size of the disk
 	stalls atomic.Int32
 
+	diskErrors atomic.Int64
+
 	upgraded atomic.Bool // until a client connects
 
 	mu       sync.Mutex // guards the rest
@@ -384,6 +386,18 @@ func (n *ableNode) CanForget() error { return nil }
 
 // Forget has nothing to do, because a simulated disk forgets when its node is killed.
 func (n *ableNode) Forget(context.Context) (int64, error) { return 0, nil }
+
+func (n *ableNode) CanFailDisk() error { return nil }
+
+// FailDisk counts an error at once, as if the server were using its disk.
+func (n *ableNode) FailDisk(context.Context, harness.DiskOperation) error {
+	n.diskErrors.Add(1)
+	return nil
+}
+
+func (n *ableNode) RepairDisk(context.Context, harness.DiskOperation) error { return nil }
+
+func (n *ableNode) DiskErrors(context.Context) (int64, error) { return n.diskErrors.Load(), nil }
 
 func (n *ableNode) CanShiftClock() error { return nil }
 

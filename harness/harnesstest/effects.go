@@ -63,6 +63,9 @@ func (k *faultKit) effects() string {
 		if hanger, ok := node.(harness.DiskHanger); ok {
 			note("held writes", func(ctx context.Context) (any, error) { return hanger.HeldWrites(ctx) })
 		}
+		if failer, ok := node.(harness.DiskFailer); ok && failer.CanFailDisk() == nil {
+			note("disk errors", func(ctx context.Context) (any, error) { return failer.DiskErrors(ctx) })
+		}
 	}
 	return marks.String()
 }

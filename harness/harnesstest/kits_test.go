@@ -22,7 +22,9 @@ func TestOurFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs the conformance kit on every built-in fault")
 	}
-	beyondRaft := []string{"throttle", "fill", "squeeze", "unplug", "clock", "stall", "flip", "truncate", "admin", "interrupt", "upgrade"}
+	beyondRaft := []string{
+		"throttle", "fill", "squeeze", "unplug", "eio", "clock", "stall", "flip", "truncate", "admin", "interrupt", "upgrade",
+	}
 	for _, kind := range nemesis.All() {
 		for _, name := range testtier.Sweep(kind.Examples[:1], kind.Examples) {
 			fault, err := nemesis.Parse(nemesis.All(), name)

@@ -16,6 +16,8 @@ type Effects struct {
 	RemovesMembers bool `json:"removes_members,omitempty"`
 	// LosesUnsynced means that the nodes' disks discard the writes that were not fsynced, as in a power loss.
 	LosesUnsynced bool `json:"loses_unsynced,omitempty"`
+	// FailsDisks means that the nodes' disks return I/O errors. With LosesUnsynced, a failed fsync is what discards the writes.
+	FailsDisks bool `json:"fails_disks,omitempty"`
 	// Damages means that files of the nodes are corrupted. [Strike].Damaged says on which of them that succeeded.
 	Damages bool `json:"damages,omitempty"`
 	// Administers means that the nodes run an operator's command.
@@ -37,6 +39,9 @@ type Effects struct {
 	// Process is the name of the only process that is restarted or paused on each node. "" means the whole node.
 	Process string `json:"process,omitempty"`
 }
+
+// LosesPower reports whether the nodes lose their unsynced writes without any error, as in a power loss.
+func (e Effects) LosesPower() bool { return e.LosesUnsynced && !e.FailsDisks }
 
 // unrecordedEffects has the effects of the faults whose records have none, by kind. It describes earlier releases, so a new fault is
 // never added here.

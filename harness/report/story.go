@@ -250,7 +250,7 @@ func faultSentence(f harness.FaultResult) string {
 		return nodesWere(f.Sides[0]) + " partitioned from " + nodeList(f.Sides[1])
 	case len(f.Nodes) == 0: // a history from elsewhere may not say which nodes were affected
 	case e.ErasesDisks, e.Damages, e.Administers: // only the detail says what happened besides the restart
-	case e.Upgrades:
+	case e.Upgrades, e.FailsDisks:
 		return clean(f.Detail, 90)
 	case e.LosesUnsynced:
 		return nodeList(f.Nodes) + " lost power" + siteSuffix(f)

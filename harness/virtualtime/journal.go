@@ -59,7 +59,7 @@ func journalOutcome(original, again harness.Results) string {
 func beforePowerLoss(res harness.Results) []history.Pair {
 	h := res.Recorded.History
 	return slices.DeleteFunc(slices.Clone(h.Pairs), func(p history.Pair) bool {
-		isEarlierLoss := func(s history.Strike) bool { return s.Struck() && s.Effects.LosesUnsynced && s.Began <= p.Return }
+		isEarlierLoss := func(s history.Strike) bool { return s.Struck() && s.Effects.LosesPower() && s.Began <= p.Return }
 		return p.End < 0 || slices.ContainsFunc(h.Strikes, isEarlierLoss)
 	})
 }

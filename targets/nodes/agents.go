@@ -33,18 +33,20 @@ func (d *deployment) connectInjectors(ctx context.Context) error {
 		return nil
 	}
 
-	for _, n := range d.allNodes {
-		n.machine = agentMachine{n, newDiskHang(n.place.Agent)}
-	}
 	err := d.configureAgents(ctx)
-	d.linkFaults = newNetwork(d.allNodes, d.features)
+	network := newNetwork(d.allNodes, d.features)
+	d.linkFaults = network
+	for _, n := range d.allNodes {
+		n.machine = agentMachine{n, newDiskHang(n.place.Agent), network}
+	}
 	return err
 }
 
-// agentMachine injects the faults of a node's disk and clock through its agent.
+// agentMachine injects the faults of a node's disk, clock and power supply through its agent.
 type agentMachine struct {
-	node *Node
-	hang *diskHang
+	node    *Node
+	hang    *diskHang
+	network *network
 }
 
 func (m agentMachine) FillDisk(ctx context.Context) error {
@@ -65,6 +67,19 @@ func (m agentMachine) SyncDisk(ctx context.Context) error {
 
 func (m agentMachine) ForgetWrites(ctx context.Context) (int64, error) {
 	return m.node.place.Agent.ForgetWrites(ctx)
+}
+
+func (m agentMachine) SetDiskFailures(ctx context.Context, failing injector.DiskFailures) error {
+	return m.node.place.Agent.FailDisk(ctx, disk.Failures(failing))
+}
+
+func (m agentMachine) DiskErrors(ctx context.Context) (int64, error) {
+	return m.node.place.Agent.DiskErrors(ctx)
+}
+
+func (m agentMachine) SetPower(ctx context.Context, isOn bool) error {
+	name := m.node.name
+	return m.network.change(ctx, []string{name}, func(state *faultState) { state.isOff[name] = !isOn })
 }
 
 func (m agentMachine) ShiftClock(ctx context.Context, by harness.ClockShift) error {

@@ -32,12 +32,13 @@ type faultState struct {
 	cuts, refusals     map[harness.Link]int
 	shapes             map[harness.Link]harness.Shaping
 	clients, responses map[string]int
+	isOff              map[string]bool
 }
 
 func newNetwork(nodes []*Node, features map[string]string) *network {
 	w := &network{nodes: nodes, features: features, members: map[string]*Node{}, state: faultState{
 		cuts: map[harness.Link]int{}, refusals: map[harness.Link]int{},
-		shapes: map[harness.Link]harness.Shaping{}, clients: map[string]int{}, responses: map[string]int{},
+		shapes: map[harness.Link]harness.Shaping{}, clients: map[string]int{}, responses: map[string]int{}, isOff: map[string]bool{},
 	}}
 	for _, n := range nodes {
 		w.members[n.name] = n
@@ -46,12 +47,15 @@ func newNetwork(nodes []*Node, features map[string]string) *network {
 }
 
 func (w faultState) clone() faultState {
-	return faultState{maps.Clone(w.cuts), maps.Clone(w.refusals), maps.Clone(w.shapes), maps.Clone(w.clients), maps.Clone(w.responses)}
+	return faultState{
+		maps.Clone(w.cuts), maps.Clone(w.refusals), maps.Clone(w.shapes), maps.Clone(w.clients), maps.Clone(w.responses), maps.Clone(w.isOff),
+	}
 }
 
 // forAgent returns the part of the state that the agent of a node must apply.
 func (w faultState) forAgent(node string) agent.State {
 	state := agent.State{Shape: map[string]harness.Shaping{}, ClientsCut: w.clients[node] > 0, ResponsesCut: w.responses[node] > 0}
+	state.PoweredOff = w.isOff[node]
 	for l, n := range w.cuts {
 		if l.To == node && n > 0 {
 			state.Drop = append(state.Drop, l.From)

@@ -31,6 +31,7 @@ type Node struct {
 
 	acting  actionLock // held during an action on the processes
 	down    atomic.Bool
+	isOff   atomic.Bool // since a power loss, no process has started
 	leaving atomic.Bool // its removal from the membership has begun, but is not confirmed
 	ended   sync.Map    // has the names of the processes that were ended alone
 	forced  sync.Map    // has the names of the processes that were killed because they outlasted a stop
@@ -43,6 +44,7 @@ type Node struct {
 	restarted sync.Map
 
 	upgraded atomic.Bool
+	failures diskFailures
 
 	mu        sync.Mutex // guards what follows
 	processes []process
@@ -211,6 +213,18 @@ func (n *Node) Kill(ctx context.Context) error {
 	return n.each(func(id string) error { return n.kill(ctx, id) })
 }
 
+// PowerOff is Kill, but the other nodes get no notice, and no response until this one restarts.
+func (n *Node) PowerOff(ctx context.Context) error {
+	n.acting.Lock()
+	defer n.acting.Unlock()
+	n.down.Store(true)
+	n.isOff.Store(true)
+	if err := n.machine.SetPower(ctx, false); err != nil {
+		return err
+	}
+	return n.each(func(id string) error { return n.kill(ctx, id) })
+}
+
 // Restart starts every process that is down, in the order of the [Spec]. It returns when they run, which may be
 // before they serve.
 func (n *Node) Restart(ctx context.Context) error {
@@ -233,6 +247,13 @@ func (n *Node) start(ctx context.Context) error {
 
 // startAll starts the processes that are down. That is one event, however many they are.
 func (n *Node) startAll(ctx context.Context, processes ...process) error {
+	if n.isOff.Load() {
+		if err := n.machine.SetPower(ctx, true); err != nil {
+			return err
+		}
+		n.isOff.Store(false)
+	}
+
 	reported := false
 	for _, p := range processes {
 		started, err := n.startProcess(ctx, p)

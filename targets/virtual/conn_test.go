@@ -182,7 +182,7 @@ func TestLinks(t *testing.T) {
 		}
 		must(c.Mend(t.Context(), []harness.Link{there}))
 		time.AfterFunc(time.Minute, func() { _ = c.Mend(context.Background(), []harness.Link{there}) })
-		if late := arrives(other, conn); late < time.Minute || late > time.Minute+time.Second+simnet.MaxLatency { // when TCP tries again
+		if late := arrives(other, conn); late < time.Minute || late > 75*time.Second+simnet.MaxLatency { // TCP has backed off
 			t.Errorf("over a link that was cut for another minute it took %s", late)
 		}
 		if c.Mend(t.Context(), []harness.Link{there}) == nil {

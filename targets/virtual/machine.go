@@ -118,7 +118,7 @@ func (m *Machine) DialContext(ctx context.Context, _, address string) (net.Conn,
 		return nil, err
 	}
 
-	conn, err := m.host.Dial(ctx, host, port, 0)
+	conn, err := m.host.Dial(ctx, host, port, 0, simnet.Timeouts{})
 	if err != nil {
 		return nil, err
 	}

@@ -28,6 +28,8 @@ type State struct {
 	ClientsCut bool `json:"clients_cut,omitempty"`
 	// ResponsesCut drops only the data that is sent to clients. They can still connect and send requests.
 	ResponsesCut bool `json:"responses_cut,omitempty"`
+	// PoweredOff drops all packets from and to peers. A connection that tries to send to a peer is destroyed without a packet.
+	PoweredOff bool `json:"powered_off,omitempty"`
 }
 
 // Counters count bytes of IP packets, except for Resets, since the agent started. They never decrease.

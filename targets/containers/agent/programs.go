@@ -93,6 +93,17 @@ func (c *Client) SetDiskMode(ctx context.Context, mode disk.Mode) (blocked int64
 	return blocked, err
 }
 
+// FailDisk changes which operations of such a disk fail with EIO.
+func (c *Client) FailDisk(ctx context.Context, failing disk.Failures) error {
+	return c.call(ctx, server.FailDisk, failing, nil)
+}
+
+// DiskErrors returns how many operations have failed because of FailDisk.
+func (c *Client) DiskErrors(ctx context.Context) (count int64, err error) {
+	err = c.call(ctx, server.DiskErrors, nil, &count)
+	return count, err
+}
+
 // DamageDisk damages a file in a directory.
 func (c *Client) DamageDisk(ctx context.Context, dir string, r damage.Request) (result damage.Result, err error) {
 	err = c.call(ctx, server.DamageDisk, server.Damage{Dir: dir, Request: r}, &result)

@@ -19,7 +19,10 @@ type Network interface {
 	harness.Prober
 }
 
-// Machine injects the faults of one node's disk and clock.
+// DiskFailures says which operations of a disk fail with EIO.
+type DiskFailures struct{ Reads, Writes, Syncs bool }
+
+// Machine injects the faults of one node's disk, clock and power supply.
 type Machine interface {
 	harness.DiskFiller
 	harness.DiskHanger
@@ -27,6 +30,11 @@ type Machine interface {
 	SyncDisk(ctx context.Context) error
 	// ForgetWrites discards what is not durable, and returns its size in bytes. The node's processes must have exited.
 	ForgetWrites(ctx context.Context) (int64, error)
+	SetDiskFailures(ctx context.Context, failing DiskFailures) error
+	DiskErrors(ctx context.Context) (int64, error)
+	// SetPower makes the node respond to no other node while it is off, and forget its connections without telling them. The caller
+	// kills its processes after turning it off.
+	SetPower(ctx context.Context, isOn bool) error
 	ShiftClock(ctx context.Context, by harness.ClockShift) error
 	ClockError(ctx context.Context) (ahead, within time.Duration, err error)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
+	"github.com/capsize-dev/capsize/targets/internal/injector"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/powerloss"
 )
@@ -30,6 +31,7 @@ type disk struct {
 	mapped []uint64                 // the inodes that were mapped before there was a model
 
 	hangs       int // the number of faults that block fsync
+	failing     wire.DiskFailures
 	lostEntries int // in the last power loss
 }
 
@@ -47,6 +49,8 @@ func (d *disk) record(frame wire.Frame) {
 		d.model.Write(frame.ID, frame.A, frame.Data)
 	case wire.Truncated:
 		d.model.Truncate(frame.ID, frame.A)
+	case wire.Allocated:
+		d.model.Allocate(frame.ID, frame.A)
 	case wire.Mapped:
 		d.model.Map(frame.ID)
 	case wire.Created:
@@ -58,13 +62,32 @@ func (d *disk) record(frame wire.Frame) {
 		from, to, _ := bytes.Cut(frame.Data, []byte{0})
 		d.model.Rename(uint64(frame.A), string(from), uint64(frame.B), string(to))
 	case wire.SyncStarted:
-		d.syncs[frame.A] = d.model.BeginSync(frame.ID)
+		d.syncs[frame.A] = d.beginSync(frame)
 	case wire.SyncFinished:
 		if started, ok := d.syncs[frame.A]; ok {
 			started.Finish()
 			delete(d.syncs, frame.A)
 		}
 	default:
+	}
+}
+
+func (d *disk) beginSync(frame wire.Frame) powerloss.Sync {
+	if len(frame.Data) == 0 {
+		return d.model.BeginSync(frame.ID)
+	}
+	return d.model.BeginRangeSync(frame.ID, powerloss.Range(wire.Value[wire.Range](frame.Data)))
+}
+
+// failSync discards unsynced writes, and tells the node which files had any.
+func (s *server) failSync(inode uint64) {
+	m := s.machine
+	failed, err := m.disk.model.FailSync(inode)
+	if err != nil {
+		m.host.Env.Lost(fmt.Errorf("cannot simulate a failed fsync on %s: %w", m.name, err))
+	}
+	for _, inode := range failed {
+		s.deliver(wire.Frame{Kind: wire.SyncFailed, ID: inode})
 	}
 }
 
@@ -80,7 +103,7 @@ func (m *machine) SyncDisk(context.Context) error {
 		model.Map(inode)
 	}
 
-	m.disk = disk{model: model, syncs: map[int64]powerloss.Sync{}, hangs: m.disk.hangs}
+	m.disk = disk{model: model, syncs: map[int64]powerloss.Sync{}, hangs: m.disk.hangs, failing: m.disk.failing}
 	return nil
 }
 
@@ -115,7 +138,7 @@ func (h *host) DamageDisk(_ context.Context, node string, r damage.Request) (dam
 }
 
 func (m *machine) eraseDisk() error {
-	m.disk = disk{hangs: m.disk.hangs}
+	m.disk = disk{hangs: m.disk.hangs, failing: m.disk.failing}
 	return m.root.replaceDisk()
 }
 
@@ -166,4 +189,17 @@ func (m *machine) ReviveDisk(context.Context) error {
 func (m *machine) HeldWrites(context.Context) (int64, error) {
 	defer m.host.lock()()
 	return m.shared.BlockedSyncs, nil
+}
+
+// SetDiskFailures changes which operations of the disk fail, from the node's next step on.
+func (m *machine) SetDiskFailures(_ context.Context, failing injector.DiskFailures) error {
+	defer m.host.lock()()
+	m.disk.failing = wire.DiskFailures(failing)
+	return nil
+}
+
+// DiskErrors returns how many operations have failed.
+func (m *machine) DiskErrors(context.Context) (int64, error) {
+	defer m.host.lock()()
+	return m.shared.DiskErrors, nil
 }

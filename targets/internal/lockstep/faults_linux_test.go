@@ -35,6 +35,8 @@ var symptoms = []struct {
 	{fault: "unplug:n1", node: "n1", logs: `started with [1-9]`, neverLogs: `received signal`},
 	{fault: "fill:n1", node: "n1", logs: `cannot save: .*no space left on device`},
 	{fault: "hang:n1", node: "n1", logs: `saving took [12]\.`, neverLogs: `timer was late|echo from`},
+	{fault: "eio:n1:write", node: "n1", logs: `(?s)cannot save: write .*input/output error.*started with [1-9]`},
+	{fault: "eio:n1:fsync", node: "n1", logs: `(?s)cannot save: sync .*input/output error.*started with [1-9]`},
 	{fault: "clock:n2:+30s", node: "n2", logs: `(?s)jumped by 30s.*jumped by -30s`, neverLogs: `timer was late`},
 }
 
@@ -150,6 +152,10 @@ func TestOnlyPowerLossLosesUnsyncedWrites(t *testing.T) {
 		{"unplug", "-disk mmap", ""},
 		{"kill", "-disk mmap -omit sync", ""},
 		{"unplug", "-disk mmap -omit sync", "lost"},
+		{"unplug", "-disk mmap -omit range", "lost"},
+		{"unplug", "-disk log -sync sync", ""},
+		{"unplug", "-disk log -sync syncfs", ""},
+		{"unplug", "-disk counted", ""},
 	} {
 		t.Run(c.fault+" "+c.store, func(t *testing.T) {
 			if i > 1 { // the first pair shows the difference between the two faults

@@ -27,7 +27,9 @@ func (o outcome) wantUnsimulated(t *testing.T, texts ...string) {
 func TestACrashAfterAnUnsupportedSystemCallIsNotAViolation(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()
-	for how, call := range map[string]string{"inotify": "inotify_init1", "exec": "execve"} {
+	for how, call := range map[string]string{
+		"inotify": "inotify_init1", "exec": "execve", "ignored-option": "SO_RCVLOWAT", "ignored-timeout": "SO_RCVTIMEO",
+	} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
 			o := misbehave(t, how, "")
@@ -57,13 +59,16 @@ func TestAnEndlessLoopIsStoppedWithItsStack(t *testing.T) {
 func TestHarmlessBehaviorIsValid(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()
-	for _, how := range []string{"spin-gosched", "spin-mutex", "spin-clock", "assert-holds"} {
+	for _, how := range []string{"spin-gosched", "spin-mutex", "spin-clock", "assert-holds", "unused-timeout"} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
 			o := misbehave(t, how, "")
 			o.wantVerdict(t, harness.Valid)
 			if log := o.log(t, "n1"); !strings.Contains(log, "continued after "+how) {
 				t.Errorf("the server did not continue:\n%s", log)
+			}
+			if events := o.events(harness.Unsimulated); len(events) > 0 {
+				t.Errorf("the run has unsimulated events: %+v", events)
 			}
 		})
 	}

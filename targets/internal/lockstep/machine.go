@@ -31,6 +31,7 @@ type machine struct {
 
 	processes []*process
 	starts    int
+	isOff     bool
 
 	clock      clock
 	cpu        cpu
@@ -69,6 +70,18 @@ func newMachine(h *host, index int, slowDisks time.Duration) (*machine, error) {
 		m.shared.SyncLatency += m.rng.Int64N(int64(slowDisks - fastSync))
 	}
 	return m, nil
+}
+
+// SetPower turns the machine off or on. While it is off, its server takes no steps, and its peers get no response.
+func (m *machine) SetPower(_ context.Context, isOn bool) error {
+	defer m.host.lock()()
+	m.isOff = !isOn
+	if isOn {
+		m.network.PowerOn()
+	} else {
+		m.network.PowerOff()
+	}
+	return nil
 }
 
 // clock is a node's wall clock.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
@@ -24,7 +25,7 @@ func (s *server) handleReport(frame wire.Frame) {
 	switch frame.Kind {
 	case wire.Stalled:
 		m.countStall(frame)
-	case wire.Unsupported:
+	case wire.Unsupported, wire.Ignored:
 		m.reportSyscall(frame)
 	case wire.OutOfSpace:
 		m.reportExceeded("wrote more than the simulator keeps in memory (1 GB on its disk and 256 MB in /tmp)", "")
@@ -55,21 +56,32 @@ func (m *machine) reportExceeded(action, stack string) {
 	m.reportUnsimulated(action, "", stack)
 }
 
+// reportSyscall reports a system call that has failed or has had no effect, unless the user tolerates that.
 func (m *machine) reportSyscall(frame wire.Frame) {
-	name := cmp.Or(syscallNames[frame.A], "syscall_"+strconv.FormatInt(frame.A, 10))
+	_, name := abi.Find(abi.Call, uintptr(frame.A))
+	name = cmp.Or(name, syscallNames[frame.A], "syscall_"+strconv.FormatInt(frame.A, 10))
+	call := name
+	outcome := "failed"
+	switch {
+	case frame.Kind == wire.Ignored:
+		_, value := abi.Find(abi.Kind(frame.ID), uintptr(frame.B))
+		call += " with " + cmp.Or(value, fmt.Sprintf("the argument %#x", frame.B))
+		outcome = "had no effect"
+	case frame.B != 0:
+		call += fmt.Sprintf(" with the argument %#x", frame.B)
+	}
+
 	if slices.Contains(strings.Split(m.host.Env.Tuning[tolerateSetting], "+"), name) {
-		note := fmt.Sprintf("the system call %s failed on %s because the simulator does not support it; "+
-			"confirm any violation with --runtime native", name, m.name)
-		m.host.reportOnce("tolerated "+name, harness.Event{Kind: harness.Noticed, Node: m.name, Text: note})
+		note := fmt.Sprintf("the system call %s %s on %s because the simulator does not support it; "+
+			"confirm any violation with --runtime native", call, outcome, m.name)
+		m.host.reportOnce("tolerated "+call, harness.Event{Kind: harness.Noticed, Node: m.name, Text: note})
 		return
 	}
 
-	call := name
-	if frame.B != 0 {
-		call = fmt.Sprintf("%s with the argument %#x", name, frame.B)
-	}
 	action := fmt.Sprintf("made the system call %s, which the simulator does not support", call)
-	m.unsupported = m.name + " " + action
+	if frame.Kind == wire.Unsupported {
+		m.unsupported = m.name + " " + action
+	}
 	m.reportUnsimulated(
 		action,
 		fmt.Sprintf(" (if the server can do without it, add --tuning %s=%s)", tolerateSetting, name),
@@ -161,7 +173,6 @@ var syscallNames = map[int64]string{
 	unix.SYS_EPOLL_CREATE1:     "epoll_create1",
 	unix.SYS_EPOLL_CTL:         "epoll_ctl",
 	unix.SYS_EPOLL_PWAIT:       "epoll_pwait",
-	unix.SYS_PPOLL:             "ppoll",
 	unix.SYS_PSELECT6:          "pselect6",
 	unix.SYS_EVENTFD2:          "eventfd2",
 	unix.SYS_TIMERFD_CREATE:    "timerfd_create",
@@ -172,17 +183,10 @@ var syscallNames = map[int64]string{
 	unix.SYS_IO_SETUP:          "io_setup",
 	unix.SYS_IO_URING_SETUP:    "io_uring_setup",
 	unix.SYS_MEMFD_CREATE:      "memfd_create",
-	unix.SYS_MREMAP:            "mremap",
 	unix.SYS_MINCORE:           "mincore",
 	unix.SYS_MKNODAT:           "mknodat",
 	unix.SYS_SENDMMSG:          "sendmmsg",
 	unix.SYS_RECVMMSG:          "recvmmsg",
-	unix.SYS_SOCKET:            "socket",
-	unix.SYS_SOCKETPAIR:        "socketpair",
-	unix.SYS_SETSOCKOPT:        "setsockopt",
-	unix.SYS_SENDMSG:           "sendmsg",
-	unix.SYS_IOCTL:             "ioctl",
-	unix.SYS_FCNTL:             "fcntl",
 	unix.SYS_PRCTL:             "prctl",
 	unix.SYS_SETSID:            "setsid",
 	unix.SYS_SETPGID:           "setpgid",

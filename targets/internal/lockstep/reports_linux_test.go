@@ -27,7 +27,7 @@ func callInotify(tuning harness.Tuning) (m *machine, events []harness.Event) {
 	h.Env.Event = func(e harness.Event) { events = append(events, e) }
 	m = &machine{host: h, name: "n1"}
 	for range 2 {
-		m.reportSyscall(wire.Frame{A: unix.SYS_INOTIFY_INIT1})
+		m.reportSyscall(wire.Frame{Kind: wire.Unsupported, A: unix.SYS_INOTIFY_INIT1})
 	}
 	return m, events
 }

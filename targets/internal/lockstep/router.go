@@ -8,6 +8,7 @@ import (
 	"net"
 	"syscall"
 
+	"github.com/capsize-dev/capsize/targets/internal/simnet"
 	"github.com/capsize-dev/capsize/targets/nodes/router"
 )
 
@@ -36,7 +37,7 @@ func startRouter(p *process) (instance, error) {
 		if err != nil {
 			return nil, err
 		}
-		conn, err := m.network.Dial(ctx, to.Host, to.Port, 0)
+		conn, err := m.network.Dial(ctx, to.Host, to.Port, 0, simnet.GoTimeouts)
 		if err != nil {
 			return nil, err
 		}

@@ -127,6 +127,7 @@ func (s *server) step() stepResult {
 	m.shared.Now = start
 	m.shared.WallOffset = int64(m.host.dateOffset + m.clock.ahead())
 	m.shared.DiskHung = m.disk.hangs > 0
+	m.shared.DiskFails = m.disk.failing
 	m.shared.Journal = m.disk.model != nil
 	m.shared.Output.Size = 0
 
@@ -146,6 +147,8 @@ func (s *server) step() stepResult {
 		switch {
 		case frame.Kind == wire.Stopped:
 			result.site = string(frame.Data)
+		case frame.Kind == wire.SyncFailed:
+			s.failSync(frame.ID)
 		case frame.Kind >= wire.Signal:
 			s.handleReport(frame)
 		case frame.Kind >= wire.Created:
@@ -222,9 +225,9 @@ func (s *server) sleep(duration time.Duration) {
 	s.machine.host.mu.Lock()
 }
 
-// awaitResume waits while the process is paused, and reports whether it still exists.
+// awaitResume waits while the process is paused or its machine is off, and reports whether it still exists.
 func (s *server) awaitResume() bool {
-	for s.paused && !s.gone {
+	for (s.paused || s.machine.isOff) && !s.gone {
 		s.changed.Wait()
 	}
 	return !s.gone

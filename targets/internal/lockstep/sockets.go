@@ -40,14 +40,14 @@ func (t *sockets) transmit() {
 		case wire.ListenPacket:
 			t.listenPacket(frame.ID, int(frame.A))
 		case wire.Dial:
-			t.dial(frame.ID, t.fromEndpoint(frame.A), int(frame.B))
+			t.dial(frame.ID, t.fromEndpoint(frame.A), int(frame.B), timeoutsIn(frame))
 		case wire.Packet:
 			if to := t.fromEndpoint(frame.A); to.Host != "" {
 				m.network.SendPacket(int(frame.B), to, frame.Data)
 			}
 		case wire.Close:
 			t.close(frame.ID, frame.A == 1)
-		case wire.Data, wire.Shutdown, wire.Blocked, wire.Throttle:
+		case wire.Data, wire.Shutdown, wire.Blocked, wire.Throttle, wire.SetTimeouts:
 			if s := t.open[frame.ID]; s != nil && s.conn != nil {
 				t.useConnection(s, frame)
 			}
@@ -66,11 +66,19 @@ func (t *sockets) useConnection(s *socket, frame wire.Frame) {
 		_ = s.conn.CloseWrite() // the reader reports a broken connection
 	case wire.Blocked:
 		go t.grantRoom(frame.ID, s.conn)
+	case wire.SetTimeouts:
+		s.conn.SetTimeouts(timeoutsIn(frame))
 	case wire.Throttle:
 		s.throttled = frame.A == 1
 		t.server.changed.Broadcast()
 	default:
 	}
+}
+
+func timeoutsIn(frame wire.Frame) simnet.Timeouts {
+	t := wire.Value[wire.Timeouts](frame.Data)
+	keepAlive := simnet.KeepAlive{Idle: time.Duration(t.Idle), Interval: time.Duration(t.Interval), Probes: int(t.Probes)}
+	return simnet.Timeouts{User: time.Duration(t.User), KeepAlive: keepAlive}
 }
 
 // fail tells the node about an error, with its errno if it has one.
@@ -133,7 +141,7 @@ func (t *sockets) accepted(listener uint64, conn *simnet.Conn) {
 	t.attach(t.lastID, conn)
 }
 
-func (t *sockets) dial(id uint64, to simnet.Addr, fromPort int) {
+func (t *sockets) dial(id uint64, to simnet.Addr, fromPort int, timeouts simnet.Timeouts) {
 	if to.Host == "" {
 		t.fail(id, nil, syscall.EHOSTUNREACH)
 		return
@@ -143,7 +151,7 @@ func (t *sockets) dial(id uint64, to simnet.Addr, fromPort int) {
 	t.open[id] = &socket{close: cancel}
 	go func() {
 		defer cancel()
-		conn, err := t.server.machine.network.Dial(ctx, to.Host, to.Port, fromPort)
+		conn, err := t.server.machine.network.Dial(ctx, to.Host, to.Port, fromPort, timeouts)
 
 		defer t.server.machine.host.lock()()
 		switch abandoned := t.open[id] == nil; {

@@ -33,6 +33,12 @@ type Conn struct {
 	closed      bool  // at this end
 	err         error // why this end is unusable
 
+	timeouts         Timeouts
+	lastHeard        time.Time // when the latest segment or acknowledgment arrived
+	unansweredProbes int
+	keepAliveTimer   *time.Timer
+	hasVanished      bool // this end has timed out, or its host has lost power
+
 	readDeadline  time.Time
 	writeDeadline time.Time
 	readers       int // that are blocked
@@ -162,6 +168,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 func (c *Conn) AwaitRoom(window, needed int) (room int, err error) {
 	c.network.mu.Lock()
 	defer c.network.mu.Unlock()
+	defer c.limitFullWindow()()
 	for {
 		if err := c.writeError(); err != nil {
 			return 0, err
@@ -215,6 +222,12 @@ func (c *Conn) sendUnlessPaused(kind segmentKind, data []byte) {
 func (c *Conn) receive(seg segment) {
 	if seg.kind == dataSegment {
 		c.receiveData(seg)
+		return
+	}
+
+	if c.hasVanished && seg.kind != resetSegment {
+		replay.Report(seg.number, replay.Dropped)
+		c.out.send(resetSegment, nil)
 		return
 	}
 
@@ -308,6 +321,9 @@ func (c *Conn) fail(err error) {
 	c.writable.Broadcast()
 	if c.readTimer != nil {
 		c.readTimer.Stop()
+	}
+	if c.keepAliveTimer != nil {
+		c.keepAliveTimer.Stop()
 	}
 
 	// Discarded data frees room. Otherwise a blocked writer would never send the data that provokes a reset.

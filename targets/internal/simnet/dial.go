@@ -6,6 +6,7 @@ import (
 	"os"
 	"sync"
 	"syscall"
+	"time"
 )
 
 // The range of automatic ports, which is Linux's default.
@@ -18,16 +19,16 @@ var errRefused = os.NewSyscallError("connect", syscall.ECONNREFUSED)
 
 // Dial connects a client to a port of a node. A refusal wraps syscall.ECONNREFUSED.
 func (n *Network) Dial(ctx context.Context, host string, port int) (*Conn, error) {
-	return n.dial(ctx, nil, Addr{Host: Clients}, Addr{host, port})
+	return n.dial(ctx, nil, Addr{Host: Clients}, Addr{host, port}, GoTimeouts)
 }
 
 // Dial connects to a port of a node. If fromPort is 0, the local port is chosen automatically. A refusal wraps syscall.ECONNREFUSED.
-func (h *Host) Dial(ctx context.Context, host string, port, fromPort int) (*Conn, error) {
-	return h.network.dial(ctx, h, Addr{h.name, fromPort}, Addr{host, port})
+func (h *Host) Dial(ctx context.Context, host string, port, fromPort int, timeouts Timeouts) (*Conn, error) {
+	return h.network.dial(ctx, h, Addr{h.name, fromPort}, Addr{host, port}, timeouts)
 }
 
 // dial connects a host, or a client if h is nil.
-func (n *Network) dial(ctx context.Context, h *Host, from, to Addr) (*Conn, error) {
+func (n *Network) dial(ctx context.Context, h *Host, from, to Addr, timeouts Timeouts) (*Conn, error) {
 	fail := func(err error) (*Conn, error) { return nil, &net.OpError{Op: "dial", Net: "tcp", Addr: to, Err: err} }
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -38,7 +39,7 @@ func (n *Network) dial(ctx context.Context, h *Host, from, to Addr) (*Conn, erro
 	switch {
 	case there == nil || to.Host == Clients:
 		return fail(&net.DNSError{Err: "no such host", Name: to.Host, IsNotFound: true})
-	case h != nil && h.crashed:
+	case h != nil && (h.crashed || h.isOff):
 		return fail(net.ErrClosed)
 	case there.refusing() || back.refusing():
 		there.traffic.Held += headerSize
@@ -54,6 +55,7 @@ func (n *Network) dial(ctx context.Context, h *Host, from, to Addr) (*Conn, erro
 	c.peer = n.newConn(back, to, from)
 	c.peer.peer = c
 	c.peer.accepting = true
+	c.setTimeouts(timeouts)
 
 	if err := c.handshake(ctx); err != nil {
 		return fail(err)
@@ -62,7 +64,7 @@ func (n *Network) dial(ctx context.Context, h *Host, from, to Addr) (*Conn, erro
 }
 
 func (n *Network) newConn(out *link, local, remote Addr) *Conn {
-	c := &Conn{network: n, local: local, remote: remote}
+	c := &Conn{network: n, local: local, remote: remote, lastHeard: time.Now()}
 	c.readable.L = &n.mu
 	c.writable.L = &n.mu
 	c.out = stream{link: out, sender: c}

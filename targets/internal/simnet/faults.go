@@ -21,7 +21,7 @@ func (n *Network) Cut(ctx context.Context, links []harness.Link) error {
 	return n.apply(ctx, links, (*link).cut)
 }
 
-// Mend heals one cut of each link. When the last cut is healed, the held segments are delivered.
+// Mend heals one cut of each link. The held segments are delivered by their next retransmission.
 func (n *Network) Mend(ctx context.Context, links []harness.Link) error {
 	return n.undo(ctx, links, "partitioned", (*link).heal)
 }

@@ -29,6 +29,7 @@ type Host struct {
 	node            *node
 	name            string
 	crashed         bool
+	isOff           bool
 	listeners       map[int]*listener // by port
 	packetListeners map[int]*packetListener
 }
@@ -71,14 +72,52 @@ func (h *Host) crash() {
 	for _, port := range slices.Sorted(maps.Keys(h.listeners)) {
 		h.listeners[port].close()
 	}
+	h.eachConn(func(c *Conn) { c.abort(net.ErrClosed) })
+}
+
+func (h *Host) eachConn(do func(*Conn)) {
 	for _, l := range h.network.links {
 		if l.From != h.name {
 			continue
 		}
 		for _, s := range l.streams {
 			if s.sender.host == h {
-				s.sender.abort(net.ErrClosed)
+				do(s.sender)
 			}
+		}
+	}
+}
+
+// PowerOff makes the host forget its connections with other nodes without telling them, and respond to none of them until
+// [Host.PowerOn]. They find out by a timeout, or by a reset once it is on again. The caller must close its listeners and its connections
+// with clients. Clients are told, because they would otherwise spend the run waiting for their timeouts.
+func (h *Host) PowerOff() {
+	h.network.mu.Lock()
+	defer h.network.mu.Unlock()
+	h.eachConn(func(c *Conn) {
+		if c.out.link.betweenNodes() {
+			c.vanish(net.ErrClosed)
+		}
+	})
+	h.setPower(false, (*link).holdAll)
+}
+
+// PowerOn undoes PowerOff, if the host is off.
+func (h *Host) PowerOn() {
+	h.network.mu.Lock()
+	defer h.network.mu.Unlock()
+	if h.isOff {
+		h.setPower(true, (*link).limitBackoff)
+	}
+}
+
+// setPower calls then for each link from another node to the host.
+func (h *Host) setPower(isOn bool, then func(*link)) {
+	h.isOff = !isOn
+	for _, l := range h.network.links {
+		if l.To == h.name && l.betweenNodes() {
+			l.isDead = !isOn
+			then(l)
 		}
 	}
 }

@@ -18,12 +18,8 @@ const (
 // headerSize is added to the size of every segment and datagram.
 const headerSize = 40
 
-// As in TCP, a lost segment is retransmitted after firstBackoff, and the backoff doubles each time.
-const (
-	firstBackoff   = 200 * time.Millisecond
-	maxLossBackoff = 10 * time.Second // a segment is not lost again beyond this, so that connections recover soon after a lossy period
-	maxCutBackoff  = time.Second      // during a partition; nodes in containers use the same value
-)
+// maxLossBackoff limits how often packet loss hits one segment, so that connections recover soon after a lossy period.
+const maxLossBackoff = 10 * time.Second
 
 // link is one direction between two hosts.
 type link struct {
@@ -33,6 +29,7 @@ type link struct {
 	cuts         int
 	mutes        int // cuts that let handshakes pass
 	refusals     int
+	isDead       bool  // the receiving host has no power
 	outages      int32 // how often the link was cut or refused so far
 	shaping      harness.Shaping
 	busyUntil    time.Time // when everything that was sent at the limited rate has passed
@@ -52,10 +49,16 @@ func (l *link) announce(kind replay.Kind, from, to Addr, data []byte) uint32 {
 
 func (l *link) open() bool { return l.cuts == 0 && l.refusals == 0 }
 
-// holds reports whether a segment cannot pass now.
-func (l *link) holds(kind segmentKind) bool {
+// blocks reports whether a network fault keeps a segment from passing.
+func (l *link) blocks(kind segmentKind) bool {
 	return l.cuts > 0 || l.mutes > 0 && kind != acceptSegment && kind != refuseSegment
 }
+
+// holds reports whether a segment cannot arrive now.
+func (l *link) holds(kind segmentKind) bool { return l.isDead || l.blocks(kind) }
+
+// isSilent reports whether not even acknowledgments and keep-alive probes arrive.
+func (l *link) isSilent() bool { return l.isDead || l.cuts > 0 }
 
 // refusing reports whether new connections are rejected. A link that is both cut and refused behaves like a cut one.
 func (l *link) refusing() bool { return l.refusals > 0 && l.cuts == 0 }
@@ -72,7 +75,7 @@ func (l *link) transitTime(size int64, now time.Time, reliable bool) time.Durati
 		delay += time.Duration(l.rng.Int64N(2*int64(shaping.Jitter)+1)) - shaping.Jitter
 	}
 
-	for backoff := firstBackoff; reliable && backoff < maxLossBackoff && l.loses(size); backoff *= 2 {
+	for backoff := minRetransmitTimeout; reliable && backoff < maxLossBackoff && l.loses(size); backoff *= 2 {
 		delay += backoff
 	}
 
@@ -113,13 +116,12 @@ func (l *link) cut() {
 	}
 
 	l.traffic.Held += l.bytesInFlight()
-	now := time.Now()
+	l.holdAll()
+}
+
+func (l *link) holdAll() {
 	for _, s := range l.streams {
-		segments := s.inFlight.all()
-		for i := range segments {
-			segments[i].heldSince = now
-			replay.Report(segments[i].number, replay.Blocked)
-		}
+		s.holdAll()
 	}
 }
 
@@ -130,15 +132,17 @@ func (l *link) heal() bool {
 	}
 
 	l.cuts--
-	switch {
-	case l.refusing():
+	if l.refusing() {
 		l.resetConnections()
-	case l.open():
-		for _, s := range l.streams {
-			s.retransmit()
-		}
 	}
+	l.limitBackoff()
 	return true
+}
+
+func (l *link) limitBackoff() {
+	for _, s := range l.streams {
+		s.limitBackoff()
+	}
 }
 
 // unmute undoes one mute. It returns false if there is none.
@@ -148,11 +152,7 @@ func (l *link) unmute() bool {
 	}
 
 	l.mutes--
-	if l.mutes == 0 && l.cuts == 0 {
-		for _, s := range l.streams {
-			s.retransmit()
-		}
-	}
+	l.limitBackoff()
 	return true
 }
 

@@ -1,6 +1,9 @@
 // Package simnet is an in-memory network for simulated hosts. It carries TCP-like connections and datagrams over links that can be
 // partitioned, refused and shaped. Inside a synctest bubble, its behavior depends only on the seed and on the order of calls.
 //
+// Connections fail as Linux's do. A segment that a link holds is retransmitted with exponential backoff, until the sender gives up. A sender
+// that gets no acknowledgments still sends new data, whereas Linux would stop once its congestion window is full.
+//
 // Everything that one node sends to another is reported to package replay, which can record or withhold it.
 //
 // All methods are safe for concurrent use.
@@ -41,6 +44,7 @@ type Network struct {
 	nodes      map[string]*node // that have booted at least once
 	dials      int              // determines the next automatic port
 	idleAlarms []*alarm
+	dataLimit  time.Duration // for how long data is retransmitted
 }
 
 // New links the named nodes with each other, with themselves and with [Clients]. Each link gets an extra latency below slower, which is
@@ -48,6 +52,7 @@ type Network struct {
 func New(names []string, seed uint64, slower time.Duration) *Network {
 	hosts := append([]string{Clients}, names...)
 	n := &Network{names: hosts[1:], linkByName: map[harness.Link]*link{}, nodes: map[string]*node{}}
+	n.dataLimit = retryLimit(dataRetries)
 
 	for _, from := range hosts {
 		for _, to := range hosts {

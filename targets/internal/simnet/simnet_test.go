@@ -52,7 +52,7 @@ func (f fixture) wantError(got, want error) {
 func (f fixture) connect() (client, server *Conn) {
 	l, err := f.n2.Listen(80)
 	f.must(err)
-	client, err = f.n1.Dial(f.Context(), "n2", 80, 7)
+	client, err = f.n1.Dial(f.Context(), "n2", 80, 7, Timeouts{})
 	f.must(err)
 	accepted, err := l.Accept()
 	f.must(err)

@@ -20,11 +20,11 @@ const (
 
 // segment is one message of a connection.
 type segment struct {
-	kind      segmentKind
-	number    uint32 // see replay.Send; 0 unless it is between two nodes
-	data      []byte
-	heldSince time.Time // when a partition began to hold it
-	arrival   time.Time // unless the link is cut
+	kind    segmentKind
+	number  uint32 // see replay.Send; 0 unless it is between two nodes
+	data    []byte
+	isHeld  bool      // it was lost, or waits behind a segment that was
+	arrival time.Time // unless it is held
 }
 
 func (s segment) size() int64 { return headerSize + int64(len(s.data)) }
@@ -35,23 +35,56 @@ type stream struct {
 	sender      *Conn
 	inFlight    queue[segment]
 	lastArrival time.Time
+	retry       retransmission
 }
 
-// send delivers a segment after the link's latency, or after the partition if the link is cut.
+// send delivers a segment after the link's latency. If the link holds it, it waits for a retransmission.
 func (s *stream) send(kind segmentKind, data []byte) {
+	isBehindHeld := s.hasHeld()
 	number := s.link.announce(kind, s.sender.local, s.sender.remote, data)
 	seg := s.inFlight.push(segment{kind: kind, number: number, data: data})
-	if s.link.holds(kind) {
-		replay.Report(number, replay.Blocked)
+	if s.link.blocks(kind) {
 		s.link.traffic.Held += seg.size()
-		seg.heldSince = time.Now()
-		return
 	}
-	s.schedule(seg)
+
+	switch {
+	case s.link.holds(kind) && s.sender.hasVanished:
+		s.drop()
+	case s.link.holds(kind) || isBehindHeld:
+		s.hold(seg)
+	default:
+		s.schedule(seg)
+	}
+}
+
+func (s *stream) hasHeld() bool {
+	segments := s.inFlight.all()
+	return len(segments) > 0 && segments[len(segments)-1].isHeld
+}
+
+// holdAll makes the segments in flight wait for a retransmission. An end that has vanished does not retransmit.
+func (s *stream) holdAll() {
+	if s.sender.hasVanished {
+		s.drop()
+	}
+
+	segments := s.inFlight.all()
+	for i := range segments {
+		s.hold(&segments[i])
+	}
+}
+
+func (s *stream) hold(seg *segment) {
+	if !seg.isHeld {
+		seg.isHeld = true
+		replay.Report(seg.number, replay.Blocked)
+		s.awaitAcknowledgment(seg.kind)
+	}
 }
 
 func (s *stream) schedule(seg *segment) {
 	now := time.Now()
+	seg.isHeld = false
 	seg.arrival = now.Add(s.link.transitTime(seg.size(), now, true))
 	if !seg.arrival.After(s.lastArrival) {
 		seg.arrival = s.lastArrival.Add(1)
@@ -60,36 +93,22 @@ func (s *stream) schedule(seg *segment) {
 
 	alarm := s.sender.network.setAlarm(seg.arrival.Sub(now))
 	alarm.stream = s
-}
-
-// retransmit schedules the segments that a partition has held. As in TCP, they wait for the sender's next retry, so a new connection
-// may be faster than one that was open before the partition.
-func (s *stream) retransmit() {
-	if s.inFlight.empty() {
-		return
-	}
-
-	now := time.Now()
-	retry := s.inFlight.first().heldSince
-	for backoff := firstBackoff; !retry.IsZero() && retry.Before(now); backoff = min(2*backoff, maxCutBackoff) {
-		retry = retry.Add(backoff)
-	}
-	if retry.After(s.lastArrival) {
-		s.lastArrival = retry
-	}
-
-	segments := s.inFlight.all()
-	for i := range segments {
-		s.schedule(&segments[i])
-	}
+	s.watchDelay(now)
 }
 
 // deliver hands every segment that is due to the receiving end.
 func (s *stream) deliver() {
 	now := time.Now()
-	for !s.inFlight.empty() && !s.link.holds(s.inFlight.first().kind) && !s.inFlight.first().arrival.After(now) {
+	for !s.inFlight.empty() && !s.inFlight.first().isHeld && !s.inFlight.first().arrival.After(now) {
+		if s.link.holds(s.inFlight.first().kind) {
+			s.holdAll()
+			break
+		}
+
 		seg := s.inFlight.pop()
 		s.link.traffic.Passed += seg.size()
+		s.sender.peer.lastHeard = now
+		s.acknowledge(seg.kind, now)
 		s.sender.peer.receive(seg)
 	}
 	s.releaseIfDone()
@@ -101,6 +120,7 @@ func (s *stream) drop() {
 		replay.Report(seg.number, replay.Dropped)
 	}
 	s.inFlight.reset()
+	s.retry.stop()
 }
 
 // releaseIfDone removes the stream from its link once both ends are unusable and nothing is in flight.
@@ -108,6 +128,7 @@ func (s *stream) releaseIfDone() {
 	if !s.inFlight.empty() || s.sender.err == nil || s.sender.peer.err == nil {
 		return
 	}
+	s.retry.stop()
 	if i := slices.Index(s.link.streams, s); i >= 0 {
 		s.link.streams = slices.Delete(s.link.streams, i, i+1)
 	}

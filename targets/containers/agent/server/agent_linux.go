@@ -176,7 +176,7 @@ func (a *agent) openQueues() error {
 }
 
 func (a *agent) plan(s State) plan {
-	return plan{links: a.links, ports: a.config.ClientPorts, state: s, queuing: a.queuing}
+	return plan{links: a.links, ports: a.config.ClientPorts, state: s, queuing: a.queuing, canReject: a.features[FeatureRefuse] == ""}
 }
 
 // apply puts a state into effect. Shapers get their settings before the rules queue packets to them, and let their

@@ -64,6 +64,7 @@ type State struct {
 	Shape        map[string]Shaping `json:"shape"`
 	ClientsCut   bool               `json:"clients_cut"`
 	ResponsesCut bool               `json:"responses_cut"`
+	PoweredOff   bool               `json:"powered_off"`
 }
 
 // Counters has the counters of agent.Counters.

@@ -23,6 +23,8 @@ const (
 	SyncDisk       = "sync disk"
 	ForgetWrites   = "forget writes"
 	SetDiskMode    = "set disk mode"
+	FailDisk       = "fail disk"
+	DiskErrors     = "disk errors"
 	DamageDisk     = "damage disk"
 )
 

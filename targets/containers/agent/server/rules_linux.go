@@ -46,10 +46,11 @@ type link struct {
 
 // plan computes the rules of a state.
 type plan struct {
-	links   []link
-	ports   []int // client ports
-	state   State
-	queuing func(queue uint16) expr.Any
+	links     []link
+	ports     []int // client ports
+	state     State
+	queuing   func(queue uint16) expr.Any
+	canReject bool
 }
 
 func (p plan) rules() []rule {
@@ -99,8 +100,7 @@ func (p plan) faultRules(l link, counted bool) [][]expr.Any {
 	}
 	if slices.Contains(p.state.Refuse, l.name) {
 		return [][]expr.Any{
-			with(from, isProtocol(unix.IPPROTO_TCP), count(counterHeld),
-				[]expr.Any{&expr.Reject{Type: unix.NFT_REJECT_TCP_RST}}),
+			with(from, isProtocol(unix.IPPROTO_TCP), count(counterHeld), resetTCP()),
 			with(held, []expr.Any{&expr.Reject{
 				Type: unix.NFT_REJECT_ICMPX_UNREACH, Code: unix.NFT_REJECT_ICMPX_PORT_UNREACH,
 			}}),
@@ -145,6 +145,9 @@ func (p plan) arrived() []rule {
 	}
 	for _, l := range p.links {
 		from := isAddress(l.address, sourceV4, sourceV6)
+		if p.state.PoweredOff {
+			rules = append(rules, rule{chainArrived, with(from, drop())})
+		}
 		rules = append(rules, rule{chainArrived, with(from, counter(counterPassed+l.name), accept())})
 	}
 	return append(rules, p.toClients(chainArrived, destinationPort, counter(counterClientsPassed))...)
@@ -153,6 +156,9 @@ func (p plan) arrived() []rule {
 // leaving counts the packets that go to clients, or drops them while clients are cut off.
 func (p plan) leaving() []rule {
 	rules := []rule{{chainLeave, with(isInterface(expr.MetaKeyOIFNAME), accept())}}
+	if p.state.PoweredOff {
+		rules = append(rules, p.leavingWithoutPower()...)
+	}
 	rules = append(rules, p.toClients(chainLeave, sourcePort, verdict(expr.VerdictGoto, chainOutside))...)
 	for _, l := range p.links {
 		to := isAddress(l.address, destinationV4, destinationV6)
@@ -167,6 +173,23 @@ func (p plan) leaving() []rule {
 		}
 	}
 	return append(rules, rule{chainOutside, with(counter(counterClientsPassed), accept())})
+}
+
+// leavingWithoutPower lets only the agent's own packets reach peers. The reset that rejects a segment goes to the local socket and destroys
+// it. If the segment were only dropped, the socket of a killed process would retransmit its FIN after the restart.
+func (p plan) leavingWithoutPower() []rule {
+	var rules []rule
+	for _, exprs := range append(isOwn(), isHousekeeping()) {
+		rules = append(rules, rule{chainLeave, with(exprs, accept())})
+	}
+	for _, l := range p.links {
+		to := isAddress(l.address, destinationV4, destinationV6)
+		if p.canReject {
+			rules = append(rules, rule{chainLeave, with(to, isProtocol(unix.IPPROTO_TCP), resetTCP())})
+		}
+		rules = append(rules, rule{chainLeave, with(to, drop())})
+	}
+	return rules
 }
 
 // toClients returns a rule for each client port and protocol.
@@ -280,6 +303,8 @@ func verdict(kind expr.VerdictKind, chain string) []expr.Any {
 
 func drop() []expr.Any   { return verdict(expr.VerdictDrop, "") }
 func accept() []expr.Any { return verdict(expr.VerdictAccept, "") }
+
+func resetTCP() []expr.Any { return []expr.Any{&expr.Reject{Type: unix.NFT_REJECT_TCP_RST}} }
 
 // nativeQueue queues packets with nftables' own expression. They pass if no process reads the queue.
 func nativeQueue(queue uint16) expr.Any {

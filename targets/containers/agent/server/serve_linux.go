@@ -71,6 +71,8 @@ func ServeMachine(ctx context.Context, listen, token string, m Machine, ready fu
 	}
 	if d, canHang := m.Disk.(*disk.Disk); canHang {
 		commands[SetDiskMode] = does(func(_ context.Context, mode disk.Mode) (any, error) { return d.SetMode(mode) })
+		commands[FailDisk] = does(func(_ context.Context, failing disk.Failures) (any, error) { return nil, d.Fail(failing) })
+		commands[DiskErrors] = does(func(context.Context, struct{}) (any, error) { return d.Errors() })
 	}
 	ready(listener.Addr().String())
 	return serve(ctx, listener, token, commands)

@@ -4,8 +4,8 @@
 //
 //   - Hooks: one statement at the start of some functions of the installed standard library. They give the process a single thread,
 //     a virtual clock and seeded random numbers, and they redirect its system calls. The files in the hooks directory support them.
-//   - Package kernel, which answers the system calls, and package wire, through which it talks to the coordinator. Both are added to
-//     the standard library, so they do not depend on the server's module or its language version.
+//   - Package kernel, which answers the system calls, with package abi, which lists them, and package wire, through which it talks to
+//     the coordinator. They are added to the standard library, so they do not depend on the server's module or its language version.
 //   - A file in the server's main package that imports the kernel. The hooks reach the kernel through linknames, so a change to the
 //     kernel does not recompile the standard library.
 //
@@ -32,7 +32,7 @@ import (
 // GoVersions lists the releases of Go whose runtime is known to work with the hooks.
 var GoVersions = []string{"go1.26", "go1.27"}
 
-//go:embed hooks kernel/*.go wire/*.go
+//go:embed hooks abi/*.go kernel/*.go wire/*.go
 var sources embed.FS
 
 // supportFiles maps the files in the hooks directory to their places in the standard library. Two of them replace the files that

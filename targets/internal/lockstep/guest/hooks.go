@@ -50,6 +50,9 @@ var hooks = map[string]map[string]string{
 		"netpoll":      "return gList{}, 0",
 		"netpollBreak": "return",
 
+		// Assembly code calls it before a system call that no other hook sees.
+		"entersyscall": "simDirectCall()",
+
 		// The runtime would take a simulated descriptor for a real one. A crash goes to the log in any case.
 		"setCrashFD": "return ^uintptr(0)",
 

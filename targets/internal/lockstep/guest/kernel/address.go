@@ -51,6 +51,11 @@ func inNetwork(ip wire.IP) bool { return (ip^shared.Address)>>(32-networkPrefix)
 
 func isOutside(ip wire.IP) bool { return !isLocal(ip) && !inNetwork(ip) }
 
+func isBroadcast(ip wire.IP) bool {
+	const hostBits = 1<<(32-networkPrefix) - 1
+	return ip == ^wire.IP(0) || ip == shared.Address|hostBits
+}
+
 // sourceFor returns the address from which the node reaches another.
 func sourceFor(destination wire.IP) wire.IP {
 	switch {
@@ -133,11 +138,6 @@ func (a address) write(family int, raw unsafe.Pointer, size *uint32) {
 	}
 
 	encoded.Addr.Family = uint16(family)
-	copy(unsafe.Slice((*byte)(raw), *size), bytesAt(&encoded)[:length])
+	copy(unsafe.Slice((*byte)(raw), *size), wire.Bytes(&encoded)[:length])
 	*size = uint32(length)
-}
-
-// bytesAt returns the memory of a variable.
-func bytesAt[T any](variable *T) []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(variable)), unsafe.Sizeof(*variable))
 }

@@ -5,6 +5,7 @@ package kernel
 import (
 	"syscall"
 
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
@@ -73,11 +74,9 @@ func (s *socket) freePort() uint16 {
 
 // conflictsAt reports whether another socket keeps this one from binding to an IP address.
 func (s *socket) conflictsAt(to address) bool {
-	const reusePort = 15 // SO_REUSEPORT
-
 	candidate := socket{family: s.family, local: to, options: s.options}
 	for _, other := range boundSockets {
-		shares := s.isSet(syscall.SOL_SOCKET, reusePort) && other.isSet(syscall.SOL_SOCKET, reusePort)
+		shares := s.isSet(syscall.SOL_SOCKET, abi.ReusePort) && other.isSet(syscall.SOL_SOCKET, abi.ReusePort)
 		if other.kind != s.kind || other.local.port != to.port || shares {
 			continue
 		}

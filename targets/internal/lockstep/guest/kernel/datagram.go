@@ -5,6 +5,7 @@ package kernel
 import (
 	"syscall"
 
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
@@ -37,6 +38,9 @@ func (s *socket) sendDatagram(data []byte, to address) (int, syscall.Errno) {
 		return 0, errno
 	}
 
+	if s.family != syscall.AF_UNIX && isBroadcast(to.ip) {
+		ignored(syscall.SYS_SETSOCKOPT, abi.SocketOption, abi.Option(syscall.SOL_SOCKET, syscall.SO_BROADCAST))
+	}
 	if s.family != syscall.AF_UNIX && isOutside(to.ip) {
 		return len(data), 0 // the default route leads nowhere
 	}

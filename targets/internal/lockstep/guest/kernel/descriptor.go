@@ -5,6 +5,8 @@ package kernel
 import (
 	"syscall"
 	"unsafe"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 )
 
 // object is what a file descriptor refers to: a *file, a *socket or a *device. An operation that would block returns EAGAIN.
@@ -21,6 +23,8 @@ type openState struct {
 	flags       int // as F_GETFL returns them
 	descriptors []*descriptor
 	blocked     waitQueue // the goroutines in blocking calls
+	// ignoredTimeout is the option SO_RCVTIMEO or SO_SNDTIMEO if one has been set, or 0.
+	ignoredTimeout uintptr
 }
 
 func (s *openState) state() *openState { return s }
@@ -47,6 +51,9 @@ func (s *openState) retry(errno syscall.Errno) bool {
 	if errno != syscall.EAGAIN || s.flags&syscall.O_NONBLOCK != 0 || len(s.descriptors) == 0 {
 		return false
 	}
+	if s.ignoredTimeout != 0 {
+		ignored(syscall.SYS_SETSOCKOPT, abi.SocketOption, s.ignoredTimeout)
+	}
 	s.blocked.wait()
 	return true
 }
@@ -72,6 +79,9 @@ func install(o object, from int, closeOnExec bool) uintptr {
 	fd := from
 	for lookUp(fd) != nil {
 		fd++
+	}
+	if uint64(fd) >= limitOf(syscall.RLIMIT_NOFILE).Cur {
+		ignored(syscall.SYS_PRLIMIT64, abi.ResourceLimit, syscall.RLIMIT_NOFILE)
 	}
 	for len(descriptors) <= fd {
 		descriptors = append(descriptors, nil)
@@ -161,7 +171,7 @@ func (c *call) onDescriptor() (uintptr, syscall.Errno) {
 		return 0, 0
 	case syscall.SYS_DUP:
 		return install(d.object, 0, false), 0
-	case sysDup2:
+	case abi.SysDup2:
 		if c.int(0) == c.int(1) {
 			return c.args[1], 0
 		}
@@ -244,11 +254,16 @@ func (d *descriptor) stat(result *syscall.Stat_t) syscall.Errno {
 func (c *call) fcntl(d *descriptor) (uintptr, syscall.Errno) {
 	const changeable = syscall.O_NONBLOCK | syscall.O_APPEND | syscall.O_DIRECT
 
+	if !abi.IsAccepted(abi.FcntlCommand, c.args[1]) {
+		return c.unsupported(c.args[1])
+	}
+
 	s := d.state()
 	switch command := c.int(1); command {
 	case syscall.F_GETFL:
 		return uintptr(s.flags), 0
 	case syscall.F_SETFL:
+		c.checkFlags(abi.OpenFlag, 2)
 		s.flags = s.flags&^changeable | c.int(2)&changeable
 		return 0, 0
 	case syscall.F_GETFD:
@@ -265,26 +280,28 @@ func (c *call) fcntl(d *descriptor) (uintptr, syscall.Errno) {
 		}
 		return install(d.object, c.int(2), command == syscall.F_DUPFD_CLOEXEC), 0
 	case syscall.F_GETPIPE_SZ, syscall.F_SETPIPE_SZ:
-		return pipeSize, 0
-	case syscall.F_GETLK, syscall.F_SETLK, syscall.F_SETLKW, ofdGetLock, ofdSetLock, ofdSetLockWait:
-		if f, ok := d.object.(*file); ok {
-			return c.lock(f)
+		if pipe, ok := d.object.(*socket); ok && pipe.family == pipeFamily {
+			return pipe.sizeOfPipe(command == syscall.F_SETPIPE_SZ, c.int(2)), 0
 		}
-		return 0, syscall.EINVAL
+		return 0, syscall.EBADF
 	}
-	return c.unsupported(c.args[1])
+
+	if f, ok := d.object.(*file); ok {
+		return c.lock(f)
+	}
+	return 0, syscall.EINVAL
 }
 
 func (c *call) ioctl(d *descriptor) (uintptr, syscall.Errno) {
 	s, isSocket := d.object.(*socket)
 	switch {
-	case !isSocket, c.args[1] == syscall.TCGETS, c.args[1] == syscall.TIOCGWINSZ:
-		return 0, syscall.ENOTTY // nothing is a terminal, and the file system has no special features
-	case c.args[1] == syscall.TIOCINQ:
+	case isSocket && !abi.IsAccepted(abi.IoctlRequest, c.args[1]):
+		return c.unsupported(c.args[1])
+	case isSocket && c.args[1] == syscall.TIOCINQ:
 		*(*int32)(c.pointer(2)) = int32(s.inbox.size())
 		return 0, 0
 	}
-	return c.unsupported(c.args[1])
+	return 0, syscall.ENOTTY // nothing is a terminal, and the file system has no special features
 }
 
 func totalLength(vectors []syscall.Iovec) int {

@@ -2,8 +2,8 @@
 // functions are called only by the hooks in the standard library.
 //
 // Sockets, pipes, clocks, signals and random numbers are simulated. Files are real ones in the node's own root directory: the kernel
-// hides what would differ between runs, and reports changes so that the coordinator can simulate a power loss. Any other system call
-// fails with ENOSYS and is reported.
+// hides what would differ between runs, and reports changes so that the coordinator can simulate a power loss. Package abi lists
+// what is accepted. Anything else is reported.
 //
 // Three rules apply to all code here:
 //

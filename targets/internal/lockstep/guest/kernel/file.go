@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
@@ -17,6 +18,8 @@ type file struct {
 	real   uintptr // the real descriptor
 	inode  *inode
 	offset int64
+	// An open file reports each failed write-back once. These are the counts of its inode and of the disk when it last did.
+	seenSyncErrors, seenDiskErrors int
 	// entries holds the records of a directory that getdents has not returned yet.
 	entries [][]byte
 	listed  bool
@@ -28,14 +31,11 @@ type inode struct {
 	onDisk  bool // it is below wire.DataDir
 	size    int64
 	modTime *int64
+	// syncErrors counts the failed write-backs of the file. reportedSyncErrors is its value when a sync last returned an error.
+	syncErrors, reportedSyncErrors int
 }
 
-var (
-	inodes map[[2]uint64]*inode // by device and number
-
-	hungSyncs  waitQueue
-	lastSyncID int64
-)
+var inodes map[[2]uint64]*inode // by device and number
 
 func bootFiles() {
 	inodes = map[[2]uint64]*inode{}
@@ -75,10 +75,27 @@ func (n *inode) journal(frame wire.Frame) {
 	}
 }
 
-// canGrowTo reports whether the disk has room. A full disk still has the rest of the file's last block.
+// canGrowTo reports whether the disk has room. A full disk still has the reserved space, and the rest of the file's last block.
 func (n *inode) canGrowTo(size int64) bool {
-	allocated := (n.size + blockSize - 1) / blockSize * blockSize
-	return !n.onDisk || shared.DiskFree > 0 || size <= allocated
+	if !n.onDisk || shared.DiskFree > 0 {
+		return true
+	}
+	allocated := max(n.size, *reservationOf(n.number))
+	return size <= (allocated+blockSize-1)/blockSize*blockSize
+}
+
+// reservationOf returns where the end of the reserved space of a file on the disk is kept.
+func reservationOf(number uint64) *int64 {
+	return &shared.Reserved[number%uint64(len(shared.Reserved))]
+}
+
+// fails reports whether an operation on the file gets an I/O error, and counts it.
+func (n *inode) fails(isFailing bool) bool {
+	if !isFailing || !n.onDisk {
+		return false
+	}
+	shared.DiskErrors++
+	return true
 }
 
 // onFile answers the calls that need a descriptor of a file.
@@ -103,11 +120,13 @@ func (c *call) onFile() (uintptr, syscall.Errno) {
 	case syscall.SYS_LSEEK:
 		return f.seek(int64(c.args[1]), c.int(2))
 	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC:
-		f.inode.sync()
-		return 0, 0
-	case sysSyncfs:
-		(&inode{onDisk: f.inode.onDisk}).sync()
-		return 0, 0
+		return 0, f.sync(nil)
+	case abi.SysSyncfs:
+		return 0, f.syncFileSystem()
+	case syscall.SYS_PREAD64, syscall.SYS_PREADV:
+		if f.inode.fails(shared.DiskFails.Reads) {
+			return 0, syscall.EIO
+		}
 	case syscall.SYS_FTRUNCATE:
 		return 0, f.truncate(int64(c.args[1]))
 	case syscall.SYS_FALLOCATE:
@@ -125,6 +144,9 @@ func (c *call) onFile() (uintptr, syscall.Errno) {
 }
 
 func (f *file) read(buffer []byte) (int, syscall.Errno) {
+	if f.inode.fails(shared.DiskFails.Reads) {
+		return 0, syscall.EIO
+	}
 	n, errno := transfer(syscall.SYS_PREAD64, f.real, buffer, f.offset)
 	f.offset += int64(n)
 	return n, errno
@@ -149,6 +171,9 @@ func (f *file) writeAt(data []byte, requested int64) (int, syscall.Errno) {
 	if !f.inode.canGrowTo(offset + int64(len(data))) {
 		return 0, syscall.ENOSPC
 	}
+	if f.inode.fails(shared.DiskFails.Writes) {
+		return 0, syscall.EIO
+	}
 
 	n, errno := transfer(syscall.SYS_PWRITE64, f.real, data, offset)
 	if errno == syscall.ENOSPC {
@@ -167,7 +192,10 @@ func (f *file) writeAt(data []byte, requested int64) (int, syscall.Errno) {
 	f.inode.journal(wire.Frame{Kind: wire.Wrote, A: offset, Data: data[:n]})
 
 	if f.flags&syscall.O_DSYNC != 0 { // O_SYNC includes it
-		f.inode.sync()
+		blocks := wire.Range{Start: offset / blockSize * blockSize, End: (end + blockSize - 1) / blockSize * blockSize}
+		if errno := f.sync(&blocks); errno != 0 {
+			return 0, errno
+		}
 	}
 	return n, 0
 }
@@ -189,7 +217,21 @@ func (f *file) seek(offset int64, whence int) (uintptr, syscall.Errno) {
 
 func (f *file) truncate(size int64) syscall.Errno {
 	ioPoint()
-	return f.resize(size)
+	return f.cutOrExtend(size)
+}
+
+// cutOrExtend sets the size. Unless the file grows, that also frees the space that was reserved beyond its end.
+func (f *file) cutOrExtend(size int64) syscall.Errno {
+	grows := size > f.inode.size
+	if errno := f.resize(size); errno != 0 {
+		return errno
+	}
+
+	if f.inode.onDisk && !grows {
+		*reservationOf(f.inode.number) = 0
+	}
+	f.inode.journal(wire.Frame{Kind: wire.Truncated, A: size})
+	return 0
 }
 
 func (f *file) resize(size int64) syscall.Errno {
@@ -199,7 +241,6 @@ func (f *file) resize(size int64) syscall.Errno {
 
 	f.inode.size = size
 	touch(f.inode.modTime)
-	f.inode.journal(wire.Frame{Kind: wire.Truncated, A: size})
 	return 0
 }
 
@@ -208,7 +249,8 @@ func (f *file) allocate(mode int, offset, length int64) syscall.Errno {
 	const keepSize = 1
 
 	ioPoint()
-	switch end := offset + length; {
+	end := offset + length
+	switch {
 	case offset < 0 || length <= 0:
 		return syscall.EINVAL
 	case f.flags&syscall.O_ACCMODE == syscall.O_RDONLY:
@@ -217,41 +259,21 @@ func (f *file) allocate(mode int, offset, length int64) syscall.Errno {
 		return syscall.EOPNOTSUPP // as on a file system that cannot punch holes
 	case !f.inode.canGrowTo(end):
 		return syscall.ENOSPC
-	case mode == keepSize || end <= f.inode.size:
+	}
+
+	if f.inode.onDisk {
+		reserved := reservationOf(f.inode.number)
+		*reserved = max(*reserved, end)
+	}
+	if mode == keepSize {
 		return 0
 	}
-	return f.resize(offset + length)
+	if errno := f.resize(max(f.inode.size, end)); errno != 0 {
+		return errno
+	}
+	f.inode.journal(wire.Frame{Kind: wire.Allocated, A: end})
+	return 0
 }
-
-// sync blocks the calling goroutine until what was written before the call is durable. Inode 0 stands for the whole disk.
-func (n *inode) sync() {
-	if !n.onDisk {
-		return
-	}
-	ioPoint()
-
-	lastSyncID++
-	id := lastSyncID
-	n.journal(wire.Frame{Kind: wire.SyncStarted, A: id})
-
-	sleep(shared.SyncLatency/2 + int64(random()%uint64(shared.SyncLatency/2+1)))
-	if shared.DiskHung {
-		shared.BlockedSyncs++
-	}
-	for shared.DiskHung {
-		hungSyncs.wait()
-	}
-
-	n.journal(wire.Frame{Kind: wire.SyncFinished, A: id})
-	ioPoint()
-}
-
-// The fcntl commands for locks that belong to an open file rather than to the process.
-const (
-	ofdGetLock     = 36
-	ofdSetLock     = 37
-	ofdSetLockWait = 38
-)
 
 // lock answers flock and the fcntl commands for locks. It polls instead of waiting, because waiting would block the only thread.
 func (c *call) lock(f *file) (uintptr, syscall.Errno) {
@@ -264,8 +286,8 @@ func (c *call) lock(f *file) (uintptr, syscall.Errno) {
 		c.args[1] |= syscall.LOCK_NB
 	case command == syscall.F_SETLKW:
 		c.args[1] = syscall.F_SETLK
-	case command == ofdSetLockWait:
-		c.args[1] = ofdSetLock
+	case command == abi.OFDSetLockWait:
+		c.args[1] = abi.OFDSetLock
 	default:
 		waits = false
 	}

@@ -5,74 +5,128 @@ package kernel
 import (
 	"syscall"
 
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
-// mapping is a range of memory through which a file can be modified.
+// mapping is a range of memory that is shared with a file.
 type mapping struct {
 	start, end uintptr
-	inode      *inode
+	file       *file
+	offset     int64 // in the file
 }
 
-var mappings []*mapping
+var mappings []mapping
 
-// onMapping answers mmap, mremap, munmap and msync.
+// within returns the part of the mapping between two addresses. ok is false if there is none.
+func (m mapping) within(start, end uintptr) (part mapping, ok bool) {
+	start = max(start, m.start)
+	end = min(end, m.end)
+	return mapping{start: start, end: end, file: m.file, offset: m.offset + int64(start-m.start)}, start < end
+}
+
+// mappingsWithin returns the parts of all mappings between two addresses.
+func mappingsWithin(start, end uintptr) (parts []mapping) {
+	for _, m := range mappings {
+		if part, ok := m.within(start, end); ok {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
+
+func forgetMappings(start, end uintptr) {
+	mappings = append(mappingsWithin(0, start), mappingsWithin(end, ^uintptr(0))...)
+}
+
+// endOf returns the end of the pages of a range.
+func endOf(start, length uintptr) uintptr {
+	size := uintptr(syscall.Getpagesize())
+	return start + (length+size-1)/size*size
+}
+
+// onMapping answers the calls that take a range of memory.
 func (c *call) onMapping() (uintptr, syscall.Errno) {
-	switch c.trap {
-	case syscall.SYS_MMAP:
+	if c.trap == syscall.SYS_MMAP {
 		return c.mapMemory()
-	case syscall.SYS_MREMAP:
-		return c.remap()
 	}
 
 	start := c.args[0]
-	end := start + c.args[1]
-	for _, m := range mappings {
-		switch {
-		case c.trap == syscall.SYS_MUNMAP && start <= m.start && m.end <= end:
-			mappings = without(mappings, m)
-		case c.trap == syscall.SYS_MSYNC && start < m.end && m.start < end && c.int(2)&syscall.MS_SYNC != 0:
-			m.inode.sync()
+	end := endOf(start, c.args[1])
+	result, errno := c.pass()
+	if errno != 0 {
+		return 0, errno
+	}
+
+	switch c.trap {
+	case syscall.SYS_MUNMAP:
+		forgetMappings(start, end)
+	case syscall.SYS_MREMAP:
+		moved := mappingsWithin(start, end)
+		forgetMappings(start, end)
+		if len(moved) > 0 {
+			addMapping(mapping{start: result, end: endOf(result, c.args[2]), file: moved[0].file, offset: moved[0].offset})
+		}
+	case syscall.SYS_MPROTECT:
+		for _, m := range mappingsWithin(start, end) {
+			m.file.noteProtection(c.int(2))
+		}
+	case syscall.SYS_MADVISE:
+		c.check(abi.MemoryAdvice, c.args[2])
+	case syscall.SYS_MSYNC:
+		if c.int(2)&syscall.MS_SYNC != 0 {
+			return 0, syncMappings(mappingsWithin(start, end))
 		}
 	}
-	return c.pass()
+	return result, 0
 }
 
-func (c *call) remap() (uintptr, syscall.Errno) {
-	start, errno := c.pass()
-	for _, m := range mappings {
-		if errno == 0 && m.start == c.args[0] {
-			m.start = start
-			m.end = start + c.args[2]
+func syncMappings(parts []mapping) syscall.Errno {
+	for _, m := range parts {
+		if errno := m.file.sync(&wire.Range{Start: m.offset, End: m.offset + int64(m.end-m.start)}); errno != 0 {
+			return errno
 		}
 	}
-	return start, errno
+	return 0
+}
+
+func addMapping(m mapping) {
+	forgetMappings(m.start, m.end)
+	mappings = append(mappings, m)
+}
+
+// noteProtection tells the coordinator if a shared mapping can modify the file. It does so even without a journal, which may start later.
+func (f *file) noteProtection(protection int) {
+	if protection&syscall.PROT_WRITE != 0 && f.inode.onDisk {
+		report(wire.Frame{Kind: wire.Mapped, ID: f.inode.number})
+	}
 }
 
 func (c *call) mapMemory() (uintptr, syscall.Errno) {
 	flags := c.int(3)
-	if flags&syscall.MAP_ANONYMOUS != 0 {
-		return c.pass()
-	}
-
-	d := lookUp(c.int(4))
-	if d == nil {
-		return 0, syscall.EBADF
-	}
-	f, isFile := d.object.(*file)
-	if !isFile {
-		return 0, syscall.ENODEV
-	}
-
-	// Populating would allocate memory for every hole in the file.
-	c.args[3] &^= syscall.MAP_POPULATE
-	c.args[4] = f.real
-	start, errno := c.pass()
-	if errno == 0 && flags&syscall.MAP_SHARED != 0 && c.int(2)&syscall.PROT_WRITE != 0 {
-		mappings = append(mappings, &mapping{start: start, end: start + c.args[1], inode: f.inode})
-		if f.inode.onDisk { // also without a journal, which may start later
-			report(wire.Frame{Kind: wire.Mapped, ID: f.inode.number})
+	var f *file
+	if flags&syscall.MAP_ANONYMOUS == 0 {
+		d := lookUp(c.int(4))
+		if d == nil {
+			return 0, syscall.EBADF
 		}
+		if f, _ = d.object.(*file); f == nil {
+			return 0, syscall.ENODEV
+		}
+
+		// Populating would allocate memory for every hole in the file.
+		c.args[3] &^= syscall.MAP_POPULATE
+		c.args[4] = f.real
+	}
+
+	start, errno := c.pass()
+	switch end := endOf(start, c.args[1]); {
+	case errno != 0:
+	case f != nil && flags&syscall.MAP_SHARED != 0:
+		addMapping(mapping{start: start, end: end, file: f, offset: int64(c.args[5])})
+		f.noteProtection(c.int(2))
+	case flags&syscall.MAP_FIXED != 0:
+		forgetMappings(start, end)
 	}
 	return start, errno
 }

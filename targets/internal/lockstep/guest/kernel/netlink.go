@@ -2,7 +2,12 @@
 
 package kernel
 
-import "syscall"
+import (
+	"syscall"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+)
 
 // The indexes of the node's network interfaces.
 const (
@@ -10,14 +15,18 @@ const (
 	ethernetIndex = 2
 )
 
-// answerNetlink answers the requests with which package net lists the network interfaces and their addresses. Any other list,
-// such as the routing table, is empty.
+// answerNetlink answers the requests with which package net lists the network interfaces and their addresses. Any other request
+// gets an empty list.
 func (s *socket) answerNetlink(data []byte) (int, syscall.Errno) {
 	if len(data) < syscall.NLMSG_HDRLEN {
 		return 0, syscall.EINVAL
 	}
 	var request syscall.NlMsghdr
-	copy(bytesAt(&request), data)
+	copy(wire.Bytes(&request), data)
+
+	if !abi.IsAccepted(abi.NetlinkRequest, uintptr(request.Type)) {
+		ignored(syscall.SYS_SENDTO, abi.NetlinkRequest, uintptr(request.Type))
+	}
 
 	reply := netlinkReply{sequence: request.Seq}
 	own := ipBytes(shared.Address)
@@ -48,25 +57,25 @@ func (r *netlinkReply) add(kind uint16, body []byte) {
 	header := syscall.NlMsghdr{
 		Len: uint32(syscall.NLMSG_HDRLEN + len(body)), Type: kind, Flags: syscall.NLM_F_MULTI, Seq: r.sequence, Pid: processID,
 	}
-	r.messages = append(r.messages, bytesAt(&header)...)
+	r.messages = append(r.messages, wire.Bytes(&header)...)
 	r.messages = append(r.messages, body...)
 }
 
 func (r *netlinkReply) addLink(index int32, name string, flags, mtu uint32, hardwareAddress []byte) {
-	body := bytesAt(&syscall.IfInfomsg{Type: syscall.ARPHRD_ETHER, Index: index, Flags: flags | syscall.IFF_UP | syscall.IFF_RUNNING})
+	body := wire.Bytes(&syscall.IfInfomsg{Type: syscall.ARPHRD_ETHER, Index: index, Flags: flags | syscall.IFF_UP | syscall.IFF_RUNNING})
 	body = appendAttribute(body, syscall.IFLA_IFNAME, []byte(name+"\x00"))
-	body = appendAttribute(body, syscall.IFLA_MTU, bytesAt(&mtu))
+	body = appendAttribute(body, syscall.IFLA_MTU, wire.Bytes(&mtu))
 	body = appendAttribute(body, syscall.IFLA_ADDRESS, hardwareAddress)
 	r.add(syscall.RTM_NEWLINK, body)
 }
 
 func (r *netlinkReply) addAddress(index uint32, family uint8, ip []byte, prefix uint8) {
-	body := bytesAt(&syscall.IfAddrmsg{Family: family, Prefixlen: prefix, Index: index})
+	body := wire.Bytes(&syscall.IfAddrmsg{Family: family, Prefixlen: prefix, Index: index})
 	r.add(syscall.RTM_NEWADDR, appendAttribute(body, syscall.IFA_ADDRESS, ip))
 }
 
 func appendAttribute(body []byte, kind uint16, value []byte) []byte {
-	body = append(body, bytesAt(&syscall.RtAttr{Len: uint16(syscall.SizeofRtAttr + len(value)), Type: kind})...)
+	body = append(body, wire.Bytes(&syscall.RtAttr{Len: uint16(syscall.SizeofRtAttr + len(value)), Type: kind})...)
 	body = append(body, value...)
 	for len(body)%syscall.RTA_ALIGNTO != 0 {
 		body = append(body, 0)

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
@@ -26,8 +27,9 @@ var rootInode, tempInode uint64
 func (c *call) onPath() (uintptr, syscall.Errno) {
 	switch c.trap {
 	case syscall.SYS_OPENAT:
+		c.checkFlags(abi.OpenFlag, 2)
 		return openFile(c.place(0), c.int(2), c.args[3])
-	case sysFstatat:
+	case abi.SysFstatat:
 		return 0, c.stat()
 	case syscall.SYS_MKDIRAT:
 		return 0, c.create(0)
@@ -38,7 +40,7 @@ func (c *call) onPath() (uintptr, syscall.Errno) {
 		return 0, c.create(2)
 	case syscall.SYS_UNLINKAT:
 		return 0, c.remove()
-	case syscall.SYS_RENAMEAT, sysRenameat2:
+	case syscall.SYS_RENAMEAT, abi.SysRenameat2:
 		return 0, c.rename()
 	case syscall.SYS_UTIMENSAT:
 		return 0, c.setTimes()
@@ -169,6 +171,9 @@ func (p place) created(target string) {
 	}
 	if status.Nlink == 1 || status.Mode&syscall.S_IFMT == syscall.S_IFDIR { // otherwise it is a hard link to an old file
 		touch(modTimeOf(&status))
+		if status.Dev == diskDevice {
+			*reservationOf(status.Ino) = 0
+		}
 	}
 
 	e := p.entry()
@@ -177,7 +182,6 @@ func (p place) created(target string) {
 
 func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 	const (
-		temporary = 0x400000 // O_TMPFILE without O_DIRECTORY
 		// The kernel implements these itself.
 		simulated = syscall.O_TRUNC | syscall.O_APPEND | syscall.O_SYNC | syscall.O_DIRECT
 		// F_GETFL does not return these.
@@ -186,7 +190,7 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 	if kind := deviceAt(p.path); kind != 0 {
 		return openDevice(kind, flags), 0
 	}
-	if flags&temporary != 0 {
+	if flags&abi.OpenTemporary != 0 {
 		return 0, syscall.EOPNOTSUPP
 	}
 
@@ -209,8 +213,10 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 
 	status, _ := statAt(real, "", atEmptyPath)
 	f := &file{openState: openState{flags: flags &^ forgotten}, real: real, inode: inodeOf(&status)}
+	f.seenSyncErrors = f.inode.reportedSyncErrors
+	f.seenDiskErrors = reportedDiskErrors
 	if flags&syscall.O_TRUNC != 0 && !isNew {
-		_ = f.resize(0) // it fails only for a file that is opened for reading, where O_TRUNC is undefined
+		_ = f.cutOrExtend(0) // it fails only for a file that is opened for reading, where O_TRUNC is undefined
 	}
 	return open(f, flags), 0
 }
@@ -265,7 +271,7 @@ func (c *call) remove() syscall.Errno {
 
 func (c *call) rename() syscall.Errno {
 	const noReplace = 1
-	if c.trap == sysRenameat2 && c.int(4)&^noReplace != 0 {
+	if c.trap == abi.SysRenameat2 && c.int(4)&^noReplace != 0 {
 		return syscall.EINVAL // as on a file system that cannot exchange two entries
 	}
 
@@ -344,7 +350,7 @@ func (c *call) setTimes() syscall.Errno {
 var statBuffer syscall.Stat_t
 
 func statAt(dir uintptr, path string, flags uintptr) (syscall.Stat_t, syscall.Errno) {
-	_, errno := linuxWithPointers(sysFstatat, dir, uintptr(cString(path)), uintptr(unsafe.Pointer(&statBuffer)), flags)
+	_, errno := linuxWithPointers(abi.SysFstatat, dir, uintptr(cString(path)), uintptr(unsafe.Pointer(&statBuffer)), flags)
 	return statBuffer, errno
 }
 

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
@@ -59,6 +60,19 @@ func newSocket(family, kind int) *socket {
 	return &socket{openState: openState{flags: syscall.O_RDWR}, family: family, kind: kind}
 }
 
+// onChannel answers the calls that create or poll sockets and pipes.
+func (c *call) onChannel() (uintptr, syscall.Errno) {
+	switch c.trap {
+	case syscall.SYS_SOCKET:
+		return c.socket()
+	case syscall.SYS_SOCKETPAIR:
+		return 0, c.socketPair()
+	case syscall.SYS_PIPE2:
+		return 0, c.pipe()
+	}
+	return c.poll(), 0
+}
+
 func (c *call) socket() (uintptr, syscall.Errno) {
 	family := c.int(0)
 	kind := c.int(1) &^ (syscall.SOCK_NONBLOCK | syscall.SOCK_CLOEXEC)
@@ -110,8 +124,10 @@ func (c *call) onSocket() (uintptr, syscall.Errno) {
 		if c.int(1) == syscall.IPPROTO_IP && c.int(2) == syscall.IP_ADD_MEMBERSHIP { // multicast
 			return c.unsupported(syscall.IP_ADD_MEMBERSHIP)
 		}
+		c.check(abi.SocketOption, abi.Option(c.int(1), c.int(2)))
 		s.setOption(c.int(1), c.int(2), c.bytes(3))
 	case syscall.SYS_GETSOCKOPT:
+		c.check(abi.SocketOption, abi.Option(c.int(1), c.int(2)))
 		s.getOption(c.int(1), c.int(2), unsafe.Slice((*byte)(c.pointer(3)), *(*uint32)(c.pointer(4))))
 	default:
 		return c.onMessage(s)
@@ -123,9 +139,11 @@ func (c *call) onSocket() (uintptr, syscall.Errno) {
 func (c *call) onMessage(s *socket) (uintptr, syscall.Errno) {
 	switch c.trap {
 	case syscall.SYS_SENDTO:
+		c.checkFlags(abi.MessageFlag, 3)
 		return count(s.sendMessage(c.bytes(1), c.pointer(4), c.args[5], c.int(3)))
 
 	case syscall.SYS_RECVFROM:
+		c.checkFlags(abi.MessageFlag, 3)
 		buffer := c.bytes(1)
 		size, errno := s.receiveMessage(buffer, c.pointer(4), (*uint32)(c.pointer(5)), c.int(3))
 		if c.int(3)&syscall.MSG_TRUNC == 0 {
@@ -135,12 +153,14 @@ func (c *call) onMessage(s *socket) (uintptr, syscall.Errno) {
 
 	case syscall.SYS_SENDMSG:
 		m := (*syscall.Msghdr)(c.pointer(1))
-		if m.Controllen > 0 && s.family == syscall.AF_UNIX { // it passes descriptors or credentials
-			return c.unsupported(syscall.SCM_RIGHTS)
+		if m.Controllen > 0 {
+			return c.unsupported(uintptr((*syscall.Cmsghdr)(unsafe.Pointer(m.Control)).Type))
 		}
+		c.checkFlags(abi.MessageFlag, 2)
 		return count(s.sendMessage(gather(unsafe.Slice(m.Iov, m.Iovlen)), unsafe.Pointer(m.Name), uintptr(m.Namelen), c.int(2)))
 	}
 
+	c.checkFlags(abi.MessageFlag, 2)
 	m := (*syscall.Msghdr)(c.pointer(1))
 	vectors := unsafe.Slice(m.Iov, m.Iovlen)
 	buffer := make([]byte, totalLength(vectors))
@@ -213,7 +233,7 @@ func (s *socket) close() {
 	}
 
 	linger := s.option(syscall.SOL_SOCKET, syscall.SO_LINGER)
-	abortive := string(linger) == string(bytesAt(&syscall.Linger{Onoff: 1}))
+	abortive := string(linger) == string(wire.Bytes(&syscall.Linger{Onoff: 1}))
 	s.disconnect(abortive || s.inbox.size() > 0 && s.family != pipeFamily)
 }
 

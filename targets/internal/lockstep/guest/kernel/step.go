@@ -45,6 +45,7 @@ func Boot() {
 	pin()
 	enterSandbox()
 	replaceVDSO()
+	bootCalls()
 	bootFiles()
 	bootSockets()
 	bootSites()
@@ -138,9 +139,12 @@ func beginStep() {
 		if !ok {
 			return
 		}
-		if frame.Kind == wire.Signal {
+		switch frame.Kind {
+		case wire.Signal:
 			raise(syscall.Signal(frame.A))
-		} else {
+		case wire.SyncFailed:
+			noteSyncError(frame.ID)
+		default:
 			receive(frame)
 		}
 		offset = next

@@ -8,13 +8,14 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
-// pipeSize is the capacity of a pipe in bytes.
+// pipeSize is the default capacity of a pipe in bytes.
 const pipeSize = 64 << 10
 
 // stream is the state of a connection or pipe.
 type stream struct {
-	peer  *socket // the other end, if it is on this node and still open
-	inbox byteQueue
+	peer         *socket // the other end, if it is on this node and still open
+	inbox        byteQueue
+	pipeCapacity int // 0 means pipeSize
 
 	endOfInput  bool // the other end has finished sending
 	endOfOutput bool // this end has finished sending
@@ -103,6 +104,7 @@ func (s *socket) enqueue(local, remote address) *socket {
 	accepted.local = local
 	accepted.remote = remote
 	accepted.connection = connected
+	accepted.options = append(accepted.options, s.options...)
 
 	s.backlog = append(s.backlog, accepted)
 	s.notify(readable)
@@ -142,7 +144,8 @@ func (s *socket) connectStream() syscall.Errno {
 
 	s.connection = connecting
 	s.sendRoom = wire.Window
-	s.register(wire.Frame{Kind: wire.Dial, A: wire.Endpoint(s.remote.ip, s.remote.port), B: int64(s.local.port)})
+	timeouts := s.timeouts()
+	s.register(wire.Frame{Kind: wire.Dial, A: wire.Endpoint(s.remote.ip, s.remote.port), B: int64(s.local.port), Data: wire.Bytes(&timeouts)})
 	for s.connection == connecting {
 		if !s.retry(syscall.EAGAIN) {
 			return syscall.EINPROGRESS
@@ -187,9 +190,21 @@ func (s *socket) readStream(buffer []byte, peek bool) (int, syscall.Errno) {
 
 func (s *socket) capacity() int {
 	if s.family == pipeFamily {
-		return pipeSize
+		return max(s.pipeCapacity, pipeSize)
 	}
 	return wire.Window
+}
+
+// sizeOfPipe returns the capacity of a pipe, after it has raised it if that is wanted. Linux may also grant more than was requested.
+func (s *socket) sizeOfPipe(raise bool, requested int) uintptr {
+	if raise {
+		s.pipeCapacity = max(s.pipeCapacity, requested)
+	}
+	if raise && s.peer != nil {
+		s.peer.pipeCapacity = s.pipeCapacity
+		s.peer.notify(writable)
+	}
+	return uintptr(s.capacity())
 }
 
 func (s *socket) writeStream(data []byte) (int, syscall.Errno) {
@@ -320,9 +335,13 @@ func (s *socket) receiveStreamFrame(frame wire.Frame) {
 		accepted.id = uint64(frame.A)
 		accepted.sendRoom = wire.Window
 		socketsByID[accepted.id] = accepted
+		if accepted.timeouts() != (wire.Timeouts{}) {
+			accepted.reportTimeouts()
+		}
 
 	case wire.Connected:
 		s.connection = connected
+		s.reportTimeouts() // they may have changed during the handshake
 		s.notify(writable)
 
 	case wire.Data:

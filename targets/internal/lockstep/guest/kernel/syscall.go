@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 )
 
 // syscallCost is the virtual time that a system call takes, in nanoseconds.
@@ -60,71 +60,49 @@ func (c *call) answer() (uintptr, syscall.Errno) {
 	return result, errno
 }
 
-func (c *call) dispatch() (uintptr, syscall.Errno) {
-	switch c.trap {
-	case syscall.SYS_READ, syscall.SYS_READV, syscall.SYS_WRITE, syscall.SYS_WRITEV, syscall.SYS_CLOSE, syscall.SYS_FCNTL,
-		syscall.SYS_IOCTL, syscall.SYS_DUP, sysDup2, syscall.SYS_DUP3, syscall.SYS_FSTAT:
-		return c.onDescriptor()
+// callRows holds the row of each system call that has one.
+var callRows [512]*abi.Row
 
-	case syscall.SYS_PREAD64, syscall.SYS_PWRITE64, syscall.SYS_PREADV, syscall.SYS_PWRITEV, syscall.SYS_LSEEK, syscall.SYS_FSYNC,
-		syscall.SYS_FDATASYNC, syscall.SYS_FTRUNCATE, syscall.SYS_FALLOCATE, syscall.SYS_FLOCK, syscall.SYS_GETDENTS64,
-		syscall.SYS_FCHDIR, syscall.SYS_FCHMOD, syscall.SYS_FCHOWN, syscall.SYS_FADVISE64, syscall.SYS_READAHEAD,
-		syscall.SYS_SYNC_FILE_RANGE, sysSyncfs:
-		return c.onFile()
-
-	case syscall.SYS_OPENAT, sysFstatat, syscall.SYS_MKDIRAT, syscall.SYS_UNLINKAT, syscall.SYS_RENAMEAT, sysRenameat2,
-		syscall.SYS_LINKAT, syscall.SYS_SYMLINKAT, syscall.SYS_READLINKAT, syscall.SYS_FCHMODAT, syscall.SYS_FCHOWNAT,
-		syscall.SYS_FACCESSAT, syscall.SYS_UTIMENSAT, syscall.SYS_TRUNCATE, syscall.SYS_STATFS, syscall.SYS_FSTATFS:
-		return c.onPath()
-
-	case syscall.SYS_MMAP, syscall.SYS_MREMAP, syscall.SYS_MUNMAP, syscall.SYS_MSYNC:
-		return c.onMapping()
-
-	case syscall.SYS_BIND, syscall.SYS_LISTEN, syscall.SYS_ACCEPT, syscall.SYS_ACCEPT4, syscall.SYS_CONNECT, syscall.SYS_SHUTDOWN,
-		syscall.SYS_GETSOCKNAME, syscall.SYS_GETPEERNAME, syscall.SYS_SETSOCKOPT, syscall.SYS_GETSOCKOPT, syscall.SYS_SENDTO,
-		syscall.SYS_RECVFROM, syscall.SYS_SENDMSG, syscall.SYS_RECVMSG:
-		return c.onSocket()
-	case syscall.SYS_SOCKET:
-		return c.socket()
-	case syscall.SYS_SOCKETPAIR:
-		return 0, c.socketPair()
-	case syscall.SYS_PIPE2:
-		return 0, c.pipe()
-	case syscall.SYS_PPOLL:
-		return c.poll(), 0
-
-	case syscall.SYS_CHDIR, syscall.SYS_GETCWD, syscall.SYS_MADVISE, syscall.SYS_MPROTECT, syscall.SYS_GETPID, syscall.SYS_GETTID,
-		syscall.SYS_GETUID, syscall.SYS_GETEUID, syscall.SYS_GETGID, syscall.SYS_GETEGID, syscall.SYS_GETPPID, syscall.SYS_UMASK:
-		return c.pass() // the sandbox makes these deterministic
-
-	case syscall.SYS_SENDFILE, sysCopyFileRange, sysStatx, sysOpenat2, sysFaccessat2, sysFchmodat2, sysPidfdOpen:
-		return 0, syscall.ENOSYS // not every version of Linux has these, so callers fall back on other calls
-	case syscall.SYS_SPLICE:
-		return 0, syscall.EINVAL // the only error after which io.Copy falls back on read and write
-	}
-	return c.onSystem()
-}
-
-// unsupported reports the call, and fails it. variant is the argument that is not supported, or 0 if the whole call is not.
-func (c *call) unsupported(variant uintptr) (uintptr, syscall.Errno) {
-	key := [2]uintptr{c.trap, variant}
-	for _, reported := range reportedCalls {
-		if reported == key {
-			return 0, syscall.ENOSYS
+func bootCalls() {
+	for i := range abi.Table {
+		row := &abi.Table[i]
+		for _, member := range row.Members {
+			if row.Kind == abi.Call && member.Value < uintptr(len(callRows)) {
+				callRows[member.Value] = row
+			}
 		}
 	}
-
-	reportedCalls = append(reportedCalls, key)
-	report(wire.Frame{Kind: wire.Unsupported, A: int64(c.trap), B: int64(variant), Data: appendStack(nil)})
-	return 0, syscall.ENOSYS
 }
 
-var reportedCalls [][2]uintptr
+func (c *call) dispatch() (uintptr, syscall.Errno) {
+	if c.trap >= uintptr(len(callRows)) || callRows[c.trap] == nil {
+		return c.unsupported(0)
+	}
 
-// appendStack appends the stack of the current goroutine.
-func appendStack(text []byte) []byte {
-	stack := make([]byte, 16<<10)
-	return append(text, stack[:runtime.Stack(stack, false)]...)
+	switch row := callRows[c.trap]; row.Handler {
+	case abi.Descriptors:
+		return c.onDescriptor()
+	case abi.Files:
+		return c.onFile()
+	case abi.Paths:
+		return c.onPath()
+	case abi.Mappings:
+		return c.onMapping()
+	case abi.Sockets:
+		return c.onSocket()
+	case abi.Channels:
+		return c.onChannel()
+	case abi.System:
+		return c.onSystem()
+	case abi.Linux:
+		return c.pass()
+	case abi.Succeed:
+		return 0, 0
+	case abi.Fail:
+		return 0, row.Errno
+	default:
+		return c.unsupported(0)
+	}
 }
 
 // pointer returns an argument that is a pointer.

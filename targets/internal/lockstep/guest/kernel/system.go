@@ -5,14 +5,8 @@ package kernel
 import (
 	"syscall"
 	"unsafe"
-)
 
-// The recent system calls have the same number on all architectures.
-const (
-	sysPidfdOpen  = 434
-	sysOpenat2    = 437
-	sysFaccessat2 = 439
-	sysFchmodat2  = 452
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 )
 
 // The simulated machine.
@@ -25,7 +19,7 @@ const (
 // onSystem answers the calls about the process and the machine.
 func (c *call) onSystem() (uintptr, syscall.Errno) {
 	switch c.trap {
-	case sysGetrandom:
+	case abi.SysGetrandom:
 		return uintptr(fillRandom(c.bytes(0))), 0
 	case syscall.SYS_CLOCK_GETTIME:
 		*(*syscall.Timespec)(c.pointer(1)) = syscall.NsecToTimespec(readClock(c.int(0)))
@@ -34,11 +28,11 @@ func (c *call) onSystem() (uintptr, syscall.Errno) {
 	case syscall.SYS_NANOSLEEP:
 		sleep((*syscall.Timespec)(c.pointer(0)).Nano())
 	case syscall.SYS_SYNC:
-		(&inode{onDisk: true}).sync()
+		syncDisk()
 	case syscall.SYS_KILL:
-		return 0, kill(c.int(0), c.int(1))
+		return 0, c.kill(c.int(0), c.int(1))
 	case syscall.SYS_TGKILL:
-		return 0, kill(c.int(0), c.int(2))
+		return 0, c.kill(c.int(0), c.int(2))
 	case syscall.SYS_UNAME:
 		describeMachine((*[6][65]byte)(c.pointer(0)))
 	case syscall.SYS_SYSINFO:
@@ -46,18 +40,14 @@ func (c *call) onSystem() (uintptr, syscall.Errno) {
 	case syscall.SYS_GETRUSAGE:
 		*(*syscall.Rusage)(c.pointer(1)) = syscall.Rusage{}
 	case syscall.SYS_PRLIMIT64:
-		getLimit(c.int(1), c.pointer(3))
+		return 0, c.swapLimit(c.int(1), c.pointer(2), c.pointer(3))
 	case syscall.SYS_GETRLIMIT:
-		getLimit(c.int(0), c.pointer(1))
+		return 0, c.swapLimit(c.int(0), nil, c.pointer(1))
+	case syscall.SYS_SETRLIMIT:
+		return 0, c.swapLimit(c.int(0), c.pointer(1), nil)
 	case syscall.SYS_SCHED_GETAFFINITY:
 		*(*uint64)(c.pointer(2)) = 1
 		return 8, 0
-	case syscall.SYS_GETGROUPS, syscall.SYS_SETRLIMIT, syscall.SYS_MLOCK, syscall.SYS_MUNLOCK, syscall.SYS_MLOCKALL,
-		syscall.SYS_MUNLOCKALL, syscall.SYS_SCHED_YIELD, syscall.SYS_SCHED_SETAFFINITY, syscall.SYS_SETPRIORITY:
-		// These succeed without an effect that the process could notice.
-	case syscall.SYS_GETXATTR, syscall.SYS_LGETXATTR, syscall.SYS_FGETXATTR, syscall.SYS_LISTXATTR, syscall.SYS_LLISTXATTR,
-		syscall.SYS_FLISTXATTR:
-		return 0, syscall.EOPNOTSUPP // as on a file system without extended attributes
 	default:
 		return c.unsupported(0)
 	}
@@ -67,10 +57,11 @@ func (c *call) onSystem() (uintptr, syscall.Errno) {
 const (
 	clockRealtime       = 0
 	clockRealtimeCoarse = 5
+	clockTAI            = 11
 )
 
 func readClock(clock int) int64 {
-	if clock != clockRealtime && clock != clockRealtimeCoarse {
+	if clock != clockRealtime && clock != clockRealtimeCoarse && clock != clockTAI {
 		return now
 	}
 	wallClockReads++
@@ -88,31 +79,55 @@ func fillRandom(buffer []byte) int {
 // describeMachine fills a struct utsname.
 func describeMachine(fields *[6][65]byte) {
 	*fields = [6][65]byte{}
-	for i, value := range [...]string{"Linux", string(shared.Hostname[:]), "6.1.0", "capsize", machineName} {
+	for i, value := range [...]string{"Linux", string(shared.Hostname[:]), "6.1.0", "capsize", abi.MachineName} {
 		copy(fields[i][:], value)
 	}
 }
 
-// getLimit stores a resource limit, if result is not nil. Limits cannot be changed.
-func getLimit(resource int, result unsafe.Pointer) {
-	if result == nil {
-		return
-	}
+const unlimited = ^uint64(0)
 
-	limit := ^uint64(0)
-	if resource == syscall.RLIMIT_NOFILE {
-		limit = maxOpenFiles
+// changedLimits holds the resource limits that the server has set. None of them is enforced.
+var changedLimits [16]*syscall.Rlimit
+
+func limitOf(resource int) syscall.Rlimit {
+	switch {
+	case changedLimits[resource] != nil:
+		return *changedLimits[resource]
+	case resource == syscall.RLIMIT_NOFILE:
+		return syscall.Rlimit{Cur: maxOpenFiles, Max: maxOpenFiles}
 	}
-	*(*syscall.Rlimit)(result) = syscall.Rlimit{Cur: limit, Max: limit}
+	return syscall.Rlimit{Cur: unlimited, Max: unlimited}
 }
 
-func kill(pid, signal int) syscall.Errno {
+// swapLimit stores a resource limit at old, and replaces it with the one at wanted. Both may be nil.
+func (c *call) swapLimit(resource int, wanted, old unsafe.Pointer) syscall.Errno {
+	if resource < 0 || resource >= len(changedLimits) {
+		return syscall.EINVAL
+	}
+
+	previous := limitOf(resource)
+	if wanted != nil {
+		limit := *(*syscall.Rlimit)(wanted)
+		changedLimits[resource] = &limit
+		if limit.Cur != unlimited {
+			c.check(abi.ResourceLimit, uintptr(resource))
+		}
+	}
+	if old != nil {
+		*(*syscall.Rlimit)(old) = previous
+	}
+	return 0
+}
+
+func (c *call) kill(pid, signal int) syscall.Errno {
 	const maxSignal = 64
 	switch {
 	case signal < 0 || signal > maxSignal:
 		return syscall.EINVAL
 	case pid != processID && pid != 0:
 		return syscall.ESRCH
+	case signal == int(syscall.SIGSTOP):
+		c.check(abi.Signal, uintptr(signal))
 	case signal != 0:
 		raise(syscall.Signal(signal))
 	}

@@ -45,6 +45,8 @@ type Memory struct {
 	Control
 	// ModTimes holds the modification times of files, by inode number modulo its length. The real times would not be deterministic.
 	ModTimes [1 << 16]int64
+	// Reserved holds the offsets up to which fallocate has reserved space in the files on the disk, in the same way.
+	Reserved [1 << 16]int64
 	Input    Queue
 	Output   Queue
 }
@@ -70,6 +72,7 @@ type Control struct {
 	SyncLatency int64
 	DiskFree    int64 // bytes; if it is 0, files cannot grow
 	DiskHung    bool
+	DiskFails   DiskFailures
 	Journal     bool // whether to report changes to the disk
 	Breakpoint  Selection
 	Stalls      [4]Selection
@@ -78,7 +81,11 @@ type Control struct {
 	// The node counts these, as evidence of faults.
 	WallClockReads int64
 	BlockedSyncs   int64
+	DiskErrors     int64
 }
+
+// DiskFailures says which operations of a disk fail with EIO.
+type DiskFailures struct{ Reads, Writes, Syncs bool }
 
 // Selection selects call sites. The zero value selects none.
 type Selection struct {
@@ -123,10 +130,11 @@ type Kind uint32
 const (
 	Listen       Kind = iota + 1 // from the node: accept TCP connections on port A
 	ListenPacket                 // from the node: receive datagrams on port A
-	Dial                         // from the node: connect to endpoint A from port B
+	Dial                         // from the node: connect to endpoint A from port B; Data holds its [Timeouts]
 	Close                        // from the node: close the socket; with a reset if A is 1
 	Blocked                      // from the node: the send buffer may be full, so send a Room frame
 	Throttle                     // from the node: the receive buffer is full if A is 1, and has room again if A is 0
+	SetTimeouts                  // from the node: Data holds the new [Timeouts] of a connection
 	Data                         // either way: bytes of a stream
 	Shutdown                     // either way: the end of a stream
 	Packet                       // either way: a datagram to or from endpoint A; the node sends it from port B
@@ -143,10 +151,34 @@ const (
 	Renamed                       // from directory A to directory B; Data is the old name, a zero byte and the new name
 	Wrote                         // Data at offset A
 	Truncated                     // to size A
+	Allocated                     // up to offset A
 	Mapped                        // shared and writable
-	SyncStarted                   // A identifies the sync; ID 0 means the whole disk
+	SyncStarted                   // A identifies the sync; ID 0 means the whole disk; Data is empty, or holds the [Range] that it covers
 	SyncFinished                  // A identifies the sync
+	// From the node: discard the unsynced writes, of all files if ID is 0. The next step gets this frame for each file that had any.
+	SyncFailed
 )
+
+// Range is the bytes of a file from Start up to, but not including, End.
+type Range struct{ Start, End int64 }
+
+// Timeouts holds the socket options that make a TCP connection fail. Durations are in nanoseconds.
+type Timeouts struct {
+	User           int64 // 0 if TCP_USER_TIMEOUT is not set
+	Idle, Interval int64 // of keep-alive; Idle is 0 if that is off
+	Probes         int64
+}
+
+// Bytes returns the memory of a value without pointers, as the Data of a frame.
+func Bytes[T any](value *T) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(value)), unsafe.Sizeof(*value))
+}
+
+// Value is the inverse of [Bytes].
+func Value[T any](data []byte) (value T) {
+	copy(Bytes(&value), data)
+	return value
+}
 
 // Other frames.
 const (
@@ -154,6 +186,7 @@ const (
 	Stalled                      // from the node: a goroutine has stalled at the site Data because of Stalls[A]
 	Stopped                      // from the node: the step has ended at the site Data because of the Breakpoint
 	Unsupported                  // from the node: Data is the stack of system call A; if B is not 0, only its variant B is unsupported
+	Ignored                      // from the node: like Unsupported, but the call has ignored the value B of the abi.Kind ID
 	Assertion                    // from the node: Data is a write to AssertionsPath of A bytes, followed by the stack
 	OutOfSpace                   // from the node: the memory that holds its files is exhausted
 )

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,7 +22,7 @@ type disk interface {
 	save([]element) error
 }
 
-var disks = map[string]disk{"log": &logDisk{}, "snapshot": snapshotDisk{}, "mmap": &mappedDisk{}}
+var disks = map[string]disk{"log": &logDisk{}, "snapshot": snapshotDisk{}, "mmap": &mappedDisk{}, "counted": &countedDisk{}}
 
 // openDurably opens a file, and makes its name and current content durable.
 func openDurably(path string) *os.File {
@@ -75,6 +76,9 @@ func (d *logDisk) load() []element {
 		check(d.file.Truncate(int64(intact)))
 		check(d.file.Sync())
 	}
+	if *reserve {
+		check(unix.Fallocate(int(d.file.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, 4<<20))
+	}
 	return elements
 }
 
@@ -86,11 +90,26 @@ func (d *logDisk) save(elements []element) error {
 		return err
 	}
 
-	err = d.file.Sync()
+	err = d.sync()
+	if err != nil && *omit == "rewrite" { // otherwise the next save writes the same record again
+		log.Print("retrying the sync: ", err)
+		err = d.sync()
+	}
 	if took := time.Since(start); took > time.Second {
 		log.Print("saving took ", took)
 	}
 	return err
+}
+
+func (d *logDisk) sync() error {
+	switch *syncCall {
+	case "sync":
+		unix.Sync()
+		return nil
+	case "syncfs":
+		return unix.Syncfs(int(d.file.Fd()))
+	}
+	return d.file.Sync()
 }
 
 // snapshotDisk replaces a file that has all elements.
@@ -140,8 +159,45 @@ func (d *mappedDisk) load() []element {
 func (d *mappedDisk) save(elements []element) error {
 	last := len(elements) - 1
 	copy(d.memory[last*mappedRecordSize:], encode(elements[last], mappedRecordSize))
-	if *omit == "sync" {
+	firstPage := last * mappedRecordSize / pageSize * pageSize
+	switch *omit {
+	case "sync":
 		return nil
+	case "range":
+		firstPage = 0
 	}
-	return unix.Msync(d.memory, unix.MS_SYNC)
+	return unix.Msync(d.memory[firstPage:firstPage+pageSize], unix.MS_SYNC)
+}
+
+const pageSize = 4096
+
+// countedDisk has the number of records in its first page. The count must not reach the disk before the record does.
+type countedDisk struct{ file *os.File }
+
+func (d *countedDisk) load() []element {
+	d.file = openDurably("counted")
+	check(d.file.Truncate(mappedFileSize))
+	check(d.file.Sync())
+	data := must(io.ReadAll(d.file))
+
+	count := int(binary.BigEndian.Uint32(data))
+	elements := decode(data[pageSize:], mappedRecordSize)
+	if len(elements) < count {
+		panic("a counted record is missing")
+	}
+	return elements[:count]
+}
+
+func (d *countedDisk) save(elements []element) error {
+	last := len(elements) - 1
+	_, err := d.file.WriteAt(encode(elements[last], mappedRecordSize), int64(pageSize+last*mappedRecordSize))
+	if err == nil && *omit != "barrier" {
+		err = d.file.Sync()
+	}
+	if err != nil {
+		return err
+	}
+
+	_, err = d.file.WriteAt(binary.BigEndian.AppendUint32(nil, uint32(len(elements))), 0)
+	return errors.Join(err, d.file.Sync())
 }

@@ -22,8 +22,10 @@ const leader = "n1"
 var (
 	name      = flag.String("name", leader, "the name of this node")
 	peers     = flag.String("peers", "", "the names of the other nodes, comma-separated")
-	diskKind  = flag.String("disk", "log", "how to store values: log, snapshot or mmap")
-	omit      = flag.String("omit", "", "a step to leave out: sync, directory-sync or repair")
+	diskKind  = flag.String("disk", "log", "how to store values: log, snapshot, mmap or counted")
+	omit      = flag.String("omit", "", "a step to leave out: sync, directory-sync, repair, range, barrier or rewrite")
+	syncCall  = flag.String("sync", "fsync", "how the log is synced: fsync, sync or syncfs")
+	reserve   = flag.Bool("reserve", false, "reserve space for the log")
 	misdirect = flag.Bool("misdirect", false, "respond with 421 instead of forwarding requests to the leader")
 	monitor   = flag.Bool("monitor", false, "log the symptoms of faults")
 	noisy     = flag.Bool("noisy", false, "log everything that usually differs between two executions")

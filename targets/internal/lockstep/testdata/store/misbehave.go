@@ -19,6 +19,16 @@ func misbehave(how string) {
 	case "inotify":
 		_, err := unix.InotifyInit1(0)
 		go crashOn(err)
+	case "ignored-option":
+		check(unix.SetsockoptInt(newSocket(), unix.SOL_SOCKET, unix.SO_RCVLOWAT, 100))
+		go crashOn(os.ErrInvalid)
+	case "unused-timeout":
+		setReceiveTimeout(newSocket())
+	case "ignored-timeout":
+		fd := newSocket()
+		setReceiveTimeout(fd)
+		go func() { _, _ = unix.Read(fd, make([]byte, 1)) }()
+		time.AfterFunc(time.Second, func() { crashOn(os.ErrDeadlineExceeded) })
 	case "exec":
 		go crashOn(exec.Command("true").Run())
 	case "panic":
@@ -52,6 +62,12 @@ func misbehave(how string) {
 }
 
 func crashOn(err error) { check(err) }
+
+func newSocket() int { return must(unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)) }
+
+func setReceiveTimeout(fd int) {
+	check(unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, unix.SO_RCVTIMEO, &unix.Timeval{Usec: 1000}))
+}
 
 const spinTime = 20 * time.Millisecond
 

@@ -1,0 +1,78 @@
+package lockstep_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+)
+
+// About one power loss in thirty keeps the count and loses the record.
+func TestAPowerLossReordersUnsyncedWrites(t *testing.T) {
+	testtier.System(t)
+	t.Parallel()
+	var o outcome
+	for seed := 1; seed <= 30 && o.results.Verdict != harness.Invalid; seed++ {
+		p := crashes("unplug", "-disk counted -omit barrier")
+		p.flags += fmt.Sprint(" --seed ", seed)
+		o = p.run(t)
+	}
+	o.wantFinding(t, "a counted record is missing")
+}
+
+func TestReservedSpaceSurvivesAFullDisk(t *testing.T) {
+	testtier.System(t)
+	t.Parallel()
+	o := plan{server: "store -reserve", schedule: []string{fault("fill:n1", 500*time.Millisecond, time.Second)}}.run(t)
+	o.wantVerdict(t, harness.Valid)
+	if log := o.log(t, "n1"); strings.Contains(log, "cannot save") {
+		t.Errorf("a write to reserved space has failed:\n%s", log)
+	}
+}
+
+// inBothRuntimes runs a test in simulation and with real processes. Its argument is the flag for the runtime.
+func inBothRuntimes(t *testing.T, test func(t *testing.T, runtimeFlag string)) {
+	t.Parallel()
+	for _, runtime := range []string{"virtual", "native"} {
+		t.Run(runtime, func(t *testing.T) {
+			if runtime == "native" {
+				nativetest.NeedUnplug(testtier.System(t))
+			}
+			t.Parallel()
+			test(t, "--runtime "+runtime)
+		})
+	}
+}
+
+func TestAServerMayNotAcknowledgeWhatAFailedFsyncLost(t *testing.T) {
+	inBothRuntimes(t, func(t *testing.T, runtimeFlag string) {
+		p := plan{server: "store", flags: runtimeFlag + " --time-limit 3s", schedule: []string{fault("eio:n1:fsync", time.Second, time.Second)}}
+		p.run(t).wantVerdict(t, harness.Valid)
+
+		p.server = "store -omit rewrite"
+		p.flags += " --failover 100ms" // the final reads need not wait long for late writes
+		o := p.run(t)
+		o.wantFinding(t, "lost")
+		if log := o.log(t, "n1"); !strings.Contains(log, "retrying the sync") || strings.Contains(log, "cannot save") {
+			t.Errorf("the first fsync must fail, and the second must succeed:\n%s", log)
+		}
+	})
+}
+
+// The store reads its log only when it starts, and then exits because of the error.
+func TestAServerMayExitOnAReadError(t *testing.T) {
+	inBothRuntimes(t, func(t *testing.T, runtimeFlag string) {
+		o := plan{server: "store", flags: runtimeFlag + " --time-limit 4s", schedule: []string{
+			fault("eio:n1:read", 500*time.Millisecond, 2500*time.Millisecond),
+			`- {at: 1s, for: 10ms, fault: "kill:n1", lane: 1}`,
+		}}.run(t)
+		o.wantVerdict(t, harness.Valid)
+		if log := o.log(t, "n1"); !strings.Contains(log, "panic: read log: input/output error") {
+			t.Errorf("the read did not fail:\n%s", log)
+		}
+	})
+}

@@ -1,0 +1,119 @@
+//go:build linux && (amd64 || arm64)
+
+package abi
+
+import "syscall"
+
+// Kind is what the members of a [Row] are.
+type Kind int
+
+// The kinds of rows.
+const (
+	Call Kind = iota
+	OpenFlag
+	MessageFlag
+	SocketOption // see [Option]
+	FcntlCommand
+	IoctlRequest
+	MemoryAdvice
+	ResourceLimit
+	NetlinkRequest
+	Signal
+)
+
+// Treatment is what the simulator does with the members of a [Row].
+type Treatment int
+
+// The treatments. The zero value is that of a value without a row.
+const (
+	Reported       Treatment = iota // it has no effect, and using it is an unsimulated event
+	ReportedLater                   // it has no effect, which becomes an unsimulated event once that could matter
+	Modeled                         // it has the effect that it has on Linux
+	Harmless                        // it has no effect, and Linux may behave in the same way
+	RefusedAsLinux                  // it fails as it does on some Linux systems, so callers must be prepared for that
+)
+
+// Handler names the part of the kernel that answers a system call.
+type Handler uint8
+
+// The handlers.
+const (
+	Unsupported Handler = iota
+	Descriptors
+	Files
+	Paths
+	Mappings
+	Sockets
+	Channels // creating and polling sockets and pipes
+	System
+	Linux   // the real kernel, which the sandbox makes deterministic
+	Succeed // it returns 0
+	Fail    // it returns the Errno of the row
+)
+
+// Row describes values that are treated alike.
+type Row struct {
+	Kind      Kind
+	Treatment Treatment
+	Handler   Handler       // of a Call
+	Errno     syscall.Errno // of the handler Fail
+	Members   []Member
+	// Note is for the manual. Unless the members are modeled, it gives the reason for the treatment.
+	Note string
+}
+
+// Member is a constant of Linux.
+type Member struct {
+	Name  string
+	Value uintptr
+}
+
+// Find returns the row and the name of a value. The row is nil if there is none.
+func Find(kind Kind, value uintptr) (row *Row, name string) {
+	for i := range Table {
+		if Table[i].Kind != kind {
+			continue
+		}
+		for _, member := range Table[i].Members {
+			if member.Value == value {
+				return &Table[i], member.Name
+			}
+		}
+	}
+	return nil, ""
+}
+
+// IsAccepted reports whether a value may be used without an immediate report.
+func IsAccepted(kind Kind, value uintptr) bool {
+	row, _ := Find(kind, value)
+	return row != nil && row.Treatment != Reported
+}
+
+// Option returns the value that stands for a socket option in the table.
+func Option(level, name int) uintptr { return uintptr(level)<<levelShift | uintptr(name) }
+
+const (
+	levelShift  = 16
+	socketLevel = syscall.SOL_SOCKET << levelShift
+	tcpLevel    = syscall.IPPROTO_TCP << levelShift
+	ipLevel     = syscall.IPPROTO_IP << levelShift
+	ipv6Level   = syscall.IPPROTO_IPV6 << levelShift
+)
+
+// The constants that package syscall lacks. They are the same on all architectures.
+const (
+	SysPidfdOpen  = 434
+	SysOpenat2    = 437
+	SysFaccessat2 = 439
+	SysFchmodat2  = 452
+
+	OpenTemporary = 0x400000 // O_TMPFILE without O_DIRECTORY
+
+	ReusePort   = 15 // SO_REUSEPORT
+	UserTimeout = 18 // TCP_USER_TIMEOUT
+
+	// The fcntl commands for locks that belong to an open file rather than to the process.
+	OFDGetLock     = 36
+	OFDSetLock     = 37
+	OFDSetLockWait = 38
+)

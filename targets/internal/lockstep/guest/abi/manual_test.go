@@ -1,0 +1,77 @@
+//go:build linux && (amd64 || arm64)
+
+package abi
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+)
+
+var update = flag.Bool("update", false, "regenerate the tables in the manual")
+
+const (
+	page = "../../../../../docs/syscalls.md"
+	// marker precedes the tables, which fill the rest of the page.
+	marker = "<!-- The rest is generated from targets/internal/lockstep/guest/abi. -->\n"
+)
+
+var (
+	headings = map[Kind]string{
+		Call: "System calls", OpenFlag: "Flags of open", MessageFlag: "Flags of send and recv", SocketOption: "Socket options",
+		FcntlCommand: "Commands of fcntl", IoctlRequest: "Requests of ioctl", MemoryAdvice: "Advice for madvise",
+		ResourceLimit: "Resource limits", NetlinkRequest: "Netlink requests", Signal: "Signals",
+	}
+	treatments = map[Treatment]string{
+		Modeled: "modeled", Harmless: "harmless", RefusedAsLinux: "refused", ReportedLater: "reported later", Reported: "reported",
+	}
+)
+
+func TestEachValueHasOneRowWithAReason(t *testing.T) {
+	for i := range Table {
+		row := &Table[i]
+		if row.Treatment != Modeled && row.Note == "" || (row.Kind == Call) != (row.Handler != Unsupported) {
+			t.Errorf("the row of %s needs a note unless it is modeled, and a handler if it is a call", row.Members[0].Name)
+		}
+		for _, member := range row.Members {
+			if first, name := Find(row.Kind, member.Value); first != row || name != member.Name {
+				t.Errorf("%s has the same value as %s", member.Name, name)
+			}
+		}
+	}
+}
+
+func TestTheManualListsTheTable(t *testing.T) {
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	introduction, _, _ := strings.Cut(string(text), marker)
+
+	want := introduction + marker + tables()
+	if *update {
+		err = os.WriteFile(page, []byte(want), 0o644)
+	} else if string(text) != want {
+		t.Error("docs/syscalls.md is out of date; run: go test ./targets/internal/lockstep/guest/abi -update")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func tables() string {
+	var text strings.Builder
+	for i, row := range Table {
+		if i == 0 || row.Kind != Table[i-1].Kind {
+			fmt.Fprintf(&text, "\n## %s\n\n| names | treatment | note |\n| --- | --- | --- |\n", headings[row.Kind])
+		}
+		var names []string
+		for _, member := range row.Members {
+			names = append(names, "`"+member.Name+"`")
+		}
+		fmt.Fprintf(&text, "| %s | %s | %s |\n", strings.Join(names, ", "), treatments[row.Treatment], row.Note)
+	}
+	return text.String()
+}

@@ -1,0 +1,17 @@
+package abi
+
+import "syscall"
+
+// The system calls that package syscall does not name, or names differently on each architecture.
+const (
+	SysDup2          = syscall.SYS_DUP2
+	SysFstatat       = syscall.SYS_NEWFSTATAT
+	SysSyncfs        = 306
+	SysRenameat2     = 316
+	SysGetrandom     = 318
+	SysCopyFileRange = 326
+	SysStatx         = 332
+)
+
+// MachineName is what uname(2) calls the architecture.
+const MachineName = "x86_64"

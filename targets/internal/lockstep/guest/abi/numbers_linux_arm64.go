@@ -1,0 +1,17 @@
+package abi
+
+import "syscall"
+
+// The system calls that package syscall does not name, or names differently on each architecture.
+const (
+	SysDup2          = 1 << 30 // arm64 does not have it, and no call with this number reaches the kernel
+	SysFstatat       = syscall.SYS_FSTATAT
+	SysSyncfs        = syscall.SYS_SYNCFS
+	SysRenameat2     = syscall.SYS_RENAMEAT2
+	SysGetrandom     = syscall.SYS_GETRANDOM
+	SysCopyFileRange = 285
+	SysStatx         = 291
+)
+
+// MachineName is what uname(2) calls the architecture.
+const MachineName = "aarch64"

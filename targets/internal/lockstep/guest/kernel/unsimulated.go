@@ -1,0 +1,57 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"runtime"
+	"syscall"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+)
+
+// unsupported reports the call, and fails it. variant is the argument that is not supported, or 0 if the whole call is not.
+func (c *call) unsupported(variant uintptr) (uintptr, syscall.Errno) {
+	reportOnce(wire.Frame{Kind: wire.Unsupported, A: int64(c.trap), B: int64(variant)})
+	return 0, syscall.ENOSYS
+}
+
+// ignored reports that a value of a system call does not have the effect that it has on Linux.
+func ignored(trap uintptr, kind abi.Kind, value uintptr) {
+	reportOnce(wire.Frame{Kind: wire.Ignored, ID: uint64(kind), A: int64(trap), B: int64(value)})
+}
+
+// check reports a value of the call, unless the table accepts it.
+func (c *call) check(kind abi.Kind, value uintptr) {
+	if !abi.IsAccepted(kind, value) {
+		ignored(c.trap, kind, value)
+	}
+}
+
+// checkFlags is check for each bit of an argument.
+func (c *call) checkFlags(kind abi.Kind, i int) {
+	for flags := uint32(c.args[i]); flags != 0; flags &= flags - 1 {
+		c.check(kind, uintptr(flags&-flags))
+	}
+}
+
+var reportedFrames []wire.Frame
+
+// reportOnce reports a frame with the stack of the current goroutine, unless it has done so before.
+func reportOnce(frame wire.Frame) {
+	for _, earlier := range reportedFrames {
+		if earlier.Kind == frame.Kind && earlier.ID == frame.ID && earlier.A == frame.A && earlier.B == frame.B {
+			return
+		}
+	}
+
+	reportedFrames = append(reportedFrames, frame)
+	frame.Data = appendStack(nil)
+	report(frame)
+}
+
+// appendStack appends the stack of the current goroutine.
+func appendStack(text []byte) []byte {
+	stack := make([]byte, 16<<10)
+	return append(text, stack[:runtime.Stack(stack, false)]...)
+}
