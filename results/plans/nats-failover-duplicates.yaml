@@ -8,17 +8,17 @@ runtime: virtual
 workload: register
 nodes: 3
 rate: 14
-time_limit: 115s
+time_limit: 125s
 op_timeout: 250ms
 schedule:
   # The 450 ms between two partitions let the old leader catch up, while copies of writes often still wait for a TCP retransmission.
-  - {at: 1s, for: 9.3s, fault: "partition:leader"}
-  - {at: 10.75s, for: 9.3s, fault: "partition:leader"}
-  - {at: 24s, for: 9.3s, fault: "partition:leader"}
-  - {at: 33.75s, for: 9.3s, fault: "partition:leader"}
-  - {at: 47s, for: 9.3s, fault: "partition:leader"}
-  - {at: 56.75s, for: 9.3s, fault: "partition:leader"}
-  - {at: 70s, for: 9.3s, fault: "partition:leader"}
-  - {at: 79.75s, for: 9.3s, fault: "partition:leader"}
-  - {at: 93s, for: 9.3s, fault: "partition:leader"}
-  - {at: 102.75s, for: 9.3s, fault: "partition:leader"}
+  - {at: 1s, for: 6.15s, fault: "partition:leader"}
+  - {at: 7.6s, for: 9.3s, fault: "partition:leader"}
+  - {at: 26s, for: 6.15s, fault: "partition:leader"}
+  - {at: 32.6s, for: 9.3s, fault: "partition:leader"}
+  - {at: 51s, for: 6.15s, fault: "partition:leader"}
+  - {at: 57.6s, for: 9.3s, fault: "partition:leader"}
+  - {at: 76s, for: 6.15s, fault: "partition:leader"}
+  - {at: 82.6s, for: 9.3s, fault: "partition:leader"}
+  - {at: 101s, for: 6.15s, fault: "partition:leader"}
+  - {at: 107.6s, for: 9.3s, fault: "partition:leader"}

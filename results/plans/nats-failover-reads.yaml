@@ -14,11 +14,11 @@ time_limit: 80s
 op_timeout: 1s
 schedule:
   # Isolate the new leader just before the old leader returns, so that only the old leader responds to the third node.
-  - {at: 1s, for: 9.3s, fault: "partition:leader"}
-  - {at: 10s, for: 2s, fault: "partition:leader", lane: 1}
-  - {at: 21s, for: 9.3s, fault: "partition:leader"}
-  - {at: 30s, for: 2s, fault: "partition:leader", lane: 1}
-  - {at: 41s, for: 9.3s, fault: "partition:leader"}
-  - {at: 50s, for: 2s, fault: "partition:leader", lane: 1}
-  - {at: 61s, for: 9.3s, fault: "partition:leader"}
-  - {at: 70s, for: 2s, fault: "partition:leader", lane: 1}
+  - {at: 1s, for: 6.15s, fault: "partition:leader"}
+  - {at: 6.85s, for: 2s, fault: "partition:leader", lane: 1}
+  - {at: 21s, for: 6.15s, fault: "partition:leader"}
+  - {at: 26.85s, for: 2s, fault: "partition:leader", lane: 1}
+  - {at: 41s, for: 6.15s, fault: "partition:leader"}
+  - {at: 46.85s, for: 2s, fault: "partition:leader", lane: 1}
+  - {at: 61s, for: 6.15s, fault: "partition:leader"}
+  - {at: 66.85s, for: 2s, fault: "partition:leader", lane: 1}

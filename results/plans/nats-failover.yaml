@@ -9,12 +9,12 @@ workload: append
 nodes: 3
 rate: 30
 keys: 3
-time_limit: 48s
+time_limit: 64s
 op_timeout: 250ms
 schedule:
-  # After 9.5 s, there is a new leader, and the old leader has not stepped down yet. The connections that carry Raft messages have usually
-  # just retransmitted in vain, so they stay silent for up to a second longer than the connections that carry writes.
-  - {at: 1s, for: 9.5s, fault: "partition:leader"}
-  - {at: 13s, for: 9.5s, fault: "partition:leader"}
-  - {at: 25s, for: 9.5s, fault: "partition:leader"}
-  - {at: 37s, for: 9.5s, fault: "partition:leader"}
+  # After 6.3 s, there is often a new leader, and the old leader has not stepped down yet. The connections that carry Raft messages have
+  # usually just retransmitted in vain, so they stay silent for six seconds longer than some connections that carry writes.
+  - {at: 1s, for: 6.3s, fault: "partition:leader"}
+  - {at: 17s, for: 6.3s, fault: "partition:leader"}
+  - {at: 33s, for: 6.3s, fault: "partition:leader"}
+  - {at: 49s, for: 6.3s, fault: "partition:leader"}
