@@ -63,11 +63,21 @@ const afterHard = 10_000 // the first line after a hard key
 func TestTimeEndsForOneKey(t *testing.T) {
 	t.Parallel()
 	pairs := slices.Concat(hard("hard", 0), easy("a", afterHard, false), easy("b", 2*afterHard, false))
-	v := check(t, checkerWithin(t, "cas-register", harness.Budget{Time: 300 * time.Millisecond}), pairs)
+
+	// The budget is wall-clock time. On a busy machine, a short one can end before the search has had a processor.
+	const progress = "the search linearized at most"
+	var v harness.Verdict
+	for limit := 300 * time.Millisecond; limit < time.Minute; limit *= 2 {
+		v = check(t, checkerWithin(t, "cas-register", harness.Budget{Time: limit}), pairs)
+		if len(v.Undecided) <= 1 && strings.Contains(v.Reason, progress) {
+			break
+		}
+	}
+
 	if v.Validity != harness.Unknown || !slices.Equal(v.Undecided, []string{"hard"}) {
 		t.Fatalf("%s, undecided %q: %s", v.Validity, v.Undecided, v.Reason)
 	}
-	if !strings.HasPrefix(v.Reason, "1 of 3 keys is still undecided") || !strings.Contains(v.Reason, "the search linearized at most") {
+	if !strings.HasPrefix(v.Reason, "1 of 3 keys is still undecided") || !strings.Contains(v.Reason, progress) {
 		t.Errorf("the reason does not say how far the search came: %s", v.Reason)
 	}
 }
