@@ -299,12 +299,17 @@ var Table = [...]Row{
 		Members: []Member{{"SO_BROADCAST", socketLevel | syscall.SO_BROADCAST}},
 	},
 	{
+		Kind: SocketOption, Treatment: ReportedLater,
+		Note:    "Its counters are 0, as on a new connection, for which gRPC reads it. The event occurs when it is read again.",
+		Members: []Member{{"TCP_INFO", tcpLevel | syscall.TCP_INFO}},
+	},
+	{
 		Kind: SocketOption, Treatment: Reported,
 		Note: "getsockopt returns what was set, or zeros. Joining a multicast group fails.",
 		Members: []Member{
 			{"SO_PEERCRED", socketLevel | syscall.SO_PEERCRED}, {"SO_PASSCRED", socketLevel | syscall.SO_PASSCRED},
 			{"SO_RCVLOWAT", socketLevel | syscall.SO_RCVLOWAT}, {"SO_BINDTODEVICE", socketLevel | syscall.SO_BINDTODEVICE},
-			{"TCP_INFO", tcpLevel | syscall.TCP_INFO}, {"TCP_SYNCNT", tcpLevel | syscall.TCP_SYNCNT},
+			{"TCP_SYNCNT", tcpLevel | syscall.TCP_SYNCNT},
 			{"IP_PKTINFO", ipLevel | syscall.IP_PKTINFO}, {"IP_ADD_MEMBERSHIP", ipLevel | syscall.IP_ADD_MEMBERSHIP},
 		},
 	},

@@ -94,6 +94,9 @@ func (s *socket) getOption(level, name int, result []byte) {
 		value = s.tcpOption(name)
 		copy(result, wire.Bytes(&value))
 	}
+	if level == syscall.IPPROTO_TCP && name == syscall.TCP_INFO {
+		s.getInfo(result)
+	}
 	if level != syscall.SOL_SOCKET {
 		return
 	}
@@ -130,4 +133,17 @@ func (s *socket) protocol() int32 {
 		return syscall.IPPROTO_TCP
 	}
 	return syscall.IPPROTO_UDP
+}
+
+// getInfo answers TCP_INFO. A server that reads it repeatedly may be watching for retransmissions, which it would never see.
+func (s *socket) getInfo(result []byte) {
+	const established = 1
+	if s.wasInfoRead {
+		ignored(syscall.SYS_GETSOCKOPT, abi.SocketOption, abi.Option(syscall.IPPROTO_TCP, syscall.TCP_INFO))
+	}
+	s.wasInfoRead = true
+
+	if s.connection == connected {
+		copy(result, []byte{established})
+	}
 }

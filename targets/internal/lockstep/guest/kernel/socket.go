@@ -19,6 +19,7 @@ type socket struct {
 	family, kind  int
 	local, remote address
 	options       []socketOption
+	wasInfoRead   bool // TCP_INFO
 	// id is the socket's name in frames. It is 0 unless the coordinator knows the socket.
 	id uint64
 

@@ -182,6 +182,7 @@ func socketOptions(see observer) {
 		see("set user timeout", unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, 5000))
 		see("linger", *must(unix.GetsockoptLinger(fd, unix.SOL_SOCKET, unix.SO_LINGER)))
 		see("receive buffer", must(unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUF)))
+		see("TCP state", must(unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)).State)
 		see("protocol", must(unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_PROTOCOL)))
 		see("keep-alive probes", must(unix.GetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_KEEPCNT)))
 	})
