@@ -355,7 +355,7 @@ func TestTargetKitKnowsEveryPower(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
-				harnesstest.TargetKit{Patience: 10 * time.Second}.Test(tb, able{bug})
+				harnesstest.TargetKit{Patience: patience}.Test(tb, able{bug})
 			})
 			finds(t, bug, said, words)
 			time.Sleep(time.Minute) // until the leaked goroutines have ended
@@ -375,7 +375,7 @@ func TestFaultKitFindsFaultsWithoutEffect(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
-				harnesstest.FaultKit{Patience: 10 * time.Second}.Test(tb, fault, able{bug})
+				harnesstest.FaultKit{Patience: patience}.Test(tb, fault, able{bug})
 			})
 			finds(t, bug, said, "a fault must prove that it took effect")
 		})

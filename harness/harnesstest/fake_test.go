@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/raft"
@@ -20,6 +21,10 @@ func virtualRaft(name string) harness.Target {
 	all := raft.Targets()
 	return virtual.InProcess(name, all[slices.IndexFunc(all, func(t harness.Target) bool { return t.Name() == name })])
 }
+
+// patience is the kits' timeout for a simulated cluster. After a long partition, TCP may stay silent for 15 s, and hashicorp/raft may
+// then back off for another 10 s.
+const patience = 30 * time.Second
 
 // unstartable is a target whose clusters do not start.
 type unstartable struct{}

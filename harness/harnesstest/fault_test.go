@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
@@ -198,7 +197,7 @@ func TestFaultKit(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
-				harnesstest.FaultKit{Patience: 10 * time.Second}.Test(tb, c.fault, virtualRaft("raft"))
+				harnesstest.FaultKit{Patience: patience}.Test(tb, c.fault, virtualRaft("raft"))
 			})
 			finds(t, c.what, said, c.finds)
 		})

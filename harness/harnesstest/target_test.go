@@ -166,7 +166,7 @@ func TestTargetKit(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
-				harnesstest.TargetKit{Patience: 10 * time.Second}.Test(tb, c.target)
+				harnesstest.TargetKit{Patience: patience}.Test(tb, c.target)
 			})
 			finds(t, c.what, said, c.finds)
 			time.Sleep(time.Minute) // until the leaked goroutines have ended
@@ -184,7 +184,7 @@ func TestFreshnessIsTested(t *testing.T) {
 			}
 			return only, err
 		}, stop: func(context.Context, harness.Cluster) error { return nil }}
-		said := judged(t, func(tb testing.TB) { harnesstest.TargetKit{Patience: 10 * time.Second}.Test(tb, shared) })
+		said := judged(t, func(tb testing.TB) { harnesstest.TargetKit{Patience: patience}.Test(tb, shared) })
 		finds(t, "one cluster for all", said, "a new, empty cluster")
 		_ = only.Stop(t.Context())
 	})
@@ -197,7 +197,7 @@ func TestStopIsTested(t *testing.T) {
 			running = append(running, c)
 			return nil
 		}}
-		said := judged(t, func(tb testing.TB) { harnesstest.TargetKit{Patience: 10 * time.Second}.Test(tb, forEver) })
+		said := judged(t, func(tb testing.TB) { harnesstest.TargetKit{Patience: patience}.Test(tb, forEver) })
 		for _, c := range running {
 			_ = c.Stop(t.Context())
 		}
@@ -258,7 +258,7 @@ func TestHangingCallsAreFound(t *testing.T) {
 			}
 			return n.Dial(ctx)
 		}}
-		said := judged(t, func(tb testing.TB) { harnesstest.TargetKit{Patience: 10 * time.Second}.Test(tb, hangs) })
+		said := judged(t, func(tb testing.TB) { harnesstest.TargetKit{Patience: patience}.Test(tb, hangs) })
 		close(over)
 		finds(t, "dial ignores its context", said, "an operation must return when its context is canceled")
 	})
