@@ -57,8 +57,8 @@ func (e eio) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand
 	if err != nil {
 		return harness.Injection{}, err
 	}
-	failure := diskFailure{op: cmp.Or(e.op, draw(rng, diskOperations)), nodes: chosen}
-	if failure.before, err = diskErrors(ctx, chosen); err != nil {
+	failure := diskFailure{op: cmp.Or(e.op, draw(rng, diskOperations))}
+	if failure.errors, err = diskErrors.start(ctx, chosen); err != nil {
 		return harness.Injection{}, err
 	}
 
@@ -73,15 +73,14 @@ func (e eio) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand
 		Effects:  history.Effects{FailsDisks: true, LosesUnsynced: failure.op == harness.DiskSync},
 		MayEnd:   true,
 		Heal:     func(ctx context.Context) error { return failure.heal(ctx, failing) },
-		Evidence: failure.evidence,
+		Evidence: failure.errors.evidence,
 	}, nil
 }
 
 // diskFailure is one injection of [EIO].
 type diskFailure struct {
 	op     harness.DiskOperation
-	nodes  []harness.Node
-	before []int64 // the errors of each node until the injection
+	errors tally
 }
 
 func (f diskFailure) repair(ctx context.Context, victims []victim) error {
@@ -91,7 +90,7 @@ func (f diskFailure) repair(ctx context.Context, victims []victim) error {
 // heal leaves a node alone that another fault has paused or killed.
 func (f diskFailure) heal(ctx context.Context, victims []victim) error {
 	repairErr := f.repair(ctx, victims)
-	counts, err := f.errors(ctx)
+	counts, err := f.errors.growth(ctx)
 	var hit []victim
 	for i, count := range counts {
 		if count > 0 {
@@ -105,30 +104,10 @@ func (f diskFailure) heal(ctx context.Context, victims []victim) error {
 	return errors.Join(repairErr, err, restartErr, restartExited(ctx, victims))
 }
 
-// errors returns how many operations have failed on each node since the injection.
-func (f diskFailure) errors(ctx context.Context) ([]int64, error) {
-	counts, err := diskErrors(ctx, f.nodes)
-	if err != nil {
-		return nil, err
-	}
-	for i := range counts {
-		counts[i] -= f.before[i]
-	}
-	return counts, nil
-}
-
-func (f diskFailure) evidence(ctx context.Context) (harness.Evidence, error) {
-	counts, err := f.errors(ctx)
-	var proof harness.Evidence
-	parts := make([]string, len(counts))
-	for i, count := range counts {
-		proof.TookEffect = proof.TookEffect || count > 0
-		parts[i] = fmt.Sprintf("%s on %s", prose.CountOrNo(int(count), "I/O error"), f.nodes[i].Name())
-	}
-	proof.Text = "The disk returned " + prose.And(parts) + "."
-	return proof, err
-}
-
-func diskErrors(ctx context.Context, nodes []harness.Node) ([]int64, error) {
-	return asked(nodes, "number of disk errors", func(n harness.Node) (int64, error) { return n.(harness.DiskFailer).DiskErrors(ctx) })
+var diskErrors = counter{
+	unit:     "I/O error",
+	sentence: "The disk returned %s.",
+	read: func(ctx context.Context, n harness.Node) (int64, error) {
+		return n.(harness.DiskFailer).DiskErrors(ctx)
+	},
 }

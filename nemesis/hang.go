@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -32,7 +31,7 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	if err != nil {
 		return harness.Injection{}, err
 	}
-	before, err := heldWrites(ctx, chosen)
+	held, err := heldWrites.start(ctx, chosen)
 	if err != nil {
 		return harness.Injection{}, err
 	}
@@ -42,21 +41,11 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 		return harness.Injection{}, err
 	}
 	return harness.Injection{
-		Nodes:  names(hung),
-		Detail: "disk writes blocked on " + prose.And(names(hung)),
-		MayEnd: true,
-		Heal:   func(ctx context.Context) error { return revive(ctx, hung) },
-		Evidence: func(ctx context.Context) (harness.Evidence, error) {
-			now, err := heldWrites(ctx, chosen)
-			var proof harness.Evidence
-			parts := make([]string, len(now))
-			for i, n := range now {
-				proof.TookEffect = proof.TookEffect || n > before[i]
-				parts[i] = fmt.Sprintf("%s on %s", prose.CountOrNo(int(n-before[i]), "disk write"), chosen[i].Name())
-			}
-			proof.Text = "The fault blocked " + prose.And(parts) + "."
-			return proof, err
-		},
+		Nodes:    names(hung),
+		Detail:   "disk writes blocked on " + prose.And(names(hung)),
+		MayEnd:   true,
+		Heal:     func(ctx context.Context) error { return revive(ctx, hung) },
+		Evidence: held.evidence,
 	}, nil
 }
 
@@ -66,7 +55,10 @@ func revive(ctx context.Context, victims []victim) error {
 	return errors.Join(err, restartExited(ctx, victims))
 }
 
-// heldWrites returns how many writes of each node have had to wait so far.
-func heldWrites(ctx context.Context, nodes []harness.Node) ([]int64, error) {
-	return asked(nodes, "number of blocked writes", func(n harness.Node) (int64, error) { return n.(harness.DiskHanger).HeldWrites(ctx) })
+var heldWrites = counter{
+	unit:     "disk write",
+	sentence: "The fault blocked %s.",
+	read: func(ctx context.Context, n harness.Node) (int64, error) {
+		return n.(harness.DiskHanger).HeldWrites(ctx)
+	},
 }
