@@ -34,10 +34,22 @@ func (res *Results) withdrawUnproven(rec Recorded) {
 
 	case rec.Info.CatchingUp:
 		const why = "the run ended before the final reads had stopped changing, so the missing writes may only be late"
-		res.withdraw(CoverageRule{Rule: StateSettled, Detail: why}, func(f Finding) bool {
-			return f.Guarantee == Durable || slices.Contains(f.Also, Durable) || f.Name == Divergence
-		})
+		res.withdraw(CoverageRule{Rule: StateSettled, Detail: why}, mayBeLate)
+
+	case drainedLaggingQueues(rec.Info):
+		const why = "a replica had not caught up when the queues were drained, so the missing elements may only be late"
+		res.withdraw(CoverageRule{Rule: StateSettled, Detail: why}, mayBeLate)
 	}
+}
+
+func mayBeLate(f Finding) bool {
+	return f.Guarantee == Durable || slices.Contains(f.Also, Durable) || f.Name == Divergence
+}
+
+// drainedLaggingQueues reports whether the final dequeues began although the target had said that a replica was behind. That replica may have
+// served them all, and unlike reads they cannot be compared with those of the others.
+func drainedLaggingQueues(info RunInfo) bool {
+	return info.Command == "" && info.FinalStart > 0 && !info.Recovered && slices.Contains(info.Kinds, "dequeue")
 }
 
 // withdraw removes some findings, and leaves undecided what the checks had concluded from them.

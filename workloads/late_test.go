@@ -2,6 +2,7 @@ package workloads_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -171,6 +172,27 @@ func TestABacklogThatOutlastsTheRunIsInconclusive(t *testing.T) {
 		if run.Verdict != harness.Unknown || run.reportsLoss() || !strings.Contains(run.Reason, "may only be late") {
 			t.Errorf("%s: %s (%s)", w.Name, run.Verdict, run.Reason)
 		}
+	}
+}
+
+// laggard is a built-in target with a replica that never catches up.
+type laggard struct{ *server }
+
+func (l laggard) Start(context.Context, harness.Env) (harness.Cluster, error) { return l, nil }
+func (laggard) Recovered(context.Context) error                               { return errors.New("n2 is behind") }
+
+func TestAQueueLosesElementsOnlyIfItsReplicasHaveCaughtUp(t *testing.T) {
+	lagging := func(test *harness.Test, about *harness.About) {
+		about.Command = ""
+		test.Target = laggard{test.Target.(*server)}
+	}
+	w := workloads.UnorderedQueue()
+	if run := runAgainst(t, w, backlog(0, 10), durable, light, builtIn); run.Verdict != harness.Invalid || !run.reportsLoss() {
+		t.Errorf("after a recovery: %s (%s)", run.Verdict, run.Reason)
+	}
+	run := runAgainst(t, w, backlog(0, 10), durable, light, lagging)
+	if run.Verdict != harness.Unknown || run.reportsLoss() || !strings.Contains(run.Reason, "a replica had not caught up") {
+		t.Errorf("without one: %s (%s)", run.Verdict, run.Reason)
 	}
 }
 
