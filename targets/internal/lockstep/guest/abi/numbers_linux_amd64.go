@@ -15,3 +15,7 @@ const (
 
 // MachineName is what uname(2) calls the architecture.
 const MachineName = "x86_64"
+
+// SecondResult is the index of the argument that Go also returns as the second result of a system call. It is in the register DX, which
+// Linux preserves. Some libraries depend on that.
+const SecondResult = 2

@@ -43,7 +43,7 @@ func Syscall(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, errno syscal
 	if errno != 0 {
 		return ^uintptr(0), 0, errno
 	}
-	return r1, 0, 0
+	return r1, c.args[abi.SecondResult], 0
 }
 
 //go:noinline

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -261,6 +262,8 @@ func mappings(see observer) {
 
 	shared = must(unix.Mremap(shared, 64*page, unix.MREMAP_MAYMOVE))
 	see("mremap", len(shared)/page, bytes.Clone(shared[:5]))
+	_, second, _ := unix.Syscall6(unix.SYS_MREMAP, uintptr(unsafe.Pointer(&shared[0])), uintptr(len(shared)), uintptr(len(shared)), 0, 0, 0)
+	see("the second result of mremap", int(second)/page) // Badger takes it for the new size
 
 	check(file.Close())
 	copy(shared, "after")
