@@ -17,11 +17,15 @@ type Builder interface {
 }
 
 // Servers holds the executables that a [Builder] has built, by the name of the role that runs each. The server of a target without
-// roles has the key "". The new version of an upgrade has the key that [UpgradedServer] returns.
+// roles has the key "". The new version of an upgrade has the key that [UpgradedServer] returns, and a user's client
+// the key that [BuiltClient] returns.
 type Servers map[string]Executable
 
 // UpgradedServer returns the key in [Servers] of the version to which a role is upgraded.
 func UpgradedServer(role string) string { return strings.TrimSpace(role + " (upgraded)") }
+
+// BuiltClient returns the key in [Servers] of a role's client program.
+func BuiltClient(role string) string { return strings.TrimSpace(role + " (client)") }
 
 // WithUpgrade returns the servers together with those of the new version.
 func (s Servers) WithUpgrade(next Servers) Servers {

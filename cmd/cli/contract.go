@@ -26,7 +26,7 @@ The command starts your server and sends it a few operations from a workload.
 The operations are sent while the server is healthy. With HTTP, templates or
 your own client, they are also sent while it is paused, and after it has been
 killed. The output lists each rule of the protocol and whether the rule was
-followed.
+followed. With templates, it also shows each request and its response.
 
 Every run of your server begins with a shorter and more lenient form of this
 check, which accepts stale responses and injects no faults.
@@ -59,17 +59,34 @@ Exit codes:
 			if test.Servers, err = a.runner().Build(c.Context(), test); err != nil {
 				return err
 			}
-			return program.Examine(c.Context(), test, func(sentence string, broken error) {
-				if broken == nil {
-					fmt.Fprintf(a.stdout, "✓ %s.\n", sentence)
-					return
-				}
-				a.exit = ExitViolation
-				fmt.Fprintf(a.stdout, "✗ %s.\n    %s\n", sentence, strings.ReplaceAll(report.Printable(broken.Error()), "\n", "\n    "))
-			})
+			return program.ExamineRules(c.Context(), test, a.printRule)
 		},
 	}
 	planflags.BindServer(c.Flags(), &p, "workload", "nodes", "op_timeout", "start_timeout")
 	c.Flags().Lookup("start-timeout").Usage = "how long to wait for the server to respond to its first request (default 20s)"
 	return c
+}
+
+func (a *app) printRule(r program.RuleResult) {
+	mark := "✓"
+	if r.Broken != nil {
+		mark = "✗"
+		a.exit = ExitViolation
+	}
+	fmt.Fprintf(a.stdout, "%s %s.\n", mark, r.Rule)
+
+	var details []string
+	// The description of a broken rule has its last exchange.
+	if r.Broken != nil && len(r.Exchanges) > 0 {
+		r.Exchanges = r.Exchanges[:len(r.Exchanges)-1]
+	}
+	for _, e := range r.Exchanges {
+		details = append(details, e.Node+" ← "+oneLine(e.Request), e.Node+" → "+oneLine(e.Response))
+	}
+	if r.Broken != nil {
+		details = append(details, strings.Split(r.Broken.Error(), "\n")...)
+	}
+	for _, line := range details {
+		fmt.Fprintln(a.stdout, "    "+report.Printable(line))
+	}
 }

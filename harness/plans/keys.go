@@ -20,7 +20,7 @@ type Plan struct {
 	Build    string   `yaml:"build,omitempty"` // a script for the host, which must have run before the plan is resolved
 	Run      Command  `yaml:"run,omitempty"`
 	Empty    string   `yaml:"empty,omitempty"`  // a script that prepares an empty disk
-	Formed   string   `yaml:"formed,omitempty"` // a script that joins the nodes
+	Formed   string   `yaml:"formed,omitempty"` // a script or requests that set up the cluster
 	Speaks   string   `yaml:"speaks,omitempty"`
 	Client   Command  `yaml:"client,omitempty"` // instead of Speaks
 	Port     int      `yaml:"port,omitempty"`
@@ -33,12 +33,18 @@ type Plan struct {
 	Failover time.Duration `yaml:"failover,omitempty"`
 	// Calls holds the templates of the server's requests, as OPERATION=TEMPLATE.
 	Calls   []string `yaml:"calls,omitempty"`
-	Headers []string `yaml:"headers,omitempty"` // of HTTP requests, as NAME: VALUE
+	Headers []string `yaml:"headers,omitempty"` // of HTTP and gRPC requests, as NAME: VALUE
+	// Protos holds .proto files, the directories of their imports, and descriptor sets.
+	Protos []string `yaml:"protos,omitempty"`
+	// TLS holds the files with which the built-in clients connect, as ca=FILE, cert=FILE and key=FILE.
+	TLS []string `yaml:"tls,omitempty"`
 	// EmptyIf, MismatchIf and FailedIf are regular expressions for the responses to Calls. They recognize that a key has no value,
 	// that a condition did not hold, and that a request certainly had no effect.
 	EmptyIf    string `yaml:"empty_if,omitempty"`
 	MismatchIf string `yaml:"mismatch_if,omitempty"`
 	FailedIf   string `yaml:"failed_if,omitempty"`
+	// ElsewhereIf recognizes that a node has rejected a request without any effect, and that another node may serve it.
+	ElsewhereIf string `yaml:"elsewhere_if,omitempty"`
 	// Files holds the files that are written on each node, as PATH=CONTENT.
 	Files []string `yaml:"files,omitempty"`
 	// Ready and Leader are templates or commands. One succeeds when a node serves, and the other names the leaders that it knows.
@@ -202,7 +208,7 @@ var declarations = key.Declare[Plan]([]key.Key{
 		Help: "request that your server needs for an operation, as `OPERATION=TEMPLATE` (repeatable), such as 'read=GET /{key} -> .value'",
 	}, {
 		Name: "headers", Traits: key.Program | key.Role | key.Executes, Separator: ": ", Group: key.Requests, Flag: "header", Page: "calls.md",
-		Help: "`HEADER` that is added to each HTTP request (repeatable), such as 'Authorization: Bearer {env:TOKEN}'",
+		Help: "`HEADER` that is added to each HTTP or gRPC request (repeatable), such as 'Authorization: Bearer {env:TOKEN}'",
 	}, {
 		Name: "empty_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#rules",
 		Help: "`REGEXP` that matches your server's response when a key has no value",
@@ -212,6 +218,16 @@ var declarations = key.Declare[Plan]([]key.Key{
 	}, {
 		Name: "failed_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#rules",
 		Help: "`REGEXP` that matches your server's response when a request certainly had no effect; other errors are indeterminate",
+	}, {
+		Name: "elsewhere_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#followers",
+		Help: "`REGEXP` that matches your server's response when a node has rejected a request that another node may serve, such as 'not leader'",
+	}, {
+		Name: "protos", Traits: key.Program | key.Role, Group: key.Requests, Flag: "proto", Page: "grpc.md#descriptors",
+		Help: "a .proto `FILE` or descriptor set of your server's gRPC API, or a directory with its imports (repeatable); " +
+			"a Go server, or one with reflection, needs none",
+	}, {
+		Name: "tls", Traits: key.Program | key.Role | key.Executes, Separator: "=", Group: key.Requests, Page: "clients.md#tls",
+		Help: "connect to your server with TLS, using ca=FILE and, for a client certificate, cert=FILE and key=FILE (`NAME=FILE`, repeatable)",
 	}, {
 		Name: "no_contract", Traits: key.Server | key.ZeroIsValue, Group: key.Requests, Page: "clients.md#the-contract-check",
 		Help: "do not check, before the run, that your server supports the workload's operations",
@@ -245,15 +261,15 @@ var declarations = key.Declare[Plan]([]key.Key{
 		Help: "`SCRIPT` that initializes a node's empty disk before your server starts",
 	}, {
 		Name: "formed", Traits: key.Program | key.Role | key.Executes | key.Shell | key.NamesNodes, Group: key.OwnServer,
-		Page: "programs.md#capsizeyaml",
-		Help: "`SCRIPT` that joins your server's nodes into a cluster; the script runs on node n1 after all nodes have started listening",
+		Page: "setup.md",
+		Help: "`SCRIPT` or request templates that set up your cluster once all nodes listen, such as 'POST /tables/t'; a script runs on node n1",
 	}, {
 		Name: "stop_signal", Traits: key.Program | key.Role, Group: key.OwnServer, Page: "programs.md#capsizeyaml",
 		Help: "`SIGNAL` that is sent to your server when the \"stop\" fault is injected (default: SIGTERM, or SIGINT for postgres)",
 	}, {
-		Name: "failover", Traits: key.Program, Group: key.OwnServer, Page: "programs.md#capsizeyaml",
+		Name: "failover", Traits: key.Program, Group: key.OwnServer, Page: "programs.md#failover-time",
 		Help: "how long your server's cluster takes to serve again after it loses its leader; " +
-			"this paces the faults of a simulated search (default 2s)",
+			"this sets the length of the faults. capsize raises the default if it measures a longer time (default 2s)",
 	}, {
 		Name: "show", Traits: key.Program | key.Role | key.Executes, Group: key.OwnServer, Page: "programs.md#capsizeyaml",
 		Help: "give your server read access to `PATH` (repeatable). By default, nodes cannot see directories such as /home",

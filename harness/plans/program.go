@@ -42,6 +42,7 @@ func (p Plan) WithVersionsOf(servers harness.Servers) Plan {
 
 func (p Plan) withVersionsOf(servers harness.Servers, role string) Plan {
 	p.Run = withSource(p.Run, servers[role].Source)
+	p.Client = withSource(p.Client, servers[harness.BuiltClient(role)].Source)
 	return p.withExactUpgrade(servers[role], servers[harness.UpgradedServer(role)])
 }
 
@@ -110,6 +111,8 @@ func (p Plan) CheckProgram(servers harness.Servers) error {
 	switch {
 	case len(changed) == 0:
 		return errors.New("the server has changed since the run was recorded")
+	case strings.HasSuffix(changed[0], harness.BuiltClient("")):
+		return errors.New("the client has changed since the run was recorded")
 	case changed[0] == harness.UpgradedServer(""):
 		return errors.New("the server's new version has changed since the run was recorded")
 	case len(changed) == 1:

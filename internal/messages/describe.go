@@ -60,7 +60,7 @@ func (c *connection) describe(m *Message, fromDialer bool, content []byte, secre
 
 // continuedSecret returns how many bytes at the start of a message are the rest of a secret, and their replacement.
 func (c *connection) continuedSecret(fromDialer bool, content []byte, secrets *secret.Redactor) (length int, placeholder string) {
-	if secrets == nil {
+	if secrets.IsEmpty() {
 		return 0, ""
 	}
 	earlier := c.earlier[fromDialer]

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -29,22 +30,59 @@ var types = map[replay.Kind]Type{
 }
 
 // Read reads a [replay.RecordFile]. The result is ordered by ID.
-func (r Reader) Read(record io.Reader) ([]Message, error) {
-	in := bufio.NewReaderSize(record, 1<<20)
+func (r Reader) Read(record io.ReadSeeker) ([]Message, error) {
+	// A secret is noted only after the message that has brought it.
+	if err := eachNote(record, learnSecret); err != nil {
+		return nil, err
+	}
+	if _, err := record.Seek(0, io.SeekStart); err != nil {
+		return nil, err
+	}
+
 	d := decoder{Reader: r, connections: map[replay.Stream]*connection{}}
+	if err := eachNote(record, d.apply); err != nil {
+		return nil, err
+	}
+	return d.messages, nil
+}
+
+// eachNote calls apply for each note. apply must consume what follows the note.
+func eachNote(record io.Reader, apply func(replay.Note, io.Reader) error) error {
+	in := bufio.NewReaderSize(record, 1<<20)
 	for {
 		var note replay.Note
 		_, err := io.ReadFull(in, note.Bytes())
 		if errors.Is(err, io.EOF) {
-			return d.messages, nil
+			return nil
 		}
 		if err == nil {
-			err = d.apply(note, in)
+			err = apply(note, in)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("cannot read the recorded messages: %w", err)
+			return fmt.Errorf("cannot read the recorded messages: %w", err)
 		}
 	}
+}
+
+func learnSecret(note replay.Note, in io.Reader) error {
+	switch note.Fate {
+	case replay.Sent:
+		return skip(in, len(new(replay.Stream).Bytes())+int(note.Recorded))
+	case replay.Secret:
+		content := make([]byte, note.Recorded)
+		if _, err := io.ReadFull(in, content); err != nil {
+			return err
+		}
+		placeholder, value, _ := strings.Cut(string(content), "\x00")
+		secret.Learn(value, placeholder)
+	default:
+	}
+	return nil
+}
+
+func skip(in io.Reader, size int) error {
+	_, err := io.CopyN(io.Discard, in, int64(size))
+	return err
 }
 
 // decoder is the state of one call of [Reader.Read].
@@ -59,6 +97,9 @@ func (d *decoder) apply(note replay.Note, in io.Reader) error {
 	at := time.Unix(0, note.At).Sub(d.Origin)
 	if note.Fate == replay.Sent {
 		return d.add(note, at, in)
+	}
+	if note.Fate == replay.Secret {
+		return skip(in, int(note.Recorded))
 	}
 	if note.Message == 0 || int(note.Message) > len(d.messages) {
 		return fmt.Errorf("message %d was never sent", note.Message)

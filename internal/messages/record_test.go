@@ -42,7 +42,7 @@ func (r *record) report(at int64, message uint32, fate replay.Fate) {
 func (r *record) read(t *testing.T, reader Reader) []Message {
 	t.Helper()
 	reader.Origin = time.Unix(0, 100)
-	all, err := reader.Read(r)
+	all, err := reader.Read(bytes.NewReader(r.Bytes()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,7 +130,7 @@ func TestABrokenRecordIsAnError(t *testing.T) {
 	}
 
 	r.report(1, 2, replay.Delivered)
-	if _, err := (Reader{}).Read(r); err == nil {
+	if _, err := (Reader{}).Read(bytes.NewReader(r.Bytes())); err == nil {
 		t.Error("a message was delivered that had not been sent")
 	}
 }
@@ -150,5 +150,19 @@ func TestASecretInSeveralWritesIsRedacted(t *testing.T) {
 	}
 	if want := []string{"auth {env:TOKEN}", "pong", "{env:TOKEN}", "{env:TOKEN} next"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestASecretIsRedactedInTheMessageThatBroughtIt(t *testing.T) {
+	r := new(record)
+	r.send(1, replay.Data, there, "your token is issued-later")
+	const content = "{formed:.token}\x00issued-later"
+	note := replay.Note{Fate: replay.Secret, Recorded: uint32(len(content))}
+	r.Write(append(note.Bytes(), content...))
+	r.send(2, replay.Data, back, "here is issued-later")
+
+	all := r.read(t, Reader{})
+	if len(all) != 2 || all[0].Excerpt != "your token is {formed:.token}" || all[1].Excerpt != "here is {formed:.token}" {
+		t.Errorf("got %+v", all)
 	}
 }

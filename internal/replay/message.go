@@ -35,6 +35,8 @@ const (
 	Arrived   // the data is in the receiver's socket
 	Delivered // the receiver's process has taken it
 	Dropped
+	// Secret is about no message. Its note is followed by Recorded bytes: a placeholder, a zero byte and the value that it hides.
+	Secret
 )
 
 // Note is an entry of [RecordFile]. If its fate is Sent, it is followed by a [Stream] and by Recorded bytes of content.
@@ -102,6 +104,21 @@ func Report(message uint32, fate Fate) {
 	note = Note{At: time.Now().UnixNano(), Message: message, Fate: fate}
 	if recordFD >= 0 {
 		write(recordFD, unsafe.Pointer(&note), unsafe.Sizeof(note))
+	}
+}
+
+// NoteSecret records a secret that the run has learned, so that the reader of the record can redact it too.
+//
+//go:norace
+func NoteSecret(value, placeholder string) {
+	if !active {
+		return
+	}
+	content := placeholder + "\x00" + value
+	note = Note{Fate: Secret, Recorded: uint32(len(content))}
+	if recordFD >= 0 {
+		write(recordFD, unsafe.Pointer(&note), unsafe.Sizeof(note))
+		write(recordFD, unsafe.Pointer(unsafe.StringData(content)), uintptr(len(content)))
 	}
 }
 

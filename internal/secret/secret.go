@@ -1,5 +1,5 @@
 // Package secret redacts the values of environment variables from text that nodes and clients produce. Each value is replaced
-// with {env:NAME}.
+// with {env:NAME}. It also redacts the secrets that the process has learned from a server.
 //
 // A value is recognized verbatim, in base64, and escaped once or twice for JSON, URLs, HTML, SQL, a shell or a string literal.
 // Truncated values and the individual lines of a multi-line value are also recognized.
@@ -28,7 +28,7 @@ const (
 	ellipsis = "…"
 )
 
-// Redactor replaces secrets. A nil Redactor has none, and changes nothing.
+// Redactor replaces secrets. A nil Redactor replaces only those that [Learn] was given.
 type Redactor struct {
 	byFirstByte [256][]*pattern
 }
@@ -39,7 +39,7 @@ type pattern struct {
 	placeholder string
 }
 
-var placeholder = regexp.MustCompile(`\{env:([^{}]*)\}`)
+var placeholder = regexp.MustCompile(`\{env:([^{}]*?)(?:\|base64)?\}`)
 
 // Names returns the variables that texts refer to as {env:NAME}.
 func Names(texts ...string) []string {
@@ -128,8 +128,10 @@ func (r *Redactor) add(text, placeholder string) {
 	}
 }
 
-// Redact returns the text with {env:NAME} in the place of each secret.
-func (r *Redactor) Redact(text string) string {
+// Redact returns the text with a placeholder such as {env:NAME} in the place of each secret.
+func (r *Redactor) Redact(text string) string { return learned.Load().replace(r.replace(text)) }
+
+func (r *Redactor) replace(text string) string {
 	if r == nil {
 		return text
 	}
@@ -191,7 +193,7 @@ func cutWithin(text, spelling string) (n int, cut bool) {
 
 // RedactLog is Redact for a log, whose process may have ended in the middle of a secret.
 func (r *Redactor) RedactLog(text string) string {
-	if r == nil || strings.HasSuffix(text, "\n") {
+	if r.IsEmpty() || strings.HasSuffix(text, "\n") {
 		return r.Redact(text)
 	}
 	return strings.TrimSuffix(r.Redact(text+ellipsis), ellipsis)
@@ -204,6 +206,13 @@ const StreamContext = 1 << 10
 // Continuation finds a secret that began in the earlier bytes of a stream. It returns the number of bytes at the start of text that
 // belong to it, and their replacement. The secret may continue after the text.
 func (r *Redactor) Continuation(earlier, text string) (length int, placeholder string) {
+	if length, placeholder = r.continuation(earlier, text); length > 0 {
+		return length, placeholder
+	}
+	return learned.Load().continuation(earlier, text)
+}
+
+func (r *Redactor) continuation(earlier, text string) (length int, placeholder string) {
 	if r == nil {
 		return 0, ""
 	}
@@ -221,7 +230,7 @@ func (r *Redactor) Continuation(earlier, text string) (length int, placeholder s
 // Error returns an error whose text has no secret. If there was one, the result can be tested with errors.Is, but not
 // unwrapped, which would bring the secret back.
 func (r *Redactor) Error(err error) error {
-	if r == nil || err == nil {
+	if r.IsEmpty() || err == nil {
 		return err
 	}
 	text := r.Redact(err.Error())

@@ -218,7 +218,7 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 	if p.Executable != "" {
 		addBuiltServer(&request, p.Executable)
 	}
-	if p.Image == "" {
+	if p.Image == "" || p.Executable != "" {
 		if err := addShownFiles(&request, role.Spec.Shown); err != nil {
 			return "", err
 		}

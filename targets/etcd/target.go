@@ -132,7 +132,11 @@ func Protocol() nodes.Protocol {
 }
 
 // port returns a dialer for the node's client port.
-func port(n *nodes.Node) nodes.Dialer { return n.Port(n.Cluster().Ports()[0]) }
+func port(n *nodes.Node) nodes.Dialer { return portFor(n, "h2") }
+
+func portFor(n *nodes.Node, protocol string) nodes.Dialer {
+	return n.SecurePort(n.Cluster().Ports()[0], protocol)
+}
 
 // ask makes a request to one node over a new connection.
 func ask(ctx context.Context, dial func(context.Context) (net.Conn, error),
@@ -215,5 +219,5 @@ func version(ctx context.Context, n *nodes.Node) (name, version string, err erro
 }
 
 func clock(ctx context.Context, n *nodes.Node) (time.Time, error) {
-	return nodes.DateOf(ctx, port(n), "/version")
+	return nodes.DateOf(ctx, portFor(n, "http/1.1"), "/version")
 }

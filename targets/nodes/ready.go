@@ -37,7 +37,7 @@ func (c *Cluster) waitReady(ctx context.Context) error {
 	defer cancel()
 	if c.spec.Form != nil {
 		c.env.Progress("forming the cluster")
-		if err := c.spec.Form(ctx, c); errors.As(err, new(withLog)) {
+		if err := c.spec.Form(ctx, c); errors.As(err, new(withLog)) || errors.Is(err, harness.ErrRefused) {
 			return err
 		} else if err != nil {
 			return withLog{fmt.Errorf("cannot form the cluster: %w", err), c.nodes[0].logTails(ctx)}
@@ -145,7 +145,7 @@ func (c *Cluster) ready(ctx context.Context) error {
 }
 
 // Until repeats a request to the node until it succeeds, each time with a time limit. It gives up when ctx ends or a
-// process of the node has, with the last lines of the logs.
+// process of the node has, with the last lines of the logs. It returns a refusal at once.
 func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) error) error {
 	var why error
 	var startup startupWatch
@@ -157,7 +157,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 			limit = min(2*limit, longestAsk)
 		}
 		cancel()
-		if err == nil || errors.Is(err, errNoShell) {
+		if err == nil || errors.Is(err, errNoShell) || errors.Is(err, harness.ErrRefused) {
 			return err
 		}
 		if why == nil || ctx.Err() == nil { // the last one was cut short, which says nothing

@@ -19,3 +19,6 @@ func (s Spec) WithServer(path string) Spec {
 	}
 	return s
 }
+
+// Server returns the first process of the node, as it first started.
+func (n *Node) Server() Process { return n.cluster.spec.Processes(n.Member())[0] }

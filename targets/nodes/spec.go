@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"context"
+	"crypto/tls"
 	"io/fs"
 	"strings"
 	"time"
@@ -29,6 +30,8 @@ type Spec struct {
 	// Routed is one of the Ports, if only the leader serves there. Each node then has a router that follows what
 	// Leader says of that node: see [Node.DialLeader].
 	Routed int
+	// TLS is set if the first of the Ports expects TLS. See [Node.Secure].
+	TLS *tls.Config
 	// LeaderOptional means that the datastore has no leaders if no majority names one when all nodes are first ready.
 	LeaderOptional bool
 	// Shown has the absolute paths of files and folders that native nodes can read, although their folder is hidden. Containers get copies.
@@ -92,7 +95,7 @@ type Process struct {
 	// Executable is the path of the program that Command[0] stands for, if a harness.Builder has built it. See [Spec.WithServer].
 	Executable string
 	// Wrapper is a service of cmd/capsize-node with its first arguments. If it is set, that service runs instead of Command, and
-	// gets Command as its last arguments. A container needs the image [Sandbox] for that, and the simulator does not support it.
+	// gets Command as its last arguments. A container needs the image [Sandbox] for that, and the simulator supports only the spawner.
 	Wrapper []string
 	// FileMode is that of the Files in a container, where root owns them; 0 means 0666. In a native node they are private.
 	FileMode fs.FileMode

@@ -31,7 +31,7 @@ func (s server) adminCommands() []nodes.AdminCommand {
 
 // execute runs a statement on a new connection.
 func (s server) execute(ctx context.Context, dial nodes.Dialer, statement string) error {
-	c, err := connect(ctx, dial, s.Access)
+	c, err := connect(ctx, dial, s.Access, nil)
 	if err != nil {
 		return harness.NotApplied(err)
 	}

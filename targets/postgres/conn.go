@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -31,11 +32,12 @@ func configure(a nodes.Access, hosts ...string) (*pgconn.Config, error) {
 
 // connect opens a connection whose statements are never cancelled. After a time-out the driver would do that, over a
 // second connection, and a COMMIT that waits for a standby would then take effect without it.
-func connect(ctx context.Context, dial nodes.Dialer, a nodes.Access) (conn, error) {
+func connect(ctx context.Context, dial nodes.Dialer, a nodes.Access, security *tls.Config) (conn, error) {
 	config, err := configure(a, "node")
 	if err != nil {
 		return conn{}, err
 	}
+	config.TLSConfig = security // the driver does the handshake, because the protocol negotiates it first
 	var dialed atomic.Bool
 	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
 		if dialed.Swap(true) {

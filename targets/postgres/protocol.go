@@ -50,7 +50,9 @@ func (s server) client(n *nodes.Node) *client {
 	return &client{Client: &sqlclient.Client{
 		// A standby, whose data is stale by design, refuses READ WRITE.
 		Dialect: sqlclient.Dialect{Begin: begin(n, s.level, "READ WRITE"), Upsert: "ON CONFLICT (k) DO UPDATE SET"},
-		Connect: func(ctx context.Context) (sqlclient.Conn, error) { return connect(ctx, n.DialLeader, s.Access) },
+		Connect: func(ctx context.Context) (sqlclient.Conn, error) {
+			return connect(ctx, n.DialLeader, s.Access, n.TLS())
+		},
 	}}
 }
 
@@ -124,7 +126,7 @@ func (s server) ask(ctx context.Context, n *nodes.Node, statement string) (strin
 	select {
 	case c = <-kept.(idle):
 	default:
-		if c, err = connect(ctx, n.Port(s.Port), s.Access); err != nil {
+		if c, err = connect(ctx, n.Port(s.Port), s.Access, n.TLS()); err != nil {
 			return "", err
 		}
 	}

@@ -88,7 +88,9 @@ type standbyClient struct {
 func (s server) dialStandby(_ context.Context, n *nodes.Node) (harness.Client, error) {
 	local := &sqlclient.Client{
 		Dialect: sqlclient.Dialect{Begin: begin(n, "REPEATABLE READ", "READ ONLY")}, // a standby refuses SERIALIZABLE
-		Connect: func(ctx context.Context) (sqlclient.Conn, error) { return connect(ctx, n.Port(s.Port), s.Access) },
+		Connect: func(ctx context.Context) (sqlclient.Conn, error) {
+			return connect(ctx, n.Port(s.Port), s.Access, n.TLS())
+		},
 	}
 	return &standbyClient{client: s.client(n), local: local}, nil
 }

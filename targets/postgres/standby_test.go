@@ -71,7 +71,7 @@ func TestStandbyReads(t *testing.T) {
 	expect("after recovery", 10)
 
 	// A read that conflicts with recovery is aborted.
-	reader, err := connect(ctx, standby.Port(port), own.Access)
+	reader, err := connect(ctx, standby.Port(port), own.Access, nil)
 	must(nil, err)
 	defer func() { _ = reader.Close() }()
 	must(reader.Query(ctx, "BEGIN; SELECT * FROM objects"))

@@ -36,7 +36,7 @@ func (t *target) readAdmin() error {
 		}
 		query.key = "admin"
 		if query.template != nil {
-			query.template.hasEffect = true
+			query.template.intent = hasEffect
 		}
 		t.admin = append(t.admin, adminCommand{name, query})
 	}

@@ -22,12 +22,16 @@ func buildRoles(ctx context.Context, runtime string, progress func(string), name
 		if err != nil {
 			return nil, fmt.Errorf("role %s: %w", role, err)
 		}
-		if server, found := built[""]; found {
-			servers[role] = server
-		}
-		if server, found := built[harness.UpgradedServer("")]; found {
-			servers[harness.UpgradedServer(role)] = server
+		for own, inCluster := range keysOf(role) {
+			if server, found := built[own]; found {
+				servers[inCluster] = server
+			}
 		}
 	}
 	return servers, nil
+}
+
+// keysOf maps the keys that a role's own target has in harness.Servers to those that they have in the whole cluster.
+func keysOf(role string) map[string]string {
+	return map[string]string{"": role, harness.UpgradedServer(""): harness.UpgradedServer(role), harness.BuiltClient(""): harness.BuiltClient(role)}
 }

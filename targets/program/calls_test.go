@@ -26,16 +26,7 @@ var (
 // servedTemplates returns a client that sends the templates of a plan to a handler.
 func servedTemplates(t *testing.T, p plans.Plan, handler http.HandlerFunc) *templateClient {
 	t.Helper()
-	p.Run = plans.Command{os.Args[0]}
-	made, err := Target(p)
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := made.(*target)
-	w := served(t, handler).carrier.(*web)
-	w.header = server.header
-	w.quote = server.quote
-	return server.newTemplateClient(webSender{w}, harness.Workload{})
+	return servedBy(t, p, harness.Workload{}, handler).client(0)
 }
 
 func TestTemplatesAreSentWithHeadersAndWithoutLeakingThem(t *testing.T) {
@@ -137,7 +128,7 @@ func TestPlansThatMisuseTemplatesAreRefused(t *testing.T) {
 		"does not name its operation":               {Calls: []string{"read: GET /v?key={key}"}},
 		"the path must begin with /":                {Calls: []string{"read=GET http://localhost/{key}", "write=PUT http://localhost/{key} {value}"}},
 		"cannot be used together":                   {Calls: registerCalls, Client: plans.Command{os.Args[0]}},
-		"set speaks to http or redis":               {Calls: registerCalls, Speaks: "etcd"},
+		"set speaks to http, grpc or redis":               {Calls: registerCalls, Speaks: "etcd"},
 		"apply only to call templates":              {Speaks: "http", EmptyIf: "404"},
 		"headers apply only to HTTP":                {Speaks: "redis", Headers: []string{"A: b"}},
 		"invalid mismatch_if":                       {Calls: registerCalls, MismatchIf: "("},
@@ -152,9 +143,9 @@ func TestPlansThatMisuseTemplatesAreRefused(t *testing.T) {
 
 func TestWhichProbesAreTemplates(t *testing.T) {
 	server := &target{plan: plans.Plan{Speaks: "http", Port: 8080}}
-	for text, want := range map[string][]int{"GET /status": nil, "GET :8080/status": nil, "GET :8008/status -> .leader": {8008}} {
-		if p, err := server.parseProbe("leader", text); err != nil || !slices.Equal(p.ports(), want) {
-			t.Errorf("%s: got %v, want a template with the additional ports %v", text, err, want)
+	for text, want := range map[string]int{"GET /status": 0, "GRPC /a.B/Status": 0, "GET :8008/status -> .leader": 8008} {
+		if p, err := server.parseProbe("leader", text); err != nil || p.template.Port != want {
+			t.Errorf("%s: got %v, want a template with the port %d", text, err, want)
 		}
 	}
 	if p, err := server.parseProbe("ready", "test -e started"); p != nil || err != nil {

@@ -45,7 +45,19 @@ func (t *target) ContractAdvice(f string) string {
 // It tells each rule, and how it was broken, or nil. An error means that it could not continue.
 //
 // Unlike the check before a run, it tolerates nothing: a response that is still stale after the operation timeout breaks its rule.
-func Examine(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) (err error) {
+func Examine(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) error {
+	return ExamineRules(ctx, test, func(r RuleResult) { tell(r.Rule, r.Broken) })
+}
+
+// RuleResult is the result of testing one rule of a contract.
+type RuleResult struct {
+	Rule      string
+	Broken    error      // nil if the rule holds
+	Exchanges []Exchange // what capsize has sent for the rule, if the plan has templates
+}
+
+// ExamineRules is [Examine] with the requests and responses of each rule.
+func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult)) (err error) {
 	about := harness.AboutOf(test.Target)
 	if about.Command == "" {
 		return advice.Refuse("%s is a built-in target, so there is no contract to test", test.Target.Name()).
@@ -58,7 +70,8 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	if _, err := harness.Plan(test); err != nil {
 		return err
 	}
-	defer func() { err = secret.New(secret.NamesInRun(test.Target, test.Env)...).Error(err) }()
+	secrets := secret.New(secret.NamesInRun(test.Target, test.Env)...)
+	defer func() { err = secrets.Error(err) }()
 
 	extraLine := make(chan error, 1) // it is reported once
 	cluster, err := startForContract(ctx, test, extraLine)
@@ -67,7 +80,8 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	}
 	defer func() { err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx))) }()
 
-	e := examination{test: test, node: writableNode(ctx, test, cluster), tell: tell}
+	e := examination{test: test, node: writableNode(ctx, test, cluster), secrets: secrets, report: tell}
+	e.tellSetup()
 	e.examiner = harness.NewExaminer(test, e.node)
 	defer e.examiner.Close()
 	clauses := test.Workload.Contract(reservedKey)
@@ -83,7 +97,7 @@ func Examine(ctx context.Context, test harness.Test, tell func(sentence string, 
 	e.examiner.Close() // which reads a client's last lines
 	t, _ := test.Target.(*target)
 	if extra := pending(extraLine); ctx.Err() == nil && (extra != nil || t != nil && len(t.plan.Client) > 0) {
-		tell("The client writes exactly one line for each request", extra)
+		e.tell("The client writes exactly one line for each request", extra, nil)
 	}
 	return ctx.Err()
 }
@@ -131,18 +145,49 @@ type examination struct {
 	test     harness.Test
 	node     harness.Node
 	examiner *harness.Examiner
-	tell     func(sentence string, broken error)
+	secrets  *secret.Redactor
+	report   func(RuleResult)
+}
+
+func (e examination) tell(rule string, broken error, exchanges []Exchange) {
+	for i, exchange := range exchanges {
+		exchanges[i].Request = e.secrets.Redact(exchange.Request)
+		exchanges[i].Response = e.secrets.Redact(exchange.Response)
+	}
+	e.report(RuleResult{Rule: rule, Broken: broken, Exchanges: exchanges})
+}
+
+// tellSetup shows the requests of "formed". They have succeeded, because the cluster has started.
+func (e examination) tellSetup() {
+	t, _ := e.test.Target.(*target)
+	if roles, hasRoles := e.test.Target.(*roleSet); hasRoles {
+		t = roles.speaker
+	}
+	if t == nil || t.setup == nil {
+		return
+	}
+	if exchanges := t.stateOf(e.node.(*nodes.Node)).setupExchanges(); len(exchanges) > 0 {
+		e.tell("The requests that set up the cluster succeed", nil, exchanges)
+	}
+}
+
+// try makes the call of a clause, and returns what its templates have sent.
+func (e examination) try(ctx context.Context, c harness.Clause) (harness.Response, []Exchange) {
+	ctx, sent := withTranscript(ctx)
+	response := e.examiner.Try(ctx, c)
+	return response, sent.all()
 }
 
 // whileHealthy tries the clauses. To say that an optional operation is unsupported breaks no rule.
 func (e examination) whileHealthy(ctx context.Context, clauses []harness.Clause) {
 	responses := make([]harness.Response, len(clauses))
+	exchanges := make([][]Exchange, len(clauses))
 	supported := map[string]bool{}
 	for i, c := range clauses {
 		if c.Tests != "" && !supported[c.Tests] && e.test.Workload.Optional[c.Tests] != "" {
 			continue // it would wait for the effect of a call that had none
 		}
-		responses[i] = e.examiner.Try(ctx, c)
+		responses[i], exchanges[i] = e.try(ctx, c)
 		if responses[i].Outcome != harness.CallUnsupported {
 			supported[c.Call.F] = true
 		}
@@ -156,10 +201,10 @@ func (e examination) whileHealthy(ctx context.Context, clauses []harness.Clause)
 		switch f := c.Operation(); {
 		case responses[i].Outcome == "": // it was skipped
 		case supported[f] || e.test.Workload.Optional[f] == "":
-			e.tell(c.Rule, breach(c, responses[i]))
+			e.tell(c.Rule, breach(c, responses[i]), exchanges[i])
 		case !slices.Contains(missing, f):
 			missing = append(missing, f)
-			e.tell("The optional operation "+f+" is reported as unsupported, so runs leave it out", nil)
+			e.tell("The optional operation "+f+" is reported as unsupported, so runs leave it out", nil, exchanges[i])
 		}
 	}
 }
@@ -168,8 +213,8 @@ func (e examination) whileHealthy(ctx context.Context, clauses []harness.Clause)
 func (e examination) underFaults(ctx context.Context, read, write harness.Call) error {
 	try := func(rule string, call harness.Call, want ...string) {
 		c := harness.Clause{Rule: rule, Call: call, Want: want}
-		if response := e.examiner.Try(ctx, c); ctx.Err() == nil {
-			e.tell(rule, breach(c, response))
+		if response, exchanges := e.try(ctx, c); ctx.Err() == nil {
+			e.tell(rule, breach(c, response), exchanges)
 		}
 	}
 

@@ -9,35 +9,44 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/gorun"
 	"github.com/capsize-dev/capsize/targets/internal/gobuild"
 	"github.com/capsize-dev/capsize/targets/native"
 )
 
-// readGoRun recognizes a "go run" command. It replaces the command of the plan with the one that nodes run: the name of the
-// executable and the program's arguments.
-func (t *target) readGoRun() error {
-	run, err := gorun.Parse(t.plan.Run)
+// readGoRun recognizes a "go run" command for the server and for the client.
+func (t *target) readGoRun() (err error) {
+	if t.source, err = t.takeGoRun(&t.plan.Run, serverProcess); err != nil {
+		return err
+	}
+	t.clientSource, err = t.takeGoRun(&t.plan.Client, clientProcess)
+	return err
+}
+
+// takeGoRun returns nil unless a command is "go run". It then replaces the command with the one that nodes run: the name of the executable
+// and the program's arguments.
+func (t *target) takeGoRun(command *plans.Command, process string) (*gobuild.Request, error) {
+	run, err := gorun.Parse(*command)
 	if err != nil {
-		return advice.Refuse("invalid server command: %v", err).Try("write it as: go run [BUILD FLAGS] PACKAGE [ARGUMENTS]")
+		return nil, advice.Refuse("invalid %s command: %v", process, err).Try("write it as: go run [BUILD FLAGS] PACKAGE [ARGUMENTS]")
 	}
 	if run == nil {
-		return nil
+		return nil, nil
 	}
 
-	build := t.plan.Run[:len(t.plan.Run)-len(run.Args)]
+	build := (*command)[:len(*command)-len(run.Args)]
 	if i := slices.IndexFunc(build, aboutNodes.MatchString); i >= 0 {
-		return advice.Refuse("%s differs between nodes, but all nodes run the same executable", build[i]).
-			Try("move the placeholder behind the package, into the server's arguments")
+		return nil, advice.Refuse("%s differs between nodes, but all nodes run the same executable", build[i]).
+			Try("move the placeholder behind the package, into the " + process + "'s arguments")
 	}
-	name := cmp.Or(run.Name(), "server") // nodes can see it, so it must not depend on the current directory
+	name := cmp.Or(run.Name(), process) // nodes can see it, so it must not depend on the current directory
 	of := t.first()
-	t.source = &gobuild.Request{
+	*command = slices.Concat([]string{name}, run.Args)
+	return &gobuild.Request{
 		Command: gorun.Command{Go: run.Go, Dir: of.fill(run.Dir), Flags: of.fillAll(run.Flags), Package: of.fillAll(run.Package)},
 		Name:    name,
-	}
-	t.plan.Run = slices.Concat([]string{name}, run.Args)
-	return nil
+	}, nil
 }
 
 // runtimes returns the runtimes that can run the command.
@@ -78,12 +87,14 @@ func (t *target) checkRuntime(runtime string) error {
 	case t.source == nil:
 		return advice.Refuse(`%s does not support the %s runtime: it runs only servers that capsize builds with "go run"`, t.Name(), runtime).
 			Try("use --runtime native; for a server in Go, write the command as: go run PACKAGE ARGUMENTS")
-	case len(p.Client) > 0:
-		return unsupported("client").Try("use " + t.option("speaks") + ", or use --runtime native")
+	case len(p.Client) > 0 && t.clientSource == nil:
+		return advice.Refuse("%s works in the %s runtime only if capsize builds the client", t.option("client"), runtime).
+			Try("for a client in Go, write its command as: go run PACKAGE ARGUMENTS; otherwise use --runtime native")
 	case p.Empty != "":
 		return unsupported("empty").Try("let the server initialize an empty {data} itself, or use --runtime native")
-	case p.Formed != "":
-		return unsupported("formed").Try("pass the other nodes to the server with {others:TEXT}, or use --runtime native")
+	case t.formedScript() != "":
+		return advice.Refuse("a script as %s does not work in the %s runtime, where the server is the only program on a node", t.option("formed"), runtime).
+			Try("write it as requests, such as 'POST /tables/t', or use --runtime native")
 	case runtime == harness.ContainerRuntime && strings.Contains(strings.Join(t.texts(), " "), "{ip}"):
 		return errNoAddresses
 	}
@@ -92,30 +103,42 @@ func (t *target) checkRuntime(runtime string) error {
 
 var errNoAddresses = advice.Refuse("{ip} does not work in the containers runtime, where Docker assigns the addresses").Try("use {name}")
 
-// Build compiles the server of a "go run" command, and that of its new version. Any other command needs no build.
-func (t *target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) {
-	servers, err := t.buildVersion(ctx, runtime, progress)
-	if err != nil || t.next == nil {
-		return servers, err
+// Build compiles the "go run" commands of the server, its new version and the client. Any other command needs no build.
+func (t *target) Build(ctx context.Context, runtime string, progress func(string)) (servers harness.Servers, err error) {
+	build := func(key string, source *gobuild.Request, label string) error {
+		if source == nil {
+			return nil
+		}
+		request := *source
+		request.Runtime = cmp.Or(runtime, t.runtimes()[0])
+		built, err := gobuild.Build(ctx, request, func(detail string) { progress(label + detail) })
+		if servers == nil {
+			servers = harness.Servers{}
+		}
+		servers[key] = built
+		return err
 	}
-	next, err := t.next.buildVersion(ctx, runtime, func(detail string) { progress("new version: " + detail) })
+
+	if err := t.checkRuntime(runtime); err != nil {
+		return nil, err
+	}
+	if err := build("", t.source, ""); err != nil {
+		return nil, err
+	}
+	if err := build(harness.BuiltClient(""), t.clientSource, "client: "); err != nil {
+		return nil, fmt.Errorf("the client: %w", err)
+	}
+	if t.next == nil {
+		return servers, nil
+	}
+
+	if err = t.next.checkRuntime(runtime); err == nil {
+		err = build(harness.UpgradedServer(""), t.next.source, "new version: ")
+	}
 	if err != nil {
 		return nil, fmt.Errorf("the new version (%s): %w", t.upgrade.To, err)
 	}
-	return servers.WithUpgrade(next), nil
-}
-
-func (t *target) buildVersion(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) {
-	if err := t.checkRuntime(runtime); err != nil || t.source == nil {
-		return nil, err
-	}
-	request := *t.source
-	request.Runtime = cmp.Or(runtime, harness.NativeRuntime)
-	server, err := gobuild.Build(ctx, request, progress)
-	if err != nil {
-		return nil, err
-	}
-	return harness.Servers{"": server}, nil
+	return servers, nil
 }
 
 // mentionsMissingCgo reports whether a log has the error of a package that compiles to a stub without cgo, as go-sqlite3 does.

@@ -30,7 +30,7 @@ func (t *target) http() nodes.Protocol {
 		spec := common(a)
 		spec.Routed = a.Port
 		spec.Clock = func(ctx context.Context, n *nodes.Node) (time.Time, error) {
-			return nodes.DateOf(ctx, n.Port(a.Port), "/leader")
+			return nodes.DateOf(ctx, n.SecurePort(a.Port), "/leader")
 		}
 		spec.Leader = func(ctx context.Context, n *nodes.Node) (string, error) {
 			w := t.newWeb(n, a)
@@ -49,11 +49,10 @@ func (t *target) http() nodes.Protocol {
 
 // web sends HTTP requests to a cluster. It is also the carrier for the built-in requests.
 type web struct {
-	node           string
+	server         *nodes.Node // that gets each request first
 	access         nodes.Access
-	nameOf         func(host string) string // of a node of the cluster, or ""
-	direct, routed *http.Transport          // to the node that a request names, and to the leader
-	header         http.Header              // the user's, for every request
+	direct, routed *http.Transport // to the node that a request names, and to the leader
+	state          *clusterState
 	quote          func([]byte) string
 
 	lastRequest  request
@@ -75,14 +74,24 @@ type response struct {
 }
 
 func (t *target) newWeb(n *nodes.Node, a nodes.Access) *web {
-	c := n.Cluster()
 	return &web{
-		node: n.Name(), access: a, nameOf: c.NameOf, header: t.header, quote: t.quote,
+		server: n, access: a, state: t.stateOf(n), quote: t.quote,
 		direct: transport(func(ctx context.Context, host string) (net.Conn, error) {
-			return n.DialContext(ctx, "tcp", net.JoinHostPort(c.NameOf(host), strconv.Itoa(a.Port)))
+			return dialer(n, n.Cluster().NameOf(host), a.Port, "http/1.1")(ctx)
 		}),
-		routed: transport(func(ctx context.Context, _ string) (net.Conn, error) { return n.DialLeader(ctx) }),
+		routed: transport(func(ctx context.Context, _ string) (net.Conn, error) { return n.Secure(n.DialLeader, "http/1.1")(ctx) }),
 	}
+}
+
+// dialer connects a client in the region of one node to a port of any node. The protocol is offered if that port expects TLS.
+func dialer(from *nodes.Node, to string, port int, protocol string) nodes.Dialer {
+	dial := func(ctx context.Context) (net.Conn, error) {
+		return from.DialContext(ctx, "tcp", net.JoinHostPort(to, strconv.Itoa(port)))
+	}
+	if server := from.Cluster().Node(to); server != nil && server.ExpectsTLS(port) {
+		return server.Secure(dial, protocol)
+	}
+	return dial
 }
 
 // transport returns one that uses no proxy. It sends a request other than GET again only if nothing of it was written.
@@ -163,7 +172,7 @@ func (w *web) exchange(ctx context.Context, r request) (*response, error) {
 
 // send sends a request to the node, and again to each node of the cluster that it is redirected to.
 func (w *web) send(ctx context.Context, by *http.Transport, r request) (*response, error) {
-	address := fmt.Sprint("http://", w.node, ":", w.access.Port, r.Target)
+	address := fmt.Sprint("http://", w.server.Name(), ":", w.access.Port, r.Target)
 	for followed := 0; ; followed++ {
 		request, err := w.newRequest(ctx, address, r)
 		if err != nil {
@@ -185,16 +194,26 @@ func (w *web) send(ctx context.Context, by *http.Transport, r request) (*respons
 			return nil, fmt.Errorf("the response is longer than %s", harness.Size(longestAnswer))
 		case last.status/100 != 3 || nowhere != nil || last.status == http.StatusSeeOther && !r.readOnly:
 			return last, nil
-		case to.Scheme != "http" || w.nameOf(to.Host) == "" || cmp.Or(to.Port(), "80") != strconv.Itoa(w.access.Port):
+		case !w.isInCluster(to):
 			last.unfollowed = fmt.Errorf("redirected to %s, which is not a server in this cluster", w.quote([]byte(to.Redacted())))
 			return last, nil
 		case followed == mostRedirects:
 			last.unfollowed = fmt.Errorf("redirected more than %d times", mostRedirects)
 			return last, nil
 		}
+		to.Scheme = "http" // TLS is the dialer's job
 		address = to.String()
 		by = w.direct
 	}
+}
+
+// isInCluster reports whether a URL names the same port on a node of the cluster.
+func (w *web) isInCluster(to *url.URL) bool {
+	scheme, defaultPort := "http", "80"
+	if w.server.ExpectsTLS(w.access.Port) {
+		scheme, defaultPort = "https", "443"
+	}
+	return to.Scheme == scheme && w.server.Cluster().NameOf(to.Host) != "" && cmp.Or(to.Port(), defaultPort) == strconv.Itoa(w.access.Port)
 }
 
 func (w *web) newRequest(ctx context.Context, address string, r request) (*http.Request, error) {
@@ -208,13 +227,14 @@ func (w *web) newRequest(ctx context.Context, address string, r request) (*http.
 	if w.access.User+w.access.Password != "" {
 		request.SetBasicAuth(w.access.User, w.access.Password)
 	}
-	maps.Copy(request.Header, w.header)
-	request.Host = cmp.Or(w.header.Get("Host"), request.Host)
+	header := w.state.headerFor(w.server)
+	maps.Copy(request.Header, header)
+	request.Host = cmp.Or(header.Get("Host"), request.Host)
 
 	// When a connection breaks, the transport repeats a request that looks idempotent, unless it cannot rewind the body.
 	// A server may well write on GET, and would be blamed for applying the write twice.
 	looksIdempotent := r.Method == http.MethodGet || r.Method == http.MethodHead ||
-		w.header["Idempotency-Key"] != nil || w.header["X-Idempotency-Key"] != nil
+		header["Idempotency-Key"] != nil || header["X-Idempotency-Key"] != nil
 	if looksIdempotent && !r.readOnly {
 		request.Body = io.NopCloser(bytes.NewReader(r.Body))
 		request.GetBody = nil

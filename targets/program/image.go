@@ -46,9 +46,9 @@ func (t *target) checkImage() error {
 		return advice.Refuse(`%s cannot be used with "go run", because capsize builds the server itself`, image).Try("remove " + image)
 	case p.Runtime == harness.NativeRuntime || p.Runtime == harness.VirtualRuntime:
 		return advice.Refuse("the %s runtime cannot use a container image", p.Runtime).Try("use --runtime containers, or remove " + image)
-	case len(p.Client) > 0:
+	case len(p.Client) > 0 && t.clientSource == nil:
 		return advice.Refuse("%s does not work with an image, because the client is a program of this machine", t.option("client")).
-			Try("use " + t.option("speaks") + " or " + t.option("calls"))
+			Try("use " + t.option("speaks") + " or " + t.option("calls") + ", or write the client as: go run PACKAGE")
 	case p.Empty != "":
 		return advice.Refuse("%s does not work with an image", t.option("empty")).Try("let the image's entrypoint initialize an empty {data}")
 	case strings.Contains(strings.Join(t.texts(), " "), "{ip}"):
@@ -58,8 +58,8 @@ func (t *target) checkImage() error {
 }
 
 // imageSpec describes nodes that run the plan's image.
-func (t *target) imageSpec(count int) nodes.Spec {
-	spec := t.spec(named{files: t.filesForImage(count)}, nil)
+func (t *target) imageSpec(env harness.Env) nodes.Spec {
+	spec := t.spec(named{files: t.filesForImage(env.Nodes)}, env)
 	spec.Image = t.plan.Image
 
 	processes := spec.Processes

@@ -17,6 +17,8 @@ const maxOffset = 1<<53 - 1
 type fetchRange struct {
 	from  int64
 	limit int
+	// subscribes means that the fetch starts a subscription. Its records are discarded.
+	subscribes bool
 }
 
 // holdsSubscription reports whether the carrier takes the calls subscribe and poll. All others fetch by offset, and the client keeps
@@ -41,7 +43,7 @@ func (c *client) Subscribe(ctx context.Context, key string, from int64) (int64, 
 	}
 
 	// Without a request, a subscription to a dead server would succeed.
-	_, err := c.fetch(ctx, key, from, 1)
+	_, err := c.askRecords(ctx, call{logType, "fetch", key, fetchRange{from: from, limit: 1, subscribes: true}})
 	c.cursor.Seek(key, from)
 	return from, err
 }
@@ -55,7 +57,7 @@ func (c *client) Poll(ctx context.Context, limit int) ([][2]int64, error) {
 
 // fetch implements feed.Fetch.
 func (c *client) fetch(ctx context.Context, key string, from int64, limit int) ([][2]int64, error) {
-	return c.askRecords(ctx, call{logType, "fetch", key, fetchRange{from, limit}})
+	return c.askRecords(ctx, call{logType, "fetch", key, fetchRange{from: from, limit: limit}})
 }
 
 func (c *client) askOffset(ctx context.Context, what call) (int64, error) {

@@ -45,6 +45,16 @@ type placeholders struct {
 // fill replaces the placeholders of a text. Other words in braces stay, such as those of JSON.
 func (p placeholders) fill(text string) string { return p.expand(text, " ") }
 
+// fillLists replaces only the lists of nodes. A template escapes the other placeholders itself, and keeps secrets out of its errors.
+func (p placeholders) fillLists(text string) string {
+	return placeholder.ReplaceAllStringFunc(text, func(found string) string {
+		if word := placeholder.FindStringSubmatch(found)[1]; strings.HasPrefix(word, "all") || strings.HasPrefix(word, "others") {
+			return p.fill(found)
+		}
+		return found
+	})
+}
+
 // expand is fill with the separator that the elements of a spaced list get.
 func (p placeholders) expand(text, space string) string {
 	index := slices.Index(p.Names, p.Name)

@@ -1,22 +1,20 @@
 package program
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/internal/template"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // probe is a template that asks one node about itself or its cluster.
 type probe struct {
-	target    *target
-	template  *template.Template
-	hasEffect bool // it must not be sent twice
+	target   *target
+	template *template.Template
+	intent   intent
 }
 
 // parseProbe parses the value of the key ready or leader. It returns nil if the text is not a template.
@@ -30,22 +28,14 @@ func (t *target) parseProbe(key, text string) (*probe, error) {
 			Try("write an HTTP request such as 'GET /status', or a shell command")
 	}
 
-	parsed, err := template.Parse(key, text, protocol, []string{"name"})
+	parsed, err := template.Parse(key, text, protocol, []string{"name", template.FromFormed})
 	if err != nil {
 		return nil, err
 	}
 	if parsed.Port == 0 && t.isSilent() && t.plan.Port == 0 {
 		return nil, advice.Refuse("%s is a request, but the role has no port", key).Try("add port: PORT to the role")
 	}
-	return &probe{target: t, template: parsed}, nil
-}
-
-// ports returns the port that the probe needs besides the server's, if any.
-func (p *probe) ports() []int {
-	if port := p.template.Port; port != 0 && port != p.target.access().Port {
-		return []int{port}
-	}
-	return nil
+	return &probe{target: t, template: parsed, intent: readOnly}, nil
 }
 
 // ask returns the node's result, with one line for each element of a list. It is empty if there is no value, and may contain secrets.
@@ -67,21 +57,11 @@ func (p *probe) ready(ctx context.Context, n *nodes.Node) error {
 }
 
 func (p *probe) send(ctx context.Context, n *nodes.Node) (template.Response, template.Values, error) {
-	access := p.target.access()
-	access.Port = cmp.Or(p.template.Port, access.Port)
-
-	var s sender
-	if p.template.Protocol == template.Redis {
-		s = redisSender{resp.NewServer(access).Direct(n)}
-	} else {
-		w := p.target.newWeb(n, access)
-		w.routed = w.direct // the router depends on the leader probe, and may not exist
-		s = webSender{w}
-	}
-	defer func() { _ = s.Close() }()
+	r := p.target.newDirectRequester(n)
+	defer func() { _ = r.Close() }()
 
 	values := template.Values{"name": n.Name()}
-	response, err := s.send(ctx, p.template, values, !p.hasEffect)
+	response, err := r.send(ctx, n, p.template, values, p.intent)
 	return response, values, err
 }
 

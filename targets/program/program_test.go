@@ -9,8 +9,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -60,15 +58,10 @@ var quote = (&target{}).quote
 
 // served returns a client of n1, in a cluster whose nodes n1 and n2 and whose router are all this handler.
 func served(t *testing.T, handler http.HandlerFunc) *client {
-	server := httptest.NewServer(handler)
-	t.Cleanup(server.Close)
-	dial := func(context.Context, string) (net.Conn, error) {
-		return net.Dial("tcp", server.Listener.Addr().String())
-	}
-	return &client{quote: quote, holder: "me", carrier: &web{
-		node: "n1", access: nodes.Access{Port: 8080}, quote: quote, direct: transport(dial), routed: transport(dial),
-		nameOf: regexp.MustCompile(`^n[12]\b`).FindString,
-	}}
+	c := servedBy(t, plans.Plan{Speaks: "http"}, harness.Workload{}, handler)
+	w := c.newWeb(c.nodes[0], c.access())
+	w.routed = w.direct
+	return &client{quote: quote, holder: "me", carrier: w}
 }
 
 func TestWhatAnswersOfHTTPMean(t *testing.T) {

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,6 +53,11 @@ func (t *target) remedy(err error, files named) string {
 		return t.joinRemedy(err, log)
 	case errors.As(err, new(formedError)) && !mentions(log, "no such file") && !missingCommand.MatchString(log):
 		return `correct the "formed" script, which failed each time that it was run`
+	case mentions(response, "tls handshake failed", "tls: "):
+		return "check that the server's port expects TLS, that the CA in " + t.option("tls") + " has issued its certificate, " +
+			"and whether it needs a client certificate"
+	case errors.As(err, new(setupError)) && !mentions(response, "connection refused"):
+		return `correct the request in "formed", which failed each time that it was sent` + t.orSendElsewhere(response)
 	case errors.As(err, new(notReadyError)) && !t.readyUsesServerPort():
 		return `correct "ready", which must succeed on every healthy node` + orWaitLonger(failure.Unwrap())
 	case mentions(response, "connection refused") && !errors.As(err, new(formedError)):
@@ -77,7 +83,7 @@ var missingCommand = regexp.MustCompile(`(?i)(sh|: \d+|line \d+|exec): \S+: not 
 
 // readyUsesServerPort reports whether "ready" is a request to the clients' port, so that advice about that port applies to it.
 func (t *target) readyUsesServerPort() bool {
-	return t.ready.template != nil && len(t.ready.template.ports()) == 0
+	return t.ready.template != nil && cmp.Or(t.ready.template.template.Port, t.access().Port) == t.access().Port
 }
 
 // mayNeedTime reports whether the last error of a request is a timeout, or says that the server is still starting.
@@ -95,10 +101,20 @@ func orWaitLonger(err error) string {
 	return ""
 }
 
+// orSendElsewhere returns the end of a piece of advice, if a response sounds like that of a follower.
+func (t *target) orSendElsewhere(response string) string {
+	if t.plan.ElsewhereIf == "" && mentions(response, "not the leader", "not leader", "not a leader") {
+		return ", or set " + t.setting("--elsewhere-if", "elsewhere_if") + " to a pattern that matches this error"
+	}
+	return ""
+}
+
 // responseRemedy returns advice for a server that was running, but responded to every readiness request with an error.
 func (t *target) responseRemedy(response string) string {
 	const cause = "the server is running, but keeps returning this error; "
 	switch {
+	case t.calls != nil && t.orSendElsewhere(response) != "":
+		return "if only the leader serves requests, set " + t.setting("--elsewhere-if", "elsewhere_if") + " to a pattern that matches this error"
 	case mentions(response, "not the leader", "not leader"):
 		return "if only the leader serves requests, use " + t.option("ready") + " to say when a node is ready"
 	case len(t.plan.Client) > 0:

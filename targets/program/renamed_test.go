@@ -104,8 +104,8 @@ func TestOnlyAFencedLockNeedsATokenWhateverItsName(t *testing.T) {
 		{workloads.Lock(), "fenced-lock", true},
 	} {
 		c.workload.Name = c.name
-		web := served(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"token": 42}`) }).carrier.(*web)
-		client := server.newTemplateClient(webSender{web}, c.workload)
+		respond := func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"token": 42}`) }
+		client := servedBy(t, server.plan, c.workload, respond).client(0)
 
 		result, err := c.workload.Invoke(t.Context(), client, harness.Call{F: "acquire", Key: "k"})
 		if err != nil || result.Value != c.want {

@@ -159,7 +159,11 @@ func (r role) defaultNodes() int {
 func (r role) nodesRole(env harness.Env) (nodes.Role, error) {
 	if r.program != nil {
 		env.Nodes = len(r.Nodes)
-		env.Servers = harness.Servers{"": env.Servers[r.Name], harness.UpgradedServer(""): env.Servers[harness.UpgradedServer(r.Name)]}
+		all := env.Servers
+		env.Servers = harness.Servers{}
+		for own, inCluster := range keysOf(r.Name) {
+			env.Servers[own] = all[inCluster]
+		}
 		spec, err := r.program.specFor(env)
 		return nodes.Role{Name: r.Name, Nodes: r.Nodes, Spec: spec, ServesClients: r.ServesClients}, err
 	}

@@ -264,7 +264,7 @@ func TestAnImageGetsOnlyTheFilesOfTheProject(t *testing.T) {
 	}
 	test, _ := mustResolveRoles(t, "image: registry.example:5000/team/db:7\nspeaks: redis\nrun: /bin/sh /etc/passwd --config={here}/db.conf")
 	server := test.Target.(*target)
-	if got := server.imageSpec(1).Shown; !slices.Equal(got, []string{filepath.Join(server.here, "db.conf")}) {
+	if got := server.imageSpec(harness.Env{Nodes: 1}).Shown; !slices.Equal(got, []string{filepath.Join(server.here, "db.conf")}) {
 		t.Errorf("the container gets %q", got)
 	}
 	if server.Name() != "db" || test.Runtime != harness.ContainerRuntime {

@@ -32,20 +32,26 @@ const prepared = `if [ ! -e /tmp/.capsize-prepared ]; then
 fi
 exec "$@"`
 
-// spec describes the nodes. report, which may be nil, is told when a user's client breaks its protocol.
-func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
+// preparing returns the words that precede the server's command if the plan has an "empty" script.
+func preparing(script string) []string { return []string{"/bin/sh", "-c", prepared, script} }
+
+// spec describes the nodes.
+func (t *target) spec(files named, env harness.Env) nodes.Spec {
 	protocol := t.protocol
 	if len(t.plan.Client) > 0 {
-		protocol = t.lines(report)
+		protocol = t.lines(env.Event)
 	}
 	access := t.access()
 	spec := protocol.Spec(access)
 	spec.Data = hub.Data
+	spec.TLS = t.tls
 	if access.Port != 0 { // a role that does not speak may have none
 		spec.Ports = append([]int{access.Port}, spec.Ports...)
 	}
 	spec.Shown, spec.Redact = files.files, t.secrets.RedactLog
-	spec.Processes = func(m nodes.Member) []nodes.Process { return t.processes(m, files, access) }
+	spec.Processes = func(m nodes.Member) []nodes.Process {
+		return t.processes(m, files, env.Servers[harness.BuiltClient("")].Path)
+	}
 
 	t.addStatusQueries(&spec, func(ctx context.Context, n *nodes.Node, script string) (string, error) {
 		of := placeholders{n.Member(), t.here}
@@ -57,7 +63,10 @@ func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
 
 	makeTables := spec.Form
 	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
-		if t.plan.Formed != "" {
+		if err := t.formByRequests(ctx, c); err != nil {
+			return err
+		}
+		if t.formedScript() != "" {
 			of := placeholders{c.Members()[0].Member(), t.here}
 			script := nodes.Process{Command: []string{"/bin/sh", "-ec", of.fill(t.plan.Formed)}, Env: t.environment(of, files)}
 			if err := t.form(ctx, c, script); err != nil {
@@ -72,22 +81,46 @@ func (t *target) spec(files named, report func(harness.Event)) nodes.Spec {
 	return spec
 }
 
-// processes returns the server of a node, and the spawner of a user's clients.
-func (t *target) processes(m nodes.Member, files named, access nodes.Access) []nodes.Process {
+// formByRequests checks the gRPC templates, and sends the requests of "formed".
+func (t *target) formByRequests(ctx context.Context, c *nodes.Cluster) error {
+	if slices.ContainsFunc(t.allTemplates(), isGRPC) {
+		if err := c.Members()[0].Until(ctx, t.checkMethods); err != nil {
+			return err
+		}
+	}
+	if t.setup == nil {
+		return nil
+	}
+
+	for _, n := range c.Members() {
+		if err := n.Until(ctx, listens); err != nil {
+			return err
+		}
+	}
+	return t.setUp(ctx, c)
+}
+
+// processes returns the server of a node, and the spawner of a user's clients. builtClient is "" unless capsize has built them.
+func (t *target) processes(m nodes.Member, files named, builtClient string) []nodes.Process {
 	of := placeholders{m, t.here}
 	server := nodes.Process{
 		Name: serverProcess, Command: of.fillCommand(t.plan.Run), Env: t.environment(of, files), Files: t.config(of),
 		StopSignal: t.stopSignal, Wrapper: t.wrapper(m),
 	}
 	if t.plan.Empty != "" {
-		server.Command = slices.Concat([]string{"/bin/sh", "-c", prepared, of.fill(t.plan.Empty)}, server.Command)
+		server.Command = slices.Concat(preparing(of.fill(t.plan.Empty)), server.Command)
 	}
 	if len(t.plan.Client) == 0 {
 		return []nodes.Process{server}
 	}
 
-	command := append(of.fillCommand(t.plan.Client), fmt.Sprint(m.Name, ":", access.Port))
+	command := append(of.fillCommand(t.plan.Client), fmt.Sprint(m.Name, ":", t.access().Port))
 	client := nodes.SandboxProcess(clientProcess, spawner.Service, command...)
+	if builtClient != "" {
+		client.Executable = builtClient
+		client.Wrapper = []string{spawner.Service}
+		client.Command = command
+	}
 	client.Env = t.environment(of, files)
 	return []nodes.Process{server, client}
 }

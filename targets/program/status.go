@@ -57,14 +57,9 @@ type scriptRunner func(ctx context.Context, n *nodes.Node, script string) (strin
 
 // addStatusQueries makes a Spec use the plan's "ready" and "leader" instead of the protocol's requests, and adds its "admin".
 func (t *target) addStatusQueries(spec *nodes.Spec, run scriptRunner) {
-	for _, q := range t.queries() {
-		if q.template == nil {
-			continue
-		}
-		for _, port := range q.template.ports() {
-			if !slices.Contains(spec.Ports, port) {
-				spec.Ports = append(spec.Ports, port)
-			}
+	for _, parsed := range t.allTemplates() {
+		if parsed.Port != 0 && !slices.Contains(spec.Ports, parsed.Port) {
+			spec.Ports = append(spec.Ports, parsed.Port)
 		}
 	}
 

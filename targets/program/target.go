@@ -3,6 +3,7 @@ package program
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"math"
@@ -42,6 +43,9 @@ type target struct {
 	command    string // as it was written
 	name       string
 	source     *gobuild.Request // of a "go run" command; nil for any other
+	// clientSource is the same for the client.
+	clientSource *gobuild.Request
+	tls          *tls.Config // nil if the clients use no TLS
 	templates
 
 	ready, leader statusQuery
@@ -82,7 +86,7 @@ func newTarget(p plans.Plan, role harness.Role) (*target, error) {
 	t := &target{plan: p, role: role, command: commandOf(p), name: nameOf(p)}
 	text := strings.Join(append(t.commandTexts(), p.Login), "\n")
 	t.variables = append(secret.Names(text), secret.NamesInEnv(p.Env)...)
-	t.variables = append(t.variables, secret.Names(slices.Concat(p.Calls, p.Headers, p.Files, p.Admin, []string{p.Ready, p.Leader})...)...)
+	t.variables = append(t.variables, secret.Names(slices.Concat(p.Calls, p.Headers, p.Files, p.Admin, []string{p.Ready, p.Leader, p.Formed})...)...)
 	t.secrets = secret.New(t.variables...)
 	var err error
 	if t.stopSignal, err = stopSignalOf(p); err != nil {
@@ -97,7 +101,7 @@ func newTarget(p plans.Plan, role harness.Role) (*target, error) {
 	if err := cmp.Or(t.checkImage(), t.checkJoining(), t.checkConfig(), t.readStatusQueries(), t.readAdmin(), t.checkRuntime(p.Runtime)); err != nil {
 		return nil, t.secrets.Error(err)
 	}
-	if err := cmp.Or(t.findPrograms(), t.readUpgrade(p)); err != nil {
+	if err := cmp.Or(t.checkSetup(), t.readTLS(), t.findPrograms(), t.readUpgrade(p)); err != nil {
 		return nil, t.secrets.Error(err)
 	}
 	t.secrets = secret.New(t.variables...) // the new version may have more
@@ -111,7 +115,7 @@ func (t *target) SecretVariables() []string { return t.variables }
 
 // commandTexts returns the words of the commands and the other texts that the nodes start with.
 func (t *target) commandTexts() []string {
-	return slices.Concat(t.plan.Run, t.plan.Client, t.plan.Entrypoint, t.plan.Env, t.plan.Show, []string{t.plan.Empty, t.plan.Formed})
+	return slices.Concat(t.plan.Run, t.plan.Client, t.plan.Entrypoint, t.plan.Env, t.plan.Show, []string{t.plan.Empty, t.formedScript()})
 }
 
 // serverTexts returns all that can tell a node about itself and the others.
@@ -137,7 +141,9 @@ func (t *target) readPromises() error {
 }
 
 // Protocols returns the names of what a server can speak.
-func Protocols() []string { return []string{"redis", "etcd", "postgres", "http", maelstromName} }
+func Protocols() []string {
+	return []string{"redis", "etcd", "postgres", "http", "grpc", maelstromName}
+}
 
 func (t *target) chooseProtocol() (err error) {
 	choice := fmt.Sprintf("set %s to redis, etcd, postgres, http or maelstrom, describe the requests with %s, or run a client of your own with %s",
@@ -174,7 +180,8 @@ func (t *target) chooseProtocol() (err error) {
 // findPrograms makes the paths of the programs and of what is shown absolute, because a node starts in its disk.
 func (t *target) findPrograms() error {
 	for _, command := range []*plans.Command{&t.plan.Run, &t.plan.Client} {
-		if len(*command) == 0 || command == &t.plan.Run && t.source != nil || t.isImage() {
+		isBuilt := command == &t.plan.Run && t.source != nil || command == &t.plan.Client && t.clientSource != nil
+		if len(*command) == 0 || isBuilt || t.isImage() {
 			continue
 		}
 		path, err := find(t.first().fill((*command)[0]))
@@ -288,19 +295,22 @@ func (t *target) specFor(env harness.Env) (nodes.Spec, error) {
 
 // versionSpec is specFor without the upgrade.
 func (t *target) versionSpec(env harness.Env) (nodes.Spec, error) {
-	arguments := t.arguments(env.Nodes)
 	server := env.Servers[""].Path
-	switch {
-	case t.source != nil && server == "":
+	client := env.Servers[harness.BuiltClient("")].Path
+	if t.source != nil && server == "" || t.clientSource != nil && client == "" {
 		return nodes.Spec{}, fmt.Errorf("cannot start %s, because it has not been built: set Env.Servers to the result of harness.Build", t.name)
-	case t.isImage():
-		return t.imageSpec(env.Nodes), nil
-	case env.Runtime == harness.NativeRuntime:
-		return t.nativeSpec(env, arguments), nil
 	}
 
-	spec := t.spec(filesNamedBy(arguments), nil).WithServer(server)
-	spec.Image = nodes.Sandbox // only containers need one
+	var spec nodes.Spec
+	switch {
+	case t.isImage():
+		spec = t.imageSpec(env)
+	case env.Runtime == harness.NativeRuntime:
+		spec = t.nativeSpec(env, t.arguments(env.Nodes))
+	default:
+		spec = t.spec(filesNamedBy(t.arguments(env.Nodes)), env).WithServer(server)
+		spec.Image = nodes.Sandbox // only containers need one
+	}
 	return spec, nil
 }
 
@@ -328,13 +338,17 @@ func (t *target) arguments(count int) []string {
 	if t.source != nil {
 		run = run[1:] // the server's name is not that of a file
 	}
+	client := t.plan.Client
+	if t.clientSource != nil {
+		client = client[1:]
+	}
 	others := t.texts()[len(t.plan.Run)+len(t.plan.Client):]
 
 	var arguments []string
 	all := t.nodeNames(count)
 	for _, name := range all {
 		of := placeholders{nodes.Member{Name: name, Names: all}, t.here}
-		arguments = slices.Concat(arguments, of.fillCommand(run), of.fillCommand(t.plan.Client), of.fillAll(others))
+		arguments = slices.Concat(arguments, of.fillCommand(run), of.fillCommand(client), of.fillAll(others))
 	}
 	return arguments
 }
@@ -342,12 +356,12 @@ func (t *target) arguments(count int) []string {
 // nativeSpec describes nodes that can run the programs of this machine. A built server is named by its path, since a script may start it.
 func (t *target) nativeSpec(env harness.Env, arguments []string) nodes.Spec {
 	if t.source == nil {
-		return t.spec(namedBy(arguments), env.Event)
+		return t.spec(namedBy(arguments), env)
 	}
 	server := env.Servers[""].Path
 	built := *t
 	built.plan.Run = slices.Concat([]string{server}, t.plan.Run[1:])
-	return built.spec(namedBy(append(arguments, server)), env.Event)
+	return built.spec(namedBy(append(arguments, server)), env)
 }
 
 // access reads USER:PASSWORD/DATABASE. The placeholders come second, because a password may have any character.

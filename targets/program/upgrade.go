@@ -158,7 +158,8 @@ func (t *target) versionName(p plans.Plan, other *target) string {
 func (t *target) withUpgrade(spec nodes.Spec, env harness.Env) (nodes.Spec, error) {
 	next := *t.next
 	next.protocol = t.protocol // that of Maelstrom nodes was created for this run
-	env.Servers = harness.Servers{"": env.Servers[harness.UpgradedServer("")]}
+	client := harness.BuiltClient("")
+	env.Servers = harness.Servers{"": env.Servers[harness.UpgradedServer("")], client: env.Servers[client]}
 	nextSpec, err := next.versionSpec(env)
 	if err != nil {
 		return nodes.Spec{}, err

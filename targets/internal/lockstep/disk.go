@@ -118,7 +118,7 @@ func (m *machine) ForgetWrites(context.Context) (int64, error) {
 	m.disk.lostEntries = loss.Entries
 	for _, p := range m.processes {
 		if !isRouter(p.spec) {
-			_, _ = fmt.Fprintf(&p.log, "[capsize: the power loss discarded %d bytes and %d directory changes, and tore %d writes]\n",
+			_, _ = fmt.Fprintf(p.log, "[capsize: the power loss discarded %d bytes and %d directory changes, and tore %d writes]\n",
 				loss.Bytes, loss.Entries, loss.TornWrites)
 		}
 	}

@@ -32,6 +32,7 @@ type machine struct {
 	processes []*process
 	starts    int
 	isOff     bool
+	clients   clientMachines
 
 	clock      clock
 	cpu        cpu
@@ -54,22 +55,29 @@ func newMachine(h *host, index int, slowDisks time.Duration) (*machine, error) {
 	m.network = h.network.Boot(m.name, m.rng)
 
 	var err error
-	if m.root, err = makeRoot(m.name, h.Names, h.RoleOf(m.name).Spec.Shown); err != nil {
+	if m.root, err = makeRoot(m.name, m.name, h.Names, h.RoleOf(m.name).Spec.Shown); err != nil {
 		return nil, err
 	}
-	if m.shared, m.sharedFD, err = mapShared(); err != nil {
+	if err := m.mapMemory(); err != nil {
 		return nil, err
 	}
-
-	m.shared.Address = toWireIP(m.address)
-	copy(m.shared.Hostname[:], m.name)
-	m.shared.StartDate = time.Now().Add(h.dateOffset).UnixNano()
-	m.shared.DiskFree = m.diskSize()
-	m.shared.SyncLatency = int64(fastSync)
 	if slowDisks > fastSync {
 		m.shared.SyncLatency += m.rng.Int64N(int64(slowDisks - fastSync))
 	}
 	return m, nil
+}
+
+func (m *machine) mapMemory() (err error) {
+	if m.shared, m.sharedFD, err = mapShared(); err != nil {
+		return err
+	}
+
+	m.shared.Address = toWireIP(m.address)
+	copy(m.shared.Hostname[:], m.name)
+	m.shared.StartDate = time.Now().Add(m.host.dateOffset).UnixNano()
+	m.shared.DiskFree = m.diskSize()
+	m.shared.SyncLatency = int64(fastSync)
+	return nil
 }
 
 // SetPower turns the machine off or on. While it is off, its server takes no steps, and its peers get no response.

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 	"syscall"
@@ -32,11 +31,14 @@ type process struct {
 	running instance      // nil while the process is down
 	exited  chan struct{} // closed when the running instance has exited
 
-	log      nodelog.Log
+	// onExit replaces the report of an exit. It is set for the process of a client.
+	onExit func(code int)
+
+	log      *nodelog.Log
 	logStart int64 // the offset of what the last instance wrote
 }
 
-// instance is a process from one start to its exit: a server, or a router. The caller of its methods holds the host's lock.
+// instance is a process from one start to its exit: a server, a router or a spawner. The caller of its methods holds the host's lock.
 type instance interface {
 	// kill ends the instance at once. It does not call [process.exit].
 	kill()
@@ -46,26 +48,25 @@ type instance interface {
 	flushLog()
 }
 
-// MakeProcess creates a process. A node has one server, and perhaps a router.
+// MakeProcess creates a process. A node has one server, and perhaps a router and a spawner of clients.
 func (h *host) MakeProcess(_ context.Context, node string, spec nodes.Process) (string, error) {
 	defer h.lock()()
 	m := h.machine(node)
-	hasServer := slices.ContainsFunc(m.processes, func(p *process) bool { return !isRouter(p.spec) })
-	if !isRouter(spec) && (hasServer || spec.Executable == "") {
-		return "", errors.New("a simulated node can run only one program, which capsize has built")
+	hasServer := slices.ContainsFunc(m.processes, func(p *process) bool { return isServer(p.spec) })
+	if isServer(spec) && (hasServer || spec.Executable == "") {
+		return "", errors.New("a simulated node can run only one server, which capsize has built")
+	}
+	if err := m.root.writeAll(spec.Files); err != nil {
+		return "", err
 	}
 
-	for _, path := range slices.Sorted(maps.Keys(spec.Files)) {
-		if err := m.root.write(path, spec.Files[path]); err != nil {
-			return "", err
-		}
-	}
-
-	p := &process{machine: m, id: node + "/" + spec.Name, spec: spec}
+	p := &process{machine: m, id: node + "/" + spec.Name, spec: spec, log: new(nodelog.Log)}
 	m.processes = append(m.processes, p)
 	h.processes[p.id] = p
 	return p.id, nil
 }
+
+func isServer(spec nodes.Process) bool { return !isRouter(spec) && !isSpawner(spec) }
 
 func isRouter(spec nodes.Process) bool {
 	return spec.Image == nodes.Sandbox && len(spec.Command) > routerArgs && spec.Command[routerArgs-1] == router.Service
@@ -90,8 +91,11 @@ func (h *host) Start(_ context.Context, id string) error {
 
 		p.logStart = p.log.Restart()
 		start := startServer
-		if isRouter(p.spec) {
+		switch {
+		case isRouter(p.spec):
 			start = startRouter
+		case isSpawner(p.spec):
+			start = startSpawner
 		}
 		running, err := start(p)
 		if err != nil {
@@ -113,6 +117,10 @@ func (p *process) exit(code int) {
 	p.state.Paused = false
 	p.state.ExitCode = code
 	close(p.exited)
+	if p.onExit != nil {
+		p.onExit(code)
+		return
+	}
 
 	h := p.machine.host
 	h.exits = append(h.exits, nodes.Exit{Node: p.machine.name, Process: p.spec.Name, ID: p.id, Code: code})

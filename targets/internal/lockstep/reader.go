@@ -53,6 +53,9 @@ func (r *connReader) pass(data []byte, err error) bool {
 	default:
 		s.sockets.fail(r.id, err, syscall.ECONNRESET)
 	}
+	if err != nil && r.socket.onEnd != nil {
+		r.socket.onEnd()
+	}
 	return err == nil
 }
 

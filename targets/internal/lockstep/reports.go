@@ -30,6 +30,9 @@ func (s *server) handleReport(frame wire.Frame) {
 	case wire.OutOfSpace:
 		m.reportExceeded("wrote more than the simulator keeps in memory (1 GB on its disk and 256 MB in /tmp)", "")
 	case wire.Assertion:
+		if m.shared.IsClient { // whose failures are not the server's
+			return
+		}
 		size := min(max(frame.A, 0), int64(len(frame.Data)))
 		for line := range bytes.Lines(frame.Data[:size]) {
 			s.reportAssertion(line, frame.Data[size:])
@@ -99,7 +102,7 @@ func (s *server) reportSpin() {
 
 	reason := fmt.Sprintf("a goroutine computed for %s without blocking, and the simulator cannot preempt it", harness.HowLong(spinLimit))
 	s.process.state.Error = "stopped by the simulator"
-	_, _ = fmt.Fprint(&s.process.log, spinFailure(stack))
+	_, _ = fmt.Fprint(s.process.log, spinFailure(stack))
 	s.machine.reportExceeded("was stopped because "+reason, serverStack(stack))
 }
 
@@ -158,7 +161,7 @@ func (s *server) reportAssertion(line, stack []byte) {
 		text += serverStack(stack)
 
 		s.flushLog()
-		_, _ = fmt.Fprintln(&s.process.log, text)
+		_, _ = fmt.Fprintln(s.process.log, text)
 		m.host.reportOnce(m.name+" failed "+message, harness.Event{Kind: harness.NodeLogged, Node: m.name, Log: harness.Excerpt(text)})
 	}
 }

@@ -5,6 +5,7 @@ package lockstep
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -51,8 +52,8 @@ type root struct {
 	fd  int
 }
 
-func makeRoot(name string, names, shown []string) (root, error) {
-	r := root{dir: filepath.Join(scratch, name)}
+func makeRoot(dir, name string, names, shown []string) (root, error) {
+	r := root{dir: filepath.Join(scratch, dir)}
 	if err := errors.Join(mountMemory(r.dir, rootLimit), mountMemory(r.path(wire.DataDir), diskLimit)); err != nil {
 		return r, err
 	}
@@ -101,6 +102,15 @@ func (r root) write(path, content string) error {
 
 	path = strings.TrimPrefix(path, "/")
 	return errors.Join(dir.MkdirAll(filepath.Dir(path), 0o755), dir.WriteFile(path, []byte(content), 0o644))
+}
+
+func (r root) writeAll(files map[string]string) error {
+	for _, path := range slices.Sorted(maps.Keys(files)) {
+		if err := r.write(path, files[path]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // show makes a file or directory of the host appear at the same path in the node, read-only.

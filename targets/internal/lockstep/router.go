@@ -46,7 +46,7 @@ func startRouter(p *process) (instance, error) {
 
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
-		r := router.Router{Dial: dial, Log: &p.log}
+		r := router.Router{Dial: dial, Log: p.log}
 		_ = r.Run(ctx, clients, control, p.spec.Command[routerArgs:]) // it fails only when it is stopped
 	}()
 

@@ -16,7 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
-// server is a real process of the server, which runs only during its steps.
+// server is a real process of the server or of a client, which runs only during its steps.
 type server struct {
 	process *process
 	machine *machine
@@ -171,7 +171,7 @@ func (s *server) takeTurn() stepResult {
 			m.host.Env.Lost(fmt.Errorf("cannot start the server on %s: %w", m.name, err))
 			return stepResult{exited: true, exitCode: 1}
 		}
-		replay.SetProcess(m.name, s.child.pid)
+		s.offerToDebugger(s.child.pid)
 	} else {
 		giveTurn(&m.shared.Turn)
 	}
@@ -186,6 +186,13 @@ func (s *server) takeTurn() stepResult {
 	case childExited:
 	}
 	return stepResult{exited: true, exitCode: s.child.exitCode}
+}
+
+// offerToDebugger tells a replay which real process is the node's server, or 0 for none.
+func (s *server) offerToDebugger(pid int) {
+	if !s.machine.shared.IsClient {
+		replay.SetProcess(s.machine.name, pid)
+	}
 }
 
 // environment returns the variables of the server, which inherits none.
@@ -289,7 +296,7 @@ func (s *server) release() {
 	s.flushLog()
 	s.child.log.close()
 	s.gone = true
-	replay.SetProcess(s.machine.name, 0)
+	s.offerToDebugger(0)
 	s.sockets.closeAll()
 	s.changed.Broadcast()
 	signal(s.wake)
@@ -311,4 +318,4 @@ func (s *server) setPaused(paused bool) {
 	s.changed.Broadcast()
 }
 
-func (s *server) flushLog() { s.child.log.moveTo(&s.process.log) }
+func (s *server) flushLog() { s.child.log.moveTo(s.process.log) }

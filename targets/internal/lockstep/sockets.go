@@ -28,6 +28,7 @@ type socket struct {
 	close     func()
 	conn      *simnet.Conn // nil unless it is an established connection
 	throttled bool         // the node's receive buffer is full
+	onEnd     func()       // called with the host's lock held when its input has ended; may be nil
 }
 
 // transmit carries out the network operations of the last step.

@@ -45,7 +45,7 @@ func parseMembers(text string) []member {
 
 // Primaries returns the nodes that a node of a clustered server takes for the primaries.
 func (s *Server) Primaries(ctx context.Context, n *nodes.Node) ([]string, error) {
-	text, err := s.text(ctx, n.Port(s.port), "CLUSTER", "NODES")
+	text, err := s.text(ctx, s.dialer(n), "CLUSTER", "NODES")
 	var names []string
 	for _, m := range parseMembers(text) {
 		name := n.Cluster().NameOf(m.address)

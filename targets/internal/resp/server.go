@@ -35,8 +35,10 @@ func NewServer(a nodes.Access) *Server {
 	return s
 }
 
+func (s *Server) dialer(n *nodes.Node) nodes.Dialer { return n.SecurePort(s.port) }
+
 // Direct returns a Conn to the server on a node, whatever its role. It follows no redirects.
-func (s *Server) Direct(n *nodes.Node) *Conn { return NewConn(n.Port(s.port), s.auth...) }
+func (s *Server) Direct(n *nodes.Node) *Conn { return NewConn(s.dialer(n), s.auth...) }
 
 // Client returns a Conn for a client on a node. If the node is a replica that does not redirect, the Conn goes to its primary. All
 // connections to other nodes start at the node's router, so they are subject to the network's faults.
@@ -47,9 +49,9 @@ func (s *Server) Client(n *nodes.Node) *Conn {
 		case err != nil:
 			return nil, err
 		case traits.Replicated:
-			return n.DialLeader(ctx)
+			return n.Secure(n.DialLeader)(ctx)
 		}
-		return n.DialPort(ctx, s.port)
+		return s.dialer(n)(ctx)
 	}, s.auth...)
 	c.peers = nodePeers{n, s.port}
 	return c
@@ -69,7 +71,7 @@ func (p nodePeers) nameOf(address string) string {
 }
 
 func (p nodePeers) dial(ctx context.Context, node string) (net.Conn, error) {
-	return p.node.DialPeer(ctx, node)
+	return p.node.Secure(func(ctx context.Context) (net.Conn, error) { return p.node.DialPeer(ctx, node) })(ctx)
 }
 
 // probeTimeout is longer than a router tries to reach a peer.
@@ -100,7 +102,7 @@ func (s *Server) Traits(ctx context.Context, n *nodes.Node) (Traits, error) {
 	if known := s.traits.Load(); known != nil {
 		return *known, nil
 	}
-	traits, err := s.probe(ctx, n.Port(s.port))
+	traits, err := s.probe(ctx, s.dialer(n))
 	if err != nil {
 		return Traits{}, harness.NotApplied(err)
 	}
@@ -163,7 +165,7 @@ func (s *Server) text(ctx context.Context, dial nodes.Dialer, command string, ar
 
 // Info returns a section of INFO. It is empty if the server lacks the command.
 func (s *Server) Info(ctx context.Context, n *nodes.Node, section string) (map[string]string, error) {
-	text, err := s.text(ctx, n.Port(s.port), "INFO", section)
+	text, err := s.text(ctx, s.dialer(n), "INFO", section)
 	return Fields(text), err
 }
 

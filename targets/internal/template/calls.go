@@ -1,6 +1,7 @@
 package template
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -43,10 +44,20 @@ var operations = []Operation{
 	{"log", "delete", []string{"key", "value"}, Offset},
 }
 
-// Call is an operation with its template.
+// Call is an operation with its templates.
 type Call struct {
 	Operation
+	// Template is the last request, which has the operation's effect and its result.
 	*Template
+	Before []*Template // the earlier requests, in order
+}
+
+// Requests returns all templates of the call, in order.
+func (c Call) Requests() []*Template { return append(slices.Clone(c.Before), c.Template) }
+
+// Uses reports whether any request of the call has a placeholder, or a reference to a source.
+func (c Call) Uses(name string) bool {
+	return c.Template.Uses(name) || slices.ContainsFunc(c.Before, func(t *Template) bool { return t.Uses(name) })
 }
 
 // Calls holds the templates of a server.
@@ -83,14 +94,14 @@ func ParseCalls(lines []string, protocol Protocol, chosen *harness.Workload) (*C
 		if _, isDuplicate := calls.Find(op.Datatype, op.F); isDuplicate {
 			return nil, advice.Refuse("the operation %s has two templates", op.Name()).Try("remove one of them")
 		}
-		t, err := parseCall(d, protocol)
+		call, err := parseCall(d, protocol)
 		if err != nil {
 			return nil, err
 		}
-		calls.all = append(calls.all, Call{op, t})
+		calls.all = append(calls.all, call)
 	}
 
-	if err := calls.checkComplete(); err != nil || chosen == nil {
+	if err := cmp.Or(calls.checkComplete(), calls.checkReads()); err != nil || chosen == nil {
 		return calls, err
 	}
 	return calls, calls.checkServes(*chosen)
@@ -202,33 +213,84 @@ var meanings = map[string]string{
 	"offset": "the first offset to return",
 }
 
-func parseCall(d definition, protocol Protocol) (*Template, error) {
-	if protocol == Redis && ProtocolOf(d.source) == HTTP {
-		return nil, advice.Refuse("the template for %s is an HTTP request, but the server speaks redis", d.name).
-			Try("set speaks to http; if the key really begins with /, put it in quotes")
-	}
-	op := d.candidates[0]
-	allowed := op.Placeholders
-	if op.Result == Records {
-		allowed = slices.Concat(allowed, []string{afterPlaceholder, limitPlaceholder})
-	}
-	t, err := Parse(d.name, d.source, protocol, allowed)
-	if err != nil {
-		return nil, err
+func parseCall(d definition, protocol Protocol) (Call, error) {
+	if written := ProtocolOf(d.source); protocol == Redis && (written == HTTP || written == GRPC) {
+		return Call{}, advice.Refuse("the template for %s is an HTTP request, but the server speaks redis", d.name).
+			Try("set speaks to " + string(written) + "; if the key really begins with /, put it in quotes")
 	}
 
-	if t.Port != 0 {
-		return nil, advice.Refuse("the template for %s names a port", d.name).Try(fmt.Sprintf("remove :%d, and set port to %[1]d", t.Port))
+	call := Call{Operation: d.candidates[0]}
+	allowed := call.allowedPlaceholders()
+	sources := []string{d.source}
+	if protocol != Redis { // whose commands have always been allowed to span lines
+		sources = splitRequests(d.source, httpStart)
 	}
-	for _, name := range op.Placeholders {
-		isReplaced := name == offsetPlaceholder && slices.Contains(t.uses, afterPlaceholder)
-		if !slices.Contains(t.uses, name) && !isReplaced {
-			return nil, advice.Refuse("the template for %s does not use {%s}: %s", d.name, name, strings.TrimSpace(d.source)).
+	for _, source := range sources {
+		t, err := Parse(d.name, source, protocol, allowed)
+		if err != nil {
+			return Call{}, err
+		}
+		if t.Port != 0 {
+			return Call{}, advice.Refuse("the template for %s names a port", d.name).Try(fmt.Sprintf("remove :%d, and set port to %[1]d", t.Port))
+		}
+		if call.Template != nil {
+			call.Before = append(call.Before, call.Template)
+		}
+		call.Template = t
+		allowed = append(allowed, FromPrevious)
+	}
+
+	for _, name := range call.Placeholders {
+		// capsize compares the value that a cas has read with the old one.
+		isReplaced := name == offsetPlaceholder && call.Uses(afterPlaceholder) || name == "old" && call.Uses(FromRead)
+		if !call.Uses(name) && !isReplaced {
+			return Call{}, advice.Refuse("the template for %s does not use {%s}: %s", d.name, name, strings.TrimSpace(d.source)).
 				Try(fmt.Sprintf("write {%s} where %s belongs", name, meanings[name]))
 		}
 	}
-	return t, nil
+	return call, nil
 }
+
+func (o Operation) allowedPlaceholders() []string {
+	allowed := append(slices.Clone(o.Placeholders), FromFormed)
+	if o.Result == Records {
+		allowed = append(allowed, afterPlaceholder, limitPlaceholder)
+	}
+	hasRead := slices.ContainsFunc(operations, func(other Operation) bool { return other.Datatype == o.Datatype && other.F == FromRead })
+	if hasRead && !o.IsReadOnly() {
+		allowed = append(allowed, FromRead)
+	}
+	return allowed
+}
+
+// IsReadOnly reports whether the operation has no effect.
+func (o Operation) IsReadOnly() bool { return o.F == "read" || o.F == "contains" || o.F == "fetch" }
+
+// splitRequests splits a text before each line that starts a request. The other lines continue a body.
+func splitRequests(source string, start *regexp.Regexp) []string {
+	var requests []string
+	for line := range strings.Lines(strings.TrimSpace(source)) {
+		if len(requests) == 0 || start.MatchString(line) {
+			requests = append(requests, "")
+		}
+		requests[len(requests)-1] += line
+	}
+	return requests
+}
+
+// checkReads returns an error if a call refers to a read that has no template.
+func (c *Calls) checkReads() error {
+	for _, call := range c.all {
+		if _, exists := c.Find(call.Datatype, FromRead); call.Uses(FromRead) && !exists {
+			return advice.Refuse("the template for %s uses {read:PATH}, but there is no read", call.F).
+				Try("add a template for " + call.Datatype + ".read")
+		}
+	}
+	return nil
+}
+
+// All returns the calls in the order of the plan.
+func (c *Calls) All() []Call { return c.all }
 
 // Find returns the template of an operation.
 func (c *Calls) Find(datatype, f string) (call Call, exists bool) {
@@ -250,8 +312,16 @@ func (c *Calls) Functions() []string {
 	return slices.Compact(names)
 }
 
-var httpCall = regexp.MustCompile(`^(\s*[\w.]+\s*[=:])?\s*` + httpMethod + `\s+(:\d+/|/|https?://)`)
+var httpCall = regexp.MustCompile(`^(\s*[\w.]+\s*[=:])?\s*` + httpMethod + `\s+(:\d+/|/|https?://|[\w.]+\.\w+/\w+)`)
 
-// IsHTTPCall reports whether a line of the form OPERATION=TEMPLATE is meant as an HTTP request. It tolerates a missing name, a colon
-// for the equals sign and a full URL, so that [ParseCalls] can explain those mistakes.
-func IsHTTPCall(line string) bool { return httpCall.MatchString(line) }
+// ProtocolOfCall returns HTTP or GRPC if a line of the form OPERATION=TEMPLATE is meant as such a request, and otherwise "". It tolerates a
+// missing name, a colon for the equals sign and a full URL, so that [ParseCalls] can explain those mistakes.
+func ProtocolOfCall(line string) Protocol {
+	switch match := httpCall.FindStringSubmatch(line); {
+	case match == nil:
+		return ""
+	case match[2] == grpcMethod:
+		return GRPC
+	}
+	return HTTP
+}

@@ -9,8 +9,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-
-	"github.com/capsize-dev/capsize/harness/advice"
 )
 
 // Request is an HTTP request to any node.
@@ -37,6 +35,7 @@ func (p *parser) parseHTTP(t *Template) (arrowAt int, err error) {
 	if start == nil {
 		return 0, p.badRequestLine()
 	}
+	t.Protocol = ProtocolOf(p.source)
 	t.method = p.source[start[2]:start[3]]
 	if start[4] >= 0 {
 		port, err := strconv.ParseUint(p.source[start[4]:start[5]], 10, 16)
@@ -67,6 +66,9 @@ func (p *parser) parseHTTP(t *Template) (arrowAt int, err error) {
 	if targetEnd < end {
 		err = p.parseBody(t, p.skipSpace(targetEnd), end)
 	}
+	if err == nil && t.Protocol == GRPC {
+		err = p.checkGRPC(t, targetStart, targetEnd)
+	}
 	return arrowAt, err
 }
 
@@ -75,7 +77,7 @@ func (p *parser) badRequestLine() error {
 	method := p.source[:methodEnd]
 	if !httpStart.MatchString(method + " /") {
 		return p.errorAt(0, "%q is not an HTTP method", method).
-			Try("begin with GET, HEAD, POST, PUT, PATCH or DELETE; for a Redis command, set speaks to redis")
+			Try("begin with GET, HEAD, POST, PUT, PATCH, DELETE or GRPC; for a Redis command, set speaks to redis")
 	}
 	return p.errorAt(p.skipSpace(methodEnd), "the path must begin with /").
 		Try("write " + method + " /PATH, without a host; for a Redis command, set speaks to redis")
@@ -105,7 +107,8 @@ const (
 
 func (p *parser) parseTarget(from, to int) (text, error) {
 	queryStart := to
-	if i := strings.IndexByte(p.source[from:to], '?'); i >= 0 {
+	blank := func(found string) string { return strings.Repeat(" ", len(found)) } // a reference may contain a question mark
+	if i := strings.IndexByte(placeholder.ReplaceAllStringFunc(p.source[from:to], blank), '?'); i >= 0 {
 		queryStart = from + i
 	}
 	path, err := p.scan(from, queryStart)
@@ -172,7 +175,7 @@ func (p *parser) encodeJSON(body text) error {
 	quoted := false
 	for i, part := range body {
 		if part.placeholder != "" {
-			sample.WriteString(strings.Repeat("1", len(part.placeholder)+len("{}")))
+			sample.WriteString(strings.Repeat("1", part.length()))
 			body[i].escape = jsonValue
 			if quoted {
 				body[i].escape = jsonStringContent
@@ -212,33 +215,4 @@ func jsonValue(value string) string {
 		return value
 	}
 	return `"` + jsonStringContent(value) + `"`
-}
-
-var (
-	headerName       = regexp.MustCompile("^[\\w!#$%&'*+.^`|~-]+$")
-	controlCharacter = regexp.MustCompile(`[\x00-\x08\x0a-\x1f\x7f]`)
-)
-
-// ParseHeaders reads lines of the form NAME: VALUE, and fills in {env:NAME}.
-func ParseHeaders(lines []string) (http.Header, error) {
-	header := http.Header{}
-	for _, line := range lines {
-		name, _, hasColon := strings.Cut(line, ":")
-		if !hasColon || !headerName.MatchString(name) {
-			return nil, advice.Refuse("invalid header %q", line).Try("write NAME: VALUE, such as 'Authorization: Bearer {env:TOKEN}'")
-		}
-
-		p := &parser{name: "header " + name, source: line}
-		parts, err := p.scan(len(name)+len(":"), len(line))
-		if err != nil {
-			return nil, err
-		}
-		value := strings.TrimSpace(parts.fill(nil))
-		if controlCharacter.MatchString(value) {
-			return nil, advice.Refuse("invalid header %s: its value contains a line break or another control character", name).
-				Try("remove the character from the header, or from the environment variable that it uses")
-		}
-		header.Add(name, value)
-	}
-	return header, nil
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"unicode"
 
+	"google.golang.org/grpc/codes"
+
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
@@ -114,13 +116,23 @@ func (u unsupported) Unwrap() []error { return []error{u.error, harness.ErrUnsup
 
 var soundsAbsent = regexp.MustCompile(`(?i)key.*(not.?found|not exist)|no rows|no such key|^not.?found`)
 
+var soundsLikeFollower = regexp.MustCompile(`(?i)not (the |a )?leader|no leader`)
+
 // unexplained returns the error for an error response that no rule matches. If the plan evidently lacks a rule, the response
 // counts as malformed, so that the contract check shows it before the run.
 func unexplained(kind Result, rules Rules, r Response, quote Quote) error {
 	err := errors.New(r.Describe(quote))
-	isAbsent := r.status == http.StatusNotFound || soundsAbsent.MatchString(r.body)
-	isConflict := r.status == http.StatusConflict || r.status == http.StatusPreconditionFailed
+	if r.isRejected() {
+		err = harness.NotApplied(err)
+	}
+
+	isAbsent := r.status == http.StatusNotFound || r.code == codes.NotFound || soundsAbsent.MatchString(r.body)
+	isConflict := r.status == http.StatusConflict || r.status == http.StatusPreconditionFailed || r.code == codes.FailedPrecondition
 	switch {
+	case r.protocol == GRPC && soundsLikeFollower.MatchString(r.body): // which some servers report as FailedPrecondition
+		return err
+	case r.code == codes.Unimplemented:
+		return unsupported{err}
 	case r.status == http.StatusMethodNotAllowed, r.status == http.StatusNotImplemented, r.status == http.StatusNotFound && (kind == Ack || kind == Offset):
 		return unsupported{err}
 	case isAbsent && rules.empty == nil && (kind == Number || kind == List || kind == Presence || kind == Records):
@@ -198,7 +210,7 @@ func (t *Template) checkCondition(value any, rules Rules) error {
 	switch {
 	case t.isNo(value):
 		return harness.ErrConditionFailed
-	case isYes(text), !isScalar && rules.mismatch != nil, isScalar && text == "" && t.Protocol == HTTP:
+	case isYes(text), !isScalar && rules.mismatch != nil, isScalar && text == "" && t.Protocol != Redis:
 		return nil
 	case !isScalar:
 		return unclear{undecided, hintPick + ", or set mismatch_if"}
@@ -292,12 +304,7 @@ func (t *Template) Text(r Response, values Values, quote Quote) (string, error) 
 	}
 	lines := make([]string, len(elements))
 	for i, element := range elements {
-		text, isScalar := scalar(element)
-		if !isScalar {
-			encoded, _ := json.Marshal(element) // it was decoded from JSON
-			text = string(encoded)
-		}
-		lines[i] = text
+		lines[i] = textOf(element)
 	}
 	return strings.Join(lines, "\n"), nil
 }

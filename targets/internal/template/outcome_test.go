@@ -153,7 +153,7 @@ func TestAForgottenRuleIsIndeterminate(t *testing.T) {
 }
 
 func TestRules(t *testing.T) {
-	rules, err := ParseRules("404|no rows|KEYNOTFOUND", `^409|^\(nil\)$`, "5.3|^200 Error: sql")
+	rules, err := ParseRules("404|no rows|KEYNOTFOUND", `^409|^\(nil\)$`, "5.3|^200 Error: sql", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -177,7 +177,7 @@ func TestRules(t *testing.T) {
 	})
 
 	for expression, want := range map[string]string{"(": "missing closing )", "busy|": "matches every response", ".*": "matches every response"} {
-		_, err := ParseRules("", "", expression)
+		_, err := ParseRules("", "", expression, "")
 		wantRefusal(t, expression, err, "invalid failed_if", want)
 	}
 }

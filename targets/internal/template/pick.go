@@ -1,6 +1,7 @@
 package template
 
 import (
+	"encoding/base64"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -30,6 +31,7 @@ const (
 	fieldStep stepKind = iota
 	indexStep
 	eachStep
+	base64Step
 )
 
 // stepSyntax matches .name, ."name", [0] or [], and an optional question mark.
@@ -37,28 +39,29 @@ var stepSyntax = regexp.MustCompile(`^(?:\.([^.\[\]"?\s|]+)|\."([^"]+)"|\.?\[(-?
 
 const pickAdvice = "write a path such as .value, .rows[0].v or .items[], or a regular expression such as /value=(\\d+)/"
 
-// parsePick reads the rest of the source.
-func (p *parser) parsePick(from int) (*pick, error) {
+// parsePick reads a range of the source.
+func (p *parser) parsePick(from, end int) (*pick, error) {
 	from = p.skipSpace(from)
-	result := &pick{source: p.source[from:]}
+	result := &pick{source: p.source[from:end]}
 	switch {
 	case result.source == "":
 		return nil, p.errorAt(from, "nothing follows ->").Try(pickAdvice)
 	case result.source == ".":
 		return result, nil
+	case strings.HasPrefix(result.source, "."+base64Filter):
+		return result, p.parsePath(result, from+len("."), end)
 	case result.source[0] == '/':
 		return result, p.parsePattern(result, from)
 	}
 
-	end := len(p.source)
 	if comma := pathSeparator.FindStringIndex(result.source); comma != nil && p.picksRecords {
-		end = from + comma[0]
 		p.picksRecords = false // there is no third path
-		second, err := p.parsePick(from + comma[1])
+		second, err := p.parsePick(from+comma[1], end)
 		if err != nil {
 			return nil, err
 		}
 		result.second = second
+		end = from + comma[0]
 	}
 	return result, p.parsePath(result, from, end)
 }
@@ -67,9 +70,15 @@ var pathSeparator = regexp.MustCompile(`\s*,\s+`)
 
 func (p *parser) parsePath(result *pick, from, end int) error {
 	for at := from; at < end; {
+		if strings.HasPrefix(p.source[at:end], base64Filter) {
+			at += len(base64Filter)
+			result.steps = append(result.steps, step{kind: base64Step, path: p.source[from:at]})
+			continue
+		}
+
 		match := stepSyntax.FindStringSubmatchIndex(p.source[at:end])
 		if match == nil {
-			return p.errorAt(at, "expected .FIELD, [INDEX] or [] in the path after ->").Try(pickAdvice)
+			return p.errorAt(at, "expected .FIELD, [INDEX], [] or |base64 in the path after ->").Try(pickAdvice)
 		}
 
 		s := step{kind: eachStep, optional: match[8] >= 0, path: p.source[from : at+match[1]]}
@@ -111,7 +120,7 @@ func (p *pick) from(r Response, values Values) (any, error) {
 	case p == nil:
 		return r.value, nil
 	case p.pattern == nil:
-		return follow(p.steps, r.value, values)
+		return follow(p.steps, r.value, lookup{values, r.protocol == GRPC})
 	}
 
 	match := p.pattern.FindStringSubmatch(r.body)
@@ -134,10 +143,43 @@ type missingError struct{ path string }
 
 func (e missingError) Error() string { return "it has no " + e.path }
 
+// lookup finds the fields of a path.
+type lookup struct {
+	values     Values
+	isProtobuf bool // a field may also be named in camel case, as protobuf's JSON allows
+}
+
+func (l lookup) field(object map[string]any, name text) (value any, exists bool) {
+	filled := name.fill(l.values)
+	if value, exists = object[filled]; !exists && l.isProtobuf {
+		value, exists = object[snakeCase(filled)]
+	}
+	return value, exists
+}
+
+// followDecoded follows a path whose first step decodes base64.
+func followDecoded(steps []step, value any, how lookup) (any, error) {
+	if elements, isArray := value.([]any); isArray {
+		return followEach(steps, elements, how)
+	}
+	encoded, isScalar := scalar(value)
+	decoded, err := base64.RawStdEncoding.DecodeString(strings.TrimRight(encoded, "="))
+	if err != nil || !isScalar {
+		return nil, fmt.Errorf("it has no base64 at %s", strings.TrimSuffix(steps[0].path, base64Filter))
+	}
+	if encoded == "" {
+		return follow(steps[1:], nil, how)
+	}
+	return follow(steps[1:], string(decoded), how)
+}
+
 // follow returns the value at the end of a path.
-func follow(steps []step, value any, values Values) (any, error) {
+func follow(steps []step, value any, how lookup) (any, error) {
 	if len(steps) == 0 {
 		return value, nil
+	}
+	if steps[0].kind == base64Step {
+		return followDecoded(steps, value, how)
 	}
 	if encoded, isString := value.(string); isString {
 		value = decode(encoded) // stores often return a JSON document as a string
@@ -152,15 +194,15 @@ func follow(steps []step, value any, values Values) (any, error) {
 	}
 	switch {
 	case s.kind == fieldStep && isObject:
-		if field, exists := object[s.field.fill(values)]; exists {
-			return follow(steps[1:], field, values)
+		if field, exists := how.field(object, s.field); exists {
+			return follow(steps[1:], field, how)
 		}
 	case s.kind == indexStep && isArray:
 		if index >= 0 && index < len(array) {
-			return follow(steps[1:], array[index], values)
+			return follow(steps[1:], array[index], how)
 		}
 	case s.kind == eachStep && isArray:
-		return followEach(steps[1:], array, values)
+		return followEach(steps[1:], array, how)
 	case value != nil:
 		// A value of another type is more likely an error message than an absent result, so even "?" does not accept it.
 		return nil, fmt.Errorf("it has the wrong structure for %s", s.path)
@@ -173,10 +215,10 @@ func follow(steps []step, value any, values Values) (any, error) {
 }
 
 // followEach follows a path from each element, and returns the results in one flat array.
-func followEach(steps []step, array []any, values Values) (any, error) {
+func followEach(steps []step, array []any, how lookup) (any, error) {
 	results := []any{}
 	for _, element := range array {
-		result, err := follow(steps, element, values)
+		result, err := follow(steps, element, how)
 		if err != nil {
 			return nil, err
 		}

@@ -17,7 +17,7 @@ func TestOffsets(t *testing.T) {
 
 func TestRecords(t *testing.T) {
 	const objects = ` -> .rows?[].at, .rows?[].v`
-	rules, _ := ParseRules("^404", "", "")
+	rules, _ := ParseRules("^404", "", "", "")
 	for _, c := range []struct{ pick, response, want string }{
 		{"", `200 [[5, 7], ["9", "-7"]]`, "[[5,7],[9,-7]]"},
 		{"", `200 [7, "8"]`, "[[5,7],[6,8]]"},

@@ -9,29 +9,35 @@ import (
 	"strconv"
 	"strings"
 
+	"google.golang.org/grpc/codes"
+
 	"github.com/capsize-dev/capsize/harness/advice"
 )
 
-// Response is an HTTP response or a Redis reply.
+// Response is the response to a request in any protocol.
 type Response struct {
-	status  int    // 0 for Redis
-	body    string // without surrounding white space
-	value   any    // the body as decoded JSON with json.Number, or else as a string
-	isError bool   // according to the protocol
+	protocol Protocol
+	status   int        // of HTTP
+	code     codes.Code // of gRPC
+	body     string     // without surrounding white space
+	value    any        // the body as decoded JSON with json.Number, or else as a string
+	isError  bool       // according to the protocol
 }
 
 // HTTPResponse returns the response with a status and a body.
 func HTTPResponse(status int, body []byte) Response {
 	text := strings.TrimSpace(string(body))
-	return Response{status: status, body: text, value: decode(text), isError: status/100 != 2}
+	return Response{protocol: HTTP, status: status, body: text, value: decode(text), isError: status/100 != 2}
 }
 
 // RedisError returns an error reply.
-func RedisError(text string) Response { return Response{body: text, value: text, isError: true} }
+func RedisError(text string) Response {
+	return Response{protocol: Redis, body: text, value: text, isError: true}
+}
 
 // RedisReply returns the response for nil, an int64, a string, a []byte, or a []any of those.
 func RedisReply(reply any) Response {
-	var r Response
+	r := Response{protocol: Redis}
 	switch value := r.convert(reply).(type) {
 	case nil:
 		r.body = "(nil)"
@@ -84,13 +90,36 @@ type Quote func([]byte) string
 // Describe returns the response for an error message, such as "404 Not Found: no such key".
 func (r Response) Describe(quote Quote) string {
 	body := quote([]byte(r.body))
-	if r.status == 0 {
-		return body
+	switch r.protocol {
+	case HTTP:
+		return strings.TrimSuffix(fmt.Sprintf("%d %s: %s", r.status, http.StatusText(r.status), body), ": ")
+	case GRPC:
+		return strings.TrimSuffix(r.code.String()+": "+body, ": ")
 	}
-	return strings.TrimSuffix(fmt.Sprintf("%d %s: %s", r.status, http.StatusText(r.status), body), ": ")
+	return body
 }
 
-// matches reports whether a rule matches the status, a space and the body, or the text of a Redis reply.
+// isRejected reports whether gRPC's definition of the status rules out that the request had an effect. The other codes can also come from a
+// library or a proxy after the request was sent, or from a server that has already acted on it.
+func (r Response) isRejected() bool {
+	return slices.Contains([]codes.Code{codes.InvalidArgument, codes.PermissionDenied, codes.Unauthenticated, codes.Unimplemented}, r.code)
+}
+
+// DeniesAccess reports whether the server has not accepted the request's credentials.
+func (r Response) DeniesAccess() bool {
+	return r.status == http.StatusUnauthorized || r.status == http.StatusForbidden || r.code == codes.Unauthenticated ||
+		r.code == codes.PermissionDenied
+}
+
+var soundsExisting = regexp.MustCompile(`(?i)already.?(exists|(a )?member|in use)|exists already|BUSYGROUP`)
+
+// SaysExists reports whether the response says that what the request should create is already there.
+func (r Response) SaysExists() bool {
+	return r.code == codes.AlreadyExists || r.reportsError(nil) && soundsExisting.MatchString(r.body)
+}
+
+// matches reports whether a rule matches the response: the HTTP status, a space and the body; the gRPC code, a colon, a space and the
+// body; or the text of a Redis reply.
 //
 // A match that begins with a digit counts only at the start. Otherwise the rule 404 would match every read of the value 1404.
 func (r Response) matches(rule *regexp.Regexp) bool {
@@ -98,8 +127,11 @@ func (r Response) matches(rule *regexp.Regexp) bool {
 		return false
 	}
 	text := r.body
-	if r.status != 0 {
+	switch r.protocol {
+	case HTTP:
 		text = strings.TrimSpace(strconv.Itoa(r.status) + " " + r.body)
+	case GRPC:
+		text = strings.TrimSpace(r.code.String() + ": " + r.body)
 	}
 	return slices.ContainsFunc(rule.FindAllStringIndex(text, -1), func(match []int) bool {
 		start := match[0]
@@ -110,7 +142,7 @@ func (r Response) matches(rule *regexp.Regexp) bool {
 var (
 	errorText = regexp.MustCompile(`(?i)^\W*(err|error|exception|failed|failure|fatal|panic)\b`)
 	errorName = regexp.MustCompile(`(?i)^(err|errors?|exception)(_?(msg|message|code))?$`)
-	noError   = regexp.MustCompile(`(?i)^(|0|false|ok|none|nil|null|success)$`)
+	noError   = regexp.MustCompile(`(?i)^(|0|false|ok|none|nil|null|success|no_?error)$`)
 )
 
 // reportsError reports whether the response is an error, even if its status claims success.
@@ -162,24 +194,41 @@ func scalar(value any) (text string, isScalar bool) {
 	return strings.TrimSpace(fmt.Sprint(value)), true
 }
 
+// textOf returns a scalar as text, and any other value as JSON.
+func textOf(value any) string {
+	if text, isScalar := scalar(value); isScalar {
+		return text
+	}
+	encoded, _ := json.Marshal(value) // it was decoded from JSON
+	return string(encoded)
+}
+
 // Rules are the user's regular expressions for responses. Each may be nil.
 type Rules struct {
 	empty    *regexp.Regexp // the key has no value
 	mismatch *regexp.Regexp // the condition did not hold
 	failed   *regexp.Regexp // the request certainly had no effect
+	// elsewhere matches if the request certainly had no effect, and another node may serve it.
+	elsewhere *regexp.Regexp
 }
+
+// SendsElsewhere reports whether the node has rejected a request that another node may serve.
+func (rules Rules) SendsElsewhere(r Response) bool { return r.matches(rules.elsewhere) }
 
 const regexpAdvice = `put a backslash before each of ( ) [ ] { } . * + ? | that stands for itself`
 
-// ParseRules compiles the values of empty_if, mismatch_if and failed_if.
-func ParseRules(emptyIf, mismatchIf, failedIf string) (rules Rules, err error) {
+// ParseRules compiles the values of empty_if, mismatch_if, failed_if and elsewhere_if.
+func ParseRules(emptyIf, mismatchIf, failedIf, elsewhereIf string) (rules Rules, err error) {
 	if rules.empty, err = parseRule("empty_if", emptyIf); err != nil {
 		return rules, err
 	}
 	if rules.mismatch, err = parseRule("mismatch_if", mismatchIf); err != nil {
 		return rules, err
 	}
-	rules.failed, err = parseRule("failed_if", failedIf)
+	if rules.failed, err = parseRule("failed_if", failedIf); err != nil {
+		return rules, err
+	}
+	rules.elsewhere, err = parseRule("elsewhere_if", elsewhereIf)
 	return rules, err
 }
 

@@ -1,5 +1,5 @@
-// Package template turns the one-line request templates of a plan into HTTP requests and Redis commands, and interprets the
-// responses. It sends nothing itself. The manual describes the syntax in docs/calls.md.
+// Package template turns the one-line request templates of a plan into HTTP requests, gRPC messages and Redis commands, and
+// interprets the responses. It sends nothing itself. The manual describes the syntax in docs/calls.md and docs/grpc.md.
 //
 // A [Template] is one request. [Calls] holds the templates of a server's operations, and knows which workloads they can serve.
 //
@@ -8,6 +8,7 @@
 package template
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"regexp"
@@ -26,15 +27,18 @@ type Protocol string
 // The protocols, named as in a plan.
 const (
 	HTTP  Protocol = "http"
+	GRPC  Protocol = "grpc"
 	Redis Protocol = "redis"
 )
 
 // Template is a request with placeholders, and the place of the result in its response. It is safe for concurrent use.
 type Template struct {
 	Protocol Protocol
-	// Port is the port that an HTTP template names, or 0.
+	// Port is the port that an HTTP or gRPC template names, or 0.
 	Port int
 
+	name        string // for errors
+	summary     string
 	method      string
 	target      text // the path and the query
 	body        text
@@ -44,12 +48,17 @@ type Template struct {
 
 	pick *pick    // nil if the template has no "->"
 	uses []string // the names of its placeholders
+
+	references []Reference
 }
 
 // Values holds the value of each placeholder, by name.
 type Values map[string]string
 
-const httpMethod = `(GET|HEAD|POST|PUT|PATCH|DELETE)`
+// grpcMethod takes the place of an HTTP method in a gRPC template.
+const grpcMethod = "GRPC"
+
+const httpMethod = `(GET|HEAD|POST|PUT|PATCH|DELETE|` + grpcMethod + `)`
 
 var (
 	httpStart  = regexp.MustCompile(`^\s*` + httpMethod + `\s+(?::(\d+))?/`)
@@ -58,8 +67,10 @@ var (
 
 // ProtocolOf returns the protocol that a text appears to be written for, or "" if it does not look like a template.
 func ProtocolOf(source string) Protocol {
-	switch {
-	case httpStart.MatchString(source):
+	switch start := httpStart.FindStringSubmatch(source); {
+	case start != nil && start[1] == grpcMethod:
+		return GRPC
+	case start != nil:
 		return HTTP
 	case redisStart.MatchString(source):
 		return Redis
@@ -67,13 +78,15 @@ func ProtocolOf(source string) Protocol {
 	return ""
 }
 
-// Parse parses a template that may use the given placeholders, besides {env:NAME}. The name identifies it in errors.
+// Parse parses a template that may use the given placeholders, besides {env:NAME}. They include the sources of its references.
+// The name identifies it in errors. HTTP and gRPC templates are told apart by their method, so either protocol accepts both.
 func Parse(name, source string, protocol Protocol, placeholders []string) (*Template, error) {
 	p := &parser{name: "template for " + name, source: strings.TrimSpace(source), allowed: placeholders}
 	p.picksRecords = slices.Contains(placeholders, offsetPlaceholder)
-	t := &Template{Protocol: protocol}
+	words := strings.Fields(source)
+	t := &Template{Protocol: protocol, name: p.name, summary: strings.Join(words[:min(len(words), 2)], " ")}
 	parseRequest := p.parseRedis
-	if protocol == HTTP {
+	if protocol != Redis {
 		parseRequest = p.parseHTTP
 	}
 
@@ -82,13 +95,17 @@ func Parse(name, source string, protocol Protocol, placeholders []string) (*Temp
 		return nil, err
 	}
 	if end < len(p.source) {
-		if t.pick, err = p.parsePick(end + len(arrow)); err != nil {
+		if t.pick, err = p.parsePick(end+len(arrow), len(p.source)); err != nil {
 			return nil, err
 		}
 	}
 	t.uses = p.used
+	t.references = p.references
 	return t, nil
 }
+
+// Uses reports whether the template has a placeholder, or a reference to a source.
+func (t *Template) Uses(name string) bool { return slices.Contains(t.uses, name) }
 
 // arrow separates the request from the place of its result.
 const arrow = "->"
@@ -100,7 +117,8 @@ type text []part
 type part struct {
 	offset      int                 // in the source
 	literal     string              // already escaped
-	placeholder string              // "key" or "env:NAME"; "" for a literal
+	placeholder string              // "key", "env:NAME" or "read:.version"; "" for a literal
+	isBase64    bool                // the placeholder's value is encoded
 	escape      func(string) string // of a placeholder's value; nil means none
 }
 
@@ -115,6 +133,9 @@ func (t text) fill(values Values) string {
 		value := values[p.placeholder]
 		if variable, isEnv := strings.CutPrefix(p.placeholder, "env:"); isEnv {
 			value = envfile.Get(variable)
+		}
+		if p.isBase64 {
+			value = base64.StdEncoding.EncodeToString([]byte(value))
 		}
 		if p.escape != nil {
 			value = p.escape(value)
@@ -131,11 +152,16 @@ type parser struct {
 	allowed []string
 	used    []string
 
+	references []Reference
+
 	picksRecords bool // the result consists of offsets and values
 }
 
-// placeholder matches {word} and {env:NAME}. Other braces, such as those of JSON, are literal.
-var placeholder = regexp.MustCompile(`\{([a-z]+|env:[^{}]*)\}`)
+// base64Filter encodes the value of a placeholder, or decodes the value at a path.
+const base64Filter = "|base64"
+
+// placeholder matches {word} and {env:NAME}, each with an optional filter, and references. Other braces, such as those of JSON, are literal.
+var placeholder = regexp.MustCompile(`\{([a-z]+(?:\|(?:base\w*|b64|hex))?|env:[^{}]*|` + referenceSyntax + `)\}`)
 
 // scan splits a range of the source into literals and placeholders.
 func (p *parser) scan(from, to int) (text, error) {
@@ -143,20 +169,42 @@ func (p *parser) scan(from, to int) (text, error) {
 	at := from
 	for _, match := range placeholder.FindAllStringIndex(p.source[from:to], -1) {
 		start, end := from+match[0], from+match[1]
-		name := p.source[start+1 : end-1]
-		if err := p.use(name, start); err != nil {
+		found, err := p.parsePlaceholder(start, end)
+		if err != nil {
 			return nil, err
 		}
 		if start > at {
 			parts = append(parts, part{offset: at, literal: p.source[at:start]})
 		}
-		parts = append(parts, part{offset: start, placeholder: name})
+		parts = append(parts, found)
 		at = end
 	}
 	if to > at {
 		parts = append(parts, part{offset: at, literal: p.source[at:to]})
 	}
 	return parts, nil
+}
+
+// parsePlaceholder reads a range that begins and ends with a brace.
+func (p *parser) parsePlaceholder(start, end int) (part, error) {
+	name := p.source[start+1 : end-1]
+	if source, _, hasPath := strings.Cut(name, ":"); hasPath && source != "env" {
+		return part{offset: start, placeholder: name}, p.parseReference(source, start, end)
+	}
+
+	name, isBase64 := strings.CutSuffix(name, base64Filter)
+	if i := strings.IndexByte(name, '|'); i >= 0 {
+		return part{}, p.errorAt(start+1+i, "unknown filter %s", name[i:]).Try("the only filter is " + base64Filter)
+	}
+	return part{offset: start, placeholder: name, isBase64: isBase64}, p.use(name, start)
+}
+
+// length returns the number of bytes that a placeholder has in the source.
+func (p part) length() int {
+	if p.isBase64 {
+		return len(p.placeholder) + len("{}") + len(base64Filter)
+	}
+	return len(p.placeholder) + len("{}")
 }
 
 // use records a placeholder, if the template may have it.
@@ -171,9 +219,10 @@ func (p *parser) use(name string, offset int) error {
 		return nil
 	}
 
-	if !slices.Contains(p.allowed, name) {
-		return p.errorAt(offset, "unknown placeholder {%s}%s", name, harness.DidYouMean(name, p.allowed)).
-			Try("use " + or(braced(append(slices.Clone(p.allowed), "env:NAME"))))
+	plain := slices.DeleteFunc(slices.Clone(p.allowed), isSource)
+	if !slices.Contains(plain, name) {
+		return p.errorAt(offset, "unknown placeholder {%s}%s", name, harness.DidYouMean(name, plain)).
+			Try("use " + or(braced(append(plain, "env:NAME"))))
 	}
 	p.used = append(p.used, name)
 	return nil

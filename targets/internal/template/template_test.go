@@ -192,7 +192,8 @@ func TestShellCommandsAreNotTemplates(t *testing.T) {
 func TestHeaders(t *testing.T) {
 	t.Setenv("CAPSIZE_TEST_TOKEN", "s3cret\n")
 	t.Setenv("CAPSIZE_TEST_LINES", "s3cret\r\nX-More: 1")
-	header, err := ParseHeaders([]string{"authorization: Bearer {env:CAPSIZE_TEST_TOKEN}", "Accept:a", "Accept: b"})
+	headers, err := ParseHeaders([]string{"authorization: Bearer {env:CAPSIZE_TEST_TOKEN}", "Accept:a", "Accept: b"})
+	header := headers.Fill(nil)
 	if err != nil || header.Get("Authorization") != "Bearer s3cret" || !slices.Equal(header["Accept"], []string{"a", "b"}) {
 		t.Errorf("got %v, %v", header, err)
 	}

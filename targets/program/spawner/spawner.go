@@ -20,9 +20,9 @@ const Service = "spawner"
 // Port is where it listens.
 const Port = 7074
 
-// exitGrace is how long a process may run after its input has ended. A response that it still writes then shows that an
+// ExitGrace is how long a process may run after its input has ended. A response that it still writes then shows that an
 // earlier line was one too many.
-const exitGrace = 300 * time.Millisecond
+const ExitGrace = 300 * time.Millisecond
 
 // Serve runs the command for each connection, until either of them ends. It is a local.Service.
 func Serve(ctx context.Context, command []string, ready func(address string)) error {
@@ -67,7 +67,7 @@ func run(ctx context.Context, conn net.Conn, command []string) error {
 		_, _ = io.Copy(input, conn)
 		inputEnded.Store(true)
 		_ = input.Close() // which ends the children of a shell, too
-		time.AfterFunc(exitGrace, cancel)
+		time.AfterFunc(ExitGrace, cancel)
 	}()
 	if err := cmd.Run(); ctx.Err() == nil && !inputEnded.Load() {
 		return err

@@ -55,6 +55,23 @@ func bootSockets() {
 	socketsByID = map[uint64]*socket{}
 	nextSocketID = 1
 	lastPort = uint16(random() % portCount)
+	if shared.IsClient {
+		connectStdio()
+	}
+}
+
+func connectStdio() {
+	s := newSocket(syscall.AF_UNIX, syscall.SOCK_STREAM)
+	s.id = wire.StdioID
+	s.connection = connected
+	s.sendRoom = wire.Window
+	socketsByID[s.id] = s
+
+	// Package syscall has not been initialized, so its Stdin and Stdout are not set yet.
+	for _, fd := range [...]int{0, 1} {
+		closeDescriptor(fd)
+		install(s, fd, false)
+	}
 }
 
 func newSocket(family, kind int) *socket {

@@ -133,19 +133,22 @@ func (c *call) accept(s *socket) (uintptr, syscall.Errno) {
 }
 
 func (s *socket) connectStream() syscall.Errno {
-	if s.family == syscall.AF_UNIX || isLocal(s.remote.ip) {
-		listener := findBound(syscall.SOCK_STREAM, s.remote)
-		if listener == nil {
+	to := s.remote.ip
+	if s.family == syscall.AF_UNIX || isLocal(to) {
+		if listener := findBound(syscall.SOCK_STREAM, s.remote); listener != nil {
+			join(s, listener.enqueue(s.remote, s.local))
+			return 0
+		}
+		if s.family == syscall.AF_UNIX || !shared.IsClient {
 			return syscall.ECONNREFUSED
 		}
-		join(s, listener.enqueue(s.remote, s.local))
-		return 0
+		to = shared.Address
 	}
 
 	s.connection = connecting
 	s.sendRoom = wire.Window
 	timeouts := s.timeouts()
-	s.register(wire.Frame{Kind: wire.Dial, A: wire.Endpoint(s.remote.ip, s.remote.port), B: int64(s.local.port), Data: wire.Bytes(&timeouts)})
+	s.register(wire.Frame{Kind: wire.Dial, A: wire.Endpoint(to, s.remote.port), B: int64(s.local.port), Data: wire.Bytes(&timeouts)})
 	for s.connection == connecting {
 		if !s.retry(syscall.EAGAIN) {
 			return syscall.EINPROGRESS

@@ -61,6 +61,9 @@ type Control struct {
 	Hostname      [64]byte // padded with zeros
 	YieldInterval int64    // the average number of scheduling points between two random yields
 	StartDate     int64    // the wall-clock time of files that were never modified
+	// IsClient means that the process runs beside the node's server. Its standard input and output are the connection StdioID, and
+	// its connections to the node's own addresses go through the coordinator.
+	IsClient bool
 
 	// Now is the monotonic clock. The coordinator sets it when a step starts, and the node when it ends: computing takes time.
 	Now int64
@@ -125,6 +128,9 @@ func SplitEndpoint(endpoint int64) (IP, uint16) { return IP(endpoint >> 16), uin
 
 // Kind says what a [Frame] means, and what its fields hold.
 type Kind uint32
+
+// StdioID identifies the connection of a client to the harness.
+const StdioID = 2
 
 // Frames about sockets. ID identifies the socket. The node assigns odd IDs, and the coordinator even ones.
 const (

@@ -1,0 +1,38 @@
+package secret
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+)
+
+// learned holds the secrets that servers have issued. They belong to the process, because a run's redactors are created before its
+// cluster starts. The redactor is replaced and never changed, so readers need no lock.
+var (
+	learned  atomic.Pointer[Redactor]
+	learning sync.Mutex
+)
+
+// Learn makes every Redactor replace a value, such as a token from a login, with a placeholder.
+func Learn(value, placeholder string) {
+	learning.Lock()
+	defer learning.Unlock()
+	old := learned.Load()
+	if len(value) < minLength || old.replace(value) == placeholder {
+		return
+	}
+
+	r := &Redactor{}
+	if old != nil {
+		for i, patterns := range old.byFirstByte {
+			r.byFirstByte[i] = slices.Clip(patterns)
+		}
+	}
+	for _, text := range forms(value) {
+		r.add(text, placeholder)
+	}
+	learned.Store(r)
+}
+
+// IsEmpty reports whether there is nothing to redact.
+func (r *Redactor) IsEmpty() bool { return r == nil && learned.Load() == nil }

@@ -1,0 +1,216 @@
+package program
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/targets/internal/template"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// formsByRequests reports whether the plan's "formed" consists of templates.
+func (t *target) formsByRequests() bool {
+	return template.IsSetup(t.plan.Formed, template.Protocol(t.plan.Speaks))
+}
+
+// formedScript returns the plan's "formed" if that is a script.
+func (t *target) formedScript() string { return textIf(!t.formsByRequests(), t.plan.Formed) }
+
+// allTemplates returns the templates of the setup, the calls and the probes.
+func (t *target) allTemplates() (all []*template.Template) {
+	for _, request := range t.setup {
+		all = append(all, request.Template)
+	}
+	if t.calls != nil {
+		for _, call := range t.calls.All() {
+			all = append(all, call.Requests()...)
+		}
+	}
+	for _, q := range t.queries() {
+		if q.template != nil {
+			all = append(all, q.template.template)
+		}
+	}
+	return all
+}
+
+// setupReferences returns every {formed:PATH} of the plan.
+func (t *target) setupReferences() []template.Reference {
+	all := t.headers.References()
+	for _, parsed := range t.allTemplates() {
+		all = append(all, referencesTo(parsed, template.FromFormed)...)
+	}
+	return all
+}
+
+// checkSetup refuses references to a setup that does not exist, and a setup that would never be sent.
+func (t *target) checkSetup() error {
+	if references := t.setupReferences(); len(references) > 0 && t.setup == nil {
+		return advice.Refuse("{%s} refers to a response, but %s has no requests", references[0].Name, t.option("formed")).
+			Try("add the request that obtains the value, such as: POST /login")
+	}
+	if t.calls == nil && slices.ContainsFunc(t.setup, isForEachKey) {
+		return advice.Refuse("%s has a request with {key}, which works only with call templates", t.option("formed")).
+			Try("describe the operations with " + t.option("calls"))
+	}
+	return nil
+}
+
+func isForEachKey(r template.SetupRequest) bool { return r.Scope == template.EachKey }
+
+// setUp sends the requests of "formed" in order, except those for each key. Each is repeated until it succeeds.
+func (t *target) setUp(ctx context.Context, c *nodes.Cluster) error {
+	first := c.Members()[0]
+	requests, err := template.ParseSetup(placeholders{first.Member(), t.here}.fillLists(t.plan.Formed))
+	if err != nil {
+		return err
+	}
+
+	for _, request := range slices.DeleteFunc(requests, isForEachKey) {
+		recipients := c.Members()
+		if request.Scope == template.Once {
+			recipients = recipients[:1]
+		}
+		for _, n := range recipients {
+			err := n.Until(ctx, func(ctx context.Context, n *nodes.Node) error {
+				r := t.newDirectRequester(n)
+				defer func() { _ = r.Close() }()
+				return r.sendSetup(ctx, request, "")
+			})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// setUpKey sends the requests of "formed" that use {key}, unless they have succeeded for this key. Clients do not wait for each other,
+// because one on a partitioned node would hold up the rest.
+func (r *requester) setUpKey(ctx context.Context, key string) error {
+	r.mu.Lock()
+	isReady := r.readyKeys[key]
+	r.mu.Unlock()
+	if isReady || !slices.ContainsFunc(r.setup, isForEachKey) {
+		return nil
+	}
+
+	for _, request := range r.setup {
+		if !isForEachKey(request) {
+			continue
+		}
+		if err := r.sendSetup(ctx, request, key); err != nil {
+			return err
+		}
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.readyKeys[key] = true
+	return nil
+}
+
+// setupError means that a request of the plan's "formed" did not succeed.
+type setupError struct{ error }
+
+func (e setupError) Unwrap() error { return e.error }
+
+// sendSetup sends a request of "formed" for the requester's node, and keeps the response.
+func (r *requester) sendSetup(ctx context.Context, request template.SetupRequest, key string) error {
+	of := placeholders{r.node.Member(), r.here}
+	values := template.Values{"key": key, "name": of.fill("{name}"), "number": of.fill("{number}"), "ip": r.node.IP().String()}
+
+	result := setupResult{request: request, node: r.node, key: key}
+	err := r.anywhere(ctx, r.node, func(n *nodes.Node) (err error) {
+		result.Response, err = r.sendOrReject(ctx, n, request.Template, values, hasEffect)
+		return err
+	})
+	if err == nil && !result.SaysExists() { // as it does if an attempt that timed out has succeeded
+		r.learnSecrets(result.Response, values)
+		err = request.CheckSetup(result.Response, values, r.quote)
+	}
+	if err != nil {
+		return setupError{fmt.Errorf(`the request %s of "formed" failed: %w`, request.Summary(), err)}
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	result.exchange = Exchange{Node: r.last.Node, Request: r.last.Request, Response: result.Describe(r.quote)}
+	isReplaced := func(old setupResult) bool { return old.request == request && old.node == r.node && old.key == key }
+	r.results = append(slices.DeleteFunc(r.results, isReplaced), result)
+	return nil
+}
+
+// setupExchanges returns the successful requests of the setup, except those for each key.
+func (s *clusterState) setupExchanges() (all []Exchange) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, result := range s.results {
+		if result.key == "" {
+			all = append(all, result.exchange)
+		}
+	}
+	return all
+}
+
+// noteAccess remembers whether a node has refused the credentials that the setup has obtained.
+func (s *clusterState) noteAccess(n *nodes.Node, response template.Response) {
+	if response.DeniesAccess() && len(s.headers.References()) > 0 {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.isDenied[n] = true
+	}
+}
+
+// renewLogin repeats the requests from whose responses the headers are filled in, if a node has refused those headers. Many servers forget
+// their tokens when they restart, and would then seem never to recover.
+func (s *clusterState) renewLogin(ctx context.Context, n *nodes.Node) error {
+	s.mu.Lock()
+	isDenied := s.isDenied[n]
+	results := slices.Clone(s.results)
+	s.mu.Unlock()
+	if !isDenied {
+		return nil
+	}
+
+	r := s.newDirectRequester(n)
+	r.isLoggingIn = true
+	defer func() { _ = r.Close() }()
+	var renewed []template.SetupRequest
+	for _, result := range results {
+		fillsHeader := slices.ContainsFunc(s.headers.References(), func(reference template.Reference) bool {
+			_, err := reference.In([]template.Response{result.Response}, nil)
+			return err == nil
+		})
+		if !fillsHeader || result.key != "" || slices.Contains(renewed, result.request) {
+			continue
+		}
+		if err := r.sendSetup(ctx, result.request, ""); err != nil {
+			return err
+		}
+		renewed = append(renewed, result.request)
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.isDenied, n)
+	return nil
+}
+
+// shortNumber matches IDs such as 7 or 1024, which also stand for other things.
+var shortNumber = regexp.MustCompile(`^-?\d{0,9}$`)
+
+// learnSecrets treats the parts of a response that the plan refers to as secrets.
+func (s *clusterState) learnSecrets(response template.Response, values template.Values) {
+	for _, reference := range s.setupReferences() {
+		if value, _ := reference.In([]template.Response{response}, values); !shortNumber.MatchString(value) {
+			secret.Learn(value, "{"+reference.Name+"}")
+			replay.NoteSecret(value, "{"+reference.Name+"}")
+		}
+	}
+}
