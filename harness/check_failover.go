@@ -42,7 +42,7 @@ func (res *Results) judgeFailover(rec Recorded) {
 
 	res.Failover = failoverMissing
 	if len(res.Findings) == 0 && res.UnreliableTiming == "" {
-		res.Notes = append(res.Notes, fmt.Sprintf("no failover was tested: during %s of up to %s, the other nodes acknowledged no write; "+
+		res.Notes = append(res.Notes, fmt.Sprintf("no failover was tested: during %s of up to %s, the other nodes' writes did not resume; "+
 			"if the system can fail over, use a longer --fault-duration", Counted(stalls, "fault"), HowLong(longest)))
 	}
 }
@@ -59,8 +59,12 @@ func (res *Results) failedOver(s history.Strike, rec Recorded) bool {
 	f := res.Faults[slices.IndexFunc(res.Faults, func(f FaultResult) bool { return f.ID == s.ID })]
 	unavailable := f.NoAnswerWrites.Others
 	hadOutage := unavailable != nil && *unavailable*float64(s.Heal-s.Start) >= float64(patience)
-	return hadOutage && writesBeside(s, rec.History, s.Start, s.Heal) > 0
+	return hadOutage && writesBeside(s, rec.History, secondHalf(s), s.Heal) > 0
 }
+
+// secondHalf returns when the second half of a fault began. The writes before it say little, because an isolated leader may serve until
+// its lease ends.
+func secondHalf(s history.Strike) time.Duration { return s.Start + (s.Heal-s.Start)/2 }
 
 // sparesMajority reports whether a fault, with those that overlapped it, left a majority of the nodes alone.
 func sparesMajority(s history.Strike, rec Recorded) bool {
@@ -73,9 +77,11 @@ func sparesMajority(s history.Strike, rec Recorded) bool {
 	return len(s.Nodes) > 0 && !isMajority(affected, rec.Info)
 }
 
-// stopsWrites reports whether the other nodes acknowledged no write during a fault, although they did in the same time before it.
+// stopsWrites reports whether the other nodes acknowledged no write in the second half of a fault, although they did in the same time before
+// the fault.
 func stopsWrites(s history.Strike, h history.History) bool {
-	return writesBeside(s, h, s.Start, s.Heal) == 0 && writesBeside(s, h, s.Began-(s.Heal-s.Start), s.Began) >= enoughWrites
+	half := secondHalf(s)
+	return writesBeside(s, h, half, s.Heal) == 0 && writesBeside(s, h, s.Began-(s.Heal-half), s.Began) >= enoughWrites
 }
 
 // writesBeside counts the writes that began and succeeded between two times, on the nodes that a fault spared.

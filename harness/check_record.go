@@ -107,6 +107,9 @@ type RunInfo struct {
 	Recovered  bool              `json:"settled"`            // whether the cluster had recovered before the final reads
 	Versions   map[string]string `json:"versions"`
 	Host       map[string]string `json:"host"`
+	// FailoverTime is the result of [Test].MeasureFailover: the longest time for which the partition of one node stopped the writes of the
+	// others. It is [MaxFailoverTime] if they did not resume, and 0 if nothing was measured.
+	FailoverTime time.Duration `json:"failover_time_ns,omitempty"`
 	// LeftOut has the operations of the workload that the run did not use. They are not among Kinds.
 	LeftOut Omissions `json:"left_out,omitempty"`
 	// FinalRepeats is how often the final reads were repeated because the server had not caught up.

@@ -53,6 +53,9 @@ type Test struct {
 	// Precreate creates the workload's queues before the load instead of on first use, so that availability does not include their
 	// creation. It needs a Rate, and has no effect without [Workload].Precreate.
 	Precreate bool
+	// MeasureFailover replaces the load and the faults. It partitions the nodes in turn, to find out how long the others then take to
+	// accept a write. The result is [RunInfo].FailoverTime. It needs a [Network] and a workload with a Contract.
+	MeasureFailover bool
 
 	Runtime string // one of the target's About.Runtimes; "" means the first
 	Image   string // the container image, instead of the target's own

@@ -211,6 +211,9 @@ func (r *run) record(ctx context.Context) (err error) {
 	if err := r.delayRegions(ctx); err != nil {
 		return err
 	}
+	if r.test.MeasureFailover {
+		return r.measureFailover(ctx)
+	}
 	file, err := os.Create(r.folder.Path(store.HistoryFile))
 	if err != nil {
 		return err

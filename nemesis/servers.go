@@ -14,8 +14,8 @@ import (
 // them seldom gives any one the time to do harm. Servers elect a leader in seconds rather than in a fraction of one, so all times are
 // multiples of the target's failover time. An operation is expensive to simulate, so a run has a budget of operations.
 
-// defaultFailover is assumed for a target that does not state its failover time.
-const defaultFailover = 2 * time.Second
+// DefaultFailover is assumed for a target that does not state its failover time.
+const DefaultFailover = 2 * time.Second
 
 // operationBudgets are the numbers of operations in a simulated run. With the smallest, a server is mostly idle when a fault comes.
 var operationBudgets = []float64{200, 400, 800, 1200}
@@ -51,7 +51,7 @@ type serverRun struct {
 // drawForServer draws the settings of one run. It draws the same again for a test that has been completed with them.
 func drawForServer(rng *rand.Rand, given harness.Test) (drawn harness.Test, clientsPerNode int) {
 	r := &serverRun{rng: rng, given: given, about: harness.AboutOf(given.Target), runtime: cmp.Or(given.Runtime, harness.VirtualRuntime)}
-	r.failover = cmp.Or(r.about.Failover, defaultFailover)
+	r.failover = cmp.Or(r.about.Failover, DefaultFailover)
 
 	r.drawn.Nodes = r.drawNodes()
 	r.drawn.TimeLimit = 8*time.Second + 4*r.failover

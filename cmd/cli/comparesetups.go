@@ -61,7 +61,7 @@ func (a *app) chooseSetups(ctx context.Context, args []string, m *comparison) ([
 		if err := a.runner().Prepare(ctx, s.plan); err != nil {
 			return nil, err
 		}
-		if err := a.completeSetup(s, m); err != nil {
+		if err := a.completeSetup(ctx, s, m); err != nil {
 			return nil, err
 		}
 		failover = max(failover, s.failover())
@@ -131,7 +131,7 @@ func requirementsOf(setups []*setup, m *comparison) string {
 }
 
 // completeSetup looks up the target of a setup, and fills in everything that its plan leaves open except for the faults.
-func (a *app) completeSetup(s *setup, m *comparison) (err error) {
+func (a *app) completeSetup(ctx context.Context, s *setup, m *comparison) (err error) {
 	p := &s.plan
 	if s.regions, err = harness.ParseRegions(p.Regions); err != nil {
 		return advice.Refuse("%v", err).Try("--regions 2+2+1:70ms")
@@ -161,6 +161,9 @@ func (a *app) completeSetup(s *setup, m *comparison) (err error) {
 		a.restoreTimeouts(p)
 	}
 
+	if *p, err = a.runner().SizeFaultsOfBatch(ctx, *p); err != nil {
+		return err
+	}
 	target, err = a.runner().Parts.TargetOf(*p)
 	s.about = harness.AboutOf(target)
 	return err

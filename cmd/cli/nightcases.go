@@ -23,6 +23,7 @@ import (
 // testCase is a plan that is run with one seed after the other.
 type testCase struct {
 	nights.Cell
+	given     plans.Plan
 	series    runner.Series
 	failFast  bool
 	added     bool                 // no plan has it
@@ -65,6 +66,22 @@ func (a *app) readCases(ctx context.Context, args []string) ([]testCase, error) 
 		}
 	}
 	return cases, nil
+}
+
+// sizeFaults fits the faults of each case to the failover time of its server. The names stay, because they identify the tests in the
+// history of nightly runs.
+func (a *app) sizeFaults(ctx context.Context, cases []testCase) error {
+	for i, c := range cases {
+		sized, err := a.runner().SizeFaultsOfBatch(ctx, c.given)
+		if err == nil && sized.Failover != c.given.Failover {
+			sized.Seed = c.series.Plan.Seed
+			cases[i].series, err = a.runner().Series(sized)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // fileOf returns the file that a plan is from, or "".
@@ -124,7 +141,7 @@ func (a *app) testCase(r plans.Repeated) (testCase, error) {
 	}
 
 	p := series.Plan
-	c := testCase{series: series, added: r.Added}
+	c := testCase{given: r.Plan, series: series, added: r.Added}
 	c.Name = series.Command.Without("seed").Renaming("fault-duration", "duration").Arguments() // as in the stored nightly runs
 	c.Target = p.Target
 	c.Virtual = p.Runtime == harness.VirtualRuntime

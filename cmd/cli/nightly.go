@@ -125,6 +125,9 @@ func (a *app) nightly(ctx context.Context, args []string, o nightlyOptions) erro
 	if err != nil {
 		return err
 	}
+	if err := a.sizeFaults(ctx, cases); err != nil {
+		return err
+	}
 	n, err := openNight(cases, o, &a.console)
 	if err != nil {
 		return err

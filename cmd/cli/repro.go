@@ -157,6 +157,9 @@ func (a *app) repro(ctx context.Context, ref string, r repro) error {
 	if err == nil {
 		err = a.runner().Prepare(ctx, s.plan)
 	}
+	if err == nil {
+		s.plan, err = a.runner().SizeFaultsOfBatch(ctx, s.plan)
+	}
 	if err != nil {
 		return err
 	}

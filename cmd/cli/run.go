@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -155,6 +156,9 @@ func (a *app) runCommand() *cobra.Command {
 			}
 			ctx = withBudget(ctx, budget)
 			if bisect != "" {
+				if p, err = a.runner().SizeFaultsOfBatch(ctx, p); err != nil {
+					return err
+				}
 				return a.bisectPlan(ctx, p, repro{violation: bisect, out: o.out, runs: runs, jobs: jobs})
 			}
 			return a.run(ctx, p, o, runs, jobs)
@@ -208,6 +212,19 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 }
 
 func (a *app) run(ctx context.Context, given plans.Plan, o output, runs, jobs int) error {
+	var err error
+	if runs > 1 {
+		given, err = a.runner().SizeFaultsOfBatch(ctx, given)
+	} else {
+		given, err = a.runner().SizeFaults(ctx, given, o.out)
+	}
+	if failed, isStart := errors.AsType[runner.FailedStart](err); isStart { // a second start could take another minute to fail
+		return a.conclude(failed.Results, failed.Err, o)
+	}
+	if err != nil {
+		return err
+	}
+
 	series, err := a.runner().Series(given)
 	if err == nil {
 		err = a.runner().Parts.Serves(series.Test)
@@ -221,6 +238,11 @@ func (a *app) run(ctx context.Context, given plans.Plan, o output, runs, jobs in
 	}
 
 	res, err := a.runner().Run(ctx, series.Resolved, o.out)
+	return a.conclude(res, err, o)
+}
+
+// conclude sets the exit code of a single run, and presents it.
+func (a *app) conclude(res harness.Results, err error, o output) error {
 	if err != nil && res.Dir == "" {
 		return err
 	}

@@ -49,6 +49,7 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 		Target: p.Target, Workload: r.Workload, Nemesis: r.Nemesis, Nodes: r.Nodes, Concurrency: r.Concurrency, Rate: r.Rate,
 		Keys: r.Keys, TimeLimit: r.TimeLimit, OpTimeout: r.OpTimeout, Interval: r.Interval, FaultDuration: r.Duration,
 	}
+	usual = p.sizedForFailover(usual)
 	usual.Runtime = c.usualRuntime(p, target)
 	p.Runtime = cmp.Or(p.Runtime, usual.Runtime)
 	if p.IsSwarm() {

@@ -70,6 +70,7 @@ func recordedPart(test harness.Test) harness.Test {
 	test.Repro = ""
 	test.GoTest = ""
 	test.Checkout = harness.Checkout{}
+	test.MeasureFailover = os.Getenv(failoverVariable) != ""
 	test.Servers = inheritedServers()
 	if len(test.Servers) == 0 {
 		test.Env = nil // the nodes run in this process, which has the variables

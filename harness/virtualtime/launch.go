@@ -39,6 +39,9 @@ const tempFolder = "tmp"
 // secretsVariable tells a child which environment variables are secrets. The names are separated by spaces.
 const secretsVariable = "CAPSIZE_VIRTUAL_SECRETS"
 
+// failoverVariable is set for a child whose test has MeasureFailover, which a plan cannot express.
+const failoverVariable = "CAPSIZE_VIRTUAL_FAILOVER"
+
 // environment returns the environment of a child that records into a folder: the variables of its test, and what lets it repeat
 // exactly. It has no others, because whatever a program allocates before the run has an effect.
 func environment(folder string, variables, secrets []string) []string {
@@ -58,6 +61,9 @@ func variablesOf(test harness.Test) ([]string, error) {
 	if len(test.Servers) > 0 {
 		// The nodes are processes with an environment of their own. The child needs only the values that the test leaves out.
 		wanted = append(secret.NamesInRun(test.Target, test.Env), serversVariable(test.Servers))
+	}
+	if test.MeasureFailover {
+		wanted = append(slices.Clip(wanted), failoverVariable+"=1")
 	}
 	variables, err := harness.Environ(wanted)
 	for _, variable := range variables {
