@@ -128,7 +128,7 @@ func TestPlansThatMisuseTemplatesAreRefused(t *testing.T) {
 		"does not name its operation":               {Calls: []string{"read: GET /v?key={key}"}},
 		"the path must begin with /":                {Calls: []string{"read=GET http://localhost/{key}", "write=PUT http://localhost/{key} {value}"}},
 		"cannot be used together":                   {Calls: registerCalls, Client: plans.Command{os.Args[0]}},
-		"set speaks to http, grpc or redis":               {Calls: registerCalls, Speaks: "etcd"},
+		"set speaks to http, grpc or redis":         {Calls: registerCalls, Speaks: "etcd"},
 		"apply only to call templates":              {Speaks: "http", EmptyIf: "404"},
 		"headers apply only to HTTP":                {Speaks: "redis", Headers: []string{"A: b"}},
 		"invalid mismatch_if":                       {Calls: registerCalls, MismatchIf: "("},

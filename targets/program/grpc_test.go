@@ -290,7 +290,9 @@ func TestAProbeReadsOnlyTheMessageThatItNeeds(t *testing.T) {
 
 // A paused node accepts connections, but never completes gRPC's handshake.
 func TestAPausedNodeDoesNotHideTheLeader(t *testing.T) {
-	follower := &grpcServer{onPut: func(context.Context, *etcdserverpb.PutRequest) error { return status.Error(codes.Aborted, "not leader") }}
+	follower := &grpcServer{onPut: func(context.Context, *etcdserverpb.PutRequest) error {
+		return status.Error(codes.Aborted, "not leader")
+	}}
 	leader := &grpcServer{onPut: func(context.Context, *etcdserverpb.PutRequest) error { return nil }}
 	paused := listen(t)
 	cluster := mustStartInProcess(t, grpcPlan+withoutDescriptors, follower.serve(t, true), paused, leader.serve(t, true))

@@ -61,7 +61,7 @@ func (p project) writeCertificate(dir string) {
 
 const (
 	seededRun = "capsize run --allow-command --seed 1 --time-limit 2s --rate 100 "
-	ownTLS   = "--tls ca=certs/cert.pem --tls cert=certs/cert.pem --tls key=certs/key.pem "
+	ownTLS    = "--tls ca=certs/cert.pem --tls cert=certs/cert.pem --tls key=certs/key.pem "
 	// sameHistories simulates a plan twice.
 	sameHistories = "for out in a b; do " + seededRun + "--runtime virtual --nemesis partition,pause --time-limit 12s --out $out || exit; done; " +
 		"cmp a/latest/history.jsonl b/latest/history.jsonl"
