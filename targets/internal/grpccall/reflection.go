@@ -34,7 +34,7 @@ type reflection struct {
 func (r reflection) ask(ctx context.Context, request *reflectionRequest) (*reflectionResponse, error) {
 	versions := []protoreflect.FileDescriptor{
 		grpc_reflection_v1.File_grpc_reflection_v1_reflection_proto,
-		grpc_reflection_v1alpha.File_grpc_reflection_v1alpha_reflection_proto, //lint:ignore SA1019 many servers have only this version
+		grpc_reflection_v1alpha.File_grpc_reflection_v1alpha_reflection_proto,
 	}
 	for _, version := range versions {
 		method := version.Services().Get(0).Methods().Get(0)
