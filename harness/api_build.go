@@ -40,11 +40,31 @@ func (s Servers) WithUpgrade(next Servers) Servers {
 	return both
 }
 
-// Executable is a server that a [Builder] has built.
+// Executable is a server that a [Builder] has built, or for the virtual runtime has found.
 type Executable struct {
 	Path      string
 	SHA256    string // of the file, in hexadecimal
 	GoVersion string // the toolchain that built it, such as go1.26.8
 	Source    string // PACKAGE@VERSION with the exact version, if it was built from a published module
 	Revision  string `json:",omitempty"` // the hash of the commit, if it was built from a git revision
+	// Supervision is set if the virtual runtime runs the program unchanged, under a supervisor. Otherwise the simulator is compiled into it.
+	Supervision *Supervision `json:",omitempty"`
+}
+
+// Supervision is what a supervised program needs of the host. The process that records a simulation cannot find that out, because it
+// has none of the user's environment.
+type Supervision struct {
+	Program    string   // the absolute path of the executable
+	SearchPath string   // the PATH of the nodes
+	Shown      []string // files and directories that the nodes must see, even if they are in a hidden directory
+}
+
+// AreSupervised reports whether any of the servers runs under a supervisor.
+func (s Servers) AreSupervised() bool {
+	for _, server := range s {
+		if server.Supervision != nil {
+			return true
+		}
+	}
+	return false
 }

@@ -126,6 +126,10 @@ type RunInfo struct {
 	UnverifiedConditions []string `json:"unverified_conditions,omitempty"`
 	// JournalReplay is set if the run was replayed with an ordered journal.
 	JournalReplay JournalReplay `json:"journal_replay,omitzero"`
+	// Repeated is true if the run was simulated a second time, to find out whether it is deterministic. If it is not, Divergence says
+	// where the two first differed.
+	Repeated   bool   `json:"repeated,omitempty"`
+	Divergence string `json:"divergence,omitempty"`
 	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
 	// ManualRecovery is that of the target's [About].
@@ -171,6 +175,13 @@ const (
 	serverGoKey     = "server go"
 	serverSourceKey = "server source"
 	serverCommitKey = "server commit"
+	// serverSimulatorKey has one of the two values below. Earlier releases had only the patched runtime, and left it out.
+	serverSimulatorKey = "server simulator"
+)
+
+const (
+	patchedRuntime = "patched runtime"
+	supervised     = "supervisor"
 )
 
 // serverKey returns one of those keys for a role, such as "server sha256 db".
@@ -180,6 +191,12 @@ func serverKey(key, role string) string { return strings.TrimSpace(key + " " + r
 func (info *RunInfo) SetServers(servers Servers) {
 	for role, e := range servers {
 		values := map[string]string{serverHashKey: e.SHA256, serverGoKey: e.GoVersion, serverSourceKey: e.Source, serverCommitKey: e.Revision}
+		switch {
+		case e.Supervision != nil:
+			values[serverSimulatorKey] = supervised
+		case info.Runtime == VirtualRuntime && e.SHA256 != "":
+			values[serverSimulatorKey] = patchedRuntime
+		}
 		for key, value := range values {
 			if value != "" {
 				info.Versions[serverKey(key, role)] = value
@@ -194,10 +211,14 @@ func (info *RunInfo) Servers() Servers {
 	for key, hash := range info.Versions {
 		if role, isHash := strings.CutPrefix(key, serverHashKey); isHash {
 			role = strings.TrimSpace(role)
-			servers[role] = Executable{
+			e := Executable{
 				SHA256: hash, GoVersion: info.Versions[serverKey(serverGoKey, role)], Source: info.Versions[serverKey(serverSourceKey, role)],
 				Revision: info.Versions[serverKey(serverCommitKey, role)],
 			}
+			if info.Versions[serverKey(serverSimulatorKey, role)] == supervised {
+				e.Supervision = &Supervision{}
+			}
+			servers[role] = e
 		}
 	}
 	return servers

@@ -27,6 +27,7 @@ func Record(t *testing.T, test harness.Test) {
 	test = recordedPart(test)
 	if len(test.Servers) > 0 {
 		keepFilesFromNodes()
+		useReservedProcessor()
 	}
 
 	// What the process did up to here has no effect on the history.

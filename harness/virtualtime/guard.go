@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // When a run counts as stuck. The limits are measured in such a way that a busy machine does not reach them.
@@ -120,8 +122,14 @@ func (s *silence) observe(isAsleep bool, cpu time.Duration) error {
 
 // folderSize returns how much a run has recorded.
 func folderSize(folder store.Folder) (size int64) {
-	for _, name := range []string{store.HistoryFile, store.FaultsFile, store.EventsFile} {
-		if info, err := os.Stat(folder.Path(name)); err == nil {
+	paths := []string{folder.Path(store.HistoryFile), folder.Path(store.FaultsFile), folder.Path(store.EventsFile)}
+	nodes, _ := os.ReadDir(folder.Path(store.NodesDir))
+	for _, node := range nodes { // a supervised server can take minutes to start
+		paths = append(paths, filepath.Join(folder.Path(store.NodesDir), node.Name(), replay.CallsFile))
+	}
+
+	for _, path := range paths {
+		if info, err := os.Stat(path); err == nil {
 			size += info.Size()
 		}
 	}

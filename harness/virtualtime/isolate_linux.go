@@ -77,7 +77,7 @@ func explainStart(cmd *exec.Cmd, err error) error {
 // keepFilesFromNodes keeps the processes that a child starts from inheriting its folder and its checkpoints. An open directory would
 // lead out of their sandbox.
 func keepFilesFromNodes() {
-	for _, fd := range []int{folderFD, requestFD, replyFD} {
+	for _, fd := range []int{folderFD, requestFD, replyFD, cacheFD} {
 		syscall.CloseOnExec(fd)
 	}
 }

@@ -27,10 +27,12 @@ const outputFile = "output.log"
 
 // The file descriptors that a child inherits.
 const (
-	folderFD      = 3                // runtimerand.HeldFolder
-	requestFD     = replay.RequestFD // for checkpoints
-	replyFD       = replay.ReplyFD
-	firstServerFD = 6 // if it simulates built servers
+	folderFD  = 3                // runtimerand.HeldFolder
+	requestFD = replay.RequestFD // for checkpoints
+	replyFD   = replay.ReplyFD
+	// A child that simulates servers also inherits these.
+	cacheFD       = replay.CacheFD
+	firstServerFD = cacheFD + 1
 )
 
 // tempFolder is the folder for a child's temporary files, in the folder of its run. Each child begins with an empty one.
@@ -136,6 +138,12 @@ func newLauncher(ctx context.Context, test harness.Test, child Child) (_ launche
 
 // record starts children until one has recorded a run. It returns ErrNoTrace besides if the run does not repeat exactly.
 func (l launcher) record(ctx context.Context) (inexact, err error) {
+	if l.test.Servers.AreSupervised() {
+		variables, release := reserveProcessor()
+		defer release()
+		l.variables = slices.Concat(l.variables, variables)
+	}
+
 	due := duesOf(l.schedule)
 	secrets := secret.NamesInRun(l.test.Target, l.test.Env)
 	for range attempts {
@@ -270,7 +278,11 @@ func (l launcher) supervise(ctx context.Context, cmd *exec.Cmd, g *guard, run ru
 		return 0, err
 	}
 	if len(servers) > 0 {
-		cmd.ExtraFiles = append(cmd.ExtraFiles, servers...)
+		cache, err := sharedCache()
+		if err != nil {
+			return 0, err
+		}
+		cmd.ExtraFiles = slices.Concat(cmd.ExtraFiles, []*os.File{cache}, servers)
 		isolate(cmd)
 	}
 

@@ -3,6 +3,7 @@
 package virtualtime
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 )
@@ -16,3 +17,9 @@ func isolate(*exec.Cmd) {}
 func explainStart(_ *exec.Cmd, err error) error { return err }
 
 func keepFilesFromNodes() {}
+
+func sharedCache() (*os.File, error) { return nil, errors.ErrUnsupported }
+
+func reserveProcessor() (variables []string, release func()) { return nil, func() {} }
+
+func useReservedProcessor() {}

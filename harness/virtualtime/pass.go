@@ -15,6 +15,7 @@ import (
 // pass is the outcome of recording a run once.
 type pass struct {
 	harness.Recorded
+	supervisedRecord
 	inexact    error // why the run is not deterministic
 	failure    error // why the child has not recorded a complete run
 	unreadable error // why there is no record at all
@@ -22,6 +23,7 @@ type pass struct {
 
 func (l launcher) recordPass(ctx context.Context) (p pass) {
 	p.inexact, p.failure = l.record(ctx)
+	p.supervisedRecord = takeSupervisedRecord(l.folder)
 	p.Recorded, p.unreadable = harness.Open(l.folder)
 	return p
 }

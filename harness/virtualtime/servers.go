@@ -16,10 +16,20 @@ import (
 
 func rolesOf(servers harness.Servers) []string { return slices.Sorted(maps.Keys(servers)) }
 
-// serversVariable returns the variable that tells a child the roles of the servers that it inherits, as NAME=VALUE.
+// inheritedServer is what a child learns about a server besides its executable.
+type inheritedServer struct {
+	Role        string
+	Supervision *harness.Supervision `json:",omitempty"`
+}
+
+// serversVariable returns the variable that describes the servers to a child, as NAME=VALUE.
 func serversVariable(servers harness.Servers) string {
-	roles, _ := json.Marshal(rolesOf(servers)) // strings can always be encoded
-	return cryptorand.ServersVariable + "=" + string(roles)
+	var all []inheritedServer
+	for _, role := range rolesOf(servers) {
+		all = append(all, inheritedServer{role, servers[role].Supervision})
+	}
+	text, _ := json.Marshal(all) // strings can always be encoded
+	return cryptorand.ServersVariable + "=" + string(text)
 }
 
 // openServers opens the executables for a child. The caller closes the files, also if there is an error.
@@ -37,14 +47,14 @@ func openServers(servers harness.Servers) ([]*os.File, error) {
 
 // inheritedServers returns the servers of this process, which is a child.
 func inheritedServers() harness.Servers {
-	var roles []string
-	if json.Unmarshal([]byte(os.Getenv(cryptorand.ServersVariable)), &roles) != nil {
+	var all []inheritedServer
+	if json.Unmarshal([]byte(os.Getenv(cryptorand.ServersVariable)), &all) != nil {
 		return nil // the variable is not set
 	}
 
 	servers := harness.Servers{}
-	for i, role := range roles {
-		servers[role] = harness.Executable{Path: fmt.Sprintf("/proc/self/fd/%d", firstServerFD+i)}
+	for i, server := range all {
+		servers[server.Role] = harness.Executable{Path: fmt.Sprintf("/proc/self/fd/%d", firstServerFD+i), Supervision: server.Supervision}
 	}
 	return servers
 }

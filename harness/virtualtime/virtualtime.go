@@ -24,6 +24,7 @@
 package virtualtime
 
 import (
+	"cmp"
 	"context"
 	"debug/elf"
 	"errors"
@@ -49,6 +50,7 @@ const attempts = 50
 
 // Run records a test in another process and judges it here. Results and error are those of [harness.Run]. Test.Watch learns
 // only how much of the load was recorded. A run with a finding after a power loss is replayed once: see [harness.JournalReplay].
+// A violation of supervised programs is repeated once: see [harness.RunInfo].Divergence.
 func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, error) {
 	l, err := newLauncher(ctx, test, child)
 	if err != nil {
@@ -68,11 +70,19 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 
 	failure := l.complete(ctx, &p)
 	p.Info.Started = began
-	if err := l.folder.WriteJSON(store.RunFile, p.Info); err != nil {
+	if err := cmp.Or(l.folder.WriteJSON(store.RunFile, p.Info), l.saveDependencies(p)); err != nil {
 		return harness.Results{Dir: l.folder.Dir}, errors.Join(failure, err)
 	}
 	results := harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)
-	if results.JournalReplay.Outcome == replay.Skipped && p.inexact == nil && !replay.SkipsJournal(ctx) {
+	if l.needsRepeat(ctx, p, results.Verdict) {
+		failure = errors.Join(failure, l.repeat(ctx, &p), l.folder.WriteJSON(store.RunFile, p.Info))
+		results.Recorded.Info = p.Info
+		if p.Info.Divergence != "" {
+			results = harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)
+		}
+	}
+	isExact := p.inexact == nil && p.Info.Divergence == ""
+	if results.JournalReplay.Outcome == replay.Skipped && isExact && !replay.SkipsJournal(ctx) {
 		if p.Info.JournalReplay = l.replayJournal(ctx, results); p.Info.JournalReplay.Outcome != replay.Skipped {
 			failure = errors.Join(failure, l.folder.WriteJSON(store.RunFile, p.Info))
 			results = harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)

@@ -30,6 +30,8 @@ type Target struct {
 	Spec  nodes.Spec
 	// Native says that the nodes can also run without containers, if the server is installed on this machine.
 	Native bool
+	// Virtual says that an installed server can be simulated although the nodes cannot be native ones. Native implies it.
+	Virtual bool
 	// Package is the import path of the server's main package, if it is written in Go and published as a module whose versions are
 	// the tags of Spec.Image. The target then also runs in the virtual runtime, and at any version.
 	Package string
@@ -72,7 +74,7 @@ func (t Target) About() harness.About {
 	if t.Native {
 		about.Runtimes = append(about.Runtimes, harness.NativeRuntime)
 	}
-	if t.Package != "" {
+	if t.Package != "" || t.isSupervised() {
 		about.Runtimes = append(about.Runtimes, harness.VirtualRuntime)
 		about.Settings = slices.Concat(about.Settings, lockstep.Settings)
 	}
@@ -100,7 +102,7 @@ func (t Target) Installed() error {
 // server that env has for this role.
 func (t Target) Role(name string, nodeNames []string, env harness.Env) (nodes.Role, error) {
 	err := t.selectImage(&env, name)
-	return nodes.Role{Name: name, Nodes: nodeNames, Spec: t.Spec.WithServer(env.Servers[name].Path), Image: env.Image}, err
+	return nodes.Role{Name: name, Nodes: nodeNames, Spec: t.specWith(env.Servers[name]), Image: env.Image}, err
 }
 
 // Start starts a cluster in the runtime of env and returns when it is ready.
@@ -113,13 +115,13 @@ func (t Target) Start(ctx context.Context, env harness.Env) (harness.Cluster, er
 	case harness.NativeRuntime:
 		host = native.New()
 	case harness.VirtualRuntime:
-		if env.Image != "" {
+		if env.Image != "" && t.Package != "" {
 			return nil, advice.Refuse("the virtual runtime cannot use a container image: it builds the server from source").
 				Try("remove --image, and select a version as in " + t.Title + "@" + t.imageVersion())
 		}
 		host = lockstep.New()
 	}
-	cluster, err := nodes.Start(ctx, host, env, t.Spec.WithServer(env.Servers[""].Path))
+	cluster, err := nodes.Start(ctx, host, env, t.specWith(env.Servers[""]))
 	if err != nil {
 		return nil, fmt.Errorf("cannot start %s: %w", t.versionedName(), err)
 	}

@@ -80,8 +80,12 @@ func (t Target) imageVersion() string {
 	return version
 }
 
-// Build compiles the server from its module for the virtual runtime, and for the native runtime if a version is selected.
+// Build compiles the server from its module for the virtual runtime, and for the native runtime if a version is selected. A server
+// without a Package is simulated as it is installed.
 func (t Target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) {
+	if runtime == harness.VirtualRuntime && t.isSupervised() {
+		return t.findInstalled()
+	}
 	fromSource := runtime == harness.VirtualRuntime || runtime == harness.NativeRuntime && t.version != ""
 	if t.Package == "" || !fromSource {
 		return nil, nil

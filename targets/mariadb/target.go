@@ -38,7 +38,7 @@ func Targets() []harness.Target {
 		if syncWait == 0 {
 			documented["stale read"] = limitations
 		}
-		return containers.Target{Title: title, Spec: spec(syncWait), Failover: failover, Doc: harness.About{
+		return containers.Target{Title: title, Spec: spec(syncWait), Virtual: true, Failover: failover, Doc: harness.About{
 			Summary: summary, Promises: []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
 			Source: limitations + " " + reference, Documented: documented, ManualRecovery: bootstrap,
 			Client: (*sqlclient.Client)(nil), Settings: settings, Overrides: slices.Concat(serverPresets(syncWait), galeraPresets),
@@ -55,22 +55,27 @@ func Targets() []harness.Target {
 	}
 }
 
+// install creates the system tables of the first node.
+var install = `mariadb-install-db --no-defaults --datadir=/data/new --skip-test-db --skip-name-resolve ` +
+	strings.Join(flags(sizePresets), " ") + ` >/dev/null && mkdir /data/new/capsize && mv /data/new /data/installed`
+
 // start runs the server with its arguments. The first node, whose $0 is "founder", founds the cluster, and the others copy its state. As
 // an operator would, it finds the position of a node that has crashed, and lets the one found a new cluster that was the last to leave.
-var start = `if [ "$(id -u)" != 0 ] || [ ! -e ` + provider + ` ]; then
+// A simulated node has only one user, whose name is "node".
+var start = `if [ "$(id -u)" != 0 ] && [ "$(id -un)" != node ] || [ ! -e ` + provider + ` ]; then
 	echo "unsupported image: it must run as root and contain ` + provider + `. The UBI variants do neither; use a tag without -ubi." >&2
 	exit 1
 fi
 cd /data
 rm -f db/*.pid # of a state transfer that was cut short; the next one would wait for whichever process has that number now
 if [ ! -d db ]; then
-	mkdir db
 	if [ "$0" = founder ]; then
-		mariadb-install-db --no-defaults --datadir=/data/db --skip-test-db --skip-name-resolve ` + strings.Join(flags(sizePresets), " ") + ` >/dev/null || exit
-		mkdir db/capsize
+		[ -d installed ] || { ` + install + `; } || exit
+		mv installed db
 		how=--wsrep-new-cluster
 	fi
-	chown -R mysql /data
+	mkdir -p db
+	[ "$(id -u)" != 0 ] || chown -R mysql /data
 elif grep -q 'seqno: *-1' db/grastate.dat; then
 	how=$(mariadbd "$@" --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: */--wsrep-start-position=/p')
 elif grep -q 'safe_to_bootstrap: 1' db/grastate.dat; then
@@ -90,10 +95,12 @@ func spec(syncWait int) nodes.Spec {
 		CannotWipe: "with an empty disk, the first node would bootstrap a second Galera cluster",
 		Processes: func(m nodes.Member) []nodes.Process {
 			part := "joiner"
+			var initialize []string
 			if m.Name == m.Names[0] {
 				part = "founder"
+				initialize = []string{"sh", "-c", install}
 			}
-			return []nodes.Process{{Name: "mariadb", Command: slices.Concat([]string{
+			return []nodes.Process{{Name: "mariadb", Runs: []string{"mariadbd"}, Initialize: initialize, Command: slices.Concat([]string{
 				"sh", "-c", start, part, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",
 				"--skip-grant-tables", "--skip-name-resolve",
 				"--wsrep-on", "--wsrep-provider=" + provider,
@@ -101,7 +108,8 @@ func spec(syncWait int) nodes.Spec {
 				"--wsrep-node-name=" + m.Name, "--wsrep-node-address=" + m.Name,
 			}, flags(serverPresets(syncWait)), arguments(m))}}
 		},
-		Form: form, Ready: ready, CheckOption: checkOption, Admin: adminCommands, GaveUpJoining: gaveUpJoining.MatchString,
+		Harmless: []string{"TCP_INFO"}, // Galera only logs it
+		Form:     form, Ready: ready, CheckOption: checkOption, Admin: adminCommands, GaveUpJoining: gaveUpJoining.MatchString,
 		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return client(n), nil },
 		Clock: func(ctx context.Context, n *nodes.Node) (time.Time, error) {
 			return nodes.UnixMilli(ask(ctx, n, "SELECT FLOOR(UNIX_TIMESTAMP(SYSDATE(3)) * 1000)"))

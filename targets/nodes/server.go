@@ -1,6 +1,11 @@
 package nodes
 
-import "slices"
+import (
+	"maps"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness"
+)
 
 // WithServer returns the Spec with a server, the first of its processes, that runs a built executable. The path "" changes nothing.
 // An upgraded node keeps the executable of its own version.
@@ -14,6 +19,22 @@ func (s Spec) WithServer(path string) Spec {
 		all := slices.Clone(processes(m))
 		if !m.Upgraded {
 			all[0].Executable = path
+		}
+		return all
+	}
+	return s
+}
+
+// WithSupervision returns the Spec with processes that find the host's programs in a simulation.
+func (s Spec) WithSupervision(supervision harness.Supervision) Spec {
+	s.Shown = slices.Concat(s.Shown, supervision.Shown)
+	processes := s.Processes
+	s.Processes = func(m Member) []Process {
+		all := slices.Clone(processes(m))
+		for i := range all {
+			env := map[string]string{"PATH": supervision.SearchPath}
+			maps.Copy(env, all[i].Env)
+			all[i].Env = env
 		}
 		return all
 	}

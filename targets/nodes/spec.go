@@ -77,6 +77,9 @@ type Spec struct {
 	// fails is repeated. Listed returns the current members. All three are nil if the membership cannot be changed.
 	Remove, Add func(ctx context.Context, c *Cluster, node string) error
 	Listed      func(ctx context.Context, c *Cluster) ([]string, error)
+	// Harmless has the names of unsimulated flags and options, such as TCP_INFO, on which the server is known not to depend. A simulation
+	// does not report them.
+	Harmless []string
 	// Admin lists the operator's commands, for the faults admin and interrupt.
 	Admin []AdminCommand
 	// UpgradeTo is the version to which nodes can be upgraded, and UpgradeImage replaces Image then. [Spec.WithUpgrade] sets both.
@@ -101,6 +104,9 @@ type Process struct {
 	FileMode fs.FileMode
 	// Runs has the programs that Command runs if it is a script, the server first. A native node needs them installed.
 	Runs []string
+	// Initialize is a command that does to an empty disk what Command would do first, so that Command then skips it. A simulation runs it
+	// once for all runs of a search. It is ignored if it fails or uses the network, and by the other runtimes.
+	Initialize []string
 	// Children has the names of programs that the process starts and restarts itself. A fault can hit them alone;
 	// a container needs a shell for that.
 	Children []string

@@ -61,10 +61,9 @@ func about(summary, source string, r harness.Recommendation, promises ...harness
 	return harness.About{Summary: summary, Source: source, Promises: promises, Client: (*client)(nil), Settings: settings, Recommended: r}
 }
 
-// start makes the data of a node if it has none, and runs the server. Its arguments are the names of the node and of the primary, and
-// then those of the server. PostgreSQL refuses to be root, as it is in its image. The public images have gosu; the setpriv of Alpine's
-// BusyBox cannot change the user.
-const start = `primary=$1
+// initialize creates the data of a node if it has none. Its arguments are the names of the node and of the primary. PostgreSQL refuses
+// to be root, as it is in its image. The public images have gosu; the setpriv of Alpine's BusyBox cannot change the user.
+const initialize = `primary=$1
 shift
 as=
 if [ "$(id -u)" = 0 ]; then
@@ -82,7 +81,10 @@ until [ -d pg ]; do
 		$as pg_basebackup -D new -h "$primary" -U postgres -R -c fast --no-sync || { sleep 0.3; continue; }
 	fi
 	mv new pg
-done
+done`
+
+// start is initialize, followed by the server with the remaining arguments.
+const start = initialize + `
 rm -f pg/postmaster.pid /tmp/.s.PGSQL.* # another process may have that number now
 exec $as postgres -D pg -h 0.0.0.0 "$@"`
 
@@ -98,10 +100,14 @@ func streaming(s server, size int, waitsFor string) nodes.Spec {
 		for _, parameter := range configuration(m, streamingPresets(waitsFor)).Pairs() {
 			command = append(command, "-c", parameter)
 		}
-		return []nodes.Process{{
+		server := nodes.Process{
 			Name: "postgres", Command: command, Runs: []string{"postgres", "initdb", "pg_basebackup"},
 			StopSignal: "SIGINT", // a fast shutdown; after SIGTERM the server waits for its clients to disconnect
-		}}
+		}
+		if m.Name == m.Names[0] { // a standby copies its data over the network
+			server.Initialize = []string{"sh", "-c", initialize, m.Name, m.Name}
+		}
+		return []nodes.Process{server}
 	}
 	return spec
 }

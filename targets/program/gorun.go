@@ -63,27 +63,30 @@ func (t *target) versionRuntimes() []string {
 	if t.isImage() {
 		return []string{harness.ContainerRuntime}
 	}
-	if t.source == nil {
-		return []string{harness.NativeRuntime}
+
+	runtimes := []string{harness.NativeRuntime}
+	if t.source != nil {
+		runtimes = append(runtimes, harness.ContainerRuntime)
 	}
-	if t.speaksMaelstrom() {
-		return []string{harness.NativeRuntime, harness.ContainerRuntime}
+	if !t.speaksMaelstrom() {
+		runtimes = append(runtimes, harness.VirtualRuntime)
 	}
-	return []string{harness.NativeRuntime, harness.ContainerRuntime, harness.VirtualRuntime}
+	return runtimes
 }
 
 // checkRuntime refuses the parts of the plan that need programs of this machine, in a runtime whose nodes have only the server.
 func (t *target) checkRuntime(runtime string) error {
-	if runtime != harness.VirtualRuntime && runtime != harness.ContainerRuntime || t.isImage() {
+	if runtime == harness.VirtualRuntime && t.speaksMaelstrom() && !t.isImage() {
+		return advice.Refuse("a Maelstrom node cannot run in the virtual runtime, which does not simulate its network").
+			Try("use --runtime native")
+	}
+	if runtime != harness.ContainerRuntime || t.isImage() {
 		return nil
 	}
 	unsupported := func(key string) advice.Error {
 		return advice.Refuse("%s does not work in the %s runtime, where the server is the only program on a node", t.option(key), runtime)
 	}
 	switch p := t.plan; {
-	case t.speaksMaelstrom() && runtime == harness.VirtualRuntime:
-		return advice.Refuse("a Maelstrom node cannot run in the virtual runtime, which does not simulate stdin and stdout").
-			Try("use --runtime native")
 	case t.source == nil:
 		return advice.Refuse(`%s does not support the %s runtime: it runs only servers that capsize builds with "go run"`, t.Name(), runtime).
 			Try("use --runtime native; for a server in Go, write the command as: go run PACKAGE ARGUMENTS")
@@ -95,7 +98,7 @@ func (t *target) checkRuntime(runtime string) error {
 	case t.formedScript() != "":
 		return advice.Refuse("a script as %s does not work in the %s runtime, where the server is the only program on a node", t.option("formed"), runtime).
 			Try("write it as requests, such as 'POST /tables/t', or use --runtime native")
-	case runtime == harness.ContainerRuntime && strings.Contains(strings.Join(t.texts(), " "), "{ip}"):
+	case strings.Contains(strings.Join(t.texts(), " "), "{ip}"):
 		return errNoAddresses
 	}
 	return t.refuseStatusScripts(runtime)
@@ -103,15 +106,28 @@ func (t *target) checkRuntime(runtime string) error {
 
 var errNoAddresses = advice.Refuse("{ip} does not work in the containers runtime, where Docker assigns the addresses").Try("use {name}")
 
-// Build compiles the "go run" commands of the server, its new version and the client. Any other command needs no build.
+// Build compiles the "go run" commands of the server, its new version and the client. Any other command needs no build, but a simulation
+// must be told where its program is.
 func (t *target) Build(ctx context.Context, runtime string, progress func(string)) (servers harness.Servers, err error) {
-	build := func(key string, source *gobuild.Request, label string) error {
-		if source == nil {
+	runtime = cmp.Or(runtime, t.runtimes()[0])
+	build := func(key string, of *target, isServer bool, label string) (err error) {
+		command, source := of.plan.Run, of.source
+		if !isServer {
+			command, source = of.plan.Client, of.clientSource
+		}
+		report := func(detail string) { progress(label + detail) }
+
+		var built harness.Executable
+		switch {
+		case runtime == harness.VirtualRuntime && len(command) > 0 && !of.isImage():
+			built, err = of.prepareForSimulation(ctx, command, source, isServer, report)
+		case source != nil:
+			request := *source
+			request.Runtime = runtime
+			built, err = gobuild.Build(ctx, request, report)
+		default:
 			return nil
 		}
-		request := *source
-		request.Runtime = cmp.Or(runtime, t.runtimes()[0])
-		built, err := gobuild.Build(ctx, request, func(detail string) { progress(label + detail) })
 		if servers == nil {
 			servers = harness.Servers{}
 		}
@@ -122,10 +138,10 @@ func (t *target) Build(ctx context.Context, runtime string, progress func(string
 	if err := t.checkRuntime(runtime); err != nil {
 		return nil, err
 	}
-	if err := build("", t.source, ""); err != nil {
+	if err := build("", t, true, ""); err != nil {
 		return nil, err
 	}
-	if err := build(harness.BuiltClient(""), t.clientSource, "client: "); err != nil {
+	if err := build(harness.BuiltClient(""), t, false, "client: "); err != nil {
 		return nil, fmt.Errorf("the client: %w", err)
 	}
 	if t.next == nil {
@@ -133,7 +149,7 @@ func (t *target) Build(ctx context.Context, runtime string, progress func(string
 	}
 
 	if err = t.next.checkRuntime(runtime); err == nil {
-		err = build(harness.UpgradedServer(""), t.next.source, "new version: ")
+		err = build(harness.UpgradedServer(""), t.next, true, "new version: ")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the new version (%s): %w", t.upgrade.To, err)
@@ -155,7 +171,8 @@ func noticeMissingCgo(record func(harness.Event)) func(harness.Event) {
 	return func(e harness.Event) {
 		record(e)
 		if (e.Kind == harness.NodeCrashed || e.Kind == harness.NodeLogged) && mentionsMissingCgo(e.Log) {
-			const action = "used a package that needs cgo, which the simulator does not support"
+			const action = "used a package that needs cgo, but capsize built the server without it " +
+				`(to simulate it with cgo, run an executable that "go build" has made)`
 			record(harness.Event{Kind: harness.Unsimulated, Node: e.Node, Log: e.Log, Text: e.Node + " " + action, Action: action})
 		}
 	}

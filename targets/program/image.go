@@ -59,7 +59,7 @@ func (t *target) checkImage() error {
 
 // imageSpec describes nodes that run the plan's image.
 func (t *target) imageSpec(env harness.Env) nodes.Spec {
-	spec := t.spec(named{files: t.filesForImage(env.Nodes)}, env)
+	spec := t.spec(named{files: t.filesForImage(env.Nodes)}, env, env.Servers[harness.BuiltClient("")].Path)
 	spec.Image = t.plan.Image
 
 	processes := spec.Processes

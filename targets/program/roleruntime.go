@@ -102,7 +102,7 @@ func (r role) cannotRunIn(runtime string) advice.Error {
 	case r.plan.Image != "":
 		why = "it is an image"
 	case runtime == harness.VirtualRuntime:
-		why = `only "go run" commands, etcd and NATS can be simulated`
+		why = "it is a Maelstrom node, or a version that exists only as an image"
 	case r.program == nil:
 		why = r.plan.Target + " runs only in containers"
 	}

@@ -35,8 +35,8 @@ exec "$@"`
 // preparing returns the words that precede the server's command if the plan has an "empty" script.
 func preparing(script string) []string { return []string{"/bin/sh", "-c", prepared, script} }
 
-// spec describes the nodes.
-func (t *target) spec(files named, env harness.Env) nodes.Spec {
+// spec describes the nodes. builtClient is the executable of a client that is not among the host's programs, or "".
+func (t *target) spec(files named, env harness.Env, builtClient string) nodes.Spec {
 	protocol := t.protocol
 	if len(t.plan.Client) > 0 {
 		protocol = t.lines(env.Event)
@@ -49,9 +49,7 @@ func (t *target) spec(files named, env harness.Env) nodes.Spec {
 		spec.Ports = append([]int{access.Port}, spec.Ports...)
 	}
 	spec.Shown, spec.Redact = files.files, t.secrets.RedactLog
-	spec.Processes = func(m nodes.Member) []nodes.Process {
-		return t.processes(m, files, env.Servers[harness.BuiltClient("")].Path)
-	}
+	spec.Processes = func(m nodes.Member) []nodes.Process { return t.processes(m, files, builtClient) }
 
 	t.addStatusQueries(&spec, func(ctx context.Context, n *nodes.Node, script string) (string, error) {
 		of := placeholders{n.Member(), t.here}
@@ -108,7 +106,9 @@ func (t *target) processes(m nodes.Member, files named, builtClient string) []no
 		StopSignal: t.stopSignal, Wrapper: t.wrapper(m),
 	}
 	if t.plan.Empty != "" {
-		server.Command = slices.Concat(preparing(of.fill(t.plan.Empty)), server.Command)
+		prepare := preparing(of.fill(t.plan.Empty))
+		server.Command = slices.Concat(prepare, server.Command)
+		server.Initialize = append(prepare, "true")
 	}
 	if len(t.plan.Client) == 0 {
 		return []nodes.Process{server}

@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/etcd"
@@ -181,7 +182,7 @@ func (t *target) chooseProtocol() (err error) {
 func (t *target) findPrograms() error {
 	for _, command := range []*plans.Command{&t.plan.Run, &t.plan.Client} {
 		isBuilt := command == &t.plan.Run && t.source != nil || command == &t.plan.Client && t.clientSource != nil
-		if len(*command) == 0 || isBuilt || t.isImage() {
+		if len(*command) == 0 || isBuilt || t.isImage() || virtualtime.IsChild() { // whose parent has found them
 			continue
 		}
 		path, err := find(t.first().fill((*command)[0]))
@@ -242,7 +243,7 @@ func (t *target) About() harness.About {
 		about.Recommended.Workload = t.calls.Recommended()[0]
 		about.Operations = t.calls.Functions()
 	}
-	if t.source != nil {
+	if slices.Contains(about.Runtimes, harness.VirtualRuntime) {
 		about.Settings = lockstep.Settings
 	}
 	return about
@@ -297,7 +298,8 @@ func (t *target) specFor(env harness.Env) (nodes.Spec, error) {
 func (t *target) versionSpec(env harness.Env) (nodes.Spec, error) {
 	server := env.Servers[""].Path
 	client := env.Servers[harness.BuiltClient("")].Path
-	if t.source != nil && server == "" || t.clientSource != nil && client == "" {
+	isSimulated := env.Runtime == harness.VirtualRuntime
+	if (t.source != nil || isSimulated) && server == "" || t.clientSource != nil && client == "" {
 		return nodes.Spec{}, fmt.Errorf("cannot start %s, because it has not been built: set Env.Servers to the result of harness.Build", t.name)
 	}
 
@@ -307,9 +309,11 @@ func (t *target) versionSpec(env harness.Env) (nodes.Spec, error) {
 		spec = t.imageSpec(env)
 	case env.Runtime == harness.NativeRuntime:
 		spec = t.nativeSpec(env, t.arguments(env.Nodes))
+	case isSimulated:
+		spec = t.simulatedSpec(env)
 	default:
-		spec = t.spec(filesNamedBy(t.arguments(env.Nodes)), env).WithServer(server)
-		spec.Image = nodes.Sandbox // only containers need one
+		spec = t.spec(filesNamedBy(t.arguments(env.Nodes)), env, client).WithServer(server)
+		spec.Image = nodes.Sandbox
 	}
 	return spec, nil
 }
@@ -355,13 +359,14 @@ func (t *target) arguments(count int) []string {
 
 // nativeSpec describes nodes that can run the programs of this machine. A built server is named by its path, since a script may start it.
 func (t *target) nativeSpec(env harness.Env, arguments []string) nodes.Spec {
+	client := env.Servers[harness.BuiltClient("")].Path
 	if t.source == nil {
-		return t.spec(namedBy(arguments), env)
+		return t.spec(namedBy(arguments), env, client)
 	}
 	server := env.Servers[""].Path
 	built := *t
 	built.plan.Run = slices.Concat([]string{server}, t.plan.Run[1:])
-	return built.spec(namedBy(append(arguments, server)), env)
+	return built.spec(namedBy(append(arguments, server)), env, client)
 }
 
 // access reads USER:PASSWORD/DATABASE. The placeholders come second, because a password may have any character.

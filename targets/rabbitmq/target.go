@@ -20,7 +20,7 @@ const port = 5672
 
 // Targets returns RabbitMQ.
 func Targets() []harness.Target {
-	return []harness.Target{containers.Target{Title: "rabbitmq", Spec: spec(), Failover: failover, Doc: harness.About{
+	return []harness.Target{containers.Target{Title: "rabbitmq", Spec: spec(), Virtual: true, Failover: failover, Doc: harness.About{
 		Summary: "quorum queues, publisher confirms", Promises: []harness.Guarantee{harness.Durable},
 		Source: "https://www.rabbitmq.com/docs/quorum-queues", Client: (*Client)(nil), Settings: settings,
 		Overrides: slices.Concat(presets, erlangPresets),

@@ -20,8 +20,11 @@ import (
 // environment returns the variables that the runtime of the request dictates.
 func (b *builder) environment() []string {
 	env := []string{"GOOS=linux", "GOARCH=" + runtime.GOARCH}
-	if b.Runtime != harness.NativeRuntime {
+	switch {
+	case b.Runtime != harness.NativeRuntime:
 		env = append(env, "CGO_ENABLED=0")
+	case b.needsCgo:
+		env = append(env, "CGO_ENABLED=1")
 	}
 	return env
 }
@@ -97,8 +100,8 @@ func (b *builder) checkFlags() error {
 	}
 	for _, name := range []string{"race", "msan", "asan"} {
 		if isSet(name) && b.Runtime != harness.NativeRuntime {
-			return advice.Refuse("cannot build %s with -%s: it requires cgo, which the %s runtime does not support", b.Name, name, b.Runtime).
-				Try("remove -" + name + " from the command and from GOFLAGS, or use --runtime native")
+			return needingCgo{advice.Refuse("cannot build %s with -%s: it requires cgo, which the %s runtime does not support", b.Name, name, b.Runtime).
+				Try("remove -" + name + " from the command and from GOFLAGS, or use --runtime native")}
 		}
 	}
 	if isSet("overlay") && b.Runtime == harness.VirtualRuntime {
@@ -175,6 +178,7 @@ func (b *builder) explain(ctx context.Context, err error, flags, packages []stri
 	if users := strings.Fields(string(listed)); len(users) > 0 {
 		refusal.Why = fmt.Sprintf("%s uses cgo, which the %s runtime does not support", users[0], b.Runtime)
 		refusal.Do = "use --runtime native, or select a pure Go implementation with -tags"
+		return needingCgo{refusal}
 	}
 	return refusal
 }

@@ -21,10 +21,15 @@ import (
 type Request struct {
 	gorun.Command        // its Args are ignored
 	Name          string // of the executable, and of the server in messages
-	// Runtime is harness.NativeRuntime, ContainerRuntime or VirtualRuntime. Only a native server can use cgo.
+	// Runtime is harness.NativeRuntime, ContainerRuntime or VirtualRuntime.
 	Runtime string
+	// IsSupervised leaves the simulator out of a build for the virtual runtime. A server that needs cgo is built in that way in any case.
+	// The result then has an empty Supervision, for the caller to fill in.
+	IsSupervised bool
 	// Revision is a git revision of the repository that contains Dir. If it is set, that revision is built instead of the working tree.
 	Revision string
+
+	needsCgo bool
 }
 
 // outcome is the result of a request in this process.
@@ -47,7 +52,7 @@ func Build(ctx context.Context, r Request, progress func(string)) (harness.Execu
 	r.Go = cmp.Or(r.Go, "go")
 	r.Args = nil
 
-	stored, _ := outcomes.LoadOrStore(fmt.Sprintf("%q", r), &outcome{turn: make(chan struct{}, 1)})
+	stored, _ := outcomes.LoadOrStore(fmt.Sprintf("%#v", r), &outcome{turn: make(chan struct{}, 1)})
 	o := stored.(*outcome)
 	select {
 	case o.turn <- struct{}{}:
@@ -59,7 +64,7 @@ func Build(ctx context.Context, r Request, progress func(string)) (harness.Execu
 		return o.server, o.err
 	}
 
-	server, err := build(ctx, r, progress)
+	server, err := buildForRuntime(ctx, r, progress)
 	if ctx.Err() != nil {
 		return harness.Executable{}, fmt.Errorf("the build of %s was interrupted: %w", r.Name, ctx.Err())
 	}

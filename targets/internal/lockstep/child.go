@@ -12,7 +12,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/supervisor"
 )
 
 // child is the real process of a server. The coordinator waits for it with raw system calls, so that no other goroutine runs meanwhile
@@ -22,6 +24,8 @@ type child struct {
 	pid      int // 0 until it has been started
 	reaped   bool
 	exitCode int
+	// isSupervisor means that it is no server, but traces those. It watches their CPU time itself.
+	isSupervisor bool
 }
 
 // mapShared creates the memory that a node shares with the coordinator.
@@ -55,11 +59,16 @@ func (c *child) start(m *machine, executable string, command, environment []stri
 	files[syscall.Stderr] = uintptr(c.log)
 	files[wire.MemoryFD] = uintptr(m.sharedFD)
 	files[wire.RootFD] = uintptr(m.root.fd)
+	namespaces := uintptr(syscall.CLONE_NEWPID | syscall.CLONE_NEWIPC)
+	if c.isSupervisor {
+		files = append(files[:supervisor.CacheFD], replay.CacheFD)
+		namespaces |= syscall.CLONE_NEWNS
+	}
 
 	atomic.StoreUint32(&m.shared.Turn, wire.NodesTurn)
 	pid, err := syscall.ForkExec(executable, command, &syscall.ProcAttr{
 		Env: environment, Files: files,
-		Sys: &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWIPC, Pdeathsig: syscall.SIGKILL},
+		Sys: &syscall.SysProcAttr{Cloneflags: namespaces, Pdeathsig: syscall.SIGKILL},
 	})
 	c.pid = pid
 	return err
@@ -110,6 +119,7 @@ func (c *child) awaitTurn(turn *uint32) turnOutcome {
 
 		used := c.cpuTime()
 		switch {
+		case c.isSupervisor:
 		case cpuAtStart == 0:
 			cpuAtStart = used
 		case used-cpuAtStart > 2*spinLimit: // it does not even handle signals

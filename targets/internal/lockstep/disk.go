@@ -114,6 +114,7 @@ func (m *machine) ForgetWrites(context.Context) (int64, error) {
 		return 0, errors.New("the disk has not been tracking its writes")
 	}
 
+	m.stopSupervisor()
 	loss, err := m.disk.model.PowerLoss(m.rng)
 	m.disk.lostEntries = loss.Entries
 	for _, p := range m.processes {
@@ -134,10 +135,13 @@ func (m *machine) LostEntries() int {
 // DamageDisk damages a file of a node. The model of its disk does not know of that until the next SyncDisk.
 func (h *host) DamageDisk(_ context.Context, node string, r damage.Request) (damage.Result, error) {
 	defer h.lock()()
-	return damage.Apply(h.machine(node).root.path(wire.DataDir), r)
+	m := h.machine(node)
+	m.stopSupervisor()
+	return damage.Apply(m.root.path(wire.DataDir), r)
 }
 
 func (m *machine) eraseDisk() error {
+	m.stopSupervisor()
 	m.disk = disk{hangs: m.disk.hangs, failing: m.disk.failing}
 	return m.root.replaceDisk()
 }

@@ -43,7 +43,8 @@ type host struct {
 
 var _ injector.Simulator = (*host)(nil)
 
-// New returns a host for one cluster, whose servers each have a nodes.Process.Executable.
+// New returns a host for one cluster. A nodes.Process with an Executable is a Go server that was built for simulation,
+// and any other runs under a supervisor.
 func New() nodes.Host {
 	return &host{processes: map[string]*process{}, exited: make(chan struct{}, 1), reported: map[string]bool{}}
 }
@@ -61,7 +62,7 @@ func (h *host) Open(_ context.Context, job nodes.Job) (map[string]string, error)
 		return nil, advice.Refuse("a server can be simulated only in a process that package virtualtime has started").
 			Try("run the test with package harnesstest or the command line")
 	case job.Env.Image != "":
-		return nil, advice.Refuse("the virtual runtime cannot use a container image: it builds the server from source").Try("remove --image")
+		return nil, advice.Refuse("the virtual runtime cannot use a container image: it runs only programs of this machine").Try("remove --image")
 	}
 	for _, role := range job.Roles {
 		if data := role.Spec.Data; data != "" && data != hub.Data {
@@ -215,7 +216,7 @@ func (h *host) Explain(_ context.Context, err error) error {
 
 func explain(err error, machines []*machine) error {
 	var quoting interface{ Log() string }
-	blamesCall := errors.As(err, &quoting) && strings.Contains(quoting.Log(), syscall.ENOSYS.Error())
+	blamesCall := errors.As(err, &quoting) && strings.Contains(strings.ToLower(quoting.Log()), syscall.ENOSYS.Error())
 	for _, m := range machines {
 		cause := m.exceeded
 		if cause == "" && blamesCall {
@@ -231,10 +232,12 @@ func explain(err error, machines []*machine) error {
 // Close kills all processes. The mounts and the shared memory disappear when the coordinator exits.
 func (h *host) Close(context.Context) error {
 	defer h.lock()()
+	var err error
 	for _, m := range h.machines {
 		for _, p := range m.processes {
 			p.kill()
 		}
+		err = errors.Join(err, m.record.flush())
 	}
-	return nil
+	return err
 }

@@ -34,6 +34,10 @@ type machine struct {
 	isOff     bool
 	clients   clientMachines
 
+	supervision   *supervision // nil while no supervised program runs
+	record        *record
+	isInitialized bool // a process has initialized its first disk
+
 	clock      clock
 	cpu        cpu
 	disk       disk
@@ -51,6 +55,7 @@ const machineStream = 1 << 40
 
 func newMachine(h *host, index int, slowDisks time.Duration) (*machine, error) {
 	m := &machine{host: h, name: h.Names[index], address: hub.Address(index)}
+	m.record = &record{host: h, node: m.name}
 	m.rng = replay.Rand(h.Env.Seed, machineStream+uint64(index))
 	m.network = h.network.Boot(m.name, m.rng)
 

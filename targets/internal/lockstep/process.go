@@ -38,7 +38,8 @@ type process struct {
 	logStart int64 // the offset of what the last instance wrote
 }
 
-// instance is a process from one start to its exit: a server, a router or a spawner. The caller of its methods holds the host's lock.
+// instance is a process from one start to its exit: a Go server, a supervised program, a router or a spawner.
+// The caller of its methods holds the host's lock.
 type instance interface {
 	// kill ends the instance at once. It does not call [process.exit].
 	kill()
@@ -48,28 +49,48 @@ type instance interface {
 	flushLog()
 }
 
-// MakeProcess creates a process. A node has one server, and perhaps a router and a spawner of clients.
+// MakeProcess creates a process. A node has either one built Go server or any number of other programs, and perhaps a router and a
+// spawner of clients.
 func (h *host) MakeProcess(_ context.Context, node string, spec nodes.Process) (string, error) {
 	defer h.lock()()
 	m := h.machine(node)
-	hasServer := slices.ContainsFunc(m.processes, func(p *process) bool { return isServer(p.spec) })
-	if isServer(spec) && (hasServer || spec.Executable == "") {
-		return "", errors.New("a simulated node can run only one server, which capsize has built")
+	id := node + "/" + spec.Name
+	if previous := h.processes[id]; previous != nil { // each command has the same name
+		h.forget(previous)
+	}
+
+	conflicts := func(p *process) bool { return isServer(p.spec) && (p.spec.Executable != "" || spec.Executable != "") }
+	switch {
+	case isServer(spec) && slices.ContainsFunc(m.processes, conflicts):
+		return "", errors.New("a simulated Go server must be the only program on its node")
+	case isServer(spec) && (len(spec.Command) == 0 || len(spec.Wrapper) > 0 || spec.Image == nodes.Self || spec.Image == nodes.Sandbox):
+		return "", fmt.Errorf("the process %s cannot be simulated", spec.Name)
 	}
 	if err := m.root.writeAll(spec.Files); err != nil {
 		return "", err
 	}
 
-	p := &process{machine: m, id: node + "/" + spec.Name, spec: spec, log: new(nodelog.Log)}
+	p := &process{machine: m, id: id, spec: spec, log: new(nodelog.Log)}
 	m.processes = append(m.processes, p)
 	h.processes[p.id] = p
+
+	// After a wipe the command runs as usual, because a new disk must not get the old one's random identifiers.
+	if len(spec.Initialize) > 0 && !m.isInitialized {
+		m.isInitialized = true
+		return p.id, p.initialize()
+	}
 	return p.id, nil
 }
 
 func isServer(spec nodes.Process) bool { return !isRouter(spec) && !isSpawner(spec) }
 
-func isRouter(spec nodes.Process) bool {
-	return spec.Image == nodes.Sandbox && len(spec.Command) > routerArgs && spec.Command[routerArgs-1] == router.Service
+func isRouter(spec nodes.Process) bool { return isService(spec, router.Service) }
+
+// serviceArgs is the index of the first argument in the command of a nodes.SandboxProcess.
+const serviceArgs = 3
+
+func isService(spec nodes.Process, service string) bool {
+	return spec.Image == nodes.Sandbox && len(spec.Command) > serviceArgs && spec.Command[serviceArgs-1] == service
 }
 
 // with calls do for a process, with the lock held.
@@ -96,6 +117,8 @@ func (h *host) Start(_ context.Context, id string) error {
 			start = startRouter
 		case isSpawner(p.spec):
 			start = startSpawner
+		case p.spec.Executable == "":
+			start = startProgram
 		}
 		running, err := start(p)
 		if err != nil {
@@ -194,11 +217,6 @@ func (h *host) Resume(_ context.Context, id string) error {
 	})
 }
 
-// SignalChildren returns an error, because a simulated process has no children.
-func (h *host) SignalChildren(context.Context, string, string, string) (nodes.State, error) {
-	return nodes.State{}, errors.New("a simulated server cannot start other processes")
-}
-
 // Limit slows down the node's processor.
 func (h *host) Limit(_ context.Context, id string, s harness.Squeeze) error {
 	return h.with(id, func(p *process) error {
@@ -263,11 +281,15 @@ func (h *host) SummarizeLog(_ context.Context, id string, since time.Time) (summ
 // RemoveProcess kills and forgets a process, and empties the node's temporary directory.
 func (h *host) RemoveProcess(_ context.Context, id string) error {
 	return h.with(id, func(p *process) error {
-		p.kill()
-		delete(h.processes, id)
-
-		m := p.machine
-		m.processes = slices.DeleteFunc(m.processes, func(other *process) bool { return other == p })
-		return m.root.emptyTemp()
+		h.forget(p)
+		return p.machine.root.emptyTemp()
 	})
+}
+
+func (h *host) forget(p *process) {
+	p.kill()
+	delete(h.processes, p.id)
+
+	m := p.machine
+	m.processes = slices.DeleteFunc(m.processes, func(other *process) bool { return other == p })
 }

@@ -61,13 +61,19 @@ func (m *machine) reportExceeded(action, stack string) {
 
 // reportSyscall reports a system call that has failed or has had no effect, unless the user tolerates that.
 func (m *machine) reportSyscall(frame wire.Frame) {
-	_, name := abi.Find(abi.Call, uintptr(frame.A))
+	_, name := abi.Find(abi.Supervised, abi.Call, uintptr(frame.A))
 	name = cmp.Or(name, syscallNames[frame.A], "syscall_"+strconv.FormatInt(frame.A, 10))
 	call := name
 	outcome := "failed"
 	switch {
 	case frame.Kind == wire.Ignored:
-		_, value := abi.Find(abi.Kind(frame.ID), uintptr(frame.B))
+		_, value := abi.Find(abi.Supervised, abi.Kind(frame.ID), uintptr(frame.B))
+		if slices.Contains(m.host.RoleOf(m.name).Spec.Harmless, value) {
+			return
+		}
+		if level, option := abi.SplitOption(uintptr(frame.B)); value == "" && abi.Kind(frame.ID) == abi.SocketOption {
+			value = fmt.Sprintf("the option %d of level %d", option, level)
+		}
 		call += " with " + cmp.Or(value, fmt.Sprintf("the argument %#x", frame.B))
 		outcome = "had no effect"
 	case frame.B != 0:
@@ -101,9 +107,14 @@ func (s *server) reportSpin() {
 	_, stack, _ := bytes.Cut(log, []byte(spinHeading))
 
 	reason := fmt.Sprintf("a goroutine computed for %s without blocking, and the simulator cannot preempt it", harness.HowLong(spinLimit))
-	s.process.state.Error = "stopped by the simulator"
-	_, _ = fmt.Fprint(s.process.log, spinFailure(stack))
-	s.machine.reportExceeded("was stopped because "+reason, serverStack(stack))
+	s.process.reportStopped(reason, stack)
+}
+
+// reportStopped records that the simulator has ended the process.
+func (p *process) reportStopped(reason string, stack []byte) {
+	p.state.Error = "stopped by the simulator"
+	_, _ = fmt.Fprint(p.log, spinFailure(stack))
+	p.machine.reportExceeded("was stopped because "+reason, serverStack(stack))
 }
 
 // spinFailure returns the top of a spinning goroutine's stack as a failure for the log. The report of a crash quotes the log from its
@@ -166,7 +177,7 @@ func (s *server) reportAssertion(line, stack []byte) {
 	}
 }
 
-// syscallNames names the unsupported system calls that Go servers are likely to make. The stack identifies any other.
+// syscallNames names the unsupported system calls that servers are likely to make. The stack identifies any other.
 var syscallNames = map[int64]string{
 	unix.SYS_EXECVE:            "execve",
 	unix.SYS_CLONE:             "clone",
@@ -222,4 +233,9 @@ var syscallNames = map[int64]string{
 	unix.SYS_TEE:               "tee",
 	unix.SYS_VMSPLICE:          "vmsplice",
 	unix.SYS_GETCPU:            "getcpu",
+	unix.SYS_EXECVEAT:          "execveat",
+	unix.SYS_PERSONALITY:       "personality",
+	unix.SYS_SEMGET:            "semget",
+	unix.SYS_MSGGET:            "msgget",
+	unix.SYS_MQ_OPEN:           "mq_open",
 }

@@ -40,7 +40,7 @@ func mountMemory(dir, size string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	if err := unix.Mount("tmpfs", dir, "tmpfs", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "mode=755,size="+size); err != nil {
+	if err := unix.Mount("tmpfs", dir, "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, "mode=755,size="+size); err != nil {
 		return fmt.Errorf("mount %s: %w", dir, err)
 	}
 	return nil
@@ -63,7 +63,7 @@ func makeRoot(dir, name string, names, shown []string) (root, error) {
 		all[i] = hub.Node{Name: other, Address: hub.Address(i)}
 	}
 	for _, file := range append(hub.NameFiles(name, all), hub.File{Path: serverPath}) {
-		if err := r.write(file.Path, file.Content); err != nil {
+		if err := r.write(file.Path, file.Content, 0o644); err != nil {
 			return r, err
 		}
 	}
@@ -93,7 +93,7 @@ const serverPath = "/usr/local/bin/server"
 func (r root) path(inside string) string { return filepath.Join(r.dir, inside) }
 
 // write creates a file. It does not follow a link that a node has left in its directory.
-func (r root) write(path, content string) error {
+func (r root) write(path, content string, mode os.FileMode) error {
 	dir, err := os.OpenRoot(r.dir)
 	if err != nil {
 		return err
@@ -101,12 +101,13 @@ func (r root) write(path, content string) error {
 	defer func() { _ = dir.Close() }()
 
 	path = strings.TrimPrefix(path, "/")
-	return errors.Join(dir.MkdirAll(filepath.Dir(path), 0o755), dir.WriteFile(path, []byte(content), 0o644))
+	return errors.Join(dir.MkdirAll(filepath.Dir(path), 0o755), dir.WriteFile(path, []byte(content), mode))
 }
 
+// writeAll writes the files of a process. They are private, as on a native node.
 func (r root) writeAll(files map[string]string) error {
 	for _, path := range slices.Sorted(maps.Keys(files)) {
-		if err := r.write(path, files[path]); err != nil {
+		if err := r.write(path, files[path], 0o600); err != nil {
 			return err
 		}
 	}
@@ -134,7 +135,7 @@ func (r root) show(path string) error {
 	case info.IsDir():
 		err = os.MkdirAll(at, 0o755)
 	default:
-		err = r.write(path, "")
+		err = r.write(path, "", 0o644)
 	}
 
 	if err == nil {
@@ -148,6 +149,12 @@ func (r root) show(path string) error {
 		return fmt.Errorf("cannot share %s with the nodes: %w", path, err)
 	}
 	return nil
+}
+
+// remove frees the memory of a root directory that is no longer used.
+func (r root) remove() {
+	_ = unix.Close(r.fd)
+	_ = unix.Unmount(r.dir, unix.MNT_DETACH)
 }
 
 func (r root) replaceDisk() error {

@@ -12,9 +12,6 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes/router"
 )
 
-// routerArgs is the index of the first argument in the command of a nodes.SandboxProcess.
-const routerArgs = 3
-
 // routerInstance is a node's router. It is capsize's own code, so it runs as goroutines of the coordinator.
 type routerInstance struct {
 	process *process
@@ -47,7 +44,7 @@ func startRouter(p *process) (instance, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		r := router.Router{Dial: dial, Log: p.log}
-		_ = r.Run(ctx, clients, control, p.spec.Command[routerArgs:]) // it fails only when it is stopped
+		_ = r.Run(ctx, clients, control, p.spec.Command[serviceArgs:]) // it fails only when it is stopped
 	}()
 
 	return &routerInstance{process: p, stop: func() {

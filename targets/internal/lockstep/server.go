@@ -14,14 +14,18 @@ import (
 
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/supervisor"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// server is a real process of the server or of a client, which runs only during its steps.
+// server is a real process that runs only during its steps: a Go server, a Go client, or the supervisor of other programs.
 type server struct {
 	process *process
 	machine *machine
 	child   child
 	sockets sockets
+	// supervision is nil unless the process is a supervisor.
+	supervision *supervision
 
 	wake    chan struct{} // signals new input, or the end of the instance
 	changed *sync.Cond    // signals the end of a pause or of the instance, and room for input
@@ -36,6 +40,9 @@ type server struct {
 
 // server returns the running server, or nil.
 func (m *machine) server() *server {
+	if m.supervision != nil {
+		return m.supervision.server
+	}
 	for _, p := range m.processes {
 		if s, ok := p.running.(*server); ok {
 			return s
@@ -50,7 +57,9 @@ const maxStartDelay = time.Millisecond
 // yieldIntervals are the average numbers of scheduling points between random yields. Each process uses one of them.
 var yieldIntervals = []int64{16, 128, 1024}
 
-func startServer(p *process) (instance, error) {
+func startServer(p *process) (instance, error) { return newServer(p, nil) }
+
+func newServer(p *process, of *supervision) (*server, error) {
 	m := p.machine
 	log, err := newLogFile()
 	if err != nil {
@@ -58,7 +67,7 @@ func startServer(p *process) (instance, error) {
 	}
 
 	s := &server{
-		process: p, machine: m, child: child{log: log},
+		process: p, machine: m, child: child{log: log, isSupervisor: of != nil}, supervision: of,
 		wake: make(chan struct{}, 1), changed: sync.NewCond(&m.host.mu), timer: time.NewTimer(time.Hour),
 	}
 	s.sockets = sockets{server: s, open: map[uint64]*socket{}}
@@ -89,8 +98,12 @@ func (s *server) run(startDelay time.Duration) {
 			return
 		}
 		s.sockets.transmit()
+		if s.supervision != nil {
+			s.supervision.conclude()
+		}
 
 		switch {
+		case s.gone:
 		case result.exited:
 			s.release()
 			s.process.exit(result.exitCode)
@@ -149,6 +162,8 @@ func (s *server) step() stepResult {
 			result.site = string(frame.Data)
 		case frame.Kind == wire.SyncFailed:
 			s.failSync(frame.ID)
+		case frame.Kind >= wire.Launch && s.supervision != nil:
+			s.supervision.observe(frame)
 		case frame.Kind >= wire.Signal:
 			s.handleReport(frame)
 		case frame.Kind >= wire.Created:
@@ -195,19 +210,39 @@ func (s *server) offerToDebugger(pid int) {
 	}
 }
 
-// environment returns the variables of the server, which inherits none.
+// environment returns the variables of the real process.
 func (s *server) environment() []string {
-	values := map[string]string{"HOME": wire.DataDir, "ANTITHESIS_SDK_LOCAL_OUTPUT": wire.AssertionsPath}
-	maps.Copy(values, s.process.spec.Env)
-	for _, variable := range s.machine.host.Env.Variables {
+	if s.supervision != nil {
+		return supervisor.Environment
+	}
+
+	values := s.machine.host.environmentOf(s.process.spec)
+	if _, isSet := values[assertionsVariable]; !isSet {
+		values[assertionsVariable] = wire.AssertionsPath
+	}
+	values["PATH"] = defaultPath // the user's would make the run depend on the host, and the node has no programs
+	values["GOMAXPROCS"] = "1"
+	return assignments(values)
+}
+
+const (
+	assertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT"
+	defaultPath        = "/usr/local/bin:/usr/bin:/bin"
+)
+
+// environmentOf returns the variables of a process, which inherits none.
+func (h *host) environmentOf(spec nodes.Process) map[string]string {
+	values := map[string]string{"HOME": wire.DataDir, "PATH": defaultPath}
+	maps.Copy(values, spec.Env)
+	for _, variable := range h.Env.Variables {
 		name, value, _ := strings.Cut(variable, "=")
 		values[name] = value
 	}
+	return values
+}
 
-	// The user's PATH would make the run depend on the host, and the node has no programs.
-	values["PATH"] = "/usr/local/bin:/usr/bin:/bin"
-	values["GOMAXPROCS"] = "1"
-
+// assignments returns variables as NAME=VALUE, in order.
+func assignments(values map[string]string) []string {
 	var all []string
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		all = append(all, name+"="+values[name])

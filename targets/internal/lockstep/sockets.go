@@ -168,6 +168,13 @@ func (t *sockets) dial(id uint64, to simnet.Addr, fromPort int, timeouts simnet.
 	}()
 }
 
+// adopt passes an established connection to the node, and returns its ID.
+func (t *sockets) adopt(conn *simnet.Conn) uint64 {
+	t.lastID += 2
+	t.attach(t.lastID, conn)
+	return t.lastID
+}
+
 // attach starts to pass on what arrives on a connection.
 func (t *sockets) attach(id uint64, conn *simnet.Conn) {
 	s := &socket{conn: conn, close: func() { _ = conn.Close() }}

@@ -9,14 +9,16 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 	"github.com/capsize-dev/capsize/targets/internal/simnet"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/spawner"
 )
 
 func isSpawner(spec nodes.Process) bool {
-	return spec.Executable != "" && slices.Equal(spec.Wrapper, []string{spawner.Service})
+	if spec.Executable == "" {
+		return isService(spec, spawner.Service)
+	}
+	return slices.Equal(spec.Wrapper, []string{spawner.Service})
 }
 
 // spawnerInstance does in simulation what package spawner does elsewhere: it starts a process of the user's client for each connection,
@@ -63,23 +65,20 @@ func (s *spawnerInstance) serve(conn *simnet.Conn) {
 
 func (s *spawnerInstance) startClient(conn *simnet.Conn) error {
 	node := s.process.machine
-	m, err := node.takeClientMachine()
-	if err != nil {
-		return err
+	p := &process{spec: s.process.spec, log: s.process.log, exited: make(chan struct{})}
+	start := s.startBuiltClient
+	if p.spec.Executable == "" {
+		start = s.launchClient
 	}
-	p := &process{machine: m, spec: s.process.spec, log: s.process.log, exited: make(chan struct{})}
-	if p.running, err = startServer(p); err != nil {
+	stdio, err := start(p, conn)
+	if err != nil {
 		return err
 	}
 	p.setPaused(s.paused)
 	s.clients = append(s.clients, p)
 
-	sockets := &p.running.(*server).sockets
-	sockets.lastID = wire.StdioID
-	sockets.attach(wire.StdioID, conn)
-
 	hasInputEnded := false
-	sockets.open[wire.StdioID].onEnd = func() {
+	stdio.onEnd = func() {
 		hasInputEnded = true
 		time.AfterFunc(spawner.ExitGrace, func() {
 			defer node.host.lock()()
@@ -91,9 +90,47 @@ func (s *spawnerInstance) startClient(conn *simnet.Conn) error {
 			_, _ = fmt.Fprintln(p.log, "a client process exited: exit status", code)
 		}
 		s.clients = slices.DeleteFunc(s.clients, func(other *process) bool { return other == p })
-		node.clients.idle = append(node.clients.idle, m)
+		if p.spec.Executable != "" {
+			node.clients.idle = append(node.clients.idle, p.machine)
+		}
 	}
 	return nil
+}
+
+// startBuiltClient starts a Go client on a machine of its own, and returns its standard input and output.
+func (s *spawnerInstance) startBuiltClient(p *process, conn *simnet.Conn) (_ *socket, err error) {
+	if p.machine, err = s.process.machine.takeClientMachine(); err != nil {
+		return nil, err
+	}
+	client, err := newServer(p, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	p.running = client
+	return client.sockets.open[client.sockets.adopt(conn)], nil // the first ID is wire.StdioID
+}
+
+// launchClient starts any other client under the node's supervisor. Beside a Go server, all such clients share another machine.
+func (s *spawnerInstance) launchClient(p *process, conn *simnet.Conn) (_ *socket, err error) {
+	node := s.process.machine
+	p.machine = node
+	if node.processes[0].spec.Executable != "" {
+		if node.clients.supervised == nil {
+			if node.clients.supervised, err = node.takeClientMachine(); err != nil {
+				return nil, err
+			}
+		}
+		p.machine = node.clients.supervised
+	}
+
+	client, err := launch(p, p.spec.Command[serviceArgs:], conn)
+	if err != nil {
+		return nil, err
+	}
+	p.running = client
+	sockets := &client.supervision.server.sockets
+	return sockets.open[sockets.lastID], nil
 }
 
 func (s *spawnerInstance) kill() {
@@ -122,11 +159,13 @@ func (s *spawnerInstance) flushLog() {
 	}
 }
 
-// clientMachines is the hardware on which the clients of a node run. Each process needs a machine of its own, because a machine has
+// clientMachines is the hardware on which the clients of a node run. Each Go client needs a machine of its own, because a machine has
 // one kernel. They share the node's network, but not its disk, whose model must see every write.
 type clientMachines struct {
 	root root // the zero value until the first client starts
 	idle []*machine
+	// supervised runs the clients that are not built, if the node has no supervisor of its own. It is nil until the first one starts.
+	supervised *machine
 }
 
 func (m *machine) takeClientMachine() (*machine, error) {
@@ -148,7 +187,7 @@ func (m *machine) takeClientMachine() (*machine, error) {
 		c.root = made
 	}
 
-	client := &machine{host: m.host, name: m.name, address: m.address, rng: m.rng, network: m.network, root: c.root}
+	client := &machine{host: m.host, name: m.name, address: m.address, rng: m.rng, network: m.network, root: c.root, record: m.record}
 	if err := client.mapMemory(); err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 	_ "unsafe" // for linkname
 )
 
-// ServersVariable is in the environment of a process that simulates built servers, and lists their roles.
+// ServersVariable is in the environment of a process that simulates built servers, and describes them.
 const ServersVariable = "CAPSIZE_VIRTUAL_SERVERS"
 
 func init() {

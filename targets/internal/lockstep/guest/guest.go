@@ -53,7 +53,7 @@ const (
 const AssertionsTag = "enable_antithesis_sdk"
 
 var (
-	tags = []string{"faketime", AssertionsTag}
+	tags = []string{"faketime", "capsize_guest", AssertionsTag}
 	// The kernel links to names inside the runtime. The debug information is for capsize debug; compressing it would slow down the linker.
 	linkerFlags = []string{"-checklinkname=0", "-compressdwarf=false"}
 )
@@ -101,12 +101,12 @@ func Digest() string {
 	return fmt.Sprintf("%x", hash.Sum(nil))
 }
 
-// guestSources returns the embedded files other than tests, by their path in this directory.
+// guestSources returns the embedded files that a server needs, by their path in this directory.
 func guestSources() map[string][]byte {
 	names, _ := fs.Glob(sources, path.Join("*", "*")) // the pattern is valid
 	files := map[string][]byte{}
 	for _, name := range names {
-		if !strings.HasSuffix(name, "_test.go") {
+		if !strings.HasSuffix(name, "_test.go") && !strings.HasPrefix(path.Base(name), "hosted_") {
 			files[name], _ = sources.ReadFile(name) // it was just listed
 		}
 	}

@@ -19,6 +19,9 @@ const (
 	ResourceLimit
 	NetlinkRequest
 	Signal
+	CloneFlag
+	FutexOperation
+	PrctlOption
 )
 
 // Treatment is what the simulator does with the members of a [Row].
@@ -46,9 +49,15 @@ const (
 	Sockets
 	Channels // creating and polling sockets and pipes
 	System
-	Linux   // the real kernel, which the sandbox makes deterministic
+	Linux   // the real kernel, which the sandbox makes deterministic; a supervised thread does not even stop
 	Succeed // it returns 0
 	Fail    // it returns the Errno of the row
+
+	// Only the hosted kernel has these.
+	Events     // epoll, select, and descriptors for events, timers and signals
+	Hosted     // other calls on descriptors and on the process
+	Legacy     // it is translated to a newer call
+	Supervisor // package supervisor answers it, because it concerns threads, processes, signals or mappings
 )
 
 // Row describes values that are treated alike.
@@ -68,15 +77,15 @@ type Member struct {
 	Value uintptr
 }
 
-// Find returns the row and the name of a value. The row is nil if there is none.
-func Find(kind Kind, value uintptr) (row *Row, name string) {
-	for i := range Table {
-		if Table[i].Kind != kind {
+// Find returns the first row of a table that has a value, and the value's name. The row is nil if there is none.
+func Find(table []Row, kind Kind, value uintptr) (row *Row, name string) {
+	for i := range table {
+		if table[i].Kind != kind {
 			continue
 		}
-		for _, member := range Table[i].Members {
+		for _, member := range table[i].Members {
 			if member.Value == value {
-				return &Table[i], member.Name
+				return &table[i], member.Name
 			}
 		}
 	}
@@ -84,9 +93,14 @@ func Find(kind Kind, value uintptr) (row *Row, name string) {
 }
 
 // IsAccepted reports whether a value may be used without an immediate report.
-func IsAccepted(kind Kind, value uintptr) bool {
-	row, _ := Find(kind, value)
+func IsAccepted(table []Row, kind Kind, value uintptr) bool {
+	row, _ := Find(table, kind, value)
 	return row != nil && row.Treatment != Reported
+}
+
+// SplitOption is the inverse of [Option].
+func SplitOption(value uintptr) (level, name int) {
+	return int(value >> levelShift), int(value & (1<<levelShift - 1))
 }
 
 // Option returns the value that stands for a socket option in the table.

@@ -1,4 +1,4 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && amd64
 
 package abi
 
@@ -23,6 +23,7 @@ var (
 		Call: "System calls", OpenFlag: "Flags of open", MessageFlag: "Flags of send and recv", SocketOption: "Socket options",
 		FcntlCommand: "Commands of fcntl", IoctlRequest: "Requests of ioctl", MemoryAdvice: "Advice for madvise",
 		ResourceLimit: "Resource limits", NetlinkRequest: "Netlink requests", Signal: "Signals",
+		CloneFlag: "Flags of clone", FutexOperation: "Operations of futex", PrctlOption: "Options of prctl",
 	}
 	treatments = map[Treatment]string{
 		Modeled: "modeled", Harmless: "harmless", RefusedAsLinux: "refused", ReportedLater: "reported later", Reported: "reported",
@@ -30,14 +31,16 @@ var (
 )
 
 func TestEachValueHasOneRowWithAReason(t *testing.T) {
-	for i := range Table {
-		row := &Table[i]
-		if row.Treatment != Modeled && row.Note == "" || (row.Kind == Call) != (row.Handler != Unsupported) {
-			t.Errorf("the row of %s needs a note unless it is modeled, and a handler if it is a call", row.Members[0].Name)
-		}
-		for _, member := range row.Members {
-			if first, name := Find(row.Kind, member.Value); first != row || name != member.Name {
-				t.Errorf("%s has the same value as %s", member.Name, name)
+	for _, table := range [][]Row{Table[:], supervisedOnly} {
+		for i := range table {
+			row := &table[i]
+			if row.Treatment != Modeled && row.Note == "" || (row.Kind == Call) != (row.Handler != Unsupported) {
+				t.Errorf("the row of %s needs a note unless it is modeled, and a handler if it is a call", row.Members[0].Name)
+			}
+			for _, member := range row.Members {
+				if first, name := Find(table, row.Kind, member.Value); first != row || name != member.Name {
+					t.Errorf("%s has the same value as %s", member.Name, name)
+				}
 			}
 		}
 	}
@@ -50,7 +53,7 @@ func TestTheManualListsTheTable(t *testing.T) {
 	}
 	introduction, _, _ := strings.Cut(string(text), marker)
 
-	want := introduction + marker + tables()
+	want := introduction + marker + tables(Table[:], "##") + supervisedIntroduction + tables(supervisedOnly, "###")
 	if *update {
 		err = os.WriteFile(page, []byte(want), 0o644)
 	} else if string(text) != want {
@@ -61,11 +64,17 @@ func TestTheManualListsTheTable(t *testing.T) {
 	}
 }
 
-func tables() string {
+const supervisedIntroduction = `
+## Supervised programs
+
+For [a supervised program](supervisor.md), these rows add to those above, and replace them where they have the same name.
+`
+
+func tables(table []Row, level string) string {
 	var text strings.Builder
-	for i, row := range Table {
-		if i == 0 || row.Kind != Table[i-1].Kind {
-			fmt.Fprintf(&text, "\n## %s\n\n| names | treatment | note |\n| --- | --- | --- |\n", headings[row.Kind])
+	for i, row := range table {
+		if i == 0 || row.Kind != table[i-1].Kind {
+			fmt.Fprintf(&text, "\n%s %s\n\n| names | treatment | note |\n| --- | --- | --- |\n", level, headings[row.Kind])
 		}
 		var names []string
 		for _, member := range row.Members {

@@ -211,7 +211,10 @@ var Table = [...]Row{
 	},
 	{
 		Kind: MessageFlag, Treatment: Modeled,
-		Members: []Member{{"MSG_PEEK", syscall.MSG_PEEK}, {"MSG_DONTWAIT", syscall.MSG_DONTWAIT}, {"MSG_TRUNC", syscall.MSG_TRUNC}},
+		Members: []Member{
+			{"MSG_PEEK", syscall.MSG_PEEK}, {"MSG_DONTWAIT", syscall.MSG_DONTWAIT}, {"MSG_TRUNC", syscall.MSG_TRUNC},
+			{"MSG_WAITALL", syscall.MSG_WAITALL},
+		},
 	},
 	{
 		Kind: MessageFlag, Treatment: Harmless,
@@ -223,10 +226,8 @@ var Table = [...]Row{
 	},
 	{
 		Kind: MessageFlag, Treatment: Reported,
-		Note: "The call behaves as it does without the flag.",
-		Members: []Member{
-			{"MSG_WAITALL", syscall.MSG_WAITALL}, {"MSG_OOB", syscall.MSG_OOB}, {"MSG_ERRQUEUE", syscall.MSG_ERRQUEUE},
-		},
+		Note:    "The call behaves as it does without the flag.",
+		Members: []Member{{"MSG_OOB", syscall.MSG_OOB}, {"MSG_ERRQUEUE", syscall.MSG_ERRQUEUE}},
 	},
 	{
 		Kind: SocketOption, Treatment: Modeled,
@@ -243,6 +244,7 @@ var Table = [...]Row{
 			{"SO_ERROR", socketLevel | syscall.SO_ERROR}, {"SO_TYPE", socketLevel | syscall.SO_TYPE},
 			{"SO_DOMAIN", socketLevel | syscall.SO_DOMAIN}, {"SO_PROTOCOL", socketLevel | syscall.SO_PROTOCOL},
 			{"SO_ACCEPTCONN", socketLevel | syscall.SO_ACCEPTCONN}, {"IPV6_V6ONLY", ipv6Level | syscall.IPV6_V6ONLY},
+			{"IP_FREEBIND", ipLevel | syscall.IP_FREEBIND},
 		},
 	},
 	{

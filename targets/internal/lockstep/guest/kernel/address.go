@@ -1,4 +1,4 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
@@ -88,14 +88,15 @@ func ip6Bytes(ip wire.IP) [16]byte {
 func swapBytes(port uint16) uint16 { return port>>8 | port<<8 }
 
 // readAddress decodes a struct sockaddr.
-func readAddress(raw unsafe.Pointer, size uintptr) address {
-	switch *(*uint16)(raw) {
+func readAddress(p pointer, size uintptr) address {
+	raw := bytesAt(p, min(uintptr(uint32(size)), syscall.SizeofSockaddrAny))
+	switch wire.Value[uint16](raw) {
 	case syscall.AF_INET:
-		a := (*syscall.RawSockaddrInet4)(raw)
+		a := wire.Value[syscall.RawSockaddrInet4](raw)
 		return address{ip: ipFromBytes(a.Addr), port: swapBytes(a.Port)}
 
 	case syscall.AF_INET6:
-		a := (*syscall.RawSockaddrInet6)(raw)
+		a := wire.Value[syscall.RawSockaddrInet6](raw)
 		ip := ipFromBytes([4]byte(a.Addr[12:]))
 		if ip6Bytes(ip) != a.Addr {
 			ip = foreignIP6
@@ -103,18 +104,27 @@ func readAddress(raw unsafe.Pointer, size uintptr) address {
 		return address{ip: ip, port: swapBytes(a.Port)}
 
 	case syscall.AF_UNIX:
-		path := unsafe.Slice((*byte)(raw), size)[2:]
-		for len(path) > 0 && path[len(path)-1] == 0 {
-			path = path[:len(path)-1]
-		}
-		return address{path: string(path)}
+		return address{path: socketPath(raw[min(2, len(raw)):])}
 	}
 	return address{}
 }
 
-// write encodes the address as a struct sockaddr, if raw is not nil. size holds the room, and receives the full size.
-func (a address) write(family int, raw unsafe.Pointer, size *uint32) {
-	if raw == nil {
+// socketPath returns the path of a Unix socket without what follows it. An abstract name begins with a zero byte, and may have more.
+func socketPath(path []byte) string {
+	for len(path) > 0 && path[len(path)-1] == 0 {
+		path = path[:len(path)-1]
+	}
+	for i := 1; i < len(path) && path[0] != 0; i++ {
+		if path[i] == 0 {
+			return string(path[:i])
+		}
+	}
+	return string(path)
+}
+
+// write encodes the address as a struct sockaddr, if raw is not null. size holds the room, and receives the full size.
+func (a address) write(family int, raw pointer, size *uint32) {
+	if raw == null {
 		return
 	}
 
@@ -138,6 +148,6 @@ func (a address) write(family int, raw unsafe.Pointer, size *uint32) {
 	}
 
 	encoded.Addr.Family = uint16(family)
-	copy(unsafe.Slice((*byte)(raw), *size), wire.Bytes(&encoded)[:length])
+	copyOut(raw, wire.Bytes(&encoded)[:min(length, int(*size))])
 	*size = uint32(length)
 }

@@ -1,4 +1,4 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
@@ -20,7 +20,7 @@ func (s *socket) bind(to address) syscall.Errno {
 		if errno := createSocketFile(&to); errno != 0 {
 			return errno
 		}
-	case !isLocal(to.ip):
+	case !isLocal(to.ip) && !s.isSet(syscall.IPPROTO_IP, syscall.IP_FREEBIND):
 		return syscall.EADDRNOTAVAIL
 	case to.port == 0:
 		to.port = s.freePort()
@@ -116,6 +116,9 @@ func findBound(kind int, to address) *socket {
 }
 
 func (s *socket) connect(to address) syscall.Errno {
+	if s.isResultOwed {
+		return s.awaitHandshake(syscall.EALREADY)
+	}
 	if s.kind == syscall.SOCK_STREAM && s.connection != unconnected {
 		return syscall.EISCONN
 	}

@@ -1,10 +1,9 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
 import (
 	"syscall"
-	"unsafe"
 
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 )
@@ -23,8 +22,9 @@ type openState struct {
 	flags       int // as F_GETFL returns them
 	descriptors []*descriptor
 	blocked     waitQueue // the goroutines in blocking calls
-	// ignoredTimeout is the option SO_RCVTIMEO or SO_SNDTIMEO if one has been set, or 0.
-	ignoredTimeout uintptr
+	// The options SO_RCVTIMEO and SO_SNDTIMEO, in nanoseconds.
+	receiveTimeout, sendTimeout int64
+	watchers                    watchers
 }
 
 func (s *openState) state() *openState { return s }
@@ -37,41 +37,41 @@ const (
 
 // notify wakes the goroutines that wait for the object.
 func (s *openState) notify(directions int32) {
-	for _, d := range s.descriptors {
-		if d.pollDesc != nil {
-			pollReady(d.pollDesc, directions)
-		}
-	}
+	s.notifyWatchers(directions)
 	s.blocked.wakeAll()
 	pollers.wakeAll()
 }
 
 // retry reports whether to repeat an operation that ended with errno. If the descriptor is a blocking one, it first waits.
-func (s *openState) retry(errno syscall.Errno) bool {
+func (s *openState) retry(errno syscall.Errno, direction int32) bool {
 	if errno != syscall.EAGAIN || s.flags&syscall.O_NONBLOCK != 0 || len(s.descriptors) == 0 {
 		return false
 	}
-	if s.ignoredTimeout != 0 {
-		ignored(syscall.SYS_SETSOCKOPT, abi.SocketOption, s.ignoredTimeout)
-	}
-	s.blocked.wait()
-	return true
+	return s.await(direction)
 }
 
 type descriptor struct {
 	object
 	closeOnExec bool
-	pollDesc    unsafe.Pointer // the runtime's, if its poller watches the descriptor
+	pollDesc    pointer // the Go runtime's, if its poller watches the descriptor
 }
 
-// descriptors is indexed by number. The numbers have nothing to do with those of the real descriptors behind files.
-var descriptors []*descriptor
+// process is what the kernel keeps apart for each process.
+type process struct {
+	// descriptors is indexed by number. The numbers have nothing to do with those of the real descriptors behind files.
+	descriptors []*descriptor
+	// limits holds the resource limits that have been set. None of them is enforced.
+	limits [16]*syscall.Rlimit
+}
+
+// self is the process that is running.
+var self *process
 
 func lookUp(fd int) *descriptor {
-	if fd < 0 || fd >= len(descriptors) {
+	if fd < 0 || fd >= len(self.descriptors) {
 		return nil
 	}
-	return descriptors[fd]
+	return self.descriptors[fd]
 }
 
 // install returns a new descriptor for an object, with the lowest free number that is not below from.
@@ -83,14 +83,19 @@ func install(o object, from int, closeOnExec bool) uintptr {
 	if uint64(fd) >= limitOf(syscall.RLIMIT_NOFILE).Cur {
 		ignored(syscall.SYS_PRLIMIT64, abi.ResourceLimit, syscall.RLIMIT_NOFILE)
 	}
-	for len(descriptors) <= fd {
-		descriptors = append(descriptors, nil)
+	for len(self.descriptors) <= fd {
+		self.descriptors = append(self.descriptors, nil)
 	}
 
-	d := &descriptor{object: o, closeOnExec: closeOnExec}
-	descriptors[fd] = d
-	o.state().descriptors = append(o.state().descriptors, d)
+	self.descriptors[fd] = newDescriptor(o, closeOnExec)
 	return uintptr(fd)
+}
+
+// newDescriptor returns a descriptor without a number. It keeps the object open until it is released.
+func newDescriptor(o object, closeOnExec bool) *descriptor {
+	d := &descriptor{object: o, closeOnExec: closeOnExec}
+	o.state().descriptors = append(o.state().descriptors, d)
+	return d
 }
 
 // open is install for a new object. O_NONBLOCK and O_CLOEXEC have the same values in the flags of open, pipe2 and socket.
@@ -100,9 +105,13 @@ func open(o object, flags int) uintptr {
 }
 
 func closeDescriptor(fd int) {
-	d := descriptors[fd]
-	descriptors[fd] = nil
+	d := self.descriptors[fd]
+	self.descriptors[fd] = nil
+	d.unlockRecords()
+	d.release()
+}
 
+func (d *descriptor) release() {
 	s := d.state()
 	s.descriptors = without(s.descriptors, d)
 	if len(s.descriptors) == 0 {
@@ -119,34 +128,6 @@ func without[T comparable](all []T, unwanted T) []T {
 	return all
 }
 
-// PollOpen registers a descriptor with the runtime's poller, and returns an errno. Like epoll, it accepts only sockets and pipes.
-func PollOpen(fd uintptr, pollDesc unsafe.Pointer) uintptr {
-	d := lookUp(int(fd))
-	if d == nil {
-		return uintptr(syscall.EBADF)
-	}
-	s, pollable := d.object.(*socket)
-	if !pollable {
-		return uintptr(syscall.EPERM)
-	}
-
-	// The socket may have become ready before it was registered.
-	pin()
-	d.pollDesc = pollDesc
-	if s.connection == connected || s.pendingError != 0 {
-		pollReady(pollDesc, writable)
-	}
-	unpin()
-	return 0
-}
-
-// PollClose undoes PollOpen.
-func PollClose(fd uintptr) {
-	if d := lookUp(int(fd)); d != nil {
-		d.pollDesc = nil
-	}
-}
-
 // onDescriptor answers the calls that apply to every kind of descriptor.
 func (c *call) onDescriptor() (uintptr, syscall.Errno) {
 	d := lookUp(c.int(0))
@@ -156,7 +137,10 @@ func (c *call) onDescriptor() (uintptr, syscall.Errno) {
 
 	switch c.trap {
 	case syscall.SYS_READ:
-		return count(d.readBlocking(c.bytes(1)))
+		buffer := c.buffer(1)
+		n, errno := d.readBlocking(buffer)
+		copyOut(c.pointer(1), buffer[:n])
+		return uintptr(n), errno
 	case syscall.SYS_WRITE:
 		return count(d.writeBlocking(c.bytes(1)))
 	case syscall.SYS_READV:
@@ -179,7 +163,9 @@ func (c *call) onDescriptor() (uintptr, syscall.Errno) {
 	case syscall.SYS_DUP3:
 		return d.duplicateAs(c.int(1), c.int(2))
 	case syscall.SYS_FSTAT:
-		return 0, d.stat((*syscall.Stat_t)(c.pointer(1)))
+		status, errno := d.stat()
+		put(c.pointer(1), status)
+		return 0, errno
 	case syscall.SYS_IOCTL:
 		return c.ioctl(d)
 	}
@@ -194,7 +180,7 @@ func (d *descriptor) readBlocking(buffer []byte) (int, syscall.Errno) {
 	}
 	for {
 		n, errno := d.read(buffer)
-		if !d.state().retry(errno) {
+		if !d.state().retry(errno, readable) {
 			return n, errno
 		}
 	}
@@ -213,7 +199,7 @@ func (d *descriptor) writeBlocking(data []byte) (int, syscall.Errno) {
 		switch {
 		case errno == 0 && n > 0 && written < len(data) && s.flags&syscall.O_NONBLOCK == 0:
 			makeRoom()
-		case s.retry(errno):
+		case s.retry(errno, writable):
 		case written > 0:
 			return written, 0
 		default:
@@ -234,27 +220,25 @@ func (d *descriptor) duplicateAs(fd, flags int) (uintptr, syscall.Errno) {
 	return install(d.object, fd, flags&syscall.O_CLOEXEC != 0), 0
 }
 
-func (d *descriptor) stat(result *syscall.Stat_t) syscall.Errno {
+func (d *descriptor) stat() (syscall.Stat_t, syscall.Errno) {
 	mode := uint32(syscall.S_IFCHR | 0o666)
 	switch o := d.object.(type) {
 	case *file:
 		status, errno := statAt(o.real, "", atEmptyPath)
-		*result = disguise(status)
-		return errno
+		return disguise(status), errno
 	case *socket:
 		mode = syscall.S_IFSOCK | 0o777
 		if o.family == pipeFamily {
 			mode = syscall.S_IFIFO | 0o600
 		}
 	}
-	*result = syscall.Stat_t{Mode: mode, Nlink: 1, Blksize: blockSize}
-	return 0
+	return syscall.Stat_t{Mode: mode, Nlink: 1, Blksize: blockSize}, 0
 }
 
 func (c *call) fcntl(d *descriptor) (uintptr, syscall.Errno) {
 	const changeable = syscall.O_NONBLOCK | syscall.O_APPEND | syscall.O_DIRECT
 
-	if !abi.IsAccepted(abi.FcntlCommand, c.args[1]) {
+	if !isAccepted(abi.FcntlCommand, c.args[1]) {
 		return c.unsupported(c.args[1])
 	}
 
@@ -295,33 +279,36 @@ func (c *call) fcntl(d *descriptor) (uintptr, syscall.Errno) {
 func (c *call) ioctl(d *descriptor) (uintptr, syscall.Errno) {
 	s, isSocket := d.object.(*socket)
 	switch {
-	case isSocket && !abi.IsAccepted(abi.IoctlRequest, c.args[1]):
+	case isSocket && !isAccepted(abi.IoctlRequest, c.args[1]):
 		return c.unsupported(c.args[1])
 	case isSocket && c.args[1] == syscall.TIOCINQ:
-		*(*int32)(c.pointer(2)) = int32(s.inbox.size())
+		put(c.pointer(2), int32(s.inbox.size()))
 		return 0, 0
 	}
 	return 0, syscall.ENOTTY // nothing is a terminal, and the file system has no special features
 }
 
-func totalLength(vectors []syscall.Iovec) int {
+// totalLength returns the size of the buffers, or that of the largest transfer.
+func totalLength(vectors []iovec) int {
 	total := 0
 	for _, v := range vectors {
-		total += int(v.Len)
+		total += int(min(v.length, maxTransfer))
 	}
-	return total
+	return min(total, maxTransfer)
 }
 
-func gather(vectors []syscall.Iovec) []byte {
+func gather(vectors []iovec) []byte {
 	data := make([]byte, 0, totalLength(vectors))
 	for _, v := range vectors {
-		data = append(data, unsafe.Slice(v.Base, v.Len)...)
+		data = append(data, bytesAt(v.base, min(v.length, uintptr(cap(data)-len(data))))...)
 	}
 	return data
 }
 
-func scatter(vectors []syscall.Iovec, data []byte) {
+func scatter(vectors []iovec, data []byte) {
 	for _, v := range vectors {
-		data = data[copy(unsafe.Slice(v.Base, v.Len), data):]
+		n := min(v.length, uintptr(len(data)))
+		copyOut(v.base, data[:n])
+		data = data[n:]
 	}
 }

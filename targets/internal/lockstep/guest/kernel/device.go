@@ -1,4 +1,4 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
@@ -11,7 +11,8 @@ import (
 // device is a character device.
 type device struct {
 	openState
-	kind deviceKind
+	kind    deviceKind
+	program uint64 // whose log it is, on a node that runs several
 }
 
 type deviceKind int
@@ -24,10 +25,7 @@ const (
 	assertionsDevice
 )
 
-// realLog is the real descriptor of the node's log. The runtime writes its panics there directly.
-const realLog = 2
-
-// deviceAt returns the kind of the device at a path, or 0. The node's root directory has an empty file for each, so that it exists.
+// deviceAt returns the kind of the device at a path, or 0.
 func deviceAt(path string) deviceKind {
 	switch path {
 	case "/dev/null", "/dev/stdin":
@@ -64,7 +62,7 @@ func (d *device) read(buffer []byte) (int, syscall.Errno) {
 func (d *device) write(data []byte) (int, syscall.Errno) {
 	switch d.kind {
 	case logDevice:
-		_, _ = transfer(syscall.SYS_WRITE, realLog, data, 0)
+		d.log(data)
 	case assertionsDevice:
 		line := data[:min(len(data), maxTransfer/2)]
 		report(wire.Frame{Kind: wire.Assertion, A: int64(len(line)), Data: appendStack(append([]byte(nil), line...))})

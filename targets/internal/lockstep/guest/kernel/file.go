@@ -1,4 +1,4 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
@@ -25,7 +25,7 @@ type file struct {
 	listed  bool
 }
 
-// inode is what the kernel knows about a file that has been opened. Only this process modifies it.
+// inode is what the kernel knows about a file that has been opened. Only the kernel modifies it.
 type inode struct {
 	number  uint64
 	onDisk  bool // it is below wire.DataDir
@@ -53,10 +53,6 @@ func bootFiles() {
 	_, _ = linuxWithPointers(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, 0, uintptr(unsafe.Pointer(&limit)))
 	limit.Cur = limit.Max
 	_, _ = linuxWithPointers(syscall.SYS_PRLIMIT64, 0, syscall.RLIMIT_NOFILE, uintptr(unsafe.Pointer(&limit)))
-
-	openDevice(nullDevice, syscall.O_RDONLY)
-	openDevice(logDevice, syscall.O_WRONLY)
-	openDevice(logDevice, syscall.O_WRONLY)
 }
 
 func inodeOf(status *syscall.Stat_t) *inode {
@@ -123,10 +119,16 @@ func (c *call) onFile() (uintptr, syscall.Errno) {
 		return 0, f.sync(nil)
 	case abi.SysSyncfs:
 		return 0, f.syncFileSystem()
-	case syscall.SYS_PREAD64, syscall.SYS_PREADV:
-		if f.inode.fails(shared.DiskFails.Reads) {
-			return 0, syscall.EIO
-		}
+	case syscall.SYS_PREAD64:
+		buffer := c.buffer(1)
+		n, errno := f.readAt(buffer, int64(c.args[3]))
+		copyOut(c.pointer(1), buffer[:n])
+		return uintptr(n), errno
+	case syscall.SYS_PREADV:
+		buffer := make([]byte, totalLength(c.vectors(1)))
+		n, errno := f.readAt(buffer, int64(c.args[3]))
+		scatter(c.vectors(1), buffer[:n])
+		return uintptr(n), errno
 	case syscall.SYS_FTRUNCATE:
 		return 0, f.truncate(int64(c.args[1]))
 	case syscall.SYS_FALLOCATE:
@@ -134,22 +136,28 @@ func (c *call) onFile() (uintptr, syscall.Errno) {
 	case syscall.SYS_FLOCK:
 		return c.lock(f)
 	case syscall.SYS_GETDENTS64:
-		return count(f.readDir(c.bytes(1)))
+		buffer := c.buffer(1)
+		n, errno := f.readDir(buffer)
+		copyOut(c.pointer(1), buffer[:n])
+		return uintptr(n), errno
 	case syscall.SYS_FADVISE64, syscall.SYS_READAHEAD, syscall.SYS_SYNC_FILE_RANGE:
 		return 0, 0 // hints, which make nothing durable
 	}
 
-	c.args[0] = f.real
-	return c.pass()
+	return linux(c.trap, f.real, c.args[1], c.args[2]) // the remaining calls take no pointers
 }
 
 func (f *file) read(buffer []byte) (int, syscall.Errno) {
+	n, errno := f.readAt(buffer, f.offset)
+	f.offset += int64(n)
+	return n, errno
+}
+
+func (f *file) readAt(buffer []byte, offset int64) (int, syscall.Errno) {
 	if f.inode.fails(shared.DiskFails.Reads) {
 		return 0, syscall.EIO
 	}
-	n, errno := transfer(syscall.SYS_PREAD64, f.real, buffer, f.offset)
-	f.offset += int64(n)
-	return n, errno
+	return transfer(syscall.SYS_PREAD64, f.real, buffer, offset)
 }
 
 // atOffset makes writeAt use and advance the file's offset.
@@ -279,27 +287,39 @@ func (f *file) allocate(mode int, offset, length int64) syscall.Errno {
 func (c *call) lock(f *file) (uintptr, syscall.Errno) {
 	const pollInterval = 1e6
 
+	command := c.int(1)
 	waits := true
-	switch command := c.int(1); {
+	switch {
 	case c.trap == syscall.SYS_FLOCK:
 		waits = command&syscall.LOCK_NB == 0
-		c.args[1] |= syscall.LOCK_NB
+		command |= syscall.LOCK_NB
 	case command == syscall.F_SETLKW:
-		c.args[1] = syscall.F_SETLK
+		command = syscall.F_SETLK
 	case command == abi.OFDSetLockWait:
-		c.args[1] = abi.OFDSetLock
+		command = abi.OFDSetLock
 	default:
 		waits = false
 	}
 
-	c.args[0] = f.real
 	for {
-		result, errno := c.pass()
-		if !waits || errno != syscall.EAGAIN {
-			return result, errno
+		var errno syscall.Errno
+		if c.trap == syscall.SYS_FLOCK {
+			_, errno = linux(syscall.SYS_FLOCK, f.real, uintptr(command))
+		} else {
+			errno = f.lockRecords(command, at[syscall.Flock_t](c.pointer(2)))
 		}
-		sleep(pollInterval)
+		if !waits || errno != syscall.EAGAIN || !nap(pollInterval) {
+			return 0, errno
+		}
 	}
+}
+
+// lockForReal passes a command for a lock on a range of a file to Linux.
+func lockForReal(real uintptr, command int, lock *syscall.Flock_t) syscall.Errno {
+	own := *lock
+	_, errno := linuxWithPointers(syscall.SYS_FCNTL, real, uintptr(command), uintptr(unsafe.Pointer(&own)))
+	*lock = own
+	return errno
 }
 
 // readDir returns directory records sorted by name. The real order depends on the version of Linux.
@@ -331,6 +351,7 @@ func (f *file) list() syscall.Errno {
 		n, errno := transfer(syscall.SYS_GETDENTS64, f.real, chunk[:], 0)
 		if n == 0 {
 			f.listed = errno == 0
+			f.disguiseEntries()
 			return errno
 		}
 

@@ -1,4 +1,4 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
@@ -9,11 +9,28 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
-// The indexes of the node's network interfaces.
-const (
-	loopbackIndex = 1
-	ethernetIndex = 2
-)
+// networkInterface is an interface of the node, with its IPv4 address.
+type networkInterface struct {
+	index           uint32
+	name            string
+	flags, mtu      uint32
+	ip              wire.IP
+	prefix          uint8
+	hardwareAddress [6]byte
+}
+
+// interfaces returns the loopback interface, and the one in the cluster's network.
+func interfaces() [2]networkInterface {
+	const up = syscall.IFF_UP | syscall.IFF_RUNNING
+	own := ipBytes(shared.Address)
+	return [2]networkInterface{
+		{index: 1, name: "lo", flags: up | syscall.IFF_LOOPBACK, mtu: 65536, ip: loopbackIP, prefix: 8},
+		{
+			index: 2, name: "eth0", flags: up | syscall.IFF_BROADCAST | syscall.IFF_MULTICAST, mtu: 1500, ip: shared.Address,
+			prefix: networkPrefix, hardwareAddress: [6]byte{2, 0, own[0], own[1], own[2], own[3]},
+		},
+	}
+}
 
 // answerNetlink answers the requests with which package net lists the network interfaces and their addresses. Any other request
 // gets an empty list.
@@ -24,23 +41,25 @@ func (s *socket) answerNetlink(data []byte) (int, syscall.Errno) {
 	var request syscall.NlMsghdr
 	copy(wire.Bytes(&request), data)
 
-	if !abi.IsAccepted(abi.NetlinkRequest, uintptr(request.Type)) {
+	if !isAccepted(abi.NetlinkRequest, uintptr(request.Type)) {
 		ignored(syscall.SYS_SENDTO, abi.NetlinkRequest, uintptr(request.Type))
 	}
 
 	reply := netlinkReply{sequence: request.Seq}
-	own := ipBytes(shared.Address)
+	all := interfaces()
 	switch request.Type {
 	case syscall.RTM_GETLINK:
-		reply.addLink(loopbackIndex, "lo", syscall.IFF_LOOPBACK, 65536, make([]byte, 6))
-		reply.addLink(ethernetIndex, "eth0", syscall.IFF_BROADCAST|syscall.IFF_MULTICAST, 1500, append([]byte{2, 0}, own[:]...))
+		for _, i := range all {
+			reply.addLink(i)
+		}
 
 	case syscall.RTM_GETADDR:
-		loopback := ipBytes(loopbackIP)
+		for _, i := range all {
+			ip := ipBytes(i.ip)
+			reply.addAddress(i.index, syscall.AF_INET, ip[:], i.prefix)
+		}
 		loopback6 := ip6Bytes(loopbackIP6)
-		reply.addAddress(loopbackIndex, syscall.AF_INET, loopback[:], 8)
-		reply.addAddress(ethernetIndex, syscall.AF_INET, own[:], networkPrefix)
-		reply.addAddress(loopbackIndex, syscall.AF_INET6, loopback6[:], 128)
+		reply.addAddress(all[0].index, syscall.AF_INET6, loopback6[:], 128)
 	}
 	reply.add(syscall.NLMSG_DONE, make([]byte, 4))
 
@@ -61,11 +80,11 @@ func (r *netlinkReply) add(kind uint16, body []byte) {
 	r.messages = append(r.messages, body...)
 }
 
-func (r *netlinkReply) addLink(index int32, name string, flags, mtu uint32, hardwareAddress []byte) {
-	body := wire.Bytes(&syscall.IfInfomsg{Type: syscall.ARPHRD_ETHER, Index: index, Flags: flags | syscall.IFF_UP | syscall.IFF_RUNNING})
-	body = appendAttribute(body, syscall.IFLA_IFNAME, []byte(name+"\x00"))
-	body = appendAttribute(body, syscall.IFLA_MTU, wire.Bytes(&mtu))
-	body = appendAttribute(body, syscall.IFLA_ADDRESS, hardwareAddress)
+func (r *netlinkReply) addLink(i networkInterface) {
+	body := wire.Bytes(&syscall.IfInfomsg{Type: syscall.ARPHRD_ETHER, Index: int32(i.index), Flags: i.flags})
+	body = appendAttribute(body, syscall.IFLA_IFNAME, []byte(i.name+"\x00"))
+	body = appendAttribute(body, syscall.IFLA_MTU, wire.Bytes(&i.mtu))
+	body = appendAttribute(body, syscall.IFLA_ADDRESS, i.hardwareAddress[:])
 	r.add(syscall.RTM_NEWLINK, body)
 }
 

@@ -1,4 +1,4 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
@@ -22,9 +22,12 @@ func (s *socket) setOption(level, name int, value []byte) {
 		s.reportTimeouts()
 	}
 
-	isTimeout := level == syscall.SOL_SOCKET && (name == syscall.SO_RCVTIMEO || name == syscall.SO_SNDTIMEO)
-	if isTimeout && wire.Value[syscall.Timeval](value) != (syscall.Timeval{}) {
-		s.ignoredTimeout = abi.Option(level, name)
+	timeout := wire.Value[syscall.Timeval](value)
+	switch abi.Option(level, name) {
+	case abi.Option(syscall.SOL_SOCKET, syscall.SO_RCVTIMEO):
+		s.receiveTimeout = timeout.Nano()
+	case abi.Option(syscall.SOL_SOCKET, syscall.SO_SNDTIMEO):
+		s.sendTimeout = timeout.Nano()
 	}
 }
 
@@ -86,19 +89,35 @@ func (s *socket) option(level, name int) []byte {
 
 func (s *socket) isSet(level, name int) bool { return wire.Value[int32](s.option(level, name)) != 0 }
 
-func (s *socket) getOption(level, name int, result []byte) {
-	clear(result)
-	copy(result, s.option(level, name))
-	var value int32
-	if level == syscall.IPPROTO_TCP && keepAliveDefault(name) != 0 {
-		value = s.tcpOption(name)
-		copy(result, wire.Bytes(&value))
+// getOption returns the value of an option. Unless the kernel knows it, that is what was set, or zeros.
+func (s *socket) getOption(level, name int) []byte {
+	if value, isKnown := s.knownOption(level, name); isKnown {
+		return wire.Bytes(&value)
 	}
-	if level == syscall.IPPROTO_TCP && name == syscall.TCP_INFO {
-		s.getInfo(result)
+	if stored := s.option(level, name); stored != nil {
+		return stored
+	}
+
+	switch abi.Option(level, name) {
+	case abi.Option(syscall.IPPROTO_TCP, syscall.TCP_INFO):
+		return s.info()
+	case abi.Option(syscall.SOL_SOCKET, syscall.SO_LINGER):
+		return wire.Bytes(new(syscall.Linger))
+	case abi.Option(syscall.SOL_SOCKET, syscall.SO_RCVTIMEO), abi.Option(syscall.SOL_SOCKET, syscall.SO_SNDTIMEO):
+		return wire.Bytes(new(syscall.Timeval))
+	case abi.Option(syscall.SOL_SOCKET, syscall.SO_PEERCRED):
+		return wire.Bytes(&syscall.Ucred{Uid: userID, Gid: userID})
+	}
+	return make([]byte, 4)
+}
+
+// knownOption returns the value of an option that is a number which the kernel determines.
+func (s *socket) knownOption(level, name int) (value int32, isKnown bool) {
+	if level == syscall.IPPROTO_TCP && keepAliveDefault(name) != 0 {
+		return s.tcpOption(name), true
 	}
 	if level != syscall.SOL_SOCKET {
-		return
+		return 0, false
 	}
 
 	switch name {
@@ -112,17 +131,17 @@ func (s *socket) getOption(level, name int, result []byte) {
 		value = s.protocol()
 	case syscall.SO_RCVBUF, syscall.SO_SNDBUF:
 		value = wire.Window
-		if copy(wire.Bytes(&value), s.option(level, name)) > 0 {
-			value *= 2 // Linux adds room for its bookkeeping
+		if requested := s.option(level, name); len(requested) > 0 {
+			value = 2 * wire.Value[int32](requested) // Linux adds room for its bookkeeping
 		}
 	case syscall.SO_ACCEPTCONN:
 		if s.connection == listening {
 			value = 1
 		}
 	default:
-		return
+		return 0, false
 	}
-	copy(result, wire.Bytes(&value))
+	return value, true
 }
 
 func (s *socket) protocol() int32 {
@@ -135,15 +154,17 @@ func (s *socket) protocol() int32 {
 	return syscall.IPPROTO_UDP
 }
 
-// getInfo answers TCP_INFO. A server that reads it repeatedly may be watching for retransmissions, which it would never see.
-func (s *socket) getInfo(result []byte) {
-	const established = 1
+// info answers TCP_INFO. A server that reads it repeatedly may be watching for retransmissions, which it would never see.
+func (s *socket) info() []byte {
+	const established, size = 1, 232
 	if s.wasInfoRead {
 		ignored(syscall.SYS_GETSOCKOPT, abi.SocketOption, abi.Option(syscall.IPPROTO_TCP, syscall.TCP_INFO))
 	}
 	s.wasInfoRead = true
 
+	info := make([]byte, size)
 	if s.connection == connected {
-		copy(result, []byte{established})
+		info[0] = established
 	}
+	return info
 }

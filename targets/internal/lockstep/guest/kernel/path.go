@@ -1,4 +1,4 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
@@ -36,7 +36,6 @@ func (c *call) onPath() (uintptr, syscall.Errno) {
 	case syscall.SYS_SYMLINKAT:
 		return 0, c.create(1)
 	case syscall.SYS_LINKAT:
-		c.place(0)
 		return 0, c.create(2)
 	case syscall.SYS_UNLINKAT:
 		return 0, c.remove()
@@ -52,12 +51,19 @@ func (c *call) onPath() (uintptr, syscall.Errno) {
 		}
 		fallthrough
 	case syscall.SYS_FSTATFS:
-		*(*syscall.Statfs_t)(c.pointer(1)) = describeDisk()
+		put(c.pointer(1), describeDisk())
 		return 0, 0
+	case syscall.SYS_READLINKAT:
+		return c.readLink()
 	}
+	return 0, c.place(0).apply(c.trap, c.args[2], c.args[3], c.args[4]) // the remaining calls take no other pointers
+}
 
-	c.place(0)
-	return c.pass()
+func (c *call) readLink() (uintptr, syscall.Errno) {
+	target, errno := c.place(0).readLink()
+	n := min(uintptr(len(target)), c.args[3])
+	copyOut(c.pointer(2), target[:n])
+	return n, errno
 }
 
 // place is a path with the real descriptor of the directory that it is relative to.
@@ -66,36 +72,57 @@ type place struct {
 	path string
 }
 
-// place returns the directory argument i and the path that follows it. It also makes the argument a real descriptor, for pass.
+// place returns the directory argument i and the path that follows it.
 func (c *call) place(i int) place {
+	dir := atCurrentDir
 	if c.int(i) != -100 { // AT_FDCWD
-		real := ^uintptr(0)
+		dir = ^uintptr(0)
 		if d := lookUp(c.int(i)); d != nil {
 			if f, isFile := d.object.(*file); isFile {
-				real = f.real
+				dir = f.real
 			}
 		}
-		c.args[i] = real
 	}
-	return place{c.args[i], c.text(i + 1)}
+	return place{dir, c.text(i + 1)}
+}
+
+// apply makes a real system call whose first arguments are the place, and whose others are not pointers.
+func (p place) apply(trap, a, b, c uintptr) syscall.Errno {
+	_, errno := linuxWithPointers(trap, p.dir, uintptr(cString(p.path)), a, b, c)
+	return errno
+}
+
+// applyTo is apply for a call that takes two places.
+func (p place) applyTo(trap uintptr, other place, flags uintptr) syscall.Errno {
+	_, errno := linuxWithPointers(trap, p.dir, uintptr(cString(p.path)), other.dir, uintptr(cString(other.path)), flags)
+	return errno
+}
+
+// linkBuffer saves an allocation for each real readlinkat.
+var linkBuffer [4096]byte
+
+// readLink returns the target of a symbolic link. It is valid until the next call.
+func (p place) readLink() ([]byte, syscall.Errno) {
+	n, errno := linuxWithPointers(syscall.SYS_READLINKAT, p.dir, uintptr(cString(p.path)), uintptr(unsafe.Pointer(&linkBuffer)),
+		uintptr(len(linkBuffer)))
+	if errno != 0 {
+		return nil, errno
+	}
+	return linkBuffer[:n], 0
 }
 
 // followLinks returns the place to which a symbolic link leads, or p if it is not one.
 func (p place) followLinks() place {
-	const maxLinks, maxPath = 40, 4096
+	const maxLinks = 40
 
 	for range maxLinks {
-		if status, errno := statAt(p.dir, p.path, atNoFollow); errno != 0 || status.Mode&syscall.S_IFMT != syscall.S_IFLNK {
-			break
-		}
-		target := new([maxPath]byte)
-		n, errno := linuxWithPointers(syscall.SYS_READLINKAT, p.dir, uintptr(cString(p.path)), uintptr(unsafe.Pointer(target)), maxPath)
+		target, errno := p.readLink()
 		if errno != 0 {
 			break
 		}
 
 		dir, _ := splitPath(p.path)
-		p.path = string(target[:n])
+		p.path = string(target)
 		if target[0] != '/' {
 			p.path = dir + "/" + p.path
 		}
@@ -203,7 +230,7 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 	if modifies := flags&syscall.O_ACCMODE != syscall.O_RDONLY; (isNew || modifies) && p.isReadOnly() && (isNew || p.exists()) {
 		return 0, syscall.EROFS
 	}
-	real, errno := linuxWithPointers(syscall.SYS_OPENAT, p.dir, uintptr(cString(p.path)), uintptr(flags&^simulated), mode)
+	real, errno := linuxWithPointers(syscall.SYS_OPENAT, p.dir, uintptr(cString(p.path)), uintptr(flags&^simulated|syscall.O_NONBLOCK), mode)
 	if errno != 0 {
 		return 0, errno
 	}
@@ -212,13 +239,23 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 	}
 
 	status, _ := statAt(real, "", atEmptyPath)
-	f := &file{openState: openState{flags: flags &^ forgotten}, real: real, inode: inodeOf(&status)}
-	f.seenSyncErrors = f.inode.reportedSyncErrors
-	f.seenDiskErrors = reportedDiskErrors
+	if status.Mode&syscall.S_IFMT == syscall.S_IFIFO { // it leads to a process of the host
+		_, _ = linux(syscall.SYS_CLOSE, real)
+		return 0, syscall.EACCES
+	}
+	f := newFile(real, flags&^forgotten, &status)
 	if flags&syscall.O_TRUNC != 0 && !isNew {
 		_ = f.cutOrExtend(0) // it fails only for a file that is opened for reading, where O_TRUNC is undefined
 	}
 	return open(f, flags), 0
+}
+
+func newFile(real uintptr, flags int, status *syscall.Stat_t) *file {
+	f := &file{openState: openState{flags: flags}, real: real, inode: inodeOf(status)}
+	f.seenSyncErrors = f.inode.reportedSyncErrors
+	f.seenDiskErrors = reportedDiskErrors
+	noteOpened(real, status)
+	return f
 }
 
 func truncatePath(path string, size int64) syscall.Errno {
@@ -242,16 +279,22 @@ func (c *call) create(i int) syscall.Errno {
 	if p.isReadOnly() && !p.exists() {
 		return syscall.EROFS
 	}
-	if _, errno := c.pass(); errno != 0 {
-		return errno
-	}
 
-	target := ""
-	if c.trap == syscall.SYS_SYMLINKAT {
+	var target string
+	var errno syscall.Errno
+	switch c.trap {
+	case syscall.SYS_MKDIRAT:
+		errno = p.apply(c.trap, c.args[2], 0, 0)
+	case syscall.SYS_LINKAT:
+		errno = c.place(0).applyTo(c.trap, p, c.args[4])
+	default:
 		target = c.text(0)
+		_, errno = linuxWithPointers(c.trap, uintptr(cString(target)), p.dir, uintptr(cString(p.path)))
 	}
-	p.created(target)
-	return 0
+	if errno == 0 {
+		p.created(target)
+	}
+	return errno
 }
 
 func (c *call) remove() syscall.Errno {
@@ -261,7 +304,7 @@ func (c *call) remove() syscall.Errno {
 		return syscall.EROFS
 	}
 	e := p.entry()
-	if _, errno := c.pass(); errno != 0 {
+	if errno := p.apply(c.trap, c.args[2], 0, 0); errno != 0 {
 		return errno
 	}
 
@@ -283,7 +326,7 @@ func (c *call) rename() syscall.Errno {
 	}
 	from := source.entry()
 	to := destination.entry()
-	if _, errno := c.pass(); errno != 0 {
+	if errno := source.applyTo(c.trap, destination, c.args[4]); errno != 0 {
 		return errno
 	}
 
@@ -294,29 +337,31 @@ func (c *call) rename() syscall.Errno {
 	return 0
 }
 
-// isProgram reports whether a path is where os/exec looks for a program. Every program appears to be installed there. A server that
-// needs one then tries to start it, which is reported as unsupported, instead of failing in a way that looks like its own fault.
-func isProgram(path string) bool {
-	dir, _ := splitPath(path)
-	return dir == "/usr/bin"
+func (c *call) stat() syscall.Errno {
+	status, errno := c.status()
+	if errno == 0 {
+		put(c.pointer(2), status)
+	}
+	return errno
 }
 
-func (c *call) stat() syscall.Errno {
-	result := (*syscall.Stat_t)(c.pointer(2))
+func (c *call) status() (syscall.Stat_t, syscall.Errno) {
 	p := c.place(0)
+	if d := lookUp(c.int(0)); d != nil && p.path == "" && c.args[3]&atEmptyPath != 0 {
+		return d.stat()
+	}
 	if deviceAt(p.path) != 0 {
-		return (&descriptor{object: &device{}}).stat(result)
+		return (&descriptor{object: &device{}}).stat()
 	}
 
 	status, errno := statAt(p.dir, p.path, c.args[3])
-	if errno == syscall.ENOENT && isProgram(p.path) {
-		*result = syscall.Stat_t{Mode: syscall.S_IFREG | 0o755, Nlink: 1, Blksize: blockSize}
-		return 0
+	switch {
+	case errno == syscall.ENOENT && seemsInstalled(p.path):
+		return syscall.Stat_t{Mode: syscall.S_IFREG | 0o755, Nlink: 1, Blksize: blockSize}, 0
+	case errno != 0:
+		return syscall.Stat_t{}, errno
 	}
-	if errno == 0 {
-		*result = disguise(status)
-	}
-	return errno
+	return disguise(status), 0
 }
 
 // setTimes answers utimensat. Only the modification time is kept.
@@ -325,7 +370,7 @@ func (c *call) setTimes() syscall.Errno {
 
 	p := c.place(0)
 	flags := c.args[3]
-	if c.pointer(1) == nil {
+	if c.pointer(1) == null {
 		flags |= atEmptyPath
 	}
 	status, errno := statAt(p.dir, p.path, flags)
@@ -333,7 +378,7 @@ func (c *call) setTimes() syscall.Errno {
 		return errno
 	}
 
-	times := (*[2]syscall.Timespec)(c.pointer(2))
+	times := at[[2]syscall.Timespec](c.pointer(2))
 	modTime := modTimeOf(&status)
 	switch {
 	case modTime == nil:
@@ -357,7 +402,9 @@ func statAt(dir uintptr, path string, flags uintptr) (syscall.Stat_t, syscall.Er
 // disguise replaces what differs between runs in the status of a file.
 func disguise(status syscall.Stat_t) syscall.Stat_t {
 	modified := shared.StartDate
-	if modTime := modTimeOf(&status); modTime != nil && *modTime != 0 {
+	if modTime := modTimeOf(&status); modTime == nil {
+		modified = disguiseForeign(&status)
+	} else if *modTime != 0 {
 		modified = *modTime
 	}
 	status.Mtim = syscall.NsecToTimespec(modified)

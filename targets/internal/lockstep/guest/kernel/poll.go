@@ -1,11 +1,8 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
-import (
-	"syscall"
-	"unsafe"
-)
+import "syscall"
 
 // pollRequest is a struct pollfd.
 type pollRequest struct {
@@ -23,36 +20,8 @@ const (
 	pollReadHangUp = 0x2000
 )
 
-// pollers holds the goroutines in ppoll. A change to any descriptor wakes them all, because few servers make that call.
+// pollers holds the callers of poll and select. A change to any descriptor wakes them all, because they are few.
 var pollers waitQueue
-
-// poll answers ppoll.
-func (c *call) poll() uintptr {
-	requests := unsafe.Slice((*pollRequest)(c.pointer(0)), c.args[1])
-	timeout := (*syscall.Timespec)(c.pointer(2))
-	if ready := pollOnce(requests); ready > 0 || timeout != nil && timeout.Nano() <= 0 {
-		return ready
-	}
-
-	deadline := int64(1<<63 - 1)
-	if timeout != nil {
-		deadline = now + timeout.Nano()
-		go wakePollersAfter(timeout.Nano())
-	}
-	for {
-		pollers.wait()
-		if ready := pollOnce(requests); ready > 0 || now >= deadline {
-			return ready
-		}
-	}
-}
-
-func wakePollersAfter(duration int64) {
-	timeSleep(duration)
-	pin()
-	pollers.wakeAll()
-	unpin()
-}
 
 // pollOnce stores the pending events, and returns how many requests have any.
 func pollOnce(requests []pollRequest) (ready uintptr) {
@@ -74,12 +43,21 @@ func pendingEvents(fd int) int16 {
 	case d == nil:
 		return pollInvalid
 	}
+	return eventsOf(d.object)
+}
 
-	s, isSocket := d.object.(*socket)
-	switch {
-	case !isSocket:
-		return pollIn | pollOut
-	case s.family == pipeFamily:
+// pollable is an object that is not always ready.
+type pollable interface{ events() int16 }
+
+func eventsOf(o object) int16 {
+	if p, ok := o.(pollable); ok {
+		return p.events()
+	}
+	return pollIn | pollOut
+}
+
+func (s *socket) events() int16 {
+	if s.family == pipeFamily {
 		return s.pipeEvents()
 	}
 	return s.socketEvents()

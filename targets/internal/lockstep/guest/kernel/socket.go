@@ -1,10 +1,9 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
 import (
 	"syscall"
-	"unsafe"
 
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
@@ -29,6 +28,7 @@ type socket struct {
 	stream
 	backlog   []*socket // the connections that a listener has not accepted yet
 	datagrams datagramQueue
+	passed    passedDescriptors
 }
 
 type connectionState int
@@ -55,18 +55,20 @@ func bootSockets() {
 	socketsByID = map[uint64]*socket{}
 	nextSocketID = 1
 	lastPort = uint16(random() % portCount)
-	if shared.IsClient {
-		connectStdio()
-	}
 }
 
-func connectStdio() {
+// adoptStream returns a socket for a connection that the coordinator has established.
+func adoptStream(id uint64) *socket {
 	s := newSocket(syscall.AF_UNIX, syscall.SOCK_STREAM)
-	s.id = wire.StdioID
+	s.id = id
 	s.connection = connected
 	s.sendRoom = wire.Window
-	socketsByID[s.id] = s
+	socketsByID[id] = s
+	return s
+}
 
+// connectStdio makes a socket the standard input and output of the process.
+func connectStdio(s *socket) {
 	// Package syscall has not been initialized, so its Stdin and Stdout are not set yet.
 	for _, fd := range [...]int{0, 1} {
 		closeDescriptor(fd)
@@ -88,7 +90,7 @@ func (c *call) onChannel() (uintptr, syscall.Errno) {
 	case syscall.SYS_PIPE2:
 		return 0, c.pipe()
 	}
-	return c.poll(), 0
+	return c.poll()
 }
 
 func (c *call) socket() (uintptr, syscall.Errno) {
@@ -132,12 +134,12 @@ func (c *call) onSocket() (uintptr, syscall.Errno) {
 	case syscall.SYS_SHUTDOWN:
 		return 0, s.shutdown(c.int(1))
 	case syscall.SYS_GETSOCKNAME:
-		s.local.write(s.family, c.pointer(1), (*uint32)(c.pointer(2)))
+		s.local.write(s.family, c.pointer(1), at[uint32](c.pointer(2)))
 	case syscall.SYS_GETPEERNAME:
 		if s.connection != connected {
 			return 0, syscall.ENOTCONN
 		}
-		s.remote.write(s.family, c.pointer(1), (*uint32)(c.pointer(2)))
+		s.remote.write(s.family, c.pointer(1), at[uint32](c.pointer(2)))
 	case syscall.SYS_SETSOCKOPT:
 		if c.int(1) == syscall.IPPROTO_IP && c.int(2) == syscall.IP_ADD_MEMBERSHIP { // multicast
 			return c.unsupported(syscall.IP_ADD_MEMBERSHIP)
@@ -146,84 +148,14 @@ func (c *call) onSocket() (uintptr, syscall.Errno) {
 		s.setOption(c.int(1), c.int(2), c.bytes(3))
 	case syscall.SYS_GETSOCKOPT:
 		c.check(abi.SocketOption, abi.Option(c.int(1), c.int(2)))
-		s.getOption(c.int(1), c.int(2), unsafe.Slice((*byte)(c.pointer(3)), *(*uint32)(c.pointer(4))))
+		value := s.getOption(c.int(1), c.int(2))
+		size := at[uint32](c.pointer(4))
+		*size = min(*size, uint32(len(value)))
+		copyOut(c.pointer(3), value[:*size])
 	default:
 		return c.onMessage(s)
 	}
 	return 0, 0
-}
-
-// onMessage answers sendto, recvfrom, sendmsg and recvmsg.
-func (c *call) onMessage(s *socket) (uintptr, syscall.Errno) {
-	switch c.trap {
-	case syscall.SYS_SENDTO:
-		c.checkFlags(abi.MessageFlag, 3)
-		return count(s.sendMessage(c.bytes(1), c.pointer(4), c.args[5], c.int(3)))
-
-	case syscall.SYS_RECVFROM:
-		c.checkFlags(abi.MessageFlag, 3)
-		buffer := c.bytes(1)
-		size, errno := s.receiveMessage(buffer, c.pointer(4), (*uint32)(c.pointer(5)), c.int(3))
-		if c.int(3)&syscall.MSG_TRUNC == 0 {
-			size = min(size, len(buffer))
-		}
-		return count(size, errno)
-
-	case syscall.SYS_SENDMSG:
-		m := (*syscall.Msghdr)(c.pointer(1))
-		if m.Controllen > 0 {
-			return c.unsupported(uintptr((*syscall.Cmsghdr)(unsafe.Pointer(m.Control)).Type))
-		}
-		c.checkFlags(abi.MessageFlag, 2)
-		return count(s.sendMessage(gather(unsafe.Slice(m.Iov, m.Iovlen)), unsafe.Pointer(m.Name), uintptr(m.Namelen), c.int(2)))
-	}
-
-	c.checkFlags(abi.MessageFlag, 2)
-	m := (*syscall.Msghdr)(c.pointer(1))
-	vectors := unsafe.Slice(m.Iov, m.Iovlen)
-	buffer := make([]byte, totalLength(vectors))
-	size, errno := s.receiveMessage(buffer, unsafe.Pointer(m.Name), &m.Namelen, c.int(2))
-
-	m.Controllen = 0
-	m.Flags = 0
-	if size > len(buffer) {
-		m.Flags = syscall.MSG_TRUNC
-		size = len(buffer)
-	}
-	scatter(vectors, buffer[:size])
-	return count(size, errno)
-}
-
-func (s *socket) sendMessage(data []byte, to unsafe.Pointer, toSize uintptr, flags int) (int, syscall.Errno) {
-	if to != nil && s.kind == syscall.SOCK_DGRAM {
-		return s.sendDatagram(data, readAddress(to, toSize))
-	}
-	for {
-		n, errno := s.write(data)
-		if flags&syscall.MSG_DONTWAIT != 0 || !s.retry(errno) {
-			return n, errno
-		}
-	}
-}
-
-// receiveMessage returns the full size of a datagram, even if the buffer is smaller.
-func (s *socket) receiveMessage(buffer []byte, from unsafe.Pointer, fromSize *uint32, flags int) (size int, errno syscall.Errno) {
-	peek := flags&syscall.MSG_PEEK != 0
-	for {
-		sender := s.remote
-		if s.kind == syscall.SOCK_DGRAM {
-			size, sender, errno = s.receiveDatagram(buffer, peek)
-		} else {
-			size, errno = s.readStream(buffer, peek)
-		}
-
-		if errno == 0 {
-			sender.write(s.family, from, fromSize)
-		}
-		if flags&syscall.MSG_DONTWAIT != 0 || !s.retry(errno) {
-			return size, errno
-		}
-	}
 }
 
 func (s *socket) read(buffer []byte) (int, syscall.Errno) {
@@ -245,6 +177,7 @@ func (s *socket) write(data []byte) (int, syscall.Errno) {
 }
 
 func (s *socket) close() {
+	s.passed.discard()
 	boundSockets = without(boundSockets, s)
 	for _, waiting := range s.backlog {
 		waiting.disconnect(true)

@@ -1,4 +1,4 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
@@ -17,8 +17,9 @@ type stream struct {
 	inbox        byteQueue
 	pipeCapacity int // 0 means pipeSize
 
-	endOfInput  bool // the other end has finished sending
-	endOfOutput bool // this end has finished sending
+	endOfInput   bool // the other end has finished sending
+	endOfOutput  bool // this end has finished sending
+	isResultOwed bool // connect has returned without the result of the handshake
 
 	// These are about connections to other hosts.
 	sendRoom     int  // how many more bytes can be sent before asking the coordinator
@@ -63,7 +64,7 @@ func (c *call) pipe() syscall.Errno {
 	writer := newSocket(pipeFamily, syscall.SOCK_STREAM)
 	writer.flags = syscall.O_WRONLY
 
-	openPair(reader, writer, c.int(1), (*[2]int32)(c.pointer(0)))
+	openPair(reader, writer, c.int(1), at[[2]int32](c.pointer(0)))
 	return 0
 }
 
@@ -74,7 +75,7 @@ func (c *call) socketPair() syscall.Errno {
 		return errno
 	}
 
-	openPair(newSocket(syscall.AF_UNIX, kind), newSocket(syscall.AF_UNIX, kind), c.int(1), (*[2]int32)(c.pointer(3)))
+	openPair(newSocket(syscall.AF_UNIX, kind), newSocket(syscall.AF_UNIX, kind), c.int(1), at[[2]int32](c.pointer(3)))
 	return 0
 }
 
@@ -116,14 +117,14 @@ func (c *call) accept(s *socket) (uintptr, syscall.Errno) {
 		return 0, syscall.EINVAL
 	}
 	for len(s.backlog) == 0 {
-		if !s.retry(syscall.EAGAIN) {
+		if !s.retry(syscall.EAGAIN, readable) {
 			return 0, syscall.EAGAIN
 		}
 	}
 
 	accepted := s.backlog[0]
 	s.backlog = s.backlog[1:]
-	accepted.remote.write(s.family, c.pointer(1), (*uint32)(c.pointer(2)))
+	accepted.remote.write(s.family, c.pointer(1), at[uint32](c.pointer(2)))
 
 	flags := 0
 	if c.trap == syscall.SYS_ACCEPT4 {
@@ -137,7 +138,14 @@ func (s *socket) connectStream() syscall.Errno {
 	if s.family == syscall.AF_UNIX || isLocal(to) {
 		if listener := findBound(syscall.SOCK_STREAM, s.remote); listener != nil {
 			join(s, listener.enqueue(s.remote, s.local))
-			return 0
+			if s.family == syscall.AF_UNIX || s.flags&syscall.O_NONBLOCK == 0 {
+				return 0
+			}
+
+			// Linux does not report a TCP handshake within the same call, and Galera depends on that.
+			s.isResultOwed = true
+			s.notify(writable)
+			return syscall.EINPROGRESS
 		}
 		if s.family == syscall.AF_UNIX || !shared.IsClient {
 			return syscall.ECONNREFUSED
@@ -149,10 +157,21 @@ func (s *socket) connectStream() syscall.Errno {
 	s.sendRoom = wire.Window
 	timeouts := s.timeouts()
 	s.register(wire.Frame{Kind: wire.Dial, A: wire.Endpoint(to, s.remote.port), B: int64(s.local.port), Data: wire.Bytes(&timeouts)})
+	return s.awaitHandshake(syscall.EINPROGRESS)
+}
+
+// awaitHandshake returns the result of connect, or unfinished if the call cannot wait for it.
+func (s *socket) awaitHandshake(unfinished syscall.Errno) syscall.Errno {
+	s.isResultOwed = true
 	for s.connection == connecting {
-		if !s.retry(syscall.EAGAIN) {
-			return syscall.EINPROGRESS
+		if !s.retry(syscall.EAGAIN, writable) {
+			return unfinished
 		}
+	}
+
+	s.isResultOwed = false
+	if s.connection == broken && s.pendingError == 0 {
+		return syscall.ECONNABORTED // the caller has already read the reason
 	}
 	return s.takeError()
 }
@@ -174,7 +193,8 @@ func (s *socket) readStream(buffer []byte, peek bool) (int, syscall.Errno) {
 		return 0, syscall.EAGAIN
 	}
 
-	n := copy(buffer, s.inbox.bytes[s.inbox.start:])
+	n := s.passed.consume(min(len(buffer), s.inbox.size()), peek)
+	copy(buffer[:n], s.inbox.bytes[s.inbox.start:])
 	if peek {
 		return n, 0
 	}
@@ -236,10 +256,13 @@ func (s *socket) writeStream(data []byte) (int, syscall.Errno) {
 }
 
 func (s *socket) writeLocal(data []byte) (int, syscall.Errno) {
-	n := min(len(data), s.capacity()-s.peer.inbox.size())
-	if n <= 0 {
+	const atomicSize = 4096 // PIPE_BUF: a smaller write is never split
+
+	room := s.capacity() - s.peer.inbox.size()
+	if room <= 0 {
 		return 0, syscall.EAGAIN
 	}
+	n := min(len(data), max(room, atomicSize))
 
 	s.peer.inbox.add(data[:n])
 	s.peer.notify(readable)

@@ -1,11 +1,9 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
 import (
-	"runtime"
 	"syscall"
-	"unsafe"
 
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
@@ -44,7 +42,7 @@ func reportError(errors int, seen, reported *int) syscall.Errno {
 
 func syncDisk() { (&inode{onDisk: true}).sync(nil) }
 
-// sync blocks the calling goroutine until what was written before the call is durable, or lost. Inode 0 stands for the whole disk.
+// sync blocks the caller until what was written before the call is durable, or lost. Inode 0 stands for the whole disk.
 func (n *inode) sync(r *wire.Range) {
 	if !n.onDisk {
 		return
@@ -54,7 +52,7 @@ func (n *inode) sync(r *wire.Range) {
 	// The coordinator knows what is unsynced, and reverts the files between two steps.
 	if shared.DiskFails.Syncs {
 		n.journal(wire.Frame{Kind: wire.SyncFailed})
-		exchange(now)
+		flush()
 	}
 
 	lastSyncID++
@@ -83,41 +81,4 @@ func noteSyncError(number uint64) {
 	if n := inodes[[2]uint64{diskDevice, number}]; n != nil {
 		n.syncErrors++
 	}
-}
-
-// DirectCall is called before assembly code makes a system call that may block. The only known use that changes the simulated machine is
-// Sync of golang.org/x/sys/unix.
-func DirectCall() {
-	const syncFunction = "golang.org/x/sys/unix.Sync"
-
-	var callers [6]uintptr
-	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
-	for more := true; more; {
-		var frame runtime.Frame
-		if frame, more = frames.Next(); frame.Function == syncFunction {
-			syscall.Sync()
-			disableRealSync()
-			return
-		}
-	}
-}
-
-var isRealSyncDisabled bool
-
-// disableRealSync makes sync(2) return at once, because it would wait for all disks of the host. Without seccomp, it is only slower.
-func disableRealSync() {
-	const setSeccomp, filterMode, returnZero, allow = 22, 2, 0x50000, 0x7fff0000
-	if isRealSyncDisabled {
-		return
-	}
-	isRealSyncDisabled = true
-
-	filter := []syscall.SockFilter{
-		{Code: syscall.BPF_LD | syscall.BPF_W | syscall.BPF_ABS}, // the number of the call
-		{Code: syscall.BPF_JMP | syscall.BPF_JEQ | syscall.BPF_K, K: syscall.SYS_SYNC, Jf: 1},
-		{Code: syscall.BPF_RET | syscall.BPF_K, K: returnZero},
-		{Code: syscall.BPF_RET | syscall.BPF_K, K: allow},
-	}
-	program := syscall.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
-	_, _ = linuxWithPointers(syscall.SYS_PRCTL, setSeccomp, filterMode, uintptr(unsafe.Pointer(&program)))
 }

@@ -1,9 +1,8 @@
-//go:build linux && (amd64 || arm64)
+//go:build linux && (amd64 || capsize_guest)
 
 package kernel
 
 import (
-	"runtime"
 	"syscall"
 
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
@@ -23,7 +22,7 @@ func ignored(trap uintptr, kind abi.Kind, value uintptr) {
 
 // check reports a value of the call, unless the table accepts it.
 func (c *call) check(kind abi.Kind, value uintptr) {
-	if !abi.IsAccepted(kind, value) {
+	if !isAccepted(kind, value) {
 		ignored(c.trap, kind, value)
 	}
 }
@@ -37,7 +36,7 @@ func (c *call) checkFlags(kind abi.Kind, i int) {
 
 var reportedFrames []wire.Frame
 
-// reportOnce reports a frame with the stack of the current goroutine, unless it has done so before.
+// reportOnce reports a frame with the stack of the caller, unless it has done so before.
 func reportOnce(frame wire.Frame) {
 	for _, earlier := range reportedFrames {
 		if earlier.Kind == frame.Kind && earlier.ID == frame.ID && earlier.A == frame.A && earlier.B == frame.B {
@@ -48,10 +47,4 @@ func reportOnce(frame wire.Frame) {
 	reportedFrames = append(reportedFrames, frame)
 	frame.Data = appendStack(nil)
 	report(frame)
-}
-
-// appendStack appends the stack of the current goroutine.
-func appendStack(text []byte) []byte {
-	stack := make([]byte, 16<<10)
-	return append(text, stack[:runtime.Stack(stack, false)]...)
 }

@@ -197,6 +197,19 @@ const (
 	OutOfSpace                   // from the node: the memory that holds its files is exhausted
 )
 
+// Frames about the programs of a supervisor. ID identifies a program, as it also does in a Signal frame to a supervisor.
+const (
+	Launch      Kind = iota + 96 // to the node: start the supervisor.Program in Data; with the connection A as its stdio, unless A is 0
+	Freeze                       // to the node: stop the program's threads if A is 1, and let them continue if A is 0
+	SignalNamed                  // to the node: send signal A to the program's descendants with the name Data
+	Signaled                     // from the node: the oldest of them was process A, or 0 for none; it was frozen if B is 1
+	Exited                       // from the node: the program has ended with exit code A
+	Logged                       // from the node: the program has written Data to its log
+	Spun                         // from the node: the program was stopped because a thread never made a call; Data is its stack
+	Called                       // from the node: Data has a line for each system call
+	Used                         // from the node: it has opened the host's file Data
+)
+
 // Frame is a message within a step.
 type Frame struct {
 	Kind Kind

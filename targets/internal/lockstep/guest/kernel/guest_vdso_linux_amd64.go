@@ -1,3 +1,5 @@
+//go:build capsize_guest
+
 package kernel
 
 import (

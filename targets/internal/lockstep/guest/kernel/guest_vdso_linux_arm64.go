@@ -1,3 +1,5 @@
+//go:build capsize_guest
+
 package kernel
 
 // replaceVDSO does nothing, because on arm64 only the runtime calls the vDSO.

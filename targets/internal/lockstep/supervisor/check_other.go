@@ -1,0 +1,18 @@
+//go:build !linux || !amd64
+
+package supervisor
+
+import (
+	"fmt"
+	"runtime"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+)
+
+// Check returns why this machine cannot supervise programs.
+func Check() error {
+	return advice.Error{
+		Err: fmt.Errorf("programs other than Go servers can be simulated only on Linux x86-64, not on %s/%s", runtime.GOOS, runtime.GOARCH),
+		Do:  "use --runtime native",
+	}
+}

@@ -1,0 +1,123 @@
+//go:build linux && amd64
+
+package supervisor
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"syscall"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/internal/coredump"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/kernel"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/supervisor/x86"
+)
+
+func init() {
+	if len(os.Args) < 2 || os.Args[0] != processName {
+		return
+	}
+
+	// Only the thread that has started a process can trace it. Initialization runs on the main thread, which also gets the ticks.
+	runtime.LockOSThread()
+	switch os.Args[1] {
+	case Serve:
+		newSupervisor(os.Args[2], sharedMemory(), &cache{fd: CacheFD}, nil).run()
+	case Initialize:
+		initialize(os.Args[2], os.Args[3], os.Args[4])
+	case fillCache:
+		cacheInitialization(os.Args[2], os.Args[3])
+	case check:
+		checkHost()
+	}
+	os.Exit(0)
+}
+
+// fail ends the supervisor, and with it the node. The coordinator reports the message as a failure of the harness.
+func fail(err error) {
+	fmt.Fprintln(os.Stderr, err)
+	os.Exit(1)
+}
+
+func must(err error, action string) {
+	if err != nil {
+		fail(fmt.Errorf("cannot %s: %w", action, err))
+	}
+}
+
+// mustCall is must for a system call.
+func mustCall(errno syscall.Errno, action string) {
+	if errno != 0 {
+		must(errno, action)
+	}
+}
+
+func sharedMemory() *wire.Memory {
+	return (*wire.Memory)(mapShared(wire.MemoryFD, unsafe.Sizeof(wire.Memory{})))
+}
+
+func mapShared(fd int, size uintptr) unsafe.Pointer {
+	memory, err := unix.MmapPtr(fd, 0, nil, size, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	must(err, "map shared memory")
+	return memory
+}
+
+// createShared returns a new file in memory, and its mapping.
+func createShared(name string, size uintptr) (fd int, memory unsafe.Pointer) {
+	fd, err := unix.MemfdCreate(name, unix.MFD_CLOEXEC)
+	must(err, "create shared memory")
+	must(unix.Ftruncate(fd, int64(size)), "resize shared memory")
+	return fd, mapShared(fd, size)
+}
+
+// supervisor is the state of a node.
+type supervisor struct {
+	memory *wire.Memory
+	cache  *cache
+	page   *sharedPage
+	// files is the socket through which the supervisor sends a descriptor to a thread that needs to map it.
+	files int
+	slots *coredump.Table
+
+	// founder is process 1 of the programs' pid namespace. It never runs code of its own, and forks each program.
+	founder   *thread
+	programs  []*program
+	processes []*process // in the order of their creation
+	threads   []*thread  // the same
+	byRealID  map[int]*thread
+	newborn   map[int]bool // the threads whose first stop has been seen before their creator's
+
+	spareRegisters unix.PtraceRegs // for injected calls
+
+	commands     []wire.Frame // from the coordinator
+	mustFlush    bool
+	doomed       []*process // that the current thread has sent SIGKILL
+	runnable     []*thread
+	futexWaiters []*thread // in the order of their arrival
+	trace        []byte    // of the calls in this step
+	code         map[fileVersion]x86.Code
+}
+
+// newSupervisor confines this process to a root directory, and begins the first step. If passTurn is nil, there is a coordinator.
+func newSupervisor(root string, memory *wire.Memory, c *cache, passTurn func()) *supervisor {
+	s := &supervisor{memory: memory, cache: c, byRealID: map[int]*thread{}, newborn: map[int]bool{}, code: map[fileVersion]x86.Code{}}
+
+	tableFD, table := createShared("threads", unsafe.Sizeof(*s.slots))
+	must(unix.Dup3(tableFD, coredump.TableFD, unix.O_CLOEXEC), "keep the table of threads")
+	s.slots = (*coredump.Table)(table)
+
+	mountRealProc()
+	s.startFounder()
+	enterSandbox(root)
+	startTicks()
+
+	kernel.Boot(kernel.Host{
+		Memory: memory, RealProc: coredump.ProcFD, PassTurn: passTurn,
+		Control: func(frame wire.Frame) { s.commands = append(s.commands, frame) },
+	})
+	return s
+}

@@ -1,0 +1,96 @@
+//go:build linux && amd64
+
+package supervisor
+
+import "github.com/capsize-dev/capsize/targets/internal/lockstep/guest/kernel"
+
+// run takes steps until the supervisor is killed.
+func (s *supervisor) run() {
+	for {
+		s.obey()
+		t, wake := s.choose(kernel.FireTimers())
+		switch {
+		case s.mustFlush || kernel.IsStepOver():
+			s.mustFlush = false
+			s.reportCalls()
+			kernel.EndStep()
+		case t == nil:
+			s.reportCalls()
+			kernel.Idle(wake)
+		default:
+			s.giveTurn(t)
+		}
+	}
+}
+
+// choose returns the next thread to run. If there is none, it returns when the next deadline is, given that of the timers.
+func (s *supervisor) choose(wake int64) (*thread, int64) {
+	s.runnable = s.runnable[:0]
+	for _, t := range s.threads {
+		due := t.deadline.Due()
+		switch {
+		case t.process.isFrozen:
+		case !t.isBlocked && t.isUrgent:
+			return t, 0
+		case !t.isBlocked || due != 0 && due <= kernel.Now():
+			s.runnable = append(s.runnable, t)
+		case due != 0 && (wake == 0 || due < wake):
+			wake = due
+		}
+	}
+
+	if len(s.runnable) == 0 {
+		return nil, wake
+	}
+	return s.runnable[kernel.Random(len(s.runnable))], 0
+}
+
+// giveTurn runs a thread until it blocks, yields or ends. No other thread can observe an exit in progress.
+func (s *supervisor) giveTurn(t *thread) {
+	t.isBlocked = false
+	t.isUrgent = false
+	t.isIdle = false
+	t.deadline = kernel.Deadline{}
+	t.task.Enter()
+
+	if _, continues := t.takeTurn(); !continues {
+		t.remove()
+		if t.process.isDying || len(t.process.threads) == 0 {
+			t.process.bury()
+		} else {
+			s.wakeChangedFutexes() // Linux has cleared the word on which a join waits
+		}
+	}
+
+	// If they died together, their parents could notice it in any order.
+	for _, p := range s.doomed {
+		p.kill()
+	}
+	s.doomed = nil
+
+	for _, other := range s.threads {
+		if other.isSpinning && other != t && !t.isIdle {
+			other.Wake()
+		}
+	}
+}
+
+// pointsPerCall converts the coordinator's interval between yields, which is meant for the many scheduling points of a Go server.
+const pointsPerCall = 4
+
+// mayYield is the scheduling point before each call.
+func (t *thread) mayYield() {
+	interval := max(int(t.supervisor.memory.YieldInterval)/pointsPerCall, 1)
+	if kernel.IsStepOver() || kernel.Random(interval) == 0 {
+		t.yield()
+	}
+}
+
+// letTimePass is called when a thread waits by polling. Each call in a row delays it for longer, as a busy machine might, because
+// polling at full speed would take far too many stops.
+func (t *thread) letTimePass() {
+	const shortest, maxDoublings = 2000, 9 // nanoseconds
+
+	t.Block(kernel.ExactlyAfter(shortest << min(t.idleCalls, maxDoublings)))
+	t.idleCalls++
+}

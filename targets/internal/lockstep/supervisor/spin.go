@@ -1,0 +1,178 @@
+//go:build linux && amd64
+
+package supervisor
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/kernel"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/supervisor/x86"
+)
+
+// A thread that spins without a system call would keep the turn forever. So the supervisor interrupts every long computation, at a moment
+// that is not deterministic, and single-steps the thread. If its state repeats, it is parked at the smallest state of the cycle, which
+// does not depend on that moment. Otherwise it continues as if nothing had happened.
+
+const (
+	tickInterval = 20 * time.Millisecond
+	longestCycle = 64 // instructions
+)
+
+// startTicks makes waits for threads return with EINTR now and then. Go's handler ignores SIGALRM, but would restart the call.
+func startTicks() {
+	const restart, noStopSignals = 0x10000000, 1 // SA_RESTART, SA_NOCLDSTOP
+	swapAction := func(signal syscall.Signal, action, old *signalAction) {
+		_, _, errno := unix.RawSyscall6(unix.SYS_RT_SIGACTION, uintptr(signal), uintptr(unsafe.Pointer(action)), uintptr(unsafe.Pointer(old)),
+			signalSetSize, 0, 0)
+		mustCall(errno, "change a signal handler")
+	}
+
+	var action signalAction
+	swapAction(unix.SIGALRM, nil, &action)
+	action.flags &^= restart
+	swapAction(unix.SIGALRM, &action, nil)
+	swapAction(unix.SIGCHLD, &signalAction{flags: noStopSignals}, nil) // otherwise every stop would run Go's handler
+
+	_, err := unix.Setitimer(unix.ItimerReal, unix.MakeItimerval(tickInterval, tickInterval))
+	must(err, "start a timer")
+}
+
+// compute lets the thread run until it makes a call or gets a signal.
+func (t *thread) compute() unix.WaitStatus {
+	page := t.supervisor.page
+	page.publishTime()
+
+	watch := watchdog{thread: t, nextCheck: tickInterval / 2}
+	for {
+		t.resume(unix.PTRACE_CONT)
+		status := t.awaitOr(watch.tick)
+		if status.StopSignal() == unix.SIGSTOP {
+			t.hasStrayStop = false
+			status = t.waitOutSpin(&watch)
+		}
+		if status != 0 {
+			page.collectTime()
+			return status
+		}
+	}
+}
+
+// watchdog measures one computation in real CPU time.
+type watchdog struct {
+	thread                 *thread
+	start, used, nextCheck time.Duration
+}
+
+func (w *watchdog) tick() {
+	const schedulerClock = 2
+	t := w.thread
+	var total unix.Timespec
+	_ = unix.ClockGettime(int32(^t.process.realID<<3|schedulerClock), &total) // as clock_getcpuclockid(3) returns it
+
+	w.start = cmp.Or(w.start, time.Duration(total.Nano()))
+	w.used = time.Duration(total.Nano()) - w.start
+	if w.used >= w.nextCheck && !t.hasStrayStop {
+		w.nextCheck = w.used + min(w.used, time.Second)
+		t.hasStrayStop = true
+		_ = unix.Tgkill(t.process.realID, t.realID, unix.SIGSTOP)
+	}
+}
+
+// waitOutSpin blocks an interrupted thread for as long as it spins. It returns 0, unless the thread has stopped for another reason.
+func (t *thread) waitOutSpin(w *watchdog) unix.WaitStatus {
+	page := t.supervisor.page
+	for isRepeat := false; ; isRepeat = true {
+		status, cycleStart := t.stepToCycle()
+		if cycleStart < 0 {
+			if w.used > SpinLimit {
+				t.reportSpin()
+			}
+			return status
+		}
+
+		page.collectTime()
+		t.isIdle = isRepeat && cycleStart == 0
+		t.isSpinning = true
+		t.Block(kernel.Deadline{})
+		t.isSpinning = false
+		page.publishTime()
+		*w = watchdog{thread: t, nextCheck: tickInterval / 2}
+	}
+}
+
+// reportSpin kills the thread's program.
+func (t *thread) reportSpin() {
+	stack := t.Stack()
+	if i := slices.IndexFunc(t.process.code, func(c codeRange) bool { return c.start <= t.registers.Rip && t.registers.Rip < c.end }); i >= 0 {
+		stack = strings.Replace(stack, ":", ", at "+t.process.code[i].siteAt(t.registers.Rip)+":", 1)
+	}
+	kernel.Report(wire.Frame{Kind: wire.Spun, ID: t.process.program.id, Data: []byte(stack)})
+
+	t.supervisor.doomed = []*process{t.process.program.main}
+	t.yield()
+}
+
+// stepToCycle single-steps the thread. If its state repeats, it leaves the thread at the smallest state of the cycle, and returns after
+// how many steps that began. Otherwise it returns -1, and the status of a stop that was no step, or 0.
+func (t *thread) stepToCycle() (status unix.WaitStatus, cycleStart int) {
+	// Linux would unblock SIGTRAP at the first step, and reset its handler.
+	mask := t.signalMask()
+	t.setSignalMask(mask &^ setOf(unix.SIGTRAP))
+	defer t.setSignalMask(mask)
+
+	var seen []string
+	var goal string
+	for goal != "" || len(seen) < 2*longestCycle {
+		state, canStep := t.state()
+		if i := slices.Index(seen, state); i >= 0 && goal == "" {
+			cycleStart = i
+			goal = slices.Min(seen[i:])
+		}
+		if state == goal {
+			return 0, cycleStart
+		}
+		if !canStep {
+			break
+		}
+
+		seen = append(seen, state)
+		t.resume(unix.PTRACE_SINGLESTEP)
+		if status := t.await(); status.StopSignal() != unix.SIGTRAP || eventOf(status) != 0 {
+			return status, -1
+		}
+	}
+	return 0, -1
+}
+
+// state returns what determines the thread's next instruction: its registers, and the memory that the instruction uses. canStep is false
+// for an instruction that a single step would disturb.
+func (t *thread) state() (state string, canStep bool) {
+	const directionFlag, vectorStateSize = 0x400, 416
+
+	t.loadRegisters()
+	r := *t.registers
+	r.Orig_rax = 0
+	r.Eflags &= statusFlags | directionFlag
+
+	var vectors [512]byte
+	t.ptrace(unix.PTRACE_GETFPREGS, 0, uintptr(unsafe.Pointer(&vectors)))
+
+	var code [x86.MaxLength]byte
+	var general [16]uint64
+	for i, register := range generalRegisters(&r) {
+		general[i] = *register
+	}
+	operand, canStep := x86.Operand(code[:t.Read(uintptr(r.Rip), code[:])], r.Rip, r.Fs_base, general)
+	var value [8]byte
+	t.Read(uintptr(operand), value[:])
+
+	return string(wire.Bytes(&r)) + string(vectors[:vectorStateSize]) + string(value[:]), canStep
+}
