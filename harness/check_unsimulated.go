@@ -60,3 +60,10 @@ func (res *Results) judgeUnsimulated(events []Event) {
 func (res *Results) unconfirmedReason() string {
 	return res.Unconfirmed[0].Summary + "; the run is inconclusive, because " + res.Unsimulated[0].Text
 }
+
+// noteDivergence warns if a repeat of the run has differed. Its findings still count, because its history has happened.
+func (res *Results) noteDivergence(info RunInfo) {
+	if info.Divergence != "" {
+		res.Notes = append(res.Notes, "this run is not deterministic, so its seed may not reproduce it: in a repeat, "+info.Divergence)
+	}
+}

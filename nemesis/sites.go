@@ -35,7 +35,8 @@ func checkSites(sites []string) error {
 		case site == faultname.Any:
 			return fmt.Errorf("@%s cannot be combined with other call sites", faultname.Any)
 		case !faultname.ValidSite(site):
-			return fmt.Errorf("invalid call site %q: expected FILE.go:LINE with at most one directory, such as @wal/wal.go:812", site)
+			return fmt.Errorf("invalid call site %q: expected FILE.go:LINE with at most one directory, such as @wal/wal.go:812, "+
+				"or FILE:0xADDRESS for a supervised program", site)
 		case slices.Contains(sites[:i], site):
 			return fmt.Errorf("the call site %s is listed twice", site)
 		}

@@ -27,14 +27,17 @@ one process. There, the Delve command "nodebreak" sets a breakpoint for --node
 alone. The command "now" prints the simulated time.
 
 With --listen, Delve waits for an editor instead of using the terminal.
-Arguments after "--" are passed to Delve.
+
+For any other program than a Go server, debug writes a core file of each process
+of the node at that moment, and opens gdb on the busiest one. Arguments after
+"--" are passed to the debugger.
 
 Exit codes:
 
   0    the history stayed identical
   2    usage error
   3    the history changed, or the run did not finish
-  4    Delve is not installed, or could not attach
+  4    the debugger is not installed, or could not attach
   130  interrupted`
 
 func (a *app) debugCommand() *cobra.Command {
@@ -43,7 +46,7 @@ func (a *app) debugCommand() *cobra.Command {
 	var allowRemote bool
 	var options investigate.DebugOptions
 	c := &cobra.Command{
-		Use:   "debug RUN [-- DELVE FLAGS]",
+		Use:   "debug RUN [-- DEBUGGER FLAGS]",
 		Short: "replay a simulated run up to some moment, and open a debugger",
 		Long:  debugHelp,
 		Example: `  capsize debug latest-failed

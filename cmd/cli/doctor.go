@@ -36,8 +36,8 @@ the output directory is writable and that the loopback interface works. Next,
 doctor starts, pauses, resumes and kills a node that runs as a local process. It
 then starts one node in Linux namespaces and another in Docker, and injects each
 kind of network, process and disk fault into both. doctor also checks whether Go
-servers can be built and simulated. The output shows the result of each check,
-with advice for the checks that failed.
+servers and other programs can be simulated. The output shows the result of each
+check, with advice for the checks that failed.
 
 The exit code is 0 if runs will work on this machine, and 4 if they will not.
 Namespaces and Docker are optional, because the raft and lww targets run as
@@ -61,7 +61,7 @@ type finding struct {
 func (a *app) doctor(ctx context.Context, o output) error {
 	sick := false
 	findings := []finding{examineSystem(), examineFolder(o.out), examineLoopback(), a.examineCluster(ctx),
-		examineVirtualTime(), examineGoServers(ctx)}
+		examineVirtualTime(), examineGoServers(ctx), examineSupervisor()}
 	for _, f := range slices.Concat(findings, a.examineNamespaces(ctx), a.examineContainers(ctx)) {
 		glyph, detail := "✓", f.detail
 		if f.err != nil {
@@ -136,6 +136,10 @@ func examineVirtualTime() finding {
 func examineGoServers(ctx context.Context) finding {
 	version, err := program.CanSimulate(ctx)
 	return finding{what: "go servers", minor: true, err: err, detail: "Go servers can be built with " + version + " and simulated"}
+}
+
+func examineSupervisor() finding {
+	return finding{what: "any server", minor: true, err: program.CanSimulateAny(), detail: "programs in any language can be simulated"}
 }
 
 // examineCluster starts one node of the default target, and pauses, resumes, kills and restarts it if possible.

@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
@@ -16,7 +15,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/nemesis"
+	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/program"
 )
 
@@ -93,14 +94,6 @@ func fileOf(r plans.Repeated) string {
 }
 
 func (a *app) readRepeated(ctx context.Context, args []string) ([]plans.Repeated, error) {
-	canSimulate := sync.OnceValue(func() bool {
-		_, err := program.CanSimulate(ctx)
-		if err != nil {
-			fmt.Fprintf(a.stderr, "searching in real time, because this host cannot simulate servers: %s\n", report.Printable(err.Error()))
-		}
-		return err == nil
-	})
-
 	var files []string
 	var searches []plans.Repeated
 	for _, arg := range args {
@@ -108,7 +101,7 @@ func (a *app) readRepeated(ctx context.Context, args []string) ([]plans.Repeated
 			files = append(files, arg)
 			continue
 		}
-		search, err := a.runner().Parts.Broadest(arg, canSimulate)
+		search, err := a.runner().Parts.Broadest(arg, func() bool { return a.canSimulate(ctx, arg) })
 		switch {
 		case err == nil:
 			searches = append(searches, search...)
@@ -123,6 +116,23 @@ func (a *app) readRepeated(ctx context.Context, args []string) ([]plans.Repeated
 	}
 	fromFiles, err := a.runner().Parts.ReadMany(files)
 	return append(fromFiles, searches...), err
+}
+
+// canSimulate reports whether this host can simulate the server of a target. If not, it tells the user why.
+func (a *app) canSimulate(ctx context.Context, name string) bool {
+	var err error
+	target, _ := a.runner().Parts.Target(name)
+	if datastore, ok := target.(containers.Target); ok && datastore.Package == "" {
+		_, err = datastore.Build(ctx, harness.VirtualRuntime, func(string) {}) // it only looks for the installed server
+	} else {
+		_, err = program.CanSimulate(ctx)
+	}
+
+	if err != nil {
+		why, _ := remedy.CutAdvice(err.Error())
+		fmt.Fprintf(a.stderr, "searching %s in real time: %s\n", name, report.Printable(why))
+	}
+	return err == nil
 }
 
 // planOf returns the plan of the run that has a seed.

@@ -55,11 +55,11 @@ not trigger a planted bug. A target with a planted bug is therefore also tested
 with the workload and faults that the target recommends.
 
 If a plan specifies neither a runtime nor faults, nightly uses deterministic
-simulation for in-process targets such as raft. To simulate etcd, NATS or your
-own Go server, set "runtime: virtual". Simulated runs are fast. In a
-"swarm" test, the faults, cluster size, load and tuning parameters vary from
-seed to seed. The time budget is divided equally among the tests. However, a
-test that keeps finding the same failure gets less time, unless it is a swarm.
+simulation for in-process targets such as raft. To simulate a datastore or your
+own server, set "runtime: virtual". In a "swarm" test, the faults, cluster size,
+load and tuning parameters vary from seed to seed. The time budget is divided
+equally among the tests. However, a test that keeps finding the same failure
+gets less time, unless it is a swarm.
 
 For your own server, each run records the commit of your git repository, and the
 report says between which two commits a failure began. If the plan builds the

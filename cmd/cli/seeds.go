@@ -10,12 +10,16 @@ import (
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/depends"
 	"github.com/capsize-dev/capsize/internal/investigate"
 )
 
 // chooseSeeds decides whether the recorded seed is repeated, or others are searched.
 func (r *repetition) chooseSeeds() {
 	changed := r.plan.CheckProgram(r.servers)
+	if host := depends.Changed(r.results.Dir); host != nil { // it names the file, which may be the server
+		changed = host
+	}
 	if changed == nil || r.settings.given() && r.results.Dir != "" { // then the first run shows whether the history is the same
 		r.exact = true
 		return

@@ -99,6 +99,9 @@ func ranText(info harness.RunInfo) string {
 	way := map[string]string{harness.NativeRuntime: "namespaces", harness.ContainerRuntime: "containers"}[info.Runtime]
 	if info.Runtime == harness.VirtualRuntime && len(info.Servers()) > 0 {
 		way = "simulation"
+		if info.Servers().AreSupervised() {
+			way = "supervised simulation"
+		}
 	}
 	if way == "" || len(info.Nodes) == 0 {
 		return ""

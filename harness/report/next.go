@@ -30,7 +30,7 @@ func nextSteps(in Input) []step {
 		return append(siteSteps(in), failingKindSteps(in)...)
 	}
 	if mayBlameSimulator(r) {
-		return []step{nativeStep}
+		return []step{realStep(in.Info)}
 	}
 	if r.Error != "" {
 		if r.ErrorKind == harness.ErrorDiskFull {
@@ -72,7 +72,7 @@ func nextSteps(in Input) []step {
 	}
 	steps = append(steps, unknownSteps(in)...)
 	if len(steps) == 0 && len(r.Unsimulated) > 0 {
-		return []step{nativeStep}
+		return []step{realStep(in.Info)}
 	}
 	// A history from elsewhere cannot be repeated, and the reason of a run with too little power has its own advice.
 	if len(steps) == 0 && in.Info.Schema != "" && !r.LacksPower() {
@@ -194,7 +194,8 @@ func canInvestigate(in Input) bool {
 	if in.Results.Error != "" && in.Results.Ops.Total == 0 {
 		return false // a crash before the load leaves no history to compare a replay with
 	}
-	return in.Info.Runtime == harness.VirtualRuntime && (canReplay(in) || in.Folder != "" && in.Info.GoTest != "")
+	isExact := in.Info.Runtime == harness.VirtualRuntime && in.Info.Divergence == ""
+	return isExact && (canReplay(in) || in.Folder != "" && in.Info.GoTest != "")
 }
 
 func whyCommand(in Input) string { return suggested(replayCommand("why", in.Folder, in.Info)) }

@@ -7,8 +7,14 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// nativeStep is the advice for a run that the simulator may have spoiled.
-var nativeStep = step{Text: "to test the server without the simulator, run it with --runtime native"}
+// realStep returns the advice for a run that the simulator may have spoiled.
+func realStep(info harness.RunInfo) step {
+	runtime := harness.NativeRuntime
+	if info.Command == "" && info.Servers().AreSupervised() { // some built-in datastores cannot run natively
+		runtime = harness.ContainerRuntime
+	}
+	return step{Text: "to test the server without the simulator, run it with --runtime " + runtime}
+}
 
 // mayBlameSimulator reports whether an unsimulated event may have caused a finding, or the failure of the run.
 func mayBlameSimulator(r harness.Results) bool {

@@ -10,8 +10,11 @@ import (
 // SiteKinds are the kinds of faults that accept call sites.
 var SiteKinds = []string{"stall", "kill", "unplug", "pause", "interrupt"}
 
-// sitePattern excludes the characters that separate faults and sites.
-var sitePattern = regexp.MustCompile(`^([^/\s\pC@,+:|]+/)?[^/\s\pC@,+:|]+\.go:[1-9][0-9]{0,8}$`)
+// sitePart excludes the characters that separate faults and sites.
+const sitePart = `[^/\s\pC@,+:|]+`
+
+// sitePattern matches a line of a Go server, or an address in a file of a supervised program.
+var sitePattern = regexp.MustCompile(`^((` + sitePart + `/)?` + sitePart + `\.go:[1-9][0-9]{0,8}|` + sitePart + `:0x[0-9a-f]{1,16})$`)
 
 // ValidSite reports whether a site can appear in the name of a fault. [Any] is not such a site.
 func ValidSite(site string) bool { return sitePattern.MatchString(site) }

@@ -24,7 +24,7 @@ type DebugOptions struct {
 	Node string         // "" means the node of that violation
 	// Listen is the address at which Delve waits for an editor. If it is "", Delve uses the terminal.
 	Listen string
-	Args   []string // for Delve
+	Args   []string // for the debugger
 }
 
 // DebugResult says whether the debugger has changed the run.
@@ -37,16 +37,20 @@ type DebugResult struct {
 // stepMargin is how long before an event the step of a server process may have begun that caused it.
 const stepMargin = 5 * time.Millisecond
 
-// debug replays the run, holds it, and attaches Delve. It uses the standard input and output of this process.
+// debug replays the run, holds it, and attaches a debugger. It uses the standard input and output of this process.
 func (s *session) debug(ctx context.Context, o DebugOptions) (*DebugResult, error) {
-	program, err := delve.Find(ctx)
-	if err != nil {
-		return nil, err
-	}
 	if err := s.checkDebugOptions(o); err != nil {
 		return nil, err
 	}
 	target, err := s.debugTarget(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	if s.isSupervised(target.node) {
+		return s.debugCores(ctx, target, o)
+	}
+
+	program, err := delve.Find(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -156,13 +160,17 @@ func (s *session) delveConfig(held virtualtime.Held, node string) (delve.Config,
 	}
 
 	if held.Node == 0 {
-		return config, advice.Refuse("%s is down at %s, so it has no process to debug", node, harness.At(held.At)).Try(s.whenUp(node, held.At))
+		return config, s.errDown(node, held.At)
 	}
 	config.PID = held.Node
 	for _, server := range s.replayer.Servers() {
 		config.Sources = append(config.Sources, server.Source)
 	}
 	return config, nil
+}
+
+func (s *session) errDown(node string, at time.Duration) error {
+	return advice.Refuse("%s is down at %s, so it has no process to debug", node, harness.At(at)).Try(s.whenUp(node, at))
 }
 
 // whenUp suggests flags for a node that is down at some time.

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/depends"
 	"github.com/capsize-dev/capsize/internal/leftover"
 	"github.com/capsize-dev/capsize/internal/messages"
 	"github.com/capsize-dev/capsize/internal/replay"
@@ -115,11 +116,13 @@ func (s *session) replayExactly(ctx context.Context) error {
 	}
 
 	cause := "the simulated system depends on something that capsize does not control"
-	switch {
+	switch changed := depends.Changed(s.folder.Dir); {
 	case s.stored.Info.FromGoTest(): // the test is rebuilt for the replay, so its hash always differs
 		cause = "the code has changed, or the test was built with other flags; set those in GOFLAGS"
 	case s.buildHasChanged():
 		cause = "the run was recorded by a different build, and a seed gives the same history only with the same code"
+	case changed != nil:
+		cause = changed.Error()
 	}
 	return advice.Error{
 		Err: fmt.Errorf("%w: the histories differ from %s on", ErrNotIdentical, harness.At(s.difference.At)),

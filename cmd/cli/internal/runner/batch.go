@@ -32,7 +32,7 @@ type Progress interface {
 
 // Batch executes jobs as [pool.Pool.Run] does.
 func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Job, bool), done func(pool.Result)) error {
-	var replays journalReplays
+	replays := newReplays()
 	perform := func(ctx context.Context, job pool.Job) pool.Result {
 		job.Checkout = r.project.checkoutOf(job.Plan)
 		if err := r.buildJob(ctx, &job, o.Progress); err != nil {
@@ -40,7 +40,7 @@ func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Jo
 		}
 		// A simulation already runs in a child process, so it needs no worker.
 		if job.Plan.Runtime == harness.VirtualRuntime {
-			result := r.Simulate(replays.limit(ctx, job.Plan), job, o.Out)
+			result := r.Simulate(replays.contextFor(ctx, job.Plan), job, o.Out)
 			replays.count(result)
 			return result
 		}
