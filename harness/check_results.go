@@ -103,6 +103,8 @@ type Results struct {
 	Failover string `json:"failover,omitempty"`
 	// JournalReplay is set if a finding followed a simulated power loss.
 	JournalReplay JournalReplay `json:"journal_replay,omitzero"`
+	// Divergence is that of [RunInfo].
+	Divergence string `json:"divergence,omitempty"`
 	// Recorded is the history that was checked; nil if the results were read from disk.
 	Recorded *Recorded `json:"-"`
 }

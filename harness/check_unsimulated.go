@@ -63,6 +63,7 @@ func (res *Results) unconfirmedReason() string {
 
 // noteDivergence warns if a repeat of the run has differed. Its findings still count, because its history has happened.
 func (res *Results) noteDivergence(info RunInfo) {
+	res.Divergence = info.Divergence
 	if info.Divergence != "" {
 		res.Notes = append(res.Notes, "this run is not deterministic, so its seed may not reproduce it: in a repeat, "+info.Divergence)
 	}

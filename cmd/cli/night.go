@@ -219,6 +219,9 @@ func runLine(e pool.Result, of testCase) nights.Run {
 	if len(res.Unsimulated) > 0 {
 		r.Unsimulated = res.Unsimulated[0].Text
 	}
+	if res.Divergence != "" {
+		r.Unsimulated = "the run was not deterministic: in a repeat, " + res.Divergence
+	}
 	switch {
 	case e.Err != nil:
 		r.Verdict = harness.Error

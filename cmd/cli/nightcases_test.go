@@ -14,6 +14,9 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+	"github.com/capsize-dev/capsize/targets/program"
 )
 
 func writePlan(t *testing.T, name, text string) {
@@ -27,6 +30,7 @@ func TestNightlyTakesNamesOfTargets(t *testing.T) {
 	a := newApp()
 	a.catalogue = everything()
 	t.Chdir(t.TempDir())
+	t.Setenv("PATH", "") // an installed PostgreSQL would be simulated
 	writePlan(t, "lww", "targets: [raft]\nfaults: [kill]")
 	if err := os.Mkdir("raft", 0o755); err != nil {
 		t.Fatal(err)
@@ -216,5 +220,19 @@ func TestRetentionNeedsAClientThatCanReportIt(t *testing.T) {
 	}
 	if !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "cannot tell discarded records from lost ones") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestNightlySimulatesAnInstalledDatastore(t *testing.T) {
+	nativetest.Need(testtier.System(t), "redis-server")
+	if err := program.CanSimulateAny(); err != nil {
+		t.Skip(err)
+	}
+
+	a := newApp()
+	a.catalogue = everything()
+	cases, err := a.readCases(t.Context(), []string{"redis"})
+	if err != nil || len(cases) != 1 || !cases[0].Virtual || !cases[0].Swarm {
+		t.Errorf("got %+v and the error %v, want one simulated swarm", cases, err)
 	}
 }

@@ -85,12 +85,11 @@ If you give neither a target nor a command, capsize looks for a plan named
 capsize.yaml in the current directory.
 
 With --runtime virtual, the run is a deterministic simulation: the network,
-disks, clock and goroutine scheduling are simulated. A simulated run finishes
-quickly, and the same seed reproduces it exactly. If you simulate
-several runs with --runs, each seed chooses different values for the options
-that you did not set. For example, the faults, the number of nodes and the
---tuning parameters vary between runs. The tuning parameters control the
-simulated disks, network and service.
+disks, clock and scheduling are simulated, so the same seed reproduces the run
+exactly. If you simulate several runs with --runs, each seed chooses different
+values for the options that you did not set. For example, the faults, the number
+of nodes and the --tuning parameters vary between runs. The tuning parameters
+control the simulated disks, network and service.
 
 Each run is stored in its own directory under --out. The history is written to
 history.jsonl during the run, and you can recheck it with capsize check. On a

@@ -37,6 +37,7 @@ type Runs struct {
 	partlyUpgraded int // runs that left a node with the old version
 
 	unsimulated Run // of the runs with unsimulated events, the one with the lowest seed
+	diverged    Run // the same for the runs whose repeats have differed
 
 	failedOver, stalled bool // in some run, other nodes took over during a fault, or never did
 }
@@ -97,6 +98,20 @@ func (r *Runs) addUnsimulated(run Run) {
 	if len(run.Results.Unsimulated) > 0 && isFirst {
 		r.unsimulated = run
 	}
+
+	isFirst = r.diverged.Results.Divergence == "" || run.Seed < r.diverged.Seed
+	if run.Results.Divergence != "" && isFirst {
+		r.diverged = run
+	}
+}
+
+// divergenceNote returns a warning if a run was not deterministic, or "".
+func (r *Runs) divergenceNote() string {
+	if r.diverged.Results.Divergence == "" {
+		return ""
+	}
+	return fmt.Sprintf("the simulation is not deterministic, so a seed may not reproduce its run: in a repeat of seed %d, %s",
+		r.diverged.Seed, r.diverged.Results.Divergence)
 }
 
 // Count returns how many runs had an exit code.
@@ -182,6 +197,9 @@ func (r *Runs) Together() harness.Results {
 	if events := r.unsimulated.Results.Unsimulated; len(events) > 0 {
 		res.Notes = append(res.Notes, fmt.Sprintf("with seed %d, %s", r.unsimulated.Seed, events[0].Text))
 	}
+	if note := r.divergenceNote(); note != "" {
+		res.Notes = append(res.Notes, note)
+	}
 	if r.tally.Total() < r.Wanted {
 		res.Notes = append(res.Notes, r.missing())
 	}
@@ -231,6 +249,9 @@ func (r *Runs) String() string {
 	}
 	if places := r.places.Text(r.tally.Total()); places != "" {
 		text += ". " + upper(places)
+	}
+	if note := r.divergenceNote(); note != "" {
+		text += ". " + upper(note)
 	}
 	return text
 }

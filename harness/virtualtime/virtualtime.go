@@ -76,7 +76,6 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	results := harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)
 	if l.needsRepeat(ctx, p, results.Verdict) {
 		failure = errors.Join(failure, l.repeat(ctx, &p), l.folder.WriteJSON(store.RunFile, p.Info))
-		results.Recorded.Info = p.Info
 		if p.Info.Divergence != "" {
 			results = harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)
 		}

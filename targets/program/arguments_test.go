@@ -85,7 +85,7 @@ func TestMistakesAboutJoiningAndFilesAreRefused(t *testing.T) {
 		"variable is not set":                   {Files: []string{"a={env:CAPSIZE_TEST_UNSET}"}},
 		"may have at most":                      {Files: []string{"a=" + strings.Repeat("x", maxConfigSize+1)}},
 		"unknown placeholder {node}":            {Leader: "echo {node}"},
-		"as --ready does not work":              {Run: plans.Command{"go", "run", "."}, Ready: "true", Runtime: harness.VirtualRuntime},
+		"as --ready does not work":              {Run: plans.Command{"go", "run", "."}, Ready: "true", Runtime: harness.ContainerRuntime},
 	} {
 		p.Speaks = "http"
 		if p.Run == nil {

@@ -171,8 +171,7 @@ func noticeMissingCgo(record func(harness.Event)) func(harness.Event) {
 	return func(e harness.Event) {
 		record(e)
 		if (e.Kind == harness.NodeCrashed || e.Kind == harness.NodeLogged) && mentionsMissingCgo(e.Log) {
-			const action = "used a package that needs cgo, but capsize built the server without it " +
-				`(to simulate it with cgo, run an executable that "go build" has made)`
+			const action = "used a package that needs cgo, which the server was built without (to simulate it with cgo, build it yourself)"
 			record(harness.Event{Kind: harness.Unsimulated, Node: e.Node, Log: e.Log, Text: e.Node + " " + action, Action: action})
 		}
 	}

@@ -36,7 +36,7 @@ func TestAGoTestFindsTheBugOfASimulatedServer(t *testing.T) {
 	}
 }
 
-func TestWhatOnlyNativeNodesCanDo(t *testing.T) {
+func TestWhatContainersWithOnlyTheServerCannotDo(t *testing.T) {
 	kv := plans.Command{"go", "run", "./kv"}
 	for name, p := range map[string]plans.Plan{
 		"another command": {Run: plans.Command{os.Args[0]}, Speaks: "http"},
@@ -44,7 +44,7 @@ func TestWhatOnlyNativeNodesCanDo(t *testing.T) {
 		"empty":           {Run: kv, Speaks: "http", Empty: "true"},
 		"formed":          {Run: kv, Speaks: "http", Formed: "true"},
 	} {
-		for runtime, refused := range map[string]bool{"": false, harness.VirtualRuntime: true, harness.ContainerRuntime: true} {
+		for runtime, refused := range map[string]bool{"": false, harness.VirtualRuntime: false, harness.ContainerRuntime: true} {
 			p.Runtime = runtime
 			if _, err := Target(p); errors.Is(err, harness.ErrRefused) != refused {
 				t.Errorf("%s in the runtime %q: %v", name, runtime, err)

@@ -84,7 +84,7 @@ func startInProcess(t *testing.T, p plans.Plan, w harness.Workload, listeners ..
 	}
 
 	env := harness.Env{Nodes: len(listeners), Workload: w}
-	spec := made.spec(named{}, env)
+	spec := made.spec(named{}, env, "")
 	spec.Ready = func(context.Context, *nodes.Node) error { return nil }
 	spec.Leader = nil
 	spec.Leaders = nil

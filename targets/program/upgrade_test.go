@@ -52,7 +52,7 @@ func TestInvalidAdminCommands(t *testing.T) {
 		"looks like a Redis command":      {"save=BGSAVE"},
 		"a shell command as --admin does": {"a=rm cache"},
 	} {
-		_, err := Target(plans.Plan{Speaks: "http", Run: plans.Command{"go", "run", "./db"}, Runtime: harness.VirtualRuntime, Admin: entries})
+		_, err := Target(plans.Plan{Speaks: "http", Run: plans.Command{"go", "run", "./db"}, Runtime: harness.ContainerRuntime, Admin: entries})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", entries, err, want)
 		}

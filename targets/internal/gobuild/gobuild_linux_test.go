@@ -286,7 +286,11 @@ func TestMistakesAreExplained(t *testing.T) {
 		{"go -C future run .", "GOTOOLCHAIN=go1.", false},
 		{"go1.1 run .", "the go1.1 command is not installed", false},
 	} {
-		_, err := Build(t.Context(), request(t, harness.VirtualRuntime, c.line), func(string) {})
+		runtime := harness.VirtualRuntime
+		if strings.Contains(c.want, "cgo") { // a simulation would use the supervisor
+			runtime = harness.ContainerRuntime
+		}
+		_, err := Build(t.Context(), request(t, runtime, c.line), func(string) {})
 		if err == nil || !strings.Contains(err.Error(), c.want) || errors.Is(err, harness.ErrRefused) != c.refused {
 			t.Errorf("%s: the error should contain %q (refused: %t), but is:\n%v", c.line, c.want, c.refused, err)
 		}

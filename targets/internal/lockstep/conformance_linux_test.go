@@ -21,18 +21,34 @@ var threeNodes = []string{"n1", "n2", "n3"}
 // To compare another release of Go, run this test with GOTOOLCHAIN set.
 func TestSimulatedNodesObserveTheSameAsNativeNodes(t *testing.T) {
 	testtier.System(t)
-	t.Parallel()
 	const minObservations = 500
 	cert, key := certificate(t)
 	probe := fmt.Sprintf("probe -name {name} -nodes {all:{name}} -cert %s -key %s", cert, key)
 	native := plan{server: probe, flags: "--nodes 3 --start-timeout 3m --time-limit 500ms --runtime native"}.run(t)
-	simulated := plan{server: probe, flags: "--nodes 3 --start-timeout 3m"}.run(t)
 
-	for _, node := range threeNodes {
+	inBothSimulators(t, func(t *testing.T, isSupervised bool) {
+		simulated := plan{server: probe, flags: "--nodes 3 --start-timeout 3m", isSupervised: isSupervised}.run(t)
+		wantSameObservations(t, simulated, native, minObservations)
+	})
+}
+
+func TestSupervisedProcessesObserveTheSameAsNativeOnes(t *testing.T) {
+	testtier.System(t)
+	t.Parallel()
+	const minObservations = 60
+	p := plan{server: "store", isSupervised: true, before: executableOf(t, "cprobe"), flags: "--time-limit 500ms"}
+	simulated := p.run(t)
+	p.flags += " --runtime native"
+	wantSameObservations(t, simulated, p.run(t), minObservations)
+}
+
+func wantSameObservations(t *testing.T, simulated, native outcome, least int) {
+	t.Helper()
+	for _, node := range native.Info.Nodes {
 		want := observations(t, "native "+node, native.log(t, node))
 		got := observations(t, "simulated "+node, simulated.log(t, node))
-		if len(want) < minObservations {
-			t.Errorf("%s made %d observations, want at least %d", node, len(want), minObservations)
+		if len(want) < least {
+			t.Errorf("%s made %d observations, want at least %d", node, len(want), least)
 		}
 		compareObservations(t, node, got, want)
 	}

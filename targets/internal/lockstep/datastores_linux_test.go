@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -20,7 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
-var seeds = flag.Int("seeds", 0, "how many seeds of each datastore to run twice (default 1, and 20 in the nightly tier)")
+var seeds = flag.Int("seeds", 0, "how many seeds of each datastore to run twice (default 1; in the nightly tier 20, or 2 if it is supervised)")
 
 // invoke runs the capsize binary, and returns the CPU time of all its processes. A verdict is not a failure.
 func invoke(tb testing.TB, format string, args ...any) time.Duration {
@@ -70,8 +71,17 @@ func TestDatastoresRepeatExactly(t *testing.T) {
 	testtier.System(t)
 	runs := cmp.Or(*seeds, testtier.Sweep(1, 20))
 
-	for _, target := range []string{"etcd", "nats-kv"} {
+	targets := []string{"etcd", "nats-kv"}
+	if testtier.IsNightly() && runtime.GOARCH == "amd64" {
+		targets = append(targets, "redis", "postgres/sync", "postgres/patroni", "zookeeper", "mariadb", "rabbitmq")
+	}
+
+	for i, target := range targets {
 		t.Run(target, func(t *testing.T) {
+			runs := runs
+			if i >= 2 { // a supervised run takes up to a minute
+				runs = cmp.Or(*seeds, 2)
+			}
 			const command = "run %s --runtime virtual --nemesis swarm --seed %d --out %s"
 			dir := t.TempDir()
 			firstOut := func(i int) string { return filepath.Join(dir, fmt.Sprint(i)) }
@@ -113,6 +123,9 @@ func BenchmarkRuns(b *testing.B) {
 		{"etcd", "etcd@3.6.14"},
 		{"nats", "nats-kv@2.14.5"},
 		{"kv", "--speaks http -- go run ../../program/examples/kv {others:{name}:8080}"},
+		{"redis", "redis"},
+		{"postgres", "postgres/sync"},
+		{"zookeeper", "zookeeper"},
 	}
 
 	for _, server := range servers {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -58,6 +59,11 @@ type plan struct {
 	flags    string   // flags of "capsize run", separated by spaces
 	schedule []string // the lines of a schedule, in YAML
 	out      string   // the output directory; the default is a temporary one
+
+	// isSupervised runs an ordinary executable of the server, instead of "go run".
+	isSupervised bool
+	// before is a shell script that precedes a supervised server.
+	before string
 }
 
 // fault returns a line of a schedule.
@@ -86,12 +92,61 @@ func (p plan) command(t *testing.T) (cmd *exec.Cmd, out string) {
 	if p.file != "" {
 		args = slices.Concat(args, strings.Fields(p.flags), []string{"--allow-command", writeFile(t, "plan.yaml", []byte(p.file))})
 	} else {
-		args = append(args, strings.Fields("--speaks http --workload set --nodes 1 "+p.flags+" -- go run ./testdata/"+p.server)...)
+		args = slices.Concat(args, strings.Fields("--speaks http --workload set --nodes 1 "+p.flags+" --"), p.serverCommand(t))
 	}
 
 	ctx, cancel := context.WithTimeout(t.Context(), runTimeout)
 	t.Cleanup(cancel)
 	return exec.CommandContext(ctx, capsize, args...), p.out
+}
+
+func (p plan) serverCommand(t *testing.T) []string {
+	t.Helper()
+	if !p.isSupervised {
+		return strings.Fields("go run ./testdata/" + p.server)
+	}
+
+	words := strings.Fields(p.server)
+	words[0] = executableOf(t, words[0])
+	if p.before == "" {
+		return words
+	}
+	return []string{"sh", "-c", p.before + " && exec " + strings.Join(words, " ")}
+}
+
+// builds has a function for each package below testdata, which builds it once.
+var builds sync.Map
+
+// executableOf returns an ordinary executable of a package below testdata, for a test of the supervisor.
+func executableOf(t *testing.T, name string) string {
+	t.Helper()
+	if runtime.GOARCH != "amd64" {
+		t.Skip("the supervisor needs x86-64")
+	}
+
+	path := filepath.Join(binaryDir, name)
+	command := []string{"go", "build", "-ldflags=-w", "-o", path, "./testdata/" + name}
+	if name == "cprobe" {
+		command = []string{"gcc", "-pthread", "-mrdrnd", "-mrdseed", "-w", "-o", path, "testdata/cprobe/probe.c"}
+	}
+	nativetest.Need(testtier.Prerequisite(t), command[0])
+
+	build, _ := builds.LoadOrStore(name, sync.OnceValues(exec.Command(command[0], command[1:]...).CombinedOutput))
+	if output, err := build.(func() ([]byte, error))(); err != nil {
+		t.Fatalf("%s: %v\n%s", command, err, output)
+	}
+	return path
+}
+
+// inBothSimulators runs a test with the patched runtime and with the supervisor.
+func inBothSimulators(t *testing.T, test func(t *testing.T, isSupervised bool)) {
+	t.Parallel()
+	for name, isSupervised := range map[string]bool{"patched": false, "supervised": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, isSupervised)
+		})
+	}
 }
 
 // An outcome is a finished run.

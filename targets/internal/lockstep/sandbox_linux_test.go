@@ -20,7 +20,10 @@ import (
 
 func TestANodeCannotUseTheHostsFilesOrSockets(t *testing.T) {
 	testtier.System(t)
-	t.Parallel()
+	inBothSimulators(t, testSandbox)
+}
+
+func testSandbox(t *testing.T, isSupervised bool) {
 	tcp, udp := listenOnHost(t)
 	hidden := writeFile(t, "hidden", []byte("private"))
 	description, err := json.Marshal(map[string]string{"Hidden": hidden, "TCP": tcp.Addr().String(), "UDP": udp.LocalAddr().String()})
@@ -29,7 +32,7 @@ func TestANodeCannotUseTheHostsFilesOrSockets(t *testing.T) {
 	}
 	shown := writeFile(t, "host.json", description)
 
-	o := plan{server: "probe -host " + shown}.run(t)
+	o := plan{server: "probe -host " + shown, isSupervised: isSupervised}.run(t)
 	o.wantVerdict(t, harness.Valid)
 
 	want := map[string]string{"sandbox: dial the host": "connection refused"}
@@ -85,8 +88,11 @@ func listenOnHost(t *testing.T) (*net.TCPListener, *net.UDPConn) {
 
 func TestNothingIsLeftAfterCapsizeIsKilled(t *testing.T) {
 	testtier.System(t)
-	t.Parallel()
-	cmd, out := plan{server: monitoredStore, flags: "--nodes 3 --time-limit 1h"}.command(t)
+	inBothSimulators(t, testNothingIsLeft)
+}
+
+func testNothingIsLeft(t *testing.T, isSupervised bool) {
+	cmd, out := plan{server: monitoredStore, flags: "--nodes 3 --time-limit 1h", isSupervised: isSupervised}.command(t)
 	temporary := t.TempDir()
 	cmd.Env = append(os.Environ(), "TMPDIR="+temporary)
 	if err := cmd.Start(); err != nil {

@@ -101,7 +101,7 @@ func (s *socket) socketEvents() (events int16) {
 
 func (s *socket) writeWouldBlock() bool {
 	switch {
-	case s.kind == syscall.SOCK_DGRAM:
+	case s.kind == syscall.SOCK_DGRAM, s.endOfOutput:
 		return false
 	case s.connection != connected:
 		return s.connection == listening || s.connection == connecting

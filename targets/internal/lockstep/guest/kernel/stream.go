@@ -382,7 +382,10 @@ func (s *socket) receiveStreamFrame(frame wire.Frame) {
 		s.endInput()
 
 	case wire.Failed:
-		s.fail(syscall.Errno(frame.A))
+		// A shutdown for writing makes a request for room fail, but the socket can still read.
+		if errno := syscall.Errno(frame.A); errno != syscall.EPIPE || !s.endOfOutput || s.endOfInput {
+			s.fail(errno)
+		}
 
 	case wire.Room:
 		s.sendRoom = int(frame.A)

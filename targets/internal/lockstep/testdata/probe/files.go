@@ -122,7 +122,7 @@ func fileNames(see observer) {
 	create(in("b"), "new")
 	see("rename over a file", os.Rename(in("b"), in("a")), content(in("a")), content(in("b")), must(io.ReadAll(old)))
 	see("write to an unlinked file", must(old.WriteString("er")), old.Sync(), size(old), linkCount(must(old.Stat())))
-	see("rename errors", os.Rename(in("b"), in("c")), os.Rename(in("a"), in("a")), os.Rename(in("a"), "/tmp/a"))
+	see("rename errors", os.Rename(in("b"), in("c")), os.Rename(in("a"), in("a")), os.Rename(in("a"), "/tmp/renamed"))
 
 	see("link", os.Link(in("a"), in("hard")), os.Link(in("a"), in("hard")), linkCount(must(os.Stat(in("a")))))
 	see("same file", os.SameFile(must(os.Stat(in("a"))), must(os.Stat(in("hard")))), os.SameFile(must(os.Stat(in("a"))), must(old.Stat())))
