@@ -23,7 +23,7 @@
 
 # The command that starts the server. The server must stay in the foreground
 # and listen on 0.0.0.0. If the command is "go run PACKAGE ...", capsize builds
-# the server, and can also simulate it (--runtime virtual).
+# the server. Any command can also be simulated (--runtime virtual).
 <<key "run" .Run "./server --peers {others:{name}:8080}">>
 
 # Configuration files to write on each node. They can use placeholders.
