@@ -24,7 +24,7 @@ type Client struct {
 	wait   int    // number of replicas that must confirm a write
 	holder string // as whom it last asked for a lock
 
-	offsets offsets     // of the entries of streams
+	offsets *offsets    // of the entries of streams
 	cursor  feed.Cursor // of its subscription
 
 	failover *shipped.Client // if it is not nil, it makes the calls, and what is said above does not hold

@@ -112,7 +112,7 @@ func (f *fake) times(command string) int {
 func client(t *testing.T, address string, wait int) (*Client, error) {
 	t.Helper()
 	dial := func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp", address) }
-	c := &Client{conn: resp.NewConn(dial), wait: wait}
+	c := &Client{conn: resp.NewConn(dial), wait: wait, offsets: new(offsets)}
 	t.Cleanup(func() { _ = c.Close() })
 	return c, c.conn.Connect(t.Context())
 }

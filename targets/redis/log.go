@@ -6,6 +6,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	driver "github.com/gomodule/redigo/redis"
@@ -81,7 +82,8 @@ func (c *Client) records(ctx context.Context, reply any) (records [][2]int64, er
 }
 
 // An entry's ID is a time in milliseconds and a sequence number, each of 64 bits, whereas an offset must be below 2^53. Offsets therefore
-// count from an origin that is maxSkew before the start of the run.
+// count from an origin that is maxSkew before the first ID that a client sees. The host's clock would not do, because a simulated server
+// has another date.
 const (
 	// idsPerMillisecond is large because after a clock was set back, all entries have the same time until the clock has caught up.
 	idsPerMillisecond = 100_000
@@ -90,22 +92,20 @@ const (
 
 // offsets maps the IDs of stream entries to offsets, one to one and in the same order.
 type offsets struct {
-	origin int64 // in milliseconds since 1970
+	origin atomic.Int64 // in milliseconds since 1970; 0 until the first ID
 }
 
 // Close does nothing. It lets a node keep the value.
-func (offsets) Close() error { return nil }
+func (*offsets) Close() error { return nil }
 
 // offsetsOf returns the mapping that all clients of a cluster share.
-func offsetsOf(c *nodes.Cluster) offsets {
-	kept, _ := c.Members()[0].Keep("stream offsets", func() (io.Closer, error) {
-		return offsets{origin: max(time.Now().Add(-maxSkew).UnixMilli(), 0)}, nil
-	})
-	return kept.(offsets)
+func offsetsOf(c *nodes.Cluster) *offsets {
+	kept, _ := c.Members()[0].Keep("stream offsets", func() (io.Closer, error) { return new(offsets), nil })
+	return kept.(*offsets)
 }
 
 // parse returns the offset of an ID such as 1526919030474-55.
-func (o offsets) parse(reply any) (int64, error) {
+func (o *offsets) parse(reply any) (int64, error) {
 	id, _ := driver.String(reply, nil)
 	before, after, _ := strings.Cut(id, "-")
 	millis, badTime := strconv.ParseInt(before, 10, 64)
@@ -114,17 +114,18 @@ func (o offsets) parse(reply any) (int64, error) {
 		return 0, fmt.Errorf("%w: expected the ID of a stream entry, not %.40q", harness.ErrMalformed, id)
 	}
 
-	elapsed := millis - o.origin
+	o.origin.CompareAndSwap(0, max(millis-maxSkew.Milliseconds(), 0))
+	elapsed := millis - o.origin.Load()
 	if elapsed <= 0 || elapsed >= 2*maxSkew.Milliseconds() || sequence >= idsPerMillisecond {
-		return 0, fmt.Errorf("the entry ID %s has no offset: its time must be within %.0f days of the host's clock, and its sequence number below %d",
+		return 0, fmt.Errorf("the entry ID %s has no offset: its time must be within %.0f days of the first entry's, and its sequence number below %d",
 			id, maxSkew.Hours()/24, idsPerMillisecond)
 	}
 	return elapsed*idsPerMillisecond + sequence, nil
 }
 
 // id is the inverse of parse.
-func (o offsets) id(offset int64) string {
-	return fmt.Sprintf("%d-%d", o.origin+offset/idsPerMillisecond, offset%idsPerMillisecond)
+func (o *offsets) id(offset int64) string {
+	return fmt.Sprintf("%d-%d", o.origin.Load()+offset/idsPerMillisecond, offset%idsPerMillisecond)
 }
 
 func stream(key string) string { return "stream:" + key }

@@ -15,8 +15,9 @@ import (
 var _ workloads.LogClient = (*Client)(nil)
 
 func TestOffsetsKeepTheOrderOfIDs(t *testing.T) {
-	o := offsets{origin: 1_700_000_000_000}
-	last := o.origin + 2*maxSkew.Milliseconds() - 1
+	var o offsets
+	o.origin.Store(1_700_000_000_000)
+	last := o.origin.Load() + 2*maxSkew.Milliseconds() - 1
 
 	var previous int64
 	for _, id := range []string{"1700000000001-0", "1700000000001-9", "1700000000001-10", "1700000000001-99999", "1700000000002-0",
@@ -31,6 +32,17 @@ func TestOffsetsKeepTheOrderOfIDs(t *testing.T) {
 	for _, id := range []string{"1700000000001-100000", "1699999999999-0", fmt.Sprint(last+1, "-0"), "1700000000001", "1700000000001--1", ""} {
 		if offset, err := o.parse(id); err == nil {
 			t.Errorf("%q has the offset %d", id, offset)
+		}
+	}
+}
+
+func TestOffsetsDoNotDependOnTheDateOfTheHost(t *testing.T) {
+	for _, first := range []int64{946_684_800_000, 4_102_444_800_000} { // in 2000 and in 2100
+		var o offsets
+		offset, err := o.parse(fmt.Sprint(first, "-0"))
+		earlier, errEarlier := o.parse(fmt.Sprint(first-time.Hour.Milliseconds(), "-0"))
+		if err != nil || errEarlier != nil || earlier >= offset {
+			t.Errorf("at %d: got %d (%v), and an hour earlier %d (%v)", first, offset, err, earlier, errEarlier)
 		}
 	}
 }
