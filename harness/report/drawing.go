@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // draw draws the counterexample of a finding as text of at most width columns, with at most so many operations, steps of a
@@ -128,13 +129,21 @@ func drawCycle(b *strings.Builder, rows []cycleRow, width int, st style) {
 // maxStack is how many lines of the log of a crash are shown. The others are in results.json.
 const maxStack = 12
 
-// stackOf returns what a node wrote about its crash.
+// stackOf returns what a node wrote about its crash. If that is too long, it keeps the start of a stack trace, or else the last lines,
+// which say why the server gave up.
 func stackOf(f harness.Finding, width, most int) string {
+	if f.Log == "" {
+		return ""
+	}
+
+	lines := strings.Split(f.Log, "\n")
+	shown := min(len(lines), most, maxStack)
+	if f.Guarantee == harness.StaysUp && nodelog.Marker(lines[0]) == "" {
+		lines = lines[len(lines)-shown:]
+	}
+
 	var b strings.Builder
-	for i, line := range strings.Split(f.Log, "\n") {
-		if f.Log == "" || i == min(most, maxStack) {
-			break
-		}
+	for _, line := range lines[:shown] {
 		b.WriteString(clip(clean(strings.ReplaceAll(line, "\t", "  "), width), width) + "\n")
 	}
 	return b.String()

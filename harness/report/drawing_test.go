@@ -14,3 +14,10 @@ func TestACrashIsShownWithItsStack(t *testing.T) {
 		t.Errorf("it is shown as\n%s", text)
 	}
 }
+
+func TestAnExitIsShownWithTheLastLinesOfItsLog(t *testing.T) {
+	exit := harness.Finding{Guarantee: harness.StaysUp, Log: strings.Repeat("loading\n", 9) + "bad file format"}
+	if text := draw(exit, harness.Results{}, nil, 80, 2, style{}); text != "loading\nbad file format\n" {
+		t.Errorf("it is shown as\n%s", text)
+	}
+}
