@@ -59,8 +59,13 @@ func withPatroni() []harness.Target {
 	}
 }
 
-// etcdFailedAtStart matches the traceback with which Patroni exits if its first request to etcd times out, or arrives before
-// the members have agreed on a cluster version.
+// startPatroni waits until the etcd member on the node $0 knows the cluster's version, because Patroni exits if it does not.
+const startPatroni = `until { printf 'GET /version HTTP/1.0\r\n\r\n' >&3 && grep -q 'etcdcluster":"[0-9]' <&3; } 2>/dev/null 3<>"/dev/tcp/$0/2379"; do
+	sleep 0.5
+done
+exec patroni /tmp/patroni.yml`
+
+// etcdFailedAtStart matches the traceback with which Patroni exits if its first request to etcd fails nevertheless.
 var etcdFailedAtStart = regexp.MustCompile(`(?s)dcs/etcd3\.py", line \d+, in __init__.*(MaxRetryError|'not_decided')`)
 
 func patroni(synchronous bool) nodes.Spec {
@@ -75,8 +80,10 @@ func patroni(synchronous bool) nodes.Spec {
 	})
 	spec.Processes = func(m nodes.Member) []nodes.Process {
 		return []nodes.Process{{
-			Name: "patroni", User: "postgres", Command: []string{"patroni", "/tmp/patroni.yml"}, Children: []string{"postgres"},
-			Runs:       []string{"postgres", "initdb", "pg_ctl", "pg_basebackup", "pg_controldata", "pg_isready", "pg_rewind", "pg_waldump"},
+			Name: "patroni", User: "postgres", Command: []string{"bash", "-c", startPatroni, m.Name}, Children: []string{"postgres"},
+			Runs: []string{
+				"postgres", "patroni", "initdb", "pg_ctl", "pg_basebackup", "pg_controldata", "pg_isready", "pg_rewind", "pg_waldump",
+			},
 			Files:      map[string]string{"/tmp/patroni.yml": patroniConfig(m, synchronous)},
 			StopSignal: "SIGTERM", // the only one that Patroni handles; its image inherits SIGINT from PostgreSQL's
 		}, etcd.Process(m)}
