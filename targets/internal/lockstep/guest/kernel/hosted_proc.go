@@ -56,6 +56,9 @@ var processFiles = map[string]func(*Process) string{
 	"comm":    func(p *Process) string { return p.Name + "\n" },
 	"maps":    func(p *Process) string { return mappedIdentity.ReplaceAllString(p.readReal("maps"), "${1}00:00 0 ") },
 	"mounts":  func(*Process) string { return "root / ext4 ro 0 0\ndisk /data ext4 rw 0 0\n" },
+	"mountinfo": func(*Process) string {
+		return "1 1 0:1 / / ro - ext4 root ro\n2 1 0:2 / /data rw - ext4 disk rw\n"
+	},
 	"stat": func(p *Process) string {
 		return fmt.Sprintf("%d (%s) S %d %[1]d %[1]d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %[4]d 0 %d %d %d%s\n", p.PID, p.Name, p.Parent,
 			len(p.Threads), (p.started-bootTime)/clockTick, residentKB<<10, residentKB/pageKB, strings.Repeat(" 0", 28))
