@@ -102,8 +102,11 @@ func (c *call) onFile() (uintptr, syscall.Errno) {
 	}
 	f, isFile := d.object.(*file)
 	if !isFile {
-		if c.trap == syscall.SYS_LSEEK || c.trap == syscall.SYS_PREAD64 || c.trap == syscall.SYS_PWRITE64 {
+		switch c.trap {
+		case syscall.SYS_LSEEK, syscall.SYS_PREAD64, syscall.SYS_PWRITE64, syscall.SYS_PREADV, syscall.SYS_PWRITEV:
 			return 0, syscall.ESPIPE
+		case syscall.SYS_FCHMOD, syscall.SYS_FCHOWN: // all processes have the same user, so they change nothing
+			return 0, 0
 		}
 		return 0, syscall.EINVAL
 	}

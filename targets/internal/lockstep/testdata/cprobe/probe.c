@@ -366,6 +366,7 @@ static int pass(int pair[2], int fd) {
 static void sockets(void) {
 	int pair[2];
 	socketpair(AF_UNIX, SOCK_STREAM, 0, pair);
+	see("fchmod of a socket", fchmod(pair[0], 0770));
 	int file = open("/data/passed", O_CREAT | O_RDWR, 0600);
 	write(file, "abc", 3);
 	file = pass(pair, file);
