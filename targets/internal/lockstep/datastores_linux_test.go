@@ -21,10 +21,10 @@ import (
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
-var seeds = flag.Int("seeds", 0, "how many seeds of each datastore to run twice (default 1; in the nightly tier 20, or 2 if it is supervised)")
+var seeds = flag.Int("seeds", 0, "how many seeds of each server to run twice (default 1; in the nightly tier 20, or 2 if it is supervised)")
 
-// invoke runs the capsize binary, and returns the CPU time of all its processes. A verdict is not a failure.
-func invoke(tb testing.TB, format string, args ...any) time.Duration {
+// invoke runs the capsize binary. A verdict is not a failure.
+func invoke(tb testing.TB, format string, args ...any) {
 	tb.Helper()
 	nativetest.Need(testtier.Prerequisite(tb), "go")
 	capsize, err := buildCapsize()
@@ -38,7 +38,6 @@ func invoke(tb testing.TB, format string, args ...any) time.Duration {
 	if exit, ok := errors.AsType[*exec.ExitError](err); err != nil && (!ok || !slices.Contains(verdicts, exit.ExitCode())) {
 		tb.Fatalf("%v: %v\n%s", cmd, err, output)
 	}
-	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 }
 
 // recordedFiles returns the history, the faults, the events and the nodes' logs of the run in a directory, by name.
@@ -66,44 +65,94 @@ func recordedFiles(t *testing.T, out string) map[string]string {
 	return files
 }
 
-// This test loads every CPU, so it does not run in parallel with others.
+// supervisedServers are those with which the supervisor is measured. Each has a target, or a source in testdata/languages.
+var supervisedServers = []struct{ name, target, source string }{
+	{name: "rust", source: "server.rs"},
+	{name: "cpp", source: "server.cc"},
+	{name: "python", source: "server.py"},
+	{name: "javascript", source: "server.js"},
+	{name: "redis", target: "redis"},
+	{name: "valkey", target: "valkey"},
+	{name: "postgres", target: "postgres/sync"},
+	{name: "patroni", target: "postgres/patroni-sync"},
+	{name: "zookeeper", target: "zookeeper"},
+	{name: "mariadb", target: "mariadb"},
+	{name: "rabbitmq", target: "rabbitmq"},
+}
+
+// supervisedArguments returns the last arguments of "capsize run" for a row of supervisedServers.
+func supervisedArguments(tb testing.TB, target, source string) string {
+	tb.Helper()
+	if runtime.GOARCH != "amd64" {
+		tb.Skip("the supervisor needs x86-64")
+	}
+	if target == "valkey" { // Debian 12 lacks it, so .ci/run cannot install it
+		nativetest.Need(tb, "valkey-server")
+	}
+	if target != "" {
+		return target
+	}
+
+	path, err := filepath.Abs(filepath.Join("testdata/languages", source))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	tool := map[string]string{".rs": "rustc", ".cc": "g++", ".py": "/usr/bin/python3", ".js": "node"}[filepath.Ext(source)]
+	nativetest.Need(testtier.Prerequisite(tb), tool)
+
+	command := tool + " " + path
+	if tool == "rustc" || tool == "g++" {
+		command = filepath.Join(tb.TempDir(), "server")
+		if output, err := exec.Command(tool, "-O", "-o", command, path).CombinedOutput(); err != nil {
+			tb.Fatalf("%s: %v\n%s", tool, err, output)
+		}
+	}
+	return "--speaks http --workload set -- " + command + " {name}"
+}
+
+// These tests load every CPU, so they do not run in parallel with others.
+
 func TestDatastoresRepeatExactly(t *testing.T) {
 	testtier.System(t)
-	runs := cmp.Or(*seeds, testtier.Sweep(1, 20))
-
-	targets := []string{"etcd", "nats-kv"}
-	if testtier.IsNightly() && runtime.GOARCH == "amd64" {
-		targets = append(targets, "redis", "postgres/sync", "postgres/patroni", "zookeeper", "mariadb", "rabbitmq")
-	}
-
-	for i, target := range targets {
+	for _, target := range []string{"etcd", "nats-kv"} {
 		t.Run(target, func(t *testing.T) {
-			runs := runs
-			if i >= 2 { // a supervised run takes up to a minute
-				runs = cmp.Or(*seeds, 2)
-			}
-			const command = "run %s --runtime virtual --nemesis swarm --seed %d --out %s"
-			dir := t.TempDir()
-			firstOut := func(i int) string { return filepath.Join(dir, fmt.Sprint(i)) }
-			secondOut := func(i int) string { return firstOut(i) + strings.Repeat("-again", 20) }
-
-			// One run at a time leaves the machine otherwise idle. Then several run at once, beside goroutines that spin.
-			for i := range runs {
-				invoke(t, command, target, 1+i, firstOut(i))
-			}
-			underLoad(func() {
-				t.Run("loaded", func(t *testing.T) {
-					for i := range runs {
-						t.Run(fmt.Sprint("seed=", 1+i), func(t *testing.T) {
-							t.Parallel()
-							invoke(t, command, target, 1+i, secondOut(i))
-							wantSameFiles(t, recordedFiles(t, firstOut(i)), recordedFiles(t, secondOut(i)))
-						})
-					}
-				})
-			})
+			wantExactRepeats(t, cmp.Or(*seeds, testtier.Sweep(1, 20)), "--nemesis swarm "+target)
 		})
 	}
+}
+
+func TestSupervisedServersRepeat(t *testing.T) {
+	testtier.Nightly(t)
+
+	const plan = "--time-limit 3s --rate 50 --nemesis partition,kill --interval 1s --fault-duration 500ms "
+	for _, server := range supervisedServers {
+		t.Run(server.name, func(t *testing.T) {
+			wantExactRepeats(t, cmp.Or(*seeds, 2), plan+supervisedArguments(t, server.target, server.source))
+		})
+	}
+}
+
+// wantExactRepeats simulates each seed twice: first alone on an otherwise idle machine, and then beside other runs and busy loops.
+func wantExactRepeats(t *testing.T, runs int, arguments string) {
+	const command = "run --runtime virtual --seed %d --out %s %s"
+	dir := t.TempDir()
+	firstOut := func(i int) string { return filepath.Join(dir, fmt.Sprint(i)) }
+	secondOut := func(i int) string { return firstOut(i) + strings.Repeat("-again", 20) }
+
+	for i := range runs {
+		invoke(t, command, 1+i, firstOut(i), arguments)
+	}
+	underLoad(func() {
+		t.Run("loaded", func(t *testing.T) {
+			for i := range runs {
+				t.Run(fmt.Sprint("seed=", 1+i), func(t *testing.T) {
+					t.Parallel()
+					invoke(t, command, 1+i, secondOut(i), arguments)
+					wantSameFiles(t, recordedFiles(t, firstOut(i)), recordedFiles(t, secondOut(i)))
+				})
+			}
+		})
+	})
 }
 
 func wantSameFiles(t *testing.T, first, second map[string]string) {
@@ -115,40 +164,76 @@ func wantSameFiles(t *testing.T, first, second map[string]string) {
 	}
 }
 
-// BenchmarkRuns compares simulation with the native runtime. One iteration is one run of the same plan: 10 s on three nodes at
-// 100 ops/s, with a partition and a kill. Each runtime uses its default number of jobs, so use -benchtime 40x or more.
+// benchmarkPlan is 10 s on three nodes at 100 ops/s, with a partition and a kill.
+const benchmarkPlan = "--nodes 3 --time-limit 10s --rate 100 --nemesis partition,kill --interval 4s --fault-duration 2s "
+
+// BenchmarkRuns compares simulation with the native runtime. One iteration is one run. Each runtime uses its default number of jobs, so
+// use -benchtime 40x or more. The machine must be idle otherwise.
 func BenchmarkRuns(b *testing.B) {
-	const plan = "--nodes 3 --time-limit 10s --rate 100 --nemesis partition,kill --interval 4s --fault-duration 2s --seed 1"
-	servers := []struct{ name, arguments string }{
-		{"etcd", "etcd@3.6.14"},
-		{"nats", "nats-kv@2.14.5"},
-		{"kv", "--speaks http -- go run ../../program/examples/kv {others:{name}:8080}"},
-		{"redis", "redis"},
-		{"postgres", "postgres/sync"},
-		{"zookeeper", "zookeeper"},
+	b.Run("etcd", func(b *testing.B) { compareRuntimes(b, benchmarkPlan+"etcd@3.6.14") })
+	b.Run("nats", func(b *testing.B) { compareRuntimes(b, benchmarkPlan+"nats-kv@2.14.5") })
+	b.Run("kv", func(b *testing.B) {
+		compareRuntimes(b, benchmarkPlan+"--speaks http -- go run ../../program/examples/kv {others:{name}:8080}")
+	})
+}
+
+// BenchmarkSupervised is BenchmarkRuns for the supervisor. With the vendors' timeouts, a run is as long as a failover needs.
+func BenchmarkSupervised(b *testing.B) {
+	for _, server := range supervisedServers {
+		b.Run(server.name, func(b *testing.B) {
+			compareRuntimes(b, benchmarkPlan+supervisedArguments(b, server.target, server.source))
+		})
 	}
 
-	for _, server := range servers {
-		var nativeRate float64
-		for _, runtime := range []string{harness.NativeRuntime, harness.VirtualRuntime} {
-			b.Run(server.name+"/"+runtime, func(b *testing.B) {
-				began := time.Now()
-				cpu := invoke(b, "run %s --runtime %s --runs %d --out %s %s", plan, runtime, b.N, b.TempDir(), server.arguments)
-				rate := float64(b.N) / time.Since(began).Hours()
+	const failover = "--rate 20 --nemesis partition:leader --time-limit %ds --interval %[1]ds --fault-duration %ds %s"
+	b.Run("defaults-redis", func(b *testing.B) {
+		const options = ",sentinel.down-after-milliseconds=30000,sentinel.failover-timeout=180000,repl-timeout=60,repl-ping-replica-period=10"
+		compareRuntimes(b, fmt.Sprintf(failover, 90, 45, supervisedArguments(b, "redis"+options, "")))
+	})
+	b.Run("defaults-zookeeper", func(b *testing.B) {
+		const options = ",tickTime=2000,syncLimit=5,initLimit=10"
+		compareRuntimes(b, fmt.Sprintf(failover, 40, 20, supervisedArguments(b, "zookeeper"+options, "")))
+	})
+}
 
-				// The first call, with one run, has built the server.
-				b.ReportMetric(0, "ns/op")
-				b.ReportMetric(rate, "runs/hour")
-				if runtime == harness.NativeRuntime { // whose nodes are not capsize's children, so their CPU time is unknown
-					nativeRate = rate
-					return
-				}
-				b.ReportMetric(cpu.Seconds()/float64(b.N), "CPU-s/run")
-				b.ReportMetric(float64(b.N)/cpu.Hours(), "runs/CPU-hour")
-				if nativeRate > 0 {
-					b.ReportMetric(rate/nativeRate, "x-native")
-				}
-			})
+func compareRuntimes(b *testing.B, arguments string) {
+	var nativeRate float64
+	for _, runtime := range []string{harness.NativeRuntime, harness.VirtualRuntime} {
+		if runtime == harness.NativeRuntime && (strings.HasSuffix(arguments, "mariadb") || strings.HasSuffix(arguments, "rabbitmq")) {
+			continue // they need containers
 		}
+
+		b.Run(runtime, func(b *testing.B) {
+			began := time.Now()
+			busyBefore := hostBusyTime(b)
+			invoke(b, "run --runtime %s --runs %d --seed 1 --out %s %s", runtime, b.N, b.TempDir(), arguments)
+			cpu := hostBusyTime(b) - busyBefore
+			rate := float64(b.N) / time.Since(began).Hours()
+
+			// The first call, with one run, has built the server.
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(rate, "runs/hour")
+			b.ReportMetric(cpu.Seconds()/float64(b.N), "CPU-s/run")
+			if runtime == harness.NativeRuntime {
+				nativeRate = rate
+			} else if nativeRate > 0 {
+				b.ReportMetric(rate/nativeRate, "x-native")
+			}
+		})
 	}
+}
+
+// hostBusyTime returns the CPU time of the whole machine, because Linux does not add that of most nodes to capsize's own.
+func hostBusyTime(b *testing.B) time.Duration {
+	const tick = 10 * time.Millisecond
+	text, err := os.ReadFile("/proc/stat")
+	if err != nil {
+		b.Fatal(err)
+	}
+
+	var user, nice, system, idle, waiting, interrupts, softInterrupts time.Duration
+	if _, err := fmt.Sscanf(string(text), "cpu %d %d %d %d %d %d %d", &user, &nice, &system, &idle, &waiting, &interrupts, &softInterrupts); err != nil {
+		b.Fatal(err)
+	}
+	return (user + nice + system + interrupts + softInterrupts) * tick
 }

@@ -27,7 +27,7 @@ fn serve(mut stream: TcpStream, store: &Mutex<Store>, is_leader: bool) -> Result
             store.log.sync_all()?;
             store.sets.entry(key.into()).or_default().insert(value);
         }
-        let text = format!("{:?}", Vec::from_iter(store.sets.entry(key.into()).or_default().iter())); // in a random order
+        let text = format!("{:?}", store.sets.entry(key.into()).or_default().iter().collect::<Vec<_>>()); // in a random order
         drop(store);
 
         let status = if is_leader { 200 } else { 307 };
