@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
@@ -31,6 +33,7 @@ type conn struct{ driver.Conn }
 func connect(ctx context.Context, n *nodes.Node) (conn, error) {
 	config := mysql.NewConfig()
 	config.User, config.DBName, config.Logger = "root", "capsize", &mysql.NopLogger{}
+	config.ConnectionAttributes = padding(os.Getpid())
 	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) { return n.DialPort(ctx, port) }
 	connector, err := mysql.NewConnector(config)
 	if err != nil {
@@ -38,6 +41,13 @@ func connect(ctx context.Context, n *nodes.Node) (conn, error) {
 	}
 	opened, err := connector.Connect(ctx)
 	return conn{opened}, err
+}
+
+// padding returns an attribute that gives the handshake the same length in every process. The driver always sends its pid, whose length
+// would otherwise change a simulation.
+func padding(pid int) string {
+	const maxDigits = 10
+	return "padding:" + strings.Repeat("-", maxDigits-len(strconv.Itoa(pid)))
 }
 
 func (c conn) Query(ctx context.Context, statement string) (all [][]string, err error) {
