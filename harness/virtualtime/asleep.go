@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // allAsleep reports whether neither a process nor any of its descendants has anything to do. A process that waits for a busy node is
@@ -28,14 +30,15 @@ func asleep(pid int) bool {
 	return len(threads) > 0
 }
 
-// cpuTime returns the CPU time that a process and its descendants have used, or 0 where the system does not say.
+// cpuTime returns the CPU time that a process and its descendants have used, or 0 where the system does not say. It omits that
+// of the supervisors, whose timers keep running while they wait.
 func cpuTime(pid int) time.Duration {
 	const (
 		utime, cstime = 11, 14                // the first and last CPU time among the fields of statFields
 		tick          = 10 * time.Millisecond // USER_HZ
 	)
 	var total time.Duration
-	if fields := statFields(fmt.Sprintf("/proc/%d/stat", pid)); len(fields) > cstime {
+	if fields := statFields(fmt.Sprintf("/proc/%d/stat", pid)); len(fields) > cstime && !isSupervisor(pid) {
 		for _, field := range fields[utime : cstime+1] {
 			ticks, _ := strconv.Atoi(field)
 			total += time.Duration(ticks) * tick
@@ -45,6 +48,11 @@ func cpuTime(pid int) time.Duration {
 		total += cpuTime(child)
 	}
 	return total
+}
+
+func isSupervisor(pid int) bool {
+	command, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
+	return bytes.HasPrefix(command, []byte(replay.SupervisorName+"\x00"))
 }
 
 // children returns the living child processes of a process. It reads the state of every process, because only some kernels list the

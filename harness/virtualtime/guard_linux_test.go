@@ -2,10 +2,13 @@ package virtualtime
 
 import (
 	"errors"
+	"fmt"
 	"os/exec"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 func TestWaitingForABusyChildIsNotIdle(t *testing.T) {
@@ -29,6 +32,23 @@ func TestWaitingForABusyChildIsNotIdle(t *testing.T) {
 		}
 		_ = syscall.Kill(-pid, syscall.SIGKILL)
 		_ = cmd.Wait()
+	}
+}
+
+func TestTheCPUTimeOfASupervisorIsNoProgress(t *testing.T) {
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
+	cmd.Args[0] = replay.SupervisorName
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() })
+
+	const utime = 11
+	for statFields(fmt.Sprintf("/proc/%d/stat", cmd.Process.Pid))[utime] == "0" {
+		time.Sleep(time.Millisecond)
+	}
+	if used := cpuTime(cmd.Process.Pid); used != 0 {
+		t.Errorf("%s count as progress", used)
 	}
 }
 

@@ -2,6 +2,9 @@ package replay
 
 import "context"
 
+// SupervisorName is the first argument of a supervisor's command line.
+const SupervisorName = "capsize-supervisor"
+
 // CacheFD is the descriptor of a file in memory that all simulations of one command inherit. Their supervisors keep results in it.
 const CacheFD = 6
 

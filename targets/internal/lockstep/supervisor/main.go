@@ -12,13 +12,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/internal/coredump"
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/kernel"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/supervisor/x86"
 )
 
 func init() {
-	if len(os.Args) < 2 || os.Args[0] != processName {
+	if len(os.Args) < 2 || os.Args[0] != replay.SupervisorName {
 		return
 	}
 

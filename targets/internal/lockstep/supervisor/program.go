@@ -3,6 +3,7 @@ package supervisor
 import (
 	"time"
 
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
@@ -24,16 +25,13 @@ const (
 	fillCache = "fill-cache"
 )
 
-// processName is the first argument of a supervisor.
-const processName = "capsize-supervisor"
-
 // Executable is the path with which a process starts a supervisor.
 const Executable = "/proc/self/exe"
 
 // Command returns the arguments of a supervisor. It needs new mount and pid namespaces, the capabilities to mount, and the descriptors
 // wire.MemoryFD and [CacheFD].
 func Command(mode string, arguments ...string) []string {
-	return append([]string{processName, mode}, arguments...)
+	return append([]string{replay.SupervisorName, mode}, arguments...)
 }
 
 // Environment is the environment of a supervisor.
