@@ -16,7 +16,7 @@ import (
 
 // isSupervised reports whether the virtual runtime runs the installed server. A selected version exists only as an image.
 func (t Target) isSupervised() bool {
-	return t.Package == "" && t.version == "" && (t.Native || t.Virtual)
+	return t.Package == "" && t.version == "" && t.Virtual
 }
 
 // findInstalled returns the installed server for the virtual runtime.

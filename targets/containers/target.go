@@ -30,7 +30,8 @@ type Target struct {
 	Spec  nodes.Spec
 	// Native says that the nodes can also run without containers, if the server is installed on this machine.
 	Native bool
-	// Virtual says that an installed server can be simulated although the nodes cannot be native ones. Native implies it.
+	// Virtual says that an installed server can be simulated. Its client must connect through nodes.Node, and must not hold a contended
+	// mutex while it waits, because that stops virtual time.
 	Virtual bool
 	// Package is the import path of the server's main package, if it is written in Go and published as a module whose versions are
 	// the tags of Spec.Image. The target then also runs in the virtual runtime, and at any version.

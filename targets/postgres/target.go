@@ -53,7 +53,7 @@ func Targets() []harness.Target {
 func withoutFailover(title string, doc harness.About, s server, size int, waitsFor string) containers.Target {
 	doc.Startup = 5 * time.Second
 	doc.Overrides = s.overrides(streamingPresets(waitsFor))
-	return containers.Target{Title: title, Spec: streaming(s, size, waitsFor), Native: true, Doc: doc}
+	return containers.Target{Title: title, Spec: streaming(s, size, waitsFor), Native: true, Virtual: true, Doc: doc}
 }
 
 func about(summary, source string, r harness.Recommendation, promises ...harness.Guarantee) harness.About {

@@ -48,6 +48,7 @@ func Targets() []harness.Target {
 	// The driver sends a command again when it has waited some seconds, and a list shows what was applied twice.
 	driver := redis.sentinelTarget(setting{suffix: "/driver", summary: "go-redis defaults (retries)", workload: "append"})
 	driver.Spec.Dial = asShipped
+	driver.Virtual = false // go-redis holds a mutex while it waits for a sentinel
 	driver.Doc.Recommended.Nemesis = "partition:leader,pause:all"
 	driver.Doc.Recommended.OpTimeout = 2 * cutDuration
 
@@ -68,7 +69,7 @@ type setting struct {
 func (p product) sentinelTarget(s setting) containers.Target {
 	doc := about("Sentinel; "+s.summary, s.workload, p.sentinelPage)
 	doc.Overrides = slices.Concat(s.overrides, sentinelOverrides, serverOverrides)
-	return containers.Target{Title: p.name + s.suffix, Doc: doc, Spec: p.sentinelSpec(s), Native: true, Failover: sentinelFailover}
+	return containers.Target{Title: p.name + s.suffix, Doc: doc, Spec: p.sentinelSpec(s), Native: true, Virtual: true, Failover: sentinelFailover}
 }
 
 func about(summary, workload, page string) harness.About {
