@@ -129,14 +129,19 @@ func (t *thread) stepToCycle() (status unix.WaitStatus, cycleStart int) {
 	defer t.setSignalMask(mask)
 
 	var seen []string
-	var goal string
-	for goal != "" || len(seen) < 2*longestCycle {
+	var period int
+	for period > 0 || len(seen) < 2*longestCycle {
 		state, canStep := t.state()
-		if i := slices.Index(seen, state); i >= 0 && goal == "" {
+		if i := slices.Index(seen, state); i >= 0 && period == 0 {
 			cycleStart = i
-			goal = slices.Min(seen[i:])
+			period = len(seen) - i
 		}
-		if state == goal {
+
+		// One state can recur while the memory that other instructions use changes, so a whole cycle has to repeat.
+		if period > 0 && state != seen[len(seen)-period] {
+			break
+		}
+		if period > 0 && len(seen) >= cycleStart+2*period && state == slices.Min(seen[cycleStart:]) {
 			return 0, cycleStart
 		}
 		if !canStep {

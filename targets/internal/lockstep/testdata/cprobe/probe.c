@@ -192,6 +192,11 @@ static void threads(void) {
 	}
 	see("spin until another thread writes", pthread_join(setter, NULL));
 
+	// The registers repeat, but this loop is no spin.
+	long left = 100000000;
+	asm volatile("1: decq %0; jnz 1b" : "+m"(left));
+	see("count in memory", left);
+
 	// The two processes map the semaphore at different addresses.
 	int memory = memfd_create("semaphore", 0);
 	ftruncate(memory, sizeof(sem_t));
