@@ -39,8 +39,8 @@ var presets = preset.Table{
 	{Name: "cluster_partition_handling", Value: "pause_minority", Default: "ignore"},
 }
 
-// schedulers makes an idle node leave the cores to the others.
-const schedulers = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
+// schedulers makes an idle node leave the cores to the others. Without +IOs, each wait of the scheduler takes twice as many system calls.
+const schedulers = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none +IOs false"
 
 var erlangPresets = preset.Table{{Name: "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", Value: schedulers, Default: `""`}}
 
