@@ -98,7 +98,7 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 	}
 	o.runs = all.String() + "\nThe first of these runs:"
 	if all.Virtual && worst.Exit == ExitViolation && ctx.Err() == nil {
-		o.runs = all.String() + "\n" + a.repeats(ctx, worst, series.WithSeed(worst.Seed))
+		o.runs = all.String() + "\n" + a.introduceSimulated(ctx, worst, series.WithSeed(worst.Seed))
 	}
 	if err := a.present(worst.Results, o); err != nil {
 		return err
@@ -107,16 +107,27 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 	return err
 }
 
-// repeats introduces a run in virtual time. It is made again, to say whether its history is the same.
-func (a *app) repeats(ctx context.Context, run report.Run, p plans.Plan) string {
-	dir := run.Results.Dir
-	again := a.runner().Simulate(ctx, pool.Job{Plan: p, SkipReports: true}, filepath.Dir(dir))
+// introduceSimulated returns the line before the first violation of a search, which says whether its seed repeats it.
+func (a *app) introduceSimulated(ctx context.Context, run report.Run, p plans.Plan) string {
 	history := "a different history"
-	if sameHistory(dir, again.Dir) {
+	if a.repeats(ctx, run, p) {
 		history = "the same history"
 	}
-	if again.Dir != "" {
-		a.warn(errors.Join(os.RemoveAll(again.Dir), store.Folder{Dir: dir}.Point(true)))
-	}
 	return "The first of these runs (repeating its seed gave " + history + "):"
+}
+
+// repeats reports whether a second simulation of a run has the same history. A supervised run has had one already.
+func (a *app) repeats(ctx context.Context, run report.Run, p plans.Plan) bool {
+	folder := store.Folder{Dir: run.Results.Dir}
+	var info harness.RunInfo
+	if err := folder.ReadJSON(store.RunFile, &info); err == nil && info.Repeated && info.Divergence == "" {
+		return true
+	}
+
+	again := a.runner().Simulate(ctx, pool.Job{Plan: p, SkipReports: true}, filepath.Dir(folder.Dir))
+	isSame := sameHistory(folder.Dir, again.Dir)
+	if again.Dir != "" {
+		a.warn(errors.Join(os.RemoveAll(again.Dir), folder.Point(true)))
+	}
+	return isSame
 }
