@@ -59,11 +59,16 @@ func withPatroni() []harness.Target {
 	}
 }
 
-// startPatroni waits until the etcd member on the node $0 knows the cluster's version, because Patroni exits if it does not.
-const startPatroni = `until { printf 'GET /version HTTP/1.0\r\n\r\n' >&3 && grep -q 'etcdcluster":"[0-9]' <&3; } 2>/dev/null 3<>"/dev/tcp/$0/2379"; do
-	sleep 0.5
-done
-exec patroni /tmp/patroni.yml`
+// awaitEtcd is a bash script that waits until the etcd member on the node $0 knows the cluster's version. Patroni exits if it does not.
+const awaitEtcd = `hasVersion() {
+	printf 'GET /version HTTP/1.0\r\n\r\n' >&3
+	read -rd '' response <&3
+	[[ $response == *'etcdcluster":"'[0-9]* ]]
+}
+until hasVersion 3<>"/dev/tcp/$0/2379"; do sleep 0.5 || exit; done`
+
+// startPatroni runs the script $1 first. In an image without bash, Patroni starts at once, and again if it has exited.
+const startPatroni = `bash -c "$1" "$0" 2>/dev/null; exec patroni /tmp/patroni.yml`
 
 // etcdFailedAtStart matches the traceback with which Patroni exits if its first request to etcd fails nevertheless.
 var etcdFailedAtStart = regexp.MustCompile(`(?s)dcs/etcd3\.py", line \d+, in __init__.*(MaxRetryError|'not_decided')`)
@@ -80,7 +85,7 @@ func patroni(synchronous bool) nodes.Spec {
 	})
 	spec.Processes = func(m nodes.Member) []nodes.Process {
 		return []nodes.Process{{
-			Name: "patroni", User: "postgres", Command: []string{"bash", "-c", startPatroni, m.Name}, Children: []string{"postgres"},
+			Name: "patroni", User: "postgres", Command: []string{"sh", "-c", startPatroni, m.Name, awaitEtcd}, Children: []string{"postgres"},
 			Runs: []string{
 				"postgres", "patroni", "initdb", "pg_ctl", "pg_basebackup", "pg_controldata", "pg_isready", "pg_rewind", "pg_waldump",
 			},
