@@ -251,7 +251,7 @@ func TestAssertionsThatNeedCgoAreLeftOut(t *testing.T) {
 	}.writeTo(t, t.TempDir()))
 
 	info, err := buildinfo.ReadFile(mustBuild(t, harness.VirtualRuntime, "go run .").Path)
-	if err != nil || !strings.Contains(info.String(), "-tags=faketime\n") {
+	if err != nil || !strings.Contains(info.String(), "-tags=faketime,capsize_guest\n") {
 		t.Errorf("the server does not have the simulator's other tags (%v):\n%s", err, info)
 	}
 }

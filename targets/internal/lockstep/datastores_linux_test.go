@@ -86,8 +86,8 @@ func supervisedArguments(tb testing.TB, target, source string) string {
 	if runtime.GOARCH != "amd64" {
 		tb.Skip("the supervisor needs x86-64")
 	}
-	if target == "valkey" { // Debian 12 lacks it, so .ci/run cannot install it
-		nativetest.Need(tb, "valkey-server")
+	if _, err := exec.LookPath("valkey-server"); err != nil && target == "valkey" {
+		tb.Skip(err) // Debian 12 lacks it, so .ci/run cannot install it
 	}
 	if target != "" {
 		return target

@@ -24,7 +24,8 @@ type openState struct {
 	blocked     waitQueue // the goroutines in blocking calls
 	// The options SO_RCVTIMEO and SO_SNDTIMEO, in nanoseconds.
 	receiveTimeout, sendTimeout int64
-	watchers                    watchers
+	//lint:ignore U1000 only the hosted build uses it
+	watchers watchers
 }
 
 func (s *openState) state() *openState { return s }
@@ -53,7 +54,8 @@ func (s *openState) retry(errno syscall.Errno, direction int32) bool {
 type descriptor struct {
 	object
 	closeOnExec bool
-	pollDesc    pointer // the Go runtime's, if its poller watches the descriptor
+	//lint:ignore U1000 only the guest build uses it
+	pollDesc pointer // the Go runtime's, if its poller watches the descriptor
 }
 
 // process is what the kernel keeps apart for each process.

@@ -11,7 +11,8 @@ import (
 // device is a character device.
 type device struct {
 	openState
-	kind    deviceKind
+	kind deviceKind
+	//lint:ignore U1000 only the hosted build uses it
 	program uint64 // whose log it is, on a node that runs several
 }
 

@@ -184,3 +184,5 @@ func decimal(n int) string {
 	}
 	return decimal(n/10) + decimal(n%10)
 }
+
+func hasPrefix(s, prefix string) bool { return len(s) >= len(prefix) && s[:len(prefix)] == prefix }

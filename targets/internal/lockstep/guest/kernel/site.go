@@ -98,7 +98,5 @@ func mix(a, b uint64) uint64 {
 	return x ^ x>>32
 }
 
-func hasPrefix(s, prefix string) bool { return len(s) >= len(prefix) && s[:len(prefix)] == prefix }
-
 // bytesOf returns the bytes of a string without copying them. They must not be modified.
 func bytesOf(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
