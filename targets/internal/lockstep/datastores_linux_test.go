@@ -177,23 +177,13 @@ func BenchmarkRuns(b *testing.B) {
 	})
 }
 
-// BenchmarkSupervised is BenchmarkRuns for the supervisor. With the vendors' timeouts, a run is as long as a failover needs.
+// BenchmarkSupervised is BenchmarkRuns for the supervisor.
 func BenchmarkSupervised(b *testing.B) {
 	for _, server := range supervisedServers {
 		b.Run(server.name, func(b *testing.B) {
 			compareRuntimes(b, benchmarkPlan+supervisedArguments(b, server.target, server.source))
 		})
 	}
-
-	const failover = "--rate 20 --nemesis partition:leader --time-limit %ds --interval %[1]ds --fault-duration %ds %s"
-	b.Run("defaults-redis", func(b *testing.B) {
-		const options = ",sentinel.down-after-milliseconds=30000,sentinel.failover-timeout=180000,repl-timeout=60,repl-ping-replica-period=10"
-		compareRuntimes(b, fmt.Sprintf(failover, 90, 45, supervisedArguments(b, "redis"+options, "")))
-	})
-	b.Run("defaults-zookeeper", func(b *testing.B) {
-		const options = ",tickTime=2000,syncLimit=5,initLimit=10"
-		compareRuntimes(b, fmt.Sprintf(failover, 40, 20, supervisedArguments(b, "zookeeper"+options, "")))
-	})
 }
 
 func compareRuntimes(b *testing.B, arguments string) {
