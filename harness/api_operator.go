@@ -55,6 +55,14 @@ type Sites struct {
 	Fraction float64
 	// Seed selects the sites, and how long each of them stalls. The same seed selects the same sites on every node.
 	Seed uint64
+
+	// Event, if it is set, makes a [Breakpointer] wait for an event instead of Names:
+	//   - "reaches": Text is the name of a site, or "a rare site" for one that the node has not been seen to reach;
+	//   - "renames": the node has renamed a file, and one of the two names contains Text;
+	//   - "syncs": it is about to sync a file whose path contains Text;
+	//   - "logs": it has logged a line that contains Text, or with "a rare line", a kind of line that it has not logged before.
+	// Seed selects among the rare sites and lines.
+	Event, Text string
 }
 
 // MaxSites is the maximum length of [Sites].Names.
@@ -80,5 +88,7 @@ type Breakpointer interface {
 	// RunTo waits until a goroutine reaches one of the sites, and returns the site's name. The node then does nothing until time
 	// advances, so a Kill or Pause that follows immediately hits it at that site. RunTo returns "" if ctx ends or the process exits
 	// first. If at has no names, RunTo observes the node for 100 ms and then selects among the sites that do I/O.
+	//
+	// If at has an Event, RunTo also waits while the node is down. It returns the site, the file or a phrase of the line.
 	RunTo(ctx context.Context, at Sites) string
 }

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -114,8 +113,10 @@ func (r *run) checkSupported(ctx context.Context) error {
 				if err := s.Fault.Supports(r.cluster); err != nil && !s.Optional {
 					return refuse("cannot run %s with %s: %w", r.test.Target.Name(), s.Fault.Name(), err)
 				}
-				if err := cmp.Or(s.When.supported(r.info.Nodes), s.Until.supported(r.info.Nodes)); err != nil {
-					return refuse("%w", err)
+				for _, t := range []Trigger{s.When, s.Until} {
+					if err := t.supported(r.cluster, r.info.Nodes, s.Optional); err != nil {
+						return refuse("%w", err)
+					}
 				}
 			}
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/nodeevent"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
 
@@ -26,9 +27,6 @@ const (
 	healLimit     = 30 * time.Second
 	finishing     = time.Second // for Inject after the end of the load
 )
-
-// lateBy is how much later than planned a strike may come that waits for an event.
-const lateBy = 3 * time.Second
 
 // lanes injects and heals faults as planned and records each step. The lanes run concurrently, but only one fault is
 // injected or healed at a time: a fault first asks which nodes are up and then picks some, and another fault must not
@@ -105,29 +103,49 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 		group.Go(func() {
 			old := before
 			for i, s := range strikes {
-				if !l.await(ctx, s, old) {
+				event := l.await(ctx, s, old)
+				if ctx.Err() != nil {
 					return
 				}
 				old = l.events.count()
-				l.strike(ctx, first+i, s)
+				l.strike(ctx, first+i, s, event)
 			}
 		})
 	}
 	group.Wait()
 }
 
-// await waits until a strike is due. It cannot wait for the oldest events, which were before the previous strike of its
-// lane. It reports whether ctx did not end first.
-func (l *lanes) await(ctx context.Context, s Strike, old int) bool {
+// await waits until a strike is due, or ctx ends. It cannot wait for the oldest events, which were before the previous strike of its
+// lane. If an event inside a node has ended the wait, it returns that.
+func (l *lanes) await(ctx context.Context, s Strike, old int) nodeEvent {
 	at := l.origin.Add(s.At)
 	_, led := l.cluster.(Leaders)
-	switch nobody := s.Optional && !led && s.When.Who == "leader"; {
+	_, inNode := s.When.inNode()
+	nobody := s.Optional && (!led && s.When.Who == "leader" || inNode && len(s.When.watched(l.cluster)) == 0)
+
+	switch {
 	case s.When == (Trigger{}), nobody:
-		return Wait(ctx, time.Until(at))
+		Wait(ctx, time.Until(at))
+	case inNode:
+		return l.awaitInNode(ctx, s.When, s.Seed, at.Add(nodeevent.MaxLateness))
 	case s.When.After < 0: // known or not, it waits in the same way, so that the run is the same up to then
-		return Wait(ctx, time.Until(l.origin.Add(cmp.Or(s.Due, never))))
+		Wait(ctx, time.Until(l.origin.Add(cmp.Or(s.Due, never))))
+	default:
+		l.events.await(ctx, s.When, old, at.Add(nodeevent.MaxLateness))
 	}
-	return l.events.await(ctx, s.When, old, at.Add(lateBy))
+	return nodeEvent{}
+}
+
+// awaitEnd waits until a fault is to be healed, or ctx ends. started is the number of events when it was injected.
+func (l *lanes) awaitEnd(ctx context.Context, s Strike, started int) {
+	switch _, inNode := s.Until.inNode(); {
+	case s.Until == (Trigger{}):
+		Wait(ctx, s.For)
+	case inNode:
+		l.awaitInNode(ctx, s.Until, s.Seed, time.Now().Add(s.For))
+	default:
+		l.events.await(ctx, s.Until, started, time.Now().Add(s.For))
+	}
 }
 
 func (l *lanes) add(s history.Strike) {
@@ -189,8 +207,8 @@ func (l *lanes) victims() map[string]int {
 }
 
 // strike injects one fault, waits, and heals it.
-func (l *lanes) strike(ctx context.Context, id int, s Strike) {
-	injection, began, err := l.inject(ctx, id, s)
+func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
+	injection, began, err := l.inject(ctx, id, s, event.node)
 	now := time.Since(l.origin)
 	switch {
 	case errors.Is(err, ErrNothingLeft):
@@ -198,6 +216,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 	case errors.Is(err, ErrNoCandidate):
 		l.update(id, func(entry *history.Strike) {
 			entry.State, entry.Began, entry.Detail = history.Skipped, began, err.Error()
+			entry.Event = event.String()
 		})
 		return
 	case err != nil && ctx.Err() != nil && !errors.Is(err, contain.ErrAbandoned):
@@ -216,6 +235,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 		})
 		return
 	}
+	injection.Detail += explainStart(s.When, event)
 	l.log.Info("fault", "name", s.Fault.Name(), "detail", injection.Detail)
 	l.events.add(s.Fault.Name(), "starts")
 	started := l.events.count()
@@ -223,24 +243,21 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike) {
 	l.update(id, func(entry *history.Strike) {
 		entry.State, entry.Began, entry.Start = history.Injected, began, now
 		entry.Nodes, entry.Sides, entry.OneWay, entry.Detail = injection.Nodes, injection.Sides, injection.OneWay, injection.Detail
+		entry.Event = event.String()
 		entry.Effects = injection.Effects
 		entry.MayEnd = injection.MayEnd
 		entry.Damaged = injection.Damaged
 		entry.Discards = injection.Discards
 		entry.Sites = sites
 	})
-	if s.Until == (Trigger{}) {
-		Wait(ctx, s.For)
-	} else {
-		l.events.await(ctx, s.Until, started, time.Now().Add(s.For))
-	}
+	l.awaitEnd(ctx, s, started)
 	l.heal(ctx, id, injection)
 	l.events.add(s.Fault.Name(), "ends")
 }
 
 // inject waits until no other lane is acting and injects the fault, unless the load has ended by then. began is when
-// Inject was called: the fault cannot have had an effect earlier.
-func (l *lanes) inject(ctx context.Context, id int, s Strike) (injection Injection, began time.Duration, err error) {
+// Inject was called: the fault cannot have had an effect earlier. The fault prefers the node aimedAt, unless that is "".
+func (l *lanes) inject(ctx context.Context, id int, s Strike, aimedAt string) (injection Injection, began time.Duration, err error) {
 	ctx, endTurn := takeTurn(ctx, l.acting)
 	defer endTurn()
 	if ctx.Err() != nil {
@@ -256,7 +273,11 @@ func (l *lanes) inject(ctx context.Context, id int, s Strike) (injection Injecti
 	inEffect := func(other history.Strike) bool { return other.State == history.Injected }
 	ctx = context.WithValue(ctx, overlapsKey{}, slices.ContainsFunc(l.snapshot(), inEffect))
 	load := ctx
-	ctx, cancel := context.WithTimeout(WithVictims(context.WithoutCancel(ctx), l.victims()), injectLimit)
+	victims := l.victims()
+	if aimedAt != "" {
+		victims[aimedAt] = -1 // faults prefer the nodes with the lowest count
+	}
+	ctx, cancel := context.WithTimeout(WithVictims(context.WithoutCancel(ctx), victims), injectLimit)
 	defer cancel()
 	// At the end of the load, Inject may finish: an engine might freeze a node after nobody waits for that any more.
 	defer context.AfterFunc(load, func() { time.AfterFunc(finishing, cancel) })()

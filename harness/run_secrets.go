@@ -17,6 +17,7 @@ func secretsOf(target Target, variables []string) *secret.Redactor {
 func redactStrikes(secrets *secret.Redactor, record func(history.Strike) error) func(history.Strike) error {
 	return func(s history.Strike) error {
 		s.Detail = secrets.Redact(s.Detail)
+		s.Event = secrets.Redact(s.Event)
 		s.Evidence = secrets.Redact(s.Evidence)
 		s.Error = secrets.Redact(s.Error)
 		return record(s)

@@ -9,14 +9,25 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/nodeevent"
 )
 
-// supported returns an error if the trigger depends on a node that the cluster does not have.
-func (t Trigger) supported(nodes []string) error {
-	if t.What == "leads" && !slices.Contains(nodes, t.Who) {
-		return fmt.Errorf("unknown node %q in the trigger %q%s", t.Who, t, expectedOneOf(nodes))
+// supported returns an error if the trigger depends on a node that the cluster does not have, or on an event that it cannot report.
+// Such an event does not matter if the strike is optional.
+func (t Trigger) supported(cluster Cluster, names []string, optional bool) error {
+	_, inNode := t.inNode()
+	switch {
+	case (t.What == "leads" || inNode && t.Who != nodeevent.AnyNode) && !slices.Contains(names, t.Who):
+		return fmt.Errorf("unknown node %q in the trigger %q%s", t.Who, t, expectedOneOf(names))
+	case inNode && !optional && len(t.watched(cluster)) == 0:
+		return t.needsServer()
 	}
 	return nil
+}
+
+func (t Trigger) needsServer() error {
+	return fmt.Errorf("the trigger %q needs a server in the %s runtime: capsize can see inside a node only when it simulates its program",
+		t, VirtualRuntime)
 }
 
 // checkTriggers returns an error if a strike waits for a fault that is not in the schedule, or if it is to come before an event and
@@ -32,6 +43,9 @@ func checkTriggers(schedule [][]Strike, runtime string) error {
 		for _, t := range []Trigger{s.When, s.Until} {
 			if ofFault := t.What == "starts" || t.What == "ends"; ofFault && !names[t.Who] {
 				return fmt.Errorf("the trigger %q refers to the fault %q, which is not in the schedule", t, t.Who)
+			}
+			if _, inNode := t.inNode(); inNode && runtime != VirtualRuntime && !s.Optional {
+				return t.needsServer()
 			}
 		}
 		if s.Until.After < 0 {
@@ -104,21 +118,22 @@ func (hs *occurrences) first(t Trigger, old int) (at time.Time, more <-chan stru
 }
 
 // await waits for a trigger, for which the oldest events do not count. If its event does not happen before latest, it
-// waits until latest. It reports whether ctx did not end first.
-func (hs *occurrences) await(ctx context.Context, t Trigger, old int, latest time.Time) bool {
+// waits until latest.
+func (hs *occurrences) await(ctx context.Context, t Trigger, old int, latest time.Time) {
 	timer := time.NewTimer(time.Until(latest))
 	defer timer.Stop()
 	for {
 		at, more := hs.first(t, old)
 		if more == nil {
-			return Wait(ctx, time.Until(at.Add(t.After)))
+			Wait(ctx, time.Until(at.Add(t.After)))
+			return
 		}
 		select {
 		case <-more:
 		case <-timer.C:
-			return ctx.Err() == nil
+			return
 		case <-ctx.Done():
-			return false
+			return
 		}
 	}
 }
@@ -142,7 +157,7 @@ func (rec Recorded) Foresee(schedule [][]Strike) bool {
 			e := expected{strike: &lane[i]}
 			e.event, e.leads = rec.first(lane[i].When, free)
 			e.due = e.event + lane[i].When.After
-			if latest := max(lane[i].At+lateBy, free); e.due > latest {
+			if latest := max(lane[i].At+nodeevent.MaxLateness, free); e.due > latest {
 				e.due, e.event, e.leads = latest, latest, ""
 			}
 			all = append(all, e)

@@ -120,6 +120,7 @@ type Strike struct {
 	Fault      string        `json:"fault"`              // its name, which nemesis.Parse reads back: partition:majority
 	PlannedAt  time.Duration `json:"planned_at_ns"`      // when it should strike
 	When       string        `json:"when,omitempty"`     // the event that it waited for: "300ms after leader changes"
+	Event      string        `json:"event,omitempty"`    // the event inside a node at which it came: "n2 renames a.tmp to a.snap"
 	PlannedFor time.Duration `json:"planned_for_ns"`     // how long it should last
 	Until      string        `json:"until,omitempty"`    // the event that ended it early: "20ms after leader changes"
 	Seed       uint64        `json:"seed"`               // of the choices this strike makes (which nodes)

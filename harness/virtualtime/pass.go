@@ -5,10 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/coverage"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
@@ -24,6 +27,10 @@ type pass struct {
 func (l launcher) recordPass(ctx context.Context) (p pass) {
 	p.inexact, p.failure = l.record(ctx)
 	p.supervisedRecord = takeSupervisedRecord(l.folder)
+	nodes, _ := os.ReadDir(l.folder.Path(store.NodesDir))
+	for _, node := range nodes {
+		coverage.Take(ctx, filepath.Join(l.folder.Path(store.NodesDir), node.Name(), coverage.SamplesFile))
+	}
 	p.Recorded, p.unreadable = harness.Open(l.folder)
 	return p
 }

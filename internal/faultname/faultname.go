@@ -13,6 +13,9 @@ import (
 // Any stands for a call site or an admin command that is chosen from the seed.
 const Any = "any"
 
+// Swarm stands for the faults that each seed chooses.
+const Swarm = "swarm"
+
 // Name is the parsed name of a fault. Every part but Kind may be missing.
 type Name struct {
 	Kind     string   // "kill"

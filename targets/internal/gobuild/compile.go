@@ -54,14 +54,14 @@ func (b *builder) compile(ctx context.Context, output string) error {
 	b.declareSources(ctx, flags, packages)
 	var sim simulator
 	if b.Runtime == harness.VirtualRuntime {
-		if sim, err = b.addSimulator(ctx, main); err != nil {
+		if sim, err = b.addSimulator(main); err != nil {
 			return err
 		}
 	}
 
 	b.progress("compiling " + b.Name)
 	goBuild := func() error {
-		args := slices.Concat([]string{"build", "-v", "-o", output}, flags, sim.buildFlags(), packages, sim.files)
+		args := slices.Concat([]string{"build", "-v", "-o", output}, flags, sim.buildFlags(), packages)
 		_, err := b.tool.run(ctx, b.follow(), args...)
 		return err
 	}

@@ -105,7 +105,6 @@ func (t toolchain) inModuleCache(path string) bool {
 type simulator struct {
 	flags []string
 	tags  []string // including the user's own
-	files []string // to add if the package is a list of files
 }
 
 func (s simulator) buildFlags() []string {
@@ -127,28 +126,17 @@ func (s *simulator) dropAssertions(err error) bool {
 }
 
 // addSimulator writes the overlay for a main package.
-func (b *builder) addSimulator(ctx context.Context, main listedPackage) (sim simulator, err error) {
-	overlay := map[string][]byte{}
-	if b.tool.inModuleCache(main.Dir) {
-		if main.Dir, overlay[b.tool.GOMOD], err = b.relocate(ctx, main); err != nil {
-			return sim, err
-		}
-	}
-	added, err := guest.Prepare(b.tool.GOROOT, main.Dir, main.Module.Path)
+func (b *builder) addSimulator(main listedPackage) (sim simulator, err error) {
+	added, err := guest.Prepare(b.tool.GOROOT, main.Module.Path)
 	if err != nil {
 		return sim, fmt.Errorf("cannot add the simulator to %s: %w", b.Name, err)
 	}
-	maps.Copy(overlay, added.Overlay)
 
 	replace := map[string]string{}
-	for i, path := range slices.Sorted(maps.Keys(overlay)) {
+	for i, path := range slices.Sorted(maps.Keys(added.Overlay)) {
 		replace[path] = filepath.Join(b.work, "overlay-"+strconv.Itoa(i))
-		if err := os.WriteFile(replace[path], overlay[path], 0o644); err != nil {
+		if err := os.WriteFile(replace[path], added.Overlay[path], 0o644); err != nil {
 			return sim, err
-		}
-		if b.HasFiles() && filepath.Dir(path) == main.Dir {
-			dir, _ := filepath.Split(b.Package[0]) // the go command wants all files to spell their directory alike
-			sim.files = append(sim.files, dir+filepath.Base(path))
 		}
 	}
 	index, err := json.Marshal(map[string]any{"Replace": replace})
@@ -161,17 +149,10 @@ func (b *builder) addSimulator(ctx context.Context, main listedPackage) (sim sim
 	sim.flags = []string{
 		"-overlay=" + indexFile,
 		"-ldflags=" + strings.TrimSpace(b.flag("ldflags")+" "+strings.Join(added.LDFlags, " ")),
+		"-cover", // in every build, because a seed must give the same history in a nightly run and in its replay
+	}
+	if covered := b.flag("coverpkg"); covered != "" {
+		sim.flags = append(sim.flags, "-coverpkg="+covered+","+main.ImportPath)
 	}
 	return sim, os.WriteFile(indexFile, index, 0o644)
-}
-
-// relocate handles a main package that belongs to a dependency of the user's module. It returns the package's directory outside the
-// module cache, and a version of the user's go.mod that points there.
-func (b *builder) relocate(ctx context.Context, main listedPackage) (dir string, goMod []byte, err error) {
-	link, err := b.cache.link(main.Module.Dir)
-	if err != nil {
-		return "", nil, err
-	}
-	goMod, err = b.tool.run(ctx, nil, "mod", "edit", "-print", "-replace="+main.Module.Path+"="+link)
-	return link + strings.TrimPrefix(main.Dir, main.Module.Dir), goMod, err
 }

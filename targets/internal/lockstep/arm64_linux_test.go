@@ -18,8 +18,8 @@ func TestTheProbeBuildsForSimulationOnARM64(t *testing.T) {
 	testtier.Nightly(t) // it compiles the standard library again
 	t.Setenv("GOARCH", "arm64")
 	t.Setenv("CGO_ENABLED", "0")
-	location := strings.Split(goCommand(t, "list", "-f", "{{context.GOROOT}}\n{{.Dir}}\n{{.Module.Path}}", "./testdata/probe"), "\n")
-	build, err := guest.Prepare(location[0], location[1], location[2])
+	location := strings.Split(goCommand(t, "list", "-f", "{{context.GOROOT}}\n{{.Module.Path}}", "./testdata/probe"), "\n")
+	build, err := guest.Prepare(location[0], location[1])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +33,7 @@ func TestTheProbeBuildsForSimulationOnARM64(t *testing.T) {
 		t.Fatal(err)
 	}
 	executable := filepath.Join(t.TempDir(), "probe")
-	goCommand(t, "build", "-o", executable, "-overlay", writeFile(t, "overlay.json", overlay),
+	goCommand(t, "build", "-cover", "-o", executable, "-overlay", writeFile(t, "overlay.json", overlay),
 		"-tags", strings.Join(build.Tags, ","), "-ldflags", strings.Join(build.LDFlags, " "), "./testdata/probe")
 
 	file, err := elf.Open(executable)

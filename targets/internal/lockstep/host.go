@@ -18,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/coverage"
 	"github.com/capsize-dev/capsize/targets/internal/injector"
 	"github.com/capsize-dev/capsize/targets/internal/simnet"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -35,10 +36,11 @@ type host struct {
 	// mu guards all state of the host, its machines and their processes. It is held during a step, but never while virtual time
 	// passes.
 	mu        sync.Mutex
-	processes map[string]*process // by id
-	exits     []nodes.Exit        // that Watch has not reported yet
-	exited    chan struct{}       // signals a new exit
-	reported  map[string]bool     // the events that are reported only once
+	processes map[string]*process         // by id
+	exits     []nodes.Exit                // that Watch has not reported yet
+	exited    chan struct{}               // signals a new exit
+	reported  map[string]bool             // the events that are reported only once
+	samples   map[string]*coverage.Sample // by executable
 }
 
 var _ injector.Simulator = (*host)(nil)
@@ -46,7 +48,9 @@ var _ injector.Simulator = (*host)(nil)
 // New returns a host for one cluster. A nodes.Process with an Executable is a Go server that was built for simulation,
 // and any other runs under a supervisor.
 func New() nodes.Host {
-	return &host{processes: map[string]*process{}, exited: make(chan struct{}, 1), reported: map[string]bool{}}
+	return &host{
+		processes: map[string]*process{}, exited: make(chan struct{}, 1), reported: map[string]bool{}, samples: map[string]*coverage.Sample{},
+	}
 }
 
 func (h *host) lock() (unlock func()) {
@@ -239,5 +243,5 @@ func (h *host) Close(context.Context) error {
 		}
 		err = errors.Join(err, m.record.flush())
 	}
-	return err
+	return errors.Join(err, h.saveCoverage())
 }

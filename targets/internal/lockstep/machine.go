@@ -38,11 +38,11 @@ type machine struct {
 	record        *record
 	isInitialized bool // a process has initialized its first disk
 
-	clock      clock
-	cpu        cpu
-	disk       disk
-	stalls     [len(wire.Control{}.Stalls)]*stalling
-	breakpoint chan<- string // receives the site at which the node has stopped; nil unless RunTo is waiting
+	clock       clock
+	cpu         cpu
+	disk        disk
+	stalls      [len(wire.Control{}.Stalls)]*stalling
+	breakpoints [len(wire.Control{}.Breakpoints)]*breakpoint
 
 	// exceeded describes the first limit of the simulator that the node exceeded.
 	exceeded string

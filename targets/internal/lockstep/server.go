@@ -108,8 +108,8 @@ func (s *server) run(startDelay time.Duration) {
 			s.release()
 			s.process.exit(result.exitCode)
 			return
-		case result.site != "":
-			s.holdAt(result.site)
+		case len(result.stops) > 0:
+			s.holdAt(result.stops)
 		default:
 			s.awaitWork(result.nextTimer)
 		}
@@ -119,8 +119,8 @@ func (s *server) run(startDelay time.Duration) {
 // stepResult describes how a step ended.
 type stepResult struct {
 	duration  time.Duration
-	nextTimer int64  // see wire.Control
-	site      string // the breakpoint at which the node has stopped, or ""
+	nextTimer int64 // see wire.Control
+	stops     []stop
 	exited    bool
 	exitCode  int
 }
@@ -159,7 +159,9 @@ func (s *server) step() stepResult {
 	for frame := range frames(&m.shared.Output) {
 		switch {
 		case frame.Kind == wire.Stopped:
-			result.site = string(frame.Data)
+			result.stops = append(result.stops, m.stopOf(frame))
+		case frame.Kind == wire.Described:
+			s.sample().Describe(int(frame.A), frame.Data)
 		case frame.Kind == wire.SyncFailed:
 			s.failSync(frame.ID)
 		case frame.Kind >= wire.Launch && s.supervision != nil:
@@ -297,16 +299,6 @@ func (s *server) awaitWork(nextTimer int64) {
 	}
 }
 
-// holdAt tells RunTo where the node has stopped. Virtual time passes only once its caller has injected the fault.
-func (s *server) holdAt(site string) {
-	m := s.machine
-	if m.shared.Breakpoint.Active {
-		m.shared.Breakpoint.Active = false
-		m.breakpoint <- site
-	}
-	s.sleep(time.Nanosecond)
-}
-
 // deliver adds a frame to the input of the next step.
 func (s *server) deliver(frame wire.Frame) {
 	if s.gone {
@@ -330,6 +322,7 @@ func (s *server) kill() {
 func (s *server) release() {
 	s.flushLog()
 	s.child.log.close()
+	s.takeCounters()
 	s.gone = true
 	s.offerToDebugger(0)
 	s.sockets.closeAll()

@@ -3,6 +3,7 @@
 package lockstep
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodeevent"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
@@ -69,30 +71,92 @@ func (m *machine) countStall(frame wire.Frame) {
 	}
 }
 
-// RunTo waits until the server reaches one of the sites. It returns "" at once if another call is already waiting.
-func (m *machine) RunTo(ctx context.Context, at harness.Sites) string {
-	reached := make(chan string, 1)
+// breakpoint is a call of RunTo that is waiting.
+type breakpoint struct {
+	slot    int
+	reached chan string // has room for one element
+}
 
+// stop is a breakpoint at which a step has ended.
+type stop struct {
+	*breakpoint
+	where string
+}
+
+// RunTo waits until the server reaches one of the sites, or an event. It returns "" at once if too many other calls are waiting.
+func (m *machine) RunTo(ctx context.Context, at harness.Sites) string {
 	m.host.mu.Lock()
 	s := m.server()
-	if s == nil || m.breakpoint != nil {
+	b := &breakpoint{slot: slices.Index(m.breakpoints[:], nil), reached: make(chan string, 1)}
+	if b.slot < 0 || s == nil && at.Event == "" {
 		m.host.mu.Unlock()
 		return ""
 	}
-	m.breakpoint = reached
-	m.shared.Breakpoint = selectionOf(at)
-	exited := s.process.exited
+	m.breakpoints[b.slot] = b
+	m.shared.Breakpoints[b.slot] = breakpointAt(at)
+	var exited chan struct{}
+	if at.Event == "" {
+		exited = s.process.exited
+	}
 	m.host.mu.Unlock()
 
-	var site string
+	var where string
 	select {
-	case site = <-reached:
+	case where = <-b.reached:
 	case <-exited:
 	case <-ctx.Done():
 	}
 
 	defer m.host.lock()()
-	m.breakpoint = nil
-	m.shared.Breakpoint.Active = false
-	return site
+	m.breakpoints[b.slot] = nil
+	m.shared.Breakpoints[b.slot].Active = false
+	return where
+}
+
+// rareObservation is how long a node watches which sites it executes before it takes a new one for a rare one.
+const rareObservation = time.Second
+
+func breakpointAt(at harness.Sites) wire.Selection {
+	b := selectionOf(at)
+	b.TextSize = copy(b.Text[:], at.Text)
+
+	// Something rare, such as a catch-up, reaches many new sites and logs a few new lines. Selecting only some of them lets the seed
+	// decide how far it gets.
+	switch {
+	case at.Event == nodeevent.Renames:
+		b.Event = wire.AtRename
+	case at.Event == nodeevent.Syncs:
+		b.Event = wire.AtSync
+	case at.Event == nodeevent.Logs && at.Text == nodeevent.RareLine:
+		b.Event = wire.AtNewPhrase
+		b.MaxRank = math.MaxUint64 >> (1 + at.Seed%3)
+	case at.Event == nodeevent.Logs:
+		b.Event = wire.AtLine
+	case at.Event == nodeevent.Reaches && at.Text == nodeevent.RareSite:
+		b.Event = wire.AtNewSite
+		b.MaxRank = math.MaxUint64 >> (3 + at.Seed%4)
+		b.ObserveUntil = time.Now().Add(rareObservation).UnixNano()
+	case at.Event == nodeevent.Reaches:
+		b.Hashes[0] = wire.SiteHash(at.Text)
+		b.Count = 1
+	}
+	return b
+}
+
+// stopOf returns the stop that a wire.Stopped frame reports.
+func (m *machine) stopOf(frame wire.Frame) stop {
+	b := m.breakpoints[uint64(frame.A)%uint64(len(m.breakpoints))]
+	return stop{b, cmp.Or(string(frame.Data), "a line")} // a line need not have a phrase
+}
+
+// holdAt tells RunTo where the node has stopped. Virtual time passes only once its caller has injected the fault.
+func (s *server) holdAt(stops []stop) {
+	m := s.machine
+	for _, at := range stops {
+		if at.breakpoint != nil && m.breakpoints[at.slot] == at.breakpoint && m.shared.Breakpoints[at.slot].Active {
+			m.shared.Breakpoints[at.slot].Active = false
+			at.reached <- at.where
+		}
+	}
+	s.sleep(time.Nanosecond)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/coverage"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
@@ -65,6 +66,8 @@ type Result struct {
 	Err     error           // why there are no results: the plan was invalid, or the worker did not start or crashed
 	Began   time.Time       // set by the pool
 	Took    time.Duration   // set by the pool
+	// Coverage has the code that each of the Servers has reached, if it is a simulated Go server.
+	Coverage coverage.Samples
 }
 
 // HasVerdict reports whether the run was conclusive, whether or not it found a violation.

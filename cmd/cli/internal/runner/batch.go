@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/coverage"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
@@ -56,12 +57,13 @@ func (r *Runner) Simulate(ctx context.Context, job pool.Job, out string) pool.Re
 	job.OnPhase = nil // the phases of a simulation say nothing about real time
 
 	var res harness.Results
+	samples := coverage.Samples{}
 	run, err := r.resolveJob(ctx, job, out)
 	if err == nil {
-		res, err = execute(ctx, run)
+		res, err = execute(coverage.Collect(ctx, samples), run)
 	}
 	hasDirectory := isRecorded(&res, err)
-	result := pool.Result{Job: job, Dir: res.Dir, Results: res, Exit: report.OutcomeOf(res).Exit}
+	result := pool.Result{Job: job, Dir: res.Dir, Results: res, Exit: report.OutcomeOf(res).Exit, Coverage: samples}
 	if res.Dir == "" || errors.Is(err, harness.ErrRefused) {
 		result.Err = err
 		result.Exit = exitOf(err)

@@ -6,8 +6,8 @@
 //     a virtual clock and seeded random numbers, and they redirect its system calls. The files in the hooks directory support them.
 //   - Package kernel, which answers the system calls, with package abi, which lists them, and package wire, through which it talks to
 //     the coordinator. They are added to the standard library, so they do not depend on the server's module or its language version.
-//   - A file in the server's main package that imports the kernel. The hooks reach the kernel through linknames, so a change to the
-//     kernel does not recompile the standard library.
+//   - A file in package runtime/coverage that imports the kernel. Every server is built with -cover, which makes its main package import
+//     that one. The other hooks reach the kernel through linknames, so a change to the kernel does not recompile the standard library.
 //
 // With one thread and a virtual clock, the scheduler and the garbage collector are deterministic.
 package guest
@@ -38,9 +38,10 @@ var sources embed.FS
 // supportFiles maps the files in the hooks directory to their places in the standard library. Two of them replace the files that
 // the faketime tag selects.
 var supportFiles = map[string]string{
-	"hooks/runtime.go.txt": "runtime/time_fake.go",
-	"hooks/syscall.go.txt": "syscall/time_fake.go",
-	"hooks/sync.go.txt":    "sync/capsize.go",
+	"hooks/runtime.go.txt":  "runtime/time_fake.go",
+	"hooks/syscall.go.txt":  "syscall/time_fake.go",
+	"hooks/sync.go.txt":     "sync/capsize.go",
+	"hooks/coverage.go.txt": "runtime/coverage/capsize.go",
 }
 
 const (
@@ -65,11 +66,9 @@ type Build struct {
 	LDFlags []string
 }
 
-// Prepare returns the build of the main package in mainDir, which belongs to the module with this path.
-func Prepare(goroot, mainDir, module string) (Build, error) {
-	overlay := map[string][]byte{
-		filepath.Join(mainDir, "zz_capsize.go"): []byte("package main\n\nimport _ \"" + importPathInGuest + "kernel\"\n"),
-	}
+// Prepare returns the build of a main package that belongs to the module with this path. That package must be built with -cover.
+func Prepare(goroot, module string) (Build, error) {
+	overlay := map[string][]byte{}
 	for name, source := range guestSources() {
 		place := cmp.Or(supportFiles[name], importPathInGuest+name)
 		overlay[filepath.Join(goroot, "src", place)] = bytes.ReplaceAll(source, []byte(importPathHere), []byte(importPathInGuest))

@@ -70,6 +70,9 @@ var hooks = map[string]map[string]string{
 		"sysMapOS":   "if simMapHeap(v, n) { return }",
 		"bgscavenge": "c <- 1; return",
 	},
+	"runtime/coverage": {
+		"initHook": "simDescribe(); return", // the coordinator reads the counters, because a node that is killed could not write them
+	},
 	"sync": {
 		"Mutex.Lock":    "simPoint()",
 		"RWMutex.Lock":  "simPoint()",

@@ -64,6 +64,7 @@ func (d *device) write(data []byte) (int, syscall.Errno) {
 	switch d.kind {
 	case logDevice:
 		d.log(data)
+		reachLog(data)
 	case assertionsDevice:
 		line := data[:min(len(data), maxTransfer/2)]
 		report(wire.Frame{Kind: wire.Assertion, A: int64(len(line)), Data: appendStack(append([]byte(nil), line...))})

@@ -16,6 +16,7 @@ const blockSize = 4096
 type file struct {
 	openState
 	real   uintptr // the real descriptor
+	path   string  // with which it was opened
 	inode  *inode
 	offset int64
 	// An open file reports each failed write-back once. These are the counts of its inode and of the disk when it last did.

@@ -72,6 +72,9 @@ func Visit() {
 	}
 }
 
+// isServer reports whether the process belongs to the system under test.
+func isServer() bool { return !shared.IsClient }
+
 // ioPoint is the scheduling point before an operation on a file or socket. Other goroutines may run before it returns.
 func ioPoint() {
 	if !selecting {

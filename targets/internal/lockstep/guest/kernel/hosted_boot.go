@@ -153,13 +153,16 @@ func (q *waitQueue) wakeAll() {
 
 func watchSites() {}
 
+// isServer reports whether the current thread belongs to the system under test.
+func isServer() bool { return !current.process.isClient }
+
 func ioPoint() { schedulingPoint(true) }
 
 // LockPoint is the scheduling point before the current thread waits for another one, or wakes it.
 func LockPoint() { schedulingPoint(false) }
 
 func schedulingPoint(isIO bool) {
-	if !selecting || current.process.isClient {
+	if !selecting || !isServer() {
 		return
 	}
 

@@ -244,6 +244,7 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 		return 0, syscall.EACCES
 	}
 	f := newFile(real, flags&^forgotten, &status)
+	f.path = p.path
 	if flags&syscall.O_TRUNC != 0 && !isNew {
 		_ = f.cutOrExtend(0) // it fails only for a file that is opened for reading, where O_TRUNC is undefined
 	}
@@ -333,6 +334,9 @@ func (c *call) rename() syscall.Errno {
 	if to.dir != nil {
 		touch(to.dir.modTime)
 		from.changed(wire.Frame{Kind: wire.Renamed, B: int64(to.dir.number), Data: []byte(from.name + "\x00" + to.name)})
+	}
+	if to.dir != nil && to.dir.onDisk {
+		reachFile(wire.AtRename, from.name+" to "+to.name)
 	}
 	return 0
 }

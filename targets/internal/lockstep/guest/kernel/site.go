@@ -22,12 +22,16 @@ type callers [2]*site
 
 var (
 	sitesByName map[string]*site
-	// selecting is true while a stall or a breakpoint is active.
+	// selecting is true while a stall or a breakpoint at a site is active.
 	selecting bool
 )
 
 func updateSelections() {
-	selecting = shared.Breakpoint.Active
+	selecting = false
+	for i := range shared.Breakpoints {
+		b := &shared.Breakpoints[i]
+		selecting = selecting || b.Active && (b.Event == wire.AtSite || b.Event == wire.AtNewSite)
+	}
 	for i := range shared.Stalls {
 		selecting = selecting || shared.Stalls[i].Active
 	}
@@ -49,12 +53,14 @@ func reach(at callers, isIO bool) {
 			return
 		}
 
-		// Without names, only I/O is worth stopping at: nothing else that a process does outlives it.
-		breakpoint := &shared.Breakpoint
-		if breakpoint.Active && (isIO || breakpoint.Count > 0) && s.isIn(breakpoint) {
-			report(wire.Frame{Kind: wire.Stopped, Data: bytesOf(s.name)})
-			flush()
-		}
+		isNew := markSeen(s.hash)
+		stopIf(s.name, func(b *wire.Selection) bool {
+			if b.Event == wire.AtNewSite {
+				return isNew && isDrawn(s.hash, b)
+			}
+			// Without names, only I/O is worth stopping at: nothing else that a process does outlives it.
+			return b.Event == wire.AtSite && (isIO || b.Count > 0) && s.isIn(b)
+		})
 
 		for i := range shared.Stalls {
 			if shared.Stalls[i].Active && s.isIn(&shared.Stalls[i]) && now >= s.nextStall {

@@ -17,6 +17,9 @@ var (
 
 // sync makes a range of the file durable, or the whole file if the range is nil.
 func (f *file) sync(r *wire.Range) syscall.Errno {
+	if f.inode.onDisk {
+		reachFile(wire.AtSync, f.path)
+	}
 	f.inode.sync(r)
 	return reportError(f.inode.syncErrors, &f.seenSyncErrors, &f.inode.reportedSyncErrors)
 }

@@ -42,7 +42,11 @@ const QueueSize = 32 << 20
 
 // Memory is the memory that a node shares with the coordinator. It outlives the node's processes, like the node's hardware.
 type Memory struct {
+	// Counters holds the pages of a Go server with its coverage counters. It comes first, so that it starts on a page.
+	Counters [32 << 20]byte
 	Control
+	// Seen marks the call sites and the phrases in log lines that the node is known to have had, by hash modulo its length.
+	Seen [1 << 18]bool
 	// ModTimes holds the modification times of files, by inode number modulo its length. The real times would not be deterministic.
 	ModTimes [1 << 16]int64
 	// Reserved holds the offsets up to which fallocate has reserved space in the files on the disk, in the same way.
@@ -77,9 +81,12 @@ type Control struct {
 	DiskHung    bool
 	DiskFails   DiskFailures
 	Journal     bool // whether to report changes to the disk
-	Breakpoint  Selection
+	Breakpoints [8]Selection
 	Stalls      [4]Selection
 	SkipDraws   int64 // how many random numbers the runtime must discard; the node sets it back to 0
+
+	// CountersAt is the part of [Memory].Counters that holds counters. A Go server sets it when it starts.
+	CountersAt Range
 
 	// The node counts these, as evidence of faults.
 	WallClockReads int64
@@ -90,10 +97,27 @@ type Control struct {
 // DiskFailures says which operations of a disk fail with EIO.
 type DiskFailures struct{ Reads, Writes, Syncs bool }
 
-// Selection selects call sites. The zero value selects none.
+// Event is what a breakpoint waits for.
+type Event uint8
+
+// The events.
+const (
+	AtSite      Event = iota // a goroutine reaches a selected call site
+	AtNewSite                // it reaches a site that is not in [Memory].Seen, and whose rank is below MaxRank
+	AtRename                 // a file on the disk has been renamed from or to a name that contains Text
+	AtSync                   // a file on the disk whose path contains Text is about to be synced
+	AtLine                   // a line that contains Text has been logged
+	AtNewPhrase              // like AtNewSite, for the longest phrase of a line that has been logged
+)
+
+// Selection selects call sites, or the event of a breakpoint. The zero value selects none.
 type Selection struct {
 	Active  bool
 	Longest int64 // of a stall
+
+	Event    Event
+	Text     [256]byte
+	TextSize int
 
 	// Hashes holds the [SiteHash] of each of Count named sites. If there are none, sites are selected by their rank, which is
 	// derived from Salt.
@@ -190,11 +214,12 @@ func Value[T any](data []byte) (value T) {
 const (
 	Signal      Kind = iota + 64 // to the node: deliver signal A
 	Stalled                      // from the node: a goroutine has stalled at the site Data because of Stalls[A]
-	Stopped                      // from the node: the step has ended at the site Data because of the Breakpoint
+	Stopped                      // from the node: the step has ended because of Breakpoints[A]; Data is the site, the file or the phrase
 	Unsupported                  // from the node: Data is the stack of system call A; if B is not 0, only its variant B is unsupported
 	Ignored                      // from the node: like Unsupported, but the call has ignored the value B of the abi.Kind ID
 	Assertion                    // from the node: Data is a write to AssertionsPath of A bytes, followed by the stack
 	OutOfSpace                   // from the node: the memory that holds its files is exhausted
+	Described                    // from the node: Data is the coverage meta-data of the package with the index A
 )
 
 // Frames about the programs of a supervisor. ID identifies a program, as it also does in a Signal frame to a supervisor.
