@@ -43,19 +43,20 @@ func Lease() harness.Workload {
 
 func newLease(load harness.Load) (calls, final harness.Generator) {
 	ring := newKeyring(load, max(load.Workers, 5), math.MaxInt32)
-	take := func(number int) harness.Call {
-		return harness.Call{F: lease.Acquire, Key: keyName(number), Value: leaseLength.Milliseconds()}
-	}
 	asked := map[int]string{} // by worker
 	return gen.Func(func(ask harness.Ask) (harness.Call, bool) {
 		if key := asked[ask.Worker]; key != "" && ask.Rand.IntN(oneDies) > 0 {
 			delete(asked, ask.Worker)
 			return harness.Call{F: lease.Release, Key: key}, true
 		}
-		call := take(ring.pick(ask.Rand).number)
+		call := takeLease(ring.pick(ask.Rand).number)
 		asked[ask.Worker] = call.Key
 		return call, true
-	}), finalReads(ring, load, 1, take)
+	}), finalReads(ring, load, 1, takeLease)
+}
+
+func takeLease(number int) harness.Call {
+	return harness.Call{F: lease.Acquire, Key: keyName(number), Value: leaseLength.Milliseconds()}
 }
 
 func invokeLease(ctx context.Context, client LeaseClient, call harness.Call) (harness.Result, error) {

@@ -3,6 +3,7 @@ package workloads_test
 import (
 	"context"
 	"maps"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -61,6 +62,50 @@ func TestLease(t *testing.T) {
 		v, err := w.Checker.Check(t.Context(), h)
 		if err != nil || want == "" && v.Validity != harness.Valid || want != "" && (len(v.Anomalies) != 1 || v.Anomalies[0].Name != want) {
 			t.Errorf("leases of %v times their length: %s, %s, %v", times, v.Validity, v.Reason, err)
+		}
+	}
+}
+
+// renewer is a lessor that renews leases. If it is sloppy, it does not notice that one has expired.
+type renewer struct {
+	lessor
+	isSloppy bool
+}
+
+func (r *renewer) RenewLease(_ context.Context, key string, length time.Duration) error {
+	if worker, held := r.holder[key]; !r.isSloppy && (!held || worker != r.worker || r.now >= r.until[key]) {
+		return harness.ErrConditionFailed
+	}
+	r.until[key] = r.now + length
+	return nil
+}
+
+func TestRenewedLeaseFindsARenewalOfAnExpiredLease(t *testing.T) {
+	w := workloads.RenewedLease()
+	if w.Accepts(&renewer{}) != nil || w.Accepts(&lessor{}) == nil {
+		t.Error("it does not tell its clients from others")
+	}
+	for isSloppy, want := range map[bool]harness.Validity{false: harness.Valid, true: harness.Invalid} {
+		r := &renewer{lessor{times: 1, holder: map[string]int{}, until: map[string]time.Duration{}}, isSloppy}
+		calls, _ := w.New(load(0))
+		rng := rand.New(rand.NewPCG(1, 0))
+		var h history.History
+		for i := range 2000 {
+			r.worker = i % 10
+			r.now += 10 * time.Millisecond
+			call, _ := calls.Next(harness.Ask{Worker: r.worker, Now: r.now, Rand: rng})
+			result, err := w.Invoke(t.Context(), r, call)
+			p := history.Pair{Index: 2 * i, End: 2*i + 1, Process: r.worker, F: call.F, Key: call.Key, Input: call.Value,
+				Output: result.Value, Outcome: history.OK, Call: r.now, Return: r.now + time.Millisecond}
+			if err != nil {
+				p.Outcome = history.Fail
+				p.ConditionFailed = true
+			}
+			calls.(harness.Observer).Observe(r.worker, call, history.Op{Type: p.Outcome, Value: p.Output})
+			h.Pairs = append(h.Pairs, p)
+		}
+		if v, err := w.Checker.Check(t.Context(), h); err != nil || v.Validity != want {
+			t.Errorf("sloppy %t: %s, %s, %v", isSloppy, v.Validity, v.Reason, err)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/logrecord"
 )
 
 // LogClient appends to ordered logs by key, and subscribes to them. A record is an offset and a value. Offsets are not negative,
@@ -19,9 +20,13 @@ type LogClient interface {
 	// start equals from unless the server named another offset, for example because it has discarded the older records.
 	Subscribe(ctx context.Context, key string, from int64) (start int64, err error)
 	// Poll returns up to limit further records of the subscription, each as [offset, value]. If there are none, it returns none,
-	// at once or after a short wait. An error ends the subscription.
+	// at once or after a short wait. An error ends the subscription. If the server says that it has sent every record up to an
+	// offset, the client returns [offset, Progress] in that place.
 	Poll(ctx context.Context, limit int) ([][2]int64, error)
 }
+
+// Progress is the value of a progress notification among the records that [LogClient].Poll returns.
+const Progress = logrecord.Progress
 
 // WatchClient is a [LogClient] whose log is the change feed of a collection: an append inserts a value, and a delete removes it.
 type WatchClient interface {
@@ -106,11 +111,14 @@ func recordsValue(records [][2]int64) any {
 	list := make([]any, len(records))
 	for i, record := range records {
 		list[i] = record[:]
+		if record[1] == Progress {
+			list[i] = record[:1]
+		}
 	}
 	return list
 }
 
-// recordsOf is the inverse of recordsValue.
+// recordsOf is the inverse of recordsValue, without the progress notifications.
 func recordsOf(result any) [][2]int64 {
 	list, _ := result.([]any)
 	records := make([][2]int64, 0, len(list))

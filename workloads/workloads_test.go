@@ -20,7 +20,7 @@ import (
 func each(t *testing.T, test func(*testing.T, harness.Workload)) {
 	for _, w := range workloads.All() {
 		// These need a store in which time passes: see lease_test.go and log_test.go.
-		if !slices.Contains([]string{"lease", "log", "watch"}, w.Name) {
+		if !slices.Contains([]string{"lease", "renewed-lease", "log", "watch"}, w.Name) {
 			t.Run(w.Name, func(t *testing.T) { test(t, w) })
 		}
 	}

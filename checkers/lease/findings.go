@@ -49,11 +49,11 @@ func (f *findings) overlaps(l *lock) {
 		switch f.split.Of++; {
 		case longest == nil:
 		case t.Return < longest.until && longest.Return < t.until:
-			note(&f.split, []*history.Pair{t.Pair, longest.Pair, longest.release},
+			note(&f.split, []*history.Pair{t.Pair, longest.Pair, longest.renewal, longest.release},
 				"Process %s acquired lock %s while the lease of process %s was still valid for another %s. "+
-					"The earlier lease was granted at %s and had a duration of %s.",
+					"The earlier lease was granted at %s and had a duration of %s.%s",
 				who(t.Pair), t.Key, who(longest.Pair), harness.HowLong(longest.until-t.Return),
-				harness.At(longest.Return), harness.HowLong(lengthOf(longest.Pair)))
+				harness.At(longest.Return), harness.HowLong(lengthOf(longest.Pair)), renewalOf(longest))
 			f.confirm(longest, t)
 		case longest.release == nil:
 			f.expired++
@@ -62,6 +62,14 @@ func (f *findings) overlaps(l *lock) {
 			longest = t
 		}
 	}
+}
+
+// renewalOf returns a sentence about the last renewal of a lease, with a space before it, or "".
+func renewalOf(t *tenure) string {
+	if t.renewal == nil {
+		return ""
+	}
+	return " The server renewed it at " + harness.At(t.renewal.Return) + "."
 }
 
 // tokens finds those that are not above one which was returned before they were asked for.

@@ -1,7 +1,8 @@
 // Package lease checks locks that are protected by expiring leases.
 //
 // A history consists of "lease" and "release" operations. The value of a "lease" operation is the lease duration in
-// milliseconds, and its result is a fencing token, or false if the lock is held.
+// milliseconds, and its result is a fencing token, or false if the lock is held. A "renew" operation takes the same duration. If it
+// succeeds, the process still held the lock, and its lease starts again.
 //
 // A process may rely on a lock from the time that it receives the response until it invokes release or the lease expires.
 // The lease is measured from the invocation, because the server cannot have started its timer any earlier. All times come
@@ -26,6 +27,7 @@ import (
 // The functions of a history.
 const (
 	Acquire = "lease"
+	Renew   = "renew"
 	Release = "release"
 )
 
@@ -44,8 +46,8 @@ const (
 // Model returns the model for capsize check.
 func Model() checkers.Model {
 	return checkers.Model{
-		Name: "lease", Doc: "an expiring lock per key; supports lease (takes milliseconds, returns a token or false) and release",
-		Functions: []string{Acquire, Release}, Checker: func(harness.Budget) harness.Checker { return Checker() },
+		Name: "lease", Doc: "an expiring lock per key; supports lease (takes milliseconds, returns a token or false), renew and release",
+		Functions: []string{Acquire, Renew, Release}, Checker: func(harness.Budget) harness.Checker { return Checker() },
 		Accepts: func(h history.History) error { _, err := locksOf(h); return err },
 	}
 }
@@ -59,11 +61,17 @@ type tenure struct {
 	token         int64
 	until         time.Duration
 	release       *history.Pair // nil if the lease ended first
+	renewal       *history.Pair // the last one that succeeded, or nil
+}
+
+// extend lets a tenure last for the lease that an operation has started.
+func (t *tenure) extend(by *history.Pair) {
+	t.until = max(t.until, by.Call+time.Duration((1-early)*float64(lengthOf(by))))
 }
 
 // lock is what happened to one key.
 type lock struct {
-	asks    []*history.Pair // that did not fail, by their calls
+	asks    []*history.Pair // for a lease or its renewal that did not fail, by their calls
 	tenures []*tenure       // by their answers
 }
 
@@ -72,7 +80,9 @@ func lengthOf(ask *history.Pair) time.Duration {
 	return time.Duration(ms) * time.Millisecond
 }
 
-func refused(ask *history.Pair) bool { return ask.Outcome == history.OK && ask.Output == false }
+func refused(ask *history.Pair) bool {
+	return ask.F == Acquire && ask.Outcome == history.OK && ask.Output == false
+}
 
 func locksOf(h history.History) (map[string]*lock, error) {
 	type holder struct {
@@ -94,11 +104,23 @@ func locksOf(h history.History) (map[string]*lock, error) {
 			if t := held[by]; t != nil && p.Call < t.until && (p.Outcome != history.Fail || asked[by] == t.Pair) {
 				t.release, t.until = p, p.Call
 			}
+			if p.Outcome != history.Fail {
+				delete(held, by)
+			}
+		case p.F == Renew && lengthOf(p) > 0:
+			if t := held[by]; p.Outcome == history.OK && t != nil && t.release == nil && asked[by] == t.Pair {
+				t.renewal = p
+				t.extend(p)
+			}
+			if p.Outcome != history.Fail {
+				l.asks = append(l.asks, p)
+			}
 		case p.F != Acquire || lengthOf(p) <= 0 || p.Outcome == history.OK && !got && !refused(p):
-			return nil, fmt.Errorf("operation %d is not valid for model lease: it must be a release or a lease; "+
-				"a lease takes a duration in milliseconds and returns a token, or false if it was refused", p.Index)
+			return nil, fmt.Errorf("operation %d is not valid for model lease: it must be a lease, a renewal or a release; "+
+				"the first two take a duration in milliseconds, and a lease returns a token, or false if it was refused", p.Index)
 		case p.Outcome == history.OK && got:
-			held[by] = &tenure{Pair: p, token: token, until: p.Call + time.Duration((1-early)*float64(lengthOf(p)))}
+			held[by] = &tenure{Pair: p, token: token}
+			held[by].extend(p)
 			l.tenures, l.asks = append(l.tenures, held[by]), append(l.asks, p)
 		case p.Outcome != history.Fail:
 			l.asks = append(l.asks, p)
@@ -134,18 +156,19 @@ func check(_ context.Context, h history.History) (harness.Verdict, error) {
 	v.Ledger = ledgerOf(h)
 	v.Phrases = map[string]harness.Phrase{
 		Acquire: {Text: "granted {key} for {input} ms, token {output}", IfFalse: "reported {key} as held"},
+		Renew:   {Text: "renewed {key} for {input} ms"},
 		Release: {Text: "released {key}"},
 	}
 	return v, found.err
 }
 
-// ledgerOf accounts for the responses of a history that [locksOf] has accepted. A release may find that its lease has expired, whatever
-// the client's clock says.
+// ledgerOf accounts for the responses of a history that [locksOf] has accepted. A release or a renewal may find that its lease has expired,
+// whatever the client's clock says.
 func ledgerOf(h history.History) *harness.Ledger {
 	ledger := harness.NewLedger(h)
 	for i := range h.Pairs {
 		switch p := &h.Pairs[i]; {
-		case p.F == Release:
+		case p.F == Release, p.F == Renew:
 			ledger.UseOutcome(i)
 		case p.Outcome == history.OK:
 			ledger.Use(i)

@@ -22,6 +22,8 @@ func (s *script) call(at, process int, f string, outcome history.Type, output an
 func (s *script) grant(at, process int, token int64) { s.call(at, process, Acquire, history.OK, token) }
 func (s *script) refuse(at int)                      { s.call(at, 9, Acquire, history.OK, false) }
 
+func (s *script) renew(at int, outcome history.Type) { s.call(at, 1, Renew, outcome, nil) }
+
 func TestVerdicts(t *testing.T) {
 	// In each, process 1 has got the lock at 2000 with the token 2.
 	for name, c := range map[string]struct {
@@ -33,6 +35,12 @@ func TestVerdicts(t *testing.T) {
 		"granted after a release":                   {func(s *script) { s.call(2100, 1, Release, history.OK, nil); s.grant(2200, 2, 3) }, ""},
 		"granted after a release without an answer": {func(s *script) { s.call(2100, 1, Release, history.Info, nil); s.grant(2200, 2, 3) }, ""},
 		"released by another":                       {func(s *script) { s.call(2100, 3, Release, history.OK, nil); s.grant(2200, 2, 3) }, linearizable.SplitLock},
+		"granted within a renewed lease":            {func(s *script) { s.renew(2900, history.OK); s.grant(3500, 2, 3) }, linearizable.SplitLock},
+		"granted after a renewed lease":             {func(s *script) { s.renew(2900, history.OK); s.grant(3900, 2, 3) }, ""},
+		"granted after a renewal without an answer": {func(s *script) { s.renew(2900, history.Info); s.grant(3500, 2, 3) }, ""},
+		"renewed after another has got it":          {func(s *script) { s.grant(3100, 2, 3); s.renew(3200, history.OK) }, linearizable.SplitLock},
+		"renewed late, but before anybody took it":  {func(s *script) { s.renew(3500, history.OK); s.grant(4500, 2, 3) }, ""},
+		"refused while it may have been renewed":    {func(s *script) { s.refuse(3000); s.renew(9000, history.Info); s.refuse(11000) }, ""},
 		"the same token again":                      {func(s *script) { s.grant(3000, 2, 2) }, linearizable.TokenNotIncreasing},
 		"refused for ever":                          {func(s *script) { s.refuse(3000); s.refuse(11000) }, StuckLock},
 		"refused while another may have got it":     {func(s *script) { s.refuse(3000); s.call(9000, 2, Acquire, history.Info, nil); s.refuse(11000) }, ""},

@@ -27,6 +27,7 @@ const (
 	skip
 	subscriptionWentBack
 	beforeStart
+	behindProgress
 )
 
 var kinds = [...]struct {
@@ -61,6 +62,8 @@ var kinds = [...]struct {
 		"poll", "repeated an offset or went back to an earlier one"},
 	beforeStart: {RecordBeforeStart, harness.InOrder, "a subscription delivered a record from before the offset at which it started",
 		"poll", "delivered a record from before the start of the subscription"},
+	behindProgress: {prematureProgress, harness.InOrder, "a subscription reported that it had reached an offset, and then delivered a record up to it",
+		"poll", "delivered a record after a progress notification that included it"},
 }
 
 // Vocabulary returns the names of the anomalies, with their meanings.

@@ -7,6 +7,7 @@
 //     fails, the server did not find the value.
 //   - "subscribe" takes an offset, and returns the offset at which the process's new subscription starts.
 //   - "poll" returns the next records of that subscription, each as [offset value]. A poll that is not ok ends the subscription.
+//     An element [offset] is a progress notification: the server says that it has delivered every record up to that offset.
 //
 // The package also reads the histories of the kafka workloads of Jepsen and Maelstrom.
 //
@@ -56,6 +57,9 @@ const (
 	abortedDelete    = "delete of a failed write"
 	precommittedRead = "precommitted read"
 )
+
+// prematureProgress is the name of the anomaly of a progress notification.
+const prematureProgress = "premature progress"
 
 const modelName = "log"
 

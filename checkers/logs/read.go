@@ -16,6 +16,13 @@ type record struct {
 	op            *history.Pair
 	via           *subscription // nil if op is the write itself
 	sequence      int           // orders the records of one poll
+	progress      *progress     // the highest that the subscription had reported before; nil if there is none
+}
+
+// progress is a notification that a subscription has delivered every record up to an offset.
+type progress struct {
+	offset int64
+	op     *history.Pair
 }
 
 // subscription is what one process received from one log, without a break.
@@ -26,6 +33,7 @@ type subscription struct {
 	from, start int64
 	final       bool
 	records     []record
+	progress    *progress     // the highest so far
 	trimmed     []offsetRange // what it passed over because a fault may have discarded it, in ascending order
 }
 
@@ -208,15 +216,21 @@ func (r *reader) deliver(p *history.Pair, key string, records any) error {
 	}
 
 	s := r.subscription(p, key)
+	earlier := len(s.records)
 	for _, element := range list {
-		pair, _ := element.([]int64)
-		if len(pair) != 2 {
+		switch pair, _ := element.([]int64); {
+		case len(pair) == 2:
+			r.delivered++
+			s.records = append(s.records, record{offset: pair[0], value: pair[1], op: p, via: s, sequence: r.delivered, progress: s.progress})
+		case len(pair) != 1 || r.kafka:
 			return errNoRecords
+		case s.progress == nil || pair[0] > s.progress.offset:
+			s.progress = &progress{offset: pair[0], op: p}
 		}
-		r.delivered++
-		s.records = append(s.records, record{offset: pair[0], value: pair[1], op: p, via: s, sequence: r.delivered})
 	}
-	r.touched[p.Index] = keyedRecord{key, s.records[len(s.records)-len(list)]}
+	if len(s.records) > earlier {
+		r.touched[p.Index] = keyedRecord{key, s.records[earlier]}
+	}
 	return nil
 }
 

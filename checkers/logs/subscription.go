@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // checkProgress finds the deliveries that do not advance a subscription. It reports whether there are none.
@@ -25,6 +26,11 @@ func (f *findings) checkProgress(l *log, s *subscription) (monotonic bool) {
 			f.note(beforeStart, l, r, func() example {
 				return example{records: []record{r}, start: s, text: fmt.Sprintf("%s delivered %s, although it started at offset %d.",
 					l.subscriber(r), l.describe(r), s.start)}
+			})
+		case r.progress != nil && r.offset <= r.progress.offset:
+			f.note(behindProgress, l, r, func() example {
+				return example{records: []record{r}, whole: []*history.Pair{r.progress.op}, text: fmt.Sprintf(
+					"%s reported progress up to offset %d, and then delivered %s.", l.subscriber(r), r.progress.offset, l.describe(r))}
 			})
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -18,6 +19,8 @@ func adminCommands() []nodes.AdminCommand {
 		{Name: "compact", Doc: "discard the history before the node's current revision, on all nodes", Run: compact, Discards: true},
 		{Name: "defragment", Doc: "rewrite the node's database file without its free pages", Run: defragment},
 		{Name: "transfer-leadership", Doc: "make the node the leader or, if it already is, the next member", Run: transferLeadership, NeedsPeers: true},
+		{Name: "backup", Doc: "download a snapshot of the node's database", Run: backup},
+		{Name: "hash", Doc: "hash the node's history of keys, as a check for corruption does", Run: hash},
 	}
 }
 
@@ -51,6 +54,37 @@ func compact(ctx context.Context, n *nodes.Node) (did string, err error) {
 func defragment(ctx context.Context, n *nodes.Node) (did string, err error) {
 	return "", command(ctx, n, func(ctx context.Context, etcd *clientv3.Client) error {
 		_, err := pb.NewMaintenanceClient(etcd.ActiveConnection()).Defragment(ctx, &pb.DefragmentRequest{})
+		return err
+	})
+}
+
+// backup discards the snapshot. The node holds a read transaction meanwhile, which compactions and defragmentations must respect.
+func backup(ctx context.Context, n *nodes.Node) (did string, err error) {
+	client, err := newClient(port(n))
+	if err != nil {
+		return "", harness.NotApplied(err)
+	}
+	defer func() { _ = client.Close() }()
+	chunks, err := pb.NewMaintenanceClient(client.etcd.ActiveConnection()).Snapshot(ctx, &pb.SnapshotRequest{})
+	if err != nil {
+		return "", harness.NotApplied(err)
+	}
+
+	for size := 0; ; {
+		chunk, err := chunks.Recv()
+		if errors.Is(err, io.EOF) {
+			return fmt.Sprintf("downloaded a backup of %d bytes", size), nil
+		}
+		if err != nil {
+			return "", err
+		}
+		size += len(chunk.Blob)
+	}
+}
+
+func hash(ctx context.Context, n *nodes.Node) (did string, err error) {
+	return "", command(ctx, n, func(ctx context.Context, etcd *clientv3.Client) error {
+		_, err := pb.NewMaintenanceClient(etcd.ActiveConnection()).HashKV(ctx, &pb.HashKVRequest{})
 		return err
 	})
 }

@@ -29,6 +29,9 @@ type Client struct {
 	lease clientv3.LeaseID    // with which it last asked for a lock
 	feed  *feed.Feed          // the events of its watch
 
+	requestProgress func() error // of its watch; nil if it has none, or cannot ask
+	polls           int
+
 	resumesWatches bool // it uses the library's watches
 }
 

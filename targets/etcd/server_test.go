@@ -226,6 +226,12 @@ func (s *fakeServer) Watch(stream pb.Watch_WatchServer) error {
 		if watch := request.GetCreateRequest(); watch != nil {
 			watches.Go(func() { _ = s.serveWatch(stream.Context(), watch, send) }) // Recv reports a broken stream
 		}
+		if request.GetProgressRequest() != nil {
+			s.mu.Lock()
+			header := s.header()
+			s.mu.Unlock()
+			_ = send(&pb.WatchResponse{Header: header})
+		}
 	}
 }
 
@@ -249,8 +255,10 @@ func (s *fakeServer) serveWatch(ctx context.Context, watch *pb.WatchCreateReques
 		changed := s.changed
 		s.mu.Unlock()
 
-		if err := send(response); err != nil {
-			return err
+		if len(response.Events) > 0 || response.Canceled {
+			if err := send(response); err != nil {
+				return err
+			}
 		}
 		select {
 		case <-changed:

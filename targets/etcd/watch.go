@@ -13,6 +13,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/logrecord"
 	"github.com/capsize-dev/capsize/internal/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 )
@@ -43,6 +44,7 @@ func (c *Client) DeleteRecord(ctx context.Context, key string, value int64) (off
 func (c *Client) Subscribe(ctx context.Context, key string, from int64) (start int64, err error) {
 	c.feed.Close()
 	c.feed = nil
+	c.requestProgress = nil
 
 	for {
 		compacted, err := c.isCompacted(ctx, key, from)
@@ -60,18 +62,27 @@ func (c *Client) Subscribe(ctx context.Context, key string, from int64) (start i
 	// The watch outlives this call, so ctx limits only its creation.
 	watchCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer context.AfterFunc(ctx, stop)()
-	next, err := c.watch(watchCtx, key, from)
+	w, err := c.watch(watchCtx, key, from)
 	if err != nil {
 		stop()
 		return 0, err
 	}
 	c.feed = feed.New(stop)
-	go forward(watchCtx, next, key, c.feed)
+	c.requestProgress = w.requestProgress
+	go forward(watchCtx, w.next, key, c.feed)
 	return from, nil
 }
 
-// Poll returns the next events of the watch as [revision, value]. The value of a deletion is negative.
+// pollsPerProgress is how many polls there are for each request of a progress notification.
+const pollsPerProgress = 5
+
+// Poll returns the next events of the watch as [revision, value]. The value of a deletion is negative. Some polls also ask for the
+// watch's progress, which a later poll may return.
 func (c *Client) Poll(ctx context.Context, limit int) ([][2]int64, error) {
+	c.polls++
+	if c.requestProgress != nil && c.polls%pollsPerProgress == 0 {
+		_ = c.requestProgress() // the feed reports a broken stream
+	}
 	return c.feed.Poll(ctx, limit)
 }
 
@@ -91,11 +102,11 @@ func (c *Client) isCompacted(ctx context.Context, key string, revision int64) (b
 func (c *Client) oldestRevision(ctx context.Context, key string, compacted int64) (int64, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	next, err := c.watch(ctx, key, compacted)
+	w, err := c.watch(ctx, key, compacted)
 	if err != nil {
 		return 0, err
 	}
-	response, err := next()
+	response, err := w.next()
 	if err != nil {
 		return 0, err
 	}
@@ -108,41 +119,46 @@ func (c *Client) oldestRevision(ctx context.Context, key string, compacted int64
 // watchResponses blocks until the next response of a watch arrives.
 type watchResponses func() (*pb.WatchResponse, error)
 
+type openWatch struct {
+	next            watchResponses
+	requestProgress func() error // nil for the library's watch, which may move to a node that lags
+}
+
 // watch creates a watch on a log that lasts until ctx ends, and waits for the server to confirm it.
-func (c *Client) watch(ctx context.Context, key string, from int64) (watchResponses, error) {
+func (c *Client) watch(ctx context.Context, key string, from int64) (openWatch, error) {
 	open := rawWatch
 	if c.resumesWatches {
 		open = resumingWatch
 	}
-	next, err := open(ctx, c.etcd, key+"/", from)
+	w, err := open(ctx, c.etcd, key+"/", from)
 	if err != nil {
-		return nil, err
+		return w, err
 	}
 
-	response, err := next()
-	switch {
-	case err != nil:
-		return nil, err
-	case !response.Created || response.Canceled:
-		return nil, fmt.Errorf("the watch was refused: %s", response.CancelReason)
+	response, err := w.next()
+	if err == nil && (!response.Created || response.Canceled) {
+		err = fmt.Errorf("the watch was refused: %s", response.CancelReason)
 	}
-	return next, nil
+	return w, err
 }
 
 // rawWatch uses a gRPC stream directly, so that the history shows what one server sent on one stream.
-func rawWatch(ctx context.Context, etcd *clientv3.Client, prefix string, from int64) (watchResponses, error) {
+func rawWatch(ctx context.Context, etcd *clientv3.Client, prefix string, from int64) (openWatch, error) {
 	stream, err := pb.NewWatchClient(etcd.ActiveConnection()).Watch(ctx)
 	if err != nil {
-		return nil, err
+		return openWatch{}, err
 	}
+	w := openWatch{next: stream.Recv, requestProgress: func() error {
+		return stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}})
+	}}
 	create := &pb.WatchCreateRequest{Key: []byte(prefix), RangeEnd: []byte(clientv3.GetPrefixRangeEnd(prefix)), StartRevision: from}
-	return stream.Recv, stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}})
+	return w, stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}})
 }
 
 // resumingWatch uses the library's watch, which resumes on any node if its stream breaks.
-func resumingWatch(ctx context.Context, etcd *clientv3.Client, prefix string, from int64) (watchResponses, error) {
+func resumingWatch(ctx context.Context, etcd *clientv3.Client, prefix string, from int64) (openWatch, error) {
 	responses := etcd.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(from), clientv3.WithCreatedNotify())
-	return func() (*pb.WatchResponse, error) {
+	return openWatch{next: func() (*pb.WatchResponse, error) {
 		r, isOpen := <-responses
 		if !isOpen {
 			return nil, errors.New("the watch was closed")
@@ -151,7 +167,7 @@ func resumingWatch(ctx context.Context, etcd *clientv3.Client, prefix string, fr
 			return nil, err
 		}
 		return &pb.WatchResponse{Created: r.Created, Canceled: r.Canceled, CompactRevision: r.CompactRevision, Events: r.Events}, nil
-	}, nil
+	}}, nil
 }
 
 // forward adds the events of a watch to the feed, until either ends.
@@ -168,6 +184,8 @@ func forward(ctx context.Context, next watchResponses, key string, records *feed
 		case response.Canceled:
 			records.End(fmt.Errorf("the server canceled the watch: %s", response.CancelReason))
 			return
+		case len(response.Events) == 0 && response.Header != nil:
+			records.Add(response.Header.Revision, logrecord.Progress)
 		}
 
 		for _, event := range response.Events {

@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/logrecord"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 )
@@ -33,7 +34,7 @@ func wantRecords(ctx context.Context, t *testing.T, c *Client, want ...[2]int64)
 		if err != nil {
 			t.Fatal(err)
 		}
-		got = append(got, records...)
+		got = append(got, slices.DeleteFunc(records, func(r [2]int64) bool { return r[1] == logrecord.Progress })...)
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got the records %v, want %v", got, want)
@@ -69,6 +70,24 @@ func TestAWatchOutlivesTheCallThatCreatedIt(t *testing.T) {
 		}
 		wantRecords(ctx, t, c, [2]int64{3, 8}, [2]int64{5, -7})
 	})
+}
+
+func TestAPollAsksForTheProgressOfAnIdleWatch(t *testing.T) {
+	c := clientOf(t, dialTo(serve(t).address))
+	ctx := containerstest.Within(t, 10*time.Second)
+	appendRecords(ctx, t, c, "other", 7, 8)
+	if _, err := c.Subscribe(ctx, "k1", 1); err != nil {
+		t.Fatal(err)
+	}
+
+	var records [][2]int64
+	var err error
+	for len(records) == 0 && err == nil && ctx.Err() == nil {
+		records, err = c.Poll(ctx, 1)
+	}
+	if want := [][2]int64{{3, logrecord.Progress}}; err != nil || !slices.Equal(records, want) {
+		t.Errorf("got %v and %v, want %v", records, err, want)
+	}
 }
 
 // The library closes a watch asynchronously, so the next subscription may share its gRPC stream.

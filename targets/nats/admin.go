@@ -26,6 +26,8 @@ func adminCommands() []nodes.AdminCommand {
 			Run: transferMetaLeadership, NeedsPeers: true,
 		},
 		{Name: "backup", Doc: "download a snapshot of the stream's files", Run: backup},
+		{Name: "churn", Doc: "create, fill, update, purge and delete a second stream", Run: churn},
+		{Name: "reload", Doc: "make the node read its configuration again", Run: reload},
 	}
 }
 
@@ -125,4 +127,46 @@ func (c *Client) download(ctx context.Context) (size int, err error) {
 			_ = chunk.Respond(nil) // flow control; without it, the next chunk times out
 		}
 	}
+}
+
+// churn does what the other applications of a cluster do. It changes the metadata, which the stream under test shares with them.
+func churn(ctx context.Context, n *nodes.Node) (did string, err error) {
+	const name, messages = "SCRATCH", 3
+	config := jetstream.StreamConfig{Name: name, Replicas: replicas(n.Member())}
+
+	return "", asUser(ctx, n, func(ctx context.Context, c *Client) error {
+		js, err := c.jetStream(ctx)
+		if err != nil {
+			return err
+		}
+		scratch, err := js.CreateOrUpdateStream(ctx, config) // an interrupted command may have left it behind
+		if err != nil {
+			return err
+		}
+		for range messages {
+			if _, err := js.Publish(ctx, name, []byte(name), jetstream.WithRetryAttempts(0)); err != nil {
+				return err
+			}
+		}
+
+		config.MaxMsgs = messages - 1
+		if _, err := js.UpdateStream(ctx, config); err != nil {
+			return err
+		}
+		if err := scratch.Purge(ctx); err != nil {
+			return err
+		}
+		return js.DeleteStream(ctx, name)
+	})
+}
+
+// reload has the effect of SIGHUP.
+func reload(ctx context.Context, n *nodes.Node) (did string, err error) {
+	return "", asOperator(ctx, n, func(ctx context.Context, c *Client) error {
+		conn, err := c.connected(ctx)
+		if err != nil {
+			return err
+		}
+		return c.requestAt(ctx, "$SYS.REQ.SERVER."+conn.ConnectedServerId()+".RELOAD", nil, nil)
+	})
 }

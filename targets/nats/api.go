@@ -11,6 +11,11 @@ import (
 // request sends a request to the JetStream API once, and decodes the response into result, which may be nil. A nil body is an empty
 // request. If the server responds with an error, that is a *jetstream.APIError.
 func (c *Client) request(ctx context.Context, api string, body, result any) error {
+	return c.requestAt(ctx, "$JS.API."+api, body, result)
+}
+
+// requestAt is request for any subject whose responses have that form.
+func (c *Client) requestAt(ctx context.Context, api string, body, result any) error {
 	conn, err := c.connected(ctx)
 	if err != nil {
 		return err
@@ -21,7 +26,7 @@ func (c *Client) request(ctx context.Context, api string, body, result any) erro
 			return err
 		}
 	}
-	response, err := conn.RequestWithContext(ctx, "$JS.API."+api, payload)
+	response, err := conn.RequestWithContext(ctx, api, payload)
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,10 @@ import (
 // streamPrefix begins the options that configure the stream instead of the server.
 const streamPrefix = "stream."
 
-const syncKey = "jetstream.sync_interval"
+const (
+	syncKey   = "jetstream.sync_interval"
+	cipherKey = "jetstream.cipher"
+)
 
 // tunings make a short run reach code that the defaults seldom reach. A server refuses to start with a key that it does not know, so
 // these are keys that every version since 2.10 has.
@@ -35,6 +38,32 @@ var tunings = []struct {
 		Name: "pings", Doc: "time between pings; two missed pings close a connection between servers", Values: []string{"500ms", "2s"}}},
 	{syncKey, harness.Setting{
 		Name: "syncs", Doc: "time between fsyncs, which also compact the stream's files", Values: []string{"100ms", "2s"}}},
+	{cipherKey, harness.Setting{Name: "encryption", Doc: "cipher of the files", Values: []string{"chacha", "aes"}}},
+	{streamPrefix + "compression", harness.Setting{Name: "compression", Doc: "compression of the stream's files", Values: []string{"s2"}}},
+}
+
+// configured returns the configuration keys that a member's tuning and options set. An option overrides a tuning parameter.
+func (s setting) configured(m nodes.Member) map[string]string {
+	values := map[string]string{}
+	for _, t := range tunings {
+		if value, isSet := m.Tuning[t.Name]; isSet {
+			values[t.key] = value
+		}
+	}
+	if values[cipherKey] != "" {
+		values["jetstream.key"] = bucket
+	}
+	if s.sync {
+		values[syncKey] = "always"
+	}
+
+	for name, value := range m.Options {
+		if !strings.HasPrefix(name, streamPrefix) {
+			name = strings.ToLower(name)
+		}
+		values[name] = value
+	}
+	return values
 }
 
 // settings returns the tuning parameters of a target.
@@ -63,6 +92,9 @@ func (s setting) overrides() []harness.Override {
 			harness.Override{Name: "stream.allow_direct", Value: strconv.FormatBool(bucket.AllowDirect), Default: "true"},
 		)
 	}
+	if s.work {
+		all = append(all, harness.Override{Name: "stream.retention", Value: "workqueue", Default: "limits"})
+	}
 	return append(all, harness.Override{Name: "stream.num_replicas", Value: fmt.Sprintf("min(nodes, %d)", maxReplicas), Default: "1"})
 }
 
@@ -84,17 +116,9 @@ func (s setting) config(m nodes.Member) string {
 	if len(m.Names) == 1 { // clustered JetStream needs a second server
 		maps.DeleteFunc(values, func(key, _ string) bool { return strings.HasPrefix(key, "cluster.") })
 	}
-	for _, t := range tunings {
-		if value, isSet := m.Tuning[t.Name]; isSet {
-			values[t.key] = value
-		}
-	}
-	if s.sync {
-		values[syncKey] = "always"
-	}
-	for name, value := range m.Options {
-		if !strings.HasPrefix(name, streamPrefix) {
-			values[strings.ToLower(name)] = value
+	for key, value := range s.configured(m) {
+		if !strings.HasPrefix(key, streamPrefix) {
+			values[key] = value
 		}
 	}
 	return formatBlock(values, "")
@@ -153,10 +177,14 @@ func (s setting) streamConfig(m nodes.Member) (jetstream.StreamConfig, error) {
 		config.MaxAge = s.ttl
 		config.AllowDirect = s.direct
 	}
+	if s.work {
+		config.Retention = jetstream.WorkQueuePolicy
+	}
 
-	for _, name := range slices.Sorted(maps.Keys(m.Options)) {
+	values := s.configured(m)
+	for _, name := range slices.Sorted(maps.Keys(values)) {
 		if field, found := strings.CutPrefix(name, streamPrefix); found {
-			if err := setField(&config, field, m.Options[name]); err != nil {
+			if err := setField(&config, field, values[name]); err != nil {
 				return config, fmt.Errorf("invalid option %s: %w", name, err)
 			}
 		}

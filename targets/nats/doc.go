@@ -11,6 +11,7 @@
 //   - nats-kv/history: like nats-kv, but the bucket keeps 64 revisions of each key, so that a watch can replay every change.
 //   - nats-stream: queues and logs, implemented as a stream with pull consumers.
 //   - nats-stream/sync-always: like nats-stream, but each write is fsynced before it is acknowledged.
+//   - nats-stream/work-queue: like nats-stream, but with work-queue retention, so it serves only queues.
 //
 // NATS has no linearizable reads. The stream orders all writes, but a leader serves reads without confirming that it is
 // still the leader, and a replica serves reads without confirming that it is up to date. Stale reads therefore break no

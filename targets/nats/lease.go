@@ -55,6 +55,15 @@ func (c *Client) enableKeyTTL(ctx context.Context) error {
 	return err
 }
 
+// RenewLease writes the key again, with a new time to live, if it still has the revision that this client wrote.
+func (c *Client) RenewLease(ctx context.Context, key string, length time.Duration) (err error) {
+	if c.token == 0 {
+		return harness.ErrConditionFailed
+	}
+	c.token, err = c.put(ctx, key, held, jetstream.WithExpectLastSequencePerSubject(uint64(c.token)), jetstream.WithMsgTTL(length))
+	return err
+}
+
 // EndLease frees the key if it still has the revision that this client wrote.
 func (c *Client) EndLease(ctx context.Context, key string) error {
 	if c.token == 0 {

@@ -23,6 +23,16 @@ type QueueClient struct {
 	consumers map[string]bool // that are known to exist
 }
 
+// workQueueClient has only those methods of a [QueueClient] that are about queues.
+type workQueueClient struct{ queues }
+
+type queues interface {
+	harness.Client
+	CreateQueue(ctx context.Context, key string) error
+	Enqueue(ctx context.Context, key string, value int64) (revision int64, err error)
+	Dequeue(ctx context.Context, key string) (value int64, found bool, revision int64, err error)
+}
+
 // Close closes the connection.
 func (q *QueueClient) Close() error { return q.client.Close() }
 

@@ -37,6 +37,7 @@ type setting struct {
 	ttl     time.Duration // of every key; 0 means none
 	history int64         // revisions that the bucket keeps of each key; 0 means 1
 	queues  bool          // a stream with consumers instead of a bucket
+	work    bool          // with queues: the stream removes a message once it has been acknowledged, so it cannot be a log
 }
 
 // maxHistory is the most revisions of a key that the key-value API lets a bucket keep.
@@ -63,6 +64,7 @@ func Targets() []harness.Target {
 		setting{history: maxHistory}.target("nats-kv/history", "keeps old revisions, for watches", partition("watch", 200)),
 		setting{queues: true}.target("nats-stream", "queues and logs in a stream", partition("unordered-queue", 100)),
 		setting{queues: true, sync: true}.target("nats-stream/sync-always", "fsync before each acknowledgement", partition("log", 200)),
+		setting{queues: true, work: true}.target("nats-stream/work-queue", "removes acknowledged messages", partition("unordered-queue", 100)),
 	}
 }
 
@@ -85,6 +87,10 @@ func (s setting) target(title, summary string, plan harness.Recommendation) cont
 		LabelMessages: newLabeler,
 	}
 	switch {
+	case s.work:
+		about.Promises = []harness.Guarantee{harness.Durable}
+		about.Source = overview + " " + overview + "/streams"
+		about.Documented = nil
 	case s.queues:
 		about.Promises = []harness.Guarantee{harness.Durable, harness.OrderedLog}
 		about.Source = overview + " " + overview + "/consumers"
@@ -144,9 +150,12 @@ func (s setting) client(n *nodes.Node) *Client {
 
 // wrap returns the client that has the operations of this setting.
 func (s setting) wrap(c *Client) harness.Client {
+	both := &QueueClient{client: c, consumers: map[string]bool{}}
 	switch {
+	case s.work:
+		return workQueueClient{both}
 	case s.queues:
-		return &QueueClient{client: c, consumers: map[string]bool{}}
+		return both
 	case s.history > 1:
 		return watchClient{c}
 	}

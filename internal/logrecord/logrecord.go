@@ -1,0 +1,7 @@
+// Package logrecord has what the workloads of logs and their clients must agree on.
+package logrecord
+
+import "math"
+
+// Progress is the value that makes a polled record a progress notification. No client writes it.
+const Progress = math.MinInt64
