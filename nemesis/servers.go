@@ -111,9 +111,11 @@ func (r *serverRun) scenarios() []func() {
 	offer(3, hasCommands, r.operate)
 	offer(1, true, r.outrun)
 	offer(2, r.about.Quorum, r.restartWithout)
+	offer(1, isSimulated(r.given), r.outlast)
 
-	// An upgrade takes nodes away in a lane of its own, which neither of these tolerates.
+	// An upgrade takes nodes away in a lane of its own, which none of these tolerates.
 	upgrades := len(r.about.Upgrades) > 0
+	offer(2, !upgrades && r.toleratesWipe(), r.replaceDisk)
 	offer(2, !upgrades && r.canChangeMembers(), r.reconfigure)
 	offer(2, !upgrades && r.toleratesDamage(), r.damage)
 	return all
@@ -127,7 +129,7 @@ func (r *serverRun) commands() []string {
 	return r.about.AdminCommands
 }
 
-// combine adds a lane for each style, sometimes an operator, and background faults.
+// combine adds a lane for each style, sometimes an operator, and extra and background faults.
 func (r *serverRun) combine(styles ...serverStyle) {
 	for _, style := range styles {
 		r.addLane(style)
@@ -135,7 +137,26 @@ func (r *serverRun) combine(styles ...serverStyle) {
 	if r.rng.IntN(4) == 0 {
 		r.addLane(operations(r.commands()))
 	}
+	r.addExtras()
 	r.addBackground()
+}
+
+// addExtras adds a few faults of any kind to half of the runs, so that they also hit what the scenario's own faults have set off.
+func (r *serverRun) addExtras() {
+	faults := r.extraFaults()
+	for _, command := range r.commands() {
+		faults = append(faults, r.usable([]harness.Fault{Admin(One, command)})...)
+	}
+	if r.rng.IntN(2) == 0 && len(faults) > 0 {
+		r.drawn.Nemesis = append(r.drawn.Nemesis, extraLane{faults, r.failover})
+	}
+}
+
+func (r *serverRun) extraFaults() []harness.Fault {
+	if r.drawn.Nodes == 1 {
+		return r.usable(restarts.faults)
+	}
+	return r.usable(extras)
 }
 
 // addBackground adds some of the lanes that take no node away.
@@ -163,6 +184,7 @@ func (r *serverRun) replaceLeaders() {
 
 func (r *serverRun) operate() {
 	r.addLane(operations(r.commands()))
+	r.addExtras()
 	r.addBackground()
 }
 
@@ -190,9 +212,48 @@ func (r *serverRun) restartWithout() {
 	r.combine()
 }
 
-// leaveBehind keeps a node away for most of the load. The run has all of the server's own settings, and none that would slow its writes.
+// longRun lets a follower be away for more than two minutes. Servers do much of their housekeeping once a minute or less often, and idle
+// time is cheap in simulation.
+const longRun = 200 * time.Second
+
+// outlast makes a follower need a snapshot, by waiting until the others have compacted their logs.
+func (r *serverRun) outlast() {
+	r.leaveBehind(One)
+	r.drawn.TimeLimit = max(r.drawn.TimeLimit, longRun)
+	r.budget = slices.Max(operationBudgets)
+}
+
+// replaceDisk wipes one node, once: a second wipe could erase the last copy of a write. In half of the runs, another node lags meanwhile, so
+// that only one of three has the newest writes.
+func (r *serverRun) replaceDisk() {
+	const lasts = 0.01
+	if r.rng.IntN(2) == 0 {
+		r.leaveBehind(One)
+		r.addOnce([]harness.Fault{Wipe(One)}, draw(r.rng, []float64{0.5, 0.68}), lasts)
+		r.addBackground()
+		return
+	}
+	r.addOnce([]harness.Fault{Wipe(One)}, draw(r.rng, []float64{0.2, 0.4, 0.6}), lasts)
+	r.combine(draw(r.rng, []serverStyle{mixed, crashLoop, failovers}))
+}
+
+// toleratesWipe reports whether the promises are known to cover the loss of one disk.
+func (r *serverRun) toleratesWipe() bool {
+	return r.about.Quorum && r.drawn.Nodes >= 3 && r.about.Prototype != nil && r.canUse(Wipe(One))
+}
+
+// leaveBehind keeps a node away for most of the load, and in half of the runs interrupts its recovery. The run has all of the server's own
+// settings, and none that would slow its writes.
 func (r *serverRun) leaveBehind(node Targets) {
-	r.addOnce([]harness.Fault{Partition(Shape(node)), Partition(Shape(node)), Refuse(Shape(node)), Kill(node), Pause(node)}, 0.05, 0.65)
+	absences := r.usable([]harness.Fault{Partition(Shape(node)), Partition(Shape(node)), Refuse(Shape(node)), Kill(node), Pause(node)})
+	if len(absences) > 0 {
+		lane := absenceLane{absence: onceLane{draw(r.rng, absences), 0.05, 0.65}, failover: r.failover}
+		if r.rng.IntN(2) == 0 {
+			lane.interruptions = append(r.extraFaults(), r.usable([]harness.Fault{Kill(LeaderOrOne), Stop(LeaderOrOne)})...)
+		}
+		r.drawn.Nemesis = append(r.drawn.Nemesis, lane)
+	}
+
 	own := slices.DeleteFunc(harness.SettingsIn(r.given.Target, r.runtime), func(s harness.Setting) bool { return !s.AnyRuntime })
 	r.drawn.Tuning = harness.DrawTuning(r.rng, own, true)
 	r.preferThreeNodes()

@@ -169,6 +169,70 @@ func TestSearchDamagesFilesOnlyWhileNoOtherNodeCanFallBehind(t *testing.T) {
 	}
 }
 
+func TestSearchWipesOneNodeOnceWhereThePromisesCoverIt(t *testing.T) {
+	type wipeable interface {
+		harness.Node
+		harness.DiskWiper
+	}
+	covered := replicated()
+	covered.Prototype = func(string) harness.Prototype {
+		return harness.Prototype{Cluster: struct{ harness.Cluster }{}, Node: struct{ wipeable }{}}
+	}
+	excluded, withoutQuorum := covered, covered
+	excluded.Exclusions = []harness.Exclusion{{Fault: "wipe"}}
+	withoutQuorum.Quorum = false
+
+	for name, about := range map[string]harness.About{"covered": covered, "excluded": excluded, "without a quorum": withoutQuorum} {
+		tests, _ := featuresOf(harness.Test{Target: builtServer{about: about}})
+		wiped := 0
+		for _, test := range tests {
+			wipes := slices.DeleteFunc(strikesOf(test), func(s harness.Strike) bool { return !strings.HasPrefix(s.Fault.Name(), "wipe") })
+			if len(wipes) > 1 || len(wipes) == 1 && (wipes[0].Fault.Name() != "wipe:one" || test.Nodes < 3) {
+				t.Errorf("%s: seed %d has the wipes %v on %d nodes", name, test.Seed, wipes, test.Nodes)
+			}
+			wiped += len(wipes)
+		}
+		if (wiped > 0) != (name == "covered") {
+			t.Errorf("%s: %d runs have a wipe", name, wiped)
+		}
+	}
+}
+
+func strikesOf(test harness.Test) (strikes []harness.Strike) {
+	for i, lane := range test.Nemesis {
+		strikes = append(strikes, lane.Plan(rand.New(rand.NewPCG(test.Seed, uint64(i))), test.TimeLimit)...)
+	}
+	return strikes
+}
+
+func TestSearchAimsAtEventsButNotDuringDamageOrReconfigurations(t *testing.T) {
+	type reconfigurable interface {
+		harness.Cluster
+		harness.Members
+	}
+	about := replicated()
+	about.Prototype = func(string) harness.Prototype {
+		return harness.Prototype{Cluster: struct{ reconfigurable }{}, Node: struct{ harness.Node }{}}
+	}
+
+	for _, about := range []harness.About{about, replicated()} {
+		tests, runs := featuresOf(harness.Test{Target: builtServer{about: about}})
+		aimed := 0
+		for i, test := range tests {
+			if !slices.ContainsFunc(strikesOf(test), func(s harness.Strike) bool { return s.When.Who == "node" }) {
+				continue
+			}
+			aimed++
+			if runs[i]["leave"] || runs[i]["flip"] || runs[i]["truncate"] {
+				t.Errorf("seed %d has a fault at an event beside %v", test.Seed, runs[i])
+			}
+		}
+		if aimed < len(tests)/4 || aimed > len(tests)*3/4 {
+			t.Errorf("%d of %d runs have a fault at an event", aimed, len(tests))
+		}
+	}
+}
+
 // A plan is first completed with what the seed draws, and gets its lanes from a second search.
 func TestSearchDrawsTheSameLanesForACompletedTest(t *testing.T) {
 	tests, _ := featuresOf(harness.Test{Target: builtServer{about: replicated()}})

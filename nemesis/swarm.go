@@ -6,10 +6,11 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/faultname"
 )
 
 // SwarmName is the name of [Swarm] for [ParsePlan].
-const SwarmName = "swarm"
+const SwarmName = faultname.Swarm
 
 // Swarm returns lanes that draw a character for each seed: a few kinds of faults, how fast they follow each other, how long
 // they last, and what they wait for. So one run differs from the next in kind, not only in its times, and many of them reach
