@@ -27,9 +27,9 @@ func (a *app) mergeCommand() *cobra.Command {
 		Short: "combine the shards of a nightly run into one report",
 		Long: `merge combines the results of a nightly run that was split across several
 machines with --shard. The merged directory contains the same reports and other
-files that an unsharded nightly run produces. If a shard was run twice, its runs
-are counted only once. If a shard is missing or did not finish, merge reports it
-and exits with code 4.`,
+files that an unsharded nightly run produces, with the groups of failures and
+the code coverage of all shards. A seed that was run twice is counted only once.
+If a shard is missing or did not finish, merge reports it and exits with code 4.`,
 		Example: `  capsize merge shards/* --out results/nights`,
 		Args:    takes(1, many, "takes at least one directory", "capsize merge shards/*"),
 		RunE:    func(_ *cobra.Command, args []string) error { return a.merge(args, out) },
@@ -44,7 +44,11 @@ func (a *app) merge(dirs []string, out string) error {
 		return err
 	}
 	var history []nights.Run
+	var covered coverageOfNight
 	for _, p := range parts {
+		if err := covered.merge(p.dir); err != nil {
+			return err
+		}
 		for _, r := range p.history {
 			if r.Night == p.state.Name {
 				r.Night = state.Name
@@ -67,8 +71,8 @@ func (a *app) merge(dirs []string, out string) error {
 			return err
 		}
 	}
-	judged := report.GatherNight(nights.Judge(state, history), out)
-	if err := errors.Join(nights.Write(filepath.Join(out, historyFile), history), writeNight(out, judged)); err != nil {
+	judged, err := writeNight(out, state, history, covered)
+	if err := errors.Join(nights.Write(filepath.Join(out, historyFile), history), err); err != nil {
 		return err
 	}
 	a.exit = judged.Exit

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -22,6 +23,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/outdir"
 	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/warnings"
 )
 
 // The files of nightly, in the folder --out.
@@ -38,12 +40,8 @@ const (
 const (
 	// resumable is how long after its beginning an interrupted night goes on. Later, a new one begins.
 	resumable = 12 * time.Hour
-	// keptOfFailure is how many runs of each failure are kept, of all nights; keptSilent is how many without a verdict,
-	// of each night and cause.
-	keptOfFailure = 3
-	keptSilent    = 10
-	// keptOfSwarm replaces keptOfFailure for the runs of a swarm that may have another cause than those that are kept.
-	keptOfSwarm = 20
+	// keptSilent is how many runs without a verdict are kept, of each night and cause.
+	keptSilent = 10
 	// pageEvery is how often the page is written while runs go on.
 	pageEvery = time.Minute
 )
@@ -51,15 +49,16 @@ const (
 // night is a night that is going on.
 type night struct {
 	nightlyOptions
-	state   nights.State
-	history []nights.Run
-	queue   *nights.Queue
-	cases   map[string]testCase
-	bugs    []nights.PublishedBug // of all shards
-	before  time.Duration         // spent before it was interrupted
-	resumed time.Time
-	written time.Time
-	console *console // not its stderr, which the progress display replaces during a batch
+	state    nights.State
+	history  []nights.Run
+	queue    *nights.Queue
+	cases    map[string]testCase
+	bugs     []nights.PublishedBug // of all shards
+	coverage coverageOfNight
+	before   time.Duration // spent before it was interrupted
+	resumed  time.Time
+	written  time.Time
+	console  *console // not its stderr, which the progress display replaces during a batch
 }
 
 // openNight selects the test cases of this machine.
@@ -91,7 +90,13 @@ func openNight(cases []testCase, o nightlyOptions, out *console) (*night, error)
 		if o.runs > 0 {
 			c.Runs = min(c.Runs, o.runs)
 		}
-		if _, twice := n.cases[c.Name]; !twice && shardOf(cmp.Or(c.Bug, c.Name), count) == index {
+		isMine := shardOf(cmp.Or(c.Bug, c.Name), count) == index
+		if c.Swarm && c.Bug == "" && c.Runs == 0 && (o.runs == 0 || o.runs >= 2*count) { // with fewer runs, a shard could get none
+			c.Shard = index
+			c.Shards = count
+			isMine = true
+		}
+		if _, twice := n.cases[c.Name]; !twice && isMine {
 			n.cases[c.Name] = c
 		}
 	}
@@ -116,6 +121,9 @@ func (n *night) begin(now time.Time) (err error) {
 		return err
 	case err == nil && !last.Finished && last.Shard == n.state.Shard && now.Sub(last.Began) < resumable:
 		n.state, n.before = last.State, last.Spent
+		if n.coverage, err = readCoverage(n.out); err != nil {
+			return err
+		}
 		fmt.Fprintf(n.console.stderr, "resuming the nightly run started at %s (%s already spent)\n", last.Began.Format(time.DateTime),
 			harness.HowLong(last.Spent))
 	default:
@@ -123,6 +131,10 @@ func (n *night) begin(now time.Time) (err error) {
 	}
 	var cases []nights.Cell
 	for _, c := range n.cases {
+		// A shard may lack the history of the others, or have none. With the time as its first seed, it still repeats no earlier night.
+		if c.Shards > 1 && n.runs == 0 {
+			c.Seed = max(c.Seed, uint64(n.state.Began.UnixMilli()))
+		}
 		cases = append(cases, c.Cell)
 	}
 	slices.SortFunc(cases, func(a, b nights.Cell) int { return strings.Compare(a.Name, b.Name) })
@@ -171,11 +183,15 @@ func (n *night) spent() time.Duration { return n.before + time.Since(n.resumed) 
 func (n *night) end(e pool.Result) error {
 	r := runLine(e, n.cases[e.Label])
 	r.Night = n.state.Name
+	r.Repeat = n.queue.IsRepeat(r.Cell, r.Seed)
 	if r.Failed() {
 		r.After = n.spent().Round(time.Second)
 	}
 	if e.Results.Interrupted && !r.Failed() || e.Exit == ExitInterrupted && e.Err != nil {
 		return os.RemoveAll(e.Dir)
+	}
+	if n.cases[e.Label].published == nil { // the two versions of each published bug would only bury the others
+		n.coverage.add(e, n.spent())
 	}
 	if e.Dir != "" && n.keeps(r) {
 		r.Folder = keptRuns + "/" + filepath.Base(e.Dir)
@@ -210,10 +226,8 @@ func runLine(e pool.Result, of testCase) nights.Run {
 	}
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
 	r.LeftOut = res.LeftOut.String()
-	switch {
-	case e.Plan.IsSwarm():
-		r.Injected = nights.InjectedOf(res)
-	case of.Swarm: // this seed of a search has the recommended faults
+	r.SetWork(res)
+	if of.Swarm && !e.Plan.IsSwarm() { // this seed of a search has the recommended faults
 		r.Faults = of.series.Plan.Nemesis
 	}
 	if len(res.Unsimulated) > 0 {
@@ -238,7 +252,23 @@ func runLine(e pool.Result, of testCase) nights.Run {
 	case r.Slow:
 		r.What, r.Command = "did not meet "+strings.Join(res.Missed, ", "), rerunCommand(e)
 	}
+	if e.Dir != "" && !r.NoVerdict() {
+		r.SetWarnings(warningsIn(e.Dir))
+	}
 	return r
+}
+
+// warningsIn returns the templates of the warnings and errors in the logs of a run's nodes.
+func warningsIn(dir string) (templates []string) {
+	nodes := os.DirFS(filepath.Join(dir, store.NodesDir))
+	logs, _ := fs.Glob(nodes, "*/*.log") // the pattern is valid
+	for _, name := range logs {
+		if log, err := nodes.Open(name); err == nil {
+			templates = warnings.Append(templates, log)
+			_ = log.Close()
+		}
+	}
+	return templates
 }
 
 // rerunCommand returns the command that repeats a run. That of a simulated server names its faults even if they are the recommended ones,
@@ -285,27 +315,16 @@ func buildsOf(servers harness.Servers) string {
 
 // keeps reports whether the folder of a run is kept.
 func (n *night) keeps(r nights.Run) bool {
-	if !r.Failed() && !r.NoVerdict() {
-		return false
+	if r.Failed() {
+		return r.IsWorthKeeping(n.history)
 	}
-	var kept []nights.Run
 	alike := 0
 	for _, other := range n.history {
-		if other.Folder == "" {
-			continue
-		}
-		if other.Failed() {
-			kept = append(kept, other)
-		}
-		sameCause := r.NoVerdict() && other.NoVerdict() && other.Night == r.Night && other.Cause == r.Cause
-		if r.Failed() && other.Failure == r.Failure || sameCause {
+		if other.Folder != "" && other.NoVerdict() && other.Night == r.Night && other.Cause == r.Cause {
 			alike++
 		}
 	}
-	if r.NoVerdict() {
-		return !r.Refused && alike < keptSilent
-	}
-	return alike < keptOfFailure || alike < keptOfSwarm && r.AddsTo(kept)
+	return r.NoVerdict() && !r.Refused && alike < keptSilent
 }
 
 // sweep removes the folders of runs that nobody refers to: those that were going on when a night was killed, and those
@@ -330,13 +349,16 @@ func (n *night) sweep() error {
 // write judges the night, and writes the page and its other forms.
 func (n *night) write() (nights.Night, error) {
 	n.written, n.state.Spent = time.Now(), n.spent()
-	judged := report.GatherNight(nights.Judge(n.state, n.history), n.out)
-	return judged, writeNight(n.out, judged)
+	return writeNight(n.out, n.state, n.history, n.coverage)
 }
 
-func writeNight(dir string, judged nights.Night) error {
+// writeNight judges a night, and writes its reports and its coverage.
+func writeNight(dir string, state nights.State, history []nights.Run, covered coverageOfNight) (nights.Night, error) {
+	judged := report.GatherNight(nights.Judge(state, history), dir)
+	judged.Coverage = covered.summarize(state.Spent)
+
 	folder := store.Folder{Dir: dir}
-	err := folder.WriteJSON(nightFile, judged)
+	err := errors.Join(folder.WriteJSON(nightFile, judged), covered.write(dir))
 	reports := map[string]func(io.Writer, nights.Night) error{
 		"nightly.html": report.NightHTML, "nightly.md": report.NightMarkdown, "junit.xml": report.NightJUnit,
 	}
@@ -351,5 +373,5 @@ func writeNight(dir string, judged nights.Night) error {
 		}
 		err = errors.Join(err, folder.WriteFile(name, []byte(text.String())))
 	}
-	return err
+	return judged, err
 }

@@ -28,8 +28,9 @@ type nightlyOptions struct {
 const nightlyHelp = `nightly tests every combination of the targets, workloads and faults in a plan.
 It repeats each test with new seeds until the time budget runs out. At the end,
 nightly compares the results with earlier nightly runs, and reports failures
-that are new or have become more frequent. An inconclusive run never counts as a
-pass.
+that are new or have become more frequent. It groups them by the warnings in the
+servers' logs, and says what was tested, with the code coverage of a simulated
+Go server. An inconclusive run never counts as a pass.
 
     targets: [raft, etcd, redis/wait]   # all other keys are optional
     workloads: [register, append]
@@ -69,7 +70,7 @@ The reports nightly.html, nightly.md, nightly.json and junit.xml are written to
 the --out directory. That directory also keeps a log of all runs so far. To
 resume after an interrupt or a crash, run the same command again. To spread the
 work over several machines, give each machine a different --shard, then combine
-their directories with capsize merge.
+their directories with capsize merge. Shards take different seeds of a swarm.
 
 Exit codes:
 

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"fmt"
 	"hash/fnv"
 	"os"
 	"path/filepath"
@@ -311,5 +312,38 @@ func TestCampaignErrors(t *testing.T) {
 		if err == nil || !strings.HasPrefix(err.Error(), path+want) {
 			t.Errorf("%s\n: %v\nexpected %s", text, err, want)
 		}
+	}
+}
+
+// As on a CI matrix, no shard has any history.
+func TestShardsOfASwarmNeverRepeatASeed(t *testing.T) {
+	a := newApp()
+	a.catalogue = everything()
+	cases, err := a.readCases(t.Context(), []string{"raft"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const shards, runs = 4, 25
+	jobs := map[string]bool{}
+	for day := range 2 {
+		for shard := range shards {
+			o := nightlyOptions{out: t.TempDir(), budget: time.Hour, failOn: failOnNew, shard: fmt.Sprintf("%d/%d", shard+1, shards)}
+			n, err := openNight(cases[:1], o, &a.console)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := n.begin(time.Now().AddDate(0, 0, day)); err != nil {
+				t.Fatal(err)
+			}
+			for range runs {
+				if job, ok := n.next(); ok {
+					jobs[job.Name] = true
+				}
+			}
+		}
+	}
+	if len(jobs) != 2*shards*runs {
+		t.Errorf("%d different runs, want %d", len(jobs), 2*shards*runs)
 	}
 }

@@ -12,6 +12,8 @@ type Fingerprint struct {
 	Guarantee harness.Guarantee `json:"guarantee"` // what the failure breaks
 	Anomaly   string            `json:"anomaly"`   // its kind, such as stale read
 	Faults    string            `json:"faults"`    // the plan of the nemesis, not the fault that was on at that moment
+	// Warning is that of the failure's [Group], if the group is defined by it. [Judge] sets it; the history does not have it.
+	Warning string `json:"warning,omitempty"`
 }
 
 // FingerprintOf returns the fingerprint of a run's worst finding, or the zero value if it has none. The faults are those
@@ -21,10 +23,14 @@ func FingerprintOf(res harness.Results, faults string) Fingerprint {
 		return Fingerprint{}
 	}
 	worst := res.Findings[0]
-	return Fingerprint{res.Target, worst.Guarantee, worst.Name, faults}
+	return Fingerprint{Target: res.Target, Guarantee: worst.Guarantee, Anomaly: worst.Name, Faults: faults}
 }
 
 // String returns the fingerprint in one line.
 func (f Fingerprint) String() string {
-	return strings.Join([]string{f.Target, string(f.Guarantee), f.Anomaly, f.Faults}, " · ")
+	parts := []string{f.Target, string(f.Guarantee), f.Anomaly, f.Faults}
+	if f.Warning != "" {
+		parts = append(parts, f.Warning)
+	}
+	return strings.Join(parts, " · ")
 }

@@ -3,202 +3,191 @@ package nights
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
-// Group is the failed runs of a swarm that have an anomaly and probably a cause in common. Different bugs can have the same anomaly, and
-// so the same [Fingerprint], but they seldom need the same faults. One bug may have several groups.
+// Group is failed runs that probably have one cause. They have logged the same warning or, where the logs say nothing, have the same worst
+// anomaly and the same likely fault. Each failed run is in one group, but one bug may have several.
 type Group struct {
-	Target    string        `json:"target"`
-	Anomalies []string      `json:"anomalies"`        // several if they occur in exactly the same runs
-	Faults    []string      `json:"faults,omitempty"` // the kinds that took effect in every one of the runs
-	Runs      int           `json:"runs"`
-	After     time.Duration `json:"after_ns"` // when the first of them ended, since the start of the night
-	// The example is the run with the fewest kinds of fault, among those whose directory was kept if there are any.
+	Target    string   `json:"target"`
+	Anomalies []string `json:"anomalies"` // the worst one of each run, each once
+	// Faults has the fault that the group is defined by, and the kinds that took effect in each of its runs but not in most other runs.
+	Faults []string      `json:"faults,omitempty"`
+	Runs   int           `json:"runs"`
+	After  time.Duration `json:"after_ns"` // when the first of them ended, since the start of the night
+	// The example is a run that lost data if there is one, and has the fewest kinds of fault. Runs whose directory was kept come first.
 	Seed    uint64 `json:"seed"`
 	Folder  string `json:"folder,omitempty"`
 	Command string `json:"command"`
+
+	// Warning is a warning or an error that each of the runs has logged, with names and numbers masked, or "". Passed counts the runs that
+	// have logged it without failing. Unless ByWarning is set, it is only a hint, and has not been used for grouping.
+	Warning   string `json:"warning,omitempty"`
+	Passed    int    `json:"passed,omitempty"`
+	ByWarning bool   `json:"by_warning,omitempty"`
+	LosesData bool   `json:"loses_data,omitempty"`
 }
 
-// significance is the probability below which a fault is not taken to accompany an anomaly by chance.
-const significance = 0.002
+// group groups the failed runs of each target, and adds the warning of its group to the fingerprint of each failed run of any night.
+func (n *Night) group(tonight, before []Run) {
+	earlier := comparableRuns(before)
+	byTarget := comparableRuns(tonight)
+	for _, target := range slices.Sorted(maps.Keys(byTarget)) {
+		runs := byTarget[target]
+		all := causesOf(runs)
+		all.markWarnings(runs, earlier[target])
 
-// AnomaliesOf names the findings that decide a run's verdict. A crash is named with its cause, because each panic is another bug.
-func AnomaliesOf(res harness.Results) Names {
-	var names []string
-	for _, f := range res.Findings {
-		if res.Verdict == harness.Invalid && !f.Promised && !f.Required {
+		// In any other test, all runs have the same faults, so the fingerprints say it all.
+		isSwarm := slices.ContainsFunc(runs, func(r *Run) bool { return r.Faults == faultname.Swarm })
+		if isSwarm || len(all) > 0 && all[0].warning != "" {
+			n.Groups = append(n.Groups, all.groups(runs)...)
+		}
+	}
+}
+
+// markWarnings sets [Fingerprint].Warning, so that a known anomaly with another warning is a new failure. It leaves out the failures that
+// are known only from a release that did not read the logs.
+func (all causes) markWarnings(tonight, before []*Run) {
+	logsRead := map[Fingerprint]bool{}
+	for _, r := range before {
+		if r.Failed() {
+			logsRead[r.Failure] = logsRead[r.Failure] || r.LogsRead
+		}
+	}
+	for _, r := range slices.Concat(before, tonight) {
+		if isRead, isKnown := logsRead[r.Failure]; r.Failed() && (isRead || !isKnown) {
+			r.Failure.Warning = all.of(r).warning
+		}
+	}
+}
+
+// groups returns the groups of one target: first those that lost data, and then in the order in which they were found.
+func (all causes) groups(runs []*Run) []Group {
+	var order []cause
+	members := map[cause][]*Run{}
+	for _, r := range runs {
+		if !r.Failed() {
 			continue
 		}
-		line, _, _ := strings.Cut(f.Log, "\n")
-		if nodelog.Marker(line) == "" { // without a panic, the excerpt is the end of the log
-			line = nodelog.LastLines(f.Log, 1)
+		c := all.of(r)
+		if members[c] == nil {
+			order = append(order, c)
 		}
-		if line != "" {
-			names = append(names, f.Name+" ("+signatureOf(line)+")")
-		} else {
-			names = append(names, f.Name)
-		}
-	}
-	return NamesOf(names...)
-}
-
-// withDigits matches a word that may differ between two occurrences of one message, such as an index, an address or a time.
-var withDigits = regexp.MustCompile(`[\w.:+-]*\d[\w.:+-]*`)
-
-func signatureOf(line string) string {
-	const maxRunes = 100
-	signature := []rune(withDigits.ReplaceAllString(strings.TrimSpace(line), "N"))
-	return string(signature[:min(len(signature), maxRunes)])
-}
-
-// InjectedOf returns the kinds of fault that took effect in a run, in alphabetical order: "interrupt:compact", "kill".
-func InjectedOf(res harness.Results) Names {
-	var kinds []string
-	for _, f := range res.Faults {
-		if !f.TookEffect || f.State == string(history.Skipped) {
-			continue
-		}
-		kinds = append(kinds, faultname.Parse(f.Fault).Action())
-	}
-	slices.Sort(kinds)
-	return NamesOf(kinds...)
-}
-
-// groupsOf groups the failed runs of each target's swarms.
-func groupsOf(tonight []Run) []Group {
-	swarms := map[string]bool{}
-	for _, r := range tonight {
-		swarms[r.Cell] = swarms[r.Cell] || r.Injected != ""
-	}
-	byTarget := map[string][]*Run{}
-	for i := range tonight {
-		if r := &tonight[i]; swarms[r.Cell] && r.Bug == "" && !r.NoVerdict() {
-			byTarget[r.Target] = append(byTarget[r.Target], r)
-		}
+		members[c] = append(members[c], r)
 	}
 
 	var groups []Group
-	for _, target := range slices.Sorted(maps.Keys(byTarget)) {
-		groups = append(groups, groupsOfTarget(byTarget[target])...)
+	for _, c := range order {
+		groups = append(groups, groupOf(c, members[c], runs))
 	}
 	slices.SortStableFunc(groups, func(a, b Group) int {
-		return cmp.Or(strings.Compare(a.Target, b.Target), cmp.Compare(a.After, b.After))
+		return cmp.Or(trueFirst(a.LosesData, b.LosesData), cmp.Compare(a.After, b.After))
 	})
 	return groups
 }
 
-func groupsOfTarget(runs []*Run) []Group {
-	var anomalies []string
-	for _, r := range runs {
-		if r.Failed() {
-			for _, anomaly := range r.Anomalies.List() {
-				anomalies = appendNew(anomalies, anomaly)
-			}
-		}
-	}
-
-	var groups []Group
-	var members [][]*Run // of each group
-	for _, anomaly := range anomalies {
-		has := func(r *Run) bool { return r.Failed() && slices.Contains(r.Anomalies.List(), anomaly) }
-		for _, failed := range splitByCause(runs, has) {
-			i := slices.IndexFunc(members, func(other []*Run) bool { return slices.Equal(other, failed) })
-			if i < 0 {
-				i = len(groups)
-				groups = append(groups, groupOf(failed))
-				members = append(members, failed)
-			}
-			groups[i].Anomalies = append(groups[i].Anomalies, anomaly)
-		}
-	}
-	return groups
-}
-
-// splitByCause divides the runs that have an anomaly. It sets aside all runs with the fault that best explains the anomaly, and looks again
-// among the others, where a frequent bug no longer outnumbers a rare one. The runs that no fault explains come last.
-func splitByCause(runs []*Run, hasAnomaly func(*Run) bool) [][]*Run {
-	var parts [][]*Run
-	for {
-		failed, _ := partition(runs, hasAnomaly)
-		if len(failed) == 0 {
-			return parts
-		}
-		fault := likeliestCause(runs, failed)
-		if fault == "" {
-			return append(parts, failed)
-		}
-
-		hasFault := func(r *Run) bool { return slices.Contains(r.Injected.List(), fault) }
-		explained, _ := partition(failed, hasFault)
-		parts = append(parts, explained)
-		_, runs = partition(runs, hasFault)
-	}
-}
-
-// likeliestCause returns the fault whose share of the failed runs is hardest to explain by chance, or "" if chance explains them all.
-func likeliestCause(runs, failed []*Run) string {
-	inRuns := countFaults(runs)
-	inFailed := countFaults(failed)
-
-	cause := ""
-	lowest := significance
-	for _, fault := range slices.Sorted(maps.Keys(inFailed)) {
-		if p := chance(inFailed[fault], inRuns[fault], len(failed)-inFailed[fault], len(runs)-inRuns[fault]); p < lowest {
-			cause = fault
-			lowest = p
-		}
-	}
-	return cause
-}
-
-func countFaults(runs []*Run) map[string]int {
-	counts := map[string]int{}
-	for _, r := range runs {
-		for _, fault := range r.Injected.List() {
-			counts[fault]++
-		}
-	}
-	return counts
-}
-
-func partition(runs []*Run, matches func(*Run) bool) (matching, others []*Run) {
-	for _, r := range runs {
-		if matches(r) {
-			matching = append(matching, r)
-		} else {
-			others = append(others, r)
-		}
-	}
-	return matching, others
-}
-
-func groupOf(failed []*Run) Group {
+func groupOf(c cause, failed, all []*Run) Group {
+	failed = slices.SortedStableFunc(slices.Values(failed), func(a, b *Run) int { return trueFirst(a.losesData(), b.losesData()) })
 	first := slices.MinFunc(failed, func(a, b *Run) int { return cmp.Compare(a.After, b.After) })
-	candidates, _ := partition(failed, func(r *Run) bool { return r.Folder != "" })
-	if len(candidates) == 0 {
-		candidates = failed
-	}
-	example := slices.MinFunc(candidates, func(a, b *Run) int { return len(a.Injected.List()) - len(b.Injected.List()) })
-
-	counts := countFaults(failed)
-	common := slices.DeleteFunc(example.Injected.List(), func(fault string) bool { return counts[fault] < len(failed) })
-	return Group{
-		Target: first.Target, Faults: common, Runs: len(failed), After: first.After,
+	example := slices.MinFunc(failed, func(a, b *Run) int {
+		return cmp.Or(trueFirst(a.Folder != "", b.Folder != ""), trueFirst(a.losesData(), b.losesData()), len(a.Injected.List())-len(b.Injected.List()))
+	})
+	g := Group{
+		Target: first.Target, Runs: len(failed), After: first.After, LosesData: failed[0].losesData(),
 		Seed: example.Seed, Folder: example.Folder, Command: example.Command,
 	}
+	for _, r := range failed {
+		g.Anomalies = appendNew(g.Anomalies, r.symptom())
+	}
+
+	inGroup := countFaults(failed)
+	inAll := countFaults(all)
+	g.Faults = slices.DeleteFunc(example.Injected.List(), func(kind string) bool {
+		isUsual := 2*(inAll[kind]-len(failed)) > len(all)-len(failed)
+		return kind != c.fault && (inGroup[kind] < len(failed) || isUsual)
+	})
+
+	g.ByWarning = c.warning != ""
+	g.Warning = cmp.Or(c.warning, exclusiveWarning(failed, all))
+	if g.ByWarning {
+		with, _ := partition(all, logged(c.warning))
+		_, passed := partition(with, (*Run).Failed)
+		g.Passed = len(passed)
+	}
+	return g
 }
 
-// AddsTo reports whether a failed run of a swarm shows something that some other runs do not: one of its anomalies occurs in none of them
-// that has only faults which this run has too. So it may have another cause.
+// exclusiveWarning returns a warning that all runs of a group have logged and no other run has, or "".
+func exclusiveWarning(group, all []*Run) string {
+	if len(group) == len(all) {
+		return ""
+	}
+	for _, warning := range group[0].Warnings.List() {
+		own, _ := partition(group, logged(warning))
+		if len(own) < len(group) {
+			continue
+		}
+		if with, _ := partition(all, logged(warning)); len(with) == len(group) {
+			return warning
+		}
+	}
+	return ""
+}
+
+func (r *Run) losesData() bool { return r.Failure.LosesData() }
+
+// LosesData reports whether acknowledged writes were lost.
+func (f Fingerprint) LosesData() bool { return f.Guarantee == harness.Durable }
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// How many directories of failed runs are kept, of all nights.
+const (
+	keptOfGroup = 3
+	// keptUnexplained applies to the runs of a swarm that have only their anomaly in common, because each may show another bug.
+	keptUnexplained = 20
+)
+
+// IsWorthKeeping reports whether the directory of a failed run adds to those that are kept of the runs in a history.
+func (r Run) IsWorthKeeping(history []Run) bool {
+	runs := comparableRuns(history)[r.Target]
+	tonight, _ := partition(runs, func(other *Run) bool { return other.Night == r.Night })
+	all := causesOf(append(tonight, &r))
+	own := all.of(&r)
+
+	sameFailure, sameCause := 0, 0
+	for _, other := range runs {
+		if other.Folder == "" || !other.Failed() {
+			continue
+		}
+		if other.Failure == r.Failure {
+			sameFailure++
+		}
+		if all.of(other) == own {
+			sameCause++
+		}
+	}
+	if r.Faults == faultname.Swarm && !own.isExplained() {
+		return sameFailure < keptOfGroup || sameCause < keptUnexplained
+	}
+	return min(sameFailure, sameCause) < keptOfGroup
+}
+
+// AddsTo reports whether one of the anomalies of a failed run occurs in none of some other runs that has only faults which this run has too.
+//
+// Deprecated: use [Run.IsWorthKeeping].
 func (r Run) AddsTo(others []Run) bool {
 	injected := r.Injected.List()
 	isForeign := func(fault string) bool { return !slices.Contains(injected, fault) }

@@ -12,13 +12,133 @@ import (
 
 func swarmRun(seed uint64, injected []string, anomalies ...string) Run {
 	r := run("1", "db", seed, harness.Valid)
+	r.Faults = "swarm"
 	if len(anomalies) > 0 {
-		r = run("1", "db", seed, harness.Invalid)
+		r.Verdict = harness.Invalid
+		r.Failure = Fingerprint{Target: "db", Guarantee: harness.Linearizable, Anomaly: anomalies[0], Faults: r.Faults}
 		r.After = time.Duration(seed) * time.Second
+	}
+	if r.Failure.Anomaly == harness.LostWrite {
+		r.Failure.Guarantee = harness.Durable
 	}
 	r.Injected = NamesOf(injected...)
 	r.Anomalies = NamesOf(anomalies...)
 	return r
+}
+
+func wantGroups(t *testing.T, history []Run, want ...string) {
+	t.Helper()
+	var got []string
+	for _, g := range Judge(State{Name: "1"}, history).Groups {
+		text := fmt.Sprintf("%s | %s | %d | %v", strings.Join(g.Anomalies, "+"), strings.Join(g.Faults, "+"), g.Runs, g.After)
+		if g.Warning != "" {
+			text += fmt.Sprintf(" | %s %t %d", g.Warning, g.ByWarning, g.Passed)
+		}
+		got = append(got, text)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+// loggedNight returns a hundred runs of a swarm. outcome returns the worst anomaly of a seed or "", and its warnings. Every run is killed
+// if its seed is even, and then logs a warning about that.
+func loggedNight(night string, outcome func(seed uint64) (anomaly string, warnings []string)) (history []Run) {
+	for seed := range uint64(100) {
+		injected := []string{"stall"}
+		anomaly, warnings := outcome(seed)
+		if seed%2 == 0 {
+			injected = []string{"kill", "stall"}
+			warnings = append([]string{"unclean shutdown"}, warnings...)
+		}
+		r := swarmRun(seed, injected, strings.FieldsFunc(anomaly, func(rune) bool { return false })...)
+		r.Night = night
+		r.SetWarnings(warnings)
+		history = append(history, r)
+	}
+	return history
+}
+
+// orphans is a frequent bug with three anomalies and a warning, which is sometimes harmless.
+func orphans(seed uint64) (string, []string) {
+	switch {
+	case seed > 30:
+		return "", nil
+	case seed > 24:
+		return "", []string{"orphaned stream"}
+	}
+	return []string{"no recovery", "lost write", "stale read"}[seed%3], []string{"orphaned stream"}
+}
+
+func TestAWarningGroupsTheAnomaliesOfOneBugAndLeavesOutAnother(t *testing.T) {
+	history := loggedNight("1", func(seed uint64) (string, []string) {
+		if seed == 51 {
+			return "lost write", []string{"sequence mismatch"}
+		}
+		return orphans(seed)
+	})
+	wantGroups(t, history,
+		"lost write+no recovery+stale read |  | 25 | 0s | orphaned stream true 6",
+		"lost write |  | 1 | 51s | sequence mismatch false 0",
+	)
+}
+
+func TestAWarningThatOnlyReflectsAFaultMergesNothing(t *testing.T) {
+	for _, failedOfKilled := range []uint64{20, 48} { // a minority, and almost all
+		history := loggedNight("1", func(seed uint64) (string, []string) {
+			if seed%2 == 1 || seed/2 >= failedOfKilled {
+				return "", nil
+			}
+			return []string{"duplicate", "stale read"}[seed/2%2], nil
+		})
+		wantGroups(t, history, fmt.Sprintf("duplicate | kill | %d | 0s", failedOfKilled/2), fmt.Sprintf("stale read | kill | %d | 2s", failedOfKilled/2))
+	}
+}
+
+func TestAKnownAnomalyWithAnotherWarningIsNew(t *testing.T) {
+	mismatches := func(seed uint64) (string, []string) {
+		if seed > 90 {
+			return "lost write", []string{"sequence mismatch"}
+		}
+		return orphans(seed)
+	}
+	withoutLogs := loggedNight("1", orphans)
+	for i := range withoutLogs {
+		withoutLogs[i].LogsRead = false
+		withoutLogs[i].Warnings = ""
+	}
+
+	for name, c := range map[string]struct {
+		before, tonight []Run
+		want            []string
+	}{
+		"the same bug":       {loggedNight("1", orphans), loggedNight("2", orphans), nil},
+		"a second bug":       {loggedNight("1", orphans), loggedNight("2", mismatches), []string{"lost write: sequence mismatch"}},
+		"both again":         {loggedNight("1", mismatches), loggedNight("2", mismatches), nil},
+		"an earlier release": {withoutLogs, loggedNight("2", orphans), nil},
+	} {
+		var got []string
+		for _, f := range Judge(State{Name: "2"}, Shorten(slices.Concat(c.before, c.tonight), "2")).New {
+			got = append(got, f.Anomaly+": "+f.Warning)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: %q are new, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestARunThatFitsNoGroupKeepsItsDirectory(t *testing.T) {
+	history := loggedNight("1", orphans)
+	for i := range history[:25] {
+		history[i].Folder = "runs/kept"
+	}
+	for warning, want := range map[string]bool{"orphaned stream": false, "sequence mismatch": true} {
+		r := swarmRun(101, []string{"stall"}, "lost write")
+		r.SetWarnings([]string{warning})
+		if r.IsWorthKeeping(history) != want {
+			t.Errorf("with %q, want the directory to be kept: %t", warning, want)
+		}
+	}
 }
 
 func TestGroupsSeparateBugsWithTheSameAnomaly(t *testing.T) {
@@ -40,24 +160,17 @@ func TestGroupsSeparateBugsWithTheSameAnomaly(t *testing.T) {
 			anomalies = []string{"duplicate", "offset conflict"}
 		}
 		if seed == 350 { // a second finding of a run with the frequent bug
-			anomalies = append(anomalies, "lost write")
+			anomalies = append([]string{"lost write"}, anomalies...)
 		}
 		history = append(history, swarmRun(seed, injected, anomalies...))
 	}
 
-	var got []string
-	for _, g := range Judge(State{Name: "1"}, history).Groups {
-		got = append(got, fmt.Sprintf("%s | %s | %d | %v", strings.Join(g.Anomalies, "+"), strings.Join(g.Faults, "+"), g.Runs, g.After))
-	}
-	want := []string{
-		"skipped record | admin:compact | 99 | 7s",
-		"duplicate+offset conflict | kill | 4 | 29s",
-		"skipped record | pause | 7 | 31s",
+	wantGroups(t, history,
 		"lost write | admin:compact+stall | 1 | 5m50s",
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
-	}
+		"skipped record | admin:compact | 98 | 7s",
+		"duplicate | kill | 4 | 29s",
+		"skipped record | pause | 7 | 31s",
+	)
 }
 
 func TestWhatARunOfASwarmRecords(t *testing.T) {

@@ -42,7 +42,7 @@ type Run struct {
 
 	// Anomalies names everything that went wrong and counts, the worst first. Failure has only the worst.
 	Anomalies Names `json:"anomalies,omitempty"`
-	// Injected names the kinds of fault that took effect in a swarm, whose seed chooses them.
+	// Injected names the kinds of fault that took effect. Earlier releases recorded them only for a swarm.
 	Injected Names `json:"injected,omitempty"`
 	// After is how much of the night's budget had been spent when a failed run ended.
 	After time.Duration `json:"after_ns,omitempty"`
@@ -53,6 +53,16 @@ type Run struct {
 	Undecided bool `json:"undecided,omitempty"`
 	// Cause classifies an unknown verdict, as "no-recovery" or "low-power" do. A run without it is never excused.
 	Cause string `json:"cause,omitempty"`
+
+	// Operations counts the successful operations, and Strikes the faults that took effect.
+	Operations int `json:"operations,omitempty"`
+	Strikes    int `json:"strikes,omitempty"`
+	// Repeat is set if the seed was chosen because it had failed in an earlier night. Such a run is left out of every rate.
+	Repeat bool `json:"repeat,omitempty"`
+	// LogsRead is set if [Run.SetWarnings] has been called. A failed run then has Warnings, and any other run has WarningHashes.
+	LogsRead      bool   `json:"logs_read,omitempty"`
+	Warnings      Names  `json:"warnings,omitempty"`
+	WarningHashes string `json:"warning_hashes,omitempty"`
 }
 
 // Names is a list of names, joined so that it is comparable.

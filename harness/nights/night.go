@@ -41,8 +41,12 @@ type Night struct {
 	LeftOut []Run `json:"left_out,omitempty"`
 	// Undecided is empty, because Reasons includes such runs. Earlier releases excused them, and listed them here.
 	Undecided []Reason `json:"undecided,omitempty"`
-	// Groups separates the failed runs of swarms by anomaly and likely cause, in the order in which they were found.
+	// Groups separates the failed runs by their likely cause, for each target with a swarm or with a warning that explains failures.
 	Groups []Group `json:"groups,omitempty"`
+	// Tested has an entry for each target with a verdict.
+	Tested []Tested `json:"tested,omitempty"`
+	// Coverage has an entry for each simulated Go server. [Judge] leaves it to its caller.
+	Coverage []Coverage `json:"coverage,omitempty"`
 	// Scores has an entry for each of [State].Published.
 	Scores []Score `json:"scores,omitempty"`
 	// Counts has the outcomes of the runs. They add up to Runs plus Virtual.
@@ -100,6 +104,8 @@ type Failure struct {
 	Runs int    `json:"runs"` // that had it
 	Of   int    `json:"of"`   // with a verdict, of the cells that ever had it
 	What string `json:"what"` // went wrong in the example
+	// Recurred counts the runs that had it with a seed of an earlier night. Runs and Of leave those out.
+	Recurred int `json:"recurred,omitempty"`
 	// Before and BeforeOf are Runs and Of of all earlier nights.
 	Before   int    `json:"before"`
 	BeforeOf int    `json:"before_of"`
@@ -148,9 +154,10 @@ func Judge(state State, history []Run) Night {
 		}
 	}
 	tally := n.count(tonight, before)
+	n.group(tonight, before)
 	n.failures(tonight, before)
 	n.allow(tonight)
-	n.Groups = groupsOf(tonight)
+	n.Tested = testedIn(tonight)
 	n.Scores = scoresOf(state.Published, tonight)
 	n.Unsimulated = firstOfEachTarget(tonight, func(r Run) bool { return r.Unsimulated != "" })
 	n.LeftOut = firstOfEachTarget(tonight, func(r Run) bool { return r.LeftOut != "" })
@@ -169,6 +176,7 @@ func (n *Night) failures(tonight, before []Run) {
 	folders := map[Fingerprint]string{}        // the latest that was kept
 	cells := map[Fingerprint]map[string]bool{} // that had the failure, in any night
 	since := map[Fingerprint]string{}
+	recurred := map[Fingerprint]int{}
 	all := append(slices.Clip(before), tonight...)
 	for _, r := range all {
 		if !r.Failed() {
@@ -183,6 +191,9 @@ func (n *Night) failures(tonight, before []Run) {
 		if r.Night != n.Name {
 			continue
 		}
+		if r.Repeat {
+			recurred[r.Failure]++
+		}
 		if f := found[r.Failure]; f == nil || f.Folder == "" && r.Folder != "" {
 			found[r.Failure] = &Failure{Fingerprint: r.Failure, Since: since[r.Failure], What: r.What, Version: r.Version,
 				Folder: r.Folder, Command: r.Command}
@@ -191,13 +202,15 @@ func (n *Night) failures(tonight, before []Run) {
 	now, earlier := recordsOf(tonight), recordsOf(before)
 	for _, f := range slices.SortedFunc(maps.Values(found), byName) {
 		f.Runs, f.Of = rate(now, f.Fingerprint, cells[f.Fingerprint])
+		f.Recurred = recurred[f.Fingerprint]
 		f.Folder = cmp.Or(f.Folder, folders[f.Fingerprint])
 		f.Before, f.BeforeOf = rate(earlier, f.Fingerprint, cells[f.Fingerprint])
 		f.GoodCommit, f.BadCommit = commitsOf(all, f.Fingerprint, cells[f.Fingerprint])
+		isNew := f.Since == n.Name
 		if f.Since == all[0].Night {
 			f.Since = ""
 		}
-		if f.Before == 0 {
+		if isNew {
 			f.LastGood = lastVersion(before, cells[f.Fingerprint], f.Version)
 			f.LastGoodNight, f.GoodRuns = verdictsOf(before, f.Target)
 			n.New = append(n.New, *f)
@@ -260,7 +273,7 @@ func recordsOf(runs []Run) map[string]*record {
 	records := map[string]*record{}
 	for i := range runs {
 		r := &runs[i]
-		if r.NoVerdict() {
+		if r.NoVerdict() || r.Repeat {
 			continue
 		}
 		if records[r.Cell] == nil {

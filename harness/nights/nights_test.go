@@ -21,7 +21,7 @@ func run(night, cell string, seed uint64, verdict harness.Validity) Run {
 		r.Cause = string(runcount.LowPower)
 	}
 	if verdict == harness.Invalid {
-		r.Failure = Fingerprint{cell, harness.Linearizable, "stale read", "kill"}
+		r.Failure = Fingerprint{Target: cell, Guarantee: harness.Linearizable, Anomaly: "stale read", Faults: "kill"}
 	}
 	return r
 }
@@ -189,7 +189,7 @@ func TestAllowed(t *testing.T) {
 	history := append(several("1", "a", 3, harness.Allowed, 9, harness.Valid), run("1", "b", 1, harness.Valid), run("1", "a", 10, harness.Allowed))
 	for i := range history {
 		if history[i].Verdict == harness.Allowed {
-			history[i].Failure = Fingerprint{"a", harness.Linearizable, "stale read", fmt.Sprint("fault ", i)}
+			history[i].Failure = Fingerprint{Target: "a", Guarantee: harness.Linearizable, Anomaly: "stale read", Faults: fmt.Sprint("fault ", i)}
 		}
 	}
 	n := Judge(State{Name: "1"}, history)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"math"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -23,6 +24,19 @@ type Cell struct {
 	Swarm bool `json:"-"`
 	// Runs is the number of runs that the cell has in a night, if it is not 0. A known bug has them all, even after it has been found.
 	Runs int `json:"runs,omitempty"`
+	// If Shards is above 1, so many machines share the seeds of the cell, and this one is Shard, counted from 1.
+	Shard, Shards int `json:"-"`
+}
+
+// owns reports whether a seed belongs to the cell's shard. Each shard gets one of every Shards consecutive seeds, but not always the same
+// one, because some choices of a search depend on the seed's remainder.
+func (c Cell) owns(seed uint64) bool {
+	if c.Shards <= 1 {
+		return true
+	}
+	shards := uint64(c.Shards)
+	rotation := rand.NewPCG(seed/shards, 0).Uint64() % shards
+	return (seed%shards+rotation)%shards == uint64(c.Shard-1)
 }
 
 // test names what is to have a verdict: a cell, or a known bug.
@@ -35,12 +49,15 @@ const (
 	maxErrors = 4
 	// knownFinds is how often a cell finds the same failure in a night until its frequency is known well enough.
 	knownFinds = 10
+	// maxRepeats is how many seeds of one anomaly in one cell a night repeats.
+	maxRepeats = 5
 	// seldom and rarely divide the time of a cell that is [Cell].Seldom, and of one whose failure is known.
 	seldom, rarely = 3, 10
 )
 
-// Queue says which cell is run next: first the known bugs, each until it is found; then what was tested least recently,
-// and of that, what found most. After that, each cell gets the same time, however long its runs take. A run that erred is
+// Queue says which cell is run next: first the seeds that failed in earlier nights, and the known bugs, each until it is found; then what
+// was tested least recently, and of that, what found most.
+// After that, each cell gets the same time, however long its runs take. A run that erred is
 // repeated once. Everything follows from the history, so a night that was killed goes on with a new Queue.
 type Queue struct {
 	cells []*queued
@@ -51,7 +68,9 @@ type queued struct {
 	Cell
 	night   string          // the last one in which it was tested
 	found   int             // failures, in all nights
-	next    uint64          // seeds below it were run
+	first   uint64          // the lowest seed that no earlier night can have run
+	next    uint64          // seeds from first up to it were run, or belong to other shards
+	repeats []uint64        // seeds that failed in earlier nights, and have not been run in this one
 	tries   map[uint64]int  // by seed, in this night
 	erred   map[uint64]bool // seeds to be repeated
 	going   int
@@ -64,14 +83,14 @@ type queued struct {
 	settled bool // nothing more is to be run in this night
 }
 
-// NewQueue returns a queue for a night of which the history may have a part. It makes at most so many runs of each cell, or
-// any number if runs is 0.
+// NewQueue returns a queue for a night of which the history may have a part. It runs at most so many new seeds of each cell, on all
+// shards together, or any number if runs is 0.
 func NewQueue(cells []Cell, history []Run, night string, runs int) *Queue {
 	q := &Queue{runs: runs}
 	known := make(map[string]*queued)
 	for _, c := range cells {
 		if known[c.Name] == nil {
-			known[c.Name] = &queued{Cell: c, next: c.Seed, tries: map[uint64]int{}, erred: map[uint64]bool{}, finds: map[Fingerprint]int{}}
+			known[c.Name] = &queued{Cell: c, first: c.Seed, tries: map[uint64]int{}, erred: map[uint64]bool{}, finds: map[Fingerprint]int{}}
 			q.cells = append(q.cells, known[c.Name])
 		}
 	}
@@ -85,14 +104,54 @@ func NewQueue(cells []Cell, history []Run, night string, runs int) *Queue {
 			q.End(r)
 		default:
 			c.night = max(c.night, r.Night)
-			c.next = max(c.next, r.Seed+1)
+			c.first = max(c.first, r.Seed+1)
 			c.usual = cmp.Or(r.Took, c.usual)
 			if r.Failed() {
 				c.found++
 			}
 		}
 	}
+
+	for _, r := range knownFailures(history, night) {
+		if c := known[r.Cell]; c != nil && c.dependsOnSeed() && c.owns(r.Seed) && c.tries[r.Seed] == 0 && !slices.Contains(c.repeats, r.Seed) {
+			c.repeats = append(c.repeats, r.Seed)
+		}
+	}
 	return q
+}
+
+// dependsOnSeed reports whether a failure of the cell is more likely to recur with its own seed than with a new one. A cell with a fixed
+// number of runs is a measurement, which a choice of seeds would distort.
+func (c Cell) dependsOnSeed() bool { return (c.Swarm || c.Virtual) && c.Bug == "" && c.Runs == 0 }
+
+// knownFailures returns the failed runs of earlier nights whose seeds a night repeats. Of the runs with one anomaly in one cell, these are
+// the newest few whose directories were kept, because those stand for the different groups.
+func knownFailures(history []Run, night string) []Run {
+	type kind struct{ cell, symptom string }
+	counts := map[kind]int{}
+	var runs []Run
+	for _, r := range slices.Backward(history) {
+		k := kind{r.Cell, r.symptom()}
+		if r.Night != night && r.Failed() && r.Folder != "" && counts[k] < maxRepeats {
+			counts[k]++
+			runs = append(runs, r)
+		}
+	}
+	return runs
+}
+
+// IsRepeat reports whether a seed of a cell was chosen because it had failed in an earlier night.
+func (q *Queue) IsRepeat(cell string, seed uint64) bool {
+	return slices.ContainsFunc(q.cells, func(c *queued) bool { return c.Name == cell && seed < c.first })
+}
+
+// newSeed returns the lowest new seed of the shard that has not been run.
+func (c *queued) newSeed() uint64 {
+	c.next = max(c.next, c.first)
+	for c.tries[c.next] > 0 || !c.owns(c.next) {
+		c.next++
+	}
+	return c.next
 }
 
 // Next returns the next cell and its seed, or false if there is nothing to run at the moment. There may be
@@ -107,14 +166,15 @@ func (q *Queue) Next() (cell Cell, seed uint64, ok bool) {
 	if best == nil {
 		return Cell{}, 0, false
 	}
-	if len(best.erred) > 0 {
+	switch {
+	case len(best.erred) > 0:
 		seed = slices.Min(slices.Collect(maps.Keys(best.erred)))
 		delete(best.erred, seed)
-	} else {
-		for best.tries[best.next] > 0 {
-			best.next++
-		}
-		seed = best.next
+	case len(best.repeats) > 0:
+		seed = best.repeats[0]
+		best.repeats = best.repeats[1:]
+	default:
+		seed = best.newSeed()
 	}
 	best.tries[seed]++
 	best.going++
@@ -130,20 +190,18 @@ func (q *Queue) open(c *queued) bool {
 		return len(c.erred) > 0 || len(c.tries) < c.Runs
 	case c.Bug != "" && c.going > 0:
 		return false
-	case len(c.erred) > 0, c.Bug != "":
+	case len(c.erred) > 0, len(c.repeats) > 0, c.Bug != "":
 		return true
 	}
-	return q.runs == 0 || len(c.tries) < q.runs
+	return q.runs == 0 || c.newSeed()-c.first < uint64(q.runs)
 }
 
 func compare(a, b *queued) int {
-	if (a.Bug == "") != (b.Bug == "") {
-		if a.Bug != "" {
-			return -1
-		}
-		return 1
-	}
-	return cmp.Or(cmp.Compare(a.time(), b.time()), len(a.tries)-len(b.tries), cmp.Compare(a.night, b.night), b.found-a.found)
+	return cmp.Or(
+		trueFirst(len(a.repeats) > 0, len(b.repeats) > 0),
+		trueFirst(a.Bug != "", b.Bug != ""),
+		cmp.Compare(a.time(), b.time()), len(a.tries)-len(b.tries), cmp.Compare(a.night, b.night), b.found-a.found,
+	)
 }
 
 // time returns how much of its share of the night a cell has had, with the runs that are going on.

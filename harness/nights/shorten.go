@@ -16,6 +16,9 @@ func Shorten(history []Run, tonight string) []Run {
 		alike.LeftOut = ""
 		alike.Anomalies = ""
 		alike.Injected = ""
+		alike.WarningHashes = ""
+		alike.Operations = 0
+		alike.Strikes = 0
 		if i, known := at[alike]; known {
 			kept[i].Runs = kept[i].count() + r.count()
 			kept[i].Seed = max(kept[i].Seed, r.Seed)

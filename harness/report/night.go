@@ -17,13 +17,15 @@ import (
 // nightPage is a night as its page shows it.
 type nightPage struct {
 	nights.Night
-	Title  string // which targets broke; "" if none did
-	About  string // when it was, and how much was run
-	News   []newsCard
-	Known  []failureRow
-	Groups []groupRow
-	Grid   nightGrid
-	Lists  []nightList
+	Title    string // which targets broke; "" if none did
+	About    string // when it was, and how much was run
+	News     []newsCard
+	Known    []failureRow
+	Groups   []groupRow
+	Tested   []testedRow
+	Coverage []coverageRow
+	Grid     nightGrid
+	Lists    []nightList
 }
 
 // nightList is a list of what needs a look for another reason than a failure.
@@ -34,7 +36,7 @@ type nightList struct {
 
 type listRow struct{ Name, What, Report string }
 
-// newsCard is what is new about a target. Its first failure is the most frequent one.
+// newsCard is what is new about a target. Its first failure is the most frequent one that loses data, or else of all.
 type newsCard struct {
 	failureRow
 	Others []failureRow // that the same cause may have
@@ -57,6 +59,8 @@ type failureRow struct {
 
 func nightPageOf(n nights.Night) nightPage {
 	p := nightPage{Night: n, Grid: gridOf(n), About: nightAbout(n), Groups: groupRows(n.Groups)}
+	p.Tested = testedRows(n.Tested)
+	p.Coverage = coverageRows(n.Coverage)
 	p.addNews(n.New, "New")
 	var broke []string
 	for _, f := range n.New {
@@ -102,7 +106,8 @@ func unsimulatedRunRows(runs []nights.Run) []listRow {
 func (p *nightPage) addNews(failures []nights.Failure, mark string) {
 	share := func(f nights.Failure) float64 { return float64(f.Runs) / float64(max(f.Of, 1)) }
 	failures = slices.SortedStableFunc(slices.Values(failures), func(a, b nights.Failure) int { return cmp.Compare(share(b), share(a)) })
-	for _, f := range failures {
+	losses := slices.DeleteFunc(slices.Clone(failures), func(f nights.Failure) bool { return !f.LosesData() })
+	for _, f := range append(losses, slices.DeleteFunc(failures, nights.Failure.LosesData)...) {
 		row := failureRowOf(f, mark)
 		i := slices.IndexFunc(p.News, func(c newsCard) bool { return c.Mark == mark && c.Target == row.Target })
 		if i < 0 {
@@ -285,6 +290,12 @@ func failureRowOf(f nights.Failure, mark string) failureRow {
 	r := failureRow{
 		Mark: mark, Target: targetName(f.Target), What: sentence(f.What), Command: recordedCommand(f.Command),
 		Kind: clean(several(f.Anomaly)+" under "+underOf(f.Faults), 200), Often: fmt.Sprintf("%d of %s", f.Runs, harness.Counted(f.Of, "run")),
+	}
+	if f.Warning != "" {
+		r.Kind += ` with "` + clean(f.Warning, 200) + `"`
+	}
+	if f.Recurred > 0 {
+		r.Often += " and " + harness.Counted(f.Recurred, "repeated seed")
 	}
 	r.Report = reportIn(f.Folder)
 	r.Commits = commitRangeText(f)

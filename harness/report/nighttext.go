@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -59,6 +60,7 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 		p.paragraph("  ", 2, p.style.plain, "No anomalies: "+harness.Listed(sound, most))
 	}
 	p.line("")
+	printTested(p, night, filepath.Dir(page))
 	p.paragraph("  ", 2, p.style.plain, night.About+".")
 	p.line("  " + page)
 	_, err := w.Write(p.out.Bytes())
@@ -138,12 +140,12 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 		}
 	}
 	if len(p.Groups) > 0 {
-		m.heading("Failures by anomaly and likely cause")
+		m.heading("Failures by likely cause")
 		var rows [][]string
 		for _, g := range p.Groups {
-			rows = append(rows, []string{g.Target, g.Anomalies, g.Faults, g.Runs, g.After, g.Command})
+			rows = append(rows, []string{g.Target, g.Anomalies, g.Logged(), g.Common, g.Runs, g.After, g.Command})
 		}
-		m.table([]string{"target", "anomalies", "faults in every run", "found in", "first after", "example"}, "--- --- --- --- --- ---", rows)
+		m.table([]string{"target", "anomalies", "logged", "under", "found in", "first after", "example"}, "--- --- --- --- --- --- ---", rows)
 	}
 	if len(p.Known) > 0 {
 		m.heading("Known failures")
@@ -153,6 +155,7 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 		}
 		m.table([]string{"target", "failure", "runs", "known"}, "--- --- --- ---", rows)
 	}
+	writeTested(&m, p)
 	for _, list := range p.Lists {
 		m.heading(list.Title)
 		var rows [][]string

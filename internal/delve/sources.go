@@ -9,7 +9,8 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
-	"unicode"
+
+	"github.com/capsize-dev/capsize/internal/modcache"
 )
 
 // rule tells Delve where the source files are whose names begin with From.
@@ -33,19 +34,19 @@ func sourceRules(ctx context.Context, executable string, published []string) []r
 		}
 	}
 
-	cache := goEnv(ctx, "GOMODCACHE")
+	cache := modcache.Root(ctx)
 	for _, m := range build.Deps {
 		if m.Replace != nil {
 			add(m.Path+"@"+m.Version, moduleDir(ctx, m.Path))
 		} else {
-			add(m.Path+"@"+m.Version, cachedDir(cache, m.Path, m.Version))
+			add(m.Path+"@"+m.Version, modcache.Dir(cache, m.Path, m.Version))
 		}
 	}
 
 	mainDir := moduleDir(ctx, build.Main.Path)
 	for _, source := range published {
 		if pkg, version, _ := strings.Cut(source, "@"); pkg == build.Path {
-			mainDir = cachedDir(cache, build.Main.Path, version)
+			mainDir = modcache.Dir(cache, build.Main.Path, version)
 		}
 	}
 	if build.Main.Path != "" {
@@ -65,16 +66,4 @@ func sourceRules(ctx context.Context, executable string, published []string) []r
 func moduleDir(ctx context.Context, module string) string {
 	dir, _ := exec.CommandContext(ctx, "go", "list", "-m", "-f", "{{.Dir}}", "--", module).Output()
 	return strings.TrimSpace(string(dir))
-}
-
-// cachedDir returns the directory of a module in the module cache, which writes each capital letter as "!" and the small letter.
-func cachedDir(cache, module, version string) string {
-	var escaped strings.Builder
-	for _, r := range module + "@" + version {
-		if unicode.IsUpper(r) {
-			escaped.WriteByte('!')
-		}
-		escaped.WriteRune(unicode.ToLower(r))
-	}
-	return filepath.Join(cache, escaped.String())
 }

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/nights"
 )
 
 // errorRate is the accepted probability of a wrong conclusion. It corresponds to 95% confidence.
@@ -61,6 +60,14 @@ func (r Rate) Interval() (low, high float64) {
 	return low, high
 }
 
+// UpperBound returns the probability of a hit that is not exceeded, with 95% confidence.
+func (r Rate) UpperBound() float64 {
+	if r.Hits >= r.Runs {
+		return 1
+	}
+	return bisect(func(p float64) bool { return binomialCDF(r.Hits, r.Runs, p) > errorRate })
+}
+
 // RunsToRuleOut returns how many consecutive runs must pass to show, with 95% confidence, that a violation with this
 // rate is gone. The rate must have at least one hit.
 func (r Rate) RunsToRuleOut() int {
@@ -73,15 +80,28 @@ func (r Rate) RunsToRuleOut() int {
 
 // Exceeds reports whether the rate is higher than another one with 95% confidence, by Fisher's exact test.
 func (r Rate) Exceeds(other Rate) bool {
+	return r.ChanceAgainst(other) < errorRate-1e-9 // rounding must not decide a tie
+}
+
+// ChanceAgainst returns the probability that at least r.Hits of all hits are among the runs of r, if both rates are equal. That is Fisher's
+// exact test, one-sided.
+func (r Rate) ChanceAgainst(other Rate) float64 {
 	hits := r.Hits + other.Hits
 	runs := r.Runs + other.Runs
 
-	// If both rates were equal, this would be the probability that at least r.Hits of all hits are among the runs of r.
 	chance := 0.0
-	for own := r.Hits; own <= min(hits, r.Runs); own++ {
-		chance += math.Exp(nights.Choose(r.Runs, own) + nights.Choose(other.Runs, hits-own) - nights.Choose(runs, hits))
+	for own := max(r.Hits, hits-other.Runs); own <= min(hits, r.Runs); own++ {
+		chance += math.Exp(LogChoose(r.Runs, own) + LogChoose(other.Runs, hits-own) - LogChoose(runs, hits))
 	}
-	return chance < errorRate-1e-9 // rounding must not decide a tie
+	return min(chance, 1)
+}
+
+// LogChoose returns the logarithm of the binomial coefficient.
+func LogChoose(n, k int) float64 { return logFactorial(n) - logFactorial(k) - logFactorial(n-k) }
+
+func logFactorial(n int) float64 {
+	value, _ := math.Lgamma(float64(n) + 1)
+	return value
 }
 
 // bisect returns the largest probability for which holds is true. holds must be true below that value and false above it.
@@ -105,7 +125,7 @@ func binomialCDF(k, n int, p float64) float64 {
 	sum := 0.0
 	for i := range k + 1 {
 		// Logarithms keep the binomial coefficient from overflowing.
-		sum += math.Exp(nights.Choose(n, i) + float64(i)*math.Log(p) + float64(n-i)*math.Log1p(-p))
+		sum += math.Exp(LogChoose(n, i) + float64(i)*math.Log(p) + float64(n-i)*math.Log1p(-p))
 	}
 	return sum
 }

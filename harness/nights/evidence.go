@@ -1,0 +1,100 @@
+package nights
+
+import (
+	"encoding/base64"
+	"hash/fnv"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/warnings"
+)
+
+// This file has what the history records about a run so that it can be grouped with others.
+
+// AnomaliesOf names the findings that decide a run's verdict. A crash is named with its cause, because each panic is another bug.
+func AnomaliesOf(res harness.Results) Names {
+	var names []string
+	for _, f := range res.Findings {
+		if res.Verdict == harness.Invalid && !f.Promised && !f.Required {
+			continue
+		}
+		line, _, _ := strings.Cut(f.Log, "\n")
+		if nodelog.Marker(line) == "" { // without a panic, the excerpt is the end of the log
+			line = nodelog.LastLines(f.Log, 1)
+		}
+		if line != "" {
+			names = append(names, f.Name+" ("+warnings.Mask(line)+")")
+		} else {
+			names = append(names, f.Name)
+		}
+	}
+	return NamesOf(names...)
+}
+
+// InjectedOf returns the kinds of fault that took effect in a run, in alphabetical order: "interrupt:compact", "kill".
+func InjectedOf(res harness.Results) Names {
+	var kinds []string
+	for _, f := range effective(res) {
+		kinds = append(kinds, faultname.Parse(f.Fault).Action())
+	}
+	slices.Sort(kinds)
+	return NamesOf(kinds...)
+}
+
+func effective(res harness.Results) []harness.FaultResult {
+	return slices.DeleteFunc(slices.Clone(res.Faults), func(f harness.FaultResult) bool {
+		return !f.TookEffect || f.State == string(history.Skipped)
+	})
+}
+
+// SetWork records the operations and the faults of a run.
+func (r *Run) SetWork(res harness.Results) {
+	r.Operations = res.Ops.OK
+	r.Strikes = len(effective(res))
+	r.Injected = InjectedOf(res)
+}
+
+// SetWarnings records the warnings and errors in the servers' logs, with names and numbers masked. The run must have its verdict. Most
+// runs do not fail, and are only compared with those that do, so they record short hashes.
+func (r *Run) SetWarnings(templates []string) {
+	r.LogsRead = true
+	if r.Failed() {
+		r.Warnings = NamesOf(templates...)
+		return
+	}
+	r.WarningHashes = hashesOf(NamesOf(templates...))
+}
+
+// hashesOf returns the hashes of some warnings, each followed by a space.
+func hashesOf(templates Names) string {
+	var hashes []byte
+	for _, template := range templates.List() {
+		hash := fnv.New32a()
+		_, _ = hash.Write([]byte(template))
+		hashes = append(base64.RawStdEncoding.AppendEncode(hashes, hash.Sum(nil)), ' ')
+	}
+	return string(hashes)
+}
+
+// symptom returns the worst anomaly of a failed run.
+func (r *Run) symptom() string {
+	if r.Anomalies == "" {
+		return r.Failure.Anomaly
+	}
+	worst, _, _ := strings.Cut(string(r.Anomalies), nameSeparator)
+	return worst
+}
+
+func (r *Run) hasFault(kind string) bool { return slices.Contains(r.Injected.List(), kind) }
+
+// logged returns a function that reports whether a run has logged a warning.
+func logged(warning string) func(*Run) bool {
+	hash := hashesOf(Names(warning))
+	return func(r *Run) bool {
+		return strings.Contains(r.WarningHashes, hash) || slices.Contains(r.Warnings.List(), warning)
+	}
+}
