@@ -73,6 +73,9 @@ type About struct {
 	// ManualRecovery is the address of a page that says that the system may need an operator after it has lost a majority of its nodes.
 	// A run whose faults hit a majority, and that never recovers, is then inconclusive.
 	ManualRecovery string
+	// SurvivesDiskLoss is the address of a page that promises that no data is lost if one node of three or more restarts with an empty
+	// disk. A swarm then also wipes a node.
+	SurvivesDiskLoss string
 	// Documented maps the name of an anomaly, such as "stale read", to the address of a page that says that it can occur
 	// in this setting. It does not affect verdicts: a comparison calls other anomalies "not promised".
 	Documented map[string]string

@@ -69,7 +69,7 @@ func faultResults(h history.History) []FaultResult {
 			ID: s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
 			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, OneWay: s.OneWay, // never null
 			StartMS: milliseconds(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
-			OpsOverlapping: overlapping[i], Sites: s.Sites, Effects: s.Effects,
+			OpsOverlapping: overlapping[i], Sites: s.Sites, Event: s.Event, Effects: s.Effects,
 		}
 		if s.End > 0 {
 			f.EndMS = new(milliseconds(cmp.Or(s.Heal, s.End)))

@@ -238,6 +238,8 @@ type FaultResult struct {
 	Effects history.Effects `json:"effects"`
 	// Sites says how often the fault acted at each call site of the server.
 	Sites map[string]int `json:"sites,omitempty"`
+	// Event is the event inside a node at which the fault came, if it has waited for one that occurred.
+	Event string `json:"event,omitempty"`
 	// The rest is about the time from StartMS to EndMS, and Recovery about the time after it.
 	NoAnswer       Sides `json:"no_answer"`
 	NoAnswerReads  Sides `json:"no_answer_reads"`

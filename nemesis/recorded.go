@@ -3,13 +3,11 @@ package nemesis
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/nodeevent"
 )
 
 // soon is how long after an event a strike must have come to be tied to it.
@@ -27,8 +25,7 @@ func Exactly(strikes []history.Strike) []Line {
 
 // Recorded returns the schedule of a recorded run in a form that survives another machine's speed. A strike that came
 // within a second of a change of leader, or of the start or end of another fault, waits for that event. A fault that hit
-// one node, which led, hits the leader again, whoever that is then. A strike at a rare site or line waits for the one that the seed
-// has selected.
+// one node, which led, hits the leader again, whoever that is then.
 func Recorded(kinds []Kind, strikes []history.Strike, events []harness.Event) []Line {
 	return RecordedWithRoles(kinds, nil, strikes, events)
 }
@@ -47,34 +44,12 @@ func RecordedWithRoles(kinds []Kind, roles harness.Roles, strikes []history.Stri
 			}
 		}
 	}
-	free := map[int]time.Duration{} // by lane
 	for i, s := range strikes {
 		if s.Struck() && s.When == "" {
 			lines[i].When = tied(i, strikes, lines, events)
 		}
-		if s.Event != "" {
-			lines[i].When = pinned(s)
-			// The planned time was only a deadline, and a run that is cut short must not lose the strike.
-			lines[i].At = min(s.PlannedAt, max(s.Began, free[s.Lane]))
-		}
-		free[s.Lane] = lines[i].At + lines[i].For
 	}
 	return lines
-}
-
-// pinned returns the trigger of a strike that came at an event inside a node. If the seed has selected the event, the trigger names it.
-func pinned(s history.Strike) string {
-	when, err := harness.ParseTrigger(s.When)
-	verb, text, _ := strings.Cut(when.What, " ")
-	if err != nil || !nodeevent.IsSeeded(verb, text) {
-		return s.When
-	}
-
-	_, when.What, _ = strings.Cut(s.Event, " ")
-	if _, err := harness.ParseTrigger(when.String()); err != nil { // not every site has a name that a plan accepts
-		return s.When
-	}
-	return when.String()
 }
 
 // onLeader returns the name of a fault that hits the leader if that is what a strike did by chance, and "" otherwise.

@@ -223,23 +223,28 @@ func (r *serverRun) outlast() {
 	r.budget = slices.Max(operationBudgets)
 }
 
-// replaceDisk wipes one node, once: a second wipe could erase the last copy of a write. In half of the runs, another node lags meanwhile, so
-// that only one of three has the newest writes.
+// replaceDisk wipes one node, once: a second wipe could erase the last copy of a write.
 func (r *serverRun) replaceDisk() {
-	const lasts = 0.01
-	if r.rng.IntN(2) == 0 {
+	wipeAt := func(at float64) { r.addOnce([]harness.Fault{Wipe(One)}, at, 0.01) }
+	switch r.rng.IntN(3) {
+	case 0:
+		wipeAt(draw(r.rng, []float64{0.2, 0.4, 0.6}))
+		r.combine(draw(r.rng, []serverStyle{mixed, crashLoop, failovers}))
+	case 1: // for a while, only one node of three has the newest writes
 		r.leaveBehind(One)
-		r.addOnce([]harness.Fault{Wipe(One)}, draw(r.rng, []float64{0.5, 0.68}), lasts)
+		wipeAt(0.5)
 		r.addBackground()
-		return
+	default: // and that one is away when the other two return, so they must not decide anything without it
+		r.leaveBehind(One)
+		r.addOnce([]harness.Fault{Kill(One), Pause(One), Partition(One)}, 0.68, 0.17)
+		wipeAt(0.685)
+		r.drawn.TimeLimit += 2 * r.failover
 	}
-	r.addOnce([]harness.Fault{Wipe(One)}, draw(r.rng, []float64{0.2, 0.4, 0.6}), lasts)
-	r.combine(draw(r.rng, []serverStyle{mixed, crashLoop, failovers}))
 }
 
-// toleratesWipe reports whether the promises are known to cover the loss of one disk.
+// toleratesWipe reports whether the promises cover the loss of one disk.
 func (r *serverRun) toleratesWipe() bool {
-	return r.about.Quorum && r.drawn.Nodes >= 3 && r.about.Prototype != nil && r.canUse(Wipe(One))
+	return r.about.SurvivesDiskLoss != "" && r.drawn.Nodes >= 3 && r.canUse(Wipe(One))
 }
 
 // leaveBehind keeps a node away for most of the load, and in half of the runs interrupts its recovery. The run has all of the server's own

@@ -170,19 +170,12 @@ func TestSearchDamagesFilesOnlyWhileNoOtherNodeCanFallBehind(t *testing.T) {
 }
 
 func TestSearchWipesOneNodeOnceWhereThePromisesCoverIt(t *testing.T) {
-	type wipeable interface {
-		harness.Node
-		harness.DiskWiper
-	}
 	covered := replicated()
-	covered.Prototype = func(string) harness.Prototype {
-		return harness.Prototype{Cluster: struct{ harness.Cluster }{}, Node: struct{ wipeable }{}}
-	}
-	excluded, withoutQuorum := covered, covered
+	covered.SurvivesDiskLoss = "https://example.com/durability"
+	excluded := covered
 	excluded.Exclusions = []harness.Exclusion{{Fault: "wipe"}}
-	withoutQuorum.Quorum = false
 
-	for name, about := range map[string]harness.About{"covered": covered, "excluded": excluded, "without a quorum": withoutQuorum} {
+	for name, about := range map[string]harness.About{"covered": covered, "excluded": excluded, "not promised": replicated()} {
 		tests, _ := featuresOf(harness.Test{Target: builtServer{about: about}})
 		wiped := 0
 		for _, test := range tests {

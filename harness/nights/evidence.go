@@ -1,6 +1,7 @@
 package nights
 
 import (
+	"cmp"
 	"encoding/base64"
 	"hash/fnv"
 	"slices"
@@ -25,6 +26,9 @@ func AnomaliesOf(res harness.Results) Names {
 		line, _, _ := strings.Cut(f.Log, "\n")
 		if nodelog.Marker(line) == "" { // without a panic, the excerpt is the end of the log
 			line = nodelog.LastLines(f.Log, 1)
+		}
+		if strings.HasPrefix(line, "{") { // the message of a structured line comes after much else
+			line = cmp.Or(warnings.Template(line), line)
 		}
 		if line != "" {
 			names = append(names, f.Name+" ("+warnings.Mask(line)+")")

@@ -179,6 +179,7 @@ func TestWhatARunOfASwarmRecords(t *testing.T) {
 		Findings: []harness.Finding{
 			{Name: "crash", Promised: true, Log: "panic: tocommit(41) is out of range at 0xc000123\ngoroutine 7"},
 			{Name: "crash", Promised: true, Log: "serving 2 clients\ncannot open the log"},
+			{Name: "crash", Promised: true, Log: `{"level":"fatal","ts":1,"msg":"cannot read the WAL"}`},
 			{Name: "lost write", Required: true},
 			{Name: "stale read"},
 		},
@@ -188,7 +189,8 @@ func TestWhatARunOfASwarmRecords(t *testing.T) {
 			{Fault: "interrupt:one:compact@wal/wal.go:812", TookEffect: true},
 		},
 	}
-	if got, want := AnomaliesOf(res), NamesOf("crash (panic: tocommit(N) is out of range at N)", "crash (cannot open the log)", "lost write"); got != want {
+	want := NamesOf("crash (panic: tocommit(N) is out of range at N)", "crash (cannot open the log)", "crash (cannot read the WAL)", "lost write")
+	if got := AnomaliesOf(res); got != want {
 		t.Errorf("got the anomalies %q, want %q", got, want)
 	}
 	if got, want := InjectedOf(res), NamesOf("interrupt:compact", "kill", "slow"); got != want {

@@ -45,7 +45,8 @@ func (p Plan) Size() string {
 
 // Boldest returns the smallest plans worth a first try, the smallest first: what led to the finding and nothing else.
 func (p Plan) Boldest(res harness.Results) []Smaller {
-	cut := p.tidy()
+	named := p.withEventsNamed(res)
+	cut := named.tidy()
 	finding := res.Findings[0]
 	end := 0.0
 	for _, op := range finding.Ops {
@@ -73,7 +74,10 @@ func (p Plan) Boldest(res harness.Results) []Smaller {
 
 	// In simulation, a run that only ends earlier has the same history up to its end.
 	if p.Runtime == harness.VirtualRuntime && cut.TimeLimit < p.TimeLimit {
-		all = append(all, Smaller{p.until(cut.TimeLimit), "time limit " + harness.HowLong(cut.TimeLimit)})
+		all = append(all, Smaller{named.until(cut.TimeLimit), "time limit " + harness.HowLong(cut.TimeLimit)})
+	}
+	if !slices.Equal(named.Schedule, p.Schedule) {
+		all = append(all, Smaller{named, "name the events"})
 	}
 	return withConsistentUpgrades(p.fitRegions(all))
 }

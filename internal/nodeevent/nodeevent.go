@@ -38,6 +38,12 @@ const MaxText = 256
 // IsVerb reports whether a word is one of the verbs.
 func IsVerb(word string) bool { return slices.Contains([]string{Reaches, Renames, Syncs, Logs}, word) }
 
+// IsIn reports whether a valid trigger, such as "0s after n2 renames", waits for one of these events.
+func IsIn(trigger string) bool {
+	words := strings.Fields(trigger)
+	return len(words) > 3 && IsVerb(words[3])
+}
+
 // IsSeeded reports whether the seed selects the event.
 func IsSeeded(verb, text string) bool {
 	return verb == Reaches && text == RareSite || verb == Logs && text == RareLine

@@ -27,6 +27,9 @@ const overview = "https://docs.nats.io/nats-concepts/jetstream"
 // sources adds the pages that promise that a write with a wrong revision is rejected.
 const sources = overview + " " + overview + "/headers " + overview + "/key-value-store"
 
+// nodeLoss promises that a stream with three replicas loses nothing when one server loses its disk.
+const nodeLoss = "https://docs.nats.io/learn/jetstream/surviving-node-loss.md"
+
 // syncInterval is the server's default time between two fsyncs.
 const syncInterval = 2 * time.Minute
 
@@ -84,7 +87,8 @@ func (s setting) target(title, summary string, plan harness.Recommendation) cont
 		Settings:    s.settings(),
 		Overrides:   s.overrides(),
 
-		LabelMessages: newLabeler,
+		SurvivesDiskLoss: nodeLoss,
+		LabelMessages:    newLabeler,
 	}
 	switch {
 	case s.work:

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/nodeevent"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -113,9 +114,10 @@ func sitesOf(p plans.Plan) []string {
 	return slices.Compact(all)
 }
 
-// usesSites reports whether any fault of a plan acts at call sites.
+// usesSites reports whether any fault of a plan acts at call sites, or at another event inside a node.
 func usesSites(p plans.Plan) bool {
-	return len(sitesOf(p)) > 0 || slices.ContainsFunc(p.Schedule, func(l nemesis.Line) bool { return faultname.Seeded(l.Fault) })
+	isAimed := func(l nemesis.Line) bool { return faultname.Seeded(l.Fault) || nodeevent.IsIn(l.When) }
+	return len(sitesOf(p)) > 0 || slices.ContainsFunc(p.Schedule, isAimed)
 }
 
 // withoutSites removes a part of [sitesOf] from all faults. A stall that has no sites left is removed, and any other fault is then

@@ -1,13 +1,10 @@
-package nemesis_test
+package harness_test
 
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/nemesis"
 )
 
 func TestTriggersInsideANode(t *testing.T) {
@@ -28,23 +25,5 @@ func TestTriggersInsideANode(t *testing.T) {
 		if wantError == "" && (err != nil || trigger.String() != text) || wantError != "" && (err == nil || !strings.Contains(err.Error(), wantError)) {
 			t.Errorf("%q: got %q and %v, want the error %q", text, trigger, err, wantError)
 		}
-	}
-}
-
-func TestARecordedScheduleNamesTheRareEventThatTheSeedSelected(t *testing.T) {
-	strike := func(when, event string, planned, began time.Duration) history.Strike {
-		return history.Strike{
-			Fault: "kill:one", State: history.Healed, When: when, Event: event,
-			PlannedAt: planned * time.Second, PlannedFor: time.Second, Began: began * time.Second, Start: began * time.Second,
-		}
-	}
-	lines := nemesis.Recorded(nemesis.All(), []history.Strike{
-		strike("0s after node logs a rare line", "n2 logs sending snapshot", 5, 1),
-		strike("0s after node renames", "n1 renames 17.tmp to 17.snap", 6, 8),
-	}, nil)
-
-	if lines[0].When != "0s after node logs sending snapshot" || lines[0].At != time.Second ||
-		lines[1].When != "0s after node renames" || lines[1].At != 6*time.Second {
-		t.Errorf("got %+v", lines)
 	}
 }
