@@ -64,8 +64,8 @@ func causesOf(runs []*Run) causes {
 
 // likeliestWarning returns the warning that best separates the failed runs from the others, or "" if none is strong evidence of one bug.
 //
-// Most warnings only reflect a fault or a workload, and would merge all bugs that need it. So a warning counts only if most runs that log
-// it fail, and if no fault explains those failures as well.
+// Most warnings only reflect a fault or a workload, and would merge all bugs that need it. So a warning counts only if a third of the runs
+// that log it fail, and if no fault explains those failures as well.
 func likeliestWarning(runs []*Run) (warning string) {
 	runs, _ = partition(runs, func(r *Run) bool { return r.LogsRead })
 	failed, passed := partition(runs, (*Run).Failed)
@@ -93,7 +93,7 @@ func likeliestWarning(runs []*Run) (warning string) {
 	for _, w := range candidates {
 		with := inFailed[w] + inPassed[hashesOf(Names(w))]
 		p := chance(inFailed[w], with, len(failed)-inFailed[w], len(runs)-with)
-		if p >= lowest || 2*inFailed[w] < with {
+		if p >= lowest || 3*inFailed[w] < with {
 			continue
 		}
 		own, _ := partition(failed, logged(w))

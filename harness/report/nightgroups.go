@@ -27,6 +27,9 @@ func groupRows(groups []nights.Group) []groupRow {
 			Runs: harness.Counted(g.Runs, "run"), After: wholeSeconds(g.After), Report: reportIn(g.Folder), Command: recordedCommand(g.Command), Seed: g.Seed,
 			Warning: clean(g.Warning, 200), AlsoIn: "in no other run",
 		}
+		if strings.Contains(row.Anomalies, row.Warning) { // it is the cause of a crash
+			row.Warning = ""
+		}
 		if len(g.Faults) > 0 {
 			row.Common = clean(prose.And(g.Faults), 200)
 		}

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -26,7 +28,7 @@ func testedRows(tested []nights.Tested) []testedRow {
 	for _, t := range tested {
 		row := testedRow{
 			Target: targetName(t.Target), Runs: harness.Number(t.Runs), Operations: harness.Number(t.Operations), Strikes: harness.Number(t.Strikes),
-			Bound: "at most " + harness.Percent(t.Bound),
+			Bound: "at most " + percentRoundedUp(t.Bound),
 		}
 		var kinds []string
 		for _, kind := range slices.SortedFunc(maps.Keys(t.Kinds), func(a, b string) int { return cmp.Or(t.Kinds[b]-t.Kinds[a], strings.Compare(a, b)) }) {
@@ -39,6 +41,14 @@ func testedRows(tested []nights.Tested) []testedRow {
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// percentRoundedUp formats a positive fraction with two significant digits, so that a bound still holds.
+func percentRoundedUp(fraction float64) string {
+	percent := 100 * max(fraction, 1e-9)
+	decimals := max(1-math.Floor(math.Log10(percent)), 0)
+	scale := math.Pow(10, decimals)
+	return strconv.FormatFloat(math.Ceil(percent*scale)/scale, 'f', -1, 64) + "%"
 }
 
 // coverageRow is a [nights.Coverage] in words.

@@ -1,0 +1,51 @@
+package report
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/nights"
+)
+
+func TestABoundIsRoundedUp(t *testing.T) {
+	for fraction, want := range map[float64]string{1: "100%", 0.1301: "14%", 0.0512: "5.2%", 0.000149: "0.015%"} {
+		if got := percentRoundedUp(fraction); got != want {
+			t.Errorf("%v is %s, want %s", fraction, got, want)
+		}
+	}
+}
+
+func TestEveryReportOfANightSaysWhatWasTested(t *testing.T) {
+	n := nights.Night{
+		Groups: []nights.Group{{Target: "db", Anomalies: []string{"lost write"}, Runs: 9, Warning: "orphaned <stream>", ByWarning: true, Passed: 2}},
+		Tested: []nights.Tested{{Target: "db", Runs: 300, Operations: 45000, Strikes: 2100, Bound: 0.00985, Repeats: 3, Recurred: 1}},
+		Coverage: []nights.Coverage{{
+			Server: "db", Profile: "coverage/db.out", Runs: 300, Blocks: 80, Reached: 20, Functions: 7, Window: time.Hour,
+			Files: []nights.FileCoverage{{File: "wal.go", NeverRan: []string{"wal.repair", "wal.cut"}}},
+		}},
+	}
+	var text, markdown, page bytes.Buffer
+	for _, err := range []error{NightText(&text, n, "out/nightly.html", TextOptions{}), NightMarkdown(&markdown, n), NightHTML(&page, n)} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	common := []string{
+		"45,000", "2,100", "at most 0.99%", "1 of 3 seeds", "also in 2 runs that passed", "20 of 80 blocks", "2 of 7 functions", "no new block",
+	}
+	for report, own := range map[string]string{
+		text.String(): "go tool cover -html out/coverage/db.out", markdown.String(): "What was tested", page.String(): "wal.repair, wal.cut",
+	} {
+		for _, want := range append(common, own) {
+			if !strings.Contains(strings.Join(strings.Fields(report), " "), want) {
+				t.Errorf("%q is missing from\n%s", want, report)
+			}
+		}
+	}
+	if strings.Contains(page.String(), "<stream>") {
+		t.Error("the page has a log line as markup")
+	}
+}
