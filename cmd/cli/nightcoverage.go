@@ -110,10 +110,13 @@ func (c coverageOfNight) fileOf(p *serverProfile) string {
 	return path.Join(coverageDir, c.label(p)+".out")
 }
 
-// write replaces the coverage in a nightly directory.
+// write replaces the coverage in a nightly directory. It removes no file that it has not written.
 func (c coverageOfNight) write(dir string) error {
-	stale, _ := fs.Glob(os.DirFS(dir), coverageDir+"/*.out") // the pattern is valid
-	stale = append(stale, path.Join(coverageDir, profilesFile))
+	var stale []string
+	earlier, _ := readCoverage(dir) // a damaged file is replaced
+	for _, p := range earlier {
+		stale = append(stale, earlier.fileOf(p), path.Join(coverageDir, profilesFile))
+	}
 
 	var err error
 	replace := func(name string, write func(io.Writer) error) {

@@ -172,6 +172,9 @@ func (r Run) IsWorthKeeping(history []Run) bool {
 		if other.Folder == "" || !other.Failed() {
 			continue
 		}
+		if other.Failure == r.Failure && other.Cell == r.Cell && other.Seed == r.Seed { // a repeat must not take the place of another seed
+			return false
+		}
 		if other.Failure == r.Failure {
 			sameFailure++
 		}

@@ -139,6 +139,14 @@ func TestARunThatFitsNoGroupKeepsItsDirectory(t *testing.T) {
 			t.Errorf("with %q, want the directory to be kept: %t", warning, want)
 		}
 	}
+
+	kept := swarmRun(7, nil, "duplicate")
+	repeat := kept
+	kept.Folder = "runs/kept"
+	repeat.Night = "2"
+	if repeat.IsWorthKeeping([]Run{kept}) {
+		t.Error("a seed is kept twice")
+	}
 }
 
 func TestGroupsSeparateBugsWithTheSameAnomaly(t *testing.T) {
