@@ -479,7 +479,8 @@ int main(int count, char **arguments) {
 	} else if (strcmp(arguments[1], "noise") == 0) {
 		noise();
 	} else if (strcmp(arguments[1], "generated") == 0) {
-		printf("%020lu\n", generated_random());
+		// It always has 20 digits. With padding, printf would take another path, and its fstat would be the first call that differs.
+		printf("%lu\n", generated_random() | 3UL << 62);
 	} else if (strcmp(arguments[1], "semaphore") == 0) {
 		return semget(IPC_PRIVATE, 1, 0600) == -1;
 	} else {
