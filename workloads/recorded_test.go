@@ -23,7 +23,7 @@ type recording struct {
 	rng      *rand.Rand
 	began    time.Time
 	store    *store
-	lessor   *lessor
+	lessor   *renewer
 	clients  []harness.Client // by worker
 	history  history.History
 }
@@ -48,7 +48,7 @@ func validHistory(t *testing.T, w harness.Workload, calls int) (h history.Histor
 func newRecording(t *testing.T, w harness.Workload) *recording {
 	r := &recording{
 		t: t, workload: w, load: load(0), rng: rand.New(rand.NewPCG(1, 1)), began: time.Now(), store: newStore(),
-		lessor: &lessor{times: 1, holder: map[string]int{}, until: map[string]time.Duration{}},
+		lessor: &renewer{lessor: lessor{times: 1, holder: map[string]int{}, until: map[string]time.Duration{}}},
 	}
 	r.load.Nodes = []string{"n1", "n2", "n3"}
 	r.store.revision = firstPosition

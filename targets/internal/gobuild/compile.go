@@ -2,6 +2,7 @@ package gobuild
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -69,6 +70,12 @@ func (b *builder) compile(ctx context.Context, output string) error {
 	if sim.dropAssertions(err) {
 		b.progress("compiling " + b.Name + " without its assertions, which need cgo")
 		err = goBuild()
+	}
+	if err != nil && sim.coverFlags != nil {
+		// The coverage instrumentation shifts the columns in the compiler's messages, and has its own for a syntax error.
+		sim.coverFlags = nil
+		_, plain := b.tool.run(ctx, b.follow(), slices.Concat([]string{"list", "-export"}, flags, sim.buildFlags(), packages)...)
+		err = cmp.Or(plain, err)
 	}
 	if err != nil {
 		return b.explain(ctx, err, flags, packages)

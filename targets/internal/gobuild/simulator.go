@@ -103,15 +103,16 @@ func (t toolchain) inModuleCache(path string) bool {
 
 // simulator has the arguments of "go build" that compile the simulator into a main package. The zero value adds nothing.
 type simulator struct {
-	flags []string
-	tags  []string // including the user's own
+	flags      []string
+	coverFlags []string
+	tags       []string // including the user's own
 }
 
 func (s simulator) buildFlags() []string {
 	if s.tags == nil {
 		return nil
 	}
-	return append(slices.Clone(s.flags), "-tags="+strings.Join(s.tags, ","))
+	return append(slices.Concat(s.flags, s.coverFlags), "-tags="+strings.Join(s.tags, ","))
 }
 
 // dropAssertions removes the tag that enables the Antithesis SDK if a build has failed in that SDK, and reports whether it did. The
@@ -149,10 +150,10 @@ func (b *builder) addSimulator(main listedPackage) (sim simulator, err error) {
 	sim.flags = []string{
 		"-overlay=" + indexFile,
 		"-ldflags=" + strings.TrimSpace(b.flag("ldflags")+" "+strings.Join(added.LDFlags, " ")),
-		"-cover", // in every build, because a seed must give the same history in a nightly run and in its replay
 	}
+	sim.coverFlags = []string{"-cover"} // in every build, because a seed must give the same history in a nightly run and in its replay
 	if covered := b.flag("coverpkg"); covered != "" {
-		sim.flags = append(sim.flags, "-coverpkg="+covered+","+main.ImportPath)
+		sim.coverFlags = append(sim.coverFlags, "-coverpkg="+covered+","+main.ImportPath)
 	}
 	return sim, os.WriteFile(indexFile, index, 0o644)
 }
