@@ -27,11 +27,8 @@ func AnomaliesOf(res harness.Results) Names {
 		if nodelog.Marker(line) == "" { // without a panic, the excerpt is the end of the log
 			line = nodelog.LastLines(f.Log, 1)
 		}
-		if strings.HasPrefix(line, "{") { // the message of a structured line comes after much else
-			line = cmp.Or(warnings.Template(line), line)
-		}
 		if line != "" {
-			names = append(names, f.Name+" ("+warnings.Mask(line)+")")
+			names = append(names, f.Name+" ("+cmp.Or(warnings.Template(line), warnings.Mask(line))+")")
 		} else {
 			names = append(names, f.Name)
 		}
