@@ -112,11 +112,13 @@ func groupOf(c cause, failed, all []*Run) Group {
 	})
 
 	g.ByWarning = c.warning != ""
-	g.Warning = cmp.Or(c.warning, exclusiveWarning(failed, all))
 	if g.ByWarning {
+		g.Warning = c.warning
 		with, _ := partition(all, logged(c.warning))
 		_, passed := partition(with, (*Run).Failed)
 		g.Passed = len(passed)
+	} else {
+		g.Warning = exclusiveWarning(failed, all)
 	}
 	return g
 }

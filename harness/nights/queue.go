@@ -56,9 +56,8 @@ const (
 )
 
 // Queue says which cell is run next: first the seeds that failed in earlier nights, and the known bugs, each until it is found; then what
-// was tested least recently, and of that, what found most.
-// After that, each cell gets the same time, however long its runs take. A run that erred is
-// repeated once. Everything follows from the history, so a night that was killed goes on with a new Queue.
+// was tested least recently, and of that, what found most. After that, each cell gets the same time, however long its runs take. A run that
+// erred is repeated once. Everything follows from the history, so a night that was killed goes on with a new Queue.
 type Queue struct {
 	cells []*queued
 	runs  int

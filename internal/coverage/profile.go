@@ -30,7 +30,7 @@ type Function struct {
 // Block is a sequence of statements without a branch: its first line and column, its last line and column, and the number of statements.
 type Block [5]int
 
-// Add counts a run that ended at a time. A run whose processes all ended before their main package was initialized adds nothing.
+// Add counts a run that ended the given time after the start of the search.
 func (p *Profile) Add(s Sample, after time.Duration) error {
 	for _, meta := range s.Packages[min(len(p.Packages), len(s.Packages)):] {
 		module, functions, err := decodePackage(meta)
