@@ -59,6 +59,9 @@ type Verdict struct {
 	Keys      int       // how many keys were checked
 	Undecided []string  // keys without a decision; not all of them if there are thousands
 	Anomalies []Anomaly // at least one if Validity is Invalid
+	// TooWeak is true if Validity is Unknown only because too few operations could have shown a violation. Unlike a check that gave up,
+	// such a history hides none, so other runs can make up for it.
+	TooWeak bool
 	// Weaker says whether an invalid history has weaker guarantees. One that is missing was not decided.
 	Weaker map[Guarantee]Validity
 	// WhyUnknown says why a weaker guarantee was not decided and what would help, in a sentence without a full stop. It

@@ -171,6 +171,7 @@ func runChecker(ctx context.Context, checker Checker, h history.History, budget 
 	}
 	check.Verdict, check.Reason, check.Weaker = verdict.Validity, verdict.Reason, verdict.Weaker
 	check.WhyUnknown = verdict.WhyUnknown
+	check.TooWeak = verdict.TooWeak
 	check.Ops, check.Keys, check.Undecided, check.Stats = verdict.Ops, verdict.Keys, verdict.Undecided, verdict.Stats
 	if verdict.Validity == Invalid && len(verdict.Anomalies) == 0 {
 		check.Verdict, check.Reason = Unknown, "the checker reported an invalid history but gave no counterexample"

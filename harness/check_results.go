@@ -120,6 +120,7 @@ type Check struct {
 	Ops        int                    `json:"ops"`
 	Keys       int                    `json:"keys"`
 	Undecided  []string               `json:"undecided,omitempty"`
+	TooWeak    bool                   `json:"too_weak,omitempty"` // see [Verdict]
 	DurationMS float64                `json:"duration_ms"`
 	Stats      map[string]any         `json:"stats,omitempty"`
 }

@@ -185,6 +185,7 @@ func (f *findings) verdict() harness.Verdict {
 		harness.Counted(f.split.Of, "lease"), harness.Number(f.expired))
 	if f.stuck.Of < enough || f.expired == 0 {
 		v.Validity, v.Reason = harness.Unknown, "too few requests were for a lock that was held or had expired: run longer, or use fewer keys"
+		v.TooWeak = true
 	}
 	for _, a := range []harness.Anomaly{f.split, f.token, f.stuck} {
 		if v.Validity == harness.Valid || f.stuck.Of >= enough && a.Guarantee != harness.Expires {
@@ -197,6 +198,7 @@ func (f *findings) verdict() harness.Verdict {
 	}
 	if len(v.Anomalies) > 0 {
 		v.Validity, v.Reason = harness.Invalid, v.Anomalies[0].Summary
+		v.TooWeak = false
 	}
 	return v
 }

@@ -73,7 +73,7 @@ func TestALockThatNobodyElseWantedProvesNothing(t *testing.T) {
 	for i := range 20 {
 		s.grant(2000*i, i, int64(i))
 	}
-	if v, err := Checker().Check(t.Context(), s.History); err != nil || v.Validity != harness.Unknown {
+	if v, err := Checker().Check(t.Context(), s.History); err != nil || v.Validity != harness.Unknown || !v.TooWeak {
 		t.Errorf("%v, %v", v.Validity, err)
 	}
 }

@@ -68,7 +68,11 @@ func CauseOf(res harness.Results) Cause {
 	}
 
 	var found []Cause
-	if !res.Vacuous {
+	switch {
+	case res.Vacuous:
+	case hasOnlyWeakChecks(res):
+		found = append(found, FewOperations)
+	default:
 		found = append(found, Undecided)
 	}
 	if len(res.Findings) > 0 && !res.Require.Given() { // with requirements, the user has accepted all other anomalies
@@ -83,6 +87,13 @@ func CauseOf(res harness.Results) Cause {
 		return ""
 	}
 	return slices.MinFunc(found, func(a, b Cause) int { return a.Rank() - b.Rank() })
+}
+
+// hasOnlyWeakChecks reports whether the run is unknown because a checker had too little to check, and no other checker gave up.
+func hasOnlyWeakChecks(res harness.Results) bool {
+	isReason := func(c harness.Check) bool { return c.TooWeak && c.Reason == res.Reason }
+	gaveUp := func(c harness.Check) bool { return c.Verdict == harness.Unknown && !c.TooWeak }
+	return slices.ContainsFunc(res.Checks, isReason) && !slices.ContainsFunc(res.Checks, gaveUp)
 }
 
 func causeOfRule(name string) Cause {

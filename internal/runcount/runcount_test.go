@@ -22,6 +22,7 @@ func TestOnlyAWeakRunIsExcused(t *testing.T) {
 	withFinding.Findings = []harness.Finding{{Name: "stale read"}}
 	undecided := vacuous(rulename.EnoughOperations)
 	undecided.Vacuous = false
+	weakCheck := harness.Check{Reason: "no lease expired", TooWeak: true}
 
 	for _, c := range []struct {
 		res  harness.Results
@@ -35,6 +36,9 @@ func TestOnlyAWeakRunIsExcused(t *testing.T) {
 		{vacuous(), "", exitcode.Unknown},
 		{withFinding, Anomaly, exitcode.Unknown},
 		{undecided, Undecided, exitcode.Unknown},
+		{harness.Results{Reason: "no lease expired", Checks: []harness.Check{weakCheck}}, FewOperations, exitcode.Valid},
+		{harness.Results{Reason: "no lease expired", Checks: []harness.Check{weakCheck, {Reason: "it gave up"}}}, Undecided, exitcode.Unknown},
+		{harness.Results{Reason: "no checker used 3 responses", Checks: []harness.Check{weakCheck}}, Undecided, exitcode.Unknown},
 		{harness.Results{Unconfirmed: withFinding.Findings}, Unconfirmed, exitcode.Unknown},
 	} {
 		var tally Tally
