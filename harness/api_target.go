@@ -79,6 +79,12 @@ type About struct {
 	// Documented maps the name of an anomaly, such as "stale read", to the address of a page that says that it can occur
 	// in this setting. It does not affect verdicts: a comparison calls other anomalies "not promised".
 	Documented map[string]string
+	// KnownViolations maps a guarantee to a recorded violation of it, as a phrase that can follow the target's name: "lost writes after
+	// a power loss in version 4.0". A comparison does not call such a target correct, even if its own runs miss the violation.
+	KnownViolations map[Guarantee]string
+	// Ladder lists the names of the targets that are safer settings of the same product, the cheapest first. A comparison of this
+	// target includes them.
+	Ladder []string
 	// Client is a client without a connection, such as (*client)(nil). Its methods say which workloads the target serves. Nobody
 	// calls them. Without it, a run is refused only when its cluster has started.
 	Client Client

@@ -63,3 +63,18 @@ func BenchmarkReady(b *testing.B) {
 		})
 	}
 }
+
+func TestALadderNamesOtherSettingsOfTheSameProduct(t *testing.T) {
+	byName := map[string]harness.About{}
+	for _, target := range targets.All() {
+		byName[target.Name()] = harness.AboutOf(target)
+	}
+	for name, about := range byName {
+		system, _, _ := strings.Cut(name, "/")
+		for _, safer := range about.Ladder {
+			if rung, exists := byName[safer]; !exists || !strings.HasPrefix(safer, system+"/") || len(rung.Ladder) > 0 {
+				t.Errorf("the ladder of %s has %s, which must be a setting of %s without a ladder of its own", name, safer, system)
+			}
+		}
+	}
+}

@@ -33,14 +33,14 @@ const (
 
 // Targets returns MariaDB in its settings.
 func Targets() []harness.Target {
-	target := func(title, summary string, syncWait int) harness.Target {
+	target := func(title, summary string, syncWait int, ladder ...string) harness.Target {
 		documented := map[string]string{"lost update": limitations}
 		if syncWait == 0 {
 			documented["stale read"] = limitations
 		}
 		return containers.Target{Title: title, Spec: spec(syncWait), Virtual: true, Failover: failover, Doc: harness.About{
 			Summary: summary, Promises: []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
-			Source: limitations + " " + reference, Documented: documented, ManualRecovery: bootstrap,
+			Source: limitations + " " + reference, Documented: documented, ManualRecovery: bootstrap, Ladder: ladder,
 			Client: (*sqlclient.Client)(nil), Settings: settings, Overrides: slices.Concat(serverPresets(syncWait), galeraPresets),
 			Startup: 22 * time.Second,
 			Recommended: harness.Recommendation{
@@ -50,7 +50,7 @@ func Targets() []harness.Target {
 		}}
 	}
 	return []harness.Target{
-		target("mariadb", "Galera; reads from local state", 0),
+		target("mariadb", "Galera; reads from local state", 0, "mariadb/sync-wait"),
 		target("mariadb/sync-wait", "Galera; wsrep_sync_wait=7", 7),
 	}
 }

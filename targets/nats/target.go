@@ -54,18 +54,31 @@ func Targets() []harness.Target {
 			Duration: longCut, Interval: longInterval, TimeLimit: longRun, OpTimeout: writeTimeout,
 		}
 	}
+	bucket := setting{}.target("nats-kv", "reads from the stream leader", partition("register", 0))
+	bucket.Doc.Ladder = []string{"nats-kv/sync-always"}
+	direct := setting{direct: true}.target("nats-kv/direct-get", "reads from any replica (the default)", partition("register", 0))
+	direct.Doc.KnownViolations = map[harness.Guarantee]string{
+		harness.MonotonicReads: "returned non-monotonic reads in version 2.14.5 (results/gallery/nats-kv-direct-get)",
+	}
+	stream := setting{queues: true}.target("nats-stream", "queues and logs in a stream", partition("unordered-queue", 100))
+	stream.Doc.Ladder = []string{"nats-stream/sync-always"}
+	expiring := setting{ttl: 10 * time.Minute}.target("nats-kv/ttl", "keys expire after ten minutes", harness.Recommendation{
+		Workload: "register-once", Nemesis: "clock:one:+1h + kill:majority", Rate: 200, OpTimeout: writeTimeout,
+		Duration: 3 * time.Second, Interval: longCut, TimeLimit: longRun,
+	})
+	expiring.Doc.KnownViolations = map[harness.Guarantee]string{
+		harness.Durable: "lost writes under clock skew in version 2.14.5 (results/gallery/nats-kv-ttl)",
+	}
+
 	return []harness.Target{
-		setting{}.target("nats-kv", "reads from the stream leader", partition("register", 0)),
-		setting{direct: true}.target("nats-kv/direct-get", "reads from any replica (the default)", partition("register", 0)),
+		bucket,
+		direct,
 		setting{sync: true}.target("nats-kv/sync-always", "fsync before each acknowledgement", harness.Recommendation{
 			Workload: "set", Nemesis: "kill:all", Duration: time.Second, Interval: longInterval, TimeLimit: longRun,
 		}),
-		setting{ttl: 10 * time.Minute}.target("nats-kv/ttl", "keys expire after ten minutes", harness.Recommendation{
-			Workload: "register-once", Nemesis: "clock:one:+1h + kill:majority", Rate: 200, OpTimeout: writeTimeout,
-			Duration: 3 * time.Second, Interval: longCut, TimeLimit: longRun,
-		}),
+		expiring,
 		setting{history: maxHistory}.target("nats-kv/history", "keeps old revisions, for watches", partition("watch", 200)),
-		setting{queues: true}.target("nats-stream", "queues and logs in a stream", partition("unordered-queue", 100)),
+		stream,
 		setting{queues: true, sync: true}.target("nats-stream/sync-always", "fsync before each acknowledgement", partition("log", 200)),
 		setting{queues: true, work: true}.target("nats-stream/work-queue", "removes acknowledged messages", partition("unordered-queue", 100)),
 	}

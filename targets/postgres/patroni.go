@@ -51,6 +51,7 @@ func withPatroni() []harness.Target {
 	driver := target("postgres/driver", "patroni-sync with pgx defaults", true, harness.Nothing)
 	driver.Spec.Dial = own.asShipped
 	asynchronous := target("postgres/patroni", "Patroni; asynchronous standbys", false, harness.Nothing)
+	asynchronous.Doc.Ladder = []string{"postgres/patroni-sync"}
 	asynchronous.Doc.Documented = map[string]string{"lost write": replicationModes}
 	return []harness.Target{
 		asynchronous,

@@ -24,7 +24,7 @@ var own = server{nodes.Access{Port: port, User: "postgres", Database: "postgres"
 
 // Targets returns PostgreSQL in its settings.
 func Targets() []harness.Target {
-	alone := func(title, level string, promise harness.Guarantee, permitted ...string) harness.Target {
+	alone := func(title, level string, promise harness.Guarantee, permitted ...string) containers.Target {
 		doc := about(strings.ToLower(level)+"; one node by default", isolation, harness.Recommendation{Nemesis: "kill,pause", Concurrency: "6"},
 			promise, harness.Linearizable)
 		doc.Documented = map[string]string{}
@@ -37,8 +37,10 @@ func Targets() []harness.Target {
 		doc := about(summary, replication, harness.Recommendation{Nemesis: "partition:leader,kill"}, harness.Serializable, harness.Linearizable)
 		return withoutFailover(title, doc, own, 3, waitsFor)
 	}
+	usual := alone("postgres", own.level, harness.Serializable)
+	usual.Doc.Ladder = []string{"postgres/sync"}
 	return append([]harness.Target{
-		alone("postgres", own.level, harness.Serializable),
+		usual,
 		alone("postgres/repeatable-read", "REPEATABLE READ", harness.SnapshotIsolation, "write skew"),
 		// The page calls these nonrepeatable reads and serialization anomalies.
 		alone("postgres/read-committed", "READ COMMITTED", harness.ReadCommitted,

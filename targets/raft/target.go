@@ -199,6 +199,9 @@ func Targets() []harness.Target {
 			Summary:     "no workarounds for three library bugs",
 			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.OrderedLog},
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
+
+			KnownViolations: withTwoLeaders(
+				harness.Durable, harness.Linearizable, harness.ReadYourWrites, harness.OneLeader, harness.SameEntries),
 		}},
 		target{name: "raft/reads=leader", args: []string{"-reads", string(LeaderReads)}, about: harness.About{
 			Summary:     "leader reads without a quorum check",
@@ -303,4 +306,13 @@ func plantedInObjects() []plantedBug {
 		{"dirty-read", "reads see uncommitted writes of transactions that later abort",
 			harness.Recommendation{Workload: "list-append", Nemesis: "none", TimeLimit: txnLimit}},
 	}
+}
+
+// withTwoLeaders returns the known violations that follow from a bug of hashicorp/raft: see docs/findings/hashicorp-raft.md.
+func withTwoLeaders(broken ...harness.Guarantee) map[harness.Guarantee]string {
+	known := map[harness.Guarantee]string{}
+	for _, g := range broken {
+		known[g] = "elected two leaders in one term with hashicorp/raft 1.7.3 (results/gallery/raft-as-published)"
+	}
+	return known
 }

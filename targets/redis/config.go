@@ -25,7 +25,7 @@ func redisConfig(m nodes.Member, own []harness.Override) string {
 // serverConfig returns a redis.conf with the given lines, a target's own overrides and those of all targets, the tuning and the options.
 func serverConfig(m nodes.Member, wiring []string, own []harness.Override) string {
 	lines := append([]string{"port 6379", "bind 0.0.0.0", "protected-mode no", "dir /data"}, wiring...)
-	for _, o := range slices.Concat(own, serverOverrides) {
+	for _, o := range slices.Concat(own, serverOverridesBeside(own)) {
 		lines = setDirective(lines, o.Name, o.Value)
 	}
 	for _, t := range tunings {

@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -27,6 +28,7 @@ var (
 		{Name: "min-replicas-to-write", Value: "1", Default: "0"},
 		{Name: "min-replicas-max-lag", Value: "2", Default: "10", Timeout: true},
 	}
+	fsyncOverrides  = []harness.Override{{Name: "appendfsync", Value: "always", Default: "everysec"}}
 	serverOverrides = []harness.Override{
 		{Name: "appendonly", Value: "yes", Default: "no"},
 		{Name: "appendfsync", Value: "everysec", Default: "everysec"},
@@ -36,6 +38,13 @@ var (
 		{Name: "repl-diskless-sync-delay", Value: "0", Default: "5", Timeout: true},
 	}
 )
+
+// serverOverridesBeside returns the overrides of all targets, except for those that a target replaces with its own.
+func serverOverridesBeside(own []harness.Override) []harness.Override {
+	return slices.DeleteFunc(slices.Clone(serverOverrides), func(shared harness.Override) bool {
+		return slices.ContainsFunc(own, func(o harness.Override) bool { return o.Name == shared.Name })
+	})
+}
 
 // electionMargin covers an election, which takes about two seconds, and leaves time to observe that the new primary serves.
 const electionMargin = 10 * time.Second

@@ -22,18 +22,19 @@ const (
 // product is Redis or Valkey.
 type product struct {
 	name, program, image string
+	testedVersion        string // that of the gallery
 	// Both pages say that acknowledged writes can be lost during failures.
 	sentinelPage, clusterPage string
 }
 
 var (
 	redis = product{
-		name: "redis", program: "redis-server", image: "redis:8.2.9",
+		name: "redis", program: "redis-server", image: "redis:8.2.9", testedVersion: "8.0.2",
 		sentinelPage: "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
 		clusterPage:  "https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/",
 	}
 	valkey = product{
-		name: "valkey", program: "valkey-server", image: "valkey/valkey:8.1.8",
+		name: "valkey", program: "valkey-server", image: "valkey/valkey:8.1.8", testedVersion: "8.1.1",
 		sentinelPage: "https://valkey.io/topics/sentinel/",
 		clusterPage:  "https://valkey.io/topics/cluster-spec/",
 	}
@@ -43,6 +44,9 @@ var (
 func Targets() []harness.Target {
 	plain := setting{summary: "asynchronous replication", workload: "set"}
 	wait := setting{suffix: "/wait", summary: "WAIT 1 after each write", workload: "register", wait: 1}
+	waitFsync := setting{
+		suffix: "/wait-fsync", summary: "WAIT 1 and appendfsync always", workload: "register", wait: 1, overrides: fsyncOverrides,
+	}
 	minReplicas := setting{suffix: "/min-replicas", summary: "min-replicas-to-write 1", workload: "set", overrides: minReplicasOverrides}
 
 	// The driver sends a command again when it has waited some seconds, and a list shows what was applied twice.
@@ -52,10 +56,25 @@ func Targets() []harness.Target {
 	driver.Doc.Recommended.Nemesis = "partition:leader,pause:all"
 	driver.Doc.Recommended.OpTimeout = 2 * cutDuration
 
-	return []harness.Target{
-		redis.sentinelTarget(plain), redis.sentinelTarget(wait), redis.sentinelTarget(minReplicas), driver, redis.clusterTarget(),
-		valkey.sentinelTarget(plain), valkey.clusterTarget(),
+	return slices.Concat(
+		redis.ladder(plain, wait, waitFsync), []harness.Target{redis.sentinelTarget(minReplicas), driver, redis.clusterTarget()},
+		valkey.ladder(plain, wait, waitFsync), []harness.Target{valkey.clusterTarget()},
+	)
+}
+
+// ladder returns the target of the default setting, followed by those of the safer ones.
+func (p product) ladder(usual setting, safer ...setting) []harness.Target {
+	first := p.sentinelTarget(usual)
+	var others []harness.Target
+	for _, s := range safer {
+		target := p.sentinelTarget(s)
+		target.Doc.KnownViolations = map[harness.Guarantee]string{
+			harness.Durable: "lost writes in version " + p.testedVersion + " (results/gallery/compared/sessions)",
+		}
+		first.Doc.Ladder = append(first.Doc.Ladder, target.Title)
+		others = append(others, target)
 	}
+	return append([]harness.Target{first}, others...)
 }
 
 // setting is the difference between the targets that use Sentinel.
@@ -68,7 +87,7 @@ type setting struct {
 
 func (p product) sentinelTarget(s setting) containers.Target {
 	doc := about("Sentinel; "+s.summary, s.workload, p.sentinelPage)
-	doc.Overrides = slices.Concat(s.overrides, sentinelOverrides, serverOverrides)
+	doc.Overrides = slices.Concat(s.overrides, sentinelOverrides, serverOverridesBeside(s.overrides))
 	return containers.Target{Title: p.name + s.suffix, Doc: doc, Spec: p.sentinelSpec(s), Native: true, Virtual: true, Failover: sentinelFailover}
 }
 

@@ -30,6 +30,7 @@ func Targets() []harness.Target {
 			Title: "zookeeper", Spec: spec(false), Native: true, Virtual: true, Failover: failover,
 			Doc: harness.About{
 				Summary:    "reads from each node's local state",
+				Ladder:     []string{"zookeeper/sync-read"},
 				Promises:   promises,
 				Source:     guarantees + " " + lockRecipe,
 				Documented: map[string]string{"stale read": guarantees},
@@ -39,6 +40,9 @@ func Targets() []harness.Target {
 				Startup:    5 * time.Second,
 				Recommended: harness.Recommendation{
 					Workload: "register", Nemesis: "partition:one", Rate: 200, Interval: 6 * time.Second,
+				},
+				KnownViolations: map[harness.Guarantee]string{
+					harness.Linearizable: "returned stale reads in version 3.9.3 (results/gallery/zookeeper)",
 				},
 			},
 		},
