@@ -50,9 +50,14 @@ func Open(folder store.Folder) (Recorded, error) {
 	return rec, err
 }
 
-// readHistory reads the ops of a run. A file without a line is a run without an op, not a broken file.
+// readHistory reads the ops of a run, which may have been archived with zstd. A file without a line is a run without an op, not a
+// broken file.
 func readHistory(path string) (history.History, error) {
 	info, err := os.Stat(path)
+	if errors.Is(err, os.ErrNotExist) {
+		path += ".zst"
+		info, err = os.Stat(path)
+	}
 	if errors.Is(err, os.ErrNotExist) || (err == nil && info.Size() == 0) {
 		return history.History{}, nil
 	}

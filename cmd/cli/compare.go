@@ -6,19 +6,19 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // comparison holds the flags of compare.
@@ -31,42 +31,45 @@ type comparison struct {
 	seed       uint64
 	runtime    string
 	defaults   bool
+	budget     time.Duration
+	hasBudget  bool // the user gave --budget
 	markdown   bool
 	page       string
+
+	shared plans.Plan        // the conditions of the first plan, for the targets without one
+	stored *comparefile.File // nil until a new comparison has been stored
 }
 
 // usualComparison is a comparison without flags.
-var usualComparison = comparison{runs: 10, seed: 1}
+var usualComparison = comparison{runs: 10, seed: 1, budget: time.Minute}
 
-const compareHelp = `compare runs the same workload against several targets while one node is
-partitioned from the others. If the cluster has a leader, the leader is the node
-that is partitioned. The answer says which targets stayed correct, which stayed
-available on the majority side, and what the others paid: how long writes were
-unavailable, or how many acknowledged writes were lost.
+const compareHelp = `compare runs the same workload against several targets while one node, the
+leader if there is one, is partitioned from the others. A datastore's default
+setting is followed by its safer settings. For each datastore, the answer names
+the cheapest setting that was correct, and its write latency and outage. A
+setting is correct only if it promises the required guarantees and kept them.
 
-The --for flag selects a workload, requirements and an availability need that
-suit a use case, such as locks. If you name no targets, --for also selects the
-targets. Use --require to add more requirements. With --for, each target is also
-tested at maximum load and under power loss. With --for locks, each target is
-additionally tested with clock skew and with brief leader restarts. A violation
-in any of these additional runs is included in the target's result.
+The --for flag selects a workload, requirements and a limit on the outage that
+suit a use case, such as locks, and the targets if you name none. It also adds
+runs with crashes, with power loss, at maximum load and, for locks, with clock
+skew. Use --require to add more requirements.
 
-A target gets a check mark only if it promises the guarantees and the runs
-verified them. The symbol ○ means that the target does not promise a guarantee,
-but no violation was seen.
+A setting that no run has refuted is then searched with random faults in
+simulation, if it can be simulated. --budget limits that search.
 
-capsize shortens the timeouts of some datastores, so that they fail over sooner
-than in a default installation. The report lists every such setting. Use
---defaults to run with the vendors' timeouts.
+If every datastore is installed on the host, compare uses the installed servers.
+Otherwise, it runs them all in containers. capsize shortens some timeouts, so
+that they fail over sooner; --defaults restores the vendors' timeouts. With
+--runtime virtual, everything is simulated, with the vendors' timeouts and
+without latency or throughput.
 
 To include your own server, pass its plan file or the command that starts it, as
 you would for capsize run. Flags override the keys of a plan. Targets without a
 plan get the nodes, workload and faults of the first plan.
 
-If every datastore in the comparison is installed on the host, compare uses the
-installed servers. Otherwise, it runs all the datastores in containers. With
---runtime virtual, every target is simulated, and there are no runs at maximum
-load. If you interrupt compare, it reports the results collected so far.
+Every comparison is stored beside its runs. Name its file to show it again, and
+add targets after the file to run only those. If you interrupt compare, it
+reports the results collected so far.
 
 Exit codes:
 
@@ -75,15 +78,17 @@ Exit codes:
   3  a requirement could not be verified for a target, or a run had an
      unconfirmed finding, an undecided check or a failure to recover
   4  a target could not be run, or one of its runs failed
-  5  a target missed a performance requirement`
+  5  a target missed a performance requirement
+
+The safer settings that compare adds to your targets do not affect the code.`
 
 func (a *app) compareCommand() *cobra.Command {
 	var o output
 	m := usualComparison
 	m.conditions = plans.Plan{Rate: usualRate, FaultDuration: usualCut} // for the help text
 	c := &cobra.Command{
-		Use:   "compare TARGET|PLAN.yaml... [-- COMMAND]",
-		Short: "compare how datastores behave during a network partition",
+		Use:   "compare [COMPARISON.json] TARGET|PLAN.yaml... [-- COMMAND]",
+		Short: "compare what datastores keep under faults, and what that costs",
 		Long:  compareHelp,
 		Example: `  capsize compare raft raft/leader-reads lww --runs 3
   capsize compare --for locks --runs 3
@@ -92,15 +97,29 @@ func (a *app) compareCommand() *cobra.Command {
   capsize compare etcd redis zookeeper --defaults
   capsize compare etcd zookeeper --nodes 5 --nemesis kill:leader
   capsize compare etcd redis --regions 2+2+1:70ms
-  capsize compare etcd@3.5.2 etcd@latest --runtime virtual`,
+  capsize compare etcd@3.5.2 etcd@latest --runtime virtual
+  capsize compare results/runs/20270104T093000Z-comparison.json valkey`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 && m.use.name == "" {
 				return takes(1, many, "takes at least one target", "capsize compare raft raft/leader-reads lww, or capsize compare --for locks")(c, args)
 			}
+			args, err := m.takeStored(a.takeCommand(c, args, &m.own))
+			if err != nil {
+				return err
+			}
+			addsTargets := len(args) > 0 || m.own.IsProgram()
+			if m.stored != nil {
+				if err := m.restoreFlags(c.Flags(), addsTargets); err != nil {
+					return err
+				}
+			}
 			if err := m.accept(c.Flags()); err != nil {
 				return err
 			}
-			args = a.takeCommand(c, args, &m.own)
+
+			if m.stored != nil && !addsTargets {
+				return a.showComparison(m, o)
+			}
 			return a.compare(c.Context(), args, m, o)
 		},
 		ValidArgsFunction: a.completeTarget,
@@ -129,8 +148,11 @@ func (m *comparison) bind(flags *pflag.FlagSet) {
 	flags.StringVar(&p.Nemesis, "nemesis", p.Nemesis,
 		"`FAULTS` to inject instead of the partition, "+`or "none"; faults that are separated by commas take turns, `+
 			`and faults that are joined by "+" are injected together`)
-	flags.BoolVar(&m.defaults, "defaults", m.defaults, "use the vendors' default timeouts, and a partition that is long enough for them")
+	flags.BoolVar(&m.defaults, "defaults", m.defaults,
+		"use the vendors' default timeouts, and a partition that is long enough for them; implied by --runtime virtual")
 	flags.IntVar(&m.runs, "runs", m.runs, "number of runs per target")
+	flags.DurationVar(&m.budget, "budget", m.budget,
+		"time budget for the simulated search; 0 skips it, as does choosing the faults yourself without this flag")
 	flags.IntVar(&m.jobs, "jobs", m.jobs, "maximum number of runs that overlap; 1 gives the most accurate latencies (default: 3 per two CPU cores)")
 	flags.Float64Var(&p.Rate, "rate", p.Rate, "request rate in ops/s; some --for use cases have a lower default")
 	flags.DurationVar(&p.FaultDuration, "fault-duration", p.FaultDuration,
@@ -147,6 +169,8 @@ func (m *comparison) accept(flags *pflag.FlagSet) (err error) {
 	switch {
 	case m.runs < 1 || p.Rate <= 0 || p.FaultDuration <= 0:
 		return advice.Refuse("--runs, --rate and --fault-duration must be positive")
+	case m.budget < 0:
+		return advice.Refuse("invalid --budget %s: must not be negative", m.budget).Try("--budget 10m, or --budget 0 to skip the search")
 	case m.jobs < 0:
 		return advice.Refuse("invalid --jobs %d: must not be negative", m.jobs).Try("--jobs 2, or remove the flag")
 	case m.use.name != "":
@@ -164,6 +188,10 @@ func (m *comparison) accept(flags *pflag.FlagSet) (err error) {
 	if flags.Changed("seed") || m.seed != usualComparison.seed {
 		p.Seed = new(m.seed)
 	}
+	if m.runtime == harness.VirtualRuntime && !flags.Changed("defaults") {
+		m.defaults = true // waiting costs little in simulation
+	}
+	m.hasBudget = flags.Changed("budget")
 	return nil
 }
 
@@ -171,7 +199,13 @@ func (m *comparison) accept(flags *pflag.FlagSet) (err error) {
 func (m comparison) command(args []string, hasCommands bool) cmdline.Command {
 	var always []string
 	if m.conditions.Seed != nil {
-		always = []string{"seed"}
+		always = append(always, "seed")
+	}
+	if m.hasBudget {
+		always = append(always, "budget")
+	}
+	if m.runtime == harness.VirtualRuntime {
+		always = append(always, "defaults")
 	}
 	usual := usualComparison
 	command := cmdline.New("compare", args...).Add(planflags.Changed(m.bind, usual.bind, always...)...)
@@ -179,6 +213,7 @@ func (m comparison) command(args []string, hasCommands bool) cmdline.Command {
 	return command.Allowing(hasCommands)
 }
 
+// compare performs the runs that some targets lack, in a new comparison or in a stored one, and shows the result.
 func (a *app) compare(ctx context.Context, args []string, m comparison, o output) error {
 	setups, err := a.chooseSetups(ctx, args, &m)
 	if err != nil {
@@ -187,55 +222,35 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 	if err := writable(m.page); err != nil {
 		return err
 	}
+	if err := a.storeSetups(setups, args, &m, o.out); err != nil {
+		return err
+	}
 
 	trials := a.trials(setups, m)
-	refused := a.runTrials(ctx, trials, m.jobs, o.out)
-	setting := []string{describeConditions(setups), m.describeRuns(refused == nil && ctx.Err() == nil)}
-	all := report.Comparison{
-		Targets:     each(setups, func(s *setup) *report.Compared { return s.row }),
-		Command:     m.command(args, len(a.admitted) > 0).String(),
-		Setting:     strings.Join(slices.DeleteFunc(setting, func(text string) bool { return text == "" }), " "),
-		Require:     setups[0].plan.Require,
-		For:         m.use.name,
-		MaxOutageMS: float64(m.use.maxOutage.Milliseconds()),
-		Page:        m.page,
+	err = a.runTrials(ctx, trials, &m)
+	if err == nil && ctx.Err() == nil {
+		err = a.repeatInconclusive(ctx, trials, &m)
 	}
-	all.Finish()
-	a.exit = exitOf(all, trials)
+	if err == nil && ctx.Err() == nil {
+		err = a.searchSetups(ctx, setups, &m)
+	}
+
+	err = errors.Join(err, a.showComparison(m, o))
 	if ctx.Err() != nil {
 		a.exit = ExitInterrupted
 	}
-	return errors.Join(refused, a.presentComparison(all, m, o))
+	return err
 }
 
-// exitOf returns the exit code of a comparison: that of its requirements, or of its runs without a verdict.
-func exitOf(all report.Comparison, trials []*trial) int {
-	var tally runcount.Tally
-	for _, t := range trials {
-		if t.result != nil && t.kind == "" { // an additional run without a verdict leaves its requirements open
-			tally.Add(runcount.Run{Exit: t.result.Exit, Cause: runcount.CauseOf(t.result.Results)})
-		}
+// showComparison builds the report of the stored comparison, prints it and sets the exit code.
+func (a *app) showComparison(m comparison, o output) error {
+	all, exit, err := a.reportOf(m.stored)
+	if err != nil {
+		return err
 	}
-
-	exits := []int{ExitValid}
-	for _, t := range all.Targets {
-		if t.Runs == 0 {
-			exits = append(exits, ExitEnvironment)
-		}
-		if len(t.Open) > 0 {
-			exits = append(exits, ExitUnknown)
-		}
-		for name, met := range t.Needs {
-			switch {
-			case met:
-			case harness.CheckGuarantee(harness.Guarantee(name)) == nil:
-				exits = append(exits, ExitViolation)
-			default:
-				exits = append(exits, ExitTooSlow)
-			}
-		}
-	}
-	return tally.Summarize(runcount.Policy{MaxWeak: runcount.AnyWeak, Verdicts: exits}).Exit
+	all.Page = m.page
+	a.exit = exit
+	return a.presentComparison(all, m, o)
 }
 
 // presentComparison prints the comparison, also if its page can't be written.

@@ -2,10 +2,13 @@ package cli
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // TestTheComparisonIsAlwaysPrinted: its page may no longer be writable after all the runs.
@@ -23,13 +26,15 @@ func TestTheComparisonIsAlwaysPrinted(t *testing.T) {
 	}
 }
 
-func TestAnIncompleteComparisonClaimsNoRunCount(t *testing.T) {
-	m := comparison{runs: 100}
-	if got := m.describeRuns(true); !strings.Contains(got, "tested 100 times") {
-		t.Errorf("complete: %s", got)
-	}
-	if got := m.describeRuns(false); strings.Contains(got, "100") || !strings.Contains(got, "ended before all runs had finished") {
-		t.Errorf("incomplete: %s", got)
+func TestARowSaysThatItIsIncompleteOrOfAnotherDay(t *testing.T) {
+	complete := &comparefile.Row{Conditions: []string{"Shared."}, Runs: []*comparefile.Run{{Dir: "20270104T093000Z-etcd"}}}
+	added := &comparefile.Row{Conditions: []string{"Shared."}, Runs: []*comparefile.Run{{Dir: "20270105T093000Z-redis"}}}
+	added.Plan(report.PowerLoss)
+
+	shared, own := describeConditions([]*comparefile.Row{complete, added})
+	want := []string{"The runs began on 2027-01-04.", "The comparison ended before all runs had finished. The runs began on 2027-01-05."}
+	if shared != "Shared." || !slices.Equal(own, want) {
+		t.Errorf("shared: %q, own: %q", shared, own)
 	}
 }
 
@@ -47,7 +52,7 @@ func TestExitOfAComparison(t *testing.T) {
 		ExitTooSlow:     {of(map[string]bool{"recovery=5s": false}), &ran},
 		ExitEnvironment: {{}, of(nil, "durable")},
 	} {
-		if got := exitOf(report.Comparison{Targets: targets}, nil); got != want {
+		if got := exitOf(targets, new(runcount.Tally)); got != want {
 			t.Errorf("%d, expected %d", got, want)
 		}
 	}

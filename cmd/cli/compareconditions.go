@@ -4,29 +4,52 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/nemesis"
 )
 
-// describeConditions returns the sentences about how the setups were tested that are true for all of them. Each row gets the others.
-func describeConditions(setups []*setup) string {
-	sentences := each(setups, (*setup).conditions)
+// describeConditions returns the sentences about how the targets were tested that are true for all rows, and the others of each row.
+func describeConditions(rows []*comparefile.Row) (shared string, own []string) {
+	sentences := each(rows, func(row *comparefile.Row) []string { return slices.Concat(row.Conditions, describeRuns(row)) })
 	isShared := func(sentence string) bool {
-		return !slices.ContainsFunc(sentences, func(own []string) bool { return !slices.Contains(own, sentence) })
+		return !slices.ContainsFunc(sentences, func(ofRow []string) bool { return !slices.Contains(ofRow, sentence) })
 	}
-	for i, s := range setups {
-		s.row.Conditions = strings.Join(slices.DeleteFunc(slices.Clone(sentences[i]), isShared), " ")
+	for _, ofRow := range sentences {
+		own = append(own, strings.Join(slices.DeleteFunc(slices.Clone(ofRow), isShared), " "))
 	}
-	shared := slices.DeleteFunc(slices.Clone(sentences[0]), func(sentence string) bool { return !isShared(sentence) })
-	return strings.Join(shared, " ")
+	common := slices.DeleteFunc(slices.Clone(sentences[0]), func(sentence string) bool { return !isShared(sentence) })
+	return strings.Join(common, " "), own
+}
+
+// describeRuns says whether the runs of a row are complete, and when they began. A row that was added later may have had another host.
+func describeRuns(row *comparefile.Row) (sentences []string) {
+	if slices.ContainsFunc(row.Runs, func(run *comparefile.Run) bool { return run.Skipped == comparefile.EndedEarly }) {
+		sentences = append(sentences, "The comparison ended before all runs had finished.")
+	}
+	for _, run := range row.Runs {
+		if started, err := store.Started(run.Dir); err == nil {
+			return append(sentences, "The runs began on "+started.Format(time.DateOnly)+".")
+		}
+	}
+	return sentences
+}
+
+var runtimeTexts = map[string]string{
+	harness.ContainerRuntime: "The nodes ran in containers.",
+	harness.NativeRuntime:    "The nodes ran in Linux namespaces.",
+	harness.VirtualRuntime:   "The runs were simulated.",
 }
 
 func (s *setup) conditions() []string {
 	p := s.plan
 	all := []string{s.clusterText(), s.faultsText(), s.loadText()}
-	if p.Runtime == harness.VirtualRuntime {
-		all = append(all, "The runs were simulated, so latencies do not include CPU time.")
+	if text := runtimeTexts[p.Runtime]; text != "" {
+		all = append(all, text)
 	}
 	for _, key := range [][2]string{{"tuning", p.Tuning}, {"image", p.Image}, {"upgrade_to", p.UpgradeTo}, {"upgrade_from", p.UpgradeFrom}} {
 		if key[1] != "" {
@@ -50,20 +73,26 @@ func (s *setup) clusterText() string {
 
 func (s *setup) faultsText() string {
 	schedule := s.plan.Schedule
+	length := func(line nemesis.Line) string {
+		if s.isSizedForFailover {
+			return "long enough for a failover"
+		}
+		return harness.HowLong(line.For)
+	}
 	switch {
 	case s.plan.IsSwarm():
 		return "Each seed chose the faults."
 	case len(schedule) == 0:
 		return "No fault was injected."
 	case len(schedule) == 1 && schedule[0].Fault == isolateNode:
-		return "One node (a leader, if there is one) was isolated for " + harness.HowLong(schedule[0].For) + "."
+		return "One node (a leader, if there is one) was isolated for " + length(schedule[0]) + "."
 	case len(schedule) == 1 && schedule[0].Fault == isolateRegion:
-		return "One region (the leader's, unless it holds a majority) was cut off for " + harness.HowLong(schedule[0].For) + "."
+		return "One region (the leader's, unless it holds a majority) was cut off for " + length(schedule[0]) + "."
 	}
 
 	var faults []string
 	for _, line := range schedule {
-		if text := line.Fault + " for " + harness.HowLong(line.For); !slices.Contains(faults, text) {
+		if text := line.Fault + " for " + length(line); !slices.Contains(faults, text) {
 			faults = append(faults, text)
 		}
 	}
@@ -87,15 +116,4 @@ func (s *setup) loadText() string {
 		details = append(details, "queues that were created beforehand")
 	}
 	return fmt.Sprintf("The workload %s ran %s, with %s.", p.Workload, rate, prose.And(details))
-}
-
-// describeRuns says how often each target was tested. complete is false if some of the planned runs were not executed.
-func (m *comparison) describeRuns(complete bool) string {
-	switch {
-	case !complete:
-		return "The comparison ended before all runs had finished."
-	case m.runs == 1:
-		return "Each target was tested once."
-	}
-	return fmt.Sprintf("Each target was tested %d times.", m.runs)
 }

@@ -24,10 +24,11 @@ const (
 	isolateRegion = "partition:region"
 )
 
-// scheduleFaults replaces the nemesis of a setup with a schedule. A nemesis would choose times and lengths at random, and the
-// availability of two targets is comparable only during faults of the same length. failover is that of the slowest target.
-func (a *app) scheduleFaults(s *setup, failover time.Duration) error {
+// scheduleFaults replaces the nemesis of a setup with a schedule. A nemesis would choose times and lengths at random. The schedule
+// depends only on this target, so that its results do not depend on the others, and stay valid when another target is added.
+func (a *app) scheduleFaults(s *setup) error {
 	p := &s.plan
+	s.hasChosenFaults = p.Nemesis != "" || p.Schedule != nil
 	switch {
 	case min(p.TimeLimit, p.Interval, p.FaultDuration) < 0:
 		return nil // checkSetups refuses the plan
@@ -55,7 +56,8 @@ func (a *app) scheduleFaults(s *setup, failover time.Duration) error {
 		p.TimeLimit = cmp.Or(p.TimeLimit, s.baseline()+usualCut)
 		return nil
 	}
-	if err := s.takeTurns(lanes, max(usualCut, failover)); err != nil {
+	s.isSizedForFailover = p.FaultDuration+p.TimeLimit+p.Interval == 0
+	if err := s.takeTurns(lanes, max(usualCut, s.failover())); err != nil {
 		return err
 	}
 	if length := p.Schedule[0].For; length < s.about.Failover {

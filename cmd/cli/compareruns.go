@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/timetable"
 	"github.com/capsize-dev/capsize/harness"
@@ -23,28 +25,63 @@ type trial struct {
 	name   string
 	plan   plans.Plan
 	setup  *setup
-	kind   report.Trial // "" for a run with the comparison's own faults
-	result *pool.Result // nil until it has ended
+	kind   report.Trial     // "" for a run with the comparison's own faults
+	stored *comparefile.Run // its entry in the row
+	result *pool.Result     // nil until it has ended
 }
 
-// trials returns the runs of a comparison. The targets alternate, so that other load on the host affects all of them.
+// trials returns the runs that the rows lack, and adds them to the rows. The targets alternate, so that other load on the host affects
+// all of them.
 func (a *app) trials(setups []*setup, m comparison) []*trial {
 	var all []*trial
+	for _, s := range setups {
+		s.row.ForgetSkipped()
+	}
 	for run := range m.runs {
 		for _, s := range setups {
-			all = append(all, &trial{name: fmt.Sprintf("%s, run %d of %d", s.name, run+1, m.runs), plan: s.series.Nth(run), setup: s})
+			performed, withVerdict := s.row.Count("")
+			if run >= withVerdict {
+				name := fmt.Sprintf("%s, run %d of %d", s.name, run+1, m.runs)
+				all = append(all, s.planTrial(name, "", s.series.Nth(performed+run-withVerdict)))
+			}
 		}
 	}
 	if m.use.name == "" {
 		return all
 	}
+
 	for _, s := range setups {
-		all = append(all, a.furtherTrials(s, m.use)...)
+		for _, further := range s.furtherRuns(m.use) {
+			if _, withVerdict := s.row.Count(further.kind); withVerdict == 0 {
+				all = append(all, s.planFurther(further.kind, further.plan))
+			}
+		}
 	}
 	return all
 }
 
-func (t *trial) isSimulated() bool { return t.plan.Runtime == harness.VirtualRuntime }
+func (s *setup) planTrial(name string, kind report.Trial, p plans.Plan) *trial {
+	return &trial{name: name, plan: p, setup: s, kind: kind, stored: s.row.Plan(kind)}
+}
+
+// planFurther plans an additional run, with a seed that no earlier run of its kind has had.
+func (s *setup) planFurther(kind report.Trial, p plans.Plan) *trial {
+	performed, _ := s.row.Count(kind)
+	p.Seed = s.series.Nth(performed).Seed
+	return s.planTrial(s.name+", with "+string(kind), kind, p)
+}
+
+// repeatsOf returns a second attempt at each additional run without a verdict, because that run alone was to fill its column.
+func repeatsOf(trials []*trial) (repeats []*trial) {
+	for _, t := range trials {
+		if t.kind != "" && t.stored.Skipped == "" && !t.stored.HasVerdict {
+			repeats = append(repeats, t.setup.planFurther(t.kind, t.plan))
+		}
+	}
+	return repeats
+}
+
+func (t *trial) isSimulated() bool { return t.setup.isSimulated() }
 
 // How long a cluster takes to start if its target does not say, and how much longer each container makes that.
 const (
@@ -75,10 +112,16 @@ func (t *trial) timing() timetable.Run {
 // starts needs more than a whole one. Twice as many runs finish barely sooner, and distort the latencies.
 func usualJobs() int { return (3*runtime.GOMAXPROCS(0) + 1) / 2 }
 
-// runTrials performs the runs, and adds them to their rows. It stops at a target that cannot be compared, and returns why.
-func (a *app) runTrials(ctx context.Context, trials []*trial, jobs int, out string) (refused error) {
+// runTrials performs the runs, and stores them. It stops at a target that cannot be compared, and returns why.
+func (a *app) runTrials(ctx context.Context, trials []*trial, m *comparison) (refused error) {
+	if len(trials) == 0 {
+		return nil
+	}
+	if err := m.stored.Save(); err != nil {
+		return err
+	}
 	queue := inStartOrder(trials)
-	jobs = cmp.Or(jobs, usualJobs())
+	jobs := cmp.Or(m.jobs, usualJobs())
 	table := timetable.New(each(queue, (*trial).timing), jobs)
 	a.announce(queue, table)
 
@@ -93,19 +136,24 @@ func (a *app) runTrials(ctx context.Context, trials []*trial, jobs int, out stri
 	done := func(result pool.Result) {
 		i := slices.IndexFunc(queue, func(t *trial) bool { return t.name == result.Name })
 		table.Finish(i, time.Now())
-		queue[i].result = &result
+		queue[i].end(result)
+		a.warn(m.stored.Save())
 		if result.Refused() && queue[i].kind == "" {
 			refused = advice.Refuse("%v", result.Err)
 		}
 	}
 	began := time.Now()
-	options := batchOptions{out: out, jobs: jobs, progress: func() progress { return trialProgress(queue, table, began, time.Now()) }}
+	options := batchOptions{out: m.stored.Dir(), jobs: jobs, progress: func() progress { return trialProgress(queue, table, began, time.Now()) }}
 	_ = a.batch(ctx, options, next, done) // the exit code reports an interrupt
-
-	for _, t := range trials {
-		t.addToRow()
-	}
 	return refused
+}
+
+func (a *app) repeatInconclusive(ctx context.Context, trials []*trial, m *comparison) error {
+	repeats := repeatsOf(trials)
+	for _, t := range repeats {
+		fmt.Fprintf(a.stderr, "repeating an inconclusive run of %s\n", report.Printable(t.name))
+	}
+	return a.runTrials(ctx, repeats, m)
 }
 
 // inStartOrder moves the longest additional runs forward, so that the shorter ones overlap with them.
@@ -185,37 +233,30 @@ func (t *trial) phaseText(status timetable.Status) string {
 	return fmt.Sprintf("%s, %.0f of %.0f s", cmp.Or(strings.Join(active, " + "), stage), loaded.Seconds(), t.plan.TimeLimit.Seconds())
 }
 
-// addToRow adds the result of the run to its target.
-func (t *trial) addToRow() {
+// end records the result of the run in its row.
+func (t *trial) end(result pool.Result) {
+	t.result = &result
+	run := t.stored
 	switch {
-	case t.result == nil:
-		t.skip("the comparison ended early")
-	case t.result.Results.Interrupted:
-		t.skip("interrupted")
-	case t.result.Refused():
-		t.skip(t.result.Err.Error())
-	case t.kind == "":
-		t.setup.row.Add(t.gather())
-	default:
-		t.setup.row.AddTrial(t.kind, t.gather())
+	case result.Results.Interrupted:
+		return
+	case result.Refused():
+		run.Skipped = result.Err.Error()
+		return
+	}
+
+	run.Skipped = ""
+	run.HasVerdict = result.HasVerdict()
+	run.Error = failureOf(result)
+	if result.Dir != "" {
+		run.Dir = filepath.Base(result.Dir)
 	}
 }
 
-func (t *trial) gather() report.Input {
-	in, err := report.Gather(t.result.Results)
-	in.Logs = nil // a comparison does not show them, and keeps all of its runs in memory
-	if err = cmp.Or(t.result.Err, err); err != nil {
-		// The run may have failed before it recorded what it was to check.
-		in.Results.Verdict = harness.Error
-		in.Results.Error = err.Error()
-		in.Results.Require, _ = harness.ParseNeeds(t.plan.Require) // it was parsed before
+// failureOf returns why a run failed, or "".
+func failureOf(result pool.Result) string {
+	if result.Err != nil {
+		return result.Err.Error()
 	}
-	return in
-}
-
-// skip notes that the run was not made. Fewer partitions need no note, since the comparison counts them.
-func (t *trial) skip(reason string) {
-	if t.kind != "" {
-		t.setup.row.SkipTrial(t.kind, reason)
-	}
+	return result.Results.Error
 }

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/plankey"
 )
 
@@ -23,8 +23,16 @@ type setup struct {
 	series  runner.Series
 	about   harness.About
 	regions harness.Regions
-	row     *report.Compared
+	row     *comparefile.Row
+
+	rung               int  // see report.Compared
+	isExtra            bool // see [comparefile.Row]
+	isFromFile         bool
+	hasChosenFaults    bool // the user has said which faults to inject
+	isSizedForFailover bool // capsize has chosen the length of the faults
 }
+
+func (s *setup) isSimulated() bool { return s.plan.Runtime == harness.VirtualRuntime }
 
 // The conditions of a comparison that neither a flag nor a plan sets.
 const (
@@ -44,18 +52,16 @@ func (a *app) chooseSetups(ctx context.Context, args []string, m *comparison) ([
 		return nil, err
 	}
 
-	var shared plans.Plan
-	if at := slices.IndexFunc(setups, func(s *setup) bool { return s.plan.File != "" }); at >= 0 {
-		shared = conditionsOf(setups[at].plan)
+	if err := m.shareConditions(setups); err != nil {
+		return nil, err
 	}
 	flags := m.conditions
 	flags.Workload = cmp.Or(flags.Workload, m.use.workload)
 	flags.Require = requirementsOf(setups, m)
 
-	var failover time.Duration
 	for _, s := range setups {
-		if s.plan.File == "" {
-			s.plan = s.plan.Under(shared)
+		if !s.isFromFile {
+			s.plan = s.plan.Under(m.shared)
 		}
 		s.plan = flags.Under(s.plan)
 		if err := a.runner().Prepare(ctx, s.plan); err != nil {
@@ -64,7 +70,6 @@ func (a *app) chooseSetups(ctx context.Context, args []string, m *comparison) ([
 		if err := a.completeSetup(ctx, s, m); err != nil {
 			return nil, err
 		}
-		failover = max(failover, s.failover())
 	}
 	if err := nameSetups(setups); err != nil {
 		return nil, err
@@ -72,7 +77,7 @@ func (a *app) chooseSetups(ctx context.Context, args []string, m *comparison) ([
 
 	for _, s := range setups {
 		s.plan.File = "" // running that file would not repeat these runs
-		if err := a.scheduleFaults(s, failover); err != nil {
+		if err := a.scheduleFaults(s); err != nil {
 			return nil, err
 		}
 	}
@@ -83,22 +88,66 @@ func (a *app) chooseSetups(ctx context.Context, args []string, m *comparison) ([
 }
 
 func (a *app) readSetups(args []string, m *comparison) (setups []*setup, err error) {
-	if len(args) == 0 && !m.own.IsProgram() {
+	isOfUse := len(args) == 0 && !m.own.IsProgram()
+	if isOfUse {
 		args = m.use.targets
 	}
 	for _, arg := range args {
-		p := plans.Plan{Target: arg}
 		if plans.IsFile(arg) {
-			if p, err = a.readPlan(arg); err != nil {
+			p, err := a.readPlan(arg)
+			if err != nil {
 				return nil, err
 			}
+			setups = append(setups, &setup{plan: p, isFromFile: true})
+			continue
 		}
-		setups = append(setups, &setup{plan: p})
+
+		setups = append(setups, &setup{plan: plans.Plan{Target: arg}})
+		namesOtherSetting := slices.ContainsFunc(args, func(other string) bool { return other != arg && productOf(other) == productOf(arg) })
+		if isOfUse || !namesOtherSetting {
+			for i, safer := range a.ladderOf(arg) {
+				setups = append(setups, &setup{plan: plans.Plan{Target: safer}, rung: i + 1, isExtra: !isOfUse})
+			}
+		}
 	}
 	if m.own.IsProgram() {
 		setups = append(setups, &setup{plan: m.own})
 	}
 	return setups, nil
+}
+
+// ladderOf returns the safer settings of a target. A name with a version or options has none, because the user has chosen the setting.
+func (a *app) ladderOf(name string) []string {
+	known := a.catalogue.targetNames()
+	if !slices.Contains(known, name) {
+		return nil
+	}
+	target, _ := a.runner().Parts.Target(name)
+	return slices.DeleteFunc(slices.Clone(harness.AboutOf(target).Ladder), func(safer string) bool { return !slices.Contains(known, safer) })
+}
+
+// productOf returns the system and the version in a target's full name: etcd@3.5.2 for etcd/serializable@3.5.2,snapshot-count=10.
+func productOf(fullName string) string {
+	name, _ := harness.SplitOptions(fullName)
+	name, version, hasVersion := strings.Cut(name, "@")
+	system, _, _ := strings.Cut(name, "/")
+	if hasVersion {
+		return system + "@" + version
+	}
+	return system
+}
+
+// shareConditions sets the conditions of the targets without a plan: those of a stored comparison, or else those of the first plan.
+func (m *comparison) shareConditions(setups []*setup) error {
+	if m.stored != nil {
+		stored, err := m.stored.ReadPlan()
+		m.shared = conditionsOf(stored)
+		return err
+	}
+	if at := slices.IndexFunc(setups, func(s *setup) bool { return s.isFromFile }); at >= 0 {
+		m.shared = conditionsOf(setups[at].plan)
+	}
+	return nil
 }
 
 // conditionsOf returns the keys of a plan that apply to any server: the size of the cluster, the load and the faults.
@@ -114,8 +163,12 @@ func conditionsOf(p plans.Plan) plans.Plan {
 	return conditions
 }
 
-// requirementsOf returns the requirements of the use, followed by those of --require or else of all plans.
+// requirementsOf returns the requirements of the use, followed by those of --require or else of all plans. Those of a stored
+// comparison cannot change.
 func requirementsOf(setups []*setup, m *comparison) string {
+	if m.stored != nil {
+		return m.stored.Require
+	}
 	ofPlans := strings.Join(each(setups, func(s *setup) string { return s.plan.Require }), ",")
 	var all []string
 	for need := range strings.SplitSeq(m.use.require+","+cmp.Or(m.conditions.Require, ofPlans), ",") {
@@ -156,6 +209,9 @@ func (a *app) completeSetup(ctx context.Context, s *setup, m *comparison) (err e
 	runtimes := plans.Runtimes(target)
 	if m.runtime == harness.VirtualRuntime || runtimes[0] != harness.LocalRuntime && slices.Contains(runtimes, harness.ContainerRuntime) {
 		p.Runtime = cmp.Or(m.runtime, p.Runtime)
+		if m.stored != nil {
+			p.Runtime = cmp.Or(p.Runtime, m.stored.Runtime)
+		}
 	}
 	if m.defaults {
 		a.restoreTimeouts(p)
@@ -211,6 +267,10 @@ func (a *app) restoreTimeouts(p *plans.Plan) {
 func (a *app) withVendorTimeouts(fullName string) string {
 	name, pairs := harness.SplitOptions(fullName)
 	plain, _ := a.runner().Parts.Target(name) // it was found before, with its options
+	if _, takesOptions := plain.(harness.Configurable); !takesOptions {
+		return fullName // its row lists the timeouts that it keeps
+	}
+
 	var defaults []string
 	for _, o := range harness.AboutOf(plain).Overrides {
 		if o.Timeout {
@@ -255,11 +315,23 @@ func (a *app) checkSetups(setups []*setup) error {
 		if s.series, err = a.runner().Series(s.plan); err != nil {
 			return err
 		}
-		s.row = &report.Compared{
-			Target: s.name, Summary: cmp.Or(s.about.Bug, s.about.Summary), Documented: s.about.Documented, Overrides: a.overridesOf(s),
-		}
+		s.row = a.rowOf(s)
 	}
 	return nil
+}
+
+func (a *app) rowOf(s *setup) *comparefile.Row {
+	row := &comparefile.Row{
+		Target: s.name, Rung: s.rung, IsExtra: s.isExtra, Summary: cmp.Or(s.about.Bug, s.about.Summary), Documented: s.about.Documented,
+		Overrides: a.overridesOf(s), Conditions: s.conditions(),
+	}
+	if !s.plan.IsProgram() {
+		row.Builtin = s.plan.Target
+		if !s.isFromFile { // a plan may have other conditions than the product's other settings
+			row.Product = productOf(s.name)
+		}
+	}
+	return row
 }
 
 // overridesOf returns the non-default settings of a setup, including those of the datastores among its roles.

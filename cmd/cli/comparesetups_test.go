@@ -1,19 +1,23 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/timetable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
 )
 
 // trialsOf returns the runs of capsize compare with the given arguments. Only those in unsplit may contain spaces.
@@ -75,19 +79,72 @@ func TestTheNodesAndFaultsOfAComparison(t *testing.T) {
 		"peers.yaml":                        "kv: 3 nodes, 11s",
 		"raft --nemesis none":               "raft: 3 nodes, 11s",
 		"raft --regions 2+2+1:70ms":         "raft: 5 nodes, 28s, partition:region 6s+16s",
-		"distant.yaml plain.yaml":           "lww: 3 nodes, 28s, partition:region 6s+16s; raft: 3 nodes, 25s, partition:one 3s+16s",
+		"distant.yaml plain.yaml":           "lww: 3 nodes, 28s, partition:region 6s+16s; raft: 3 nodes, 17s, partition:one 3s+8s",
 		"five.yaml lww":                     "raft: " + five + "; lww: " + five,
 		"five.yaml plain.yaml":              "five.yaml: " + five + "; plain.yaml: 3 nodes, 17s, partition:one 3s+8s",
 		"five.yaml -n 4 --nemesis kill:one": "raft: 4 nodes, 17s, kill:one 3s+8s",
 		"short.yaml":                        "raft: 3 nodes, 15s, kill:one 3s+4s, pause:one 9s+4s",
 		"repeated.yaml":                     "raft: 3 nodes, 14s, partition:one 3s+1s, partition:one 8s+1s",
 		"fixed.yaml":                        "raft: 3 nodes, 12s, kill:n2 2s+4s",
-		"etcd postgres/patroni":             "etcd: 3 nodes, 39s, partition:one 3s+30s; postgres/patroni: 3 nodes, 48s, partition:one 3s+30s",
+		"etcd postgres/patroni-sync":        "etcd: 3 nodes, 17s, partition:one 3s+8s; postgres/patroni-sync: 3 nodes, 48s, partition:one 3s+30s",
 	} {
 		_, trials := trialsOf(t, arguments)
 		if got := strings.Join(each(trials, outlineOf), "; "); got != want {
 			t.Errorf("%s:\n got %s\nwant %s", arguments, got, want)
 		}
+	}
+}
+
+func TestADefaultSettingIsFollowedByItsLadder(t *testing.T) {
+	inDirectoryWith(t, map[string]string{"redis.yaml": "target: redis"})
+	for arguments, want := range map[string]string{
+		"redis etcd":                     "redis in redis; +1 redis/wait in redis; +2 redis/wait-fsync in redis; etcd in etcd",
+		"redis/wait":                     "redis/wait in redis",
+		"redis redis/wait":               "redis in redis; redis/wait in redis",
+		"redis redis,appendfsync=always": "redis in redis; redis,appendfsync=always in redis",
+		"nats-kv@2.10.22":                "nats-kv@2.10.22 in nats-kv@2.10.22",
+		"redis.yaml":                     "redis in ",
+		"--for money": "postgres/read-committed in postgres; postgres/patroni in postgres; 1 postgres/patroni-sync in postgres; " +
+			"mariadb in mariadb; 1 mariadb/sync-wait in mariadb",
+	} {
+		_, trials := trialsOf(t, arguments)
+		var rows []string
+		for _, trial := range slices.DeleteFunc(trials, func(t *trial) bool { return t.kind != "" }) {
+			row := trial.setup.row
+			text := row.Target + " in " + row.Product
+			if row.Rung > 0 {
+				text = fmt.Sprint(row.Rung, " ", text)
+			}
+			if row.IsExtra {
+				text = "+" + text
+			}
+			rows = append(rows, text)
+		}
+		if got := strings.Join(rows, "; "); got != want {
+			t.Errorf("%s:\n got %s\nwant %s", arguments, got, want)
+		}
+	}
+}
+
+func TestOnlyMissingRunsAreRepeatedAndWithNewSeeds(t *testing.T) {
+	a, first := trialsOf(t, "etcd --for sessions --runs 2")
+	for _, trial := range first {
+		if trial.kind != report.FlatOut { // it was interrupted
+			trial.stored.Skipped = ""
+			trial.stored.HasVerdict = trial != first[0] && trial.kind != report.PowerLoss
+		}
+	}
+	describe := func(t *trial) string {
+		return fmt.Sprintf("%s with seed %d", cmp.Or(t.kind, "partition"), *t.plan.Seed)
+	}
+
+	if got := each(repeatsOf(first), describe); !slices.Equal(got, []string{"power loss with seed 2"}) {
+		t.Errorf("the command itself repeats %q", got)
+	}
+	later := a.trials([]*setup{first[0].setup}, comparison{runs: 2, use: uses[1]})
+	want := []string{"partition with seed 3", "maximum load with seed 1", "power loss with seed 2"}
+	if got := each(later, describe); !slices.Equal(got, want) {
+		t.Errorf("a later command performs %q, want %q", got, want)
 	}
 }
 
@@ -128,15 +185,23 @@ func TestDefaultsRestoreTheTimeoutsThatTheUserDidNotSet(t *testing.T) {
 	}
 }
 
+func TestASimulatedComparisonHasTheVendorsTimeouts(t *testing.T) {
+	for flags, want := range map[string]bool{"": true, "--defaults=false": false} {
+		_, trials := trialsOf(t, "raft --runtime virtual "+flags)
+		if target := trials[0].plan.Target; strings.Contains(target, "election=1s") != want {
+			t.Errorf("with %q, the target is %s", flags, target)
+		}
+	}
+}
+
 func TestARowSaysHowItsConditionsDiffer(t *testing.T) {
 	inDirectoryWith(t, map[string]string{"shop.yaml": `{target: shop, roles: {db: {target: zookeeper, nodes: 1},
   app: {image: "shop:1", speaks: http, nodes: 3}}}`})
 	_, trials := trialsOf(t, "shop.yaml etcd")
 	shop, etcd := trials[0].setup, trials[1].setup
-	shared := describeConditions([]*setup{shop, etcd})
-	if !strings.HasPrefix(shared, "One node") || shop.row.Conditions != "The cluster had 4 nodes (1 db, 3 app)." ||
-		etcd.row.Conditions != "The cluster had 3 nodes." {
-		t.Errorf("shared: %s\nshop: %s\netcd: %s", shared, shop.row.Conditions, etcd.row.Conditions)
+	shared, own := describeConditions([]*comparefile.Row{shop.row, etcd.row})
+	if !strings.HasPrefix(shared, "One node") || own[0] != "The cluster had 4 nodes (1 db, 3 app)." || own[1] != "The cluster had 3 nodes." {
+		t.Errorf("shared: %s\nshop: %s\netcd: %s", shared, own[0], own[1])
 	}
 
 	if got := fmt.Sprint(shop.row.Overrides); !strings.Contains(got, "db: tickTime=") {

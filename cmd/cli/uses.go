@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -16,7 +15,7 @@ type use struct {
 	// maxOutage is the availability need: how soon the majority side must serve writes again. It does not affect the exit code.
 	maxOutage time.Duration
 	rate      float64
-	targets   []string // if the user names none
+	targets   []string // if the user names none; each is followed by its ladder
 	leases    bool     // its guarantees depend on clocks, and on state that a server may keep only in memory
 }
 
@@ -24,20 +23,20 @@ type use struct {
 var uses = []use{
 	{
 		name: "locks", workload: "lease", require: "exclusive,fencing,expires", maxOutage: 15 * time.Second, rate: 100, leases: true,
-		// Patroni takes longer than a lease to restart, so only postgres/sync shows that a restart frees the locks.
-		targets: []string{"etcd", "zookeeper", "nats-kv", "redis", "postgres/patroni-sync", "postgres/sync"},
+		// Patroni takes longer than a lease to restart, so it would hide that a restart of PostgreSQL frees the locks.
+		targets: []string{"etcd", "zookeeper", "nats-kv", "redis", "postgres"},
 	},
 	{
 		name: "sessions", workload: showsLosses, require: "read-your-writes,durable", maxOutage: 5 * time.Second, rate: 200,
-		targets: []string{"redis", "redis/wait", "valkey", "postgres/patroni-sync"},
+		targets: []string{"redis", "valkey", "etcd", "postgres/patroni"},
 	},
 	{
 		name: "queues", workload: "unordered-queue", require: "durable", maxOutage: 30 * time.Second, rate: 50,
-		targets: []string{"rabbitmq", "nats-stream", "redis", "postgres/patroni-sync"},
+		targets: []string{"rabbitmq", "nats-stream", "redis", "postgres/patroni"},
 	},
 	{
 		name: "money", workload: "list-append", require: "snapshot-isolation,durable", maxOutage: time.Minute, rate: 100,
-		targets: []string{"postgres/patroni-sync", "postgres/sync", "postgres/read-committed", "mariadb"},
+		targets: []string{"postgres/read-committed", "postgres/patroni", "mariadb"},
 	},
 }
 
@@ -49,68 +48,69 @@ const (
 	crashAfter                 = 4 * time.Second
 	skewAfter, skewFor         = 8 * time.Second, 3 * time.Second
 	shortRestart               = 200 * time.Millisecond // the node is back before a lease ends
-	restartFor                 = 24 * time.Second       // a new etcd leader renews all leases, and a verdict needs some that expired
+
+	// A verdict on locks needs leases that expired, and a new leader renews them all.
+	leaseExpiry, leaseFlatOutFor = 12 * time.Second, 8 * time.Second
 )
 
-// furtherTrials returns the runs of a target that a use has besides the partitions.
-func (a *app) furtherTrials(s *setup, u use) []*trial {
-	var all []*trial
-	add := func(kind report.Trial, p plans.Plan) {
-		p.Require = checkable(a.runner().Parts, p)
-		all = append(all, &trial{name: s.name + ", with " + string(kind), plan: p, setup: s, kind: kind})
-	}
+// furtherRun is a run that a use has besides the partitions.
+type furtherRun struct {
+	kind report.Trial
+	plan plans.Plan
+}
+
+// furtherRuns returns a run for each column of the use. All have its workload, so that each can check its requirements.
+func (s *setup) furtherRuns(u use) (all []furtherRun) {
 	base := s.plan
 	base.Nemesis = ""
 	base.Schedule = nil
-	base.Precreate = false // a new queue must survive a crash too
+	base.Precreate = false                    // a new queue must survive a crash too
+	base.Require = guaranteesIn(base.Require) // the required figures are about the partitions
 
-	if base.Runtime != harness.VirtualRuntime { // where computing takes no time
+	if !s.isSimulated() { // where computing takes no time
 		flatOut := base
 		flatOut.Nemesis = "none"
 		flatOut.TimeLimit = flatOutFor
+		if u.leases {
+			flatOut.TimeLimit = leaseFlatOutFor
+		}
 		flatOut.Concurrency = flatOutClients
 		flatOut = plans.Plan{Given: map[string]bool{"rate": true}}.Under(flatOut) // no rate limit
-		add(report.FlatOut, flatOut)
+		all = append(all, furtherRun{report.FlatOut, flatOut})
 	}
 
-	// A crash comes twice and out of step, since a server that syncs each second may just have done so.
-	crashTwice := func(fault string, length time.Duration) plans.Plan {
-		// The cluster must serve again in between, or the second crash would have no writes to lose.
+	// A fault comes twice and out of step, since a server that syncs each second may just have done so.
+	twice := func(fault string, first, second time.Duration) plans.Plan {
+		// The cluster must serve again in between, or the second fault would have no writes to lose.
 		recovery := time.Second + max(crashAfter, s.about.Failover, s.about.Startup*3/2)
+		again := crashAfter + recovery + 500*time.Millisecond
 		p := base
-		p.Schedule = []nemesis.Line{
-			{At: crashAfter, For: length, Fault: fault},
-			{At: crashAfter + recovery + 500*time.Millisecond, For: length, Fault: fault},
+		p.Schedule = []nemesis.Line{{At: crashAfter, For: first, Fault: fault}, {At: again, For: second, Fault: fault}}
+		p.TimeLimit = max(crashAfter+2*recovery, again+second+crashAfter)
+		if u.leases {
+			p.TimeLimit += leaseExpiry
 		}
-		p.TimeLimit = crashAfter + 2*recovery
 		return p
 	}
-	unplugged := crashTwice("unplug:all", time.Second)
+
+	// The leader first returns at once, and then only after another node has taken over.
+	all = append(all, furtherRun{report.Restart, twice("kill:leader-or-one", shortRestart, max(crashAfter, s.about.Failover))})
+
+	unplugged := twice("unplug:all", time.Second, time.Second)
 	unplugged.OpTimeout = max(base.OpTimeout, 3*time.Second+s.regions.Allowance())
-	target, _ := a.runner().Parts.TargetOf(base) // it was found before
-	if slices.Contains(a.runner().Parts.ServedBy(target), showsLosses) {
-		unplugged.Workload = showsLosses
-	}
-	add(report.PowerLoss, unplugged)
+	all = append(all, furtherRun{report.PowerLoss, unplugged})
 
 	if u.leases {
 		shifted := base
 		shifted.Schedule = []nemesis.Line{{At: skewAfter, For: skewFor, Fault: "clock:leader-or-one:+30s"}}
 		shifted.TimeLimit = skewAfter + skewFor + time.Second
-		add(report.ClockSkew, shifted)
-
-		restarted := crashTwice("kill:leader-or-one", shortRestart)
-		restarted.TimeLimit = max(restarted.TimeLimit, restartFor)
-		add(report.Restart, restarted)
+		all = append(all, furtherRun{report.ClockSkew, shifted})
 	}
 	return all
 }
 
-// checkable returns the guarantees that a plan requires and that its workload can check. Required figures are left out:
-// they are about the partitions.
-func checkable(parts plans.Parts, p plans.Plan) string {
-	needs, _ := harness.ParseNeeds(p.Require) // both were resolved before
-	workload, _ := parts.Workload(p.Workload)
-	guarantees := slices.DeleteFunc(needs.Guarantees, func(g harness.Guarantee) bool { return !workload.Checks(g) })
-	return harness.Needs{Guarantees: guarantees}.String()
+// guaranteesIn returns a list of requirements without its performance limits.
+func guaranteesIn(require string) string {
+	needs, _ := harness.ParseNeeds(require) // it was resolved before
+	return harness.Needs{Guarantees: needs.Guarantees}.String()
 }

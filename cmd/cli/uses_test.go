@@ -19,12 +19,12 @@ func TestRequireAddsToAUse(t *testing.T) {
 	}
 }
 
-// Each further run must be accepted, and require exactly the guarantees that its workload can check.
+// Each further run must be accepted, and require the guarantees of the use but no performance.
 func TestFurtherRunsOfAUse(t *testing.T) {
-	const locks = "exclusive,fencing,expires"
+	const locks, money = "exclusive,fencing,expires", "snapshot-isolation,durable"
 	for use, want := range map[string][]string{
-		"locks": {"maximum load: " + locks, "power loss: ", "clock skew: " + locks, "a leader restart: " + locks},
-		"money": {"maximum load: snapshot-isolation,durable", "power loss: durable"},
+		"locks": {"maximum load: " + locks, "a leader restart: " + locks, "power loss: " + locks, "clock skew: " + locks},
+		"money": {"maximum load: " + money, "a leader restart: " + money, "power loss: " + money},
 	} {
 		a, trials := trialsOf(t, "postgres/sync --require recovery=5s --for "+use)
 		var got []string

@@ -99,7 +99,7 @@ func TestEveryPageInABrowser(t *testing.T) {
 		"unknown":      {page(vacuous(400)), "? Unknown"},
 		"error":        {page(broken(400)), "! Error"},
 		"elsewhere":    {page(foreign), "n3 returned 9 for r7"},
-		"comparison":   {comparison.HTML, "Availability to all clients"},
+		"comparison":   {comparison.HTML, "Write outage during the partition"},
 		"night":        {func(w io.Writer) error { return NightHTML(w, aNight("")) }, "Regression in db"},
 		"hostile":      {page(poisoned(strings.Join(hostile()[:5], " "))), "Violation"},
 	} {
@@ -128,6 +128,22 @@ func TestEveryPageInABrowser(t *testing.T) {
 	}
 }
 
+func TestTheDetailsOfARowAreFoldedUntilItIsClicked(t *testing.T) {
+	browser := startBrowser(t)
+	var html strings.Builder
+	if err := everyTradeoff().HTML(&html); err != nil {
+		t.Fatal(err)
+	}
+	visit(t, browser, html.String(), "light", 1400, false, func(page tab) {
+		const visible = `[...document.querySelectorAll("article")].flatMap((e, i) => e.checkVisibility() ? [i] : [])`
+		before := evaluate[[]int](page, visible)
+		after := evaluate[[]int](page, `document.querySelectorAll("tbody summary")[1].click(), `+visible)
+		if len(before) > 0 || len(after) != 1 || after[0] != 1 {
+			t.Errorf("the details of the rows %v are visible, and after a click on row 1 those of %v", before, after)
+		}
+	})
+}
+
 // TestPagesOnPaper: what a screen folds or scrolls is printed whole, and in dark ink also where the screen is dark.
 func TestPagesOnPaper(t *testing.T) {
 	browser := startBrowser(t)
@@ -145,7 +161,7 @@ func TestPagesOnPaper(t *testing.T) {
 			}
 			if lost := evaluate[[]string](page, `[
 				...[...document.querySelectorAll(".scroll, pre, #log")].filter(e => e.scrollWidth > e.clientWidth + 1 || e.scrollHeight > e.clientHeight + 1),
-				...[...document.querySelectorAll("details > :is(p, ul, dl, div):not(.scripted)")].filter(e => !e.checkVisibility()),
+				...[...document.querySelectorAll("article, details > :is(p, ul, dl, div):not(.scripted)")].filter(e => !e.checkVisibility()),
 			].map(e => e.textContent.slice(0, 80))`); len(lost) > 0 {
 				t.Errorf("%s: these are cut or folded: %q", name, lost)
 			}

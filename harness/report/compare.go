@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"strings"
@@ -18,19 +19,24 @@ type Comparison struct {
 	// MaxOutageMS is the availability need: how soon the majority side must serve writes again. 0 means before the partition heals.
 	// It affects Answer and the order of the targets, but is not one of their Needs.
 	MaxOutageMS float64 `json:"max_outage_ms,omitempty"`
-	Answer      string  `json:"answer"` // which targets stayed both correct and available, in one sentence; Finish sets it
-	Page        string  `json:"-"`      // where the page will be, for its links
+	// Answer says in one sentence which settings were correct, and Choices has the answer for each product. Finish sets both.
+	Answer  string   `json:"answer"`
+	Choices []Choice `json:"products"`
+	File    string   `json:"file,omitempty"` // from which capsize compare reopens the comparison
+	Page    string   `json:"-"`              // where the page will be, for its links
 }
 
-// Finish summarizes the runs of each target, and sorts the targets: first those that stayed correct and available, then those
-// that stayed only correct, and then the others. Call it after the last run was added, and before the comparison is written.
+// Finish summarizes the runs of each target, and sorts the targets: first the correct ones, then those that kept the requirements
+// without promising them, and then the others. Call it after the last run was added, and before the comparison is written.
 func (c *Comparison) Finish() {
-	terms := c.terms()
-	for _, t := range c.Targets {
+	for i, t := range c.Targets {
+		t.position = cmp.Or(t.position, i+1)
 		t.summarize()
 		t.choose()
 		t.tradeoff = c.assess(t)
-		t.Tradeoff = targetName(t.Target) + " " + t.tradeoffText(terms).String()
+		t.Correct = t.tradeoff.group == correct
+		t.Violated = t.tradeoff.group.hasVerdict() && !t.tradeoff.group.isKept()
+		t.Tradeoff = targetName(t.Target) + " " + c.tradeoffText(t).String()
 		if len(t.measured) > 0 {
 			t.Available = &t.tradeoff.available
 		}
@@ -38,13 +44,14 @@ func (c *Comparison) Finish() {
 	for _, a := range c.Targets {
 		a.Equal = nil
 		for _, b := range c.Targets {
-			if a != b && a.tradeoff.group == b.tradeoff.group && a.tradeoff.level == b.tradeoff.level && a.like(b) {
+			if a != b && compareResults(a, b) == 0 && a.like(b) {
 				a.Equal = append(a.Equal, b.Target)
 			}
 		}
 	}
 	slices.SortStableFunc(c.Targets, compareTargets)
 	c.Answer = c.answer()
+	c.Choices = c.choices()
 }
 
 // terms returns the words that fit the faults of all runs.
@@ -65,15 +72,24 @@ func (c *Comparison) terms() faultTerms {
 
 // method says what was required, and how the targets were tested.
 func (c *Comparison) method() string {
-	return c.criteria(true) + " " + clean(c.Setting, longestSentence) +
-		" Availability is the fraction of time during the " + c.terms().Fault + " in which clients received responses."
+	return c.criteria(true) + " " + clean(c.Setting, longestSentence)
 }
 
 // HTML writes the comparison as one self-contained page.
 func (c *Comparison) HTML(w io.Writer) error {
+	type advice struct {
+		Subject string
+		Text    []link
+	}
+	var products []advice
+	for _, p := range c.products() {
+		subject, text := c.adviceFor(p)
+		products = append(products, advice{subject, c.links(text)})
+	}
 	return pages().ExecuteTemplate(w, "compare.html", map[string]any{
-		"Answer": c.Answer, "Plot": c.plot(), "Terms": c.terms(), "Criteria": c.criteria(false), "Timeouts": c.timeoutsText(),
-		"Method": c.method(), "Rows": c.rows(), "Columns": c.figures(new(Compared)),
+		"Answer": c.Answer, "AnswerWords": strings.Fields(c.Answer),
+		"Criteria": c.criteria(false), "Plot": c.plot(), "Products": products, "Terms": c.terms(),
+		"Table": c.table(), "Legend": c.legend(c.columns()), "Timeouts": c.timeoutsText(), "Method": c.method(),
 		"Commands": []fact{{toRepeat, recordedCommand(c.Command)}},
 	})
 }
@@ -82,30 +98,26 @@ func (c *Comparison) HTML(w io.Writer) error {
 func (c *Comparison) Markdown(w io.Writer) error {
 	m := markdown{limit: markdownLimit}
 	m.block("# " + escaped(c.Answer))
-	var tradeoffs []string
-	for _, t := range c.Targets {
-		tradeoffs = append(tradeoffs, "- "+escaped(t.Tradeoff))
+	var choices []string
+	for _, choice := range c.Choices {
+		choices = append(choices, "- "+escaped(choice.Text))
 	}
-	m.block(strings.Join(tradeoffs, "\n"))
+	m.block(strings.Join(choices, "\n"))
 
-	head := []string{"target", "result"}
-	for _, side := range []string{c.terms().Hit, c.terms().Others} {
-		head = append(head, side+" read availability", side+" write availability")
+	table := c.table()
+	m.block(escaped(table.Source + ":"))
+	head := append([]string{"target", "result"}, table.Measured...)
+	if table.HasSearch {
+		head = append(head, "search in simulation")
 	}
-	for _, f := range c.figures(new(Compared)) {
-		head = append(head, f.Label)
-	}
-	rows := c.rows()
 	var cells [][]string
-	for _, r := range rows {
-		cells = append(cells, r.markdownCells())
+	for _, r := range table.Rows {
+		cells = append(cells, r.markdownCells()[:len(head)])
 	}
-	m.table(head, "--- ---"+strings.Repeat(" --:", len(head)-2), cells)
+	m.table(head, "---"+strings.Repeat(" ---", len(head)-1), cells)
 
-	for _, r := range rows {
-		if setup := r.setupText(); len(setup) > 0 {
-			m.block("- " + escaped(r.Target+": "+strings.Join(setup, " ")))
-		}
+	for _, r := range table.Rows {
+		m.block("- " + escaped(r.detailsText()))
 	}
 	m.block(escaped(c.method()))
 	m.fence(recordedCommand(c.Command))
@@ -113,22 +125,27 @@ func (c *Comparison) Markdown(w io.Writer) error {
 	return err
 }
 
-func (r *comparedRow) markdownCells() []string {
-	result := r.Mark + " " + r.Story + ". "
-	if r.Needs != "" {
-		result += r.Needs + ". "
+func (r *settingRow) markdownCells() []string {
+	cells := []string{r.Target, r.Verdict}
+	if r.Simulated {
+		cells[0] += " (simulated)"
 	}
-	result += r.trialsText() + r.Notes
-	if sources := r.sources(); len(sources) > 0 {
-		result = strings.TrimSpace(result) + " See " + strings.Join(sources, " and ")
+	for _, x := range r.Measured {
+		cells = append(cells, x.String())
 	}
+	return append(cells, r.Search.String())
+}
 
-	cells := []string{strings.TrimSuffix(r.Target+", "+r.Version, ", "), strings.TrimSpace(result)}
-	for _, availability := range r.Answered {
-		cells = append(cells, availability.Text)
+// detailsText has the sentences that the page folds.
+func (r *comparedRow) detailsText() string {
+	parts := []string{strings.TrimSuffix(r.Target+", "+r.Version, ", ") + ":", r.Mark, r.Story + "."}
+	if r.Needs != "" {
+		parts = append(parts, r.Needs+".")
 	}
-	for _, f := range r.Figures {
-		cells = append(cells, f.String())
+	parts = append(parts, r.trialsText(), r.Searched, r.Notes)
+	parts = append(parts, r.setupText()...)
+	if sources := r.sources(); len(sources) > 0 {
+		parts = append(parts, "See "+strings.Join(sources, " and "))
 	}
-	return cells
+	return strings.Join(strings.Fields(strings.Join(parts, " ")), " ")
 }

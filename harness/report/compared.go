@@ -3,13 +3,13 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/stats"
 )
 
 // Compared is one target of a comparison. Shares are of the clients' time while the network was cut. All figures are of
@@ -63,21 +63,39 @@ type Compared struct {
 	Conditions   string           `json:"conditions,omitempty"`
 	TrialFolders map[Trial]string `json:"additional_runs,omitempty"`
 
-	kinds      [2][2]tally  // of the reads and of the writes: on the side that was cut off, and on the other
-	silent     [2][]float64 // the shares of each measured run, the same
-	wrong      []float64    // of each measured run
-	writes     []float64    // the median latency in each measured run
-	runs       []Input
-	measured   []Input          // the conclusive runs
-	shown      Input            // the worst run, or the middle one if none was bad
-	told       *harness.Finding // the one that Finding is about
-	toldTrial  Trial            // the further run that it is of, or ""
-	toldFolder string
-	tradeoff   tradeoff
-	trials     []trialResult
-	standings  map[string]standing
-	hasRoles   bool
-	outcomes   runcount.Tally
+	// Product is the same for all settings of one system. If it is empty, the target is a product by itself.
+	Product string `json:"product,omitempty"`
+	// Rung is the target's position in the Ladder of another target's [harness.About], counted from 1. It is 0 if no ladder added it.
+	Rung int `json:"rung,omitempty"`
+	// KnownViolations is that of the target's [harness.About].
+	KnownViolations map[harness.Guarantee]string `json:"-"`
+	// Search is nil if the comparison had no search.
+	Search *Search `json:"search,omitempty"`
+	// Correct is true if the target promises the required guarantees, and every run has kept them. Violated is true if there is a
+	// counterexample. Finish sets both.
+	Correct  bool `json:"correct"`
+	Violated bool `json:"violated"`
+	// Simulated is true if the metrics come from simulation. Its latencies then lack the CPU time, and the reports omit them.
+	Simulated bool `json:"simulated,omitempty"`
+
+	kinds       [2][2]tally  // of the reads and of the writes: on the side that was cut off, and on the other
+	silent      [2][]float64 // the shares of each measured run, the same
+	wrong       []float64    // of each measured run
+	writes      []float64    // the median latency in each measured run
+	runs        []Input
+	measured    []Input          // the conclusive runs
+	shown       Input            // the worst run, or the middle one if none was bad
+	told        *harness.Finding // the one that Finding is about
+	toldFolder  string
+	tradeoff    tradeoff
+	worstOutage Reading
+	trials      []trialResult
+	cells       map[Trial]*trialCell
+	required    []harness.Guarantee
+	position    int // in the order in which the targets were given, counted from 1
+	hasRoles    bool
+	inMemory    bool // its disks were in memory, so an fsync cost nothing
+	outcomes    runcount.Tally
 }
 
 // versionText returns the version of the target's server. With roles, that is the version of a datastore behind the target.
@@ -89,14 +107,13 @@ func (c *Compared) versionText() string {
 	return version
 }
 
-// suspectCauses are those of inconclusive runs that may contain a violation. The other runs of a target cannot disprove it.
-var suspectCauses = []runcount.Cause{runcount.Unconfirmed, runcount.Undecided, runcount.NoRecovery}
-
 // Add adds a run.
 func (c *Compared) Add(in Input) {
 	r := in.Results
 	c.Folders, c.Versions = append(c.Folders, in.Folder), in.Info.Versions
 	c.hasRoles = len(in.Info.Roles) > 0
+	c.inMemory = in.Info.Runtime == harness.NativeRuntime
+	c.Simulated = in.Info.Runtime == harness.VirtualRuntime
 	counted := runcount.Run{Seed: r.Seed, Exit: OutcomeOf(r).Exit, Cause: runcount.CauseOf(r)}
 	c.outcomes.Add(counted)
 	hadFaults := len(struckFaults(r.Faults)) > 0 || isFaultless(in)
@@ -112,20 +129,17 @@ func (c *Compared) Add(in Input) {
 		c.BadRuns++
 		c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
 	}
-	for need, s := range standings(r) {
-		if s == needUnchecked && slices.Contains(suspectCauses, counted.Cause) {
-			s = needUndecided
-		}
-		c.raise(need, s)
-	}
 	c.countLost(in)
 
 	if r.Verdict == harness.Unknown {
 		c.Hollow = append(c.Hollow, sentence(r.Reason))
 	}
-	if conclusive(r) && hadFaults && !in.Info.StoppedAtViolation {
+	isMeasured := conclusive(r) && hadFaults && !in.Info.StoppedAtViolation
+	if isMeasured {
 		c.measure(in)
 	}
+	c.require(r.Require)
+	c.addToCell(ownFaults, in, isMeasured)
 }
 
 // doubts lists the reasons of the runs without a verdict, except for runs that were only too weak.
@@ -182,7 +196,7 @@ func (c *Compared) choose() {
 	}
 	c.Shown = c.shown.Folder
 	if sure := c.Runs - len(c.Hollow); c.BadRuns == 0 && sure > 0 {
-		c.CouldBeBad = 1 - math.Pow(0.05, 1/float64(sure))
+		c.CouldBeBad = stats.Rate{Runs: sure}.UpperBound()
 	}
 
 	c.chooseFinding()
@@ -209,11 +223,10 @@ func severityOf(in Input) []int {
 // that a partition showed, or else what a further run broke.
 func (c *Compared) chooseFinding() {
 	if c.BadRuns == 0 {
-		if t := c.decisiveTrial(); t != nil {
-			c.told = &t.anomaly.Finding
-			c.toldTrial = t.kind
-			c.toldFolder = t.folder
-			c.Finding = t.title() + ": " + t.text
+		if a := c.worstAnomaly(); a != nil && a.isViolation() {
+			c.told = &a.Finding
+			c.toldFolder = a.folder
+			c.Finding = a.trial.title() + ": " + sentence(a.Summary)
 		}
 		return
 	}

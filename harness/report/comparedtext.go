@@ -46,6 +46,9 @@ func (c *Compared) story() string {
 // notes says what else there is to know: in short what failed, and which targets are alike.
 func (c *Compared) notes() []string {
 	var notes []string
+	if c.tradeoff.known != "" {
+		notes = append(notes, "This target "+c.tradeoff.known)
+	}
 	if g := c.checkedBeyondPromises(); g != "" && c.BadRuns == 0 {
 		notes = append(notes, "This target does not promise the "+clean(string(g), 40)+" guarantee")
 	}
@@ -101,10 +104,8 @@ func (c *Compared) mark() string {
 	case c.told != nil && c.Runs > 0:
 		glyph, words := c.label(*c.told)
 		return glyph + " " + upper(words) + "."
-	case len(c.Hollow) == c.Runs || len(c.Open) > 0:
-		return "?"
-	case len(c.Unpromised) > 0 || c.checkedBeyondPromises() != "":
-		return "○"
+	case c.tradeoff.group == knownIncorrect:
+		return string(markViolated) + " " + groups[knownIncorrect].name + "."
 	}
-	return "✓"
+	return string(groups[c.tradeoff.group].mark)
 }

@@ -11,16 +11,16 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// comparedRow is a target as the page, the terminal and the Markdown show it.
+// comparedRow has the details of a target, as the page, the terminal and the Markdown show them.
 type comparedRow struct {
-	Group                    string // "" if it is that of the row above
 	Target, Version, Summary string
-	Tradeoff                 []link
 	Mark, Story              string // what went wrong, and in how many runs
 	Source                   string // the page that documents it
 	StoryLink                string // to the run that the story is about
 	Needs, Notes             string
 	Conditions, Overrides    string
+	Searched, SearchCommand  string
+	FaultLength              string // "" without faults
 	Trials                   []trialRow
 	Broken                   bool
 	Answered                 [4]answeredCell // reads and writes on the minority side, and then on the majority side
@@ -28,14 +28,22 @@ type comparedRow struct {
 	Regions                  []regionRow
 	RegionsLink              string
 	Picture                  *clientsPicture
-	Link                     string  // to the run in the picture
-	Length                   float64 // of that run, in percent of the longest one, so that all pictures have the same time scale
+	Link                     string // to the run in the picture
 }
 
 // link is a text that may lead to the page of a run.
 type link struct{ Text, Href string }
 
 func (c *Comparison) link(r Reading) link { return link{cmp.Or(r.Text, "–"), c.href(r.Folder)} }
+
+// metricLink leads to the section of the run's page that has the metric.
+func (c *Comparison) metricLink(r Reading) link {
+	l := c.link(r)
+	if l.Href != "" {
+		l.Href += "#metrics"
+	}
+	return l
+}
 
 func (c *Comparison) href(folder string) string { return linkTo(folder, filepath.Dir(c.Page)) }
 
@@ -61,34 +69,16 @@ type figure struct {
 // trialRow is a sentence about one run, usually an additional one. Source is the page that documents its finding.
 type trialRow struct{ Title, Text, Link, Source string }
 
-func (c *Comparison) rows() []comparedRow {
-	var longest time.Duration
-	for _, t := range c.Targets {
-		longest = max(longest, loadLength(t.shown))
-	}
-
-	var rows []comparedRow
-	for i, t := range c.Targets {
-		r := c.row(t)
-		r.Length = 100 * loadLength(t.shown).Seconds() / longest.Seconds()
-		if i == 0 || t.tradeoff.group != c.Targets[i-1].tradeoff.group {
-			r.Group = groupNames[t.tradeoff.group]
-		}
-		rows = append(rows, r)
-	}
-	return rows
-}
-
 func (c *Comparison) row(t *Compared) comparedRow {
 	terms := c.terms()
 	r := comparedRow{
 		Target: targetName(t.Target), Version: clean(t.versionText(), 60), Summary: clean(t.Summary, 200),
-		Tradeoff: c.links(t.tradeoffText(terms)),
+		Searched: t.Search.text(),
 		Mark:     t.mark(), Story: t.story(), StoryLink: c.href(t.toldFolder),
 		Broken: t.told != nil && t.told.Promised, Source: clean(t.Source, 200),
 		Needs: t.needsText(), Conditions: clean(t.Conditions, longestSentence), Overrides: overridesText(t.Overrides),
 		Trials: c.trialRows(t), Figures: c.figures(t), Link: c.href(t.Shown),
-		Regions: regionRows(t.Regions), RegionsLink: c.href(t.Metrics[metricWriteLatency].Folder),
+		Regions: regionRows(t.Regions), RegionsLink: c.metricLink(t.Metrics[metricWriteLatency]).Href,
 		Answered: [...]answeredCell{
 			c.answeredCell("Reads, "+terms.Hit, t.Metrics[metricMinorityReads]),
 			c.answeredCell("Writes, "+terms.Hit, t.Metrics[metricMinorityWrites]),
@@ -105,6 +95,12 @@ func (c *Comparison) row(t *Compared) comparedRow {
 	if t.Runs > 0 {
 		r.Picture = clientsPictureOf(t.shown, affectedAt(measuredFaults(t.shown), 0)...)
 	}
+	if length := meanFaultLength(t.shown); length > 0 {
+		r.FaultLength = span(length)
+	}
+	if t.Search != nil && t.Search.Runs() > 0 {
+		r.SearchCommand = recordedCommand(t.Search.Command)
+	}
 	return r
 }
 
@@ -112,7 +108,7 @@ func (c *Comparison) answeredCell(about string, r Reading) answeredCell {
 	if r.Text != "" {
 		about = fmt.Sprintf("%s: available %s of the time, incorrect %s of the time", about, r.Text, harness.Percent(r.wrong))
 	}
-	return answeredCell{c.link(r), about, num(100 * r.value), num(100 * r.wrong)}
+	return answeredCell{c.metricLink(r), about, num(100 * r.value), num(100 * r.wrong)}
 }
 
 func (c *Comparison) figures(t *Compared) []figure {
@@ -124,7 +120,7 @@ func (c *Comparison) figures(t *Compared) []figure {
 	}
 	for i, f := range all {
 		all[i].Text = cmp.Or(f.Text, "–")
-		all[i].Href = c.href(f.Folder)
+		all[i].Href = c.metricLink(f.Reading).Href
 	}
 	return all
 }
@@ -132,10 +128,10 @@ func (c *Comparison) figures(t *Compared) []figure {
 // trialRows describes the additional runs of a target, except for one that the story is about.
 func (c *Comparison) trialRows(t *Compared) (rows []trialRow) {
 	for _, trial := range t.trials {
-		if trial.kind == t.toldTrial && t.Runs > 0 {
+		if trial.anomaly != nil && &trial.anomaly.Finding == t.told && t.Runs > 0 {
 			continue
 		}
-		row := trialRow{Title: trial.title(), Text: trial.text, Link: c.href(trial.folder)}
+		row := trialRow{Title: trial.kind.title(), Text: trial.text, Link: c.href(trial.folder)}
 		if a := trial.anomaly; a != nil {
 			_, words := t.label(a.Finding)
 			row.Text += " (" + words + ")"

@@ -10,21 +10,23 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Text writes the comparison for the terminal. It leaves out details until the rest fits on a screen of 24 lines, but always has a
-// line for each target. With options.Full, it writes the evidence for each target and ends with the answer.
+// line for each product. With options.Full, it writes the evidence for each target and ends with the answer.
 func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 	layouts := [][]func(*printer){
-		{c.printAnswer, c.printTradeoffs, c.printTable, c.printRegions, c.printTimeouts, c.printCriteria, c.printFooter},
-		{c.printAnswer, c.printTradeoffs, c.printTable, c.printRegions, c.printTimeoutsBriefly, c.printCriteria, c.printFooter},
-		{c.printAnswer, c.printTradeoffs, c.printRegions, c.printTimeouts, c.printCriteria, c.printFooter},
-		{c.printAnswer, c.printTradeoffs, c.printRegions, c.printTimeoutsBriefly, c.printFooter},
+		{c.printAnswer, c.printChoices, c.printTable, c.printRegions, c.printTimeouts, c.printCriteria, c.printFooter},
+		{c.printAnswer, c.printChoices, c.printTable, c.printRegions, c.printTimeoutsBriefly, c.printFooter},
+		{c.printAnswer, c.printChoices, c.printRegions, c.printTimeouts, c.printCriteria, c.printFooter},
+		{c.printAnswer, c.printChoices, c.printRegions, c.printTimeoutsBriefly, c.printFooter},
+		{c.printAnswer, c.printChoices, c.printTimeoutsBriefly, c.printFooter},
 		{c.printAnswer, c.printTable, c.printTimeoutsBriefly, c.printFooter},
 	}
 	if options.Full {
-		layouts = [][]func(*printer){{c.printEvidence, c.printAnswer, c.printTradeoffs}}
+		layouts = [][]func(*printer){{c.printEvidence, c.printTable, c.printAnswer, c.printChoices}}
 	}
 
 	var text []byte
@@ -44,41 +46,69 @@ func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 
 func (c *Comparison) printAnswer(p *printer) { p.paragraph("", 0, p.style.bold, c.Answer) }
 
-func (c *Comparison) printTradeoffs(p *printer) {
-	for _, t := range c.Targets {
-		p.paragraph("- ", 2, p.style.plain, t.Tradeoff)
+func (c *Comparison) printChoices(p *printer) {
+	for _, choice := range c.Choices {
+		p.paragraph("- ", 2, p.style.plain, choice.Text)
 	}
 	p.line("")
 }
 
+// printTable writes the marks of the page's table, and the two prices.
 func (c *Comparison) printTable(p *printer) {
-	terms := c.terms()
-	head := [][]string{
-		{"", "", "available:", "", "write", "write"},
-		{"", "correct", terms.Hit, terms.Others, "outage", "latency"},
-	}
-	var rows [][]string
-	for _, t := range c.Targets {
-		row := []string{targetName(t.Target), t.correctnessMark()}
-		for _, metric := range []string{metricMinority, metricMajority, metricOutage, metricWriteLatency} {
-			row = append(row, cmp.Or(t.Metrics[metric].Text, "–"))
+	trials := slices.DeleteFunc(c.columns(), func(trial Trial) bool {
+		return trial == FlatOut && !slices.ContainsFunc(c.Targets, func(t *Compared) bool { return t.markOf(trial) == markViolated })
+	})
+	metrics := slices.DeleteFunc(c.metricColumns(), func(column metricColumn) bool { return column.metric == metricMinority })
+
+	head := [][]string{{""}, {""}}
+	addTitle := func(title string) {
+		upper, lower, hasTwoWords := strings.Cut(title, " ")
+		if !hasTwoWords {
+			upper, lower = "", title
 		}
-		rows = append(rows, row)
+		head[0] = append(head[0], upper)
+		head[1] = append(head[1], lower)
+	}
+	for _, trial := range trials {
+		title, _ := trial.words(c.terms())
+		if trial == Swarm {
+			title = "simulated " + title
+		}
+		addTitle(title)
+	}
+	for _, column := range metrics {
+		addTitle(column.title)
+	}
+
+	var rows [][]string
+	for _, product := range c.products() {
+		for _, t := range product.settings {
+			row := []string{targetName(t.Target)}
+			for _, trial := range trials {
+				row = append(row, t.markText(trial))
+			}
+			for _, column := range metrics {
+				row = append(row, cmp.Or(t.Metrics[column.metric].Text, "–"))
+			}
+			rows = append(rows, row)
+		}
 	}
 	p.table(head, rows)
+	legend := c.legend(trials)
+	if slices.ContainsFunc(c.Targets, (*Compared).wasSearched) {
+		legend += "; search: runs, failure rate"
+	}
+	p.paragraph("  ", 2, p.style.dim, legend)
+	p.line("")
 }
 
-// correctnessMark is a check mark only for guarantees that are promised and were checked.
-func (c *Compared) correctnessMark() string {
-	switch {
-	case c.tradeoff.level >= incorrectResult:
-		return "✗"
-	case c.tradeoff.group >= noVerdict:
-		return "?"
-	case len(c.unpromised()) > 0:
-		return "○"
+// markText is the mark of a cell. That of a search without a violation has its runs and the bound on their failure rate.
+func (c *Compared) markText(trial Trial) string {
+	mark := c.markOf(trial)
+	if trial != Swarm || c.Search == nil || mark != markKept && mark != markUnpromised {
+		return string(mark)
 	}
-	return "✓"
+	return string(mark) + " " + harness.Number(len(c.Search.Passed)) + " " + c.Search.bound()
 }
 
 func (c *Comparison) printRegions(p *printer) {
@@ -102,6 +132,7 @@ func (c *Comparison) printRegions(p *printer) {
 	}
 	if len(rows) > 0 {
 		p.table([][]string{head}, rows)
+		p.line("")
 	}
 }
 
@@ -115,7 +146,7 @@ func wholeMilliseconds(l harness.Latency) string {
 	return harness.Number(int(l.P50))
 }
 
-// table writes names with columns of values, followed by an empty line. A name that is too long gets a line of its own.
+// table writes names with columns of values. A name that is too long gets a line of its own.
 func (p *printer) table(head, rows [][]string) {
 	all := slices.Concat(head, rows)
 	widths := make([]int, len(head[0]))
@@ -127,6 +158,10 @@ func (p *printer) table(head, rows [][]string) {
 	room := p.width
 	for _, width := range widths[1:] {
 		room -= width
+	}
+	for i := 1; i < len(widths) && room < widths[0]; i++ { // one space between columns is better than a name on a line of its own
+		widths[i]--
+		room++
 	}
 	widths[0] = max(min(widths[0], room), 0)
 
@@ -146,7 +181,6 @@ func (p *printer) table(head, rows [][]string) {
 		}
 		p.line(line)
 	}
-	p.line("")
 }
 
 // printTimeouts names the most important non-default timeout of each target, because the outage depends on it.
@@ -209,6 +243,9 @@ func (c *Comparison) printFooter(p *printer) {
 		most = max(most, len(t.measured))
 	}
 	text := harness.Counted(most, "conclusive run") + " per target"
+	if simulated, _ := c.countSimulated(); simulated == len(c.Targets) {
+		text = harness.Counted(most, "simulated run") + " per target"
+	}
 	if fewest < most {
 		text = harness.Number(fewest) + " to " + text
 	}
@@ -217,6 +254,9 @@ func (c *Comparison) printFooter(p *printer) {
 	}
 	if slices.ContainsFunc(c.Targets, func(t *Compared) bool { return t.unsimulatedNote() != "" }) {
 		text += ", not fully simulated"
+	}
+	if c.hasDisksInMemory() {
+		text += ". Latencies lack the cost of fsync; --runtime containers includes it"
 	}
 	text += ". For details, add --full"
 	page := clean(p.page, 300)
@@ -229,6 +269,14 @@ func (c *Comparison) printFooter(p *printer) {
 		p.paragraph("", 0, p.style.plain, text+" or open")
 		p.line(page) // on one line, so that it can be opened
 	}
+	c.printReopen(p)
+}
+
+// printReopen writes the command that shows the comparison again, and to which the user can add targets.
+func (c *Comparison) printReopen(p *printer) {
+	if c.File != "" {
+		p.pasted("reopen", p.command(cmdline.New("compare", clean(c.File, 300)).String()))
+	}
 }
 
 // The widths of the columns on both sides of a strip.
@@ -236,14 +284,15 @@ const stripLabelWidth, stripValueWidth = 13, 8
 
 func (c *Comparison) printEvidence(p *printer) {
 	p.line(p.style.dim(padLeft("availability during the "+c.terms().Fault+":   reads  writes", p.width)))
-	for i, r := range c.rows() {
-		if r.Group != "" {
-			p.line(p.style.bold(r.Group))
+	for i, t := range c.Targets {
+		if i == 0 || t.tradeoff.group != c.Targets[i-1].tradeoff.group {
+			p.line(p.style.bold(groups[t.tradeoff.group].name))
 		}
+		r := c.row(t)
 		p.paragraph("  ", 2, p.style.bold, r.Target)
 		p.paragraph("    ", 4, p.style.dim, cmp.Or(r.Version, r.Summary, "–"))
 		if r.Picture != nil {
-			c.printStrips(p, r, c.Targets[i].shown)
+			c.printStrips(p, r, t.shown)
 		}
 		printFindings(p, r)
 		p.line("")
@@ -254,6 +303,7 @@ func (c *Comparison) printEvidence(p *printer) {
 		p.pasted("report", clean(p.page, 300))
 	}
 	p.pasted("rerun", p.command(c.Command))
+	c.printReopen(p)
 	p.line("")
 }
 
@@ -263,7 +313,7 @@ func (c *Comparison) printStrips(p *printer, r comparedRow, shown Input) {
 		values := padLeft(reads.Text, stripValueWidth) + padLeft(writes.Text, stripValueWidth)
 		p.line(p.style.dim(pad("    "+side, stripLabelWidth)) + pad(strip, room) + values)
 	}
-	hit, others := strips(shown, max(int(float64(room)*r.Length/100+0.5), 1))
+	hit, others := strips(shown, room)
 	line(c.terms().Hit, hit, r.Answered[0], r.Answered[1])
 	line(c.terms().Others, others, r.Answered[2], r.Answered[3])
 }
@@ -281,7 +331,7 @@ func printFindings(p *printer, r comparedRow) {
 			figures += upper(f.Label) + ": " + f.String() + ". "
 		}
 	}
-	for _, text := range append([]string{r.Needs, r.trialsText(), figures + r.Notes}, r.setupText()...) {
+	for _, text := range append([]string{r.Needs, r.trialsText(), r.Searched, figures + r.Notes}, r.setupText()...) {
 		if text != "" {
 			p.paragraph("    ", 4, p.style.plain, text)
 		}

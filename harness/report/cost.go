@@ -21,7 +21,7 @@ type Cost struct {
 	Rate       float64 `json:"highest_rate,omitempty"` // calls a second that were answered and not aborted, without pauses and faults
 	PowerCut   string  `json:"power_cut,omitempty"`    // what unplug:all did
 	WrongClock string  `json:"wrong_clock,omitempty"`  // what a clock that is ahead did
-	Restart    string  `json:"restart,omitempty"`      // what a short restart of the leader did
+	Restart    string  `json:"restart,omitempty"`      // what crashes of the leader did
 }
 
 // summarize measures each conclusive run once, and derives the metrics and the cost from those measurements.
@@ -78,6 +78,15 @@ func (c *Compared) chooseReadings(runs []measurement) {
 	for name, all := range readings {
 		slices.SortStableFunc(all, func(a, b Reading) int { return cmp.Compare(a.value, b.value) })
 		c.Metrics[name] = all[len(all)/2]
+		if name == metricOutage {
+			c.worstOutage = all[len(all)-1]
+		}
+	}
+
+	if c.Simulated {
+		delete(c.Metrics, metricReadLatency)
+		delete(c.Metrics, metricWriteLatency)
+		delete(c.Metrics, metricThroughput)
 	}
 
 	for _, in := range c.runs {
@@ -89,7 +98,7 @@ func (c *Compared) chooseReadings(runs []measurement) {
 
 	// The leader may be in a different region in each run, so the latencies of several runs cannot be combined.
 	for _, in := range c.measured {
-		if in.Folder == c.Metrics[metricWriteLatency].Folder {
+		if latency, isShown := c.Metrics[metricWriteLatency]; isShown && in.Folder == latency.Folder {
 			c.Regions = in.Results.Regions
 		}
 	}

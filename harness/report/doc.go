@@ -18,7 +18,7 @@
 //   - clients.go: the charts of responses by client and of latency
 //   - why.go, sequence*.go: the conclusions of `capsize why`, and their sequence diagram
 //   - metrics*.go, tally.go, losses.go: the numbers that a run contributes to a comparison
-//   - compare*.go, needs.go, trials.go, cost.go: comparisons; tradeoff*.go: their headline and picture
+//   - compare*.go, anomaly.go, needs.go, trials.go, cost.go: comparisons; tradeoff*.go: their verdicts, sentences and picture
 //   - night*.go: nightly runs
 //   - runs.go: the summary of many runs that differ only in their seeds
 //   - facts.go, rows.go: labelled sentences and table rows

@@ -20,8 +20,6 @@ type Reading struct {
 
 	value float64 // a fraction, a count or milliseconds; it orders the runs
 	wrong float64 // for an availability, the fraction of time with incorrect responses
-	// partial marks an outage in which some writes succeeded while many clients had no response, as when one shard is down.
-	partial bool
 }
 
 // String returns the text, followed by the detail in parentheses.
@@ -86,7 +84,7 @@ func (m measurement) metrics() map[string]Reading {
 		all[metricLost] = lost
 	}
 	if m.hasOutage {
-		all[metricOutage] = outageReading(m.outageMS, (1-all[metricMajority].value)*meanFaultLength(in))
+		all[metricOutage] = m.outageReading(all[metricMajority].value)
 	}
 	switch recovery := m.recovery; {
 	case recovery.RecoveryMS != nil:
@@ -172,10 +170,7 @@ func countText(n int, atLeast bool) string {
 }
 
 func delayReading(ms float64) Reading {
-	switch {
-	case math.IsInf(ms, 1):
-		return Reading{Text: "until healed", value: ms}
-	case ms < instantMS:
+	if ms < instantMS {
 		return Reading{Text: "<" + span(instantMS), value: ms}
 	}
 	return Reading{Text: span(ms), value: ms}
@@ -185,13 +180,46 @@ func delayReading(ms float64) Reading {
 // a request to time out when the first write succeeds.
 const partialSlackMS = 2000
 
-// outageReading reports the time without any write, unless that understates the clients' average time without a response.
-func outageReading(outageMS, downtimeMS float64) Reading {
-	outage := delayReading(outageMS)
-	if downtimeMS <= outageMS+partialSlackMS {
-		return outage
+// minAvailability is the fraction of time in which clients need responses if the write outage does not describe a target.
+const minAvailability = 0.5
+
+// outageReading reports the time without any write. If some writes succeeded while most clients had no response, as when one shard is
+// down, it reports the clients' average time without a response. The value is infinite if the outage lasted until the heal.
+func (m measurement) outageReading(majorityAvailability float64) Reading {
+	lengthMS := meanFaultLength(m.in)
+	untilHealed := Reading{Text: ">" + span(lengthMS), Detail: "until healed", value: math.Inf(1)}
+	if math.IsInf(m.outageMS, 1) {
+		return untilHealed
 	}
-	return Reading{Text: "partial", Detail: "some writes after " + outage.Text, value: downtimeMS, partial: true}
+
+	outage := delayReading(m.outageMS)
+	downtimeMS := (1 - majorityAvailability) * lengthMS
+	switch {
+	case downtimeMS <= m.outageMS+partialSlackMS:
+		return outage
+	case lateAvailability(m.in) < minAvailability:
+		untilHealed.Detail += ", for most clients"
+		return untilHealed
+	}
+	return Reading{Text: span(downtimeMS), Detail: "on average; some writes after " + outage.Text, value: downtimeMS}
+}
+
+// lateAvailability returns the availability of the majority side in the last quarter of the faults.
+func lateAvailability(in Input) float64 {
+	faults := measuredFaults(in)
+	for i, f := range faults {
+		faults[i].StartMS += 0.75 * (healed(f, milliseconds(loadLength(in))) - f.StartMS)
+	}
+	kinds := during(in, faults)
+	return value(sum(kinds[0][1], kinds[1][1]).answered())
+}
+
+func meanFaultLength(in Input) float64 {
+	var lengths []float64
+	for _, f := range measuredFaults(in) {
+		lengths = append(lengths, healed(f, milliseconds(loadLength(in)))-f.StartMS)
+	}
+	return mean(lengths)
 }
 
 // longestOutage returns the longest time in which the nodes that a fault spared acknowledged no write. It is infinite if that lasted

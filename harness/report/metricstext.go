@@ -13,12 +13,23 @@ type faultTerms struct {
 	Hit, Others string
 	Outage      string
 	setting     string // begins the answer of a comparison
+	column      string // the title of these runs in its table
+	cause       string // follows an anomaly of these runs
 }
 
 var (
-	partitionTerms = faultTerms{"partition", "minority", "majority", "majority write outage", "Under a network partition"}
-	anyFaultTerms  = faultTerms{"faults", "affected", "others", "write outage of the others", "Under these faults"}
-	noFaultTerms   = faultTerms{"load", "affected", "all", "write outage", "Without faults"}
+	partitionTerms = faultTerms{
+		Fault: "partition", Hit: "minority", Others: "majority", Outage: "majority write outage",
+		setting: "Under a network partition", column: "partition", cause: " in a partition",
+	}
+	anyFaultTerms = faultTerms{
+		Fault: "faults", Hit: "affected", Others: "others", Outage: "write outage of the others",
+		setting: "Under these faults", column: "faults",
+	}
+	noFaultTerms = faultTerms{
+		Fault: "load", Hit: "affected", Others: "all", Outage: "write outage",
+		setting: "Without faults", column: "no faults",
+	}
 )
 
 // termsFor speaks of a majority and a minority only if every fault had both.

@@ -40,17 +40,31 @@ func standings(r harness.Results) map[string]standing {
 	return all
 }
 
-// raise records what a run has shown about a requirement, and updates the exported fields.
-func (c *Compared) raise(need string, to standing) {
-	if c.standings == nil {
-		c.standings = map[string]standing{}
+// require adds the guarantees that a run was held to.
+func (c *Compared) require(needs harness.Needs) {
+	for _, g := range needs.Guarantees {
+		if g != harness.Nothing && !slices.Contains(c.required, g) {
+			c.required = append(c.required, g)
+		}
 	}
-	c.standings[need] = max(c.standings[need], to)
+}
 
+// updateNeeds derives the exported lists of requirements from the cells.
+func (c *Compared) updateNeeds() {
 	c.Needs = map[string]bool{}
-	c.Open, c.Unpromised = nil, nil
-	for _, need := range slices.Sorted(maps.Keys(c.standings)) {
-		switch s := c.standings[need]; s {
+	c.Open = nil
+	c.Unpromised = nil
+
+	own := c.cellOf(ownFaults).standings
+	for _, need := range slices.Sorted(maps.Keys(own)) {
+		s := own[need]
+		for trial, other := range c.cells {
+			if trial != ownFaults {
+				s = s.with(other, need)
+			}
+		}
+
+		switch s {
 		case needHeld, needBroken:
 			c.Needs[need] = s == needHeld
 		case needUnpromised:
@@ -61,15 +75,22 @@ func (c *Compared) raise(need string, to standing) {
 	}
 }
 
-// brokenNeeds returns the requirements of the comparison that a finding breaks.
-func (c *Compared) brokenNeeds(f harness.Finding) []string {
-	var broken []string
-	for need := range c.standings {
-		if f.Breaks([]harness.Guarantee{harness.Guarantee(need)}) != "" {
-			broken = append(broken, need)
-		}
+// with returns the standing of a requirement after further runs, which can only make it worse.
+func (s standing) with(further *trialCell, need string) standing {
+	found, wasRequired := further.standings[need]
+	switch {
+	case !wasRequired:
+		return s
+	case found >= needUndecided:
+		return max(s, found)
+	case !further.trial.isFault():
+		return s
+	case found == needUnchecked:
+		return max(s, needUndecided)
+	case s == needHeld:
+		return found // the promises may exclude this fault
 	}
-	return broken
+	return s
 }
 
 // needsText marks each requirement. Only one that is promised and was checked gets a tick.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 const vendorPage = "https://kv.example/guarantees"
@@ -48,7 +49,7 @@ func TestOnlyAPromiseGetsATick(t *testing.T) {
 	sound.Add(held(fixtureOf(400), harness.Linearizable, harness.Linearizable))
 
 	for form, text := range forms(t, &Comparison{Targets: []*Compared{lucky}, Require: "linearizable"}) {
-		if strings.Contains(text, "✓") || !strings.Contains(text, "but without promising it") ||
+		if strings.Contains(text, "✓") || strings.Contains(text, "lucky was correct") ||
 			!strings.Contains(text, "○ linearizable: not promised, but no violation seen") {
 			t.Errorf("%s: %s", form, text)
 		}
@@ -60,8 +61,7 @@ func TestOnlyAPromiseGetsATick(t *testing.T) {
 
 	both := Comparison{Targets: []*Compared{lucky, sound}, Require: "linearizable"}
 	both.Finish()
-	const want = "Under a network partition, sound stayed both correct and available; so did lucky, but without promising it."
-	if both.Answer != want || both.Targets[0] != sound || sound.needsText() != "✓ linearizable" {
+	if !strings.Contains(both.Answer, " sound was correct") || strings.Contains(both.Answer, "lucky") || both.Targets[0] != sound || sound.needsText() != "✓ linearizable" {
 		t.Errorf("%s; first is %s; %s", both.Answer, both.Targets[0].Target, sound.needsText())
 	}
 }
@@ -130,7 +130,7 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 	down.Results.Verdict = harness.Invalid
 	down.Results.Findings = []harness.Finding{{Guarantee: harness.Recovers, Promised: true, Summary: "no call succeeded"}}
 
-	const passes, fails, open = "kv stayed both correct and available", "no target stayed both correct and available", "there is no verdict for kv"
+	const passes, fails, open = "choose kv: it was correct", "no setting was correct: kv ", "there is no verdict for kv"
 	for name, c := range map[string]struct {
 		kind                Trial
 		run                 Input
@@ -140,7 +140,7 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 		"unpromised loss":  {PowerLoss, lossy(), "✗ durable", "△ Not promised. With power loss: 3 writes were lost", fails},
 		"documented loss":  {PowerLoss, excused, "✗ durable", "△ As documented. With power loss: 3 writes were lost", fails},
 		"broken promise":   {PowerLoss, brokenPromise, "✗ durable", "✗ Broken promise. With power loss: 3 writes were lost", fails},
-		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no writes lost", passes + ", but without promising it"},
+		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no writes lost", "the closest is kv: it showed no violation"},
 		"inconclusive":     {PowerLoss, vacuous(400), "? durable", "With power loss: inconclusive (0 of 1 key could be read", open},
 		"no final read":    {PowerLoss, down, "? durable", "With power loss: no call succeeded", fails},
 		"lost in restart":  {Restart, lossy(), "✗ durable", "With a leader restart: 3 writes were lost", fails},
@@ -149,12 +149,52 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 		"was not required": {ClockSkew, allowed(400), "✓ durable", "With clock skew: no violation in 1 run", passes},
 	} {
 		target := &Compared{Target: "kv"}
-		target.Add(held(fixtureOf(400), harness.Durable, harness.Durable))
+		target.Add(withOutage(fixtureOf(400), 700))
 		target.AddTrial(c.kind, held(c.run, harness.Durable, harness.Durable))
 		all := Comparison{Targets: []*Compared{target}, Require: "durable", For: "sessions"}
 		text := forms(t, &all)["text"]
-		if all.Answer != "For sessions, "+c.answer+"." || !strings.Contains(text, c.needs) || strings.Count(text, c.says) != 1 {
+		if !strings.HasPrefix(all.Answer, "For sessions, "+c.answer) || !strings.Contains(text, c.needs) || strings.Count(text, c.says) != 1 {
 			t.Errorf("%s: want %q, %q and %q: %s", name, c.needs, c.says, c.answer, text)
+		}
+	}
+}
+
+func TestARepeatDecidesWhatAWeakRunLeftOpen(t *testing.T) {
+	weak := vacuous(400)
+	weak.Results.Coverage = []harness.CoverageRule{{Rule: rulename.EnoughOperations}}
+	suspect := vacuous(400)
+	suspect.Results.Unconfirmed = lossy().Results.Findings
+
+	for name, c := range map[string]struct {
+		first Input
+		want  mark
+	}{"weak": {weak, markKept}, "suspect": {suspect, markUndecided}} {
+		repeat := withOutage(fixtureOf(400), 700)
+		repeat.Folder = "repeat"
+		target := targetWith("kv", repeat)
+		target.AddTrial(PowerLoss, held(c.first, harness.Durable, harness.Durable))
+		target.AddTrial(PowerLoss, repeat)
+		text := forms(t, &Comparison{Targets: []*Compared{target}})["text"]
+
+		isKept := c.want == markKept
+		if target.markOf(PowerLoss) != c.want || target.Correct != isKept || target.Needs["durable"] != isKept {
+			t.Errorf("%s: %s", name, text)
+		}
+		if !strings.Contains(text, "With power loss: inconclusive") || target.TrialFolders[PowerLoss] != "repeat" {
+			t.Errorf("%s: both runs must be listed, and the JSON must name the conclusive one: %v, %s", name, target.TrialFolders, text)
+		}
+	}
+}
+
+func TestAKnownViolationKeepsATargetFromBeingCorrect(t *testing.T) {
+	for broken, wantCorrect := range map[harness.Guarantee]bool{harness.Durable: false, harness.MonotonicReads: true} {
+		target := targetWith("kv", withOutage(fixtureOf(400), 700))
+		target.KnownViolations = map[harness.Guarantee]string{broken: "failed in version 1"}
+		c := &Comparison{Targets: []*Compared{target}, Require: "durable"}
+		for form, text := range forms(t, c) {
+			if strings.Contains(text, "kv was correct") != wantCorrect || strings.Contains(text, "failed in version 1") == wantCorrect {
+				t.Errorf("with a known violation of %s, the %s is: %s", broken, form, text)
+			}
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"html"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -65,29 +66,38 @@ func screenOf(t *testing.T, c *Comparison) string {
 
 func TestTheHeadlineStatesTheTradeoff(t *testing.T) {
 	c := everyTradeoff()
-	const want = `For sessions, only quick stayed both correct and available.
-- quick lost nothing and served writes again after 1.6 s.
-- slow lost nothing, but accepted no writes for 2.5 s.
-- stalled lost nothing, but accepted no writes until the partition healed.
-- lossy stayed available, but lost 3 writes.
-- hopeless lost 3 writes and left the majority unable to write until the
-  partition healed.
-`
-	if got := screenOf(t, c); !strings.HasPrefix(got, want) || !strings.Contains(got, "down-after=1000 (default 30000)") {
-		t.Error(got)
+	latency := c.Targets[0].Metrics[metricWriteLatency].Text
+	screen := strings.Join(strings.Fields(screenOf(t, c)), " ")
+	for _, want := range []string{
+		"For sessions, choose quick: it was correct, with a write outage of 1.6 s. - quick was correct, with a write latency of " + latency,
+		"and a write outage of 2.5 s, but exceeded the limit of 2 s. - stalled was correct",
+		"but was down until the partition healed. - lossy lost 3 writes in a partition. - hopeless lost 3 writes in a partition.",
+		"Non-default timeouts",
+	} {
+		if !strings.Contains(screen, want) {
+			t.Errorf("%q is missing from:\n%s", want, screen)
+		}
 	}
 	if slow := c.Targets[1]; *slow.Available || len(slow.Needs) != 1 || !slow.Needs["durable"] {
 		t.Errorf("the availability need must not be a requirement: available %v, needs %v", *slow.Available, slow.Needs)
 	}
 	for form, text := range forms(t, c) {
-		if !strings.Contains(text, "fsync=no") {
+		if !strings.Contains(text, "down-after=1000 (default 30000), fsync=no") {
 			t.Errorf("the %s omits a non-default setting", form)
 		}
 	}
 
+	if markdown := forms(t, c)["markdown"]; !strings.Contains(markdown, "| 1.6 s (worst run: 2.9 s) |") || !strings.Contains(markdown, "| 2.5 s |") {
+		t.Errorf("the table must show an outage that is much longer than the median: %s", markdown)
+	}
+
 	c.MaxOutageMS = 0
+	c.Targets[0].Overrides = []harness.Override{{Name: "ttl", Value: "20", Default: "30", Timeout: true}}
 	c.Finish()
-	if !strings.Contains(c.Answer, "only quick and slow stayed") {
+	if text := c.Choices[0].Text; !strings.HasSuffix(text, "a write outage of 1.6 s at ttl=20 (default 30).") {
+		t.Errorf("with a shortened timeout: %s", text)
+	}
+	if want := "For sessions, choose quick or slow: they were correct, with write outages of 1.6 s and 2.5 s."; c.Answer != want {
 		t.Errorf("without a limit: %s", c.Answer)
 	}
 }
@@ -100,7 +110,7 @@ func TestTheHeadlineInSpecialCases(t *testing.T) {
 			sharded.History.Pairs[i].Outcome = history.Info
 		}
 	}
-	if got := metricsOf(sharded)[metricOutage].String(); got != "partial (some writes after <300 ms)" {
+	if got := metricsOf(sharded)[metricOutage]; got.Text[0] != '>' || got.Detail != "until healed, for most clients" {
 		t.Errorf("the write outage with an unavailable shard is %s", got)
 	}
 	slow := withOutage(fixtureOf(400), 100)
@@ -112,12 +122,12 @@ func TestTheHeadlineInSpecialCases(t *testing.T) {
 	stale.Results.Checks[0].Weaker = map[harness.Guarantee]harness.Validity{harness.Durable: harness.Valid}
 
 	for want, in := range map[string]Input{
-		`no target .* kv lost nothing, but served the majority 1\d% of the time`: sharded,
-		`no target .* kv lost nothing, but missed available=99%`:                 slow,
-		`no target .* kv lost 3 writes; no run measured its availability`:        stoppedEarly,
-		`kv stayed both .* It also returned 3 stale reads`:                       stale,
-		`^Without faults, kv stayed both .* responded \d+% of the time`:          faultless(),
-		`there is no verdict for kv\. kv has no verdict: `:                       vacuous(400),
+		`partition, kv was correct, but was down until the partition healed\.`:   sharded,
+		`partition, kv was correct, with .* <300 ms, but missed available=99%\.`: slow,
+		`partition, no setting was correct\. kv lost 3 writes`:                   stoppedEarly,
+		`kv was correct, .* It also returned 3 stale reads`:                      stale,
+		`^Without faults, kv was correct\. kv was correct, with a write latency`: faultless(),
+		`partition, there is no verdict for kv\. kv has no verdict: `:            vacuous(400),
 	} {
 		c := Comparison{Targets: []*Compared{targetWith("kv", in)}, MaxOutageMS: 60_000}
 		forms(t, &c)
@@ -200,11 +210,46 @@ func TestThePlotHasAPointForEachTargetWithAVerdict(t *testing.T) {
 		}
 		got += "; "
 	}
-	if got != "No anomalies: quick slow stalled; Incorrect results:; Lost writes: lossy hopeless; " || plot.Omitted != "inconclusive" {
+	if got != "Correct: quick slow stalled; Lost writes: lossy hopeless; " || plot.Omitted != "inconclusive" {
 		t.Errorf("%s omitted: %s", got, plot.Omitted)
 	}
-	if plot.Majority != "70" { // 3 and then 4 of 5 nodes
-		t.Errorf("the majority side has %s%% of the clients", plot.Majority)
+}
+
+func TestAPointDoesNotDependOnTheOtherTargets(t *testing.T) {
+	alone := &Comparison{Targets: []*Compared{targetWith("slow", withOutage(fixtureOf(400), 2500))}}
+	alone.Finish()
+	among := everyTradeoff().plot()
+
+	points := among.Bands[0].Points
+	if got := alone.plot(); got.Bands[0].Points[0].X != points[1].X || !slices.Equal(got.Ticks, among.Ticks) {
+		t.Errorf("alone: %+v\namong others: %+v", got, among)
+	}
+	if quick, slow, stalled := points[0].X, points[1].X, points[2].X; quick != "23.1" || slow != "29.2" || stalled != "95" {
+		t.Errorf("the points are at %s%%, %s%% and %s%%", quick, slow, stalled)
+	}
+}
+
+func TestLatencyComesOnlyFromRealProcesses(t *testing.T) {
+	in := inRegions(withOutage(fixtureOf(400), 700))
+	in.Info.Runtime = harness.VirtualRuntime
+	simulated := &Comparison{Targets: []*Compared{targetWith("simulated", in)}}
+	for form, text := range forms(t, simulated) {
+		if latency := metricsOf(in)[metricWriteLatency].String(); strings.Contains(text, latency) || strings.Contains(text, "211 ms") {
+			t.Errorf("the %s has a simulated latency: %s", form, text)
+		}
+	}
+	if table := simulated.table(); !strings.HasPrefix(table.Source, "In simulation") || slices.Contains(table.Measured, "write latency") {
+		t.Errorf("%s: %q", table.Source, table.Measured)
+	}
+
+	native := withOutage(fixtureOf(400), 800)
+	native.Info.Runtime = harness.NativeRuntime
+	mixed := &Comparison{Targets: []*Compared{targetWith("simulated", in), targetWith("native", native)}}
+	markdown := forms(t, mixed)["markdown"]
+	for _, want := range []string{"fsync is free, unless marked as simulated", "| simulated (simulated) |", "| 700 ms | – |"} {
+		if !strings.Contains(markdown, want) {
+			t.Errorf("%q is missing from: %s", want, markdown)
+		}
 	}
 }
 
@@ -217,8 +262,14 @@ func TestAComparisonKeepsHostileInputAsText(t *testing.T) {
 	target := targetWith(evil, in)
 	target.Conditions = evil
 	target.Overrides = []harness.Override{{Name: evil, Value: evil, Default: evil, Timeout: true}}
+	target.Product = evil
+	target.Search = &Search{Passed: []uint64{1}, Stopped: evil, Command: evil}
+	target.KnownViolations = map[harness.Guarantee]string{harness.Durable: evil}
+	safer := targetWith("safer", fixtureOf(400))
+	safer.Product = evil
+	safer.SkipTrial(PowerLoss, evil)
 
-	c := &Comparison{Targets: []*Compared{target}, Setting: evil, Require: evil, For: evil}
+	c := &Comparison{Targets: []*Compared{target, safer}, Setting: evil, Require: evil, For: evil, File: evil}
 	all := forms(t, c)
 	all["screen"] = screenOf(t, c)
 	for form, text := range all {
@@ -236,7 +287,7 @@ func TestAToleratedLossDoesNotHideABrokenRequirement(t *testing.T) {
 
 	c := Comparison{Targets: []*Compared{target}}
 	c.Finish()
-	if !strings.Contains(c.Answer, "no target stayed") || !strings.Contains(target.Tradeoff, "missed own write") {
+	if !strings.Contains(c.Answer, "no setting was correct") || !strings.Contains(target.Tradeoff, "missed own write") {
 		t.Error(c.Answer, target.Tradeoff)
 	}
 }

@@ -1,18 +1,18 @@
 package report
 
 import (
-	"slices"
+	"math"
 
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
-// tradeoffPlot places each target by its availability and by the consistency that was observed. Each point has a line of its own
-// within its band, so labels never overlap at any width.
+// tradeoffPlot places each target by its write outage and its verdict. Each point has a line of its own within its band, so labels never
+// overlap at any width.
 type tradeoffPlot struct {
-	Bands []plotBand
-	// Majority is the percentage of the clients that were on the majority side, or "" if it differs between the targets.
-	Majority string
-	Omitted  string // the targets without a verdict or a measurement
+	Bands   []plotBand
+	Ticks   []placed
+	Limit   *placed // the longest outage that the use accepts
+	Omitted string  // the targets without a verdict or an outage
 }
 
 type plotBand struct {
@@ -21,74 +21,58 @@ type plotBand struct {
 }
 
 type plotPoint struct {
-	Target       string
-	X            string // in percent
-	LabelLeft    bool
-	Unpromised   bool
-	Availability link
-	Note         []link
+	Target    string
+	X         string // in percent
+	LabelLeft bool
+	Outage    link
 }
 
-func (c *Comparison) plot() *tradeoffPlot {
-	bands := []plotBand{
-		noAnomaly:        {Title: "No anomalies", Class: "valid"},
-		toleratedAnomaly: {Title: "Tolerated anomalies", Class: "slow"},
-		incorrectResult:  {Title: "Incorrect results", Class: "allowed"},
-		lostWrite:        {Title: "Lost writes", Class: "violation"},
+// The axis is logarithmic and fixed, so a point is at the same place in every comparison.
+const (
+	longestOnAxisMS = 100_000
+	axisLength      = 80 // in percent
+	untilHealedAt   = 95
+)
+
+// outagePosition returns where an outage is on the axis, in percent.
+func outagePosition(ms float64) float64 {
+	if math.IsInf(ms, 1) {
+		return untilHealedAt
 	}
-	var omitted, majorities []string
+	ms = min(max(ms, instantMS), longestOnAxisMS)
+	return axisLength * math.Log(ms/instantMS) / math.Log(float64(longestOnAxisMS)/instantMS)
+}
+
+// plot returns nil if no target has a point.
+func (c *Comparison) plot() *tradeoffPlot {
+	var points [noVerdict][]plotPoint
+	var omitted []string
 	for _, t := range c.Targets {
-		if t.tradeoff.group >= incorrectUnmeasured {
+		outage, hasSides := t.Metrics[metricOutage]
+		if !hasSides || !t.tradeoff.group.hasVerdict() {
 			omitted = append(omitted, targetName(t.Target))
 			continue
 		}
-		band := &bands[t.tradeoff.level]
-		band.Points = append(band.Points, c.pointOf(t))
-		majorities = append(majorities, majorityPercent(t.measured[0]))
+		x := outagePosition(outage.value)
+		point := plotPoint{Target: targetName(t.Target), X: num(x), LabelLeft: x > 50, Outage: c.metricLink(outage)}
+		points[t.tradeoff.group] = append(points[t.tradeoff.group], point)
 	}
 	if len(omitted) == len(c.Targets) {
 		return nil
 	}
 
 	plot := &tradeoffPlot{Omitted: prose.And(omitted)}
-	if len(slices.Compact(majorities)) == 1 && c.terms() == partitionTerms {
-		plot.Majority = majorities[0]
-	}
-	for level, band := range bands {
-		// These two bands are drawn even if they are empty, so that the axis always has a good and a bad end.
-		if len(band.Points) > 0 || level == int(noAnomaly) || level == int(incorrectResult) {
-			plot.Bands = append(plot.Bands, band)
+	for g := range noVerdict {
+		if len(points[g]) > 0 || g == correct { // an empty band shows that nothing was correct
+			plot.Bands = append(plot.Bands, plotBand{groups[g].name, groups[g].class, points[g]})
 		}
 	}
+	for _, ms := range []float64{instantMS, 1000, 3000, 10_000, 30_000, longestOnAxisMS} {
+		plot.Ticks = append(plot.Ticks, placed{num(outagePosition(ms)), num(ms/1000) + " s"})
+	}
+	plot.Ticks = append(plot.Ticks, placed{num(untilHealedAt), "until healed"})
+	if c.MaxOutageMS > 0 {
+		plot.Limit = &placed{num(outagePosition(c.MaxOutageMS)), "limit: " + span(c.MaxOutageMS)}
+	}
 	return plot
-}
-
-func (c *Comparison) pointOf(t *Compared) plotPoint {
-	availability := t.Metrics[metricAvailability]
-	point := plotPoint{
-		Target:       targetName(t.Target),
-		X:            num(100 * availability.value),
-		LabelLeft:    availability.value > 0.45,
-		Unpromised:   t.tradeoff.level < incorrectResult && len(t.unpromised()) > 0,
-		Availability: c.link(availability),
-	}
-	switch {
-	case t.tradeoff.anomaly != nil:
-		point.Note = c.links(t.tradeoff.anomaly.text())
-	case t.Metrics[metricOutage].Text != "":
-		point.Note = c.links(t.availabilityText(c.terms()))
-	}
-	return point
-}
-
-// majorityPercent returns the availability of a cluster that serves the whole majority side and nothing else, or "" if the
-// clients are all on one side.
-func majorityPercent(in Input) string {
-	kinds := during(in, measuredFaults(in))
-	minority := sum(kinds[0][0], kinds[1][0]).total().Seconds()
-	majority := sum(kinds[0][1], kinds[1][1]).total().Seconds()
-	if minority == 0 || majority == 0 {
-		return ""
-	}
-	return num(100 * majority / (minority + majority))
 }

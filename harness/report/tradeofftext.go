@@ -22,48 +22,93 @@ func (t citedText) String() string {
 	return b.String()
 }
 
-// answer says which targets stayed both correct and available.
+// answer names the settings that were correct and met the availability need, or else the one that came closest.
 func (c *Comparison) answer() string {
-	names := map[group][]string{}
-	var open []string
+	var open, doubts []string
 	for _, t := range c.Targets {
-		names[t.tradeoff.group] = append(names[t.tradeoff.group], t.qualifiedName())
-		if t.tradeoff.group >= noVerdict {
+		if !t.tradeoff.group.hasVerdict() {
 			open = append(open, targetName(t.Target))
 		}
-	}
-	promised, unpromised := names[keptBoth], names[keptBothUnpromised]
-
-	const stayed = " stayed both correct and available"
-	var parts []string
-	switch {
-	case len(promised) > 0 && len(unpromised) > 0:
-		parts = append(parts, prose.And(promised)+stayed, "so did "+prose.And(unpromised)+", but without promising it")
-	case len(unpromised) > 0:
-		parts = append(parts, prose.And(unpromised)+stayed+", but without promising it")
-	case len(promised) > 0 && len(promised) < len(c.Targets) && len(open) == 0:
-		parts = append(parts, "only "+prose.And(promised)+stayed)
-	case len(promised) > 0:
-		parts = append(parts, prose.And(promised)+stayed)
-	case len(open) == 0:
-		parts = append(parts, "no target"+stayed)
-	case len(open) < len(c.Targets):
-		parts = append(parts, "no target with a verdict"+stayed)
-	}
-	if len(open) > 0 {
-		parts = append(parts, "there is no verdict for "+prose.And(open))
-	}
-	for _, t := range c.Targets { // without a conclusive run, a target's own sentence gives the reason
-		if doubts := t.doubts(); doubts != "" && len(t.measured) > 0 {
-			parts = append(parts, targetName(t.Target)+" had "+doubts)
+		// Without a conclusive run, a target's own sentence gives the reason.
+		if reasons := t.doubts(); reasons != "" && len(t.measured) > 0 {
+			doubts = append(doubts, targetName(t.Target)+" had "+reasons)
 		}
 	}
 
-	setting := c.terms().setting
-	if c.For != "" {
-		setting = "For " + clean(c.For, 20)
+	var clauses []string
+	if len(open) < len(c.Targets) {
+		clauses = append(clauses, c.verdictClause(len(open) > 0))
 	}
-	return setting + ", " + strings.Join(parts, "; ") + "."
+	if len(open) > 0 {
+		clauses = append(clauses, "there is no verdict for "+prose.And(open))
+	}
+	return c.scope() + ", " + strings.Join(append(clauses, doubts...), "; ") + "."
+}
+
+// scope says what the answer is about.
+func (c *Comparison) scope() string {
+	switch {
+	case c.For != "":
+		return "For " + clean(c.For, 20)
+	case c.restsOnSearch():
+		return c.terms().setting + " and in a search"
+	}
+	return c.terms().setting
+}
+
+func (c *Comparison) verdictClause(someAreOpen bool) string {
+	products := c.products()
+	var chosen []*Compared
+	for _, p := range products {
+		if p.best.Correct && p.best.tradeoff.available {
+			chosen = append(chosen, p.best)
+		}
+	}
+	if len(chosen) > 0 {
+		return c.choiceClause(chosen)
+	}
+
+	closest := products[0].best
+	name := closest.qualifiedName()
+	none := "no setting was correct"
+	if someAreOpen {
+		none = "no setting with a verdict was correct"
+	}
+	switch {
+	case c.For == "" && closest.Violated:
+		return none
+	case c.For == "":
+		return name + " " + c.keptText(closest, false).String()
+	case closest.Violated && len(c.Targets) == 1:
+		return none + ": " + name + " " + c.resultText(closest).String()
+	case closest.Violated:
+		return none + "; the closest is " + name + ", which " + c.resultText(closest).String()
+	}
+	return "the closest is " + name + ": it " + c.keptText(closest, false).String()
+}
+
+// choiceClause names correct targets with their outages. Only the runs of a use have enough faults to support a recommendation.
+func (c *Comparison) choiceClause(chosen []*Compared) string {
+	var names, outages []string
+	for _, t := range chosen {
+		names = append(names, t.qualifiedName())
+		if outage, hasSides := t.Metrics[metricOutage]; hasSides {
+			outages = append(outages, outage.Text)
+		}
+	}
+
+	pronoun, verb, price := "it", " was correct", ", with a write outage of "
+	if len(chosen) > 1 {
+		pronoun, verb, price = "they", " were correct", ", with write outages of "
+	}
+	clause := prose.And(names) + verb
+	if c.For != "" {
+		clause = "choose " + strings.Join(names, " or ") + ": " + pronoun + verb
+	}
+	if len(outages) == len(chosen) {
+		clause += price + prose.And(outages)
+	}
+	return clause
 }
 
 // qualifiedName is the name of a target, with the faults of the use that it was spared.
@@ -74,32 +119,68 @@ func (c *Compared) qualifiedName() string {
 	return targetName(c.Target) + " (not tested with " + strings.Join(c.Untested, " or ") + ")"
 }
 
-// tradeoffText follows the name of a target. It says first what the target kept, and then what it paid.
-func (c *Compared) tradeoffText(terms faultTerms) citedText {
-	consistency, availability := c.consistencyText(), c.availabilityText(terms)
-	var text citedText
-	switch c.tradeoff.group {
-	case keptBoth, keptBothUnpromised, keptNeither:
-		text = slices.Concat(consistency, uncited(" and "), availability)
-	case onlyCorrect:
-		text = slices.Concat(consistency, uncited(", but "), availability)
-	case onlyAvailable:
-		text = slices.Concat(availability, uncited(", but "), consistency)
-	case incorrectUnmeasured:
-		text = append(consistency, uncited("; no run measured its availability")...)
-	case noVerdict:
-		text = uncited("has no verdict: " + c.whyNoVerdict())
-	case didNotRun:
-		text = uncited(strings.Join(append([]string{"did not run"}, c.Errors[:min(len(c.Errors), 1)]...), ": "))
+// tradeoffText follows the name of a target. It says what the target kept and what that cost, or else what it violated.
+func (c *Comparison) tradeoffText(t *Compared) citedText {
+	if !t.tradeoff.group.isKept() {
+		return append(c.resultText(t), uncited(".")...)
 	}
-
-	if c.tradeoff.level == toleratedAnomaly {
-		text = slices.Concat(text, uncited(". It also "), c.tradeoff.anomaly.text())
-	}
-	if c.tradeoff.group <= onlyCorrect && len(c.unpromised()) > 0 {
-		text = append(text, uncited(". It "+c.unpromisedText())...)
+	text := c.keptText(t, true)
+	if a := t.tradeoff.anomaly; a != nil {
+		text = slices.Concat(text, uncited(". It also "), a.text(c.terms()))
 	}
 	return append(text, uncited(".")...)
+}
+
+// resultText says why a target is not among those that kept the requirements.
+func (c *Comparison) resultText(t *Compared) citedText {
+	switch t.tradeoff.group {
+	case didNotRun:
+		return uncited(strings.Join(append([]string{"did not run"}, t.Errors[:min(len(t.Errors), 1)]...), ": "))
+	case noVerdict:
+		return uncited("has no verdict: " + t.whyNoVerdict())
+	case knownIncorrect:
+		return uncited("showed no violation here, but " + t.tradeoff.known)
+	}
+	return t.tradeoff.anomaly.text(c.terms())
+}
+
+// keptText describes a target that kept the required guarantees: its price, and its shortcomings. A headline has no room for the
+// latency, or for the timeout on which the outage depends.
+func (c *Comparison) keptText(t *Compared, inFull bool) citedText {
+	text := uncited("was correct")
+	var shortcomings []string
+	if !t.Correct {
+		text = uncited("showed no violation")
+		shortcomings = append(shortcomings, t.unpromisedText())
+	}
+
+	joiner := ", with "
+	if latency, isMeasured := t.Metrics[metricWriteLatency]; isMeasured && inFull {
+		text = append(text, Reading{Text: joiner + "a write latency of "}, latency)
+		joiner = " and "
+	}
+	switch outage, hasSides := t.Metrics[metricOutage]; {
+	case math.IsInf(outage.value, 1):
+		shortcomings = append(shortcomings, "was down until the "+c.terms().Fault+" healed")
+	case hasSides:
+		text = append(text, Reading{Text: joiner + "a write outage of "}, outage)
+		if timeout := t.changedTimeout(); timeout != "" && inFull {
+			text = append(text, Reading{Text: " at " + timeout})
+		}
+		if !c.servesInTime(t) {
+			shortcomings = append(shortcomings, "exceeded the limit of "+span(c.MaxOutageMS))
+		}
+	case !c.servesInTime(t):
+		shortcomings = append(shortcomings, "responded only "+t.Metrics[metricAvailability].Text+" of the time")
+	}
+
+	if missed := t.tradeoff.missed; len(missed) > 0 {
+		shortcomings = append(shortcomings, "missed "+clean(prose.And(missed), 200))
+	}
+	if len(shortcomings) > 0 {
+		text = append(text, uncited(", but "+prose.And(shortcomings))...)
+	}
+	return text
 }
 
 func (c *Compared) whyNoVerdict() string {
@@ -112,102 +193,31 @@ func (c *Compared) whyNoVerdict() string {
 	return clean(prose.And(c.Open), 200) + " could not be checked"
 }
 
-func (c *Compared) consistencyText() citedText {
-	_, countsLosses := c.Metrics[metricLost]
-	switch a := c.tradeoff.anomaly; {
-	case c.tradeoff.level >= incorrectResult:
-		return a.text()
-	case countsLosses && (a == nil || !losesData(a.Finding)):
-		return uncited("lost nothing")
-	case a == nil:
-		return uncited("showed no anomaly")
-	}
-	return uncited("kept the required guarantees")
-}
-
-func (c *Compared) availabilityText(terms faultTerms) citedText {
-	outage, hasSides := c.Metrics[metricOutage]
-	noWrites := "accepted no writes "
-	if c.tradeoff.level == lostWrite {
-		noWrites = "left the " + terms.Others + " unable to write " // the lost writes were accepted somewhere
-	}
-
-	switch t := c.tradeoff; {
-	case math.IsInf(outage.value, 1):
-		return citedText{{Text: noWrites}, {Text: "until the " + terms.Fault + " healed", Folder: outage.Folder}}
-	case len(t.missed) > 0:
-		return uncited("missed " + clean(prose.And(t.missed), 200))
-	case !hasSides:
-		return citedText{{Text: "responded "}, c.Metrics[metricAvailability], {Text: " of the time"}}
-	case outage.partial:
-		return citedText{{Text: "served the " + terms.Others + " "}, c.Metrics[metricMajority], {Text: " of the time"}}
-	case !t.available:
-		return citedText{{Text: noWrites + "for "}, outage}
-	case outage.value < instantMS:
-		return uncited("stayed available")
-	}
-	return citedText{{Text: "served writes again after "}, outage}
-}
-
-// text says what a target did, as in "lost 50 writes after a power loss".
-func (a *observedAnomaly) text() citedText {
-	counted := func(before, noun, after string) citedText {
-		count := harness.Counted(a.Count, noun)
-		if a.AtLeast {
-			count = "≥" + count
-		}
-		return citedText{{Text: before}, {Text: count, Folder: a.folder}, {Text: after + trialCircumstances[a.trial]}}
-	}
-	switch {
-	case losesData(a.Finding):
-		return counted("lost ", "write", "")
-	case a.Guarantee == harness.Exclusive:
-		return counted("granted ", "lock", " twice")
-	case a.Guarantee == harness.Linearizable && a.StaleMS > 0:
-		return counted("returned ", "stale read", "")
-	}
-	return citedText{
-		{Text: "failed the " + clean(string(a.Guarantee), 40) + " check ("},
-		{Text: clean(a.Name, 60), Folder: a.folder},
-		{Text: ")" + trialCircumstances[a.trial]},
-	}
-}
-
-var trialCircumstances = map[Trial]string{
-	FlatOut:   " at maximum load",
-	PowerLoss: " after a power loss",
-	ClockSkew: " under clock skew",
-	Restart:   " after a restart",
-}
-
-// criteria defines "correct" and "available" for this comparison. With explain, it also defines each guarantee.
+// criteria defines "correct" for this comparison, and states its limits. With explain, it also defines each guarantee.
 func (c *Comparison) criteria(explain bool) string {
 	var guarantees, limits []string
+	if c.MaxOutageMS > 0 {
+		limits = append(limits, "a write outage of "+span(c.MaxOutageMS))
+	}
 	for need := range strings.SplitSeq(clean(c.Require, 200), ",") {
 		need = strings.TrimSpace(need)
 		switch meaning := harness.Guarantee(need).Doc(); {
-		case meaning != "" && explain:
-			guarantees = append(guarantees, need+" ("+meaning+")")
-		case meaning != "":
-			guarantees = append(guarantees, need)
-		case need != "" && need != string(harness.Nothing):
+		case need == "" || need == string(harness.Nothing):
+		case meaning == "":
 			limits = append(limits, need)
+		case explain:
+			guarantees = append(guarantees, need+" ("+meaning+")")
+		default:
+			guarantees = append(guarantees, need)
 		}
 	}
-	if len(guarantees) == 0 {
-		guarantees = []string{"no anomalies"}
-	}
-	return "Correct: " + strings.Join(guarantees, ", ") + ". Available: " + strings.Join(append([]string{c.availabilityNeed()}, limits...), ", ") + "."
-}
 
-func (c *Comparison) availabilityNeed() string {
-	terms := c.terms()
-	lacksSides := func(t *Compared) bool { return len(t.measured) > 0 && t.Metrics[metricOutage].Text == "" }
-	switch {
-	case terms == noFaultTerms, slices.ContainsFunc(c.Targets, lacksSides):
-		return "clients get responses at least " + harness.Percent(minAvailability) + " of the time"
-	case c.MaxOutageMS > 0:
-		return "the " + terms.Others + " can write again within " + span(c.MaxOutageMS)
+	text := "Correct: no run had an anomaly, as promised."
+	if len(guarantees) > 0 {
+		text = "Correct: promises " + prose.And(guarantees) + ", and no run showed otherwise."
 	}
-	return "the " + terms.Others + " can write during the " + terms.Fault
+	if len(limits) > 0 {
+		text += " Limit: " + prose.And(limits) + "."
+	}
+	return text
 }

@@ -8,26 +8,55 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// Trial is a kind of further run that a comparison for a use makes after the partitions.
+// Trial is a kind of further run that a comparison makes after the partitions.
 type Trial string
 
 // The further runs.
 const (
-	FlatOut   Trial = "maximum load"     // no faults, and no pause between calls
-	PowerLoss Trial = "power loss"       // of all nodes at once
-	ClockSkew Trial = "clock skew"       // the leader's clock is ahead
-	Restart   Trial = "a leader restart" // shorter than a lease
+	FlatOut   Trial = "maximum load"      // no faults, and no pause between calls
+	PowerLoss Trial = "power loss"        // of all nodes at once
+	ClockSkew Trial = "clock skew"        // the leader's clock is ahead
+	Restart   Trial = "a leader restart"  // after a crash
+	Swarm     Trial = "a simulated swarm" // a run that a [Search] has kept
 )
+
+// ownFaults stands for the runs with the comparison's own faults, which are usually partitions.
+const ownFaults Trial = ""
+
+// trialWords has the further runs in the order of their columns. The cause follows an anomaly in a sentence.
+var trialWords = []struct {
+	trial         Trial
+	column, cause string
+}{
+	{Restart, "crash", " after a crash"},
+	{PowerLoss, "power loss", " after a power loss"},
+	{ClockSkew, "clock skew", " under clock skew"},
+	{FlatOut, "maximum load", " at maximum load"},
+	{Swarm, "search", " in a simulated run"},
+}
+
+// words returns the title of the trial's column, and the words that follow an anomaly of its runs.
+func (t Trial) words(terms faultTerms) (column, cause string) {
+	for _, w := range trialWords {
+		if w.trial == t {
+			return w.column, w.cause
+		}
+	}
+	return terms.column, terms.cause
+}
+
+func (t Trial) title() string { return "With " + string(t) }
+
+// isFault reports whether the runs test one kind of fault. A target has no verdict unless one of them is conclusive.
+func (t Trial) isFault() bool { return t != FlatOut && t != Swarm }
 
 // trialResult is what a further run showed.
 type trialResult struct {
 	kind    Trial
 	text    string
 	folder  string
-	anomaly *observedAnomaly // the worst that matters to the comparison, or nil
+	anomaly *observedAnomaly // the worst that violates a requirement or a promise, or loses data; nil if there is none
 }
-
-func (t trialResult) title() string { return "With " + string(t.kind) }
 
 // AddFlatOut adds a run without pauses and faults.
 func (c *Compared) AddFlatOut(in Input) { c.AddTrial(FlatOut, in) }
@@ -39,33 +68,28 @@ func (c *Compared) AddPowerCut(in Input) { c.AddTrial(PowerLoss, in) }
 func (c *Compared) AddWrongClock(in Input) { c.AddTrial(ClockSkew, in) }
 
 // AddTrial adds a further run. It comes after the runs of [Compared.Add]. Its findings count against all requirements.
-// If it has a fault, a guarantee that it required and could not check is undecided, whatever the partitions showed.
+// A guarantee that no run with its fault could check is undecided, whatever the partitions showed.
 func (c *Compared) AddTrial(kind Trial, in Input) {
 	r := in.Results
-	result := trialResult{kind: kind, folder: in.Folder, anomaly: c.holdAgainst(in, kind)}
-
-	decided := conclusive(r)
-	for need, s := range standings(r) {
-		decided = decided && s != needUnchecked
-		switch {
-		case s == needUnchecked && kind != FlatOut:
-			c.raise(need, needUndecided)
-		case s == needUnpromised && c.standings[need] == needHeld:
-			c.raise(need, needUnpromised) // the promises exclude this fault
-		}
+	isDecided := decides(r)
+	result := trialResult{kind: kind, folder: in.Folder}
+	if a := c.addToCell(kind, in, isDecided); a != nil && (a.isViolation() || a.Promised || losesData(a.Finding)) {
+		result.anomaly = a
 	}
+	c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
 	if kind == FlatOut && conclusive(r) {
 		c.Rate = throughput(in)
 	}
 
+	_, countsLosses := lostReading(in)
 	switch {
 	case result.anomaly != nil:
 		result.text = sentence(result.anomaly.Summary)
-	case !decided:
+	case !isDecided:
 		result.text = "inconclusive (" + whyInconclusive(r) + ")"
 	case kind == FlatOut:
 		result.text = harness.Number(int(c.Rate)) + " ops/s on this host"
-	case kind == PowerLoss:
+	case kind == PowerLoss && countsLosses:
 		result.text = "no writes lost in 1 run"
 	default:
 		result.text = "no violation in 1 run"
@@ -75,15 +99,23 @@ func (c *Compared) AddTrial(kind Trial, in Input) {
 
 // SkipTrial notes that a further run was not made, and why.
 func (c *Compared) SkipTrial(kind Trial, reason string) {
-	if kind != FlatOut {
+	if !c.cellOf(kind).isEmpty() {
+		return // it would have repeated an inconclusive run
+	}
+	if kind.isFault() {
 		c.Untested = append(c.Untested, string(kind))
 	}
 	first, _, _ := strings.Cut(reason, "\n")
 	c.record(trialResult{kind: kind, text: "not tested (" + sentence(first) + ")"})
 }
 
+// record lists a further run. The JSON keys describe the run that the cell of its kind links to.
 func (c *Compared) record(result trialResult) {
 	c.trials = append(c.trials, result)
+	if result.folder != c.cellOf(result.kind).folder {
+		return
+	}
+
 	if result.folder != "" {
 		if c.TrialFolders == nil {
 			c.TrialFolders = map[Trial]string{}
@@ -100,33 +132,14 @@ func (c *Compared) record(result trialResult) {
 	}
 }
 
-// holdAgainst counts the findings of a further run against the promises and requirements. It returns the worst that
-// breaks one or loses data, or nil.
-func (c *Compared) holdAgainst(in Input, kind Trial) (worst *observedAnomaly) {
-	for _, f := range in.Results.Findings {
-		broken := c.brokenNeeds(f)
-		for _, need := range broken {
-			c.raise(need, needBroken)
-		}
-		c.BrokePromise = c.BrokePromise || f.Promised
-		if !f.Promised && len(broken) == 0 && !losesData(f) {
-			continue
-		}
-		if a := c.observe(f, in, kind); worst == nil || a.level > worst.level {
-			worst = &a
+// decides reports whether a run is conclusive, and has checked every requirement.
+func decides(r harness.Results) bool {
+	for _, s := range standings(r) {
+		if s == needUnchecked {
+			return false
 		}
 	}
-	return worst
-}
-
-// decisiveTrial returns the first further run that broke a promise or a requirement, or nil.
-func (c *Compared) decisiveTrial() *trialResult {
-	for i, t := range c.trials {
-		if t.anomaly != nil && (t.anomaly.Promised || len(c.brokenNeeds(t.anomaly.Finding)) > 0) {
-			return &c.trials[i]
-		}
-	}
-	return nil
+	return conclusive(r)
 }
 
 // conclusive reports whether a run has a verdict and met the conditions of a valid one, so that its figures count.

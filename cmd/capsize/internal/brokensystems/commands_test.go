@@ -88,7 +88,7 @@ func testCommands(t *testing.T, s subject) {
 		c.expect(violation, unconfirmed)
 		c.expectJUnit(c.out)
 	})
-	const incorrect, noVerdict = `no target stayed both correct and available`, `there is no verdict for .*(unconfirmed finding|inotify_init1)`
+	const incorrect, noVerdict = `no setting was correct`, `there is no verdict for .*(unconfirmed finding|inotify_init1)`
 	t.Run("compare", func(t *testing.T) {
 		c := untilShown(t, s, func(c *call) { c.capsize("compare", c.planFile, "--runs", runs, "--page", "") })
 		if !s.unsimulated {

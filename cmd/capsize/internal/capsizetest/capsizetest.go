@@ -46,6 +46,12 @@ func Main(m *testing.M) int {
 // Run runs capsize with arguments that include --json, and returns the results that it printed, whatever its exit code.
 func Run(t *testing.T, args ...string) harness.Results {
 	t.Helper()
+	return RunFor[harness.Results](t, args...)
+}
+
+// RunFor is [Run] for a command that prints another type.
+func RunFor[T any](t *testing.T, args ...string) T {
+	t.Helper()
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
 	cmd.Env = append(os.Environ(), Variable+"=1")
@@ -55,7 +61,7 @@ func Run(t *testing.T, args ...string) harness.Results {
 		t.Fatal(err)
 	}
 
-	var res harness.Results
+	var res T
 	if err := json.Unmarshal(stdout.Bytes(), &res); err != nil {
 		t.Fatalf("capsize %s: %v\nstdout: %s\nstderr: %s", strings.Join(args, " "), err, stdout.Bytes(), stderr.Bytes())
 	}

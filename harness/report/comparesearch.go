@@ -1,0 +1,98 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/stats"
+)
+
+// Search accounts for the simulated swarm runs of one target of a comparison. The seed of each run is in exactly one of its lists.
+type Search struct {
+	Passed       []uint64 `json:"passed,omitempty"` // the run kept the requirements
+	Violated     []uint64 `json:"violated,omitempty"`
+	Inconclusive []uint64 `json:"inconclusive,omitempty"`
+	// OtherViolations counts the runs that broke a promise that was not required, such as stays-up.
+	OtherViolations int `json:"other_violations,omitempty"`
+	// Stopped says why the search did not start, or ended before its time was used up without a violation.
+	Stopped string `json:"stopped,omitempty"`
+	Command string `json:"command,omitempty"` // repeats the runs
+}
+
+// Add counts a run. If the comparison needs the run as evidence, the caller must keep it and pass it to [Compared.AddTrial].
+func (s *Search) Add(r harness.Results) (isEvidence bool) {
+	required := slices.DeleteFunc(slices.Clone(r.Require.Guarantees), func(g harness.Guarantee) bool { return g == harness.Nothing })
+	isViolation := func(f harness.Finding) bool { return levelOf(f, Swarm, required) > toleratedAnomaly }
+	switch {
+	case slices.ContainsFunc(r.Findings, isViolation):
+		s.Violated = append(s.Violated, r.Seed)
+		return true
+	case decides(r):
+		s.Passed = append(s.Passed, r.Seed)
+	default:
+		s.Inconclusive = append(s.Inconclusive, r.Seed)
+	}
+
+	if slices.ContainsFunc(r.Findings, promised) {
+		s.OtherViolations++
+		isEvidence = s.OtherViolations == 1
+	}
+	return isEvidence || isSuspect(r, Swarm)
+}
+
+// Runs returns the number of runs, including the inconclusive ones.
+func (s *Search) Runs() int { return len(s.Passed) + len(s.Violated) + len(s.Inconclusive) }
+
+// rate counts the violations among the conclusive runs.
+func (s *Search) rate() stats.Rate {
+	return stats.Rate{Hits: len(s.Violated), Runs: len(s.Violated) + len(s.Passed)}
+}
+
+// bound returns the highest failure rate that the runs leave open, with 95% confidence.
+func (s *Search) bound() string { return "≤" + percentRoundedUp(s.rate().UpperBound()) }
+
+// text describes the search in full sentences. It is "" for nil.
+func (s *Search) text() string {
+	if s == nil {
+		return ""
+	}
+	var sentences []string
+	switch rate := s.rate(); {
+	case rate.Hits > 0:
+		sentences = append(sentences, "The search ended with a violation in "+harness.Number(rate.Hits)+" of "+harness.Counted(rate.Runs, "simulated run"))
+	case rate.Runs > 0:
+		sentences = append(sentences, "The search found no violation of the requirements in "+harness.Counted(rate.Runs, "simulated run")+
+			", so their failure rate is "+s.bound()+" (95% confidence)")
+	}
+	if n := len(s.Inconclusive); n > 0 {
+		sentences = append(sentences, "It excludes "+harness.Counted(n, "inconclusive run"))
+	}
+	if s.OtherViolations > 0 {
+		sentences = append(sentences, "Another promise was broken in "+harness.Counted(s.OtherViolations, "simulated run"))
+	}
+
+	switch reason := sentence(s.Stopped); {
+	case reason == "":
+	case s.Runs() == 0:
+		sentences = append(sentences, "Not searched: "+reason)
+	default:
+		sentences = append(sentences, "The search ended early: "+reason)
+	}
+	if len(sentences) == 0 {
+		return ""
+	}
+	return strings.Join(sentences, ". ") + "."
+}
+
+// wasSearched reports whether a target has had a conclusive run of a search.
+func (c *Compared) wasSearched() bool {
+	mark := c.markOf(Swarm)
+	return mark != markUntested && mark != markUndecided
+}
+
+// restsOnSearch reports whether there was a search, and every target that kept the requirements has had it.
+func (c *Comparison) restsOnSearch() bool {
+	isSpared := func(t *Compared) bool { return t.tradeoff.group.isKept() && !t.wasSearched() }
+	return slices.ContainsFunc(c.Targets, (*Compared).wasSearched) && !slices.ContainsFunc(c.Targets, isSpared)
+}

@@ -1,0 +1,77 @@
+package report
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/rulename"
+)
+
+func TestASearchSupportsOrRefutesATarget(t *testing.T) {
+	inconclusive := func(rule string) Input {
+		in := vacuous(400)
+		in.Results.Coverage = []harness.CoverageRule{{Rule: rule}}
+		return in
+	}
+	crashed := violation(400)
+	crashed.Results.Findings = []harness.Finding{{Name: "crash", Guarantee: harness.StaysUp, Promised: true, Summary: "n1 panicked"}}
+	unconfirmed := vacuous(400)
+	unconfirmed.Results.Unconfirmed = lossy().Results.Findings
+
+	// 59 clean runs bound the failure rate by 5%, and 60 by 4.9%.
+	for name, c := range map[string]struct {
+		last         Input
+		kept         int
+		cell, answer string
+		need         standing
+	}{
+		"clean":           {fixtureOf(400), 0, "✓ 60 runs (failure rate ≤4.9%)", "and in a search, kv was correct", needHeld},
+		"weak":            {inconclusive(rulename.EnoughOperations), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", needHeld},
+		"no recovery":     {inconclusive(rulename.Recovered), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", needHeld},
+		"another promise": {crashed, 1, "✓ 60 runs (failure rate ≤4.9%); tolerated: crash", "kv was correct", needHeld},
+		"lost write":      {lossy(), 1, "✗ lost 3 writes (in 1 of 60 runs)", "no setting was correct", needBroken},
+		"unconfirmed":     {unconfirmed, 1, "? inconclusive", "there is no verdict for kv", needUndecided},
+	} {
+		target := targetWith("kv", withOutage(fixtureOf(400), 700))
+		target.Search = &Search{}
+		clean := fixtureOf(400)
+		kept := 0
+		for seed := range uint64(60) {
+			in := clean
+			if seed == 59 {
+				in = c.last
+			}
+			in = held(in, harness.Durable, harness.Durable)
+			in.Results.Seed = seed
+			if target.Search.Add(in.Results) {
+				target.AddTrial(Swarm, in)
+				kept++
+			}
+		}
+
+		all := &Comparison{Targets: []*Compared{target}, Require: "durable"}
+		forms(t, all)
+		cell := all.table().Rows[0].Search.String()
+		if cell != c.cell || kept != c.kept || target.Search.Runs() != 60 || !strings.Contains(all.Answer, c.answer) {
+			t.Errorf("%s: the cell is %q, %d runs were kept, and the answer is %q", name, cell, kept, all.Answer)
+		}
+		if met, isDecided := target.Needs["durable"]; met != (c.need == needHeld) || isDecided == (c.need == needUndecided) {
+			t.Errorf("%s: the requirements are %v, and %v are open", name, target.Needs, target.Open)
+		}
+	}
+}
+
+func TestARowSaysWhyItWasNotSearched(t *testing.T) {
+	sound, refuted := targetWith("sound", withOutage(fixtureOf(400), 700)), targetWith("refuted", withOutage(lossy(), 700))
+	sound.Search = &Search{Stopped: "kv-server is not installed"}
+	refuted.Search = &Search{}
+	c := &Comparison{Targets: []*Compared{sound, refuted}, Require: "durable"}
+
+	markdown := forms(t, c)["markdown"]
+	for _, want := range []string{"Under a network partition, sound was correct", "– not tested |", "Not searched: kv-server is not", "– not needed |"} {
+		if !strings.Contains(markdown, want) {
+			t.Errorf("%q is missing from: %s", want, markdown)
+		}
+	}
+}
