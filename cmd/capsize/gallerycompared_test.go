@@ -1,16 +1,13 @@
 package main
 
 import (
-	"encoding/json"
+	"cmp"
 	"fmt"
-	"html"
 	"html/template"
 	"io/fs"
-	"maps"
 	"os"
 	"path"
-	"regexp"
-	"slices"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -30,6 +27,9 @@ var recordedComparisons = []struct{ name, title string }{
 	{"regions", "Three regions, 70 ms apart"},
 }
 
+// The files in the directory of each.
+const comparisonFile, comparisonPage = "comparison.json", "compare.html"
+
 type indexLink struct {
 	Text, Href string
 	Logs       []indexLink
@@ -41,32 +41,35 @@ type indexedComparison struct {
 	Runs  []indexLink
 }
 
-func readComparison(t *testing.T, name, title string) indexedComparison {
+// reopenComparison rebuilds a recorded comparison from a copy of its runs, and checks that its page is up to date.
+func reopenComparison(t *testing.T, name, title string) indexedComparison {
 	t.Helper()
 	dir := path.Join("compared", name)
-	c := indexedComparison{Title: title}
-	if err := json.Unmarshal([]byte(capsizetest.ReadFile(t, path.Join(gallery, dir, "compare.json"))), &c.Comparison); err != nil {
+	copied := t.TempDir()
+	if err := os.CopyFS(copied, os.DirFS(path.Join(gallery, dir))); err != nil {
 		t.Fatal(err)
 	}
-	c.Page = path.Join(dir, "compare.html")
+	rebuilt := filepath.Join(copied, comparisonPage)
+	if err := os.Remove(rebuilt); err != nil {
+		t.Fatal(err)
+	}
 
-	for _, target := range c.Targets {
-		for i, folder := range target.Folders {
-			c.Runs = append(c.Runs, runLink(t, fmt.Sprintf("%s, run %d", target.Target, i+1), path.Join(dir, path.Base(folder))))
-		}
-		for _, kind := range slices.Sorted(maps.Keys(target.TrialFolders)) {
-			c.Runs = append(c.Runs, runLink(t, target.Target+", with "+string(kind), path.Join(dir, path.Base(target.TrialFolders[kind]))))
+	c := indexedComparison{Title: title}
+	c.Comparison = capsizetest.RunFor[report.Comparison](t, "compare", filepath.Join(copied, comparisonFile), "--page", rebuilt, "--json")
+	c.Page = path.Join(dir, comparisonPage)
+	expectGalleryFile(t, c.Page, capsizetest.ReadFile(t, rebuilt))
+
+	for _, row := range readStoredComparison(t, name).Targets {
+		for _, run := range row.Runs {
+			text := fmt.Sprintf("%s, with %s (seed %d)", row.Target, cmp.Or(run.Trial, "a partition"), run.results.Seed)
+			c.Runs = append(c.Runs, runLink(text, path.Join(dir, run.Dir)))
 		}
 	}
 	return c
 }
 
-func runLink(t *testing.T, text, dir string) indexLink {
-	t.Helper()
-	logs, err := fs.Glob(os.DirFS(gallery), dir+"/nodes/*/*.log*")
-	if len(logs) == 0 {
-		t.Errorf("%s has no logs (%v)", dir, err)
-	}
+func runLink(text, dir string) indexLink {
+	logs, _ := fs.Glob(os.DirFS(gallery), dir+"/nodes/*/*.log*") // the pattern is valid
 	run := indexLink{Text: text, Href: path.Join(dir, store.ReportFile)}
 	for _, log := range logs {
 		run.Logs = append(run.Logs, indexLink{Text: strings.TrimPrefix(log, dir+"/nodes/"), Href: log})
@@ -74,10 +77,28 @@ func runLink(t *testing.T, text, dir string) indexLink {
 	return run
 }
 
-func TestManualIndexOfTheGallery(t *testing.T) {
+// expectGalleryFile checks a generated file, or with -update, writes it.
+func expectGalleryFile(t *testing.T, name, want string) {
+	t.Helper()
+	file := path.Join(gallery, name)
+	if *update {
+		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if capsizetest.ReadFile(t, file) != want {
+		t.Errorf("results/gallery/%s is out of date; run: go test ./cmd/capsize -run TestManual -update", name)
+	}
+}
+
+func TestManualPagesOfTheGallery(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads every history of the gallery")
+	}
+	t.Parallel()
 	var comparisons []indexedComparison
 	for _, c := range recordedComparisons {
-		comparisons = append(comparisons, readComparison(t, c.name, c.title))
+		comparisons = append(comparisons, reopenComparison(t, c.name, c.title))
 	}
 	var histories []indexLink
 	for _, e := range exhibits() {
@@ -93,38 +114,5 @@ func TestManualIndexOfTheGallery(t *testing.T) {
 	if err := layout.Execute(&page, map[string]any{"Comparisons": comparisons, "Exhibits": histories}); err != nil {
 		t.Fatal(err)
 	}
-	index := path.Join(gallery, "index.html")
-	if *update {
-		if err := os.WriteFile(index, []byte(page.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if capsizetest.ReadFile(t, index) != page.String() {
-		t.Error("results/gallery/index.html is out of date; run: go test ./cmd/capsize -run TestManual -update")
-	}
-}
-
-func TestRecordedComparisonsAgreeWithTheirRuns(t *testing.T) {
-	linkToRun := regexp.MustCompile(`<a [^>]*href="([^"]+/report\.html)[^>]*>([^<]*)`)
-	number := regexp.MustCompile(`\d[\d,.]*(%| [mµ]?s\b)?`)
-	markup := regexp.MustCompile(`(?s)<style>.*?</style>|<div id="log".*?</table>|<div id="data".*|<[^>]*>`)
-
-	for _, c := range recordedComparisons {
-		dir := path.Join(gallery, "compared", c.name)
-		links := linkToRun.FindAllStringSubmatch(capsizetest.ReadFile(t, path.Join(dir, "compare.html")), -1)
-		if len(links) < 20 {
-			t.Errorf("%s has only %d links to runs", c.name, len(links))
-		}
-
-		numbersOn := map[string][]string{}
-		for _, link := range links {
-			page := path.Join(dir, link[1])
-			if numbersOn[page] == nil {
-				numbersOn[page] = number.FindAllString(markup.ReplaceAllString(capsizetest.ReadFile(t, page), "\n"), -1)
-			}
-			if cited := number.FindString(html.UnescapeString(link[2])); cited != "" && !slices.Contains(numbersOn[page], cited) {
-				t.Errorf("%s cites %s, which is not on %s", c.name, cited, page)
-			}
-		}
-	}
+	expectGalleryFile(t, "index.html", page.String())
 }

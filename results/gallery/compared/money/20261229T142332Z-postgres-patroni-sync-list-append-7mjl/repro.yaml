@@ -1,0 +1,23 @@
+# Repeat the operations and fault schedule of run 20261229T142332Z-postgres-patroni-sync-list-append-7mjl with:
+# capsize run repro.yaml
+target: postgres/patroni-sync
+workload: list-append
+nodes: 3
+concurrency: 2n
+rate: 100
+keys: 0
+time_limit: 1m6s
+op_timeout: 3s
+seed: 1
+fail_fast: false
+require: snapshot-isolation,durable
+runtime: containers
+schedule:
+- at: 4s
+  for: 1s
+  fault: unplug:all
+  seed: 8301082307532097718
+- at: 35.5s
+  for: 1s
+  fault: unplug:all
+  seed: 1133448004688129539

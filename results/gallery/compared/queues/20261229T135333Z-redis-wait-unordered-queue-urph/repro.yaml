@@ -1,0 +1,20 @@
+# Repeat the operations and fault schedule of run 20261229T135333Z-redis-wait-unordered-queue-urph with:
+# capsize run repro.yaml
+target: redis/wait
+workload: unordered-queue
+nodes: 3
+concurrency: 2n
+rate: 50
+keys: 0
+time_limit: 20s
+op_timeout: 1s
+seed: 2
+fail_fast: false
+precreate: true
+require: durable
+runtime: containers
+schedule:
+- at: 6s
+  for: 8s
+  fault: partition:leader
+  seed: 8385215701527044273

@@ -1,0 +1,23 @@
+# Repeat the operations and fault schedule of run 20261229T135747Z-rabbitmq-unordered-queue-br4l with:
+# capsize run repro.yaml
+target: rabbitmq
+workload: unordered-queue
+nodes: 3
+concurrency: 2n
+rate: 50
+keys: 0
+time_limit: 1m36s
+op_timeout: 3s
+seed: 1
+fail_fast: false
+require: durable
+runtime: containers
+schedule:
+- at: 4s
+  for: 1s
+  fault: unplug:all
+  seed: 8301082307532097718
+- at: 50.5s
+  for: 1s
+  fault: unplug:all
+  seed: 1133448004688129539

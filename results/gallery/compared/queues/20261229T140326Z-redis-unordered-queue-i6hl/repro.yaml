@@ -1,0 +1,23 @@
+# Repeat the operations and fault schedule of run 20261229T140326Z-redis-unordered-queue-i6hl with:
+# capsize run repro.yaml
+target: redis
+workload: unordered-queue
+nodes: 3
+concurrency: 2n
+rate: 50
+keys: 0
+time_limit: 18s
+op_timeout: 1s
+seed: 1
+fail_fast: false
+require: durable
+runtime: containers
+schedule:
+- at: 4s
+  for: 200ms
+  fault: kill:leader
+  seed: 8301082307532097718
+- at: 10s
+  for: 4s
+  fault: kill:leader
+  seed: 1133448004688129539

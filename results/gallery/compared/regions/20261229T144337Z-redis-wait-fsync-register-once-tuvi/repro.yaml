@@ -1,0 +1,20 @@
+# Repeat the operations and fault schedule of run 20261229T144337Z-redis-wait-fsync-register-once-tuvi with:
+# capsize run repro.yaml
+target: redis/wait-fsync
+workload: register-once
+nodes: 3
+regions: 1+1+1:70ms
+concurrency: 2n
+rate: 200
+keys: 0
+time_limit: 28s
+op_timeout: 1.7s
+seed: 2
+fail_fast: false
+require: durable
+runtime: containers
+schedule:
+- at: 6s
+  for: 16s
+  fault: partition:region
+  seed: 8385215701527044273

@@ -1,0 +1,19 @@
+# Repeat the operations and fault schedule of run 20261229T133235Z-postgres-patroni-register-once-cocp with:
+# capsize run repro.yaml
+target: postgres/patroni
+workload: register-once
+nodes: 3
+concurrency: 2n
+rate: 200
+keys: 0
+time_limit: 48s
+op_timeout: 1s
+seed: 2
+fail_fast: false
+require: read-your-writes,durable
+runtime: containers
+schedule:
+- at: 3s
+  for: 30s
+  fault: partition:leader
+  seed: 8385215701527044273

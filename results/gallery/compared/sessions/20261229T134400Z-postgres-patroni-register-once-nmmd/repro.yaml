@@ -1,0 +1,17 @@
+# Repeat the operations and fault schedule of run 20261229T134400Z-postgres-patroni-register-once-nmmd with:
+# capsize run repro.yaml
+target: postgres/patroni
+workload: register-once
+nemesis: none
+nodes: 3
+concurrency: 8n
+rate: 0
+keys: 0
+time_limit: 5s
+op_timeout: 1s
+interval: 1m10s
+fault_duration: 42.857142857s
+seed: 1
+fail_fast: false
+require: read-your-writes,durable
+runtime: containers
