@@ -182,7 +182,9 @@ func (p *galleryPage) checkAnomaly(row shownRow, link *html.Node) {
 	if regexp.MustCompile(`(runs?|ops/s|inconclusive)$`).MatchString(text) {
 		return
 	}
-	isShown := func(f harness.Finding) bool { return f.Name == text || harness.Number(f.Count) == number.FindString(text) }
+	isShown := func(f harness.Finding) bool {
+		return f.Name == text || harness.Number(f.Count) == number.FindString(text)
+	}
 	hasIt := func(run *storedRun) bool {
 		return strings.HasPrefix(attribute(link, "href"), run.Dir+"/") && slices.ContainsFunc(run.results.Findings, isShown)
 	}
@@ -343,7 +345,11 @@ func (p *galleryPage) checkPicture() {
 			continue
 		}
 		outage := row.metric("write outage")
-		if band := textOf(find(point.Parent.Parent, "b", "")[0]); band != row.verdict || textOf(point) != row.Target+" "+outage {
+		label := row.Target + " " + outage
+		if math.IsInf(millisecondsIn(outage), 1) {
+			label = row.Target + " until healed"
+		}
+		if band := textOf(find(point.Parent.Parent, "b", "")[0]); band != row.verdict || textOf(point) != label {
 			p.Errorf("the picture has %q under %q, but the table has %s under %q", textOf(point), band, outage, row.verdict)
 		}
 

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -75,6 +76,19 @@ func (c *Comparison) method() string {
 	return c.criteria(true) + " " + clean(c.Setting, longestSentence)
 }
 
+// distanceText returns a sentence with a leading space if all targets were in the same regions, which then explain their latencies.
+func (c *Comparison) distanceText() (text string) {
+	for i, t := range c.Targets {
+		regions := t.shown.Info.Regions
+		own := fmt.Sprintf(" The nodes were in %d regions, with a round-trip time of %s.", len(regions.Sizes), harness.HowLong(regions.RoundTrip))
+		if len(regions.Sizes) == 0 || i > 0 && own != text {
+			return ""
+		}
+		text = own
+	}
+	return text
+}
+
 // HTML writes the comparison as one self-contained page.
 func (c *Comparison) HTML(w io.Writer) error {
 	type advice struct {
@@ -88,7 +102,7 @@ func (c *Comparison) HTML(w io.Writer) error {
 	}
 	return pages().ExecuteTemplate(w, "compare.html", map[string]any{
 		"Answer": c.Answer, "AnswerWords": strings.Fields(c.Answer),
-		"Criteria": c.criteria(false), "Plot": c.plot(), "Products": products, "Terms": c.terms(),
+		"Criteria": c.criteria(false) + c.distanceText(), "Plot": c.plot(), "Products": products, "Terms": c.terms(),
 		"Table": c.table(), "Legend": c.legend(c.columns()), "Timeouts": c.timeoutsText(), "Method": c.method(),
 		"Commands": []fact{{toRepeat, recordedCommand(c.Command)}},
 	})

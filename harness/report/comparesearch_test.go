@@ -26,7 +26,7 @@ func TestASearchSupportsOrRefutesATarget(t *testing.T) {
 		cell, answer string
 		need         standing
 	}{
-		"clean":           {fixtureOf(400), 0, "✓ 60 runs (failure rate ≤4.9%)", "and in a search, kv was correct", needHeld},
+		"clean":           {fixtureOf(400), 0, "✓ 60 runs (failure rate ≤4.9%)", "and in a simulated search, kv was correct", needHeld},
 		"weak":            {inconclusive(rulename.EnoughOperations), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", needHeld},
 		"no recovery":     {inconclusive(rulename.Recovered), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", needHeld},
 		"another promise": {crashed, 1, "✓ 60 runs (failure rate ≤4.9%); tolerated: crash", "kv was correct", needHeld},

@@ -183,13 +183,16 @@ const partialSlackMS = 2000
 // minAvailability is the fraction of time in which clients need responses if the write outage does not describe a target.
 const minAvailability = 0.5
 
+// untilHealed describes an outage that only the end of the fault has ended.
+const untilHealed = "until healed"
+
 // outageReading reports the time without any write. If some writes succeeded while most clients had no response, as when one shard is
 // down, it reports the clients' average time without a response. The value is infinite if the outage lasted until the heal.
 func (m measurement) outageReading(majorityAvailability float64) Reading {
 	lengthMS := meanFaultLength(m.in)
-	untilHealed := Reading{Text: ">" + span(lengthMS), Detail: "until healed", value: math.Inf(1)}
+	endless := Reading{Text: ">" + span(lengthMS), Detail: untilHealed, value: math.Inf(1)}
 	if math.IsInf(m.outageMS, 1) {
-		return untilHealed
+		return endless
 	}
 
 	outage := delayReading(m.outageMS)
@@ -198,8 +201,8 @@ func (m measurement) outageReading(majorityAvailability float64) Reading {
 	case downtimeMS <= m.outageMS+partialSlackMS:
 		return outage
 	case lateAvailability(m.in) < minAvailability:
-		untilHealed.Detail += ", for most clients"
-		return untilHealed
+		endless.Detail += ", for most clients"
+		return endless
 	}
 	return Reading{Text: span(downtimeMS), Detail: "on average; some writes after " + outage.Text, value: downtimeMS}
 }

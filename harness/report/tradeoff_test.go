@@ -125,7 +125,7 @@ func TestTheHeadlineInSpecialCases(t *testing.T) {
 		`partition, kv was correct, but was down until the partition healed\.`:   sharded,
 		`partition, kv was correct, with .* <300 ms, but missed available=99%\.`: slow,
 		`partition, no setting was correct\. kv lost 3 writes`:                   stoppedEarly,
-		`kv was correct, .* It also returned 3 stale reads`:                      stale,
+		`kv was correct, .* It returned 3 stale reads .*allow`:                   stale,
 		`^Without faults, kv was correct\. kv was correct, with a write latency`: faultless(),
 		`partition, there is no verdict for kv\. kv has no verdict: `:            vacuous(400),
 	} {
@@ -187,7 +187,7 @@ func TestEveryNumberIsOnThePageThatItLinksTo(t *testing.T) {
 		t.Fatalf("only %d numbers have links", len(links))
 	}
 	for _, link := range links {
-		if !regexp.MustCompile(`[> ]` + regexp.QuoteMeta(link[2]) + `[ ,)<]`).MatchString(metrics[link[1]]) {
+		if !regexp.MustCompile(`[> (]` + regexp.QuoteMeta(link[2]) + `[ ,)<]`).MatchString(metrics[link[1]]) {
 			t.Errorf("%s is not on the page of %s: %s", link[2], link[1], metrics[link[1]])
 		}
 	}

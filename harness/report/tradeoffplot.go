@@ -55,6 +55,9 @@ func (c *Comparison) plot() *tradeoffPlot {
 		}
 		x := outagePosition(outage.value)
 		point := plotPoint{Target: targetName(t.Target), X: num(x), LabelLeft: x > 50, Outage: c.metricLink(outage)}
+		if math.IsInf(outage.value, 1) {
+			point.Outage.Text = untilHealed // its lower bound would look shorter than the outages to its left
+		}
 		points[t.tradeoff.group] = append(points[t.tradeoff.group], point)
 	}
 	if len(omitted) == len(c.Targets) {
@@ -70,7 +73,7 @@ func (c *Comparison) plot() *tradeoffPlot {
 	for _, ms := range []float64{instantMS, 1000, 3000, 10_000, 30_000, longestOnAxisMS} {
 		plot.Ticks = append(plot.Ticks, placed{num(outagePosition(ms)), num(ms/1000) + " s"})
 	}
-	plot.Ticks = append(plot.Ticks, placed{num(untilHealedAt), "until healed"})
+	plot.Ticks = append(plot.Ticks, placed{num(untilHealedAt), untilHealed})
 	if c.MaxOutageMS > 0 {
 		plot.Limit = &placed{num(outagePosition(c.MaxOutageMS)), "limit: " + span(c.MaxOutageMS)}
 	}

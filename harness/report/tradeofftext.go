@@ -51,7 +51,7 @@ func (c *Comparison) scope() string {
 	case c.For != "":
 		return "For " + clean(c.For, 20)
 	case c.restsOnSearch():
-		return c.terms().setting + " and in a search"
+		return c.terms().setting + " and in a simulated search"
 	}
 	return c.terms().setting
 }
@@ -126,7 +126,7 @@ func (c *Comparison) tradeoffText(t *Compared) citedText {
 	}
 	text := c.keptText(t, true)
 	if a := t.tradeoff.anomaly; a != nil {
-		text = slices.Concat(text, uncited(". It also "), a.text(c.terms()))
+		text = slices.Concat(text, uncited(". It "), a.text(c.terms()), uncited(", which the requirements allow"))
 	}
 	return append(text, uncited(".")...)
 }
