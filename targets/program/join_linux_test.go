@@ -100,6 +100,14 @@ func (c *joinedCluster) await(kind harness.EventKind, text string) func(context.
 	return until(string(kind)+" "+text, func() bool { return c.saw(kind, text) })
 }
 
+func (c *joinedCluster) awaitStop(n *nodes.Node) func(context.Context) error {
+	return until("the exit of "+n.Name(), func() bool {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return slices.ContainsFunc(c.events, func(e harness.Event) bool { return e.Kind == harness.NodeStopped && e.Node == n.Name() })
+	})
+}
+
 func (c *joinedCluster) awaitLeaders(want ...string) func(context.Context) error {
 	return until("the leaders "+strings.Join(want, " "), func() bool {
 		got, err := c.Cluster.(harness.Leaders).Leaders(c.t.Context())
@@ -142,7 +150,9 @@ func testRestartedJoiner(t *testing.T, run plans.Command) {
 	}
 
 	founder, joiner := c.node(1), c.node(2)
-	c.do(founder.Kill, joiner.Kill, c.await(harness.NodeStopped, ""), joiner.Restart, c.await(harness.Noticed, "n2 exited because it could not join n1"))
+	// Exits are reported asynchronously, and a joiner is supervised only once its own has been.
+	c.do(founder.Kill, joiner.Kill, c.awaitStop(joiner))
+	c.do(joiner.Restart, c.await(harness.Noticed, "n2 exited because it could not join n1"))
 	c.do(founder.Restart, c.recovered)
 	if !founder.IsFounder() || joiner.IsFounder() {
 		t.Error("n1 is not the only founder")
