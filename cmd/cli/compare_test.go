@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
@@ -35,6 +36,19 @@ func TestARowSaysThatItIsIncompleteOrOfAnotherDay(t *testing.T) {
 	want := []string{"The runs began on 2027-01-04.", "The comparison ended before all runs had finished. The runs began on 2027-01-05."}
 	if shared != "Shared." || !slices.Equal(own, want) {
 		t.Errorf("shared: %q, own: %q", shared, own)
+	}
+}
+
+func TestTheCommandOfAnExtendedComparisonRepeatsEveryRow(t *testing.T) {
+	rows := []*comparefile.Row{{Target: "zookeeper", Product: "zookeeper"}, {Target: "zookeeper/sync-read", Product: "zookeeper", Rung: 1}}
+	m := comparison{stored: &comparefile.File{Command: "capsize compare zookeeper --runs 3", Rows: rows}}
+	for added, want := range map[string]string{
+		"etcd":                   "capsize compare zookeeper etcd --runs 3",
+		"zookeeper,forceSync=no": "capsize compare zookeeper zookeeper,forceSync=no zookeeper/sync-read --runs 3",
+	} {
+		if got := m.extendedCommand(cmdline.New("compare", added).With("runs", 1).With("budget", "0s")).String(); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
 

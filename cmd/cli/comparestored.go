@@ -117,6 +117,13 @@ func (m *comparison) extendedCommand(addition cmdline.Command) cmdline.Command {
 			all.Args = append(slices.Clip(all.Args), arg)
 		}
 	}
+	for _, row := range m.stored.Rows { // a second setting of a product suppresses its ladder, whose settings must then be named
+		named := slices.DeleteFunc(slices.Clone(all.Args), func(arg string) bool { return productOf(arg) != row.Product })
+		if row.Rung > 0 && len(named) > 1 && !slices.Contains(named, row.Target) {
+			all.Args = append(slices.Clip(all.Args), row.Target)
+		}
+	}
+
 	for _, f := range addition.Flags {
 		if !slices.Contains(adjustableFlags, f.Name) && !stored.Has(f.Name) { // an adjustment is for the added targets only
 			all = all.Add(f)

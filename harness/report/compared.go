@@ -110,10 +110,14 @@ func (c *Compared) versionText() string {
 // Add adds a run.
 func (c *Compared) Add(in Input) {
 	r := in.Results
-	c.Folders, c.Versions = append(c.Folders, in.Folder), in.Info.Versions
-	c.hasRoles = len(in.Info.Roles) > 0
-	c.inMemory = in.Info.Runtime == harness.NativeRuntime
-	c.Simulated = in.Info.Runtime == harness.VirtualRuntime
+	c.Folders = append(c.Folders, in.Folder)
+	if r.Error == "" || c.Runs == 0 { // a run that failed may not have recorded its server
+		c.Versions = in.Info.Versions
+		c.hasRoles = len(in.Info.Roles) > 0
+		c.inMemory = in.Info.Runtime == harness.NativeRuntime
+		c.Simulated = in.Info.Runtime == harness.VirtualRuntime
+	}
+
 	counted := runcount.Run{Seed: r.Seed, Exit: OutcomeOf(r).Exit, Cause: runcount.CauseOf(r)}
 	c.outcomes.Add(counted)
 	hadFaults := len(struckFaults(r.Faults)) > 0 || isFaultless(in)

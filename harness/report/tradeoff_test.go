@@ -232,7 +232,8 @@ func TestAPointDoesNotDependOnTheOtherTargets(t *testing.T) {
 func TestLatencyComesOnlyFromRealProcesses(t *testing.T) {
 	in := inRegions(withOutage(fixtureOf(400), 700))
 	in.Info.Runtime = harness.VirtualRuntime
-	simulated := &Comparison{Targets: []*Compared{targetWith("simulated", in)}}
+	failed := Input{Results: harness.Results{Verdict: harness.Error, Error: "n1 did not start"}}
+	simulated := &Comparison{Targets: []*Compared{targetWith("simulated", in, failed)}}
 	for form, text := range forms(t, simulated) {
 		if latency := metricsOf(in)[metricWriteLatency].String(); strings.Contains(text, latency) || strings.Contains(text, "211 ms") {
 			t.Errorf("the %s has a simulated latency: %s", form, text)

@@ -66,7 +66,7 @@ func TestTargets(t *testing.T) {
 			t.Errorf("%s: %+v", target.Name(), about)
 		}
 	}
-	if !names["redis"] || !names["redis/wait"] || !names["redis/min-replicas"] || len(names) != 7 {
+	if !names["redis"] || !names["redis/wait"] || !names["redis/min-replicas"] || len(names) != 10 {
 		t.Errorf("the targets are %v", names)
 	}
 }
