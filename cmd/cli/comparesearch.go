@@ -195,7 +195,8 @@ func (s *swarmSearch) add(result pool.Result) (isEvidence bool) {
 
 // whyUseless says why a run tells nothing about the server that was compared, or returns "".
 func (s *swarmSearch) whyUseless(result pool.Result) string {
-	if failure := failureOf(result); failure != "" {
+	// A violation is proven by its history, even if the run failed afterwards.
+	if failure := failureOf(result); failure != "" && result.Results.Verdict != harness.Invalid {
 		return fmt.Sprintf("the simulation with seed %d failed: %s", *result.Plan.Seed, failure)
 	}
 

@@ -62,3 +62,15 @@ func TestASearchCountsNoRunOfAnotherVersionOrThatFailed(t *testing.T) {
 		}
 	}
 }
+
+func TestASearchKeepsTheViolationOfARunThatFailedLater(t *testing.T) {
+	s := &swarmSearch{row: &comparefile.Row{Search: &report.Search{}}}
+	s.series.Plan.Seed = new(uint64(4))
+	results := harness.Results{
+		Seed: 4, Verdict: harness.Invalid, Error: "n1 did not stop", Findings: []harness.Finding{{Guarantee: harness.Durable, Promised: true}},
+	}
+	isKept := s.add(pool.Result{Job: pool.Job{Plan: s.series.Plan}, Dir: "run", Results: results})
+	if !isKept || len(s.row.Search.Violated) != 1 || len(s.row.Runs) != 1 {
+		t.Errorf("kept: %t, search: %+v", isKept, s.row.Search)
+	}
+}
