@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -62,10 +61,10 @@ func (a *app) knownViolationsOf(row *comparefile.Row) map[harness.Guarantee]stri
 
 // addRuns adds the runs of a row to its target, and returns the results of those with the comparison's own faults.
 func addRuns(target *report.Compared, file *comparefile.File, row *comparefile.Row) (ownRuns []harness.Results, err error) {
-	ownFirst := slices.SortedStableFunc(slices.Values(row.Runs), func(a, b *comparefile.Run) int {
-		return cmp.Compare(min(len(a.Trial), 1), min(len(b.Trial), 1))
-	})
-	for _, run := range ownFirst {
+	// AddTrial must follow Add, but an extension may have stored further partitions after the additional runs.
+	own := slices.DeleteFunc(slices.Clone(row.Runs), func(run *comparefile.Run) bool { return run.Trial != "" })
+	additional := slices.DeleteFunc(slices.Clone(row.Runs), func(run *comparefile.Run) bool { return run.Trial == "" })
+	for _, run := range slices.Concat(own, additional) {
 		if run.Skipped != "" {
 			if run.Trial != "" { // fewer partitions need no note, since the comparison counts them
 				target.SkipTrial(run.Trial, run.Skipped)

@@ -30,13 +30,17 @@ func (a *observedAnomaly) isViolation() bool { return a.level > toleratedAnomaly
 // observe returns the worst anomaly of a run, or nil.
 func observe(in Input, trial Trial, required []harness.Guarantee) (worst *observedAnomaly) {
 	for _, f := range in.Results.Findings {
-		a := &observedAnomaly{Finding: f, level: levelOf(f, trial, required), trial: trial, folder: in.Folder, severity: severityOf(in)}
-		if losesData(f) {
-			a.Count, a.AtLeast = lostWrites(in)
+		if level := levelOf(f, trial, required); worst == nil || level > worst.level {
+			worst = &observedAnomaly{Finding: f, level: level, trial: trial, folder: in.Folder}
 		}
-		if worst == nil || a.level > worst.level {
-			worst = a
-		}
+	}
+	if worst == nil {
+		return nil
+	}
+
+	worst.severity = severityOf(in)
+	if losesData(worst.Finding) {
+		worst.Count, worst.AtLeast = lostWrites(in)
 	}
 	return worst
 }

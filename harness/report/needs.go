@@ -97,17 +97,17 @@ func (s standing) with(further *trialCell, need string) standing {
 func (c *Compared) needsText() string {
 	var all []string
 	for _, need := range slices.Sorted(maps.Keys(c.Needs)) {
-		mark := "✗ "
+		mark := markViolated
 		if c.Needs[need] {
-			mark = "✓ "
+			mark = markKept
 		}
-		all = append(all, mark+need)
+		all = append(all, string(mark)+" "+need)
 	}
 	for _, need := range c.Open {
-		all = append(all, "? "+need)
+		all = append(all, string(markUndecided)+" "+need)
 	}
 	if len(c.Unpromised) > 0 {
-		all = append(all, "○ "+prose.And(c.Unpromised)+": not promised, but no violation seen")
+		all = append(all, string(markUnpromised)+" "+prose.And(c.Unpromised)+": not promised, but no violation seen")
 	}
 	return clean(strings.Join(all, ", "), 400)
 }

@@ -1,7 +1,7 @@
 // Package comparefile stores a comparison, so that it can be shown again and extended.
 //
-// The file lies beside the directories of its runs. It says which run belongs to which target, and has no result that a run directory
-// has. The report of a new comparison is built from the file too, so a reopened comparison cannot differ from the original.
+// The file lies beside the directories of its runs. It says which run belongs to which target; the findings and metrics stay in those
+// directories. The report of a new comparison is built from the file too, so a reopened comparison cannot differ from the original.
 package comparefile
 
 import (
@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -164,11 +165,7 @@ func (f *File) Row(target string) *Row {
 func (f *File) SetPlan(conditions plans.Plan) {
 	conditions.Target = plans.DefaultTarget // the text of a plan needs one
 	f.Plan = string(conditions.Text())
-	f.PlanKeys = nil
-	for key := range conditions.Given {
-		f.PlanKeys = append(f.PlanKeys, key)
-	}
-	slices.Sort(f.PlanKeys)
+	f.PlanKeys = slices.Sorted(maps.Keys(conditions.Given))
 }
 
 // ReadPlan returns what SetPlan has stored, or the zero value. The caller must take only conditions from it, and never a command.
