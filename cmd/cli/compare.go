@@ -80,7 +80,7 @@ Exit codes:
   4  a target could not be run, or one of its runs failed
   5  a target missed a performance requirement
 
-The safer settings that compare adds to your targets do not affect the code.`
+Safer settings that compare adds to your targets do not affect the exit code.`
 
 func (a *app) compareCommand() *cobra.Command {
 	var o output
