@@ -108,7 +108,7 @@ func (r *serverRun) scenarios() []func() {
 	offer(6, true, r.replaceLeaders)
 	offer(2, true, func() { r.combine(mixed) })
 	offer(4, true, func() { r.combine(mixed, draw(r.rng, []serverStyle{mixed, crashLoop, failovers})) })
-	offer(3, hasCommands, r.operate)
+	offer(min(max(len(r.commands()), 3), 6), hasCommands, r.operate) // so that more commands do not make each one rarer
 	offer(1, true, r.outrun)
 	offer(2, r.about.Quorum, r.restartWithout)
 	offer(1, isSimulated(r.given), r.outlast)
@@ -200,14 +200,15 @@ func (r *serverRun) outrun() {
 	r.clientsPerNode = heavyClientsPerNode
 }
 
-// restartWithout makes a follower need a snapshot, by restarting the others while it is away. They keep less on disk than in memory.
+// restartWithout makes a follower need a snapshot, by restarting the others while it is away. Some servers keep less of their log on disk
+// than in memory, and others compact it when they stop.
 func (r *serverRun) restartWithout() {
 	r.leaveBehind("n1")
 	var others []string
 	for i := 2; i <= r.drawn.Nodes; i++ {
 		others = append(others, "n"+strconv.Itoa(i))
 	}
-	r.addOnce([]harness.Fault{Kill(Only(others...))}, 0.45, 0.01)
+	r.addOnce([]harness.Fault{Kill(Only(others...)), Stop(Only(others...))}, 0.45, 0.01)
 	r.budget = max(r.budget, slices.Max(operationBudgets))
 	r.combine()
 }
@@ -247,6 +248,14 @@ func (r *serverRun) toleratesWipe() bool {
 	return r.about.SurvivesDiskLoss != "" && r.drawn.Nodes >= 3 && r.canUse(Wipe(One))
 }
 
+// lostSources are the faults that take away the node from which another one recovers.
+var lostSources = []harness.Fault{
+	Kill(LeaderOrOne), Stop(LeaderOrOne), Pause(LeaderOrOne), Partition(LeaderOrOne), Kill(Majority), Kill(AllNodes), Stop(AllNodes),
+}
+
+// recoveryDelay is the latency that makes a recovery last long enough for a fault to interrupt it.
+const recoveryDelay = 50 * time.Millisecond
+
 // leaveBehind keeps a node away for most of the load, and in half of the runs interrupts its recovery. The run has all of the server's own
 // settings, and none that would slow its writes.
 func (r *serverRun) leaveBehind(node Targets) {
@@ -254,7 +263,8 @@ func (r *serverRun) leaveBehind(node Targets) {
 	if len(absences) > 0 {
 		lane := absenceLane{absence: onceLane{draw(r.rng, absences), 0.05, 0.65}, failover: r.failover}
 		if r.rng.IntN(2) == 0 {
-			lane.interruptions = append(r.extraFaults(), r.usable([]harness.Fault{Kill(LeaderOrOne), Stop(LeaderOrOne)})...)
+			lane.interruptions = append(r.extraFaults(), r.usable(lostSources)...)
+			r.addOnce([]harness.Fault{Slow(AllNodes, recoveryDelay)}, 0.7, 0.1)
 		}
 		r.drawn.Nemesis = append(r.drawn.Nemesis, lane)
 	}
