@@ -20,7 +20,8 @@ func adminCommands() []nodes.AdminCommand {
 		{Name: "defragment", Doc: "rewrite the node's database file without its free pages", Run: defragment},
 		{Name: "transfer-leadership", Doc: "make the node the leader or, if it already is, the next member", Run: transferLeadership, NeedsPeers: true},
 		{Name: "backup", Doc: "download a snapshot of the node's database", Run: backup},
-		{Name: "hash", Doc: "hash the node's history of keys, as a check for corruption does", Run: hash},
+		{Name: "churn", Doc: "use other keys, leases, locks and users, as other applications do", Run: churn},
+		{Name: "inspect", Doc: "read the node's health, alarms and leases, and hash its database, as monitoring does", Run: inspect},
 	}
 }
 
@@ -82,12 +83,26 @@ func backup(ctx context.Context, n *nodes.Node) (did string, err error) {
 	}
 }
 
-func hash(ctx context.Context, n *nodes.Node) (did string, err error) {
-	return "", command(ctx, n, func(ctx context.Context, etcd *clientv3.Client) error {
-		_, err := pb.NewMaintenanceClient(etcd.ActiveConnection()).HashKV(ctx, &pb.HashKVRequest{})
-		return err
+// inspect discards what it reads. The hashes hold read transactions over the whole database, beside the load.
+func inspect(ctx context.Context, n *nodes.Node) (did string, err error) {
+	err = command(ctx, n, func(ctx context.Context, etcd *clientv3.Client) error {
+		maintenance := pb.NewMaintenanceClient(etcd.ActiveConnection())
+		return errors.Join(
+			errorOf(maintenance.HashKV(ctx, &pb.HashKVRequest{})),
+			errorOf(maintenance.Hash(ctx, &pb.HashRequest{})),
+			errorOf(maintenance.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_GET})),
+			errorOf(etcd.Leases(ctx)),
+		)
 	})
+	if err != nil {
+		return "", err
+	}
+	_, _, err = nodes.Get(ctx, portFor(n, "http/1.1"), "/health")
+	return "", err
 }
+
+// errorOf discards a response.
+func errorOf[Response any](_ Response, err error) error { return err }
 
 // transferLeadership sends its request to the leader that the node follows, because only a leader accepts it.
 func transferLeadership(ctx context.Context, n *nodes.Node) (did string, err error) {

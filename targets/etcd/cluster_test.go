@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
+
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/internal/testtier"
@@ -129,5 +131,8 @@ func TestAdminCommands(t *testing.T) {
 	wantRecords(ctx, t, c, [2]int64{deleted, -1})
 	if members, _, err := c.Members(ctx, "k"); !slices.Equal(members, []int64{2}) || err != nil {
 		t.Errorf("the remaining keys are %v, %v", members, err)
+	}
+	if scratch, err := c.get(ctx, "scratch-", clientv3.WithPrefix()); err != nil || scratch.Count > 0 {
+		t.Errorf("churn has left keys behind: %v, %v", scratch, err)
 	}
 }

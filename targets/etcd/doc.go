@@ -2,7 +2,8 @@
 // which a node serves from its local state.
 //
 // target.go defines how to check a node's readiness and find the leader, and config.go its flags, options and tuning
-// parameters. membership.go removes members and adds them again, and admin.go has the operator's commands.
+// parameters. membership.go removes members and adds them again, admin.go has the operator's commands, and
+// churn.go imitates the cluster's other applications.
 //
 // # Client
 //

@@ -26,7 +26,8 @@ func adminCommands() []nodes.AdminCommand {
 			Run: transferMetaLeadership, NeedsPeers: true,
 		},
 		{Name: "backup", Doc: "download a snapshot of the stream's files", Run: backup},
-		{Name: "churn", Doc: "create, fill, update, purge and delete a second stream", Run: churn},
+		{Name: "churn", Doc: "create, use, scale, mirror and delete other streams, as other applications do", Run: churn},
+		{Name: "inspect", Doc: "list the node's connections, streams and consumers, as monitoring does", Run: inspect},
 		{Name: "reload", Doc: "make the node read its configuration again", Run: reload},
 	}
 }
@@ -129,34 +130,24 @@ func (c *Client) download(ctx context.Context) (size int, err error) {
 	}
 }
 
-// churn does what the other applications of a cluster do. It changes the metadata, which the stream under test shares with them.
-func churn(ctx context.Context, n *nodes.Node) (did string, err error) {
-	const name, messages = "SCRATCH", 3
-	config := jetstream.StreamConfig{Name: name, Replicas: replicas(n.Member())}
+// inspect discards what it reads. The server takes the locks of everything that it describes, beside the load.
+func inspect(ctx context.Context, n *nodes.Node) (did string, err error) {
+	for _, page := range []string{
+		"/varz", "/connz?subs=detail&state=all&auth=true", "/routez?subs=detail", "/subsz?subs=true", "/accountz?acc=$G", "/accstatz",
+		"/jsz?consumers=true&config=true&raft=true",
+	} {
+		if err := monitor(ctx, n, page, new(struct{})); err != nil {
+			return "", err
+		}
+	}
 
 	return "", asUser(ctx, n, func(ctx context.Context, c *Client) error {
-		js, err := c.jetStream(ctx)
-		if err != nil {
-			return err
-		}
-		scratch, err := js.CreateOrUpdateStream(ctx, config) // an interrupted command may have left it behind
-		if err != nil {
-			return err
-		}
-		for range messages {
-			if _, err := js.Publish(ctx, name, []byte(name), jetstream.WithRetryAttempts(0)); err != nil {
-				return err
+		for _, api := range []string{"INFO", "STREAM.NAMES", "STREAM.LIST", "CONSUMER.NAMES." + stream, "CONSUMER.LIST." + stream} {
+			if err := c.request(ctx, api, nil, nil); err != nil {
+				return fmt.Errorf("%s: %w", api, err)
 			}
 		}
-
-		config.MaxMsgs = messages - 1
-		if _, err := js.UpdateStream(ctx, config); err != nil {
-			return err
-		}
-		if err := scratch.Purge(ctx); err != nil {
-			return err
-		}
-		return js.DeleteStream(ctx, name)
+		return c.request(ctx, "STREAM.INFO."+stream, map[string]any{"subjects_filter": ">", "deleted_details": true}, nil)
 	})
 }
 

@@ -2,7 +2,9 @@ package nats
 
 import (
 	"context"
+	"errors"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -58,5 +60,33 @@ func TestReadsOfANodeThatIsCutOff(t *testing.T) {
 	})
 	if value != 1 {
 		t.Errorf("a direct get: %d", value)
+	}
+}
+
+// The commands work on any node, leave no stream behind, and do not harm the bucket.
+func TestAdminCommands(t *testing.T) {
+	t.Parallel()
+	containerstest.Need(testtier.System(t), Targets()...)
+	cluster := containerstest.Start(t, Targets()[0])
+	_, followers := containerstest.Leader(t, cluster)
+	c := containerstest.Dial[*Client](t, followers[0])
+	containerstest.Eventually(t, func(ctx context.Context) error { _, err := c.Write(ctx, "k", 1); return err })
+
+	// The transfers come last, because other commands fail during an election.
+	ctx := containerstest.Within(t, time.Minute)
+	for _, command := range slices.Backward(adminCommands()) {
+		if _, err := followers[0].(harness.Administrable).Administer(ctx, command.Name); err != nil {
+			t.Fatalf("%s: %v", command.Name, err)
+		}
+	}
+
+	var list struct{ Streams []string }
+	var value int64
+	containerstest.Eventually(t, func(ctx context.Context) (err error) {
+		value, _, _, err = c.Read(ctx, "k")
+		return errors.Join(err, c.request(ctx, "STREAM.NAMES", nil, &list))
+	})
+	if value != 1 || !slices.Equal(list.Streams, []string{stream}) {
+		t.Errorf("the key has the value %d, and the streams are %q", value, list.Streams)
 	}
 }

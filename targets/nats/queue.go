@@ -62,7 +62,7 @@ func (q *QueueClient) Dequeue(ctx context.Context, key string) (value int64, fou
 	if err != nil {
 		return 0, false, 0, harness.NotApplied(err)
 	}
-	message, err := next(ctx, js.Conn(), key)
+	message, err := next(ctx, js.Conn(), stream, key)
 	if err != nil || message == nil {
 		return 0, false, 0, err
 	}
@@ -75,7 +75,7 @@ func (q *QueueClient) Dequeue(ctx context.Context, key string) (value int64, fou
 
 // next returns a message of a consumer, or nil if that says that it has none. The library's FetchNoWait would also
 // return none if nobody answers.
-func next(ctx context.Context, conn *nats.Conn, consumer string) (*nats.Msg, error) {
+func next(ctx context.Context, conn *nats.Conn, stream, consumer string) (*nats.Msg, error) {
 	inbox, err := conn.SubscribeSync(conn.NewInbox())
 	if err != nil {
 		return nil, harness.NotApplied(err)

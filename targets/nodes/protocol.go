@@ -2,12 +2,10 @@ package nodes
 
 import (
 	"context"
-	"fmt"
-	"io"
-	"net"
 	"net/http"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/httpcall"
 )
 
 // Protocol is how to talk to a server of which nothing else is known.
@@ -27,19 +25,5 @@ type Access struct {
 
 // Get asks a server of HTTP, and returns up to a megabyte of its answer. Any status but 200 is an error, with a header.
 func Get(ctx context.Context, dial Dialer, path string) (http.Header, []byte, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+path, nil)
-	if err != nil {
-		return nil, nil, err
-	}
-	way := http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) }}
-	answer, err := way.RoundTrip(request)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer func() { _ = answer.Body.Close() }()
-	body, err := io.ReadAll(io.LimitReader(answer.Body, 1<<20))
-	if err == nil && answer.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s: %s: %s", path, answer.Status, body)
-	}
-	return answer.Header, body, err
+	return httpcall.Do(ctx, dial, http.MethodGet, path, nil)
 }
