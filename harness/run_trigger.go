@@ -57,6 +57,26 @@ func checkTriggers(schedule [][]Strike, runtime string) error {
 				"capsize can inject a fault before an event only in deterministic simulation", s.When, VirtualRuntime)
 		}
 	}
+	return checkWaitingLanes(schedule)
+}
+
+// checkWaitingLanes returns an error if the lanes could wait for more events at once than a node has breakpoints.
+func checkWaitingLanes(schedule [][]Strike) error {
+	waits := func(s Strike) bool {
+		_, toStart := s.When.inNode()
+		_, toEnd := s.Until.inNode()
+		return toStart || toEnd
+	}
+	waiting := 0
+	for _, lane := range schedule {
+		if slices.ContainsFunc(lane, waits) {
+			waiting++
+		}
+	}
+	if waiting > nodeevent.MaxLanes {
+		return fmt.Errorf("%d lanes wait for events inside a node, but the maximum is %d; put faults that follow each other into one lane",
+			waiting, nodeevent.MaxLanes)
+	}
 	return nil
 }
 

@@ -3,12 +3,14 @@ package harness
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/nodeevent"
 )
 
 func TestTriggersAreReadBack(t *testing.T) {
@@ -100,6 +102,19 @@ func TestWhatNeverHappensIsRefused(t *testing.T) {
 		if _, err := inBubble(t, test); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", when, err)
 		}
+	}
+}
+
+func TestTooManyLanesThatWaitInsideANodeAreRefused(t *testing.T) {
+	starts := Strike{Fault: actingFault{name: "f"}, When: trigger(t, "0s after node renames")}
+	ends := Strike{Fault: actingFault{name: "f"}, Until: trigger(t, "0s after node syncs")}
+	schedule := slices.Repeat([][]Strike{{starts, starts}}, nodeevent.MaxLanes)
+
+	if err := checkTriggers(append(schedule, []Strike{{Fault: starts.Fault}}), VirtualRuntime); err != nil {
+		t.Error(err)
+	}
+	if err := checkTriggers(append(schedule, []Strike{ends}), VirtualRuntime); err == nil || !strings.Contains(err.Error(), "8 lanes wait") {
+		t.Errorf("one lane too many: %v", err)
 	}
 }
 

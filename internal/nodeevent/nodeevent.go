@@ -32,6 +32,9 @@ const (
 // MaxLateness is how long after its planned time a strike comes if it waits for an event of any kind that does not occur.
 const MaxLateness = 3 * time.Second
 
+// MaxLanes is how many lanes of a schedule can wait for these events. A node has one more breakpoint, for a fault at a call site.
+const MaxLanes = 7
+
 // MaxText is the maximum length of a text in bytes.
 const MaxText = 256
 

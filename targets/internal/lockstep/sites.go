@@ -71,6 +71,9 @@ func (m *machine) countStall(frame wire.Frame) {
 	}
 }
 
+// This does not compile unless a node has a breakpoint for each lane that may wait, and one for a fault at a call site.
+var _ [len(wire.Control{}.Breakpoints) - nodeevent.MaxLanes - 1]struct{}
+
 // breakpoint is a call of RunTo that is waiting.
 type breakpoint struct {
 	slot    int
