@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
@@ -58,6 +59,8 @@ type night struct {
 	resumed  time.Time
 	written  time.Time
 	console  *console // not its stderr, which the progress display replaces during a batch
+
+	coverageWarning sync.Once
 }
 
 // openNight selects the test cases of this machine.
@@ -190,7 +193,7 @@ func (n *night) end(e pool.Result) error {
 		return os.RemoveAll(e.Dir)
 	}
 	if n.cases[e.Label].published == nil { // the two versions of each published bug would only bury the others
-		n.coverage.add(e, n.spent())
+		n.addCoverage(e)
 	}
 	if e.Dir != "" && n.keeps(r) {
 		r.Folder = keptRuns + "/" + filepath.Base(e.Dir)
@@ -214,6 +217,13 @@ func (n *night) end(e pool.Result) error {
 	}
 	_, err := n.write()
 	return err
+}
+
+// addCoverage reports only the first run whose coverage is unreadable. The night continues, because the verdicts do not depend on it.
+func (n *night) addCoverage(e pool.Result) {
+	if err := n.coverage.add(e, n.spent()); err != nil {
+		n.coverageWarning.Do(func() { fmt.Fprintf(n.console.stderr, "%v; the report omits it for such runs\n", err) })
+	}
 }
 
 // runLine returns the line of the history for a run.

@@ -37,7 +37,19 @@ type serverProfile struct {
 	Name   string `json:"name"` // of the executable
 	SHA256 string `json:"sha256"`
 	Source string `json:"source,omitempty"` // see harness.Executable
+	// Jobs has the names of the runs, so that a merge counts a run once even if several shards have made it.
+	Jobs []string `json:"jobs,omitempty"`
 	coverage.Profile
+}
+
+func (p *serverProfile) merge(other *serverProfile) error {
+	if err := p.Merge(&other.Profile); err != nil {
+		return err
+	}
+	all := slices.Sorted(slices.Values(slices.Concat(p.Jobs, other.Jobs)))
+	p.Jobs = slices.Compact(all)
+	p.Runs -= len(all) - len(p.Jobs)
+	return nil
 }
 
 // of returns the profile of an executable, which it adds if necessary.
@@ -50,14 +62,21 @@ func (c *coverageOfNight) of(name, sha256, source string) *serverProfile {
 	return (*c)[i]
 }
 
-func (c *coverageOfNight) add(run pool.Result, after time.Duration) {
+// add counts a run that ended the given time after the start of the night. It fails if a server's meta-data is not in a known format.
+func (c *coverageOfNight) add(run pool.Result, after time.Duration) error {
 	for _, role := range slices.Sorted(maps.Keys(run.Coverage)) {
 		server := run.Servers[role]
-		if sample := run.Coverage[role]; len(sample.Packages) > 0 {
-			// A server that has overwritten its meta-data must not end the night. Its report then has no coverage.
-			_ = c.of(filepath.Base(server.Path), server.SHA256, server.Source).Add(sample, after)
+		sample := run.Coverage[role]
+		if len(sample.Packages) == 0 {
+			continue
 		}
+		p := c.of(filepath.Base(server.Path), server.SHA256, server.Source)
+		if err := p.Add(sample, after); err != nil {
+			return fmt.Errorf("cannot read the code coverage of %s: %w", p.Name, err)
+		}
+		p.Jobs = append(p.Jobs, run.Name)
 	}
+	return nil
 }
 
 // readCoverage reads the coverage in a nightly directory, if it has any.
@@ -87,7 +106,7 @@ func (c *coverageOfNight) merge(dir string) error {
 		return err
 	}
 	for _, p := range theirs {
-		if err := c.of(p.Name, p.SHA256, p.Source).Merge(&p.Profile); err != nil {
+		if err := c.of(p.Name, p.SHA256, p.Source).merge(p); err != nil {
 			return fmt.Errorf("cannot merge the code coverage of %s in %s: %w", p.Name, dir, err)
 		}
 	}
