@@ -75,6 +75,20 @@ bugs:
     interval: 1s
     fault_duration: 10ms
 
+  - bug: etcd#15220
+    link: https://github.com/etcd-io/etcd/issues/15220
+    symptom: a progress notification overtakes the events of its watch
+    target: etcd@3.5.2
+    fixed: etcd@3.5.17
+    anomalies: [premature progress]
+    runtime: virtual
+    workload: watch
+    nodes: 1
+    rate: 200
+    time_limit: 3s
+    tuning: elections=300ms
+    nemesis: none
+
   - bug: etcd#15271
     link: https://github.com/etcd-io/etcd/issues/15271
     symptom: a watch repeats old events after its node has installed a snapshot
@@ -255,12 +269,6 @@ bugs:
     symptom: enabling authentication makes the members inconsistent
     target: etcd@3.5.2
     not_found: "Not run: the client does not use authentication."
-
-  - bug: etcd#15220
-    link: https://github.com/etcd-io/etcd/issues/15220
-    symptom: a progress notification overtakes the events of its watch
-    target: etcd@3.5.2
-    not_found: "Not run: the workloads do not request progress notifications."
 
   - bug: etcd#17529
     link: https://github.com/etcd-io/etcd/issues/17529
