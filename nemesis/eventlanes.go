@@ -49,8 +49,7 @@ func (l extraLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	return strikes
 }
 
-// absenceLane takes a node away once. If it has interruptions, one of them follows during the recovery: at a random time, or as
-// soon as it does something new.
+// absenceLane takes a node away once. If it has interruptions, one of them follows as soon as the recovery does something new.
 type absenceLane struct {
 	absence       onceLane
 	interruptions []harness.Fault
@@ -65,8 +64,8 @@ func (l absenceLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 
 	failover := min(l.failover, span/5)
 	return append(strikes, harness.Strike{
-		At:    strikes[0].At + strikes[0].For + time.Duration(rng.Float64()*float64(failover/2)),
-		When:  draw(rng, []harness.Trigger{{}, {}, atRareSite, atRareSite, atRareLine, atRename}),
+		At:    strikes[0].At + strikes[0].For + failover/4,
+		When:  draw(rng, []harness.Trigger{atRareSite, atRareSite, atRareLine, atRename}),
 		For:   drawDuration(rng, failover),
 		Fault: draw(rng, l.interruptions), Optional: true,
 	})

@@ -248,14 +248,6 @@ func (r *serverRun) toleratesWipe() bool {
 	return r.about.SurvivesDiskLoss != "" && r.drawn.Nodes >= 3 && r.canUse(Wipe(One))
 }
 
-// lostSources are the faults that take away the node from which another one recovers.
-var lostSources = []harness.Fault{
-	Kill(LeaderOrOne), Stop(LeaderOrOne), Pause(LeaderOrOne), Partition(LeaderOrOne), Kill(Majority), Kill(AllNodes), Stop(AllNodes),
-}
-
-// recoveryDelay is the latency that makes a recovery last long enough for a fault to interrupt it.
-const recoveryDelay = 50 * time.Millisecond
-
 // leaveBehind keeps a node away for most of the load, and in half of the runs interrupts its recovery. The run has all of the server's own
 // settings, and none that would slow its writes.
 func (r *serverRun) leaveBehind(node Targets) {
@@ -263,8 +255,7 @@ func (r *serverRun) leaveBehind(node Targets) {
 	if len(absences) > 0 {
 		lane := absenceLane{absence: onceLane{draw(r.rng, absences), 0.05, 0.65}, failover: r.failover}
 		if r.rng.IntN(2) == 0 {
-			lane.interruptions = append(r.extraFaults(), r.usable(lostSources)...)
-			r.addOnce([]harness.Fault{Slow(AllNodes, recoveryDelay)}, 0.7, 0.1)
+			lane.interruptions = append(r.extraFaults(), r.usable([]harness.Fault{Kill(LeaderOrOne), Stop(LeaderOrOne)})...)
 		}
 		r.drawn.Nemesis = append(r.drawn.Nemesis, lane)
 	}

@@ -226,31 +226,6 @@ func TestSearchAimsAtEventsButNotDuringDamageOrReconfigurations(t *testing.T) {
 	}
 }
 
-func TestSearchInterruptsOnlyARecoveryThatItHasSlowed(t *testing.T) {
-	tests, _ := featuresOf(harness.Test{Target: builtServer{about: replicated()}})
-	interrupted := 0
-	for _, test := range tests {
-		strikes := strikesOf(test)
-		i := slices.IndexFunc(strikes, func(s harness.Strike) bool { return strings.HasPrefix(s.Fault.Name(), "slow:") })
-		if i < 0 {
-			continue
-		}
-		interrupted++
-
-		slow := strikes[i]
-		returns := func(s harness.Strike) bool {
-			return s.For > test.TimeLimit/2 && (s.At+s.For-slow.At).Abs() < time.Millisecond
-		}
-		interrupts := func(s harness.Strike) bool { return s.At > slow.At && s.At < slow.At+slow.For }
-		if !slices.ContainsFunc(strikes, returns) || !slices.ContainsFunc(strikes, interrupts) {
-			t.Errorf("seed %d slows the links without a node that returns, or without a fault meanwhile: %v", test.Seed, strikes)
-		}
-	}
-	if interrupted == 0 {
-		t.Error("no recovery was interrupted")
-	}
-}
-
 func TestSearchRestartsTheOthersInBothWaysWhileANodeIsAway(t *testing.T) {
 	strikes := slices.Concat(searchedLanes(replicated())...)
 	for _, name := range []string{"kill:n2+n3", "stop:n2+n3"} {
