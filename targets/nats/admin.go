@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -34,16 +35,16 @@ func adminCommands() []nodes.AdminCommand {
 
 // asUser makes requests over a new connection to a node, in the account that has the stream.
 func asUser(ctx context.Context, n *nodes.Node, do func(context.Context, *Client) error) error {
-	return with(ctx, &Client{dial: n.Port(clientPort)}, do)
+	return with(ctx, askLimit, &Client{dial: n.Port(clientPort)}, do)
 }
 
 // asOperator makes requests over a new connection to a node, in the system account.
 func asOperator(ctx context.Context, n *nodes.Node, do func(context.Context, *Client) error) error {
-	return with(ctx, &Client{dial: n.Port(clientPort), options: []nats.Option{nats.UserInfo(operator, operator)}}, do)
+	return with(ctx, askLimit, &Client{dial: n.Port(clientPort), options: []nats.Option{nats.UserInfo(operator, operator)}}, do)
 }
 
-func with(ctx context.Context, c *Client, do func(context.Context, *Client) error) error {
-	ctx, cancel := context.WithTimeout(ctx, askLimit) // a cluster without a leader does not respond
+func with(ctx context.Context, limit time.Duration, c *Client, do func(context.Context, *Client) error) error {
+	ctx, cancel := context.WithTimeout(ctx, limit) // a cluster without a leader does not respond
 	defer cancel()
 	defer func() { _ = c.Close() }()
 	return do(ctx, c)

@@ -13,6 +13,9 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
+// churnLimit leaves time for about 30 requests and two elections.
+const churnLimit = 5 * askLimit
+
 // churn does what the other applications of a cluster do. Their streams share the metadata, the routes and the disks with the stream under
 // test. No checker sees their messages, so only a crash, a failed assertion or harm to that stream is a finding.
 func churn(ctx context.Context, n *nodes.Node) (did string, err error) {
@@ -28,7 +31,7 @@ func churn(ctx context.Context, n *nodes.Node) (did string, err error) {
 	}
 
 	return "", harness.AtOnce(len(applications), func(i int) error {
-		return asUser(ctx, n, func(ctx context.Context, c *Client) (err error) {
+		return with(ctx, churnLimit, &Client{dial: n.Port(clientPort)}, func(ctx context.Context, c *Client) (err error) {
 			s := applications[i]
 			s.replicas = replicas(n.Member())
 			if s.js, err = c.jetStream(ctx); err != nil {
@@ -89,18 +92,46 @@ func (s *scratch) fill(ctx context.Context) error {
 	return err
 }
 
-// scale adds replicas, which must catch up.
+// scale adds replicas, which must catch up. It returns when the stream has a leader again.
 func (s *scratch) scale(ctx context.Context) error {
 	s.stream.Replicas = s.replicas
 	s.stream.MaxMsgs = scratchMessages - 1
-	_, err := s.js.UpdateStream(ctx, s.stream)
-	return err
+	if _, err := s.js.UpdateStream(ctx, s.stream); err != nil {
+		return err
+	}
+
+	// This purges nothing, and only a leader responds to it.
+	return untilAnswered(ctx, func(ctx context.Context) error {
+		return s.created.Purge(ctx, jetstream.WithPurgeSubject(s.stream.Name+".unused"))
+	})
+}
+
+// untilAnswered repeats a request that gets no response. NATS confirms a change of replicas before the new group has elected a leader, and
+// drops that group's requests meanwhile.
+func untilAnswered(ctx context.Context, request func(context.Context) error) error {
+	for patience := 50 * time.Millisecond; ; patience *= 2 {
+		attempt, cancel := context.WithTimeout(ctx, patience)
+		err := request(attempt)
+		isDropped := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, nats.ErrNoResponders)
+		if isDropped {
+			<-attempt.Done()
+		}
+		cancel()
+
+		if !isDropped || ctx.Err() != nil {
+			return err
+		}
+	}
 }
 
 // consume gives each kind of response to a delivery. The messages may have expired already.
 func (s *scratch) consume(ctx context.Context) error {
 	for _, respond := range []func(*nats.Msg, ...nats.AckOpt) error{(*nats.Msg).Nak, (*nats.Msg).Ack, (*nats.Msg).Term} {
-		message, err := next(ctx, s.js.Conn(), s.stream.Name, scratchConsumer)
+		var message *nats.Msg
+		err := untilAnswered(ctx, func(ctx context.Context) (err error) { // the consumer has an election of its own
+			message, err = next(ctx, s.js.Conn(), s.stream.Name, scratchConsumer)
+			return err
+		})
 		if err != nil || message == nil {
 			return err
 		}
@@ -108,8 +139,10 @@ func (s *scratch) consume(ctx context.Context) error {
 			return err
 		}
 	}
-	_, err := s.consumer.Info(ctx)
-	return err
+	return untilAnswered(ctx, func(ctx context.Context) error {
+		_, err := s.consumer.Info(ctx)
+		return err
+	})
 }
 
 // trim removes messages in each way that the API has.

@@ -72,9 +72,11 @@ func TestAdminCommands(t *testing.T) {
 	c := containerstest.Dial[*Client](t, followers[0])
 	containerstest.Eventually(t, func(ctx context.Context) error { _, err := c.Write(ctx, "k", 1); return err })
 
-	// The transfers come last, because other commands fail during an election.
+	// The transfers come last, because commands fail during an election. Every command needs the metadata leader.
+	commands := adminCommands()
+	transfers, others := commands[:2], commands[2:]
 	ctx := containerstest.Within(t, time.Minute)
-	for _, command := range slices.Backward(adminCommands()) {
+	for _, command := range slices.Concat(others, transfers) {
 		if _, err := followers[0].(harness.Administrable).Administer(ctx, command.Name); err != nil {
 			t.Fatalf("%s: %v", command.Name, err)
 		}
