@@ -13,10 +13,34 @@ import (
 	"github.com/capsize-dev/capsize/internal/replay"
 )
 
-// allAsleep reports whether neither a process nor any of its descendants has anything to do. A process that waits for a busy node is
-// not stuck.
-func allAsleep(pid int) bool {
-	return asleep(pid) && !slices.ContainsFunc(children(pid), func(child int) bool { return !allAsleep(child) })
+// processTree is a process, followed by its living descendants.
+type processTree []int
+
+// treeOf reads the state of every process, because only some kernels list the children of a thread.
+func treeOf(pid int) processTree {
+	children := map[int][]int{}
+	entries, _ := os.ReadDir("/proc")
+	for _, entry := range entries {
+		child, err := strconv.Atoi(entry.Name())
+		if err != nil {
+			continue
+		}
+		if state, parent := readStat(fmt.Sprintf("/proc/%d/stat", child)); state != stateZombie {
+			children[parent] = append(children[parent], child)
+		}
+	}
+
+	tree := processTree{pid}
+	for i := 0; i < len(tree); i++ {
+		tree = append(tree, children[tree[i]]...)
+		delete(children, tree[i]) // a pid that was reused meanwhile could form a cycle
+	}
+	return tree
+}
+
+// allAsleep reports whether none of the processes has anything to do. A process that waits for a busy node is not stuck.
+func (t processTree) allAsleep() bool {
+	return !slices.ContainsFunc(t, func(pid int) bool { return !asleep(pid) })
 }
 
 // asleep reports whether no thread of a process has anything to do. It is false where the system does not say.
@@ -30,22 +54,22 @@ func asleep(pid int) bool {
 	return len(threads) > 0
 }
 
-// cpuTime returns the CPU time that a process and its descendants have used, or 0 where the system does not say. It omits that
-// of the supervisors, whose timers keep running while they wait.
-func cpuTime(pid int) time.Duration {
+// cpuTime returns the CPU time that the processes have used, or 0 where the system does not say. It omits that of the supervisors, whose
+// timers keep running while they wait.
+func (t processTree) cpuTime() (total time.Duration) {
 	const (
 		utime, cstime = 11, 14                // the first and last CPU time among the fields of statFields
 		tick          = 10 * time.Millisecond // USER_HZ
 	)
-	var total time.Duration
-	if fields := statFields(fmt.Sprintf("/proc/%d/stat", pid)); len(fields) > cstime && !isSupervisor(pid) {
+	for _, pid := range t {
+		fields := statFields(fmt.Sprintf("/proc/%d/stat", pid))
+		if len(fields) <= cstime || isSupervisor(pid) {
+			continue
+		}
 		for _, field := range fields[utime : cstime+1] {
 			ticks, _ := strconv.Atoi(field)
 			total += time.Duration(ticks) * tick
 		}
-	}
-	for _, child := range children(pid) {
-		total += cpuTime(child)
 	}
 	return total
 }
@@ -53,20 +77,6 @@ func cpuTime(pid int) time.Duration {
 func isSupervisor(pid int) bool {
 	command, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 	return bytes.HasPrefix(command, []byte(replay.SupervisorName+"\x00"))
-}
-
-// children returns the living child processes of a process. It reads the state of every process, because only some kernels list the
-// children of a thread.
-func children(pid int) []int {
-	var found []int
-	processes, _ := filepath.Glob("/proc/[0-9]*/stat")
-	for _, path := range processes {
-		if state, parent := readStat(path); parent == pid && state != stateZombie {
-			child, _ := strconv.Atoi(filepath.Base(filepath.Dir(path)))
-			found = append(found, child)
-		}
-	}
-	return found
 }
 
 // States of a process or thread, as in proc_pid_stat(5).

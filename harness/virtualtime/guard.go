@@ -76,7 +76,8 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 			quiet, recorded = silence{}, size
 			continue
 		}
-		stuck = quiet.observe(allAsleep(p.Pid), cpuTime(p.Pid))
+		tree := treeOf(p.Pid)
+		stuck = quiet.observe(tree.allAsleep(), tree.cpuTime())
 	}
 	_ = p.Signal(syscall.SIGQUIT) // prints all goroutines
 	select {

@@ -21,7 +21,8 @@ func TestWaitingForABusyChildIsNotIdle(t *testing.T) {
 		pid := cmd.Process.Pid
 
 		settled := func() bool {
-			return len(children(pid)) == 1 && asleep(pid) && allAsleep(pid) == idle && (idle || cpuTime(pid) >= 30*time.Millisecond)
+			tree := treeOf(pid)
+			return len(tree) == 2 && asleep(pid) && tree.allAsleep() == idle && (idle || tree.cpuTime() >= 30*time.Millisecond)
 		}
 		deadline := time.Now().Add(time.Minute)
 		for !settled() && time.Now().Before(deadline) {
@@ -47,7 +48,7 @@ func TestTheCPUTimeOfASupervisorIsNoProgress(t *testing.T) {
 	for statFields(fmt.Sprintf("/proc/%d/stat", cmd.Process.Pid))[utime] == "0" {
 		time.Sleep(time.Millisecond)
 	}
-	if used := cpuTime(cmd.Process.Pid); used != 0 {
+	if used := treeOf(cmd.Process.Pid).cpuTime(); used != 0 {
 		t.Errorf("%s count as progress", used)
 	}
 }
