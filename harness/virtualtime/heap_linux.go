@@ -1,10 +1,10 @@
 package virtualtime
 
 import (
-	"runtime"
 	"sync"
-	"syscall"
 	"unsafe"
+
+	"github.com/capsize-dev/capsize/internal/hugepages"
 )
 
 // alignHeap makes the memory that a run uses begin at the same address in all processes with one seed, whatever the program
@@ -19,7 +19,7 @@ func alignHeap() {
 	end := uintptr(last) + room
 	boundary := (end + arena - 1) / arena * arena
 	filled = append(filled, last, unsafe.Pointer(unsafe.SliceData(make([]byte, boundary-end))))
-	useHugePages()
+	hugepages.UseForHeap(96 << 20) // the garbage collector is off, so a run uses some 80 MB
 
 	fill := func(allocate func() unsafe.Pointer) {
 		for last := uintptr(0); last < boundary; {
@@ -62,12 +62,4 @@ func useGoroutines() {
 	waiting.Wait()
 	close(end)
 	ended.Wait()
-}
-
-// useHugePages makes the free part of the heap begin with huge pages. The garbage collector is off, so a run uses some 80 MB of
-// new memory. With small pages, a third of its time would go into page faults.
-func useHugePages() {
-	heap := make([]byte, 96<<20)
-	_ = syscall.Madvise(heap, syscall.MADV_HUGEPAGE) // small pages do as well
-	runtime.GC()
 }

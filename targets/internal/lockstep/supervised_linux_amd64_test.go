@@ -116,6 +116,16 @@ func TestASupervisedServerNoticesEachFault(t *testing.T) {
 	}
 }
 
+// With an equal share of the calls, the loop would make 1000 rounds.
+func TestAnEventLoopThatWakesItselfGivesWay(t *testing.T) {
+	testtier.System(t)
+	t.Parallel()
+	log := plan{server: "store", isSupervised: true, before: executableOf(t, "cprobe") + " wakeful"}.run(t).log(t, "n1")
+	if !regexp.MustCompile(`(?m)^\d\d? rounds$`).MatchString(log) {
+		t.Errorf("want fewer than 100 rounds:\n%s", log)
+	}
+}
+
 func TestARepeatThatDiffersNamesTheCall(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()
@@ -205,8 +215,8 @@ run: go run ./testdata/store
 speaks: http
 workload: set
 nodes: 1
-empty: od -An -N8 -tx8 /dev/urandom | tee identity
-ready: test -s identity
+empty: od -An -N8 -tx8 /dev/urandom | tee identity; touch nothing; seq 1000 >numbers; ln -s numbers to-numbers
+ready: test -s identity -a -f nothing -a ! -s nothing && seq 1000 | cmp - to-numbers
 `
 
 func TestADiskIsInitializedOnceForAllSeedsButAgainAfterAWipe(t *testing.T) {
@@ -232,6 +242,25 @@ func TestARunIsTheSameWhetherOrNotItsDiskComesFromTheCache(t *testing.T) {
 	p.file = strings.Replace(initializedStore, "run: go run ./testdata/store", broken, 1)
 	if o := p.run(t); !o.Info.Repeated || o.Info.Divergence != "" { // only the repeat finds the cache filled
 		t.Errorf("the run was repeated: %t, and has diverged: %q\n%s", o.Info.Repeated, o.Info.Divergence, o.output)
+	}
+}
+
+func TestAClusterFormsFromItsInitializedDisks(t *testing.T) {
+	testtier.Nightly(t)
+	for target, slowPath := range map[string]string{
+		"mariadb":               `State transfer required`,
+		"postgres/patroni-sync": `(?s)Running custom bootstrap script.*The files belonging to this database system`, // from initdb
+	} {
+		t.Run(target, func(t *testing.T) {
+			t.Parallel()
+			out := t.TempDir()
+			invoke(t, "run %s --runtime virtual --nemesis none --time-limit 1s --seed 1 --out %s", target, out)
+			for name, content := range recordedFiles(t, out) {
+				if regexp.MustCompile(slowPath).MatchString(content) {
+					t.Errorf("%s matches %#q:\n%s", name, slowPath, content)
+				}
+			}
+		})
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"encoding/gob"
 	"errors"
 	"fmt"
+	"io"
+	"os"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -53,10 +55,16 @@ func (c *cache) lock() (unlock func()) {
 	return func() { _ = unix.FcntlFlock(uintptr(c.fd), unix.F_SETLK, &unix.Flock_t{Type: unix.F_UNLCK}) }
 }
 
+// find returns where the value of an entry is in the file.
+func (c *cache) find(key cacheKey) (at wire.Range, exists bool) {
+	c.lock()()
+	at, exists = c.entries[key]
+	return at, exists
+}
+
 // get decodes an entry into the value that result points to, and reports whether there is one.
 func (c *cache) get(key cacheKey, result any) bool {
-	c.lock()()
-	at, exists := c.entries[key]
+	at, exists := c.find(key)
 	if !exists {
 		return false
 	}
@@ -66,19 +74,35 @@ func (c *cache) get(key cacheKey, result any) bool {
 	return n == len(encoded) && gob.NewDecoder(bytes.NewReader(encoded)).Decode(result) == nil
 }
 
-// put adds an entry. Its header is written last, so a supervisor that is killed meanwhile leaves none.
+// put adds an entry for get.
 func (c *cache) put(key cacheKey, value any) {
 	var encoded bytes.Buffer
-	if gob.NewEncoder(&encoded).Encode(value) != nil {
-		return
+	if gob.NewEncoder(&encoded).Encode(value) == nil {
+		c.putBytes(key, encoded.Bytes())
 	}
+}
 
+// putBytes adds an entry. Its header is written last, so a supervisor that is killed meanwhile leaves none.
+func (c *cache) putBytes(key cacheKey, value []byte) {
 	defer c.lock()()
 	if _, exists := c.entries[key]; exists || unix.Ftruncate(c.fd, c.end) != nil {
 		return
 	}
-	header := entryHeader{key, int64(encoded.Len())}
-	if n, _ := unix.Pwrite(c.fd, encoded.Bytes(), c.end+int64(unsafe.Sizeof(header))); n == encoded.Len() {
+	header := entryHeader{key, int64(len(value))}
+	if n, _ := unix.Pwrite(c.fd, value, c.end+int64(unsafe.Sizeof(header))); n == len(value) {
 		_, _ = unix.Pwrite(c.fd, wire.Bytes(&header), c.end)
 	}
+}
+
+// copyTo writes a range of the file to another one, without a copy in this process.
+func (c *cache) copyTo(file *os.File, r wire.Range) error {
+	for r.Start < r.End {
+		switch n, err := unix.Sendfile(int(file.Fd()), c.fd, &r.Start, int(r.End-r.Start)); {
+		case err != nil && !errors.Is(err, unix.EINTR):
+			return err
+		case n == 0:
+			return io.ErrUnexpectedEOF
+		}
+	}
+	return nil
 }

@@ -24,7 +24,7 @@ func (t *thread) serveCall() {
 	address := t.registers.Rip
 	isPollingClock := t.supervisor.page.readingsLeft < 0
 
-	t.mayYield()
+	t.mayYield(trap)
 	t.task.Begin()
 	t.waitMask = nil
 	if isPollingClock || trap == unix.SYS_SCHED_YIELD {
@@ -118,7 +118,7 @@ func (t *thread) answerOwn(trap uintptr, args [6]uintptr) (uintptr, syscall.Errn
 		return t.awaitOneOf(load[uint64](t, args[0]), args[1], args[2])
 
 	case unix.SYS_MMAP:
-		return t.mapFile(args)
+		return t.mapMemory(args)
 	case unix.SYS_MSYNC:
 		return 0, t.syncMapping(args)
 	case unix.SYS_MADVISE:

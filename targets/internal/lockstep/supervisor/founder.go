@@ -150,9 +150,12 @@ func filter() (program []unix.SockFilter) {
 		}
 	}
 
-	skipUnless(unix.SYS_MMAP, 3)
+	skipUnless(unix.SYS_MMAP, 6)
 	load(arguments + 3*8)
-	emit(unix.BPF_JMP|unix.BPF_JSET, unix.MAP_ANONYMOUS, 0, 1)
+	emit(unix.BPF_JMP|unix.BPF_JSET, unix.MAP_ANONYMOUS, 0, 4)
+	emit(unix.BPF_JMP|unix.BPF_JSET, unix.MAP_STACK, 2, 0)
+	load(arguments + 1*8)
+	emit(unix.BPF_JMP|unix.BPF_JGE, hugePageSize, 1, 0)
 	allow()
 
 	load(number)

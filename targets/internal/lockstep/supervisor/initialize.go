@@ -23,12 +23,19 @@ type initialization struct {
 	Files []savedFile // each directory before its entries
 	// Reports has the frames that the coordinator would have seen of the program.
 	Reports []wire.Frame
+
+	// content has that of all regular files. It is an entry of its own in the cache, because decoding it would be slow.
+	content []byte
 }
+
+// contentKey returns the key of the content of an initialization.
+func contentKey(of cacheKey) cacheKey { return keyOf(of) }
 
 type savedFile struct {
 	Path    string
 	Mode    fs.FileMode
-	Content []byte // or the target of a link
+	Content wire.Range // within that of the initialization
+	Target  string     // of a link
 }
 
 // initialize implements the mode [Initialize]. The shared memory has a seed that is the same for all runs.
@@ -55,7 +62,13 @@ func initialize(scratch, node, identity string) {
 
 	destination, err := os.OpenRoot(node)
 	must(err, "open the node's root directory")
-	result.apply(destination, memory)
+	content, _ := c.find(contentKey(key)) // there is none if all files are empty
+	result.apply(destination, memory, func(to *os.File, r wire.Range) error {
+		if r.End > content.End-content.Start {
+			return errors.New("the cache has no room for them")
+		}
+		return c.copyTo(to, wire.Range{Start: content.Start + r.Start, End: content.Start + r.End})
+	})
 }
 
 func initializationKey(memory *wire.Memory, identity string) cacheKey {
@@ -74,6 +87,9 @@ func cacheInitialization(scratch, identity string) {
 		if succeeded {
 			result.Reports = reports
 			must(errors.Join(result.save(wire.DataDir), result.save(hub.Tmp)), "read the initialized files")
+		}
+		if len(result.content) > 0 {
+			c.putBytes(contentKey(key), result.content)
 		}
 		c.put(key, result)
 	})
@@ -135,11 +151,12 @@ func (i *initialization) save(dir string) error {
 		switch info.Mode().Type() {
 		case fs.ModeDir:
 		case fs.ModeSymlink:
-			var target string
-			target, err = os.Readlink(path)
-			file.Content = []byte(target)
+			file.Target, err = os.Readlink(path)
 		case 0:
-			file.Content, err = os.ReadFile(path)
+			var content []byte
+			content, err = os.ReadFile(path)
+			file.Content = wire.Range{Start: int64(len(i.content)), End: int64(len(i.content) + len(content))}
+			i.content = append(i.content, content...)
 		default:
 			return nil // a socket, which nothing listens on any more
 		}
@@ -148,8 +165,11 @@ func (i *initialization) save(dir string) error {
 	})
 }
 
+// contentWriter writes a range of the content of an initialization to a file.
+type contentWriter func(to *os.File, r wire.Range) error
+
 // apply replaces the node's data with the files, and leaves the reports in the output.
-func (i *initialization) apply(node *os.Root, memory *wire.Memory) {
+func (i *initialization) apply(node *os.Root, memory *wire.Memory, write contentWriter) {
 	memory.Output.Size = 0
 	for _, frame := range i.Reports {
 		memory.Output.Put(frame)
@@ -167,16 +187,21 @@ func (i *initialization) apply(node *os.Root, memory *wire.Memory) {
 
 	unix.Umask(0)
 	for _, file := range i.Files {
-		must(file.create(node), "copy the initialized files")
+		must(file.create(node, write), "copy the initialized files")
 	}
 }
 
-func (f savedFile) create(node *os.Root) error {
+func (f savedFile) create(node *os.Root, write contentWriter) error {
 	switch f.Mode.Type() {
 	case fs.ModeDir:
 		return errors.Join(node.MkdirAll(f.Path, 0o700), node.Chmod(f.Path, f.Mode.Perm()|0o700))
 	case fs.ModeSymlink:
-		return node.Symlink(string(f.Content), f.Path)
+		return node.Symlink(f.Target, f.Path)
 	}
-	return node.WriteFile(f.Path, f.Content, f.Mode.Perm())
+
+	file, err := node.OpenFile(f.Path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, f.Mode.Perm())
+	if err != nil {
+		return err
+	}
+	return errors.Join(write(file, f.Content), file.Close())
 }

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/internal/coredump"
+	"github.com/capsize-dev/capsize/internal/hugepages"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/kernel"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
@@ -105,6 +106,7 @@ type supervisor struct {
 
 // newSupervisor confines this process to a root directory, and begins the first step. If passTurn is nil, there is a coordinator.
 func newSupervisor(root string, memory *wire.Memory, c *cache, passTurn func()) *supervisor {
+	hugepages.UseForHeap(64 << 20)
 	s := &supervisor{memory: memory, cache: c, byRealID: map[int]*thread{}, newborn: map[int]bool{}, code: map[fileVersion]x86.Code{}}
 
 	tableFD, table := createShared("threads", unsafe.Sizeof(*s.slots))

@@ -20,10 +20,26 @@ type mappedFile struct {
 	fd       uintptr
 }
 
-// mapFile answers mmap, which the filter stops only if it names a descriptor.
-func (t *thread) mapFile(args [6]uintptr) (uintptr, syscall.Errno) {
-	const lengthArg, protectionArg, flagsArg, fdArg, offsetArg = 1, 2, 3, 4, 5
+// The arguments of mmap.
+const lengthArg, protectionArg, flagsArg, fdArg, offsetArg = 1, 2, 3, 4, 5
 
+const hugePageSize = 2 << 20
+
+// mapMemory answers mmap, which the filter stops only for a file, or for anonymous memory that can hold a huge page. Huge pages save most
+// of the page faults of a server that starts, and the server cannot tell the difference.
+func (t *thread) mapMemory(args [6]uintptr) (uintptr, syscall.Errno) {
+	if args[flagsArg]&unix.MAP_ANONYMOUS == 0 {
+		return t.mapFile(args)
+	}
+
+	address, errno := t.inject(unix.SYS_MMAP, args[:]...)
+	if errno == 0 && args[protectionArg]&unix.PROT_WRITE != 0 {
+		_, _ = t.inject(unix.SYS_MADVISE, address, args[lengthArg], unix.MADV_HUGEPAGE)
+	}
+	return address, errno
+}
+
+func (t *thread) mapFile(args [6]uintptr) (uintptr, syscall.Errno) {
 	file, errno := kernel.PrepareMapping(int(int32(args[fdArg])), int(args[flagsArg]))
 	if errno != 0 {
 		return 0, errno

@@ -2,7 +2,13 @@
 
 package supervisor
 
-import "github.com/capsize-dev/capsize/targets/internal/lockstep/guest/kernel"
+import (
+	"slices"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/kernel"
+)
 
 // run takes steps until the supervisor is killed.
 func (s *supervisor) run() {
@@ -42,7 +48,18 @@ func (s *supervisor) choose(wake int64) (*thread, int64) {
 	if len(s.runnable) == 0 {
 		return nil, wake
 	}
-	return s.runnable[kernel.Random(len(s.runnable))], 0
+	return draw(s.runnable), 0
+}
+
+// draw chooses one of the runnable threads, and may reorder them. It seldom takes one that gives way while there is another.
+func draw(runnable []*thread) *thread {
+	const seldom = 16
+
+	givesWay := func(t *thread) bool { return t.givesWay }
+	if kernel.Random(seldom) != 0 && slices.ContainsFunc(runnable, func(t *thread) bool { return !t.givesWay }) {
+		runnable = slices.DeleteFunc(runnable, givesWay)
+	}
+	return runnable[kernel.Random(len(runnable))]
 }
 
 // giveTurn runs a thread until it blocks, yields or ends. No other thread can observe an exit in progress.
@@ -50,6 +67,7 @@ func (s *supervisor) giveTurn(t *thread) {
 	t.isBlocked = false
 	t.isUrgent = false
 	t.isIdle = false
+	t.givesWay = false
 	t.deadline = kernel.Deadline{}
 	t.task.Enter()
 
@@ -78,10 +96,17 @@ func (s *supervisor) giveTurn(t *thread) {
 // pointsPerCall converts the coordinator's interval between yields, which is meant for the many scheduling points of a Go server.
 const pointsPerCall = 4
 
-// mayYield is the scheduling point before each call.
-func (t *thread) mayYield() {
+// pollCalls are the calls with which an event loop begins its next round.
+var pollCalls = []uintptr{
+	unix.SYS_POLL, unix.SYS_PPOLL, unix.SYS_SELECT, unix.SYS_PSELECT6, unix.SYS_EPOLL_WAIT, unix.SYS_EPOLL_PWAIT, unix.SYS_EPOLL_PWAIT2,
+}
+
+// mayYield is the scheduling point before each call. An event loop gives way in every round, because it may be waking itself until
+// another thread has made progress, as Erlang's does.
+func (t *thread) mayYield(trap uintptr) {
+	t.givesWay = slices.Contains(pollCalls, trap)
 	interval := max(int(t.supervisor.memory.YieldInterval)/pointsPerCall, 1)
-	if kernel.IsStepOver() || kernel.Random(interval) == 0 {
+	if t.givesWay || kernel.IsStepOver() || kernel.Random(interval) == 0 {
 		t.yield()
 	}
 }

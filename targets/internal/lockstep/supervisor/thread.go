@@ -41,6 +41,7 @@ type thread struct {
 	isSpinning bool // it is blocked in a loop that only another thread can end
 	isIdle     bool // its last turn never left that loop
 	isUrgent   bool // it runs before the others, so that it gets a signal for its process
+	givesWay   bool // it usually runs after the others
 	hasExited  bool
 
 	mayHaveSignals bool

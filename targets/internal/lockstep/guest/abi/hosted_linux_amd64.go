@@ -87,7 +87,7 @@ var supervisedOnly = []Row{
 	},
 	{
 		Kind: Call, Treatment: Modeled, Handler: Supervisor,
-		Note: "A mapping of anonymous memory does not stop the thread.",
+		Note: "A small mapping of anonymous memory does not stop the thread.",
 		Members: []Member{
 			{"mmap", unix.SYS_MMAP}, {"msync", unix.SYS_MSYNC}, {"madvise", unix.SYS_MADVISE}, {"shmctl", unix.SYS_SHMCTL},
 		},

@@ -78,7 +78,7 @@ type Fault struct{}
 
 // Begin prepares the task for a call, which takes time.
 func (t *Task) Begin() {
-	const maxKept = 1 << 20
+	const maxKept = 8 << 20 // Erlang receives into buffers of more than a megabyte
 	if cap(t.arena) > maxKept {
 		t.arena = nil
 	}

@@ -467,6 +467,27 @@ static unsigned long generated_random(void) {
 	return ((unsigned long (*)(void))memory)();
 }
 
+static void *make_calls(void *is_done) {
+	for (int i = 0; i < 3000; i++) {
+		access("/", F_OK);
+	}
+	*(volatile int *)is_done = 1;
+	return NULL;
+}
+
+// wakeful is an event loop that wakes itself until another thread has made 3000 calls. It prints how often.
+static void wakeful(void) {
+	int events = eventfd(0, 0), rounds = 0;
+	volatile int is_done = 0;
+	start(make_calls, (void *)&is_done);
+	for (eventfd_t value; !is_done; rounds++) {
+		eventfd_write(events, 1);
+		poll(&(struct pollfd){.fd = events, .events = POLLIN}, 1, -1);
+		eventfd_read(events, &value);
+	}
+	printf("%d rounds\n", rounds);
+}
+
 int main(int count, char **arguments) {
 	if (count == 1) {
 		processes();
@@ -481,6 +502,8 @@ int main(int count, char **arguments) {
 	} else if (strcmp(arguments[1], "generated") == 0) {
 		// It always has 20 digits. With padding, printf would take another path, and its fstat would be the first call that differs.
 		printf("%lu\n", generated_random() | 3UL << 62);
+	} else if (strcmp(arguments[1], "wakeful") == 0) {
+		wakeful();
 	} else if (strcmp(arguments[1], "semaphore") == 0) {
 		return semget(IPC_PRIVATE, 1, 0600) == -1;
 	} else {
