@@ -12,6 +12,7 @@ package mariadb
 import (
 	"context"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -55,9 +56,25 @@ func Targets() []harness.Target {
 	}
 }
 
-// install creates the system tables of the first node.
+// install creates the system tables of a node.
 var install = `mariadb-install-db --no-defaults --datadir=/data/new --skip-test-db --skip-name-resolve ` +
-	strings.Join(flags(sizePresets), " ") + ` >/dev/null && mkdir /data/new/capsize && mv /data/new /data/installed`
+	strings.Join(flags(sizePresets), " ") + ` >/dev/null && mkdir /data/new/capsize && mv /data/new /data/db`
+
+// installMember returns a script that gives a node the files of a member of an empty cluster whose nodes have all stopped together. Galera
+// restores such a cluster without the state transfers that would be most of the cost of a simulated run.
+func installMember(m nodes.Member) string {
+	uuid := func(name string) string {
+		return fmt.Sprintf("%08[1]x-0000-1000-8000-%012[1]x", 1+slices.Index(m.Names, name))
+	}
+
+	const position = "version: 2.1\nuuid: ca951ce0-0000-1000-8000-000000000000\nseqno: 0\nsafe_to_bootstrap: 0\n"
+	view := fmt.Sprintf("my_uuid: %s\n#vwbeg\nview_id: 3 %s 1\nbootstrap: 0\n", uuid(m.Name), uuid(m.Names[0]))
+	for _, name := range m.Names {
+		view += fmt.Sprintf("member: %s 0\n", uuid(name))
+	}
+	view += "#vwend\n"
+	return fmt.Sprintf("%s && cd /data/db && printf '%s' >grastate.dat && printf '%s' >gvwstate.dat", install, position, view)
+}
 
 // start runs the server with its arguments. The first node, whose $0 is "founder", founds the cluster, and the others copy its state. As
 // an operator would, it finds the position of a node that has crashed, and lets the one found a new cluster that was the last to leave.
@@ -70,8 +87,7 @@ cd /data
 rm -f db/*.pid # of a state transfer that was cut short; the next one would wait for whichever process has that number now
 if [ ! -d db ]; then
 	if [ "$0" = founder ]; then
-		[ -d installed ] || { ` + install + `; } || exit
-		mv installed db
+		` + install + ` || exit
 		how=--wsrep-new-cluster
 	fi
 	mkdir -p db
@@ -95,11 +111,10 @@ func spec(syncWait int) nodes.Spec {
 		CannotWipe: "with an empty disk, the first node would bootstrap a second Galera cluster",
 		Processes: func(m nodes.Member) []nodes.Process {
 			part := "joiner"
-			var initialize []string
 			if m.Name == m.Names[0] {
 				part = "founder"
-				initialize = []string{"sh", "-c", install}
 			}
+			initialize := []string{"sh", "-c", installMember(m)}
 			return []nodes.Process{{Name: "mariadb", Runs: []string{"mariadbd"}, Initialize: initialize, Command: slices.Concat([]string{
 				"sh", "-c", start, part, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",
 				"--skip-grant-tables", "--skip-name-resolve",

@@ -107,8 +107,8 @@ type Process struct {
 	FileMode fs.FileMode
 	// Runs has the programs that Command runs if it is a script, the server first. A native node needs them installed.
 	Runs []string
-	// Initialize is a command that does to an empty disk what Command would do first, so that Command then skips it. A simulation runs it
-	// once for all runs of a search. It is ignored if it fails or uses the network, and by the other runtimes.
+	// Initialize is a command that prepares an empty disk, so that Command has less to do. A simulation runs it once for all runs of a
+	// search that have the same Files. It is ignored if it fails or uses the network, and by the other runtimes.
 	Initialize []string
 	// Children has the names of programs that the process starts and restarts itself. A fault can hit them alone;
 	// a container needs a shell for that.

@@ -68,8 +68,18 @@ const awaitEtcd = `hasVersion() {
 }
 until hasVersion 3<>"/dev/tcp/$0/2379"; do sleep 0.5 || exit; done`
 
-// startPatroni runs the script $1 first. In an image without bash, Patroni starts at once, and again if it has exited.
-const startPatroni = `bash -c "$1" "$0" 2>/dev/null; exec patroni /tmp/patroni.yml`
+// startPatroni runs the script $1, and then Patroni with the configuration $2. In an image without bash, Patroni starts at once, and again
+// if it has exited. The configuration is no Process.Files, because a simulation would then run install again for each tuning.
+const startPatroni = `bash -c "$1" "$0" 2>/dev/null; printf %s "$2" >/tmp/patroni.yml; exec patroni /tmp/patroni.yml`
+
+// headStart is a line for awaitEtcd that usually lets the first node win the race to bootstrap the cluster.
+const headStart = "\n[ -e /data/pg ] || sleep 1"
+
+// install creates the database with which a node can bootstrap the cluster.
+const install = "cd /data && rm -rf new && " + initdb + " && mv new installed"
+
+// bootstrap replaces Patroni's own call of initdb, so that a simulated search needs to run that only once.
+const bootstrap = "cd /data; [ -d installed ] || { " + install + "; } && rm -rf pg && mv installed pg"
 
 // etcdFailedAtStart matches the traceback with which Patroni exits if its first request to etcd fails nevertheless.
 var etcdFailedAtStart = regexp.MustCompile(`(?s)dcs/etcd3\.py", line \d+, in __init__.*(MaxRetryError|'not_decided')`)
@@ -85,14 +95,7 @@ func patroni(synchronous bool) nodes.Spec {
 		Name: "switchover", Doc: "make Patroni promote a standby", Run: own.switchover, NeedsPeers: true,
 	})
 	spec.Processes = func(m nodes.Member) []nodes.Process {
-		return []nodes.Process{{
-			Name: "patroni", User: "postgres", Command: []string{"sh", "-c", startPatroni, m.Name, awaitEtcd}, Children: []string{"postgres"},
-			Runs: []string{
-				"postgres", "patroni", "initdb", "pg_ctl", "pg_basebackup", "pg_controldata", "pg_isready", "pg_rewind", "pg_waldump",
-			},
-			Files:      map[string]string{"/tmp/patroni.yml": patroniConfig(m, synchronous)},
-			StopSignal: "SIGTERM", // the only one that Patroni handles; its image inherits SIGINT from PostgreSQL's
-		}, etcd.Process(m)}
+		return []nodes.Process{patroniProcess(m, synchronous), etcd.Process(m)}
 	}
 	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
 		if err := own.form(ctx, c); err != nil {
@@ -116,6 +119,25 @@ func patroni(synchronous bool) nodes.Spec {
 	return spec
 }
 
+func patroniProcess(m nodes.Member, synchronous bool) nodes.Process {
+	wait := awaitEtcd + headStart
+	var initialize []string
+	if m.Name == m.Names[0] {
+		wait = awaitEtcd
+		initialize = []string{"sh", "-c", install}
+	}
+
+	return nodes.Process{
+		Name: "patroni", User: "postgres", Children: []string{"postgres"},
+		Command:    []string{"sh", "-c", startPatroni, m.Name, wait, patroniConfig(m, synchronous)},
+		Initialize: initialize,
+		Runs: []string{
+			"postgres", "patroni", "initdb", "pg_ctl", "pg_basebackup", "pg_controldata", "pg_isready", "pg_rewind", "pg_waldump",
+		},
+		StopSignal: "SIGTERM", // the only one that Patroni handles; its image inherits SIGINT from PostgreSQL's
+	}
+}
+
 func patroniConfig(m nodes.Member, synchronous bool) string {
 	return fmt.Sprintf(`scope: capsize
 name: %[1]s
@@ -123,7 +145,8 @@ restapi: {listen: "0.0.0.0:8008", connect_address: "%[1]s:8008"}
 etcd3: {hosts: "%[1]s:2379", use_proxies: true}
 bootstrap:
   dcs: %[2]s
-  initdb: [{encoding: UTF8}, {locale: C}, {wal-segsize: "4"}, no-sync]
+  method: script
+  script: {command: "sh -c '%[3]s'", no_params: true}
 postgresql:
   listen: "0.0.0.0:5432"
   connect_address: "%[1]s:5432"
@@ -132,7 +155,7 @@ postgresql:
   basebackup: [{checkpoint: fast}, no-sync]
   pg_hba: [local all all trust, host all all all trust, host replication all all trust]
   authentication: {superuser: {username: postgres}, replication: {username: replicator}}
-`, m.Name, dynamicConfiguration(configuration(m, patroniPresets(synchronous))))
+`, m.Name, dynamicConfiguration(configuration(m, patroniPresets(synchronous))), bootstrap)
 }
 
 // asShipped returns a client that leaves it to the driver to find the primary. It asks its own node first.

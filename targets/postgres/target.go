@@ -63,6 +63,9 @@ func about(summary, source string, r harness.Recommendation, promises ...harness
 	return harness.About{Summary: summary, Source: source, Promises: promises, Client: (*client)(nil), Settings: settings, Recommended: r}
 }
 
+// initdb creates a database in the directory "new".
+const initdb = "initdb -D new -U postgres -A trust -E UTF8 --locale=C --wal-segsize=4 --no-sync"
+
 // initialize creates the data of a node if it has none. Its arguments are the names of the node and of the primary. PostgreSQL refuses
 // to be root, as it is in its image. The public images have gosu; the setpriv of Alpine's BusyBox cannot change the user.
 const initialize = `primary=$1
@@ -77,7 +80,7 @@ cd /data
 until [ -d pg ]; do
 	rm -rf new
 	if [ "$0" = "$primary" ]; then
-		$as initdb -D new -U postgres -A trust -E UTF8 --locale=C --wal-segsize=4 --no-sync || exit
+		$as ` + initdb + ` || exit
 		printf 'host all all all trust\nhost replication all all trust\n' >>new/pg_hba.conf
 	else
 		$as pg_basebackup -D new -h "$primary" -U postgres -R -c fast --no-sync || { sleep 0.3; continue; }

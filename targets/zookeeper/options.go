@@ -43,7 +43,8 @@ var presets = preset.Table{
 // javaPresets are environment variables of zkServer.sh, which let several nodes share a small host.
 var javaPresets = preset.Table{
 	{Name: "ZK_SERVER_HEAP", Value: "192", Default: "1000"}, // MB
-	{Name: "SERVER_JVMFLAGS", Value: "-XX:+UseSerialGC -XX:TieredStopAtLevel=1", Default: `""`},
+	{Name: "SERVER_JVMFLAGS", Value: "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:-UseDynamicNumberOfCompilerThreads", Default: `""`},
+	{Name: "JMXDISABLE", Value: "true", Default: "false"},
 }
 
 // detectionTime returns after how long a silent node counts as lost.
