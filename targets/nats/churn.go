@@ -151,7 +151,8 @@ func (s *scratch) trim(ctx context.Context) error {
 	if err == nil {
 		err = s.created.SecureDeleteMsg(ctx, last.Sequence)
 	}
-	if err != nil && !errors.Is(err, jetstream.ErrMsgNotFound) {
+	hasExpired := errors.Is(err, jetstream.ErrMsgNotFound) || errors.Is(err, jetstream.ErrMsgDeleteUnsuccessful)
+	if err != nil && !hasExpired {
 		return err
 	}
 	if err := s.created.Purge(ctx, jetstream.WithPurgeSubject(s.subject(2))); err != nil {
