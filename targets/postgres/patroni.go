@@ -69,7 +69,7 @@ const awaitEtcd = `hasVersion() {
 until hasVersion 3<>"/dev/tcp/$0/2379"; do sleep 0.5 || exit; done`
 
 // startPatroni runs the script $1, and then Patroni with the configuration $2. In an image without bash, Patroni starts at once, and again
-// if it has exited. The configuration is no Process.Files, because a simulation would then run install again for each tuning.
+// if it has exited. If the configuration were in Process.Files, a simulation would run install again for each tuning.
 const startPatroni = `bash -c "$1" "$0" 2>/dev/null; printf %s "$2" >/tmp/patroni.yml; exec patroni /tmp/patroni.yml`
 
 // headStart is a line for awaitEtcd that usually lets the first node win the race to bootstrap the cluster.

@@ -43,7 +43,10 @@ var presets = preset.Table{
 // javaPresets are environment variables of zkServer.sh, which let several nodes share a small host.
 var javaPresets = preset.Table{
 	{Name: "ZK_SERVER_HEAP", Value: "192", Default: "1000"}, // MB
-	{Name: "SERVER_JVMFLAGS", Value: "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:-UseDynamicNumberOfCompilerThreads", Default: `""`},
+	{
+		Name: "SERVER_JVMFLAGS", Default: `""`,
+		Value: "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:-UseDynamicNumberOfCompilerThreads",
+	},
 	{Name: "JMXDISABLE", Value: "true", Default: "false"},
 }
 

@@ -150,6 +150,7 @@ func filter() (program []unix.SockFilter) {
 		}
 	}
 
+	// Anonymous memory passes if it is a stack, or too small for a huge page.
 	skipUnless(unix.SYS_MMAP, 6)
 	load(arguments + 3*8)
 	emit(unix.BPF_JMP|unix.BPF_JSET, unix.MAP_ANONYMOUS, 0, 4)
