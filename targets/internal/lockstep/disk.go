@@ -46,7 +46,11 @@ func (d *disk) record(frame wire.Frame) {
 
 	switch frame.Kind {
 	case wire.Wrote:
-		d.model.Write(frame.ID, frame.A, frame.Data)
+		if frame.B != 0 {
+			d.model.WriteDirect(frame.ID, frame.A, frame.Data)
+		} else {
+			d.model.Write(frame.ID, frame.A, frame.Data)
+		}
 	case wire.Truncated:
 		d.model.Truncate(frame.ID, frame.A)
 	case wire.Allocated:

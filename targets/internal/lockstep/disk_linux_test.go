@@ -48,6 +48,19 @@ func inBothRuntimes(t *testing.T, test func(t *testing.T, runtimeFlag string)) {
 	}
 }
 
+// InnoDB relies on this after a kill: its recovery does not sync the pages that it finds intact.
+func TestAnySyncMakesADirectWriteDurable(t *testing.T) {
+	inBothRuntimes(t, func(t *testing.T, runtimeFlag string) {
+		p := plan{server: "store -disk direct", flags: runtimeFlag + " --time-limit 3s"}
+		p.schedule = []string{fault("unplug:n1", time.Second, 100*time.Millisecond), fault("unplug:n1", 2*time.Second, 100*time.Millisecond)}
+		p.run(t).wantVerdict(t, harness.Valid)
+
+		p.server += " -omit sync"
+		p.flags += " --failover 100ms" // the final reads need not wait long for late writes
+		p.run(t).wantFinding(t, "lost")
+	})
+}
+
 func TestAServerMayNotAcknowledgeWhatAFailedFsyncLost(t *testing.T) {
 	inBothRuntimes(t, func(t *testing.T, runtimeFlag string) {
 		p := plan{server: "store", flags: runtimeFlag + " --time-limit 3s", schedule: []string{fault("eio:n1:fsync", time.Second, time.Second)}}

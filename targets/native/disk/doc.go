@@ -3,7 +3,7 @@
 // It forwards every operation to an underlying directory, and records how to undo the operation. It models ext4 with the default
 // options, but without the timers that commit the journal and write data back:
 //
-//   - Syncing a file makes its content durable.
+//   - Syncing a file makes its content durable. So does any other sync, if the file was opened with O_DIRECT and written.
 //   - Creating, linking, renaming, removing, truncating and preallocating files are metadata changes. They become durable together,
 //     when the journal is committed.
 //   - Syncing a directory commits the journal. Syncing a file commits the journal only if the file's own metadata has changed.

@@ -59,6 +59,7 @@ func (n *node) syncFile(f fs.FileHandle, dataOnly bool) syscall.Errno {
 	}
 
 	n.journal.syncFile(n.inode(), dataOnly)
+	n.journal.flushCache()
 	if n.hasSyncError[f] {
 		n.hasSyncError[f] = false
 		return syscall.EIO

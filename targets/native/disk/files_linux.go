@@ -24,6 +24,7 @@ type node struct {
 	emptied      bool                   // the file was truncated to zero
 	closed       bool                   // and has been closed since
 	hasSyncError map[fs.FileHandle]bool // has each open file
+	isDirect     bool                   // it has been opened with O_DIRECT; a later fcntl(2) is not seen
 }
 
 func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbedder {
@@ -81,6 +82,7 @@ func (n *node) Write(ctx context.Context, f fs.FileHandle, data []byte, at int64
 	}
 	errno = n.change(f, int64(len(data)), before, write, func(u *unsynced) {
 		u.written += int64(written)
+		u.isInCache = n.isDirect
 		n.journal.touched[n.inode()] = true
 	})
 	return written, errno
@@ -138,11 +140,12 @@ func (n *node) Flush(context.Context, fs.FileHandle) syscall.Errno {
 	return fs.OK
 }
 
-func (n *node) opened(f fs.FileHandle) {
+func (n *node) opened(f fs.FileHandle, flags uint32) {
 	n.journal.Lock()
 	defer n.journal.unlock()
 	n.emptied = n.emptied && !n.closed
 	n.hasSyncError[f] = false
+	n.isDirect = n.isDirect || flags&unix.O_DIRECT != 0
 }
 
 func (n *node) Release(ctx context.Context, f fs.FileHandle) syscall.Errno {
@@ -171,6 +174,7 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, flags uint32) syscall
 		return n.syncFile(f, flags&dataSync != 0)
 	}
 	n.journal.commit()
+	n.journal.flushCache()
 	return fs.OK
 }
 
@@ -193,7 +197,7 @@ func (n *node) OpendirHandle(ctx context.Context, flags uint32) (fs.FileHandle, 
 func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
 	open, how, errno := n.LoopbackNode.Open(ctx, flags&^unix.O_DIRECT)
 	if errno == fs.OK {
-		n.opened(open)
+		n.opened(open, flags)
 	}
 	return open, how, errno
 }
@@ -219,7 +223,7 @@ func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out 
 		return made, errno
 	})
 	if errno == fs.OK {
-		made.Operations().(*node).opened(open)
+		made.Operations().(*node).opened(open, flags)
 	}
 	return made, open, how, errno
 }

@@ -166,6 +166,15 @@ func (j *journal) syncFile(inode uint64, dataOnly bool) {
 	}
 }
 
+// flushCache completes a sync of any file, by making the files with direct writes durable.
+func (j *journal) flushCache() {
+	for inode, u := range j.files {
+		if u.isInCache {
+			j.syncFile(inode, true)
+		}
+	}
+}
+
 // syncContent makes the content of a file durable.
 func (j *journal) syncContent(inode uint64) {
 	if u := j.files[inode]; u != nil {

@@ -18,6 +18,8 @@ type unsynced struct {
 	pending length           // after a power loss that follows the next commit
 	pages   map[int64][]byte // the content at the last sync, by offset, where it has changed
 	written int64            // bytes
+	// isInCache means that the file was written with O_DIRECT, so its content has reached the disk's cache.
+	isInCache bool
 
 	// flushed replaces pages at the next commit. It is nil unless the content was written back since the last one.
 	flushed       map[int64][]byte

@@ -27,6 +27,8 @@ type Disk struct {
 	clock    uint64         // the sequence number of the latest change
 	pending  []*entryChange // in order; may include changes that have become durable
 	lastMove *entryChange   // the latest move of a directory to another parent
+	// cached has the files with direct writes in the disk's cache, and the sequence number of the last one.
+	cached map[*file]uint64
 
 	pool    pagePool
 	buffer  []byte // for reading real files
@@ -76,6 +78,7 @@ func (d *Disk) forget(n *node) {
 		delete(d.byInode, n.inode)
 	}
 	if n.file != nil {
+		delete(d.cached, n.file)
 		n.file.discardPending()
 		n.file.durable.truncate(0)
 	}

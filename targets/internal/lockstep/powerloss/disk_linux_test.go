@@ -75,6 +75,21 @@ var examples = []struct {
 		second.Finish()
 		first.Finish()
 	}, []string{"a=2ld", "a=3ld"}},
+	{"a direct write needs a sync that begins after it", false, func(f *fixture) {
+		f.writeDirect("a", 0, "1")
+		other := f.beginSync(".")
+		f.writeDirect("a", 0, "2")
+		other.Finish()
+	}, []string{"a=1ld", "a=2ld"}},
+	{"any sync keeps a direct write, but not a later buffered one", false, func(f *fixture) {
+		f.writeDirect("a", 0, "1")
+		f.write("a", 1, "2")
+		f.sync(".")
+	}, []string{"a=12d", "a=1ld"}},
+	{"a direct append needs a sync of its own file", false, func(f *fixture) {
+		f.writeDirect("a", 3, "1")
+		f.sync(".")
+	}, []string{"a=old", "a=old\x00", "a=old1"}},
 	{"hard link", false, func(f *fixture) {
 		f.link("a", "b")
 		f.write("b", 0, "new")

@@ -60,6 +60,15 @@ func (d *Disk) Write(inode uint64, offset int64, data []byte) {
 	}
 }
 
+// WriteDirect is Write for O_DIRECT. The data reaches the disk's cache at once, so the next sync of any file makes it durable, unless it
+// lies beyond the file's durable size.
+func (d *Disk) WriteDirect(inode uint64, offset int64, data []byte) {
+	d.Write(inode, offset, data)
+	if f := d.file(inode); f != nil {
+		d.cached[f] = d.clock
+	}
+}
+
 // Truncate reports that a file was shortened or extended to a size.
 func (d *Disk) Truncate(inode uint64, size int64) {
 	if f := d.file(inode); f != nil && size >= 0 {

@@ -99,6 +99,11 @@ func (f *fixture) write(path string, offset int64, data string) {
 	clear(buffer) // the model must have made a copy
 }
 
+func (f *fixture) writeDirect(path string, offset int64, data string) {
+	f.writeUnreported(path, offset, data)
+	f.disk.WriteDirect(f.stat(path).inode, offset, []byte(data))
+}
+
 func (f *fixture) truncate(path string, size int64) {
 	f.must(os.Truncate(f.abs(path), size))
 	f.disk.Truncate(f.stat(path).inode, size)

@@ -9,7 +9,7 @@ import (
 // Load returns the model of a directory. Everything that is in it now is durable. If ordered is set, any sync makes all earlier directory
 // changes durable, as ext4's journal does.
 func Load(dir string, ordered bool) (*Disk, error) {
-	d := &Disk{path: dir, ordered: ordered, nodes: map[*node]bool{}, byInode: map[uint64]*node{}}
+	d := &Disk{path: dir, ordered: ordered, nodes: map[*node]bool{}, byInode: map[uint64]*node{}, cached: map[*file]uint64{}}
 	var granted access
 	root, err := lstat(dir + "/.")
 	if err == nil {

@@ -64,6 +64,7 @@ func (s Sync) Finish() {
 	for _, creation := range s.creations {
 		d.commit(creation)
 	}
+	d.flushCache(s.through)
 
 	if s.node != nil {
 		s.finishNode(s.node)
@@ -71,6 +72,17 @@ func (s Sync) Finish() {
 	}
 	for n := range d.nodes {
 		s.finishNode(n)
+	}
+}
+
+// flushCache makes the direct writes up to a sequence number durable. That includes earlier changes of their files, which Linux may
+// have written back.
+func (d *Disk) flushCache(through uint64) {
+	for f, last := range d.cached {
+		f.commit(min(last, through), Range{0, f.durable.size})
+		if last <= through {
+			delete(d.cached, f)
+		}
 	}
 }
 

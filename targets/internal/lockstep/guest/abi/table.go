@@ -190,8 +190,8 @@ var Table = [...]Row{
 		},
 	},
 	{
-		Kind: OpenFlag, Treatment: Harmless,
-		Note:    "It makes nothing durable, because the disk has a write cache. Alignment is not checked.",
+		Kind: OpenFlag, Treatment: Modeled,
+		Note:    "A write reaches the disk's cache, which a sync of any file flushes. Alignment is not checked.",
 		Members: []Member{{"O_DIRECT", syscall.O_DIRECT}},
 	},
 	{

@@ -201,7 +201,7 @@ func (f *file) writeAt(data []byte, requested int64) (int, syscall.Errno) {
 	}
 	f.inode.size = max(f.inode.size, end)
 	touch(f.inode.modTime)
-	f.inode.journal(wire.Frame{Kind: wire.Wrote, A: offset, Data: data[:n]})
+	f.inode.journal(wire.Frame{Kind: wire.Wrote, A: offset, B: int64(f.flags & syscall.O_DIRECT), Data: data[:n]})
 
 	if f.flags&syscall.O_DSYNC != 0 { // O_SYNC includes it
 		blocks := wire.Range{Start: offset / blockSize * blockSize, End: (end + blockSize - 1) / blockSize * blockSize}

@@ -179,7 +179,7 @@ const (
 	Created      Kind = iota + 32 // in directory A with mode B; Data is the name, a zero byte and the target of a symbolic link
 	Removed                       // the name Data from directory A
 	Renamed                       // from directory A to directory B; Data is the old name, a zero byte and the new name
-	Wrote                         // Data at offset A
+	Wrote                         // Data at offset A; B is not 0 for O_DIRECT
 	Truncated                     // to size A
 	Allocated                     // up to offset A
 	Mapped                        // shared and writable

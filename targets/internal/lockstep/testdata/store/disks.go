@@ -22,7 +22,9 @@ type disk interface {
 	save([]element) error
 }
 
-var disks = map[string]disk{"log": &logDisk{}, "snapshot": snapshotDisk{}, "mmap": &mappedDisk{}, "counted": &countedDisk{}}
+var disks = map[string]disk{
+	"log": &logDisk{}, "snapshot": snapshotDisk{}, "mmap": &mappedDisk{}, "counted": &countedDisk{}, "direct": &directDisk{},
+}
 
 // openDurably opens a file, and makes its name and current content durable.
 func openDurably(path string) *os.File {
@@ -200,4 +202,35 @@ func (d *countedDisk) save(elements []element) error {
 
 	_, err = d.file.WriteAt(binary.BigEndian.AppendUint32(nil, uint32(len(elements))), 0)
 	return errors.Join(err, d.file.Sync())
+}
+
+const (
+	directRecordSize = 512
+	directFileSize   = 2 << 20
+)
+
+// directDisk overwrites its file with O_DIRECT, and flushes the disk's cache by syncing something else.
+type directDisk struct {
+	file    *os.File
+	aligned []byte
+}
+
+func (d *directDisk) load() []element {
+	buffered := openDurably("direct")
+	defer buffered.Close()
+	check(buffered.Truncate(directFileSize))
+	check(buffered.Sync())
+
+	d.file = must(os.OpenFile("direct", os.O_WRONLY|unix.O_DIRECT, 0))
+	d.aligned = must(unix.Mmap(-1, 0, directRecordSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE|unix.MAP_ANONYMOUS))
+	return decode(must(io.ReadAll(buffered)), directRecordSize)
+}
+
+func (d *directDisk) save(elements []element) error {
+	last := len(elements) - 1
+	copy(d.aligned, encode(elements[last], directRecordSize))
+	if _, err := d.file.WriteAt(d.aligned, int64(last*directRecordSize)); err != nil || *omit == "sync" {
+		return err
+	}
+	return syncDirectory()
 }
