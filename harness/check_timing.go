@@ -31,12 +31,15 @@ func tooBusy(rec Recorded, normal *float64) string {
 	if normal == nil || 1-*normal >= hardlyServed {
 		return ""
 	}
-	before := ""
+
+	reason := "the cluster was barely available"
 	if slices.ContainsFunc(rec.History.Strikes, history.Strike.Struck) {
-		before = " before the first fault"
+		reason += " before the first fault"
 	}
-	return fmt.Sprintf("the cluster was barely available%s, or the host was overloaded (clients got no response for %s of the time)",
-		before, Percent(*normal))
+	if rec.Info.Runtime != VirtualRuntime { // the host's load cannot affect a simulation
+		reason += ", or the host was overloaded"
+	}
+	return fmt.Sprintf("%s (clients got no response for %s of the time)", reason, Percent(*normal))
 }
 
 // waitsByClock says why silence is not the fault of the system in a run with such an event, or returns "".

@@ -70,6 +70,15 @@ func TestABusyMachineMakesNoFailure(t *testing.T) {
 	}
 }
 
+func TestOnlyARealRunBlamesTheHost(t *testing.T) {
+	for runtime, want := range map[string]bool{NativeRuntime: true, VirtualRuntime: false} {
+		reason := tooBusy(Recorded{Info: RunInfo{Runtime: runtime}}, new(0.95))
+		if !strings.Contains(reason, "barely available") || strings.Contains(reason, "overloaded") != want {
+			t.Errorf("in the %s runtime: %q", runtime, reason)
+		}
+	}
+}
+
 // A machine with too much to do stands still many times, which is one thing to know.
 func TestStandingStillOftenIsOneNote(t *testing.T) {
 	still := func(at, length time.Duration) Event { return Event{Kind: Stalled, At: at, For: length} }
