@@ -44,11 +44,6 @@ const schedulers = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none +IOs false"
 
 var erlangPresets = preset.Table{{Name: "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", Value: schedulers, Default: `""`}}
 
-// reorderCodePath moves the applications from which RabbitMQ loads most modules to the front of the code path. Before Erlang 26, the search
-// of that path causes three quarters of the system calls of a start. Only ERL_AFLAGS is evaluated before RabbitMQ boots.
-const reorderCodePath = "-eval [code:add_patha(filename:join(Dir,ebin))||" +
-	"App<-[rabbitmq_prelaunch,ra,mnesia,ssl,cuttlefish,compiler,inets,rabbit_common,stdlib,kernel,rabbit],Dir<-[code:lib_dir(App)],is_list(Dir)]"
-
 func failover(options harness.Options) time.Duration {
 	// Detection takes up to 1.25 tick times, and the queues may stall again for a few seconds after that.
 	const serving = 8 * time.Second
