@@ -114,7 +114,7 @@ func (s *server) reportSpin() {
 func (p *process) reportStopped(reason string, stack []byte) {
 	p.state.Error = "stopped by the simulator"
 	_, _ = fmt.Fprint(p.log, spinFailure(stack))
-	p.machine.reportExceeded("was stopped because "+reason, serverStack(stack))
+	p.machine.reportExceeded("had to be stopped because "+reason, serverStack(stack))
 }
 
 // spinFailure returns the top of a spinning goroutine's stack as a failure for the log. The report of a crash quotes the log from its
