@@ -18,12 +18,13 @@ const restartFactor = 2
 type lastOutage struct {
 	healed, lastCall time.Duration
 	calls            int
+	longestCall      time.Duration
 }
 
 func (o lastOutage) length() time.Duration { return o.lastCall - o.healed }
 
 // judgeRecovery adds a finding if the system did not recover from the faults. If it may merely have needed more time to start,
-// the run is inconclusive instead.
+// or to respond, the run is inconclusive instead.
 func (res *Results) judgeRecovery(rec Recorded) {
 	o, found := finalOutage(rec)
 	if !found || res.UnreliableTiming != "" {
@@ -34,6 +35,7 @@ func (res *Results) judgeRecovery(rec Recorded) {
 		{"the system could do without the damaged nodes", damageIn(rec.History.Strikes).indispensable(rec)},
 		{"the system could recover without an operator", needsOperator(rec)},
 		{"the nodes had enough time to restart", stillStarting(rec, o)},
+		{"the operations had enough time to complete", tightTimeout(rec.Info.OpTimeout, res.Latency, o)},
 	} {
 		if excuse.why != "" {
 			// This rule comes first, because it explains the others that are not met.
@@ -77,6 +79,7 @@ func finalOutage(rec Recorded) (o lastOutage, found bool) {
 		}
 		o.calls++
 		o.lastCall = max(o.lastCall, p.Call, p.Return)
+		o.longestCall = max(o.longestCall, p.Return-p.Call)
 		finalReads = finalReads || p.Final
 	}
 	return o, finalReads && o.length() >= recoveryTime
@@ -120,6 +123,17 @@ func stillStarting(rec Recorded, o lastOutage) string {
 		return fmt.Sprintf("the nodes may need more time to restart, because their first start took %s", HowLong(firstStart))
 	}
 	return ""
+}
+
+// tightTimeout says why the timeout may have cut off the responses of a system that had recovered, or returns "". If a typical call
+// needs more than half of the timeout, then a call that must first reconnect, or reach a more distant leader, may never fit into it.
+func tightTimeout(timeout time.Duration, answered Latency, o lastOutage) string {
+	median := time.Duration(answered.P50 * float64(time.Millisecond))
+	if timeout == 0 || median <= timeout/2 || o.longestCall <= timeout/2 {
+		return ""
+	}
+	return fmt.Sprintf("the timeout of %s may be too short, because the median successful operation took %s; use a longer --op-timeout",
+		HowLong(timeout), HowLong(median))
 }
 
 // respondedSince reports whether a node responded to a call that was made after the given time. A node without clients

@@ -105,3 +105,37 @@ func TestAServerThatIsStillStartingIsNotAccused(t *testing.T) {
 		})
 	}
 }
+
+func TestASystemThatIsSlowerThanTheTimeoutIsNotAccused(t *testing.T) {
+	const timeout = 250 * time.Millisecond
+	for name, c := range map[string]struct {
+		success, failure time.Duration // how long each takes
+		want             Validity
+		reason           string
+	}{
+		"slow successes, then timeouts": {145 * time.Millisecond, timeout, Unknown, "but the timeout of 250 ms may be too short"},
+		"fast successes, then timeouts": {20 * time.Millisecond, timeout, Invalid, "no operation succeeded in the"},
+		"slow successes, then refusals": {145 * time.Millisecond, time.Millisecond, Invalid, "no operation succeeded in the"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			rec := soundRun()
+			rec.Info.OpTimeout = timeout
+			for i := range rec.History.Pairs {
+				p := &rec.History.Pairs[i]
+				if p.Final {
+					p.Call = 40 * time.Second
+				}
+				p.Return = p.Call + c.success
+				if p.Call >= 4*time.Second {
+					p.Outcome = history.Fail
+					p.Return = p.Call + c.failure
+				}
+			}
+
+			res := Judge(t.Context(), rec, fakeWorkload(alwaysValid).Checker, Budget{})
+			if res.Verdict != c.want || !strings.Contains(res.Reason, c.reason) {
+				t.Errorf("%s: %s", res.Verdict, res.Reason)
+			}
+		})
+	}
+}
