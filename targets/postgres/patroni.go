@@ -82,7 +82,7 @@ const install = "cd /data && rm -rf new && " + initdb + " && mv new installed"
 const bootstrap = "cd /data; [ -d installed ] || { " + install + "; } && rm -rf pg && mv installed pg"
 
 // etcdFailedAtStart matches the traceback with which Patroni exits if its first request to etcd fails nevertheless.
-var etcdFailedAtStart = regexp.MustCompile(`(?s)dcs/etcd3\.py", line \d+, in __init__.*(MaxRetryError|'not_decided')`)
+var etcdFailedAtStart = regexp.MustCompile(`(?s)dcs/etcd3\.py", line \d+, in __init__.*(MaxRetryError|EtcdConnectionFailed|'not_decided')`)
 
 func patroni(synchronous bool) nodes.Spec {
 	spec := own.spec()
