@@ -2,7 +2,9 @@ package cli
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -11,11 +13,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/depends"
 	"github.com/capsize-dev/capsize/internal/messages"
 	"github.com/capsize-dev/capsize/internal/why"
 )
@@ -263,5 +269,62 @@ func TestStoredPlans(t *testing.T) {
 		if err != nil {
 			t.Errorf("run: %v", err)
 		}
+	}
+}
+
+func TestStoredComparisons(t *testing.T) {
+	var lines []string
+	for _, path := range stored(t, "comparison", "*comparison.json") {
+		decodesWhole[comparefile.File](t, path)
+
+		printed, exit := command(t, "compare", path, "--json", "--page", filepath.Join(t.TempDir(), "compare.html"))
+		var all report.Comparison
+		if err := json.Unmarshal([]byte(printed), &all); err != nil {
+			t.Fatalf("%s: %v:\n%s", path, err, printed)
+		}
+		for _, target := range all.Targets {
+			lines = append(lines, fmt.Sprintf("%s %s: exit %d, runs %d, correct %t, violated %t, lost %d of %d, needs %v", commitOf(t, path),
+				target.Target, exit, target.Runs, target.Correct, target.Violated, target.Lost, target.Acknowledged, target.Needs))
+		}
+	}
+	for _, line := range keeps(t, "comparisons.txt", lines) {
+		t.Errorf("not in the list yet (go test ./cmd/cli -run TestStored -release adds it):\n  %s", line)
+	}
+}
+
+func TestStoredDependenciesOfSupervisedRuns(t *testing.T) {
+	for _, path := range stored(t, "runs", "*", depends.File) {
+		decodesWhole[depends.Record](t, path)
+	}
+}
+
+// Trust belongs to a directory, so the stored record is given the name that the release would have used for the test's directory.
+func TestStoredTrust(t *testing.T) {
+	nameFor := func(dir string) string { return fmt.Sprintf("%x.json", sha256.Sum256(fmt.Appendf(nil, "[%q]", dir))) }
+
+	for _, path := range stored(t, "trust", "*.json") {
+		t.Run(commitOf(t, path), func(t *testing.T) {
+			decodesWhole[trust.Record](t, path)
+			record := copied(t, path)
+			plan := copied(t, filepath.Join(filepath.Dir(path), "trusted.yaml"))
+			project, err := filepath.EvalSymlinks(filepath.Dir(plan))
+			if err != nil {
+				t.Fatal(err)
+			}
+			config := t.TempDir()
+			t.Setenv("XDG_CONFIG_HOME", config)
+			t.Chdir(project)
+
+			if _, err := newApp().readPlan(plan); !errors.Is(err, harness.ErrRefused) {
+				t.Fatalf("without the record, got %v", err)
+			}
+			records := filepath.Join(config, "capsize", "trusted")
+			if err := errors.Join(os.MkdirAll(records, 0o700), os.Rename(record, filepath.Join(records, nameFor(project)))); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := newApp().readPlan(plan); err != nil {
+				t.Errorf("the plan is no longer trusted: %v", err)
+			}
+		})
 	}
 }

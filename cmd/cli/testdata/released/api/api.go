@@ -4,6 +4,7 @@ package api
 
 import (
 	context "context"
+	crypto_tls "crypto/tls"
 	encoding_json "encoding/json"
 	flag "flag"
 	github_com_anishathalye_porcupine "github.com/anishathalye/porcupine"
@@ -89,6 +90,27 @@ func _(v harness_history.Builder) {
 }
 
 var _ harness_history.Retention = harness_history.DiscardsRecords
+
+func _(v harness_history.Effects) {
+	_ = harness_history.Effects{
+		ErasesDisks:    *new(bool),
+		RemovesMembers: *new(bool),
+		LosesUnsynced:  *new(bool),
+		FailsDisks:     *new(bool),
+		Damages:        *new(bool),
+		Administers:    *new(bool),
+		Restarts:       *new(bool),
+		Upgrades:       *new(bool),
+		Pauses:         *new(bool),
+		Stalls:         *new(bool),
+		ShiftsClocks:   *new(bool),
+		Partitions:     *new(bool),
+		Shape:          *new(string),
+		Process:        *new(string),
+	}
+	var _ func() bool = v.LosesPower
+}
+
 var _ func(v any) (list []any, isList bool) = harness_history.Elements
 var _ error = harness_history.ErrEmpty
 var _ harness_history.Type = harness_history.Fail
@@ -133,6 +155,7 @@ func _(v harness_history.History) {
 		Untimed:   *new(bool),
 		Initial:   *new(int),
 		Retention: *new(harness_history.Retention),
+		Keyless:   *new([]harness_history.Pair),
 	}
 	var _ func(first []harness_history.Pair) harness_history.History = v.After
 	var _ func() map[string][]harness_history.Pair = v.ByKey
@@ -144,6 +167,7 @@ func _(v harness_history.History) {
 }
 
 var _ func(v any) any = harness_history.Identity
+var _ func(fault string) harness_history.Effects = harness_history.InferEffects
 var _ harness_history.Type = harness_history.Info
 var _ harness_history.StrikeState = harness_history.Injected
 var _ harness_history.Type = harness_history.Invoke
@@ -184,6 +208,7 @@ func _(v harness_history.Op) {
 		Hung:            *new(bool),
 		ConditionFailed: *new(bool),
 		Aborted:         *new(bool),
+		Malformed:       *new(bool),
 	}
 	var _ func() bool = v.Answered
 }
@@ -201,6 +226,7 @@ func _(v harness_history.Pair) {
 		Hung:            *new(bool),
 		ConditionFailed: *new(bool),
 		Aborted:         *new(bool),
+		Malformed:       *new(bool),
 		F:               *new(string),
 		Key:             *new(string),
 		Node:            *new(string),
@@ -279,6 +305,7 @@ func _(v harness_history.Strike) {
 		Fault:      *new(string),
 		PlannedAt:  *new(time.Duration),
 		When:       *new(string),
+		Event:      *new(string),
 		PlannedFor: *new(time.Duration),
 		Until:      *new(string),
 		Seed:       *new(uint64),
@@ -299,6 +326,7 @@ func _(v harness_history.Strike) {
 		Discards:   *new(bool),
 		Sites:      *new(map[string]int),
 		Damaged:    *new([]string),
+		Effects:    *new(harness_history.Effects),
 	}
 	var _ func() bool = v.CutShort
 	var _ func(from time.Duration, to time.Duration) bool = v.Overlaps
@@ -360,36 +388,49 @@ var _ string = harness_store.WhyFile
 
 func _(v harness.About) {
 	_ = harness.About{
-		Summary:        *new(string),
-		Promises:       *new([]harness.Guarantee),
-		Source:         *new(string),
-		Exclusions:     *new([]harness.Exclusion),
-		ManualRecovery: *new(string),
-		Documented:     *new(map[string]string),
-		Client:         *new(harness.Client),
-		Operations:     *new([]string),
-		NoContract:     *new(bool),
-		NoRetention:    *new(bool),
-		Prototype:      *new(func(runtime string) harness.Prototype),
-		LabelMessages:  *new(func() harness.MessageLabeler),
-		Quorum:         *new(bool),
-		AdminCommands:  *new([]string),
-		NeedsPeers:     *new([]string),
-		Upgrades:       *new([]harness.Upgrade),
-		Roles:          *new(harness.Roles),
-		Command:        *new(string),
-		Bug:            *new(string),
-		Runtimes:       *new([]string),
-		Settings:       *new([]harness.Setting),
-		Recommended:    *new(harness.Recommendation),
-		Failover:       *new(time.Duration),
-		Startup:        *new(time.Duration),
-		Overrides:      *new([]harness.Override),
+		Summary:          *new(string),
+		Promises:         *new([]harness.Guarantee),
+		Source:           *new(string),
+		Exclusions:       *new([]harness.Exclusion),
+		ManualRecovery:   *new(string),
+		SurvivesDiskLoss: *new(string),
+		Documented:       *new(map[string]string),
+		KnownViolations:  *new(map[harness.Guarantee]string),
+		Ladder:           *new([]string),
+		Client:           *new(harness.Client),
+		Operations:       *new([]string),
+		NoContract:       *new(bool),
+		NoRetention:      *new(bool),
+		Prototype:        *new(func(runtime string) harness.Prototype),
+		LabelMessages:    *new(func() harness.MessageLabeler),
+		Quorum:           *new(bool),
+		AdminCommands:    *new([]string),
+		NeedsPeers:       *new([]string),
+		Upgrades:         *new([]harness.Upgrade),
+		Roles:            *new(harness.Roles),
+		Command:          *new(string),
+		Bug:              *new(string),
+		Runtimes:         *new([]string),
+		Settings:         *new([]harness.Setting),
+		Recommended:      *new(harness.Recommendation),
+		Failover:         *new(time.Duration),
+		Startup:          *new(time.Duration),
+		Overrides:        *new([]harness.Override),
 	}
 }
 
 var _ func(t harness.Target) harness.About = harness.AboutOf
 
+func _(v harness.Accounting) {
+	_ = harness.Accounting{
+		Checked:       *new(int),
+		Indeterminate: *new(int),
+		Failed:        *new(int),
+		Malformed:     *new(int),
+		Unchecked:     *new(int),
+		Reasons:       *new([]harness.UncheckedGroup),
+	}
+}
 func _(v harness.Administrable) {
 	var _ harness.Administrable = *new(interface {
 		AdminCommands() []string
@@ -461,6 +502,9 @@ func _(v harness.Builder) {
 	})
 	var _ func(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) = v.Build
 }
+
+var _ func(role string) string = harness.BuiltClient
+
 func _(v harness.Call) {
 	_ = harness.Call{
 		F:     *new(string),
@@ -491,6 +535,7 @@ func _(v harness.Check) {
 		Ops:        *new(int),
 		Keys:       *new(int),
 		Undecided:  *new([]string),
+		TooWeak:    *new(bool),
 		DurationMS: *new(float64),
 		Stats:      *new(map[string]any),
 	}
@@ -545,6 +590,7 @@ func _(v harness.Clause) {
 		Want:      *new([]string),
 		Tolerated: *new([]string),
 		Breach:    *new(string),
+		Required:  *new(bool),
 		Value:     *new(func() any),
 		Outcome:   *new(func(result any) string),
 	}
@@ -642,6 +688,18 @@ func _(v harness.DiskDamager) {
 	var _ func(ctx context.Context, d harness.Damage) (did string, err error) = v.DamageDisk
 	var _ func() bool = v.Damaged
 }
+func _(v harness.DiskFailer) {
+	var _ harness.DiskFailer = *new(interface {
+		CanFailDisk() error
+		DiskErrors(ctx context.Context) (int64, error)
+		FailDisk(ctx context.Context, op harness.DiskOperation) error
+		RepairDisk(ctx context.Context, op harness.DiskOperation) error
+	})
+	var _ func() error = v.CanFailDisk
+	var _ func(ctx context.Context) (int64, error) = v.DiskErrors
+	var _ func(ctx context.Context, op harness.DiskOperation) error = v.FailDisk
+	var _ func(ctx context.Context, op harness.DiskOperation) error = v.RepairDisk
+}
 func _(v harness.DiskFiller) {
 	var _ harness.DiskFiller = *new(interface {
 		DiskSpace(ctx context.Context) (free int64, err error)
@@ -675,6 +733,12 @@ func _(v harness.DiskHanger) {
 	var _ func(ctx context.Context) (int64, error) = v.HeldWrites
 	var _ func(ctx context.Context) error = v.ReviveDisk
 }
+func _(v harness.DiskOperation) {
+}
+
+var _ harness.DiskOperation = harness.DiskRead
+var _ harness.DiskOperation = harness.DiskSync
+
 func _(v harness.DiskWiper) {
 	var _ harness.DiskWiper = *new(interface {
 		CanWipe() error
@@ -684,6 +748,7 @@ func _(v harness.DiskWiper) {
 	var _ func(ctx context.Context) error = v.Wipe
 }
 
+var _ harness.DiskOperation = harness.DiskWrite
 var _ string = harness.Divergence
 
 func _(v harness.Divisible) {
@@ -754,6 +819,7 @@ func _(v harness.Event) {
 		Index:        *new(uint64),
 		Hash:         *new(string),
 		OtherLeaders: *new(string),
+		Action:       *new(string),
 	}
 }
 func _(v harness.EventKind) {
@@ -787,11 +853,12 @@ var _ harness.Guarantee = harness.Exclusive
 
 func _(v harness.Executable) {
 	_ = harness.Executable{
-		Path:      *new(string),
-		SHA256:    *new(string),
-		GoVersion: *new(string),
-		Source:    *new(string),
-		Revision:  *new(string),
+		Path:        *new(string),
+		SHA256:      *new(string),
+		GoVersion:   *new(string),
+		Source:      *new(string),
+		Revision:    *new(string),
+		Supervision: *new(*harness.Supervision),
 	}
 }
 
@@ -823,7 +890,9 @@ func _(v harness.FaultResult) {
 		Evidence:       *new(string),
 		OpsOverlapping: *new(int),
 		Error:          *new(string),
+		Effects:        *new(harness_history.Effects),
 		Sites:          *new(map[string]int),
+		Event:          *new(string),
 		NoAnswer:       *new(harness.Sides),
 		NoAnswerReads:  *new(harness.Sides),
 		NoAnswerWrites: *new(harness.Sides),
@@ -855,6 +924,9 @@ func _(v harness.Finding) {
 		Wrong:       *new([]int),
 		Proofs:      *new([]harness.Proof),
 		StaleMS:     *new(float64),
+		Erased:      *new(bool),
+		Rank:        *new(int),
+		At:          *new(time.Duration),
 		Check:       *new(string),
 		Key:         *new(string),
 		Explanation: *new(string),
@@ -907,6 +979,7 @@ func _(v harness.Injection) {
 		Sides:             *new([][]string),
 		OneWay:            *new([][2]string),
 		Detail:            *new(string),
+		Effects:           *new(harness_history.Effects),
 		MayEnd:            *new(bool),
 		Damaged:           *new([]string),
 		Discards:          *new(bool),
@@ -924,6 +997,15 @@ func _(v harness.Installable) {
 var _ harness.Validity = harness.Invalid
 
 func _(v harness.Invoker) {
+}
+
+var _ func(ctx context.Context, weaker harness.Guarantee, own harness.Guarantee) bool = harness.IsNeeded
+
+func _(v harness.JournalReplay) {
+	_ = harness.JournalReplay{
+		Finding: *new(string),
+		Outcome: *new(string),
+	}
 }
 
 var _ func(ctx context.Context, rec harness.Recorded, checker harness.Checker, budget harness.Budget) harness.Results = harness.Judge
@@ -957,6 +1039,14 @@ func _(v harness.Leaders) {
 }
 
 var _ harness.Guarantee = harness.Leases
+
+func _(v harness.Ledger) {
+	_ = harness.Ledger{}
+	var _ func(op int, reason string) = v.Skip
+	var _ func(op int) = v.Use
+	var _ func(op int) = v.UseOutcome
+}
+
 var _ harness.Guarantee = harness.Linearizable
 var _ harness.Guarantee = harness.LinearizableWrites
 
@@ -990,6 +1080,7 @@ func _(v harness.Logs) {
 }
 
 var _ string = harness.LostWrite
+var _ time.Duration = harness.MaxFailoverTime
 var _ int = harness.MaxProofs
 var _ int = harness.MaxSites
 
@@ -1066,6 +1157,7 @@ func _(v harness.Network) {
 }
 
 var _ func(test harness.Test, node harness.Node) *harness.Examiner = harness.NewExaminer
+var _ func(h harness_history.History) *harness.Ledger = harness.NewLedger
 var _ func(test harness.Test, folder harness_store.Folder) *harness.Monitor = harness.NewMonitor
 var _ func(ctx context.Context) string = harness.NextLeader
 var _ harness.Answer = harness.NoAnswer
@@ -1243,14 +1335,21 @@ func _(v harness.Planted) {
 }
 func _(v harness.Power) {
 	_ = harness.Power{
-		Noticed:  *new(map[string]float64),
-		InFaults: *new(map[string]float64),
-		Advice:   *new(map[string]string),
+		Noticed:    *new(map[string]float64),
+		InFaults:   *new(map[string]float64),
+		Advice:     *new(map[string]string),
+		Unmeasured: *new(string),
 	}
 }
 
 var _ func(ctx context.Context, h harness_history.History, checker harness.Checker, _ bool) harness.Power = harness.PowerOf
 
+func _(v harness.PowerSwitch) {
+	var _ harness.PowerSwitch = *new(interface {
+		PowerOff(ctx context.Context) error
+	})
+	var _ func(ctx context.Context) error = v.PowerOff
+}
 func _(v harness.Preparer) {
 	var _ harness.Preparer = *new(interface{ Prepare(*harness.Env) })
 	var _ func(*harness.Env) = v.Prepare
@@ -1428,53 +1527,58 @@ func _(v harness.Result) {
 }
 func _(v harness.Results) {
 	_ = harness.Results{
-		Schema:        *new(string),
-		Run:           *new(string),
-		Target:        *new(string),
-		Options:       *new(harness.Options),
-		Workload:      *new(string),
-		Seed:          *new(uint64),
-		Verdict:       *new(harness.Validity),
-		Reason:        *new(string),
-		Inconclusive:  *new(string),
-		Promises:      *new([]harness.Guarantee),
-		Exclusions:    *new([]harness.Exclusion),
-		ByDefault:     *new(bool),
-		Require:       *new(harness.Needs),
-		Missed:        *new([]string),
-		LeftOut:       *new(harness.Omissions),
-		NeverInjected: *new([]string),
-		Vacuous:       *new(bool),
-		Interrupted:   *new(bool),
-		Unfinished:    *new(bool),
-		Error:         *new(string),
-		ErrorKind:     *new(harness.ErrorKind),
-		Bounded:       *new(string),
-		Observable:    *new(string),
-		Recoverable:   *new(string),
-		Checks:        *new([]harness.Check),
-		Findings:      *new([]harness.Finding),
-		Ops:           *new(harness.OpCounts),
-		Kinds:         *new(map[string]harness.OpCounts),
-		NotMade:       *new(int),
-		Available:     *new(*float64),
-		Recovery:      *new(harness.Recovery),
-		Latency:       *new(harness.Latency),
-		Faults:        *new([]harness.FaultResult),
-		Coverage:      *new([]harness.CoverageRule),
-		Reached:       *new([]string),
-		Power:         *new(harness.Power),
-		Nodes:         *new([]string),
-		DurationMS:    *new(float64),
-		Notes:         *new([]string),
-		Repro:         *new(string),
-		Dir:           *new(string),
-		Phrases:       *new(map[string]harness.Phrase),
-		Unsimulated:   *new([]harness.Event),
-		Unconfirmed:   *new([]harness.Finding),
-		Upgrades:      *new([]harness.NodeUpgrade),
-		Regions:       *new([]harness.RegionResult),
-		Recorded:      *new(*harness.Recorded),
+		Schema:           *new(string),
+		Run:              *new(string),
+		Target:           *new(string),
+		Options:          *new(harness.Options),
+		Workload:         *new(string),
+		Seed:             *new(uint64),
+		Verdict:          *new(harness.Validity),
+		Reason:           *new(string),
+		Inconclusive:     *new(string),
+		Promises:         *new([]harness.Guarantee),
+		Exclusions:       *new([]harness.Exclusion),
+		ByDefault:        *new(bool),
+		Require:          *new(harness.Needs),
+		Missed:           *new([]string),
+		LeftOut:          *new(harness.Omissions),
+		NeverInjected:    *new([]string),
+		Vacuous:          *new(bool),
+		Interrupted:      *new(bool),
+		Unfinished:       *new(bool),
+		Error:            *new(string),
+		ErrorKind:        *new(harness.ErrorKind),
+		Bounded:          *new(string),
+		Observable:       *new(string),
+		Recoverable:      *new(string),
+		Checks:           *new([]harness.Check),
+		Findings:         *new([]harness.Finding),
+		Ops:              *new(harness.OpCounts),
+		Accounting:       *new(harness.Accounting),
+		Kinds:            *new(map[string]harness.OpCounts),
+		NotMade:          *new(int),
+		Available:        *new(*float64),
+		Recovery:         *new(harness.Recovery),
+		Latency:          *new(harness.Latency),
+		Faults:           *new([]harness.FaultResult),
+		Coverage:         *new([]harness.CoverageRule),
+		Reached:          *new([]string),
+		Power:            *new(harness.Power),
+		Nodes:            *new([]string),
+		DurationMS:       *new(float64),
+		Notes:            *new([]string),
+		Repro:            *new(string),
+		Dir:              *new(string),
+		UnreliableTiming: *new(string),
+		Phrases:          *new(map[string]harness.Phrase),
+		Unsimulated:      *new([]harness.Event),
+		Unconfirmed:      *new([]harness.Finding),
+		Upgrades:         *new([]harness.NodeUpgrade),
+		Regions:          *new([]harness.RegionResult),
+		Failover:         *new(string),
+		JournalReplay:    *new(harness.JournalReplay),
+		Divergence:       *new(string),
+		Recorded:         *new(*harness.Recorded),
 	}
 	var _ func(f harness.Finding) harness.Guarantee = v.BrokenPromise
 	var _ func(h harness_history.History, info harness.RunInfo) iter.Seq[harness.Span] = v.ClientTime
@@ -1514,59 +1618,64 @@ var _ func(ctx context.Context, test harness.Test) (harness.Results, error) = ha
 
 func _(v harness.RunInfo) {
 	_ = harness.RunInfo{
-		Schema:             *new(string),
-		ID:                 *new(string),
-		Status:             *new(string),
-		Error:              *new(string),
-		ErrorKind:          *new(harness.ErrorKind),
-		Started:            *new(time.Time),
-		Origin:             *new(time.Time),
-		Argv:               *new([]string),
-		Repro:              *new(string),
-		Target:             *new(string),
-		Promises:           *new([]harness.Guarantee),
-		Exclusions:         *new([]harness.Exclusion),
-		Require:            *new(harness.Needs),
-		Command:            *new(string),
-		Bug:                *new(string),
-		Runtime:            *new(string),
-		Env:                *new([]string),
-		Workload:           *new(string),
-		Nemesis:            *new(string),
-		Nodes:              *new([]string),
-		Roles:              *new(harness.Roles),
-		Concurrency:        *new(int),
-		Rate:               *new(float64),
-		Keys:               *new(int),
-		TimeLimit:          *new(time.Duration),
-		OpTimeout:          *new(time.Duration),
-		Seed:               *new(uint64),
-		Tuning:             *new(harness.Tuning),
-		Options:            *new(harness.Options),
-		Kinds:              *new([]string),
-		LoadEnd:            *new(time.Duration),
-		FinalStart:         *new(time.Duration),
-		NotMade:            *new(int),
-		Recovered:          *new(bool),
-		Versions:           *new(map[string]string),
-		Host:               *new(map[string]string),
-		LeftOut:            *new(harness.Omissions),
-		FinalRepeats:       *new(int),
-		FinalAdaptive:      *new(bool),
-		DamagedDown:        *new(time.Duration),
-		CatchingUp:         *new(bool),
-		UnverifiedRead:     *new(*harness.UnverifiedRead),
-		TuningDocs:         *new(map[string]string),
-		ManualRecovery:     *new(string),
-		Retention:          *new(bool),
-		Upgrades:           *new([]harness.Upgrade),
-		StoppedAtViolation: *new(bool),
-		GoTest:             *new(string),
-		Regions:            *new(harness.Regions),
-		RegionBytes:        *new(int64),
-		RegionBytesDelayed: *new(int64),
-		Overrides:          *new([]harness.Override),
-		Checkout:           *new(harness.Checkout),
+		Schema:               *new(string),
+		ID:                   *new(string),
+		Status:               *new(string),
+		Error:                *new(string),
+		ErrorKind:            *new(harness.ErrorKind),
+		Started:              *new(time.Time),
+		Origin:               *new(time.Time),
+		Argv:                 *new([]string),
+		Repro:                *new(string),
+		Target:               *new(string),
+		Promises:             *new([]harness.Guarantee),
+		Exclusions:           *new([]harness.Exclusion),
+		Require:              *new(harness.Needs),
+		Command:              *new(string),
+		Bug:                  *new(string),
+		Runtime:              *new(string),
+		Env:                  *new([]string),
+		Workload:             *new(string),
+		Nemesis:              *new(string),
+		Nodes:                *new([]string),
+		Roles:                *new(harness.Roles),
+		Concurrency:          *new(int),
+		Rate:                 *new(float64),
+		Keys:                 *new(int),
+		TimeLimit:            *new(time.Duration),
+		OpTimeout:            *new(time.Duration),
+		Seed:                 *new(uint64),
+		Tuning:               *new(harness.Tuning),
+		Options:              *new(harness.Options),
+		Kinds:                *new([]string),
+		LoadEnd:              *new(time.Duration),
+		FinalStart:           *new(time.Duration),
+		NotMade:              *new(int),
+		Recovered:            *new(bool),
+		Versions:             *new(map[string]string),
+		Host:                 *new(map[string]string),
+		FailoverTime:         *new(time.Duration),
+		LeftOut:              *new(harness.Omissions),
+		FinalRepeats:         *new(int),
+		FinalAdaptive:        *new(bool),
+		DamagedDown:          *new(time.Duration),
+		CatchingUp:           *new(bool),
+		UnverifiedRead:       *new(*harness.UnverifiedRead),
+		UnverifiedConditions: *new([]string),
+		JournalReplay:        *new(harness.JournalReplay),
+		Repeated:             *new(bool),
+		Divergence:           *new(string),
+		TuningDocs:           *new(map[string]string),
+		ManualRecovery:       *new(string),
+		Retention:            *new(bool),
+		Upgrades:             *new([]harness.Upgrade),
+		StoppedAtViolation:   *new(bool),
+		GoTest:               *new(string),
+		Regions:              *new(harness.Regions),
+		RegionBytes:          *new(int64),
+		RegionBytesDelayed:   *new(int64),
+		Overrides:            *new([]harness.Override),
+		Checkout:             *new(harness.Checkout),
 	}
 	var _ func() bool = v.FromGoTest
 	var _ func() harness.Servers = v.Servers
@@ -1585,6 +1694,7 @@ var _ harness.Guarantee = harness.Sequential
 var _ harness.Guarantee = harness.Serializable
 
 func _(v harness.Servers) {
+	var _ func() bool = v.AreSupervised
 	var _ func(next harness.Servers) harness.Servers = v.WithUpgrade
 }
 func _(v harness.Setting) {
@@ -1635,6 +1745,8 @@ func _(v harness.Sites) {
 		Names:    *new([]string),
 		Fraction: *new(float64),
 		Seed:     *new(uint64),
+		Event:    *new(string),
+		Text:     *new(string),
 	}
 }
 
@@ -1727,6 +1839,13 @@ func _(v harness.Strike) {
 		Optional: *new(bool),
 	}
 }
+func _(v harness.Supervision) {
+	_ = harness.Supervision{
+		Program:    *new(string),
+		SearchPath: *new(string),
+		Shown:      *new([]string),
+	}
+}
 func _(v harness.Target) {
 	var _ harness.Target = *new(interface {
 		Name() string
@@ -1740,41 +1859,42 @@ var _ func(ctx context.Context) = harness.TellFound
 
 func _(v harness.Test) {
 	_ = harness.Test{
-		Target:       *new(harness.Target),
-		Workload:     *new(harness.Workload),
-		Nemesis:      *new([]harness.Nemesis),
-		Schedule:     *new([][]harness.Strike),
-		Nodes:        *new(int),
-		Concurrency:  *new(int),
-		Rate:         *new(float64),
-		Keys:         *new(int),
-		TimeLimit:    *new(time.Duration),
-		OpTimeout:    *new(time.Duration),
-		StartTimeout: *new(time.Duration),
-		Seed:         *new(uint64),
-		FailFast:     *new(bool),
-		Require:      *new(harness.Needs),
-		Budget:       *new(harness.Budget),
-		Regions:      *new(harness.Regions),
-		Without:      *new([]string),
-		NoContract:   *new(bool),
-		Retention:    *new(bool),
-		Precreate:    *new(bool),
-		Runtime:      *new(string),
-		Image:        *new(string),
-		Tuning:       *new(harness.Tuning),
-		Servers:      *new(harness.Servers),
-		Env:          *new([]string),
-		Out:          *new(string),
-		Argv:         *new([]string),
-		Repro:        *new(string),
-		Plan:         *new(string),
-		Now:          *new(func() time.Time),
-		Log:          *new(*log_slog.Logger),
-		Watch:        *new(func(harness.Status)),
-		GoTest:       *new(string),
-		Checkout:     *new(harness.Checkout),
-		Preview:      *new(bool),
+		Target:          *new(harness.Target),
+		Workload:        *new(harness.Workload),
+		Nemesis:         *new([]harness.Nemesis),
+		Schedule:        *new([][]harness.Strike),
+		Nodes:           *new(int),
+		Concurrency:     *new(int),
+		Rate:            *new(float64),
+		Keys:            *new(int),
+		TimeLimit:       *new(time.Duration),
+		OpTimeout:       *new(time.Duration),
+		StartTimeout:    *new(time.Duration),
+		Seed:            *new(uint64),
+		FailFast:        *new(bool),
+		Require:         *new(harness.Needs),
+		Budget:          *new(harness.Budget),
+		Regions:         *new(harness.Regions),
+		Without:         *new([]string),
+		NoContract:      *new(bool),
+		Retention:       *new(bool),
+		Precreate:       *new(bool),
+		MeasureFailover: *new(bool),
+		Runtime:         *new(string),
+		Image:           *new(string),
+		Tuning:          *new(harness.Tuning),
+		Servers:         *new(harness.Servers),
+		Env:             *new([]string),
+		Out:             *new(string),
+		Argv:            *new([]string),
+		Repro:           *new(string),
+		Plan:            *new(string),
+		Now:             *new(func() time.Time),
+		Log:             *new(*log_slog.Logger),
+		Watch:           *new(func(harness.Status)),
+		GoTest:          *new(string),
+		Checkout:        *new(harness.Checkout),
+		Preview:         *new(bool),
 	}
 }
 func _(v harness.Traffic) {
@@ -1803,6 +1923,15 @@ func _(v harness.Trigger) {
 func _(v harness.Tuning) {
 	var _ func() string = v.String
 	var _ func(name string) (time.Duration, error) = v.Time
+}
+func _(v harness.UncheckedGroup) {
+	_ = harness.UncheckedGroup{
+		Count:        *new(int),
+		Reason:       *new(string),
+		Inconclusive: *new(bool),
+		Example:      *new(harness.OpResult),
+	}
+	var _ func() string = v.String
 }
 
 var _ harness.Validity = harness.Unknown
@@ -1858,9 +1987,11 @@ func _(v harness.Verdict) {
 		Keys:          *new(int),
 		Undecided:     *new([]string),
 		Anomalies:     *new([]harness.Anomaly),
+		TooWeak:       *new(bool),
 		Weaker:        *new(map[harness.Guarantee]harness.Validity),
 		WhyUnknown:    *new(map[harness.Guarantee]string),
 		Phrases:       *new(map[string]harness.Phrase),
+		Ledger:        *new(*harness.Ledger),
 		Stats:         *new(map[string]any),
 		Plant:         *new(func(op int) []harness.Violation),
 		WhyUndetected: *new(map[string]string),
@@ -1902,6 +2033,7 @@ func _(v harness.Workload) {
 	_ = harness.Workload{
 		Name:           *new(string),
 		Doc:            *new(string),
+		Datatype:       *new(string),
 		New:            *new(func(harness.Load) (calls harness.Generator, final harness.Generator)),
 		Invoke:         *new(harness.Invoker),
 		Accepts:        *new(func(harness.Client) error),
@@ -2233,13 +2365,14 @@ var _ string = checkers_linearizable.NonSequential
 
 func _(v checkers_linearizable.Op) {
 	_ = checkers_linearizable.Op{
-		F:        *new(string),
-		Aliases:  *new([]string),
-		ReadOnly: *new(bool),
-		Refuses:  *new(bool),
-		Kind:     *new(checkers_linearizable.Kind),
-		Answer:   *new(func(recorded any) any),
-		Phrase:   *new(harness.Phrase),
+		F:             *new(string),
+		Aliases:       *new([]string),
+		ReadOnly:      *new(bool),
+		Refuses:       *new(bool),
+		IgnoresResult: *new(bool),
+		Kind:          *new(checkers_linearizable.Kind),
+		Answer:        *new(func(recorded any) any),
+		Phrase:        *new(harness.Phrase),
 	}
 }
 func _(v checkers_linearizable.Operation) {
@@ -2295,6 +2428,7 @@ var _ string = checkers_lease.Acquire
 var _ func() harness.Checker = checkers_lease.Checker
 var _ func() checkers.Model = checkers_lease.Model
 var _ string = checkers_lease.Release
+var _ string = checkers_lease.Renew
 var _ string = checkers_lease.StuckLock
 var _ string = checkers_logs.AbortedRead
 var _ string = checkers_logs.Append
@@ -2338,6 +2472,9 @@ func _(v harness_nights.Attempts) {
 	}
 	var _ func() time.Duration = v.TimePerFind
 }
+
+var _ func(res harness.Results) harness.Results = harness_nights.BySeverity
+
 func _(v harness_nights.Cell) {
 	_ = harness_nights.Cell{
 		Name:    *new(string),
@@ -2349,10 +2486,37 @@ func _(v harness_nights.Cell) {
 		Seldom:  *new(bool),
 		Swarm:   *new(bool),
 		Runs:    *new(int),
+		Shard:   *new(int),
+		Shards:  *new(int),
 	}
 }
 
 var _ func(n int, k int) float64 = harness_nights.Choose
+
+func _(v harness_nights.Counts) {
+	_ = harness_nights.Counts{
+		Valid:      *new(int),
+		Violations: *new(int),
+		Unknown:    *new(int),
+		Errors:     *new(int),
+		TooSlow:    *new(int),
+		Allowed:    *new(int),
+	}
+}
+func _(v harness_nights.Coverage) {
+	_ = harness_nights.Coverage{
+		Server:    *new(string),
+		Profile:   *new(string),
+		Runs:      *new(int),
+		Blocks:    *new(int),
+		Reached:   *new(int),
+		Recent:    *new(int),
+		Window:    *new(time.Duration),
+		Functions: *new(int),
+		Files:     *new([]harness_nights.FileCoverage),
+	}
+}
+
 var _ string = harness_nights.FailOnKnown
 
 func _(v harness_nights.Failure) {
@@ -2361,6 +2525,7 @@ func _(v harness_nights.Failure) {
 		Runs:          *new(int),
 		Of:            *new(int),
 		What:          *new(string),
+		Recurred:      *new(int),
 		Before:        *new(int),
 		BeforeOf:      *new(int),
 		Since:         *new(string),
@@ -2377,7 +2542,16 @@ func _(v harness_nights.Failure) {
 		GoodCommit:    *new(harness.Checkout),
 		BadCommit:     *new(harness.Checkout),
 	}
+	var _ func() bool = v.LosesData
 	var _ func() string = v.String
+}
+func _(v harness_nights.FileCoverage) {
+	_ = harness_nights.FileCoverage{
+		File:     *new(string),
+		Blocks:   *new(int),
+		Reached:  *new(int),
+		NeverRan: *new([]string),
+	}
 }
 func _(v harness_nights.Fingerprint) {
 	_ = harness_nights.Fingerprint{
@@ -2385,7 +2559,9 @@ func _(v harness_nights.Fingerprint) {
 		Guarantee: *new(harness.Guarantee),
 		Anomaly:   *new(string),
 		Faults:    *new(string),
+		Warning:   *new(string),
 	}
+	var _ func() bool = v.LosesData
 	var _ func() string = v.String
 }
 
@@ -2401,6 +2577,10 @@ func _(v harness_nights.Group) {
 		Seed:      *new(uint64),
 		Folder:    *new(string),
 		Command:   *new(string),
+		Warning:   *new(string),
+		Passed:    *new(int),
+		ByWarning: *new(bool),
+		LosesData: *new(bool),
 	}
 }
 
@@ -2408,6 +2588,13 @@ var _ func(res harness.Results) harness_nights.Names = harness_nights.InjectedOf
 var _ func(state harness_nights.State, history []harness_nights.Run) harness_nights.Night = harness_nights.Judge
 var _ func(runs []harness_nights.Run) []harness_nights.Run = harness_nights.Latest
 
+func _(v harness_nights.Mean) {
+	_ = harness_nights.Mean{
+		Value: *new(float64),
+		Runs:  *new(int),
+	}
+	var _ func(other harness_nights.Mean) harness_nights.Mean = v.With
+}
 func _(v harness_nights.Names) {
 	var _ func() []string = v.List
 }
@@ -2442,7 +2629,11 @@ func _(v harness_nights.Night) {
 		LeftOut:     *new([]harness_nights.Run),
 		Undecided:   *new([]harness_nights.Reason),
 		Groups:      *new([]harness_nights.Group),
+		Tested:      *new([]harness_nights.Tested),
+		Coverage:    *new([]harness_nights.Coverage),
 		Scores:      *new([]harness_nights.Score),
+		Counts:      *new(harness_nights.Counts),
+		Excused:     *new([]harness_nights.Reason),
 	}
 }
 func _(v harness_nights.Outcome) {
@@ -2474,6 +2665,7 @@ func _(v harness_nights.PublishedBug) {
 func _(v harness_nights.Queue) {
 	_ = harness_nights.Queue{}
 	var _ func(r harness_nights.Run) = v.End
+	var _ func(cell string, seed uint64) bool = v.IsRepeat
 	var _ func() (cell harness_nights.Cell, seed uint64, ok bool) = v.Next
 }
 
@@ -2481,10 +2673,14 @@ var _ func(path string) ([]harness_nights.Run, error) = harness_nights.Read
 
 func _(v harness_nights.Reason) {
 	_ = harness_nights.Reason{
-		Runs:   *new(int),
-		What:   *new(string),
-		Cells:  *new([]string),
-		Folder: *new(string),
+		Runs:      *new(int),
+		What:      *new(string),
+		Cells:     *new([]string),
+		Folder:    *new(string),
+		Cause:     *new(string),
+		Seed:      *new(uint64),
+		Command:   *new(string),
+		Tolerated: *new(bool),
 	}
 }
 func _(v harness_nights.Row) {
@@ -2496,36 +2692,48 @@ func _(v harness_nights.Row) {
 }
 func _(v harness_nights.Run) {
 	_ = harness_nights.Run{
-		Night:       *new(string),
-		Cell:        *new(string),
-		Target:      *new(string),
-		Faults:      *new(string),
-		Seed:        *new(uint64),
-		Virtual:     *new(bool),
-		Bug:         *new(string),
-		Verdict:     *new(harness.Validity),
-		Slow:        *new(bool),
-		Refused:     *new(bool),
-		Failure:     *new(harness_nights.Fingerprint),
-		What:        *new(string),
-		Version:     *new(string),
-		Folder:      *new(string),
-		Command:     *new(string),
-		Took:        *new(time.Duration),
-		Runs:        *new(int),
-		Checkout:    *new(harness.Checkout),
-		LeftOut:     *new(string),
-		Unsimulated: *new(string),
-		Anomalies:   *new(harness_nights.Names),
-		Injected:    *new(harness_nights.Names),
-		After:       *new(time.Duration),
-		Unrelated:   *new(bool),
-		Undecided:   *new(bool),
+		Night:         *new(string),
+		Cell:          *new(string),
+		Target:        *new(string),
+		Faults:        *new(string),
+		Seed:          *new(uint64),
+		Virtual:       *new(bool),
+		Bug:           *new(string),
+		Verdict:       *new(harness.Validity),
+		Slow:          *new(bool),
+		Refused:       *new(bool),
+		Failure:       *new(harness_nights.Fingerprint),
+		What:          *new(string),
+		Version:       *new(string),
+		Folder:        *new(string),
+		Command:       *new(string),
+		Took:          *new(time.Duration),
+		Runs:          *new(int),
+		Checkout:      *new(harness.Checkout),
+		LeftOut:       *new(string),
+		Unsimulated:   *new(string),
+		Anomalies:     *new(harness_nights.Names),
+		Injected:      *new(harness_nights.Names),
+		After:         *new(time.Duration),
+		Unrelated:     *new(bool),
+		Undecided:     *new(bool),
+		Cause:         *new(string),
+		Operations:    *new(int),
+		Strikes:       *new(int),
+		Repeat:        *new(bool),
+		LogsRead:      *new(bool),
+		Warnings:      *new(harness_nights.Names),
+		WarningHashes: *new(string),
+		Available:     *new(harness_nights.Mean),
+		P99:           *new(harness_nights.Mean),
 	}
 	var _ func(others []harness_nights.Run) bool = v.AddsTo
 	var _ func() bool = v.Failed
 	var _ func() bool = v.Found
+	var _ func(history []harness_nights.Run) bool = v.IsWorthKeeping
 	var _ func() bool = v.NoVerdict
+	var _ func(templates []string) = v.SetWarnings
+	var _ func(res harness.Results) = v.SetWork
 }
 func _(v harness_nights.Score) {
 	_ = harness_nights.Score{
@@ -2564,202 +2772,25 @@ func _(v harness_nights.Tally) {
 		New:       *new(int),
 		Known:     *new(int),
 		NoVerdict: *new(int),
+		Unexcused: *new(int),
 	}
 	var _ func() int = v.All
 }
+func _(v harness_nights.Tested) {
+	_ = harness_nights.Tested{
+		Target:     *new(string),
+		Runs:       *new(int),
+		Failed:     *new(int),
+		Operations: *new(int),
+		Strikes:    *new(int),
+		Kinds:      *new(map[string]int),
+		Bound:      *new(float64),
+		Repeats:    *new(int),
+		Recurred:   *new(int),
+	}
+}
 
 var _ func(path string, runs []harness_nights.Run) error = harness_nights.Write
-var _ func(text string) string = harness_report.Advice
-var _ string = harness_report.AllowCommand
-var _ func(arguments string) string = harness_report.BisectCommand
-var _ func(r harness.Results) string = harness_report.Brief
-
-func _(v harness_report.Calls) {
-	_ = harness_report.Calls{
-		NoAnswer: *new(*float64),
-		Failed:   *new(*float64),
-		Answered: *new(harness.Sides),
-		Wrong:    *new(harness.Sides),
-	}
-}
-
-var _ harness_report.Trial = harness_report.ClockSkew
-
-func _(v harness_report.Compared) {
-	_ = harness_report.Compared{
-		Target:       *new(string),
-		Summary:      *new(string),
-		Finding:      *new(string),
-		NoAnswer:     *new(*float64),
-		Wrong:        *new(*float64),
-		Reads:        *new(harness_report.Calls),
-		Writes:       *new(harness_report.Calls),
-		Lost:         *new(int),
-		AtLeast:      *new(bool),
-		Acknowledged: *new(int),
-		BadRuns:      *new(int),
-		LostWrites:   *new(int),
-		Runs:         *new(int),
-		Hollow:       *new([]string),
-		WriteP50:     *new(float64),
-		Needs:        *new(map[string]bool),
-		Open:         *new([]string),
-		Unpromised:   *new([]string),
-		Untested:     *new([]string),
-		Equal:        *new([]string),
-		Errors:       *new([]string),
-		Versions:     *new(map[string]string),
-		Folders:      *new([]string),
-		Shown:        *new(string),
-		BrokePromise: *new(bool),
-		Source:       *new(string),
-		Documented:   *new(map[string]string),
-		CouldBeBad:   *new(float64),
-		Cost:         *new(harness_report.Cost),
-		Tradeoff:     *new(string),
-		Available:    *new(*bool),
-		Metrics:      *new(map[string]harness_report.Reading),
-		Regions:      *new([]harness.RegionResult),
-		Overrides:    *new([]harness.Override),
-		Conditions:   *new(string),
-		TrialFolders: *new(map[harness_report.Trial]string),
-	}
-	var _ func(in harness_report.Input) = v.Add
-	var _ func(in harness_report.Input) = v.AddFlatOut
-	var _ func(in harness_report.Input) = v.AddPowerCut
-	var _ func(kind harness_report.Trial, in harness_report.Input) = v.AddTrial
-	var _ func(in harness_report.Input) = v.AddWrongClock
-	var _ func(kind harness_report.Trial, reason string) = v.SkipTrial
-}
-func _(v harness_report.Comparison) {
-	_ = harness_report.Comparison{
-		Targets:     *new([]*harness_report.Compared),
-		Command:     *new(string),
-		Setting:     *new(string),
-		Require:     *new(string),
-		For:         *new(string),
-		MaxOutageMS: *new(float64),
-		Answer:      *new(string),
-		Page:        *new(string),
-	}
-	var _ func() = v.Finish
-	var _ func(w io.Writer) error = v.HTML
-	var _ func(w io.Writer) error = v.Markdown
-	var _ func(w io.Writer, options harness_report.TextOptions) error = v.Text
-}
-func _(v harness_report.Cost) {
-	_ = harness_report.Cost{
-		WriteP99:      *new(float64),
-		ReadP99:       *new(float64),
-		OthersWriteMS: *new(*float64),
-		Recovery:      *new(harness.Recovery),
-		LostOverMS:    *new(float64),
-		Aborted:       *new(float64),
-		Rate:          *new(float64),
-		PowerCut:      *new(string),
-		WrongClock:    *new(string),
-		Restart:       *new(string),
-	}
-}
-
-var _ string = harness_report.DiskFull
-var _ func(r harness.Results, f harness.Finding) string = harness_report.Example
-var _ func(w io.Writer, in harness_report.Input, means func(name string) string, options harness_report.TextOptions) error = harness_report.Explain
-var _ func(r harness.Results) harness_report.Outcome = harness_report.Explained
-var _ harness_report.Trial = harness_report.FlatOut
-var _ func(res harness.Results) (harness_report.Input, error) = harness_report.Gather
-var _ func(n harness_nights.Night, dir string) harness_nights.Night = harness_report.GatherNight
-var _ func(w io.Writer, in harness_report.Input) error = harness_report.HTML
-
-func _(v harness_report.Input) {
-	_ = harness_report.Input{
-		Info:       *new(harness.RunInfo),
-		Results:    *new(harness.Results),
-		History:    *new(harness_history.History),
-		Events:     *new([]harness.Event),
-		Logs:       *new(map[string][]byte),
-		Folder:     *new(string),
-		CheckFlags: *new(string),
-	}
-}
-
-var _ func(w io.Writer, in harness_report.Input) error = harness_report.JUnit
-var _ func(w io.Writer, in harness_report.Input) error = harness_report.Markdown
-var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightHTML
-var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightJUnit
-var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightMarkdown
-var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightScoreboard
-var _ func(w io.Writer, n harness_nights.Night, page string, options harness_report.TextOptions) error = harness_report.NightText
-
-func _(v harness_report.Outcome) {
-	_ = harness_report.Outcome{
-		Glyph:   *new(string),
-		Word:    *new(string),
-		Class:   *new(string),
-		Exit:    *new(int),
-		Meaning: *new(string),
-	}
-}
-
-var _ func(r harness.Results) harness_report.Outcome = harness_report.OutcomeOf
-var _ harness_report.Trial = harness_report.PowerLoss
-var _ func(text string) string = harness_report.Printable
-var _ func() string = harness_report.Program
-var _ func(word string) string = harness_report.Quoted
-
-func _(v harness_report.Reading) {
-	_ = harness_report.Reading{
-		Text:   *new(string),
-		Detail: *new(string),
-		Folder: *new(string),
-	}
-	var _ func() string = v.String
-}
-
-var _ string = harness_report.ReproCommand
-var _ harness_report.Trial = harness_report.Restart
-
-func _(v harness_report.Run) {
-	_ = harness_report.Run{
-		Seed:    *new(uint64),
-		Results: *new(harness.Results),
-		Exit:    *new(int),
-		Err:     *new(error),
-	}
-}
-func _(v harness_report.Runs) {
-	_ = harness_report.Runs{
-		Target:  *new(string),
-		Wanted:  *new(int),
-		Virtual: *new(bool),
-	}
-	var _ func(run harness_report.Run) (needless harness_report.Run) = v.Add
-	var _ func() bool = v.Bad
-	var _ func(exit int) (n int) = v.Count
-	var _ func() []harness_report.Run = v.Kept
-	var _ func() string = v.String
-	var _ func() harness.Results = v.Together
-}
-
-var _ func(r harness.Results) string = harness_report.Short
-var _ func(w io.Writer, in harness_report.Input, options harness_report.TextOptions) error = harness_report.Text
-
-func _(v harness_report.TextOptions) {
-	_ = harness_report.TextOptions{
-		Width:   *new(int),
-		Color:   *new(bool),
-		Full:    *new(bool),
-		Program: *new(string),
-		Page:    *new(string),
-		Runs:    *new(string),
-	}
-}
-func _(v harness_report.Trial) {
-}
-
-var _ func(exits []int) int = harness_report.WorstExit
-var _ func(results harness.Results) error = harness_report.Write
-var _ func(dir string, in harness_report.Input) error = harness_report.WriteFiles
 var _ func() string = harness_virtualtime.BuildID
 
 func _(v harness_virtualtime.Child) {
@@ -2803,9 +2834,11 @@ var _ func(fault harness.Fault, about harness.About) error = nemesis.CheckTarget
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Clients
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.ClientsOneWay
 var _ func(targets nemesis.Targets, by harness.ClockShift) harness.Fault = nemesis.Clock
+var _ time.Duration = nemesis.DefaultFailover
 var _ time.Duration = nemesis.DefaultInterval
 var _ time.Duration = nemesis.DefaultOn
 var _ int = nemesis.DiskLimit
+var _ func(targets nemesis.Targets, op harness.DiskOperation) harness.Fault = nemesis.EIO
 var _ func(interval time.Duration, faults ...harness.Fault) nemesis.Rotation = nemesis.Every
 var _ func(strikes []harness_history.Strike) []nemesis.Line = nemesis.Exactly
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Fill
@@ -2911,6 +2944,7 @@ func _(v harness_plans.Command) {
 	var _ func() string = v.String
 }
 
+var _ = harness_plans.Declarations
 var _ string = harness_plans.DefaultFile
 var _ string = harness_plans.DefaultTarget
 var _ func(word string) bool = harness_plans.IsFile
@@ -2942,62 +2976,66 @@ func _(v harness_plans.Parts) {
 }
 func _(v harness_plans.Plan) {
 	_ = harness_plans.Plan{
-		Target:        *new(string),
-		Options:       *new([]string),
-		Build:         *new(string),
-		Run:           *new(harness_plans.Command),
-		Empty:         *new(string),
-		Formed:        *new(string),
-		Speaks:        *new(string),
-		Client:        *new(harness_plans.Command),
-		Port:          *new(int),
-		Login:         *new(string),
-		Promises:      *new(string),
-		Show:          *new([]string),
-		StopSignal:    *new(string),
-		Failover:      *new(time.Duration),
-		Calls:         *new([]string),
-		Headers:       *new([]string),
-		EmptyIf:       *new(string),
-		MismatchIf:    *new(string),
-		FailedIf:      *new(string),
-		Files:         *new([]string),
-		Ready:         *new(string),
-		Leader:        *new(string),
-		Admin:         *new([]string),
-		UpgradeTo:     *new(string),
-		UpgradeFrom:   *new(string),
-		NoContract:    *new(bool),
-		Entrypoint:    *new(harness_plans.Command),
-		Roles:         *new(harness_plans.Roles),
-		Workload:      *new(string),
-		Without:       *new([]string),
-		Nemesis:       *new(string),
-		Nodes:         *new(int),
-		Regions:       *new(string),
-		Concurrency:   *new(string),
-		Rate:          *new(float64),
-		Keys:          *new(int),
-		TimeLimit:     *new(time.Duration),
-		OpTimeout:     *new(time.Duration),
-		Interval:      *new(time.Duration),
-		FaultDuration: *new(time.Duration),
-		Seed:          *new(*uint64),
-		FailFast:      *new(bool),
-		Retention:     *new(bool),
-		Precreate:     *new(bool),
-		Require:       *new(string),
-		Runtime:       *new(string),
-		Image:         *new(string),
-		Env:           *new([]string),
-		Tuning:        *new(string),
-		StartTimeout:  *new(time.Duration),
-		Schedule:      *new([]nemesis.Line),
-		Expect:        *new(string),
-		Program:       *new(string),
-		ScheduleFile:  *new(string),
-		File:          *new(string),
-		Given:         *new(map[string]bool),
+		Target:           *new(string),
+		Options:          *new([]string),
+		Build:            *new(string),
+		Run:              *new(harness_plans.Command),
+		Empty:            *new(string),
+		Formed:           *new(string),
+		Speaks:           *new(string),
+		Client:           *new(harness_plans.Command),
+		Port:             *new(int),
+		Login:            *new(string),
+		Promises:         *new(string),
+		Show:             *new([]string),
+		StopSignal:       *new(string),
+		Failover:         *new(time.Duration),
+		Calls:            *new([]string),
+		Headers:          *new([]string),
+		Protos:           *new([]string),
+		TLS:              *new([]string),
+		EmptyIf:          *new(string),
+		MismatchIf:       *new(string),
+		FailedIf:         *new(string),
+		ElsewhereIf:      *new(string),
+		Files:            *new([]string),
+		Ready:            *new(string),
+		Leader:           *new(string),
+		Admin:            *new([]string),
+		UpgradeTo:        *new(string),
+		UpgradeFrom:      *new(string),
+		NoContract:       *new(bool),
+		Entrypoint:       *new(harness_plans.Command),
+		Roles:            *new(harness_plans.Roles),
+		Workload:         *new(string),
+		Without:          *new([]string),
+		Nemesis:          *new(string),
+		Nodes:            *new(int),
+		Regions:          *new(string),
+		Concurrency:      *new(string),
+		Rate:             *new(float64),
+		Keys:             *new(int),
+		TimeLimit:        *new(time.Duration),
+		OpTimeout:        *new(time.Duration),
+		Interval:         *new(time.Duration),
+		FaultDuration:    *new(time.Duration),
+		Seed:             *new(*uint64),
+		FailFast:         *new(bool),
+		Retention:        *new(bool),
+		Precreate:        *new(bool),
+		Require:          *new(string),
+		Runtime:          *new(string),
+		Image:            *new(string),
+		Env:              *new([]string),
+		Tuning:           *new(string),
+		StartTimeout:     *new(time.Duration),
+		Schedule:         *new([]nemesis.Line),
+		Expect:           *new(string),
+		Program:          *new(string),
+		ScheduleFile:     *new(string),
+		File:             *new(string),
+		Given:            *new(map[string]bool),
+		ResolvedWorkload: *new(*harness.Workload),
 	}
 	var _ func(res harness.Results) []harness_plans.Smaller = v.Boldest
 	var _ func(servers harness.Servers) error = v.CheckProgram
@@ -3006,6 +3044,7 @@ func _(v harness_plans.Plan) {
 	var _ func() bool = v.IsProgram
 	var _ func() bool = v.IsSwarm
 	var _ func() []string = v.KeysForRoles
+	var _ func() bool = v.LeavesTimingOpen
 	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
 	var _ func(folder harness_store.Folder, comment string) error = v.Save
 	var _ func() harness_plans.Plan = v.Server
@@ -3015,6 +3054,7 @@ func _(v harness_plans.Plan) {
 	var _ func() []byte = v.Text
 	var _ func(q harness_plans.Plan) harness_plans.Plan = v.Under
 	var _ func(i int, fault string) harness_plans.Plan = v.WithFault
+	var _ func(measured time.Duration) harness_plans.Plan = v.WithMeasuredFailover
 	var _ func(servers harness.Servers) harness_plans.Plan = v.WithVersionsOf
 	var _ func() string = v.WorkloadName
 }
@@ -3042,6 +3082,7 @@ func _(v harness_plans.Repeated) {
 	var _ func() bool = v.IsProgram
 	var _ func() bool = v.IsSwarm
 	var _ func() []string = v.KeysForRoles
+	var _ func() bool = v.LeavesTimingOpen
 	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
 	var _ func(folder harness_store.Folder, comment string) error = v.Save
 	var _ func() harness_plans.Plan = v.Server
@@ -3051,6 +3092,7 @@ func _(v harness_plans.Repeated) {
 	var _ func() []byte = v.Text
 	var _ func(q harness_plans.Plan) harness_plans.Plan = v.Under
 	var _ func(i int, fault string) harness_plans.Plan = v.WithFault
+	var _ func(measured time.Duration) harness_plans.Plan = v.WithMeasuredFailover
 	var _ func(servers harness.Servers) harness_plans.Plan = v.WithVersionsOf
 	var _ func() string = v.WorkloadName
 }
@@ -3081,6 +3123,7 @@ func _(v harness_plans.Smaller) {
 	var _ func() bool = v.IsProgram
 	var _ func() bool = v.IsSwarm
 	var _ func() []string = v.KeysForRoles
+	var _ func() bool = v.LeavesTimingOpen
 	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
 	var _ func(folder harness_store.Folder, comment string) error = v.Save
 	var _ func() harness_plans.Plan = v.Server
@@ -3090,9 +3133,239 @@ func _(v harness_plans.Smaller) {
 	var _ func() []byte = v.Text
 	var _ func(q harness_plans.Plan) harness_plans.Plan = v.Under
 	var _ func(i int, fault string) harness_plans.Plan = v.WithFault
+	var _ func(measured time.Duration) harness_plans.Plan = v.WithMeasuredFailover
 	var _ func(servers harness.Servers) harness_plans.Plan = v.WithVersionsOf
 	var _ func() string = v.WorkloadName
 }
+
+var _ func(text string) string = harness_report.Advice
+var _ string = harness_report.AllowCommand
+var _ func(arguments string) string = harness_report.BisectCommand
+var _ func(r harness.Results) string = harness_report.Brief
+
+func _(v harness_report.Calls) {
+	_ = harness_report.Calls{
+		NoAnswer: *new(*float64),
+		Failed:   *new(*float64),
+		Answered: *new(harness.Sides),
+		Wrong:    *new(harness.Sides),
+	}
+}
+func _(v harness_report.Choice) {
+	_ = harness_report.Choice{
+		Product: *new(string),
+		Target:  *new(string),
+		Text:    *new(string),
+	}
+}
+
+var _ harness_report.Trial = harness_report.ClockSkew
+
+func _(v harness_report.Compared) {
+	_ = harness_report.Compared{
+		Target:          *new(string),
+		Summary:         *new(string),
+		Finding:         *new(string),
+		NoAnswer:        *new(*float64),
+		Wrong:           *new(*float64),
+		Reads:           *new(harness_report.Calls),
+		Writes:          *new(harness_report.Calls),
+		Lost:            *new(int),
+		AtLeast:         *new(bool),
+		Acknowledged:    *new(int),
+		BadRuns:         *new(int),
+		LostWrites:      *new(int),
+		Runs:            *new(int),
+		Hollow:          *new([]string),
+		WriteP50:        *new(float64),
+		Needs:           *new(map[string]bool),
+		Open:            *new([]string),
+		Unpromised:      *new([]string),
+		Untested:        *new([]string),
+		Equal:           *new([]string),
+		Errors:          *new([]string),
+		Versions:        *new(map[string]string),
+		Folders:         *new([]string),
+		Shown:           *new(string),
+		BrokePromise:    *new(bool),
+		Source:          *new(string),
+		Documented:      *new(map[string]string),
+		CouldBeBad:      *new(float64),
+		Cost:            *new(harness_report.Cost),
+		Tradeoff:        *new(string),
+		Available:       *new(*bool),
+		Metrics:         *new(map[string]harness_report.Reading),
+		Regions:         *new([]harness.RegionResult),
+		Overrides:       *new([]harness.Override),
+		Conditions:      *new(string),
+		TrialFolders:    *new(map[harness_report.Trial]string),
+		Product:         *new(string),
+		Rung:            *new(int),
+		KnownViolations: *new(map[harness.Guarantee]string),
+		Search:          *new(*harness_report.Search),
+		Correct:         *new(bool),
+		Violated:        *new(bool),
+		Simulated:       *new(bool),
+	}
+	var _ func(in harness_report.Input) = v.Add
+	var _ func(in harness_report.Input) = v.AddFlatOut
+	var _ func(in harness_report.Input) = v.AddPowerCut
+	var _ func(kind harness_report.Trial, in harness_report.Input) = v.AddTrial
+	var _ func(in harness_report.Input) = v.AddWrongClock
+	var _ func(kind harness_report.Trial, reason string) = v.SkipTrial
+}
+func _(v harness_report.Comparison) {
+	_ = harness_report.Comparison{
+		Targets:     *new([]*harness_report.Compared),
+		Command:     *new(string),
+		Setting:     *new(string),
+		Require:     *new(string),
+		For:         *new(string),
+		MaxOutageMS: *new(float64),
+		Answer:      *new(string),
+		Choices:     *new([]harness_report.Choice),
+		File:        *new(string),
+		Page:        *new(string),
+	}
+	var _ func() = v.Finish
+	var _ func(w io.Writer) error = v.HTML
+	var _ func(w io.Writer) error = v.Markdown
+	var _ func(w io.Writer, options harness_report.TextOptions) error = v.Text
+}
+func _(v harness_report.Cost) {
+	_ = harness_report.Cost{
+		WriteP99:      *new(float64),
+		ReadP99:       *new(float64),
+		OthersWriteMS: *new(*float64),
+		Recovery:      *new(harness.Recovery),
+		LostOverMS:    *new(float64),
+		Aborted:       *new(float64),
+		Rate:          *new(float64),
+		PowerCut:      *new(string),
+		WrongClock:    *new(string),
+		Restart:       *new(string),
+	}
+}
+
+var _ string = harness_report.DiskFull
+var _ func(r harness.Results, f harness.Finding) string = harness_report.Example
+var _ func(w io.Writer, in harness_report.Input, means func(name string) string, options harness_report.TextOptions) error = harness_report.Explain
+var _ func(r harness.Results) harness_report.Outcome = harness_report.Explained
+var _ harness_report.Trial = harness_report.FlatOut
+var _ func(res harness.Results) (harness_report.Input, error) = harness_report.Gather
+var _ func(n harness_nights.Night, dir string) harness_nights.Night = harness_report.GatherNight
+var _ func(w io.Writer, in harness_report.Input) error = harness_report.HTML
+
+func _(v harness_report.Input) {
+	_ = harness_report.Input{
+		Info:       *new(harness.RunInfo),
+		Results:    *new(harness.Results),
+		History:    *new(harness_history.History),
+		Events:     *new([]harness.Event),
+		Logs:       *new(map[string][]byte),
+		Folder:     *new(string),
+		CheckFlags: *new(string),
+	}
+}
+
+var _ func(w io.Writer, in harness_report.Input) error = harness_report.JUnit
+var _ func(w io.Writer, in harness_report.Input) error = harness_report.Markdown
+var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightHTML
+var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightJUnit
+var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightMarkdown
+var _ func(w io.Writer, n harness_nights.Night) error = harness_report.NightScoreboard
+var _ func(w io.Writer, n harness_nights.Night, page string, options harness_report.TextOptions) error = harness_report.NightText
+
+func _(v harness_report.Outcome) {
+	_ = harness_report.Outcome{
+		Glyph:   *new(string),
+		Word:    *new(string),
+		Class:   *new(string),
+		Exit:    *new(int),
+		Meaning: *new(string),
+	}
+}
+
+var _ func(r harness.Results) harness_report.Outcome = harness_report.OutcomeOf
+var _ harness_report.Trial = harness_report.PowerLoss
+var _ func(text string) string = harness_report.Printable
+var _ func() string = harness_report.Program
+var _ func(word string) string = harness_report.Quoted
+
+func _(v harness_report.Reading) {
+	_ = harness_report.Reading{
+		Text:   *new(string),
+		Detail: *new(string),
+		Folder: *new(string),
+	}
+	var _ func() string = v.String
+}
+
+var _ string = harness_report.ReproCommand
+var _ harness_report.Trial = harness_report.Restart
+
+func _(v harness_report.Run) {
+	_ = harness_report.Run{
+		Seed:    *new(uint64),
+		Results: *new(harness.Results),
+		Exit:    *new(int),
+		Err:     *new(error),
+	}
+}
+func _(v harness_report.Runs) {
+	_ = harness_report.Runs{
+		Target:  *new(string),
+		Wanted:  *new(int),
+		Virtual: *new(bool),
+	}
+	var _ func(run harness_report.Run) (needless harness_report.Run) = v.Add
+	var _ func() bool = v.Bad
+	var _ func(exit int) (n int) = v.Count
+	var _ func() int = v.Exit
+	var _ func() []harness_report.Run = v.Kept
+	var _ func() string = v.String
+	var _ func() harness.Results = v.Together
+	var _ func() error = v.Write
+}
+func _(v harness_report.Search) {
+	_ = harness_report.Search{
+		Passed:          *new([]uint64),
+		Violated:        *new([]uint64),
+		Inconclusive:    *new([]uint64),
+		OtherViolations: *new(int),
+		Stopped:         *new(string),
+		Command:         *new(string),
+	}
+	var _ func(r harness.Results) (isEvidence bool) = v.Add
+	var _ func() int = v.Runs
+}
+
+var _ func(r harness.Results) string = harness_report.Short
+var _ harness_report.Trial = harness_report.Swarm
+var _ func(w io.Writer, in harness_report.Input, options harness_report.TextOptions) error = harness_report.Text
+
+func _(v harness_report.TextOptions) {
+	_ = harness_report.TextOptions{
+		Width:   *new(int),
+		Color:   *new(bool),
+		Full:    *new(bool),
+		Program: *new(string),
+		Page:    *new(string),
+		Runs:    *new(string),
+		Wording: *new(harness_report.Wording),
+	}
+}
+func _(v harness_report.Trial) {
+}
+func _(v harness_report.Wording) {
+	var _ harness_report.Wording = *new(interface{ Reword(advice string) string })
+	var _ func(advice string) string = v.Reword
+}
+
+var _ func(exits []int) int = harness_report.WorstExit
+var _ func(results harness.Results) error = harness_report.Write
+var _ func(dir string, in harness_report.Input) error = harness_report.WriteFiles
+
 func _(v targets_containers_agent_clock.Shift) {
 	_ = targets_containers_agent_clock.Shift{
 		Offset: *new(time.Duration),
@@ -3109,9 +3382,18 @@ var _ func(folder string) (*targets_native_disk.Disk, error) = targets_native_di
 
 func _(v targets_native_disk.Disk) {
 	_ = targets_native_disk.Disk{}
+	var _ func() (int64, error) = v.Errors
+	var _ func(failing targets_native_disk.Failures) error = v.Fail
 	var _ func() (int64, error) = v.Forget
 	var _ func(mode targets_native_disk.Mode) (blocked int64, err error) = v.SetMode
 	var _ func() error = v.Sync
+}
+func _(v targets_native_disk.Failures) {
+	_ = targets_native_disk.Failures{
+		Reads:  *new(bool),
+		Writes: *new(bool),
+		Syncs:  *new(bool),
+	}
 }
 
 var _ targets_native_disk.Mode = targets_native_disk.Hanging
@@ -3128,6 +3410,7 @@ var _ string = targets_native_disk.SharedFiles
 var _ string = targets_native_disk.SharedReady
 var _ string = targets_native_disk.SharedService
 var _ string = targets_native_disk.SharedSocket
+var _ func(path string, start func()) = targets_native_disk.WithSync
 var _ targets_native_disk.Mode = targets_native_disk.Working
 var _ string = targets_containers_agent_server.Addresses
 
@@ -3167,6 +3450,7 @@ func _(v targets_containers_agent_server.Damage) {
 
 var _ string = targets_containers_agent_server.DamageDisk
 var _ string = targets_containers_agent_server.DamageService
+var _ string = targets_containers_agent_server.DiskErrors
 var _ string = targets_containers_agent_server.DiskSpace
 
 func _(v targets_containers_agent_server.End) {
@@ -3188,6 +3472,7 @@ func _(v targets_containers_agent_server.Ended) {
 var _ func(_ context.Context, args []string, _ func(string)) error = targets_containers_agent_server.Erase
 var _ string = targets_containers_agent_server.EraseFolder
 var _ string = targets_containers_agent_server.EraserService
+var _ string = targets_containers_agent_server.FailDisk
 var _ string = targets_containers_agent_server.FeatureClients
 var _ string = targets_containers_agent_server.FeatureCut
 var _ string = targets_containers_agent_server.FeatureDelay
@@ -3309,6 +3594,7 @@ func _(v targets_containers_agent_server.State) {
 		Shape:        *new(map[string]targets_containers_agent_server.Shaping),
 		ClientsCut:   *new(bool),
 		ResponsesCut: *new(bool),
+		PoweredOff:   *new(bool),
 	}
 }
 
@@ -3337,9 +3623,11 @@ func _(v targets_containers_agent.Client) {
 	var _ func(ctx context.Context, config targets_containers_agent.Config) error = v.Configure
 	var _ func(ctx context.Context) (targets_containers_agent.Counters, error) = v.Counters
 	var _ = v.DamageDisk
+	var _ func(ctx context.Context) (count int64, err error) = v.DiskErrors
 	var _ func(ctx context.Context, folder string) (int64, error) = v.DiskSpace
 	var _ func(ctx context.Context, name string, kill bool) error = v.EndProgram
 	var _ func(ctx context.Context, folder string) error = v.Erase
+	var _ func(ctx context.Context, failing targets_native_disk.Failures) error = v.FailDisk
 	var _ func(ctx context.Context) (map[string]string, error) = v.Features
 	var _ func(ctx context.Context, folder string) error = v.FillDisk
 	var _ func(ctx context.Context) (bytes int64, err error) = v.ForgetWrites
@@ -3408,6 +3696,7 @@ func _(v targets_containers_agent.State) {
 		Shape:        *new(map[string]harness.Shaping),
 		ClientsCut:   *new(bool),
 		ResponsesCut: *new(bool),
+		PoweredOff:   *new(bool),
 	}
 }
 
@@ -3835,6 +4124,7 @@ func _(v targets_nodes.Node) {
 	var _ func(ctx context.Context, command string) (did string, err error) = v.Administer
 	var _ func(format string) []string = v.AndOthers
 	var _ func() error = v.CanDamage
+	var _ func() error = v.CanFailDisk
 	var _ func() error = v.CanForget
 	var _ func() error = v.CanHangDisk
 	var _ func() error = v.CanPause
@@ -3851,7 +4141,10 @@ func _(v targets_nodes.Node) {
 	var _ func(ctx context.Context, peer string) (net.Conn, error) = v.DialPeer
 	var _ func(ctx context.Context, port int) (net.Conn, error) = v.DialPort
 	var _ func(command string) bool = v.Discards
+	var _ func(ctx context.Context) (int64, error) = v.DiskErrors
 	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
+	var _ func(port int) bool = v.ExpectsTLS
+	var _ func(ctx context.Context, op harness.DiskOperation) error = v.FailDisk
 	var _ func(ctx context.Context) error = v.FillDisk
 	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
 	var _ func(ctx context.Context) error = v.FreeDisk
@@ -3862,24 +4155,31 @@ func _(v targets_nodes.Node) {
 	var _ func() int = v.Joined
 	var _ func(name string, open func() (io.Closer, error)) (io.Closer, error) = v.Keep
 	var _ func(ctx context.Context) error = v.Kill
+	var _ func(ctx context.Context) ([]net_netip.AddrPort, error) = v.Listeners
 	var _ func() targets_nodes.Member = v.Member
 	var _ func() string = v.Name
 	var _ func() (version string, upgraded bool) = v.NextVersion
 	var _ func(ctx context.Context) error = v.Pause
 	var _ func(port int) targets_nodes.Dialer = v.Port
+	var _ func(ctx context.Context) error = v.PowerOff
 	var _ func(ctx context.Context) (harness.Pressure, error) = v.Pressure
 	var _ func(name string) (harness.Node, error) = v.Process
 	var _ func(ctx context.Context) (harness.ProcessState, error) = v.ProcessState
 	var _ func(ctx context.Context) error = v.Release
+	var _ func(ctx context.Context, op harness.DiskOperation) error = v.RepairDisk
 	var _ func(ctx context.Context) error = v.Restart
 	var _ func(ctx context.Context) error = v.Resume
 	var _ func(ctx context.Context) error = v.ReviveDisk
 	var _ func() harness.Role = v.Role
 	var _ func(ctx context.Context, p targets_nodes.Process) error = v.Run
+	var _ func(dial targets_nodes.Dialer, protocols ...string) targets_nodes.Dialer = v.Secure
+	var _ func(port int, protocols ...string) targets_nodes.Dialer = v.SecurePort
+	var _ func() targets_nodes.Process = v.Server
 	var _ func(ctx context.Context) (version string, err error) = v.Serving
 	var _ func(ctx context.Context, script string, env map[string]string) (string, error) = v.Shell
 	var _ func(ctx context.Context, by harness.ClockShift) error = v.ShiftClock
 	var _ func(ctx context.Context, s harness.Squeeze) error = v.Squeeze
+	var _ func() *crypto_tls.Config = v.TLS
 	var _ func(ctx context.Context) error = v.Terminate
 	var _ func(ctx context.Context, request func(context.Context, *targets_nodes.Node) error) error = v.Until
 	var _ func(ctx context.Context) error = v.Upgrade
@@ -3907,6 +4207,7 @@ func _(v targets_nodes.Process) {
 		Wrapper:    *new([]string),
 		FileMode:   *new(io_fs.FileMode),
 		Runs:       *new([]string),
+		Initialize: *new([]string),
 		Children:   *new([]string),
 		StopSignal: *new(string),
 		Upgraded:   *new(bool),
@@ -3960,6 +4261,8 @@ func _(v targets_nodes.Spec) {
 		MinNodes:        *new(int),
 		Memory:          *new(int64),
 		Routed:          *new(int),
+		PortTimeout:     *new(time.Duration),
+		TLS:             *new(*crypto_tls.Config),
 		LeaderOptional:  *new(bool),
 		Shown:           *new([]string),
 		CheckOption:     *new(func(name string, value string) error),
@@ -3979,6 +4282,7 @@ func _(v targets_nodes.Spec) {
 		Remove:          *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
 		Add:             *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
 		Listed:          *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
+		Harmless:        *new([]string),
 		Admin:           *new([]targets_nodes.AdminCommand),
 		UpgradeTo:       *new(string),
 		UpgradeImage:    *new(string),
@@ -3986,6 +4290,7 @@ func _(v targets_nodes.Spec) {
 	var _ func() []string = v.AdminCommands
 	var _ func(runtime string) harness.Prototype = v.Prototype
 	var _ func(path string) targets_nodes.Spec = v.WithServer
+	var _ func(supervision harness.Supervision) targets_nodes.Spec = v.WithSupervision
 	var _ func(version string, next targets_nodes.Spec) targets_nodes.Spec = v.WithUpgrade
 }
 
@@ -4005,6 +4310,10 @@ func _(v targets_nodes.State) {
 }
 
 var _ func(answer string, err error) (time.Time, error) = targets_nodes.UnixMilli
+var _ time.Duration = targets_program_spawner.ExitGrace
+var _ int = targets_program_spawner.Port
+var _ func(ctx context.Context, command []string, ready func(address string)) error = targets_program_spawner.Serve
+var _ string = targets_program_spawner.Service
 
 func _(v targets_local.Cluster) {
 	_ = targets_local.Cluster{}
@@ -4159,6 +4468,7 @@ func _(v targets_containers.Node) {
 	var _ func(ctx context.Context, command string) (did string, err error) = v.Administer
 	var _ func(format string) []string = v.AndOthers
 	var _ func() error = v.CanDamage
+	var _ func() error = v.CanFailDisk
 	var _ func() error = v.CanForget
 	var _ func() error = v.CanHangDisk
 	var _ func() error = v.CanPause
@@ -4175,7 +4485,10 @@ func _(v targets_containers.Node) {
 	var _ func(ctx context.Context, peer string) (net.Conn, error) = v.DialPeer
 	var _ func(ctx context.Context, port int) (net.Conn, error) = v.DialPort
 	var _ func(command string) bool = v.Discards
+	var _ func(ctx context.Context) (int64, error) = v.DiskErrors
 	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
+	var _ func(port int) bool = v.ExpectsTLS
+	var _ func(ctx context.Context, op harness.DiskOperation) error = v.FailDisk
 	var _ func(ctx context.Context) error = v.FillDisk
 	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
 	var _ func(ctx context.Context) error = v.FreeDisk
@@ -4186,24 +4499,31 @@ func _(v targets_containers.Node) {
 	var _ func() int = v.Joined
 	var _ func(name string, open func() (io.Closer, error)) (io.Closer, error) = v.Keep
 	var _ func(ctx context.Context) error = v.Kill
+	var _ func(ctx context.Context) ([]net_netip.AddrPort, error) = v.Listeners
 	var _ func() targets_nodes.Member = v.Member
 	var _ func() string = v.Name
 	var _ func() (version string, upgraded bool) = v.NextVersion
 	var _ func(ctx context.Context) error = v.Pause
 	var _ func(port int) targets_nodes.Dialer = v.Port
+	var _ func(ctx context.Context) error = v.PowerOff
 	var _ func(ctx context.Context) (harness.Pressure, error) = v.Pressure
 	var _ func(name string) (harness.Node, error) = v.Process
 	var _ func(ctx context.Context) (harness.ProcessState, error) = v.ProcessState
 	var _ func(ctx context.Context) error = v.Release
+	var _ func(ctx context.Context, op harness.DiskOperation) error = v.RepairDisk
 	var _ func(ctx context.Context) error = v.Restart
 	var _ func(ctx context.Context) error = v.Resume
 	var _ func(ctx context.Context) error = v.ReviveDisk
 	var _ func() harness.Role = v.Role
 	var _ func(ctx context.Context, p targets_nodes.Process) error = v.Run
+	var _ func(dial targets_nodes.Dialer, protocols ...string) targets_nodes.Dialer = v.Secure
+	var _ func(port int, protocols ...string) targets_nodes.Dialer = v.SecurePort
+	var _ func() targets_nodes.Process = v.Server
 	var _ func(ctx context.Context) (version string, err error) = v.Serving
 	var _ func(ctx context.Context, script string, env map[string]string) (string, error) = v.Shell
 	var _ func(ctx context.Context, by harness.ClockShift) error = v.ShiftClock
 	var _ func(ctx context.Context, s harness.Squeeze) error = v.Squeeze
+	var _ func() *crypto_tls.Config = v.TLS
 	var _ func(ctx context.Context) error = v.Terminate
 	var _ func(ctx context.Context, request func(context.Context, *targets_nodes.Node) error) error = v.Until
 	var _ func(ctx context.Context) error = v.Upgrade
@@ -4222,6 +4542,7 @@ func _(v targets_containers.Process) {
 		Wrapper:    *new([]string),
 		FileMode:   *new(io_fs.FileMode),
 		Runs:       *new([]string),
+		Initialize: *new([]string),
 		Children:   *new([]string),
 		StopSignal: *new(string),
 		Upgraded:   *new(bool),
@@ -4261,6 +4582,8 @@ func _(v targets_containers.Spec) {
 		MinNodes:        *new(int),
 		Memory:          *new(int64),
 		Routed:          *new(int),
+		PortTimeout:     *new(time.Duration),
+		TLS:             *new(*crypto_tls.Config),
 		LeaderOptional:  *new(bool),
 		Shown:           *new([]string),
 		CheckOption:     *new(func(name string, value string) error),
@@ -4280,6 +4603,7 @@ func _(v targets_containers.Spec) {
 		Remove:          *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
 		Add:             *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
 		Listed:          *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
+		Harmless:        *new([]string),
 		Admin:           *new([]targets_nodes.AdminCommand),
 		UpgradeTo:       *new(string),
 		UpgradeImage:    *new(string),
@@ -4287,6 +4611,7 @@ func _(v targets_containers.Spec) {
 	var _ func() []string = v.AdminCommands
 	var _ func(runtime string) harness.Prototype = v.Prototype
 	var _ func(path string) targets_nodes.Spec = v.WithServer
+	var _ func(supervision harness.Supervision) targets_nodes.Spec = v.WithSupervision
 	var _ func(version string, next targets_nodes.Spec) targets_nodes.Spec = v.WithUpgrade
 }
 
@@ -4298,6 +4623,7 @@ func _(v targets_containers.Target) {
 		Doc:      *new(harness.About),
 		Spec:     *new(targets_nodes.Spec),
 		Native:   *new(bool),
+		Virtual:  *new(bool),
 		Package:  *new(string),
 		Failover: *new(func(harness.Options) time.Duration),
 	}
@@ -4326,6 +4652,7 @@ func _(v targets_etcd.Client) {
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
 	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, _ string, _ time.Duration) error = v.RenewLease
 	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
 	var _ func(ctx context.Context, ops []any) ([]any, error) = v.Transact
 	var _ func(ctx context.Context, from int64, to int64, amount int64) error = v.Transfer
@@ -4376,9 +4703,6 @@ func _(v targets_sqlclient.Dialect) {
 
 var _ func() targets_nodes.Protocol = targets_postgres.Protocol
 var _ func() []harness.Target = targets_postgres.Targets
-var _ int = targets_program_spawner.Port
-var _ func(ctx context.Context, command []string, ready func(address string)) error = targets_program_spawner.Serve
-var _ string = targets_program_spawner.Service
 
 func _(v targets_redis.Client) {
 	_ = targets_redis.Client{}
@@ -4407,8 +4731,42 @@ var _ func(ctx context.Context, args []string, ready func(address string)) error
 var _ string = targets_redis.Router
 var _ func() []harness.Target = targets_redis.Targets
 var _ func(ctx context.Context) (goVersion string, err error) = targets_program.CanSimulate
-var _ func(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) (err error) = targets_program.Examine
+var _ func() error = targets_program.CanSimulateAny
+var _ func(ctx context.Context, p harness_plans.Plan, progress func(string)) (targets_program.Discovery, error) = targets_program.Discover
+
+func _(v targets_program.Discovery) {
+	_ = targets_program.Discovery{
+		Plan:       *new(harness_plans.Plan),
+		Found:      *new([]string),
+		Unknown:    *new([]string),
+		Flags:      *new([]string),
+		Nodes:      *new(int),
+		Listens:    *new(bool),
+		IsComplete: *new(bool),
+	}
+}
+
+var _ func(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) error = targets_program.Examine
+var _ func(ctx context.Context, test harness.Test, tell func(targets_program.RuleResult)) (err error) = targets_program.ExamineRules
+
+func _(v targets_program.Exchange) {
+	_ = targets_program.Exchange{
+		Node:     *new(string),
+		Request:  *new(string),
+		Response: *new(string),
+	}
+}
+
 var _ func() []string = targets_program.Protocols
+
+func _(v targets_program.RuleResult) {
+	_ = targets_program.RuleResult{
+		Rule:      *new(string),
+		Broken:    *new(error),
+		Exchanges: *new([]targets_program.Exchange),
+	}
+}
+
 var _ func(p harness_plans.Plan) (harness.Target, error) = targets_program.Target
 
 func _(v cmd_cli.Catalogue) {
@@ -4540,6 +4898,7 @@ func _(v targets_nats.Client) {
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
 	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
 	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, key string, length time.Duration) (err error) = v.RenewLease
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
 }
 func _(v targets_nats.QueueClient) {
@@ -4821,6 +5180,7 @@ func _(v workloads.MemberSetClient) {
 }
 
 var _ func() []checkers.Model = workloads.Models
+var _ int = workloads.Progress
 var _ func() harness.Workload = workloads.Queue
 
 func _(v workloads.QueueClient) {
@@ -4853,6 +5213,18 @@ func _(v workloads.RegisterClient) {
 }
 
 var _ func() harness.Workload = workloads.RegisterOnce
+var _ func() harness.Workload = workloads.RenewedLease
+
+func _(v workloads.RenewingClient) {
+	var _ workloads.RenewingClient = *new(interface {
+		RenewLease(ctx context.Context, key string, length time.Duration) error
+		workloads.LeaseClient
+	})
+	var _ func(ctx context.Context, key string) error = v.EndLease
+	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
+	var _ func(ctx context.Context, key string, length time.Duration) error = v.RenewLease
+}
+
 var _ func() harness.Workload = workloads.Set
 
 func _(v workloads.SetClient) {
@@ -4903,6 +5275,7 @@ func _(v harness_harnesstest.FaultKit) {
 
 var _ func(t testing.TB, test harness.Test) harness.Results = harness_harnesstest.Run
 var _ func(t testing.TB, plan string, parts harness_plans.Parts) harness.Results = harness_harnesstest.RunPlan
+var _ func(t testing.TB, seeds int, plan string, parts harness_plans.Parts) harness.Results = harness_harnesstest.RunPlanSeeds
 var _ func(t testing.TB, seeds int, test harness.Test) harness.Results = harness_harnesstest.RunSeeds
 var _ func(t testing.TB, seeds int, test harness.Test) harness.Results = harness_harnesstest.Search
 
