@@ -134,3 +134,7 @@ func wrongValue(prefix string, f *pflag.Flag, value string, err error) error {
 	}
 	return advice.Refuse("invalid %s%q: must be %s", prefix, value, expected).Try(prefix + example + ", for example")
 }
+
+const violationUsage = `name of the violation to look for, such as "stale read" (default: that of the run's headline)`
+
+const jobsUsage = "number of concurrent runs (default: as many as the host can handle)"

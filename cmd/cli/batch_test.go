@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
@@ -23,7 +25,7 @@ func asCapsize(t *testing.T) *app {
 	name := os.Args[0]
 	os.Args[0] = "capsize"
 	t.Cleanup(func() { os.Args[0] = name })
-	return &app{console: console{stderr: io.Discard}}
+	return newApp(everything(), io.Discard, io.Discard)
 }
 
 func registerJob(target string, limit time.Duration) pool.Job {
@@ -48,7 +50,7 @@ func TestBatch(t *testing.T) {
 		return j, true
 	}
 	out := t.TempDir()
-	err := asCapsize(t).batch(t.Context(), batchOptions{out: out, jobs: 3}, next, func(e pool.Result) { got[e.Name] = e })
+	err := asCapsize(t).runner.Batch(t.Context(), runner.BatchOptions{Out: out, Jobs: 3}, next, func(e pool.Result) { got[e.Name] = e })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +88,7 @@ func TestBatchInterrupted(t *testing.T) {
 		}
 		return registerJob("simulated", time.Hour), true
 	}
-	err := asCapsize(t).batch(ctx, batchOptions{out: out, jobs: 2}, next, func(e pool.Result) { results = append(results, e) })
+	err := asCapsize(t).runner.Batch(ctx, runner.BatchOptions{Out: out, Jobs: 2}, next, func(e pool.Result) { results = append(results, e) })
 	if !errors.Is(err, context.Canceled) || started != 2 || len(results) != 2 {
 		t.Fatalf("%v after %d runs, with %d results", err, started, len(results))
 	}
@@ -125,9 +127,8 @@ func TestSimulatedHistoriesDoNotDependOnJobs(t *testing.T) {
 	}
 	const runs = 4
 	a := asCapsize(t)
-	a.catalogue = everything()
 	given := plans.Plan{Target: "raft", Runtime: harness.VirtualRuntime, Nodes: 3, TimeLimit: 2 * time.Second, Seed: new(uint64(1))}
-	series, err := a.runner().Series(given)
+	series, err := a.runner.Series(given)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +144,7 @@ func TestSimulatedHistoriesDoNotDependOnJobs(t *testing.T) {
 			return pool.Job{Plan: series.WithSeed(seed)}, true
 		}
 		dirs := map[uint64]string{}
-		err := a.batch(t.Context(), batchOptions{out: t.TempDir(), jobs: jobs}, next, func(r pool.Result) {
+		err := a.runner.Batch(t.Context(), runner.BatchOptions{Out: t.TempDir(), Jobs: jobs}, next, func(r pool.Result) {
 			if r.Err != nil || r.Results.Ops.Total == 0 {
 				t.Errorf("seed %d recorded %d operations: %v", *r.Plan.Seed, r.Results.Ops.Total, r.Err)
 			}
@@ -157,7 +158,7 @@ func TestSimulatedHistoriesDoNotDependOnJobs(t *testing.T) {
 
 	serial := record(1)
 	for seed, dir := range record(2) {
-		if !sameHistory(dir, serial[seed]) {
+		if !repro.SameHistory(dir, serial[seed]) {
 			t.Errorf("seed %d has different histories with --jobs 1 and --jobs 2", seed)
 		}
 	}

@@ -44,7 +44,7 @@ func (a *app) clean(ctx context.Context, all, dry bool) error {
 		return err
 	}
 	if len(left) == 0 {
-		fmt.Fprintln(a.stdout, "Nothing to clean up.")
+		fmt.Fprintln(a.Stdout, "Nothing to clean up.")
 		return nil
 	}
 	var failed error
@@ -52,18 +52,18 @@ func (a *app) clean(ctx context.Context, all, dry bool) error {
 		name := fmt.Sprintf("%s (run %s)", l.ID, l.Run)
 		switch {
 		case l.Alive && !all:
-			fmt.Fprintf(a.stdout, "- %s skipped: %s\n", name, whyAlive(l))
+			fmt.Fprintf(a.Stdout, "- %s skipped: %s\n", name, whyAlive(l))
 		case dry && l.Alive:
-			fmt.Fprintf(a.stdout, "- %s would be removed because of --all, although it may still be in progress\n", name)
+			fmt.Fprintf(a.Stdout, "- %s would be removed because of --all, although it may still be in progress\n", name)
 		case dry:
-			fmt.Fprintf(a.stdout, "- %s would be removed: its capsize process (pid %d) has exited\n", name, l.PID)
+			fmt.Fprintf(a.Stdout, "- %s would be removed: its capsize process (pid %d) has exited\n", name, l.PID)
 		default:
 			swept, err := containers.Clean(ctx, l.ID)
 			if err != nil {
 				failed = errors.Join(failed, fmt.Errorf("%s: %w", name, err))
 				continue
 			}
-			fmt.Fprintf(a.stdout, "✓ %s removed: %s\n", name, swept)
+			fmt.Fprintf(a.Stdout, "✓ %s removed: %s\n", name, swept)
 		}
 	}
 	return failed

@@ -25,6 +25,8 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
+	"io"
 	"os"
 	"os/signal"
 	"strings"
@@ -33,13 +35,19 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/gcpercent"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/memlimit"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/investigate"
 )
 
 // The exit codes. For several runs, the first that occurs in the order 1, 4, 3, 5, 6, 0 is used.
@@ -56,22 +64,32 @@ const (
 
 // app is one execution of the program.
 type app struct {
+	*console.Console
 	catalogue Catalogue
-	console
-	folders
-	exit       int            // the exit code of a command that returned no error
-	lazyRunner *runner.Runner // see [app.runner]
-	soFar      *soFar         // what the batches of the command have shown; nil before the first
+	runner    *runner.Runner
+	gate      *trust.Gate
+	records   *records.Library
+	repeater  *repro.Repeater
+	exit      int // the exit code of a command that returned no error
+}
 
-	allowCommand bool     // plans from files may run commands
-	admitted     []string // those commands, as they were shown
+func newApp(catalogue Catalogue, stdout, stderr io.Writer) *app {
+	parts := catalogue.Parts()
+	parts.Flags = true
+
+	a := &app{catalogue: catalogue, Console: &console.Console{Stdout: stdout, Stderr: stderr}}
+	a.runner = &runner.Runner{Parts: parts, Display: a.Console}
+	a.gate = &trust.Gate{Log: stderr}
+	a.records = &records.Library{Parts: parts, Models: catalogue.Models, Console: a.Console}
+	a.repeater = &repro.Repeater{Console: a.Console, Runner: a.runner, Gate: a.gate, Records: a.records}
+	return a
 }
 
 // Main runs one command line and returns the exit code.
 func Main(ctx context.Context, catalogue Catalogue, args []string) int {
-	a := &app{catalogue: catalogue, console: console{stdout: os.Stdout, stderr: os.Stderr}}
+	a := newApp(catalogue, os.Stdout, os.Stderr)
 	if virtualtime.IsChild() {
-		if err := a.runner().RecordVirtual(os.Stdin); err != nil {
+		if err := a.runner.RecordVirtual(os.Stdin); err != nil {
 			return a.complain(err)
 		}
 		return ExitValid
@@ -79,11 +97,11 @@ func Main(ctx context.Context, catalogue Catalogue, args []string) int {
 	gcpercent.LongHistories()
 	ctx, stop := interruptible(ctx)
 	defer stop()
-	defer a.removeUnpacked()
+	defer a.records.Close()
 	root := a.root()
 	root.SetArgs(args)
-	root.SetOut(a.stdout)
-	root.SetErr(a.stderr)
+	root.SetOut(a.Stdout)
+	root.SetErr(a.Stderr)
 	if err := root.ExecuteContext(ctx); err != nil {
 		return a.complain(err)
 	}
@@ -124,11 +142,11 @@ func (a *app) root() *cobra.Command {
 	root.Flags().Bool("version", false, "print the version of capsize")
 	ignoreEnvironment(root.Flags(), "version")
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return flagError(c, err) })
-	root.PersistentFlags().StringVar(&a.color, "color", "auto", "when to use color: auto, always or never")
-	root.PersistentFlags().BoolVarP(&a.verbose, "verbose", "v", false, "write detailed logs to stderr")
+	root.PersistentFlags().StringVar(&a.Color, "color", "auto", "when to use color: auto, always or never")
+	root.PersistentFlags().BoolVarP(&a.Verbose, "verbose", "v", false, "write detailed logs to stderr")
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
-		if a.color != "auto" && a.color != "always" && a.color != "never" {
-			return advice.Refuse("invalid --color %q: must be auto, always or never", a.color)
+		if a.Color != "auto" && a.Color != "always" && a.Color != "never" {
+			return advice.Refuse("invalid --color %q: must be auto, always or never", a.Color)
 		}
 		return fromEnvironment(c)
 	}
@@ -160,14 +178,32 @@ func commandNames(root *cobra.Command) []string {
 	return names
 }
 
-// runner returns the runner of this command. Its errors say which flag to type.
-func (a *app) runner() *runner.Runner {
-	if a.lazyRunner == nil {
-		a.lazyRunner = &runner.Runner{Parts: a.catalogue.Parts(), Display: display{&a.console}}
-		a.lazyRunner.Parts.Flags = true
-	}
-	return a.lazyRunner
-}
-
 // exitCode returns the exit code for the results, which is the one in the reports.
 func exitCode(res harness.Results) int { return report.OutcomeOf(res).Exit }
+
+// complain prints an error and returns its exit code.
+func (a *app) complain(err error) int {
+	code := ExitEnvironment
+	if errors.Is(err, harness.ErrRefused) {
+		code = ExitUsage
+	}
+	if errors.Is(err, memlimit.ErrExceeded) || errors.Is(err, investigate.ErrNotIdentical) {
+		code = ExitUnknown
+	}
+	if errors.Is(err, context.Canceled) {
+		code = ExitInterrupted
+	}
+	a.PrintError(err, code)
+	return code
+}
+
+// skipCommit prints an error, and makes git bisect skip the commit. git would take the usual exit codes to mean that the commit is
+// bad. An interrupt is returned, because its exit code ends the bisection.
+func (a *app) skipCommit(err error) error {
+	if err == nil || errors.Is(err, context.Canceled) {
+		return err
+	}
+	a.PrintError(err, exitcode.SkipCommit)
+	a.exit = exitcode.SkipCommit
+	return nil
+}

@@ -3,15 +3,16 @@ package cli
 import (
 	"context"
 	"errors"
-	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/compare"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
@@ -21,27 +22,19 @@ import (
 	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
-// comparison holds the flags of compare.
-type comparison struct {
-	conditions plans.Plan // the flags that apply to every target
-	own        plans.Plan // the server that flags describe
-	use        use
-	runs       int
-	jobs       int
-	seed       uint64
-	runtime    string
-	defaults   bool
-	budget     time.Duration
-	hasBudget  bool // the user gave --budget
-	markdown   bool
-	page       string
-
-	shared plans.Plan        // the conditions of the first plan, for the targets without one
-	stored *comparefile.File // nil until a new comparison has been stored
+// compareFlags holds the flags of compare.
+type compareFlags struct {
+	compare.Options
+	seed     uint64
+	markdown bool
+	page     string
 }
 
+// fixedFlags are those that a target gets from the stored comparison to which it is added.
+var fixedFlags = []string{"for", "require", "workload", "nodes", "regions", "nemesis", "defaults", "rate", "fault-duration", "seed"}
+
 // usualComparison is a comparison without flags.
-var usualComparison = comparison{runs: 10, seed: 1, budget: time.Minute}
+var usualComparison = compareFlags{Options: compare.Options{Runs: 10, Budget: time.Minute}, seed: compare.DefaultSeed}
 
 const compareHelp = `compare runs the same workload against several targets while one node, the
 leader if there is one, is partitioned from the others. A datastore's default
@@ -85,7 +78,7 @@ Safer settings that compare adds to your targets do not affect the exit code.`
 func (a *app) compareCommand() *cobra.Command {
 	var o output
 	m := usualComparison
-	m.conditions = plans.Plan{Rate: usualRate, FaultDuration: usualCut} // for the help text
+	m.Conditions = plans.Plan{Rate: compare.DefaultRate, FaultDuration: compare.DefaultFaultDuration} // for the help text
 	c := &cobra.Command{
 		Use:   "compare [COMPARISON.json] TARGET|PLAN.yaml... [-- COMMAND]",
 		Short: "compare what datastores keep under faults, and what that costs",
@@ -100,15 +93,15 @@ func (a *app) compareCommand() *cobra.Command {
   capsize compare etcd@3.5.2 etcd@latest --runtime virtual
   capsize compare results/runs/20270104T093000Z-comparison.json valkey`,
 		RunE: func(c *cobra.Command, args []string) error {
-			if len(args) == 0 && m.use.name == "" {
+			if len(args) == 0 && m.Use.Name == "" {
 				return takes(1, many, "takes at least one target", "capsize compare raft raft/leader-reads lww, or capsize compare --for locks")(c, args)
 			}
-			args, err := m.takeStored(a.takeCommand(c, args, &m.own))
+			args, err := m.takeStored(a.takeCommand(c, args, &m.Own))
 			if err != nil {
 				return err
 			}
-			addsTargets := len(args) > 0 || m.own.IsProgram()
-			if m.stored != nil {
+			addsTargets := len(args) > 0 || m.Own.IsProgram()
+			if m.Stored != nil {
 				if err := m.restoreFlags(c.Flags(), addsTargets); err != nil {
 					return err
 				}
@@ -117,7 +110,7 @@ func (a *app) compareCommand() *cobra.Command {
 				return err
 			}
 
-			if m.stored != nil && !addsTargets {
+			if m.Stored != nil && !addsTargets {
 				return a.showComparison(m, o)
 			}
 			return a.compare(c.Context(), args, m, o)
@@ -130,109 +123,108 @@ func (a *app) compareCommand() *cobra.Command {
 	c.Flags().BoolVar(&m.markdown, "markdown", false, "print the comparison as Markdown")
 	c.Flags().StringVar(&m.page, "page", "compare.html", "write the HTML report to `FILE`; use '' to write no report")
 	m.bind(c.Flags())
-	complete(c, "for", each(uses, useName))
+	complete(c, "for", compare.UseNames())
 	a.completePlanFlags(c)
 	return c
 }
 
 // bind defines the flags that say what is compared, with the present values as their defaults.
-func (m *comparison) bind(flags *pflag.FlagSet) {
-	p := &m.conditions
+func (m *compareFlags) bind(flags *pflag.FlagSet) {
+	p := &m.Conditions
 	flags.StringVar(&p.Require, "require", p.Require, planflags.Help("require"))
-	flags.StringVar(&m.use.name, "for", m.use.name,
-		"choose the workload, requirements and targets for the use case `USE`: "+strings.Join(each(uses, useName), ", "))
-	flags.StringVarP(&p.Workload, "workload", "w", p.Workload, "workload to run (default "+showsLosses+", or the workload that --for selects)")
+	flags.StringVar(&m.Use.Name, "for", m.Use.Name,
+		"choose the workload, requirements and targets for the use case `USE`: "+strings.Join(compare.UseNames(), ", "))
+	flags.StringVarP(&p.Workload, "workload", "w", p.Workload, "workload to run (default "+compare.DefaultWorkload+", or the workload that --for selects)")
 	flags.IntVarP(&p.Nodes, "nodes", "n", p.Nodes, "number of nodes in each cluster (default 3, or 6 for Redis Cluster)")
 	flags.StringVar(&p.Regions, "regions", p.Regions,
 		"place the nodes in `REGIONS` and cut one region off; 2+2+1:70ms means five nodes in three regions, with a round-trip time of 70 ms")
 	flags.StringVar(&p.Nemesis, "nemesis", p.Nemesis,
 		"`FAULTS` to inject instead of the partition, "+`or "none"; faults that are separated by commas take turns, `+
 			`and faults that are joined by "+" are injected together`)
-	flags.BoolVar(&m.defaults, "defaults", m.defaults,
+	flags.BoolVar(&m.Defaults, "defaults", m.Defaults,
 		"use the vendors' default timeouts, and a partition that is long enough for them; implied by --runtime virtual")
-	flags.IntVar(&m.runs, "runs", m.runs, "number of runs per target")
-	flags.DurationVar(&m.budget, "budget", m.budget,
+	flags.IntVar(&m.Runs, "runs", m.Runs, "number of runs per target")
+	flags.DurationVar(&m.Budget, "budget", m.Budget,
 		"time budget for the simulated search; 0 skips it, as does choosing the faults yourself without this flag")
-	flags.IntVar(&m.jobs, "jobs", m.jobs, "maximum number of runs that overlap; 1 gives the most accurate latencies (default: 3 per two CPU cores)")
+	flags.IntVar(&m.Jobs, "jobs", m.Jobs, "maximum number of runs that overlap; 1 gives the most accurate latencies (default: 3 per two CPU cores)")
 	flags.Float64Var(&p.Rate, "rate", p.Rate, "request rate in ops/s; some --for use cases have a lower default")
 	flags.DurationVar(&p.FaultDuration, "fault-duration", p.FaultDuration,
 		"duration of each fault; the default is extended for targets that fail over slowly")
-	flags.StringVar(&m.runtime, "runtime", m.runtime,
+	flags.StringVar(&m.Runtime, "runtime", m.Runtime,
 		`runtime for the datastores and for "go run" servers: containers or native; virtual simulates all targets`)
-	planflags.BindServer(flags, &m.own)
+	planflags.BindServer(flags, &m.Own)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")
 }
 
 // accept checks the parsed flags. It leaves only those in m.conditions that the user gave, because they override the keys of plans.
-func (m *comparison) accept(flags *pflag.FlagSet) (err error) {
-	p := &m.conditions
+func (m *compareFlags) accept(flags *pflag.FlagSet) (err error) {
+	p := &m.Conditions
 	switch {
-	case m.runs < 1 || p.Rate <= 0 || p.FaultDuration <= 0:
+	case m.Runs < 1 || p.Rate <= 0 || p.FaultDuration <= 0:
 		return advice.Refuse("--runs, --rate and --fault-duration must be positive")
-	case m.budget < 0:
-		return advice.Refuse("invalid --budget %s: must not be negative", m.budget).Try("--budget 10m, or --budget 0 to skip the search")
-	case m.jobs < 0:
-		return advice.Refuse("invalid --jobs %d: must not be negative", m.jobs).Try("--jobs 2, or remove the flag")
-	case m.use.name != "":
-		if m.use, err = harness.Find("use case", m.use.name, uses, useName); err != nil {
-			return advice.Refuse("%v", err).Try("--for " + strings.Join(each(uses, useName), ", or "))
+	case m.Budget < 0:
+		return advice.Refuse("invalid --budget %s: must not be negative", m.Budget).Try("--budget 10m, or --budget 0 to skip the search")
+	case m.Jobs < 0:
+		return advice.Refuse("invalid --jobs %d: must not be negative", m.Jobs).Try("--jobs 2, or remove the flag")
+	case m.Use.Name != "":
+		if m.Use, err = compare.FindUse(m.Use.Name); err != nil {
+			return err
 		}
 	}
 
-	if !flags.Changed("rate") && p.Rate == usualRate {
+	if !flags.Changed("rate") && p.Rate == compare.DefaultRate {
 		p.Rate = 0
 	}
-	if !flags.Changed("fault-duration") && !flags.Changed("duration") && p.FaultDuration == usualCut {
+	if !flags.Changed("fault-duration") && !flags.Changed("duration") && p.FaultDuration == compare.DefaultFaultDuration {
 		p.FaultDuration = 0
 	}
 	if flags.Changed("seed") || m.seed != usualComparison.seed {
 		p.Seed = new(m.seed)
 	}
-	if m.runtime == harness.VirtualRuntime && !flags.Changed("defaults") {
-		m.defaults = true // waiting costs little in simulation
+	if m.Runtime == harness.VirtualRuntime && !flags.Changed("defaults") {
+		m.Defaults = true // waiting costs little in simulation
 	}
-	m.hasBudget = flags.Changed("budget")
+	m.HasBudget = flags.Changed("budget")
 	return nil
 }
 
 // command returns the command that repeats a comparison. hasCommands says whether any of its plans contains commands.
-func (m comparison) command(args []string, hasCommands bool) cmdline.Command {
+func (m compareFlags) command(args []string, hasCommands bool) cmdline.Command {
 	var always []string
-	if m.conditions.Seed != nil {
+	if m.Conditions.Seed != nil {
 		always = append(always, "seed")
 	}
-	if m.hasBudget {
+	if m.HasBudget {
 		always = append(always, "budget")
 	}
-	if m.runtime == harness.VirtualRuntime {
+	if m.Runtime == harness.VirtualRuntime {
 		always = append(always, "defaults")
 	}
 	usual := usualComparison
 	command := cmdline.New("compare", args...).Add(planflags.Changed(m.bind, usual.bind, always...)...)
-	command.Server = m.own.Run
+	command.Server = m.Own.Run
 	return command.Allowing(hasCommands)
 }
 
 // compare performs the runs that some targets lack, in a new comparison or in a stored one, and shows the result.
-func (a *app) compare(ctx context.Context, args []string, m comparison, o output) error {
-	setups, err := a.chooseSetups(ctx, args, &m)
-	if err != nil {
-		return err
+func (a *app) compare(ctx context.Context, args []string, m compareFlags, o output) (err error) {
+	for _, arg := range args {
+		p := plans.Plan{Target: arg}
+		if plans.IsFile(arg) {
+			if p, err = a.gate.ReadPlan(arg); err != nil {
+				return err
+			}
+		}
+		m.Targets = append(m.Targets, p)
 	}
 	if err := writable(m.page); err != nil {
 		return err
 	}
-	if err := a.storeSetups(setups, args, &m, o.out); err != nil {
-		return err
-	}
 
-	trials := a.trials(setups, m)
-	err = a.runTrials(ctx, trials, &m)
-	if err == nil && ctx.Err() == nil {
-		err = a.repeatInconclusive(ctx, trials, &m)
-	}
-	if err == nil && ctx.Err() == nil {
-		err = a.searchSetups(ctx, setups, &m)
+	m.Out = o.out
+	m.Command = m.command(args, a.gate.HasAdmitted())
+	if m.Stored, err = compare.Run(ctx, a.runner, m.Options); m.Stored == nil {
+		return err
 	}
 
 	err = errors.Join(err, a.showComparison(m, o))
@@ -243,8 +235,8 @@ func (a *app) compare(ctx context.Context, args []string, m comparison, o output
 }
 
 // showComparison builds the report of the stored comparison, prints it and sets the exit code.
-func (a *app) showComparison(m comparison, o output) error {
-	all, exit, err := a.reportOf(m.stored)
+func (a *app) showComparison(m compareFlags, o output) error {
+	all, exit, err := compare.Report(a.runner.Parts, m.Stored)
 	if err != nil {
 		return err
 	}
@@ -254,19 +246,19 @@ func (a *app) showComparison(m comparison, o output) error {
 }
 
 // presentComparison prints the comparison, also if its page can't be written.
-func (c *console) presentComparison(all report.Comparison, m comparison, o output) error {
+func (a *app) presentComparison(all report.Comparison, m compareFlags, o output) error {
 	var unwritten error
 	if m.page != "" {
 		if unwritten = writePage(m.page, all.HTML); unwritten != nil {
 			m.page = ""
 		}
 	}
-	print := func() error { return all.Text(c.stdout, c.textOptions(output{page: m.page, full: o.full})) }
+	print := func() error { return all.Text(a.Stdout, a.textOptions(output{page: m.page, full: o.full})) }
 	switch {
 	case o.json:
-		print = func() error { return c.printJSON(all) }
+		print = func() error { return a.PrintJSON(all) }
 	case m.markdown:
-		print = func() error { return all.Markdown(c.stdout) }
+		print = func() error { return all.Markdown(a.Stdout) }
 	}
 	return errors.Join(print(), unwritten)
 }
@@ -289,11 +281,49 @@ func writable(page string) error {
 	return err
 }
 
-// writePage writes a page to a file.
-func writePage(path string, render func(io.Writer) error) error {
-	file, err := os.Create(filepath.Clean(path))
-	if err != nil {
-		return advice.Refuse("cannot write the HTML report: %v", err)
+// takeStored reads the stored comparison among the arguments, if there is one, and returns the other arguments.
+func (m *compareFlags) takeStored(args []string) (others []string, err error) {
+	others = slices.DeleteFunc(slices.Clone(args), comparefile.IsName)
+	switch len(args) - len(others) {
+	case 0:
+		return args, nil
+	case 1:
+		if m.Stored, err = comparefile.Read(args[slices.IndexFunc(args, comparefile.IsName)]); err != nil {
+			return nil, advice.Refuse("%v", err)
+		}
+		return others, nil
 	}
-	return errors.Join(render(file), file.Close())
+	return nil, advice.Refuse("compare reopens only one stored comparison at a time").Try("name one file, followed by the targets to add to it")
+}
+
+// restoreFlags sets the flags that the stored comparison was made with. addsTargets is false if it is only to be shown.
+func (m *compareFlags) restoreFlags(flags *pflag.FlagSet, addsTargets bool) error {
+	path := m.Stored.Path
+	for _, name := range append([]string{"out"}, fixedFlags...) {
+		if flags.Changed(name) {
+			return advice.Refuse("--%s cannot be changed in the stored comparison %s", name, path).
+				Try("remove --" + name + ", or start a new comparison")
+		}
+	}
+	if !addsTargets {
+		if at := slices.IndexFunc(compare.AdjustableFlags, flags.Changed); at >= 0 {
+			return advice.Refuse("--%s has no effect, because a stored comparison runs only the targets that you name", compare.AdjustableFlags[at]).
+				Try(cmdline.New("compare", path, m.Stored.Rows[0].Target).With(compare.AdjustableFlags[at], flags.Lookup(compare.AdjustableFlags[at]).Value).Typed())
+		}
+		return nil
+	}
+
+	original, ok := cmdline.Parse(m.Stored.Command)
+	if !ok {
+		return advice.Refuse("%s is damaged: its command cannot be read", path)
+	}
+	for _, f := range original.Flags {
+		isCondition := slices.Contains(fixedFlags, f.Name) || slices.Contains(compare.AdjustableFlags, f.Name)
+		if isCondition && !flags.Changed(f.Name) {
+			if err := flags.Set(f.Name, f.Value); err != nil {
+				return advice.Refuse("%s is damaged: %v", path, err)
+			}
+		}
+	}
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -44,19 +45,19 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if err := a.runner().Prepare(c.Context(), p); err != nil {
+			if err := a.runner.Prepare(c.Context(), p); err != nil {
 				return err
 			}
-			run, err := a.runner().Resolve(p)
+			run, err := a.runner.Resolve(p)
 			if err == nil {
-				err = a.runner().Parts.Serves(run.Test)
+				err = a.runner.Parts.Serves(run.Test)
 			}
 			if err != nil {
 				return err
 			}
 			test := run.Test
 			test.Runtime = harness.NativeRuntime
-			if test.Servers, err = a.runner().Build(c.Context(), test); err != nil {
+			if test.Servers, err = a.runner.Build(c.Context(), test); err != nil {
 				return err
 			}
 			return program.ExamineRules(c.Context(), test, a.printRule)
@@ -73,7 +74,7 @@ func (a *app) printRule(r program.RuleResult) {
 		mark = "✗"
 		a.exit = ExitViolation
 	}
-	fmt.Fprintf(a.stdout, "%s %s.\n", mark, r.Rule)
+	fmt.Fprintf(a.Stdout, "%s %s.\n", mark, r.Rule)
 
 	var details []string
 	// The description of a broken rule has its last exchange.
@@ -81,12 +82,12 @@ func (a *app) printRule(r program.RuleResult) {
 		r.Exchanges = r.Exchanges[:len(r.Exchanges)-1]
 	}
 	for _, e := range r.Exchanges {
-		details = append(details, e.Node+" ← "+oneLine(e.Request), e.Node+" → "+oneLine(e.Response))
+		details = append(details, e.Node+" ← "+console.OneLine(e.Request), e.Node+" → "+console.OneLine(e.Response))
 	}
 	if r.Broken != nil {
 		details = append(details, strings.Split(r.Broken.Error(), "\n")...)
 	}
 	for _, line := range details {
-		fmt.Fprintln(a.stdout, "    "+report.Printable(line))
+		fmt.Fprintln(a.Stdout, "    "+report.Printable(line))
 	}
 }

@@ -94,26 +94,26 @@ func checkListen(address string, allowRemote bool) error {
 }
 
 func (a *app) debug(ctx context.Context, ref, out string, options investigate.DebugOptions) error {
-	run, err := a.simulatedRun(ref, out, "capsize debug")
+	run, err := a.repeater.SimulatedRun(ref, out, "capsize debug")
 	if err != nil {
 		return err
 	}
-	response, err := a.investigate(ctx, run, investigate.Request{Debug: &options})
+	response, err := a.repeater.Investigate(ctx, run, investigate.Request{Debug: &options})
 	if err != nil {
 		return err
 	}
 
 	switch result := response.Debug; {
 	case !result.Difference.Differs:
-		fmt.Fprintln(a.stdout, "✓ the history stayed identical under the debugger")
+		fmt.Fprintln(a.Stdout, "✓ the history stayed identical under the debugger")
 	case result.Unfinished:
 		a.exit = ExitUnknown
-		fmt.Fprintf(a.stdout, "? the run did not finish; its history was identical up to %s\n", harness.At(result.Difference.At))
-		fmt.Fprintln(a.stdout, `  do     answer "n" when Delve offers to kill the process`)
+		fmt.Fprintf(a.Stdout, "? the run did not finish; its history was identical up to %s\n", harness.At(result.Difference.At))
+		fmt.Fprintln(a.Stdout, `  do     answer "n" when Delve offers to kill the process`)
 	default:
 		a.exit = ExitUnknown
-		fmt.Fprintf(a.stdout, "? the history changed under the debugger, from %s on\n", harness.At(result.Difference.At))
-		fmt.Fprintln(a.stdout, `  why    Delve's commands "call" and "set" change the run`)
+		fmt.Fprintf(a.Stdout, "? the history changed under the debugger, from %s on\n", harness.At(result.Difference.At))
+		fmt.Fprintln(a.Stdout, `  why    Delve's commands "call" and "set" change the run`)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -38,7 +39,7 @@ The exit code is 0 if the first run is valid and the second run finds the bug.`,
 }
 
 func (a *app) demo(ctx context.Context, o output, seed uint64) error {
-	fmt.Fprintf(a.stdout,
+	fmt.Fprintf(a.Stdout,
 		"1 of 2  A Raft cluster whose leader is isolated while %d clients read and write.\n\n",
 		2*harness.DefaultNodes)
 	clean, err := a.demoRun(ctx, "raft", o, seed)
@@ -46,19 +47,19 @@ func (a *app) demo(ctx context.Context, o output, seed uint64) error {
 		a.exit = exitCode(clean)
 		return err
 	}
-	fmt.Fprintf(a.stdout, "\n2 of 2  The same cluster and partitions, but with a planted bug.\n\n")
+	fmt.Fprintf(a.Stdout, "\n2 of 2  The same cluster and partitions, but with a planted bug.\n\n")
 	buggy, err := a.demoRun(ctx, demoBug, o, seed)
 	if err != nil || buggy.Interrupted {
 		a.exit = exitCode(buggy)
 		return err
 	}
 	a.exit = demoExit(clean, buggy)
-	fmt.Fprintln(a.stdout)
+	fmt.Fprintln(a.Stdout)
 	switch a.exit {
 	case ExitValid:
-		advise(a.stdout, "The correct cluster passed, and the planted bug was found. To see what else you\ncan test:\n\n  capsize list targets\n")
+		console.Advise(a.Stdout, "The correct cluster passed, and the planted bug was found. To see what else you\ncan test:\n\n  capsize list targets\n")
 	default:
-		fmt.Fprintf(a.stdout, "Unexpected result: the first run was %s and the second was %s.\nThe first run should be valid and the second invalid.\n",
+		fmt.Fprintf(a.Stdout, "Unexpected result: the first run was %s and the second was %s.\nThe first run should be valid and the second invalid.\n",
 			clean.Verdict, buggy.Verdict)
 	}
 	return nil
@@ -75,14 +76,14 @@ func demoExit(clean, buggy harness.Results) int {
 }
 
 func (a *app) demoRun(ctx context.Context, target string, o output, seed uint64) (harness.Results, error) {
-	run, err := a.runner().Resolve(plans.Plan{
+	run, err := a.runner.Resolve(plans.Plan{
 		Target: target, Workload: "register", Nemesis: "partition:leader", TimeLimit: demoLimit,
 		Interval: 4 * time.Second, FaultDuration: 3 * time.Second, Seed: &seed, FailFast: target == demoBug,
 	})
 	if err != nil {
 		return harness.Results{}, err
 	}
-	res, err := a.runner().Run(ctx, run, o.out)
+	res, err := a.runner.Run(ctx, run, o.out)
 	if err != nil {
 		return res, err
 	}

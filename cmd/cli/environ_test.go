@@ -29,7 +29,7 @@ func TestVariablesOfAPlan(t *testing.T) {
 	for _, variable := range []string{"CAPSIZE_TEST_UNSET", "=1"} {
 		p, err := typed(t, "advised", "--env", variable)
 		if err == nil {
-			_, _, err = resolve(newApp(), p)
+			_, _, err = resolve(advisedApp(), p)
 		}
 		if err == nil {
 			t.Errorf("--env %s is accepted", variable)

@@ -1,12 +1,10 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +12,8 @@ import (
 	"github.com/capsize-dev/capsize/checkers/isolation"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/checkers/logs"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -77,7 +77,7 @@ Exit codes:
 	c.Flags().StringVar(&e.files[0], "jsonl", "", "write the counterexamples to `FILE` in capsize's JSON Lines format")
 	c.Flags().StringVar(&e.files[1], "edn", "", "write the counterexamples to `FILE` in Jepsen's EDN format")
 	c.Flags().BoolVar(&e.force, "force", false, "overwrite the --jsonl and --edn files if they exist")
-	r.bind(c, a.catalogue.modelNames())
+	r.bind(c, a.records.ModelNames())
 	r.bindRequire(c)
 	_ = c.RegisterFlagCompletionFunc("key", a.completeKeys(&r, &o)) // fails only if there is no such flag
 	return c
@@ -100,17 +100,11 @@ func (a *app) explain(ctx context.Context, ref string, e explanation, r reading,
 	if err != nil {
 		return err
 	}
-	whole := s.History
-	if e.oneKey {
-		if s.History, err = only(s.History, e.key, ref); err != nil {
-			return err
-		}
-	}
-	res := s.judge(ctx)
-	if e.oneKey && res.Vacuous {
-		all := s
-		all.History = whole
-		res = withCoverageOf(all.judge(ctx), res)
+	var res harness.Results
+	if !e.oneKey {
+		res = s.Check(ctx)
+	} else if res, err = s.CheckKey(ctx, e.key, ref); err != nil {
+		return err
 	}
 	a.exit = report.OutcomeOf(res).Exit
 	if ctx.Err() != nil {
@@ -122,31 +116,15 @@ func (a *app) explain(ctx context.Context, ref string, e explanation, r reading,
 	return a.writeWitness(ctx, e, s.History, res, r.witnessFlags())
 }
 
-// withCoverageOf returns the result of one key that has too few operations to be conclusive by itself. The rules of
-// coverage are about a whole run, so the key is inconclusive only if the run is.
-func withCoverageOf(run, key harness.Results) harness.Results {
-	if run.Vacuous {
-		return key
-	}
-	key.Coverage = run.Coverage
-	key.Vacuous = false
-	if len(key.Findings) > 0 {
-		key.Verdict, key.Reason = harness.Allowed, key.Findings[0].Summary
-	} else {
-		key.Verdict, key.Reason = harness.Valid, "no violation was found on this key"
-	}
-	return key
-}
-
 func (a *app) presentExplained(res harness.Results, o output) error {
 	if o.json {
-		return a.printJSON(res)
+		return a.PrintJSON(res)
 	}
-	in, err := a.gather(res)
+	in, err := a.records.Gather(res)
 	if err != nil {
 		return err
 	}
-	return report.Explain(a.stdout, in, meaning, a.textOptions(o))
+	return report.Explain(a.Stdout, in, meaning, a.textOptions(o))
 }
 
 // meaning explains the name of an anomaly.
@@ -159,56 +137,25 @@ func meaning(name string) string {
 	return ""
 }
 
-// only returns the operations of one key, with all faults.
-func only(h history.History, key, ref string) (history.History, error) {
-	pairs := slices.DeleteFunc(slices.Clone(h.Pairs), func(p history.Pair) bool { return p.Key != key })
-	if len(pairs) > 0 {
-		h.Pairs = pairs
-		return h, nil
-	}
-	keys := h.Keys()
-	if len(keys) == 1 && keys[0] == "" {
-		return h, advice.Refuse("cannot select a key: the operations in %s have no keys", ref).Try("remove --key")
-	}
-	near, more := nearKeys(key, keys), ""
-	if n := len(keys) - len(near); n > 0 {
-		more = fmt.Sprintf(" and %d more", n)
-	}
-	return h, advice.Refuse("unknown key %q in %s", key, ref).Try("use one of: " + strings.Join(near, ", ") + more)
-}
-
-// nearKeys returns a few keys, the most similar ones first.
-func nearKeys(key string, keys []string) []string {
-	const enough = 5
-	left := slices.Clone(keys)
-	var near []string
-	for len(near) < enough && len(left) > 0 {
-		at := max(0, slices.Index(left, harness.Nearest(key, left)))
-		near = append(near, fmt.Sprintf("%.60q", left[at]))
-		left = slices.Delete(left, at, at+1)
-	}
-	return near
-}
-
 // writeWitness writes the operations that prove the violations to the files of the options. flags are those
 // that check needs to read them as the history was read.
 func (a *app) writeWitness(ctx context.Context, e explanation, h history.History, res harness.Results, flags []cmdline.Flag) error {
-	witness, proved := witnessOf(h, res.Findings)
+	witness, proved := records.WitnessOf(h, res.Findings)
 	for i, file := range e.files {
 		if file == "" {
 			continue
 		}
 		if proved == 0 {
-			fmt.Fprintf(a.stderr, "%s was not written: no violation was found\n", file)
+			fmt.Fprintf(a.Stderr, "%s was not written: no violation was found\n", file)
 			continue
 		}
 		form := explainedForms[i]
 		if err := a.writeHistory(ctx, file, witness, form); err != nil {
 			return err
 		}
-		fmt.Fprintf(a.stderr, "wrote %s (%s) to %s (%s)\n",
+		fmt.Fprintf(a.Stderr, "wrote %s (%s) to %s (%s)\n",
 			harness.Counted(proved, "counterexample"), harness.Counted(len(witness.Pairs), "operation"), file, form)
-		printSteps(a.stderr, withModel(cmdline.New("check", file), res).Add(flags...).Typed())
+		console.PrintSteps(a.Stderr, withModel(cmdline.New("check", file), res).Add(flags...).Typed())
 	}
 	return nil
 }
@@ -222,30 +169,6 @@ func withModel(check cmdline.Command, res harness.Results) cmdline.Command {
 		}
 	}
 	return check
-}
-
-// witnessOf returns the operations that prove the first violation of each key, and the number of these violations. The
-// outputs are those of the anomalies, where a long list may be shortened.
-func witnessOf(h history.History, anomalies []harness.Finding) (witness history.History, proved int) {
-	seen := map[string]bool{}
-	taken := map[int]bool{} // by index
-	for _, a := range anomalies {
-		// An operation on several keys, such as a Kafka poll, can be written only once.
-		if seen[a.Key] || slices.ContainsFunc(a.Ops, func(op harness.OpResult) bool { return taken[op.Index] }) {
-			continue
-		}
-		seen[a.Key] = true
-		for _, op := range a.Ops {
-			taken[op.Index] = true
-			if recorded := h.Find(op.Index); recorded != nil {
-				p := *recorded
-				p.Output = op.Output
-				witness.Pairs = append(witness.Pairs, p)
-			}
-		}
-	}
-	slices.SortFunc(witness.Pairs, func(p, q history.Pair) int { return cmp.Compare(p.Index, q.Index) })
-	return witness, len(seen)
 }
 
 // completeKeys completes the keys of the history that was typed.

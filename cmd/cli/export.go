@@ -3,17 +3,13 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -64,7 +60,7 @@ capsize shrink before you export it.`,
 		" (default: inferred from the output file's name)")
 	c.Flags().StringVarP(&e.file, "file", "o", "", "write to `FILE` (default: stdout)")
 	c.Flags().BoolVar(&e.force, "force", false, "overwrite the output file if it exists")
-	e.fileFlags.bind(c, a.catalogue.modelNames())
+	e.fileFlags.bind(c, a.records.ModelNames())
 	complete(c, "to", exportForms())
 	return c
 }
@@ -89,7 +85,7 @@ func (a *app) export(ctx context.Context, ref, out string, e export) error {
 	}
 	err = a.writeHistory(ctx, e.file, h, e.to)
 	if err == nil && e.file != "" {
-		fmt.Fprintf(a.stderr, "wrote %s to %s (%s)\n", harness.Counted(len(h.Pairs), "operation"), e.file, e.to)
+		fmt.Fprintf(a.Stderr, "wrote %s to %s (%s)\n", harness.Counted(len(h.Pairs), "operation"), e.file, e.to)
 	}
 	return err
 }
@@ -118,32 +114,18 @@ func (e *export) settle() error {
 	return replaceable(e.file, e.force)
 }
 
-// replaceable returns an error if a file must not be written. "" means that there is no file to write.
-func replaceable(file string, force bool) error {
-	info, err := os.Stat(file)
-	switch {
-	case file == "" || err != nil:
-		return nil
-	case !info.Mode().IsRegular():
-		return advice.Refuse("cannot overwrite %s: not a regular file", file).Try("choose another file name")
-	case !force:
-		return advice.Refuse("%s already exists", file).Try("choose another file name, or add --force to overwrite the file")
-	}
-	return nil
-}
-
 // readExport reads the history to export, that of a file or of a run.
 func (a *app) readExport(ref, out string, e export) (history.History, error) {
-	folder, path, err := a.locate(ref, out)
+	folder, path, err := a.records.Locate(ref, out)
 	if err != nil {
 		return history.History{}, err
 	}
 
-	var file loadedFile
+	var file records.LoadedFile
 	if folder.Dir != "" {
 		file.History, err = historyOf(folder)
 	} else {
-		file, err = a.loadFile(path, e.fileFlags)
+		file, err = a.records.LoadFile(path, records.ReadOptions{File: e.options(), Model: e.model})
 	}
 	if err != nil {
 		return file.History, err
@@ -154,7 +136,7 @@ func (a *app) readExport(ref, out string, e export) (history.History, error) {
 			"checking the output may report violations that did not happen")
 	}
 	for _, note := range file.Notes {
-		fmt.Fprintf(a.stderr, "note: %s\n", report.Printable(note))
+		fmt.Fprintf(a.Stderr, "note: %s\n", report.Printable(note))
 	}
 	return file.History, nil
 }
@@ -169,42 +151,4 @@ func historyOf(folder store.Folder) (history.History, error) {
 		return run.History, advice.Refuse("run %s ended before its first operation, so there is nothing to export", folder.ID())
 	}
 	return run.History, nil
-}
-
-// readHistory reads a file from anywhere.
-func readHistory(path string, options history.ReadOptions) (history.History, error) {
-	h, format, err := history.ReadFile(path, options)
-	if err == nil {
-		return h, nil
-	}
-
-	// Only a syntax error in the first line casts doubt on the format. If none was recognized, the error has its own remedy.
-	parse, isParse := errors.AsType[*history.ParseError](err)
-	if isParse && format != "" && parse.Line == 1 && parse.Err == nil {
-		return h, advice.Refuse("%v", err).Try("set --format; capsize list formats shows the supported formats")
-	}
-	return h, advice.Refuse("%v", err)
-}
-
-// writeHistory writes a history as [console.writeTo] does.
-func (c *console) writeHistory(ctx context.Context, file string, h history.History, form string) error {
-	return c.writeTo(ctx, file, func(w io.Writer) error { return history.Write(w, h, form) })
-}
-
-// writeTo writes a file, or to stdout if it has no name.
-func (c *console) writeTo(ctx context.Context, file string, write func(io.Writer) error) error {
-	if file == "" {
-		return write(c.stdout)
-	}
-	return replaceWith(ctx, file, write)
-}
-
-// replaceWith replaces a file atomically, unless ctx has ended.
-func replaceWith(ctx context.Context, path string, write func(io.Writer) error) error {
-	err := store.Replace(path, func(w io.Writer) error { return cmp.Or(write(w), ctx.Err()) })
-	if errors.Is(err, fs.ErrNotExist) {
-		return advice.Refuse("cannot write %s: directory %s does not exist", filepath.Base(path), filepath.Dir(path)).
-			Try("mkdir -p " + report.Quoted(filepath.Dir(path)))
-	}
-	return err
 }

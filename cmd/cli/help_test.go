@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +16,7 @@ import (
 func helpText(t *testing.T, args ...string) string {
 	t.Helper()
 	var out bytes.Buffer
-	root := (&app{catalogue: everything()}).root()
+	root := (newApp(everything(), io.Discard, io.Discard)).root()
 	root.SetOut(&out)
 	root.SetArgs(args)
 	if err := root.Execute(); err != nil {
@@ -40,7 +41,7 @@ func TestHelpIsShort(t *testing.T) {
 }
 
 func TestHelpListsEveryCommandAndFlag(t *testing.T) {
-	root := (&app{catalogue: everything()}).root()
+	root := (newApp(everything(), io.Discard, io.Discard)).root()
 	commands := helpText(t, "help", commandsTopic)
 	for _, c := range root.Commands() {
 		if c.Hidden {

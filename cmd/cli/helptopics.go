@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/plankey"
 )
@@ -80,7 +81,7 @@ Exit codes:
 }
 
 func topicNames() []string {
-	return each(helpTopics, func(t helpTopic) string { return string(t.name) })
+	return slice.Map(helpTopics, func(t helpTopic) string { return string(t.name) })
 }
 
 // topicsOf returns the topics that have rare flags of a command.
@@ -95,7 +96,7 @@ func topicsOf(c *cobra.Command) []helpTopic {
 }
 
 func topicList(topics []helpTopic) string {
-	return strings.Join(each(topics, func(t helpTopic) string { return fmt.Sprintf("  %-10s  %s", t.name, t.summary) }), "\n")
+	return strings.Join(slice.Map(topics, func(t helpTopic) string { return fmt.Sprintf("  %-10s  %s", t.name, t.summary) }), "\n")
 }
 
 func (t helpTopic) render(root *cobra.Command) string {

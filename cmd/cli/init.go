@@ -1,25 +1,16 @@
 package cli
 
 import (
-	"cmp"
-	_ "embed"
-	"fmt"
-	"os"
-	"path/filepath"
-
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/compose"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/scaffold"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 )
-
-//go:embed init/workflow.yml
-var workflow []byte
-
-const workflowFile = ".github/workflows/capsize.yml"
 
 const initHelp = `init writes capsize.yaml, a plan that tests your server, and a GitHub Actions
 workflow that runs it every night. It starts the server in a sandbox, finds its
@@ -46,19 +37,20 @@ func (a *app) initCommand() *cobra.Command {
   capsize init --build make -- ./kv {others:{name}:8080}
   capsize init compose.yaml --service api`,
 		RunE: func(c *cobra.Command, args []string) error {
+			project := scaffold.Project{Console: a.Console, Runner: a.runner, Gate: a.gate}
 			file, err := composeFileOf(args, c.ArgsLenAtDash())
 			switch {
 			case err != nil:
 				return err
 			case file != "":
-				return a.initCompose(file, service, p)
+				return project.FromCompose(file, service, p)
 			case service != "" || len(p.Entrypoint) > 0:
 				return advice.Refuse("--service and --entrypoint apply only to a Compose file").Try("name a Compose file, or remove the flag")
 			}
 			if len(args) > 0 { // an empty command would replace that of the plan
 				p.Run = args
 			}
-			return a.initServer(c.Context(), p)
+			return project.FromCommand(c.Context(), p)
 		},
 	}
 	planflags.BindServer(c.Flags(), &p)
@@ -79,31 +71,9 @@ func composeFileOf(args []string, dash int) (string, error) {
 	case dash == 0:
 		return "", nil
 	case !plans.IsFile(args[0]):
-		return "", suggest(advice.Refuse(`the server command must come after "--"`), cmdline.Command{Subcommand: "init", Server: args})
+		return "", console.Suggest(advice.Refuse(`the server command must come after "--"`), cmdline.Command{Subcommand: "init", Server: args})
 	case len(args) > 1:
-		return "", suggest(advice.Refuse("init takes either one Compose file or a command"), cmdline.New("init", args[0]))
+		return "", console.Suggest(advice.Refuse("init takes either one Compose file or a command"), cmdline.New("init", args[0]))
 	}
 	return args[0], nil
-}
-
-// writeWorkflow writes the workflow unless there is one.
-func (a *app) writeWorkflow() error {
-	if _, err := os.Lstat(workflowFile); err == nil {
-		return nil
-	}
-	_, err := a.writeNew(workflowFile, workflow)
-	return err
-}
-
-// writeNew writes a file unless there is one, and reports whether it did.
-func (a *app) writeNew(path string, content []byte) (bool, error) {
-	if _, err := os.Lstat(path); err == nil {
-		fmt.Fprintf(a.stdout, "%s already exists and was not changed\n", path)
-		return false, nil
-	}
-	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, content, 0o644)); err != nil {
-		return false, err
-	}
-	fmt.Fprintln(a.stdout, "wrote", path)
-	return true, nil
 }

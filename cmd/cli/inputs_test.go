@@ -118,7 +118,7 @@ func TestInputs(t *testing.T) {
 func command(t *testing.T, args ...string) (printed string, exit int) {
 	t.Helper()
 	var out bytes.Buffer
-	a := &app{catalogue: everything(), console: console{stdout: &out, stderr: &out}}
+	a := newApp(everything(), &out, &out)
 	root := a.root()
 	root.SetArgs(args)
 	if err := root.ExecuteContext(context.WithoutCancel(t.Context())); err != nil {

@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/checkers"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -45,20 +47,20 @@ type parameter struct {
 
 func (c Catalogue) lists() map[string][]entry {
 	return map[string][]entry{
-		"targets": each(c.Targets, c.targetEntry),
-		"workloads": each(c.Workloads, func(w harness.Workload) entry {
+		"targets": slice.Map(c.Targets, c.targetEntry),
+		"workloads": slice.Map(c.Workloads, func(w harness.Workload) entry {
 			return entry{Name: w.Name, Summary: w.Doc, Functions: w.Kinds}
 		}),
-		"faults": each(c.Faults, func(f nemesis.Kind) entry {
+		"faults": slice.Map(c.Faults, func(f nemesis.Kind) entry {
 			return entry{Name: f.Name, Summary: f.Doc, Examples: f.Examples}
 		}),
-		"models": each(c.Models, func(m checkers.Model) entry {
+		"models": slice.Map(c.Models, func(m checkers.Model) entry {
 			return entry{Name: m.Name, Summary: m.Doc, Functions: m.Functions}
 		}),
-		"guarantees": each(harness.Guarantees(), func(g harness.Guarantee) entry { // that --require accepts
+		"guarantees": slice.Map(harness.Guarantees(), func(g harness.Guarantee) entry { // that --require accepts
 			return entry{Name: string(g), Summary: g.Doc(), Workloads: c.Parts().Checking(g)}
 		}),
-		"formats": each(history.Formats(), func(f history.Format) entry { return entry{Name: f.Name, Summary: f.Doc} }),
+		"formats": slice.Map(history.Formats(), func(f history.Format) entry { return entry{Name: f.Name, Summary: f.Doc} }),
 	}
 }
 
@@ -95,22 +97,22 @@ func (a *app) list(names []string, asJSON, bugs bool) error {
 	}
 	if asJSON {
 		if len(names) == 1 {
-			return a.printJSON(lists[names[0]])
+			return a.PrintJSON(lists[names[0]])
 		}
-		return a.printJSON(lists)
+		return a.PrintJSON(lists)
 	}
 	for i, name := range names {
 		if i > 0 {
-			fmt.Fprintln(a.stdout)
+			fmt.Fprintln(a.Stdout)
 		}
 		if len(names) > 1 {
-			fmt.Fprintln(a.stdout, strings.ToUpper(name))
+			fmt.Fprintln(a.Stdout, strings.ToUpper(name))
 		}
 		if name == "targets" {
 			a.writeTargets(lists[name], bugs)
 			continue
 		}
-		if err := writeEntries(a.stdout, lists[name], width(a.stdout)); err != nil {
+		if err := writeEntries(a.Stdout, lists[name], console.Width(a.Stdout)); err != nil {
 			return err
 		}
 	}
@@ -127,10 +129,10 @@ func (a *app) writeTargets(entries []entry, bugs bool) {
 	for _, e := range listed {
 		nameWidth = max(nameWidth, len(e.Name))
 	}
-	textWidth := max(width(a.stdout)-nameWidth-promiseWidth-2, 30)
+	textWidth := max(console.Width(a.Stdout)-nameWidth-promiseWidth-2, 30)
 	writeRow := func(name, promise, text string) {
-		for _, line := range wrap(text, textWidth) {
-			fmt.Fprintf(a.stdout, "%-*s %-*s %s\n", nameWidth, name, promiseWidth, promise, line)
+		for _, line := range console.Wrap(text, textWidth) {
+			fmt.Fprintf(a.Stdout, "%-*s %-*s %s\n", nameWidth, name, promiseWidth, promise, line)
 			name = ""
 			promise = ""
 		}
@@ -150,7 +152,7 @@ func (a *app) writeTargets(entries []entry, bugs bool) {
 	a.writeServed(entries)
 	a.writeFullName()
 	if hidden > 0 {
-		advise(a.stdout, "To see %d more targets with planted bugs: capsize list targets --bugs\n", hidden)
+		console.Advise(a.Stdout, "To see %d more targets with planted bugs: capsize list targets --bugs\n", hidden)
 	}
 }
 
@@ -163,7 +165,7 @@ func (a *app) writeFullName() {
 		text += fmt.Sprintf(" In all their settings, %s are built from source at any version, and also run with --runtime virtual.", prose.And(systems))
 	}
 	text += " Run an admin command with --nemesis admin:one:COMMAND."
-	fmt.Fprintf(a.stdout, "\n%s\n", strings.Join(wrap(text, width(a.stdout)), "\n"))
+	fmt.Fprintf(a.Stdout, "\n%s\n", strings.Join(console.Wrap(text, console.Width(a.Stdout)), "\n"))
 }
 
 // writeServed prints the workloads, tuning parameters and admin commands of each system. A setting is listed only for the admin
@@ -183,8 +185,8 @@ func (a *app) writeServed(entries []entry) {
 		listed[system] = slices.Concat(commands, e.Admin)
 	}
 	if len(rows) > 0 {
-		fmt.Fprintln(a.stdout)
-		_ = writeEntries(a.stdout, rows, width(a.stdout))
+		fmt.Fprintln(a.Stdout)
+		_ = writeEntries(a.Stdout, rows, console.Width(a.Stdout))
 	}
 }
 
@@ -203,7 +205,7 @@ func (a *app) systemRows(system string, e entry) []entry {
 		}
 	}
 	add("supports ", workloads)
-	add("tuning: ", each(e.Tuning, func(p parameter) string { return p.Name + "=" + strings.Join(p.Values, "|") }))
+	add("tuning: ", slice.Map(e.Tuning, func(p parameter) string { return p.Name + "=" + strings.Join(p.Values, "|") }))
 	add("admin commands: ", e.Admin)
 	return rows
 }
@@ -228,9 +230,9 @@ func writeEntries(w io.Writer, entries []entry, width int) error {
 
 // lines returns the description of an entry: its summary and, indented, examples.
 func (e entry) lines(width int) []string {
-	lines := wrap(e.Summary, width)
+	lines := console.Wrap(e.Summary, width)
 	if len(e.Examples) > 0 {
-		for _, line := range wrap(strings.Join(e.Examples, " "), width-2) {
+		for _, line := range console.Wrap(strings.Join(e.Examples, " "), width-2) {
 			lines = append(lines, "  "+line)
 		}
 	}

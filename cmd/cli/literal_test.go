@@ -48,7 +48,7 @@ func TestValuesOfAnOwnDatatypeAreNotInterpreted(t *testing.T) {
 			t.Fatal(err)
 		}
 		var out bytes.Buffer
-		a := &app{catalogue: Catalogue{Models: c.models}, console: console{stdout: &out, stderr: &out}}
+		a := newApp(Catalogue{Models: c.models}, &out, &out)
 		root := a.root()
 		root.SetArgs(append([]string{"check", file}, c.flags...))
 		if err := root.ExecuteContext(t.Context()); err != nil || a.exit != c.exit {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"io"
 	"strings"
 	"testing"
 
@@ -14,8 +15,8 @@ func TestTooLittleMemory(t *testing.T) {
 	err := memlimit.Run(1, func() error { return <-blocked })
 
 	var stderr strings.Builder
-	c := console{stderr: &stderr}
-	if code := c.complain(err); code != ExitUnknown || !strings.Contains(stderr.String(), "not enough memory") {
+	a := newApp(Catalogue{}, io.Discard, &stderr)
+	if code := a.complain(err); code != ExitUnknown || !strings.Contains(stderr.String(), "not enough memory") {
 		t.Errorf("exit code %d: %s", code, stderr.String())
 	}
 }

@@ -2,30 +2,19 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/nightly"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness/report"
 )
-
-// nightlyOptions are the flags of nightly.
-type nightlyOptions struct {
-	out    string
-	budget time.Duration
-	jobs   int
-	runs   int
-	shard  string
-	failOn string
-
-	publishedOn string
-}
 
 const nightlyHelp = `nightly tests every combination of the targets, workloads and faults in a plan.
 It repeats each test with new seeds until the time budget runs out. At the end,
@@ -88,7 +77,7 @@ a failure that is already known does not affect the exit code. To make known
 failures produce exit code 1 as well, pass --fail-on=known.`
 
 func (a *app) nightlyCommand() *cobra.Command {
-	var o nightlyOptions
+	var o nightly.Options
 	c := &cobra.Command{
 		Use:   "nightly [PLAN.yaml|TARGET...]",
 		Short: "run a plan with many seeds and report new failures",
@@ -99,79 +88,63 @@ func (a *app) nightlyCommand() *cobra.Command {
   capsize nightly plan.yaml --shard 3/8`,
 		RunE: func(c *cobra.Command, args []string) error {
 			// The value of --shard is optional, so "--shard 3/8" without "=" leaves 3/8 among the arguments.
-			if i := slices.IndexFunc(args, isShard); i >= 0 && o.shard == fromJob {
-				o.shard = args[i]
+			if i := slices.IndexFunc(args, isShard); i >= 0 && o.Shard == nightly.ShardFromJob {
+				o.Shard = args[i]
 				args = slices.Delete(args, i, i+1)
 			}
 			return a.nightly(c.Context(), args, o)
 		},
 	}
-	c.Flags().StringVar(&o.out, "out", defaultNights, "write the reports, the log of runs and the saved runs to `DIR`")
-	c.Flags().DurationVar(&o.budget, "budget", 4*time.Hour, "time budget; no new runs start after it is used up")
-	c.Flags().IntVar(&o.jobs, "jobs", 0, jobsUsage)
-	c.Flags().IntVar(&o.runs, "runs", 0, "number of runs per test (default: as many as fit in the time budget)")
-	c.Flags().StringVar(&o.shard, "shard", "", "run only one shard of the plan, such as 3/8 for the third of eight. "+
+	c.Flags().StringVar(&o.Out, "out", nightdir.Default, "write the reports, the log of runs and the saved runs to `DIR`")
+	c.Flags().DurationVar(&o.Budget, "budget", 4*time.Hour, "time budget; no new runs start after it is used up")
+	c.Flags().IntVar(&o.Jobs, "jobs", 0, jobsUsage)
+	c.Flags().IntVar(&o.Runs, "runs", 0, "number of runs per test (default: as many as fit in the time budget)")
+	c.Flags().StringVar(&o.Shard, "shard", "", "run only one shard of the plan, such as 3/8 for the third of eight. "+
 		"If you give no value, the shard is read from environment variables. "+
 		"On Kubernetes, capsize reads JOB_COMPLETION_INDEX and JOB_COMPLETIONS. On GitLab, it reads CI_NODE_INDEX and CI_NODE_TOTAL")
-	c.Flags().Lookup("shard").NoOptDefVal = fromJob
-	c.Flags().StringVar(&o.failOn, "fail-on", failOnNew,
+	c.Flags().Lookup("shard").NoOptDefVal = nightly.ShardFromJob
+	c.Flags().StringVar(&o.FailOn, "fail-on", nightly.FailOnNew,
 		`which failures cause exit code 1: "new" for new failures only, or "known" for both new and known failures`)
-	c.Flags().StringVar(&o.publishedOn, "published-on", "", "`REMOTE/BRANCH` to which you will push the --out directory, such as origin/nights. "+
+	c.Flags().StringVar(&o.PublishedOn, "published-on", "", "`REMOTE/BRANCH` to which you will push the --out directory, such as origin/nights. "+
 		"The commands in the reports then work in any clone")
 	return c
 }
 
-func (a *app) nightly(ctx context.Context, args []string, o nightlyOptions) error {
-	a.runner().Parts.Flags = false // this command has no flags for plans
-	a.wording = planflags.Wording{}
+func (a *app) nightly(ctx context.Context, args []string, o nightly.Options) error {
+	a.runner.Parts.Flags = false // this command has no flags for plans
+	a.Wording = planflags.Wording{}
 	cases, err := a.readCases(ctx, args)
 	if err != nil {
 		return err
 	}
-	if err := a.sizeFaults(ctx, cases); err != nil {
-		return err
-	}
-	n, err := openNight(cases, o, &a.console)
+	judged, err := nightly.Run(ctx, a.runner, cases, o)
 	if err != nil {
 		return err
 	}
-	for _, c := range cases {
-		if c.added {
-			fmt.Fprintf(a.stderr, "the plan may not trigger the known bug in %s, so this test was added: %s\n", c.Target,
-				c.series.Command.Without("seed").Typed())
-		}
-	}
-	unlock, err := lock(n.path(nightdir.HistoryFile))
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	if err := n.begin(time.Now()); err != nil {
-		return err
-	}
-	unlock, err = n.shorten()
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	var failed error
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	err = a.batch(ctx, batchOptions{out: n.path(keptRuns), jobs: o.jobs, until: n.resumed.Add(n.budget - n.before)}, n.next, func(e pool.Result) {
-		if err := n.end(e); err != nil && failed == nil {
-			failed = err
-			cancel() // nothing that is found from now on could be kept
-		}
-	})
-	n.state.Finished = err == nil
-	judged, writeErr := n.write()
-	if err := errors.Join(failed, writeErr, n.sweep()); err != nil {
-		return err
-	}
+
 	a.exit = judged.Exit
-	if err != nil {
+	if !judged.Finished {
 		a.exit = ExitInterrupted
-		fmt.Fprintln(a.stderr, "! interrupted: run the same command again to resume this nightly run")
+		fmt.Fprintln(a.Stderr, "! interrupted: run the same command again to resume this nightly run")
 	}
-	return report.NightText(a.stdout, judged, n.path("nightly.html"), a.textOptions(output{}))
+	return report.NightText(a.Stdout, judged, filepath.Join(o.Out, nightdir.PageFile), a.textOptions(output{}))
+}
+
+// isShard reports whether an argument is meant as a shard, and not as a file.
+func isShard(arg string) bool {
+	return strings.Contains(arg, "/") && strings.Trim(arg, "0123456789/") == ""
+}
+
+// readCases returns the tests that the arguments name, unless a plan has commands that the user does not trust.
+func (a *app) readCases(ctx context.Context, args []string) ([]nightly.Test, error) {
+	repeated, err := nightly.Read(ctx, a.runner, orOwnPlan(args))
+	if err != nil {
+		return nil, err
+	}
+	for _, plan := range repeated {
+		if err := a.gate.Admit(plan.Commands(), nightly.FileOf(plan)); err != nil {
+			return nil, err
+		}
+	}
+	return nightly.Tests(ctx, a.runner, repeated)
 }

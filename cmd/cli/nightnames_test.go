@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/nightly"
 )
 
 // TestReleasedNightlyTestsKeepTheirNamesAndShards guards the names under which nightly runs store their history. A test that is renamed
@@ -35,7 +37,7 @@ func TestReleasedNightlyTestsKeepTheirNamesAndShards(t *testing.T) {
 				}
 				for _, c := range cases {
 					if c.Name != "" { // a published bug that was never found has no test
-						lines = append(lines, fmt.Sprintf("%s, shard %d/%d: %s", path, shardOf(cmp.Or(c.Bug, c.Name), shards), shards, c.Name))
+						lines = append(lines, fmt.Sprintf("%s, shard %d/%d: %s", path, nightly.ShardOf(cmp.Or(c.Bug, c.Name), shards), shards, c.Name))
 					}
 				}
 			}

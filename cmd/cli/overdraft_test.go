@@ -25,7 +25,7 @@ func TestNegativeBalancesApplyToABankOfAnyName(t *testing.T) {
 	catalogue.Models = append(catalogue.Models, ledger)
 
 	var out bytes.Buffer
-	a := &app{catalogue: catalogue, console: console{stdout: &out, stderr: &out}}
+	a := newApp(catalogue, &out, &out)
 	root := a.root()
 	root.SetArgs([]string{"check", filepath.Join("testdata", "inputs", "bank-overdraft.edn"), "--model", "ledger", "--negative-balances"})
 	if err := root.ExecuteContext(t.Context()); err != nil || a.exit != ExitValid {

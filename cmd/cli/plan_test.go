@@ -31,10 +31,8 @@ func (advised) About() harness.About {
 	}}
 }
 
-func newApp() *app {
-	return &app{console: console{stdout: io.Discard, stderr: io.Discard},
-		catalogue: Catalogue{Targets: []harness.Target{advised{}}, Workloads: workloads.All(),
-			Faults: nemesis.All()}}
+func advisedApp() *app {
+	return newApp(Catalogue{Targets: []harness.Target{advised{}}, Workloads: workloads.All(), Faults: nemesis.All()}, io.Discard, io.Discard)
 }
 
 // typed returns the plan for the arguments of capsize run.
@@ -62,7 +60,7 @@ func typed(t *testing.T, words ...string) (plans.Plan, error) {
 
 // resolve returns the test and the complete plan.
 func resolve(a *app, p plans.Plan) (harness.Test, plans.Plan, error) {
-	run, err := a.runner().Resolve(p)
+	run, err := a.runner.Resolve(p)
 	return run.Test, run.Plan, err
 }
 
@@ -72,7 +70,7 @@ func resolved(t *testing.T, words ...string) (harness.Test, plans.Plan) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	test, p, err := resolve(newApp(), p)
+	test, p, err := resolve(advisedApp(), p)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -186,7 +184,7 @@ func TestPlansThatMakeNoSense(t *testing.T) {
 	} {
 		p, err := typed(t, words...)
 		if err == nil {
-			_, _, err = resolve(newApp(), p)
+			_, _, err = resolve(advisedApp(), p)
 		}
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, expected %q", words, err, want)
@@ -231,7 +229,7 @@ func TestVariablesOfTheEnvironment(t *testing.T) {
 	t.Setenv("CAPSIZE_OP_TIMEOUT", "250ms")
 	t.Setenv("CAPSIZE_RATE", "0")
 	t.Setenv("CAPSIZE_NODES", "9")
-	c := newApp().runCommand()
+	c := advisedApp().runCommand()
 	if err := c.ParseFlags([]string{"--nodes", "4"}); err != nil {
 		t.Fatal(err)
 	}
@@ -253,7 +251,7 @@ func TestVariablesOfTheEnvironment(t *testing.T) {
 }
 
 func TestHelpFitsAScreen(t *testing.T) {
-	root := newApp().root()
+	root := advisedApp().root()
 	for _, c := range append(root.Commands(), root) {
 		var text strings.Builder
 		c.SetOut(&text)

@@ -38,7 +38,7 @@ system is correct. A run's verdict is UNKNOWN if the checker detects less than
 	}
 	o.bind(c)
 	c.Flags().Lookup("json").Usage = "print the detection rates as JSON"
-	r.bind(c, a.catalogue.modelNames())
+	r.bind(c, a.records.ModelNames())
 	return c
 }
 
@@ -49,30 +49,23 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 	}
 	if why := s.History.Unclear; why != "" {
 		a.exit = ExitUnknown
-		_, err := fmt.Fprintf(a.stdout, "no violations were planted, because the history cannot be checked: %s\n", report.Printable(why))
+		_, err := fmt.Fprintf(a.Stdout, "no violations were planted, because the history cannot be checked: %s\n", report.Printable(why))
 		return err
 	}
-	s.History = s.certain() // check reports nothing that only an assumed order shows
-	ctx, stop := s.view.followCheck(ctx, len(s.History.Pairs), 0)
-	defer stop()
-	// a history of another model would look like one that shows nothing
-	options := harness.CheckOptionsOf(ctx)
-	options.Budget, options.VerdictOnly = s.budget, true
-	verdict, err := s.checker.Check(options.With(ctx), s.History)
+	power, err := s.Power(ctx)
 	if err != nil {
 		return advice.Refuse("%s: %v", ref, err)
 	}
-	power := verdict.Power(ctx, s.History)
-	stop()
+
 	if o.json {
-		return a.printJSON(power)
+		return a.PrintJSON(power)
 	}
 	if len(power.Noticed) == 0 {
-		_, err := fmt.Fprintln(a.stdout, "no violations were planted: either every key already has a finding, or this\n"+
+		_, err := fmt.Fprintln(a.Stdout, "no violations were planted: either every key already has a finding, or this\n"+
 			"model does not support planted violations")
 		return err
 	}
-	table := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
+	table := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "planted violation\tdetected\tdetected during faults")
 	for _, kind := range slices.Sorted(maps.Keys(power.Noticed)) {
 		during := "-"
@@ -85,7 +78,7 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 		return err
 	}
 	for _, kind := range slices.Sorted(maps.Keys(power.Advice)) {
-		fmt.Fprintf(a.stdout, "to detect a %s: %s\n", kind, power.Advice[kind])
+		fmt.Fprintf(a.Stdout, "to detect a %s: %s\n", kind, power.Advice[kind])
 	}
 	return nil
 }

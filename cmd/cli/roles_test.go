@@ -26,8 +26,8 @@ func runInit(t *testing.T, args ...string) (string, plans.Plan) {
 	t.Helper()
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir()) // init trusts its plan
 	var out bytes.Buffer
-	a := newApp()
-	a.stdout = &out
+	a := advisedApp()
+	a.Stdout = &out
 	c := a.initCommand()
 	c.SetArgs(append([]string{}, args...))
 	if err := c.Execute(); err != nil {
@@ -99,11 +99,11 @@ func TestTheRerunCommandNamesThePlanFile(t *testing.T) {
 		}
 	}
 
-	nightly, err := newApp().runner().Parts.ReadMany([]string{"nightly.yaml"})
+	nightly, err := advisedApp().runner.Parts.ReadMany([]string{"nightly.yaml"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if test, _, err := resolve(newApp(), nightly[0].Plan); err != nil || test.Repro != report.ReproCommand {
+	if test, _, err := resolve(advisedApp(), nightly[0].Plan); err != nil || test.Repro != report.ReproCommand {
 		t.Errorf("a run of a nightly plan is repeated with %q, %v", test.Repro, err)
 	}
 }
@@ -111,7 +111,7 @@ func TestTheRerunCommandNamesThePlanFile(t *testing.T) {
 func TestAnUnknownRoleIsRefusedBeforeTheRun(t *testing.T) {
 	p, err := plans.Parse([]byte("roles: {store: {run: sleep 9}, app: {run: sleep 9, speaks: http}}\nnemesis: pause:stor"), "plan")
 	if err == nil {
-		_, _, err = resolve(newApp(), p)
+		_, _, err = resolve(advisedApp(), p)
 	}
 	if err == nil || !strings.Contains(err.Error(), `did you mean "store"?`) {
 		t.Errorf("got %v", err)
@@ -147,14 +147,14 @@ services:
 	if api := p.Roles[1].Plan; api.Speaks != "http" || len(api.Calls) != 2 || p.Promises != "durable" {
 		t.Errorf("the flags were lost:\n%s", text)
 	}
-	if test, _, err := resolve(newApp(), p); err != nil || test.Nodes != 2 {
+	if test, _, err := resolve(advisedApp(), p); err != nil || test.Nodes != 2 {
 		t.Errorf("got %d nodes, %v:\n%s", test.Nodes, err, text)
 	}
 
 	if args := orOwnPlan(nil); !slices.Equal(args, []string{plans.DefaultFile}) {
 		t.Errorf("capsize run would run %q", args)
 	}
-	if _, err := newApp().readPlan(plans.DefaultFile); err == nil || !strings.Contains(err.Error(), "no.env: ON=yes") {
+	if _, err := advisedApp().gate.ReadPlan(plans.DefaultFile); err == nil || !strings.Contains(err.Error(), "no.env: ON=yes") {
 		t.Errorf("without --allow-command, got %v", err)
 	}
 	if said, again := runInit(t, "--service", "no"); !cmp.Equal(again, p) || !strings.Contains(said, "already exists") {

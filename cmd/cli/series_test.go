@@ -2,7 +2,9 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -10,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -34,7 +38,7 @@ func TestASeedIsTheSameRunInEveryCommand(t *testing.T) {
 			printed, _ := command(t, append(strings.Fields(arguments), "plan.yaml", "--jobs", "1", "--out", out)...)
 			dir, info := runWithSeed(t, out, seed)
 			first = cmp.Or(first, dir)
-			if info.Nemesis != nemesis || !sameHistory(dir, first) {
+			if info.Nemesis != nemesis || !repro.SameHistory(dir, first) {
 				t.Errorf("%s: seed %d ran under %q, and must have the history of the first command under %q:\n%s",
 					arguments, seed, info.Nemesis, nemesis, printed)
 			}
@@ -46,7 +50,7 @@ func TestASeedIsTheSameRunInEveryCommand(t *testing.T) {
 func runWithSeed(t *testing.T, out string, seed uint64) (dir string, info harness.RunInfo) {
 	t.Helper()
 	direct, _ := filepath.Glob(filepath.Join(out, "2*"))
-	nightly, _ := filepath.Glob(filepath.Join(out, keptRuns, "2*"))
+	nightly, _ := filepath.Glob(filepath.Join(out, nightdir.RunsDir, "2*"))
 	for _, dir := range append(direct, nightly...) {
 		if err := (store.Folder{Dir: dir}).ReadJSON(store.RunFile, &info); err == nil && info.Seed == seed {
 			return dir, info
@@ -56,11 +60,11 @@ func runWithSeed(t *testing.T, out string, seed uint64) (dir string, info harnes
 }
 
 func TestASearchKeepsTheTimingThatItWasGiven(t *testing.T) {
-	a := &app{catalogue: everything()}
+	a := newApp(everything(), io.Discard, io.Discard)
 	for _, given := range []plans.Plan{{Interval: 4 * time.Second}, {Require: "recovery=5s"}, {Expect: "violation"}, {}} {
 		isOpen := reflect.ValueOf(given).IsZero()
 		given.Runtime = harness.VirtualRuntime
-		series, err := a.runner().Series(given)
+		series, err := a.runner.Series(given)
 		if err != nil || series.HasSwarms() != isOpen {
 			t.Errorf("%s: has swarms: %t, %v", given.Text(), !isOpen, err)
 		}
@@ -69,7 +73,7 @@ func TestASearchKeepsTheTimingThatItWasGiven(t *testing.T) {
 
 func TestThePlanInTheCurrentDirectoryIsUsedWhateverItsKeys(t *testing.T) {
 	t.Chdir(t.TempDir())
-	a := &app{catalogue: everything()}
+	a := newApp(everything(), io.Discard, io.Discard)
 	if p, err := a.planOf(a.runCommand(), nil, plans.Plan{}); err != nil || p.Target != "" {
 		t.Errorf("without a file, got the target %q, %v", p.Target, err)
 	}
@@ -89,9 +93,42 @@ func TestThePlanInTheCurrentDirectoryIsUsedWhateverItsKeys(t *testing.T) {
 }
 
 func TestAdviceCanNameEveryCommand(t *testing.T) {
-	root := newApp().root()
+	root := advisedApp().root()
 	root.InitDefaultCompletionCmd()
 	if names := commandNames(root); !slices.Equal(names, cmdline.Subcommands) {
 		t.Errorf("the commands are %q, but cmdline.Subcommands has %q", names, cmdline.Subcommands)
+	}
+}
+
+func TestASwarmDrawsTheWorkloadsThatItCanRun(t *testing.T) {
+	a := newApp(everything(), io.Discard, io.Discard)
+	for _, c := range []struct {
+		target, concurrency string
+		drawsLog            bool
+	}{{"etcd", "2n", false}, {"etcd", "4n", true}, {"redis", "", true}} {
+		drawsLog := false
+		for seed := range uint64(60) {
+			given := plans.Plan{Target: c.target, Concurrency: c.concurrency, Nemesis: "swarm", Runtime: harness.ContainerRuntime, Seed: &seed}
+			_, p, err := resolve(a, given)
+			if err != nil {
+				t.Fatalf("%+v, seed %d: %v", c, seed, err)
+			}
+			drawsLog = drawsLog || p.Workload == "log"
+		}
+		if drawsLog != c.drawsLog {
+			t.Errorf("%+v: the swarm draws log: %t", c, drawsLog)
+		}
+	}
+}
+
+func TestRetentionNeedsAClientThatCanReportIt(t *testing.T) {
+	a := newApp(everything(), io.Discard, io.Discard)
+	test, _, err := resolve(a, plans.Plan{Target: "nats-stream", Workload: "log", Retention: true, Runtime: harness.ContainerRuntime})
+	if err == nil {
+		test.Out = t.TempDir()
+		_, err = harness.Run(t.Context(), test)
+	}
+	if !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "cannot tell discarded records from lost ones") {
+		t.Errorf("got %v", err)
 	}
 }

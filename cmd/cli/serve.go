@@ -18,7 +18,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/browse"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/compare"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -55,11 +58,10 @@ outside DIR. It builds missing pages in memory. Press Ctrl-C to stop it.`,
 }
 
 func (a *app) serve(ctx context.Context, dir string, port int, isPortRequired bool) error {
-	if !isFolder(dir) {
+	if !records.IsDirectory(dir) {
 		return advice.Refuse("there is no directory %s", dir).
 			Try("make a run first, or name the directory that has your results: " + cmdline.New("serve", "DIR").String())
 	}
-	a.runner() // it is created on first use, and requests are concurrent
 	results, err := browse.Open(dir, storedRuns{a})
 	if err != nil {
 		return advice.Refuse("cannot read %s: %v", dir, err)
@@ -75,7 +77,7 @@ func (a *app) serve(ctx context.Context, dir string, port int, isPortRequired bo
 	}
 
 	address := "http://" + listener.Addr().String() + "/"
-	fmt.Fprintf(a.stdout, "serving %s at %s (Ctrl-C stops)\n", report.Printable(dir), address)
+	fmt.Fprintf(a.Stdout, "serving %s at %s (Ctrl-C stops)\n", report.Printable(dir), address)
 	a.openBrowser(address)
 
 	server := &http.Server{Handler: results, ReadHeaderTimeout: 10 * time.Second, BaseContext: func(net.Listener) context.Context { return ctx }}
@@ -94,7 +96,7 @@ func listenOnLoopback(port int) (net.Listener, error) {
 func (a *app) openBrowser(address string) {
 	var command []string
 	switch {
-	case !isTerminal(a.stdout):
+	case !console.IsTerminal(a.Stdout):
 		return
 	case os.Getenv("BROWSER") != "":
 		command = []string{os.Getenv("BROWSER")}
@@ -114,17 +116,17 @@ func (a *app) openBrowser(address string) {
 type storedRuns struct{ *app }
 
 func (s storedRuns) Describe(ctx context.Context, folder store.Folder) browse.Entry {
-	r := s.describe(ctx, folder, true)
+	r := s.records.Describe(ctx, folder, true)
 	return browse.Entry{
-		Time: r.Started, Outcome: r.outcome, Targets: []string{r.Target}, Faults: r.faults, Text: r.brief,
+		Time: r.Started, Outcome: r.Outcome, Targets: []string{r.Target}, Faults: r.Faults, Text: r.Brief,
 		Detail: fmt.Sprintf("%s, seed %d", r.Workload, r.Seed),
 	}
 }
 
 func (s storedRuns) RunPage(ctx context.Context, w io.Writer, folder store.Folder) error {
-	res, err := s.resultsOf(ctx, folder)
+	res, err := s.records.ResultsOf(ctx, folder)
 	if errors.Is(err, os.ErrNotExist) { // the run was killed, or is still going on
-		res, err = s.recheck(ctx, folder)
+		res, err = s.records.Recheck(ctx, folder)
 	}
 	if err != nil {
 		return err
@@ -137,7 +139,7 @@ func (s storedRuns) RunPage(ctx context.Context, w io.Writer, folder store.Folde
 }
 
 func (s storedRuns) ComparisonPage(w io.Writer, file *comparefile.File) error {
-	all, _, err := s.reportOf(file)
+	all, _, err := compare.Report(s.runner.Parts, file)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/shrink"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -77,65 +81,65 @@ Exit codes:
 const witnessFile = "witness.jsonl"
 
 func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.Duration, jobs int) error {
-	v, err := a.knownViolation(ctx, ref, store.DefaultOut)
+	v, err := a.repeater.KnownViolation(ctx, ref, store.DefaultOut)
 	if err != nil {
 		return err
 	}
-	if v.want == (nights.Fingerprint{}) {
+	if v.Want == (nights.Fingerprint{}) {
 		refusal := advice.Refuse("%s is a plan, but shrink needs a recorded run with a violation", ref)
-		return suggest(refusal, cmdline.New("run", ref).Allowing(v.plan.IsProgram()))
+		return console.Suggest(refusal, cmdline.New("run", ref).Allowing(v.Plan.IsProgram()))
 	}
-	if err := v.lookFor(wanted); err != nil {
+	if err := v.LookFor(wanted); err != nil {
 		return err
 	}
 	// The server is built first, so that the build does not use up the budget.
-	if err := a.runner().Prepare(ctx, v.plan); err != nil {
+	if err := a.runner.Prepare(ctx, v.Plan); err != nil {
 		return err
 	}
-	original, err := a.runner().Resolve(v.plan)
+	original, err := a.runner.Resolve(v.Plan)
 	if err != nil {
 		return err
 	}
-	if _, err := a.runner().Build(ctx, original.Test); err != nil {
+	if _, err := a.runner.Build(ctx, original.Test); err != nil {
 		return err
 	}
-	workload, _ := a.runner().Parts.Workload(v.plan.WorkloadName()) // each run reports an unknown workload itself
+	workload, _ := a.runner.Parts.Workload(v.Plan.WorkloadName()) // each run reports an unknown workload itself
 	if dir == "" {
-		dir = "shrunk-" + v.results.Run[max(0, len(v.results.Run)-4):]
+		dir = "shrunk-" + v.Results.Run[max(0, len(v.Results.Run)-4):]
 	}
 
-	explanation, _ := why.Read(store.Folder{Dir: v.results.Dir}) // it only says what to try first
+	explanation, _ := why.Read(store.Folder{Dir: v.Results.Dir}) // it only says what to try first
 
 	began := time.Now()
 	deadline := began.Add(budget)
 	result, err := shrink.Run(ctx, shrink.Config{
-		Plan:         v.plan,
-		Results:      v.results,
+		Plan:         v.Plan,
+		Results:      v.Results,
 		MinClients:   workload.MinClients,
-		NeedsNoFault: explanation != nil && explanation.NeedsNoFault() && explanation.Violation.Finding.Name == v.want.Anomaly,
-		Violation:    v.want.String(),
-		Reproduces:   func(res harness.Results) bool { return slices.Contains(violations(res), v.want) },
+		NeedsNoFault: explanation != nil && explanation.NeedsNoFault() && explanation.Violation.Finding.Name == v.Want.Anomaly,
+		Violation:    v.Want.String(),
+		Reproduces:   func(res harness.Results) bool { return slices.Contains(repro.Violations(res), v.Want) },
 		Dir:          dir,
 		Deadline:     deadline,
 		NthRun: func(p plans.Plan, n int) plans.Plan {
-			series, err := a.runner().Series(p)
+			series, err := a.runner.Series(p)
 			if err != nil {
 				return p // its run reports the error
 			}
 			return series.Nth(n)
 		},
 		RunBatch: func(ctx context.Context, out string, next func() (pool.Job, bool), done func(pool.Result)) error {
-			return a.batch(ctx, batchOptions{out: out, jobs: jobs, until: deadline}, next, done)
+			return a.runner.Batch(ctx, runner.BatchOptions{Out: out, Jobs: jobs, Until: deadline}, next, done)
 		},
 		OnResume: func(runs int) {
-			fmt.Fprintf(a.stderr, "resuming after %s recorded in %s\n", harness.Counted(runs, "run"), dir)
+			fmt.Fprintf(a.Stderr, "resuming after %s recorded in %s\n", harness.Counted(runs, "run"), dir)
 		},
 		OnTested: a.printCandidate,
 	})
 	if err != nil {
 		return err
 	}
-	resume := cmdline.New("shrink", v.name).Allowing(a.allowCommand).With("out", dir)
+	resume := cmdline.New("shrink", v.Name).Allowing(a.gate.AllowAll).With("out", dir)
 	if wanted != "" {
 		resume = resume.With("violation", wanted)
 	}
@@ -143,19 +147,19 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 }
 
 // printCandidate prints one step of the search.
-func (c *console) printCandidate(candidate plans.Smaller, rate stats.Rate, accepted bool) {
+func (a *app) printCandidate(candidate plans.Smaller, rate stats.Rate, accepted bool) {
 	mark := "-"
 	if accepted {
 		mark = "✓"
 	}
-	fmt.Fprintf(c.stderr, "%s %-32s %2d of %2d runs  %s\n", mark, candidate.How, rate.Hits, rate.Runs, candidate.Size())
+	fmt.Fprintf(a.Stderr, "%s %-32s %2d of %2d runs  %s\n", mark, candidate.How, rate.Hits, rate.Runs, candidate.Size())
 }
 
 // shrinkOutcome is a finished search that is ready to be saved and printed.
 type shrinkOutcome struct {
 	shrink.Result
 	app      *app
-	original knownViolation
+	original repro.KnownViolation
 	took     time.Duration
 	resume   cmdline.Command // continues the search, but lacks the budget
 }
@@ -170,18 +174,18 @@ func (o shrinkOutcome) present(ctx context.Context) error {
 	}
 
 	if o.Rate.Hits == 0 && o.RunsLeft > 0 {
-		fmt.Fprintf(o.app.stdout, "? the budget ran out after %s, before any plan had shown the %s\n", harness.Counted(o.Runs, "run"), o.anomaly())
-		o.printBudget(o.app.stdout)
+		fmt.Fprintf(o.app.Stdout, "? the budget ran out after %s, before any plan had shown the %s\n", harness.Counted(o.Runs, "run"), o.anomaly())
+		o.printBudget(o.app.Stdout)
 		return nil
 	}
 	if o.Rate.Hits == 0 {
-		fmt.Fprintf(o.app.stdout, "? the violation did not recur: %s found in %s\n", o.anomaly(), o.Rate)
+		fmt.Fprintf(o.app.Stdout, "? the violation did not recur: %s found in %s\n", o.anomaly(), o.Rate)
 		return nil
 	}
 	if err := o.save(ctx); err != nil {
 		return err
 	}
-	o.printSummary(o.app.stdout)
+	o.printSummary(o.app.Stdout)
 	return nil
 }
 
@@ -189,19 +193,14 @@ func (o shrinkOutcome) present(ctx context.Context) error {
 func (o shrinkOutcome) printBudget(w io.Writer) {
 	perRun := o.took / time.Duration(max(o.Runs, 1))
 	if o.Runs == 0 {
-		perRun = o.original.plan.TimeLimit
+		perRun = o.original.Plan.TimeLimit
 	}
 	needed := roundedBudget(perRun * time.Duration(o.RunsLeft))
 	fmt.Fprintf(w, "  needs   about %s for %s of %s each:\n", plans.Short(needed), harness.Counted(o.RunsLeft, "more run"), harness.HowLong(perRun))
 	fmt.Fprintf(w, "          %s\n", o.resume.With("budget", plans.Short(needed)).Typed())
 }
 
-// roundedBudget rounds an estimate up to whole minutes.
-func roundedBudget(estimate time.Duration) time.Duration {
-	return estimate.Truncate(time.Minute) + time.Minute
-}
-
-func (o shrinkOutcome) anomaly() string { return report.Printable(o.original.anomaly()) }
+func (o shrinkOutcome) anomaly() string { return report.Printable(o.original.Anomaly()) }
 
 // save adds the plan, the counterexample and new reports to the run directory of the smallest plan.
 func (o shrinkOutcome) save(ctx context.Context) error {
@@ -217,12 +216,12 @@ func (o shrinkOutcome) save(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	res, err := o.app.resultsOf(ctx, folder)
+	res, err := o.app.records.ResultsOf(ctx, folder)
 	if err != nil {
 		return err
 	}
-	i := slices.Index(violations(res), o.original.want)
-	counterexample, _ := witnessOf(recorded.History, res.Findings[i:i+1])
+	i := slices.Index(repro.Violations(res), o.original.Want)
+	counterexample, _ := records.WitnessOf(recorded.History, res.Findings[i:i+1])
 
 	// An interrupted search still saves its result.
 	err = replaceWith(context.WithoutCancel(ctx), folder.Path(witnessFile), func(w io.Writer) error {
@@ -230,7 +229,7 @@ func (o shrinkOutcome) save(ctx context.Context) error {
 	})
 
 	// The commands in the reports name the run directory, which has moved.
-	o.app.warn(report.Write(res))
+	o.app.Warn(report.Write(res))
 	return err
 }
 
@@ -250,7 +249,7 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 	fmt.Fprintf(w, "✓ %s:\n", o.Plan.Size())
 	fmt.Fprintf(w, "  the violation recurred %s: %s\n", frequency, o.anomaly())
 	o.printSites(w)
-	fmt.Fprintf(w, "  before  %s\n", o.original.plan.Size())
+	fmt.Fprintf(w, "  before  %s\n", o.original.Plan.Size())
 	fmt.Fprintf(w, "  took    %s in %s; %s\n", harness.Counted(o.Runs, "run"), harness.HowLong(o.took), status)
 	if o.RunsLeft > 0 {
 		o.printBudget(w)

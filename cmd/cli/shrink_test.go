@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/shrink"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -27,12 +28,12 @@ func violated(id string) harness.Results {
 }
 
 // recorded is a run of 30 s with five faults.
-func recorded() knownViolation {
-	s := knownViolation{name: "latest", results: violated("run"), plan: plans.Plan{Target: "raft", Nodes: 5, Concurrency: "2n",
+func recorded() repro.KnownViolation {
+	s := repro.KnownViolation{Name: "latest", Results: violated("run"), Plan: plans.Plan{Target: "raft", Nodes: 5, Concurrency: "2n",
 		TimeLimit: 30 * time.Second, Seed: new(uint64(7))}}
-	s.want = violations(s.results)[0]
+	s.Want = repro.Violations(s.Results)[0]
 	for i, fault := range []string{"kill:one", "partition:leader", "pause:one", "partition:leader", "kill:all"} {
-		s.plan.Schedule = append(s.plan.Schedule, nemesis.Line{At: time.Duration(5*i+2) * time.Second, For: 3 * time.Second, Fault: fault})
+		s.Plan.Schedule = append(s.Plan.Schedule, nemesis.Line{At: time.Duration(5*i+2) * time.Second, For: 3 * time.Second, Fault: fault})
 	}
 	return s
 }
@@ -51,14 +52,14 @@ func shrunk(t *testing.T, stdout io.Writer) shrinkOutcome {
 	}
 
 	original := recorded()
-	smallest := original.plan
+	smallest := original.Plan
 	smallest.Schedule = smallest.Schedule[:1]
 	smallest.Nodes = 3
 	smallest.Concurrency = "2"
 	smallest.Keys = 1
 	return shrinkOutcome{
 		Result:   shrink.Result{Plan: smallest, Rate: stats.Rate{Hits: 19, Runs: 20}, RunDir: folder.Dir, Minimal: true},
-		app:      &app{console: console{stdout: stdout, stderr: io.Discard}},
+		app:      newApp(Catalogue{}, stdout, io.Discard),
 		original: original,
 	}
 }
@@ -114,30 +115,6 @@ func TestInterruptedShrinkStillSavesItsResult(t *testing.T) {
 	}
 	if _, err := os.Stat(store.Folder{Dir: o.RunDir}.Path(witnessFile)); err != nil {
 		t.Error(err)
-	}
-}
-
-func TestSeedsRepeatOnlyWithTheSameProgram(t *testing.T) {
-	for program, want := range map[string]struct {
-		runs  int
-		seeds []uint64
-	}{virtualtime.BuildID(): {1, []uint64{7}}, "another": {200, []uint64{7, 8}}, "": {200, []uint64{7, 8}}} {
-		r := repetition{app: &app{console: console{stderr: io.Discard}}, knownViolation: recorded(), repro: repro{runs: defaultAttempts}}
-		r.plan.Program = program
-		r.catalogue = everything()
-		var err error
-		if r.series, err = r.runner().Series(r.plan); err != nil {
-			t.Fatal(err)
-		}
-		r.chooseSeeds()
-		for _, seed := range want.seeds {
-			if j, ok := r.next(); !ok || *j.Plan.Seed != seed {
-				t.Errorf("%q: seed %d, expected %d", program, *j.Plan.Seed, seed)
-			}
-		}
-		if _, more := r.next(); more != (want.runs > len(want.seeds)) {
-			t.Errorf("%q: more runs: %v", program, more)
-		}
 	}
 }
 

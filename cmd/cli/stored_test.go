@@ -15,6 +15,8 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/nightly"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
@@ -96,12 +98,12 @@ func exitsOf(t *testing.T, dir string) string {
 func repeatable(t *testing.T, dir string) {
 	t.Helper()
 	a := trustingApp()
-	s, err := a.knownViolation(t.Context(), dir, "")
+	s, err := a.repeater.KnownViolation(t.Context(), dir, "")
 	if err != nil && strings.Contains(err.Error(), "there is nothing to reproduce") {
-		s, err = a.knownViolation(t.Context(), copied(t, filepath.Join(dir, store.ReproFile)), "")
+		s, err = a.repeater.KnownViolation(t.Context(), copied(t, filepath.Join(dir, store.ReproFile)), "")
 	}
 	if err == nil {
-		_, _, err = resolve(a, withInstalledPrograms(t, s.plan))
+		_, _, err = resolve(a, withInstalledPrograms(t, s.Plan))
 	}
 	if err != nil {
 		t.Errorf("it cannot be repeated: %v", err)
@@ -110,7 +112,9 @@ func repeatable(t *testing.T, dir string) {
 
 // trustingApp returns a command line that accepts the commands of stored plans.
 func trustingApp() *app {
-	return &app{catalogue: everything(), console: console{stdout: io.Discard, stderr: io.Discard}, allowCommand: true}
+	a := newApp(everything(), io.Discard, io.Discard)
+	a.gate.AllowAll = true
+	return a
 }
 
 // withInstalledPrograms replaces the server and the client of a plan, which this machine need not have, with the test binary.
@@ -152,7 +156,7 @@ var correctedSince = map[string]string{"20261228T065518Z-raft-register-ob3o": "i
 func TestStoredRunsAreListed(t *testing.T) {
 	for _, folder := range stored(t, "runs") {
 		printed, _ := command(t, "ls", "--json", "--out", folder)
-		var listed []runEntry
+		var listed []records.Entry
 		if err := json.Unmarshal([]byte(printed), &listed); err != nil || len(listed) == 0 {
 			t.Fatalf("%s: %d runs, %v", folder, len(listed), err)
 		}
@@ -205,7 +209,7 @@ var reworded = strings.NewReplacer("gave no verdict", "reached no verdict", "in 
 // TestStoredNights: the history and the page of a night are read, and judged as they were. The plan of the night still
 // has the tests that the history names.
 func TestStoredNights(t *testing.T) {
-	a := &app{catalogue: everything()}
+	a := newApp(everything(), io.Discard, io.Discard)
 	for _, dir := range stored(t, "night") {
 		var before struct {
 			Exit     int    `json:"exit"`
@@ -225,7 +229,7 @@ func TestStoredNights(t *testing.T) {
 			t.Fatal(err, e, len(history))
 		}
 		for _, r := range history {
-			if !slices.ContainsFunc(cases, func(c testCase) bool { return c.Name == r.Cell }) {
+			if !slices.ContainsFunc(cases, func(c nightly.Test) bool { return c.Name == r.Cell }) {
 				t.Errorf("no test of the plan is called %s", r.Cell)
 			}
 		}
@@ -315,14 +319,14 @@ func TestStoredTrust(t *testing.T) {
 			t.Setenv("XDG_CONFIG_HOME", config)
 			t.Chdir(project)
 
-			if _, err := newApp().readPlan(plan); !errors.Is(err, harness.ErrRefused) {
+			if _, err := advisedApp().gate.ReadPlan(plan); !errors.Is(err, harness.ErrRefused) {
 				t.Fatalf("without the record, got %v", err)
 			}
 			records := filepath.Join(config, "capsize", "trusted")
 			if err := errors.Join(os.MkdirAll(records, 0o700), os.Rename(record, filepath.Join(records, nameFor(project)))); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := newApp().readPlan(plan); err != nil {
+			if _, err := advisedApp().gate.ReadPlan(plan); err != nil {
 				t.Errorf("the plan is no longer trusted: %v", err)
 			}
 		})

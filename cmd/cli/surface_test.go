@@ -4,6 +4,7 @@ import (
 	"encoding"
 	"encoding/json"
 	"fmt"
+	"io"
 	"maps"
 	"reflect"
 	"regexp"
@@ -16,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/nights"
@@ -28,7 +30,7 @@ import (
 // TestWhatIsReleasedIsStillThere compares what people type, and what their programs read, with the list of the release.
 // What is new since then may still change. A release adds it with -release.
 func TestWhatIsReleasedIsStillThere(t *testing.T) {
-	a := &app{catalogue: everything()}
+	a := newApp(everything(), io.Discard, io.Discard)
 	root := a.root()
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
@@ -114,8 +116,8 @@ func (a *app) wordLines() []string {
 		add("fault", f.Name)
 		add("fault", f.Examples...)
 	}
-	add("model", a.catalogue.modelNames()...)
-	add("model", slices.Collect(maps.Keys(levels))...)
+	add("model", a.records.ModelNames()...)
+	add("model", slices.Collect(maps.Keys(records.Levels))...)
 	for _, g := range append(harness.Guarantees(), harness.Nothing) {
 		add("guarantee", string(g))
 	}

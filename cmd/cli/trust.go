@@ -1,20 +1,15 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 func (a *app) trustCommand() *cobra.Command {
@@ -43,98 +38,38 @@ commands change. It does not cover the files that they use, such as a Makefile.`
 }
 
 func (a *app) trustPlan(path string) error {
-	repeated, err := a.runner().Parts.ReadMany([]string{path})
+	repeated, err := a.runner.Parts.ReadMany([]string{path})
 	if err != nil {
 		return err
 	}
 	var tests [][]string
 	var shown []string
 	for _, r := range repeated {
-		if commands := r.Commands(); len(commands) > 0 && !slices.Contains(shown, indented(commands)) {
+		if commands := r.Commands(); len(commands) > 0 && !slices.Contains(shown, trust.Indented(commands)) {
 			tests = append(tests, commands)
-			shown = append(shown, indented(commands))
+			shown = append(shown, trust.Indented(commands))
 		}
 	}
 	if len(tests) == 0 {
-		fmt.Fprintln(a.stdout, report.Printable(path+" has no commands, so it needs no trust"))
+		fmt.Fprintln(a.Stdout, report.Printable(path+" has no commands, so it needs no trust"))
 		return nil
 	}
 
-	if err := setTrust(path, tests...); err != nil {
+	if err := trust.Set(path, tests...); err != nil {
 		return err
 	}
-	fmt.Fprintln(a.stdout, report.Printable("trusted "+path+" in this directory, with these commands:"+strings.Join(shown, "\n")))
+	fmt.Fprintln(a.Stdout, report.Printable("trusted "+path+" in this directory, with these commands:"+strings.Join(shown, "\n")))
 	return nil
 }
 
 func (a *app) revokeTrust(path string) error {
 	if record, err := trust.Open(); err == nil && !record.Has(path) {
-		fmt.Fprintln(a.stdout, report.Printable(path+" was not trusted in this directory"))
+		fmt.Fprintln(a.Stdout, report.Printable(path+" was not trusted in this directory"))
 		return nil
 	}
-	if err := setTrust(path); err != nil {
+	if err := trust.Set(path); err != nil {
 		return err
 	}
-	fmt.Fprintln(a.stdout, report.Printable(path+" is no longer trusted"))
+	fmt.Fprintln(a.Stdout, report.Printable(path+" is no longer trusted"))
 	return nil
-}
-
-func setTrust(path string, tests ...[]string) error {
-	record, err := trust.Open()
-	if err == nil {
-		err = record.Set(path, tests...)
-	}
-	if err != nil {
-		return fmt.Errorf("cannot store the trust: %w", err)
-	}
-	return nil
-}
-
-// bindAllow defines the flag of a command that reads plans.
-func (a *app) bindAllow(c *cobra.Command) *cobra.Command {
-	c.Flags().BoolVar(&a.allowCommand, cmdline.AllowFlag, false, "run the commands in a file that is not trusted")
-	return c
-}
-
-// admit refuses the commands of a plan from a file, unless the user trusts them or has allowed them for this time. It shows them in the
-// last case.
-func (a *app) admit(p plans.Plan, from string) error { return a.admitCommands(p.Commands(), from) }
-
-func (a *app) admitCommands(commands []string, from string) error {
-	shown := indented(commands)
-	if len(commands) == 0 || slices.Contains(a.admitted, shown) {
-		return nil
-	}
-
-	record, _ := trust.Open() // an unreadable record trusts nothing
-	switch {
-	case a.allowCommand:
-		fmt.Fprintln(a.stderr, report.Printable("commands from "+from+":"+shown))
-	case !record.Allows(commands):
-		return refuseCommands(record, shown, from)
-	}
-	a.admitted = append(a.admitted, shown)
-	return nil
-}
-
-func refuseCommands(record trust.Record, shown, from string) error {
-	refusal := advice.Refuse("%s contains commands that would run on your machine:%s", from, shown)
-	if record.Has(from) {
-		refusal = refusal.Because(errors.New("they have changed since you trusted the plan"))
-	}
-
-	do := "if you trust these commands, add --" + cmdline.AllowFlag
-	if !plans.IsFile(from) || filepath.Base(from) == store.ReproFile {
-		return refusal.Try(do)
-	}
-	command := cmdline.New("trust")
-	if from != plans.DefaultFile {
-		command = cmdline.New("trust", from)
-	}
-	return refusal.Try(do + ", or trust the plan with: " + command.String())
-}
-
-// indented returns each line of some commands after a newline and an indentation.
-func indented(commands []string) string {
-	return strings.ReplaceAll("\n"+strings.Join(commands, "\n"), "\n", "\n    ")
 }

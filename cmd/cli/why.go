@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -76,14 +78,14 @@ func (a *app) whyCommand() *cobra.Command {
 }
 
 func (a *app) why(ctx context.Context, ref string, o output, request investigate.Request) error {
-	run, err := a.simulatedRun(ref, o.out, "capsize why")
+	run, err := a.repeater.SimulatedRun(ref, o.out, "capsize why")
 	if err == nil {
-		err = a.extract(&run, o.out)
+		err = a.repeater.Extract(&run, o.out)
 	}
 	if err != nil {
 		return err
 	}
-	response, err := a.investigate(ctx, run, request)
+	response, err := a.repeater.Investigate(ctx, run, request)
 	if err != nil {
 		return err
 	}
@@ -96,18 +98,18 @@ func (a *app) why(ctx context.Context, ref string, o output, request investigate
 		a.exit = ExitUnknown
 	}
 
-	res, err := a.resultsOf(context.WithoutCancel(ctx), run.folder)
+	res, err := a.records.ResultsOf(context.WithoutCancel(ctx), run.Folder)
 	if err == nil {
 		err = report.Write(res)
 	}
-	a.warn(err)
+	a.Warn(err)
 
 	if o.json {
-		return a.printJSON(e)
+		return a.PrintJSON(e)
 	}
-	printExplanation(a.stdout, e, res, run)
+	printExplanation(a.Stdout, e, res, run)
 	if a.exit == ExitUnknown {
-		printNeededBudget(a.stdout, e, run.command("why"), request)
+		printNeededBudget(a.Stdout, e, run.Command("why"), request)
 	}
 	return nil
 }
@@ -129,13 +131,13 @@ func printNeededBudget(w io.Writer, e *why.Explanation, again cmdline.Command, r
 // whyLabelWidth is the width of the first column of an explanation.
 const whyLabelWidth = 12
 
-func printExplanation(w io.Writer, e *why.Explanation, res harness.Results, run simulatedRun) {
+func printExplanation(w io.Writer, e *why.Explanation, res harness.Results, run repro.SimulatedRun) {
 	v := e.Violation
 	headline := v.Finding.Name + " at " + harness.At(v.At)
 	if example := report.Example(res, v.Finding); !strings.EqualFold(example, v.Finding.Name) {
 		headline += ": " + example
 	}
-	fmt.Fprintln(w, hanging("✗ ", oneLine(headline), width(w)))
+	fmt.Fprintln(w, console.Hanging("✗ ", console.OneLine(headline), console.Width(w)))
 	fmt.Fprintln(w)
 	printConclusions(w, "faults", e.FaultConclusions())
 	printConclusions(w, "moment", e.MomentConclusions())
@@ -148,12 +150,12 @@ func printExplanation(w io.Writer, e *why.Explanation, res harness.Results, run 
 	case e.Incomplete:
 		basis = "incomplete: interrupted, or stopped by --budget, after " + harness.Counted(e.Replays, "replay")
 	}
-	fmt.Fprintln(w, hanging("  evidence  ", basis, width(w)))
+	fmt.Fprintln(w, console.Hanging("  evidence  ", basis, console.Width(w)))
 
-	fmt.Fprintf(w, "  diagram   %s\n", shell.Path(run.folder.Path(store.ReportFile)))
-	fmt.Fprintf(w, "  debug     %s\n", e.AtDecision(run.command("debug")).Typed())
+	fmt.Fprintf(w, "  diagram   %s\n", shell.Path(run.Folder.Path(store.ReportFile)))
+	fmt.Fprintf(w, "  debug     %s\n", e.AtDecision(run.Command("debug")).Typed())
 	if e.Moment != nil {
-		fmt.Fprintf(w, "  test fix  %s\n", run.command("repro").Enable("futures").Typed())
+		fmt.Fprintf(w, "  test fix  %s\n", run.Command("repro").Enable("futures").Typed())
 	}
 }
 
@@ -165,9 +167,9 @@ func printConclusions(w io.Writer, label string, conclusions []why.Conclusion) {
 			lead += c.Time + "  "
 		}
 
-		fmt.Fprintln(w, hanging(lead, oneLine(c.Text), width(w)))
+		fmt.Fprintln(w, console.Hanging(lead, console.OneLine(c.Text), console.Width(w)))
 		if c.Evidence != "" {
-			fmt.Fprintln(w, hanging(strings.Repeat(" ", whyLabelWidth+2), c.Evidence, width(w)))
+			fmt.Fprintln(w, console.Hanging(strings.Repeat(" ", whyLabelWidth+2), c.Evidence, console.Width(w)))
 		}
 	}
 }

@@ -15,12 +15,12 @@ import (
 
 // mayReadFaultNames has the files that may take the name of a fault apart or compare it with a constant, and why.
 var mayReadFaultNames = map[string]string{
-	"internal/faultname/faultname.go": "it is the parser",
-	"internal/faultname/sites.go":     "it is the parser",
-	"harness/history/effects.go":      "it supplies the effects that old records lack",
-	"harness/api_guarantee.go":        "an exclusion names a kind of fault",
-	"harness/harnesstest/fault.go":    "it checks that a name can be typed",
-	"cmd/cli/compareconditions.go":    "it recognizes the schedule that compare itself has written",
+	"internal/faultname/faultname.go":        "it is the parser",
+	"internal/faultname/sites.go":            "it is the parser",
+	"harness/history/effects.go":             "it supplies the effects that old records lack",
+	"harness/api_guarantee.go":               "an exclusion names a kind of fault",
+	"harness/harnesstest/fault.go":           "it checks that a name can be typed",
+	"cmd/cli/internal/compare/conditions.go": "it recognizes the schedule that compare itself has written",
 }
 
 func TestOnlyTheParserReadsFaultNames(t *testing.T) {

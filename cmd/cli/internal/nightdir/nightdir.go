@@ -3,11 +3,15 @@ package nightdir
 
 import "time"
 
+// Default is the directory unless the user names another.
+const Default = "results/nights"
+
 // The files of the directory.
 const (
 	HistoryFile = "history.jsonl"
 	NightFile   = "nightly.json"
 	PageFile    = "nightly.html"
+	RunsDir     = "runs" // has the runs that failed or had no verdict
 )
 
 // NameLayout formats the start of a nightly run, in UTC, as its name.

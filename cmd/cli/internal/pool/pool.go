@@ -7,6 +7,7 @@ package pool
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -148,4 +149,15 @@ func notify(callback func()) {
 	if callback != nil {
 		callback()
 	}
+}
+
+// CouldShowViolation reports whether a run would have shown a violation that its plan is known to show. The run may be too small
+// to show others, which makes its verdict unknown.
+func (r Result) CouldShowViolation() bool {
+	res := r.Results
+	if r.Err != nil || res.Error != "" || res.Interrupted || res.Unfinished || len(res.Unconfirmed) > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(res.Coverage, func(c harness.CoverageRule) bool { return !c.Met }) &&
+		!slices.ContainsFunc(res.Checks, func(c harness.Check) bool { return c.Verdict == harness.Unknown })
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/gcpercent"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
@@ -16,27 +17,23 @@ import (
 
 // BatchOptions configures a batch.
 type BatchOptions struct {
-	Out      string // the parent of the run directories
-	Jobs     int    // the number of concurrent runs; 0 adapts it to the host
-	Progress Progress
+	Out   string    // the parent of the run directories
+	Jobs  int       // the number of concurrent runs; 0 adapts it to the host
+	Runs  int       // the number of runs in all batches of the command, or 0 if that is unknown
+	Until time.Time // the end of the command's time budget, if it has one
+	// Progress replaces the count of violations and the estimate from the average run. It may be nil.
+	Progress func() Progress
 }
 
-// Progress shows how far a batch is.
-type Progress interface {
-	// Building says what the build of a server is doing, or "" once it has ended. Any goroutine may call it.
-	Building(detail string)
-	// Waiting is called at least once per second.
-	Waiting()
-	// Interrupted is called once if the batch is interrupted.
-	Interrupted()
-}
-
-// Batch executes jobs as [pool.Pool.Run] does.
+// Batch executes jobs as [pool.Pool.Run] does, and displays their progress.
 func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Job, bool), done func(pool.Result)) error {
+	display := r.Display.FollowBatch(ctx, o)
+	defer display.Stop()
+
 	replays := newReplays()
 	perform := func(ctx context.Context, job pool.Job) pool.Result {
 		job.Checkout = r.project.checkoutOf(job.Plan)
-		if err := r.buildJob(ctx, &job, o.Progress); err != nil {
+		if err := r.buildJob(ctx, &job, display); err != nil {
 			return pool.Result{Job: job, Err: err, Exit: exitOf(cmp.Or(ctx.Err(), err))}
 		}
 		// A simulation already runs in a child process, so it needs no worker.
@@ -47,8 +44,11 @@ func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Jo
 		}
 		return pool.RunInWorker(ctx, o.Out, job)
 	}
-	p := pool.Pool{Jobs: o.Jobs, Execute: perform, OnWait: o.Progress.Waiting, OnInterrupt: o.Progress.Interrupted}
-	return p.Run(ctx, next, done)
+	p := pool.Pool{Jobs: o.Jobs, Execute: perform, OnWait: display.Waiting, OnInterrupt: display.Interrupted}
+	return p.Run(ctx, next, func(result pool.Result) {
+		display.Ended(result)
+		done(result)
+	})
 }
 
 // Simulate performs a job in virtual time without displaying it.

@@ -16,7 +16,7 @@ func (r *Runner) Build(ctx context.Context, test harness.Test) (harness.Servers,
 
 // buildJob builds the servers of a job in this process, so that all runs of a command use the same executables even if their source
 // is edited meanwhile.
-func (r *Runner) buildJob(ctx context.Context, job *pool.Job, progress Progress) error {
+func (r *Runner) buildJob(ctx context.Context, job *pool.Job, progress BatchDisplay) error {
 	target, _ := r.Parts.TargetOf(job.Plan)
 	if _, builds := target.(harness.Builder); !builds {
 		return nil

@@ -14,9 +14,9 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runnertest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
@@ -30,28 +30,7 @@ var casesSeed = flag.Uint64("cases.seed", 1, "the seed from which TestCorrectSys
 
 var parts = plans.Parts{Targets: raft.Targets(), Workloads: workloads.All(), Faults: nemesis.All(), Program: program.Target}
 
-func TestMain(m *testing.M) {
-	if virtualtime.IsChild() {
-		if err := (&runner.Runner{Parts: parts}).RecordVirtual(os.Stdin); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		return
-	}
-	m.Run()
-}
-
-// warnings is a display for runs that nobody watches.
-type warnings struct {
-	runner.Display
-	t *testing.T
-}
-
-func (w warnings) Warn(err error) {
-	if err != nil {
-		w.t.Error(err)
-	}
-}
+func TestMain(m *testing.M) { runnertest.Main(m) }
 
 var raftPlan = plans.Plan{
 	Target: "raft", Runtime: harness.VirtualRuntime, Nodes: 5, Regions: "2+2+1:10ms", Rate: 40, OpTimeout: time.Second,
@@ -95,7 +74,7 @@ func TestCorrectSystemsAreNotAccused(t *testing.T) {
 	var outcomes tally
 	for name, system := range systems {
 		t.Run(name, func(t *testing.T) {
-			r := &runner.Runner{Parts: parts, Display: warnings{t: t}}
+			r := runnertest.New(t)
 			servers := build(t, r, system)
 			cases := correctCases(r, system, rand.New(rand.NewPCG(*casesSeed, 0)))
 			cases = cases[:testtier.Sweep(sampleSize, len(cases))]
@@ -103,7 +82,7 @@ func TestCorrectSystemsAreNotAccused(t *testing.T) {
 			for _, c := range cases {
 				t.Run(fmt.Sprintf("%s,%s,seed=%d", c.workload, strings.Join(c.faults, ","), c.seed), func(t *testing.T) {
 					t.Parallel()
-					r := &runner.Runner{Parts: parts, Display: warnings{t: t}}
+					r := runnertest.New(t)
 					outcomes.add(t, name, c, r.Simulate(t.Context(), pool.Job{Plan: c.plan(system), Servers: servers}, keptOnFailure(t)))
 				})
 			}
@@ -117,7 +96,7 @@ func TestTheCasesOfCorrectSystemsFindAPlantedBug(t *testing.T) {
 	if testing.Short() {
 		t.Skip("this test makes simulated runs; run it without -short")
 	}
-	r := &runner.Runner{Parts: parts, Display: warnings{t: t}}
+	r := runnertest.New(t)
 	buggy := raftPlan
 	buggy.Target = "raft/local-reads"
 	for _, c := range correctCases(r, buggy, rand.New(rand.NewPCG(*casesSeed, 0)))[:sampleSize] {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runnertest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -34,7 +35,7 @@ func powerLosses(omitted string, seed uint64) plans.Plan {
 
 // firstLoss returns the results of the first seed that loses writes.
 func firstLoss(t *testing.T, omitted, tuning string) harness.Results {
-	r := &runner.Runner{Parts: parts, Display: warnings{t: t}}
+	r := runnertest.New(t)
 	servers := build(t, r, powerLosses(omitted, 0))
 	for seed := range uint64(10) {
 		p := powerLosses(omitted, seed)
@@ -67,15 +68,9 @@ func TestALossAfterAPowerFailureIsReplayedWithAnOrderedJournal(t *testing.T) {
 	}
 }
 
-type noProgress struct{}
-
-func (noProgress) Building(string) {}
-func (noProgress) Waiting()        {}
-func (noProgress) Interrupted()    {}
-
 func TestASearchReplaysOnlyItsFirstLosses(t *testing.T) {
 	testtier.Nightly(t)
-	r := &runner.Runner{Parts: parts, Display: warnings{t: t}}
+	r := runnertest.New(t)
 	build(t, r, powerLosses("sync", 0))
 
 	outcomes := map[string]int{}
@@ -85,7 +80,7 @@ func TestASearchReplaysOnlyItsFirstLosses(t *testing.T) {
 		return pool.Job{Plan: powerLosses("sync", seed), SkipReports: true}, outcomes[replay.Skipped] == 0 && seed <= 30
 	}
 	done := func(result pool.Result) { outcomes[result.Results.JournalReplay.Outcome]++ }
-	if err := r.Batch(t.Context(), runner.BatchOptions{Out: t.TempDir(), Jobs: 1, Progress: noProgress{}}, next, done); err != nil {
+	if err := r.Batch(t.Context(), runner.BatchOptions{Out: t.TempDir(), Jobs: 1}, next, done); err != nil {
 		t.Fatal(err)
 	}
 	if outcomes[replay.Remains] != 5 || outcomes[replay.Skipped] != 1 {

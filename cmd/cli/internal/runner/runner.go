@@ -8,7 +8,6 @@ package runner
 import (
 	"context"
 	"errors"
-	"io"
 	"os"
 	"syscall"
 
@@ -26,18 +25,6 @@ type Runner struct {
 	Display Display
 
 	project project
-}
-
-// Display shows the user what a runner is doing.
-type Display interface {
-	// FollowBuild shows the build of a test's servers until stop is called. It may set test.Watch.
-	FollowBuild(test *harness.Test) (stop func())
-	// FollowRun shows a run until stop is called. It may set test.Watch and test.Log, and the run uses the returned context.
-	FollowRun(ctx context.Context, test *harness.Test) (_ context.Context, stop func())
-	// Log returns the writer for the output of a build script.
-	Log() io.Writer
-	// Warn reports that a file beside the results could not be written. It ignores nil.
-	Warn(err error)
 }
 
 // Resolved is a plan that is ready to run.

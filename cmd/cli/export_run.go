@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/gotest"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+)
+
+// The forms of export that hold more than a history.
+const (
+	zipForm  = "zip"
+	testForm = "gotest"
+)
+
+func exportForms() []string { return append(slices.Clone(history.WriteFormats()), zipForm, testForm) }
+
+// exportZip writes a run with everything that the other commands need.
+func (a *app) exportZip(ctx context.Context, ref, out string, e export, toStdout bool) error {
+	folder, err := a.records.FolderOf(out, ref)
+	if err != nil {
+		return err
+	}
+	if toStdout {
+		return folder.Pack(a.Stdout)
+	}
+	if e.file == "" {
+		e.file = folder.ID() + ".zip"
+		if err := replaceable(e.file, e.force); err != nil {
+			return err
+		}
+	}
+	if err := replaceWith(ctx, e.file, folder.Pack); err != nil {
+		return err
+	}
+	var info harness.RunInfo
+	_ = folder.ReadJSON(store.RunFile, &info) // without it, repro says what is missing
+	fmt.Fprintln(a.Stderr, "wrote", e.file)
+	console.PrintSteps(a.Stderr, cmdline.New("repro", e.file).Allowing(info.Command != "").Typed())
+	return nil
+}
+
+// exportTest writes a Go test that fails as long as the violation of a run recurs.
+func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
+	s, err := a.repeater.KnownViolation(ctx, ref, out)
+	if err != nil {
+		return err
+	}
+	if len(s.Results.Findings) == 0 {
+		refusal := advice.Refuse("%s is a plan, but a Go test can only be exported from a recorded run with a violation", ref)
+		return console.Suggest(refusal, cmdline.New("run", ref).Allowing(s.Plan.IsProgram()))
+	}
+	text, err := gotest.Generate(ctx, a.runner, s, e.file)
+	if err == nil {
+		err = a.writeTo(ctx, e.file, func(w io.Writer) error { _, err := w.Write(text); return err })
+	}
+	if err == nil && e.file != "" {
+		fmt.Fprintf(a.Stderr, "wrote %s\n  do     %s\n", e.file, gotest.Command(e.file, gotest.Name(s.Want.Anomaly)))
+	}
+	return err
+}

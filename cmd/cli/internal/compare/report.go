@@ -1,0 +1,143 @@
+package compare
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/runcount"
+)
+
+// Report builds the report of a stored comparison from its run directories, and returns it with the exit code.
+func Report(parts plans.Parts, file *comparefile.File) (all report.Comparison, exit int, err error) {
+	all = report.Comparison{
+		Command: file.Command, Require: file.Require, For: file.For, MaxOutageMS: file.MaxOutageMS, File: file.Path,
+	}
+	shared, own := describeConditions(file.Rows)
+	all.Setting = shared
+
+	var asked []*report.Compared
+	var tally runcount.Tally
+	for i, row := range file.Rows {
+		target := &report.Compared{
+			Target: row.Target, Summary: row.Summary, Documented: row.Documented, Overrides: row.Overrides, Conditions: own[i],
+			Product: row.Product, Rung: row.Rung, Search: row.Search, KnownViolations: knownViolationsOf(parts, row),
+		}
+		ownRuns, err := addRuns(target, file, row)
+		if err != nil {
+			return all, exitcode.Usage, err
+		}
+
+		all.Targets = append(all.Targets, target)
+		if !row.IsExtra {
+			asked = append(asked, target)
+			for _, r := range ownRuns { // an additional run without a verdict leaves its requirements open
+				tally.Add(runcount.Run{Exit: report.OutcomeOf(r).Exit, Cause: runcount.CauseOf(r)})
+			}
+		}
+	}
+	all.Finish()
+	return all, exitOf(asked, &tally), nil
+}
+
+// knownViolationsOf asks the catalogue and not the file, because a violation may have become known since the comparison was stored.
+func knownViolationsOf(parts plans.Parts, row *comparefile.Row) map[harness.Guarantee]string {
+	if row.Builtin == "" {
+		return nil
+	}
+	name, _ := harness.SplitOptions(row.Builtin)
+	target, err := parts.Target(name)
+	if err != nil {
+		return nil // another program has stored the comparison
+	}
+	return harness.AboutOf(target).KnownViolations
+}
+
+// addRuns adds the runs of a row to its target, and returns the results of those with the comparison's own faults.
+func addRuns(target *report.Compared, file *comparefile.File, row *comparefile.Row) (ownRuns []harness.Results, err error) {
+	// AddTrial must follow Add, but an extension may have stored further partitions after the additional runs.
+	own := slices.DeleteFunc(slices.Clone(row.Runs), func(run *comparefile.Run) bool { return run.Trial != "" })
+	additional := slices.DeleteFunc(slices.Clone(row.Runs), func(run *comparefile.Run) bool { return run.Trial == "" })
+	for _, run := range slices.Concat(own, additional) {
+		if run.Skipped != "" {
+			if run.Trial != "" { // fewer partitions need no note, since the comparison counts them
+				target.SkipTrial(run.Trial, run.Skipped)
+			}
+			continue
+		}
+
+		in, err := readRun(file, run)
+		if err != nil {
+			return nil, advice.Refuse("cannot read a run of %s in %s: %v", row.Target, file.Path, err).
+				Try("keep the file in one directory with all of its runs")
+		}
+		if run.Trial == "" {
+			target.Add(in)
+			ownRuns = append(ownRuns, in.Results)
+		} else {
+			target.AddTrial(run.Trial, in)
+		}
+	}
+	return ownRuns, nil
+}
+
+// readRun returns an error if a run that did not fail is incomplete. The comparison must not omit it, because it may be a violation.
+func readRun(file *comparefile.File, run *comparefile.Run) (in report.Input, err error) {
+	err = errors.New("it has no directory")
+	if run.Dir != "" {
+		in, err = gatherStored(store.Folder{Dir: filepath.Join(file.Dir(), run.Dir)})
+	}
+	if run.Error == "" {
+		return in, err
+	}
+
+	// The run may have failed before it recorded what it was to check.
+	in.Results.Verdict = harness.Error
+	in.Results.Error = run.Error
+	in.Results.Require, _ = harness.ParseNeeds(guaranteesIn(file.Require))
+	return in, nil
+}
+
+func gatherStored(folder store.Folder) (report.Input, error) {
+	results, err := harness.ReadResults(folder)
+	if err != nil {
+		return report.Input{}, err
+	}
+	in, err := report.Gather(results)
+	in.Logs = nil // a comparison does not show them, and keeps all of its runs in memory
+	if err == nil && len(in.History.Pairs) < results.Ops.Total {
+		err = fmt.Errorf("%s is missing or truncated", folder.Path(store.HistoryFile))
+	}
+	return in, err
+}
+
+// exitOf returns the exit code of a comparison: that of its requirements, or of its runs without a verdict.
+func exitOf(targets []*report.Compared, runs *runcount.Tally) int {
+	exits := []int{exitcode.Valid}
+	for _, t := range targets {
+		if t.Runs == 0 {
+			exits = append(exits, exitcode.Environment)
+		}
+		if len(t.Open) > 0 {
+			exits = append(exits, exitcode.Unknown)
+		}
+		for name, met := range t.Needs {
+			switch {
+			case met:
+			case harness.CheckGuarantee(harness.Guarantee(name)) == nil:
+				exits = append(exits, exitcode.Violation)
+			default:
+				exits = append(exits, exitcode.TooSlow)
+			}
+		}
+	}
+	return runs.Summarize(runcount.Policy{MaxWeak: runcount.AnyWeak, Verdicts: exits}).Exit
+}

@@ -1,0 +1,247 @@
+package compare
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/nemesis"
+)
+
+// swarmSearch is the search of one target of a comparison.
+type swarmSearch struct {
+	row     *comparefile.Row
+	series  runner.Series
+	version string // of the server that was compared
+	first   int    // the position in the series at which this command continues
+
+	started, ended int
+	spent          time.Duration // by the runs that have ended
+	isOver         bool
+}
+
+// average returns how long a run takes, or 0 before the first one has ended.
+func (s *swarmSearch) average() time.Duration { return s.spent / time.Duration(max(s.ended, 1)) }
+
+// committed returns the time that the runs will have taken once those in progress have ended.
+func (s *swarmSearch) committed() time.Duration {
+	return s.spent + time.Duration(s.started-s.ended)*s.average()
+}
+
+// searchSetups simulates swarms of the targets that no run has refuted yet, until the budget is used up.
+func (m *comparison) searchSetups(ctx context.Context, setups []*setup) error {
+	setups = slices.DeleteFunc(slices.Clone(setups), func(s *setup) bool { return m.Budget == 0 || s.hasChosenFaults && !m.HasBudget })
+	if len(setups) == 0 {
+		return nil
+	}
+	soFar, _, err := Report(m.runner.Parts, m.Stored)
+	if err != nil {
+		return err
+	}
+
+	var searches []*swarmSearch
+	for _, s := range setups {
+		s.row.Search = cmp.Or(s.row.Search, &report.Search{})
+		target := soFar.Targets[slices.IndexFunc(soFar.Targets, func(t *report.Compared) bool { return t.Target == s.name })]
+		if target.Violated || target.Runs == 0 {
+			continue
+		}
+
+		s.row.Search.Stopped = ""
+		series, err := m.prepareSearch(ctx, s)
+		if err != nil {
+			s.row.Search.Stopped = err.Error()
+			continue
+		}
+		first := runsSoFar(s.row.Search, series)
+		searches = append(searches, &swarmSearch{row: s.row, series: series, version: target.Versions["server"], first: first})
+	}
+
+	if len(searches) > 0 && ctx.Err() == nil {
+		m.runSearches(ctx, searches)
+		m.pointToKeptRuns(m.Stored)
+	}
+	return m.Stored.Save()
+}
+
+// runsSoFar returns the length of the series up to the last seed that a search has counted.
+func runsSoFar(search *report.Search, series runner.Series) int {
+	seeds := slices.Concat(search.Passed, search.Violated, search.Inconclusive)
+	if len(seeds) == 0 {
+		return 0
+	}
+	return int(slices.Max(seeds)-*series.Plan.Seed) + 1
+}
+
+// prepareSearch builds the server for simulation, so that the budget does not include that.
+func (m *comparison) prepareSearch(ctx context.Context, s *setup) (runner.Series, error) {
+	series, err := m.runner.Series(m.swarmPlan(s))
+	if err != nil {
+		return series, err
+	}
+	_, err = m.runner.Build(ctx, series.Test)
+	return series, err
+}
+
+// swarmPlan keeps the cluster and the load of a setup, and leaves the faults to the seed.
+func (m *comparison) swarmPlan(s *setup) plans.Plan {
+	p := s.plan
+	p.Runtime = harness.VirtualRuntime
+	p.Nemesis = nemesis.SwarmName
+	p.Schedule = nil
+	p.Interval = 0
+	p.FaultDuration = 0
+	p.TimeLimit = 0
+	p.OpTimeout = 0
+	p.Precreate = false
+	p.FailFast = false
+	p.Given = nil
+	p.Require = guaranteesIn(p.Require)
+
+	// A swarm would tune the server, but a row is about one configuration. Its disk is that of the real runs, which models ext4.
+	tuning, _ := harness.ParseTuning(cmp.Or(p.Tuning, "none")) // it was resolved before
+	if slices.ContainsFunc(s.about.Settings, func(setting harness.Setting) bool { return setting.Name == replay.JournalParameter }) {
+		tuning[replay.JournalParameter] = "ordered"
+	}
+	p.Tuning = tuning.String()
+	return p
+}
+
+func (m *comparison) runSearches(ctx context.Context, searches []*swarmSearch) {
+	fmt.Fprintf(m.runner.Display.Log(), "searching %s in simulation for about %s\n", harness.Counted(len(searches), "target"), harness.HowLong(m.Budget))
+	jobs := min(cmp.Or(m.Jobs, runtime.GOMAXPROCS(0)), runtime.GOMAXPROCS(0)) // simulations never wait
+	total := m.Budget * time.Duration(jobs)
+
+	next := func() (pool.Job, bool) {
+		s := nextSearch(searches, total)
+		if s == nil {
+			return pool.Job{}, false
+		}
+		p := s.series.Nth(s.first + s.started)
+		s.started++
+		return pool.Job{Name: fmt.Sprintf("%s with seed %d", s.row.Target, *p.Seed), Label: s.row.Target, Plan: p, SkipReports: true}, true
+	}
+	done := func(result pool.Result) {
+		s := searches[slices.IndexFunc(searches, func(s *swarmSearch) bool { return s.row.Target == result.Label })]
+		if s.add(result) {
+			m.runner.Display.Warn(report.Write(result.Results))
+			m.runner.Display.Warn(m.Stored.Save())
+		} else if result.Dir != "" {
+			m.runner.Display.Warn(os.RemoveAll(result.Dir))
+		}
+	}
+	options := runner.BatchOptions{Out: m.Stored.Dir(), Jobs: jobs, Progress: func() runner.Progress { return searchProgress(searches, total, jobs) }}
+	_ = m.runner.Batch(ctx, options, next, done) // the exit code reports an interrupt
+}
+
+// nextSearch returns the search that has had the least time, if another of its runs fits in its share of the total. Every search gets one
+// run, however long that takes, and leaves the rest of its share to the others if it ends early.
+func nextSearch(searches []*swarmSearch, total time.Duration) *swarmSearch {
+	var open []*swarmSearch
+	for _, s := range searches {
+		if s.isOver {
+			total -= s.spent
+		} else {
+			open = append(open, s)
+		}
+	}
+
+	share := total / time.Duration(max(len(open), 1))
+	open = slices.DeleteFunc(open, func(s *swarmSearch) bool {
+		isUnmeasured := s.ended == 0
+		return s.started > 0 && (isUnmeasured || s.committed()+s.average()/2 > share)
+	})
+	if len(open) == 0 {
+		return nil
+	}
+	return slices.MinFunc(open, func(a, b *swarmSearch) int { return cmp.Compare(a.committed(), b.committed()) })
+}
+
+// add accounts for a run, and reports whether its directory must be kept.
+func (s *swarmSearch) add(result pool.Result) (isEvidence bool) {
+	s.ended++
+	s.spent += result.Took
+	search := s.row.Search
+	if result.Results.Interrupted {
+		return false
+	}
+	if reason := s.whyUseless(result); reason != "" {
+		search.Stopped = reason
+		s.isOver = true
+		return false
+	}
+
+	isEvidence = search.Add(result.Results)
+	search.Command = s.series.Command.With("runs", runsSoFar(search, s.series)).String()
+	s.isOver = s.isOver || len(search.Violated) > 0
+	if isEvidence {
+		s.row.Runs = append(s.row.Runs, &comparefile.Run{Trial: report.Swarm, Dir: filepath.Base(result.Dir), HasVerdict: result.HasVerdict()})
+	}
+	return isEvidence
+}
+
+// whyUseless says why a run tells nothing about the server that was compared, or returns "".
+func (s *swarmSearch) whyUseless(result pool.Result) string {
+	// A violation is proven by its history, even if the run failed afterwards.
+	if failure := failureOf(result); failure != "" && result.Results.Verdict != harness.Invalid {
+		return fmt.Sprintf("the simulation with seed %d failed: %s", *result.Plan.Seed, failure)
+	}
+
+	if recorded := result.Results.Recorded; recorded != nil {
+		if simulated := recorded.Info.Versions["server"]; simulated != "" && s.version != "" && simulated != s.version {
+			return fmt.Sprintf("the simulator runs %s, but the comparison is of %s", simulated, s.version)
+		}
+	}
+	return ""
+}
+
+func searchProgress(searches []*swarmSearch, total time.Duration, jobs int) runner.Progress {
+	var p runner.Progress
+	var spent time.Duration
+	runs := 0
+	for _, s := range searches {
+		spent += s.spent
+		runs += s.ended
+		if s.started > s.ended {
+			p.Activities = append(p.Activities, fmt.Sprintf("%s: simulating run %d", s.row.Target, s.first+s.started))
+		}
+	}
+	p.Done = harness.Counted(runs, "simulated run")
+	p.Share = min(spent.Seconds()/total.Seconds(), 1)
+	if spent < total {
+		p.Left = "about " + runner.TimeLeft((total-spent)/time.Duration(jobs))
+	}
+	return p
+}
+
+// pointToKeptRuns repairs the links latest and latest-failed, which may lead to simulated runs that were removed.
+func (m *comparison) pointToKeptRuns(file *comparefile.File) {
+	var names []string
+	for _, row := range file.Rows {
+		for _, run := range row.Runs {
+			if run.Dir != "" {
+				names = append(names, run.Dir)
+			}
+		}
+	}
+	slices.Sort(names) // by time
+	for _, name := range names {
+		folder := store.Folder{Dir: filepath.Join(file.Dir(), name)}
+		if results, err := harness.ReadResults(folder); err == nil {
+			m.runner.Display.Warn(folder.Point(results.Verdict == harness.Invalid))
+		}
+	}
+}

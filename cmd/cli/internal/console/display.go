@@ -1,0 +1,74 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// FollowBuild implements [runner.Display].
+func (c *Console) FollowBuild(test *harness.Test) (stop func()) {
+	view := c.NewLiveView()
+	test.Watch = func(s harness.Status) { view.Show(runner.Progress{Done: s.PhaseDetail}) }
+	return view.Clear
+}
+
+// FollowRun implements [runner.Display].
+func (c *Console) FollowRun(ctx context.Context, test *harness.Test) (_ context.Context, stop func()) {
+	if test.Runtime == harness.VirtualRuntime {
+		c.Logger().Info("simulated nodes receive only the environment variables set with --env", "env", test.Env)
+		return c.NewLiveView().followVirtual(ctx, test)
+	}
+
+	view := c.newRunView(*test)
+	logs := *c
+	logs.Stderr = view
+	test.Log = logs.Logger()
+	if test.Watch == nil {
+		test.Watch = view.watch
+	}
+	stopWaiting := context.AfterFunc(ctx, view.interrupted)
+	return ctx, func() {
+		stopWaiting()
+		view.Clear()
+	}
+}
+
+// Log implements [runner.Display].
+func (c *Console) Log() io.Writer { return c.Stderr }
+
+// FollowBatch implements [runner.Display]. What is written to Stderr during the batch appears above its progress.
+func (c *Console) FollowBatch(ctx context.Context, o runner.BatchOptions) runner.BatchDisplay {
+	if c.soFar == nil {
+		c.soFar = &soFar{view: c.NewLiveView(), began: time.Now()}
+	}
+	stderr := c.Stderr
+	c.Stderr = c.soFar.view
+	return batchDisplay{soFar: c.soFar, ctx: ctx, options: o, restore: func() { c.Stderr = stderr }}
+}
+
+// batchDisplay shows the progress of one batch.
+type batchDisplay struct {
+	*soFar
+	ctx     context.Context
+	options runner.BatchOptions
+	restore func() // the console's Stderr
+}
+
+func (d batchDisplay) Building(detail string) { d.building.Store(&detail) }
+
+func (d batchDisplay) Waiting() { d.show(d.ctx, d.options) }
+
+func (d batchDisplay) Interrupted() { fmt.Fprintln(d.view, "! "+interruptedText) }
+
+func (d batchDisplay) Ended(result pool.Result) { d.add(result) }
+
+func (d batchDisplay) Stop() {
+	d.view.Clear()
+	d.restore()
+}

@@ -1,0 +1,154 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/faultname"
+)
+
+// runView puts the status of a run into a live view. Each phase gets a line that stays: on a terminal when it is over, and in a log
+// when it begins.
+type runView struct {
+	*LiveView
+	last  harness.Status
+	rates []float64 // one for each second of the load
+}
+
+func (c *Console) newRunView(test harness.Test) *runView {
+	v := &runView{LiveView: c.NewLiveView()}
+	nodes := cmp.Or(harness.AboutOf(test.Target).Roles.String(), harness.Counted(test.Nodes, "node"))
+	if test.Regions.Nodes() > 0 {
+		nodes += " in regions " + test.Regions.String()
+	}
+	title := fmt.Sprintf("%s · %s · %s · %s · %s · %s · seed %d", test.Target.Name(), test.Workload.Name,
+		cmp.Or(test.Plan, "none"), nodes,
+		harness.Counted(test.Concurrency, "client"), harness.HowLong(test.TimeLimit), test.Seed)
+	if v.terminal {
+		title = faintStyle.Styled(Shorten(title, v.width()))
+	}
+	fmt.Fprintln(v, title)
+	return v
+}
+
+// watch is harness.Test.Watch.
+func (v *runView) watch(s harness.Status) {
+	begins, goesOn := s.Phase != v.last.Phase, s.Phase != "" && s.Phase != harness.PhaseDone
+	if begins && v.terminal && v.last.Phase != "" {
+		v.Clear()
+		fmt.Fprintln(v, overLine(v.last, v.width()))
+	}
+	if s.Phase == harness.PhaseLoad && s.Elapsed >= time.Duration(len(v.rates)+1)*time.Second {
+		v.rates = append(v.rates, s.Rate)
+	}
+	switch v.last = s; {
+	case goesOn && begins && !v.terminal:
+		fmt.Fprintln(v, "  "+v.progress().Done)
+	case goesOn:
+		v.Show(v.progress())
+	}
+}
+
+// interruptedText is printed after the first Ctrl-C.
+const interruptedText = "interrupted: healing faults and checking the history (Ctrl-C again to quit)"
+
+func (v *runView) interrupted() { fmt.Fprintln(v, "! "+interruptedText) }
+
+// overLine returns the line of a phase that is over: its name, what it did and, on the right, how long it took.
+func overLine(s harness.Status, width int) string {
+	text := s.PhaseDetail
+	if s.Phase == harness.PhaseLoad {
+		text = harness.Counted(s.Ops.Total, "operation")
+	} else if s.Phase == harness.PhaseCheck && s.ToCheck > 0 {
+		text = harness.Counted(s.ToCheck, "key")
+	}
+	took := fmt.Sprintf("%8s", harness.HowLong(s.Elapsed))
+	room := max(width-len(took)-19, 5)
+	return fmt.Sprintf("  %s %-12s %-*s %s", okStyle.Styled("✓"), s.Phase, room, Shorten(text, room), took)
+}
+
+func (v *runView) progress() runner.Progress {
+	s := v.last
+	p := runner.Progress{Done: s.PhaseDetail}
+	switch {
+	case s.Phase == harness.PhaseLoad && s.Limit > 0:
+		p = loadProgress(s.Elapsed, s.Limit, s.Elapsed)
+		p.Found = foundText(s.Found)
+	case s.Phase == harness.PhaseCheck:
+		p = checkProgress(s)
+	case s.Found:
+		p.Found = foundText(true)
+	}
+	p.Done = strings.TrimSpace(fmt.Sprintf("%-12s %s", s.Phase, p.Done))
+	if len(s.Nodes) > 0 {
+		p.Details = v.details()
+	}
+	return p
+}
+
+// details returns the lines about the cluster.
+func (v *runView) details() []string {
+	s := v.last
+	calls := fmt.Sprintf("%.0f ops/s · clients waiting: %d", s.Rate, s.Waiting)
+	if s.Ops.Hung > 0 {
+		calls += fmt.Sprintf(" · hung: %d", s.Ops.Hung)
+	}
+	var nodes, on []string
+	for _, n := range s.Nodes {
+		word, style := nodeWord(n, s.Faults)
+		nodes = append(nodes, style.Styled(word))
+	}
+	faults := faintStyle.Styled("no active fault")
+	for _, f := range s.Faults {
+		on = append(on, Shorten(f.Fault+" "+f.Detail, 60))
+		faults = faultStyle.Styled("fault: " + strings.Join(on, " + "))
+	}
+	latency := fmt.Sprintf("p50 %.1f ms  p99 %.1f ms  ", s.Latency.P50, s.Latency.P99)
+	return []string{calls, strings.Join(nodes, "  "), faults, latency + sparkline(v.rates, v.width()-len(latency)-5)}
+}
+
+// nodeWord shows a node with a glyph and, if it is not a healthy follower, a word.
+func nodeWord(n harness.NodeStatus, active []history.Strike) (string, ansi.Style) {
+	partitioned := func(s history.Strike) bool { return s.Effects.Partitions && slices.Contains(s.Nodes, n.Name) }
+	switch {
+	case n.State == harness.Dead:
+		return "✕ " + n.Name + " dead", faultStyle
+	case n.State == harness.Paused:
+		return "‖ " + n.Name + " paused", faultStyle
+	case len(n.Faults) > 0 && n.Leader:
+		return "◌ " + n.Name + " leader, faulted", faultStyle
+	case slices.ContainsFunc(active, partitioned):
+		return "◌ " + n.Name + " partitioned", faultStyle
+	case len(n.Faults) > 0:
+		return "◌ " + n.Name + " " + faultname.Kind(n.Faults[0]), faultStyle
+	case n.Leader:
+		return "◉ " + n.Name + " leader", okStyle
+	}
+	return "● " + n.Name, okStyle
+}
+
+// sparkline draws the last values as a bar chart of one line.
+func sparkline(values []float64, width int) string {
+	values = values[max(0, len(values)-max(width, 0)):]
+	top := 0.0
+	for _, v := range values {
+		top = max(top, v)
+	}
+	var line strings.Builder
+	for _, v := range values {
+		height := 0
+		if top > 0 {
+			height = min(int(v/top*7.999), 7)
+		}
+		line.WriteRune([]rune("▁▂▃▄▅▆▇█")[height])
+	}
+	return line.String()
+}

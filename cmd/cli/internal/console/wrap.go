@@ -1,0 +1,51 @@
+package console
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+)
+
+// Shorten makes one line of a text, with at most so many characters.
+func Shorten(text string, limit int) string {
+	runes := []rune(strings.Map(func(r rune) rune {
+		if r < ' ' || r == 0x7f {
+			return ' '
+		}
+		return r
+	}, text))
+	if len(runes) <= limit {
+		return string(runes)
+	}
+	return string(runes[:limit-1]) + "…"
+}
+
+// Wrap breaks a text between words into lines of at most width characters. It does not break long words.
+func Wrap(text string, width int) []string { return wrapWords(strings.Fields(text), width) }
+
+func wrapWords(words []string, width int) []string {
+	var lines []string
+	line := ""
+	for _, word := range words {
+		if line != "" && len([]rune(line))+1+len([]rune(word)) > width {
+			lines, line = append(lines, line), ""
+		}
+		line = strings.TrimPrefix(line+" "+word, " ")
+	}
+	return append(lines, line)
+}
+
+// quotedWord matches a word, which extends over any text in single quotes. An apostrophe inside a word starts no such text.
+var quotedWord = regexp.MustCompile(`'[^']*'\S*|\S+`)
+
+// Hanging wraps a text that follows a label, and aligns the further lines with the first.
+func Hanging(label, text string, width int) string {
+	indent := len([]rune(label))
+	lines := wrapWords(quotedWord.FindAllString(text, -1), width-indent)
+	return label + strings.Join(lines, "\n"+strings.Repeat(" ", indent))
+}
+
+// OneLine returns a text from anywhere as one printable line.
+func OneLine(text string) string {
+	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
+}

@@ -1,0 +1,37 @@
+package nightly
+
+import (
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runnertest"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/exitcode"
+)
+
+func TestMain(m *testing.M) { runnertest.Main(m) }
+
+func TestAFailureIsNewOnlyInItsFirstNight(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates clusters")
+	}
+	r := runnertest.New(t)
+	plan := plans.Plan{
+		Target: "lww", Workload: "register-once", Nemesis: "partition", Require: "linearizable", Runtime: harness.VirtualRuntime,
+		Rate: 100, TimeLimit: 10 * time.Second, Seed: new(uint64(1)),
+	}
+	tests, err := Tests(t.Context(), r, []plans.Repeated{{Plan: plan}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// Each night has one run, so the second only repeats the seed that has failed.
+	o := Options{Out: t.TempDir(), Budget: time.Hour, Runs: 1, FailOn: FailOnNew}
+	for _, want := range []int{exitcode.Violation, exitcode.Valid} {
+		night, err := Run(t.Context(), r, tests, o)
+		if err != nil || !night.Finished || night.Exit != want || len(night.New)+len(night.Known) != 1 {
+			t.Fatalf("exit code %d, want %d: %s (%v)", night.Exit, want, night.Headline, err)
+		}
+	}
+}

@@ -1,0 +1,49 @@
+// Package scaffold implements capsize init. It writes the plan and the nightly workflow of the project in the current directory, from a
+// server's command or from a Compose file.
+package scaffold
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
+)
+
+// Project is the current directory. Its methods print what they find and write. All fields are required.
+type Project struct {
+	*console.Console
+	Runner *runner.Runner
+	Gate   *trust.Gate // admits the commands of an existing plan
+}
+
+//go:embed workflow.yml
+var workflow []byte
+
+const workflowFile = ".github/workflows/capsize.yml"
+
+// writeWorkflow writes the workflow unless there is one.
+func (pr Project) writeWorkflow() error {
+	if _, err := os.Lstat(workflowFile); err == nil {
+		return nil
+	}
+	_, err := pr.writeNew(workflowFile, workflow)
+	return err
+}
+
+// writeNew writes a file unless there is one, and reports whether it did.
+func (pr Project) writeNew(path string, content []byte) (bool, error) {
+	if _, err := os.Lstat(path); err == nil {
+		fmt.Fprintf(pr.Stdout, "%s already exists and was not changed\n", path)
+		return false, nil
+	}
+	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, content, 0o644)); err != nil {
+		return false, err
+	}
+	fmt.Fprintln(pr.Stdout, "wrote", path)
+	return true, nil
+}

@@ -1,0 +1,88 @@
+package trust
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+)
+
+// Gate decides whether the commands in a file may run.
+type Gate struct {
+	AllowAll bool      // the user has allowed untrusted commands for this time
+	Log      io.Writer // shows the commands that AllowAll admits
+
+	admitted []string // the commands so far, as they were shown
+}
+
+// HasAdmitted reports whether any file had commands.
+func (g *Gate) HasAdmitted() bool { return len(g.admitted) > 0 }
+
+// Admit refuses the commands of a file, unless the user trusts them or has allowed them for this time.
+func (g *Gate) Admit(commands []string, from string) error {
+	shown := Indented(commands)
+	if len(commands) == 0 || slices.Contains(g.admitted, shown) {
+		return nil
+	}
+
+	record, _ := Open() // an unreadable record trusts nothing
+	switch {
+	case g.AllowAll:
+		fmt.Fprintln(g.Log, report.Printable("commands from "+from+":"+shown))
+	case !record.Allows(commands):
+		return refuseCommands(record, shown, from)
+	}
+	g.admitted = append(g.admitted, shown)
+	return nil
+}
+
+func refuseCommands(record Record, shown, from string) error {
+	refusal := advice.Refuse("%s contains commands that would run on your machine:%s", from, shown)
+	if record.Has(from) {
+		refusal = refusal.Because(errors.New("they have changed since you trusted the plan"))
+	}
+
+	do := "if you trust these commands, add --" + cmdline.AllowFlag
+	if !plans.IsFile(from) || filepath.Base(from) == store.ReproFile {
+		return refusal.Try(do)
+	}
+	command := cmdline.New("trust")
+	if from != plans.DefaultFile {
+		command = cmdline.New("trust", from)
+	}
+	return refusal.Try(do + ", or trust the plan with: " + command.String())
+}
+
+// Indented returns each line of some commands after a newline and an indentation.
+func Indented(commands []string) string {
+	return strings.ReplaceAll("\n"+strings.Join(commands, "\n"), "\n", "\n    ")
+}
+
+// Set is [Record.Set] for the current directory.
+func Set(path string, tests ...[]string) error {
+	record, err := Open()
+	if err == nil {
+		err = record.Set(path, tests...)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot store the trust: %w", err)
+	}
+	return nil
+}
+
+// ReadPlan reads a plan for one run, and admits its commands.
+func (g *Gate) ReadPlan(path string) (plans.Plan, error) {
+	p, err := plans.Read(path)
+	if err != nil {
+		return p, err
+	}
+	return p, g.Admit(p.Commands(), path)
+}

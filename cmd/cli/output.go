@@ -1,0 +1,121 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+)
+
+// output is the options for printing results.
+type output struct {
+	out  string // the folder of runs
+	json bool
+	full bool   // print everything that is known
+	page string // where the report was written; "" means to the folder of the run, if at all
+	runs string // what many runs showed together, of which one is printed
+}
+
+// outUsage describes the flag --out.
+const outUsage = "store and look up run directories in `DIR`"
+
+func (o *output) bind(c *cobra.Command) {
+	c.Flags().StringVar(&o.out, "out", store.DefaultOut, outUsage)
+	c.Flags().BoolVar(&o.json, "json", false, "print the results as JSON, as in results.json")
+}
+
+// finding returns a command that finds the same runs.
+func (o *output) finding(c cmdline.Command) cmdline.Command {
+	if o.out == store.DefaultOut {
+		return c
+	}
+	return c.With("out", o.out)
+}
+
+// present prints the results as one JSON object or as text.
+func (a *app) present(res harness.Results, o output) error {
+	if o.json {
+		return a.PrintJSON(res)
+	}
+	in, err := a.records.Gather(res)
+	if err != nil {
+		return err
+	}
+	if page := in.Folder + "/" + store.ReportFile; o.page == "" && in.Folder != "" {
+		if _, err := os.Stat(page); err == nil {
+			o.page = page
+		}
+	}
+	return report.Text(a.Stdout, in, a.textOptions(o))
+}
+
+func (a *app) textOptions(o output) report.TextOptions {
+	return report.TextOptions{
+		Width: console.Width(a.Stdout), Color: a.Styled(a.Stdout), Full: o.full, Page: o.page, Runs: o.runs, Wording: a.Wording,
+	}
+}
+
+// writePage writes a page to a file.
+func writePage(path string, render func(io.Writer) error) error {
+	file, err := os.Create(filepath.Clean(path))
+	if err != nil {
+		return advice.Refuse("cannot write the HTML report: %v", err)
+	}
+	return errors.Join(render(file), file.Close())
+}
+
+// replaceable returns an error if a file must not be written. "" means that there is no file to write.
+func replaceable(file string, force bool) error {
+	info, err := os.Stat(file)
+	switch {
+	case file == "" || err != nil:
+		return nil
+	case !info.Mode().IsRegular():
+		return advice.Refuse("cannot overwrite %s: not a regular file", file).Try("choose another file name")
+	case !force:
+		return advice.Refuse("%s already exists", file).Try("choose another file name, or add --force to overwrite the file")
+	}
+	return nil
+}
+
+// writeHistory writes a history as [app.writeTo] does.
+func (a *app) writeHistory(ctx context.Context, file string, h history.History, form string) error {
+	return a.writeTo(ctx, file, func(w io.Writer) error { return history.Write(w, h, form) })
+}
+
+// writeTo writes a file, or to stdout if it has no name.
+func (a *app) writeTo(ctx context.Context, file string, write func(io.Writer) error) error {
+	if file == "" {
+		return write(a.Stdout)
+	}
+	return replaceWith(ctx, file, write)
+}
+
+// replaceWith replaces a file atomically, unless ctx has ended.
+func replaceWith(ctx context.Context, path string, write func(io.Writer) error) error {
+	err := store.Replace(path, func(w io.Writer) error { return cmp.Or(write(w), ctx.Err()) })
+	if errors.Is(err, fs.ErrNotExist) {
+		return advice.Refuse("cannot write %s: directory %s does not exist", filepath.Base(path), filepath.Dir(path)).
+			Try("mkdir -p " + report.Quoted(filepath.Dir(path)))
+	}
+	return err
+}
+
+// roundedBudget rounds an estimate up to whole minutes.
+func roundedBudget(estimate time.Duration) time.Duration {
+	return estimate.Truncate(time.Minute) + time.Minute
+}

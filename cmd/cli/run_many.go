@@ -1,0 +1,135 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+)
+
+// runMany makes runs with one seed after the other. It says what they found together, and shows the first one that
+// found a violation, or else the worst.
+func (a *app) runMany(ctx context.Context, series runner.Series, runs, jobs int, o output) error {
+	if _, err := a.runner.Build(ctx, series.Test); err != nil { // or else each run would report the error
+		return err
+	}
+
+	p := series.Plan
+	all := report.Runs{Target: p.Target, Wanted: runs, Virtual: p.Runtime == harness.VirtualRuntime}
+	sums := newTotals(runs)
+	made := 0
+	next := func() (pool.Job, bool) {
+		if p.FailFast && all.Count(ExitViolation) > 0 {
+			all.Wanted = made
+		}
+		if made == all.Wanted || all.Count(ExitUsage) > 0 {
+			return pool.Job{}, false
+		}
+		q := series.Nth(made)
+		made++
+		return pool.Job{Name: fmt.Sprintf("%s with seed %d", p.Target, *q.Seed), Plan: q, SkipReports: all.Virtual}, true
+	}
+	options := runner.BatchOptions{Out: o.out, Runs: runs, Jobs: jobs}
+	if all.Virtual && jobs == 0 {
+		options.Jobs = runtime.GOMAXPROCS(0) // they never wait
+	}
+	err := a.runner.Batch(ctx, options, next, func(e pool.Result) {
+		sums.add(e)
+		needless := all.Add(report.Run{Seed: *e.Plan.Seed, Results: e.Results, Exit: e.Exit, Err: e.Err})
+		a.Warn(os.RemoveAll(needless.Results.Dir))
+
+		// Rendering the reports takes a large part of a simulated run's time, and most runs repeat a known outcome.
+		isKept := e.Results.Dir != "" && e.Results.Dir != needless.Results.Dir
+		if e.SkipReports && isKept && e.Exit != ExitValid && e.Results.ErrorKind != harness.ErrorDiskFull {
+			a.Warn(report.Write(e.Results))
+		}
+	})
+	return a.presentMany(ctx, &all, sums, series, o, err)
+}
+
+// presentMany sets the exit code of many runs, and prints their results. err is the error of an interrupted batch.
+func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, series runner.Series, o output, err error) error {
+	kept := all.Kept()
+	if len(kept) == 0 {
+		a.exit = ExitInterrupted
+		return err
+	}
+	worst := kept[0]
+	if last := kept[len(kept)-1]; last.Exit == ExitInterrupted && len(kept) > 1 {
+		a.Warn(os.RemoveAll(last.Results.Dir))
+	}
+	a.exit = all.Exit()
+	if err != nil {
+		a.exit = ExitInterrupted
+	}
+	if worst.Exit == ExitUsage && worst.Err != nil { // a worker passes on only the text of its refusal
+		return advice.Refuse("%v", worst.Err)
+	}
+	if worst.Results.Dir == "" {
+		if sums.Completed > 1 { // the error is that of one run
+			fmt.Fprintf(a.Stderr, "%s\n", report.Printable(all.String()))
+		}
+		return cmp.Or(worst.Err, err)
+	}
+	if worst.Exit != ExitInterrupted && worst.Results.ErrorKind != harness.ErrorDiskFull {
+		a.Warn(all.Write())
+	}
+	a.Warn(store.Folder{Dir: worst.Results.Dir}.Point(worst.Exit == ExitViolation))
+	if o.json {
+		return a.PrintJSON(resultsWithTotals{worst.Results, sums})
+	}
+	if worst.Exit == ExitInterrupted {
+		return a.present(worst.Results, o)
+	}
+	if worst.Exit == ExitValid {
+		return report.Text(a.Stdout, report.Input{Results: all.Together()}, a.textOptions(o))
+	}
+	o.runs = all.String() + "\nThe first of these runs:"
+	if all.Virtual && worst.Exit == ExitViolation && ctx.Err() == nil {
+		o.runs = all.String() + "\n" + a.introduceSimulated(ctx, worst, series.WithSeed(worst.Seed))
+	}
+	if err := a.present(worst.Results, o); err != nil {
+		return err
+	}
+	_, err = io.WriteString(a.Stdout, sums.seedLine(worst.Exit, console.Width(a.Stdout)))
+	return err
+}
+
+// introduceSimulated returns the line before the first violation of a search, which says whether its seed repeats it.
+func (a *app) introduceSimulated(ctx context.Context, run report.Run, p plans.Plan) string {
+	history := "a different history"
+	if a.repeats(ctx, run, p) {
+		history = "the same history"
+	}
+	return "The first of these runs (repeating its seed gave " + history + "):"
+}
+
+// repeats reports whether a second simulation of a run has the same history. A supervised run has had one already.
+func (a *app) repeats(ctx context.Context, run report.Run, p plans.Plan) bool {
+	folder := store.Folder{Dir: run.Results.Dir}
+	var info harness.RunInfo
+	if err := folder.ReadJSON(store.RunFile, &info); err == nil && info.Repeated && info.Divergence == "" {
+		return true
+	}
+
+	again := a.runner.Simulate(ctx, pool.Job{Plan: p, SkipReports: true}, filepath.Dir(folder.Dir))
+	isSame := repro.SameHistory(folder.Dir, again.Dir)
+	if again.Dir != "" {
+		a.Warn(errors.Join(os.RemoveAll(again.Dir), folder.Point(true)))
+	}
+	return isSame
+}
