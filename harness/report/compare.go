@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 )
 
 // Comparison is what several targets did under the same load and the same faults.
@@ -32,11 +33,12 @@ type Comparison struct {
 func (c *Comparison) Finish() {
 	for i, t := range c.Targets {
 		t.position = cmp.Or(t.position, i+1)
+		t.assess()
 		t.summarize()
 		t.choose()
-		t.tradeoff = c.assess(t)
-		t.Correct = t.tradeoff.group == correct
-		t.Violated = t.tradeoff.group.hasVerdict() && !t.tradeoff.group.isKept()
+		t.tradeoff = c.tradeoffOf(t)
+		t.Correct = t.assessed.Verdict == correctness.Correct
+		t.Violated = t.assessed.Verdict.IsViolated()
 		t.Tradeoff = targetName(t.Target) + " " + c.tradeoffText(t).String()
 		if len(t.measured) > 0 {
 			t.Available = &t.tradeoff.available

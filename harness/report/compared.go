@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/internal/runcount"
 	"github.com/capsize-dev/capsize/internal/stats"
@@ -90,8 +91,8 @@ type Compared struct {
 	tradeoff    tradeoff
 	worstOutage Reading
 	trials      []trialResult
-	cells       map[Trial]*trialCell
-	required    []harness.Guarantee
+	evidence    []correctness.Run
+	assessed    correctness.Assessment
 	position    int // in the order in which the targets were given, counted from 1
 	hasRoles    bool
 	inMemory    bool // its disks were in memory, so an fsync cost nothing
@@ -138,12 +139,13 @@ func (c *Compared) Add(in Input) {
 	if r.Verdict == harness.Unknown {
 		c.Hollow = append(c.Hollow, sentence(r.Reason))
 	}
-	isMeasured := conclusive(r) && hadFaults && !in.Info.StoppedAtViolation
-	if isMeasured {
+	run := evidenceOf(ownFaults, in)
+	run.IsPartial = !hadFaults || in.Info.StoppedAtViolation
+	if run.CanPass() {
 		c.measure(in)
 	}
-	c.require(r.Require)
-	c.addToCell(ownFaults, in, isMeasured)
+	c.evidence = append(c.evidence, run)
+	c.assess()
 }
 
 // doubts lists the reasons of the runs without a verdict, except for runs that were only too weak.
@@ -175,7 +177,7 @@ func promised(f harness.Finding) bool { return f.Promised }
 // countLost adds the lost writes of a run, and those that were acknowledged.
 func (c *Compared) countLost(in Input) {
 	lost, atLeast := lostWrites(in)
-	if lost == 0 && !conclusive(in.Results) {
+	if lost == 0 && !correctness.IsConclusive(in.Results) {
 		return // it does not show that its writes survived
 	}
 
@@ -191,7 +193,9 @@ func (c *Compared) countLost(in Input) {
 func (c *Compared) choose() {
 	switch {
 	case c.BadRuns > 0:
-		c.shown = slices.MaxFunc(c.runs, func(a, b Input) int { return slices.Compare(severityOf(a), severityOf(b)) })
+		c.shown = slices.MaxFunc(c.runs, func(a, b Input) int {
+			return slices.Compare(evidenceOf(ownFaults, a).Severity(), evidenceOf(ownFaults, b).Severity())
+		})
 	case len(c.measured) > 0:
 		middle := slices.Index(c.silent[1], median(c.silent[1]))
 		c.shown = c.measured[middle]
@@ -209,28 +213,14 @@ func (c *Compared) choose() {
 	}
 }
 
-// severityOf returns the keys by which runs are ordered from the best to the worst.
-func severityOf(in Input) []int {
-	r := in.Results
-	lost, _ := lostWrites(in)
-	brokenPromise, wrong := 0, 0
-	for _, f := range r.Findings {
-		wrong += f.Count
-		if f.Promised {
-			brokenPromise = 1
-		}
-	}
-	return []int{brokenPromise, lost, len(r.Findings), wrong}
-}
-
 // chooseFinding sets what the row says first: a promise that a partition broke, or else lost writes, or else the worst
 // that a partition showed, or else what a further run broke.
 func (c *Compared) chooseFinding() {
 	if c.BadRuns == 0 {
-		if a := c.worstAnomaly(); a != nil && a.isViolation() {
+		if a := c.assessed.Worst; a != nil && a.IsViolation() {
 			c.told = &a.Finding
-			c.toldFolder = a.folder
-			c.Finding = a.trial.title() + ": " + sentence(a.Summary)
+			c.toldFolder = a.Folder
+			c.Finding = Trial(a.Kind).title() + ": " + sentence(a.Summary)
 		}
 		return
 	}

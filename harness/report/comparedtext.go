@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 )
 
 // story says in one sentence what was wrong, and in how many runs.
@@ -15,7 +16,7 @@ func (c *Compared) story() string {
 	switch {
 	case c.Runs == 0:
 		return "No run completed"
-	case c.Lost > 0 && losesData(*c.told):
+	case c.Lost > 0 && correctness.LosesData(*c.told):
 		worst := c.Metrics[metricLost]
 		lost := worst.Text + " " + worst.Detail + " acknowledged writes were lost"
 		if c.Runs == 1 {
@@ -46,10 +47,10 @@ func (c *Compared) story() string {
 // notes says what else there is to know: in short what failed, and which targets are alike.
 func (c *Compared) notes() []string {
 	var notes []string
-	if c.tradeoff.known != "" {
-		notes = append(notes, "This target "+c.tradeoff.known)
+	if c.assessed.Known != "" {
+		notes = append(notes, "This target "+c.assessed.Known)
 	}
-	if g := c.checkedBeyondPromises(); g != "" && c.BadRuns == 0 {
+	if g := c.assessed.BeyondPromises; g != "" {
 		notes = append(notes, "This target does not promise the "+clean(string(g), 40)+" guarantee")
 	}
 	for _, e := range c.shown.Results.Exclusions {
@@ -69,7 +70,7 @@ func (c *Compared) notes() []string {
 	if n := len(c.Errors); n > 0 {
 		notes = append(notes, fmt.Sprintf("%s failed: %s", harness.Counted(n, "run"), c.Errors[0]))
 	}
-	if left := slices.DeleteFunc(slices.Clone(c.runs), func(in Input) bool { return conclusive(in.Results) }); len(left) > 0 {
+	if left := slices.DeleteFunc(slices.Clone(c.runs), func(in Input) bool { return correctness.IsConclusive(in.Results) }); len(left) > 0 {
 		notes = append(notes, fmt.Sprintf("The metrics exclude %s: %s",
 			harness.Counted(len(left), "inconclusive run"), whyInconclusive(left[0].Results)))
 	}
@@ -104,8 +105,8 @@ func (c *Compared) mark() string {
 	case c.told != nil && c.Runs > 0:
 		glyph, words := c.label(*c.told)
 		return glyph + " " + upper(words) + "."
-	case c.tradeoff.group == knownIncorrect:
-		return string(markViolated) + " " + groups[knownIncorrect].name + "."
+	case c.assessed.Verdict == correctness.KnownIncorrect:
+		return string(markViolated) + " " + groups[correctness.KnownIncorrect].name + "."
 	}
-	return string(groups[c.tradeoff.group].mark)
+	return string(groups[c.assessed.Verdict].mark)
 }

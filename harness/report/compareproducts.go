@@ -3,6 +3,8 @@ package report
 import (
 	"cmp"
 	"slices"
+
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 )
 
 // Choice is the answer of a comparison for one product.
@@ -60,8 +62,8 @@ func compareClosest(a, b *Compared) int {
 
 // violatedFaults counts the kinds of run with a violation, except for the search.
 func (c *Compared) violatedFaults() (count int) {
-	for trial, x := range c.cells {
-		if trial != Swarm && x.violations > 0 {
+	for kind, x := range c.assessed.Cells {
+		if kind != correctness.Swarm && x.Violations > 0 {
 			count++
 		}
 	}
@@ -110,7 +112,7 @@ func (c *Comparison) refutation(p *product) citedText {
 	if slices.ContainsFunc(p.settings, func(t *Compared) bool { return !t.Violated }) {
 		lead = ": no setting with a verdict was correct. "
 	}
-	if p.best.Rung > 0 && p.best.tradeoff.group != knownIncorrect {
+	if p.best.Rung > 0 && p.best.assessed.Verdict != correctness.KnownIncorrect {
 		lead += "Even "
 	}
 	return slices.Concat(uncited(lead+p.nameOf(p.best, "The")+" "), c.resultText(p.best), uncited("."))

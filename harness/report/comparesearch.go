@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/internal/stats"
 )
 
@@ -22,13 +23,12 @@ type Search struct {
 
 // Add counts a run. If the comparison needs the run as evidence, the caller must keep it and pass it to [Compared.AddTrial].
 func (s *Search) Add(r harness.Results) (isEvidence bool) {
-	required := slices.DeleteFunc(slices.Clone(r.Require.Guarantees), func(g harness.Guarantee) bool { return g == harness.Nothing })
-	isViolation := func(f harness.Finding) bool { return levelOf(f, Swarm, required) > toleratedAnomaly }
+	run := correctness.Run{Kind: correctness.Swarm, Results: r}
 	switch {
-	case slices.ContainsFunc(r.Findings, isViolation):
+	case run.Violates():
 		s.Violated = append(s.Violated, r.Seed)
 		return true
-	case decides(r):
+	case run.CanPass():
 		s.Passed = append(s.Passed, r.Seed)
 	default:
 		s.Inconclusive = append(s.Inconclusive, r.Seed)
@@ -38,7 +38,7 @@ func (s *Search) Add(r harness.Results) (isEvidence bool) {
 		s.OtherViolations++
 		isEvidence = s.OtherViolations == 1
 	}
-	return isEvidence || isSuspect(r, Swarm)
+	return isEvidence || run.IsSuspect()
 }
 
 // Runs returns the number of runs, including the inconclusive ones.
@@ -93,6 +93,6 @@ func (c *Compared) wasSearched() bool {
 
 // restsOnSearch reports whether there was a search, and every target that kept the requirements has had it.
 func (c *Comparison) restsOnSearch() bool {
-	isSpared := func(t *Compared) bool { return t.tradeoff.group.isKept() && !t.wasSearched() }
+	isSpared := func(t *Compared) bool { return t.assessed.Verdict.IsKept() && !t.wasSearched() }
 	return slices.ContainsFunc(c.Targets, (*Compared).wasSearched) && !slices.ContainsFunc(c.Targets, isSpared)
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
@@ -24,14 +25,14 @@ func TestASearchSupportsOrRefutesATarget(t *testing.T) {
 		last         Input
 		kept         int
 		cell, answer string
-		need         standing
+		need         correctness.Standing
 	}{
-		"clean":           {fixtureOf(400), 0, "✓ 60 runs (failure rate ≤4.9%)", "and in a simulated search, kv was correct", needHeld},
-		"weak":            {inconclusive(rulename.EnoughOperations), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", needHeld},
-		"no recovery":     {inconclusive(rulename.Recovered), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", needHeld},
-		"another promise": {crashed, 1, "✓ 60 runs (failure rate ≤4.9%); tolerated: crash", "kv was correct", needHeld},
-		"lost write":      {lossy(), 1, "✗ lost 3 writes (in 1 of 60 runs)", "no setting was correct", needBroken},
-		"unconfirmed":     {unconfirmed, 1, "? inconclusive", "there is no verdict for kv", needUndecided},
+		"clean":           {fixtureOf(400), 0, "✓ 60 runs (failure rate ≤4.9%)", "and in a simulated search, kv was correct", correctness.NeedHeld},
+		"weak":            {inconclusive(rulename.EnoughOperations), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", correctness.NeedHeld},
+		"no recovery":     {inconclusive(rulename.Recovered), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", correctness.NeedHeld},
+		"another promise": {crashed, 1, "✓ 60 runs (failure rate ≤4.9%); tolerated: crash", "kv was correct", correctness.NeedHeld},
+		"lost write":      {lossy(), 1, "✗ lost 3 writes (in 1 of 60 runs)", "no setting was correct", correctness.NeedBroken},
+		"unconfirmed":     {unconfirmed, 1, "? inconclusive", "there is no verdict for kv", correctness.NeedUndecided},
 	} {
 		target := targetWith("kv", withOutage(fixtureOf(400), 700))
 		target.Search = &Search{}
@@ -56,7 +57,7 @@ func TestASearchSupportsOrRefutesATarget(t *testing.T) {
 		if cell != c.cell || kept != c.kept || target.Search.Runs() != 60 || !strings.Contains(all.Answer, c.answer) {
 			t.Errorf("%s: the cell is %q, %d runs were kept, and the answer is %q", name, cell, kept, all.Answer)
 		}
-		if met, isDecided := target.Needs["durable"]; met != (c.need == needHeld) || isDecided == (c.need == needUndecided) {
+		if met, isDecided := target.Needs["durable"]; met != (c.need == correctness.NeedHeld) || isDecided == (c.need == correctness.NeedUndecided) {
 			t.Errorf("%s: the requirements are %v, and %v are open", name, target.Needs, target.Open)
 		}
 	}

@@ -120,7 +120,7 @@ func (c *Comparison) table() comparisonTable {
 
 	for _, p := range c.products() {
 		for i, t := range p.settings {
-			g := groups[t.tradeoff.group]
+			g := groups[t.assessed.Verdict]
 			row := settingRow{comparedRow: c.row(t), StartsProduct: i == 0, Verdict: g.name, Class: g.class, Simulated: t.Simulated && real > 0}
 			for _, trial := range trials {
 				row.Measured = append(row.Measured, c.markedCell(t, trial))
@@ -152,7 +152,7 @@ func (c *Comparison) metricCell(t *Compared, metric string) tableCell {
 // markedCell shows what one kind of run found, and how many runs support that.
 func (c *Comparison) markedCell(t *Compared, trial Trial) tableCell {
 	x := t.cellOf(trial)
-	violations, runs := x.violations, x.violations+x.passed
+	violations, runs := x.Violations, x.Violations+x.Passed
 	if trial == Swarm && t.Search != nil {
 		rate := t.Search.rate()
 		violations, runs = rate.Hits, rate.Runs
@@ -162,10 +162,10 @@ func (c *Comparison) markedCell(t *Compared, trial Trial) tableCell {
 	mark := t.markOf(trial)
 	switch {
 	case mark == markViolated:
-		text = x.anomaly.brief()
+		text = briefAnomaly(x.Anomaly)
 		note = uncited("in " + harness.Number(violations) + " of " + harness.Counted(runs, "run"))
 	case mark == markUndecided:
-		text = citedText{{Text: "inconclusive", Folder: x.folder}}
+		text = citedText{{Text: "inconclusive", Folder: x.Folder}}
 	case mark == markUntested && trial == Swarm && t.Violated:
 		text = uncited("not needed")
 	case mark == markUntested:
@@ -174,14 +174,14 @@ func (c *Comparison) markedCell(t *Compared, trial Trial) tableCell {
 		text = uncited(harness.Counted(runs, "run"))
 		note = uncited("failure rate " + t.Search.bound())
 	case trial == FlatOut:
-		text = citedText{{Text: harness.Number(int(t.Rate)) + " ops/s", Folder: x.folder}}
+		text = citedText{{Text: harness.Number(int(t.Rate)) + " ops/s", Folder: x.Folder}}
 	default:
-		text = citedText{{Text: harness.Counted(runs, "run"), Folder: x.folder}}
+		text = citedText{{Text: harness.Counted(runs, "run"), Folder: x.Folder}}
 	}
 
 	result := tableCell{Mark: mark, Class: mark.class(), Text: c.links(text), Note: c.links(note)}
-	if x.anomaly != nil && !x.anomaly.isViolation() {
-		result.Tolerated = c.links(x.anomaly.brief())
+	if x.Anomaly != nil && !x.Anomaly.IsViolation() {
+		result.Tolerated = c.links(briefAnomaly(x.Anomaly))
 	}
 	return result
 }

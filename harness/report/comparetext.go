@@ -285,8 +285,8 @@ const stripLabelWidth, stripValueWidth = 13, 8
 func (c *Comparison) printEvidence(p *printer) {
 	p.line(p.style.dim(padLeft("availability during the "+c.terms().Fault+":   reads  writes", p.width)))
 	for i, t := range c.Targets {
-		if i == 0 || t.tradeoff.group != c.Targets[i-1].tradeoff.group {
-			p.line(p.style.bold(groups[t.tradeoff.group].name))
+		if i == 0 || t.assessed.Verdict != c.Targets[i-1].assessed.Verdict {
+			p.line(p.style.bold(groups[t.assessed.Verdict].name))
 		}
 		r := c.row(t)
 		p.paragraph("  ", 2, p.style.bold, r.Target)

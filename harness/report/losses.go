@@ -6,9 +6,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 )
-
-func losesData(f harness.Finding) bool { return f.Breaks([]harness.Guarantee{harness.Durable}) != "" }
 
 // lossFindings returns the findings that count the lost writes of a run. Others that break durability, such as lost
 // updates, may be about the same writes, so they count only if there are no others.
@@ -17,7 +16,7 @@ func lossFindings(r harness.Results) []harness.Finding {
 	for _, f := range r.Findings {
 		if f.Guarantee == harness.Durable {
 			direct = append(direct, f)
-		} else if losesData(f) {
+		} else if correctness.LosesData(f) {
 			indirect = append(indirect, f)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 )
 
@@ -159,7 +160,7 @@ func lostReading(in Input) (r Reading, known bool) {
 	isDurable := func(c harness.Check) bool {
 		return c.Verdict == harness.Valid && c.Guarantee.Includes(harness.Durable) || c.Weaker[harness.Durable] == harness.Valid
 	}
-	return r, conclusive(in.Results) && slices.ContainsFunc(in.Results.Checks, isDurable)
+	return r, correctness.IsConclusive(in.Results) && slices.ContainsFunc(in.Results.Checks, isDurable)
 }
 
 func countText(n int, atLeast bool) string {

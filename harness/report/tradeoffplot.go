@@ -3,6 +3,7 @@ package report
 import (
 	"math"
 
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -45,11 +46,11 @@ func outagePosition(ms float64) float64 {
 
 // plot returns nil if no target has a point.
 func (c *Comparison) plot() *tradeoffPlot {
-	var points [noVerdict][]plotPoint
+	var points [correctness.NoVerdict][]plotPoint
 	var omitted []string
 	for _, t := range c.Targets {
 		outage, hasSides := t.Metrics[metricOutage]
-		if !hasSides || !t.tradeoff.group.hasVerdict() {
+		if !hasSides || !t.assessed.Verdict.IsDecided() {
 			omitted = append(omitted, targetName(t.Target))
 			continue
 		}
@@ -58,15 +59,15 @@ func (c *Comparison) plot() *tradeoffPlot {
 		if math.IsInf(outage.value, 1) {
 			point.Outage.Text = untilHealed // its lower bound would look shorter than the outages to its left
 		}
-		points[t.tradeoff.group] = append(points[t.tradeoff.group], point)
+		points[t.assessed.Verdict] = append(points[t.assessed.Verdict], point)
 	}
 	if len(omitted) == len(c.Targets) {
 		return nil
 	}
 
 	plot := &tradeoffPlot{Omitted: prose.And(omitted)}
-	for g := range noVerdict {
-		if len(points[g]) > 0 || g == correct { // an empty band shows that nothing was correct
+	for g := range correctness.NoVerdict {
+		if len(points[g]) > 0 || g == correctness.Correct { // an empty band shows that nothing was correct
 			plot.Bands = append(plot.Bands, plotBand{groups[g].name, groups[g].class, points[g]})
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -26,7 +27,7 @@ func (t citedText) String() string {
 func (c *Comparison) answer() string {
 	var open, doubts []string
 	for _, t := range c.Targets {
-		if !t.tradeoff.group.hasVerdict() {
+		if !t.assessed.Verdict.IsDecided() {
 			open = append(open, targetName(t.Target))
 		}
 		// Without a conclusive run, a target's own sentence gives the reason.
@@ -121,27 +122,27 @@ func (c *Compared) qualifiedName() string {
 
 // tradeoffText follows the name of a target. It says what the target kept and what that cost, or else what it violated.
 func (c *Comparison) tradeoffText(t *Compared) citedText {
-	if !t.tradeoff.group.isKept() {
+	if !t.assessed.Verdict.IsKept() {
 		return append(c.resultText(t), uncited(".")...)
 	}
 	text := c.keptText(t, true)
-	if a := t.tradeoff.anomaly; a != nil {
-		text = slices.Concat(text, uncited(". It "), a.text(c.terms()), uncited(", which the requirements allow"))
+	if a := t.assessed.Worst; a != nil {
+		text = slices.Concat(text, uncited(". It "), anomalyText(a, c.terms()), uncited(", which the requirements allow"))
 	}
 	return append(text, uncited(".")...)
 }
 
 // resultText says why a target is not among those that kept the requirements.
 func (c *Comparison) resultText(t *Compared) citedText {
-	switch t.tradeoff.group {
-	case didNotRun:
+	switch t.assessed.Verdict {
+	case correctness.DidNotRun:
 		return uncited(strings.Join(append([]string{"did not run"}, t.Errors[:min(len(t.Errors), 1)]...), ": "))
-	case noVerdict:
+	case correctness.NoVerdict:
 		return uncited("has no verdict: " + t.whyNoVerdict())
-	case knownIncorrect:
-		return uncited("showed no violation here, but " + t.tradeoff.known)
+	case correctness.KnownIncorrect:
+		return uncited("showed no violation here, but " + t.assessed.Known)
 	}
-	return t.tradeoff.anomaly.text(c.terms())
+	return anomalyText(t.assessed.Worst, c.terms())
 }
 
 // keptText describes a target that kept the required guarantees: its price, and its shortcomings. A headline has no room for the

@@ -1,11 +1,11 @@
 package report
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
 )
 
 // Trial is a kind of further run that a comparison makes after the partitions.
@@ -13,17 +13,17 @@ type Trial string
 
 // The further runs.
 const (
-	FlatOut   Trial = "maximum load"      // no faults, and no pause between calls
-	PowerLoss Trial = "power loss"        // of all nodes at once
-	ClockSkew Trial = "clock skew"        // the leader's clock is ahead
-	Restart   Trial = "a leader restart"  // after a crash
-	Swarm     Trial = "a simulated swarm" // a run that a [Search] has kept
+	FlatOut   = Trial(correctness.FlatOut)   // no faults, and no pause between calls
+	PowerLoss = Trial(correctness.PowerLoss) // of all nodes at once
+	ClockSkew = Trial(correctness.ClockSkew) // the leader's clock is ahead
+	Restart   = Trial(correctness.Restart)   // after a crash
+	Swarm     = Trial(correctness.Swarm)     // a run that a [Search] has kept
 )
 
 // ownFaults stands for the runs with the comparison's own faults, which are usually partitions.
-const ownFaults Trial = ""
+const ownFaults = Trial(correctness.OwnFaults)
 
-// trialWords has the further runs in the order of their columns. The cause follows an anomaly in a sentence.
+// trialWords has the words for the further runs. The cause follows an anomaly in a sentence.
 var trialWords = []struct {
 	trial         Trial
 	column, cause string
@@ -47,72 +47,78 @@ func (t Trial) words(terms faultTerms) (column, cause string) {
 
 func (t Trial) title() string { return "With " + string(t) }
 
-// isFault reports whether the runs test one kind of fault. A target has no verdict unless one of them is conclusive.
-func (t Trial) isFault() bool { return t != FlatOut && t != Swarm }
-
 // trialResult is what a further run showed.
 type trialResult struct {
-	kind    Trial
-	text    string
-	folder  string
-	anomaly *observedAnomaly // the worst that violates a requirement or a promise, or loses data; nil if there is none
+	kind        Trial
+	run         int // its position in the evidence, or -1 if it was skipped
+	text        string
+	textIfClean string // the text unless there is an anomaly
+	folder      string
+	anomaly     *correctness.Anomaly // the worst that violates a requirement or a promise, or loses data; nil if there is none
 }
 
 // AddFlatOut adds a run without pauses and faults.
 func (c *Compared) AddFlatOut(in Input) { c.AddTrial(FlatOut, in) }
 
-// AddPowerCut adds a run in which all nodes were unplugged. It comes after the runs of [Compared.Add].
+// AddPowerCut adds a run in which all nodes were unplugged.
 func (c *Compared) AddPowerCut(in Input) { c.AddTrial(PowerLoss, in) }
 
-// AddWrongClock adds a run in which a clock was ahead. It comes after the runs of [Compared.Add].
+// AddWrongClock adds a run in which a clock was ahead.
 func (c *Compared) AddWrongClock(in Input) { c.AddTrial(ClockSkew, in) }
 
-// AddTrial adds a further run. It comes after the runs of [Compared.Add]. Its findings count against all requirements.
+// AddTrial adds a further run. Its findings count against all requirements.
 // A guarantee that no run with its fault could check is undecided, whatever the partitions showed.
 func (c *Compared) AddTrial(kind Trial, in Input) {
 	r := in.Results
-	isDecided := decides(r)
-	result := trialResult{kind: kind, folder: in.Folder}
-	if a := c.addToCell(kind, in, isDecided); a != nil && (a.isViolation() || a.Promised || losesData(a.Finding)) {
-		result.anomaly = a
-	}
+	run := evidenceOf(kind, in)
+	result := trialResult{kind: kind, run: len(c.evidence), folder: in.Folder}
 	c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
-	if kind == FlatOut && conclusive(r) {
+	if kind == FlatOut && correctness.IsConclusive(r) {
 		c.Rate = throughput(in)
 	}
 
 	_, countsLosses := lostReading(in)
 	switch {
-	case result.anomaly != nil:
-		result.text = sentence(result.anomaly.Summary)
-	case !isDecided:
-		result.text = "inconclusive (" + whyInconclusive(r) + ")"
+	case !run.CanPass():
+		result.textIfClean = "inconclusive (" + whyInconclusive(r) + ")"
 	case kind == FlatOut:
-		result.text = harness.Number(int(c.Rate)) + " ops/s on this host"
+		result.textIfClean = harness.Number(int(c.Rate)) + " ops/s on this host"
 	case kind == PowerLoss && countsLosses:
-		result.text = "no writes lost in 1 run"
+		result.textIfClean = "no writes lost in 1 run"
 	default:
-		result.text = "no violation in 1 run"
+		result.textIfClean = "no violation in 1 run"
 	}
-	c.record(result)
+
+	c.evidence = append(c.evidence, run)
+	c.trials = append(c.trials, result)
+	c.assess()
 }
 
 // SkipTrial notes that a further run was not made, and why.
 func (c *Compared) SkipTrial(kind Trial, reason string) {
-	if !c.cellOf(kind).isEmpty() {
+	if !c.cellOf(kind).IsEmpty() {
 		return // it would have repeated an inconclusive run
 	}
-	if kind.isFault() {
+	if correctness.Kind(kind).IsFault() {
 		c.Untested = append(c.Untested, string(kind))
 	}
 	first, _, _ := strings.Cut(reason, "\n")
-	c.record(trialResult{kind: kind, text: "not tested (" + sentence(first) + ")"})
+	c.trials = append(c.trials, trialResult{kind: kind, run: -1, textIfClean: "not tested (" + sentence(first) + ")"})
+	c.assess()
 }
 
-// record lists a further run. The JSON keys describe the run that the cell of its kind links to.
-func (c *Compared) record(result trialResult) {
-	c.trials = append(c.trials, result)
-	if result.folder != c.cellOf(result.kind).folder {
+// describeTrial sets the anomaly and the text of a further run. The JSON keys describe the run that the cell of its kind links to.
+func (c *Compared) describeTrial(result *trialResult) {
+	result.anomaly = nil
+	result.text = result.textIfClean
+	if result.run >= 0 {
+		if a := c.assessed.Anomalies[result.run]; a != nil && (a.IsViolation() || a.Promised || correctness.LosesData(a.Finding)) {
+			result.anomaly = a
+			result.text = sentence(a.Summary)
+		}
+	}
+
+	if result.folder != c.cellOf(result.kind).Folder {
 		return
 	}
 
@@ -132,36 +138,12 @@ func (c *Compared) record(result trialResult) {
 	}
 }
 
-// decides reports whether a run is conclusive, and has checked every requirement.
-func decides(r harness.Results) bool {
-	for _, s := range standings(r) {
-		if s == needUnchecked {
-			return false
-		}
-	}
-	return conclusive(r)
-}
-
-// conclusive reports whether a run has a verdict and met the conditions of a valid one, so that its figures count.
-func conclusive(r harness.Results) bool {
-	return r.Error == "" && r.Verdict != harness.Unknown && unmetRule(r) == ""
-}
-
-// unmetRule says what a run lacked to be able to find a violation, or returns "".
-func unmetRule(r harness.Results) string {
-	at := slices.IndexFunc(r.Coverage, func(rule harness.CoverageRule) bool { return !rule.Met })
-	if at < 0 {
-		return ""
-	}
-	return cmp.Or(r.Coverage[at].Detail, r.Coverage[at].Rule)
-}
-
 func whyInconclusive(r harness.Results) string {
 	if r.Error != "" {
 		first, _, _ := strings.Cut(r.Error, "\n")
 		return sentence(first)
 	}
-	if why := unmetRule(r); why != "" {
+	if why := correctness.UnmetRule(r); why != "" {
 		return sentence(why)
 	}
 	if r.Verdict == harness.Unknown {

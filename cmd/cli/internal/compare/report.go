@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/harness"
@@ -63,10 +62,7 @@ func knownViolationsOf(parts plans.Parts, row *comparefile.Row) map[harness.Guar
 
 // addRuns adds the runs of a row to its target, and returns the results of those with the comparison's own faults.
 func addRuns(target *report.Compared, file *comparefile.File, row *comparefile.Row) (ownRuns []harness.Results, err error) {
-	// AddTrial must follow Add, but an extension may have stored further partitions after the additional runs.
-	own := slices.DeleteFunc(slices.Clone(row.Runs), func(run *comparefile.Run) bool { return run.Trial != "" })
-	additional := slices.DeleteFunc(slices.Clone(row.Runs), func(run *comparefile.Run) bool { return run.Trial == "" })
-	for _, run := range slices.Concat(own, additional) {
+	for _, run := range row.Runs {
 		if run.Skipped != "" {
 			if run.Trial != "" { // fewer partitions need no note, since the comparison counts them
 				target.SkipTrial(run.Trial, run.Skipped)

@@ -1,0 +1,107 @@
+package correctness
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/runcount"
+)
+
+// Kind says what a run tests. Its values are stored, as those of report.Trial.
+type Kind string
+
+// The kinds of run.
+const (
+	OwnFaults Kind = "" // the comparison's own faults, which are usually partitions
+	Restart   Kind = "a leader restart"
+	PowerLoss Kind = "power loss"
+	ClockSkew Kind = "clock skew"
+	FlatOut   Kind = "maximum load"
+	Swarm     Kind = "a simulated swarm"
+)
+
+// Kinds has every kind, in the order of a comparison's columns.
+var Kinds = []Kind{OwnFaults, Restart, PowerLoss, ClockSkew, FlatOut, Swarm}
+
+// IsFault reports whether the runs test one kind of fault. A setting has no verdict unless one of them is conclusive.
+func (k Kind) IsFault() bool { return k != FlatOut && k != Swarm }
+
+// Run is the outcome of one run.
+type Run struct {
+	Kind      Kind
+	Results   harness.Results
+	Folder    string
+	IsPartial bool // it ended early or had none of its faults, so it can only refute
+	Lost      int  // acknowledged writes
+	AtLeast   bool // there may be more than Lost
+}
+
+// CanPass reports whether the run counts in favor of its setting, unless it has a violation. An additional run is usually alone in its
+// cell, so it must have checked every requirement.
+func (run Run) CanPass() bool {
+	for _, s := range standings(run.Results) {
+		if s == NeedUnchecked && run.Kind != OwnFaults {
+			return false
+		}
+	}
+	return IsConclusive(run.Results) && !run.IsPartial
+}
+
+// Violates reports whether the run is a counterexample to its own requirements.
+func (run Run) Violates() bool {
+	anomaly := run.worstAnomaly(requiredOf(run))
+	return anomaly != nil && anomaly.IsViolation()
+}
+
+// requiredOf returns the guarantees that some runs were held to.
+func requiredOf(runs ...Run) (required []harness.Guarantee) {
+	for _, run := range runs {
+		for _, g := range run.Results.Require.Guarantees {
+			if g != harness.Nothing && !slices.Contains(required, g) {
+				required = append(required, g)
+			}
+		}
+	}
+	return required
+}
+
+// IsConclusive reports whether a run has a verdict and met the conditions of a valid one, so that its figures count.
+func IsConclusive(r harness.Results) bool {
+	return r.Error == "" && r.Verdict != harness.Unknown && UnmetRule(r) == ""
+}
+
+// UnmetRule says what a run lacked to be able to find a violation, or returns "".
+func UnmetRule(r harness.Results) string {
+	at := slices.IndexFunc(r.Coverage, func(rule harness.CoverageRule) bool { return !rule.Met })
+	if at < 0 {
+		return ""
+	}
+	return cmp.Or(r.Coverage[at].Detail, r.Coverage[at].Rule)
+}
+
+// suspectCauses are those of inconclusive runs that may contain a violation.
+var suspectCauses = []runcount.Cause{runcount.Unconfirmed, runcount.Undecided, runcount.NoRecovery}
+
+// IsSuspect reports whether an inconclusive run may contain a violation. A swarm may leave a cluster that needs an operator, which says
+// nothing about the requirements.
+func (run Run) IsSuspect() bool {
+	cause := runcount.CauseOf(run.Results)
+	if run.Kind == FlatOut || run.Kind == Swarm && cause == runcount.NoRecovery {
+		return false
+	}
+	return slices.Contains(suspectCauses, cause)
+}
+
+// Severity returns the keys by which runs are ordered from the best to the worst.
+func (run Run) Severity() []int {
+	r := run.Results
+	brokenPromise, wrong := 0, 0
+	for _, f := range r.Findings {
+		wrong += f.Count
+		if f.Promised {
+			brokenPromise = 1
+		}
+	}
+	return []int{brokenPromise, run.Lost, len(r.Findings), wrong}
+}
