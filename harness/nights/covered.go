@@ -42,14 +42,14 @@ func (n *Night) count(tonight, before []Run) *runcount.Tally {
 			continue
 		}
 		if r.Virtual {
-			n.Virtual++
+			n.Virtual += r.count()
 		} else {
-			n.Runs++
+			n.Runs += r.count()
 		}
 		tally.Add(r.counted())
 		if r.Slow {
 			c.slow = r
-			n.Slow++
+			n.Slow += r.count()
 		}
 	}
 	for _, cell := range n.Plan {

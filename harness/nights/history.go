@@ -129,7 +129,7 @@ func (r Run) counted() runcount.Run {
 		exit = exitcode.Allowed
 	}
 	return runcount.Run{
-		Test: r.Cell, Seed: r.Seed, Exit: exit, Simulated: r.Virtual,
+		Test: r.Cell, Seed: r.Seed, Exit: exit, Runs: r.Runs, Simulated: r.Virtual,
 		Cause: runcount.Cause(r.Cause), What: r.What, Folder: r.Folder, Command: r.Command,
 	}
 }

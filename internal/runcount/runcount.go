@@ -22,21 +22,23 @@ type Counts struct {
 }
 
 // Add counts a run.
-func (c *Counts) Add(exit int) {
+func (c *Counts) Add(exit int) { c.add(exit, 1) }
+
+func (c *Counts) add(exit, runs int) {
 	switch exit {
 	case exitcode.Interrupted:
 	case exitcode.Valid:
-		c.Valid++
+		c.Valid += runs
 	case exitcode.Violation:
-		c.Violations++
+		c.Violations += runs
 	case exitcode.Unknown:
-		c.Unknown++
+		c.Unknown += runs
 	case exitcode.TooSlow:
-		c.TooSlow++
+		c.TooSlow += runs
 	case exitcode.Allowed:
-		c.Allowed++
+		c.Allowed += runs
 	default:
-		c.Errors++
+		c.Errors += runs
 	}
 }
 
@@ -68,6 +70,7 @@ type Run struct {
 	Test string // the same for runs that differ only in their seeds
 	Seed uint64
 	Exit int
+	Runs int // that ended in this way, if there are several
 	// Simulated runs may be excused, because some seeds leave hardly a moment without a fault.
 	Simulated bool
 
@@ -77,6 +80,8 @@ type Run struct {
 	Folder  string // "" if the run was not kept
 	Command string
 }
+
+func (r Run) count() int { return max(r.Runs, 1) }
 
 func (r Run) hasVerdict() bool {
 	var c Counts
@@ -122,18 +127,18 @@ type Tally struct {
 
 // Add adds a run.
 func (t *Tally) Add(r Run) {
-	t.Counts.Add(r.Exit)
+	t.add(r.Exit, r.count())
 	if t.balance == nil {
 		t.balance = map[string]int{}
 	}
 	if !r.hasVerdict() {
-		t.balance[r.Test]--
+		t.balance[r.Test] -= r.count()
 		t.noVerdict = append(t.noVerdict, r)
 		return
 	}
 
 	if r.Exit != exitcode.Interrupted {
-		t.balance[r.Test]++
+		t.balance[r.Test] += r.count()
 	}
 	if !slices.Contains(t.exits, r.Exit) {
 		t.exits = append(t.exits, r.Exit)

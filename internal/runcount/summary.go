@@ -113,7 +113,7 @@ func (t *Tally) reasons() []Reason {
 			reasons = append(reasons, Reason{Example: r, Excused: key.excused})
 		}
 		reason := &reasons[index[key]]
-		reason.Runs++
+		reason.Runs += r.count()
 		if !slices.Contains(reason.Tests, r.Test) {
 			reason.Tests = append(reason.Tests, r.Test)
 		}

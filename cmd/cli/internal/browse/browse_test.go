@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -225,21 +227,37 @@ func TestTrends(t *testing.T) {
 	}
 }
 
-func TestANightIsAsBadAsItsWorstRun(t *testing.T) {
-	const name = "2026-03-01 02:00:00.000"
-	for other, want := range map[string]string{
-		`"verdict": "valid"`:                  "valid",
-		`"verdict": "error", "refused": true`: "valid",
-		`"verdict": "error"`:                  "error",
-		`"verdict": "unknown"`:                "unknown",
-		`"verdict": "invalid"`:                "violation",
+func TestANightKeepsTheVerdictOfTheNightlyRun(t *testing.T) {
+	const first, name, last = "2026-03-01 02:00:00.000", "2026-03-02 02:00:00.000", "2026-03-03 02:00:00.000"
+	const known = `"verdict": "invalid", "failure": {"anomaly": "stale read"}`
+	const weak = `"verdict": "unknown", "cause": "low-power", "virtual": true`
+	for _, c := range []struct{ run, stored, want string }{
+		{`"verdict": "valid"`, "", "valid"},
+		{`"verdict": "error", "refused": true`, "", "valid"},
+		{`"verdict": "error"`, "", "error"},
+		{`"verdict": "unknown"`, "", "unknown"},
+		{`"verdict": "invalid"`, "", "violation"},
+		{known, "", "valid"},
+		{weak + `, "runs": 2`, "", "valid"},
+		{weak + `, "runs": 20`, "", "unknown"},
+		{`"verdict": "valid"`, `{"exit": 4, "finished": true}`, "error"}, // as for a missing shard
+		{`"verdict": "valid"`, `{"exit": 0}`, "unknown"},
 	} {
 		s := newSite(t)
-		s.write("nights/"+nightdir.NightFile, `{"name": "`+name+`", "finished": true}`)
-		line := `{"night": "` + name + `", "cell": "db", "target": "db", "seed": %d, %s}` + "\n"
-		s.write("nights/"+nightdir.HistoryFile, fmt.Sprintf(line, 1, `"verdict": "valid"`)+fmt.Sprintf(line, 2, other))
-		if page := s.get("/"); !strings.Contains(page, `class="verdict `+want+`"`) {
-			t.Errorf("with %s, the night is not %s:\n%s", other, want, page[strings.Index(page, "<main>"):])
+		s.write("nights/"+nightdir.NightFile, `{"name": "`+last+`", "finished": true, "exit": 5}`)
+		const line = `{"night": %q, "cell": "db", "target": "db", "seed": %d, %s}` + "\n"
+		s.write("nights/"+nightdir.HistoryFile,
+			fmt.Sprintf(line, first, 1, known)+fmt.Sprintf(line, name, 2, `"verdict": "valid", "runs": 9`)+fmt.Sprintf(line, name, 3, c.run))
+		if c.stored != "" {
+			s.write("nights/"+nightdir.VerdictsFile, `{"`+name+`": `+c.stored+`}`)
+		}
+
+		var got []string
+		for _, found := range regexp.MustCompile(`class="verdict (\w+)"`).FindAllStringSubmatch(s.get("/"), -1) {
+			got = append(got, found[1])
+		}
+		if want := []string{"slow", c.want, "violation"}; !slices.Equal(got, want) {
+			t.Errorf("with %s %s, the nights are %s, want %s", c.run, c.stored, got, want)
 		}
 	}
 }

@@ -17,32 +17,36 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
-// readNightFiles returns the last nightly run of a directory, and the runs of all its nights.
-func (s *Results) readNightFiles(dir string) (last nights.Night, history []nights.Run, err error) {
+// readNightFiles returns the last nightly run of a directory, and the runs and stored verdicts of all its nights.
+func (s *Results) readNightFiles(dir string) (last nights.Night, history []nights.Run, verdicts nightdir.Verdicts, err error) {
 	if err := s.confine(dir); err != nil {
-		return last, nil, err
+		return last, nil, nil, err
 	}
 	folder := store.Folder{Dir: s.pathOf(dir)}
 	if err := folder.ReadJSON(nightdir.NightFile, &last); err != nil {
-		return last, nil, err
+		return last, nil, nil, err
+	}
+	if verdicts, err = nightdir.ReadVerdicts(folder.Dir); err != nil {
+		return last, nil, nil, err
 	}
 	history, err = nights.Read(folder.Path(nightdir.HistoryFile))
-	return last, nights.Latest(history), err
+	return last, nights.Latest(history), verdicts, err
 }
 
 // readNights gives a directory of nightly runs an entry for each night, and the trends of its tests.
 func (s *Results) readNights(it *item) {
 	dir := path.Dir(it.name)
-	last, history, err := s.readNightFiles(dir)
+	last, history, verdicts, err := s.readNightFiles(dir)
 	if err != nil {
 		it.entries = []Entry{unreadable(it, err)}
 		return
 	}
 
+	verdicts.Complete(last, history)
 	history = slices.DeleteFunc(history, func(r nights.Run) bool { return r.Refused }) // a plan's lists combine what cannot run
 	byNight := map[string]*tally{last.Name: {}}
 	for _, r := range history {
@@ -56,15 +60,12 @@ func (s *Results) readNights(it *item) {
 	for _, name := range names {
 		t := byNight[name]
 		e := Entry{
-			kind: nightKind, Time: timeOf(name), Outcome: t.outcome(), Text: t.String(), Detail: dir, Link: nightLink(dir, name),
+			kind: nightKind, Time: timeOf(name), Outcome: outcomeOfNight(verdicts[name]), Text: verdicts[name].Headline,
+			Detail: dir, Link: nightLink(dir, name),
 			Targets: slices.Sorted(maps.Keys(t.targets)), Faults: slices.Sorted(maps.Keys(t.faults)),
 		}
 		if name == last.Name { // its stored page has more, such as the coverage
 			e.Link = linkTo(path.Join(dir, nightdir.PageFile))
-			e.Text = last.Headline
-		}
-		if name == last.Name && (!last.Finished || last.Exit != 0) {
-			e.Outcome = worstOf([]report.Outcome{e.Outcome, outcomeOf(harness.Unknown)})
 		}
 		it.entries = append(it.entries, e)
 	}
@@ -83,7 +84,7 @@ func timeOf(name string) time.Time {
 
 // writeNight writes the page of the named night, or of the last one if the name is "".
 func (s *Results) writeNight(w io.Writer, dir, name string) error {
-	last, history, err := s.readNightFiles(dir)
+	last, history, verdicts, err := s.readNightFiles(dir)
 	if err != nil {
 		return err
 	}
@@ -101,16 +102,21 @@ func (s *Results) writeNight(w io.Writer, dir, name string) error {
 			history[i].Folder = ""
 		}
 	}
-	return report.NightHTML(w, report.GatherNight(nights.Judge(state, history), s.pathOf(dir)))
+
+	night := nights.Judge(state, history)
+	if stored, isStored := verdicts[name]; isStored {
+		night.Exit = stored.Exit
+		night.Headline = stored.Headline
+		night.Finished = stored.Finished
+	}
+	return report.NightHTML(w, report.GatherNight(night, s.pathOf(dir)))
 }
 
 // tally counts the runs of a night, or of one test in a night.
 type tally struct {
-	runs, verdicts, failed int
-	doubtful               int // without a verdict or an excuse
-	errors, slow           int
-	available, p99         nights.Mean
-	targets, faults        map[string]bool
+	verdicts, failed int
+	available, p99   nights.Mean
+	targets, faults  map[string]bool
 }
 
 // faultWord matches each fault in the nemesis of a test.
@@ -131,45 +137,27 @@ func (t *tally) add(r nights.Run) {
 	}
 
 	count := max(r.Runs, 1)
-	t.runs += count
 	t.available = t.available.With(r.Available)
 	t.p99 = t.p99.With(r.P99)
-	switch {
-	case r.Verdict == harness.Error:
-		t.errors += count
-	case r.NoVerdict() && !(r.Virtual && runcount.Cause(r.Cause).IsWeak()):
-		t.doubtful += count
-	case r.NoVerdict():
-	default:
+	if !r.NoVerdict() {
 		t.verdicts += count
 	}
 	if r.Failed() {
 		t.failed += count
 	}
-	if r.Slow {
-		t.slow += count
-	}
 }
 
-// outcome is that of the worst run. Unlike the exit code of a nightly run, it counts known failures too.
-func (t *tally) outcome() report.Outcome {
+// outcomeOfNight shows a verdict like that of a run with the same exit code. A night that has not finished has not passed.
+func outcomeOfNight(v nightdir.Verdict) report.Outcome {
 	switch {
-	case t.failed > 0:
+	case v.Exit == exitcode.Violation:
 		return outcomeOf(harness.Invalid)
-	case t.errors > 0:
+	case v.Exit == exitcode.Environment:
 		return outcomeOf(harness.Error)
-	case t.doubtful > 0 || 2*t.verdicts <= t.runs:
-		return outcomeOf(harness.Unknown)
-	case t.slow > 0:
+	case v.Finished && v.Exit == exitcode.TooSlow:
 		return report.OutcomeOf(harness.Results{Verdict: harness.Valid, Missed: []string{"a requirement"}})
+	case v.Finished && v.Exit == exitcode.Valid:
+		return outcomeOf(harness.Valid)
 	}
-	return outcomeOf(harness.Valid)
-}
-
-func (t *tally) String() string {
-	text := fmt.Sprintf("%s of %s failed", harness.Number(t.failed), harness.Counted(t.runs, "run"))
-	if silent := t.runs - t.verdicts; silent > 0 {
-		text += fmt.Sprintf(", and %s had no verdict", harness.Number(silent))
-	}
-	return text
+	return outcomeOf(harness.Unknown)
 }

@@ -11,8 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/harness/report"
 )
 
 // maxTrendNights is how many nightly runs a trend covers.
@@ -70,7 +72,7 @@ func milliseconds(ms float64) string {
 func trendsOf(dir string, names []string, history []nights.Run) (all []trend) {
 	tallies := map[string][]tally{} // by test, with an element for each night
 	totals := map[string]*tally{}
-	simulated := map[string]bool{}
+	runs := map[string][]nights.Run{}
 	for _, r := range history {
 		night, isShown := slices.BinarySearch(names, r.Night)
 		if !isShown || r.Bug != "" || r.Repeat {
@@ -82,25 +84,28 @@ func trendsOf(dir string, names []string, history []nights.Run) (all []trend) {
 		}
 		tallies[r.Cell][night].add(r)
 		totals[r.Cell].add(r)
-		simulated[r.Cell] = r.Virtual
+		runs[r.Cell] = append(runs[r.Cell], r)
 	}
 
 	for name, perNight := range tallies {
-		t := trend{Name: name, Simulated: simulated[name], Period: periodOf(names)}
+		t := trend{Name: name, Simulated: runs[name][0].Virtual, Period: periodOf(names)}
 		t.Targets = slices.Sorted(maps.Keys(totals[name].targets))
 		t.Faults = slices.Sorted(maps.Keys(totals[name].faults))
 		t.Detail = dir
-		for i := range perNight {
-			if perNight[i].runs > 0 {
-				t.Outcome = perNight[i].outcome()
-			}
-		}
+		t.Outcome = outcomeOfTest(runs[name])
 		for _, m := range metrics {
 			t.Charts = append(t.Charts, m.chart(dir, names, perNight))
 		}
 		all = append(all, t)
 	}
 	return all
+}
+
+// outcomeOfTest judges the last night of a test by itself, so known failures count too.
+func outcomeOfTest(runs []nights.Run) report.Outcome {
+	last := slices.MaxFunc(runs, func(a, b nights.Run) int { return strings.Compare(a.Night, b.Night) }).Night
+	runs = slices.DeleteFunc(slices.Clone(runs), func(r nights.Run) bool { return r.Night != last })
+	return outcomeOfNight(nightdir.VerdictOf(nights.Judge(nights.State{Name: last, Finished: true}, runs)))
 }
 
 const dayLayout = "Jan 2"

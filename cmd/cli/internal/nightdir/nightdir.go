@@ -8,10 +8,11 @@ const Default = "results/nights"
 
 // The files of the directory.
 const (
-	HistoryFile = "history.jsonl"
-	NightFile   = "nightly.json"
-	PageFile    = "nightly.html"
-	RunsDir     = "runs" // has the runs that failed or had no verdict
+	HistoryFile  = "history.jsonl"
+	NightFile    = "nightly.json"
+	PageFile     = "nightly.html"
+	VerdictsFile = "verdicts.json"
+	RunsDir      = "runs" // has the runs that failed or had no verdict
 )
 
 // NameLayout formats the start of a nightly run, in UTC, as its name.

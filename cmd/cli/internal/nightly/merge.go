@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -48,7 +49,7 @@ func Merge(dirs []string, out string) (judged nights.Night, err error) {
 	}
 	defer unlock()
 	for _, p := range parts {
-		if err := copyRuns(p.dir, out, state.PublishedOn); err != nil {
+		if err := errors.Join(copyRuns(p.dir, out, state.PublishedOn), copyVerdicts(p.dir, out)); err != nil {
 			return judged, err
 		}
 	}
@@ -137,4 +138,14 @@ func copyRuns(from, to, publishedOn string) error {
 		}
 	}
 	return err
+}
+
+// copyVerdicts copies the verdicts of whole nights, which a shard has if it began with a copy of a merged directory.
+func copyVerdicts(from, to string) error {
+	verdicts, err := nightdir.ReadVerdicts(from)
+	if err != nil {
+		return err
+	}
+	maps.DeleteFunc(verdicts, func(_ string, v nightdir.Verdict) bool { return v.Shard != "" })
+	return verdicts.AddTo(to)
 }

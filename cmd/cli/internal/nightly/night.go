@@ -265,7 +265,8 @@ func writeNight(dir string, state nights.State, history []nights.Run, covered co
 	judged.Coverage = covered.summarize(state.Spent)
 
 	folder := store.Folder{Dir: dir}
-	err := errors.Join(folder.WriteJSON(nightdir.NightFile, judged), covered.write(dir))
+	verdict := nightdir.Verdicts{state.Name: nightdir.VerdictOf(judged)}
+	err := errors.Join(folder.WriteJSON(nightdir.NightFile, judged), verdict.AddTo(dir), covered.write(dir))
 	reports := map[string]func(io.Writer, nights.Night) error{
 		nightdir.PageFile: report.NightHTML, "nightly.md": report.NightMarkdown, "junit.xml": report.NightJUnit,
 	}

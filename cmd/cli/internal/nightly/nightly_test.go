@@ -1,9 +1,11 @@
 package nightly
 
 import (
+	"maps"
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runnertest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -28,10 +30,22 @@ func TestAFailureIsNewOnlyInItsFirstNight(t *testing.T) {
 
 	// Each night has one run, so the second only repeats the seed that has failed.
 	o := Options{Out: t.TempDir(), Budget: time.Hour, Runs: 1, FailOn: FailOnNew}
+	verdicts := nightdir.Verdicts{}
 	for _, want := range []int{exitcode.Violation, exitcode.Valid} {
 		night, err := Run(t.Context(), r, tests, o)
 		if err != nil || !night.Finished || night.Exit != want || len(night.New)+len(night.Known) != 1 {
 			t.Fatalf("exit code %d, want %d: %s (%v)", night.Exit, want, night.Headline, err)
+		}
+		verdicts[night.Name] = nightdir.VerdictOf(night)
+	}
+
+	merged := t.TempDir()
+	if _, err := Merge([]string{o.Out}, merged); err != nil {
+		t.Fatal(err)
+	}
+	for _, dir := range []string{o.Out, merged} {
+		if stored, err := nightdir.ReadVerdicts(dir); err != nil || !maps.Equal(stored, verdicts) {
+			t.Errorf("%s has the verdicts %v, want %v (%v)", dir, stored, verdicts, err)
 		}
 	}
 }
