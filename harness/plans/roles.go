@@ -84,7 +84,7 @@ func (p Plan) smallerRoles() []Smaller {
 		if role.Speaks() {
 			continue
 		}
-		for _, n := range fewer(role.Plan.Nodes, p.Roles.fewestNodes(i)) {
+		for _, n := range fewer(role.Plan.Nodes, p.fewestNodesOfRole(i)) {
 			q := p
 			q.Roles = p.Roles.withNodes(i, n)
 			all = append(all, Smaller{q, harness.Counted(n, role.Name+" node")})
@@ -93,35 +93,51 @@ func (p Plan) smallerRoles() []Smaller {
 	return all
 }
 
-// fewestNodes returns the smallest size at which role i still has the nodes that other roles name, as in db1:6379. A smaller plan would
-// only fail to start, or crash for a reason that the original run did not have.
-func (r Roles) fewestNodes(i int) int {
-	node := regexp.MustCompile(`\b` + regexp.QuoteMeta(r[i].Name) + `(\d+)\b`)
-	fewest := 1
-	for j, other := range r {
+// fewestNodesOfRole returns the smallest size at which role i still has the nodes that the schedule and other roles name, as in db1:6379. A
+// smaller plan would only fail to start, or crash for a reason that the original run did not have.
+func (p Plan) fewestNodesOfRole(i int) int {
+	texts := p.scheduleTexts()
+	for j, other := range p.Roles {
 		if j == i {
 			continue
 		}
-		var texts []string
 		for _, key := range keysThat(plankey.NamesNodes) {
 			texts = append(texts, other.Plan.textsOf(key)...)
 		}
-		for _, found := range node.FindAllStringSubmatch(strings.Join(texts, " "), -1) {
-			if number, _ := strconv.Atoi(found[1]); number <= r[i].Plan.Nodes {
-				fewest = max(fewest, number, 2) // the only node of a role has no number
-			}
-		}
 	}
-	return fewest
+	if highest := highestNode(texts, p.Roles[i].Name, p.Roles[i].Plan.Nodes); highest > 0 {
+		return max(highest, 2) // the only node of a role has no number
+	}
+	return 1
 }
 
 // fewestNodes returns the smallest value that is worth trying for Plan.Nodes.
 func (p Plan) fewestNodes() int {
 	i := slices.IndexFunc(p.Roles, Role.Speaks)
 	if i < 0 {
-		return 1
+		return max(highestNode(p.scheduleTexts(), "n", p.Nodes), 1)
 	}
-	return p.withNodesInRole().Roles.fewestNodes(i)
+	return p.withNodesInRole().fewestNodesOfRole(i)
+}
+
+// scheduleTexts returns the parts of the schedule that can name nodes.
+func (p Plan) scheduleTexts() []string {
+	var texts []string
+	for _, line := range p.Schedule {
+		texts = append(texts, line.Fault, line.When, line.Until)
+	}
+	return texts
+}
+
+// highestNode returns the highest number of the nodes with a prefix that some texts name, or 0.
+func highestNode(texts []string, prefix string, nodes int) (highest int) {
+	node := regexp.MustCompile(`\b` + regexp.QuoteMeta(prefix) + `(\d+)\b`)
+	for _, found := range node.FindAllStringSubmatch(strings.Join(texts, " "), -1) {
+		if number, _ := strconv.Atoi(found[1]); number <= nodes {
+			highest = max(highest, number)
+		}
+	}
+	return highest
 }
 
 // withTargets returns the roles with the targets that they name.

@@ -47,30 +47,18 @@ func (p Plan) Size() string {
 func (p Plan) Boldest(res harness.Results) []Smaller {
 	named := p.withEventsNamed(res)
 	cut := named.tidy()
-	finding := res.Findings[0]
-	end := 0.0
-	for _, op := range finding.Ops {
-		end = max(end, op.CallMS)
-		if op.ReturnMS != nil {
-			end = max(end, *op.ReturnMS)
-		}
+	if end := endOfFinding(res); end > 0 {
+		cut = cut.until(end + afterFaults)
 	}
-	if end > 0 {
-		cut = cut.until(time.Duration(end)*time.Millisecond + afterFaults)
-	}
-	few := cut
-	few.Nodes = min(p.Nodes, max(3, p.fewestNodes()))
-	few.Concurrency = strconv.Itoa(min(p.Clients(), 3))
-	few.Keys = 1
 	var all []Smaller
 	if n := len(cut.Schedule); n > 1 {
-		last := few
+		last := cut
 		for range n - 1 {
 			last = last.withoutFault(0)
 		}
-		all = append(all, Smaller{last.early(), "only the last fault"})
+		all = append(all, Smaller{last.fewest().early(), "only the last fault"})
 	}
-	all = append(all, Smaller{few.early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "stop after the violation"})
+	all = append(all, Smaller{cut.fewest().early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "stop after the violation"})
 
 	// In simulation, a run that only ends earlier has the same history up to its end.
 	if p.Runtime == harness.VirtualRuntime && cut.TimeLimit < p.TimeLimit {
@@ -82,12 +70,43 @@ func (p Plan) Boldest(res harness.Results) []Smaller {
 	return withConsistentUpgrades(p.fitRegions(all))
 }
 
-// tidy rounds the times of the faults, so that people can read them.
+// endOfFinding returns when the operations that prove the first finding had ended, or 0 if there are none.
+func endOfFinding(res harness.Results) time.Duration {
+	if len(res.Findings) == 0 {
+		return 0
+	}
+	end := 0.0
+	for _, op := range res.Findings[0].Ops {
+		end = max(end, op.CallMS)
+		if op.ReturnMS != nil {
+			end = max(end, *op.ReturnMS)
+		}
+	}
+	return time.Duration(end) * time.Millisecond
+}
+
+// fewest leaves the nodes, clients and keys that most violations need.
+func (p Plan) fewest() Plan {
+	p.Concurrency = strconv.Itoa(min(p.Clients(), 3))
+	p.Nodes = min(p.Nodes, max(3, p.fewestNodes()))
+	p.Keys = 1
+	return p
+}
+
+// tidy rounds the times of the faults, so that people can read them. It delays a fault that would then overlap the previous one of its lane.
 func (p Plan) tidy() Plan {
 	p.Schedule = slices.Clone(p.Schedule)
+	var byTime []*nemesis.Line
 	for i := range p.Schedule {
-		line := &p.Schedule[i]
-		line.At, line.For = line.At.Round(exact), max(exact, line.For.Round(exact))
+		byTime = append(byTime, &p.Schedule[i])
+	}
+	slices.SortStableFunc(byTime, func(a, b *nemesis.Line) int { return cmp.Compare(a.At, b.At) })
+
+	free := map[int]time.Duration{} // by lane
+	for _, line := range byTime {
+		line.At = max(line.At.Round(exact), free[line.Lane])
+		line.For = max(line.For.Round(exact), exact)
+		free[line.Lane] = line.At + line.For
 	}
 	return p
 }
@@ -113,14 +132,14 @@ func (p Plan) early() Plan {
 		return p
 	}
 	first := slices.MinFunc(p.Schedule, func(a, b nemesis.Line) int { return cmp.Compare(a.At, b.At) }).At
-	if first <= beforeFaults {
+	if first <= beforeFaults || first >= p.TimeLimit {
 		return p
 	}
 	p.Schedule = slices.Clone(p.Schedule)
 	for i := range p.Schedule {
 		p.Schedule[i].At -= first - beforeFaults
 	}
-	p.TimeLimit = (p.TimeLimit - first + beforeFaults + finest - 1).Truncate(finest)
+	p.TimeLimit = min(p.TimeLimit, (p.TimeLimit - first + beforeFaults + finest - 1).Truncate(finest))
 	return p
 }
 
@@ -227,7 +246,7 @@ func (p Plan) shorter() []Smaller {
 			q := p
 			q.Schedule = slices.Clone(p.Schedule)
 			q.Schedule[i].For = half
-			q.TimeLimit -= l.For - half
+			q.TimeLimit -= min(l.At+l.For, p.TimeLimit) - min(l.At+half, p.TimeLimit) // a fault may outlast the run
 			name := faultname.WithoutSites(l.Fault)
 			all = append(all, Smaller{q, fmt.Sprintf("%s for %s", name, harness.HowLong(half))})
 		}
