@@ -64,7 +64,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 		refusal := advice.Refuse("%s is not a plan for a single run: the key %q is allowed only in nightly plans", name, key)
 		return p, remedy.Verbatim(refusal.Try(nightly.Typed()))
 	}
-	err = f.eachKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
+	err = f.eachPlanKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
 	p.NoContract = p.NoContract || p.predatesContract(text)
 	p.Nodes = cmp.Or(p.Nodes, p.Speaking().Nodes) // so that a recorded plan is complete again; see withNodesInRole
 	return p, err
@@ -139,11 +139,14 @@ func valueOf(root *yaml.Node, key string) *yaml.Node {
 	return nil
 }
 
-// eachKey calls read for each key of a plan, with its value.
+// eachKey calls read for each key of a mapping, with its value.
 func (f planFile) eachKey(root *yaml.Node, read func(key, value *yaml.Node) error) error {
 	seen := map[string]bool{}
 	for i := 0; i+1 < len(root.Content); i += 2 {
 		key := root.Content[i]
+		if key.Kind != yaml.ScalarNode {
+			return f.errorf(key, "a key must be a name, not %s", yamlfile.Describe(key)).Try("quote any key that begins with {, [ or *")
+		}
 		if seen[key.Value] {
 			return f.errorf(key, "duplicate key %q", key.Value)
 		}
@@ -153,6 +156,19 @@ func (f planFile) eachKey(root *yaml.Node, read func(key, value *yaml.Node) erro
 		}
 	}
 	return nil
+}
+
+// eachPlanKey is eachKey for the keys of a plan. It refuses two names of one key, because the second value would replace the first.
+func (f planFile) eachPlanKey(root *yaml.Node, read func(key, value *yaml.Node) error) error {
+	written := map[string]string{}
+	return f.eachKey(root, func(key, value *yaml.Node) error {
+		name := canonicalName(key.Value)
+		if earlier, found := written[name]; found {
+			return f.errorf(key, "%q and %q are two names of the same key", earlier, key.Value).Try("remove one of them")
+		}
+		written[name] = key.Value
+		return read(key, value)
+	})
 }
 
 // bareBrace matches a value that begins with a placeholder or a test of the shell.
@@ -217,6 +233,10 @@ func (f planFile) single(p *Plan, key plankey.Key, name, value *yaml.Node) error
 		return err
 	}
 
+	if key.Is(plankey.Pattern) && yamlfile.IsNull(value) && value.Value != "" {
+		return f.errorf(value, "%s has no pattern, because YAML reads an unquoted %s as no value", key.Name, value.Value).
+			Try(fmt.Sprintf("%s: '%s'", key.Name, value.Value))
+	}
 	if err := set(p, name, value); err != nil && value.Kind == yaml.ScalarNode {
 		return f.errorf(value, "invalid value %q for %s", value.Value, key.Name).Try(asMeant(*name, *value))
 	} else if err != nil {
@@ -248,7 +268,7 @@ func (f planFile) items(key plankey.Key, value *yaml.Node) ([]string, error) {
 		check = func(text string) error { _, err := harness.ParseNeeds(text); return err }
 	}
 
-	if key.Separator != "" && value.ShortTag() == "!!null" {
+	if key.Separator != "" && yamlfile.IsNull(value) {
 		return nil, nil
 	}
 	if key.Separator != "" {
@@ -293,13 +313,17 @@ func (f planFile) pairs(value *yaml.Node, separator string, check func(string) e
 		return f.list(value, check)
 	}
 	var all []string
-	for i := 0; i+1 < len(value.Content); i += 2 {
-		if value.Content[i+1].Kind != yaml.ScalarNode {
-			return nil, f.errorf(value.Content[i+1], "expected a single value, not a list or a mapping")
+	err := f.eachKey(value, func(name, given *yaml.Node) error {
+		if given.Kind != yaml.ScalarNode {
+			return f.errorf(given, "expected a single value, not a list or a mapping")
 		}
-		all = append(all, value.Content[i].Value+separator+value.Content[i+1].Value)
-	}
-	return all, nil
+		if yamlfile.IsNull(given) && strings.Contains(name.Value, separator) {
+			return f.errorf(name, "%q is a list item, but it is written as a key", name.Value).Try("put the items in [ ] instead of { }")
+		}
+		all = append(all, name.Value+separator+given.Value)
+		return nil
+	})
+	return all, err
 }
 
 // options reads a mapping or a list of options.

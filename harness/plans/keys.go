@@ -202,16 +202,16 @@ var declarations = key.Declare[Plan]([]key.Key{
 		Name: "headers", Traits: key.Program | key.Role | key.Executes, Separator: ": ", Group: key.Requests, Flag: "header", Page: "calls.md",
 		Help: "`HEADER` that is added to each HTTP or gRPC request (repeatable), such as 'Authorization: Bearer {env:TOKEN}'",
 	}, {
-		Name: "empty_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#rules",
+		Name: "empty_if", Traits: key.Program | key.Role | key.Pattern, Group: key.Requests, Page: "calls.md#rules",
 		Help: "`REGEXP` that matches your server's response when a key has no value",
 	}, {
-		Name: "mismatch_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#rules",
+		Name: "mismatch_if", Traits: key.Program | key.Role | key.Pattern, Group: key.Requests, Page: "calls.md#rules",
 		Help: "`REGEXP` that matches your server's response when the condition of a compare-and-set or a lock operation does not hold",
 	}, {
-		Name: "failed_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#rules",
+		Name: "failed_if", Traits: key.Program | key.Role | key.Pattern, Group: key.Requests, Page: "calls.md#rules",
 		Help: "`REGEXP` that matches your server's response when a request certainly had no effect; other errors are indeterminate",
 	}, {
-		Name: "elsewhere_if", Traits: key.Program | key.Role, Group: key.Requests, Page: "calls.md#followers",
+		Name: "elsewhere_if", Traits: key.Program | key.Role | key.Pattern, Group: key.Requests, Page: "calls.md#followers",
 		Help: "`REGEXP` that matches your server's response when a node has rejected a request that another node may serve, such as 'not leader'",
 	}, {
 		Name: "protos", Traits: key.Program | key.Role, Group: key.Requests, Flag: "proto", Page: "calls.md#grpc",

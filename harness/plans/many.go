@@ -2,7 +2,6 @@ package plans
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -51,7 +51,11 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 	var files []many
 	tests := 0.0 // the product of four lengths can overflow an integer
 	for _, path := range paths {
-		m, err := c.readMany(path)
+		text, err := readText(path)
+		if err != nil {
+			return nil, err
+		}
+		m, err := c.parseMany(text, path)
 		if err != nil {
 			return nil, err
 		}
@@ -87,20 +91,16 @@ func testCount(tests float64) string {
 	return harness.Number(int(tests))
 }
 
-// readMany reads one plan for many runs.
-func (c Parts) readMany(path string) (many, error) {
+// parseMany parses one plan for many runs.
+func (c Parts) parseMany(text []byte, path string) (many, error) {
 	m, file := many{common: Plan{File: path}}, planFile(path)
-	text, err := readText(path)
-	if err != nil {
-		return m, err
-	}
 	root, err := file.parse(text)
 	if err != nil {
 		return m, err
 	}
 
 	m.hasRoles = valueOf(root, "roles") != nil
-	err = file.eachKey(root, func(key, value *yaml.Node) error { return c.readKey(file, &m, key, value) })
+	err = file.eachPlanKey(root, func(key, value *yaml.Node) error { return c.readKey(file, &m, key, value) })
 	switch {
 	case err == nil && m.bugs != nil && m.named == nil && m.workloads == nil && m.faults == nil && m.settings == nil:
 	case err == nil && m.bugs != nil:
@@ -117,13 +117,13 @@ func (c Parts) readMany(path string) (many, error) {
 
 // readKey reads a key of a plan for many runs.
 func (c Parts) readKey(file planFile, m *many, key, value *yaml.Node) (err error) {
-	switch key.Value {
-	case "target", "targets":
+	switch canonicalName(key.Value) {
+	case "target":
 		m.named = value
 		m.targets, err = file.list(value, anyWord)
-	case "workload", "workloads":
+	case "workload":
 		m.workloads, err = file.list(value, func(name string) error { _, err := c.Workload(name); return err })
-	case "nemesis", "faults":
+	case "nemesis":
 		m.faults, err = file.list(value, func(text string) error {
 			if m.hasRoles {
 				return nil
@@ -134,24 +134,36 @@ func (c Parts) readKey(file planFile, m *many, key, value *yaml.Node) (err error
 	case "bugs":
 		m.bugs, err = c.readBugs(file, value)
 	case "settings":
-		if value.Kind != yaml.SequenceNode {
-			return file.errorf(value, "expected a list, such as settings: [{nodes: 3}, {nodes: 5}]")
-		}
-		if len(value.Content) > maxTests { // each one becomes a Plan, which is far larger than its text
-			return file.errorf(value, "too many settings (%s, but the limit is %s tests)", harness.Number(len(value.Content)),
-				harness.Number(maxTests))
-		}
-		for _, item := range value.Content {
-			var setting Plan
-			for i := 0; i+1 < len(item.Content); i += 2 {
-				err = errors.Join(err, file.setting(&setting, item.Content[i], item.Content[i+1]))
-			}
-			m.settings = append(m.settings, setting)
-		}
+		m.settings, err = file.settings(value)
 	default:
 		err = file.setting(&m.common, key, value, keysOfMany...)
 	}
 	return err
+}
+
+// settings reads the list "settings", each item of which has keys of a plan for one run.
+func (f planFile) settings(list *yaml.Node) ([]Plan, error) {
+	const example = "settings: [{nodes: 3}, {nodes: 5}]"
+	if list.Kind != yaml.SequenceNode {
+		return nil, f.errorf(list, "expected a list, such as %s", example)
+	}
+	if len(list.Content) > maxTests { // each one becomes a Plan, which is far larger than its text
+		return nil, f.errorf(list, "too many settings (%s, but the limit is %s tests)", harness.Number(len(list.Content)),
+			harness.Number(maxTests))
+	}
+
+	var all []Plan
+	for _, item := range list.Content {
+		if item.Kind != yaml.MappingNode && !yamlfile.IsNull(item) {
+			return nil, f.errorf(item, "a setting must be key-value pairs, not %s", yamlfile.Describe(item)).Try(example)
+		}
+		var setting Plan
+		if err := f.eachPlanKey(item, func(key, value *yaml.Node) error { return f.setting(&setting, key, value) }); err != nil {
+			return nil, err
+		}
+		all = append(all, setting)
+	}
+	return all, nil
 }
 
 // combine returns a plan for each combination of the lists.

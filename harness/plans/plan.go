@@ -71,6 +71,15 @@ var keys = slices.SortedFunc(slices.Values(declarations), func(a, b plankey.Key)
 // keysOfMany are those that only a plan for many runs has.
 var keysOfMany = []string{"targets", "workloads", "faults", "settings", "bugs"}
 
+// pluralKeys has the keys of a plan for many runs that list the values of a key of a plan for one run.
+var pluralKeys = map[string]string{"targets": "target", "workloads": "workload", "faults": "nemesis"}
+
+// canonicalName returns the same name for all the names of one key.
+func canonicalName(name string) string {
+	key, _ := keyNamed(name)
+	return cmp.Or(key.Name, pluralKeys[name], name)
+}
+
 // Declarations returns the declarations from which capsize's command line derives its flags. Their type is not part of the API.
 func Declarations() []plankey.Key { return slices.Clone(declarations) }
 

@@ -59,7 +59,7 @@ func (c Parts) readBug(file planFile, item *yaml.Node) (bugEntry, error) {
 	if item.Kind != yaml.MappingNode {
 		return e, file.errorf(item, "expected a bug, such as %s", bugExample)
 	}
-	if err := file.eachKey(item, func(key, value *yaml.Node) error { return e.readKey(file, key, value) }); err != nil {
+	if err := file.eachPlanKey(item, func(key, value *yaml.Node) error { return e.readKey(file, key, value) }); err != nil {
 		return e, err
 	}
 	e.Target = e.plan.Target

@@ -62,6 +62,8 @@ const (
 	TypedOnly
 	// Common is for a flag that the help of a command lists. The others are only in the help topic of their group.
 	Common
+	// Pattern is for a regular expression that matches responses, among which "null" is a common text.
+	Pattern
 )
 
 // Group is the help topic of some flags.

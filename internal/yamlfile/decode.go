@@ -22,7 +22,7 @@ func DecodeList[T any](name string, list *yaml.Node, example string) ([]T, error
 
 	// The library's errors speak of Go types, so look for the mistake again.
 	if list.Kind != yaml.SequenceNode {
-		return nil, Errorf(name, list, "expected a list, not %s", describe(list)).Try("- " + example)
+		return nil, Errorf(name, list, "expected a list, not %s", Describe(list)).Try("- " + example)
 	}
 	fields := fieldsOf(reflect.TypeFor[T]())
 	for _, item := range list.Content {
@@ -48,7 +48,7 @@ func checkItem(name string, item *yaml.Node, fields map[string]reflect.Type, exa
 		item = item.Alias
 	}
 	if item.Kind != yaml.MappingNode {
-		return Errorf(name, item, "expected key-value pairs, not %s", describe(item)).Try("- " + example)
+		return Errorf(name, item, "expected key-value pairs, not %s", Describe(item)).Try("- " + example)
 	}
 
 	seen := map[string]bool{}
@@ -91,19 +91,21 @@ func valueError(name, key string, value *yaml.Node, t reflect.Type) error {
 	case t.Kind() == reflect.Bool:
 		expected, example = "true or false", "true"
 	case t.Kind() == reflect.String:
-		return Errorf(name, value, "%s must be a single value, not %s", key, describe(value)).
+		return Errorf(name, value, "%s must be a single value, not %s", key, Describe(value)).
 			Try("write a separate list item for each value, or quote the value")
 	}
-	return Errorf(name, value, "%s must be %s, not %s", key, expected, describe(value)).Try("use a value such as " + key + ": " + example)
+	return Errorf(name, value, "%s must be %s, not %s", key, expected, Describe(value)).Try("use a value such as " + key + ": " + example)
 }
 
-// describe names a value in an error.
-func describe(n *yaml.Node) string {
+// Describe names a value in an error.
+func Describe(n *yaml.Node) string {
 	switch n.Kind {
 	case yaml.SequenceNode:
 		return "a list"
 	case yaml.MappingNode:
 		return "a mapping"
+	case yaml.AliasNode:
+		return "an alias"
 	}
 	return fmt.Sprintf("%.60q", n.Value)
 }

@@ -79,7 +79,7 @@ func Parse(name string, text []byte) (root *yaml.Node, err error) {
 		}
 
 		switch {
-		case len(document.Content) == 0 || isNull(document.Content[0]):
+		case len(document.Content) == 0 || IsNull(document.Content[0]):
 		case root == nil:
 			root = document.Content[0]
 		default:
@@ -89,7 +89,11 @@ func Parse(name string, text []byte) (root *yaml.Node, err error) {
 	}
 }
 
-func isNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" }
+// IsNull reports whether a node has no value. A tag alone does not say so, because any content can be tagged !!null.
+func IsNull(n *yaml.Node) bool {
+	spellsNull := n.Value == "" || n.Value == "~" || strings.EqualFold(n.Value, "null")
+	return n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" && spellsNull
+}
 
 func syntaxError(name string, text []byte, err error) error {
 	if where := new(yaml.LoadError); errors.As(err, &where) && where.Mark.Line > 0 {
