@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 )
 
 // recoveryTime is the least time that a system gets after the last heal to respond to a call.
@@ -18,7 +19,7 @@ const restartFactor = 2
 type lastOutage struct {
 	healed, lastCall time.Duration
 	calls            int
-	longestCall      time.Duration
+	hasTimeouts      bool
 }
 
 func (o lastOutage) length() time.Duration { return o.lastCall - o.healed }
@@ -79,7 +80,7 @@ func finalOutage(rec Recorded) (o lastOutage, found bool) {
 		}
 		o.calls++
 		o.lastCall = max(o.lastCall, p.Call, p.Return)
-		o.longestCall = max(o.longestCall, p.Return-p.Call)
+		o.hasTimeouts = o.hasTimeouts || latency.TimedOut(p, rec.Info.OpTimeout)
 		finalReads = finalReads || p.Final
 	}
 	return o, finalReads && o.length() >= recoveryTime
@@ -129,7 +130,7 @@ func stillStarting(rec Recorded, o lastOutage) string {
 // needs more than half of the timeout, then a call that must first reconnect, or reach a more distant leader, may never fit into it.
 func tightTimeout(timeout time.Duration, answered Latency, o lastOutage) string {
 	median := time.Duration(answered.P50 * float64(time.Millisecond))
-	if timeout == 0 || median <= timeout/2 || o.longestCall <= timeout/2 {
+	if timeout == 0 || median <= timeout/2 || !o.hasTimeouts {
 		return ""
 	}
 	return fmt.Sprintf("the timeout of %s may be too short, because the median successful operation took %s; use a longer --op-timeout",

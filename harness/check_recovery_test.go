@@ -115,6 +115,8 @@ func TestASystemThatIsSlowerThanTheTimeoutIsNotAccused(t *testing.T) {
 	}{
 		"slow successes, then timeouts": {145 * time.Millisecond, timeout, Unknown, "but the timeout of 250 ms may be too short"},
 		"fast successes, then timeouts": {20 * time.Millisecond, timeout, Invalid, "no operation succeeded in the"},
+		"a client that gives up early":  {145 * time.Millisecond, 230 * time.Millisecond, Unknown, "may be too short"},
+		"refusals that are as slow":     {145 * time.Millisecond, 145 * time.Millisecond, Invalid, "no operation succeeded in the"},
 		"slow successes, then refusals": {145 * time.Millisecond, time.Millisecond, Invalid, "no operation succeeded in the"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -3,10 +3,10 @@ package report
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/internal/operror"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
@@ -144,7 +144,7 @@ func causeOf(in Input, selected func(*history.Pair) bool) string {
 		p := &in.History.Pairs[i]
 		switch {
 		case p.End < 0 || !selected(p):
-		case timedOut(p, in.Info.OpTimeout):
+		case latency.TimedOut(p, in.Info.OpTimeout):
 			timeouts++
 		case p.Error != "":
 			others++
@@ -162,9 +162,4 @@ func causeOf(in Input, selected func(*history.Pair) bool) string {
 		return `; the most frequent error was "` + errorText(frequent) + `"`
 	}
 	return ""
-}
-
-// timedOut allows for a client that gives up shortly before its deadline.
-func timedOut(p *history.Pair, timeout time.Duration) bool {
-	return p.Hung || timeout > 0 && p.Return-p.Call >= timeout*9/10
 }

@@ -61,3 +61,9 @@ func FirstFault(h history.History) time.Duration {
 	}
 	return first
 }
+
+// TimedOut reports whether an unsuccessful operation ended because of its timeout. It allows for a client that gives up shortly before
+// its deadline.
+func TimedOut(p *history.Pair, timeout time.Duration) bool {
+	return p.Hung || timeout > 0 && p.Return-p.Call >= timeout*9/10
+}
