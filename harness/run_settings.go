@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"maps"
 	"slices"
 	"strings"
@@ -129,7 +130,7 @@ func (t Test) withDefaults() (Test, error) {
 		return t, refuse("a test needs a workload whose New and Invoke fields are set")
 	case t.Nodes < 0 || t.Concurrency < 0 || t.Rate < 0 || t.Keys < 0 || t.TimeLimit < 0 || t.OpTimeout < 0:
 		return t, refuse("nodes, concurrency, rate, keys, time limit and operation timeout must not be negative")
-	case t.Rate != 0 && (t.Rate < 0.001 || t.Rate > 1e6):
+	case t.Rate != 0 && (t.Rate < 0.001 || t.Rate > 1e6 || math.IsNaN(t.Rate)):
 		return t, refuse("invalid rate %g: must be between 0.001 and 1000000 ops/s", t.Rate)
 	case t.Precreate && t.Workload.Precreate != nil && (t.Rate == 0 || t.Rate*t.TimeLimit.Seconds() > maxPrecreatedOps):
 		return t, refuse("precreate needs a rate, such as 50, that limits the run to %s operations", Number(maxPrecreatedOps))

@@ -1,6 +1,7 @@
 package plans_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -61,5 +62,15 @@ func TestZeroRateAndKeysOverrideTheRecommendation(t *testing.T) {
 	p := completed(t, "rate: 0\nkeys: 0\nfail_fast: false", "rate: 5\nfail_fast: true")
 	if p.Rate != 0 || p.Keys != 0 || p.FailFast {
 		t.Errorf("rate %v, keys %d, fail_fast %v", p.Rate, p.Keys, p.FailFast)
+	}
+}
+
+func TestARateThatIsNotANumberIsRefused(t *testing.T) {
+	test, _, _, err := testParts.Resolve(parsed(t, "target: db\nrate: .nan"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := harness.Plan(test); !errors.Is(err, harness.ErrRefused) {
+		t.Errorf("got %v", err)
 	}
 }
