@@ -263,6 +263,15 @@ func Causality(c Checker) Checker {
 	return nil
 }
 
+// AccessesOf returns what the operations of a checker's datatype do, or nil. A checker declares that with a method
+// Accesses() history.Accesses. The access of an undeclared operation is inferred from its name.
+func AccessesOf(c Checker) history.Accesses {
+	if declaring, ok := c.(interface{ Accesses() history.Accesses }); ok {
+		return declaring.Accesses()
+	}
+	return nil
+}
+
 // Replicated is an optional interface of a [Checker] whose objects can be read on every node.
 type Replicated interface {
 	// Convergence returns the checker of [Converges] for the same objects, or nil if there is none.

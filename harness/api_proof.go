@@ -48,7 +48,7 @@ func Spread[T any](all []T, most int) []T {
 //
 // The placeholders are {key}, {input} and {output}; {old} and {new} for an input that is a pair; and {op} for the whole
 // operation, such as "dequeue → 7". Reports already have phrases for read, write, cas, delete, append, add and txn. Any
-// other function without a phrase is described as "acknowledged {op}".
+// other function without a phrase is described as "acknowledged {op}". A phrase affects no verdict and no metric.
 type Phrase struct {
 	Text string `json:"text"`
 	// IfEmpty replaces Text if the operation returned nil. Set it for a function that fetches a value, where nil means that

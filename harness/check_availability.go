@@ -141,8 +141,8 @@ func undisturbed(id int, heal time.Duration, all []history.Strike, end time.Dura
 	return end
 }
 
-// add counts a span. A fetch, such as a dequeue, does not end the write outage: it can succeed while nothing can be stored.
-func (o *outage) add(s Span, isFetch bool) {
+// add counts a span.
+func (o *outage) add(s Span) {
 	if s.To > o.from && s.From < o.to {
 		side, kind := &o.others, 1
 		if slices.Contains(o.strike.Nodes, s.Call.Node) {
@@ -152,7 +152,7 @@ func (o *outage) add(s Span, isFetch bool) {
 			kind = 0
 		}
 		side[kind].add(s, o.from, o.to)
-		stored := kind == 1 && !isFetch && s.Call.Outcome == history.OK
+		stored := s.Call.Stores() && s.Call.Outcome == history.OK
 		if at := s.Call.Return; side == &o.others && stored && at > o.from && at < o.to {
 			o.written = append(o.written, at)
 		}
@@ -235,9 +235,8 @@ func (res *Results) measure(h history.History, info RunInfo) (normal *float64) {
 		before.add(s, 0, calm)
 		since.add(s, first, end)
 		nodes[s.Call.Node] = true
-		isFetch := res.Phrases[s.Call.F].IfEmpty != ""
 		for _, o := range outages {
-			o.add(s, isFetch)
+			o.add(s)
 		}
 	}
 	if silent := since.share(NoAnswer); silent != nil {

@@ -91,7 +91,7 @@ func (d damage) hide(h history.History, m mask) history.History {
 		own := p.End >= 0 && d.hadHit(p.Node, p.Return)
 		forwarded := p.End >= 0 && p.Call < m.forwardedUntil && d.hadBegun(p.Return)
 		if own || forwarded {
-			if p.OnlyReads() || p.F == "dequeue" && p.Answered() && p.Output == nil {
+			if p.OnlyReads() || p.Access() == history.Takes && p.Answered() && p.Output == nil {
 				continue
 			}
 			p.ConditionFailed = false // that is a statement about the data too

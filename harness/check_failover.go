@@ -90,7 +90,7 @@ func writesBeside(s history.Strike, h history.History, from, to time.Duration) i
 	count := 0
 	for i := first; i < len(h.Pairs) && h.Pairs[i].Call < to; i++ {
 		p := &h.Pairs[i]
-		if p.Outcome == history.OK && p.Return < to && p.Input != nil && !p.OnlyReads() && !slices.Contains(s.Nodes, p.Node) {
+		if p.Outcome == history.OK && p.Return < to && p.Input != nil && p.Stores() && !slices.Contains(s.Nodes, p.Node) {
 			count++
 		}
 	}

@@ -16,6 +16,11 @@ import (
 // verdict unknown. Judging the same record twice gives the same verdict unless a time limit came into play. When ctx
 // ends before the checker has decided, Results.Interrupted is set.
 func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Results {
+	if rec.Info.Accesses == nil {
+		rec.Info.Accesses = AccessesOf(checker)
+	}
+	rec.History = rec.History.WithAccesses(rec.Info.Accesses)
+
 	res := newResults(rec)
 	res.noteEvents(rec)
 

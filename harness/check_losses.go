@@ -154,8 +154,8 @@ func (all losses) unexplained(f *Finding, h history.History, isLegal func([]hist
 	// A lost write must itself precede the fault. This covers all of them, while a finding keeps only some proofs.
 	for _, index := range f.Wrong {
 		op := h.Find(index)
-		if f.Guarantee != Durable || op == nil || op.OnlyReads() || op.Input == nil {
-			continue // a dequeue has no input
+		if f.Guarantee != Durable || op == nil || !op.Stores() || op.Input == nil {
+			continue
 		}
 		if !slices.ContainsFunc(all, func(l loss) bool { return l.mayUndo(op) }) {
 			wrong = append(wrong, index)

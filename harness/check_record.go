@@ -41,6 +41,7 @@ func Open(folder store.Folder) (Recorded, error) {
 	if rec.History.Strikes, err = history.ReadStrikesFile(folder.Path(store.FaultsFile)); err != nil {
 		return rec, err
 	}
+	rec.History = rec.History.WithAccesses(rec.Info.Accesses)
 	rec.History.Retention = history.KeepsRecords
 	if rec.Info.Retention {
 		rec.History.Retention = history.DiscardsRecords
@@ -159,6 +160,8 @@ type RunInfo struct {
 	Overrides []Override `json:"overrides,omitempty"`
 	// Checkout is [Test].Checkout.
 	Checkout Checkout `json:"checkout,omitzero"`
+	// Accesses is [AccessesOf] the workload's checker. Earlier releases did not record it.
+	Accesses history.Accesses `json:"accesses,omitempty"`
 }
 
 // FromGoTest reports whether package harnesstest created the run. Its target and workload exist only in that test, so the command line

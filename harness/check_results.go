@@ -174,13 +174,15 @@ type OpResult struct {
 	ReturnMS *float64     `json:"return_ms"` // nil if it never returned
 	Revision int64        `json:"revision,omitempty"`
 	Error    string       `json:"error,omitempty"`
+	// Access is what the operation does with the data. It is zero in the results of earlier releases.
+	Access history.Access `json:"access,omitempty"`
 }
 
 // OpResultOf returns a recorded operation as results.json has it.
 func OpResultOf(p history.Pair) OpResult {
 	op := OpResult{
 		Index: p.Index, Process: p.Process, Node: p.Node, F: p.F, Key: p.Key, Input: p.Input, Output: p.Output,
-		Outcome: p.Outcome, CallMS: milliseconds(p.Call), Revision: p.Revision, Error: p.Error,
+		Outcome: p.Outcome, CallMS: milliseconds(p.Call), Revision: p.Revision, Error: p.Error, Access: p.Access(),
 	}
 	if p.Returned() {
 		op.End, op.ReturnMS = p.End, new(milliseconds(p.Return))

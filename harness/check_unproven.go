@@ -36,7 +36,7 @@ func (res *Results) withdrawUnproven(rec Recorded) {
 		const why = "the run ended before the final reads had stopped changing, so the missing writes may only be late"
 		res.withdraw(CoverageRule{Rule: StateSettled, Detail: why}, mayBeLate)
 
-	case drainedLaggingQueues(rec.Info):
+	case drainedLaggingQueues(rec):
 		const why = "a replica had not caught up when the queues were drained, so the missing elements may only be late"
 		res.withdraw(CoverageRule{Rule: StateSettled, Detail: why}, mayBeLate)
 	}
@@ -48,8 +48,10 @@ func mayBeLate(f Finding) bool {
 
 // drainedLaggingQueues reports whether the final dequeues began although the target had said that a replica was behind. That replica may have
 // served them all, and unlike reads they cannot be compared with those of the others.
-func drainedLaggingQueues(info RunInfo) bool {
-	return info.Command == "" && info.FinalStart > 0 && !info.Recovered && slices.Contains(info.Kinds, "dequeue")
+func drainedLaggingQueues(rec Recorded) bool {
+	info := rec.Info
+	takes := func(p history.Pair) bool { return p.Access() == history.Takes }
+	return info.Command == "" && info.FinalStart > 0 && !info.Recovered && slices.ContainsFunc(rec.History.Pairs, takes)
 }
 
 // withdraw removes some findings, and leaves undecided what the checks had concluded from them.

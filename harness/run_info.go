@@ -14,6 +14,7 @@ func newInfo(test Test, id string) RunInfo {
 		Runtime: test.Runtime, Env: test.Env, Rate: test.Rate, Keys: test.Keys, TimeLimit: test.TimeLimit,
 		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning, Options: OptionsIn(test.Target.Name()),
 		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
+		Accesses:       AccessesOf(test.Workload.Checker),
 		Exclusions:     self.Exclusions,
 		ManualRecovery: self.ManualRecovery,
 		Upgrades:       self.Upgrades,

@@ -69,6 +69,31 @@ func TestJudgingTheFolderAgainAgrees(t *testing.T) {
 	}
 }
 
+// lookReads declares that the operation of the fake workload is a read.
+type lookReads struct{ Checker }
+
+func (lookReads) Accesses() history.Accesses { return history.Accesses{"look": history.Reads} }
+
+func TestARunRecordsWhatItsOperationsDo(t *testing.T) {
+	test := fakeTest(t)
+	undeclared := test.Workload.Checker
+	test.Workload.Checker = lookReads{undeclared}
+	res, err := inBubble(t, test)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rec, err := Open(store.Folder{Dir: res.Dir})
+	if err != nil || !rec.History.Pairs[0].OnlyReads() {
+		t.Fatalf("the stored run has the accesses %v (%v)", rec.Info.Accesses, err)
+	}
+
+	for _, res := range []Results{res, Judge(t.Context(), rec, undeclared, Budget{})} {
+		if f := res.Faults[0]; f.NoAnswerReads == (Sides{}) || f.NoAnswerWrites != (Sides{}) {
+			t.Errorf("the operations were not measured as reads: %+v", f)
+		}
+	}
+}
+
 func TestARunThatProvesNothingIsUnknown(t *testing.T) {
 	never := func(ctx context.Context, _ string, _ int) (Result, error) { return Result{}, ErrNotApplied }
 	for name, c := range map[string]struct {

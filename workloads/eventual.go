@@ -89,7 +89,7 @@ func eventual[C, V any](o eventualObject, doc string, addTo func(C, context.Cont
 		Invoke:  invoker(invoke),
 		Accepts: accepts[C](o.name),
 		Kinds:   []string{o.f, read},
-		Checker: convergence.Alone(o.steps),
+		Checker: declaredChecker{convergence.Alone(o.steps), history.Accesses{o.f: history.Writes, read: history.Reads}},
 	}
 }
 

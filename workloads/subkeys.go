@@ -20,12 +20,13 @@ const subkeysName = "subkeys"
 //
 // That is necessary for sequential consistency but not sufficient, so the checker claims no guarantee.
 func subkeys() checkers.Model {
+	checker := declaredChecker{harness.CheckerFunc(subkeysName, "", checkSubkeys), history.Accesses{write: history.Writes, read: history.Reads}}
 	return checkers.Model{
 		Name:      subkeysName,
 		Doc:       "Jepsen's sequential workload; write inserts a key's rows in order, and read returns [key rows], the last row first",
 		Functions: []string{read, write},
 		Accepts:   acceptSubkeys,
-		Checker:   func(harness.Budget) harness.Checker { return harness.CheckerFunc(subkeysName, "", checkSubkeys) },
+		Checker:   func(harness.Budget) harness.Checker { return checker },
 		Unchecked: func(history.History) []string {
 			return []string{"not checked: whether reads were stale, and the order between different keys"}
 		},

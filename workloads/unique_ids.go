@@ -47,7 +47,7 @@ func invokeGenerate(ctx context.Context, client IDClient, call harness.Call) (ha
 // uniqueIDs is the model of an ID generator, as in Maelstrom's and Jepsen's workloads. Uniqueness does not depend on any
 // order, so the checker has no guarantee with weaker forms.
 func uniqueIDs() checkers.Model {
-	checker := harness.CheckerFunc("unique-ids", "", checkUniqueIDs)
+	checker := declaredChecker{harness.CheckerFunc("unique-ids", "", checkUniqueIDs), history.Accesses{generate: history.Writes}}
 	return checkers.Model{
 		Name:      "unique-ids",
 		Doc:       "an ID generator per key; generate must never return the same value twice",

@@ -60,7 +60,7 @@ func (f *findings) note(name string, wrong *step, others []*step, sentence strin
 // or if the operation was a transaction.
 func (s *step) shorten(p *history.Pair, to []any) bool {
 	all, isList := history.Elements(p.Output)
-	if !isList || len(to) == 0 || s.Act != Members && s.Act != List || p.F == "txn" {
+	if !isList || len(to) == 0 || s.Act != Members && s.Act != List || p.Access() == history.Transacts {
 		return false
 	}
 	left := slices.DeleteFunc(slices.Clone(all), func(e any) bool {

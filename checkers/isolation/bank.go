@@ -28,6 +28,11 @@ func (bankChecker) Name() string { return "bank" }
 
 func (bankChecker) Guarantee() harness.Guarantee { return harness.SnapshotIsolation }
 
+// Accesses declares what the operations do: see [harness.AccessesOf].
+func (bankChecker) Accesses() history.Accesses {
+	return history.Accesses{"transfer": history.Writes, "read": history.Reads}
+}
+
 func (c bankChecker) Check(ctx context.Context, h history.History) (harness.Verdict, error) {
 	b := bank{rules: c.rules, pairs: h.Pairs, found: findings{}}
 	b.rules.Overdraft = c.rules.Overdraft || harness.CheckOptionsOf(ctx).Overdraft

@@ -48,6 +48,11 @@ func (c txnChecker) Name() string { return c.name }
 
 func (txnChecker) Guarantee() harness.Guarantee { return harness.StrictSerializable }
 
+// Accesses declares what the operations do: see [harness.AccessesOf].
+func (txnChecker) Accesses() history.Accesses {
+	return history.Accesses{"txn": history.Transacts}
+}
+
 func (c txnChecker) Check(ctx context.Context, in history.History) (harness.Verdict, error) {
 	if reason := tooLarge(in, harness.CheckOptionsOf(ctx).Budget.Memory); reason != "" {
 		return harness.Verdict{Reason: reason}, nil

@@ -53,7 +53,14 @@ func Model() checkers.Model {
 }
 
 // Checker returns the checker of harness.Leases.
-func Checker() harness.Checker { return harness.CheckerFunc("lease", harness.Leases, check) }
+func Checker() harness.Checker { return checker{harness.CheckerFunc("lease", harness.Leases, check)} }
+
+type checker struct{ harness.Checker }
+
+// Accesses declares what the operations do: see [harness.AccessesOf].
+func (checker) Accesses() history.Accesses {
+	return history.Accesses{Acquire: history.Writes, Renew: history.Writes, Release: history.Writes}
+}
 
 // tenure is the time in which a process may rely on a lock.
 type tenure struct {

@@ -41,6 +41,15 @@ func (checker) Name() string { return "linearizable" }
 
 func (checker) Guarantee() harness.Guarantee { return harness.Linearizable }
 
+// Accesses declares what the operations do: see [harness.AccessesOf].
+func (c checker) Accesses() history.Accesses {
+	accesses := history.Accesses{}
+	for _, n := range c.spec.names {
+		accesses[n.name] = c.spec.ops[n.op].access()
+	}
+	return accesses
+}
+
 func (c checker) Check(ctx context.Context, h history.History) (harness.Verdict, error) {
 	asked := harness.CheckOptionsOf(ctx).Budget
 	c.budget.Time = cmp.Or(asked.Time, c.budget.Time, defaultTime)

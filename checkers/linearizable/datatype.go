@@ -46,6 +46,9 @@ type Op struct {
 	Aliases []string // names of the function besides F, and besides those that [history.Function] knows
 	// ReadOnly says that the operation never changes the state.
 	ReadOnly bool
+	// Takes says that the operation removes an element and returns it, or returns nil if there is none: see [history.Takes].
+	// The kinds Dequeue and DequeueAny need no such mark.
+	Takes bool
 	// Refuses says that an answer "the condition did not hold" tells something about the object: [Operation.Mismatch].
 	// A CAS needs no such mark.
 	Refuses bool
@@ -59,6 +62,22 @@ type Op struct {
 	Answer func(recorded any) any
 	// Phrase, if set, is how reports describe a successful operation.
 	Phrase harness.Phrase
+}
+
+func (op *Op) access() history.Access {
+	switch {
+	case op.ReadOnly:
+		return history.Reads
+	case op.Takes, op.Kind == Dequeue, op.Kind == DequeueAny:
+		return history.Takes
+	}
+	return history.Writes
+}
+
+// fitsName reports whether the function has the access that its name suggests.
+func (op *Op) fitsName() bool {
+	undeclared := history.Pair{F: op.F}
+	return op.access() == undeclared.Access()
 }
 
 // Kind is a function that is known.
@@ -99,6 +118,8 @@ type Operation struct {
 	// Failed: the operation certainly had no effect, and its answer says nothing about the object. Apply never gets
 	// one.
 	Failed bool
+	// wasCAS marks the result of [Operation.asWrite].
+	wasCAS bool
 
 	// Call and Return are the positions of invocation and completion in the history. Return is [Never] if pending.
 	Call, Return int

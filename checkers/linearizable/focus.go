@@ -73,7 +73,7 @@ func (e *example) hiddenDifference() (position int, elements []any) {
 // value for side 0, and the new one for side 1.
 func registerValue(op *Operation, side int) any {
 	switch {
-	case op.F == "cas" && len(Elements(op.Input)) == 2:
+	case op.op.Kind == CAS && len(Elements(op.Input)) == 2:
 		return Elements(op.Input)[side]
 	case op.op.Kind == Read || op.op.Kind == VersionedRead:
 		return op.Output

@@ -14,7 +14,7 @@ func (d Datatype[S]) Model() checkers.Model { return d.spec().model(d.Doc, d.Che
 func (s *spec) model(doc string, checker func(harness.Budget) harness.Checker) checkers.Model {
 	m := checkers.Model{Name: s.name, Doc: doc, Accepts: s.acceptsAll, Checker: checker, Common: true}
 	for _, op := range s.ops {
-		m.Common = m.Common && op.Kind != Other
+		m.Common = m.Common && op.Kind != Other && op.fitsName()
 		m.Functions = append(m.Functions, op.F)
 	}
 	return m

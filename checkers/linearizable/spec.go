@@ -174,6 +174,7 @@ func (s *spec) fill(op *Operation, n uint8, p *history.Pair) {
 	op.Input, op.Output, op.Call, op.Return = p.Input, p.Output, p.Index, p.End
 	op.Mismatch = failed && p.ConditionFailed && (does.Kind == CAS || does.Refuses)
 	op.Failed = failed && !op.Mismatch
+	op.wasCAS = false
 	if op.Pending = !p.Returned(); op.Pending {
 		op.Output, op.Return = nil, Never
 	}

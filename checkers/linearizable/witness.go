@@ -55,6 +55,7 @@ func (op Operation) asWrite(s *spec) Operation {
 	}
 	_, written, _ := history.Two(op.Input)
 	op.op, op.F, op.Input = &s.ops[at], s.ops[at].F, written
+	op.wasCAS = true
 	return op
 }
 

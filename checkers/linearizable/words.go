@@ -23,13 +23,34 @@ func (op *Operation) Did() string { return words.Who(*op.Recorded) + " " + op.ve
 
 // asCalled returns a compare-and-set that a counterexample treats as a write as the client called it.
 func (op *Operation) asCalled() *Operation {
-	if op.F != "write" || op.Recorded == nil || history.Function(op.Recorded.F) != "cas" {
+	if !op.wasCAS {
 		return op
 	}
 	called := *op
 	called.F = "cas"
+	called.op = &Op{F: called.F, Kind: CAS}
 	called.Input = op.Recorded.Input
 	return &called
+}
+
+// kindNames has the standard name of each kind.
+var kindNames = map[Kind]string{
+	Read: "read", VersionedRead: "read", ReadAll: "read", ReadMembers: "read", ReadSum: "read", Contains: "contains",
+	Write: "write", CAS: "cas", Delete: "delete", Append: "append", Add: "add", Increase: "add", Remove: "remove",
+	Enqueue: "enqueue", Dequeue: "dequeue", DequeueAny: "dequeue",
+}
+
+// standardName returns the name by which an operation gets its wording, or "" if it does not do what its name suggests.
+func (op *Operation) standardName() string {
+	switch {
+	case op.op == nil || op.F != op.op.F: // the datatype's Explain has built or rewritten it
+		return op.F
+	case op.op.Kind != Other:
+		return kindNames[op.op.Kind]
+	case op.op.fitsName():
+		return op.F
+	}
+	return ""
 }
 
 // omitted returns how many elements of the list or set that was read a counterexample leaves out.
@@ -42,30 +63,31 @@ func (op *Operation) omitted() int {
 
 func (op *Operation) verb() string {
 	op = op.asCalled()
-	in, out, past := Spell(op.Input), Spell(op.Output), pastTense[op.F]
+	name := op.standardName()
+	in, out, past := Spell(op.Input), Spell(op.Output), pastTense[name]
 	oldAndNew := Elements(op.Input)
 	switch {
 	case op.Pending:
 		return withValue("invoked "+op.F, op.Input)
-	case op.F == "cas" && len(oldAndNew) == 2 && op.Mismatch:
+	case name == "cas" && len(oldAndNew) == 2 && op.Mismatch:
 		return "ran a compare-and-set that did not find " + Spell(oldAndNew[0])
-	case op.F == "cas" && len(oldAndNew) == 2:
+	case name == "cas" && len(oldAndNew) == 2:
 		return fmt.Sprintf("ran a successful compare-and-set from %s to %s", Spell(oldAndNew[0]), Spell(oldAndNew[1]))
-	case op.F == "release" && op.Mismatch:
+	case name == "release" && op.Mismatch:
 		return `got a "lock not held" error on release`
-	case op.F == "dequeue" && op.Output == nil:
+	case name == "dequeue" && op.Output == nil:
 		return "found the queue empty"
-	case op.F == "contains" && op.Output == true:
+	case name == "contains" && op.Output == true:
 		return "found " + in
-	case op.F == "contains" && op.Output == false:
+	case name == "contains" && op.Output == false:
 		return "did not find " + in
-	case op.F == "read" && op.omitted() > 0:
+	case name == "read" && op.omitted() > 0:
 		return fmt.Sprintf("read %s and %s", out, harness.Counted(op.omitted(), "unrelated element"))
-	case op.F == "read", op.F == "dequeue":
+	case name == "read", name == "dequeue":
 		return past + " " + out
-	case op.F == "acquire" && op.Output == false:
+	case name == "acquire" && op.Output == false:
 		return "found the lock held"
-	case op.F == "acquire" && op.Output != nil && op.Output != true:
+	case name == "acquire" && op.Output != nil && op.Output != true:
 		return past + " with token " + out
 	case past == "" && op.Output == nil:
 		return withValue("invoked "+op.F, op.Input)
@@ -97,14 +119,15 @@ var nouns = map[string]string{"add": "addition", "cas": "compare-and-set", "cont
 // Title names the operation: "process 2's write of 12".
 func (op *Operation) Title() string {
 	op = op.asCalled()
-	title, of := fmt.Sprintf("process %d's %s", op.Process, cmp.Or(nouns[op.F], op.F)), op.Input
+	name := op.standardName()
+	title, of := fmt.Sprintf("process %d's %s", op.Process, cmp.Or(nouns[name], op.F)), op.Input
 	if of == nil {
 		of = op.Output
 	}
-	if both, _ := history.Elements(op.Input); op.F == "cas" && len(both) == 2 {
+	if both, _ := history.Elements(op.Input); name == "cas" && len(both) == 2 {
 		return fmt.Sprintf("%s from %s to %s", title, Spell(both[0]), Spell(both[1]))
 	}
-	if op.F == "contains" && op.Recorded != nil && history.Function(op.Recorded.F) == "read" { // reduced to one element
+	if name == "contains" && op.op != nil && op.op.Kind == ReadMembers { // reduced to one element
 		return fmt.Sprintf("process %d's read %s %s", op.Process, map[bool]string{true: "with", false: "without"}[op.Output == true], Spell(of))
 	}
 	if of == nil {
@@ -137,7 +160,7 @@ func (op *Operation) When() string {
 func (op *Operation) String() string {
 	oldAndNew := Elements(op.Input)
 	switch {
-	case op.F == "cas" && op.Mismatch && !op.Pending && len(oldAndNew) == 2:
+	case op.standardName() == "cas" && op.Mismatch && !op.Pending && len(oldAndNew) == 2:
 		return fmt.Sprintf("%s (%s) expected %s and failed", words.Whose(*op.Recorded, nouns["cas"]), op.When(), Spell(oldAndNew[0]))
 	case op.Pending || !op.Recorded.Timed() || !op.Recorded.Returned():
 		return fmt.Sprintf("%s (%s)", op.Did(), op.When())

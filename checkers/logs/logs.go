@@ -112,7 +112,16 @@ func (l *log) hasLateStart() bool {
 }
 
 // Checker returns the checker of [harness.OrderedLog].
-func Checker() harness.Checker { return harness.CheckerFunc(modelName, harness.OrderedLog, check) }
+func Checker() harness.Checker {
+	return checker{harness.CheckerFunc(modelName, harness.OrderedLog, check)}
+}
+
+type checker struct{ harness.Checker }
+
+// Accesses declares what the operations do: see [harness.AccessesOf].
+func (checker) Accesses() history.Accesses {
+	return history.Accesses{Append: history.Writes, Delete: history.Writes, Subscribe: history.Reads, Poll: history.Reads}
+}
 
 func check(ctx context.Context, h history.History) (harness.Verdict, error) {
 	r, err := read(h)

@@ -2,7 +2,6 @@ package history
 
 import (
 	"fmt"
-	"slices"
 	"time"
 )
 
@@ -82,6 +81,7 @@ type Pair struct {
 	ConditionFailed bool
 	Aborted         bool
 	Malformed       bool
+	Declared        Access // overrides what F suggests; set it with [History.WithAccesses], and read [Pair.Access]
 	F               string
 	Key             string
 	Node            string
@@ -180,16 +180,4 @@ func (s Strike) Struck() bool {
 // Overlaps reports whether the strike was on at some moment of [from, to].
 func (s Strike) Overlaps(from, to time.Duration) bool {
 	return s.Struck() && s.Began <= to && (s.End == 0 || s.End >= from)
-}
-
-// OnlyReads reports whether the operation is a read, a transaction of reads, or a call of a log's subscriber.
-func (p *Pair) OnlyReads() bool {
-	if p.F == "poll" || p.F == "subscribe" {
-		return p.Input != nil // the poll of a queue has no argument, and removes an element
-	}
-	steps, isList := p.Input.([]any)
-	if p.F != "txn" || !isList {
-		return p.F == "read" || p.F == "contains"
-	}
-	return !slices.ContainsFunc(steps, func(step any) bool { m, _ := MicroOpOf(step); return !m.Reads() })
 }

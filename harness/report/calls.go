@@ -99,7 +99,7 @@ func (d pageData) withCalls(in Input, wrong map[int]bool, around moments, within
 		}
 		c.Gap, c.Took, c.Process, c.Wrong = append(c.Gap, at-last), append(c.Took, took), append(c.Process, p.Process), append(c.Wrong, index)
 		c.Key, c.Answered = append(c.Key, keysOf(op)), append(c.Answered, p.Answered())
-		c.Text = append(c.Text, strings.TrimSpace(clean(opText(op, in.Results.Phrases, nil), 200)+outcomeNote(op)+" "+clean(op.Error, 80)))
+		c.Text = append(c.Text, strings.TrimSpace(clean(opText(op, nil), 200)+outcomeNote(op)+" "+clean(op.Error, 80)))
 		last = at
 	}
 	return d

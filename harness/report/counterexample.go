@@ -49,8 +49,9 @@ func missedText(f harness.Finding, phrases phrasebook) string {
 
 	// The sentence is an explanation only if the wrong operation shows the state that it found, and began after the other ended.
 	_, _, isPair := history.Two(wrong.Input)
-	showsState := phrases.fetches(wrong.F) || wrong.F == "cas" && isPair
-	if !showsState || missed.ReturnMS == nil || *missed.ReturnMS > wrong.CallMS || missed.End > wrong.Index {
+	showsState := fetches(wrong) || standardName(wrong) == "cas" && isPair
+	hasPhrase := phrases.lookup(wrong) != harness.Phrase{}
+	if !showsState || !hasPhrase || missed.ReturnMS == nil || *missed.ReturnMS > wrong.CallMS || missed.End > wrong.Index {
 		return ""
 	}
 
@@ -70,7 +71,7 @@ func isMissed(f harness.Finding, op harness.OpResult) bool {
 func sameExpectation(a, b harness.OpResult) bool {
 	fromA, _, isPairA := history.Two(a.Input)
 	fromB, _, isPairB := history.Two(b.Input)
-	return a.F == "cas" && b.F == "cas" && isPairA && isPairB && rawValue(fromA) == rawValue(fromB)
+	return standardName(a) == "cas" && standardName(b) == "cas" && isPairA && isPairB && rawValue(fromA) == rawValue(fromB)
 }
 
 // firstSentence returns the first sentence of an explanation, or else what there is. A full stop in a quoted value does

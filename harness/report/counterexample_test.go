@@ -103,7 +103,7 @@ func TestDrawnOpsKeepWhatIsNamed(t *testing.T) {
 		ops[i].F = "write"
 	}
 	ops[2].F = "read"
-	drawn, omitted := drawnOps(harness.Finding{Ops: inTurn(ops...), Impossible: 16, Focus: harness.Focus{Missed: new(0)}}, nil, 4)
+	drawn, omitted := drawnOps(harness.Finding{Ops: inTurn(ops...), Impossible: 16, Focus: harness.Focus{Missed: new(0)}}, 4)
 
 	var got []int
 	for _, op := range drawn {

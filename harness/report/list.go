@@ -30,7 +30,7 @@ func focusOf(f harness.Finding) (all focus) {
 		all = append(all, focusElement{f.Key, rawValue(e), -1})
 	}
 	for _, op := range f.Ops {
-		if name := history.Function(op.F); name == "append" || name == "add" {
+		if name := standardName(op); name == "append" || name == "add" {
 			all = append(all, focusElement{op.Key, rawValue(op.Input), op.Index})
 		}
 		steps, _ := microOps(op)

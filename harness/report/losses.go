@@ -35,9 +35,8 @@ func lostWrites(in Input) (lost int, atLeast bool) {
 }
 
 func acknowledgedWrites(in Input) (count int) {
-	phrases := phrasebook(in.Results.Phrases)
 	for i := range in.History.Pairs {
-		if p := &in.History.Pairs[i]; p.Outcome == history.OK && !p.OnlyReads() && !phrases.fetches(p.F) {
+		if p := &in.History.Pairs[i]; p.Outcome == history.OK && p.Stores() {
 			count++
 		}
 	}

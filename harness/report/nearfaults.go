@@ -89,7 +89,7 @@ func anchorsOf(f harness.Finding) []harness.OpResult {
 	var anchors []harness.OpResult
 	for _, op := range slices.Backward(f.Ops) {
 		switch {
-		case f.Guarantee == harness.Durable && (op.Input == nil || (&history.Pair{F: op.F, Input: op.Input}).OnlyReads()):
+		case f.Guarantee == harness.Durable && (op.Input == nil || !invocationOf(op).Stores()):
 		case op.Index == f.Impossible:
 			anchors = slices.Insert(anchors, 0, op)
 		default:

@@ -28,19 +28,36 @@ const genericPhrase = "acknowledged {op}"
 // maxPhraseLength bounds a phrase, which may come from a results.json of unknown origin.
 const maxPhraseLength = 200
 
-// lookup returns the phrase of a function, or the zero value.
-func (b phrasebook) lookup(f string) harness.Phrase {
-	canonical := history.Function(f)
-	return cmp.Or(b[f], b[canonical], standardPhrases[canonical])
+// invocationOf returns as much of an operation as determines its access.
+func invocationOf(op harness.OpResult) *history.Pair {
+	return &history.Pair{F: op.F, Input: op.Input, Declared: op.Access}
 }
 
-// fetches reports whether a function fetches a value, so that a nil result means that there was none. Other functions,
+// standardName returns the name by which an operation gets its standard wording, or "" if it does not do what its name suggests.
+func standardName(op harness.OpResult) string {
+	undeclared := history.Pair{F: op.F, Input: op.Input}
+	if invocationOf(op).Access() != undeclared.Access() {
+		return ""
+	}
+	return history.Function(op.F)
+}
+
+// lookup returns the phrase of an operation, or the zero value.
+func (b phrasebook) lookup(op harness.OpResult) harness.Phrase {
+	name := standardName(op)
+	return cmp.Or(b[op.F], b[name], standardPhrases[name])
+}
+
+// fetches reports whether an operation fetches a value, so that a nil result means that there was none. Other operations,
 // such as a delete, return nil because they have no result.
-func (b phrasebook) fetches(f string) bool { return b.lookup(f).IfEmpty != "" }
+func fetches(op harness.OpResult) bool {
+	access := invocationOf(op).Access()
+	return access == history.Reads || access == history.Takes
+}
 
 // template chooses the text that fits the result of a successful operation.
 func (b phrasebook) template(op harness.OpResult) string {
-	phrase := b.lookup(op.F)
+	phrase := b.lookup(op)
 	var special string
 	switch op.Output {
 	case nil:
@@ -70,6 +87,6 @@ func (b phrasebook) describe(op harness.OpResult, focus focus) string {
 		"{output}", value(op.Output),
 		"{old}", value(old),
 		"{new}", value(new),
-		"{op}", opText(op, b, focus),
+		"{op}", opText(op, focus),
 	).Replace(b.template(op))
 }

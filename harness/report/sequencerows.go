@@ -258,7 +258,7 @@ func (b *sequenceBuilder) addViolation() {
 	}
 
 	focus := focusOf(f)
-	f.Ops, _ = drawnOps(f, b.in.Results.Phrases, maxSequenceOps)
+	f.Ops, _ = drawnOps(f, maxSequenceOps)
 	for _, op := range f.Ops {
 		row := sequenceRow{at: duration(op.CallMS), stage: stageEffect, Class: "call", nodes: []string{op.Node}}
 		row.Text = opSentence(op, f, b.in.Results.Phrases, focus)

@@ -49,7 +49,7 @@ func storyOf(f harness.Finding, r harness.Results, leaders []storyRow, most int)
 	if !timed {
 		f.Ops = byEvent(f.Ops)
 	}
-	f.Ops, omitted = drawnOps(f, r.Phrases, most)
+	f.Ops, omitted = drawnOps(f, most)
 	marked, _ := markedOp(f)
 	before := answerBefore(f, marked)
 	rows = slices.Concat(leaders, background(f, r.Faults))
@@ -117,7 +117,7 @@ func opSentence(op harness.OpResult, f harness.Finding, phrases phrasebook, focu
 		text = labelOf(op, all) + " " + phrases.describe(op, focus)
 		namesKey = strings.Contains(phrases.template(op), "{key}")
 	default:
-		text = labelOf(op, all) + ": " + opText(op, phrases, focus) + outcomeNote(op)
+		text = labelOf(op, all) + ": " + opText(op, focus) + outcomeNote(op)
 	}
 
 	if op.Key != "" && !namesKey && slices.ContainsFunc(all, func(o harness.OpResult) bool { return o.Key != op.Key }) {
@@ -180,7 +180,7 @@ func eventText(e harness.Event) string {
 
 // drawnOps returns at most so many operations, in their order. It prefers those that an explanation names: the wrong
 // one and the one that it missed, then the reads. Of the others it takes those nearest to the wrong one.
-func drawnOps(f harness.Finding, phrases phrasebook, most int) (ops []harness.OpResult, omitted int) {
+func drawnOps(f harness.Finding, most int) (ops []harness.OpResult, omitted int) {
 	if len(f.Ops) <= most {
 		return f.Ops, 0
 	}
@@ -192,7 +192,7 @@ func drawnOps(f harness.Finding, phrases phrasebook, most int) (ops []harness.Op
 		switch {
 		case op.Index == wrong.Index || isMissed(f, op):
 			return 0
-		case phrases.fetches(op.F) && op.Outcome == history.OK:
+		case fetches(op) && op.Outcome == history.OK:
 			return 1
 		}
 		return 2

@@ -44,11 +44,11 @@ func rawValue(v any) string {
 }
 
 // opText formats an operation, such as "write 12", "read -> 9" or "cas 3->5".
-func opText(op harness.OpResult, phrases phrasebook, focus focus) string {
+func opText(op harness.OpResult, focus focus) string {
 	f := clean(op.F, 20)
-	if f == "cas" {
+	if standardName(op) == "cas" {
 		if old, new, ok := history.Two(op.Input); ok {
-			return "cas " + focus.valueText(op, op.Key, old) + "->" + focus.valueText(op, op.Key, new)
+			return f + " " + focus.valueText(op, op.Key, old) + "->" + focus.valueText(op, op.Key, new)
 		}
 	}
 	if text, ok := txnText(op, focus); ok {
@@ -60,7 +60,7 @@ func opText(op harness.OpResult, phrases phrasebook, focus focus) string {
 	}
 	if op.Output != nil && op.Outcome == history.OK && !reflect.DeepEqual(op.Input, op.Output) {
 		text += " → " + focus.valueText(op, op.Key, op.Output)
-	} else if op.Input == nil && op.Outcome == history.OK && phrases.fetches(op.F) {
+	} else if op.Input == nil && op.Outcome == history.OK && fetches(op) {
 		text += " → nil"
 	}
 	return text
@@ -101,7 +101,7 @@ func microOps(op harness.OpResult) (all []history.MicroOp, ok bool) {
 }
 
 // isTransaction reports whether an operation is a transaction of the history format, whose input is a list of steps.
-func isTransaction(op harness.OpResult) bool { return op.F == "txn" }
+func isTransaction(op harness.OpResult) bool { return invocationOf(op).Access() == history.Transacts }
 
 // keyText formats a key in a transaction, with quotes only if it needs them.
 func keyText(v any) string {

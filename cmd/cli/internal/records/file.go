@@ -109,9 +109,7 @@ func (l *Library) hasOneCandidate(h history.History) bool {
 var unknownModel = harness.CheckerFunc("none", "", nil)
 
 func onlyReads(h history.History) bool {
-	return !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool {
-		return !p.OnlyReads() && history.Function(p.F) != "read"
-	})
+	return !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return !p.OnlyReads() })
 }
 
 // jepsenStore is the binary file in which Jepsen keeps a test.

@@ -279,6 +279,9 @@ func (c hinting) Check(ctx context.Context, h history.History) (harness.Verdict,
 // Convergence makes it a [harness.Replicated] if the model's checker is one.
 func (c hinting) Convergence() harness.Checker { return harness.Convergence(c.Checker) }
 
+// Accesses forwards the declarations of the model's checker.
+func (c hinting) Accesses() history.Accesses { return harness.AccessesOf(c.Checker) }
+
 // Causality offers the model's checker of causal consistency, if it has one.
 func (c hinting) Causality() harness.Checker {
 	if c.Checker = harness.Causality(c.Checker); c.Checker == nil {
