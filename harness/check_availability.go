@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Availability is measured in the time of the clients and not in calls: a client that waits for an answer makes no other
@@ -329,8 +330,8 @@ func (res *Results) unmeasured() string {
 	case need.Recovery > 0 && len(res.Faults) == 0:
 		return fmt.Sprintf("the requirement %s could not be checked, because no fault was injected", Needs{Recovery: need.Recovery})
 	case need.Recovery > 0 && !slices.ContainsFunc(res.Faults, known):
-		return fmt.Sprintf("the requirement %s could not be checked, because no fault was followed by enough time to measure recovery; "+
-			"use a longer --interval or --time-limit", Needs{Recovery: need.Recovery})
+		return fmt.Sprintf("the requirement %s could not be checked, because no fault was followed by enough time to measure recovery; %s",
+			Needs{Recovery: need.Recovery}, res.advise("use a longer %s or %s", remedy.Set("interval"), remedy.Set("time-limit")))
 	}
 	return ""
 }

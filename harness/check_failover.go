@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // The values of [Results].Failover.
@@ -42,8 +43,8 @@ func (res *Results) judgeFailover(rec Recorded) {
 
 	res.Failover = failoverMissing
 	if len(res.Findings) == 0 && res.UnreliableTiming == "" {
-		res.Notes = append(res.Notes, fmt.Sprintf("no failover was tested: during %s of up to %s, the other nodes' writes did not resume; "+
-			"if the system can fail over, use a longer --fault-duration", Counted(stalls, "fault"), HowLong(longest)))
+		res.Notes = append(res.Notes, fmt.Sprintf("no failover was tested: during %s of up to %s, the other nodes' writes did not resume; %s",
+			Counted(stalls, "fault"), HowLong(longest), res.advise("if the system can fail over, use a longer %s", remedy.Set("fault-duration"))))
 	}
 }
 

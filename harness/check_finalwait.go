@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // noteFinalWait says how long the final reads waited for the writes that are reported as lost.
@@ -22,7 +24,7 @@ func (res *Results) noteFinalWait(rec Recorded) {
 	note := fmt.Sprintf("the final reads waited %s after the load for the missing writes", HowLong(lastRead-rec.Info.LoadEnd))
 	switch {
 	case rec.Info.Command != "":
-		note += "; a longer or shorter --failover changes that"
+		note += res.advise("; a longer or shorter %s changes that", remedy.Set("failover"))
 	case rec.Info.GoTest != "":
 		note += "; a longer or shorter harness.About.Failover changes that"
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
 
@@ -37,7 +38,7 @@ func (res *Results) noteJournal(rec Recorded) {
 	if !slices.ContainsFunc(res.Findings, func(f Finding) bool { return f.Name == res.JournalReplay.Finding }) {
 		res.JournalReplay = JournalReplay{Finding: res.Findings[first].Name, Outcome: replay.Skipped}
 	}
-	res.Notes = append(res.Notes, res.JournalReplay.note())
+	res.Notes = append(res.Notes, res.journalNote())
 }
 
 // firstPowerLoss returns when a node first lost power, or [never].
@@ -51,8 +52,9 @@ func firstPowerLoss(h history.History) time.Duration {
 	return first
 }
 
-func (j JournalReplay) note() string {
-	const tuning = "--tuning " + replay.JournalParameter + "=ordered"
+func (res *Results) journalNote() string {
+	j := res.JournalReplay
+	tuning := res.advise("%s", remedy.Set("tuning", replay.JournalParameter+"=ordered"))
 	subject := fmt.Sprintf("the finding %q", j.Finding)
 	switch j.Outcome {
 	case replay.Remains:

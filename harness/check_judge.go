@@ -80,7 +80,7 @@ func newResults(rec Recorded) Results {
 		ByDefault: info.Command != "" && len(info.Promises) == 0,
 		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
 		NotMade: info.NotMade, Exclusions: info.Exclusions, ErrorKind: info.ErrorKind, LeftOut: info.LeftOut, Options: info.Options,
-		Error: info.Error, Nodes: append([]string{}, info.Nodes...), Repro: info.Repro, Notes: h.Notes,
+		Error: info.Error, ErrorParts: info.ErrorParts, Nodes: append([]string{}, info.Nodes...), Repro: info.Repro, Notes: h.Notes,
 		DurationMS: milliseconds(h.Duration()), Findings: []Finding{}, Checks: []Check{}, Recorded: &rec,
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Recorded is a run as it is on disk, which is all that is judged.
@@ -79,11 +80,13 @@ const RunSchema = "capsize.run/1"
 
 // RunInfo is the content of run.json: the inputs of a run. It is written before the run starts and again when it ends.
 type RunInfo struct {
-	Schema      string        `json:"schema"` // RunSchema
-	ID          string        `json:"id"`     // the folder's name
-	Status      string        `json:"status"` // running, done, interrupted, error
-	Error       string        `json:"error,omitempty"`
-	ErrorKind   ErrorKind     `json:"error_kind"` // written even if empty: only earlier releases leave it out
+	Schema    string    `json:"schema"` // RunSchema
+	ID        string    `json:"id"`     // the folder's name
+	Status    string    `json:"status"` // running, done, interrupted, error
+	Error     string    `json:"error,omitempty"`
+	ErrorKind ErrorKind `json:"error_kind"` // written even if empty: only earlier releases leave it out
+	// ErrorParts is Error as data, which reports word for their reader. Its type is not part of the API.
+	ErrorParts  remedy.Text   `json:"error_parts,omitempty"`
 	Started     time.Time     `json:"started"`
 	Origin      time.Time     `json:"origin"` // time 0 of the history: the start of the load
 	Argv        []string      `json:"argv,omitempty"`

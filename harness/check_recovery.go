@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // recoveryTime is the least time that a system gets after the last heal to respond to a call.
@@ -36,7 +37,7 @@ func (res *Results) judgeRecovery(rec Recorded) {
 		{"the system could do without the damaged nodes", damageIn(rec.History.Strikes).indispensable(rec)},
 		{"the system could recover without an operator", needsOperator(rec)},
 		{"the nodes had enough time to restart", stillStarting(rec, o)},
-		{"the operations had enough time to complete", tightTimeout(rec.Info.OpTimeout, res.Latency, o)},
+		{"the operations had enough time to complete", res.tightTimeout(rec.Info.OpTimeout, res.Latency, o)},
 	} {
 		if excuse.why != "" {
 			// This rule comes first, because it explains the others that are not met.
@@ -128,13 +129,13 @@ func stillStarting(rec Recorded, o lastOutage) string {
 
 // tightTimeout says why the timeout may have cut off the responses of a system that had recovered, or returns "". If a typical call
 // needs more than half of the timeout, then a call that must first reconnect, or reach a more distant leader, may never fit into it.
-func tightTimeout(timeout time.Duration, answered Latency, o lastOutage) string {
+func (res *Results) tightTimeout(timeout time.Duration, answered Latency, o lastOutage) string {
 	median := time.Duration(answered.P50 * float64(time.Millisecond))
 	if timeout == 0 || median <= timeout/2 || !o.hasTimeouts {
 		return ""
 	}
-	return fmt.Sprintf("the timeout of %s may be too short, because the median successful operation took %s; use a longer --op-timeout",
-		HowLong(timeout), HowLong(median))
+	return fmt.Sprintf("the timeout of %s may be too short, because the median successful operation took %s; %s",
+		HowLong(timeout), HowLong(median), res.advise("use a longer %s", remedy.Set("op-timeout")))
 }
 
 // respondedSince reports whether a node responded to a call that was made after the given time. A node without clients

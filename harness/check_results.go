@@ -3,11 +3,13 @@ package harness
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // ResultsSchema names the shape of results.json.
@@ -60,13 +62,15 @@ type Results struct {
 	Vacuous     bool `json:"vacuous"`
 	Interrupted bool `json:"interrupted"`
 	// Unfinished is true if the run is still going on, or if its process was killed.
-	Unfinished  bool      `json:"unfinished,omitempty"`
-	Error       string    `json:"error,omitempty"` // why the run itself failed
-	ErrorKind   ErrorKind `json:"error_kind"`      // written even if empty: only earlier releases leave it out
-	Bounded     string    `json:"bounded"`         // for how long the clients had no answer, in a sentence or two
-	Observable  string    `json:"observable"`      // which errors and wrong answers the clients got
-	Recoverable string    `json:"recoverable"`     // how soon the cluster was as available as before
-	Checks      []Check   `json:"checks"`
+	Unfinished bool      `json:"unfinished,omitempty"`
+	Error      string    `json:"error,omitempty"` // why the run itself failed
+	ErrorKind  ErrorKind `json:"error_kind"`      // written even if empty: only earlier releases leave it out
+	// ErrorParts is Error as data, which reports word for their reader. Its type is not part of the API.
+	ErrorParts  remedy.Text `json:"error_parts,omitempty"`
+	Bounded     string      `json:"bounded"`     // for how long the clients had no answer, in a sentence or two
+	Observable  string      `json:"observable"`  // which errors and wrong answers the clients got
+	Recoverable string      `json:"recoverable"` // how soon the cluster was as available as before
+	Checks      []Check     `json:"checks"`
 	// Findings are what went wrong: first what breaks a promise or a requirement, and of that, lost data. In a run, the earliest
 	// comes first otherwise. Reports and commands are about the first.
 	Findings   []Finding           `json:"findings"`
@@ -92,6 +96,8 @@ type Results struct {
 	Phrases map[string]Phrase `json:"phrases,omitzero"`
 	// Unsimulated lists what nodes did that the simulator cannot reproduce. The same action of several nodes is listed once.
 	Unsimulated []Event `json:"unsimulated,omitempty"`
+	// AdviceParts has the advice in Reason and Notes as data, like ErrorParts.
+	AdviceParts []remedy.Text `json:"advice_parts,omitempty"`
 	// Unconfirmed holds the findings of a run with Unsimulated events, and Findings is then empty. The simulator may have caused
 	// them, so they make the verdict Unknown.
 	Unconfirmed []Finding `json:"unconfirmed,omitempty"`
@@ -292,3 +298,12 @@ func duration(ms float64) time.Duration { return time.Duration(ms * float64(time
 
 // never is later than the end of any run.
 const never = 100 * 365 * 24 * time.Hour
+
+// advise records advice as data, and returns its text for the reason or a note.
+func (res *Results) advise(format string, args ...any) string {
+	advice := remedy.Textf(format, args...)
+	if !slices.ContainsFunc(res.AdviceParts, func(other remedy.Text) bool { return other.String() == advice.String() }) {
+		res.AdviceParts = append(res.AdviceParts, advice)
+	}
+	return advice.String()
+}

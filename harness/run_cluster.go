@@ -33,7 +33,8 @@ func (r *run) start(ctx context.Context) error {
 	})
 	switch {
 	case err != nil && errors.Is(starting.Err(), context.DeadlineExceeded) && remedy.Of(err) == "":
-		return remedy.With(fmt.Errorf("the cluster did not start: %w", err), "give the nodes more time to start, for example with --start-timeout 2m")
+		return remedy.With(fmt.Errorf("the cluster did not start: %w", err),
+			remedy.Textf("give the nodes more time to start, for example with %s", remedy.Set("start-timeout", "2m")))
 	case err != nil:
 		return fmt.Errorf("the cluster did not start: %w", err)
 	}

@@ -53,12 +53,13 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	if err := results.Save(r.folder); err != nil {
 		failure = errors.Join(failure, err)
 		results.Error = failure.Error()
+		results.ErrorParts = remedy.Describe(failure)
 		results.ErrorKind = ErrorKindOf(failure)
 		results.decide()
 	}
 	r.watcher.phase(PhaseDone, "", 0)
 	if results.Verdict == Invalid && errors.Is(failure, ErrRefused) { // a crash broke the contract, so the test is not at fault
-		failure = errors.New(failure.Error())
+		failure = remedy.Errorf("%v", failure)
 	}
 	return results, failure
 }
@@ -80,6 +81,7 @@ func outliving(parent context.Context, d time.Duration) (context.Context, contex
 func (info *RunInfo) fail(err error) {
 	info.Status = "error"
 	info.Error = err.Error()
+	info.ErrorParts = remedy.Describe(err)
 	info.ErrorKind = ErrorKindOf(err)
 }
 

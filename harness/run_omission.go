@@ -1,9 +1,9 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
@@ -68,16 +68,21 @@ func (r *run) leaveOut(o Omission) error {
 
 // untestable returns the refusal of a test whose workload needs an operation that the server lacks.
 func (t Test) untestable(o Omission) error {
-	var advice string
-	if advisor, ok := t.Target.(interface{ ContractAdvice(f string) string }); ok {
+	advice := remedy.Textf("choose another %s, or describe the server's requests with %s or %s",
+		remedy.Set("workload"), remedy.Set("call"), remedy.Set("client"))
+	switch advisor := t.Target.(type) {
+	case interface{ ContractAdvice(f string) remedy.Text }:
 		advice = advisor.ContractAdvice(o.F)
+	case interface{ ContractAdvice(f string) string }: // a target outside this module
+		if own := advisor.ContractAdvice(o.F); own != "" {
+			advice = remedy.Plain(strings.ReplaceAll(own, "\n", remedy.NextLine))
+		}
 	}
-	advice = cmp.Or(advice, "choose another --workload, or describe the server's requests with --call or --client")
 
-	text := "cannot run the workload " + t.Workload.Name + ": " + o.Reason
+	var exchange remedy.Text
 	if o.Request != "" {
-		text += "\n  sent   " + o.Request + "\n  got    " + o.Response
-		advice += "\n(--no-contract skips this check)"
+		exchange = remedy.Text{{Label: "sent"}, {Literal: o.Request}, {Label: "got"}, {Literal: o.Response}}
+		advice = remedy.Textf("%s"+remedy.NextLine+"(%s skips this check)", advice, remedy.Set("no-contract"))
 	}
-	return remedy.With(refuse("%s", text), advice)
+	return remedy.With(refuse("cannot run the workload %s: %s%s", t.Workload.Name, o.Reason, exchange), advice)
 }

@@ -43,7 +43,7 @@ var errCannotDelay = errors.New("its network cannot delay traffic")
 
 func refuseRegions(target Target, cause error) error {
 	return remedy.With(refuse("cannot place %s in regions: %w", target.Name(), cause),
-		"choose another --runtime, or pass --regions none")
+		remedy.Textf("choose another %s, or pass %s", remedy.Set("runtime"), remedy.Set("regions", "none")))
 }
 
 // regionShaper is a cluster's [Shaper] as faults see it in a run with regions. It adds the regions' delay to every shaping of a link

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/envfile"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Test describes a run. It can be run many times. The comments beside the fields give the defaults, which apply to
@@ -103,7 +104,7 @@ const (
 var ErrRefused = errors.New("refused")
 
 // refuse returns an [ErrRefused] whose text is only the reason.
-func refuse(format string, args ...any) error { return refusal{fmt.Errorf(format, args...)} }
+func refuse(format string, args ...any) error { return refusal{remedy.Errorf(format, args...)} }
 
 type refusal struct{ error }
 

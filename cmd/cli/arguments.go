@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/envfile"
@@ -19,8 +20,8 @@ import (
 // many is for [takes], if there is no upper limit.
 const many = math.MaxInt
 
-// takes rejects a command line with too few or too many arguments. do is an example of a correct command.
-func takes(least, most int, what, do string) cobra.PositionalArgs {
+// takes rejects a command line with too few or too many arguments. Each example has the arguments of a correct command.
+func takes(least, most int, what string, examples ...string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if len(args) >= least && len(args) <= most {
 			return nil
@@ -29,7 +30,8 @@ func takes(least, most int, what, do string) cobra.PositionalArgs {
 		if len(args) > 0 {
 			given = harness.Counted(len(args), "argument") + ": " + strings.Join(args, " ")
 		}
-		return advice.Refuse("%s %s, but got %s", c.CommandPath(), what, given).Try(do)
+		do := slice.Map(examples, func(example string) string { return c.CommandPath() + " " + example })
+		return advice.Refuse("%s %s, but got %s", c.CommandPath(), what, given).Try(strings.Join(do, ", or "))
 	}
 }
 

@@ -46,6 +46,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/investigate"
 )
@@ -132,7 +133,7 @@ func (a *app) root() *cobra.Command {
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
 				return advice.Refuse("unknown command %q%s", args[0], harness.DidYouMean(args[0], commandNames(c))).
-					Try("capsize help commands lists the commands")
+					Tryf("%s lists the commands", cmdline.New("help", "commands"))
 			}
 			return nil
 		},

@@ -94,7 +94,7 @@ func (a *app) compareCommand() *cobra.Command {
   capsize compare results/runs/20270104T093000Z-comparison.json valkey`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 && m.Use.Name == "" {
-				return takes(1, many, "takes at least one target", "capsize compare raft raft/leader-reads lww, or capsize compare --for locks")(c, args)
+				return takes(1, many, "takes at least one target", "raft raft/leader-reads lww", "--for locks")(c, args)
 			}
 			args, err := m.takeStored(a.takeCommand(c, args, &m.Own))
 			if err != nil {

@@ -54,7 +54,7 @@ func (a *app) debugCommand() *cobra.Command {
   capsize debug latest-failed --listen 127.0.0.1:2345`,
 		RunE: func(c *cobra.Command, args []string) error {
 			args, options.Args = splitAtDash(c, args)
-			if err := takes(1, 1, "takes one run", "capsize debug latest-failed")(c, args); err != nil {
+			if err := takes(1, 1, "takes one run", "latest-failed")(c, args); err != nil {
 				return err
 			}
 			if err := checkListen(options.Listen, allowRemote); err != nil {

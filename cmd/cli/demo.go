@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
 // demoLimit is the length of the load in each of the two runs.
@@ -57,7 +57,8 @@ func (a *app) demo(ctx context.Context, o output, seed uint64) error {
 	fmt.Fprintln(a.Stdout)
 	switch a.exit {
 	case ExitValid:
-		console.Advise(a.Stdout, "The correct cluster passed, and the planted bug was found. To see what else you\ncan test:\n\n  capsize list targets\n")
+		fmt.Fprintf(a.Stdout, "The correct cluster passed, and the planted bug was found. To see what else you\ncan test:\n\n  %s\n",
+			cmdline.New("list", "targets").Typed())
 	default:
 		fmt.Fprintf(a.Stdout, "Unexpected result: the first run was %s and the second was %s.\nThe first run should be valid and the second invalid.\n",
 			clean.Verdict, buggy.Verdict)

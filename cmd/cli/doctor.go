@@ -2,13 +2,15 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/doctor"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 func (a *app) doctorCommand() *cobra.Command {
@@ -39,21 +41,21 @@ func (a *app) doctor(ctx context.Context, o output) error {
 	for _, f := range doctor.Examine(ctx, a.runner.Parts, o.out, a.Logger()) {
 		glyph, detail := "✓", f.Detail
 		if f.Err != nil {
-			glyph, detail = "✗", f.Err.Error()
+			glyph, detail = "✗", a.Render(remedy.Describe(f.Err))
 			if f.Minor {
 				glyph = "!"
 			}
 			sick = sick || !f.Minor
 		}
-		console.Advise(a.Stdout, "%s %-10s %s\n", glyph, f.What, strings.ReplaceAll(detail, "\n", "\n  "))
-		if f.Err != nil && f.Advice != "" {
-			console.Advise(a.Stdout, "  do         %s\n", f.Advice)
+		fmt.Fprintf(a.Stdout, "%s %-10s %s\n", glyph, f.What, strings.ReplaceAll(detail, "\n", "\n  "))
+		if f.Err != nil && len(f.Advice) > 0 {
+			fmt.Fprintf(a.Stdout, "  do         %s\n", a.Render(f.Advice))
 		}
 	}
 	if sick {
 		a.exit = ExitEnvironment
 		return nil
 	}
-	console.Advise(a.Stdout, "\nRuns will work on this host. Next:  capsize demo\n")
+	fmt.Fprintf(a.Stdout, "\nRuns will work on this host. Next:  %s\n", cmdline.New("demo").Typed())
 	return nil
 }

@@ -65,7 +65,7 @@ Exit codes:
 		Example: `  capsize explain latest-failed
   capsize explain latest-failed --key k7 --jsonl k7.jsonl
   capsize explain history.edn --model cas-register --edn witness.edn`,
-		Args: takes(1, 1, "needs one history file or run", "capsize explain latest-failed, or capsize explain FILE"),
+		Args: takes(1, 1, "needs one history file or run", "latest-failed", "FILE"),
 		RunE: func(c *cobra.Command, args []string) error {
 			e.oneKey = c.Flags().Changed("key")
 			return a.explain(c.Context(), args[0], e, r, o)

@@ -49,7 +49,7 @@ capsize shrink before you export it.`,
   capsize export latest-failed --to zip
   capsize export latest-failed --to gotest -o stale_read_test.go
   capsize export history.edn --independent --to jsonl | head`,
-		Args: takes(1, 1, "takes one run or history file", "capsize export latest --to edn -o history.edn"),
+		Args: takes(1, 1, "takes one run or history file", "latest --to edn -o history.edn"),
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.export(c.Context(), args[0], o.out, e)
 		},

@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -72,7 +73,7 @@ func (a *app) listCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:       "list [targets|workloads|faults|models|guarantees|formats]",
 		Short:     "list targets, workloads, faults, models, guarantees and formats",
-		Args:      takes(0, 1, "takes at most one category", "capsize list targets"),
+		Args:      takes(0, 1, "takes at most one category", "targets"),
 		ValidArgs: listOrder[:],
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -152,7 +153,7 @@ func (a *app) writeTargets(entries []entry, bugs bool) {
 	a.writeServed(entries)
 	a.writeFullName()
 	if hidden > 0 {
-		console.Advise(a.Stdout, "To see %d more targets with planted bugs: capsize list targets --bugs\n", hidden)
+		fmt.Fprintf(a.Stdout, "To see %d more targets with planted bugs: %s\n", hidden, cmdline.New("list", "targets").Enable("bugs").Typed())
 	}
 }
 

@@ -13,7 +13,7 @@ func (a *app) manCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "man DIR",
 		Hidden: true,
-		Args:   takes(1, 1, "takes one directory", "capsize man man1"),
+		Args:   takes(1, 1, "takes one directory", "man1"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return err

@@ -21,7 +21,7 @@ files that an unsharded nightly run produces, with the groups of failures and
 the code coverage of all shards. A seed that was run twice is counted only once.
 If a shard is missing or did not finish, merge reports it and exits with code 4.`,
 		Example: `  capsize merge shards/* --out results/nights`,
-		Args:    takes(1, many, "takes at least one directory", "capsize merge shards/*"),
+		Args:    takes(1, many, "takes at least one directory", "shards/*"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			judged, err := nightly.Merge(args, out)
 			if err != nil {

@@ -111,8 +111,7 @@ func (a *app) nightlyCommand() *cobra.Command {
 }
 
 func (a *app) nightly(ctx context.Context, args []string, o nightly.Options) error {
-	a.runner.Parts.Flags = false // this command has no flags for plans
-	a.Wording = planflags.Wording{}
+	a.Naming = planflags.Naming{} // this command has no flags for plans
 	cases, err := a.readCases(ctx, args)
 	if err != nil {
 		return err

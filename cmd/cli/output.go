@@ -65,7 +65,7 @@ func (a *app) present(res harness.Results, o output) error {
 
 func (a *app) textOptions(o output) report.TextOptions {
 	return report.TextOptions{
-		Width: console.Width(a.Stdout), Color: a.Styled(a.Stdout), Full: o.full, Page: o.page, Runs: o.runs, Wording: a.Wording,
+		Width: console.Width(a.Stdout), Color: a.Styled(a.Stdout), Full: o.full, Page: o.page, Runs: o.runs, Naming: a.Naming,
 	}
 }
 

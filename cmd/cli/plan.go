@@ -72,7 +72,11 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 		return p, err
 	}
 	a.Note(misplacedFlag(p.Run))
-	if err := takes(0, 1, "takes one target or plan file", "capsize run raft")(c, args); err != nil {
+	example := plans.DefaultFile
+	if c.Name() == "run" {
+		example = plans.DefaultTarget
+	}
+	if err := takes(0, 1, "takes one target or plan file", example)(c, args); err != nil {
 		return p, err
 	}
 	if isImage := p.Image != "" && p.IsProgram(); p.Run == nil && !isImage {
@@ -82,7 +86,7 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 	case len(args) == 0:
 		return p, nil
 	case plans.IsFile(args[0]):
-		a.Wording = planflags.Wording{Typed: p.Given}
+		a.Naming = planflags.Naming{Typed: p.Given}
 		return a.underFile(p, args[0])
 	}
 	p.Target = args[0]

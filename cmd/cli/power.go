@@ -32,7 +32,7 @@ system is correct. A run's verdict is UNKNOWN if the checker detects less than
 50% of the inserted violations of any relevant kind.`,
 		Example: `  capsize power latest
   capsize power history.edn --model cas-register --json`,
-		Args:              takes(1, 1, "needs one history file or run", "capsize power latest, or capsize power FILE"),
+		Args:              takes(1, 1, "needs one history file or run", "latest", "FILE"),
 		RunE:              func(c *cobra.Command, args []string) error { return a.power(c.Context(), args[0], r, o) },
 		ValidArgsFunction: a.completeRuns(&o),
 	}

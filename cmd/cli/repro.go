@@ -63,7 +63,7 @@ different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
   capsize repro latest-failed --futures`,
 		RunE: func(c *cobra.Command, args []string) error {
 			args, r.Settings.Arguments = splitAtDash(c, args)
-			if err := takes(1, 1, "takes one run", "capsize repro latest-failed")(c, args); err != nil {
+			if err := takes(1, 1, "takes one run", "latest-failed")(c, args); err != nil {
 				return err
 			}
 			if r.Futures && r.UntilFail {

@@ -76,7 +76,7 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 	if err != nil {
 		a.exit = ExitInterrupted
 	}
-	if worst.Exit == ExitUsage && worst.Err != nil { // a worker passes on only the text of its refusal
+	if worst.Exit == ExitUsage && worst.Err != nil { // a worker passes on only the message of its refusal
 		return advice.Refuse("%v", worst.Err)
 	}
 	if worst.Results.Dir == "" {

@@ -44,7 +44,7 @@ The server listens only on 127.0.0.1, changes nothing, and serves nothing
 outside DIR. It builds missing pages in memory. Press Ctrl-C to stop it.`,
 		Example: `  capsize serve
   capsize serve ci-artifacts --port 9000`,
-		Args: takes(0, 1, "takes at most one directory", "capsize serve results"),
+		Args: takes(0, 1, "takes at most one directory", "results"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if port < 0 || port > math.MaxUint16 {
 				return advice.Refuse("invalid --port %d: must be at most %d", port, math.MaxUint16).Try("--port 9000")
@@ -60,7 +60,7 @@ outside DIR. It builds missing pages in memory. Press Ctrl-C to stop it.`,
 func (a *app) serve(ctx context.Context, dir string, port int, isPortRequired bool) error {
 	if !records.IsDirectory(dir) {
 		return advice.Refuse("there is no directory %s", dir).
-			Try("make a run first, or name the directory that has your results: " + cmdline.New("serve", "DIR").String())
+			Tryf("make a run first, or name the directory that has your results: %s", cmdline.New("serve", "DIR"))
 	}
 	results, err := browse.Open(dir, storedRuns{a})
 	if err != nil {

@@ -19,7 +19,7 @@ func (a *app) showCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "show [RUN]",
 		Short: "print the verdict of a stored run (default: the latest run)",
-		Args:  takes(0, 1, "takes at most one run", "capsize show latest"),
+		Args:  takes(0, 1, "takes at most one run", "latest"),
 		RunE: func(c *cobra.Command, args []string) error {
 			ref := store.Latest
 			if len(args) == 1 {

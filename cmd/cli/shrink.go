@@ -61,7 +61,7 @@ Exit codes:
 		Example: `  capsize shrink latest-failed
   capsize shrink bug.zip --budget 30m --out small
   capsize explain small/run`,
-		Args: takes(1, 1, "takes one run", "capsize shrink latest-failed"),
+		Args: takes(1, 1, "takes one run", "latest-failed"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if budget <= 0 || jobs < 0 {
 				return advice.Refuse("--budget must be a positive duration such as 10m, and --jobs cannot be negative")

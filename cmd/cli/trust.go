@@ -23,7 +23,7 @@ commands. Read the plan first: its build script runs with your permissions.
 
 The trust is stored in your configuration directory, and ends when the plan's
 commands change. It does not cover the files that they use, such as a Makefile.`,
-		Args: takes(0, 1, "takes at most one plan", "capsize trust capsize.yaml"),
+		Args: takes(0, 1, "takes at most one plan", "capsize.yaml"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			path := append(args, plans.DefaultFile)[0]
 			if revoke {

@@ -53,7 +53,7 @@ func (a *app) whyCommand() *cobra.Command {
 		Example: `  capsize why latest-failed
   capsize why latest-failed --futures 30 --violation "lost write"
   capsize why latest-failed --futures 0`,
-		Args: takes(1, 1, "takes one run", "capsize why latest-failed"),
+		Args: takes(1, 1, "takes one run", "latest-failed"),
 		RunE: func(c *cobra.Command, args []string) error {
 			switch {
 			case options.Futures < 0 || options.Futures > 0 && options.Futures < investigate.MinFutures || options.Futures > why.MaxFutures:

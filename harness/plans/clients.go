@@ -24,7 +24,7 @@ func (c Parts) usualConcurrency(given, usual Plan) string {
 // checkClients refuses a complete plan that has too few clients for its workload.
 func (c Parts) checkClients(p Plan, workload harness.Workload) error {
 	if err := workload.CheckClients(p.Clients(), p.Nodes); err != nil {
-		return advice.Refuse("%v", err).Try(c.set("concurrency", strconv.Itoa(max(workload.MinClients, workload.DefaultClients))+"n"))
+		return advice.Refuse("%v", err).Tryf("%s", c.set("concurrency", strconv.Itoa(max(workload.MinClients, workload.DefaultClients))+"n"))
 	}
 	return nil
 }

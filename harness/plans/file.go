@@ -62,7 +62,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 		}
 		nightly := cmdline.New("nightly", name).Allowing(valueOf(root, "run") != nil || valueOf(root, "roles") != nil)
 		refusal := advice.Refuse("%s is not a plan for a single run: the key %q is allowed only in nightly plans", name, key)
-		return p, remedy.Verbatim(refusal.Try(nightly.Typed()))
+		return p, remedy.Verbatim(refusal.Tryf("%s", nightly))
 	}
 	err = f.eachPlanKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
 	p.NoContract = p.NoContract || p.predatesContract(text)
@@ -123,7 +123,7 @@ func (f planFile) parse(text []byte) (*yaml.Node, error) {
 	case root.Kind != yaml.MappingNode:
 		return nil, f.errorf(root, "expected key-value pairs, such as target: raft")
 	case valueOf(root, "services") != nil:
-		return nil, remedy.Verbatim(advice.Refuse("%s is a Compose file, not a plan", f).Try(cmdline.New("init", string(f)).Typed()))
+		return nil, remedy.Verbatim(advice.Refuse("%s is a Compose file, not a plan", f).Tryf("%s", cmdline.New("init", string(f))))
 	}
 	restoreContinuations(root, "")
 	return root, nil

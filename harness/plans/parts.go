@@ -7,6 +7,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -21,33 +23,28 @@ type Parts struct {
 	Flags bool
 }
 
-// refused says of an error what to do about it, and that the plan is to blame.
-func refused(err error, do string) error {
+// refused blames the plan for an unknown name, and advises the list that has the known ones.
+func refused(err error, list string) error {
 	if err == nil {
 		return nil
 	}
-	return advice.Refuse("%w", err).Try(do)
+	return advice.Refuse("%w", err).Tryf("%s", cmdline.New("list", list))
 }
 
-// key names a key of a plan as the user does.
-func (c Parts) key(name string) string {
+// key names a key of a plan, with at most one value. A command line words it later, and elsewhere there are no flags.
+func (c Parts) key(name string, value ...string) remedy.Text {
 	if key, _ := keyNamed(name); c.Flags && key.FlagName() != "" {
-		return "--" + key.FlagName()
+		return remedy.Textf("%s", remedy.Set(key.FlagName(), value...))
 	}
-	return name
+	return remedy.Plain(strings.Join(append([]string{name}, value...), ": "))
 }
 
 // set is how the user gives a key one of some values.
-func (c Parts) set(name string, values ...string) string {
+func (c Parts) set(name string, values ...string) remedy.Text {
 	if last := len(values) - 1; last > 0 {
-		return "set " + c.key(name) + " to " + strings.Join(values[:last], ", ") + " or " + values[last]
+		return remedy.Textf("set %s to %s or %s", c.key(name), strings.Join(values[:last], ", "), values[last])
 	}
-
-	between := ": "
-	if c.Flags {
-		between = " "
-	}
-	return c.key(name) + between + strings.Join(values, "")
+	return c.key(name, values...)
 }
 
 // Target returns the target with a full name: NAME[@VERSION][,OPTION=VALUE…]. A version needs a [harness.VersionSelector], and options
@@ -88,7 +85,7 @@ func (c Parts) targetAtVersion(name string) (harness.Target, error) {
 	}
 	base, version, hasVersion := strings.Cut(name, "@")
 	if err == nil || !hasVersion {
-		return target, refused(err, "capsize list targets")
+		return target, refused(err, "targets")
 	}
 
 	if target, err = c.targetAtVersion(base); err != nil {
@@ -137,7 +134,7 @@ func (c Parts) refuseOptions(p Plan) error {
 	if len(p.Roles) > 0 {
 		return refusal.Try("add the option to a role's command, or to its built-in target: target: NAME," + p.Options[0])
 	}
-	return refusal.Try("add the option to your server's command, or pass it with " + c.key("env"))
+	return refusal.Tryf("add the option to your server's command, or pass it with %s", c.key("env"))
 }
 
 // Workload returns the workload with a name, which may be Maelstrom's name for it.
@@ -146,7 +143,7 @@ func (c Parts) Workload(name string) (harness.Workload, error) {
 		name = cmp.Or(workloadAliases[name], name)
 	}
 	workload, err := harness.Find("workload", name, c.Workloads, func(w harness.Workload) string { return w.Name })
-	return workload, refused(err, "capsize list workloads")
+	return workload, refused(err, "workloads")
 }
 
 // workloads returns the names of the workloads that a function accepts.
@@ -190,5 +187,5 @@ func (c Parts) Serves(test harness.Test) error {
 		return c.supportsFaults(test)
 	}
 	return advice.Refuse("%s does not support the workload %s (supported workloads: %s)", test.Target.Name(), test.Workload.Name,
-		strings.Join(served, ", ")).Try(c.set("workload", served[0]))
+		strings.Join(served, ", ")).Tryf("%s", c.set("workload", served[0]))
 }

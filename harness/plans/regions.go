@@ -24,7 +24,7 @@ func (p Plan) regions() harness.Regions {
 func (c Parts) checkRegions(p Plan, target harness.Target) error {
 	r, err := harness.ParseRegions(p.Regions)
 	if err != nil {
-		return advice.Refuse("%v", err).Try(c.set("regions", exampleRegions))
+		return advice.Refuse("%v", err).Tryf("%s", c.set("regions", exampleRegions))
 	}
 	if r.Nodes() == 0 {
 		return nil
@@ -33,10 +33,10 @@ func (c Parts) checkRegions(p Plan, target harness.Target) error {
 	switch roles := harness.AboutOf(target).Roles; {
 	case len(roles) > 0 && len(roles.Nodes()) != r.Nodes():
 		return advice.Refuse("the regions %s have %d nodes, but the roles have %d (%s)", r, r.Nodes(), len(roles.Nodes()), roles).
-			Try("change " + c.key("regions") + " to cover these nodes, in this order: " + strings.Join(roles.Nodes(), " "))
+			Tryf("change %s to cover these nodes, in this order: %s", c.key("regions"), strings.Join(roles.Nodes(), " "))
 	case len(roles) == 0 && p.Nodes != r.Nodes():
 		return advice.Refuse("the regions %s have %d nodes, but %s is %d", r, r.Nodes(), c.key("nodes"), p.Nodes).
-			Try(c.set("nodes", strconv.Itoa(r.Nodes())))
+			Tryf("%s", c.set("nodes", strconv.Itoa(r.Nodes())))
 	}
 	return nil
 }
@@ -46,7 +46,7 @@ func (c Parts) checkRegionFaults(test harness.Test, strikes []harness.Strike) er
 	for _, s := range strikes {
 		err := nemesis.CheckRegions(s.Fault, test)
 		if err != nil && test.Regions.Nodes() == 0 {
-			return advice.Refuse("%v", err).Try(c.set("regions", exampleRegions))
+			return advice.Refuse("%v", err).Tryf("%s", c.set("regions", exampleRegions))
 		}
 		if err != nil {
 			return advice.Refuse("%v", err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -30,11 +31,11 @@ func (c Parts) runsIn(target harness.Target, runtime string) error {
 		return nil
 	case !slices.Contains(all, runtime):
 		return advice.Refuse("unknown runtime %q%s", runtime, harness.DidYouMean(runtime, all)).
-			Try(c.set("runtime", possible...))
+			Tryf("%s", c.set("runtime", possible...))
 	case len(harness.AboutOf(target).Upgrades) > 0:
-		return advice.Refuse("the %s runtime cannot run both versions of %s", runtime, target.Name()).Try(c.set("runtime", possible...))
+		return advice.Refuse("the %s runtime cannot run both versions of %s", runtime, target.Name()).Tryf("%s", c.set("runtime", possible...))
 	}
-	return advice.Refuse("%s does not support the %s runtime", target.Name(), runtime).Try(c.set("runtime", possible...))
+	return advice.Refuse("%s does not support the %s runtime", target.Name(), runtime).Tryf("%s", c.set("runtime", possible...))
 }
 
 // supportsFaults returns an error if the target is known not to support a fault of the test in its runtime. The advice names the
@@ -67,9 +68,9 @@ func (c Parts) supportsFaults(test harness.Test) error {
 			return nemesis.CheckPrototype(s.Fault, prototype(other)) != nil
 		})
 		if len(supporting) == 0 {
-			return refusal.Try("choose another fault: capsize list faults")
+			return refusal.Tryf("choose another fault: %s", cmdline.New("list", "faults"))
 		}
-		return refusal.Try(c.set("runtime", supporting...))
+		return refusal.Tryf("%s", c.set("runtime", supporting...))
 	}
 	return nil
 }
@@ -125,8 +126,8 @@ func (c Parts) OneWay(all []*Plan) error {
 		if target, _ := c.TargetOf(*p); !slices.Contains(Runtimes(target), harness.ContainerRuntime) {
 			return advice.Refuse("%s runs in Linux namespaces but %s runs in containers, so their disk and network speeds are not comparable",
 				cmp.Or(p.Target, p.Run.Name()), contained[0].Target).
-				Try("install the " + contained[0].Target + " server on the host, or set " + c.set("runtime", harness.ContainerRuntime) +
-					" for it to compare them anyway")
+				Tryf("install the %s server on the host, or set %s for it to compare them anyway",
+					contained[0].Target, c.set("runtime", harness.ContainerRuntime))
 		}
 		p.Runtime = harness.ContainerRuntime
 	}

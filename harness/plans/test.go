@@ -40,7 +40,8 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 		if p.regions().Nodes() > 0 {
 			do = c.set("regions", exampleRegions)
 		}
-		return harness.Test{}, advice.Refuse("too many nodes (%d): the limit for this host and runtime is %d", p.totalNodes(), most).Try(do)
+		return harness.Test{}, advice.Refuse("too many nodes (%d): the limit for this host and runtime is %d", p.totalNodes(), most).
+			Tryf("%s", do)
 	}
 	clients, ok := parseConcurrency(p.Concurrency, p.Nodes)
 	if !ok {
@@ -83,7 +84,8 @@ func (c Parts) requirements(p Plan, workload harness.Workload) (harness.Needs, e
 	}
 	for _, g := range need.Guarantees {
 		if !workload.Checks(g) {
-			return need, advice.Refuse("the workload %s %s", workload.Name, harness.CannotCheck(g)).Try(c.set("workload", c.Checking(g)...))
+			return need, advice.Refuse("the workload %s %s", workload.Name, harness.CannotCheck(g)).
+				Tryf("%s", c.set("workload", c.Checking(g)...))
 		}
 	}
 	return need, nil
@@ -119,11 +121,11 @@ func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 		}
 	case p.Interval > 0 && p.FaultDuration >= p.Interval:
 		return advice.Refuse("the fault duration (%s) must be shorter than the interval between faults (%s)", harness.HowLong(p.FaultDuration),
-			harness.HowLong(p.Interval)).Try(c.set("interval", Short(2*p.FaultDuration)))
+			harness.HowLong(p.Interval)).Tryf("%s", c.set("interval", Short(2*p.FaultDuration)))
 	default:
 		test.Nemesis, err = nemesis.ParsePlan(c.Faults, p.Nemesis, p.Interval, p.FaultDuration)
 		if err != nil {
-			return refused(err, "capsize list faults")
+			return refused(err, "faults")
 		}
 		if p.IsSwarm() {
 			test.Nemesis = nil

@@ -21,7 +21,7 @@ func (c Parts) withUpgrade(target harness.Target, p Plan) (harness.Target, error
 	case p.UpgradeTo == "":
 		return target, nil
 	case !can:
-		return nil, advice.Refuse("%s has only one version, so it cannot be upgraded", target.Name()).Try("remove " + c.key("upgrade_to"))
+		return nil, advice.Refuse("%s has only one version, so it cannot be upgraded", target.Name()).Tryf("remove %s", c.key("upgrade_to"))
 	}
 	return upgradable.WithUpgrade(p.UpgradeTo)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/internal/operror"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 const (
@@ -44,7 +45,7 @@ func errorSteps(in Input) []step {
 		return nil
 	}
 	cause := causeOf(in, func(p *history.Pair) bool { return p.Outcome == history.Info })
-	return []step{{Text: harness.Percent(share) + " of the operations were indeterminate" + cause}}
+	return []step{{Text: harness.Percent(share) + " of the operations were indeterminate" + cause, advice: timeoutAdvice}}
 }
 
 // failingKindSteps says which kinds of operation never or almost never succeeded, and why. That matters whatever the verdict is.
@@ -116,7 +117,7 @@ func failingSteps(in Input, nameOf func(*history.Pair) string, subject string) [
 
 	var steps []step
 	for _, cause := range causes[:min(len(causes), maxErrorSteps)] {
-		steps = append(steps, step{Text: successText(byCause[cause], subject) + cause})
+		steps = append(steps, step{Text: successText(byCause[cause], subject) + cause, advice: timeoutAdvice})
 	}
 	return steps
 }
@@ -133,6 +134,8 @@ func successText(groups []*opGroup, subject string) string {
 	slices.Sort(names)
 	return fmt.Sprintf("%s of %s %s succeeded", harness.Number(ok), harness.Number(total), fmt.Sprintf(subject, prose.And(names)))
 }
+
+var timeoutAdvice = remedy.Textf("; most timed out, so try a longer %s or a lower %s", remedy.Set("op-timeout"), remedy.Set("rate"))
 
 // causeOf returns a clause about some unsuccessful operations, beginning with a semicolon. A longer timeout helps only if they timed out.
 // Otherwise the cause is not known, so the clause quotes their most frequent error. It is "" if they have none.
@@ -157,7 +160,7 @@ func causeOf(in Input, selected func(*history.Pair) bool) string {
 
 	switch {
 	case timeouts > others:
-		return "; most timed out, so try a longer --op-timeout or a lower --rate"
+		return timeoutAdvice.String()
 	case frequent != "":
 		return `; the most frequent error was "` + errorText(frequent) + `"`
 	}

@@ -21,7 +21,7 @@ type fact struct {
 
 // sentence cleans a text. It removes the full stop at the end if the text is a single sentence.
 func sentence(s string) string {
-	s = strings.TrimSpace(clean(Advice(s), longestSentence))
+	s = strings.TrimSpace(clean(s, longestSentence))
 	if head := strings.TrimSuffix(s, "."); !strings.Contains(head, ". ") {
 		return head
 	}
@@ -65,7 +65,7 @@ func title(in Input) string {
 // thorough the run was.
 func facts(in Input) []fact {
 	r := in.Results
-	list := errorDetails(r.Error)
+	list := errorDetails(errorOf(r), Program(), nil)
 	if len(r.Findings) > 0 {
 		f := r.Findings[0]
 		list = append(list, fact{"why", sentence(f.Explanation)}, fact{"when", whenText(f, r.Faults)}, fact{"still met", keptText(r)})
@@ -136,18 +136,26 @@ func nodesText(info harness.RunInfo) string {
 	return text
 }
 
+func errorOf(r harness.Results) remedy.Text { return remedy.Stored(r.Error, r.ErrorParts) }
+
 // errorDetails returns the lines of an error after the first: why it happened, what to do, the end of a server's log.
-func errorDetails(message string) []fact {
-	_, details := remedy.Details(message)
-	var list []fact
-	for _, d := range details {
-		switch {
-		case d.Label != "":
-			list = append(list, fact{d.Label, sentence(d.Text)})
-		case len(list) > 0 && (list[len(list)-1].Label == "log" || list[len(list)-1].Label == "" || d.Continues):
-			list = append(list, fact{"", clean(d.Text, longestLine)})
-		default:
-			list = append(list, fact{"log", clean(d.Text, longestLine)})
+func errorDetails(message remedy.Text, program string, naming remedy.Naming) (list []fact) {
+	for _, section := range message.Sections() {
+		lines := strings.Split(section.Text.Render(program, naming), "\n")
+		if section.Label != "" {
+			list = append(list, fact{clean(string(section.Label), labelWidth), sentence(lines[0])})
+		}
+
+		for _, line := range lines[1:] {
+			text := clean(strings.TrimSpace(line), longestLine)
+			continues := strings.HasPrefix("\n"+line, remedy.NextLine)
+			switch {
+			case text == "":
+			case len(list) > 0 && (list[len(list)-1].Label == "log" || list[len(list)-1].Label == "" || continues):
+				list = append(list, fact{"", text})
+			default:
+				list = append(list, fact{"log", text})
+			}
 		}
 	}
 	return list

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // A note that quotes a log shows the last line of the log, where a server that failed says why.
@@ -29,8 +30,8 @@ func TestNoteThatQuotesALog(t *testing.T) {
 // The later lines of an error keep their labels, and indented lines belong to the label above.
 func TestTroubles(t *testing.T) {
 	var got []string
-	for _, f := range errorDetails("it broke\n         a word of the compiler\n         and another\n  do     build it\n" +
-		"         CGO_ENABLED=0 go install\n\n  more   capsize doctor") {
+	for _, f := range errorDetails(remedy.Stored("it broke\n         a word of the compiler\n         and another\n  do     build it\n"+
+		"         CGO_ENABLED=0 go install\n\n  more   capsize doctor", nil), "capsize", nil) {
 		got = append(got, f.Label+": "+f.Text)
 	}
 	want := "log: a word of the compiler|: and another|do: build it|: CGO_ENABLED=0 go install|more: capsize doctor"

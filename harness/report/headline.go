@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // headline says what happened, in one sentence with names and values.
@@ -118,9 +119,10 @@ func defaultText(r harness.Results) string {
 	if slices.Equal(r.Promises, []harness.Guarantee{harness.Converges}) { // the workload has no other guarantee to choose
 		return "This workload checks only that the nodes converge in the end, not whether reads are stale"
 	}
-	return "The run was checked against the default guarantee (" + heldTo(harness.Results{Promises: r.Promises}) +
-		"); use --promises to choose another"
+	return "The run was checked against the default guarantee (" + heldTo(harness.Results{Promises: r.Promises}) + "); " + promisesAdvice.String()
 }
+
+var promisesAdvice = remedy.Textf("use %s to choose another", remedy.Set("promises"))
 
 // lower undoes upper, for a sentence that continues another.
 func lower(s string) string {

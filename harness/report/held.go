@@ -1,12 +1,12 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // heldSteps says which guarantees held if the verdict is unknown only because others are undecided, and how to check only those.
@@ -21,11 +21,11 @@ func heldSteps(in Input) []step {
 	text := "these guarantees held: " + strings.Join(held, ", ")
 	switch {
 	case in.Info.Command != "":
-		return []step{{Text: fmt.Sprintf(`%s. To check only those, run with "--promises %s"`, text, list)}}
+		return []step{stepf(`%s. To check only those, run with "%s"`, text, remedy.Set("promises", list))}
 	case in.Info.Schema != "": // a requirement adds to the promises of a target, and cannot replace them
 		return []step{{Text: text}}
 	case r.Require.Given():
-		return []step{{Text: fmt.Sprintf(`%s. To check only those, use "--require %s" instead`, text, list)}}
+		return []step{stepf(`%s. To check only those, use "%s" instead`, text, remedy.Set("require", list))}
 	}
 	require := cmdline.Flag{Name: "require", Value: list}
 	return []step{{Text: text + ". This command checks only those", Command: recheckCommand(in, "check") + " " + require.String()}}

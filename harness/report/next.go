@@ -17,6 +17,13 @@ import (
 type step struct {
 	Text    string
 	Command string
+	advice  remedy.Text // the parts of Text, or of the advice in it
+}
+
+// stepf returns a step that may name settings.
+func stepf(format string, args ...any) step {
+	advice := remedy.Textf(format, args...)
+	return step{Text: advice.String(), advice: advice}
 }
 
 // DiskFull is the error message of a run whose directory ran out of space. Its kind is [harness.ErrorDiskFull].
@@ -45,8 +52,8 @@ func nextSteps(in Input) []step {
 		if in.Info.Command != "" && r.ErrorKind == harness.ErrorWithLog {
 			return nil // the log of the program says why
 		}
-		if _, do := remedy.CutAdvice(r.Error); do == "" {
-			steps = append(steps, step{"check whether the host has everything that capsize needs", suggested(cmdline.New("doctor"))})
+		if _, do := errorOf(r).Cut(remedy.Do); len(do) == 0 {
+			steps = append(steps, step{Text: "check whether the host has everything that capsize needs", Command: suggested(cmdline.New("doctor"))})
 		}
 	}
 	if (r.Interrupted || r.Unfinished) && r.Ops.Total > 0 {
@@ -54,7 +61,7 @@ func nextSteps(in Input) []step {
 			step{Text: "only a partial history was checked; let the run finish to get a full verdict"})
 	}
 	if r.Verdict == harness.Valid && r.ByDefault && !slices.Contains(r.Promises, "") {
-		steps = append(steps, step{Text: defaultText(r)})
+		steps = append(steps, step{Text: defaultText(r), advice: promisesAdvice})
 	}
 	if r.Error != "" {
 		return steps
@@ -64,9 +71,8 @@ func nextSteps(in Input) []step {
 	}
 	if r.Verdict == harness.Allowed {
 		if !r.Require.Given() && len(r.Findings) > 0 && !r.Findings[0].Erased { // no requirement applies after such a wipe
-			steps = append(steps, step{Text: fmt.Sprintf(`use "--require %s" to treat this anomaly as a violation, `+
-				`or "--require nothing" to accept it`,
-				clean(string(r.Findings[0].Guarantee), 40))})
+			steps = append(steps, stepf(`use "%s" to treat this anomaly as a violation, or "%s" to accept it`,
+				remedy.Set("require", clean(string(r.Findings[0].Guarantee), 40)), remedy.Set("require", string(harness.Nothing))))
 		}
 		return append(steps, failingKindSteps(in)...)
 	}
@@ -76,41 +82,42 @@ func nextSteps(in Input) []step {
 	}
 	// A history from elsewhere cannot be repeated, and the reason of a run with too little power has its own advice.
 	if len(steps) == 0 && in.Info.Schema != "" && !r.LacksPower() {
-		steps = append(steps, step{Text: "collect more operations with a longer --time-limit, or try another --seed"})
+		steps = append(steps, stepf("collect more operations with a longer %s, or try another --seed", remedy.Set("time-limit")))
 	}
 	return append(steps, heldSteps(in)...)
 }
 
 // ruleRemedies has the advice for the coverage rules that explain an unknown verdict by themselves.
-var ruleRemedies = map[string]string{
-	harness.EnoughDiskSpace: "use a lower --rate or a shorter --time-limit so that the nodes write less to disk",
-	harness.ReadsSawWrites:  "check the read template, its path after ->, and empty_if; if they are right, the server loses every write",
-	harness.StateSettled:    "use a lower --rate, or allow more time with --failover",
+var ruleRemedies = map[string]step{
+	harness.EnoughDiskSpace: stepf("use a lower %s or a shorter %s so that the nodes write less to disk",
+		remedy.Set("rate"), remedy.Set("time-limit")),
+	harness.ReadsSawWrites: stepf("check the read template, its path after ->, and empty_if; if they are right, the server loses every write"),
+	harness.StateSettled:   stepf("use a lower %s, or allow more time with %s", remedy.Set("rate"), remedy.Set("failover")),
 }
 
 // unknownSteps returns suggestions that follow from why the verdict is unknown.
 func unknownSteps(in Input) []step {
 	r := in.Results
 	for _, c := range r.Coverage {
-		if text := ruleRemedies[c.Rule]; text != "" && !c.Met {
-			return []step{{Text: text}}
+		if advice, found := ruleRemedies[c.Rule]; found && !c.Met {
+			return []step{advice}
 		}
 	}
 
 	var steps []step
 	if comparesOneNode(in) {
-		steps = append(steps, step{Text: `use more --nodes, or replace "converges" with "durable" to check that one node keeps its writes`})
+		steps = append(steps, stepf(`use more %s, or replace "converges" with "durable" to check that one node keeps its writes`,
+			remedy.Set("nodes")))
 	}
 	undecided := 0
 	for _, c := range r.Checks {
 		undecided += len(c.Undecided)
 	}
 	if undecided > 0 {
-		steps = append(steps, step{
-			Text: "the checker could not decide " + harness.Counted(undecided, "key") +
-				". Give it more time, or use --keys to spread the load over more keys",
-			Command: recheckCommand(in, "check") + " --timeout 10m",
-		})
+		recheck := stepf("the checker could not decide %s. Give it more time, or use %s to spread the load over more keys",
+			harness.Counted(undecided, "key"), remedy.Set("keys"))
+		recheck.Command = recheckCommand(in, "check") + " --timeout 10m"
+		steps = append(steps, recheck)
 	}
 	for _, f := range struckFaults(r.Faults) {
 		if f.TookEffect || r.Unfinished && f.State == string(history.Injected) { // that one was cut short

@@ -10,7 +10,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
@@ -155,7 +154,7 @@ func refusedRows(runs []nights.Run) []listRow {
 	var rows []listRow
 	var tests []int // of each row
 	for _, r := range runs {
-		why, _ := remedy.Details(r.What)
+		why, _, _ := strings.Cut(r.What, "\n")
 		row := listRow{Name: targetName(r.Target), What: sentence(why)}
 		i := slices.Index(rows, row)
 		if i < 0 {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // printer collects the output line by line.
@@ -21,14 +22,15 @@ type printer struct {
 	style   style
 	program string
 	page    string
-	wording Wording // may be nil
+	wording Wording       // may be nil
+	naming  remedy.Naming // may be nil
 
 	leaderLines int // written so far; they do not displace the table of unavailability
 }
 
 func newPrinter(options TextOptions) *printer {
 	p := &printer{width: max(60, options.Width), drawn: maxDrawnOps, style: style{on: options.Color}, program: cmp.Or(options.Program, Program()),
-		page: options.Page, leaders: maxExampleLeaders, wording: options.Wording}
+		page: options.Page, leaders: maxExampleLeaders, wording: options.Wording, naming: options.Naming}
 	if options.Width == 0 {
 		p.width = 80
 	}
@@ -54,11 +56,13 @@ func (p *printer) paragraph(head string, columns int, paint func(string) string,
 	}
 }
 
-func (p *printer) reword(advice string) string {
+// reword words a sentence for the user. advice has the parts of what was formatted into it.
+func (p *printer) reword(text string, advice ...remedy.Text) string {
+	text = Printable(remedy.Within(text, advice...).Render(p.program, p.naming))
 	if p.wording == nil {
-		return advice
+		return text
 	}
-	return p.wording.Reword(advice)
+	return p.wording.Reword(text)
 }
 
 // command returns a command as this user would type it.

@@ -12,7 +12,7 @@ import (
 // nothing installed.
 func Program() string { return cmdline.Program() }
 
-// Advice returns a text in which the commands are as this user types them.
+// Advice returns a constant text, such as help, with its commands as this user types them.
 func Advice(text string) string { return cmdline.NameProgram(text, Program()) }
 
 // Quoted quotes a word of a command for a shell if necessary. The result is one line of printable text.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
@@ -189,7 +190,9 @@ func (r *Runs) Together() harness.Results {
 		res.Notes = append(res.Notes, r.tally.Counts.String()+": "+r.reasons())
 	}
 	if r.stalled && !r.failedOver {
-		res.Notes = append(res.Notes, "no failover was tested in any run; if the system can fail over, use a longer --fault-duration")
+		advice := remedy.Textf("if the system can fail over, use a longer %s", remedy.Set("fault-duration"))
+		res.Notes = append(res.Notes, "no failover was tested in any run; "+advice.String())
+		res.AdviceParts = append(res.AdviceParts, advice)
 	}
 	if r.partlyUpgraded > 0 {
 		res.Notes = append(res.Notes, "the upgrade was incomplete in "+harness.Counted(r.partlyUpgraded, "run"))

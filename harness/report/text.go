@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // TextOptions holds the options of [Text] and [Explain].
@@ -24,6 +25,8 @@ type TextOptions struct {
 	Runs string
 	// Wording, if it is not nil, rewrites the advice, which otherwise names flags.
 	Wording Wording
+	// Naming is how capsize's command line names the settings in advice. Its type is not part of the API.
+	Naming remedy.Naming
 }
 
 // Wording adapts advice to the user, who may for example have to change a plan instead of a flag.
@@ -79,7 +82,7 @@ func renderText(in Input, options TextOptions, faults, leaders int) []byte {
 	if options.Runs == "" {
 		summary := summaryLine(in)
 		if in.Results.Verdict == harness.Unknown { // the reason may end with advice
-			summary = p.reword(summary)
+			summary = p.reword(summary, in.Results.AdviceParts...)
 		}
 		p.verdict(in.Results, summary)
 	} else {
@@ -150,7 +153,7 @@ func (p *printer) trouble(r harness.Results) {
 		return // a crash ended the run before the load, and its finding quotes the log
 	}
 	const most = 6
-	list := errorDetails(r.Error)
+	list := errorDetails(errorOf(r), p.program, p.naming)
 	isAdvice := false
 	for _, f := range list[max(0, len(list)-most):] {
 		isAdvice = f.Label == "do" || f.Label == "" && isAdvice
@@ -220,7 +223,7 @@ func (p *printer) counterexample(in Input) {
 		p.line("")
 	}
 	if text := judgement(r); text != "" {
-		p.paragraph("  ", 2, p.style.plain, p.reword(text)+".")
+		p.paragraph("  ", 2, p.style.plain, p.reword(text, promisesAdvice)+".")
 	}
 	if len(r.Findings) > 1 {
 		p.paragraph("  ", 2, p.style.plain, "Also found: "+alsoText(r.Findings[1:])+".")
@@ -379,14 +382,14 @@ func (p *printer) ending(in Input, most int) {
 	r := in.Results
 	p.omissions(r)
 	for _, step := range nextSteps(in) {
-		p.paragraph("  ", 2, p.style.plain, upper(p.reword(step.Text))+".")
+		p.paragraph("  ", 2, p.style.plain, upper(p.reword(step.Text, step.advice))+".")
 		if step.Command != "" {
 			p.pasted("", p.command(step.Command))
 		}
 	}
 	for _, note := range r.Notes {
 		if !inReason(r, note) {
-			p.paragraph("  ", 2, p.style.plain, p.reword(noteSentence(r, note)))
+			p.paragraph("  ", 2, p.style.plain, p.reword(noteSentence(r, note), r.AdviceParts...))
 		}
 	}
 	if ran := ranText(in.Info); ran != "" && most < allCommands { // the full text has it above

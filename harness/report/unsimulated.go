@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // realStep returns the advice for a run that the simulator may have spoiled.
@@ -13,7 +14,7 @@ func realStep(info harness.RunInfo) step {
 	if info.Command == "" && info.Servers().AreSupervised() { // some built-in datastores cannot run natively
 		runtime = harness.ContainerRuntime
 	}
-	return step{Text: "to test the server without the simulator, run it with --runtime " + runtime}
+	return stepf("to test the server without the simulator, run it with %s", remedy.Set("runtime", runtime))
 }
 
 // mayBlameSimulator reports whether an unsimulated event may have caused a finding, or the failure of the run.

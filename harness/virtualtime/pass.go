@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/coverage"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
@@ -104,12 +105,13 @@ func settleStatus(ctx context.Context, info *harness.RunInfo, failure error) err
 	case failure != nil:
 		info.Status = "error"
 		info.Error = failure.Error()
+		info.ErrorParts = remedy.Describe(failure)
 		info.ErrorKind = harness.ErrorKindOf(failure)
 		return failure
 	case info.ErrorKind == harness.ErrorRefused:
-		return advice.Refuse("%s", info.Error)
+		return advice.Refuse("%s", remedy.Stored(info.Error, info.ErrorParts))
 	case info.Error != "":
-		return errors.New(info.Error)
+		return remedy.Errorf("%s", remedy.Stored(info.Error, info.ErrorParts))
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
 
@@ -52,7 +53,8 @@ func (r *Replayer) Replay(ctx context.Context, folder store.Folder, order replay
 
 func (l launcher) completeReplay(ctx context.Context, p pass) (harness.Recorded, error) {
 	if p.inexact != nil {
-		return harness.Recorded{}, advice.Error{Err: fmt.Errorf("this machine cannot replay a run exactly: %w", p.inexact), Do: "capsize doctor"}
+		return harness.Recorded{}, advice.Error{Err: fmt.Errorf("this machine cannot replay a run exactly: %w", p.inexact)}.
+			Tryf("%s", cmdline.New("doctor"))
 	}
 	if p.unreadable != nil {
 		return harness.Recorded{}, l.explainUnreadable(ctx, p)

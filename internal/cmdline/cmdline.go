@@ -18,17 +18,17 @@ const AllowFlag = "allow-command"
 
 // Command is a command line of capsize. Its methods return changed copies.
 type Command struct {
-	Subcommand string
-	Args       []string // targets, runs and files
-	Flags      []Flag
-	Server     []string // the command of a server, which follows "--"
+	Subcommand string   `json:"subcommand,omitempty"`
+	Args       []string `json:"args,omitempty"` // targets, runs and files
+	Flags      []Flag   `json:"flags,omitempty"`
+	Server     []string `json:"server,omitempty"` // the command of a server, which follows "--"
 }
 
 // Flag is a flag with its value.
 type Flag struct {
-	Name     string // without the dashes
-	Value    string
-	IsSwitch bool // the flag is boolean, and Value is "true" or "false"
+	Name     string `json:"name,omitempty"` // without the dashes
+	Value    string `json:"value,omitempty"`
+	IsSwitch bool   `json:"switch,omitempty"` // the flag is boolean, and Value is "true" or "false"
 }
 
 // Switch returns a boolean flag that is true.

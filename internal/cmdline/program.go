@@ -42,7 +42,7 @@ func goRun(build *debug.BuildInfo) string {
 	return "go run ." + strings.TrimPrefix(build.Path, build.Main.Path)
 }
 
-// Subcommands lists the subcommands that advice may name.
+// Subcommands lists the subcommands that the help may name.
 var Subcommands = []string{
 	"check", "clean", "compare", "completion", "contract", "debug", "demo", "doctor", "explain", "export", "init", "list", "ls", "merge",
 	"nightly", "power", "repro", "run", "serve", "show", "shrink", "trust", "version", "why",
@@ -51,22 +51,13 @@ var Subcommands = []string{
 // advised matches the beginning of a command in a text, unless its program has a path.
 var advised = regexp.MustCompile(`(^|[^/\w-])` + StoredProgram + ` (--help|help\b|(` + strings.Join(Subcommands, "|") + `)\b)`)
 
-// NameProgram puts the user's program into the commands that a constant or stored text mentions, such as "see capsize list faults".
-// A command with arguments from the user is a [Command] instead, because an argument could look like such a mention.
+// NameProgram puts the user's program into the commands that the help mentions, such as "see capsize list faults".
+// It is only for constant text, because input could look like such a mention. Errors and advice contain a [Command] instead.
 func NameProgram(text, program string) string {
 	if program == StoredProgram {
 		return text
 	}
 	return advised.ReplaceAllString(text, "${1}"+strings.ReplaceAll(program, "$", "$$")+" $2")
-}
-
-// CutCommand splits a line before the first command that it mentions. command is "" if there is none.
-func CutCommand(line string) (prose, command string) {
-	at := advised.FindStringIndex(line)
-	if at == nil {
-		return line, ""
-	}
-	return line[:at[0]], line[at[0]:]
 }
 
 // MainPackage returns the directory of this program's main package, relative to the root of its module.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Only a Go test has the target and the checker of the runs that it creates. The command line therefore starts the test's binary with a
@@ -28,8 +29,9 @@ type update struct {
 	Progress *string   `json:",omitempty"`
 	Response *Response `json:",omitempty"`
 
-	Error                              string `json:",omitempty"`
-	Refused, NotIdentical, Interrupted bool   `json:",omitempty"` // what the error wraps
+	Error                              string      `json:",omitempty"`
+	ErrorParts                         remedy.Text `json:",omitempty"`
+	Refused, NotIdentical, Interrupted bool        `json:",omitempty"` // what the error wraps
 }
 
 // ServeDelegated serves the request in the value of [RequestFlag], in a test binary that the command line has started. The subject's
@@ -54,8 +56,8 @@ func ServeDelegated(ctx context.Context, flagValue string, s Subject) error {
 		return updates.Encode(update{Response: &response})
 	}
 	return updates.Encode(update{
-		Error: err.Error(), Refused: errors.Is(err, harness.ErrRefused), NotIdentical: errors.Is(err, ErrNotIdentical),
-		Interrupted: errors.Is(err, context.Canceled),
+		Error: err.Error(), ErrorParts: remedy.Describe(err),
+		Refused: errors.Is(err, harness.ErrRefused), NotIdentical: errors.Is(err, ErrNotIdentical), Interrupted: errors.Is(err, context.Canceled),
 	})
 }
 
@@ -74,22 +76,23 @@ func readUpdates(r io.Reader, progress func(string)) (Response, error) {
 		case u.Response != nil:
 			return *u.Response, nil
 		case u.Refused:
-			return Response{}, advice.Refuse("%s", u.Error)
+			return Response{}, advice.Refuse("%s", remedy.Stored(u.Error, u.ErrorParts))
 		case u.NotIdentical:
-			return Response{}, relayedError{u.Error, ErrNotIdentical}
+			return Response{}, relayedError{remedy.Stored(u.Error, u.ErrorParts), ErrNotIdentical}
 		case u.Interrupted:
 			return Response{}, context.Canceled
 		default:
-			return Response{}, errors.New(u.Error)
+			return Response{}, remedy.Errorf("%s", remedy.Stored(u.Error, u.ErrorParts))
 		}
 	}
 }
 
 // relayedError is an error of the test binary. Its text already includes that of its cause.
 type relayedError struct {
-	text  string
+	text  remedy.Text
 	cause error
 }
 
-func (e relayedError) Error() string { return e.text }
-func (e relayedError) Unwrap() error { return e.cause }
+func (e relayedError) Error() string      { return e.text.String() }
+func (e relayedError) Parts() remedy.Text { return e.text }
+func (e relayedError) Unwrap() error      { return e.cause }

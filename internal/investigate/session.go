@@ -11,9 +11,11 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/depends"
 	"github.com/capsize-dev/capsize/internal/leftover"
 	"github.com/capsize-dev/capsize/internal/messages"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/internal/why"
@@ -55,7 +57,7 @@ func checkFaults(rec harness.Recorded) error {
 	for _, strike := range rec.History.Strikes {
 		if strike.ID < 0 || strike.ID >= replay.MaxFaults {
 			return advice.Refuse("cannot replay a run with the fault number %d: at most %d faults are supported", strike.ID, replay.MaxFaults).
-				Try("use a shorter --time-limit, or capsize shrink")
+				Tryf("use a shorter %s, or %s", remedy.Set("time-limit"), cmdline.New("shrink"))
 		}
 	}
 	return nil

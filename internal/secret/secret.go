@@ -237,16 +237,24 @@ func (r *Redactor) Error(err error) error {
 	if text == err.Error() {
 		return err
 	}
-	return &redactedError{text: text, advice: r.Redact(remedy.Of(err)), cause: err}
+
+	parts := slices.Clone(remedy.Describe(err))
+	for i := range parts {
+		parts[i].Literal = r.Redact(parts[i].Literal)
+	}
+	// If a secret is in a setting or spans several parts, they differ from the text, and Stored drops them.
+	return &redactedError{text: remedy.Stored(text, parts), advice: r.Redact(remedy.Of(err)), cause: err}
 }
 
 type redactedError struct {
-	text   string
+	text   remedy.Text
 	advice string
 	cause  error
 }
 
-func (e *redactedError) Error() string { return e.text }
+func (e *redactedError) Error() string { return e.text.String() }
+
+func (e *redactedError) Parts() remedy.Text { return e.text }
 
 // Advice returns the advice of the cause, which is hidden from errors.As because it holds the secret.
 func (e *redactedError) Advice() string { return e.advice }

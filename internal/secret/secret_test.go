@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 func redactorOf(t *testing.T, value string) *Redactor {
@@ -137,5 +139,16 @@ func TestFilesAndLoggers(t *testing.T) {
 	log.With("a", "hunter2Zq9").WithGroup("g").Info("hunter2Zq9", "error", errors.New("hunter2Zq9"))
 	if strings.Count(logged.String(), "{env:PW}") != 3 {
 		t.Error(logged.String())
+	}
+}
+
+func TestThePartsOfAnErrorHaveNoSecret(t *testing.T) {
+	r := redactorOf(t, "hunter2Zq9")
+	for value, keepsSetting := range map[string]bool{"USER": true, "hunter2Zq9": false} {
+		err := r.Error(remedy.With(errors.New("hunter2Zq9 is wrong"), remedy.Textf("set %s", remedy.Set("login", value))))
+		stored, _ := json.Marshal(remedy.Describe(err))
+		if text := string(stored); strings.Contains(text, "hunter") || strings.Contains(text, `"flag":"login"`) != keepsSetting {
+			t.Error(text)
+		}
 	}
 }

@@ -39,7 +39,7 @@ func explain(err error, root string, isRoot bool) error {
 		found.Why = "capsize is running in a container that is not allowed to create namespaces"
 		found.Do = "docker run --security-opt seccomp=unconfined --security-opt systempaths=unconfined"
 	default:
-		found.Do = "use --runtime containers"
+		found = found.Tryf("use %s", remedy.Set("runtime", "containers"))
 	}
 	return remedy.Verbatim(found)
 }

@@ -20,6 +20,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
@@ -45,8 +46,9 @@ func (d *docker) makeDisks(ctx context.Context) error {
 		return nil
 	})
 	if why := cmp.Or(failed...); why != nil {
-		d.cannotForget = advice.Error{Err: fmt.Errorf("this Docker engine cannot simulate power loss or a hanging disk: %w", why),
-			Do: "load the fuse kernel module on the Docker host, or install the server and use --runtime native"}
+		d.cannotForget = advice.Error{Err: fmt.Errorf("this Docker engine cannot simulate power loss or a hanging disk: %w", why)}.
+			Tryf("load the fuse kernel module on the Docker host, or install the server and use %s",
+				remedy.Set("runtime", "native"))
 		return ctx.Err()
 	}
 	d.volumes = volumes

@@ -14,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -93,11 +94,11 @@ func (d *docker) fetchImages(ctx context.Context) (versions map[string]string, e
 }
 
 // imageOption returns how the user chooses the image of a role, or that of a cluster without roles.
-func imageOption(role string) string {
+func imageOption(role string) remedy.Text {
 	if role == "" {
-		return "--image"
+		return remedy.Textf("%s", remedy.Set("image"))
 	}
-	return `the "image" of the role ` + role
+	return remedy.Textf(`the "image" of the role %s`, role)
 }
 
 // imageErrorOf adds the role, if there is one, to an error about its image, and replaces advice about flags, which do not reach a role.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -77,9 +78,10 @@ func (d *docker) handleEvent(event events.Message, ended func(nodes.Exit)) (gone
 
 func partGone(part, node string) error {
 	return advice.Error{Err: fmt.Errorf("the %s container of %s exited during the run", part, node),
-		Why: "Docker was restarted, or the container was stopped from outside capsize",
-		Do: "run the test again; only the operations recorded before the exit were checked. " +
-			"If Docker was restarted, remove leftover containers with capsize clean"}
+		Why: "Docker was restarted, or the container was stopped from outside capsize"}.
+		Tryf("run the test again; only the operations recorded before the exit were checked. "+
+			"If Docker was restarted, remove leftover containers with %s",
+			cmdline.New("clean"))
 }
 
 // awaitEngine waits until the engine answers again. It returns nil if all sandboxes still run, as they do if the
@@ -95,7 +97,8 @@ func (d *docker) awaitEngine(ctx context.Context) error {
 		if !harness.Wait(ctx, returnPace) {
 			gone := fmt.Errorf("the Docker engine at %s became unreachable during the run and did not recover within %s", d.conn.engine.Host,
 				harness.HowLong(returnLimit))
-			return advice.Error{Err: gone}.Because(err).Try("check that Docker is running, then remove leftover containers with capsize clean")
+			return advice.Error{Err: gone}.Because(err).
+				Tryf("check that Docker is running, then remove leftover containers with %s", cmdline.New("clean"))
 		}
 	}
 	for _, node := range d.Names {

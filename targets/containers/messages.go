@@ -11,32 +11,38 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// remedy is the cause of an error that contains the symptom, and what to do about it. Docker has no error codes, only text.
-type remedy struct{ symptom, why, do string }
+// knownError is the cause of an error that contains the symptom, and what to do about it. Docker has no error codes, only text.
+type knownError struct {
+	symptom, why string
+	do           remedy.Text
+}
 
 // resourceRemedies apply whether Docker or a server reports the symptom.
-var resourceRemedies = []remedy{
+var resourceRemedies = []knownError{
 	{"no space left on device", "Docker's disk is full",
-		"free up space in Docker's data directory (see docker system df), then run again"},
-	{"cannot allocate memory", "the host is out of memory", "close other programs, or lower --nodes"},
+		remedy.Plain("free up space in Docker's data directory (see docker system df), then run again")},
+	{"cannot allocate memory", "the host is out of memory", remedy.Textf("close other programs, or lower %s", remedy.Set("nodes"))},
 }
 
 // dockerRemedies apply only before the servers run. The same words in a server's log have another cause.
-var dockerRemedies = []remedy{
+var dockerRemedies = []knownError{
 	{"non-overlapping IPv4 address pool", "Docker has no free subnet left for a new network",
-		"remove the networks of killed runs with capsize clean, or look for other unused networks with docker network ls"},
-	{"Pool overlaps with other one", "another network uses the same subnet", "find the conflicting network with docker network ls"},
-	{"is already in use by container", "another container has the same name", "run capsize clean, then run again"},
-	{"port is already allocated", "another program took the port that Docker had chosen", "run again"},
+		remedy.Textf("remove the networks of killed runs with %s, or look for other unused networks with docker network ls",
+			cmdline.New("clean"))},
+	{"Pool overlaps with other one", "another network uses the same subnet", remedy.Plain("find the conflicting network with docker network ls")},
+	{"is already in use by container", "another container has the same name", remedy.Textf("run %s, then run again", cmdline.New("clean"))},
+	{"port is already allocated", "another program took the port that Docker had chosen", remedy.Plain("run again")},
 	{"operation not permitted", "Docker denied the NET_ADMIN capability, which each node needs in its own network namespace",
-		"use a Docker engine that grants NET_ADMIN; rootless and remote engines may not"},
+		remedy.Plain("use a Docker engine that grants NET_ADMIN; rootless and remote engines may not")},
 }
 
 // remediesFor returns the remedies that can apply to an error of nodes.Start.
-func remediesFor(err error) []remedy {
+func remediesFor(err error) []knownError {
 	var fromServer interface{ Log() string }
 	if errors.As(err, &fromServer) {
 		return resourceRemedies
@@ -58,7 +64,7 @@ func (d *docker) Explain(ctx context.Context, err error) error {
 	}
 	for _, r := range remediesFor(err) {
 		if strings.Contains(err.Error(), r.symptom) {
-			return advice.Error{Err: err, Why: r.why, Do: r.do}
+			return advice.Error{Err: err, Why: r.why}.Tryf("%s", r.do)
 		}
 	}
 	if errors.Is(err, context.Canceled) {
@@ -67,8 +73,8 @@ func (d *docker) Explain(ctx context.Context, err error) error {
 	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), pingLimit)
 	defer cancel()
 	if _, ping := d.conn.docker.Ping(asking, client.PingOptions{}); ping != nil {
-		return advice.Error{Err: err, Why: fmt.Sprintf("Docker at %s is no longer responding: %v", d.conn.engine.Host, ping),
-			Do: "check whether Docker was restarted, then remove leftover containers with capsize clean"}
+		return advice.Error{Err: err, Why: fmt.Sprintf("Docker at %s is no longer responding: %v", d.conn.engine.Host, ping)}.
+			Tryf("check whether Docker was restarted, then remove leftover containers with %s", cmdline.New("clean"))
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -32,8 +33,7 @@ func (t Target) findInstalled() (harness.Servers, error) {
 			if err != nil {
 				return nil, advice.Error{
 					Err: fmt.Errorf("cannot simulate %s, because %s is not installed on this host", t.Title, name),
-					Do:  "install " + name + ", add its directory to PATH, or use --runtime containers",
-				}
+				}.Tryf("install %s, add its directory to PATH, or use %s", name, remedy.Set("runtime", "containers"))
 			}
 
 			supervision.Program = cmp.Or(supervision.Program, path)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -118,7 +119,7 @@ func (t Target) Start(ctx context.Context, env harness.Env) (harness.Cluster, er
 	case harness.VirtualRuntime:
 		if env.Image != "" && t.Package != "" {
 			return nil, advice.Refuse("the virtual runtime cannot use a container image: it builds the server from source").
-				Try("remove --image, and select a version as in " + t.Title + "@" + t.imageVersion())
+				Tryf("remove %s, and select a version as in %s@%s", remedy.Set("image"), t.Title, t.imageVersion())
 		}
 		host = lockstep.New()
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/gobuild"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -54,7 +55,7 @@ func (t Target) AtVersion(version string) (harness.Target, error) {
 func (t Target) atTag(tag string) (harness.Target, error) {
 	if !strings.Contains(path.Base(t.Spec.Image), ":") || strings.Contains(t.Spec.Image, "@") {
 		return nil, advice.Refuse("%s does not support @VERSION", t.Title).
-			Try("remove @" + tag + `, and choose an image of that version: --image, or "image" in a plan`)
+			Tryf("remove @%s, and choose an image of that version with %s", tag, remedy.Set("image"))
 	}
 	if !imageTag.MatchString(tag) {
 		return nil, advice.Refuse("invalid version %q for %s: must be a tag of its image", tag, t.Title).
@@ -113,7 +114,7 @@ func (t Target) selectImage(env *harness.Env, role string) error {
 		return nil
 	case env.Image != "":
 		option := imageOption(role)
-		return advice.Refuse("%s and %s both select the server's version", t.Name(), option).Try("remove @" + t.version + " or " + option)
+		return advice.Refuse("%s and %s both select the server's version", t.Name(), option).Tryf("remove @%s or %s", t.version, option)
 	}
 	prefix, _ := t.splitImage()
 	env.Image = prefix + t.version

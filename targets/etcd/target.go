@@ -102,7 +102,7 @@ func spec(reads ...clientv3.OpOption) nodes.Spec {
 		Data:        data,
 		Memory:      memory,
 		CannotWipe: "an etcd member cannot restart with an empty disk (\"has already been bootstrapped\"); " +
-			"use --nemesis leave to remove the member and add it again",
+			"use the leave fault to remove the member and add it again",
 		Ready:   ready,
 		Leader:  leader,
 		Current: current,

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Spec describes the nodes of a cluster.
@@ -203,8 +204,8 @@ func (c *Cluster) Mend(_ context.Context, links []harness.Link) error {
 // CanShape refuses loss and rate limits: a proxy forwards byte streams, not packets.
 func (c *Cluster) CanShape(s harness.Shaping) error {
 	if s.Loss > 0 || s.Rate > 0 {
-		return errors.New("the local runtime cannot drop packets or limit bandwidth (it can only delay and reset connections); " +
-			"use --runtime containers")
+		return remedy.Errorf("the local runtime cannot drop packets or limit bandwidth (it can only delay and reset connections); use %s",
+			remedy.Set("runtime", "containers"))
 	}
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/memory"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -40,7 +41,7 @@ func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error)
 	h.Job = j
 	if j.Env.Image != "" {
 		return nil, advice.Refuse("the native runtime cannot use a container image: it runs only programs that are installed on this machine").
-			Try("remove --image")
+			Tryf("remove %s", remedy.Set("image"))
 	}
 	h.cluster = hub.Cluster{Files: map[string]string{}, Sockets: sockets(), Token: rand.Text()}
 	h.cluster.DiskLimit, h.cluster.TmpLimit = diskSizes(h.readMemory().Total, len(j.Names), j.Env.DiskLimit)
@@ -187,8 +188,8 @@ func program(p nodes.Process) (string, error) {
 func installed(name string) (string, error) {
 	path, err := exec.LookPath(name)
 	if err != nil {
-		return "", advice.Error{Err: fmt.Errorf("%s is not installed on this host: %w", name, err),
-			Do: "install " + name + ", add its directory to PATH, or use --runtime containers"}
+		return "", advice.Error{Err: fmt.Errorf("%s is not installed on this host: %w", name, err)}.
+			Tryf("install %s, add its directory to PATH, or use %s", name, remedy.Set("runtime", "containers"))
 	}
 	return filepath.Abs(path)
 }

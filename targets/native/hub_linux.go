@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/userns"
 	"github.com/capsize-dev/capsize/targets/internal/nodeprogram"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -94,7 +95,7 @@ func programFile() (*os.File, error) {
 	program, err := nodeprogram.Binary(runtime.GOARCH)
 	if err != nil {
 		err = fmt.Errorf("this build of capsize does not include the node program for linux/%s: %w", runtime.GOARCH, err)
-		return nil, advice.Error{Err: err, Do: "use --runtime containers"}
+		return nil, advice.Error{Err: err}.Tryf("use %s", remedy.Set("runtime", "containers"))
 	}
 	fd, err := unix.MemfdCreate(hub.Program, unix.MFD_CLOEXEC)
 	if err != nil {

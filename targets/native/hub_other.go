@@ -8,10 +8,12 @@ import (
 	"net"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 
-var errElsewhere = advice.Error{Err: errors.New("the native runtime requires Linux namespaces"), Do: "use --runtime containers"}
+var errElsewhere = advice.Error{Err: errors.New("the native runtime requires Linux namespaces")}.
+	Tryf("use %s", remedy.Set("runtime", "containers"))
 
 // namespaces do not exist here.
 type namespaces struct{ gone chan struct{} }

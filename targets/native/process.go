@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -159,7 +160,8 @@ func (h *host) CanPause() error { return nil }
 func (h *host) CanSqueeze(s harness.Squeeze) error {
 	switch cores := runtime.NumCPU(); {
 	case s.Memory != 0:
-		return advice.Error{Err: errors.New("the native runtime cannot limit a node's memory"), Do: "use --runtime containers, or limit only the CPU"}
+		return advice.Error{Err: errors.New("the native runtime cannot limit a node's memory")}.
+			Tryf("use %s, or limit only the CPU", remedy.Set("runtime", "containers"))
 	case s.CPUs < 0.01 || s.CPUs > float64(cores):
 		return fmt.Errorf("invalid CPU limit %g: must be between 0.01 and %d cores (the number on this machine)", s.CPUs, cores)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/memory"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 
@@ -83,6 +84,6 @@ func outOfMemory(used int64, now memory.Status) error {
 	return advice.Error{
 		Err: fmt.Errorf("the host is running out of memory: only %s of %s is available", harness.Size(now.Available), harness.Size(now.Total)),
 		Why: fmt.Sprintf("the native runtime keeps the nodes' disks in memory, and this run's disks use %s", harness.Size(used)),
-		Do:  "run fewer jobs in parallel, or lower --rate or --time-limit to write less data",
-	}
+	}.Tryf("run fewer jobs in parallel, or lower %s or %s to write less data",
+		remedy.Set("rate"), remedy.Set("time-limit"))
 }

@@ -2,8 +2,10 @@ package nodes
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // checkSizes refuses a role that has fewer nodes than its Spec.MinNodes.
@@ -17,7 +19,8 @@ func checkSizes(roles []Role) error {
 			return advice.Refuse("the role %s needs at least %d nodes, not %d", role.Name, least, len(role.Nodes)).
 				Try(fmt.Sprintf(`set "nodes: %d" for the role`, least))
 		}
-		return advice.Refuse("the cluster needs at least %d nodes, not %d", least, len(role.Nodes)).Try(fmt.Sprintf("use --nodes %d", least))
+		return advice.Refuse("the cluster needs at least %d nodes, not %d", least, len(role.Nodes)).
+			Tryf("use %s", remedy.Set("nodes", strconv.Itoa(least)))
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -21,7 +22,8 @@ func (t *target) readAdmin() error {
 	for _, entry := range t.plan.Admin {
 		name, text, _ := strings.Cut(entry, "=")
 		if strings.TrimSpace(text) == "" {
-			return advice.Refuse("invalid admin command %q: expected NAME=REQUEST", entry).Try("write it like --admin 'compact=POST /compact'")
+			return advice.Refuse("invalid admin command %q: expected NAME=REQUEST", entry).
+				Tryf("write it like %s", remedy.Set("admin", "compact=POST /compact"))
 		}
 		if err := faultname.CheckCommand(name); err != nil {
 			return advice.Refuse("%s: %v", t.option("admin"), err).Try("use a name such as compact or step-down")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/grpccall"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/internal/template"
@@ -72,20 +73,22 @@ func (t *target) checkTemplateKeys() error {
 	hasHeaders := func(p template.Protocol) bool { return p == template.HTTP || p == template.GRPC }
 	sendsHeaders := hasHeaders(protocol) || hasHeaders(template.ProtocolOf(p.Ready)) || hasHeaders(template.ProtocolOf(p.Leader)) ||
 		template.IsSetup(p.Formed, "")
-	const describeRequests = "describe the requests, as in --call 'read=GET /{key}' --call 'write=PUT /{key} {value}'"
+	describeRequests := remedy.Textf("describe the requests, as in %s", remedy.Set("call", "read=GET /{key}", "write=PUT /{key} {value}"))
 
 	switch {
 	case len(p.Calls) > 0 && len(p.Client) > 0:
-		return advice.Refuse("--call and --client cannot be used together").Try("remove one of them from the command line or the plan")
+		return advice.Refuse("%s and %s cannot be used together", remedy.Set("call"), remedy.Set("client")).
+			Try("remove one of them from the command line or the plan")
 	case len(p.Calls) > 0 && !hasHeaders(protocol) && protocol != template.Redis:
 		return advice.Refuse("calls cannot be written for the protocol %q", p.Speaks).Try("set speaks to http, grpc or redis, or remove the calls")
 	case len(p.Calls) == 0 && protocol == template.GRPC:
 		return advice.Refuse("a gRPC server needs call templates").
-			Try(`describe its requests, as in --call 'read=GRPC /kv.KV/Get {"key": "{key}"} -> .value'`)
+			Tryf("describe its requests, as in %s", remedy.Set("call", `read=GRPC /kv.KV/Get {"key": "{key}"} -> .value`))
 	case len(p.Calls) == 0 && p.EmptyIf+p.MismatchIf+p.FailedIf != "":
-		return advice.Refuse("empty_if, mismatch_if and failed_if apply only to call templates, but there are none").Try(describeRequests)
+		return advice.Refuse("empty_if, mismatch_if and failed_if apply only to call templates, but there are none").Tryf("%s", describeRequests)
 	case len(p.Calls) == 0 && p.ElsewhereIf != "" && !t.formsByRequests():
-		return advice.Refuse("elsewhere_if applies only to call templates and to the requests of formed, but there are none").Try(describeRequests)
+		return advice.Refuse("elsewhere_if applies only to call templates and to the requests of formed, but there are none").
+			Tryf("%s", describeRequests)
 	case len(p.Headers) > 0 && !sendsHeaders:
 		return advice.Refuse("headers apply only to HTTP and gRPC requests, but capsize sends none to this server").Try("remove the headers")
 	}

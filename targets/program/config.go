@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 
@@ -24,7 +25,8 @@ func (t *target) checkConfig() error {
 	for _, file := range t.plan.Files {
 		name, content, found := strings.Cut(file, "=")
 		if !found || name == "" {
-			return advice.Refuse("invalid file %q: expected PATH=CONTENT", file).Try("write it like --file 'server.conf=id = {name}'")
+			return advice.Refuse("invalid file %q: expected PATH=CONTENT", file).
+				Tryf("write it like %s", remedy.Set("file", "server.conf=id = {name}"))
 		}
 		if err := cmp.Or(checkPlaceholders(name), checkBraces(content, false), t.checkConfigPath(name)); err != nil {
 			return err

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -20,25 +21,27 @@ import (
 const reservedKey = "capsize"
 
 // ContractAdvice says what to type if the workload needs the operation f, and the server does not provide it.
-func (t *target) ContractAdvice(f string) string {
+func (t *target) ContractAdvice(f string) remedy.Text {
 	switch {
 	case len(t.plan.Client) > 0:
-		return "correct the client's " + f + " operation, or choose another --workload"
+		return remedy.Textf("correct the client's %s operation, or choose another %s", f, remedy.Set("workload"))
 	case len(t.plan.Calls) > 0 && (f == "subscribe" || f == "poll"):
-		return "correct the template for fetch: it must return the record that append put\n" +
-			"at {offset} first. If the server returns those after an offset, use {after}"
+		return remedy.Plain("correct the template for fetch: it must return the record that append put" + remedy.NextLine +
+			"at {offset} first. If the server returns those after an offset, use {after}")
 	case len(t.plan.Calls) > 0:
-		return "describe the request with --call '" + f + "=...', and the server's\n" +
-			"errors with --empty-if, --mismatch-if and --failed-if"
+		return remedy.Textf("describe the request with %s, and the server's"+remedy.NextLine+
+			"errors with %s, %s and %s",
+			remedy.Set("call", f+"=..."), remedy.Set("empty-if"), remedy.Set("mismatch-if"), remedy.Set("failed-if"))
 	case t.plan.Speaks == "http":
-		return "choose another --workload, or describe the server's API, as in\n" +
-			"--call 'read=GET /{key}' --call 'write=PUT /{key} {value}'\n" +
-			"If it reports errors with status 200, add --empty-if and --failed-if"
+		return remedy.Textf("choose another %s, or describe the server's API, as in"+remedy.NextLine+
+			"%s"+remedy.NextLine+
+			"If it reports errors with status 200, add %s and %s",
+			remedy.Set("workload"), remedy.Set("call", "read=GET /{key}", "write=PUT /{key} {value}"), remedy.Set("empty-if"), remedy.Set("failed-if"))
 	case t.plan.Speaks == "redis":
-		return "choose another --workload, or describe the server's commands, as in\n" +
-			"--call 'read=GET {key}' --call 'write=SET {key} {value}'"
+		return remedy.Textf("choose another %s, or describe the server's commands, as in"+remedy.NextLine+"%s",
+			remedy.Set("workload"), remedy.Set("call", "read=GET {key}", "write=SET {key} {value}"))
 	}
-	return "choose another --workload, or use --client COMMAND"
+	return remedy.Textf("choose another %s, or use %s", remedy.Set("workload"), remedy.Set("client", "COMMAND"))
 }
 
 // Examine starts the cluster of a user's server, and tests each rule of the workload's contract on one node that serves clients.
@@ -61,11 +64,12 @@ func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult))
 	about := harness.AboutOf(test.Target)
 	if about.Command == "" {
 		return advice.Refuse("%s is a built-in target, so there is no contract to test", test.Target.Name()).
-			Try("end the command line with -- COMMAND, and use --speaks PROTOCOL or --client COMMAND")
+			Tryf("end the command line with -- COMMAND, and use %s or %s",
+				remedy.Set("speaks", "PROTOCOL"), remedy.Set("client", "COMMAND"))
 	}
 	if about.NoContract || test.Workload.Contract == nil {
 		return advice.Refuse("there is no contract to test for %s with the workload %s", test.Target.Name(), test.Workload.Name).
-			Try("choose another --workload, such as register")
+			Tryf("choose another %s, such as register", remedy.Set("workload"))
 	}
 	if _, err := harness.Plan(test); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/targets/internal/discover"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 )
@@ -112,10 +113,10 @@ func (e *explorer) whatIsMissing() string {
 	case e.search.Stalled != "":
 		return e.search.Stalled + ". If the server needs other nodes for a write, check that the command has their addresses"
 	case len(e.Plan.Calls) > 0:
-		return `no value that was written with the plan's "calls" could be read back; capsize contract shows the responses`
+		return `no value that was written with the plan's "calls" could be read back; ` + cmdline.New("contract").Typed() + ` shows the responses`
 	}
 	return `no request was found that writes a value and reads it back. If the server needs other nodes for that, give it their ` +
-		`addresses. Otherwise describe its requests under "calls": see capsize help requests`
+		`addresses. Otherwise describe its requests under "calls": see ` + cmdline.New("help", "requests").Typed()
 }
 
 // isForPeers matches the flag of an address that a server announces to other nodes, and that therefore cannot be 0.0.0.0.

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/gobuild"
 	"github.com/capsize-dev/capsize/targets/native"
 )
@@ -78,7 +79,7 @@ func (t *target) versionRuntimes() []string {
 func (t *target) checkRuntime(runtime string) error {
 	if runtime == harness.VirtualRuntime && t.speaksMaelstrom() && !t.isImage() {
 		return advice.Refuse("a Maelstrom node cannot run in the virtual runtime, which does not simulate its network").
-			Try("use --runtime native")
+			Tryf("use %s", remedy.Set("runtime", "native"))
 	}
 	if runtime != harness.ContainerRuntime || t.isImage() {
 		return nil
@@ -89,15 +90,16 @@ func (t *target) checkRuntime(runtime string) error {
 	switch p := t.plan; {
 	case t.source == nil:
 		return advice.Refuse(`%s does not support the %s runtime: it runs only servers that capsize builds with "go run"`, t.Name(), runtime).
-			Try("use --runtime native; for a server in Go, write the command as: go run PACKAGE ARGUMENTS")
+			Tryf("use %s; for a server in Go, write the command as: go run PACKAGE ARGUMENTS", remedy.Set("runtime", "native"))
 	case len(p.Client) > 0 && t.clientSource == nil:
 		return advice.Refuse("%s works in the %s runtime only if capsize builds the client", t.option("client"), runtime).
-			Try("for a client in Go, write its command as: go run PACKAGE ARGUMENTS; otherwise use --runtime native")
+			Tryf("for a client in Go, write its command as: go run PACKAGE ARGUMENTS; otherwise use %s",
+				remedy.Set("runtime", "native"))
 	case p.Empty != "":
-		return unsupported("empty").Try("let the server initialize an empty {data} itself, or use --runtime native")
+		return unsupported("empty").Tryf("let the server initialize an empty {data} itself, or use %s", remedy.Set("runtime", "native"))
 	case t.formedScript() != "":
 		return advice.Refuse("a script as %s does not work in the %s runtime, where the server is the only program on a node", t.option("formed"), runtime).
-			Try("write it as requests, such as 'POST /tables/t', or use --runtime native")
+			Tryf("write it as requests, such as 'POST /tables/t', or use %s", remedy.Set("runtime", "native"))
 	case strings.Contains(strings.Join(t.texts(), " "), "{ip}"):
 		return errNoAddresses
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -43,12 +44,13 @@ func (t *target) checkImage() error {
 	case p.Image == "":
 		return nil
 	case t.source != nil:
-		return advice.Refuse(`%s cannot be used with "go run", because capsize builds the server itself`, image).Try("remove " + image)
+		return advice.Refuse(`%s cannot be used with "go run", because capsize builds the server itself`, image).Tryf("remove %s", image)
 	case p.Runtime == harness.NativeRuntime || p.Runtime == harness.VirtualRuntime:
-		return advice.Refuse("the %s runtime cannot use a container image", p.Runtime).Try("use --runtime containers, or remove " + image)
+		return advice.Refuse("the %s runtime cannot use a container image", p.Runtime).
+			Tryf("use %s, or remove %s", remedy.Set("runtime", "containers"), image)
 	case len(p.Client) > 0 && t.clientSource == nil:
 		return advice.Refuse("%s does not work with an image, because the client is a program of this machine", t.option("client")).
-			Try("use " + t.option("speaks") + " or " + t.option("calls") + ", or write the client as: go run PACKAGE")
+			Tryf("use %s or %s, or write the client as: go run PACKAGE", t.option("speaks"), t.option("calls"))
 	case p.Empty != "":
 		return advice.Refuse("%s does not work with an image", t.option("empty")).Try("let the image's entrypoint initialize an empty {data}")
 	case strings.Contains(strings.Join(t.texts(), " "), "{ip}"):

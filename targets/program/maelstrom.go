@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/bridge"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/maelstrom"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -23,8 +24,9 @@ const maelstromName = "maelstrom"
 const maelstromRate = 100
 
 // chooseWorkload is the advice for a node that does not understand the requests of the workload.
-const chooseWorkload = "set --workload to the workload that the node implements: " +
-	"lin-kv, g-set, g-counter, broadcast, unique-ids, kafka, txn-list-append or txn-rw-register"
+var chooseWorkload = remedy.Textf("set %s to the workload that the node implements: "+
+	"lin-kv, g-set, g-counter, broadcast, unique-ids, kafka, txn-list-append or txn-rw-register",
+	remedy.Set("workload"))
 
 func (t *target) speaksMaelstrom() bool { return t.plan.Speaks == maelstromName }
 
@@ -42,9 +44,10 @@ func (t *target) checkMaelstrom() error {
 	for _, key := range []struct {
 		flag  string
 		isSet bool
-	}{{"--port", p.Port != 0}, {"--login", p.Login != ""}, {"--ready", p.Ready != ""}} {
+	}{{"port", p.Port != 0}, {"login", p.Login != ""}, {"ready", p.Ready != ""}} {
 		if key.isSet {
-			return advice.Refuse("%s does not apply to a Maelstrom node, which uses only stdin and stdout", key.flag).Try("remove " + key.flag)
+			return advice.Refuse("%s does not apply to a Maelstrom node, which uses only stdin and stdout", remedy.Set(key.flag)).
+				Tryf("remove %s", remedy.Set(key.flag))
 		}
 	}
 
@@ -54,7 +57,8 @@ func (t *target) checkMaelstrom() error {
 	}
 	for _, g := range t.promises {
 		if g != harness.Converges && g != harness.Nothing {
-			return advice.Refuse("the workload %s cannot check %s, only that the nodes converge", w.Name, g).Try("remove --promises")
+			return advice.Refuse("the workload %s cannot check %s, only that the nodes converge", w.Name, g).
+				Tryf("remove %s", remedy.Set("promises"))
 		}
 	}
 	return nil
@@ -128,11 +132,11 @@ func (t *target) maelstromSpec(network *maelstrom.Network, refuse func(error)) n
 			case errors.As(err, &setup) && setup.Err != nil && setup.Type == "init":
 				refuse(advice.Refuse("%v", setup).Try("respond to init with init_ok"))
 			case errors.As(err, &setup) && setup.Err != nil:
-				refuse(advice.Refuse("%v", setup).Try(chooseWorkload))
+				refuse(advice.Refuse("%v", setup).Tryf("%s", chooseWorkload))
 			case isMisunderstood(err):
 				request, _ := c.LastExchange()
 				refuse(advice.Refuse("%s cannot run the workload %s: it did not serve %s", n.Name(), maelstromWorkload(n).Name, request).
-					Because(err).Try(chooseWorkload))
+					Because(err).Tryf("%s", chooseWorkload))
 			case errors.Is(err, context.DeadlineExceeded):
 				request, _ := c.LastExchange()
 				return fmt.Errorf("%s: %w", request, err)
@@ -179,18 +183,18 @@ func isMisunderstood(err error) bool {
 }
 
 // maelstromRemedy returns advice for a Maelstrom node that did not become ready, or "".
-func maelstromRemedy(err error, log string, exited bool) string {
+func maelstromRemedy(err error, log string, exited bool) remedy.Text {
 	switch {
 	case mentions(log, "no module named", "cannot find module", "cannot load such file"):
-		return "share the directory of the node's other source files with --show DIR"
+		return remedy.Textf("share the directory of the node's other source files with %s", remedy.Set("show", "DIR"))
 	case mentions(log, "no handler", "no callback or handler"): // as Maelstrom's own libraries say
 		return chooseWorkload
 	case exited:
-		return ""
+		return nil
 	case errors.As(err, new(maelstrom.SetupError)):
-		return "respond to the message, end the response with a newline, and flush stdout"
+		return remedy.Plain("respond to the message, end the response with a newline, and flush stdout")
 	case errors.Is(err, context.DeadlineExceeded):
 		return chooseWorkload
 	}
-	return ""
+	return nil
 }

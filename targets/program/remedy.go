@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -23,18 +24,18 @@ type startupFailure interface {
 	Log() string   // the last lines that the node's processes wrote
 }
 
-// remedy returns advice for the common reasons why a program does not serve in a node, or "" if the cause is unknown.
+// remedy returns advice for the common reasons why a program does not serve in a node, or nil if the cause is unknown.
 // It matches only text that the server or the operating system wrote.
-func (t *target) remedy(err error, files named) string {
+func (t *target) remedy(err error, files named) remedy.Text {
 	if errors.As(err, new(nodes.LeaderError)) {
-		return `correct "leader", whose result must be the name, address or number of a node` + orWaitLonger(err)
+		return remedy.Textf(`correct "leader", whose result must be the name, address or number of a node%s`, orWaitLonger(err))
 	}
 	if elsewhere, is := errors.AsType[listening.Error](err); is {
 		return t.portRemedy(elsewhere)
 	}
 	var failure startupFailure
 	if !errors.As(err, &failure) {
-		return ""
+		return nil
 	}
 	var exit interface{ ExitCode() int }
 	exited := errors.As(err, &exit)
@@ -45,61 +46,67 @@ func (t *target) remedy(err error, files named) string {
 	response := failure.Unwrap().Error()
 	switch {
 	case files.relative != "" && !t.writesConfig(files.relative):
-		return fmt.Sprintf("write {here}/%s instead of %s, because each node starts in its own empty directory",
+		return remedy.Textf("write {here}/%s instead of %s, because each node starts in its own empty directory",
 			filepath.Clean(files.relative), files.relative)
 	case exited && t.plan.Empty == "" && !t.isImage() && missingProjectFile(log) != "":
-		return fmt.Sprintf("each node starts in its own empty directory; copy %s there with %s '%s'",
-			missingProjectFile(log), t.option("empty"), copyScript(missingProjectFile(log)))
+		return remedy.Textf("each node starts in its own empty directory; copy %s there with %s",
+			missingProjectFile(log), t.option("empty", copyScript(missingProjectFile(log))))
 	case t.source != nil && mentionsMissingCgo(log):
-		return "the server needs cgo: use --runtime native with CGO_ENABLED=1, or select a pure Go implementation with -tags"
+		return remedy.Textf("the server needs cgo: use %s with CGO_ENABLED=1, or select a pure Go implementation with -tags",
+			remedy.Set("runtime", "native"))
 	case mentions(log, "read-only file system"):
-		return "configure the server to store its files in {data}; a node can write only to {data} and /tmp"
+		return remedy.Plain("configure the server to store its files in {data}; a node can write only to {data} and /tmp")
 	case t.speaksMaelstrom():
 		return maelstromRemedy(err, log, exited)
-	case exited && t.joinRemedy(err, log) != "":
+	case exited && t.joinRemedy(err, log) != nil:
 		return t.joinRemedy(err, log)
 	case exited && exit.ExitCode() == 0:
-		return "run the server in the foreground, not as a daemon"
+		return remedy.Plain("run the server in the foreground, not as a daemon")
 	case errors.As(err, new(formedError)) && !mentions(log, "no such file") && !missingCommand.MatchString(log):
-		return `correct the "formed" script, which failed each time that it was run`
+		return remedy.Plain(`correct the "formed" script, which failed each time that it was run`)
 	case mentions(response, "tls handshake failed", "tls: "):
-		return "check that the server's port expects TLS, that the CA in " + t.option("tls") + " has issued its certificate, " +
-			"and whether it needs a client certificate"
+		return remedy.Textf("check that the server's port expects TLS, that the CA in %s has issued its certificate, "+
+			"and whether it needs a client certificate",
+			t.option("tls"))
 	case errors.As(err, new(setupError)) && !mentions(response, "connection refused"):
-		return `correct the request in "formed", which failed each time that it was sent` + t.orSendElsewhere(response)
+		return remedy.Textf(`correct the request in "formed", which failed each time that it was sent%s`, t.orSendElsewhere(response))
 	case errors.As(err, new(notReadyError)) && !t.readyUsesServerPort():
-		return `correct "ready", which must succeed on every healthy node` + orWaitLonger(failure.Unwrap())
+		return remedy.Textf(`correct "ready", which must succeed on every healthy node%s`, orWaitLonger(failure.Unwrap()))
 	case mentions(response, "connection refused") && !errors.As(err, new(formedError)):
-		return fmt.Sprintf("make the server listen on 0.0.0.0:%d, set its port with %s, or increase --start-timeout", t.access().Port, t.option("port"))
+		return remedy.Textf("make the server listen on 0.0.0.0:%d, set its port with %s, or increase %s",
+			t.access().Port, t.option("port"), remedy.Set("start-timeout"))
 	case t.plan.Formed == "" && mentions(response, "clusterdown hash slot not served"):
-		return "assign the slots of the Redis Cluster with --formed 'redis-cli --cluster create {all-spaced:{ip}:6379} --cluster-yes'"
+		return remedy.Textf("assign the slots of the Redis Cluster with %s",
+			remedy.Set("formed", "redis-cli --cluster create {all-spaced:{ip}:6379} --cluster-yes"))
 	case t.canLogIn() && mentions(response, "auth", "wrongpass", "does not exist"):
-		return "set the clients' credentials with " + t.option("login") + " USER:PASSWORD/DATABASE (each part is optional)"
+		return remedy.Textf("set the clients' credentials with %s (each part is optional)", t.option("login", "USER:PASSWORD/DATABASE"))
 	case errors.As(err, new(noWriteError)):
-		return `correct the write, or use "ready" to say when the next node may start: without it, capsize waits for a write to succeed`
+		return remedy.Plain(`correct the write, or use "ready" to say when the next node may start: without it, capsize waits for a write to succeed`)
 	case errors.As(err, new(notReadyError)):
-		return `correct "ready", which must succeed on every healthy node` + orWaitLonger(failure.Unwrap())
+		return remedy.Textf(`correct "ready", which must succeed on every healthy node%s`, orWaitLonger(failure.Unwrap()))
 	case !exited && !mayNeedTime(failure.Unwrap()) && !mentions(log, "no such file") && !errors.As(err, new(formedError)):
 		return t.responseRemedy(response)
 	case mentions(log, "no such file"), missingCommand.MatchString(log) && (exited || errors.As(err, new(formedError))):
-		return "if the missing file is in the host's /home, /root, /run or /tmp, share it with the nodes using --show PATH"
+		return remedy.Textf("if the missing file is in the host's /home, /root, /run or /tmp, share it with the nodes using %s",
+			remedy.Set("show", "PATH"))
 	}
-	return ""
+	return nil
 }
 
 // portRemedy returns advice for a server that listens elsewhere than its clients expect.
-func (t *target) portRemedy(e listening.Error) string {
-	const orLater = "; if it opens the port later, increase --start-timeout"
+func (t *target) portRemedy(e listening.Error) remedy.Text {
+	orLater := remedy.Textf("; if it opens the port later, increase %s", remedy.Set("start-timeout"))
 	reachable := listening.Reachable(e.Listeners)
 	switch first := e.Listeners[0].Port(); {
 	case e.OnlyLoopback():
-		return fmt.Sprintf("make the server listen on 0.0.0.0:%d", e.Port)
+		return remedy.Textf("make the server listen on 0.0.0.0:%d", e.Port)
 	case len(reachable) == 0:
-		return fmt.Sprintf("make the server listen on 0.0.0.0:%d, and set %s %[1]d", first, t.option("port")) + orLater
+		return remedy.Textf("make the server listen on 0.0.0.0:%d, and set %s%s", first, t.option("port", fmt.Sprint(first)), orLater)
 	case len(e.Listeners) == 1:
-		return fmt.Sprintf("set %s %d", t.option("port"), first) + orLater
+		return remedy.Textf("set %s%s", t.option("port", fmt.Sprint(first)), orLater)
 	}
-	return "set " + t.option("port") + " to the clients' port, on which the server must listen with the address 0.0.0.0" + orLater
+	return remedy.Textf("set %s to the clients' port, on which the server must listen with the address 0.0.0.0%s",
+		t.option("port"), orLater)
 }
 
 // failedOpen matches the error of Go's os.Open, or that of the library viper, whose name lacks the extension.
@@ -152,66 +159,58 @@ func mayNeedTime(err error) bool {
 var stillStarting = regexp.MustCompile(`(?i)deadline exceeded|i/o timeout|connection refused|\b(starting|loading|initiali[sz]ing)\b`)
 
 // orWaitLonger returns the end of a piece of advice, if more time could help.
-func orWaitLonger(err error) string {
+func orWaitLonger(err error) remedy.Text {
 	if mayNeedTime(err) {
-		return ", or increase --start-timeout"
+		return remedy.Textf(", or increase %s", remedy.Set("start-timeout"))
 	}
-	return ""
+	return nil
 }
 
 // orSendElsewhere returns the end of a piece of advice, if a response sounds like that of a follower.
-func (t *target) orSendElsewhere(response string) string {
+func (t *target) orSendElsewhere(response string) remedy.Text {
 	if t.plan.ElsewhereIf == "" && mentions(response, "not the leader", "not leader", "not a leader") {
-		return ", or set " + t.setting("--elsewhere-if", "elsewhere_if") + " to a pattern that matches this error"
+		return remedy.Textf(", or set %s to a pattern that matches this error", t.option("elsewhere_if"))
 	}
-	return ""
+	return nil
 }
 
 // responseRemedy returns advice for a server that was running, but responded to every readiness request with an error.
-func (t *target) responseRemedy(response string) string {
+func (t *target) responseRemedy(response string) remedy.Text {
 	const cause = "the server is running, but keeps returning this error; "
 	switch {
-	case t.calls != nil && t.orSendElsewhere(response) != "":
-		return "if only the leader serves requests, set " + t.setting("--elsewhere-if", "elsewhere_if") + " to a pattern that matches this error"
+	case t.calls != nil && t.orSendElsewhere(response) != nil:
+		return remedy.Textf("if only the leader serves requests, set %s to a pattern that matches this error", t.option("elsewhere_if"))
 	case mentions(response, "not the leader", "not leader"):
-		return "if only the leader serves requests, use " + t.option("ready") + " to say when a node is ready"
+		return remedy.Textf("if only the leader serves requests, use %s to say when a node is ready", t.option("ready"))
 	case len(t.plan.Client) > 0:
-		return "the client keeps returning this error; correct the client, or the server's configuration"
+		return remedy.Plain("the client keeps returning this error; correct the client, or the server's configuration")
 	case t.calls != nil:
-		return cause + "correct the template, or set " + t.setting("--empty-if", "empty_if") + " if the error means that a key has no value"
+		return remedy.Textf(cause+"correct the template, or set %s if the error means that a key has no value", t.option("empty_if"))
 	case t.plan.Speaks == "http" || t.plan.Speaks == "redis":
-		return cause + "check its configuration and " + t.option("speaks") + ", or describe its requests with " + t.setting("--call", "calls")
+		return remedy.Textf(cause+"check its configuration and %s, or describe its requests with %s", t.option("speaks"), t.option("calls"))
 	}
-	return cause + "correct its configuration"
-}
-
-// setting is option for a flag whose key in a plan is spelled differently.
-func (t *target) setting(flag, key string) string {
-	if t.role.Name != "" {
-		return t.option(key)
-	}
-	return flag
+	return remedy.Plain(cause + "correct its configuration")
 }
 
 // failedJoin matches a line of a log that says that a node could not join. A usage message with a flag named join does not match.
 var failedJoin = regexp.MustCompile(`(?i)(fail|error|cannot|could not|unable).*join|join.*(fail|error|refused|timeout)`)
 
 // joinRemedy returns advice for a node that exited with a log, if that is because it could not join the cluster.
-func (t *target) joinRemedy(err error, log string) string {
+func (t *target) joinRemedy(err error, log string) remedy.Text {
 	const lines = 3
 	log = nodelog.LastLines(log, lines)
 	var exit interface{ IsJoiner() bool }
 	switch {
 	case !errors.As(err, &exit) || !exit.IsJoiner():
-		return ""
+		return nil
 	case !t.joins() && failedJoin.MatchString(log):
-		return "write the arguments for joining as {joiners:TEXT}, so that the nodes start one after another"
+		return remedy.Plain("write the arguments for joining as {joiners:TEXT}, so that the nodes start one after another")
 	case t.joins() && mentions(log, "connection refused", "no such host"):
-		return "correct the address in {joiners:TEXT}: the first node was running, but the joiner could not connect to it"
+		return remedy.Plain("correct the address in {joiners:TEXT}: the first node was running, but the joiner could not connect to it")
 	case t.joins() && failedJoin.MatchString(log):
-		return `check the arguments in {joiners:TEXT}; if the first node was not ready for a joiner yet, use "ready" to say when it is`
+		return remedy.Plain(`check the arguments in {joiners:TEXT}; if the first node was not ready for a joiner yet, use "ready" to say when it is`)
 	}
-	return ""
+	return nil
 }
 
 // canLogIn reports whether the clients of the plan use its login.

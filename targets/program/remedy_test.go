@@ -54,7 +54,7 @@ func TestRemedyFitsTheCause(t *testing.T) {
 		"no process was started":  {"http", errors.New("lstat /opt/kv: no such file or directory"), ""},
 	} {
 		server := &target{plan: plans.Plan{Speaks: c.speaks}}
-		got := server.remedy(fmt.Errorf("start: %w", c.err), named{})
+		got := server.remedy(fmt.Errorf("start: %w", c.err), named{}).String()
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: got advice %q, want %q", name, got, c.want)
 		}
@@ -65,7 +65,7 @@ func TestMoreTimeIsAdvisedOnlyIfItCouldHelp(t *testing.T) {
 	server := &target{plan: plans.Plan{Speaks: "http"}}
 	for cause, helps := range map[error]bool{errors.New("500 no table"): false, context.DeadlineExceeded: true} {
 		for _, err := range []error{nodes.LeaderError{Err: cause}, loggedFailure{notReadyError{cause}, ""}} {
-			if got := server.remedy(err, named{}); got == "" || strings.Contains(got, "--start-timeout") != helps {
+			if got := server.remedy(err, named{}).String(); got == "" || strings.Contains(got, "--start-timeout") != helps {
 				t.Errorf("the advice for %q is %q", err, got)
 			}
 		}
@@ -78,7 +78,7 @@ func TestAdviceForARefusedProbeFitsItsPort(t *testing.T) {
 		if err := server.readStatusQueries(); err != nil {
 			t.Fatal(err)
 		}
-		if got := server.remedy(loggedFailure{notReadyError{errors.New("connection refused")}, ""}, named{}); !strings.Contains(got, want) {
+		if got := server.remedy(loggedFailure{notReadyError{errors.New("connection refused")}, ""}, named{}).String(); !strings.Contains(got, want) {
 			t.Errorf("%s: got advice %q, want %q", ready, got, want)
 		}
 	}

@@ -14,6 +14,10 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/shell"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -118,7 +122,7 @@ func (r *role) readBuiltIn(found harness.Target) error {
 	var isServer bool
 	if r.builtIn, isServer = found.(containers.Target); !isServer {
 		return advice.Refuse("the target %s cannot be a role, because it is not a server that other programs can connect to", r.plan.Target).
-			Try("use a datastore such as etcd, redis or postgres: capsize list targets")
+			Tryf("use a datastore such as etcd, redis or postgres: %s", cmdline.New("list", "targets"))
 	}
 	r.HasLeader = r.builtIn.Spec.Leader != nil
 	r.server = r.builtIn
@@ -198,15 +202,14 @@ func withVariables(processes func(nodes.Member) []nodes.Process, variables []str
 // isSilent reports whether the target is a role to which the workload's clients do not connect.
 func (t *target) isSilent() bool { return t.role.Name != "" && !t.role.ServesClients }
 
-// option returns how the user sets a key of the server. Flags do not reach a role.
-func (t *target) option(key string) string {
-	switch {
-	case t.role.Name != "":
-		return `the role's "` + key + `"`
-	case key == "calls":
-		return "--call"
+// option returns how the user sets a key of the server, to a value if one is given. Flags do not reach a role.
+func (t *target) option(key string, value ...string) remedy.Text {
+	if t.role.Name != "" {
+		return remedy.Plain(strings.TrimSpace(`the role's "` + key + `" ` + shell.Join(value)))
 	}
-	return "--" + strings.ReplaceAll(key, "_", "-")
+	keys := plans.Declarations()
+	at := slices.IndexFunc(keys, func(k plankey.Key) bool { return k.Name == key })
+	return remedy.Textf("%s", remedy.Set(keys[at].FlagName(), value...))
 }
 
 // nodeNames returns the names of the target's nodes in a cluster of the given size. A role has a size of its own.

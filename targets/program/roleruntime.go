@@ -6,6 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/native"
 )
 
@@ -74,7 +75,7 @@ func checkRuntimeOf(roles []role, runtime string) error {
 
 	known := []string{harness.NativeRuntime, harness.ContainerRuntime, harness.VirtualRuntime} // package plans refuses the others
 	if r := firstUnable(roles, runtime); r != nil && slices.Contains(known, runtime) {
-		return r.cannotRunIn(runtime).Try("use --runtime " + common[0])
+		return r.cannotRunIn(runtime).Tryf("use %s", remedy.Set("runtime", common[0]))
 	}
 
 	// If this machine allows no namespaces, that is the error to report, and it comes from the start.
@@ -93,7 +94,7 @@ func checkRuntimeOf(roles []role, runtime string) error {
 	if hostProgram != nil {
 		return refusal.Try("install the server. To use containers instead, " + hostProgram.toContainers())
 	}
-	return refusal.Try("install the server, or use --runtime containers")
+	return refusal.Tryf("install the server, or use %s", remedy.Set("runtime", "containers"))
 }
 
 func (r role) cannotRunIn(runtime string) advice.Error {

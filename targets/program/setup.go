@@ -56,7 +56,7 @@ func (t *target) checkSetup() error {
 	}
 	if t.calls == nil && slices.ContainsFunc(t.setup, isForEachKey) {
 		return advice.Refuse("%s has a request with {key}, which works only with call templates", t.option("formed")).
-			Try("describe the operations with " + t.option("calls"))
+			Tryf("describe the operations with %s", t.option("calls"))
 	}
 	return nil
 }

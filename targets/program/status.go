@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -46,7 +47,8 @@ func (t *target) refuseStatusScripts(runtime string) error {
 	for _, q := range t.queries() {
 		if q.script != "" {
 			return advice.Refuse("a shell command as %s does not work in the %s runtime, where the server is the only program on a node",
-				t.option(q.key), runtime).Try("use a request template, such as 'GET /status -> .leader', or use --runtime native")
+				t.option(q.key), runtime).
+				Tryf("use a request template, such as 'GET /status -> .leader', or use %s", remedy.Set("runtime", "native"))
 		}
 	}
 	return nil

@@ -18,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/etcd"
@@ -134,7 +135,7 @@ func (t *target) texts() []string {
 func (t *target) readPromises() error {
 	for word := range strings.FieldsSeq(strings.ReplaceAll(t.plan.Promises, ",", " ")) {
 		if err := harness.CheckGuarantee(harness.Guarantee(word)); err != nil {
-			return advice.Refuse("invalid promises: %v", err).Try("capsize list guarantees")
+			return advice.Refuse("invalid promises: %v", err).Tryf("%s", cmdline.New("list", "guarantees"))
 		}
 		t.promises = append(t.promises, harness.Guarantee(word))
 	}
@@ -328,10 +329,10 @@ func (t *target) explain(err error, count int) error {
 	if !t.isImage() { // whose command names the image's files
 		files = namedBy(t.arguments(count))
 	}
-	explained := advice.Error{Err: err, Do: t.remedy(err, files)}
+	explained := advice.Error{Err: err}.Tryf("%s", t.remedy(err, files))
 	var script advice.Error
 	if errors.As(blameScript(err, files.files), &script) {
-		explained.Why, explained.Do = script.Err.Error(), script.Do
+		return explained.Because(script.Err).Try(script.Do)
 	}
 	return explained
 }

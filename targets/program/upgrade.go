@@ -2,7 +2,6 @@ package program
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -24,7 +24,7 @@ func (t *target) readUpgrade(p plans.Plan) error {
 	if p.UpgradeFrom != "" {
 		if !t.buildsLocalPackage() {
 			return advice.Refuse(`%s names a git revision, so it needs a "go run" command with a package of your repository`, t.option("upgrade_from")).
-				Try("describe the old version as the server, and the new one with " + t.option("upgrade_to"))
+				Tryf("describe the old version as the server, and the new one with %s", t.option("upgrade_to"))
 		}
 		t.source.Revision = p.UpgradeFrom
 	}
@@ -34,7 +34,7 @@ func (t *target) readUpgrade(p plans.Plan) error {
 		return err
 	}
 	if t.next, err = newTarget(next, t.role); err != nil {
-		return fmt.Errorf("%s: %w", t.option("upgrade_to"), err)
+		return remedy.Errorf("%s: %w", t.option("upgrade_to"), err)
 	}
 	if revision != "" {
 		t.next.source.Revision = revision

@@ -1,10 +1,11 @@
 package engine
 
 import (
-	"errors"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Kind is the kind of result of trying a place.
@@ -35,9 +36,12 @@ type Try struct {
 type Unreachable struct{ Tried []Try }
 
 // Error returns the text.
-func (u *Unreachable) Error() string {
-	lead := "  tried  "
-	width := 100 - len(lead)
+func (u *Unreachable) Error() string { return u.Parts().String() }
+
+// Parts is like [advice.Error.Parts].
+func (u *Unreachable) Parts() remedy.Text {
+	const tried remedy.Label = "tried"
+	width := 100 - len(tried.Prefix())
 	var lines []string
 	for _, t := range u.Tried {
 		text := t.Where + " (" + t.What + ")"
@@ -48,8 +52,9 @@ func (u *Unreachable) Error() string {
 		}
 		lines[last] += " · " + text
 	}
-	what := "Docker is not reachable.\n" + lead + strings.Join(lines, "\n"+strings.Repeat(" ", len(lead)))
-	return advice.Error{Err: errors.New(what), Do: u.remedy()}.Error()
+	what := remedy.Errorf("Docker is not reachable.%s", tried.Line(remedy.Plain(strings.Join(lines, remedy.NextLine))))
+	return advice.Error{Err: what}.
+		Tryf("%s"+remedy.NextLine+"or test a target that does not need Docker:  %s", u.remedy(), cmdline.New("run", "raft")).Parts()
 }
 
 // Kind returns the kind of result that tells most about the cause.
@@ -62,21 +67,20 @@ func (u *Unreachable) Kind() Kind {
 }
 
 func (u *Unreachable) remedy() string {
-	const without = "\n         or test a target that does not need Docker:  capsize run raft"
 	switch u.Kind() {
 	case Denied:
-		return "join the socket's group (sudo usermod -aG docker $USER) and log in again" + without
+		return "join the socket's group (sudo usermod -aG docker $USER) and log in again"
 	case Elsewhere:
-		return "run capsize on the Docker host, or in a container that mounts the Docker socket" + without
+		return "run capsize on the Docker host, or in a container that mounts the Docker socket"
 	case TooOld:
-		return "update Docker" + without
+		return "update Docker"
 	case Hung:
-		return "restart Docker, which is not responding" + without
+		return "restart Docker, which is not responding"
 	case Other:
-		return "fix the problem listed above" + without
+		return "fix the problem listed above"
 	case Dead:
-		return "start Docker, which exited and left its socket behind" + without
+		return "start Docker, which exited and left its socket behind"
 	default:
-		return "start Docker" + without
+		return "start Docker"
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 
@@ -40,9 +41,12 @@ func (e NotFoundError) Error() string {
 func Resolve(ctx context.Context, e *engine.Engine, image, override string, progress func(string)) (Resolved, error) {
 	own := standIn(image)
 	names := []string{image, mirrored(image), own}
-	remedy := "run docker pull " + mirrored(image) + " with network access, or choose another image with --image NAME"
+	do := remedy.Textf("run docker pull %s with network access, or choose another image with %s",
+		mirrored(image), remedy.Set("image", "NAME"))
 	if override != "" {
-		image, names, remedy = override, []string{override, mirrored(override)}, "correct or remove --image, or the target's @VERSION"
+		image = override
+		names = []string{override, mirrored(override)}
+		do = remedy.Textf("correct or remove %s, or the target's @VERSION", remedy.Set("image"))
 		if _, tag, tagged := strings.Cut(path.Base(override), ":"); tagged && standIn(override) == own && !strings.Contains(override, "@") {
 			names = append(names, own+":"+strings.TrimPrefix(tag, "v"))
 		}
@@ -55,7 +59,7 @@ func Resolve(ctx context.Context, e *engine.Engine, image, override string, prog
 		if ctx.Err() != nil {
 			return Resolved{}, fmt.Errorf("pull %s: %w", image, ctx.Err())
 		}
-		return Resolved{}, advice.Error{Err: NotFoundError{image}}.Because(err).Try(remedy)
+		return Resolved{}, advice.Error{Err: NotFoundError{image}}.Because(err).Tryf("%s", do)
 	}
 	found, ok, err := find(ctx, e, image)
 	if err == nil && !ok {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // environment returns the variables that the runtime of the request dictates.
@@ -108,12 +109,12 @@ func (b *builder) checkFlags() error {
 	for _, name := range []string{"race", "msan", "asan"} {
 		if isSet(name) && b.Runtime != harness.NativeRuntime {
 			return needingCgo{advice.Refuse("cannot build %s with -%s: it requires cgo, which the %s runtime does not support", b.Name, name, b.Runtime).
-				Try("remove -" + name + " from the command and from GOFLAGS, or use --runtime native")}
+				Tryf("remove -%s from the command and from GOFLAGS, or use %s", name, remedy.Set("runtime", "native"))}
 		}
 	}
 	if isSet("overlay") && b.Runtime == harness.VirtualRuntime {
 		return advice.Refuse("cannot build %s with -overlay: the simulator needs that flag itself", b.Name).
-			Try("remove -overlay, or use --runtime native")
+			Tryf("remove -overlay, or use %s", remedy.Set("runtime", "native"))
 	}
 	return nil
 }
@@ -184,7 +185,7 @@ func (b *builder) explain(ctx context.Context, err error, flags, packages []stri
 	listed, _ := b.tool.with("CGO_ENABLED=1").run(ctx, nil, slices.Concat([]string{"list", "-e", "-deps", "-f", withCgo}, flags, packages)...)
 	if users := strings.Fields(string(listed)); len(users) > 0 {
 		refusal.Why = fmt.Sprintf("%s uses cgo, which the %s runtime does not support", users[0], b.Runtime)
-		refusal.Do = "use --runtime native, or select a pure Go implementation with -tags"
+		refusal = refusal.Tryf("use %s, or select a pure Go implementation with -tags", remedy.Set("runtime", "native"))
 		return needingCgo{refusal}
 	}
 	return refusal

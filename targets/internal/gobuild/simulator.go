@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest"
 )
 
@@ -28,13 +29,11 @@ func checkSystem(where, goos, goarch string) error {
 	case goos != "linux" && where != harness.ContainerRuntime:
 		return advice.Error{
 			Err: fmt.Errorf("the %s runtime can run Go servers only on Linux, not on %s", where, goos),
-			Do:  "use --runtime containers, or run capsize in a Linux virtual machine",
-		}
+		}.Tryf("use %s, or run capsize in a Linux virtual machine", remedy.Set("runtime", "containers"))
 	case where == harness.VirtualRuntime && goarch != "amd64" && goarch != "arm64":
 		return advice.Error{
 			Err: fmt.Errorf("the virtual runtime can run Go servers only on amd64 and arm64, not on %s", goarch),
-			Do:  "use --runtime containers",
-		}
+		}.Tryf("use %s", remedy.Set("runtime", "containers"))
 	}
 	return nil
 }
@@ -65,8 +64,8 @@ func checkRelease(release string) error {
 	return advice.Error{
 		Err: fmt.Errorf("cannot simulate a server that is built with %s", release),
 		Why: "the simulator hooks into Go's runtime, and has been tested only with " + prose.And(guest.GoVersions),
-		Do:  "export GOTOOLCHAIN=" + guest.GoVersions[len(guest.GoVersions)-1] + ".0, or use --runtime native",
-	}
+	}.Tryf("export GOTOOLCHAIN=%s.0, or use %s",
+		guest.GoVersions[len(guest.GoVersions)-1], remedy.Set("runtime", "native"))
 }
 
 // simulatorDigest identifies the code that the build adds to the server.

@@ -116,7 +116,7 @@ func unknownService(name string, known []string) error {
 	known = slices.Compact(slices.Sorted(slices.Values(known)))
 	if len(known) == 0 {
 		return advice.Refuse("cannot find a description of the gRPC service %s: the server has no reflection service, "+
-			"and its executable contains no descriptors", name).Try(nameFilesAdvice)
+			"and its executable contains no descriptors", name).Tryf("%s", nameFilesAdvice)
 	}
 
 	suggestion := harness.DidYouMean(name, known)
@@ -124,5 +124,5 @@ func unknownService(name string, known []string) error {
 		suggestion = fmt.Sprintf(" (did you mean %q?)", known[i]) // the package was left out
 	}
 	return advice.Refuse("unknown gRPC service %s%s", name, suggestion).
-		Try("use one of: " + harness.Listed(known, maxListed) + "; or " + nameFilesAdvice)
+		Tryf("use one of: %s; or %s", harness.Listed(known, maxListed), nameFilesAdvice)
 }

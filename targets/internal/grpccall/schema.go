@@ -17,6 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Schema holds the descriptors of a server's methods and messages. It is safe for concurrent use.
@@ -104,12 +105,12 @@ func (s *Schema) find(name string) (protoreflect.Descriptor, error) {
 		return nil, nil
 	}
 	if err := s.link(f); err != nil {
-		return nil, advice.Refuse("invalid protobuf descriptor of %s: %v", name, err).Try(nameFilesAdvice)
+		return nil, advice.Refuse("invalid protobuf descriptor of %s: %v", name, err).Tryf("%s", nameFilesAdvice)
 	}
 	return s.linked.FindDescriptorByName(protoreflect.FullName(name))
 }
 
-const nameFilesAdvice = "name the server's .proto files or a descriptor set with --proto FILE"
+var nameFilesAdvice = remedy.Textf("name the server's .proto files or a descriptor set with %s", remedy.Set("proto", "FILE"))
 
 // fileOf searches the executable when a name is first missed.
 func (s *Schema) fileOf(name string) *file {

@@ -19,6 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/coverage"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/injector"
 	"github.com/capsize-dev/capsize/targets/internal/simnet"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -66,7 +67,8 @@ func (h *host) Open(_ context.Context, job nodes.Job) (map[string]string, error)
 		return nil, advice.Refuse("a server can be simulated only in a process that package virtualtime has started").
 			Try("run the test with package harnesstest or the command line")
 	case job.Env.Image != "":
-		return nil, advice.Refuse("the virtual runtime cannot use a container image: it runs only programs of this machine").Try("remove --image")
+		return nil, advice.Refuse("the virtual runtime cannot use a container image: it runs only programs of this machine").
+			Tryf("remove %s", remedy.Set("image"))
 	}
 	for _, role := range job.Roles {
 		if data := role.Spec.Data; data != "" && data != hub.Data {
@@ -178,7 +180,7 @@ func (h *host) CanForget() error { return nil }
 // CanSqueeze returns an error for a memory limit.
 func (h *host) CanSqueeze(s harness.Squeeze) error {
 	if s.Memory > 0 {
-		return errors.New("the virtual runtime cannot limit memory; use --runtime containers")
+		return remedy.Errorf("the virtual runtime cannot limit memory; use %s", remedy.Set("runtime", "containers"))
 	}
 	return nil
 }
@@ -227,7 +229,7 @@ func explain(err error, machines []*machine) error {
 			cause = m.unsupported
 		}
 		if cause != "" {
-			return advice.Error{Err: err, Why: cause, Do: "use --runtime native"}
+			return advice.Error{Err: err, Why: cause}.Tryf("use %s", remedy.Set("runtime", "native"))
 		}
 	}
 	return err

@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -16,7 +17,7 @@ func New() nodes.Host { return unsupportedHost{} }
 type unsupportedHost struct{ nodes.Host }
 
 func (unsupportedHost) Open(context.Context, nodes.Job) (map[string]string, error) {
-	return nil, advice.Refuse("Go servers can be simulated only on Linux, on amd64 or arm64").Try("use --runtime containers")
+	return nil, advice.Refuse("Go servers can be simulated only on Linux, on amd64 or arm64").Tryf("use %s", remedy.Set("runtime", "containers"))
 }
 
 func (unsupportedHost) Explain(_ context.Context, err error) error { return err }

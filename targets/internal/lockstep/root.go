@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
@@ -30,7 +31,7 @@ const (
 
 func mountScratch() error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
-		return advice.Error{Err: fmt.Errorf("cannot mount the nodes' file systems: %w", err), Do: "capsize doctor"}
+		return advice.Error{Err: fmt.Errorf("cannot mount the nodes' file systems: %w", err)}.Tryf("%s", cmdline.New("doctor"))
 	}
 	return mountMemory(scratch, "1m")
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/bridge"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // maxUnrequested is how many more messages than requests the clients may receive.
@@ -79,8 +80,7 @@ func (n *Network) receive(node string, tag byte, line []byte) error {
 		return advice.Error{
 			Err: fmt.Errorf("%s has more than %s of unread messages", node, harness.Size(bridge.MaxBacklog)),
 			Why: "the nodes send messages faster than it reads them, or it has stopped reading stdin",
-			Do:  "check for messages that are forwarded or retried without end, or use a lower --rate",
-		}
+		}.Tryf("check for messages that are forwarded or retried without end, or use a lower %s", remedy.Set("rate"))
 	}
 
 	m, err := bridge.Parse(line)

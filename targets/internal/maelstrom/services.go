@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/bridge"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // The IDs of the services.
@@ -103,8 +104,8 @@ func (s *services) reserve(service, key string, r request) error {
 	if s.stored > maxStored {
 		return advice.Error{
 			Err: fmt.Errorf("the nodes stored more than %s in the key-value services, most recently in %s", harness.Size(maxStored), service),
-			Do:  "check for writes that are repeated without end, or use a lower --rate or --time-limit",
-		}
+		}.Tryf("check for writes that are repeated without end, or use a lower %s or %s",
+			remedy.Set("rate"), remedy.Set("time-limit"))
 	}
 	return nil
 }

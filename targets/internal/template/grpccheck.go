@@ -1,7 +1,6 @@
 package template
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -53,9 +52,6 @@ func (t *Template) refuse(err error) error { return describe(t.name, err) }
 func describe(name string, err error) error {
 	if err == nil {
 		return nil
-	}
-	if inner, hasAdvice := errors.AsType[advice.Error](err); hasAdvice {
-		return advice.Refuse("invalid %s: %v", name, inner.Err).Try(inner.Do)
 	}
 	return advice.Refuse("invalid %s: %v", name, err)
 }

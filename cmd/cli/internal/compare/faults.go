@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -51,7 +52,7 @@ func (m *comparison) scheduleFaults(s *setup) error {
 
 	lanes, err := nemesis.ParsePlan(nemesis.WithRoles(m.runner.Parts.Faults, s.about.Roles), p.Nemesis, 0, 0)
 	if err != nil {
-		return advice.Refuse("%v", err).Try("capsize list faults")
+		return advice.Refuse("%v", err).Tryf("%s", cmdline.New("list", "faults"))
 	}
 	if len(lanes) == 0 {
 		p.TimeLimit = cmp.Or(p.TimeLimit, s.baseline()+DefaultFaultDuration)

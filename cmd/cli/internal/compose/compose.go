@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/envfile"
 	"github.com/capsize-dev/capsize/internal/yamlfile"
 )
@@ -101,7 +102,8 @@ func Translate(path string) (Translation, error) {
 	switch {
 	case len(services) == 0:
 		return Translation{}, advice.Refuse(`%s is not a Compose file: it has no key "services" with at least one service`, path).
-			Try("name a Compose file, or give your server's command: capsize init -- COMMAND")
+			Tryf("name a Compose file, or give your server's command: %s",
+				cmdline.Command{Subcommand: "init", Server: []string{"COMMAND"}})
 	case len(services) > maxServices:
 		return Translation{}, advice.Refuse("%s has too many services (%d): the maximum is %d", path, len(services), maxServices)
 	}

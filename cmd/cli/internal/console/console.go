@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
@@ -21,7 +20,7 @@ type Console struct {
 	Stderr  io.Writer
 	Color   string // auto, always, never
 	Verbose bool
-	Wording report.Wording // nil unless the command uses a plan file
+	Naming  remedy.Naming // nil unless the command uses a plan file
 
 	soFar *soFar // what the batches of the command have shown; nil before the first
 }
@@ -61,14 +60,9 @@ func Width(w io.Writer) int {
 	return 80
 }
 
-// Advise prints constant advice. The commands that it mentions, such as capsize demo, are printed as this user types them.
-func Advise(w io.Writer, format string, args ...any) {
-	_, _ = io.WriteString(w, report.Advice(fmt.Sprintf(format, args...)))
-}
-
 // PrintSteps prints what the user can do next.
 func PrintSteps(w io.Writer, steps ...string) {
-	fmt.Fprintln(w, remedy.DoLabel+strings.Join(steps, remedy.NextLine))
+	fmt.Fprintln(w, remedy.Do.Prefix()+strings.Join(steps, remedy.NextLine))
 }
 
 // Warn prints an error that occurred while results were written. The verdict is not affected.

@@ -25,21 +25,21 @@ func TestErrorsAreFoldedButCommandsAreNot(t *testing.T) {
 		"! short\n  why    the file is not where\n         it was\n  do     set the node's\n         --ready\n         'GET /a -> .b' too": advice.
 			Refuse("short").Because(errors.New("the file is not where it was")).Try("set the node's --ready 'GET /a -> .b' too"),
 	} {
-		if got := ErrorText(err, 30, nil); got != want {
+		if got := new(Console).ErrorText("! ", err, 30); got != want {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
-		if got := ErrorText(err, math.MaxInt, nil); got != "! "+err.Error() {
+		if got := new(Console).ErrorText("! ", err, math.MaxInt); got != "! "+err.Error() {
 			t.Errorf("in a log, got\n%s\nwant\n! %s", got, err)
 		}
 	}
 }
 
 func TestEveryLineOfAdviceNamesPlanKeys(t *testing.T) {
-	err := remedy.With(errors.New("no --port"), "choose another --workload, as in\n--call 'read=GET {key}'")
+	err := advice.Refuse("no --port").
+		Tryf("choose another %s, as in"+remedy.NextLine+"%s", remedy.Set("workload"), remedy.Set("call", "read=GET {key}"))
 	want := "! no --port\n  do     choose another \"workload\", as in\n         calls: {read: 'GET {key}'}"
-	for _, err := range []error{err, errors.New(err.Error())} {
-		if got := ErrorText(err, 80, planflags.Wording{}); got != want {
-			t.Errorf("got\n%s\nwant\n%s", got, want)
-		}
+	c := Console{Naming: planflags.Naming{}}
+	if got := c.ErrorText("! ", err, 80); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }

@@ -35,11 +35,15 @@ func wrapWords(words []string, width int) []string {
 	return append(lines, line)
 }
 
-// quotedWord matches a word, which extends over any text in single quotes. An apostrophe inside a word starts no such text.
-var quotedWord = regexp.MustCompile(`'[^']*'\S*|\S+`)
+// quotedWord matches what lies between two single spaces, and extends over any text in quotes. An apostrophe inside a word starts no such
+// text. Wrapping therefore changes no input that a message quotes.
+var quotedWord = regexp.MustCompile(`(?:'[^']*'|"(?:\\.|[^"\\])*"|[^ ])(?:"(?:\\.|[^"\\])*"|[^ ]|  +)*`)
 
 // Hanging wraps a text that follows a label, and aligns the further lines with the first.
 func Hanging(label, text string, width int) string {
+	if len([]rune(label+text)) <= width {
+		return label + text
+	}
 	indent := len([]rune(label))
 	lines := wrapWords(quotedWord.FindAllString(text, -1), width-indent)
 	return label + strings.Join(lines, "\n"+strings.Repeat(" ", indent))

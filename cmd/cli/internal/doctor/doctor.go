@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/outdir"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers"
@@ -25,37 +26,37 @@ import (
 	"github.com/capsize-dev/capsize/targets/program"
 )
 
-// finding is the result of one examination.
-type finding struct {
+// Finding is the result of one examination.
+type Finding struct {
 	What   string
 	Detail string
 	Err    error
-	Advice string
+	Advice remedy.Text
 	Minor  bool // runs work without it
 }
 
 // Examine tries each feature, and cleans up after it. out is the directory in which runs would be stored.
-func Examine(ctx context.Context, parts plans.Parts, out string, log *slog.Logger) []finding {
-	findings := []finding{
+func Examine(ctx context.Context, parts plans.Parts, out string, log *slog.Logger) []Finding {
+	findings := []Finding{
 		examineSystem(), examineFolder(out), examineLoopback(), examineCluster(ctx, parts, log),
 		examineVirtualTime(), examineGoServers(ctx), examineSupervisor(),
 	}
 	return slices.Concat(findings, examineNamespaces(ctx, parts, log), examineContainers(ctx, log))
 }
 
-func examineSystem() finding {
-	f := finding{What: "system", Minor: true,
+func examineSystem() Finding {
+	f := Finding{What: "system", Minor: true,
 		Detail: fmt.Sprintf("%s/%s, %s, %s", runtime.GOOS, runtime.GOARCH,
 			harness.Counted(runtime.NumCPU(), "core"), runtime.Version())}
 	if runtime.GOOS == "windows" {
 		f.Err = fmt.Errorf("%s: processes cannot be paused on Windows", f.Detail)
-		f.Advice = "do not use the pause fault in --nemesis; everything else works"
+		f.Advice = remedy.Plain("do not use the pause fault in --nemesis; everything else works")
 	}
 	return f
 }
 
-func examineFolder(out string) finding {
-	f := finding{What: "directory", Advice: "choose another directory with --out DIR, or free some disk space"}
+func examineFolder(out string) Finding {
+	f := Finding{What: "directory", Advice: remedy.Plain("choose another directory with --out DIR, or free some disk space")}
 	if f.Err = outdir.Create(out); f.Err != nil {
 		return f
 	}
@@ -74,9 +75,9 @@ func examineFolder(out string) finding {
 	return f
 }
 
-func examineLoopback() finding {
-	f := finding{What: "loopback", Detail: "nodes can listen on 127.0.0.1",
-		Advice: "bring up the loopback interface; nodes communicate over 127.0.0.1"}
+func examineLoopback() Finding {
+	f := Finding{What: "loopback", Detail: "nodes can listen on 127.0.0.1",
+		Advice: remedy.Plain("bring up the loopback interface; nodes communicate over 127.0.0.1")}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		f.Err = err
@@ -86,24 +87,24 @@ func examineLoopback() finding {
 	return f
 }
 
-func examineVirtualTime() finding {
-	return finding{What: "virtual", Minor: true, Err: virtualtime.Repeatable("version"),
+func examineVirtualTime() Finding {
+	return Finding{What: "virtual", Minor: true, Err: virtualtime.Repeatable("version"),
 		Detail: "simulated runs are deterministic: a seed repeats a run exactly",
-		Advice: "you can still use --runtime virtual: a seed repeats the operations and faults, but the history may differ"}
+		Advice: remedy.Plain("you can still use --runtime virtual: a seed repeats the operations and faults, but the history may differ")}
 }
 
-func examineGoServers(ctx context.Context) finding {
+func examineGoServers(ctx context.Context) Finding {
 	version, err := program.CanSimulate(ctx)
-	return finding{What: "go servers", Minor: true, Err: err, Detail: "Go servers can be built with " + version + " and simulated"}
+	return Finding{What: "go servers", Minor: true, Err: err, Detail: "Go servers can be built with " + version + " and simulated"}
 }
 
-func examineSupervisor() finding {
-	return finding{What: "any server", Minor: true, Err: program.CanSimulateAny(), Detail: "programs in any language can be simulated"}
+func examineSupervisor() Finding {
+	return Finding{What: "any server", Minor: true, Err: program.CanSimulateAny(), Detail: "programs in any language can be simulated"}
 }
 
 // examineCluster starts one node of the default target, and pauses, resumes, kills and restarts it if possible.
-func examineCluster(ctx context.Context, parts plans.Parts, log *slog.Logger) finding {
-	f := finding{What: "cluster", Advice: "see the error above, or use capsize run -v for a detailed log"}
+func examineCluster(ctx context.Context, parts plans.Parts, log *slog.Logger) Finding {
+	f := Finding{What: "cluster", Advice: remedy.Textf("see the error above, or use %s -v for a detailed log", cmdline.New("run"))}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	target, err := parts.Target(plans.DefaultTarget)
@@ -155,13 +156,13 @@ func examineNode(ctx context.Context, node harness.Node) error {
 }
 
 // examineNamespaces tries everything that installed servers and the user's own need.
-func examineNamespaces(ctx context.Context, parts plans.Parts, log *slog.Logger) []finding {
+func examineNamespaces(ctx context.Context, parts plans.Parts, log *slog.Logger) []Finding {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	found, err := nodes.Examine(ctx, native.New(), harness.Env{Run: "doctor", Log: log})
-	f := finding{What: "namespaces", Minor: true, Err: err, Detail: "a node started in " + harness.HowLong(found.Start)}
+	f := Finding{What: "namespaces", Minor: true, Err: err, Detail: "a node started in " + harness.HowLong(found.Start)}
 	if err != nil {
-		return []finding{f}
+		return []Finding{f}
 	}
 	var installed []string
 	for _, t := range parts.Targets {
@@ -170,18 +171,18 @@ func examineNamespaces(ctx context.Context, parts plans.Parts, log *slog.Logger)
 		}
 	}
 	f.Detail += "; installed datastores: " + cmp.Or(strings.Join(installed, ", "), "none")
-	return slices.Concat([]finding{f}, examined("network", found.Network), examined("processes", found.Processes))
+	return slices.Concat([]Finding{f}, examined("network", found.Network), examined("processes", found.Processes))
 }
 
 // examineContainers tries everything that targets in containers need. Local targets need none of it.
-func examineContainers(ctx context.Context, log *slog.Logger) []finding {
+func examineContainers(ctx context.Context, log *slog.Logger) []Finding {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute) // the sandbox may have to be compiled
 	defer cancel()
 	found, err := containers.Examine(ctx, harness.Env{Run: "doctor", Log: log})
-	docker := finding{What: "docker", Minor: true}
+	docker := Finding{What: "docker", Minor: true}
 	if found.Engine == nil {
 		docker.Err = err
-		return []finding{docker}
+		return []Finding{docker}
 	}
 	e := found.Engine
 	docker.Detail = fmt.Sprintf("engine %s, API %s, %s, %s, at %s", e.Version, e.API, harness.Counted(e.CPUs, "core"),
@@ -191,18 +192,18 @@ func examineContainers(ctx context.Context, log *slog.Logger) []finding {
 	}
 	if e.Memory < leastMemory {
 		docker.Err = fmt.Errorf("%s: the larger targets need at least %s of memory", docker.Detail, harness.Size(leastMemory))
-		docker.Advice = "give Docker more memory, or use fewer --nodes"
+		docker.Advice = remedy.Plain("give Docker more memory, or use fewer --nodes")
 	}
-	sandbox := finding{What: "sandbox", Minor: true, Err: err, Detail: fmt.Sprintf("ready in %s on Linux %s",
+	sandbox := Finding{What: "sandbox", Minor: true, Err: err, Detail: fmt.Sprintf("ready in %s on Linux %s",
 		harness.HowLong(found.Sandbox), e.KernelVersion)}
 	if !found.BackoffLimited && err == nil {
 		sandbox.Detail += "; this kernel cannot cap TCP retransmission backoff (Linux 6.15 can), so recovery may take longer"
 	}
 	if err != nil {
-		return []finding{docker, sandbox}
+		return []Finding{docker, sandbox}
 	}
 	ways := append(examined("network", found.Network), examined("processes", found.Processes)...)
-	return append([]finding{docker, sandbox}, ways...)
+	return append([]Finding{docker, sandbox}, ways...)
 }
 
 // leastMemory is the memory in bytes that a cluster of the larger targets needs.
@@ -212,20 +213,22 @@ const leastMemory = 4e9
 var faultOfFeature = map[string]string{"cut": "partition", "delay": "slow", "rate": "throttle"}
 
 // examined returns one finding for everything that works, and one for each thing that does not.
-func examined(what string, ways map[string]string) []finding {
+func examined(what string, ways map[string]string) []Finding {
 	var works []string
-	var not []finding
+	var not []Finding
 	for feature, why := range ways {
 		name := cmp.Or(faultOfFeature[feature], feature)
 		if why == "" {
 			works = append(works, name)
 			continue
 		}
-		why, do := remedy.CutAdvice(why)
-		not = append(not, finding{What: name, Minor: true, Err: fmt.Errorf("%s", why),
-			Advice: cmp.Or(do, "do not use faults that need this feature in --nemesis (see capsize list faults)")})
+		what, do := remedy.Stored(why, nil).Cut(remedy.Do) // the released API has only the message
+		if len(do) == 0 {
+			do = remedy.Textf("do not use faults that need this feature in --nemesis (see %s)", cmdline.New("list", "faults"))
+		}
+		not = append(not, Finding{What: name, Minor: true, Err: remedy.Errorf("%s", what), Advice: do})
 	}
 	slices.Sort(works)
-	slices.SortFunc(not, func(a, b finding) int { return strings.Compare(a.What, b.What) })
-	return append([]finding{{What: what, Detail: "tested and working: " + strings.Join(works, ", ")}}, not...)
+	slices.SortFunc(not, func(a, b Finding) int { return strings.Compare(a.What, b.What) })
+	return append([]Finding{{What: what, Detail: "tested and working: " + strings.Join(works, ", ")}}, not...)
 }

@@ -123,8 +123,8 @@ func canSimulate(ctx context.Context, r *runner.Runner, name string) bool {
 	}
 
 	if err != nil {
-		why, _ := remedy.CutAdvice(err.Error())
-		fmt.Fprintf(r.Display.Log(), "searching %s in real time: %s\n", name, report.Printable(why))
+		why, _ := remedy.Describe(err).Cut(remedy.Do)
+		fmt.Fprintf(r.Display.Log(), "searching %s in real time: %s\n", name, report.Printable(why.String()))
 	}
 	return err == nil
 }

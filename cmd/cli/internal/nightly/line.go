@@ -10,12 +10,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/runcount"
 	"github.com/capsize-dev/capsize/internal/warnings"
 )
@@ -43,7 +45,7 @@ func runLine(e pool.Result, of Test) nights.Run {
 	case e.Err != nil:
 		r.Verdict = harness.Error
 		r.Refused = e.Refused()
-		r.What = e.Err.Error()
+		r.What = remedy.Describe(e.Err).Render(cmdline.StoredProgram, planflags.Naming{})
 	case r.Verdict != harness.Valid:
 		r.Failure = nights.FingerprintOf(res, r.Faults)
 		r.What = cmp.Or(res.Inconclusive, report.Brief(res))

@@ -20,14 +20,16 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // WorkerCommand is the hidden subcommand that [RunInWorker] starts. The program must handle it by calling [Serve].
 //
 // The first line of the worker's stdin is a request in JSON. Each further byte interrupts the run. End of input means
 // that the parent has died, so the worker exits immediately. On stdout, the worker prints a line with phasePrefix for
-// each phase, if that was requested. It then prints either the run directory, or errorPrefix followed by an error message.
+// each phase, if that was requested. It then prints either the run directory, or errorPrefix followed by a [remedy.Text] in JSON.
 const WorkerCommand = "job"
 
 const (
@@ -123,7 +125,7 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 	case sendErr != nil:
 		result.Err = fmt.Errorf("cannot send the plan to the worker process: %w", sendErr)
 	case failed:
-		result.Err = errors.New(message)
+		result.Err = decodeError(message)
 	case response != "":
 		result.Dir = response
 		result.Results, result.Err = harness.ReadResults(store.Folder{Dir: result.Dir})
@@ -135,6 +137,14 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 		result.Err = fmt.Errorf("the worker process exited unexpectedly: %v\n%s", waitErr, bytes.TrimSpace(stderr.data))
 	}
 	return result
+}
+
+func decodeError(encoded string) error {
+	var text remedy.Text
+	if err := json.Unmarshal([]byte(encoded), &text); err != nil {
+		return fmt.Errorf("cannot read the error of the worker process: %w", err)
+	}
+	return remedy.Errorf("%s", text)
 }
 
 // start starts a worker and returns its stdin.
@@ -159,7 +169,8 @@ func Serve(ctx context.Context, stdin io.Reader, stdout io.Writer, run RunFunc) 
 
 	res, err := serve(ctx, bufio.NewReader(stdin), stdout, run)
 	if err != nil && (res.Dir == "" || errors.Is(err, harness.ErrRefused)) {
-		fmt.Fprint(stdout, errorPrefix, err)
+		fmt.Fprint(stdout, errorPrefix)
+		_ = json.NewEncoder(stdout).Encode(remedy.Describe(err)) // it fails only if the parent is gone
 		return res, err
 	}
 
@@ -172,7 +183,7 @@ func serve(ctx context.Context, stdin *bufio.Reader, stdout io.Writer, run RunFu
 	line, err := stdin.ReadBytes('\n')
 	if err != nil {
 		return harness.Results{}, advice.Refuse("%q is an internal command and cannot be run directly", WorkerCommand).
-			Try("capsize run --help")
+			Tryf("%s", cmdline.New("run").Enable("help"))
 	}
 	var req request
 	if err := json.Unmarshal(line, &req); err != nil {

@@ -168,7 +168,7 @@ func readHistory(path string, options history.ReadOptions) (history.History, err
 	// Only a syntax error in the first line casts doubt on the format. If none was recognized, the error has its own remedy.
 	parse, isParse := errors.AsType[*history.ParseError](err)
 	if isParse && format != "" && parse.Line == 1 && parse.Err == nil {
-		return h, advice.Refuse("%v", err).Try("set --format; capsize list formats shows the supported formats")
+		return h, advice.Refuse("%v", err).Tryf("set --format; %s shows the supported formats", cmdline.New("list", "formats"))
 	}
 	return h, advice.Refuse("%v", err)
 }

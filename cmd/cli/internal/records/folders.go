@@ -63,7 +63,7 @@ func unpack(ref, dir string) (store.Folder, error) {
 	}
 	folder, err := store.Unpack(ref, dir)
 	if err != nil {
-		return folder, advice.Refuse("%v", err).Try("use a zip file created by capsize export RUN --to zip")
+		return folder, advice.Refuse("%v", err).Tryf("use a zip file created by %s", cmdline.New("export", "RUN").With("to", "zip"))
 	}
 	return folder, nil
 }

@@ -70,7 +70,7 @@ func printFutures(w io.Writer, r *investigate.FuturesResult, run SimulatedRun) {
 
 	if r.Verdict() == harness.Unknown {
 		line("why", futuresDoubt(r))
-		console.Advise(w, "  do       %s\n           tries other seeds\n", run.searchCommand())
+		fmt.Fprintf(w, "  do       %s\n           tries other seeds\n", run.searchCommand())
 	}
 }
 

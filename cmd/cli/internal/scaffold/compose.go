@@ -37,7 +37,8 @@ type composeForm struct {
 func (pr Project) FromCompose(file, service string, flags plans.Plan) error {
 	if len(flags.Client)+len(flags.Show) > 0 || flags.Empty != "" {
 		return advice.Refuse("--client, --empty and --show do not work with the images of %s", file).
-			Try("describe the service with --speaks and --call, or give your server's command: capsize init -- COMMAND")
+			Tryf("describe the service with --speaks and --call, or give your server's command: %s",
+				cmdline.Command{Subcommand: "init", Server: []string{"COMMAND"}})
 	}
 	translation, err := compose.Translate(file)
 	if err != nil {

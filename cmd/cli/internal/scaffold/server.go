@@ -9,7 +9,6 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
@@ -29,7 +28,7 @@ var exampleCommand = plans.Command{"./server", "{others:{name}:8080}"}
 
 // FromCommand writes the plan for a server's command. Whatever it fails to find out, it writes the plan and says so.
 func (pr Project) FromCommand(ctx context.Context, flags plans.Plan) error {
-	pr.Wording = planflags.Wording{}
+	pr.Naming = planflags.Naming{}
 	existing, err := readOwnPlan()
 	if err != nil {
 		return pr.keepPlan(err)
@@ -80,16 +79,16 @@ func readOwnPlan() (plans.Plan, error) {
 	case err != nil:
 		return p, err
 	case len(p.Roles) > 0 || p.Image != "":
-		return p, remedy.With(errors.New("init cannot examine roles or images"), "edit the plan, or rename it to start again")
+		return p, remedy.With(errors.New("init cannot examine roles or images"), remedy.Plain("edit the plan, or rename it to start again"))
 	case !p.IsProgram() && p.Target != "":
-		return p, remedy.With(errors.New("it tests the built-in target "+p.Target), "rename it to write a plan for your own server")
+		return p, remedy.With(errors.New("it tests the built-in target "+p.Target), remedy.Plain("rename it to write a plan for your own server"))
 	}
 	return p, nil
 }
 
 // keepPlan says why the plan stays as it is.
 func (pr Project) keepPlan(why error) error {
-	fmt.Fprintf(pr.Stdout, "%s already exists and was not changed:\n%s\n", plans.DefaultFile, console.ErrorText(why, console.Width(pr.Stdout), nil))
+	fmt.Fprintf(pr.Stdout, "%s already exists and was not changed:\n%s\n", plans.DefaultFile, pr.ErrorText("! ", why, console.Width(pr.Stdout)))
 	return pr.writeWorkflow()
 }
 
@@ -137,7 +136,7 @@ func (pr Project) discoverServer(ctx context.Context, p plans.Plan) (program.Dis
 }
 
 func (pr Project) printFact(mark, text string) {
-	fmt.Fprintln(pr.Stdout, console.Hanging(mark, report.Advice(console.OneLine(text)), console.Width(pr.Stdout)))
+	fmt.Fprintln(pr.Stdout, console.Hanging(mark, console.OneLine(text), console.Width(pr.Stdout)))
 }
 
 // aboutClusters matches the description of a flag that a node of a cluster may need.
@@ -149,7 +148,7 @@ const maxListedFlags = 10
 // printUnknown says what the user has to supply, with the server's flags if those may help. failure may be nil.
 func (pr Project) printUnknown(found program.Discovery, failure error) {
 	if failure != nil {
-		fmt.Fprintln(pr.Stdout, "? "+strings.TrimPrefix(console.ErrorText(failure, console.Width(pr.Stdout), pr.Wording), "! "))
+		fmt.Fprintln(pr.Stdout, pr.ErrorText("? ", failure, console.Width(pr.Stdout)))
 	}
 	for _, text := range found.Unknown {
 		pr.printFact("? ", text)
@@ -191,7 +190,7 @@ func (pr Project) printNextStep(found program.Discovery, runs, isTrusted bool) {
 		steps = append(steps, withCommand)
 	}
 	if !runs || needsOtherCommand(found) {
-		steps = append(steps, "COMMAND starts one node; it can use {name} and {others:{name}:PORT}", report.Advice("(see capsize help server)"))
+		steps = append(steps, "COMMAND starts one node; it can use {name} and {others:{name}:PORT}", "(see "+cmdline.New("help", "server").Typed()+")")
 	}
 	console.PrintSteps(pr.Stdout, steps...)
 }

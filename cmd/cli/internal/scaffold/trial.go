@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
@@ -31,7 +32,7 @@ func (pr Project) tryPlan(ctx context.Context, p plans.Plan) (plans.Plan, error)
 	if err := pr.trial(ctx, p); err != nil {
 		return p, err
 	}
-	why, _ := remedy.Details(notSimulated.Error())
+	why, _, _ := strings.Cut(pr.Render(remedy.Describe(notSimulated)), "\n")
 	pr.printFact("? ", "it cannot be simulated: "+why)
 	return p, nil
 }

@@ -58,7 +58,7 @@ func refuseCommands(record Record, shown, from string) error {
 	if from != plans.DefaultFile {
 		command = cmdline.New("trust", from)
 	}
-	return refusal.Try(do + ", or trust the plan with: " + command.String())
+	return refusal.Tryf("%s, or trust the plan with: %s", do, command)
 }
 
 // Indented returns each line of some commands after a newline and an indentation.

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/userns"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/kernel"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
@@ -46,8 +47,7 @@ var checked = sync.OnceValue(func() error {
 		return advice.Error{
 			Err: fmt.Errorf("this host cannot simulate programs other than Go servers: %s", cmp.Or(strings.TrimSpace(string(output)), err.Error())),
 			Why: "that needs ptrace, seccomp filters and mounts in a user namespace, which a container or a security module may forbid",
-			Do:  "use --runtime native",
-		}
+		}.Tryf("use %s", remedy.Set("runtime", "native"))
 	}
 	return nil
 })
