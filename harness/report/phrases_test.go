@@ -80,3 +80,10 @@ func TestPhrasesOfTheBuiltInDatatypes(t *testing.T) {
 		}
 	}
 }
+
+func TestAWriteThatIsCalledReadIsNotDescribedAsARead(t *testing.T) {
+	op := harness.OpResult{F: "read", Access: history.Writes, Key: "k0", Input: int64(7), Outcome: history.OK}
+	if got, want := (phrasebook{}).describe(op, nil), "acknowledged read 7"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
