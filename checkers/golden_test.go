@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -22,6 +23,7 @@ import (
 // of each anomaly its name, key, count and number of operations. A change of the checkers leaves the file as it is, or
 // its commit says which line changed and why. The histories are those of results/gallery and random ones of each model.
 func TestGolden(t *testing.T) {
+	testtier.Checkout(t, "..")
 	if testing.Short() {
 		t.Skip("checks every history of the gallery")
 	}

@@ -133,6 +133,7 @@ func TestABugIsFoundInLocalProcesses(t *testing.T) {
 
 // TestKnownBugsArePlanned checks that a night looks for each planted bug, and for each anomaly of the gallery.
 func TestKnownBugsArePlanned(t *testing.T) {
+	testtier.Checkout(t, root)
 	const expectation = "\nexpect: violation\n"
 	planned := strings.FieldsFunc(capsizetest.ReadFile(t, "../../results/plans/bugs.yaml"), func(r rune) bool { return strings.ContainsRune(" ,[]\n", r) })
 	for _, c := range catches() {

@@ -22,6 +22,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // The gallery is results/gallery. For each target and setting it has a small plan, a recorded run, and how many runs
@@ -88,6 +89,7 @@ func exhibits() []exhibit {
 // TestGallery checks the recorded runs again; the verdicts must be the recorded ones. With -gallery it makes the
 // gallery anew, which needs Docker and takes hours.
 func TestGallery(t *testing.T) {
+	testtier.Checkout(t, root)
 	if testing.Short() {
 		t.Skip("checks every run of the gallery")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // This file reads the gallery's pages as a visitor sees them, and derives what they must say from the results.json of each run. It uses
@@ -99,6 +100,7 @@ type galleryPage struct {
 }
 
 func TestRecordedComparisonsAgreeWithTheirRuns(t *testing.T) {
+	testtier.Checkout(t, root)
 	t.Parallel()
 	stored := map[string]storedComparison{}
 	var everyRun []harness.Results

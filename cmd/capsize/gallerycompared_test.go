@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // recordedComparisons are the directories that results/gallery/make-comparison writes, in the order of the index.
@@ -92,6 +93,7 @@ func expectGalleryFile(t *testing.T, name, want string) {
 }
 
 func TestManualPagesOfTheGallery(t *testing.T) {
+	testtier.Checkout(t, root)
 	if testing.Short() {
 		t.Skip("reads every history of the gallery")
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 var (
@@ -21,6 +22,7 @@ var (
 
 // TestLinksLeadSomewhere follows the links between the files of the project.
 func TestLinksLeadSomewhere(t *testing.T) {
+	testtier.Checkout(t, root)
 	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err

@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/containers"
@@ -31,6 +32,7 @@ var generated = regexp.MustCompile(`(?s)<!-- generated: (\w+) -->\n.*?<!-- end -
 
 // TestManualSaysWhatTheProgramDoes compares the generated parts of docs/ with the program.
 func TestManualSaysWhatTheProgramDoes(t *testing.T) {
+	testtier.Checkout(t, root)
 	parts := tables()
 	parts["commands"] = commands(t)
 	parts["tuning"] = tuningTable()

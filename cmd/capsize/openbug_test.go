@@ -16,6 +16,7 @@ import (
 // TestLateVotes runs the plan of docs/evidence/hashicorp-raft.md, whose times fit every program: they depend on what happens in
 // each run.
 func TestLateVotes(t *testing.T) {
+	testtier.Checkout(t, root)
 	testtier.Nightly(t)
 	const plan = "../../results/gallery/raft-as-published/repro.yaml"
 	search := func(plan, runs string) harness.Results {

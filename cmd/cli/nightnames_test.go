@@ -9,11 +9,13 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/nightly"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestReleasedNightlyTestsKeepTheirNamesAndShards guards the names under which nightly runs store their history. A test that is renamed
 // loses its known failures, and may move to another shard.
 func TestReleasedNightlyTestsKeepTheirNamesAndShards(t *testing.T) {
+	testtier.Checkout(t, "../..")
 	if runtime.GOOS != "linux" {
 		t.Skip("some of the plans need a runtime that only Linux has")
 	}

@@ -22,11 +22,13 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/capsize-dev/capsize/internal/browsertest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // resultsWithoutPages returns a directory with two nightly runs that have failed, a valid run and a comparison, but no HTML file.
 func resultsWithoutPages(t *testing.T) string {
 	t.Helper()
+	testtier.Checkout(t, "../..")
 	dir := t.TempDir()
 	const plan = "{target: lww, require: linearizable, nemesis: partition, runtime: virtual, time_limit: 2s, rate: 100}"
 	if err := os.WriteFile(filepath.Join(dir, "plan.yaml"), []byte(plan), 0o644); err != nil {

@@ -13,6 +13,7 @@ package testtier
 import (
 	"flag"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strconv"
 	"testing"
@@ -50,6 +51,14 @@ func Nightly(t testing.TB) testing.TB {
 		t.Skipf("this test is in the nightly tier; run it with %s=1 and without -short", nightlyVariable)
 	}
 	return Prerequisite(t)
+}
+
+// Checkout skips the test if it runs from the module cache, which does not have results/gallery. root is the path of the module.
+func Checkout(t testing.TB, root string) {
+	t.Helper()
+	if _, err := os.Stat(filepath.Join(root, "results", "gallery")); err != nil {
+		t.Skip("this test needs a clone of the repository, because the module does not include results/gallery")
+	}
 }
 
 // Sweep returns the size of a sweep, such as a number of seeds or a list of settings: full in the nightly tier, and sample otherwise.

@@ -46,6 +46,7 @@ func (u user) messages(run store.Folder) []messages.Message {
 
 // The cause is described in docs/evidence/hashicorp-raft.md.
 func TestWhyFindsTheHeartbeatThatOvertakesAVote(t *testing.T) {
+	testtier.Checkout(t, "../../../..")
 	u := newUser(t)
 	run := u.search("../../../../results/gallery/raft-as-published/repro.yaml")
 	output := u.expect(u.command("why %s", run.Dir), cli.ExitValid, "two leaders", "95% confidence")
@@ -198,6 +199,7 @@ func TestWhyOfAZip(t *testing.T) {
 }
 
 func TestWhatCannotBeExplained(t *testing.T) {
+	testtier.Checkout(t, "../../../..")
 	u := newUser(t)
 	u.expect(u.command("run raft --runtime virtual --nodes 3 --rate 200 --time-limit 2s --nemesis none --seed 1"), cli.ExitValid)
 	u.expect(u.command("why latest"), cli.ExitUsage, "has no violation")
