@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/runtimesetup"
 )
 
 // How long a target may take for what it does beside the load.
@@ -163,16 +164,12 @@ func (r *run) stop(ctx context.Context) (stopped func() error) {
 }
 
 // Build returns the servers of a test: Test.Servers if it has any, and otherwise what the target builds, if it is a [Builder].
-// Progress is reported to Test.Watch and Test.Log. [Run] calls Build itself.
+// It also compiles the helper program of native and container nodes, if necessary. Progress is reported to Test.Watch and Test.Log.
+// [Run] calls Build itself.
 func Build(ctx context.Context, test Test) (Servers, error) {
-	builder, builds := test.Target.(Builder)
-	if !builds || len(test.Servers) > 0 {
-		return test.Servers, nil
-	}
-
 	began := time.Now()
 	secrets := secretsOf(test.Target, test.Env)
-	servers, err := builder.Build(ctx, test.runtime(), func(detail string) {
+	progress := func(detail string) {
 		detail = secrets.Redact(detail)
 		if test.Log != nil {
 			test.Log.Info("progress", "detail", detail)
@@ -180,7 +177,14 @@ func Build(ctx context.Context, test Test) (Servers, error) {
 		if test.Watch != nil {
 			test.Watch(Status{Phase: PhaseBuild, PhaseDetail: detail, Elapsed: time.Since(began)})
 		}
-	})
+	}
+	runtimesetup.Run(ctx, test.runtime(), progress)
+
+	builder, builds := test.Target.(Builder)
+	if !builds || len(test.Servers) > 0 {
+		return test.Servers, nil
+	}
+	servers, err := builder.Build(ctx, test.runtime(), progress)
 	if err != nil {
 		return nil, secrets.Error(err)
 	}

@@ -17,7 +17,7 @@ type Phase string
 
 // The phases of a run, in order.
 const (
-	PhaseBuild  Phase = "build" // only if a [Builder] has something to do
+	PhaseBuild  Phase = "build" // only if [Build] has something to do
 	PhaseStart  Phase = "start"
 	PhaseLoad   Phase = "load"
 	PhaseHeal   Phase = "heal"

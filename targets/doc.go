@@ -37,7 +37,7 @@
 //   - program/spawner starts a user's client processes.
 //   - The module's internal/bridge carries the messages of a Maelstrom node. Package internal/maelstrom has its clients and services.
 //
-// Package internal/nodeprogram embeds the compiled program, which must be rebuilt after a change to any of these packages.
+// Package internal/nodeprogram finds or builds that program, and the module's internal/nodemain lists its services.
 //
 // A simulated node has no such program. Package internal/lockstep/guest is compiled into its server instead.
 package targets

@@ -155,7 +155,7 @@ func (k TargetKit) start(t testing.TB, target harness.Target) *targetKit {
 // buildServers returns Env.Servers for the target's default runtime.
 func buildServers(t testing.TB, target harness.Target) harness.Servers {
 	t.Helper()
-	servers, err := harness.Build(t.Context(), harness.Test{Target: target})
+	servers, err := harness.Build(t.Context(), harness.Test{Target: target, Log: slog.New(slog.NewTextHandler(t.Output(), nil))})
 	if err != nil {
 		t.Fatalf("build %s: %v", target.Name(), err)
 	}

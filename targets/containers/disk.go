@@ -20,12 +20,12 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/nodemain"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 	"github.com/capsize-dev/capsize/targets/native/disk"
-	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // Where the containers of capsize find the disk of their node, and the volume in which one that can forget is mounted.
@@ -131,7 +131,7 @@ func (d *docker) mountDisk(ctx context.Context, node, volume string) error {
 func (d *docker) helper(node, role string, service []string, more func(*container.HostConfig)) testcontainers.ContainerRequest {
 	return testcontainers.ContainerRequest{
 		Name: d.name(node) + "-" + role + "-" + strconv.FormatInt(d.helpers.Add(1), 10), Image: images.FullName(d.sandboxImage),
-		Entrypoint: []string{nodes.Program, "node"}, Cmd: service, Labels: d.labels(labelNode, node, labelRole, role),
+		Entrypoint: []string{nodemain.ContainerPath, "node"}, Cmd: service, Labels: d.labels(labelNode, node, labelRole, role),
 		HostConfigModifier: func(host *container.HostConfig) {
 			host.NetworkMode, host.ReadonlyRootfs, host.LogConfig = "none", true, boundedLog()
 			more(host)

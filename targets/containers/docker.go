@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,7 +16,10 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/runtimesetup"
+	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/containers/images"
+	"github.com/capsize-dev/capsize/targets/internal/nodeprogram"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -61,6 +65,22 @@ func (d *docker) connect(ctx context.Context, j nodes.Job) (err error) {
 	}
 	d.reaper.Finally(CleanService, d.ID)
 	return nil
+}
+
+func init() { runtimesetup.Register(harness.ContainerRuntime, buildNodeProgram) }
+
+// buildNodeProgram is the [runtimesetup.Step] of containers.
+func buildNodeProgram(ctx context.Context, progress func(string)) {
+	if !nodeprogram.NeedsSource(runtime.GOARCH) {
+		return
+	}
+	// The engine knows the architecture. Without an engine, a build would only delay the error.
+	e, err := engine.Open(ctx)
+	if err != nil {
+		return
+	}
+	_ = e.Close()
+	_, _ = nodeprogram.Binary(ctx, e.Arch, progress)
 }
 
 // fetchImages finds or pulls the images of the processes, and makes that of the sandbox.

@@ -19,6 +19,7 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
+	"github.com/capsize-dev/capsize/internal/nodemain"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -94,7 +95,7 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 	}
 	request := testcontainers.ContainerRequest{
 		Name: d.name(node), Image: images.FullName(d.sandboxImage), ExposedPorts: exposed,
-		Entrypoint:     []string{nodes.Program},
+		Entrypoint:     []string{nodemain.ContainerPath},
 		Cmd:            []string{"node", agent.Service, "-listen", "0.0.0.0:" + strconv.Itoa(agentPort)},
 		Env:            map[string]string{agent.TokenVariable: token},
 		Labels:         d.labels(labelNode, node, labelRole, roleSandbox),
@@ -215,6 +216,9 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 	if len(p.Command) > 0 {
 		request.Entrypoint, request.Cmd = p.Command[:1], p.Command[1:]
 	}
+	if p.Image == nodes.Sandbox && slices.Equal(request.Entrypoint, []string{nodes.Program}) {
+		request.Entrypoint = []string{nodemain.ContainerPath}
+	}
 	if p.Executable != "" {
 		addBuiltServer(&request, p.Executable)
 	}
@@ -224,7 +228,7 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 		}
 	}
 	if len(p.Wrapper) > 0 {
-		request.Entrypoint = slices.Concat([]string{nodes.Program, "node"}, p.Wrapper, request.Entrypoint)
+		request.Entrypoint = slices.Concat([]string{nodemain.ContainerPath, "node"}, p.Wrapper, request.Entrypoint)
 	}
 	ctx, cancel, err := creationContext(ctx)
 	if err != nil {

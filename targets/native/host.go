@@ -14,9 +14,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/memory"
+	"github.com/capsize-dev/capsize/internal/nodemain"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/runtimesetup"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -61,7 +64,7 @@ func (h *host) Open(ctx context.Context, j nodes.Job) (map[string]string, error)
 		h.cluster.Nodes = append(h.cluster.Nodes, hub.Node{Name: name, Address: hub.Address(i)})
 	}
 	var err error
-	if h.made, err = makeNamespaces(ctx, h.cluster); err != nil {
+	if h.made, err = makeNamespaces(ctx, h.cluster, j.Env.Progress); err != nil {
 		return nil, err
 	}
 	for _, n := range h.cluster.Nodes {
@@ -102,9 +105,10 @@ func Installed(spec nodes.Spec) error {
 func Allowed() error { return allowed() }
 
 var allowed = sync.OnceValue(func() error {
+	runtimesetup.Run(context.Background(), harness.NativeRuntime, nil)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	made, err := makeNamespaces(ctx, hub.Cluster{Nodes: []hub.Node{{Name: "n1", Address: hub.Address(0)}}, Token: rand.Text()})
+	made, err := makeNamespaces(ctx, hub.Cluster{Nodes: []hub.Node{{Name: "n1", Address: hub.Address(0)}}, Token: rand.Text()}, nil)
 	if err == nil {
 		made.close()
 	}
@@ -126,7 +130,7 @@ func programs(spec nodes.Spec) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if path != selfPath {
+		if path != nodemain.SelfPath {
 			paths = append(paths, path)
 		}
 	}
@@ -169,16 +173,13 @@ func sockets() []string {
 	return slices.Compact(slices.Sorted(slices.Values(paths)))
 }
 
-// selfPath is the path at which the agent's program can start itself.
-const selfPath = "/proc/self/exe"
-
 // program returns the path of the program of a process.
 func program(p nodes.Process) (string, error) {
 	switch {
 	case p.Executable != "":
 		return p.Executable, nil
 	case p.Image == nodes.Sandbox:
-		return selfPath, nil
+		return nodemain.SelfPath, nil
 	case p.Image == nodes.Self || len(p.Command) == 0:
 		return "", fmt.Errorf("%s runs only in containers", p.Name)
 	}

@@ -16,12 +16,21 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodemain"
+	"github.com/capsize-dev/capsize/internal/runtimesetup"
 	"github.com/capsize-dev/capsize/internal/userns"
 	"github.com/capsize-dev/capsize/targets/internal/nodeprogram"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
+
+func init() {
+	runtimesetup.Register(harness.NativeRuntime, func(ctx context.Context, progress func(string)) {
+		if nodeprogram.NeedsSource(runtime.GOARCH) {
+			_, _ = nodeprogram.Binary(ctx, runtime.GOARCH, progress)
+		}
+	})
+}
 
 // namespaces is a hub that runs, with all its nodes.
 type namespaces struct {
@@ -32,12 +41,25 @@ type namespaces struct {
 }
 
 // makeNamespaces starts a hub, and returns when the agents of all nodes serve.
-func makeNamespaces(ctx context.Context, all hub.Cluster) (*namespaces, error) {
+func makeNamespaces(ctx context.Context, all hub.Cluster, progress func(string)) (*namespaces, error) {
+	if nodeprogram.IsSelf(runtime.GOARCH) {
+		return startHub(ctx, all, nil)
+	}
+	program, buildErr := nodeprogram.Binary(ctx, runtime.GOARCH, progress)
+	made, err := startHub(ctx, all, program)
+	if err != nil && buildErr != nil {
+		return nil, fmt.Errorf("%v, and this program failed in its place: %w", buildErr, err)
+	}
+	return made, err
+}
+
+// startHub is makeNamespaces with the content of the node program, or with nil for the running executable.
+func startHub(ctx context.Context, all hub.Cluster, content []byte) (*namespaces, error) {
 	description, err := json.Marshal(all)
 	if err != nil {
 		return nil, err
 	}
-	program, err := programFile()
+	program, err := programFile(content)
 	if err != nil {
 		return nil, err
 	}
@@ -90,12 +112,10 @@ func makeNamespaces(ctx context.Context, all hub.Cluster) (*namespaces, error) {
 	return nil, userns.Refused(errors.New(first))
 }
 
-// programFile returns the program of the hub as a file in memory, of which nothing can be left.
-func programFile() (*os.File, error) {
-	program, err := nodeprogram.Binary(runtime.GOARCH)
-	if err != nil {
-		err = fmt.Errorf("this build of capsize does not include the node program for linux/%s: %w", runtime.GOARCH, err)
-		return nil, advice.Error{Err: err}.Tryf("use %s", remedy.Set("runtime", "containers"))
+// programFile returns a program as a file in memory, of which nothing can be left. For nil, it opens the running executable.
+func programFile(program []byte) (*os.File, error) {
+	if program == nil {
+		return os.Open(nodemain.SelfPath)
 	}
 	fd, err := unix.MemfdCreate(hub.Program, unix.MFD_CLOEXEC)
 	if err != nil {

@@ -18,7 +18,9 @@ var errElsewhere = advice.Error{Err: errors.New("the native runtime requires Lin
 // namespaces do not exist here.
 type namespaces struct{ gone chan struct{} }
 
-func makeNamespaces(context.Context, hub.Cluster) (*namespaces, error) { return nil, errElsewhere }
+func makeNamespaces(context.Context, hub.Cluster, func(string)) (*namespaces, error) {
+	return nil, errElsewhere
+}
 
 func (*namespaces) dial(context.Context, string) (net.Conn, error) { return nil, errElsewhere }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/nodemain"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -49,7 +50,7 @@ func (h *host) MakeProcess(ctx context.Context, node string, p nodes.Process) (s
 	}
 	command := append([]string{path}, p.Command[1:]...)
 	if len(p.Wrapper) > 0 {
-		command = slices.Concat([]string{selfPath, "node"}, p.Wrapper, command)
+		command = slices.Concat([]string{nodemain.SelfPath, "node"}, p.Wrapper, command)
 	}
 	what := agent.Program{Name: p.Name, Command: command, Files: p.Files, Dir: hub.Data}
 	if len(p.Runs) > 0 {

@@ -123,7 +123,7 @@ type Process struct {
 // The images that capsize makes itself, for a [Process].
 const (
 	Self    = "capsize"      // this program, with the services given to local.Main
-	Sandbox = "capsize-node" // the small program that also is the agent, with its own services
+	Sandbox = "capsize-node" // the node program, which also is the agent, with its own services
 )
 
 // Program is the path of the program in [Self] and [Sandbox].

@@ -15,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/runtimesetup"
 	"github.com/capsize-dev/capsize/targets/internal/discover"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/native"
@@ -114,6 +115,7 @@ func (e *explorer) explore(ctx context.Context) (err error) {
 	if env.Servers, err = e.target.Build(ctx, env.Runtime, e.progress); err != nil {
 		return err
 	}
+	runtimesetup.Run(ctx, env.Runtime, e.progress)
 	timeout := cmp.Or(p.StartTimeout, discoveryTimeout)
 	spec := e.specOf(ctx, env, timeout)
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/runtimesetup"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/containers/images"
@@ -47,6 +48,7 @@ func Need(t testing.TB, targets ...harness.Target) {
 			lacking(t, "this test requires the %s image: run docker pull %s, or run .ci/images if no registry is reachable", target.Name(), image)
 		}
 	}
+	runtimesetup.Run(t.Context(), harness.ContainerRuntime, nil) // the test may start a cluster with its own timeout
 }
 
 // NeedUnplug skips the test if the engine has not given a node a disk that can forget.

@@ -1,7 +1,7 @@
 // Package images provides the Docker images that a run needs. There are four kinds:
 //
-//   - The sandbox image ([Sandbox]) contains only cmd/capsize-node, which runs the agent on every node. capsize embeds that program
-//     for linux/amd64 and linux/arm64, so building the image needs no compiler and no download.
+//   - The sandbox image ([Sandbox]) contains the node program, which runs the agent on every node. Package
+//     targets/internal/nodeprogram says where that program comes from.
 //   - The image of the running program ([Self]) is for servers that are compiled into capsize. It includes the host's shared libraries
 //     that the program needs.
 //   - Public images are published by each datastore's project. [Resolve] finds a target's image and pulls it if necessary.

@@ -14,6 +14,7 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
+	"github.com/capsize-dev/capsize/internal/nodemain"
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
@@ -65,16 +66,17 @@ func TestAnImageIsMadeOnce(t *testing.T) {
 		t.Errorf("%q, and %d imports after %d", refs, told.Load(), before)
 	}
 	image, found, err := local(t.Context(), e, refs[0])
-	if err != nil || !found || image.Size != int64(len(files["capsize"])) || image.Config.Labels[imageLabel] != sandboxKind {
+	size := len(files["capsize"]) + len("capsize") // the file and the link to it
+	if err != nil || !found || image.Size != int64(size) || image.Config.Labels[imageLabel] != sandboxKind {
 		t.Errorf("%s: found %v, %v: %+v", refs[0], found, err, image)
 	}
 }
 
 // run starts a container of an image, and returns what it prints.
-func run(t *testing.T, e *engine.Engine, ref string, args ...string) string {
+func run(t *testing.T, e *engine.Engine, ref string, entrypoint []string, args ...string) string {
 	t.Helper()
 	created, err := e.ContainerCreate(t.Context(), client.ContainerCreateOptions{Config: &container.Config{
-		Image: ref, Cmd: args, Env: []string{asProgram + "=1"}, Tty: true,
+		Image: ref, Entrypoint: entrypoint, Cmd: args, Env: []string{asProgram + "=1"}, Tty: true,
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -114,16 +116,17 @@ func TestWhatRunsInTheImages(t *testing.T) {
 	e := docker(t)
 	for _, image := range []struct {
 		name, says string
+		entrypoint []string
 		make       func(context.Context, *engine.Engine, func(string)) (string, error)
 	}{
-		{"sandbox", "usage: capsize node", Sandbox},
-		{"self", "this is the test, for [node nothing]", Self},
+		{"sandbox", "usage: capsize node", []string{nodemain.ContainerPath}, Sandbox},
+		{"self", "this is the test, for [node nothing]", nil, Self},
 	} {
 		ref, err := image.make(t.Context(), e, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if said := run(t, e, ref, "node", "nothing"); !strings.Contains(said, image.says) {
+		if said := run(t, e, ref, image.entrypoint, "node", "nothing"); !strings.Contains(said, image.says) {
 			t.Errorf("the image %s says %q, not %q", image.name, said, image.says)
 		}
 	}

@@ -48,7 +48,7 @@ func TestFilesAreWrittenTheSameEachTime(t *testing.T) {
 	if !bytes.Equal(first.Bytes(), second.Bytes()) {
 		t.Error("two tars of the same files differ")
 	}
-	if got := names(t, &first); !slices.Equal(got, []string{"tmp/", "capsize", "lib/b"}) {
+	if got := names(t, &first); !slices.Equal(got, []string{"tmp/", "capsize-node", "capsize", "lib/b"}) {
 		t.Errorf("%q", got)
 	}
 }
@@ -65,6 +65,11 @@ func TestWhichProgramsTheEngineCanRun(t *testing.T) {
 	if _, err := programFiles(t.Context(), text+"none", "amd64"); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("no file: %v", err)
 	}
+}
+
+func TestNodeProgramIsStatic(t *testing.T) {
+	t.Parallel()
+	testtier.System(t)
 	for _, arch := range []string{"amd64", "arm64"} {
 		program, err := NodeProgram(arch)
 		if err != nil {

@@ -8,12 +8,14 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
 
+	"github.com/capsize-dev/capsize/internal/nodemain"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 
@@ -62,10 +64,15 @@ func prune(ctx context.Context, e *engine.Engine, kind, age string) error {
 	return err
 }
 
-// writeFiles writes programs and an empty /tmp as a tar. All times are zero, so that equal content gives an equal tar.
+// writeFiles writes programs, the link to the node program and an empty /tmp as a tar. All times are zero, so that equal content
+// gives an equal tar.
 func writeFiles(to io.Writer, files map[string][]byte) error {
 	archive := tar.NewWriter(to)
 	if err := archive.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: "tmp/", Mode: 0o1777}); err != nil {
+		return err
+	}
+	link := &tar.Header{Typeflag: tar.TypeSymlink, Name: path.Base(nodemain.ContainerPath), Linkname: "capsize", Mode: 0o777}
+	if err := archive.WriteHeader(link); err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {

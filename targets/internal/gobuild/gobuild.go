@@ -1,6 +1,7 @@
 // Package gobuild compiles the server of a "go run" command line for one of the runtimes, and caches the executable.
+// [BuildEmbedded] uses the same cache for the node program.
 //
-// Builds are reproducible: the same source, flags and toolchain give the same SHA-256 in any directory. A published module at an
+// Servers are reproducible: the same source, flags and toolchain give the same SHA-256 in any directory. A published module at an
 // exact version is built once, and then works offline. Any other package is passed to the go command once per process, so Go's
 // own cache decides what has to be compiled again.
 package gobuild
@@ -52,7 +53,12 @@ func Build(ctx context.Context, r Request, progress func(string)) (harness.Execu
 	r.Go = cmp.Or(r.Go, "go")
 	r.Args = nil
 
-	stored, _ := outcomes.LoadOrStore(fmt.Sprintf("%#v", r), &outcome{turn: make(chan struct{}, 1)})
+	return oncePerProcess(ctx, fmt.Sprintf("%#v", r), r.Name, func() (harness.Executable, error) { return buildForRuntime(ctx, r, progress) })
+}
+
+// oncePerProcess returns the outcome of a key. It calls build unless an earlier call has failed or its executable still exists.
+func oncePerProcess(ctx context.Context, key, name string, build func() (harness.Executable, error)) (harness.Executable, error) {
+	stored, _ := outcomes.LoadOrStore(key, &outcome{turn: make(chan struct{}, 1)})
 	o := stored.(*outcome)
 	select {
 	case o.turn <- struct{}{}:
@@ -64,9 +70,9 @@ func Build(ctx context.Context, r Request, progress func(string)) (harness.Execu
 		return o.server, o.err
 	}
 
-	server, err := buildForRuntime(ctx, r, progress)
+	server, err := build()
 	if ctx.Err() != nil {
-		return harness.Executable{}, fmt.Errorf("the build of %s was interrupted: %w", r.Name, ctx.Err())
+		return harness.Executable{}, fmt.Errorf("the build of %s was interrupted: %w", name, ctx.Err())
 	}
 	o.server = server
 	o.err = err
@@ -102,7 +108,7 @@ func build(ctx context.Context, r Request, progress func(string)) (none harness.
 	}
 
 	key := b.key()
-	unlock, err := b.cache.lock(ctx, key, func() { progress("waiting for another process that is building " + r.Name) })
+	unlock, err := b.lock(ctx, key)
 	if err != nil {
 		return none, err
 	}
@@ -121,6 +127,10 @@ func build(ctx context.Context, r Request, progress func(string)) (none harness.
 	}
 	defer b.cache.prune()
 	return b.cache.store(key, output, r.Name, harness.Executable{GoVersion: b.tool.GOVERSION, Source: b.source(), Revision: b.commit})
+}
+
+func (b *builder) lock(ctx context.Context, key string) (unlock func(), err error) {
+	return b.cache.lock(ctx, key, func() { b.progress("waiting for another process that is building " + b.Name) })
 }
 
 // identify finds the toolchain, and the exact version of a published package or a revision.

@@ -20,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/outdir"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/runtimesetup"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -157,6 +158,7 @@ func examineNode(ctx context.Context, node harness.Node) error {
 
 // examineNamespaces tries everything that installed servers and the user's own need.
 func examineNamespaces(ctx context.Context, parts plans.Parts, log *slog.Logger) []Finding {
+	runtimesetup.Run(ctx, harness.NativeRuntime, nil)
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	found, err := nodes.Examine(ctx, native.New(), harness.Env{Run: "doctor", Log: log})
@@ -176,6 +178,7 @@ func examineNamespaces(ctx context.Context, parts plans.Parts, log *slog.Logger)
 
 // examineContainers tries everything that targets in containers need. Local targets need none of it.
 func examineContainers(ctx context.Context, log *slog.Logger) []Finding {
+	runtimesetup.Run(ctx, harness.ContainerRuntime, nil)
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute) // the sandbox may have to be compiled
 	defer cancel()
 	found, err := containers.Examine(ctx, harness.Env{Run: "doctor", Log: log})

@@ -18,7 +18,7 @@ func (r *Runner) Build(ctx context.Context, test harness.Test) (harness.Servers,
 // is edited meanwhile.
 func (r *Runner) buildJob(ctx context.Context, job *pool.Job, progress BatchDisplay) error {
 	target, _ := r.Parts.TargetOf(job.Plan)
-	if _, builds := target.(harness.Builder); !builds {
+	if _, builds := target.(harness.Builder); !builds && job.Plan.Runtime == harness.VirtualRuntime { // others may need the node program
 		return nil
 	}
 	run, err := r.Resolve(job.Plan)

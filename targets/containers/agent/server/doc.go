@@ -1,9 +1,8 @@
 // Package server implements the agent, which runs inside a node and injects network faults there. [Serve] runs only on Linux, with
 // CAP_NET_ADMIN as its only capability. Package agent is the client.
 //
-// The agent is compiled into cmd/capsize-node, a small program that every capsize binary embeds. It therefore imports only three
-// other capsize packages: clock, disk and nodelog. After you change it, rebuild that program as described in package
-// targets/internal/nodeprogram.
+// The agent is compiled into cmd/capsize-node, which should stay small and quick to build. It therefore imports only the capsize
+// packages clock, damage, disk and nodelog.
 //
 // A datastore's containers share the agent's network namespace, so their images need no special tools.
 //

@@ -1,0 +1,26 @@
+package capsize
+
+import (
+	"embed"
+	"io/fs"
+)
+
+// Only a package at the module's root can embed go.mod. A test compares the patterns with the imports of cmd/capsize-node.
+//
+//go:embed go.mod go.sum
+//go:embed cmd/capsize-node/*.go
+//go:embed internal/bridge/*.go
+//go:embed internal/nodelog/*.go
+//go:embed internal/nodemain/*.go
+//go:embed targets/containers/agent/clock/*.go targets/containers/agent/clock/*.s
+//go:embed targets/containers/agent/server/*.go
+//go:embed targets/internal/damage/*.go
+//go:embed targets/native/disk/*.go
+//go:embed targets/native/hub/*.go
+//go:embed targets/nodes/router/*.go
+//go:embed targets/program/spawner/*.go
+var nodeSource embed.FS
+
+// NodeSource returns the part of this module from which the runtimes build cmd/capsize-node. It is exported only for them, and its
+// files may change in any release.
+func NodeSource() fs.FS { return nodeSource }
