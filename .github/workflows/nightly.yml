@@ -48,6 +48,24 @@ jobs:
         with:
           go-version-file: go.mod
       - run: go test -race ./harness/... ./checkers/... ./nemesis ./workloads ./targets/local ./targets/virtual -timeout 1h
+  cross-compile:
+    strategy:
+      fail-fast: false
+      matrix:
+        goos: [linux, darwin, windows]
+        goarch: [amd64, arm64]
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: go.mod
+      - run: go build -o "$RUNNER_TEMP/" ./cmd/capsize && go vet ./... # vet also covers the tests
+        env:
+          CGO_ENABLED: "0"
+          GOOS: ${{ matrix.goos }}
+          GOARCH: ${{ matrix.goarch }}
   newer-go:
     runs-on: ubuntu-latest
     timeout-minutes: 120

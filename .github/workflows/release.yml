@@ -11,7 +11,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # GoReleaser reads the tags
+          fetch-depth: 0 # go build takes the version from the tags
       - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
