@@ -13,6 +13,9 @@
 //	    Models:    workloads.Models(),
 //	}
 //
+// This package parses flags, calls the packages below internal, and prints. A command's files are named after it, and no other file uses
+// them.
+//
 // Every command follows these rules, which the scripts in testdata/script verify:
 //
 //   - Results go to stdout. Progress and logs go to stderr. The live progress display appears only on a terminal.

@@ -91,7 +91,8 @@ func (a *app) planOf(c *cobra.Command, args []string, p plans.Plan) (plans.Plan,
 	}
 	p.Target = args[0]
 	if _, err := a.runner.Parts.Target(p.Target); err != nil && !p.IsProgram() && slices.Contains(a.catalogue.workloadNames(), p.Target) {
-		return p, console.Suggest(advice.Refuse("%s is a workload, not a target", p.Target), cmdline.New("run", plans.DefaultTarget).With("workload", p.Target))
+		return p, console.Suggest(advice.Refuse("%s is a workload, not a target", p.Target),
+			cmdline.New("run", plans.DefaultTarget).With("workload", p.Target))
 	}
 	return p, nil
 }

@@ -63,7 +63,8 @@ func (m *comparison) scheduleFaults(s *setup) error {
 		return err
 	}
 	if length := p.Schedule[0].For; length < s.about.Failover {
-		m.runner.Display.Note(fmt.Sprintf("%s may need %s to fail over, but each fault lasts only %s", s.name, harness.HowLong(s.about.Failover), harness.HowLong(length)))
+		m.runner.Display.Note(fmt.Sprintf("%s may need %s to fail over, but each fault lasts only %s",
+			s.name, harness.HowLong(s.about.Failover), harness.HowLong(length)))
 	}
 	return nil
 }

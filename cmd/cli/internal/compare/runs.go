@@ -145,7 +145,8 @@ func (m *comparison) runTrials(ctx context.Context, trials []*trial) (refused er
 		}
 	}
 	began := time.Now()
-	options := runner.BatchOptions{Out: m.Stored.Dir(), Jobs: jobs, Progress: func() runner.Progress { return trialProgress(queue, table, began, time.Now()) }}
+	progress := func() runner.Progress { return trialProgress(queue, table, began, time.Now()) }
+	options := runner.BatchOptions{Out: m.Stored.Dir(), Jobs: jobs, Progress: progress}
 	_ = m.runner.Batch(ctx, options, next, done) // the exit code reports an interrupt
 	return refused
 }

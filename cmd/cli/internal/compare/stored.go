@@ -55,7 +55,7 @@ func adoptRow(file *comparefile.File, s *setup) error {
 
 // extendedCommand returns the command that repeats a stored comparison together with what another command adds.
 func (m *comparison) extendedCommand(addition cmdline.Command) cmdline.Command {
-	stored, _ := cmdline.Parse(m.Stored.Command) // restoreFlags has parsed it
+	stored, _ := cmdline.Parse(m.Stored.Command) // the caller has taken its options from it
 	all := stored
 	if len(all.Args) == 0 && len(all.Server) == 0 {
 		all.Args = m.Use.targets

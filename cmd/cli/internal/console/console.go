@@ -45,6 +45,7 @@ func (c *Console) Styled(w io.Writer) bool {
 	return IsTerminal(w)
 }
 
+// IsTerminal reports whether a stream is a terminal.
 func IsTerminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))

@@ -122,7 +122,8 @@ func (rp *Repeater) reproGoTest(ctx context.Context, ref string, r Options) (exi
 	fmt.Fprintln(rp.Stdout, console.Hanging(mark+" ", console.OneLine(text), console.Width(rp.Stdout)))
 	printNewLogs(rp.Stdout, &response.Repeat.Difference, folder.Dir)
 	if missed {
-		fmt.Fprintf(rp.Stdout, "  do       set the variables in harness.Test.Env, and try other seeds:\n           %s\n", console.OneLine(run.searchCommand()))
+		fmt.Fprintf(rp.Stdout, "  do       set the variables in harness.Test.Env, and try other seeds:\n           %s\n",
+			console.OneLine(run.searchCommand()))
 	}
 	return exit, nil
 }
