@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Event is something that happened to a node, or to capsize itself, beside the calls and the faults. See [Env].Event.
@@ -27,6 +28,8 @@ type Event struct {
 	OtherLeaders string `json:"other_leaders,omitempty"`
 	// Action is of Unsimulated: Text without the node's name at its beginning, so that the same action of several nodes is listed once.
 	Action string `json:"action,omitempty"`
+	// AdviceParts is the advice in Text as data, if there is any. Its type is not part of the API.
+	AdviceParts *remedy.Text `json:"advice_parts,omitempty"`
 }
 
 // EventKind says what has happened.

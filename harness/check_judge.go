@@ -99,6 +99,9 @@ func (res *Results) noteEvents(rec Recorded) {
 		if e.Kind == Noticed {
 			res.Notes = append(res.Notes, e.note())
 		}
+		if e.AdviceParts != nil {
+			res.advise("%s", *e.AdviceParts)
+		}
 	}
 	if full := fullDisks(rec); full != "" {
 		res.Notes = append(res.Notes, full)

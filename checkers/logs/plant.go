@@ -127,6 +127,6 @@ func outcome(part *log) harness.Planted {
 }
 
 func whyUndetectedAfterDiscards() map[string]string {
-	const why = "the server discarded many records before any subscription read them; compact less often, or lower --rate"
+	const why = "the server discarded many records before any subscription read them; compact less often, or lower the rate"
 	return map[string]string{harness.LostWrite: why, harness.Duplicate: why}
 }

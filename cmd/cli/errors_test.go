@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -13,7 +15,11 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/workloads"
 )
 
 // inputWords look like what errors word for the user: flags with their values, and commands.
@@ -68,6 +74,30 @@ func TestAWorkerSendsItsAdviceAsData(t *testing.T) {
 		a.Naming = naming
 		if got := a.ErrorText("! ", result.Err, math.MaxInt); !strings.Contains(got, want) {
 			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestAStoredRunKeepsItsAdviceAsData(t *testing.T) {
+	failure := advice.Refuse("n1 exited").Because(errors.New("unknown flag --port")).Tryf("set %s", remedy.Set("port", "7"))
+	do := remedy.Textf("confirm it with %s", remedy.Set("runtime", "native"))
+	recorded := harness.Recorded{
+		Info:   harness.RunInfo{Error: failure.Error(), ErrorParts: remedy.Describe(failure)},
+		Events: []harness.Event{{Kind: harness.Noticed, Text: "n1 ignored --runtime; " + do.String(), AdviceParts: &do}},
+	}
+	var res harness.Results
+	encoded, err := json.Marshal(harness.Judge(t.Context(), recorded, workloads.Register().Checker, harness.Budget{}))
+	if err := errors.Join(err, json.Unmarshal(encoded, &res)); err != nil {
+		t.Fatal(err)
+	}
+
+	var printed strings.Builder
+	if err := report.Text(&printed, report.Input{Results: res}, report.TextOptions{Naming: planflags.Naming{}}); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"why unknown flag --port", "do set port: 7", "ignored --runtime; confirm it with runtime: native"} {
+		if !strings.Contains(unwrapped(printed.String()), want) {
+			t.Errorf("%q is missing:\n%s", want, &printed)
 		}
 	}
 }

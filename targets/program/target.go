@@ -19,6 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/etcd"
@@ -148,7 +149,7 @@ func Protocols() []string {
 }
 
 func (t *target) chooseProtocol() (err error) {
-	choice := fmt.Sprintf("set %s to redis, etcd, postgres, http or maelstrom, describe the requests with %s, or run a client of your own with %s",
+	choice := remedy.Textf("set %s to redis, etcd, postgres, http or maelstrom, describe the requests with %s, or run a client of your own with %s",
 		t.option("speaks"), t.option("calls"), t.option("client"))
 	if err := t.readTemplates(); err != nil {
 		return err
@@ -170,11 +171,11 @@ func (t *target) chooseProtocol() (err error) {
 		t.protocol = t.silent()
 		return nil
 	case p.Speaks == "":
-		return advice.Refuse("no protocol or client is specified for %s", t.Name()).Try(choice)
+		return advice.Refuse("no protocol or client is specified for %s", t.Name()).Tryf("%s", choice)
 	}
 	all := []nodes.Protocol{redis.Protocol(), etcd.Protocol(), postgres.Protocol(), t.http(), maelstromProtocol()}
 	if t.protocol, err = harness.Find("protocol", t.plan.Speaks, all, func(p nodes.Protocol) string { return p.Name }); err != nil {
-		return advice.Refuse("%v", err).Try(choice)
+		return advice.Refuse("%v", err).Tryf("%s", choice)
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
@@ -49,14 +50,19 @@ func (h *host) reportOnce(key string, event harness.Event) {
 	}
 }
 
-func (m *machine) reportUnsimulated(action, remedy, stack string) {
+func (m *machine) reportUnsimulated(action string, do *remedy.Text, stack string) {
 	what := m.name + " " + action
-	m.host.reportOnce(what, harness.Event{Kind: harness.Unsimulated, Node: m.name, Text: what + remedy, Action: action + remedy, Log: stack})
+	event := harness.Event{Kind: harness.Unsimulated, Node: m.name, Text: what, Action: action, AdviceParts: do, Log: stack}
+	if do != nil {
+		event.Text += do.String()
+		event.Action += do.String()
+	}
+	m.host.reportOnce(what, event)
 }
 
 func (m *machine) reportExceeded(action, stack string) {
 	m.exceeded = cmp.Or(m.exceeded, m.name+" "+action)
-	m.reportUnsimulated(action, "", stack)
+	m.reportUnsimulated(action, nil, stack)
 }
 
 // reportSyscall reports a system call that has failed or has had no effect, unless the user tolerates that.
@@ -81,9 +87,9 @@ func (m *machine) reportSyscall(frame wire.Frame) {
 	}
 
 	if slices.Contains(strings.Split(m.host.Env.Tuning[tolerateSetting], "+"), name) {
-		note := fmt.Sprintf("the system call %s %s on %s because the simulator does not support it; "+
-			"confirm any violation with --runtime native", call, outcome, m.name)
-		m.host.reportOnce("tolerated "+call, harness.Event{Kind: harness.Noticed, Node: m.name, Text: note})
+		do := remedy.Textf("confirm any violation with %s", remedy.Set("runtime", harness.NativeRuntime))
+		note := fmt.Sprintf("the system call %s %s on %s because the simulator does not support it; %s", call, outcome, m.name, do)
+		m.host.reportOnce("tolerated "+call, harness.Event{Kind: harness.Noticed, Node: m.name, Text: note, AdviceParts: &do})
 		return
 	}
 
@@ -93,7 +99,7 @@ func (m *machine) reportSyscall(frame wire.Frame) {
 	}
 	m.reportUnsimulated(
 		action,
-		fmt.Sprintf(" (if the server can do without it, add --tuning %s=%s)", tolerateSetting, name),
+		new(remedy.Textf(" (if the server can do without it, add %s)", remedy.Set("tuning", tolerateSetting+"="+name))),
 		serverStack(frame.Data),
 	)
 }

@@ -92,7 +92,7 @@ func TestFaultsAreSizedByTheMeasuredFailover(t *testing.T) {
 	p := primaryProject(t, "-takeover 6s", primaryCalls+"runtime: virtual\nnemesis: partition:n1\nrate: 30\nseed: 1")
 
 	p.typed("capsize run --allow-command --failover 2s", 0, "VALID", "No failover was tested")
-	p.typed("capsize run --allow-command --out sized", 1, "the faults are sized as with --failover 8s")
+	p.typed("capsize run --allow-command --out sized", 1, "the faults are sized as with failover: 8s")
 	p.typed("grep -h failover: sized/*/repro.yaml; ls sized | grep -c primary", 0, "failover: 8s", "1")
 
 	p = primaryProject(t, "", primaryCalls+"runtime: virtual\nnemesis: none")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Display shows the user what a runner is doing.
@@ -21,6 +22,8 @@ type Display interface {
 	FollowBatch(ctx context.Context, o BatchOptions) BatchDisplay
 	// Log returns the writer for messages and for the output of a build script. It is another writer during a batch.
 	Log() io.Writer
+	// Render words a text for the user.
+	Render(text remedy.Text) string
 	// Note tells the user about something that they may not expect.
 	Note(text string)
 	// Warn reports that a file beside the results could not be written. It ignores nil.

@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -52,12 +53,14 @@ func (r *Runner) SizeFaults(ctx context.Context, given plans.Plan, out string) (
 	}
 
 	if measured >= harness.MaxFailoverTime {
-		fmt.Fprintf(r.Display.Log(), "the cluster did not fail over within %s; if it needs longer, set --failover\n", harness.HowLong(measured))
+		text := remedy.Textf("the cluster did not fail over within %s; if it needs longer, set %s", harness.HowLong(measured), remedy.Set("failover"))
+		fmt.Fprintln(r.Display.Log(), r.Display.Render(text))
 		return given, nil
 	}
 	sized := given.WithMeasuredFailover(measured)
 	if measured > nemesis.DefaultFailover {
-		fmt.Fprintf(r.Display.Log(), "a failover took %s, so the faults are sized as with --failover %s\n", harness.HowLong(measured), sized.Failover)
+		text := remedy.Textf("a failover took %s, so the faults are sized as with %s", harness.HowLong(measured), remedy.Set("failover", sized.Failover.String()))
+		fmt.Fprintln(r.Display.Log(), r.Display.Render(text))
 	}
 	return sized, nil
 }
