@@ -20,7 +20,7 @@ func TestAFailureIsNewOnlyInItsFirstNight(t *testing.T) {
 	}
 	r := runnertest.New(t)
 	plan := plans.Plan{
-		Target: "lww", Workload: "register-once", Nemesis: "partition", Require: "linearizable", Runtime: harness.VirtualRuntime,
+		Target: "lww", Workload: "register-once", Nemesis: "partition", Require: "durable", Runtime: harness.VirtualRuntime,
 		Rate: 100, TimeLimit: 10 * time.Second, Seed: new(uint64(1)),
 	}
 	tests, err := Tests(t.Context(), r, []plans.Repeated{{Plan: plan}})
@@ -28,8 +28,8 @@ func TestAFailureIsNewOnlyInItsFirstNight(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// Each night has one run, so the second only repeats the seed that has failed.
-	o := Options{Out: t.TempDir(), Budget: time.Hour, Runs: 1, FailOn: FailOnNew}
+	// Nearly every seed loses an update, and lww has no other anomaly that breaks the requirement.
+	o := Options{Out: t.TempDir(), Budget: time.Hour, Runs: 4, FailOn: FailOnNew}
 	verdicts := nightdir.Verdicts{}
 	for _, want := range []int{exitcode.Violation, exitcode.Valid} {
 		night, err := Run(t.Context(), r, tests, o)
