@@ -19,16 +19,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/testtier"
-	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
-	"github.com/capsize-dev/capsize/targets/program"
-	"github.com/capsize-dev/capsize/targets/raft"
-	"github.com/capsize-dev/capsize/workloads"
 )
 
 var casesSeed = flag.Uint64("cases.seed", 1, "the seed from which TestCorrectSystemsAreNotAccused chooses its cases")
-
-var parts = plans.Parts{Targets: raft.Targets(), Workloads: workloads.All(), Faults: nemesis.All(), Program: program.Target}
 
 func TestMain(m *testing.M) { runnertest.Main(m) }
 
