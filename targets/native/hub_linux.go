@@ -112,17 +112,25 @@ func startHub(ctx context.Context, all hub.Cluster, content []byte) (*namespaces
 	return nil, userns.Refused(errors.New(first))
 }
 
-// programFile returns a program as a file in memory, of which nothing can be left. For nil, it opens the running executable.
+// programFile returns a program as a file in memory, of which nothing can be left. For nil, it copies the running executable, whose
+// original a node could otherwise change through /proc/PID/exe.
 func programFile(program []byte) (*os.File, error) {
+	var source io.Reader = bytes.NewReader(program)
 	if program == nil {
-		return os.Open(nodemain.SelfPath)
+		self, err := os.Open(nodemain.SelfPath)
+		if err != nil {
+			return nil, err
+		}
+		defer func() { _ = self.Close() }()
+		source = self
 	}
+
 	fd, err := unix.MemfdCreate(hub.Program, unix.MFD_CLOEXEC)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create an in-memory file for the node program: %w", err)
 	}
 	file := os.NewFile(uintptr(fd), hub.Program)
-	if _, err := file.Write(program); err != nil {
+	if _, err := io.Copy(file, source); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
 	return file, nil

@@ -51,13 +51,9 @@ func IsSelf(arch string) bool {
 	return !slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) && runsOnNodes(nodemain.SelfPath)
 }
 
-// runsOnNodes reports whether an executable is sure to start on a native node. There, root cannot read the private files of other users,
-// and shared libraries in home directories, such as Homebrew's, are hidden.
+// runsOnNodes reports whether an executable is sure to start on a native node. There, shared libraries in home directories, such as
+// Homebrew's, are hidden.
 func runsOnNodes(path string) bool {
-	const everyoneMayRun = 0o005
-	if info, err := os.Stat(path); err != nil || info.Mode()&everyoneMayRun != everyoneMayRun {
-		return false
-	}
 	executable, err := elf.Open(path)
 	if err != nil {
 		return false

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"debug/elf"
 	"encoding/binary"
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -32,17 +31,15 @@ func TestWhichExecutablesRunOnNodes(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		content []byte
-		mode    os.FileMode
 		want    bool
 	}{
-		{"static", withSegment(t, elf.PT_LOAD, ""), 0o755, true},
-		{"system libraries", withSegment(t, elf.PT_INTERP, "/lib64/ld-linux-x86-64.so.2"), 0o755, true},
-		{"hidden libraries", withSegment(t, elf.PT_INTERP, "/home/linuxbrew/.linuxbrew/lib/ld.so"), 0o755, false},
-		{"private", withSegment(t, elf.PT_LOAD, ""), 0o750, false},
-		{"script", []byte("#!/bin/sh\n"), 0o755, false},
+		{"static", withSegment(t, elf.PT_LOAD, ""), true},
+		{"system libraries", withSegment(t, elf.PT_INTERP, "/lib64/ld-linux-x86-64.so.2"), true},
+		{"hidden libraries", withSegment(t, elf.PT_INTERP, "/home/linuxbrew/.linuxbrew/lib/ld.so"), false},
+		{"script", []byte("#!/bin/sh\n"), false},
 	} {
 		path := filepath.Join(t.TempDir(), "program")
-		if err := errors.Join(os.WriteFile(path, c.content, 0o600), os.Chmod(path, c.mode)); err != nil {
+		if err := os.WriteFile(path, c.content, 0o600); err != nil {
 			t.Fatal(err)
 		}
 		if got := runsOnNodes(path); got != c.want {

@@ -11,7 +11,7 @@ import (
 
 func TestOwnExecutablesNeedSourceOnlyForOtherArchitectures(t *testing.T) {
 	if !runsOnNodes(nodemain.SelfPath) {
-		t.Skip("the umask or the C library keeps nodes from running this test binary")
+		t.Skip("the C library keeps nodes from running this test binary")
 	}
 	for _, arch := range []string{"amd64", "arm64"} {
 		if got, want := NeedsSource(arch), arch != runtime.GOARCH; got != want {
