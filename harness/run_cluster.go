@@ -25,6 +25,7 @@ func (r *run) start(ctx context.Context) error {
 	starting, cancel := context.WithTimeout(ctx, r.test.StartTimeout)
 	defer cancel()
 	env := r.env()
+	busySetup := runtimesetup.Watch()
 	cluster, err := contain.Call(starting, startGrace, func(ctx context.Context) (Cluster, error) {
 		cluster, err := r.test.Target.Start(ctx, env)
 		if err == nil && ctx.Err() != nil { // nobody may be waiting for it any more
@@ -32,8 +33,12 @@ func (r *run) start(ctx context.Context) error {
 		}
 		return cluster, err
 	})
-	switch {
-	case err != nil && errors.Is(starting.Err(), context.DeadlineExceeded) && remedy.Of(err) == "":
+	timedOut := err != nil && errors.Is(starting.Err(), context.DeadlineExceeded)
+	switch setup := busySetup(); {
+	case timedOut && setup != nil: // the cluster has not had its whole timeout
+		setup(ctx, env.Progress)
+		return r.start(ctx)
+	case timedOut && remedy.Of(err) == "":
 		return remedy.With(fmt.Errorf("the cluster did not start: %w", err),
 			remedy.Textf("give the nodes more time to start, for example with %s", remedy.Set("start-timeout", "2m")))
 	case err != nil:

@@ -2,7 +2,10 @@
 // that work here because package harness cannot import them.
 package runtimesetup
 
-import "context"
+import (
+	"context"
+	"sync/atomic"
+)
 
 // Step is the work of one runtime. It is called before every run, so it must remember its outcome. It returns no error, because
 // starting a cluster repeats the step and reports its failure.
@@ -17,5 +20,22 @@ func Register(runtime string, step Step) { steps[runtime] = step }
 func Run(ctx context.Context, runtime string, progress func(string)) {
 	if step := steps[runtime]; step != nil {
 		step(ctx, progress)
+	}
+}
+
+var lastBusy atomic.Pointer[Step]
+
+// Busy notes that a step is doing its slow work.
+func Busy(step Step) { lastBusy.Store(&step) }
+
+// Watch is for a target that may use a runtime without declaring it, and so performs the step while it starts. The returned function
+// returns the step that has been [Busy] since, or nil.
+func Watch() (busy func() Step) {
+	before := lastBusy.Load()
+	return func() Step {
+		if last := lastBusy.Load(); last != before {
+			return *last
+		}
+		return nil
 	}
 }

@@ -25,6 +25,7 @@ import (
 
 	"github.com/capsize-dev/capsize"
 	"github.com/capsize-dev/capsize/internal/nodemain"
+	"github.com/capsize-dev/capsize/internal/runtimesetup"
 	"github.com/capsize-dev/capsize/targets/internal/gobuild"
 )
 
@@ -86,7 +87,10 @@ func Binary(ctx context.Context, arch string, progress func(string)) ([]byte, er
 		announce := sync.OnceFunc(func() { fmt.Fprintln(os.Stderr, "compiling capsize-node, which later runs take from the cache") })
 		progress = func(string) { announce() }
 	}
-	built, err := gobuild.BuildEmbedded(ctx, capsize.NodeSource(), "cmd/capsize-node", arch, progress)
+	built, err := gobuild.BuildEmbedded(ctx, capsize.NodeSource(), "cmd/capsize-node", arch, func(detail string) {
+		runtimesetup.Busy(func(ctx context.Context, progress func(string)) { _, _ = Binary(ctx, arch, progress) })
+		progress(detail)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot build capsize-node for linux/%s: %w", arch, err)
 	}
