@@ -151,7 +151,7 @@ func (m *compareFlags) bind(flags *pflag.FlagSet) {
 	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")
 }
 
-// accept checks the parsed flags. It leaves only those in m.conditions that the user gave, because they override the keys of plans.
+// accept checks the parsed flags. It leaves only those in m.Conditions that the user gave, because they override the keys of plans.
 func (m *compareFlags) accept(flags *pflag.FlagSet) (err error) {
 	p := &m.Conditions
 	switch {

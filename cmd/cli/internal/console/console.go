@@ -80,6 +80,7 @@ func (c *Console) Note(text string) {
 	}
 }
 
+// Logger returns a logger that writes to Stderr if Verbose is set.
 func (c *Console) Logger() *slog.Logger {
 	if !c.Verbose {
 		return slog.New(slog.DiscardHandler)

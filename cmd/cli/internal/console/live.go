@@ -41,6 +41,7 @@ const (
 	redrawn    = 100 * time.Millisecond
 )
 
+// NewLiveView returns a view that writes to Stderr.
 func (c *Console) NewLiveView() *LiveView {
 	w := c.Stderr
 	v := &LiveView{w: w, terminal: IsTerminal(w) && c.Styled(w), width: func() int { return Width(w) }}

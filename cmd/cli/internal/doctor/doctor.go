@@ -179,7 +179,7 @@ func examineNamespaces(ctx context.Context, parts plans.Parts, log *slog.Logger)
 // examineContainers tries everything that targets in containers need. Local targets need none of it.
 func examineContainers(ctx context.Context, log *slog.Logger) []Finding {
 	runtimesetup.Run(ctx, harness.ContainerRuntime, nil)
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute) // the sandbox may have to be compiled
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute) // the sandbox image may have to be created
 	defer cancel()
 	found, err := containers.Examine(ctx, harness.Env{Run: "doctor", Log: log})
 	docker := Finding{What: "docker", Minor: true}

@@ -29,6 +29,7 @@ type Subject struct {
 	view    *console.LiveView // nil if nobody waits for the check
 }
 
+// Check checks the history, and writes no files.
 func (s Subject) Check(ctx context.Context) harness.Results {
 	if s.view != nil {
 		var stop func()

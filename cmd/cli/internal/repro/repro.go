@@ -29,7 +29,7 @@ type Repeater struct {
 	Records *records.Library
 }
 
-// Repeat is the options for repeating a run.
+// Options says how a run is repeated.
 type Options struct {
 	Out        string
 	Runs       int
@@ -105,7 +105,7 @@ func (rp *Repeater) Repeat(ctx context.Context, ref string, r Options) (exit int
 func (r *repetition) repeat(ctx context.Context) (exit int, err error) {
 	o := runner.BatchOptions{Out: r.Out, Jobs: r.Jobs, Runs: r.Runs}
 	if r.UntilFail {
-		o.Runs = 0 // nobody knows
+		o.Runs = 0 // the number of runs is unknown
 	}
 	for more := true; more && err == nil; { // the batch ends when next has no run, and more may be needed after all
 		before := r.begun
