@@ -100,8 +100,11 @@ func (n *Node) runProcess(ctx context.Context, p Process) (log string, code int,
 	cancel()
 	now := State{Running: true}
 	for err == nil && now.Running {
-		harness.Wait(ctx, commandPollInterval) // if ctx ends, the next call says so
+		harness.Wait(ctx, commandPollInterval)
 		now, err = host.State(ctx, id)
+		if err == nil && now.Running {
+			err = ctx.Err() // a simulated host responds even after ctx has ended
+		}
 	}
 
 	detached, cancel = context.WithTimeout(context.WithoutCancel(ctx), askLimit)
