@@ -328,7 +328,10 @@ func (t *target) explain(err error, count int) error {
 
 	var files named
 	if !t.isImage() { // whose command names the image's files
-		files = namedBy(t.arguments(count))
+		arguments := t.arguments(count)
+		files = namedBy(arguments)
+		// In a simulation, a program keeps the relative path that the user typed, and the nodes find it all the same.
+		files.relative = namedBy(slices.DeleteFunc(arguments, t.isProgram)).relative
 	}
 	explained := advice.Error{Err: err}.Tryf("%s", t.remedy(err, files))
 	var script advice.Error
@@ -336,6 +339,11 @@ func (t *target) explain(err error, count int) error {
 		return explained.Because(script.Err).Try(script.Do)
 	}
 	return explained
+}
+
+// isProgram reports whether a word is the first of the server's or the client's command.
+func (t *target) isProgram(word string) bool {
+	return slices.Index(t.plan.Run, word) == 0 || slices.Index(t.plan.Client, word) == 0
 }
 
 // arguments returns the texts that may name files, as they are on each of the nodes.
