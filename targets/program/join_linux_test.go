@@ -29,7 +29,7 @@ type joinedCluster struct {
 	events []harness.Event
 }
 
-func startJoiners(t *testing.T, p plans.Plan, env harness.Env, timeout time.Duration) (*joinedCluster, error) {
+func startJoiners(t *testing.T, p plans.Plan, env harness.Env) (*joinedCluster, error) {
 	t.Helper()
 	p.Speaks = "http"
 	target, err := Target(p)
@@ -43,7 +43,7 @@ func startJoiners(t *testing.T, p plans.Plan, env harness.Env, timeout time.Dura
 		defer c.mu.Unlock()
 		c.events = append(c.events, e)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), timeout)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if c.Cluster, err = target.Start(ctx, env); err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func startJoiners(t *testing.T, p plans.Plan, env harness.Env, timeout time.Dura
 
 func mustStartJoiners(t *testing.T, p plans.Plan, env harness.Env) *joinedCluster {
 	t.Helper()
-	c, err := startJoiners(t, p, env, time.Minute)
+	c, err := startJoiners(t, p, env)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -200,20 +200,17 @@ func testStatusCommands(t *testing.T, run plans.Command) {
 	c.do(c.awaitLeaders("n1", "n3"), c.node(1).Kill, c.awaitLeaders("n3"))
 }
 
+// Each of these starts fails before its timeout. The advice after a timeout is tested in simulation, by TestAdviceAfterTheStartTimeout.
 func testAdviceAtStartup(t *testing.T, run plans.Command) {
 	server := run[0]
 	for want, p := range map[string]plans.Plan{
 		"correct the address in {joiners:TEXT}": {Run: plans.Command{server, "{joiners:-join n1:9}"}},
 		"joining as {joiners:TEXT}":             {Run: plans.Command{"sh", "-c", "[ {name} = n1 ] && exec sleep 1000; exec " + server + " -join n1:8080"}},
 		"capsize-test-missing: not found":       {Run: run[:1], Formed: "capsize-test-missing"},
-		`correct the "formed" script`:           {Run: run[:1], Formed: "echo connection refused; false"},
-		`correct "ready"`:                       {Run: run, Ready: "false"},
-		`"true", which is not the name`:         {Run: run[:1], Leader: "echo true"},
-		"capsize waits for a write to succeed":  {Run: run, Calls: []string{"read=GET /registers/{key}", "write=PUT /broken/{key} {value}"}},
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
-			if _, err := startJoiners(t, p, harness.Env{Nodes: 2}, 4*time.Second); err == nil || !strings.Contains(err.Error(), want) {
+			if _, err := startJoiners(t, p, harness.Env{Nodes: 2}); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("got %v, want an error with %q", err, want)
 			}
 		})

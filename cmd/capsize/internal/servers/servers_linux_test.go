@@ -103,10 +103,30 @@ func TestWhatKeepsAServerFromStarting(t *testing.T) {
 	}
 	for line, says := range map[string]string{
 		"-- cat client.py": "write {here}/client.py", "-- touch /var/tmp/capsize-test": "store its files in {data}", "-- true": "foreground",
-		"--port 9 --start-timeout 3s -- ./kv": "set --port 8080", "--empty 'echo no; exit 3' -- ./kv": "exit code 3",
-		"--formed 'echo not $((6*7)); false' --start-timeout 3s -- ./kv": "not 42",
+		"--empty 'echo no; exit 3' -- ./kv": "exit code 3",
 	} {
 		p.typed("capsize run --speaks http "+line, 4, says)
+	}
+}
+
+// The advice depends on how far a server has got when the timeout expires. On the wall clock, that depends on the host's load.
+func TestAdviceAfterTheStartTimeout(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	const (
+		run       = "capsize run --runtime virtual --seed 1 --speaks http --start-timeout 1s "
+		templates = "--call 'read=GET /registers/{key}' --call 'write=PUT /registers/{key} {value}'"
+	)
+	for line, says := range map[string][]string{
+		"--port 9 -- ./kv": {"set --port 8080"},
+		"--formed 'echo connection refused $((6*7)); false' -- ./kv": {"connection refused 42", `correct the "formed" script`},
+		"--ready false -- ./kv {joiners:n1:8080}":                    {`correct "ready"`},
+		"--ready 'sleep 1000' -- ./kv":                               {`correct "ready"`, "increase --start-timeout"},
+		"--leader 'echo true' -- ./kv":                               {`"true", which is not the name`},
+		templates + " -- ./kv n2:8080,n3:8080 {joiners:n1:8080}":     {"capsize waits for a write to succeed"},
+		"--ready false -- ./kv client.py":                            {"write {here}/client.py instead of client.py"},
+	} {
+		p.typed(run+line, 4, says...)
 	}
 }
 

@@ -36,7 +36,6 @@ func main() {
 	}
 	http.HandleFunc("PUT /registers/{key}", onlyLeader)
 	http.HandleFunc("POST /join", onlyLeader)
-	http.HandleFunc("PUT /broken/{key}", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusInternalServerError) })
 	http.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
 		if leads.Load() {
 			fmt.Fprint(w, `{"leader": "n1:8080"}`)
