@@ -300,3 +300,21 @@ func TestStoppedMinorityHurtsNobodyElse(t *testing.T) {
 		t.Errorf("list: %v %v", list, err)
 	}
 }
+
+// A fault that gives up on a removal adds the node again. The network may deliver the removal after that.
+func TestALateRemovalIsRejected(t *testing.T) {
+	c := start(t, "raft", 3)
+	at := leader(t, c, "")
+	client, victim := connect(t, c, at), c.names()[(at+1)%3]
+	ctx := context30(t)
+	before, err := client.status(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	eventually(t, "add", func() error { return client.AddVoter(ctx, victim) })
+	if _, err := client.call(ctx, request{Op: opExclude, Key: victim, Term: before.Term, Commit: before.Commit}); err == nil {
+		t.Error("a removal from before the node was added took effect")
+	}
+	eventually(t, "remove", func() error { return client.RemoveVoter(ctx, victim) })
+}

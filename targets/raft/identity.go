@@ -7,6 +7,8 @@ import (
 	"time"
 
 	hraft "github.com/hashicorp/raft"
+
+	"github.com/capsize-dev/capsize/harness"
 )
 
 // identity is what the library takes for a node's ID and for its address. A node that joins again with an empty disk is another member,
@@ -45,6 +47,17 @@ func (n *node) members() (all []identity) {
 // reconfigure removes a node from the members or adds it again, as the leader. Reads are still confirmed by a majority of all nodes,
 // removed ones included. That is never less than a majority of the members.
 func (n *node) reconfigure(ctx context.Context, req request) response {
+	select {
+	case n.reconfiguring <- struct{}{}:
+		defer func() { <-n.reconfiguring }()
+	case <-ctx.Done():
+		return failure(harness.NotApplied(ctx.Err()))
+	}
+	// The network may deliver a request long after its sender has given up and has undone the change.
+	if req.Term != n.raft.CurrentTerm() || req.Commit < n.reconfiguredAt {
+		return response{Outcome: notApplied, Error: n.Node + ": the leader or the members have changed since the request was sent"}
+	}
+
 	deadline, _ := ctx.Deadline()
 	who, includes := identity(req.Key), req.Op == opInclude
 	err := n.raft.Barrier(time.Until(deadline)).Error() // then earlier changes are committed
@@ -56,6 +69,7 @@ func (n *node) reconfigure(ctx context.Context, req request) response {
 	if err == nil && includes {
 		err = n.raft.AddVoter(hraft.ServerID(who), hraft.ServerAddress(who), 0, time.Until(deadline)).Error()
 	}
+	n.reconfiguredAt = n.raft.LastIndex()
 	if err != nil {
 		return failure(fmt.Errorf("%s: %w", n.Node, classify(err)))
 	}

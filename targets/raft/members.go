@@ -126,7 +126,10 @@ func (c *simulated) include(ctx context.Context, name string) {
 	done := make(chan struct{})
 	c.including.Go(func() {
 		defer close(done)
-		_ = Reconfigure(c.life, c.watchers, (*Client).AddVoter, Identity(name, c.timesJoined(name))) // ends only with the cluster
+		add := func(client *Client, ctx context.Context, name string) error {
+			return client.AddVoter(ctx, Identity(name, c.timesJoined(name))) // it may have joined again since the first attempt
+		}
+		_ = Reconfigure(c.life, c.watchers, add, name) // ends only with the cluster
 	})
 	waiting, cancel := context.WithTimeout(ctx, membersPatience)
 	defer cancel()

@@ -39,6 +39,9 @@ type node struct {
 	confirmed        atomic.Int64             // of bugs.longLease: when a read was confirmed last, in Unix nanoseconds
 	lastIndexAtStart uint64                   // of bugs.logReplay
 
+	reconfiguring  chan struct{} // has an element while the members are being changed, and guards reconfiguredAt
+	reconfiguredAt uint64        // the last index of the log after this node last changed the members
+
 	mu          sync.Mutex
 	leaderKnown chan struct{}     // closed and replaced when a leader becomes known
 	conns       map[net.Conn]bool // nil once the node closes

@@ -18,13 +18,21 @@ func (c *Client) Leader(ctx context.Context) (leader string, voters []string, er
 // AddVoter makes a node a voter again. If its disk was emptied since, it is called by its [Identity]. It fails if this node does not know
 // a leader.
 func (c *Client) AddVoter(ctx context.Context, node string) error {
-	_, err := c.call(ctx, request{Op: opInclude, Key: node})
-	return err
+	return c.reconfigure(ctx, opInclude, node)
 }
 
 // RemoveVoter removes a node from the configuration. It fails if this node does not know a leader.
 func (c *Client) RemoveVoter(ctx context.Context, node string) error {
-	_, err := c.call(ctx, request{Op: opExclude, Key: node})
+	return c.reconfigure(ctx, opExclude, node)
+}
+
+// reconfigure requests a change that the leader rejects if another one comes first.
+func (c *Client) reconfigure(ctx context.Context, op, node string) error {
+	s, err := c.status(ctx)
+	if err != nil {
+		return err
+	}
+	_, err = c.call(ctx, request{Op: op, Key: node, Term: s.Term, Commit: s.Commit})
 	return err
 }
 

@@ -78,7 +78,7 @@ func openNode(o options, m machine) (*node, error) {
 	n := &node{
 		options: o, machine: m, log: log, disk: stored, listener: listener, state: newState(), lines: map[string]*line{},
 		dialled: make(chan net.Conn), leaderKnown: make(chan struct{}), over: make(chan struct{}),
-		conns: map[net.Conn]bool{}, calls: rpc.NewServer(),
+		conns: map[net.Conn]bool{}, calls: rpc.NewServer(), reconfiguring: make(chan struct{}, 1),
 	}
 	if err := n.calls.RegisterName("node", endpoint{n}); err != nil {
 		return nil, err

@@ -51,8 +51,10 @@ type request struct {
 	To       int64         `json:",omitempty"`
 	Elements []int64       `json:",omitempty"` // of opPutList; of opPutBalances, an account and a balance in turn
 	Client   uint64        `json:",omitempty"` // of opAcquire and opRelease: the client that holds the lock; also the subscriber
-	TTL      time.Duration `json:"-"`          // how long the caller will wait
-	Hop      bool          `json:"-"`          // forwarded by a node: it is not forwarded again
+	Term     uint64        `json:"-"`          // of opInclude and opExclude, as Commit: the status of the cluster when the request was sent
+	Commit   uint64        `json:"-"`
+	TTL      time.Duration `json:"-"` // how long the caller will wait
+	Hop      bool          `json:"-"` // forwarded by a node: it is not forwarded again
 }
 
 // isRead reports whether the operation changes nothing.
