@@ -124,7 +124,7 @@ var documented = [...]struct {
 	{Expires, "if a lock's holder dies, the lock is released soon after its lease expires"},
 	{DetectsDamage, "a node with a damaged file repairs it, fails or exits, but never returns wrong data"},
 	{StaysUp, "a node's process exits only when a fault causes it to (every target promises this)"},
-	{Recovers, "operations succeed again after the last fault heals (every target promises this)"},
+	{Recovers, "after the last fault heals, writes and reads work again as they did before (every target promises this)"},
 	{OneLeader, "each term has at most one leader (every target that reports terms promises this)"},
 	{SameEntries, "all nodes apply the same log entries (every target that reports its entries promises this)"},
 }

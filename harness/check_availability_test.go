@@ -317,7 +317,7 @@ func TestANodeThatNeverComesBack(t *testing.T) {
 			return okAfter(ctx, 5*ms)
 		}}
 		res, err := inBubble(t, test)
-		if err != nil || res.Verdict != Valid || strings.Join(res.Missed, " ") != missed {
+		if err != nil || res.Verdict != Invalid || !strings.HasPrefix(res.Reason, "n2 still served no") || strings.Join(res.Missed, " ") != missed {
 			t.Errorf("%s: %s (%s), missed %q, error %v", need, res.Verdict, res.Reason, res.Missed, err)
 		}
 		if res.RecoveryMS != nil || res.UnrecoveredMS < 3000 {

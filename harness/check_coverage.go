@@ -3,8 +3,8 @@ package harness
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/prose"
@@ -13,10 +13,6 @@ import (
 
 // enoughOK is how many operations of a kind must have succeeded for that kind to count as tested.
 const enoughOK = 5
-
-// enoughKeys is the share of keys whose final read must have succeeded. Lost writes show in the final reads, so a key
-// that could not be read may hide one.
-const enoughKeys = 0.9
 
 // coverage checks whether a run did what it was to do, as far as [PowerOf] cannot tell. A foreign history was to do
 // nothing, and the rules about faults apply only if some were planned.
@@ -30,7 +26,6 @@ func coverage(rec Recorded) []CoverageRule {
 			c.kinds[p.F]++
 			if !p.Final {
 				c.nodes[p.Node]++
-				c.last = max(c.last, p.Return)
 			}
 		}
 	}
@@ -56,7 +51,6 @@ type coverer struct {
 	rec   Recorded
 	kinds map[string]int // operations that succeeded, by function
 	nodes map[string]int // those of the load, by node
-	last  time.Duration  // when the last one of the load succeeded
 	rules []CoverageRule
 }
 
@@ -124,46 +118,20 @@ func (c *coverer) faults() {
 	c.rule(rulename.SomeFault, true, "%s took effect", Counted(worked, "fault"))
 }
 
-// end requires that the system still served in the end: that the keys could be read, or without final reads, that calls
-// succeeded in the last tenth of the load.
+// end requires that the replicas had caught up, and that the final reads got to every key. See also [Results.judgeRecovery].
 func (c *coverer) end() {
 	if len(c.rec.History.Strikes) > 0 && !c.rec.Info.Recovered {
 		c.rule(rulename.Recovered, false, "the cluster did not recover in time for the final reads")
 	}
-	const rule = rulename.AvailableAtEnd
-	if read, total := finalKeysRead(c.rec, 0); total > 0 {
-		keys := fmt.Sprintf("%d of %s", read, Counted(total, "key"))
-		if read == total {
-			keys = prose.SomeOf(read, total, "key")
-		}
-		c.rule(rule, float64(read) >= enoughKeys*float64(total), "%s could be read after the load phase", keys)
+	if skipped := skippedKeys(c.rec); len(skipped) > 0 {
+		c.rule(rulename.EveryKey, false, "the final reads were too slow to get to %s with acknowledged writes (%s)",
+			Counted(len(skipped), "key"), Listed(skipped, 3))
 		return
 	}
-	end := loadEnd(c.rec.History, c.rec.Info)
-	c.rule(rule, c.last >= end-end/10, "the last operation succeeded at %s, and the load ended at %s", At(c.last), At(end))
-}
-
-// finalKeysRead counts the keys of the final reads, and those that were read successfully by a call at or after a time.
-func finalKeysRead(rec Recorded, since time.Duration) (read, total int) {
-	wasRead := map[string]bool{}
-	for i := range rec.History.Pairs {
-		p := &rec.History.Pairs[i]
-		if !p.Final {
-			continue
-		}
-		key := p.Key + fmt.Sprint(p.Input)         // a transaction has its keys in its input
-		if rec.Info.FinalAdaptive && p.Key != "" { // a failed call is retried with another input
-			key = p.Key
-		}
-		wasRead[key] = wasRead[key] || p.Outcome == history.OK && p.Call >= since
+	if keys := finalKeys(c.rec, 0); len(keys) > 0 && len(unreadKeys(c.rec)) == 0 {
+		read := len(slices.DeleteFunc(slices.Clone(keys), func(k *keyReads) bool { return !k.wasRead() }))
+		c.rule(rulename.EveryKey, true, "%s could be read after the load phase", prose.SomeOf(read, len(keys), "key"))
 	}
-
-	for _, ok := range wasRead {
-		if ok {
-			read++
-		}
-	}
-	return read, len(wasRead)
 }
 
 // enoughDelayed is the fraction of the traffic between regions that must have been delayed. It is below 1 because a packet in flight may

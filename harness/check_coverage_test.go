@@ -25,7 +25,9 @@ func soundRun() Recorded {
 // unmet returns the rules that a run does not meet.
 func unmet(rec Recorded) []string {
 	var rules []string
-	for _, r := range coverage(rec) {
+	res := Results{Coverage: coverage(rec)}
+	res.judgeRecovery(rec)
+	for _, r := range res.Coverage {
 		if !r.Met {
 			rules = append(rules, r.Rule+" ("+r.Detail+")")
 		}
@@ -86,11 +88,11 @@ func TestCoverage(t *testing.T) {
 		}, ""},
 		"it died after the heal": {func(rec *Recorded) {
 			fail(rec, func(p *history.Pair) bool { return p.Call > 5*time.Second })
-		}, "the system was available at the end of the run (0 of 2 keys could be read after the load phase)"},
+		}, "every key with an acknowledged write was read after the load (key l still could not be read 6.0 s after the last fault"},
 		"it died without a fault": {func(rec *Recorded) {
 			rec.History.Strikes = nil
 			fail(rec, func(p *history.Pair) bool { return p.Call > 4*time.Second })
-		}, "the system was available at the end of the run (0 of 2 keys could be read after the load phase)"},
+		}, "every key with an acknowledged write was read after the load (key l still could not be read at the end of the run"},
 		"it died, and nothing is read in the end": {func(rec *Recorded) {
 			rec.History.Pairs = cutRun().Pairs
 			fail(rec, func(p *history.Pair) bool { return p.Return > 4*time.Second })
@@ -103,7 +105,7 @@ func TestCoverage(t *testing.T) {
 		}, ""},
 		"half of the keys could not be read in the end": {func(rec *Recorded) {
 			fail(rec, func(p *history.Pair) bool { return p.Final && p.Key == "l" })
-		}, "the system was available at the end of the run (1 of 2 keys could be read after the load phase)"},
+		}, "every key with an acknowledged write was read after the load (key l still could not be read"},
 		"a foreign history": {func(rec *Recorded) { *rec = Recorded{} }, ""},
 	} {
 		rec := soundRun()

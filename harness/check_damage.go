@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -140,8 +141,20 @@ func (d damage) served(rec Recorded) bool {
 
 // readEverythingSince reports whether each key of the final reads was read successfully after a time that is not 0.
 func readEverythingSince(rec Recorded, since time.Duration) bool {
-	read, total := finalKeysRead(rec, since)
-	return since > 0 && total > 0 && read == total
+	keys := finalKeys(rec, since)
+	return since > 0 && len(keys) > 0 && !slices.ContainsFunc(keys, func(k *keyReads) bool { return !k.wasRead() })
+}
+
+// respondedSince reports whether a node responded to a call that was made after the given time. A node without clients
+// responds through the other nodes.
+func respondedSince(rec Recorded, node string, since time.Duration) bool {
+	indirect := !rec.Info.Roles.Serves(node)
+	for i := range rec.History.Pairs {
+		if p := &rec.History.Pairs[i]; (indirect || p.Node == node) && p.Call >= since && p.Answered() {
+			return true
+		}
+	}
+	return false
 }
 
 // judgeDamage makes the findings that only the damaged nodes are responsible for break [DetectsDamage] instead of their own guarantees.
@@ -299,6 +312,7 @@ func withoutDamagedNodes(rec Recorded) Recorded {
 	for i := range rec.History.Pairs {
 		if p := &rec.History.Pairs[i]; p.Final && d.has(p.Node) {
 			p.Outcome = history.Fail // its key still has to be read elsewhere
+			p.Error = cmp.Or(p.Error, "the node is damaged")
 		}
 	}
 	return rec

@@ -58,13 +58,17 @@ func TestNoticesOfEarlierRunsAreNotes(t *testing.T) {
 
 // Every target promises to recover, but earlier ones had not promised it.
 func TestEarlierTargetsNeedNotRecover(t *testing.T) {
-	const silence = `{"i":0,"t":2000000000,"p":0,"type":"invoke","f":"read","final":true}
-{"i":1,"t":14000000000,"p":0,"type":"info","f":"read"}
+	const silence = `{"i":0,"t":0,"p":0,"type":"invoke","f":"read"}
+{"i":1,"t":1,"p":0,"type":"ok","f":"read"}
+{"i":2,"t":2000000000,"p":0,"type":"invoke","f":"read","final":true}
+{"i":3,"t":14000000000,"p":0,"type":"info","f":"read"}
 `
 	const healed = `{"id":0,"fault":"partition","state":"healed","began_ns":1,"start_ns":2,"end_ns":1000000000,"took_effect":true}` + "\n"
 	for fields, want := range map[string]bool{`, "claim": "none"`: false, `, "promises": ["nothing"]`: true} {
 		rec := earlierRun(t, fields, store.HistoryFile, silence, store.FaultsFile, healed)
-		if _, found := finalOutage(rec); found != want {
+		var res Results
+		res.judgeRecovery(rec)
+		if found := len(res.Findings) > 0; found != want {
 			t.Errorf("%s: an outage counts against it: %v", fields, found)
 		}
 	}

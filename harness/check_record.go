@@ -128,6 +128,10 @@ type RunInfo struct {
 	FinalRepeats int `json:"final_repeats,omitempty"`
 	// FinalAdaptive is true if the final reads chose their calls from the responses: see [Observer].
 	FinalAdaptive bool `json:"final_adaptive,omitempty"`
+	// FinalCutShort is true if the deadline of the final reads passed before all of them had been made.
+	FinalCutShort bool `json:"final_cut_short,omitempty"`
+	// Recovery is nil if the run did not get that far, or if an earlier release made it.
+	Recovery *RecoveryTest `json:"recovery_test,omitempty"`
 	// DamagedDown is when the final reads began for which all damaged nodes were down, relative to Origin. It is 0 if there were none.
 	DamagedDown time.Duration `json:"damaged_down_ns,omitempty"`
 	// CatchingUp is true if the run ended while the final reads lacked writes that could still have arrived.

@@ -1,90 +1,190 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
-// recoveryTime is the least time that a system gets after the last heal to respond to a call.
-const recoveryTime = 10 * time.Second
-
-// restartFactor is how many times as long as the first start a restart may take, because it also has data to recover.
-const restartFactor = 2
-
-// lastOutage is the time after the last heal, if no call succeeded in it.
-type lastOutage struct {
-	healed, lastCall time.Duration
-	calls            int
-	hasTimeouts      bool
+// lapse is a way in which a cluster did not work at the end of a run.
+type lapse struct {
+	finding Finding
+	rule    string // the coverage rule that is not met if the system cannot be blamed
+	doubt   string // why it cannot, if the reason is specific to this lapse
 }
 
-func (o lastOutage) length() time.Duration { return o.lastCall - o.healed }
-
-// judgeRecovery adds a finding if the system did not recover from the faults. If it may merely have needed more time to start,
-// or to respond, the run is inconclusive instead.
+// judgeRecovery requires that the cluster worked at the end of the run, and that every key could be read. If not, it adds a finding. The
+// run is inconclusive instead if the system may not be to blame.
 func (res *Results) judgeRecovery(rec Recorded) {
-	o, found := finalOutage(rec)
-	if !found || res.UnreliableTiming != "" {
+	if rec.Info.Recovery == nil {
+		res.judgeUntestedRecovery(rec)
 		return
 	}
-	summary := "no operation succeeded in the " + HowLong(o.length()) + " after the last fault healed"
-	for _, excuse := range []struct{ rule, why string }{
-		{"the system could do without the damaged nodes", damageIn(rec.History.Strikes).indispensable(rec)},
-		{"the system could recover without an operator", needsOperator(rec)},
-		{"the nodes had enough time to restart", stillStarting(rec, o)},
-		{"the operations had enough time to complete", res.tightTimeout(rec.Info.OpTimeout, res.Latency, o)},
-	} {
-		if excuse.why != "" {
-			// This rule comes first, because it explains the others that are not met.
-			res.Coverage = slices.Insert(res.Coverage, 0, CoverageRule{Rule: excuse.rule, Detail: summary + ", but " + excuse.why})
-			return
-		}
+	if _, healed := lastHeal(rec.History); !healed {
+		res.requireRecoveryEvidence("no fault was injected")
 	}
-	res.Findings = append(res.Findings, Finding{
-		Name: "no recovery", Guarantee: Recovers, Count: o.calls, Impossible: -1, Ops: []OpResult{}, Faults: []int{},
-		Summary: summary,
-		Explanation: fmt.Sprintf("The last fault was healed at %s. After that, %s failed or timed out, the last of them "+
-			"at %s.", At(o.healed), Counted(o.calls, "operation"), At(o.lastCall)),
-	})
+
+	normal := normalServiceOf(rec.History, rec.Info)
+	if o, found := firstFailing(normal.shortfalls(rec.Info.Recovery.Attempts)); found {
+		res.addLapse(rec, outageLapse(rec, o, normal))
+	} else if unread := unreadKeys(rec); len(unread) > 0 {
+		res.addLapse(rec, unreadLapse(rec, unread))
+	}
 }
 
-// finalOutage reports whether the system responded to no call after the last heal. It reports false if the system had too little
-// time, if the outage was not its fault, or if nothing was promised about it.
-func finalOutage(rec Recorded) (o lastOutage, found bool) {
-	for _, s := range rec.History.Strikes {
-		if s.Struck() && s.State != history.Healed {
-			return o, false
-		}
-		o.healed = max(o.healed, s.End)
+// requireRecoveryEvidence makes a run inconclusive if [Recovers] is required, because there is no evidence for it.
+func (res *Results) requireRecoveryEvidence(why string) {
+	if slices.Contains(res.Require.Guarantees, Recovers) {
+		res.Coverage = append(res.Coverage, CoverageRule{Rule: "recovery was tested", Detail: "recovers could not be checked, because " + why})
 	}
-	if !slices.ContainsFunc(rec.History.Strikes, history.Strike.Struck) {
-		return o, false // there was nothing to recover from
-	}
-	if rec.claimed || len(majorityWipes(rec)) > 0 || killed(rec) != "" || fullDisks(rec) != "" {
-		return o, false
-	}
+}
 
-	finalReads := false
-	o.lastCall = o.healed
-	for i := range rec.History.Pairs {
-		p := &rec.History.Pairs[i]
-		if p.Call < o.healed {
+// lastHeal returns when the last fault was healed. It returns false if there was no fault, or if one was never healed.
+func lastHeal(h history.History) (at time.Duration, healed bool) {
+	for _, s := range h.Strikes {
+		if !s.Struck() {
 			continue
 		}
-		if p.Answered() {
-			return o, false
+		if s.State != history.Healed {
+			return 0, false
 		}
-		o.calls++
-		o.lastCall = max(o.lastCall, p.Call, p.Return)
-		o.hasTimeouts = o.hasTimeouts || latency.TimedOut(p, rec.Info.OpTimeout)
-		finalReads = finalReads || p.Final
+		at = max(at, s.End)
+		healed = true
 	}
-	return o, finalReads && o.length() >= recoveryTime
+	return at, healed
+}
+
+// firstFailing returns the first shortfall in which an operation failed. In the others the workload made no suitable call.
+func firstFailing(shortfalls []shortfall) (shortfall, bool) {
+	i := slices.IndexFunc(shortfalls, func(o shortfall) bool { return o.Failures > 0 })
+	if i < 0 {
+		return shortfall{}, false
+	}
+	return shortfalls[i], true
+}
+
+func (res *Results) addLapse(rec Recorded, l lapse) {
+	f := l.finding
+	excuse := cmp.Or(excuseForOutage(rec), res.UnreliableTiming, l.doubt)
+	if _, healed := lastHeal(rec.History); excuse != "" || !healed {
+		unmet := CoverageRule{Rule: l.rule, Detail: f.Summary}
+		if excuse != "" {
+			unmet.Detail += "; however, " + excuse
+		}
+		// This rule explains the others that are not met, unless something killed a node.
+		at := 1 + slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return c.Rule == onlyOurKills })
+		res.Coverage = slices.Insert(res.Coverage, at, unmet)
+		return
+	}
+
+	if rec.Info.Command != "" {
+		f.Explanation += res.advise(" If the server only needs more time, set a longer %s.", remedy.Set("failover"))
+	}
+	f.Guarantee = Recovers
+	f.Impossible = -1
+	f.Ops = []OpResult{}
+	f.Faults = []int{}
+	res.Findings = append(res.Findings, f)
+}
+
+func outageLapse(rec Recorded, o shortfall, normal normalService) lapse {
+	operation := "read"
+	if o.Writes {
+		operation = "write"
+	}
+	subject := o.Node + " still served no " + operation + "s"
+	if o.everywhere {
+		subject = operation + "s still failed"
+	}
+
+	l := lapse{rule: rulename.AvailableAtEnd, doubt: doubtAbout(o.LastFailure)}
+	if !o.everywhere && !normal.showsReplicas(o.Writes) {
+		l.doubt = "the first fault came too early to show whether a healthy replica serves " + operation + "s"
+	}
+	l.finding = Finding{
+		Name: "no recovery", Count: o.Failures,
+		Summary: fmt.Sprintf("%s %s: %s", subject, howLate(rec, o.LastFailure.End), o.LastFailure.describe(o.Node)),
+		Explanation: fmt.Sprintf("%s had served %ss before. From %s to %s, it was sent %s, and served none.",
+			cmp.Or(o.Node, "The system"), operation, At(o.FailingSince), At(o.LastFailure.End), Counted(o.Failures, operation)),
+	}
+	if !o.everywhere {
+		l.finding.Explanation += " Other nodes did."
+	}
+	return l
+}
+
+func unreadLapse(rec Recorded, unread []*keyReads) lapse {
+	first := unread[0]
+	failure := failureOf(first.lastFailure, rec.Info.OpTimeout)
+	subject := first.name()
+	if len(unread) > 1 {
+		subject += " and " + Counted(len(unread)-1, "other key")
+	}
+
+	l := lapse{rule: rulename.EveryKey, doubt: doubtAbout(failure)}
+	if d := damageIn(rec.History.Strikes); len(d) > 0 {
+		l.doubt = "its only copy may have been on " + d.subject()
+	}
+	l.finding = Finding{
+		Name: "unreadable key", Key: first.lastFailure.Key, Count: len(unread),
+		Summary: fmt.Sprintf("%s still could not be read %s: %s", subject, howLate(rec, failure.End), failure.describe(first.lastFailure.Node)),
+		Explanation: fmt.Sprintf("The cluster serves other requests, but %s of %s failed, so its acknowledged writes may be lost.",
+			Counted(first.failures, "final read"), first.name()),
+	}
+	return l
+}
+
+// howLate says when an operation failed, as in "31 s after the last fault healed".
+func howLate(rec Recorded, at time.Duration) string {
+	healed, ok := lastHeal(rec.History)
+	if !ok {
+		return "at the end of the run"
+	}
+	return HowLong(at-healed) + " after the last fault healed"
+}
+
+// describe returns a clause with the operation, the node and the error.
+func (f FailedOperation) describe(node string) string {
+	text := strings.TrimSpace(f.F + " " + f.Key)
+	if node != "" {
+		text += " on " + node
+	}
+	switch {
+	case f.TimedOut:
+		text += " timed out"
+	case f.Malformed:
+		text += " got a malformed response"
+	default:
+		text += " failed"
+	}
+	if f.Error != "" {
+		text += " (" + strings.TrimPrefix(f.Error, ErrNotApplied.Error()+": ") + ")"
+	}
+	return text
+}
+
+func doubtAbout(f FailedOperation) string {
+	if f.Malformed {
+		return "the server reported success, so the client may be wrong"
+	}
+	return ""
+}
+
+// excuseForOutage says why the system need not work at the end of a run, or returns "".
+func excuseForOutage(rec Recorded) string {
+	switch {
+	case killed(rec) != "":
+		return "something other than capsize killed " + killed(rec)
+	case len(majorityWipes(rec)) > 0:
+		return "the disks of a majority of the nodes were wiped"
+	}
+	return cmp.Or(fullDisks(rec), damageIn(rec.History.Strikes).indispensable(rec), needsOperator(rec))
 }
 
 // needsOperator says why the system may be waiting for an operator, or returns "". The faults need not overlap, because a node that
@@ -100,52 +200,4 @@ func needsOperator(rec Recorded) string {
 		return ""
 	}
 	return "the faults hit a majority of the nodes, after which the system may need an operator (" + rec.Info.ManualRecovery + ")"
-}
-
-// stillStarting says why the nodes may not have finished starting by the end of an outage, or returns "".
-func stillStarting(rec Recorded, o lastOutage) string {
-	var firstStart time.Duration
-	restarted := map[string]time.Duration{}
-	for _, e := range rec.Events {
-		switch e.Kind {
-		case NodeStarted:
-			if e.At < 0 {
-				firstStart = max(firstStart, -e.At)
-			} else {
-				restarted[e.Node] = e.At
-			}
-		case NodeStarting:
-			if at, ok := restarted[e.Node]; ok && !respondedSince(rec, e.Node, at) {
-				return fmt.Sprintf("%s was still starting %s after its restart (%s)", e.Node, HowLong(e.At-at), e.Text)
-			}
-		default:
-		}
-	}
-	if o.length() < restartFactor*firstStart {
-		return fmt.Sprintf("the nodes may need more time to restart, because their first start took %s", HowLong(firstStart))
-	}
-	return ""
-}
-
-// tightTimeout says why the timeout may have cut off the responses of a system that had recovered, or returns "". If a typical call
-// needs more than half of the timeout, then a call that must first reconnect, or reach a more distant leader, may never fit into it.
-func (res *Results) tightTimeout(timeout time.Duration, answered Latency, o lastOutage) string {
-	median := time.Duration(answered.P50 * float64(time.Millisecond))
-	if timeout == 0 || median <= timeout/2 || !o.hasTimeouts {
-		return ""
-	}
-	return fmt.Sprintf("the timeout of %s may be too short, because the median successful operation took %s; %s",
-		HowLong(timeout), HowLong(median), res.advise("use a longer %s", remedy.Set("op-timeout")))
-}
-
-// respondedSince reports whether a node responded to a call that was made after the given time. A node without clients
-// responds through the other nodes.
-func respondedSince(rec Recorded, node string, since time.Duration) bool {
-	indirect := !rec.Info.Roles.Serves(node)
-	for i := range rec.History.Pairs {
-		if p := &rec.History.Pairs[i]; (indirect || p.Node == node) && p.Call >= since && p.Answered() {
-			return true
-		}
-	}
-	return false
 }

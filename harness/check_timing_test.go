@@ -33,7 +33,7 @@ func TestABusyMachineMakesNoFailure(t *testing.T) {
 		verdict Validity
 		reason  string
 	}{
-		"never recovered":            {from(1000), false, alwaysValid, "", Invalid, "no operation succeeded in the 17.0 s after the last fault healed"},
+		"never recovered":            {from(1000), false, alwaysValid, "", Invalid, "writes still failed "},
 		"stood still":                {from(1000), true, alwaysValid, "", Unknown, "the run is inconclusive: the host was overloaded"},
 		"silent from the beginning":  {from(3), false, alwaysValid, "", Unknown, "the run is inconclusive: the cluster was barely available before the first fault"},
 		"killed at once":             {from(3), false, alwaysValid, "", Unknown, "the run is inconclusive: something other than capsize killed n2"},

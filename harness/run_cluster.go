@@ -25,6 +25,7 @@ func (r *run) start(ctx context.Context) error {
 	starting, cancel := context.WithTimeout(ctx, r.test.StartTimeout)
 	defer cancel()
 	env := r.env()
+	began := time.Now()
 	busySetup := runtimesetup.Watch()
 	cluster, err := contain.Call(starting, startGrace, func(ctx context.Context) (Cluster, error) {
 		cluster, err := r.test.Target.Start(ctx, env)
@@ -45,6 +46,7 @@ func (r *run) start(ctx context.Context) error {
 		return fmt.Errorf("the cluster did not start: %w", err)
 	}
 	r.cluster, r.nodes, r.ended = cluster, cluster.Nodes(), time.Now()
+	r.startTime = time.Since(began)
 	if v, ok := cluster.(Versioned); ok {
 		for name, version := range v.Versions() {
 			r.info.Versions[name] = r.secrets.Redact(version)

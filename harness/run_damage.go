@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 )
 
@@ -17,7 +16,7 @@ const damagedReadTime = 10 * time.Second
 //
 // A node may forward a read to a damaged one, so the history alone cannot show whether the others still have the data. Therefore, if
 // damaged nodes run, everything is read twice: with them, and after they have been stopped.
-func (r *run) readAroundDamage(ctx context.Context, recorder *history.Recorder, load *load, final Generator, d damage) error {
+func (r *run) readAroundDamage(ctx context.Context, final Generator, d damage) error {
 	var running []Node
 	var down []string
 	for _, n := range r.nodes {
@@ -33,27 +32,39 @@ func (r *run) readAroundDamage(ctx context.Context, recorder *history.Recorder, 
 	first, second := twice(final)
 
 	if len(running) > 0 {
-		r.moveWorkers(load, down)
+		r.moveWorkers(down)
 		if second == nil {
-			return r.readUntilDeadline(ctx, recorder, load, first)
+			return r.readInTheEnd(ctx, first)
 		}
 		reading, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
-		if err := r.readInTheEnd(reading, recorder, load, first); err != nil || ctx.Err() != nil {
+		if err := r.readInTheEnd(reading, first); err != nil || ctx.Err() != nil {
 			return err
 		}
 		if err := r.stopDamaged(ctx, running, limit); err != nil {
 			r.event(Event{Kind: Noticed, Text: "the final reads were not repeated, because a damaged node could not be stopped: " + err.Error()})
 			return nil
 		}
-		load = r.finalReads
+		defer restartDamaged(ctx, running)
 		first = second()
 		r.ended = time.Now()
+		r.recoverBy = r.recoveryDeadline()
 	}
 
 	r.info.DamagedDown = time.Since(r.info.Origin)
-	r.moveWorkers(load, d.nodes())
-	return r.readUntilDeadline(ctx, recorder, load, first)
+	r.moveWorkers(d.nodes())
+	return r.readInTheEnd(ctx, first)
+}
+
+// restartDamaged undoes [run.stopDamaged], so that recovery is tested on the cluster as the faults left it.
+func restartDamaged(ctx context.Context, nodes []Node) {
+	ctx, cancel := context.WithTimeout(ctx, injectLimit)
+	defer cancel()
+	for _, n := range nodes {
+		if killer, ok := n.(Killer); ok {
+			_ = contain.Do(ctx, faultGrace, killer.Restart) // a damaged node need not start
+		}
+	}
 }
 
 func isDead(ctx context.Context, n Node) bool {
@@ -70,7 +81,7 @@ func isDead(ctx context.Context, n Node) bool {
 // twice returns the final reads, and a function that returns them again once they have been made. That is nil if they cannot be repeated.
 func twice(final Generator) (first Generator, second func() Generator) {
 	if _, adaptive := final.(Observer); !adaptive {
-		reads := &kept{from: final, calls: map[int][]Call{}}
+		reads := keep(final)
 		return reads, func() Generator { return sequence{reads.again(), final} } // the first round may have been cut short
 	}
 	restartable, ok := final.(interface{ Restart() })
@@ -93,11 +104,11 @@ func (s sequence) Next(ask Ask) (Call, bool) {
 	return s[1].Next(ask)
 }
 
-// moveWorkers spreads the workers of some nodes over the others, so that their keys are still read. The load must have ended.
-func (r *run) moveWorkers(load *load, from []string) {
+// moveWorkers spreads the workers of some nodes over the others, so that their keys are still read. The latest round must have ended.
+func (r *run) moveWorkers(from []string) {
 	others := slices.DeleteFunc(slices.Clone(r.serving), func(n Node) bool { return slices.Contains(from, n.Name()) })
 	moved := 0
-	for _, w := range load.workers {
+	for _, w := range r.lastRound.workers {
 		if len(others) > 0 && slices.Contains(from, w.node.Name()) {
 			w.node = others[moved%len(others)]
 			moved++

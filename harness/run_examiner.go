@@ -158,7 +158,12 @@ func (e *Examiner) describe(call Call, r Response) Response {
 const maxQuoted = 200
 
 func (e *Examiner) quote(text string) string {
-	text = strings.Join(strings.Fields(e.secrets.Redact(text)), " ")
+	return oneLine(e.secrets.Redact(text))
+}
+
+// oneLine shortens a text from a server, so that a sentence can quote it.
+func oneLine(text string) string {
+	text = strings.Join(strings.Fields(text), " ")
 	if len(text) > maxQuoted {
 		text = text[:maxQuoted] + "…"
 	}

@@ -4,12 +4,10 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/store"
 )
 
 // lagCheckerOf returns the [LagChecker] of a checker, or nil.
@@ -36,32 +34,45 @@ const quietFailovers = 16
 // lastRoundMargin is how long before the deadline the last round of final reads should have ended.
 const lastRoundMargin = 500 * time.Millisecond
 
-// readUntilDeadline is [run.readInTheEnd] within the time that a run has for its final reads.
-func (r *run) readUntilDeadline(ctx context.Context, recorder *history.Recorder, load *load, final Generator) error {
-	ctx, cancel := context.WithDeadline(ctx, r.ended.Add(readBy))
-	defer cancel()
-	return r.readInTheEnd(ctx, recorder, load, final)
+// nextRound returns a load in which the workers of the latest one make other calls.
+func (r *run) nextRound(calls Generator) *load {
+	r.lastRound = r.lastRound.finalLoad(calls)
+	return r.lastRound
 }
 
 // readOnce makes one round of final reads.
-func (r *run) readOnce(ctx context.Context, round *load) {
-	r.finalReads = round
-	round.run(ctx)
+func (r *run) readOnce(ctx context.Context, calls Generator) {
+	ctx, cancel := context.WithDeadline(ctx, r.ended.Add(readBy))
+	defer cancel()
+	r.nextRound(calls).run(ctx)
 }
 
-// readInTheEnd makes the final reads. It repeats them until ctx ends, while nodes that must converge have not, or while writes
-// that the reads lack may still arrive.
-func (r *run) readInTheEnd(ctx context.Context, recorder *history.Recorder, load *load, final Generator) error {
-	if _, ok := final.(Observer); ok {
-		r.info.FinalAdaptive = true
-		r.readOnce(ctx, load.finalLoad(final))
+// readAdaptively makes final reads that are an [Observer]. If they fail, they can only begin again.
+func (r *run) readAdaptively(ctx context.Context, final Generator) error {
+	r.info.FinalAdaptive = true
+	r.readOnce(ctx, final)
+	_, restart := twice(final)
+	if restart == nil {
 		return nil
 	}
+	return r.retryUnread(ctx, restarted(restart))
+}
 
-	reads := &kept{from: final, calls: map[int][]Call{}}
+// readInTheEnd makes the final reads, and retries those that fail. It repeats all of them while nodes that must converge have not, or while
+// writes that the reads lack may still arrive.
+func (r *run) readInTheEnd(ctx context.Context, final Generator) error {
+	if _, ok := final.(Observer); ok {
+		return r.readAdaptively(ctx, final)
+	}
+
+	reads := keep(final)
 	began := time.Now()
-	r.readOnce(ctx, load.finalLoad(reads))
+	r.readOnce(ctx, reads)
 	roundTime := time.Since(began)
+	if err := r.retryUnread(ctx, reads); err != nil {
+		return err
+	}
+
 	converges := mustConverge(r.info, r.test.Workload.Checker)
 	if r.info.Command != "" && lacksReplicas(r.info, r.test.Workload.Checker) { // a built-in target's stored runs have the repeats
 		converges = false
@@ -71,15 +82,8 @@ func (r *run) readInTheEnd(ctx context.Context, recorder *history.Recorder, load
 		return nil
 	}
 
-	file, err := os.Open(r.folder.Path(store.HistoryFile))
-	if err != nil {
-		return err
-	}
-	defer func() { _ = file.Close() }()
-	follower := history.Follow(file, file.Name())
-
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
-		h, complete, err := r.recordedSoFar(ctx, recorder, follower)
+		h, complete, err := r.recordedSoFar(ctx)
 		if !complete {
 			return err
 		}
@@ -92,7 +96,11 @@ func (r *run) readInTheEnd(ctx context.Context, recorder *history.Recorder, load
 		if lags && time.Since(catchUp.changedAt) < quietTime {
 			pause = min(pause, quietTime/6)
 		}
-		if deadline, _ := ctx.Deadline(); lags {
+		deadline := r.ended.Add(readBy)
+		if limit, isLimited := ctx.Deadline(); isLimited && limit.Before(deadline) {
+			deadline = limit
+		}
+		if lags {
 			// A round that the deadline cuts short would leave some keys with an earlier response.
 			if left := time.Until(deadline) - roundTime - lastRoundMargin; left >= firstPause {
 				pause = min(pause, left)
@@ -100,19 +108,22 @@ func (r *run) readInTheEnd(ctx context.Context, recorder *history.Recorder, load
 				return nil
 			}
 		}
-		if !Wait(ctx, pause) {
+		if !Wait(ctx, min(pause, time.Until(deadline))) || !time.Now().Before(deadline) {
 			return nil
 		}
 		if catchUp != nil {
 			r.info.FinalRepeats++
 		}
-		load = load.finalLoad(reads.again())
-		r.readOnce(ctx, load)
+		r.readOnce(ctx, reads.again())
+		if err := r.retryUnread(ctx, reads); err != nil {
+			return err
+		}
 	}
 }
 
 // recordedSoFar returns the history up to now. It is not complete if there is an error, or if ctx ends first.
-func (r *run) recordedSoFar(ctx context.Context, recorder *history.Recorder, follower *history.Follower) (h history.History, complete bool, err error) {
+func (r *run) recordedSoFar(ctx context.Context) (h history.History, complete bool, err error) {
+	recorder, follower := r.recorder, r.follower
 	// Built-in targets wait for the recorder instead, because that wait is part of their histories in virtual time.
 	if !r.reportsRecovery() && recorder.Flush() != nil {
 		return h, false, nil // closing the recorder reports the error
@@ -126,7 +137,7 @@ func (r *run) recordedSoFar(ctx context.Context, recorder *history.Recorder, fol
 		return h, false, fmt.Errorf("cannot read the history: %w", err)
 	}
 	h.Strikes = r.lanes.snapshot()
-	return h, true, nil
+	return h.WithAccesses(r.info.Accesses), true, nil
 }
 
 // agree reports whether the nodes have answered alike, with everything that was acknowledged.
@@ -226,8 +237,9 @@ func (c *catchUp) awaitElection(ctx context.Context) {
 	}
 
 	// A cluster that has lost its data may never accept a write again, and the remaining time is needed to prove the loss.
-	ctx, cancel := context.WithDeadline(ctx, c.run.ended.Add(settledBy))
+	ctx, cancel := context.WithDeadline(ctx, c.run.recoverBy)
 	defer cancel()
+	defer c.run.postponeDeadlines(settledBy)
 	_, _ = AwaitWritable(ctx, test.Workload, c.run.serving, test.OpTimeout)
 }
 
@@ -259,14 +271,24 @@ func canonical(result any) string {
 
 // kept is a generator whose calls can be made again.
 type kept struct {
-	from  Generator
-	calls map[int][]Call // by worker
+	from     Generator
+	calls    map[int][]Call // by worker
+	finished map[int]bool   // the workers for which it has no more calls
+}
+
+func keep(from Generator) *kept {
+	return &kept{from: from, calls: map[int][]Call{}, finished: map[int]bool{}}
 }
 
 func (k *kept) Next(ask Ask) (Call, bool) {
+	if k.finished[ask.Worker] {
+		return Call{}, false
+	}
 	call, more := k.from.Next(ask)
 	if more {
 		k.calls[ask.Worker] = append(k.calls[ask.Worker], call)
+	} else {
+		k.finished[ask.Worker] = true
 	}
 	return call, more
 }

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
@@ -33,6 +35,8 @@ type load struct {
 	start   time.Time
 	notMade int // calls that fell due while their worker waited for an answer
 
+	hadFailures atomic.Bool // some call was not served
+
 	stop    chan struct{} // closed when no new call may start
 	ended   time.Time     // when stop was closed; valid once it is
 	workers []*worker
@@ -40,14 +44,15 @@ type load struct {
 	closing *sync.WaitGroup // counts those that are done and close their client, also for the final reads
 }
 
-// worker makes calls on one node. Only its current goroutine uses process and rng.
+// worker makes calls on one node. Only its current goroutine uses process, timeout and rng.
 type worker struct {
 	id      int
 	process int // the process number in the history, which changes after each indeterminate operation
 	node    Node
-	rng     *rand.Rand // for the worker's timetable and its pauses
-	slot    int        // the next one of its timetable
-	current Call       // the latest call that the generator gave it; guarded by load.mu
+	timeout time.Duration // of its next call
+	rng     *rand.Rand    // for the worker's timetable and its pauses
+	slot    int           // the next one of its timetable
+	current Call          // the latest call that the generator gave it; guarded by load.mu
 
 	mu       sync.Mutex // guards the fields below, which the watchdog uses too
 	call     int        // changes when a call starts and when it is abandoned
@@ -107,7 +112,7 @@ func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Ti
 	}
 	for id := range test.Concurrency {
 		l.workers = append(l.workers, &worker{
-			id: id, process: id, node: nodes[id%len(nodes)],
+			id: id, process: id, node: nodes[id%len(nodes)], timeout: test.OpTimeout,
 			rng: replay.Rand(test.Seed, streamWorker+uint64(id)),
 		})
 	}
@@ -123,7 +128,7 @@ func (l *load) finalLoad(final Generator) *load {
 	}
 	for _, w := range l.workers {
 		next.workers = append(next.workers, &worker{
-			id: w.id, process: w.process + l.test.Concurrency, node: w.node, rng: w.rng,
+			id: w.id, process: w.process + l.test.Concurrency, node: w.node, timeout: w.timeout, rng: w.rng,
 		})
 	}
 	return next
@@ -232,14 +237,20 @@ func (l *load) generate(w *worker) (call Call, more bool) {
 	return w.current, more
 }
 
-// observe passes the completion of a worker's call to the generator, if that is an [Observer].
+// observe notes the completion of a worker's call, and passes it to the generator if that is an [Observer].
 func (l *load) observe(w *worker, completion history.Op) {
+	if !wasServed(completion) {
+		l.hadFailures.Store(true)
+	}
 	if observer, ok := l.calls.(Observer); ok {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		observer.Observe(w.id, w.current, completion)
 	}
 }
+
+// wasServed reports whether an operation got a response that another attempt would not improve.
+func wasServed(completion history.Op) bool { return completion.Answered() && !completion.Aborted }
 
 // due returns when the next call of a worker is due. Each worker has a timetable of its own, with a call at a random time
 // in the first half of each interval. The calls that fell due while it waited for an answer are not made.
@@ -288,7 +299,7 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	}
 	_, began := l.recorder.Invoke(op)
 	l.meter.invoked(w.id)
-	deadline := time.Now().Add(l.test.OpTimeout)
+	deadline := time.Now().Add(w.timeout)
 	number := w.begin(op, deadline)
 
 	ctx, cancel := context.WithDeadline(l.values, deadline)
@@ -305,7 +316,20 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	}
 	_, ended := l.recorder.Complete(op)
 	l.meter.completed(w.id, op, ended-began)
+	if !op.Answered() && latency.TimedOut(&history.Pair{Call: began, Return: ended}, w.timeout) {
+		l.extendTimeout(w)
+	}
 	return op, false
+}
+
+// generousTimeout is how far the timeout grows once the load is over, so that a slow response is not mistaken for none.
+const generousTimeout = 10 * time.Second
+
+// extendTimeout doubles the timeout of a worker whose call has timed out, if the load is over.
+func (l *load) extendTimeout(w *worker) {
+	if l.final {
+		w.timeout = max(w.timeout, min(2*w.timeout, generousTimeout))
+	}
 }
 
 // invoke makes the call, after connecting if necessary. If it cannot connect, the call certainly had no effect.
@@ -349,7 +373,8 @@ func (l *load) watchdog(over <-chan struct{}) {
 // abandon records the current call of a worker as hung, and starts a new goroutine for the worker.
 func (l *load) abandon(w *worker, op history.Op) {
 	op.Type, op.Hung = history.Info, true
-	op.Error = fmt.Sprintf("hung: the client had not returned %s after its %s timeout, so the operation was abandoned", Grace, l.test.OpTimeout)
+	op.Error = fmt.Sprintf("hung: the client had not returned %s after its %s timeout, so the operation was abandoned", Grace, w.timeout)
+	l.extendTimeout(w)
 	l.recorder.Complete(op)
 	l.meter.completed(w.id, op, 0)
 	l.observe(w, op)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,8 +28,8 @@ const (
 	streamStrike = 3 << 32 // + lane: the seeds of its strikes
 )
 
-// When the steps after the load end at the latest, counted from the end of the load and whatever the system under test
-// does. Only its last calls may take longer, if OpTimeout is above 5 s.
+// When the steps after the load end, counted from the end of the load. A cluster that is slow to recover can postpone the last three by a
+// bounded time: see [run.recoveryDeadline].
 const (
 	healedBy  = 15 * time.Second // all faults are healed
 	settledBy = 28 * time.Second // the cluster has recovered
@@ -45,11 +44,11 @@ const (
 //     server, it checks the workload's contract, and leaves out the operations that break it.
 //  3. Workers make calls, and faults are injected, until the time limit. Each event is written to disk as it happens.
 //  4. All faults are healed, even if something failed.
-//  5. The cluster recovers, and the final reads are made.
+//  5. The cluster recovers, and the final reads are made. Then a write and a read are tried through each node.
 //  6. The history is read back from disk and judged, while the cluster is stopped. Then results.json is written.
 //
-// The target cannot hold up the run: steps 4 to 6 end 45 seconds after the load at the latest, unless the check itself
-// takes longer, the target has an About.Failover, or the final reads are repeated without damaged nodes.
+// The target cannot hold up the run: steps 4 to 6 end at most 90 seconds after the load, plus twice the cluster's start time and twice its
+// About.Failover. Only a long check, a long OpTimeout, final reads without damaged nodes, or a simulation can take longer.
 // If ctx ends during the load, Run skips step 5, judges the operations recorded so far, and sets
 // Results.Interrupted. If ctx ends while the history is judged, the checker has 20 more seconds to finish.
 //
@@ -175,8 +174,15 @@ type run struct {
 	found    atomic.Bool // see Status.Found
 
 	loading    atomic.Pointer[activeLoad] // nil before the load
-	finalReads *load                      // the latest round of them; nil before the first
 	shouldStop func() bool                // see recording.Options; may be nil
+
+	startTime time.Duration // how long the cluster took to start
+
+	// These are set when the load has ended.
+	recoverBy time.Time
+	lastRound *load // the load, or the latest round of final reads
+	recorder  *history.Recorder
+	follower  *history.Follower // reads what the recorder has written
 
 	events   *eventLog
 	happened occurrences // for the faults that wait for an event
@@ -286,6 +292,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	defer load.closing.Wait() // a client may report its own failure when it is closed
 	r.runLoad(ctx, recorder, load)
 	r.ended = load.ended.Add(2 * AboutOf(r.test.Target).Failover)
+	r.recoverBy = r.recoveryDeadline()
 	r.info.LoadEnd, r.info.NotMade = load.ended.Sub(origin), load.notMade
 	if gone := context.Cause(r.lost); gone != nil { // then no fault can be healed, which is not worth an error
 		return errors.Join(gone, wrap("write the faults", strikes.Err()))
@@ -299,19 +306,39 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 		return nil
 	}
 	r.settle(ctx)
-	if final != nil && !r.caught.Load() {
-		doing := "reading every key"
-		if mustConverge(r.info, r.test.Workload.Checker) {
-			doing = "reading from every node until all nodes agree"
-		}
-		r.watcher.phase(PhaseFinal, doing, 0)
-		r.info.FinalStart = time.Since(origin)
-		if d := damageIn(r.lanes.snapshot()); len(d) > 0 {
-			return r.readAroundDamage(ctx, recorder, load, final, d)
-		}
-		return r.readUntilDeadline(ctx, recorder, load, final)
+	if r.caught.Load() {
+		return nil
 	}
-	return nil
+
+	file, err := os.Open(r.folder.Path(store.HistoryFile))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = file.Close() }()
+	r.recorder = recorder
+	r.follower = history.Follow(file, file.Name())
+	r.lastRound = load
+	if err := r.readFinally(ctx, final); err != nil || ctx.Err() != nil || r.lost.Err() != nil {
+		return err
+	}
+	return r.testRecovery(ctx, load)
+}
+
+// readFinally makes the final reads, if the workload has any.
+func (r *run) readFinally(ctx context.Context, final Generator) error {
+	if final == nil {
+		return nil
+	}
+	doing := "reading every key"
+	if mustConverge(r.info, r.test.Workload.Checker) {
+		doing = "reading from every node until all nodes agree"
+	}
+	r.watcher.phase(PhaseFinal, doing, 0)
+	r.info.FinalStart = time.Since(r.info.Origin)
+	if d := damageIn(r.lanes.snapshot()); len(d) > 0 {
+		return r.readAroundDamage(ctx, final, d)
+	}
+	return r.readInTheEnd(ctx, final)
 }
 
 // runLoad runs the workers and the faults concurrently until the time limit. Then no new call is made and no new fault
@@ -364,26 +391,4 @@ func healErrors(strikes []history.Strike) error {
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// settle waits until the cluster has recovered from the faults. A cluster that is no [Recoverer] counts as recovered at
-// once.
-func (r *run) settle(ctx context.Context) {
-	recoverer, ok := r.cluster.(Recoverer)
-	if !ok {
-		r.info.Recovered = true
-		return
-	}
-	r.watcher.phase(PhaseHeal, "waiting for every replica to catch up", settledBy)
-	waiting, cancel := context.WithDeadline(ctx, r.ended.Add(settledBy))
-	defer cancel()
-	if err := contain.Do(waiting, callGrace, recoverer.Recovered); err != nil {
-		r.test.Log.Warn("the cluster did not recover", "error", err)
-		if ctx.Err() == nil {
-			cause, _, _ := strings.Cut(err.Error(), "\n")
-			r.event(Event{Kind: Noticed, Text: "after the faults were healed, the cluster was still not ready: " + cause})
-		}
-		return
-	}
-	r.info.Recovered = true
 }

@@ -111,14 +111,15 @@ func TestARunThatProvesNothingIsUnknown(t *testing.T) {
 			ErrNoCandidate.Error()},
 		"it never recovered": {func(test *Test) { test.Target = fakeTarget{settle: errors.New("still behind")} },
 			"the cluster did not recover in time"},
-		"it dies at second 8 of 10": {func(test *Test) {
+		"it dies without a fault": {func(test *Test) {
+			test.Nemesis = nil
 			test.Target = fakeTarget{answer: func(ctx context.Context, node string, n int) (Result, error) {
 				if n > 8*3*200 { // each of three workers makes 200 calls a second
 					return never(ctx, node, n)
 				}
 				return okAfter(ctx, 5*time.Millisecond)
 			}}
-		}, "0 of 1 key could be read after the load"},
+		}, "writes still failed at the end of the run"},
 		"the checker is undecided": {func(test *Test) {
 			test.Workload = fakeWorkload(func(history.History) Verdict { return Verdict{Reason: "out of time"} })
 		}, "out of time"},

@@ -117,7 +117,7 @@ func (f stubbornFault) Inject(ctx context.Context, cluster Cluster, rng *rand.Ra
 	return injection, err
 }
 
-// Whatever a target does, the run ends 45 seconds after its load at the latest, and what was recorded is judged.
+// Whatever a target does, the run ends 90 seconds after its load at the latest, and what was recorded is judged.
 func TestNoTargetHoldsUpARun(t *testing.T) {
 	const load = 10 * time.Second
 	valid := []string{"Stop", "Leaders", "ProcessState", "Close", "Inject"} // these cost no verdict
@@ -146,7 +146,7 @@ func TestNoTargetHoldsUpARun(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					began := time.Now()
 					res, _ := Run(t.Context(), test)
-					if took := time.Since(began); took > load+stoppedBy {
+					if took := time.Since(began); took > load+90*time.Second {
 						t.Errorf("the run took %s", took)
 					}
 					if len(res.Checks) == 0 || res.Ops.OK == 0 {

@@ -98,7 +98,7 @@ func hasOnlyWeakChecks(res harness.Results) bool {
 
 func causeOfRule(name string) Cause {
 	switch name {
-	case rulename.Recovered, rulename.AvailableAtEnd:
+	case rulename.Recovered, rulename.AvailableAtEnd, rulename.EveryKey:
 		return NoRecovery
 	case rulename.EnoughOperations:
 		return FewOperations

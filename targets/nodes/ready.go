@@ -23,6 +23,9 @@ const (
 	patience   = 5 * time.Second // until the progress says what a node waits for
 )
 
+// pollInterval grows with the time spent waiting, so that a simulation can afford to wait for minutes.
+func pollInterval(began time.Time) time.Duration { return max(readyPace, time.Since(began)/200) }
+
 // withStartLimit sets a deadline if the caller has set none.
 func withStartLimit(ctx context.Context) (context.Context, context.CancelFunc) {
 	if _, limited := ctx.Deadline(); limited {
@@ -148,12 +151,11 @@ func (c *Cluster) ready(ctx context.Context) error {
 // process of the node has, with the last lines of the logs. It returns a refusal at once.
 func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) error) error {
 	var why error
-	var startup startupWatch
+	began := time.Now()
 	ports := portWatch{node: n, polled: time.Now()}
 	for limit, told := askLimit, time.Now(); ; {
 		asking, cancel := context.WithTimeout(ctx, limit)
 		err := request(asking, n)
-		startup.observe(err, asking.Err() != nil)
 		if asking.Err() != nil {
 			limit = min(2*limit, longestAsk)
 		}
@@ -175,8 +177,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 			n.cluster.env.Progress("waiting for " + n.name + ": " + first)
 			told = time.Now()
 		}
-		if !harness.Wait(ctx, readyPace) {
-			startup.report(n)
+		if !harness.Wait(ctx, pollInterval(began)) {
 			if ports.elsewhere != nil {
 				why = ports.elsewhere
 			}
@@ -269,6 +270,7 @@ func (c *Cluster) Recovered(ctx context.Context) error {
 // poll repeats a check until it succeeds or ctx ends. Each attempt has a time limit.
 func poll(ctx context.Context, check func(context.Context) error) error {
 	var cause error
+	began := time.Now()
 	for {
 		asking, cancel := context.WithTimeout(ctx, askLimit)
 		err := check(asking)
@@ -279,7 +281,7 @@ func poll(ctx context.Context, check func(context.Context) error) error {
 		if cause == nil || ctx.Err() == nil { // an attempt that was cut short says nothing
 			cause = err
 		}
-		if !harness.Wait(ctx, readyPace) {
+		if !harness.Wait(ctx, pollInterval(began)) {
 			return cause
 		}
 	}

@@ -1,0 +1,160 @@
+package harness
+
+import (
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
+)
+
+// RecoveryTest is the evidence for [Recovers]. After the final reads, the load resumes until every node serves its clients as it did
+// before, or until a deadline. Those operations are not part of the history.
+type RecoveryTest struct {
+	End      time.Duration `json:"end_ns"` // relative to [RunInfo].Origin
+	Attempts []Attempts    `json:"attempts"`
+}
+
+// Attempts summarizes the writes, or the reads, that were sent to one node.
+type Attempts struct {
+	Node   string `json:"node"`
+	Writes bool   `json:"writes"`
+	Served bool   `json:"served"` // a read succeeded, or a write changed something
+	// Failures counts those since the last success. The first of them was invoked at FailingSince.
+	Failures     int             `json:"failures,omitempty"`
+	FailingSince time.Duration   `json:"failing_since_ns,omitempty"`
+	LastFailure  FailedOperation `json:"last_failure,omitzero"`
+}
+
+// FailedOperation is an operation that a node did not serve.
+type FailedOperation struct {
+	F         string        `json:"f"`
+	Key       string        `json:"key,omitempty"`
+	End       time.Duration `json:"end_ns"`
+	Error     string        `json:"error"`
+	TimedOut  bool          `json:"timed_out,omitempty"`
+	Malformed bool          `json:"malformed,omitempty"`
+}
+
+func failureOf(p *history.Pair, timeout time.Duration) FailedOperation {
+	return FailedOperation{
+		F: p.F, Key: p.Key, End: max(p.Call, p.Return), Error: oneLine(p.Error), TimedOut: latency.TimedOut(p, timeout), Malformed: p.Malformed,
+	}
+}
+
+// service says which nodes served clients in some period.
+type service []Attempts
+
+// serviceOf summarizes some of the operations of a history.
+func serviceOf(h history.History, timeout time.Duration, counts func(*history.Pair) bool) service {
+	s := service{}
+	for i := range h.Pairs {
+		if p := &h.Pairs[i]; counts(p) {
+			s.add(p, timeout)
+		}
+	}
+	return s
+}
+
+// add counts an operation. A write that rightly changes nothing, such as an attempt to acquire a lock that is held, is neither a success
+// nor a failure: a read-only server responds to it in the same way.
+func (s *service) add(p *history.Pair, timeout time.Duration) {
+	writes := p.Stores()
+	if p.ConditionFailed || writes && p.Outcome == history.OK && p.Output == false {
+		return
+	}
+	i := s.index(p.Node, writes)
+	if i < 0 {
+		i = len(*s)
+		*s = append(*s, Attempts{Node: p.Node, Writes: writes})
+	}
+
+	a := &(*s)[i]
+	if p.Outcome == history.OK {
+		*a = Attempts{Node: p.Node, Writes: writes, Served: true}
+		return
+	}
+	if a.Failures == 0 {
+		a.FailingSince = p.Call
+	}
+	a.Failures++
+	a.LastFailure = failureOf(p, timeout)
+}
+
+func (s service) index(node string, writes bool) int {
+	return slices.IndexFunc(s, func(a Attempts) bool { return a.Node == node && a.Writes == writes })
+}
+
+// on returns the attempts on a node, which have neither a success nor a failure if there were none.
+func (s service) on(node string, writes bool) Attempts {
+	if i := s.index(node, writes); i >= 0 {
+		return s[i]
+	}
+	return Attempts{Node: node, Writes: writes}
+}
+
+// servedAnywhere reports whether some node served writes, or reads.
+func (s service) servedAnywhere(writes bool) bool {
+	return slices.ContainsFunc(s, func(a Attempts) bool { return a.Writes == writes && a.Served })
+}
+
+// normalService is how a cluster served its clients during the load, and so how it must serve them after the faults.
+type normalService struct {
+	load    service
+	healthy service // before the first fault
+	ready   bool    // the target says that all nodes have recovered
+}
+
+// normalServiceOf leaves out the damaged nodes, which need not recover.
+func normalServiceOf(h history.History, info RunInfo) normalService {
+	h = withoutDamagedClients(h)
+	firstFault := never
+	for _, s := range h.Strikes {
+		if s.Struck() {
+			firstFault = min(firstFault, s.Began)
+		}
+	}
+	return normalService{
+		load:    serviceOf(h, info.OpTimeout, func(p *history.Pair) bool { return !p.Final }),
+		healthy: serviceOf(h, info.OpTimeout, func(p *history.Pair) bool { return !p.Final && p.End >= 0 && p.Return <= firstFault }),
+		ready:   info.Recovered,
+	}
+}
+
+// shortfall is a node that no longer serves writes, or reads.
+type shortfall struct {
+	Attempts
+	everywhere bool // nor does any other node
+}
+
+// shortfalls returns the differences from the normal service. Those of the whole cluster come first, and writes before reads.
+func (n normalService) shortfalls(now service) []shortfall {
+	var ofCluster, ofNodes []shortfall
+	for _, writes := range []bool{true, false} {
+		for _, before := range n.load {
+			after := now.on(before.Node, writes)
+			switch {
+			case before.Writes != writes || !before.Served || after.Served:
+			case !now.servedAnywhere(writes):
+				ofCluster = append(ofCluster, shortfall{Attempts: after, everywhere: true})
+			case !n.isHealthyReplica(after, now):
+				ofNodes = append(ofNodes, shortfall{Attempts: after})
+			}
+		}
+	}
+	return append(ofCluster, ofNodes...)
+}
+
+// isHealthyReplica reports whether a node turns requests away as some node did before the first fault. In such a system only the primary
+// serves them, and a failover changes which node that is.
+func (n normalService) isHealthyReplica(a Attempts, now service) bool {
+	isUp := n.ready || now.on(a.Node, !a.Writes).Served
+	return isUp && a.Failures > 0 && slices.ContainsFunc(n.healthy, func(replica Attempts) bool {
+		return replica.Writes == a.Writes && !replica.Served && (replica.LastFailure.TimedOut || !a.LastFailure.TimedOut)
+	})
+}
+
+// showsReplicas reports whether every node had a write, or a read, before the first fault. If not, it is unknown whether replicas serve them.
+func (n normalService) showsReplicas(writes bool) bool {
+	return !slices.ContainsFunc(n.load, func(a Attempts) bool { return a.Writes == writes && n.healthy.index(a.Node, writes) < 0 })
+}

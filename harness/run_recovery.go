@@ -1,0 +1,141 @@
+package harness
+
+import (
+	"context"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
+)
+
+// simulatedRecoveryTime is how much longer a simulated cluster may take to recover. Virtual time is cheap, so a simulation can wait long
+// enough to tell a slow cluster from one that is stuck.
+const simulatedRecoveryTime = 5 * time.Minute
+
+// recoveryDeadline returns when the cluster must work again. A restart gets twice as long as the first start, because it also has data
+// to recover.
+func (r *run) recoveryDeadline() time.Time {
+	deadline := r.ended.Add(settledBy + 2*r.startTime)
+	if r.test.Runtime == VirtualRuntime {
+		deadline = deadline.Add(simulatedRecoveryTime)
+	}
+	return deadline
+}
+
+// postponeDeadlines leaves the remaining steps their usual time, if a step has ended after its own deadline, such as [settledBy].
+func (r *run) postponeDeadlines(stepEndsBy time.Duration) {
+	r.ended = later(r.ended, time.Now().Add(-stepEndsBy))
+}
+
+// settle waits until the cluster reports that it has recovered from the faults. A cluster that is no [Recoverer] has nothing to report.
+func (r *run) settle(ctx context.Context) {
+	recoverer, ok := r.cluster.(Recoverer)
+	if !ok {
+		r.info.Recovered = true
+		return
+	}
+	r.watcher.phase(PhaseHeal, "waiting for every replica to catch up", r.recoverBy.Sub(r.ended))
+	waiting, cancel := context.WithDeadline(ctx, r.recoverBy)
+	defer cancel()
+	defer r.postponeDeadlines(settledBy)
+	if err := contain.Do(waiting, callGrace, recoverer.Recovered); err != nil {
+		r.test.Log.Warn("the cluster did not recover", "error", err)
+		if ctx.Err() == nil {
+			cause, _, _ := strings.Cut(err.Error(), "\n")
+			r.event(Event{Kind: Noticed, Text: "after the faults were healed, the cluster was still not ready: " + cause})
+		}
+		return
+	}
+	r.info.Recovered = true
+}
+
+// testRecovery resumes the load until the cluster serves its clients as it did before, or until the deadline. It comes after the final
+// reads, because its writes could hide lost ones. It makes the workload's own calls, because the server is known to support those.
+func (r *run) testRecovery(ctx context.Context, loaded *load) error {
+	h, complete, err := r.recordedSoFar(ctx)
+	if !complete {
+		return err
+	}
+	r.watcher.phase(PhaseFinal, "testing a write and a read on every node", 0)
+	testing, cancel := context.WithDeadline(ctx, later(r.recoverBy, time.Now().Add(readBy-settledBy)))
+	defer cancel()
+
+	calls := &recoveryCalls{
+		from: loaded.calls, began: loaded.start, info: &r.info, normal: normalServiceOf(h, r.info),
+		latest: map[int]history.Pair{}, pauses: map[int]time.Duration{}, served: service{},
+	}
+	resumed := r.nextRound(calls)
+	resumed.meter = &meter{}
+	resumed.recorder = history.NewRecorder(io.Discard, loaded.origin)
+	resumed.run(testing)
+	r.postponeDeadlines(readBy)
+
+	if ctx.Err() == nil {
+		r.info.Recovery = &RecoveryTest{End: time.Since(loaded.origin), Attempts: calls.served}
+	}
+	return resumed.recorder.Close()
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+// nextPause slows a worker down. A healthy cluster passes at once, and one that is stuck gets about a hundred calls from each worker. After
+// a response the pause grows only slowly, because a workload such as that of locks may need many calls to reach a new key.
+func nextPause(pause time.Duration, completion history.Op) time.Duration {
+	if wasServed(completion) {
+		return pause + 200*time.Microsecond
+	}
+	return pause + pause/10 + time.Millisecond
+}
+
+// recoveryCalls generates the calls of the load until their responses show that the cluster has recovered.
+type recoveryCalls struct {
+	from   Generator
+	began  time.Time // the start of the load, from which its generator counts time
+	info   *RunInfo
+	normal normalService
+
+	latest    map[int]history.Pair  // the latest invocation of each worker
+	pauses    map[int]time.Duration // before the next call of each worker
+	served    service
+	recovered bool
+}
+
+func (c *recoveryCalls) Next(ask Ask) (Call, bool) {
+	if c.recovered {
+		return Call{}, false
+	}
+	ask.Now = time.Since(c.began)
+	call, more := c.from.Next(ask)
+	call.Pause = max(call.Pause, c.pauses[ask.Worker])
+	c.latest[ask.Worker] = history.Pair{
+		F: call.F, Key: call.Key, Input: call.Value, Declared: c.info.Accesses[call.F], Call: time.Since(c.info.Origin) + call.Pause,
+	}
+	return call, more
+}
+
+func (c *recoveryCalls) Observe(worker int, call Call, completion history.Op) {
+	if observer, ok := c.from.(Observer); ok {
+		observer.Observe(worker, call, completion)
+	}
+
+	c.pauses[worker] = nextPause(c.pauses[worker], completion)
+
+	p := c.latest[worker]
+	p.Node = completion.Node
+	p.Return = time.Since(c.info.Origin)
+	p.Outcome = completion.Type
+	p.Output = completion.Value
+	p.Error = completion.Error
+	p.Hung = completion.Hung
+	p.ConditionFailed = completion.ConditionFailed
+	p.Malformed = completion.Malformed
+	c.served.add(&p, c.info.OpTimeout)
+	c.recovered = len(c.normal.shortfalls(c.served)) == 0
+}

@@ -1,0 +1,107 @@
+package harness
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// retriable are final reads that can be made again.
+type retriable interface {
+	// retries returns the calls for some unread keys.
+	retries(unread []*keyReads, workers int) Generator
+	// isCutShort reports whether some of the calls have never been made.
+	isCutShort(workers int) bool
+}
+
+// restarted are final reads that can only begin again.
+type restarted func() Generator
+
+func (restart restarted) retries([]*keyReads, int) Generator { return restart() }
+func (restarted) isCutShort(int) bool                        { return false }
+
+// retryUnread repeats final reads until every key with an acknowledged write has been read, or until the cluster's time to recover is
+// over.
+func (r *run) retryUnread(ctx context.Context, reads retriable) error {
+	workers := r.test.Concurrency
+	r.info.FinalCutShort = reads.isCutShort(workers)
+	if !r.lastRound.hadFailures.Load() && !r.info.FinalCutShort {
+		return nil
+	}
+	retrying, cancel := context.WithDeadline(ctx, r.recoverBy.Add(readBy-settledBy))
+	defer cancel()
+
+	pause := firstPause
+	before := 0 // keys that were unread before the last round
+	for {
+		h, complete, err := r.recordedSoFar(retrying)
+		if !complete {
+			return err
+		}
+		rec := Recorded{Info: r.info, History: h}
+		unread := unreadKeys(rec)
+		if len(withoutDamagedNodes(rec).Info.ServingNodes()) == 0 || len(unread) == 0 && !r.info.FinalCutShort {
+			return nil
+		}
+
+		if len(unread) < before {
+			pause = firstPause
+		}
+		before = len(unread)
+		r.watcher.detail("retrying the final reads that failed")
+		if !Wait(retrying, pause) {
+			return nil
+		}
+		pause = min(2*pause, longestPause)
+
+		r.nextRound(reads.retries(unread, workers)).run(retrying)
+		r.info.FinalCutShort = reads.isCutShort(workers)
+		r.postponeDeadlines(settledBy)
+	}
+}
+
+func (k *kept) isCutShort(workers int) bool { return len(k.finished) < workers }
+
+// retries returns a generator of the calls for some unread keys, followed by those that an earlier round did not get to. Each retry of
+// a key goes to the next worker, and so to the next node.
+func (k *kept) retries(unread []*keyReads, workers int) Generator {
+	calls := map[finalKey]Call{}
+	for _, worker := range slices.Sorted(maps.Keys(k.calls)) {
+		for _, call := range k.calls[worker] {
+			calls[finalKeyOf(call.Key, call.Value)] = call
+		}
+	}
+
+	// A round may end early, so the keys with the fewest attempts come first.
+	slices.SortStableFunc(unread, func(a, b *keyReads) int { return a.failures - b.failures })
+	retries := &again{left: map[int][]Call{}}
+	for _, key := range unread {
+		if call, found := calls[key.id]; found {
+			worker := (key.lastFailure.Process + 1) % workers
+			retries.left[worker] = append(retries.left[worker], call)
+		}
+	}
+	return &untilFailing{from: sequence{retries, k}, failures: map[int]int{}}
+}
+
+// untilFailing ends a worker's calls after several failures in a row, so that a node that is down does not fill the history.
+type untilFailing struct {
+	from     Generator
+	failures map[int]int // by worker
+}
+
+func (u *untilFailing) Next(ask Ask) (Call, bool) {
+	if u.failures[ask.Worker] >= backoffAfter {
+		return Call{}, false
+	}
+	return u.from.Next(ask)
+}
+
+func (u *untilFailing) Observe(worker int, _ Call, completion history.Op) {
+	u.failures[worker]++
+	if wasServed(completion) {
+		u.failures[worker] = 0
+	}
+}
