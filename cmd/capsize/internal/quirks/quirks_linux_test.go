@@ -1,0 +1,150 @@
+package quirks
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/nemesis"
+	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+	"github.com/capsize-dev/capsize/targets/program"
+	"github.com/capsize-dev/capsize/workloads"
+)
+
+var casesSeed = flag.Uint64("cases.seed", 1, "the seed of the runs, which also chooses the sample of workloads")
+
+func TestMain(m *testing.M) {
+	if !capsizetest.IsCapsize() {
+		testtier.Overlap(4)
+	}
+	os.Exit(capsizetest.Main(m))
+}
+
+// runtime is where the server runs.
+type runtime struct {
+	name, runtime string
+	compiled      bool // capsize gets an executable, and not its source
+	canFork       bool
+	delay         time.Duration // of the slow ways: in simulation, far beyond the deadline of real time
+}
+
+var runtimes = []runtime{
+	{name: "simulated", runtime: harness.VirtualRuntime, delay: 90 * time.Second},
+	{name: "supervised", runtime: harness.VirtualRuntime, compiled: true, canFork: true, delay: 90 * time.Second},
+	{name: "native", runtime: harness.NativeRuntime, compiled: true, canFork: true, delay: 15 * time.Second},
+	{name: "containers", runtime: harness.ContainerRuntime, canFork: true, delay: 15 * time.Second},
+}
+
+// testCase is one run.
+type testCase struct {
+	way      way
+	runtime  runtime
+	workload harness.Workload
+}
+
+func (c testCase) applies() bool {
+	accesses := harness.AccessesOf(c.workload.Checker)
+	hasReads := slices.ContainsFunc(c.workload.Kinds, func(f string) bool { return accesses[f] == history.Reads || accesses[f] == history.Transacts })
+	return (hasReads || !c.way.needsReads) && (c.runtime.canFork || !c.way.forks)
+}
+
+// plan restarts every node once, when most of the load is over.
+func (c testCase) plan(executable string) plans.Plan {
+	command := plans.Command{"go", "run", "./testdata/quirky"}
+	if c.runtime.compiled {
+		command = plans.Command{executable}
+	}
+	fault := "kill:all"
+	if c.way.losesPower {
+		fault = "unplug:all"
+	}
+	return plans.Plan{
+		Run: append(command, c.way.name, "{name}", c.runtime.delay.String()), Speaks: "http", Runtime: c.runtime.runtime, Nodes: 3,
+		Workload: c.workload.Name, Seed: casesSeed, Rate: 100, TimeLimit: 7 * time.Second, OpTimeout: opTimeout, Failover: 100 * time.Millisecond,
+		Schedule: []nemesis.Line{{At: 5 * time.Second, For: 500 * time.Millisecond, Fault: fault}},
+	}
+}
+
+// httpWorkloads returns the workloads of the catalogue that the server's protocol has.
+func httpWorkloads(t *testing.T) []harness.Workload {
+	target, err := program.Target(plans.Plan{Run: plans.Command{"true"}, Speaks: "http"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.DeleteFunc(workloads.All(), func(w harness.Workload) bool { return w.Accepts(harness.AboutOf(target).Client) != nil })
+}
+
+// cases returns the runs of a way. The sample is one of them, in simulation, with a workload that differs from way to way.
+func cases(index int, all []harness.Workload) []testCase {
+	var full []testCase
+	for _, r := range runtimes {
+		for i := range all {
+			c := testCase{ways[index], r, all[(i+index+int(*casesSeed))%len(all)]}
+			if c.applies() {
+				full = append(full, c)
+			}
+		}
+	}
+	return testtier.Sweep(full[:1], full)
+}
+
+func TestBrokenServersAreNeverValidAndOddOnesAlwaysAre(t *testing.T) {
+	nativetest.Need(testtier.System(t))
+	executable := filepath.Join(t.TempDir(), "quirky")
+	build := exec.Command("go", "build", "-o", executable, "./testdata/quirky")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+
+	all := httpWorkloads(t)
+	for i := range ways {
+		for _, c := range cases(i, all) {
+			t.Run(fmt.Sprintf("%s/%s/%s", c.runtime.name, c.way.name, c.workload.Name), func(t *testing.T) {
+				t.Parallel()
+				if c.runtime.runtime == harness.ContainerRuntime {
+					containerstest.Need(testtier.System(t))
+				}
+				c.check(t, run(t, c.plan(executable)))
+			})
+		}
+	}
+}
+
+func run(t *testing.T, p plans.Plan) harness.Results {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "plan.yaml")
+	if err := os.WriteFile(file, p.Text(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return capsizetest.Run(t, "run", file, "--allow-command", "--json", "--out", dir)
+}
+
+func (c testCase) check(t *testing.T, res harness.Results) {
+	breaks := func(g harness.Guarantee) bool {
+		return res.Verdict == harness.Invalid && len(res.Findings) > 0 && !slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Guarantee != g })
+	}
+	isRight := map[outcome]bool{
+		valid:        res.Verdict == harness.Valid,
+		noRecovery:   breaks(harness.Recovers),
+		crash:        breaks(harness.StaysUp),
+		lostData:     res.Verdict == harness.Invalid && res.Findings[0].Check != "",
+		inconclusive: res.Verdict == harness.Unknown && strings.Contains(res.Reason, c.way.unsyncedIn),
+	}
+	t.Logf("%s: %s", res.Verdict, res.Reason)
+	if !isRight[c.way.want] {
+		t.Errorf("the verdict is wrong; the findings are %q, and the notes are %q", capsizetest.Anomalies(res), res.Notes)
+	}
+}
