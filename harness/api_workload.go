@@ -74,7 +74,8 @@ type Workload struct {
 	// call templates of a user's server the workload needs, and a swarm favors lists. It is empty for any other kind of data.
 	Datatype string
 	// New returns new generators: one for the load, which never ends, and one for the final reads after the cluster has
-	// recovered, which does. The second may be nil.
+	// recovered, which does. The second may be nil. A final read that fails may be made again, by another worker. Afterwards the
+	// first generator makes a few more calls, which test [Recovers] and are not recorded.
 	New    func(Load) (calls, final Generator)
 	Invoke Invoker
 	// Accepts returns nil if the client has the methods that the workload needs, and otherwise an error that says what

@@ -233,26 +233,13 @@ func (b *sequenceBuilder) addArrival(m messages.Message, need why.Need) {
 	b.add(row)
 }
 
-// lastError returns the last client error if the cluster did not recover. For any other violation, it returns "".
-func (b *sequenceBuilder) lastError() string {
-	if b.e.Violation.Finding.Guarantee != harness.Recovers {
-		return ""
-	}
-	for _, p := range slices.Backward(b.in.History.Pairs) {
-		if p.Error != "" {
-			return "last error: " + clean(p.Error, 200)
-		}
-	}
-	return ""
-}
-
 // addViolation draws the operations of the example, or the event if the violation has no operations.
 func (b *sequenceBuilder) addViolation() {
 	v := b.e.Violation
 	f := v.Finding
 	if len(f.Ops) == 0 {
 		if !slices.ContainsFunc(b.rows, func(r *sequenceRow) bool { return r.at == v.At && strings.HasSuffix(r.Class, " bad") }) {
-			b.add(sequenceRow{at: v.At, stage: stageEffect, Class: "call bad", nodes: []string{v.Node}, Text: clean(f.Summary, 300), Note: b.lastError()})
+			b.add(sequenceRow{at: v.At, stage: stageEffect, Class: "call bad", nodes: []string{v.Node}, Text: clean(f.Summary, 300)})
 		}
 		return
 	}
