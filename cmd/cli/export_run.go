@@ -44,7 +44,7 @@ func (a *app) exportZip(ctx context.Context, ref, out string, e export, toStdout
 	var info harness.RunInfo
 	_ = folder.ReadJSON(store.RunFile, &info) // without it, repro says what is missing
 	fmt.Fprintln(a.Stderr, "wrote", e.file)
-	console.PrintSteps(a.Stderr, cmdline.New("repro", e.file).Allowing(info.Command != "").Typed())
+	console.PrintSteps(a.Stderr, cmdline.New("repro", e.file).Allowing(info.NeedsTrust()).Typed())
 	return nil
 }
 
@@ -56,7 +56,7 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 	}
 	if len(s.Results.Findings) == 0 {
 		refusal := advice.Refuse("%s is a plan, but a Go test can only be exported from a recorded run with a violation", ref)
-		return console.Suggest(refusal, cmdline.New("run", ref).Allowing(s.Plan.IsProgram()))
+		return console.Suggest(refusal, cmdline.New("run", ref).Allowing(s.Plan.NeedsTrust()))
 	}
 	text, err := gotest.Generate(ctx, a.runner, s, e.file)
 	if err == nil {

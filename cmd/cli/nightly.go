@@ -141,7 +141,7 @@ func (a *app) readCases(ctx context.Context, args []string) ([]nightly.Test, err
 		return nil, err
 	}
 	for _, plan := range repeated {
-		if err := a.gate.Admit(plan.Commands(), nightly.FileOf(plan)); err != nil {
+		if err := a.gate.AdmitPlan(plan.Plan, nightly.FileOf(plan)); err != nil {
 			return nil, err
 		}
 	}

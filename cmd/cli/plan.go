@@ -54,7 +54,7 @@ func (a *app) underFile(flags plans.Plan, path string) (plans.Plan, error) {
 	}
 
 	// In the file alone, an upgrade names a version. Together with a server's command from the flags, it is a command itself.
-	if !file.IsProgram() && file.UpgradeTo+file.UpgradeFrom != "" {
+	if merged.IsProgram() && !file.IsProgram() && file.UpgradeTo+file.UpgradeFrom != "" {
 		return merged, a.gate.Admit(merged.Commands(), path)
 	}
 	return merged, nil

@@ -87,7 +87,7 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 	}
 	if v.Want == (nights.Fingerprint{}) {
 		refusal := advice.Refuse("%s is a plan, but shrink needs a recorded run with a violation", ref)
-		return console.Suggest(refusal, cmdline.New("run", ref).Allowing(v.Plan.IsProgram()))
+		return console.Suggest(refusal, cmdline.New("run", ref).Allowing(v.Plan.NeedsTrust()))
 	}
 	if err := v.LookFor(wanted); err != nil {
 		return err
@@ -205,7 +205,7 @@ func (o shrinkOutcome) anomaly() string { return report.Printable(o.original.Ano
 // save adds the plan, the counterexample and new reports to the run directory of the smallest plan.
 func (o shrinkOutcome) save(ctx context.Context) error {
 	folder := store.Folder{Dir: o.RunDir}
-	again := cmdline.New("run", store.ReproFile).Allowing(o.Plan.IsProgram())
+	again := cmdline.New("run", store.ReproFile).Allowing(o.Plan.NeedsTrust())
 	comment := fmt.Sprintf("The smallest plan found that reproduces this violation: %s in %s.\n", o.anomaly(), o.Plan.Target) +
 		fmt.Sprintf("The violation recurred in %s. To repeat it: %s", o.Rate, again.Typed())
 	if err := o.Plan.Save(folder, comment); err != nil {
@@ -256,7 +256,7 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 	}
 	fmt.Fprintf(w, "  plan    %s\n", filepath.Join(o.RunDir, store.ReproFile))
 	fmt.Fprintf(w, "  do      %s\n", cmdline.New("explain", o.RunDir).Typed())
-	fmt.Fprintf(w, "          %s\n", cmdline.New("export", o.RunDir).Allowing(o.Plan.IsProgram()).With("to", "gotest").Typed())
+	fmt.Fprintf(w, "          %s\n", cmdline.New("export", o.RunDir).Allowing(o.Plan.NeedsTrust()).With("to", "gotest").Typed())
 }
 
 // printSites lists the call sites of the smallest plan. It calls a site needed only if the search is complete, because an unfinished

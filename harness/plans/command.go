@@ -86,13 +86,20 @@ func (p Plan) IsProgram() bool {
 // Server returns a plan with only the keys that describe the server.
 func (p Plan) Server() Plan { return plankey.Only(keys, plankey.Program|plankey.Server, p) }
 
-// Commands returns, as keys with values, what the plan would run on this machine and what that would get to see.
+// Commands returns, as keys with values, what the plan would run on this machine and what that would get to see. For a built-in
+// target, these are the environment variables that could make it run code.
 func (p Plan) Commands() (lines []string) {
-	if !p.IsProgram() {
-		return nil
+	if p.IsProgram() {
+		return p.commands()
 	}
-	return p.commands()
+	if variables := plankey.VariablesToTrust(p.Env); len(variables) > 0 {
+		return []string{"env: " + Command(variables).String()}
+	}
+	return nil
 }
+
+// NeedsTrust reports whether a file with the plan runs only if the user trusts it or allows its commands.
+func (p Plan) NeedsTrust() bool { return p.IsProgram() || len(p.Commands()) > 0 }
 
 func (p Plan) commands() (lines []string) {
 	for _, key := range keysThat(plankey.Executes) {

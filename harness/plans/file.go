@@ -95,7 +95,7 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 		return nil // the user has the strikes in a file
 	}
 	folder := store.Folder{Dir: res.Dir}
-	again := cmdline.New("run", store.ReproFile).Allowing(p.IsProgram())
+	again := cmdline.New("run", store.ReproFile).Allowing(p.NeedsTrust())
 	return p.Save(folder, "Repeat the operations and fault schedule of run "+folder.ID()+" with:\n"+again.Typed())
 }
 

@@ -43,7 +43,7 @@ func Command(p, usual plans.Plan) cmdline.Command {
 		return storedPlan
 	}
 
-	command := cmdline.New("run", what).Allowing(fromFile && usual.IsProgram())
+	command := cmdline.New("run", what).Allowing(fromFile && usual.NeedsTrust())
 	if !slices.Equal(p.Run, usual.Run) {
 		command.Server = p.Run
 	}

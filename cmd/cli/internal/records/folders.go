@@ -99,7 +99,7 @@ func (l *Library) Gather(res harness.Results) (report.Input, error) {
 // referTo makes the commands of a report use the name of a packed run.
 func referTo(in *report.Input, ref string, reproFlags ...cmdline.Flag) {
 	in.Folder = ref
-	in.Results.Repro = cmdline.New("repro", ref).Allowing(in.Info.Command != "").Add(reproFlags...).String()
+	in.Results.Repro = cmdline.New("repro", ref).Allowing(in.Info.NeedsTrust()).Add(reproFlags...).String()
 }
 
 // runOf returns the folder of the run that ref names, and none if ref is the name of another file than its history.

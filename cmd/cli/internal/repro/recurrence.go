@@ -118,7 +118,7 @@ func (r *repetition) adviseNextSteps() {
 	if r.Results.Dir == "" {
 		name = r.shown // a plan cannot be shrunk
 	}
-	shrink := cmdline.New("shrink", name).Allowing(r.Plan.IsProgram())
+	shrink := cmdline.New("shrink", name).Allowing(r.Plan.NeedsTrust())
 	if r.Violation != "" {
 		shrink = shrink.With("violation", r.Violation)
 	}
@@ -126,7 +126,7 @@ func (r *repetition) adviseNextSteps() {
 	steps := []string{cmdline.New("explain", r.shown).Typed()}
 	repro := shrink.As("repro")
 	if r.Plan.Runtime == harness.VirtualRuntime {
-		steps = append(steps, cmdline.New("why", r.shown).Allowing(r.Plan.IsProgram()).Typed())
+		steps = append(steps, cmdline.New("why", r.shown).Allowing(r.Plan.NeedsTrust()).Typed())
 	} else { // in simulation, other programs need other seeds, and more of them
 		repro = repro.With("runs", r.rate.RunsToRuleOut())
 	}

@@ -101,6 +101,6 @@ func (r *repetition) adviseSeeds() {
 	}
 
 	namesFile := len(run.Server) == 0
-	run = run.Allowing(namesFile && r.Plan.IsProgram()).With("runs", 1000)
+	run = run.Allowing(namesFile && r.Plan.NeedsTrust()).With("runs", 1000)
 	fmt.Fprintf(r.Stdout, "  To measure how often a violation occurs, try other seeds:\n         %s\n", run.Typed())
 }

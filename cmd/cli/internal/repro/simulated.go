@@ -73,7 +73,7 @@ func (rp *Repeater) SimulatedRun(ref, out, command string) (run SimulatedRun, er
 
 // Command returns a command that replays the run.
 func (r SimulatedRun) Command(subcommand string) cmdline.Command {
-	return cmdline.New(subcommand, r.ref).Allowing(r.goTest != nil || r.plan.IsProgram())
+	return cmdline.New(subcommand, r.ref).Allowing(r.goTest != nil || r.plan.NeedsTrust())
 }
 
 // searchCommand returns the command that looks for a failing run of the current build.
@@ -95,9 +95,9 @@ func (rp *Repeater) refuseRealRun(run SimulatedRun, command string) error {
 
 	target, err := rp.Runner.Parts.TargetOf(p)
 	if err != nil || rp.Records.IsUnpacked(run.Folder) || !slices.Contains(plans.Runtimes(target), harness.VirtualRuntime) {
-		return console.Suggest(refusal, cmdline.New("shrink", run.ref).Allowing(p.IsProgram()), "finds the faults that the violation needs")
+		return console.Suggest(refusal, cmdline.New("shrink", run.ref).Allowing(p.NeedsTrust()), "finds the faults that the violation needs")
 	}
-	search := cmdline.New("run", planFile).Allowing(p.IsProgram()).With("runtime", harness.VirtualRuntime).With("runs", 300)
+	search := cmdline.New("run", planFile).Allowing(p.NeedsTrust()).With("runtime", harness.VirtualRuntime).With("runs", 300)
 	return console.Suggest(refusal, search.Enable("fail-fast"), "searches for the same violation in simulation")
 }
 

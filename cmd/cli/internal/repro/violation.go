@@ -93,7 +93,7 @@ func (rp *Repeater) planOfRun(ref string, folder store.Folder, info harness.RunI
 			Try("repeat this command with the executable that recorded the run: " + console.OneLine(filepath.Base(info.Argv[0])))
 	}
 	p.File = "" // each run has a plan of its own
-	return p, rp.Gate.Admit(p.Commands(), ref)
+	return p, rp.Gate.AdmitPlan(p, ref)
 }
 
 // refuseRunWithoutFindings explains why a run has no violation to look for, and how to repeat it anyway.
@@ -106,7 +106,7 @@ func refuseRunWithoutFindings(ref string, folder store.Folder, info harness.RunI
 	if records.IsPacked(ref) || info.FromGoTest() { // there is no plan to name
 		return refusal
 	}
-	return console.Suggest(refusal, cmdline.New("run", folder.Path(store.ReproFile)).Allowing(info.Command != ""))
+	return console.Suggest(refusal, cmdline.New("run", folder.Path(store.ReproFile)).Allowing(info.NeedsTrust()))
 }
 
 // LookFor chooses another violation of the run than that of its headline.

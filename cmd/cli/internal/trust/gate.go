@@ -26,8 +26,29 @@ type Gate struct {
 // HasAdmitted reports whether any file had commands.
 func (g *Gate) HasAdmitted() bool { return len(g.admitted) > 0 }
 
+// subject is how messages refer to what needs trust.
+type subject struct {
+	noun  string
+	claim string // what the file does
+}
+
+var (
+	ofServer  = subject{"commands", "contains commands that would run on your machine"}
+	ofBuiltIn = subject{"variables", "sets environment variables that could run code"}
+)
+
 // Admit refuses the commands of a file, unless the user trusts them or has allowed them for this time.
-func (g *Gate) Admit(commands []string, from string) error {
+func (g *Gate) Admit(commands []string, from string) error { return g.admit(commands, from, ofServer) }
+
+// AdmitPlan is [Gate.Admit] for the commands of a plan.
+func (g *Gate) AdmitPlan(p plans.Plan, from string) error {
+	if p.IsProgram() {
+		return g.Admit(p.Commands(), from)
+	}
+	return g.admit(p.Commands(), from, ofBuiltIn)
+}
+
+func (g *Gate) admit(commands []string, from string, what subject) error {
 	shown := Indented(commands)
 	if len(commands) == 0 || slices.Contains(g.admitted, shown) {
 		return nil
@@ -36,21 +57,21 @@ func (g *Gate) Admit(commands []string, from string) error {
 	record, _ := Open() // an unreadable record trusts nothing
 	switch {
 	case g.AllowAll:
-		fmt.Fprintln(g.Log, report.Printable("commands from "+from+":"+shown))
+		fmt.Fprintln(g.Log, report.Printable(what.noun+" from "+from+":"+shown))
 	case !record.Allows(commands):
-		return refuseCommands(record, shown, from)
+		return refuseCommands(record, shown, from, what)
 	}
 	g.admitted = append(g.admitted, shown)
 	return nil
 }
 
-func refuseCommands(record Record, shown, from string) error {
-	refusal := advice.Refuse("%s contains commands that would run on your machine:%s", from, shown)
+func refuseCommands(record Record, shown, from string, what subject) error {
+	refusal := advice.Refuse("%s %s:%s", from, what.claim, shown)
 	if record.Has(from) {
 		refusal = refusal.Because(errors.New("they have changed since you trusted the plan"))
 	}
 
-	do := "if you trust these commands, add --" + cmdline.AllowFlag
+	do := "if you trust these " + what.noun + ", add --" + cmdline.AllowFlag
 	if !plans.IsFile(from) || filepath.Base(from) == store.ReproFile {
 		return refusal.Try(do)
 	}
@@ -84,5 +105,5 @@ func (g *Gate) ReadPlan(path string) (plans.Plan, error) {
 	if err != nil {
 		return p, err
 	}
-	return p, g.Admit(p.Commands(), path)
+	return p, g.AdmitPlan(p, path)
 }
