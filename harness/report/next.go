@@ -226,5 +226,5 @@ func given(list []fact) []fact {
 
 // replayCommand returns a command that executes the plan of a run. ref names the run or its plan.
 func replayCommand(subcommand, ref string, info harness.RunInfo) cmdline.Command {
-	return cmdline.New(subcommand, ref).Allowing(info.Command != "" || info.GoTest != "")
+	return cmdline.New(subcommand, ref).Allowing(info.NeedsTrust() || info.GoTest != "")
 }
