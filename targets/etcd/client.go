@@ -19,6 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/targets/internal/strictgrpc"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -54,6 +55,8 @@ func newClient(dial func(context.Context) (net.Conn, error), reads ...clientv3.O
 			grpc.WithConnectParams(grpc.ConnectParams{Backoff: pauses, MinConnectTimeout: connectTimeout}),
 			grpc.WithDisableRetry(),
 			grpc.WithUnaryInterceptor(once), // replaces the client's own interceptor, which retries
+			grpc.WithChainUnaryInterceptor(strictly),
+			strictgrpc.Streams(),
 			grpc.WithStatsHandler(sentTracker{}),
 			grpc.WithNoProxy(),
 		},
@@ -70,7 +73,7 @@ func asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
 		Endpoints: n.AndOthers("http://%s:" + strconv.Itoa(clientPort)), Logger: zap.NewNop(),
 		DialOptions: []grpc.DialOption{
 			grpc.WithContextDialer(func(ctx context.Context, to string) (net.Conn, error) { return n.DialContext(ctx, "tcp", to) }),
-			grpc.WithStatsHandler(sentTracker{}), grpc.WithNoProxy(),
+			grpc.WithStatsHandler(sentTracker{}), grpc.WithNoProxy(), grpc.WithChainUnaryInterceptor(strictly), strictgrpc.Streams(),
 		},
 	})
 	if err != nil {
@@ -208,10 +211,8 @@ func listOf(answer *clientv3.GetResponse) (list []int64, written int64, err erro
 		return nil, 0, nil
 	}
 	kv := answer.Kvs[0]
-	if err := json.Unmarshal(kv.Value, &list); err != nil {
-		return nil, 0, parse.Malformed("a list of integers", kv.Value)
-	}
-	return list, kv.ModRevision, nil
+	list, err = parse.List(kv.Value)
+	return list, kv.ModRevision, err
 }
 
 func revisionOf(answer *clientv3.GetResponse) int64 {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/operror"
+	"github.com/capsize-dev/capsize/targets/internal/strictgrpc"
 )
 
 // refusal is an error of the server after which the request certainly has no effect.
@@ -87,4 +89,19 @@ func (sentTracker) HandleConn(context.Context, stats.ConnStats)                 
 func once(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	options ...grpc.CallOption) error {
 	return invoke(ctx, method, request, reply, conn, append(options, grpc.WaitForReady(false))...)
+}
+
+// strictly is the last interceptor of a call. It reports a response as malformed if it cannot be decoded, or lacks its revision.
+func strictly(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, _ grpc.UnaryInvoker,
+	options ...grpc.CallOption) error {
+	if err := strictgrpc.Invoke(ctx, method, request, reply, conn, options...); err != nil {
+		return err
+	}
+	switch reply.(type) {
+	case *pb.RangeResponse, *pb.PutResponse, *pb.DeleteRangeResponse, *pb.TxnResponse:
+		if reply.(interface{ GetHeader() *pb.ResponseHeader }).GetHeader() == nil {
+			return fmt.Errorf("%w to %s: it has no header", harness.ErrMalformed, method)
+		}
+	}
+	return nil
 }

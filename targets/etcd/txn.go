@@ -128,7 +128,7 @@ func valueAfter(s step, own any, before snapshot) (any, error) {
 	}
 	list, isList := own.([]int64)
 	if own != nil && !isList {
-		return nil, fmt.Errorf("list %s has the invalid value %v", s.key, own)
+		return nil, fmt.Errorf("%w: list %s has the invalid value %v", harness.ErrMalformed, s.key, own)
 	}
 	return append(slices.Clone(list), s.value.(int64)), nil
 }
@@ -168,7 +168,12 @@ func (c *Client) commit(ctx context.Context, conditions []clientv3.Cmp, requests
 	case !response.Succeeded:
 		return nil, fmt.Errorf("%w: a key changed after it was read", harness.ErrAborted)
 	case len(response.Responses) != len(requests):
-		return nil, fmt.Errorf("a transaction of %d requests got %d responses", len(requests), len(response.Responses))
+		return nil, fmt.Errorf("%w: a transaction of %d requests got %d responses", harness.ErrMalformed, len(requests), len(response.Responses))
+	}
+	for i, request := range requests {
+		if request.IsGet() && response.Responses[i].GetResponseRange() == nil {
+			return nil, fmt.Errorf("%w: a read in a transaction got a response of another kind", harness.ErrMalformed)
+		}
 	}
 	return response, nil
 }
@@ -178,12 +183,11 @@ func decodeValue(entry *mvccpb.KeyValue) (any, error) {
 	if entry == nil {
 		return nil, nil
 	}
-	var register int64
-	if json.Unmarshal(entry.Value, &register) == nil {
+	if register, err := parse.Integer(entry.Value); err == nil {
 		return register, nil
 	}
-	var list []int64
-	if err := json.Unmarshal(entry.Value, &list); err != nil {
+	list, err := parse.List(entry.Value)
+	if err != nil {
 		return nil, parse.Malformed("an integer or a list of integers", entry.Value)
 	}
 	return list, nil

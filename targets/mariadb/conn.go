@@ -82,6 +82,9 @@ func outcome(err error) error {
 	if said := new(mysql.MySQLError); errors.As(err, &said) && (said.Number == recordChanged || said.Number == deadlock) {
 		return fmt.Errorf("%w: %w", harness.ErrAborted, err)
 	}
+	if errors.Is(err, mysql.ErrMalformPkt) || errors.As(err, new(*strconv.NumError)) { // the driver parses the cells of numeric columns
+		return fmt.Errorf("%w: %w", harness.ErrMalformed, err)
+	}
 	return err
 }
 

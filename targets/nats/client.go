@@ -141,9 +141,10 @@ func getDirect(ctx context.Context, conn *nats.Conn, key string) (entry, error) 
 	default:
 		return entry{}, fmt.Errorf("the direct get request failed with status %s: %s", status, answer.Header.Get("Description"))
 	}
-	revision, err := parse.Integer(answer.Header.Get(jetstream.SequenceHeader))
-	if err != nil {
-		return entry{}, fmt.Errorf("the response to a direct get request has no valid sequence number: %w", err)
+	sequence := answer.Header.Get(jetstream.SequenceHeader)
+	revision, err := parse.Integer(sequence)
+	if err != nil || revision < 1 {
+		return entry{}, parse.Malformed("the sequence number of a message", sequence)
 	}
 	return entry{answer.Data, uint64(revision)}, nil
 }
@@ -172,8 +173,8 @@ func getFromLeader(ctx context.Context, conn *nats.Conn, key string) (entry, err
 		return entry{}, nil
 	case body.Error != nil:
 		return entry{}, fmt.Errorf("get: %w", body.Error)
-	case body.Message == nil:
-		return entry{}, fmt.Errorf("the response %q to a get request contains no message", answer.Data)
+	case body.Message == nil || body.Message.Seq == 0:
+		return entry{}, parse.Malformed("a message with a sequence number", answer.Data)
 	}
 	return entry{body.Message.Data, body.Message.Seq}, nil
 }
@@ -192,6 +193,9 @@ func (c *Client) publish(ctx context.Context, message *nats.Msg, guards ...jetst
 	ack, err := js.PublishMsg(ctx, message, append(guards, jetstream.WithRetryAttempts(0))...)
 	if err != nil {
 		return 0, classify(err)
+	}
+	if ack.Sequence == 0 {
+		return 0, fmt.Errorf("%w: the acknowledgement has no sequence number", harness.ErrMalformed)
 	}
 	return int64(ack.Sequence), nil
 }

@@ -2,7 +2,6 @@ package nats
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -10,18 +9,13 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/capsize-dev/capsize/internal/operror"
 	"github.com/capsize-dev/capsize/internal/substitute"
 )
 
 // AppendRecord publishes the value, and returns its sequence number in the stream. The message has an ID, which is what NATS requires
 // for storing a message exactly once.
 func (q *QueueClient) AppendRecord(ctx context.Context, key string, value int64) (offset int64, err error) {
-	offset, err = q.client.put(ctx, key, decimal(value), jetstream.WithMsgID(key+"/"+decimal(value)))
-	if err == nil && offset == 0 {
-		return 0, operror.Indeterminate(errors.New("the acknowledgement has no sequence number"))
-	}
-	return offset, err
+	return q.client.put(ctx, key, decimal(value), jetstream.WithMsgID(key+"/"+decimal(value)))
 }
 
 // Subscribe replaces the client's subscription with one that reads the replica of the client's node. The start is earlier than from if

@@ -56,6 +56,9 @@ func classify(err error) error {
 	if err == nil {
 		return nil
 	}
+	if errors.Is(err, jetstream.ErrInvalidJSAck) {
+		return fmt.Errorf("%w: %w", harness.ErrMalformed, err)
+	}
 	var answer *jetstream.APIError
 	isAnswer := errors.As(err, &answer)
 	for _, r := range refusals() {

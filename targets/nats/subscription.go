@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/targets/internal/feed"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
 const (
@@ -129,7 +130,7 @@ func (s *subscription) pull(ctx context.Context, limit int) (records [][2]int64,
 
 		position, err := message.Metadata()
 		if err != nil {
-			return nil, err
+			return nil, parse.Malformed("the position of a delivered message", message.Reply)
 		}
 		// NATS may drop a delivery in transit, and a restarted consumer begins again. Neither says anything about the stream.
 		s.delivered++

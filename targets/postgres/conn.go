@@ -13,11 +13,15 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/watched"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // conn is a sqlclient.Conn.
-type conn struct{ *pgconn.PgConn }
+type conn struct {
+	*pgconn.PgConn
+	socket *watched.Conn // nil if the driver chooses among servers
+}
 
 // configure returns the settings for connections to some hosts. None comes from the environment or from ~/.pgpass.
 func configure(a nodes.Access, hosts ...string) (*pgconn.Config, error) {
@@ -39,23 +43,36 @@ func connect(ctx context.Context, dial nodes.Dialer, a nodes.Access, security *t
 	}
 	config.TLSConfig = security // the driver does the handshake, because the protocol negotiates it first
 	var dialed atomic.Bool
+	socket := new(watched.Conn)
 	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
 		if dialed.Swap(true) {
 			return nil, errors.New("reconnecting is disabled for this client")
 		}
-		return dial(ctx)
+		var err error
+		if socket.Conn, err = dial(ctx); err != nil {
+			return nil, err
+		}
+		return socket, nil
 	}
 	opened, err := pgconn.ConnectConfig(ctx, config)
 	if err != nil { // without the address, which is none
 		said := strings.Split(err.Error(), "(node): ")
 		err = errors.New(said[len(said)-1])
 	}
-	return conn{opened}, err
+	return conn{opened, socket}, err
 }
 
 func (c conn) Query(ctx context.Context, statement string) (rows [][]string, err error) {
+	wasOpen := !c.IsClosed()
 	results, err := c.Exec(ctx, statement).ReadAll()
+	if wasOpen && c.socket != nil && !errors.As(err, new(*pgconn.PgError)) {
+		err = c.socket.Blame(ctx, err)
+	}
+
 	for _, result := range results {
+		if statement == "COMMIT" && result.CommandTag.String() == "ROLLBACK" {
+			return nil, fmt.Errorf("%w: the server responded to COMMIT with ROLLBACK", harness.ErrAborted)
+		}
 		for _, row := range result.Rows {
 			cells := make([]string, len(row))
 			for i, cell := range row {

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -37,6 +38,8 @@ func (c *client) EndLease(ctx context.Context, key string) error {
 	released, err := c.Numbers(ctx, "SELECT 1 WHERE %v AND pg_advisory_unlock(hashtext(%v))", c.holds > 0, key)
 	c.holds = 0
 	switch {
+	case errors.Is(err, harness.ErrMalformed):
+		return fmt.Errorf("%w: %v", harness.ErrMalformed, err) // %v: as below
 	case err != nil:
 		return errors.New(err.Error()) // it takes effect without a commit
 	case len(released) == 0:

@@ -168,7 +168,7 @@ func (s server) asShipped(_ context.Context, n *nodes.Node) (harness.Client, err
 	client := s.client(n)
 	client.Connect = func(ctx context.Context) (sqlclient.Conn, error) {
 		opened, err := pgconn.ConnectConfig(ctx, config)
-		return conn{opened}, err
+		return conn{PgConn: opened}, err
 	}
 	return client, nil
 }

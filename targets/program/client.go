@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -28,6 +29,9 @@ const (
 	longestAnswer = 4 << 20
 	longestQuote  = 200
 )
+
+// errTooLong is the error of a result that exceeds longestAnswer.
+var errTooLong = fmt.Errorf("%w: it is longer than %s", harness.ErrMalformed, harness.Size(longestAnswer))
 
 // carrier takes calls to a server.
 type carrier interface {
@@ -119,7 +123,7 @@ func (c *client) Append(ctx context.Context, key string, element int64) (int64, 
 }
 
 func (c *client) List(ctx context.Context, key string) ([]int64, int64, error) {
-	return ask[[]int64](ctx, c, call{"list", "read", key, nil})
+	return ask[parse.Integers](ctx, c, call{"list", "read", key, nil})
 }
 
 func (c *client) AddMember(ctx context.Context, key string, element int64) (int64, error) {
@@ -127,7 +131,7 @@ func (c *client) AddMember(ctx context.Context, key string, element int64) (int6
 }
 
 func (c *client) Members(ctx context.Context, key string) ([]int64, int64, error) {
-	return ask[[]int64](ctx, c, call{"set", "read", key, nil})
+	return ask[parse.Integers](ctx, c, call{"set", "read", key, nil})
 }
 
 func (c *client) Increment(ctx context.Context, key string, delta int64) (int64, error) {
@@ -171,13 +175,13 @@ func (c *client) Transact(ctx context.Context, steps []any) ([]any, error) {
 	for i := range steps {
 		step, read := slices.Clone(steps[i].([]any)), answers[i][2]
 		var number int64
-		var list []int64
+		var list parse.Integers
 		switch {
 		case step[0] != "r" || string(read) == "null":
 		case json.Unmarshal(read, &number) == nil:
 			step[2] = number
 		case json.Unmarshal(read, &list) == nil:
-			step[2] = list
+			step[2] = []int64(list)
 		default:
 			return nil, fmt.Errorf("%w %q to a read: expected a number, a list of numbers or null", harness.ErrMalformed, c.quote(read))
 		}

@@ -125,7 +125,7 @@ func (p *process) exchange(ctx context.Context, s *session, c call) ([]byte, err
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("no response arrived from the client program (check that it flushes its output): %w", ctx.Err())
 	case errors.Is(s.err, bufio.ErrTooLong):
-		return nil, fmt.Errorf("the response is longer than %s", harness.Size(longestAnswer))
+		return nil, errTooLong
 	}
 	return nil, errors.New("the client exited without writing a response")
 }
@@ -197,7 +197,7 @@ func (p *process) outcome(c call, line []byte) ([]byte, error) {
 			return nil, errors.New(why)
 		case "unsupported":
 			if why == "false" || why == "null" {
-				return nil, fmt.Errorf(`the client wrote %q, but the value of "unsupported" must be true`, p.quote(line))
+				return nil, fmt.Errorf(`%w: the client wrote %q, but the value of "unsupported" must be true`, harness.ErrMalformed, p.quote(line))
 			}
 			return nil, harness.NotApplied(harness.ErrUnsupported)
 		}

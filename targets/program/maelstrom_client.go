@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/maelstrom"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
 // maxIDLength is the size in bytes of the longest ID that a history records.
@@ -152,7 +153,7 @@ func (c *maelstromClient) Insert(ctx context.Context, element int64) error {
 }
 
 func (c *maelstromClient) Elements(ctx context.Context) ([]int64, error) {
-	return readUnkeyed[[]int64](ctx, c, "value", "a list of integers")
+	return readUnkeyed[parse.Integers](ctx, c, "value", "a list of integers")
 }
 
 func (c *maelstromClient) AddDelta(ctx context.Context, delta int64) error {
@@ -170,7 +171,7 @@ func (c *maelstromClient) Broadcast(ctx context.Context, message int64) error {
 }
 
 func (c *maelstromClient) Messages(ctx context.Context) ([]int64, error) {
-	return readUnkeyed[[]int64](ctx, c, "messages", "a list of integers")
+	return readUnkeyed[parse.Integers](ctx, c, "messages", "a list of integers")
 }
 
 // GenerateID returns any ID but an int64 as text, so that large numbers are not rounded into duplicates. A string that could

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	driver "github.com/gomodule/redigo/redis"
@@ -131,12 +132,16 @@ func withRole(l *resp.Line, command string, args ...any) (any, error) {
 	_ = l.Send("MULTI") // Do returns the errors of all four
 	_ = l.Send("ROLE")
 	_ = l.Send(command, args...)
-	replies, err := driver.Values(l.Do("EXEC"))
+	reply, err := l.Do("EXEC")
 	if err != nil {
 		return nil, err
 	}
+	if reply == nil {
+		return nil, errors.New("the server aborted the transaction")
+	}
+	replies, _ := reply.([]any)
 	if len(replies) != 2 {
-		return nil, fmt.Errorf("a transaction of 2 commands returned %d replies", len(replies))
+		return nil, parse.Malformed("the replies to ROLE and "+command, resp.Format(reply))
 	}
 	if refusal, isError := replies[1].(driver.Error); isError {
 		return nil, refusal
@@ -146,12 +151,15 @@ func withRole(l *resp.Line, command string, args ...any) (any, error) {
 
 // primary returns nil if the reply of ROLE is that of a primary.
 func primary(reply any, err error) error {
-	fields, err := driver.Values(reply, err)
+	if refusal, isError := reply.(driver.Error); isError {
+		return refusal
+	}
 	if err != nil {
 		return err
 	}
+	fields, _ := reply.([]any)
 	if len(fields) == 0 {
-		return fmt.Errorf("%w: %w: ROLE returned an empty reply", harness.ErrNotApplied, errReplica)
+		return harness.NotApplied(parse.Malformed("a role", resp.Format(reply)))
 	}
 	if role, err := driver.String(fields[0], nil); err != nil || role != "master" {
 		return fmt.Errorf("%w: %w: ROLE returned %s", harness.ErrNotApplied, errReplica, role)
@@ -180,7 +188,8 @@ func numbers(reply any, err error) (elements []int64, revision int64, _ error) {
 	if err != nil || reply == nil {
 		return nil, 0, err
 	}
-	if elements, err = driver.Int64s(withBytes(reply), nil); err != nil {
+	array, _ := reply.([]any)
+	if elements, err = driver.Int64s(withBytes(reply), nil); err != nil || slices.Contains(array, nil) { // the driver takes nil for 0
 		return nil, 0, parse.Malformed("a list of integers", resp.Format(reply))
 	}
 	return elements, 0, nil
@@ -200,8 +209,11 @@ return 1`
 // CompareAndSet sets the register to new if it is old. A mismatch wraps harness.ErrConditionFailed.
 func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) (revision int64, err error) {
 	reply, err := c.write(ctx, "EVAL", compareAndSet, 1, register(key), old, new)
-	if reply == int64(0) {
+	switch text := resp.Format(reply); {
+	case text == "0":
 		return 0, fmt.Errorf("%w: the current value is not the expected value %d", harness.ErrConditionFailed, old)
+	case text != "1" && err == nil:
+		return 0, parse.Malformed("0 or 1", text)
 	}
 	return 0, err
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
 // The lock of Redis' documentation for one instance, with a counter for the tokens.
@@ -27,8 +29,13 @@ func (c *Client) Lease(ctx context.Context, key string, length time.Duration) (t
 // EndLease deletes the key if this client has set it.
 func (c *Client) EndLease(ctx context.Context, key string) error {
 	reply, err := c.write(ctx, "EVAL", releaseLock, 1, lock(key), c.holder)
-	if err == nil && reply == nil {
+	switch {
+	case err != nil:
+		return err
+	case reply == nil:
 		return harness.ErrConditionFailed
+	case resp.Format(reply) != "1":
+		return parse.Malformed("1 or nil", resp.Format(reply))
 	}
-	return err
+	return nil
 }

@@ -117,8 +117,8 @@ func (o *offsets) parse(reply any) (int64, error) {
 	o.origin.CompareAndSwap(0, max(millis-maxSkew.Milliseconds(), 0))
 	elapsed := millis - o.origin.Load()
 	if elapsed <= 0 || elapsed >= 2*maxSkew.Milliseconds() || sequence >= idsPerMillisecond {
-		return 0, fmt.Errorf("the entry ID %s has no offset: its time must be within %.0f days of the first entry's, and its sequence number below %d",
-			id, maxSkew.Hours()/24, idsPerMillisecond)
+		return 0, fmt.Errorf("%w: the entry ID %s has no offset: its time must be within %.0f days of the first entry's, "+
+			"and its sequence number below %d", harness.ErrMalformed, id, maxSkew.Hours()/24, idsPerMillisecond)
 	}
 	return elapsed*idsPerMillisecond + sequence, nil
 }

@@ -35,22 +35,33 @@ func (t *txn) append(key string, element int64) {
 		key, fmt.Sprint(" ", element))
 }
 
-// read returns an int64 for a register, a []int64 for a list, and nil for a key that is neither.
+// read returns an int64 for a register, a []int64 for a list, and nil for a key without a row.
 func (t *txn) read(key string) any {
 	row := slices.Concat(t.query("SELECT n, list FROM objects WHERE k = %v", key)...)
 	switch all := t.parse(row...); {
-	case len(all) == 0:
+	case len(row) == 0:
 		return nil
-	case row[0] != "":
+	case len(row) == 2 && row[1] == "" && len(all) == 1:
 		return all[0]
-	default:
+	case len(row) == 2 && row[0] == "" && len(all) > 0:
 		return all
 	}
+	t.reject("one row with either a number or a list", row)
+	return nil
+}
+
+// readAs is read for a key whose datatype is known.
+func readAs[T int64 | []int64](t *txn, key string) (value T, found bool) {
+	stored := t.read(key)
+	if value, found = stored.(T); !found && stored != nil {
+		t.reject("a value of the key's datatype", []string{fmt.Sprint(stored)})
+	}
+	return value, found
 }
 
 // Read returns the value of the register, or found = false if it was never written.
 func (c *Client) Read(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
-	err = c.run(ctx, func(t *txn) { value, found = t.read(key).(int64) })
+	err = c.run(ctx, func(t *txn) { value, found = readAs[int64](t, key) })
 	return value, found, 0, err
 }
 
@@ -62,7 +73,7 @@ func (c *Client) Write(ctx context.Context, key string, value int64) (revision i
 // CompareAndSet sets the register to new if it is old. A mismatch wraps harness.ErrConditionFailed.
 func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) (revision int64, err error) {
 	return 0, c.runIf(ctx, func(t *txn) bool {
-		same := slices.Contains(t.numbers("SELECT n FROM objects WHERE k = %v FOR UPDATE", key), old)
+		same := slices.Contains(slices.Concat(t.table(1, "SELECT n FROM objects WHERE k = %v FOR UPDATE", key)...), old)
 		if same {
 			t.write(key, new)
 		}
@@ -77,7 +88,7 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 
 // List returns the list.
 func (c *Client) List(ctx context.Context, key string) (elements []int64, revision int64, err error) {
-	err = c.run(ctx, func(t *txn) { elements, _ = t.read(key).([]int64) })
+	err = c.run(ctx, func(t *txn) { elements, _ = readAs[[]int64](t, key) })
 	return elements, 0, err
 }
 
@@ -113,10 +124,10 @@ func (c *Client) Enqueue(ctx context.Context, key string, value int64) (revision
 // locked: with SKIP LOCKED, a queue would seem empty or out of order whenever a transaction is rolled back.
 func (c *Client) Dequeue(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
 	err = c.run(ctx, func(t *txn) {
-		first := t.numbers("SELECT id, n FROM queues WHERE k = %v ORDER BY id LIMIT 1 FOR UPDATE", key)
-		if found = len(first) == 2; found {
-			value = first[1]
-			t.query("DELETE FROM queues WHERE id = %v", first[0])
+		first := t.table(2, "SELECT id, n FROM queues WHERE k = %v ORDER BY id LIMIT 1 FOR UPDATE", key)
+		if found = len(first) > 0; found {
+			value = first[0][1]
+			t.query("DELETE FROM queues WHERE id = %v", first[0][0])
 		}
 	})
 	return value, found, 0, err
@@ -145,12 +156,12 @@ func (c *Client) Transact(ctx context.Context, steps []any) (done []any, err err
 func (c *Client) Transfer(ctx context.Context, from, to, amount int64) error {
 	return c.runIf(ctx, func(t *txn) bool {
 		const balance, set = "SELECT n FROM accounts WHERE k = %v", "UPDATE accounts SET n = %v WHERE k = %v"
-		had := slices.Concat(t.numbers(balance, from), t.numbers(balance, to))
-		if len(had) != 2 || had[0] < amount {
+		had := slices.Concat(t.table(1, balance, from), t.table(1, balance, to))
+		if len(had) != 2 || had[0][0] < amount {
 			return false
 		}
-		t.query(set, had[0]-amount, from)
-		t.query(set, had[1]+amount, to)
+		t.query(set, had[0][0]-amount, from)
+		t.query(set, had[1][0]+amount, to)
 		return true
 	})
 }
@@ -158,8 +169,8 @@ func (c *Client) Transfer(ctx context.Context, from, to, amount int64) error {
 // Balances returns each account with its balance.
 func (c *Client) Balances(ctx context.Context) (balances [][2]int64, err error) {
 	err = c.run(ctx, func(t *txn) {
-		for all := t.numbers("SELECT k, n FROM accounts ORDER BY k"); len(all) >= 2; all = all[2:] {
-			balances = append(balances, [2]int64(all))
+		for _, row := range t.table(2, "SELECT k, n FROM accounts ORDER BY k") {
+			balances = append(balances, [2]int64(row))
 		}
 	})
 	return balances, err

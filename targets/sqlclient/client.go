@@ -77,6 +77,24 @@ func (t *txn) numbers(format string, values ...any) []int64 {
 	return t.parse(slices.Concat(t.query(format, values...)...)...)
 }
 
+// table is query for a statement whose rows have a number of cells, each with one integer.
+func (t *txn) table(width int, format string, values ...any) (rows [][]int64) {
+	for _, cells := range t.query(format, values...) {
+		row := t.parse(cells...)
+		if len(cells) != width || len(row) != width || slices.Contains(cells, "") {
+			t.reject("a row of "+harness.Counted(width, "integer"), cells)
+			return nil
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// reject ends the transaction because of a malformed result.
+func (t *txn) reject(expected string, cells []string) {
+	t.err = cmp.Or(t.err, parse.Malformed(expected, strings.Join(cells, ",")))
+}
+
 func (t *txn) parse(cells ...string) (all []int64) {
 	for word := range strings.FieldsSeq(strings.Join(cells, " ")) {
 		n, err := parse.Integer(word)

@@ -118,6 +118,9 @@ func call[T any](ctx context.Context, s *session, do func(*zk.Conn) (T, error)) 
 	}()
 	select {
 	case r := <-done:
+		if errors.Is(r.err, zk.ErrShortBuffer) { // the driver decodes a response only if its header reports success
+			return r.value, fmt.Errorf("%w: %w", harness.ErrMalformed, r.err)
+		}
 		return r.value, r.err
 	case <-ctx.Done():
 		s.abandon()

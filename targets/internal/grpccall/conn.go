@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/strictgrpc"
 )
 
 // Conn is a connection to one server. It connects on its first call, and again after a failure. It is for one goroutine.
@@ -56,6 +57,7 @@ func (c *Conn) connect() (err error) {
 		grpc.WithTransportCredentials(insecure.NewCredentials()), // TLS is the dialer's job
 		grpc.WithNoProxy(),
 		grpc.WithStatsHandler(trailerWatcher{}),
+		strictgrpc.Streams(),
 		grpc.WithDisableRetry(),
 		// WithDisableRetry leaves transparent retries on. Without a buffer, there is nothing that they could resend.
 		grpc.WithDefaultCallOptions(grpc.MaxRetryRPCBufferSize(0)),
@@ -78,7 +80,8 @@ type Result struct {
 
 // Call makes a call. It waits until the server ends it or, if limit is positive, until a stream has that many messages.
 //
-// An error means that the server has sent no status. It wraps harness.ErrNotApplied if the request was not sent.
+// An error wraps harness.ErrMalformed if the response cannot be decoded. Any other error means that the server has sent no status, and
+// wraps harness.ErrNotApplied if the request was not sent.
 func (c *Conn) Call(ctx context.Context, r Request, limit int) (Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -147,6 +150,8 @@ func (c *activeCall) outcome(end error) (*status.Status, error) {
 	switch {
 	case errors.Is(end, io.EOF):
 		return nil, nil
+	case errors.Is(end, harness.ErrMalformed):
+		return nil, end
 	case c.hasTrailer.Load():
 		return status.Convert(end), nil
 	}

@@ -73,7 +73,7 @@ func (c *Client) exchange(ctx context.Context, request Body) (map[string]json.Ra
 	case c.lastResponse = <-response:
 		return c.interpret(request["type"].(string), c.lastResponse)
 	case <-ctx.Done():
-		return nil, c.timeout(ctx.Err())
+		return nil, c.timeout(request["type"].(string), ctx.Err())
 	}
 }
 
@@ -105,13 +105,19 @@ func (c *Client) receive(body json.RawMessage) {
 	}
 }
 
-func (c *Client) timeout(cause error) error {
+// timeout returns the error of a request without a response. A success that names no request is malformed.
+func (c *Client) timeout(requestType string, cause error) error {
 	c.network.mu.Lock()
 	defer c.network.mu.Unlock()
-	if c.unmatched != nil {
-		return fmt.Errorf(`no response, only a message without a numeric "in_reply_to" (%s): %w`, c.network.Quote(c.unmatched), cause)
+	if c.unmatched == nil {
+		return fmt.Errorf("no response: %w", cause)
 	}
-	return fmt.Errorf("no response: %w", cause)
+
+	err := fmt.Errorf(`no response, only a message without a numeric "in_reply_to" (%s): %w`, c.network.Quote(c.unmatched), cause)
+	if _, failure := c.interpret(requestType, c.unmatched); failure == nil {
+		return fmt.Errorf("%w: %w", harness.ErrMalformed, err)
+	}
+	return err
 }
 
 // interpret returns the fields of a response, or its error. A response that is not understood is indeterminate.

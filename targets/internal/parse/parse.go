@@ -3,7 +3,9 @@
 package parse
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 
@@ -27,10 +29,24 @@ func Integer[T Text](text T) (int64, error) {
 	return number, nil
 }
 
+// Integers is a JSON array of integers. Unlike a []int64, it does not decode an element that is null as 0.
+type Integers []int64
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (list *Integers) UnmarshalJSON(text []byte) error {
+	if err := json.Unmarshal(text, (*[]int64)(list)); err != nil {
+		return err
+	}
+	if len(*list) > 0 && bytes.Contains(text, []byte("null")) { // all other elements are numbers
+		return errors.New("an element is null")
+	}
+	return nil
+}
+
 // List decodes a JSON array of integers.
 func List(text []byte) ([]int64, error) {
-	var elements []int64
-	if json.Unmarshal(text, &elements) != nil {
+	var elements Integers
+	if json.Unmarshal(text, &elements) != nil || elements == nil {
 		return nil, Malformed("a list of integers", text)
 	}
 	return elements, nil

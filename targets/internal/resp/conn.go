@@ -67,7 +67,7 @@ func (c *Conn) Close() error {
 // Do sends a command. The reply is nil, an int64, a string for a status, a []byte or a []any.
 //
 // An error wraps harness.ErrNotApplied if the command certainly had no effect, harness.ErrUnsupported if the server lacks the
-// command, and an [Error] if the server sent an error reply.
+// command, harness.ErrMalformed if the reply is not valid RESP, and an [Error] if the server sent an error reply.
 func (c *Conn) Do(ctx context.Context, command string, args ...any) (reply any, err error) {
 	return c.DoWith(ctx, (*Line).Do, command, args...)
 }
@@ -139,6 +139,9 @@ func (c *Conn) try(ctx context.Context, node string, send Sender) (reply any, er
 
 	err = l.within(ctx, func() (err error) {
 		reply, err = send(l, c.command, c.args...)
+		if l.Err() != nil && textOf(err) == "" {
+			return l.conn.Blame(ctx, err)
+		}
 		return err
 	})
 	c.record(reply, err)

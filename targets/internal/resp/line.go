@@ -3,11 +3,11 @@ package resp
 import (
 	"context"
 	"fmt"
-	"net"
 
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/watched"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -15,16 +15,17 @@ import (
 // broken, Err returns why.
 type Line struct {
 	driver.Conn
-	conn net.Conn
+	conn *watched.Conn
 }
 
 // open connects to a server, logs in if there are arguments for AUTH, and returns when the server has responded to a PING. Its error
 // wraps harness.ErrNotApplied.
 func open(ctx context.Context, dial nodes.Dialer, auth ...any) (*Line, error) {
-	conn, err := dial(ctx)
+	raw, err := dial(ctx)
 	if err != nil {
 		return nil, harness.NotApplied(err)
 	}
+	conn := &watched.Conn{Conn: raw}
 	l := &Line{Conn: driver.NewConn(conn, 0, 0), conn: conn}
 	if err := l.within(ctx, func() error { return l.greet(auth) }); err != nil {
 		_ = l.Close()

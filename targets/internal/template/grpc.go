@@ -66,7 +66,7 @@ func GRPCResponse(method protoreflect.MethodDescriptor, types grpccall.Types, re
 	for i, message := range result.Messages {
 		encoded, err := options.Marshal(message)
 		if err != nil {
-			return Response{}, fmt.Errorf("cannot convert the response to JSON: %s", protoErrorPrefix.ReplaceAllString(err.Error(), ""))
+			return Response{}, malformed{fmt.Errorf("cannot convert the response to JSON: %s", protoErrorPrefix.ReplaceAllString(err.Error(), ""))}
 		}
 		var compact bytes.Buffer
 		_ = json.Compact(&compact, encoded) // the library adds white space at random, which a rule could not match
