@@ -42,6 +42,10 @@ type Clause struct {
 	Value func() any
 	// Outcome, if set, gets the result of a successful call, and returns the outcome to look for in Want and Tolerated.
 	Outcome func(result any) string
+
+	// Witness is for the second clause of a contract, which is its first write. These clauses all hold as long as that write has had no
+	// effect, however often they are tried, and one of them is broken afterwards. Nil stands for the contract's first clause.
+	Witness []Clause
 }
 
 // Operation returns the operation that the clause is about.

@@ -158,7 +158,8 @@ func (r *run) undecided(c clauseResult) bool {
 
 // examineCluster returns the best result for each clause. It makes further rounds, on new keys, while the cluster may still be starting.
 func (r *run) examineCluster(ctx context.Context) []clauseResult {
-	deadline := time.Now().Add(contractTimeout)
+	latest := time.Now().Add(contractTimeout)
+	deadline := latest
 	var best []clauseResult
 	for round := 1; ; round++ {
 		for _, results := range r.examineNodes(ctx, round) {
@@ -172,6 +173,9 @@ func (r *run) examineCluster(ctx context.Context) []clauseResult {
 			}
 		}
 
+		if r.testRedirects(ctx) && time.Now().Before(latest) {
+			continue // the clients now understand more of the responses
+		}
 		if soon := time.Now().Add(contractRetries); slices.ContainsFunc(best, answeredWrite) && soon.Before(deadline) {
 			deadline = soon
 		}
@@ -179,6 +183,15 @@ func (r *run) examineCluster(ctx context.Context) []clauseResult {
 			return best
 		}
 	}
+}
+
+// testRedirects lets the target find out whether writes take effect before the redirects that it has seen. It reports whether the target
+// has learned anything.
+func (r *run) testRedirects(ctx context.Context) bool {
+	tester, canTest := r.test.Target.(interface {
+		TestRedirects(context.Context, Test, []Node) bool
+	})
+	return canTest && tester.TestRedirects(ctx, r.test, r.serving)
 }
 
 func answeredWrite(c clauseResult) bool {

@@ -123,7 +123,10 @@ func lockContract(key string) []harness.Clause {
 	free := harness.Call{F: release, Key: key}
 	return []harness.Clause{
 		{Rule: "Releasing a free lock is rejected", Call: free, Second: true, Want: mismatch, Breach: "released a lock that was never acquired"},
-		{Rule: "Acquiring a free lock succeeds", Call: take, Want: success, Breach: "refused a lock that was never acquired"},
+		{
+			Rule: "Acquiring a free lock succeeds", Call: take, Want: success, Breach: "refused a lock that was never acquired",
+			Witness: []harness.Clause{{Call: take, Second: true, Want: success}, {Call: free, Second: true, Want: anything}},
+		},
 		{Rule: "Acquiring a lock that another client holds is rejected", Call: take, Second: true, Want: mismatch, Tolerated: success},
 		{Rule: "Releasing a lock that another client holds is rejected", Call: free, Second: true, Want: mismatch, Tolerated: success},
 		{Rule: "The holder of a lock can release it", Call: free, Want: success, Tolerated: mismatch},

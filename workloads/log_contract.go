@@ -17,9 +17,14 @@ const (
 func logContract(key string, deletes bool) []harness.Clause {
 	c := &logClauses{key: key, offsets: map[int64]int64{}}
 	other := otherKey(key)
+	firstAppend := c.write("An append returns an offset", logs.Append, 7)
+	firstAppend.Witness = []harness.Clause{
+		{Call: harness.Call{F: logs.Subscribe, Key: key, Value: int64(1)}, Want: success},
+		{Call: harness.Call{F: logs.Poll, Key: key, Value: int64(shortPollLimit)}, Want: []string{"[]"}},
+	}
 	clauses := []harness.Clause{
 		{Rule: "A subscription to a new log succeeds", Call: harness.Call{F: logs.Subscribe, Key: other, Value: int64(1)}, Want: success},
-		c.write("An append returns an offset", logs.Append, 7),
+		firstAppend,
 		c.write("A second append returns an offset", logs.Append, 8),
 		c.write("A third append returns an offset", logs.Append, 9),
 		{

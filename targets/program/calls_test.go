@@ -64,7 +64,7 @@ func TestTemplatesFollowRedirectsOnlyWithinTheCluster(t *testing.T) {
 				t.Errorf("%s got %q", r.Host, body)
 			}
 			if r.Host == "n1:8080" {
-				http.Redirect(w, r, location, http.StatusMovedPermanently)
+				http.Redirect(w, r, location, http.StatusPermanentRedirect)
 			}
 		}).Write(t.Context(), "k", 7)
 		containerstest.Outcome(t, err, want)

@@ -138,10 +138,25 @@ func writableNode(ctx context.Context, test harness.Test, cluster harness.Cluste
 
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
+	if n, err := harness.FirstWritable(ctx, test.Workload, serving, test.OpTimeout); err == nil {
+		return n
+	}
+	if t := speakerOf(test.Target); t != nil { // the server may acknowledge writes with a redirect
+		t.TestRedirects(ctx, test, serving)
+	}
 	if n, err := harness.AwaitWritable(ctx, test.Workload, serving, test.OpTimeout); err == nil {
 		return n
 	}
 	return serving[0]
+}
+
+// speakerOf returns the program that serves the clients of a target, or nil.
+func speakerOf(of harness.Target) *target {
+	if roles, hasRoles := of.(*roleSet); hasRoles {
+		return roles.speaker
+	}
+	t, _ := of.(*target)
+	return t
 }
 
 // examination is the state of [Examine].
@@ -163,10 +178,7 @@ func (e examination) tell(rule string, broken error, exchanges []Exchange) {
 
 // tellSetup shows the requests of "formed". They have succeeded, because the cluster has started.
 func (e examination) tellSetup() {
-	t, _ := e.test.Target.(*target)
-	if roles, hasRoles := e.test.Target.(*roleSet); hasRoles {
-		t = roles.speaker
-	}
+	t := speakerOf(e.test.Target)
 	if t == nil || t.setup == nil {
 		return
 	}

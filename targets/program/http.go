@@ -11,13 +11,16 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/template"
+	"github.com/capsize-dev/capsize/targets/internal/watched"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -35,7 +38,7 @@ func (t *target) http() nodes.Protocol {
 		spec.Leader = func(ctx context.Context, n *nodes.Node) (string, error) {
 			w := t.newWeb(n, a)
 			defer func() { _ = w.Close() }()
-			response, err := w.send(ctx, w.direct, request{template.Request{Method: http.MethodGet, Target: "/leader"}, true})
+			response, err := w.send(ctx, w.direct, request{template.Request{Method: http.MethodGet, Target: "/leader"}, readOnly})
 			if err != nil {
 				return "", err
 			}
@@ -62,7 +65,7 @@ type web struct {
 // request is an HTTP request to any node.
 type request struct {
 	template.Request
-	readOnly bool // it may be sent twice
+	intent intent
 }
 
 // response is the last response in a chain of redirects.
@@ -70,7 +73,8 @@ type response struct {
 	request    *http.Request
 	status     int
 	body       []byte
-	unfollowed error // why a redirect was not followed
+	redirect   template.Redirect
+	unfollowed error // why the request was not sent again, although the redirect asks for that
 }
 
 func (t *target) newWeb(n *nodes.Node, a nodes.Access) *web {
@@ -97,7 +101,13 @@ func dialer(from *nodes.Node, to string, port int, protocol string) nodes.Dialer
 // transport returns one that uses no proxy. It sends a request other than GET again only if nothing of it was written.
 func transport(dial func(ctx context.Context, host string) (net.Conn, error)) *http.Transport {
 	return &http.Transport{
-		DialContext:        func(ctx context.Context, _, host string) (net.Conn, error) { return dial(ctx, host) },
+		DialContext: func(ctx context.Context, _, host string) (net.Conn, error) {
+			conn, err := dial(ctx, host)
+			if err != nil {
+				return nil, err
+			}
+			return &watched.Conn{Conn: conn}, nil
+		},
 		DisableCompression: true, MaxResponseHeaderBytes: 64 << 10,
 	}
 }
@@ -118,7 +128,10 @@ func (w *web) LastExchange() (request, response string) {
 
 func (w *web) carry(ctx context.Context, c call) ([]byte, error) {
 	method, path, body := c.request()
-	r := request{template.Request{Method: method, Target: path, Body: body}, method == http.MethodGet}
+	r := request{template.Request{Method: method, Target: path, Body: body}, hasEffect}
+	if method == http.MethodGet {
+		r.intent = readOnly
+	}
 	if body != nil {
 		r.ContentType = "application/json"
 	}
@@ -126,7 +139,15 @@ func (w *web) carry(ctx context.Context, c call) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if response.redirect == template.AfterEffect && c.onlySucceeds() {
+		return nil, nil
+	}
 	return w.outcome(response)
+}
+
+// onlySucceeds reports whether a call has neither a result nor a condition.
+func (c call) onlySucceeds() bool {
+	return c.Type != logType && slices.Contains([]string{"write", "append", "add", "enqueue"}, c.F)
 }
 
 // request returns a call in HTTP.
@@ -170,7 +191,7 @@ func (w *web) exchange(ctx context.Context, r request) (*response, error) {
 	return response, err
 }
 
-// send sends a request to the node, and again to each node of the cluster that it is redirected to.
+// send sends a request to the node, and again to each node of the cluster that a redirect asks for.
 func (w *web) send(ctx context.Context, by *http.Transport, r request) (*response, error) {
 	address := fmt.Sprint("http://", w.server.Name(), ":", w.access.Port, r.Target)
 	for followed := 0; ; followed++ {
@@ -178,21 +199,16 @@ func (w *web) send(ctx context.Context, by *http.Transport, r request) (*respons
 		if err != nil {
 			return nil, harness.NotApplied(err)
 		}
-		received, err := by.RoundTrip(request)
-		if err != nil {
+		last, to, err := roundTrip(by, request)
+		if err != nil || last.status/100 != 3 {
+			return last, err
+		}
+		if last.redirect, err = w.meaningOf(ctx, w.formOf(last, to), r.intent); err != nil {
 			return nil, err
 		}
-		body, err := io.ReadAll(io.LimitReader(received.Body, longestAnswer+1))
-		_ = received.Body.Close()
 
-		last := &response{request: request, status: received.StatusCode, body: body}
-		to, nowhere := received.Location()
 		switch {
-		case err != nil:
-			return nil, err
-		case len(body) > longestAnswer:
-			return nil, fmt.Errorf("the response is longer than %s", harness.Size(longestAnswer))
-		case last.status/100 != 3 || nowhere != nil || last.status == http.StatusSeeOther && !r.readOnly:
+		case last.redirect != template.SendAgain || to == nil:
 			return last, nil
 		case !w.isInCluster(to):
 			last.unfollowed = fmt.Errorf("redirected to %s, which is not a server in this cluster", w.quote([]byte(to.Redacted())))
@@ -205,6 +221,34 @@ func (w *web) send(ctx context.Context, by *http.Transport, r request) (*respons
 		address = to.String()
 		by = w.direct
 	}
+}
+
+// roundTrip sends a request once. The location is nil if the response has no valid one.
+func roundTrip(by *http.Transport, request *http.Request) (_ *response, location *url.URL, err error) {
+	var conn *watched.Conn
+	trace := &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) { conn = info.Conn.(*watched.Conn) }}
+	ctx := httptrace.WithClientTrace(request.Context(), trace)
+	received, err := by.RoundTrip(request.WithContext(ctx))
+	if err != nil {
+		return nil, nil, err
+	}
+	defer func() { _ = received.Body.Close() }()
+
+	body, err := io.ReadAll(io.LimitReader(received.Body, longestAnswer+1))
+	isSuccess := received.StatusCode/100 == 2
+	switch {
+	case isSuccess && len(body) > longestAnswer:
+		return nil, nil, errTooLong
+	case isSuccess && err != nil:
+		return nil, nil, conn.Blame(ctx, err)
+	case len(body) > longestAnswer:
+		return nil, nil, fmt.Errorf("the response is longer than %s", harness.Size(longestAnswer))
+	case err != nil:
+		return nil, nil, err
+	}
+
+	location, _ = received.Location()
+	return &response{request: request, status: received.StatusCode, body: body}, location, nil
 }
 
 // isInCluster reports whether a URL names the same port on a node of the cluster.
@@ -235,7 +279,7 @@ func (w *web) newRequest(ctx context.Context, address string, r request) (*http.
 	// A server may well write on GET, and would be blamed for applying the write twice.
 	looksIdempotent := r.Method == http.MethodGet || r.Method == http.MethodHead ||
 		header["Idempotency-Key"] != nil || header["X-Idempotency-Key"] != nil
-	if looksIdempotent && !r.readOnly {
+	if looksIdempotent && !r.intent.onlyReads() {
 		request.Body = io.NopCloser(bytes.NewReader(r.Body))
 		request.GetBody = nil
 	}
@@ -264,8 +308,8 @@ func (w *web) outcome(response *response) ([]byte, error) {
 	case code == http.StatusNotFound || code == http.StatusMethodNotAllowed || code == http.StatusNotImplemented:
 		said = template.Unsupported(said)
 	}
-	if code == http.StatusRequestTimeout || code == http.StatusSeeOther || code/100 != 3 && code/100 != 4 {
-		return nil, said
+	if response.redirect == template.SendAgain || code/100 == 4 && code != http.StatusRequestTimeout {
+		return nil, fmt.Errorf("%w: %w", harness.ErrNotApplied, said)
 	}
-	return nil, fmt.Errorf("%w: %w", harness.ErrNotApplied, said)
+	return nil, response.redirect.Explain(said)
 }

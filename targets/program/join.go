@@ -64,7 +64,11 @@ func (t *target) writeToAny(ctx context.Context, last *nodes.Node) error {
 	for _, n := range members[:slices.Index(members, last)+1] {
 		started = append(started, n)
 	}
-	if _, err := harness.FirstWritable(ctx, t.probeWorkload(last), started, harness.DefaultOpTimeout); err != nil {
+	test := harness.Test{Target: t, Workload: t.probeWorkload(last), OpTimeout: harness.DefaultOpTimeout}
+	if _, err := harness.FirstWritable(ctx, test.Workload, started, test.OpTimeout); err != nil {
+		if !t.plan.NoContract {
+			t.TestRedirects(ctx, test, started) // for the next attempt, if the server acknowledges writes with a redirect
+		}
 		return noWriteError{err}
 	}
 	return nil

@@ -74,7 +74,8 @@ func TestWhatAnswersOfHTTPMean(t *testing.T) {
 		{204, "", nil, 1}, {409, "", harness.ErrConditionFailed, 1}, {400, "", harness.ErrNotApplied, 1},
 		{404, "", harness.ErrNotApplied, 1}, {408, "", containerstest.ErrAny, 1}, {503, "", containerstest.ErrAny, 1},
 		{421, "", harness.ErrNotApplied, 2}, {303, "/done", containerstest.ErrAny, 1},
-		{307, "http://n2:8080/leader", nil, 2}, {302, "http://n2:8080/leader", nil, 2},
+		{307, "http://n2:8080/leader", nil, 2}, {308, "http://n2:8080/leader", nil, 2},
+		{302, "http://n2:8080/leader", containerstest.ErrAny, 1}, {301, "", containerstest.ErrAny, 1}, {307, "", harness.ErrNotApplied, 1},
 		{307, "/again", harness.ErrNotApplied, 1 + mostRedirects},
 		{307, "http://elsewhere.invalid:8080/", harness.ErrNotApplied, 1}, {307, "http://n2:7070/", harness.ErrNotApplied, 1},
 	} {
@@ -103,7 +104,7 @@ func TestAnEndlessAnswer(t *testing.T) {
 			_, err = w.Write(bytes.Repeat([]byte(" "), 1<<16))
 		}
 	}).List(t.Context(), "k")
-	if err == nil || !strings.Contains(err.Error(), "longer than") {
+	if !errors.Is(err, harness.ErrMalformed) || !strings.Contains(err.Error(), "longer than") {
 		t.Error(err)
 	}
 }

@@ -38,10 +38,13 @@ type sender interface {
 type intent int
 
 const (
-	hasEffect intent = iota // it must not be sent twice
+	hasEffect  intent = iota // it must not be sent twice
+	repeatable               // it sets up the cluster, and is sent until it succeeds
 	readOnly
 	fetches // it reads the records of a log, so a stream stays open
 )
+
+func (i intent) onlyReads() bool { return i == readOnly || i == fetches }
 
 type openSender struct {
 	endpoint
@@ -176,14 +179,14 @@ func (r *requester) Close() (err error) {
 type webSender struct{ *web }
 
 func (s webSender) send(ctx context.Context, t *template.Template, values template.Values, how intent) (template.Response, error) {
-	response, err := s.exchange(ctx, request{t.Request(values), how != hasEffect})
+	response, err := s.exchange(ctx, request{t.Request(values), how})
 	switch {
 	case err != nil:
 		return template.Response{}, err
 	case response.unfollowed != nil:
 		return template.HTTPResponse(response.status, []byte(response.unfollowed.Error())), nil
 	}
-	return template.HTTPResponse(response.status, response.body), nil
+	return template.HTTPResponse(response.status, response.body).WithRedirect(response.redirect), nil
 }
 
 type redisSender struct{ *resp.Conn }

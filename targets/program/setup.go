@@ -127,7 +127,7 @@ func (r *requester) sendSetup(ctx context.Context, request template.SetupRequest
 
 	result := setupResult{request: request, node: r.node, key: key}
 	err := r.anywhere(ctx, r.node, func(n *nodes.Node) (err error) {
-		result.Response, err = r.sendOrReject(ctx, n, request.Template, values, hasEffect)
+		result.Response, err = r.sendOrReject(ctx, n, request.Template, values, repeatable)
 		return err
 	})
 	if err == nil && !result.SaysExists() { // as it does if an attempt that timed out has succeeded

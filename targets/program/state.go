@@ -15,8 +15,9 @@ import (
 // clusterState is what the clients and probes of one cluster share.
 type clusterState struct {
 	*target
-	schema *grpccall.Schema
-	redis  *resp.Server
+	schema    *grpccall.Schema
+	redis     *resp.Server
+	redirects redirectTable
 
 	mu           sync.Mutex // guards the fields below; it is never held during a request
 	results      []setupResult

@@ -67,6 +67,10 @@ func (t *Template) Outcome(kind Result, rules Rules, r Response, values Values, 
 		return nil, fmt.Errorf("%w: %s", harness.ErrConditionFailed, r.Describe(quote))
 	case r.matches(rules.failed):
 		return nil, fmt.Errorf("%w: %s", harness.ErrNotApplied, r.Describe(quote))
+	case kind == Ack && r.redirect == AfterEffect:
+		return nil, nil
+	case r.redirect == Ambiguous, r.redirect == AfterEffect:
+		return nil, r.redirect.Explain(errors.New(r.Describe(quote)))
 	case r.reportsError(t.pick):
 		return nil, unexplained(kind, rules, r, quote)
 	}

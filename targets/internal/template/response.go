@@ -22,6 +22,7 @@ type Response struct {
 	body     string     // without surrounding white space
 	value    any        // the body as decoded JSON with json.Number, or else as a string
 	isError  bool       // according to the protocol
+	redirect Redirect
 }
 
 // HTTPResponse returns the response with a status and a body.
