@@ -43,15 +43,15 @@ func connect(ctx context.Context, dial nodes.Dialer, a nodes.Access, security *t
 	}
 	config.TLSConfig = security // the driver does the handshake, because the protocol negotiates it first
 	var dialed atomic.Bool
-	socket := new(watched.Conn)
 	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
 		if dialed.Swap(true) {
 			return nil, errors.New("reconnecting is disabled for this client")
 		}
-		var err error
-		if socket.Conn, err = dial(ctx); err != nil {
-			return nil, err
-		}
+		return dial(ctx)
+	}
+	socket := new(watched.Conn)
+	config.AfterNetConnect = func(_ context.Context, _ *pgconn.Config, secured net.Conn) (net.Conn, error) {
+		socket.Conn = secured
 		return socket, nil
 	}
 	opened, err := pgconn.ConnectConfig(ctx, config)

@@ -3,10 +3,13 @@ package program
 import (
 	"bufio"
 	"context"
+	"errors"
 	"io"
 	"net"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
 )
 
 // scripted returns a carrier whose client writes the n-th text when it has read the n-th call, and the last one when its
@@ -69,5 +72,15 @@ func TestExtraLines(t *testing.T) {
 				t.Errorf("reported %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestLinesThatHoldNoResultAreMalformed(t *testing.T) {
+	for _, line := range []string{`{"value":[1,null]}`, `{"unsupported":false}`, strings.Repeat(" ", longestAnswer+1)} {
+		p, _ := scripted(t, line+"\n")
+		_, _, err := (&client{carrier: p, quote: quote}).List(t.Context(), "k")
+		if _ = p.Close(); !errors.Is(err, harness.ErrMalformed) {
+			t.Errorf("%.40s: %v", line, err)
+		}
 	}
 }

@@ -278,3 +278,14 @@ func TestGrid(t *testing.T) {
 		t.Errorf("a single node has the topology %s", got)
 	}
 }
+
+func TestASuccessThatNamesNoRequestIsMalformed(t *testing.T) {
+	for body, want := range map[string]bool{`{"type":"read_ok","in_reply_to":"1"}`: true, `{"type":"gossip"}`: false} {
+		c := newTestNetwork().NewClient("n1")
+		c.expectResponse()
+		c.receive(json.RawMessage(body))
+		if err := c.timeout("read", context.DeadlineExceeded); errors.Is(err, harness.ErrMalformed) != want {
+			t.Errorf("%s: %v", body, err)
+		}
+	}
+}

@@ -4,16 +4,14 @@ package watched
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"net"
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// Conn is a connection that remembers whether a read or a write has failed.
+// Conn is a connection that remembers whether a read or a write has failed. It belongs above TLS, which can end a stream by itself.
 type Conn struct {
 	net.Conn
 	isBroken atomic.Bool
@@ -35,8 +33,7 @@ func (c *Conn) note(n int, err error) (int, error) {
 // Blame wraps [harness.ErrMalformed] around the error with which a driver failed to read a response, unless the connection has broken or
 // ctx has ended. The error must not be one that the server has sent.
 func (c *Conn) Blame(ctx context.Context, err error) error {
-	hasEnded := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) // TLS can end a stream before its connection
-	if err == nil || hasEnded || c.isBroken.Load() || ctx.Err() != nil || errors.As(err, new(net.Error)) {
+	if err == nil || c.isBroken.Load() || ctx.Err() != nil {
 		return err
 	}
 	return fmt.Errorf("%w: %w", harness.ErrMalformed, err)
