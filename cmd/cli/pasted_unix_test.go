@@ -146,7 +146,7 @@ func TestAVariableByNameIsInNoOutput(t *testing.T) {
 	printed += s.run(`capsize repro latest-failed`, cli.ExitViolation)
 	printed += s.run(`capsize export latest-failed --to gotest`, 0)
 	const plan = `{target: lww, runtime: virtual, nemesis: none, time_limit: 1s, rate: 50, env: [PW], seed: 1}`
-	printed += s.run(`echo '`+plan+`' >plan.yaml; capsize run plan.yaml --require nothing`, cli.ExitValid, cli.ExitUnknown)
+	printed += s.run(`echo '`+plan+`' >plan.yaml; capsize run plan.yaml --allow-command --require nothing`, cli.ExitValid, cli.ExitUnknown)
 	if strings.Contains(printed, secret) || !strings.Contains(printed, "--env PW") {
 		t.Errorf("want the name and not the value:\n%s", printed)
 	}

@@ -21,7 +21,7 @@ var harmlessVariables = []string{
 }
 
 // plainValue matches a single word that is no option. Start scripts put values into command lines, often without quotes.
-var plainValue = regexp.MustCompile(`^(\w[\w.,:=+/-]*)?$`)
+var plainValue = regexp.MustCompile(`^([[:alnum:]][\w.,:=+/-]*)?$`)
 
 // VariablesToTrust returns the items of a built-in target's env that are not known to be harmless. They are sorted, as in a stored run,
 // so that the trust in a plan also covers its runs.
