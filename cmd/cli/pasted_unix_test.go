@@ -116,7 +116,7 @@ func TestTheCommandsOfARunCanBePasted(t *testing.T) {
 	}
 
 	s.paste(texts, "repro", "shrink")
-	s.paste([]string{s.run(`capsize repro latest-failed --out "$AWKWARD"`, cli.ExitViolation)}, "explain")
+	s.paste([]string{s.run(`capsize repro latest-failed --allow-command --out "$AWKWARD"`, cli.ExitViolation)}, "explain")
 	s.paste([]string{s.run(`capsize export latest-failed --out "$AWKWARD" -o "$AWKWARD.zip"`, 0)}, "repro")
 	s.paste([]string{s.run(`capsize show "$AWKWARD.zip" --full`, cli.ExitViolation)}, "check", "explain")
 	s.paste([]string{s.run(`rm "$AWKWARD"/latest/results.json; capsize show --out "$AWKWARD"`, cli.ExitUsage)}, "check")
@@ -143,8 +143,8 @@ func TestAVariableByNameIsInNoOutput(t *testing.T) {
 	const secret = "hunter2Zq9"
 	s := newTerminal(t, "PW="+secret)
 	printed := s.run(`capsize run `+staleReads+` --runs 6 --fail-fast --seed 1 --env PW --verbose`, cli.ExitViolation)
-	printed += s.run(`capsize repro latest-failed`, cli.ExitViolation)
-	printed += s.run(`capsize export latest-failed --to gotest`, 0)
+	printed += s.run(`capsize repro latest-failed --allow-command`, cli.ExitViolation)
+	printed += s.run(`capsize export latest-failed --allow-command --to gotest`, 0)
 	const plan = `{target: lww, runtime: virtual, nemesis: none, time_limit: 1s, rate: 50, env: [PW], seed: 1}`
 	printed += s.run(`echo '`+plan+`' >plan.yaml; capsize run plan.yaml --allow-command --require nothing`, cli.ExitValid, cli.ExitUnknown)
 	if strings.Contains(printed, secret) || !strings.Contains(printed, "--env PW") {
@@ -164,7 +164,7 @@ func TestAVariableByNameIsInNoOutput(t *testing.T) {
 		t.Error(err)
 	}
 
-	if said := s.run(`unset PW; capsize repro latest-failed`, cli.ExitUsage); !strings.Contains(said, "export PW=") {
+	if said := s.run(`unset PW; capsize repro latest-failed --allow-command`, cli.ExitUsage); !strings.Contains(said, "export PW=") {
 		t.Errorf("without the variable: %s", said)
 	}
 }
