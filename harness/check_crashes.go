@@ -32,9 +32,15 @@ func crashes(rec Recorded) []Finding {
 	return found
 }
 
+// showsFailure reports whether an event is a death that was observed, or quotes a failure in its full form. Earlier releases also
+// recorded lines that only resembled a failure.
+func (e Event) showsFailure() bool {
+	return e.Kind == NodeCrashed || e.Kind == NodeLogged && nodelog.KindOf(e.Log) != nodelog.NoFailure
+}
+
 // isFailure reports whether an event is a crash or a logged failure that counts against the system.
 func isFailure(e Event, rec Recorded) bool {
-	if e.Kind != NodeCrashed && e.Kind != NodeLogged {
+	if !e.showsFailure() {
 		return false
 	}
 	if isBeforeLoad(e, rec) && !isStartupFailure(e, rec.Info) {
@@ -52,16 +58,12 @@ func isBeforeLoad(e Event, rec Recorded) bool {
 // isStartupFailure reports whether a crash or a logged failure before the load is a bug. A server that refuses to start may only have
 // rejected its configuration, and many do that with an assertion, or with a panic that quotes the cause.
 func isStartupFailure(e Event, info RunInfo) bool {
-	line, stack, _ := strings.Cut(e.Log, "\n")
-	switch marker := nodelog.Marker(line); {
-	case info.Error == "":
-		return e.Kind == NodeLogged || marker != ""
-	case marker == "", nodelog.IsAssertion(line):
-		return false
-	case marker == "fatal error: " && !strings.Contains(stack, "goroutine "): // a message of the server, not of the Go runtime
-		return false
+	kind := nodelog.KindOf(e.Log)
+	if info.Error == "" {
+		return kind != nodelog.NoFailure
 	}
-	return !blamesSetup(line, info)
+	line, _, _ := strings.Cut(e.Log, "\n")
+	return (kind == nodelog.Panic || kind == nodelog.Sanitizer) && !blamesSetup(line, info)
 }
 
 // setupErrors are the errors that a server gets if its command does not suit the node, or if it was built without cgo.
@@ -114,7 +116,7 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 // causeOf returns the first line of a panic, or how the process ended.
 func causeOf(e Event) string {
 	line, _, _ := strings.Cut(e.Log, "\n")
-	if isTrouble(line) {
+	if nodelog.Marker(line) != "" {
 		return strings.TrimSpace(line)
 	}
 	return cmp.Or(e.Text, "cause unknown")
@@ -134,8 +136,7 @@ func excused(e Event, strikes []history.Strike) bool {
 
 // assertsOnIOError reports whether an assertion failed while the node's disk returned errors, or later with such an error in its text.
 func assertsOnIOError(e Event, strikes []history.Strike) bool {
-	line, _, _ := strings.Cut(e.Log, "\n")
-	return nodelog.IsAssertion(line) && slices.ContainsFunc(strikes, func(s history.Strike) bool {
+	return nodelog.KindOf(e.Log) == nodelog.Assertion && slices.ContainsFunc(strikes, func(s history.Strike) bool {
 		isCause := s.Overlaps(e.At, e.At) || s.Struck() && s.Began <= e.At && strings.Contains(e.Log, "input/output error")
 		return s.Effects.FailsDisks && isCause && slices.Contains(s.Nodes, e.Node)
 	})

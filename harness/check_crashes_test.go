@@ -30,11 +30,15 @@ func (e eventful) Start(ctx context.Context, env Env) (Cluster, error) {
 	return e.fakeTarget.Start(ctx, env)
 }
 
-const goPanic = "panic: index out of range [3]\n\ngoroutine 7 [running]:\nmain.apply()"
+const (
+	goStack  = "\n\ngoroutine 7 [running]:\nmain.apply()"
+	goPanic  = "panic: index out of range [3]" + goStack
+	dataRace = "WARNING: DATA RACE\nWrite at 0x00c000012345 by goroutine 7:"
+)
 
 func TestAProcessThatEndsByItselfIsAFinding(t *testing.T) {
 	crash := Event{Kind: NodeCrashed, Node: "n2", Text: "exit status 2", Log: goPanic}
-	race := Event{Kind: NodeLogged, Node: "n2", Log: "WARNING: DATA RACE"}
+	race := Event{Kind: NodeLogged, Node: "n2", Log: dataRace}
 	silent := Event{Kind: NodeCrashed, Node: "n2", Text: "exit status 0"}
 	killed := Event{Kind: NodeKilled, Node: "n2", Text: "signal: killed"}
 	any, starving := fakeFault{node: "n2"}, fakeFault{node: "n2", mayEnd: true}
@@ -50,6 +54,8 @@ func TestAProcessThatEndsByItselfIsAFinding(t *testing.T) {
 		"its disk was taken away": {[]Event{crash}, starving, Valid, ""},
 		"the disk of another":     {[]Event{crash}, fakeFault{node: "n1", mayEnd: true}, Invalid, "n2 crashed"},
 		"a data race":             {[]Event{race}, starving, Invalid, "n2 logged a failure: WARNING: DATA"},
+		"a stored harmless line":  {[]Event{{Kind: NodeLogged, Node: "n2", Log: "SIGTERM: shutting down"}}, any, Valid, ""},
+		"a header alone":          {[]Event{{Kind: NodeLogged, Node: "n2", Log: "panic: recovered, continuing"}}, any, Valid, ""},
 		"capsize ended it":        {[]Event{{Kind: NodeStopped, Node: "n2"}}, any, Valid, ""},
 		"an operator ended it":    {[]Event{killed}, any, Unknown, "n2 at 4.000 s: signal: killed"},
 		"capsize took its memory": {[]Event{killed}, starving, Valid, ""},
@@ -99,11 +105,11 @@ func TestAPanicBeforeTheLoadIsAFinding(t *testing.T) {
 	}{
 		"the cluster does not start": {failingStart{log: goPanic, isFatal: true}, Invalid},
 		"the other nodes start":      {failingStart{log: goPanic}, Invalid},
-		"an error of the runtime":    {failingStart{log: "fatal error: concurrent map writes\n\ngoroutine 1", isFatal: true}, Invalid},
+		"an error of the runtime":    {failingStart{log: "fatal error: concurrent map writes" + goStack, isFatal: true}, Invalid},
 		"a rejected flag":            {failingStart{log: "flag provided but not defined: -x", isFatal: true}, Error},
 		"a rejected configuration":   {failingStart{log: "fatal error: no peers are configured", isFatal: true}, Error},
 		"an asserted configuration":  {failingStart{log: "AssertionError: --port is required", isFatal: true}, Error},
-		"a wrong directory":          {failingStart{log: "panic: mkdir /db: read-only file system\n\ngoroutine 1", isFatal: true}, Error},
+		"a wrong directory":          {failingStart{log: "panic: mkdir /db: read-only file system" + goStack, isFatal: true}, Error},
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := fakeTest(t)
@@ -137,7 +143,7 @@ func TestARefusalAfterAPanicIsAViolation(t *testing.T) {
 }
 
 func TestAPanicThatNamesAnOptionIsNoFinding(t *testing.T) {
-	crash := Event{At: -time.Second, Kind: NodeCrashed, Node: "n1", Log: "panic: heartbeat_interval must be positive"}
+	crash := Event{At: -time.Second, Kind: NodeCrashed, Node: "n1", Log: "panic: heartbeat_interval must be positive" + goStack}
 	for target, want := range map[string]int{"etcd,heartbeat-interval=0": 0, "etcd,snapshot-count=1": 1} {
 		rec := Recorded{Events: []Event{crash}, Info: RunInfo{Target: target, Error: "n1 exited during startup"}}
 		if found := crashes(rec); len(found) != want {
@@ -190,7 +196,8 @@ func TestAnIOErrorExcusesOnlyTheAssertionsThatItCauses(t *testing.T) {
 		State: history.Healed, Nodes: []string{"n1"}, MayEnd: true, Effects: history.Effects{FailsDisks: true},
 		Began: 2 * time.Second, Start: 2 * time.Second, Heal: 3 * time.Second, End: 3 * time.Second,
 	}
-	const assertion, quotingTheError = "assertion failed: flushed", "assertion failed: flushed\nwrite log: input/output error"
+	const assertion = "kv: log.c:40: append: Assertion `flushed' failed."
+	const quotingTheError = assertion + "\nwrite log: input/output error"
 	for _, c := range []struct {
 		event Event
 		want  bool
@@ -200,7 +207,7 @@ func TestAnIOErrorExcusesOnlyTheAssertionsThatItCauses(t *testing.T) {
 		{Event{Node: "n1", At: time.Minute, Log: assertion}, false},
 		{Event{Node: "n1", At: time.Second, Log: quotingTheError}, false},
 		{Event{Node: "n2", At: 2500 * time.Millisecond, Log: assertion}, false},
-		{Event{Node: "n1", At: 2500 * time.Millisecond, Log: "WARNING: DATA RACE"}, false},
+		{Event{Node: "n1", At: 2500 * time.Millisecond, Log: dataRace}, false},
 	} {
 		c.event.Kind = NodeLogged
 		if got := excused(c.event, []history.Strike{failing}); got != c.want {

@@ -12,7 +12,7 @@ func TestAServerIsNotAccusedOfADiskThatWasTooSmall(t *testing.T) {
 	full := Event{Kind: DiskFull, Node: "n2", Text: "/data, which holds 1 GB"}
 	crash := Event{Kind: NodeCrashed, Node: "n2", Text: "exit status 2", Log: goPanic}
 	noSpace := Event{Kind: NodeCrashed, Node: "n2", Text: "exit status 1", Log: "fallocate wal: No space left on device"}
-	race := Event{Kind: NodeLogged, Node: "n2", Log: "WARNING: DATA RACE"}
+	race := Event{Kind: NodeLogged, Node: "n2", Log: dataRace}
 	const described = "the disk of n2 ran out of space at 4.000 s"
 	for name, c := range map[string]struct {
 		events []Event

@@ -136,7 +136,7 @@ func (r *run) failuresInLog(ctx context.Context, node string) ([]string, error) 
 
 	known := r.events.quotedLogs(node)
 	scanner := nodelog.Scanner{Ignore: func(line string) bool {
-		return strings.Contains(known, r.secrets.Redact(quoted([]string{line})))
+		return strings.Contains(known, nodelog.Redact(quoted([]string{line}), r.secrets.Redact))
 	}}
 	_, err = io.Copy(&scanner, log)
 

@@ -51,8 +51,10 @@ func TestALogIsSearchedToItsEnd(t *testing.T) {
 		"clean":               {strings.NewReader(endless), false, Valid, ""},
 		"after a long line":   {strings.NewReader(endless + "\n" + goPanic), false, Invalid, "panic: index out of range"},
 		"an excused panic":    {strings.NewReader(goPanic + stack), true, Valid, ""},
-		"a race after it":     {strings.NewReader(goPanic + stack + "WARNING: DATA RACE"), true, Invalid, "DATA RACE"},
-		"deep in a long line": {strings.NewReader(endless + "WARNING: DATA RACE" + endless), true, Invalid, "DATA RACE"},
+		"a race after it":     {strings.NewReader(goPanic + stack + dataRace), true, Invalid, "DATA RACE"},
+		"deep in a long line": {strings.NewReader(endless + strings.Replace(dataRace, "\n", endless+"\n", 1)), true, Invalid, "DATA RACE"},
+		"alarming lines":      {strings.NewReader("SIGTERM: shutting down\nfatal error: none\nno assertion failed\n"), false, Valid, ""},
+		"a panic after them":  {strings.NewReader("panic: recovered, continuing\n" + goPanic), false, Invalid, "panic: index out of range"},
 		"it cannot be read":   {iotest.ErrReader(errors.New("ouch")), false, Unknown, "could not search the log of n2 (ouch)"},
 	} {
 		test := fakeTest(t)

@@ -34,7 +34,7 @@ func readEarlierHistory(t *testing.T) []Run {
 func TestAKnownFailureStaysKnownWhenItsWordingChanges(t *testing.T) {
 	runs := readEarlierHistory(t)
 	for seed, events := range [][]harness.Event{
-		{{Kind: harness.NodeLogged, Node: "n2", Log: "WARNING: DATA RACE"}},
+		{{Kind: harness.NodeLogged, Node: "n2", Log: "WARNING: DATA RACE\nWrite at 0x00c000012345 by goroutine 7:"}},
 		{{Kind: harness.NodeLeads, Node: "n1", Term: 4}, {Kind: harness.NodeLeads, Node: "n2", Term: 4}},
 	} {
 		res := harness.Judge(t.Context(), harness.Recorded{Info: harness.RunInfo{Target: "db"}, Events: events}, nil, harness.Budget{})

@@ -1,13 +1,14 @@
 // Package nodelog finds failures in the output of a node, and keeps that output in bounded memory.
 //
-// A [Scanner] searches a stream for panics, data races and failed assertions. A [Log] keeps the newest part of a stream,
-// and the failures that were in the rest.
+// A [Scanner] searches a stream for panics, sanitizers' reports and failed assertions. It accepts only the full form in which a runtime
+// prints them, because servers use the same words in harmless lines. A [Log] keeps the newest part of a stream, and the failures that
+// were in the rest.
 //
-// The package is a part of cmd/capsize-node, so it imports nothing else of capsize. It avoids regular expressions,
-// which are too slow to keep up with a server that floods its log.
+// The package is a part of cmd/capsize-node, so it imports nothing else of capsize.
 package nodelog
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -15,72 +16,88 @@ import (
 // StackLines is how many lines of a failure are kept, including the first.
 const StackLines = 30
 
-// Marker returns the words that make a line the first line of a failure, or "". The result is such a line itself.
-func Marker(line string) string {
-	if marker := unsoundMarker(line); marker != "" {
-		return marker
-	}
-	return panicMarker(line)
-}
+// Kind is a kind of failure.
+type Kind int
 
-// Unsound reports whether a text has a data race, a sanitizer's report or a failed assertion. These mean that the
-// program's own code is wrong, whatever happened to its disk and memory.
-func Unsound(text string) bool {
-	for line := range strings.Lines(text) {
-		if unsoundMarker(line) != "" {
+// The kinds of failure.
+const (
+	NoFailure Kind = iota
+	Panic
+	Assertion
+	Sanitizer // the report of a sanitizer or of a race detector
+)
+
+// Unsound reports whether the failure means that the program's own code is wrong, whatever happened to its disk and memory.
+func (k Kind) Unsound() bool { return k == Assertion || k == Sanitizer }
+
+// KindOf returns the kind of the failure with which an excerpt begins. It is NoFailure unless the excerpt has the failure's full form.
+func KindOf(excerpt string) Kind { return kindOf(strings.Split(excerpt, "\n")) }
+
+// Unsound reports whether any failure in an excerpt is of a kind that is [Kind.Unsound].
+func Unsound(excerpt string) bool {
+	lines := strings.Split(excerpt, "\n")
+	for i := range lines {
+		if kindOf(lines[i:]).Unsound() {
 			return true
 		}
 	}
 	return false
 }
 
-// IsAssertion reports whether a line is the first line of a failed assertion.
-func IsAssertion(line string) bool {
-	marker := unsoundMarker(line)
-	return marker == "AssertionError" || marker == "assertion failed"
-}
-
-func unsoundMarker(line string) string {
-	for _, marker := range [...]string{"WARNING: DATA RACE", "WARNING: ThreadSanitizer", "ERROR: AddressSanitizer"} {
-		if strings.Contains(line, marker) {
-			return marker
-		}
-	}
-	if !strings.Contains(line, "ssertion") && !strings.Contains(line, "SSERTION") {
+// Marker returns the words that make a line look like the header of a failure, or "". The result looks like one itself. A header
+// may explain a crash, but proves nothing without the lines that follow it: see [KindOf].
+func Marker(line string) string {
+	if !mayBeHeader(line) {
 		return ""
 	}
-
-	_, condition, _ := strings.Cut(line, "Assertion ")
-	switch {
-	case strings.Contains(line, "AssertionError"):
-		return "AssertionError"
-	case strings.Contains(condition, " failed"), strings.Contains(strings.ToLower(line), "assertion failed"):
-		return "assertion failed"
-	}
-	return ""
-}
-
-func panicMarker(line string) string {
-	for _, marker := range [...]string{"panic: ", "fatal error: "} {
-		if strings.HasPrefix(line, marker) {
-			return marker
-		}
-	}
-	if name, found := strings.CutPrefix(line, "SIG"); found { // as in "SIGSEGV: segmentation violation"
-		rest := strings.TrimLeft(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
-		if len(rest) < len(name) && strings.HasPrefix(rest, ": ") {
-			return line[:len(line)-len(rest)] + ": "
-		}
-	}
-	for _, marker := range [...]string{"panic serving", "panicked at "} {
-		if strings.Contains(line, marker) {
-			return marker
+	for _, f := range forms() {
+		if groups := f.header.FindStringSubmatch(line); groups != nil {
+			return strings.Join(groups[1:], "")
 		}
 	}
 	return ""
 }
 
-// Shorten cuts a line to at most limit bytes, and marks the cut with an ellipsis. The first line of a failure remains
+// explainingLines is how many of its last lines explain the end of a process that has logged no failure.
+const explainingLines = 10
+
+// Explain returns the lines of a log that say why its process ended: the first failure, or else what follows a header near the end, or
+// else the last lines.
+func Explain(log string) []string {
+	lines := strings.Split(strings.TrimSpace(log), "\n")
+	for i := range lines {
+		if kind, header := failureAt(lines[i:]); kind != NoFailure || isStackDump(lines[i:]) {
+			failure := lines[i+header:]
+			return failure[:min(len(failure), StackLines)]
+		}
+	}
+
+	lines = lines[max(0, len(lines)-StackLines):]
+	if i := slices.IndexFunc(lines, func(line string) bool { return Marker(line) != "" }); i >= 0 {
+		return lines[i:]
+	}
+	return lines[max(0, len(lines)-explainingLines):]
+}
+
+// Redact applies redact to a text, and restores the markers that this has destroyed. A secret such as LEVEL=error must not turn
+// "fatal error: " into an ordinary line.
+func Redact(text string, redact func(string) string) string {
+	redacted := "\n" + redact(text)
+	restored := map[string]bool{}
+	for line := range strings.SplitSeq(text, "\n") {
+		marker := Marker(line)
+		if marker == "" {
+			continue
+		}
+		if hidden := redact(line); Marker(hidden) != marker && !restored[hidden] {
+			restored[hidden] = true
+			redacted = strings.ReplaceAll(redacted, "\n"+hidden, "\n"+marker+" "+hidden)
+		}
+	}
+	return redacted[1:]
+}
+
+// Shorten cuts a line to at most limit bytes, and marks the cut with an ellipsis. The header of a failure remains
 // one: a [Marker] that would be cut off follows the ellipsis. The limit must leave room for that.
 func Shorten(line string, limit int) string {
 	if len(line) <= limit {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -19,9 +20,10 @@ const (
 // Log keeps the newest [Kept] bytes of what a process writes, and the failures in all of it. Offsets count from the
 // first byte ever written. The zero value is ready to use, also by several goroutines.
 type Log struct {
-	mu      sync.Mutex
-	ring    []byte // the byte at an offset is at offset % Kept
-	scanner Scanner
+	mu          sync.Mutex
+	ring        []byte // the byte at an offset is at offset % Kept
+	scanner     Scanner
+	unexplained int64 // the offset at which the next call of ExplainCrash begins
 }
 
 // Write never fails, and never waits for a reader that is slow.
@@ -48,9 +50,25 @@ func (l *Log) Restart() int64 {
 	if len(l.scanner.pending) > 0 { // a panic is only recognized at the start of a line
 		l.write([]byte("\n"))
 	}
+	l.scanner.flush()
 	l.scanner.current = len(l.scanner.failures)
-	l.scanner.inStack = false
+	l.unexplained = l.scanner.size
 	return l.scanner.size
+}
+
+// ExplainCrash returns the lines that [Explain] chooses for a child process that has just crashed. Children share their parent's log,
+// so it considers only what was written since the last such crash, or since the start.
+func (l *Log) ExplainCrash() string {
+	l.mu.Lock()
+	from := l.unexplained
+	l.unexplained = l.scanner.size
+	l.mu.Unlock()
+
+	var text strings.Builder
+	for _, line := range Explain(l.Summary(from)) {
+		text.WriteString(Shorten(line, keptLine) + "\n")
+	}
+	return text.String()
 }
 
 // Part is a piece of a log.
@@ -113,7 +131,7 @@ func (l *Log) omit(from, to int64, limit int) (text []byte, next int64) {
 			return text, from
 		}
 		text = appendGap(text, f.start-from)
-		text = append(text, strings.Join(f.Lines, "\n")+"\n"...)
+		text = append(text, strings.Join(slices.Concat(f.lead, f.Lines), "\n")+"\n"...)
 		from = f.end
 	}
 	return appendGap(text, to-from), max(from, to)

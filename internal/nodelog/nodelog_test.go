@@ -12,31 +12,13 @@ import (
 
 const (
 	race      = "WARNING: DATA RACE"
+	access    = "\nWrite at 0x00c000012345 by goroutine 7:\n"
+	stack     = "\n\ngoroutine 1 [running]:\n"
 	debugLine = "debug xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx\n"
 )
 
 // chatter returns about so many bytes of harmless lines.
 func chatter(size int) string { return strings.Repeat(debugLine, size/len(debugLine)+1) }
-
-func TestWhichLinesAreFailures(t *testing.T) {
-	for unsound, lines := range map[bool][]string{
-		false: {"panic: boom", "fatal error: all goroutines are asleep", "SIGSEGV: segmentation violation",
-			"2025/01/01 http: panic serving 10.0.0.1", "thread 'main' panicked at src/main.rs"},
-		true: {race, "==1==ERROR: AddressSanitizer: heap", "WARNING: ThreadSanitizer: data race", "=== ASSERTION FAILED ===",
-			"a.c:1: f: Assertion `x' failed.", "java.lang.AssertionError", "panic: assertion failed"},
-	} {
-		for _, line := range lines {
-			if marker := Marker(line); marker == "" || Marker(marker) != marker || Unsound("before\n"+line) != unsound {
-				t.Errorf("%q has the marker %q; unsound: %v", line, marker, Unsound(line))
-			}
-		}
-	}
-	for _, line := range []string{"", "no panic: all is well", "SIG: x", "SIGTERM received", "failed Assertion ", "assertions enabled"} {
-		if marker := Marker(line); marker != "" {
-			t.Errorf("%q has the marker %q", line, marker)
-		}
-	}
-}
 
 func TestAShortenedFailureRemainsOne(t *testing.T) {
 	long := strings.Repeat("ü", 500)
@@ -50,7 +32,8 @@ func TestAShortenedFailureRemainsOne(t *testing.T) {
 
 func TestFailuresAreFoundHoweverTheStreamIsSplit(t *testing.T) {
 	endless := strings.Repeat("x", 3*maxPending)
-	text := "ok\npanic: one\n" + chatter(10_000) + endless + race + endless + "\n" + chatter(10_000) + "fatal error: unfinished"
+	text := "ok\npanic: one" + stack + chatter(10_000) + endless + race + endless + access + chatter(10_000) +
+		"fatal error: unfinished" + strings.TrimSuffix(stack, "\n")
 	for seed := range uint64(20) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		var s Scanner
@@ -72,11 +55,11 @@ func TestFailuresAreFoundHoweverTheStreamIsSplit(t *testing.T) {
 func TestManyPanicsHideNeitherARaceNorThePanicOfTheNextStart(t *testing.T) {
 	var l Log
 	for i := range 1000 {
-		fmt.Fprintf(&l, "panic: number %d\n", i)
+		fmt.Fprintf(&l, "panic: number %d%s", i, stack)
 	}
-	fmt.Fprint(&l, race+"\n"+chatter(10_000)+"unfinished")
+	fmt.Fprint(&l, race+access+chatter(10_000)+"unfinished")
 	second := l.Restart()
-	fmt.Fprint(&l, "panic: again\n"+chatter(2*SummaryTail))
+	fmt.Fprint(&l, "panic: again"+stack+chatter(2*SummaryTail))
 
 	if all := l.Summary(0); !strings.Contains(all, race) || len(all) > 2*SummaryTail {
 		t.Errorf("the summary has %d bytes, and the race: %v", len(all), strings.Contains(all, race))
@@ -87,7 +70,7 @@ func TestManyPanicsHideNeitherARaceNorThePanicOfTheNextStart(t *testing.T) {
 }
 
 func TestALongLogKeepsItsFailuresAndSaysWhatWasDropped(t *testing.T) {
-	written := "first\npanic: early\n" + chatter(Kept/4) + race + "\n" + chatter(Kept+Kept/4) + "last\n"
+	written := "first\npanic: early" + stack + chatter(Kept/4) + race + access + chatter(Kept+Kept/4) + "last\n"
 	var l Log
 	for rest := written; rest != ""; {
 		n := min(len(rest), 100_003)

@@ -15,20 +15,26 @@ const (
 	overlap     = 256      // bytes that are kept of its end then, which may be the first half of a marker
 )
 
-// Failure is a panic, a data race or a failed assertion.
+// Failure is a panic, a sanitizer's report or a failed assertion.
 type Failure struct {
-	Lines      []string // at most [StackLines]; the first has a [Marker]
+	Kind       Kind
+	Lines      []string // at most [StackLines], from the header on
+	lead       []string // the lines before the header that belong to the form
 	start, end int64    // offsets in the stream
 }
 
 // Scanner is a writer that searches a stream for failures. The zero value is ready to use.
 type Scanner struct {
-	// Ignore reports whether the failure that begins with a line is of no interest. It may be nil.
-	Ignore func(line string) bool
+	// Ignore reports whether the failure with a header is of no interest. It may be nil.
+	Ignore func(header string) bool
 
-	failures  []Failure
-	current   int  // index of the first failure since the process last started
-	inStack   bool // the last failure takes more lines
+	failures []Failure
+	current  int // index of the first failure since the process last started
+
+	// window has the lines from the oldest one that may begin a failure, and starts has their offsets.
+	window []string
+	starts []int64
+
 	pending   []byte
 	lineStart int64
 	size      int64
@@ -51,33 +57,58 @@ func (s *Scanner) Write(text []byte) (int, error) {
 }
 
 func (s *Scanner) endLine() {
-	line := string(s.pending)
-	if !s.inStack && s.wants(line) {
-		s.failures = append(s.failures, Failure{start: s.lineStart})
-		s.inStack = true
-	}
-	if s.inStack {
-		f := &s.failures[len(s.failures)-1]
-		f.Lines = append(f.Lines, Shorten(line, keptLine))
-		f.end = s.size
-		s.inStack = len(f.Lines) < StackLines
+	if line := string(s.pending); len(s.window) > 0 || mayBeginFailure(line) {
+		s.window = append(s.window, Shorten(line, keptLine))
+		s.starts = append(s.starts, s.lineStart)
 	}
 	s.pending = s.pending[:0]
 	s.lineStart = s.size
+
+	if len(s.window) == StackLines {
+		s.advance()
+	}
 }
 
-// wants reports whether a line begins a failure that is to be kept.
-func (s *Scanner) wants(line string) bool {
-	if Marker(line) == "" || s.Ignore != nil && s.Ignore(line) {
+// advance keeps the window if it begins with a failure, and otherwise moves it to the next line that may begin one.
+func (s *Scanner) advance() {
+	kind, header := failureAt(s.window)
+	if s.wants(kind, s.window[header]) {
+		s.failures = append(s.failures, Failure{
+			Kind: kind, Lines: s.window[header:], lead: s.window[:header], start: s.starts[0], end: s.lineStart,
+		})
+		s.window = nil
+		s.starts = nil
+		return
+	}
+
+	next := 1
+	for next < len(s.window) && !mayBeginFailure(s.window[next]) {
+		next++
+	}
+	s.window = s.window[next:]
+	s.starts = s.starts[next:]
+}
+
+func mayBeginFailure(line string) bool { return mayBeHeader(line) || isPythonFrame(line) }
+
+// flush searches the window without waiting for more lines.
+func (s *Scanner) flush() {
+	for len(s.window) > 0 {
+		s.advance()
+	}
+}
+
+// wants reports whether a failure is to be kept.
+func (s *Scanner) wants(kind Kind, header string) bool {
+	if kind == NoFailure || s.Ignore != nil && s.Ignore(header) {
 		return false
 	}
-	short, unsound := Shorten(line, keptLine), Unsound(line)
 	alike := 0
 	for _, f := range s.failures[s.current:] {
-		if f.Lines[0] == short {
+		if f.Lines[0] == header && f.Kind == kind {
 			return false
 		}
-		if Unsound(f.Lines[0]) == unsound {
+		if f.Kind.Unsound() == kind.Unsound() {
 			alike++
 		}
 	}
@@ -88,12 +119,11 @@ func (s *Scanner) wants(line string) bool {
 func (s *Scanner) Failures() []Failure {
 	snapshot := *s
 	snapshot.failures = slices.Clone(s.failures)
-	if s.inStack {
-		last := &snapshot.failures[len(s.failures)-1]
-		last.Lines = slices.Clone(last.Lines)
-	}
+	snapshot.window = slices.Clone(s.window)
+	snapshot.starts = slices.Clone(s.starts)
 	if len(s.pending) > 0 {
 		snapshot.endLine()
 	}
+	snapshot.flush()
 	return snapshot.failures
 }

@@ -20,7 +20,7 @@ func flood(context.Context, []string, func(string)) error {
 	interrupted := make(chan os.Signal, 1)
 	signal.Notify(interrupted, os.Interrupt)
 	fmt.Print("an unfinished line")
-	fmt.Fprintln(os.Stderr, "panic: early")
+	fmt.Fprintln(os.Stderr, "panic: early\n\ngoroutine 1 [running]:")
 	line := strings.Repeat("x", 10_000) + "\n"
 	for range 7000 {
 		fmt.Fprint(os.Stderr, line)

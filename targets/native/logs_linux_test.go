@@ -14,7 +14,7 @@ func TestACrashIsReportedWithAPanicFromBeforeAFlood(t *testing.T) {
 		if e.Kind == harness.NodeCrashed {
 			crashes <- e
 		}
-	}}, "echo 'panic: early'; yes goroutine and its long stack | head -c 25000000; exit 2")
+	}}, "echo 'panic: early'; yes 'goroutine 1 [running]:' | head -c 25000000; exit 2")
 	if e := <-crashes; !strings.HasPrefix(e.Log, "panic: early\ngoroutine") {
 		t.Errorf("the event is %+v", e)
 	}

@@ -127,11 +127,8 @@ func (c *Cluster) blamesJoin(log string) bool {
 	return !isFailure(log) && words.MatchString(nodelog.LastLines(log, lines))
 }
 
-// isFailure reports whether the excerpt of a log is a panic, a failed assertion or a data race.
-func isFailure(excerpt string) bool {
-	first, _, _ := strings.Cut(excerpt, "\n")
-	return nodelog.Marker(first) != ""
-}
+// isFailure reports whether the excerpt of a log has the full form of a panic, a failed assertion or a sanitizer's report.
+func isFailure(excerpt string) bool { return nodelog.KindOf(excerpt) != nodelog.NoFailure }
 
 // rejoin starts a joiner again after a run that could not join, unless that has happened too often.
 func (n *Node) rejoin(ctx context.Context, run time.Time, end harness.Event) {

@@ -54,18 +54,7 @@ func (c *Cluster) summarizeLog(ctx context.Context, id string, since time.Time) 
 		err = c.host.CopyLog(ctx, &log, id, since, 0)
 		summary = log.Summary(0)
 	}
-	if c.spec.Redact == nil {
-		return summary, err
-	}
-
-	// A variable such as LEVEL=error must not turn "fatal error: " into an ordinary line.
-	var hidden string
-	for line := range strings.Lines(summary) {
-		if marker := nodelog.Marker(line); marker != "" && nodelog.Marker(c.spec.Redact(line)) == "" {
-			hidden += marker + " " + c.spec.Redact(strings.TrimSpace(line)) + "\n"
-		}
-	}
-	return hidden + c.spec.Redact(summary), err
+	return nodelog.Redact(summary, c.redact), err
 }
 
 // LogSummary returns the failures and the last lines in the logs of a node's processes, including those from before a wipe.

@@ -66,9 +66,9 @@ func (l logging) CopyLog(_ context.Context, to io.Writer, _ string, _ time.Time,
 
 func TestAServerThatGaveUpJoiningIsStartedAgain(t *testing.T) {
 	for log, want := range map[string]harness.EventKind{
-		"no donor\n" + strings.Repeat("shutting down\n", 20): harness.NodeStarted,
-		"no donor\npanic: nil map\n":                         harness.NodeCrashed,
-		"the index is corrupt\n":                             harness.NodeCrashed,
+		"no donor\n" + strings.Repeat("shutting down\n", 20):   harness.NodeStarted,
+		"no donor\npanic: nil map\n\ngoroutine 1 [running]:\n": harness.NodeCrashed,
+		"the index is corrupt\n":                               harness.NodeCrashed,
 	} {
 		f := newFake(t)
 		seen := make(chan harness.Event, 20)

@@ -15,13 +15,14 @@ func TestAFloodOfOutputHidesNoFailure(t *testing.T) {
 	t.Parallel()
 	p := newProject(t)
 	script := capsizetest.ReadFile(t, "testdata/chatty.sh")
-	const panicked = "panic: runtime error: index out of range [recovered]"
-	for _, failure := range []string{panicked, "WARNING: DATA RACE"} {
-		p.write("chatty.sh", strings.Replace(script, panicked, failure, 1))
+	const panicked = "panic: runtime error: index out of range [recovered]\n\ngoroutine 1 [running]:"
+	for _, report := range []string{panicked, "WARNING: DATA RACE\nWrite at 0x00c000012345 by goroutine 7:"} {
+		p.write("chatty.sh", strings.Replace(script, panicked, report, 1))
+		failure, _, _ := strings.Cut(report, "\n")
 		p.typed(shortRun+"--speaks http -- sh {here}/chatty.sh {here}/kv", 1, "n1 logged a failure: "+failure)
 		p.typed("grep -v ^debug results/runs/latest/nodes/n1/server.log", 0, failure, "[capsize dropped ")
 	}
-	p.write("chatty.sh", strings.Replace(script, panicked, "all is well", 1))
+	p.write("chatty.sh", strings.Replace(script, panicked, "panic: recovered, continuing", 1))
 	p.typed(shortRun+"--speaks http -- sh {here}/chatty.sh {here}/kv", 0)
 }
 
