@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/runtimesetup"
 )
@@ -93,7 +94,7 @@ func (r *run) report(e Event) {
 func (r *run) event(e Event) {
 	e.Text = r.secrets.Redact(e.Text)
 	e.Action = r.secrets.Redact(e.Action)
-	e.Log = r.secrets.Redact(e.Log)
+	e.Log = nodelog.Redact(e.Log, r.secrets.Redact)
 	r.test.Log.Info("event", "kind", e.Kind, "node", e.Node, "text", e.Text)
 	r.events.add(e)
 	if e.Kind == NodeLeads {
