@@ -45,6 +45,9 @@ const (
 	Stalled     EventKind = "stalled" // capsize itself stood still
 	Noticed     EventKind = "noticed" // anything else that belongs in the report
 
+	// ChildCrashed means that a child process of the node's server died of a fatal signal. Text names both. The node is still up.
+	ChildCrashed EventKind = "child-crashed"
+
 	NodeUpgraded EventKind = "upgraded"       // from now on, the node starts with the version Text
 	NodeStarting EventKind = "starting"       // the server had not finished starting when capsize stopped waiting; Text is the evidence
 	WaitsByClock EventKind = "waits-by-clock" // the thread Text waits for a time of a wall clock that is shifted
@@ -62,6 +65,8 @@ const (
 // UnmarshalText refuses a word that is no kind of event.
 func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
+	case ChildCrashed:
+		return nil
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated:
 		return nil

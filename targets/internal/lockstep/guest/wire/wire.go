@@ -229,6 +229,7 @@ const (
 	SignalNamed                  // to the node: send signal A to the program's descendants with the name Data
 	Signaled                     // from the node: the oldest of them was process A, or 0 for none; it was frozen if B is 1
 	Exited                       // from the node: the program has ended with exit code A
+	Crashed                      // from the node: its descendant with the name Data has died with the wait status A
 	Logged                       // from the node: the program has written Data to its log
 	Spun                         // from the node: the program was stopped because a thread never made a call; Data is its stack
 	Called                       // from the node: Data has a line for each system call
