@@ -32,10 +32,13 @@ func crashes(rec Recorded) []Finding {
 	return found
 }
 
-// showsFailure reports whether an event is a death that was observed, or quotes a failure in its full form. Earlier releases also
+// isCrash reports whether an event is a death that was observed.
+func (e Event) isCrash() bool { return e.Kind == NodeCrashed || e.Kind == ChildCrashed }
+
+// showsFailure reports whether an event is a crash, or quotes a failure in its full form. Earlier releases also
 // recorded lines that only resembled a failure.
 func (e Event) showsFailure() bool {
-	return e.Kind == NodeCrashed || e.Kind == NodeLogged && nodelog.KindOf(e.Log) != nodelog.NoFailure
+	return e.isCrash() || e.Kind == NodeLogged && nodelog.KindOf(e.Log) != nodelog.NoFailure
 }
 
 // isFailure reports whether an event is a crash or a logged failure that counts against the system.
@@ -60,7 +63,7 @@ func isBeforeLoad(e Event, rec Recorded) bool {
 func isStartupFailure(e Event, info RunInfo) bool {
 	kind := nodelog.KindOf(e.Log)
 	if info.Error == "" {
-		return kind != nodelog.NoFailure
+		return kind != nodelog.NoFailure || e.Kind == ChildCrashed
 	}
 	line, _, _ := strings.Cut(e.Log, "\n")
 	return (kind == nodelog.Panic || kind == nodelog.Sanitizer) && !blamesSetup(line, info)
@@ -85,6 +88,18 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 	f := Finding{Guarantee: StaysUp, Count: len(events), Log: e.Log, Impossible: -1, Ops: []OpResult{}, Faults: []int{}}
 
 	switch {
+	case e.Kind == ChildCrashed:
+		when := "before the load"
+		if !isBeforeLoad(e, rec) {
+			when = "at " + At(e.At) + afterUpgrade(e, rec)
+			f.during(rec.History.Strikes, e.At, e.At)
+		}
+		f.Name = "crash"
+		f.At = e.At
+		f.Summary = fmt.Sprintf("a child process on %s crashed %s: %s", e.Node, when, cause)
+		f.Explanation = "A child process that dies of a fatal signal is a crash, even if its parent replaces it."
+		// Without a failure, the last line of the log is what tells crashes apart in a nightly run.
+		f.Log = strings.TrimPrefix(e.Log+"\n[capsize: "+e.Text+"]", "\n")
 	case e.Kind == NodeCrashed && isBeforeLoad(e, rec):
 		f.Name = "crash"
 		f.At = e.At
@@ -113,13 +128,16 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 	return f
 }
 
-// causeOf returns the first line of a panic, or how the process ended.
+// causeOf returns the first line of a panic, or how the process ended. For a child process it returns both.
 func causeOf(e Event) string {
 	line, _, _ := strings.Cut(e.Log, "\n")
-	if nodelog.Marker(line) != "" {
-		return strings.TrimSpace(line)
+	switch {
+	case nodelog.Marker(line) == "":
+		return cmp.Or(e.Text, "cause unknown")
+	case e.Kind == ChildCrashed:
+		return e.Text + ": " + strings.TrimSpace(line)
 	}
-	return cmp.Or(e.Text, "cause unknown")
+	return strings.TrimSpace(line)
 }
 
 // excused reports whether a fault had taken away the disk or memory of a process that failed. That excuses neither a

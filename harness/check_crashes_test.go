@@ -41,6 +41,7 @@ func TestAProcessThatEndsByItselfIsAFinding(t *testing.T) {
 	race := Event{Kind: NodeLogged, Node: "n2", Log: dataRace}
 	silent := Event{Kind: NodeCrashed, Node: "n2", Text: "exit status 0"}
 	killed := Event{Kind: NodeKilled, Node: "n2", Text: "signal: killed"}
+	child := Event{Kind: ChildCrashed, Node: "n2", Text: "worker died of SIGSEGV", Log: "serving"}
 	any, starving := fakeFault{node: "n2"}, fakeFault{node: "n2", mayEnd: true}
 	for name, c := range map[string]struct {
 		events []Event
@@ -54,6 +55,9 @@ func TestAProcessThatEndsByItselfIsAFinding(t *testing.T) {
 		"its disk was taken away": {[]Event{crash}, starving, Valid, ""},
 		"the disk of another":     {[]Event{crash}, fakeFault{node: "n1", mayEnd: true}, Invalid, "n2 crashed"},
 		"a data race":             {[]Event{race}, starving, Invalid, "n2 logged a failure: WARNING: DATA"},
+		"a child":                 {[]Event{child}, any, Invalid, "a child process on n2 crashed at 4.000 s: worker died of SIGSEGV"},
+		"a child without a disk":  {[]Event{child}, starving, Valid, ""},
+		"a child on a full disk":  {[]Event{{Kind: DiskFull, Node: "n2"}, child}, any, Unknown, "ran out of space"},
 		"a stored harmless line":  {[]Event{{Kind: NodeLogged, Node: "n2", Log: "SIGTERM: shutting down"}}, any, Valid, ""},
 		"a header alone":          {[]Event{{Kind: NodeLogged, Node: "n2", Log: "panic: recovered, continuing"}}, any, Valid, ""},
 		"capsize ended it":        {[]Event{{Kind: NodeStopped, Node: "n2"}}, any, Valid, ""},
@@ -148,6 +152,15 @@ func TestAPanicThatNamesAnOptionIsNoFinding(t *testing.T) {
 		rec := Recorded{Events: []Event{crash}, Info: RunInfo{Target: target, Error: "n1 exited during startup"}}
 		if found := crashes(rec); len(found) != want {
 			t.Errorf("%s: the findings are %+v", target, found)
+		}
+	}
+}
+
+func TestAChildsCrashBeforeTheLoadIsAFindingIfTheClusterStarted(t *testing.T) {
+	crash := Event{At: -time.Second, Kind: ChildCrashed, Node: "n1", Text: "worker died of SIGABRT", Log: "no such option"}
+	for failure, want := range map[string]int{"": 1, "n1 exited during startup": 0} {
+		if found := crashes(Recorded{Events: []Event{crash}, Info: RunInfo{Error: failure}}); len(found) != want {
+			t.Errorf("%q: the findings are %+v", failure, found)
 		}
 	}
 }

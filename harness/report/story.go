@@ -172,6 +172,8 @@ func eventText(e harness.Event) string {
 		return node + " upgraded to " + clean(e.Text, 30)
 	case harness.NodeCrashed, harness.NodeKilled:
 		return node + " crashed"
+	case harness.ChildCrashed:
+		return "a child process on " + node + " crashed"
 	case harness.Stalled:
 		return "capsize itself stalled"
 	}

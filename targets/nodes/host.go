@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
+	"github.com/capsize-dev/capsize/targets/internal/childcrash"
 )
 
 // Host runs the nodes of one cluster, and is all that differs between the ways to run nodes. It makes a [Place] for each
@@ -51,7 +52,8 @@ type Host interface {
 	CanForget() error
 	CanSqueeze(s harness.Squeeze) error
 
-	// Watch reports each process that ends, until ctx ends. It returns an error if the cluster is lost.
+	// Watch reports each process that ends, and each crash of a descendant that the host can see, until ctx ends. It returns
+	// an error if the cluster is lost.
 	Watch(ctx context.Context, ended func(Exit)) error
 	// Explain adds the cause and the remedy to an error that kept the cluster from starting, if they are known.
 	Explain(ctx context.Context, err error) error
@@ -92,6 +94,8 @@ type State struct {
 type Exit struct {
 	Node, Process, ID string
 	Code              int
+	// Child is set if it is a descendant of the process that has crashed. The process itself has not ended then, and Code is 0.
+	Child *childcrash.Crash
 }
 
 // ErrUnreachable is wrapped by the error of Start if an agent runs, but does not answer.

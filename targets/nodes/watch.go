@@ -1,11 +1,15 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // inspectLimit is how long finding out how a process has ended may take.
@@ -15,22 +19,46 @@ const inspectLimit = 5 * time.Second
 func (d *deployment) watch() {
 	ctx := d.running
 	d.watching.Go(func() {
-		gone := d.host.Watch(ctx, func(e Exit) {
-			if e.Process != commandName {
-				d.reporting.RLock()
-				defer d.reporting.RUnlock()
-				if n := named(d.allNodes, e.Node); !n.stoppedWithServer(e.Process) {
-					end := d.ending(ctx, e)
-					if isFailure(end.Log) {
-						d.panicked.Store(e.ID, true)
-					}
-					n.reportExit(ctx, e, end)
-				}
-			}
-		})
+		gone := d.host.Watch(ctx, func(e Exit) { d.report(ctx, e) })
 		if ctx.Err() == nil && gone != nil {
 			d.env.Lost(gone)
 		}
+	})
+}
+
+// report records the end of a process, or the crash of its child.
+func (d *deployment) report(ctx context.Context, e Exit) {
+	if e.Process == commandName {
+		return
+	}
+	d.reporting.RLock()
+	defer d.reporting.RUnlock()
+
+	switch n := named(d.allNodes, e.Node); {
+	case e.Child != nil:
+		n.reportChildCrash(e)
+	case !n.stoppedWithServer(e.Process):
+		end := d.ending(ctx, e)
+		if isFailure(end.Log) {
+			d.panicked.Store(e.ID, true)
+		}
+		n.reportExit(ctx, e, end)
+	}
+}
+
+// reportChildCrash records the crash of a descendant, unless it belongs to the router or to a user's client.
+func (n *Node) reportChildCrash(e Exit) {
+	isHelper := func(p process) bool { return p.helper && p.name == e.Process }
+	if slices.ContainsFunc(n.made(), isHelper) {
+		return
+	}
+
+	program := strings.Join(strings.Fields(printable(e.Child.Program)), " ") // a process can choose its name
+	n.cluster.env.Event(harness.Event{
+		Kind: harness.ChildCrashed,
+		Node: n.name,
+		Text: fmt.Sprintf("%s died of %s", cmp.Or(program, "a process"), e.Child.Signal),
+		Log:  harness.Excerpt(nodelog.Redact(e.Child.Log, n.cluster.redact)),
 	})
 }
 

@@ -67,7 +67,8 @@ func (c *Client) copyLog(ctx context.Context, to io.Writer, name string, from in
 	})
 }
 
-// ProgramEnd waits for the end of any program, and returns each once. It returns nil if none ended for some minutes.
+// ProgramEnd waits for the end of any program or the crash of its descendant, and returns each once. It returns
+// nil if none ended for some minutes.
 func (c *Client) ProgramEnd(ctx context.Context) (*server.Ended, error) {
 	var ended *server.Ended
 	return ended, c.call(ctx, server.ProgramEnds, struct{}{}, &ended)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/targets/internal/childcrash"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/nodes/router"
 )
@@ -144,9 +145,25 @@ func (p *process) exit(code int) {
 		p.onExit(code)
 		return
 	}
+	p.report(nodes.Exit{Code: code})
+}
+
+// reportChildCrash records that a descendant of the running instance has died.
+func (p *process) reportChildCrash(name string, status unix.WaitStatus) {
+	if crash, crashed := childcrash.Of(name, status); crashed && p.onExit == nil {
+		crash.Log = p.log.ExplainCrash()
+		p.report(nodes.Exit{Child: &crash})
+	}
+}
+
+// report passes an exit to Watch.
+func (p *process) report(exit nodes.Exit) {
+	exit.Node = p.machine.name
+	exit.Process = p.spec.Name
+	exit.ID = p.id
 
 	h := p.machine.host
-	h.exits = append(h.exits, nodes.Exit{Node: p.machine.name, Process: p.spec.Name, ID: p.id, Code: code})
+	h.exits = append(h.exits, exit)
 	signal(h.exited)
 }
 

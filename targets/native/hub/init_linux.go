@@ -2,6 +2,7 @@ package hub
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -12,6 +13,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/targets/internal/childcrash"
 	"github.com/capsize-dev/capsize/targets/native/disk"
 )
 
@@ -41,6 +44,7 @@ func launch(command, variables []string) *exec.Cmd {
 // ignore SIGTERM unless it handled it, and not find itself in /proc.
 func serveInit(ctx context.Context, args []string, _ func(string)) error {
 	last, command := args[0], args[1:]
+	unix.CloseOnExec(server.CrashesFD)
 	if err := mountProc(); err != nil {
 		return err
 	}
@@ -74,16 +78,31 @@ func serveInit(ctx context.Context, args []string, _ func(string)) error {
 		limitUser(program.Pid)
 	}
 	context.AfterFunc(ctx, func() { _ = program.Signal(stopSignal) })
+
+	status, err := awaitProgram(program.Pid)
+	if err != nil {
+		return err
+	}
+	if status.Signaled() {
+		os.Exit(128 + int(status.Signal()))
+	}
+	os.Exit(status.ExitStatus())
+	return nil
+}
+
+// awaitProgram returns how the program has ended. Meanwhile it reaps orphans, and tells the agent about descendants that crash.
+func awaitProgram(program int) (unix.WaitStatus, error) {
+	crashes := json.NewEncoder(os.NewFile(server.CrashesFD, "crashes"))
+	watcher := childcrash.NewWatcher([]int{os.Getpid(), program}, childcrash.InNamespace, func(crash childcrash.Crash) {
+		_ = crashes.Encode(crash) // it fails only if the agent has gone
+	})
+	go watcher.Run(context.Background())
+	defer watcher.Flush()
+
 	for {
-		var status unix.WaitStatus
-		switch pid, err := unix.Wait4(-1, &status, 0, nil); {
-		case err != nil && !errors.Is(err, unix.EINTR):
-			return err
-		case pid != program.Pid: // an orphan
-		case status.Signaled():
-			os.Exit(128 + int(status.Signal()))
-		default:
-			os.Exit(status.ExitStatus())
+		pid, status, err := watcher.Reap()
+		if pid == program || err != nil && !errors.Is(err, unix.EINTR) {
+			return status, err
 		}
 	}
 }

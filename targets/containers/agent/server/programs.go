@@ -4,6 +4,7 @@ import (
 	"os/exec"
 	"time"
 
+	"github.com/capsize-dev/capsize/targets/internal/childcrash"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 )
 
@@ -28,10 +29,13 @@ const (
 	DamageDisk     = "damage disk"
 )
 
+// CrashesFD is the descriptor on which the first process of a program reports the descendants that crash, each as a JSON object.
+const CrashesFD = 3
+
 // Machine is what an agent needs to run the programs of its node.
 type Machine struct {
 	// Launch returns the command for a program and its environment. Its process is the first of a pid namespace, so
-	// all descendants end with it.
+	// all descendants end with it. It inherits [CrashesFD].
 	Launch func(command, variables []string) *exec.Cmd
 	// Disk is nil unless the disk of the node can forget what was not synced.
 	Disk interface {
@@ -103,4 +107,6 @@ type LogPart struct {
 type Ended struct {
 	Program string `json:"program"`
 	Code    int    `json:"code"`
+	// Child is set if it is a descendant that has crashed. The program itself has not ended then.
+	Child *childcrash.Crash `json:"child,omitempty"`
 }

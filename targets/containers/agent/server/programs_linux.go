@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/targets/internal/childcrash"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 )
 
@@ -108,16 +110,50 @@ func (p *programs) start(name string) error {
 	}
 	cmd := p.Launch(found.Command, found.Env)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = found.Dir, &found.log, &found.log
+	crashes, reporter, err := os.Pipe()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = reporter.Close() }()
+	cmd.ExtraFiles = []*os.File{reporter} // which becomes CrashesFD
+
 	before := found.log.Restart()
 	if err := cmd.Start(); err != nil {
-		return err
+		return errors.Join(err, crashes.Close())
 	}
 	found.process, found.ended = cmd.Process, make(chan struct{})
 	found.stopped, found.held = false, false
 	found.state.Running, found.state.PID = true, cmd.Process.Pid
 	found.state.Started, found.state.Log = time.Now(), before
-	go p.await(found, cmd)
+	go func() {
+		p.relayCrashes(found, crashes)
+		p.await(found, cmd)
+	}()
 	return nil
+}
+
+// relayCrashes passes on the crashes among a program's descendants, until its first process ends.
+func (p *programs) relayCrashes(of *program, crashes *os.File) {
+	defer func() { _ = crashes.Close() }()
+	for reports := json.NewDecoder(crashes); ; {
+		var crash childcrash.Crash
+		if reports.Decode(&crash) != nil {
+			return
+		}
+		crash.Log = of.log.ExplainCrash()
+
+		if len(p.ends) < endsKept/2 { // a worker that keeps crashing must leave room for the ends of programs
+			p.queue(Ended{Program: of.Name, Child: &crash})
+		}
+	}
+}
+
+// queue keeps an end for nextEnd, if there is room.
+func (p *programs) queue(e Ended) {
+	select {
+	case p.ends <- e:
+	default:
+	}
 }
 
 // await notes how a program has ended.
@@ -130,10 +166,7 @@ func (p *programs) await(of *program, cmd *exec.Cmd) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	of.state.Running, of.state.Paused, of.state.ExitCode = false, false, code
-	select {
-	case p.ends <- Ended{of.Name, code}:
-	default:
-	}
+	p.queue(Ended{Program: of.Name, Code: code})
 	close(of.ended)
 }
 

@@ -13,8 +13,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/internal/coredump"
+	"github.com/capsize-dev/capsize/targets/internal/childcrash"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/kernel"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 
 // process is a traced process.
@@ -221,6 +223,8 @@ func (p *process) bury() {
 	}
 	if p == p.program.main {
 		s.end(p.program)
+	} else if _, crashed := childcrash.Of(p.Name, p.status); crashed {
+		kernel.Transmit(wire.Frame{Kind: wire.Crashed, ID: p.program.id, A: int64(p.status), Data: []byte(p.Name)})
 	}
 }
 
