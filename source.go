@@ -14,6 +14,7 @@ import (
 //go:embed internal/nodemain/*.go
 //go:embed targets/containers/agent/clock/*.go targets/containers/agent/clock/*.s
 //go:embed targets/containers/agent/server/*.go
+//go:embed targets/internal/childcrash/*.go
 //go:embed targets/internal/damage/*.go
 //go:embed targets/native/disk/*.go
 //go:embed targets/native/hub/*.go

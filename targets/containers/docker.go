@@ -37,6 +37,7 @@ type docker struct {
 	helpers      atomic.Int64 // how many were made
 	memories     sync.Map     // the memory limit that a process was created with, by its id
 	outputs      sync.Map     // *output by the id of a process
+	childCrashes crashRelay
 }
 
 // Open connects to the engine, starts the reaper before anything is created there, finds the images and creates the

@@ -18,6 +18,7 @@ import (
 
 // Watch follows the engine's events. The cluster is lost when the engine or a sandbox ends.
 func (d *docker) Watch(ctx context.Context, ended func(nodes.Exit)) error {
+	defer d.childCrashes.deliverTo(ended)()
 	for ctx.Err() == nil {
 		gone := d.followEvents(ctx, ended)
 		if ctx.Err() == nil && gone == nil {

@@ -39,6 +39,7 @@ func TestMain(m *testing.M) {
 	services[glutton], services[visitor], services[ticker], services[nested] = eat, visit, tick, nest
 	services[scribe] = scribble
 	services[flooder] = flood
+	services[forker] = fork
 	local.Main(services)
 	if how := os.Getenv(crashVariable); how != "" {
 		crash(how)

@@ -45,6 +45,7 @@ func (d *docker) Start(ctx context.Context, id string) error {
 		attached.detach()
 		return err
 	}
+	go d.watchChildren(context.WithoutCancel(ctx), id, attached)
 	return nil
 }
 

@@ -245,7 +245,7 @@ func (h *host) Watch(ctx context.Context, ended func(nodes.Exit)) error {
 					return
 				}
 				if e != nil {
-					ended(nodes.Exit{Node: node, Process: e.Program, ID: id(node, e.Program), Code: e.Code})
+					ended(nodes.Exit{Node: node, Process: e.Program, ID: id(node, e.Program), Code: e.Code, Child: e.Child})
 				}
 			}
 		})

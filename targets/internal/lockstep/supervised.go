@@ -122,6 +122,8 @@ func (s *supervision) observe(frame wire.Frame) {
 	case p == nil:
 	case frame.Kind == wire.Logged:
 		_, _ = p.process.log.Write(frame.Data)
+	case frame.Kind == wire.Crashed:
+		p.process.reportChildCrash(string(frame.Data), unix.WaitStatus(frame.A))
 	case frame.Kind == wire.Spun:
 		reason := fmt.Sprintf("a thread computed for %s without a system call, and the simulator cannot preempt it",
 			harness.HowLong(supervisor.SpinLimit))
