@@ -271,13 +271,18 @@ func (d damage) notes(events []Event) []string {
 
 	for _, node := range d.nodes() {
 		if at := slices.IndexFunc(events, func(e Event) bool { return e.Node == node && d.causedExit(e) }); at >= 0 {
-			notes = append(notes, fmt.Sprintf("at %s: %s exited, which a damaged node may do: %s", At(events[at].At), node, causeOf(events[at])))
+			e := events[at]
+			what := node + " exited, which a damaged node may do"
+			if e.Kind == ChildCrashed {
+				what = "a child process on " + node + " crashed, which is allowed on a damaged node"
+			}
+			notes = append(notes, fmt.Sprintf("at %s: %s: %s", At(e.At), what, causeOf(e)))
 		}
 	}
 	return notes
 }
 
-func (d damage) causedExit(e Event) bool { return e.Kind == NodeCrashed && d.hadHit(e.Node, e.At) }
+func (d damage) causedExit(e Event) bool { return e.isCrash() && d.hadHit(e.Node, e.At) }
 
 // withoutDamagedEvents returns the record without what nodes reported after they were damaged.
 func withoutDamagedEvents(rec Recorded) Recorded {
