@@ -32,9 +32,18 @@ func crashes(rec Recorded) []Finding {
 	return found
 }
 
+// isCrash reports whether an event is a death that was observed.
+func (e Event) isCrash() bool { return e.Kind == NodeCrashed || e.Kind == ChildCrashed }
+
+// showsFailure reports whether an event is a crash, or quotes a failure in its full form. Earlier releases also
+// recorded lines that only resembled a failure.
+func (e Event) showsFailure() bool {
+	return e.isCrash() || e.Kind == NodeLogged && nodelog.KindOf(e.Log) != nodelog.NoFailure
+}
+
 // isFailure reports whether an event is a crash or a logged failure that counts against the system.
 func isFailure(e Event, rec Recorded) bool {
-	if e.Kind != NodeCrashed && e.Kind != NodeLogged {
+	if !e.showsFailure() {
 		return false
 	}
 	if isBeforeLoad(e, rec) && !isStartupFailure(e, rec.Info) {
@@ -52,16 +61,12 @@ func isBeforeLoad(e Event, rec Recorded) bool {
 // isStartupFailure reports whether a crash or a logged failure before the load is a bug. A server that refuses to start may only have
 // rejected its configuration, and many do that with an assertion, or with a panic that quotes the cause.
 func isStartupFailure(e Event, info RunInfo) bool {
-	line, stack, _ := strings.Cut(e.Log, "\n")
-	switch marker := nodelog.Marker(line); {
-	case info.Error == "":
-		return e.Kind == NodeLogged || marker != ""
-	case marker == "", nodelog.IsAssertion(line):
-		return false
-	case marker == "fatal error: " && !strings.Contains(stack, "goroutine "): // a message of the server, not of the Go runtime
-		return false
+	kind := nodelog.KindOf(e.Log)
+	if info.Error == "" {
+		return kind != nodelog.NoFailure || e.Kind == ChildCrashed
 	}
-	return !blamesSetup(line, info)
+	line, _, _ := strings.Cut(e.Log, "\n")
+	return (kind == nodelog.Panic || kind == nodelog.Sanitizer) && !blamesSetup(line, info)
 }
 
 // setupErrors are the errors that a server gets if its command does not suit the node, or if it was built without cgo.
@@ -83,6 +88,18 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 	f := Finding{Guarantee: StaysUp, Count: len(events), Log: e.Log, Impossible: -1, Ops: []OpResult{}, Faults: []int{}}
 
 	switch {
+	case e.Kind == ChildCrashed:
+		when := "before the load"
+		if !isBeforeLoad(e, rec) {
+			when = "at " + At(e.At) + afterUpgrade(e, rec)
+			f.during(rec.History.Strikes, e.At, e.At)
+		}
+		f.Name = "crash"
+		f.At = e.At
+		f.Summary = fmt.Sprintf("a child process on %s crashed %s: %s", e.Node, when, cause)
+		f.Explanation = "A child process that dies of a fatal signal is a crash, even if its parent replaces it."
+		// Without a failure, the last line of the log is what tells crashes apart in a nightly run.
+		f.Log = strings.TrimPrefix(e.Log+"\n[capsize: "+e.Text+"]", "\n")
 	case e.Kind == NodeCrashed && isBeforeLoad(e, rec):
 		f.Name = "crash"
 		f.At = e.At
@@ -111,13 +128,16 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 	return f
 }
 
-// causeOf returns the first line of a panic, or how the process ended.
+// causeOf returns the first line of a panic, or how the process ended. For a child process it returns both.
 func causeOf(e Event) string {
 	line, _, _ := strings.Cut(e.Log, "\n")
-	if isTrouble(line) {
-		return strings.TrimSpace(line)
+	switch {
+	case nodelog.Marker(line) == "":
+		return cmp.Or(e.Text, "cause unknown")
+	case e.Kind == ChildCrashed:
+		return e.Text + ": " + strings.TrimSpace(line)
 	}
-	return cmp.Or(e.Text, "cause unknown")
+	return strings.TrimSpace(line)
 }
 
 // excused reports whether a fault had taken away the disk or memory of a process that failed. That excuses neither a
@@ -134,8 +154,7 @@ func excused(e Event, strikes []history.Strike) bool {
 
 // assertsOnIOError reports whether an assertion failed while the node's disk returned errors, or later with such an error in its text.
 func assertsOnIOError(e Event, strikes []history.Strike) bool {
-	line, _, _ := strings.Cut(e.Log, "\n")
-	return nodelog.IsAssertion(line) && slices.ContainsFunc(strikes, func(s history.Strike) bool {
+	return nodelog.KindOf(e.Log) == nodelog.Assertion && slices.ContainsFunc(strikes, func(s history.Strike) bool {
 		isCause := s.Overlaps(e.At, e.At) || s.Struck() && s.Began <= e.At && strings.Contains(e.Log, "input/output error")
 		return s.Effects.FailsDisks && isCause && slices.Contains(s.Nodes, e.Node)
 	})
