@@ -189,9 +189,10 @@ func serveFiles(kernel, covered uintptr) (*journal, error) {
 	debug.SetMemoryLimit(j.undoLimit + baseMemory) // or else garbage could take as much again
 
 	// With these options the kernel remembers no names and sizes, and no content from one open to the next. So it
-	// cannot show what the disk has forgotten. Extended attributes would cost a second request for every write.
+	// cannot show what the disk has forgotten. Without KILLPRIV_V2, it would ask for a file's capabilities before every write,
+	// although the mount ignores them.
 	options := &fs.Options{MountOptions: fuse.MountOptions{
-		MaxWrite: maxTransfer, DisableXAttrs: true, DisabledCapabilities: fuse.CAP_PASSTHROUGH,
+		MaxWrite: maxTransfer, DisabledCapabilities: fuse.CAP_PASSTHROUGH, ExtraCapabilities: fuse.CAP_HANDLE_KILLPRIV_V2,
 	}}
 	_, err = fs.Mount(fmt.Sprint("/dev/fd/", kernel), &node{LoopbackNode: root.(*fs.LoopbackNode), journal: j}, options)
 	return j, err

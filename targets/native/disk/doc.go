@@ -4,15 +4,15 @@
 // options, but without the timers that commit the journal and write data back:
 //
 //   - Syncing a file makes its content durable. So does any other sync, if the file was opened with O_DIRECT and written.
-//   - Creating, linking, renaming, removing, truncating and preallocating files are metadata changes. They become durable together,
-//     when the journal is committed.
+//   - Creating, linking, renaming, removing, truncating and preallocating files, and changing their extended attributes, are metadata
+//     changes. They become durable together, when the journal is committed.
 //   - Syncing a directory commits the journal. Syncing a file commits the journal only if the file's own metadata has changed.
 //     For fdatasync(2), only its creation, its size and its blocks count, but not its name, its links or its modification time.
 //   - If a file is renamed over another file, or is truncated to zero, rewritten and closed, the next commit makes that content
 //     durable. This is ext4's auto_da_alloc behavior, on which real servers rely.
 //
 // FUSE forwards neither the range of msync(2), which therefore syncs the whole file, nor sync(2) and syncfs(2): see [WithSync]. Changes to
-// owners, modes and timestamps are never undone. Extended attributes are not supported.
+// owners, modes and timestamps are never undone. Only the extended attributes in the namespace "user." are supported.
 //
 // The disk can also hang and report errors: see [Mode] and [Failures].
 //

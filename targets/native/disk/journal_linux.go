@@ -37,8 +37,10 @@ type journal struct {
 	// The running transaction: the changes of metadata since the last commit.
 	changed map[uint64]bool // the inodes that are new, or have a new size or new blocks
 	touched map[uint64]bool // the inodes with new times, links or attributes, which fdatasync ignores
-	names   []func() error  // undo the changes of names; the oldest first
-	kept    int             // how many files are in the directory removed; their names are their indexes
+	names   []func() error  // undo the changes of names and extended attributes; the oldest first
+	// attributeBytes is the size of the old values of extended attributes that names holds.
+	attributeBytes int64
+	kept           int // how many files are in the directory removed; their names are their indexes
 }
 
 func newJournal(undoLimit int64) *journal {
@@ -56,7 +58,7 @@ func (j *journal) unlock() {
 
 // overLimit reports whether the undo data takes too much memory.
 func (j *journal) overLimit() bool {
-	return j.pageBytes+int64(len(j.names))*nameChangeBytes > j.undoLimit
+	return j.pageBytes+j.attributeBytes+int64(len(j.names))*nameChangeBytes > j.undoLimit
 }
 
 // track returns the record of the file at a path. It returns nil if the file's removal is durable: nothing can bring that
@@ -117,8 +119,9 @@ func (j *journal) beforeRemoval(path string) (undo func() error, err error) {
 	case err != nil:
 		return nil, err
 	case was.Mode&unix.S_IFMT == unix.S_IFDIR: // only an empty one can be removed
+		restore := j.saveAttributes(path)
 		return func() error {
-			return errors.Join(os.Mkdir(path, 0o700), os.Chown(path, int(was.Uid), int(was.Gid)), unix.Chmod(path, was.Mode))
+			return errors.Join(os.Mkdir(path, 0o700), restore(), os.Chown(path, int(was.Uid), int(was.Gid)), unix.Chmod(path, was.Mode))
 		}, nil
 	}
 
@@ -207,6 +210,7 @@ func (j *journal) commit() {
 	clear(j.changed)
 	clear(j.touched)
 	j.names = nil
+	j.attributeBytes = 0
 	j.kept = 0
 }
 
