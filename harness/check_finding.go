@@ -85,7 +85,8 @@ func (res *Results) attachEvents(events []Event) {
 func (f *Finding) attach(events []Event) {
 	for _, e := range events {
 		at := milliseconds(e.At)
-		if e.Kind != Noticed && e.Kind != Unsimulated && len(f.Ops) > 0 && at >= f.Ops[0].CallMS-1000 && at <= f.end() {
+		isRemark := slices.Contains([]EventKind{Noticed, Unsimulated, CallRefused, NodeThreaded}, e.Kind)
+		if !isRemark && len(f.Ops) > 0 && at >= f.Ops[0].CallMS-1000 && at <= f.end() {
 			f.Events = append(f.Events, e)
 		}
 	}

@@ -98,9 +98,11 @@ type Results struct {
 	Unsimulated []Event `json:"unsimulated,omitempty"`
 	// AdviceParts has the advice in Reason and Notes as data, like ErrorParts.
 	AdviceParts []remedy.Text `json:"advice_parts,omitempty"`
-	// Unconfirmed holds the findings of a run with Unsimulated events, and Findings is then empty. The simulator may have caused
-	// them, so they make the verdict Unknown.
+	// Unconfirmed holds the findings that followed an Unsimulated event. The simulator may have caused them, so they make the
+	// verdict Unknown, unless an earlier finding is a violation.
 	Unconfirmed []Finding `json:"unconfirmed,omitempty"`
+	// Threads is set if a valid run has not covered all the ways in which the server's threads can interleave.
+	Threads ThreadLimit `json:"threads,omitzero"`
 	// Upgrades has an entry for each node that was to be upgraded.
 	Upgrades []NodeUpgrade `json:"upgrades,omitempty"`
 	// Regions has an entry for each region, if the nodes were placed in regions.

@@ -3,19 +3,20 @@ package harness
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
-// unsimulated returns the [Unsimulated] events. If several nodes did the same thing, only the first event remains, and its text names
+// unsimulated returns the events of some kinds. If several nodes did the same thing, only the first event remains, and its text names
 // all of those nodes.
-func unsimulated(events []Event) []Event {
+func unsimulated(events []Event, kinds ...EventKind) []Event {
 	var merged []Event
 	var actions []string // the text of each merged event without its node
 	nodes := map[string][]string{}
 
 	for _, e := range events {
-		if e.Kind != Unsimulated {
+		if !slices.Contains(kinds, e.Kind) {
 			continue
 		}
 		action := cmp.Or(e.Action, e.Text)
@@ -35,24 +36,41 @@ func unsimulated(events []Event) []Event {
 	return merged
 }
 
-// judgeUnsimulated notes what the simulator could not reproduce. The simulator may then have caused the findings, so they move to
-// Unconfirmed, where nothing that counts violations sees them.
+// judgeUnsimulated notes what the simulator could not reproduce. The simulator may have caused the findings that follow, so they move
+// to Unconfirmed, where nothing that counts violations sees them.
 func (res *Results) judgeUnsimulated(events []Event) {
-	res.Unsimulated = unsimulated(events)
-	for _, e := range res.Unsimulated {
-		res.Notes = append(res.Notes, e.Text)
-	}
-	if len(res.Unsimulated) == 0 || len(res.Findings) == 0 {
+	res.Unsimulated = unsimulated(events, Unsimulated, CallRefused)
+	if len(res.Unsimulated) == 0 {
 		return
 	}
 
+	first := slices.MinFunc(res.Unsimulated, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
+	res.unconfirmFrom(first.At)
+	if len(res.Unconfirmed) == 0 && res.Error == "" { // the server had a fallback for each refused call
+		res.Unsimulated = unsimulated(events, Unsimulated)
+	}
+	for _, e := range res.Unsimulated {
+		res.Notes = append(res.Notes, e.Text)
+	}
+}
+
+// unconfirmFrom moves the findings to Unconfirmed, except those whose example was complete before a time.
+func (res *Results) unconfirmFrom(since time.Duration) {
 	res.holdTo() // puts the most severe finding first
-	res.Unconfirmed = res.Findings
-	res.Findings = []Finding{}
-	res.Missed = nil // a node that crashed, for example, also lowers the availability
-	for i := range res.Unconfirmed {
-		res.Unconfirmed[i].Promised = false
-		res.Unconfirmed[i].Required = false
+	confirmed := []Finding{}
+	for _, f := range res.Findings {
+		if f.At != 0 && f.At < since {
+			confirmed = append(confirmed, f)
+			continue
+		}
+		f.Promised = false
+		f.Required = false
+		res.Unconfirmed = append(res.Unconfirmed, f)
+	}
+
+	res.Findings = confirmed
+	if len(res.Unconfirmed) > 0 {
+		res.Missed = nil // a node that crashed, for example, also lowers the availability
 	}
 }
 

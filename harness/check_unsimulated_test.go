@@ -17,7 +17,7 @@ func unsimulatedOn(node string) Event {
 
 func TestUnsimulatedEventsAreMerged(t *testing.T) {
 	spins := Event{Kind: Unsimulated, Node: "n2", Text: "a goroutine on n2 never blocked"}
-	merged := unsimulated([]Event{unsimulatedOn("n3"), spins, unsimulatedOn("n1"), {Kind: Noticed}, unsimulatedOn("n3"), spins})
+	merged := unsimulated([]Event{unsimulatedOn("n3"), spins, unsimulatedOn("n1"), {Kind: Noticed}, unsimulatedOn("n3"), spins}, Unsimulated)
 
 	first := unsimulatedOn("n3")
 	first.Text = "n1 and n3 " + unsupportedCall
@@ -40,9 +40,9 @@ func TestAnUnsimulatedEventMakesFindingsInconclusive(t *testing.T) {
 		events []Event
 		want   Validity
 	}{
-		"nothing found":     {[]Event{unsimulatedOn("n1")}, Valid},
-		"a crash after it":  {[]Event{unsimulatedOn("n1"), crash}, Unknown},
-		"a crash before it": {[]Event{crash, unsimulatedOn("n1")}, Unknown},
+		"nothing found":            {[]Event{unsimulatedOn("n1")}, Valid},
+		"a crash after it":         {[]Event{unsimulatedOn("n1"), crash}, Unknown},
+		"a crash at the same time": {[]Event{crash, unsimulatedOn("n1")}, Unknown},
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := fakeTest(t)
@@ -71,6 +71,37 @@ func TestAnUnsimulatedEventMakesFindingsInconclusive(t *testing.T) {
 				t.Errorf("the unconfirmed findings are %+v", saved.Unconfirmed)
 			}
 		})
+	}
+}
+
+func TestOnlyTheFindingsAfterARefusedCallAreUnconfirmed(t *testing.T) {
+	refusal := unsimulatedOn("n1")
+	refusal.Kind = CallRefused
+	refusal.At = 2 * time.Second
+	for name, c := range map[string]struct {
+		findings               []time.Duration
+		confirmed, unconfirmed int
+		want                   Validity
+	}{
+		"no finding":     {nil, 0, 0, Valid},
+		"before":         {[]time.Duration{time.Second}, 1, 0, Invalid},
+		"after":          {[]time.Duration{3 * time.Second}, 0, 1, Unknown},
+		"without a time": {[]time.Duration{0}, 0, 1, Unknown},
+		"both":           {[]time.Duration{3 * time.Second, time.Second}, 1, 1, Invalid},
+	} {
+		res := Results{Checks: []Check{{Verdict: Valid}}}
+		for _, at := range c.findings {
+			res.Findings = append(res.Findings, Finding{Name: "crash", Guarantee: StaysUp, At: at})
+		}
+		res.judgeUnsimulated([]Event{refusal})
+		res.decide()
+
+		if res.Verdict != c.want || len(res.Findings) != c.confirmed || len(res.Unconfirmed) != c.unconfirmed {
+			t.Errorf("%s: got %v with the findings %+v and the unconfirmed %+v", name, res.Verdict, res.Findings, res.Unconfirmed)
+		}
+		if isMentioned := len(res.Notes)+len(res.Unsimulated) > 0; isMentioned != (c.unconfirmed > 0) {
+			t.Errorf("%s: the notes are %q, and the unsimulated events %+v", name, res.Notes, res.Unsimulated)
+		}
 	}
 }
 

@@ -39,6 +39,8 @@ type Run struct {
 	LeftOut string `json:"left_out,omitempty"`
 	// Unsimulated describes the first thing that the server did and the simulator cannot reproduce.
 	Unsimulated string `json:"unsimulated,omitempty"`
+	// Threads is that of [harness.Results].
+	Threads harness.ThreadLimit `json:"threads,omitzero"`
 
 	// Anomalies names everything that went wrong and counts, the worst first. Failure has only the worst.
 	Anomalies Names `json:"anomalies,omitempty"`

@@ -37,6 +37,8 @@ type Night struct {
 
 	// Unsimulated holds the first run of each target that had an unsimulated event.
 	Unsimulated []Run `json:"unsimulated,omitempty"`
+	// Threaded holds the first valid run of each target whose threads switched only at system calls.
+	Threaded []Run `json:"threaded,omitempty"`
 	// LeftOut holds the first run of each target that left out an operation.
 	LeftOut []Run `json:"left_out,omitempty"`
 	// Undecided is empty, because Reasons includes such runs. Earlier releases excused them, and listed them here.
@@ -160,6 +162,7 @@ func Judge(state State, history []Run) Night {
 	n.Tested = testedIn(tonight)
 	n.Scores = scoresOf(state.Published, tonight)
 	n.Unsimulated = firstOfEachTarget(tonight, func(r Run) bool { return r.Unsimulated != "" })
+	n.Threaded = firstOfEachTarget(tonight, func(r Run) bool { return r.Threads != harness.ThreadLimit{} })
 	n.LeftOut = firstOfEachTarget(tonight, func(r Run) bool { return r.LeftOut != "" })
 	n.matrix(append(before, tonight...))
 	n.outcomes(history)

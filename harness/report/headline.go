@@ -20,7 +20,7 @@ func headline(in Input) string {
 	}
 	// Only a page shows unconfirmed findings, and it names the unsimulated events below them.
 	if r := in.Results; r.Verdict == harness.Unknown && len(r.Unconfirmed) > 0 && len(r.Findings) > 0 {
-		return "The simulator may have caused this finding: " + sentence(r.Findings[0].Summary)
+		return "The simulator may have caused this finding: " + sentence(r.Unconfirmed[0].Summary)
 	}
 	return upper(Brief(in.Results))
 }

@@ -81,6 +81,7 @@ func nightPageOf(n nights.Night) nightPage {
 		{"Simulated runs that were too weak, and are excused", reasonRows(n, n.Excused)},
 		{"Tests in which no run reached a verdict", runRows(n.Silent)},
 		{"Unsimulated events", unsimulatedRunRows(n.Unsimulated)},
+		{"Thread interleavings that were not covered", threadRows(n.Threaded)},
 		{"Operations that were left out", omissionRunRows(n.LeftOut)},
 		{"Missed a required metric", runRows(n.Late)},
 		{skippedTests, skippedRows(n.NotReached)},

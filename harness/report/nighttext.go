@@ -46,7 +46,7 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 	for _, r := range unsimulatedRunRows(n.Unsimulated) {
 		p.paragraph("  ", 2, p.style.plain, "Unsimulated event in "+r.Name+": "+r.What)
 	}
-	for _, r := range omissionRunRows(n.LeftOut) {
+	for _, r := range slices.Concat(threadRows(n.Threaded), omissionRunRows(n.LeftOut)) {
 		p.paragraph("  ", 2, p.style.plain, r.Name+": "+r.What)
 	}
 	if refused := refusedRows(n.Refused); n.Runs+n.Virtual == 0 { // otherwise they are expected, because a plan combines lists

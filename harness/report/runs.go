@@ -40,6 +40,8 @@ type Runs struct {
 	unsimulated Run // of the runs with unsimulated events, the one with the lowest seed
 	diverged    Run // the same for the runs whose repeats have differed
 
+	threads harness.ThreadLimit // of any of the runs
+
 	failedOver, stalled bool // in some run, other nodes took over during a fault, or never did
 }
 
@@ -70,6 +72,7 @@ func (r *Runs) Add(run Run) (needless Run) {
 		}
 		r.places.Add(run.Results)
 		r.addUnsimulated(run)
+		r.threads = cmp.Or(r.threads, run.Results.Threads)
 		if len(notUpgraded(run.Results)) > 0 {
 			r.partlyUpgraded++
 		}
@@ -199,6 +202,11 @@ func (r *Runs) Together() harness.Results {
 	}
 	if events := r.unsimulated.Results.Unsimulated; len(events) > 0 {
 		res.Notes = append(res.Notes, fmt.Sprintf("with seed %d, %s", r.unsimulated.Seed, events[0].Text))
+	}
+	if r.threads != (harness.ThreadLimit{}) {
+		res.Threads = r.threads
+		res.Notes = append(res.Notes, r.threads.Note().String())
+		res.AdviceParts = append(res.AdviceParts, r.threads.Note())
 	}
 	if note := r.divergenceNote(); note != "" {
 		res.Notes = append(res.Notes, note)

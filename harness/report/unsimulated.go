@@ -1,20 +1,19 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // realStep returns the advice for a run that the simulator may have spoiled.
 func realStep(info harness.RunInfo) step {
-	runtime := harness.NativeRuntime
-	if info.Command == "" && info.Servers().AreSupervised() { // some built-in datastores cannot run natively
-		runtime = harness.ContainerRuntime
-	}
-	return stepf("to test the server without the simulator, run it with %s", remedy.Set("runtime", runtime))
+	return stepf("to test the server without the simulator, run it with %s", remedy.Set("runtime", info.RealRuntime()))
 }
 
 // mayBlameSimulator reports whether an unsimulated event may have caused a finding, or the failure of the run.
@@ -46,6 +45,32 @@ func unsimulatedRows(r harness.Results) []unsimulatedRow {
 		})
 	}
 	return rows
+}
+
+// threadRows has one row for all targets that need the same runtime to cover their threads.
+func threadRows(runs []nights.Run) []listRow {
+	var limits []harness.ThreadLimit
+	targets := map[harness.ThreadLimit][]string{}
+	for _, r := range runs {
+		if targets[r.Threads] == nil {
+			limits = append(limits, r.Threads)
+		}
+		targets[r.Threads] = append(targets[r.Threads], targetName(r.Target))
+	}
+
+	var rows []listRow
+	for _, limit := range limits {
+		note := limit.Note().Render(cmdline.StoredProgram, planKeys{})
+		rows = append(rows, listRow{Name: strings.Join(targets[limit], ", "), What: clean(note, 300)})
+	}
+	return rows
+}
+
+// planKeys names a setting whose key is its flag, for the reports of a nightly run, which has no flags for plans.
+type planKeys struct{}
+
+func (planKeys) Name(s remedy.Setting) string {
+	return fmt.Sprintf(`"%s: %s" in the plan`, s.Flag, strings.Join(s.Values, ","))
 }
 
 // noteSentence returns a note as a sentence. The text of an unsimulated event begins with the name of a node, which keeps its case.

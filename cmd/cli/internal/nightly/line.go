@@ -31,6 +31,7 @@ func runLine(e pool.Result, of Test) nights.Run {
 	}
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
 	r.LeftOut = res.LeftOut.String()
+	r.Threads = res.Threads
 	r.SetWork(res)
 	if of.Swarm && !e.Plan.IsSwarm() { // this seed of a search has the recommended faults
 		r.Faults = of.series.Plan.Nemesis
