@@ -123,7 +123,7 @@ func spec(syncWait int) nodes.Spec {
 				"--wsrep-node-name=" + m.Name, "--wsrep-node-address=" + m.Name,
 			}, flags(serverPresets(syncWait)), arguments(m))}}
 		},
-		Harmless: []string{"TCP_INFO"}, // Galera only logs it
+		Harmless: []string{"TCP_INFO", "O_TMPFILE", "io_setup"}, // Galera only logs the first, and MariaDB has fallbacks for the others
 		Form:     form, Ready: ready, CheckOption: checkOption, Admin: adminCommands, GaveUpJoining: gaveUpJoining.MatchString,
 		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return client(n), nil },
 		Clock: func(ctx context.Context, n *nodes.Node) (time.Time, error) {

@@ -52,7 +52,7 @@ func wantSameObservations(t *testing.T, simulated, native outcome, least int) {
 		}
 		compareObservations(t, node, got, want)
 	}
-	for _, e := range simulated.events(harness.Unsimulated) {
+	for _, e := range slices.Concat(simulated.events(harness.Unsimulated), simulated.events(harness.CallRefused)) {
 		t.Errorf("%s\n%s", e.Text, e.Log)
 	}
 	simulated.wantVerdict(t, harness.Valid)

@@ -47,6 +47,8 @@ func (t *sockets) transmit() {
 			if to := t.fromEndpoint(frame.A); to.Host != "" {
 				m.network.SendPacket(int(frame.B), to, frame.Data)
 			}
+		case wire.Unreachable:
+			m.network.RejectPacket(int(frame.B), t.fromEndpoint(frame.A))
 		case wire.Close:
 			t.close(frame.ID, frame.A == 1)
 		case wire.Data, wire.Shutdown, wire.Blocked, wire.Throttle, wire.SetTimeouts:
@@ -111,7 +113,7 @@ func (t *sockets) closeAll() {
 	}
 }
 
-// listen fails only if another socket of the node shares the port. That one then gets all connections.
+// listen opens a port for all sockets of the node that share it. It fails only if the node's router has the port.
 func (t *sockets) listen(id uint64, port int) {
 	listener, err := t.server.machine.network.Listen(port)
 	if err != nil {
@@ -214,10 +216,14 @@ func (t *sockets) grantRoom(id uint64, conn *simnet.Conn) {
 }
 
 func (t *sockets) listenPacket(id uint64, port int) {
-	listener, err := t.server.machine.network.ListenPacket(port, func(from simnet.Addr, data []byte) {
+	listener, err := t.server.machine.network.ListenPacket(port, func(p simnet.Packet) {
 		defer t.server.machine.host.lock()()
+		frame := wire.Frame{Kind: wire.Packet, ID: id, A: t.toEndpoint(p.From), Data: p.Data}
+		if p.IsRejection {
+			frame.Kind = wire.Unreachable
+		}
 		if !t.server.inputIsFull() {
-			t.server.deliver(wire.Frame{Kind: wire.Packet, ID: id, A: t.toEndpoint(from), Data: data})
+			t.server.deliver(frame)
 		}
 	})
 	if err == nil {

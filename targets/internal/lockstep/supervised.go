@@ -122,6 +122,8 @@ func (s *supervision) observe(frame wire.Frame) {
 	case p == nil:
 	case frame.Kind == wire.Logged:
 		_, _ = p.process.log.Write(frame.Data)
+	case frame.Kind == wire.Threaded && slices.Index(m.processes, p.process) == 0: // the others are clients, commands and helpers
+		m.host.reportOnce("threads on "+m.name, harness.Event{Kind: harness.NodeThreaded, Node: m.name})
 	case frame.Kind == wire.Spun:
 		reason := fmt.Sprintf("a thread computed for %s without a system call, and the simulator cannot preempt it",
 			harness.HowLong(supervisor.SpinLimit))

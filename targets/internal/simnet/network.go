@@ -118,6 +118,6 @@ func (a *alarm) ring() {
 	n.mu.Unlock()
 
 	if receiver != nil {
-		receiver.receive(d.from, d.data)
+		receiver.receive(d.Packet)
 	}
 }

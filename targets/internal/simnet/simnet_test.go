@@ -195,11 +195,11 @@ func TestMessageAllocatesOnlyItsData(t *testing.T) {
 // exchangeDatagrams sends 100 numbered datagrams from n1 to n2, calls meanwhile, and returns the numbers in order of arrival.
 func (f fixture) exchangeDatagrams(meanwhile func()) (numbers []byte) {
 	arrived := make(chan byte, 100)
-	listener, err := f.n2.ListenPacket(53, func(from Addr, data []byte) {
-		if f.traffic().Passed == 0 || from != (Addr{"n1", 7}) { // would deadlock under the network's lock
-			f.Errorf("got a datagram from %v with %+v", from, f.traffic())
+	listener, err := f.n2.ListenPacket(53, func(p Packet) {
+		if f.traffic().Passed == 0 || p.From != (Addr{"n1", 7}) { // would deadlock under the network's lock
+			f.Errorf("got a datagram from %v with %+v", p.From, f.traffic())
 		}
-		arrived <- data[0]
+		arrived <- p.Data[0]
 	})
 	f.must(err)
 

@@ -7,6 +7,8 @@
 // concurrent use, and it works only on Linux.
 package powerloss
 
+import "github.com/capsize-dev/capsize/targets/internal/lockstep/xattr"
+
 // The parts of st_mode.
 const (
 	typeMask      = 0o170000
@@ -29,6 +31,8 @@ type Disk struct {
 	lastMove *entryChange   // the latest move of a directory to another parent
 	// cached has the files with direct writes in the disk's cache, and the sequence number of the last one.
 	cached map[*file]uint64
+	// attributeChanges are the pending changes of extended attributes, in order.
+	attributeChanges []attributeChange
 
 	pool    pagePool
 	buffer  []byte // for reading real files
@@ -42,6 +46,8 @@ type node struct {
 	target string  // of a symlink
 	links  []entry // its current names
 	refs   int     // how many durable entries and pending changes refer to it
+
+	attributes xattr.Set // the durable ones; nil if it has never had any
 
 	file *file      // nil unless it is a regular file
 	dir  *directory // nil unless it is a directory

@@ -30,7 +30,11 @@ func (d *Disk) load(path string, actual status, granted *access) (*node, error) 
 	}
 
 	n := d.newNode(actual.inode, actual.mode, "")
-	var err error
+	err := n.loadAttributes(path)
+	if err != nil {
+		return nil, err
+	}
+
 	switch actual.mode & typeMask {
 	case typeDirectory:
 		err = d.loadEntries(n.dir, path, actual, granted)

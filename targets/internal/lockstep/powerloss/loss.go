@@ -11,7 +11,7 @@ import (
 // Loss describes what a power loss has discarded.
 type Loss struct {
 	Bytes      int64 // written, but not synced
-	Entries    int   // creations, removals and renames
+	Entries    int   // creations, removals, renames and changes of extended attributes
 	TornWrites int   // writes of which only some sectors survived
 }
 
@@ -37,6 +37,7 @@ func (d *Disk) chooseSurvivors(rng *rand.Rand) *recovery {
 	r := &recovery{disk: d, rng: rng, survivors: map[*node]*survivor{}}
 	r.loseEntries()
 	r.loseData(d.root)
+	r.loseAttributes()
 	return r
 }
 

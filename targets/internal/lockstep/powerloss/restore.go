@@ -22,6 +22,9 @@ func (r *recovery) restore() error {
 	if err == nil {
 		err = r.complete(d.root, d.path)
 	}
+	if err == nil {
+		err = r.restoreAttributes()
+	}
 
 	clear(d.byInode)
 	for n := range d.nodes {

@@ -20,7 +20,7 @@ type Sync struct {
 
 // BeginSync starts a sync of an inode, or of the whole disk if inode is 0.
 //
-// Syncing a file makes its data and size durable, but not its directory entry. Syncing a directory makes its entries durable, together
+// Syncing a file makes its data, size and attributes durable, but not its directory entry. Syncing a directory makes its entries durable, together
 // with the earlier changes that they depend on. As on every Linux file system, a sync also makes the creation of a synced directory
 // durable, and the creation of the directories above the synced inode.
 func (d *Disk) BeginSync(inode uint64) Sync {
@@ -65,6 +65,7 @@ func (s Sync) Finish() {
 		d.commit(creation)
 	}
 	d.flushCache(s.through)
+	s.finishAttributes()
 
 	if s.node != nil {
 		s.finishNode(s.node)

@@ -124,6 +124,8 @@ func (t *thread) answerOwn(trap uintptr, args [6]uintptr) (uintptr, syscall.Errn
 	case unix.SYS_MADVISE:
 		kernel.Check(trap, abi.MemoryAdvice, args[2])
 		return t.inject(trap, args[:]...)
+	case unix.SYS_MINCORE:
+		return 0, t.reportResident(args)
 	case unix.SYS_SHMCTL:
 		return t.controlSegment(args)
 	}

@@ -21,6 +21,16 @@ import (
 type program struct {
 	id   uint64
 	main *process
+
+	isThreaded bool // one of its processes has had several threads
+}
+
+// noteThreads tells the coordinator, once, that the program has several threads in one process.
+func (p *program) noteThreads() {
+	if !p.isThreaded {
+		p.isThreaded = true
+		kernel.Report(wire.Frame{Kind: wire.Threaded, ID: p.id})
+	}
 }
 
 // obey carries out the coordinator's commands.

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep/xattr"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 
@@ -36,6 +37,8 @@ type savedFile struct {
 	Mode    fs.FileMode
 	Content wire.Range // within that of the initialization
 	Target  string     // of a link
+
+	Attributes xattr.Set
 }
 
 // initialize implements the mode [Initialize]. The shared memory has a seed that is the same for all runs.
@@ -112,7 +115,7 @@ func runAlone(root string, memory *wire.Memory, c *cache, finish func(succeeded 
 				end(frame.A == 0)
 			case wire.Dial, wire.Packet, wire.Spun, wire.OutOfSpace:
 				end(false)
-			case wire.Logged, wire.Used, wire.Unsupported, wire.Ignored:
+			case wire.Logged, wire.Used, wire.Unsupported, wire.Ignored, wire.Refused:
 				frame.Data = slices.Clone(frame.Data)
 				reports = append(reports, frame)
 			default:
@@ -160,6 +163,9 @@ func (i *initialization) save(dir string) error {
 		default:
 			return nil // a socket, which nothing listens on any more
 		}
+		if err == nil {
+			file.Attributes, err = xattr.Read(path)
+		}
 		i.Files = append(i.Files, file)
 		return err
 	})
@@ -194,14 +200,21 @@ func (i *initialization) apply(node *os.Root, memory *wire.Memory, write content
 func (f savedFile) create(node *os.Root, write contentWriter) error {
 	switch f.Mode.Type() {
 	case fs.ModeDir:
-		return errors.Join(node.MkdirAll(f.Path, 0o700), node.Chmod(f.Path, f.Mode.Perm()|0o700))
+		return errors.Join(node.MkdirAll(f.Path, 0o700), node.Chmod(f.Path, f.Mode.Perm()|0o700), f.setAttributes(node))
 	case fs.ModeSymlink:
 		return node.Symlink(f.Target, f.Path)
 	}
 
-	file, err := node.OpenFile(f.Path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, f.Mode.Perm())
+	file, err := node.OpenFile(f.Path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
-	return errors.Join(write(file, f.Content), file.Close())
+	return errors.Join(write(file, f.Content), f.setAttributes(node), file.Chmod(f.Mode.Perm()), file.Close())
+}
+
+func (f savedFile) setAttributes(node *os.Root) error {
+	if len(f.Attributes) == 0 {
+		return nil
+	}
+	return xattr.Replace(filepath.Join(node.Name(), f.Path), f.Attributes)
 }

@@ -3,6 +3,7 @@
 package supervisor
 
 import (
+	"bytes"
 	"syscall"
 	"unsafe"
 
@@ -37,6 +38,18 @@ func (t *thread) mapMemory(args [6]uintptr) (uintptr, syscall.Errno) {
 		_, _ = t.inject(unix.SYS_MADVISE, address, args[lengthArg], unix.MADV_HUGEPAGE)
 	}
 	return address, errno
+}
+
+// reportResident answers mincore. Linux checks the range, but which of its pages are resident depends on the host.
+func (t *thread) reportResident(args [6]uintptr) syscall.Errno {
+	const pageSize, vectorArg = 4096, 2
+
+	_, errno := t.inject(unix.SYS_MINCORE, args[:]...)
+	if errno == 0 {
+		pages := (args[lengthArg] + pageSize - 1) / pageSize
+		t.Write(args[vectorArg], bytes.Repeat([]byte{1}, int(pages)))
+	}
+	return errno
 }
 
 func (t *thread) mapFile(args [6]uintptr) (uintptr, syscall.Errno) {

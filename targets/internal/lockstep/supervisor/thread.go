@@ -76,6 +76,9 @@ func (s *supervisor) addThread(realID int, p *process) *thread {
 	p.threads = append(p.threads, t)
 	p.Threads = append(p.Threads, t.id)
 	s.threads = append(s.threads, t)
+	if len(p.threads) > 1 {
+		p.program.noteThreads()
+	}
 	return t
 }
 

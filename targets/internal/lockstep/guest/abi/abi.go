@@ -22,6 +22,11 @@ const (
 	CloneFlag
 	FutexOperation
 	PrctlOption
+	AllocationMode
+	RenameFlag
+	TransferFlag
+	IPProtocol
+	NetlinkProtocol
 )
 
 // Treatment is what the simulator does with the members of a [Row].
@@ -29,11 +34,14 @@ type Treatment int
 
 // The treatments. The zero value is that of a value without a row.
 const (
-	Reported       Treatment = iota // it has no effect, and using it is an unsimulated event
-	ReportedLater                   // it has no effect, which becomes an unsimulated event once that could matter
-	Modeled                         // it has the effect that it has on Linux
-	Harmless                        // it has no effect, and Linux may behave in the same way
-	RefusedAsLinux                  // it fails as it does on some Linux systems, so callers must be prepared for that
+	Reported      Treatment = iota // it has no effect, and using it is an unsimulated event
+	ReportedLater                  // it has no effect, which becomes an unsimulated event once that could matter
+	Modeled                        // it has the effect that it has on Linux
+	Harmless                       // it has no effect, and Linux may behave in the same way
+	Refused                        // it fails although Linux serves it, so a finding that follows it is unconfirmed
+	// Optional means that it fails as it does on common Linux systems, so a program must have a fallback. Language runtimes and
+	// libraries probe for these, and the failure is not recorded.
+	Optional
 )
 
 // Handler names the part of the kernel that answers a system call.
@@ -45,13 +53,15 @@ const (
 	Descriptors
 	Files
 	Paths
+	Transfers  // copying between descriptors, and reading and writing with flags
+	Attributes // extended attributes
 	Mappings
 	Sockets
 	Channels // creating and polling sockets and pipes
 	System
 	Linux   // the real kernel, which the sandbox makes deterministic; a supervised thread does not even stop
 	Succeed // it returns 0
-	Fail    // it returns the Errno of the row
+	Fail    // it returns ENOSYS
 
 	// Only the hosted kernel has these.
 	Events     // epoll, select, and descriptors for events, timers and signals
@@ -64,8 +74,7 @@ const (
 type Row struct {
 	Kind      Kind
 	Treatment Treatment
-	Handler   Handler       // of a Call
-	Errno     syscall.Errno // of the handler Fail
+	Handler   Handler // of a Call
 	Members   []Member
 	// Note is for the manual. Unless the members are modeled, it gives the reason for the treatment.
 	Note string
@@ -122,6 +131,13 @@ const (
 	SysFchmodat2  = 452
 
 	OpenTemporary = 0x400000 // O_TMPFILE without O_DIRECTORY
+
+	// The modes of fallocate.
+	KeepSize  = 0x1
+	PunchHole = 0x2
+	ZeroRange = 0x10
+
+	NoReplace = 1 // RENAME_NOREPLACE
 
 	ReusePort   = 15 // SO_REUSEPORT
 	UserTimeout = 18 // TCP_USER_TIMEOUT

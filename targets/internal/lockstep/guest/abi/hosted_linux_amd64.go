@@ -51,7 +51,7 @@ var supervisedOnly = []Row{
 		Kind: Call, Treatment: Modeled, Handler: Hosted,
 		Note: "A write to a broken connection or pipe raises SIGPIPE. Unix stream sockets can pass descriptors.",
 		Members: []Member{
-			{"close_range", unix.SYS_CLOSE_RANGE}, {"sendfile", unix.SYS_SENDFILE}, {"memfd_create", unix.SYS_MEMFD_CREATE},
+			{"close_range", unix.SYS_CLOSE_RANGE}, {"memfd_create", unix.SYS_MEMFD_CREATE},
 			{"chdir", unix.SYS_CHDIR}, {"fchdir", unix.SYS_FCHDIR}, {"getcwd", unix.SYS_GETCWD}, {"umask", unix.SYS_UMASK},
 			{"clock_nanosleep", unix.SYS_CLOCK_NANOSLEEP}, {"clock_getres", unix.SYS_CLOCK_GETRES}, {"time", unix.SYS_TIME},
 			{"times", unix.SYS_TIMES}, {"getcpu", unix.SYS_GETCPU}, {"utime", unix.SYS_UTIME}, {"utimes", unix.SYS_UTIMES},
@@ -126,22 +126,37 @@ var supervisedOnly = []Row{
 		},
 	},
 	{
-		Kind: Call, Treatment: RefusedAsLinux, Handler: Fail, Errno: unix.ENOSYS,
-		Note: "They fail with ENOSYS, as on a kernel that is older or was built without them.",
+		Kind: Call, Treatment: Harmless, Handler: Hosted,
+		Note:    "One thread runs at a time, so all threads already see memory in the same order.",
+		Members: []Member{{"membarrier", unix.SYS_MEMBARRIER}},
+	},
+	{
+		Kind: Call, Treatment: Harmless, Handler: Supervisor,
+		Note:    "Every mapped page is resident.",
+		Members: []Member{{"mincore", unix.SYS_MINCORE}},
+	},
+	{
+		Kind: Call, Treatment: Optional, Handler: Fail,
+		Note: "Docker blocks them by default.",
 		Members: []Member{
-			{"io_setup", unix.SYS_IO_SETUP}, {"io_uring_setup", unix.SYS_IO_URING_SETUP}, {"rseq", unix.SYS_RSEQ},
-			{"membarrier", unix.SYS_MEMBARRIER}, {"mincore", unix.SYS_MINCORE}, {"perf_event_open", unix.SYS_PERF_EVENT_OPEN},
+			{"io_uring_setup", unix.SYS_IO_URING_SETUP}, {"perf_event_open", unix.SYS_PERF_EVENT_OPEN},
 			{"get_mempolicy", unix.SYS_GET_MEMPOLICY}, {"set_mempolicy", unix.SYS_SET_MEMPOLICY}, {"mbind", unix.SYS_MBIND},
-			{"preadv2", unix.SYS_PREADV2}, {"pwritev2", unix.SYS_PWRITEV2}, {"pkey_alloc", unix.SYS_PKEY_ALLOC},
 		},
 	},
 	{
-		Kind: Call, Treatment: RefusedAsLinux, Handler: Fail, Errno: unix.EOPNOTSUPP,
-		Note: "The file system has no extended attributes.",
-		Members: []Member{
-			{"setxattr", unix.SYS_SETXATTR}, {"lsetxattr", unix.SYS_LSETXATTR}, {"fsetxattr", unix.SYS_FSETXATTR},
-			{"removexattr", unix.SYS_REMOVEXATTR}, {"lremovexattr", unix.SYS_LREMOVEXATTR}, {"fremovexattr", unix.SYS_FREMOVEXATTR},
-		},
+		Kind: Call, Treatment: Optional, Handler: Fail,
+		Note:    "Many processors have no protection keys.",
+		Members: []Member{{"pkey_alloc", unix.SYS_PKEY_ALLOC}},
+	},
+	{
+		Kind: Call, Treatment: Optional, Handler: Fail,
+		Note:    "Kernels can be built without it. glibc tries it in every thread, and ignores a failure.",
+		Members: []Member{{"rseq", unix.SYS_RSEQ}},
+	},
+	{
+		Kind: Call, Treatment: Refused, Handler: Fail,
+		Note:    "It fails with ENOSYS.",
+		Members: []Member{{"io_setup", unix.SYS_IO_SETUP}},
 	},
 	{
 		Kind: OpenFlag, Treatment: Harmless,
@@ -165,11 +180,11 @@ var supervisedOnly = []Row{
 	},
 	{
 		Kind: SocketOption, Treatment: Harmless,
-		Note: "There are no urgent data, IP options, multicast groups or ICMP errors.",
+		Note: "There are no urgent data, IP options or multicast groups.",
 		Members: []Member{
 			{"SO_OOBINLINE", socketLevel | unix.SO_OOBINLINE}, {"IP_OPTIONS", ipLevel | unix.IP_OPTIONS},
 			{"IP_MULTICAST_ALL", ipLevel | unix.IP_MULTICAST_ALL}, {"IPV6_MULTICAST_ALL", ipv6Level | unix.IPV6_MULTICAST_ALL},
-			{"IPV6_MULTICAST_HOPS", ipv6Level | unix.IPV6_MULTICAST_HOPS}, {"IP_RECVERR", ipLevel | unix.IP_RECVERR},
+			{"IPV6_MULTICAST_HOPS", ipv6Level | unix.IPV6_MULTICAST_HOPS},
 		},
 	},
 	{
@@ -190,11 +205,17 @@ var supervisedOnly = []Row{
 		},
 	},
 	{
-		Kind: IoctlRequest, Treatment: RefusedAsLinux,
-		Note: "Nothing is a terminal.",
+		Kind: IoctlRequest, Treatment: Modeled,
+		Note: "They fail, because nothing is a terminal.",
 		Members: []Member{
 			{"TCGETS2", unix.TCGETS2}, {"TIOCGPGRP", unix.TIOCGPGRP},
 		},
+	},
+	{
+		Kind: NetlinkProtocol, Treatment: Optional,
+		Note: "They depend on the kernel's configuration, so ss reads /proc instead, and libaudit logs nothing. " +
+			"Any other protocol but NETLINK_ROUTE is refused with EPROTONOSUPPORT.",
+		Members: []Member{{"NETLINK_SOCK_DIAG", unix.NETLINK_SOCK_DIAG}, {"NETLINK_AUDIT", unix.NETLINK_AUDIT}},
 	},
 	{
 		Kind: CloneFlag, Treatment: Modeled,

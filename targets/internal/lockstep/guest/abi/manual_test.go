@@ -24,9 +24,12 @@ var (
 		FcntlCommand: "Commands of fcntl", IoctlRequest: "Requests of ioctl", MemoryAdvice: "Advice for madvise",
 		ResourceLimit: "Resource limits", NetlinkRequest: "Netlink requests", Signal: "Signals",
 		CloneFlag: "Flags of clone", FutexOperation: "Operations of futex", PrctlOption: "Options of prctl",
+		AllocationMode: "Modes of fallocate", RenameFlag: "Flags of renameat2", TransferFlag: "Flags of preadv2 and pwritev2",
+		IPProtocol: "IP protocols", NetlinkProtocol: "Netlink protocols",
 	}
 	treatments = map[Treatment]string{
-		Modeled: "modeled", Harmless: "harmless", RefusedAsLinux: "refused", ReportedLater: "reported later", Reported: "reported",
+		Modeled: "modeled", Harmless: "harmless", Optional: "optional", Refused: "refused",
+		ReportedLater: "reported later", Reported: "reported",
 	}
 )
 

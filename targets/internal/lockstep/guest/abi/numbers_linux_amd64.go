@@ -10,6 +10,8 @@ const (
 	SysRenameat2     = 316
 	SysGetrandom     = 318
 	SysCopyFileRange = 326
+	SysPreadv2       = 327
+	SysPwritev2      = 328
 	SysStatx         = 332
 )
 

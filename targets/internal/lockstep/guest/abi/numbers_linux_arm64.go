@@ -10,6 +10,8 @@ const (
 	SysRenameat2     = syscall.SYS_RENAMEAT2
 	SysGetrandom     = syscall.SYS_GETRANDOM
 	SysCopyFileRange = 285
+	SysPreadv2       = 286
+	SysPwritev2      = 287
 	SysStatx         = 291
 )
 

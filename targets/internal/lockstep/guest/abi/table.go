@@ -36,7 +36,7 @@ var Table = [...]Row{
 	},
 	{
 		Kind: Call, Treatment: Modeled, Handler: Files,
-		Note:    "Writes to the reserved space succeed on a full disk. Punching holes and the other modes fail with EOPNOTSUPP.",
+		Note:    "Writes to the reserved space succeed on a full disk.",
 		Members: []Member{{"fallocate", syscall.SYS_FALLOCATE}},
 	},
 	{
@@ -58,13 +58,34 @@ var Table = [...]Row{
 			{"openat", syscall.SYS_OPENAT}, {"fstatat", SysFstatat}, {"mkdirat", syscall.SYS_MKDIRAT},
 			{"unlinkat", syscall.SYS_UNLINKAT}, {"renameat", syscall.SYS_RENAMEAT}, {"linkat", syscall.SYS_LINKAT},
 			{"symlinkat", syscall.SYS_SYMLINKAT}, {"readlinkat", syscall.SYS_READLINKAT}, {"faccessat", syscall.SYS_FACCESSAT},
+			{"faccessat2", SysFaccessat2}, {"renameat2", SysRenameat2},
 			{"truncate", syscall.SYS_TRUNCATE}, {"statfs", syscall.SYS_STATFS}, {"fstatfs", syscall.SYS_FSTATFS},
 		},
 	},
 	{
 		Kind: Call, Treatment: Modeled, Handler: Paths,
-		Note:    "RENAME_EXCHANGE and RENAME_WHITEOUT fail with EINVAL.",
-		Members: []Member{{"renameat2", SysRenameat2}},
+		Note:    "It reports the fields of fstatat, and therefore no creation time.",
+		Members: []Member{{"statx", SysStatx}},
+	},
+	{
+		Kind: Call, Treatment: Modeled, Handler: Transfers,
+		Note:    "Disk faults apply as they do to read and write. copy_file_range fails with EXDEV between file systems, as on Linux 5.19.",
+		Members: []Member{{"copy_file_range", SysCopyFileRange}, {"sendfile", syscall.SYS_SENDFILE}, {"splice", syscall.SYS_SPLICE}},
+	},
+	{
+		Kind: Call, Treatment: Modeled, Handler: Transfers,
+		Members: []Member{{"preadv2", SysPreadv2}, {"pwritev2", SysPwritev2}},
+	},
+	{
+		Kind: Call, Treatment: Modeled, Handler: Attributes,
+		Note: "A change to a user attribute is durable after a sync of its file. Setting one is refused if the host is older than Linux 6.6.",
+		Members: []Member{
+			{"getxattr", syscall.SYS_GETXATTR}, {"lgetxattr", syscall.SYS_LGETXATTR}, {"fgetxattr", syscall.SYS_FGETXATTR},
+			{"listxattr", syscall.SYS_LISTXATTR}, {"llistxattr", syscall.SYS_LLISTXATTR}, {"flistxattr", syscall.SYS_FLISTXATTR},
+			{"setxattr", syscall.SYS_SETXATTR}, {"lsetxattr", syscall.SYS_LSETXATTR}, {"fsetxattr", syscall.SYS_FSETXATTR},
+			{"removexattr", syscall.SYS_REMOVEXATTR}, {"lremovexattr", syscall.SYS_LREMOVEXATTR},
+			{"fremovexattr", syscall.SYS_FREMOVEXATTR},
+		},
 	},
 	{
 		Kind: Call, Treatment: Modeled, Handler: Paths,
@@ -160,25 +181,19 @@ var Table = [...]Row{
 		},
 	},
 	{
-		Kind: Call, Treatment: RefusedAsLinux, Handler: Fail, Errno: syscall.ENOSYS,
-		Note: "They fail with ENOSYS, as on an older kernel.",
-		Members: []Member{
-			{"sendfile", syscall.SYS_SENDFILE}, {"copy_file_range", SysCopyFileRange}, {"statx", SysStatx}, {"openat2", SysOpenat2},
-			{"faccessat2", SysFaccessat2}, {"fchmodat2", SysFchmodat2}, {"pidfd_open", SysPidfdOpen},
-		},
+		Kind: Call, Treatment: Optional, Handler: Fail,
+		Note:    "It needs Linux 6.6, so Go and glibc fall back to fchmodat.",
+		Members: []Member{{"fchmodat2", SysFchmodat2}},
 	},
 	{
-		Kind: Call, Treatment: RefusedAsLinux, Handler: Fail, Errno: syscall.EINVAL,
-		Note:    "It fails with EINVAL, after which io.Copy uses read and write.",
-		Members: []Member{{"splice", syscall.SYS_SPLICE}},
+		Kind: Call, Treatment: Optional, Handler: Fail,
+		Note:    "Container runtimes whose seccomp profile predates it block it, so Go and Python probe for it.",
+		Members: []Member{{"pidfd_open", SysPidfdOpen}},
 	},
 	{
-		Kind: Call, Treatment: RefusedAsLinux, Handler: Fail, Errno: syscall.EOPNOTSUPP,
-		Note: "The file system has no extended attributes.",
-		Members: []Member{
-			{"getxattr", syscall.SYS_GETXATTR}, {"lgetxattr", syscall.SYS_LGETXATTR}, {"fgetxattr", syscall.SYS_FGETXATTR},
-			{"listxattr", syscall.SYS_LISTXATTR}, {"llistxattr", syscall.SYS_LLISTXATTR}, {"flistxattr", syscall.SYS_FLISTXATTR},
-		},
+		Kind: Call, Treatment: Refused, Handler: Fail,
+		Note:    "It fails with ENOSYS.",
+		Members: []Member{{"openat2", SysOpenat2}},
 	},
 	{
 		Kind: OpenFlag, Treatment: Modeled,
@@ -200,8 +215,8 @@ var Table = [...]Row{
 		Members: []Member{{"O_NOCTTY", syscall.O_NOCTTY}, {"O_NOATIME", syscall.O_NOATIME}},
 	},
 	{
-		Kind: OpenFlag, Treatment: RefusedAsLinux,
-		Note:    "It fails with EOPNOTSUPP, as on a simpler file system.",
+		Kind: OpenFlag, Treatment: Refused,
+		Note:    "It fails with EOPNOTSUPP. With O_EXCL, which means that the file never gets a name, it is modeled.",
 		Members: []Member{{"O_TMPFILE", OpenTemporary}},
 	},
 	{
@@ -254,13 +269,18 @@ var Table = [...]Row{
 	},
 	{
 		Kind: SocketOption, Treatment: Modeled,
-		Note:    "The first socket of a port gets all traffic.",
+		Note:    "A hash of the sender's address and the seed chooses the socket for each connection and datagram.",
 		Members: []Member{{"SO_REUSEPORT", socketLevel | ReusePort}},
 	},
 	{
-		Kind: SocketOption, Treatment: Harmless,
-		Note:    "Closed connections never keep a port in use.",
+		Kind: SocketOption, Treatment: Modeled,
+		Note:    "Even without it, closed connections never keep a port in use.",
 		Members: []Member{{"SO_REUSEADDR", socketLevel | syscall.SO_REUSEADDR}},
+	},
+	{
+		Kind: SocketOption, Treatment: Modeled,
+		Note:    "A UDP socket gets ECONNREFUSED even if it is not connected. Reading the error queue is reported.",
+		Members: []Member{{"IP_RECVERR", ipLevel | syscall.IP_RECVERR}},
 	},
 	{
 		Kind: SocketOption, Treatment: Harmless,
@@ -327,13 +347,52 @@ var Table = [...]Row{
 	},
 	{
 		Kind: IoctlRequest, Treatment: Modeled,
-		Note:    "Any other request fails with ENOSYS on a socket, and with ENOTTY on a file.",
+		Note:    "Any other request fails with ENOSYS on a socket, and is refused with ENOTTY on a file.",
 		Members: []Member{{"FIONREAD", syscall.TIOCINQ}},
 	},
 	{
-		Kind: IoctlRequest, Treatment: RefusedAsLinux,
-		Note:    "Nothing is a terminal.",
+		Kind: IoctlRequest, Treatment: Modeled,
+		Note:    "They fail, because nothing is a terminal.",
 		Members: []Member{{"TCGETS", syscall.TCGETS}, {"TIOCGWINSZ", syscall.TIOCGWINSZ}},
+	},
+	{
+		Kind: IoctlRequest, Treatment: Optional,
+		Note:    "ext4 cannot share blocks between files either.",
+		Members: []Member{{"FICLONE", 0x40049409}, {"FICLONERANGE", 0x4020940d}},
+	},
+	{
+		Kind: AllocationMode, Treatment: Modeled,
+		Note:    "A power loss treats a hole like a write of zeros.",
+		Members: []Member{{"FALLOC_FL_KEEP_SIZE", KeepSize}, {"FALLOC_FL_PUNCH_HOLE", PunchHole}, {"FALLOC_FL_ZERO_RANGE", ZeroRange}},
+	},
+	{
+		Kind: AllocationMode, Treatment: Refused,
+		Note:    "They fail with EOPNOTSUPP, like any other mode.",
+		Members: []Member{{"FALLOC_FL_COLLAPSE_RANGE", 0x8}, {"FALLOC_FL_INSERT_RANGE", 0x20}},
+	},
+	{
+		Kind: RenameFlag, Treatment: Modeled,
+		Members: []Member{{"RENAME_NOREPLACE", NoReplace}},
+	},
+	{
+		Kind: RenameFlag, Treatment: Refused,
+		Note:    "They fail with EINVAL.",
+		Members: []Member{{"RENAME_EXCHANGE", 2}, {"RENAME_WHITEOUT", 4}},
+	},
+	{
+		Kind: TransferFlag, Treatment: Refused,
+		Note:    "They fail with EOPNOTSUPP, like any other flag.",
+		Members: []Member{{"RWF_HIPRI", 0x1}, {"RWF_DSYNC", 0x2}, {"RWF_SYNC", 0x4}, {"RWF_NOWAIT", 0x8}, {"RWF_APPEND", 0x10}},
+	},
+	{
+		Kind: IPProtocol, Treatment: Modeled,
+		Note:    "Any other protocol is refused with EPROTONOSUPPORT.",
+		Members: []Member{{"IPPROTO_TCP", syscall.IPPROTO_TCP}, {"IPPROTO_UDP", syscall.IPPROTO_UDP}},
+	},
+	{
+		Kind: IPProtocol, Treatment: Optional,
+		Note:    "A sysctl disables Multipath TCP, which Go tries first for each listener. SCTP needs a kernel module.",
+		Members: []Member{{"IPPROTO_MPTCP", 262}, {"IPPROTO_SCTP", syscall.IPPROTO_SCTP}},
 	},
 	{
 		Kind: MemoryAdvice, Treatment: Modeled,

@@ -29,6 +29,15 @@ type address struct {
 	file *inode
 }
 
+// endpointAddress returns the address for a [wire.Endpoint].
+func endpointAddress(endpoint int64) address {
+	ip, port := wire.SplitEndpoint(endpoint)
+	return address{ip: ip, port: port}
+}
+
+// ownAddress returns the address at which other hosts reach a port of the node.
+func ownAddress(port uint16) address { return address{ip: shared.Address, port: port} }
+
 func (a address) isAbstract() bool { return a.path == "" || a.path[0] == 0 }
 
 // resolve returns the address of a Unix socket with its file.

@@ -36,17 +36,41 @@ func (s *socket) bind(to address) syscall.Errno {
 	return 0
 }
 
-// expose lets other hosts reach the socket, if its address allows that. Of sockets that share a port, only the first is reached.
+// expose lets other hosts reach the socket, if its address allows that.
 func (s *socket) expose(kind wire.Kind) {
-	if s.family != syscall.AF_UNIX && s.accepts(address{ip: shared.Address, port: s.local.port}) {
+	s.isExposed = s.family != syscall.AF_UNIX && s.accepts(ownAddress(s.local.port))
+	if s.isExposed && s.exposedSibling() == nil {
 		s.register(wire.Frame{Kind: kind, A: int64(s.local.port)})
+	}
+}
+
+// exposedSibling returns another socket that other hosts reach at the same port, or nil.
+func (s *socket) exposedSibling() *socket {
+	for _, other := range boundSockets {
+		if other != s && other.isExposed && other.kind == s.kind && other.local.port == s.local.port {
+			return other
+		}
+	}
+	return nil
+}
+
+// unbind frees the socket's address. If it shares its port, another socket takes over its ID, so that the port stays open.
+func (s *socket) unbind() {
+	boundSockets = without(boundSockets, s)
+	if !s.isExposed || s.id == 0 {
+		return
+	}
+	if heir := s.exposedSibling(); heir != nil {
+		heir.id = s.id
+		socketsByID[heir.id] = heir
+		s.id = 0
 	}
 }
 
 // createSocketFile creates the file of a Unix socket, unless its name is in the abstract namespace.
 func createSocketFile(at *address) syscall.Errno {
 	if at.isAbstract() {
-		if findBound(syscall.SOCK_STREAM, *at) != nil {
+		if findReceiver(syscall.SOCK_STREAM, *at, address{}) != nil {
 			return syscall.EADDRINUSE
 		}
 		return 0
@@ -76,8 +100,7 @@ func (s *socket) freePort() uint16 {
 func (s *socket) conflictsAt(to address) bool {
 	candidate := socket{family: s.family, local: to, options: s.options}
 	for _, other := range boundSockets {
-		shares := s.isSet(syscall.SOL_SOCKET, abi.ReusePort) && other.isSet(syscall.SOL_SOCKET, abi.ReusePort)
-		if other.kind != s.kind || other.local.port != to.port || shares {
+		if other == s || other.kind != s.kind || other.local.port != to.port || s.maySharePortWith(other) {
 			continue
 		}
 		for _, ip := range [...]wire.IP{to.ip, other.local.ip, loopbackIP, loopbackIP6} {
@@ -88,6 +111,13 @@ func (s *socket) conflictsAt(to address) bool {
 		}
 	}
 	return false
+}
+
+func (s *socket) maySharePortWith(other *socket) bool {
+	bothSet := func(option int) bool {
+		return s.isSet(syscall.SOL_SOCKET, option) && other.isSet(syscall.SOL_SOCKET, option)
+	}
+	return bothSet(abi.ReusePort) || bothSet(syscall.SO_REUSEADDR) && other.connection != listening
 }
 
 // accepts reports whether traffic for an address of this node reaches the bound socket.
@@ -103,16 +133,6 @@ func (s *socket) accepts(to address) bool {
 		return s.family == syscall.AF_INET6
 	}
 	return s.family == syscall.AF_INET || !s.isSet(syscall.IPPROTO_IPV6, syscall.IPV6_V6ONLY)
-}
-
-// findBound returns the listener or datagram socket at an address of this node, or nil.
-func findBound(kind int, to address) *socket {
-	for _, s := range boundSockets {
-		if s.kind == kind && s.accepts(to) && (kind == syscall.SOCK_DGRAM || s.connection == listening) {
-			return s
-		}
-	}
-	return nil
 }
 
 func (s *socket) connect(to address) syscall.Errno {

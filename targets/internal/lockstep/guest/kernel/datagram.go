@@ -31,7 +31,7 @@ func (s *socket) sendDatagram(data []byte, to address) (int, syscall.Errno) {
 	if s.pendingError != 0 {
 		return 0, s.takeError()
 	}
-	if len(data) > maxDatagram {
+	if len(data) > maxDatagram && s.family != syscall.AF_UNIX || len(data) > wire.Window {
 		return 0, syscall.EMSGSIZE
 	}
 	if errno := s.route(&to); errno != 0 {
@@ -53,21 +53,44 @@ func (s *socket) sendDatagram(data []byte, to address) (int, syscall.Errno) {
 	if s.family != syscall.AF_UNIX && from.ip == anyIP {
 		from.ip = sourceFor(to.ip)
 	}
-	switch receiver := findBound(syscall.SOCK_DGRAM, to); {
+	switch receiver := findReceiver(syscall.SOCK_DGRAM, to, from); {
 	case receiver != nil:
 		receiver.deliverDatagram(data, from)
 	case s.family == syscall.AF_UNIX:
 		return 0, syscall.ECONNREFUSED
-	case s.connection == connected: // what an ICMP "port unreachable" message does
-		s.pendingError = syscall.ECONNREFUSED
-		s.notify(readable)
+	default:
+		reportClosedPort(from, to)
 	}
 	return len(data), 0
 }
 
-// deliverDatagram drops the datagram if the socket's buffer is full, or if the socket is connected to another sender.
+// receivePacket handles a datagram from another host.
+func receivePacket(port uint16, frame wire.Frame) {
+	from := endpointAddress(frame.A)
+	if receiver := findReceiver(syscall.SOCK_DGRAM, ownAddress(port), from); receiver != nil {
+		receiver.deliverDatagram(frame.Data, from)
+		return
+	}
+	transmit(wire.Frame{Kind: wire.Unreachable, A: frame.A, B: int64(port)}) // the port's sockets are connected to others
+}
+
+// receiveUnreachable handles the news that a datagram from a port has found a closed port on another host.
+func receiveUnreachable(port uint16, frame wire.Frame) {
+	reportClosedPort(ownAddress(port), endpointAddress(frame.A))
+}
+
+// reportClosedPort does what an ICMP "port unreachable" message does: the socket that would get a reply gets an error instead.
+func reportClosedPort(sender, closed address) {
+	s := findReceiver(syscall.SOCK_DGRAM, sender, closed)
+	if s != nil && (s.connection == connected || s.isSet(syscall.IPPROTO_IP, syscall.IP_RECVERR)) {
+		s.pendingError = syscall.ECONNREFUSED
+		s.notify(readable)
+	}
+}
+
+// deliverDatagram drops the datagram if the socket's buffer is full.
 func (s *socket) deliverDatagram(data []byte, from address) {
-	if s.datagrams.bytes >= wire.Window || s.connection == connected && from != s.remote {
+	if s.datagrams.bytes >= wire.Window {
 		return
 	}
 

@@ -280,14 +280,21 @@ func (c *call) fcntl(d *descriptor) (uintptr, syscall.Errno) {
 
 func (c *call) ioctl(d *descriptor) (uintptr, syscall.Errno) {
 	s, isSocket := d.object.(*socket)
+	f, isFile := d.object.(*file)
 	switch {
 	case isSocket && !isAccepted(abi.IoctlRequest, c.args[1]):
 		return c.unsupported(c.args[1])
 	case isSocket && c.args[1] == syscall.TIOCINQ:
 		put(c.pointer(2), int32(s.inbox.size()))
 		return 0, 0
+	case isFile && !isAccepted(abi.IoctlRequest, c.args[1]):
+		return 0, refuse(c.trap, abi.IoctlRequest, c.args[1], syscall.ENOTTY)
+	case isFile && c.args[1] == syscall.TIOCINQ:
+		status, _ := statAt(f.real, "", atEmptyPath)
+		put(c.pointer(2), int32(status.Size-f.offset))
+		return 0, 0
 	}
-	return 0, syscall.ENOTTY // nothing is a terminal, and the file system has no special features
+	return 0, syscall.ENOTTY
 }
 
 // totalLength returns the size of the buffers, or that of the largest transfer.

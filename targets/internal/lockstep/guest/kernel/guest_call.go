@@ -65,7 +65,7 @@ func (c *call) dispatchOwn(row *abi.Row) (uintptr, syscall.Errno) {
 	return c.unsupported(0)
 }
 
-func isAccepted(kind abi.Kind, value uintptr) bool { return abi.IsAccepted(abi.Table[:], kind, value) }
+func table() []abi.Row { return abi.Table[:] }
 
 // pointer is an address in the caller's memory.
 type pointer = unsafe.Pointer

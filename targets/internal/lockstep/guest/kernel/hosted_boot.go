@@ -99,9 +99,7 @@ func Transmit(frame wire.Frame) { transmit(frame) }
 
 func flush() { current.thread.Flush() }
 
-func isAccepted(kind abi.Kind, value uintptr) bool {
-	return abi.IsAccepted(abi.Supervised, kind, value)
-}
+func table() []abi.Row { return abi.Supervised }
 
 // RowOf returns the row of a system call, or nil.
 func RowOf(trap uintptr) *abi.Row {

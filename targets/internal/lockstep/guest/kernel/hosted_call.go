@@ -141,7 +141,7 @@ func (c *call) answer() (uintptr, syscall.Errno) {
 		}
 	case syscall.SYS_SOCKET:
 		if c.int(0) == syscall.AF_NETLINK && c.int(2) != syscall.NETLINK_ROUTE {
-			return 0, syscall.EPROTONOSUPPORT // as without the module; tools such as ss then read /proc
+			return 0, refuse(c.trap, abi.NetlinkProtocol, uintptr(c.int(2)), syscall.EPROTONOSUPPORT)
 		}
 	}
 	return c.dispatch()

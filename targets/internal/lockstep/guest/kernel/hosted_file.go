@@ -148,31 +148,6 @@ func (c *call) setOldTimes() syscall.Errno {
 	return 0
 }
 
-func (c *call) sendFile() (uintptr, syscall.Errno) {
-	to := lookUp(c.int(0))
-	from := lookUp(c.int(1))
-	if to == nil || from == nil {
-		return 0, syscall.EBADF
-	}
-	f, isFile := from.object.(*file)
-	if !isFile {
-		return 0, syscall.EINVAL
-	}
-	offset := at[int64](c.pointer(2))
-	if offset == nil {
-		offset = &f.offset
-	}
-
-	buffer := bufferFor(null, min(c.args[3], wire.Window))
-	n, errno := f.readAt(buffer, *offset)
-	if n == 0 {
-		return 0, errno
-	}
-	n, errno = to.writeBlocking(buffer[:n])
-	*offset += int64(n)
-	return uintptr(n), errno
-}
-
 // MappedFile describes the file behind a descriptor that is about to be mapped.
 type MappedFile struct {
 	Real int // the supervisor's descriptor, or -1 for /dev/zero

@@ -22,7 +22,6 @@ func (c *call) ownIoctl() (errno syscall.Errno, isAnswered bool) {
 		return syscall.EBADF, true
 	}
 
-	f, isFile := d.object.(*file)
 	_, isSocket := d.object.(*socket)
 	switch request := c.args[1]; {
 	case request == abi.SetNonblocking:
@@ -32,9 +31,6 @@ func (c *call) ownIoctl() (errno syscall.Errno, isAnswered bool) {
 		}
 	case request == abi.SetCloseOnExec, request == abi.ClearCloseOnExec:
 		d.closeOnExec = request == abi.SetCloseOnExec
-	case request == unix.TIOCINQ && isFile:
-		status, _ := statAt(f.real, "", atEmptyPath)
-		put(c.pointer(2), int32(status.Size-f.offset))
 	case request == unix.SIOCGIFCONF && isSocket:
 		listInterfaces(need[interfaceList](c.pointer(2)))
 	case request >= unix.SIOCGIFNAME && request <= unix.SIOCGIFINDEX && isSocket && isAccepted(abi.IoctlRequest, request):

@@ -166,8 +166,6 @@ func (c *call) onHosted() (uintptr, syscall.Errno) {
 	switch p := current.process; c.trap {
 	case unix.SYS_CLOSE_RANGE:
 		p.closeRange(uint32(c.args[0]), uint32(c.args[1]), c.int(2))
-	case unix.SYS_SENDFILE:
-		return c.sendFile()
 	case unix.SYS_MEMFD_CREATE:
 		return createInMemory(c.rawText(0), c.int(1))
 	case unix.SYS_UTIME, unix.SYS_UTIMES:
@@ -203,6 +201,11 @@ func (c *call) onHosted() (uintptr, syscall.Errno) {
 		put(c.pointer(0), syscall.Tms{})
 		return uintptr((now - bootTime) / clockTick), 0
 
+	case unix.SYS_MEMBARRIER:
+		const query, barrierCommands = 0, 0x7f // all but those for rseq
+		if c.int(0) == query {
+			return barrierCommands, 0
+		}
 	case unix.SYS_GETCPU:
 		put(c.pointer(0), uint32(0))
 		put(c.pointer(1), uint32(0))

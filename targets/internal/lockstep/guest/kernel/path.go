@@ -31,6 +31,8 @@ func (c *call) onPath() (uintptr, syscall.Errno) {
 		return openFile(c.place(0), c.int(2), c.args[3])
 	case abi.SysFstatat:
 		return 0, c.stat()
+	case abi.SysStatx:
+		return 0, c.statExtended()
 	case syscall.SYS_MKDIRAT:
 		return 0, c.create(0)
 	case syscall.SYS_SYMLINKAT:
@@ -55,8 +57,20 @@ func (c *call) onPath() (uintptr, syscall.Errno) {
 		return 0, 0
 	case syscall.SYS_READLINKAT:
 		return c.readLink()
+	case syscall.SYS_FACCESSAT, abi.SysFaccessat2:
+		return 0, c.access()
 	}
 	return 0, c.place(0).apply(c.trap, c.args[2], c.args[3], c.args[4]) // the remaining calls take no other pointers
+}
+
+// access agrees with stat about the files that only the kernel knows.
+func (c *call) access() syscall.Errno {
+	p := c.place(0)
+	errno := p.apply(c.trap, c.args[2], c.args[3], 0)
+	if errno == syscall.ENOENT && (deviceAt(p.path) != 0 || seemsInstalled(p.path)) {
+		return 0
+	}
+	return errno
 }
 
 func (c *call) readLink() (uintptr, syscall.Errno) {
@@ -144,6 +158,9 @@ func (p place) isReadOnly() bool {
 	}
 }
 
+// inside returns a directory as an entry of itself. That differs for /tmp, which is writable although its parent is not.
+func (p place) inside() place { return place{p.dir, p.path + "/."} }
+
 func (p place) exists() bool {
 	_, errno := statAt(p.dir, p.path, atNoFollow)
 	return errno == 0
@@ -218,7 +235,10 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 		return openDevice(kind, flags), 0
 	}
 	if flags&abi.OpenTemporary != 0 {
-		return 0, syscall.EOPNOTSUPP
+		if flags&syscall.O_EXCL == 0 { // the file could get a name later, and the journal would lack its content
+			return 0, refuse(syscall.SYS_OPENAT, abi.OpenFlag, abi.OpenTemporary, syscall.EOPNOTSUPP)
+		}
+		p = p.inside()
 	}
 
 	isNew := false
@@ -314,9 +334,8 @@ func (c *call) remove() syscall.Errno {
 }
 
 func (c *call) rename() syscall.Errno {
-	const noReplace = 1
-	if c.trap == abi.SysRenameat2 && c.int(4)&^noReplace != 0 {
-		return syscall.EINVAL // as on a file system that cannot exchange two entries
+	if others := c.int(4) &^ abi.NoReplace; c.trap == abi.SysRenameat2 && others != 0 {
+		return refuse(c.trap, abi.RenameFlag, lowestFlag(others), syscall.EINVAL)
 	}
 
 	ioPoint()
@@ -342,23 +361,23 @@ func (c *call) rename() syscall.Errno {
 }
 
 func (c *call) stat() syscall.Errno {
-	status, errno := c.status()
+	status, errno := c.status(c.args[3])
 	if errno == 0 {
 		put(c.pointer(2), status)
 	}
 	return errno
 }
 
-func (c *call) status() (syscall.Stat_t, syscall.Errno) {
+func (c *call) status(flags uintptr) (syscall.Stat_t, syscall.Errno) {
 	p := c.place(0)
-	if d := lookUp(c.int(0)); d != nil && p.path == "" && c.args[3]&atEmptyPath != 0 {
+	if d := lookUp(c.int(0)); d != nil && p.path == "" && flags&atEmptyPath != 0 {
 		return d.stat()
 	}
 	if deviceAt(p.path) != 0 {
 		return (&descriptor{object: &device{}}).stat()
 	}
 
-	status, errno := statAt(p.dir, p.path, c.args[3])
+	status, errno := statAt(p.dir, p.path, flags)
 	switch {
 	case errno == syscall.ENOENT && seemsInstalled(p.path):
 		return syscall.Stat_t{Mode: syscall.S_IFREG | 0o755, Nlink: 1, Blksize: blockSize}, 0

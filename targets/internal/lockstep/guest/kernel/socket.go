@@ -21,6 +21,8 @@ type socket struct {
 	wasInfoRead   bool // TCP_INFO
 	// id is the socket's name in frames. It is 0 unless the coordinator knows the socket.
 	id uint64
+	// isExposed means that other hosts can reach its port. Of the sockets that share a port, only one has an id.
+	isExposed bool
 
 	connection   connectionState
 	pendingError syscall.Errno // the next call returns it
@@ -106,7 +108,7 @@ func (c *call) socket() (uintptr, syscall.Errno) {
 	case kind != syscall.SOCK_STREAM && kind != syscall.SOCK_DGRAM:
 		return c.unsupported(uintptr(kind))
 	case protocol != 0 && protocol != syscall.IPPROTO_TCP && protocol != syscall.IPPROTO_UDP:
-		return 0, syscall.EPROTONOSUPPORT // such as Multipath TCP, which package net tries first
+		return 0, refuse(c.trap, abi.IPProtocol, uintptr(protocol), syscall.EPROTONOSUPPORT)
 	}
 	return open(newSocket(family, kind), c.int(1)), 0
 }
@@ -178,7 +180,7 @@ func (s *socket) write(data []byte) (int, syscall.Errno) {
 
 func (s *socket) close() {
 	s.passed.discard()
-	boundSockets = without(boundSockets, s)
+	s.unbind()
 	for _, waiting := range s.backlog {
 		waiting.disconnect(true)
 	}
@@ -212,9 +214,12 @@ func receive(frame wire.Frame) {
 	case s == nil && frame.Kind == wire.Accepted:
 		transmit(wire.Frame{Kind: wire.Close, ID: uint64(frame.A), A: 1})
 	case s == nil:
+	case frame.Kind == wire.Accepted:
+		receiveConnection(s.local.port, frame)
 	case frame.Kind == wire.Packet:
-		ip, port := wire.SplitEndpoint(frame.A)
-		s.deliverDatagram(frame.Data, address{ip: ip, port: port})
+		receivePacket(s.local.port, frame)
+	case frame.Kind == wire.Unreachable:
+		receiveUnreachable(s.local.port, frame)
 	default:
 		s.receiveStreamFrame(frame)
 	}

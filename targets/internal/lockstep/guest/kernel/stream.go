@@ -93,6 +93,9 @@ func (s *socket) listen() syscall.Errno {
 			return errno
 		}
 	}
+	if s.family != syscall.AF_UNIX && s.conflictsAt(s.local) { // SO_REUSEADDR shares a port only until one socket listens
+		return syscall.EADDRINUSE
+	}
 
 	s.connection = listening
 	s.expose(wire.Listen)
@@ -136,7 +139,7 @@ func (c *call) accept(s *socket) (uintptr, syscall.Errno) {
 func (s *socket) connectStream() syscall.Errno {
 	to := s.remote.ip
 	if s.family == syscall.AF_UNIX || isLocal(to) {
-		if listener := findBound(syscall.SOCK_STREAM, s.remote); listener != nil {
+		if listener := findReceiver(syscall.SOCK_STREAM, s.remote, s.local); listener != nil {
 			join(s, listener.enqueue(s.remote, s.local))
 			if s.family == syscall.AF_UNIX || s.flags&syscall.O_NONBLOCK == 0 {
 				return 0
@@ -353,18 +356,22 @@ func (s *socket) disconnect(reset bool) {
 	}
 }
 
+// receiveConnection handles a wire.Accepted frame for a port that has a listener.
+func receiveConnection(port uint16, frame wire.Frame) {
+	to := ownAddress(port)
+	from := endpointAddress(frame.B)
+
+	accepted := findReceiver(syscall.SOCK_STREAM, to, from).enqueue(to, from)
+	accepted.id = uint64(frame.A)
+	accepted.sendRoom = wire.Window
+	socketsByID[accepted.id] = accepted
+	if accepted.timeouts() != (wire.Timeouts{}) {
+		accepted.reportTimeouts()
+	}
+}
+
 func (s *socket) receiveStreamFrame(frame wire.Frame) {
 	switch frame.Kind {
-	case wire.Accepted:
-		ip, port := wire.SplitEndpoint(frame.B)
-		accepted := s.enqueue(address{ip: shared.Address, port: s.local.port}, address{ip: ip, port: port})
-		accepted.id = uint64(frame.A)
-		accepted.sendRoom = wire.Window
-		socketsByID[accepted.id] = accepted
-		if accepted.timeouts() != (wire.Timeouts{}) {
-			accepted.reportTimeouts()
-		}
-
 	case wire.Connected:
 		s.connection = connected
 		s.reportTimeouts() // they may have changed during the handshake

@@ -39,6 +39,10 @@ func (c *call) dispatch() (uintptr, syscall.Errno) {
 		return c.onFile()
 	case abi.Paths:
 		return c.onPath()
+	case abi.Transfers:
+		return c.onTransfer()
+	case abi.Attributes:
+		return c.onAttributes()
 	case abi.Mappings:
 		return c.onMapping()
 	case abi.Sockets:
@@ -50,7 +54,7 @@ func (c *call) dispatch() (uintptr, syscall.Errno) {
 	case abi.Succeed:
 		return 0, 0
 	case abi.Fail:
-		return 0, row.Errno
+		return 0, refuse(c.trap, abi.Call, c.trap, syscall.ENOSYS)
 	default:
 		return c.dispatchOwn(row)
 	}

@@ -15,6 +15,19 @@ func (c *call) unsupported(variant uintptr) (uintptr, syscall.Errno) {
 	return 0, syscall.ENOSYS
 }
 
+// refuse returns the error for a value of a system call that the kernel does not serve. It reports the value unless that is optional.
+func refuse(trap uintptr, kind abi.Kind, value uintptr, errno syscall.Errno) syscall.Errno {
+	if row, _ := abi.Find(table(), kind, value); row == nil || row.Treatment != abi.Optional {
+		reportOnce(wire.Frame{Kind: wire.Refused, ID: uint64(kind), A: int64(trap), B: int64(value)})
+	}
+	return errno
+}
+
+// lowestFlag returns the lowest bit that is set.
+func lowestFlag(flags int) uintptr { return uintptr(uint32(flags & -flags)) }
+
+func isAccepted(kind abi.Kind, value uintptr) bool { return abi.IsAccepted(table(), kind, value) }
+
 // ignored reports that a value of a system call does not have the effect that it has on Linux.
 func ignored(trap uintptr, kind abi.Kind, value uintptr) {
 	reportOnce(wire.Frame{Kind: wire.Ignored, ID: uint64(kind), A: int64(trap), B: int64(value)})

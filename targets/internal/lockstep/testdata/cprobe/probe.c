@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
+#include <linux/membarrier.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -29,6 +30,7 @@
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
@@ -488,6 +490,20 @@ static void wakeful(void) {
 	printf("%d rounds\n", rounds);
 }
 
+static void memory(void) {
+	unsigned char resident = 0;
+	char *page = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	*page = 1;
+	see("mincore", mincore(page, 4096, &resident));
+	see("resident", resident & 1);
+	munmap(page, 4096);
+	see("mincore without a mapping", mincore(page, 4096, &resident));
+
+	see("membarrier query", syscall(SYS_membarrier, MEMBARRIER_CMD_QUERY, 0, 0) & MEMBARRIER_CMD_PRIVATE_EXPEDITED);
+	see("membarrier register", syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0, 0));
+	see("membarrier", syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0));
+}
+
 int main(int count, char **arguments) {
 	if (count == 1) {
 		processes();
@@ -496,6 +512,7 @@ int main(int count, char **arguments) {
 		events();
 		sockets();
 		files();
+		memory();
 		puts("probe finished");
 	} else if (strcmp(arguments[1], "noise") == 0) {
 		noise();

@@ -57,6 +57,8 @@ func peerDatagrams(see observer) {
 			}
 		}
 	}()
+	taken := must(net.DialUDP("udp", udpAddress(*name+":7311"), udpAddress(*name+":7310")))
+	go func() { _, _ = readSome(taken, 1) }() // keeps it open
 	ready := must(net.Listen("tcp", ":7310"))
 	go func() {
 		for errorOf(ready.Accept()) == nil {
@@ -78,6 +80,28 @@ func peerDatagrams(see observer) {
 	buffer := make([]byte, 5)
 	n, from, err := unconnected.ReadFrom(buffer)
 	see("unconnected", buffer[:n], from, err)
+
+	closedPorts(see.within("closed port"))
+}
+
+// closedPorts sends few datagrams, because Linux limits the rate of ICMP messages.
+func closedPorts(see observer) {
+	closed := udpAddress(nextNode() + ":7319")
+	receive := func(conn *net.UDPConn, timeout time.Duration) error {
+		check(conn.SetReadDeadline(time.Now().Add(timeout)))
+		return errorOf(readSome(conn, 8))
+	}
+
+	connected := must(net.DialUDP("udp", nil, closed))
+	see("connected", errorOf(connected.Write([]byte("x"))), receive(connected, 5*time.Second), receive(connected, settleTime))
+
+	unconnected := must(net.ListenUDP("udp4", nil))
+	see("unconnected", errorOf(unconnected.WriteTo([]byte("x"), closed)), receive(unconnected, settleTime))
+	check(must(unconnected.SyscallConn()).Control(func(fd uintptr) { check(unix.SetsockoptInt(int(fd), unix.SOL_IP, unix.IP_RECVERR, 1)) }))
+	see("IP_RECVERR", errorOf(unconnected.WriteTo([]byte("x"), closed)), receive(unconnected, 5*time.Second))
+
+	taken := must(net.DialUDP("udp", nil, udpAddress(nextNode()+":7311")))
+	see("connected to another sender", errorOf(taken.Write([]byte("x"))), receive(taken, 5*time.Second))
 }
 
 // outsideAddresses observes the default route, which leads nowhere. The addresses are reserved for documentation.

@@ -37,11 +37,6 @@ func content(path string) any {
 
 func size(file *os.File) int64 { return must(file.Stat()).Size() }
 
-// optional reports whether a feature that not every Linux has either worked, or had no effect and failed with the documented error.
-func optional(err error, unavailable syscall.Errno, worked bool) bool {
-	return err == nil && worked || errors.Is(err, unavailable) && !worked
-}
-
 func files(see observer) {
 	in := scratch("files")
 	file := create(in("a"), "0123456789")
@@ -72,6 +67,11 @@ func files(see observer) {
 		see(label, must(synced.WriteString("durable")), content(in(label)), must(unix.FcntlInt(synced.Fd(), unix.F_GETFL, 0))&flag == flag)
 	}
 
+	const temporary = unix.O_TMPFILE | unix.O_EXCL | os.O_RDWR
+	unnamed := must(os.OpenFile(in("."), temporary, 0o600))
+	see("O_TMPFILE", must(unnamed.WriteString("x")), unnamed.Sync(), size(unnamed), linkCount(must(unnamed.Stat())))
+	see("O_TMPFILE elsewhere", errorOf(os.OpenFile("/tmp", temporary, 0o600)), errorOf(os.OpenFile("/etc", temporary, 0o600)))
+
 	largeFiles(see, in)
 	openErrors(see, in)
 }
@@ -89,7 +89,7 @@ func largeFiles(see observer, in func(string) string) {
 	see("fallocate nothing", unix.Fallocate(fd, 0, 0, 0))
 	see("fallocate and keep the size", unix.Fallocate(fd, unix.FALLOC_FL_KEEP_SIZE, 0, 2<<20), size(allocated))
 	err = unix.Fallocate(fd, unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, 1, 1)
-	see("punch a hole", optional(err, unix.EOPNOTSUPP, must(os.ReadFile(in("allocated")))[1] == 0))
+	see("punch a hole", err, must(os.ReadFile(in("allocated")))[:4], size(allocated))
 	see("advice", unix.Fadvise(fd, 0, 0, unix.FADV_RANDOM), unix.SyncFileRange(fd, 0, 0, unix.SYNC_FILE_RANGE_WRITE), unix.Syncfs(fd))
 
 	source := create(in("source"), string(pattern(3<<20)))
@@ -139,8 +139,6 @@ func fileNames(see observer) {
 	see("rename a directory", os.Rename(in("d"), in("moved")), errorOf(inside.WriteString("I")), inside.Sync(), content(in("moved/e/file")))
 	see("rename into itself", os.Rename(in("moved"), in("moved/e/g")), unix.Rename(in("a"), in("moved")))
 	see("RENAME_NOREPLACE", unix.Renameat2(unix.AT_FDCWD, in("a"), unix.AT_FDCWD, in("target"), unix.RENAME_NOREPLACE))
-	err := unix.Renameat2(unix.AT_FDCWD, in("a"), unix.AT_FDCWD, in("target"), unix.RENAME_EXCHANGE)
-	see("RENAME_EXCHANGE", optional(err, unix.EINVAL, string(must(os.ReadFile(in("a")))) == "t"))
 	see("list", listing(in(".")))
 
 	root := must(os.OpenRoot(in("moved")))
@@ -187,10 +185,14 @@ func metadata(see observer) {
 
 	var extended unix.Statx_t
 	err := unix.Statx(unix.AT_FDCWD, in("b"), 0, unix.STATX_BASIC_STATS, &extended)
-	see("statx", optional(err, unix.ENOSYS, extended.Size == 1 && extended.Mtime.Sec == modified("b").Unix()))
+	see("statx", err, extended.Size, extended.Mode, extended.Nlink, extended.Ino == details.Ino,
+		extended.Mtime.Sec == modified("b").Unix(), unix.Mkdev(extended.Dev_major, extended.Dev_minor) == details.Dev)
+	see("statx of nothing", unix.Statx(unix.AT_FDCWD, in("missing"), 0, unix.STATX_BASIC_STATS, &extended))
 
 	see("chmod", os.Chmod(in("b"), 0o400), must(file.Stat()).Mode(), errorOf(os.OpenFile(in("b"), os.O_WRONLY, 0)))
 	see("access", unix.Access(in("b"), unix.R_OK), unix.Access(in("b"), unix.W_OK), unix.Access(in("missing"), unix.F_OK))
+	see("access with flags", unix.Faccessat2(unix.AT_FDCWD, in("b"), unix.R_OK, unix.AT_EACCESS),
+		unix.Faccessat2(unix.AT_FDCWD, in("b"), unix.W_OK, unix.AT_EACCESS))
 	see("write after chmod", errorOf(file.WriteString("x")), file.Sync())
 	see("no permissions", file.Chmod(0), content(in("b")))
 	see("chown", file.Chown(os.Getuid(), os.Getgid()), os.Lchown(in("b"), -1, -1))

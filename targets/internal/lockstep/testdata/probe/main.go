@@ -57,7 +57,7 @@ func observeAll() {
 		"file": files, "name": fileNames, "metadata": metadata, "lock": locks, "mmap": mappings, "device": devices, "pipe": pipes,
 		"timer": timers, "resolver": resolver, "interface": interfaces, "listener": listeners, "option": socketOptions,
 		"raw": rawSockets, "unix": unixSockets, "udp": localDatagrams, "udp peer": peerDatagrams, "tls": secureConnections,
-		"outside": outsideAddresses,
+		"outside": outsideAddresses, "transfer": transfers, "attribute": attributes, "shared port": sharedPorts,
 	}
 	var group sync.WaitGroup
 	for title, observe := range sections {

@@ -29,6 +29,13 @@ func misbehave(how string) {
 		setReceiveTimeout(fd)
 		go func() { _, _ = unix.Read(fd, make([]byte, 1)) }()
 		time.AfterFunc(time.Second, func() { crashOn(os.ErrDeadlineExceeded) })
+	case "refused":
+		go crashOn(exchange())
+	case "refused-with-fallback":
+		log.Print("cannot exchange files: ", exchange())
+	case "optional":
+		_, err := unix.PidfdOpen(os.Getpid(), 0)
+		go crashOn(err)
 	case "exec":
 		go crashOn(exec.Command("true").Run())
 	case "panic":
@@ -62,6 +69,10 @@ func misbehave(how string) {
 }
 
 func crashOn(err error) { check(err) }
+
+func exchange() error {
+	return unix.Renameat2(unix.AT_FDCWD, "log", unix.AT_FDCWD, "log", unix.RENAME_EXCHANGE)
+}
 
 func newSocket() int { return must(unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)) }
 
