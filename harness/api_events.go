@@ -54,9 +54,14 @@ const (
 	ClientFailed EventKind = "client-failed"
 	LogUnread    EventKind = "log-unread" // the node's log could not be searched for failures: Text says why
 	// Unsimulated means that a node did something that the simulator cannot reproduce, such as an unsupported system call. Text
-	// is a sentence that says what, and Log is the stack. The server may misbehave because of that, so no finding of the run
+	// is a sentence that says what, and Log is the stack. The server may misbehave because of that, so no later finding
 	// counts as a violation.
 	Unsimulated EventKind = "unsimulated"
+	// CallRefused is like Unsimulated, for a system call that has failed in a way for which most programs have a fallback. It is
+	// mentioned only if something went wrong after it.
+	CallRefused EventKind = "call-refused"
+	// NodeThreaded means that a supervised server has started a thread. Its threads switch only at system calls.
+	NodeThreaded EventKind = "threaded"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
@@ -64,6 +69,8 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated:
+		return nil
+	case CallRefused, NodeThreaded:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

@@ -66,6 +66,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	res.noteDoubtedRejections()
 	res.noteFinalWait(rec)
 	res.noteJournal(rec)
+	res.noteThreads(rec)
 	res.noteDivergence(rec.Info)
 	res.noteInterruption(ctx)
 	res.summarize()

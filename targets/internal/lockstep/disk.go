@@ -65,6 +65,9 @@ func (d *disk) record(frame wire.Frame) {
 	case wire.Renamed:
 		from, to, _ := bytes.Cut(frame.Data, []byte{0})
 		d.model.Rename(uint64(frame.A), string(from), uint64(frame.B), string(to))
+	case wire.SetAttribute:
+		name, value, _ := bytes.Cut(frame.Data, []byte{0})
+		d.model.ChangeAttribute(frame.ID, powerloss.Attribute{Name: string(name), Value: string(value), IsRemoved: frame.A == 1})
 	case wire.SyncStarted:
 		d.syncs[frame.A] = d.beginSync(frame)
 	case wire.SyncFinished:

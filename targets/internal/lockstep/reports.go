@@ -26,7 +26,7 @@ func (s *server) handleReport(frame wire.Frame) {
 	switch frame.Kind {
 	case wire.Stalled:
 		m.countStall(frame)
-	case wire.Unsupported, wire.Ignored:
+	case wire.Unsupported, wire.Ignored, wire.Refused:
 		m.reportSyscall(frame)
 	case wire.OutOfSpace:
 		m.reportExceeded("wrote more than the simulator keeps in memory (1 GB on its disk and 256 MB in /tmp)", "")
@@ -50,9 +50,9 @@ func (h *host) reportOnce(key string, event harness.Event) {
 	}
 }
 
-func (m *machine) reportUnsimulated(action string, do *remedy.Text, stack string) {
+func (m *machine) reportUnsimulated(kind harness.EventKind, action string, do *remedy.Text, stack string) {
 	what := m.name + " " + action
-	event := harness.Event{Kind: harness.Unsimulated, Node: m.name, Text: what, Action: action, AdviceParts: do, Log: stack}
+	event := harness.Event{Kind: kind, Node: m.name, Text: what, Action: action, AdviceParts: do, Log: stack}
 	if do != nil {
 		event.Text += do.String()
 		event.Action += do.String()
@@ -62,7 +62,7 @@ func (m *machine) reportUnsimulated(action string, do *remedy.Text, stack string
 
 func (m *machine) reportExceeded(action, stack string) {
 	m.exceeded = cmp.Or(m.exceeded, m.name+" "+action)
-	m.reportUnsimulated(action, nil, stack)
+	m.reportUnsimulated(harness.Unsimulated, action, nil, stack)
 }
 
 // reportSyscall reports a system call that has failed or has had no effect, unless the user tolerates that.
@@ -70,9 +70,9 @@ func (m *machine) reportSyscall(frame wire.Frame) {
 	_, name := abi.Find(abi.Supervised, abi.Call, uintptr(frame.A))
 	name = cmp.Or(name, syscallNames[frame.A], "syscall_"+strconv.FormatInt(frame.A, 10))
 	call := name
-	outcome := "failed"
+	kind, outcome := meaningOf(frame.Kind)
 	switch {
-	case frame.Kind == wire.Ignored:
+	case frame.Kind != wire.Unsupported:
 		_, value := abi.Find(abi.Supervised, abi.Kind(frame.ID), uintptr(frame.B))
 		if slices.Contains(m.host.RoleOf(m.name).Spec.Harmless, value) {
 			return
@@ -80,8 +80,9 @@ func (m *machine) reportSyscall(frame wire.Frame) {
 		if level, option := abi.SplitOption(uintptr(frame.B)); value == "" && abi.Kind(frame.ID) == abi.SocketOption {
 			value = fmt.Sprintf("the option %d of level %d", option, level)
 		}
-		call += " with " + cmp.Or(value, fmt.Sprintf("the argument %#x", frame.B))
-		outcome = "had no effect"
+		if abi.Kind(frame.ID) != abi.Call {
+			call += " with " + cmp.Or(value, fmt.Sprintf("the argument %#x", frame.B))
+		}
 	case frame.B != 0:
 		call += fmt.Sprintf(" with the argument %#x", frame.B)
 	}
@@ -94,14 +95,27 @@ func (m *machine) reportSyscall(frame wire.Frame) {
 	}
 
 	action := fmt.Sprintf("made the system call %s, which the simulator does not support", call)
-	if frame.Kind == wire.Unsupported {
+	if frame.Kind != wire.Ignored {
 		m.unsupported = m.name + " " + action
 	}
 	m.reportUnsimulated(
+		kind,
 		action,
 		new(remedy.Textf(" (if the server can do without it, add %s)", remedy.Set("tuning", tolerateSetting+"="+name))),
 		serverStack(frame.Data),
 	)
+}
+
+// meaningOf returns the event for a frame about a system call, and what has happened to the call.
+func meaningOf(frame wire.Kind) (event harness.EventKind, outcome string) {
+	switch frame {
+	case wire.Ignored:
+		return harness.Unsimulated, "had no effect"
+	case wire.Refused:
+		return harness.CallRefused, "failed"
+	default:
+		return harness.Unsimulated, "failed"
+	}
 }
 
 // spinHeading precedes the stack that a spinning process prints.

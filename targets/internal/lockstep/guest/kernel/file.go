@@ -258,8 +258,6 @@ func (f *file) resize(size int64) syscall.Errno {
 
 // allocate extends the file without using memory for it: servers preallocate far more than a run writes.
 func (f *file) allocate(mode int, offset, length int64) syscall.Errno {
-	const keepSize = 1
-
 	ioPoint()
 	end := offset + length
 	switch {
@@ -267,8 +265,8 @@ func (f *file) allocate(mode int, offset, length int64) syscall.Errno {
 		return syscall.EINVAL
 	case f.flags&syscall.O_ACCMODE == syscall.O_RDONLY:
 		return syscall.EBADF
-	case mode&^keepSize != 0:
-		return syscall.EOPNOTSUPP // as on a file system that cannot punch holes
+	case mode&^abi.KeepSize != 0:
+		return f.deallocate(mode, offset, end)
 	case !f.inode.canGrowTo(end):
 		return syscall.ENOSPC
 	}
@@ -277,7 +275,7 @@ func (f *file) allocate(mode int, offset, length int64) syscall.Errno {
 		reserved := reservationOf(f.inode.number)
 		*reserved = max(*reserved, end)
 	}
-	if mode == keepSize {
+	if mode == abi.KeepSize {
 		return 0
 	}
 	if errno := f.resize(max(f.inode.size, end)); errno != 0 {

@@ -172,6 +172,7 @@ const (
 	Connected                    // to the node: the Dial has succeeded
 	Failed                       // to the node: the connection has failed with errno A
 	Room                         // to the node: the send buffer has room for A bytes
+	Unreachable                  // either way: a datagram has found a closed port; A and B are as for a Packet in the same direction
 )
 
 // Frames in which the node reports changes to its disk. ID is an inode number.
@@ -185,6 +186,7 @@ const (
 	Mapped                        // shared and writable
 	SyncStarted                   // A identifies the sync; ID 0 means the whole disk; Data is empty, or holds the [Range] that it covers
 	SyncFinished                  // A identifies the sync
+	SetAttribute                  // Data is the name of an extended attribute, a zero byte and its value; it was removed if A is 1
 	// From the node: discard the unsynced writes, of all files if ID is 0. The next step gets this frame for each file that had any.
 	SyncFailed
 )
@@ -220,6 +222,7 @@ const (
 	Assertion                    // from the node: Data is a write to AssertionsPath of A bytes, followed by the stack
 	OutOfSpace                   // from the node: the memory that holds its files is exhausted
 	Described                    // from the node: Data is the coverage meta-data of the package with the index A
+	Refused                      // from the node: like Ignored, but the call has failed
 )
 
 // Frames about the programs of a supervisor. ID identifies a program, as it also does in a Signal frame to a supervisor.
@@ -233,6 +236,7 @@ const (
 	Spun                         // from the node: the program was stopped because a thread never made a call; Data is its stack
 	Called                       // from the node: Data has a line for each system call
 	Used                         // from the node: it has opened the host's file Data
+	Threaded                     // from the node: a process of the program has started a second thread
 )
 
 // Frame is a message within a step.
