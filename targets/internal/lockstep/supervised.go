@@ -124,6 +124,8 @@ func (s *supervision) observe(frame wire.Frame) {
 		_, _ = p.process.log.Write(frame.Data)
 	case frame.Kind == wire.Crashed:
 		p.process.reportChildCrash(string(frame.Data), unix.WaitStatus(frame.A))
+	case frame.Kind == wire.Threaded && slices.Index(m.processes, p.process) == 0: // the others are clients, commands and helpers
+		m.host.reportOnce("threads on "+m.name, harness.Event{Kind: harness.NodeThreaded, Node: m.name})
 	case frame.Kind == wire.Spun:
 		reason := fmt.Sprintf("a thread computed for %s without a system call, and the simulator cannot preempt it",
 			harness.HowLong(supervisor.SpinLimit))
