@@ -1,0 +1,73 @@
+// Package survey finds out whether a server keeps its state outside its disk, where disk faults do not act.
+//
+// It uses the timestamps of files, which every runtime can see without tracing the server. A node is surveyed three times: when the
+// cluster is ready, before the first fault, and at the end of the run. The server does not start between the first two surveys, so
+// the second one sees what it wrote in order to serve requests, but not its pid file, its configuration or its caches of code.
+//
+// This package is compiled into cmd/capsize-node, so it imports no other capsize package.
+package survey
+
+// Request asks what a node has done to its files since the previous survey.
+type Request struct {
+	Disk string `json:"disk"` // the data directory, or "" if there is none
+	// Since is the Now of the previous survey. The first survey has none, and lists no files.
+	Since Timestamp `json:"since"`
+	// Follow has the paths of files that are listed even if they have not been written again.
+	Follow []string `json:"follow"`
+	// Container is set if the node's root directory comes from an image.
+	Container *Container `json:"container"`
+}
+
+// Container lets a survey skip the directories that exist only in the image.
+type Container struct {
+	Created Timestamp `json:"created"`
+	Mounts  []string  `json:"mounts"` // the paths of its volumes
+}
+
+// Timestamp is a time of the clock of the node's file systems, in nanoseconds since 1970.
+type Timestamp int64
+
+// Result is the response to a [Request].
+type Result struct {
+	Now         Timestamp `json:"now"`
+	DiskWritten bool      `json:"disk_written"`
+	DiskBytes   int64     `json:"disk_bytes"` // the sum of the sizes of the files on the disk
+	// Files has the regular files outside the disk that were written or are followed, unless they are empty.
+	Files []File `json:"files"`
+}
+
+// maxFiles limits how many written files a result lists, so that it fits into a message of the agent.
+const maxFiles = 100
+
+// File is a file outside the disk.
+type File struct {
+	Path     string   `json:"path"`
+	Identity Identity `json:"identity"`
+	Size     int64    `json:"size"`
+	Access   Access   `json:"access"`
+}
+
+// Identity tells a file from another one that has replaced it. The number alone does not, because it may be reused.
+type Identity struct {
+	Inode uint64    `json:"inode"`
+	Born  Timestamp `json:"born"` // 0 if the file system does not record it
+}
+
+// Access says whether a file has been read since the previous survey.
+type Access string
+
+// The values of Access.
+const (
+	Unknown Access = "" // the file system does not record reads
+	Read    Access = "read"
+	Unread  Access = "unread"
+)
+
+// Paths returns the paths of the files.
+func (r Result) Paths() []string {
+	paths := make([]string, len(r.Files))
+	for i, f := range r.Files {
+		paths[i] = f.Path
+	}
+	return paths
+}

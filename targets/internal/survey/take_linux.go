@@ -1,0 +1,189 @@
+package survey
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// Take surveys the node whose root directory is at root. It clears the access times of the files that it lists.
+func Take(root string, r Request) (Result, error) {
+	var now unix.Timespec
+	if err := unix.ClockGettime(unix.CLOCK_REALTIME, &now); err != nil {
+		return Result{}, fmt.Errorf("read the clock: %w", err)
+	}
+
+	w := walker{Request: r, root: root, result: Result{Now: Timestamp(now.Nano())}}
+	if r.Since == 0 {
+		return w.result, nil
+	}
+	return w.run()
+}
+
+// TakeSimulated is [Take] for a simulated node, which does not see the real times of its files. It clears them all. Otherwise the
+// result would depend on the ticks of the real clock, between two of which a simulation does a lot.
+func TakeSimulated(root string, r Request) (Result, error) {
+	w := walker{Request: r, root: root, clearsTimes: true, result: Result{Now: 1}}
+	return w.run()
+}
+
+type walker struct {
+	Request
+	root        string
+	clearsTimes bool
+
+	imageDevice uint64 // of a root directory that overlays an image, or 0
+	written     int    // how many of the listed files are not followed
+	result      Result
+}
+
+func (w *walker) run() (Result, error) {
+	status, err := stat(w.root + "/")
+	if err != nil {
+		return Result{}, fmt.Errorf("read the node's root directory: %w", err)
+	}
+	if w.Container != nil && isOverlay(w.root+"/") {
+		w.imageDevice = deviceOf(status)
+	}
+
+	err = w.walk("/", deviceOf(status))
+	return w.result, err
+}
+
+// walk visits the entries of a directory. The server keeps running, so any of them may have disappeared.
+func (w *walker) walk(dir string, device uint64) error {
+	entries, err := os.ReadDir(w.root + dir)
+	if err != nil && !isOutOfReach(err) {
+		return err
+	}
+
+	for _, entry := range entries {
+		name := path.Join(dir, entry.Name())
+		if name == "/proc" || name == "/sys" || !entry.IsDir() && !entry.Type().IsRegular() {
+			continue
+		}
+
+		status, err := stat(w.root + name)
+		switch {
+		case isOutOfReach(err):
+			continue
+		case err != nil:
+			return fmt.Errorf("%s: %w", name, err)
+		case deviceOf(status) != device && isReadOnly(w.root+name): // the host's files
+			continue
+		}
+
+		if status.Mode&unix.S_IFMT == unix.S_IFREG {
+			w.visitFile(name, status)
+		} else if !w.isOnlyInImage(name, status) {
+			if err := w.walk(name, deviceOf(status)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func isOutOfReach(err error) bool {
+	return errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrPermission) || errors.Is(err, unix.ENOTDIR) ||
+		errors.Is(err, unix.ESTALE) || errors.Is(err, unix.ENAMETOOLONG)
+}
+
+// isOnlyInImage reports whether nothing below a directory can have been written. Before an overlay modifies a file, it copies all
+// directories above it into the container's layer, which gives them a new change time.
+func (w *walker) isOnlyInImage(dir string, status unix.Statx_t) bool {
+	if deviceOf(status) != w.imageDevice || timestamp(status.Ctime) >= w.Container.Created {
+		return false
+	}
+	return !slices.ContainsFunc(w.Container.Mounts, func(mount string) bool { return isBelow(mount, dir) })
+}
+
+func isBelow(name, dir string) bool { return dir != "" && strings.HasPrefix(name, path.Clean(dir)+"/") }
+
+func (w *walker) visitFile(name string, status unix.Statx_t) {
+	isWritten := w.Since != 0 && timestamp(status.Mtime) > w.Since
+	switch {
+	case isBelow(name, w.Disk):
+		w.result.DiskWritten = w.result.DiskWritten || isWritten
+		w.result.DiskBytes += int64(status.Size)
+	case status.Size == 0:
+	case slices.Contains(w.Follow, name):
+		w.list(name, status)
+	case isWritten && w.written < maxFiles:
+		w.written++
+		w.list(name, status)
+	}
+
+	if w.clearsTimes {
+		_ = setTimes(w.root+name, unix.Timespec{}, unix.Timespec{}) // it cannot fail, because the simulator owns the file
+	}
+}
+
+func (w *walker) list(name string, status unix.Statx_t) {
+	file := File{Path: name, Identity: Identity{Inode: status.Ino}, Size: int64(status.Size)}
+	if status.Mask&unix.STATX_BTIME != 0 {
+		file.Identity.Born = timestamp(status.Btime)
+	}
+
+	switch accessed := timestamp(status.Atime); {
+	case !recordsReads(w.root + name):
+		file.Access = Unknown
+	case accessed > max(w.Since, file.Identity.Born): // the creation sets it too
+		file.Access = Read
+	default:
+		file.Access = Unread
+	}
+	w.result.Files = append(w.result.Files, file)
+}
+
+// recordsReads tests whether a read changes the access time of a file. The options of the mount do not say so, if it is an overlay.
+// It leaves that time cleared, because Linux does not update an access time that is more recent than the last write.
+func recordsReads(name string) bool {
+	clearAccessTime := func() error { return setTimes(name, unix.Timespec{}, unix.Timespec{Nsec: unix.UTIME_OMIT}) }
+	if clearAccessTime() != nil {
+		return false
+	}
+
+	fd, err := unix.Open(name, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return false
+	}
+	_, _ = unix.Read(fd, make([]byte, 1))
+	_ = unix.Close(fd)
+
+	status, err := stat(name)
+	return err == nil && timestamp(status.Atime) > 0 && clearAccessTime() == nil
+}
+
+// stat bypasses the kernel's cache of a FUSE file system.
+func stat(name string) (status unix.Statx_t, err error) {
+	const flags = unix.AT_SYMLINK_NOFOLLOW | unix.AT_STATX_FORCE_SYNC
+	for err = unix.EINTR; errors.Is(err, unix.EINTR); {
+		err = unix.Statx(unix.AT_FDCWD, name, flags, unix.STATX_BASIC_STATS|unix.STATX_BTIME, &status)
+	}
+	return status, err
+}
+
+func setTimes(name string, accessed, modified unix.Timespec) error {
+	return unix.UtimesNanoAt(unix.AT_FDCWD, name, []unix.Timespec{accessed, modified}, unix.AT_SYMLINK_NOFOLLOW)
+}
+
+func timestamp(t unix.StatxTimestamp) Timestamp { return Timestamp(t.Sec*1e9 + int64(t.Nsec)) }
+
+func deviceOf(status unix.Statx_t) uint64 { return unix.Mkdev(status.Dev_major, status.Dev_minor) }
+
+func isReadOnly(name string) bool {
+	var system unix.Statfs_t
+	return unix.Statfs(name, &system) == nil && system.Flags&unix.ST_RDONLY != 0
+}
+
+// isOverlay reports whether the root directory of a container is overlayfs or fuse-overlayfs.
+func isOverlay(root string) bool {
+	var system unix.Statfs_t
+	return unix.Statfs(root, &system) == nil && (system.Type == unix.OVERLAYFS_SUPER_MAGIC || system.Type == unix.FUSE_SUPER_MAGIC)
+}
