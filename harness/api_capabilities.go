@@ -59,7 +59,7 @@ type DiskWiper interface {
 type DiskForgetter interface {
 	// CanForget returns an error that says why, if the disk of this node cannot forget.
 	CanForget() error
-	// Forget returns how many of the bytes that were written are gone.
+	// Forget returns how many of the bytes that were written to the disk are gone. It also empties the node's /dev/shm.
 	Forget(ctx context.Context) (bytes int64, err error)
 }
 

@@ -24,6 +24,8 @@ type Event struct {
 	OtherLeaders string `json:"other_leaders,omitempty"`
 	// Action is of Unsimulated: Text without the node's name at its beginning, so that the same action of several nodes is listed once.
 	Action string `json:"action,omitempty"`
+	// InMemory is of StateOutsideDisk: the files are in /dev/shm, so a power loss does reach them.
+	InMemory bool `json:"in_memory,omitempty"`
 	// AdviceParts is the advice in Text as data, if there is any. Its type is not part of the API.
 	AdviceParts *remedy.Text `json:"advice_parts,omitempty"`
 }
@@ -57,13 +59,16 @@ const (
 	// is a sentence that says what, and Log is the stack. The server may misbehave because of that, so no finding of the run
 	// counts as a violation.
 	Unsimulated EventKind = "unsimulated"
+	// StateOutsideDisk means that the node keeps its state in files on which disk faults do not act, so that these faults do not count
+	// for its role. Text names the files and says what to change.
+	StateOutsideDisk EventKind = "state-outside-disk"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
 func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
-		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated:
+		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, StateOutsideDisk:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

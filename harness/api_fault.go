@@ -27,6 +27,11 @@ type Fault interface {
 // small disks. Prepare is called before [Target].Start.
 type Preparer interface{ Prepare(*Env) }
 
+// HasDiskFaults reports whether a fault is going to act on the nodes' data directories, but not on their other files.
+func (e Env) HasDiskFaults() bool {
+	return e.DiskLimit > 0 || e.DisksForget || e.DisksHang || e.DisksDamaged
+}
+
 // Injection describes a fault that is in effect, and how to heal it.
 type Injection struct {
 	Nodes  []string    // the affected nodes

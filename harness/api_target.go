@@ -191,6 +191,8 @@ type Env struct {
 	DisksForget bool
 	// DisksHang is set if a fault is going to block disks: see [DiskHanger].
 	DisksHang bool
+	// DisksDamaged is set if a fault is going to damage files: see [DiskDamager].
+	DisksDamaged bool
 	// ClocksShift is set if a fault is going to shift clocks: see [ClockShifter].
 	ClocksShift bool
 	// Progress reports what Start is doing, such as "pulling redis:7.4 (3 of 7 layers)". It may be nil.

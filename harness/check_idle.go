@@ -103,6 +103,8 @@ func (res *Results) judgeIdleFaults(rec Recorded) {
 		}
 	}
 
+	res.judgeReach(rec, due)
+
 	// If none took effect at all, a rule says so already.
 	if len(due) > 0 && len(effects(rec.History)) > 0 {
 		res.requireSensitivity(CoverageRule{Rule: rulename.EveryFault, Detail: "a fault never took effect: " + listIdle(due)})

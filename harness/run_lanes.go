@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
@@ -40,6 +41,8 @@ type lanes struct {
 	// the clock stands still while a goroutine waits for a mutex.
 	acting chan struct{}
 	events *occurrences // what strikes can wait for
+
+	surveyed atomic.Bool // see surveyBeforeFaults
 
 	mu      sync.Mutex // guards the fields below
 	strikes []history.Strike
@@ -266,6 +269,7 @@ func (l *lanes) inject(ctx context.Context, id int, s Strike, aimedAt string) (i
 	if replay.Omits(id) {
 		return Injection{}, 0, ErrNothingLeft
 	}
+	l.surveyBeforeFaults(ctx)
 	began = time.Since(l.origin)
 	if s.Next > 0 {
 		ctx = context.WithValue(ctx, nextLeaderKey{}, l.cluster.Nodes()[s.Next-1].Name())

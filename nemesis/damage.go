@@ -81,6 +81,8 @@ func (d damage) Name() string {
 	return name
 }
 
+func (damage) Prepare(env *harness.Env) { env.DisksDamaged = true }
+
 func (damage) requirement() requirement { return nodeRequirement(harness.DiskDamager.CanDamage) }
 
 func (d damage) Supports(cluster harness.Cluster) error {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -58,10 +59,11 @@ func (f fill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 		return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return free(ctx, filled) })
 	}
 	return harness.Injection{
-		Nodes:  names(filled),
-		Detail: "disk filled on " + prose.And(names(filled)),
-		MayEnd: true,
-		Heal:   func(ctx context.Context) error { return free(ctx, filled) },
+		Nodes:   names(filled),
+		Detail:  "disk filled on " + prose.And(names(filled)),
+		Effects: history.Effects{FillsDisks: true},
+		MayEnd:  true,
+		Heal:    func(ctx context.Context) error { return free(ctx, filled) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			now, err := spaces(ctx, chosen)
 			if err != nil {

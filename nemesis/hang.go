@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -43,6 +44,7 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	return harness.Injection{
 		Nodes:    names(hung),
 		Detail:   "disk writes blocked on " + prose.And(names(hung)),
+		Effects:  history.Effects{BlocksDisks: true},
 		MayEnd:   true,
 		Heal:     func(ctx context.Context) error { return revive(ctx, hung) },
 		Evidence: held.evidence,

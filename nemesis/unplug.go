@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// Unplug cuts the power of nodes: they are killed, and their disks forget what was not synced. The heal restarts them.
+// Unplug cuts the power of nodes: they are killed, and lose their unsynced writes and their /dev/shm. The heal restarts them.
 // It needs harness.Killer and harness.DiskForgetter, and uses harness.PowerSwitch if it can. The evidence is that of [Kill], and the
 // detail says how much was forgotten, which is nothing if the system had synced it all.
 //

@@ -18,6 +18,10 @@ type Effects struct {
 	LosesUnsynced bool `json:"loses_unsynced,omitempty"`
 	// FailsDisks means that the nodes' disks return I/O errors. With LosesUnsynced, a failed fsync is what discards the writes.
 	FailsDisks bool `json:"fails_disks,omitempty"`
+	// FillsDisks means that the nodes' disks have no free space.
+	FillsDisks bool `json:"fills_disks,omitempty"`
+	// BlocksDisks means that writes to the nodes' disks wait until the heal.
+	BlocksDisks bool `json:"blocks_disks,omitempty"`
 	// Damages means that files of the nodes are corrupted. [Strike].Damaged says on which of them that succeeded.
 	Damages bool `json:"damages,omitempty"`
 	// Administers means that the nodes run an operator's command.
@@ -42,6 +46,12 @@ type Effects struct {
 
 // LosesPower reports whether the nodes lose their unsynced writes without any error, as in a power loss.
 func (e Effects) LosesPower() bool { return e.LosesUnsynced && !e.FailsDisks }
+
+// NeedsStateOnDisk reports whether the fault acts on the nodes' data directories, but not on their other files. Erasing a disk is not
+// such an effect, because it removes those files too.
+func (e Effects) NeedsStateOnDisk() bool {
+	return e.LosesUnsynced || e.FailsDisks || e.FillsDisks || e.BlocksDisks || e.Damages
+}
 
 // unrecordedEffects has the effects of the faults whose records have none, by kind. It describes earlier releases, so a new fault is
 // never added here.

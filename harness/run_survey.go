@@ -1,0 +1,27 @@
+package harness
+
+import "context"
+
+// fileSurveyor is a cluster that finds out whether its servers keep their state where disk faults act, and otherwise reports
+// [StateOutsideDisk]. Both methods have their own timeouts.
+type fileSurveyor interface {
+	SurveyBeforeFaults(ctx context.Context)
+	SurveyAfterFaults(ctx context.Context)
+}
+
+// surveyBeforeFaults lets the cluster look at its files while no fault has disturbed them. Only the first call does anything. The
+// caller has the turn.
+func (l *lanes) surveyBeforeFaults(ctx context.Context) {
+	surveyor, ok := l.cluster.(fileSurveyor)
+	if ok && !l.surveyed.Swap(true) {
+		surveyor.SurveyBeforeFaults(context.WithoutCancel(ctx))
+	}
+}
+
+// surveyAfterFaults lets the cluster report where its state is, unless the run has ended early.
+func (r *run) surveyAfterFaults(ctx context.Context) {
+	surveyor, ok := r.cluster.(fileSurveyor)
+	if ok && r.lanes != nil && r.lanes.surveyed.Load() && r.lost.Err() == nil && ctx.Err() == nil {
+		surveyor.SurveyAfterFaults(ctx)
+	}
+}
