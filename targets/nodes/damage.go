@@ -44,7 +44,7 @@ func (n *Node) DamageDisk(ctx context.Context, d harness.Damage) (did string, er
 	case err != nil:
 		return "", fmt.Errorf("cannot damage a file of %s: %w", n.name, err)
 	case result.File == "" && d.Pattern == "":
-		return "", fmt.Errorf("%w: %s has no file with data in %s", harness.ErrNoCandidate, n.name, n.cluster.spec.Data)
+		return "", fmt.Errorf("%w: %s has no file with data in %s%s", harness.ErrNoCandidate, n.name, n.cluster.spec.Data, n.explainNoFile())
 	case result.File == "":
 		return "", fmt.Errorf("%w: no file with data in %s on %s matches %q", harness.ErrNoCandidate, n.cluster.spec.Data, n.name, d.Pattern)
 	}

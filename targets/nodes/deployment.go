@@ -103,7 +103,7 @@ func (d *deployment) deploy(ctx context.Context, job Job) error {
 		return err
 	}
 	maps.Copy(d.versions, versions)
-	return inOrder(ctx, d.makeNodes, d.connectInjectors, d.startRoles, d.syncDisks, d.prepareClocks)
+	return inOrder(ctx, d.makeNodes, d.connectInjectors, d.startRoles, d.syncDisks, d.prepareClocks, d.surveyAtStart)
 }
 
 // inOrder calls the steps until one fails.

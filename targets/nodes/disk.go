@@ -43,6 +43,9 @@ func (n *Node) wipe(ctx context.Context, joining bool) error {
 			return fmt.Errorf("cannot wipe the disk of %s: %w", n.name, err)
 		}
 	}
+	if err := n.emptySharedMemory(ctx); err != nil {
+		return err
+	}
 	if err := n.makeProcesses(ctx, joining); err != nil {
 		return fmt.Errorf("cannot wipe %s: %w", n.name, err)
 	}
@@ -88,7 +91,7 @@ func (n *Node) CanForget() error {
 	return n.cluster.host.CanForget()
 }
 
-// Forget makes the disk of a node that is down forget what was not synced.
+// Forget makes the disk of a node that is down forget what was not synced, and empties its /dev/shm.
 func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
 	if err := n.CanForget(); err != nil {
 		return 0, err
@@ -97,6 +100,9 @@ func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
 	defer n.acting.Unlock()
 	if !n.down.Load() && !n.hasExited(ctx) {
 		return 0, fmt.Errorf("cannot discard the unsynced writes of %s: the node must be stopped first", n.name)
+	}
+	if err := n.emptySharedMemory(ctx); err != nil {
+		return 0, err
 	}
 	return n.machine.ForgetWrites(ctx)
 }

@@ -45,6 +45,7 @@ type Node struct {
 
 	upgraded atomic.Bool
 	failures diskFailures
+	surveys  surveys
 
 	mu        sync.Mutex // guards what follows
 	processes []process

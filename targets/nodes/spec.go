@@ -27,6 +27,8 @@ type Spec struct {
 	Nodes      int    // default number of nodes; 0 means 5
 	MinNodes   int    // a smaller cluster is refused
 	Memory     int64  // limit for each process in bytes; 0 means no limit
+	// DataPlaceholder is what the user writes for Data in the server's command, such as "{data}", if the user gives that command.
+	DataPlaceholder string
 	// Routed is one of the Ports, if only the leader serves there. Each node then has a router that follows what
 	// Leader says of that node: see [Node.DialLeader].
 	Routed int

@@ -47,6 +47,7 @@ func (t *target) spec(files named, env harness.Env, builtClient string) nodes.Sp
 	access := t.access()
 	spec := protocol.Spec(access)
 	spec.Data = hub.Data
+	spec.DataPlaceholder = "{data}"
 	spec.TLS = t.tls
 	if access.Port != 0 { // a role that does not speak may have none
 		spec.Ports = append([]int{access.Port}, spec.Ports...)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
+	"github.com/capsize-dev/capsize/targets/internal/survey"
 )
 
 // Network injects the faults of the links between nodes, and between nodes and clients.
@@ -42,6 +43,14 @@ type Machine interface {
 // Damager is a nodes.Host that can damage the data directory of a node whose processes have exited.
 type Damager interface {
 	DamageDisk(ctx context.Context, node string, r damage.Request) (damage.Result, error)
+}
+
+// Files is a nodes.Host that has access to the files outside the disks of its nodes.
+type Files interface {
+	// SurveyFiles surveys the files that a running process of a node sees.
+	SurveyFiles(ctx context.Context, node, process string, r survey.Request) (survey.Result, error)
+	// EmptySharedMemory removes the files in the /dev/shm of a node whose processes have exited.
+	EmptySharedMemory(ctx context.Context, node string) error
 }
 
 // SimulatedFaults are the faults that only a simulated node supports.

@@ -26,7 +26,7 @@ const scratch = "/sys"
 // The sizes of the file systems, which are kept in memory.
 const (
 	diskLimit = "1g"
-	rootLimit = "256m" // includes /tmp
+	rootLimit = "256m" // includes /tmp and /dev/shm
 )
 
 func mountScratch() error {
@@ -72,7 +72,7 @@ func makeRoot(dir, name string, names, shown []string) (root, error) {
 	err := errors.Join(
 		os.Mkdir(r.path(hub.Tmp), 0o755),
 		os.Mkdir(r.path("/dev"), 0o755),
-		os.Symlink(hub.Tmp, r.path("/dev/shm")),
+		os.Mkdir(r.path(hub.SharedMemory), 0o755),
 		os.MkdirAll(r.path("/proc/self"), 0o755),
 		os.Symlink(serverPath, r.path("/proc/self/exe")),
 	)
@@ -165,15 +165,18 @@ func (r root) replaceDisk() error {
 	return mountMemory(r.path(wire.DataDir), diskLimit)
 }
 
-// emptyTemp removes the node's temporary files. Files of the host that are shown there cannot be removed, and stay.
-func (r root) emptyTemp() error {
+// emptyTemp removes the node's temporary files.
+func (r root) emptyTemp() error { return r.empty(hub.Tmp) }
+
+// empty removes the files in one of the node's directories. Files of the host that are shown there cannot be removed, and stay.
+func (r root) empty(path string) error {
 	dir, err := os.OpenRoot(r.dir)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = dir.Close() }()
 
-	temp := strings.TrimPrefix(hub.Tmp, "/")
-	_ = dir.RemoveAll(temp)
-	return dir.MkdirAll(temp, 0o755)
+	path = strings.TrimPrefix(path, "/")
+	_ = dir.RemoveAll(path)
+	return dir.MkdirAll(path, 0o755)
 }

@@ -6,12 +6,16 @@
 //
 // The first process on each node sets up the node's network and file system, and then becomes the node's agent. A node can read the
 // host's directories but cannot modify them. The [Hidden] directories are not shared with the host, except for files that the harness
-// lists explicitly. The host's Unix sockets are masked. Only /data and /tmp are writable.
+// lists explicitly. The host's Unix sockets are masked. Only /data, /tmp and /dev/shm are writable.
 //
 // This package is compiled into cmd/capsize-node, so the only capsize packages that it imports are the agent's server and disk.
 package hub
 
-import "net/netip"
+import (
+	"net/netip"
+
+	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+)
 
 // The services of this package. The secret comes on the standard input: anyone can read arguments.
 const (
@@ -32,8 +36,11 @@ const AgentPort = 7070
 // Data is the folder of a node's disk.
 const Data = "/data"
 
-// Tmp is the only other directory that a node can write to. /dev/shm is a link to it.
-const Tmp = "/tmp"
+// The other directories that a node can write to. They share their space. A power loss empties only SharedMemory.
+const (
+	Tmp          = "/tmp"
+	SharedMemory = server.SharedMemory
+)
 
 // Hidden are the folders that a node does not share with the machine.
 var Hidden = []string{Data, "/dev", "/home", "/proc", "/root", "/run", Tmp}
@@ -57,7 +64,7 @@ type Cluster struct {
 	Files       map[string]string `json:"files"`
 	Sockets     []string          `json:"sockets"`      // the paths at which programs of the machine listen
 	DiskLimit   int64             `json:"disk_limit"`   // of each node in bytes; 0 means no limit
-	TmpLimit    int64             `json:"tmp_limit"`    // the same for Tmp
+	TmpLimit    int64             `json:"tmp_limit"`    // the same for Tmp and SharedMemory together
 	DisksForget bool              `json:"disks_forget"` // what was not synced, when they are told to
 	Token       string            `json:"token"`        // of the agents
 }

@@ -32,7 +32,8 @@ func makeRoot(all Cluster, me Node) error {
 		return err
 	}
 	for _, step := range []func() error{
-		shareFolders, mountProc, protectProc, makeDevices, func() error { return errors.Join(makeDisk(Data, all.DiskLimit), makeDisk(Tmp, all.TmpLimit)) },
+		shareFolders, mountProc, protectProc, makeDevices,
+		func() error { return makeDisk(Data, all.DiskLimit) }, func() error { return makeTemporary(all.TmpLimit) },
 		func() error { return showFiles(all.Files) }, func() error { return coverSockets(all.Sockets) },
 		func() error { return writeNames(all, me) },
 	} {
@@ -138,7 +139,6 @@ func makeDevices() error {
 	var err error
 	for at, to := range map[string]string{
 		"fd": "/proc/self/fd", "stdin": "/proc/self/fd/0", "stdout": "/proc/self/fd/1", "stderr": "/proc/self/fd/2",
-		"shm": Tmp,
 	} {
 		err = errors.Join(err, os.Symlink(to, "/dev/"+at))
 	}
@@ -160,6 +160,24 @@ func makeDisk(at string, size int64) error {
 	}
 	if err := unix.Mount("tmpfs", at, "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, options); err != nil {
 		return fmt.Errorf("mount %s: %w", at, err)
+	}
+	return nil
+}
+
+// makeTemporary mounts two directories of one file system as [SharedMemory] and [Tmp]. The latter covers the root of that file system.
+func makeTemporary(size int64) error {
+	if err := errors.Join(makeDisk(Tmp, size), os.Mkdir(SharedMemory, 0o755)); err != nil {
+		return err
+	}
+
+	for _, at := range []string{SharedMemory, Tmp} {
+		dir := filepath.Join(Tmp, filepath.Base(at))
+		if err := errors.Join(os.Mkdir(dir, 0o777), os.Chmod(dir, os.ModeSticky|0o777)); err != nil {
+			return err
+		}
+		if err := unix.Mount(dir, at, "", unix.MS_BIND, ""); err != nil {
+			return fmt.Errorf("mount %s: %w", at, err)
+		}
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
+	"github.com/capsize-dev/capsize/targets/internal/survey"
 	"github.com/capsize-dev/capsize/targets/native/disk"
 )
 
@@ -157,6 +158,11 @@ func (a *agent) commands() map[string]command {
 		DiskSpace: does(func(_ context.Context, folder string) (any, error) { return diskSpace(folder) }),
 
 		AwaitFullDisk: does(func(ctx context.Context, dirs []string) (any, error) { return space.awaitFull(ctx, dirs), nil }),
+
+		SurveyFiles: does(func(_ context.Context, r survey.Request) (any, error) { return survey.Take("", r) }),
+		EmptySharedMemory: does(func(ctx context.Context, _ struct{}) (any, error) {
+			return nil, Erase(ctx, []string{SharedMemory}, nil)
+		}),
 
 		ShiftClock:   does(func(_ context.Context, by clock.Shift) (any, error) { return nil, clocks.Shift(by) }),
 		WaitsByClock: does(func(context.Context, struct{}) (any, error) { return clock.Waiting(), nil }),

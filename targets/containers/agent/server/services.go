@@ -21,7 +21,7 @@ const (
 // Services returns what a sandbox can run, as the values of local.Services.
 func Services() map[string]func(ctx context.Context, args []string, ready func(address string)) error {
 	return map[string]func(context.Context, []string, func(string)) error{
-		Service: Serve, EraserService: Erase, DamageService: serveDamage,
+		Service: Serve, EraserService: Erase, DamageService: serveDamage, SurveyService: serveSurvey,
 		IdleService: func(ctx context.Context, _ []string, _ func(string)) error { <-ctx.Done(); return nil },
 	}
 }

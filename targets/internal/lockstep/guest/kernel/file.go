@@ -38,6 +38,9 @@ type inode struct {
 
 var inodes map[[2]uint64]*inode // by device and number
 
+// sharedMemoryInode is the number of /dev/shm, which is writable like /tmp.
+var sharedMemoryInode uint64
+
 func bootFiles() {
 	inodes = map[[2]uint64]*inode{}
 	disk, _ := statAt(atCurrentDir, wire.DataDir, 0)
@@ -47,6 +50,8 @@ func bootFiles() {
 	rootInode = root.Ino
 	temp, _ := statAt(atCurrentDir, "/tmp", 0)
 	tempInode = temp.Ino
+	sharedMemory, _ := statAt(atCurrentDir, "/dev/shm", 0)
+	sharedMemoryInode = sharedMemory.Ino
 
 	// Neither the umask nor the limit on open files may be inherited from the user.
 	_, _ = linux(syscall.SYS_UMASK, 0o022)

@@ -28,7 +28,7 @@ const (
 	FutexWake = 1
 )
 
-// DataDir is the directory in which a node starts. It is the only one that a power loss affects.
+// DataDir is the directory in which a node starts. It is the only one on which disk faults act.
 const DataDir = "/data"
 
 // AssertionsPath is the device to which the Antithesis SDK reports assertions.

@@ -1,0 +1,19 @@
+package agent
+
+import (
+	"context"
+
+	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/targets/internal/survey"
+)
+
+// SurveyFiles surveys the files of a node whose programs have the same root directory as the agent.
+func (c *Client) SurveyFiles(ctx context.Context, r survey.Request) (result survey.Result, err error) {
+	err = c.call(ctx, server.SurveyFiles, r, &result)
+	return result, err
+}
+
+// EmptySharedMemory removes the files in /dev/shm.
+func (c *Client) EmptySharedMemory(ctx context.Context) error {
+	return c.call(ctx, server.EmptySharedMemory, nil, nil)
+}

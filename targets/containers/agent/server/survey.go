@@ -1,0 +1,64 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/capsize-dev/capsize/targets/internal/survey"
+)
+
+// SurveyService surveys the files of another container, whose pid namespace it shares. Its argument is a [Survey], and its output an
+// [Answer] with a survey.Result, both as JSON.
+const SurveyService = "survey"
+
+// The commands about the files outside a node's disk.
+const (
+	SurveyFiles       = "survey files"
+	EmptySharedMemory = "empty shared memory"
+)
+
+// SharedMemory is the directory whose files survive the death of a node's processes, but not a power loss.
+const SharedMemory = "/dev/shm"
+
+// Survey asks for a survey of a container's files.
+type Survey struct {
+	// Container is the ID of the container, or "" if the pid namespace is its own.
+	Container string         `json:"container"`
+	Request   survey.Request `json:"request"`
+}
+
+func serveSurvey(_ context.Context, args []string, _ func(string)) error {
+	var s Survey
+	if len(args) != 1 || json.Unmarshal([]byte(args[0]), &s) != nil {
+		return errors.New("expected a JSON request as the only argument")
+	}
+
+	var answer Answer
+	result, err := s.take()
+	if err == nil {
+		answer.Output, err = json.Marshal(result)
+	}
+	if err != nil {
+		answer.Error = err.Error()
+	}
+	return json.NewEncoder(os.Stdout).Encode(answer)
+}
+
+func (s Survey) take() (survey.Result, error) {
+	if s.Container == "" {
+		return survey.Take("/proc/1/root", s.Request)
+	}
+
+	groups, _ := filepath.Glob("/proc/[0-9]*/cgroup") // the pattern is valid
+	for _, name := range groups {
+		if text, _ := os.ReadFile(name); strings.Contains(string(text), s.Container) {
+			return survey.Take(filepath.Dir(name)+"/root", s.Request)
+		}
+	}
+	return survey.Result{}, fmt.Errorf("no process is in a control group of the container %.12s", s.Container)
+}
