@@ -88,7 +88,7 @@ func TestCleanSparesTheLiving(t *testing.T) {
 		t.Fatalf("a cluster of this process: %+v", left)
 	}
 	swept, err := containers.Clean(t.Context(), id(cluster))
-	if err != nil || swept != (containers.Removed{Containers: 2, Networks: 1, Volumes: 1}) {
+	if err != nil || swept != (containers.Removed{Containers: 2, Networks: 1, Volumes: 2}) {
 		t.Errorf("cleaned anyway: %v, %v", swept, err)
 	}
 }

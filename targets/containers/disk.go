@@ -33,16 +33,18 @@ const dataFolder, volumeFolder = "/data", "/volume"
 
 // makeDisks creates the disks of all nodes. If they cannot forget here, they are plain ones, and the fault is refused.
 func (d *docker) makeDisks(ctx context.Context) error {
-	volumes := make([]string, len(d.Names))
+	d.volumes = make([]string, len(d.Names))
 	if err := harness.AtOnce(len(d.Names), func(i int) (err error) {
-		volumes[i], err = d.makeVolume(ctx, d.Names[i])
-		return err
+		if d.volumes[i], err = d.makeVolume(ctx, d.Names[i]); err != nil {
+			return err
+		}
+		return d.makeSharedMemory(ctx, d.Names[i])
 	}); err != nil || !d.needsFUSE() {
 		return err
 	}
 	failed := make([]error, len(d.Names))
 	_ = harness.AtOnce(len(d.Names), func(i int) error {
-		failed[i] = d.mountDisk(ctx, d.Names[i], volumes[i])
+		failed[i] = d.mountDisk(ctx, d.Names[i], d.volumes[i])
 		return nil
 	})
 	if why := cmp.Or(failed...); why != nil {
@@ -51,7 +53,7 @@ func (d *docker) makeDisks(ctx context.Context) error {
 				remedy.Set("runtime", "native"))
 		return ctx.Err()
 	}
-	d.volumes = volumes
+	d.hasFUSE = true
 	return nil
 }
 
@@ -94,10 +96,19 @@ func (d *docker) volumeAt(node, folder string) mount.Mount {
 
 // diskAt returns the mount of a node's disk.
 func (d *docker) diskAt(node, folder string) mount.Mount {
-	if d.volumes == nil {
+	if !d.hasFUSE {
 		return d.volumeAt(node, folder)
 	}
-	return mount.Mount{Type: mount.TypeBind, Source: path.Join(d.volumes[slices.Index(d.Names, node)], disk.SharedFiles), Target: folder}
+	return mount.Mount{Type: mount.TypeBind, Source: d.diskPath(node), Target: folder}
+}
+
+// diskPath returns the path of a node's disk on the engine's machine.
+func (d *docker) diskPath(node string) string {
+	volume := d.volumes[slices.Index(d.Names, node)]
+	if d.hasFUSE {
+		return path.Join(volume, disk.SharedFiles)
+	}
+	return volume
 }
 
 // mountDisk starts the container that mounts a disk that can forget inside the volume of a node, and serves it. It is apart from
@@ -151,7 +162,8 @@ const diskHelperLimit = 20 * time.Second
 
 // Erase empties the disk of a node.
 func (d *docker) Erase(ctx context.Context, node string) error {
-	_, err := d.runOnDisk(ctx, node, "erases", EraserService, dataFolder)
+	d.subdirectories.Delete(node)
+	_, err := d.runWith(ctx, node, d.diskAt(node, dataFolder), "erases the node's disk", EraserService, dataFolder)
 	return err
 }
 
@@ -161,7 +173,7 @@ func (d *docker) DamageDisk(ctx context.Context, node string, r damage.Request) 
 	if err != nil {
 		return result, err
 	}
-	output, err := d.runOnDisk(ctx, node, "damages", server.DamageService, string(request))
+	output, err := d.runWith(ctx, node, d.diskAt(node, dataFolder), "damages the node's disk", server.DamageService, string(request))
 	if err != nil {
 		return result, err
 	}
@@ -171,14 +183,14 @@ func (d *docker) DamageDisk(ctx context.Context, node string, r damage.Request) 
 	return result, nil
 }
 
-// runOnDisk runs a service in a temporary container that has only the disk of a node, and returns its output. The sandbox lacks the
-// capability to change files of other users. verb is for the error: "erases".
-func (d *docker) runOnDisk(ctx context.Context, node, verb string, service ...string) (output string, err error) {
+// runWith runs a service in a temporary container that has only one mount of a node, and returns its output. The sandbox lacks the
+// capability to change files of other users. purpose is for the error: "erases the node's disk".
+func (d *docker) runWith(ctx context.Context, node string, files mount.Mount, purpose string, service ...string) (output string, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), diskHelperLimit)
 	defer cancel()
 	request := d.helper(node, roleEraser, service, func(host *container.HostConfig) {
 		confine(host, "DAC_OVERRIDE", "FOWNER")
-		host.Mounts = []mount.Mount{d.diskAt(node, dataFolder)}
+		host.Mounts = []mount.Mount{files}
 	})
 	made, err := d.conn.provider.RunContainer(ctx, request)
 	if made == nil || made.GetContainerID() == "" {
@@ -193,7 +205,7 @@ func (d *docker) runOnDisk(ctx context.Context, node, verb string, service ...st
 	code, err := d.waitExit(ctx, id)
 	output = d.logOf(ctx, id)
 	if err == nil && code != 0 {
-		err = fmt.Errorf("the helper container that %s the node's disk exited with code %d: %q", verb, code, output)
+		err = fmt.Errorf("the helper container that %s exited with code %d: %q", purpose, code, output)
 	}
 	return output, err
 }

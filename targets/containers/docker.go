@@ -32,11 +32,16 @@ type docker struct {
 	sandboxImage string
 	images       map[image]images.Resolved
 	overrides    map[string]overrides // by role
-	volumes      []string             // the paths of the nodes' volumes, if disks that can forget are mounted in them
+	volumes      []string             // the paths of the nodes' volumes on the engine's machine
+	hasFUSE      bool                 // disks that can forget are mounted in them
 	cannotForget error
 	helpers      atomic.Int64 // how many were made
 	memories     sync.Map     // the memory limit that a process was created with, by its id
 	outputs      sync.Map     // *output by the id of a process
+	agents       sync.Map     // *agent.Client by node
+	surveyors    sync.Map     // the id of a waiting helper container, by the id of the process that it surveys
+	// subdirectories has, by node, the []string of the directories of its disk that replace volumes of its images.
+	subdirectories sync.Map
 }
 
 // Open connects to the engine, starts the reaper before anything is created there, finds the images and creates the

@@ -61,7 +61,7 @@ func (d *docker) handleEvent(event events.Message, ended func(nodes.Exit)) (gone
 	of := event.Actor.Attributes
 	node, role := of[labelNode], of[labelRole]
 	switch {
-	case role == roleEraser, role == roleDisk && d.cannotForget != nil:
+	case role == roleEraser, role == roleSurveyor, role == roleDisk && d.cannotForget != nil:
 	case role == roleSandbox:
 		return partGone("sandbox", node)
 	case role == roleDisk:

@@ -18,7 +18,7 @@ const (
 )
 
 // The roles of the containers that are not processes of a node.
-const roleSandbox, roleDisk, roleEraser = "sandbox", "forgetful-disk", "eraser"
+const roleSandbox, roleDisk, roleEraser, roleSurveyor = "sandbox", "forgetful-disk", "eraser", "surveyor"
 
 // labels returns the labels of an object of the cluster; more holds additional pairs of name and value.
 func (d *docker) labels(more ...string) map[string]string {

@@ -69,6 +69,7 @@ func (d *docker) MakeNode(ctx context.Context, node string) (made nodes.Place, e
 		return made, fmt.Errorf("cannot inspect the sandbox container of %s: %w", node, err)
 	}
 	made.Disk, made.Agent = dataFolder, agent.Dial(made.Addresses[agentPort], token)
+	d.agents.Store(node, made.Agent)
 	return made, nil
 }
 
@@ -113,12 +114,13 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 			if d.backoffCanBeLimited() {
 				host.Sysctls = maps.Clone(shortBackoff)
 			}
+			host.Mounts = []mount.Mount{d.sharedMemoryOf(node)}
 			if d.inMemory() { // which is gone when no container has it
-				host.Mounts = []mount.Mount{d.diskAt(node, dataFolder), d.volumeAt(node, volumeFolder)}
+				host.Mounts = append(host.Mounts, d.diskAt(node, dataFolder), d.volumeAt(node, volumeFolder))
 			}
 		},
 	}
-	if d.volumes != nil {
+	if d.hasFUSE {
 		request.Cmd = append(request.Cmd, "-disk", volumeFolder)
 	}
 	ctx, cancel, err := creationContext(ctx)
@@ -186,8 +188,16 @@ func (d *docker) readAddresses(ctx context.Context, n *nodes.Place, ports []int)
 // MakeProcess creates the container of a process in the network namespace of its node's sandbox.
 func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) (id string, err error) {
 	role := d.RoleOf(node)
+	image := images.FullName(d.images[d.imageOf(role, p)].Ref)
+	var mounts []mount.Mount
+	if role.Spec.Data != "" {
+		if mounts, err = d.diskMounts(ctx, node, image, role.Spec.Data); err != nil {
+			return "", err
+		}
+	}
+
 	request := testcontainers.ContainerRequest{
-		Name: d.name(node) + "-" + p.Name, Image: images.FullName(d.images[d.imageOf(role, p)].Ref), Cmd: p.Args, Env: p.Env,
+		Name: d.name(node) + "-" + p.Name, Image: image, Cmd: p.Args, Env: p.Env,
 		Labels: d.labels(labelNode, node, labelRole, p.Name),
 		Files:  files(p),
 		ConfigModifier: func(config *container.Config) {
@@ -208,9 +218,7 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 			host.Memory = d.memory(role.Spec)
 			host.MemorySwap = host.Memory
 			host.NanoCPUs = d.cpuTime()
-			if role.Spec.Data != "" {
-				host.Mounts = []mount.Mount{d.diskAt(node, role.Spec.Data)}
-			}
+			host.Mounts = append(mounts, d.sharedMemoryOf(node))
 		},
 	}
 	if len(p.Command) > 0 {

@@ -1,0 +1,48 @@
+package containers
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/moby/moby/api/types/mount"
+	"github.com/moby/moby/client"
+
+	"github.com/capsize-dev/capsize/targets/containers/agent"
+	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+)
+
+// makeSharedMemory creates the /dev/shm of a node, with the size of the engine's own. That one would be emptied whenever a container
+// starts, so a kill would lose what only a power loss may. This one lasts as long as the sandbox, which also mounts it.
+func (d *docker) makeSharedMemory(ctx context.Context, node string) error {
+	ctx, cancel, err := creationContext(ctx)
+	if err != nil {
+		return err
+	}
+	defer cancel()
+
+	_, err = d.conn.docker.VolumeCreate(ctx, client.VolumeCreateOptions{
+		Name:       d.sharedMemoryOf(node).Source,
+		Labels:     d.labels(labelNode, node),
+		DriverOpts: map[string]string{"type": "tmpfs", "device": "tmpfs", "o": "nosuid,nodev,noexec,mode=1777,size=64m"},
+	})
+	if err != nil {
+		return fmt.Errorf("cannot create the shared memory of %s: %w", node, err)
+	}
+	return nil
+}
+
+func (d *docker) sharedMemoryOf(node string) mount.Mount {
+	return mount.Mount{
+		Type: mount.TypeVolume, Source: d.name(node) + "-shm", Target: server.SharedMemory, VolumeOptions: &mount.VolumeOptions{NoCopy: true},
+	}
+}
+
+// EmptySharedMemory removes the files in a node's /dev/shm. The agent is much faster than a helper container, but it may not enter
+// the directories of other users.
+func (d *docker) EmptySharedMemory(ctx context.Context, node string) error {
+	if a, ok := d.agents.Load(node); ok && a.(*agent.Client).EmptySharedMemory(ctx) == nil {
+		return nil
+	}
+	_, err := d.runWith(ctx, node, d.sharedMemoryOf(node), "empties the node's shared memory", EraserService, server.SharedMemory)
+	return err
+}
