@@ -38,7 +38,9 @@ func startWithVolumes(t *testing.T, env harness.Env) *nodes.Node {
 		Ready: func(context.Context, *nodes.Node) error { return nil },
 	}
 	engine := docker(t)
-	t.Cleanup(func() { _, _ = engine.ImageRemove(context.Background(), spec.Image, client.ImageRemoveOptions{}) })
+	t.Cleanup(func() {
+		_, _ = engine.ImageRemove(context.Background(), spec.Image, client.ImageRemoveOptions{PruneChildren: true})
+	})
 
 	start := func(ctx context.Context, small harness.Env, spec nodes.Spec) (harness.Cluster, error) {
 		env.Nodes, env.Run = small.Nodes, small.Run

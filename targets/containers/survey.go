@@ -34,8 +34,23 @@ func (d *docker) SurveyFiles(ctx context.Context, node, id string, r survey.Requ
 		d.surveyors.Store(id, helper)
 		return result, nil
 	}
-	_ = removeContainer(ctx, d.conn.docker, helper) // or else Close does
+	d.dismissSurveyor(ctx, helper)
 	return result, err
+}
+
+// dismissSurveyor removes a helper container. The next fault waits for that only if it may shift a clock, because the agent would
+// then try to shift that of the dying helper too. Close removes the container if this fails.
+func (d *docker) dismissSurveyor(ctx context.Context, helper string) {
+	remove := func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), diskHelperLimit)
+		defer cancel()
+		_ = removeContainer(ctx, d.conn.docker, helper)
+	}
+	if d.Env.ClocksShift {
+		remove()
+		return
+	}
+	go remove()
 }
 
 func (d *docker) describeContainer(ctx context.Context, id string) (*survey.Container, error) {

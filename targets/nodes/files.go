@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -63,7 +64,7 @@ func (d *deployment) surveyAll(ctx context.Context, record func(*surveys, survey
 	}
 	take := func(ctx context.Context, n *Node) {
 		if err := n.survey(ctx, host, record); err != nil && !n.hasExited(ctx) {
-			n.note("cannot tell whether %s keeps its files where disk faults act: %v", n.name, err)
+			n.note("cannot tell whether %s keeps its files where disk faults act: %v", n.name, cmp.Or(ctx.Err(), err))
 		}
 	}
 

@@ -41,7 +41,7 @@ func (n Node) usedDisk() bool {
 		return true
 	}
 	if n.Restarted {
-		return n.End.DiskBytes > n.Load.DiskBytes
+		return len(n.Load.Files) > 0 && n.End.DiskBytes > n.Load.DiskBytes
 	}
 	return n.End.DiskWritten
 }

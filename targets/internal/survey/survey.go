@@ -29,11 +29,12 @@ type Timestamp int64
 
 // Result is the response to a [Request].
 type Result struct {
-	Now         Timestamp `json:"now"`
-	DiskWritten bool      `json:"disk_written"`
-	DiskBytes   int64     `json:"disk_bytes"` // the sum of the sizes of the files on the disk
+	Now Timestamp `json:"now"`
 	// Files has the regular files outside the disk that were written or are followed, unless they are empty.
 	Files []File `json:"files"`
+	// The disk may be large and slow, so it is surveyed only if there are such files.
+	DiskWritten bool  `json:"disk_written"`
+	DiskBytes   int64 `json:"disk_bytes"` // the size of its files; incomplete if it was written and no file is followed
 }
 
 // maxFiles limits how many written files a result lists, so that it fits into a message of the agent.

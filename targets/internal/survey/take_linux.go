@@ -51,8 +51,27 @@ func (w *walker) run() (Result, error) {
 		w.imageDevice = deviceOf(status)
 	}
 
-	err = w.walk("/", deviceOf(status))
+	if err := w.walk("/", deviceOf(status)); err != nil {
+		return Result{}, err
+	}
+
+	if w.Disk != "" && (len(w.result.Files) > 0 || len(w.Follow) > 0 || w.clearsTimes) {
+		err = w.walkDisk()
+	}
 	return w.result, err
+}
+
+func (w *walker) walkDisk() error {
+	status, err := stat(w.root + w.Disk)
+	if err != nil {
+		return fmt.Errorf("%s: %w", w.Disk, err)
+	}
+	return w.walk(path.Clean(w.Disk), deviceOf(status))
+}
+
+// knowsEnough reports whether the rest of the disk cannot change the result.
+func (w *walker) knowsEnough() bool {
+	return w.result.DiskWritten && len(w.Follow) == 0 && !w.clearsTimes
 }
 
 // walk visits the entries of a directory. The server keeps running, so any of them may have disappeared.
@@ -63,8 +82,11 @@ func (w *walker) walk(dir string, device uint64) error {
 	}
 
 	for _, entry := range entries {
+		if w.knowsEnough() {
+			return nil
+		}
 		name := path.Join(dir, entry.Name())
-		if name == "/proc" || name == "/sys" || !entry.IsDir() && !entry.Type().IsRegular() {
+		if name == "/proc" || name == "/sys" || name == path.Clean(w.Disk) || !entry.IsDir() && !entry.Type().IsRegular() {
 			continue
 		}
 
