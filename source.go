@@ -15,6 +15,7 @@ import (
 //go:embed targets/containers/agent/clock/*.go targets/containers/agent/clock/*.s
 //go:embed targets/containers/agent/server/*.go
 //go:embed targets/internal/damage/*.go
+//go:embed targets/internal/survey/*.go
 //go:embed targets/native/disk/*.go
 //go:embed targets/native/hub/*.go
 //go:embed targets/nodes/router/*.go

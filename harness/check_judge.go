@@ -20,6 +20,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 		rec.Info.Accesses = AccessesOf(checker)
 	}
 	rec.History = rec.History.WithAccesses(rec.Info.Accesses)
+	rec.History.Strikes = discountOutOfReach(rec)
 
 	res := newResults(rec)
 	res.noteEvents(rec)

@@ -151,6 +151,7 @@ func (r *run) stop(ctx context.Context) (stopped func() error) {
 	if r.cluster == nil {
 		return redactFiles
 	}
+	r.surveyAfterFaults(ctx)
 	r.searchLogs()
 	waiting, cancel := context.WithDeadline(context.WithoutCancel(ctx), r.ended.Add(stoppedBy))
 	done := make(chan error, 1)

@@ -86,7 +86,7 @@ func cacheInitialization(scratch, identity string) {
 		var result initialization
 		if succeeded {
 			result.Reports = reports
-			must(errors.Join(result.save(wire.DataDir), result.save(hub.Tmp)), "read the initialized files")
+			must(errors.Join(result.save(wire.DataDir), result.save(hub.Tmp), result.save(hub.SharedMemory)), "read the initialized files")
 		}
 		if len(result.content) > 0 {
 			c.putBytes(contentKey(key), result.content)

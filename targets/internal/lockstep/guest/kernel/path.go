@@ -130,13 +130,13 @@ func (p place) followLinks() place {
 	return p
 }
 
-// isReadOnly reports whether the place is in the root file system, but not below /tmp. As on a native node, a server cannot keep its
-// data there, where a power loss would not affect it.
+// isReadOnly reports whether the place is in the root file system, but not below /tmp or /dev/shm. As on a native node, a server
+// cannot keep its data there, where a power loss would not affect it.
 func (p place) isReadOnly() bool {
 	for dir, _ := splitPath(p.path); ; dir += "/.." {
 		status, errno := statAt(p.dir, dir, 0)
 		switch {
-		case errno != 0, status.Dev != rootDevice, status.Ino == tempInode:
+		case errno != 0, status.Dev != rootDevice, status.Ino == tempInode, status.Ino == sharedMemoryInode:
 			return false
 		case status.Ino == rootInode:
 			return true
