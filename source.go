@@ -16,6 +16,7 @@ import (
 //go:embed targets/containers/agent/server/*.go
 //go:embed targets/internal/childcrash/*.go
 //go:embed targets/internal/damage/*.go
+//go:embed targets/internal/survey/*.go
 //go:embed targets/native/disk/*.go
 //go:embed targets/native/hub/*.go
 //go:embed targets/nodes/router/*.go

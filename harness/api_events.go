@@ -24,6 +24,8 @@ type Event struct {
 	OtherLeaders string `json:"other_leaders,omitempty"`
 	// Action is of Unsimulated: Text without the node's name at its beginning, so that the same action of several nodes is listed once.
 	Action string `json:"action,omitempty"`
+	// InMemory is of StateOutsideDisk: the files are in /dev/shm, so a power loss does reach them.
+	InMemory bool `json:"in_memory,omitempty"`
 	// AdviceParts is the advice in Text as data, if there is any. Its type is not part of the API.
 	AdviceParts *remedy.Text `json:"advice_parts,omitempty"`
 }
@@ -49,7 +51,7 @@ const (
 	ChildCrashed EventKind = "child-crashed"
 
 	NodeUpgraded EventKind = "upgraded"       // from now on, the node starts with the version Text
-	NodeStarting EventKind = "starting"       // the server had not finished starting when capsize stopped waiting; Text is the evidence
+	NodeStarting EventKind = "starting"       // only in runs of earlier releases: the server seemed to be starting still; Text says why
 	WaitsByClock EventKind = "waits-by-clock" // the thread Text waits for a time of a wall clock that is shifted
 	DiskFull     EventKind = "disk-full"      // the node ran out of space although no fault filled its disk: Text says where
 	// ClientFailed means that a client broke its protocol, so that responses may be recorded for the wrong calls. The run
@@ -65,17 +67,17 @@ const (
 	CallRefused EventKind = "call-refused"
 	// NodeThreaded means that a supervised server has started a thread. Its threads switch only at system calls.
 	NodeThreaded EventKind = "threaded"
+	// StateOutsideDisk means that the node keeps its state in files on which disk faults do not act, so that these faults do not count
+	// for its role. Text names the files and says what to change.
+	StateOutsideDisk EventKind = "state-outside-disk"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
 func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
-	case ChildCrashed:
-		return nil
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
-		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated:
-		return nil
-	case CallRefused, NodeThreaded:
+		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
+		StateOutsideDisk:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)
