@@ -15,5 +15,5 @@ const (
 const (
 	Recovered      = "the cluster recovered before the final reads"
 	AvailableAtEnd = "the system was available at the end of the run"
-	EveryKey = "every key with an acknowledged write was read after the load"
+	EveryKey       = "every key with an acknowledged write was read after the load"
 )

@@ -16,9 +16,12 @@ const workerCommand = "worker"
 // superviseWorkers keeps starting a worker process that ends with a signal.
 func superviseWorkers(signal syscall.Signal) {
 	for {
-		time.Sleep(time.Second)
-		err := exec.Command(os.Args[0], workerCommand, strconv.Itoa(int(signal))).Run()
-		log.Print("replacing a worker: ", err)
+		worker := exec.Command(os.Args[0], workerCommand, strconv.Itoa(int(signal)))
+		if err := worker.Start(); err != nil {
+			log.Fatal(err)
+		}
+		time.Sleep(time.Second) // outside simulation, capsize may miss a child that is reaped at once
+		log.Print("replacing a worker: ", worker.Wait())
 	}
 }
 
