@@ -72,7 +72,7 @@ func (t *target) respondsTo(ctx context.Context, n *nodes.Node, client harness.C
 	}
 
 	w := t.probeWorkload(n)
-	_, err := w.Invoke(ctx, client, w.Contract(reservedKey)[0].Call)
+	_, err := w.Invoke(withoutEffect(ctx), client, w.Contract(reservedKey)[0].Call)
 	if errors.Is(err, harness.ErrConditionFailed) || errors.Is(err, harness.ErrUnsupported) || errors.Is(err, harness.ErrMalformed) {
 		return nil // the node responds, and the contract check explains what is wrong with the response
 	}

@@ -73,6 +73,9 @@ func (w *web) meaningOf(ctx context.Context, form redirectForm, how intent) (tem
 	// Even a read notes the form, because a sharded server may happen to own every key that the contract check writes.
 	meaning, isTested := w.state.redirects.note(form)
 	trial := trialIn(ctx)
+	if how == hasEffect && ctx.Value(withoutEffectKey{}) != nil {
+		how = repeatable
+	}
 	switch {
 	case how.onlyReads(), how == repeatable && form.status != http.StatusSeeOther:
 		return template.SendAgain, nil
@@ -80,6 +83,13 @@ func (w *web) meaningOf(ctx context.Context, form redirectForm, how intent) (tem
 		return trial.decide(form)
 	}
 	return meaning, nil
+}
+
+type withoutEffectKey struct{}
+
+// withoutEffect marks a call that changes nothing although it looks like a write, such as a dequeue from a queue that nobody uses.
+func withoutEffect(ctx context.Context) context.Context {
+	return context.WithValue(ctx, withoutEffectKey{}, true)
 }
 
 // redirectTable holds the meanings of a cluster's redirects. The zero value is empty.
