@@ -59,11 +59,11 @@ const (
 	ClientFailed EventKind = "client-failed"
 	LogUnread    EventKind = "log-unread" // the node's log could not be searched for failures: Text says why
 	// Unsimulated means that a node did something that the simulator cannot reproduce, such as an unsupported system call. Text
-	// is a sentence that says what, and Log is the stack. The server may misbehave because of that, so no later finding
+	// is a sentence that says what, and Log is the stack. The server may misbehave because of that, so no finding of the run
 	// counts as a violation.
 	Unsimulated EventKind = "unsimulated"
-	// CallRefused is like Unsimulated, for a system call that has failed in a way for which most programs have a fallback. It is
-	// mentioned only if something went wrong after it.
+	// CallRefused is like Unsimulated, for a system call that has failed in a way for which most programs have a fallback. It puts
+	// only later findings in doubt, and is mentioned only if there are any.
 	CallRefused EventKind = "call-refused"
 	// NodeThreaded means that a supervised server has started a thread. Its threads switch only at system calls.
 	NodeThreaded EventKind = "threaded"

@@ -33,7 +33,10 @@ func (res *Results) judgeRecovery(rec Recorded) {
 	normal := normalServiceOf(rec.History, rec.Info)
 	if o, found := firstFailing(normal.shortfalls(rec.Info.Recovery.Attempts)); found {
 		res.addLapse(rec, outageLapse(rec, o, normal))
-	} else if unread := unreadKeys(rec); len(unread) > 0 {
+		return
+	}
+	res.Coverage = append(res.Coverage, CoverageRule{Rule: rulename.AvailableAtEnd, Met: true, Detail: "the nodes served clients as they had before"})
+	if unread := unreadKeys(rec); len(unread) > 0 {
 		res.addLapse(rec, unreadLapse(rec, unread))
 	}
 }
@@ -83,8 +86,8 @@ func (res *Results) addLapse(rec Recorded, l lapse) {
 		return
 	}
 
-	if rec.Info.Command != "" {
-		f.Explanation += res.advise(" If the server only needs more time, set a longer %s.", remedy.Set("failover"))
+	if rec.Info.Command != "" && rec.Info.Runtime != VirtualRuntime {
+		res.Notes = append(res.Notes, res.advise("if the server only needs more time to recover, set a longer %s", remedy.Set("failover")))
 	}
 	f.Guarantee = Recovers
 	f.Impossible = -1
@@ -180,7 +183,7 @@ func doubtAbout(f FailedOperation) string {
 func excuseForOutage(rec Recorded) string {
 	switch {
 	case killed(rec) != "":
-		return "something other than capsize killed " + killed(rec)
+		return "a process was killed by something other than capsize"
 	case len(majorityWipes(rec)) > 0:
 		return "the disks of a majority of the nodes were wiped"
 	}

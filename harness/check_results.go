@@ -98,7 +98,7 @@ type Results struct {
 	Unsimulated []Event `json:"unsimulated,omitempty"`
 	// AdviceParts has the advice in Reason and Notes as data, like ErrorParts.
 	AdviceParts []remedy.Text `json:"advice_parts,omitempty"`
-	// Unconfirmed holds the findings that followed an Unsimulated event. The simulator may have caused them, so they make the
+	// Unconfirmed holds the findings that an Unsimulated event puts in doubt. The simulator may have caused them, so they make the
 	// verdict Unknown, unless an earlier finding is a violation.
 	Unconfirmed []Finding `json:"unconfirmed,omitempty"`
 	// Threads is set if a valid run has not covered all the ways in which the server's threads can interleave.

@@ -36,7 +36,7 @@ func unsimulated(events []Event, kinds ...EventKind) []Event {
 	return merged
 }
 
-// judgeUnsimulated notes what the simulator could not reproduce. The simulator may have caused the findings that follow, so they move
+// judgeUnsimulated notes what the simulator could not reproduce. The simulator may have caused the findings, so they move
 // to Unconfirmed, where nothing that counts violations sees them.
 func (res *Results) judgeUnsimulated(events []Event) {
 	res.Unsimulated = unsimulated(events, Unsimulated, CallRefused)
@@ -44,8 +44,12 @@ func (res *Results) judgeUnsimulated(events []Event) {
 		return
 	}
 
-	first := slices.MinFunc(res.Unsimulated, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
-	res.unconfirmFrom(first.At)
+	// A refusal is recorded when it happens. Some unsimulated actions are noticed only later, so they put every finding in doubt.
+	since := slices.MinFunc(res.Unsimulated, func(a, b Event) int { return cmp.Compare(a.At, b.At) }).At
+	if len(unsimulated(events, Unsimulated)) > 0 {
+		since = -never
+	}
+	res.unconfirmFrom(since)
 	if len(res.Unconfirmed) == 0 && res.Error == "" { // the server had a fallback for each refused call
 		res.Unsimulated = unsimulated(events, Unsimulated)
 	}

@@ -40,9 +40,9 @@ func TestAnUnsimulatedEventMakesFindingsInconclusive(t *testing.T) {
 		events []Event
 		want   Validity
 	}{
-		"nothing found":            {[]Event{unsimulatedOn("n1")}, Valid},
-		"a crash after it":         {[]Event{unsimulatedOn("n1"), crash}, Unknown},
-		"a crash at the same time": {[]Event{crash, unsimulatedOn("n1")}, Unknown},
+		"nothing found":     {[]Event{unsimulatedOn("n1")}, Valid},
+		"a crash after it":  {[]Event{unsimulatedOn("n1"), crash}, Unknown},
+		"a crash before it": {[]Event{crash, unsimulatedOn("n1")}, Unknown},
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := fakeTest(t)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
@@ -154,21 +153,7 @@ func (e *Examiner) describe(call Call, r Response) Response {
 	return r
 }
 
-// maxQuoted is how many bytes of a request or a response are kept.
-const maxQuoted = 200
-
-func (e *Examiner) quote(text string) string {
-	return oneLine(e.secrets.Redact(text))
-}
-
-// oneLine shortens a text from a server, so that a sentence can quote it.
-func oneLine(text string) string {
-	text = strings.Join(strings.Fields(text), " ")
-	if len(text) > maxQuoted {
-		text = text[:maxQuoted] + "…"
-	}
-	return strings.ToValidUTF8(text, "")
-}
+func (e *Examiner) quote(text string) string { return oneLine(e.secrets.Redact(text)) }
 
 // Close closes the examiner's clients.
 func (e *Examiner) Close() {

@@ -26,7 +26,8 @@
               times, cas succeeded 116 times)
   met         every node served requests (operations succeeded on all 5 nodes)
   met         a fault took effect (3 faults took effect)
-  met         the system was available at the end of the run (all 5 keys could be read after the load phase)
+  met         every key with an acknowledged write was read after the load (all 5 keys could be read after the
+              load phase)
   met         a lost write would have been detected (the checker detected 83% of the violations planted in a
               copy of the history)
   not met     keys were read in the end (0 of 1 key could be read after the load)

@@ -1,7 +1,7 @@
 package quirks
 
 import (
-	"log"
+	"fmt"
 	"os"
 	"os/exec"
 	"strconv"
@@ -18,10 +18,10 @@ func superviseWorkers(signal syscall.Signal) {
 	for {
 		worker := exec.Command(os.Args[0], workerCommand, strconv.Itoa(int(signal)))
 		if err := worker.Start(); err != nil {
-			log.Fatal(err)
+			panic(err)
 		}
 		time.Sleep(time.Second) // outside simulation, capsize may miss a child that is reaped at once
-		log.Print("replacing a worker: ", worker.Wait())
+		fmt.Println("replacing a worker:", worker.Wait())
 	}
 }
 

@@ -183,31 +183,11 @@ func (p project) logWritesBeforeTheFault() {
 	p.Logf("%s, seed %d: %d writes before the strike; %s", res.Target, res.Seed, writes, report.Brief(res))
 }
 
-// A server whose restart is slow is inconclusive. One that has restarted and fails every call has not recovered.
-func TestRecoveryOfAServerProgram(t *testing.T) {
-	const server = `import http.server, os, sys, time
-if not os.path.exists("started"):
-    open("started", "w").close()
-    os.execv(sys.argv[1], sys.argv[1:2])
-if sys.argv[2] == "slow":
-    time.sleep(3600)
-class Broken(http.server.BaseHTTPRequestHandler):
-    def do_GET(self): self.send_error(500, "the index is corrupt")
-    do_PUT = do_GET
-http.server.ThreadingHTTPServer(("", 8080), Broken).serve_forever()
-`
-	const run = "capsize run --speaks http --promises nothing --nemesis kill --time-limit 6s --fault-duration 200ms --rate 50 --seed 1" +
-		" -- /usr/bin/python3 {here}/server.py {here}/kv "
-	t.Run("slow", func(t *testing.T) {
-		t.Parallel()
-		p := newProject(t, "/usr/bin/python3")
-		p.write("server.py", server)
-		p.typed(run+"slow", 3, "n1 was still starting")
-	})
-	t.Run("broken", func(t *testing.T) {
-		t.Parallel()
-		p := newProject(t, "/usr/bin/python3")
-		p.write("server.py", server)
-		p.typed(run+"broken", 1, "no operation succeeded in the", "after the last fault healed")
-	})
+// In real time, a server that misses the deadline may only be slow. Package quirks has the other ways not to recover.
+func TestAServerThatNeverListensAgainHasNotRecovered(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	p.write("server.sh", `test -e started && exec sleep 3600; touch started; exec "$1"`)
+	p.typed("capsize run --speaks http --promises nothing --nemesis kill --time-limit 6s --fault-duration 200ms --rate 50 --seed 1"+
+		" -- sh {here}/server.sh {here}/kv", 1, "writes still failed", "on n1 failed", "connection refused", "set a longer --failover")
 }
