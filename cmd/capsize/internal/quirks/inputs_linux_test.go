@@ -1,0 +1,57 @@
+package quirks
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/cmd/cli"
+	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/targets/native/nativetest"
+)
+
+// The first line of each server in testdata/inputs says whether it is correct, and why.
+func TestSmallServersInOtherLanguages(t *testing.T) {
+	nativetest.Need(testtier.System(t), "/usr/bin/python3", "cc")
+	for _, c := range []struct {
+		command string
+		exit    int
+		says    string
+	}{
+		{"run backup.yaml --allow-command", cli.ExitValid, "VALID"},
+		{"run corrupt.yaml --allow-command", cli.ExitViolation, "writes still failed"},
+		{"run counter.yaml --allow-command", cli.ExitValid, "switched only at system calls"}, // the simulator cannot find its bug
+		{"run flaky.yaml --allow-command", cli.ExitValid, "VALID"},
+		{"run garbled.yaml --allow-command", cli.ExitViolation, "corrupt"},
+		{"run graceful.yaml --allow-command", cli.ExitValid, "VALID"},
+		{"run preload.yaml", cli.ExitUsage, "LD_PRELOAD"},
+		{"run readonly.yaml --allow-command", cli.ExitViolation, "another writer holds LOCK"},
+		{"run redirect.yaml --allow-command", cli.ExitValid, "VALID"},
+		{"run scratch.yaml --allow-command", cli.ExitUnknown, "/tmp/journal"},
+		{"run segfault.yaml --allow-command", cli.ExitViolation, "SIGSEGV"},
+		{"run unreadable.yaml --allow-command", cli.ExitViolation, "corrupt record"},
+		{"run workers.yaml --allow-command", cli.ExitViolation, "stale"},
+		{"check outage.edn --require recovers", cli.ExitViolation, "writes still failed"},
+	} {
+		args := strings.Fields(c.command)
+		t.Run(args[1], func(t *testing.T) {
+			t.Parallel()
+			if args[1] == "garbled.yaml" {
+				nativetest.Need(testtier.Nightly(t), "node")
+			}
+			cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
+			cmd.Dir = t.TempDir()
+			cmd.Env = append(capsizetest.ShellEnviron(t), "PATH=/usr/bin:"+os.Getenv("PATH")) // nodes cannot see a Python in a home directory
+			if err := os.CopyFS(cmd.Dir, os.DirFS("testdata/inputs")); err != nil {
+				t.Fatal(err)
+			}
+
+			out, err := cmd.CombinedOutput()
+			if said := strings.Join(strings.Fields(string(out)), " "); cmd.ProcessState.ExitCode() != c.exit || !strings.Contains(said, c.says) {
+				t.Errorf("want exit code %d and %q, got %v:\n%s", c.exit, c.says, err, out)
+			}
+		})
+	}
+}

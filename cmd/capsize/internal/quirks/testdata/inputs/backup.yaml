@@ -1,0 +1,10 @@
+run: python3 {here}/backup.py
+show: ["{here}"]
+runtime: virtual
+seed: 1
+speaks: http
+rate: 40
+time_limit: 7s
+failover: 100ms
+workload: set
+nemesis: none

@@ -1,0 +1,11 @@
+run: python3 {here}/flaky.py
+show: ["{here}"]
+runtime: virtual
+seed: 1
+speaks: http
+rate: 40
+time_limit: 7s
+failover: 100ms
+workload: set
+keys: 5
+nemesis: none

@@ -1,0 +1,12 @@
+run: python3 {here}/scratch.py
+show: ["{here}"]
+runtime: virtual
+seed: 1
+speaks: http
+rate: 40
+time_limit: 7s
+failover: 100ms
+workload: set
+nemesis: unplug
+interval: 2s
+fault_duration: 400ms

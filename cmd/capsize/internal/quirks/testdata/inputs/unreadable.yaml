@@ -1,0 +1,14 @@
+run: python3 {here}/unreadable.py
+show: ["{here}"]
+runtime: virtual
+seed: 1
+speaks: http
+rate: 40
+time_limit: 7s
+failover: 100ms
+workload: register-once
+without: [cas]
+no_contract: true
+nemesis: unplug
+interval: 2s
+fault_duration: 400ms

@@ -1,0 +1,11 @@
+run: python3 {here}/workers.py cache
+show: ["{here}"]
+runtime: virtual
+seed: 1
+speaks: http
+rate: 40
+time_limit: 7s
+failover: 100ms
+workload: set
+concurrency: 8
+nemesis: none
