@@ -143,19 +143,19 @@ func TestCorrectLogsAreValid(t *testing.T) {
 		server *logServer
 		test   harness.Test
 	}{
-		"log":                {&logServer{first: 1}, harness.Test{Workload: workloads.Log(), Rate: 300}},
-		"offsets from 0":     {&logServer{}, harness.Test{Nodes: 1}},
-		"timestamps":         {&logServer{first: 3e15, gap: 1e6}, harness.Test{Rate: 300}},
-		"more keys":          {&logServer{first: 1}, harness.Test{Keys: 40, Rate: 300}},
-		"one node, slowly":   {&logServer{first: 1}, harness.Test{Nodes: 1, Concurrency: 4, Rate: 5, TimeLimit: time.Minute}},
-		"a follower at last": {&logServer{first: 1, fail: followerAtLast}, harness.Test{Rate: 300}},
+		"log":              {&logServer{first: 1}, harness.Test{Workload: workloads.Log(), Rate: 300}},
+		"offsets from 0":   {&logServer{}, harness.Test{Nodes: 1}},
+		"timestamps":       {&logServer{first: 3e15, gap: 1e6}, harness.Test{Rate: 300}},
+		"more keys":        {&logServer{first: 1}, harness.Test{Keys: 40, Rate: 300}},
+		"one node, slowly": {&logServer{first: 1}, harness.Test{Nodes: 1, Concurrency: 4, Rate: 5, TimeLimit: time.Minute}},
+		"a follower":       {&logServer{first: 1, fail: follower}, harness.Test{Rate: 300}},
 	} {
 		t.Run(name, func(t *testing.T) { runLog(t, c.server, c.test, harness.Valid) })
 	}
 }
 
-func followerAtLast(c *logClient, f string) error {
-	if c.name == "n2" && f == logs.Append && c.server.loadEnded() {
+func follower(c *logClient, f string) error {
+	if c.name == "n2" && f == logs.Append {
 		return harness.NotApplied(errors.New("not the leader"))
 	}
 	return nil
@@ -249,7 +249,7 @@ func TestTheFinalReadsFindWhatTheLoadCannot(t *testing.T) {
 		"a hole in the replica that serves every third subscription": {hides: func(c *logClient, r [2]int64) bool {
 			return c.server.loadEnded() && c.subscription%3 == 0 && r[0] == 100
 		}},
-		"a hole in a follower": {fail: followerAtLast, hides: func(c *logClient, r [2]int64) bool {
+		"a hole in a follower": {fail: follower, hides: func(c *logClient, r [2]int64) bool {
 			return c.server.loadEnded() && c.name == "n2" && r[0] == 100
 		}},
 		"a lost end": {fail: func(c *logClient, _ string) error {
@@ -284,8 +284,11 @@ func TestFinalReadersDoNotFloodAServerThatRejectsEverything(t *testing.T) {
 		return nil
 	}}
 	res := runLog(t, s, harness.Test{Nodes: 1, Rate: 100}, harness.Unknown)
-	if calls := len(res.Recorded.History.Pairs); calls > 1000 {
-		t.Errorf("the history has %d operations", calls)
+	const perClientAndSecond = 5
+	info, h := res.Recorded.Info, res.Recorded.History
+	final := slices.DeleteFunc(slices.Clone(h.Pairs), func(p history.Pair) bool { return !p.Final })
+	if seconds := (h.Duration() - info.FinalStart).Seconds(); float64(len(final)) > perClientAndSecond*float64(info.Concurrency)*seconds {
+		t.Errorf("the final reads made %d calls in %.0f s", len(final), seconds)
 	}
 }
 

@@ -29,6 +29,7 @@ func TestSimulatedNodesObserveTheSameAsNativeNodes(t *testing.T) {
 	inBothSimulators(t, func(t *testing.T, isSupervised bool) {
 		simulated := plan{server: probe, flags: "--nodes 3 --start-timeout 3m", isSupervised: isSupervised}.run(t)
 		wantSameObservations(t, simulated, native, minObservations)
+		simulated.wantVerdict(t, harness.Valid)
 	})
 }
 
@@ -40,6 +41,11 @@ func TestSupervisedProcessesObserveTheSameAsNativeOnes(t *testing.T) {
 	simulated := p.run(t)
 	p.flags += " --runtime native"
 	wantSameObservations(t, simulated, p.run(t), minObservations)
+
+	// The probe observes what abort does in a child process.
+	if found := simulated.results.Findings; len(found) != 1 || !strings.HasSuffix(found[0].Summary, "cprobe died of SIGABRT") {
+		t.Errorf("the findings are %+v", found)
+	}
 }
 
 func wantSameObservations(t *testing.T, simulated, native outcome, least int) {
@@ -55,7 +61,6 @@ func wantSameObservations(t *testing.T, simulated, native outcome, least int) {
 	for _, e := range slices.Concat(simulated.events(harness.Unsimulated), simulated.events(harness.CallRefused)) {
 		t.Errorf("%s\n%s", e.Text, e.Log)
 	}
-	simulated.wantVerdict(t, harness.Valid)
 }
 
 // observations returns the probe's observations by label.

@@ -6,16 +6,16 @@ import "syscall"
 
 // extendedStatus is a struct statx.
 type extendedStatus struct {
-	mask, blockSize                      uint32
-	_                                    uint64
-	links, user, group                   uint32
-	mode                                 uint16
-	number, size, blocks                 uint64
-	_                                    uint64
-	accessed, created, changed, modified extendedTime
-	_, _                                 uint32
-	deviceMajor, deviceMinor             uint32
-	_                                    [14]uint64
+	mask, blockSize                uint32
+	_                              uint64
+	links, user, group             uint32
+	mode                           uint16
+	number, size, blocks           uint64
+	_                              uint64
+	accessed, _, changed, modified extendedTime // the second is the time of creation
+	_, _                           uint32
+	_, deviceMinor                 uint32
+	_                              [14]uint64
 }
 
 // extendedTime is a struct statx_timestamp.
