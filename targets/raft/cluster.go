@@ -138,10 +138,14 @@ func elected(all []status, nodes int) string {
 
 // Recovered waits until every node follows one leader and has applied all that is in its log.
 func (w watchers) Recovered(ctx context.Context) error {
+	var missing error
 	for {
-		missing := w.settled(ctx)
-		if missing == nil {
+		err := w.settled(ctx)
+		if err == nil {
 			return nil
+		}
+		if missing == nil || ctx.Err() == nil { // an attempt that was cut short says nothing
+			missing = err
 		}
 		if !harness.Wait(ctx, settlePace) {
 			return fmt.Errorf("the cluster has not recovered: %w (%w)", missing, ctx.Err())

@@ -37,7 +37,7 @@ type options struct {
 	// joined is how often the node was removed and joined again. Then it begins as no member and waits until the members add it.
 	joined int
 	// asPublished does without what keeps this target clear of known bugs of the library: see transport.SetHeartbeatHandler,
-	// sink.Close and limitCommit.
+	// sink.Close, limitCommit and skipCovered.
 	asPublished bool
 	tuning
 }

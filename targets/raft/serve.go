@@ -176,6 +176,9 @@ func (n *node) startRaft() error {
 		return fmt.Errorf("start raft: %w", errors.Join(err, n.transport.Close()))
 	}
 	library.Store(n.raft)
+	if !n.asPublished {
+		n.running.Go(func() { n.relayRequests(library.Load()) })
+	}
 	return nil
 }
 

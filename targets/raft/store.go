@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync/atomic"
 
 	hraft "github.com/hashicorp/raft"
 )
@@ -25,6 +26,8 @@ type store struct {
 	size  int64             // of the file, without a write that failed
 	votes map[string]record // the last of each key
 	last  *snapshotRecord   // nil if there is no snapshot
+	// snapshotIndex is the last index of that snapshot. Reading it does not wait for the disk.
+	snapshotIndex atomic.Uint64
 	// stores is told the last of the entries before they are added, and removes the first index that the leader has another entry for.
 	stores  func(last *hraft.Log)
 	removes func(from uint64)
@@ -82,6 +85,7 @@ func (s *store) remember(r record) {
 	case r.Snapshot != nil:
 		if s.last == nil || r.Snapshot.Meta.Index >= s.last.Meta.Index { // the leader may have sent a newer one meanwhile
 			s.last = r.Snapshot
+			s.snapshotIndex.Store(r.Snapshot.Meta.Index)
 		}
 	case r.Value != nil:
 		s.votes[r.Key] = r

@@ -47,6 +47,7 @@ func (a nodeAddr) String() string { return string(a) }
 type transport struct {
 	*hraft.NetworkTransport
 	asPublished bool
+	requests    chan hraft.RPC // see relayRequests
 	mu          sync.Mutex
 	pipelines   map[hraft.ServerID]hraft.AppendPipeline // the last one to each node; nil once it closes
 }
@@ -57,6 +58,7 @@ func newTransport(n *node) *transport {
 			Stream: stream{n}, MaxPool: 3, Timeout: n.scaled(rpcTimeout), Logger: n.log.Named("net"),
 		}),
 		asPublished: n.asPublished,
+		requests:    make(chan hraft.RPC),
 		pipelines:   map[hraft.ServerID]hraft.AppendPipeline{},
 	}
 }
