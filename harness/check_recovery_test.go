@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -49,7 +50,7 @@ func recoveryTest(t *testing.T, react func(attempt) reaction) Test {
 	test.Workload.New = func(Load) (Generator, Generator) {
 		began = time.Now()
 		final := &again{left: map[int][]Call{}}
-		for worker := range test.Concurrency {
+		for worker := range 3 {
 			final.left[worker] = []Call{{F: "read", Key: fmt.Sprint("k", worker)}}
 		}
 		return threeKeys{}, final
@@ -177,6 +178,26 @@ func TestRecoveryIsTested(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// n3 has a backlog at the end of the load. It applies the writes of all nodes slowly, and responds only when it has caught up.
+func TestTheTestOfRecoveryDoesNotOverloadASlowNode(t *testing.T) {
+	const applyTime = 30 * ms
+	var mu sync.Mutex
+	var caughtUpAt time.Duration
+	test := recoveryTest(t, func(a attempt) reaction {
+		mu.Lock()
+		defer mu.Unlock()
+		if a.F != "write" || a.at < 10*sec {
+			return serves
+		}
+		caughtUpAt = max(caughtUpAt, a.at, 13*sec) + applyTime
+		return reaction{delay: caughtUpAt - a.at}.when(a.node == "n3")
+	})
+	test.Concurrency = 12
+	if res, err := inBubble(t, test); err != nil || res.Verdict != Valid {
+		t.Errorf("%s: %s, error %v", res.Verdict, res.Reason, err)
 	}
 }
 

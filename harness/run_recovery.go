@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -94,21 +95,22 @@ func nextPause(pause time.Duration, completion history.Op) time.Duration {
 	return pause + pause/10 + time.Millisecond
 }
 
-// recoveryCalls generates the calls of the load until their responses show that the cluster has recovered.
+// recoveryCalls generates the calls of the load until their responses show that each node has recovered.
 type recoveryCalls struct {
 	from   Generator
 	began  time.Time // the start of the load, from which its generator counts time
 	info   *RunInfo
 	normal normalService
 
-	latest    map[int]history.Pair  // the latest invocation of each worker
-	pauses    map[int]time.Duration // before the next call of each worker
-	served    service
-	recovered bool
+	latest map[int]history.Pair  // the latest invocation of each worker
+	pauses map[int]time.Duration // before the next call of each worker
+	served service
 }
 
 func (c *recoveryCalls) Next(ask Ask) (Call, bool) {
-	if c.recovered {
+	// The load of nodes that have recovered could keep a slow one from catching up.
+	concernsNode := func(s shortfall) bool { return s.everywhere || s.Node == ask.Node }
+	if !slices.ContainsFunc(c.normal.shortfalls(c.served), concernsNode) {
 		return Call{}, false
 	}
 	ask.Now = time.Since(c.began)
@@ -137,5 +139,4 @@ func (c *recoveryCalls) Observe(worker int, call Call, completion history.Op) {
 	p.ConditionFailed = completion.ConditionFailed
 	p.Malformed = completion.Malformed
 	c.served.add(&p, c.info.OpTimeout)
-	c.recovered = len(c.normal.shortfalls(c.served)) == 0
 }
