@@ -258,11 +258,20 @@ func (r *run) watchClock(ctx context.Context) {
 		}
 		if time.Since(lastCheckpoint) >= failFastEvery {
 			r.checkpoint()
+			r.showProgress()
 			lastCheckpoint = time.Now()
 		}
 		if end, finalReads := replay.EndsLoad(); end {
 			r.endLoad(finalReads)
 		}
+	}
+}
+
+// showProgress touches run.json, which tells the parent of a simulation that virtual time advances. A run records nothing while it waits
+// for a recovery, which can take busy servers minutes of CPU time.
+func (r *run) showProgress() {
+	if r.test.Runtime == VirtualRuntime {
+		_ = os.Chtimes(r.folder.Path(store.RunFile), time.Time{}, time.Now()) // at worst, the run is taken for stuck
 	}
 }
 

@@ -22,8 +22,8 @@ import (
 const (
 	lookEvery   = time.Second
 	idleLimit   = 5                 // samples in a row in which every process was asleep and had used no CPU time
-	busyLimit   = 100 * time.Second // of CPU time in which nothing was recorded
-	silentLimit = 1000              // samples in which nothing was recorded, however little CPU time they took
+	busyLimit   = 100 * time.Second // of CPU time without progress
+	silentLimit = 1000              // samples without progress, however little CPU time they took
 	dumpLimit   = 10 * time.Second  // for printing the goroutines
 )
 
@@ -62,7 +62,7 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 	ticker := time.NewTicker(lookEvery)
 	defer ticker.Stop()
 	var quiet silence
-	var recorded int64
+	var recorded progress
 	for stuck == nil {
 		select {
 		case <-g.over:
@@ -72,8 +72,8 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 			return nil
 		case <-ticker.C:
 		}
-		if size := folderSize(folder); size != recorded || g.checking.Load() || g.debugged {
-			quiet, recorded = silence{}, size
+		if now := progressOf(folder); now != recorded || g.checking.Load() || g.debugged {
+			quiet, recorded = silence{}, now
 			continue
 		}
 		tree := treeOf(p.Pid)
@@ -90,7 +90,7 @@ func (g *guard) watch(ctx context.Context, p *os.Process, folder store.Folder) (
 	return stuck
 }
 
-// silence is a period in which a run has recorded nothing.
+// silence is a period in which a run has made no progress.
 type silence struct {
 	samples, idle     int
 	firstCPU, lastCPU time.Duration
@@ -119,6 +119,20 @@ func (s *silence) observe(isAsleep bool, cpu time.Duration) error {
 		return errBusy
 	}
 	return nil
+}
+
+// progress changes whenever a run records something, and as its virtual time advances.
+type progress struct {
+	size    int64
+	touched int64 // when run.json was modified, in Unix nanoseconds
+}
+
+func progressOf(folder store.Folder) progress {
+	p := progress{size: folderSize(folder)}
+	if info, err := os.Stat(folder.Path(store.RunFile)); err == nil {
+		p.touched = info.ModTime().UnixNano()
+	}
+	return p
 }
 
 // folderSize returns how much a run has recorded.
