@@ -2,7 +2,6 @@ package quirks
 
 import (
 	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,7 +26,7 @@ var casesSeed = flag.Uint64("cases.seed", 1, "the seed of the runs, which also c
 
 func TestMain(m *testing.M) {
 	if !capsizetest.IsCapsize() {
-		testtier.Overlap(4)
+		testtier.Overlap(8)
 	}
 	os.Exit(capsizetest.Main(m))
 }
@@ -38,13 +37,14 @@ type runtime struct {
 	compiled      bool // capsize gets an executable, and not its source
 	canFork       bool
 	delay         time.Duration // of the slow ways: in simulation, far beyond the deadline of real time
+	atOnce        int           // how many runs two cores can take
 }
 
 var runtimes = []runtime{
-	{name: "simulated", runtime: harness.VirtualRuntime, delay: 90 * time.Second},
-	{name: "supervised", runtime: harness.VirtualRuntime, compiled: true, canFork: true, delay: 90 * time.Second},
-	{name: "native", runtime: harness.NativeRuntime, compiled: true, canFork: true, delay: 15 * time.Second},
-	{name: "containers", runtime: harness.ContainerRuntime, canFork: true, delay: 15 * time.Second},
+	{name: "simulated", runtime: harness.VirtualRuntime, delay: 90 * time.Second, atOnce: 2},
+	{name: "supervised", runtime: harness.VirtualRuntime, compiled: true, canFork: true, delay: 90 * time.Second, atOnce: 2},
+	{name: "native", runtime: harness.NativeRuntime, compiled: true, canFork: true, delay: 15 * time.Second, atOnce: 8},
+	{name: "containers", runtime: harness.ContainerRuntime, canFork: true, delay: 15 * time.Second, atOnce: 3},
 }
 
 // testCase is one run.
@@ -109,17 +109,27 @@ func TestBrokenServersAreNeverValidAndOddOnesAlwaysAre(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 
-	all := httpWorkloads(t)
+	var all []testCase
 	for i := range ways {
-		for _, c := range cases(i, all) {
-			t.Run(fmt.Sprintf("%s/%s/%s", c.runtime.name, c.way.name, c.workload.Name), func(t *testing.T) {
-				t.Parallel()
-				if c.runtime.runtime == harness.ContainerRuntime {
-					containerstest.Need(testtier.System(t))
-				}
-				c.check(t, run(t, c.plan(executable)))
-			})
-		}
+		all = append(all, cases(i, httpWorkloads(t))...)
+	}
+
+	// The runtimes take turns, so that simulations do not slow down the runs in real time.
+	for _, r := range runtimes {
+		t.Run(r.name, func(t *testing.T) {
+			slots := make(chan struct{}, r.atOnce)
+			for _, c := range slices.DeleteFunc(slices.Clone(all), func(c testCase) bool { return c.runtime != r }) {
+				t.Run(c.way.name+"/"+c.workload.Name, func(t *testing.T) {
+					t.Parallel()
+					if r.runtime == harness.ContainerRuntime {
+						containerstest.Need(testtier.System(t))
+					}
+					slots <- struct{}{}
+					defer func() { <-slots }()
+					c.check(t, run(t, c.plan(executable)))
+				})
+			}
+		})
 	}
 }
 
