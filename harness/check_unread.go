@@ -23,6 +23,7 @@ type keyReads struct {
 	// takes those steps by itself, and otherwise one for all.
 	succeeded map[string]bool
 
+	responded   bool // to any of them
 	failures    int
 	lastFailure *history.Pair
 }
@@ -33,6 +34,7 @@ func (k *keyReads) wasRead() bool {
 
 func (k *keyReads) add(p *history.Pair, adaptive bool) {
 	served := p.Answered() && !p.Aborted
+	k.responded = k.responded || served
 	if !served {
 		k.failures++
 		k.lastFailure = p
@@ -120,8 +122,27 @@ func writtenKeys(h history.History) map[string]bool {
 	return written
 }
 
-// unreadKeys returns the keys whose final reads have failed on all nodes without damage. It leaves out those that are known to have no
-// acknowledged write, because nothing can be missing from them.
+// drainedQueues says of each queue whether every acknowledged element has come out.
+func drainedQueues(h history.History) map[string]bool {
+	type element struct{ queue, value string }
+	taken := map[element]bool{}
+	drained := map[string]bool{}
+	for i := range h.Pairs {
+		if p := &h.Pairs[i]; p.Access() == history.Takes && p.Outcome == history.OK {
+			taken[element{p.Key, fmt.Sprint(p.Output)}] = true
+			drained[p.Key] = true
+		}
+	}
+	for i := range h.Pairs {
+		if p := &h.Pairs[i]; drained[p.Key] && p.Stores() && p.Outcome == history.OK {
+			drained[p.Key] = taken[element{p.Key, fmt.Sprint(p.Input)}]
+		}
+	}
+	return drained
+}
+
+// unreadKeys returns the keys whose final reads have failed on all nodes without damage. It leaves out those from which nothing can be
+// missing: keys without an acknowledged write, and drained queues.
 func unreadKeys(rec Recorded) []*keyReads {
 	unread := slices.DeleteFunc(finalKeys(withoutDamagedNodes(rec), 0), (*keyReads).wasRead)
 	if len(unread) == 0 {
@@ -129,9 +150,10 @@ func unreadKeys(rec Recorded) []*keyReads {
 	}
 
 	written := writtenKeys(rec.History)
+	drained := drainedQueues(rec.History)
 	mayHaveData := func(key string) bool {
 		acknowledged, used := written[key]
-		return acknowledged || !used
+		return acknowledged && !drained[key] || !used
 	}
 	return slices.DeleteFunc(unread, func(k *keyReads) bool { return len(k.keys) > 0 && !slices.ContainsFunc(k.keys, mayHaveData) })
 }

@@ -31,7 +31,8 @@ func (res *Results) judgeUntestedRecovery(rec Recorded) {
 	if !slices.ContainsFunc(rec.History.Pairs, func(p history.Pair) bool { return p.Final && p.Answered() }) {
 		res.Coverage = append(res.Coverage, servedUntilTheEnd(rec))
 	}
-	if unread := unreadKeys(rec); len(unread) > 0 {
+	// Without retries, a failure after a response says nothing: concurrent dequeues often abort each other.
+	if unread := slices.DeleteFunc(unreadKeys(rec), func(k *keyReads) bool { return k.responded }); len(unread) > 0 {
 		l := unreadLapse(rec, unread)
 		l.doubt = "this run did not retry its final reads"
 		res.addLapse(rec, l)
