@@ -45,7 +45,7 @@ func Unsound(excerpt string) bool {
 }
 
 // Marker returns the words that make a line look like the header of a failure, or "". The result looks like one itself. A header
-// may explain a crash, but proves nothing without the lines that follow it: see [KindOf].
+// may explain a crash, but is inconclusive without the lines that follow it: see [KindOf].
 func Marker(line string) string {
 	if !mayBeHeader(line) {
 		return ""
