@@ -122,27 +122,8 @@ func writtenKeys(h history.History) map[string]bool {
 	return written
 }
 
-// drainedQueues says of each queue whether every acknowledged element has come out.
-func drainedQueues(h history.History) map[string]bool {
-	type element struct{ queue, value string }
-	taken := map[element]bool{}
-	drained := map[string]bool{}
-	for i := range h.Pairs {
-		if p := &h.Pairs[i]; p.Access() == history.Takes && p.Outcome == history.OK {
-			taken[element{p.Key, fmt.Sprint(p.Output)}] = true
-			drained[p.Key] = true
-		}
-	}
-	for i := range h.Pairs {
-		if p := &h.Pairs[i]; drained[p.Key] && p.Stores() && p.Outcome == history.OK {
-			drained[p.Key] = taken[element{p.Key, fmt.Sprint(p.Input)}]
-		}
-	}
-	return drained
-}
-
-// unreadKeys returns the keys whose final reads have failed on all nodes without damage. It leaves out those from which nothing can be
-// missing: keys without an acknowledged write, and drained queues.
+// unreadKeys returns the keys whose final reads have failed on all nodes without damage. It leaves out those that are known to have no
+// acknowledged write, because nothing can be missing from them.
 func unreadKeys(rec Recorded) []*keyReads {
 	unread := slices.DeleteFunc(finalKeys(withoutDamagedNodes(rec), 0), (*keyReads).wasRead)
 	if len(unread) == 0 {
@@ -150,10 +131,9 @@ func unreadKeys(rec Recorded) []*keyReads {
 	}
 
 	written := writtenKeys(rec.History)
-	drained := drainedQueues(rec.History)
 	mayHaveData := func(key string) bool {
 		acknowledged, used := written[key]
-		return acknowledged && !drained[key] || !used
+		return acknowledged || !used
 	}
 	return slices.DeleteFunc(unread, func(k *keyReads) bool { return len(k.keys) > 0 && !slices.ContainsFunc(k.keys, mayHaveData) })
 }

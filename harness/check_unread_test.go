@@ -7,7 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-func TestAQueueWhoseFinalDequeueFailsIsUnreadUnlessItWasDrained(t *testing.T) {
+func TestADrainedQueueCountsAsReadOnlyIfItsFinalDequeueWasNotRetried(t *testing.T) {
 	for dequeued, wantUnread := range map[int64]int{1: 1, 2: 0} {
 		var h history.History
 		add := func(f string, outcome history.Type) *history.Pair {
@@ -23,7 +23,10 @@ func TestAQueueWhoseFinalDequeueFailsIsUnreadUnlessItWasDrained(t *testing.T) {
 		}
 		add("dequeue", history.Fail).Final = true
 
-		if unread := unreadKeys(Recorded{History: h}); len(unread) != wantUnread {
+		if unread := unreadWithoutRetries(Recorded{History: h}); len(unread) != wantUnread {
+			t.Errorf("after %d of 2 elements, %d keys are unread without retries", dequeued, len(unread))
+		}
+		if unread := unreadKeys(Recorded{History: h}); len(unread) != 1 {
 			t.Errorf("after %d of 2 elements, %d keys are unread", dequeued, len(unread))
 		}
 	}

@@ -31,12 +31,41 @@ func (res *Results) judgeUntestedRecovery(rec Recorded) {
 	if !slices.ContainsFunc(rec.History.Pairs, func(p history.Pair) bool { return p.Final && p.Answered() }) {
 		res.Coverage = append(res.Coverage, servedUntilTheEnd(rec))
 	}
-	// Without retries, a failure after a response says nothing: concurrent dequeues often abort each other.
-	if unread := slices.DeleteFunc(unreadKeys(rec), func(k *keyReads) bool { return k.responded }); len(unread) > 0 {
+	if unread := unreadWithoutRetries(rec); len(unread) > 0 {
 		l := unreadLapse(rec, unread)
 		l.doubt = "this run did not retry its final reads"
 		res.addLapse(rec, l)
 	}
+}
+
+// unreadWithoutRetries is [unreadKeys] for final reads that were made only once. Concurrent dequeues often abort each other, so a failure
+// says nothing about a queue that has also responded, or from which nothing is missing.
+func unreadWithoutRetries(rec Recorded) []*keyReads {
+	unread := unreadKeys(rec)
+	if len(unread) == 0 {
+		return nil
+	}
+	drained := drainedQueues(rec.History)
+	return slices.DeleteFunc(unread, func(k *keyReads) bool { return k.responded || drained[k.id.key] })
+}
+
+// drainedQueues says of each queue whether every acknowledged element has come out.
+func drainedQueues(h history.History) map[string]bool {
+	type element struct{ queue, value string }
+	taken := map[element]bool{}
+	drained := map[string]bool{}
+	for i := range h.Pairs {
+		if p := &h.Pairs[i]; p.Access() == history.Takes && p.Outcome == history.OK {
+			taken[element{p.Key, fmt.Sprint(p.Output)}] = true
+			drained[p.Key] = true
+		}
+	}
+	for i := range h.Pairs {
+		if p := &h.Pairs[i]; drained[p.Key] && p.Stores() && p.Outcome == history.OK {
+			drained[p.Key] = taken[element{p.Key, fmt.Sprint(p.Input)}]
+		}
+	}
+	return drained
 }
 
 // outageInHistory looks for operations that kept failing after the last heal. If there are too few to tell, it finds nothing, and
