@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -223,12 +224,18 @@ func (w *web) send(ctx context.Context, by *http.Transport, r request) (*respons
 	}
 }
 
+// successLine matches the beginning of a response with a 2xx status.
+var successLine = regexp.MustCompile(`^HTTP/1\.\d 2\d\d`)
+
 // roundTrip sends a request once. The location is nil if the response has no valid one.
 func roundTrip(by *http.Transport, request *http.Request) (_ *response, location *url.URL, err error) {
 	var conn *watched.Conn
 	trace := &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) { conn = info.Conn.(*watched.Conn) }}
 	ctx := httptrace.WithClientTrace(request.Context(), trace)
 	received, err := by.RoundTrip(request.WithContext(ctx))
+	if err != nil && conn != nil && successLine.MatchString(conn.Head()) { // the headers could not be read
+		return nil, nil, conn.Blame(ctx, err)
+	}
 	if err != nil {
 		return nil, nil, err
 	}

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"strconv"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/targets/internal/watched"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -22,10 +22,11 @@ type Client struct {
 
 // session is a channel on a connection of its own.
 type session struct {
-	raw      net.Conn
+	raw      *watched.Conn
 	conn     *amqp.Connection
 	channel  *amqp.Channel    // nil until it is open
 	returned chan amqp.Return // the messages that no queue took; the broker confirms these, too
+	closed   chan *amqp.Error // says why the driver closed the connection
 	declared map[string]bool
 }
 
@@ -48,13 +49,13 @@ func (c *Client) try(ctx context.Context, do func(*session) error) error {
 		if err != nil {
 			return err
 		}
-		c.session = &session{raw: raw, declared: map[string]bool{}}
+		c.session = &session{raw: &watched.Conn{Conn: raw}, declared: map[string]bool{}}
 	}
 	s := c.session
 	defer context.AfterFunc(ctx, func() { _ = s.raw.Close() })()
 	err := harness.NotApplied(s.open())
 	if err == nil {
-		err = do(s)
+		err = s.explain(ctx, do(s))
 	}
 	if err != nil {
 		_ = c.Close()
@@ -73,11 +74,28 @@ func (s *session) open() (err error) {
 	if s.conn, err = amqp.Open(s.raw, amqp.Config{SASL: []amqp.Authentication{guest}, Vhost: "/", Locale: "en_US"}); err != nil {
 		return err
 	}
+	s.closed = s.conn.NotifyClose(make(chan *amqp.Error, 1))
 	if s.channel, err = s.conn.Channel(); err != nil {
 		return err
 	}
 	s.returned = s.channel.NotifyReturn(make(chan amqp.Return, 1))
 	return s.channel.Confirm(false)
+}
+
+// explain marks the error of a call as malformed if the driver could not decode the response. It has the same code for that as for a
+// broken connection.
+func (s *session) explain(ctx context.Context, err error) error {
+	if err == nil || errors.Is(err, harness.ErrNotApplied) {
+		return err
+	}
+	select {
+	case cause := <-s.closed:
+		if cause != nil && !cause.Server && cause.Code == amqp.FrameError {
+			return s.raw.Blame(ctx, err)
+		}
+	default:
+	}
+	return err
 }
 
 // declare makes a quorum queue, unless there is one. Its error wraps harness.ErrNotApplied.

@@ -6,7 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"sync/atomic"
+	"sync"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -14,26 +14,53 @@ import (
 // Conn is a connection that remembers whether a read or a write has failed. It belongs above TLS, which can end a stream by itself.
 type Conn struct {
 	net.Conn
-	isBroken atomic.Bool
+
+	mu       sync.Mutex
+	isBroken bool
+	head     []byte
 }
 
+// headSize is how much of a response a [Conn] remembers. It is enough for a status.
+const headSize = 16
+
 // Read implements [net.Conn].
-func (c *Conn) Read(b []byte) (int, error) { return c.note(c.Conn.Read(b)) }
+func (c *Conn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.isBroken = c.isBroken || err != nil
+	c.head = append(c.head, b[:min(n, headSize-len(c.head))]...)
+	return n, err
+}
 
 // Write implements [net.Conn].
-func (c *Conn) Write(b []byte) (int, error) { return c.note(c.Conn.Write(b)) }
+func (c *Conn) Write(b []byte) (int, error) {
+	c.mu.Lock()
+	c.head = c.head[:0]
+	c.mu.Unlock()
 
-func (c *Conn) note(n int, err error) (int, error) {
-	if err != nil {
-		c.isBroken.Store(true)
-	}
+	n, err := c.Conn.Write(b)
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.isBroken = c.isBroken || err != nil
 	return n, err
+}
+
+// Head returns the first few bytes that have arrived since the latest write began.
+func (c *Conn) Head() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return string(c.head)
 }
 
 // Blame wraps [harness.ErrMalformed] around the error with which a driver failed to read a response, unless the connection has broken or
 // ctx has ended. The error must not be one that the server has sent.
 func (c *Conn) Blame(ctx context.Context, err error) error {
-	if err == nil || c.isBroken.Load() || ctx.Err() != nil {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err == nil || c.isBroken || ctx.Err() != nil {
 		return err
 	}
 	return fmt.Errorf("%w: %w", harness.ErrMalformed, err)
