@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/capsize-dev/capsize/cmd/internal/objects"
 )
 
 const (
@@ -34,7 +36,7 @@ type server struct {
 
 // call is a request that a node is serving.
 type call struct {
-	request
+	objects.Request
 	*server
 	out       http.ResponseWriter
 	forwarded bool
@@ -91,7 +93,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	c := &call{
-		request: request{Method: r.Method, Path: r.URL.Path, Query: r.URL.Query(), Body: string(body)},
+		Request: objects.Request{Method: r.Method, Path: r.URL.Path, Query: r.URL.Query(), Body: string(body)},
 		server:  s, out: w, forwarded: r.Header.Get(forwardedHeader) != "", number: s.requests.Add(1),
 	}
 	if s.way.intercept == nil || !s.way.intercept(c) {
@@ -105,7 +107,7 @@ func (c *call) serve() {
 		c.forward()
 		return
 	}
-	result, status := c.store.perform(c.request)
+	result, status := c.store.perform(c.Request)
 	c.out.WriteHeader(status)
 	if result != nil {
 		_ = json.NewEncoder(c.out).Encode(result) // the client may have given up

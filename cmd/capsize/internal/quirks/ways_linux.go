@@ -39,13 +39,13 @@ var ways = slices.Concat(brokenWays, oddWays)
 
 var brokenWays = []way{
 	{name: "read-only", want: noRecovery, intercept: func(c *call) bool {
-		return c.restarted && !c.isRead() && c.refuse(http.StatusServiceUnavailable, "another writer holds LOCK")
+		return c.restarted && !c.IsRead() && c.refuse(http.StatusServiceUnavailable, "another writer holds LOCK")
 	}},
 	{name: "deadlocked", want: noRecovery, intercept: func(c *call) bool {
 		return c.restarted && c.hang()
 	}},
 	{name: "one-key-unreadable", want: noRecovery, intercept: func(c *call) bool {
-		isCorrupt := c.restarted && c.store != nil && slices.Contains(c.keys(), c.store.firstKey)
+		isCorrupt := c.restarted && c.store != nil && slices.Contains(c.Keys(), c.store.firstKey)
 		return isCorrupt && c.refuse(http.StatusInternalServerError, "corrupt record")
 	}},
 	{name: "one-follower-stuck", want: noRecovery, intercept: func(c *call) bool {
@@ -65,13 +65,13 @@ var brokenWays = []way{
 	{name: "read-only-later", want: noRecovery, intercept: func(c *call) bool {
 		const writesAfterRestart = 5
 		isFull := c.restarted && c.store != nil && c.number > writesAfterRestart
-		return isFull && !c.isRead() && c.refuse(http.StatusInsufficientStorage, "no free segment")
+		return isFull && !c.IsRead() && c.refuse(http.StatusInsufficientStorage, "no free segment")
 	}},
 	{name: "follower-forwards-only-reads", want: noRecovery, intercept: func(c *call) bool {
-		return c.restarted && c.node == "n2" && !c.isRead() && c.hang()
+		return c.restarted && c.node == "n2" && !c.IsRead() && c.hang()
 	}},
 	{name: "write-only", want: noRecovery, needsReads: true, intercept: func(c *call) bool {
-		return c.restarted && c.isRead() && c.refuse(http.StatusInternalServerError, "the index is missing")
+		return c.restarted && c.IsRead() && c.refuse(http.StatusInternalServerError, "the index is missing")
 	}},
 	{name: "files-in-shared-memory", want: lostData, losesPower: true, unsyncedIn: "/dev/shm"},
 }
@@ -104,7 +104,7 @@ var oddWays = []way{
 		return c.isRecovering() && c.refuse(http.StatusServiceUnavailable, "please wait")
 	}},
 	{name: "read-only-at-first", intercept: func(c *call) bool {
-		return c.isRecovering() && !c.isRead() && c.refuse(http.StatusLocked, "replaying the journal")
+		return c.isRecovering() && !c.IsRead() && c.refuse(http.StatusLocked, "replaying the journal")
 	}},
 	{name: "slower-than-the-timeout", intercept: func(c *call) bool {
 		if c.isRecovering() && !c.forwarded {
@@ -114,7 +114,7 @@ var oddWays = []way{
 	}},
 	{name: "primary-becomes-replica", needsReads: true, intercept: func(c *call) bool {
 		writer := map[bool]string{false: "n1", true: "n2"}[c.restarted]
-		return c.node != writer && !c.forwarded && !c.isRead() && c.refuse(http.StatusForbidden, "this is a read-only replica")
+		return c.node != writer && !c.forwarded && !c.IsRead() && c.refuse(http.StatusForbidden, "this is a read-only replica")
 	}},
 	{name: "scratch-files", losesPower: true, intercept: func(c *call) bool {
 		_ = os.WriteFile("/tmp/last-request", []byte(c.Path), 0o600) // nothing depends on it

@@ -27,13 +27,18 @@ func superviseWorkers(signal syscall.Signal) {
 
 // work makes the process die of a signal, which Go's runtime would otherwise handle.
 func work(signal string) error {
+	number, err := strconv.Atoi(signal)
+	if err != nil {
+		return err
+	}
+
 	const signalSetSize = 8
 	var defaultAction [4]uint64
-	_, _, errno := syscall.RawSyscall6(syscall.SYS_RT_SIGACTION, uintptr(number(signal)), uintptr(unsafe.Pointer(&defaultAction)), 0, signalSetSize, 0, 0)
+	_, _, errno := syscall.RawSyscall6(syscall.SYS_RT_SIGACTION, uintptr(number), uintptr(unsafe.Pointer(&defaultAction)), 0, signalSetSize, 0, 0)
 	if errno != 0 {
 		return errno
 	}
-	err := syscall.Kill(os.Getpid(), syscall.Signal(number(signal)))
+	err = syscall.Kill(os.Getpid(), syscall.Signal(number))
 	time.Sleep(time.Minute)
 	return err
 }

@@ -21,6 +21,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/capsize-dev/capsize/cmd/internal/objects"
 )
 
 const (
@@ -62,15 +64,15 @@ func (p *primary) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	request := objects.Request{Method: r.Method, Path: r.URL.Path, Query: r.URL.Query(), Body: string(body)}
 	isRead := r.Method == http.MethodGet
 	if p.committed == nil || p.sessions == nil && !isRead {
 		http.Error(w, "not every node is available", http.StatusLocked)
 		return
 	}
 	s := decode(p.committed)
-	result, status := s.apply(r, body)
+	result, status := s.Apply(request)
 	if !isRead && status == http.StatusOK {
-		s.Version++
 		if err := p.commit(encode(s)); err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			return
