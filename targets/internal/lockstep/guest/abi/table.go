@@ -182,7 +182,7 @@ var Table = [...]Row{
 	},
 	{
 		Kind: Call, Treatment: Optional, Handler: Fail,
-		Note:    "It needs Linux 6.6, so Go and glibc fall back to fchmodat.",
+		Note:    "Linux has it only since version 6.6.",
 		Members: []Member{{"fchmodat2", SysFchmodat2}},
 	},
 	{
