@@ -67,8 +67,8 @@ const (
 	CallRefused EventKind = "call-refused"
 	// NodeThreaded means that a supervised server has started a thread. Its threads switch only at system calls.
 	NodeThreaded EventKind = "threaded"
-	// StateOutsideDisk means that the node keeps its state in files on which disk faults do not act, so that these faults do not count
-	// for its role. Text names the files and says what to change.
+	// StateOutsideDisk means that the node may keep its state in files on which disk faults do not act, so that these faults do not count
+	// for its role. Text names the files and says what to change, or why they could not be listed.
 	StateOutsideDisk EventKind = "state-outside-disk"
 )
 

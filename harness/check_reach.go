@@ -45,7 +45,7 @@ func (res *Results) judgeReach(rec Recorded, idle []idleFault) {
 	for _, s := range rec.History.Strikes {
 		e, ok := stateOutOfReach(s, rec)
 		if ok && slices.ContainsFunc(idle, func(f idleFault) bool { return f.name == s.Fault }) {
-			rule := CoverageRule{Rule: StateOnDisk, Detail: s.Fault + " could not reach the system's state: " + e.Text}
+			rule := CoverageRule{Rule: StateOnDisk, Detail: s.Fault + " may not have reached the system's state: " + e.Text}
 			res.Coverage = slices.Insert(res.Coverage, 0, rule)
 			return
 		}

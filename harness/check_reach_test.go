@@ -75,7 +75,7 @@ func TestAFaultCountsOnlyIfItCouldReachTheState(t *testing.T) {
 				if res.Verdict != Valid || strings.Contains(strings.Join(res.Notes, " "), files) != c.optional {
 					t.Errorf("%s: %s, notes %q", res.Verdict, res.Reason, res.Notes)
 				}
-			case res.Verdict != Unknown || !strings.Contains(res.Reason, "could not reach the system's state: "+files):
+			case res.Verdict != Unknown || !strings.Contains(res.Reason, "may not have reached the system's state: "+files):
 				t.Errorf("%s: %s", res.Verdict, res.Reason)
 			}
 		})

@@ -154,8 +154,8 @@ func (r *run) stop(ctx context.Context) (stopped func() error) {
 	if r.cluster == nil {
 		return redactFiles
 	}
-	r.surveyAfterFaults(ctx)
 	r.searchLogs()
+	r.surveyAfterFaults(ctx)
 	waiting, cancel := context.WithDeadline(context.WithoutCancel(ctx), r.ended.Add(stoppedBy))
 	done := make(chan error, 1)
 	go func() {

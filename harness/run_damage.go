@@ -29,16 +29,15 @@ func (r *run) readAroundDamage(ctx context.Context, final Generator, d damage) e
 		}
 	}
 	limit := damagedReadTime + AboutOf(r.test.Target).Failover
-	first, second := twice(final)
 
 	if len(running) > 0 {
 		r.moveWorkers(down)
-		if second == nil {
-			return r.readInTheEnd(ctx, first)
+		if r.finalReadsAgain == nil {
+			return r.readInTheEnd(ctx, final)
 		}
 		reading, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
-		if err := r.readInTheEnd(reading, first); err != nil || ctx.Err() != nil {
+		if err := r.readInTheEnd(reading, final); err != nil || ctx.Err() != nil {
 			return err
 		}
 		if err := r.stopDamaged(ctx, running, limit); err != nil {
@@ -46,14 +45,14 @@ func (r *run) readAroundDamage(ctx context.Context, final Generator, d damage) e
 			return nil
 		}
 		defer restartDamaged(ctx, running)
-		first = second()
+		final = r.finalReadsAgain()
 		r.ended = time.Now()
 		r.recoverBy = r.recoveryDeadline()
 	}
 
 	r.info.DamagedDown = time.Since(r.info.Origin)
 	r.moveWorkers(d.nodes())
-	return r.readInTheEnd(ctx, first)
+	return r.readInTheEnd(ctx, final)
 }
 
 // restartDamaged undoes [run.stopDamaged], so that recovery is tested on the cluster as the faults left it.

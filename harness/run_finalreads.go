@@ -51,11 +51,10 @@ func (r *run) readOnce(ctx context.Context, calls Generator) {
 func (r *run) readAdaptively(ctx context.Context, final Generator) error {
 	r.info.FinalAdaptive = true
 	r.readOnce(ctx, final)
-	_, restart := twice(final)
-	if restart == nil {
+	if r.finalReadsAgain == nil {
 		return nil
 	}
-	return r.retryUnread(ctx, restarted(restart))
+	return r.retryUnread(ctx, restarted(r.finalReadsAgain))
 }
 
 // readInTheEnd makes the final reads, and retries those that fail. It repeats all of them while nodes that must converge have not, or while

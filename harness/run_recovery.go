@@ -67,16 +67,22 @@ func (r *run) testRecovery(ctx context.Context, loaded *load) error {
 		from: loaded.calls, began: loaded.start, info: &r.info, normal: normalServiceOf(h, r.info),
 		latest: map[int]history.Pair{}, pauses: map[int]time.Duration{}, served: service{},
 	}
-	resumed := r.nextRound(calls)
-	resumed.meter = &meter{}
-	resumed.recorder = history.NewRecorder(io.Discard, loaded.origin)
-	resumed.run(testing)
+	r.runUnrecorded(testing, calls)
 	r.postponeDeadlines(readBy)
 
 	if ctx.Err() == nil {
 		r.info.Recovery = &RecoveryTest{End: time.Since(loaded.origin), Attempts: calls.served}
 	}
-	return resumed.recorder.Close()
+	return nil
+}
+
+// runUnrecorded makes calls that are part of neither the history nor the metrics.
+func (r *run) runUnrecorded(ctx context.Context, calls Generator) {
+	round := r.nextRound(calls)
+	round.meter = &meter{}
+	round.recorder = history.NewRecorder(io.Discard, round.origin)
+	round.run(ctx)
+	_ = round.recorder.Close() // it has written nothing
 }
 
 func later(a, b time.Time) time.Time {

@@ -48,7 +48,8 @@ const (
 //  6. The history is read back from disk and judged, while the cluster is stopped. Then results.json is written.
 //
 // The target cannot hold up the run: steps 4 to 6 end at most 90 seconds after the load, plus twice the cluster's start time and twice its
-// About.Failover. Only a long check, a long OpTimeout, final reads without damaged nodes, or a simulation can take longer.
+// About.Failover. Only a long check, a long OpTimeout, final reads without damaged nodes, the search for files that disk faults miss, or a
+// simulation can take longer.
 // If ctx ends during the load, Run skips step 5, judges the operations recorded so far, and sets
 // Results.Interrupted. If ctx ends while the history is judged, the checker has 20 more seconds to finish.
 //
@@ -183,6 +184,8 @@ type run struct {
 	lastRound *load // the load, or the latest round of final reads
 	recorder  *history.Recorder
 	follower  *history.Follower // reads what the recorder has written
+	// finalReadsAgain returns the final reads once more. It is nil if there are none, or if they cannot be repeated.
+	finalReadsAgain func() Generator
 
 	events   *eventLog
 	happened occurrences // for the faults that wait for an event
@@ -344,6 +347,7 @@ func (r *run) readFinally(ctx context.Context, final Generator) error {
 	}
 	r.watcher.phase(PhaseFinal, doing, 0)
 	r.info.FinalStart = time.Since(r.info.Origin)
+	final, r.finalReadsAgain = twice(final)
 	if d := damageIn(r.lanes.snapshot()); len(d) > 0 {
 		return r.readAroundDamage(ctx, final, d)
 	}

@@ -6,7 +6,7 @@ import "context"
 // [StateOutsideDisk]. Both methods have their own timeouts.
 type fileSurveyor interface {
 	SurveyBeforeFaults(ctx context.Context)
-	SurveyAfterFaults(ctx context.Context)
+	SurveyAfterFaults(ctx context.Context, readAgain func(context.Context))
 }
 
 // surveyBeforeFaults lets the cluster look at its files while no fault has disturbed them. Only the first call does anything. The
@@ -21,7 +21,20 @@ func (l *lanes) surveyBeforeFaults(ctx context.Context) {
 // surveyAfterFaults lets the cluster report where its state is, unless the run has ended early.
 func (r *run) surveyAfterFaults(ctx context.Context) {
 	surveyor, ok := r.cluster.(fileSurveyor)
-	if ok && r.lanes != nil && r.lanes.surveyed.Load() && r.lost.Err() == nil && ctx.Err() == nil {
-		surveyor.SurveyAfterFaults(ctx)
+	if !ok || r.info.Recovery == nil || !r.lanes.surveyed.Load() || r.lost.Err() != nil || ctx.Err() != nil {
+		return
 	}
+	surveyor.SurveyAfterFaults(ctx, r.readAgain)
+	r.postponeDeadlines(readBy)
+}
+
+// readAgain repeats the final reads without recording them.
+func (r *run) readAgain(ctx context.Context) {
+	if r.finalReadsAgain == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, readBy-settledBy)
+	defer cancel()
+	r.runUnrecorded(ctx, r.finalReadsAgain())
+	r.lastRound.closing.Wait()
 }

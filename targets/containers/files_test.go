@@ -89,14 +89,15 @@ func TestFilesOutsideTheDiskOfAContainerAreReported(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		env   harness.Env
-		files string
+		files string // that the server writes
+		reads string // that it reads after a restart
 		want  string
 	}{
 		"outside": {
-			harness.Env{DisksDamaged: true, ClocksShift: true}, "/srv/volume/a /usr/share/layer/b",
+			harness.Env{DisksDamaged: true, ClocksShift: true}, "/data/store/db/log /srv/volume/a /usr/share/layer/b", "/srv/volume/a /usr/share/layer/b",
 			"[n1 writes /srv/volume/a, /usr/share/layer/b, outside /data; keep its files there, or change the target's data directory]",
 		},
-		"inside": {harness.Env{DiskLimit: 8 << 20}, "/data/store/db/journal /tmp/log", "[]"},
+		"inside": {harness.Env{DiskLimit: 8 << 20}, "/data/store/db/journal /tmp/log", "/data/store/db/journal", "[]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -111,9 +112,13 @@ func TestFilesOutsideTheDiskOfAContainerAreReported(t *testing.T) {
 			}
 
 			n := startWithVolumes(t, c.env)
-			wantOutput(t, n, "for file in "+c.files+"; do echo text >$file; done", "")
+			write := "for file in " + c.files + "; do echo text >>$file; done"
+			wantOutput(t, n, write, "")
 			n.Cluster().SurveyBeforeFaults(t.Context())
-			n.Cluster().SurveyAfterFaults(t.Context())
+			wantOutput(t, n, write, "")
+			n.Cluster().SurveyAfterFaults(t.Context(), func(context.Context) {
+				wantOutput(t, n, "echo started >>/tmp/log; cat "+c.reads+" >/dev/null", "")
+			})
 
 			mu.Lock()
 			defer mu.Unlock()

@@ -15,8 +15,8 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/survey"
 )
 
-// surveyTimeout is how long a survey of all nodes may take.
-const surveyTimeout = 10 * time.Second
+// surveyTimeout is how long a survey of all nodes, or a trial, may take. A busy container engine needs seconds to start a helper.
+const surveyTimeout = time.Minute
 
 // surveys holds what is known about the files of a node. See package survey.
 type surveys struct {
@@ -24,11 +24,15 @@ type surveys struct {
 	started time.Time        // when the server that was surveyed first had started
 	last    survey.Timestamp // of the latest survey; 0 if there was none
 	found   *survey.Node     // nil before the second survey
+	failure error            // of the first survey that failed although the server was running
 }
+
+// surveyRecorder stores the result of a survey. It is called with the lock held, and with the state of the server.
+type surveyRecorder func(*surveys, survey.Result, State)
 
 // surveyAtStart takes the first survey, once the cluster is ready.
 func (d *deployment) surveyAtStart(ctx context.Context) error {
-	d.surveyAll(ctx, func(s *surveys, result survey.Result, now State) { s.started = now.Started })
+	d.surveyAll(ctx, func(s *surveys, _ survey.Result, now State) { s.started = now.Started })
 	return nil
 }
 
@@ -43,8 +47,8 @@ func (d *deployment) SurveyBeforeFaults(ctx context.Context) {
 }
 
 // SurveyAfterFaults reports the servers that keep their state where disk faults do not act, as harness.StateOutsideDisk events. The
-// harness calls it at the end of the run.
-func (d *deployment) SurveyAfterFaults(ctx context.Context) {
+// harness calls it last, because it may restart a node of each role, after which it calls readAgain and reports no more crashes.
+func (d *deployment) SurveyAfterFaults(ctx context.Context, readAgain func(context.Context)) {
 	d.surveyAll(ctx, func(s *surveys, result survey.Result, now State) {
 		if s.found != nil {
 			s.found.End = result
@@ -52,26 +56,20 @@ func (d *deployment) SurveyAfterFaults(ctx context.Context) {
 		}
 	})
 	for _, c := range d.roles {
-		c.reportStateOutside()
+		c.reportStateOutside(ctx, readAgain)
 	}
 }
 
-// surveyAll surveys each node whose server is running, if the run has disk faults, and calls record with the result.
-func (d *deployment) surveyAll(ctx context.Context, record func(*surveys, survey.Result, State)) {
-	host, ok := d.host.(injector.Files)
-	if !ok || !d.env.HasDiskFaults() {
+// surveyAll surveys each node whose server is running, if the run has disk faults.
+func (d *deployment) surveyAll(ctx context.Context, record surveyRecorder) {
+	if _, ok := d.host.(injector.Files); !ok || !d.env.HasDiskFaults() {
 		return
-	}
-	take := func(ctx context.Context, n *Node) {
-		if err := n.survey(ctx, host, record); err != nil && !n.hasExited(ctx) {
-			n.note("cannot tell whether %s keeps its files where disk faults act: %v", n.name, cmp.Or(ctx.Err(), err))
-		}
 	}
 
 	// A survey must not change a simulated history, which goroutines and timers would do.
 	if _, isSimulated := d.host.(injector.Simulator); isSimulated {
 		for _, n := range d.allNodes {
-			take(ctx, n)
+			n.survey(ctx, n.surveyed().Load.Paths(), record)
 		}
 		return
 	}
@@ -79,36 +77,35 @@ func (d *deployment) surveyAll(ctx context.Context, record func(*surveys, survey
 	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
 	_ = inParallel(d.allNodes, func(n *Node) error {
-		take(ctx, n)
+		n.survey(ctx, n.surveyed().Load.Paths(), record)
 		return nil
 	})
 }
 
-func (n *Node) survey(ctx context.Context, host injector.Files, record func(*surveys, survey.Result, State)) error {
+// survey calls record if the node's server is running and its files can be surveyed. The result includes the files to follow.
+func (n *Node) survey(ctx context.Context, follow []string, record surveyRecorder) {
 	processes := n.made()
 	if len(processes) == 0 {
-		return nil
+		return
 	}
-	now, err := n.cluster.host.State(ctx, processes[0].id)
-	if err != nil || !now.Running {
-		return err
-	}
-
 	s := &n.surveys
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	request := survey.Request{Disk: n.cluster.spec.Data, Since: s.last}
-	if s.found != nil {
-		request.Follow = s.found.Load.Paths()
-	}
-	result, err := host.SurveyFiles(ctx, n.name, processes[0].id, request)
-	if err != nil {
-		return err
+
+	var result survey.Result
+	now, err := n.cluster.host.State(ctx, processes[0].id)
+	if err == nil && now.Running {
+		request := survey.Request{Disk: n.cluster.spec.Data, Since: s.last, Follow: follow}
+		result, err = n.cluster.host.(injector.Files).SurveyFiles(ctx, n.name, processes[0].id, request)
 	}
 
-	record(s, result, now)
-	s.last = result.Now
-	return nil
+	switch {
+	case err == nil && now.Running:
+		record(s, result, now)
+		s.last = result.Now
+	case err != nil && !n.hasExited(ctx):
+		s.failure = cmp.Or(s.failure, ctx.Err(), err)
+	}
 }
 
 // surveyed returns what the surveys of the node have found so far.
@@ -121,21 +118,66 @@ func (n *Node) surveyed() survey.Node {
 	return *n.surveys.found
 }
 
-func (c *Cluster) reportStateOutside() {
-	found := make([]survey.Node, len(c.nodes))
-	for i, n := range c.nodes {
-		found[i] = n.surveyed()
-	}
+// unsurveyed returns a node whose survey has failed, and the cause, unless another node can stand for it.
+func (c *Cluster) unsurveyed() (failed *Node, cause error) {
+	for _, n := range c.nodes {
+		n.surveys.mu.Lock()
+		failure := n.surveys.failure
+		hasResult := n.surveys.found != nil
+		n.surveys.mu.Unlock()
 
-	for i, paths := range survey.StateOutside(found) {
-		for _, inMemory := range []bool{false, true} {
-			isElsewhere := func(path string) bool { return strings.HasPrefix(path, server.SharedMemory+"/") != inMemory }
-			if files := slices.DeleteFunc(slices.Clone(paths), isElsewhere); len(files) > 0 {
-				n := c.nodes[i]
-				c.env.Event(harness.Event{Kind: harness.StateOutsideDisk, Node: n.name, Text: n.describeOutside(files), InMemory: inMemory})
-			}
+		switch {
+		case failure == nil && hasResult:
+			return nil, nil
+		case failure != nil && failed == nil:
+			failed = n
+			cause = failure
 		}
 	}
+	return failed, cause
+}
+
+func (c *Cluster) reportStateOutside(ctx context.Context, readAgain func(context.Context)) {
+	if n, cause := c.unsurveyed(); n != nil {
+		text := fmt.Sprintf("the files of %s could not be listed: %v", n.name, cause)
+		c.env.Event(harness.Event{Kind: harness.StateOutsideDisk, Node: n.name, Text: printable(text)})
+		return
+	}
+
+	var found []survey.Node
+	for _, n := range c.nodes {
+		found = append(found, n.surveyed())
+	}
+	suspects := survey.SuspectsOf(found)
+	if len(suspects.Paths) == 0 {
+		return
+	}
+	n := c.nodes[suspects.Node]
+	state := suspects.State(n.tryRestart(ctx, suspects.Paths, readAgain))
+	for _, inMemory := range []bool{false, true} {
+		isElsewhere := func(path string) bool { return strings.HasPrefix(path, server.SharedMemory+"/") != inMemory }
+		if files := slices.DeleteFunc(slices.Clone(state), isElsewhere); len(files) > 0 {
+			c.env.Event(harness.Event{Kind: harness.StateOutsideDisk, Node: n.name, Text: n.describeOutside(files), InMemory: inMemory})
+		}
+	}
+}
+
+// tryRestart restarts the node, has the data read again, and returns a survey of some files. That is the zero value if the node did not
+// become ready.
+func (n *Node) tryRestart(ctx context.Context, paths []string, readAgain func(context.Context)) (after survey.Result) {
+	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
+	defer cancel()
+
+	// The plan has no such restart, so a crash that it causes is no finding.
+	n.cluster.unwatch()
+	n.cluster.watching.Wait()
+
+	if n.Kill(ctx) != nil || n.Restart(ctx) != nil || n.Until(ctx, n.cluster.spec.Ready) != nil {
+		return after
+	}
+	readAgain(ctx)
+	n.survey(ctx, paths, func(_ *surveys, result survey.Result, _ State) { after = result })
+	return after
 }
 
 // describeOutside says which files of the node are outside its disk, and what to change.

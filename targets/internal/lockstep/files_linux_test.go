@@ -30,7 +30,9 @@ func testFilesOutside(t *testing.T, base plan) {
 	}{
 		"a journal in /tmp":             {"-dir /tmp", "unplug", harness.Unknown},
 		"with metadata on the disk":     {"-dir /tmp -metadata -clutter", "unplug", harness.Unknown},
-		"a full disk":                   {"-dir /tmp", "fill", harness.Unknown},
+		"a snapshot in /tmp":            {"-dir /tmp -metadata -rewrite", "unplug", harness.Unknown},
+		"a file that is read on demand": {"-dir /tmp -metadata -reread", "unplug", harness.Unknown},
+		"a full disk":                   {"-dir /tmp -metadata", "fill", harness.Unknown},
 		"other files in /tmp":           {"-sync -clutter", "unplug", harness.Valid},
 		"a power loss empties /dev/shm": {"-dir /dev/shm -sync", "unplug", harness.Invalid},
 		"a kill does not":               {"-dir /dev/shm", "kill", harness.Valid},

@@ -10,28 +10,27 @@ type Node struct {
 	Restarted bool
 }
 
-// StateOutside returns, for each of the nodes of one role, the sorted paths of the files outside its disk that hold its state.
-//
-// If the nodes used their disks, a file elsewhere counts only if it behaves like a journal. If they did not, every file that they
-// wrote while serving counts, unless a restart has shown that the server does not need it.
-func StateOutside(role []Node) [][]string {
-	usedDisks := slices.ContainsFunc(role, Node.usedDisk)
-	anyRestarted := slices.ContainsFunc(role, func(n Node) bool { return n.Restarted })
+// Suspects are the files outside the disk of one node that may hold its state. A trial decides: the server is restarted, the data is
+// read again, and another survey shows which of the files the server has read.
+type Suspects struct {
+	Node  int      // the index of the node in its role
+	Paths []string // sorted
 
-	all := make([][]string, len(role))
+	before    Result // the survey that precedes the trial
+	usedDisks bool   // some node of the role wrote to its disk while it was serving
+}
+
+// SuspectsOf returns those of the node that has the most. The nodes of a role run the same server, so one stands for all.
+func SuspectsOf(role []Node) Suspects {
+	most := Suspects{usedDisks: slices.ContainsFunc(role, Node.usedDisk)}
 	for i, n := range role {
-		switch {
-		case n.Restarted && usedDisks:
-			all[i] = n.filter(isJournal)
-		case n.Restarted:
-			all[i] = n.filter(mayBeNeeded)
-		case !usedDisks && !anyRestarted: // otherwise the nodes that restarted have the better evidence
-			all[i] = append(n.Load.Paths(), n.End.Paths()...)
+		if paths := n.writtenWhileServing(most.usedDisks); len(paths) > len(most.Paths) {
+			most.Node = i
+			most.Paths = paths
+			most.before = n.End
 		}
-		slices.Sort(all[i])
-		all[i] = slices.Compact(all[i])
 	}
-	return all
+	return most
 }
 
 // usedDisk reports whether the server wrote to its disk while it was serving. After a restart, a write may be that of the startup,
@@ -46,27 +45,29 @@ func (n Node) usedDisk() bool {
 	return n.End.DiskWritten
 }
 
-// filter returns the paths of the files that were written before the first fault and satisfy a predicate. Its second argument is the
-// same file at the end of the run, or the zero value if it is gone or was replaced.
-func (n Node) filter(isState func(before, after File) bool) []string {
-	var paths []string
-	for _, before := range n.Load.Files {
-		var after File
-		isSame := func(f File) bool { return f.Path == before.Path && f.Identity == before.Identity }
-		if i := slices.IndexFunc(n.End.Files, isSame); i >= 0 {
-			after = n.End.Files[i]
-		}
-		if isState(before, after) {
-			paths = append(paths, before.Path)
-		}
+// writtenWhileServing returns the sorted paths of the files that the server wrote in order to serve requests. Beside a disk that is in
+// use, a file must have been written in both periods, unlike a cache of code.
+func (n Node) writtenWhileServing(usedDisks bool) []string {
+	paths := n.Load.Paths()
+	switch {
+	case usedDisks:
+		paths = slices.DeleteFunc(paths, func(path string) bool { return !n.End.file(path).Written })
+	case !n.Restarted: // otherwise the second period includes a startup
+		paths = append(paths, n.End.Paths()...)
 	}
-	return paths
+	slices.Sort(paths)
+	return slices.Compact(paths)
 }
 
-// isJournal reports whether a file kept growing, and was read only because of a restart. A log is never read, a scratch file is also
-// read without a restart, and a cache of code does not grow.
-func isJournal(before, after File) bool {
-	return before.Access == Unread && after.Access == Read && after.Size > before.Size
+// State returns the paths of the suspects that hold state, given the survey after the trial. That is the zero value if the trial failed.
+//
+// A file that the trial has not decided on counts only if the disks were idle, because the state is then either there or in memory.
+func (s Suspects) State(trial Result) []string {
+	return slices.DeleteFunc(slices.Clone(s.Paths), func(path string) bool {
+		after := trial.file(path)
+		if after.Access == Unknown || after.Identity != s.before.file(path).Identity {
+			return s.usedDisks
+		}
+		return after.Access == Unread
+	})
 }
-
-func mayBeNeeded(_, after File) bool { return after.Access != Unread }

@@ -2,10 +2,13 @@
 //
 // It uses the timestamps of files, which every runtime can see without tracing the server. A node is surveyed three times: when the
 // cluster is ready, before the first fault, and at the end of the run. The server does not start between the first two surveys, so
-// the second one sees what it wrote in order to serve requests, but not its pid file, its configuration or its caches of code.
+// the second one sees what it wrote in order to serve requests, but not its pid file or its configuration. If it wrote any such file
+// outside its disk, a restart after the run shows whether it needs that file: see [Suspects].
 //
 // This package is compiled into cmd/capsize-node, so it imports no other capsize package.
 package survey
+
+import "slices"
 
 // Request asks what a node has done to its files since the previous survey.
 type Request struct {
@@ -44,7 +47,7 @@ const maxFiles = 100
 type File struct {
 	Path     string   `json:"path"`
 	Identity Identity `json:"identity"`
-	Size     int64    `json:"size"`
+	Written  bool     `json:"written"` // since the previous survey
 	Access   Access   `json:"access"`
 }
 
@@ -59,10 +62,19 @@ type Access string
 
 // The values of Access.
 const (
-	Unknown Access = "" // the file system does not record reads
+	Unknown Access = "" // the file system does not show it
 	Read    Access = "read"
 	Unread  Access = "unread"
 )
+
+// file returns the zero value if the result does not list the path.
+func (r Result) file(path string) File {
+	i := slices.IndexFunc(r.Files, func(f File) bool { return f.Path == path })
+	if i < 0 {
+		return File{}
+	}
+	return r.Files[i]
+}
 
 // Paths returns the paths of the files.
 func (r Result) Paths() []string {

@@ -135,10 +135,10 @@ func (w *walker) visitFile(name string, status unix.Statx_t) {
 		w.result.DiskBytes += int64(status.Size)
 	case status.Size == 0:
 	case slices.Contains(w.Follow, name):
-		w.list(name, status)
+		w.list(name, status, isWritten)
 	case isWritten && w.written < maxFiles:
 		w.written++
-		w.list(name, status)
+		w.list(name, status, isWritten)
 	}
 
 	if w.clearsTimes {
@@ -146,14 +146,17 @@ func (w *walker) visitFile(name string, status unix.Statx_t) {
 	}
 }
 
-func (w *walker) list(name string, status unix.Statx_t) {
-	file := File{Path: name, Identity: Identity{Inode: status.Ino}, Size: int64(status.Size)}
+func (w *walker) list(name string, status unix.Statx_t, isWritten bool) {
+	file := File{Path: name, Identity: Identity{Inode: status.Ino}, Written: isWritten}
 	if status.Mask&unix.STATX_BTIME != 0 {
 		file.Identity.Born = timestamp(status.Btime)
 	}
 
+	isFUSE := fileSystemType(w.root+name) == unix.FUSE_SUPER_MAGIC
 	switch accessed := timestamp(status.Atime); {
-	case !recordsReads(w.root + name):
+	case !recordsReads(w.root+name, isFUSE):
+		file.Access = Unknown
+	case isFUSE && isWritten: // the kernel reads a page in order to write a part of it
 		file.Access = Unknown
 	case accessed > max(w.Since, file.Identity.Born): // the creation sets it too
 		file.Access = Read
@@ -165,13 +168,19 @@ func (w *walker) list(name string, status unix.Statx_t) {
 
 // recordsReads tests whether a read changes the access time of a file. The options of the mount do not say so, if it is an overlay.
 // It leaves that time cleared, because Linux does not update an access time that is more recent than the last write.
-func recordsReads(name string) bool {
+//
+// A FUSE file system sees only the reads that miss the page cache. That of a container is empty after a restart.
+func recordsReads(name string, isFUSE bool) bool {
 	clearAccessTime := func() error { return setTimes(name, unix.Timespec{}, unix.Timespec{Nsec: unix.UTIME_OMIT}) }
 	if clearAccessTime() != nil {
 		return false
 	}
 
-	fd, err := unix.Open(name, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
+	flags := unix.O_RDONLY | unix.O_NOFOLLOW | unix.O_NONBLOCK | unix.O_CLOEXEC
+	if isFUSE {
+		flags |= unix.O_DIRECT
+	}
+	fd, err := unix.Open(name, flags, 0)
 	if err != nil {
 		return false
 	}
@@ -206,6 +215,15 @@ func isReadOnly(name string) bool {
 
 // isOverlay reports whether the root directory of a container is overlayfs or fuse-overlayfs.
 func isOverlay(root string) bool {
+	kind := fileSystemType(root)
+	return kind == unix.OVERLAYFS_SUPER_MAGIC || kind == unix.FUSE_SUPER_MAGIC
+}
+
+// fileSystemType returns the magic number of the file system that holds a file, or 0.
+func fileSystemType(name string) int64 {
 	var system unix.Statfs_t
-	return unix.Statfs(root, &system) == nil && (system.Type == unix.OVERLAYFS_SUPER_MAGIC || system.Type == unix.FUSE_SUPER_MAGIC)
+	if unix.Statfs(name, &system) != nil {
+		return 0
+	}
+	return int64(system.Type)
 }

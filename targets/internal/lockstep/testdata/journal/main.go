@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -16,6 +18,8 @@ var (
 	dir      = flag.String("dir", "/data", "the directory of the journal")
 	syncs    = flag.Bool("sync", false, "sync the journal before each response")
 	metadata = flag.Bool("metadata", false, "also write a small file to /data at the start and for each element")
+	rewrites = flag.Bool("rewrite", false, "replace the journal with a copy after each element, like a snapshot")
+	rereads  = flag.Bool("reread", false, "read the journal for each read, and not at the start")
 	clutter  = flag.Bool("clutter", false, "also keep a pid file, a log and a scratch file in /tmp")
 )
 
@@ -32,11 +36,17 @@ func main() {
 		must(os.WriteFile("/tmp/pid", fmt.Append(nil, os.Getpid()), 0o644))
 	}
 	writeMetadata()
-	load()
+	journal = openForAppend(*dir + "/journal")
+	if !*rereads {
+		load()
+	}
 
 	http.HandleFunc("GET /sets/{key}", func(w http.ResponseWriter, r *http.Request) {
 		mu.Lock()
 		defer mu.Unlock()
+		if *rereads {
+			load()
+		}
 		fmt.Fprintf(w, "[%s]", strings.Join(sets[r.PathValue("key")], ","))
 	})
 	http.HandleFunc("POST /sets/{key}", func(_ http.ResponseWriter, r *http.Request) {
@@ -49,10 +59,10 @@ func main() {
 
 // load replays the journal up to a record that a power loss has torn.
 func load() {
-	journal = openForAppend(*dir + "/journal")
-	text, err := io.ReadAll(journal)
+	text, err := os.ReadFile(*dir + "/journal")
 	must(err)
 
+	clear(sets)
 	size := 0
 	for line := range strings.Lines(string(text)) {
 		record, isComplete := strings.CutSuffix(line, "\n")
@@ -69,6 +79,7 @@ func load() {
 	parent, err := os.Open(*dir)
 	must(err)
 	must(parent.Sync())
+	must(parent.Close())
 }
 
 func add(key, element string) {
@@ -81,6 +92,9 @@ func add(key, element string) {
 	}
 	sets[key] = append(sets[key], element)
 
+	if *rewrites {
+		rewrite()
+	}
 	writeMetadata()
 	if *clutter {
 		requests := openForAppend("/tmp/log")
@@ -89,6 +103,18 @@ func add(key, element string) {
 		must(os.WriteFile("/tmp/scratch", fmt.Append(nil, sets), 0o644))
 		_, _ = os.ReadFile("/tmp/scratch")
 	}
+}
+
+func rewrite() {
+	must(journal.Close())
+	journal = openForAppend(*dir + "/next")
+	must(journal.Truncate(0))
+	for _, key := range slices.Sorted(maps.Keys(sets)) {
+		for _, element := range sets[key] {
+			fmt.Fprintln(journal, key, element)
+		}
+	}
+	must(os.Rename(*dir+"/next", *dir+"/journal"))
 }
 
 func writeMetadata() {
