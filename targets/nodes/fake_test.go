@@ -23,9 +23,10 @@ import (
 type fake struct {
 	nodes.Host // no test needs the other methods
 	t          *testing.T
-	fails      bool   // each process ends as soon as it is started
-	refuses    string // the node whose agent refuses all faults
-	log        string // of each process, instead of a panic
+	fails      bool     // each process ends as soon as it is started
+	refuses    string   // the node whose agent refuses all faults
+	log        string   // of each process, instead of a panic
+	unlistable []string // the nodes whose surveys fail
 
 	mu        sync.Mutex // guards what follows
 	processes map[string]nodes.State
