@@ -37,6 +37,7 @@ type runtime struct {
 	compiled      bool // capsize gets an executable, and not its source
 	canFork       bool
 	delay         time.Duration // of the slow ways: in simulation, far beyond the deadline of real time
+	slowFaults    time.Duration // how much longer the load lasts, because a fault can take seconds to inject
 	atOnce        int           // how many runs two cores can take
 }
 
@@ -44,7 +45,7 @@ var runtimes = []runtime{
 	{name: "simulated", runtime: harness.VirtualRuntime, delay: 90 * time.Second, atOnce: 2},
 	{name: "supervised", runtime: harness.VirtualRuntime, compiled: true, canFork: true, delay: 90 * time.Second, atOnce: 2},
 	{name: "native", runtime: harness.NativeRuntime, compiled: true, canFork: true, delay: 15 * time.Second, atOnce: 8},
-	{name: "containers", runtime: harness.ContainerRuntime, canFork: true, delay: 15 * time.Second, atOnce: 3},
+	{name: "containers", runtime: harness.ContainerRuntime, canFork: true, delay: 15 * time.Second, slowFaults: 8 * time.Second, atOnce: 3},
 }
 
 // testCase is one run.
@@ -72,8 +73,9 @@ func (c testCase) plan(executable string) plans.Plan {
 	}
 	return plans.Plan{
 		Run: append(command, c.way.name, "{name}", c.runtime.delay.String()), Speaks: "http", Runtime: c.runtime.runtime, Nodes: 3,
-		Workload: c.workload.Name, Seed: casesSeed, Rate: 100, TimeLimit: 7 * time.Second, OpTimeout: opTimeout, Failover: 100 * time.Millisecond,
-		Schedule: []nemesis.Line{{At: 5 * time.Second, For: 500 * time.Millisecond, Fault: fault}},
+		Workload: c.workload.Name, Seed: casesSeed, Rate: 100, OpTimeout: opTimeout, Failover: 100 * time.Millisecond,
+		TimeLimit: 7*time.Second + c.runtime.slowFaults,
+		Schedule:  []nemesis.Line{{At: 5 * time.Second, For: 500 * time.Millisecond, Fault: fault}},
 	}
 }
 
