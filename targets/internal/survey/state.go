@@ -55,6 +55,9 @@ func (n Node) writtenWhileServing(usedDisks bool) []string {
 	case !n.Restarted: // otherwise the second period includes a startup
 		paths = append(paths, n.End.Paths()...)
 	}
+
+	// A lock file is always empty. A file that is rewritten in place is empty only for a moment.
+	paths = slices.DeleteFunc(paths, func(path string) bool { return !n.Load.file(path).HasData && !n.End.file(path).HasData })
 	slices.Sort(paths)
 	return slices.Compact(paths)
 }

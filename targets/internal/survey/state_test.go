@@ -10,11 +10,13 @@ const outside = "/tmp/f"
 // with returns a survey that lists one file.
 func with(f File) Result {
 	f.Path = outside
+	f.HasData = true
 	return Result{Files: []File{f}}
 }
 
 func TestWhichFilesAreSuspects(t *testing.T) {
 	written := with(File{Written: true})
+	empty := Result{Files: []File{{Path: outside, Written: true}}}
 	unchanged := with(File{})
 	writtenBesideTheDisk := Result{Files: written.Files, DiskWritten: true}
 
@@ -27,6 +29,8 @@ func TestWhichFilesAreSuspects(t *testing.T) {
 		"a file that is written late":          {[]Node{{End: written}}, true},
 		"a file that is written once":          {[]Node{{Load: written, End: unchanged, Restarted: true}}, true},
 		"a file on the second node":            {[]Node{{}, {Load: written, End: written}}, true},
+		"a lock file":                          {[]Node{{Load: empty, End: empty}}, false},
+		"a file that was being rewritten":      {[]Node{{Load: empty, End: written, Restarted: true}}, true},
 		"a disk and a file":                    {[]Node{{Load: writtenBesideTheDisk, End: written}}, true},
 		"a disk and a cache of code":           {[]Node{{Load: writtenBesideTheDisk, End: unchanged}}, false},
 		"a cache, and a peer that uses a disk": {[]Node{{Load: written, End: unchanged}, {Load: Result{DiskWritten: true}}}, false},

@@ -33,7 +33,7 @@ type Timestamp int64
 // Result is the response to a [Request].
 type Result struct {
 	Now Timestamp `json:"now"`
-	// Files has the regular files outside the disk that were written or are followed, unless they are empty.
+	// Files has the regular files outside the disk that were written or are followed.
 	Files []File `json:"files"`
 	// The disk may be large and slow, so it is surveyed only if there are such files.
 	DiskWritten bool  `json:"disk_written"`
@@ -48,6 +48,7 @@ type File struct {
 	Path     string   `json:"path"`
 	Identity Identity `json:"identity"`
 	Written  bool     `json:"written"` // since the previous survey
+	HasData  bool     `json:"has_data"`
 	Access   Access   `json:"access"`
 }
 

@@ -133,7 +133,6 @@ func (w *walker) visitFile(name string, status unix.Statx_t) {
 	case isBelow(name, w.Disk):
 		w.result.DiskWritten = w.result.DiskWritten || isWritten
 		w.result.DiskBytes += int64(status.Size)
-	case status.Size == 0:
 	case slices.Contains(w.Follow, name):
 		w.list(name, status, isWritten)
 	case isWritten && w.written < maxFiles:
@@ -147,7 +146,7 @@ func (w *walker) visitFile(name string, status unix.Statx_t) {
 }
 
 func (w *walker) list(name string, status unix.Statx_t, isWritten bool) {
-	file := File{Path: name, Identity: Identity{Inode: status.Ino}, Written: isWritten}
+	file := File{Path: name, Identity: Identity{Inode: status.Ino}, Written: isWritten, HasData: status.Size > 0}
 	if status.Mask&unix.STATX_BTIME != 0 {
 		file.Identity.Born = timestamp(status.Btime)
 	}

@@ -37,7 +37,7 @@ func TestASurveyListsWhatWasWrittenSinceThePreviousOne(t *testing.T) {
 	write("/database/journal", "a")
 	write("/tmp/lock", "")
 	write("/tmp/log", "a")
-	want := []string{"/database/journal", "/tmp/log"}
+	want := []string{"/database/journal", "/tmp/lock", "/tmp/log"}
 	if second := take(); second.DiskWritten || !slices.Equal(second.Paths(), want) {
 		t.Errorf("the second survey is %+v, want an idle disk and %q", second, want)
 	}
@@ -50,7 +50,10 @@ func TestASurveyListsWhatWasWrittenSinceThePreviousOne(t *testing.T) {
 	if !third.DiskWritten || third.DiskBytes != 2 || !slices.Equal(third.Paths(), want) {
 		t.Fatalf("the third survey is %+v, want 2 bytes written to the disk and %q", third, want)
 	}
-	if log := third.Files[1]; log.Access == Read {
+	if lock := third.Files[1]; lock.HasData {
+		t.Error("an empty file has data")
+	}
+	if log := third.Files[2]; log.Access == Read {
 		t.Error("the survey's own read counts as the server's")
 	}
 }
