@@ -162,8 +162,8 @@ func (c *Cluster) reportStateOutside(ctx context.Context, readAgain func(context
 	}
 }
 
-// tryRestart restarts the node, has the data read again, and returns a survey of some files. That is the zero value if the node did not
-// become ready.
+// tryRestart restarts the node, has the data read again, and returns a survey of some files. It returns the zero value if the node
+// does not become ready.
 func (n *Node) tryRestart(ctx context.Context, paths []string, readAgain func(context.Context)) (after survey.Result) {
 	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
@@ -195,10 +195,16 @@ func (n *Node) describeOutside(paths []string) string {
 
 // explainNoFile returns what to add to the error of a fault that has found no file on the node's disk, or "".
 func (n *Node) explainNoFile() string {
-	if paths := n.surveyed().Load.Paths(); len(paths) > 0 {
-		return ": " + n.describeOutside(paths)
+	var paths []string
+	for _, f := range n.surveyed().Load.Files {
+		if f.HasData {
+			paths = append(paths, f.Path)
+		}
 	}
-	return ""
+	if len(paths) == 0 {
+		return ""
+	}
+	return ": " + n.describeOutside(paths)
 }
 
 // emptySharedMemory removes what only survives as long as the node's machine runs.

@@ -20,7 +20,7 @@ type Suspects struct {
 	usedDisks bool   // some node of the role wrote to its disk while it was serving
 }
 
-// SuspectsOf returns those of the node that has the most. The nodes of a role run the same server, so one stands for all.
+// SuspectsOf returns the suspects of the node with the most. The nodes of a role run the same server, so one stands for all.
 func SuspectsOf(role []Node) Suspects {
 	most := Suspects{usedDisks: slices.ContainsFunc(role, Node.usedDisk)}
 	for i, n := range role {
@@ -62,7 +62,7 @@ func (n Node) writtenWhileServing(usedDisks bool) []string {
 	return slices.Compact(paths)
 }
 
-// State returns the paths of the suspects that hold state, given the survey after the trial. That is the zero value if the trial failed.
+// State returns the paths of the suspects that hold state, given the survey after the trial, or the zero value if it failed.
 //
 // A file that the trial has not decided on counts only if the disks were idle, because the state is then either there or in memory.
 func (s Suspects) State(trial Result) []string {
