@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -41,11 +42,21 @@ func (c *Conn) Write(b []byte) (int, error) {
 	c.mu.Unlock()
 
 	n, err := c.Conn.Write(b)
+	return n, c.note(err)
+}
 
+// SetReadDeadline implements [net.Conn]. It fails on a closed connection, and a driver then gives up without reading.
+func (c *Conn) SetReadDeadline(t time.Time) error { return c.note(c.Conn.SetReadDeadline(t)) }
+
+// SetWriteDeadline implements [net.Conn].
+func (c *Conn) SetWriteDeadline(t time.Time) error { return c.note(c.Conn.SetWriteDeadline(t)) }
+
+// note remembers an error of the connection, and returns it.
+func (c *Conn) note(err error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.isBroken = c.isBroken || err != nil
-	return n, err
+	return err
 }
 
 // Head returns the first few bytes that have arrived since the latest write began.
