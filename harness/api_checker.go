@@ -296,6 +296,13 @@ type LagChecker interface {
 	Lags(history.History) bool
 }
 
+// CoverageChecker is an optional interface of a [Checker] that needs more of a history than a few successful operations of each type.
+type CoverageChecker interface {
+	// NeedsMore reports whether the verdict on a history would be unknown because too little has happened. A simulated load then
+	// continues after its faults. It is called during the run, so it must not search.
+	NeedsMore(history.History) bool
+}
+
 // Violation is a way in which an operation of a history could have gone wrong.
 type Violation struct {
 	Kind string

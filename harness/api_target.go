@@ -82,6 +82,8 @@ type About struct {
 	// KnownViolations maps a guarantee to a recorded violation of it, as a phrase that can follow the target's name: "lost writes after
 	// a power loss in version 4.0". A comparison does not call such a target correct, even if its own runs miss the violation.
 	KnownViolations map[Guarantee]string
+	// KnownBugs lists the bugs that have been found in this setting, in any version.
+	KnownBugs []KnownBug
 	// Ladder lists the names of the targets that are safer settings of the same product, the cheapest first. A comparison of this
 	// target includes them.
 	Ladder []string

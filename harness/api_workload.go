@@ -98,6 +98,8 @@ type Workload struct {
 	MinClients int
 	// DefaultClients is how many clients each node gets unless the user chooses; 0 leaves that to the target.
 	DefaultClients int
+	// MinRate is how many operations per second each client must make, if they depend on each other in time. A swarm chooses no less.
+	MinRate float64
 }
 
 // CheckClients returns an error if the clients are too few for a number of nodes that serve them.

@@ -7,27 +7,33 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/crash"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // crashes returns the processes that ended, or failed in their log, although no fault had taken away their disk or
 // memory: one finding for each cause.
 func crashes(rec Recorded) []Finding {
-	var causes []string // in the order of their first events
-	events := map[string][]Event{}
+	// Two exits with the same code can be different bugs, and one must not hide the other.
+	type kind struct{ cause, crash string }
+	var kinds []kind // in the order of their first events
+	events := map[kind][]Event{}
 	for _, e := range rec.Events {
 		if !isFailure(e, rec) {
 			continue
 		}
-		cause := causeOf(e)
-		if events[cause] == nil {
-			causes = append(causes, cause)
+		k := kind{causeOf(e), crash.Describe(e.Log, e.Text)}
+		if events[k] == nil {
+			kinds = append(kinds, k)
 		}
-		events[cause] = append(events[cause], e)
+		events[k] = append(events[k], e)
 	}
+
 	var found []Finding
-	for _, cause := range causes {
-		found = append(found, crashFinding(cause, events[cause], rec))
+	for _, k := range kinds {
+		f := crashFinding(k.cause, events[k], rec)
+		f.Crash = cmp.Or(k.crash, k.cause)
+		found = append(found, f)
 	}
 	return found
 }
@@ -98,7 +104,7 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 		f.At = e.At
 		f.Summary = fmt.Sprintf("a child process on %s crashed %s: %s", e.Node, when, cause)
 		f.Explanation = "A child process that dies of a fatal signal is a crash, even if its parent replaces it."
-		// Without a failure, the last line of the log is what tells crashes apart in a nightly run.
+		// Earlier releases told crashes apart by the last line of the log, and nightly histories have those lines.
 		f.Log = strings.TrimPrefix(e.Log+"\n[capsize: "+e.Text+"]", "\n")
 	case e.Kind == NodeCrashed && isBeforeLoad(e, rec):
 		f.Name = "crash"

@@ -21,7 +21,7 @@ func (res *Results) noteFinalWait(rec Recorded) {
 			lastRead = max(lastRead, p.Call)
 		}
 	}
-	note := fmt.Sprintf("the final reads waited %s after the load for the missing writes", HowLong(lastRead-rec.Info.LoadEnd))
+	note := fmt.Sprintf("the final reads waited %s after the load for the missing writes", HowLong(lastRead-rec.Info.LastLoadTime()))
 	switch {
 	case rec.Info.Command != "":
 		note += res.advise("; a longer or shorter %s changes that", remedy.Set("failover"))

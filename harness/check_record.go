@@ -120,6 +120,9 @@ type RunInfo struct {
 	Recovered  bool              `json:"settled"`            // whether the cluster had recovered before the final reads
 	Versions   map[string]string `json:"versions"`
 	Host       map[string]string `json:"host"`
+	// ExtendedUntil is set if a simulated load continued after the heal, because too few operations had succeeded. It is relative to
+	// Origin. The metrics leave out the time after LoadEnd.
+	ExtendedUntil time.Duration `json:"extended_until_ns,omitempty"`
 	// FailoverTime is the result of [Test].MeasureFailover: the longest time for which the partition of one node stopped the writes of the
 	// others. It is [MaxFailoverTime] if they did not resume, and 0 if nothing was measured.
 	FailoverTime time.Duration `json:"failover_time_ns,omitempty"`
@@ -173,6 +176,9 @@ type RunInfo struct {
 	// Accesses is [AccessesOf] the workload's checker. Earlier releases did not record it.
 	Accesses history.Accesses `json:"accesses,omitempty"`
 }
+
+// LastLoadTime returns when the clients stopped, relative to Origin, or 0 if the run did not get that far.
+func (info RunInfo) LastLoadTime() time.Duration { return max(info.LoadEnd, info.ExtendedUntil) }
 
 // FromGoTest reports whether package harnesstest created the run. Its target and workload exist only in that test, so the command line
 // cannot shrink it or repeat it by itself.

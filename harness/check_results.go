@@ -165,6 +165,10 @@ type Finding struct {
 	// Events are what else happened to the nodes, from a second before the first of Ops to the end of the last.
 	Events []Event `json:"events,omitempty"`
 	Log    string  `json:"log,omitempty"` // of a crash: what the node wrote about it, with the stack
+	// Crash tells crashes and logged failures apart. It has the message, without names and numbers, and the place in the code.
+	Crash string `json:"crash,omitempty"`
+	// KnownBug is set by [Results.RecognizeBugs].
+	KnownBug BugReference `json:"known_bug,omitzero"`
 }
 
 // OpResult is one operation of a violation.

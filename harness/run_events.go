@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/crash"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/internal/substitute"
 )
@@ -125,8 +126,7 @@ func (r *run) searchLogs() {
 	})
 }
 
-// failuresInLog returns the first failure in a node's log that no event has quoted yet. If a fault could excuse that one,
-// it also returns the first that no fault excuses.
+// failuresInLog returns the different failures in a node's log that no event has quoted yet.
 func (r *run) failuresInLog(ctx context.Context, node string) ([]string, error) {
 	log, err := r.openLog(ctx, node)
 	if err != nil {
@@ -142,8 +142,9 @@ func (r *run) failuresInLog(ctx context.Context, node string) ([]string, error) 
 
 	var found []string
 	for _, failure := range scanner.Failures() {
-		text := quoted(failure.Lines)
-		if len(found) == 0 || nodelog.Unsound(text) && !slices.ContainsFunc(found, nodelog.Unsound) {
+		text := quoted(failure.Excerpt())
+		isSame := func(other string) bool { return crash.Describe(other, "") == crash.Describe(text, "") }
+		if !slices.ContainsFunc(found, isSame) {
 			found = append(found, text)
 		}
 	}

@@ -50,6 +50,7 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 		results.Notes = append(results.Notes, "the cluster could not be stopped: "+err.Error())
 	}
 	r.watcher.phase(PhaseReport, "", 0)
+	results.RecognizeBugs(r.test.Target, r.folder)
 	if err := results.Save(r.folder); err != nil {
 		failure = errors.Join(failure, err)
 		results.Error = failure.Error()

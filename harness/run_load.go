@@ -29,6 +29,10 @@ type load struct {
 
 	origin time.Time // time 0 of the history
 
+	// extend, unless it is nil, delays the end of the load until it returns. It depends on successes.
+	extend    func()
+	successes *successes
+
 	mu      sync.Mutex // guards the fields below, which the workers share
 	calls   Generator
 	rng     *rand.Rand // for the generator only, so that the n-th call depends on nothing else
@@ -149,6 +153,9 @@ func (l *load) run(ctx context.Context) {
 	go func() { l.running.Wait(); close(done) }()
 	select {
 	case <-ctx.Done():
+		if l.extend != nil {
+			l.extend()
+		}
 	case <-done:
 	}
 	l.ended = time.Now()
@@ -241,6 +248,9 @@ func (l *load) generate(w *worker) (call Call, more bool) {
 func (l *load) observe(w *worker, completion history.Op) {
 	if !wasServed(completion) {
 		l.hadFailures.Store(true)
+	}
+	if l.successes != nil {
+		l.successes.add(completion, w.current.Value)
 	}
 	if observer, ok := l.calls.(Observer); ok {
 		l.mu.Lock()

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -309,7 +310,8 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	r.runLoad(ctx, recorder, load)
 	r.ended = load.ended.Add(2 * AboutOf(r.test.Target).Failover)
 	r.recoverBy = r.recoveryDeadline()
-	r.info.LoadEnd, r.info.NotMade = load.ended.Sub(origin), load.notMade
+	r.info.LoadEnd = cmp.Or(r.info.LoadEnd, load.ended.Sub(origin)) // an extension has set it
+	r.info.NotMade = load.notMade
 	if gone := context.Cause(r.lost); gone != nil { // then no fault can be healed, which is not worth an error
 		return errors.Join(gone, wrap("write the faults", strikes.Err()))
 	}
@@ -359,14 +361,21 @@ func (r *run) readFinally(ctx context.Context, final Generator) error {
 }
 
 // runLoad runs the workers and the faults concurrently until the time limit. Then no new call is made and no new fault
-// is injected; active faults are healed while the last calls wait for their responses.
+// is injected; active faults are healed while the last calls wait for their responses. See also [run.extendLoad].
 func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *load) {
 	r.watcher.phase(PhaseLoad, "", r.test.TimeLimit)
 	loading, cancel := context.WithTimeout(ctx, r.test.TimeLimit)
 	defer cancel()
 	r.loading.Store(&activeLoad{loading, cancel})
+	healed := make(chan struct{})
+	if r.test.Runtime == VirtualRuntime {
+		load.successes = newSuccesses(&r.info)
+		load.extend = func() { r.extendLoad(ctx, load, healed) }
+	}
+
 	var group sync.WaitGroup
 	group.Go(func() {
+		defer close(healed)
 		healing, cancel := outliving(loading, healedBy)
 		defer cancel()
 		err := contain.Do(healing, 0, func(context.Context) error {

@@ -25,6 +25,8 @@ const (
 	leaseLength = 3 * time.Second
 	// oneDies is of how many holders one never releases its lock. So about half of the locks are held at any time.
 	oneDies = 15
+	// leaseRate lets a client release or renew its lock before the lease has expired.
+	leaseRate = 1
 )
 
 // Lease is the workload of locks whose leases end by time. Its history is that of package lease. The keys stay the
@@ -38,6 +40,7 @@ func Lease() harness.Workload {
 		Accepts: accepts[LeaseClient]("lease"),
 		Kinds:   []string{lease.Acquire, lease.Release},
 		Checker: lease.Checker(),
+		MinRate: leaseRate,
 	}
 }
 

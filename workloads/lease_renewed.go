@@ -35,6 +35,7 @@ func RenewedLease() harness.Workload {
 		Accepts: accepts[RenewingClient](name),
 		Kinds:   []string{lease.Acquire, lease.Renew, lease.Release},
 		Checker: lease.Checker(),
+		MinRate: leaseRate,
 	}
 }
 

@@ -57,6 +57,12 @@ func Checker() harness.Checker { return checker{harness.CheckerFunc("lease", har
 
 type checker struct{ harness.Checker }
 
+// NeedsMore reports whether the history lacks requests for a lock that was held, or for one that had expired.
+func (c checker) NeedsMore(h history.History) bool {
+	v, err := c.Check(context.Background(), h)
+	return err == nil && v.TooWeak
+}
+
 // Accesses declares what the operations do: see [harness.AccessesOf].
 func (checker) Accesses() history.Accesses {
 	return history.Accesses{Acquire: history.Writes, Renew: history.Writes, Release: history.Writes}

@@ -93,6 +93,7 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	if results.Verdict == harness.Invalid && errors.Is(failure, harness.ErrRefused) { // as in harness.Run
 		failure = errors.New(failure.Error())
 	}
+	results.RecognizeBugs(test.Target, l.folder)
 	return results, errors.Join(failure, results.Save(l.folder))
 }
 

@@ -33,13 +33,13 @@ func horizonAfter(rec harness.Recorded, at time.Duration) why.Horizon {
 
 // wholeRun returns the horizon that shortens nothing.
 func wholeRun(rec harness.Recorded) why.Horizon {
-	return why.Horizon{LoadEnd: rec.Info.TimeLimit, FinalReads: true}
+	return why.Horizon{LoadEnd: max(rec.Info.TimeLimit, rec.Info.ExtendedUntil), FinalReads: true}
 }
 
 // findHorizon finds out how early the experiments can end. A shorter replay is cheaper, and cannot fail because of a later fault.
 func (a *analysis) findHorizon(ctx context.Context) error {
 	// A panic of an in-process node ends the run before the end of the load is recorded.
-	if a.Violation.At < cmp.Or(a.recorded.Info.LoadEnd, a.recorded.Info.TimeLimit) {
+	if a.Violation.At < cmp.Or(a.recorded.Info.LastLoadTime(), a.recorded.Info.TimeLimit) {
 		if ok, err := a.tryHorizon(ctx, horizonAfter(a.recorded, a.Violation.At)); ok || err != nil {
 			return err
 		}
@@ -87,7 +87,7 @@ func (a *analysis) loadEnds() []time.Duration {
 	whole := wholeRun(a.recorded).LoadEnd
 	earliest := time.Duration(0)
 	for _, op := range a.Violation.Finding.Ops {
-		if call := fromMilliseconds(op.CallMS); call < a.recorded.Info.LoadEnd {
+		if call := fromMilliseconds(op.CallMS); call < a.recorded.Info.LastLoadTime() {
 			earliest = max(earliest, call)
 		}
 	}

@@ -67,8 +67,7 @@ func Explain(log string) []string {
 	lines := strings.Split(strings.TrimSpace(log), "\n")
 	for i := range lines {
 		if kind, header := failureAt(lines[i:]); kind != NoFailure || isStackDump(lines[i:]) {
-			failure := lines[i+header:]
-			return failure[:min(len(failure), StackLines)]
+			return Failure{lead: lines[i : i+header], Lines: lines[i+header : min(len(lines), i+header+StackLines)]}.Excerpt()
 		}
 	}
 

@@ -23,6 +23,12 @@ type Failure struct {
 	start, end int64    // offsets in the stream
 }
 
+// Excerpt returns the failure with its header first. The place that Python prints before the header therefore follows it.
+func (f Failure) Excerpt() []string {
+	lines := slices.Concat(f.Lines[:1], f.lead, f.Lines[1:])
+	return lines[:min(len(lines), StackLines)]
+}
+
 // Scanner is a writer that searches a stream for failures. The zero value is ready to use.
 type Scanner struct {
 	// Ignore reports whether the failure with a header is of no interest. It may be nil.

@@ -18,8 +18,9 @@ import (
 const (
 	// maxTemplates bounds what a server can add to the history of a nightly run, even if its messages contain random words.
 	maxTemplates = 100
-	maxRunes     = 100
-	maxLine      = 16 << 10
+	// MaxRunes is the length at which [Mask] cuts a text.
+	MaxRunes = 100
+	maxLine  = 16 << 10
 	// levelWithin is the number of bytes at the start of a line in which its level is sought.
 	levelWithin = 120
 )
@@ -62,7 +63,7 @@ var (
 // Mask replaces each word that contains a digit with N, and shortens the text.
 func Mask(text string) string {
 	masked := []rune(withDigits.ReplaceAllString(strings.TrimSpace(text), "N"))
-	return string(masked[:min(len(masked), maxRunes)])
+	return string(masked[:min(len(masked), MaxRunes)])
 }
 
 var (
