@@ -53,6 +53,7 @@ func Targets() []harness.Target {
 			Documented:  splitLocks,
 			Settings:    settings(),
 			Overrides:   presets,
+			KnownBugs:   knownBugs(),
 			Client:      (*Client)(nil),
 			Quorum:      true,
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
@@ -66,6 +67,7 @@ func Targets() []harness.Target {
 			Documented: map[string]string{"stale read": guarantees, "split lock": lockNotes},
 			Settings:   settings(),
 			Overrides:  presets,
+			KnownBugs:  knownBugs(),
 			Client:     (*Client)(nil),
 			Quorum:     true,
 			Recommended: harness.Recommendation{
@@ -82,6 +84,7 @@ func Targets() []harness.Target {
 			Documented:  splitLocks,
 			Settings:    settings(),
 			Overrides:   presets,
+			KnownBugs:   knownBugs(),
 			Client:      (*Client)(nil),
 			Quorum:      true,
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", OpTimeout: time.Second},

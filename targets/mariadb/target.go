@@ -48,7 +48,7 @@ func Targets() []harness.Target {
 			Summary: summary, Promises: []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
 			Source: limitations + " " + reference, Documented: documented, ManualRecovery: bootstrap, Ladder: ladder,
 			Client: (*sqlclient.Client)(nil), Settings: settings, Overrides: slices.Concat(serverPresets(syncWait), galeraPresets),
-			Startup: 22 * time.Second,
+			Startup: 22 * time.Second, KnownBugs: knownBugs(),
 			Recommended: harness.Recommendation{
 				Workload: "list-append", Nemesis: "partition:one", Rate: 200, OpTimeout: time.Second,
 				Duration: 10 * time.Second, Interval: 20 * time.Second, TimeLimit: 40 * time.Second,

@@ -99,6 +99,7 @@ func (s setting) target(title, summary string, plan harness.Recommendation) cont
 		NoRetention: true,
 		Settings:    s.settings(),
 		Overrides:   s.overrides(),
+		KnownBugs:   s.knownBugs(),
 
 		SurvivesDiskLoss: nodeLoss,
 		LabelMessages:    newLabeler,

@@ -45,6 +45,9 @@ func withPatroni() []harness.Target {
 		}, promises...)
 		doc.Overrides = own.overrides(patroniPresets(synchronous))
 		doc.Startup = 15 * time.Second
+		if synchronous {
+			doc.KnownBugs = synchronousPatroniBugs()
+		}
 		return containers.Target{Title: title, Spec: patroni(synchronous), Doc: doc, Native: true, Virtual: true, Failover: failover}
 	}
 	// Patroni's documentation warns that a commit which is cancelled while it waits can be read, and lost later.

@@ -200,6 +200,7 @@ func Targets() []harness.Target {
 			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.OrderedLog},
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
 
+			KnownBugs: libraryBugs(),
 			KnownViolations: withTwoLeaders(
 				harness.Durable, harness.Linearizable, harness.ReadYourWrites, harness.OneLeader, harness.SameEntries),
 		}},

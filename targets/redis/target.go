@@ -95,7 +95,7 @@ func about(summary, workload, page string) harness.About {
 	return harness.About{
 		Summary: summary, Promises: []harness.Guarantee{harness.Nothing},
 		Source: page, Documented: map[string]string{"lost write": page},
-		Client: (*Client)(nil), Settings: settings(),
+		Client: (*Client)(nil), Settings: settings(), KnownBugs: knownBugs(),
 		Startup: 3 * time.Second,
 		Recommended: harness.Recommendation{
 			Workload: workload, Nemesis: "partition:leader", Rate: 200,

@@ -37,6 +37,7 @@ func Targets() []harness.Target {
 				Client:     (*Client)(nil),
 				Settings:   settings,
 				Overrides:  slices.Concat(presets, javaPresets),
+				KnownBugs:  knownBugs(),
 				Startup:    5 * time.Second,
 				Recommended: harness.Recommendation{
 					Workload: "register", Nemesis: "partition:one", Rate: 200, Interval: 6 * time.Second,
@@ -56,6 +57,7 @@ func Targets() []harness.Target {
 				Client:     (*Client)(nil),
 				Settings:   settings,
 				Overrides:  slices.Concat(presets, javaPresets),
+				KnownBugs:  knownBugs(),
 				Startup:    5 * time.Second,
 				Recommended: harness.Recommendation{
 					Workload: "register", Nemesis: "partition,pause,kill", Rate: 200, Interval: 8 * time.Second,
