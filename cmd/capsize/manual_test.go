@@ -38,6 +38,7 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 	parts["tuning"] = tuningTable()
 	parts["admin"] = adminTable()
 	parts["keys"] = keyTable()
+	parts["findings"] = knownBugTable()
 	parts["found"], parts["costs"] = found(t)
 	for _, page := range manualPages(t) {
 		text := capsizetest.ReadFile(t, page)

@@ -18,10 +18,10 @@ import (
 
 const nightlyHelp = `nightly tests every combination of the targets, workloads and faults in a plan.
 It repeats each test with new seeds until the time budget runs out. At the end,
-nightly compares the results with earlier nightly runs, and reports failures
-that are new or have become more frequent. It groups them by the warnings in the
-servers' logs, and says what was tested, with the code coverage of a simulated
-Go server. An inconclusive run never counts as a pass.
+nightly compares the results with earlier nightly runs, and fails if something
+has changed. It tells failures apart by their identity: the kind of anomaly, the
+message and the place of a crash, or the cause of an inconclusive run. It shows
+the log line that sets the runs of each failure apart, and says what was tested.
 
     targets: [raft, etcd, redis/wait]   # all other keys are optional
     workloads: [register, append]
@@ -29,6 +29,7 @@ Go server. An inconclusive run never counts as a pass.
     settings: [{nodes: 3}, {nodes: 5, rate: 100}]
     time_limit: 10s
     require: [durable]
+    accept: {stale read: see issue 12}  # failures that do not fail the night
 
 A nightly plan can also contain any key that is valid in a plan for capsize run.
 If you give no plan, nightly uses capsize.yaml in the current directory. If that
@@ -50,7 +51,8 @@ simulation for in-process targets such as raft. To simulate a datastore or your
 own server, set "runtime: virtual". In a "swarm" test, the faults, cluster size,
 load and tuning parameters vary from seed to seed. The time budget is divided
 equally among the tests. However, a test that keeps finding the same failure
-gets less time, unless it is a swarm.
+gets less time, unless it is a swarm. A server that runs under the supervisor
+also gets a few runs with real processes, which find races between its threads.
 
 For your own server, each run records the commit of your git repository, and the
 report says between which two commits a failure began. If the plan builds the
@@ -64,17 +66,17 @@ their directories with capsize merge. Shards take different seeds of a swarm.
 
 Exit codes:
 
-  0  no new failures
+  0  nothing has changed
   1  a failure is new or has become more frequent
-  3  a test was inconclusive, did not find its known bug, or has never been
-     run because the budget ran out; or a run had an unconfirmed finding, an
-     undecided check or a failure to recover
+  3  a cause of inconclusive runs is new or has become more frequent; or a test
+     was mostly inconclusive, did not find its known bug, or has never been run
+     because the budget ran out
   4  a test could not run, or one of its runs failed
   5  a run missed a performance requirement
 
 A failure counts as new only in the first nightly run that finds it. By default,
-a failure that is already known does not affect the exit code. To make known
-failures produce exit code 1 as well, pass --fail-on=known.`
+what is already known does not affect the exit code. With --fail-on=known, known
+failures and known causes of inconclusive runs do, unless the plan accepts them.`
 
 func (a *app) nightlyCommand() *cobra.Command {
 	var o nightly.Options

@@ -115,6 +115,9 @@ func (a *app) run(ctx context.Context, given plans.Plan, o output, runs, jobs in
 	}
 
 	res, err := a.runner.Run(ctx, series.Resolved, o.out)
+	if res.Verdict == harness.Invalid && len(series.Accepted) > 0 {
+		a.Note("a single run ignores the plan's accepted failures; they apply with --runs, and to capsize nightly")
+	}
 	return a.conclude(res, err, o)
 }
 

@@ -29,17 +29,18 @@ func (a *app) runMany(ctx context.Context, series runner.Series, runs, jobs int,
 	}
 
 	p := series.Plan
-	all := report.Runs{Target: p.Target, Wanted: runs, Virtual: p.Runtime == harness.VirtualRuntime}
+	all := report.Runs{Target: p.Target, Wanted: runs, Virtual: p.Runtime == harness.VirtualRuntime, Accepted: series.Accepted}
 	sums := newTotals(runs)
 	made := 0
 	next := func() (pool.Job, bool) {
-		if p.FailFast && all.Count(ExitViolation) > 0 {
+		if p.FailFast && all.HasViolation() {
 			all.Wanted = made
 		}
 		if made == all.Wanted || all.Count(ExitUsage) > 0 {
 			return pool.Job{}, false
 		}
 		q := series.Nth(made)
+		q.FailFast = q.FailFast && len(series.Accepted) == 0 // an accepted failure must not end a run before another one shows
 		made++
 		return pool.Job{Name: fmt.Sprintf("%s with seed %d", p.Target, *q.Seed), Plan: q, SkipReports: all.Virtual}, true
 	}
@@ -95,9 +96,24 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 	if worst.Exit == ExitInterrupted {
 		return a.present(worst.Results, o)
 	}
-	if worst.Exit == ExitValid {
-		return report.Text(a.Stdout, report.Input{Results: all.Together()}, a.textOptions(o))
+	switch {
+	case all.OnlyAccepted():
+		o.page = filepath.Join(worst.Results.Dir, store.ReportFile)
+		err = nil
+	case worst.Exit == ExitValid:
+		err = report.Text(a.Stdout, report.Input{Results: all.Together()}, a.textOptions(o))
+	default:
+		err = a.presentWorst(ctx, all, sums, series, o)
 	}
+	if err != nil || series.Plan.File == "" { // without a plan, there is nowhere to accept a failure
+		return err
+	}
+	return all.AcceptedText(a.Stdout, a.textOptions(o))
+}
+
+// presentWorst prints the first run with the worst outcome, and the seeds of the others.
+func (a *app) presentWorst(ctx context.Context, all *report.Runs, sums *totals, series runner.Series, o output) error {
+	worst := all.Kept()[0]
 	o.runs = all.String() + "\nThe first of these runs:"
 	if all.Virtual && worst.Exit == ExitViolation && ctx.Err() == nil {
 		o.runs = all.String() + "\n" + a.introduceSimulated(ctx, worst, series.WithSeed(worst.Seed))
@@ -105,7 +121,7 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 	if err := a.present(worst.Results, o); err != nil {
 		return err
 	}
-	_, err = io.WriteString(a.Stdout, sums.seedLine(worst.Exit, console.Width(a.Stdout)))
+	_, err := io.WriteString(a.Stdout, sums.seedLine(worst.Exit, console.Width(a.Stdout)))
 	return err
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
@@ -31,10 +32,12 @@ type totals struct {
 
 // seedOutcome is a run that was not valid.
 type seedOutcome struct {
-	Seed    uint64         `json:"seed"`
-	Exit    int            `json:"exit"`
-	Finding string         `json:"finding,omitempty"` // the name of the most severe one
-	Cause   runcount.Cause `json:"cause,omitempty"`   // of an unknown verdict
+	Seed    uint64 `json:"seed"`
+	Exit    int    `json:"exit"`
+	Finding string `json:"finding,omitempty"` // the name of the most severe one
+	// Identities has the run's outcomes, the worst first, as a plan accepts them.
+	Identities []nights.Identity `json:"identities,omitempty"`
+	Cause      runcount.Cause    `json:"cause,omitempty"` // of an unknown verdict
 	// Repro has the options that the seed chose. It is empty if the command needs the run's directory, which may not be kept.
 	Repro string `json:"repro,omitempty"`
 }
@@ -57,6 +60,9 @@ func (t *totals) add(e pool.Result) {
 	outcome := seedOutcome{Seed: *e.Plan.Seed, Exit: e.Exit, Cause: runcount.CauseOf(e.Results)}
 	if len(e.Results.Findings) > 0 {
 		outcome.Finding = e.Results.Findings[0].Name
+	}
+	for _, o := range nights.ObservationsOf(e.Results) {
+		outcome.Identities = append(outcome.Identities, o.Identity)
 	}
 	if e.Results.Repro != report.ReproCommand {
 		outcome.Repro = e.Results.Repro

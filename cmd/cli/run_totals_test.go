@@ -30,7 +30,8 @@ func TestTotalsAreAddedToTheResults(t *testing.T) {
 	plain, _ := json.Marshal(res)
 	got, err := json.Marshal(resultsWithTotals{res, sums})
 	want := strings.TrimSuffix(string(plain), "}") + `,"totals":{"requested":6,"completed":4,"valid":1,"violations":2,"unknown":1,"errors":0,` +
-		`"too_slow":0,"allowed":0,"operations":0,"not_valid":[{"seed":2,"exit":1},{"seed":3,"exit":3,"cause":"undecided"},{"seed":4,"exit":1}]}}`
+		`"too_slow":0,"allowed":0,"operations":0,"not_valid":[{"seed":2,"exit":1},` +
+		`{"seed":3,"exit":3,"identities":["inconclusive (undecided)"],"cause":"undecided"},{"seed":4,"exit":1}]}}`
 	if string(got) != want || err != nil {
 		t.Errorf("got %s, %v\nwant %s", got, err, want)
 	}

@@ -203,26 +203,36 @@ func decodesWhole[T any](t *testing.T, path string) {
 	}
 }
 
-// reworded updates the wording of a stored headline. Its counts must still match.
-var reworded = strings.NewReplacer("gave no verdict", "reached no verdict", "in the rest", "in the other runs")
-
 // TestStoredNights: the history and the page of a night are read, and judged as they were. The plan of the night still
 // has the tests that the history names.
 func TestStoredNights(t *testing.T) {
 	a := newApp(everything(), io.Discard, io.Discard)
 	for _, dir := range stored(t, "night") {
-		var before struct {
-			Exit     int    `json:"exit"`
-			Headline string `json:"headline"`
-		}
-		if err := (store.Folder{Dir: dir}).ReadJSON(nightdir.NightFile, &before); err != nil {
+		var before, after nights.Night
+		out := t.TempDir()
+		printed, exit := command(t, "merge", dir, "--out", out)
+		err := errors.Join(store.Folder{Dir: dir}.ReadJSON(nightdir.NightFile, &before), store.Folder{Dir: out}.ReadJSON(nightdir.NightFile, &after))
+		if err != nil {
 			t.Fatal(err)
 		}
-		before.Headline = reworded.Replace(before.Headline)
-		printed, exit := command(t, "merge", dir, "--out", t.TempDir())
-		if exit != before.Exit || !strings.Contains(printed, before.Headline) {
-			t.Errorf("%s: exit code %d, expected %d and %q:\n%s", dir, exit, before.Exit, before.Headline, printed)
+		counts := func(n nights.Night) [5]int {
+			return [5]int{n.Runs + n.Virtual, n.NoVerdict, len(n.New), len(n.Known), n.Found}
 		}
+		if exit != before.Exit || counts(after) != counts(before) {
+			t.Errorf("%s: exit code %d with the counts %v, expected %d with %v:\n%s", dir, exit, counts(after), before.Exit, counts(before), printed)
+		}
+
+		// serve shows the stored night itself.
+		var page strings.Builder
+		if err := report.NightHTML(&page, before); err != nil || !strings.Contains(page.String(), before.Headline) {
+			t.Errorf("%s: the page lacks the headline: %v", dir, err)
+		}
+		for _, f := range before.New {
+			if !strings.Contains(page.String(), "<b>"+f.Anomaly+"</b>") {
+				t.Errorf("%s: the page lacks the new failure %s", dir, f.Anomaly)
+			}
+		}
+
 		cases, err := a.readCases(t.Context(), []string{filepath.Join(dir, "plan.yaml")})
 		history, e := nights.Read(filepath.Join(dir, nightdir.HistoryFile))
 		if err != nil || e != nil || len(history) == 0 {

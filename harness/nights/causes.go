@@ -4,71 +4,62 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
 )
 
-// cause selects the failed runs of a [Group]: those that have logged a warning, or else those with a symptom, and with a fault if it is
-// not "".
-type cause struct{ warning, symptom, fault string }
-
-// isExplained reports whether the runs have more in common than their symptom.
-func (c cause) isExplained() bool { return c.warning != "" || c.fault != "" }
-
-// causes has the causes of one target. A run belongs to the first that matches.
-type causes []cause
-
-// of returns the cause of a failed run, which may be from another night.
-func (all causes) of(r *Run) cause {
-	for _, c := range all {
-		if c.warning != "" && logged(c.warning)(r) || c.warning == "" && c.symptom == r.symptom() && r.hasFault(c.fault) {
-			return c
-		}
-	}
-	return cause{symptom: r.symptom()}
+// cause selects the runs of a [Group] among those with one outcome: by a known bug, a warning or a fault. The zero value stands for the
+// runs that have none of the other causes.
+type cause struct {
+	bug            harness.BugReference
+	warning, fault string
 }
 
-// significance is the probability below which a warning or a fault is not taken to accompany a failure by chance.
+// significance is the probability below which a warning or a fault is not taken to accompany an outcome by chance.
 const significance = 0.002
 
-// causesOf explains the failures among the runs of a target that have a verdict. It sets aside all runs with the likeliest cause and looks
-// again among the others, where a frequent bug no longer outnumbers a rare one.
-func causesOf(runs []*Run) causes {
-	var all causes
-	for {
-		warning := likeliestWarning(runs)
-		if warning == "" {
-			break
-		}
-		all = append(all, cause{warning: warning})
-		_, runs = partition(runs, logged(warning))
+// division is the runs with one outcome that have one cause.
+type division struct {
+	cause
+	runs []*Run
+}
+
+// divide explains the runs with an outcome by comparing them with the runs that passed. It sets aside all runs with the likeliest cause and
+// looks again among the others, where a frequent bug no longer outnumbers a rare one.
+func divide(id Identity, failed, passed []*Run) (all []division) {
+	setAside := func(c cause, matches func(*Run) bool) {
+		var own []*Run
+		own, failed = partition(failed, matches)
+		_, passed = partition(passed, matches)
+		all = append(all, division{c, own})
+	}
+	bugOf := func(r *Run) harness.BugReference {
+		o, _ := r.observation(id)
+		return o.KnownBug
 	}
 
-	var symptoms []string
-	for _, r := range runs {
-		if r.Failed() {
-			symptoms = appendNew(symptoms, r.symptom())
-		}
-	}
-	for _, symptom := range symptoms {
-		for rest := runs; ; {
-			failed, _ := partition(rest, func(r *Run) bool { return r.Failed() && r.symptom() == symptom })
-			fault, p := likeliestFault(rest, failed)
-			if p >= significance {
-				break
-			}
-			all = append(all, cause{symptom: symptom, fault: fault})
-			_, rest = partition(rest, func(r *Run) bool { return r.hasFault(fault) })
+	for len(failed) > 0 {
+		if i := slices.IndexFunc(failed, func(r *Run) bool { return bugOf(r).Title != "" }); i >= 0 {
+			bug := bugOf(failed[i])
+			setAside(cause{bug: bug}, func(r *Run) bool { return bugOf(r) == bug })
+		} else if warning := likeliestWarning(failed, passed); warning != "" {
+			setAside(cause{warning: warning}, logged(warning))
+		} else if fault, p := likeliestFault(slices.Concat(failed, passed), failed); p < significance {
+			setAside(cause{fault: fault}, func(r *Run) bool { return r.hasFault(fault) })
+		} else {
+			setAside(cause{}, func(*Run) bool { return true })
 		}
 	}
 	return all
 }
 
-// likeliestWarning returns the warning that best separates the failed runs from the others, or "" if none is strong evidence of one bug.
+// likeliestWarning returns the warning that best separates some runs from those that passed, or "" if none is strong evidence of one bug.
 //
 // Most warnings only reflect a fault or a workload, and would merge all bugs that need it. So a warning counts only if a third of the runs
 // that log it fail, and if no fault explains those failures as well.
-func likeliestWarning(runs []*Run) (warning string) {
-	runs, _ = partition(runs, func(r *Run) bool { return r.LogsRead })
-	failed, passed := partition(runs, (*Run).Failed)
+func likeliestWarning(failed, passed []*Run) (warning string) {
+	failed, _ = partition(failed, func(r *Run) bool { return r.LogsRead })
+	passed, _ = partition(passed, func(r *Run) bool { return r.LogsRead })
 
 	var candidates []string // in the order of the logs, because a cause comes before its consequences
 	inFailed := map[string]int{}
@@ -92,7 +83,7 @@ func likeliestWarning(runs []*Run) (warning string) {
 	lowest := significance
 	for _, w := range candidates {
 		with := inFailed[w] + inPassed[hashesOf(Names(w))]
-		p := chance(inFailed[w], with, len(failed)-inFailed[w], len(runs)-with)
+		p := chance(inFailed[w], with, len(failed)-inFailed[w], len(failed)+len(passed)-with)
 		if p >= lowest || 3*inFailed[w] < with {
 			continue
 		}
@@ -139,15 +130,4 @@ func partition(runs []*Run, matches func(*Run) bool) (matching, others []*Run) {
 		}
 	}
 	return matching, others
-}
-
-// comparableRuns returns by target the runs that can be compared with each other: those with a verdict that did not look for a known bug.
-func comparableRuns(runs []Run) map[string][]*Run {
-	byTarget := map[string][]*Run{}
-	for i := range runs {
-		if r := &runs[i]; r.Bug == "" && !r.NoVerdict() {
-			byTarget[r.Target] = append(byTarget[r.Target], r)
-		}
-	}
-	return byTarget
 }

@@ -2,6 +2,7 @@ package nights
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/runcount"
@@ -12,6 +13,7 @@ type covered struct {
 	last, slow Run
 	found      bool
 	verdicts   int
+	unknown    int
 	runsOf     map[string]int // by cell
 	most       int            // of runsOf
 	planned    int            // see [Cell].Runs
@@ -25,6 +27,7 @@ func (n *Night) count(tonight, before []Run) *runcount.Tally {
 	tests := map[string]*covered{}
 	var order []string
 	var tally runcount.Tally
+	outcomes := n.byKey()
 	for _, r := range tonight {
 		name := r.test()
 		if tests[name] == nil {
@@ -36,7 +39,9 @@ func (n *Night) count(tonight, before []Run) *runcount.Tally {
 		c.runsOf[r.Cell]++
 		c.most = max(c.most, c.runsOf[r.Cell])
 		if !r.NoVerdict() {
-			c.verdicts++
+			c.verdicts += r.count()
+		} else if r.Verdict == harness.Unknown {
+			c.unknown += r.count()
 		}
 		if r.Refused || r.Bug != "" {
 			continue
@@ -46,7 +51,7 @@ func (n *Night) count(tonight, before []Run) *runcount.Tally {
 		} else {
 			n.Runs += r.count()
 		}
-		tally.Add(r.counted())
+		tally.Add(n.weigh(&r, outcomes))
 		if r.Slow {
 			c.slow = r
 			n.Slow += r.count()
@@ -64,6 +69,62 @@ func (n *Night) count(tonight, before []Run) *runcount.Tally {
 	return &tally
 }
 
+// standing says how the outcomes of a run relate to what was known before.
+type standing int
+
+const (
+	accepted standing = iota
+	known
+	unexpected
+)
+
+// byKey returns the failures and the causes of unknown verdicts.
+func (n *Night) byKey() map[outcomeKey]Failure {
+	all := map[outcomeKey]Failure{}
+	for _, f := range slices.Concat(n.New, n.Known, n.Inconclusive) {
+		all[outcomeKey{f.Target, f.Identity}] = f
+	}
+	return all
+}
+
+// standingOf returns the standing of the least expected outcome of a run.
+func (n *Night) standingOf(r *Run, outcomes map[outcomeKey]Failure) standing {
+	if r.Night != n.Name || !r.isTracked() {
+		return known
+	}
+	worst := accepted
+	for _, o := range r.Observations() {
+		switch f := outcomes[outcomeKey{r.Target, o.Identity}]; {
+		case f.New, f.MoreFrequent > 0 && r.NoVerdict():
+			return unexpected
+		case f.Accepted == "" || f.MoreFrequent > 0:
+			worst = known
+		}
+	}
+	return worst
+}
+
+// weigh returns a run of this night as a tally takes it.
+func (n *Night) weigh(r *Run, outcomes map[outcomeKey]Failure) runcount.Run {
+	counted := r.counted()
+	tolerated := accepted
+	if n.FailOn != FailOnKnown {
+		tolerated = known
+		counted.Cause = runcount.Cause(r.weighedCause())
+	}
+	hasCause := r.Verdict == harness.Unknown && len(r.Observations()) > 0
+	counted.Expected = r.NoVerdict() && r.Supplements != "" || hasCause && n.standingOf(r, outcomes) <= tolerated
+	return counted
+}
+
+// weighedCause returns the worst cause of an unknown verdict among the run's outcomes, or "".
+func (r *Run) weighedCause() string {
+	if all := r.Observations(); len(all) > 0 {
+		return all[0].Cause
+	}
+	return ""
+}
+
 // classify adds a test to the list or the count for its outcome, if there is one.
 func (n *Night) classify(c *covered) {
 	bug := c.last.Bug != ""
@@ -72,8 +133,11 @@ func (n *Night) classify(c *covered) {
 		n.Refused = append(n.Refused, c.last)
 	case bug && c.found:
 		n.Found++
+	case c.last.Supplements != "": // the user has not asked for it
 	case c.verdicts == 0:
 		n.Silent = append(n.Silent, c.last)
+	case !bug && c.unknown > c.verdicts:
+		n.Doubtful = append(n.Doubtful, Doubt{Cell: c.last.Cell, Runs: c.unknown, Of: c.unknown + c.verdicts})
 	case bug && (c.searched() || n.Plan == nil):
 		c.last.What = "not found in " + harness.Counted(c.verdicts, "run")
 		n.Hidden = append(n.Hidden, c.last)
@@ -82,10 +146,9 @@ func (n *Night) classify(c *covered) {
 	}
 }
 
-// account records the exit code, the counts of the runs, and the reasons of those without a verdict.
+// account records the counts of the runs, and the reasons of those without a verdict.
 func (n *Night) account(summary runcount.Summary) {
 	n.Counts = Counts(summary.Counts)
-	n.Exit = summary.Exit
 	for _, r := range summary.Reasons {
 		example := r.Example
 		reason := Reason{
@@ -117,7 +180,7 @@ func (n *Night) skip(tests map[string]*covered, before []Run) {
 			done = tests[c.Name] // a known bug whose cell was refused
 		}
 		cut := done != nil && c.Bug != "" && !done.last.Refused && done.verdicts > 0 && !done.found && !done.searched()
-		if named[name] || done != nil && !cut {
+		if named[name] || c.Supplements != "" || done != nil && !cut {
 			continue
 		}
 		named[name] = true
@@ -129,7 +192,7 @@ func (n *Night) skip(tests map[string]*covered, before []Run) {
 func (n *Night) tests() int {
 	names := map[string]bool{}
 	for _, c := range n.Plan {
-		names[c.test()] = true
+		names[cmp.Or(c.Supplements, c.test())] = true
 	}
 	return len(names)
 }

@@ -2,8 +2,8 @@
 //
 // A [Cell] is a test that is repeated with successive seeds: one combination of target, workload, faults and settings. Each
 // run is stored as a line in the nightly history (see [Read] and [Append]). Using only that history, a [Queue] chooses the
-// next run, and [Judge] determines which failures in the latest nightly run are new.
+// next run, and [Judge] determines what has changed in the latest nightly run.
 //
-// A failure is identified by its [Fingerprint], which contains no message text. A known failure therefore stays known when
+// Each outcome of a run has an [Identity], which contains none of capsize's own sentences. A known failure therefore stays known when
 // a later release rewords its message.
 package nights

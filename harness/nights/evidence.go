@@ -17,13 +17,11 @@ import (
 
 // This file has what the history records about a run so that it can be grouped with others.
 
-// AnomaliesOf names the findings that decide a run's verdict. A crash is named with its cause, because each panic is another bug.
+// AnomaliesOf names the findings that decide a run's verdict, for [Run].Anomalies. A crash is named with its first or last line. The
+// result must not change, because stored histories have it.
 func AnomaliesOf(res harness.Results) Names {
 	var names []string
-	for _, f := range BySeverity(res).Findings {
-		if res.Verdict == harness.Invalid && !f.Promised && !f.Required {
-			continue
-		}
+	for _, f := range decisiveFindings(res) {
 		line, _, _ := strings.Cut(f.Log, "\n")
 		if nodelog.Marker(line) == "" { // without a panic, the excerpt is the end of the log
 			line = nodelog.LastLines(f.Log, 1)
@@ -71,10 +69,10 @@ func (r *Run) SetWork(res harness.Results) {
 }
 
 // SetWarnings records the warnings and errors in the servers' logs, with names and numbers masked. The run must have its verdict. Most
-// runs do not fail, and are only compared with those that do, so they record short hashes.
+// runs pass, and are only compared with those that do, so they record short hashes.
 func (r *Run) SetWarnings(templates []string) {
 	r.LogsRead = true
-	if r.Failed() {
+	if r.isTracked() {
 		r.Warnings = NamesOf(templates...)
 		return
 	}
@@ -90,15 +88,6 @@ func hashesOf(templates Names) string {
 		hashes = append(base64.RawStdEncoding.AppendEncode(hashes, hash.Sum(nil)), ' ')
 	}
 	return string(hashes)
-}
-
-// symptom returns the worst anomaly of a failed run.
-func (r *Run) symptom() string {
-	if r.Anomalies == "" {
-		return r.Failure.Anomaly
-	}
-	worst, _, _ := strings.Cut(string(r.Anomalies), nameSeparator)
-	return worst
 }
 
 func (r *Run) hasFault(kind string) bool { return slices.Contains(r.Injected.List(), kind) }

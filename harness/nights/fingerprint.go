@@ -7,13 +7,13 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// Fingerprint tells whether two runs show the same failure.
+// Fingerprint describes a finding without its details. Nightly runs tell failures apart by their [Identity].
 type Fingerprint struct {
 	Target    string            `json:"target"`
 	Guarantee harness.Guarantee `json:"guarantee"` // what the failure breaks
 	Anomaly   string            `json:"anomaly"`   // its kind, such as stale read
 	Faults    string            `json:"faults"`    // the plan of the nemesis, not the fault that was on at that moment
-	// Warning is that of the failure's [Group], if the group is defined by it. [Judge] sets it; the history does not have it.
+	// Warning is set only in the nightly.json of earlier releases, which told failures apart by the warning of their [Group].
 	Warning string `json:"warning,omitempty"`
 }
 
@@ -27,7 +27,7 @@ func FingerprintOf(res harness.Results, faults string) Fingerprint {
 	return Fingerprint{Target: res.Target, Guarantee: worst.Guarantee, Anomaly: worst.Name, Faults: faults}
 }
 
-// BySeverity returns results whose findings are in the order by which nightly runs identify a failure, instead of the order in time.
+// BySeverity returns results whose findings are in the order of their severity, instead of the order in time.
 func BySeverity(res harness.Results) harness.Results {
 	res.Findings = slices.SortedStableFunc(slices.Values(res.Findings), func(a, b harness.Finding) int { return a.Rank - b.Rank })
 	return res

@@ -70,7 +70,7 @@ func orphans(seed uint64) (string, []string) {
 	return []string{"no recovery", "lost write", "stale read"}[seed%3], []string{"orphaned stream"}
 }
 
-func TestAWarningGroupsTheAnomaliesOfOneBugAndLeavesOutAnother(t *testing.T) {
+func TestAWarningSeparatesTwoBugsWithOneAnomaly(t *testing.T) {
 	history := loggedNight("1", func(seed uint64) (string, []string) {
 		if seed == 51 {
 			return "lost write", []string{"sequence mismatch"}
@@ -78,8 +78,10 @@ func TestAWarningGroupsTheAnomaliesOfOneBugAndLeavesOutAnother(t *testing.T) {
 		return orphans(seed)
 	})
 	wantGroups(t, history,
-		"lost write+no recovery+stale read |  | 25 | 0s | orphaned stream true 6",
+		"lost write |  | 8 | 1s | orphaned stream true 6",
 		"lost write |  | 1 | 51s | sequence mismatch false 0",
+		"no recovery |  | 9 | 0s | orphaned stream true 6",
+		"stale read |  | 8 | 2s | orphaned stream true 6",
 	)
 }
 
@@ -95,36 +97,22 @@ func TestAWarningThatOnlyReflectsAFaultMergesNothing(t *testing.T) {
 	}
 }
 
-func TestAKnownAnomalyWithAnotherWarningIsNew(t *testing.T) {
-	mismatches := func(seed uint64) (string, []string) {
-		if seed > 90 {
-			return "lost write", []string{"sequence mismatch"}
+// The warning is too common to separate all failures from the runs that passed, but it separates those with one anomaly.
+func TestEachFailureIsComparedWithTheRunsThatPassed(t *testing.T) {
+	history := loggedNight("1", func(seed uint64) (string, []string) {
+		switch {
+		case seed < 12:
+			return "no recovery", []string{"orphaned stream"}
+		case seed < 15:
+			return "no recovery", nil
+		case seed < 48:
+			return "stale read", nil
+		case seed < 61:
+			return "", []string{"orphaned stream"}
 		}
-		return orphans(seed)
-	}
-	withoutLogs := loggedNight("1", orphans)
-	for i := range withoutLogs {
-		withoutLogs[i].LogsRead = false
-		withoutLogs[i].Warnings = ""
-	}
-
-	for name, c := range map[string]struct {
-		before, tonight []Run
-		want            []string
-	}{
-		"the same bug":       {loggedNight("1", orphans), loggedNight("2", orphans), nil},
-		"a second bug":       {loggedNight("1", orphans), loggedNight("2", mismatches), []string{"lost write: sequence mismatch"}},
-		"both again":         {loggedNight("1", mismatches), loggedNight("2", mismatches), nil},
-		"an earlier release": {withoutLogs, loggedNight("2", orphans), nil},
-	} {
-		var got []string
-		for _, f := range Judge(State{Name: "2"}, Shorten(slices.Concat(c.before, c.tonight), "2")).New {
-			got = append(got, f.Anomaly+": "+f.Warning)
-		}
-		if !slices.Equal(got, c.want) {
-			t.Errorf("%s: %q are new, want %q", name, got, c.want)
-		}
-	}
+		return "", nil
+	})
+	wantGroups(t, history, "stale read |  | 33 | 15s", "no recovery |  | 12 | 0s | orphaned stream true 13", "no recovery |  | 3 | 12s")
 }
 
 func TestARunThatFitsNoGroupKeepsItsDirectory(t *testing.T) {
@@ -174,10 +162,11 @@ func TestGroupsSeparateBugsWithTheSameAnomaly(t *testing.T) {
 	}
 
 	wantGroups(t, history,
-		"lost write | admin:compact+stall | 1 | 5m50s",
-		"skipped record | admin:compact | 98 | 7s",
-		"duplicate | kill | 4 | 29s",
+		"lost write | admin:compact | 1 | 5m50s",
+		"skipped record | admin:compact | 99 | 7s",
 		"skipped record | pause | 7 | 31s",
+		"duplicate | kill | 4 | 29s",
+		"offset conflict | kill | 4 | 29s",
 	)
 }
 

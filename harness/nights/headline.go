@@ -3,100 +3,165 @@ package nights
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
-// doubtful reports whether the headline counts the runs without a verdict: if they are many, or if one cannot be excused and its
-// test is not already counted as having no verdict.
-func (n *Night) doubtful() bool {
-	hasVerdicts := func(cell string) bool {
-		return !slices.ContainsFunc(n.Silent, func(r Run) bool { return r.Cell == cell })
-	}
-	isUnexcusable := func(r Reason) bool {
-		return !runcount.Cause(r.Cause).IsWeak() && slices.ContainsFunc(r.Cells, hasVerdicts)
-	}
-	return float64(n.NoVerdict) > fewVerdicts*float64(n.Runs+n.Virtual) || slices.ContainsFunc(n.Reasons, isUnexcusable)
+// news is a sentence about a night, and the exit code that it causes.
+type news struct {
+	exit int
+	text string
 }
 
-// moreFrequent counts the known failures that became more frequent.
-func (n *Night) moreFrequent() int {
-	count := 0
-	for _, f := range n.Known {
-		if f.MoreFrequent > 0 {
-			count++
+// conclude sets the exit code, the headline and the details. The headline is the reason for the exit code.
+func (n *Night) conclude(summary runcount.Summary, isFirst bool) {
+	all := slices.Concat(n.newsOfFailures(), n.newsOfTests())
+	all = slices.Concat(all, n.newsOfRuns(summary, all), n.newsOfBudget())
+	slices.SortStableFunc(all, func(a, b news) int { return exitcode.Rank(a.exit) - exitcode.Rank(b.exit) })
+	if len(all) == 0 || all[0].exit == exitcode.Valid {
+		all = slices.Insert(all, 0, news{exitcode.Valid, n.goodNews(isFirst)})
+	}
+
+	n.Exit = all[0].exit
+	n.Headline = all[0].text
+	for _, other := range all[1:] {
+		n.Details = append(n.Details, other.text)
+	}
+}
+
+// goodNews is the headline of a night that passes.
+func (n *Night) goodNews(isFirst bool) string {
+	text := "No new failures"
+	if isFirst && len(n.Known) == 0 {
+		text = "No failures"
+	}
+	if len(n.NotReached) > 0 {
+		text += " in the tests that ran"
+	}
+	if len(n.Known) > 0 {
+		text += ". " + counted(len(n.Known), "1 known failure still occurs", "%d known failures still occur")
+	}
+	return text + "."
+}
+
+func counted(count int, one, many string) string {
+	if count == 1 {
+		return one
+	}
+	return fmt.Sprintf(many, count)
+}
+
+func (n *Night) newsOfFailures() (all []news) {
+	changed := slices.DeleteFunc(slices.Concat(n.New, n.Known), func(f Failure) bool { return !f.IsNews() })
+	slices.SortFunc(changed, worstFirst)
+	if len(changed) > 0 {
+		all = append(all, news{exitcode.Violation, describe(changed, "new or more frequent failure")})
+	}
+	if count := n.unfixed(); count > 0 {
+		all = append(all, news{exitcode.Violation, counted(count, "1 bug occurs in its fixed version.", "%d bugs occur in their fixed versions.")})
+	}
+
+	usual := slices.DeleteFunc(slices.Clone(n.Known), func(f Failure) bool { return f.IsNews() || f.Accepted != "" })
+	if n.FailOn == FailOnKnown && len(usual) > 0 {
+		all = append(all, news{exitcode.Violation, describe(usual, "known failure")})
+	}
+	return all
+}
+
+// describe names the worst of some failures, and counts the others.
+func describe(failures []Failure, noun string) string {
+	worst := failures[0]
+	text := fmt.Sprintf("%s in %s: %s", worst.Change(), worst.Target, worst.Anomaly)
+	if !slices.ContainsFunc(failures, func(f Failure) bool { return !f.New }) {
+		noun = "new failure"
+	}
+	if len(failures) > 1 {
+		text += ", and " + harness.Counted(len(failures)-1, "other "+noun)
+	}
+	return text + "."
+}
+
+// Change says in a word or two how the outcome differs from earlier nights, as in "First seen".
+func (f Failure) Change() string {
+	switch {
+	case f.Regression:
+		return "Regression"
+	case f.MoreFrequent > 0:
+		return "More frequent"
+	case f.Accepted != "":
+		return "Accepted"
+	case f.New:
+		return "First seen"
+	}
+	return "Known"
+}
+
+// newsOfTests has the tests and the shards that cannot show that nothing is wrong, or that were too slow.
+func (n *Night) newsOfTests() (all []news) {
+	say := func(exit, count int, one, many string) {
+		if count > 0 {
+			all = append(all, news{exit, counted(count, one, many)})
 		}
 	}
-	return count
+	erred := 0
+	for _, r := range n.Silent {
+		if r.Verdict == harness.Error {
+			erred++
+		}
+	}
+
+	say(exitcode.Environment, len(n.Missing), "1 shard is missing.", "%d shards are missing.")
+	say(exitcode.Environment, erred, "1 test could not run.", "%d tests could not run.")
+	say(exitcode.Unknown, len(n.Silent)-erred, "1 test reached no verdict.", "%d tests reached no verdict.")
+	say(exitcode.Unknown, len(n.Doubtful), "Most runs of 1 test were inconclusive.", "Most runs of %d tests were inconclusive.")
+	say(exitcode.Unknown, len(n.Hidden), "1 known bug was not found.", "%d known bugs were not found.")
+	say(exitcode.TooSlow, n.Slow, "1 run missed a required metric.", "%d runs missed a required metric.")
+	return all
 }
 
-// exitOfTests returns 1 for a failure that is new or became more frequent, or for any if the user wants that.
-// Otherwise it is 4 or 3 if the night was not able to show that nothing is wrong, and 5 if something was slower than required.
-func (n *Night) exitOfTests() int {
-	erred := slices.ContainsFunc(n.Silent, func(r Run) bool { return r.Verdict == harness.Error })
-	never := slices.ContainsFunc(n.NotReached, func(s Skipped) bool { return s.Last == "" })
-	switch {
-	case len(n.New)+n.moreFrequent()+n.unfixed() > 0, n.FailOn == FailOnKnown && len(n.Known) > 0:
-		return exitcode.Violation
-	case erred, len(n.Missing) > 0:
-		return exitcode.Environment
-	case n.Runs+n.Virtual+n.Found == 0, len(n.Silent)+len(n.Hidden) > 0, never:
-		return exitcode.Unknown
-	case n.Slow > 0:
-		return exitcode.TooSlow
-	}
-	return exitcode.Valid
-}
-
-func (n *Night) headline(summary runcount.Summary, first bool) string {
-	var parts []string
-	nothing := "No new failures"
-	if first {
-		nothing = "No failures"
-	}
-	say := func(count int, one, many string) {
+// newsOfRuns has the runs without a verdict that the night does not tolerate. others is the news that comes before.
+func (n *Night) newsOfRuns(summary runcount.Summary, others []news) (all []news) {
+	failed, inconclusive := 0, 0
+	for _, r := range summary.Reasons {
 		switch {
-		case count == 1:
-			parts = append(parts, one)
-		case count > 1:
-			parts = append(parts, fmt.Sprintf(many, count))
+		case r.Tolerated:
+		case r.Example.Exit == exitcode.Unknown:
+			inconclusive += r.Runs
+		default:
+			failed += r.Runs
 		}
 	}
-	say(len(n.Missing), "1 shard is missing.", "%d shards are missing.")
-	all := n.Runs + n.Virtual
-	if all+n.Found+len(n.Hidden)+len(n.Silent)+len(n.NotReached) == 0 {
-		return strings.Join(append(parts, "Nothing was tested."), " ")
+	total := harness.Counted(n.Runs+n.Virtual, "run")
+	if failed > 0 {
+		all = append(all, news{exitcode.Environment, fmt.Sprintf("%d of %s ended with an error.", failed, total)})
 	}
-	if n.doubtful() {
-		parts = append(parts, fmt.Sprintf("%d of %s reached no verdict.", n.NoVerdict, harness.Counted(all, "run")))
+
+	// The reports list each cause, so only a headline names one.
+	isAsBad := func(other news) bool { return exitcode.Rank(other.exit) <= exitcode.Rank(exitcode.Unknown) }
+	isHeadline := failed == 0 && !slices.ContainsFunc(others, isAsBad)
+	switch changed := slices.IndexFunc(n.Inconclusive, Failure.IsNews); {
+	case changed >= 0 && isHeadline:
+		f := n.Inconclusive[changed]
+		all = append(all, news{exitcode.Unknown, fmt.Sprintf("%s in %s: no verdict after %s.", f.Change(), f.Target, runcount.Cause(f.Cause).Phrase())})
+	case changed >= 0 || inconclusive > 0:
+		all = append(all, news{exitcode.Unknown, fmt.Sprintf("%d of %s reached no verdict.", summary.Unknown, total)})
 	}
-	hasCause := func(r Reason) bool { return r.Cause != "" } // without any, the list would only repeat the count
-	if summary.Doubts != "" && slices.ContainsFunc(n.Reasons, hasCause) {
-		parts = append(parts, "There was "+summary.Doubts+".")
-	}
-	say(len(n.New), "1 new failure.", "%d new failures.")
-	say(n.moreFrequent(), "1 known failure became more frequent.", "%d known failures became more frequent.")
-	say(n.unfixed(), "1 bug occurs in its fixed version.", "%d bugs occur in their fixed versions.")
-	say(len(n.Hidden), "1 known bug was not found.", "%d known bugs were not found.")
-	if !n.doubtful() {
-		say(len(n.Silent), "1 test reached no verdict.", "%d tests reached no verdict.")
-	}
-	say(n.Slow, "1 run missed a required metric.", "%d runs missed a required metric.")
-	left, tests := len(n.NotReached), n.tests()
-	if left > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s did not fit in the time budget.", left, harness.Counted(tests, "test")))
+	return all
+}
+
+// newsOfBudget has what the night has not run. That fails it only if a test has never had a verdict, or if nothing was tested.
+func (n *Night) newsOfBudget() []news {
+	exit := exitcode.Valid
+	if n.Runs+n.Virtual+n.Found == 0 || slices.ContainsFunc(n.NotReached, func(s Skipped) bool { return s.Last == "" }) {
+		exit = exitcode.Unknown
 	}
 	switch {
-	case left > 0 && left == tests, len(n.New)+n.moreFrequent()+n.unfixed()+len(n.Hidden) > 0:
-	case all > 0 && n.NoVerdict == all && n.Found == 0: // there are no other runs
-	case left+len(n.Silent) > 0, n.doubtful():
-		parts = append(parts, nothing+" in the other runs.")
-	default:
-		parts = append(parts, nothing+".")
+	case len(n.NotReached) > 0:
+		return []news{{exit, fmt.Sprintf("%d of %s did not fit in the time budget.", len(n.NotReached), harness.Counted(n.tests(), "test"))}}
+	case exit != exitcode.Valid && len(n.Hidden)+len(n.Silent) == 0:
+		return []news{{exit, "Nothing was tested."}}
 	}
-	say(len(n.Known)-n.moreFrequent(), "1 known failure still occurs.", "%d known failures still occur.")
-	return strings.Join(parts, " ")
+	return nil
 }

@@ -42,7 +42,12 @@ type Run struct {
 	// Threads is that of [harness.Results].
 	Threads harness.ThreadLimit `json:"threads,omitzero"`
 
-	// Anomalies names everything that went wrong and counts, the worst first. Failure has only the worst.
+	// Observed is nil in the lines of earlier releases: see [Run.Observations]. It is a pointer so that runs can be compared.
+	Observed *[]Observation `json:"observed,omitempty"`
+	// Supplements is that of the run's [Cell].
+	Supplements string `json:"supplements,omitempty"`
+
+	// Anomalies names the findings as earlier releases did, the worst first, so that their records can be recognized.
 	Anomalies Names `json:"anomalies,omitempty"`
 	// Injected names the kinds of fault that took effect. Earlier releases recorded them only for a swarm.
 	Injected Names `json:"injected,omitempty"`
@@ -61,7 +66,7 @@ type Run struct {
 	Strikes    int `json:"strikes,omitempty"`
 	// Repeat is set if the seed was chosen because it had failed in an earlier night. Such a run is left out of every rate.
 	Repeat bool `json:"repeat,omitempty"`
-	// LogsRead is set if [Run.SetWarnings] has been called. A failed run then has Warnings, and any other run has WarningHashes.
+	// LogsRead is set if [Run.SetWarnings] has been called. A run then has WarningHashes if it passed, and otherwise Warnings.
 	LogsRead      bool   `json:"logs_read,omitempty"`
 	Warnings      Names  `json:"warnings,omitempty"`
 	WarningHashes string `json:"warning_hashes,omitempty"`
@@ -112,9 +117,6 @@ func (n Names) List() []string {
 // NoVerdict reports whether the run proved nothing, so that it counts neither as passed nor as failed.
 func (r Run) NoVerdict() bool { return r.Verdict == harness.Unknown || r.Verdict == harness.Error }
 
-// isUnexcusable reports whether the run has no verdict for another reason than that it was too weak.
-func (r Run) isUnexcusable() bool { return r.NoVerdict() && !runcount.Cause(r.Cause).IsWeak() }
-
 // counted returns the run as a tally takes it.
 func (r Run) counted() runcount.Run {
 	exit := exitcode.Valid
@@ -131,7 +133,7 @@ func (r Run) counted() runcount.Run {
 		exit = exitcode.Allowed
 	}
 	return runcount.Run{
-		Test: r.Cell, Seed: r.Seed, Exit: exit, Runs: r.Runs, Simulated: r.Virtual,
+		Test: cmp.Or(r.Supplements, r.Cell), Seed: r.Seed, Exit: exit, Runs: r.Runs, Simulated: r.Virtual,
 		Cause: runcount.Cause(r.Cause), What: r.What, Folder: r.Folder, Command: r.Command,
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // Row is a target under each of the faults.
@@ -23,15 +24,19 @@ type Tally struct {
 	NoVerdict int `json:"no_verdict"`
 	// Unexcused counts those of NoVerdict that were not merely too weak.
 	Unexcused int `json:"unexcused,omitempty"`
+	// Accepted counts those of Known that have only accepted failures.
+	Accepted int `json:"accepted,omitempty"`
 }
 
 // matrix tallies the last nights of each target under each of the faults of this night.
 func (n *Night) matrix(runs []Run) {
-	isNew, news := map[Fingerprint]bool{}, map[string]int{}
+	news := map[string]int{} // by faults
 	for _, f := range n.New {
-		isNew[f.Fingerprint] = true
-		news[f.Faults]++
+		for _, faults := range f.Under.List() {
+			news[faults]++
+		}
 	}
+	outcomes := n.byKey()
 	type place struct {
 		target  string
 		virtual bool
@@ -49,7 +54,7 @@ func (n *Night) matrix(runs []Run) {
 		if tallies[at][r.Night] == nil {
 			tallies[at][r.Night] = &Tally{}
 		}
-		tallies[at][r.Night].add(r, isNew[r.Failure] && r.Night == n.Name)
+		tallies[at][r.Night].add(r, n.standingOf(&r, outcomes))
 		if len(n.Nights) == 0 || n.Nights[len(n.Nights)-1] != r.Night {
 			n.Nights = append(n.Nights, r.Night)
 		}
@@ -91,19 +96,22 @@ func (n *Night) matrix(runs []Run) {
 	}
 }
 
-func (t *Tally) add(r Run, isNew bool) {
+func (t *Tally) add(r Run, s standing) {
 	switch {
 	case r.NoVerdict():
 		t.NoVerdict += r.count()
-		if r.isUnexcusable() {
+		if !runcount.Cause(r.weighedCause()).IsWeak() {
 			t.Unexcused += r.count()
 		}
 	case !r.Failed():
 		t.Passed += r.count()
-	case isNew:
+	case s == unexpected:
 		t.New++
 	default:
 		t.Known++
+		if s == accepted {
+			t.Accepted++
+		}
 	}
 }
 

@@ -57,21 +57,21 @@ func TestJudge(t *testing.T) {
 		{"only an earlier night", several("1", "a", 0, valid, 9, valid), "Nothing was tested.", 3},
 		{"all valid", several("2", "a", 0, valid, 9, valid), "No failures.", 0},
 		{"first failure", slices.Concat(several("1", "a", 0, valid, 9, valid), several("2", "a", 1, invalid, 9, valid)),
-			"1 new failure.", 1},
+			"First seen in a: stale read.", 1},
 		{"known failure", slices.Concat(several("1", "a", 2, invalid, 9, valid), several("2", "a", 3, invalid, 9, valid)),
 			"No new failures. 1 known failure still occurs.", 0},
 		{"more frequent", slices.Concat(several("1", "a", 2, invalid, 99, valid), several("2", "a", 8, invalid, 9, valid)),
-			"1 known failure became more frequent.", 1},
+			"More frequent in a: stale read.", 1},
 		{"a failure elsewhere is new", slices.Concat(several("1", "a", 2, invalid, 9, valid), several("2", "a", 2, invalid, 9, valid),
-			several("2", "b", 2, invalid, 9, valid)), "1 new failure. 1 known failure still occurs.", 1},
-		{"few verdicts", several("2", "a", 2, unknown, 9, valid), "2 of 9 runs reached no verdict. No failures in the other runs.", 3},
-		{"no verdict at all", several("2", "a", 3, unknown, 3, valid), "3 of 3 runs reached no verdict.", 3},
+			several("2", "b", 2, invalid, 9, valid)), "First seen in b: stale read.", 1},
+		{"few verdicts", several("2", "a", 2, unknown, 9, valid), "2 of 9 runs reached no verdict.", 3},
+		{"no verdict at all", several("2", "a", 3, unknown, 3, valid), "1 test reached no verdict.", 3},
 		{"one of many without a verdict", several("2", "a", 1, unknown, 99, valid), "No failures.", 0},
-		{"one of many failed", several("2", "a", 1, failed, 99, valid), "1 of 99 runs reached no verdict. No failures in the other runs.", 4},
+		{"one of many failed", several("2", "a", 1, failed, 99, valid), "1 of 99 runs ended with an error.", 4},
 		{"a cell without a verdict", slices.Concat(several("2", "a", 0, valid, 99, valid), several("2", "b", 0, unknown, 1, unknown)),
-			"1 test reached no verdict. No failures in the other runs.", 3},
+			"1 test reached no verdict.", 3},
 		{"a cell that always erred", slices.Concat(several("2", "a", 0, valid, 99, valid), several("2", "b", 0, failed, 1, failed)),
-			"1 test reached no verdict. No failures in the other runs.", 4},
+			"1 test could not run.", 4},
 		{"a known bug", knownBug(several("2", "a", 1, invalid, 1, valid)), "No failures.", 0},
 		{"a known bug that some faults do not show", knownBug(slices.Concat(several("2", "a", 0, valid, 3, valid),
 			several("2", "b", 1, invalid, 1, valid), several("2", "c", 0, valid, 3, valid))), "No failures.", 0},
@@ -105,15 +105,15 @@ func TestNotReached(t *testing.T) {
 	}{
 		"everything was": {slices.Concat(a, b, found), "No failures.", 0, ""},
 		"nothing was":    {several("1", "a", 0, valid, 9, valid), "3 of 3 tests did not fit in the time budget.", 3, "a:1 b: bug:"},
-		"never":          {slices.Concat(a, found), "1 of 3 tests did not fit in the time budget. No failures in the other runs.", 3, "b:"},
+		"never":          {slices.Concat(a, found), "1 of 3 tests did not fit in the time budget.", 3, "b:"},
 		"not tonight": {slices.Concat(several("1", "b", 0, valid, 9, valid), a, found),
-			"1 of 3 tests did not fit in the time budget. No new failures in the other runs.", 0, "b:1"},
+			"No new failures in the tests that ran.", 0, "b:1"},
 		"without a verdict before": {slices.Concat(several("1", "b", 0, harness.Unknown, 9, harness.Unknown), a, found),
-			"1 of 3 tests did not fit in the time budget. No new failures in the other runs.", 3, "b:"},
+			"1 of 3 tests did not fit in the time budget.", 3, "b:"},
 		"a bug that was looked for too little": {slices.Concat(a, b, looked("2", knownBugTries-1, valid)),
-			"1 of 3 tests did not fit in the time budget. No failures in the other runs.", 3, "bug:"},
+			"1 of 3 tests did not fit in the time budget.", 3, "bug:"},
 		"that, but it was found before": {slices.Concat(looked("1", 3, harness.Invalid), a, b, looked("2", knownBugTries-1, valid)),
-			"1 of 3 tests did not fit in the time budget. No new failures in the other runs.", 0, "bug:1"},
+			"No new failures in the tests that ran.", 0, "bug:1"},
 		"a bug that is gone": {slices.Concat(a, b, looked("2", knownBugTries, valid)), "1 known bug was not found.", 3, ""},
 	} {
 		n := Judge(State{Name: "2", Finished: true, Plan: plan}, test.history)
@@ -170,9 +170,9 @@ func TestSwarmWithoutAVerdict(t *testing.T) {
 		headline string
 	}{
 		{4, true, harness.Unknown, "No failures."},
-		{5, true, harness.Unknown, "5 of 9 runs reached no verdict. No failures in the other runs."},
-		{4, true, harness.Error, "4 of 9 runs reached no verdict. No failures in the other runs."},
-		{4, false, harness.Unknown, "4 of 9 runs reached no verdict. No failures in the other runs."},
+		{5, true, harness.Unknown, "Most runs of 1 test were inconclusive."},
+		{4, true, harness.Error, "4 of 9 runs ended with an error."},
+		{4, false, harness.Unknown, "4 of 9 runs reached no verdict."},
 	} {
 		history := several("1", "a", test.unknown, test.verdict, 9, harness.Valid)
 		for i := range history {
@@ -201,7 +201,7 @@ func TestAllowed(t *testing.T) {
 // TestMissingPart checks that a night of which a part is missing does not pass.
 func TestMissingPart(t *testing.T) {
 	n := Judge(State{Name: "2", Missing: []string{"3/8"}}, several("2", "a", 0, harness.Valid, 9, harness.Valid))
-	if n.Exit != 4 || n.Headline != "1 shard is missing. No failures." {
+	if n.Exit != 4 || n.Headline != "1 shard is missing." {
 		t.Errorf("%q, exit code %d", n.Headline, n.Exit)
 	}
 }

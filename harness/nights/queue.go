@@ -22,6 +22,9 @@ type Cell struct {
 	Seldom  bool   `json:"-"`                 // it gets a third of the time of the others
 	// Swarm is set if each seed chooses other faults. Such a cell keeps its share of the time, however often it finds one failure.
 	Swarm bool `json:"-"`
+	// Supplements names the simulated cell for which this one runs real processes, or is "". Such a cell gets a tenth of the time and of
+	// the runs. Only its failures count, because nobody has promised that the server can run in that way.
+	Supplements string `json:"supplements,omitempty"`
 	// Runs is the number of runs that the cell has in a night, if it is not 0. A known bug has them all, even after it has been found.
 	Runs int `json:"runs,omitempty"`
 	// If Shards is above 1, so many machines share the seeds of the cell, and this one is Shard, counted from 1.
@@ -49,9 +52,9 @@ const (
 	maxErrors = 4
 	// knownFinds is how often a cell finds the same failure in a night until its frequency is known well enough.
 	knownFinds = 10
-	// maxRepeats is how many seeds of one anomaly in one cell a night repeats.
+	// maxRepeats is how many seeds of one failure in one cell a night repeats.
 	maxRepeats = 5
-	// seldom and rarely divide the time of a cell that is [Cell].Seldom, and of one whose failure is known.
+	// seldom and rarely divide the time of a cell that is [Cell].Seldom, and of a supplement or a cell whose failure is known.
 	seldom, rarely = 3, 10
 )
 
@@ -75,7 +78,7 @@ type queued struct {
 	going   int
 	spent   time.Duration // on runs of this night that ended
 	usual   time.Duration // what the latest run took; 0 if that is not known
-	finds   map[Fingerprint]int
+	finds   map[Identity]int
 	known   bool // it found the same failure again and again
 	errors  int  // in a row
 	hidden  int  // runs with a verdict that did not find the known bug
@@ -89,7 +92,7 @@ func NewQueue(cells []Cell, history []Run, night string, runs int) *Queue {
 	known := make(map[string]*queued)
 	for _, c := range cells {
 		if known[c.Name] == nil {
-			known[c.Name] = &queued{Cell: c, first: c.Seed, tries: map[uint64]int{}, erred: map[uint64]bool{}, finds: map[Fingerprint]int{}}
+			known[c.Name] = &queued{Cell: c, first: c.Seed, tries: map[uint64]int{}, erred: map[uint64]bool{}, finds: map[Identity]int{}}
 			q.cells = append(q.cells, known[c.Name])
 		}
 	}
@@ -123,17 +126,24 @@ func NewQueue(cells []Cell, history []Run, night string, runs int) *Queue {
 // number of runs is a measurement, which a choice of seeds would distort.
 func (c Cell) dependsOnSeed() bool { return (c.Swarm || c.Virtual) && c.Bug == "" && c.Runs == 0 }
 
-// knownFailures returns the failed runs of earlier nights whose seeds a night repeats. Of the runs with one anomaly in one cell, these are
+// knownFailures returns the failed runs of earlier nights whose seeds a night repeats. Of the runs with one failure in one cell, these are
 // the newest few whose directories were kept, because those stand for the different groups.
 func knownFailures(history []Run, night string) []Run {
-	type kind struct{ cell, symptom string }
+	type kind struct {
+		cell     string
+		identity Identity
+	}
 	counts := map[kind]int{}
 	var runs []Run
 	for _, r := range slices.Backward(history) {
-		k := kind{r.Cell, r.symptom()}
-		if r.Night != night && r.Failed() && r.Folder != "" && counts[k] < maxRepeats {
-			counts[k]++
+		if r.Night == night || !r.Failed() || r.Folder == "" {
+			continue
+		}
+		if slices.ContainsFunc(r.Observations(), func(o Observation) bool { return counts[kind{r.Cell, o.Identity}] < maxRepeats }) {
 			runs = append(runs, r)
+			for _, o := range r.Observations() {
+				counts[kind{r.Cell, o.Identity}]++
+			}
 		}
 	}
 	return runs
@@ -192,7 +202,11 @@ func (q *Queue) open(c *queued) bool {
 	case len(c.erred) > 0, len(c.repeats) > 0, c.Bug != "":
 		return true
 	}
-	return q.runs == 0 || c.newSeed()-c.first < uint64(q.runs)
+	runs := q.runs
+	if c.Supplements != "" {
+		runs = (runs + rarely - 1) / rarely
+	}
+	return runs == 0 || c.newSeed()-c.first < uint64(runs)
 }
 
 func compare(a, b *queued) int {
@@ -212,7 +226,7 @@ func (c *queued) time() time.Duration {
 	if c.Seldom {
 		spent *= seldom
 	}
-	if c.known {
+	if c.known || c.Supplements != "" {
 		spent *= rarely
 	}
 	return spent
@@ -245,8 +259,10 @@ func (c *queued) end(r Run) {
 	}
 	if r.Failed() {
 		c.found++
-		c.finds[r.Failure]++
-		c.known = c.known || !c.Swarm && c.finds[r.Failure] == knownFinds
+		for _, o := range r.Observations() {
+			c.finds[o.Identity]++
+			c.known = c.known || !c.Swarm && c.finds[o.Identity] == knownFinds
+		}
 	}
 	if c.Bug != "" && !r.NoVerdict() {
 		c.hidden++

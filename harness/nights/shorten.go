@@ -1,21 +1,35 @@
 package nights
 
+import "fmt"
+
 // Shorten makes one line of the runs in virtual time that found no failure in an earlier night, for each test and each verdict. A
 // night makes tens of thousands of them, and all that later ones need is their number, their means and the last seed. [Judge] says the same.
 func Shorten(history []Run, tonight string) []Run {
-	at := map[Run]int{}
+	type kind struct {
+		Run
+		outcomes string
+	}
+	at := map[kind]int{}
 	var kept []Run
 	for _, r := range Latest(history) {
 		if r.Night == tonight || !r.Virtual || r.Failed() || r.Refused || r.Bug != "" {
 			kept = append(kept, r)
 			continue
 		}
-		alike := r
+		alike := kind{Run: r}
+		if r.Observed != nil {
+			alike.Observed = nil
+			alike.outcomes = "observed"
+		}
+		if r.isTracked() {
+			alike.outcomes += fmt.Sprint(r.Observations())
+		}
 		alike.Seed, alike.Runs, alike.Took, alike.Failure, alike.What, alike.Folder, alike.Command = 0, 0, 0, Fingerprint{}, "", "", ""
 		alike.Unsimulated = ""
 		alike.LeftOut = ""
 		alike.Anomalies = ""
 		alike.Injected = ""
+		alike.Warnings = ""
 		alike.WarningHashes = ""
 		alike.Operations = 0
 		alike.Strikes = 0

@@ -26,7 +26,10 @@ type Tested struct {
 
 func testedIn(tonight []Run) []Tested {
 	var all []Tested
-	for target, runs := range comparableRuns(tonight) {
+	for target, runs := range runsByTarget(tonight) {
+		if _, runs = partition(runs, (*Run).NoVerdict); len(runs) == 0 {
+			continue
+		}
 		repeats, fresh := partition(runs, func(r *Run) bool { return r.Repeat })
 		recurred, _ := partition(repeats, (*Run).Failed)
 		failed, _ := partition(fresh, (*Run).Failed)

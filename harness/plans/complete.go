@@ -28,6 +28,7 @@ const simulatedServerRate = 100
 
 func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	p.Program = "" // it is about an earlier run
+	p.Accept = nil
 	p.Roles = c.withExactTargets(p.Roles)
 	regionNodes := 0
 	if len(p.Roles) == 0 && !p.IsCompose() { // roles have their own sizes
@@ -66,6 +67,9 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	usual.OpTimeout += p.regions().Allowance()
 	usual.Concurrency = c.usualConcurrency(p, usual)
 	usual.Keys = cmp.Or(usual.Keys, c.swarmKeys(p.Under(usual)))
+	if p.IsSwarm() {
+		usual = c.withinReach(usual, p.Under(usual))
+	}
 	p = p.Under(usual)
 	if p, err = p.withInheritedVariables(); err != nil {
 		return p, p, err

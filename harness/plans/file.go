@@ -15,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/plankey"
@@ -220,6 +221,8 @@ func (f planFile) setting(p *Plan, name, value *yaml.Node, others ...string) err
 		*field, err = f.command(value)
 	case *[]string:
 		*field, err = f.items(key, value)
+	case *nights.Accepted:
+		*field, err = f.accepted(value)
 	case *Roles:
 		*field, err = f.roles(value)
 	case *[]nemesis.Line:

@@ -4,10 +4,11 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/nemesis"
-)
 
-import key "github.com/capsize-dev/capsize/internal/plankey"
+	key "github.com/capsize-dev/capsize/internal/plankey"
+)
 
 // Plan describes a run. A field that is zero means the recommendation of the target, or the default of the harness if
 // there is none. For a few fields, such as Rate, a zero counts if Given has their key: see docs/plans.md.
@@ -96,6 +97,8 @@ type Plan struct {
 	Schedule      []nemesis.Line `yaml:"schedule,omitempty"`
 	// Expect is "violation" in the plan of a known bug. Only nights read it.
 	Expect string `yaml:"expect,omitempty"`
+	// Accept applies to many runs together, so a complete plan does not have it.
+	Accept nights.Accepted `yaml:"accept,omitempty"`
 	// Program is the hash of the program that made a recorded run in virtual time. Only with it does the seed give the
 	// same history. The hash of each server that the target built follows; see [Plan.CheckProgram].
 	Program string `yaml:"program,omitempty"`
@@ -317,6 +320,9 @@ var declarations = key.Declare[Plan]([]key.Key{
 	}, {
 		Name: "expect", Page: "nights.md#known-bugs",
 		Help: `"violation" if the plan reproduces a known bug; only capsize nightly reads this key`,
+	}, {
+		Name: "accept", Page: "nights.md#accepted-failures",
+		Help: "the failures that do not fail capsize nightly or run --runs, as a mapping from the identity of each to a note or a link",
 	}, {
 		Name: "program",
 		Help: `the build ID of the binary that performed a simulated run, as recorded in repro.yaml. If capsize built the server, "+" and ` +

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/nemesis"
@@ -42,10 +43,54 @@ func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 	}
 	// The client of a user's server can make calls that the server may not know, and the HTTP client can make any.
 	list := c.listWorkload(target)
-	if given.Speaking().Speaks != "http" && list != "" && rng.IntN(2) == 0 {
+	if given.Speaking().Speaks != "http" && list != "" && rng.IntN(2) == 0 && c.decides(list, target, need) {
 		p.Workload = list
 	}
 	return p
+}
+
+// decides reports whether a workload checks all requirements, and one of the target's promises if it makes any.
+func (c Parts) decides(workload string, target harness.Target, need harness.Needs) bool {
+	w, err := c.Workload(workload)
+	if err != nil || w.Checker == nil || slices.ContainsFunc(need.Guarantees, func(g harness.Guarantee) bool { return !w.Checks(g) }) {
+		return false
+	}
+	claims := slices.Concat(harness.AboutOf(target).Promises, need.Guarantees)
+	// A server that claims nothing can still crash or fail to recover, under any workload.
+	return len(claims) == 0 || slices.Equal(claims, []harness.Guarantee{harness.Nothing}) || canRefute(w, claims)
+}
+
+// withinReach raises the rate and the timeout that a seed has chosen, if a run could not reach a verdict with them. p is the plan with
+// all other values.
+func (c Parts) withinReach(chosen, p Plan) Plan {
+	workload, err := c.Workload(p.workloadToRun())
+	tuning, tuningErr := harness.ParseTuning(cmp.Or(p.Tuning, "none"))
+	if err != nil || tuningErr != nil { // they are reported when the plan becomes a test
+		return chosen
+	}
+	if chosen.Rate > 0 {
+		chosen.Rate = max(chosen.Rate, workload.MinRate*float64(p.Clients()))
+	}
+
+	// A request crosses up to six links, which have half of their maximum on average: to its node, the leader and a follower, and back.
+	links, _ := tuning.Time(harness.SlowLinks)
+	disks, _ := tuning.Time(harness.SlowDisks)
+	latency := time.Duration(requestsOf(workload)) * (3*links + disks)
+	for chosen.OpTimeout > 0 && chosen.OpTimeout < 2*latency {
+		chosen.OpTimeout *= 2
+	}
+	return chosen
+}
+
+// requestsOf estimates how many requests in a row an operation of a workload takes.
+func requestsOf(w harness.Workload) int {
+	switch {
+	case w.Checks(harness.ReadCommitted): // the statements of a transaction
+		return 8
+	case w.Datatype == "queue": // a delivery is acknowledged, and a queue may have to be declared first
+		return 4
+	}
+	return 2
 }
 
 // swarmQueues is the number of queues that a simulated swarm uses at a time. An indeterminate dequeue can hide a loss in its queue, and
@@ -78,15 +123,10 @@ func (c Parts) listWorkload(target harness.Target) string {
 // and the concurrency if the user chose it.
 func (c Parts) drawWorkload(rng *rand.Rand, target harness.Target, need harness.Needs, given Plan) string {
 	served := c.ServedBy(target)
-	claims := slices.Concat(harness.AboutOf(target).Promises, need.Guarantees)
-	// Such a server can still crash or fail to recover, under any workload.
-	claimsNothing := slices.Equal(claims, []harness.Guarantee{harness.Nothing})
-
 	var checked []harness.Guarantee
 	names := map[harness.Guarantee][]string{}
 	for _, w := range c.Workloads {
-		checksAll := !slices.ContainsFunc(need.Guarantees, func(g harness.Guarantee) bool { return !w.Checks(g) })
-		if !slices.Contains(served, w.Name) || !checksAll || w.Checker == nil || !claimsNothing && !canRefute(w, claims) {
+		if !slices.Contains(served, w.Name) || !c.decides(w.Name, target, need) {
 			continue
 		}
 		if given.Concurrency != "" && w.CheckClients(given.Clients(), given.Nodes) != nil {

@@ -2,10 +2,12 @@ package plans_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/nemesis"
+	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/raft"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -25,5 +27,38 @@ func TestASimulatedSwarmUsesMoreQueues(t *testing.T) {
 		if err != nil || test.Keys != c.keys {
 			t.Errorf("%s: got %d keys, want %d: %v", name, test.Keys, c.keys, err)
 		}
+	}
+}
+
+func TestASwarmChoosesOnlyWhatCanReachAVerdict(t *testing.T) {
+	parts := plans.Parts{Targets: targets.All(), Workloads: workloads.All(), Faults: nemesis.All()}
+	resolve := func(p plans.Plan, seed uint64) harness.Test {
+		test, _, _, err := parts.Resolve(p.Under(plans.Plan{Nemesis: "swarm", Runtime: harness.VirtualRuntime, Seed: &seed}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return test
+	}
+
+	timeouts := map[time.Duration]bool{}
+	for seed := range uint64(40) {
+		if test := resolve(plans.Plan{Target: "nats-kv", Workload: "lease"}, seed); test.Rate < float64(test.Concurrency) {
+			t.Errorf("seed %d: at %v ops/s, the leases of %d clients expire before they are released", seed, test.Rate, test.Concurrency)
+		}
+		if test := resolve(plans.Plan{Target: "postgres/sync", Workload: "list-append", Tuning: "links=20ms"}, seed); test.OpTimeout < time.Second {
+			t.Errorf("seed %d: no transaction fits into %s", seed, test.OpTimeout)
+		}
+		if test := resolve(plans.Plan{Target: "etcd", Tuning: "links=200ms"}, seed); test.OpTimeout < 1200*time.Millisecond {
+			t.Errorf("seed %d: no request crosses the links within %s", seed, test.OpTimeout)
+		}
+		timeouts[resolve(plans.Plan{Target: "etcd", Workload: "register"}, seed).OpTimeout] = true
+	}
+	if !timeouts[250*time.Millisecond] {
+		t.Errorf("the shortest timeout is never chosen: %v", timeouts)
+	}
+
+	given := plans.Plan{Target: "nats-kv", Workload: "lease", Rate: 1, OpTimeout: time.Millisecond}
+	if test := resolve(given, 1); test.Rate != given.Rate || test.OpTimeout != given.OpTimeout {
+		t.Errorf("the user's values became %v ops/s and %s", test.Rate, test.OpTimeout)
 	}
 }

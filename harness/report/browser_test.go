@@ -98,7 +98,7 @@ func TestEveryPageInABrowser(t *testing.T) {
 		"error":        {page(broken(400)), "! Error"},
 		"elsewhere":    {page(foreign), "n3 returned 9 for r7"},
 		"comparison":   {comparison.HTML, "Write outage during the partition"},
-		"night":        {func(w io.Writer) error { return NightHTML(w, aNight("")) }, "Regression in db"},
+		"night":        {func(w io.Writer) error { return NightHTML(w, aNight("")) }, "First seen in db"},
 		"hostile":      {page(poisoned(strings.Join(hostile()[:5], " "))), "Violation"},
 	} {
 		var b bytes.Buffer

@@ -24,26 +24,27 @@ func HTML(w io.Writer, in Input) error {
 
 // page is the data of the template. All texts and numbers are formatted already.
 type page struct {
-	Outcome  Outcome
-	Word     string // of the verdict
-	Target   string
-	Setting  string // the workload, the nodes and the length
-	Headline string
-	Story    story   // of the first example
-	Mark     float64 // where it is on the time axis, in percent; 0 if it is not
-	Cycle    []cycleRow
-	Stack    string // of a crash
-	Why      *whySection
-	Heat     *heatmap
-	Clients  *clientsPicture
-	Leaders  *leaderBand
-	Figures  []fact
-	Metrics  []fact
-	Regions  []regionRow
-	LeftOut  []omissionRow
-	Next     []step
-	Commands []fact
-	Data     string // for the script
+	Outcome   Outcome
+	Word      string // of the verdict
+	Target    string
+	Setting   string // the workload, the nodes and the length
+	Headline  string
+	Story     story   // of the first example
+	Mark      float64 // where it is on the time axis, in percent; 0 if it is not
+	Cycle     []cycleRow
+	Stack     string // of a crash
+	KnownBugs []bugNote
+	Why       *whySection
+	Heat      *heatmap
+	Clients   *clientsPicture
+	Leaders   *leaderBand
+	Figures   []fact
+	Metrics   []fact
+	Regions   []regionRow
+	LeftOut   []omissionRow
+	Next      []step
+	Commands  []fact
+	Data      string // for the script
 	// The call sites that the faults named, and what the simulator could not reproduce.
 	Sites       []fact
 	MoreSites   int
@@ -105,6 +106,7 @@ func pageOf(in Input) page {
 		p.Story, p.Stories = storiesOf(in)
 		p.MoreWrong = max(len(r.WrongOps())-len(p.Stories), 0)
 		p.Cycle, p.Stack = cycleOf(r.Findings[0]), stackOf(r.Findings[0], 120, maxStack)
+		p.KnownBugs = knownBugsOf(r)
 	}
 	if len(r.Findings) == 0 && r.Verdict != harness.Valid && cells(p.Headline) > longestReasonAsHeadline {
 		p.Story.Lede = upper(cmp.Or(sentence(r.Inconclusive), p.Headline))

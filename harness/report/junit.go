@@ -30,6 +30,8 @@ func JUnit(w io.Writer, in Input) error {
 	suite.Properties = junitProperties(in)
 	problem := &junitProblem{Message: headline(in), Type: o.Class, Text: "\n" + fullText(in)}
 	switch {
+	case in.isAccepted:
+		test.Skipped = problem
 	case r.Verdict == harness.Invalid:
 		problem.Type = violationType(r)
 		test.Failure = problem

@@ -15,6 +15,10 @@ func Markdown(w io.Writer, in Input) error {
 	m := markdown{limit: markdownLimit}
 	m.block("# " + o.Glyph + " " + o.Word + ": " + escaped(headline(in)))
 	m.fence(fullText(in))
+	if in.acceptLines != "" {
+		m.block(acceptIntroduction)
+		m.fence(in.acceptLines)
+	}
 	_, err := w.Write(m.out.Bytes())
 	return err
 }
@@ -86,4 +90,12 @@ func escaped(s string) string {
 		}
 	}
 	return b.String()
+}
+
+// markdownLink links a cleaned text to the result of [webAddress], unless that is "".
+func markdownLink(text, address string) string {
+	if address == "" {
+		return escaped(text)
+	}
+	return "[" + escaped(text) + "](" + address + ")"
 }

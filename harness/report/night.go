@@ -16,15 +16,16 @@ import (
 // nightPage is a night as its page shows it.
 type nightPage struct {
 	nights.Night
-	Title    string // which targets broke; "" if none did
-	About    string // when it was, and how much was run
-	News     []newsCard
-	Known    []failureRow
-	Groups   []groupRow
-	Tested   []testedRow
-	Coverage []coverageRow
-	Grid     nightGrid
-	Lists    []nightList
+	About string // when it was, and how much was run
+	News  []newsCard
+	Known []failureRow
+	// Inconclusive has the causes of unknown verdicts.
+	Inconclusive []failureRow
+	Accept       string // the lines that accept the failures
+	Tested       []testedRow
+	Coverage     []coverageRow
+	Grid         nightGrid
+	Lists        []nightList
 }
 
 // nightList is a list of what needs a look for another reason than a failure.
@@ -35,50 +36,22 @@ type nightList struct {
 
 type listRow struct{ Name, What, Report string }
 
-// newsCard is what is new about a target. Its first failure is the most frequent one that loses data, or else of all.
-type newsCard struct {
-	failureRow
-	Others []failureRow // that the same cause may have
-}
-
-// failureRow is a kind of failure.
-type failureRow struct {
-	Mark     string // New, or More frequent
-	Target   string
-	What     string // in the example: 204 of 612 acknowledged writes were lost
-	Kind     string // lost writes under kill:all
-	Often    string // 2 of 10 runs
-	Since    string
-	Commits  string // between which commits of the user's repository it began
-	Bisect   string
-	Report   string
-	Command  string
-	Commands []fact // that one, and what to do next
-}
-
 func nightPageOf(n nights.Night) nightPage {
-	p := nightPage{Night: n, Grid: gridOf(n), About: nightAbout(n), Groups: groupRows(n.Groups)}
+	p := nightPage{Night: n, Grid: gridOf(n), About: nightAbout(n)}
+	p.Headline = clean(n.Headline, longestSentence)
+	p.Details = nil
+	for _, detail := range n.Details {
+		p.Details = append(p.Details, clean(detail, longestSentence))
+	}
 	p.Tested = testedRows(n.Tested)
 	p.Coverage = coverageRows(n.Coverage)
-	p.addNews(n.New, "New")
-	var broke []string
-	for _, f := range n.New {
-		if target := targetName(f.Target); f.BeforeOf > 0 && !slices.Contains(broke, target) {
-			broke = append(broke, target)
-		}
-	}
-	if len(broke) > 0 {
-		p.Title = "Regression in " + harness.Listed(broke, 3) + "."
-	}
-	p.addNews(slices.DeleteFunc(slices.Clone(n.Known), func(f nights.Failure) bool { return f.MoreFrequent == 0 }), "More frequent")
-	for _, f := range n.Known {
-		p.Known = append(p.Known, failureRowOf(f, ""))
-	}
+	p.addFailures()
 	for _, list := range []nightList{
-		{allowedFailures, allowedRows(n.Allowed)},
+		{absentFailures, absenceRows(n.Absent)},
+		{allowedFailures, allowedRows(n.Allowed, len(n.Allowed))},
 		{hiddenBugs, runRows(n.Hidden)},
-		{noVerdictReasons, reasonRows(n, n.Reasons)},
-		{"Simulated runs that were too weak, and are excused", reasonRows(n, n.Excused)},
+		{noVerdictReasons, reasonRows(n, otherReasons(n))},
+		{doubtfulTests, doubtRows(n.Doubtful)},
 		{"Tests in which no run reached a verdict", runRows(n.Silent)},
 		{"Unsimulated events", unsimulatedRunRows(n.Unsimulated)},
 		{"Thread interleavings that were not covered", threadRows(n.Threaded)},
@@ -102,20 +75,27 @@ func unsimulatedRunRows(runs []nights.Run) []listRow {
 	return rows
 }
 
-// addNews adds a card for each target.
-func (p *nightPage) addNews(failures []nights.Failure, mark string) {
-	share := func(f nights.Failure) float64 { return float64(f.Runs) / float64(max(f.Of, 1)) }
-	failures = slices.SortedStableFunc(slices.Values(failures), func(a, b nights.Failure) int { return cmp.Compare(share(b), share(a)) })
-	losses := slices.DeleteFunc(slices.Clone(failures), func(f nights.Failure) bool { return !f.LosesData() })
-	for _, f := range append(losses, slices.DeleteFunc(failures, nights.Failure.LosesData)...) {
-		row := failureRowOf(f, mark)
-		i := slices.IndexFunc(p.News, func(c newsCard) bool { return c.Mark == mark && c.Target == row.Target })
-		if i < 0 {
-			p.News = append(p.News, newsCard{failureRow: row})
-		} else {
-			p.News[i].Others = append(p.News[i].Others, row)
+// otherReasons returns the reasons for runs without a verdict that no identity describes: errors, and those of an earlier release.
+func otherReasons(n nights.Night) []nights.Reason {
+	return slices.DeleteFunc(slices.Concat(n.Reasons, n.Excused), func(r nights.Reason) bool { return r.Cause != "" && len(n.Inconclusive) > 0 })
+}
+
+func absenceRows(absent []nights.Absence) (rows []listRow) {
+	for _, a := range absent {
+		what := "not in " + harness.Counted(a.Runs, "run")
+		if a.LastSeen != "" {
+			what += "; last seen on " + day(a.LastSeen)
 		}
+		rows = append(rows, listRow{Name: clean(a.Failure, 300), What: what + " (" + clean(a.Note, 300) + ")"})
 	}
+	return rows
+}
+
+func doubtRows(doubts []nights.Doubt) (rows []listRow) {
+	for _, d := range doubts {
+		rows = append(rows, listRow{Name: clean(d.Cell, 200), What: fmt.Sprintf("%d of %s", d.Runs, harness.Counted(d.Of, "run"))})
+	}
+	return rows
 }
 
 // The titles of lists that are also in the file for CI servers.
@@ -123,21 +103,26 @@ const (
 	hiddenBugs       = "Known bugs that were not found"
 	noVerdictReasons = "Why runs reached no verdict"
 	silentTests      = "No verdict"
+	doubtfulTests    = "Tests in which most runs were inconclusive"
+	absentFailures   = "Accepted failures that did not occur"
 	skippedTests     = "Did not fit in the time budget"
 	refusedTests     = "Not supported by the target"
 	allowedFailures  = "Anomalies that violate no promise"
 )
 
-// allowedRows has a row for each target.
-func allowedRows(failures []nights.Failure) []listRow {
+// allowedRows has a row for each target, with its most frequent anomalies.
+func allowedRows(failures []nights.Failure, most int) []listRow {
 	var rows []listRow
+	var kinds []string // of the last row
 	for _, f := range failures {
 		name, what := targetName(f.Target), fmt.Sprintf("%s in %d", clean(several(f.Anomaly), 60), f.Runs)
-		if last := len(rows) - 1; last >= 0 && rows[last].Name == name {
-			rows[last].What += ", " + what
-		} else {
-			rows = append(rows, listRow{Name: name, What: what + " of " + harness.Counted(f.Of, "run")})
+		if len(rows) == 0 || rows[len(rows)-1].Name != name {
+			rows = append(rows, listRow{Name: name})
+			kinds = nil
+			what += " of " + harness.Counted(f.Of, "run")
 		}
+		kinds = append(kinds, what)
+		rows[len(rows)-1].What = harness.Listed(kinds, most)
 	}
 	return rows
 }
@@ -284,40 +269,6 @@ func nightAbout(n nights.Night) string {
 		text += ". The nightly run has not finished"
 	}
 	return text
-}
-
-func failureRowOf(f nights.Failure, mark string) failureRow {
-	r := failureRow{
-		Mark: mark, Target: targetName(f.Target), What: sentence(f.What), Command: recordedCommand(f.Command),
-		Kind: clean(several(f.Anomaly)+" under "+underOf(f.Faults), 200), Often: fmt.Sprintf("%d of %s", f.Runs, harness.Counted(f.Of, "run")),
-	}
-	if f.Warning != "" {
-		r.Kind += ` with "` + clean(f.Warning, 200) + `"`
-	}
-	if f.Recurred > 0 {
-		r.Often += " and " + harness.Counted(f.Recurred, "repeated seed")
-	}
-	r.Report = reportIn(f.Folder)
-	r.Commits = commitRangeText(f)
-	r.Bisect = clean(f.Bisect, 2*longestCommand) // it contains the recorded command
-	r.Commands = given([]fact{{toRepeat, r.Command}, {toCount, recordedCommand(f.Repro)}, {toShrink, recordedCommand(f.Shrink)}, {toBisect, r.Bisect}})
-	switch {
-	case mark == "New" && f.BeforeOf > 0:
-		r.Since = harness.Counted(max(f.GoodRuns, f.BeforeOf), "earlier run") + " did not have this failure; the most recent ran on " + day(f.LastGoodNight)
-		if f.LastGood != "" && f.Version != "" && r.Commits == "" {
-			r.Since = "First seen in " + clean(f.Version, 60) + ". " + r.Since + " with " + clean(f.LastGood, 60)
-		}
-	case mark == "New":
-		r.Since = "There are no earlier runs of this test to compare with"
-	case mark != "":
-		r.Since = fmt.Sprintf("Previously it occurred in %d of %s. The probability of such an increase by chance is %.2g",
-			f.Before, harness.Counted(f.BeforeOf, "run"), 1-f.MoreFrequent)
-	case f.Since == "":
-		r.Since = "since the first nightly run"
-	default:
-		r.Since = "since " + day(f.Since)
-	}
-	return r
 }
 
 func underOf(faults string) string {

@@ -3,6 +3,7 @@ package report
 import (
 	"bytes"
 	"encoding/xml"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,12 +14,14 @@ import (
 	"testing/fstest"
 	"time"
 
+	"go.yaml.in/yaml/v4"
+
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
-// aNight returns a night with a new and a known failure, and a test without a verdict. All texts come from elsewhere.
+// aNight returns a night with a failure that has spread to other faults, and a test without a verdict. All texts come from elsewhere.
 func aNight(hostile string) nights.Night {
 	var history []nights.Run
 	for night := range 3 {
@@ -52,10 +55,9 @@ func TestNight(t *testing.T) {
 		return b.String()
 	}
 	html := text(NightHTML)
-	for _, want := range []string{"Nightly run of 12 December: 21 runs in 3 h 52 min", "<i>New</i>db: 6 reads were stale",
-		"<h1>Regression in db.", "<b>stale reads under kill</b><span>4 of 10 runs",
-		"40 earlier runs did not have this failure; the most recent ran on 11 Dec.", "stale reads under partition",
-		"since the first nightly run", "nobody answered", "<td>4 of 10 failed", "<th>1 of 21 runs</th><td>nobody answered (seed 0; tests: mute under kill)</td>",
+	for _, want := range []string{"Nightly run of 12 December: 21 runs in 3 h 52 min", "<i>First seen</i>db: 6 reads were stale",
+		"<h1>First seen in db: stale read.</h1>", "<b>stale read</b><span>8 of 20 runs under kill, partition", "No earlier run had it under kill.",
+		"1 test reached no verdict.", "1 of 4 tests did not fit in the time budget.", "nobody answered", "<td>4 of 10 failed", "<th>1 of 21 runs</th><td>nobody answered (seed 0; tests: mute under kill)</td>",
 		"<th>late</th><td>has never been run</td>", "<td>not run"} {
 		if !strings.Contains(html, want) {
 			t.Errorf("the page does not say %q", want)
@@ -64,8 +66,7 @@ func TestNight(t *testing.T) {
 	if strings.Index(html, "<td>kill") > strings.Index(html, "<td>partition") {
 		t.Error("the row with the new failure does not come first")
 	}
-	if md := text(NightMarkdown); !strings.HasPrefix(md, "# 1 new failure. 1 test reached no verdict. "+
-		"1 of 4 tests did not fit in the time budget. 1 known failure still occurs.") {
+	if md := text(NightMarkdown); !strings.HasPrefix(md, "# First seen in db: stale read.\n") {
 		t.Errorf("the summary is\n%s", md)
 	}
 	var suite junitSuite
@@ -123,7 +124,7 @@ func TestFirstNight(t *testing.T) {
 	if err := NightText(&b, n, "nightly.html", TextOptions{Width: 80, Program: "capsize"}); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"1 new failure.\n  broken: stale reads under a swarm of faults in 2 of 4 runs\n", " run broken --seed 2\n",
+	for _, want := range []string{"First seen in broken: stale read.\n", "    stale read in 2 of 4 runs\n", " run broken --seed 2\n",
 		"Anomalies that violate no promise:\n    broken: stale reads in 1 of 4 runs\n    weak: stale reads in 3 of 4 runs\n", "No anomalies: sound (4 runs)\n"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, b.String())
@@ -204,15 +205,56 @@ func TestANightExcusesOnlyWeakRuns(t *testing.T) {
 	if err := NightMarkdown(&markdown, n); err != nil {
 		t.Fatal(err)
 	}
-	if n.Exit != exitcode.Unknown || n.NoVerdict != 1 || !strings.Contains(junit.String(), `errors="2" skipped="1"`) {
+	if n.Exit != exitcode.Unknown || n.NoVerdict != 1 || !strings.Contains(junit.String(), `errors="1" skipped="1"`) {
 		t.Errorf("the exit code is %d, %d runs are not excused, and JUnit is:\n%s", n.Exit, n.NoVerdict, &junit)
 	}
 	for _, report := range []string{text.String(), markdown.String(), junit.String()} {
 		report = strings.Join(strings.Fields(report), " ")
-		for _, want := range []string{"an undecided check in 1 run", "3 valid, 2 inconclusive", "disagreed", "seed 4", "few operations", "seed 3"} {
+		for _, want := range []string{"an undecided check", "3 valid, 2 inconclusive", "disagreed", "seed 4", "few operations", "seed 3"} {
 			if !strings.Contains(report, want) {
 				t.Errorf("%q is missing in:\n%s", want, report)
 			}
+		}
+	}
+}
+
+func TestEachFailureOfANightAppearsOnce(t *testing.T) {
+	bug := harness.BugReference{Title: "db loses its log", Page: "docs/evidence/nats.md"}
+	var history []nights.Run
+	for seed := range uint64(60) {
+		r := nights.Run{Night: "2", Cell: "db", Target: "db", Faults: "swarm", Seed: seed, Verdict: harness.Valid}
+		var warnings []string
+		if seed < 10 {
+			r.Verdict = harness.Invalid
+			r.SetObservations(harness.Results{Verdict: r.Verdict, Findings: []harness.Finding{{Name: "no recovery", Promised: true, KnownBug: bug}}})
+		}
+		if seed < 15 {
+			warnings = []string{"orphaned stream"}
+		}
+		r.SetWarnings(warnings)
+		history = append(history, r)
+	}
+
+	n := nights.Judge(nights.State{Name: "2", Finished: true}, history)
+	var text, markdown, page bytes.Buffer
+	if err := errors.Join(NightText(&text, n, "nightly.html", TextOptions{Width: 200}), NightMarkdown(&markdown, n), NightHTML(&page, n)); err != nil {
+		t.Fatal(err)
+	}
+	for _, report := range []string{text.String(), markdown.String(), page.String()} {
+		for _, want := range []string{"10 of 60 runs", "orphaned stream", "so did 5 of the 50 that passed", "Matches a known bug", bug.Page, "accept:\n"} {
+			if got := strings.Count(report, want); got != 1 {
+				t.Errorf("%q appears %d times in:\n%s", want, got, report)
+			}
+		}
+	}
+}
+
+func TestTheLinesThatAcceptAFailureAreReadBackExactly(t *testing.T) {
+	for _, key := range []string{"lost write", "db: crash (panic: a \"b\" # c, in wal.(*Log).Cut)", "crash (\x1b[31m\u202e\t'…')", "true", "- a", "*a"} {
+		lines := acceptLines([]acceptance{{key, key}})
+		var plan struct{ Accept map[string]string }
+		if err := yaml.Load([]byte(lines), &plan); err != nil || plan.Accept[key] != key || strings.ContainsAny(lines, "\x1b\u202e") {
+			t.Errorf("%q became %q: %v", key, lines, err)
 		}
 	}
 }

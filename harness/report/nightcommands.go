@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -28,6 +29,9 @@ func addCommands(f *nights.Failure, dir, publishedOn string) {
 	if publishedOn != "" {
 		repro = replayCommand("repro", publishedOn+":"+f.Folder, info)
 		rerun = repro.With("runs", 1)
+	}
+	if res, err := harness.ReadResults(folder); err == nil && len(res.Findings) > 0 && res.Findings[0].Name != f.Anomaly && f.Anomaly != "" {
+		repro = repro.With("violation", f.Anomaly) // the run's own headline is another failure
 	}
 	f.Repro = repro.String()
 	f.Shrink = repro.As("shrink").String()
@@ -69,11 +73,17 @@ func bisectServer(f *nights.Failure, repro *cmdline.Command) string {
 		return ""
 	}
 
+	// An older commit may have another crash, which must not count.
+	violation := cmp.Or(string(f.Identity), f.Anomaly)
+	if repro != nil && violation != f.Anomaly {
+		repro = new(repro.Without("violation").With("violation", violation))
+	}
+
 	var test string
 	run, isReadable := cmdline.Parse(f.Command)
 	switch {
 	case isReadable && run.Subcommand == "run" && !needsRunDirectory(f.Command):
-		test = run.With("bisect", f.Anomaly).With("runs", bisectRuns(f)).Typed()
+		test = run.With("bisect", violation).With("runs", bisectRuns(f)).Typed()
 	case repro != nil:
 		test = repro.With("runs", bisectRuns(f)).Enable("bisect").Typed()
 	default:

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -8,17 +9,18 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // NightJUnit writes a test case for each target under each of the faults, and for each test that needs a look. Every failure is
-// reported as one, whether it is new or known. A test without a verdict is an error, and so is each reason for which runs
-// make the night inconclusive. Other reasons, and a test that was not reached, are skipped.
+// reported as one, whether it is new or known, unless a plan accepts it. A test without a verdict is an error, and so is each reason for
+// which runs make the night inconclusive. Other reasons, accepted failures, and a test that was not reached, are skipped.
 func NightJUnit(w io.Writer, n nights.Night) error {
 	suite := junitSuite{Name: "capsize nightly", Time: fmt.Sprintf("%.0f", n.Spent.Seconds()),
 		Timestamp: n.Began.UTC().Format("2006-01-02T15:04:05")}
-	suite.Properties = []junitProperty{{"headline", n.Headline}, {"runs", runcount.Counts(n.Counts).String()}}
 	p := nightPageOf(n)
+	suite.Properties = []junitProperty{{"headline", p.Headline}, {"runs", runcount.Counts(n.Counts).String()}}
 	for i, row := range n.Rows {
 		for j, tallies := range row.Cells {
 			last := tallies[len(tallies)-1]
@@ -29,14 +31,17 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 			problem := &junitProblem{Message: fmt.Sprintf("%d of %s failed", last.New+last.Known, harness.Counted(last.All(), "run")),
 				Text: failuresText(n, row.Target, n.Columns[j])}
 			switch {
-			case last.New+last.Known > 0:
+			case last.New+last.Known > last.Accepted:
 				test.Failure = problem
+			case last.NoVerdict == last.All() && n.Exit == exitcode.Valid: // it supplements a simulation
+				problem.Message = "no run reached a verdict"
+				test.Skipped = problem
 			case last.NoVerdict == last.All():
 				problem.Message = "no run reached a verdict"
 				test.Error = problem
-			case last.Unexcused > 0:
-				problem.Message = fmt.Sprintf("%d of %s reached no verdict", last.NoVerdict, harness.Counted(last.All(), "run"))
-				test.Error = problem
+			case last.Accepted > 0:
+				problem.Message += ", as the plan accepts"
+				test.Skipped = problem
 			}
 			suite.add(test)
 		}
@@ -44,6 +49,14 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 	for i, r := range slices.Concat(n.Reasons, n.Excused) {
 		example := runcount.Run{Seed: r.Seed, Cause: runcount.Cause(r.Cause), What: r.What}
 		suite.addReason(i, runcount.Reason{Example: example, Runs: r.Runs, Tolerated: r.Tolerated})
+	}
+	for _, f := range n.Inconclusive {
+		if f.MoreFrequent > 0 {
+			suite.addProblem(noVerdictReasons, f.Identity.In(f.Target), sinceText(f), false)
+		}
+	}
+	for _, r := range doubtRows(n.Doubtful) {
+		suite.addProblem(doubtfulTests, r.Name, r.What+" were inconclusive", false)
 	}
 	for _, shard := range n.Missing {
 		suite.addProblem("Missing shards", shard, "the shard did not finish", false)
@@ -66,8 +79,8 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 func failuresText(n nights.Night, target, faults string) string {
 	var b strings.Builder
 	for _, f := range append(slices.Clip(n.New), n.Known...) {
-		if f.Target == target && f.Faults == faults {
-			fmt.Fprintf(&b, "\n%s, %d of %s: %s\n%s\n", clean(f.Anomaly, 60), f.Runs, harness.Counted(f.Of, "run"), sentence(f.What),
+		if f.Target == target && (f.Faults == faults || slices.Contains(f.Under.List(), faults)) {
+			fmt.Fprintf(&b, "\n%s, %d of %s: %s\n%s\n", clean(cmp.Or(string(f.Identity), f.Anomaly), 300), f.Runs, harness.Counted(f.Of, "run"), sentence(f.What),
 				recordedCommand(f.Command))
 		}
 	}

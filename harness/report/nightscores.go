@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -94,9 +93,5 @@ func cellCode(name string) string {
 
 // bugLink returns the bug's name, as a link if the plan has a web address for it.
 func bugLink(b nights.PublishedBug) string {
-	address, err := url.Parse(b.Link)
-	if err != nil || address.Scheme != "https" || strings.ContainsAny(address.String(), "()|<> ") {
-		return cellText(b.Name)
-	}
-	return "[" + cellText(b.Name) + "](" + address.String() + ")"
+	return markdownLink(clean(b.Name, 400), webAddress(b.Link))
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
@@ -84,6 +85,10 @@ func coverageRows(all []nights.Coverage) []coverageRow {
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+func wholeSeconds(d time.Duration) string {
+	return harness.HowLong(max(d.Round(time.Second), time.Second))
 }
 
 // printTested prints what a night has tested. dir is the nightly directory.

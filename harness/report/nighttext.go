@@ -9,40 +9,25 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
-// NightText writes what a terminal shows after a night: the headline, the new failures, and where the page is.
+// mostListed is how many items of a list a terminal shows.
+const mostListed = 5
+
+// NightText writes what a terminal shows after a night: the headline, each failure, and where the page is.
 func NightText(w io.Writer, n nights.Night, page string, options TextOptions) error {
-	const most = 5
+	const most = mostListed
 	p, night := newPrinter(options), nightPageOf(n)
-	p.paragraph("", 0, p.style.bold, strings.TrimSpace(n.Headline+" "+night.Title))
-	for i, f := range night.News {
-		if i == most {
-			p.line(fmt.Sprintf("  and %d more", len(night.News)-most))
-			break
-		}
-		printNews(p, f)
-		if f.Commits != "" {
-			p.paragraph("  ", 2, p.style.plain, f.Commits+".")
-		}
-		if night.Title != "" {
-			p.paragraph("  ", 2, p.style.plain, f.Since+".")
-		}
+	p.paragraph("", 0, p.style.bold, night.Headline)
+	if len(n.Details) > 0 {
+		p.paragraph("  ", 2, p.style.plain, strings.Join(night.Details, " "))
 	}
-	printGroups(p, night.Groups)
-	if allowed := allowedRows(n.Allowed); len(allowed) > 0 {
-		p.line("  " + allowedFailures + ":")
-		for i, r := range allowed {
-			if i == most {
-				p.line(fmt.Sprintf("    and %d more", len(allowed)-most))
-				break
-			}
-			p.paragraph("    ", 4, p.style.plain, r.Name+": "+r.What)
-		}
-	}
-	printReasons(p, "No verdict", n.Reasons)
-	printReasons(p, "No verdict (excused)", n.Excused)
+	printFailures(p, night)
+	printRows(p, absentFailures, absenceRows(n.Absent))
+	printRows(p, doubtfulTests, doubtRows(n.Doubtful))
+	printRows(p, allowedFailures, allowedRows(n.Allowed, most))
+	printReasons(p, otherReasons(n))
 	for _, r := range unsimulatedRunRows(n.Unsimulated) {
 		p.paragraph("  ", 2, p.style.plain, "Unsimulated event in "+r.Name+": "+r.What)
 	}
@@ -64,6 +49,9 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 	if sound := soundTargets(n); len(sound) > 0 {
 		p.paragraph("  ", 2, p.style.plain, "No anomalies: "+harness.Listed(sound, most))
 	}
+	if n.Exit != exitcode.Valid {
+		p.accept(night.Accept)
+	}
 	p.line("")
 	printTested(p, night, filepath.Dir(page))
 	p.paragraph("  ", 2, p.style.plain, night.About+".")
@@ -72,28 +60,105 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 	return err
 }
 
-func printReasons(p *printer, label string, reasons []nights.Reason) {
-	const most = 10 // more than there are causes; only errors have so many reasons
+func printRows(p *printer, title string, rows []listRow) {
+	if len(rows) == 0 {
+		return
+	}
+	p.line("  " + title + ":")
+	for _, r := range rows[:min(len(rows), mostListed)] {
+		p.paragraph("    ", 4, p.style.plain, r.Name+": "+r.What)
+	}
+	if len(rows) > mostListed {
+		p.line(fmt.Sprintf("    and %d more", len(rows)-mostListed))
+	}
+}
+
+func printReasons(p *printer, reasons []nights.Reason) {
 	for i, r := range reasons {
-		if i == most {
-			p.line(fmt.Sprintf("  and %d more", len(reasons)-most))
+		if i == mostListed {
+			p.line(fmt.Sprintf("  and %d more", len(reasons)-mostListed))
 			break
 		}
-		p.paragraph("  ", 2, p.style.plain, fmt.Sprintf("%s in %s: %s (seed %d)", label, harness.Counted(r.Runs, "run"), sentence(r.What), r.Seed))
-		if r.Command != "" && !runcount.Cause(r.Cause).IsWeak() {
+		p.paragraph("  ", 2, p.style.plain, fmt.Sprintf("No verdict in %s: %s (seed %d)", harness.Counted(r.Runs, "run"), sentence(r.What), r.Seed))
+		if r.Command != "" {
 			p.pasted("", recordedCommand(r.Command))
 		}
 	}
 }
 
-func printNews(p *printer, f newsCard) {
-	text := fmt.Sprintf("%s: %s in %s", f.Target, f.Kind, f.Often)
-	if len(f.Others) > 0 {
-		text += ", and " + harness.Counted(len(f.Others), "other kind") + " of failure"
+// everyRow returns the outcomes of a night: the failures that have changed, the other failures, and the causes of unknown verdicts.
+func (p nightPage) everyRow() (rows []failureRow) {
+	for _, card := range p.News {
+		rows = append(append(rows, card.failureRow), card.Others...)
 	}
-	p.paragraph("  ", 2, p.style.bad, text)
-	if f.Command != "" {
-		p.pasted("", f.Command)
+	return slices.Concat(rows, p.Known, p.Inconclusive)
+}
+
+// printFailures lists the outcomes under a heading for each target and kind of change, the news first.
+func printFailures(p *printer, night nightPage) {
+	const most = 20
+	heading := func(r failureRow) string { return r.Mark + " in " + r.Target + ":" }
+	rows := night.everyRow()
+	first := map[string]int{}
+	for i, r := range slices.Backward(rows) {
+		first[heading(r)] = i
+	}
+	slices.SortStableFunc(rows, func(a, b failureRow) int {
+		if a.isNews != b.isNews {
+			return map[bool]int{true: -1, false: 1}[a.isNews]
+		}
+		return first[heading(a)] - first[heading(b)]
+	})
+
+	for i, r := range rows[:min(len(rows), most)] {
+		startsList := i == 0 || heading(r) != heading(rows[i-1])
+		if startsList {
+			p.paragraph("  ", 2, p.style.plain, heading(r))
+		}
+		printFailure(p, r, startsList)
+	}
+	if len(rows) > most {
+		p.line(fmt.Sprintf("  and %d more", len(rows)-most))
+	}
+}
+
+func printFailure(p *printer, r failureRow, isWorst bool) {
+	const indent = "      "
+	paint := p.style.plain
+	if r.isNews {
+		paint = p.style.bad
+	}
+	text := r.Kind + " in " + r.Often
+	if !isWorst && !r.isCompanion && r.Example == "" {
+		text += fmt.Sprintf(" (seed %d)", r.Seed)
+	}
+	p.paragraph("    ", len(indent), paint, text)
+	if r.Example != "" {
+		p.paragraph(indent, len(indent), p.style.plain, "For example, "+r.Example+".")
+	}
+	for _, sign := range r.Signs {
+		if sign.Runs != "" {
+			p.paragraph(indent, len(indent), p.style.plain, sign.Text())
+		}
+		if sign.Bug != nil {
+			p.knownBug(indent, *sign.Bug)
+		}
+	}
+	if r.Note != "" {
+		p.paragraph(indent, len(indent), p.style.plain, r.Note)
+	}
+	if !r.isNews || r.isCompanion {
+		return
+	}
+
+	if isWorst && r.Commits != "" {
+		p.paragraph(indent, len(indent), p.style.plain, r.Commits+".")
+	}
+	if r.hasChanged {
+		p.paragraph(indent, len(indent), p.style.plain, r.Since+".")
+	}
+	if isWorst && r.Command != "" {
+		p.indented(len(indent), r.Command)
 	}
 }
 
@@ -124,41 +189,31 @@ func soundTargets(n nights.Night) []string {
 // NightMarkdown writes a summary of a night for CI services.
 func NightMarkdown(w io.Writer, n nights.Night) error {
 	p, m := nightPageOf(n), markdown{limit: markdownLimit}
-	m.block("# " + escaped(n.Headline))
-	m.block(escaped(p.About) + ".")
-	for _, f := range p.News {
-		m.block(fmt.Sprintf("**%s** %s: %s. %s in %s. %s.", f.Mark, escaped(f.Target), escaped(f.What), escaped(upper(f.Kind)), f.Often,
-			escaped(f.Since)))
-		m.fence(f.Command)
-		if f.Commits != "" {
-			m.block(escaped(f.Commits) + ".")
+	m.block("# " + escaped(p.Headline))
+	m.block(escaped(strings.Join(append([]string{p.About + "."}, p.Details...), " ")))
+	for _, card := range p.News {
+		m.heading(escaped(card.Mark + " in " + card.Target))
+		m.block(escaped(upper(card.What) + ". " + card.Since + "."))
+		writeFailures(&m, append([]failureRow{card.failureRow}, card.Others...))
+		m.fence(card.Command)
+		if card.Commits != "" {
+			m.block(escaped(card.Commits) + ".")
 		}
-		if f.Bisect != "" {
-			m.fence(f.Bisect)
+		if card.Bisect != "" {
+			m.fence(card.Bisect)
 		}
-		var others []string
-		for _, o := range f.Others {
-			others = append(others, fmt.Sprintf("%s in %s", escaped(o.Kind), o.Often))
-		}
-		if len(others) > 0 {
-			m.block("Also found: " + strings.Join(others, ", ") + ".")
-		}
-	}
-	if len(p.Groups) > 0 {
-		m.heading("Failures by likely cause")
-		var rows [][]string
-		for _, g := range p.Groups {
-			rows = append(rows, []string{g.Target, g.Anomalies, g.Logged(), g.Common, g.Runs, g.After, g.Command})
-		}
-		m.table([]string{"target", "anomalies", "logged", "under", "found in", "first after", "example"}, "--- --- --- --- --- --- ---", rows)
 	}
 	if len(p.Known) > 0 {
 		m.heading("Known failures")
-		var rows [][]string
-		for _, f := range p.Known {
-			rows = append(rows, []string{f.Target, f.Kind, f.Often, f.Since})
-		}
-		m.table([]string{"target", "failure", "runs", "known"}, "--- --- --- ---", rows)
+		writeFailures(&m, p.Known)
+	}
+	if len(p.Inconclusive) > 0 {
+		m.heading("Inconclusive runs")
+		writeFailures(&m, p.Inconclusive)
+	}
+	if p.Accept != "" {
+		m.block(acceptIntroduction)
+		m.fence(p.Accept)
 	}
 	writeTested(&m, p)
 	for _, list := range p.Lists {
@@ -171,4 +226,30 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 	}
 	_, err := w.Write(m.out.Bytes())
 	return err
+}
+
+func writeFailures(m *markdown, rows []failureRow) {
+	var lines []string
+	for _, r := range rows {
+		line := "- " + escaped(r.Target) + ": **" + escaped(r.Kind) + "** in " + escaped(r.Often)
+		switch {
+		case r.Note != "":
+			line += ". Accepted: " + markdownLink(r.Note, r.NoteLink)
+		case r.Mark == "Known":
+			line += ", " + escaped(r.Since)
+		}
+		lines = append(lines, line)
+		if r.Example != "" {
+			lines = append(lines, "  - For example, "+escaped(r.Example))
+		}
+
+		for _, sign := range r.Signs {
+			text := escaped(sign.Text())
+			if sign.Bug != nil {
+				text = strings.TrimPrefix(text+" Matches a known bug: ", " ") + markdownLink(sign.Bug.Title, sign.Bug.Link)
+			}
+			lines = append(lines, "  - "+text)
+		}
+	}
+	m.block(strings.Join(lines, "\n"))
 }

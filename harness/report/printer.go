@@ -87,9 +87,19 @@ func (p *printer) pasted(label, text string) {
 		head = strings.Repeat(" ", indent)
 	}
 
+	p.fill(head, indent, text)
+}
+
+// indented writes a command as [printer.pasted] does, without a label.
+func (p *printer) indented(indent int, text string) {
+	p.fill(strings.Repeat(" ", indent), indent, text)
+}
+
+// fill writes a command after a head that takes indent columns.
+func (p *printer) fill(head string, indent int, text string) {
 	// Long values stay with their flags too, unless that takes another line of the screen.
 	room := p.width - indent - len(` \`)
-	lines := fillLines(parts, room)
+	lines := fillLines(shellParts(text, 0), room)
 	if joined := fillLines(shellParts(text, room), room); len(joined) <= len(lines) {
 		lines = joined
 	}

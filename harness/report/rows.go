@@ -191,7 +191,10 @@ func loadSpan(info harness.RunInfo) string {
 	if info.LoadEnd == 0 {
 		return "did not finish"
 	}
-	text := "the load ended at " + timeAt(milliseconds(info.LoadEnd))
+	text := "the load ended at " + timeAt(milliseconds(info.LastLoadTime()))
+	if info.ExtendedUntil > 0 {
+		text += ", because too few operations had succeeded by the time limit"
+	}
 	if info.FinalStart > 0 {
 		settled := "before the cluster reported that it had recovered"
 		if info.Recovered {

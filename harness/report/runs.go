@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/runcount"
@@ -20,18 +21,21 @@ type Run struct {
 	Err     error           // why the run itself failed
 }
 
-// Runs adds up runs that differ in their seeds. Of each outcome, of each violation by its name, and of each cause of an unknown verdict,
+// Runs adds up runs that differ in their seeds. Of each outcome, of each violation by its identity, and of each cause of an unknown verdict,
 // it keeps the run with the lowest seed.
 type Runs struct {
 	Target  string
 	Wanted  int  // how many runs there were to be
 	Virtual bool // a minority of the runs may be too weak to find anything
+	// Accepted has the outcomes that do not affect the exit code.
+	Accepted nights.Accepted
 
-	kept   []keptRun
-	tally  runcount.Tally
-	ops    int
-	faults []harness.FaultResult
-	places harness.Places
+	outcomes map[nights.Identity]occurrence
+	kept     []keptRun
+	tally    runcount.Tally
+	ops      int
+	faults   []harness.FaultResult
+	places   harness.Places
 
 	leftOut harness.Omissions // by any of the runs
 
@@ -48,7 +52,7 @@ type Runs struct {
 // keptRun stands for all runs with its outcome.
 type keptRun struct {
 	Run
-	violation string
+	violation nights.Identity
 	counted   runcount.Run
 	count     int
 }
@@ -61,6 +65,7 @@ func (r *Runs) Add(run Run) (needless Run) {
 		counted.What = run.Err.Error()
 	}
 	counted.What, _, _ = strings.Cut(counted.What, "\n") // an excerpt of a log would make each error a reason of its own
+	counted.Expected = r.observe(run)
 	r.tally.Add(counted)
 	if run.Exit != exitcode.Interrupted {
 		r.failedOver = r.failedOver || run.Results.Failover == "observed"
@@ -78,12 +83,9 @@ func (r *Runs) Add(run Run) (needless Run) {
 		}
 		r.leftOut = addOmissions(r.leftOut, run.Results.LeftOut)
 	}
-	violation := ""
-	if run.Exit == exitcode.Violation && len(run.Results.Findings) > 0 {
-		violation = run.Results.Findings[0].Name
-	}
+	violation := r.violationOf(run)
 	i := slices.IndexFunc(r.kept, func(k keptRun) bool {
-		return k.Exit == run.Exit && k.violation == violation && k.counted.Cause == counted.Cause
+		return k.Exit == run.Exit && k.violation == violation && k.counted.Cause == counted.Cause && k.counted.Expected == counted.Expected
 	})
 	if i < 0 {
 		r.kept = append(r.kept, keptRun{run, violation, counted, 1})
@@ -144,14 +146,18 @@ func (r *Runs) Kept() []Run {
 	return runs
 }
 
+// rank is even for the runs that count, so that those with accepted findings fit just before the valid ones.
 func (r *Runs) rank(k keptRun) int {
+	valid := 2 * exitcode.Rank(exitcode.Valid)
 	switch {
 	case k.Exit == exitcode.Interrupted:
-		return exitcode.Rank(exitcode.Valid) + 2
-	case r.tally.Excuses(k.counted):
-		return exitcode.Rank(exitcode.Valid) + 1
+		return valid + 2
+	case r.tally.Expects(k.counted) && k.Exit != exitcode.Unknown:
+		return valid - 1
+	case r.tally.Expects(k.counted), r.tally.Excuses(k.counted):
+		return valid + 1
 	}
-	return exitcode.Rank(k.Exit)
+	return 2 * exitcode.Rank(k.Exit)
 }
 
 func (r *Runs) summary() runcount.Summary { return r.tally.Summarize(runcount.Policy{}) }
@@ -172,8 +178,14 @@ func (r *Runs) Write() error {
 	}
 
 	if r.tally.Total() > 1 {
-		in.Results.Notes = append([]string{"this run is the first of " + r.String()}, in.Results.Notes...)
 		in.search = new(r.summary())
+		in.isAccepted = r.OnlyAccepted()
+		in.acceptLines = r.acceptLines()
+		together := "this run is the first of " + r.String()
+		if in.isAccepted {
+			together = r.String()
+		}
+		in.Results.Notes = slices.Concat([]string{together}, r.acceptanceNotes(), in.Results.Notes)
 	}
 	return WriteFiles(kept[0].Results.Dir, in)
 }
@@ -238,7 +250,10 @@ func (r *Runs) String() string {
 		res := r.Together()
 		return res.Target + ": " + strings.Join(append([]string{Brief(res)}, res.Notes...), "; ")
 	}
-	n := r.Count(worst.Exit)
+	if r.OnlyAccepted() {
+		return fmt.Sprintf("Only accepted failures in %s of %s (%s)", harness.Counted(r.tally.Total(), "run"), r.Target, r.tally.Counts)
+	}
+	n := r.unexpected(worst.Exit)
 	text := fmt.Sprintf("%d of %s of %s (%s)", n, harness.Counted(r.tally.Total(), "run"), r.Target, harness.Percent(float64(n)/float64(r.tally.Total())))
 	if n < r.tally.Total() {
 		text += "; in all, " + r.tally.Counts.String()
@@ -248,7 +263,7 @@ func (r *Runs) String() string {
 	}
 	var others []string
 	for _, k := range r.kept[1:] {
-		if k.violation != "" {
+		if k.violation != "" && !k.counted.Expected {
 			others = append(others, fmt.Sprintf("%s in %s (--seed %d)", k.violation, harness.Counted(k.count, "run"), k.Seed))
 		}
 	}

@@ -385,6 +385,9 @@ const allCommands = 4
 // ending writes the next steps, the notes, the path of the report, and some commands.
 func (p *printer) ending(in Input, most int) {
 	r := in.Results
+	for _, note := range knownBugsOf(r) {
+		p.knownBug("  ", note)
+	}
 	p.omissions(r)
 	for _, step := range nextSteps(in) {
 		p.paragraph("  ", 2, p.style.plain, upper(p.reword(step.Text, step.advice))+".")

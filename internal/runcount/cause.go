@@ -60,11 +60,19 @@ func (c Cause) Phrase() string { return causes[c.Rank()].phrase }
 
 // CauseOf returns why a verdict is unknown. If there are several causes, it returns the one with the lowest rank.
 func CauseOf(res harness.Results) Cause {
+	if all := CausesOf(res); len(all) > 0 {
+		return all[0]
+	}
+	return ""
+}
+
+// CausesOf returns all causes of an unknown verdict, by rank.
+func CausesOf(res harness.Results) []Cause {
 	if res.Verdict != harness.Unknown || res.Interrupted || res.Unfinished {
-		return ""
+		return nil
 	}
 	if len(res.Unconfirmed) > 0 {
-		return Unconfirmed // even a failure to recover may be the simulator's fault
+		return []Cause{Unconfirmed} // even a failure to recover may be the simulator's fault
 	}
 
 	var found []Cause
@@ -83,10 +91,8 @@ func CauseOf(res harness.Results) Cause {
 			found = append(found, causeOfRule(rule.Rule))
 		}
 	}
-	if len(found) == 0 {
-		return ""
-	}
-	return slices.MinFunc(found, func(a, b Cause) int { return a.Rank() - b.Rank() })
+	slices.SortFunc(found, func(a, b Cause) int { return a.Rank() - b.Rank() })
+	return slices.Compact(found)
 }
 
 // hasOnlyWeakChecks reports whether the run is unknown because a checker had too little to check, and no other checker gave up.

@@ -73,6 +73,9 @@ type Run struct {
 	Runs int // that ended in this way, if there are several
 	// Simulated runs may be excused, because some seeds leave hardly a moment without a fault.
 	Simulated bool
+	// Expected is set if the run has only outcomes that are known or accepted. It then does not affect the exit code, unless most runs of
+	// its test have no verdict.
+	Expected bool
 
 	// The rest matters only for a run without a verdict.
 	Cause   Cause
@@ -96,13 +99,13 @@ var varying = regexp.MustCompile(`\(.*\)|\S*\d\S*`)
 
 // reasonKey is the same for runs with the same reason.
 type reasonKey struct {
-	failed, excused bool
-	cause           Cause
-	text            string
+	failed, excused, expected bool
+	cause                     Cause
+	text                      string
 }
 
 func (r Run) reasonKey(excused bool) reasonKey {
-	key := reasonKey{failed: r.Exit != exitcode.Unknown, excused: excused, cause: r.Cause}
+	key := reasonKey{failed: r.Exit != exitcode.Unknown, excused: excused, expected: r.Expected, cause: r.Cause}
 	if r.Cause == "" { // errors, and the runs of earlier releases, have only a text
 		key.text = strings.Join(strings.Fields(varying.ReplaceAllString(r.What, "")), " ")
 	}
@@ -140,14 +143,23 @@ func (t *Tally) Add(r Run) {
 	if r.Exit != exitcode.Interrupted {
 		t.balance[r.Test] += r.count()
 	}
-	if !slices.Contains(t.exits, r.Exit) {
-		t.exits = append(t.exits, r.Exit)
+	exit := r.Exit
+	if r.Expected {
+		exit = exitcode.Valid
+	}
+	if !slices.Contains(t.exits, exit) {
+		t.exits = append(t.exits, exit)
 	}
 }
 
 // Excuses reports whether a run is excused by the others.
 func (t *Tally) Excuses(r Run) bool {
 	return r.isWeak() && r.Simulated && t.balance[r.Test] > 0
+}
+
+// Expects reports whether a run does not affect the exit code because it is expected.
+func (t *Tally) Expects(r Run) bool {
+	return r.Expected && (r.hasVerdict() || t.balance[r.Test] >= 0)
 }
 
 // Has reports whether some run has no verdict because of a cause.

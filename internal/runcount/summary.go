@@ -11,7 +11,7 @@ import (
 )
 
 // Policy is what differs between commands. The zero value is the strictest. No policy tolerates a run that failed, or that is
-// inconclusive for another cause than weakness.
+// inconclusive for another cause than weakness, unless it is expected.
 type Policy struct {
 	// MaxWeak is the fraction of all runs that may be weak without being excused.
 	MaxWeak float64
@@ -30,7 +30,7 @@ type Summary struct {
 	Exit int
 	// Reasons accounts for every run without a verdict, in the order of the causes, and then the most frequent first.
 	Reasons []Reason
-	// Doubts lists the reasons that no policy tolerates, which every headline must include: "an undecided check in 2 runs (--seed 7)".
+	// Doubts lists the reasons other than weakness: "an undecided check in 2 runs (--seed 7)".
 	// Weaknesses lists the others. They have no seeds if the runs name their tests, because a seed alone then identifies no run.
 	Doubts, Weaknesses string
 }
@@ -41,7 +41,7 @@ type Reason struct {
 	Runs      int
 	Tests     []string
 	Excused   bool // the runs were simulated and too weak, and most runs of their tests have a verdict
-	Tolerated bool // the runs do not affect the exit code, because they are excused or the policy allows them
+	Tolerated bool // the runs do not affect the exit code, because they are excused or expected, or the policy allows them
 }
 
 // String describes the reason with a seed: "an undecided check in 2 runs (--seed 7)".
@@ -74,7 +74,7 @@ func (t *Tally) Summarize(policy Policy) Summary {
 
 	weakRuns := 0
 	for _, r := range s.Reasons {
-		if r.Example.isWeak() && !r.Excused {
+		if r.Example.isWeak() && !r.Excused && !r.Example.Expected {
 			weakRuns += r.Runs
 		}
 	}
@@ -87,8 +87,8 @@ func (t *Tally) Summarize(policy Policy) Summary {
 	var doubts, weaknesses []Reason
 	for i := range s.Reasons {
 		r := &s.Reasons[i]
+		r.Tolerated = r.Example.Expected || r.Excused || r.Example.isWeak() && toleratesWeak
 		if r.Example.isWeak() {
-			r.Tolerated = r.Excused || toleratesWeak
 			weaknesses = append(weaknesses, *r)
 		} else {
 			doubts = append(doubts, *r)
@@ -107,6 +107,7 @@ func (t *Tally) reasons() []Reason {
 	var reasons []Reason
 	index := map[reasonKey]int{}
 	for _, r := range t.noVerdict {
+		r.Expected = t.Expects(r)
 		key := r.reasonKey(t.Excuses(r))
 		if _, isKnown := index[key]; !isKnown {
 			index[key] = len(reasons)

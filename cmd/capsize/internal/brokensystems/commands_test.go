@@ -77,7 +77,7 @@ func testCommands(t *testing.T, s subject) {
 		c.expectJUnit(c.shown.Dir)
 	})
 	t.Run("nightly and merge", func(t *testing.T) {
-		const violation, unconfirmed = `^[^:]*1 new failure`, `^[^:]* an unconfirmed finding in`
+		const violation, unconfirmed = `^First seen in [^:]*: [a-z -]+(, and \d+ other new failures?)?\. `, `^First seen in [^:]*: no verdict after an unconfirmed finding`
 		c := untilShown(t, s, func(c *call) { c.capsize("nightly", c.planFile, "--runs", runs) })
 		c.expect(violation, unconfirmed)
 		c.expectJUnit(c.out)

@@ -1,12 +1,9 @@
 package quirks
 
 import (
-	"os"
-	"os/exec"
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
@@ -41,17 +38,7 @@ func TestSmallServersInOtherLanguages(t *testing.T) {
 			if args[1] == "garbled.yaml" {
 				nativetest.Need(testtier.Nightly(t), "node")
 			}
-			cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
-			cmd.Dir = t.TempDir()
-			cmd.Env = append(capsizetest.ShellEnviron(t), "PATH=/usr/bin:"+os.Getenv("PATH")) // nodes cannot see a Python in a home directory
-			if err := os.CopyFS(cmd.Dir, os.DirFS("testdata/inputs")); err != nil {
-				t.Fatal(err)
-			}
-
-			out, err := cmd.CombinedOutput()
-			if said := strings.Join(strings.Fields(string(out)), " "); cmd.ProcessState.ExitCode() != c.exit || !strings.Contains(said, c.says) {
-				t.Errorf("want exit code %d and %q, got %v:\n%s", c.exit, c.says, err, out)
-			}
+			wantResult(t, copyInputs(t), c.command, c.exit, c.says)
 		})
 	}
 }

@@ -96,7 +96,7 @@ func (s *Results) writeNight(w io.Writer, dir, name string) error {
 	if !slices.ContainsFunc(history, func(r nights.Run) bool { return r.Night == name }) {
 		return fmt.Errorf("the nightly run %q: %w", name, fs.ErrNotExist)
 	}
-	state := nights.State{Name: name, Began: timeOf(name), Finished: true, FailOn: last.FailOn, PublishedOn: last.PublishedOn}
+	state := nights.State{Name: name, Began: timeOf(name), Finished: true, FailOn: last.FailOn, PublishedOn: last.PublishedOn, Accepted: last.Accepted}
 	for i, r := range history {
 		if r.Folder != "" && errors.Join(s.confineFile(path.Join(dir, r.Folder)), s.confine(path.Join(dir, r.Folder))) != nil {
 			history[i].Folder = ""

@@ -165,7 +165,7 @@ func newTest(r *runner.Runner, plan plans.Repeated) (Test, error) {
 	} else if p.Expect != "" {
 		c.Bug = c.Name
 	}
-	c.failFast = p.FailFast || c.Bug != ""
+	c.failFast = p.FailFast && len(series.Accepted) == 0 || c.Bug != "" // an accepted failure must not end a run before another one shows
 	return c, nil
 }
 

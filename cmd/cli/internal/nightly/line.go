@@ -32,7 +32,9 @@ func runLine(e pool.Result, of Test) nights.Run {
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
 	r.LeftOut = res.LeftOut.String()
 	r.Threads = res.Threads
+	r.Supplements = of.Supplements
 	r.SetWork(res)
+	r.SetObservations(res)
 	if of.Swarm && !e.Plan.IsSwarm() { // this seed of a search has the recommended faults
 		r.Faults = of.series.Plan.Nemesis
 	}
@@ -58,7 +60,7 @@ func runLine(e pool.Result, of Test) nights.Run {
 	case r.Slow:
 		r.What, r.Command = "did not meet "+strings.Join(res.Missed, ", "), rerunCommand(e)
 	}
-	if e.Dir != "" && !r.NoVerdict() {
+	if e.Dir != "" && r.Verdict != harness.Error {
 		r.SetWarnings(warningsIn(e.Dir))
 	}
 	return r

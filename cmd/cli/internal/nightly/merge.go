@@ -95,6 +95,9 @@ func readParts(dirs []string) ([]part, nights.State, error) {
 		if all.Published == nil { // every shard has the whole list
 			all.Published = p.state.Published
 		}
+		if all.Accepted == nil {
+			all.Accepted = p.state.Accepted
+		}
 		finished[p.state.Shard] = finished[p.state.Shard] || p.state.Finished
 		parts = append(parts, p)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -47,13 +48,15 @@ type night struct {
 	history  []nights.Run
 	queue    *nights.Queue
 	cases    map[string]Test
-	bugs     []nights.PublishedBug // of all shards
+	bugs     []nights.PublishedBug      // of all shards
+	accepted map[string]nights.Accepted // by target, of all shards
 	coverage coverageOfNight
 	before   time.Duration // spent before it was interrupted
 	resumed  time.Time
 	written  time.Time
 	display  runner.Display
 
+	announced       map[string]bool
 	coverageWarning sync.Once
 }
 
@@ -72,7 +75,7 @@ func openNight(cases []Test, o Options, display runner.Display) (*night, error) 
 	if o.PublishedOn != "" && !records.IsRemoteBranch(o.PublishedOn) {
 		return nil, advice.Refuse("invalid --published-on %q: must be REMOTE/BRANCH", o.PublishedOn).Try("--published-on origin/nights")
 	}
-	n := &night{Options: o, cases: map[string]Test{}, display: display}
+	n := &night{Options: o, cases: map[string]Test{}, accepted: map[string]nights.Accepted{}, announced: map[string]bool{}, display: display}
 	if count > 1 {
 		n.state.Shard = fmt.Sprintf("%d/%d", index, count)
 	}
@@ -83,6 +86,7 @@ func openNight(cases []Test, o Options, display runner.Display) (*night, error) 
 		if c.published != nil && c.published.NotFound != "" {
 			continue
 		}
+		n.accept(c)
 		if o.Runs > 0 {
 			c.Runs = min(c.Runs, o.Runs)
 		}
@@ -100,6 +104,17 @@ func openNight(cases []Test, o Options, display runner.Display) (*night, error) 
 		return nil, advice.Refuse("cannot create the --out directory: %v", err)
 	}
 	return n, nil
+}
+
+// accept adds the failures that the plan of a test accepts to those of its target.
+func (n *night) accept(t Test) {
+	if len(t.series.Accepted) == 0 {
+		return
+	}
+	if n.accepted[t.Target] == nil {
+		n.accepted[t.Target] = nights.Accepted{}
+	}
+	maps.Copy(n.accepted[t.Target], t.series.Accepted)
 }
 
 func (n *night) path(name string) string { return filepath.Join(n.Out, name) }
@@ -136,6 +151,7 @@ func (n *night) begin(now time.Time) (err error) {
 	slices.SortFunc(cases, func(a, b nights.Cell) int { return strings.Compare(a.Name, b.Name) })
 	n.state.Plan, n.state.FailOn = cases, strings.TrimPrefix(n.FailOn, FailOnNew)
 	n.state.Published = n.bugs
+	n.state.Accepted = n.accepted
 	n.state.PublishedOn = n.PublishedOn
 	n.state.Host = fmt.Sprintf("%s/%s with %s", runtime.GOOS, runtime.GOARCH, harness.Counted(runtime.NumCPU(), "core"))
 	n.queue = nights.NewQueue(cases, n.history, n.state.Name, n.Runs)
@@ -200,10 +216,7 @@ func (n *night) end(e pool.Result) error {
 	if err := nights.Append(n.path(nightdir.HistoryFile), r); err != nil {
 		return err
 	}
-	seen := func(o nights.Run) bool { return o.Night == r.Night && o.Failure == r.Failure && o.Failed() }
-	if r.Failed() && !slices.ContainsFunc(n.history, seen) {
-		fmt.Fprintf(n.display.Log(), "%s: %s\n", r.Target, report.Printable(r.What))
-	}
+	n.announce(r)
 	n.history = append(n.history, r)
 	n.queue.End(r)
 	if time.Since(n.written) < pageEvery {
@@ -211,6 +224,19 @@ func (n *night) end(e pool.Result) error {
 	}
 	_, err := n.write()
 	return err
+}
+
+// announce logs each failure when it first occurs.
+func (n *night) announce(r nights.Run) {
+	if !r.Failed() {
+		return
+	}
+	for _, o := range r.Observations() {
+		if key := o.Identity.In(r.Target); !n.announced[key] {
+			n.announced[key] = true
+			fmt.Fprintf(n.display.Log(), "%s: %s\n", r.Target, report.Printable(o.What))
+		}
+	}
 }
 
 // addCoverage reports only the first run whose coverage is unreadable. The night continues, because the verdicts do not depend on it.

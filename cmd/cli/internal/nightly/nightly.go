@@ -30,6 +30,7 @@ type Options struct {
 
 // Run begins or resumes a nightly run, and writes its reports. If ctx ends, it returns the results so far, which are not Finished.
 func Run(ctx context.Context, r *runner.Runner, cases []Test, o Options) (judged nights.Night, err error) {
+	cases = withSupplements(ctx, r, cases)
 	if err := sizeFaults(ctx, r, cases); err != nil {
 		return judged, err
 	}

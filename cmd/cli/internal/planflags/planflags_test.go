@@ -13,6 +13,7 @@ import (
 	"github.com/kballard/go-shellquote"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/plankey"
 	"github.com/capsize-dev/capsize/nemesis"
@@ -69,6 +70,8 @@ func randomPlan(t *testing.T, rng *rand.Rand, keys []plankey.Key) plans.Plan {
 			*field = new(rng.Uint64())
 		case *[]nemesis.Line:
 			*field = []nemesis.Line{{At: time.Duration(rng.IntN(9000)) * time.Millisecond, For: time.Second, Fault: "kill:one"}}
+		case *nights.Accepted:
+			*field = nights.Accepted{text(): "see " + text()}
 		case *plans.Roles:
 			ofRole := slices.DeleteFunc(plans.Declarations(), func(key plankey.Key) bool { return !key.Is(plankey.Role) })
 			*field = plans.Roles{{Name: "db", Plan: randomPlan(t, rng, ofRole)}, {Name: "app", Plan: randomPlan(t, rng, ofRole)}}

@@ -25,6 +25,7 @@ type Subject struct {
 	checker harness.Checker
 	kinds   []string // of the operations that the checker's workload or model has
 	budget  harness.Budget
+	target  harness.Target    // of the run, if this program has it
 	Folder  *store.Folder     // of the run; nil if the history is a single file
 	view    *console.LiveView // nil if nobody waits for the check
 }
@@ -37,6 +38,9 @@ func (s Subject) Check(ctx context.Context) harness.Results {
 		defer stop()
 	}
 	res := harness.Judge(ctx, s.Recorded, s.checker, s.budget)
+	if s.target != nil {
+		res.RecognizeBugs(s.target, *s.Folder)
+	}
 	if s.History.Order == history.ProcessOrder && res.Verdict == harness.Valid { // the headline does not say what holds
 		res.Notes = append(res.Notes, res.Reason)
 	}
@@ -231,6 +235,11 @@ func (l *Library) readRun(folder store.Folder, r ReadOptions) (Subject, error) {
 		return Subject{}, advice.Refuse("%v", err)
 	}
 	s := Subject{Recorded: rec, budget: r.Budget, Folder: &folder}
+	if rec.Info.Command == "" { // a version would have to be looked up, and the run has recorded it
+		name, _ := harness.SplitOptions(rec.Info.Target)
+		name, _, _ = strings.Cut(name, "@")
+		s.target, _ = l.Parts.Target(name)
+	}
 
 	if r.Model != "" {
 		m, err := l.model(r.Model)

@@ -22,7 +22,11 @@ func (rp *Repeater) BisectPlan(ctx context.Context, given plans.Plan, options Op
 
 	options.Bisect = true
 	options.otherSeeds = true
-	sought := KnownViolation{Name: series.Plan.Target, Plan: series.Plan, Want: nights.Fingerprint{Anomaly: options.Violation}}
+	anomaly := nights.Identity(options.Violation).Kind()
+	sought := KnownViolation{Name: series.Plan.Target, Plan: series.Plan, Want: nights.Fingerprint{Anomaly: anomaly}}
+	if anomaly != options.Violation {
+		sought.Identity = nights.Identity(options.Violation)
+	}
 	rep := &repetition{Repeater: rp, KnownViolation: sought, Options: options, series: series}
 	if rep.servers, err = rp.Runner.Build(ctx, series.Test); err != nil {
 		return 0, err

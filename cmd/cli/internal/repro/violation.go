@@ -35,6 +35,19 @@ type KnownViolation struct {
 	Plan    plans.Plan
 	Want    nights.Fingerprint // the zero value if any counts
 	Results harness.Results
+	// Identity, unless it is "", narrows Want to one crash.
+	Identity nights.Identity
+}
+
+// withNamesakesApart renames the findings of a run that have the name of the violation but not its identity, so that they count as others.
+func (s KnownViolation) withNamesakesApart(res harness.Results) harness.Results {
+	res.Findings = slice.Map(res.Findings, func(f harness.Finding) harness.Finding {
+		if id := nights.IdentityOf(f); s.Identity != "" && f.Name == s.Want.Anomaly && id != s.Identity {
+			f.Name = "another " + f.Name
+		}
+		return f
+	})
+	return res
 }
 
 // Anomaly names the violation.
@@ -109,15 +122,18 @@ func refuseRunWithoutFindings(ref string, folder store.Folder, info harness.RunI
 	return console.Suggest(refusal, cmdline.New("run", folder.Path(store.ReproFile)).Allowing(info.NeedsTrust()))
 }
 
-// LookFor chooses another violation of the run than that of its headline.
+// LookFor chooses another violation of the run than that of its headline, by its name or its identity.
 func (s *KnownViolation) LookFor(name string) error {
 	if name == "" {
 		return nil
 	}
 	var names []string
 	for i, v := range Violations(s.Results) {
-		if v.Anomaly == name {
+		if id := nights.IdentityOf(s.Results.Findings[i]); v.Anomaly == name || string(id) == name {
 			s.Want = v
+			if v.Anomaly != name {
+				s.Identity = id
+			}
 			s.Results.Findings = slices.Concat(s.Results.Findings[i:], s.Results.Findings[:i]) // it comes first
 			return nil
 		}

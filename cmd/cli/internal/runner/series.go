@@ -1,11 +1,16 @@
 package runner
 
-import "github.com/capsize-dev/capsize/harness/plans"
+import (
+	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/harness/plans"
+)
 
 // Series is the runs of one plan with different seeds. It is the only place where a command may change the seed of a plan.
 type Series struct {
 	// Resolved is the plan as a single run would have it. Its seed is the first of the series, and is random if the plan has none.
 	Resolved
+	// Accepted has the failures that the plan accepts.
+	Accepted nights.Accepted
 	withSeed func(seed uint64) plans.Plan
 }
 
@@ -15,7 +20,7 @@ func (r *Runner) Series(given plans.Plan) (Series, error) {
 	if err != nil {
 		return Series{}, err
 	}
-	return Series{Resolved: run, withSeed: r.Parts.Seeds(given, run.Plan)}, nil
+	return Series{Resolved: run, Accepted: given.Accept, withSeed: r.Parts.Seeds(given, run.Plan)}, nil
 }
 
 // WithSeed returns the plan of the run that has a seed.

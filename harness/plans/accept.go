@@ -1,0 +1,32 @@
+package plans
+
+import (
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/yamlfile"
+)
+
+const acceptExample = "accept: {lost write: see issue 12}"
+
+// accepted reads the failures that a plan accepts.
+func (f planFile) accepted(value *yaml.Node) (nights.Accepted, error) {
+	if yamlfile.IsNull(value) { // its last failure has been fixed
+		return nil, nil
+	}
+	if value.Kind != yaml.MappingNode {
+		return nil, f.errorf(value, "accept must map each failure to a note or a link").Try(acceptExample)
+	}
+
+	all := nights.Accepted{}
+	err := f.eachKey(value, func(failure, note *yaml.Node) error {
+		if note.Kind != yaml.ScalarNode || yamlfile.IsNull(note) || strings.TrimSpace(note.Value) == "" {
+			return f.errorf(failure, "the accepted failure %q needs a note or a link, as one text", failure.Value).Try(acceptExample)
+		}
+		all[failure.Value] = note.Value
+		return nil
+	})
+	return all, err
+}
