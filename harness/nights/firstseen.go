@@ -1,6 +1,7 @@
 package nights
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -13,8 +14,13 @@ import (
 // Earlier releases recorded less than an identity: a crash without its place, or only the worst anomaly, or no cause. Such a record
 // stands for the identities that match it in the first night in which any do. So an upgrade does not make old failures new, and an old
 // record does not hide new ones for good.
+//
+// An anomaly that matches a known bug which an earlier night has had is only another symptom of that bug. It becomes new when it occurs
+// without the bug.
 func firstSeen(history []Run) map[outcomeKey]string {
 	first := map[outcomeKey]string{}
+	symptoms := map[outcomeKey]string{} // the first night of their bug
+	bugs := map[targetBug]string{}
 	records := earlierRecords{}
 	for i := range history {
 		r := &history[i]
@@ -24,19 +30,30 @@ func firstSeen(history []Run) map[outcomeKey]string {
 		if r.Observed == nil {
 			records.add(r)
 		}
+
 		for _, o := range r.Observations() {
 			night := r.Night
 			if r.Observed != nil {
 				night = records.resolve(r, o)
 			}
 			key := outcomeKey{r.Target, o.Identity}
-			if known, isKnown := first[key]; !isKnown || night < known {
-				first[key] = night
+			if o.KnownBug.Title != "" {
+				bug := targetBug{r.Target, o.KnownBug.Title}
+				bugs[bug] = cmp.Or(bugs[bug], night)
+				if bugs[bug] < r.Night && !o.isCrash() {
+					symptoms[key] = bugs[bug]
+					continue
+				}
 			}
+			first[key] = min(cmp.Or(first[key], night), night)
 		}
 	}
-	return first
+	maps.Copy(symptoms, first)
+	return symptoms
 }
+
+// targetBug is a known bug of one target.
+type targetBug struct{ target, title string }
 
 // earlierRecords has what earlier releases have recorded, by target and name.
 type earlierRecords map[outcomeKey]*earlierRecord

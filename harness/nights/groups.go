@@ -48,7 +48,7 @@ func (n *Night) group(tonight []Run) {
 			g := groupOf(d, passed)
 			g.Anomalies = []string{string(f.Identity)}
 			g.LosesData = f.LosesData()
-			if g.Warning == "" && f.With == "" {
+			if d.bug.Title == "" && g.Warning == "" && f.With == "" {
 				g.Warning = exclusiveWarning(d.runs, runs)
 			}
 			n.Groups = append(n.Groups, g)
@@ -99,10 +99,13 @@ func groupOf(d division, passed []*Run) Group {
 	return g
 }
 
+// fewestOthers is how many other runs must lack a warning before that says anything.
+const fewestOthers = 10
+
 // exclusiveWarning returns a warning that all runs of a group have logged and no other run has, or "".
 func exclusiveWarning(group, all []*Run) string {
 	all, _ = partition(all, func(r *Run) bool { return r.LogsRead })
-	if len(group) >= len(all) {
+	if len(all)-len(group) < fewestOthers {
 		return ""
 	}
 	for _, warning := range group[0].Warnings.List() {

@@ -257,3 +257,18 @@ func TestASupplementGetsATenth(t *testing.T) {
 		t.Errorf("with a budget, the runs are %v, and with a number %v", made, order)
 	}
 }
+
+func TestAnotherSymptomOfAKnownBugIsNotNew(t *testing.T) {
+	ofBug := func(lines []Run) []Run {
+		return with(lines, func(r *Run) {
+			for i := range *r.Observed {
+				(*r.Observed)[i].KnownBug.Title = "db cannot restart"
+			}
+		})
+	}
+	first := ofBug(nightOf(1, 100, times(3, expired)))
+	second := ofBug(nightOf(2, 100, times(1, expired, "no recovery")))
+	wantLast(t, State{}, exitcode.Valid, "No new failures. 2 known failures still occur.", first, second)
+	wantLast(t, State{}, exitcode.Violation, "First seen in db: no recovery.", first, second, nightOf(3, 100, times(1, "no recovery")))
+	wantLast(t, State{}, exitcode.Violation, "First seen in db: crash.", first, ofBug(nightOf(2, 100, times(1, "crash:no leader:vote"))))
+}

@@ -160,6 +160,8 @@ func sinceText(f nights.Failure) string {
 		return fmt.Sprintf("Previously it occurred in %d of %s", f.Before, harness.Counted(f.BeforeOf, "run"))
 	case f.New && f.Cause != "":
 		return "no earlier run had it"
+	case f.New && f.Before > 0 && f.Faults == faultname.Swarm:
+		return "Earlier runs had it only as a symptom of a known bug"
 	case f.New && f.Before > 0:
 		return "No earlier run had it under " + clean(underOf(f.Faults), 100)
 	case f.New && f.BeforeOf == 0:
