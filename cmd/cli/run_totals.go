@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
@@ -61,8 +62,8 @@ func (t *totals) add(e pool.Result) {
 	if len(e.Results.Findings) > 0 {
 		outcome.Finding = e.Results.Findings[0].Name
 	}
-	for _, o := range nights.ObservationsOf(e.Results) {
-		outcome.Identities = append(outcome.Identities, o.Identity)
+	if e.Err == nil {
+		outcome.Identities = slice.Map(nights.ObservationsOf(e.Results), func(o nights.Observation) nights.Identity { return o.Identity })
 	}
 	if e.Results.Repro != report.ReproCommand {
 		outcome.Repro = e.Results.Repro

@@ -71,7 +71,9 @@ func sizeFaults(ctx context.Context, r *runner.Runner, cases []Test) error {
 			sized.Seed = c.series.Plan.Seed
 			cases[i].series, err = r.Series(sized)
 		}
-		if err != nil {
+		if err != nil && c.Supplements != "" && ctx.Err() == nil { // its runs report the error, without ending the night
+			cases[i].series = c.series
+		} else if err != nil {
 			return err
 		}
 	}

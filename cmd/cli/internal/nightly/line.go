@@ -29,12 +29,11 @@ func runLine(e pool.Result, of Test) nights.Run {
 		Cell: of.Name, Target: of.Target, Faults: of.Faults, Seed: *e.Plan.Seed, Virtual: of.Virtual, Bug: of.Bug,
 		Verdict: res.Verdict, Version: versionOf(e.Dir), Took: e.Took.Round(time.Millisecond), Checkout: e.Checkout,
 	}
-	r.Slow = len(res.Missed) > 0 && !r.NoVerdict()
+	r.Slow = len(res.Missed) > 0 && !r.NoVerdict() && of.Supplements == "" // the figures were required of the simulation
 	r.LeftOut = res.LeftOut.String()
 	r.Threads = res.Threads
 	r.Supplements = of.Supplements
 	r.SetWork(res)
-	r.SetObservations(res)
 	if of.Swarm && !e.Plan.IsSwarm() { // this seed of a search has the recommended faults
 		r.Faults = of.series.Plan.Nemesis
 	}
@@ -60,6 +59,9 @@ func runLine(e pool.Result, of Test) nights.Run {
 	case r.Slow:
 		r.What, r.Command = "did not meet "+strings.Join(res.Missed, ", "), rerunCommand(e)
 	}
+
+	res.Verdict = r.Verdict // a run that has left no results is not inconclusive
+	r.SetObservations(res)
 	if e.Dir != "" && r.Verdict != harness.Error {
 		r.SetWarnings(warningsIn(e.Dir))
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 )
@@ -339,4 +340,12 @@ func readTests(t *testing.T, r *runner.Runner, args []string) ([]Test, error) {
 		return nil, err
 	}
 	return Tests(t.Context(), r, repeated)
+}
+
+func TestARunWithoutResultsIsAnErrorAndHasNoOutcome(t *testing.T) {
+	job := pool.Job{Plan: plans.Plan{Seed: new(uint64(1))}}
+	r := runLine(pool.Result{Job: job, Err: errors.New("the worker crashed"), Exit: exitcode.Environment}, Test{})
+	if r.Verdict != harness.Error || len(r.Observations()) > 0 {
+		t.Errorf("the verdict is %s, and the outcomes are %v", r.Verdict, r.Observations())
+	}
 }
