@@ -14,14 +14,19 @@ type Accepted map[string]string
 
 // KeyOf returns the key that accepts an outcome of a target. The key may name the target with or without its version and its options.
 func (a Accepted) KeyOf(target string, id Identity) (key string, isAccepted bool) {
-	versioned, _ := harness.SplitOptions(target)
-	plain, _, _ := strings.Cut(versioned, "@")
-	for _, key := range []string{id.In(target), id.In(versioned), id.In(plain), string(id)} {
+	for _, key := range id.keysIn(target) {
 		if _, isAccepted := a[key]; isAccepted {
 			return key, true
 		}
 	}
 	return "", false
+}
+
+// keysIn returns the keys that would accept the outcome in a target, the most specific first.
+func (id Identity) keysIn(target string) []string {
+	versioned, _ := harness.SplitOptions(target)
+	plain, _, _ := strings.Cut(versioned, "@")
+	return []string{id.In(target), id.In(versioned), id.In(plain), string(id)}
 }
 
 // In returns the key of [Accepted] that applies to only one target.
@@ -63,6 +68,5 @@ func absences(accepted map[string]Accepted, history []Run, tonight string) (abse
 }
 
 func accepts(key, target string, o Observation) bool {
-	_, isAccepted := Accepted{key: ""}.KeyOf(target, o.Identity)
-	return isAccepted
+	return slices.Contains(o.Identity.keysIn(target), key)
 }

@@ -69,7 +69,7 @@ func (r *Run) SetWork(res harness.Results) {
 }
 
 // SetWarnings records the warnings and errors in the servers' logs, with names and numbers masked. The run must have its verdict. Most
-// runs pass, and are only compared with those that do, so they record short hashes.
+// runs pass, and are only compared with those that fail, so they record short hashes.
 func (r *Run) SetWarnings(templates []string) {
 	r.LogsRead = true
 	if r.isTracked() {

@@ -98,7 +98,6 @@ func describeCores(node string, cores []coredump.Core) {
 	}
 }
 
-// runGDB uses the standard input and output of this process, which leaves Ctrl-C to gdb meanwhile.
 // filesOf returns the directory that has the programs of a node's image, or "" if it runs those of this machine.
 func (s *session) filesOf(node string) string {
 	server := s.serverOf(s.replayer.Servers(), node)
@@ -108,6 +107,7 @@ func (s *session) filesOf(node string) string {
 	return filepath.Join(filepath.Dir(server.Path), project.ImageFiles)
 }
 
+// runGDB uses the standard input and output of this process, which leaves Ctrl-C to gdb meanwhile.
 func runGDB(program string, core coredump.Core, root string, args []string) error {
 	interrupts := make(chan os.Signal, 1)
 	signal.Notify(interrupts, os.Interrupt)
