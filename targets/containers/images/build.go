@@ -13,22 +13,25 @@ import (
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 
-var fromLine = regexp.MustCompile(`(?m)^FROM (\S+)`)
+// imageReference matches the instructions that name another image.
+var imageReference = regexp.MustCompile(`(?m)^(FROM |COPY --from=)(\S+)`)
 
-// Build builds an image from the text of a Dockerfile that has one stage and copies no files. It gets the base image as
+// Build builds an image from the text of a Dockerfile that has one stage and copies files only from other images. It gets those images as
 // [Resolve] does, so the user's mirror and credentials apply.
 func Build(ctx context.Context, e *engine.Engine, name, dockerfile string, progress func(string)) error {
-	from := fromLine.FindStringSubmatch(dockerfile)
-	if from == nil {
+	references := imageReference.FindAllStringSubmatch(dockerfile, -1)
+	if references == nil {
 		return errors.New("the Dockerfile has no FROM line")
 	}
-	base, err := Resolve(ctx, e, from[1], "", progress)
-	if err != nil {
-		return err
+	for _, reference := range references {
+		image, err := Resolve(ctx, e, reference[2], "", progress)
+		if err != nil {
+			return err
+		}
+		dockerfile = strings.Replace(dockerfile, reference[0], reference[1]+image.Ref, 1)
 	}
 
 	var archive bytes.Buffer
-	dockerfile = fromLine.ReplaceAllLiteralString(dockerfile, "FROM "+base.Ref)
 	if err := writeFiles(&archive, map[string][]byte{"Dockerfile": []byte(dockerfile)}); err != nil {
 		return err
 	}
