@@ -79,14 +79,18 @@ type About struct {
 	// Documented maps the name of an anomaly, such as "stale read", to the address of a page that says that it can occur
 	// in this setting. It does not affect verdicts: a comparison calls other anomalies "not promised".
 	Documented map[string]string
-	// KnownViolations maps a guarantee to a recorded violation of it, as a phrase that can follow the target's name: "lost writes after
-	// a power loss in version 4.0". A comparison does not call such a target correct, even if its own runs miss the violation.
+	// KnownViolations maps a guarantee that the setting lacks by design to a recorded violation of it, as a phrase that can follow the
+	// target's name: "returned stale reads in version 3.9". A comparison does not call such a target correct, even if its own runs miss
+	// the violation.
 	KnownViolations map[Guarantee]string
-	// KnownBugs lists the bugs that have been found in this setting, in any version.
+	// KnownBugs lists the bugs that have been found in this setting, in any version. A comparison shows them beside its verdict.
 	KnownBugs []KnownBug
 	// Ladder lists the names of the targets that are safer settings of the same product, the cheapest first. A comparison of this
 	// target includes them.
 	Ladder []string
+	// Weaker lists the names of the product's settings that give up guarantees to keep serving reads in a partition. A comparison of
+	// this target includes them if its workload has reads.
+	Weaker []string
 	// Client is a client without a connection, such as (*client)(nil). Its methods say which workloads the target serves. Nobody
 	// calls them. Without it, a run is refused only when its cluster has started.
 	Client Client
@@ -117,6 +121,7 @@ type About struct {
 	// Roles is set if the nodes run different servers. It fixes the number of nodes, which then implement [RoleMember].
 	Roles Roles
 
+	Image   string // that its nodes run in containers by default; "" for a server of the user's
 	Command string // of a server program of the user's, as it was written
 	Bug     string // of a target with a planted bug: what is broken, in one line
 	// Runtimes lists where its nodes can run: [LocalRuntime], [ContainerRuntime], [NativeRuntime] or [VirtualRuntime], the
@@ -133,6 +138,14 @@ type About struct {
 	// Overrides lists every setting that differs from the vendor's default, including the user's options. It omits the settings that
 	// only connect the nodes, such as ports and names.
 	Overrides []Override
+	// Configuration returns Overrides in the product's own syntax, and what its clients must do, for a cluster of some size. It may be nil.
+	Configuration func(nodes int) []Snippet
+}
+
+// Snippet is a part of a product's configuration.
+type Snippet struct {
+	Place string   `json:"place"` // where the lines belong, such as "redis.conf" or "clients"
+	Lines []string `json:"lines"`
 }
 
 // Prototype holds a cluster and a node that are never started or called, such as (*node)(nil). Their optional interfaces say

@@ -8,15 +8,16 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
-// Availability is measured in the time of the clients and not in calls: a client that waits for an answer makes no other
-// call, so that an outage would hardly show among the calls.
+// This file measures the time of the clients, for [Needs].Available, the recovery time and the JSON keys about time without a response.
+// Reports say who was served with the figures of check_served.go, which a blocked client does not distort.
 
 const (
 	// patience is how long a client may wait for an answer, plus [Regions.Allowance]. A longer wait is time without an answer.
-	patience = 300 * time.Millisecond
+	patience = availability.Patience
 	// The cluster has recovered when the share of time without an answer is, for a second, at most recoveredSlack above
 	// that before the first fault.
 	recoveredFor   = time.Second
@@ -245,7 +246,7 @@ func (res *Results) measure(h history.History, info RunInfo) (normal *float64) {
 	}
 	normal = before.share(NoAnswer)
 	for _, o := range outages {
-		f := &res.Faults[slices.IndexFunc(res.Faults, func(f FaultResult) bool { return f.ID == o.strike.ID })]
+		f := res.fault(o.strike.ID)
 		hit, others := sum(o.hit[:]...), sum(o.others[:]...)
 		f.NoAnswer = Sides{hit.share(NoAnswer), others.share(NoAnswer)}
 		f.NoAnswerReads = Sides{o.hit[0].share(NoAnswer), o.others[0].share(NoAnswer)}

@@ -35,7 +35,7 @@ func (res *Results) RecognizeBugs(target Target, folder store.Folder) {
 	for i := range res.Findings {
 		f := &res.Findings[i]
 		for _, bug := range bugs {
-			if f.held() && !bug.isFixedIn(version) && bug.Signature.matches(f, res, logs) {
+			if f.held() && !bug.IsFixedIn(version) && bug.Signature.matches(f, res, logs) {
 				f.KnownBug = BugReference{Title: bug.Title, Page: bug.Page}
 				break
 			}
@@ -65,8 +65,8 @@ func (s Signature) matches(f *Finding, res *Results, logs func() []byte) bool {
 	return bytes.Contains(logs(), []byte(s.Log))
 }
 
-// isFixedIn reports whether a server, such as "etcd 3.6.14", is known not to have the bug.
-func (b KnownBug) isFixedIn(server string) bool {
+// IsFixedIn reports whether a server, such as "etcd 3.6.14", is known not to have the bug.
+func (b KnownBug) IsFixedIn(server string) bool {
 	return b.FixedIn != "" && slices.Compare(versionIn(server), versionIn(b.FixedIn)) >= 0
 }
 

@@ -32,7 +32,7 @@ func (res *Results) judgeFailover(rec Recorded) {
 		case res.failedOver(s, rec):
 			res.Failover = failoverObserved
 			return
-		case sparesMajority(s, rec) && stopsWrites(s, rec.History):
+		case !isPartial(s, rec.Info) && sparesMajority(s, rec) && stopsWrites(s, rec.History):
 			stalls++
 			longest = max(longest, s.Heal-s.Start)
 		}
@@ -42,7 +42,7 @@ func (res *Results) judgeFailover(rec Recorded) {
 	}
 
 	res.Failover = failoverMissing
-	if len(res.Findings) == 0 && res.UnreliableTiming == "" {
+	if len(res.Findings) == 0 && res.UnreliableTiming == "" && res.LongOutage == nil {
 		res.Notes = append(res.Notes, fmt.Sprintf("no failover was tested: during %s of up to %s, the other nodes' writes did not resume; %s",
 			Counted(stalls, "fault"), HowLong(longest), res.advise("if the system can fail over, use a longer %s", remedy.Set("fault-duration"))))
 	}
@@ -57,8 +57,7 @@ func (res *Results) failedOver(s history.Strike, rec Recorded) bool {
 		return true
 	}
 
-	f := res.Faults[slices.IndexFunc(res.Faults, func(f FaultResult) bool { return f.ID == s.ID })]
-	unavailable := f.NoAnswerWrites.Others
+	unavailable := res.fault(s.ID).NoAnswerWrites.Others
 	hadOutage := unavailable != nil && *unavailable*float64(s.Heal-s.Start) >= float64(patience)
 	return hadOutage && writesBeside(s, rec.History, secondHalf(s), s.Heal) > 0
 }
@@ -66,17 +65,6 @@ func (res *Results) failedOver(s history.Strike, rec Recorded) bool {
 // secondHalf returns when the second half of a fault began. The writes before it say little, because an isolated leader may serve until
 // its lease ends.
 func secondHalf(s history.Strike) time.Duration { return s.Start + (s.Heal-s.Start)/2 }
-
-// sparesMajority reports whether a fault, with those that overlapped it, left a majority of the nodes alone.
-func sparesMajority(s history.Strike, rec Recorded) bool {
-	var affected []string
-	for _, other := range rec.History.Strikes {
-		if other.Struck() && other.Began <= s.Heal && (other.End == 0 || other.End >= s.Began) {
-			affected = append(affected, other.Nodes...)
-		}
-	}
-	return len(s.Nodes) > 0 && !isMajority(affected, rec.Info)
-}
 
 // stopsWrites reports whether the other nodes acknowledged no write in the second half of a fault, although they did in the same time before
 // the fault.

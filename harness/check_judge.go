@@ -50,7 +50,9 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 
 	// 4. Measure availability, for which the findings say which responses were wrong, and hold the system to its figures.
 	baseline := res.measure(withoutDamagedClients(rec.History), rec.Info)
+	res.MeasureServed(rec.History, rec.Info)
 	res.judgeTiming(rec, baseline)
+	res.judgeOutages(rec)
 	res.judgeRecovery(rec)
 	res.Missed = res.missed()
 	res.excuseOutages(rec)

@@ -126,6 +126,8 @@ type RunInfo struct {
 	// FailoverTime is the result of [Test].MeasureFailover: the longest time for which the partition of one node stopped the writes of the
 	// others. It is [MaxFailoverTime] if they did not resume, and 0 if nothing was measured.
 	FailoverTime time.Duration `json:"failover_time_ns,omitempty"`
+	// ExpectedFailover is the target's [About].Failover, but at least 5 s. Earlier releases did not record it.
+	ExpectedFailover time.Duration `json:"expected_failover_ns,omitempty"`
 	// LeftOut has the operations of the workload that the run did not use. They are not among Kinds.
 	LeftOut Omissions `json:"left_out,omitempty"`
 	// FinalRepeats is how often the final reads were repeated because the server had not caught up.

@@ -110,6 +110,8 @@ type Results struct {
 	// Failover is "observed" if other nodes took over during some fault. It is "none" if they never did, although a fault on a minority
 	// stopped their writes. Otherwise it is empty.
 	Failover string `json:"failover,omitempty"`
+	// LongOutage is nil unless a fault on a minority stopped the healthy majority.
+	LongOutage *LongOutage `json:"long_outage,omitempty"`
 	// JournalReplay is set if a finding followed a simulated power loss.
 	JournalReplay JournalReplay `json:"journal_replay,omitzero"`
 	// Divergence is that of [RunInfo].
@@ -259,7 +261,9 @@ type FaultResult struct {
 	Sites map[string]int `json:"sites,omitempty"`
 	// Event is the event inside a node at which the fault came, if it has waited for one that occurred.
 	Event string `json:"event,omitempty"`
-	// The rest is about the time from StartMS to EndMS, and Recovery about the time after it.
+	// Served is about the time from StartMS to EndMS. It is what reports show.
+	Served Served `json:"served,omitzero"`
+	// The rest is about the time of the clients in that period, and Recovery about the time after it.
 	NoAnswer       Sides `json:"no_answer"`
 	NoAnswerReads  Sides `json:"no_answer_reads"`
 	NoAnswerWrites Sides `json:"no_answer_writes"`

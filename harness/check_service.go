@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 )
 
@@ -59,10 +60,10 @@ func serviceOf(h history.History, timeout time.Duration, counts func(*history.Pa
 // add counts an operation. A write that rightly changes nothing, such as an attempt to acquire a lock that is held, is neither a success
 // nor a failure: a read-only server responds to it in the same way.
 func (s *service) add(p *history.Pair, timeout time.Duration) {
-	writes := p.Stores()
-	if p.ConditionFailed || writes && p.Outcome == history.OK && p.Output == false {
+	if availability.ChangedNothing(p) && !p.Aborted { // a cluster that aborts everything has not recovered
 		return
 	}
+	writes := p.Stores()
 	i := s.index(p.Node, writes)
 	if i < 0 {
 		i = len(*s)

@@ -24,8 +24,9 @@ type load struct {
 	recorder *history.Recorder
 	meter    *meter
 	secrets  *secret.Redactor
-	values   context.Context // the parent of each call's context; it never ends
-	final    bool            // these are the final reads: marked in the history, and not limited by Test.Rate
+	accesses history.Accesses // only for the readers
+	values   context.Context  // the parent of each call's context; it never ends
+	final    bool             // these are the final reads: marked in the history, and not limited by Test.Rate
 
 	origin time.Time // time 0 of the history
 
@@ -33,11 +34,12 @@ type load struct {
 	extend    func()
 	successes *successes
 
-	mu      sync.Mutex // guards the fields below, which the workers share
-	calls   Generator
-	rng     *rand.Rand // for the generator only, so that the n-th call depends on nothing else
-	start   time.Time
-	notMade int // calls that fell due while their worker waited for an answer
+	mu         sync.Mutex // guards the fields below, which the workers share
+	calls      Generator
+	rng        *rand.Rand // for the generator only, so that the n-th call depends on nothing else
+	start      time.Time
+	latestRead *Call // for the readers; nil until the generator has made one
+	notMade    int   // calls that fell due while their worker waited for an answer
 
 	hadFailures atomic.Bool // some call was not served
 
@@ -50,13 +52,14 @@ type load struct {
 
 // worker makes calls on one node. Only its current goroutine uses process, timeout and rng.
 type worker struct {
-	id      int
-	process int // the process number in the history, which changes after each indeterminate operation
-	node    Node
-	timeout time.Duration // of its next call
-	rng     *rand.Rand    // for the worker's timetable and its pauses
-	slot    int           // the next one of its timetable
-	current Call          // the latest call that the generator gave it; guarded by load.mu
+	id       int
+	process  int // the process number in the history, which changes after each indeterminate operation
+	node     Node
+	timeout  time.Duration // of its next call
+	rng      *rand.Rand    // for the worker's timetable and its pauses
+	slot     int           // the next one of its timetable
+	isReader bool          // see [Test].Readers
+	current  Call          // the latest call that the generator gave it; guarded by load.mu
 
 	mu       sync.Mutex // guards the fields below, which the watchdog uses too
 	call     int        // changes when a call starts and when it is abandoned
@@ -114,10 +117,15 @@ func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Ti
 		test: test, recorder: recorder, meter: meter, calls: calls, origin: origin, values: context.Background(),
 		rng: replay.Rand(test.Seed, streamLoad), stop: make(chan struct{}), closing: new(sync.WaitGroup),
 	}
+	if test.Readers { // creating a map draws a random number, which would change the history of every simulated seed
+		l.accesses = AccessesOf(test.Workload.Checker)
+	}
+	_, dependsOnResponses := calls.(Observer)
+	firstReader := max(len(nodes), test.Concurrency-len(nodes))
 	for id := range test.Concurrency {
 		l.workers = append(l.workers, &worker{
 			id: id, process: id, node: nodes[id%len(nodes)], timeout: test.OpTimeout,
-			rng: replay.Rand(test.Seed, streamWorker+uint64(id)),
+			rng: replay.Rand(test.Seed, streamWorker+uint64(id)), isReader: test.Readers && !dependsOnResponses && id >= firstReader,
 		})
 	}
 	return l
@@ -240,8 +248,21 @@ func (l *load) next(w *worker) (Call, bool) {
 func (l *load) generate(w *worker) (call Call, more bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if w.isReader && l.latestRead != nil {
+		w.current = *l.latestRead
+		return w.current, true
+	}
+
 	w.current, more = l.calls.Next(Ask{Worker: w.id, Node: w.node.Name(), Now: time.Since(l.start), Rand: l.rng})
+	if l.test.Readers && more && l.onlyReads(w.current) {
+		l.latestRead = new(w.current)
+	}
 	return w.current, more
+}
+
+func (l *load) onlyReads(call Call) bool {
+	invocation := history.Pair{F: call.F, Input: call.Value, Declared: l.accesses[call.F]}
+	return invocation.OnlyReads()
 }
 
 // observe notes the completion of a worker's call, and passes it to the generator if that is an [Observer].

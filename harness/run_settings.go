@@ -55,6 +55,9 @@ type Test struct {
 	// Precreate creates the workload's queues before the load instead of on first use, so that availability does not include their
 	// creation. It needs a Rate, and has no effect without [Workload].Precreate.
 	Precreate bool
+	// Readers makes the last worker of each node repeat the latest read of the others, if the node has several. Reads are then tried even
+	// while the other workers are blocked in writes. It has no effect on a load without reads, or whose generator is an [Observer].
+	Readers bool
 	// MeasureFailover replaces the load and the faults. It partitions the nodes in turn, to find out how long the others then take to
 	// accept a write. The result is [RunInfo].FailoverTime. It needs a [Network] and a workload with a Contract.
 	MeasureFailover bool

@@ -1,6 +1,7 @@
 package targets_test
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -61,6 +62,52 @@ func TestOverridesAreInTheConfiguration(t *testing.T) {
 			}
 			if !regexp.MustCompile(pattern).MatchString(configuration) {
 				t.Errorf("%s lists %s, but has:\n%s", name, o, configuration)
+			}
+		}
+	}
+}
+
+func TestTheConfigurationIsInTheProductsSyntax(t *testing.T) {
+	for name, want := range map[string][]string{
+		"etcd":                       nil,
+		"etcd,election-timeout=5000": {"flags: --election-timeout=5000"},
+		"etcd/serializable":          {"clients: client.Get(ctx, key, clientv3.WithSerializable())"},
+		"redis/wait-fsync":           {"redis.conf: appendfsync always", "sentinel.conf: sentinel down-after-milliseconds capsize 1000", "clients: WAIT 1"},
+		"zookeeper/sync-read":        {"zoo.cfg: tickTime=500", "environment: ZK_SERVER_HEAP=192", "clients: sync(path)"},
+		"nats-kv/sync-always":        {`nats-server.conf:   sync_interval: "always"`, `configuration: {"num_replicas":3}`},
+		"postgres/sync":              {"postgresql.conf: synchronous_standby_names = 'ANY 1 (*)'", "clients: BEGIN ISOLATION LEVEL SERIALIZABLE"},
+		"postgres/patroni-sync":      {"dcs: synchronous_mode_strict: true", "dcs:   use_pg_rewind: true", `dcs:     deadlock_timeout: "20ms"`},
+		"mariadb/sync-wait":          {"]: wsrep_sync_wait=7", `]: wsrep_provider_options="gcache.size=16M;pc.wait_prim_timeout=PT1H"`},
+		"rabbitmq":                   {"rabbitmq.conf: cluster_partition_handling = pause_minority"},
+	} {
+		var lines []string
+		for _, snippet := range harness.AboutOf(named(t, name)).Configuration(3) {
+			for _, line := range snippet.Lines {
+				lines = append(lines, snippet.Place+": "+line)
+			}
+		}
+		text := strings.Join(lines, "\n")
+		if slices.ContainsFunc(want, func(line string) bool { return !strings.Contains(text, line) }) || want == nil && text != "" {
+			t.Errorf("%s has\n%s\nwant %q", name, text, want)
+		}
+	}
+}
+
+func TestTheConfigurationOmitsNoOverride(t *testing.T) {
+	for _, target := range targets.All() {
+		about := harness.AboutOf(target)
+		if about.Configuration == nil {
+			if about.Image != "" {
+				t.Errorf("%s has no configuration", target.Name())
+			}
+			continue
+		}
+		text := strings.ToLower(fmt.Sprint(about.Configuration(3)))
+		for _, o := range about.Overrides {
+			key := strings.ToLower(o.Name[strings.LastIndex(o.Name, ".")+1:])
+			isSpelledDifferently := key == "default_transaction_isolation" || key == "wal_segment_size"
+			if !strings.Contains(text, key) && !isSpelledDifferently {
+				t.Errorf("%s lacks %s: %s", target.Name(), o, text)
 			}
 		}
 	}

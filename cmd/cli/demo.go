@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/compare"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -24,10 +25,11 @@ func (a *app) demoCommand() *cobra.Command {
 	var seed uint64
 	c := &cobra.Command{
 		Use:   "demo",
-		Short: "test a correct cluster, then find a planted bug (about 20 s)",
+		Short: "find a planted bug, and show the CAP trade-off (about 20 s)",
 		Long: `demo runs two network partition tests, each on a five-node Raft cluster of local
 processes. The first run uses a correct implementation, and the second uses an
-implementation with a planted bug.
+implementation with a planted bug. It then simulates one partition on Raft and
+on a last-write-wins store, and shows whom each of them served.
 
 The exit code is 0 if the first run is valid and the second run finds the bug.`,
 		Args: noArgs,
@@ -40,30 +42,55 @@ The exit code is 0 if the first run is valid and the second run finds the bug.`,
 
 func (a *app) demo(ctx context.Context, o output, seed uint64) error {
 	fmt.Fprintf(a.Stdout,
-		"1 of 2  A Raft cluster whose leader is isolated while %d clients read and write.\n\n",
+		"1 of 3  A Raft cluster whose leader is isolated while %d clients read and write.\n\n",
 		2*harness.DefaultNodes)
 	clean, err := a.demoRun(ctx, "raft", o, seed)
 	if err != nil || clean.Interrupted {
 		a.exit = exitCode(clean)
 		return err
 	}
-	fmt.Fprintf(a.Stdout, "\n2 of 2  The same cluster and partitions, but with a planted bug.\n\n")
+	fmt.Fprintf(a.Stdout, "\n2 of 3  The same cluster and partitions, but with a planted bug.\n\n")
 	buggy, err := a.demoRun(ctx, demoBug, o, seed)
 	if err != nil || buggy.Interrupted {
 		a.exit = exitCode(buggy)
 		return err
 	}
 	a.exit = demoExit(clean, buggy)
-	fmt.Fprintln(a.Stdout)
-	switch a.exit {
-	case ExitValid:
-		fmt.Fprintf(a.Stdout, "The correct cluster passed, and the planted bug was found. To see what else you\ncan test:\n\n  %s\n",
-			cmdline.New("list", "targets").Typed())
-	default:
-		fmt.Fprintf(a.Stdout, "Unexpected result: the first run was %s and the second was %s.\nThe first run should be valid and the second invalid.\n",
+	if a.exit != ExitValid {
+		fmt.Fprintf(a.Stdout, "\nUnexpected result: the first run was %s and the second was %s.\nThe first run should be valid and the second invalid.\n",
 			clean.Verdict, buggy.Verdict)
+		return nil
 	}
-	return nil
+
+	fmt.Fprintf(a.Stdout, "\n3 of 3  The correct cluster passed, and the planted bug was found. Now raft and\n"+
+		"        lww, a last-write-wins store, get the same partition in simulation.\n\n")
+	return a.demoTradeoff(ctx, o, seed)
+}
+
+// demoTradeoff compares a store that gives up availability with one that gives up consistency.
+func (a *app) demoTradeoff(ctx context.Context, o output, seed uint64) error {
+	const require = "durable,linearizable"
+	stored, err := compare.Run(ctx, a.runner, compare.Options{
+		Targets:    []plans.Plan{{Target: "raft"}, {Target: "lww"}},
+		Conditions: plans.Plan{Require: require, Seed: &seed},
+		Runs:       1,
+		Runtime:    harness.VirtualRuntime, // it takes a second instead of twenty
+		Defaults:   true,
+		Out:        o.out,
+		Command: cmdline.New("compare", "raft", "lww").With("require", require).With("runs", 1).With("runtime", harness.VirtualRuntime).
+			With("budget", time.Duration(0)).With("seed", seed),
+	})
+	if ctx.Err() != nil {
+		a.exit = ExitInterrupted
+	}
+	if err != nil || ctx.Err() != nil {
+		return err
+	}
+	all, _, err := compare.Report(a.runner.Parts, stored)
+	if err != nil {
+		return err
+	}
+	return all.Tradeoffs(a.Stdout, a.textOptions(o))
 }
 
 func demoExit(clean, buggy harness.Results) int {

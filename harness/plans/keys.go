@@ -88,6 +88,7 @@ type Plan struct {
 	FailFast      bool           `yaml:"fail_fast"`
 	Retention     bool           `yaml:"retention,omitempty"`
 	Precreate     bool           `yaml:"precreate,omitempty"`
+	Readers       bool           `yaml:"readers,omitempty"`
 	Require       string         `yaml:"require,omitempty"`
 	Runtime       string         `yaml:"runtime,omitempty"`
 	Image         string         `yaml:"image,omitempty"`
@@ -161,6 +162,9 @@ var declarations = key.Declare[Plan]([]key.Key{
 	}, {
 		Name: "precreate", Traits: key.Condition | key.ZeroIsValue, Group: key.Workload,
 		Help: "create the queues of RabbitMQ or NATS before the load instead of on first use; needs --rate",
+	}, {
+		Name: "readers", Traits: key.Condition | key.ZeroIsValue, Group: key.Workload,
+		Help: "let one client of each node only read, so that reads are tried while the node's other clients are blocked in writes",
 	}, {
 		Name: "require", Traits: key.CommaList | key.Common, Group: key.Run, Page: "verdicts.md#promises-and-requirements",
 		Help: "comma-separated `LIST` of guarantees and limits, such as durable,recovery=5s,p99=50ms, or nothing",

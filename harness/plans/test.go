@@ -67,7 +67,8 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 		Require: need, Target: target, Workload: workload, Nodes: p.totalNodes(), Concurrency: clients, Rate: p.Rate, Keys: p.Keys,
 		TimeLimit: p.TimeLimit, OpTimeout: p.OpTimeout, Seed: *p.Seed, FailFast: p.FailFast, Plan: p.Nemesis,
 		Runtime: p.Runtime, Image: p.Image, Env: p.Env, StartTimeout: p.StartTimeout, Tuning: tuning,
-		Without: p.Without, NoContract: p.NoContract, Retention: p.Retention, Precreate: p.Precreate, Regions: p.regions(),
+		Without: p.Without, NoContract: p.NoContract, Retention: p.Retention, Precreate: p.Precreate, Readers: p.Readers,
+		Regions: p.regions(),
 	}
 	if err := c.addFaults(p, &test); err != nil {
 		return test, err

@@ -39,6 +39,7 @@ func (c *Comparison) Finish() {
 		t.tradeoff = c.tradeoffOf(t)
 		t.Correct = t.assessed.Verdict == correctness.Correct
 		t.Violated = t.assessed.Verdict.IsViolated()
+		t.Bugs = t.openBugs()
 		t.Tradeoff = targetName(t.Target) + " " + c.tradeoffText(t).String()
 		if len(t.measured) > 0 {
 			t.Available = &t.tradeoff.available
@@ -91,21 +92,36 @@ func (c *Comparison) distanceText() (text string) {
 	return text
 }
 
+// configuredSetting is the best setting of a product that kept the requirements, with what a reader needs to act on it.
+type configuredSetting struct {
+	Target        string
+	IsRecommended bool
+	Assessment    []link
+	Bugs          []bugRow
+	Configuration []harness.Snippet
+	HasDefaults   bool // it is a built-in target that runs as it is shipped
+}
+
+func (c *Comparison) configuredSettings() (all []configuredSetting) {
+	for _, t := range c.bestSettings(func(t *Compared) bool { return t.assessed.Verdict.IsKept() }) {
+		all = append(all, configuredSetting{
+			Target: targetName(t.Target), IsRecommended: t.isRecommended(), Assessment: c.links(c.assessmentText(t)),
+			Bugs: bugRows(t.dataBugs()), Configuration: cleanSnippets(t.Configuration), HasDefaults: t.Product != "" && len(t.Overrides) == 0,
+		})
+	}
+	return all
+}
+
 // HTML writes the comparison as one self-contained page.
 func (c *Comparison) HTML(w io.Writer) error {
-	type advice struct {
-		Subject string
-		Text    []link
-	}
-	var products []advice
-	for _, p := range c.products() {
-		subject, text := c.adviceFor(p)
-		products = append(products, advice{subject, c.links(text)})
+	var caveats [][]link
+	for _, caveat := range c.caveats() {
+		caveats = append(caveats, c.links(caveat))
 	}
 	return pages().ExecuteTemplate(w, "compare.html", map[string]any{
-		"Answer": c.Answer, "AnswerWords": strings.Fields(c.Answer),
-		"Criteria": c.criteria(false) + c.distanceText(), "Plot": c.plot(), "Products": products, "Terms": c.terms(),
-		"Table": c.table(), "Legend": c.legend(c.columns()), "Timeouts": c.timeoutsText(), "Method": c.method(),
+		"Answer": c.Answer, "AnswerWords": strings.Fields(c.Answer), "Criteria": c.criteria(false) + c.distanceText(), "Caveats": caveats,
+		"Picture": c.picture(), "Terms": c.terms(), "Configured": c.configuredSettings(),
+		"Table": c.table(), "Legend": c.legend(c.columns()), "Noise": c.noiseText(), "Timeouts": c.timeoutsText(), "Method": c.method(),
 		"Commands": []fact{{toRepeat, recordedCommand(c.Command)}},
 	})
 }
@@ -114,11 +130,16 @@ func (c *Comparison) HTML(w io.Writer) error {
 func (c *Comparison) Markdown(w io.Writer) error {
 	m := markdown{limit: markdownLimit}
 	m.block("# " + escaped(c.Answer))
+	for _, caveat := range c.caveats() {
+		m.block(escaped(caveat.String()))
+	}
 	var choices []string
 	for _, choice := range c.Choices {
 		choices = append(choices, "- "+escaped(choice.Text))
 	}
 	m.block(strings.Join(choices, "\n"))
+
+	m.fence(c.stripsText())
 
 	table := c.table()
 	m.block(escaped(table.Source + ":"))
@@ -132,6 +153,16 @@ func (c *Comparison) Markdown(w io.Writer) error {
 	}
 	m.table(head, "---"+strings.Repeat(" ---", len(head)-1), cells)
 
+	if noise := c.noiseText(); noise != "" {
+		m.block(escaped(noise))
+	}
+	for _, setting := range c.configuredSettings() {
+		for _, snippet := range setting.Configuration {
+			m.block(escaped(setting.Target + ", " + snippet.Place + ":"))
+			m.fence(strings.Join(snippet.Lines, "\n"))
+		}
+	}
+
 	for _, r := range table.Rows {
 		m.block("- " + escaped(r.detailsText()))
 	}
@@ -139,6 +170,13 @@ func (c *Comparison) Markdown(w io.Writer) error {
 	m.fence(recordedCommand(c.Command))
 	_, err := w.Write(m.out.Bytes())
 	return err
+}
+
+// stripsText returns the table of the terminal, which shows both sides over time.
+func (c *Comparison) stripsText() string {
+	p := newPrinter(TextOptions{Width: 110})
+	c.printTable(p)
+	return p.out.String()
 }
 
 func (r *settingRow) markdownCells() []string {
@@ -160,6 +198,9 @@ func (r *comparedRow) detailsText() string {
 	}
 	parts = append(parts, r.trialsText(), r.Searched, r.Notes)
 	parts = append(parts, r.setupText()...)
+	for _, bug := range r.Bugs {
+		parts = append(parts, "Known bug: "+bug.Text+" See "+bug.Page+".")
+	}
 	if sources := r.sources(); len(sources) > 0 {
 		parts = append(parts, "See "+strings.Join(sources, " and "))
 	}

@@ -111,16 +111,3 @@ func TestReadsThatMissOneWriteCountOnce(t *testing.T) {
 		t.Errorf("the reads show %d lost writes, and the writes are %d", reads, writes)
 	}
 }
-
-func TestAnIsolatedNodeWithoutClientsShowsNoResponses(t *testing.T) {
-	in := fixtureOf(400)
-	if cut, _ := strips(in, 40); !strings.Contains(cut, "oo") {
-		t.Errorf("with clients: %q", cut)
-	}
-
-	in.Info.Roles = harness.Roles{{Name: "db", Nodes: []string{"db"}}, {Name: "app", Nodes: fixtureNodes, ServesClients: true}}
-	in.Results.Faults[0].Nodes = []string{"db"}
-	if cut, _ := strips(in, 40); cut != pad("no clients on db", 40) {
-		t.Errorf("without clients: %q", cut)
-	}
-}

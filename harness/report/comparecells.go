@@ -11,11 +11,13 @@ import (
 type mark string
 
 const (
-	markKept       mark = "✓"
-	markUnpromised mark = "○"
-	markViolated   mark = "✗"
-	markUndecided  mark = "?"
-	markUntested   mark = "–"
+	markKept           mark = "✓"
+	markUnpromised     mark = "○"
+	markHardlySearched mark = "~"
+	markLongOutage     mark = "△"
+	markViolated       mark = "✗"
+	markUndecided      mark = "?"
+	markUntested       mark = "–"
 )
 
 // markStyles has the meaning of each mark, and the class that gives it a color.
@@ -25,6 +27,8 @@ var markStyles = []struct {
 }{
 	{markKept, "kept", "valid"},
 	{markUnpromised, "kept, but not promised", "slow"},
+	{markHardlySearched, "hardly searched", "unknown"},
+	{markLongOutage, "kept, but the healthy majority stopped for much longer than a failover", "allowed"},
 	{markViolated, "violated", "violation"},
 	{markUndecided, "inconclusive", "unknown"},
 	{markUntested, "not tested", "unknown"},
@@ -64,14 +68,28 @@ func (c *Compared) cellOf(trial Trial) correctness.Cell {
 
 var marks = map[correctness.Result]mark{
 	correctness.Kept: markKept, correctness.Unpromised: markUnpromised, correctness.Violated: markViolated,
-	correctness.Undecided: markUndecided, correctness.Untested: markUntested,
+	correctness.Undecided: markUndecided, correctness.Untested: markUntested, correctness.HardlySearched: markHardlySearched,
 }
 
-func (c *Compared) markOf(trial Trial) mark { return marks[c.cellOf(trial).Result] }
+func (c *Compared) markOf(trial Trial) mark {
+	mark := marks[c.cellOf(trial).Result]
+	if (mark == markKept || mark == markUnpromised) && c.trialOf(trial).hasLongOutage {
+		return markLongOutage
+	}
+	return mark
+}
 
-// columns returns the kinds of run that were planned for any target.
+func (c *Comparison) isViolatedIn(trial Trial) bool {
+	return slices.ContainsFunc(c.Targets, func(t *Compared) bool { return t.markOf(trial) == markViolated })
+}
+
+// columns returns the kinds of run that were planned for any target. A run with the vendor's timeouts stands beside the outage instead,
+// unless it has a violation.
 func (c *Comparison) columns() (planned []Trial) {
 	for _, kind := range correctness.Kinds {
+		if kind == correctness.VendorTimeouts && !c.isViolatedIn(VendorTimeouts) {
+			continue
+		}
 		if slices.ContainsFunc(c.Targets, func(t *Compared) bool { return t.wasPlanned(Trial(kind)) }) {
 			planned = append(planned, Trial(kind))
 		}

@@ -68,6 +68,13 @@ type Compared struct {
 	Product string `json:"product,omitempty"`
 	// Rung is the target's position in the Ladder of another target's [harness.About], counted from 1. It is 0 if no ladder added it.
 	Rung int `json:"rung,omitempty"`
+	// Weaker is true if the target was added as one of the Weaker settings of another target's [harness.About].
+	Weaker bool `json:"weaker,omitempty"`
+	// Configuration is the target's configuration in the product's own syntax. It is nil if that is not known, or equals the defaults.
+	Configuration []harness.Snippet `json:"configuration,omitempty"`
+	// KnownBugs is that of the target's [harness.About]. Finish sets Bugs to those that the tested version may have.
+	KnownBugs []harness.KnownBug `json:"-"`
+	Bugs      []Bug              `json:"known_bugs,omitempty"`
 	// KnownViolations is that of the target's [harness.About].
 	KnownViolations map[harness.Guarantee]string `json:"-"`
 	// Search is nil if the comparison had no search.
@@ -86,6 +93,7 @@ type Compared struct {
 	runs        []Input
 	measured    []Input          // the conclusive runs
 	shown       Input            // the worst run, or the middle one if none was bad
+	service     service          // in that run
 	told        *harness.Finding // the one that Finding is about
 	toldFolder  string
 	tradeoff    tradeoff
@@ -197,12 +205,13 @@ func (c *Compared) choose() {
 			return slices.Compare(evidenceOf(ownFaults, a).Severity(), evidenceOf(ownFaults, b).Severity())
 		})
 	case len(c.measured) > 0:
-		middle := slices.Index(c.silent[1], median(c.silent[1]))
-		c.shown = c.measured[middle]
+		hasMedianOutage := func(in Input) bool { return in.Folder == c.Metrics[metricOutage].Folder }
+		c.shown = c.measured[max(slices.IndexFunc(c.measured, hasMedianOutage), 0)]
 	case c.Runs > 0:
 		c.shown = c.runs[0]
 	}
 	c.Shown = c.shown.Folder
+	c.service = serviceOf(c.shown)
 	if sure := c.Runs - len(c.Hollow); c.BadRuns == 0 && sure > 0 {
 		c.CouldBeBad = stats.Rate{Runs: sure}.UpperBound()
 	}
@@ -250,5 +259,5 @@ func (c *Compared) sourceOf(f harness.Finding) string {
 // like reports whether the figures of two targets can't tell them apart.
 func (c *Compared) like(o *Compared) bool {
 	return alike(c.silent[0], o.silent[0], 0.02) && alike(c.silent[1], o.silent[1], 0.02) && alike(c.wrong, o.wrong, 0.005) &&
-		alike(c.writes, o.writes, 0.1*c.WriteP50)
+		c.latencyBand().overlaps(o.latencyBand())
 }

@@ -13,6 +13,8 @@ type Choice struct {
 	// Target is the cheapest setting that was correct, preferably one that met the availability need. It is "" if none was correct.
 	Target string `json:"target,omitempty"`
 	Text   string `json:"text"`
+	// Recommended is true if Target has also met the availability need, and has passed at least 30 simulated runs.
+	Recommended bool `json:"recommended"`
 }
 
 // product has the targets that are settings of one system, in the order in which they were given.
@@ -24,7 +26,7 @@ type product struct {
 
 // products groups the targets. The product with the best setting comes first.
 func (c *Comparison) products() []*product {
-	given := slices.SortedFunc(slices.Values(c.Targets), func(a, b *Compared) int { return a.position - b.position })
+	given := slices.SortedFunc(slices.Values(c.Targets), comparePositions)
 	var all []*product
 	byName := map[string]*product{}
 	for _, t := range given {
@@ -43,13 +45,31 @@ func (c *Comparison) products() []*product {
 	return all
 }
 
+func comparePositions(a, b *Compared) int { return a.position - b.position }
+
 // compareSettings orders the settings of one product. Of those that kept the requirements, the cheapest comes first. A ladder says which
-// that is more reliably than the measured latency, which may differ only by noise. Of the others, the safest comes first.
+// that is more reliably than the measured latency, which may differ only by noise. Of the others, the safest comes first. A weaker setting
+// comes first only if it did better.
 func compareSettings(a, b *Compared) int {
 	if a.Violated && b.Violated {
-		return cmp.Or(b.Rung-a.Rung, compareClosest(a, b))
+		return cmp.Or(a.weakness()-b.weakness(), b.Rung-a.Rung, compareClosest(a, b))
 	}
-	return cmp.Or(compareResults(a, b), a.Rung-b.Rung, cmp.Compare(a.Metrics[metricWriteLatency].value, b.Metrics[metricWriteLatency].value))
+	return cmp.Or(compareResults(a, b), a.weakness()-b.weakness(), a.Rung-b.Rung, compareLatencies(a, b))
+}
+
+func (c *Compared) weakness() int {
+	if c.Weaker {
+		return 1
+	}
+	return 0
+}
+
+// compareLatencies returns 0 for write latencies within the noise.
+func compareLatencies(a, b *Compared) int {
+	if a.latencyBand().overlaps(b.latencyBand()) {
+		return 0
+	}
+	return cmp.Compare(a.Metrics[metricWriteLatency].value, b.Metrics[metricWriteLatency].value)
 }
 
 // compareClosest orders targets by how close they came to the requirements.
@@ -78,54 +98,19 @@ func (p *product) ladderBase() *Compared {
 	return nil
 }
 
-// nameOf returns the name of a setting, within a sentence or at its beginning.
-func (p *product) nameOf(t *Compared, article string) string {
-	if t.Target == p.name {
-		return article + " default"
-	}
-	return targetName(t.Target)
-}
-
-// adviceFor returns the sentences about a product. They follow the subject, which is the name of the product or of its only setting.
-func (c *Comparison) adviceFor(p *product) (subject string, text citedText) {
-	best := p.best
-	switch {
-	case len(p.settings) == 1:
-		return targetName(best.Target), slices.Concat(uncited(" "), c.tradeoffText(best))
-	case best.Violated:
-		return targetName(p.name), c.refutation(p)
-	case best.Correct:
-		text = slices.Concat(uncited(": use "+p.nameOf(best, "the")+". It "), c.tradeoffText(best))
-	default:
-		text = slices.Concat(uncited(": "+p.nameOf(best, "the")+" "), c.tradeoffText(best))
-	}
-
-	if base := p.ladderBase(); base != nil && base.Violated {
-		text = slices.Concat(text, uncited(" "+p.nameOf(base, "The")+" "), c.resultText(base), uncited("."))
-	}
-	return targetName(p.name), text
-}
-
-// refutation describes a product none of whose settings is known to have kept the requirements.
-func (c *Comparison) refutation(p *product) citedText {
-	lead := ": no setting was correct. "
-	if slices.ContainsFunc(p.settings, func(t *Compared) bool { return !t.Violated }) {
-		lead = ": no setting with a verdict was correct. "
-	}
-	if p.best.Rung > 0 && p.best.assessed.Verdict != correctness.KnownIncorrect {
-		lead += "Even "
-	}
-	return slices.Concat(uncited(lead+p.nameOf(p.best, "The")+" "), c.resultText(p.best), uncited("."))
-}
-
 func (c *Comparison) choices() (all []Choice) {
 	for _, p := range c.products() {
-		subject, text := c.adviceFor(p)
-		choice := Choice{Product: p.name, Text: subject + text.String()}
+		choice := Choice{Product: p.name, Text: c.adviceFor(p).String()}
 		if p.best.Correct {
 			choice.Target = p.best.Target
+			choice.Recommended = p.best.isRecommended()
 		}
 		all = append(all, choice)
 	}
 	return all
+}
+
+// isRecommended reports whether a setting was correct, met the availability need, and was searched well enough.
+func (c *Compared) isRecommended() bool {
+	return c.Correct && c.tradeoff.available && c.isWellSearched()
 }

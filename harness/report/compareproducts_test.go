@@ -11,7 +11,7 @@ import (
 // ladder returns the settings kv, kv/safer and kv/safest, each with one run.
 func ladder(runs ...Input) (settings []*Compared) {
 	for rung, in := range runs {
-		setting := targetWith([]string{"kv", "kv/safer", "kv/safest"}[rung], in)
+		setting := searched(targetWith([]string{"kv", "kv/safer", "kv/safest"}[rung], in))
 		setting.Product = "kv"
 		setting.Rung = rung
 		settings = append(settings, setting)
@@ -30,28 +30,28 @@ func TestTheAnswerForAProduct(t *testing.T) {
 	}{
 		"the default is enough": {
 			ladder(kept(900), kept(500)), "kv",
-			`^kv: use the default\. It was correct, with a write latency of .* and a write outage of 900 ms\.$`, "choose kv: it",
+			`^kv gave up .* paused for 900 ms; .* It was correct, also in 30 simulated runs\.$`, "choose kv: it",
 		},
 		"the cheapest that kept the requirements": {
 			ladder(lost, kept(900), kept(500)), "kv/safer",
-			`^kv: use kv/safer\. It was correct, .* 900 ms\. The default lost 3 writes in a partition\.$`, "choose kv/safer: it",
+			`^kv/safer gave up .* 900 ms; .* runs\. The default lost 3 writes in a partition\.$`, "choose kv/safer: it",
 		},
-		"a cheaper one is too slow": {ladder(lost, kept(2500), kept(500)), "kv/safest", `^kv: use kv/safest\.`, "choose kv/safest: it"},
-		"a cheaper one was lucky":   {ladder(lucky, kept(500)), "kv/safer", `^kv: use kv/safer\. .* 500 ms\.$`, "choose kv/safer: it"},
+		"a cheaper one is too slow": {ladder(lost, kept(2500), kept(500)), "kv/safest", `^kv/safest gave up`, "choose kv/safest: it"},
+		"a cheaper one was lucky":   {ladder(lucky, kept(500)), "kv/safer", `^kv/safer gave up .* 500 ms; .* runs\.$`, "choose kv/safer: it"},
 		"only too slow": {
 			ladder(lost, kept(2500)), "kv/safer", `but exceeded the limit of 2 s\.`,
 			"the closest is kv/safer: it was correct, with a write outage of 2.5 s, but exceeded the limit of 2 s.",
 		},
 		"not promised": {
-			ladder(lost, lucky), "", `^kv: kv/safer showed no violation, .*, but does not promise the durable guarantee\. The default lost`,
+			ladder(lost, lucky), "", `^kv/safer .* It showed no violation, .*, but does not promise the durable guarantee\. The default lost`,
 			"the closest is kv/safer: it showed no violation",
 		},
 		"none": {
-			ladder(lost, lost, lost), "", `^kv: no setting was correct\. Even kv/safest lost 3 writes in a partition\.$`,
+			ladder(lost, lost, lost), "", `^kv gave up durability .* No setting was correct: even kv/safest lost 3 writes in a partition\.$`,
 			"no setting was correct; the closest is kv/safest, which lost 3 writes in a partition.",
 		},
 		"one is undecided": {
-			ladder(lost, vacuous(400)), "", `^kv: no setting with a verdict was correct\. The default lost`, "there is no verdict for kv/safer",
+			ladder(lost, vacuous(400)), "", `^kv gave up durability .* No setting with a verdict was correct\.$`, "there is no verdict for kv/safer",
 		},
 	} {
 		all := &Comparison{Targets: c.settings, For: "sessions", Require: "durable", MaxOutageMS: 2000}
@@ -73,11 +73,12 @@ func TestTheTableThePictureAndTheSentenceNameTheSameLoss(t *testing.T) {
 	target.AddTrial(PowerLoss, withOutage(lossy(), 700))
 	c := &Comparison{Targets: []*Compared{target}, For: "queues", Require: "durable"}
 
-	const row = "| kv | Lost writes | ✓ 1 run | ✓ 1 run | ✗ lost 3 writes (in 1 of 1 run) | 700 ms |"
+	const row = "| kv | Lost writes (not promised) | ✓ 1 run | ✓ 1 run | ✗ lost 3 writes (in 1 of 1 run) | 700 ms |"
 	if markdown := forms(t, c)["markdown"]; !strings.Contains(markdown, "| partition | crash | power loss |") || !strings.Contains(markdown, row) {
 		t.Error(markdown)
 	}
-	if band := c.plot().Bands[1]; band.Title != "Lost writes" || c.Choices[0].Text != "kv lost 3 writes after a power loss." {
-		t.Errorf("%+v; %s", band, c.Choices[0].Text)
+	shown := c.picture()[0].Rows[0]
+	if !strings.HasPrefix(shown.Verdict, "Lost writes") || !strings.HasPrefix(c.Choices[0].Text, "kv gave up durability (it lost 3 writes after a power loss)") {
+		t.Errorf("%s; %s", shown.Verdict, c.Choices[0].Text)
 	}
 }

@@ -2,13 +2,12 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/store"
 )
 
 // comparedRow has the details of a target, as the page, the terminal and the Markdown show them.
@@ -20,15 +19,13 @@ type comparedRow struct {
 	Needs, Notes             string
 	Conditions, Overrides    string
 	Searched, SearchCommand  string
-	FaultLength              string // "" without faults
 	Trials                   []trialRow
 	Broken                   bool
-	Answered                 [4]answeredCell // reads and writes on the minority side, and then on the majority side
 	Figures                  []figure
 	Regions                  []regionRow
 	RegionsLink              string
-	Picture                  *clientsPicture
-	Link                     string // to the run in the picture
+	Bugs                     []bugRow
+	Configuration            []harness.Snippet
 }
 
 // link is a text that may lead to the page of a run.
@@ -39,7 +36,7 @@ func (c *Comparison) link(r Reading) link { return link{cmp.Or(r.Text, "–"), c
 // metricLink leads to the section of the run's page that has the metric.
 func (c *Comparison) metricLink(r Reading) link {
 	l := c.link(r)
-	if l.Href != "" {
+	if strings.HasSuffix(l.Href, store.ReportFile) {
 		l.Href += "#metrics"
 	}
 	return l
@@ -54,11 +51,6 @@ func (c *Comparison) links(text citedText) (all []link) {
 	return all
 }
 
-type answeredCell struct {
-	link
-	About, Width, Wrong string
-}
-
 // figure is a column of a row.
 type figure struct {
 	Label string
@@ -70,21 +62,15 @@ type figure struct {
 type trialRow struct{ Title, Text, Link, Source string }
 
 func (c *Comparison) row(t *Compared) comparedRow {
-	terms := c.terms()
 	r := comparedRow{
 		Target: targetName(t.Target), Version: clean(t.versionText(), 60), Summary: clean(t.Summary, 200),
 		Searched: t.Search.text(),
 		Mark:     t.mark(), Story: t.story(), StoryLink: c.href(t.toldFolder),
 		Broken: t.told != nil && t.told.Promised, Source: clean(t.Source, 200),
 		Needs: t.needsText(), Conditions: clean(t.Conditions, longestSentence), Overrides: overridesText(t.Overrides),
-		Trials: c.trialRows(t), Figures: c.figures(t), Link: c.href(t.Shown),
+		Trials: c.trialRows(t), Figures: c.figures(t),
 		Regions: regionRows(t.Regions), RegionsLink: c.metricLink(t.Metrics[metricWriteLatency]).Href,
-		Answered: [...]answeredCell{
-			c.answeredCell("Reads, "+terms.Hit, t.Metrics[metricMinorityReads]),
-			c.answeredCell("Writes, "+terms.Hit, t.Metrics[metricMinorityWrites]),
-			c.answeredCell("Reads, "+terms.Others, t.Metrics[metricMajorityReads]),
-			c.answeredCell("Writes, "+terms.Others, t.Metrics[metricMajorityWrites]),
-		},
+		Bugs: bugRows(t.Bugs), Configuration: cleanSnippets(t.Configuration),
 	}
 	if text := abortedText(t.Metrics); text != "" {
 		r.Trials = append(r.Trials, trialRow{Title: "Aborted because of conflicts", Text: text, Link: c.href(t.Metrics[metricAborted].Folder)})
@@ -92,23 +78,23 @@ func (c *Comparison) row(t *Compared) comparedRow {
 	if notes := t.notes(); len(notes) > 0 {
 		r.Notes = strings.Join(notes, ". ") + "."
 	}
-	if t.Runs > 0 {
-		r.Picture = clientsPictureOf(t.shown, affectedAt(measuredFaults(t.shown), 0)...)
-	}
-	if length := meanFaultLength(t.shown); length > 0 {
-		r.FaultLength = span(length)
-	}
 	if t.Search != nil && t.Search.Runs() > 0 {
 		r.SearchCommand = recordedCommand(t.Search.Command)
 	}
 	return r
 }
 
-func (c *Comparison) answeredCell(about string, r Reading) answeredCell {
-	if r.Text != "" {
-		about = fmt.Sprintf("%s: available %s of the time, incorrect %s of the time", about, r.Text, harness.Percent(r.wrong))
+// cleanSnippets keeps the indentation of the lines, which YAML needs.
+func cleanSnippets(snippets []harness.Snippet) (cleaned []harness.Snippet) {
+	for _, snippet := range snippets {
+		lines := make([]string, len(snippet.Lines))
+		for i, line := range snippet.Lines {
+			text := strings.TrimLeft(line, " ")
+			lines[i] = line[:len(line)-len(text)] + clip(Printable(text), longestCommand)
+		}
+		cleaned = append(cleaned, harness.Snippet{Place: clean(snippet.Place, 80), Lines: lines})
 	}
-	return answeredCell{c.metricLink(r), about, num(100 * r.value), num(100 * r.wrong)}
+	return cleaned
 }
 
 func (c *Comparison) figures(t *Compared) []figure {
@@ -176,14 +162,4 @@ func (r *comparedRow) sources() []string {
 		}
 	}
 	return all
-}
-
-// affectedAt returns the nodes of the last fault that had begun at a time, or before all faults, those of the first.
-func affectedAt(faults []harness.FaultResult, at time.Duration) (nodes []string) {
-	for i, f := range faults {
-		if i == 0 || duration(f.StartMS) <= at {
-			nodes = f.Nodes
-		}
-	}
-	return nodes
 }

@@ -19,6 +19,7 @@ type Search struct {
 	// Stopped says why the search did not start, or ended before its time was used up without a violation.
 	Stopped string `json:"stopped,omitempty"`
 	Command string `json:"command,omitempty"` // repeats the runs
+	Image   string `json:"image,omitempty"`   // that was simulated; "" for a server that is installed or built from source
 }
 
 // Add counts a run. If the comparison needs the run as evidence, the caller must keep it and pass it to [Compared.AddTrial].
@@ -44,6 +45,9 @@ func (s *Search) Add(r harness.Results) (isEvidence bool) {
 // Runs returns the number of runs, including the inconclusive ones.
 func (s *Search) Runs() int { return len(s.Passed) + len(s.Violated) + len(s.Inconclusive) }
 
+// Lacks returns how many more runs must pass before the search supports a recommendation.
+func (s *Search) Lacks() int { return max(correctness.EnoughSearchRuns-len(s.Passed), 0) }
+
 // rate counts the violations among the conclusive runs.
 func (s *Search) rate() stats.Rate {
 	return stats.Rate{Hits: len(s.Violated), Runs: len(s.Violated) + len(s.Passed)}
@@ -65,6 +69,9 @@ func (s *Search) text() string {
 		sentences = append(sentences, "The search found no violation of the requirements in "+harness.Counted(rate.Runs, "simulated run")+
 			", so their failure rate is "+s.bound()+" (95% confidence)")
 	}
+	if s.Image != "" && s.Runs() > 0 {
+		sentences = append(sentences, "It simulated the image "+clean(s.Image, 200))
+	}
 	if n := len(s.Inconclusive); n > 0 {
 		sentences = append(sentences, "It excludes "+harness.Counted(n, "inconclusive run"))
 	}
@@ -85,14 +92,26 @@ func (s *Search) text() string {
 	return strings.Join(sentences, ". ") + "."
 }
 
-// wasSearched reports whether a target has had a conclusive run of a search.
-func (c *Compared) wasSearched() bool {
+// isWellSearched reports whether a target has passed enough runs of a search to be recommended.
+func (c *Compared) isWellSearched() bool {
 	mark := c.markOf(Swarm)
-	return mark != markUntested && mark != markUndecided
+	return c.Search != nil && (mark == markKept || mark == markUnpromised)
 }
 
-// restsOnSearch reports whether there was a search, and every target that kept the requirements has had it.
+// searchShortcoming follows the name of a target that is not well searched.
+func (c *Compared) searchShortcoming() string {
+	if c.Search == nil || c.Search.Runs() == 0 {
+		return "was not searched"
+	}
+	return "was hardly searched (" + harness.Counted(len(c.Search.Passed), "simulated run") + ")"
+}
+
+// restsOnSearch reports whether a search has supported or refuted every target that the answer is about.
 func (c *Comparison) restsOnSearch() bool {
-	isSpared := func(t *Compared) bool { return t.assessed.Verdict.IsKept() && !t.wasSearched() }
-	return slices.ContainsFunc(c.Targets, (*Compared).wasSearched) && !slices.ContainsFunc(c.Targets, isSpared)
+	named := c.chosen()
+	if len(named) == 0 {
+		named = []*Compared{c.products()[0].best}
+	}
+	isUnsupported := func(t *Compared) bool { return !t.isWellSearched() && t.markOf(Swarm) != markViolated }
+	return !slices.ContainsFunc(named, isUnsupported)
 }

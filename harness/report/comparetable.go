@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -37,6 +38,7 @@ type tableCell struct {
 	Text      []link
 	Note      []link // the evidence for Text
 	Tolerated []link
+	Beside    []link // what qualifies a metric
 }
 
 // String returns the cell as plain text.
@@ -47,6 +49,9 @@ func (x tableCell) String() string {
 	}
 	if note := plainText(x.Note); note != "" {
 		text += " (" + note + ")"
+	}
+	if beside := plainText(x.Beside); beside != "" {
+		text += "; " + beside
 	}
 	if also := plainText(x.Tolerated); also != "" {
 		text += "; tolerated: " + also
@@ -69,7 +74,6 @@ func (c *Comparison) metricColumns() []metricColumn {
 	all := []metricColumn{
 		{metricOutage, "write outage"},
 		{metricWriteLatency, "write latency"},
-		{metricMinority, c.terms().Hit + " availability"},
 	}
 	return slices.DeleteFunc(all, func(column metricColumn) bool {
 		return !slices.ContainsFunc(c.Targets, func(t *Compared) bool { return t.Metrics[column.metric].Text != "" })
@@ -121,7 +125,7 @@ func (c *Comparison) table() comparisonTable {
 	for _, p := range c.products() {
 		for i, t := range p.settings {
 			g := groups[t.assessed.Verdict]
-			row := settingRow{comparedRow: c.row(t), StartsProduct: i == 0, Verdict: g.name, Class: g.class, Simulated: t.Simulated && real > 0}
+			row := settingRow{comparedRow: c.row(t), StartsProduct: i == 0, Verdict: t.verdictText(), Class: g.class, Simulated: t.Simulated && real > 0}
 			for _, trial := range trials {
 				row.Measured = append(row.Measured, c.markedCell(t, trial))
 			}
@@ -146,6 +150,12 @@ func (c *Comparison) metricCell(t *Compared, metric string) tableCell {
 	} else if metric == metricOutage && t.worstOutage.value > notablyWorse*max(reading.value, instantMS) {
 		result.Note = []link{{Text: "worst run: "}, c.metricLink(t.worstOutage)}
 	}
+	if vendor, isMeasured := t.Metrics[metricVendorOutage]; isMeasured && metric == metricOutage {
+		result.Beside = []link{{Text: "vendor's timeouts: "}, c.metricLink(vendor)}
+	}
+	if tied := c.tiedSettings(t); len(tied) > 0 && metric == metricWriteLatency {
+		result.Beside = []link{{Text: "within the noise of " + targetName(tied[0].Target)}}
+	}
 	return result
 }
 
@@ -160,16 +170,26 @@ func (c *Comparison) markedCell(t *Compared, trial Trial) tableCell {
 
 	var text, note citedText
 	mark := t.markOf(trial)
+	outage := t.trialOf(trial).outage
 	switch {
 	case mark == markViolated:
 		text = briefAnomaly(x.Anomaly)
 		note = uncited("in " + harness.Number(violations) + " of " + harness.Counted(runs, "run"))
+		if outage.Text != "" {
+			note = note.and(uncited("; no writes for "), citedText{outage})
+		}
 	case mark == markUndecided:
 		text = citedText{{Text: "inconclusive", Folder: x.Folder}}
 	case mark == markUntested && trial == Swarm && t.Violated:
 		text = uncited("not needed")
 	case mark == markUntested:
 		text = uncited("not tested")
+	case mark == markHardlySearched:
+		text = uncited("hardly searched")
+		note = uncited(harness.Counted(runs, "run"))
+	case outage.Text != "":
+		text = citedText{outage}
+		note = uncited(cmp.Or(outage.Detail, "without writes"))
 	case trial == Swarm && t.Search != nil:
 		text = uncited(harness.Counted(runs, "run"))
 		note = uncited("failure rate " + t.Search.bound())

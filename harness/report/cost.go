@@ -83,6 +83,12 @@ func (c *Compared) chooseReadings(runs []measurement) {
 		}
 	}
 
+	for kind, metric := range trialOutages {
+		if outage := c.trialOf(kind).outage; outage.Text != "" {
+			c.Metrics[metric.ofTarget] = outage
+		}
+	}
+
 	if c.Simulated {
 		delete(c.Metrics, metricReadLatency)
 		delete(c.Metrics, metricWriteLatency)

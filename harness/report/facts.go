@@ -86,12 +86,24 @@ func facts(in Input) []fact {
 		list = append(list, accountingRows(r)...)
 	}
 	list = append(list, fact{"regions", regionsText(regionRows(r.Regions))})
-	list = append(list, fact{"downtime", sentence(r.Bounded)}, fact{"errors", sentence(r.Observable)},
+	list = append(list, fact{"available", availableText(r)}, fact{"errors", sentence(r.Observable)},
 		fact{"recovery", sentence(r.Recoverable)})
 	for _, c := range r.Coverage {
 		list = append(list, fact{map[bool]string{true: "met", false: "not met"}[c.Met], sentence(c.Rule) + " (" + sentence(c.Detail) + ")"})
 	}
 	return slices.DeleteFunc(list, func(f fact) bool { return f.Label != "" && f.Text == "" })
+}
+
+// availableText gives the figure that the requirement available is about, or returns "".
+func availableText(r harness.Results) string {
+	if r.Available == nil {
+		return ""
+	}
+	text := "clients had responses for " + harness.Percent(*r.Available) + " of their time"
+	if len(struckFaults(r.Faults)) > 0 {
+		text += ", from the first fault on"
+	}
+	return text
 }
 
 // ranText says which server ran and in which way, or returns "" if capsize brought it along.

@@ -101,8 +101,9 @@ func TestFaultsBehindAServiceHaveOneAvailabilityFigure(t *testing.T) {
 	in := Input{Info: harness.RunInfo{Nodes: []string{"db", "app"},
 		Roles: harness.Roles{{Name: "db", Nodes: []string{"db"}}, {Name: "app", Nodes: []string{"app"}, ServesClients: true}}}}
 	in.Results.Ops.Total = 1
-	in.Results.Faults = []harness.FaultResult{{State: "healed", EndMS: new(1000.0), NoAnswer: harness.Sides{Others: new(0.5)}}}
-	if got := figuresOf(in); len(got) != 2 || got[0] != (fact{"Role app unavailable", "50% of fault time"}) {
+	served := harness.Served{Reads: harness.Sides{Others: new(1.0)}, Writes: harness.Sides{Others: new(0.5)}}
+	in.Results.Faults = []harness.FaultResult{{State: "healed", EndMS: new(1000.0), Served: served}}
+	if got := figuresOf(in); len(got) != 2 || got[0] != (fact{"Role app unavailable", "reads 0%, writes 50%"}) {
 		t.Errorf("got %v", got)
 	}
 }

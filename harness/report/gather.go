@@ -38,6 +38,9 @@ func Gather(res harness.Results) (Input, error) {
 		return in, nil
 	}
 	in.Info, in.History, in.Events = recorded.Info, recorded.History, recorded.Events
+	if !slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.Served != harness.Served{} }) {
+		in.Results.MeasureServed(in.History, in.Info) // an earlier release has stored the results
+	}
 	if res.Dir == "" {
 		return in, nil
 	}

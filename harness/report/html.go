@@ -24,27 +24,28 @@ func HTML(w io.Writer, in Input) error {
 
 // page is the data of the template. All texts and numbers are formatted already.
 type page struct {
-	Outcome   Outcome
-	Word      string // of the verdict
-	Target    string
-	Setting   string // the workload, the nodes and the length
-	Headline  string
-	Story     story   // of the first example
-	Mark      float64 // where it is on the time axis, in percent; 0 if it is not
-	Cycle     []cycleRow
-	Stack     string // of a crash
-	KnownBugs []bugNote
-	Why       *whySection
-	Heat      *heatmap
-	Clients   *clientsPicture
-	Leaders   *leaderBand
-	Figures   []fact
-	Metrics   []fact
-	Regions   []regionRow
-	LeftOut   []omissionRow
-	Next      []step
-	Commands  []fact
-	Data      string // for the script
+	Outcome    Outcome
+	Word       string // of the verdict
+	Target     string
+	Setting    string // the workload, the nodes and the length
+	Headline   string
+	LongOutage string
+	Story      story   // of the first example
+	Mark       float64 // where it is on the time axis, in percent; 0 if it is not
+	Cycle      []cycleRow
+	Stack      string // of a crash
+	KnownBugs  []bugNote
+	Why        *whySection
+	Heat       *heatmap
+	Clients    *clientsPicture
+	Leaders    *leaderBand
+	Figures    []fact
+	Metrics    []fact
+	Regions    []regionRow
+	LeftOut    []omissionRow
+	Next       []step
+	Commands   []fact
+	Data       string // for the script
 	// The call sites that the faults named, and what the simulator could not reproduce.
 	Sites       []fact
 	MoreSites   int
@@ -80,7 +81,6 @@ type faultRow struct {
 	Ops      string
 	Hit      string // how long the clients of the nodes that were hit had no answer
 	Others   string // and those of the other nodes
-	Wrong    string // how long the answers were wrong, on both sides
 	Recovery string
 }
 
@@ -112,6 +112,7 @@ func pageOf(in Input) page {
 		p.Story.Lede = upper(cmp.Or(sentence(r.Inconclusive), p.Headline))
 		p.Headline = upper(p.Outcome.Meaning)
 	}
+	p.LongOutage = longOutageText(r)
 	p.Accounting = accountingRows(r)
 	p.LeftOut = omissionRows(r)
 	p.Unsimulated = unsimulatedRows(r)

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 )
@@ -19,8 +21,8 @@ type Reading struct {
 	Detail string `json:"detail,omitempty"` // such as the 99th percentile beside a median
 	Folder string `json:"folder"`           // the run's directory
 
-	value float64 // a fraction, a count or milliseconds; it orders the runs
-	wrong float64 // for an availability, the fraction of time with incorrect responses
+	value    float64 // a fraction, a count or milliseconds; it orders the runs
+	hasWrong bool    // for the time that was served: some responses were incorrect
 }
 
 // String returns the text, followed by the detail in parentheses.
@@ -31,8 +33,9 @@ func (r Reading) String() string {
 	return r.Text + " (" + r.Detail + ")"
 }
 
-// The names of the metrics. They are the keys of [Compared].Metrics.
+// The names of the metrics, besides servedMetrics and trialOutages. They are the keys of [Compared].Metrics.
 const (
+	// These are about the time of the clients, which a blocked client distorts. Reports show servedMetrics instead.
 	metricAvailability   = "availability"
 	metricMinority       = "minority_availability"
 	metricMinorityReads  = "minority_read_availability"
@@ -40,13 +43,16 @@ const (
 	metricMajority       = "majority_availability"
 	metricMajorityReads  = "majority_read_availability"
 	metricMajorityWrites = "majority_write_availability"
-	metricLost           = "writes_lost"
-	metricOutage         = "majority_write_outage"
-	metricRecovery       = "recovery_time"
-	metricReadLatency    = "read_latency"
-	metricWriteLatency   = "write_latency"
-	metricAborted        = "aborted"
-	metricThroughput     = "throughput"
+
+	metricLost         = "writes_lost"
+	metricOutage       = "majority_write_outage"
+	metricVendorOutage = "vendor_write_outage"
+	metricStopped      = "time_without_writes"
+	metricRecovery     = "recovery_time"
+	metricReadLatency  = "read_latency"
+	metricWriteLatency = "write_latency"
+	metricAborted      = "aborted"
+	metricThroughput   = "throughput"
 )
 
 // instantMS is the shortest outage that is reported as a number. A client may take this long to send its next request.
@@ -54,8 +60,8 @@ const instantMS = 300
 
 // measurement has the numbers of a run from which both its metrics and the [Cost] of its target are derived.
 type measurement struct {
-	in        Input
-	faults    []harness.FaultResult // see measuredFaults
+	in Input
+	service
 	reads     harness.Latency
 	writes    harness.Latency
 	outageMS  float64 // see longestOutage
@@ -65,7 +71,7 @@ type measurement struct {
 
 func measure(in Input) measurement {
 	reads, writes := latency.BeforeFaults(in.History)
-	m := measurement{in: in, faults: measuredFaults(in), reads: harness.Latency(reads), writes: harness.Latency(writes)}
+	m := measurement{in: in, service: serviceOf(in), reads: harness.Latency(reads), writes: harness.Latency(writes)}
 	m.outageMS, m.hasOutage = longestOutage(m.faults)
 	m.recovery = longestRecovery(m.faults)
 	return m
@@ -78,6 +84,7 @@ func (m measurement) metrics() map[string]Reading {
 	in := m.in
 	all := map[string]Reading{}
 	addAvailability(all, during(in, m.faults))
+	m.addServed(all)
 	addLatency(all, metricReadLatency, m.reads)
 	addLatency(all, metricWriteLatency, m.writes)
 
@@ -85,7 +92,7 @@ func (m measurement) metrics() map[string]Reading {
 		all[metricLost] = lost
 	}
 	if m.hasOutage {
-		all[metricOutage] = m.outageReading(all[metricMajority].value)
+		all[metricOutage] = m.outageReading()
 	}
 	switch recovery := m.recovery; {
 	case recovery.RecoveryMS != nil:
@@ -137,7 +144,28 @@ func addAvailability(all map[string]Reading, kinds [2][2]tally) {
 		metricMajorityWrites: writes[1],
 	} {
 		if available := t.answered(); available != nil {
-			all[name] = Reading{Text: percent(available), value: *available, wrong: value(t.share(harness.WrongAnswer))}
+			all[name] = Reading{Text: percent(available), value: *available}
+		}
+	}
+}
+
+func (s service) addServed(all map[string]Reading) {
+	for _, of := range bothSides {
+		for _, kind := range availability.Kinds {
+			if reading, wasTried := s.reading(of, kind); wasTried {
+				all[servedMetrics[of][kind]] = reading
+			}
+		}
+	}
+
+	for _, f := range s.faults {
+		if stopped := f.Served.StoppedMS; stopped != nil && *stopped >= all[metricStopped].value {
+			reading := delayReading(*stopped)
+			if f.Served.UntilHeal {
+				reading.Text = ">" + reading.Text
+				reading.Detail = untilHealed
+			}
+			all[metricStopped] = reading
 		}
 	}
 }
@@ -189,7 +217,7 @@ const untilHealed = "until healed"
 
 // outageReading reports the time without any write. If some writes succeeded while most clients had no response, as when one shard is
 // down, it reports the clients' average time without a response. The value is infinite if the outage lasted until the heal.
-func (m measurement) outageReading(majorityAvailability float64) Reading {
+func (m measurement) outageReading() Reading {
 	lengthMS := meanFaultLength(m.in)
 	endless := Reading{Text: ">" + span(lengthMS), Detail: untilHealed, value: math.Inf(1)}
 	if math.IsInf(m.outageMS, 1) {
@@ -197,25 +225,28 @@ func (m measurement) outageReading(majorityAvailability float64) Reading {
 	}
 
 	outage := delayReading(m.outageMS)
-	downtimeMS := (1 - majorityAvailability) * lengthMS
+	downtimeMS := m.othersDowntime(0) * lengthMS
 	switch {
 	case downtimeMS <= m.outageMS+partialSlackMS:
 		return outage
-	case lateAvailability(m.in) < minAvailability:
+	case m.othersDowntime(0.75) > minAvailability:
 		endless.Detail += ", for most clients"
 		return endless
 	}
 	return Reading{Text: span(downtimeMS), Detail: "on average; some writes after " + outage.Text, value: downtimeMS}
 }
 
-// lateAvailability returns the availability of the majority side in the last quarter of the faults.
-func lateAvailability(in Input) float64 {
-	faults := measuredFaults(in)
-	for i, f := range faults {
-		faults[i].StartMS += 0.75 * (healed(f, milliseconds(loadLength(in))) - f.StartMS)
+// othersDowntime returns the fraction of the faults, without a fraction at their beginning, in which an average node of the majority side
+// is known not to have served. That is the worse of reads and writes, because a dequeue counts as a read.
+func (s service) othersDowntime(skipped float64) float64 {
+	var all, down time.Duration
+	for _, f := range s.faults {
+		all += s.windowOf(f).length() * time.Duration(s.timeline.Count(otherSide.nodes(f.Nodes)))
 	}
-	kinds := during(in, faults)
-	return value(sum(kinds[0][1], kinds[1][1]).answered())
+	for _, kind := range availability.Kinds {
+		down = max(down, s.tally(otherSide, kind, skipped)[availability.Unserved])
+	}
+	return float64(down) / max((1-skipped)*float64(all), 1)
 }
 
 func meanFaultLength(in Input) float64 {

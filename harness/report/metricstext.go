@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,26 +10,32 @@ import (
 
 // faultTerms are the words for the measured faults and for their two sides.
 type faultTerms struct {
-	Fault       string // follows "during the"
-	Hit, Others string
-	Outage      string
-	setting     string // begins the answer of a comparison
-	column      string // the title of these runs in its table
-	cause       string // follows an anomaly of these runs
+	Fault        string // follows "during the"
+	Hit, Others  string
+	Sides        [len(bothSides)]string // follows "on the"
+	othersWrites string
+	baseline     string // precedes the latency without faults
+	Outage       string
+	setting      string // begins the answer of a comparison
+	column       string // the title of these runs in its table
+	cause        string // follows an anomaly of these runs
 }
 
 var (
 	partitionTerms = faultTerms{
 		Fault: "partition", Hit: "minority", Others: "majority", Outage: "majority write outage",
 		setting: "Under a network partition", column: "partition", cause: " in a partition",
+		Sides: [...]string{"minority side", "majority side"}, othersWrites: "the majority's writes", baseline: "without a partition, ",
 	}
 	anyFaultTerms = faultTerms{
 		Fault: "faults", Hit: "affected", Others: "others", Outage: "write outage of the others",
 		setting: "Under these faults", column: "faults",
+		Sides: [...]string{"affected nodes", "other nodes"}, othersWrites: "the other nodes' writes", baseline: "without faults, ",
 	}
 	noFaultTerms = faultTerms{
 		Fault: "load", Hit: "affected", Others: "all", Outage: "write outage",
 		setting: "Without faults", column: "no faults",
+		Sides: [...]string{"affected nodes", "nodes"}, othersWrites: "writes",
 	}
 )
 
@@ -51,23 +58,18 @@ func metricFacts(in Input) []fact {
 	metrics := metricsOf(in)
 	faults := measuredFaults(in)
 	terms := termsFor(faults)
-	side := func(all, reads, writes string) string {
-		if metrics[reads].Text == "" || metrics[writes].Text == "" {
-			return metrics[all].Text
-		}
-		return metrics[all].Text + " (reads " + metrics[reads].Text + ", writes " + metrics[writes].Text + ")"
-	}
 
 	var list []fact
 	baseline := ""
 	if len(faults) > 0 {
-		list = append(list, fact{"measured during", measuredFaultsText(faults)}, fact{"availability", metrics[metricAvailability].Text})
+		list = append(list, fact{"measured during", measuredFaultsText(faults)})
 		baseline = " before the first fault"
 	}
 	return given(append(list,
-		fact{"availability, " + terms.Hit, side(metricMinority, metricMinorityReads, metricMinorityWrites)},
-		fact{"availability, " + terms.Others, side(metricMajority, metricMajorityReads, metricMajorityWrites)},
+		fact{"availability, " + terms.Hit, servedText(metrics, hitSide)},
+		fact{"availability, " + terms.Others, servedText(metrics, otherSide)},
 		fact{terms.Outage, metrics[metricOutage].String()},
+		fact{"total time without writes", metrics[metricStopped].String()},
 		fact{"recovery time", metrics[metricRecovery].String()},
 		fact{"writes lost", metrics[metricLost].String()},
 		fact{"read latency" + baseline, metrics[metricReadLatency].String()},
@@ -75,6 +77,20 @@ func metricFacts(in Input) []fact {
 		fact{"aborted because of conflicts", abortedText(metrics)},
 		fact{"throughput", metrics[metricThroughput].String()},
 	))
+}
+
+// servedText returns a text such as "reads not tried, writes 0%", or "" if a side had no clients.
+func servedText(metrics map[string]Reading, of side) string {
+	var parts []string
+	wasTried := false
+	for kind, metric := range servedMetrics[of] {
+		parts = append(parts, kindNames[kind]+" "+cmp.Or(metrics[metric].Text, "not tried"))
+		wasTried = wasTried || metrics[metric].Text != ""
+	}
+	if !wasTried {
+		return ""
+	}
+	return strings.Join(parts, ", ")
 }
 
 func abortedText(metrics map[string]Reading) string {

@@ -148,7 +148,7 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 		"overloaded":       {FlatOut, vacuous(400), "✓ durable", "With maximum load: inconclusive", passes},
 		"was not required": {ClockSkew, allowed(400), "✓ durable", "With clock skew: no violation in 1 run", passes},
 	} {
-		target := &Compared{Target: "kv"}
+		target := searched(&Compared{Target: "kv"})
 		target.Add(withOutage(fixtureOf(400), 700))
 		target.AddTrial(c.kind, held(c.run, harness.Durable, harness.Durable))
 		all := Comparison{Targets: []*Compared{target}, Require: "durable", For: "sessions"}

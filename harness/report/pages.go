@@ -52,11 +52,14 @@ func hashOf(element string) string {
 	return "'sha256-" + base64.StdEncoding.EncodeToString(hash[:]) + "'"
 }
 
-// linkTo returns the address of the page of a run, from a page in another folder, or "". It cannot lead to another host.
+// linkTo returns the address of a run's page or archive, from a page in another folder, or "". It cannot lead to another host.
 func linkTo(run, from string) string {
 	base, _ := filepath.Abs(from)
 	target, _ := filepath.Abs(run)
-	relative, err := filepath.Rel(base, filepath.Join(target, store.ReportFile))
+	if !strings.HasSuffix(run, store.ArchiveSuffix) {
+		target = filepath.Join(target, store.ReportFile)
+	}
+	relative, err := filepath.Rel(base, target)
 	if run == "" || err != nil {
 		return ""
 	}

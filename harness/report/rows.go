@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"math"
 	"path"
 	"slices"
 	"strings"
@@ -24,15 +23,16 @@ func figuresOf(in Input) []fact {
 			effect++
 		}
 	}
-	hit, others := silenceOf(struck, toAll)
+	hit, others := unservedDuring(hitSide, struck...), unservedDuring(otherSide, struck...)
+	text := func(u unserved) string { return strings.Join(u.labelled(), ", ") }
 	list := []fact{{"Promised or required", heldTo(r)}, {"Strongest guarantee met", strongest(r)}, {"Faults", "none"}}
 	if len(struck) > 0 {
 		list = []fact{{"Faults that took effect", fmt.Sprintf("%d of %d", effect, len(struck))}}
 		switch serving := in.Info.ServingNodes(); {
-		case hit == nil && others != nil && len(serving) > 0 && len(serving) < len(in.Info.Nodes): // only nodes without clients were affected
-			list = append([]fact{{"Role " + clean(in.Info.Roles.Of(serving[0]).Name, 40) + " unavailable", ofFaultTime(others)}}, list...)
-		case hit != nil || others != nil:
-			list = append([]fact{{"Affected nodes unavailable", ofFaultTime(hit)}, {"Other nodes unavailable", ofFaultTime(others)}}, list...)
+		case !hit.wasTried() && others.wasTried() && len(serving) > 0 && len(serving) < len(in.Info.Nodes): // only nodes without clients were affected
+			list = append([]fact{{"Role " + clean(in.Info.Roles.Of(serving[0]).Name, 40) + " unavailable", text(others)}}, list...)
+		case hit.wasTried() || others.wasTried():
+			list = append([]fact{{"Affected nodes unavailable", text(hit)}, {"Other nodes unavailable", text(others)}}, list...)
 		}
 	}
 	if r.Ops.OK > 0 && isMeasured(in.History) {
@@ -55,35 +55,6 @@ func strongest(r harness.Results) string {
 	return cmp.Or(kept, "–")
 }
 
-func ofFaultTime(share *float64) string {
-	if share == nil {
-		return "–"
-	}
-	return percent(share) + " of fault time"
-}
-
-// silenceOf returns the share of the clients' time without an answer during some faults, longer ones counting for more:
-// for the nodes that were hit, and for the others.
-func silenceOf(faults []harness.FaultResult, to func(harness.FaultResult) harness.Sides) (hit, others *float64) {
-	mean := func(side func(harness.Sides) *float64) *float64 {
-		sum, length := 0.0, 0.0
-		for _, f := range faults {
-			if share := side(to(f)); share != nil && f.EndMS != nil {
-				sum, length = sum+*share*(*f.EndMS-f.StartMS), length+*f.EndMS-f.StartMS
-			}
-		}
-		if length == 0 {
-			return nil
-		}
-		return new(sum / length)
-	}
-	return mean(func(s harness.Sides) *float64 { return s.Hit }), mean(func(s harness.Sides) *float64 { return s.Others })
-}
-
-func toAll(f harness.FaultResult) harness.Sides    { return f.NoAnswer }
-func toReads(f harness.FaultResult) harness.Sides  { return f.NoAnswerReads }
-func toWrites(f harness.FaultResult) harness.Sides { return f.NoAnswerWrites }
-
 func faultRows(faults []harness.FaultResult) (rows []faultRow, more int) {
 	for i, f := range faults {
 		if i == maxFaultRows {
@@ -92,9 +63,9 @@ func faultRows(faults []harness.FaultResult) (rows []faultRow, more int) {
 		row := faultRow{ID: f.ID, Name: clean(f.Fault, 40), Detail: clean(f.Detail, 120), From: timeAt(f.StartMS),
 			For: "not healed", Took: f.TookEffect, Struck: struck(f), Effect: "no",
 			Evidence: cmp.Or(clean(f.Evidence, 600), "none"), Ops: harness.Number(f.OpsOverlapping),
-			Hit:    silence(f.NoAnswer.Hit, f.NoAnswerReads.Hit, f.NoAnswerWrites.Hit),
-			Others: silence(f.NoAnswer.Others, f.NoAnswerReads.Others, f.NoAnswerWrites.Others),
-			Wrong:  percent(f.WrongAnswer.Hit) + " | " + percent(f.WrongAnswer.Others), Recovery: recoveryText(f.Recovery)}
+			Hit:      strings.Join(unservedDuring(hitSide, f).labelled(), "\n"),
+			Others:   strings.Join(unservedDuring(otherSide, f).labelled(), "\n"),
+			Recovery: recoveryText(f.Recovery)}
 		if f.EndMS != nil {
 			row.For = span(*f.EndMS - f.StartMS)
 		}
@@ -110,19 +81,6 @@ func faultRows(faults []harness.FaultResult) (rows []faultRow, more int) {
 		rows = append(rows, row)
 	}
 	return rows, 0
-}
-
-// silence formats the share of time in which the clients of one side had no answer. Where it differs much between reads
-// and writes, it gives both.
-func silence(all, reads, writes *float64) string {
-	if differ(reads, writes, 0.1) {
-		return "reads " + percent(reads) + "\nwrites " + percent(writes)
-	}
-	return percent(all)
-}
-
-func differ(reads, writes *float64, by float64) bool {
-	return reads != nil && writes != nil && math.Abs(*reads-*writes) > by
 }
 
 func recoveryText(r harness.Recovery) string {

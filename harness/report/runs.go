@@ -39,6 +39,8 @@ type Runs struct {
 
 	leftOut harness.Omissions // by any of the runs
 
+	longOutages []uint64 // the seeds of the runs with one
+
 	partlyUpgraded int // runs that left a node with the old version
 
 	unsimulated Run // of the runs with unsimulated events, the one with the lowest seed
@@ -70,6 +72,9 @@ func (r *Runs) Add(run Run) (needless Run) {
 	if run.Exit != exitcode.Interrupted {
 		r.failedOver = r.failedOver || run.Results.Failover == "observed"
 		r.stalled = r.stalled || run.Results.Failover == "none"
+		if run.Results.LongOutage != nil {
+			r.longOutages = append(r.longOutages, run.Seed)
+		}
 		r.ops += run.Results.Ops.Total
 		r.faults = append(r.faults, run.Results.Faults...)
 		if r.places == nil {
@@ -204,7 +209,10 @@ func (r *Runs) Together() harness.Results {
 	if r.tally.NoVerdict() > 0 {
 		res.Notes = append(res.Notes, r.tally.Counts.String()+": "+r.reasons())
 	}
-	if r.stalled && !r.failedOver {
+	if len(r.longOutages) > 0 {
+		res.Notes = append(res.Notes, fmt.Sprintf("long outage: in %s, a fault on a minority stopped the healthy majority for much longer "+
+			"than a failover (--seed %d)", harness.Counted(len(r.longOutages), "run"), slices.Min(r.longOutages)))
+	} else if r.stalled && !r.failedOver {
 		advice := remedy.Textf("if the system can fail over, use a longer %s", remedy.Set("fault-duration"))
 		res.Notes = append(res.Notes, "no failover was tested in any run; "+advice.String())
 		res.AdviceParts = append(res.AdviceParts, advice)

@@ -137,6 +137,9 @@ func (p *printer) verdict(r harness.Results, summary string) {
 	o := OutcomeOf(r)
 	head := o.Glyph + " " + o.Word
 	p.paragraph(p.style.verdict(o)(head)+"  ", cells(head)+2, p.style.bold, summary)
+	if outage := longOutageText(r); outage != "" {
+		p.paragraph(p.style.fault("△")+" ", 2, p.style.plain, outage)
+	}
 	p.line("")
 }
 
@@ -256,6 +259,8 @@ func nameAndCount(f harness.Finding) string {
 // Short is [Brief] in even fewer words, for a list of runs.
 func Short(r harness.Results) string {
 	switch {
+	case r.Verdict == harness.Valid && r.LongOutage != nil:
+		return harness.Counted(r.Ops.Total, "operation") + ", with a long outage"
 	case r.Verdict == harness.Valid:
 		return harness.Counted(r.Ops.Total, "operation")
 	case (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0:
@@ -315,8 +320,14 @@ func (p *printer) full(in Input) {
 	p.exit(OutcomeOf(in.Results))
 }
 
-// silence writes for how long clients had no answer during each kind of fault: to reads and to writes if that
-// is something else.
+// unavailableRow is a row of the tables of unavailability.
+func unavailableRow(name, hit, others string) string {
+	return "  " + pad(name, 28) + padLeft(hit, 16) + padLeft(others, 14)
+}
+
+var unavailableHead = unavailableRow("unavailable (reads / writes)", "affected nodes", "other nodes")
+
+// silence writes for how much of each kind of fault the nodes served no reads, and no writes.
 func (p *printer) silence(r harness.Results) {
 	kinds, names := map[string][]harness.FaultResult{}, []string{}
 	for _, f := range struckFaults(r.Faults) {
@@ -326,29 +337,21 @@ func (p *printer) silence(r harness.Results) {
 		}
 		kinds[name] = append(kinds[name], f)
 	}
-	row := func(name string, hit, others *float64) {
-		p.line("    " + pad(name, 22) + padLeft(percent(hit), 14) + padLeft(percent(others), 13))
-	}
 	rows := 0
 	for _, name := range names {
-		hit, others := silenceOf(kinds[name], toAll)
-		if hit == nil && others == nil {
+		hit, others := unservedDuring(hitSide, kinds[name]...), unservedDuring(otherSide, kinds[name]...)
+		if !hit.wasTried() && !others.wasTried() {
 			continue
 		}
-		if rows++; rows == 1 {
-			p.line("  " + p.style.dim(pad("unavailable during", 24)+padLeft("affected nodes", 14)+padLeft("other nodes", 13)))
+		rows++
+		if rows == 1 {
+			p.line(p.style.dim(unavailableHead))
 		}
 		if rows > maxTextKinds {
 			p.line("    " + p.style.dim("…"))
 			break
 		}
-		row(harness.Counted(len(kinds[name]), name+" fault"), hit, others)
-		hitReads, otherReads := silenceOf(kinds[name], toReads)
-		hitWrites, otherWrites := silenceOf(kinds[name], toWrites)
-		if differ(hitReads, hitWrites, 0.3) || differ(otherReads, otherWrites, 0.3) {
-			row("  reads", hitReads, otherReads)
-			row("  writes", hitWrites, otherWrites)
-		}
+		p.line(unavailableRow("  "+harness.Counted(len(kinds[name]), name+" fault"), hit.pair(), others.pair()))
 	}
 	if r.Ops.Aborted > 0 {
 		p.paragraph("  ", 2, p.style.plain, r.Ops.AbortedText()+".")
@@ -360,22 +363,20 @@ func (p *printer) silence(r harness.Results) {
 
 // outages writes the availability during each fault.
 func (p *printer) outages(in Input) {
-	row := func(name, hit, others, recovery string) {
-		p.line("  " + pad(name, 24) + padLeft(hit, 14) + padLeft(others, 13) + padLeft(recovery, 14))
-	}
+	const recoveryWidth = 14
 	struck := struckFaults(in.Results.Faults)
 	for i, f := range struck {
 		if i == 0 {
 			p.line("")
-			row("unavailable during", "affected nodes", "other nodes", "recovery")
+			p.line(unavailableHead + padLeft("recovery", recoveryWidth))
 		}
 		if i == maxTextRows {
 			p.line("  " + p.style.dim(fmt.Sprintf("… %s in the HTML report", harness.Counted(len(struck)-i, "more fault"))))
 			return
 		}
-		name := faultname.WithoutSites(f.Fault)
-		row(fmt.Sprintf("#%d %s", f.ID, clean(name, 30)), percent(f.NoAnswer.Hit), percent(f.NoAnswer.Others),
-			recoveryText(f.Recovery))
+		name := fmt.Sprintf("#%d %s", f.ID, clean(faultname.WithoutSites(f.Fault), 28))
+		row := unavailableRow(name, unservedDuring(hitSide, f).pair(), unservedDuring(otherSide, f).pair())
+		p.line(row + padLeft(recoveryText(f.Recovery), recoveryWidth))
 	}
 }
 

@@ -64,7 +64,7 @@ func TestTextSaysWhatARunMustSay(t *testing.T) {
 		lines       int
 		short, full []string
 	}{
-		"valid": {12, []string{"✓ VALID", "raft: no anomalies in 400 operations under 3 faults", "unavailable during"},
+		"valid": {12, []string{"✓ VALID", "raft: no anomalies in 400 operations under 3 faults", "unavailable (reads / writes)"},
 			[]string{"linearizable: valid (400 operations on", "a fault took effect (3 faults took effect)", "exit        0"}},
 		"violation": {22, []string{"✗ VIOLATION", "3 of 2311 reads were stale", "n5 returned 12 for r7, but 310 ms later n3 returned 9 for r7.",
 			"n3 was partitioned from n1, n2, n4, n5", "This violates the linearizable guarantee, which raft/local-reads promises."},
@@ -191,22 +191,17 @@ func TestTextOfManyRuns(t *testing.T) {
 	}
 }
 
-// TestSilenceOfReadsAndWrites: a side that was cut off may go on answering reads.
+// TestSilenceOfReadsAndWrites: a side that was cut off may go on answering reads, and one that was sent none has no figure.
 func TestSilenceOfReadsAndWrites(t *testing.T) {
-	partition := func(reads float64) harness.Results {
-		return harness.Results{Faults: []harness.FaultResult{{
-			Fault: "partition:one", State: "healed", TookEffect: true, EndMS: new(1000.0), NoAnswer: harness.Sides{Hit: new(0.5), Others: new(0.0)},
-			NoAnswerReads: harness.Sides{Hit: &reads, Others: new(0.0)}, NoAnswerWrites: harness.Sides{Hit: new(0.9), Others: new(0.0)},
-		}}}
-	}
-	for reads, want := range map[float64]string{
-		0: "    1 partition fault                50%           0%\n      reads                           0%           0%\n      writes                         90%           0%\n\n",
-		1: "    1 partition fault                50%           0%\n\n",
-	} {
+	for want, reads := range map[string]*float64{"0% / 90%": new(1.0), "– / 90%": nil} {
+		served := harness.Served{Reads: harness.Sides{Hit: reads, Others: new(1.0)}, Writes: harness.Sides{Hit: new(0.1), Others: new(0.75)}}
+		fault := harness.FaultResult{Fault: "partition:one", State: "healed", TookEffect: true, EndMS: new(1000.0), Served: served}
 		p := newPrinter(TextOptions{})
-		p.silence(partition(reads))
-		if _, got, _ := strings.Cut(p.out.String(), "\n"); got != want {
-			t.Errorf("%q, expected %q", got, want)
+		p.silence(harness.Results{Faults: []harness.FaultResult{fault}})
+
+		_, row, _ := strings.Cut(p.out.String(), "\n")
+		if got := strings.Join(strings.Fields(row), " "); got != "1 partition fault "+want+" 0% / 25%" {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

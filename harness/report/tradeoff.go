@@ -16,19 +16,19 @@ type tradeoff struct {
 	missed    []string // performance requirements
 }
 
-// groups has the name of each verdict, its mark, and the class that gives it a color.
+// groups has the name of each verdict, a shorter one for the terminal, its mark, and the class that gives it a color.
 var groups = [...]struct {
-	name  string
-	mark  mark
-	class string
+	name, brief string
+	mark        mark
+	class       string
 }{
-	correctness.Correct:        {"Correct", markKept, "valid"},
-	correctness.KeptUnpromised: {"Kept, but not promised", markUnpromised, "slow"},
-	correctness.KnownIncorrect: {"Known violation", markViolated, "allowed"},
-	correctness.Incorrect:      {"Incorrect results", markViolated, "allowed"},
-	correctness.LostData:       {"Lost writes", markViolated, "violation"},
-	correctness.NoVerdict:      {"No verdict", markUndecided, "unknown"},
-	correctness.DidNotRun:      {"Did not run", markUndecided, "unknown"},
+	correctness.Correct:        {"Correct", "correct", markKept, "valid"},
+	correctness.KeptUnpromised: {"Kept, but not promised", "unpromised", markUnpromised, "slow"},
+	correctness.KnownIncorrect: {"Known violation", "incorrect", markViolated, "allowed"},
+	correctness.Incorrect:      {"Incorrect results", "incorrect", markViolated, "allowed"},
+	correctness.LostData:       {"Lost writes", "lost writes", markViolated, "violation"},
+	correctness.NoVerdict:      {"No verdict", "no verdict", markUndecided, "unknown"},
+	correctness.DidNotRun:      {"Did not run", "did not run", markUndecided, "unknown"},
 }
 
 func (c *Comparison) tradeoffOf(t *Compared) tradeoff {

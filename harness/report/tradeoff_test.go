@@ -41,14 +41,20 @@ func targetWith(name string, runs ...Input) *Compared {
 	return target
 }
 
+// searched gives a target a search that is just long enough for a recommendation.
+func searched(target *Compared) *Compared {
+	target.Search = &Search{Passed: make([]uint64, 30)}
+	return target
+}
+
 // everyTradeoff has a target in each corner of the trade-off, the worst first.
 func everyTradeoff() *Comparison {
 	c := &Comparison{Require: "durable", For: "sessions", MaxOutageMS: 2000, Targets: []*Compared{
 		targetWith("hopeless", withOutage(lossy(), 0)),
 		targetWith("lossy", withOutage(lossy(), 100)),
 		targetWith("stalled", withOutage(fixtureOf(400), 0)),
-		targetWith("slow", withOutage(fixtureOf(400), 2500)),
-		targetWith("quick", withOutage(fixtureOf(400), 2900), withOutage(fixtureOf(500), 1600), withOutage(fixtureOf(600), 1200)),
+		searched(targetWith("slow", withOutage(fixtureOf(400), 2500))),
+		searched(targetWith("quick", withOutage(fixtureOf(400), 2900), withOutage(fixtureOf(500), 1600), withOutage(fixtureOf(600), 1200))),
 	}}
 	c.Targets[1].Overrides = []harness.Override{{Name: "down-after", Value: "1000", Default: "30000", Timeout: true}, {Name: "fsync", Value: "no"}}
 	c.Finish()
@@ -67,16 +73,20 @@ func screenOf(t *testing.T, c *Comparison) string {
 func TestTheHeadlineStatesTheTradeoff(t *testing.T) {
 	c := everyTradeoff()
 	latency := c.Targets[0].Metrics[metricWriteLatency].Text
-	screen := strings.Join(strings.Fields(screenOf(t, c)), " ")
+	const gaveUp = " gave up reads and writes on the minority side; it kept consistency, and the majority's writes paused for "
+	full := forms(t, c)["text"]
 	for _, want := range []string{
-		"For sessions, choose quick: it was correct, with a write outage of 1.6 s. - quick was correct, with a write latency of " + latency,
-		"and a write outage of 2.5 s, but exceeded the limit of 2 s. - stalled was correct",
-		"but was down until the partition healed. - lossy lost 3 writes in a partition. - hopeless lost 3 writes in a partition.",
-		"Non-default timeouts",
+		"For sessions, choose quick: it was correct, with a write outage of 1.6 s. - quick" + gaveUp + "1.6 s; without a partition, " +
+			"a write takes " + latency + ". It was correct, also in 30 simulated runs.",
+		"- slow" + gaveUp + "2.5 s", "but exceeded the limit of 2 s. - stalled gave up",
+		"but was down until the partition healed and was not searched. - lossy gave up durability (it lost 3 writes in a partition)",
 	} {
-		if !strings.Contains(screen, want) {
-			t.Errorf("%q is missing from:\n%s", want, screen)
+		if !strings.Contains(full, want) {
+			t.Errorf("%q is missing from:\n%s", want, full)
 		}
+	}
+	if screen := screenOf(t, c); !strings.Contains(screen, "Non-default timeouts") {
+		t.Errorf("the screen hides the timeouts:\n%s", screen)
 	}
 	if slow := c.Targets[1]; *slow.Available || len(slow.Needs) != 1 || !slow.Needs["durable"] {
 		t.Errorf("the availability need must not be a requirement: available %v, needs %v", *slow.Available, slow.Needs)
@@ -94,10 +104,10 @@ func TestTheHeadlineStatesTheTradeoff(t *testing.T) {
 	c.MaxOutageMS = 0
 	c.Targets[0].Overrides = []harness.Override{{Name: "ttl", Value: "20", Default: "30", Timeout: true}}
 	c.Finish()
-	if text := c.Choices[0].Text; !strings.HasSuffix(text, "a write outage of 1.6 s at ttl=20 (default 30).") {
+	if text := c.Choices[0].Text; !strings.Contains(text, "paused for 1.6 s at ttl=20 (default 30);") {
 		t.Errorf("with a shortened timeout: %s", text)
 	}
-	if want := "For sessions, choose quick or slow: they were correct, with write outages of 1.6 s and 2.5 s."; c.Answer != want {
+	if want := "For sessions, choose quick or slow: they were correct, with write outages of 1.6 s at ttl=20 (default 30) and 2.5 s."; c.Answer != want {
 		t.Errorf("without a limit: %s", c.Answer)
 	}
 }
@@ -124,14 +134,14 @@ func TestTheHeadlineInSpecialCases(t *testing.T) {
 	for want, in := range map[string]Input{
 		`partition, kv was correct, but was down until the partition healed\.`:   sharded,
 		`partition, kv was correct, with .* <300 ms, but missed available=99%\.`: slow,
-		`partition, no setting was correct\. kv lost 3 writes`:                   stoppedEarly,
+		`partition, no setting was correct\. kv gave up durability`:              stoppedEarly,
 		`kv was correct, .* It returned 3 stale reads .*allow`:                   stale,
-		`^Without faults, kv was correct\. kv was correct, with a write latency`: faultless(),
+		`^Without faults, kv was correct\. kv kept consistency; a write takes`:   faultless(),
 		`partition, there is no verdict for kv\. kv has no verdict: `:            vacuous(400),
 	} {
 		c := Comparison{Targets: []*Compared{targetWith("kv", in)}, MaxOutageMS: 60_000}
 		forms(t, &c)
-		if got := c.Answer + " " + c.Targets[0].Tradeoff; !regexp.MustCompile(want).MatchString(got) {
+		if got := c.Answer + " " + c.Choices[0].Text; !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("got %q, want %s", got, want)
 		}
 	}
@@ -196,39 +206,6 @@ func TestEveryNumberIsOnThePageThatItLinksTo(t *testing.T) {
 	}
 }
 
-func TestThePlotHasAPointForEachTargetWithAVerdict(t *testing.T) {
-	c := everyTradeoff()
-	c.Targets = append(c.Targets, targetWith("inconclusive", vacuous(400)))
-	c.Finish()
-
-	plot := c.plot()
-	got := ""
-	for _, band := range plot.Bands {
-		got += band.Title + ":"
-		for _, point := range band.Points {
-			got += " " + point.Target
-		}
-		got += "; "
-	}
-	if got != "Correct: quick slow stalled; Lost writes: lossy hopeless; " || plot.Omitted != "inconclusive" {
-		t.Errorf("%s omitted: %s", got, plot.Omitted)
-	}
-}
-
-func TestAPointDoesNotDependOnTheOtherTargets(t *testing.T) {
-	alone := &Comparison{Targets: []*Compared{targetWith("slow", withOutage(fixtureOf(400), 2500))}}
-	alone.Finish()
-	among := everyTradeoff().plot()
-
-	points := among.Bands[0].Points
-	if got := alone.plot(); got.Bands[0].Points[0].X != points[1].X || !slices.Equal(got.Ticks, among.Ticks) {
-		t.Errorf("alone: %+v\namong others: %+v", got, among)
-	}
-	if quick, slow, stalled := points[0].X, points[1].X, points[2].X; quick != "23.1" || slow != "29.2" || stalled != "95" {
-		t.Errorf("the points are at %s%%, %s%% and %s%%", quick, slow, stalled)
-	}
-}
-
 func TestLatencyComesOnlyFromRealProcesses(t *testing.T) {
 	in := inRegions(withOutage(fixtureOf(400), 700))
 	in.Info.Runtime = harness.VirtualRuntime
@@ -265,6 +242,8 @@ func TestAComparisonKeepsHostileInputAsText(t *testing.T) {
 	target.Overrides = []harness.Override{{Name: evil, Value: evil, Default: evil, Timeout: true}}
 	target.Product = evil
 	target.Search = &Search{Passed: []uint64{1}, Stopped: evil, Command: evil}
+	target.KnownBugs = []harness.KnownBug{{Title: evil, Page: evil, Conditions: evil, Guarantee: harness.Durable}}
+	target.Configuration = []harness.Snippet{{Place: evil, Lines: []string{evil}}}
 	target.KnownViolations = map[harness.Guarantee]string{harness.Durable: evil}
 	safer := targetWith("safer", fixtureOf(400))
 	safer.Product = evil

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
@@ -23,202 +23,202 @@ func (t citedText) String() string {
 	return b.String()
 }
 
-// answer names the settings that were correct and met the availability need, or else the one that came closest.
-func (c *Comparison) answer() string {
-	var open, doubts []string
-	for _, t := range c.Targets {
-		if !t.assessed.Verdict.IsDecided() {
-			open = append(open, targetName(t.Target))
+// and returns the text followed by others.
+func (t citedText) and(others ...citedText) citedText {
+	return slices.Concat(t, slices.Concat(others...))
+}
+
+// joined lists some texts, with a conjunction before the last.
+func joined(items []citedText, conjunction string) (text citedText) {
+	for i, item := range items {
+		switch i {
+		case 0:
+		case len(items) - 1:
+			text = text.and(uncited(conjunction))
+		default:
+			text = text.and(uncited(", "))
 		}
-		// Without a conclusive run, a target's own sentence gives the reason.
-		if reasons := t.doubts(); reasons != "" && len(t.measured) > 0 {
-			doubts = append(doubts, targetName(t.Target)+" had "+reasons)
-		}
+		text = text.and(item)
 	}
-
-	var clauses []string
-	if len(open) < len(c.Targets) {
-		clauses = append(clauses, c.verdictClause(len(open) > 0))
-	}
-	if len(open) > 0 {
-		clauses = append(clauses, "there is no verdict for "+prose.And(open))
-	}
-	return c.scope() + ", " + strings.Join(append(clauses, doubts...), "; ") + "."
+	return text
 }
 
-// scope says what the answer is about.
-func (c *Comparison) scope() string {
-	switch {
-	case c.For != "":
-		return "For " + clean(c.For, 20)
-	case c.restsOnSearch():
-		return c.terms().setting + " and in a simulated search"
+// but returns a clause with some shortcomings, or nil if there are none.
+func but(shortcomings []string) citedText {
+	if len(shortcomings) == 0 {
+		return nil
 	}
-	return c.terms().setting
+	return uncited(", but " + prose.And(shortcomings))
 }
 
-func (c *Comparison) verdictClause(someAreOpen bool) string {
-	products := c.products()
-	var chosen []*Compared
-	for _, p := range products {
-		if p.best.Correct && p.best.tradeoff.available {
-			chosen = append(chosen, p.best)
-		}
-	}
-	if len(chosen) > 0 {
-		return c.choiceClause(chosen)
-	}
-
-	closest := products[0].best
-	name := closest.qualifiedName()
-	none := "no setting was correct"
-	if someAreOpen {
-		none = "no setting with a verdict was correct"
-	}
-	switch {
-	case c.For == "" && closest.Violated:
-		return none
-	case c.For == "":
-		return name + " " + c.keptText(closest, false).String()
-	case closest.Violated && len(c.Targets) == 1:
-		return none + ": " + name + " " + c.resultText(closest).String()
-	case closest.Violated:
-		return none + "; the closest is " + name + ", which " + c.resultText(closest).String()
-	}
-	return "the closest is " + name + ": it " + c.keptText(closest, false).String()
-}
-
-// choiceClause names correct targets with their outages. Only the runs of a use have enough faults to support a recommendation.
-func (c *Comparison) choiceClause(chosen []*Compared) string {
-	var names, outages []string
-	for _, t := range chosen {
-		names = append(names, t.qualifiedName())
-		if outage, hasSides := t.Metrics[metricOutage]; hasSides {
-			outages = append(outages, outage.Text)
-		}
-	}
-
-	pronoun, verb, price := "it", " was correct", ", with a write outage of "
-	if len(chosen) > 1 {
-		pronoun, verb, price = "they", " were correct", ", with write outages of "
-	}
-	clause := prose.And(names) + verb
-	if c.For != "" {
-		clause = "choose " + strings.Join(names, " or ") + ": " + pronoun + verb
-	}
-	if len(outages) == len(chosen) {
-		clause += price + prose.And(outages)
-	}
-	return clause
-}
-
-// qualifiedName is the name of a target, with the faults of the use that it was spared.
-func (c *Compared) qualifiedName() string {
-	if len(c.Untested) == 0 {
-		return targetName(c.Target)
-	}
-	return targetName(c.Target) + " (not tested with " + strings.Join(c.Untested, " or ") + ")"
-}
-
-// tradeoffText follows the name of a target. It says what the target kept and what that cost, or else what it violated.
+// tradeoffText follows the name of a target. It is one sentence about what the target gave up, what it kept, and what that costs without
+// faults.
 func (c *Comparison) tradeoffText(t *Compared) citedText {
-	if !t.assessed.Verdict.IsKept() {
-		return append(c.resultText(t), uncited(".")...)
+	if !t.assessed.Verdict.IsDecided() {
+		return uncited(t.undecidedText() + ".")
 	}
-	text := c.keptText(t, true)
-	if a := t.assessed.Worst; a != nil {
-		text = slices.Concat(text, uncited(". It "), anomalyText(a, c.terms()), uncited(", which the requirements allow"))
+	gaveUp, kept := c.balanceOf(t)
+
+	var clauses []citedText
+	if len(gaveUp) > 0 {
+		clauses = append(clauses, uncited("gave up ").and(joined(gaveUp, " as well as ")))
 	}
-	return append(text, uncited(".")...)
+	resumed := c.resumptionText(t, len(kept) > 0)
+	if text := joined(kept, " as well as ").and(resumed); len(text) > 0 {
+		verb := "kept "
+		if len(clauses) > 0 {
+			verb = "it kept "
+		}
+		clauses = append(clauses, uncited(verb).and(text))
+	}
+	if latency, isMeasured := t.Metrics[metricWriteLatency]; isMeasured {
+		clauses = append(clauses, uncited(c.terms().baseline+"a write takes ").and(citedText{latency}))
+	}
+
+	text := clauses[0]
+	for _, clause := range clauses[1:] {
+		text = text.and(uncited("; "), clause)
+	}
+	return text.and(uncited("."))
 }
 
-// resultText says why a target is not among those that kept the requirements.
-func (c *Comparison) resultText(t *Compared) citedText {
-	switch t.assessed.Verdict {
-	case correctness.DidNotRun:
-		return uncited(strings.Join(append([]string{"did not run"}, t.Errors[:min(len(t.Errors), 1)]...), ": "))
-	case correctness.NoVerdict:
-		return uncited("has no verdict: " + t.whyNoVerdict())
-	case correctness.KnownIncorrect:
-		return uncited("showed no violation here, but " + t.assessed.Known)
+// resumptionText says how soon the majority side wrote again, or returns nil if it did not. It ends the list of what a target kept.
+func (c *Comparison) resumptionText(t *Compared, followsOthers bool) citedText {
+	if !t.serves(otherSide, availability.Writes) {
+		return nil
 	}
-	return anomalyText(t.assessed.Worst, c.terms())
+	pause := uncited(" paused for ").and(t.outageText())
+	if t.Metrics[metricOutage].value < instantMS && t.changedTimeout() == "" {
+		pause = uncited(" did not pause")
+	}
+	if followsOthers {
+		return uncited(", and " + c.terms().othersWrites).and(pause)
+	}
+	return uncited("the " + c.terms().Sides[otherSide] + ", where writes").and(pause)
 }
 
-// keptText describes a target that kept the required guarantees: its price, and its shortcomings. A headline has no room for the
-// latency, or for the timeout on which the outage depends.
-func (c *Comparison) keptText(t *Compared, inFull bool) citedText {
-	text := uncited("was correct")
-	var shortcomings []string
+// balanceOf lists what a target with a verdict gave up, and what it kept. It leaves out the majority side if that wrote again.
+func (c *Comparison) balanceOf(t *Compared) (gaveUp, kept []citedText) {
+	switch worst := t.assessed.Worst; {
+	case t.assessed.Verdict == correctness.LostData:
+		gaveUp = append(gaveUp, uncited("durability (it ").and(c.violationText(t), uncited(")")))
+	case t.Violated:
+		gaveUp = append(gaveUp, uncited("consistency (it ").and(c.violationText(t), uncited(")")))
+	case worst != nil:
+		kept = append(kept, uncited("the required guarantees"))
+	default:
+		kept = append(kept, uncited("consistency"))
+	}
+
+	terms := c.terms()
+	down, up := t.kindsOn(hitSide)
+	var othersDown, othersUp []string
+	if math.IsInf(t.Metrics[metricOutage].value, 1) {
+		othersDown, othersUp = t.kindsOn(otherSide)
+	}
+	return append(gaveUp, terms.onSides(down, othersDown)...), append(kept, terms.onSides(up, othersUp)...)
+}
+
+// serves reports whether a side served a kind for most of the fault. Writes that stopped for good were not served, however late that was.
+func (c *Compared) serves(of side, kind availability.Kind) bool {
+	if of == otherSide && kind == availability.Writes {
+		outage, hasSides := c.Metrics[metricOutage]
+		return hasSides && !math.IsInf(outage.value, 1)
+	}
+	return c.Metrics[servedMetrics[of][kind]].value >= minAvailability
+}
+
+// kindsOn names the kinds that a side did not serve, and those that it did. A kind that was not tried is in neither list.
+func (c *Compared) kindsOn(of side) (down, up []string) {
+	for _, kind := range availability.Kinds {
+		switch _, wasTried := c.Metrics[servedMetrics[of][kind]]; {
+		case !wasTried:
+		case c.serves(of, kind):
+			up = append(up, kindNames[kind])
+		default:
+			down = append(down, kindNames[kind])
+		}
+	}
+	return down, up
+}
+
+// onSides returns phrases such as "reads and writes on the minority side".
+func (terms faultTerms) onSides(hit, others []string) (phrases []citedText) {
+	if len(hit) > 0 && slices.Equal(hit, others) {
+		return []citedText{uncited(prose.And(hit) + " on both sides")}
+	}
+	for of, kinds := range [...][]string{hitSide: hit, otherSide: others} {
+		if len(kinds) > 0 {
+			phrases = append(phrases, uncited(prose.And(kinds)+" on the "+terms.Sides[of]))
+		}
+	}
+	return phrases
+}
+
+// outageText is the write outage. If capsize has shortened a timeout, it is followed by the outage with the vendor's timeouts, or for a
+// setting that could be chosen without that figure, by the timeout.
+func (c *Compared) outageText() citedText {
+	text := citedText{c.Metrics[metricOutage]}
+	vendor, isMeasured := c.Metrics[metricVendorOutage]
+	switch timeout := c.changedTimeout(); {
+	case isMeasured:
+		return text.and(uncited(" ("), citedText{vendor}, uncited(" with the vendor's timeouts)"))
+	case timeout != "" && !c.Violated:
+		return text.and(uncited(" at " + timeout))
+	}
+	return text
+}
+
+// violationText says how a target violated the requirements, and whether that is by design.
+func (c *Comparison) violationText(t *Compared) citedText {
+	if t.assessed.Verdict == correctness.KnownIncorrect {
+		return uncited(t.assessed.Known)
+	}
+	worst := t.assessed.Worst
+	text := anomalyText(worst, c.terms())
+	if cause := t.causeOf(worst); cause != causeUnpromised {
+		text = text.and(uncited(", " + cause))
+	}
+	return text
+}
+
+// undecidedText follows the name of a target without a verdict.
+func (c *Compared) undecidedText() string {
+	switch {
+	case c.assessed.Verdict == correctness.DidNotRun:
+		return strings.Join(append([]string{"did not run"}, c.Errors[:min(len(c.Errors), 1)]...), ": ")
+	case len(c.measured) == 0:
+		return "has no verdict: " + strings.TrimSuffix(whyInconclusive(c.runs[0].Results), ".")
+	case len(c.Open) == 0:
+		return "has no verdict: an inconclusive run may contain a violation"
+	}
+	return "has no verdict: " + clean(prose.And(c.Open), 200) + " could not be checked"
+}
+
+// keptVerb describes a target that kept the required guarantees.
+func (c *Compared) keptVerb() string {
+	if c.Correct {
+		return "was correct"
+	}
+	return "showed no violation"
+}
+
+// shortcomings says why a target that kept the required guarantees does not meet the needs of the comparison.
+func (c *Comparison) shortcomings(t *Compared) (all []string) {
 	if !t.Correct {
-		text = uncited("showed no violation")
-		shortcomings = append(shortcomings, t.unpromisedText())
-	}
-
-	joiner := ", with "
-	if latency, isMeasured := t.Metrics[metricWriteLatency]; isMeasured && inFull {
-		text = append(text, Reading{Text: joiner + "a write latency of "}, latency)
-		joiner = " and "
+		all = append(all, t.unpromisedText())
 	}
 	switch outage, hasSides := t.Metrics[metricOutage]; {
 	case math.IsInf(outage.value, 1):
-		shortcomings = append(shortcomings, "was down until the "+c.terms().Fault+" healed")
+		all = append(all, "was down until the "+c.terms().Fault+" healed")
+	case c.servesInTime(t):
 	case hasSides:
-		text = append(text, Reading{Text: joiner + "a write outage of "}, outage)
-		if timeout := t.changedTimeout(); timeout != "" && inFull {
-			text = append(text, Reading{Text: " at " + timeout})
-		}
-		if !c.servesInTime(t) {
-			shortcomings = append(shortcomings, "exceeded the limit of "+span(c.MaxOutageMS))
-		}
-	case !c.servesInTime(t):
-		shortcomings = append(shortcomings, "responded only "+t.Metrics[metricAvailability].Text+" of the time")
+		all = append(all, "exceeded the limit of "+span(c.MaxOutageMS))
+	default:
+		all = append(all, "responded only "+t.Metrics[metricAvailability].Text+" of the time")
 	}
-
 	if missed := t.tradeoff.missed; len(missed) > 0 {
-		shortcomings = append(shortcomings, "missed "+clean(prose.And(missed), 200))
+		all = append(all, "missed "+clean(prose.And(missed), 200))
 	}
-	if len(shortcomings) > 0 {
-		text = append(text, uncited(", but "+prose.And(shortcomings))...)
-	}
-	return text
-}
-
-func (c *Compared) whyNoVerdict() string {
-	if len(c.measured) == 0 {
-		return strings.TrimSuffix(whyInconclusive(c.runs[0].Results), ".")
-	}
-	if len(c.Open) == 0 {
-		return "an inconclusive run may contain a violation"
-	}
-	return clean(prose.And(c.Open), 200) + " could not be checked"
-}
-
-// criteria defines "correct" for this comparison, and states its limits. With explain, it also defines each guarantee.
-func (c *Comparison) criteria(explain bool) string {
-	var guarantees, limits []string
-	if c.MaxOutageMS > 0 {
-		limits = append(limits, "a write outage of "+span(c.MaxOutageMS))
-	}
-	for need := range strings.SplitSeq(clean(c.Require, 200), ",") {
-		need = strings.TrimSpace(need)
-		switch meaning := harness.Guarantee(need).Doc(); {
-		case need == "" || need == string(harness.Nothing):
-		case meaning == "":
-			limits = append(limits, need)
-		case explain:
-			guarantees = append(guarantees, need+" ("+meaning+")")
-		default:
-			guarantees = append(guarantees, need)
-		}
-	}
-
-	text := "Correct: no run had an anomaly, as promised."
-	if len(guarantees) > 0 {
-		text = "Correct: promises " + prose.And(guarantees) + ", and no run showed otherwise."
-	}
-	if len(limits) > 0 {
-		text += " Limit: " + prose.And(limits) + "."
-	}
-	return text
+	return all
 }

@@ -18,7 +18,14 @@ const (
 	ClockSkew = Trial(correctness.ClockSkew) // the leader's clock is ahead
 	Restart   = Trial(correctness.Restart)   // after a crash
 	Swarm     = Trial(correctness.Swarm)     // a run that a [Search] has kept
+
+	HungDisk         = Trial(correctness.HungDisk)         // the leader's disk hangs for much longer than a failover
+	PartialPartition = Trial(correctness.PartialPartition) // for as long, the leader and a follower cannot reach each other
+	VendorTimeouts   = Trial(correctness.VendorTimeouts)   // the partition again, without the timeouts that capsize has shortened
 )
+
+// IsKnown reports whether this version of capsize has the kind of run. The zero value stands for the comparison's own faults.
+func (t Trial) IsKnown() bool { return slices.Contains(correctness.Kinds, correctness.Kind(t)) }
 
 // ownFaults stands for the runs with the comparison's own faults, which are usually partitions.
 const ownFaults = Trial(correctness.OwnFaults)
@@ -31,8 +38,18 @@ var trialWords = []struct {
 	{Restart, "crash", " after a crash"},
 	{PowerLoss, "power loss", " after a power loss"},
 	{ClockSkew, "clock skew", " under clock skew"},
+	{HungDisk, "hung disk", " while a disk hung"},
+	{PartialPartition, "partial partition", " in a partial partition"},
+	{VendorTimeouts, "vendor's timeouts", " with the vendor's timeouts"},
 	{FlatOut, "maximum load", " at maximum load"},
 	{Swarm, "search", " in a simulated run"},
+}
+
+// trialOutages has the kinds of run that measure an outage: the metric of the run, and its key among the metrics of the target.
+var trialOutages = map[Trial]struct{ ofRun, ofTarget string }{
+	HungDisk:         {metricStopped, "hung_disk_outage"},
+	PartialPartition: {metricStopped, "partial_partition_outage"},
+	VendorTimeouts:   {metricOutage, metricVendorOutage},
 }
 
 // words returns the title of the trial's column, and the words that follow an anomaly of its runs.
@@ -55,6 +72,18 @@ type trialResult struct {
 	textIfClean string // the text unless there is an anomaly
 	folder      string
 	anomaly     *correctness.Anomaly // the worst that violates a requirement or a promise, or loses data; nil if there is none
+
+	outage        Reading // zero unless the run is conclusive and one of trialOutages
+	hasLongOutage bool
+}
+
+// trialOf returns the run that the cell of a kind links to, or the zero value.
+func (c *Compared) trialOf(kind Trial) trialResult {
+	at := slices.IndexFunc(c.trials, func(t trialResult) bool { return t.kind == kind && t.folder == c.cellOf(kind).Folder })
+	if at < 0 {
+		return trialResult{}
+	}
+	return c.trials[at]
 }
 
 // AddFlatOut adds a run without pauses and faults.
@@ -77,12 +106,19 @@ func (c *Compared) AddTrial(kind Trial, in Input) {
 		c.Rate = throughput(in)
 	}
 
+	if metric, measuresOutage := trialOutages[kind]; measuresOutage && correctness.IsConclusive(r) {
+		result.outage = metricsOf(in)[metric.ofRun]
+		result.hasLongOutage = r.LongOutage != nil && correctness.Kind(kind).IsLasting()
+	}
+
 	_, countsLosses := lostReading(in)
 	switch {
 	case !run.CanPass():
 		result.textIfClean = "inconclusive (" + whyInconclusive(r) + ")"
 	case kind == FlatOut:
 		result.textIfClean = harness.Number(int(c.Rate)) + " ops/s on this host"
+	case result.outage.Text != "":
+		result.textIfClean = "no violation in 1 run, and no writes for " + result.outage.String()
 	case kind == PowerLoss && countsLosses:
 		result.textIfClean = "no writes lost in 1 run"
 	default:
@@ -99,7 +135,7 @@ func (c *Compared) SkipTrial(kind Trial, reason string) {
 	if !c.cellOf(kind).IsEmpty() {
 		return // it would have repeated an inconclusive run
 	}
-	if correctness.Kind(kind).IsFault() {
+	if correctness.Kind(kind).IsFault() || correctness.Kind(kind).IsLasting() {
 		c.Untested = append(c.Untested, string(kind))
 	}
 	first, _, _ := strings.Cut(reason, "\n")

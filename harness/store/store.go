@@ -51,6 +51,10 @@ const (
 	MessagesFile = "messages.jsonl"
 )
 
+// ArchiveSuffix follows the name of a run's directory in the name of a compressed tar archive of it. A stored comparison reads such an
+// archive if the directory is missing.
+const ArchiveSuffix = ".tar.zst"
+
 // The links to the last runs. [Resolve] accepts them as names of runs.
 const (
 	Latest       = "latest"

@@ -24,6 +24,18 @@ func failover(options harness.Options) time.Duration {
 	return preset.RaftFailover(presets.Duration("election-timeout", options, time.Millisecond))
 }
 
+// syntax returns containers.Target.Syntax for a setting whose clients need the given lines.
+func syntax(clients ...string) func([]harness.Override, int) []harness.Snippet {
+	return func(overrides []harness.Override, _ int) []harness.Snippet {
+		var c preset.Configuration
+		for _, o := range overrides {
+			c.Add("flags", "--"+o.Name+"="+o.Value)
+		}
+		c.Add(preset.Clients, clients...)
+		return c
+	}
+}
+
 // Process returns a member of etcd for the node of another datastore, whose disk is at /data. The member's options and tuning belong
 // to that datastore, and are ignored.
 func Process(m nodes.Member) nodes.Process {

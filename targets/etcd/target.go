@@ -45,9 +45,13 @@ func Targets() []harness.Target {
 	driver := spec()
 	driver.Dial = asShipped
 	local := spec(clientv3.WithSerializable())
+	target := func(title string, spec nodes.Spec, doc harness.About, clients ...string) harness.Target {
+		return containers.Target{Title: title, Spec: spec, Doc: doc, Native: true, Package: mainPackage, Failover: failover, Syntax: syntax(clients...)}
+	}
 	return []harness.Target{
-		containers.Target{Title: "etcd", Spec: spec(), Native: true, Package: mainPackage, Failover: failover, Doc: harness.About{
+		target("etcd", spec(), harness.About{
 			Summary:     "linearizable reads (the default)",
+			Weaker:      []string{"etcd/serializable"},
 			Promises:    promises(),
 			Source:      guarantees + " " + lockNotes,
 			Documented:  splitLocks,
@@ -59,8 +63,8 @@ func Targets() []harness.Target {
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
 
 			LabelMessages: newLabeler,
-		}},
-		containers.Target{Title: "etcd/serializable", Spec: local, Native: true, Package: mainPackage, Failover: failover, Doc: harness.About{
+		}),
+		target("etcd/serializable", local, harness.About{
 			Summary:    "reads from each node's local state",
 			Promises:   []harness.Guarantee{harness.LinearizableWrites, harness.Serializable, harness.Durable, harness.DefiniteErrors, harness.OrderedLog},
 			Source:     guarantees,
@@ -76,8 +80,8 @@ func Targets() []harness.Target {
 			},
 
 			LabelMessages: newLabeler,
-		}},
-		containers.Target{Title: "etcd/driver", Spec: driver, Native: true, Package: mainPackage, Failover: failover, Doc: harness.About{
+		}, "client.Get(ctx, key, clientv3.WithSerializable())"),
+		target("etcd/driver", driver, harness.About{
 			Summary:     "clientv3 defaults: all nodes, retries",
 			Promises:    promises(),
 			Source:      guarantees + " " + lockNotes,
@@ -90,7 +94,7 @@ func Targets() []harness.Target {
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", OpTimeout: time.Second},
 
 			LabelMessages: newLabeler,
-		}},
+		}),
 	}
 }
 

@@ -145,3 +145,20 @@ func splitOptions(options harness.Options) (server []string, galera harness.Opti
 	}
 	return server, galera
 }
+
+// syntax implements containers.Target.Syntax.
+func syntax(overrides []harness.Override, _ int) []harness.Snippet {
+	const place = "my.cnf, under [mariadb]"
+	options := harness.Options{}
+	for _, o := range overrides {
+		options[o.Name] = o.Value
+	}
+	server, galera := splitOptions(options)
+
+	var c preset.Configuration
+	for _, flag := range server {
+		c.Add(place, strings.TrimPrefix(flag, "--"))
+	}
+	c.Add(place, providerOptions+"="+strconv.Quote(strings.Join(galera.Pairs(), ";")))
+	return c
+}

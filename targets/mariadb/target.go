@@ -44,7 +44,7 @@ func Targets() []harness.Target {
 		if syncWait == 0 {
 			documented["stale read"] = limitations
 		}
-		return containers.Target{Title: title, Spec: spec(syncWait), Virtual: true, Failover: failover, Doc: harness.About{
+		return containers.Target{Title: title, Spec: spec(syncWait), Virtual: true, Failover: failover, Syntax: syntax, Doc: harness.About{
 			Summary: summary, Promises: []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
 			Source: limitations + " " + reference, Documented: documented, ManualRecovery: bootstrap, Ladder: ladder,
 			Client: (*sqlclient.Client)(nil), Settings: settings, Overrides: slices.Concat(serverPresets(syncWait), galeraPresets),

@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/internal/reserved"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -95,7 +96,32 @@ func (s setting) overrides() []harness.Override {
 	if s.work {
 		all = append(all, harness.Override{Name: "stream.retention", Value: "workqueue", Default: "limits"})
 	}
-	return append(all, harness.Override{Name: "stream.num_replicas", Value: fmt.Sprintf("min(nodes, %d)", maxReplicas), Default: "1"})
+	return append(all, usualReplicas)
+}
+
+var usualReplicas = harness.Override{Name: "stream.num_replicas", Value: fmt.Sprintf("min(nodes, %d)", maxReplicas), Default: "1"}
+
+// syntax implements containers.Target.Syntax.
+func syntax(overrides []harness.Override, nodes int) []harness.Snippet {
+	server := map[string]string{}
+	var stream []string
+	for _, o := range overrides {
+		if o == usualReplicas {
+			o.Value = strconv.Itoa(min(nodes, maxReplicas))
+		}
+		if field, isOfStream := strings.CutPrefix(o.Name, streamPrefix); isOfStream {
+			stream = append(stream, fieldDocument(field, o.Value))
+		} else {
+			server[o.Name] = o.Value
+		}
+	}
+
+	var c preset.Configuration
+	if len(server) > 0 {
+		c.Add("nats-server.conf", strings.Split(strings.TrimSpace(formatBlock(server, "")), "\n")...)
+	}
+	c.Add("fields of the stream's configuration", stream...)
+	return c
 }
 
 // config returns the configuration of a server. Clients cannot reach the addresses of the other servers, so these are
@@ -198,8 +224,8 @@ func replicas(m nodes.Member) int {
 	return max(config.Replicas, 1)
 }
 
-// setField sets a field of a stream's configuration by its name in the JetStream API. A duration may have a unit.
-func setField(config *jetstream.StreamConfig, field, value string) error {
+// fieldDocument returns the JSON object that sets one field. A duration may have a unit.
+func fieldDocument(field, value string) string {
 	document := value
 	if !json.Valid([]byte(value)) {
 		document = strconv.Quote(value)
@@ -210,8 +236,12 @@ func setField(config *jetstream.StreamConfig, field, value string) error {
 	for _, name := range slices.Backward(strings.Split(field, ".")) {
 		document = fmt.Sprintf("{%q:%s}", name, document)
 	}
+	return document
+}
 
-	decoder := json.NewDecoder(strings.NewReader(document))
+// setField sets a field of a stream's configuration by its name in the JetStream API.
+func setField(config *jetstream.StreamConfig, field, value string) error {
+	decoder := json.NewDecoder(strings.NewReader(fieldDocument(field, value)))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(config); err != nil {
 		return fmt.Errorf("a stream's configuration has no field %s that can be %q (%w); "+

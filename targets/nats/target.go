@@ -56,6 +56,7 @@ func Targets() []harness.Target {
 	}
 	bucket := setting{}.target("nats-kv", "reads from the stream leader", partition("register", 0))
 	bucket.Doc.Ladder = []string{"nats-kv/sync-always"}
+	bucket.Doc.Weaker = []string{"nats-kv/direct-get"}
 	direct := setting{direct: true}.target("nats-kv/direct-get", "reads from any replica (the default)", partition("register", 0))
 	direct.Doc.KnownViolations = map[harness.Guarantee]string{
 		harness.MonotonicReads: "returned non-monotonic reads in version 2.14.5 (results/gallery/nats-kv-direct-get)",
@@ -66,9 +67,6 @@ func Targets() []harness.Target {
 		Workload: "register-once", Nemesis: "clock:one:+1h + kill:majority", Rate: 200, OpTimeout: writeTimeout,
 		Duration: 3 * time.Second, Interval: longCut, TimeLimit: longRun,
 	})
-	expiring.Doc.KnownViolations = map[harness.Guarantee]string{
-		harness.Durable: "lost writes under clock skew in version 2.14.5 (results/gallery/nats-kv-ttl)",
-	}
 
 	return []harness.Target{
 		bucket,
@@ -116,7 +114,7 @@ func (s setting) target(title, summary string, plan harness.Recommendation) cont
 	case s.history > 1:
 		about.Promises = append(about.Promises, harness.OrderedLog)
 	}
-	return containers.Target{Title: title, Spec: s.spec(), Native: true, Package: mainPackage, Doc: about}
+	return containers.Target{Title: title, Spec: s.spec(), Native: true, Package: mainPackage, Doc: about, Syntax: syntax}
 }
 
 // exclusions returns the faults that may lose acknowledged writes in this setting.

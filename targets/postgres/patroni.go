@@ -48,7 +48,9 @@ func withPatroni() []harness.Target {
 		if synchronous {
 			doc.KnownBugs = synchronousPatroniBugs()
 		}
-		return containers.Target{Title: title, Spec: patroni(synchronous), Doc: doc, Native: true, Virtual: true, Failover: failover}
+		return containers.Target{
+			Title: title, Spec: patroni(synchronous), Doc: doc, Native: true, Virtual: true, Failover: failover, Syntax: patroniSyntax,
+		}
 	}
 	// Patroni's documentation warns that a commit which is cancelled while it waits can be read, and lost later.
 	driver := target("postgres/driver", "patroni-sync with pgx defaults", true, harness.Nothing)

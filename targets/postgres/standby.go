@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
@@ -31,6 +32,11 @@ func standbyReads() harness.Target {
 	}
 
 	target := withoutFailover("postgres/standby-reads", doc, own, 3, "")
+	target.Syntax = func(overrides []harness.Override, nodes int) []harness.Snippet {
+		c := preset.Configuration(serverSyntax(overrides, nodes))
+		c.Add(preset.Clients, "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY  -- for reads, on the nearest node")
+		return c
+	}
 	target.Spec.Dial = own.dialStandby
 	target.Spec.Current = own.replayed
 	target.Spec.Form = func(ctx context.Context, c *nodes.Cluster) error {

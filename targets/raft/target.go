@@ -201,8 +201,6 @@ func Targets() []harness.Target {
 			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
 
 			KnownBugs: libraryBugs(),
-			KnownViolations: withTwoLeaders(
-				harness.Durable, harness.Linearizable, harness.ReadYourWrites, harness.OneLeader, harness.SameEntries),
 		}},
 		target{name: "raft/reads=leader", args: []string{"-reads", string(LeaderReads)}, about: harness.About{
 			Summary:     "leader reads without a quorum check",
@@ -307,13 +305,4 @@ func plantedInObjects() []plantedBug {
 		{"dirty-read", "reads see uncommitted writes of transactions that later abort",
 			harness.Recommendation{Workload: "list-append", Nemesis: "none", TimeLimit: txnLimit}},
 	}
-}
-
-// withTwoLeaders returns the known violations that follow from a bug of hashicorp/raft: see docs/evidence/hashicorp-raft.md.
-func withTwoLeaders(broken ...harness.Guarantee) map[harness.Guarantee]string {
-	known := map[harness.Guarantee]string{}
-	for _, g := range broken {
-		known[g] = "elected two leaders in one term with hashicorp/raft 1.7.3 (results/gallery/raft-as-published)"
-	}
-	return known
 }

@@ -1,7 +1,9 @@
 package redis
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -69,4 +71,22 @@ func failoverWithNodeTimeout(timeout time.Duration) time.Duration { return 2*tim
 // milliseconds returns the value that a timeout has with these options.
 func milliseconds(timeout harness.Override, options harness.Options) time.Duration {
 	return preset.Table{timeout}.Duration(timeout.Name, options, time.Millisecond)
+}
+
+// syntax implements containers.Target.Syntax.
+func (s setting) syntax(overrides []harness.Override, _ int) []harness.Snippet {
+	var c preset.Configuration
+	for _, o := range overrides {
+		if directive, isOfSentinel := strings.CutPrefix(o.Name, sentinelPrefix); !isOfSentinel {
+			c.Add("redis.conf", o.Name+" "+o.Value)
+		} else if directive == quorumOption {
+			c.Add("sentinel.conf", "sentinel monitor "+group+" HOST PORT "+o.Value)
+		} else {
+			c.Add("sentinel.conf", sentinelDirective(directive)+" "+o.Value)
+		}
+	}
+	if s.wait > 0 {
+		c.Add(preset.Clients, fmt.Sprintf("WAIT %d TIMEOUT  # after each write; a lower reply is no success", s.wait))
+	}
+	return c
 }

@@ -28,7 +28,9 @@ func (p product) clusterTarget() containers.Target {
 	doc.Overrides = slices.Concat(clusterOverrides, serverOverrides)
 	doc.Recommended.OpTimeout = clusterOpTimeout
 	doc.Recommended.Duration = clusterFailover(nil)
-	return containers.Target{Title: p.name + "/cluster", Doc: doc, Spec: p.clusterSpec(), Native: true, Virtual: true, Failover: clusterFailover}
+	return containers.Target{
+		Title: p.name + "/cluster", Doc: doc, Spec: p.clusterSpec(), Native: true, Virtual: true, Failover: clusterFailover, Syntax: setting{}.syntax,
+	}
 }
 
 func (p product) clusterSpec() nodes.Spec {

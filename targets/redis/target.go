@@ -88,7 +88,9 @@ type setting struct {
 func (p product) sentinelTarget(s setting) containers.Target {
 	doc := about("Sentinel; "+s.summary, s.workload, p.sentinelPage)
 	doc.Overrides = slices.Concat(s.overrides, sentinelOverrides, serverOverridesBeside(s.overrides))
-	return containers.Target{Title: p.name + s.suffix, Doc: doc, Spec: p.sentinelSpec(s), Native: true, Virtual: true, Failover: sentinelFailover}
+	return containers.Target{
+		Title: p.name + s.suffix, Doc: doc, Spec: p.sentinelSpec(s), Native: true, Virtual: true, Failover: sentinelFailover, Syntax: s.syntax,
+	}
 }
 
 func about(summary, workload, page string) harness.About {

@@ -85,3 +85,19 @@ func config(m nodes.Member) string {
 	// In a Java properties file, a backslash begins an escape or continues the line.
 	return strings.ReplaceAll(strings.Join(all.Pairs(), "\n"), `\`, `\\`) + "\n"
 }
+
+// syntax returns containers.Target.Syntax for a setting whose clients need the given lines.
+func syntax(clients ...string) func([]harness.Override, int) []harness.Snippet {
+	return func(overrides []harness.Override, _ int) []harness.Snippet {
+		var c preset.Configuration
+		for _, o := range overrides {
+			if javaPresets.Has(o.Name) {
+				c.AddVariable(o)
+			} else {
+				c.Add("zoo.cfg", o.Name+"="+o.Value)
+			}
+		}
+		c.Add(preset.Clients, clients...)
+		return c
+	}
+}

@@ -27,7 +27,7 @@ const (
 func Targets() []harness.Target {
 	return []harness.Target{
 		containers.Target{
-			Title: "zookeeper", Spec: spec(false), Native: true, Virtual: true, Failover: failover,
+			Title: "zookeeper", Spec: spec(false), Native: true, Virtual: true, Failover: failover, Syntax: syntax(),
 			Doc: harness.About{
 				Summary:    "reads from each node's local state",
 				Ladder:     []string{"zookeeper/sync-read"},
@@ -49,6 +49,7 @@ func Targets() []harness.Target {
 		},
 		containers.Target{
 			Title: "zookeeper/sync-read", Spec: spec(true), Native: true, Virtual: true, Failover: failover,
+			Syntax: syntax("sync(path)  // before each getData(path)"),
 			Doc: harness.About{
 				Summary:    "calls sync before each read",
 				Promises:   promises,

@@ -15,7 +15,8 @@ const (
 	Untested Result = iota
 	Undecided
 	Violated
-	Unpromised // kept, which may be luck
+	HardlySearched // kept in fewer than [EnoughSearchRuns]
+	Unpromised     // kept, which may be luck
 	Kept
 )
 
@@ -96,6 +97,8 @@ func (c Cell) result(kind Kind, search *Search, isPromised bool) Result {
 		return Untested
 	case c.isSuspect || !isDecided:
 		return Undecided
+	case kind == Swarm && search != nil && search.Passed < EnoughSearchRuns:
+		return HardlySearched
 	case c.has(NeedUnpromised) || !isPromised:
 		return Unpromised
 	}

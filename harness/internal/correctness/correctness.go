@@ -20,6 +20,9 @@ type Evidence struct {
 // Search counts the runs of a simulated search, few of which are kept.
 type Search struct{ Runs, Passed int }
 
+// EnoughSearchRuns is how many runs a search must have passed to support a recommendation. They rule out a failure rate of 10%.
+const EnoughSearchRuns = 30
+
 // Verdict is the result for a setting. The best comes first.
 type Verdict int
 

@@ -13,19 +13,28 @@ type Kind string
 
 // The kinds of run.
 const (
-	OwnFaults Kind = "" // the comparison's own faults, which are usually partitions
-	Restart   Kind = "a leader restart"
-	PowerLoss Kind = "power loss"
-	ClockSkew Kind = "clock skew"
-	FlatOut   Kind = "maximum load"
-	Swarm     Kind = "a simulated swarm"
+	OwnFaults        Kind = "" // the comparison's own faults, which are usually partitions
+	Restart          Kind = "a leader restart"
+	PowerLoss        Kind = "power loss"
+	ClockSkew        Kind = "clock skew"
+	HungDisk         Kind = "a hung disk"
+	PartialPartition Kind = "a partial partition"
+	VendorTimeouts   Kind = "the vendor's timeouts"
+	FlatOut          Kind = "maximum load"
+	Swarm            Kind = "a simulated swarm"
 )
 
 // Kinds has every kind, in the order of a comparison's columns.
-var Kinds = []Kind{OwnFaults, Restart, PowerLoss, ClockSkew, FlatOut, Swarm}
+var Kinds = []Kind{OwnFaults, Restart, PowerLoss, ClockSkew, HungDisk, PartialPartition, VendorTimeouts, FlatOut, Swarm}
 
-// IsFault reports whether the runs test one kind of fault. A setting has no verdict unless one of them is conclusive.
-func (k Kind) IsFault() bool { return k != FlatOut && k != Swarm }
+// IsFault reports whether the runs test the requirements under one kind of fault. A setting has no verdict unless one of them is
+// conclusive. The other kinds measure or search, and affect the verdict only with what they find.
+func (k Kind) IsFault() bool {
+	return k == OwnFaults || k == Restart || k == PowerLoss || k == ClockSkew
+}
+
+// IsLasting reports whether the runs have a fault that lasts much longer than a failover.
+func (k Kind) IsLasting() bool { return k == HungDisk || k == PartialPartition }
 
 // Run is the outcome of one run.
 type Run struct {

@@ -34,8 +34,7 @@
   operations  357 succeeded, 32 failed, 11 indeterminate; latency p50 992 µs, p99 700 ms, max 900 ms
   accounting  400 operations: 357 checked, 11 indeterminate, 32 failed without effect, 0 malformed, 0
               unchecked
-  downtime    After the first fault began, the system was unavailable to clients for 19% of the time. For
-              nodes that a fault did not target, the worst unavailability was 32%, during kill:one at 6.000 s.
+  available   clients had responses for 81% of their time, from the first fault on
   errors      640 calls failed for certain, and 300 calls may or may not have taken effect. Wrong: 3 of 2311
               reads were stale, by up to 0.4 s.
   recovery    Recovery took at most 500 ms
@@ -50,10 +49,10 @@
   met         a stale read would have been detected (the checker detected 100% of the violations planted in a
               copy of the history)
 
-  unavailable during      affected nodes  other nodes      recovery
-  #1 partition:minority              95%           8%  not measured
-  #2 kill:one                        86%          32%        200 ms
-  #3 partition:leader                93%          23%        500 ms
+  unavailable (reads / writes)  affected nodes   other nodes      recovery
+  #1 partition:minority            100% / 100%      11% / 5%  not measured
+  #2 kill:one                      100% / 100%     44% / 34%        200 ms
+  #3 partition:leader              100% / 100%      0% / 28%        500 ms
 
   Use "--require linearizable" to treat this anomaly as a violation, or "--require nothing" to accept it.
   rerun       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \

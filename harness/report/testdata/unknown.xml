@@ -17,8 +17,7 @@
   operations  357 succeeded, 32 failed, 11 indeterminate; latency p50 992 µs, p99 700 ms, max 900 ms
   accounting  400 operations: 357 checked, 11 indeterminate, 32 failed without effect, 0 malformed, 0
               unchecked
-  downtime    After the first fault began, the system was unavailable to clients for 19% of the time. For
-              nodes that a fault did not target, the worst unavailability was 32%, during kill:one at 6.000 s.
+  available   clients had responses for 81% of their time, from the first fault on
   errors      32 operations definitely failed, and 11 operations may or may not have taken effect. No anomaly
               was found.
   recovery    Recovery took at most 500 ms
@@ -32,10 +31,10 @@
               copy of the history)
   not met     keys were read in the end (0 of 1 key could be read after the load)
 
-  unavailable during      affected nodes  other nodes      recovery
-  #1 partition:minority              95%           8%  not measured
-  #2 kill:one                        86%          32%        200 ms
-  #3 partition:leader                93%          23%        500 ms
+  unavailable (reads / writes)  affected nodes   other nodes      recovery
+  #1 partition:minority            100% / 100%      11% / 5%  not measured
+  #2 kill:one                      100% / 100%     44% / 34%        200 ms
+  #3 partition:leader              100% / 100%      0% / 28%        500 ms
 
   The checker could not decide 2 keys. Give it more time, or use --keys to spread the load over more keys.
     capsize check results/runs/20261123T123711Z-raft-register-k3f9 --timeout 10m

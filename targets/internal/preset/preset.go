@@ -2,8 +2,11 @@
 package preset
 
 import (
+	"slices"
 	"strconv"
 	"time"
+
+	"github.com/kballard/go-shellquote"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -45,6 +48,38 @@ func (t Table) Number(name string, options harness.Options) int {
 // Duration is [Table.Number] for a setting that counts units of time.
 func (t Table) Duration(name string, options harness.Options, unit time.Duration) time.Duration {
 	return time.Duration(t.Number(name, options)) * unit
+}
+
+// Has reports whether the table has a setting.
+func (t Table) Has(name string) bool {
+	return slices.ContainsFunc(t, func(setting harness.Override) bool { return setting.Name == name })
+}
+
+// Configuration collects the lines of harness.About.Configuration.
+type Configuration []harness.Snippet
+
+// The places that several products have.
+const (
+	Clients     = "clients"
+	Environment = "environment"
+)
+
+// Add appends lines to the snippet of a place.
+func (c *Configuration) Add(place string, lines ...string) {
+	if len(lines) == 0 {
+		return
+	}
+	at := slices.IndexFunc(*c, func(s harness.Snippet) bool { return s.Place == place })
+	if at < 0 {
+		at = len(*c)
+		*c = append(*c, harness.Snippet{Place: place})
+	}
+	(*c)[at].Lines = append((*c)[at].Lines, lines...)
+}
+
+// AddVariable appends a variable of the server's environment, as a shell sets it.
+func (c *Configuration) AddVariable(o harness.Override) {
+	c.Add(Environment, o.Name+"="+shellquote.Join(o.Value))
 }
 
 // RaftFailover returns harness.About.Failover for a Raft election timeout. Up to the usual second, any partition is long enough.

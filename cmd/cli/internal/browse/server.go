@@ -189,8 +189,10 @@ func (s *Results) writeComparison(w io.Writer, name string) error {
 		return err
 	}
 	for _, dir := range runsOf(file, name) {
-		if err := s.confine(dir); err != nil && !errors.Is(err, fs.ErrNotExist) { // the reader explains a missing run
-			return err
+		for _, err := range []error{s.confine(dir), s.confineFile(dir + store.ArchiveSuffix)} {
+			if err != nil && !errors.Is(err, fs.ErrNotExist) { // the reader explains a missing run
+				return err
+			}
 		}
 	}
 	return s.reader.ComparisonPage(w, file)

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 )
 
@@ -60,5 +61,18 @@ func Run(ctx context.Context, r *runner.Runner, o Options) (*comparefile.File, e
 	if err == nil && ctx.Err() == nil {
 		err = m.searchSetups(ctx, setups)
 	}
+	if err == nil && ctx.Err() == nil {
+		err = m.runWithVendorTimeouts(ctx, setups)
+	}
 	return m.Stored, err
+}
+
+// targetsSoFar returns the results of the stored runs, by the name of the target.
+func (m *comparison) targetsSoFar() (map[string]*report.Compared, error) {
+	all, _, err := Report(m.runner.Parts, m.Stored)
+	byName := map[string]*report.Compared{}
+	for _, t := range all.Targets {
+		byName[t.Target] = t
+	}
+	return byName, err
 }

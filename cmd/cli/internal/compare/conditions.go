@@ -110,6 +110,9 @@ func (s *setup) loadText() string {
 	if perNode, isPerNode := strings.CutSuffix(p.Concurrency, "n"); isPerNode && perNode != "" {
 		details[0] = perNode + " clients per node"
 	}
+	if p.Readers {
+		details[0] += " (one only reads)"
+	}
 	if p.Keys > 0 {
 		details = append(details, harness.Counted(p.Keys, "key"))
 	}

@@ -26,9 +26,11 @@ func Report(parts plans.Parts, file *comparefile.File) (all report.Comparison, e
 	var asked []*report.Compared
 	var tally runcount.Tally
 	for i, row := range file.Rows {
+		about := aboutBuiltin(parts, row)
 		target := &report.Compared{
 			Target: row.Target, Summary: row.Summary, Documented: row.Documented, Overrides: row.Overrides, Conditions: own[i],
-			Product: row.Product, Rung: row.Rung, Search: row.Search, KnownViolations: knownViolationsOf(parts, row),
+			Product: row.Product, Rung: row.Rung, Weaker: row.IsWeaker, Search: row.Search, Configuration: row.Configuration,
+			KnownViolations: about.KnownViolations, KnownBugs: about.KnownBugs,
 		}
 		ownRuns, err := addRuns(target, file, row)
 		if err != nil {
@@ -47,17 +49,17 @@ func Report(parts plans.Parts, file *comparefile.File) (all report.Comparison, e
 	return all, exitOf(asked, &tally), nil
 }
 
-// knownViolationsOf asks the catalogue and not the file, because a violation may have become known since the comparison was stored.
-func knownViolationsOf(parts plans.Parts, row *comparefile.Row) map[harness.Guarantee]string {
+// aboutBuiltin asks the catalogue and not the file, because a bug may have become known since the comparison was stored.
+func aboutBuiltin(parts plans.Parts, row *comparefile.Row) harness.About {
 	if row.Builtin == "" {
-		return nil
+		return harness.About{}
 	}
 	name, _ := harness.SplitOptions(row.Builtin)
 	target, err := parts.Target(name)
 	if err != nil {
-		return nil // another program has stored the comparison
+		return harness.About{} // another program has stored the comparison
 	}
-	return harness.AboutOf(target).KnownViolations
+	return harness.AboutOf(target)
 }
 
 // addRuns adds the runs of a row to its target, and returns the results of those with the comparison's own faults.
@@ -89,7 +91,7 @@ func addRuns(target *report.Compared, file *comparefile.File, row *comparefile.R
 func readRun(file *comparefile.File, run *comparefile.Run) (in report.Input, err error) {
 	err = errors.New("it has no directory")
 	if run.Dir != "" {
-		in, err = gatherStored(store.Folder{Dir: filepath.Join(file.Dir(), run.Dir)})
+		in, err = gatherRun(filepath.Join(file.Dir(), run.Dir))
 	}
 	if run.Error == "" {
 		return in, err

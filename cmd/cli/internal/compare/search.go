@@ -17,16 +17,18 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/pin"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
 // swarmSearch is the search of one target of a comparison.
 type swarmSearch struct {
-	row     *comparefile.Row
-	series  runner.Series
-	version string // of the server that was compared
-	first   int    // the position in the series at which this command continues
+	row         *comparefile.Row
+	series      runner.Series
+	version     string // of the server that was compared
+	first       int    // the position in the series at which this command continues
+	isCandidate bool   // it lacks only a search to be recommended
 
 	started, ended int
 	spent          time.Duration // by the runs that have ended
@@ -47,7 +49,7 @@ func (m *comparison) searchSetups(ctx context.Context, setups []*setup) error {
 	if len(setups) == 0 {
 		return nil
 	}
-	soFar, _, err := Report(m.runner.Parts, m.Stored)
+	soFar, err := m.targetsSoFar()
 	if err != nil {
 		return err
 	}
@@ -55,19 +57,24 @@ func (m *comparison) searchSetups(ctx context.Context, setups []*setup) error {
 	var searches []*swarmSearch
 	for _, s := range setups {
 		s.row.Search = cmp.Or(s.row.Search, &report.Search{})
-		target := soFar.Targets[slices.IndexFunc(soFar.Targets, func(t *report.Compared) bool { return t.Target == s.name })]
+		target := soFar[s.name]
 		if target.Violated || target.Runs == 0 {
 			continue
 		}
 
 		s.row.Search.Stopped = ""
-		series, err := m.prepareSearch(ctx, s)
+		p := m.swarmPlan(s)
+		p.Image = cmp.Or(p.Image, comparedImage(s, target))
+		series, err := m.prepareSearch(ctx, p)
 		if err != nil {
 			s.row.Search.Stopped = err.Error()
 			continue
 		}
-		first := runsSoFar(s.row.Search, series)
-		searches = append(searches, &swarmSearch{row: s.row, series: series, version: target.Versions["server"], first: first})
+		s.row.Search.Image = p.Image
+		searches = append(searches, &swarmSearch{
+			row: s.row, series: series, version: target.Versions["server"], first: runsSoFar(s.row.Search, series),
+			isCandidate: target.Correct && target.Available != nil && *target.Available,
+		})
 	}
 
 	if len(searches) > 0 && ctx.Err() == nil {
@@ -75,6 +82,16 @@ func (m *comparison) searchSetups(ctx context.Context, setups []*setup) error {
 		m.pointToKeptRuns(m.Stored)
 	}
 	return m.Stored.Save()
+}
+
+// comparedImage returns the image that the containers of a built-in datastore have run, or "". Without it, the search would simulate
+// whichever version is installed.
+func comparedImage(s *setup, target *report.Compared) string {
+	if s.plan.Runtime != harness.ContainerRuntime || s.plan.IsProgram() || !slices.Contains(s.about.Runtimes, harness.NativeRuntime) {
+		return ""
+	}
+	image, _ := pin.Parse(target.Versions[pin.KeyPrefix+s.about.Image])
+	return image.Ref
 }
 
 // runsSoFar returns the length of the series up to the last seed that a search has counted.
@@ -87,8 +104,8 @@ func runsSoFar(search *report.Search, series runner.Series) int {
 }
 
 // prepareSearch builds the server for simulation, so that the budget does not include that.
-func (m *comparison) prepareSearch(ctx context.Context, s *setup) (runner.Series, error) {
-	series, err := m.runner.Series(m.swarmPlan(s))
+func (m *comparison) prepareSearch(ctx context.Context, p plans.Plan) (runner.Series, error) {
+	series, err := m.runner.Series(p)
 	if err != nil {
 		return series, err
 	}
@@ -107,6 +124,7 @@ func (m *comparison) swarmPlan(s *setup) plans.Plan {
 	p.TimeLimit = 0
 	p.OpTimeout = 0
 	p.Precreate = false
+	p.Readers = false
 	p.FailFast = false
 	p.Given = nil
 	p.Require = guaranteesIn(p.Require)
@@ -147,27 +165,64 @@ func (m *comparison) runSearches(ctx context.Context, searches []*swarmSearch) {
 	_ = m.runner.Batch(ctx, options, next, done) // the exit code reports an interrupt
 }
 
-// nextSearch returns the search that has had the least time, if another of its runs fits in its share of the total. Every search gets one
-// run, however long that takes, and leaves the rest of its share to the others if it ends early.
+// nextSearch returns the search that gets the next run, or nil. Every search gets one run, however long that takes. The time then goes to
+// the searches on which a recommendation depends, and what they leave is shared by all.
 func nextSearch(searches []*swarmSearch, total time.Duration) *swarmSearch {
-	var open []*swarmSearch
-	for _, s := range searches {
-		if s.isOver {
-			total -= s.spent
-		} else {
-			open = append(open, s)
+	if at := slices.IndexFunc(searches, func(s *swarmSearch) bool { return s.started == 0 }); at >= 0 {
+		return searches[at]
+	}
+	if urgent := lackingRuns(searches); len(urgent) > 0 {
+		return leastServed(urgent, searches, total)
+	}
+	return leastServed(searches, searches, total)
+}
+
+// lackingRuns returns the search of each product's cheapest candidate, if it needs more runs for a recommendation.
+func lackingRuns(searches []*swarmSearch) (lacking []*swarmSearch) {
+	hasCandidate := map[string]bool{}
+	for _, s := range searches { // a product's settings are in the order of its ladder
+		product := cmp.Or(s.row.Product, s.row.Target)
+		if !s.isCandidate || s.isOver || hasCandidate[product] {
+			continue
+		}
+		hasCandidate[product] = true
+		if s.row.Search.Lacks() > s.started-s.ended {
+			lacking = append(lacking, s)
+		}
+	}
+	return lacking
+}
+
+// leastServed returns the one of some searches that has had the least time, if another of its runs fits in its share. They share what the
+// other searches have left of the total, and so a search that has ended or exceeded its share counts among the others.
+func leastServed(some, all []*swarmSearch, total time.Duration) *swarmSearch {
+	open := slices.DeleteFunc(slices.Clone(some), func(s *swarmSearch) bool { return s.isOver || s.ended == 0 })
+	// The first run of a search is not limited, so it costs the others no more than an equal share.
+	equalShare := total / time.Duration(len(all))
+	cost := func(s *swarmSearch) time.Duration {
+		if s.started == 1 {
+			return min(s.committed(), equalShare)
+		}
+		return s.committed()
+	}
+	for _, s := range all {
+		if !slices.Contains(open, s) {
+			total -= cost(s)
 		}
 	}
 
-	share := total / time.Duration(max(len(open), 1))
-	open = slices.DeleteFunc(open, func(s *swarmSearch) bool {
-		isUnmeasured := s.ended == 0
-		return s.started > 0 && (isUnmeasured || s.committed()+s.average()/2 > share)
-	})
+	slices.SortStableFunc(open, func(a, b *swarmSearch) int { return cmp.Compare(a.committed(), b.committed()) })
+	for i, s := range slices.Backward(open) {
+		share := total / time.Duration(i+1)
+		if s.committed()+s.average()/2 > share {
+			total -= cost(s)
+			open = slices.Delete(open, i, i+1)
+		}
+	}
 	if len(open) == 0 {
 		return nil
 	}
-	return slices.MinFunc(open, func(a, b *swarmSearch) int { return cmp.Compare(a.committed(), b.committed()) })
+	return open[0]
 }
 
 // add accounts for a run, and reports whether its directory must be kept.

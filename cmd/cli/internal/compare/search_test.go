@@ -2,29 +2,75 @@ package compare
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/pin"
 )
 
-func TestSearchesShareTheBudgetEqually(t *testing.T) {
-	quick, slow, endless, refuted := &swarmSearch{}, &swarmSearch{}, &swarmSearch{}, &swarmSearch{}
-	all := []*swarmSearch{quick, slow, endless, refuted}
-	cost := map[*swarmSearch]time.Duration{quick: time.Second, slow: 20 * time.Second, endless: time.Hour, refuted: 10 * time.Second}
-	for s := nextSearch(all, 310*time.Second); s != nil; s = nextSearch(all, 310*time.Second) {
+// searchOf returns the search of a product's setting.
+func searchOf(product string, isCandidate bool) *swarmSearch {
+	return &swarmSearch{row: &comparefile.Row{Product: product, Search: &report.Search{}}, isCandidate: isCandidate}
+}
+
+// spend performs runs that pass, one at a time, and returns how many each search has had. A search without a cost is refuted at once.
+func spend(total time.Duration, searches []*swarmSearch, costs ...time.Duration) (runs []int) {
+	for s := nextSearch(searches, total); s != nil; s = nextSearch(searches, total) {
+		cost := costs[slices.Index(searches, s)]
 		s.started++
 		s.ended++
-		s.spent += cost[s]
-		s.isOver = s == refuted
+		s.spent += cost
+		s.isOver = cost == 0
+		s.row.Search.Passed = append(s.row.Search.Passed, uint64(s.ended))
 	}
-	if quick.ended != 100 || slow.ended != 5 || endless.ended != 1 || refuted.ended != 1 {
-		t.Errorf("the searches had %d, %d, %d and %d runs", quick.ended, slow.ended, endless.ended, refuted.ended)
+	return slice.Map(searches, func(s *swarmSearch) int { return s.ended })
+}
+
+func TestSearchesShareTheBudgetEqually(t *testing.T) {
+	all := []*swarmSearch{searchOf("quick", false), searchOf("slow", false), searchOf("endless", false), searchOf("refuted", false)}
+	if got := spend(320*time.Second, all, time.Second, 20*time.Second, time.Hour, 0); !slices.Equal(got, []int{120, 6, 1, 1}) {
+		t.Errorf("the searches had %v runs", got)
+	}
+}
+
+func TestTheBudgetGoesToTheRecommendationsFirst(t *testing.T) {
+	const run = 10 * time.Second
+	for total, want := range map[time.Duration][]int{20 * run: {18, 1, 1}, 32 * run: {30, 1, 1}, 50 * run: {30, 10, 10}} {
+		cheapest, safer, tooSlow := searchOf("kv", true), searchOf("kv", true), searchOf("sql", false)
+		if got := spend(total, []*swarmSearch{cheapest, safer, tooSlow}, run, run, run); !slices.Equal(got, want) {
+			t.Errorf("in %v, the searches had %v runs, want %v", total, got, want)
+		}
+	}
+
+	refuted, safer, tooSlow := searchOf("kv", true), searchOf("kv", true), searchOf("sql", false)
+	if got := spend(31*run, []*swarmSearch{refuted, safer, tooSlow}, 0, run, run); !slices.Equal(got, []int{1, 30, 1}) {
+		t.Errorf("after a refutation, the searches had %v runs", got)
+	}
+}
+
+func TestASearchSimulatesTheImageThatWasCompared(t *testing.T) {
+	for _, name := range []string{"redis", "postgres/patroni-sync"} {
+		_, trials := trialsOf(t, name, Options{})
+		s := trials[0].setup
+		target := &report.Compared{Versions: map[string]string{
+			pin.KeyPrefix + s.about.Image: "mirror/own:1 sha256:1", pin.KeyPrefix + "companion": "other sha256:2",
+		}}
+		if got := comparedImage(s, target); got != "mirror/own:1" {
+			t.Errorf("%s: the search simulates %q", name, got)
+		}
+
+		s.plan.Runtime = harness.NativeRuntime
+		if got := comparedImage(s, target); got != "" {
+			t.Errorf("%s: an installed server is searched as %q", name, got)
+		}
 	}
 }
 

@@ -3,7 +3,6 @@ package compare
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -27,6 +26,7 @@ type setup struct {
 	row     *comparefile.Row
 
 	rung               int  // see report.Compared
+	isWeaker           bool // see report.Compared
 	isExtra            bool // see [comparefile.Row]
 	isFromFile         bool
 	hasChosenFaults    bool // the user has said which faults to inject
@@ -56,6 +56,9 @@ func (m *comparison) chooseSetups(ctx context.Context) ([]*setup, error) {
 	flags := m.Conditions
 	flags.Workload = cmp.Or(flags.Workload, m.Use.workload)
 	flags.Require = m.requirementsOf(setups)
+	if !m.hasReads(cmp.Or(flags.Workload, m.shared.Workload, m.usualWorkload())) {
+		setups = slices.DeleteFunc(setups, func(s *setup) bool { return s.isWeaker })
+	}
 
 	for _, s := range setups {
 		if !s.isFromFile {
@@ -89,7 +92,7 @@ func (m *comparison) chooseSetups(ctx context.Context) ([]*setup, error) {
 	return setups, m.checkSetups(setups)
 }
 
-// listSetups returns a setup for each target, and for the safer settings that follow it.
+// listSetups returns a setup for each target, and for the safer and the weaker settings that follow it.
 func (m *comparison) listSetups() (setups []*setup) {
 	targets := m.Targets
 	isOfUse := len(targets) == 0 && !m.Own.IsProgram()
@@ -104,8 +107,12 @@ func (m *comparison) listSetups() (setups []*setup) {
 			return other.File == "" && other.Target != p.Target && productOf(other.Target) == productOf(p.Target)
 		}
 		if p.File == "" && (isOfUse || !slices.ContainsFunc(targets, isOtherSetting)) {
-			for i, safer := range m.ladderOf(p.Target) {
+			about := m.aboutNamed(p.Target)
+			for i, safer := range m.inCatalogue(about.Ladder) {
 				setups = append(setups, &setup{plan: plans.Plan{Target: safer}, rung: i + 1, isExtra: !isOfUse})
+			}
+			for _, weaker := range m.inCatalogue(about.Weaker) {
+				setups = append(setups, &setup{plan: plans.Plan{Target: weaker}, isWeaker: true, isExtra: true})
 			}
 		}
 	}
@@ -115,14 +122,19 @@ func (m *comparison) listSetups() (setups []*setup) {
 	return setups
 }
 
-// ladderOf returns the safer settings of a target. A name with a version or options has none, because the user has chosen the setting.
-func (m *comparison) ladderOf(name string) []string {
-	known := slice.Map(m.runner.Parts.Targets, harness.Target.Name)
-	if !slices.Contains(known, name) {
-		return nil
+// aboutNamed describes a target of the catalogue. It returns the zero value for a name with a version or options, which gets no other
+// settings, because the user has chosen one.
+func (m *comparison) aboutNamed(name string) harness.About {
+	if len(m.inCatalogue([]string{name})) == 0 {
+		return harness.About{}
 	}
 	target, _ := m.runner.Parts.Target(name)
-	return slices.DeleteFunc(slices.Clone(harness.AboutOf(target).Ladder), func(safer string) bool { return !slices.Contains(known, safer) })
+	return harness.AboutOf(target)
+}
+
+func (m *comparison) inCatalogue(names []string) []string {
+	known := slice.Map(m.runner.Parts.Targets, harness.Target.Name)
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(known, name) })
 }
 
 // productOf returns the system and the version in a target's full name: etcd@3.5.2 for etcd/serializable@3.5.2,snapshot-count=10.
@@ -242,22 +254,6 @@ func (m *comparison) completeSetup(ctx context.Context, s *setup) (err error) {
 	return err
 }
 
-func (m *comparison) usualLoad(s *setup) plans.Plan {
-	workload := DefaultWorkload
-	if _, err := m.runner.Parts.Workload(workload); err != nil {
-		workload = "register" // this program was built without it
-	}
-	found, _ := m.runner.Parts.Workload(cmp.Or(s.plan.Workload, workload)) // resolving the plan reports the error
-	return plans.Plan{
-		Workload:    workload,
-		Concurrency: fmt.Sprintf("%dn", max(2, found.MinClients, found.DefaultClients)),
-		Rate:        cmp.Or(m.Use.rate, DefaultRate),
-		OpTimeout:   usualOpTimeout + s.regions.Allowance(),
-		Seed:        new(DefaultSeed),
-		Given:       map[string]bool{"keys": true}, // every target gets the workload's number of keys, not its own recommendation
-	}
-}
-
 // comparedNodes returns the size of a cluster whose plan has no key "nodes". A sharded datastore needs more than the usual number,
 // and roles have their own sizes. Copies of a server that knows of no peers would be unrelated stores, and would be accused.
 func comparedNodes(p plans.Plan, about harness.About) int {
@@ -339,8 +335,11 @@ func (m *comparison) checkSetups(setups []*setup) error {
 
 func (m *comparison) rowOf(s *setup) *comparefile.Row {
 	row := &comparefile.Row{
-		Target: s.name, Rung: s.rung, IsExtra: s.isExtra, Summary: cmp.Or(s.about.Bug, s.about.Summary), Documented: s.about.Documented,
+		Target: s.name, Rung: s.rung, IsWeaker: s.isWeaker, IsExtra: s.isExtra, Summary: cmp.Or(s.about.Bug, s.about.Summary), Documented: s.about.Documented,
 		Overrides: m.overridesOf(s), Conditions: s.conditions(),
+	}
+	if s.about.Configuration != nil {
+		row.Configuration = s.about.Configuration(s.plan.Nodes)
 	}
 	if !s.plan.IsProgram() {
 		row.Builtin = s.plan.Target

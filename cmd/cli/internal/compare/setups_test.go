@@ -97,7 +97,7 @@ func TestTheNodesAndFaultsOfAComparison(t *testing.T) {
 		{"short.yaml", plans.Plan{}, "raft: 3 nodes, 15s, kill:one 3s+4s, pause:one 9s+4s"},
 		{"repeated.yaml", plans.Plan{}, "raft: 3 nodes, 14s, partition:one 3s+1s, partition:one 8s+1s"},
 		{"fixed.yaml", plans.Plan{}, "raft: 3 nodes, 12s, kill:n2 2s+4s"},
-		{"etcd postgres/patroni-sync", plans.Plan{}, "etcd: 3 nodes, 17s, partition:one 3s+8s; postgres/patroni-sync: 3 nodes, 48s, partition:one 3s+30s"},
+		{"etcd/driver postgres/patroni-sync", plans.Plan{}, "etcd/driver: 3 nodes, 17s, partition:one 3s+8s; postgres/patroni-sync: 3 nodes, 48s, partition:one 3s+30s"},
 	} {
 		_, trials := trialsOf(t, c.targets, Options{Conditions: c.conditions})
 		if got := strings.Join(slice.Map(trials, outlineOf), "; "); got != c.want {
@@ -111,7 +111,8 @@ func TestADefaultSettingIsFollowedByItsLadder(t *testing.T) {
 	for _, c := range []struct {
 		targets, use, want string
 	}{
-		{"redis etcd", "", "redis in redis; +1 redis/wait in redis; +2 redis/wait-fsync in redis; etcd in etcd"},
+		{"redis etcd", "", "redis in redis; +1 redis/wait in redis; +2 redis/wait-fsync in redis; etcd in etcd; +etcd/serializable in etcd"},
+		{"etcd", "locks", "etcd in etcd"},
 		{"redis/wait", "", "redis/wait in redis"},
 		{"redis redis/wait", "", "redis in redis; redis/wait in redis"},
 		{"redis redis,appendfsync=always", "", "redis in redis; redis,appendfsync=always in redis"},
@@ -140,7 +141,7 @@ func TestADefaultSettingIsFollowedByItsLadder(t *testing.T) {
 }
 
 func TestOnlyMissingRunsAreRepeatedAndWithNewSeeds(t *testing.T) {
-	m, first := trialsOf(t, "etcd", Options{Use: useNamed("sessions"), Runs: 2})
+	m, first := trialsOf(t, "etcd/driver", Options{Use: useNamed("sessions"), Runs: 2})
 	for _, trial := range first {
 		if trial.kind != report.FlatOut { // it was interrupted
 			trial.stored.Skipped = ""
@@ -248,9 +249,32 @@ func TestQueuesExistBeforeThePartition(t *testing.T) {
 	} {
 		_, trials := trialsOf(t, c.targets, Options{Use: useNamed(c.use), Conditions: plans.Plan{Workload: c.workload}})
 		for _, run := range trials {
-			if run.plan.Precreate != (c.want && run.kind == "") {
+			measuresOutage := run.kind == "" || run.kind == report.HungDisk || run.kind == report.PartialPartition
+			if run.plan.Precreate != (c.want && measuresOutage) {
 				t.Errorf("%s: %s has precreate: %t", c.targets, run.name, run.plan.Precreate)
 			}
+		}
+	}
+}
+
+func TestEachNodeGetsAReaderIfTheWorkloadHasReads(t *testing.T) {
+	inDirectoryWith(t, map[string]string{"own.yaml": "{target: raft, concurrency: 4n}", "off.yaml": "{target: raft, readers: false}"})
+	for _, c := range []struct {
+		target string
+		o      Options
+		want   string
+	}{
+		{"raft", Options{}, "3n, true"},
+		{"raft", Options{Use: useNamed("money")}, "3n, true"},
+		{"raft", Options{Use: useNamed("queues")}, "2n, false"},
+		{"raft", Options{Conditions: plans.Plan{Workload: "log"}}, "6n, false"},
+		{"own.yaml", Options{}, "4n, false"},
+		{"off.yaml", Options{}, "2n, false"},
+		{"raft", Options{Stored: &comparefile.File{}}, "2n, false"}, // of an earlier release
+	} {
+		_, trials := trialsOf(t, c.target, c.o)
+		if got := fmt.Sprintf("%s, %t", trials[0].plan.Concurrency, trials[0].plan.Readers); got != c.want {
+			t.Errorf("%s with %s: got %s, want %s", c.target, trials[0].plan.Workload, got, c.want)
 		}
 	}
 }

@@ -20,7 +20,7 @@ func (m *comparison) storeSetups(setups []*setup) error {
 	if m.Stored == nil {
 		m.Stored = &comparefile.File{
 			Command: m.Command.String(), For: m.Use.Name, Require: setups[0].plan.Require, MaxOutageMS: float64(m.Use.maxOutage.Milliseconds()),
-			Runtime: runtimeOfDatastores(setups), Rows: slice.Map(setups, func(s *setup) *comparefile.Row { return s.row }),
+			HasReaders: true, Runtime: runtimeOfDatastores(setups), Rows: slice.Map(setups, func(s *setup) *comparefile.Row { return s.row }),
 		}
 		if m.shared.Given != nil {
 			m.Stored.SetPlan(m.shared)

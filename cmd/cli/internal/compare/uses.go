@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -59,13 +60,16 @@ func FindUse(name string) (use, error) {
 
 // The further runs for a use.
 const (
-	flatOutFor, flatOutClients = 5 * time.Second, "8n"
+	flatOutFor, flatOutClients = 2 * time.Second, "8n"
 	crashAfter                 = 4 * time.Second
 	skewAfter, skewFor         = 8 * time.Second, 3 * time.Second
 	shortRestart               = 200 * time.Millisecond // the node is back before a lease ends
 
+	// lastingFor is the least length of a fault that stays, and lastingRate the highest rate of its run, which measures only time.
+	lastingFor, lastingRate = 30 * time.Second, 50
+
 	// A verdict on locks needs leases that expired, and a new leader renews them all.
-	leaseExpiry, leaseFlatOutFor = 12 * time.Second, 8 * time.Second
+	leaseExpiry, leaseFlatOutFor = 12 * time.Second, 7 * time.Second
 )
 
 // furtherRun is a run that a use has besides the partitions.
@@ -79,6 +83,7 @@ func (s *setup) furtherRuns(u use) (all []furtherRun) {
 	base := s.plan
 	base.Nemesis = ""
 	base.Schedule = nil
+	base.Readers = false
 	base.Precreate = false                    // a new queue must survive a crash too
 	base.Require = guaranteesIn(base.Require) // the required figures are about the partitions
 
@@ -121,7 +126,23 @@ func (s *setup) furtherRuns(u use) (all []furtherRun) {
 		shifted.TimeLimit = skewAfter + skewFor + time.Second
 		all = append(all, furtherRun{report.ClockSkew, shifted})
 	}
+	if u.Name != "" {
+		all = append(all, furtherRun{report.HungDisk, s.lasting("hang:leader-or-one")}, furtherRun{report.PartialPartition, s.lasting("partition:bridge")})
+	}
 	return all
+}
+
+// lasting returns a plan in which one fault lasts much longer than a failover. Its load is that of the partitions.
+func (s *setup) lasting(fault string) plans.Plan {
+	p := s.plan
+	p.Nemesis = ""
+	p.Require = guaranteesIn(p.Require)
+	p.Rate = min(cmp.Or(p.Rate, lastingRate), lastingRate)
+
+	length := max(lastingFor, 2*s.failover())
+	p.Schedule = []nemesis.Line{{At: usualBaseline, For: length, Fault: fault}}
+	p.TimeLimit = usualBaseline + length + s.recovery()
+	return p
 }
 
 // guaranteesIn returns a list of requirements without its performance limits.

@@ -2,10 +2,13 @@ package compare
 
 import (
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runnertest"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
 )
 
 func TestRequireAddsToAUse(t *testing.T) {
@@ -26,10 +29,16 @@ func TestRequireAddsToAUse(t *testing.T) {
 func TestFurtherRunsOfAUse(t *testing.T) {
 	const locks, money = "exclusive,fencing,expires", "snapshot-isolation,durable"
 	for use, want := range map[string][]string{
-		"locks": {"maximum load: " + locks, "a leader restart: " + locks, "power loss: " + locks, "clock skew: " + locks},
-		"money": {"maximum load: " + money, "a leader restart: " + money, "power loss: " + money},
+		"locks": {
+			"maximum load: " + locks, "a leader restart: " + locks, "power loss: " + locks, "clock skew: " + locks,
+			"a hung disk: " + locks, "a partial partition: " + locks,
+		},
+		"money": {
+			"maximum load: " + money, "a leader restart: " + money, "power loss: " + money, "a hung disk: " + money,
+			"a partial partition: " + money,
+		},
 	} {
-		m, trials := trialsOf(t, "postgres/sync", Options{Use: useNamed(use), Conditions: plans.Plan{Require: "recovery=5s"}})
+		m, trials := trialsOf(t, "postgres/async", Options{Use: useNamed(use), Conditions: plans.Plan{Require: "recovery=5s"}})
 		var got []string
 		for _, trial := range trials[1:] {
 			if _, err := m.runner.Resolve(trial.plan); err != nil {
@@ -40,6 +49,33 @@ func TestFurtherRunsOfAUse(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: %q, want %q", use, got, want)
 		}
+	}
+}
+
+func TestALastingFaultOutlastsAFailover(t *testing.T) {
+	for target, want := range map[string]string{
+		"etcd":                  "etcd: 3 nodes, 39s, hang:leader-or-one 3s+30s",
+		"postgres/patroni-sync": "postgres/patroni-sync: 3 nodes, 1m18s, hang:leader-or-one 3s+1m0s",
+	} {
+		_, trials := trialsOf(t, target, Options{Use: useNamed("locks")})
+		hung := trials[slices.IndexFunc(trials, func(t *trial) bool { return t.kind == report.HungDisk })]
+		if got := outlineOf(hung); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestTheRunWithTheVendorsTimeoutsIsLongEnoughForThem(t *testing.T) {
+	m, trials := trialsOf(t, "zookeeper/sync-read etcd/serializable", Options{})
+	vendor, differs, err := m.vendorSetup(trials[0].setup)
+	if err != nil || !differs || !strings.Contains(vendor.plan.Target, "tickTime=2000") || vendor.plan.Schedule[0].For < 12*time.Second {
+		t.Errorf("%v, differs: %t\n%s", err, differs, vendor.plan.Text())
+	}
+	if compared := trials[0].setup.plan; compared.Target != "zookeeper/sync-read" || compared.Schedule[0].For != DefaultFaultDuration {
+		t.Errorf("the compared plan has changed:\n%s", compared.Text())
+	}
+	if _, differs, _ := m.vendorSetup(trials[1].setup); differs {
+		t.Error("etcd has the vendor's timeouts already")
 	}
 }
 

@@ -42,6 +42,8 @@ type File struct {
 	Require     string  `json:"require,omitempty"`
 	MaxOutageMS float64 `json:"max_outage_ms,omitempty"`
 	Runtime     string  `json:"runtime,omitempty"` // of its datastores
+	// HasReaders is false for a comparison of an earlier release, whose nodes had no client that only reads.
+	HasReaders bool `json:"readers,omitempty"`
 	// Plan has the conditions that its first plan set for the targets without one. PlanKeys lists the keys that the user wrote.
 	Plan     string   `json:"plan,omitempty"`
 	PlanKeys []string `json:"plan_keys,omitempty"`
@@ -55,29 +57,28 @@ type File struct {
 type Row struct {
 	Target string `json:"target"`
 	// Builtin is the full name of a built-in target. It differs from Target if that is the name of a plan.
-	Builtin    string             `json:"builtin,omitempty"`
-	Product    string             `json:"product,omitempty"`
-	Rung       int                `json:"rung,omitempty"`
-	IsExtra    bool               `json:"extra,omitempty"` // the user did not ask for it, so it does not affect the exit code
-	Summary    string             `json:"summary,omitempty"`
-	Documented map[string]string  `json:"documented,omitempty"`
-	Overrides  []harness.Override `json:"overrides,omitempty"`
-	Conditions []string           `json:"conditions"` // how it is tested, in sentences
-	Runs       []*Run             `json:"runs"`
-	Search     *report.Search     `json:"search,omitempty"`
+	Builtin       string             `json:"builtin,omitempty"`
+	Product       string             `json:"product,omitempty"`
+	Rung          int                `json:"rung,omitempty"`
+	IsWeaker      bool               `json:"weaker,omitempty"`
+	IsExtra       bool               `json:"extra,omitempty"` // the user did not ask for it, so it does not affect the exit code
+	Summary       string             `json:"summary,omitempty"`
+	Documented    map[string]string  `json:"documented,omitempty"`
+	Overrides     []harness.Override `json:"overrides,omitempty"`
+	Configuration []harness.Snippet  `json:"configuration,omitempty"`
+	Conditions    []string           `json:"conditions"` // how it is tested, in sentences
+	Runs          []*Run             `json:"runs"`
+	Search        *report.Search     `json:"search,omitempty"`
 }
 
 // Run is a run that was planned.
 type Run struct {
 	Trial      report.Trial `json:"trial,omitempty"` // "" for a run with the comparison's own faults
-	Dir        string       `json:"dir,omitempty"`   // the name of its directory
+	Dir        string       `json:"dir,omitempty"`   // the name of its directory, which may be packed into an archive
 	HasVerdict bool         `json:"has_verdict,omitempty"`
 	Error      string       `json:"error,omitempty"`   // why it failed
 	Skipped    string       `json:"skipped,omitempty"` // why it was not performed
 }
-
-// trials are the values of [Run].Trial.
-var trials = []report.Trial{"", report.FlatOut, report.Restart, report.PowerLoss, report.ClockSkew, report.Swarm}
 
 // EndedEarly is the Skipped of a run from when it is planned until it ends, so that a comparison that was killed lists what it lacks.
 const EndedEarly = "the comparison ended early"
@@ -145,7 +146,7 @@ func Read(path string) (*File, error) {
 			if run == nil || run.Dir != "" && (!filepath.IsLocal(run.Dir) || run.Dir != filepath.Base(run.Dir)) {
 				return nil, fmt.Errorf("%s is damaged: a run of %q is not the name of a directory beside the file", path, row.Target)
 			}
-			if !slices.Contains(trials, run.Trial) {
+			if !run.Trial.IsKnown() {
 				return nil, fmt.Errorf("%s has a run with %q, which this version of capsize does not know", path, run.Trial)
 			}
 		}

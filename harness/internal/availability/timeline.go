@@ -1,0 +1,215 @@
+// Package availability determines when each node served reads, and when it served writes.
+//
+// An operation is a sample of its node: it says whether an operation of its kind was served at that time. The time of the clients is not
+// added up, because a client that is blocked in a write would then count against the reads, and would outweigh a client that is served.
+package availability
+
+import (
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// Kind separates the operations that store data from all others. A dequeue counts as a read.
+type Kind int
+
+// The kinds.
+const (
+	Reads Kind = iota
+	Writes
+)
+
+// Kinds has every kind.
+var Kinds = [...]Kind{Reads, Writes}
+
+// KindOf returns the kind of an operation.
+func KindOf(p *history.Pair) Kind {
+	if p.Stores() {
+		return Writes
+	}
+	return Reads
+}
+
+// State is how a node treats the operations of one kind.
+type State int
+
+// The states. A period in which nothing was tried has none.
+const (
+	Unserved State = iota
+	Served
+	Wrong // the response was incorrect, or the write was lost
+)
+
+// Patience is how long a response may take, apart from the distance between regions. The wait for a slower one is [Unserved].
+const Patience = 300 * time.Millisecond
+
+// ChangedNothing reports whether a node responded to an operation without performing it, as when a lock is held or a transaction
+// conflicts. A node that cannot store anything responds in the same way.
+func ChangedNothing(p *history.Pair) bool {
+	return p.ConditionFailed || p.Aborted || p.Outcome == history.OK && p.Stores() && p.Output == false
+}
+
+// Run is what a [Timeline] is derived from.
+type Run struct {
+	History  history.History
+	End      time.Duration // of the load
+	Patience time.Duration
+	Wrong    map[int]bool // by the Index of the operation
+}
+
+// Timeline has the states of the nodes during the load of a run.
+type Timeline struct{ nodes map[string]*node }
+
+type node struct {
+	tracks [len(Kinds)]track
+	// blockedUntil is when the latest long wait of a client ended. That client tried nothing meanwhile.
+	blockedUntil time.Duration
+}
+
+// track has the periods of one kind on one node, in order and without overlap.
+type track struct {
+	periods []period
+	latest  *sample // its periods depend on the next sample
+}
+
+type period struct {
+	from, to time.Duration
+	state    State
+}
+
+// sample is an operation. It is in the state first while it is in progress, and in the state last once it has returned.
+type sample struct {
+	call, end   time.Duration
+	first, last State
+}
+
+// Of returns the timeline of a run.
+func Of(run Run) Timeline {
+	t := Timeline{nodes: map[string]*node{}}
+	b := builder{Run: run, changes: faultChanges(run)}
+	for i := range run.History.Pairs {
+		p := &run.History.Pairs[i]
+		if p.Final || p.Call >= run.End {
+			continue
+		}
+		if t.nodes[p.Node] == nil {
+			t.nodes[p.Node] = new(node)
+		}
+		b.add(t.nodes[p.Node], p)
+	}
+
+	for _, n := range t.nodes {
+		for kind := range n.tracks {
+			b.extend(&n.tracks[kind], run.End, false)
+		}
+	}
+	return t
+}
+
+type builder struct {
+	Run
+	changes []time.Duration
+}
+
+// faultChanges returns the times at which a fault took effect or began to heal, in order. A sample says nothing about the time after one.
+func faultChanges(run Run) []time.Duration {
+	var times []time.Duration
+	for _, s := range run.History.Strikes {
+		if s.Struck() {
+			times = append(times, s.Start, HealOf(s, run.End))
+		}
+	}
+	slices.Sort(times)
+	return times
+}
+
+// HealOf returns when the heal of a fault began, or the end of the load if that was earlier.
+func HealOf(s history.Strike, loadEnd time.Duration) time.Duration {
+	switch {
+	case s.Heal > 0:
+		return min(s.Heal, loadEnd)
+	case s.End > 0:
+		return min(s.End, loadEnd)
+	}
+	return loadEnd
+}
+
+func (b builder) add(n *node, p *history.Pair) {
+	next, isSample := b.sampleOf(p)
+	if !isSample {
+		return
+	}
+
+	t := &n.tracks[KindOf(p)]
+	if previous := t.latest; previous != nil {
+		// The node is taken to have stayed as it was between two samples that agree, unless a client was blocked in between. That would be
+		// a sign of an outage in which the kind was not tried.
+		staysDown := previous.last == Unserved && next.first == Unserved
+		staysUp := previous.last != Unserved && next.first != Unserved && n.blockedUntil <= previous.end
+		b.extend(t, next.call, staysDown || staysUp)
+
+		if previous.first == Unserved && next.last == Unserved {
+			next.end = max(next.end, previous.end) // the earlier operation may still be waiting
+		}
+	}
+	t.latest = &next
+	if next.end-next.call > b.Patience {
+		n.blockedUntil = max(n.blockedUntil, next.end)
+	}
+}
+
+func (b builder) sampleOf(p *history.Pair) (s sample, isSample bool) {
+	s = sample{call: p.Call, end: b.End}
+	if p.End >= 0 {
+		s.end = min(max(p.Return, p.Call), b.End)
+	}
+	isSlow := p.Return-p.Call > b.Patience
+
+	switch {
+	case ChangedNothing(p):
+		return s, isSlow
+	case b.Wrong[p.Index] && (p.Outcome == history.OK || p.Malformed):
+		s.last = Wrong
+	case p.Outcome == history.OK:
+		s.last = Served
+	}
+	if !isSlow {
+		s.first = s.last
+	}
+	return s, true
+}
+
+// extend adds the periods of a track's latest sample, up to the next one.
+func (b builder) extend(t *track, next time.Duration, agrees bool) {
+	s := t.latest
+	if s == nil {
+		return
+	}
+
+	from := s.call
+	if s.first == Unserved {
+		from = min(s.end, next)
+		t.append(period{s.call, from, Unserved})
+	}
+
+	to := next
+	if !agrees {
+		to = min(to, s.end+b.Patience)
+	}
+	if change, _ := slices.BinarySearch(b.changes, from+1); change < len(b.changes) && b.changes[change] < next {
+		to = min(s.end+b.Patience, b.changes[change])
+	}
+	t.append(period{from, to, s.last})
+}
+
+func (t *track) append(p period) {
+	last := len(t.periods) - 1
+	switch {
+	case p.to <= p.from:
+	case last >= 0 && t.periods[last].state == p.state && t.periods[last].to == p.from:
+		t.periods[last].to = p.to
+	default:
+		t.periods = append(t.periods, p)
+	}
+}

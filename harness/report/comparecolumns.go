@@ -1,0 +1,201 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/availability"
+	"github.com/capsize-dev/capsize/harness/internal/correctness"
+)
+
+// screenColumn is a column of the comparison's table in the terminal.
+type screenColumn struct {
+	title   [2]string
+	cell    func(*Compared) string
+	urgency urgency
+	trial   *Trial // nil unless the column has the marks of a kind of run
+}
+
+// urgency decides which columns are left for a further table if the screen is narrow. The most urgent comes first.
+type urgency int
+
+const (
+	essential urgency = iota
+	ofLastingFault
+	ofOtherSide
+	ofLatency
+	ofSearch
+	ofMark
+)
+
+// screenStripParts is the length of a strip in the table, which shows only the time of the fault.
+const screenStripParts = 6
+
+const stripsTitle = "reads  writes"
+
+func (c *Comparison) screenColumns() (all []screenColumn) {
+	for of, urgency := range [...]urgency{hitSide: essential, otherSide: ofOtherSide} {
+		hasClients := func(t *Compared) bool { return t.whyNoStrips(side(of)) == "" }
+		if slices.ContainsFunc(c.Targets, hasClients) {
+			cell := func(t *Compared) string { return t.screenStrips(side(of)) }
+			all = append(all, screenColumn{title: [2]string{c.terms().Sides[of], stripsTitle}, cell: cell, urgency: urgency})
+		}
+	}
+
+	for _, column := range c.metricColumns() {
+		urgency := essential
+		if column.metric == metricWriteLatency {
+			urgency = ofLatency
+		}
+		cell := func(t *Compared) string { return cmp.Or(t.Metrics[column.metric].Text, "–") }
+		all = append(all, screenColumn{title: twoLines(column.title), cell: cell, urgency: urgency})
+	}
+
+	hasFurtherRuns := slices.ContainsFunc(c.columns(), func(trial Trial) bool { return trial != ownFaults && trial != Swarm })
+	for _, trial := range c.columns() {
+		title, _ := trial.words(c.terms())
+		column := screenColumn{title: twoLines(title), cell: func(t *Compared) string { return t.markText(trial) }, urgency: ofMark, trial: &trial}
+		switch {
+		case trial == ownFaults && !hasFurtherRuns, trial == FlatOut && !c.isViolatedIn(trial):
+			continue
+		case trial == Swarm:
+			column.title = [2]string{"simulated", title}
+			column.urgency = ofSearch
+		case correctness.Kind(trial).IsLasting():
+			column.urgency = ofLastingFault
+		}
+		all = append(all, column)
+	}
+	return append(all, screenColumn{title: [2]string{"", "verdict"}, cell: (*Compared).briefVerdict})
+}
+
+func twoLines(title string) [2]string {
+	if upper, lower, hasTwoWords := strings.Cut(title, " "); hasTwoWords {
+		return [2]string{upper, lower}
+	}
+	return [2]string{"", title}
+}
+
+func (c *Compared) screenStrips(of side) string {
+	if note := c.whyNoStrips(of); note != "" {
+		return note
+	}
+	var strips []string
+	for _, kind := range availability.Kinds {
+		strips = append(strips, stripText(c.service.strip(of, kind, c.service.faultWindow(), screenStripParts)))
+	}
+	return strings.Join(strips, " ")
+}
+
+func (c *Compared) briefVerdict() string {
+	if c.Correct && len(c.dataBugs()) > 0 {
+		return "known bug"
+	}
+	return groups[c.assessed.Verdict].brief
+}
+
+// markText is the mark of a cell. That of a search without a violation has its runs, and that of a lasting fault the outage.
+func (c *Compared) markText(trial Trial) string {
+	mark := c.markOf(trial)
+	switch outage := c.trialOf(trial).outage; {
+	case mark == markViolated || mark == markUndecided || mark == markUntested:
+	case trial == Swarm && c.Search != nil:
+		return string(mark) + " " + harness.Number(len(c.Search.Passed))
+	case outage.Text != "":
+		return outage.Text
+	}
+	return string(mark)
+}
+
+// screenTables distributes the columns over tables that fit the width, the most urgent ones first.
+func (c *Comparison) screenTables(width int) (tables [][]screenColumn) {
+	const indent, longestName = 2, 26 // a longer name gets a line of its own
+	widest := func(texts ...string) int {
+		return cells(slices.MaxFunc(texts, func(a, b string) int { return cells(a) - cells(b) }))
+	}
+	widthOf := func(column screenColumn) int {
+		texts := column.title[:]
+		for _, t := range c.Targets {
+			texts = append(texts, column.cell(t))
+		}
+		return 1 + widest(texts...)
+	}
+
+	for left := c.screenColumns(); len(left) > 0; {
+		room := width - indent - min(widest(append(namesOf(c.Targets), "")...), longestName)
+		fits := make([]bool, len(left))
+		for u := essential; u <= ofMark; u++ {
+			for i, column := range left {
+				if column.urgency == u && (widthOf(column) <= room || u == essential || !slices.Contains(fits, true)) {
+					fits[i] = true
+					room -= widthOf(column)
+				}
+			}
+		}
+
+		var table, later []screenColumn
+		for i, column := range left {
+			if fits[i] {
+				table = append(table, column)
+			} else {
+				later = append(later, column)
+			}
+		}
+		tables = append(tables, table)
+		left = later
+	}
+	return tables
+}
+
+// printTables writes every column.
+func (c *Comparison) printTables(p *printer) {
+	for _, columns := range c.screenTables(p.width) {
+		c.printColumns(p, columns)
+	}
+}
+
+// printTable writes the columns that fit on one line.
+func (c *Comparison) printTable(p *printer) { c.printColumns(p, c.screenTables(p.width)[0]) }
+
+func (c *Comparison) printColumns(p *printer, columns []screenColumn) {
+	head := [][]string{{""}, {""}}
+	var legends []string
+	var marked []Trial
+	for _, column := range columns {
+		head[0] = append(head[0], column.title[0])
+		head[1] = append(head[1], column.title[1])
+		switch {
+		case column.urgency == ofLastingFault:
+			legends = append(legends, "lasting faults: time without writes")
+		case column.trial != nil:
+			marked = append(marked, *column.trial)
+		case column.title[1] == stripsTitle:
+			legends = append(legends, stripLegend)
+		case column.urgency == ofLatency && c.noiseText() != "":
+			legends = append(legends, "some latencies differ only by noise")
+		}
+	}
+
+	var rows [][]string
+	for _, product := range c.products() {
+		for _, t := range product.settings {
+			row := []string{targetName(t.Target)}
+			for _, column := range columns {
+				row = append(row, column.cell(t))
+			}
+			rows = append(rows, row)
+		}
+	}
+	if strings.Join(head[0], "") == "" {
+		head = head[1:]
+	}
+	p.table(head, rows)
+
+	if legend := c.legend(marked); legend != "" {
+		legends = append(legends, legend)
+	}
+	p.paragraph("  ", 2, p.style.dim, strings.Join(slices.Compact(legends), "; "))
+	p.line("")
+}

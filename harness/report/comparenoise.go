@@ -1,0 +1,89 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/internal/prose"
+)
+
+// The runs of one setting share a machine with other runs, and their median latencies often differ by a factor of two. One setting
+// therefore counts as slower than another only if all of its runs were slower by a margin, which is wider if there are too few runs to show
+// the spread.
+const (
+	latencyMargin        = 1.5
+	latencyMarginFewRuns = 3
+	enoughLatencyRuns    = 3
+)
+
+// latencyBand is the range of write latencies that the runs of a setting leave open, in milliseconds.
+type latencyBand struct{ low, high float64 }
+
+func (c *Compared) latencyBand() latencyBand {
+	if len(c.writes) == 0 {
+		return latencyBand{}
+	}
+	margin := latencyMargin
+	if len(c.writes) < enoughLatencyRuns {
+		margin = latencyMarginFewRuns
+	}
+	each := math.Sqrt(margin) // either band has its part of the margin
+	return latencyBand{slices.Min(c.writes) / each, slices.Max(c.writes) * each}
+}
+
+func (b latencyBand) overlaps(other latencyBand) bool {
+	return b.low <= other.high && other.low <= b.high
+}
+
+// latencyTies returns the largest groups of settings in which no write latency differs from another by more than the noise, the fastest
+// first. A setting can be in several.
+func (c *Comparison) latencyTies() (ties [][]*Compared) {
+	measured := slices.DeleteFunc(slices.Clone(c.Targets), func(t *Compared) bool { return t.Metrics[metricWriteLatency].Text == "" })
+	slices.SortStableFunc(measured, func(a, b *Compared) int { return cmp.Compare(a.latencyBand().high, b.latencyBand().high) })
+
+	// The bands of a group share a point, which can be moved up to the end of one of them.
+	var previous []*Compared
+	for _, t := range measured {
+		point := latencyBand{t.latencyBand().high, t.latencyBand().high}
+		group := slices.DeleteFunc(slices.Clone(measured), func(other *Compared) bool { return !other.latencyBand().overlaps(point) })
+		isNew := slices.ContainsFunc(group, func(other *Compared) bool { return !slices.Contains(previous, other) })
+		if len(group) > 1 && isNew {
+			slices.SortFunc(group, comparePositions)
+			ties = append(ties, group)
+			previous = group
+		}
+	}
+	return ties
+}
+
+// tiedSettings returns the earlier settings of a target's product whose write latency is within the noise of its own, in their order.
+func (c *Comparison) tiedSettings(t *Compared) []*Compared {
+	tied := slices.DeleteFunc(slices.Clone(c.Targets), func(other *Compared) bool {
+		isEarlierSetting := t.Product != "" && other.Product == t.Product && other.position < t.position
+		isMeasured := other.Metrics[metricWriteLatency].Text != "" && t.Metrics[metricWriteLatency].Text != ""
+		return !isEarlierSetting || !isMeasured || !other.latencyBand().overlaps(t.latencyBand())
+	})
+	slices.SortFunc(tied, comparePositions)
+	return tied
+}
+
+// noiseText names the settings whose write latencies cannot be told apart, or returns "".
+func (c *Comparison) noiseText() string {
+	var groups []string
+	for _, tie := range c.latencyTies() {
+		groups = append(groups, prose.And(namesOf(tie)))
+	}
+	if len(groups) == 0 {
+		return ""
+	}
+	return "Write latencies within the noise of each other: " + strings.Join(groups, "; ") + "."
+}
+
+func namesOf(targets []*Compared) (names []string) {
+	for _, t := range targets {
+		names = append(names, targetName(t.Target))
+	}
+	return names
+}
