@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -108,6 +109,23 @@ func TestAnAcquireThatIsRefusedIsNoWrite(t *testing.T) {
 	}
 	if f := servedIn(h, threeNodes).Faults[0]; f.Served.Writes != (Sides{}) || f.Served.StoppedMS != nil {
 		t.Errorf("%s", text(f))
+	}
+}
+
+func TestAbortsContinueAnOutageButBeginNone(t *testing.T) {
+	for first, wantMS := range map[response]float64{blocks: 30_000, quick: 0} {
+		h := serving([]string{"write"}, func(_, _ string, since time.Duration) response {
+			if since < time.Second {
+				return first
+			}
+			return rejects
+		})
+		for i := range h.Pairs {
+			h.Pairs[i].Aborted = h.Pairs[i].Outcome == history.Fail
+		}
+		if got := servedIn(h, threeNodes).Faults[0].Served; math.Abs(*got.StoppedMS-wantMS) > 100 {
+			t.Errorf("after %+v: %s", first, text(got))
+		}
 	}
 }
 

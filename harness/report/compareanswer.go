@@ -113,7 +113,7 @@ func (c *Comparison) minorityText(targets []*Compared) string {
 	if len(shared) == 0 {
 		return ""
 	}
-	return ", but gave up " + prose.And(shared) + " on the " + c.terms().Sides[hitSide]
+	return ", but gave up " + kindList(shared) + " on the " + c.terms().Sides[hitSide]
 }
 
 // useClauses recommends settings. Only the runs of a use have enough faults for that, and only together with a search.

@@ -33,7 +33,7 @@ const (
 // screenStripParts is the length of a strip in the table, which shows only the time of the fault.
 const screenStripParts = 6
 
-const stripsTitle = "reads  writes"
+const stripsTitle, verdictTitle = "reads  writes", "verdict"
 
 func (c *Comparison) screenColumns() (all []screenColumn) {
 	for of, urgency := range [...]urgency{hitSide: essential, otherSide: ofOtherSide} {
@@ -68,7 +68,7 @@ func (c *Comparison) screenColumns() (all []screenColumn) {
 		}
 		all = append(all, column)
 	}
-	return append(all, screenColumn{title: [2]string{"", "verdict"}, cell: (*Compared).briefVerdict})
+	return append(all, screenColumn{title: [2]string{"", verdictTitle}, cell: (*Compared).briefVerdict})
 }
 
 func twoLines(title string) [2]string {
@@ -90,10 +90,14 @@ func (c *Compared) screenStrips(of side) string {
 }
 
 func (c *Compared) briefVerdict() string {
-	if c.Correct && len(c.dataBugs()) > 0 {
-		return "known bug"
+	if c.isKeptDespiteBugs() {
+		return groups[c.assessed.Verdict].brief + "*"
 	}
 	return groups[c.assessed.Verdict].brief
+}
+
+func (c *Compared) isKeptDespiteBugs() bool {
+	return c.assessed.Verdict.IsKept() && len(c.dataBugs()) > 0
 }
 
 // markText is the mark of a cell. That of a search without a violation has its runs, and that of a lasting fault the outage.
@@ -175,6 +179,8 @@ func (c *Comparison) printColumns(p *printer, columns []screenColumn) {
 			legends = append(legends, stripLegend)
 		case column.urgency == ofLatency && c.noiseText() != "":
 			legends = append(legends, "some latencies differ only by noise")
+		case column.title[1] == verdictTitle && slices.ContainsFunc(c.Targets, (*Compared).isKeptDespiteBugs):
+			legends = append(legends, "* has known bugs")
 		}
 	}
 

@@ -37,10 +37,10 @@ func (b latencyBand) overlaps(other latencyBand) bool {
 	return b.low <= other.high && other.low <= b.high
 }
 
-// latencyTies returns the largest groups of settings in which no write latency differs from another by more than the noise, the fastest
+// latencyTies returns the largest groups of some settings in which no write latency differs from another by more than the noise, the fastest
 // first. A setting can be in several.
-func (c *Comparison) latencyTies() (ties [][]*Compared) {
-	measured := slices.DeleteFunc(slices.Clone(c.Targets), func(t *Compared) bool { return t.Metrics[metricWriteLatency].Text == "" })
+func latencyTies(settings []*Compared) (ties [][]*Compared) {
+	measured := slices.DeleteFunc(slices.Clone(settings), func(t *Compared) bool { return t.Metrics[metricWriteLatency].Text == "" })
 	slices.SortStableFunc(measured, func(a, b *Compared) int { return cmp.Compare(a.latencyBand().high, b.latencyBand().high) })
 
 	// The bands of a group share a point, which can be moved up to the end of one of them.
@@ -69,10 +69,16 @@ func (c *Comparison) tiedSettings(t *Compared) []*Compared {
 	return tied
 }
 
-// noiseText names the settings whose write latencies cannot be told apart, or returns "".
+// noiseText names the settings whose write latencies cannot be told apart, or returns "". It compares the best settings of the products, and
+// the settings of each product.
 func (c *Comparison) noiseText() string {
+	ties := latencyTies(c.bestSettings(func(*Compared) bool { return true }))
+	for _, p := range c.products() {
+		ties = append(ties, latencyTies(p.settings)...)
+	}
+
 	var groups []string
-	for _, tie := range c.latencyTies() {
+	for _, tie := range ties {
 		groups = append(groups, prose.And(namesOf(tie)))
 	}
 	if len(groups) == 0 {

@@ -298,7 +298,7 @@ func TestKnownBugsStandBesideTheVerdict(t *testing.T) {
 	if rare, designed := picture[0].Rows[0].Verdict, picture[1].Rows[0].Verdict; rare != "Correct (2 known bugs)" || designed != "Lost writes (by design)" {
 		t.Errorf("the verdicts are %q and %q", rare, designed)
 	}
-	if !safe.Correct || !strings.Contains(c.Answer, "cp (2 known bugs) was correct") {
+	if !safe.Correct || !strings.Contains(c.Answer, "cp (2 known bugs) was correct") || !strings.Contains(screenOf(t, c), "correct*") {
 		t.Errorf("the answer is %q", c.Answer)
 	}
 }

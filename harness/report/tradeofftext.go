@@ -128,28 +128,44 @@ func (c *Compared) serves(of side, kind availability.Kind) bool {
 	return c.Metrics[servedMetrics[of][kind]].value >= minAvailability
 }
 
+// negligible is the fraction of a fault that a sentence about a side need not mention.
+const negligible = 0.1
+
 // kindsOn names the kinds that a side did not serve, and those that it did. A kind that was not tried is in neither list.
 func (c *Compared) kindsOn(of side) (down, up []string) {
 	for _, kind := range availability.Kinds {
-		switch _, wasTried := c.Metrics[servedMetrics[of][kind]]; {
+		served, wasTried := c.Metrics[servedMetrics[of][kind]]
+		name := kindNames[kind]
+		if served.value > negligible && served.value < 1-negligible {
+			name = "most " + name
+		}
+		switch {
 		case !wasTried:
 		case c.serves(of, kind):
-			up = append(up, kindNames[kind])
+			up = append(up, name)
 		default:
-			down = append(down, kindNames[kind])
+			down = append(down, name)
 		}
 	}
 	return down, up
 }
 
+// kindList joins the names of kinds, so that "most" does not seem to apply to both.
+func kindList(kinds []string) string {
+	if len(kinds) == 2 && strings.HasPrefix(kinds[0], "most ") && !strings.HasPrefix(kinds[1], "most ") {
+		return kinds[1] + " and " + kinds[0]
+	}
+	return prose.And(kinds)
+}
+
 // onSides returns phrases such as "reads and writes on the minority side".
 func (terms faultTerms) onSides(hit, others []string) (phrases []citedText) {
 	if len(hit) > 0 && slices.Equal(hit, others) {
-		return []citedText{uncited(prose.And(hit) + " on both sides")}
+		return []citedText{uncited(kindList(hit) + " on both sides")}
 	}
 	for of, kinds := range [...][]string{hitSide: hit, otherSide: others} {
 		if len(kinds) > 0 {
-			phrases = append(phrases, uncited(prose.And(kinds)+" on the "+terms.Sides[of]))
+			phrases = append(phrases, uncited(kindList(kinds)+" on the "+terms.Sides[of]))
 		}
 	}
 	return phrases

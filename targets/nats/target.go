@@ -56,7 +56,6 @@ func Targets() []harness.Target {
 	}
 	bucket := setting{}.target("nats-kv", "reads from the stream leader", partition("register", 0))
 	bucket.Doc.Ladder = []string{"nats-kv/sync-always"}
-	bucket.Doc.Weaker = []string{"nats-kv/direct-get"}
 	direct := setting{direct: true}.target("nats-kv/direct-get", "reads from any replica (the default)", partition("register", 0))
 	direct.Doc.KnownViolations = map[harness.Guarantee]string{
 		harness.MonotonicReads: "returned non-monotonic reads in version 2.14.5 (results/gallery/nats-kv-direct-get)",

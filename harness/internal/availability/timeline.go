@@ -136,12 +136,14 @@ func HealOf(s history.Strike, loadEnd time.Duration) time.Duration {
 }
 
 func (b builder) add(n *node, p *history.Pair) {
+	t := &n.tracks[KindOf(p)]
 	next, isSample := b.sampleOf(p)
-	if !isSample {
+	// Transactions that conflict with a stuck commit are aborted at once, for as long as the outage lasts.
+	continuesOutage := p.Aborted && t.latest != nil && t.latest.last == Unserved
+	if !isSample && !continuesOutage {
 		return
 	}
 
-	t := &n.tracks[KindOf(p)]
 	if previous := t.latest; previous != nil {
 		// The node is taken to have stayed as it was between two samples that agree, unless a client was blocked in between. That would be
 		// a sign of an outage in which the kind was not tried.
