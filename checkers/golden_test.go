@@ -28,7 +28,7 @@ func TestGolden(t *testing.T) {
 		t.Skip("checks every history of the gallery")
 	}
 	var lines []string
-	runs, _ := filepath.Glob("../results/gallery/*/history.jsonl")
+	runs, _ := filepath.Glob("../results/gallery/*/history.jsonl.zst")
 	if len(runs) < 10 {
 		t.Fatalf("the gallery has %d histories", len(runs))
 	}

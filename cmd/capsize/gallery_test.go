@@ -17,6 +17,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
+
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
@@ -35,8 +37,10 @@ var (
 	galleryRuns  = flag.String("gallery-runs", "", "with -gallery, keep all runs and their logs in this directory, and reuse the runs already there")
 )
 
-// largestHistory is the size limit for a history of the gallery in bytes.
-const largestHistory = 600_000
+// largestHistory is the size limit for the compressed history of an exhibit, in bytes.
+const largestHistory = 100_000
+
+const compressedHistory = store.HistoryFile + ".zst"
 
 // exhibit is one folder of the gallery.
 type exhibit struct {
@@ -101,7 +105,7 @@ func TestGallery(t *testing.T) {
 	for _, e := range exhibits() {
 		t.Run(e.name, func(t *testing.T) {
 			folder := filepath.Join(gallery, e.name)
-			size, err := os.Stat(filepath.Join(folder, store.HistoryFile))
+			size, err := os.Stat(filepath.Join(folder, compressedHistory))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -248,6 +252,10 @@ func keepExhibit(t *testing.T, from, to string) string {
 		}
 		if err != nil {
 			t.Fatal(err)
+		}
+		if name == store.HistoryFile {
+			encoder, _ := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBestCompression)) // it fails only for invalid options
+			name, text = compressedHistory, encoder.EncodeAll(text, nil)
 		}
 		if err := os.WriteFile(filepath.Join(to, name), text, 0o644); err != nil {
 			t.Fatal(err)

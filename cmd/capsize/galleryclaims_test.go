@@ -1,7 +1,13 @@
 package main
 
 import (
+	"archive/tar"
+	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"math"
 	"os"
 	"path"
@@ -12,16 +18,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
 	"golang.org/x/net/html"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // This file reads the gallery's pages as a visitor sees them, and derives what they must say from the results.json of each run. It uses
-// none of the code that has made the pages.
+// none of the code that has made the comparisons.
 
 // storedComparison has the parts of a comparison.json that say which runs a page is about.
 type storedComparison struct {
@@ -33,7 +41,10 @@ type storedComparison struct {
 type storedRow struct {
 	Target, Product string
 	Runs            []*storedRun
-	Search          struct{ Passed, Violated []uint64 }
+	Search          struct {
+		Passed, Violated []uint64
+		Image            string
+	}
 }
 
 type storedRun struct {
@@ -41,17 +52,23 @@ type storedRun struct {
 	results    harness.Results
 }
 
-func readStoredComparison(t *testing.T, name string) storedComparison {
+func readComparisonFile(t *testing.T, name string) (c storedComparison) {
 	t.Helper()
-	dir := path.Join(gallery, "compared", name)
-	var c storedComparison
-	if err := (store.Folder{Dir: dir}).ReadJSON(comparisonFile, &c); err != nil {
+	if err := (store.Folder{Dir: path.Join(gallery, "compared", name)}).ReadJSON(comparisonFile, &c); err != nil {
 		t.Fatal(err)
 	}
+	return c
+}
+
+// readStoredComparison also reads the results of the runs, which it unpacks if necessary.
+func readStoredComparison(t *testing.T, name string) storedComparison {
+	t.Helper()
+	c := readComparisonFile(t, name)
 	for _, row := range c.Targets {
+		row.Runs = slices.DeleteFunc(row.Runs, func(run *storedRun) bool { return run.Dir == "" })
 		for _, run := range row.Runs {
 			var err error
-			if run.results, err = harness.ReadResults(store.Folder{Dir: path.Join(dir, run.Dir)}); err != nil {
+			if run.results, err = harness.ReadResults(unpacked(t, path.Join(gallery, "compared", name, run.Dir))); err != nil {
 				t.Fatalf("%s, %s: %v", name, row.Target, err)
 			}
 		}
@@ -59,11 +76,41 @@ func readStoredComparison(t *testing.T, name string) storedComparison {
 	return c
 }
 
+// unpacked returns the directory of a run, or a temporary one with the files from its archive, except for the logs.
+func unpacked(t *testing.T, dir string) store.Folder {
+	t.Helper()
+	packed, err := os.ReadFile(dir + store.ArchiveSuffix)
+	if errors.Is(err, fs.ErrNotExist) {
+		return store.Folder{Dir: dir}
+	}
+	decoder, _ := zstd.NewReader(bytes.NewReader(packed)) // reading reports any error
+	defer decoder.Close()
+
+	folder := store.Folder{Dir: t.TempDir()}
+	for archive := tar.NewReader(decoder); ; {
+		entry, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return folder
+		}
+		if err != nil {
+			t.Fatalf("%s: %v", dir, err)
+		}
+		if entry.Typeflag == tar.TypeReg && path.Dir(entry.Name) == path.Base(dir) {
+			content, err := io.ReadAll(archive)
+			if err := cmp.Or(err, os.WriteFile(folder.Path(path.Base(entry.Name)), content, 0o644)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+}
+
 // trialOfColumn maps the title of a column to the runs that it is about.
 var trialOfColumn = map[string]string{
 	"partition": "", "crash": "a leader restart", "power loss": "power loss", "clock skew": "clock skew", "maximum load": "maximum load",
-	"search": "a simulated swarm",
+	"search": "a simulated swarm", "hung disk": "a hung disk", "partial partition": "a partial partition",
 }
+
+const vendorTrial = "the vendor's timeouts"
 
 func (r *storedRun) violates() bool {
 	return slices.ContainsFunc(r.results.Findings, func(f harness.Finding) bool {
@@ -84,7 +131,7 @@ func (r *storedRun) promisesAll() bool {
 // shownRow is a row of a page's table.
 type shownRow struct {
 	*storedRow
-	verdict string
+	verdict string                // without its qualification
 	cells   map[string]*html.Node // by the title of their column
 }
 
@@ -145,7 +192,8 @@ func readGalleryPage(t *testing.T, name string, c storedComparison) *galleryPage
 	for _, summary := range find(find(p.root, "table", "settings")[0], "summary", "") {
 		header := summary.Parent.Parent
 		at := slices.IndexFunc(c.Targets, func(row *storedRow) bool { return row.Target == textOf(summary) })
-		row := shownRow{storedRow: c.Targets[at], verdict: textOf(find(header, "small", "")[0]), cells: map[string]*html.Node{}}
+		verdict, _, _ := strings.Cut(textOf(find(header, "small", "")[0]), " (")
+		row := shownRow{storedRow: c.Targets[at], verdict: verdict, cells: map[string]*html.Node{}}
 		for i, cell := range find(header.Parent, "td", "") {
 			row.cells[textOf(titles[i])] = cell
 		}
@@ -181,14 +229,14 @@ func (p *galleryPage) checkCells(row shownRow) (marks string) {
 // checkAnomaly checks that the run behind a link in a cell has the anomaly that the link counts or names.
 func (p *galleryPage) checkAnomaly(row shownRow, link *html.Node) {
 	text := textOf(link)
-	if regexp.MustCompile(`(runs?|ops/s|inconclusive)$`).MatchString(text) {
+	if regexp.MustCompile(`(runs?|ops/s|inconclusive|\d m?s|min)$`).MatchString(text) {
 		return
 	}
 	isShown := func(f harness.Finding) bool {
 		return f.Name == text || harness.Number(f.Count) == number.FindString(text)
 	}
 	hasIt := func(run *storedRun) bool {
-		return strings.HasPrefix(attribute(link, "href"), run.Dir+"/") && slices.ContainsFunc(run.results.Findings, isShown)
+		return runOf(link) == run.Dir && slices.ContainsFunc(run.results.Findings, isShown)
 	}
 	if !slices.ContainsFunc(row.Runs, hasIt) {
 		p.Errorf("%s: %s has no finding with %q", row.Target, attribute(link, "href"), text)
@@ -199,6 +247,7 @@ func (p *galleryPage) checkAnomaly(row shownRow, link *html.Node) {
 func wantedCell(row *storedRow, column string) string {
 	mark := "✓"
 	violations, passes := 0, 0
+	var passed harness.Results
 	for _, run := range row.Runs {
 		isOfColumn := run.Trial == trialOfColumn[column]
 		if (isOfColumn || run.Trial == "") && run.isConclusive() && !run.promisesAll() {
@@ -210,6 +259,7 @@ func wantedCell(row *storedRow, column string) string {
 			violations++
 		case run.isConclusive():
 			passes++
+			passed = run.results
 		}
 	}
 	if column == "search" {
@@ -221,17 +271,33 @@ func wantedCell(row *storedRow, column string) string {
 
 	switch {
 	case violations > 0:
-		return fmt.Sprintf(`^✗ .* in %d of %s$`, violations, harness.Counted(violations+passes, "run"))
+		return fmt.Sprintf(`^✗ .* in %d of %s($|; no writes)`, violations, harness.Counted(violations+passes, "run"))
 	case passes == 0 && column == "search":
-		return `^(– not needed|\? inconclusive)`
+		return `^(– not needed|– not tested|\? inconclusive)`
+	case !slices.ContainsFunc(row.Runs, func(run *storedRun) bool { return run.Trial == trialOfColumn[column] }):
+		return `^– not tested`
 	case passes == 0:
 		return `^\? inconclusive`
+	case column == "search" && passes < 30:
+		return `^~ hardly searched ` + harness.Counted(passes, "run")
+	case column == "hung disk" || column == "partial partition":
+		if passed.LongOutage != nil {
+			mark = "△"
+		}
+		return `^` + mark + ` >?` + outageText(*passed.Faults[0].Served.StoppedMS) + ` `
 	case column == "search":
 		return fmt.Sprintf(`^%s %s failure rate ≤%s%%`, mark, harness.Counted(passes, "run"), failureBound(passes))
 	case column == "maximum load":
 		return `^` + mark + ` [\d,]+ ops/s`
 	}
 	return `^` + mark + ` ` + harness.Counted(passes, "run") + `\b`
+}
+
+func outageText(ms float64) string {
+	if ms < 300 {
+		return "<300 ms"
+	}
+	return harness.HowLong(time.Duration(ms * float64(time.Millisecond)))
 }
 
 // failureBound returns the percentage of failures with which some runs would all pass once in twenty times, rounded up to two digits.
@@ -245,7 +311,8 @@ func failureBound(passes int) string {
 func (p *galleryPage) checkVerdict(row shownRow, marks string, everyRun []harness.Results) {
 	needs, _ := harness.ParseNeeds(p.Require)
 	counterexample := slices.IndexFunc(everyRun, func(r harness.Results) bool {
-		return r.Target == row.Target && slices.ContainsFunc(r.Findings, func(f harness.Finding) bool { return f.Breaks(needs.Guarantees) != "" })
+		isByDesign := func(f harness.Finding) bool { return f.Breaks(needs.Guarantees) != "" && !f.Promised } // a bug is declared instead
+		return r.Target == row.Target && slices.ContainsFunc(r.Findings, isByDesign)
 	})
 	lostWrites := false
 	for column := range trialOfColumn {
@@ -284,12 +351,16 @@ func (p *galleryPage) checkOutage(row shownRow) {
 	slices.Sort(outages)
 	median := outages[len(outages)/2]
 
-	shown, _, _ := strings.Cut(textOf(row.cells["write outage"]), " worst run: ")
+	shown, vendor, hasVendor := strings.Cut(textOf(row.cells["write outage"]), " vendor's timeouts: ")
+	shown, _, _ = strings.Cut(shown, " worst run: ")
+	hasIt := func(run *storedRun) bool { return run.Trial == vendorTrial && run.isConclusive() }
+	if hasVendor != slices.ContainsFunc(row.Runs, hasIt) {
+		p.Errorf("%s has %q with the vendor's timeouts", row.Target, vendor)
+	}
 	switch {
 	case strings.Contains(shown, "on average"), strings.Contains(shown, "for most clients"):
 	case math.IsInf(median, 1) && strings.HasSuffix(shown, "until healed"):
-	case median < 300 && shown == "<300 ms":
-	case shown != harness.HowLong(time.Duration(median*float64(time.Millisecond))):
+	case shown != outageText(median):
 		p.Errorf("%s has a write outage of %q, but its partitions had %v ms", row.Target, shown, outages)
 	}
 }
@@ -299,15 +370,33 @@ var (
 	markup = regexp.MustCompile(`(?s)<style>.*?</style>|<div id="log".*?</table>|<div id="data".*|<[^>]*>`)
 )
 
-// checkLinks checks that every linked number is on the page of its run, and that each row links only to its own runs.
-func (p *galleryPage) checkLinks() {
-	runOf := func(link *html.Node) (dir string, isRun bool) {
-		dir, _, isRun = strings.Cut(attribute(link, "href"), "/"+store.ReportFile)
-		return dir, isRun
+// runOf returns the name of the run that a link leads to, or "".
+func runOf(link *html.Node) string {
+	for _, suffix := range []string{"/" + store.ReportFile, store.ArchiveSuffix} {
+		if dir, _, isRun := strings.Cut(attribute(link, "href"), suffix); isRun {
+			return dir
+		}
 	}
+	return ""
+}
+
+// run returns nil unless the row has a run with this name.
+func (r *storedRow) run(dir string) *storedRun {
+	if at := slices.IndexFunc(r.Runs, func(run *storedRun) bool { return run.Dir == dir }); at >= 0 {
+		return r.Runs[at]
+	}
+	return nil
+}
+
+// checkLinks checks that every linked number is on the page that its run's history gives, and that each row links only to its own runs.
+func (p *galleryPage) checkLinks() {
+	runs := map[string]*storedRun{}
 	for _, row := range p.rows {
+		for _, run := range row.Runs {
+			runs[run.Dir] = run
+		}
 		for _, link := range find(row.cells["partition"].Parent.Parent, "a", "") {
-			if dir, isRun := runOf(link); isRun && !slices.ContainsFunc(row.Runs, func(run *storedRun) bool { return run.Dir == dir }) {
+			if dir := runOf(link); dir != "" && row.run(dir) == nil {
 				p.Errorf("the row of %s links to %s", row.Target, dir)
 			}
 		}
@@ -315,113 +404,113 @@ func (p *galleryPage) checkLinks() {
 
 	numbersOn := map[string][]string{}
 	for _, link := range find(p.root, "a", "") {
-		dir, isRun := runOf(link)
-		if !isRun {
+		dir, text := runOf(link), textOf(link)
+		cited := number.FindString(text)
+		if countsRuns := strings.HasSuffix(text, " run") || strings.HasSuffix(text, " runs"); dir == "" || cited == "" || countsRuns {
 			continue
 		}
 		if numbersOn[dir] == nil {
-			page, err := os.ReadFile(path.Join(p.dir, dir, store.ReportFile))
-			if err != nil {
-				p.Fatal(err)
-			}
-			numbersOn[dir] = number.FindAllString(markup.ReplaceAllString(string(page), "\n"), -1)
+			numbersOn[dir] = number.FindAllString(markup.ReplaceAllString(p.pageOf(runs[dir]), "\n"), -1)
 		}
-		text := textOf(link)
-		countsRuns := strings.HasSuffix(text, " run") || strings.HasSuffix(text, " runs")
-		if cited := number.FindString(text); cited != "" && !countsRuns && !slices.Contains(numbersOn[dir], cited) {
+		if !slices.Contains(numbersOn[dir], cited) {
 			p.Errorf("%q is not on the page of %s", text, dir)
 		}
 	}
 }
 
-// checkPicture checks that each row has a point, in the band of its verdict and at its outage on the fixed axis.
+func (p *galleryPage) pageOf(run *storedRun) string {
+	in, err := report.Gather(run.results)
+	in.Logs = nil
+	var page strings.Builder
+	if err := cmp.Or(err, report.HTML(&page, in)); err != nil {
+		p.Fatal(err)
+	}
+	return page.String()
+}
+
+// checkPicture checks that each row is in the picture with its verdict, and with the percentages of the run that it links to.
 func (p *galleryPage) checkPicture() {
-	points := map[string]*html.Node{}
-	for _, point := range find(p.root, "p", "point") {
-		points[textOf(find(point, "strong", "")[0])] = point
+	drawn := map[string]*html.Node{}
+	for _, row := range find(p.root, "div", "row")[1:] {
+		drawn[textOf(find(row, "b", "")[0])] = row
 	}
 	for _, row := range p.rows {
-		point := points[row.Target]
-		if point == nil {
-			p.Errorf("%s is not in the picture", row.Target)
+		picture := drawn[row.Target]
+		if picture == nil || !strings.HasPrefix(textOf(find(picture, "small", "")[0]), row.verdict) {
+			p.Errorf("%s is not in the picture as %q", row.Target, row.verdict)
 			continue
 		}
-		outage := row.metric("write outage")
-		label := row.Target + " " + outage
-		if math.IsInf(millisecondsIn(outage), 1) {
-			label = row.Target + " until healed"
-		}
-		if band := textOf(find(point.Parent.Parent, "b", "")[0]); band != row.verdict || textOf(point) != label {
-			p.Errorf("the picture has %q under %q, but the table has %s under %q", textOf(point), band, outage, row.verdict)
-		}
 
-		want := 95.0
-		if ms := millisecondsIn(outage); !math.IsInf(ms, 1) {
-			want = 80 * math.Log(ms/300) / math.Log(100_000.0/300)
+		in, err := report.Gather(row.run(runOf(find(picture, "a", "")[0])).results)
+		if err != nil {
+			p.Fatal(err)
 		}
-		if x, _ := strconv.ParseFloat(strings.Trim(attribute(point, "style"), "-x:%"), 64); math.Abs(x-want) > 1 {
-			p.Errorf("%s with an outage of %s is at %v%% of the axis, want %.0f%%", row.Target, outage, x, want)
+		served := in.Results.Faults[0].Served
+		for i, fractions := range [][]*float64{{served.Reads.Hit, served.Writes.Hit}, {served.Reads.Others, served.Writes.Others}} {
+			shown := textOf(find(picture, "div", "side")[i])
+			for kind, fraction := range fractions {
+				if fraction != nil && !strings.Contains(shown, []string{"reads", "writes"}[kind]+harness.Percent(*fraction)) {
+					p.Errorf("the picture of %s says %q, but its run has %.3f", row.Target, shown, *fraction)
+				}
+			}
 		}
 	}
 }
 
-// checkSentences checks that the headline and the sentence about each product follow from the table.
+// checkSentences checks that the headline, the sentence about each product and the recommendations follow from the table.
 func (p *galleryPage) checkSentences() {
 	isInTime := func(row shownRow) bool {
 		ms := millisecondsIn(row.metric("write outage"))
 		return !math.IsInf(ms, 1) && (p.MaxOutageMS == 0 || ms <= p.MaxOutageMS)
 	}
-	sentences := find(find(p.root, "ul", "choices")[0], "li", "")
-	var recommended, outages []string
+	headline := textOf(find(p.root, "h1", "")[0])
+	sentences := find(p.root, "p", "choice")
+	var recommended []string
 	for i, settings := range p.products() {
 		sentence := textOf(sentences[i])
 		p.checkCitations(sentences[i], settings)
 
 		correct := slices.DeleteFunc(slices.Clone(settings), func(row shownRow) bool { return row.verdict != "Correct" })
 		if len(correct) == 0 {
-			if strings.Contains(strings.Replace(sentence, "no setting was correct", "", 1), "was correct") {
-				p.Errorf("no setting is correct, but the page says: %s", sentence)
-			}
+			continue
+		}
+		cheapest := correct[max(slices.IndexFunc(correct, isInTime), 0)]
+		if !strings.HasPrefix(sentence, cheapest.Target+" gave up ") || !strings.Contains(sentence, "takes "+cheapest.metric("write latency")) {
+			p.Errorf("the cheapest correct setting is %s, but the page says: %s", cheapest.Target, sentence)
+		}
+		if !isInTime(cheapest) {
 			continue
 		}
 
-		cheapest := correct[max(slices.IndexFunc(correct, isInTime), 0)]
-		lead := cheapest.Target + " was correct"
-		if len(settings) > 1 {
-			lead = cheapest.Product + ": use " + cheapest.Target + ". It was correct"
-			lead = strings.Replace(lead, "use "+cheapest.Product+".", "use the default.", 1)
+		if !strings.Contains(headline, cheapest.Target+" ") || !strings.Contains(headline, cheapest.metric("write outage")) {
+			p.Errorf("the headline lacks %s or its outage: %s", cheapest.Target, headline)
 		}
-		if want := lead + ", with a write latency of " + cheapest.metric("write latency"); !strings.HasPrefix(sentence, want) {
-			p.Errorf("the page says %q, want %q", sentence, want)
-		}
-		if isInTime(cheapest) {
-			recommended = append(recommended, regexp.QuoteMeta(cheapest.Target))
-			outages = append(outages, regexp.QuoteMeta(cheapest.metric("write outage")))
+		if len(cheapest.Search.Passed) >= 30 {
+			recommended = append(recommended, cheapest.Target+" recommended")
 		}
 	}
 
-	const separator = `(, | and | or )`
-	want := `, (no setting was correct|the closest is )`
-	if len(recommended) > 0 {
-		want = `, (choose )?` + strings.Join(recommended, separator) + `(: it|: they)? (was|were) correct, with (a write outage|write outages) of ` +
-			strings.Join(outages, separator) + `[.;]`
+	var shown []string
+	for _, title := range find(p.root, "h3", "") {
+		if strings.HasSuffix(textOf(title), " recommended") {
+			shown = append(shown, textOf(title))
+		}
 	}
-	if headline := textOf(find(p.root, "h1", "")[0]); !regexp.MustCompile(want).MatchString(headline) {
-		p.Errorf("the headline is %q, want %#q", headline, want)
+	if !slices.Equal(shown, recommended) || len(recommended) == 0 && strings.Contains(headline, "choose") {
+		p.Errorf("the page has %q under the headline %q, want %q", shown, headline, recommended)
 	}
 }
 
-// checkCitations checks that each number in the sentence about a product is in one of its rows, with the same link.
+// checkCitations checks that each number in the sentences about a product is in one of its rows, with the same run.
 func (p *galleryPage) checkCitations(sentence *html.Node, settings []shownRow) {
 	var inRows []string
 	for _, row := range settings {
 		for _, link := range find(row.cells["partition"].Parent, "a", "") {
-			inRows = append(inRows, textOf(link)+" "+attribute(link, "href"))
+			inRows = append(inRows, textOf(link)+" "+runOf(link))
 		}
 	}
 	for _, link := range find(sentence, "a", "") {
-		cited := textOf(link) + " " + attribute(link, "href")
-		if !slices.Contains(inRows, cited) && !slices.Contains(inRows, cited+"#metrics") {
+		if cited := textOf(link) + " " + runOf(link); !slices.Contains(inRows, cited) {
 			p.Errorf("%q cites %s, which the table does not", textOf(sentence), cited)
 		}
 	}

@@ -2,14 +2,17 @@ package main
 
 import (
 	"cmp"
-	"fmt"
 	"html/template"
 	"io/fs"
+	"net/url"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/net/html"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
@@ -31,10 +34,7 @@ var recordedComparisons = []struct{ name, title string }{
 // The files in the directory of each.
 const comparisonFile, comparisonPage = "comparison.json", "compare.html"
 
-type indexLink struct {
-	Text, Href string
-	Logs       []indexLink
-}
+type indexLink struct{ Text, Href string }
 
 type indexedComparison struct {
 	report.Comparison
@@ -60,22 +60,22 @@ func reopenComparison(t *testing.T, name, title string) indexedComparison {
 	c.Page = path.Join(dir, comparisonPage)
 	expectGalleryFile(t, c.Page, capsizetest.ReadFile(t, rebuilt))
 
-	for _, row := range readStoredComparison(t, name).Targets {
+	for _, row := range readComparisonFile(t, name).Targets {
 		for _, run := range row.Runs {
-			text := fmt.Sprintf("%s, with %s (seed %d)", row.Target, cmp.Or(run.Trial, "a partition"), run.results.Seed)
-			c.Runs = append(c.Runs, runLink(text, path.Join(dir, run.Dir)))
+			if run.Dir != "" {
+				c.Runs = append(c.Runs, indexLink{row.Target + ", with " + cmp.Or(run.Trial, "a partition"), runAddress(path.Join(dir, run.Dir))})
+			}
 		}
 	}
 	return c
 }
 
-func runLink(text, dir string) indexLink {
-	logs, _ := fs.Glob(os.DirFS(gallery), dir+"/nodes/*/*.log*") // the pattern is valid
-	run := indexLink{Text: text, Href: path.Join(dir, store.ReportFile)}
-	for _, log := range logs {
-		run.Logs = append(run.Logs, indexLink{Text: strings.TrimPrefix(log, dir+"/nodes/"), Href: log})
+// runAddress returns the page of a run if the gallery has it, and otherwise its archive.
+func runAddress(dir string) string {
+	if _, err := os.Stat(path.Join(gallery, dir)); err != nil {
+		return dir + store.ArchiveSuffix
 	}
-	return run
+	return path.Join(dir, store.ReportFile)
 }
 
 // expectGalleryFile checks a generated file, or with -update, writes it.
@@ -117,4 +117,29 @@ func TestManualPagesOfTheGallery(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectGalleryFile(t, "index.html", page.String())
+}
+
+func TestNoLinkOfTheGalleryIsDead(t *testing.T) {
+	testtier.Checkout(t, root)
+	pages, _ := fs.Glob(os.DirFS(gallery), "compared/*/"+comparisonPage) // the patterns are valid
+	ofRuns, _ := fs.Glob(os.DirFS(gallery), "compared/*/*/"+store.ReportFile)
+	for _, page := range slices.Concat(pages, ofRuns, []string{"index.html"}) {
+		parsed, err := html.Parse(strings.NewReader(capsizetest.ReadFile(t, path.Join(gallery, page))))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, link := range find(parsed, "a", "") {
+			address, err := url.Parse(attribute(link, "href"))
+			switch {
+			case err != nil:
+				t.Errorf("%s: %v", page, err)
+			case strings.Contains(address.Path, "capsize-dev"):
+				t.Errorf("%s links to %s, which a clone may not match", page, address)
+			case address.Host == "" && address.Path != "":
+				if _, err := os.Stat(path.Join(gallery, path.Dir(page), address.Path)); err != nil {
+					t.Errorf("%s: %v", page, err)
+				}
+			}
+		}
+	}
 }
