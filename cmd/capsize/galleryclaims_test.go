@@ -274,7 +274,7 @@ func wantedCell(row *storedRow, column string) string {
 		return fmt.Sprintf(`^✗ .* in %d of %s($|; no writes)`, violations, harness.Counted(violations+passes, "run"))
 	case passes == 0 && column == "search":
 		return `^(– not needed|– not tested|\? inconclusive)`
-	case !slices.ContainsFunc(row.Runs, func(run *storedRun) bool { return run.Trial == trialOfColumn[column] }):
+	case passes == 0 && !slices.ContainsFunc(row.Runs, func(run *storedRun) bool { return run.Trial == trialOfColumn[column] }):
 		return `^– not tested`
 	case passes == 0:
 		return `^\? inconclusive`

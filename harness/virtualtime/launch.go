@@ -200,7 +200,10 @@ func (l launcher) start(ctx context.Context, due []byte, run runFunc) (int, erro
 	if err != nil {
 		return 0, err
 	}
-	defer func() { _ = input.Close() }()
+	defer func() {
+		_ = input.Close()
+		_ = os.Remove(input.Name())
+	}()
 	output, err := os.Create(folder.Path(outputFile))
 	if err != nil {
 		return 0, err
@@ -302,14 +305,15 @@ func empty(folder store.Folder) error {
 	return err
 }
 
-// inputFile returns an open file without a name.
+// inputFile returns an open file. It has no name, except on Windows, where the caller must remove it after closing it.
 func inputFile(folder store.Folder, text []byte) (*os.File, error) {
 	const name = "input"
 	if err := os.WriteFile(folder.Path(name), text, 0o600); err != nil {
 		return nil, err
 	}
 	file, err := os.Open(folder.Path(name))
-	return file, errors.Join(err, os.Remove(folder.Path(name)))
+	_ = os.Remove(folder.Path(name)) // Windows refuses while the file is open
+	return file, err
 }
 
 // outcome returns why a child has not recorded a complete run. It removes the output of one that has.
