@@ -112,19 +112,30 @@ func TestAnAcquireThatIsRefusedIsNoWrite(t *testing.T) {
 	}
 }
 
-func TestAbortsContinueAnOutageButBeginNone(t *testing.T) {
-	for first, wantMS := range map[response]float64{blocks: 30_000, quick: 0} {
-		h := serving([]string{"write"}, func(_, _ string, since time.Duration) response {
-			if since < time.Second {
-				return first
+func TestConflictsContinueAnOutageButBeginNone(t *testing.T) {
+	conflicts := map[string]func(*history.Pair){
+		"an abort": func(p *history.Pair) { p.Aborted = true },
+		"a refused lock": func(p *history.Pair) {
+			p.Outcome = history.OK
+			p.Output = false
+		},
+	}
+	for name, makeConflict := range conflicts {
+		for first, wantMS := range map[response]float64{blocks: 30_000, quick: 0} {
+			h := serving([]string{"write"}, func(_, _ string, since time.Duration) response {
+				if since < time.Second {
+					return first
+				}
+				return rejects
+			})
+			for i := range h.Pairs {
+				if h.Pairs[i].Outcome == history.Fail {
+					makeConflict(&h.Pairs[i])
+				}
 			}
-			return rejects
-		})
-		for i := range h.Pairs {
-			h.Pairs[i].Aborted = h.Pairs[i].Outcome == history.Fail
-		}
-		if got := servedIn(h, threeNodes).Faults[0].Served; math.Abs(*got.StoppedMS-wantMS) > 100 {
-			t.Errorf("after %+v: %s", first, text(got))
+			if got := servedIn(h, threeNodes).Faults[0].Served; math.Abs(*got.StoppedMS-wantMS) > 100 {
+				t.Errorf("%s after %+v: %s", name, first, text(got))
+			}
 		}
 	}
 }

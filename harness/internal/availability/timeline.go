@@ -47,7 +47,12 @@ const Patience = 300 * time.Millisecond
 // ChangedNothing reports whether a node responded to an operation without performing it, as when a lock is held or a transaction
 // conflicts. A node that cannot store anything responds in the same way.
 func ChangedNothing(p *history.Pair) bool {
-	return p.ConditionFailed || p.Aborted || p.Outcome == history.OK && p.Stores() && p.Output == false
+	return p.ConditionFailed || metConflict(p)
+}
+
+// metConflict reports whether a transaction was aborted, or a lock was refused.
+func metConflict(p *history.Pair) bool {
+	return p.Aborted || p.Outcome == history.OK && p.Stores() && p.Output == false
 }
 
 // Run is what a [Timeline] is derived from.
@@ -138,8 +143,8 @@ func HealOf(s history.Strike, loadEnd time.Duration) time.Duration {
 func (b builder) add(n *node, p *history.Pair) {
 	t := &n.tracks[KindOf(p)]
 	next, isSample := b.sampleOf(p)
-	// Transactions that conflict with a stuck commit are aborted at once, for as long as the outage lasts.
-	continuesOutage := p.Aborted && t.latest != nil && t.latest.last == Unserved
+	// An operation that is stuck holds its locks, so those that conflict with it are turned away at once, for as long as the outage lasts.
+	continuesOutage := metConflict(p) && t.latest != nil && t.latest.last == Unserved
 	if !isSample && !continuesOutage {
 		return
 	}
