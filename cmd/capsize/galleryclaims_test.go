@@ -486,6 +486,9 @@ func (p *galleryPage) checkSentences() {
 			p.Errorf("the headline lacks %s or its outage: %s", cheapest.Target, headline)
 		}
 		if len(cheapest.Search.Passed) >= 30 {
+			if cheapest.Search.Image == "" {
+				p.Errorf("the search of %s did not simulate the image that was compared", cheapest.Target)
+			}
 			recommended = append(recommended, cheapest.Target+" recommended")
 		}
 	}

@@ -137,8 +137,13 @@ func (c *Comparison) useClauses(someAreOpen bool) (clauses []string) {
 		}
 	}
 	// What separates these from the chosen ones is the vendor's documentation, and not the runs.
-	for _, t := range c.bestSettings(func(t *Compared) bool { return t.assessed.Verdict.IsKept() && !t.Correct && t.tradeoff.available }) {
-		clauses = append(clauses, t.qualifiedName()+" showed no violation either, but "+t.unpromisedText())
+	unpromised := c.bestSettings(func(t *Compared) bool { return t.assessed.Verdict.IsKept() && !t.Correct && t.tradeoff.available })
+	if len(unpromised) > 0 {
+		reason := "do not promise every required guarantee"
+		if len(unpromised) == 1 {
+			reason = unpromised[0].unpromisedText()
+		}
+		clauses = append(clauses, qualifiedNames(unpromised, " and ")+" showed no violation either, but "+reason)
 	}
 	return clauses
 }

@@ -122,6 +122,9 @@ func (s *setup) furtherRuns(u use) (all []furtherRun) {
 
 	if u.leases {
 		shifted := base
+		if shifted.Rate > 0 { // a lock splits only if it is wanted while a lease is cut short, which is rare at a low rate
+			shifted.Rate = max(shifted.Rate, u.rate)
+		}
 		shifted.Schedule = []nemesis.Line{{At: skewAfter, For: skewFor, Fault: "clock:leader-or-one:+30s"}}
 		shifted.TimeLimit = skewAfter + skewFor + time.Second
 		all = append(all, furtherRun{report.ClockSkew, shifted})
