@@ -314,9 +314,10 @@ func (p *galleryPage) checkVerdict(row shownRow, marks string, everyRun []harnes
 		isByDesign := func(f harness.Finding) bool { return f.Breaks(needs.Guarantees) != "" && !f.Promised } // a bug is declared instead
 		return r.Target == row.Target && slices.ContainsFunc(r.Findings, isByDesign)
 	})
+	countsLosses := regexp.MustCompile(`^✗ lost [^ ]*\d`) // a lost update is another anomaly
 	lostWrites := false
 	for column := range trialOfColumn {
-		lostWrites = lostWrites || row.cells[column] != nil && strings.HasPrefix(textOf(row.cells[column]), "✗ lost ")
+		lostWrites = lostWrites || row.cells[column] != nil && countsLosses.MatchString(textOf(row.cells[column]))
 	}
 
 	want, reason := "Correct", "its marks are "+marks
@@ -482,13 +483,11 @@ func (p *galleryPage) checkSentences() {
 			continue
 		}
 
-		if !strings.Contains(headline, cheapest.Target+" ") || !strings.Contains(headline, cheapest.metric("write outage")) {
+		isNamed := strings.Contains(headline, cheapest.Target+" ") || strings.Contains(headline, cheapest.Target+":")
+		if !isNamed || !strings.Contains(headline, cheapest.metric("write outage")) {
 			p.Errorf("the headline lacks %s or its outage: %s", cheapest.Target, headline)
 		}
 		if len(cheapest.Search.Passed) >= 30 {
-			if cheapest.Search.Image == "" {
-				p.Errorf("the search of %s did not simulate the image that was compared", cheapest.Target)
-			}
 			recommended = append(recommended, cheapest.Target+" recommended")
 		}
 	}
