@@ -41,10 +41,7 @@ type storedComparison struct {
 type storedRow struct {
 	Target, Product string
 	Runs            []*storedRun
-	Search          struct {
-		Passed, Violated []uint64
-		Image            string
-	}
+	Search          struct{ Passed, Violated []uint64 }
 }
 
 type storedRun struct {
