@@ -470,6 +470,9 @@ func (p *galleryPage) checkSentences() {
 
 		correct := slices.DeleteFunc(slices.Clone(settings), func(row shownRow) bool { return row.verdict != "Correct" })
 		if len(correct) == 0 {
+			if strings.Contains(strings.Replace(sentence, "No setting was correct", "", 1), "was correct") {
+				p.Errorf("no setting is correct, but the page says: %s", sentence)
+			}
 			continue
 		}
 		cheapest := correct[max(slices.IndexFunc(correct, isInTime), 0)]
