@@ -108,7 +108,7 @@ func (c *Comparison) minorityText(targets []*Compared) string {
 	shared, _ := targets[0].kindsOn(hitSide)
 	for _, t := range targets[1:] {
 		down, _ := t.kindsOn(hitSide)
-		shared = slices.DeleteFunc(shared, func(kind string) bool { return !slices.Contains(down, kind) })
+		shared = slices.DeleteFunc(shared, func(kind kindPhrase) bool { return !slices.Contains(down, kind) })
 	}
 	if len(shared) == 0 {
 		return ""

@@ -15,6 +15,7 @@ type screenColumn struct {
 	title   [2]string
 	cell    func(*Compared) string
 	urgency urgency
+	legend  string // explains the cells, if their marks do not
 	trial   *Trial // nil unless the column has the marks of a kind of run
 }
 
@@ -33,24 +34,26 @@ const (
 // screenStripParts is the length of a strip in the table, which shows only the time of the fault.
 const screenStripParts = 6
 
-const stripsTitle, verdictTitle = "reads  writes", "verdict"
-
 func (c *Comparison) screenColumns() (all []screenColumn) {
 	for of, urgency := range [...]urgency{hitSide: essential, otherSide: ofOtherSide} {
 		hasClients := func(t *Compared) bool { return t.whyNoStrips(side(of)) == "" }
 		if slices.ContainsFunc(c.Targets, hasClients) {
 			cell := func(t *Compared) string { return t.screenStrips(side(of)) }
-			all = append(all, screenColumn{title: [2]string{c.terms().Sides[of], stripsTitle}, cell: cell, urgency: urgency})
+			title := [2]string{c.terms().Sides[of], "reads  writes"}
+			all = append(all, screenColumn{title: title, cell: cell, urgency: urgency, legend: stripLegend})
 		}
 	}
 
-	for _, column := range c.metricColumns() {
-		urgency := essential
-		if column.metric == metricWriteLatency {
-			urgency = ofLatency
+	for _, measured := range c.metricColumns() {
+		cell := func(t *Compared) string { return cmp.Or(t.Metrics[measured.metric].Text, "–") }
+		column := screenColumn{title: twoLines(measured.title), cell: cell}
+		if measured.metric == metricWriteLatency {
+			column.urgency = ofLatency
+			if c.noiseText() != "" {
+				column.legend = "some latencies differ only by noise"
+			}
 		}
-		cell := func(t *Compared) string { return cmp.Or(t.Metrics[column.metric].Text, "–") }
-		all = append(all, screenColumn{title: twoLines(column.title), cell: cell, urgency: urgency})
+		all = append(all, column)
 	}
 
 	hasFurtherRuns := slices.ContainsFunc(c.columns(), func(trial Trial) bool { return trial != ownFaults && trial != Swarm })
@@ -65,10 +68,16 @@ func (c *Comparison) screenColumns() (all []screenColumn) {
 			column.urgency = ofSearch
 		case correctness.Kind(trial).IsLasting():
 			column.urgency = ofLastingFault
+			column.legend = "lasting faults: time without writes"
 		}
 		all = append(all, column)
 	}
-	return append(all, screenColumn{title: [2]string{"", verdictTitle}, cell: (*Compared).briefVerdict})
+
+	verdict := screenColumn{title: [2]string{"", "verdict"}, cell: (*Compared).briefVerdict}
+	if slices.ContainsFunc(c.Targets, (*Compared).isKeptDespiteBugs) {
+		verdict.legend = "* has known bugs"
+	}
+	return append(all, verdict)
 }
 
 func twoLines(title string) [2]string {
@@ -171,16 +180,10 @@ func (c *Comparison) printColumns(p *printer, columns []screenColumn) {
 		head[0] = append(head[0], column.title[0])
 		head[1] = append(head[1], column.title[1])
 		switch {
-		case column.urgency == ofLastingFault:
-			legends = append(legends, "lasting faults: time without writes")
+		case column.legend != "":
+			legends = append(legends, column.legend)
 		case column.trial != nil:
 			marked = append(marked, *column.trial)
-		case column.title[1] == stripsTitle:
-			legends = append(legends, stripLegend)
-		case column.urgency == ofLatency && c.noiseText() != "":
-			legends = append(legends, "some latencies differ only by noise")
-		case column.title[1] == verdictTitle && slices.ContainsFunc(c.Targets, (*Compared).isKeptDespiteBugs):
-			legends = append(legends, "* has known bugs")
 		}
 	}
 

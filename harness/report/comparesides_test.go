@@ -201,6 +201,22 @@ func TestALastingFaultHasAColumnButDoesNotChangeTheVerdict(t *testing.T) {
 	}
 }
 
+func TestARepeatDoesNotHideTheLongOutageOfAnInconclusiveRun(t *testing.T) {
+	stopped := partitioned(minority{}, 30*time.Second, 30*time.Second, time.Millisecond)
+	stopped.Folder = "stopped"
+	stopped.Results.Verdict = harness.Unknown
+	repeat := partitioned(minority{}, 30*time.Second, 2*time.Second, time.Millisecond)
+	repeat.Folder = "repeat"
+
+	target := searched(targetWith("kv", usualPartition(minority{})))
+	target.AddTrial(PartialPartition, stopped)
+	target.AddTrial(PartialPartition, repeat)
+	markdown := forms(t, &Comparison{Targets: []*Compared{target}, For: "queues", Require: "linearizable"})["markdown"]
+	if got := target.Metrics["partial_partition_outage"]; got.Folder != "stopped" || !strings.Contains(markdown, "| △ &gt;30 s (until healed) |") {
+		t.Errorf("the metric is %+v, and the page: %s", got, markdown)
+	}
+}
+
 func TestARecommendationNeedsThirtySimulatedRuns(t *testing.T) {
 	for passed, want := range map[int]struct{ answer, cell string }{
 		0:  {"kv was correct, with a write outage of 1.0 s, but was not searched.", "– not tested"},
@@ -217,6 +233,26 @@ func TestARecommendationNeedsThirtySimulatedRuns(t *testing.T) {
 		}
 		if isEnough := passed == 30; c.Choices[0].Recommended != isEnough || strings.Contains(page, ">recommended<") != isEnough {
 			t.Errorf("after %d runs: %+v", passed, c.Choices[0])
+		}
+	}
+}
+
+func TestSettingsWithoutAPromiseAreNamedBesideTheChoice(t *testing.T) {
+	for names, want := range map[string]string{
+		"a":   "a showed no violation either, but does not promise the linearizable guarantee.",
+		"a b": "a and b showed no violation either, but do not promise every required guarantee.",
+	} {
+		c := &Comparison{Targets: []*Compared{searched(targetWith("kv", usualPartition(minority{})))}, For: "locks", Require: "linearizable"}
+		for name := range strings.FieldsSeq(names) {
+			in := usualPartition(minority{})
+			in.Info.Promises = nil
+			in.Results.Promises = nil
+			c.Targets = append(c.Targets, searched(targetWith(name, in)))
+		}
+		c.Finish()
+
+		if want = "For locks, choose kv: it was correct, with a write outage of 1.0 s; " + want; c.Answer != want {
+			t.Errorf("got %q, want %q", c.Answer, want)
 		}
 	}
 }

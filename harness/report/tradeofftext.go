@@ -112,7 +112,7 @@ func (c *Comparison) balanceOf(t *Compared) (gaveUp, kept []citedText) {
 
 	terms := c.terms()
 	down, up := t.kindsOn(hitSide)
-	var othersDown, othersUp []string
+	var othersDown, othersUp []kindPhrase
 	if math.IsInf(t.Metrics[metricOutage].value, 1) {
 		othersDown, othersUp = t.kindsOn(otherSide)
 	}
@@ -131,39 +131,47 @@ func (c *Compared) serves(of side, kind availability.Kind) bool {
 // negligible is the fraction of a fault that a sentence about a side need not mention.
 const negligible = 0.1
 
-// kindsOn names the kinds that a side did not serve, and those that it did. A kind that was not tried is in neither list.
-func (c *Compared) kindsOn(of side) (down, up []string) {
+// kindPhrase stands for the reads or the writes of a side in a sentence.
+type kindPhrase struct {
+	kind      availability.Kind
+	isPartial bool // the sentence is true of only most of them
+}
+
+// kindsOn returns the kinds that a side did not serve, and those that it did. A kind that was not tried is in neither list.
+func (c *Compared) kindsOn(of side) (down, up []kindPhrase) {
 	for _, kind := range availability.Kinds {
 		served, wasTried := c.Metrics[servedMetrics[of][kind]]
-		name := kindNames[kind]
-		if served.value > negligible && served.value < 1-negligible {
-			name = "most " + name
-		}
+		phrase := kindPhrase{kind: kind, isPartial: served.value > negligible && served.value < 1-negligible}
 		switch {
 		case !wasTried:
 		case c.serves(of, kind):
-			up = append(up, name)
+			up = append(up, phrase)
 		default:
-			down = append(down, name)
+			down = append(down, phrase)
 		}
 	}
 	return down, up
 }
 
-// kindList joins the names of kinds, so that "most" does not seem to apply to both.
-func kindList(kinds []string) string {
-	if len(kinds) == 2 && strings.HasPrefix(kinds[0], "most ") && !strings.HasPrefix(kinds[1], "most ") {
-		return kinds[1] + " and " + kinds[0]
+// kindList names the partial kinds last, so that "most" does not seem to apply to both.
+func kindList(kinds []kindPhrase) string {
+	var whole, partial []string
+	for _, k := range kinds {
+		if k.isPartial {
+			partial = append(partial, "most "+kindNames[k.kind])
+		} else {
+			whole = append(whole, kindNames[k.kind])
+		}
 	}
-	return prose.And(kinds)
+	return prose.And(append(whole, partial...))
 }
 
 // onSides returns phrases such as "reads and writes on the minority side".
-func (terms faultTerms) onSides(hit, others []string) (phrases []citedText) {
+func (terms faultTerms) onSides(hit, others []kindPhrase) (phrases []citedText) {
 	if len(hit) > 0 && slices.Equal(hit, others) {
 		return []citedText{uncited(kindList(hit) + " on both sides")}
 	}
-	for of, kinds := range [...][]string{hitSide: hit, otherSide: others} {
+	for of, kinds := range [...][]kindPhrase{hitSide: hit, otherSide: others} {
 		if len(kinds) > 0 {
 			phrases = append(phrases, uncited(kindList(kinds)+" on the "+terms.Sides[of]))
 		}

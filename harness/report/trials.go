@@ -73,13 +73,17 @@ type trialResult struct {
 	folder      string
 	anomaly     *correctness.Anomaly // the worst that violates a requirement or a promise, or loses data; nil if there is none
 
-	outage        Reading // zero unless the run is conclusive and one of trialOutages
+	outage        Reading // zero unless the run is one of trialOutages, and is conclusive or has a long outage
 	hasLongOutage bool
 }
 
-// trialOf returns the run that the cell of a kind links to, or the zero value.
+// trialOf returns the run that the cell of a kind links to, or the zero value. A long outage leaves few operations to check, and so tends to
+// make its run inconclusive. That run comes first, or a repeat without the outage would hide it.
 func (c *Compared) trialOf(kind Trial) trialResult {
-	at := slices.IndexFunc(c.trials, func(t trialResult) bool { return t.kind == kind && t.folder == c.cellOf(kind).Folder })
+	at := slices.IndexFunc(c.trials, func(t trialResult) bool { return t.kind == kind && t.hasLongOutage })
+	if at < 0 {
+		at = slices.IndexFunc(c.trials, func(t trialResult) bool { return t.kind == kind && t.folder == c.cellOf(kind).Folder })
+	}
 	if at < 0 {
 		return trialResult{}
 	}
@@ -106,9 +110,9 @@ func (c *Compared) AddTrial(kind Trial, in Input) {
 		c.Rate = throughput(in)
 	}
 
-	if metric, measuresOutage := trialOutages[kind]; measuresOutage && correctness.IsConclusive(r) {
+	result.hasLongOutage = r.LongOutage != nil && correctness.Kind(kind).IsLasting()
+	if metric, measuresOutage := trialOutages[kind]; measuresOutage && (correctness.IsConclusive(r) || result.hasLongOutage) {
 		result.outage = metricsOf(in)[metric.ofRun]
-		result.hasLongOutage = r.LongOutage != nil && correctness.Kind(kind).IsLasting()
 	}
 
 	_, countsLosses := lostReading(in)

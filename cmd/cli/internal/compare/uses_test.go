@@ -65,6 +65,16 @@ func TestALastingFaultOutlastsAFailover(t *testing.T) {
 	}
 }
 
+func TestClockSkewHasAtLeastTheRateOfTheUse(t *testing.T) {
+	for given, want := range map[float64]float64{50: 100, 300: 300} {
+		_, trials := trialsOf(t, "etcd", Options{Use: useNamed("locks"), Conditions: plans.Plan{Rate: given}})
+		skewed := trials[slices.IndexFunc(trials, func(t *trial) bool { return t.kind == report.ClockSkew })]
+		if skewed.plan.Rate != want || trials[0].plan.Rate != given {
+			t.Errorf("with --rate %v, clock skew has the rate %v, and the partition %v", given, skewed.plan.Rate, trials[0].plan.Rate)
+		}
+	}
+}
+
 func TestTheRunWithTheVendorsTimeoutsIsLongEnoughForThem(t *testing.T) {
 	m, trials := trialsOf(t, "zookeeper/sync-read etcd/serializable", Options{})
 	vendor, differs, err := m.vendorSetup(trials[0].setup)
