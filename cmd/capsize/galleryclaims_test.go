@@ -41,7 +41,10 @@ type storedComparison struct {
 type storedRow struct {
 	Target, Product string
 	Runs            []*storedRun
-	Search          struct{ Passed, Violated []uint64 }
+	Search          struct {
+		Passed, Violated []uint64
+		Image            string
+	}
 }
 
 type storedRun struct {
@@ -278,8 +281,10 @@ func wantedCell(row *storedRow, column string) string {
 	case column == "search" && passes < 30:
 		return `^~ hardly searched ` + harness.Counted(passes, "run")
 	case column == "hung disk" || column == "partial partition":
-		if passed.LongOutage != nil {
+		hasLongOutage := func(run *storedRun) bool { return run.Trial == trialOfColumn[column] && run.results.LongOutage != nil }
+		if at := slices.IndexFunc(row.Runs, hasLongOutage); at >= 0 {
 			mark = "△"
+			passed = row.Runs[at].results
 		}
 		return `^` + mark + ` >?` + outageText(*passed.Faults[0].Served.StoppedMS) + ` `
 	case column == "search":
@@ -464,6 +469,7 @@ func (p *galleryPage) checkSentences() {
 	headline := textOf(find(p.root, "h1", "")[0])
 	sentences := find(p.root, "p", "choice")
 	var recommended []string
+	var chosen []shownRow
 	for i, settings := range p.products() {
 		sentence := textOf(sentences[i])
 		p.checkCitations(sentences[i], settings)
@@ -483,14 +489,15 @@ func (p *galleryPage) checkSentences() {
 			continue
 		}
 
-		isNamed := strings.Contains(headline, cheapest.Target+" ") || strings.Contains(headline, cheapest.Target+":")
-		if !isNamed || !strings.Contains(headline, cheapest.metric("write outage")) {
-			p.Errorf("the headline lacks %s or its outage: %s", cheapest.Target, headline)
-		}
+		chosen = append(chosen, cheapest)
 		if len(cheapest.Search.Passed) >= 30 {
 			recommended = append(recommended, cheapest.Target+" recommended")
+			if cheapest.Search.Image == "" {
+				p.Errorf("%s is recommended, but its search did not simulate its image", cheapest.Target)
+			}
 		}
 	}
+	p.checkHeadline(headline, chosen)
 
 	var shown []string
 	for _, title := range find(p.root, "h3", "") {
@@ -500,6 +507,23 @@ func (p *galleryPage) checkSentences() {
 	}
 	if !slices.Equal(shown, recommended) || len(recommended) == 0 && strings.Contains(headline, "choose") {
 		p.Errorf("the page has %q under the headline %q, want %q", shown, headline, recommended)
+	}
+}
+
+// checkHeadline checks that the headline calls exactly the chosen settings correct, each with its own outage.
+func (p *galleryPage) checkHeadline(headline string, chosen []shownRow) {
+	var names, outages []string
+	for _, row := range chosen {
+		names = append(names, row.Target)
+		outages = append(outages, row.metric("write outage"))
+	}
+
+	unqualified := regexp.MustCompile(` \([^)]*\)`).ReplaceAllString(headline, "")
+	claim := regexp.MustCompile(`^[^,]*, (?:choose )?(.*?)(?:: it|: they)? (?:was|were) correct, with (?:a write outage|write outages) of (.*?)(?:, but |;|\.$)`)
+	separator := regexp.MustCompile(`,? (?:and|or) |, `)
+	parts := claim.FindStringSubmatch(unqualified)
+	if parts == nil || !slices.Equal(separator.Split(parts[1], -1), names) || !slices.Equal(separator.Split(parts[2], -1), outages) {
+		p.Errorf("the headline should call %q correct, with the outages %q: %s", names, outages, headline)
 	}
 }
 

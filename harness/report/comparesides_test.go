@@ -205,6 +205,8 @@ func TestARepeatDoesNotHideTheLongOutageOfAnInconclusiveRun(t *testing.T) {
 	stopped := partitioned(minority{}, 30*time.Second, 30*time.Second, time.Millisecond)
 	stopped.Folder = "stopped"
 	stopped.Results.Verdict = harness.Unknown
+	stopped.Results.Vacuous = true
+	stopped.Results.Coverage = []harness.CoverageRule{{Rule: "a lost write would have been detected"}}
 	repeat := partitioned(minority{}, 30*time.Second, 2*time.Second, time.Millisecond)
 	repeat.Folder = "repeat"
 

@@ -18,7 +18,10 @@ const (
 	maxModuleZip   = 6_000_000
 	maxFile        = 300_000
 	maxGalleryFile = 2_000_000
+	maxGallery     = 20_000_000
 )
+
+const maxGalleryFiles = 1000
 
 const (
 	repositoryRoot = "../../.."
@@ -65,6 +68,19 @@ func TestExecutablesAndLargeFilesAreDetected(t *testing.T) {
 		if checkCommittable(path, content) == nil {
 			t.Errorf("%s was accepted", path)
 		}
+	}
+}
+
+func TestGalleryIsSmall(t *testing.T) {
+	size, files := 0, 0
+	eachTrackedFile(t, func(path string, content []byte) {
+		if strings.HasPrefix(path, galleryDir) {
+			size += len(content)
+			files++
+		}
+	})
+	if size > maxGallery || files > maxGalleryFiles {
+		t.Errorf("the gallery has %d bytes in %d files, and the limits are %d and %d", size, files, maxGallery, maxGalleryFiles)
 	}
 }
 
