@@ -13,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/projectdir"
 )
 
 // repository is the directory whose files a project may use.
@@ -35,35 +36,19 @@ func repositoryOf(file string) (repository, error) {
 		return repository{}, err
 	}
 
-	home, _ := os.UserHomeDir() // a repository of dotfiles is not the project's
-	for root := real; root != home && root != filepath.Dir(root); root = filepath.Dir(root) {
-		if _, err := os.Lstat(filepath.Join(root, ".git")); err == nil {
-			return repository{root: root, projectDir: dir}, nil
-		}
+	if root, found := projectdir.Repository(real); found {
+		return repository{root: root, projectDir: dir}, nil
 	}
 	return repository{root: real, projectDir: dir}, nil
 }
 
 // resolve returns an absolute path without its links, or an error if it leads out of the repository. The file need not exist.
 func (r repository) resolve(name string) (string, error) {
-	real := followLinks(name)
-	relative, err := filepath.Rel(r.root, real)
-	if err != nil || !filepath.IsLocal(relative) {
+	real := projectdir.Resolve(name)
+	if !projectdir.Contains(r.root, real) {
 		return "", fmt.Errorf("%s is outside the repository", shortPath(name))
 	}
 	return real, nil
-}
-
-// followLinks resolves the links in the part of a path that exists.
-func followLinks(name string) string {
-	if real, err := filepath.EvalSymlinks(name); err == nil {
-		return real
-	}
-	parent := filepath.Dir(name)
-	if parent == name {
-		return name
-	}
-	return filepath.Join(followLinks(parent), filepath.Base(name))
 }
 
 // shortPath returns a path relative to the current directory, if it lies below that.

@@ -137,6 +137,7 @@ func TestAShimIsReplacedByItsProgram(t *testing.T) {
 		root + "/shims/snake":       "#!/bin/sh\nexit 1",
 		root + "/bin/pyenv":         fmt.Sprintf("#!/bin/sh\n[ $1 = which ] && echo %s/bin/$2", installation),
 		installation + "/bin/snake": "#!/bin/sh",
+		installation + "/lib/os":    "",
 		dir + "/client":             "#!/usr/bin/env snake",
 	} {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(script), 0o755)); err != nil {

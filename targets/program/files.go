@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/projectdir"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 
@@ -17,70 +18,88 @@ const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 // named is what commands name of this machine.
 type named struct {
-	files    []string // and folders, by their absolute paths
-	path     string   // the PATH with which a shell finds the same programs as the user
-	relative string   // a file where the user is, which a node does not find by this name; "" if there is none
+	files    []string          // and directories, by their absolute paths
+	path     string            // the PATH with which a shell finds the same programs as the user
+	env      map[string]string // the variables with which interpreters find the same libraries
+	relative string            // a file where the user is, which a node does not find by this name; "" if there is none
+
+	examined map[string]bool     // the files whose needs have been added
+	binDirs  map[string][]string // by a directory of the user's PATH: where the programs that were found in it really are
 }
 
 // namedBy looks for names in the arguments of commands. An argument may be a script, or a flag with its value.
 func namedBy(arguments []string) named {
-	var found named
-	var folders, managed []string
-	addProgram := func(program string) {
-		if behind := behindShim(program); behind != program {
-			managed = append(managed, filepath.Dir(behind))
-			found.share(behind)
-			return
-		}
-		folders = append(folders, filepath.Dir(program))
-		found.share(program)
-	}
-
+	found := named{env: map[string]string{}, examined: map[string]bool{}, binDirs: map[string][]string{}}
 	for _, argument := range arguments {
 		for _, word := range wordsOf(argument) {
-			info, missing := os.Stat(word)
-			program, notInstalled := exec.LookPath(word)
-			switch {
-			case missing == nil && filepath.IsAbs(word):
-				if (info.IsDir() || info.Mode().IsRegular()) && !strings.HasPrefix(word, hub.Data+"/") {
-					found.share(word)
-				}
-				if shim := shimOfScript(word, info); shim != "" {
-					addProgram(shim)
-				}
-			case notInstalled == nil && filepath.IsAbs(program):
-				addProgram(program)
-			case missing == nil && info.Mode().IsRegular():
-				found.relative = cmp.Or(found.relative, word)
-			}
+			found.addWord(withoutWildcard(word))
 		}
 	}
 
 	var used []string
-	for _, folder := range filepath.SplitList(os.Getenv("PATH")) {
-		if shimPath.MatchString(filepath.Join(folder, "program")) {
-			used = append(used, slices.Compact(slices.Sorted(slices.Values(managed)))...)
-		} else if slices.Contains(folders, filepath.Clean(folder)) {
-			used = append(used, folder)
-		}
+	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
+		used = append(used, found.binDirs[filepath.Clean(dir)]...)
 	}
 	found.path = strings.Join(append(used, usualPath), ":")
 	return found
 }
 
-// share adds a file, and the installation that it cannot run without.
-func (n *named) share(path string) {
+func (n *named) addWord(word string) {
+	info, missing := os.Stat(word)
+	program, notInstalled := exec.LookPath(word)
+	switch {
+	case missing == nil && strings.HasPrefix(word, hub.Data+"/"):
+	case missing == nil && filepath.IsAbs(word) && info.IsDir():
+		n.files = append(n.files, word)
+	case missing == nil && filepath.IsAbs(word) && info.Mode().IsRegular():
+		n.shareFile(word)
+	case notInstalled == nil && filepath.IsAbs(program):
+		n.shareProgram(program)
+	case missing == nil && info.Mode().IsRegular():
+		n.relative = cmp.Or(n.relative, word)
+	}
+}
+
+// shareProgram adds a program, and lets the nodes find it by its name if the user can.
+func (n *named) shareProgram(program string) {
+	real := behindShim(program)
+	if dir := filepath.Dir(program); !slices.Contains(n.binDirs[dir], filepath.Dir(real)) {
+		n.binDirs[dir] = append(n.binDirs[dir], filepath.Dir(real))
+	}
+	n.shareFile(real)
+}
+
+// shareFile adds a file, and what it cannot run without.
+func (n *named) shareFile(path string) {
+	if n.examined[path] {
+		return
+	}
+	n.examined[path] = true
 	n.files = append(n.files, path)
-	if installation := installationOf(path); installation != "" {
-		n.files = append(n.files, installation)
+
+	switch l := languageRunBy(path); {
+	case l != nil:
+		n.shareInterpreter(path, l)
+	case isCode(path):
+		n.shareProject(path)
+		n.shareProject(projectdir.Resolve(path))
+		n.shareInstallation(path)
+		for _, interpreter := range interpretersOf(path) {
+			n.shareProgram(interpreter)
+		}
+	default:
+		n.shareInstallation(projectdir.Resolve(path))
 	}
 }
 
 // wordsOf returns the parts of an argument that could be names of files.
 func wordsOf(argument string) []string {
 	_, value, _ := strings.Cut(argument, "=")
-	words := strings.FieldsFunc(argument, func(r rune) bool { return strings.ContainsRune(" \t\n=,:;'\"()<>|&", r) })
-	return slices.Concat([]string{argument, value}, strings.Split(argument, `"`), strings.Split(argument, "'"), words)
+	return slices.Concat([]string{argument, value}, strings.Split(argument, `"`), strings.Split(argument, "'"), splitWords(argument))
+}
+
+func splitWords(script string) []string {
+	return strings.FieldsFunc(script, func(r rune) bool { return strings.ContainsRune(" \t\n=,:;'\"()<>|&", r) })
 }
 
 // filesNamedBy is namedBy for nodes that run no programs of this machine. It looks only at absolute paths, so that a simulation

@@ -86,6 +86,9 @@ func (t *target) remedy(err error, files named) remedy.Text {
 		return remedy.Textf(`correct "ready", which must succeed on every healthy node%s`, orWaitLonger(failure.Unwrap()))
 	case !exited && !mayNeedTime(failure.Unwrap()) && !mentions(log, "no such file") && !errors.As(err, new(formedError)):
 		return t.responseRemedy(response)
+	case exited && !t.isImage() && mentions(log, "no module named", "cannot find module", "cannot find package", "classnotfoundexception"):
+		return remedy.Textf("if the library is installed in your home directory, but outside the project, share it with the nodes using %s",
+			remedy.Set("show", "PATH"))
 	case mentions(log, "no such file"), missingCommand.MatchString(log) && (exited || errors.As(err, new(formedError))):
 		return remedy.Textf("if the missing file is in the host's /home, /root, /run or /tmp, share it with the nodes using %s",
 			remedy.Set("show", "PATH"))

@@ -2,7 +2,6 @@ package program
 
 import (
 	"errors"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,15 +16,8 @@ import (
 // shebangLimit is how much of a script's first line Linux reads.
 const shebangLimit = 256
 
-// firstLine returns the first line of a file, or "" if it cannot be read: a binary need not be readable.
 func firstLine(path string) string {
-	file, err := os.Open(path)
-	if err != nil {
-		return ""
-	}
-	defer func() { _ = file.Close() }()
-	start, _ := io.ReadAll(io.LimitReader(file, shebangLimit))
-	line, _, _ := strings.Cut(string(start), "\n")
+	line, _, _ := strings.Cut(beginningOf(path, shebangLimit), "\n")
 	return line
 }
 

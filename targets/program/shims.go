@@ -2,7 +2,6 @@ package program
 
 import (
 	"context"
-	"io/fs"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -11,23 +10,20 @@ import (
 	"time"
 )
 
-// pyenv, rbenv and their relatives put shims in PATH. A shim runs the manager, which chooses a version by the current directory and
+// pyenv, asdf and their relatives put shims in PATH. A shim runs the manager, which chooses a version by the current directory and
 // the environment. A node has neither, and cannot see the manager, so the choice is made here.
-var (
-	shimPath      = regexp.MustCompile(`^(.*/\.?([a-z]+env))/shims/[^/]+$`)
-	installedPath = regexp.MustCompile(`^.*/\.?[a-z]+env/versions/[^/]+`)
-)
+var shimPath = regexp.MustCompile(`^(.*/\.?([a-z]+env|asdf|mise))/shims/[^/]+$`)
 
 const managerTimeout = 10 * time.Second
 
 // shimTargets caches the results of behindShim, because a manager takes a tenth of a second.
 var shimTargets sync.Map
 
-// behindShim returns the program that a version manager's shim would run. It returns any other path as it is.
+// behindShim returns the program that a version manager's shim or link would run. It returns any other path as it is.
 func behindShim(path string) string {
 	parts := shimPath.FindStringSubmatch(path)
 	if parts == nil {
-		return path
+		return behindLink(path)
 	}
 	if known, found := shimTargets.Load(path); found {
 		return known.(string)
@@ -49,25 +45,16 @@ func behindShim(path string) string {
 	return program
 }
 
-// shimOfScript returns the shim that env would find for the #! line of an executable script, or "".
-func shimOfScript(path string, info fs.FileInfo) string {
-	if !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
-		return ""
+// behindLink returns the interpreter that a link such as ~/.local/bin/python3 leads to. A node would see a copy in place of the link, and
+// the interpreter would look for its libraries there. A virtual environment is shown with its links, and depends on them.
+func behindLink(path string) string {
+	if languageRunBy(path) == nil || !isHidden(path) || isInVirtualEnvironment(path) {
+		return path
 	}
-	match := envShebang.FindStringSubmatch(firstLine(path))
-	if match == nil {
-		return ""
+	for _, step := range linkChain(path) {
+		if filepath.Dir(step) != filepath.Dir(path) {
+			return behindLink(step)
+		}
 	}
-	interpreter, _ := exec.LookPath(match[1])
-	return shimPath.FindString(interpreter)
-}
-
-// installationOf returns the directory of the managed version that a program belongs to, or "". An interpreter needs the libraries
-// in it. The program may be a link, as in a virtual environment.
-func installationOf(program string) string {
-	resolved, err := filepath.EvalSymlinks(program)
-	if err != nil {
-		return ""
-	}
-	return installedPath.FindString(resolved)
+	return path
 }

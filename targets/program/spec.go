@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -136,6 +137,7 @@ func (t *target) processes(m nodes.Member, files named, builtClient string) []no
 // environment returns the variables of every process on a node.
 func (t *target) environment(of placeholders, files named) map[string]string {
 	env := map[string]string{"PATH": files.path, "HOME": hub.Data}
+	maps.Copy(env, files.env)
 	if t.isImage() {
 		clear(env) // the image has its own
 	}

@@ -37,7 +37,7 @@ func (t *target) prepareForSimulation(ctx context.Context, command plans.Command
 	}
 
 	files := namedBy(append(t.arguments(max(t.plan.Nodes, enoughNodes)), program))
-	return lockstep.Supervised(built, harness.Supervision{Program: program, SearchPath: files.path, Shown: files.files})
+	return lockstep.Supervised(built, harness.Supervision{Program: program, SearchPath: files.path, Shown: files.files, Env: files.env})
 }
 
 // simulatedSpec describes the nodes in the virtual runtime.
@@ -51,6 +51,7 @@ func (t *target) simulatedSpec(env harness.Env) nodes.Spec {
 		*command = slices.Concat([]string{e.Supervision.Program}, (*command)[1:])
 		files.files = append(files.files, e.Supervision.Shown...)
 		files.path = e.Supervision.SearchPath
+		files.env = e.Supervision.Env
 		return ""
 	}
 
