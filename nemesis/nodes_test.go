@@ -135,11 +135,11 @@ func TestSqueezeSaysWhatPressed(t *testing.T) {
 		works bool
 	}{
 		{harness.Squeeze{}, "Node n2 was CPU-throttled for a total of 100 ms in 1 scheduler period.", true},
-		{harness.Squeeze{Memory: 64_000_000}, "Node n2 was using 64 MB of its 64 MB memory limit, and hit the limit once.", true},
-		{harness.Squeeze{Memory: 75_000_000}, "Node n2 was using 70 MB of its 75 MB memory limit, and never hit the limit.", true},
-		{harness.Squeeze{Memory: 900_000_000}, "Node n2 was using 70 MB of its 900 MB memory limit, and never hit the limit.", false},
+		{harness.Squeeze{Memory: 64_000_000}, "Node n2 was using 64 MB of its 64 MB memory limit, and hit the limit at least once.", true},
+		{harness.Squeeze{Memory: 75_000_000}, "Node n2 was using 70 MB of its 75 MB memory limit.", true},
+		{harness.Squeeze{Memory: 900_000_000}, "Node n2 was using 70 MB of its 900 MB memory limit.", false},
 		{harness.Squeeze{CPUs: 0.5, Memory: 900_000_000}, "Node n2 was CPU-throttled for a total of 100 ms in 1 scheduler period. " +
-			"Node n2 was using 70 MB of its 900 MB memory limit, and never hit the limit.", true},
+			"Node n2 was using 70 MB of its 900 MB memory limit.", true},
 	} {
 		c := newCluster(3)
 		injection := strike(t, nemesis.Squeeze("n2", test.left), c, 1)

@@ -126,12 +126,11 @@ func (s squeeze) on(ctx context.Context, v victim, before harness.Pressure) (pre
 		failures := max(now.Failures-before.Failures, 0)
 		inForce := now.Limit > 0 && now.Limit <= s.left.Memory
 		pressed = pressed || failures > 0 || inForce && now.Memory >= now.Limit*9/10
-		hit := "never hit the limit"
-		if failures > 0 {
-			hit = "hit the limit " + prose.Times(int(failures))
+		usage := fmt.Sprintf("Node %s was using %s of its %s memory limit", v.Name(), harness.Size(now.Memory), harness.Size(now.Limit))
+		if failures > 0 { // the count is a lower bound, so zero is not reported
+			usage += ", and hit the limit at least " + prose.Times(int(failures))
 		}
-		parts = append(parts, fmt.Sprintf("Node %s was using %s of its %s memory limit, and %s.", v.Name(), harness.Size(now.Memory),
-			harness.Size(now.Limit), hit))
+		parts = append(parts, usage+".")
 	}
 	if end := deathOf(ctx, v); end != "" {
 		parts = append(parts, end)

@@ -20,7 +20,8 @@
 //   - native runs installed servers in Linux namespaces.
 //   - containers runs servers in Docker.
 //   - virtual runs Go services in a deterministic simulation, all in one process.
-//   - internal/lockstep runs unmodified Go servers in that simulation, one process for each node.
+//   - internal/lockstep runs unmodified Go servers in that simulation, one process for each node. Its supervisor runs programs in any
+//     other language there.
 //
 // Package nodes contains what native, containers and lockstep share, including the Spec that describes a cluster. Both simulations use
 // the network in internal/simnet. Package internal/gobuild compiles the servers that are given as Go packages.

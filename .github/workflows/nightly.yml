@@ -16,7 +16,6 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update -qq && sudo apt-get install -qq -y redis-server # for the native runs of published.yaml
       - run: docker build -t capsize-patroni:17 targets/postgres
       - uses: ./.github/actions/nightly
@@ -30,6 +29,33 @@ jobs:
             results/plans/etcd-snapshot.yaml results/plans/nats-crashes.yaml results/plans/nats-failover*.yaml
             results/gallery/*/repro.yaml
           budget: 3h
+  vendor-images: # the tests use the stand-ins of .ci/images, which this runner lacks, so capsize pulls the public images
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [etcd, mariadb, nats-kv, postgres, postgres/patroni, rabbitmq, redis, valkey, zookeeper]
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: go.mod
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: go install ./cmd/capsize
+      - name: Run the image in containers, in simulation, and from capsize's own container
+        run: |
+          # Exit code 6 is an anomaly that the vendor allows.
+          check() { capsize run ${{ matrix.target }} --nemesis kill:one --seed 1 "$@" || [ $? = 6 ]; }
+          check --runtime containers
+          image=$(jq -r 'first(.versions | keys[] | select(startswith("image "))) | ltrimstr("image ")' results/runs/latest/run.json)
+          check --runtime virtual --image "$image"
+          check --runtime containers --in-docker
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: vendor-image-${{ strategy.job-index }}
+          path: results/runs
   tests:
     runs-on: ubuntu-latest
     timeout-minutes: 300

@@ -40,6 +40,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/gcpercent"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/indocker"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/memlimit"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
@@ -74,6 +75,8 @@ type app struct {
 	gate      *trust.Gate
 	records   *records.Library
 	repeater  *repro.Repeater
+	args      []string // the command line
+	inDocker  dockerFlag
 	exit      int // the exit code of a command that returned no error
 }
 
@@ -98,6 +101,15 @@ func Main(ctx context.Context, catalogue Catalogue, args []string) int {
 		}
 		return ExitValid
 	}
+	if indocker.IsEntry() {
+		exit, err := indocker.Enter(args)
+		if err != nil {
+			return a.complain(err)
+		}
+		return exit
+	}
+
+	a.args = args
 	gcpercent.LongHistories()
 	ctx, stop := interruptible(ctx)
 	defer stop()
@@ -133,14 +145,14 @@ func (a *app) root() *cobra.Command {
 		Version:       version().String(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
-		Args: func(c *cobra.Command, args []string) error {
+		Args:          cobra.ArbitraryArgs, // they may be a command for --in-docker
+		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
 				return advice.Refuse("unknown command %q%s", args[0], harness.DidYouMean(args[0], commandNames(c))).
 					Tryf("%s lists the commands", cmdline.New("help", "commands"))
 			}
-			return nil
+			return c.Help()
 		},
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.Flags().Bool("version", false, "print the version of capsize")
@@ -148,11 +160,16 @@ func (a *app) root() *cobra.Command {
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return flagError(c, err) })
 	root.PersistentFlags().StringVar(&a.Color, "color", "auto", "when to use color: auto, always or never")
 	root.PersistentFlags().BoolVarP(&a.Verbose, "verbose", "v", false, "write detailed logs to stderr")
-	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
+	a.inDocker.bind(root.PersistentFlags())
+	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
 		if a.Color != "auto" && a.Color != "always" && a.Color != "never" {
 			return advice.Refuse("invalid --color %q: must be auto, always or never", a.Color)
 		}
-		return fromEnvironment(c)
+		typed := program + a.inDocker.typed() // a variable will also apply to the user's next command
+		if err := fromEnvironment(c); err != nil {
+			return err
+		}
+		return a.moveToDocker(c, args, typed)
 	}
 	for _, readsPlans := range []*cobra.Command{
 		a.runCommand(), a.contractCommand(), a.compareCommand(), a.nightlyCommand(), a.reproCommand(), a.shrinkCommand(), a.exportCommand(),

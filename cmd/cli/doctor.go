@@ -2,33 +2,27 @@ package cli
 
 import (
 	"context"
-	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/doctor"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 func (a *app) doctorCommand() *cobra.Command {
 	var o output
 	c := &cobra.Command{
 		Use:   "doctor",
-		Short: "check which capsize features work on this host",
-		Long: `doctor checks whether capsize can run tests on this machine. It verifies that
-the output directory is writable and that the loopback interface works. Next,
-doctor starts, pauses, resumes and kills a node that runs as a local process. It
-then starts one node in Linux namespaces and another in Docker, and injects each
-kind of network, process and disk fault into both. doctor also checks whether Go
-servers and other programs can be simulated. The output shows the result of each
-check, with advice for the checks that failed.
+		Short: "check what capsize can do on this host, and how to fix the rest",
+		Long: `doctor says whether you can test your own system, reproduce a bug and choose a
+datastore on this machine. For each use that does not work, it names the fix.
 
-The exit code is 0 if runs will work on this machine, and 4 if they will not.
-Namespaces and Docker are optional, because the raft and lww targets run as
-local processes.`,
+To find out, doctor starts a node as a local process, in Linux namespaces and in
+Docker, and injects each kind of network, process and disk fault. It also checks
+whether Go servers and other programs can be simulated. It pulls no image.
+
+The exit code is 4 if not even the embedded targets raft and lww can run, and
+otherwise 0.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.doctor(c.Context(), o) },
 	}
@@ -37,25 +31,13 @@ local processes.`,
 }
 
 func (a *app) doctor(ctx context.Context, o output) error {
-	sick := false
-	for _, f := range doctor.Examine(ctx, a.runner.Parts, o.out, a.Logger()) {
-		glyph, detail := "✓", f.Detail
-		if f.Err != nil {
-			glyph, detail = "✗", a.Render(remedy.Describe(f.Err))
-			if f.Minor {
-				glyph = "!"
-			}
-			sick = sick || !f.Minor
-		}
-		fmt.Fprintf(a.Stdout, "%s %-10s %s\n", glyph, f.What, strings.ReplaceAll(detail, "\n", "\n  "))
-		if f.Err != nil && len(f.Advice) > 0 {
-			fmt.Fprintf(a.Stdout, "  do         %s\n", a.Render(f.Advice))
-		}
+	found := doctor.Examine(ctx, a.runner.Parts, o.out, a.Logger())
+	if ctx.Err() != nil {
+		return ctx.Err()
 	}
-	if sick {
+	found.Print(a.Console)
+	if _, isFatal := found.Fatal(); isFatal {
 		a.exit = ExitEnvironment
-		return nil
 	}
-	fmt.Fprintf(a.Stdout, "\nRuns will work on this host. Next:  %s\n", cmdline.New("demo").Typed())
 	return nil
 }

@@ -63,7 +63,7 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 		err = a.writeTo(ctx, e.file, func(w io.Writer) error { _, err := w.Write(text); return err })
 	}
 	if err == nil && e.file != "" {
-		fmt.Fprintf(a.Stderr, "wrote %s\n  do     %s\n", e.file, gotest.Command(e.file, gotest.Name(s.Want.Anomaly)))
+		fmt.Fprintf(a.Stderr, "wrote %s\n  do     %s\n", e.file, cmdline.Foreign(gotest.Command(e.file, gotest.Name(s.Want.Anomaly))))
 	}
 	return err
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
@@ -168,7 +169,8 @@ func (l launcher) record(ctx context.Context) (inexact, err error) {
 		return inexact, nil
 	}
 	if len(due) > 0 {
-		return nil, advice.Refuse("a fault that starts before an event needs a deterministic simulation, which this machine cannot provide: %w", inexact)
+		return nil, advice.Refuse("a fault that starts before an event needs a deterministic simulation, which this machine cannot provide: %w", inexact).
+			Tryf("%s", remedy.UseLinux())
 	}
 	_, err = l.start(ctx, nil, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
 		cmd.Env = append(environment(l.folder.Dir, l.variables, secrets), "TMP="+l.folder.Path(tempFolder)) // as Windows has it
@@ -208,7 +210,10 @@ func (l launcher) start(ctx context.Context, due []byte, run runFunc) (int, erro
 	if err != nil {
 		return 0, err
 	}
-	defer func() { _ = output.Close() }()
+	defer func() {
+		_ = output.Close()
+		removeIfEmpty(output.Name()) // Windows cannot remove an open file
+	}()
 	held, err := os.Open(folder.Dir)
 	if err != nil {
 		return 0, err
@@ -316,12 +321,12 @@ func inputFile(folder store.Folder, text []byte) (*os.File, error) {
 	return file, err
 }
 
-// outcome returns why a child has not recorded a complete run. It removes the output of one that has.
+// outcome returns why a child has not recorded a complete run.
 func outcome(folder store.Folder, code int, stuck error) error {
 	var info harness.RunInfo
 	err := folder.ReadJSON(store.RunFile, &info)
 	if err == nil && info.Status != "running" {
-		return removeIfEmpty(folder.Path(outputFile))
+		return nil
 	}
 	output, readErr := os.ReadFile(folder.Path(outputFile))
 	switch {
@@ -336,10 +341,8 @@ func outcome(folder store.Folder, code int, stuck error) error {
 	return fmt.Errorf("the simulation process exited with code %d: %s", code, harness.Excerpt(string(output)))
 }
 
-func removeIfEmpty(path string) error {
-	info, err := os.Stat(path)
-	if err != nil || info.Size() > 0 {
-		return err
+func removeIfEmpty(path string) {
+	if info, err := os.Stat(path); err == nil && info.Size() == 0 {
+		_ = os.Remove(path) // an empty file does no harm
 	}
-	return os.Remove(path)
 }

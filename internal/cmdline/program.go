@@ -18,6 +18,8 @@ func Program() string {
 	executable, err := os.Executable()
 	build, known := buildInfo()
 	switch {
+	case IsInDocker():
+		return os.Getenv(HostProgramVariable)
 	case strings.HasSuffix(name, ".test"), strings.HasSuffix(executable, ".test") && name == "capsize": // it has no commands
 		return StoredProgram
 	case err == nil && known && strings.Contains(executable, "go-build") && build.Path != "command-line-arguments":

@@ -20,7 +20,9 @@ import (
 	"golang.org/x/term"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/leftover"
+	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // Find returns the path of Delve. It also looks where "go install" puts it, which is often not in PATH.
@@ -38,10 +40,9 @@ func Find(ctx context.Context) (string, error) {
 			return program, nil
 		}
 	}
-	return "", advice.Error{
-		Err: errors.New("cannot find Delve (dlv), the Go debugger"),
-		Do:  "go install github.com/go-delve/delve/cmd/dlv@latest",
-	}
+
+	install := "go install github.com/go-delve/delve/cmd/dlv@latest"
+	return "", remedy.Verbatim(advice.Error{Err: errors.New("cannot find Delve (dlv), the Go debugger"), Do: cmdline.Foreign(install)})
 }
 
 // goEnv returns a setting of the go command, or "" if there is no such command.

@@ -21,12 +21,14 @@ func TestRefusalNamesTheRemedy(t *testing.T) {
 			"sudo sysctl kernel.unprivileged_userns_clone=1"},
 		{"AppArmor", "proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1\n", false,
 			"sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"},
+		{"AppArmor, permanently", "proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1\n", false,
+			`profile capsize "/usr/bin/capsize" flags=(unconfined) { userns, }`},
 		{"AppArmor and root", "proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1\n", true,
 			"use --runtime containers"},
 		{"a container of Docker", ".dockerenv", "", true,
-			"--security-opt seccomp=unconfined --security-opt systempaths=unconfined"},
+			"--security-opt apparmor=unconfined"},
 		{"a container of Podman", "run/.containerenv", "", false, "--security-opt seccomp=unconfined"},
-		{"something else", "proc/sys/user/max_user_namespaces", "96355\n", false, "use --runtime containers"},
+		{"something else", "proc/sys/user/max_user_namespaces", "96355\n", false, "use --runtime containers, or "},
 	} {
 		t.Run(machine.name, func(t *testing.T) {
 			root, cause := t.TempDir(), syscall.ENOSPC
@@ -37,7 +39,7 @@ func TestRefusalNamesTheRemedy(t *testing.T) {
 			if err := os.WriteFile(file, []byte(machine.content), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			err := explain(cause, root, machine.isRoot)
+			err := host{root: root, isRoot: machine.isRoot, executable: "/usr/bin/capsize"}.explain(cause)
 			for _, part := range []string{cause.Error(), machine.remedy} {
 				if !strings.Contains(err.Error(), part) {
 					t.Errorf("the error is\n%v\nand lacks %q", err, part)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -54,10 +55,7 @@ func removeCluster(ctx context.Context, docker *client.Client, id string) (swept
 	if err != nil {
 		return swept, fmt.Errorf("cannot list the containers of %s: %w", id, err)
 	}
-	var errs []error
-	errs = append(errs, harness.AtOnce(len(made.Items), func(i int) error {
-		return removeContainer(ctx, docker, made.Items[i].ID)
-	}))
+	errs := []error{removeContainers(ctx, docker, made.Items)}
 	swept.Containers = len(made.Items)
 	networks, err := docker.NetworkList(ctx, client.NetworkListOptions{Filters: ofCluster(id)})
 	errs = append(errs, err)
@@ -73,6 +71,25 @@ func removeCluster(ctx context.Context, docker *client.Client, id string) (swept
 		swept.Volumes++
 	}
 	return swept, errors.Join(errs...)
+}
+
+// removeContainers removes the dependent containers first, because Podman keeps a container for as long as another uses its namespaces.
+func removeContainers(ctx context.Context, docker *client.Client, all []container.Summary) (err error) {
+	var surveyors, processes, sandboxes []string
+	for _, c := range all {
+		switch c.Labels[labelRole] {
+		case roleSurveyor:
+			surveyors = append(surveyors, c.ID)
+		case roleSandbox, roleDisk:
+			sandboxes = append(sandboxes, c.ID)
+		default:
+			processes = append(processes, c.ID)
+		}
+	}
+	for _, ids := range [][]string{surveyors, processes, sandboxes} {
+		err = errors.Join(err, harness.AtOnce(len(ids), func(i int) error { return removeContainer(ctx, docker, ids[i]) }))
+	}
+	return err
 }
 
 // removeContainer removes a container in any state.

@@ -51,9 +51,10 @@ func (d *docker) makeDisks(ctx context.Context) error {
 		return nil
 	})
 	if why := cmp.Or(failed...); why != nil {
-		d.cannotForget = advice.Error{Err: fmt.Errorf("this Docker engine cannot simulate power loss or a hanging disk: %w", why)}.
-			Tryf("load the fuse kernel module on the Docker host, or install the server and use %s",
-				remedy.Set("runtime", "native"))
+		d.cannotForget = advice.Error{
+			Err: fmt.Errorf("this Docker engine cannot simulate power loss or a hanging disk: %w", why),
+			Why: "that needs the fuse kernel module, and mount propagation between containers, which Docker Desktop may lack",
+		}.Tryf("use %s, which needs no propagation; on a host without namespaces, also %s", remedy.Set("runtime", "native"), remedy.UseLinux())
 		return ctx.Err()
 	}
 	d.hasFUSE = true

@@ -3,21 +3,60 @@ package containers
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"path"
+	"slices"
+	"strings"
 
 	"github.com/containerd/errdefs"
+	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/client"
 	"github.com/moby/sys/user"
 
 	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // This file reads and changes the files of containers, which need not be running.
+
+// writeFiles creates the files of a process. Each is extracted at the mount that holds it, because Podman looks only at the destination
+// of an archive, and would otherwise put the file below the mount.
+func (d *docker) writeFiles(ctx context.Context, id string, mounts []mount.Mount, p nodes.Process) error {
+	for _, name := range slices.Sorted(maps.Keys(p.Files)) {
+		dir := "/"
+		for _, m := range mounts {
+			if strings.HasPrefix(name, m.Target+"/") && len(m.Target) >= len(dir) {
+				dir = m.Target + "/"
+			}
+		}
+		header := &tar.Header{Name: strings.TrimPrefix(name, dir), Mode: int64(cmp.Or(p.FileMode, 0o666)), Size: int64(len(p.Files[name]))}
+		if err := d.extract(ctx, id, dir, header, p.Files[name]); err != nil {
+			return fmt.Errorf("cannot write %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// extract creates one entry in a directory of a container.
+func (d *docker) extract(ctx context.Context, id, dir string, header *tar.Header, content string) error {
+	var archive bytes.Buffer
+	w := tar.NewWriter(&archive)
+	if err := w.WriteHeader(header); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, content)
+	if err := errors.Join(err, w.Close()); err != nil {
+		return err
+	}
+	_, err = d.conn.docker.CopyToContainer(ctx, id, client.CopyToContainerOptions{DestinationPath: dir, Content: &archive})
+	return err
+}
 
 // adoptDataDirs gives each [project.DataDir] that the image lacks to the user who would have created it, because PostgreSQL refuses a
 // directory of another user.
@@ -41,14 +80,8 @@ func (d *docker) adoptDataDirs(ctx context.Context, node, id string) error {
 			continue
 		}
 
-		var archive bytes.Buffer
-		w := tar.NewWriter(&archive)
 		header := &tar.Header{Typeflag: tar.TypeDir, Name: path.Base(m.Target), Mode: 0o700, Uid: creator.Uid, Gid: creator.Gid}
-		if err := errors.Join(w.WriteHeader(header), w.Close()); err != nil {
-			return err
-		}
-		options := client.CopyToContainerOptions{DestinationPath: path.Dir(m.Target), Content: &archive}
-		if _, err := d.conn.docker.CopyToContainer(ctx, id, options); err != nil {
+		if err := d.extract(ctx, id, path.Dir(m.Target), header, ""); err != nil {
 			return fmt.Errorf("cannot set the owner of %s: %w", m.Target, err)
 		}
 	}

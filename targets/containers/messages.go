@@ -31,14 +31,18 @@ var resourceRemedies = []knownError{
 
 // dockerRemedies apply only before the servers run. The same words in a server's log have another cause.
 var dockerRemedies = []knownError{
-	{"non-overlapping IPv4 address pool", "Docker has no free subnet left for a new network",
-		remedy.Textf("remove the networks of killed runs with %s, or look for other unused networks with docker network ls",
-			cmdline.New("clean"))},
+	noFreeSubnet("non-overlapping IPv4 address pool"),
+	noFreeSubnet("address pools have been fully subnetted"), // from Docker 27 on
 	{"Pool overlaps with other one", "another network uses the same subnet", remedy.Plain("find the conflicting network with docker network ls")},
 	{"is already in use by container", "another container has the same name", remedy.Textf("run %s, then run again", cmdline.New("clean"))},
 	{"port is already allocated", "another program took the port that Docker had chosen", remedy.Plain("run again")},
 	{"operation not permitted", "Docker denied the NET_ADMIN capability, which each node needs in its own network namespace",
 		remedy.Plain("use a Docker engine that grants NET_ADMIN; rootless and remote engines may not")},
+}
+
+func noFreeSubnet(symptom string) knownError {
+	return knownError{symptom, "Docker has no free subnet left for a new network",
+		remedy.Textf("remove the networks of killed runs with %s, or look for other unused networks with docker network ls", cmdline.New("clean"))}
 }
 
 // remediesFor returns the remedies that can apply to an error of nodes.Start.

@@ -24,6 +24,7 @@ func TestErrorsOfTheEngineAreExplained(t *testing.T) {
 	for message, words := range map[string]string{
 		"write /var/lib/docker/x: no space left on device":                              "free up space",
 		"could not find an available, non-overlapping IPv4 address pool among defaults": "capsize clean",
+		"all predefined address pools have been fully subnetted":                        "capsize clean",
 		`The container name "/x" is already in use by container "y"`:                    "capsize clean",
 		"driver failed: Bind for 127.0.0.1:1 failed: port is already allocated":         "run again",
 		"OCI runtime create failed: operation not permitted":                            "NET_ADMIN",

@@ -10,7 +10,6 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/moby/moby/api/types/container"
@@ -221,7 +220,6 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 	request := testcontainers.ContainerRequest{
 		Name: d.name(node) + d.processSeparator() + p.Name, Image: image, Cmd: p.Args, Env: p.Env,
 		Labels: d.labels(labelNode, node, labelRole, p.Name),
-		Files:  files(p),
 		ConfigModifier: func(config *container.Config) {
 			config.User = p.User
 			if p.Executable != "" {
@@ -273,21 +271,11 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 		id = made.GetContainerID()
 		d.resources.Store(id, resources)
 	}
+	if err == nil {
+		err = d.writeFiles(ctx, id, mounts, p)
+	}
 	if err != nil || isHelper {
 		return id, err
 	}
 	return id, d.adoptDataDirs(ctx, node, id)
-}
-
-func files(p nodes.Process) []testcontainers.ContainerFile {
-	var all []testcontainers.ContainerFile
-	for path, text := range p.Files {
-		all = append(all, testcontainers.ContainerFile{
-			Reader: strings.NewReader(text), ContainerFilePath: path, FileMode: int64(cmp.Or(p.FileMode, 0o666)),
-		})
-	}
-	slices.SortFunc(all, func(a, b testcontainers.ContainerFile) int {
-		return strings.Compare(a.ContainerFilePath, b.ContainerFilePath)
-	})
-	return all
 }

@@ -130,10 +130,10 @@ func (d *docker) fillDisks(ctx context.Context, node string) error {
 		return fmt.Errorf("cannot create the volumes: %w", err)
 	}
 	defer func() { _ = removeContainer(context.WithoutCancel(ctx), d.conn.docker, id) }()
-	if err := d.unpackStores(ctx, id, disks); err != nil {
-		return err
-	}
 	for _, disk := range disks {
+		if err := d.unpackStores(ctx, id, disk); err != nil {
+			return err
+		}
 		s.filled[disk] = true
 	}
 	return nil
@@ -168,15 +168,16 @@ func (d *docker) createIdle(ctx context.Context, node string, disks []string) (i
 	return made.GetContainerID(), nil
 }
 
-func (d *docker) unpackStores(ctx context.Context, id string, disks []string) error {
+// unpackStores fills one disk, because Podman extracts an archive into only one mount.
+func (d *docker) unpackStores(ctx context.Context, id, disk string) error {
 	reader, writer := io.Pipe()
 	archived := make(chan error, 1)
 	go func() {
-		err := d.archiveStores(tar.NewWriter(writer), disks)
+		err := d.archiveStores(tar.NewWriter(writer), disk)
 		_ = writer.CloseWithError(err)
 		archived <- err
 	}()
-	_, err := d.conn.docker.CopyToContainer(ctx, id, client.CopyToContainerOptions{DestinationPath: disksFolder, Content: reader})
+	_, err := d.conn.docker.CopyToContainer(ctx, id, client.CopyToContainerOptions{DestinationPath: path.Join(disksFolder, disk), Content: reader})
 	_ = reader.Close()
 
 	if failure := <-archived; failure != nil && !errors.Is(failure, io.ErrClosedPipe) {
@@ -188,12 +189,12 @@ func (d *docker) unpackStores(ctx context.Context, id string, disks []string) er
 	return nil
 }
 
-func (d *docker) archiveStores(w *tar.Writer, disks []string) error {
+func (d *docker) archiveStores(w *tar.Writer, disk string) error {
 	for store, place := range d.storage.Places {
-		if !slices.Contains(disks, place.Disk) {
+		if place.Disk != disk {
 			continue
 		}
-		if err := store.Archive(w, path.Join(place.Disk, place.Name)); err != nil {
+		if err := store.Archive(w, place.Name); err != nil {
 			return err
 		}
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 var errElsewhere = advice.Error{Err: errors.New("the native runtime requires Linux namespaces")}.
-	Tryf("use %s", remedy.Set("runtime", "containers"))
+	Tryf("%s", remedy.UseLinux())
 
 // namespaces do not exist here.
 type namespaces struct{ gone chan struct{} }

@@ -22,13 +22,21 @@ inputs:
   page-url:
     description: Address at which the branch is served, for the link in the job summary. By default, the summary links to the branch.
     default: ""
+  go-version:
+    description: Version of Go that builds capsize and Go servers. A simulated run replays exactly only with the version that built it, so choose the one that your team uses.
+    default: "1.26"
 runs:
   using: composite
   steps:
     - uses: actions/setup-go@v7
       with:
-        go-version-file: ${{ github.action_path }}/../../../go.mod
+        go-version: ${{ inputs.go-version }}
         cache: false
+    - name: Allow the user namespaces in which nodes run
+      # A self-hosted runner would keep the setting after the job, so its administrator decides.
+      if: runner.os == 'Linux' && runner.environment == 'github-hosted' && !job.container.id
+      shell: bash
+      run: sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
     - shell: bash
       run: '"$ACTION/run"'
       env:

@@ -28,7 +28,7 @@ type rule struct {
 
 var rules = []rule{
 	{"github.com/testcontainers/", []string{"targets/containers"}, "everything else uses the optional interfaces of a cluster"},
-	{"github.com/moby/", []string{"targets/containers"}, "everything else uses the optional interfaces of a cluster"},
+	{"github.com/moby/", []string{"targets/containers", "cmd/cli/internal/indocker"}, "everything else uses the optional interfaces of a cluster"},
 	{"github.com/docker/", nil, "its clients moved to github.com/moby"},
 	{"github.com/spf13/", []string{"cmd/cli"}, "the harness is a library: only the command line knows flags"},
 	{"github.com/anishathalye/porcupine", []string{"checkers"}, "how checkers search is their own business"},

@@ -143,6 +143,19 @@ func TestNoDockerAtAll(t *testing.T) {
 	}
 }
 
+func TestPodmanIsTriedLast(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	o := surroundings(t, map[string]string{"XDG_RUNTIME_DIR": dir})
+	socket := filepath.Join(dir, "podman", "podman.sock")
+	if err := errors.Join(os.Mkdir(filepath.Dir(socket), 0o700), os.WriteFile(socket, nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	if places, _ := o.places(); places[len(places)-1].host != "unix://"+socket {
+		t.Errorf("the places are %v", places)
+	}
+}
+
 func TestADeadSocket(t *testing.T) {
 	t.Parallel()
 	o := surroundings(t, nil)

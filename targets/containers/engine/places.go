@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"net"
+	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -55,6 +56,21 @@ func (o opener) usualPlaces() []place {
 	if o.home != "" {
 		for _, path := range inHome {
 			places = append(places, place{"~/" + path, "unix://" + filepath.Join(o.home, path)})
+		}
+	}
+	return append(places, o.podmanPlaces()...)
+}
+
+// podmanPlaces returns the sockets of rootless Podman, of its virtual machine on a Mac, and of rootful Podman. It leaves out those that the
+// user cannot see, so that the advice for a missing engine stays about Docker.
+func (o opener) podmanPlaces() (places []place) {
+	own := filepath.Join(o.getenv("XDG_RUNTIME_DIR"), "podman/podman.sock")
+	if o.goos == "darwin" { // where TMPDIR is private
+		own = filepath.Join(o.getenv("TMPDIR"), "podman/podman-machine-default-api.sock")
+	}
+	for _, socket := range []string{own, filepath.Join(filepath.Dir(o.system), "podman/podman.sock")} {
+		if _, err := os.Stat(socket); err == nil && filepath.IsAbs(socket) {
+			places = append(places, place{socket, "unix://" + socket})
 		}
 	}
 	return places

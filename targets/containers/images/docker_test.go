@@ -144,14 +144,35 @@ func tiny(t *testing.T, e *engine.Engine, name, kind string) {
 	remove(t, e, name)
 }
 
+func TestConcurrentRunsImportAnImageOnce(t *testing.T) {
+	t.Parallel()
+	e := docker(t)
+	files := map[string][]byte{"capsize": []byte(t.TempDir())}
+	var imports atomic.Int32
+	var runs sync.WaitGroup
+	for range 4 {
+		runs.Go(func() {
+			ref, err := imageOf(t.Context(), e, files, func(string) { imports.Add(1) })
+			if err != nil {
+				t.Error(err)
+			}
+			remove(t, e, ref)
+		})
+	}
+	runs.Wait()
+	if imports.Load() != 1 {
+		t.Errorf("the image was imported %d times", imports.Load())
+	}
+}
+
 func TestOldImagesAreRemoved(t *testing.T) {
 	t.Parallel()
 	e := docker(t)
 	const kind = "capsize-test-prune"
 	tiny(t, e, kind, kind)
-	removed := func(age string) bool {
+	removed := func(age time.Duration) bool {
 		t.Helper()
-		if err := prune(t.Context(), e, kind, age); err != nil {
+		if err := removeOld(t.Context(), e, kind, age); err != nil {
 			t.Fatal(err)
 		}
 		_, found, err := local(t.Context(), e, kind)
@@ -160,10 +181,10 @@ func TestOldImagesAreRemoved(t *testing.T) {
 		}
 		return !found
 	}
-	if removed("24h") {
+	if removed(24 * time.Hour) {
 		t.Error("a new image was removed")
 	}
-	for deadline := time.Now().Add(time.Minute); !removed("0s"); time.Sleep(50 * time.Millisecond) { // the engine counts seconds
+	for deadline := time.Now().Add(time.Minute); !removed(0); time.Sleep(50 * time.Millisecond) { // the engine counts seconds
 		if time.Now().After(deadline) {
 			t.Fatal("an old image was not removed")
 		}

@@ -8,11 +8,15 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"path"
+	"path/filepath"
 	"slices"
+	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
+	"github.com/rogpeppe/go-internal/lockedfile"
 
 	"github.com/capsize-dev/capsize/internal/nodemain"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
@@ -42,6 +46,9 @@ func imageOf(ctx context.Context, e *engine.Engine, files map[string][]byte, pro
 		return "", err
 	}
 	ref = sandboxRepository + ":" + hex.EncodeToString(hash.Sum(nil))[:hashDigits]
+
+	unlock := lockImports()
+	defer unlock()
 	if _, found, err := local(ctx, e, ref); found || err != nil {
 		return ref, err
 	}
@@ -50,16 +57,33 @@ func imageOf(ctx context.Context, e *engine.Engine, files map[string][]byte, pro
 	if err := load(ctx, e, ref, changes, func(to io.Writer) error { return writeFiles(to, files) }); err != nil {
 		return "", err
 	}
-	_ = prune(ctx, e, sandboxKind, "24h") // what stays now will go another time
+	_ = removeOld(ctx, e, sandboxKind, 24*time.Hour) // what stays now will go another time
 	return ref, nil
 }
 
-// prune removes images of a kind that are older than that and that no container uses. Otherwise the disk would fill
-// with programs that have been replaced.
-func prune(ctx context.Context, e *engine.Engine, kind, age string) error {
-	_, err := e.ImagePrune(ctx, client.ImagePruneOptions{
-		Filters: client.Filters{}.Add("label", imageLabel+"="+kind).Add("dangling", "false").Add("until", age),
-	})
+// lockImports makes this user's processes import one image at a time, so that concurrent runs share one import. Without a cache
+// directory, they only repeat each other's work.
+func lockImports() (unlock func()) {
+	cache, err := os.UserCacheDir()
+	dir := filepath.Join(cache, "capsize")
+	if err != nil || os.MkdirAll(dir, 0o755) != nil {
+		return func() {}
+	}
+	if unlock, err = lockedfile.MutexAt(filepath.Join(dir, "import.lock")).Lock(); err != nil {
+		return func() {}
+	}
+	return unlock
+}
+
+// removeOld removes the images of a kind that have reached an age, so that replaced programs do not fill the disk. It does not use the
+// engine's prune, which with the containerd image store can break every pull that is in progress.
+func removeOld(ctx context.Context, e *engine.Engine, kind string, age time.Duration) error {
+	listed, err := e.ImageList(ctx, client.ImageListOptions{Filters: client.Filters{}.Add("label", imageLabel+"="+kind)})
+	for _, image := range listed.Items {
+		if time.Since(time.Unix(image.Created, 0)) >= age {
+			_, _ = e.ImageRemove(ctx, image.ID, client.ImageRemoveOptions{PruneChildren: true}) // it stays if a container uses it
+		}
+	}
 	return err
 }
 

@@ -99,6 +99,12 @@ func findPinned(ctx context.Context, e *engine.Engine, pinned pin.Image, progres
 
 func resolved(name string, found client.ImageInspectResult) Resolved {
 	r := Resolved{Ref: name, Name: name, Digest: found.ID}
+	for _, tag := range found.RepoTags {
+		// Podman keeps an image that it has built or loaded under this name, and would take the full name for one to pull.
+		if tag == "localhost/"+name || tag == "localhost/"+name+":latest" {
+			r.Ref = tag
+		}
+	}
 	for _, digest := range found.RepoDigests {
 		if (pin.Image{Ref: name, Digest: digest}).IsAuthentic() {
 			r.Digest = digest

@@ -11,11 +11,13 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/projectdir"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 
@@ -28,8 +30,8 @@ var (
 
 // Self returns an image with this program at /capsize, and creates it if the engine does not have it. A test is a
 // program, too: like main, its TestMain calls local.Main, which runs the services. If this program cannot run on the
-// engine, as on a Mac, the Go toolchain compiles it again, unless CAPSIZE_SANDBOX names a file to take. progress may be
-// nil.
+// engine, as on a Mac, the image has the file that CAPSIZE_SANDBOX names, or else NAME-linux beside the executable, or else
+// a new build by the Go toolchain. progress may be nil.
 func Self(ctx context.Context, e *engine.Engine, progress func(string)) (ref string, err error) {
 	making.Lock()
 	defer making.Unlock()
@@ -66,6 +68,10 @@ func selfFiles(ctx context.Context, e *engine.Engine, progress func(string)) (ma
 	if !errors.Is(err, errForeign) {
 		return files, err
 	}
+	if files, err := programFiles(ctx, linuxBuildOf(running), e.Arch); err == nil {
+		return files, nil
+	}
+
 	folder, failed := os.MkdirTemp("", "capsize-sandbox-*")
 	if failed != nil {
 		return nil, failed
@@ -80,6 +86,21 @@ func selfFiles(ctx context.Context, e *engine.Engine, progress func(string)) (ma
 		return nil, fmt.Errorf("%w: %w", err, failed)
 	}
 	return programFiles(ctx, compiled, e.Arch)
+}
+
+// linuxBuildOf returns where a release for another system has the Linux build of an executable.
+func linuxBuildOf(executable string) string {
+	return strings.TrimSuffix(projectdir.Resolve(executable), ".exe") + "-linux"
+}
+
+// sourceDir returns a directory in which the go command finds one of capsize's own packages, if the source from which this program was
+// built is still there. Otherwise it returns "", which is the current directory.
+func sourceDir(pkg string) string {
+	_, file, _, _ := runtime.Caller(0)
+	if _, err := os.Stat(file); err != nil || !strings.HasPrefix(pkg, "github.com/capsize-dev/capsize/") {
+		return ""
+	}
+	return filepath.Dir(file)
 }
 
 // errForeign is wrapped by the error of a program that the engine cannot run.
@@ -148,7 +169,8 @@ func compile(ctx context.Context, e *engine.Engine, pkg, to string) error {
 		build = []string{"test", "-c", "-o", to, tested}
 	}
 	cmd := exec.CommandContext(ctx, "go", build...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+e.OS, "GOARCH="+e.Arch, "GOFLAGS=")
+	cmd.Dir = sourceDir(pkg)
+	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0", "GOOS="+e.OS, "GOARCH="+e.Arch, "GOFLAGS=")
 	said, err := cmd.CombinedOutput()
 	if ctx.Err() != nil {
 		return context.Cause(ctx)

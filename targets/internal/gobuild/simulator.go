@@ -29,7 +29,7 @@ func checkSystem(where, goos, goarch string) error {
 	case goos != "linux" && where != harness.ContainerRuntime:
 		return advice.Error{
 			Err: fmt.Errorf("the %s runtime can run Go servers only on Linux, not on %s", where, goos),
-		}.Tryf("use %s, or run capsize in a Linux virtual machine", remedy.Set("runtime", "containers"))
+		}.Tryf("%s, or use %s", remedy.UseLinux(), remedy.Set("runtime", "containers"))
 	case where == harness.VirtualRuntime && goarch != "amd64" && goarch != "arm64":
 		return advice.Error{
 			Err: fmt.Errorf("the virtual runtime can run Go servers only on amd64 and arm64, not on %s", goarch),

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/subprocess"
 )
 
@@ -52,10 +53,8 @@ func findToolchain(ctx context.Context, name, dir string, env ...string) (toolch
 		program, err = filepath.Abs(program)
 	}
 	if err != nil {
-		return toolchain{}, advice.Error{
-			Err: fmt.Errorf("cannot build the server: the %s command is not installed", name),
-			Do:  "install Go from https://go.dev/dl, or add its bin directory to PATH",
-		}
+		return toolchain{}, advice.Error{Err: fmt.Errorf("cannot build the server: the %s command is not installed", name)}.
+			Tryf("install Go from https://go.dev/dl and add its bin directory to PATH, or %s", remedy.UseLinux())
 	}
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		return toolchain{}, advice.Refuse("cannot build the server: there is no directory %s", dir)

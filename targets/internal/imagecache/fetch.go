@@ -40,7 +40,7 @@ var found sync.Map
 func Get(ctx context.Context, r Request, progress func(string)) (harness.Executable, error) {
 	if runtime.GOOS != "linux" {
 		return harness.Executable{}, advice.Error{Err: fmt.Errorf("the %s runtime can run images only on Linux", r.Runtime)}.
-			Tryf("use %s", remedy.Set("runtime", harness.ContainerRuntime))
+			Tryf("%s, or use %s", remedy.UseLinux(), remedy.Set("runtime", harness.ContainerRuntime))
 	}
 	c, err := openCache()
 	if err != nil {

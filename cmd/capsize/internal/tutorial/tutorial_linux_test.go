@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/cmd/internal/moduletest"
 	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
@@ -44,7 +45,17 @@ func newClone(t *testing.T) string {
 
 func TestTutorial(t *testing.T) {
 	nativetest.Need(testtier.System(t), "bash", "go", "sed")
+	followTutorial(t, "")
+}
 
+// TestTutorialThroughDocker makes the two changes that the tutorial describes for a machine without Linux.
+func TestTutorialThroughDocker(t *testing.T) {
+	containerstest.Need(testtier.Nightly(t))
+	followTutorial(t, `export CAPSIZE_IN_DOCKER=1; go() { capsize -- go "$@"; }; `)
+}
+
+// followTutorial runs each command after a script that prepares the shell.
+func followTutorial(t *testing.T, prelude string) {
 	// Each pattern must match both the page and the real output.
 	expected := []struct {
 		command string
@@ -75,7 +86,7 @@ func TestTutorial(t *testing.T) {
 
 	clone := newClone(t)
 	env := capsizetest.ShellEnviron(t)
-	state := "" // the earlier commands that have changed the shell itself
+	state := prelude // and the earlier commands that have changed the shell itself
 	for i, s := range steps {
 		want := expected[i]
 		pattern := regexp.MustCompile(want.pattern)

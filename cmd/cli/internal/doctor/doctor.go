@@ -27,22 +27,46 @@ import (
 	"github.com/capsize-dev/capsize/targets/program"
 )
 
+// Check is the name of an examination.
+type Check string
+
+// The checks on which a [Use] depends.
+const (
+	virtual    Check = "virtual"
+	goServers  Check = "go servers"
+	anyServer  Check = "any server"
+	namespaces Check = "namespaces"
+	docker     Check = "docker"
+	sandbox    Check = "sandbox"
+)
+
 // Finding is the result of one examination.
 type Finding struct {
-	What   string
+	What   Check
 	Detail string
 	Err    error
-	Advice remedy.Text
-	Minor  bool // runs work without it
+	Advice remedy.Text // for an error that has none
+	Minor  bool        // runs work without it
+}
+
+// Problem returns the error with its advice, or nil.
+func (f Finding) Problem() error {
+	if f.Err == nil || len(f.Advice) == 0 || remedy.Of(f.Err) != "" {
+		return f.Err
+	}
+	return remedy.With(f.Err, f.Advice)
 }
 
 // Examine tries each feature, and cleans up after it. out is the directory in which runs would be stored.
-func Examine(ctx context.Context, parts plans.Parts, out string, log *slog.Logger) []Finding {
+func Examine(ctx context.Context, parts plans.Parts, out string, log *slog.Logger) Report {
 	findings := []Finding{
 		examineSystem(), examineFolder(out), examineLoopback(), examineCluster(ctx, parts, log),
 		examineVirtualTime(), examineGoServers(ctx), examineSupervisor(),
 	}
-	return slices.Concat(findings, examineNamespaces(ctx, parts, log), examineContainers(ctx, log))
+	return Report{
+		Findings:         slices.Concat(findings, examineNamespaces(ctx, parts, log), examineContainers(ctx, log)),
+		usesNativeImages: runtimesetup.LacksEngine(),
+	}
 }
 
 func examineSystem() Finding {
@@ -51,7 +75,7 @@ func examineSystem() Finding {
 			harness.Counted(runtime.NumCPU(), "core"), runtime.Version())}
 	if runtime.GOOS == "windows" {
 		f.Err = fmt.Errorf("%s: processes cannot be paused on Windows", f.Detail)
-		f.Advice = remedy.Plain("do not use the pause fault in --nemesis; everything else works")
+		f.Advice = remedy.UseLinux()
 	}
 	return f
 }
@@ -89,18 +113,18 @@ func examineLoopback() Finding {
 }
 
 func examineVirtualTime() Finding {
-	return Finding{What: "virtual", Minor: true, Err: virtualtime.Repeatable("version"),
+	return Finding{What: virtual, Minor: true, Err: virtualtime.Repeatable("version"),
 		Detail: "simulated runs are deterministic: a seed repeats a run exactly",
-		Advice: remedy.Plain("you can still use --runtime virtual: a seed repeats the operations and faults, but the history may differ")}
+		Advice: remedy.UseLinux()}
 }
 
 func examineGoServers(ctx context.Context) Finding {
 	version, err := program.CanSimulate(ctx)
-	return Finding{What: "go servers", Minor: true, Err: err, Detail: "Go servers can be built with " + version + " and simulated"}
+	return Finding{What: goServers, Minor: true, Err: err, Detail: "Go servers can be built with " + version + " and simulated"}
 }
 
 func examineSupervisor() Finding {
-	return Finding{What: "any server", Minor: true, Err: program.CanSimulateAny(), Detail: "programs in any language can be simulated"}
+	return Finding{What: anyServer, Minor: true, Err: program.CanSimulateAny(), Detail: "programs in any language can be simulated"}
 }
 
 // examineCluster starts one node of the default target, and pauses, resumes, kills and restarts it if possible.
@@ -162,7 +186,7 @@ func examineNamespaces(ctx context.Context, parts plans.Parts, log *slog.Logger)
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	found, err := nodes.Examine(ctx, native.New(), harness.Env{Run: "doctor", Log: log})
-	f := Finding{What: "namespaces", Minor: true, Err: err, Detail: "a node started in " + harness.HowLong(found.Start)}
+	f := Finding{What: namespaces, Minor: true, Err: err, Detail: "a node started in " + harness.HowLong(found.Start)}
 	if err != nil {
 		return []Finding{f}
 	}
@@ -182,31 +206,31 @@ func examineContainers(ctx context.Context, log *slog.Logger) []Finding {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute) // the sandbox image may have to be created
 	defer cancel()
 	found, err := containers.Examine(ctx, harness.Env{Run: "doctor", Log: log})
-	docker := Finding{What: "docker", Minor: true}
+	engine := Finding{What: docker, Minor: true}
 	if found.Engine == nil {
-		docker.Err = err
-		return []Finding{docker}
+		engine.Err = err
+		return []Finding{engine}
 	}
 	e := found.Engine
-	docker.Detail = fmt.Sprintf("engine %s, API %s, %s, %s, at %s", e.Version, e.API, harness.Counted(e.CPUs, "core"),
+	engine.Detail = fmt.Sprintf("engine %s, API %s, %s, %s, at %s", e.Version, e.API, harness.Counted(e.CPUs, "core"),
 		harness.Size(e.Memory), e.Host)
 	if e.Container != "" {
-		docker.Detail += "; capsize itself is running in a container on this engine"
+		engine.Detail += "; capsize itself is running in a container on this engine"
 	}
 	if e.Memory < leastMemory {
-		docker.Err = fmt.Errorf("%s: the larger targets need at least %s of memory", docker.Detail, harness.Size(leastMemory))
-		docker.Advice = remedy.Plain("give Docker more memory, or use fewer --nodes")
+		engine.Err = fmt.Errorf("%s: the larger targets need at least %s of memory", engine.Detail, harness.Size(leastMemory))
+		engine.Advice = remedy.Plain("give Docker more memory, or use fewer --nodes")
 	}
-	sandbox := Finding{What: "sandbox", Minor: true, Err: err, Detail: fmt.Sprintf("ready in %s on Linux %s",
+	node := Finding{What: sandbox, Minor: true, Err: err, Detail: fmt.Sprintf("ready in %s on Linux %s",
 		harness.HowLong(found.Sandbox), e.KernelVersion)}
 	if !found.BackoffLimited && err == nil {
-		sandbox.Detail += "; this kernel cannot cap TCP retransmission backoff (Linux 6.15 can), so recovery may take longer"
+		node.Detail += "; this kernel cannot cap TCP retransmission backoff (Linux 6.15 can), so recovery may take longer"
 	}
 	if err != nil {
-		return []Finding{docker, sandbox}
+		return []Finding{engine, node}
 	}
 	ways := append(examined("network", found.Network), examined("processes", found.Processes)...)
-	return append([]Finding{docker, sandbox}, ways...)
+	return append([]Finding{engine, node}, ways...)
 }
 
 // leastMemory is the memory in bytes that a cluster of the larger targets needs.
@@ -216,7 +240,7 @@ const leastMemory = 4e9
 var faultOfFeature = map[string]string{"cut": "partition", "delay": "slow", "rate": "throttle"}
 
 // examined returns one finding for everything that works, and one for each thing that does not.
-func examined(what string, ways map[string]string) []Finding {
+func examined(what Check, ways map[string]string) []Finding {
 	var works []string
 	var not []Finding
 	for feature, why := range ways {
@@ -229,9 +253,9 @@ func examined(what string, ways map[string]string) []Finding {
 		if len(do) == 0 {
 			do = remedy.Textf("do not use faults that need this feature in --nemesis (see %s)", cmdline.New("list", "faults"))
 		}
-		not = append(not, Finding{What: name, Minor: true, Err: remedy.Errorf("%s", what), Advice: do})
+		not = append(not, Finding{What: Check(name), Minor: true, Err: remedy.Errorf("%s", what), Advice: do})
 	}
 	slices.Sort(works)
-	slices.SortFunc(not, func(a, b Finding) int { return strings.Compare(a.What, b.What) })
+	slices.SortFunc(not, func(a, b Finding) int { return cmp.Compare(a.What, b.What) })
 	return append([]Finding{{What: what, Detail: "tested and working: " + strings.Join(works, ", ")}}, not...)
 }

@@ -31,7 +31,10 @@ func (pr Project) writeWorkflow() error {
 	if _, err := os.Lstat(workflowFile); err == nil {
 		return nil
 	}
-	_, err := pr.writeNew(workflowFile, workflow)
+	isWritten, err := pr.writeNew(workflowFile, workflow)
+	if isWritten {
+		pr.printFact("  ", "capsize has no public repository yet: in this workflow, replace capsize-dev/capsize with your copy of it")
+	}
 	return err
 }
 

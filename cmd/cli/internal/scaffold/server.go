@@ -20,13 +20,15 @@ import (
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/gorun"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/program"
 )
 
 // exampleCommand stands in the plan of a project whose server is unknown.
 var exampleCommand = plans.Command{"./server", "{others:{name}:8080}"}
 
-// FromCommand writes the plan for a server's command. Whatever it fails to find out, it writes the plan and says so.
+// FromCommand writes the plan for a server's command. Whatever it fails to find out, it writes the plan and says so. If this host
+// cannot start a server, that is also an error.
 func (pr Project) FromCommand(ctx context.Context, flags plans.Plan) error {
 	pr.Naming = planflags.Naming{}
 	existing, err := readOwnPlan()
@@ -63,9 +65,17 @@ func (pr Project) FromCommand(ctx context.Context, flags plans.Plan) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	pr.printUnknown(found, err)
 
-	if err := errors.Join(pr.savePlan(existing, found.Plan, isTrusted), pr.writeWorkflow()); err != nil {
+	// If no node can start here, the failure says nothing about the server, and another command would not help.
+	var hostErr error
+	if err != nil && !found.Listens && !slices.Equal(found.Plan.Run, exampleCommand) {
+		hostErr = native.Allowed()
+	}
+	if hostErr == nil {
+		pr.printUnknown(found, err)
+	}
+
+	if err := errors.Join(pr.savePlan(existing, found.Plan, isTrusted), pr.writeWorkflow(), hostErr); err != nil {
 		return err
 	}
 	pr.printNextStep(found, err == nil && found.IsComplete, isTrusted)

@@ -10,7 +10,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       # Install your server here, or the tools that "build" in capsize.yaml needs.
-      - name: Allow the user namespaces that capsize runs nodes in
-        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+
+      # capsize has no public repository yet. This job cannot start until you replace
+      # capsize-dev/capsize with a repository to which you have pushed capsize.
       - uses: capsize-dev/capsize/.github/actions/nightly@main
         with: {plans: capsize.yaml, budget: 1h, allow-command: true}

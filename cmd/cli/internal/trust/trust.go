@@ -28,7 +28,7 @@ type Record struct {
 
 // Open reads the record of the current directory. After an error, it trusts nothing.
 func Open() (Record, error) {
-	config, err := configDir()
+	_, records, err := Dirs()
 	if err != nil {
 		return Record{}, err
 	}
@@ -40,7 +40,7 @@ func Open() (Record, error) {
 		return Record{}, err
 	}
 
-	empty := Record{Directory: here, path: filepath.Join(config, "capsize", "trusted", hashOf([]string{here})+".json")}
+	empty := Record{Directory: here, path: filepath.Join(records, hashOf([]string{here})+".json")}
 	text, err := os.ReadFile(empty.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return empty, nil
@@ -55,12 +55,12 @@ func Open() (Record, error) {
 	return r, nil
 }
 
-// configDir is os.UserConfigDir, except that XDG_CONFIG_HOME applies on every system.
-func configDir() (string, error) {
-	if dir := os.Getenv("XDG_CONFIG_HOME"); filepath.IsAbs(dir) {
-		return dir, nil
+// Dirs returns the user's configuration directory, and the directory in it that has the records. XDG_CONFIG_HOME applies on every system.
+func Dirs() (config, records string, err error) {
+	if config = os.Getenv("XDG_CONFIG_HOME"); !filepath.IsAbs(config) {
+		config, err = os.UserConfigDir()
 	}
-	return os.UserConfigDir()
+	return config, filepath.Join(config, "capsize", "trusted"), err
 }
 
 // Allows reports whether some trusted plan had exactly these commands. They may now come from another file, such as the plan of a run.

@@ -28,6 +28,10 @@ func Check() error { return checked() }
 var checked = sync.OnceValue(func() error {
 	const id = 1000 // any but root's
 
+	if err := userns.Check(); err != nil {
+		return err
+	}
+
 	cmd := exec.Command(Executable)
 	cmd.Args = Command(check)
 	cmd.Env = Environment
@@ -42,13 +46,18 @@ var checked = sync.OnceValue(func() error {
 	if failed, ok := errors.AsType[*os.PathError](err); ok {
 		return userns.Refused(failed.Err)
 	}
-	if err != nil {
-		return advice.Error{
-			Err: fmt.Errorf("this host cannot simulate programs other than Go servers: %s", cmp.Or(strings.TrimSpace(string(output)), err.Error())),
-			Why: "that needs ptrace, seccomp filters and mounts in a user namespace, which a container or a security module may forbid",
-		}.Tryf("use %s", remedy.Set("runtime", "native"))
+	if err == nil {
+		return nil
 	}
-	return nil
+
+	failure := errors.New(cmp.Or(strings.TrimSpace(string(output)), err.Error()))
+	if userns.IsConfined() { // native nodes would fail too
+		return userns.Refused(failure)
+	}
+	return advice.Error{
+		Err: fmt.Errorf("this host cannot simulate programs other than Go servers: %w", failure),
+		Why: "that needs ptrace, seccomp filters and mounts in a user namespace, which a container or a security module may forbid",
+	}.Tryf("use %s, or %s", remedy.Set("runtime", "native"), remedy.UseLinux())
 })
 
 // checkHost runs a shell in a root directory of its own.

@@ -12,7 +12,14 @@ import (
 
 // Check returns why this machine cannot supervise programs.
 func Check() error {
-	return advice.Error{
+	unsupported := advice.Error{
 		Err: fmt.Errorf("programs other than Go servers can be simulated only on Linux x86-64, not on %s/%s", runtime.GOOS, runtime.GOARCH),
-	}.Tryf("use %s", remedy.Set("runtime", "native"))
+	}
+	switch {
+	case runtime.GOOS == "linux":
+		return unsupported.Tryf("use %s", remedy.Set("runtime", "native"))
+	case runtime.GOARCH == "amd64":
+		return unsupported.Tryf("%s", remedy.UseLinux())
+	}
+	return unsupported.Tryf("use %s, and %s", remedy.Set("runtime", "native"), remedy.UseLinux())
 }

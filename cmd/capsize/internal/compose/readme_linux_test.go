@@ -1,0 +1,57 @@
+package compose
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/testtier"
+)
+
+// readmeStep is a capsize command of the README. .ci/run runs its go commands.
+type readmeStep struct {
+	prefix    string
+	shortened string // flags that override its duration
+	isNightly bool   // the system tier only checks that its flags exist
+	exit      int
+	pattern   string
+}
+
+var readmeSteps = []readmeStep{
+	{prefix: "doctor", pattern: "✓ test your system"},
+	{prefix: "trust", pattern: "trusted sentinel.yaml"},
+	{prefix: "run sentinel", exit: exitcode.Violation, pattern: "VIOLATION sentinel: .* writes were lost .* was partitioned"},
+	{prefix: "compare", shortened: "--runs 1 --budget 0 --out compared", isNightly: true, exit: exitcode.Violation, pattern: "redis served both sides"},
+	{prefix: "repro", isNightly: true, exit: exitcode.Violation, pattern: "occurred in simulation .* lost write"},
+	{prefix: "why", isNightly: true, pattern: "partition:leader"},
+	{prefix: "nightly", shortened: "--runs 1", isNightly: true, pattern: "Nightly run of"},
+	{prefix: "run results", isNightly: true, exit: exitcode.Violation, pattern: `VIOLATION \d+ of 10 runs of etcd@3.7.5`},
+}
+
+func TestTheCommandsOfTheREADME(t *testing.T) {
+	readme := capsizetest.ReadFile(t, root+"/README.md")
+	examples := regexp.MustCompile(`\$ cd (\S+)`).FindStringSubmatch(readme)[1]
+	commands := regexp.MustCompile(`(?m)^    (?:\$ )?(capsize [^#\n]*)`).FindAllStringSubmatch(readme, -1)
+	if len(commands) != len(readmeSteps) {
+		t.Fatalf("the README has %d commands, but this test knows %d", len(commands), len(readmeSteps))
+	}
+
+	w := newWorkspace(t, root+"/"+examples, "redis")
+	t.Parallel()
+	if err := os.CopyFS(w.dir+"/results/plans", os.DirFS(root+"/results/plans")); err != nil {
+		t.Fatal(err)
+	}
+	for i, step := range readmeSteps {
+		switch line := commands[i][1]; {
+		case !strings.HasPrefix(line, "capsize "+step.prefix):
+			t.Fatalf("command %d should begin with %s, but is %s", i+1, step.prefix, line)
+		case step.isNightly && !testtier.IsNightly():
+			w.expect(line+" --help", 0, "capsize "+strings.Fields(line)[1])
+		default:
+			w.expect(line+" "+step.shortened, step.exit, step.pattern)
+		}
+	}
+}
