@@ -50,15 +50,40 @@ func (d *docker) makeDisks(ctx context.Context) error {
 		}
 		return nil
 	})
-	if why := cmp.Or(failed...); why != nil {
+	why := cmp.Or(failed...)
+	if first := slices.IndexFunc(d.Names, d.isMember); why == nil && first >= 0 {
+		why = d.checkPropagation(ctx, d.Names[first], d.volumes[first])
+	}
+	if why != nil {
 		d.cannotForget = advice.Error{
 			Err: fmt.Errorf("this Docker engine cannot simulate power loss or a hanging disk: %w", why),
-			Why: "that needs the fuse kernel module, and mount propagation between containers, which Docker Desktop may lack",
+			Why: "that needs the fuse kernel module, and mount propagation between containers, which Docker Desktop and Podman may lack",
 		}.Tryf("use %s, which needs no propagation; on a host without namespaces, also %s", remedy.Set("runtime", "native"), remedy.UseLinux())
 		return ctx.Err()
 	}
 	d.hasFUSE = true
 	return nil
+}
+
+// checkPropagation looks at a node's disk from another container. An engine may accept a shared mount and not propagate it, as Podman
+// does below a private mount. The server would then write past the disk, and survive every power loss.
+func (d *docker) checkPropagation(ctx context.Context, node, volume string) error {
+	files := mount.Mount{Type: mount.TypeBind, Source: path.Join(volume, disk.SharedFiles), Target: dataFolder}
+	table, err := d.runWith(ctx, node, files, "examines the node's disk", server.MountsService)
+	if err == nil && !isFUSE(table, dataFolder) {
+		return errors.New("a disk that one container has mounted does not appear in the others")
+	}
+	return err
+}
+
+// isFUSE reports whether the topmost mount at a directory is served by FUSE, according to a table in the format of /proc/mounts.
+func isFUSE(table, dir string) (is bool) {
+	for line := range strings.Lines(table) {
+		if fields := strings.Fields(line); len(fields) > 2 && fields[1] == dir {
+			is = strings.HasPrefix(fields[2], "fuse")
+		}
+	}
+	return is
 }
 
 // CanForget returns an error if the engine did not let a disk be mounted.

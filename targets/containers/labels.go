@@ -15,6 +15,8 @@ const (
 	labelPID     = "capsize.pid"     // the process of the harness
 	labelNode    = "capsize.node"
 	labelRole    = "capsize.role" // one of those below, or the name of a process
+
+	labelSurveyed = "capsize.surveyed" // of a surveyor: the ID of the container whose pid namespace it uses
 )
 
 // The roles of the containers that are not processes of a node.

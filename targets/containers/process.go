@@ -112,10 +112,15 @@ func (d *docker) waitExit(ctx context.Context, id string) (code int64, err error
 	}
 }
 
-// RemoveProcess removes a container in any state.
+// RemoveProcess removes a container in any state, and the surveyors that depend on it.
 func (d *docker) RemoveProcess(ctx context.Context, id string) error {
 	d.detach(id)
-	return removeContainer(ctx, d.conn.docker, id)
+	surveyors, err := d.conn.docker.ContainerList(ctx,
+		client.ContainerListOptions{All: true, Filters: ofCluster(d.ID).Add("label", labelSurveyed+"="+id)})
+	if err != nil {
+		return err
+	}
+	return removeContainers(ctx, d.conn.docker, append(surveyors.Items, container.Summary{ID: id}))
 }
 
 // CanPause returns an error if the engine cannot freeze processes.

@@ -82,6 +82,7 @@ func (d *docker) surveyorOf(ctx context.Context, node, id string) (string, error
 		confine(host, "SYS_PTRACE", "DAC_OVERRIDE", "FOWNER") // the server and its files may belong to any user
 		host.PidMode = container.PidMode("container:" + id)
 	})
+	request.Labels[labelSurveyed] = id
 	ctx, cancel, err := creationContext(ctx)
 	if err != nil {
 		return "", err

@@ -83,29 +83,42 @@ func (d *docker) mountsOf(ctx context.Context, node string) ([]mount.Mount, erro
 	}
 	var mounts []mount.Mount
 	for _, m := range stores {
-		mounts = append(mounts, d.mountOf(m))
+		made, err := d.mountOf(ctx, m)
+		if err != nil {
+			return nil, err
+		}
+		mounts = append(mounts, made)
 	}
 	return mounts, nil
 }
 
-// mountOf returns the mount of a store. That of a volume is one of the engine's, which then copies the image's files and owner to it.
-func (d *docker) mountOf(m project.Mount) mount.Mount {
+// mountOf returns the mount of a store. That of a volume is one of the engine's, which then copies the image's files and owner to it. The
+// volume is created here, because Podman ignores the labels and the driver's options in a mount.
+func (d *docker) mountOf(ctx context.Context, m project.Mount) (mount.Mount, error) {
 	place := d.storage.Places[m.Store]
 	source := path.Join(d.storage.sharedPath, place.Name)
 	if place.Disk != project.SharedDisk {
 		source = path.Join(d.diskPath(place.Disk), place.Name)
 	}
 	if m.Store.Kind == project.Directory || m.Store.Kind == project.File {
-		return mount.Mount{Type: mount.TypeBind, Source: source, Target: m.Target, ReadOnly: m.ReadOnly}
+		return mount.Mount{Type: mount.TypeBind, Source: source, Target: m.Target, ReadOnly: m.ReadOnly}, nil
+	}
+
+	ctx, cancel, err := creationContext(ctx)
+	if err != nil {
+		return mount.Mount{}, err
+	}
+	defer cancel()
+	volume := client.VolumeCreateOptions{
+		Name: fmt.Sprintf("%s.%x", d.name(place.Disk), place.Name), Labels: d.labels(),
+		Driver: "local", DriverOpts: map[string]string{"type": "none", "o": "bind", "device": source},
+	}
+	if _, err := d.conn.docker.VolumeCreate(ctx, volume); err != nil { // one that exists is no error
+		return mount.Mount{}, fmt.Errorf("cannot create the volume for %s: %w", m.Target, err)
 	}
 	return mount.Mount{
-		Type: mount.TypeVolume, Source: fmt.Sprintf("%s.%x", d.name(place.Disk), place.Name), Target: m.Target, ReadOnly: m.ReadOnly,
-		VolumeOptions: &mount.VolumeOptions{
-			NoCopy:       m.NoCopy,
-			Labels:       d.labels(),
-			DriverConfig: &mount.Driver{Name: "local", Options: map[string]string{"type": "none", "o": "bind", "device": source}},
-		},
-	}
+		Type: mount.TypeVolume, Source: volume.Name, Target: m.Target, ReadOnly: m.ReadOnly, VolumeOptions: &mount.VolumeOptions{NoCopy: m.NoCopy},
+	}, nil
 }
 
 // fillDisks creates the stores that a node mounts, on the disks that are still empty. It unpacks them in a container that never runs.

@@ -125,13 +125,15 @@ func forwardSignals(requests *bufio.Reader, group int) {
 func reap(command int) (exit int, err error) {
 	for {
 		var status unix.WaitStatus
-		pid, err := unix.Wait4(-1, &status, 0, nil)
+		pid, err := unix.Wait4(-1, &status, unix.WUNTRACED, nil)
 		switch {
 		case errors.Is(err, unix.EINTR):
 		case errors.Is(err, unix.ECHILD):
 			return exit, nil
 		case err != nil:
 			return 0, err
+		case status.Stopped(): // by Ctrl-Z, after which no shell would resume the command
+			_ = unix.Kill(-command, unix.SIGCONT)
 		case pid == command:
 			exit = exitCodeOf(status)
 			_ = unix.Kill(-1, unix.SIGTERM) // for daemons, such as Gradle's; the processes that clean up ignore it

@@ -22,8 +22,20 @@ const (
 func Services() map[string]func(ctx context.Context, args []string, ready func(address string)) error {
 	return map[string]func(context.Context, []string, func(string)) error{
 		Service: Serve, EraserService: Erase, DamageService: serveDamage, SurveyService: serveSurvey,
-		IdleService: func(ctx context.Context, _ []string, _ func(string)) error { <-ctx.Done(); return nil },
+		MountsService: printMounts,
+		IdleService:   func(ctx context.Context, _ []string, _ func(string)) error { <-ctx.Done(); return nil },
 	}
+}
+
+// MountsService prints the mounts of its container, in the format of /proc/mounts.
+const MountsService = "print-mounts"
+
+func printMounts(context.Context, []string, func(string)) error {
+	table, err := os.ReadFile("/proc/self/mounts")
+	if err == nil {
+		_, err = os.Stdout.Write(table)
+	}
+	return err
 }
 
 // Erase is the service EraserService: it removes the contents of a folder, but not the folder itself.
