@@ -21,7 +21,7 @@ To find out, doctor starts a node as a local process, in Linux namespaces and in
 Docker, and injects each kind of network, process and disk fault. It also checks
 whether Go servers and other programs can be simulated. It pulls no image.
 
-The exit code is 4 if not even the embedded targets raft and lww can run, and
+The exit code is 4 if not even the built-in stores raft and lww can run, and
 otherwise 0.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.doctor(c.Context(), o) },

@@ -31,7 +31,7 @@ func TestAConfinedContainerIsToldItsOptions(t *testing.T) {
 	u.expect(in("", "init -- sleep 60"), exitcode.Environment, "seccomp=unconfined")
 	u.expect(in("--security-opt seccomp=unconfined", "doctor"), 0, "✓ go servers", "! reproduce a bug exact replay only of Go servers")
 
-	printed := u.expect(in("", "doctor"), 0, "✗ test your system only the embedded", "✗ reproduce a bug", "✗ choose a datastore")
+	printed := u.expect(in("", "doctor"), 0, "✗ test your system only the built-in", "✗ reproduce a bug", "✗ choose a datastore")
 	_, options, _ := strings.Cut(printed, " do docker run ")
 	options, _, _ = strings.Cut(strings.ReplaceAll(options, `\`, ""), "...")
 	u.expect(in(options, "doctor"), 0, "✓ test your system", "✓ reproduce a bug", "✓ choose a datastore")

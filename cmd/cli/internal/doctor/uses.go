@@ -19,7 +19,7 @@ type Support int
 
 // The levels of support.
 const (
-	Unsupported Support = iota // nothing beyond the embedded targets
+	Unsupported Support = iota // nothing beyond the built-in stores
 	Partial
 	Full
 )
@@ -51,7 +51,7 @@ func (r Report) Uses() []Use {
 	return uses
 }
 
-const onlyEmbedded = "only the embedded targets raft and lww"
+const onlyBuiltIn = "only the built-in stores raft and lww"
 
 func (r Report) testing() Use {
 	const name = "test your system"
@@ -59,7 +59,7 @@ func (r Report) testing() Use {
 	case !r.works(namespaces) && r.works(sandbox):
 		return Use{name, Partial, "only Compose projects, images and Go servers, in containers", r.fixOf(namespaces)}
 	case !r.works(namespaces):
-		return Use{name, Unsupported, onlyEmbedded, r.fixOf(namespaces)}
+		return Use{name, Unsupported, onlyBuiltIn, r.fixOf(namespaces)}
 	case !r.runsImages():
 		return Use{name, Partial, "any server, but no containers", r.fixOf(sandbox, docker)}
 	}
@@ -78,7 +78,7 @@ func (r Report) reproducing() Use {
 	case r.works(anyServer):
 		return Use{name, Partial, `exact replay of any program, but not of "go run"`, r.fixOf(goServers)}
 	}
-	return Use{name, Unsupported, onlyEmbedded, r.fixOf(namespaces, anyServer)}
+	return Use{name, Unsupported, onlyBuiltIn, r.fixOf(namespaces, anyServer)}
 }
 
 func (r Report) comparing() Use {
@@ -91,7 +91,7 @@ func (r Report) comparing() Use {
 	case r.works(namespaces):
 		return Use{name, Partial, "only installed datastores", r.fixOf(sandbox, docker)}
 	}
-	return Use{name, Unsupported, onlyEmbedded, r.fixOf(namespaces)}
+	return Use{name, Unsupported, onlyBuiltIn, r.fixOf(namespaces)}
 }
 
 func (r Report) runsImages() bool { return r.works(sandbox) || r.usesNativeImages }
