@@ -344,11 +344,7 @@ func (p *galleryPage) checkOutage(row shownRow) {
 	var outages []float64
 	for _, run := range row.Runs {
 		if run.Trial == "" && run.isConclusive() {
-			ms := math.Inf(1)
-			if measured := run.results.Faults[0].OthersWriteMS; measured != nil {
-				ms = *measured
-			}
-			outages = append(outages, ms)
+			outages = append(outages, outageDuring(run.results.Faults[0]))
 		}
 	}
 	slices.Sort(outages)
@@ -366,6 +362,23 @@ func (p *galleryPage) checkOutage(row shownRow) {
 	case shown != outageText(median):
 		p.Errorf("%s has a write outage of %q, but its partitions had %v ms", row.Target, shown, outages)
 	}
+}
+
+// outageDuring returns the milliseconds without any write on the majority side, or an average node's downtime if that is 2 s longer.
+func outageDuring(f harness.FaultResult) float64 {
+	if f.OthersWriteMS == nil {
+		return math.Inf(1)
+	}
+	downtime := 0.0
+	for _, served := range []*float64{f.Served.Reads.Others, f.Served.Writes.Others} {
+		if served != nil {
+			downtime = max(downtime, (1-*served)*(*f.EndMS-f.StartMS))
+		}
+	}
+	if downtime > *f.OthersWriteMS+2000 {
+		return downtime
+	}
+	return *f.OthersWriteMS
 }
 
 var (

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/internal/prose"
@@ -102,6 +103,8 @@ func (c *Comparison) balanceOf(t *Compared) (gaveUp, kept []citedText) {
 	switch worst := t.assessed.Worst; {
 	case t.assessed.Verdict == correctness.LostData:
 		gaveUp = append(gaveUp, uncited("durability (it ").and(c.violationText(t), uncited(")")))
+	case worst != nil && worst.IsViolation() && (worst.Guarantee == harness.Recovers || worst.Guarantee == harness.StaysUp):
+		gaveUp = append(gaveUp, uncited("availability (it ").and(c.violationText(t), uncited(")")))
 	case t.Violated:
 		gaveUp = append(gaveUp, uncited("consistency (it ").and(c.violationText(t), uncited(")")))
 	case worst != nil:
