@@ -74,19 +74,20 @@ func removeCluster(ctx context.Context, docker *client.Client, id string) (swept
 }
 
 // removeContainers removes the dependent containers first, because Podman keeps a container for as long as another uses its namespaces.
+// Disks go first too, because a process that is blocked on a hanging disk cannot be killed.
 func removeContainers(ctx context.Context, docker *client.Client, all []container.Summary) (err error) {
-	var surveyors, processes, sandboxes []string
+	var helpers, processes, sandboxes []string
 	for _, c := range all {
 		switch c.Labels[labelRole] {
-		case roleSurveyor:
-			surveyors = append(surveyors, c.ID)
-		case roleSandbox, roleDisk:
+		case roleSurveyor, roleDisk:
+			helpers = append(helpers, c.ID)
+		case roleSandbox:
 			sandboxes = append(sandboxes, c.ID)
 		default:
 			processes = append(processes, c.ID)
 		}
 	}
-	for _, ids := range [][]string{surveyors, processes, sandboxes} {
+	for _, ids := range [][]string{helpers, processes, sandboxes} {
 		err = errors.Join(err, harness.AtOnce(len(ids), func(i int) error { return removeContainer(ctx, docker, ids[i]) }))
 	}
 	return err
