@@ -135,7 +135,7 @@ func (d *docker) makeVolume(ctx context.Context, node string, driverOptions map[
 // volumeAt returns the mount of a node's volume. A tmpfs does not get owner and mode of the image's folder, or else the agent
 // could not write the file that fills it.
 func (d *docker) volumeAt(node, folder string) mount.Mount {
-	return mount.Mount{Type: mount.TypeVolume, Source: d.name(node), Target: folder, VolumeOptions: &mount.VolumeOptions{NoCopy: d.inMemory()}}
+	return mount.Mount{Type: mount.TypeVolume, Source: d.name(node), Target: folder, VolumeOptions: d.volumeOptions(d.inMemory())}
 }
 
 // diskAt returns the mount of a node's disk.

@@ -38,7 +38,7 @@ func (d *docker) makeSharedMemory(ctx context.Context, node string) error {
 
 func (d *docker) sharedMemoryOf(node string) mount.Mount {
 	return mount.Mount{
-		Type: mount.TypeVolume, Source: d.name(node) + ".shm", Target: server.SharedMemory, VolumeOptions: &mount.VolumeOptions{NoCopy: true},
+		Type: mount.TypeVolume, Source: d.name(node) + ".shm", Target: server.SharedMemory, VolumeOptions: d.volumeOptions(true),
 	}
 }
 

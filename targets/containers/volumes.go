@@ -117,8 +117,14 @@ func (d *docker) mountOf(ctx context.Context, m project.Mount) (mount.Mount, err
 		return mount.Mount{}, fmt.Errorf("cannot create the volume for %s: %w", m.Target, err)
 	}
 	return mount.Mount{
-		Type: mount.TypeVolume, Source: volume.Name, Target: m.Target, ReadOnly: m.ReadOnly, VolumeOptions: &mount.VolumeOptions{NoCopy: m.NoCopy},
+		Type: mount.TypeVolume, Source: volume.Name, Target: m.Target, ReadOnly: m.ReadOnly, VolumeOptions: d.volumeOptions(m.NoCopy),
 	}, nil
+}
+
+// volumeOptions labels a mounted volume. If the harness is killed while the engine creates a container, the engine may create that volume
+// again after its removal, and the cleanup must still find it.
+func (d *docker) volumeOptions(noCopy bool) *mount.VolumeOptions {
+	return &mount.VolumeOptions{NoCopy: noCopy, Labels: d.labels()}
 }
 
 // fillDisks creates the stores that a node mounts, on the disks that are still empty. It unpacks them in a container that never runs.
