@@ -11,23 +11,24 @@ import (
 var manifests = []string{"go.mod", "package.json", "pyproject.toml", "pom.xml", "build.gradle", "build.gradle.kts"}
 
 // Of returns the project that an absolute directory belongs to: its git repository, or else the nearest directory with a manifest such as
-// go.mod, or else the directory itself.
+// go.mod, or else the directory itself. It passes over a repository or manifest that would make the home directory a part of the project.
 func Of(dir string) string {
-	if repository, found := Repository(dir); found {
+	if repository, found := Repository(dir); found && !HoldsHome(repository) {
 		return repository
 	}
-	if top, found := nearestWith(dir, manifests...); found {
+	if top, found := nearestWith(dir, manifests...); found && !HoldsHome(top) {
 		return top
 	}
 	return dir
 }
 
-// Repository returns the top of the git repository that an absolute directory belongs to.
+// Repository returns the top of the git repository that an absolute directory belongs to. The repository may contain the home directory,
+// as it does in some CI jobs.
 func Repository(dir string) (top string, found bool) { return nearestWith(dir, ".git") }
 
 // nearestWith stops below the home directory, because a repository of dotfiles is not a project.
 func nearestWith(dir string, names ...string) (top string, found bool) {
-	for ; !HoldsHome(dir) && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+	for ; !isHome(dir) && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		for _, name := range names {
 			if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
 				return dir, true
@@ -35,6 +36,11 @@ func nearestWith(dir string, names ...string) (top string, found bool) {
 		}
 	}
 	return "", false
+}
+
+func isHome(dir string) bool {
+	home, err := os.UserHomeDir()
+	return err == nil && Resolve(dir) == Resolve(home)
 }
 
 // HoldsHome reports whether a directory is the user's home directory or one of its ancestors, under any name.
