@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
+	"github.com/capsize-dev/capsize/internal/imagename"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
-	"github.com/capsize-dev/capsize/targets/internal/imagename"
 )
 
 // loadArchive gives the engine the image in a file, under a name of capsize's own, so that the user's tags stay as they are.

@@ -19,9 +19,9 @@ import (
 	"github.com/moby/moby/api/types/jsonstream"
 	"github.com/moby/moby/client"
 
+	"github.com/capsize-dev/capsize/internal/imagename"
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
-	"github.com/capsize-dev/capsize/targets/internal/imagename"
 )
 
 func names(t *testing.T, archive io.Reader) []string {

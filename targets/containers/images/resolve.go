@@ -8,17 +8,17 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/imagename"
 	"github.com/capsize-dev/capsize/internal/pin"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
-	"github.com/capsize-dev/capsize/targets/internal/imagename"
 )
 
 // The label of the images that are made here and by .ci/images, with its values.
 const (
 	imageLabel  = imagename.Label
 	standInKind = imagename.StandInKind
-	sandboxKind = "sandbox"
+	sandboxKind = imagename.SandboxKind
 )
 
 // Resolved is an image that the engine has.

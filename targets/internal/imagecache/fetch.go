@@ -19,11 +19,11 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/imagename"
 	"github.com/capsize-dev/capsize/internal/pin"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/containers/images"
-	"github.com/capsize-dev/capsize/targets/internal/imagename"
 )
 
 // Request names an image, as the arguments of images.Resolve do.

@@ -22,6 +22,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/imagename"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
@@ -138,7 +139,7 @@ const clientImage = "docker:28-cli"
 const recipe = `FROM %s
 COPY --from=` + clientImage + ` /usr/local/ /usr/local/
 COPY --from=%s /capsize ` + Executable + `
-LABEL capsize.image=sandbox
+LABEL ` + imagename.Label + `=` + imagename.SandboxKind + `
 `
 
 // buildImage returns an image that adds this program to another, and builds it if the engine lacks it.

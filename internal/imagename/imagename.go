@@ -27,10 +27,11 @@ func domain(image string) (registry, rest string) {
 	return registry, strings.TrimPrefix(named.String(), registry+"/")
 }
 
-// The label of the images that capsize and .ci/images make, and its value for a stand-in.
+// The label of the images that capsize and .ci/images make, and its values.
 const (
 	Label       = "capsize.image"
 	StandInKind = "standin"
+	SandboxKind = "sandbox" // holds a program of capsize, and is removed when it is old
 )
 
 // Candidates returns the names under which an image may be on this machine, the preferred one first. override is the image that the user
