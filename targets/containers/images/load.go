@@ -16,8 +16,8 @@ import (
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
-	"github.com/rogpeppe/go-internal/lockedfile"
 
+	"github.com/capsize-dev/capsize/internal/filelock"
 	"github.com/capsize-dev/capsize/internal/nodemain"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
@@ -47,11 +47,15 @@ func imageOf(ctx context.Context, e *engine.Engine, files map[string][]byte, pro
 	}
 	ref = sandboxRepository + ":" + hex.EncodeToString(hash.Sum(nil))[:hashDigits]
 
-	unlock := lockImports()
+	if _, found, err := local(ctx, e, ref); found || err != nil {
+		return ref, err
+	}
+	unlock := lockImports(ctx)
 	defer unlock()
 	if _, found, err := local(ctx, e, ref); found || err != nil {
 		return ref, err
 	}
+
 	tell(progress, "importing %s", ref)
 	changes := []string{"LABEL " + imageLabel + "=" + sandboxKind, `ENTRYPOINT ["/capsize"]`, "ENV LD_LIBRARY_PATH=" + libraryFolder}
 	if err := load(ctx, e, ref, changes, func(to io.Writer) error { return writeFiles(to, files) }); err != nil {
@@ -63,16 +67,17 @@ func imageOf(ctx context.Context, e *engine.Engine, files map[string][]byte, pro
 
 // lockImports makes this user's processes import one image at a time, so that concurrent runs share one import. Without a cache
 // directory, they only repeat each other's work.
-func lockImports() (unlock func()) {
+func lockImports(ctx context.Context) (unlock func()) {
 	cache, err := os.UserCacheDir()
 	dir := filepath.Join(cache, "capsize")
 	if err != nil || os.MkdirAll(dir, 0o755) != nil {
 		return func() {}
 	}
-	if unlock, err = lockedfile.MutexAt(filepath.Join(dir, "import.lock")).Lock(); err != nil {
+	file, err := filelock.Wait(ctx, filepath.Join(dir, "import.lock"), filelock.Exclusive, func() {})
+	if err != nil {
 		return func() {}
 	}
-	return unlock
+	return func() { _ = file.Close() }
 }
 
 // removeOld removes the images of a kind that have reached an age, so that replaced programs do not fill the disk. It does not use the

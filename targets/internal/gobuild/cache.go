@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/filelock"
 )
 
 // cache is the directory in which executables are kept. Any part of it can be deleted between two commands.
@@ -34,9 +35,6 @@ const (
 	keepCurrent  = 30 * 24 * time.Hour // the last result of a request
 	keepReplaced = 3 * time.Hour       // an earlier result, or the temporary files of a build that was killed
 )
-
-// lockPollInterval is the time between two attempts to take a lock.
-const lockPollInterval = 50 * time.Millisecond
 
 func openCache() (cache, error) {
 	base, err := os.UserCacheDir()
@@ -63,18 +61,11 @@ func (c cache) tempDir() (string, error) { return os.MkdirTemp(c.path(tempDir), 
 
 // lock waits until no other process builds the key. It calls waiting if it has to wait.
 func (c cache) lock(ctx context.Context, key string, waiting func()) (unlock func(), err error) {
-	file, err := os.OpenFile(c.path(buildsDir, key+".lock"), os.O_RDWR|os.O_CREATE, 0o644)
+	path := c.path(buildsDir, key+".lock")
+	touch(path)
+	file, err := filelock.Wait(ctx, path, filelock.Exclusive, waiting)
 	if err != nil {
 		return nil, err
-	}
-	touch(file.Name())
-	for attempt := 1; !tryLock(file); attempt++ {
-		if attempt%20 == 0 {
-			waiting()
-		}
-		if !harness.Wait(ctx, lockPollInterval) {
-			return nil, errors.Join(ctx.Err(), file.Close())
-		}
 	}
 	return func() { _ = file.Close() }, nil
 }

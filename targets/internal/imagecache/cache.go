@@ -23,8 +23,8 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/filelock"
 	"github.com/capsize-dev/capsize/internal/project"
 )
 
@@ -66,30 +66,12 @@ func (c cache) path(elem ...string) string {
 
 func (c cache) configOf(id v1.Hash) string { return c.path(imagesDir, id.Hex, project.ImageConfig) }
 
-// lockPollInterval is the time between two attempts to take a lock.
-const lockPollInterval = 50 * time.Millisecond
-
-// lock takes a lock, which lasts until the file is closed. It calls onWait before it first waits.
-func (c cache) lock(ctx context.Context, name string, kind lockKind, onWait func()) (*os.File, error) {
-	file, err := os.OpenFile(c.path(locksDir, name), os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	for tell := sync.OnceFunc(onWait); !tryLock(file, kind); {
-		tell()
-		if !harness.Wait(ctx, lockPollInterval) {
-			return nil, errors.Join(ctx.Err(), file.Close())
-		}
-	}
-	return file, nil
-}
-
 // inUse has the open lock of each image that this process uses, by the path of the lock.
 var inUse sync.Map
 
 // use keeps an image from being pruned, and reports whether the cache has it.
 func (c cache) use(ctx context.Context, id v1.Hash) (bool, error) {
-	held, err := c.lock(ctx, id.Hex+".use", shared, func() {})
+	held, err := filelock.Wait(ctx, c.path(locksDir, id.Hex+".use"), filelock.Shared, func() {})
 	if err != nil {
 		return false, err
 	}
@@ -109,7 +91,8 @@ func (c cache) store(ctx context.Context, id v1.Hash, progress func(string), fil
 	if exists, err := c.use(ctx, id); exists || err != nil {
 		return err
 	}
-	unpacking, err := c.lock(ctx, id.Hex+".unpack", exclusive, func() { progress("waiting for another process that is unpacking the image") })
+	onWait := sync.OnceFunc(func() { progress("waiting for another process that is unpacking the image") })
+	unpacking, err := filelock.Wait(ctx, c.path(locksDir, id.Hex+".unpack"), filelock.Exclusive, onWait)
 	if err != nil {
 		return err
 	}
@@ -198,15 +181,19 @@ func Prune(isUnwanted func(Entry) bool) (all []Entry, failed error) {
 }
 
 func (c cache) prune(entry *Entry, isUnwanted func(Entry) bool) error {
-	lock, err := os.OpenFile(c.path(locksDir, entry.ID+".use"), os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
+	path := c.path(locksDir, entry.ID+".use")
+	lock, err := filelock.Try(path, filelock.Exclusive)
+	switch {
+	case err == nil:
+		defer func() { _ = lock.Close() }()
+	case errors.Is(err, filelock.ErrHeld):
+		entry.IsInUse = true
+	default:
 		return err
 	}
-	defer func() { _ = lock.Close() }()
-	if info, err := lock.Stat(); err == nil {
+	if info, err := os.Stat(path); err == nil {
 		entry.LastUsed = info.ModTime()
 	}
-	entry.IsInUse = !tryLock(lock, exclusive)
 	if entry.IsInUse || !isUnwanted(*entry) {
 		return nil
 	}

@@ -4,15 +4,5 @@ package imagecache
 
 import "os"
 
-// Only Linux runs unpacked images, so no other system has a cache to protect.
-
-type lockKind int
-
-const (
-	shared lockKind = iota
-	exclusive
-)
-
-func tryLock(*os.File, lockKind) bool { return true }
-
+// syncFileSystem does nothing, because only Linux runs unpacked images.
 func syncFileSystem(*os.File) {}
