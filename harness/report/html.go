@@ -100,6 +100,7 @@ func pageOf(in Input) page {
 	}
 	for i := range p.Next {
 		p.Next[i].Text = upper(p.Next[i].Text)
+		p.Next[i].Command = recordedCommand(p.Next[i].Command)
 	}
 	p.Word = strings.ToUpper(p.Outcome.Word[:1]) + strings.ToLower(p.Outcome.Word[1:])
 	if len(r.Findings) > 0 {

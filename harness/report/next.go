@@ -16,7 +16,7 @@ import (
 // step is a suggestion what to do next, possibly with a command to paste.
 type step struct {
 	Text    string
-	Command string
+	Command string      // as it is stored
 	advice  remedy.Text // the parts of Text, or of the advice in it
 }
 
@@ -53,7 +53,7 @@ func nextSteps(in Input) []step {
 			return nil // the log of the program says why
 		}
 		if _, do := errorOf(r).Cut(remedy.Do); len(do) == 0 {
-			steps = append(steps, step{Text: "check whether the host has everything that capsize needs", Command: suggested(cmdline.New("doctor"))})
+			steps = append(steps, step{Text: "check whether the host has everything that capsize needs", Command: cmdline.New("doctor").String()})
 		}
 	}
 	if (r.Interrupted || r.Unfinished) && r.Ops.Total > 0 {
@@ -134,7 +134,7 @@ func unknownSteps(in Input) []step {
 		steps = append(steps, step{
 			Text: fmt.Sprintf("fault #%d %s had no effect. %s. Make the fault longer or more severe, or check whether "+
 				"the host supports it", f.ID, clean(f.Fault, 40), why),
-			Command: suggested(cmdline.New("doctor")),
+			Command: cmdline.New("doctor").String(),
 		})
 		break
 	}
@@ -149,26 +149,26 @@ func comparesOneNode(in Input) bool {
 	return len(in.Info.ServingNodes()) == 1 && len(checks) > 1 && slices.ContainsFunc(checks[1:], undecided)
 }
 
-// recheckCommand returns a command that checks the history again, with the same flags.
+// recheckCommand returns a stored command that checks the history again, with the same flags.
 func recheckCommand(in Input, subcommand string) string {
 	c := cmdline.New(subcommand, cmp.Or(in.Folder, in.Results.Run, "RUN"))
-	return clean(c.Typed()+in.CheckFlags, longestCommand)
+	return c.String() + in.CheckFlags
 }
 
-// commands returns the commands that repeat, explain and check the run.
+// commands returns the stored commands that repeat, explain and check the run.
 func commands(in Input) []fact {
 	var list []fact
 	if in.Results.Repro != "" {
-		list = append(list, fact{"rerun", recordedCommand(in.Results.Repro)})
+		list = append(list, fact{"rerun", in.Results.Repro})
 	}
 	if len(in.Results.Findings)+len(in.Results.Unconfirmed) > 0 {
 		list = append(list, fact{"explain", recheckCommand(in, "explain")})
 	}
 	if len(in.Results.Findings) > 0 && canInvestigate(in) {
-		list = append(list, fact{"why", whyCommand(in)})
+		list = append(list, fact{"why", whyCommand(in).String()})
 	}
 	check := recheckCommand(in, "check")
-	if in.Results.Ops.Total > 0 && in.Folder+in.Results.Run != "" && check != recordedCommand(in.Results.Repro) {
+	if in.Results.Ops.Total > 0 && in.Folder+in.Results.Run != "" && check != in.Results.Repro {
 		list = append(list, fact{"check", check})
 	}
 	return list
@@ -194,7 +194,7 @@ func pageCommands(in Input) []fact {
 		list = append(list, fact{toCount, suggested(repro)}, fact{toShrink, suggested(repro.As("shrink"))})
 	}
 	if canSimulate(in) {
-		list = append(list, fact{toSimulate, simulateCommand(in)})
+		list = append(list, fact{toSimulate, suggested(simulateCommand(in))})
 	}
 	if len(in.Results.Findings) > 0 && canInvestigate(in) {
 		list = append(list, investigationCommands(in)...)
@@ -207,8 +207,8 @@ func canSimulate(in Input) bool {
 	return in.Info.CanSimulate && len(in.Results.Findings) > 0 && canReplay(in)
 }
 
-func simulateCommand(in Input) string {
-	return suggested(replayCommand("repro", in.Folder, in.Info).With("runtime", harness.VirtualRuntime))
+func simulateCommand(in Input) cmdline.Command {
+	return replayCommand("repro", in.Folder, in.Info).With("runtime", harness.VirtualRuntime)
 }
 
 // canInvestigate reports whether the commands why and debug accept the run.
@@ -220,12 +220,12 @@ func canInvestigate(in Input) bool {
 	return isExact && (canReplay(in) || in.Folder != "" && in.Info.GoTest != "")
 }
 
-func whyCommand(in Input) string { return suggested(replayCommand("why", in.Folder, in.Info)) }
+func whyCommand(in Input) cmdline.Command { return replayCommand("why", in.Folder, in.Info) }
 
 func investigationCommands(in Input) []fact {
 	debug := replayCommand("debug", in.Folder, in.Info)
 	if in.why == nil || in.why.Moment == nil {
-		return []fact{{toFindCause, whyCommand(in)}, {toDebug, suggested(debug)}}
+		return []fact{{toFindCause, suggested(whyCommand(in))}, {toDebug, suggested(debug)}}
 	}
 	return []fact{{toDebug, suggested(in.why.AtDecision(debug))}, {toTestFix, suggested(debug.As("repro").Enable("futures"))}}
 }

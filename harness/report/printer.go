@@ -65,9 +65,9 @@ func (p *printer) reword(text string, advice ...remedy.Text) string {
 	return p.wording.Reword(text)
 }
 
-// command returns a command as this user would type it.
-func (p *printer) command(text string) string {
-	return cmdline.Retype(text, p.program)
+// command returns a stored command as this user would type it.
+func (p *printer) command(stored string) string {
+	return clean(cmdline.Retype(stored, p.program), longestCommand)
 }
 
 func (p *printer) exit(o Outcome) {

@@ -42,7 +42,7 @@ func Text(w io.Writer, in Input, options TextOptions) error {
 	}
 	simulate := newPrinter(options)
 	if canSimulate(in) && !options.Full && options.Runs == "" {
-		simulate.pasted("simulate", simulate.command(simulateCommand(in)))
+		simulate.pasted("simulate", simulate.command(simulateCommand(in).String()))
 		screen -= bytes.Count(simulate.out.Bytes(), []byte("\n"))
 	}
 	text := renderText(in, options, maxTextFaults, maxExampleLeaders)
@@ -71,7 +71,7 @@ func withWhyCommand(text []byte, in Input, options TextOptions, screen int) []by
 		return text
 	}
 	p := newPrinter(options)
-	p.pasted("why", p.command(whyCommand(in)))
+	p.pasted("why", p.command(whyCommand(in).String()))
 	if longer := slices.Concat(text, p.out.Bytes()); bytes.Count(longer, []byte("\n")) < screen {
 		return longer
 	}
@@ -149,7 +149,7 @@ func (p *printer) runs(in Input, text string) {
 	p.verdict(in.Results, clean(together, longestSentence))
 	p.paragraph("  ", 2, p.style.plain, clean(which, longestSentence))
 	if again := in.Results.Repro; again != "" {
-		p.pasted("", p.command(clean(again, longestCommand)))
+		p.pasted("", p.command(again))
 	}
 	p.line("")
 	p.paragraph("  ", 2, p.style.bold, upper(Brief(in.Results))+".")

@@ -8,9 +8,8 @@ import (
 )
 
 // Retype returns a stored command with the program that the user types. A command of another program, such as go test, is unchanged.
-// So is one that has been retyped, which may still begin with "capsize".
 func Retype(stored, program string) string {
-	if rest, isOurs := strings.CutPrefix(stored, StoredProgram+" "); isOurs && !strings.HasPrefix(stored, program+" ") {
+	if rest, isOurs := strings.CutPrefix(stored, StoredProgram+" "); isOurs {
 		return program + " " + rest
 	}
 	return stored
