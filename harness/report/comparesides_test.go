@@ -201,6 +201,18 @@ func TestALastingFaultHasAColumnButDoesNotChangeTheVerdict(t *testing.T) {
 	}
 }
 
+func TestAnInconclusiveCellShowsItsLongOutage(t *testing.T) {
+	stopped := partitioned(minority{}, 30*time.Second, 30*time.Second, time.Millisecond)
+	stopped.Results.Verdict = harness.Unknown
+
+	target := searched(targetWith("kv", usualPartition(minority{})))
+	target.AddTrial(PartialPartition, stopped)
+	markdown := forms(t, &Comparison{Targets: []*Compared{target}, For: "queues", Require: "linearizable"})["markdown"]
+	if !regexp.MustCompile(`inconclusive[^|]*no writes for [^|]*30 s`).MatchString(markdown) {
+		t.Errorf("the page lacks the outage: %s", markdown)
+	}
+}
+
 func TestARepeatDoesNotHideTheLongOutageOfAnInconclusiveRun(t *testing.T) {
 	stopped := partitioned(minority{}, 30*time.Second, 30*time.Second, time.Millisecond)
 	stopped.Folder = "stopped"

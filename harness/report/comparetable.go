@@ -180,6 +180,9 @@ func (c *Comparison) markedCell(t *Compared, trial Trial) tableCell {
 		}
 	case mark == markUndecided:
 		text = citedText{{Text: "inconclusive", Folder: x.Folder}}
+		if outage.Text != "" {
+			note = uncited("no writes for ").and(citedText{outage})
+		}
 	case mark == markUntested && trial == Swarm && t.Violated:
 		text = uncited("not needed")
 	case mark == markUntested:
