@@ -137,6 +137,15 @@ func newLauncher(ctx context.Context, test harness.Test, child Child) (_ launche
 	return l, err
 }
 
+// adviseOnInexact adds advice to an error that wraps the reason why a run does not repeat exactly. Only a host that forbids tracing has a
+// known remedy.
+func adviseOnInexact(err advice.Error) error {
+	if errors.Is(err, ErrNoTrace) {
+		return err.Tryf("%s", remedy.UseLinux())
+	}
+	return err
+}
+
 // record starts children until one has recorded a run. It returns ErrNoTrace besides if the run does not repeat exactly.
 func (l launcher) record(ctx context.Context) (inexact, err error) {
 	if l.test.Servers.AreSupervised() {
@@ -169,8 +178,8 @@ func (l launcher) record(ctx context.Context) (inexact, err error) {
 		return inexact, nil
 	}
 	if len(due) > 0 {
-		return nil, advice.Refuse("a fault that starts before an event needs a deterministic simulation, which this machine cannot provide: %w", inexact).
-			Tryf("%s", remedy.UseLinux())
+		refusal := advice.Refuse("a fault that starts before an event needs a deterministic simulation, which this machine cannot provide: %w", inexact)
+		return nil, adviseOnInexact(refusal)
 	}
 	_, err = l.start(ctx, nil, func(cmd *exec.Cmd, started func(*os.Process)) (int, error) {
 		cmd.Env = append(environment(l.folder.Dir, l.variables, secrets), "TMP="+l.folder.Path(tempFolder)) // as Windows has it

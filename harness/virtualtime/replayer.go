@@ -8,7 +8,6 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
 
@@ -53,8 +52,7 @@ func (r *Replayer) Replay(ctx context.Context, folder store.Folder, order replay
 
 func (l launcher) completeReplay(ctx context.Context, p pass) (harness.Recorded, error) {
 	if p.inexact != nil {
-		return harness.Recorded{}, advice.Error{Err: fmt.Errorf("this machine cannot replay a run exactly: %w", p.inexact)}.
-			Tryf("%s", remedy.UseLinux())
+		return harness.Recorded{}, adviseOnInexact(advice.Error{Err: fmt.Errorf("this machine cannot replay a run exactly: %w", p.inexact)})
 	}
 	if p.unreadable != nil {
 		return harness.Recorded{}, l.explainUnreadable(ctx, p)

@@ -28,10 +28,6 @@ func Check() error { return checked() }
 var checked = sync.OnceValue(func() error {
 	const id = 1000 // any but root's
 
-	if err := userns.Check(); err != nil {
-		return err
-	}
-
 	cmd := exec.Command(Executable)
 	cmd.Args = Command(check)
 	cmd.Env = Environment
@@ -43,11 +39,14 @@ var checked = sync.OnceValue(func() error {
 	}
 
 	output, err := cmd.CombinedOutput()
-	if failed, ok := errors.AsType[*os.PathError](err); ok {
-		return userns.Refused(failed.Err)
-	}
 	if err == nil {
 		return nil
+	}
+	if err := userns.Check(); err != nil {
+		return err
+	}
+	if failed, ok := errors.AsType[*os.PathError](err); ok {
+		return userns.Refused(failed.Err)
 	}
 
 	failure := errors.New(cmp.Or(strings.TrimSpace(string(output)), err.Error()))
