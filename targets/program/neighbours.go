@@ -177,10 +177,7 @@ const maxScriptSize = 64 << 10
 
 // interpretersOf returns the programs in a script's #! line. For a shell script, it adds the known interpreters that the script mentions.
 func interpretersOf(script string) (programs []string) {
-	var words []string
-	if command, hasShebang := strings.CutPrefix(firstLine(script), "#!"); hasShebang {
-		words = strings.Fields(command)
-	}
+	words := shebangWords(firstLine(script))
 	isShell := func(word string) bool { return strings.HasSuffix(word, "sh") }
 	if filepath.Ext(script) == ".sh" || slices.ContainsFunc(words, isShell) {
 		for _, word := range splitWords(beginningOf(script, maxScriptSize)) {
@@ -210,7 +207,7 @@ func beginningOf(path string, size int64) string {
 }
 
 func isCode(file string) bool {
-	return languageOf(file) != nil || filepath.Ext(file) == ".sh" || strings.HasPrefix(firstLine(file), "#!")
+	return languageOf(file) != nil || filepath.Ext(file) == ".sh" || len(shebangWords(firstLine(file))) > 0
 }
 
 func isInVirtualEnvironment(program string) bool {

@@ -21,12 +21,21 @@ func firstLine(path string) string {
 	return line
 }
 
+// shebangWords returns the interpreter of a script's #! line, followed by its arguments. It returns nil for any other line.
+func shebangWords(line string) []string {
+	command, isScript := strings.CutPrefix(line, "#!")
+	if !isScript {
+		return nil
+	}
+	return strings.Fields(command)
+}
+
 // checkScript returns an error if a program is a script that cannot be started. The kernel would only say "no such file
 // or directory", and mean the interpreter. name is the program as the user wrote it.
 func checkScript(name, path string) error {
 	line := firstLine(path)
-	command, isScript := strings.CutPrefix(line, "#!")
-	words := strings.Fields(command)
+	words := shebangWords(line)
+	isScript := len(words) > 0
 	switch {
 	case strings.HasPrefix(line, "\ufeff#!"):
 		return advice.Refuse("the script %s begins with a byte order mark, so its #! line is not recognized", name).
@@ -34,7 +43,7 @@ func checkScript(name, path string) error {
 	case strings.HasSuffix(line, "\r") && (isScript || filepath.Ext(path) == ".sh"):
 		return remedy.Verbatim(advice.Refuse("the script %s has Windows line endings (CRLF)", name).
 			Try(`sed -i 's/\r$//' ` + plans.Command{name}.String()))
-	case !isScript || len(words) == 0:
+	case !isScript:
 		return nil
 	}
 	if _, err := os.Stat(words[0]); err != nil {
