@@ -26,7 +26,7 @@ var readmeSteps = []readmeStep{
 	{prefix: "run sentinel", exit: exitcode.Violation, pattern: "VIOLATION sentinel: .* writes were lost .* was partitioned"},
 	{prefix: "compare", shortened: "--runs 1 --budget 0 --out compared", isNightly: true, exit: exitcode.Violation, pattern: "redis served both sides"},
 	{prefix: "repro", isNightly: true, exit: exitcode.Violation, pattern: "occurred in simulation .* lost write"},
-	{prefix: "why", isNightly: true, pattern: "lost write .* faults"},
+	{prefix: "why", isNightly: true, pattern: "lost write .* partition:redis.leader"},
 	{prefix: "nightly", shortened: "--runs 1", isNightly: true, pattern: "Nightly run of"},
 	{prefix: "run results", isNightly: true, exit: exitcode.Violation, pattern: `VIOLATION \d+ of 10 runs of etcd@3.7.5`},
 }
