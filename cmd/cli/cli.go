@@ -39,7 +39,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/gcpercent"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/indocker"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/memlimit"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
@@ -52,6 +51,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/gcpercent"
 	"github.com/capsize-dev/capsize/internal/investigate"
 )
 

@@ -8,12 +8,12 @@ import (
 	"os"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/gcpercent"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/coverage"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/gcpercent"
 )
 
 // BatchOptions configures a batch.
