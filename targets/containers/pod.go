@@ -77,6 +77,11 @@ func (d *docker) MakeNode(ctx context.Context, node string) (made nodes.Place, e
 	}
 	made.Disk, made.Agent = dataFolder, agent.Dial(made.Addresses[agentPort], token)
 	d.agents.Store(node, made.Agent)
+
+	needsNames := d.Spec.Project != nil && len(d.Names) > 1
+	if needsNames && node == d.Names[0] { // all sandboxes have the same kind of resolver
+		return made, d.checkResolver(ctx, made.Sandbox)
+	}
 	return made, nil
 }
 

@@ -142,6 +142,9 @@ func TestExamination(t *testing.T) {
 			t.Errorf("%s: %q", name, why)
 		}
 	}
+	if why, wasTried := found.Network["names"]; why != "" || !wasTried {
+		t.Errorf("the resolver was not tried, or failed: %q", why)
+	}
 	if len(found.Processes) != 8 || len(found.Network) < 7 {
 		t.Errorf("not all was tried: %v %v", found.Processes, found.Network)
 	}

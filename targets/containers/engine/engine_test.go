@@ -137,7 +137,7 @@ func TestEnginesOfManyVersions(t *testing.T) {
 func TestNoDockerAtAll(t *testing.T) {
 	t.Parallel()
 	o := surroundings(t, map[string]string{"XDG_RUNTIME_DIR": t.TempDir()})
-	u := unreachable(t, o, Absent, "DOCKER_HOST (unset) · ", "docker.sock (no such file)", "start Docker\n")
+	u := unreachable(t, o, Absent, "DOCKER_HOST (unset)\n", "docker.sock (no such file)", "start Docker\n")
 	if len(u.Tried) != 3+len(inHome) {
 		t.Errorf("tried %v", u.Tried)
 	}

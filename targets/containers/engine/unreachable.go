@@ -41,16 +41,9 @@ func (u *Unreachable) Error() string { return u.Parts().String() }
 // Parts is like [advice.Error.Parts].
 func (u *Unreachable) Parts() remedy.Text {
 	const tried remedy.Label = "tried"
-	width := 100 - len(tried.Prefix())
 	var lines []string
 	for _, t := range u.Tried {
-		text := t.Where + " (" + t.What + ")"
-		last := len(lines) - 1
-		if last < 0 || len(lines[last])+len(" · ")+len(text) > width {
-			lines = append(lines, text)
-			continue
-		}
-		lines[last] += " · " + text
+		lines = append(lines, t.Where+" ("+t.What+")")
 	}
 	what := remedy.Errorf("Docker is not reachable.%s", tried.Line(remedy.Plain(strings.Join(lines, remedy.NextLine))))
 	return advice.Error{Err: what}.

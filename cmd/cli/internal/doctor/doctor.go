@@ -38,6 +38,7 @@ const (
 	namespaces Check = "namespaces"
 	docker     Check = "docker"
 	sandbox    Check = "sandbox"
+	names      Check = "names" // in containers
 )
 
 // Finding is the result of one examination.
@@ -222,7 +223,8 @@ func examineContainers(ctx context.Context, log *slog.Logger) []Finding {
 		engine.Advice = remedy.Plain("give Docker more memory, or use fewer --nodes")
 	}
 	node := Finding{What: sandbox, Minor: true, Err: err, Detail: fmt.Sprintf("ready in %s on Linux %s",
-		harness.HowLong(found.Sandbox), e.KernelVersion)}
+		harness.HowLong(found.Sandbox), e.KernelVersion),
+		Advice: remedy.Textf("use %s, which runs images without containers", remedy.Set("runtime", harness.NativeRuntime))}
 	if !found.BackoffLimited && err == nil {
 		node.Detail += "; this kernel cannot cap TCP retransmission backoff (Linux 6.15 can), so recovery may take longer"
 	}

@@ -56,12 +56,16 @@ const onlyBuiltIn = "only the built-in stores raft and lww"
 func (r Report) testing() Use {
 	const name = "test your system"
 	switch {
+	case !r.works(namespaces) && r.works(sandbox) && r.failed(names):
+		return Use{name, Partial, "only images and Go servers, in containers", r.fixOf(namespaces)}
 	case !r.works(namespaces) && r.works(sandbox):
 		return Use{name, Partial, "only Compose projects, images and Go servers, in containers", r.fixOf(namespaces)}
 	case !r.works(namespaces):
 		return Use{name, Unsupported, onlyBuiltIn, r.fixOf(namespaces)}
 	case !r.runsImages():
 		return Use{name, Partial, "any server, but no containers", r.fixOf(sandbox, docker)}
+	case r.failed(names):
+		return Use{name, Partial, "any server, but no Compose project in containers", r.fixOf(names)}
 	}
 	return Use{name, Full, "any server or Compose project, once or nightly", nil}
 }
@@ -98,6 +102,11 @@ func (r Report) runsImages() bool { return r.works(sandbox) || r.usesNativeImage
 
 func (r Report) works(what Check) bool {
 	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.What == what && f.Err == nil })
+}
+
+// failed is for the features of a runtime, which have a finding of their own only if they fail.
+func (r Report) failed(what Check) bool {
+	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.What == what && f.Err != nil })
 }
 
 // fixOf returns the advice of the first of some checks that has failed.

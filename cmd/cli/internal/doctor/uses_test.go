@@ -20,6 +20,8 @@ func TestEachUseThatDoesNotWorkHasItsFix(t *testing.T) {
 		{"Linux with Docker", nil, false, "✓ ✓ ✓"},
 		{"Linux without Docker", []Check{docker}, true, "✓ ✓ ✓"},
 		{"a wrong DOCKER_HOST", []Check{docker}, false, "!docker ✓ !docker"},
+		{"an engine that starts no container", []Check{sandbox}, false, "!sandbox ✓ !sandbox"},
+		{"Podman", []Check{names}, false, "!names ✓ ✓"},
 		{"Linux without Go", []Check{goServers}, false, "✓ !go servers ✓"},
 		{"arm64", []Check{anyServer}, false, "✓ !any server !any server"},
 		{"a Mac", []Check{virtual, goServers, anyServer, namespaces}, false, "!namespaces ✗virtual !virtual"},
@@ -27,7 +29,7 @@ func TestEachUseThatDoesNotWorkHasItsFix(t *testing.T) {
 		{"a full disk", []Check{directory}, false, "✗directory ✗directory ✗directory"},
 	} {
 		r := Report{usesNativeImages: host.usesNativeImages}
-		for _, what := range []Check{directory, virtual, goServers, anyServer, namespaces, docker, sandbox} {
+		for _, what := range []Check{directory, virtual, goServers, anyServer, namespaces, docker, sandbox, names} {
 			f := Finding{What: what, Minor: what != directory, Advice: remedy.Plain(string(what))}
 			if slices.Contains(host.failed, what) {
 				f.Err = errors.New("failed")
