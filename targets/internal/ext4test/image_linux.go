@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/capsize-dev/capsize/internal/filelock"
 	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
@@ -71,6 +72,11 @@ func (m *Image) mount() { m.run("mount", "-o", "loop,commit=600", m.file, m.moun
 
 // AfterPowerLoss calls change with an empty directory, and returns the directory after a power loss. It is valid until the next call.
 func (m *Image) AfterPowerLoss(change func(dir string)) string {
+	// A change may call sync, which flushes every file system, including the image of a test in another process.
+	turn, err := filelock.Wait(m.t.Context(), filepath.Join(os.TempDir(), "capsize-ext4test.lock"), filelock.Exclusive, func() {})
+	Must(m.t, err)
+	defer func() { _ = turn.Close() }()
+
 	dir := filepath.Join(m.mountPoint, "data")
 	Must(m.t, os.RemoveAll(dir))
 	Must(m.t, os.Mkdir(dir, 0o755))
