@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func TestTwoRunsAtOnceDoNotMeet(t *testing.T) {
@@ -131,9 +132,7 @@ func plannedStrikes(t *testing.T, folder store.Folder) []history.Strike {
 }
 
 func TestARunCanBeRunAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes five runs")
-	}
+	testtier.System(t)
 	t.Parallel()
 	load := []string{"--workload", "register", "--time-limit", "2s", "--rate", "300", "--seed", "7"}
 	first := launch(t, append([]string{"run", "simulated", "--nemesis", "kill:one,partition:one + pause:one",

@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 		main()
 	}
 	testtier.Overlap(4)
-	os.Exit(m.Run())
+	testtier.Compute(m)
 }
 
 // catch is a planted bug with the workload and faults that find it.

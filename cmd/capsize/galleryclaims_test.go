@@ -147,6 +147,7 @@ type galleryPage struct {
 }
 
 func TestRecordedComparisonsAgreeWithTheirRuns(t *testing.T) {
+	testtier.System(t)
 	testtier.Checkout(t, root)
 	t.Parallel()
 	stored := map[string]storedComparison{}

@@ -93,10 +93,10 @@ func expectGalleryFile(t *testing.T, name, want string) {
 }
 
 func TestManualPagesOfTheGallery(t *testing.T) {
-	testtier.Checkout(t, root)
-	if testing.Short() {
-		t.Skip("reads every history of the gallery")
+	if !*update {
+		testtier.System(t) // it checks every run of every comparison again
 	}
+	testtier.Checkout(t, root)
 	t.Parallel()
 	var comparisons []indexedComparison
 	for _, c := range recordedComparisons {

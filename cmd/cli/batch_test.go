@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -20,13 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 )
 
-// asCapsize makes the processes that the test starts run as capsize: see TestMain.
-func asCapsize(t *testing.T) *app {
-	name := os.Args[0]
-	os.Args[0] = "capsize"
-	t.Cleanup(func() { os.Args[0] = name })
-	return newApp(everything(), io.Discard, io.Discard)
-}
+func quietApp() *app { return newApp(everything(), io.Discard, io.Discard) }
 
 func registerJob(target string, limit time.Duration) pool.Job {
 	return pool.Job{Name: target, Plan: plans.Plan{Target: target, Workload: "register", Nemesis: "partition:leader", Seed: new(uint64(1)),
@@ -37,6 +30,7 @@ func TestBatch(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs clusters in real time")
 	}
+	t.Parallel()
 	jobs := []pool.Job{registerJob("simulated", 3*time.Second), registerJob("simulated/local-reads", 8*time.Second),
 		registerJob("unstartable", time.Second), registerJob("nothing", time.Second)}
 	jobs[0].Plan.Nemesis = "none" // on a busy machine, a short run under faults may be inconclusive
@@ -50,7 +44,7 @@ func TestBatch(t *testing.T) {
 		return j, true
 	}
 	out := t.TempDir()
-	err := asCapsize(t).runner.Batch(t.Context(), runner.BatchOptions{Out: out, Jobs: 3}, next, func(e pool.Result) { got[e.Name] = e })
+	err := quietApp().runner.Batch(t.Context(), runner.BatchOptions{Out: out, Jobs: 3}, next, func(e pool.Result) { got[e.Name] = e })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +82,7 @@ func TestBatchInterrupted(t *testing.T) {
 		}
 		return registerJob("simulated", time.Hour), true
 	}
-	err := asCapsize(t).runner.Batch(ctx, runner.BatchOptions{Out: out, Jobs: 2}, next, func(e pool.Result) { results = append(results, e) })
+	err := quietApp().runner.Batch(ctx, runner.BatchOptions{Out: out, Jobs: 2}, next, func(e pool.Result) { results = append(results, e) })
 	if !errors.Is(err, context.Canceled) || started != 2 || len(results) != 2 {
 		t.Fatalf("%v after %d runs, with %d results", err, started, len(results))
 	}
@@ -104,6 +98,7 @@ func TestManyRunsRespectTheCheckTimeout(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts worker processes for several runs")
 	}
+	t.Parallel()
 	for _, target := range []string{"raft --runtime virtual", "simulated"} {
 		args := "run " + target + " --workload register --nemesis none --nodes 3 --rate 400 --time-limit 1s --runs 2 --json --check-timeout 1ns"
 		cmd := exec.CommandContext(t.Context(), "capsize", strings.Fields(args)...) // TestMain puts it on the PATH
@@ -126,7 +121,7 @@ func TestSimulatedHistoriesDoNotDependOnJobs(t *testing.T) {
 		t.Skip(err)
 	}
 	const runs = 4
-	a := asCapsize(t)
+	a := quietApp()
 	given := plans.Plan{Target: "raft", Runtime: harness.VirtualRuntime, Nodes: 3, TimeLimit: 2 * time.Second, Seed: new(uint64(1))}
 	series, err := a.runner.Series(given)
 	if err != nil {

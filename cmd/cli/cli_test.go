@@ -17,6 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/gcpercent"
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
@@ -34,7 +35,7 @@ var (
 func TestMain(m *testing.M) {
 	local.Main(targets.Services())
 	testtier.Overlap(4)
-	testscript.Main(m, map[string]func(){
+	testscript.Main(suite{m}, map[string]func(){
 		"capsize": func() {
 			catalogue := cli.Catalogue{
 				Targets:   append(append(targets.All(), simulated()...), unstartable{}, hanging{simulated()[0]}),
@@ -45,6 +46,15 @@ func TestMain(m *testing.M) {
 			os.Exit(cli.Main(context.Background(), catalogue, os.Args[1:]))
 		},
 	})
+}
+
+// suite runs the tests, unless testscript has found that this process was started as capsize.
+type suite struct{ *testing.M }
+
+func (s suite) Run() int {
+	os.Args[0] = "capsize" // the workers and simulations that a test starts inherit this name
+	gcpercent.ManyShortHistories()
+	return s.M.Run()
 }
 
 // TestTargetsServeWhatTheyRecommend checks that each target says which workloads it serves.

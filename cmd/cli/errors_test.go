@@ -29,7 +29,7 @@ var inputWords = []string{
 }
 
 func TestErrorsQuoteInputAsItWasTyped(t *testing.T) {
-	asCapsize(t)
+	defer func(name string) { os.Args[0] = name }(os.Args[0])
 	os.Args[0] = "./own"
 	t.Chdir(t.TempDir())
 	mistakes := []string{
@@ -65,7 +65,7 @@ func TestErrorsQuoteInputAsItWasTyped(t *testing.T) {
 }
 
 func TestAWorkerSendsItsAdviceAsData(t *testing.T) {
-	a := asCapsize(t)
+	a := quietApp()
 	job := registerJob("raft", time.Second)
 	job.Plan.Concurrency = "--nodes 3"
 	result := pool.RunInWorker(t.Context(), t.TempDir(), job)

@@ -100,9 +100,7 @@ func (s terminal) reports(pattern string) []string {
 }
 
 func TestTheCommandsOfARunCanBePasted(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs clusters in real time")
-	}
+	testtier.System(t)
 	s := newTerminal(t, "CAPSIZE_BUDGET=2s")
 	printed := s.run(`capsize run `+staleReads+` --runs 6 --fail-fast --seed 1 --env "X=$AWKWARD" --out "$AWKWARD"`, cli.ExitViolation)
 	texts := append(s.reports(`"$AWKWARD"/latest/{report.md,report.html,junit.xml}`), printed,

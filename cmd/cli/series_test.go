@@ -27,7 +27,6 @@ func TestASeedIsTheSameRunInEveryCommand(t *testing.T) {
 	if err := virtualtime.Repeatable("-test.run=^$"); err != nil {
 		t.Skip(err)
 	}
-	asCapsize(t)
 	t.Chdir(t.TempDir())
 
 	for seed, nemesis := range map[uint64]string{3: "swarm", 4: "partition,pause,kill"} {

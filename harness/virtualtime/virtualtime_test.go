@@ -194,6 +194,7 @@ func TestWhatStopsTheTimeIsNamed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits until a stuck simulation is detected")
 	}
+	t.Parallel()
 	results, err := run(t, harness.Test{Target: socketTarget{}, Workload: workloads.Register()})
 	if err == nil || results.Verdict != harness.Error {
 		t.Fatalf("%s, %v", results.Verdict, err)
@@ -231,6 +232,7 @@ func TestWhoHoldsAMutexIsNamed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits until a stuck simulation is detected")
 	}
+	t.Parallel()
 	_, err := run(t, harness.Test{Target: lockTarget{mu: new(sync.Mutex)}, Workload: workloads.Register()})
 	if err == nil {
 		t.Fatal("the run did not end")

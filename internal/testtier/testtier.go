@@ -17,6 +17,8 @@ import (
 	"runtime"
 	"strconv"
 	"testing"
+
+	"github.com/capsize-dev/capsize/internal/gcpercent"
 )
 
 // The environment variables that select a tier when they are 1. The -short flag overrides both.
@@ -75,6 +77,16 @@ func Overlap(n int) {
 	if err := flag.Set("test.parallel", strconv.Itoa(max(n, runtime.GOMAXPROCS(0)))); err != nil {
 		panic(err)
 	}
+}
+
+// Compute runs the tests of a package whose tests mostly compute, and is the body of its TestMain. They allocate much and keep little, so
+// with the default settings they would spend a third of their time in the garbage collector. Benchmarks keep those settings.
+func Compute(m *testing.M) {
+	flag.Parse()
+	if flag.Lookup("test.bench").Value.String() == "" {
+		gcpercent.ManyShortHistories()
+	}
+	m.Run()
 }
 
 // Prerequisite returns t for reporting a missing prerequisite. In the system tier, skipping through the result fails the test, so

@@ -1,7 +1,6 @@
 package lww
 
 import (
-	"os"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) {
 	local.Main(map[string]local.Service{Service: Serve})
-	os.Exit(m.Run())
+	testtier.Compute(m)
 }
 
 func TestTarget(t *testing.T) {
@@ -35,6 +34,7 @@ func TestNodesAgreeAfterwards(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates a long run of each workload")
 	}
+	t.Parallel()
 	eachWorkload(t, func(t *testing.T, test harness.Test) {
 		test.Target = target{name: "lww"}
 		test.Nemesis = append(test.Nemesis, nemesis.Every(4*time.Second, nemesis.Kill(nemesis.One)),
@@ -48,6 +48,7 @@ func TestNodesThatGiveUpNeverAgree(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates a long run of each workload")
 	}
+	t.Parallel()
 	eachWorkload(t, func(t *testing.T, test harness.Test) {
 		test.Target = target{name: "lww/send-once", once: true}
 		res := harnesstest.Search(t, 5, test)
@@ -75,6 +76,7 @@ func TestBothSidesAnswer(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a cluster in real time")
 	}
+	t.Parallel()
 	faults, err := nemesis.ScheduleOf(nemesis.All(), []nemesis.Line{{At: time.Second, For: 3 * time.Second, Fault: "partition:one"}})
 	if err != nil {
 		t.Fatal(err)

@@ -17,7 +17,7 @@ import (
 func TestMain(m *testing.M) {
 	local.Main(map[string]local.Service{Service: Serve})
 	testtier.Overlap(6)
-	os.Exit(m.Run())
+	testtier.Compute(m)
 }
 
 // The powers the harness looks for, by interface.

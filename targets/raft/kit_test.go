@@ -5,13 +5,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // The clean target is held against the contracts that every target has.
 func TestTargetKit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a Raft cluster in real time")
-	}
+	testtier.System(t)
 	t.Parallel()
 	harnesstest.TargetKit{Answer: 500 * time.Millisecond}.Test(t, Targets()[0])
 }

@@ -76,6 +76,7 @@ func TestSimulatedRunsAreValid(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates six long runs")
 	}
+	t.Parallel()
 	for i, run := range []struct{ workload, faults string }{
 		{"register", "partition:leader,pause:one,kill:all,partition:bridge"},
 		{"append", "refuse,stop:all,leave:minority,fill:leader"},

@@ -1,4 +1,5 @@
-// Package hosts tests capsize as an ordinary user runs it: in a home directory, in a confined container, and through Docker.
+// Package hosts tests capsize where its users run it: in a home directory, in a confined container, through Docker and on another machine.
+// It also follows the tutorial.
 package hosts
 
 import (

@@ -1,4 +1,4 @@
-package tutorial
+package hosts
 
 import (
 	"os"
@@ -56,6 +56,8 @@ func TestTutorialThroughDocker(t *testing.T) {
 
 // followTutorial runs each command after a script that prepares the shell.
 func followTutorial(t *testing.T, prelude string) {
+	t.Parallel()
+
 	// Each pattern must match both the page and the real output.
 	expected := []struct {
 		command string

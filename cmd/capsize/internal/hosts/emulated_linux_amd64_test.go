@@ -1,9 +1,6 @@
-// Package emulated checks that a simulated run replays on another machine. That is QEMU, with Debian's kernel, one emulated Haswell core, and
-// the files of capsize in other places.
-package emulated
+package hosts
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -13,8 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
-func TestMain(m *testing.M) { os.Exit(capsizetest.Main(m)) }
-
+// The other machine is QEMU, with Debian's kernel, one emulated Haswell core, and the files of capsize in other places.
 func TestARunReplaysOnAnotherKernelAndProcessor(t *testing.T) {
 	testtier.Nightly(t)
 	for name, server := range map[string]string{
