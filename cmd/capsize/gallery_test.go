@@ -94,13 +94,11 @@ func exhibits() []exhibit {
 // gallery anew, which needs Docker and takes hours.
 func TestGallery(t *testing.T) {
 	testtier.Checkout(t, root)
-	if testing.Short() {
-		t.Skip("checks every run of the gallery")
-	}
 	if *gallerySeeds > 0 {
 		makeGallery(t)
 		return
 	}
+	testtier.System(t)
 	t.Parallel()
 	for _, e := range exhibits() {
 		t.Run(e.name, func(t *testing.T) {

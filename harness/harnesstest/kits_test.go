@@ -19,9 +19,7 @@ import (
 // TestOurFaults takes every fault that the catalogue names as an example through the kit, on the simulated store where
 // that can suffer it. Outside the nightly tier, it takes only the first example of each kind.
 func TestOurFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the conformance kit on every built-in fault")
-	}
+	testtier.System(t)
 	beyondRaft := []string{
 		"throttle", "fill", "squeeze", "unplug", "eio", "clock", "stall", "flip", "truncate", "admin", "interrupt", "upgrade",
 	}

@@ -73,9 +73,7 @@ func TestSimulatedTargetKit(t *testing.T) {
 
 // Every kind of fault takes effect on a simulated cluster, and the sound service survives it.
 func TestSimulatedRunsAreValid(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates six long runs")
-	}
+	testtier.System(t)
 	t.Parallel()
 	for i, run := range []struct{ workload, faults string }{
 		{"register", "partition:leader,pause:one,kill:all,partition:bridge"},
