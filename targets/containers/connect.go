@@ -31,9 +31,17 @@ func connect(ctx context.Context) (*connection, error) {
 	if r.provider, err = newProvider(e); err != nil {
 		return nil, fmt.Errorf("cannot set up testcontainers on %s: %w", e.Host, err)
 	}
-	r.provider.SetClient(r.docker)
+	r.provider.SetClient(borrowedClient{r.docker})
 	return r, nil
 }
+
+// borrowedClient keeps testcontainers from closing the client's idle connections, which it does after each of its calls. net/http
+// marks a connection as idle before it delivers a response without a body. Closing it at that moment would fail a concurrent request,
+// such as the start of another node, although the engine has executed it.
+type borrowedClient struct{ client.APIClient }
+
+// Close does nothing. The [connection] owns the client.
+func (borrowedClient) Close() error { return nil }
 
 var providers sync.Mutex
 
