@@ -64,9 +64,23 @@ func Examine(ctx context.Context, parts plans.Parts, out string, log *slog.Logge
 		examineSystem(), examineFolder(out), examineLoopback(), examineCluster(ctx, parts, log),
 		examineVirtualTime(), examineGoServers(ctx), examineSupervisor(),
 	}
-	return Report{
+	r := Report{
 		Findings:         slices.Concat(findings, examineNamespaces(ctx, parts, log), examineContainers(ctx, log)),
 		usesNativeImages: runtimesetup.LacksEngine(),
+	}
+	r.dropUnusableAdvice()
+	return r
+}
+
+// dropUnusableAdvice removes the advice to replace containers with the native runtime, if that runtime does not work either.
+func (r Report) dropUnusableAdvice() {
+	if r.works(namespaces) {
+		return
+	}
+	for i, f := range r.Findings {
+		if f.What == sandbox || f.What == names {
+			r.Findings[i].Advice = nil
+		}
 	}
 }
 

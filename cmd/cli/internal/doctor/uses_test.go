@@ -22,6 +22,8 @@ func TestEachUseThatDoesNotWorkHasItsFix(t *testing.T) {
 		{"a wrong DOCKER_HOST", []Check{docker}, false, "!docker ✓ !docker"},
 		{"an engine that starts no container", []Check{sandbox}, false, "!sandbox ✓ !sandbox"},
 		{"Podman", []Check{names}, false, "!names ✓ ✓"},
+		{"Podman without namespaces", []Check{goServers, anyServer, namespaces, names}, false, "!namespaces ✗namespaces !any server"},
+		{"neither runtime", []Check{goServers, anyServer, namespaces, sandbox}, false, "✗namespaces ✗namespaces ✗namespaces"},
 		{"Linux without Go", []Check{goServers}, false, "✓ !go servers ✓"},
 		{"arm64", []Check{anyServer}, false, "✓ !any server !any server"},
 		{"a Mac", []Check{virtual, goServers, anyServer, namespaces}, false, "!namespaces ✗virtual !virtual"},
@@ -38,6 +40,7 @@ func TestEachUseThatDoesNotWorkHasItsFix(t *testing.T) {
 				r.Findings = append(r.Findings, f)
 			}
 		}
+		r.dropUnusableAdvice()
 
 		var uses []string
 		for _, use := range r.Uses() {
@@ -45,6 +48,22 @@ func TestEachUseThatDoesNotWorkHasItsFix(t *testing.T) {
 		}
 		if got := strings.Join(uses, " "); got != host.want {
 			t.Errorf("%s: got %q, want %q", host.name, got, host.want)
+		}
+	}
+}
+
+func TestTheNativeRuntimeIsAdvisedOnlyIfItWorks(t *testing.T) {
+	failure := errors.New("failed")
+	for _, what := range []Check{sandbox, names} {
+		for namespacesErr, want := range map[error]string{nil: "use native", failure: ""} {
+			r := Report{Findings: []Finding{
+				{What: namespaces, Err: namespacesErr},
+				{What: what, Err: failure, Advice: remedy.Plain("use native")},
+			}}
+			r.dropUnusableAdvice()
+			if got := r.fixOf(what).String(); got != want {
+				t.Errorf("%s, with the namespace error %v: got the advice %q, want %q", what, namespacesErr, got, want)
+			}
 		}
 	}
 }
