@@ -36,7 +36,7 @@
 //   - native/hub sets up the namespaces of native nodes.
 //   - nodes/router forwards client connections to the leader.
 //   - program/spawner starts a user's client processes.
-//   - The module's internal/bridge carries the messages of a Maelstrom node. Package internal/maelstrom has its clients and services.
+//   - The module's internal/bridge carries the messages of a Maelstrom node. Package program/internal/maelstrom has its clients.
 //
 // Package internal/nodeprogram finds or builds that program, and the module's internal/nodemain lists its services.
 //

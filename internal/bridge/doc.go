@@ -3,7 +3,7 @@
 //
 // The bridge runs the program as its child, so a fault that pauses or kills a node affects both. It sends each message for another
 // node to that node's bridge, over TCP. All other lines go to the harness, where the clients and the services are, and where invalid
-// lines are reported. Package targets/internal/maelstrom is that side.
+// lines are reported. Package targets/program/internal/maelstrom is that side.
 //
 // This package is compiled into cmd/capsize-node, so it imports no other capsize package.
 package bridge

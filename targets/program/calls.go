@@ -11,10 +11,10 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/targets/internal/grpccall"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
-	"github.com/capsize-dev/capsize/targets/internal/template"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/grpccall"
+	"github.com/capsize-dev/capsize/targets/program/internal/template"
 	"github.com/capsize-dev/capsize/targets/redis"
 )
 

@@ -17,10 +17,10 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/internal/inimage"
-	"github.com/capsize-dev/capsize/targets/internal/inspect"
 	"github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/internal/serviceimage"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
+	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
 )
 
 // composeProject is the Compose project of a plan. As a target, it cannot start before it has been inspected.

@@ -16,10 +16,10 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/runtimesetup"
-	"github.com/capsize-dev/capsize/targets/internal/discover"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 )
 
 // Discovery is what [Discover] has found out about a server. Its texts may quote the server, and contain no secrets.

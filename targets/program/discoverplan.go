@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/targets/internal/discover"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
+	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 )
 
 // builtInAPI is what a search finds in a server that has capsize's own requests. Without templates, it can use all workloads.

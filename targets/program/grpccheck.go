@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/capsize-dev/capsize/targets/internal/template"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
 func isGRPC(t *template.Template) bool { return t.Protocol == template.GRPC }

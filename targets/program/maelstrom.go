@@ -13,8 +13,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/bridge"
 	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/targets/internal/maelstrom"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/maelstrom"
 )
 
 const maelstromName = "maelstrom"

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/maelstrom"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/targets/program/internal/maelstrom"
 )
 
 // maxIDLength is the size in bytes of the longest ID that a history records.

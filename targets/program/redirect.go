@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/capsize-dev/capsize/targets/internal/template"
+	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
 // redirectForm is a redirect without what varies between keys, operations and leaders. One server may use a status in several senses: a

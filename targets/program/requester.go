@@ -9,8 +9,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
-	"github.com/capsize-dev/capsize/targets/internal/template"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
 // requester sends the templates of one client or probe to the nodes of a cluster. It is for one goroutine.

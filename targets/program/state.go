@@ -6,10 +6,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/capsize-dev/capsize/targets/internal/grpccall"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
-	"github.com/capsize-dev/capsize/targets/internal/template"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/grpccall"
+	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
 // clusterState is what the clients and probes of one cluster share.

@@ -9,8 +9,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/targets/internal/discover"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 )
 
 // Earlier releases translated each service of a Compose file into a role, and gave clients to only one. Such a plan tests one member of a

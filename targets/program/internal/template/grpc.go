@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
 
-	"github.com/capsize-dev/capsize/targets/internal/grpccall"
+	"github.com/capsize-dev/capsize/targets/program/internal/grpccall"
 )
 
 var grpcPath = regexp.MustCompile(`^/[A-Za-z_][\w.]*/[A-Za-z_]\w*$`)

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/template"
+	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
 // API is the part of a plan that describes how to write and read a key over HTTP.

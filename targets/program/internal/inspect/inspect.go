@@ -20,10 +20,10 @@ import (
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/runtimesetup"
 	"github.com/capsize-dev/capsize/internal/secret"
-	"github.com/capsize-dev/capsize/targets/internal/discover"
 	"github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/internal/serviceimage"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/discover"
+	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
 )
 
 // Request is a project to inspect, with what its plan says.

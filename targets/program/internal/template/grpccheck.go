@@ -10,7 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/targets/internal/grpccall"
+	"github.com/capsize-dev/capsize/targets/program/internal/grpccall"
 )
 
 // CheckMethod refuses a gRPC template whose message or path does not fit its method.

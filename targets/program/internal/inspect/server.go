@@ -9,9 +9,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/project"
-	"github.com/capsize-dev/capsize/targets/internal/discover"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 )
 
 // observable is the part of a [nodes.Node] that an inspection uses.

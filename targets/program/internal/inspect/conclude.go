@@ -16,8 +16,8 @@ import (
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/targets/internal/discover"
 	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 )
 
 // conclude turns a choice into the keys of a plan, and into a summary.
