@@ -13,64 +13,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 )
-
-func placeholdersOf(node string) placeholders {
-	return placeholders{Member: nodes.Member{Name: node, Names: nodes.Names(3)}, here: "/my project/a"}
-}
-
-func TestPlaceholdersBecomeArguments(t *testing.T) {
-	t.Setenv("WORD", "a b")
-	for _, c := range []struct{ line, first, second string }{
-		{`db {joiners:-join n1:11000} raft`, `db|raft`, `db|-join|n1:11000|raft`},
-		{`db '{joiners:-join n1:11000}' raft`, `db|raft`, `db|-join|n1:11000|raft`},
-		{`db {founder:-new}{joiners:-join n1} ''`, `db|-new|`, `db|-join|n1|`},
-		{`db {joiners:--replicaof "n1 6379"}`, `db`, `db|--replicaof|n1 6379`},
-		{`db {others-spaced:--peer {name}}`, `db|--peer|n2|--peer|n3`, `db|--peer|n1|--peer|n3`},
-		{`db {all-spaced:{ip}}`, `db|10.77.0.1|10.77.0.2|10.77.0.3`, `db|10.77.0.1|10.77.0.2|10.77.0.3`},
-		{`db --peers={others-spaced:{name}} -j={joiners:n1}`, `db|--peers=n2 n3|-j=`, `db|--peers=n1 n3|-j=n1`},
-		{`db {joiners:-j {others:{name}:80} {others-spaced:{number}}}`, `db`, `db|-j|n1:80,n3:80|1|3`},
-		{`db '{joiners:{env:WORD} {here}/../b}'`, `db`, `db|a b|/my project/b`},
-		{`sh -c '{founder:db -new}{joiners:db -j n1}'`, `sh|-c|db -new`, `sh|-c|db -j n1`},
-		{`cd {here}/.. && db {joiners:-j n1} ${joiners:-x}`, `sh|-c|cd /my project && db  ${joiners:-x}`, `sh|-c|cd /my project && db -j n1 ${joiners:-x}`},
-	} {
-		command, err := plans.ParseCommand(c.line)
-		if err := errors.Join(err, checkPlaceholders(strings.Join(command, "\n"))); err != nil {
-			t.Errorf("%s: %v", c.line, err)
-		}
-		for node, want := range map[string]string{"n1": c.first, "n2": c.second} {
-			if got := strings.Join(placeholdersOf(node).fillCommand(command), "|"); got != want {
-				t.Errorf("%s on %s is %s, want %s", c.line, node, got, want)
-			}
-		}
-	}
-}
-
-func TestAPrintedCommandGivesTheSameArguments(t *testing.T) {
-	for line, want := range map[string]string{
-		`db {joiners:-join n1:11000} raft`:        `db '{joiners:-join n1:11000}' raft`,
-		`db {founder:-new a}{joiners:-j {ip}} ''`: `db '{founder:-new a}{joiners:-j {ip}}' ''`,
-		`db {others-spaced:--peer {name}} {ip}`:   `db '{others-spaced:--peer {name}}' '{ip}'`,
-		// In one word, these would mean something else.
-		`db {joiners:--replicaof "n1 6379"}`:   `db '{joiners:--replicaof' 'n1 6379}'`,
-		`db -j={joiners:a b}`:                  `db '-j={joiners:a' 'b}'`,
-		`db {joiners:a b}c`:                    `db '{joiners:a' 'b}c'`,
-		`db -j={joiners:a {all-spaced:b c} d}`: `db '-j={joiners:a' '{all-spaced:b' 'c}' 'd}'`,
-		`sh -c {joiners:a b}`:                  `sh -c '{joiners:a' 'b}'`,
-		`db {all:a b}`:                         `db '{all:a' 'b}'`,
-	} {
-		command, _ := plans.ParseCommand(line)
-		pasted, err := plans.ParseCommand(command.String())
-		if command.String() != want || err != nil {
-			t.Errorf("%s is printed as %s, want %s (%v)", line, command, want, err)
-		}
-		for _, node := range []placeholders{placeholdersOf("n1"), placeholdersOf("n2")} {
-			if got, want := node.fillCommand(pasted), node.fillCommand(command); !slices.Equal(got, want) {
-				t.Errorf("%s gives %q on %s, but %q when it is pasted", line, want, node.Name, got)
-			}
-		}
-	}
-}
 
 func TestMistakesAboutJoiningAndFilesAreRefused(t *testing.T) {
 	for want, p := range map[string]plans.Plan{
@@ -100,7 +44,7 @@ func TestMistakesAboutJoiningAndFilesAreRefused(t *testing.T) {
 func TestConfigurationFiles(t *testing.T) {
 	server := &target{plan: plans.Plan{Files: []string{"conf/{name}.conf=a=%d{yyyy}\n{others-spaced:peer={name}\n}", "/tmp/id={number}"}}}
 	want := map[string]string{"/data/conf/n2.conf": "a=%d{yyyy}\npeer=n1\npeer=n3\n", "/tmp/id": "2"}
-	if got, err := server.config(placeholdersOf("n2")), server.checkConfig(); !maps.Equal(got, want) || err != nil {
+	if got, err := server.config(placeholder.Values{Member: nodes.Member{Name: "n2", Names: nodes.Names(3)}}), server.checkConfig(); !maps.Equal(got, want) || err != nil {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }

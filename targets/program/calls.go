@@ -50,11 +50,11 @@ func (t *target) readTemplates() (err error) {
 	if t.rules, err = template.ParseRules(p.EmptyIf, p.MismatchIf, p.FailedIf, p.ElsewhereIf); err != nil {
 		return err
 	}
-	if t.protos, err = grpccall.ReadFiles(t.first().fillAll(p.Protos)); err != nil {
+	if t.protos, err = grpccall.ReadFiles(t.first().FillAll(p.Protos)); err != nil {
 		return err
 	}
 	if t.formsByRequests() {
-		if t.setup, err = template.ParseSetup(t.first().fillLists(p.Formed)); err != nil {
+		if t.setup, err = template.ParseSetup(t.first().FillLists(p.Formed)); err != nil {
 			return err
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
+	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
 )
 
@@ -336,7 +337,7 @@ func (t *target) serviceProcess(c *project.Container, m nodes.Member, servesClie
 		return server
 	}
 
-	of := placeholders{m, t.here}
+	of := placeholder.Values{Member: m, Here: t.here}
 	server.Files = t.config(of)
 	if t.plan.StopSignal != "" {
 		server.StopSignal = t.stopSignal

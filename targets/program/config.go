@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/native/hub"
+	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 )
 
 // maxConfigSize limits all files of a node together. They travel to a native node in one message of its agent.
@@ -28,11 +29,11 @@ func (t *target) checkConfig() error {
 			return advice.Refuse("invalid file %q: expected PATH=CONTENT", file).
 				Tryf("write it like %s", remedy.Set("file", "server.conf=id = {name}"))
 		}
-		if err := cmp.Or(checkPlaceholders(name), checkBraces(content, false), t.checkConfigPath(name)); err != nil {
+		if err := cmp.Or(placeholder.Check(name), placeholder.CheckFile(content), t.checkConfigPath(name)); err != nil {
 			return err
 		}
 
-		at := t.first().configPath(name)
+		at := configPath(t.first(), name)
 		for _, other := range paths {
 			if at == other || isBelow(at, other) || isBelow(other, at) {
 				return advice.Refuse("cannot write both %s and %s on a node", other, at).Try("remove one of the two files")
@@ -50,7 +51,7 @@ func (t *target) checkConfig() error {
 }
 
 func (t *target) checkConfigPath(name string) error {
-	at := t.first().configPath(name)
+	at := configPath(t.first(), name)
 	inContainer := t.plan.Image != "" || t.plan.Runtime == harness.ContainerRuntime
 	switch {
 	case strings.HasSuffix(name, "/") || at == hub.Data || at == hub.Tmp || at == "/":
@@ -65,8 +66,8 @@ func (t *target) checkConfigPath(name string) error {
 func isBelow(file, dir string) bool { return strings.HasPrefix(file, dir+"/") }
 
 // configPath returns the absolute path that a file has on the node.
-func (p placeholders) configPath(name string) string {
-	name = p.fill(name)
+func configPath(of placeholder.Values, name string) string {
+	name = of.Fill(name)
 	if path.IsAbs(name) {
 		return path.Clean(name)
 	}
@@ -74,12 +75,12 @@ func (p placeholders) configPath(name string) string {
 }
 
 // config returns the content of a node's files, by their absolute paths.
-func (t *target) config(of placeholders) map[string]string {
+func (t *target) config(of placeholder.Values) map[string]string {
 	files := map[string]string{}
 	for _, file := range t.plan.Files {
 		name, content, _ := strings.Cut(file, "=")
-		at := of.configPath(name)
-		files[at] = of.fill(content)
+		at := configPath(of, name)
+		files[at] = of.Fill(content)
 		if t.plan.Empty != "" && isBelow(at, hub.Data) {
 			files[configCopies+strings.TrimPrefix(at, hub.Data)] = files[at]
 		}
@@ -91,6 +92,6 @@ func (t *target) config(of placeholders) map[string]string {
 func (t *target) writesConfig(relative string) bool {
 	return slices.ContainsFunc(t.plan.Files, func(file string) bool {
 		name, _, _ := strings.Cut(file, "=")
-		return t.first().configPath(name) == path.Join(hub.Data, relative)
+		return configPath(t.first(), name) == path.Join(hub.Data, relative)
 	})
 }

@@ -19,29 +19,6 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-func TestPlaceholders(t *testing.T) {
-	t.Setenv("WORD", "{name}")
-	p := placeholders{nodes.Member{Name: "n2", Names: nodes.Names(3)}, "/project"}
-	for text, want := range map[string]string{
-		"{name} {number} {ip} {data} {here}/a": "n2 2 10.77.0.2 /data /project/a",
-		"-f={here}/../a {here}/..b":            "-f=/a /project/..b",
-		"{others:{name}:80} {name}":            "n1:80,n3:80 n2",
-		"{all:{number}={ip}}":                  "1=10.77.0.1,2=10.77.0.2,3=10.77.0.3",
-		"{env:WORD}":                           "{name}",
-		`{"id":"{name}"} {id:{number}} {}`:     `{"id":"n2"} {id:2} {}`,
-		"${name} ${peer:-{name}}":              "${name} ${peer:-n2}",
-	} {
-		if got, err := p.fill(text), checkPlaceholders(text); got != want || err != nil {
-			t.Errorf("%s is %s, %v; want %s", text, got, err, want)
-		}
-	}
-	for _, wrong := range []string{"{node}", "{others}", "{other:{name}}", "{all:{host}}", "{env:CAPSIZE_TEST_UNSET}"} {
-		if err := checkPlaceholders(wrong); !errors.Is(err, harness.ErrRefused) {
-			t.Errorf("%s: %v", wrong, err)
-		}
-	}
-}
-
 func TestLogin(t *testing.T) {
 	t.Setenv("WORD", "a:b/c")
 	for text, want := range map[string]nodes.Access{

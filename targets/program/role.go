@@ -20,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/shell"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 )
 
 // role is one entry of a plan's roles. It is a program, which may be an image, or else a built-in target.
@@ -145,7 +146,7 @@ func (r *role) readBuiltIn(found harness.Target) error {
 	if r.plan.Runtime == harness.ContainerRuntime && strings.Contains(variables, "{ip}") {
 		return errNoAddresses
 	}
-	return checkPlaceholders(variables)
+	return placeholder.Check(variables)
 }
 
 func (r role) target() harness.Target {
@@ -194,7 +195,7 @@ func withVariables(processes func(nodes.Member) []nodes.Process, variables []str
 			maps.Copy(env, all[i].Env)
 			for _, variable := range variables {
 				name, value, _ := strings.Cut(variable, "=")
-				env[name] = placeholders{Member: m, here: here}.fill(value)
+				env[name] = placeholder.Values{Member: m, Here: here}.Fill(value)
 			}
 			all[i].Env = env
 		}

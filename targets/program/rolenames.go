@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/placeholdernames"
 	"github.com/capsize-dev/capsize/targets/native/hub"
+	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 )
 
 // checkNodeNames returns an error if a name could mean two things, as app1 does with the roles app and app1.
@@ -46,7 +47,7 @@ func newRolePlaceholders(roles harness.Roles) *rolePlaceholders {
 	for i, role := range roles {
 		names[i] = role.Name
 	}
-	pattern := regexp.MustCompile(`\$?\{(` + strings.Join(names, "|") + `)(?::(` + balanced(maxNesting) + `))?\}`)
+	pattern := regexp.MustCompile(`\$?\{(` + strings.Join(names, "|") + `)(?::(` + placeholder.TextPattern + `))?\}`)
 	return &rolePlaceholders{roles: roles, names: names, pattern: pattern}
 }
 

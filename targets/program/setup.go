@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
@@ -19,7 +20,12 @@ func (t *target) formsByRequests() bool {
 }
 
 // formedScript returns the plan's "formed" if that is a script.
-func (t *target) formedScript() string { return textIf(!t.formsByRequests(), t.plan.Formed) }
+func (t *target) formedScript() string {
+	if t.formsByRequests() {
+		return ""
+	}
+	return t.plan.Formed
+}
 
 // allTemplates returns the templates of the setup, the calls and the probes.
 func (t *target) allTemplates() (all []*template.Template) {
@@ -66,7 +72,7 @@ func isForEachKey(r template.SetupRequest) bool { return r.Scope == template.Eac
 // setUp sends the requests of "formed" in order, except those for each key. Each is repeated until it succeeds.
 func (t *target) setUp(ctx context.Context, c *nodes.Cluster) error {
 	first := c.Members()[0]
-	requests, err := template.ParseSetup(placeholders{first.Member(), t.here}.fillLists(t.plan.Formed))
+	requests, err := template.ParseSetup(placeholder.Values{Member: first.Member(), Here: t.here}.FillLists(t.plan.Formed))
 	if err != nil {
 		return err
 	}
@@ -122,8 +128,8 @@ func (e setupError) Unwrap() error { return e.error }
 
 // sendSetup sends a request of "formed" for the requester's node, and keeps the response.
 func (r *requester) sendSetup(ctx context.Context, request template.SetupRequest, key string) error {
-	of := placeholders{r.node.Member(), r.here}
-	values := template.Values{"key": key, "name": of.fill("{name}"), "number": of.fill("{number}"), "ip": r.node.IP().String()}
+	of := placeholder.Values{Member: r.node.Member(), Here: r.here}
+	values := template.Values{"key": key, "name": of.Fill("{name}"), "number": of.Fill("{number}"), "ip": r.node.IP().String()}
 
 	result := setupResult{request: request, node: r.node, key: key}
 	err := r.anywhere(ctx, r.node, func(n *nodes.Node) (err error) {

@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 	"github.com/capsize-dev/capsize/targets/program/spawner"
 )
 
@@ -61,8 +62,8 @@ func (t *target) spec(files named, env harness.Env, builtClient string) nodes.Sp
 	spec.Processes = func(m nodes.Member) []nodes.Process { return t.processes(m, files, builtClient) }
 
 	t.addStatusQueries(&spec, func(ctx context.Context, n *nodes.Node, script string) (string, error) {
-		of := placeholders{n.Member(), t.here}
-		return n.Shell(ctx, of.fill(script), t.environment(of, files))
+		of := placeholder.Values{Member: n.Member(), Here: t.here}
+		return n.Shell(ctx, of.Fill(script), t.environment(of, files))
 	})
 	if t.joins() {
 		spec.Admit = t.admit(spec)
@@ -74,8 +75,8 @@ func (t *target) spec(files named, env harness.Env, builtClient string) nodes.Sp
 			return err
 		}
 		if t.formedScript() != "" {
-			of := placeholders{c.Members()[0].Member(), t.here}
-			script := nodes.Process{Command: []string{"/bin/sh", "-ec", of.fill(t.plan.Formed)}, Env: t.environment(of, files)}
+			of := placeholder.Values{Member: c.Members()[0].Member(), Here: t.here}
+			script := nodes.Process{Command: []string{"/bin/sh", "-ec", of.Fill(t.plan.Formed)}, Env: t.environment(of, files)}
 			if err := t.form(ctx, c, script); err != nil {
 				return err
 			}
@@ -109,13 +110,13 @@ func (t *target) formByRequests(ctx context.Context, c *nodes.Cluster) error {
 
 // processes returns the server of a node, and the spawner of a user's clients. builtClient is "" unless capsize has built them.
 func (t *target) processes(m nodes.Member, files named, builtClient string) []nodes.Process {
-	of := placeholders{m, t.here}
+	of := placeholder.Values{Member: m, Here: t.here}
 	server := nodes.Process{
-		Name: serverProcess, Command: of.fillCommand(t.plan.Run), Env: t.environment(of, files), Files: t.config(of),
+		Name: serverProcess, Command: of.FillCommand(t.plan.Run), Env: t.environment(of, files), Files: t.config(of),
 		StopSignal: t.stopSignal, Wrapper: t.wrapper(m),
 	}
 	if t.plan.Empty != "" {
-		prepare := preparing(of.fill(t.plan.Empty))
+		prepare := preparing(of.Fill(t.plan.Empty))
 		server.Command = slices.Concat(prepare, server.Command)
 		server.Initialize = append(prepare, "true")
 	}
@@ -123,7 +124,7 @@ func (t *target) processes(m nodes.Member, files named, builtClient string) []no
 		return []nodes.Process{server}
 	}
 
-	command := append(of.fillCommand(t.plan.Client), fmt.Sprint(m.Name, ":", t.access().Port))
+	command := append(of.FillCommand(t.plan.Client), fmt.Sprint(m.Name, ":", t.access().Port))
 	client := nodes.SandboxProcess(clientProcess, spawner.Service, command...)
 	if builtClient != "" {
 		client.Executable = builtClient
@@ -135,7 +136,7 @@ func (t *target) processes(m nodes.Member, files named, builtClient string) []no
 }
 
 // environment returns the variables of every process on a node.
-func (t *target) environment(of placeholders, files named) map[string]string {
+func (t *target) environment(of placeholder.Values, files named) map[string]string {
 	env := map[string]string{"PATH": files.path, "HOME": hub.Data}
 	maps.Copy(env, files.env)
 	if t.isImage() {
@@ -143,7 +144,7 @@ func (t *target) environment(of placeholders, files named) map[string]string {
 	}
 	for _, variable := range t.plan.Env {
 		name, value, _ := strings.Cut(variable, "=")
-		env[name] = of.fill(value)
+		env[name] = of.Fill(value)
 	}
 	return env
 }

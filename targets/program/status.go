@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 )
 
 // statusQuery is the plan's "ready" or "leader": a request template, or else a shell script that runs on the node.
@@ -39,7 +40,7 @@ func (t *target) parseStatusQuery(key, text string) (statusQuery, error) {
 	if template != nil || err != nil {
 		return statusQuery{key: key, template: template}, err
 	}
-	return statusQuery{key: key, script: text}, checkPlaceholders(text)
+	return statusQuery{key: key, script: text}, placeholder.Check(text)
 }
 
 // refuseStatusScripts returns an error if "ready", "leader" or an admin command is a script, for a runtime whose nodes have no shell.

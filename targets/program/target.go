@@ -33,6 +33,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/postgres"
 	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
+	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 	"github.com/capsize-dev/capsize/targets/program/spawner"
 	"github.com/capsize-dev/capsize/targets/rabbitmq"
 	"github.com/capsize-dev/capsize/targets/redis"
@@ -112,7 +113,7 @@ func newTarget(p plans.Plan, role harness.Role) (*target, error) {
 	if t.here, err = os.Getwd(); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(t.readPromises(), t.checkMaelstrom(), t.chooseProtocol(), checkPlaceholders(text), t.readGoRun()); err != nil {
+	if err := cmp.Or(t.readPromises(), t.checkMaelstrom(), t.chooseProtocol(), placeholder.Check(text), t.readGoRun()); err != nil {
 		return nil, t.secrets.Error(err)
 	}
 	if err := cmp.Or(t.checkImage(), t.checkJoining(), t.checkConfig(), t.readStatusQueries(), t.readAdmin(), t.checkRuntime(p.Runtime)); err != nil {
@@ -212,13 +213,13 @@ func (t *target) findPrograms() error {
 		if len(*command) == 0 || isBuilt || t.isImage() || virtualtime.IsChild() { // whose parent has found them
 			continue
 		}
-		path, err := find(t.first().fill((*command)[0]))
+		path, err := find(t.first().Fill((*command)[0]))
 		if err != nil {
 			return err
 		}
 		*command = slices.Concat([]string{path}, (*command)[1:])
 	}
-	t.plan.Show = t.first().fillAll(t.plan.Show)
+	t.plan.Show = t.first().FillAll(t.plan.Show)
 	for i, path := range t.plan.Show {
 		if _, err := os.Stat(path); err != nil {
 			return advice.Refuse("cannot share %s with the nodes: %v", path, errors.Unwrap(err))
@@ -231,9 +232,9 @@ func (t *target) findPrograms() error {
 }
 
 // first returns the placeholders for texts that are the same on every node.
-func (t *target) first() placeholders {
+func (t *target) first() placeholder.Values {
 	names := t.nodeNames(1)
-	return placeholders{nodes.Member{Name: names[0], Names: names}, t.here}
+	return placeholder.Values{Member: nodes.Member{Name: names[0], Names: names}, Here: t.here}
 }
 
 // Name returns the target of the plan, or else the name of the program.
@@ -242,7 +243,7 @@ func (t *target) Name() string { return t.name }
 // About recommends three nodes, or one if nothing tells a node who it is or who the others are.
 func (t *target) About() harness.About {
 	r := harness.Recommendation{Workload: "register", Nodes: 3, OpTimeout: time.Second}
-	if !slices.ContainsFunc(t.serverTexts(), aboutNodes.MatchString) {
+	if !slices.ContainsFunc(t.serverTexts(), placeholder.NamesNodes) {
 		r.Nodes = 1
 	}
 	if cmp.Or(t.plan.Nodes, r.Nodes) == 1 {
@@ -389,8 +390,8 @@ func (t *target) arguments(count int) []string {
 	var arguments []string
 	all := t.nodeNames(count)
 	for _, name := range all {
-		of := placeholders{nodes.Member{Name: name, Names: all}, t.here}
-		arguments = slices.Concat(arguments, of.fillCommand(run), of.fillCommand(client), of.fillAll(others))
+		of := placeholder.Values{Member: nodes.Member{Name: name, Names: all}, Here: t.here}
+		arguments = slices.Concat(arguments, of.FillCommand(run), of.FillCommand(client), of.FillAll(others))
 	}
 	return arguments
 }
@@ -409,7 +410,7 @@ func (t *target) nativeSpec(env harness.Env, arguments []string) nodes.Spec {
 
 // access reads USER:PASSWORD/DATABASE. The placeholders come second, because a password may have any character.
 func (t *target) access() nodes.Access {
-	parts := t.first().fillAll(login.FindStringSubmatch(t.plan.Login))
+	parts := t.first().FillAll(login.FindStringSubmatch(t.plan.Login))
 	as := inspect.Override(t.knownLogin, product.Login{User: parts[1], Password: parts[2], Database: parts[3]})
 	return nodes.Access{Port: cmp.Or(t.plan.Port, t.protocol.Port), User: as.User, Password: as.Password, Database: as.Database}
 }

@@ -83,7 +83,7 @@ func (t *target) readTLSFiles() (tlsFiles, error) {
 			continue
 		}
 
-		path = t.first().fill(path)
+		path = t.first().Fill(path)
 		content, err := os.ReadFile(path)
 		if err != nil {
 			return nil, advice.Refuse("cannot read %s, the %s of %s: %v", path, name, t.option("tls"), errors.Unwrap(err))

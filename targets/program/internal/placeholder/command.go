@@ -1,4 +1,4 @@
-package program
+package placeholder
 
 import (
 	"slices"
@@ -11,9 +11,9 @@ import (
 // the spaces in a secret or in {here} never split an argument.
 const argumentBreak = "\x00"
 
-// fillCommand replaces the placeholders of a command. {joiners:TEXT}, {founder:TEXT} and the spaced lists become any number of
+// FillCommand replaces the placeholders of a command. {joiners:TEXT}, {founder:TEXT} and the spaced lists become any number of
 // arguments if they stand alone in one argument, or if they span several because a shell has split them.
-func (p placeholders) fillCommand(words []string) []string {
+func (p Values) FillCommand(words []string) []string {
 	var filled []string
 	for i := 0; i < len(words); i++ {
 		text := words[i]
@@ -26,7 +26,7 @@ func (p placeholders) fillCommand(words []string) []string {
 		case !shell.IsScript(words, i) && onlySpaced(text):
 			text = strings.Join(strings.Fields(text), argumentBreak)
 		default:
-			filled = append(filled, p.fill(text))
+			filled = append(filled, p.Fill(text))
 			continue
 		}
 
@@ -38,7 +38,7 @@ func (p placeholders) fillCommand(words []string) []string {
 
 // onlySpaced reports whether a word consists of placeholders whose text may be several arguments.
 func onlySpaced(word string) bool {
-	rest := placeholder.ReplaceAllStringFunc(word, func(found string) string {
+	rest := pattern.ReplaceAllStringFunc(word, func(found string) string {
 		if at := spacedStart.FindStringSubmatchIndex(found); at != nil && at[2] == 0 {
 			return ""
 		}

@@ -1,4 +1,5 @@
-package program
+// Package placeholder checks and expands the placeholders in the texts of a plan, such as {name} and {all:TEXT}.
+package placeholder
 
 import (
 	"path/filepath"
@@ -19,11 +20,13 @@ import (
 const maxNesting = 4
 
 var (
-	// placeholder matches {word} and {word:TEXT}, where TEXT may have braces of its own. With a $ in front it is the
+	// TextPattern is the regular expression for the TEXT of {word:TEXT}.
+	TextPattern = balanced(maxNesting)
+	// pattern matches {word} and {word:TEXT}, where TEXT may have braces of its own. With a $ in front it is the
 	// shell's.
-	placeholder = regexp.MustCompile(`\$?\{([a-z]+(?:-space[ds]?)?)(?::(` + balanced(maxNesting) + `))?\}`)
-	aboutNodes  = regexp.MustCompile(`\{(name\}|ip\}|number\}|(all|others)(-spaced)?:|joiners:|founder:)`)
-	aboveHere   = regexp.MustCompile(`\{here\}((?:/\.\.)+)([^\w.-]|$)`)
+	pattern    = regexp.MustCompile(`\$?\{([a-z]+(?:-space[ds]?)?)(?::(` + TextPattern + `))?\}`)
+	aboutNodes = regexp.MustCompile(`\{(name\}|ip\}|number\}|(all|others)(-spaced)?:|joiners:|founder:)`)
+	aboveHere  = regexp.MustCompile(`\{here\}((?:/\.\.)+)([^\w.-]|$)`)
 	// spacedStart matches the start of a placeholder whose text may be several arguments.
 	spacedStart = regexp.MustCompile(`(?:^|[^$])(\{(?:joiners|founder|all-spaced|others-spaced):)`)
 )
@@ -36,30 +39,30 @@ func balanced(depth int) string {
 	return `(?:[^{}]|\{` + balanced(depth-1) + `\})*`
 }
 
-// placeholders fills them in for one node.
-type placeholders struct {
+// Values fills in the placeholders for one node.
+type Values struct {
 	nodes.Member
-	here string // the folder where the user is
+	Here string // the user's working directory
 }
 
-// fill replaces the placeholders of a text. Other words in braces stay, such as those of JSON.
-func (p placeholders) fill(text string) string { return p.expand(text, " ") }
+// Fill replaces the placeholders of a text. Other words in braces stay, such as those of JSON.
+func (p Values) Fill(text string) string { return p.expand(text, " ") }
 
-// fillLists replaces only the lists of nodes. A template escapes the other placeholders itself, and keeps secrets out of its errors.
-func (p placeholders) fillLists(text string) string {
-	return placeholder.ReplaceAllStringFunc(text, func(found string) string {
-		if word := placeholder.FindStringSubmatch(found)[1]; strings.HasPrefix(word, "all") || strings.HasPrefix(word, "others") {
-			return p.fill(found)
+// FillLists replaces only the lists of nodes. A template escapes the other placeholders itself, and keeps secrets out of its errors.
+func (p Values) FillLists(text string) string {
+	return pattern.ReplaceAllStringFunc(text, func(found string) string {
+		if word := pattern.FindStringSubmatch(found)[1]; strings.HasPrefix(word, "all") || strings.HasPrefix(word, "others") {
+			return p.Fill(found)
 		}
 		return found
 	})
 }
 
-// expand is fill with the separator that the elements of a spaced list get.
-func (p placeholders) expand(text, space string) string {
+// expand is Fill with the separator that the elements of a spaced list get.
+func (p Values) expand(text, space string) string {
 	index := slices.Index(p.Names, p.Name)
-	return placeholder.ReplaceAllStringFunc(p.resolveParents(text), func(found string) string {
-		inner := placeholder.FindStringSubmatch(found)[2]
+	return pattern.ReplaceAllStringFunc(p.resolveParents(text), func(found string) string {
+		inner := pattern.FindStringSubmatch(found)[2]
 		switch found {
 		case "{name}":
 			return p.Name
@@ -70,7 +73,7 @@ func (p placeholders) expand(text, space string) string {
 		case "{data}":
 			return hub.Data
 		case "{here}":
-			return p.here
+			return p.Here
 		case "{env:" + inner + "}":
 			return envfile.Get(inner)
 		case "{all:" + inner + "}":
@@ -92,10 +95,10 @@ func (p placeholders) expand(text, space string) string {
 
 // resolveParents replaces {here}/.. with the path of that directory. A node sees a shared file, but not the directories that a path
 // with ".." passes through.
-func (p placeholders) resolveParents(text string) string {
+func (p Values) resolveParents(text string) string {
 	return aboveHere.ReplaceAllStringFunc(text, func(found string) string {
 		parts := aboveHere.FindStringSubmatch(found)
-		parent := filepath.Join(p.here, parts[1])
+		parent := filepath.Join(p.Here, parts[1])
 		if parts[2] == "/" {
 			parent = strings.TrimSuffix(parent, "/")
 		}
@@ -104,7 +107,7 @@ func (p placeholders) resolveParents(text string) string {
 }
 
 // repeat returns the text for each node but one.
-func (p placeholders) repeat(text, except, space string) []string {
+func (p Values) repeat(text, except, space string) []string {
 	var all []string
 	for _, p.Name = range p.Names {
 		if p.Name != except {
@@ -129,18 +132,24 @@ func textIf(condition bool, text string) string {
 	return ""
 }
 
-func (p placeholders) fillAll(words []string) []string {
+// FillAll is Fill for each word.
+func (p Values) FillAll(words []string) []string {
 	filled := make([]string, len(words))
 	for i, word := range words {
-		filled[i] = p.fill(word)
+		filled[i] = p.Fill(word)
 	}
 	return filled
 }
 
-// checkPlaceholders returns an error for what was probably meant to be a placeholder, and for a variable that is not set.
-func checkPlaceholders(text string) error { return checkBraces(text, true) }
+// Check returns an error for what was probably meant to be a placeholder, and for a variable that is not set.
+func Check(text string) error { return checkBraces(text, true) }
 
-// checkBraces is checkPlaceholders. Unless it is strict, it accepts an unknown {word}, which configuration files use for their own ends.
+// CheckFile is Check for a configuration file. It accepts an unknown {word}, which such files use for their own ends.
+func CheckFile(text string) error { return checkBraces(text, false) }
+
+// NamesNodes reports whether a text tells a node who it is, or who the others are.
+func NamesNodes(text string) bool { return aboutNodes.MatchString(text) }
+
 func checkBraces(text string, strict bool) error {
 	if open := unclosed(text); open != "" {
 		return advice.Refuse("the placeholder %sTEXT} has no closing brace", open).Try("add } at the end of its text")
@@ -148,7 +157,7 @@ func checkBraces(text string, strict bool) error {
 
 	lists := []string{"all", "others", "env"}
 	misspelled := []string{"joiner", "founders", "all-space", "all-spaces", "others-space", "others-spaces", "other-spaced"}
-	for _, found := range placeholder.FindAllStringSubmatch(text, -1) {
+	for _, found := range pattern.FindAllStringSubmatch(text, -1) {
 		whole, word, inner := found[0], found[1], found[2]
 		_, set := envfile.Lookup(inner)
 		nearList := !slices.Contains(lists, word) && !spacedStart.MatchString("{"+word+":") && harness.DidYouMean(word, lists) != ""
@@ -170,7 +179,7 @@ func checkBraces(text string, strict bool) error {
 
 // unclosed returns the start of a placeholder for several arguments that the text does not close, or "".
 func unclosed(text string) string {
-	if open := spacedStart.FindStringSubmatch(placeholder.ReplaceAllString(text, "")); open != nil {
+	if open := spacedStart.FindStringSubmatch(pattern.ReplaceAllString(text, "")); open != nil {
 		return open[1]
 	}
 	return ""
