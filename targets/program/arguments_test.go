@@ -42,31 +42,10 @@ func TestMistakesAboutJoiningAndFilesAreRefused(t *testing.T) {
 }
 
 func TestConfigurationFiles(t *testing.T) {
-	server := &target{plan: plans.Plan{Files: []string{"conf/{name}.conf=a=%d{yyyy}\n{others-spaced:peer={name}\n}", "/tmp/id={number}"}}}
+	server := &nodePlan{plan: plans.Plan{Files: []string{"conf/{name}.conf=a=%d{yyyy}\n{others-spaced:peer={name}\n}", "/tmp/id={number}"}}}
 	want := map[string]string{"/data/conf/n2.conf": "a=%d{yyyy}\npeer=n1\npeer=n3\n", "/tmp/id": "2"}
 	if got, err := server.config(placeholder.Values{Member: nodes.Member{Name: "n2", Names: nodes.Names(3)}}), server.checkConfig(); !maps.Equal(got, want) || err != nil {
 		t.Errorf("got %q, %v; want %q", got, err, want)
-	}
-}
-
-func TestWhatNamesALeader(t *testing.T) {
-	nameOf := func(host string) string {
-		return map[string]string{"n1": "n1", "n2": "n2", "n3": "n3", "10.77.0.2": "n2"}[host]
-	}
-	const unknown = "?"
-	for response, want := range map[string]string{
-		"n2\n": "n2", `"n2:1"`: "n2", "10.77.0.2:6379@16379": "n2", "http://n2:8080/": "n2", "2": "n2", "leader n2, term 3": "n2",
-		"n1\nn3": "n1 n3", `["n1","n3"]`: "n1 n3", "1,3": "n1 n3", "": "", "0": "", "-1": "", "null": "",
-		"4": unknown, "n9:1": unknown, "true": unknown, `{"leader":"n1","followers":["n2"]}`: unknown,
-	} {
-		names, understood := leadersIn(response, nodes.Names(3), nameOf)
-		got := strings.Join(names, " ")
-		if !understood {
-			got = unknown
-		}
-		if got != want {
-			t.Errorf("%q names %q, want %q", response, got, want)
-		}
 	}
 }
 

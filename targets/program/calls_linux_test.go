@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 )
 
 const redisTemplates = `
@@ -65,12 +66,9 @@ func TestProbesAskOneNode(t *testing.T) {
 	n := cluster.Nodes()[0].(*nodes.Node)
 
 	for text, want := range map[string]string{"ECHO {name}": "n1", "ROLE -> [0]": "master", "GET leader -> .": "", "NOSUCH": ""} {
-		p, err := made.(*target).parseProbe("leader", text)
-		if err != nil {
-			t.Fatal(err)
-		}
-		got, _ := p.ask(t.Context(), n)
-		if err := p.ready(t.Context(), n); got != want || (err == nil) != (want != "") {
+		spec := mustTarget(t, plans.Plan{Speaks: "redis", Ready: text, Admin: []string{"probe=" + text}}).clients.Spec(clients.Cluster{})
+		got, _ := spec.Admin[0].Run(t.Context(), n)
+		if err := spec.Ready(t.Context(), n); got != want || (err == nil) != (want != "") {
 			t.Errorf("%s: got %q, and ready returns %v", text, got, err)
 		}
 	}

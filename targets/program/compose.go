@@ -19,8 +19,8 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/inimage"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
-	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
 )
 
@@ -35,7 +35,7 @@ type composeProject struct {
 type composeTarget struct {
 	composeProject
 	roles   harness.Roles // of the members; clients connect to the first
-	speaker *target       // describes the clients and their protocol
+	serving nodePlan      // of the members to which clients connect
 }
 
 func newComposeTarget(p plans.Plan) (harness.Target, error) {
@@ -68,10 +68,10 @@ func newComposeTarget(p plans.Plan) (harness.Target, error) {
 		return nil, advice.Refuse("the Compose project decides the number of nodes: clients connect to %d, not %d", count, p.Nodes).
 			Tryf("remove %s", remedy.Set("nodes"))
 	}
-	if t.speaker, err = c.speakerOf(p, t.roles[0].Nodes); err != nil {
+	if t.serving, err = c.nodePlanOf(p, t.roles[0].Nodes); err != nil {
 		return nil, err
 	}
-	t.roles[0].HasLeader = p.Leader != "" || t.speaker.protocol.Spec(t.speaker.access()).Leader != nil
+	t.roles[0].HasLeader = t.serving.clients.HasLeader()
 	return t, nil
 }
 
@@ -86,24 +86,45 @@ func checkComposeKeys(p plans.Plan) error {
 	case len(keys) > 0:
 		return advice.Refuse("%q cannot be used with a Compose project, whose file describes the servers", keys[0]).
 			Try("remove it from the plan or the command line")
-	case p.Speaks == maelstromName:
+	case p.Speaks == clients.Maelstrom:
 		return advice.Refuse("the services of a Compose project cannot be Maelstrom nodes").Tryf("remove %s", remedy.Set("speaks"))
 	}
 	return nil
 }
 
-// speakerOf returns the target that describes the clients of some nodes. Its image is never started.
-func (c composeProject) speakerOf(p plans.Plan, nodeNames []string) (*target, error) {
-	p.Target = c.Name()
-	p.Image = "compose"
+// nodePlanOf returns what a plan says about the members to which clients connect.
+func (c composeProject) nodePlanOf(p plans.Plan, nodeNames []string) (nodePlan, error) {
 	p.Env = nil // they have gone into the project
-	p.Data = nil
 	p.Port = cmp.Or(c.choices.Ports[nodeNames[0]], p.Port)
-	speaker, err := newTarget(p, harness.Role{Nodes: nodeNames, ServesClients: true})
+	config := clients.Config{Name: c.Name(), ServiceNode: c.firstNodeOf}
+	config.Executable = func(n *nodes.Node) string { return n.Server().Executable }
+	np, err := newNodePlan(p, harness.Role{Nodes: nodeNames, ServesClients: true}, config)
 	if err != nil {
-		return nil, err
+		return np, err
 	}
-	return speaker, speaker.checkTLSServices(c.loaded.Project)
+	return np, np.secrets.Error(np.checkForImages())
+}
+
+// firstNodeOf returns "" if the project does not start the service.
+func (c composeProject) firstNodeOf(service string) string {
+	if replicas := c.loaded.Project.Replicas(service); len(replicas) > 0 {
+		return replicas[0].Node
+	}
+	return ""
+}
+
+// containerFiles returns a reader for the files of the servers on the host of a project.
+func containerFiles(host nodes.Host) clients.FileReader {
+	reader := host.(interface {
+		ReadFile(ctx context.Context, node, process, path string) ([]byte, error)
+	})
+	return func(ctx context.Context, node, path string) ([]byte, error) {
+		return reader.ReadFile(ctx, node, serverProcess, path)
+	}
+}
+
+func loginOf(a nodes.Access) product.Login {
+	return product.Login{User: a.User, Password: a.Password, Database: a.Database}
 }
 
 // Name returns the target of the plan, or else the name of the project.
@@ -132,7 +153,7 @@ func (c composeProject) Inspect(ctx context.Context, progress func(string)) (pla
 	if !(plans.Role{Plan: draft}).Speaks() {
 		draft.Speaks = "http"
 	}
-	speaker, err := c.speakerOf(draft, []string{c.loaded.Containers[0].Node})
+	serving, err := c.nodePlanOf(draft, []string{c.loaded.Containers[0].Node})
 	if err != nil {
 		return plans.Inspection{}, err
 	}
@@ -143,46 +164,44 @@ func (c composeProject) Inspect(ctx context.Context, progress func(string)) (pla
 		runtime = harness.NativeRuntime
 	}
 	host, _ := hostFor(harness.Env{Runtime: runtime})
-	security := speaker.useTLSOf(c.loaded.Project, host)
-	access := speaker.access()
+	own := serving.clients.ForCluster(serving.clients.Access(), containerFiles(host))
 	request := inspect.Request{
 		Host: host, Runtime: runtime,
-		Plan: c.plan, Loaded: c.loaded, Choices: c.choices, Datastores: datastoreProtocols(), TLS: speaker.tls, Progress: progress,
-		Login:  product.Login{User: access.User, Password: access.Password, Database: access.Database},
-		Header: speaker.headers.Fill(nil),
+		Plan: c.plan, Loaded: c.loaded, Choices: c.choices, Datastores: datastoreProtocols(), TLS: own.TLS(), Progress: progress,
+		Login:  loginOf(own.Access()),
+		Header: own.Header(),
 		Process: func(container *project.Container) nodes.Process {
 			member := nodes.Member{Name: container.Node, Names: c.choices.Connect}
-			return speaker.serviceProcess(container, member, slices.Contains(member.Names, member.Name))
+			return serving.serviceProcess(container, member, slices.Contains(member.Names, member.Name))
 		},
 		BuiltInAPI: builtInAPI,
 	}
 	if (plans.Role{Plan: c.plan}).Speaks() {
-		request.Speaks = speaker.plan.Speaks
+		request.Speaks = serving.plan.Speaks
 	}
 	found, err := inspect.Inspect(ctx, request)
-	return found, secret.New(slices.Concat(speaker.variables, secret.NamesInEnv(c.plan.Env))...).Error(security.explain(err))
+	return found, secret.New(slices.Concat(serving.variables, secret.NamesInEnv(c.plan.Env))...).Error(own.ExplainTLS(err))
 }
 
 // SecretVariables returns the environment variables whose values a run must keep out of its output.
 func (t *composeTarget) SecretVariables() []string {
-	return slices.Concat(t.speaker.variables, secret.NamesInEnv(t.plan.Env))
+	return slices.Concat(t.serving.variables, secret.NamesInEnv(t.plan.Env))
 }
 
 // About describes the members, with what capsize knows about their product.
 func (t *composeTarget) About() harness.About {
-	about := t.speaker.About()
 	own := t.composeProject.About()
+	about := t.serving.about(own.Runtimes)
 	about.Summary = own.Summary
 	about.Command = own.Command
 	about.Roles = t.roles
 
 	usual := &about.Recommended
 	usual.Nodes = len(t.roles[0].Nodes)
-	usual.Concurrency = ""
 	if usual.Nodes == 1 {
 		usual.Concurrency = "6"
 	}
-	if family := t.speaker.protocol.Family; family != nil && t.speaker.calls == nil {
+	if family := t.serving.clients.Protocol().Family; family != nil && len(t.plan.Calls) == 0 {
 		addFamily(&about, family.About)
 	}
 	usual.Nemesis = usualFaults(t.roles, about.ManualRecovery != "")
@@ -228,19 +247,19 @@ func (t *composeTarget) Build(ctx context.Context, runtime string, progress func
 		return nil, err
 	}
 	servers, err := serviceimage.Prepare(ctx, t.loaded.Clone(), runtime, progress)
-	if err != nil || t.speaker.clientSource == nil {
+	if err != nil || t.serving.clientSource == nil {
 		return servers, err
 	}
 
-	client, err := t.speaker.buildClient(ctx, runtime, progress)
+	client, err := t.serving.buildClient(ctx, runtime, nil, progress)
 	all := harness.Servers{harness.BuiltClient(""): client}
 	maps.Copy(all, servers)
 	return all, err
 }
 
-// TestRedirects is [target.TestRedirects] for the members that serve clients.
+// TestRedirects is [clients.Clients.TestRedirects] for the members that serve clients.
 func (t *composeTarget) TestRedirects(ctx context.Context, test harness.Test, serving []harness.Node) (hasLearned bool) {
-	return t.speaker.TestRedirects(ctx, test, serving)
+	return t.serving.clients.TestRedirects(ctx, test, serving)
 }
 
 // Start starts the project as Compose would, and returns when its members serve and have shown that they form one cluster.
@@ -253,22 +272,30 @@ func (t *composeTarget) Start(ctx context.Context, env harness.Env) (harness.Clu
 	}
 	t.choices.ApplyTo(p)
 
-	speaker := *t.speaker
-	speaker.secrets = secret.New(t.SecretVariables()...)
-	if family := speaker.protocol.Family; family != nil {
-		speaker.knownLogin = inspect.LoginOf(p, family, t.roles[0].Nodes)
-	}
-	security := speaker.useTLSOf(p, host)
-	roles := speaker.projectRoles(p, t.roles, env)
+	serving := t.serving
+	serving.clients = serving.clients.ForCluster(t.accessIn(p), containerFiles(host))
+	serving.setSecrets(secret.New(t.SecretVariables()...))
+	roles := serving.projectRoles(p, t.roles, env)
 
 	cluster, err := nodes.StartRoles(ctx, host, env, roles)
 	if err != nil {
-		return nil, speaker.secrets.Error(speaker.explainProject(security.explain(err)))
+		return nil, serving.secrets.Error(serving.explainProject(serving.clients.ExplainTLS(err)))
 	}
-	if err := speaker.checkCluster(ctx, cluster, roles[0].Spec, progressOf(env)); err != nil {
-		return nil, errors.Join(speaker.secrets.Error(err), cluster.Stop(context.WithoutCancel(ctx)))
+	if err := serving.clients.CheckCluster(ctx, nodeOf(cluster.Nodes()[0]).Cluster(), roles[0].Spec, progressOf(env)); err != nil {
+		return nil, errors.Join(serving.secrets.Error(err), cluster.Stop(context.WithoutCancel(ctx)))
 	}
 	return cluster, nil
+}
+
+// accessIn completes the plan's login with the one that the configuration of a project implies.
+func (t *composeTarget) accessIn(p *project.Project) nodes.Access {
+	given := t.serving.clients.Access()
+	family := t.serving.clients.Protocol().Family
+	if family == nil {
+		return given
+	}
+	login := inspect.Override(inspect.LoginOf(p, family, t.roles[0].Nodes), loginOf(given))
+	return nodes.Access{Port: given.Port, User: login.User, Password: login.Password, Database: login.Database}
 }
 
 func setImages(ctx context.Context, p *project.Project, env harness.Env) error {
@@ -286,14 +313,14 @@ func progressOf(env harness.Env) func(string) {
 	return env.Progress
 }
 
-// projectRoles describes all containers of a project. The target is that of the first role. Those that are left alone come last.
-func (t *target) projectRoles(p *project.Project, members harness.Roles, env harness.Env) []nodes.Role {
-	others := nodes.Spec{Project: p, Redact: t.secrets.RedactLog}
+// projectRoles describes all containers of a project. The plan is that of the first role. Those that are left alone come last.
+func (np *nodePlan) projectRoles(p *project.Project, members harness.Roles, env harness.Env) []nodes.Role {
+	others := nodes.Spec{Project: p, Redact: np.secrets.RedactLog}
 	others.Processes = func(m nodes.Member) []nodes.Process {
-		return []nodes.Process{t.serviceProcess(p.Container(m.Name), m, false)}
+		return []nodes.Process{np.serviceProcess(p.Container(m.Name), m, false)}
 	}
 
-	roles := []nodes.Role{{Name: members[0].Name, Nodes: members[0].Nodes, Spec: t.projectSpec(p, env), ServesClients: true}}
+	roles := []nodes.Role{{Name: members[0].Name, Nodes: members[0].Nodes, Spec: np.projectSpec(p, env), ServesClients: true}}
 	for _, role := range members[1:] {
 		roles = append(roles, nodes.Role{Name: role.Name, Nodes: role.Nodes, Spec: others})
 	}
@@ -310,26 +337,18 @@ func (t *target) projectRoles(p *project.Project, members harness.Roles, env har
 }
 
 // projectSpec describes the containers to which clients connect.
-func (t *target) projectSpec(p *project.Project, env harness.Env) nodes.Spec {
-	spec := t.specWithClient(named{}, env)
+func (np *nodePlan) projectSpec(p *project.Project, env harness.Env) nodes.Spec {
+	server := func(m nodes.Member, _ named) nodes.Process { return np.serviceProcess(p.Container(m.Name), m, true) }
+	spec := np.specWith(server, named{}, env)
 	spec.Project = p
-	spec.Data = ""
-	spec.DataPlaceholder = ""
-	if family := t.protocol.Family; family != nil {
+	if family := np.clients.Protocol().Family; family != nil {
 		spec.CannotWipe = family.CannotWipe
-	}
-
-	withClient := spec.Processes
-	spec.Processes = func(m nodes.Member) []nodes.Process {
-		all := withClient(m)
-		all[0] = t.serviceProcess(p.Container(m.Name), m, true)
-		return all
 	}
 	return spec
 }
 
 // serviceProcess returns the server of a container. The plan's keys for a server apply if clients connect to it.
-func (t *target) serviceProcess(c *project.Container, m nodes.Member, servesClients bool) nodes.Process {
+func (np *nodePlan) serviceProcess(c *project.Container, m nodes.Member, servesClients bool) nodes.Process {
 	server := nodes.Process{
 		Name: serverProcess, Image: c.Resolved.Ref, Root: c.Resolved.Path, Env: maps.Clone(c.Env), User: c.User, StopSignal: c.StopSignal,
 	}
@@ -337,16 +356,15 @@ func (t *target) serviceProcess(c *project.Container, m nodes.Member, servesClie
 		return server
 	}
 
-	of := placeholder.Values{Member: m, Here: t.here}
-	server.Files = t.config(of)
-	if t.plan.StopSignal != "" {
-		server.StopSignal = t.stopSignal
+	server.Files = np.config(np.on(m))
+	if np.plan.StopSignal != "" {
+		server.StopSignal = np.stopSignal
 	}
 	return server
 }
 
 // explainProject adds advice to the error of a project that did not start, if the servers have refused the login.
-func (t *target) explainProject(err error) error {
+func (np *nodePlan) explainProject(err error) error {
 	failure, ok := errors.AsType[interface {
 		error
 		startupFailure
@@ -354,5 +372,5 @@ func (t *target) explainProject(err error) error {
 	if !ok || errors.As(err, new(advice.Error)) || !mentions(failure.Unwrap().Error(), "auth", "wrongpass", "access denied", "access_refused") {
 		return err
 	}
-	return advice.Error{Err: err}.Tryf("set the clients' credentials with %s", t.option("login", "USER:PASSWORD/DATABASE"))
+	return advice.Error{Err: err}.Tryf("set the clients' credentials with %s", np.option("login", "USER:PASSWORD/DATABASE"))
 }

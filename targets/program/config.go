@@ -20,20 +20,20 @@ const maxConfigSize = 128 << 10
 const configCopies = hub.Tmp + "/.capsize-files"
 
 // checkConfig checks the plan's files, each of which is PATH=CONTENT.
-func (t *target) checkConfig() error {
+func (np *nodePlan) checkConfig() error {
 	var paths []string
 	size := 0
-	for _, file := range t.plan.Files {
+	for _, file := range np.plan.Files {
 		name, content, found := strings.Cut(file, "=")
 		if !found || name == "" {
 			return advice.Refuse("invalid file %q: expected PATH=CONTENT", file).
 				Tryf("write it like %s", remedy.Set("file", "server.conf=id = {name}"))
 		}
-		if err := cmp.Or(placeholder.Check(name), placeholder.CheckFile(content), t.checkConfigPath(name)); err != nil {
+		if err := cmp.Or(placeholder.Check(name), placeholder.CheckFile(content), np.checkConfigPath(name)); err != nil {
 			return err
 		}
 
-		at := configPath(t.first(), name)
+		at := configPath(np.first(), name)
 		for _, other := range paths {
 			if at == other || isBelow(at, other) || isBelow(other, at) {
 				return advice.Refuse("cannot write both %s and %s on a node", other, at).Try("remove one of the two files")
@@ -50,9 +50,9 @@ func (t *target) checkConfig() error {
 	return nil
 }
 
-func (t *target) checkConfigPath(name string) error {
-	at := configPath(t.first(), name)
-	inContainer := t.plan.Image != "" || t.plan.Runtime == harness.ContainerRuntime
+func (np *nodePlan) checkConfigPath(name string) error {
+	at := configPath(np.first(), name)
+	inContainer := np.hasImages() || np.plan.Runtime == harness.ContainerRuntime
 	switch {
 	case strings.HasSuffix(name, "/") || at == hub.Data || at == hub.Tmp || at == "/":
 		return advice.Refuse("cannot write the file %s: it is a directory", name).Try("add the name of the file")
@@ -75,13 +75,13 @@ func configPath(of placeholder.Values, name string) string {
 }
 
 // config returns the content of a node's files, by their absolute paths.
-func (t *target) config(of placeholder.Values) map[string]string {
+func (np *nodePlan) config(of placeholder.Values) map[string]string {
 	files := map[string]string{}
-	for _, file := range t.plan.Files {
+	for _, file := range np.plan.Files {
 		name, content, _ := strings.Cut(file, "=")
 		at := configPath(of, name)
 		files[at] = of.Fill(content)
-		if t.plan.Empty != "" && isBelow(at, hub.Data) {
+		if np.plan.Empty != "" && isBelow(at, hub.Data) {
 			files[configCopies+strings.TrimPrefix(at, hub.Data)] = files[at]
 		}
 	}
@@ -89,9 +89,9 @@ func (t *target) config(of placeholder.Values) map[string]string {
 }
 
 // writesConfig reports whether each node gets a file at a relative path.
-func (t *target) writesConfig(relative string) bool {
-	return slices.ContainsFunc(t.plan.Files, func(file string) bool {
+func (np *nodePlan) writesConfig(relative string) bool {
+	return slices.ContainsFunc(np.plan.Files, func(file string) bool {
 		name, _, _ := strings.Cut(file, "=")
-		return configPath(t.first(), name) == path.Join(hub.Data, relative)
+		return configPath(np.first(), name) == path.Join(hub.Data, relative)
 	})
 }

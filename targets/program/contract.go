@@ -15,34 +15,8 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 )
-
-// reservedKey is a key that the load never uses.
-const reservedKey = "capsize"
-
-// ContractAdvice says what to type if the workload needs the operation f, and the server does not provide it.
-func (t *target) ContractAdvice(f string) remedy.Text {
-	switch {
-	case len(t.plan.Client) > 0:
-		return remedy.Textf("correct the client's %s operation, or choose another %s", f, remedy.Set("workload"))
-	case len(t.plan.Calls) > 0 && (f == "subscribe" || f == "poll"):
-		return remedy.Plain("correct the template for fetch: it must return the record that append put" + remedy.NextLine +
-			"at {offset} first. If the server returns those after an offset, use {after}")
-	case len(t.plan.Calls) > 0:
-		return remedy.Textf("describe the request with %s, and the server's"+remedy.NextLine+
-			"errors with %s, %s and %s",
-			remedy.Set("call", f+"=..."), remedy.Set("empty-if"), remedy.Set("mismatch-if"), remedy.Set("failed-if"))
-	case t.plan.Speaks == "http":
-		return remedy.Textf("choose another %s, or describe the server's API, as in"+remedy.NextLine+
-			"%s"+remedy.NextLine+
-			"If it reports errors with status 200, add %s and %s",
-			remedy.Set("workload"), remedy.Set("call", "read=GET /{key}", "write=PUT /{key} {value}"), remedy.Set("empty-if"), remedy.Set("failed-if"))
-	case t.plan.Speaks == "redis":
-		return remedy.Textf("choose another %s, or describe the server's commands, as in"+remedy.NextLine+"%s",
-			remedy.Set("workload"), remedy.Set("call", "read=GET {key}", "write=SET {key} {value}"))
-	}
-	return remedy.Textf("choose another %s, or use %s", remedy.Set("workload"), remedy.Set("client", "COMMAND"))
-}
 
 // Examine starts the cluster of a user's server, and tests each rule of the workload's contract on one node that serves clients.
 // It tells each rule, and how it was broken, or nil. An error means that it could not continue.
@@ -50,6 +24,13 @@ func (t *target) ContractAdvice(f string) remedy.Text {
 // Unlike the check before a run, it tolerates nothing: a response that is still stale after the operation timeout breaks its rule.
 func Examine(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) error {
 	return ExamineRules(ctx, test, func(r RuleResult) { tell(r.Rule, r.Broken) })
+}
+
+// Exchange is a request that a template has produced, with its response. Neither contains a secret.
+type Exchange struct {
+	Node     string
+	Request  string
+	Response string // or why there is none
 }
 
 // RuleResult is the result of testing one rule of a contract.
@@ -88,11 +69,11 @@ func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult))
 	e.tellSetup()
 	e.examiner = harness.NewExaminer(test, e.node)
 	defer e.examiner.Close()
-	clauses := test.Workload.Contract(reservedKey)
+	clauses := test.Workload.Contract(clients.ReservedKey)
 	e.whileHealthy(ctx, clauses)
 
 	// How the built-in clients classify errors does not depend on the user's code.
-	if _, isCarrier := about.Client.(carrier); isCarrier {
+	if clients.DependsOnUser(about.Client) {
 		if err := e.underFaults(ctx, clauses[0].Call, clauses[1].Call); err != nil {
 			return err
 		}
@@ -168,36 +149,36 @@ type examination struct {
 	report   func(RuleResult)
 }
 
-func (e examination) tell(rule string, broken error, exchanges []Exchange) {
-	for i, exchange := range exchanges {
-		exchanges[i].Request = e.secrets.Redact(exchange.Request)
-		exchanges[i].Response = e.secrets.Redact(exchange.Response)
+func (e examination) tell(rule string, broken error, exchanges []clients.Exchange) {
+	result := RuleResult{Rule: rule, Broken: broken}
+	for _, sent := range exchanges {
+		shown := Exchange{Node: sent.Node, Request: e.secrets.Redact(sent.Request), Response: e.secrets.Redact(sent.Response)}
+		result.Exchanges = append(result.Exchanges, shown)
 	}
-	e.report(RuleResult{Rule: rule, Broken: broken, Exchanges: exchanges})
+	e.report(result)
 }
 
 // tellSetup shows the requests of "formed". They have succeeded, because the cluster has started.
 func (e examination) tellSetup() {
 	t := speakerOf(e.test.Target)
-	if t == nil || t.setup == nil {
+	if t == nil {
 		return
 	}
-	if exchanges := t.stateOf(e.node.(*nodes.Node)).setupExchanges(); len(exchanges) > 0 {
+	if exchanges := t.clients.SetupExchanges(nodeOf(e.node)); len(exchanges) > 0 {
 		e.tell("The requests that set up the cluster succeed", nil, exchanges)
 	}
 }
 
 // try makes the call of a clause, and returns what its templates have sent.
-func (e examination) try(ctx context.Context, c harness.Clause) (harness.Response, []Exchange) {
-	ctx, sent := withTranscript(ctx)
-	response := e.examiner.Try(ctx, c)
-	return response, sent.all()
+func (e examination) try(ctx context.Context, c harness.Clause) (response harness.Response, sent []clients.Exchange) {
+	sent = clients.Transcribe(ctx, func(ctx context.Context) { response = e.examiner.Try(ctx, c) })
+	return response, sent
 }
 
 // whileHealthy tries the clauses. To say that an optional operation is unsupported breaks no rule.
 func (e examination) whileHealthy(ctx context.Context, clauses []harness.Clause) {
 	responses := make([]harness.Response, len(clauses))
-	exchanges := make([][]Exchange, len(clauses))
+	exchanges := make([][]clients.Exchange, len(clauses))
 	supported := map[string]bool{}
 	for i, c := range clauses {
 		if c.Tests != "" && !supported[c.Tests] && e.test.Workload.Optional[c.Tests] != "" {

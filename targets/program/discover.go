@@ -144,7 +144,7 @@ func (e *explorer) readSource() {
 		}
 		e.source = discover.ReadSource(dir)
 	}
-	e.search = discover.Search{Routes: e.source.Routes, Header: e.target.headers.Fill(nil)}
+	e.search = discover.Search{Routes: e.source.Routes, Header: e.target.clients.Header()}
 
 	for _, f := range e.source.Flags {
 		line := "--" + f.Name + "  " + f.Usage
@@ -216,7 +216,7 @@ func (e *explorer) examine(ctx context.Context, members []*nodes.Node) bool {
 	p := e.Plan
 	ports := listening.Reachable(e.listeners)
 	isDescribed := p.Port != 0 || len(p.Client)+len(p.TLS) > 0
-	if stated := e.target.access().Port; isDescribed && slices.Contains(ports, stated) {
+	if stated := e.target.clients.Access().Port; isDescribed && slices.Contains(ports, stated) {
 		ports = []int{stated}
 	}
 	if len(p.Client)+len(p.TLS) > 0 && len(ports) == 1 { // capsize cannot speak for the client

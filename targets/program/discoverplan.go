@@ -44,7 +44,7 @@ func (e *explorer) conclude() {
 		found += " and speaks " + protocolNames[protocol]
 	}
 	e.Found = append(e.Found, found)
-	if p.Port != 0 || e.port != e.target.access().Port || protocol != e.target.plan.Speaks {
+	if p.Port != 0 || e.port != e.target.clients.Access().Port || protocol != e.target.plan.Speaks {
 		p.Port = e.port
 	}
 

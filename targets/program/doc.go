@@ -1,11 +1,11 @@
 // Package program turns any server program into a target, given the server's command and the protocol that it speaks.
 //
-// The nodes run in the native runtime. [Target] reads the keys of a plan (target.go), expands the placeholders in its commands
-// (placeholders.go, arguments.go), and shares the files that those commands mention with the nodes (files.go). If the command is "go run",
-// the target builds the server (gorun.go), and the nodes can also run in containers and in the virtual runtime. A plan may also give the
-// nodes configuration files (config.go), start them one after another (join.go), and say how to ask for readiness and the leader (status.go).
+// [Target] returns one of three kinds of target: a server that starts from a command or an image (target.go), several such servers in
+// roles (roles.go), or a Compose project (compose.go). They describe how the servers start. A target builds a "go run" command (gorun.go),
+// and shares the files that a command mentions with the nodes (files.go).
 //
-// Operations are sent by the built-in Redis, etcd or PostgreSQL client, by an HTTP client (http.go), or by a user's client process
-// that reads and writes lines of JSON (lines.go). The HTTP and JSON clients share one set of operations (client.go), and [Examine]
-// tests any client against the workload's contract (contract.go).
+// What does not depend on how the servers start is the same for all three (nodeplan.go): configuration files (config.go), scripts, a user's
+// client program, and the clients. Package internal/clients describes those, and every other request that capsize sends to the nodes.
+//
+// [Examine] tests any client against the workload's contract (contract.go), and [Discover] finds the keys that a plan lacks (discover.go).
 package program

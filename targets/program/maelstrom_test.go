@@ -198,14 +198,6 @@ reply '"type":"init_ok"'
 	})
 }
 
-func TestTheProbeOfAMaelstromNodeWritesNothing(t *testing.T) {
-	for name, want := range map[string]string{"lin-kv": "read", "g-set": "read", "g-counter": "read", "broadcast": "read", "unique-ids": "generate"} {
-		if call := harmlessCall(resolveMaelstrom(t, examplePlan(name, "pause:n1")).Workload); call.F != want {
-			t.Errorf("%s is probed with %+v, want a %s", name, call, want)
-		}
-	}
-}
-
 func TestMaelstromPlans(t *testing.T) {
 	node := plans.Plan{Run: plans.Command{"go", "run", "./node"}, Speaks: "maelstrom"}
 	for given, want := range map[string]string{

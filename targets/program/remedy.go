@@ -1,7 +1,6 @@
 package program
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 )
 
 // startupFailure is the error of a node whose process was started, but exited or never became ready.
@@ -68,21 +68,21 @@ func (t *target) remedy(err error, files named) remedy.Text {
 		return remedy.Textf("check that the server's port expects TLS, that the CA in %s has issued its certificate, "+
 			"and whether it needs a client certificate",
 			t.option("tls"))
-	case errors.As(err, new(setupError)) && !mentions(response, "connection refused"):
+	case errors.As(err, new(clients.SetupError)) && !mentions(response, "connection refused"):
 		return remedy.Textf(`correct the request in "formed", which failed each time that it was sent%s`, t.orSendElsewhere(response))
-	case errors.As(err, new(notReadyError)) && !t.readyUsesServerPort():
+	case errors.As(err, new(clients.NotReadyError)) && !t.clients.ReadyUsesServerPort():
 		return remedy.Textf(`correct "ready", which must succeed on every healthy node%s`, orWaitLonger(failure.Unwrap()))
 	case mentions(response, "connection refused") && !errors.As(err, new(formedError)):
 		return remedy.Textf("make the server listen on 0.0.0.0:%d, set its port with %s, or increase %s",
-			t.access().Port, t.option("port"), remedy.Set("start-timeout"))
+			t.clients.Access().Port, t.option("port"), remedy.Set("start-timeout"))
 	case t.plan.Formed == "" && mentions(response, "clusterdown hash slot not served"):
 		return remedy.Textf("assign the slots of the Redis Cluster with %s",
 			remedy.Set("formed", "redis-cli --cluster create {all-spaced:{ip}:6379} --cluster-yes"))
-	case t.canLogIn() && mentions(response, "auth", "wrongpass", "does not exist"):
+	case len(t.plan.Client) == 0 && mentions(response, "auth", "wrongpass", "does not exist"):
 		return remedy.Textf("set the clients' credentials with %s (each part is optional)", t.option("login", "USER:PASSWORD/DATABASE"))
-	case errors.As(err, new(noWriteError)):
+	case errors.As(err, new(clients.NoWriteError)):
 		return remedy.Plain(`correct the write, or use "ready" to say when the next node may start: without it, capsize waits for a write to succeed`)
-	case errors.As(err, new(notReadyError)):
+	case errors.As(err, new(clients.NotReadyError)):
 		return remedy.Textf(`correct "ready", which must succeed on every healthy node%s`, orWaitLonger(failure.Unwrap()))
 	case !exited && !mayNeedTime(failure.Unwrap()) && !mentions(log, "no such file") && !errors.As(err, new(formedError)):
 		return t.responseRemedy(response)
@@ -149,11 +149,6 @@ func copyScript(file string) string {
 // missingCommand matches what shells and os/exec say about a missing file, but not a message such as "key not found".
 var missingCommand = regexp.MustCompile(`(?i)(sh|: \d+|line \d+|exec): \S+: not found|(command|file) not found`)
 
-// readyUsesServerPort reports whether "ready" is a request to the clients' port, so that advice about that port applies to it.
-func (t *target) readyUsesServerPort() bool {
-	return t.ready.template != nil && cmp.Or(t.ready.template.template.Port, t.access().Port) == t.access().Port
-}
-
 // mayNeedTime reports whether the last error of a request is a timeout, or says that the server is still starting.
 func mayNeedTime(err error) bool {
 	return errors.Is(err, context.DeadlineExceeded) || stillStarting.MatchString(err.Error())
@@ -181,13 +176,13 @@ func (t *target) orSendElsewhere(response string) remedy.Text {
 func (t *target) responseRemedy(response string) remedy.Text {
 	const cause = "the server is running, but keeps returning this error; "
 	switch {
-	case t.calls != nil && t.orSendElsewhere(response) != nil:
+	case len(t.plan.Calls) > 0 && t.orSendElsewhere(response) != nil:
 		return remedy.Textf("if only the leader serves requests, set %s to a pattern that matches this error", t.option("elsewhere_if"))
 	case mentions(response, "not the leader", "not leader"):
 		return remedy.Textf("if only the leader serves requests, use %s to say when a node is ready", t.option("ready"))
 	case len(t.plan.Client) > 0:
 		return remedy.Plain("the client keeps returning this error; correct the client, or the server's configuration")
-	case t.calls != nil:
+	case len(t.plan.Calls) > 0:
 		return remedy.Textf(cause+"correct the template, or set %s if the error means that a key has no value", t.option("empty_if"))
 	case t.plan.Speaks == "http" || t.plan.Speaks == "redis":
 		return remedy.Textf(cause+"check its configuration and %s, or describe its requests with %s", t.option("speaks"), t.option("calls"))
@@ -215,9 +210,6 @@ func (t *target) joinRemedy(err error, log string) remedy.Text {
 	}
 	return nil
 }
-
-// canLogIn reports whether the clients of the plan use its login.
-func (t *target) canLogIn() bool { return len(t.plan.Client) == 0 }
 
 // mentions reports whether text contains one of the lower-case phrases, ignoring case.
 func mentions(text string, phrases ...string) bool {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 )
 
 type loggedFailure struct {
@@ -53,23 +54,23 @@ func TestRemedyFitsTheCause(t *testing.T) {
 		"log mentions auth":      {"http", loggedFailure{exitCode(1), "auth module loaded"}, ""},
 		"no process was started": {"http", errors.New("lstat /opt/kv: no such file or directory"), ""},
 	} {
-		server := &target{plan: plans.Plan{Speaks: c.speaks}}
+		server := mustTarget(t, plans.Plan{Speaks: c.speaks})
 		got := server.remedy(fmt.Errorf("start: %w", c.err), named{}).String()
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: got advice %q, want %q", name, got, c.want)
 		}
 	}
 
-	withClient := &target{plan: plans.Plan{Client: plans.Command{"./client"}}}
+	withClient := mustTarget(t, plans.Plan{Client: plans.Command{os.Args[0]}})
 	if got := withClient.remedy(loggedFailure{denied, ""}, named{}).String(); !strings.Contains(got, "correct the client") {
 		t.Errorf("a user's client has no login, but the advice is %q", got)
 	}
 }
 
 func TestMoreTimeIsAdvisedOnlyIfItCouldHelp(t *testing.T) {
-	server := &target{plan: plans.Plan{Speaks: "http"}}
+	server := mustTarget(t, plans.Plan{Speaks: "http"})
 	for cause, helps := range map[error]bool{errors.New("500 no table"): false, context.DeadlineExceeded: true} {
-		for _, err := range []error{nodes.LeaderError{Err: cause}, loggedFailure{notReadyError{cause}, ""}} {
+		for _, err := range []error{nodes.LeaderError{Err: cause}, loggedFailure{clients.NotReadyError{Err: cause}, ""}} {
 			if got := server.remedy(err, named{}).String(); got == "" || strings.Contains(got, "--start-timeout") != helps {
 				t.Errorf("the advice for %q is %q", err, got)
 			}
@@ -79,11 +80,8 @@ func TestMoreTimeIsAdvisedOnlyIfItCouldHelp(t *testing.T) {
 
 func TestAdviceForARefusedProbeFitsItsPort(t *testing.T) {
 	for ready, want := range map[string]string{"GET /health": "--port", "GET :8008/health": `correct "ready"`, "nc -z n1 8008": `correct "ready"`} {
-		server := &target{plan: plans.Plan{Speaks: "http", Port: 8080, Ready: ready}}
-		if err := server.readStatusQueries(); err != nil {
-			t.Fatal(err)
-		}
-		if got := server.remedy(loggedFailure{notReadyError{errors.New("connection refused")}, ""}, named{}).String(); !strings.Contains(got, want) {
+		server := mustTarget(t, plans.Plan{Speaks: "http", Port: 8080, Ready: ready})
+		if got := server.remedy(loggedFailure{clients.NotReadyError{Err: errors.New("connection refused")}, ""}, named{}).String(); !strings.Contains(got, want) {
 			t.Errorf("%s: got advice %q, want %q", ready, got, want)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"slices"
 	"strings"
@@ -82,34 +81,6 @@ func TestARenamedWorkloadIsResolvedLikeTheOriginal(t *testing.T) {
 		}
 		if got := strings.Join(served, " "); got != c.serves {
 			t.Errorf("%s serves %q, want %q", cmp.Or(strings.Join(c.plan.Calls, ", "), c.plan.Speaks), got, c.serves)
-		}
-	}
-}
-
-func TestOnlyAFencedLockNeedsATokenWhateverItsName(t *testing.T) {
-	made, err := Target(plans.Plan{Run: plans.Command{os.Args[0]}, Calls: []string{
-		"acquire=PUT /{key}/{holder} -> .token", "release=DELETE /{key}/{holder}",
-	}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := made.(*target)
-
-	for _, c := range []struct {
-		workload harness.Workload
-		name     string
-		want     any
-	}{
-		{workloads.FencedLock(), "lock", int64(42)},
-		{workloads.Lock(), "fenced-lock", true},
-	} {
-		c.workload.Name = c.name
-		respond := func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"token": 42}`) }
-		client := servedBy(t, server.plan, c.workload, respond).client(0)
-
-		result, err := c.workload.Invoke(t.Context(), client, harness.Call{F: "acquire", Key: "k"})
-		if err != nil || result.Value != c.want {
-			t.Errorf("a %s named %s got %v, %v, want %v", c.workload.Datatype, c.name, result.Value, err, c.want)
 		}
 	}
 }

@@ -15,9 +15,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/plankey"
-	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/internal/shell"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
@@ -97,7 +94,7 @@ func newRole(whole plans.Plan, given plans.Role, all harness.Roles) (role, error
 	if r.program, err = newTarget(r.plan, r.Role); err != nil {
 		return r, err
 	}
-	r.HasLeader = p.Leader != "" || r.program.protocol.Spec(r.program.access()).Leader != nil
+	r.HasLeader = r.program.clients.HasLeader()
 	return r, nil
 }
 
@@ -203,38 +200,17 @@ func withVariables(processes func(nodes.Member) []nodes.Process, variables []str
 	}
 }
 
-// isSilent reports whether the target is a role to which the workload's clients do not connect.
-func (t *target) isSilent() bool { return t.role.Name != "" && !t.role.ServesClients }
-
-// option returns how the user sets a key of the server, to a value if one is given. Flags do not reach a role.
-func (t *target) option(key string, value ...string) remedy.Text {
-	if t.role.Name != "" {
-		return remedy.Plain(strings.TrimSpace(`the role's "` + key + `" ` + shell.Join(value)))
-	}
-	keys := plans.Declarations()
-	at := slices.IndexFunc(keys, func(k plankey.Key) bool { return k.Name == key })
-	return remedy.Textf("%s", remedy.Set(keys[at].FlagName(), value...))
-}
-
-// nodeNames returns the names of the target's nodes in a cluster of the given size. A role has a size of its own.
-func (t *target) nodeNames(count int) []string {
-	if t.role.Nodes != nil {
-		return t.role.Nodes
-	}
-	return nodes.Names(count)
-}
-
 // settleTime is how long a server without a port must run before it counts as ready, and how long a port that Docker publishes must
 // keep a connection open.
 const settleTime = 250 * time.Millisecond
 
 // silent returns the protocol of a role that does not speak.
-func (t *target) silent() nodes.Protocol {
+func silent(runtime string) nodes.Protocol {
 	return nodes.Protocol{Spec: func(a nodes.Access) nodes.Spec {
 		if a.Port == 0 {
 			return nodes.Spec{Ready: keepsRunning}
 		}
-		return nodes.Spec{Ready: func(ctx context.Context, n *nodes.Node) error { return accepts(ctx, n, a.Port, t.plan.Runtime) }}
+		return nodes.Spec{Ready: func(ctx context.Context, n *nodes.Node) error { return accepts(ctx, n, a.Port, runtime) }}
 	}}
 }
 

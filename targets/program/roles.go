@@ -58,7 +58,7 @@ func newRoleSet(p plans.Plan) (harness.Target, error) {
 	s.secrets = secret.New(s.variables...)
 	for _, r := range s.roles {
 		if r.program != nil {
-			r.program.secrets = s.secrets
+			r.program.setSecrets(s.secrets)
 		}
 	}
 	return s, nil
@@ -282,3 +282,8 @@ func (s *roleSet) explain(err error) error {
 
 // addressOfN1 matches the address of the first node as it is written in a plan without roles.
 var addressOfN1 = regexp.MustCompile(`(^|[^\w./-]|//)n1:\d`)
+
+// TestRedirects is [target.TestRedirects] for the role that speaks.
+func (s *roleSet) TestRedirects(ctx context.Context, test harness.Test, serving []harness.Node) (hasLearned bool) {
+	return s.speaker != nil && s.speaker.TestRedirects(ctx, test, serving)
+}

@@ -231,7 +231,7 @@ roles:
 	if env := serverOf(t, test, 1).Env; env["LEVEL"] != "debug" || env["URL"] != "hunter2-app@db1,db2,db3" || env["DB_SECRET"] != "" {
 		t.Errorf("app has the environment %v", env)
 	}
-	shown := string(complete.Text()) + test.Target.(*roleSet).speaker.quote([]byte("hunter2-db hunter2-app"))
+	shown := string(complete.Text()) + test.Target.(*roleSet).speaker.clients.Secrets.Redact("hunter2-db hunter2-app")
 	if strings.Contains(shown, "hunter2") {
 		t.Errorf("a secret is shown:\n%s", shown)
 	}

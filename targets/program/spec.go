@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 	"github.com/capsize-dev/capsize/targets/program/spawner"
 )
@@ -40,77 +41,21 @@ exec "$@"`
 // preparing returns the words that precede the server's command if the plan has an "empty" script.
 func preparing(script string) []string { return []string{"/bin/sh", "-c", prepared, script} }
 
-// spec describes the nodes. builtClient is the executable of a client that is not among the host's programs, or "".
-func (t *target) spec(files named, env harness.Env, builtClient string) nodes.Spec {
-	protocol := t.protocol
-	if len(t.plan.Client) > 0 {
-		protocol = t.lines(env.Event)
-	}
-	access := t.access()
-	spec := protocol.Spec(access)
+// spec describes the nodes.
+func (t *target) spec(files named, env harness.Env) nodes.Spec {
+	spec := t.specWith(t.server, files, env)
 	spec.Data = hub.Data
 	spec.DataPlaceholder = "{data}"
-	spec.TLS = t.tls
-	if access.Port != 0 { // a role that does not speak may have none
-		spec.Ports = append([]int{access.Port}, spec.Ports...)
-	}
 	// A user's client may connect anywhere, and an image or the script "empty" may first run the server on loopback.
-	if access.Port != 0 && len(t.plan.Client) == 0 && t.plan.Empty == "" && !t.isImage() {
+	if t.clients.Access().Port != 0 && len(t.plan.Client) == 0 && t.plan.Empty == "" && !t.isImage() {
 		spec.PortTimeout = cmp.Or(t.plan.StartTimeout, portTimeout)
-	}
-	spec.Shown, spec.Redact = files.files, t.secrets.RedactLog
-	spec.Processes = func(m nodes.Member) []nodes.Process { return t.processes(m, files, builtClient) }
-
-	t.addStatusQueries(&spec, func(ctx context.Context, n *nodes.Node, script string) (string, error) {
-		of := placeholder.Values{Member: n.Member(), Here: t.here}
-		return n.Shell(ctx, of.Fill(script), t.environment(of, files))
-	})
-	if t.joins() {
-		spec.Admit = t.admit(spec)
-	}
-
-	makeTables := spec.Form
-	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
-		if err := t.formByRequests(ctx, c); err != nil {
-			return err
-		}
-		if t.formedScript() != "" {
-			of := placeholder.Values{Member: c.Members()[0].Member(), Here: t.here}
-			script := nodes.Process{Command: []string{"/bin/sh", "-ec", of.Fill(t.plan.Formed)}, Env: t.environment(of, files)}
-			if err := t.form(ctx, c, script); err != nil {
-				return err
-			}
-		}
-		if makeTables == nil {
-			return nil
-		}
-		return makeTables(ctx, c)
 	}
 	return spec
 }
 
-// formByRequests checks the gRPC templates, and sends the requests of "formed".
-func (t *target) formByRequests(ctx context.Context, c *nodes.Cluster) error {
-	if slices.ContainsFunc(t.allTemplates(), isGRPC) {
-		if err := c.Members()[0].Until(ctx, t.checkMethods); err != nil {
-			return err
-		}
-	}
-	if t.setup == nil {
-		return nil
-	}
-
-	for _, n := range c.Members() {
-		if err := n.Until(ctx, listens); err != nil {
-			return err
-		}
-	}
-	return t.setUp(ctx, c)
-}
-
-// processes returns the server of a node, and the spawner of a user's clients. builtClient is "" unless capsize has built them.
-func (t *target) processes(m nodes.Member, files named, builtClient string) []nodes.Process {
-	of := placeholder.Values{Member: m, Here: t.here}
+// server returns the process that runs the plan's command on a node.
+func (t *target) server(m nodes.Member, files named) nodes.Process {
+	of := t.on(m)
 	server := nodes.Process{
 		Name: serverProcess, Command: of.FillCommand(t.plan.Run), Env: t.environment(of, files), Files: t.config(of),
 		StopSignal: t.stopSignal, Wrapper: t.wrapper(m),
@@ -120,29 +65,69 @@ func (t *target) processes(m nodes.Member, files named, builtClient string) []no
 		server.Command = slices.Concat(prepare, server.Command)
 		server.Initialize = append(prepare, "true")
 	}
-	if len(t.plan.Client) == 0 {
-		return []nodes.Process{server}
+	return server
+}
+
+// executableOf returns the path of a server's program on this machine, or "" if it has none.
+func (t *target) executableOf(server nodes.Process) string {
+	if server.Executable != "" || t.isImage() {
+		return server.Executable
+	}
+	if t.plan.Empty != "" {
+		return server.Command[len(preparing(""))]
+	}
+	return server.Command[0]
+}
+
+// specWith describes nodes that run a server, and the spawner of a user's clients if the plan has those.
+func (np *nodePlan) specWith(server func(nodes.Member, named) nodes.Process, files named, env harness.Env) nodes.Spec {
+	client := env.Servers[harness.BuiltClient("")]
+	if client.Supervision != nil && np.hasImages() {
+		files.files = append(files.files, client.Supervision.Program)
 	}
 
-	command := append(of.FillCommand(t.plan.Client), fmt.Sprint(m.Name, ":", t.access().Port))
+	spec := np.clients.Spec(clients.Cluster{
+		Joins: np.joins(), Event: env.Event,
+		RunFormed: func(ctx context.Context, c *nodes.Cluster) error { return np.form(ctx, c, files) },
+		Shell: func(ctx context.Context, n *nodes.Node, script string) (string, error) {
+			of := np.on(n.Member())
+			return n.Shell(ctx, of.Fill(script), np.environment(of, files))
+		},
+	})
+	spec.Shown = files.files
+	spec.Redact = np.secrets.RedactLog
+	spec.Processes = func(m nodes.Member) []nodes.Process {
+		if len(np.plan.Client) == 0 {
+			return []nodes.Process{server(m, files)}
+		}
+		return []nodes.Process{server(m, files), np.spawner(m, files, client)}
+	}
+	return spec
+}
+
+// spawner returns the process that starts a user's clients. built is the result of the client's build, if it needed one.
+func (np *nodePlan) spawner(m nodes.Member, files named, built harness.Executable) nodes.Process {
+	of := np.on(m)
+	words, executable := commandFor(np.plan.Client, built)
+	command := append(of.FillCommand(words), fmt.Sprint(m.Name, ":", np.clients.Access().Port))
 	client := nodes.SandboxProcess(clientProcess, spawner.Service, command...)
-	if builtClient != "" {
-		client.Executable = builtClient
+	if executable != "" {
+		client.Executable = executable
 		client.Wrapper = []string{spawner.Service}
 		client.Command = command
 	}
-	client.Env = t.environment(of, files)
-	return []nodes.Process{server, client}
+	client.Env = np.environment(of, files)
+	return client
 }
 
 // environment returns the variables of every process on a node.
-func (t *target) environment(of placeholder.Values, files named) map[string]string {
+func (np *nodePlan) environment(of placeholder.Values, files named) map[string]string {
 	env := map[string]string{"PATH": files.path, "HOME": hub.Data}
 	maps.Copy(env, files.env)
-	if t.isImage() {
+	if np.hasImages() {
 		clear(env) // the image has its own
 	}
-	for _, variable := range t.plan.Env {
+	for _, variable := range np.plan.Env {
 		name, value, _ := strings.Cut(variable, "=")
 		env[name] = of.Fill(value)
 	}
@@ -157,16 +142,19 @@ type formedError struct{ error }
 
 func (e formedError) Unwrap() error { return e.error }
 
-// form runs a command on the first node when all servers listen, and again until it succeeds or a program of it cannot be run.
-func (t *target) form(ctx context.Context, c *nodes.Cluster, command nodes.Process) error {
+// form runs the "formed" script on the first node when all servers listen, and again until it succeeds or a program of it cannot be run.
+func (np *nodePlan) form(ctx context.Context, c *nodes.Cluster, files named) error {
+	of := np.on(c.Members()[0].Member())
+	command := nodes.Process{Command: []string{"/bin/sh", "-ec", of.Fill(np.plan.Formed)}, Env: np.environment(of, files)}
+
 	var failed error
 	for ctx.Err() == nil {
 		for _, n := range c.Members() {
-			if err := n.Until(ctx, listens); err != nil {
+			if err := n.Until(ctx, clients.Listens); err != nil {
 				return cmp.Or(failed, err)
 			}
 		}
-		err := t.runFormed(ctx, c.Members()[0], command)
+		err := np.runFormed(ctx, c.Members()[0], command)
 		if err == nil || errors.As(err, new(advice.Error)) { // such as an image without a shell, which no retry cures
 			return err
 		}
@@ -186,18 +174,10 @@ func (t *target) form(ctx context.Context, c *nodes.Cluster, command nodes.Proce
 }
 
 // runFormed runs the command once. With an image, it runs inside the server's container, which has the image's programs.
-func (t *target) runFormed(ctx context.Context, n *nodes.Node, command nodes.Process) error {
-	if t.plan.Image == "" {
+func (np *nodePlan) runFormed(ctx context.Context, n *nodes.Node, command nodes.Process) error {
+	if !np.hasImages() {
 		return n.Run(ctx, command)
 	}
 	_, err := n.Shell(ctx, shellquote.Join(command.Command...), nil)
 	return err
-}
-
-func listens(ctx context.Context, n *nodes.Node) error {
-	conn, err := n.DialPort(ctx, n.Cluster().Ports()[0])
-	if err != nil {
-		return err
-	}
-	return conn.Close()
 }

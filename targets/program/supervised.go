@@ -14,50 +14,49 @@ import (
 // needsShell reports whether the plan runs scripts on the nodes. A simulated Go server then runs under the supervisor too, because only
 // programs under one supervisor share a node's files and loopback interface.
 func (t *target) needsShell() bool {
-	isScript := func(q statusQuery) bool { return q.script != "" }
-	return t.plan.Empty != "" || t.formedScript() != "" || slices.ContainsFunc(t.queries(), isScript)
+	return t.plan.Empty != "" || t.clients.FormedScript() != "" || len(t.clients.Scripts()) > 0
 }
 
-// prepareForSimulation returns the executable of the server or of the client. source is nil unless the command is "go run".
-func (t *target) prepareForSimulation(ctx context.Context, command plans.Command, source *gobuild.Request, isServer bool,
-	progress func(string),
-) (built harness.Executable, err error) {
-	// Build does not know the size of the cluster, and the result must not depend on it.
-	const enoughNodes = 9
-
-	program := command[0]
-	if source != nil {
-		request := *source
+// prepareForSimulation returns the executable of the server or of the client.
+func (r buildRequest) prepareForSimulation(ctx context.Context, progress func(string)) (built harness.Executable, err error) {
+	program := r.command[0]
+	if r.source != nil {
+		request := *r.source
 		request.Runtime = harness.VirtualRuntime
-		request.IsSupervised = isServer && t.needsShell()
+		request.IsSupervised = r.needsShell
 		if built, err = gobuild.Build(ctx, request, progress); err != nil || built.Supervision == nil {
 			return built, err
 		}
 		program = built.Path
 	}
 
-	files := namedBy(append(t.arguments(max(t.plan.Nodes, enoughNodes)), program))
+	files := namedBy(append(r.arguments, program))
 	return lockstep.Supervised(built, harness.Supervision{Program: program, SearchPath: files.path, Shown: files.files, Env: files.env})
 }
 
 // simulatedSpec describes the nodes in the virtual runtime.
 func (t *target) simulatedSpec(env harness.Env) nodes.Spec {
 	files := filesNamedBy(t.arguments(env.Nodes))
-	found := *t
-	supervise := func(command *plans.Command, e harness.Executable) (builtPath string) {
-		if e.Supervision == nil {
-			return e.Path
+	for _, key := range []string{harness.BuiltClient(""), ""} {
+		if s := env.Servers[key].Supervision; s != nil {
+			files.files = append(files.files, s.Shown...)
+			files.path = s.SearchPath
+			files.env = s.Env
 		}
-		*command = slices.Concat([]string{e.Supervision.Program}, (*command)[1:])
-		files.files = append(files.files, e.Supervision.Shown...)
-		files.path = e.Supervision.SearchPath
-		files.env = e.Supervision.Env
-		return ""
 	}
 
-	client := supervise(&found.plan.Client, env.Servers[harness.BuiltClient("")])
-	server := supervise(&found.plan.Run, env.Servers[""])
-	return found.spec(files, env, client).WithServer(server)
+	command, executable := commandFor(t.plan.Run, env.Servers[""])
+	found := *t
+	found.plan.Run = command
+	return found.spec(files, env).WithServer(executable)
+}
+
+// commandFor returns the command and the nodes.Process.Executable that run a program. A supervised one is named by its path instead.
+func commandFor(command plans.Command, built harness.Executable) (_ plans.Command, executable string) {
+	if built.Supervision == nil {
+		return command, built.Path
+	}
+	return slices.Concat([]string{built.Supervision.Program}, command[1:]), ""
 }
 
 // CanSimulateAny returns nil if this machine can simulate any program, and otherwise the cause and the remedy.

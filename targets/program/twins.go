@@ -23,7 +23,7 @@ func (s *roleSet) mayBeTwin(r role) bool {
 		return false
 	}
 	// One image may hold several applications that speak HTTP.
-	isDatastore := speaker.protocol.Family != nil
+	isDatastore := speaker.clients.Protocol().Family != nil
 	return project.Stem(r.Name) == project.Stem(speaker.role.Name) || isDatastore && r.plan.Image == speaker.plan.Image
 }
 
@@ -52,16 +52,22 @@ func (s *roleSet) respondsLikeSpeaker(ctx context.Context, n *nodes.Node, ownPor
 		return true // the doubt stays
 	}
 	for _, port := range seen.Ports {
-		if port != ownPort && port != s.speaker.access().Port {
+		if port != ownPort && port != s.speaker.clients.Access().Port {
 			continue
 		}
-		if s.speaker.tls != nil || len(s.speaker.plan.Client) > 0 { // capsize cannot tell more than that it listens
+		if s.speaker.clients.TLS() != nil || len(s.speaker.plan.Client) > 0 { // capsize cannot tell more than that it listens
 			return true
 		}
 		spoken := discover.Protocol(ctx, func(ctx context.Context) (net.Conn, error) { return n.Tunnel(ctx, port) })
-		if spoken == s.speaker.plan.Speaks || spoken == "" && port == s.speaker.access().Port {
+		if spoken == s.speaker.plan.Speaks || spoken == "" && port == s.speaker.clients.Access().Port {
 			return true
 		}
 	}
 	return len(seen.Ports) == 0 && ownPort == 0 && project.Stem(n.Role().Name) == project.Stem(s.speaker.role.Name) // it is still starting
+}
+
+// nodeOf returns a node of a cluster without what a simulation adds to it.
+func nodeOf(n harness.Node) *nodes.Node {
+	members := n.(interface{ Cluster() *nodes.Cluster }).Cluster().Members()
+	return members[slices.IndexFunc(members, func(m *nodes.Node) bool { return m.Name() == n.Name() })]
 }

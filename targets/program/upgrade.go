@@ -74,7 +74,7 @@ func (t *target) nextPlan(p plans.Plan) (next plans.Plan, revision string, err e
 		return next, "", advice.Refuse("invalid command in %s: %v", t.option("upgrade_to"), err)
 	}
 
-	run, _ := gorun.Parse(p.Run) // readGoRun has accepted it
+	run, _ := gorun.Parse(p.Run) // takeGoRun has accepted it
 	switch {
 	case len(words) == 0: // the working tree, since the plan has upgrade_from
 	case len(words) > 1:
@@ -157,7 +157,7 @@ func (t *target) versionName(p plans.Plan, other *target) string {
 // withUpgrade adds the new version to the Spec of the old one.
 func (t *target) withUpgrade(spec nodes.Spec, env harness.Env) (nodes.Spec, error) {
 	next := *t.next
-	next.protocol = t.protocol // that of Maelstrom nodes was created for this run
+	next.clients = t.clients // those of Maelstrom nodes were created for this run
 	client := harness.BuiltClient("")
 	env.Servers = harness.Servers{"": env.Servers[harness.UpgradedServer("")], client: env.Servers[client]}
 	nextSpec, err := next.versionSpec(env)
