@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -57,8 +58,8 @@ func missingInterpreter(script, interpreter string) error {
 		Try("install the interpreter, or correct the script's #! line")
 }
 
-// envShebang matches a first line that leaves it to env to find the interpreter.
-var envShebang = regexp.MustCompile(`^#!\s*\S*/env\s+(?:-S\s+)?(\w[\w.-]*)(?:\s|$)`)
+// programName matches an argument of env that it looks up in PATH, but not a flag, a variable or a path.
+var programName = regexp.MustCompile(`^\w[\w.-]*$`)
 
 // The exit codes of a shell, and of env.
 const (
@@ -82,9 +83,10 @@ func blameScript(failure error, paths []string) error {
 		if err := checkScript(path, path); err != nil {
 			return err
 		}
-		if match := envShebang.FindStringSubmatch(firstLine(path)); match != nil {
-			if _, err := exec.LookPath(match[1]); err != nil {
-				return missingInterpreter(path, match[1])
+		words := slices.DeleteFunc(shebangWords(firstLine(path)), func(word string) bool { return word == "-S" })
+		if len(words) > 1 && strings.HasSuffix(words[0], "/env") && programName.MatchString(words[1]) {
+			if _, err := exec.LookPath(words[1]); err != nil {
+				return missingInterpreter(path, words[1])
 			}
 		}
 	}
