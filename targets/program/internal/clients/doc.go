@@ -1,7 +1,8 @@
 // Package clients describes how capsize talks to a user's servers. It does not know how those servers start.
 //
 // [New] reads the request keys of a plan: speaks, client, port, login, tls, calls with their rules, headers and protos, formed, ready,
-// leader and admin. [Clients.Spec] returns the parts of a nodes.Spec that follow from them, and the caller adds the processes.
+// leader and admin, as well as workload and no_contract. [Clients.Spec] returns the parts of a nodes.Spec that follow from them, and the
+// caller adds the processes.
 //
 // Operations are sent by a datastore's built-in client, as HTTP requests (http.go), from templates (calls.go), as Maelstrom messages
 // (maelstrom.go), or by a user's client program that reads and writes lines of JSON (lines.go). All but the first share one set of
