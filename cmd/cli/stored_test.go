@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -48,6 +49,23 @@ func commitOf(t *testing.T, path string) string {
 	return strings.Split(filepath.ToSlash(path), "/")[0]
 }
 
+// inProjectOf changes to a new directory, with a copy of the Compose project that the version which wrote a file has left, if any. It
+// returns the absolute path of the file.
+func inProjectOf(t *testing.T, path string) string {
+	t.Helper()
+	absolute, err := filepath.Abs(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	err = os.CopyFS(dir, os.DirFS(filepath.Join(released, commitOf(t, path), "project")))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	return absolute
+}
+
 // TestStoredRuns opens the runs that earlier versions recorded. It compares their verdicts, and the exit codes of the
 // commands that read runs, with a list.
 func TestStoredRuns(t *testing.T) {
@@ -65,7 +83,9 @@ func TestStoredRuns(t *testing.T) {
 			t.Run(filepath.Base(dir), func(t *testing.T) {
 				t.Parallel()
 				lines[i] = exitsOf(t, dir)
-				repeatable(t, dir)
+				if !isComposeRun(t, dir) { // TestStoredComposeRuns repeats those in their project's directory
+					repeatable(t, dir)
+				}
 			})
 		}
 	})
@@ -320,14 +340,21 @@ func TestStoredTrust(t *testing.T) {
 		t.Run(commitOf(t, path), func(t *testing.T) {
 			decodesWhole[trust.Record](t, path)
 			record := copied(t, path)
-			plan := copied(t, filepath.Join(filepath.Dir(path), "trusted.yaml"))
-			project, err := filepath.EvalSymlinks(filepath.Dir(plan))
+			const plan = "trusted.yaml"
+			text, err := os.ReadFile(filepath.Join(filepath.Dir(inProjectOf(t, path)), plan))
+			if err != nil {
+				t.Fatal(err)
+			}
+			writeFile(t, plan, string(text))
+			project, err := os.Getwd()
+			if err == nil {
+				project, err = filepath.EvalSymlinks(project)
+			}
 			if err != nil {
 				t.Fatal(err)
 			}
 			config := t.TempDir()
 			t.Setenv("XDG_CONFIG_HOME", config)
-			t.Chdir(project)
 
 			if _, err := advisedApp().gate.ReadPlan(plan); !errors.Is(err, harness.ErrRefused) {
 				t.Fatalf("without the record, got %v", err)

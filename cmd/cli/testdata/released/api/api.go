@@ -8,6 +8,7 @@ import (
 	encoding_json "encoding/json"
 	flag "flag"
 	github_com_anishathalye_porcupine "github.com/anishathalye/porcupine"
+	github_com_capsize_dev_capsize "github.com/capsize-dev/capsize"
 	checkers "github.com/capsize-dev/capsize/checkers"
 	checkers_convergence "github.com/capsize-dev/capsize/checkers/convergence"
 	checkers_isolation "github.com/capsize-dev/capsize/checkers/isolation"
@@ -74,6 +75,15 @@ import (
 	time "time"
 )
 
+var _ func() io_fs.FS = github_com_capsize_dev_capsize.NodeSource
+
+func _(v harness_history.Access) {
+	var _ func() ([]byte, error) = v.MarshalText
+	var _ func(text []byte) error = v.UnmarshalText
+}
+func _(v harness_history.Accesses) {
+}
+
 var _ func(dst []byte, op harness_history.Op) []byte = harness_history.AppendJSON
 
 func _[T any]() {
@@ -97,6 +107,8 @@ func _(v harness_history.Effects) {
 		RemovesMembers: *new(bool),
 		LosesUnsynced:  *new(bool),
 		FailsDisks:     *new(bool),
+		FillsDisks:     *new(bool),
+		BlocksDisks:    *new(bool),
 		Damages:        *new(bool),
 		Administers:    *new(bool),
 		Restarts:       *new(bool),
@@ -109,6 +121,7 @@ func _(v harness_history.Effects) {
 		Process:        *new(string),
 	}
 	var _ func() bool = v.LosesPower
+	var _ func() bool = v.NeedsStateOnDisk
 }
 
 var _ func(v any) (list []any, isList bool) = harness_history.Elements
@@ -164,6 +177,7 @@ func _(v harness_history.History) {
 	var _ func() []string = v.Keys
 	var _ func() string = v.Misread
 	var _ func(process int) (relaxed harness_history.History, original map[int]int) = v.Relaxed
+	var _ func(declared harness_history.Accesses) harness_history.History = v.WithAccesses
 }
 
 var _ func(v any) any = harness_history.Identity
@@ -227,6 +241,7 @@ func _(v harness_history.Pair) {
 		ConditionFailed: *new(bool),
 		Aborted:         *new(bool),
 		Malformed:       *new(bool),
+		Declared:        *new(harness_history.Access),
 		F:               *new(string),
 		Key:             *new(string),
 		Node:            *new(string),
@@ -236,12 +251,14 @@ func _(v harness_history.Pair) {
 		Due:             *new(time.Duration),
 		Revision:        *new(int64),
 	}
+	var _ func() harness_history.Access = v.Access
 	var _ func() bool = v.Answered
 	var _ func() time.Duration = v.Latency
 	var _ func() (list []any, isList bool) = v.MicroOps
 	var _ func() bool = v.OnlyReads
 	var _ func(q harness_history.Pair) bool = v.Precedes
 	var _ func() bool = v.Returned
+	var _ func() bool = v.Stores
 	var _ func() bool = v.Timed
 }
 func _(v harness_history.ParseError) {
@@ -280,6 +297,7 @@ func _(v harness_history.ReadOptions) {
 var _ func(text []byte, name string) ([]harness_history.Strike, error) = harness_history.ReadStrikes
 var _ func(path string) ([]harness_history.Strike, error) = harness_history.ReadStrikesFile
 var _ func(r io.Reader, name string) ([]byte, error) = harness_history.ReadText
+var _ harness_history.Access = harness_history.Reads
 var _ harness_history.Order = harness_history.RealTime
 
 func _(v harness_history.Recorder) {
@@ -336,8 +354,10 @@ func _(v harness_history.StrikeState) {
 	var _ func(text []byte) error = v.UnmarshalText
 }
 
+var _ harness_history.Access = harness_history.Takes
 var _ func(r io.Reader) io.Reader = harness_history.Text
 var _ harness_history.Order = harness_history.TiedTimes
+var _ harness_history.Access = harness_history.Transacts
 var _ func(v any) (first any, second any, ok bool) = harness_history.Two
 
 func _(v harness_history.Type) {
@@ -349,6 +369,8 @@ func _(v harness_history.Type) {
 var _ func(w io.Writer, h harness_history.History, format string) error = harness_history.Write
 var _ func() []string = harness_history.WriteFormats
 var _ func(w io.Writer, h harness_history.History) error = harness_history.WriteJSONL
+var _ harness_history.Access = harness_history.Writes
+var _ string = harness_store.ArchiveSuffix
 var _ func(out string, now time.Time, parts ...string) (harness_store.Folder, error) = harness_store.Create
 var _ string = harness_store.DefaultOut
 var _ error = harness_store.ErrNoRun
@@ -396,7 +418,9 @@ func _(v harness.About) {
 		SurvivesDiskLoss: *new(string),
 		Documented:       *new(map[string]string),
 		KnownViolations:  *new(map[harness.Guarantee]string),
+		KnownBugs:        *new([]harness.KnownBug),
 		Ladder:           *new([]string),
+		Weaker:           *new([]string),
 		Client:           *new(harness.Client),
 		Operations:       *new([]string),
 		NoContract:       *new(bool),
@@ -408,6 +432,7 @@ func _(v harness.About) {
 		NeedsPeers:       *new([]string),
 		Upgrades:         *new([]harness.Upgrade),
 		Roles:            *new(harness.Roles),
+		Image:            *new(string),
 		Command:          *new(string),
 		Bug:              *new(string),
 		Runtimes:         *new([]string),
@@ -416,10 +441,12 @@ func _(v harness.About) {
 		Failover:         *new(time.Duration),
 		Startup:          *new(time.Duration),
 		Overrides:        *new([]harness.Override),
+		Configuration:    *new(func(nodes int) []harness.Snippet),
 	}
 }
 
 var _ func(t harness.Target) harness.About = harness.AboutOf
+var _ func(c harness.Checker) harness_history.Accesses = harness.AccessesOf
 
 func _(v harness.Accounting) {
 	_ = harness.Accounting{
@@ -478,6 +505,18 @@ func _(v harness.Ask) {
 
 var _ func(t time.Duration) string = harness.At
 var _ func(n int, do func(i int) error) error = harness.AtOnce
+
+func _(v harness.Attempts) {
+	_ = harness.Attempts{
+		Node:         *new(string),
+		Writes:       *new(bool),
+		Served:       *new(bool),
+		Failures:     *new(int),
+		FailingSince: *new(time.Duration),
+		LastFailure:  *new(harness.FailedOperation),
+	}
+}
+
 var _ func(ctx context.Context, w harness.Workload, nodes []harness.Node, timeout time.Duration) (harness.Node, error) = harness.AwaitWritable
 
 func _(v harness.Breakpointer) {
@@ -494,6 +533,14 @@ func _(v harness.Budget) {
 }
 
 var _ func(ctx context.Context) harness.Budget = harness.BudgetOf
+
+func _(v harness.BugReference) {
+	_ = harness.BugReference{
+		Title: *new(string),
+		Page:  *new(string),
+	}
+}
+
 var _ func(ctx context.Context, test harness.Test) (harness.Servers, error) = harness.Build
 
 func _(v harness.Builder) {
@@ -517,10 +564,12 @@ func _(v harness.Call) {
 var _ string = harness.CallFailed
 var _ string = harness.CallMalformed
 var _ string = harness.CallMismatch
+var _ harness.EventKind = harness.CallRefused
 var _ string = harness.CallSucceeded
 var _ string = harness.CallUnknown
 var _ string = harness.CallUnsupported
 var _ func(g harness.Guarantee) string = harness.CannotCheck
+var _ func() []string = harness.CannotRestart
 var _ harness.Guarantee = harness.Causal
 var _ func(c harness.Checker) harness.Checker = harness.Causality
 
@@ -581,6 +630,9 @@ func _(v harness.Checkout) {
 		Built:    *new(bool),
 	}
 }
+
+var _ harness.EventKind = harness.ChildCrashed
+
 func _(v harness.Clause) {
 	_ = harness.Clause{
 		Rule:      *new(string),
@@ -593,6 +645,7 @@ func _(v harness.Clause) {
 		Required:  *new(bool),
 		Value:     *new(func() any),
 		Outcome:   *new(func(result any) string),
+		Witness:   *new([]harness.Clause),
 	}
 	var _ func() string = v.Operation
 }
@@ -613,6 +666,9 @@ func _(v harness.ClientNetwork) {
 	var _ func(ctx context.Context, nodes []string) error = v.CutClients
 	var _ func(ctx context.Context, nodes []string) error = v.MendClients
 }
+
+var _ string = harness.ClientsOnAllMembers
+
 func _(v harness.ClockShift) {
 	_ = harness.ClockShift{
 		Offset: *new(time.Duration),
@@ -649,6 +705,12 @@ var _ func(c harness.Checker) harness.Checker = harness.Convergence
 var _ harness.Guarantee = harness.Converges
 var _ func(n int, word string) string = harness.Counted
 
+func _(v harness.CoverageChecker) {
+	var _ harness.CoverageChecker = *new(interface {
+		NeedsMore(harness_history.History) bool
+	})
+	var _ func(harness_history.History) bool = v.NeedsMore
+}
 func _(v harness.CoverageRule) {
 	_ = harness.CoverageRule{
 		Rule:   *new(string),
@@ -765,26 +827,28 @@ var _ string = harness.EnoughDiskSpace
 
 func _(v harness.Env) {
 	_ = harness.Env{
-		Nodes:       *new(int),
-		Run:         *new(string),
-		NodeDir:     *new(func(node string) (string, error)),
-		Log:         *new(*log_slog.Logger),
-		Seed:        *new(uint64),
-		Workload:    *new(harness.Workload),
-		Regions:     *new(harness.Regions),
-		Runtime:     *new(string),
-		Image:       *new(string),
-		Tuning:      *new(harness.Tuning),
-		Servers:     *new(harness.Servers),
-		Variables:   *new([]string),
-		DiskLimit:   *new(int64),
-		DisksForget: *new(bool),
-		DisksHang:   *new(bool),
-		ClocksShift: *new(bool),
-		Progress:    *new(func(string)),
-		Event:       *new(func(harness.Event)),
-		Lost:        *new(func(error)),
+		Nodes:        *new(int),
+		Run:          *new(string),
+		NodeDir:      *new(func(node string) (string, error)),
+		Log:          *new(*log_slog.Logger),
+		Seed:         *new(uint64),
+		Workload:     *new(harness.Workload),
+		Regions:      *new(harness.Regions),
+		Runtime:      *new(string),
+		Image:        *new(string),
+		Tuning:       *new(harness.Tuning),
+		Servers:      *new(harness.Servers),
+		Variables:    *new([]string),
+		DiskLimit:    *new(int64),
+		DisksForget:  *new(bool),
+		DisksHang:    *new(bool),
+		DisksDamaged: *new(bool),
+		ClocksShift:  *new(bool),
+		Progress:     *new(func(string)),
+		Event:        *new(func(harness.Event)),
+		Lost:         *new(func(error)),
 	}
+	var _ func() bool = v.HasDiskFaults
 }
 
 var _ func(variables []string) ([]string, error) = harness.Environ
@@ -820,6 +884,7 @@ func _(v harness.Event) {
 		Hash:         *new(string),
 		OtherLeaders: *new(string),
 		Action:       *new(string),
+		InMemory:     *new(bool),
 	}
 }
 func _(v harness.EventKind) {
@@ -858,12 +923,24 @@ func _(v harness.Executable) {
 		GoVersion:   *new(string),
 		Source:      *new(string),
 		Revision:    *new(string),
+		Image:       *new(string),
+		Note:        *new(string),
 		Supervision: *new(*harness.Supervision),
 	}
 }
 
 var _ harness.Guarantee = harness.Expires
 
+func _(v harness.FailedOperation) {
+	_ = harness.FailedOperation{
+		F:         *new(string),
+		Key:       *new(string),
+		End:       *new(time.Duration),
+		Error:     *new(string),
+		TimedOut:  *new(bool),
+		Malformed: *new(bool),
+	}
+}
 func _(v harness.Fault) {
 	var _ harness.Fault = *new(interface {
 		Inject(ctx context.Context, cluster harness.Cluster, rng *math_rand_v2.Rand) (harness.Injection, error)
@@ -893,6 +970,7 @@ func _(v harness.FaultResult) {
 		Effects:        *new(harness_history.Effects),
 		Sites:          *new(map[string]int),
 		Event:          *new(string),
+		Served:         *new(harness.Served),
 		NoAnswer:       *new(harness.Sides),
 		NoAnswerReads:  *new(harness.Sides),
 		NoAnswerWrites: *new(harness.Sides),
@@ -936,6 +1014,8 @@ func _(v harness.Finding) {
 		Faults:      *new([]int),
 		Events:      *new([]harness.Event),
 		Log:         *new(string),
+		Crash:       *new(string),
+		KnownBug:    *new(harness.BugReference),
 	}
 	var _ func(all []harness.Guarantee) harness.Guarantee = v.Breaks
 	var _ func(p harness.Proof, h harness_history.History, events []harness.Event) harness.Finding = v.WithExample
@@ -970,8 +1050,17 @@ func _(v harness.Guarantee) {
 
 var _ func() []harness.Guarantee = harness.Guarantees
 var _ func(d time.Duration) string = harness.HowLong
+
+func _(v harness.ImageBuilder) {
+	var _ harness.ImageBuilder = *new(interface {
+		BuildImage(ctx context.Context, image string, runtime string, progress func(string)) (harness.Servers, error)
+	})
+	var _ func(ctx context.Context, image string, runtime string, progress func(string)) (harness.Servers, error) = v.BuildImage
+}
+
 var _ harness.Planted = harness.Impossible
 var _ harness.Guarantee = harness.InOrder
+var _ harness.Realism = harness.InSimulation
 
 func _(v harness.Injection) {
 	_ = harness.Injection{
@@ -1017,6 +1106,21 @@ func _(v harness.Killer) {
 	})
 	var _ func(ctx context.Context) error = v.Kill
 	var _ func(ctx context.Context) error = v.Restart
+}
+func _(v harness.KnownBug) {
+	_ = harness.KnownBug{
+		Title:      *new(string),
+		Page:       *new(string),
+		Versions:   *new([]string),
+		FixedIn:    *new(string),
+		Guarantee:  *new(harness.Guarantee),
+		Conditions: *new(string),
+		Realism:    *new(harness.Realism),
+		Caveat:     *new(string),
+		TestedFix:  *new(string),
+		Signature:  *new(harness.Signature),
+	}
+	var _ func(server string) bool = v.IsFixedIn
 }
 func _(v harness.LagChecker) {
 	var _ harness.LagChecker = *new(interface {
@@ -1078,6 +1182,12 @@ func _(v harness.Logs) {
 	})
 	var _ func(ctx context.Context, node string) (io.ReadCloser, error) = v.Logs
 }
+func _(v harness.LongOutage) {
+	_ = harness.LongOutage{
+		Fault:      *new(int),
+		FailoverMS: *new(float64),
+	}
+}
 
 var _ string = harness.LostWrite
 var _ time.Duration = harness.MaxFailoverTime
@@ -1094,6 +1204,9 @@ func _(v harness.Members) {
 	var _ func(ctx context.Context) ([]string, error) = v.Members
 	var _ func(ctx context.Context, node string) error = v.RemoveMember
 }
+
+var _ harness.EventKind = harness.MembersUnused
+
 func _(v harness.MessageLabel) {
 	_ = harness.MessageLabel{
 		Kind:       *new(string),
@@ -1191,6 +1304,7 @@ func _(v harness.NodeStatus) {
 }
 
 var _ harness.EventKind = harness.NodeStopped
+var _ harness.EventKind = harness.NodeThreaded
 
 func _(v harness.NodeUpgrade) {
 	_ = harness.NodeUpgrade{
@@ -1227,6 +1341,7 @@ func _(v harness.Omissions) {
 	var _ func() string = v.String
 }
 
+var _ harness.Realism = harness.OnRealDisk
 var _ harness.Guarantee = harness.OneLeader
 var _ harness.Guarantee = harness.OneOrder
 
@@ -1257,6 +1372,7 @@ func _(v harness.OpResult) {
 		ReturnMS: *new(*float64),
 		Revision: *new(int64),
 		Error:    *new(string),
+		Access:   *new(harness_history.Access),
 	}
 }
 
@@ -1411,6 +1527,8 @@ var _ harness.Guarantee = harness.ReadUncommitted
 var _ harness.Guarantee = harness.ReadYourWrites
 var _ string = harness.ReadsSawWrites
 
+func _(v harness.Realism) {
+}
 func _(v harness.Recommendation) {
 	_ = harness.Recommendation{
 		Workload:    *new(string),
@@ -1449,6 +1567,12 @@ func _(v harness.Recovery) {
 	_ = harness.Recovery{
 		RecoveryMS:    *new(*float64),
 		UnrecoveredMS: *new(float64),
+	}
+}
+func _(v harness.RecoveryTest) {
+	_ = harness.RecoveryTest{
+		End:      *new(time.Duration),
+		Attempts: *new([]harness.Attempts),
 	}
 }
 func _(v harness.Refuser) {
@@ -1573,9 +1697,11 @@ func _(v harness.Results) {
 		Phrases:          *new(map[string]harness.Phrase),
 		Unsimulated:      *new([]harness.Event),
 		Unconfirmed:      *new([]harness.Finding),
+		Threads:          *new(harness.ThreadLimit),
 		Upgrades:         *new([]harness.NodeUpgrade),
 		Regions:          *new([]harness.RegionResult),
 		Failover:         *new(string),
+		LongOutage:       *new(*harness.LongOutage),
 		JournalReplay:    *new(harness.JournalReplay),
 		Divergence:       *new(string),
 		Recorded:         *new(*harness.Recorded),
@@ -1584,8 +1710,11 @@ func _(v harness.Results) {
 	var _ func(h harness_history.History, info harness.RunInfo) iter.Seq[harness.Span] = v.ClientTime
 	var _ func(g harness.Guarantee) bool = v.IsPromised
 	var _ func() bool = v.LacksPower
+	var _ func(h harness_history.History, info harness.RunInfo) = v.MeasureServed
 	var _ func() map[string]harness.Validity = v.Met
+	var _ func(target harness.Target, folder harness_store.Folder) = v.RecognizeBugs
 	var _ func(folder harness_store.Folder) error = v.Save
+	var _ = v.Timeline
 	var _ func() map[int]bool = v.WrongOps
 }
 
@@ -1654,10 +1783,14 @@ func _(v harness.RunInfo) {
 		Recovered:            *new(bool),
 		Versions:             *new(map[string]string),
 		Host:                 *new(map[string]string),
+		ExtendedUntil:        *new(time.Duration),
 		FailoverTime:         *new(time.Duration),
+		ExpectedFailover:     *new(time.Duration),
 		LeftOut:              *new(harness.Omissions),
 		FinalRepeats:         *new(int),
 		FinalAdaptive:        *new(bool),
+		FinalCutShort:        *new(bool),
+		Recovery:             *new(*harness.RecoveryTest),
 		DamagedDown:          *new(time.Duration),
 		CatchingUp:           *new(bool),
 		UnverifiedRead:       *new(*harness.UnverifiedRead),
@@ -1665,6 +1798,7 @@ func _(v harness.RunInfo) {
 		JournalReplay:        *new(harness.JournalReplay),
 		Repeated:             *new(bool),
 		Divergence:           *new(string),
+		CanSimulate:          *new(bool),
 		TuningDocs:           *new(map[string]string),
 		ManualRecovery:       *new(string),
 		Retention:            *new(bool),
@@ -1676,8 +1810,12 @@ func _(v harness.RunInfo) {
 		RegionBytesDelayed:   *new(int64),
 		Overrides:            *new([]harness.Override),
 		Checkout:             *new(harness.Checkout),
+		Accesses:             *new(harness_history.Accesses),
 	}
 	var _ func() bool = v.FromGoTest
+	var _ func() time.Duration = v.LastLoadTime
+	var _ func() bool = v.NeedsTrust
+	var _ func() string = v.RealRuntime
 	var _ func() harness.Servers = v.Servers
 	var _ func() []string = v.ServingNodes
 	var _ func(servers harness.Servers) = v.SetServers
@@ -1693,6 +1831,14 @@ var _ harness.Guarantee = harness.SameEntries
 var _ harness.Guarantee = harness.Sequential
 var _ harness.Guarantee = harness.Serializable
 
+func _(v harness.Served) {
+	_ = harness.Served{
+		Reads:     *new(harness.Sides),
+		Writes:    *new(harness.Sides),
+		StoppedMS: *new(*float64),
+		UntilHeal: *new(bool),
+	}
+}
 func _(v harness.Servers) {
 	var _ func() bool = v.AreSupervised
 	var _ func(next harness.Servers) harness.Servers = v.WithUpgrade
@@ -1740,6 +1886,14 @@ func _(v harness.Sides) {
 		Others: *new(*float64),
 	}
 }
+func _(v harness.Signature) {
+	_ = harness.Signature{
+		Anomalies: *new([]string),
+		Faults:    *new([]string),
+		Log:       *new(string),
+		Error:     *new(string),
+	}
+}
 func _(v harness.Sites) {
 	_ = harness.Sites{
 		Names:    *new([]string),
@@ -1755,6 +1909,12 @@ var _ string = harness.SlowDisks
 var _ string = harness.SlowLinks
 var _ harness.Guarantee = harness.SnapshotIsolation
 
+func _(v harness.Snippet) {
+	_ = harness.Snippet{
+		Place: *new(string),
+		Lines: *new([]string),
+	}
+}
 func _(v harness.Span) {
 	_ = harness.Span{
 		From:   *new(time.Duration),
@@ -1794,6 +1954,8 @@ func _(v harness.Stalling) {
 	var _ func() = v.Stop
 }
 
+var _ string = harness.StateOnDisk
+var _ harness.EventKind = harness.StateOutsideDisk
 var _ string = harness.StateSettled
 
 func _(v harness.Status) {
@@ -1844,6 +2006,7 @@ func _(v harness.Supervision) {
 		Program:    *new(string),
 		SearchPath: *new(string),
 		Shown:      *new([]string),
+		Env:        *new(map[string]string),
 	}
 }
 func _(v harness.Target) {
@@ -1879,6 +2042,7 @@ func _(v harness.Test) {
 		NoContract:      *new(bool),
 		Retention:       *new(bool),
 		Precreate:       *new(bool),
+		Readers:         *new(bool),
 		MeasureFailover: *new(bool),
 		Runtime:         *new(string),
 		Image:           *new(string),
@@ -1896,6 +2060,12 @@ func _(v harness.Test) {
 		Checkout:        *new(harness.Checkout),
 		Preview:         *new(bool),
 	}
+}
+func _(v harness.ThreadLimit) {
+	_ = harness.ThreadLimit{
+		Runtime: *new(string),
+	}
+	var _ = v.Note
 }
 func _(v harness.Traffic) {
 	_ = harness.Traffic{
@@ -2026,6 +2196,7 @@ var _ func(ctx context.Context, d time.Duration) bool = harness.Wait
 var _ harness.EventKind = harness.WaitsByClock
 var _ func(ctx context.Context, budget harness.Budget) context.Context = harness.WithBudget
 var _ func(ctx context.Context, progress func(done int, total int)) context.Context = harness.WithProgress
+var _ harness.Realism = harness.WithRealProcesses
 var _ func(ctx context.Context) context.Context = harness.WithVerdictOnly
 var _ func(ctx context.Context, counts map[string]int) context.Context = harness.WithVictims
 
@@ -2044,6 +2215,7 @@ func _(v harness.Workload) {
 		Checker:        *new(harness.Checker),
 		MinClients:     *new(int),
 		DefaultClients: *new(int),
+		MinRate:        *new(float64),
 	}
 	var _ func(clients int, nodes int) error = v.CheckClients
 	var _ func(g harness.Guarantee) bool = v.Checks
@@ -2368,6 +2540,7 @@ func _(v checkers_linearizable.Op) {
 		F:             *new(string),
 		Aliases:       *new([]string),
 		ReadOnly:      *new(bool),
+		Takes:         *new(bool),
 		Refuses:       *new(bool),
 		IgnoresResult: *new(bool),
 		Kind:          *new(checkers_linearizable.Kind),
@@ -2454,11 +2627,26 @@ func _(v harness_advice.Error) {
 	var _ func() string = v.Advice
 	var _ func(why error) harness_advice.Error = v.Because
 	var _ func() string = v.Error
+	var _ = v.Parts
 	var _ func(do string) harness_advice.Error = v.Try
+	var _ func(format string, args ...any) harness_advice.Error = v.Tryf
 	var _ func() error = v.Unwrap
 }
 
 var _ func(format string, args ...any) harness_advice.Error = harness_advice.Refuse
+
+func _(v harness_nights.Absence) {
+	_ = harness_nights.Absence{
+		Failure:  *new(string),
+		Note:     *new(string),
+		Runs:     *new(int),
+		LastSeen: *new(string),
+	}
+}
+func _(v harness_nights.Accepted) {
+	var _ func(target string, id harness_nights.Identity) (key string, isAccepted bool) = v.KeyOf
+}
+
 var _ func(res harness.Results) harness_nights.Names = harness_nights.AnomaliesOf
 var _ func(path string, runs ...harness_nights.Run) error = harness_nights.Append
 
@@ -2477,17 +2665,18 @@ var _ func(res harness.Results) harness.Results = harness_nights.BySeverity
 
 func _(v harness_nights.Cell) {
 	_ = harness_nights.Cell{
-		Name:    *new(string),
-		Target:  *new(string),
-		Faults:  *new(string),
-		Virtual: *new(bool),
-		Bug:     *new(string),
-		Seed:    *new(uint64),
-		Seldom:  *new(bool),
-		Swarm:   *new(bool),
-		Runs:    *new(int),
-		Shard:   *new(int),
-		Shards:  *new(int),
+		Name:        *new(string),
+		Target:      *new(string),
+		Faults:      *new(string),
+		Virtual:     *new(bool),
+		Bug:         *new(string),
+		Seed:        *new(uint64),
+		Seldom:      *new(bool),
+		Swarm:       *new(bool),
+		Supplements: *new(string),
+		Runs:        *new(int),
+		Shard:       *new(int),
+		Shards:      *new(int),
 	}
 }
 
@@ -2516,20 +2705,36 @@ func _(v harness_nights.Coverage) {
 		Files:     *new([]harness_nights.FileCoverage),
 	}
 }
+func _(v harness_nights.Doubt) {
+	_ = harness_nights.Doubt{
+		Cell: *new(string),
+		Runs: *new(int),
+		Of:   *new(int),
+	}
+}
 
 var _ string = harness_nights.FailOnKnown
 
 func _(v harness_nights.Failure) {
 	_ = harness_nights.Failure{
 		Fingerprint:   *new(harness_nights.Fingerprint),
+		Identity:      *new(harness_nights.Identity),
+		Cause:         *new(string),
+		New:           *new(bool),
+		Accepted:      *new(string),
+		Regression:    *new(bool),
+		With:          *new(harness_nights.Identity),
+		Under:         *new(harness_nights.Names),
 		Runs:          *new(int),
 		Of:            *new(int),
 		What:          *new(string),
+		Seed:          *new(uint64),
 		Recurred:      *new(int),
 		Before:        *new(int),
 		BeforeOf:      *new(int),
 		Since:         *new(string),
 		MoreFrequent:  *new(float64),
+		Rise:          *new(harness_nights.Rise),
 		LastGood:      *new(string),
 		LastGoodNight: *new(string),
 		GoodRuns:      *new(int),
@@ -2542,6 +2747,8 @@ func _(v harness_nights.Failure) {
 		GoodCommit:    *new(harness.Checkout),
 		BadCommit:     *new(harness.Checkout),
 	}
+	var _ func() string = v.Change
+	var _ func() bool = v.IsNews
 	var _ func() bool = v.LosesData
 	var _ func() string = v.String
 }
@@ -2579,11 +2786,18 @@ func _(v harness_nights.Group) {
 		Command:   *new(string),
 		Warning:   *new(string),
 		Passed:    *new(int),
+		PassedOf:  *new(int),
 		ByWarning: *new(bool),
 		LosesData: *new(bool),
+		KnownBug:  *new(harness.BugReference),
 	}
 }
+func _(v harness_nights.Identity) {
+	var _ func(target string) string = v.In
+	var _ func() string = v.Kind
+}
 
+var _ func(f harness.Finding) harness_nights.Identity = harness_nights.IdentityOf
 var _ func(res harness.Results) harness_nights.Names = harness_nights.InjectedOf
 var _ func(state harness_nights.State, history []harness_nights.Run) harness_nights.Night = harness_nights.Judge
 var _ func(runs []harness_nights.Run) []harness_nights.Run = harness_nights.Latest
@@ -2604,38 +2818,56 @@ var _ func(cells []harness_nights.Cell, history []harness_nights.Run, night stri
 
 func _(v harness_nights.Night) {
 	_ = harness_nights.Night{
-		State:       *new(harness_nights.State),
-		Headline:    *new(string),
-		Exit:        *new(int),
-		Runs:        *new(int),
-		Virtual:     *new(int),
-		NoVerdict:   *new(int),
-		Slow:        *new(int),
-		New:         *new([]harness_nights.Failure),
-		Known:       *new([]harness_nights.Failure),
-		Allowed:     *new([]harness_nights.Failure),
-		Hidden:      *new([]harness_nights.Run),
-		Found:       *new(int),
-		Silent:      *new([]harness_nights.Run),
-		Reasons:     *new([]harness_nights.Reason),
-		NotReached:  *new([]harness_nights.Skipped),
-		Late:        *new([]harness_nights.Run),
-		Refused:     *new([]harness_nights.Run),
-		Rows:        *new([]harness_nights.Row),
-		Columns:     *new([]string),
-		Nights:      *new([]string),
-		Outcomes:    *new([][]harness_nights.Outcome),
-		Unsimulated: *new([]harness_nights.Run),
-		LeftOut:     *new([]harness_nights.Run),
-		Undecided:   *new([]harness_nights.Reason),
-		Groups:      *new([]harness_nights.Group),
-		Tested:      *new([]harness_nights.Tested),
-		Coverage:    *new([]harness_nights.Coverage),
-		Scores:      *new([]harness_nights.Score),
-		Counts:      *new(harness_nights.Counts),
-		Excused:     *new([]harness_nights.Reason),
+		State:        *new(harness_nights.State),
+		Headline:     *new(string),
+		Exit:         *new(int),
+		Runs:         *new(int),
+		Virtual:      *new(int),
+		NoVerdict:    *new(int),
+		Slow:         *new(int),
+		New:          *new([]harness_nights.Failure),
+		Known:        *new([]harness_nights.Failure),
+		Allowed:      *new([]harness_nights.Failure),
+		Hidden:       *new([]harness_nights.Run),
+		Found:        *new(int),
+		Silent:       *new([]harness_nights.Run),
+		Reasons:      *new([]harness_nights.Reason),
+		NotReached:   *new([]harness_nights.Skipped),
+		Late:         *new([]harness_nights.Run),
+		Refused:      *new([]harness_nights.Run),
+		Rows:         *new([]harness_nights.Row),
+		Columns:      *new([]string),
+		Nights:       *new([]string),
+		Outcomes:     *new([][]harness_nights.Outcome),
+		Details:      *new([]string),
+		Inconclusive: *new([]harness_nights.Failure),
+		Doubtful:     *new([]harness_nights.Doubt),
+		Absent:       *new([]harness_nights.Absence),
+		Unsimulated:  *new([]harness_nights.Run),
+		Threaded:     *new([]harness_nights.Run),
+		LeftOut:      *new([]harness_nights.Run),
+		Undecided:    *new([]harness_nights.Reason),
+		Groups:       *new([]harness_nights.Group),
+		Tested:       *new([]harness_nights.Tested),
+		Coverage:     *new([]harness_nights.Coverage),
+		Scores:       *new([]harness_nights.Score),
+		Counts:       *new(harness_nights.Counts),
+		Excused:      *new([]harness_nights.Reason),
 	}
 }
+func _(v harness_nights.Observation) {
+	_ = harness_nights.Observation{
+		Identity:  *new(harness_nights.Identity),
+		Anomaly:   *new(string),
+		Guarantee: *new(harness.Guarantee),
+		Cause:     *new(string),
+		What:      *new(string),
+		KnownBug:  *new(harness.BugReference),
+	}
+}
+
+var _ func(res harness.Results) []harness_nights.Observation = harness_nights.ObservationsOf
+
 func _(v harness_nights.Outcome) {
 	_ = harness_nights.Outcome{
 		Target:  *new(string),
@@ -2683,6 +2915,15 @@ func _(v harness_nights.Reason) {
 		Tolerated: *new(bool),
 	}
 }
+func _(v harness_nights.Rise) {
+	_ = harness_nights.Rise{
+		Cell:      *new(string),
+		Runs:      *new(int),
+		Of:        *new(int),
+		UsualRuns: *new(int),
+		UsualOf:   *new(int),
+	}
+}
 func _(v harness_nights.Row) {
 	_ = harness_nights.Row{
 		Target:  *new(string),
@@ -2712,6 +2953,9 @@ func _(v harness_nights.Run) {
 		Checkout:      *new(harness.Checkout),
 		LeftOut:       *new(string),
 		Unsimulated:   *new(string),
+		Threads:       *new(harness.ThreadLimit),
+		Observed:      *new(*[]harness_nights.Observation),
+		Supplements:   *new(string),
 		Anomalies:     *new(harness_nights.Names),
 		Injected:      *new(harness_nights.Names),
 		After:         *new(time.Duration),
@@ -2732,6 +2976,8 @@ func _(v harness_nights.Run) {
 	var _ func() bool = v.Found
 	var _ func(history []harness_nights.Run) bool = v.IsWorthKeeping
 	var _ func() bool = v.NoVerdict
+	var _ func() []harness_nights.Observation = v.Observations
+	var _ func(res harness.Results) = v.SetObservations
 	var _ func(templates []string) = v.SetWarnings
 	var _ func(res harness.Results) = v.SetWork
 }
@@ -2761,6 +3007,7 @@ func _(v harness_nights.State) {
 		Missing:     *new([]string),
 		Plan:        *new([]harness_nights.Cell),
 		FailOn:      *new(string),
+		Accepted:    *new(map[string]harness_nights.Accepted),
 		Published:   *new([]harness_nights.PublishedBug),
 		Host:        *new(string),
 		PublishedOn: *new(string),
@@ -2773,6 +3020,7 @@ func _(v harness_nights.Tally) {
 		Known:     *new(int),
 		NoVerdict: *new(int),
 		Unexcused: *new(int),
+		Accepted:  *new(int),
 	}
 	var _ func() int = v.All
 }
@@ -2947,6 +3195,15 @@ func _(v harness_plans.Command) {
 var _ = harness_plans.Declarations
 var _ string = harness_plans.DefaultFile
 var _ string = harness_plans.DefaultTarget
+
+func _(v harness_plans.Inspection) {
+	_ = harness_plans.Inspection{
+		Found:   *new(harness_plans.Plan),
+		Summary: *new([]string),
+	}
+	var _ func(p harness_plans.Plan) harness_plans.Plan = v.ApplyTo
+}
+
 var _ func(word string) bool = harness_plans.IsFile
 var _ func() (one []string, many []string) = harness_plans.Keys
 var _ int = harness_plans.OtherSeeds
@@ -2963,6 +3220,7 @@ func _(v harness_plans.Parts) {
 	}
 	var _ func(name string, canSimulate func() bool) ([]harness_plans.Repeated, error) = v.Broadest
 	var _ func(g harness.Guarantee) []string = v.Checking
+	var _ func(ctx context.Context, p harness_plans.Plan, progress func(string)) (harness_plans.Inspection, error) = v.Inspect
 	var _ func(all []*harness_plans.Plan) error = v.OneWay
 	var _ func(paths []string) ([]harness_plans.Repeated, error) = v.ReadMany
 	var _ func(p harness_plans.Plan, res harness.Results) error = v.Record
@@ -3007,6 +3265,11 @@ func _(v harness_plans.Plan) {
 		NoContract:       *new(bool),
 		Entrypoint:       *new(harness_plans.Command),
 		Roles:            *new(harness_plans.Roles),
+		Compose:          *new([]string),
+		Omit:             *new([]string),
+		Connect:          *new([]string),
+		Members:          *new([]string),
+		Data:             *new([]string),
 		Workload:         *new(string),
 		Without:          *new([]string),
 		Nemesis:          *new(string),
@@ -3023,6 +3286,7 @@ func _(v harness_plans.Plan) {
 		FailFast:         *new(bool),
 		Retention:        *new(bool),
 		Precreate:        *new(bool),
+		Readers:          *new(bool),
 		Require:          *new(string),
 		Runtime:          *new(string),
 		Image:            *new(string),
@@ -3031,20 +3295,25 @@ func _(v harness_plans.Plan) {
 		StartTimeout:     *new(time.Duration),
 		Schedule:         *new([]nemesis.Line),
 		Expect:           *new(string),
+		Accept:           *new(harness_nights.Accepted),
 		Program:          *new(string),
 		ScheduleFile:     *new(string),
 		File:             *new(string),
 		Given:            *new(map[string]bool),
+		Inspected:        *new([]string),
 		ResolvedWorkload: *new(*harness.Workload),
 	}
 	var _ func(res harness.Results) []harness_plans.Smaller = v.Boldest
 	var _ func(servers harness.Servers) error = v.CheckProgram
 	var _ func() int = v.Clients
 	var _ func() (lines []string) = v.Commands
+	var _ func() bool = v.IsCompose
 	var _ func() bool = v.IsProgram
 	var _ func() bool = v.IsSwarm
 	var _ func() []string = v.KeysForRoles
 	var _ func() bool = v.LeavesTimingOpen
+	var _ = v.LoadCompose
+	var _ func() bool = v.NeedsTrust
 	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
 	var _ func(folder harness_store.Folder, comment string) error = v.Save
 	var _ func() harness_plans.Plan = v.Server
@@ -3079,10 +3348,13 @@ func _(v harness_plans.Repeated) {
 	var _ func(servers harness.Servers) error = v.CheckProgram
 	var _ func() int = v.Clients
 	var _ func() (lines []string) = v.Commands
+	var _ func() bool = v.IsCompose
 	var _ func() bool = v.IsProgram
 	var _ func() bool = v.IsSwarm
 	var _ func() []string = v.KeysForRoles
 	var _ func() bool = v.LeavesTimingOpen
+	var _ = v.LoadCompose
+	var _ func() bool = v.NeedsTrust
 	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
 	var _ func(folder harness_store.Folder, comment string) error = v.Save
 	var _ func() harness_plans.Plan = v.Server
@@ -3120,10 +3392,13 @@ func _(v harness_plans.Smaller) {
 	var _ func(servers harness.Servers) error = v.CheckProgram
 	var _ func() int = v.Clients
 	var _ func() (lines []string) = v.Commands
+	var _ func() bool = v.IsCompose
 	var _ func() bool = v.IsProgram
 	var _ func() bool = v.IsSwarm
 	var _ func() []string = v.KeysForRoles
 	var _ func() bool = v.LeavesTimingOpen
+	var _ = v.LoadCompose
+	var _ func() bool = v.NeedsTrust
 	var _ func(test harness.Test) (harness_plans.Plan, error) = v.Planned
 	var _ func(folder harness_store.Folder, comment string) error = v.Save
 	var _ func() harness_plans.Plan = v.Server
@@ -3138,11 +3413,23 @@ func _(v harness_plans.Smaller) {
 	var _ func() string = v.WorkloadName
 }
 
+var _ func(items []string) []string = harness_plans.SplitNames
 var _ func(text string) string = harness_report.Advice
 var _ string = harness_report.AllowCommand
 var _ func(arguments string) string = harness_report.BisectCommand
 var _ func(r harness.Results) string = harness_report.Brief
 
+func _(v harness_report.Bug) {
+	_ = harness_report.Bug{
+		Title:      *new(string),
+		Page:       *new(string),
+		Guarantee:  *new(harness.Guarantee),
+		Conditions: *new(string),
+		Versions:   *new([]string),
+		Realism:    *new(harness.Realism),
+		Caveat:     *new(string),
+	}
+}
 func _(v harness_report.Calls) {
 	_ = harness_report.Calls{
 		NoAnswer: *new(*float64),
@@ -3153,9 +3440,10 @@ func _(v harness_report.Calls) {
 }
 func _(v harness_report.Choice) {
 	_ = harness_report.Choice{
-		Product: *new(string),
-		Target:  *new(string),
-		Text:    *new(string),
+		Product:     *new(string),
+		Target:      *new(string),
+		Text:        *new(string),
+		Recommended: *new(bool),
 	}
 }
 
@@ -3201,6 +3489,10 @@ func _(v harness_report.Compared) {
 		TrialFolders:    *new(map[harness_report.Trial]string),
 		Product:         *new(string),
 		Rung:            *new(int),
+		Weaker:          *new(bool),
+		Configuration:   *new([]harness.Snippet),
+		KnownBugs:       *new([]harness.KnownBug),
+		Bugs:            *new([]harness_report.Bug),
 		KnownViolations: *new(map[harness.Guarantee]string),
 		Search:          *new(*harness_report.Search),
 		Correct:         *new(bool),
@@ -3212,6 +3504,7 @@ func _(v harness_report.Compared) {
 	var _ func(in harness_report.Input) = v.AddPowerCut
 	var _ func(kind harness_report.Trial, in harness_report.Input) = v.AddTrial
 	var _ func(in harness_report.Input) = v.AddWrongClock
+	var _ func() bool = v.NeedsVendorTimeouts
 	var _ func(kind harness_report.Trial, reason string) = v.SkipTrial
 }
 func _(v harness_report.Comparison) {
@@ -3231,6 +3524,7 @@ func _(v harness_report.Comparison) {
 	var _ func(w io.Writer) error = v.HTML
 	var _ func(w io.Writer) error = v.Markdown
 	var _ func(w io.Writer, options harness_report.TextOptions) error = v.Text
+	var _ func(w io.Writer, options harness_report.TextOptions) error = v.Tradeoffs
 }
 func _(v harness_report.Cost) {
 	_ = harness_report.Cost{
@@ -3255,6 +3549,7 @@ var _ harness_report.Trial = harness_report.FlatOut
 var _ func(res harness.Results) (harness_report.Input, error) = harness_report.Gather
 var _ func(n harness_nights.Night, dir string) harness_nights.Night = harness_report.GatherNight
 var _ func(w io.Writer, in harness_report.Input) error = harness_report.HTML
+var _ harness_report.Trial = harness_report.HungDisk
 
 func _(v harness_report.Input) {
 	_ = harness_report.Input{
@@ -3287,6 +3582,7 @@ func _(v harness_report.Outcome) {
 }
 
 var _ func(r harness.Results) harness_report.Outcome = harness_report.OutcomeOf
+var _ harness_report.Trial = harness_report.PartialPartition
 var _ harness_report.Trial = harness_report.PowerLoss
 var _ func(text string) string = harness_report.Printable
 var _ func() string = harness_report.Program
@@ -3314,15 +3610,19 @@ func _(v harness_report.Run) {
 }
 func _(v harness_report.Runs) {
 	_ = harness_report.Runs{
-		Target:  *new(string),
-		Wanted:  *new(int),
-		Virtual: *new(bool),
+		Target:   *new(string),
+		Wanted:   *new(int),
+		Virtual:  *new(bool),
+		Accepted: *new(harness_nights.Accepted),
 	}
+	var _ func(w io.Writer, options harness_report.TextOptions) error = v.AcceptedText
 	var _ func(run harness_report.Run) (needless harness_report.Run) = v.Add
 	var _ func() bool = v.Bad
 	var _ func(exit int) (n int) = v.Count
 	var _ func() int = v.Exit
+	var _ func() bool = v.HasViolation
 	var _ func() []harness_report.Run = v.Kept
+	var _ func() bool = v.OnlyAccepted
 	var _ func() string = v.String
 	var _ func() harness.Results = v.Together
 	var _ func() error = v.Write
@@ -3335,8 +3635,10 @@ func _(v harness_report.Search) {
 		OtherViolations: *new(int),
 		Stopped:         *new(string),
 		Command:         *new(string),
+		Image:           *new(string),
 	}
 	var _ func(r harness.Results) (isEvidence bool) = v.Add
+	var _ func() int = v.Lacks
 	var _ func() int = v.Runs
 }
 
@@ -3356,7 +3658,11 @@ func _(v harness_report.TextOptions) {
 	}
 }
 func _(v harness_report.Trial) {
+	var _ func() bool = v.IsKnown
 }
+
+var _ harness_report.Trial = harness_report.VendorTimeouts
+
 func _(v harness_report.Wording) {
 	var _ harness_report.Wording = *new(interface{ Reword(advice string) string })
 	var _ func(advice string) string = v.Reword
@@ -3442,6 +3748,9 @@ func _(v targets_containers_agent_server.Counters) {
 		Clients: *new(targets_containers_agent_server.Traffic),
 	}
 }
+
+var _ int = targets_containers_agent_server.CrashesFD
+
 func _(v targets_containers_agent_server.Damage) {
 	_ = targets_containers_agent_server.Damage{
 		Dir: *new(string),
@@ -3452,6 +3761,7 @@ var _ string = targets_containers_agent_server.DamageDisk
 var _ string = targets_containers_agent_server.DamageService
 var _ string = targets_containers_agent_server.DiskErrors
 var _ string = targets_containers_agent_server.DiskSpace
+var _ string = targets_containers_agent_server.EmptySharedMemory
 
 func _(v targets_containers_agent_server.End) {
 	_ = targets_containers_agent_server.End{
@@ -3481,11 +3791,26 @@ var _ string = targets_containers_agent_server.FeatureRate
 var _ string = targets_containers_agent_server.FeatureRefuse
 var _ string = targets_containers_agent_server.FeatureReset
 var _ string = targets_containers_agent_server.Features
+var _ string = targets_containers_agent_server.Fence
+
+func _(v targets_containers_agent_server.File) {
+	_ = targets_containers_agent_server.File{
+		Root: *new(string),
+		Path: *new(string),
+	}
+}
+
 var _ string = targets_containers_agent_server.FillDisk
 var _ string = targets_containers_agent_server.ForgetWrites
 var _ string = targets_containers_agent_server.FreeDisk
 var _ string = targets_containers_agent_server.IdleService
 
+func _(v targets_containers_agent_server.Image) {
+	_ = targets_containers_agent_server.Image{
+		Generation: *new(int),
+		Files:      *new(map[string]string),
+	}
+}
 func _(v targets_containers_agent_server.Limit) {
 	_ = targets_containers_agent_server.Limit{
 		Program: *new(string),
@@ -3494,6 +3819,7 @@ func _(v targets_containers_agent_server.Limit) {
 }
 
 var _ string = targets_containers_agent_server.LimitProgram
+var _ string = targets_containers_agent_server.ListSockets
 
 func _(v targets_containers_agent_server.LogPart) {
 	_ = targets_containers_agent_server.LogPart{
@@ -3507,7 +3833,8 @@ func _(v targets_containers_agent_server.LogPart) {
 }
 func _(v targets_containers_agent_server.Machine) {
 	_ = targets_containers_agent_server.Machine{
-		Launch: *new(func(command []string, variables []string) *os_exec.Cmd),
+		Launch:     *new(func(command []string, variables []string) *os_exec.Cmd),
+		MountImage: *new(func(targets_containers_agent_server.Image) error),
 		Disk: *new(interface {
 			Forget() (bytes int64, err error)
 			Sync() error
@@ -3517,6 +3844,7 @@ func _(v targets_containers_agent_server.Machine) {
 
 var _ string = targets_containers_agent_server.MakeProgram
 var _ int = targets_containers_agent_server.MaxMessage
+var _ string = targets_containers_agent_server.MountsService
 var _ string = targets_containers_agent_server.PauseProgram
 var _ string = targets_containers_agent_server.Probe
 var _ string = targets_containers_agent_server.Probed
@@ -3528,12 +3856,14 @@ func _(v targets_containers_agent_server.Program) {
 		Env:     *new([]string),
 		Files:   *new(map[string]string),
 		Dir:     *new(string),
+		Image:   *new(*targets_containers_agent_server.Image),
 	}
 }
 
 var _ string = targets_containers_agent_server.ProgramEnds
 var _ string = targets_containers_agent_server.ProgramLog
 var _ string = targets_containers_agent_server.ProgramState
+var _ string = targets_containers_agent_server.ReadFile
 
 func _(v targets_containers_agent_server.Request) {
 	_ = targets_containers_agent_server.Request{
@@ -3543,6 +3873,7 @@ func _(v targets_containers_agent_server.Request) {
 }
 
 var _ string = targets_containers_agent_server.Reset
+var _ net_netip.Addr = targets_containers_agent_server.Resolver
 var _ string = targets_containers_agent_server.ResumeProgram
 
 func _(v targets_containers_agent_server.Running) {
@@ -3574,6 +3905,7 @@ func _(v targets_containers_agent_server.Shaping) {
 	}
 }
 
+var _ string = targets_containers_agent_server.SharedMemory
 var _ string = targets_containers_agent_server.ShiftClock
 
 func _(v targets_containers_agent_server.Signal) {
@@ -3585,6 +3917,14 @@ func _(v targets_containers_agent_server.Signal) {
 }
 
 var _ string = targets_containers_agent_server.SignalChildren
+
+func _(v targets_containers_agent_server.Sockets) {
+	_ = targets_containers_agent_server.Sockets{
+		Listeners: *new([]net_netip.AddrPort),
+		Contacted: *new([]net_netip.Addr),
+	}
+}
+
 var _ string = targets_containers_agent_server.StartProgram
 
 func _(v targets_containers_agent_server.State) {
@@ -3597,7 +3937,14 @@ func _(v targets_containers_agent_server.State) {
 		PoweredOff:   *new(bool),
 	}
 }
+func _(v targets_containers_agent_server.Survey) {
+	_ = targets_containers_agent_server.Survey{
+		Container: *new(string),
+	}
+}
 
+var _ string = targets_containers_agent_server.SurveyFiles
+var _ string = targets_containers_agent_server.SurveyService
 var _ string = targets_containers_agent_server.SyncDisk
 var _ string = targets_containers_agent_server.TokenVariable
 
@@ -3611,8 +3958,86 @@ func _(v targets_containers_agent_server.Traffic) {
 	}
 }
 
+var _ string = targets_containers_agent_server.Tunnel
 var _ string = targets_containers_agent_server.WaitsByClock
 var _ string = targets_containers_agent_server.WrongToken
+var _ func(index int) net_netip.Addr = targets_native_hub.Address
+var _ int = targets_native_hub.AgentPort
+
+func _(v targets_native_hub.Cluster) {
+	_ = targets_native_hub.Cluster{
+		Nodes:       *new([]targets_native_hub.Node),
+		Files:       *new(map[string]string),
+		Sockets:     *new([]string),
+		DiskLimit:   *new(int64),
+		TmpLimit:    *new(int64),
+		DisksForget: *new(bool),
+		Token:       *new(string),
+		Network:     *new(net_netip.Prefix),
+		Gateway:     *new(net_netip.Addr),
+		IsProject:   *new(bool),
+	}
+}
+
+var _ int = targets_native_hub.ControlFile
+var _ string = targets_native_hub.Data
+
+func _(v targets_native_hub.File) {
+	_ = targets_native_hub.File{
+		Path:    *new(string),
+		Content: *new(string),
+	}
+}
+
+var _ net_netip.Addr = targets_native_hub.Gateway
+var _ []string = targets_native_hub.Hidden
+var _ string = targets_native_hub.ImageDirVariable
+var _ = targets_native_hub.ImageSite
+var _ func(self string, all []targets_native_hub.Node) []targets_native_hub.File = targets_native_hub.NameFiles
+var _ net_netip.Prefix = targets_native_hub.Network
+
+func _(v targets_native_hub.Node) {
+	_ = targets_native_hub.Node{
+		Name:      *new(string),
+		Address:   *new(net_netip.Addr),
+		Hostname:  *new(string),
+		RunsImage: *new(bool),
+	}
+}
+
+var _ string = targets_native_hub.OpenStdinVariable
+var _ string = targets_native_hub.Program
+var _ int = targets_native_hub.ProgramFile
+var _ string = targets_native_hub.Ready
+var _ func(from *net.UnixConn) (text string, file *os.File, err error) = targets_native_hub.Receive
+var _ func(to *net.UnixConn, text string, file syscall.Conn) error = targets_native_hub.Send
+var _ string = targets_native_hub.Service
+var _ func() map[string]func(ctx context.Context, args []string, ready func(string)) error = targets_native_hub.Services
+var _ string = targets_native_hub.SharedMemory
+var _ string = targets_native_hub.StopSignalVariable
+var _ string = targets_native_hub.Tmp
+var _ int = targets_nodes_router.ControlPort
+var _ int = targets_nodes_router.Port
+
+func _(v targets_nodes_router.Router) {
+	_ = targets_nodes_router.Router{
+		Refuse: *new(func(client net.Conn, why error)),
+		Dial:   *new(func(ctx context.Context, network string, address string) (net.Conn, error)),
+		Log:    *new(io.Writer),
+	}
+	var _ func(address string) = v.Follow
+	var _ func(ctx context.Context, clients net.Listener) error = v.Forward
+	var _ func(ctx context.Context, clients net.Listener, control net.Listener, args []string) error = v.Run
+}
+
+var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_nodes_router.Serve
+var _ string = targets_nodes_router.Service
+var _ func(ctx context.Context, conn net.Conn, leader string) error = targets_nodes_router.Tell
+var _ func(ctx context.Context, conn net.Conn, node string) error = targets_nodes_router.Tunnel
+var _ time.Duration = targets_program_spawner.ExitGrace
+var _ int = targets_program_spawner.Port
+var _ func(ctx context.Context, command []string, ready func(address string)) error = targets_program_spawner.Serve
+var _ string = targets_program_spawner.Service
 
 func _(v targets_containers_agent.Client) {
 	_ = targets_containers_agent.Client{}
@@ -3625,10 +4050,12 @@ func _(v targets_containers_agent.Client) {
 	var _ = v.DamageDisk
 	var _ func(ctx context.Context) (count int64, err error) = v.DiskErrors
 	var _ func(ctx context.Context, folder string) (int64, error) = v.DiskSpace
+	var _ func(ctx context.Context) error = v.EmptySharedMemory
 	var _ func(ctx context.Context, name string, kill bool) error = v.EndProgram
 	var _ func(ctx context.Context, folder string) error = v.Erase
 	var _ func(ctx context.Context, failing targets_native_disk.Failures) error = v.FailDisk
 	var _ func(ctx context.Context) (map[string]string, error) = v.Features
+	var _ func(ctx context.Context, peers []net_netip.Addr) error = v.Fence
 	var _ func(ctx context.Context, folder string) error = v.FillDisk
 	var _ func(ctx context.Context) (bytes int64, err error) = v.ForgetWrites
 	var _ func(ctx context.Context, folder string) error = v.FreeDisk
@@ -3641,13 +4068,17 @@ func _(v targets_containers_agent.Client) {
 	var _ func(ctx context.Context, to io.Writer, name string, from int64) error = v.ProgramLog
 	var _ func(ctx context.Context, to io.Writer, name string, from int64) error = v.ProgramLogSummary
 	var _ func(ctx context.Context, name string) (targets_containers_agent_server.Running, error) = v.ProgramState
+	var _ func(ctx context.Context, f targets_containers_agent_server.File) (content []byte, err error) = v.ReadFile
 	var _ func(ctx context.Context, peers []string) (int, error) = v.ResetConnections
 	var _ func(ctx context.Context, name string) error = v.ResumeProgram
 	var _ func(ctx context.Context, mode targets_native_disk.Mode) (blocked int64, err error) = v.SetDiskMode
 	var _ func(ctx context.Context, by targets_containers_agent_clock.Shift) error = v.ShiftClock
 	var _ func(ctx context.Context, program string, name string, signal string) (oldest targets_containers_agent_server.Running, err error) = v.SignalChildren
+	var _ func(ctx context.Context) (found targets_containers_agent_server.Sockets, err error) = v.Sockets
 	var _ func(ctx context.Context, name string) error = v.StartProgram
+	var _ = v.SurveyFiles
 	var _ func(ctx context.Context) error = v.SyncDisk
+	var _ func(ctx context.Context, to net_netip.AddrPort) (net.Conn, error) = v.Tunnel
 	var _ func(ctx context.Context) (thread string, err error) = v.WaitsByClock
 }
 func _(v targets_containers_agent.Config) {
@@ -3683,6 +4114,7 @@ func _(v targets_containers_agent.Program) {
 		Env:     *new([]string),
 		Files:   *new(map[string]string),
 		Dir:     *new(string),
+		Image:   *new(*targets_containers_agent_server.Image),
 	}
 }
 
@@ -3862,6 +4294,7 @@ func _(v targets_containers_engine.Unreachable) {
 	}
 	var _ func() string = v.Error
 	var _ func() targets_containers_engine.Kind = v.Kind
+	var _ = v.Parts
 }
 
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, name string, dockerfile string, progress func(string)) error = targets_containers_images.Build
@@ -3881,6 +4314,7 @@ var _ func(ctx context.Context, e *targets_containers_engine.Engine, image strin
 func _(v targets_containers_images.Resolved) {
 	_ = targets_containers_images.Resolved{
 		Ref:     *new(string),
+		Name:    *new(string),
 		Digest:  *new(string),
 		StandIn: *new(bool),
 	}
@@ -3888,69 +4322,6 @@ func _(v targets_containers_images.Resolved) {
 
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, progress func(string)) (ref string, err error) = targets_containers_images.Sandbox
 var _ func(ctx context.Context, e *targets_containers_engine.Engine, progress func(string)) (ref string, err error) = targets_containers_images.Self
-var _ func(index int) net_netip.Addr = targets_native_hub.Address
-var _ int = targets_native_hub.AgentPort
-
-func _(v targets_native_hub.Cluster) {
-	_ = targets_native_hub.Cluster{
-		Nodes:       *new([]targets_native_hub.Node),
-		Files:       *new(map[string]string),
-		Sockets:     *new([]string),
-		DiskLimit:   *new(int64),
-		TmpLimit:    *new(int64),
-		DisksForget: *new(bool),
-		Token:       *new(string),
-	}
-}
-
-var _ int = targets_native_hub.ControlFile
-var _ string = targets_native_hub.Data
-
-func _(v targets_native_hub.File) {
-	_ = targets_native_hub.File{
-		Path:    *new(string),
-		Content: *new(string),
-	}
-}
-
-var _ []string = targets_native_hub.Hidden
-var _ func(self string, all []targets_native_hub.Node) []targets_native_hub.File = targets_native_hub.NameFiles
-var _ net_netip.Prefix = targets_native_hub.Network
-
-func _(v targets_native_hub.Node) {
-	_ = targets_native_hub.Node{
-		Name:    *new(string),
-		Address: *new(net_netip.Addr),
-	}
-}
-
-var _ string = targets_native_hub.Program
-var _ int = targets_native_hub.ProgramFile
-var _ string = targets_native_hub.Ready
-var _ func(from *net.UnixConn) (text string, file *os.File, err error) = targets_native_hub.Receive
-var _ func(to *net.UnixConn, text string, file syscall.Conn) error = targets_native_hub.Send
-var _ string = targets_native_hub.Service
-var _ func() map[string]func(ctx context.Context, args []string, ready func(string)) error = targets_native_hub.Services
-var _ string = targets_native_hub.StopSignalVariable
-var _ string = targets_native_hub.Tmp
-var _ int = targets_nodes_router.ControlPort
-var _ int = targets_nodes_router.Port
-
-func _(v targets_nodes_router.Router) {
-	_ = targets_nodes_router.Router{
-		Refuse: *new(func(client net.Conn, why error)),
-		Dial:   *new(func(ctx context.Context, network string, address string) (net.Conn, error)),
-		Log:    *new(io.Writer),
-	}
-	var _ func(address string) = v.Follow
-	var _ func(ctx context.Context, clients net.Listener) error = v.Forward
-	var _ func(ctx context.Context, clients net.Listener, control net.Listener, args []string) error = v.Run
-}
-
-var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_nodes_router.Serve
-var _ string = targets_nodes_router.Service
-var _ func(ctx context.Context, conn net.Conn, leader string) error = targets_nodes_router.Tell
-var _ func(ctx context.Context, conn net.Conn, node string) error = targets_nodes_router.Tunnel
 
 func _(v targets_nodes.Access) {
 	_ = targets_nodes.Access{
@@ -3972,6 +4343,7 @@ func _(v targets_nodes.AdminCommand) {
 func _(v targets_nodes.Cluster) {
 	_ = targets_nodes.Cluster{}
 	var _ func(ctx context.Context, links []harness.Link) error = v.Admit
+	var _ func() bool = v.AwaitsReplicas
 	var _ func(s harness.Shaping) error = v.CanShape
 	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Cut
@@ -3994,6 +4366,8 @@ func _(v targets_nodes.Cluster) {
 	var _ func(ctx context.Context, links []harness.Link) error = v.Refuse
 	var _ func(ctx context.Context, links []harness.Link, s harness.Shaping) error = v.Shape
 	var _ func(ctx context.Context) error = v.Stop
+	var _ func(ctx context.Context, readAgain func(context.Context)) = v.SurveyAfterFaults
+	var _ func(ctx context.Context) = v.SurveyBeforeFaults
 	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Unshape
 	var _ func() map[string]string = v.Versions
@@ -4089,6 +4463,7 @@ func _(v targets_nodes.Job) {
 		Spec:  *new(targets_nodes.Spec),
 		Env:   *new(harness.Env),
 	}
+	var _ func(node string) []int = v.PortsOf
 	var _ func(node string) targets_nodes.Role = v.RoleOf
 	var _ func() []string = v.Shown
 }
@@ -4101,16 +4476,17 @@ func _(v targets_nodes.LeaderError) {
 }
 func _(v targets_nodes.Member) {
 	_ = targets_nodes.Member{
-		Name:     *new(string),
-		Names:    *new([]string),
-		Offset:   *new(int),
-		Cluster:  *new(string),
-		Joining:  *new(bool),
-		Joined:   *new(int),
-		Upgraded: *new(bool),
-		Tuning:   *new(harness.Tuning),
-		Version:  *new(string),
-		Options:  *new(harness.Options),
+		Name:        *new(string),
+		Names:       *new([]string),
+		Offset:      *new(int),
+		Cluster:     *new(string),
+		Joining:     *new(bool),
+		Joined:      *new(int),
+		Upgraded:    *new(bool),
+		IsSimulated: *new(bool),
+		Tuning:      *new(harness.Tuning),
+		Version:     *new(string),
+		Options:     *new(harness.Options),
 	}
 	var _ func(format string) []string = v.Each
 }
@@ -4144,6 +4520,7 @@ func _(v targets_nodes.Node) {
 	var _ func(ctx context.Context) (int64, error) = v.DiskErrors
 	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
 	var _ func(port int) bool = v.ExpectsTLS
+	var _ func(ctx context.Context, err error) error = v.Explain
 	var _ func(ctx context.Context, op harness.DiskOperation) error = v.FailDisk
 	var _ func(ctx context.Context) error = v.FillDisk
 	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
@@ -4159,6 +4536,7 @@ func _(v targets_nodes.Node) {
 	var _ func() targets_nodes.Member = v.Member
 	var _ func() string = v.Name
 	var _ func() (version string, upgraded bool) = v.NextVersion
+	var _ = v.Observe
 	var _ func(ctx context.Context) error = v.Pause
 	var _ func(port int) targets_nodes.Dialer = v.Port
 	var _ func(ctx context.Context) error = v.PowerOff
@@ -4181,6 +4559,7 @@ func _(v targets_nodes.Node) {
 	var _ func(ctx context.Context, s harness.Squeeze) error = v.Squeeze
 	var _ func() *crypto_tls.Config = v.TLS
 	var _ func(ctx context.Context) error = v.Terminate
+	var _ func(ctx context.Context, port int) (net.Conn, error) = v.Tunnel
 	var _ func(ctx context.Context, request func(context.Context, *targets_nodes.Node) error) error = v.Until
 	var _ func(ctx context.Context) error = v.Upgrade
 	var _ func(ctx context.Context) error = v.Wipe
@@ -4204,6 +4583,7 @@ func _(v targets_nodes.Process) {
 		Files:      *new(map[string]string),
 		User:       *new(string),
 		Executable: *new(string),
+		Root:       *new(string),
 		Wrapper:    *new([]string),
 		FileMode:   *new(io_fs.FileMode),
 		Runs:       *new([]string),
@@ -4260,6 +4640,8 @@ func _(v targets_nodes.Spec) {
 		Nodes:           *new(int),
 		MinNodes:        *new(int),
 		Memory:          *new(int64),
+		Volumes:         *new([]string),
+		DataPlaceholder: *new(string),
 		Routed:          *new(int),
 		PortTimeout:     *new(time.Duration),
 		TLS:             *new(*crypto_tls.Config),
@@ -4289,6 +4671,7 @@ func _(v targets_nodes.Spec) {
 	}
 	var _ func() []string = v.AdminCommands
 	var _ func(runtime string) harness.Prototype = v.Prototype
+	var _ func(path string) targets_nodes.Spec = v.WithImage
 	var _ func(path string) targets_nodes.Spec = v.WithServer
 	var _ func(supervision harness.Supervision) targets_nodes.Spec = v.WithSupervision
 	var _ func(version string, next targets_nodes.Spec) targets_nodes.Spec = v.WithUpgrade
@@ -4299,21 +4682,18 @@ var _ func(ctx context.Context, h targets_nodes.Host, env harness.Env, roles []t
 
 func _(v targets_nodes.State) {
 	_ = targets_nodes.State{
-		Running:     *new(bool),
-		Paused:      *new(bool),
-		PID:         *new(int),
-		Started:     *new(time.Time),
-		ExitCode:    *new(int),
-		OutOfMemory: *new(bool),
-		Error:       *new(string),
+		Running:      *new(bool),
+		Paused:       *new(bool),
+		PID:          *new(int),
+		Started:      *new(time.Time),
+		HealthOutput: *new(string),
+		ExitCode:     *new(int),
+		OutOfMemory:  *new(bool),
+		Error:        *new(string),
 	}
 }
 
 var _ func(answer string, err error) (time.Time, error) = targets_nodes.UnixMilli
-var _ time.Duration = targets_program_spawner.ExitGrace
-var _ int = targets_program_spawner.Port
-var _ func(ctx context.Context, command []string, ready func(address string)) error = targets_program_spawner.Serve
-var _ string = targets_program_spawner.Service
 
 func _(v targets_local.Cluster) {
 	_ = targets_local.Cluster{}
@@ -4385,6 +4765,7 @@ var _ string = targets_containers.CleanService
 func _(v targets_containers.Cluster) {
 	_ = targets_containers.Cluster{}
 	var _ func(ctx context.Context, links []harness.Link) error = v.Admit
+	var _ func() bool = v.AwaitsReplicas
 	var _ func(s harness.Shaping) error = v.CanShape
 	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Cut
@@ -4407,6 +4788,8 @@ func _(v targets_containers.Cluster) {
 	var _ func(ctx context.Context, links []harness.Link) error = v.Refuse
 	var _ func(ctx context.Context, links []harness.Link, s harness.Shaping) error = v.Shape
 	var _ func(ctx context.Context) error = v.Stop
+	var _ func(ctx context.Context, readAgain func(context.Context)) = v.SurveyAfterFaults
+	var _ func(ctx context.Context) = v.SurveyBeforeFaults
 	var _ func(ctx context.Context) (map[harness.Link]harness.Traffic, error) = v.Traffic
 	var _ func(ctx context.Context, links []harness.Link) error = v.Unshape
 	var _ func() map[string]string = v.Versions
@@ -4445,16 +4828,17 @@ var _ func(ctx context.Context) ([]targets_containers.Leftover, error) = targets
 
 func _(v targets_containers.Member) {
 	_ = targets_containers.Member{
-		Name:     *new(string),
-		Names:    *new([]string),
-		Offset:   *new(int),
-		Cluster:  *new(string),
-		Joining:  *new(bool),
-		Joined:   *new(int),
-		Upgraded: *new(bool),
-		Tuning:   *new(harness.Tuning),
-		Version:  *new(string),
-		Options:  *new(harness.Options),
+		Name:        *new(string),
+		Names:       *new([]string),
+		Offset:      *new(int),
+		Cluster:     *new(string),
+		Joining:     *new(bool),
+		Joined:      *new(int),
+		Upgraded:    *new(bool),
+		IsSimulated: *new(bool),
+		Tuning:      *new(harness.Tuning),
+		Version:     *new(string),
+		Options:     *new(harness.Options),
 	}
 	var _ func(format string) []string = v.Each
 }
@@ -4488,6 +4872,7 @@ func _(v targets_containers.Node) {
 	var _ func(ctx context.Context) (int64, error) = v.DiskErrors
 	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
 	var _ func(port int) bool = v.ExpectsTLS
+	var _ func(ctx context.Context, err error) error = v.Explain
 	var _ func(ctx context.Context, op harness.DiskOperation) error = v.FailDisk
 	var _ func(ctx context.Context) error = v.FillDisk
 	var _ func(ctx context.Context) (bytes int64, err error) = v.Forget
@@ -4503,6 +4888,7 @@ func _(v targets_containers.Node) {
 	var _ func() targets_nodes.Member = v.Member
 	var _ func() string = v.Name
 	var _ func() (version string, upgraded bool) = v.NextVersion
+	var _ = v.Observe
 	var _ func(ctx context.Context) error = v.Pause
 	var _ func(port int) targets_nodes.Dialer = v.Port
 	var _ func(ctx context.Context) error = v.PowerOff
@@ -4525,6 +4911,7 @@ func _(v targets_containers.Node) {
 	var _ func(ctx context.Context, s harness.Squeeze) error = v.Squeeze
 	var _ func() *crypto_tls.Config = v.TLS
 	var _ func(ctx context.Context) error = v.Terminate
+	var _ func(ctx context.Context, port int) (net.Conn, error) = v.Tunnel
 	var _ func(ctx context.Context, request func(context.Context, *targets_nodes.Node) error) error = v.Until
 	var _ func(ctx context.Context) error = v.Upgrade
 	var _ func(ctx context.Context) error = v.Wipe
@@ -4539,6 +4926,7 @@ func _(v targets_containers.Process) {
 		Files:      *new(map[string]string),
 		User:       *new(string),
 		Executable: *new(string),
+		Root:       *new(string),
 		Wrapper:    *new([]string),
 		FileMode:   *new(io_fs.FileMode),
 		Runs:       *new([]string),
@@ -4550,6 +4938,7 @@ func _(v targets_containers.Process) {
 }
 
 var _ string = targets_containers.Program
+var _ = targets_containers.PruneImages
 
 func _(v targets_containers.Removed) {
 	_ = targets_containers.Removed{
@@ -4581,6 +4970,8 @@ func _(v targets_containers.Spec) {
 		Nodes:           *new(int),
 		MinNodes:        *new(int),
 		Memory:          *new(int64),
+		Volumes:         *new([]string),
+		DataPlaceholder: *new(string),
 		Routed:          *new(int),
 		PortTimeout:     *new(time.Duration),
 		TLS:             *new(*crypto_tls.Config),
@@ -4610,6 +5001,7 @@ func _(v targets_containers.Spec) {
 	}
 	var _ func() []string = v.AdminCommands
 	var _ func(runtime string) harness.Prototype = v.Prototype
+	var _ func(path string) targets_nodes.Spec = v.WithImage
 	var _ func(path string) targets_nodes.Spec = v.WithServer
 	var _ func(supervision harness.Supervision) targets_nodes.Spec = v.WithSupervision
 	var _ func(version string, next targets_nodes.Spec) targets_nodes.Spec = v.WithUpgrade
@@ -4626,10 +5018,12 @@ func _(v targets_containers.Target) {
 		Virtual:  *new(bool),
 		Package:  *new(string),
 		Failover: *new(func(harness.Options) time.Duration),
+		Syntax:   *new(func(overrides []harness.Override, nodes int) []harness.Snippet),
 	}
 	var _ func() harness.About = v.About
 	var _ func(version string) (harness.Target, error) = v.AtVersion
 	var _ func(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) = v.Build
+	var _ func(ctx context.Context, image string, runtime string, progress func(string)) (harness.Servers, error) = v.BuildImage
 	var _ func() error = v.Installed
 	var _ func() string = v.Name
 	var _ func(name string, nodeNames []string, env harness.Env) (targets_nodes.Role, error) = v.Role
@@ -4701,8 +5095,51 @@ func _(v targets_sqlclient.Dialect) {
 	}
 }
 
+var _ func() targets_nodes.Protocol = targets_mariadb.Protocol
+var _ func() []harness.Target = targets_mariadb.Targets
+
+func _(v targets_nats.Client) {
+	_ = targets_nats.Client{}
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string) error = v.EndLease
+	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, key string, length time.Duration) (err error) = v.RenewLease
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
+}
+
+var _ func() targets_nodes.Protocol = targets_nats.Protocol
+
+func _(v targets_nats.QueueClient) {
+	_ = targets_nats.QueueClient{}
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string) error = v.CreateQueue
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Dequeue
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Enqueue
+	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
+	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
+}
+
+var _ func() []harness.Target = targets_nats.Targets
 var _ func() targets_nodes.Protocol = targets_postgres.Protocol
 var _ func() []harness.Target = targets_postgres.Targets
+
+func _(v targets_rabbitmq.Client) {
+	_ = targets_rabbitmq.Client{}
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, queue string) error = v.CreateQueue
+	var _ func(ctx context.Context, queue string) (value int64, found bool, revision int64, err error) = v.Dequeue
+	var _ func(ctx context.Context, queue string, value int64) (revision int64, err error) = v.Enqueue
+}
+
+var _ func() targets_nodes.Protocol = targets_rabbitmq.Protocol
+var _ func() []harness.Target = targets_rabbitmq.Targets
 
 func _(v targets_redis.Client) {
 	_ = targets_redis.Client{}
@@ -4730,6 +5167,23 @@ var _ func() targets_nodes.Protocol = targets_redis.Protocol
 var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_redis.Route
 var _ string = targets_redis.Router
 var _ func() []harness.Target = targets_redis.Targets
+
+func _(v targets_zookeeper.Client) {
+	_ = targets_zookeeper.Client{}
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string) error = v.EndLease
+	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
+}
+
+var _ func() targets_nodes.Protocol = targets_zookeeper.Protocol
+var _ func() []harness.Target = targets_zookeeper.Targets
 var _ func(ctx context.Context) (goVersion string, err error) = targets_program.CanSimulate
 var _ func() error = targets_program.CanSimulateAny
 var _ func(ctx context.Context, p harness_plans.Plan, progress func(string)) (targets_program.Discovery, error) = targets_program.Discover
@@ -4885,44 +5339,6 @@ var _ func(ctx context.Context, env harness.Env, spec targets_virtual.Spec) (*ta
 var _ func(ctx context.Context, args []string, ready func(address string)) error = targets_lww.Serve
 var _ string = targets_lww.Service
 var _ func() []harness.Target = targets_lww.Targets
-var _ func() []harness.Target = targets_mariadb.Targets
-
-func _(v targets_nats.Client) {
-	_ = targets_nats.Client{}
-	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
-	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
-	var _ func() error = v.Close
-	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
-	var _ func(ctx context.Context, key string) error = v.EndLease
-	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
-	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
-	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
-	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
-	var _ func(ctx context.Context, key string, length time.Duration) (err error) = v.RenewLease
-	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
-}
-func _(v targets_nats.QueueClient) {
-	_ = targets_nats.QueueClient{}
-	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
-	var _ func() error = v.Close
-	var _ func(ctx context.Context, key string) error = v.CreateQueue
-	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Dequeue
-	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Enqueue
-	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
-	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
-}
-
-var _ func() []harness.Target = targets_nats.Targets
-
-func _(v targets_rabbitmq.Client) {
-	_ = targets_rabbitmq.Client{}
-	var _ func() error = v.Close
-	var _ func(ctx context.Context, queue string) error = v.CreateQueue
-	var _ func(ctx context.Context, queue string) (value int64, found bool, revision int64, err error) = v.Dequeue
-	var _ func(ctx context.Context, queue string, value int64) (revision int64, err error) = v.Enqueue
-}
-
-var _ func() []harness.Target = targets_rabbitmq.Targets
 
 func _(v targets_raft.Answer) {
 	_ = targets_raft.Answer{
@@ -4944,6 +5360,8 @@ func _(v targets_raft.Call) {
 		To:       *new(int64),
 		Elements: *new([]int64),
 		Client:   *new(uint64),
+		Term:     *new(uint64),
+		Commit:   *new(uint64),
 		TTL:      *new(time.Duration),
 		Hop:      *new(bool),
 	}
@@ -5014,22 +5432,6 @@ var _ string = targets_raft.Service
 var _ func() []harness.Target = targets_raft.Targets
 var _ func(ctx context.Context, clients []*targets_raft.Client) ([]string, error) = targets_raft.Voters
 var _ func() []harness.Target = targets_raft_raftcontainers.Targets
-
-func _(v targets_zookeeper.Client) {
-	_ = targets_zookeeper.Client{}
-	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
-	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
-	var _ func() error = v.Close
-	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
-	var _ func(ctx context.Context, key string) error = v.EndLease
-	var _ func(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) = v.Lease
-	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
-	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
-	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
-	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
-}
-
-var _ func() []harness.Target = targets_zookeeper.Targets
 var _ func() []harness.Target = targets.All
 var _ func(name string) (harness.Target, error) = targets.ByName
 var _ func() map[string]targets_local.Service = targets.Services

@@ -1,0 +1,5 @@
+services:
+  redis:
+    image: capsize-standin/redis
+    restart: unless-stopped
+    expose: [6379]

@@ -1,0 +1,3 @@
+compose: compose.yaml
+omit: [dashboard]
+env: {REGION: east}
