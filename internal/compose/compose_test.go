@@ -205,6 +205,37 @@ volumes: {certs: {}, own: {}}
 	}
 }
 
+func TestVolumesFromSharesTheStoresOfAnotherService(t *testing.T) {
+	inRepository(t, map[string]string{"compose.yaml": `
+services:
+  db: {image: a, volumes: [data:/data, /logs, "certs:/certs:ro"]}
+  writer: {image: a, volumes_from: [db], volumes: [/logs]}
+  backup: {image: a, volumes_from: ["db:ro"]}
+  other: {image: a}
+volumes: {data: {}, certs: {}}
+`})
+	l := load(t, Options{})
+
+	for _, c := range []struct {
+		node, dir            string
+		isShared, isReadOnly bool
+	}{
+		{node: "writer", dir: "/data", isShared: true},
+		{node: "writer", dir: "/certs", isShared: true, isReadOnly: true},
+		{node: "writer", dir: "/logs"}, // its own volume takes precedence
+		{node: "backup", dir: "/data", isShared: true, isReadOnly: true},
+		{node: "backup", dir: "/logs", isShared: true, isReadOnly: true},
+		{node: "other", dir: "/data"},
+		{node: "db", dir: "/data", isShared: true},
+	} {
+		original, _ := l.Container("db").MountOf(c.dir)
+		got, _ := l.Container(c.node).MountOf(c.dir)
+		if isShared := got.Store == original.Store; isShared != c.isShared || got.ReadOnly != c.isReadOnly {
+			t.Errorf("shared is %t and read-only is %t, want %+v", isShared, got.ReadOnly, c)
+		}
+	}
+}
+
 func TestAValueInTheFileIsNotInherited(t *testing.T) {
 	inRepository(t, map[string]string{"compose.yaml": "services: {db: {image: a, environment: [SPELLED=same, COPIED]}}"})
 	t.Setenv("SPELLED", "same")
