@@ -3,28 +3,22 @@
 package compose
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/compose-spec/compose-go/v2/cli"
-	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/types"
-	"github.com/sirupsen/logrus"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/project"
-	"github.com/capsize-dev/capsize/internal/yamlfile"
 )
 
 // Options say which project to load.
@@ -47,33 +41,49 @@ type Loaded struct {
 	// Inherited has the variables that the files have taken from the environment: NAME=VALUE for a plain setting, and NAME for a value
 	// that may be a secret.
 	Inherited []string
+
+	digest Digest
 }
 
 // Find returns the file that Compose would use in the current directory, or "".
-func Find() string { return firstExisting(".", cli.DefaultFileNames) }
-
-func firstExisting(dir string, names []string) string {
-	for _, name := range names {
-		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
-			return filepath.Join(dir, name)
+func Find() string {
+	for _, name := range cli.DefaultFileNames {
+		if _, err := os.Stat(name); err == nil {
+			return name
 		}
 	}
 	return ""
 }
 
-// Load reads a project. From then on, this process redacts the project's secrets. All errors wrap harness.ErrRefused.
-func Load(o Options) (*Loaded, error) {
-	files := withOverride(o.Files)
-	repo, err := repositoryOf(files[0])
-	if err != nil {
-		return nil, advice.Refuse("cannot read the Compose file %s: %v", files[0], errors.Unwrap(err))
+// Load reads a project from the disk: see [Snapshot.Load].
+func Load(o Options) (*Loaded, error) { return new(Snapshot).Load(o) }
+
+// Load returns a project that the caller may change. From then on, this process redacts the project's secrets. All errors wrap
+// harness.ErrRefused.
+//
+// The paths that the project mounts are examined at every call, because a build script may have created them in the meantime.
+func (s *Snapshot) Load(o Options) (*Loaded, error) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+
+	if first := composeFile(o.Files[0]); s.remember(first, first.read).err != nil {
+		return nil, s.contents[first].err
 	}
+	repo, err := repositoryOf(o.Files[0])
+	if err != nil {
+		return nil, advice.Refuse("cannot read the Compose file %s: %v", o.Files[0], errors.Unwrap(err))
+	}
+
+	r := newReader(s, repo)
+	files := r.withOverride(o.Files)
 	vars := newVariables(o.Variables, repo.projectDir)
-	parsed, err := resolve(files, o.Omit, repo, vars)
+	parsed, err := r.resolve(files, o.Omit, vars)
 	if err != nil {
 		return nil, err
 	}
-	vars.noteCopied(parsed, func(fewer *variables) (*types.Project, error) { return resolve(files, o.Omit, repo, fewer) })
+	vars.noteCopied(parsed, func(fewer *variables) (*types.Project, error) {
+		return newReader(s, repo).resolve(files, o.Omit, fewer)
+	})
 
 	c := newConverter(parsed, repo, files)
 	if err := c.convert(); err != nil {
@@ -81,78 +91,41 @@ func Load(o Options) (*Loaded, error) {
 	}
 	vars.finish(c.Loaded)
 	learnSecrets(c.Project, parsed)
+	c.digest = r.digest(o.Variables)
 	return c.Loaded, nil
 }
 
 // resolve returns a project that is safe to start, with the variables of its services.
-func resolve(files, omit []string, repo repository, variables *variables) (*types.Project, error) {
-	parsed, err := parse(files, repo, variables)
+func (r *reader) resolve(files, omit []string, variables *variables) (*types.Project, error) {
+	shared, err := r.parse(files, variables)
 	if err != nil {
 		return nil, err
 	}
 
-	if parsed, err = withoutServices(parsed, omit); err != nil {
+	parsed, err := withoutServices(shared, omit)
+	if err != nil {
 		return nil, err
 	}
-	if err := checkSafety(parsed, repo, files[0]); err != nil {
+	if err := checkSafety(parsed, r.repo, files[0]); err != nil {
 		return nil, err
 	}
-	if parsed, err = parsed.WithServicesEnvironmentResolved(true); err != nil {
+	if err := r.resolveEnvironments(parsed); err != nil {
 		return nil, invalid(files[0], err)
 	}
 	return parsed, nil
 }
 
-func withOverride(files []string) []string {
+func (r *reader) withOverride(files []string) []string {
 	if len(files) > 1 || !slices.Contains(cli.DefaultFileNames, filepath.Base(files[0])) {
 		return files
 	}
-	if override := firstExisting(filepath.Dir(files[0]), cli.DefaultOverrideFileNames); override != "" {
-		return []string{files[0], override}
+	for _, name := range cli.DefaultOverrideFileNames {
+		override := filepath.Join(filepath.Dir(files[0]), name)
+		if !r.read(composeFile(override)).isAbsent {
+			return []string{files[0], override}
+		}
 	}
 	return files
-}
-
-// parsing guards the global logger, to which compose-go writes warnings such as the one about the key "version".
-var parsing sync.Mutex
-
-// parse does not read the env files of the services, whose paths have not been checked yet.
-func parse(files []string, repo repository, variables *variables) (*types.Project, error) {
-	parsing.Lock()
-	defer parsing.Unlock()
-	defer logrus.SetOutput(logrus.StandardLogger().Out)
-	logrus.SetOutput(io.Discard)
-
-	guard := &includeGuard{repo: repo}
-	for _, file := range files {
-		if _, err := yamlfile.Read("the Compose file", file, ""); err != nil {
-			return nil, err
-		}
-		if err := guard.admit(file); err != nil {
-			return nil, err
-		}
-	}
-	if _, err := repo.resolve(filepath.Join(repo.projectDir, ".env")); err != nil {
-		return nil, advice.Refuse("cannot read .env: %v", err)
-	}
-
-	options, err := cli.NewProjectOptions(files,
-		cli.WithEnv(variables.environ()), cli.WithEnvFiles(), cli.WithDotEnv, cli.WithDefaultProfiles(),
-		cli.WithResourceLoader(guard), cli.WithoutEnvironmentResolution,
-		cli.WithLoadOptions(func(o *loader.Options) {
-			o.SkipResolveLabels = true
-			if o.Interpolate != nil {
-				o.Interpolate.Substitute = variables.substitute
-			}
-		}))
-	if err != nil {
-		return nil, invalid(files[0], err)
-	}
-	parsed, err := options.LoadProject(context.Background())
-	if err != nil {
-		return nil, variables.explain(invalid(files[0], err))
-	}
-	return parsed, nil
 }
 
 func invalid(file string, err error) error {
@@ -166,6 +139,7 @@ func invalid(file string, err error) error {
 	return advice.Refuse("cannot load the Compose file %s: %s", file, strings.TrimSpace(text))
 }
 
+// withoutServices returns a deep copy.
 func withoutServices(parsed *types.Project, omit []string) (*types.Project, error) {
 	known := slices.Concat(parsed.ServiceNames(), parsed.DisabledServiceNames())
 	for _, name := range omit {

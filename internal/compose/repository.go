@@ -13,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/envfile"
 	"github.com/capsize-dev/capsize/internal/projectdir"
 )
 
@@ -24,9 +25,6 @@ type repository struct {
 
 // repositoryOf returns the git repository of a Compose file. Without one, it returns the file's own directory.
 func repositoryOf(file string) (repository, error) {
-	if _, err := os.Stat(file); err != nil {
-		return repository{}, err
-	}
 	dir, err := filepath.Abs(filepath.Dir(file))
 	if err != nil {
 		return repository{}, err
@@ -64,13 +62,20 @@ func shortPath(name string) string {
 	return "./" + filepath.ToSlash(relative)
 }
 
+// relativePath is shortPath without a leading "./".
+func relativePath(name string) string { return strings.TrimPrefix(shortPath(name), "./") }
+
 // includeGuard is a loader.ResourceLoader that accepts only the files of "include" and "extends" that must not be read, and then fails to
-// load them. compose-go loads the others itself.
+// load them. compose-go loads the others itself, and can only load them from the disk. The guard therefore adds them to the snapshot first.
 type includeGuard struct {
-	repo repository
+	*reader
 	// dirs has the directories to which a path may be relative. compose-go does not say which of them it means.
 	dirs    []string
 	refusal error
+	// envFiles has the paths in the "env_file" of includes.
+	envFiles []string
+	// unprotected has the files that compose-go may have read from the disk.
+	unprotected []sourceFile
 }
 
 // Accept reports whether a file must not be read.
@@ -102,8 +107,38 @@ func (g *includeGuard) checkIncluded(name string) error {
 		if err := g.admit(file); err != nil {
 			return err
 		}
+		g.watch(composeFile(file))
 	}
+	g.watchEnvFiles()
 	return nil
+}
+
+// watchEnvFiles watches every env file that an include may use.
+func (g *includeGuard) watchEnvFiles() {
+	for _, dir := range g.dirs {
+		for _, name := range append([]string{envfile.DotEnv}, g.envFiles...) {
+			if _, err := g.repo.resolve(inDir(dir, name)); err == nil {
+				g.watch(envFile(inDir(dir, name)))
+			}
+		}
+	}
+}
+
+func (g *includeGuard) watch(file sourceFile) {
+	if !slices.Contains(g.unprotected, file) {
+		g.read(file)
+		g.unprotected = append(g.unprotected, file)
+	}
+}
+
+// firstEdited returns a file that compose-go may have read with another text than the snapshot has.
+func (g *includeGuard) firstEdited() (file sourceFile, isFound bool) {
+	for _, file := range g.unprotected {
+		if !file.read().equals(g.read(file)) {
+			return file, true
+		}
+	}
+	return sourceFile{}, false
 }
 
 // admit notes the directories to which the paths of a Compose file are relative. It checks the paths in "include" that compose-go
@@ -116,8 +151,7 @@ func (g *includeGuard) admit(file string) error {
 	g.addDir(dir)
 
 	var document struct{ Include []yaml.Node }
-	text, _ := os.ReadFile(file)
-	_ = yaml.Unmarshal(text, &document) // compose-go reports a malformed file
+	_ = yaml.Unmarshal(g.read(composeFile(file)).text, &document) // compose-go reports an unreadable or malformed file
 	for _, entry := range document.Include {
 		var include struct {
 			EnvFile          yaml.Node `yaml:"env_file"`
@@ -135,6 +169,7 @@ func (g *includeGuard) admit(file string) error {
 		for _, name := range scalars(&include.ProjectDirectory) {
 			g.addDir(inDir(dir, name))
 		}
+		g.envFiles = append(g.envFiles, scalars(&include.EnvFile)...)
 	}
 	return nil
 }

@@ -31,6 +31,14 @@ func newVariables(given []string, projectDir string) *variables {
 	return &variables{given: types.NewMapping(given), projectDir: projectDir, used: map[string]bool{}, unset: map[string]bool{}}
 }
 
+// withoutNotes returns the same variables, none of which is noted as used or unset.
+func (v *variables) withoutNotes() *variables {
+	clean := *v
+	clean.used = map[string]bool{}
+	clean.unset = map[string]bool{}
+	return &clean
+}
+
 // environ returns the environment of the files. PWD is the project's directory, where the user would run Compose.
 func (v *variables) environ() []string {
 	all := types.NewMapping(os.Environ())
@@ -102,8 +110,7 @@ func (v *variables) noteCopied(parsed *types.Project, reload func(*variables) (*
 	}
 
 	// A file may also spell out the value that the environment has, as with LANG. Such a value remains without the variable.
-	fewer := newVariables(nil, v.projectDir)
-	fewer.given = v.given
+	fewer := v.withoutNotes()
 	for name, value := range parsed.Environment {
 		if !v.used[name] && countSettings(parsed, name, value) > 0 {
 			fewer.hidden = append(fewer.hidden, name)

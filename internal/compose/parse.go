@@ -1,0 +1,114 @@
+package compose
+
+import (
+	"context"
+	"io"
+	"maps"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"github.com/compose-spec/compose-go/v2/consts"
+	"github.com/compose-spec/compose-go/v2/loader"
+	"github.com/compose-spec/compose-go/v2/types"
+	"github.com/compose-spec/compose-go/v2/utils"
+	"github.com/sirupsen/logrus"
+)
+
+// parseKey has everything besides the text of the files that decides the result of parsing them.
+type parseKey struct {
+	files       string // absolute paths, separated by NUL
+	environment string // NAME=VALUE, separated by NUL
+}
+
+// parseResult is shared by all loads of a project, so it must not be changed.
+type parseResult struct {
+	project   *types.Project
+	err       error
+	variables *variables
+	files     map[sourceFile]content
+}
+
+// parse returns a project that the caller must not change. It does not read the env files of the services, whose paths have not been
+// checked yet.
+//
+// The snapshot keeps the result, because compose-go would read included and extended files from the disk again.
+func (r *reader) parse(files []string, variables *variables) (*types.Project, error) {
+	key := parseKey{environment: strings.Join(variables.environ(), "\x00")}
+	for _, file := range files {
+		key.files += absolute(file) + "\x00"
+	}
+
+	result := r.snapshot.parses[key]
+	if result == nil {
+		own := newReader(r.snapshot, r.repo)
+		result = &parseResult{variables: variables.withoutNotes(), files: own.used}
+		result.project, result.err = own.parseAnew(files, result.variables)
+		if r.snapshot.parses == nil {
+			r.snapshot.parses = map[parseKey]*parseResult{}
+		}
+		r.snapshot.parses[key] = result
+	}
+
+	maps.Copy(r.used, result.files)
+	maps.Copy(variables.used, result.variables.used)
+	maps.Copy(variables.unset, result.variables.unset)
+	return result.project, result.err
+}
+
+// parsing guards the global logger, to which compose-go writes warnings such as the one about the key "version".
+var parsing sync.Mutex
+
+func (r *reader) parseAnew(files []string, variables *variables) (*types.Project, error) {
+	parsing.Lock()
+	defer parsing.Unlock()
+	defer logrus.SetOutput(logrus.StandardLogger().Out)
+	logrus.SetOutput(io.Discard)
+
+	guard := &includeGuard{reader: r}
+	details := types.ConfigDetails{WorkingDir: r.repo.projectDir, Environment: types.NewMapping(variables.environ())}
+	for _, file := range files {
+		c := r.read(composeFile(file))
+		if c.err != nil {
+			return nil, c.err
+		}
+		if err := guard.admit(file); err != nil {
+			return nil, err
+		}
+		text := append([]byte{}, c.text...) // compose-go would read the file if its content were nil
+		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: absolute(file), Content: text})
+	}
+	if err := r.addDotEnv(details.Environment); err != nil {
+		return nil, invalid(files[0], err)
+	}
+
+	parsed, err := loader.LoadWithContext(context.Background(), details, followEnvironment(details), func(o *loader.Options) {
+		o.ResourceLoaders = []loader.ResourceLoader{guard}
+		o.SkipResolveEnvironment = true
+		o.SkipResolveLabels = true
+		o.Interpolate.Substitute = variables.substitute
+	})
+	if edited, isEdited := guard.firstEdited(); isEdited {
+		return nil, refuseChange(files[0], relativePath(edited.path)+" is different")
+	}
+	if err != nil {
+		return nil, variables.explain(invalid(files[0], err))
+	}
+	return parsed, nil
+}
+
+// followEnvironment returns the options that Compose takes from its variables and from the project's directory.
+func followEnvironment(details types.ConfigDetails) func(*loader.Options) {
+	return func(o *loader.Options) {
+		for profile := range strings.SplitSeq(details.Environment[consts.ComposeProfiles], ",") {
+			o.Profiles = append(o.Profiles, strings.TrimSpace(profile))
+		}
+		o.ConvertWindowsPaths = utils.StringToBool(details.Environment["COMPOSE_CONVERT_WINDOWS_PATHS"])
+
+		if name := details.Environment[consts.ComposeProjectName]; name != "" {
+			o.SetProjectName(name, true)
+		} else { // a name in the files overrides this one
+			o.SetProjectName(loader.NormalizeProjectName(filepath.Base(details.WorkingDir)), false)
+		}
+	}
+}
