@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/store"
 )
 
 const composeFile = `
@@ -101,6 +102,27 @@ func TestTheStoredPlanOfAComposeProjectGivesTheSameProject(t *testing.T) {
 	stored, err := plans.Parse(run.Plan.Text(), "repro.yaml")
 	if err != nil || !slices.Equal(stored.Commands(), commands) {
 		t.Errorf("in another environment, the stored plan has %q, want %q; %v", stored.Commands(), commands, err)
+	}
+}
+
+func TestTheStoredPlanOfAComposeProjectRunsTheEditedFile(t *testing.T) {
+	inComposeProject(t)
+	run, err := advisedApp().runner.Resolve(inspected(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := run.Plan.Save(store.Folder{Dir: "."}, "a run"); err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, "compose.yaml", strings.Replace(composeFile, "redis:8", "redis:fixed", 1))
+
+	a := trustingApp()
+	stored, err := a.gate.ReadPlan(store.ReproFile)
+	if err == nil {
+		_, stored, err = resolve(a, stored)
+	}
+	if err != nil || !slices.Contains(stored.Commands(), "  db-1: redis:fixed") {
+		t.Errorf("the stored plan runs %q: %v", stored.Commands(), err)
 	}
 }
 

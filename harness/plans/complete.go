@@ -29,6 +29,7 @@ const simulatedServerRate = 100
 func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	p.Program = "" // it is about an earlier run
 	p.Accept = nil
+	p = p.withSnapshot()
 	p.Roles = c.withExactTargets(p.Roles)
 	regionNodes := 0
 	if len(p.Roles) == 0 && !p.IsCompose() { // roles have their own sizes
@@ -77,7 +78,7 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	if p.Env, err = c.environ(p); err != nil {
 		return p, p, err
 	}
-	if p.Schedule != nil && p.File != "" {
+	if p.Schedule != nil && p.File != "" && !slices.Contains(p.Compose, p.File) { // a Compose file has no keys of a plan
 		file, err := Read(p.File)
 		if err != nil {
 			return p, p, err
@@ -96,10 +97,18 @@ func (c Parts) environ(p Plan) ([]string, error) {
 			return nil, advice.Refuse("the environment variable %s is not set", name).
 				Try("export " + name + "=VALUE")
 		}
-		if p.IsProgram() && !strings.Contains(name, "=") {
-			variables[i] = name + "={env:" + name + "}"
+		if p.IsProgram() {
+			variables[i] = withPlaceholder(name)
 		}
 	}
 	all, err := environ.Normalize(variables)
 	return all, refused(err, "")
+}
+
+// withPlaceholder writes NAME as NAME={env:NAME}. It does not change NAME=VALUE.
+func withPlaceholder(variable string) string {
+	if strings.Contains(variable, "=") {
+		return variable
+	}
+	return variable + "={env:" + variable + "}"
 }

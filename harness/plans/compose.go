@@ -35,18 +35,27 @@ func (p Plan) IsCompose() bool { return len(p.Compose) > 0 }
 
 // LoadCompose loads the plan's Compose project with the plan's variables, and without the services that it omits. It starts nothing. The
 // result's type is not part of the API.
+//
+// A plan that was read, parsed or resolved loads the project's Compose files and env files only once, and its copies share their text.
+// To see an edit of those files, read the plan again.
 func (p Plan) LoadCompose() (*compose.Loaded, error) {
 	options := compose.Options{Files: p.Compose, Omit: SplitNames(p.Omit)}
 	for _, variable := range p.Env {
-		if !strings.Contains(variable, "=") {
-			variable += "={env:" + variable + "}"
-		}
+		variable = withPlaceholder(variable)
 		for _, name := range secret.Names(variable) {
 			variable = strings.ReplaceAll(variable, "{env:"+name+"}", envfile.Get(name))
 		}
 		options.Variables = append(options.Variables, variable)
 	}
-	return compose.Load(options)
+	return p.withSnapshot().snapshot.Load(options)
+}
+
+// withSnapshot returns a plan whose copies all have the same text of its Compose project.
+func (p Plan) withSnapshot() Plan {
+	if p.IsCompose() && p.snapshot == nil {
+		p.snapshot = new(compose.Snapshot)
+	}
+	return p
 }
 
 // SplitNames returns the services in the items of a key such as "omit", each of which may be a comma-separated list.
@@ -95,6 +104,7 @@ func (c Parts) Inspect(ctx context.Context, p Plan, progress func(string)) (Insp
 	if !p.IsCompose() || isReplay {
 		return Inspection{}, nil
 	}
+	p = p.withSnapshot()
 	target, err := c.TargetOf(p)
 	if err == nil && p.Runtime == "" {
 		p.Runtime = c.usualRuntime(p, target)

@@ -45,6 +45,9 @@ func Read(path string) (Plan, error) {
 	}
 	p, err := Parse(text, path)
 	p.File = path
+	if slices.Contains(p.Compose, path) && err == nil {
+		p.snapshot.Add(path, text)
+	}
 	return p, err
 }
 
@@ -53,7 +56,7 @@ func readText(path string) ([]byte, error) { return yamlfile.Read("the plan", pa
 // Parse parses a plan for one run. The name is for its errors, unless the text is a Compose file: that stands for the plan "compose: NAME".
 func Parse(text []byte, name string) (p Plan, err error) {
 	if isCompose(text) {
-		return Plan{Compose: []string{name}}, nil
+		return Plan{Compose: []string{name}}.withSnapshot(), nil
 	}
 	f := planFile(name)
 	root, err := f.parse(text)
@@ -71,7 +74,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 	err = f.eachPlanKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
 	p.NoContract = p.NoContract || p.predatesContract(text)
 	p.Nodes = cmp.Or(p.Nodes, p.Speaking().Nodes) // so that a recorded plan is complete again; see withNodesInRole
-	return p, err
+	return p.withSnapshot(), err
 }
 
 // Text returns the plan as a file has it.

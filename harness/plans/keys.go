@@ -5,6 +5,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/compose"
 	"github.com/capsize-dev/capsize/nemesis"
 
 	key "github.com/capsize-dev/capsize/internal/plankey"
@@ -110,6 +111,9 @@ type Plan struct {
 	Inspected    []string        `yaml:"-"` // the keys that only an [Inspection] has set, so that a command to repeat the run needs no flag for them
 	// ResolvedWorkload is the workload that Workload names. [Parts] sets it in the plan that it passes to Parts.Program.
 	ResolvedWorkload *harness.Workload `yaml:"-"`
+
+	// snapshot has the files of the Compose project. The copies of a plan share it. If it is nil, each load reads the disk.
+	snapshot *compose.Snapshot `yaml:"-"`
 }
 
 // declarations has one entry for each key of [Plan]. A command has its flags in this order, and the names of nightly tests are such

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/compose"
 	"github.com/capsize-dev/capsize/internal/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -49,7 +50,8 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 		return c.combine(m), nil
 	}
 	var files []many
-	tests := 0.0 // the product of four lengths can overflow an integer
+	snapshot := new(compose.Snapshot) // any setting or bug may name a Compose project
+	tests := 0.0                      // the product of four lengths can overflow an integer
 	for _, path := range paths {
 		text, err := readText(path)
 		if err != nil {
@@ -58,6 +60,10 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 		m, err := c.parseMany(text, path)
 		if err != nil {
 			return nil, err
+		}
+		m.common.snapshot = snapshot
+		if slices.Contains(m.common.Compose, path) {
+			snapshot.Add(path, text)
 		}
 		files = append(files, m)
 		if tests += m.combinations(); tests > maxTests {

@@ -32,7 +32,7 @@ func Command(p, usual plans.Plan) cmdline.Command {
 		what = p.File
 	}
 	if what != "" && p.Schedule == nil && fromFile {
-		file, err := plans.Read(p.File)
+		file, err := fileOf(p)
 		if err != nil { // a plan for many runs cannot be run
 			return storedPlan
 		}
@@ -71,6 +71,14 @@ func Command(p, usual plans.Plan) cmdline.Command {
 	return command.Add(Changed(bind, bindUsual, always...)...)
 }
 
+// fileOf returns the plan that the file of a plan has. It does not open a Compose file, which a command reads only once.
+func fileOf(p plans.Plan) (plans.Plan, error) {
+	if slices.Contains(p.Compose, p.File) {
+		return plans.Plan{Compose: []string{p.File}, File: p.File}, nil
+	}
+	return plans.Read(p.File)
+}
+
 // keepAddedPairs leaves only the pairs in a plan that its file does not have, because their flags add to the file.
 func keepAddedPairs(p, file *plans.Plan) {
 	for _, key := range keys {
@@ -86,7 +94,7 @@ func keepAddedPairs(p, file *plans.Plan) {
 
 // optionsBeyondFile returns the options in the target's name of a complete plan that its file does not set.
 func optionsBeyondFile(p plans.Plan) []string {
-	file, _ := plans.Read(p.File) // if it is unreadable, every option is needed
+	file, _ := fileOf(p) // if it is unreadable, every option is needed
 	_, inName := harness.SplitOptions(file.Target)
 	inFile, _ := harness.ParseOptions(slices.Concat(inName, file.Options))
 	return added(harness.OptionsIn(p.Target).Pairs(), inFile.Pairs())

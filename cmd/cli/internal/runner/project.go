@@ -2,13 +2,16 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/buildscript"
+	"github.com/capsize-dev/capsize/internal/compose"
 	"github.com/capsize-dev/capsize/internal/git"
 	"github.com/capsize-dev/capsize/internal/gorun"
 )
@@ -38,10 +41,26 @@ func (r *Runner) runBuildScript(ctx context.Context, p plans.Plan) error {
 	}
 	r.project.prepared = append(r.project.prepared, p.Build)
 
-	if p.Build != "" {
-		fmt.Fprintln(r.Display.Log(), "running the build command")
+	if p.Build == "" {
+		return nil
 	}
-	return buildscript.Run(ctx, p.Build, r.Display.Log())
+
+	digest, err := compose.DigestOf(p)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(r.Display.Log(), "running the build command")
+	if err := buildscript.Run(ctx, p.Build, r.Display.Log()); err != nil {
+		return err
+	}
+
+	// Otherwise the command would silently test the text from before the build.
+	onDisk := plans.Plan{Compose: p.Compose, Omit: p.Omit, Env: p.Env}
+	if err := digest.Verify(onDisk); err != nil {
+		return advice.Refuse("after the build command, %v", errors.Unwrap(err)).
+			Try("generate the project's Compose files and env files before you run capsize, not in its build command")
+	}
+	return nil
 }
 
 // checkoutOf returns what a run of the plan records about the repository.

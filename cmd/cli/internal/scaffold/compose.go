@@ -27,7 +27,7 @@ func (pr Project) FromCompose(file, service string, flags plans.Plan) error {
 	}
 
 	if !slices.Contains(existing.Compose, file) {
-		flags.Compose = []string{file}
+		flags = flags.Under(planOfProject(file))
 	}
 	p := flags.Under(existing)
 	loaded, err := p.LoadCompose()
@@ -53,6 +53,14 @@ func (pr Project) FromCompose(file, service string, flags plans.Plan) error {
 			cmdline.Command{Subcommand: "init", Server: servers[0]}.Typed())
 	}
 	return nil
+}
+
+// planOfProject returns the plan "compose: FILE". If possible, that plan already has the text of the file.
+func planOfProject(file string) plans.Plan {
+	if p, err := plans.Read(file); err == nil && slices.Contains(p.Compose, file) {
+		return p
+	}
+	return plans.Plan{Compose: []string{file}} // loading it reports what is wrong with the file
 }
 
 // clusterOf returns the services that have the stem of a service. It returns the name alone if there is no such service.
