@@ -24,17 +24,17 @@ func RunPlan(t testing.TB, plan string, parts plans.Parts) harness.Results {
 	t.Helper()
 	p, test := resolve(t, plan, parts)
 	if p.Program != "" {
-		return search{seeds: plans.OtherSeeds, within: time.Minute, open: asItIs}.run(t, test)
+		return search{seeds: plans.OtherSeeds, within: time.Minute, open: asItIs, plan: p}.run(t, test)
 	}
-	return Run(t, test)
+	return runResolved(t, p, test)
 }
 
 // RunPlanSeeds is [RunPlan] in virtual time, with the given number of consecutive seeds.
 // `capsize export RUN --to gotest` writes such a test.
 func RunPlanSeeds(t testing.TB, seeds int, plan string, parts plans.Parts) harness.Results {
 	t.Helper()
-	_, test := resolve(t, plan, parts)
-	return search{seeds: seeds, open: asItIs}.run(t, test)
+	p, test := resolve(t, plan, parts)
+	return search{seeds: seeds, open: asItIs, plan: p}.run(t, test)
 }
 
 // resolve reads a plan, runs its build script, and converts it to a test.

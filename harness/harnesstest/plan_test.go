@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -43,6 +44,33 @@ func TestRunPlan(t *testing.T) {
 			if strings.Contains(plan, "local-reads") && results.Seed < 3 {
 				t.Errorf("the plan begins with seed 3, and the run had %d", results.Seed)
 			}
+		})
+	}
+}
+
+// The process that records a simulation runs the test function again, so the function can give that process another text.
+func TestRunPlanSimulatesOnlyTheComposeProjectThatItLoaded(t *testing.T) {
+	for image, want := range map[string]string{"original": "", "edited": "compose.yaml is different"} {
+		t.Run(image, func(t *testing.T) {
+			text := "services: {db: {image: original}}"
+			if virtualtime.IsChild() {
+				text = "services: {db: {image: " + image + "}}"
+			} else {
+				t.Setenv("TMPDIR", t.TempDir()) // the runs that are kept
+			}
+			file := filepath.Join(t.TempDir(), "compose.yaml")
+			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+
+			parts := plans.Parts{Workloads: workloads.All(), Faults: nemesis.All()}
+			parts.Program = func(plans.Plan) (harness.Target, error) { return virtualRaft("raft"), nil }
+			plan := fmt.Sprintf("compose: %q\nruntime: virtual\nnemesis: none\nrate: 200\ntime_limit: 2s\n", file)
+			if virtualtime.IsChild() {
+				harnesstest.RunPlan(t, plan, parts)
+				return
+			}
+			finds(t, image, judged(t, func(tb testing.TB) { harnesstest.RunPlan(tb, plan, parts) }), want)
 		})
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
@@ -37,9 +38,15 @@ var (
 // With `go test -count=N`, each repetition adds one to the seed.
 func Run(t testing.TB, test harness.Test) harness.Results {
 	t.Helper()
+	return runResolved(t, plans.Plan{}, test)
+}
+
+// runResolved is [Run] for a test that may have been resolved from a plan.
+func runResolved(t testing.TB, p plans.Plan, test harness.Test) harness.Results {
+	t.Helper()
 	test.Seed += repetition(t)
 	if test.Runtime == harness.VirtualRuntime {
-		return search{seeds: 1, open: asItIs}.run(t, test)
+		return search{seeds: 1, open: asItIs, plan: p}.run(t, test)
 	}
 	red := false
 	complete(t, &test, &red)

@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/compose"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/investigate"
 	"github.com/capsize-dev/capsize/nemesis"
@@ -52,6 +54,7 @@ type search struct {
 	seeds  int
 	within time.Duration                   // no more runs begin then; 0 means that there is time for all
 	open   func(harness.Test) harness.Test // draws from the seed of a test what it leaves open
+	plan   plans.Plan                      // from which the test was resolved, if any
 }
 
 // asItIs draws nothing.
@@ -82,7 +85,11 @@ func isOver(all *report.Runs) bool {
 func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, *report.Runs) {
 	t.Helper()
 	test.Runtime = harness.VirtualRuntime
-	recordVirtual(t, test, s.open)
+	s.recordVirtual(t, test)
+	digest, err := compose.DigestOf(s.plan)
+	if err != nil {
+		t.Fatalf("%v", err)
+	}
 	repro := test.Repro
 	complete(t, &test, red)
 	if *seedFlag != "" {
@@ -96,7 +103,7 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 		one.Repro = cmp.Or(repro, again(t, one))
 		return one
 	}
-	serveInvestigation(t, withSeed(test.Seed))
+	serveInvestigation(t, withSeed(test.Seed), digest)
 
 	var lock sync.Mutex
 	var workers sync.WaitGroup
@@ -112,7 +119,7 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 				one := withSeed(test.Seed + uint64(all.Wanted))
 				all.Wanted++
 				lock.Unlock()
-				results, err := runVirtual(t, one)
+				results, err := runVirtual(t, one, digest)
 				if err != nil && results.Verdict != harness.Invalid {
 					results.Verdict = harness.Error
 				}
@@ -137,29 +144,30 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 type flags struct {
 	Seed      uint64
 	TimeLimit time.Duration
+	Compose   compose.Digest `json:",omitzero"` // of the project that the parent has loaded
 }
 
 // runVirtual runs a test in virtual time, in another process of this test binary that runs t alone.
-func runVirtual(t testing.TB, test harness.Test) (harness.Results, error) {
-	return virtualtime.Run(t.Context(), test, childOf(t, test))
+func runVirtual(t testing.TB, test harness.Test, digest compose.Digest) (harness.Results, error) {
+	return virtualtime.Run(t.Context(), test, childOf(t, test, digest))
 }
 
 // childOf says how to start the process that records a test.
-func childOf(t testing.TB, test harness.Test) virtualtime.Child {
-	input, _ := json.Marshal(flags{test.Seed, test.TimeLimit}) // numbers can always be encoded
+func childOf(t testing.TB, test harness.Test, digest compose.Digest) virtualtime.Child {
+	input, _ := json.Marshal(flags{test.Seed, test.TimeLimit, digest}) // numbers and texts can always be encoded
 	return virtualtime.Child{Args: []string{"-test.run=" + investigate.TestPattern(t.Name())}, Input: input}
 }
 
 var investigateFlag = flag.String(investigate.RequestFlag, "", "used by the commands capsize why, debug and repro to replay a run of this test")
 
 // serveInvestigation replays a stored run of the test if the command line has started this process for that. Then t ends here.
-func serveInvestigation(t testing.TB, test harness.Test) {
+func serveInvestigation(t testing.TB, test harness.Test, digest compose.Digest) {
 	if *investigateFlag == "" {
 		return
 	}
 
 	test.Log = nil
-	if err := investigate.ServeDelegated(t.Context(), *investigateFlag, investigate.Subject{Test: test, Child: childOf(t, test)}); err != nil {
+	if err := investigate.ServeDelegated(t.Context(), *investigateFlag, investigate.Subject{Test: test, Child: childOf(t, test, digest)}); err != nil {
 		t.Fatal(err)
 	}
 
@@ -171,7 +179,7 @@ func serveInvestigation(t testing.TB, test harness.Test) {
 }
 
 // recordVirtual records the test if this process was started for that. Then t ends here.
-func recordVirtual(t testing.TB, test harness.Test, open func(harness.Test) harness.Test) {
+func (s search) recordVirtual(t testing.TB, test harness.Test) {
 	if !virtualtime.IsChild() || test.Runtime != harness.VirtualRuntime {
 		return
 	}
@@ -179,11 +187,14 @@ func recordVirtual(t testing.TB, test harness.Test, open func(harness.Test) harn
 	if err := json.NewDecoder(os.Stdin).Decode(&f); err != nil {
 		t.Fatal(err)
 	}
+	if err := f.Compose.Verify(s.plan); err != nil {
+		t.Fatalf("%v", err)
+	}
 	test.Seed, test.TimeLimit = f.Seed, f.TimeLimit
 	bubble, _ := t.(*testing.T)
 	if bubble == nil {
 		bubble = new(testing.T)
 	}
-	virtualtime.Record(bubble, open(test))
+	virtualtime.Record(bubble, s.open(test))
 	t.SkipNow()
 }

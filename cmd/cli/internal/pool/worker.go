@@ -21,6 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/compose"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
@@ -57,6 +58,8 @@ type request struct {
 
 	Servers  harness.Servers  `json:"servers,omitempty"`
 	Checkout harness.Checkout `json:"checkout,omitzero"`
+	// Compose identifies the project that the parent has loaded. The worker refuses any other text.
+	Compose compose.Digest `json:"compose,omitzero"`
 
 	// The check options are not part of a plan.
 	Budget   harness.Budget `json:"budget,omitzero"`
@@ -64,8 +67,13 @@ type request struct {
 	EveryKey bool           `json:"every_key,omitempty"`
 }
 
-func newRequest(ctx context.Context, out string, job Job) request {
+func newRequest(ctx context.Context, out string, job Job) (request, error) {
 	p := job.Plan
+	digest, err := compose.DigestOf(p)
+	if err != nil {
+		return request{}, err
+	}
+
 	options := harness.CheckOptionsOf(ctx)
 	return request{
 		Plan:      string(p.Text()),
@@ -77,10 +85,11 @@ func newRequest(ctx context.Context, out string, job Job) request {
 		Inspected: p.Inspected,
 		Servers:   job.Servers,
 		Checkout:  job.Checkout,
+		Compose:   digest,
 		Budget:    options.Budget,
 		Engine:    options.Engine,
 		EveryKey:  options.EveryKey,
-	}
+	}, nil
 }
 
 // RunInWorker executes a job in a new process of the current executable, and waits for that process to exit. The run
@@ -95,8 +104,14 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 		return result
 	}
 
+	req, err := newRequest(ctx, out, job)
+	if err != nil {
+		result.Err = err
+		result.Exit = exitcode.Usage
+		return result
+	}
+
 	// The timeout is independent of ctx, because an interrupted worker needs time to heal the cluster and check.
-	req := newRequest(ctx, out, job)
 	timeout, cancel := context.WithTimeout(context.Background(), job.Plan.StartTimeout+job.Plan.TimeLimit+req.Budget.Time+extraTime)
 	defer cancel()
 
@@ -199,6 +214,9 @@ func serve(ctx context.Context, stdin *bufio.Reader, stdout io.Writer, run RunFu
 	p.ScheduleFile = req.Schedule
 	p.Given = req.Given
 	p.Inspected = req.Inspected
+	if err := req.Compose.Verify(p); err != nil {
+		return harness.Results{}, err
+	}
 
 	options := harness.CheckOptions{Budget: req.Budget, Engine: req.Engine, EveryKey: req.EveryKey}
 	ctx, interrupt := context.WithCancel(options.With(ctx))

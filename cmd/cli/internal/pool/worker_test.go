@@ -31,6 +31,13 @@ func fakeRun(ctx context.Context, job Job, _ string) (harness.Results, error) {
 	if job.Plan.Target == "rate" {
 		return harness.Results{}, fmt.Errorf("%g", job.Plan.Under(plans.Plan{Rate: 100}).Rate)
 	}
+	if job.Plan.IsCompose() {
+		loaded, err := job.Plan.LoadCompose()
+		if err != nil {
+			return harness.Results{}, err
+		}
+		return harness.Results{}, errors.New(loaded.Containers[0].Image)
+	}
 	if job.Servers["db"].Path != "" {
 		return harness.Results{}, errors.New(job.Servers["db"].Path)
 	}

@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"bytes"
+	"encoding/json"
 	"io"
 	"slices"
 	"testing"
@@ -8,16 +10,17 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/compose"
 )
 
 // RecordVirtual records the simulation whose plan it reads, in the process that [Resolved.VirtualChild] describes. Nothing may happen
 // before that starts a thread, such as listening for signals: each thread takes a random number.
 func (r *Runner) RecordVirtual(stdin io.Reader) error {
-	text, err := io.ReadAll(stdin)
+	input, err := io.ReadAll(stdin)
 	if err != nil {
 		return err
 	}
-	p, err := plans.Parse(text, "the plan")
+	p, err := decodeInput(input)
 	if err != nil {
 		return err
 	}
@@ -35,7 +38,38 @@ func (run Resolved) VirtualChild() (virtualtime.Child, error) {
 	if err != nil {
 		return virtualtime.Child{}, err
 	}
-	return virtualtime.Child{Input: recordingPlan(p, run.Test).Text()}, nil
+	input, err := encodeInput(recordingPlan(p, run.Test))
+	return virtualtime.Child{Input: input}, err
+}
+
+// digestSeparator precedes the digest of a Compose project in the input of a recording process. The text of a plan never contains it.
+const digestSeparator = "\x00"
+
+// encodeInput returns the input of the process that records a plan.
+func encodeInput(p plans.Plan) ([]byte, error) {
+	if !p.IsCompose() {
+		return p.Text(), nil
+	}
+	digest, err := compose.DigestOf(p)
+	if err != nil {
+		return nil, err
+	}
+	encoded, err := json.Marshal(digest)
+	return slices.Concat(p.Text(), []byte(digestSeparator), encoded), err
+}
+
+// decodeInput returns the plan to record, unless its Compose project has changed since the parent process loaded it.
+func decodeInput(input []byte) (plans.Plan, error) {
+	text, encoded, _ := bytes.Cut(input, []byte(digestSeparator))
+	p, err := plans.Parse(text, "the plan")
+	if err != nil || !p.IsCompose() {
+		return p, err
+	}
+	var digest compose.Digest
+	if err := json.Unmarshal(encoded, &digest); err != nil {
+		return p, err
+	}
+	return p, digest.Verify(p)
 }
 
 // recordingPlan removes from a plan what only this process needs, so that the recording process gets the same input with and

@@ -1,0 +1,92 @@
+package runner_test
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/runnertest"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+)
+
+func writeProject(t *testing.T, image string) {
+	t.Helper()
+	text := "services: {db: {image: " + image + ", volumes: [./conf:/conf]}}"
+	if err := os.WriteFile("compose.yaml", []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// inspectedProject changes to a new directory with a Compose project, and returns a plan for it that can be resolved.
+func inspectedProject(t *testing.T, keys string) plans.Plan {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	writeProject(t, "trusted")
+	p, err := plans.Parse([]byte("target: db\ncompose: compose.yaml\nspeaks: redis\nconnect: db:6379\nmembers: db\nseed: 1\n"+keys), "the plan")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+// inputOfNewProject returns the input of the process that would simulate an inspectedProject.
+func inputOfNewProject(t *testing.T) []byte {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux simulates a Compose project")
+	}
+	run, err := runnertest.New(t).Resolve(inspectedProject(t, "runtime: virtual"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	child, err := run.VirtualChild()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return child.Input
+}
+
+func TestASimulationRecordsOnlyTheProjectThatItsParentLoaded(t *testing.T) {
+	input := inputOfNewProject(t)
+	errAccepted := errors.New("the project was accepted")
+	child := runner.Runner{Parts: plans.Parts{Program: func(plans.Plan) (harness.Target, error) { return nil, errAccepted }}}
+
+	if err := child.RecordVirtual(bytes.NewReader(input)); !errors.Is(err, errAccepted) {
+		t.Errorf("with the same project, got %v", err)
+	}
+	writeProject(t, "edited")
+	err := child.RecordVirtual(bytes.NewReader(input))
+	if !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "compose.yaml is different") {
+		t.Errorf("with an edited project, got %v", err)
+	}
+}
+
+func TestTheInputOfASimulationDoesNotDependOnTheDirectory(t *testing.T) {
+	if first, second := inputOfNewProject(t), inputOfNewProject(t); !bytes.Equal(first, second) {
+		t.Errorf("the inputs differ:\n%s\n%s", first, second)
+	}
+}
+
+func TestABuildScriptMayCreateMountsButNotChangeTheProject(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("the scripts need a POSIX shell")
+	}
+	prepare := func(script string) error {
+		r := runnertest.New(t)
+		r.Parts.Program = func(plans.Plan) (harness.Target, error) { return r.Parts.Target("raft") } // which needs no inspection
+		_, err := r.Prepare(t.Context(), inspectedProject(t, "build: "+script))
+		return err
+	}
+
+	if err := prepare("mkdir conf"); err != nil {
+		t.Errorf("after a script that creates a mount, got %v", err)
+	}
+	if err := prepare("echo A=b > .env"); !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "after the build command") {
+		t.Errorf("after a script that writes .env, got %v", err)
+	}
+}
