@@ -178,6 +178,34 @@ func TestANightNamesUnsimulatedEventsOfValidRuns(t *testing.T) {
 	}
 }
 
+func TestTheSummaryOfANightDatesOnlyKnownFailures(t *testing.T) {
+	stale := nights.Failure{Fingerprint: nights.Fingerprint{Target: "db", Anomaly: "stale read"}, Runs: 1, Of: 2, Since: "2026-12-10 01:17:00"}
+	accepted := stale
+	accepted.Accepted = "see issue 12"
+	weak := stale
+	weak.Cause = "few-operations"
+
+	for name, c := range map[string]struct {
+		night   nights.Night
+		isDated bool
+	}{
+		"known":    {nights.Night{Known: []nights.Failure{stale}}, true},
+		"new":      {nights.Night{New: []nights.Failure{stale}}, false},
+		"accepted": {nights.Night{Known: []nights.Failure{accepted}}, false},
+		"too weak": {nights.Night{Inconclusive: []nights.Failure{weak}}, false},
+	} {
+		var markdown bytes.Buffer
+		if err := NightMarkdown(&markdown, c.night); err != nil {
+			t.Fatal(err)
+		}
+		_, rest, isListed := strings.Cut(markdown.String(), "**stale read** in 1 of 2 runs")
+		line, _, _ := strings.Cut(rest, "\n")
+		if !isListed || strings.Contains(line, ", ") != c.isDated {
+			t.Errorf("%s: the summary is:\n%s", name, &markdown)
+		}
+	}
+}
+
 func TestANightExcusesOnlyWeakRuns(t *testing.T) {
 	history := []nights.Run{
 		{Verdict: harness.Valid}, {Verdict: harness.Valid}, {Verdict: harness.Valid},

@@ -39,6 +39,7 @@ type failureRow struct {
 	Commands []fact // that one, and what to do next
 
 	isNews      bool
+	isKnown     bool // from earlier nights at the same rate, and neither accepted nor merely too weak
 	hasChanged  bool // the server, the faults or the rate, so that Since matters
 	isCompanion bool // it only accompanies a worse failure
 }
@@ -116,7 +117,10 @@ func failureRowOf(f nights.Failure, groups []nights.Group) failureRow {
 		Bisect: clean(f.Bisect, 2*longestCommand), // it contains the recorded command
 		isNews: f.IsNews(), hasChanged: f.Regression || f.MoreFrequent > 0 || f.New && f.Before > 0, isCompanion: f.With != "",
 	}
-	if runcount.Cause(f.Cause).IsWeak() && !r.isNews && f.Accepted == "" {
+	isWeak := runcount.Cause(f.Cause).IsWeak()
+	isUsual := !r.isNews && f.Accepted == ""
+	r.isKnown = isUsual && !isWeak
+	if isUsual && isWeak {
 		r.Mark = "Too weak"
 	}
 	if f.Cause != "" && f.With == "" {

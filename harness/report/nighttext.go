@@ -235,7 +235,7 @@ func writeFailures(m *markdown, rows []failureRow) {
 		switch {
 		case r.Note != "":
 			line += ". Accepted: " + markdownLink(r.Note, r.NoteLink)
-		case r.Mark == "Known":
+		case r.isKnown:
 			line += ", " + escaped(r.Since)
 		}
 		lines = append(lines, line)
