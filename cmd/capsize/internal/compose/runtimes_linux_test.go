@@ -77,7 +77,7 @@ func TestABuiltInTargetRunsFromItsImage(t *testing.T) {
 	}
 	w.expect("docker save capsize-standin/etcd -o etcd.tar", 0)
 	w.expect("capsize run etcd --image capsize-standin/etcd --upgrade-to ./etcd.tar --runtime virtual --nodes 3 --time-limit 20s --rate 20 --seed 1",
-		exitcode.Valid, "upgrade")
+		exitcode.Valid, "; 3 nodes upgraded to ")
 	w.write("roles.yaml", "roles:\n  store: {target: etcd, image: capsize-standin/etcd, nodes: 1}\n"+
 		"  cache: {image: capsize-standin/redis, run: redis-server --protected-mode no, speaks: redis}")
 	w.expect("capsize run roles.yaml --allow-command --runtime virtual --nemesis pause --time-limit 4s --interval 2s --seed 1", exitcode.Valid)
