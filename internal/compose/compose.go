@@ -136,6 +136,7 @@ func invalid(file string, err error) error {
 	if here, err := os.Getwd(); err == nil {
 		text = strings.ReplaceAll(text, here+string(filepath.Separator), "")
 	}
+	text = strings.TrimPrefix(text, "failed to parse "+file+": ")
 	return advice.Refuse("cannot load the Compose file %s: %s", file, strings.TrimSpace(text))
 }
 
