@@ -19,7 +19,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
-	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -35,8 +34,6 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 	testtier.Checkout(t, root)
 	parts := tables()
 	parts["commands"] = commands(t)
-	parts["tuning"] = tuningTable()
-	parts["admin"] = adminTable()
 	parts["keys"] = keyTable()
 	parts["findings"] = knownBugTable()
 	parts["found"], parts["costs"] = found(t)
@@ -44,6 +41,9 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 		text := capsizetest.ReadFile(t, page)
 		now := generated.ReplaceAllStringFunc(text, func(part string) string {
 			name := generated.FindStringSubmatch(part)[1]
+			if name == "declaration" || name == "datastores" {
+				return part
+			}
 			if parts[name] == "" {
 				t.Errorf("%s: there is no list %q", page, name)
 			}
@@ -79,6 +79,9 @@ func TestManualQuotesTheExamples(t *testing.T) {
 
 func TestTheIndexLeadsToEveryPage(t *testing.T) {
 	for _, page := range manualPages(t) {
+		if filepath.Base(filepath.Dir(page)) == "datastores" {
+			continue // their index, in docs/datastores.md, is generated
+		}
 		index := filepath.Join(filepath.Dir(page), "README.md")
 		if page != index && !strings.Contains(capsizetest.ReadFile(t, index), "]("+filepath.Base(page)) {
 			t.Errorf("%s has no link to %s", index, filepath.Base(page))
@@ -165,16 +168,15 @@ func tables() map[string]string {
 		guarantees = append(guarantees, row(string(g), g.Doc(), weaker...))
 	}
 	sound, bugs := []string{"target | description | promises"}, []string{"target | planted bug | workload and faults that expose it"}
-	servers := []string{"system | default image | supported workloads"}
 	settings := []string{"parameter | meaning | values other than the default"}
 	for _, t := range targets.All() {
+		if _, isServer := t.(harness.Builder); isServer {
+			continue // each datastore has a page of its own
+		}
 		about := t.(harness.Describer).About()
 		promises := make([]string, len(about.Promises))
 		for i, g := range about.Promises {
 			promises[i] = string(g)
-		}
-		if c, ok := t.(containers.Target); ok && !strings.Contains(t.Name(), "/") {
-			servers = append(servers, row(t.Name(), "`"+c.Spec.Image+"`", servedBy(about.Client)...))
 		}
 		if about.Bug == "" {
 			for i, page := range strings.Fields(about.Source) {
@@ -188,9 +190,6 @@ func tables() map[string]string {
 		} else {
 			bugs = append(bugs, row(t.Name(), about.Bug, about.Recommended.Workload, about.Recommended.Nemesis))
 		}
-		if _, isServer := t.(harness.Builder); isServer {
-			continue // docs/simulation.md explains their settings at more length
-		}
 		for _, s := range harness.SettingsOf(t) {
 			if line := row(s.Name, s.Doc, s.Values...); !slices.Contains(settings, line) {
 				settings = append(settings, line)
@@ -199,20 +198,10 @@ func tables() map[string]string {
 	}
 	made := map[string]string{}
 	for name, rows := range map[string][]string{"faults": faults, "models": models, "workloads": loads, "guarantees": guarantees,
-		"targets": sound, "bugs": bugs, "settings": settings, "servers": servers} {
+		"targets": sound, "bugs": bugs, "settings": settings} {
 		made[name] = "| " + strings.Join(slices.Insert(rows, 1, "--- | --- | ---"), " |\n| ") + " |\n"
 	}
 	return made
-}
-
-func servedBy(client harness.Client) []string {
-	var names []string
-	for _, w := range workloads.All() {
-		if w.Accepts(client) == nil {
-			names = append(names, w.Name)
-		}
-	}
-	return names
 }
 
 // row returns the cells of a table.
@@ -222,20 +211,6 @@ func row(name, about string, words ...string) string {
 		line += "`" + strings.ReplaceAll(strings.Join(words, "`, `"), "|", `\|`) + "`"
 	}
 	return line
-}
-
-// tuningTable lists the tuning parameters that each system has in every runtime.
-func tuningTable() string {
-	rows := []string{"system | parameter | meaning | values other than the default", "--- | --- | --- | ---"}
-	for _, t := range targets.All() {
-		if strings.Contains(t.Name(), "/") {
-			continue
-		}
-		for _, s := range harness.SettingsIn(t, harness.ContainerRuntime) {
-			rows = append(rows, "`"+t.Name()+"` | "+row(s.Name, s.Doc, s.Values...))
-		}
-	}
-	return "| " + strings.Join(rows, " |\n| ") + " |\n"
 }
 
 // keyTable lists the keys of a plan for one run, under the groups of their flags.
@@ -272,23 +247,6 @@ func keyTable() string {
 			marks = append(marks, "pairs")
 		}
 		rows = append(rows, strings.Join([]string{name, flag, cmp.Or(key.InFile, key.Help), strings.Join(marks, ", ")}, " | "))
-	}
-	return "| " + strings.Join(rows, " |\n| ") + " |\n"
-}
-
-// adminTable lists each system's admin commands, under the first target that has them.
-func adminTable() string {
-	rows := []string{"target | command | effect", "--- | --- | ---"}
-	listed := map[string]bool{}
-	for _, t := range targets.All() {
-		server, _ := t.(containers.Target)
-		system, _, _ := strings.Cut(t.Name(), "/")
-		for _, command := range server.Spec.Admin {
-			if key := system + " " + command.Name; !listed[key] {
-				listed[key] = true
-				rows = append(rows, fmt.Sprintf("`%s` | `%s` | %s", t.Name(), command.Name, command.Doc))
-			}
-		}
 	}
 	return "| " + strings.Join(rows, " |\n| ") + " |\n"
 }
