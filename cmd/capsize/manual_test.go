@@ -115,7 +115,8 @@ func says(t *testing.T, args ...string) string {
 	return string(text)
 }
 
-// commands describes each command by its help, and then the topics that have the other flags.
+// commands describes each command by its help, and then the topics that have the other flags. It leaves out a topic whose flags are all in
+// the table of plan keys.
 func commands(t *testing.T) string {
 	index, text := "| command | description |\n| --- | --- |\n", new(strings.Builder)
 	for _, listed := range listedCommand.FindAllStringSubmatch(says(t, "help", "commands"), -1) {
@@ -125,12 +126,27 @@ func commands(t *testing.T) string {
 
 	_, topics, _ := strings.Cut(says(t, "--help"), "topics:\n  commands ")
 	for topic := range strings.FieldsSeq(topics) {
-		text.WriteString(section("help "+topic, says(t, "help", topic), "\nFlags:\n"))
+		if help := says(t, "help", topic); !hasOnlyPlanKeys(help) {
+			text.WriteString(section("help "+topic, help, "\nFlags:\n"))
+		}
 	}
 	return index + "\n" + strings.TrimSuffix(text.String(), "\n")
 }
 
-var listedCommand = regexp.MustCompile(`(?m)^  ([a-z]+)  +(.*)$`)
+var (
+	listedCommand = regexp.MustCompile(`(?m)^  ([a-z]+)  +(.*)$`)
+	listedFlag    = regexp.MustCompile(`(?m)^  (?:-\w, |    )--([\w-]+)`)
+)
+
+// hasOnlyPlanKeys reports whether every flag on a page of the help sets a key of a plan.
+func hasOnlyPlanKeys(help string) bool {
+	for _, listed := range listedFlag.FindAllStringSubmatch(help, -1) {
+		if !slices.ContainsFunc(plans.Declarations(), func(key plankey.Key) bool { return key.FlagName() == listed[1] }) {
+			return false
+		}
+	}
+	return true
+}
 
 // section converts a page of the help to Markdown. What follows verbatimFrom keeps its layout.
 func section(title, help, verbatimFrom string) string {
@@ -236,6 +252,9 @@ func keyTable() string {
 		flag := ""
 		if key.FlagName() != "" {
 			flag = "`--" + key.FlagName() + "`"
+		}
+		if key.Shorthand != "" {
+			flag += ", `-" + key.Shorthand + "`"
 		}
 		var marks []string
 		for _, note := range notes {
