@@ -47,13 +47,13 @@ func (p Plan) LoadCompose() (*compose.Loaded, error) {
 		}
 		options.Variables = append(options.Variables, variable)
 	}
-	return p.withSnapshot().snapshot.Load(options)
+	return p.withSnapshot().Snapshot.Load(options)
 }
 
 // withSnapshot returns a plan whose copies all have the same text of its Compose project.
 func (p Plan) withSnapshot() Plan {
-	if p.IsCompose() && p.snapshot == nil {
-		p.snapshot = new(compose.Snapshot)
+	if p.IsCompose() && p.Snapshot == nil {
+		p.Snapshot = new(compose.Snapshot)
 	}
 	return p
 }

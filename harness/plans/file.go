@@ -46,7 +46,7 @@ func Read(path string) (Plan, error) {
 	p, err := Parse(text, path)
 	p.File = path
 	if slices.Contains(p.Compose, path) && err == nil {
-		p.snapshot.Add(path, text)
+		p.Snapshot.Add(path, text)
 	}
 	return p, err
 }

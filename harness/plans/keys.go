@@ -112,8 +112,9 @@ type Plan struct {
 	// ResolvedWorkload is the workload that Workload names. [Parts] sets it in the plan that it passes to Parts.Program.
 	ResolvedWorkload *harness.Workload `yaml:"-"`
 
-	// snapshot has the files of the Compose project. The copies of a plan share it. If it is nil, each load reads the disk.
-	snapshot *compose.Snapshot `yaml:"-"`
+	// Snapshot has the files of the Compose project. The copies of a plan share it. If it is nil, each load reads the disk. Its type is not
+	// part of the API. The field is exported because go-cmp refuses to compare a struct with unexported fields.
+	Snapshot *compose.Snapshot `yaml:"-" json:"-"`
 }
 
 // declarations has one entry for each key of [Plan]. A command has its flags in this order, and the names of nightly tests are such

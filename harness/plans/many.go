@@ -61,7 +61,7 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 		if err != nil {
 			return nil, err
 		}
-		m.common.snapshot = snapshot
+		m.common.Snapshot = snapshot
 		if slices.Contains(m.common.Compose, path) {
 			snapshot.Add(path, text)
 		}

@@ -37,7 +37,7 @@ func (p Plan) Under(q Plan) Plan {
 		p.Nemesis, p.Schedule, p.ScheduleFile = q.Nemesis, q.Schedule, q.ScheduleFile
 	}
 	p.File = cmp.Or(p.File, q.File)
-	p.snapshot = cmp.Or(p.snapshot, q.snapshot)
+	p.Snapshot = cmp.Or(p.Snapshot, q.Snapshot)
 	if p.Inspected == nil {
 		p.Inspected = q.Inspected
 	}

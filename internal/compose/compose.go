@@ -43,6 +43,7 @@ type Loaded struct {
 	Inherited []string
 
 	digest Digest
+	source *reader
 }
 
 // Find returns the file that Compose would use in the current directory, or "".
@@ -92,6 +93,7 @@ func (s *Snapshot) Load(o Options) (*Loaded, error) {
 	vars.finish(c.Loaded)
 	learnSecrets(c.Project, parsed)
 	c.digest = r.digest(o.Variables)
+	c.source = r
 	return c.Loaded, nil
 }
 

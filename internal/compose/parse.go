@@ -43,7 +43,7 @@ func (r *reader) parse(files []string, variables *variables) (*types.Project, er
 	if result == nil {
 		own := newReader(r.snapshot, r.repo)
 		result = &parseResult{variables: variables.withoutNotes(), files: own.used}
-		result.project, result.err = own.parseAnew(files, result.variables)
+		result.project, result.err = own.parseFiles(files, result.variables)
 		if r.snapshot.parses == nil {
 			r.snapshot.parses = map[parseKey]*parseResult{}
 		}
@@ -59,7 +59,7 @@ func (r *reader) parse(files []string, variables *variables) (*types.Project, er
 // parsing guards the global logger, to which compose-go writes warnings such as the one about the key "version".
 var parsing sync.Mutex
 
-func (r *reader) parseAnew(files []string, variables *variables) (*types.Project, error) {
+func (r *reader) parseFiles(files []string, variables *variables) (*types.Project, error) {
 	parsing.Lock()
 	defer parsing.Unlock()
 	defer logrus.SetOutput(logrus.StandardLogger().Out)

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/capsize-dev/capsize/internal/yamlfile"
@@ -21,11 +23,29 @@ type Snapshot struct {
 	parses   map[parseKey]*parseResult
 }
 
+// Equal returns true, so that go-cmp compares two plans by their keys alone.
+func (*Snapshot) Equal(*Snapshot) bool { return true }
+
 // Add records the text of a Compose file that the caller has read with [yamlfile.Read], unless the snapshot already has that file.
 func (s *Snapshot) Add(name string, text []byte) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	s.remember(composeFile(name), func() content { return content{text: text} })
+}
+
+// Forget removes the project's files from the snapshot that it came from, so that the next load reads them from the disk.
+func (l *Loaded) Forget() {
+	s := l.source.snapshot
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	isOwn := func(file sourceFile) bool {
+		_, isUsed := l.source.used[file]
+		return isUsed
+	}
+	maps.DeleteFunc(s.contents, func(file sourceFile, _ content) bool { return isOwn(file) })
+	maps.DeleteFunc(s.parses, func(_ parseKey, result *parseResult) bool {
+		return slices.ContainsFunc(slices.Collect(maps.Keys(result.files)), isOwn)
+	})
 }
 
 // remember returns the content of a file, and calls read only if the snapshot does not have it yet.

@@ -72,21 +72,30 @@ func TestTheInputOfASimulationDoesNotDependOnTheDirectory(t *testing.T) {
 	}
 }
 
-func TestABuildScriptMayCreateMountsButNotChangeTheProject(t *testing.T) {
+func TestABuildScriptMayGenerateTheProjectsFiles(t *testing.T) {
 	if runtime.GOOS == "windows" {
-		t.Skip("the scripts need a POSIX shell")
+		t.Skip("the script needs a POSIX shell")
 	}
-	prepare := func(script string) error {
-		r := runnertest.New(t)
-		r.Parts.Program = func(plans.Plan) (harness.Target, error) { return r.Parts.Target("raft") } // which needs no inspection
-		_, err := r.Prepare(t.Context(), inspectedProject(t, "build: "+script))
-		return err
+	r := runnertest.New(t)
+	r.Parts.Program = func(plans.Plan) (harness.Target, error) { return r.Parts.Target("raft") } // which needs no inspection
+	p := inspectedProject(t, "build: echo TAG=built > .env")
+	writeProject(t, "'db:${TAG:-old}'")
+	wantImage := func(when, want string) {
+		t.Helper()
+		loaded, err := p.LoadCompose()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := loaded.Containers[0].Image; got != want {
+			t.Errorf("%s, the image is %s, want %s", when, got, want)
+		}
 	}
 
-	if err := prepare("mkdir conf"); err != nil {
-		t.Errorf("after a script that creates a mount, got %v", err)
+	wantImage("before the build", "db:old")
+	if _, err := r.Prepare(t.Context(), p); err != nil {
+		t.Fatal(err)
 	}
-	if err := prepare("echo A=b > .env"); !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "after the build command") {
-		t.Errorf("after a script that writes .env, got %v", err)
-	}
+	wantImage("after the build", "db:built")
+	writeProject(t, "edited")
+	wantImage("after a later edit", "db:built")
 }

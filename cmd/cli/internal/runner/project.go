@@ -2,16 +2,13 @@ package runner
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/buildscript"
-	"github.com/capsize-dev/capsize/internal/compose"
 	"github.com/capsize-dev/capsize/internal/git"
 	"github.com/capsize-dev/capsize/internal/gorun"
 )
@@ -45,22 +42,16 @@ func (r *Runner) runBuildScript(ctx context.Context, p plans.Plan) error {
 		return nil
 	}
 
-	digest, err := compose.DigestOf(p)
-	if err != nil {
-		return err
+	if p.IsCompose() {
+		// The script is trusted to run anything, so it may also generate the project's files, such as an .env with an image's tag.
+		loaded, err := p.LoadCompose()
+		if err != nil {
+			return err
+		}
+		defer loaded.Forget()
 	}
 	fmt.Fprintln(r.Display.Log(), "running the build command")
-	if err := buildscript.Run(ctx, p.Build, r.Display.Log()); err != nil {
-		return err
-	}
-
-	// Otherwise the command would silently test the text from before the build.
-	onDisk := plans.Plan{Compose: p.Compose, Omit: p.Omit, Env: p.Env}
-	if err := digest.Verify(onDisk); err != nil {
-		return advice.Refuse("after the build command, %v", errors.Unwrap(err)).
-			Try("generate the project's Compose files and env files before you run capsize, not in its build command")
-	}
-	return nil
+	return buildscript.Run(ctx, p.Build, r.Display.Log())
 }
 
 // checkoutOf returns what a run of the plan records about the repository.
