@@ -14,6 +14,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestReleasedNamesCompile builds a module that uses every name that the packages of the release export. With
@@ -25,6 +27,7 @@ func TestReleasedNamesCompile(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("the file has the names that there are on Linux")
 	}
+	testtier.Checkout(t, "../..")
 	file := filepath.Join("testdata", "released", "api", "api.go")
 	build := func() {
 		t.Helper()

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/workloads"
@@ -23,6 +24,7 @@ var released = filepath.Join("testdata", "released")
 // that the list lacks. With -release it adds them, and never removes one.
 func keeps(t *testing.T, list string, lines []string) (added []string) {
 	t.Helper()
+	testtier.Checkout(t, "../..")
 	path := filepath.Join(released, list)
 	text, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

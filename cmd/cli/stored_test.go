@@ -26,12 +26,14 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/depends"
 	"github.com/capsize-dev/capsize/internal/messages"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/internal/why"
 )
 
 // stored returns the files or folders of earlier versions that match a pattern.
 func stored(t *testing.T, pattern ...string) []string {
 	t.Helper()
+	testtier.Checkout(t, "../..")
 	found, err := filepath.Glob(filepath.Join(append([]string{released, "*"}, pattern...)...))
 	if err != nil || len(found) == 0 {
 		t.Fatalf("nothing of earlier versions is in %s (%v)", filepath.Join(pattern...), err)

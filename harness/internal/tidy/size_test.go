@@ -26,6 +26,7 @@ const maxGalleryFiles = 1000
 const (
 	repositoryRoot = "../../.."
 	galleryDir     = "results/gallery/"
+	releasedDir    = "cmd/cli/testdata/released/"
 )
 
 // compiledMagics begin the files of compiled code: ELF, Mach-O, universal Mach-O or Java classes, PE, WebAssembly and ar archives.
@@ -92,10 +93,8 @@ func TestModuleZipIsSmall(t *testing.T) {
 	const prefix = module + "@v0.0.0-20260101000000-000000000000/" // each name is stored twice, so its length matters
 	var compressed bytes.Buffer
 	archive := zip.NewWriter(&compressed)
-	galleryIsModule := false
 	eachTrackedFile(t, func(path string, content []byte) {
-		if name, inGallery := strings.CutPrefix(path, galleryDir); inGallery {
-			galleryIsModule = galleryIsModule || name == "go.mod"
+		if strings.HasPrefix(path, galleryDir) || strings.HasPrefix(path, releasedDir) {
 			return
 		}
 		file, err := archive.Create(prefix + path)
@@ -110,8 +109,10 @@ func TestModuleZipIsSmall(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if !galleryIsModule {
-		t.Errorf("%sgo.mod is missing; it keeps the gallery out of the module", galleryDir)
+	for _, dir := range []string{galleryDir, releasedDir} {
+		if _, err := os.Stat(filepath.Join(repositoryRoot, dir, "go.mod")); err != nil {
+			t.Errorf("%sgo.mod is missing; it keeps that directory out of the module", dir)
+		}
 	}
 	t.Logf("the module zip has %d bytes", compressed.Len())
 	if compressed.Len() > maxModuleZip {

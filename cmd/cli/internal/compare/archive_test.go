@@ -12,6 +12,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // pack replaces the directory of a run with its archive, as tar does.
@@ -33,6 +34,7 @@ func pack(t *testing.T, dir string) {
 }
 
 func TestARunIsReadFromItsArchive(t *testing.T) {
+	testtier.Checkout(t, "../../../..")
 	const released = "../../testdata/released/dc3d278/comparison/20261230T112936Z-raft-register-yaus"
 	want, err := gatherRun(released)
 	if err != nil {
