@@ -5,23 +5,17 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers"
-	"github.com/capsize-dev/capsize/targets/etcd"
+	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/lww"
-	"github.com/capsize-dev/capsize/targets/mariadb"
-	"github.com/capsize-dev/capsize/targets/nats"
-	"github.com/capsize-dev/capsize/targets/postgres"
-	"github.com/capsize-dev/capsize/targets/rabbitmq"
 	"github.com/capsize-dev/capsize/targets/raft"
 	"github.com/capsize-dev/capsize/targets/raft/raftcontainers"
 	"github.com/capsize-dev/capsize/targets/redis"
-	"github.com/capsize-dev/capsize/targets/zookeeper"
 )
 
 // All returns every target, in the order in which they are listed.
 func All() []harness.Target {
-	return slices.Concat(raftcontainers.Targets(), lww.Targets(), etcd.Targets(), nats.Targets(), redis.Targets(), zookeeper.Targets(),
-		postgres.Targets(), mariadb.Targets(), rabbitmq.Targets())
+	return slices.Concat(raftcontainers.Targets(), lww.Targets(), builtin.Targets())
 }
 
 // ByName returns the target of that name, or an error that says which is nearest.

@@ -5,12 +5,14 @@
 // A target describes how to start one system in one configuration, and which guarantees that configuration promises. Other
 // configurations of the same system (such as a different read mode) and planted bugs are separate targets.
 //
-//   - etcd, mariadb, nats, postgres, rabbitmq, redis and zookeeper run real servers. The SQL targets share package sqlclient.
+//   - The datastores, such as etcd and redis, run real servers. Package internal/builtin lists them. The SQL datastores share package
+//     sqlclient.
 //   - raft (a store built on hashicorp/raft) and lww (a last-writer-wins store) are compiled into capsize.
-//   - program turns a user's server command into a target.
+//   - program turns a user's server command or Compose project into a target.
 //
-// To add a target, write a package below this one and add a line to [All]. If its nodes are processes of the capsize binary, also add
-// a line to [Services].
+// A datastore declares its protocol once, with an internal/product.Family. A user's cluster of that datastore gets this protocol, and a
+// built-in target adds an internal/datastore.Layout. To add a datastore, write a package below this one and add a line to
+// internal/builtin. Any other target needs a line in [All] and, if its nodes are processes of the capsize binary, in [Services].
 //
 // # Runtimes
 //

@@ -10,10 +10,19 @@ import (
 )
 
 func TestSimulatedDatastoresLabelTheirMessages(t *testing.T) {
-	names := []string{"etcd@3.5.2", "etcd,snapshot-count=7", "nats-stream@2.14.5,ping_max=3"}
+	var names []string
 	for _, target := range targets.All() {
-		if name := target.Name(); strings.HasPrefix(name, "raft") || strings.HasPrefix(name, "etcd") || strings.HasPrefix(name, "nats") {
-			names = append(names, name)
+		if strings.HasPrefix(target.Name(), "raft") {
+			names = append(names, target.Name())
+		}
+	}
+	for _, d := range declarations(t) {
+		if len(d.suite.Labelled) == 0 {
+			continue
+		}
+		names = append(names, d.suite.Labelled...)
+		for _, target := range d.Targets() {
+			names = append(names, target.Name())
 		}
 	}
 

@@ -2,6 +2,7 @@ package targets_test
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/datastoretest"
 	"github.com/capsize-dev/capsize/targets"
 )
 
@@ -47,7 +49,11 @@ func TestOptionsRestoreTheVendorsTimeouts(t *testing.T) {
 }
 
 func TestOverridesAreInTheConfiguration(t *testing.T) {
-	for _, name := range []string{"nats-kv/sync-always", "zookeeper", "postgres/sync", "postgres/patroni-sync", "mariadb/sync-wait", "rabbitmq"} {
+	var names []string
+	for _, suite := range datastoretest.All(t) {
+		names = append(names, suite.Overridden...)
+	}
+	for _, name := range names {
 		target := named(t, name)
 		configuration := configurationOf(target, nil)
 		for _, o := range harness.AboutOf(target).Overrides {
@@ -68,18 +74,11 @@ func TestOverridesAreInTheConfiguration(t *testing.T) {
 }
 
 func TestTheConfigurationIsInTheProductsSyntax(t *testing.T) {
-	for name, want := range map[string][]string{
-		"etcd":                       nil,
-		"etcd,election-timeout=5000": {"flags: --election-timeout=5000"},
-		"etcd/serializable":          {"clients: client.Get(ctx, key, clientv3.WithSerializable())"},
-		"redis/wait-fsync":           {"redis.conf: appendfsync always", "sentinel.conf: sentinel down-after-milliseconds capsize 1000", "clients: WAIT 1"},
-		"zookeeper/sync-read":        {"zoo.cfg: tickTime=500", "environment: ZK_SERVER_HEAP=192", "clients: sync(path)"},
-		"nats-kv/sync-always":        {`nats-server.conf:   sync_interval: "always"`, `configuration: {"num_replicas":3}`},
-		"postgres/sync":              {"postgresql.conf: synchronous_standby_names = 'ANY 1 (*)'", "clients: BEGIN ISOLATION LEVEL SERIALIZABLE"},
-		"postgres/patroni-sync":      {"dcs: synchronous_mode_strict: true", "dcs:   use_pg_rewind: true", `dcs:     deadlock_timeout: "20ms"`},
-		"mariadb/sync-wait":          {"]: wsrep_sync_wait=7", `]: wsrep_provider_options="gcache.size=16M;pc.wait_prim_timeout=PT1H"`},
-		"rabbitmq":                   {"rabbitmq.conf: cluster_partition_handling = pause_minority"},
-	} {
+	cases := map[string][]string{}
+	for _, suite := range datastoretest.All(t) {
+		maps.Copy(cases, suite.Configuration)
+	}
+	for name, want := range cases {
 		var lines []string
 		for _, snippet := range harness.AboutOf(named(t, name)).Configuration(3) {
 			for _, line := range snippet.Lines {
@@ -87,7 +86,7 @@ func TestTheConfigurationIsInTheProductsSyntax(t *testing.T) {
 			}
 		}
 		text := strings.Join(lines, "\n")
-		if slices.ContainsFunc(want, func(line string) bool { return !strings.Contains(text, line) }) || want == nil && text != "" {
+		if slices.ContainsFunc(want, func(line string) bool { return !strings.Contains(text, line) }) || len(want) == 0 && text != "" {
 			t.Errorf("%s has\n%s\nwant %q", name, text, want)
 		}
 	}
@@ -114,24 +113,13 @@ func TestTheConfigurationOmitsNoOverride(t *testing.T) {
 }
 
 func TestFailoverFollowsTheTimeouts(t *testing.T) {
-	for name, seconds := range map[string]int{
-		"etcd":                                 0,
-		"etcd,election-timeout=5000":           24,
-		"etcd,election-timeout=soon":           0,
-		"raft":                                 0,
-		"raft,election=3s":                     16,
-		"zookeeper":                            0,
-		"zookeeper,syncLimit=5,tickTime=2000":  20,
-		"postgres/patroni":                     30,
-		"postgres/patroni,ttl=1":               30,
-		"postgres/patroni,TTL=30,loop-wait=10": 56,
-		"mariadb":                              10,
-		"mariadb,evs.suspect_timeout=PT12S":    17,
-		"rabbitmq":                             15,
-		"rabbitmq,net_ticktime=60":             98,
-	} {
-		if got := harness.AboutOf(named(t, name)).Failover; got != time.Duration(seconds)*time.Second {
-			t.Errorf("%s fails over in %s, want %ds", name, got, seconds)
+	cases := map[string]time.Duration{"raft": 0, "raft,election=3s": 16 * time.Second}
+	for _, suite := range datastoretest.All(t) {
+		maps.Copy(cases, suite.Failover)
+	}
+	for name, want := range cases {
+		if got := harness.AboutOf(named(t, name)).Failover; got != want {
+			t.Errorf("%s fails over in %s, want %s", name, got, want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package targets_test
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -9,27 +10,30 @@ import (
 	"github.com/capsize-dev/capsize/checkers/isolation"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/datastoretest"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
 )
 
 func TestNoTargetPromisesWhatItsVendorDisclaims(t *testing.T) {
-	disclaimed := map[string]harness.Guarantee{
-		"etcd": harness.Exclusive, "mariadb": harness.ReadAtomic, "zookeeper": harness.Linearizable,
-		"nats-kv": harness.ReadYourWrites, "redis": harness.Durable, "valkey": harness.Durable,
+	disclaimed := map[string]string{}
+	var excluding []string
+	for _, suite := range datastoretest.All(t) {
+		maps.Copy(disclaimed, suite.Disclaimed)
+		excluding = append(excluding, suite.Excluding...)
 	}
+
 	for _, target := range targets.All() {
 		system, _, _ := strings.Cut(target.Name(), "/")
 		about := harness.AboutOf(target)
 		for _, promise := range about.Promises {
-			if promise.Includes(disclaimed[system]) {
+			if promise.Includes(harness.Guarantee(disclaimed[system])) {
 				t.Errorf("%s promises %s, which includes %s", target.Name(), promise, disclaimed[system])
 			}
 		}
 
-		syncsLate := strings.HasPrefix(system, "nats") && !strings.HasSuffix(target.Name(), "/sync-always")
 		rejoinsWithoutState := system == "raft" && about.Bug == ""
-		if excludes := len(about.Exclusions) > 0; excludes != (syncsLate || rejoinsWithoutState) {
+		if excludes := len(about.Exclusions) > 0; excludes != (slices.Contains(excluding, target.Name()) || rejoinsWithoutState) {
 			t.Errorf("%s excludes %v", target.Name(), about.Exclusions)
 		}
 	}

@@ -41,9 +41,6 @@ func TestManualSaysWhatTheProgramDoes(t *testing.T) {
 		text := capsizetest.ReadFile(t, page)
 		now := generated.ReplaceAllStringFunc(text, func(part string) string {
 			name := generated.FindStringSubmatch(part)[1]
-			if name == "declaration" || name == "datastores" {
-				return part
-			}
 			if parts[name] == "" {
 				t.Errorf("%s: there is no list %q", page, name)
 			}
@@ -80,7 +77,7 @@ func TestManualQuotesTheExamples(t *testing.T) {
 func TestTheIndexLeadsToEveryPage(t *testing.T) {
 	for _, page := range manualPages(t) {
 		if filepath.Base(filepath.Dir(page)) == "datastores" {
-			continue // their index, in docs/datastores.md, is generated
+			continue // the tests in targets generate their index, in docs/datastores.md
 		}
 		index := filepath.Join(filepath.Dir(page), "README.md")
 		if page != index && !strings.Contains(capsizetest.ReadFile(t, index), "]("+filepath.Base(page)) {

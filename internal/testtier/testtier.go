@@ -7,6 +7,8 @@
 //
 // The tier depends only on the command, never on what is installed. From the system tier on, a missing prerequisite is a failure.
 //
+// CAPSIZE_TEST_DATASTORES="etcd redis" limits the system tier to the real servers of some datastores. See [Datastore].
+//
 // A child process of package virtualtime does not inherit the variables, so a test that has one must ask for its tier only in the parent.
 package testtier
 
@@ -38,10 +40,15 @@ func isSet(variable string) bool { return os.Getenv(variable) == "1" && !testing
 // System skips the test unless the system tier is running. It returns [Prerequisite] of t, for the helper that checks what the test needs:
 //
 //	nativetest.Need(testtier.System(t), "redis-server")
+//
+// In the directory of a datastore, it is the same as [Datastore].
 func System(t testing.TB) testing.TB {
 	t.Helper()
 	if !IsSystem() {
 		t.Skipf("this test is in the system tier; run it with %s=1 and without -short", systemVariable)
+	}
+	if name := ownDatastore(); name != "" {
+		skipUnlessSelected(t, name)
 	}
 	return Prerequisite(t)
 }
@@ -55,11 +62,12 @@ func Nightly(t testing.TB) testing.TB {
 	return Prerequisite(t)
 }
 
-// Checkout skips the test if it runs from the module cache, which does not have results/gallery. root is the path of the module.
+// Checkout skips the test if it runs from the module cache, which has neither results/gallery nor the data of earlier
+// releases. root is the path of the module.
 func Checkout(t testing.TB, root string) {
 	t.Helper()
 	if _, err := os.Stat(filepath.Join(root, "results", "gallery")); err != nil {
-		t.Skip("this test needs a clone of the repository, because the module does not include results/gallery")
+		t.Skip("this test needs a clone of the repository, because the module does not include the recorded runs")
 	}
 }
 
@@ -69,6 +77,15 @@ func Sweep[T any](sample, full T) T {
 		return full
 	}
 	return sample
+}
+
+// Sample returns the cases of a matrix in the nightly tier, and otherwise every nth of them, beginning with the first.
+func Sample[T any](n int, cases []T) []T {
+	var sample []T
+	for i := 0; i < len(cases); i += n {
+		sample = append(sample, cases[i])
+	}
+	return Sweep(sample, cases)
 }
 
 // Overlap lets at least n parallel tests run at once, unless -parallel is given. Call it from the TestMain of a package whose tests

@@ -113,7 +113,7 @@ func TestAdminCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, command := range spec().AdminCommands() {
+	for _, command := range harness.AboutOf(Targets()[0]).AdminCommands {
 		if _, err := others[0].(harness.Administrable).Administer(ctx, command); err != nil {
 			t.Fatalf("%s: %v", command, err)
 		}

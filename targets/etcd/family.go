@@ -1,10 +1,9 @@
 package etcd
 
 import (
+	"bytes"
 	"cmp"
 	"context"
-	"crypto/tls"
-	"net"
 	"strconv"
 	"strings"
 	"time"
@@ -15,22 +14,40 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+const (
+	guarantees = "https://etcd.io/docs/v3.6/learning/api_guarantees/"
+	lockNotes  = "https://etcd.io/docs/v3.6/learning/why/#notes-on-the-usage-of-lock-and-lease"
 )
 
 func family() *product.Family {
 	return &product.Family{
+		Title: "etcd's protocol",
 		Words: []string{"etcd"},
+		Probe: product.Probe{Rank: product.OverHTTP, Matches: isVersion, IsForClients: isClientPort},
 		About: harness.About{
-			Promises:    promises(),
-			Source:      guarantees + " " + lockNotes,
-			Documented:  map[string]string{"split lock": lockNotes},
-			Recommended: harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: time.Second},
+			// etcd denies that a lease alone is mutually exclusive, and tells users to check revisions as fencing tokens.
+			Promises:      []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.Fencing, harness.Expires, harness.OrderedLog},
+			Source:        guarantees + " " + lockNotes,
+			Documented:    map[string]string{"split lock": lockNotes},
+			KnownBugs:     knownBugs(),
+			LabelMessages: newLabeler,
+			Recommended:   harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: time.Second},
 		},
-		CannotWipe: cannotWipe,
-		Login:      loginOf,
-		Examine:    examine,
+		SharesAdmin: true,
+		CannotWipe:  `an etcd member cannot restart with an empty disk ("has already been bootstrapped")`,
+		Login:       loginOf,
+		Examine:     examine,
 	}
+}
+
+func isVersion(response []byte) bool { return bytes.Contains(response, []byte(`"etcdserver"`)) }
+
+// isClientPort tells the client port from the one for the other members, which reports the version too.
+func isClientPort(_ []byte, send product.Sender) bool {
+	response := send("GET " + probePath + " HTTP/1.1\r\nHost: capsize\r\nConnection: close\r\n\r\n")
+	return bytes.HasPrefix(response, []byte("HTTP/1.")) && !bytes.HasPrefix(response, []byte("HTTP/1.1 200"))
 }
 
 // loginOf knows Bitnami's variable. The official image has none, because authentication is enabled by a request.
@@ -43,7 +60,7 @@ func loginOf(l product.Launch) product.Login {
 
 // examine implements Family.Examine. etcd does not report its directories and timeouts, so they are taken from the launch.
 func examine(ctx context.Context, s product.Server) (product.Facts, error) {
-	client, err := newClient(dialerOf(s), newSession(s.Login.User, s.Login.Password))
+	client, err := newClient(s.Dialer("h2"), newSession(s.Login.User, s.Login.Password))
 	if err != nil {
 		return product.Facts{}, err
 	}
@@ -60,18 +77,6 @@ func examine(ctx context.Context, s product.Server) (product.Facts, error) {
 	status, _ := pb.NewMaintenanceClient(client.etcd.ActiveConnection()).Status(ctx, &pb.StatusRequest{})
 	config := configurationOf(s.Launch)
 	return product.Facts{Name: "etcd", Version: status.GetVersion(), Data: config.directories(), Failover: config.failover()}, nil
-}
-
-func dialerOf(s product.Server) nodes.Dialer {
-	return func(ctx context.Context) (net.Conn, error) {
-		conn, err := s.Dial(ctx, s.Port)
-		if err != nil || s.TLS == nil {
-			return conn, err
-		}
-		config := s.TLS.Clone()
-		config.NextProtos = []string{"h2"}
-		return tls.Client(conn, config), nil
-	}
 }
 
 // configuration has the settings of a member that matter to a test. It is the zero value if they are unknown.

@@ -12,7 +12,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -20,82 +20,34 @@ const (
 	image      = "gcr.io/etcd-development/etcd:v3.6.14"
 	clientPort = 2379
 	peerPort   = "2380"
-	data       = "/data"
+	data       = datastore.Data
 	memory     = 512 << 20
 	askLimit   = 2 * time.Second // for one request to one node
-	guarantees = "https://etcd.io/docs/v3.6/learning/api_guarantees/"
-	lockNotes  = "https://etcd.io/docs/v3.6/learning/why/#notes-on-the-usage-of-lock-and-lease"
 )
-
-const cannotWipe = `an etcd member cannot restart with an empty disk ("has already been bootstrapped")`
 
 // mainPackage is the server's source since version 3.5.
 const mainPackage = "go.etcd.io/etcd/server/v3"
 
-// promises returns those of linearizable reads. etcd denies that a lease alone is mutually exclusive, and tells users to check revisions
-// as fencing tokens.
-func promises() []harness.Guarantee {
-	return []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.Fencing, harness.Expires, harness.OrderedLog}
-}
-
 // Targets returns etcd in its settings.
 func Targets() []harness.Target {
-	splitLocks := map[string]string{"split lock": lockNotes}
+	usual := layout("etcd", "linearizable reads (the default)", nil)
+	usual.About.Weaker = []string{"etcd/serializable"}
 
-	driver := spec()
-	driver.Dial = asShipped
-	local := spec(clientv3.WithSerializable())
-	target := func(title string, spec nodes.Spec, doc harness.About, clients ...string) harness.Target {
-		return containers.Target{Title: title, Spec: spec, Doc: doc, Native: true, Package: mainPackage, Failover: failover, Syntax: syntax(clients...)}
+	serializable := layout("etcd/serializable", "reads from each node's local state", dialSerializable)
+	serializable.Syntax = syntax("client.Get(ctx, key, clientv3.WithSerializable())")
+	serializable.About.Promises = []harness.Guarantee{
+		harness.LinearizableWrites, harness.Serializable, harness.Durable, harness.DefiniteErrors, harness.OrderedLog,
 	}
-	return []harness.Target{
-		target("etcd", spec(), harness.About{
-			Summary:     "linearizable reads (the default)",
-			Weaker:      []string{"etcd/serializable"},
-			Promises:    promises(),
-			Source:      guarantees + " " + lockNotes,
-			Documented:  splitLocks,
-			Settings:    settings(),
-			Overrides:   presets,
-			KnownBugs:   knownBugs(),
-			Client:      (*Client)(nil),
-			Quorum:      true,
-			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
-
-			LabelMessages: newLabeler,
-		}),
-		target("etcd/serializable", local, harness.About{
-			Summary:    "reads from each node's local state",
-			Promises:   []harness.Guarantee{harness.LinearizableWrites, harness.Serializable, harness.Durable, harness.DefiniteErrors, harness.OrderedLog},
-			Source:     guarantees,
-			Documented: map[string]string{"stale read": guarantees, "split lock": lockNotes},
-			Settings:   settings(),
-			Overrides:  presets,
-			KnownBugs:  knownBugs(),
-			Client:     (*Client)(nil),
-			Quorum:     true,
-			Recommended: harness.Recommendation{
-				Workload: "register", Nemesis: "partition:leader",
-				Duration: longCut, Interval: longInterval, OpTimeout: writeTimeout,
-			},
-
-			LabelMessages: newLabeler,
-		}, "client.Get(ctx, key, clientv3.WithSerializable())"),
-		target("etcd/driver", driver, harness.About{
-			Summary:     "clientv3 defaults: all nodes, retries",
-			Promises:    promises(),
-			Source:      guarantees + " " + lockNotes,
-			Documented:  splitLocks,
-			Settings:    settings(),
-			Overrides:   presets,
-			KnownBugs:   knownBugs(),
-			Client:      (*Client)(nil),
-			Quorum:      true,
-			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", OpTimeout: time.Second},
-
-			LabelMessages: newLabeler,
-		}),
+	serializable.About.Source = guarantees
+	serializable.About.Documented = map[string]string{"stale read": guarantees, "split lock": lockNotes}
+	serializable.About.Recommended = harness.Recommendation{
+		Workload: "register", Nemesis: "partition:leader", Duration: longCut, Interval: longInterval, OpTimeout: writeTimeout,
 	}
+
+	driver := layout("etcd/driver", "clientv3 defaults: all nodes, retries", asShipped)
+	driver.About.Recommended.OpTimeout = time.Second
+
+	return datastore.Targets(Protocol(), usual, serializable, driver)
 }
 
 // After a cut, the other nodes need one to two seconds to elect a leader. The cut lasts longer, so that the old
@@ -106,30 +58,30 @@ const (
 	writeTimeout = 500 * time.Millisecond
 )
 
-// spec describes a node. The options apply to the clients' reads.
-func spec(reads ...clientv3.OpOption) nodes.Spec {
-	s := new(server)
-	return nodes.Spec{
-		Image:       image,
-		Processes:   processes,
-		CheckOption: checkOption,
-		Ports:       []int{clientPort},
-		Data:        data,
-		Memory:      memory,
-		CannotWipe:  cannotWipe + "; use the leave fault to remove the member and add it again",
-		Ready:       s.ready,
-		Leader:      s.leader,
-		Current:     s.current,
-		Version:     s.version,
-		Clock:       clock,
-		Remove:      remove,
-		Add:         add,
-		Listed:      listed,
-		Admin:       s.adminCommands(),
-		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
-			return s.client(n, reads...)
+// layout describes a cluster whose clients come from dial, or from the protocol if that is nil.
+func layout(name, summary string, dial func(context.Context, *nodes.Node) (harness.Client, error)) datastore.Layout {
+	return datastore.Layout{
+		Name: name, Image: image, Memory: memory, Processes: processes, CheckOption: checkOption,
+		Native: true, Package: mainPackage, Failover: failover, Syntax: syntax(),
+		About: harness.About{
+			Summary: summary, Settings: settings(), Overrides: presets, Quorum: true,
+			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
+		},
+		Adjust: func(spec *nodes.Spec) {
+			spec.Current = new(server).current // no other application writes, so the revisions must be equal
+			spec.Remove = remove
+			spec.Add = add
+			spec.Listed = listed
+			spec.CannotWipe += "; use the leave fault to remove the member and add it again"
+			if dial != nil {
+				spec.Dial = dial
+			}
 		},
 	}
+}
+
+func dialSerializable(_ context.Context, n *nodes.Node) (harness.Client, error) {
+	return new(server).client(n, clientv3.WithSerializable())
 }
 
 // port returns a dialer for the node's client port.

@@ -32,13 +32,18 @@ const tidbFailover = 20 * time.Second
 
 func family() *product.Family {
 	return &product.Family{
+		Title: "MySQL's protocol",
 		Words: []string{"mysql", "mysqld", "mariadb", "mariadbd", "galera", "percona", "tidb"},
+		Probe: product.Probe{Rank: product.Greeting, Matches: isGreeting, Finish: finishHandshake},
+		// These are Galera's. A connection to port 4444 aborts a state transfer.
+		PeerPorts: []int{4444, 4567, 4568},
 		About: harness.About{
 			// At the default level, REPEATABLE READ, the writes of InnoDB and of TiDB's pessimistic transactions act on the latest rows
 			// instead of the snapshot. So updates can be lost, and no more than read committed is certain.
 			Promises:       []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
 			Source:         strings.Join([]string{innodbACID, innodbLevels, limitations, reference, tidbIsolation}, " "),
 			ManualRecovery: bootstrap,
+			KnownBugs:      knownBugs(),
 			Recommended:    harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: 2 * time.Second},
 		},
 		CannotWipe: "with an empty disk, a primary would create a new database, and Galera's first node a second cluster",

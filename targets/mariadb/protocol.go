@@ -31,7 +31,8 @@ func protocolSpec(a nodes.Access) nodes.Spec {
 	return nodes.Spec{
 		Routed: s.Port, Form: servers.Form, Current: servers.Current, Leader: servers.Leader, LeaderOptional: true,
 		GaveUpJoining: gaveUpJoining.MatchString, Harmless: harmless, Clock: s.withoutDatabase().clock, Version: s.version,
-		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return s.routedClient(n), nil },
+		Admin: s.adminCommands(toPrimary),
+		Dial:  func(_ context.Context, n *nodes.Node) (harness.Client, error) { return s.routedClient(n), nil },
 		Ready: func(ctx context.Context, n *nodes.Node) error {
 			if err := s.syncedIfGalera(ctx, n); err != nil {
 				return err

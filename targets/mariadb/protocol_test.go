@@ -43,7 +43,7 @@ exec mariadbd --no-defaults --datadir=/tmp/db --socket=/tmp/socket --port=3307 -
 func TestProtocolOnAForeignCluster(t *testing.T) {
 	access := nodes.Access{Port: 3307, User: "app", Password: "secret"}
 	foreign := Protocol().Spec(access)
-	foreign.Image = spec(0).Image
+	foreign.Image = image
 	foreign.Ports = []int{access.Port}
 	foreign.Data = "/data"
 	foreign.TLS = &tls.Config{InsecureSkipVerify: true}

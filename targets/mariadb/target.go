@@ -21,9 +21,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
+	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
 
 const port = 3306
@@ -37,28 +37,43 @@ const (
 	bootstrap   = "https://mariadb.com/docs/galera-cluster/high-availability/resetting-the-quorum-cluster-bootstrap"
 )
 
+const image = "mariadb:11.8.8"
+
 // Targets returns MariaDB in its settings.
 func Targets() []harness.Target {
-	target := func(title, summary string, syncWait int, ladder ...string) harness.Target {
-		documented := map[string]string{"lost update": limitations}
-		if syncWait == 0 {
-			documented["stale read"] = limitations
-		}
-		return containers.Target{Title: title, Spec: spec(syncWait), Virtual: true, Failover: failover, Syntax: syntax, Doc: harness.About{
-			Summary: summary, Promises: []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
-			Source: limitations + " " + reference, Documented: documented, ManualRecovery: bootstrap, Ladder: ladder,
-			Client: (*sqlclient.Client)(nil), Settings: settings, Overrides: slices.Concat(serverPresets(syncWait), galeraPresets),
-			Startup: 22 * time.Second, KnownBugs: knownBugs(),
+	local := layout("mariadb", "Galera; reads from local state", 0)
+	local.About.Ladder = []string{"mariadb/sync-wait"}
+	local.About.Documented["stale read"] = limitations
+	return datastore.Targets(Protocol(), local, layout("mariadb/sync-wait", "Galera; wsrep_sync_wait=7", 7))
+}
+
+func layout(name, summary string, syncWait int) datastore.Layout {
+	return datastore.Layout{
+		Name: name, Image: image, Nodes: 3, Login: product.Login{User: own.User, Database: own.Database},
+		Processes:   func(m nodes.Member) []nodes.Process { return processes(m, syncWait) },
+		CheckOption: checkOption, Virtual: true, Failover: failover, Syntax: syntax, Adjust: asPeers,
+		About: harness.About{
+			Summary: summary, Source: limitations + " " + reference, Documented: map[string]string{"lost update": limitations},
+			Settings: settings, Overrides: slices.Concat(serverPresets(syncWait), galeraPresets), Startup: 22 * time.Second,
 			Recommended: harness.Recommendation{
 				Workload: "list-append", Nemesis: "partition:one", Rate: 200, OpTimeout: time.Second,
 				Duration: 10 * time.Second, Interval: 20 * time.Second, TimeLimit: 40 * time.Second,
 			},
-		}}
+		},
 	}
-	return []harness.Target{
-		target("mariadb", "Galera; reads from local state", 0, "mariadb/sync-wait"),
-		target("mariadb/sync-wait", "Galera; wsrep_sync_wait=7", 7),
-	}
+}
+
+// asPeers removes the search for a primary, because every node accepts writes. Each node must be a synced member of Galera, which also
+// means that it has caught up.
+func asPeers(spec *nodes.Spec) {
+	spec.Routed = 0
+	spec.Leader = nil
+	spec.Current = nil
+	spec.Form = form
+	spec.Ready = own.synced
+	spec.Dial = func(_ context.Context, n *nodes.Node) (harness.Client, error) { return own.localClient(n), nil }
+	spec.Admin = own.adminCommands(own.ownPort)
+	spec.CannotWipe = "with an empty disk, the first node would bootstrap a second Galera cluster"
 }
 
 // install creates the system tables of a node.
@@ -113,33 +128,22 @@ var harmless = []string{"TCP_INFO", "O_TMPFILE", "io_setup"}
 
 const provider = "/usr/lib/galera/libgalera_smm.so"
 
-func spec(syncWait int) nodes.Spec {
-	return nodes.Spec{
-		Image: "mariadb:11.8.8", Ports: []int{port}, Data: "/data", Nodes: 3,
-		CannotWipe: "with an empty disk, the first node would bootstrap a second Galera cluster",
-		Processes: func(m nodes.Member) []nodes.Process {
-			part := "joiner"
-			if m.Name == m.Names[0] {
-				part = "founder"
-			}
-			initialize := []string{"sh", "-c", installMember(m)}
-			return []nodes.Process{{Name: "mariadb", Runs: []string{"mariadbd"}, Initialize: initialize, Command: slices.Concat([]string{
-				"sh", "-c", start, part, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",
-				"--skip-grant-tables", "--skip-name-resolve",
-				"--wsrep-on", "--wsrep-provider=" + provider,
-				"--wsrep-cluster-address=gcomm://" + strings.Join(m.Names, ","),
-				"--wsrep-node-name=" + m.Name, "--wsrep-node-address=" + m.Name,
-			}, flags(serverPresets(syncWait)), arguments(m))}}
-		},
-		Harmless: harmless,
-		Form:     form, Ready: own.synced, CheckOption: checkOption, Admin: adminCommands, GaveUpJoining: gaveUpJoining.MatchString,
-		Dial:  func(_ context.Context, n *nodes.Node) (harness.Client, error) { return own.localClient(n), nil },
-		Clock: own.clock,
-		Version: func(ctx context.Context, n *nodes.Node) (name, number string, err error) {
-			number, err = own.ask(ctx, n, "SELECT SUBSTRING_INDEX(VERSION(), '-', 1)")
-			return "mariadb", number, err
-		},
+func processes(m nodes.Member, syncWait int) []nodes.Process {
+	part := "joiner"
+	if m.Name == m.Names[0] {
+		part = "founder"
 	}
+	command := []string{
+		"sh", "-c", start, part, "--no-defaults", "--user=mysql", "--datadir=/data/db", "--socket=/tmp/mariadb.sock",
+		"--skip-grant-tables", "--skip-name-resolve",
+		"--wsrep-on", "--wsrep-provider=" + provider,
+		"--wsrep-cluster-address=gcomm://" + strings.Join(m.Names, ","),
+		"--wsrep-node-name=" + m.Name, "--wsrep-node-address=" + m.Name,
+	}
+	return []nodes.Process{{
+		Name: "mariadb", Runs: []string{"mariadbd"}, Initialize: []string{"sh", "-c", installMember(m)},
+		Command: slices.Concat(command, flags(serverPresets(syncWait)), arguments(m)),
+	}}
 }
 
 func form(ctx context.Context, c *nodes.Cluster) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -15,22 +16,28 @@ import (
 // operator is the name and the password of the user of the system account, which alone may manage servers.
 const operator = "operator"
 
-// adminCommands returns the operator's commands. No request makes a replica compact its Raft log, but an orderly stop does.
-func adminCommands() []nodes.AdminCommand {
+// adminCommands returns the commands of an ordinary user. No request makes a replica compact its Raft log, but an orderly stop does.
+func (d *deployment) adminCommands() []nodes.AdminCommand {
 	return []nodes.AdminCommand{
 		{
 			Name: "transfer-leadership", Doc: "make the node the stream's leader, or make it step down if it is",
-			Run: transferLeadership, NeedsPeers: true,
+			Run: d.transferLeadership, NeedsPeers: true,
 		},
-		{
-			Name: "transfer-meta-leadership", Doc: "transfer the leadership of the metadata, which the new leader snapshots",
-			Run: transferMetaLeadership, NeedsPeers: true,
-		},
-		{Name: "backup", Doc: "download a snapshot of the stream's files", Run: backup},
-		{Name: "churn", Doc: "create, use, scale, mirror and delete other streams, as other applications do", Run: churn},
-		{Name: "inspect", Doc: "list the node's connections, streams and consumers, as monitoring does", Run: inspect},
-		{Name: "reload", Doc: "make the node read its configuration again", Run: reload},
+		{Name: "backup", Doc: "download a snapshot of the stream's files", Run: d.backup},
+		{Name: "churn", Doc: "create, use, scale, mirror and delete other streams, as other applications do", Run: d.churn},
 	}
+}
+
+// withOperatorCommands adds the commands that need the system account or the monitoring port. A seed chooses a command by its position.
+func withOperatorCommands(commands []nodes.AdminCommand) []nodes.AdminCommand {
+	commands = slices.Insert(commands, 1, nodes.AdminCommand{
+		Name: "transfer-meta-leadership", Doc: "transfer the leadership of the metadata, which the new leader snapshots",
+		Run: transferMetaLeadership, NeedsPeers: true,
+	})
+	return append(commands,
+		nodes.AdminCommand{Name: "inspect", Doc: "list the node's connections, streams and consumers, as monitoring does", Run: inspect},
+		nodes.AdminCommand{Name: "reload", Doc: "make the node read its configuration again", Run: reload},
+	)
 }
 
 // asUser makes requests over a new connection to a node, in the account that has the stream.
@@ -50,8 +57,8 @@ func with(ctx context.Context, limit time.Duration, c *Client, do func(context.C
 	return do(ctx, c)
 }
 
-func transferLeadership(ctx context.Context, n *nodes.Node) (did string, err error) {
-	err = asUser(ctx, n, func(ctx context.Context, c *Client) (err error) {
+func (d *deployment) transferLeadership(ctx context.Context, n *nodes.Node) (did string, err error) {
+	err = with(ctx, askLimit, d.client(n), func(ctx context.Context, c *Client) (err error) {
 		did, err = c.stepDown(ctx, "STREAM.LEADER.STEPDOWN."+stream, "stream leader")
 		return err
 	})
@@ -88,8 +95,8 @@ func (c *Client) stepDown(ctx context.Context, api, role string) (did string, er
 }
 
 // backup downloads a snapshot of the stream and discards it, as "nats stream backup" would.
-func backup(ctx context.Context, n *nodes.Node) (did string, err error) {
-	err = asUser(ctx, n, func(ctx context.Context, c *Client) error {
+func (d *deployment) backup(ctx context.Context, n *nodes.Node) (did string, err error) {
+	err = with(ctx, askLimit, d.client(n), func(ctx context.Context, c *Client) error {
 		size, err := c.download(ctx)
 		if err == nil {
 			did = fmt.Sprintf("downloaded a backup of %d bytes", size)

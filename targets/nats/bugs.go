@@ -1,10 +1,35 @@
 package nats
 
-import "github.com/capsize-dev/capsize/harness"
+import (
+	"slices"
 
-// knownBugs returns the bugs of a setting that docs/evidence describes.
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// knownBugs returns the bugs that docs/evidence describes, in any setting.
+func knownBugs() []harness.KnownBug {
+	return slices.Concat(commonBugs(), bucketBugs(), []harness.KnownBug{consumerBug(), expiryBug(), syncBug()})
+}
+
+// knownBugs returns the bugs that a setting can show.
 func (s setting) knownBugs() []harness.KnownBug {
-	bugs := []harness.KnownBug{{
+	bugs := commonBugs()
+	if s.queues {
+		bugs = append(bugs, consumerBug())
+	} else {
+		bugs = append(bugs, bucketBugs()...)
+	}
+	if s.ttl > 0 {
+		bugs = append(bugs, expiryBug())
+	}
+	if s.sync {
+		bugs = append(bugs, syncBug())
+	}
+	return bugs
+}
+
+func commonBugs() []harness.KnownBug {
+	return []harness.KnownBug{{
 		Title: "NATS deletes a stream after its nodes have crashed", Page: "docs/evidence/nats.md#a-known-bug-nats-21022-loses-a-stream-after-a-crash",
 		Versions: []string{"2.10.17", "2.10.22"}, FixedIn: "2.10.23", Guarantee: harness.Recovers,
 		Conditions: "the nodes restart soon after the stream was created",
@@ -27,38 +52,37 @@ func (s setting) knownBugs() []harness.KnownBug {
 		Conditions: "the leader's connections are reset and refused under load",
 		Realism:    harness.WithRealProcesses, Caveat: "2.15.4 only in simulation",
 	}}
+}
 
-	if s.queues {
-		bugs = append(bugs, harness.KnownBug{
-			Title: "A NATS consumer diverges after a wipe", Page: "docs/evidence/nats-wipe.md",
-			Versions: []string{"2.15.4"}, Guarantee: harness.StaysUp,
-			Conditions: "one node is partitioned while another restarts with an empty disk",
-			Realism:    harness.InSimulation, Caveat: "real processes lack the assertion, and repeat deliveries",
-			Signature: harness.Signature{
-				Anomalies: []string{"crash", "failure in a log"}, Faults: []string{"wipe"}, Log: "Truncate to earlier entry would lose commits",
-			},
-		})
-	} else {
-		bugs = append(bugs, bucketBugs()...)
+func consumerBug() harness.KnownBug {
+	return harness.KnownBug{
+		Title: "A NATS consumer diverges after a wipe", Page: "docs/evidence/nats-wipe.md",
+		Versions: []string{"2.15.4"}, Guarantee: harness.StaysUp,
+		Conditions: "one node is partitioned while another restarts with an empty disk",
+		Realism:    harness.InSimulation, Caveat: "real processes lack the assertion, and repeat deliveries",
+		Signature: harness.Signature{
+			Anomalies: []string{"crash", "failure in a log"}, Faults: []string{"wipe"}, Log: "Truncate to earlier entry would lose commits",
+		},
 	}
-	if s.ttl > 0 {
-		bugs = append(bugs, harness.KnownBug{
-			Title: "NATS loses writes under clock skew", Page: "docs/evidence/nats.md",
-			Versions: []string{"2.14.5"}, Guarantee: harness.Durable,
-			Conditions: "a follower restarts with its clock ahead by more than the time to live, and is elected",
-			Realism:    harness.WithRealProcesses,
-			Signature:  harness.Signature{Anomalies: []string{harness.LostWrite}, Faults: []string{"clock"}, Log: "Restored 0 messages for stream"},
-		})
+}
+
+func expiryBug() harness.KnownBug {
+	return harness.KnownBug{
+		Title: "NATS loses writes under clock skew", Page: "docs/evidence/nats.md",
+		Versions: []string{"2.14.5"}, Guarantee: harness.Durable,
+		Conditions: "a follower restarts with its clock ahead by more than the time to live, and is elected",
+		Realism:    harness.WithRealProcesses,
+		Signature:  harness.Signature{Anomalies: []string{harness.LostWrite}, Faults: []string{"clock"}, Log: "Restored 0 messages for stream"},
 	}
-	if s.sync {
-		bugs = append(bugs, harness.KnownBug{
-			Title: "NATS loses its Raft log", Page: "docs/evidence/nats-directory-fsync.md",
-			Versions: []string{"2.14.5"}, FixedIn: "2.15.4", Guarantee: harness.Durable,
-			Conditions: "a power loss after the whole log was compacted",
-			Realism:    harness.InSimulation, Caveat: "not in 4 runs with real processes",
-		})
+}
+
+func syncBug() harness.KnownBug {
+	return harness.KnownBug{
+		Title: "NATS loses its Raft log", Page: "docs/evidence/nats-directory-fsync.md",
+		Versions: []string{"2.14.5"}, FixedIn: "2.15.4", Guarantee: harness.Durable,
+		Conditions: "a power loss after the whole log was compacted",
+		Realism:    harness.InSimulation, Caveat: "not in 4 runs with real processes",
 	}
-	return bugs
 }
 
 // bucketBugs returns the bugs that need conditional writes or reads of keys.

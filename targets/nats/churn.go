@@ -18,7 +18,7 @@ const churnLimit = 5 * askLimit
 
 // churn does what the other applications of a cluster do. Their streams share the metadata, the routes and the disks with the stream under
 // test. No checker sees their messages, so only a crash, a failed assertion or harm to that stream is a finding.
-func churn(ctx context.Context, n *nodes.Node) (did string, err error) {
+func (d *deployment) churn(ctx context.Context, n *nodes.Node) (did string, err error) {
 	applications := []scratch{
 		{
 			stream: jetstream.StreamConfig{Name: "SCRATCH-FILE", MaxAge: time.Second, AllowDirect: true},
@@ -31,7 +31,7 @@ func churn(ctx context.Context, n *nodes.Node) (did string, err error) {
 	}
 
 	return "", harness.AtOnce(len(applications), func(i int) error {
-		return with(ctx, churnLimit, &Client{dial: n.Port(clientPort)}, func(ctx context.Context, c *Client) (err error) {
+		return with(ctx, churnLimit, d.client(n), func(ctx context.Context, c *Client) (err error) {
 			s := applications[i]
 			s.replicas = replicas(n.Member())
 			if s.js, err = c.jetStream(ctx); err != nil {

@@ -73,7 +73,7 @@ func TestAdminCommands(t *testing.T) {
 	containerstest.Eventually(t, func(ctx context.Context) error { _, err := c.Write(ctx, "k", 1); return err })
 
 	// The transfers come last, because commands fail during an election. Every command needs the metadata leader.
-	commands := adminCommands()
+	commands := Targets()[0].(containers.Target).Spec.Admin
 	transfers, others := commands[:2], commands[2:]
 	ctx := containerstest.Within(t, time.Minute)
 	for _, command := range slices.Concat(others, transfers) {

@@ -1,6 +1,7 @@
 package nats
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -18,19 +19,36 @@ import (
 
 func family() *product.Family {
 	return &product.Family{
+		Title: "the NATS protocol",
 		Words: []string{"nats"},
+		Probe: product.Probe{Rank: product.Greeting, Matches: isInfo, IsForClients: isInfoForClients},
 		About: harness.About{
 			// These hold for every workload. Linearizable writes and monotonic reads hold for a bucket, but not for a queue, whose
 			// messages may be delivered again. No configuration gives definite errors: see refusals.
-			Promises:    []harness.Guarantee{harness.Durable, harness.OneOrder, harness.Gapless, harness.InOrder, harness.Fencing},
-			Source:      sources + " " + overview + "/consumers",
-			Documented:  map[string]string{"stale read": overview, "missed own write": overview},
-			Failover:    longCut,
-			Recommended: harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: writeTimeout},
+			Promises:      []harness.Guarantee{harness.Durable, harness.OneOrder, harness.Gapless, harness.InOrder, harness.Fencing},
+			Source:        sources + " " + overview + "/consumers",
+			Documented:    map[string]string{"stale read": overview, "missed own write": overview},
+			KnownBugs:     knownBugs(),
+			LabelMessages: newLabeler,
+			Failover:      longCut,
+			Recommended:   harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: writeTimeout},
 		},
 		Login:   login,
 		Examine: examine,
 	}
+}
+
+func isInfo(greeting []byte) bool { return bytes.HasPrefix(greeting, []byte("INFO {")) }
+
+// isInfoForClients tells the INFO of the client port from those for routes and gateways, which assign no ID, and for leaf nodes.
+func isInfoForClients(greeting []byte, _ product.Sender) bool {
+	var info struct {
+		ClientID uint64   `json:"client_id"`
+		LeafURLs []string `json:"leafnode_urls"`
+	}
+	document := bytes.TrimPrefix(greeting, []byte("INFO "))
+	err := json.NewDecoder(bytes.NewReader(document)).Decode(&info)
+	return err == nil && info.ClientID != 0 && len(info.LeafURLs) == 0
 }
 
 // login returns the login of a server. The official image has no variables, so those of Bitnami's image come first.

@@ -21,6 +21,7 @@ func Protocol() nodes.Protocol {
 		d := &deployment{access: a, identities: map[string]identity{}}
 		return nodes.Spec{
 			Form: d.form, Ready: d.ready, Leader: d.leader, LeaderOptional: true, Current: d.current, Dial: d.dial, Version: d.version,
+			Admin: d.adminCommands(),
 		}
 	}}
 }

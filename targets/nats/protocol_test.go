@@ -23,7 +23,7 @@ import (
 func securedServers(count int, access nodes.Access, config string) securedtest.Servers {
 	access.Port = 4333
 	return securedtest.Servers{
-		Protocol: Protocol(), Access: access, Image: setting{}.spec().Image, Nodes: count,
+		Protocol: Protocol(), Access: access, Image: image, Nodes: count,
 		Process: func(m nodes.Member) nodes.Process {
 			text := fmt.Sprintf("port: 4333\nserver_name: js-%s\ntls {cert_file: %q, key_file: %[2]q, handshake_first: %t}\n%s",
 				m.Name, securedtest.PEMFile, m.Name == "n2", config)

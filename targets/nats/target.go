@@ -5,15 +5,16 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 const (
+	image       = "nats:2.14.5"
 	mainPackage = "github.com/nats-io/nats-server/v2"
 	clientPort  = 4222
 	monitorPort = 8222
-	data        = "/data"
+	data        = datastore.Data
 	configFile  = data + "/nats.conf"
 	memory      = 512 << 20
 	maxReplicas = 5               // the maximum of JetStream
@@ -54,34 +55,34 @@ func Targets() []harness.Target {
 			Duration: longCut, Interval: longInterval, TimeLimit: longRun, OpTimeout: writeTimeout,
 		}
 	}
-	bucket := setting{}.target("nats-kv", "reads from the stream leader", partition("register", 0))
-	bucket.Doc.Ladder = []string{"nats-kv/sync-always"}
-	direct := setting{direct: true}.target("nats-kv/direct-get", "reads from any replica (the default)", partition("register", 0))
-	direct.Doc.KnownViolations = map[harness.Guarantee]string{
+	bucket := setting{}.layout("nats-kv", "reads from the stream leader", partition("register", 0))
+	bucket.About.Ladder = []string{"nats-kv/sync-always"}
+	direct := setting{direct: true}.layout("nats-kv/direct-get", "reads from any replica (the default)", partition("register", 0))
+	direct.About.KnownViolations = map[harness.Guarantee]string{
 		harness.MonotonicReads: "returned non-monotonic reads in version 2.14.5 (results/gallery/nats-kv-direct-get)",
 	}
-	stream := setting{queues: true}.target("nats-stream", "queues and logs in a stream", partition("unordered-queue", 100))
-	stream.Doc.Ladder = []string{"nats-stream/sync-always"}
-	expiring := setting{ttl: 10 * time.Minute}.target("nats-kv/ttl", "keys expire after ten minutes", harness.Recommendation{
+	stream := setting{queues: true}.layout("nats-stream", "queues and logs in a stream", partition("unordered-queue", 100))
+	stream.About.Ladder = []string{"nats-stream/sync-always"}
+	expiring := setting{ttl: 10 * time.Minute}.layout("nats-kv/ttl", "keys expire after ten minutes", harness.Recommendation{
 		Workload: "register-once", Nemesis: "clock:one:+1h + kill:majority", Rate: 200, OpTimeout: writeTimeout,
 		Duration: 3 * time.Second, Interval: longCut, TimeLimit: longRun,
 	})
 
-	return []harness.Target{
+	return datastore.Targets(Protocol(),
 		bucket,
 		direct,
-		setting{sync: true}.target("nats-kv/sync-always", "fsync before each acknowledgement", harness.Recommendation{
+		setting{sync: true}.layout("nats-kv/sync-always", "fsync before each acknowledgement", harness.Recommendation{
 			Workload: "set", Nemesis: "kill:all", Duration: time.Second, Interval: longInterval, TimeLimit: longRun,
 		}),
 		expiring,
-		setting{history: maxHistory}.target("nats-kv/history", "keeps old revisions, for watches", partition("watch", 200)),
+		setting{history: maxHistory}.layout("nats-kv/history", "keeps old revisions, for watches", partition("watch", 200)),
 		stream,
-		setting{queues: true, sync: true}.target("nats-stream/sync-always", "fsync before each acknowledgement", partition("log", 200)),
-		setting{queues: true, work: true}.target("nats-stream/work-queue", "removes acknowledged messages", partition("unordered-queue", 100)),
-	}
+		setting{queues: true, sync: true}.layout("nats-stream/sync-always", "fsync before each acknowledgement", partition("log", 200)),
+		setting{queues: true, work: true}.layout("nats-stream/work-queue", "removes acknowledged messages", partition("unordered-queue", 100)),
+	)
 }
 
-func (s setting) target(title, summary string, plan harness.Recommendation) containers.Target {
+func (s setting) layout(name, summary string, plan harness.Recommendation) datastore.Layout {
 	about := harness.About{
 		Summary:     summary,
 		Promises:    []harness.Guarantee{harness.LinearizableWrites, harness.MonotonicReads, harness.Durable, harness.DefiniteErrors, harness.Fencing},
@@ -91,7 +92,6 @@ func (s setting) target(title, summary string, plan harness.Recommendation) cont
 		Client:      s.wrap(nil),
 		Startup:     3 * time.Second,
 		Recommended: plan,
-		Failover:    longCut,
 		Quorum:      true,
 		NoRetention: true,
 		Settings:    s.settings(),
@@ -99,7 +99,6 @@ func (s setting) target(title, summary string, plan harness.Recommendation) cont
 		KnownBugs:   s.knownBugs(),
 
 		SurvivesDiskLoss: nodeLoss,
-		LabelMessages:    newLabeler,
 	}
 	switch {
 	case s.work:
@@ -113,7 +112,10 @@ func (s setting) target(title, summary string, plan harness.Recommendation) cont
 	case s.history > 1:
 		about.Promises = append(about.Promises, harness.OrderedLog)
 	}
-	return containers.Target{Title: title, Spec: s.spec(), Native: true, Package: mainPackage, Doc: about, Syntax: syntax}
+	return datastore.Layout{
+		Name: name, About: about, Image: image, Nodes: 3, Memory: memory, OtherPorts: []int{monitorPort},
+		Processes: s.processes, CheckOption: checkOption, Native: true, Package: mainPackage, Syntax: syntax, Adjust: s.adjust,
+	}
 }
 
 // exclusions returns the faults that may lose acknowledged writes in this setting.
@@ -133,29 +135,21 @@ const (
 	writeTimeout = time.Second
 )
 
-func (s setting) spec() nodes.Spec {
-	return nodes.Spec{
-		Image:       "nats:2.14.5",
-		Processes:   s.processes,
-		Ports:       []int{clientPort, monitorPort},
-		Data:        data,
-		Nodes:       3,
-		Memory:      memory,
-		Form:        s.form,
-		Ready:       s.ready,
-		Leader:      leader,
-		Current:     current,
-		Version:     version,
-		Clock:       clock,
-		Remove:      remove,
-		Add:         add,
-		Listed:      listed,
-		Admin:       adminCommands(),
-		CheckOption: checkOption,
-		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
-			return s.wrap(s.client(n)), nil
-		},
-	}
+// adjust uses the monitoring port and the system account, which a user's servers may lack. The monitoring port shows each server's own
+// state, whereas a client sees only that of the stream's leader.
+func (s setting) adjust(spec *nodes.Spec) {
+	spec.Form = s.form
+	spec.Ready = s.ready
+	spec.Leader = leader
+	spec.Current = current
+	spec.Version = version
+	spec.Clock = clock
+	spec.Dial = func(_ context.Context, n *nodes.Node) (harness.Client, error) { return s.wrap(s.client(n)), nil }
+
+	spec.Remove = remove
+	spec.Add = add
+	spec.Listed = listed
+	spec.Admin = withOperatorCommands(spec.Admin)
 }
 
 func (s setting) client(n *nodes.Node) *Client {

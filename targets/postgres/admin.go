@@ -12,17 +12,17 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// adminCommands returns the commands of every setting.
+// adminCommands returns the commands that need only a connection to the database.
 func (s server) adminCommands() []nodes.AdminCommand {
 	onPrimary := func(statement string) func(context.Context, *nodes.Node) (string, error) {
 		return func(ctx context.Context, n *nodes.Node) (string, error) {
-			return "ran " + statement + " on the primary", s.execute(ctx, n.DialLeader, statement)
+			return "ran " + statement + " on the primary", s.execute(ctx, n, n.DialLeader, statement)
 		}
 	}
 	return []nodes.AdminCommand{
 		{Name: "checkpoint", Doc: "run CHECKPOINT; on a standby, that forces a restartpoint",
 			Run: func(ctx context.Context, n *nodes.Node) (string, error) {
-				return "ran CHECKPOINT", s.execute(ctx, n.Port(s.Port), "CHECKPOINT")
+				return "ran CHECKPOINT", s.execute(ctx, n, n.Port(s.Port), "CHECKPOINT")
 			}},
 		{Name: "vacuum", Doc: "remove dead rows and freeze the others, on the primary", Run: onPrimary("VACUUM FREEZE")},
 		{Name: "vacuum-full", Doc: "rewrite every table and index, on the primary", Run: onPrimary("VACUUM FULL")},
@@ -30,8 +30,8 @@ func (s server) adminCommands() []nodes.AdminCommand {
 }
 
 // execute runs a statement on a new connection.
-func (s server) execute(ctx context.Context, dial nodes.Dialer, statement string) error {
-	c, err := connect(ctx, dial, s.Access, nil)
+func (s server) execute(ctx context.Context, n *nodes.Node, dial nodes.Dialer, statement string) error {
+	c, err := connect(ctx, dial, s.Access, n.TLS())
 	if err != nil {
 		return harness.NotApplied(err)
 	}

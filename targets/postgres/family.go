@@ -34,9 +34,12 @@ const (
 
 func family() *product.Family {
 	return &product.Family{
+		Title: "PostgreSQL's protocol",
 		Words: []string{
 			"postgres", "postgresql", "postgis", "timescaledb", "patroni", "spilo", "cockroach", "cockroachdb", "yugabyte", "yugabyted",
 		},
+		// CockroachDB serves gRPC on the same port.
+		Probe: product.Probe{Rank: product.BesideGRPC, Request: sslRequest, Matches: isSSLResponse},
 		About: harness.About{
 			// Linearizability is not among them, because a primary that has been replaced serves reads until it notices.
 			Promises:    []harness.Guarantee{harness.Serializable, harness.Durable, harness.DefiniteErrors},
@@ -48,6 +51,11 @@ func family() *product.Family {
 		Examine:    examine,
 	}
 }
+
+// sslRequest asks whether the server supports TLS, to which it responds with one byte.
+const sslRequest = "\x00\x00\x00\x08\x04\xd2\x16\x2f"
+
+func isSSLResponse(reply []byte) bool { return string(reply) == "S" || string(reply) == "N" }
 
 func examine(ctx context.Context, s product.Server) (product.Facts, error) {
 	access := withDefaults(nodes.Access{User: s.Login.User, Password: s.Login.Password, Database: s.Login.Database})

@@ -13,8 +13,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/etcd"
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
@@ -37,32 +37,53 @@ func failover(options harness.Options) time.Duration {
 	return max(seconds("ttl"), minTTL) + seconds("retry_timeout") + 2*seconds("loop_wait") + margin
 }
 
-// withPatroni returns the targets in which Patroni promotes a standby.
-func withPatroni() []harness.Target {
-	target := func(title, summary string, synchronous bool, promises ...harness.Guarantee) containers.Target {
-		doc := about(summary, replicationModes, harness.Recommendation{
-			Nemesis: "partition:leader", Duration: failover(nil) * 10 / 7, Interval: 70 * time.Second, TimeLimit: 70 * time.Second,
-		}, promises...)
-		doc.Overrides = own.overrides(patroniPresets(synchronous))
-		doc.Startup = 15 * time.Second
-		if synchronous {
-			doc.KnownBugs = synchronousPatroniBugs()
-		}
-		return containers.Target{
-			Title: title, Spec: patroni(synchronous), Doc: doc, Native: true, Virtual: true, Failover: failover, Syntax: patroniSyntax,
-		}
-	}
+// withPatroni returns the layouts in which Patroni promotes a standby.
+func withPatroni() []datastore.Layout {
+	asynchronous := patroniLayout("postgres/patroni", "Patroni; asynchronous standbys", false, harness.Nothing)
+	asynchronous.About.Ladder = []string{"postgres/patroni-sync"}
+	asynchronous.About.Documented = map[string]string{"lost write": replicationModes}
+
+	synchronous := patroniLayout("postgres/patroni-sync", "Patroni; synchronous_mode_strict", true,
+		harness.Serializable, harness.Durable, harness.DefiniteErrors)
+
 	// Patroni's documentation warns that a commit which is cancelled while it waits can be read, and lost later.
-	driver := target("postgres/driver", "patroni-sync with pgx defaults", true, harness.Nothing)
-	driver.Spec.Dial = own.asShipped
-	asynchronous := target("postgres/patroni", "Patroni; asynchronous standbys", false, harness.Nothing)
-	asynchronous.Doc.Ladder = []string{"postgres/patroni-sync"}
-	asynchronous.Doc.Documented = map[string]string{"lost write": replicationModes}
-	return []harness.Target{
-		asynchronous,
-		target("postgres/patroni-sync", "Patroni; synchronous_mode_strict", true, harness.Serializable, harness.Durable, harness.DefiniteErrors),
-		driver,
+	driver := patroniLayout("postgres/driver", "patroni-sync with pgx defaults", true, harness.Nothing)
+	driver = driver.Also(func(spec *nodes.Spec) { spec.Dial = own.asShipped })
+
+	return []datastore.Layout{asynchronous, synchronous, driver}
+}
+
+func patroniLayout(name, summary string, synchronous bool, promises ...harness.Guarantee) datastore.Layout {
+	doc := about(summary, replicationModes, harness.Recommendation{
+		Nemesis: "partition:leader", Duration: failover(nil) * 10 / 7, Interval: 70 * time.Second, TimeLimit: 70 * time.Second,
+	}, promises...)
+	doc.Overrides = own.overrides(patroniPresets(synchronous))
+	doc.Startup = 15 * time.Second
+	if synchronous {
+		doc.KnownBugs = synchronousPatroniBugs()
 	}
+
+	l := own.layout(name, doc)
+	l.Image = "capsize-patroni:17"
+	l.Nodes = 3
+	l.OtherPorts = []int{patroniPort}
+	l.Failover = failover
+	l.Syntax = patroniSyntax
+	l.Processes = func(m nodes.Member) []nodes.Process {
+		return []nodes.Process{patroniProcess(m, synchronous), etcd.Process(m)}
+	}
+	l.Adjust = func(spec *nodes.Spec) {
+		own.tighten(spec)
+		spec.Build = "docker build -t capsize-patroni:17 targets/postgres  # in a clone of the capsize repository"
+		spec.Dockerfile = dockerfile
+		spec.Form = func(ctx context.Context, c *nodes.Cluster) error { return formPatroni(ctx, c, synchronous) }
+		spec.GaveUpJoining = etcdFailedAtStart.MatchString
+		spec.CannotWipe = "each node runs an etcd member for Patroni, and etcd cannot restart with an empty disk"
+		spec.Admin = append(spec.Admin, nodes.AdminCommand{
+			Name: "switchover", Doc: "make Patroni promote a standby", Run: own.switchover, NeedsPeers: true,
+		})
+	}
+	return l
 }
 
 // awaitEtcd is a bash script that waits until the etcd member on the node $0 knows the cluster's version. Patroni exits if it does not.
@@ -89,39 +110,24 @@ const bootstrap = "cd /data; [ -d installed ] || { " + install + "; } && rm -rf 
 // etcdFailedAtStart matches the traceback with which Patroni exits if its first request to etcd fails nevertheless.
 var etcdFailedAtStart = regexp.MustCompile(`(?s)dcs/etcd3\.py", line \d+, in __init__.*(MaxRetryError|EtcdConnectionFailed|'not_decided')`)
 
-func patroni(synchronous bool) nodes.Spec {
-	spec := own.spec()
-	spec.Image, spec.Build = "capsize-patroni:17", "docker build -t capsize-patroni:17 targets/postgres  # in a clone of the capsize repository"
-	spec.Dockerfile = dockerfile
-	spec.Ports, spec.Data, spec.Nodes, spec.Current = []int{port, patroniPort}, "/data", 3, own.current
-	spec.CheckOption = checkOption
-	spec.GaveUpJoining = etcdFailedAtStart.MatchString
-	spec.Admin = append(own.adminCommands(), nodes.AdminCommand{
-		Name: "switchover", Doc: "make Patroni promote a standby", Run: own.switchover, NeedsPeers: true,
+// formPatroni waits until the cluster could fail over.
+func formPatroni(ctx context.Context, c *nodes.Cluster, synchronous bool) error {
+	if err := own.form(ctx, c); err != nil {
+		return err
+	}
+	first := c.Members()[0]
+	needsStandby := !isOff(configuration(first.Member(), patroniPresets(synchronous))["synchronous_mode"])
+	err := first.Until(ctx, func(ctx context.Context, n *nodes.Node) error {
+		_, members, err := nodes.Get(ctx, n.Port(patroniPort), "/cluster")
+		if err == nil && needsStandby && !bytes.Contains(members, []byte("sync_standby")) {
+			return errors.New("no synchronous standby has been chosen yet, and Patroni needs one to fail over")
+		}
+		return cmp.Or(err, own.current(ctx, c))
 	})
-	spec.Processes = func(m nodes.Member) []nodes.Process {
-		return []nodes.Process{patroniProcess(m, synchronous), etcd.Process(m)}
+	if err != nil {
+		return err
 	}
-	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
-		if err := own.form(ctx, c); err != nil {
-			return err
-		}
-		first := c.Members()[0]
-		needsStandby := !isOff(configuration(first.Member(), patroniPresets(synchronous))["synchronous_mode"])
-		err := first.Until(ctx, func(ctx context.Context, n *nodes.Node) error {
-			_, members, err := nodes.Get(ctx, n.Port(patroniPort), "/cluster")
-			if err == nil && needsStandby && !bytes.Contains(members, []byte("sync_standby")) {
-				return errors.New("no synchronous standby has been chosen yet, and Patroni needs one to fail over")
-			}
-			return cmp.Or(err, own.current(ctx, c))
-		})
-		if err != nil {
-			return err
-		}
-		return own.checkApplied(ctx, first)
-	}
-	spec.CannotWipe = "each node runs an etcd member for Patroni, and etcd cannot restart with an empty disk"
-	return spec
+	return own.checkApplied(ctx, first)
 }
 
 func patroniProcess(m nodes.Member, synchronous bool) nodes.Process {

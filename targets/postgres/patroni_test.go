@@ -1,6 +1,10 @@
 package postgres
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
+)
 
 func TestPatroniGivesUpOnlyIfEtcdFailsAtItsStart(t *testing.T) {
 	const (
@@ -13,7 +17,7 @@ func TestPatroniGivesUpOnlyIfEtcdFailsAtItsStart(t *testing.T) {
 		starting + "KeyError":                         false,
 		running + "etcd.EtcdConnectionFailed":         false,
 	} {
-		if got := patroni(true).GaveUpJoining(log); got != want {
+		if got := datastore.Target(Protocol(), patroniLayout("patroni", "", true)).Spec.GaveUpJoining(log); got != want {
 			t.Errorf("GaveUpJoining(%q) = %t", log, got)
 		}
 	}

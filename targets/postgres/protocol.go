@@ -35,11 +35,10 @@ func protocolSpec(a nodes.Access) nodes.Spec {
 		Local:  s.reader,
 	}
 
-	spec := s.spec()
-	spec.Ready = servers.Ready
-	spec.Current = servers.Current
-	spec.Leader = servers.Leader
-	spec.LeaderOptional = true
+	spec := nodes.Spec{
+		Routed: s.Port, Ready: servers.Ready, Current: servers.Current, Leader: servers.Leader, LeaderOptional: true,
+		Clock: s.clock, Admin: s.adminCommands(),
+	}
 	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
 		if err := servers.Form(ctx, c); err != nil {
 			return err

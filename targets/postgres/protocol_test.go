@@ -31,7 +31,7 @@ exec postgres -D pg -h 0.0.0.0 -p 6543 -k /tmp -F -c ssl=on`
 func TestProtocolOnAForeignCluster(t *testing.T) {
 	access := nodes.Access{Port: 6543, User: "app", Password: "secret"}
 	spec := Protocol().Spec(access)
-	spec.Image = streaming(own, 1, "").Image
+	spec.Image = image
 	spec.Ports = []int{access.Port}
 	spec.Data = "/data"
 	spec.TLS = &tls.Config{InsecureSkipVerify: true}

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
@@ -22,14 +21,8 @@ type server struct {
 	level string // of isolation
 }
 
-func (s server) spec() nodes.Spec {
-	return nodes.Spec{
-		Routed: s.Port, Form: s.form, Ready: s.ready, Leader: s.leader, Version: s.version,
-		Clock: func(ctx context.Context, n *nodes.Node) (time.Time, error) {
-			return nodes.UnixMilli(s.ask(ctx, n, "SELECT CAST(floor(extract(epoch FROM clock_timestamp()) * 1000) AS BIGINT)"))
-		},
-		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return s.client(n), nil },
-	}
+func (s server) clock(ctx context.Context, n *nodes.Node) (time.Time, error) {
+	return nodes.UnixMilli(s.ask(ctx, n, "SELECT CAST(floor(extract(epoch FROM clock_timestamp()) * 1000) AS BIGINT)"))
 }
 
 func (s server) client(n *nodes.Node) *client {

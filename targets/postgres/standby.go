@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/sqlclient"
@@ -20,8 +21,8 @@ const (
 	caveats = "https://www.postgresql.org/docs/17/mvcc-caveats.html"
 )
 
-// standbyReads returns the target in which each node serves the read-only operations of its clients.
-func standbyReads() harness.Target {
+// standbyReads returns the layout in which each node serves the read-only operations of its clients.
+func standbyReads() datastore.Layout {
 	// Snapshot isolation does not hold across nodes. A standby shows commits in the order of the WAL, but the primary may not.
 	doc := about("reads from asynchronous standbys", hotStandby+" "+caveats, harness.Recommendation{Nemesis: "partition:leader"},
 		harness.LinearizableWrites, harness.ReadAtomic, harness.Durable, harness.Converges, harness.DefiniteErrors)
@@ -31,22 +32,23 @@ func standbyReads() harness.Target {
 		"count going down": hotStandby, "real-time violation": hotStandby, "long fork": caveats, "write skew": caveats,
 	}
 
-	target := withoutFailover("postgres/standby-reads", doc, own, 3, "")
-	target.Syntax = func(overrides []harness.Override, nodes int) []harness.Snippet {
+	l := own.withoutFailover("postgres/standby-reads", doc, 3, "")
+	l.Syntax = func(overrides []harness.Override, nodes int) []harness.Snippet {
 		c := preset.Configuration(serverSyntax(overrides, nodes))
 		c.Add(preset.Clients, "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY  -- for reads, on the nearest node")
 		return c
 	}
-	target.Spec.Dial = own.dialStandby
-	target.Spec.Current = own.replayed
-	target.Spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
-		if err := own.form(ctx, c); err != nil {
-			return err
+	return l.Also(func(spec *nodes.Spec) {
+		spec.Dial = own.dialStandby
+		spec.Current = own.replayed
+		spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
+			if err := own.form(ctx, c); err != nil {
+				return err
+			}
+			// Reads fail until the tables have reached the standbys.
+			return c.Members()[0].Until(ctx, func(ctx context.Context, _ *nodes.Node) error { return own.replayed(ctx, c) })
 		}
-		// Reads fail until the tables have reached the standbys.
-		return c.Members()[0].Until(ctx, func(ctx context.Context, _ *nodes.Node) error { return own.replayed(ctx, c) })
-	}
-	return target
+	})
 }
 
 // replayed returns nil if every standby shows all transactions that the primary has committed. A standby that is merely streaming may

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -21,14 +22,15 @@ func TestMain(m *testing.M) {
 }
 
 func TestStandbyReads(t *testing.T) {
-	containerstest.Need(testtier.System(t), standbyReads())
+	plain := datastore.Target(Protocol(), standbyReads())
+	containerstest.Need(testtier.System(t), plain)
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	target, err := standbyReads().(harness.Configurable).WithOptions(harness.Options{standbyNames: "ANY 2 (*)", "max_standby_streaming_delay": "0"})
+	target, err := plain.WithOptions(harness.Options{standbyNames: "ANY 2 (*)", "max_standby_streaming_delay": "0"})
 	must(nil, err)
 	cluster := containerstest.Start(t, target)
 	ctx := containerstest.Within(t, time.Minute)

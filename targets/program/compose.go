@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/inimage"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -96,7 +97,7 @@ func checkComposeKeys(p plans.Plan) error {
 func (c composeProject) nodePlanOf(p plans.Plan, nodeNames []string) (nodePlan, error) {
 	p.Env = nil // they have gone into the project
 	p.Port = cmp.Or(c.choices.Ports[nodeNames[0]], p.Port)
-	config := clients.Config{Name: c.Name(), ServiceNode: c.firstNodeOf}
+	config := clients.Config{Name: c.Name(), ServiceNode: c.firstNodeOf, IsProduct: true}
 	config.Executable = func(n *nodes.Node) string { return n.Server().Executable }
 	np, err := newNodePlan(p, harness.Role{Nodes: nodeNames, ServesClients: true}, config)
 	if err != nil {
@@ -167,7 +168,7 @@ func (c composeProject) Inspect(ctx context.Context, progress func(string)) (pla
 	own := serving.clients.ForCluster(serving.clients.Access(), containerFiles(host))
 	request := inspect.Request{
 		Host: host, Runtime: runtime,
-		Plan: c.plan, Loaded: c.loaded, Choices: c.choices, Datastores: datastoreProtocols(), TLS: own.TLS(), Progress: progress,
+		Plan: c.plan, Loaded: c.loaded, Choices: c.choices, Datastores: builtin.Protocols(), TLS: own.TLS(), Progress: progress,
 		Login:  loginOf(own.Access()),
 		Header: own.Header(),
 		Process: func(container *project.Container) nodes.Process {
@@ -196,32 +197,23 @@ func (t *composeTarget) About() harness.About {
 	about.Command = own.Command
 	about.Roles = t.roles
 
-	usual := &about.Recommended
-	usual.Nodes = len(t.roles[0].Nodes)
-	if usual.Nodes == 1 {
-		usual.Concurrency = "6"
+	about.Recommended.Nodes = len(t.roles[0].Nodes)
+	switch family := t.serving.clients.Protocol().Family; {
+	case family == nil:
+	case len(t.plan.Calls) > 0: // the vendor's promises are not about the user's own commands
+		about.KnownBugs = family.About.KnownBugs
+	default:
+		about = family.Complete(about)
+		about.Recommended.Workload = family.About.Recommended.Workload
+		about.Recommended.Rate = family.About.Recommended.Rate
+		about.Recommended.OpTimeout = cmp.Or(family.About.Recommended.OpTimeout, about.Recommended.OpTimeout)
 	}
-	if family := t.serving.clients.Protocol().Family; family != nil && len(t.plan.Calls) == 0 {
-		addFamily(&about, family.About)
+	if about.Recommended.Nodes == 1 {
+		about.Recommended.Concurrency = "6"
+		about.ManualRecovery = "" // a single server needs no quorum
 	}
-	usual.Nemesis = usualFaults(t.roles, about.ManualRecovery != "")
+	about.Recommended.Nemesis = usualFaults(t.roles, about.ManualRecovery != "")
 	return about
-}
-
-func addFamily(about *harness.About, family harness.About) {
-	if about.Promises == nil {
-		about.Promises = family.Promises
-	}
-	about.Source = family.Source
-	about.Documented = family.Documented
-	about.Exclusions = family.Exclusions
-	if about.Recommended.Nodes > 1 { // a single server needs no quorum
-		about.ManualRecovery = family.ManualRecovery
-	}
-	about.Failover = cmp.Or(about.Failover, family.Failover)
-	about.Recommended.Workload = family.Recommended.Workload
-	about.Recommended.Rate = family.Recommended.Rate
-	about.Recommended.OpTimeout = cmp.Or(family.Recommended.OpTimeout, about.Recommended.OpTimeout)
 }
 
 // usualFaults includes a power loss, because a Compose file often trades durability for speed without saying so.

@@ -16,6 +16,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/runtimesetup"
+	"github.com/capsize-dev/capsize/targets/internal/builtin"
+	"github.com/capsize-dev/capsize/targets/internal/detect"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -226,7 +228,7 @@ func (e *explorer) examine(ctx context.Context, members []*nodes.Node) bool {
 
 	for _, port := range ports {
 		if _, isTried := e.protocols[port]; !isTried {
-			e.protocols[port] = discover.Protocol(ctx, e.dialer(members[0], port))
+			e.protocols[port] = detect.Protocol(ctx, e.dialer(members[0], port), builtin.Protocols())
 		}
 		protocol := e.protocols[port]
 		stated := ""

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 )
@@ -17,10 +18,14 @@ import (
 // builtInAPI is what a search finds in a server that has capsize's own requests. Without templates, it can use all workloads.
 var builtInAPI = discover.API{Read: "GET /registers/{key}", Write: "PUT /registers/{key} {value}", EmptyIf: "^404"}
 
-// protocolNames has the protocols as sentences name them.
-var protocolNames = map[string]string{
-	"http": "HTTP", "grpc": "gRPC", "redis": "the Redis protocol", "etcd": "etcd's protocol", "postgres": "PostgreSQL's protocol",
-	"mysql": "MySQL's protocol", "nats": "the NATS protocol", "zookeeper": "ZooKeeper's protocol", "amqp": "AMQP",
+// titleOf returns a detected protocol as a sentence names it.
+func titleOf(protocol string) string {
+	for _, p := range builtin.Protocols() {
+		if p.Name == protocol {
+			return p.Family.Title
+		}
+	}
+	return map[string]string{"http": "HTTP", "grpc": "gRPC"}[protocol]
 }
 
 // conclude turns the observations into keys of the plan, and into sentences.
@@ -41,7 +46,7 @@ func (e *explorer) conclude() {
 	protocol := e.protocols[e.port]
 	found := fmt.Sprint("it listens on port ", e.port)
 	if protocol != "" {
-		found += " and speaks " + protocolNames[protocol]
+		found += " and speaks " + titleOf(protocol)
 	}
 	e.Found = append(e.Found, found)
 	if p.Port != 0 || e.port != e.target.clients.Access().Port || protocol != e.target.plan.Speaks {

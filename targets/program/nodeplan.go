@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/gobuild"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -66,7 +67,7 @@ func newNodePlan(p plans.Plan, role harness.Role, config clients.Config) (np nod
 }
 
 func (np *nodePlan) readClients(config clients.Config) (err error) {
-	config.Datastores = datastoreProtocols()
+	config.Datastores = builtin.Protocols()
 	config.First = np.first()
 	config.Option = np.option
 	if np.role.Name != "" && !np.role.ServesClients {

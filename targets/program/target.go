@@ -17,19 +17,13 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/containers"
-	"github.com/capsize-dev/capsize/targets/etcd"
+	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/gobuild"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep"
-	"github.com/capsize-dev/capsize/targets/mariadb"
 	"github.com/capsize-dev/capsize/targets/native"
-	"github.com/capsize-dev/capsize/targets/nats"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/postgres"
 	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
-	"github.com/capsize-dev/capsize/targets/rabbitmq"
-	"github.com/capsize-dev/capsize/targets/redis"
-	"github.com/capsize-dev/capsize/targets/zookeeper"
 )
 
 // target is a server that starts from a command or from an image.
@@ -104,14 +98,7 @@ func (t *target) TestRedirects(ctx context.Context, test harness.Test, serving [
 }
 
 // Protocols returns the names of what a server can speak.
-func Protocols() []string { return clients.Protocols(datastoreProtocols()) }
-
-// datastoreProtocols returns the protocols of the built-in clients.
-func datastoreProtocols() []nodes.Protocol {
-	return []nodes.Protocol{
-		redis.Protocol(), etcd.Protocol(), postgres.Protocol(), mariadb.Protocol(), nats.Protocol(), zookeeper.Protocol(), rabbitmq.Protocol(),
-	}
-}
+func Protocols() []string { return clients.Protocols(builtin.Protocols()) }
 
 // findPrograms makes the paths of the programs and of what is shown absolute, because a node starts in its disk.
 func (t *target) findPrograms() error {

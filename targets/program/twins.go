@@ -9,8 +9,9 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/targets/internal/builtin"
+	"github.com/capsize-dev/capsize/targets/internal/detect"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 )
 
 // Earlier releases translated each service of a Compose file into a role, and gave clients to only one. Such a plan tests one member of a
@@ -58,7 +59,8 @@ func (s *roleSet) respondsLikeSpeaker(ctx context.Context, n *nodes.Node, ownPor
 		if s.speaker.clients.TLS() != nil || len(s.speaker.plan.Client) > 0 { // capsize cannot tell more than that it listens
 			return true
 		}
-		spoken := discover.Protocol(ctx, func(ctx context.Context) (net.Conn, error) { return n.Tunnel(ctx, port) })
+		dial := func(ctx context.Context) (net.Conn, error) { return n.Tunnel(ctx, port) }
+		spoken := detect.Protocol(ctx, dial, builtin.Protocols())
 		if spoken == s.speaker.plan.Speaks || spoken == "" && port == s.speaker.clients.Access().Port {
 			return true
 		}

@@ -1,10 +1,9 @@
 package rabbitmq
 
 import (
+	"bytes"
 	"cmp"
 	"context"
-	"crypto/tls"
-	"net"
 	"path"
 	"regexp"
 	"strings"
@@ -17,12 +16,18 @@ import (
 // defaultTickTime is the broker's own default, in seconds.
 const defaultTickTime = "60"
 
+const cannotWipe = "a RabbitMQ node with an empty disk cannot rejoin until it has been removed from the cluster"
+
 func family() *product.Family {
 	return &product.Family{
-		Words: []string{"rabbitmq"},
+		Title:     "AMQP",
+		Words:     []string{"rabbitmq"},
+		Probe:     product.Probe{Request: "AMQP\x00\x00\x09\x01", Matches: isConnectionStart},
+		PeerPorts: []int{4369, 25672}, // Erlang's port mapper, and its distribution
 		About: harness.About{
 			Promises:    []harness.Guarantee{harness.Durable},
 			Source:      quorumQueues,
+			KnownBugs:   knownBugs(),
 			Failover:    failover(harness.Options{tickTime: defaultTickTime}),
 			Recommended: harness.Recommendation{Workload: "unordered-queue", Rate: 50, OpTimeout: 2 * time.Second},
 		},
@@ -30,6 +35,13 @@ func family() *product.Family {
 		Login:      login,
 		Examine:    examine,
 	}
+}
+
+// isConnectionStart reports whether a reply begins as that of an AMQP 0-9-1 server must. A server of another version sends its own header.
+func isConnectionStart(data []byte) bool {
+	const headerSize, methodOnChannelZero, connectionStart = 7, "\x01\x00\x00", "\x00\x0a\x00\x0a"
+	return len(data) > headerSize && bytes.HasPrefix(data, []byte(methodOnChannelZero)) &&
+		bytes.HasPrefix(data[headerSize:], []byte(connectionStart))
 }
 
 // login reads the variables of the official image, then those of Bitnami's image, and then the configuration file.
@@ -51,14 +63,7 @@ func isBitnami(l product.Launch) bool { return l.Env["BITNAMI_APP_NAME"] != "" }
 
 // examine takes the timeouts and the directories from how the broker was started, because AMQP has no request for them.
 func examine(ctx context.Context, server product.Server) (product.Facts, error) {
-	c := &Client{login: server.Login, dial: func(ctx context.Context) (net.Conn, error) {
-		conn, err := server.Dial(ctx, server.Port)
-		if err != nil || server.TLS == nil {
-			return conn, err
-		}
-		return tls.Client(conn, server.TLS), nil
-	}}
-
+	c := &Client{login: server.Login, dial: server.Dialer()}
 	facts := product.Facts{Failover: failoverOf(server.Launch), Data: dataOf(server.Launch)}
 	err := c.once(ctx, func(s *session) error {
 		facts.Name = cmp.Or(s.property("product"), "AMQP broker")

@@ -21,7 +21,7 @@ func Protocol() nodes.Protocol {
 	return nodes.Protocol{Name: "amqp", Port: port, Client: (*Client)(nil), Family: family(), Spec: func(a nodes.Access) nodes.Spec {
 		b := &brokers{access: a}
 		return nodes.Spec{
-			CannotWipe: cannotWipe, Form: b.form, Ready: b.ready,
+			CannotWipe: cannotWipe, Form: b.form, Ready: b.ready, Admin: b.adminCommands(),
 			Dial:    func(_ context.Context, n *nodes.Node) (harness.Client, error) { return b.client(n), nil },
 			Version: func(ctx context.Context, n *nodes.Node) (string, string, error) { return b.client(n).version(ctx) },
 		}

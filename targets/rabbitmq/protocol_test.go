@@ -35,7 +35,7 @@ func TestProtocolWithALoginAndTLS(t *testing.T) {
 	t.Parallel()
 	servers := securedtest.Servers{
 		Protocol: Protocol(), Access: nodes.Access{Port: 5999, User: "app", Password: "secret", Database: "shop"},
-		Image: spec().Image, Nodes: 1,
+		Image: layout().Image, Nodes: 1,
 		Process: func(m nodes.Member) nodes.Process {
 			server := processes(m)[0]
 			server.Files["/data/rabbitmq.conf"] = securedConfig

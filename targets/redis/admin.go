@@ -17,12 +17,19 @@ import (
 // progressInterval is the time between two requests for the progress of a command.
 const progressInterval = 20 * time.Millisecond
 
-func adminCommands(switchoverDoc string, switchover func(context.Context, *nodes.Node) (string, error)) []nodes.AdminCommand {
-	return []nodes.AdminCommand{
-		{Name: "rewrite-aof", Doc: "rewrite the append-only file (BGREWRITEAOF)", Run: rewriteAOF.runOn},
-		{Name: "save", Doc: "write a snapshot (BGSAVE)", Run: save.runOn},
-		{Name: "switchover", Doc: switchoverDoc, Run: switchover, NeedsPeers: true},
+// adminCommands returns the commands that every server has, however it replicates.
+func (s server) adminCommands() []nodes.AdminCommand {
+	running := func(job backgroundJob) func(context.Context, *nodes.Node) (string, error) {
+		return func(ctx context.Context, n *nodes.Node) (string, error) { return job.run(ctx, s.Direct(n)) }
 	}
+	return []nodes.AdminCommand{
+		{Name: "rewrite-aof", Doc: "rewrite the append-only file (BGREWRITEAOF)", Run: running(rewriteAOF)},
+		{Name: "save", Doc: "write a snapshot (BGSAVE)", Run: running(save)},
+	}
+}
+
+func switchoverCommand(doc string, run func(context.Context, *nodes.Node) (string, error)) nodes.AdminCommand {
+	return nodes.AdminCommand{Name: "switchover", Doc: doc, Run: run, NeedsPeers: true}
 }
 
 // backgroundJob is a command that a server runs in a child process.
@@ -40,13 +47,8 @@ var (
 	save = backgroundJob{"BGSAVE", "saved a snapshot", []string{"rdb_bgsave_in_progress"}, "rdb_last_bgsave_status"}
 )
 
-func (j backgroundJob) runOn(ctx context.Context, n *nodes.Node) (did string, err error) {
-	return j.run(ctx, n.Port(redisPort))
-}
-
-// run starts the job and waits until it has ended.
-func (j backgroundJob) run(ctx context.Context, dial nodes.Dialer) (did string, err error) {
-	conn := resp.NewConn(dial)
+// run starts the job, waits until it has ended, and closes the connection.
+func (j backgroundJob) run(ctx context.Context, conn *resp.Conn) (did string, err error) {
 	defer func() { _ = conn.Close() }()
 	if _, err := conn.Do(ctx, j.command); err != nil {
 		return "", err

@@ -3,10 +3,9 @@ package redis
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
-	"net"
 	"path"
+	"regexp"
 	"strconv"
 	"time"
 
@@ -20,13 +19,20 @@ import (
 // persistencePage says that with appendfsync always, a server syncs its append-only file before it replies.
 const persistencePage = "https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/"
 
+// anyReply matches a status, an error or a string. The binary greeting of Galera's replication port also begins with "$".
+var anyReply = regexp.MustCompile(`^([+-][^\x00]*|\$-?\d+)\r\n`)
+
 // family promises what holds without automatic failover. Sentinel and Redis Cluster replace that promise.
 func family() *known.Family {
 	return &known.Family{
+		Title: "the Redis protocol",
 		Words: []string{"redis", "valkey"},
+		// Small Redis servers often crash on other input, whereas HTTP servers reject a PING.
+		Probe: known.Probe{Rank: known.Fragile, Request: "*1\r\n$4\r\nPING\r\n", Matches: anyReply.Match},
 		About: harness.About{
 			Promises:    []harness.Guarantee{harness.Durable},
 			Source:      persistencePage + " " + redis.sentinelPage + " " + redis.clusterPage,
+			KnownBugs:   knownBugs(),
 			Recommended: harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: time.Second},
 		},
 		Login:   loginOf,
@@ -47,7 +53,7 @@ func examine(ctx context.Context, s known.Server) (known.Facts, error) {
 }
 
 func examineAs(ctx context.Context, s known.Server, login known.Login) (known.Facts, error) {
-	conn := resp.NewConn(dialerOf(s), resp.AuthArguments(login.User, login.Password)...)
+	conn := resp.NewConn(s.Dialer(), resp.AuthArguments(login.User, login.Password)...)
 	defer func() { _ = conn.Close() }()
 	text, err := driver.String(conn.Do(ctx, "INFO", "server"))
 	if err != nil && !errors.Is(err, harness.ErrUnsupported) {
@@ -72,16 +78,6 @@ func examineAs(ctx context.Context, s known.Server, login known.Login) (known.Fa
 		return asClusterNode(ctx, conn, s.Launch, facts)
 	}
 	return facts, nil
-}
-
-func dialerOf(s known.Server) func(context.Context) (net.Conn, error) {
-	return func(ctx context.Context) (net.Conn, error) {
-		conn, err := s.Dial(ctx, s.Port)
-		if err != nil || s.TLS == nil {
-			return conn, err
-		}
-		return tls.Client(conn, s.TLS), nil
-	}
 }
 
 // identify returns the product that has this section "server" of INFO. Other servers also report a redis_version, but the promises of

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
 func TestOptionsReplaceOwnValuesAndTuning(t *testing.T) {
@@ -60,9 +61,9 @@ func TestCheckOption(t *testing.T) {
 func TestABackgroundJobIsAwaited(t *testing.T) {
 	run := func(timeout time.Duration, info string) (string, error) {
 		server := newFake(t, map[string]string{"bgrewriteaof": "+started\r\n", "info": "$" + strconv.Itoa(len(info)) + "\r\n" + info + "\r\n"})
-		return rewriteAOF.run(containerstest.Within(t, timeout), func(ctx context.Context) (net.Conn, error) {
+		return rewriteAOF.run(containerstest.Within(t, timeout), resp.NewConn(func(ctx context.Context) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, "tcp", server.Addr().String())
-		})
+		}))
 	}
 
 	if did, err := run(10*time.Second, "aof_rewrite_in_progress:0\r\naof_last_bgrewrite_status:ok"); did == "" || err != nil {

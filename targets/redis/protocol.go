@@ -23,7 +23,7 @@ func Protocol() nodes.Protocol {
 		s := newServer(a)
 		return nodes.Spec{
 			Routed: a.Port, Leader: s.leader, Leaders: s.leaders, LeaderOptional: true,
-			Ready: s.ready, Current: s.current, Dial: s.dial, Version: s.version, Clock: s.clock,
+			Ready: s.ready, Current: s.current, Dial: s.dial, Version: s.version, Clock: s.clock, Admin: s.adminCommands(),
 		}
 	}}
 }

@@ -8,7 +8,7 @@ import (
 
 	driver "github.com/gomodule/redigo/redis"
 
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -22,42 +22,26 @@ const (
 	clusterOpTimeout = 500 * time.Millisecond
 )
 
-// clusterTarget returns the target that runs the product in cluster mode.
-func (p product) clusterTarget() containers.Target {
-	doc := about("Cluster; 3 shards with replicas", "register-once", p.clusterPage)
-	doc.Overrides = slices.Concat(clusterOverrides, serverOverrides)
-	doc.Recommended.OpTimeout = clusterOpTimeout
-	doc.Recommended.Duration = clusterFailover(nil)
-	return containers.Target{
-		Title: p.name + "/cluster", Doc: doc, Spec: p.clusterSpec(), Native: true, Virtual: true, Failover: clusterFailover, Syntax: setting{}.syntax,
+// clusterLayout runs the product in cluster mode.
+func (p product) clusterLayout() datastore.Layout {
+	l := p.layout(setting{suffix: "/cluster", summary: "Cluster; 3 shards with replicas", workload: "register-once"}, p.clusterPage)
+	l.About.Overrides = slices.Concat(clusterOverrides, serverOverrides)
+	l.About.Recommended.OpTimeout = clusterOpTimeout
+	l.About.Recommended.Duration = clusterFailover(nil)
+	l.Nodes = 2 * shards
+	l.CheckOption = checkClusterOption
+	l.Failover = clusterFailover
+	l.Processes = func(m nodes.Member) []nodes.Process {
+		return []nodes.Process{p.serverProcess(serverConfig(m, []string{"cluster-enabled yes"}, clusterOverrides))}
 	}
-}
-
-func (p product) clusterSpec() nodes.Spec {
-	s := newServer(nodes.Access{Port: redisPort})
-	return nodes.Spec{
-		Image: p.image,
-		Processes: func(m nodes.Member) []nodes.Process {
-			return []nodes.Process{p.serverProcess(serverConfig(m, []string{"cluster-enabled yes"}, clusterOverrides))}
-		},
-		Ports:       []int{redisPort},
-		Routed:      redisPort,
-		Data:        "/data",
-		CannotWipe:  "a cluster node with an empty disk has a new ID, and cannot rejoin until an operator adds it",
-		Nodes:       2 * shards,
-		MinNodes:    2 * shards,
-		Memory:      memoryLimit,
-		Form:        formCluster,
-		Ready:       s.ready,
-		Leader:      s.leader,
-		Leaders:     s.Primaries,
-		Current:     clusterCurrent,
-		Admin:       adminCommands("promote a replica of the node's shard (CLUSTER FAILOVER)", clusterSwitchover),
-		CheckOption: checkClusterOption,
-		Dial:        s.dial,
-		Version:     s.version,
-		Clock:       s.clock,
+	l.Adjust = func(spec *nodes.Spec) {
+		spec.MinNodes = 2 * shards
+		spec.CannotWipe = "a cluster node with an empty disk has a new ID, and cannot rejoin until an operator adds it"
+		spec.Form = formCluster
+		spec.Current = clusterCurrent // every node must know all the others
+		spec.Admin = append(spec.Admin, switchoverCommand("promote a replica of the node's shard (CLUSTER FAILOVER)", clusterSwitchover))
 	}
+	return l
 }
 
 // layout returns the nodes of each shard, the primary first. Each third of the nodes has one primary, followed by replicas of the other

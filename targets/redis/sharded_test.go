@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -23,7 +24,7 @@ func TestLayout(t *testing.T) {
 }
 
 func TestASmallClusterIsRefused(t *testing.T) {
-	_, err := redis.clusterTarget().Start(t.Context(), harness.Env{Nodes: 5})
+	_, err := datastore.Target(Protocol(), redis.clusterLayout()).Start(t.Context(), harness.Env{Nodes: 5})
 	if !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "at least 6 nodes, not 5") {
 		t.Errorf("got %v", err)
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers"
+	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -50,58 +50,53 @@ func Targets() []harness.Target {
 	minReplicas := setting{suffix: "/min-replicas", summary: "min-replicas-to-write 1", workload: "set", overrides: minReplicasOverrides}
 
 	// The driver sends a command again when it has waited some seconds, and a list shows what was applied twice.
-	driver := redis.sentinelTarget(setting{suffix: "/driver", summary: "go-redis defaults (retries)", workload: "append"})
-	driver.Spec.Dial = asShipped
+	driver := redis.sentinelLayout(setting{suffix: "/driver", summary: "go-redis defaults (retries)", workload: "append", usesDriver: true})
 	driver.Virtual = false // go-redis holds a mutex while it waits for a sentinel
-	driver.Doc.Recommended.Nemesis = "partition:leader,pause:all"
-	driver.Doc.Recommended.OpTimeout = 2 * cutDuration
+	driver.About.Recommended.Nemesis = "partition:leader,pause:all"
+	driver.About.Recommended.OpTimeout = 2 * cutDuration
 
-	return slices.Concat(
-		redis.ladder(plain, wait, waitFsync), []harness.Target{redis.sentinelTarget(minReplicas), driver, redis.clusterTarget()},
-		valkey.ladder(plain, wait, waitFsync), []harness.Target{valkey.clusterTarget()},
-	)
+	return datastore.Targets(Protocol(), slices.Concat(
+		redis.ladder(plain, wait, waitFsync), []datastore.Layout{redis.sentinelLayout(minReplicas), driver, redis.clusterLayout()},
+		valkey.ladder(plain, wait, waitFsync), []datastore.Layout{valkey.clusterLayout()},
+	)...)
 }
 
-// ladder returns the target of the default setting, followed by those of the safer ones.
-func (p product) ladder(usual setting, safer ...setting) []harness.Target {
-	first := p.sentinelTarget(usual)
-	var others []harness.Target
+// ladder returns the layout of the default setting, followed by those of the safer ones.
+func (p product) ladder(usual setting, safer ...setting) []datastore.Layout {
+	first := p.sentinelLayout(usual)
+	var others []datastore.Layout
 	for _, s := range safer {
-		target := p.sentinelTarget(s)
-		target.Doc.KnownViolations = map[harness.Guarantee]string{
+		l := p.sentinelLayout(s)
+		l.About.KnownViolations = map[harness.Guarantee]string{
 			harness.Durable: "lost writes in version " + p.testedVersion + " (results/gallery/compared/sessions)",
 		}
-		first.Doc.Ladder = append(first.Doc.Ladder, target.Title)
-		others = append(others, target)
+		first.About.Ladder = append(first.About.Ladder, l.Name)
+		others = append(others, l)
 	}
-	return append([]harness.Target{first}, others...)
+	return append([]datastore.Layout{first}, others...)
 }
 
 // setting is the difference between the targets that use Sentinel.
 type setting struct {
 	suffix, summary, workload string
 
-	overrides []harness.Override // directives of redis.conf
-	wait      int                // number of replicas that must confirm a write
+	overrides  []harness.Override // directives of redis.conf
+	wait       int                // number of replicas that must confirm a write
+	usesDriver bool               // the clients are go-redis with its defaults
 }
 
-func (p product) sentinelTarget(s setting) containers.Target {
-	doc := about("Sentinel; "+s.summary, s.workload, p.sentinelPage)
-	doc.Overrides = slices.Concat(s.overrides, sentinelOverrides, serverOverridesBeside(s.overrides))
-	return containers.Target{
-		Title: p.name + s.suffix, Doc: doc, Spec: p.sentinelSpec(s), Native: true, Virtual: true, Failover: sentinelFailover, Syntax: s.syntax,
-	}
-}
-
-func about(summary, workload, page string) harness.About {
-	return harness.About{
-		Summary: summary, Promises: []harness.Guarantee{harness.Nothing},
-		Source: page, Documented: map[string]string{"lost write": page},
-		Client: (*Client)(nil), Settings: settings(), KnownBugs: knownBugs(),
-		Startup: 3 * time.Second,
-		Recommended: harness.Recommendation{
-			Workload: workload, Nemesis: "partition:leader", Rate: 200,
-			TimeLimit: limit, Interval: interval, Duration: cutDuration,
+// layout returns what Sentinel and Redis Cluster have in common. The page says that acknowledged writes can be lost.
+func (p product) layout(s setting, page string) datastore.Layout {
+	return datastore.Layout{
+		Name: p.name + s.suffix, Image: p.image, Memory: memoryLimit, Native: true, Virtual: true, Syntax: s.syntax,
+		About: harness.About{
+			Summary: s.summary, Promises: []harness.Guarantee{harness.Nothing},
+			Source: page, Documented: map[string]string{"lost write": page},
+			Settings: settings(), Startup: 3 * time.Second,
+			Recommended: harness.Recommendation{
+				Workload: s.workload, Nemesis: "partition:leader", Rate: 200,
+				TimeLimit: limit, Interval: interval, Duration: cutDuration,
+			},
 		},
 	}
 }
@@ -120,33 +115,39 @@ func (p product) serverProcess(config string) nodes.Process {
 	return nodes.Process{Name: "redis", Command: []string{p.program, path}, Files: map[string]string{path: config}}
 }
 
-func (p product) sentinelSpec(s setting) nodes.Spec {
-	return nodes.Spec{
-		Image: p.image,
-		Processes: func(m nodes.Member) []nodes.Process {
-			return []nodes.Process{
-				p.serverProcess(redisConfig(m, s.overrides)),
-				{
-					Name: "sentinel", Command: []string{p.program, "/data/sentinel.conf", "--sentinel"},
-					Files: map[string]string{"/data/sentinel.conf": sentinelConfig(m)},
-				},
-			}
-		},
-		Ports:       []int{redisPort, sentinelPort},
-		Routed:      redisPort,
-		Data:        "/data",
-		Nodes:       3,
-		Memory:      memoryLimit,
-		Form:        awaitReplicas,
-		Ready:       ready,
-		Leader:      leader,
-		Current:     current,
-		Admin:       adminCommands("make the node's sentinel promote a replica (SENTINEL FAILOVER)", switchover),
-		CheckOption: checkOption,
-		Dial: func(ctx context.Context, n *nodes.Node) (harness.Client, error) {
-			return connect(ctx, &Client{conn: resp.NewConn(n.DialLeader), wait: s.wait, offsets: offsetsOf(n.Cluster())})
-		},
-		Version: newServer(nodes.Access{Port: redisPort}).version,
-		Clock:   newServer(nodes.Access{Port: redisPort}).clock,
+func (p product) sentinelLayout(s setting) datastore.Layout {
+	l := p.layout(s, p.sentinelPage)
+	l.About.Summary = "Sentinel; " + s.summary
+	l.About.Overrides = slices.Concat(s.overrides, sentinelOverrides, serverOverridesBeside(s.overrides))
+	l.Nodes = 3
+	l.OtherPorts = []int{sentinelPort}
+	l.CheckOption = checkOption
+	l.Failover = sentinelFailover
+	l.Processes = func(m nodes.Member) []nodes.Process {
+		return []nodes.Process{
+			p.serverProcess(redisConfig(m, s.overrides)),
+			{
+				Name: "sentinel", Command: []string{p.program, "/data/sentinel.conf", "--sentinel"},
+				Files: map[string]string{"/data/sentinel.conf": sentinelConfig(m)},
+			},
+		}
 	}
+	l.Adjust = func(spec *nodes.Spec) {
+		// Each node has a sentinel, which its clients follow. There must be a quorum of them, and exactly one primary.
+		spec.Form = awaitReplicas
+		spec.Ready = ready
+		spec.Leader = leader
+		spec.Leaders = nil
+		spec.Current = current
+		spec.Dial = s.dial
+		spec.Admin = append(spec.Admin, switchoverCommand("make the node's sentinel promote a replica (SENTINEL FAILOVER)", switchover))
+	}
+	return l
+}
+
+func (s setting) dial(ctx context.Context, n *nodes.Node) (harness.Client, error) {
+	if s.usesDriver {
+		return asShipped(ctx, n)
+	}
+	return connect(ctx, &Client{conn: resp.NewConn(n.DialLeader), wait: s.wait, offsets: offsetsOf(n.Cluster())})
 }

@@ -3,10 +3,9 @@ package zookeeper
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"maps"
-	"net"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -15,13 +14,30 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/product"
 )
 
+const (
+	guarantees = "https://zookeeper.apache.org/doc/r3.9.3/zookeeperInternals.html#sc_consistency"
+	lockRecipe = "https://zookeeper.apache.org/doc/r3.9.3/recipes.html" // no two clients think that they hold one lock
+)
+
+// healthReply includes the refusal of a four-letter word. Unlike the handshake of a session, it needs no quorum.
+var healthReply = regexp.MustCompile(`^(imok|ruok is not executed)`)
+
 func family() *product.Family {
 	return &product.Family{
-		Words: []string{"zookeeper", "zkserver"},
+		Title:     "ZooKeeper's protocol",
+		Words:     []string{"zookeeper", "zkserver"},
+		Probe:     product.Probe{Rank: product.Short, Request: "ruok", Matches: healthReply.Match},
+		PeerPorts: []int{2888, 3888},
 		About: harness.About{
-			Promises:    slices.Clone(promises),
+			// The documentation promises one order of the writes, and that each client sees it in that order, perhaps late. A sync
+			// does not add a promise: the leader answers it without asking a majority.
+			Promises: []harness.Guarantee{
+				harness.Sequential, harness.LinearizableWrites, harness.ReadYourWrites, harness.MonotonicReads,
+				harness.Durable, harness.DefiniteErrors, harness.Leases,
+			},
 			Source:      guarantees + " " + lockRecipe,
 			Documented:  map[string]string{"stale read": guarantees},
+			KnownBugs:   knownBugs(),
 			Failover:    failover(defaultTimeouts),
 			Recommended: harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: 2 * time.Second},
 		},
@@ -45,13 +61,7 @@ func login(l product.Launch) product.Login {
 
 // examine uses the four-letter words that the server allows. A server without a quorum responds to none, and then has no version.
 func examine(ctx context.Context, s product.Server) (product.Facts, error) {
-	dial := func(ctx context.Context) (net.Conn, error) {
-		conn, err := s.Dial(ctx, s.Port)
-		if err != nil || s.TLS == nil {
-			return conn, err
-		}
-		return tls.Client(conn, s.TLS), nil
-	}
+	dial := s.Dialer()
 	response, err := say(ctx, dial, "srvr")
 	if err != nil {
 		return product.Facts{}, err

@@ -53,7 +53,7 @@ func TestAgree(t *testing.T) {
 
 func TestSpec(t *testing.T) {
 	m := nodes.Member{Name: "n2", Names: []string{"n1", "n2", "n3"}}
-	files := spec(false).Processes(m)[0].Files
+	files := processes(m)[0].Files
 	if files["/data/myid"] != "2\n" {
 		t.Errorf("myid is %q", files["/data/myid"])
 	}

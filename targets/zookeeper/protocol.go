@@ -26,7 +26,7 @@ func protocolSpec(a nodes.Access) nodes.Spec {
 	return nodes.Spec{
 		Ready: e.acceptsWrites, Leader: e.leader, LeaderOptional: true, Current: e.catchUpAll,
 		Dial: func(ctx context.Context, n *nodes.Node) (harness.Client, error) {
-			client, err := e.client(ctx, n)
+			client, err := e.client(ctx, n, true)
 			if err != nil {
 				return nil, err
 			}
@@ -39,9 +39,9 @@ func protocolSpec(a nodes.Access) nodes.Spec {
 	}
 }
 
-func (e ensemble) client(ctx context.Context, n *nodes.Node) (*Client, error) {
+func (e ensemble) client(ctx context.Context, n *nodes.Node, syncReads bool) (*Client, error) {
 	connect := func(ctx context.Context, timeout time.Duration) (*session, error) { return e.open(ctx, n, timeout) }
-	c, err := newClient(ctx, connect, true)
+	c, err := newClient(ctx, connect, syncReads)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (e ensemble) client(ctx context.Context, n *nodes.Node) (*Client, error) {
 // acceptsWrites returns nil if the login can create a znode through the node. It also creates the clients' root. Only a write can show
 // that a login is wrong, because the digest scheme accepts any password and leaves the decision to the ACLs.
 func (e ensemble) acceptsWrites(ctx context.Context, n *nodes.Node) error {
-	c, err := e.client(ctx, n)
+	c, err := e.client(ctx, n, true)
 	if err != nil {
 		return err
 	}

@@ -44,9 +44,9 @@ func TestProtocolWithALoginAndTLS(t *testing.T) {
 	t.Parallel()
 	access := nodes.Access{Port: 2281, User: "app", Password: "secret", Database: "apps/shop"}
 	servers := securedtest.Servers{
-		Protocol: Protocol(), Access: access, Image: spec(true).Image, Nodes: 1,
+		Protocol: Protocol(), Access: access, Image: image, Nodes: 1,
 		Process: func(m nodes.Member) nodes.Process {
-			server := spec(true).Processes(m)[0]
+			server := processes(m)[0]
 			server.Files = map[string]string{"/data/zoo.cfg": securedConfig}
 			server.Env["SERVER_JVMFLAGS"] += nettyFlag()
 			return server

@@ -17,6 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/datastoretest"
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
@@ -65,19 +66,23 @@ func recordedFiles(t *testing.T, out string) map[string]string {
 	return files
 }
 
-// supervisedServers are those with which the supervisor is measured. Each has a target, or a source in testdata/languages.
-var supervisedServers = []struct{ name, target, source string }{
-	{name: "rust", source: "server.rs"},
-	{name: "cpp", source: "server.cc"},
-	{name: "python", source: "server.py"},
-	{name: "javascript", source: "server.js"},
-	{name: "redis", target: "redis"},
-	{name: "valkey", target: "valkey"},
-	{name: "postgres", target: "postgres/sync"},
-	{name: "patroni", target: "postgres/patroni-sync"},
-	{name: "zookeeper", target: "zookeeper"},
-	{name: "mariadb", target: "mariadb"},
-	{name: "rabbitmq", target: "rabbitmq"},
+// supervisedServer has a target, or a source in testdata/languages.
+type supervisedServer struct{ name, target, source string }
+
+// supervisedServers returns the servers with which the supervisor is measured.
+func supervisedServers(tb testing.TB) []supervisedServer {
+	servers := []supervisedServer{
+		{name: "rust", source: "server.rs"},
+		{name: "cpp", source: "server.cc"},
+		{name: "python", source: "server.py"},
+		{name: "javascript", source: "server.js"},
+	}
+	for _, suite := range datastoretest.All(tb) {
+		for _, target := range suite.Supervised {
+			servers = append(servers, supervisedServer{name: strings.ReplaceAll(target, "/", "-"), target: target})
+		}
+	}
+	return servers
 }
 
 // supervisedArguments returns the last arguments of "capsize run" for a row of supervisedServers.
@@ -113,11 +118,13 @@ func supervisedArguments(tb testing.TB, target, source string) string {
 // These tests load every CPU, so they do not run in parallel with others.
 
 func TestDatastoresRepeatExactly(t *testing.T) {
-	testtier.System(t)
-	for _, target := range []string{"etcd", "nats-kv"} {
-		t.Run(target, func(t *testing.T) {
-			wantExactRepeats(t, cmp.Or(*seeds, testtier.Sweep(1, 20)), "--nemesis swarm "+target)
-		})
+	for _, suite := range datastoretest.All(t) {
+		for _, target := range suite.Compiled {
+			t.Run(target, func(t *testing.T) {
+				testtier.Datastore(t, suite.Name)
+				wantExactRepeats(t, cmp.Or(*seeds, testtier.Sweep(1, 20)), "--nemesis swarm "+target)
+			})
+		}
 	}
 }
 
@@ -125,7 +132,7 @@ func TestSupervisedServersRepeat(t *testing.T) {
 	testtier.Nightly(t)
 
 	const plan = "--time-limit 3s --rate 50 --nemesis partition,kill --interval 1s --fault-duration 500ms "
-	for _, server := range supervisedServers {
+	for _, server := range supervisedServers(t) {
 		t.Run(server.name, func(t *testing.T) {
 			wantExactRepeats(t, cmp.Or(*seeds, 2), plan+supervisedArguments(t, server.target, server.source))
 		})
@@ -179,7 +186,7 @@ func BenchmarkRuns(b *testing.B) {
 
 // BenchmarkSupervised is BenchmarkRuns for the supervisor.
 func BenchmarkSupervised(b *testing.B) {
-	for _, server := range supervisedServers {
+	for _, server := range supervisedServers(b) {
 		b.Run(server.name, func(b *testing.B) {
 			compareRuntimes(b, benchmarkPlan+supervisedArguments(b, server.target, server.source))
 		})

@@ -311,7 +311,7 @@ func TestInstalledDatastoresLoseOnlyWhatTheyHaveNotSynced(t *testing.T) {
 		{"initdb", "postgres -w set", "synchronous_commit=on", "synchronous_commit=off"},
 	} {
 		t.Run(c.program, func(t *testing.T) {
-			nativetest.Need(testtier.System(t), c.program)
+			nativetest.Need(testtier.Datastore(t, strings.Fields(c.target)[0]), c.program)
 			t.Parallel()
 			schedule := writeFile(t, "schedule.yaml", []byte(strings.Join(powerLosses("").schedule, "\n")))
 			for option, want := range map[string]harness.Validity{c.safe: harness.Valid, c.unsafe: harness.Invalid} {

@@ -1,8 +1,9 @@
-// Package product declares what capsize knows about the datastores behind a protocol, for clusters that it has not configured itself,
-// such as that of a Compose file.
+// Package product declares what capsize knows about the datastores behind a protocol, however they are set up. The built-in targets and
+// the clusters of users both start from it.
 package product
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"net"
@@ -14,19 +15,49 @@ import (
 
 // Family describes the datastores that speak one protocol.
 type Family struct {
+	// Title is the protocol as a sentence names it: "the Redis protocol", "AMQP".
+	Title string
 	// Words are the lower-case words in the name of an image or a program that suggest such a server: "postgres", "patroni". They say only
 	// what is worth waiting for. The server's responses decide what it is.
 	Words []string
-	// About holds for every server of the family. It has Promises, Source, Documented, Exclusions, ManualRecovery, Failover, and in
-	// Recommended the Workload, Rate and OpTimeout. The promises are those of the safest configuration, because a setting that weakens
-	// them is what a test is to find.
+	Probe Probe
+	// PeerPorts are the well-known ports between members. No probe is sent to them, because a stray connection can do harm.
+	PeerPorts []int
+	// About holds for every server of the family. It has the fields that [Family.Complete] reads, and in Recommended the Workload, Rate and
+	// OpTimeout for a user's cluster. The promises are those of the safest configuration, because a setting that weakens them is what a
+	// test is to find.
 	About harness.About
+	// SharesAdmin gives the protocol's admin commands to any server that speaks it. Otherwise only Compose projects get them, because a
+	// server that merely imitates the protocol tends to lack them.
+	SharesAdmin bool
 	// CannotWipe is as in nodes.Spec.
 	CannotWipe string
 	// Login returns the login that the configuration of a server implies, or the zero value.
 	Login func(Launch) Login
 	// Examine asks a server what it is. It is repeated after an error, and may be called before the cluster has formed.
 	Examine func(context.Context, Server) (Facts, error)
+}
+
+// Complete returns the description of a cluster, with what it leaves open taken from the family. A description with its own Source keeps
+// its own Documented and Exclusions, even if it has none, because they are read from those pages.
+func (f *Family) Complete(about harness.About) harness.About {
+	if about.Promises == nil {
+		about.Promises = f.About.Promises
+	}
+	if about.Source == "" {
+		about.Source = f.About.Source
+		about.Documented = f.About.Documented
+		about.Exclusions = f.About.Exclusions
+	}
+	if about.KnownBugs == nil {
+		about.KnownBugs = f.About.KnownBugs
+	}
+	if about.LabelMessages == nil {
+		about.LabelMessages = f.About.LabelMessages
+	}
+	about.ManualRecovery = cmp.Or(about.ManualRecovery, f.About.ManualRecovery)
+	about.Failover = cmp.Or(about.Failover, f.About.Failover)
+	return about
 }
 
 // Login is as whom clients log in. An empty field means the protocol's default.
@@ -103,6 +134,19 @@ type Server struct {
 	TLS   *tls.Config // nil unless Port expects TLS
 	// Dial connects to one of the Ports, without TLS.
 	Dial func(ctx context.Context, port int) (net.Conn, error)
+}
+
+// Dialer returns a function that connects to Port, with TLS if the server expects it from the first byte. The protocols are offered by ALPN.
+func (s Server) Dialer(protocols ...string) func(context.Context) (net.Conn, error) {
+	return func(ctx context.Context) (net.Conn, error) {
+		conn, err := s.Dial(ctx, s.Port)
+		if err != nil || s.TLS == nil {
+			return conn, err
+		}
+		config := s.TLS.Clone()
+		config.NextProtos = protocols
+		return tls.Client(conn, config), nil
+	}
 }
 
 // Facts are what a server has said about itself. Only Name is required.

@@ -80,7 +80,7 @@ func (w workspace) write(name, content string) {
 const onePowerLoss = " --allow-command --nemesis unplug:all --time-limit 5s --interval 3s --fault-duration 500ms --rate 30 --seed 1"
 
 func TestTheClusterIsTheOneThatComposeWouldStart(t *testing.T) {
-	w := newWorkspace(t, "testdata/same", "redis", "postgres/patroni")
+	w := newWorkspace(t, "testdata/same", "redis")
 	t.Parallel()
 	w.expect("chmod 755 check.py && chmod 604 conf/settings.conf && chmod 755 conf output && chmod 644 output/note.txt", 0)
 	host, err := net.Listen("tcp", ":0") // the gateway's address does not exist yet
@@ -98,7 +98,7 @@ func TestTheClusterIsTheOneThatComposeWouldStart(t *testing.T) {
 }
 
 func TestClientsUseTheCertificatesThatTheProjectCreates(t *testing.T) {
-	w := newWorkspace(t, "testdata/tls", "redis", "postgres")
+	w := newWorkspace(t, "testdata/tls", "redis")
 	t.Parallel()
 	const tls = " --tls ca=redis:/certs/cert.pem --tls cert=redis:/certs/cert.pem --tls key=certificates:/certs/key.pem"
 	w.expect("capsize run compose.yaml"+tls+onePowerLoss, exitcode.Valid, "redis to redis on port 6380")
@@ -120,8 +120,10 @@ services:
 		"your client to store on port 7000", "acknowledged writes were lost")
 }
 
+const etcdProject = root + "/targets/etcd/testdata/compose/etcd"
+
 func TestSeparateClustersAreReported(t *testing.T) {
-	w := newWorkspace(t, "testdata/etcd", "etcd")
+	w := newWorkspace(t, etcdProject, "etcd")
 	t.Parallel()
 	w.expect("capsize run compose.yaml --allow-command --env PEERS=", exitcode.Usage,
 		"data /a.etcd on etcd1; /b.etcd on etcd2", `3 separate clusters: \{etcd1\}, \{etcd2\} and \{etcd3\}`)
@@ -129,7 +131,7 @@ func TestSeparateClustersAreReported(t *testing.T) {
 
 // This test is not parallel, because the damage must be done during the load. It reads 64 MB, which takes 15 s beside other clusters.
 func TestDamageReachesAVolume(t *testing.T) {
-	w := newWorkspace(t, "testdata/etcd", "etcd")
+	w := newWorkspace(t, etcdProject, "etcd")
 	w.write("schedule.yaml", "- {at: 1s, for: 1s, fault: 'truncate:etcd3:*.wal'}")
 	w.expect("capsize run compose.yaml --allow-command --schedule schedule.yaml --time-limit 8s", exitcode.Valid)
 	w.expect("cat results/runs/latest/faults.jsonl", 0, `truncated \S+/member/wal/\S+\.wal from`)
@@ -140,7 +142,7 @@ func TestATranslatedPlanWithClientsOnOneMemberIsInconclusive(t *testing.T) {
 	t.Parallel()
 	const server = "image: capsize-standin/redis, run: redis-server --protected-mode no"
 	w.write("twins.yaml", "roles:\n  redis1: {"+server+", speaks: redis}\n  redis2: {"+server+"}")
-	w.write("other.yaml", "roles:\n  redis: {"+server+", speaks: redis}\n  idle: {image: capsize-standin/postgres, run: sleep 600}")
+	w.write("other.yaml", "roles:\n  redis: {"+server+", speaks: redis}\n  idle: {image: capsize-standin/python, run: sleep 600}")
 	const briefly = " --allow-command --nemesis pause --time-limit 4s --interval 2s --fault-duration 300ms --rate 100 --seed 1"
 	w.expect("capsize run twins.yaml"+briefly, exitcode.Unknown, "clients connect only to redis1, although the same server also runs as redis2", "compose: FILE")
 	w.expect("capsize run other.yaml"+briefly, exitcode.Valid)
@@ -190,7 +192,7 @@ schedule: [{at: 1s, for: 2s, fault: "kill:redis"}]
 }
 
 func TestNothingOutlivesAKilledRun(t *testing.T) {
-	w := newWorkspace(t, "testdata/valkey", "valkey")
+	w := newWorkspace(t, root+"/targets/redis/testdata/compose/valkey", "valkey")
 	t.Parallel()
 	run := w.command("exec capsize run compose.yaml --allow-command --nemesis unplug --time-limit 5m")
 	if err := run.Start(); err != nil {

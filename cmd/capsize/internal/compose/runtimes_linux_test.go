@@ -15,7 +15,7 @@ var withoutEngine = []string{harness.NativeRuntime, harness.VirtualRuntime}
 func TestAProjectMeansTheSameWithoutContainers(t *testing.T) {
 	for _, runtime := range withoutEngine {
 		t.Run(runtime, func(t *testing.T) {
-			w := newWorkspace(t, "testdata/same", "redis", "postgres/patroni")
+			w := newWorkspace(t, "testdata/same", "redis")
 			t.Parallel()
 			w.expect("chmod 755 check.py && chmod 604 conf/settings.conf && chmod 755 conf output && chmod 644 output/note.txt", 0)
 			w.expect("HOST_PORT=1 ONE_USER=1 capsize run compose.yaml --connect redis --runtime "+runtime+onePowerLoss, exitcode.Violation,
@@ -28,7 +28,7 @@ func TestAProjectMeansTheSameWithoutContainers(t *testing.T) {
 func TestAnEntrypointWorksWithoutContainers(t *testing.T) {
 	for _, runtime := range withoutEngine {
 		t.Run(runtime, func(t *testing.T) {
-			w := newWorkspace(t, "testdata/entrypoint", "redis", "postgres")
+			w := newWorkspace(t, "testdata/entrypoint", "redis")
 			t.Parallel()
 			run := "capsize run compose.yaml --runtime " + runtime + onePowerLoss
 			w.expect(run, exitcode.Valid)
@@ -39,7 +39,7 @@ func TestAnEntrypointWorksWithoutContainers(t *testing.T) {
 }
 
 func TestASearchInitializesAnImageOnce(t *testing.T) {
-	w := newWorkspace(t, "testdata/entrypoint", "redis", "postgres")
+	w := newWorkspace(t, "testdata/entrypoint", "redis")
 	t.Parallel()
 	// The search repeats its first failure, on the data that it initialized for that run.
 	const run = "capsize run compose.yaml --runtime virtual --env APPENDFSYNC=no" + onePowerLoss

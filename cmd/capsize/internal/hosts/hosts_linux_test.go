@@ -51,7 +51,7 @@ func TestACommandBehavesAsUsualInDocker(t *testing.T) {
 
 	u.expect("echo 'run: ./server' >capsize.yaml; capsize --in-docker trust; ls ~/.config/capsize/trusted", 0, `\.json`)
 	u.expect("capsize --in-docker -- no-such-program", exitcode.Environment, "--in-docker=IMAGE")
-	u.expect("capsize --in-docker=capsize-standin/nats version", exitcode.Environment, "/bin/sh")
+	u.expect("capsize --in-docker=capsize-standin/etcd version", exitcode.Environment, "/bin/sh")
 }
 
 func TestNothingOutlivesACommandInDocker(t *testing.T) {

@@ -43,7 +43,8 @@ func (cl *Clients) readAdmin() error {
 	return nil
 }
 
-// adminCommands returns the plan's commands, followed by those of the protocol that they do not replace.
+// adminCommands returns the plan's commands, followed by those of the protocol that they do not replace and that the server
+// can be expected to have.
 func (cl *Clients) adminCommands(builtIn []nodes.AdminCommand, run Shell) []nodes.AdminCommand {
 	var all []nodes.AdminCommand
 	for _, c := range cl.admin {
@@ -58,6 +59,9 @@ func (cl *Clients) adminCommands(builtIn []nodes.AdminCommand, run Shell) []node
 		})
 	}
 
+	if family := cl.protocol.Family; family != nil && !family.SharesAdmin && !cl.config.IsProduct {
+		return all
+	}
 	for _, command := range builtIn {
 		if !slices.ContainsFunc(cl.admin, func(c adminCommand) bool { return c.name == command.Name }) {
 			all = append(all, command)

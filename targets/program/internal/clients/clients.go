@@ -23,6 +23,8 @@ import (
 type Config struct {
 	Name       string // of the target, for errors
 	Datastores []nodes.Protocol
+	// IsProduct means that a server which speaks a datastore's protocol is taken for that datastore, and gets its admin commands.
+	IsProduct bool
 	// Silent is the protocol of nodes to which the workload's clients do not connect. It is nil for all other nodes.
 	Silent *nodes.Protocol
 	// First fills in the texts that are the same on every node.

@@ -14,8 +14,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-
-	"google.golang.org/grpc"
 )
 
 // store is the data of a server under test.
@@ -127,45 +125,6 @@ func TestExaminesEveryNode(t *testing.T) {
 		api, doubts, found := new(Search).Find(t.Context(), []Node{c.first, node(s, s.putBody)}, API{})
 		if !found || api.ElsewhereIf != c.elsewhere || (doubts == nil) != (c.doubt == "") || !strings.Contains(strings.Join(doubts, ""), c.doubt) {
 			t.Errorf("got %+v with the doubts %q, want the rule %q and the doubt %q", api, doubts, c.elsewhere, c.doubt)
-		}
-	}
-}
-
-func listen(t *testing.T) net.Listener {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = l.Close() })
-	return l
-}
-
-// replying returns a server that has one reply to every request.
-func replying(t *testing.T, reply string) Dialer {
-	l := listen(t)
-	go func() {
-		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
-			_, _ = conn.Read(make([]byte, 1024))
-			_, _ = io.WriteString(conn, reply)
-			_ = conn.Close()
-		}
-	}()
-	return dialer(l)
-}
-
-func TestProtocol(t *testing.T) {
-	t.Parallel()
-	rpc, rpcListener := grpc.NewServer(), listen(t)
-	go func() { _ = rpc.Serve(rpcListener) }()
-	defer rpc.Stop()
-	version := func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"etcdserver":"3.6.0"}`) }
-
-	for want, dial := range map[string]Dialer{
-		"http": serve(t, nil).Dial, "etcd": serve(t, map[string]http.HandlerFunc{"/version": version}).Dial, "grpc": dialer(rpcListener),
-		"redis": replying(t, "-ERR unknown command\r\n"), "postgres": replying(t, "N"), "": replying(t, "hello\n"),
-	} {
-		if got := Protocol(t.Context(), dial); got != want {
-			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

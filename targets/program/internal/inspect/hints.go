@@ -37,10 +37,6 @@ var foreignProtocols = []foreignProtocol{
 	{"memcached's protocol", []string{"memcached"}, 11211},
 }
 
-// internalPorts are those of well-known protocols between members. They are never probed, because a stray connection can do harm: one to
-// Galera's port 4444 aborts a state transfer.
-var internalPorts = []int{2888, 3888, 4369, 4444, 4567, 4568, 25672}
-
 // programWords returns the words in the names of a container's image and of the programs that it starts with.
 func programWords(c *project.Container) []string {
 	image, _, _ := strings.Cut(path.Base(c.Image), ":")

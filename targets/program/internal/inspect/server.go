@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/targets/internal/detect"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/discover"
@@ -97,17 +98,17 @@ func (in *inspection) observe(ctx context.Context, s *server) error {
 
 func (in *inspection) probe(ctx context.Context, s *server) {
 	ports := slices.DeleteFunc(slices.Clone(s.seen.Ports), func(port int) bool {
-		return s.protocols[port] != "" || slices.Contains(internalPorts, port) && port != in.givenPort(s)
+		return s.protocols[port] != "" || in.isPeerPort(port) && port != in.givenPort(s)
 	})
 	found := make([]string, len(ports))
 	isSecured := make([]bool, len(ports))
 	_ = harness.AtOnce(len(ports), func(i int) error {
 		if in.TLS != nil {
-			found[i] = discover.Protocol(ctx, s.dialer(ports[i], in.TLS))
+			found[i] = detect.Protocol(ctx, s.dialer(ports[i], in.TLS), in.Datastores)
 			isSecured[i] = found[i] != ""
 		}
 		if found[i] == "" { // SQL servers and NATS begin without TLS
-			found[i] = discover.Protocol(ctx, s.dialer(ports[i], nil))
+			found[i] = detect.Protocol(ctx, s.dialer(ports[i], nil), in.Datastores)
 		}
 		return nil
 	})
@@ -117,6 +118,11 @@ func (in *inspection) probe(ctx context.Context, s *server) {
 			s.secured = append(s.secured, port)
 		}
 	}
+}
+
+// isPeerPort reports whether the members of any datastore usually talk to each other on a port.
+func (in *inspection) isPeerPort(port int) bool {
+	return slices.ContainsFunc(in.Datastores, func(p nodes.Protocol) bool { return slices.Contains(p.Family.PeerPorts, port) })
 }
 
 // givenPort returns the port that the plan names for a server, or 0.

@@ -1,5 +1,5 @@
 FROM capsize-standin/redis AS redis
-FROM capsize-standin/postgres
+FROM capsize-standin/python
 COPY --from=redis /usr/bin/redis-check-rdb /usr/bin/redis-server
 COPY --from=redis /usr/lib/x86_64-linux-gnu /usr/lib/x86_64-linux-gnu
 COPY entrypoint.sh /

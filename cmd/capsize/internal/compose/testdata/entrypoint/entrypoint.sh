@@ -4,11 +4,11 @@ set -e
 : >/scratch/mark
 
 if [ ! -e initialized ]; then
-	chown postgres . # without asking whether it is root
+	chown store . # without asking whether it is root
 	echo "initialized with $(od -An -N8 -tx8 /dev/urandom)" | tee initialized >/var/log/server.log
 	rm -f /usr/bin/tac
 	printf 'protected-mode no\nappendonly yes\nappendfsync %s\n' "${APPENDFSYNC:-always}" >/etc/store.conf
 	sync
 fi
 [ ! -e /usr/bin/tac ] # changes to the image last as long as the container
-exec setpriv --reuid=postgres --regid=postgres --clear-groups "$@"
+exec setpriv --reuid=store --regid=store --clear-groups "$@"

@@ -22,7 +22,7 @@ def resolves(host):
 
 
 in_container = not os.environ.get("ONE_USER")
-assert pwd.getpwuid(os.getuid()).pw_name == "postgres" and os.getcwd() == "/tmp"
+assert pwd.getpwuid(os.getuid()).pw_name == "store" and os.getcwd() == "/tmp"
 assert os.getuid() == (999 if in_container else 1000)
 assert os.stat("/conf/settings.conf").st_mode & 0o777 == 0o604
 assert open("/run/secrets/token").read() == "greeting hello\n"

@@ -2,7 +2,7 @@
 name: same
 
 x-python: &python
-  image: capsize-standin/capsize-patroni
+  image: capsize-standin/python
   networks: [back]
 
 services:
@@ -31,7 +31,7 @@ services:
   check:
     <<: *python
     entrypoint: /check.py
-    user: postgres
+    user: store
     working_dir: /tmp
     environment: [HOST_PORT, ONE_USER]
     volumes: ["./check.py:/check.py:ro", "./conf:/conf:ro", "shared:/shared:ro", "./output:/output:ro"]

@@ -1,7 +1,7 @@
 # Redis requires a client certificate, which exists only in a volume and is new at each start.
 services:
   certificates:
-    image: capsize-standin/postgres
+    image: capsize-standin/python
     entrypoint: [sh, -ec]
     command:
       - |

@@ -1,0 +1,2 @@
+# The recipe of capsize-standin/redis, for .ci/images.
+unpack redis-server

@@ -1,0 +1,2 @@
+# The recipe of capsize-standin/valkey, for .ci/images.
+unpack valkey-server
