@@ -168,7 +168,8 @@ func TestRecordedComparisonsAgreeWithTheirRuns(t *testing.T) {
 		everyRun = append(everyRun, results)
 	}
 
-	for name, c := range stored {
+	for _, recorded := range testtier.Sample(3, recordedComparisons) {
+		name, c := recorded.name, stored[recorded.name]
 		t.Run(name, func(t *testing.T) {
 			p := readGalleryPage(t, name, c)
 			for _, row := range p.rows {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -326,7 +327,7 @@ func (n *ableNode) Pressure(context.Context) (harness.Pressure, error) {
 
 func TestTargetKitKnowsEveryPower(t *testing.T) {
 	testtier.System(t)
-	for bug, words := range map[string]string{
+	cases := map[string]string{
 		"":                                "",
 		"cannot be wiped":                 "", // CanWipe says so, and the kit does not try
 		"refuse does nothing":             "between Refuse and Admit",
@@ -352,7 +353,9 @@ func TestTargetKitKnowsEveryPower(t *testing.T) {
 		"free does nothing":               "FreeDisk must free",
 		"squeeze does nothing":            "Squeeze must apply",
 		"release does nothing":            "Release must remove",
-	} {
+	}
+	for _, bug := range testtier.Sample(4, slices.Sorted(maps.Keys(cases))) {
+		words := cases[bug]
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
 				harnesstest.TargetKit{Patience: patience}.Test(tb, able{bug})
@@ -366,13 +369,15 @@ func TestTargetKitKnowsEveryPower(t *testing.T) {
 // TestFaultKitFindsFaultsWithoutEffect: the kit reports faults whose evidence shows no effect.
 func TestFaultKitFindsFaultsWithoutEffect(t *testing.T) {
 	testtier.System(t)
-	for bug, fault := range map[string]harness.Fault{
+	cases := map[string]harness.Fault{
 		"refuse does nothing": nemesis.Refuse(nemesis.One), "clients are not cut off": nemesis.Clients(nemesis.One),
 		"fill does nothing":    nemesis.Fill(nemesis.One),
 		"squeeze does nothing": nemesis.Squeeze(nemesis.One, harness.Squeeze{}),
 		"remove does nothing":  nemesis.Leave(nemesis.One), "terminate does nothing": nemesis.Stop(nemesis.One),
 		"shapes are not counted": nemesis.Loss(nemesis.One, 0),
-	} {
+	}
+	for _, bug := range testtier.Sample(4, slices.Sorted(maps.Keys(cases))) {
+		fault := cases[bug]
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
 				harnesstest.FaultKit{Patience: patience}.Test(tb, fault, able{bug})

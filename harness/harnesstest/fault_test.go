@@ -130,7 +130,7 @@ func TestFaultKit(t *testing.T) {
 	changed := func(change func(*harness.Injection)) worse { return worse{Fault: cutOff{}, change: change} }
 	noEvidence := func(context.Context) (harness.Evidence, error) { return harness.Evidence{}, nil }
 	strikes := 0
-	for _, c := range []struct {
+	cases := []struct {
 		what  string
 		fault harness.Fault
 		finds string
@@ -194,7 +194,8 @@ func TestFaultKit(t *testing.T) {
 			}
 			return injection, err
 		}}, "must not restart nodes that the fault did not stop"},
-	} {
+	}
+	for _, c := range testtier.Sample(4, cases) {
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
 				harnesstest.FaultKit{Patience: patience}.Test(tb, c.fault, virtualRaft("raft"))

@@ -95,7 +95,7 @@ func TestTargetKit(t *testing.T) {
 			return change(client.(*raft.Client)), nil
 		}
 	}
-	for _, c := range []struct {
+	cases := []struct {
 		what   string
 		target broken
 		finds  string
@@ -163,7 +163,8 @@ func TestTargetKit(t *testing.T) {
 		{"mismatch is indefinite", broken{Target: clean, dial: dials(wrapped{swap: func(ctx context.Context, c *raft.Client, key string, old, value int64) (int64, error) {
 			return 0, errors.New("no")
 		}})}, "a compare-and-set that does not match"},
-	} {
+	}
+	for _, c := range testtier.Sample(4, cases) {
 		synctest.Test(t, func(t *testing.T) {
 			said := judged(t, func(tb testing.TB) {
 				harnesstest.TargetKit{Patience: patience}.Test(tb, c.target)

@@ -1,11 +1,14 @@
 package servers
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
@@ -22,13 +25,34 @@ type project struct {
 	dir string
 }
 
+const examples = root + "/targets/program/examples/"
+
+// buildKV returns the executable of the example kv, which is linked once for all tests.
+var buildKV = sync.OnceValues(func() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "capsize-kv-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	if said, err := exec.Command("go", "build", "-o", dir, examples+"kv").CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("%w: %s", err, said)
+	}
+	return os.ReadFile(filepath.Join(dir, "kv"))
+})
+
 func newProject(t *testing.T, programs ...string) project {
 	t.Helper()
+	if slices.Contains(programs, "postgres") {
+		testtier.Datastore(t, "postgres")
+	}
 	nativetest.Need(testtier.System(t), append(programs, "bash", "go")...)
 	p := project{t, t.TempDir()}
-	const examples = root + "/targets/program/examples/"
-	if said, err := exec.Command("go", "build", "-o", p.dir, examples+"kv").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, said)
+	server, err := buildKV()
+	if err == nil {
+		err = os.WriteFile(filepath.Join(p.dir, "kv"), server, 0o755)
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 	p.write("client.py", capsizetest.ReadFile(t, examples+"client.py"))
 	return p

@@ -28,7 +28,7 @@ func TestExamplesOfServers(t *testing.T) {
 		{"sh", "programs.md", "./kv", 1, "checked against the default guarantee (linearizable)"},
 		{"etcd", "programs.md", "--speaks etcd", 0, "3 nodes in namespaces"},
 		{"redis-server", "programs.md", "--speaks redis", 0, "3 nodes in namespaces"},
-		{"initdb", "programs.md", "speaks: postgres", 0, "list-append"},
+		{"postgres", "programs.md", "speaks: postgres", 0, "list-append"},
 		{"/usr/bin/python3", "clients.md", "run --client", 1, "VIOLATION kv"},
 	} {
 		t.Run(c.text, func(t *testing.T) {
