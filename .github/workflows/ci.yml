@@ -14,12 +14,12 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
-      - run: sudo --preserve-env=PATH,GOCACHE,GOMODCACHE .ci/run
+      - run: sudo --preserve-env=PATH,GOCACHE,GOMODCACHE .ci/run ${{ github.event.pull_request.base.sha }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: runs
-          path: results/runs
+          path: /var/cache/capsize-ci/capsize/results/runs
   portable:
     strategy:
       matrix:

@@ -29,11 +29,25 @@ jobs:
             results/plans/etcd-snapshot.yaml results/plans/nats-crashes.yaml results/plans/nats-failover*.yaml
             results/gallery/*/repro.yaml
           budget: 3h
+  images: # one target for each image
+    runs-on: ubuntu-latest
+    outputs:
+      targets: ${{ steps.list.outputs.targets }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        shell: python
+        run: |
+          import glob, json, os, yaml
+          suites = [yaml.safe_load(open(file)) for file in glob.glob("targets/*/testdata/suite.yaml")]
+          targets = sorted({project["target"] for suite in suites for project in suite["projects"]})
+          print("targets=" + json.dumps(targets), file=open(os.environ["GITHUB_OUTPUT"], "a"))
   vendor-images: # the tests use the stand-ins of .ci/images, which this runner lacks, so capsize pulls the public images
+    needs: images
     strategy:
       fail-fast: false
       matrix:
-        target: [etcd, mariadb, nats-kv, postgres, postgres/patroni, rabbitmq, redis, valkey, zookeeper]
+        target: ${{ fromJSON(needs.images.outputs.targets) }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
