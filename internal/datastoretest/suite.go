@@ -106,7 +106,7 @@ type Project struct {
 	KnownBug  KnownBug      `yaml:"known_bug"`
 }
 
-// KnownBug says how a project, in its safe configuration, shows one of the datastore's known bugs. It may be the zero value.
+// KnownBug says how a simulation of a project, in its safe configuration, shows one of the datastore's known bugs. It may be the zero value.
 type KnownBug struct {
 	Title     string   `yaml:"title"`
 	Schedule  string   `yaml:"schedule"`

@@ -28,6 +28,6 @@ projects:
     known_bug:
       title: Redis cannot restart with zeros in its log
       schedule: "- {at: 1s, for: 2s, fault: 'eio:redis-replica:fsync'}"
-      flags: [--time-limit, 5s, --runtime, virtual] # in real time, capsize would wait a minute for the node
+      flags: [--time-limit, 5s]
   - {name: valkey, target: valkey, unsafe: APPENDFSYNC=no, time_limit: 12s, violation: lost}
 supervised: [redis, valkey]

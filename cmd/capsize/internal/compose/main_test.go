@@ -6,12 +6,6 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
-	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
-func TestMain(m *testing.M) {
-	if !capsizetest.IsCapsize() {
-		testtier.Overlap(3)
-	}
-	os.Exit(capsizetest.Main(m))
-}
+func TestMain(m *testing.M) { os.Exit(capsizetest.Main(m)) }
