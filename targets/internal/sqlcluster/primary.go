@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,8 +24,12 @@ func (r Role) isPrimary() bool { return !r.IsReadOnly && r.Source == "" }
 
 // memory is what is known about a node. It lasts while the node is unreachable.
 type memory struct {
-	role   atomic.Pointer[Role] // the latest one, with a Source that is the name of a member
-	groups atomic.Int32         // how many the cluster had when it formed; only for the first member
+	groups atomic.Int32 // how many the cluster had when it formed; only for the first member
+
+	mu       sync.Mutex
+	role     Role // with a Source that is the name of a member
+	requests int  // how many requests for the role have begun
+	latest   int  // the number of the request that returned role
 }
 
 func (*memory) Close() error { return nil }
@@ -35,14 +40,32 @@ func memoryOf(n *nodes.Node) *memory {
 }
 
 func (m *memory) recall() Role {
-	if role := m.role.Load(); role != nil {
-		return *role
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.role
+}
+
+// beginRequest returns the function that stores the result of a request for the role. Requests overlap, so a slow one must not replace
+// the result of one that began later.
+func (m *memory) beginRequest() (remember func(Role)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.requests++
+	number := m.requests
+
+	return func(role Role) {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		if number > m.latest {
+			m.role = role
+			m.latest = number
+		}
 	}
-	return Role{}
 }
 
 // Leader returns the primary whose data the node replicates, and for any other node the node itself. The name is never empty.
 func (s Servers) Leader(ctx context.Context, n *nodes.Node) (string, error) {
+	remember := memoryOf(n).beginRequest()
 	role, err := s.Role(ctx, n)
 	if err != nil {
 		return "", err
@@ -52,7 +75,7 @@ func (s Servers) Leader(ctx context.Context, n *nodes.Node) (string, error) {
 			return "", err
 		}
 	}
-	memoryOf(n).role.Store(&role)
+	remember(role)
 	return primaryOf(n).Name(), nil
 }
 

@@ -21,3 +21,19 @@ func TestAChainOfReplicasEndsAtItsPrimary(t *testing.T) {
 		}
 	}
 }
+
+func TestASlowRequestDoesNotUndoAPromotion(t *testing.T) {
+	var m memory
+	beforePromotion := m.beginRequest()
+	afterPromotion := m.beginRequest()
+	afterPromotion(Role{})
+	beforePromotion(Role{IsReadOnly: true, Source: "n2"})
+	if role := m.recall(); !role.isPrimary() {
+		t.Errorf("the role is %+v, want a primary", role)
+	}
+
+	m.beginRequest()(Role{IsReadOnly: true, Source: "n3"})
+	if role := m.recall(); role.Source != "n3" {
+		t.Errorf("the role is %+v, want a replica of n3", role)
+	}
+}
