@@ -56,9 +56,6 @@ func Find() string {
 	return ""
 }
 
-// Load reads a project from the disk: see [Snapshot.Load].
-func Load(o Options) (*Loaded, error) { return new(Snapshot).Load(o) }
-
 // Load returns a project that the caller may change. From then on, this process redacts the project's secrets. All errors wrap
 // harness.ErrRefused.
 //

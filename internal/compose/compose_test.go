@@ -33,7 +33,7 @@ func load(t *testing.T, o Options) *Loaded {
 	if o.Files == nil {
 		o.Files = []string{"compose.yaml"}
 	}
-	loaded, err := Load(o)
+	loaded, err := new(Snapshot).Load(o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ secrets: {outside: {file: ../outside.env}}
 			}
 			defer func() { _ = listener.Close() }()
 
-			_, err = Load(Options{Files: []string{"compose.yaml"}})
+			_, err = new(Snapshot).Load(Options{Files: []string{"compose.yaml"}})
 			if !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "--omit bad") {
 				t.Errorf("got %v, want %s", err, want)
 			}
@@ -154,7 +154,7 @@ func TestLoadIncludesNoFileOutsideTheRepository(t *testing.T) {
 			"sub/nested.yaml": "include: [../../outside.yaml]",
 			"sub/plain.yaml":  "services: {c: {image: c}}",
 		})
-		if _, err := Load(Options{Files: []string{"compose.yaml"}}); err == nil || !strings.Contains(err.Error(), "the repository") {
+		if _, err := new(Snapshot).Load(Options{Files: []string{"compose.yaml"}}); err == nil || !strings.Contains(err.Error(), "the repository") {
 			t.Errorf("%s: got %v", text, err)
 		}
 	}
@@ -284,7 +284,7 @@ func TestLoadExplainsBadInput(t *testing.T) {
 		"services: {a: {image: a, networks: {default: {ipv4_address: 10.0.0.2}}}}": "in no subnet",
 	} {
 		inRepository(t, map[string]string{"compose.yaml": text})
-		if _, err := Load(Options{Files: []string{"compose.yaml"}}); !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), want) {
+		if _, err := new(Snapshot).Load(Options{Files: []string{"compose.yaml"}}); !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", text, err, want)
 		}
 	}
