@@ -15,6 +15,9 @@ import (
 	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
+// suiteFile is the path of a datastore's cases, which also marks a directory below targets as that of a datastore.
+const suiteFile = "testdata/suite.yaml"
+
 // Suite is the cases of one datastore.
 type Suite struct {
 	Name string `yaml:"-"` // of the datastore's directory
@@ -118,9 +121,9 @@ type KnownBug struct {
 // [testtier.Datastore].
 func All(t testing.TB) []Suite {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(moduleRoot(t), "targets", "*", testtier.SuiteFile))
+	files, err := filepath.Glob(filepath.Join(testtier.ModuleRoot(), "targets", "*", suiteFile))
 	if err != nil || len(files) == 0 {
-		t.Fatalf("found no targets/*/%s (%v)", testtier.SuiteFile, err)
+		t.Fatalf("found no targets/*/%s (%v)", suiteFile, err)
 	}
 
 	suites := make([]Suite, len(files))
@@ -149,19 +152,4 @@ func read(file string) (Suite, error) {
 		suite.Projects[i].Dir = filepath.Join(testdata, "compose", p.Name)
 	}
 	return suite, nil
-}
-
-func moduleRoot(t testing.TB) string {
-	t.Helper()
-	dir, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return dir
-		}
-	}
-	t.Fatal("the test does not run in a module")
-	return ""
 }

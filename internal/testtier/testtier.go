@@ -7,7 +7,8 @@
 //
 // The tier depends only on the command, never on what is installed. From the system tier on, a missing prerequisite is a failure.
 //
-// CAPSIZE_TEST_DATASTORES="etcd redis" limits the system tier to the real servers of some datastores. See [Datastore].
+// CAPSIZE_TEST_PACKAGES="checkers targets/etcd" limits the system tier to some directories, and the others run the default tier. A shared
+// test of a datastore counts as a test in the datastore's directory; see [Datastore].
 //
 // A child process of package virtualtime does not inherit the variables, so a test that has one must ask for its tier only in the parent.
 package testtier
@@ -29,8 +30,10 @@ const (
 	nightlyVariable = "CAPSIZE_TEST_NIGHTLY"
 )
 
-// IsSystem reports whether the system tier is running, by itself or as part of the nightly tier.
-func IsSystem() bool { return isSet(systemVariable) || IsNightly() }
+// IsSystem reports whether the package under test runs the system tier, by itself or as part of the nightly tier.
+func IsSystem() bool { return isSystemRequested() && isSelected(ownDir) }
+
+func isSystemRequested() bool { return isSet(systemVariable) || IsNightly() }
 
 // IsNightly reports whether the nightly tier is running.
 func IsNightly() bool { return isSet(nightlyVariable) }
@@ -40,15 +43,10 @@ func isSet(variable string) bool { return os.Getenv(variable) == "1" && !testing
 // System skips the test unless the system tier is running. It returns [Prerequisite] of t, for the helper that checks what the test needs:
 //
 //	nativetest.Need(testtier.System(t), "redis-server")
-//
-// In the directory of a datastore, it is the same as [Datastore].
 func System(t testing.TB) testing.TB {
 	t.Helper()
-	if !IsSystem() {
-		t.Skipf("this test is in the system tier; run it with %s=1 and without -short", systemVariable)
-	}
-	if name := ownDatastore(); name != "" {
-		skipUnlessSelected(t, name)
+	if !isDatastoreTest(t) {
+		skipUnlessSystem(t, ownDir)
 	}
 	return Prerequisite(t)
 }
@@ -109,7 +107,7 @@ func Compute(m *testing.M) {
 // Prerequisite returns t for reporting a missing prerequisite. In the system tier, skipping through the result fails the test, so
 // that CI cannot pass by skipping.
 func Prerequisite(t testing.TB) testing.TB {
-	if IsSystem() {
+	if isSystemRequested() {
 		return unskippable{t}
 	}
 	return t

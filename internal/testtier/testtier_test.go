@@ -62,6 +62,7 @@ func TestTiers(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Setenv(systemVariable, c.system)
 			t.Setenv(nightlyVariable, c.nightly)
+			t.Setenv(selectionVariable, "")
 			setShort(t, c.short)
 			for i, test := range tests {
 				if got := outcome(t, test); got != c.want[i] {

@@ -143,8 +143,8 @@ func TestUnplug(t *testing.T) {
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
-			nativetest.NeedUnplug(testtier.System(t))
 			p := newProject(t, c.program)
+			nativetest.NeedUnplug(testtier.System(t))
 			p.write("capsize.yaml", example(t, "programs.md", "speaks: postgres"))
 			p.write("cut.yaml", `[{at: 5s, for: 200ms, fault: "unplug:all"}]`)
 			for seed := 1; seed <= *seeds; seed++ {
