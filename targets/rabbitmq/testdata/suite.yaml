@@ -31,6 +31,7 @@ projects:
     known_bug:
       title: RabbitMQ loses new queues
       schedule: "- {at: 5s, for: 500ms, fault: 'unplug:all'}"
-      flags: [--time-limit, 6s, --rate, "100"]
+      # A simulated run takes more than five minutes, and one in containers about three.
+      flags: [--time-limit, 6s, --rate, "100", --runtime, containers]
       nightly: true
 supervised: [rabbitmq]
