@@ -16,7 +16,7 @@ import (
 
 // These tests are not in package compose, because their simulations would starve the clusters that run beside it in real time.
 
-// simulateProject runs a datastore's Compose project under a schedule. Only the inspection runs in real time.
+// simulateProject runs a datastore's Compose project under a schedule, in simulation unless the flags name another runtime.
 func simulateProject(t *testing.T, p datastoretest.Project, schedule string, flags ...string) harness.Results {
 	t.Helper()
 	dir := project{t, t.TempDir()}
