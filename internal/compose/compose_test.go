@@ -160,6 +160,31 @@ func TestLoadIncludesNoFileOutsideTheRepository(t *testing.T) {
 	}
 }
 
+func TestTheDotEnvOfAnIncludeStaysInTheRepository(t *testing.T) {
+	linkDotEnv := func(target string) {
+		inRepository(t, map[string]string{
+			"compose.yaml":     "include: [sub/compose.yaml]",
+			"sub/compose.yaml": "services: {a: {image: $INCLUDED_IMAGE}}",
+			"inside.env":       "INCLUDED_IMAGE=inside",
+			"../outside.env":   "INCLUDED_IMAGE=outside",
+		})
+		if err := os.Symlink(target, "sub/.env"); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	linkDotEnv("../inside.env")
+	if image := load(t, Options{}).Containers[0].Image; image != "inside" {
+		t.Errorf("with a link inside the repository, the image is %q", image)
+	}
+
+	linkDotEnv("../../outside.env")
+	_, err := new(Snapshot).Load(Options{Files: []string{"compose.yaml"}})
+	if !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "sub/.env is outside the repository") {
+		t.Errorf("with a link out of the repository, got %v", err)
+	}
+}
+
 func TestLoadNamesTheKeysThatItIgnores(t *testing.T) {
 	inRepository(t, map[string]string{"compose.yaml": `
 services:

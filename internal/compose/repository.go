@@ -110,6 +110,20 @@ func (g *includeGuard) checkIncluded(name string) error {
 		g.watch(composeFile(file))
 	}
 	g.watchEnvFiles()
+	return g.checkDotEnvs()
+}
+
+// checkDotEnvs refuses a file .env that is a link out of the repository, because an include reads that file without naming it.
+func (g *includeGuard) checkDotEnvs() error {
+	for _, dir := range g.dirs {
+		file := filepath.Join(dir, envfile.DotEnv)
+		if info, err := os.Stat(file); err != nil || info.IsDir() {
+			continue
+		}
+		if _, err := g.repo.resolve(file); err != nil {
+			return refuseInclude(err)
+		}
+	}
 	return nil
 }
 
