@@ -63,6 +63,19 @@ func TestAProjectRunsItsDatastoresAdminCommands(t *testing.T) {
 	}
 }
 
+// The password of this project is only in a mounted configuration file.
+func TestCallsUseTheLoginOfTheirProject(t *testing.T) {
+	testtier.Datastore(t, "redis")
+	t.Parallel()
+
+	redis := datastoretest.Project{Dir: filepath.Join(testtier.ModuleRoot(), "targets/redis/testdata/compose/redis")}
+	res := simulateProject(t, redis, "- {at: 1s, for: 500ms, fault: 'pause:one'}", "--time-limit", "10s", "--start-timeout", "1m",
+		"--speaks", "redis", "--workload", "set", "--call", "add=SADD {key} {value}", "--call", "read=SMEMBERS {key}")
+	if res.Verdict != harness.Valid {
+		t.Errorf("%s: %s%s", res.Verdict, res.Reason, res.Error)
+	}
+}
+
 func TestAProjectsKnownBugIsRecognized(t *testing.T) {
 	for _, suite := range datastoretest.All(t) {
 		for _, p := range suite.Projects {

@@ -94,7 +94,7 @@ func (cl *Clients) checkTemplateKeys() error {
 	return nil
 }
 
-// templateProtocol returns the plan's protocol, with clients that send its templates instead of the built-in requests.
+// templateProtocol returns the plan's protocol, with the operations of its templates. [Clients.Spec] adds the clients that send them.
 func (cl *Clients) templateProtocol() (p nodes.Protocol, err error) {
 	if template.Protocol(cl.plan.Speaks) == template.GRPC { // which has no built-in requests
 		p = cl.protocolOf(cl.plan.Speaks, nodes.Spec{}, nil)
@@ -102,23 +102,21 @@ func (cl *Clients) templateProtocol() (p nodes.Protocol, err error) {
 		return p, err
 	}
 	p.Client = &templateClient{calls: cl.calls}
-
-	builtIn := p.Spec
-	p.Spec = func(a nodes.Access) nodes.Spec {
-		spec := builtIn(a)
-		builtInReady := spec.Ready
-		spec.Dial = func(_ context.Context, n *nodes.Node) (harness.Client, error) { return cl.newTemplateClient(n), nil }
-		spec.Ready = func(ctx context.Context, n *nodes.Node) error {
-			c := cl.newTemplateClient(n)
-			defer func() { _ = c.Close() }()
-			if err := cl.respondsTo(ctx, n, c); err != nil || p.Name != string(template.Redis) {
-				return err
-			}
-			return ifClustered(cl.stateOf(n).redis, builtInReady)(ctx, n)
-		}
-		return spec
-	}
 	return p, nil
+}
+
+// useTemplates makes a Spec send the plan's calls instead of the protocol's built-in requests.
+func (cl *Clients) useTemplates(spec *nodes.Spec) {
+	builtInReady := spec.Ready
+	spec.Dial = func(_ context.Context, n *nodes.Node) (harness.Client, error) { return cl.newTemplateClient(n), nil }
+	spec.Ready = func(ctx context.Context, n *nodes.Node) error {
+		c := cl.newTemplateClient(n)
+		defer func() { _ = c.Close() }()
+		if err := cl.respondsTo(ctx, n, c); err != nil || cl.protocol.Name != string(template.Redis) {
+			return err
+		}
+		return ifClustered(cl.stateOf(n).redis, builtInReady)(ctx, n)
+	}
 }
 
 // ifClustered applies the built-in readiness check to a Redis Cluster, where one key does not show that all shards serve.

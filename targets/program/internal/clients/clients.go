@@ -185,6 +185,9 @@ func (cl *Clients) Spec(cluster Cluster) nodes.Spec {
 		protocol = cl.lines(cluster.Event)
 	}
 	spec := protocol.Spec(cl.access)
+	if cl.calls != nil {
+		cl.useTemplates(&spec)
+	}
 	spec.TLS = cl.tls
 	if cl.access.Port != 0 { // a role that does not speak may have none
 		spec.Ports = append([]int{cl.access.Port}, spec.Ports...)

@@ -30,8 +30,7 @@ type clusterTLS struct {
 	failure error // of the last attempt
 }
 
-// ForCluster returns clients for only one cluster, whose nodes may have the files for TLS. A datastore's built-in client uses the
-// access, but templates keep the plan's login.
+// ForCluster returns clients for only one cluster, whose nodes may have the files for TLS. The access replaces the plan's.
 func (cl *Clients) ForCluster(access nodes.Access, read FileReader) *Clients {
 	own := *cl
 	own.access = access
