@@ -40,6 +40,7 @@ func TestMain(m *testing.M) {
 	services[scribe] = scribble
 	services[flooder] = flood
 	services[forker] = fork
+	services[heartbeater] = sendHeartbeats
 	local.Main(services)
 	if how := os.Getenv(crashVariable); how != "" {
 		crash(how)

@@ -77,6 +77,12 @@ func newDiskHang(a *agent.Client) *diskHang {
 	return &diskHang{agent: a, wanted: map[disk.Mode]int{}, mode: disk.Working}
 }
 
+func (h *diskHang) isHanging() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.wanted[disk.Hanging] > 0
+}
+
 // count changes how many callers want a mode, and applies the result. After an error the caller must still undo its change.
 func (h *diskHang) count(ctx context.Context, wanted disk.Mode, by int) error {
 	h.mu.Lock()

@@ -223,18 +223,6 @@ func (n *Node) Kill(ctx context.Context) error {
 	return n.each(func(id string) error { return n.kill(ctx, id) })
 }
 
-// PowerOff is Kill, but the other nodes get no notice, and no response until this one restarts.
-func (n *Node) PowerOff(ctx context.Context) error {
-	n.acting.Lock()
-	defer n.acting.Unlock()
-	n.down.Store(true)
-	n.isOff.Store(true)
-	if err := n.machine.SetPower(ctx, false); err != nil {
-		return err
-	}
-	return n.each(func(id string) error { return n.kill(ctx, id) })
-}
-
 // Restart starts every process that is down, in the order of the [Spec]. It returns when they run, which may be
 // before they serve.
 func (n *Node) Restart(ctx context.Context) error {

@@ -1,0 +1,47 @@
+package nodes
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+const (
+	// powerOffTimeout bounds the power loss of a real node, which the caller cannot cancel once it has begun.
+	powerOffTimeout = 15 * time.Second
+	// haltTimeout leaves most of that time for the kill.
+	haltTimeout = powerOffTimeout / 3
+)
+
+// PowerOff is Kill, but the other nodes get no notice, and no response until this one restarts.
+func (n *Node) PowerOff(ctx context.Context) error {
+	n.acting.Lock()
+	defer n.acting.Unlock()
+	n.down.Store(true)
+	n.isOff.Store(true)
+
+	if m, isReal := n.machine.(agentMachine); isReal {
+		// A frozen process must also be killed, because a restart would not resume it.
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), powerOffTimeout)
+		defer cancel()
+		m.halt(ctx)
+	}
+
+	switchErr := n.machine.SetPower(ctx, false)
+	killErr := n.each(func(id string) error { return n.kill(ctx, id) })
+	return errors.Join(switchErr, killErr)
+}
+
+// halt freezes the processes of a node that is about to lose power. They would otherwise see their connections break before they are
+// killed, and could react by syncing what the power loss is meant to discard.
+func (m agentMachine) halt(ctx context.Context) {
+	if m.hang.isHanging() { // nothing can be synced, and freezing would let the blocked syncs complete
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, haltTimeout)
+	defer cancel()
+	// An engine that cannot freeze a container can still kill it.
+	_ = m.node.each(func(id string) error { return m.node.freeze(ctx, id) })
+}
