@@ -7,14 +7,6 @@ const evidence = "docs/evidence/datastores.md"
 // knownBugs returns the bugs that docs/evidence describes.
 func knownBugs() []harness.KnownBug {
 	return []harness.KnownBug{{
-		Title: "RabbitMQ loses new queues", Page: "docs/evidence/rabbitmq.md",
-		Versions: []string{"3.10.8", "4.0.5"}, Guarantee: harness.Durable,
-		Conditions: "all nodes lose power within seconds of a queue's declaration",
-		Realism:    harness.WithRealProcesses,
-		Signature: harness.Signature{
-			Anomalies: []string{harness.LostWrite, "unreadable key"}, Faults: []string{"unplug"}, Log: "name_not_registered",
-		},
-	}, {
 		Title: "A RabbitMQ node exits if a peer dies while it starts", Page: evidence + "#a-peer-dies-while-a-node-starts",
 		Versions: []string{"3.10.8"}, Guarantee: harness.StaysUp,
 		Conditions: "a peer dies while the node waits for Mnesia's tables",
@@ -32,5 +24,14 @@ func knownBugs() []harness.KnownBug {
 		Conditions: "a restart with Erlang 25.1 or later",
 		Realism:    harness.InSimulation,
 		Signature:  harness.Signature{Anomalies: []string{"no recovery"}, Log: "Global hang workaround"},
+	}, {
+		// It comes last because the first match counts, and its warning can accompany the other failures to recover.
+		Title: "RabbitMQ loses new queues", Page: "docs/evidence/rabbitmq.md",
+		Versions: []string{"3.10.8", "4.0.5"}, Guarantee: harness.Durable,
+		Conditions: "all nodes lose power within seconds of a queue's declaration",
+		Realism:    harness.WithRealProcesses,
+		Signature: harness.Signature{
+			Anomalies: []string{harness.LostWrite, "unreadable key", "no recovery"}, Faults: []string{"unplug"}, Log: "name_not_registered",
+		},
 	}}
 }

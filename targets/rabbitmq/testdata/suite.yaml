@@ -30,8 +30,9 @@ projects:
     slow: true
     known_bug:
       title: RabbitMQ loses new queues
-      schedule: "- {at: 5s, for: 500ms, fault: 'unplug:all'}"
+      # The load must outlast the injection, which takes seconds on a busy machine.
+      schedule: "- {at: 2s, for: 500ms, fault: 'unplug:all'}"
       # A simulated run takes more than five minutes, and one in containers about three.
-      flags: [--time-limit, 6s, --rate, "100", --runtime, containers]
+      flags: [--time-limit, 10s, --rate, "100", --runtime, containers]
       nightly: true
 supervised: [rabbitmq]
