@@ -20,12 +20,24 @@ type queueModel struct {
 	fifo    bool
 	states  [][]int32 // in any order: the number of pending dequeues, and then the values, sorted
 	numbers map[string]int32
+	next    []int32 // a buffer for the state after a step
 	key     []byte
 	memory  int64 // bytes of the states
 }
 
 func (m *queueModel) bytes() int64 { return m.memory }
 
+// numberNext returns the number of the state in m.next. Most steps of a search lead to a known state, and then allocate nothing.
+func (m *queueModel) numberNext() int32 {
+	known := len(m.states)
+	n := m.number(m.next)
+	if len(m.states) > known {
+		m.states[n] = slices.Clone(m.next)
+	}
+	return n
+}
+
+// number returns the number of a state. It keeps the slice if the state is new.
 func (m *queueModel) number(state []int32) int32 {
 	m.key = m.key[:0]
 	for _, v := range state {
@@ -54,7 +66,9 @@ func (m *queueModel) inOrder(state int32, o *Op) (int32, bool) {
 	now := m.states[state]
 	switch {
 	case o.Kind == Enqueue:
-		return m.number(append(slices.Clone(now), o.Value)), true
+		m.next = append(m.next[:0], now...)
+		m.next = append(m.next, o.Value)
+		return m.numberNext(), true
 	case o.empty():
 		return state, len(now) == 0
 	case len(now) == 0:
@@ -74,19 +88,24 @@ func (m *queueModel) inAnyOrder(state int32, o *Op) (int32, bool) {
 	switch {
 	case o.Kind == Enqueue:
 		at, _ := slices.BinarySearch(values, o.Value)
-		return m.number(slices.Insert(slices.Clone(now), at+1, o.Value)), true
+		m.next = append(m.next[:0], now...)
+		m.next = slices.Insert(m.next, at+1, o.Value)
+		return m.numberNext(), true
 	case o.empty():
-		return m.number([]int32{pending - int32(len(values))}), len(values) <= int(pending)
+		m.next = append(m.next[:0], pending-int32(len(values)))
+		return m.numberNext(), len(values) <= int(pending)
 	case o.Pending():
-		next := slices.Clone(now)
-		next[0]++
-		return m.number(next), true
+		m.next = append(m.next[:0], now...)
+		m.next[0]++
+		return m.numberNext(), true
 	}
 	at, in := slices.BinarySearch(values, o.Value)
 	if !in {
 		return state, false
 	}
-	return m.number(slices.Delete(slices.Clone(now), at+1, at+2)), true
+	m.next = append(m.next[:0], now...)
+	m.next = slices.Delete(m.next, at+1, at+2)
+	return m.numberNext(), true
 }
 
 // queueReplay is a queue for one pass along an order in which every value is enqueued once. It keeps its state to
