@@ -86,10 +86,13 @@ func connect(t testing.TB, c *Cluster, i int) *Client {
 	return client.(*Client)
 }
 
+// retryInterval keeps a test that waits for an election from occupying a CPU.
+const retryInterval = 10 * time.Millisecond
+
 // leader waits until a majority follows a leader other than not, and returns its position.
 func leader(t testing.TB, c *Cluster, not string) int {
 	t.Helper()
-	for ctx := context30(t); ; {
+	for ctx := context30(t); ; time.Sleep(retryInterval) {
 		names, err := c.Leaders(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -114,7 +117,7 @@ func others(c *Cluster, name string) []harness.Link {
 // eventually repeats a call that may certainly fail while leaders change.
 func eventually(t testing.TB, what string, try func() error) {
 	t.Helper()
-	for ctx := context30(t); ; {
+	for ctx := context30(t); ; time.Sleep(retryInterval) {
 		err := try()
 		if err == nil {
 			return
