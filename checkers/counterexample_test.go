@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestCounterexamplesExplainTheViolation falsifies one response of a linearizable history, and checks each
@@ -29,6 +30,7 @@ func TestCounterexamplesExplainTheViolation(t *testing.T) {
 				if strings.HasSuffix(model, "register") {
 					histories = 1000
 				}
+				histories = testtier.Quick(histories/4, histories)
 
 				checked := 0
 				for n := range histories {

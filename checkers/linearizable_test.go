@@ -10,13 +10,14 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestAgainstBruteForce compares verdicts with brute force on thousands of small histories, linearizable and not, and
 // checks every counterexample.
 func TestAgainstBruteForce(t *testing.T) {
 	for _, model := range append(slices.Clone(datatypes), "set") {
-		for _, pending := range []int{0, 10, 30} {
+		for _, pending := range testtier.QuickSample(2, []int{0, 10, 30}) {
 			for _, values := range []int{0, 2} {
 				for _, lies := range []int{0, 25} {
 					d := dice{

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // Each of these histories has one key, and its operations follow each other. So the nth has the index 2n.
@@ -55,7 +56,7 @@ func TestFurtherProofsAgainstBruteForce(t *testing.T) {
 	if testing.Short() {
 		t.Skip("checks thousands of random histories")
 	}
-	for _, model := range []string{"queue", "unordered-queue", "lock", "fenced-lock"} {
+	for _, model := range testtier.QuickSample(2, []string{"queue", "unordered-queue", "lock", "fenced-lock"}) {
 		rng, c, several := rand.New(rand.NewPCG(1, 2)), checkerOf(t, model), 0
 		for range 200 {
 			pairs := dice{model: model, processes: 3, ops: 14, pending: 3, lies: 70}.roll(rng)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestVerdictsSurviveChangesOfForm writes what was read in another form than what was written. Right answers stay
@@ -22,7 +23,8 @@ func TestVerdictsSurviveChangesOfForm(t *testing.T) {
 		"text in a map":    func(v any) any { return []any{[]any{"value", fmt.Sprint(v)}} },
 		"behind a version": func(v any) any { return []any{int64(700), v} },
 	}
-	for _, model := range []string{"register", "cas-register", "append", "set", "queue", "unordered-queue", "counter"} {
+	models := []string{"register", "cas-register", "append", "set", "queue", "unordered-queue", "counter"}
+	for _, model := range testtier.QuickSample(3, models) {
 		for name, change := range changes {
 			if model == "counter" && name != "text" { // a list would be that of a set
 				continue

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // replicas is a simulated system that keeps every write in one order, and answers reads from what some replica has. So
@@ -111,7 +112,8 @@ func TestEachGuaranteeIsJudgedAlone(t *testing.T) {
 	if testing.Short() {
 		t.Skip("checks thousands of random histories")
 	}
-	for _, model := range []string{"register", "cas-register", "register with delete", "cas-register with delete", "append", "set", "counter"} {
+	models := []string{"register", "cas-register", "register with delete", "cas-register with delete", "append", "set", "counter"}
+	for _, model := range testtier.QuickSample(4, models) {
 		model, deletes := strings.CutSuffix(model, " with delete")
 		for _, breaks := range [][]harness.Guarantee{
 			nil, {harness.ReadYourWrites}, {harness.MonotonicReads}, {harness.ReadYourWrites, harness.MonotonicReads},

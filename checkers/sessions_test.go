@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // lagging simulates a store with one order of writes whose reads may be stale. If lag is shared by the keys, each
@@ -161,11 +162,12 @@ func bruteSequential(model string, pairs []history.Pair) bool {
 }
 
 func TestSequentialAgainstBruteForce(t *testing.T) {
-	for _, d := range []dice{
+	cases := []dice{
 		{model: "register"}, {model: "register", deletes: true}, {model: "cas-register"}, {model: "cas-register", values: 2},
 		{model: "append"}, {model: "append", values: 3}, {model: "set"}, {model: "set", values: 3}, {model: "counter"},
 		{model: "queue"}, {model: "unordered-queue"}, {model: "mutable-set"},
-	} {
+	}
+	for _, d := range testtier.QuickSample(3, cases) {
 		t.Run(fmt.Sprintf("%s/values=%d/deletes=%t", d.model, d.values, d.deletes), func(t *testing.T) {
 			t.Parallel()
 			rng, c := rand.New(rand.NewPCG(3, 3)), checkerOf(t, d.model)

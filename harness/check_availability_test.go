@@ -17,6 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 const ms = time.Millisecond
@@ -374,7 +375,7 @@ func (s silence) Inject(ctx context.Context, _ Cluster, _ *rand.Rand) (Injection
 // TestTheFiguresFollowFromTheFiles computes the figures of a run a second time, in another way: it paints each
 // millisecond of each client with the answer of the last call that began before it.
 func TestTheFiguresFollowFromTheFiles(t *testing.T) {
-	for _, rate := range []float64{0, 60} {
+	for _, rate := range testtier.Quick([]float64{60}, []float64{0, 60}) {
 		test := fakeTest(t)
 		var quiet atomic.Bool
 		test.Rate, test.TimeLimit, test.Concurrency = rate, 20*time.Second, 5

@@ -44,7 +44,7 @@ func TestOnlyDamageThatSpreadsIsAViolation(t *testing.T) {
 		lies: harness.Allowed, forwards: harness.Allowed, rebels: harness.Allowed,
 		spreads: harness.Invalid, exitsBesideABug: harness.Invalid,
 	}
-	for _, workload := range []harness.Workload{workloads.Set(), workloads.Register(), workloads.Log()} {
+	for _, workload := range testtier.QuickSample(3, []harness.Workload{workloads.Set(), workloads.Register(), workloads.Log()}) {
 		for r, want := range verdicts {
 			t.Run(workload.Name+"/"+string(r), func(t *testing.T) {
 				test := damageTest(t, workload, r)

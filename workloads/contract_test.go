@@ -137,7 +137,7 @@ func TestLostWritesAreAViolationAndNoRefusal(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates a run of each workload")
 	}
-	for _, w := range withContracts() {
+	for _, w := range quickToRefute(withContracts()) {
 		forgetful := func(ctx context.Context, _ string, call harness.Call, _ func() (harness.Result, error)) (harness.Result, error) {
 			return w.Invoke(ctx, newStore(), call)
 		}

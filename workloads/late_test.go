@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -54,6 +55,14 @@ type recoverer struct{ *server }
 func (r recoverer) Start(context.Context, harness.Env) (harness.Cluster, error) { return r, nil }
 func (recoverer) Recovered(context.Context) error                               { return nil }
 
+// quickToRefute leaves the queues and counters to the slow tests, because the search for a sequential order of a faulty one takes seconds.
+func quickToRefute(all []harness.Workload) []harness.Workload {
+	isSlow := func(w harness.Workload) bool {
+		return slices.Contains([]string{"queue", "unordered-queue", "counter"}, w.Name)
+	}
+	return testtier.Quick(slices.DeleteFunc(slices.Clone(all), isSlow), all)
+}
+
 // light keeps the history short, because the search for a sequential order of a faulty queue is slow.
 func light(test *harness.Test, _ *harness.About) { test.Rate = 25 }
 
@@ -85,7 +94,7 @@ func TestLateWritesAreNotLost(t *testing.T) {
 }
 
 func TestALateServerThatLosesWritesIsAViolation(t *testing.T) {
-	for _, w := range withPlainWrites() {
+	for _, w := range quickToRefute(withPlainWrites()) {
 		run := runAgainst(t, w, backlog(400*time.Millisecond, 10), durable, light)
 		if run.err != nil || run.Verdict != harness.Invalid || !run.reportsLoss() || !run.notes("waited 34.5 s after the load") {
 			t.Errorf("%s: %s (%s) with the notes %q (%v)", w.Name, run.Verdict, run.Reason, run.Notes, run.err)
@@ -182,6 +191,7 @@ func (l laggard) Start(context.Context, harness.Env) (harness.Cluster, error) { 
 func (laggard) Recovered(context.Context) error                               { return errors.New("n2 is behind") }
 
 func TestAQueueLosesElementsOnlyIfItsReplicasHaveCaughtUp(t *testing.T) {
+	testtier.Slow(t)
 	lagging := func(test *harness.Test, about *harness.About) {
 		about.Command = ""
 		test.Target = laggard{test.Target.(*server)}
@@ -212,9 +222,7 @@ func TestTheFinalReadsOfABuiltInTargetAreMadeOnce(t *testing.T) {
 
 // A NATS consumer can report for a while that its queue is empty. The backlog is then longer than one round of final dequeues.
 func TestTheBacklogOfABuiltInQueueIsDrained(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates a long run")
-	}
+	testtier.Slow(t)
 	for _, w := range []harness.Workload{workloads.Queue(), workloads.UnorderedQueue()} {
 		calls := 0
 		var mu sync.Mutex
@@ -268,7 +276,7 @@ func TestAReadTemplateThatNeverFindsAnythingProvesNoLoss(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates several runs")
 	}
-	for _, w := range []harness.Workload{workloads.Register(), workloads.Set(), workloads.Counter(), workloads.UnorderedQueue()} {
+	for _, w := range quickToRefute([]harness.Workload{workloads.Register(), workloads.Set(), workloads.Counter(), workloads.UnorderedQueue()}) {
 		mistyped := func(ctx context.Context, _ string, call harness.Call, serve func() (harness.Result, error)) (harness.Result, error) {
 			if observes(call) {
 				return w.Invoke(ctx, newStore(), call)

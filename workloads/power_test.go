@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -49,6 +50,9 @@ func TestEveryWorkloadWouldShowViolations(t *testing.T) {
 		"g-set": {"lost write"}, "g-counter": {"lost write"}, "broadcast": {"lost write"}, "unique-ids": {"duplicate"},
 	}
 	each(t, func(t *testing.T, w harness.Workload) {
+		if w.Name == "g-set" || w.Name == "broadcast" { // each read returns every element
+			testtier.Slow(t)
+		}
 		calls, final := w.New(load(0))
 		all := take(t, calls, 1, 3000)
 		loaded := len(all)

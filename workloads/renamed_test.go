@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -48,7 +49,7 @@ func TestRenamingOperationsChangesNoVerdictOrMetric(t *testing.T) {
 			want := same.judge(t, w, rec)
 			seen[want.Verdict] = true
 
-			for _, names := range others {
+			for _, names := range testtier.Quick(others[:1], others) {
 				if diff := cmp.Diff(want, names.judge(t, w, rec), cmpopts.IgnoreUnexported(report.Reading{})); diff != "" {
 					t.Errorf("%s, renamed as %v:\n%s", name, names, diff)
 				}

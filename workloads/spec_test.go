@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestDatatypes compares what the datatypes say about themselves with their Apply.
@@ -22,7 +23,7 @@ func TestDatatypes(t *testing.T) {
 		{F: enqueue, Input: 1}, {F: enqueue, Input: 2}, {F: enqueue, Input: 3}, {F: dequeue}, {F: dequeue, Output: 1},
 		{F: dequeue, Output: 2}, {F: dequeue, Output: 3},
 	}
-	for _, c := range []struct {
+	cases := []struct {
 		name     string
 		verify   func(...op) error
 		examples []op
@@ -71,7 +72,8 @@ func TestDatatypes(t *testing.T) {
 			{F: remove, Input: 1, Output: true}, {F: remove, Input: 1, Output: false}, {F: contains, Input: 1, Output: true},
 			{F: contains, Input: 1, Output: false}, {F: add, Input: 2}, {F: contains, Input: 2, Output: false},
 		}},
-	} {
+	}
+	for _, c := range testtier.QuickSample(3, cases) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			if err := c.verify(c.examples...); err != nil {

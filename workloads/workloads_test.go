@@ -13,6 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -228,7 +229,7 @@ func TestGuessesSucceed(t *testing.T) {
 
 func TestFinalReadsCoverEveryKey(t *testing.T) {
 	eachKeyed(t, func(t *testing.T, w harness.Workload) {
-		for _, calls := range []int{1, 500, 5000, 200_000} {
+		for _, calls := range testtier.Quick([]int{1, 500, 5000}, []int{1, 500, 5000, 200_000}) {
 			g, final := w.New(load(0))
 			used := make(map[string]bool)
 			latest := make(map[string]bool)
@@ -296,7 +297,7 @@ func checkFinal(t *testing.T, name string, of [][]harness.Call, used, latest map
 // TestNodesThatAreComparedAreAllRead: of very many keys, some are read from every node, old ones too.
 func TestNodesThatAreComparedAreAllRead(t *testing.T) {
 	eachKeyed(t, func(t *testing.T, w harness.Workload) {
-		for _, calls := range []int{5000, 200_000} {
+		for _, calls := range testtier.Quick([]int{5000}, []int{5000, 200_000}) {
 			l := load(0)
 			l.EveryNode = true
 			g, final := w.New(l)

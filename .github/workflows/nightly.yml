@@ -88,6 +88,9 @@ jobs:
         with:
           go-version-file: go.mod
       - run: go test -race ./harness/... ./checkers/... ./nemesis ./workloads ./targets/local ./targets/virtual -timeout 1h
+        env: # the slow tests, but no system test
+          CAPSIZE_TEST_SYSTEM: "1"
+          CAPSIZE_TEST_PACKAGES: none
   cross-compile:
     strategy:
       fail-fast: false

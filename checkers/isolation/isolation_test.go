@@ -109,7 +109,7 @@ func TestAgainstEveryOrder(t *testing.T) {
 		t.Skip("compares the checker with a brute-force search")
 	}
 	t.Parallel()
-	compare(t, 100)
+	compare(t, testtier.Quick(25, 100))
 }
 
 // longRounds is the number of histories of each sort in the long comparisons.

@@ -7,6 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // withStaleRead returns a long serial history of registers, which ends with a stale read. It is serializable.
@@ -50,6 +51,7 @@ func TestALongHistoryIsSearchedWholeOnlyForNeededLevels(t *testing.T) {
 }
 
 func TestAContradictionInALongHistoryKeepsItsName(t *testing.T) {
+	testtier.Slow(t)
 	h := busy(false, unneeded.MaxOperations+1000, 5, 32, true)
 	whole := judge(t, RWRegister(), h)
 	limited := harness.Judge(t.Context(), harness.Recorded{History: h}, RWRegister(), harness.Budget{}).Checks[0]

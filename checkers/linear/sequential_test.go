@@ -8,6 +8,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // interleaves decides by trying every order that respects the order of every process.
@@ -167,7 +169,7 @@ func manyOf(tr datatype, seed uint64, c load) (*Object, []int32) {
 // TestSequentialOfMany: a large object that is sequentially consistent but not linearizable takes few steps per
 // operation.
 func TestSequentialOfMany(t *testing.T) {
-	for _, tr := range busyDatatypes() {
+	for _, tr := range testtier.QuickSample(3, busyDatatypes()) {
 		t.Run(tr.name, func(t *testing.T) {
 			t.Parallel()
 			var s Search

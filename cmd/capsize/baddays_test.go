@@ -15,9 +15,7 @@ import (
 )
 
 func TestTwoRunsAtOnceDoNotMeet(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts two Raft clusters")
-	}
+	testtier.Slow(t)
 	t.Parallel()
 	out := filepath.Join(t.TempDir(), "runs")
 	var both []*program

@@ -127,9 +127,10 @@ func TestCtrlCInEveryPhase(t *testing.T) {
 		t.Skip("starts Raft clusters")
 	}
 	t.Parallel()
-	for _, phase := range []harness.Phase{
+	phases := []harness.Phase{
 		harness.PhaseStart, harness.PhaseLoad, harness.PhaseHeal, harness.PhaseFinal, harness.PhaseStop, harness.PhaseCheck,
-	} {
+	}
+	for _, phase := range testtier.Quick([]harness.Phase{harness.PhaseLoad}, phases) {
 		t.Run(string(phase), func(t *testing.T) {
 			t.Parallel()
 			p := launch(t, "run", "raft", "--json", "--nodes", "3", "--schedule", pausedSoon(t), "--time-limit", "1500ms",

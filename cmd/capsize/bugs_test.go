@@ -84,6 +84,9 @@ func (c catch) run(t *testing.T, seed int, flags ...string) harness.Results {
 // maxSeeds is how many seeds are tried until one finds the bug. The first almost always does, but its history changes with capsize.
 const maxSeeds = 6
 
+// quickBugs are the planted bugs that the default tier looks for: a stale read, a lost write and a repeated write.
+var quickBugs = []string{"raft/local-reads", "raft/early-ack", "raft/double-apply"}
+
 // TestPlantedBugs checks that capsize finds each planted bug with the settings that it recommends, and in the nightly tier
 // some also with other workloads. With -seeds it prints the table of docs/evidence/performance.md instead, which also has runs
 // of the clean target with the same flags.
@@ -103,6 +106,9 @@ func TestPlantedBugs(t *testing.T) {
 		t.Run(strings.TrimPrefix(c.name(), "raft/"), func(t *testing.T) {
 			if c.args != nil {
 				testtier.Nightly(t)
+			}
+			if !slices.Contains(quickBugs, c.target) {
+				testtier.Slow(t)
 			}
 			var tried []string
 			for seed := 1; seed <= maxSeeds; seed++ {

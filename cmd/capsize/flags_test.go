@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func TestFlagsThatNodesNeverSeeKeepTheHistory(t *testing.T) {
@@ -33,10 +34,11 @@ func TestFlagsThatNodesNeverSeeKeepTheHistory(t *testing.T) {
 	plain := []string{"raft/lost-append", "--runtime", "virtual", "--nodes", "3", "--concurrency", "30", "--rate", "2000",
 		"--time-limit", "900ms", "--nemesis", "none", "--tuning", "disks=5ms"}
 	dir, want := history(plain...)
-	for _, flags := range [][]string{
+	unseen := [][]string{
 		{"--fail-fast"}, {"--env", "UNREAD=1"}, {"--require", "durable"}, {"--verbose"}, {"--check-timeout", "1m"},
 		{"--runs", "2", "--jobs", "1"}, {"--runs", "2", "--jobs", "2"},
-	} {
+	}
+	for _, flags := range testtier.QuickSample(4, unseen) {
 		if _, got := history(slices.Concat(plain, flags)...); got != want {
 			t.Errorf("%q changes the history", flags)
 		}

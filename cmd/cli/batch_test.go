@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func quietApp() *app { return newApp(everything(), io.Discard, io.Discard) }
@@ -27,9 +28,7 @@ func registerJob(target string, limit time.Duration) pool.Job {
 }
 
 func TestBatch(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs clusters in real time")
-	}
+	testtier.Slow(t)
 	t.Parallel()
 	jobs := []pool.Job{registerJob("simulated", 3*time.Second), registerJob("simulated/local-reads", 8*time.Second),
 		registerJob("unstartable", time.Second), registerJob("nothing", time.Second)}

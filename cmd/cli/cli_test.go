@@ -139,17 +139,21 @@ func TestScripts(t *testing.T) {
 		Condition: condition,
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("TERM", "dumb")
+			env.Setenv("HOST_PROC", "/none") // otherwise testcontainers lists all processes whenever capsize starts
 			return nil
 		},
 	})
 }
 
-// condition evaluates [system], which is true in the system tier.
+// condition evaluates [system], which is true in the system tier, and [quick], which is true if slow tests are skipped.
 func condition(name string) (bool, error) {
-	if name != "system" {
-		return false, fmt.Errorf("unknown condition %q", name)
+	switch name {
+	case "system":
+		return testtier.IsSystem(), nil
+	case "quick":
+		return testtier.Quick(true, false), nil
 	}
-	return testtier.IsSystem(), nil
+	return false, fmt.Errorf("unknown condition %q", name)
 }
 
 // exits runs a command and checks its exit code: exits 3 capsize ...

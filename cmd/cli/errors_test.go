@@ -19,6 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -38,7 +39,7 @@ func TestErrorsQuoteInputAsItWasTyped(t *testing.T) {
 	}
 
 	random := rand.New(rand.NewPCG(1, 1))
-	for i := range 20 * len(mistakes) {
+	for i := range testtier.Quick(4, 20) * len(mistakes) {
 		typed := "x"
 		for range 1 + random.IntN(3) {
 			typed += " " + inputWords[random.IntN(len(inputWords))]

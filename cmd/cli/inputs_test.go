@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // inputs are the histories in testdata/inputs, as people write them, with the right answers of check.
@@ -94,7 +96,7 @@ func inUTF16(order binary.AppendByteOrder, text string) []byte {
 
 // TestInputs checks histories as people write them, and as programs save them.
 func TestInputs(t *testing.T) {
-	for _, in := range inputs {
+	for _, in := range testtier.QuickSample(3, inputs) {
 		t.Run(strings.TrimSpace(in.file+" "+in.flags), func(t *testing.T) {
 			text, err := os.ReadFile(filepath.Join("testdata", "inputs", in.file))
 			if err != nil {

@@ -20,17 +20,25 @@ import (
 // See "A release" in CONTRIBUTING.md.
 var released = filepath.Join("testdata", "released")
 
+func isReleasing() bool { return flag.Lookup("release").Value.String() == "true" }
+
+// releasedLines returns nothing for a list that does not exist yet.
+func releasedLines(t *testing.T, list string) []string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(released, list))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		t.Fatal(err)
+	}
+	return strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
+}
+
 // keeps compares lines with those of a list in the released folder, in which everything must stay. It returns the lines
 // that the list lacks. With -release it adds them, and never removes one.
 func keeps(t *testing.T, list string, lines []string) (added []string) {
 	t.Helper()
 	testtier.Checkout(t, "../..")
 	path := filepath.Join(released, list)
-	text, err := os.ReadFile(path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		t.Fatal(err)
-	}
-	known := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
+	known := releasedLines(t, list)
 	for _, line := range known {
 		if !slices.Contains(lines, line) {
 			t.Errorf("no longer so, though people rely on it:\n  %s\nKeep it, under its old name too if it has a new one. If it was "+
@@ -38,7 +46,7 @@ func keeps(t *testing.T, list string, lines []string) (added []string) {
 		}
 	}
 	added = slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return slices.Contains(known, line) })
-	if release := flag.Lookup("release"); len(added) > 0 && release.Value.String() == "true" {
+	if len(added) > 0 && isReleasing() {
 		all := slices.Compact(slices.Sorted(slices.Values(append(known, added...))))
 		if err := os.WriteFile(path, []byte(strings.Join(all, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)

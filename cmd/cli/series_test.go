@@ -19,11 +19,13 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // The plan leaves its faults open, so seed 3 is a swarm and seed 4 has the recommended faults. Its runs are too short for a verdict,
 // which makes every command keep them.
 func TestASeedIsTheSameRunInEveryCommand(t *testing.T) {
+	testtier.Slow(t)
 	if err := virtualtime.Repeatable("-test.run=^$"); err != nil {
 		t.Skip(err)
 	}

@@ -79,6 +79,11 @@ func TestStoredRuns(t *testing.T) {
 	if of := string(commit[:7]); !slices.ContainsFunc(runs, func(dir string) bool { return commitOf(t, dir) == of }) {
 		t.Errorf("there are no runs of the release %s: see \"A release\" in CONTRIBUTING.md", of)
 	}
+
+	total := len(runs)
+	if !isReleasing() {
+		runs = testtier.QuickSample(4, runs) // every release has at least four
+	}
 	lines := make([]string, len(runs))
 	t.Run("runs", func(t *testing.T) {
 		for i, dir := range runs {
@@ -91,6 +96,16 @@ func TestStoredRuns(t *testing.T) {
 			})
 		}
 	})
+
+	if len(runs) < total {
+		known := releasedLines(t, "runs.txt")
+		for _, line := range lines {
+			if !slices.Contains(known, line) {
+				t.Errorf("runs.txt does not have this result:\n  %s", line)
+			}
+		}
+		return
+	}
 	for _, line := range keeps(t, "runs.txt", lines) {
 		t.Errorf("not in the list yet (go test ./cmd/cli -run TestStoredRuns -release adds it):\n  %s", line)
 	}

@@ -49,7 +49,7 @@ func TestOurCheckers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates six runs")
 	}
-	for _, c := range []struct {
+	cases := []struct {
 		workload harness.Workload
 		bug      string
 		looks    string // the calls that observe something
@@ -57,7 +57,8 @@ func TestOurCheckers(t *testing.T) {
 		{workloads.Register(), "raft/local-reads", "read"},
 		{workloads.Append(), "raft/lost-append", "read"},
 		{workloads.Set(), "raft/early-ack", "read"},
-	} {
+	}
+	for _, c := range testtier.QuickSample(3, cases) {
 		valid := recorded(t, c.workload, "raft")
 		blind := valid
 		blind.Pairs = slices.DeleteFunc(slices.Clone(valid.Pairs), func(p history.Pair) bool {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -122,9 +123,7 @@ func (losing) About() harness.About {
 }
 
 func TestWhatIsOnlyAllowedFailsUntilATestSaysWhatItNeeds(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates several runs")
-	}
+	testtier.Slow(t)
 	for need, want := range map[harness.Guarantee]string{
 		"": "ALLOWED  ", harness.Nothing: "", harness.Linearizable: "\n✗ VIOLATION  ",
 	} {
@@ -141,9 +140,7 @@ func TestWhatIsOnlyAllowedFailsUntilATestSaysWhatItNeeds(t *testing.T) {
 
 // TestFlags runs the test binary itself, as `go test` would.
 func TestFlags(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the test binary several times")
-	}
+	testtier.Slow(t)
 	const mark = "CAPSIZE_TEST_FLAGS"
 	if how := os.Getenv(mark); how != "" {
 		test := partitioned(virtualRaft("raft"))

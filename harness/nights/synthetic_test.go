@@ -88,6 +88,7 @@ func (s search) rateOf(name string) float64 {
 // TestSyntheticNights follows teams that test all targets each night for four weeks. From the second week on, it judges each night as it
 // was drawn, with one run that has a new crash, and with one outcome five times as frequent.
 func TestSyntheticNights(t *testing.T) {
+	testtier.Slow(t)
 	const firstWeek, nightsPerTeam = 7, 20
 	rng := rand.New(rand.NewPCG(1, 0))
 	var unchanged, newCrash stats.Rate

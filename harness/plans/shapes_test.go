@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -89,7 +90,7 @@ func TestNoValueIsIgnoredBecauseOfItsShape(t *testing.T) {
 		"{X}", "{X: Y}", "{a: X}", "{a: [X]}", "{a: {nodes: X}}", "{[X]: Y}", "{[X]: {nodes: Y}}", "!!null X", "!!null [X]",
 		"{a: X, a: Y}", "[{nodes: X, nodes: Y}]",
 	}
-	for _, m := range mappings() {
+	for _, m := range testtier.QuickSample(3, mappings()) {
 		t.Run(m.name, func(t *testing.T) {
 			accepted := 0
 			for _, key := range m.keys {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // hostile holds strings that could break a report if they occur in a history, a log or an error.
@@ -225,7 +226,7 @@ func TestNoUnescapedHTML(t *testing.T) {
 
 // TestEverySizeOfRun checks the size of the page, with latencies spread widely and many faults.
 func TestEverySizeOfRun(t *testing.T) {
-	for _, ops := range []int{10, 10_000, 100_000} {
+	for _, ops := range testtier.Quick([]int{10, 10_000}, []int{10, 10_000, 100_000}) {
 		in := violation(ops)
 		for i := range in.History.Pairs {
 			p := &in.History.Pairs[i]

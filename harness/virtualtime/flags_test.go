@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/raft"
 	"github.com/capsize-dev/capsize/workloads"
@@ -98,9 +99,7 @@ func TestOptionsThatNodesNeverSeeKeepTheHistory(t *testing.T) {
 }
 
 func TestFailFastOnlyShortensTheHistory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates many runs")
-	}
+	testtier.Slow(t)
 	needRepeatableRuns(t)
 	kill := nemesis.Kill(nemesis.Leader)
 	beforeElection := harness.Trigger{After: -time.Millisecond, Who: "leader", What: "changes"}

@@ -191,9 +191,7 @@ func (socketTarget) Start(context.Context, harness.Env) (harness.Cluster, error)
 
 // TestWhatStopsTheTimeIsNamed: a run that waits for something real ends, and says what that is and where.
 func TestWhatStopsTheTimeIsNamed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits until a stuck simulation is detected")
-	}
+	testtier.Slow(t)
 	t.Parallel()
 	results, err := run(t, harness.Test{Target: socketTarget{}, Workload: workloads.Register()})
 	if err == nil || results.Verdict != harness.Error {
@@ -229,9 +227,7 @@ func (t lockTarget) save() {
 
 // TestWhoHoldsAMutexIsNamed: the message has the line that locked it, the one that waits there, and the one that wants it.
 func TestWhoHoldsAMutexIsNamed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits until a stuck simulation is detected")
-	}
+	testtier.Slow(t)
 	t.Parallel()
 	_, err := run(t, harness.Test{Target: lockTarget{mu: new(sync.Mutex)}, Workload: workloads.Register()})
 	if err == nil {

@@ -7,10 +7,11 @@
 //
 // The tier depends only on the command, never on what is installed. From the system tier on, a missing prerequisite is a failure.
 //
-// CAPSIZE_TEST_PACKAGES="checkers targets/etcd" limits the system tier to some directories, and the others run the default tier. A shared
-// test of a datastore counts as a test in the datastore's directory; see [Datastore].
+// CAPSIZE_TEST_PACKAGES="checkers targets/etcd" limits the system tier to some directories, and the others run the default tier and their
+// [Slow] tests. A shared test of a datastore counts as a test in the datastore's directory; see [Datastore].
 //
 // A child process of package virtualtime does not inherit the variables, so a test that has one must ask for its tier only in the parent.
+// [Slow] and [QuickSample] work in both.
 package testtier
 
 import (
@@ -78,12 +79,14 @@ func Sweep[T any](sample, full T) T {
 }
 
 // Sample returns the cases of a matrix in the nightly tier, and otherwise every nth of them, beginning with the first.
-func Sample[T any](n int, cases []T) []T {
+func Sample[T any](n int, cases []T) []T { return Sweep(everyNth(n, cases), cases) }
+
+func everyNth[T any](n int, cases []T) []T {
 	var sample []T
 	for i := 0; i < len(cases); i += n {
 		sample = append(sample, cases[i])
 	}
-	return Sweep(sample, cases)
+	return sample
 }
 
 // Overlap lets at least n parallel tests run at once, unless -parallel is given. Call it from the TestMain of a package whose tests

@@ -60,7 +60,7 @@ func TestNodesThatGiveUpNeverAgree(t *testing.T) {
 
 // eachWorkload makes a test of each workload, with cuts. Whether the history is linearizable does not matter.
 func eachWorkload(t *testing.T, do func(*testing.T, harness.Test)) {
-	for _, w := range []harness.Workload{workloads.Register(), workloads.Set(), workloads.Counter()} {
+	for _, w := range testtier.QuickSample(3, []harness.Workload{workloads.Register(), workloads.Set(), workloads.Counter()}) {
 		t.Run(w.Name, func(t *testing.T) {
 			do(t, harness.Test{
 				Workload: w, Nodes: 3, Rate: 100, TimeLimit: 10 * time.Second, OpTimeout: 500 * time.Millisecond,
@@ -73,9 +73,7 @@ func eachWorkload(t *testing.T, do func(*testing.T, harness.Test)) {
 
 // TestBothSidesAnswer: during a cut the clients of both sides have answers, and some are wrong.
 func TestBothSidesAnswer(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a cluster in real time")
-	}
+	testtier.Slow(t)
 	t.Parallel()
 	faults, err := nemesis.ScheduleOf(nemesis.All(), []nemesis.Line{{At: time.Second, For: 3 * time.Second, Fault: "partition:one"}})
 	if err != nil {

@@ -8,13 +8,14 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
 // Each kind of fault gets one run, which injects its examples one after another. A new kind is included by itself.
 func TestNoFaultGetsTheCorrectTargetAccused(t *testing.T) {
-	for _, kind := range nemesis.All() {
+	for _, kind := range testtier.QuickSample(3, nemesis.All()) {
 		t.Run(kind.Name, func(t *testing.T) {
 			faults := supportedExamples(kind)
 			if len(faults) == 0 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -50,6 +51,9 @@ func TestBugsOfLogsAreFoundAndTheCorrectServicePasses(t *testing.T) {
 		"early-delivery": {logs.SkippedRecord, logs.OffsetConflict},
 	} {
 		t.Run(bug, func(t *testing.T) {
+			if bug != "snapshot-gap" {
+				testtier.Slow(t)
+			}
 			t.Parallel()
 			planted := named(t, "raft/"+bug).(target)
 			test := harness.Test{Target: planted, Nodes: 3, Seed: 1, TimeLimit: 10 * time.Second}

@@ -120,10 +120,11 @@ func TestRunsOfOneBugShareAFingerprint(t *testing.T) {
 
 // A run with FailFast ends within seconds of the first violation: two seconds earlier nothing was wrong.
 func TestFailFastStopsSoon(t *testing.T) {
-	for _, run := range []struct{ bug, workload, faults string }{
+	runs := []struct{ bug, workload, faults string }{
 		{"lost-append", "append", "none"}, {"torn-cas", "register", "none"}, {"local-reads", "set", "partition:one"},
 		{"split-brain", "list-append", "partition:majority"}, {"split-brain", "rw-register", "partition:majority"},
-	} {
+	}
+	for _, run := range testtier.QuickSample(3, runs) {
 		w := workload(t, run.workload)
 		r := simulate(t, harness.Test{
 			Target: named(t, "raft/"+run.bug), Workload: w, Seed: 1, TimeLimit: time.Minute, FailFast: true,
@@ -149,7 +150,7 @@ func TestFailFastGoesOn(t *testing.T) {
 		t.Skip("simulates long runs")
 	}
 	const limit = 12 * time.Second
-	for _, name := range []string{"set", "list-append", "rw-register", "long-fork", "bank"} {
+	for _, name := range testtier.QuickSample(5, []string{"set", "list-append", "rw-register", "long-fork", "bank"}) {
 		r := simulate(t, harness.Test{
 			Target: Targets()[0], Workload: workload(t, name), Seed: 1, TimeLimit: limit, FailFast: true,
 		}, "partition:majority,kill:one")
@@ -176,6 +177,7 @@ func until(h history.History, at time.Duration) history.History {
 
 // A member that joined again is still that one when it only loses its disk.
 func TestAMemberThatJoinedAgainCanBeWiped(t *testing.T) {
+	testtier.Slow(t)
 	test := harness.Test{Target: named(t, "raft"), Nodes: 3, Seed: 1, TimeLimit: 30 * time.Second}
 	if r := simulate(t, test, "leave:n3,wipe:n3"); r.Verdict != harness.Valid || len(r.Faults) < 3 { // so one wipe comes after a leave
 		t.Errorf("%s (%s) after %d faults", r.Verdict, r.Reason, len(r.Faults))

@@ -4,9 +4,11 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func TestOnlyAFatalSignalInAChildIsACrash(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	const harmless = `for s in TERM KILL INT QUIT PIPE; do sh -c "kill -$s \$\$"; done; sh -c "exit 139"; ` +
 		`sh -c "trap : SEGV; kill -SEGV \$\$"; echo SIGTERM: shutting down`

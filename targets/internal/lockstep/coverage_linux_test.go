@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/coverage"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // nightOf runs a nightly plan for the store once, and returns its directory.
@@ -39,6 +40,7 @@ func neverRan(t *testing.T, dir string) (functions []string) {
 
 // The first server is killed at the end of its run, and the second one panics, so neither could write its counters.
 func TestNightsReportTheFunctionsThatNeverRan(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	killed := nightOf(t, "-disk log")
 	crashed := nightOf(t, "-disk snapshot -misbehave panic")

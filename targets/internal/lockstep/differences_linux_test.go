@@ -73,6 +73,7 @@ func countThreadNotes(output string) int {
 }
 
 func TestAValidSearchSaysOnceThatThreadsSwitchedOnlyAtCalls(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, flags := range []string{"", "--runs 2"} {
 		cmd, _ := plan{server: "store", isSupervised: true, flags: "--time-limit 1s " + flags}.command(t)

@@ -50,6 +50,7 @@ func inBothRuntimes(t *testing.T, test func(t *testing.T, runtimeFlag string)) {
 
 // InnoDB relies on this after a kill: its recovery does not sync the pages that it finds intact.
 func TestAnySyncMakesADirectWriteDurable(t *testing.T) {
+	testtier.Slow(t)
 	inBothRuntimes(t, func(t *testing.T, runtimeFlag string) {
 		p := plan{server: "store -disk direct", flags: runtimeFlag + " --time-limit 3s"}
 		p.schedule = []string{fault("unplug:n1", time.Second, 100*time.Millisecond), fault("unplug:n1", 2*time.Second, 100*time.Millisecond)}
@@ -62,6 +63,7 @@ func TestAnySyncMakesADirectWriteDurable(t *testing.T) {
 }
 
 func TestAServerMayNotAcknowledgeWhatAFailedFsyncLost(t *testing.T) {
+	testtier.Slow(t)
 	inBothRuntimes(t, func(t *testing.T, runtimeFlag string) {
 		p := plan{server: "store", flags: runtimeFlag + " --time-limit 3s", schedule: []string{fault("eio:n1:fsync", time.Second, time.Second)}}
 		p.run(t).wantVerdict(t, harness.Valid)

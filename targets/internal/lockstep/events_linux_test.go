@@ -26,6 +26,7 @@ func (o outcome) eventsOfStrikes() (events []string) {
 
 // Only n1 uses its disk. A power loss just before a sync finds unsynced data, and one just after the rename that follows it finds none.
 func TestAFaultHitsTheNodeThatHasAnEventAtThatMoment(t *testing.T) {
+	testtier.Slow(t)
 	inBothSimulators(t, func(t *testing.T, isSupervised bool) {
 		p := plan{
 			server: "store -disk snapshot -name {name}", flags: "--nodes 3", isSupervised: isSupervised,

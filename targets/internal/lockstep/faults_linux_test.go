@@ -119,6 +119,7 @@ func TestACPULimitSlowsDownResponses(t *testing.T) {
 }
 
 func TestWipeErasesTheDisk(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	o := underFault(t, "wipe:n1", "")
 	o.wantFinding(t, "lost")

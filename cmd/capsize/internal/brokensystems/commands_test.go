@@ -40,7 +40,7 @@ func TestBrokenSystemsAreReported(t *testing.T) {
 		t.Fatal("the catalogue has no planted bug")
 	}
 
-	// TestPlantedBugs finds each bug in the default tier, so the sample is a system whose findings are unconfirmed.
+	// TestPlantedBugs finds each bug, so the sample is a system whose findings are unconfirmed.
 	sample := slices.DeleteFunc(slices.Clone(all), func(s system) bool { return !s.unsimulated })
 	chosen := rand.New(rand.NewPCG(*casesSeed, 0)).IntN(len(sample))
 	for _, s := range testtier.Sweep(sample[chosen:chosen+1], all) {
@@ -72,11 +72,13 @@ func testCommands(t *testing.T, s subject) {
 		broken = cmp.Or(c.shown.BrokenPromise(finding), finding.Guarantee)
 	})
 	t.Run("runs", func(t *testing.T) {
+		testtier.Slow(t)
 		c := untilShown(t, s, func(c *call) { c.capsize("run", c.planFile, "--runs", runs) })
 		c.expect(`^✗ VIOLATION \d of 3 runs`, `^\? UNKNOWN \d of 3 runs.* an unconfirmed finding in \d runs? \(--seed \d+\)`)
 		c.expectJUnit(c.shown.Dir)
 	})
 	t.Run("nightly and merge", func(t *testing.T) {
+		testtier.Slow(t)
 		const violation, unconfirmed = `^First seen in [^:]*: [a-z -]+(, and \d+ other new failures?)?\. `, `^First seen in [^:]*: no verdict after an unconfirmed finding`
 		c := untilShown(t, s, func(c *call) { c.capsize("nightly", c.planFile, "--runs", runs) })
 		c.expect(violation, unconfirmed)

@@ -10,14 +10,13 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 func TestMain(m *testing.M) { runnertest.Main(m) }
 
 func TestAFailureIsNewOnlyInItsFirstNight(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates clusters")
-	}
+	testtier.Slow(t)
 	r := runnertest.New(t)
 	plan := plans.Plan{
 		Target: "lww", Workload: "register-once", Nemesis: "partition", Require: "durable", Runtime: harness.VirtualRuntime,

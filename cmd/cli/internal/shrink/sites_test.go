@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -81,9 +82,7 @@ func siteSearch(t *testing.T, selected uint64, needed ...string) (*fakeSystem, C
 }
 
 func TestKeepsOnlyTheSitesThatTheViolationNeeds(t *testing.T) {
-	if testing.Short() {
-		t.Skip("performs five long searches")
-	}
+	testtier.Slow(t)
 	stall := func(name string) Site { return Site{name, []string{"stall:all:50ms"}, seedsPerPlan} }
 	for name, test := range map[string]struct {
 		selected uint64
