@@ -43,5 +43,8 @@ func (m agentMachine) halt(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, haltTimeout)
 	defer cancel()
 	// An engine that cannot freeze a container can still kill it.
-	_ = m.node.each(func(id string) error { return m.node.freeze(ctx, id) })
+	err := m.node.each(func(id string) error { return m.node.freeze(ctx, id) })
+	if err != nil && !m.node.hasExited(ctx) {
+		m.node.note("%s could not be frozen before it lost power, so it may have synced its files first: %v", m.node.name, err)
+	}
 }
