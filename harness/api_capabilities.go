@@ -92,6 +92,13 @@ type DiskFiller interface {
 	DiskSpace(ctx context.Context) (free int64, err error)
 }
 
+// RefusalCounter is an optional interface of a [DiskFiller]. With it, a full disk counts as tested only if the server noticed it.
+type RefusalCounter interface {
+	// RefusedWrites returns how many writes have failed or been cut short for lack of space since the cluster started. The error wraps
+	// [errors.ErrUnsupported] if the disk cannot tell.
+	RefusedWrites(ctx context.Context) (int64, error)
+}
+
 // DiskHanger is implemented by nodes whose disk can hang: a write is neither safe nor refused until the disk goes on. If
 // HangDisk was called several times, ReviveDisk must be called as often. Both work whatever state the node is in.
 type DiskHanger interface {

@@ -40,6 +40,8 @@ type Injection struct {
 	Detail string      // in a few words: "n1 n2 | n3 n4 n5"
 	// Effects says what the fault does to Nodes. Verdicts and reports depend on it, and not on the fault's name.
 	Effects history.Effects
+	// Prerequisites says what must happen before the damage can show. If it does not, the fault does not count as tested.
+	Prerequisites history.Prerequisites
 	// MayEnd is true if the fault takes away something without which a process may end, such as its disk or memory.
 	// Such an end is not held against the system.
 	MayEnd bool

@@ -62,6 +62,10 @@ type Load struct {
 	EveryNode bool
 	// Without lists the operations that the generators must not make. It has only those of [Workload].Optional.
 	Without []string
+	// IsOver, unless it is nil, reports whether the load has ended. Its generator then makes a few more calls, which test [Recovers]. If a
+	// write replaces the value of its key, those calls should use new keys, so that they cannot hide a lost write from the final reads.
+	// Only generators may call it.
+	IsOver func() bool
 }
 
 // Workload says which calls are made, how a client makes them, and how the history is checked. It can be used for many
@@ -74,8 +78,8 @@ type Workload struct {
 	// call templates of a user's server the workload needs, and a swarm favors lists. It is empty for any other kind of data.
 	Datatype string
 	// New returns new generators: one for the load, which never ends, and one for the final reads after the cluster has
-	// recovered, which does. The second may be nil. A final read that fails may be made again, by another worker. Afterwards the
-	// first generator makes a few more calls, which test [Recovers] and are not recorded.
+	// recovered, which does. The second may be nil. A final read that fails may be made again, by another worker. See also
+	// [Load].IsOver.
 	New    func(Load) (calls, final Generator)
 	Invoke Invoker
 	// Accepts returns nil if the client has the methods that the workload needs, and otherwise an error that says what

@@ -52,7 +52,7 @@ func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
 		next := make(map[int]time.Duration) // when the next call of a client begins
 		for i := range slices.Backward(h.Pairs) {
 			p := &h.Pairs[i]
-			if info.Concurrency <= 0 || p.Final || p.Call >= end {
+			if info.Concurrency <= 0 || !p.InLoad() || p.Call >= end {
 				continue
 			}
 			all := Span{From: p.Call, To: end, Call: p}
@@ -344,7 +344,7 @@ func loadEnd(h history.History, info RunInfo) time.Duration {
 		return end
 	}
 	for i := range h.Pairs {
-		if p := &h.Pairs[i]; !p.Final {
+		if p := &h.Pairs[i]; p.InLoad() {
 			end = max(end, p.Call, p.Return)
 		}
 	}

@@ -49,10 +49,11 @@ func TestNodesHaveTimeToAgree(t *testing.T) {
 			test := fakeTest(t)
 			began, left := sync.OnceValue(time.Now), atomic.Int64{}
 			left.Store(c.wrong)
+			var hasRecovered atomic.Bool // the first response after the load belongs to the test of recovery
 			test.Target = promising{fakeTarget{answer: func(ctx context.Context, node string, _ int) (Result, error) {
 				final := time.Since(began()) > test.TimeLimit
 				res, err := okAfter(ctx, 5*time.Millisecond)
-				if final && node == "n3" && left.Add(-1) >= 0 {
+				if final && node == "n3" && hasRecovered.Swap(true) && left.Add(-1) >= 0 {
 					res.Value = int64(2)
 				}
 				return res, err

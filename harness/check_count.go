@@ -14,7 +14,7 @@ func (res *Results) count(h history.History) {
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
 		res.countOperation(p)
-		if p.Answered() && !p.Final {
+		if p.Answered() && p.InLoad() {
 			latencies = append(latencies, p.Latency())
 		}
 	}
@@ -60,7 +60,7 @@ func (c *OpCounts) end(outcome history.Type, hung, conditionFailed, aborted bool
 
 func faultResults(h history.History) []FaultResult {
 	results := []FaultResult{}
-	overlapping := overlaps(h)
+	exposed := exposures(h)
 	for i, s := range h.Strikes {
 		if s.State == history.Planned {
 			continue
@@ -69,7 +69,10 @@ func faultResults(h history.History) []FaultResult {
 			ID: s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
 			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, OneWay: s.OneWay, // never null
 			StartMS: milliseconds(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
-			OpsOverlapping: overlapping[i], Sites: s.Sites, Event: s.Event, Effects: s.Effects,
+			OpsOverlapping: exposed[i].concurrentOps, Sites: s.Sites, Event: s.Event, Effects: s.Effects,
+		}
+		if why := exposed[i].unmetPrerequisite(s); s.TookEffect && why != "" {
+			f.Evidence += " The fault does not count as tested: " + why + "."
 		}
 		if s.End > 0 {
 			f.EndMS = new(milliseconds(cmp.Or(s.Heal, s.End)))
@@ -77,25 +80,4 @@ func faultResults(h history.History) []FaultResult {
 		results = append(results, f)
 	}
 	return results
-}
-
-// overlaps counts, for each strike, the operations of the load that were pending while it was on.
-func overlaps(h history.History) []int {
-	counts := make([]int, len(h.Strikes))
-	for i := range h.Pairs {
-		p := &h.Pairs[i]
-		if p.Final {
-			continue
-		}
-		end := p.Return
-		if p.End < 0 {
-			end = p.Call // without a completion it counts where it began
-		}
-		for j := range h.Strikes {
-			if h.Strikes[j].Overlaps(p.Call, end) {
-				counts[j]++
-			}
-		}
-	}
-	return counts
 }

@@ -22,7 +22,7 @@ func coverage(rec Recorded) []CoverageRule {
 	}
 	c := &coverer{rec: rec, kinds: map[string]int{}, nodes: map[string]int{}}
 	for i := range rec.History.Pairs {
-		if p := &rec.History.Pairs[i]; p.Outcome == history.OK {
+		if p := &rec.History.Pairs[i]; p.Outcome == history.OK && !p.Recovery {
 			c.kinds[p.F]++
 			if !p.Final {
 				c.nodes[p.Node]++

@@ -8,12 +8,12 @@ import (
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
-// effects counts, by the names of the faults, the strikes that took effect while an operation was pending.
+// effects counts, by the names of the faults, the strikes that took effect and whose damage could have been seen.
 func effects(h history.History) map[string]int {
 	counts := map[string]int{}
-	overlapping := overlaps(h)
+	exposed := exposures(h)
 	for i, s := range h.Strikes {
-		if s.Struck() && s.TookEffect && overlapping[i] > 0 {
+		if s.Struck() && s.TookEffect && exposed[i].unmetPrerequisite(s) == "" {
 			counts[s.Fault]++
 		}
 	}
@@ -34,8 +34,9 @@ func (f idleFault) String() string { return f.name + " (" + f.reason + ")" }
 // idleFaults returns the faults that never took effect, in the order of their first strikes.
 func idleFaults(rec Recorded) []idleFault {
 	effective := effects(rec.History)
+	exposed := exposures(rec.History)
 	var idle []idleFault
-	for _, s := range rec.History.Strikes {
+	for position, s := range rec.History.Strikes {
 		if effective[s.Fault] > 0 {
 			continue
 		}
@@ -47,7 +48,7 @@ func idleFaults(rec Recorded) []idleFault {
 
 		f := &idle[i]
 		if s.State != history.Planned || s.Detail != "" {
-			f.reason = whyIdle(s)
+			f.reason = whyIdle(s, exposed[position])
 			f.tried = f.tried || !s.CutShort()
 		}
 		if !s.Optional {
@@ -59,7 +60,7 @@ func idleFaults(rec Recorded) []idleFault {
 }
 
 // whyIdle says why a strike whose time had come does not count.
-func whyIdle(s history.Strike) string {
+func whyIdle(s history.Strike, e exposure) string {
 	switch {
 	case !s.Struck():
 		return cmp.Or(s.Error, s.Detail, "it was not injected")
@@ -70,7 +71,7 @@ func whyIdle(s history.Strike) string {
 	case !s.TookEffect:
 		return "no effect was observed"
 	}
-	return "no operation was in progress while the fault was active"
+	return e.unmetPrerequisite(s)
 }
 
 func listIdle(faults []idleFault) string {

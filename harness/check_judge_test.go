@@ -191,7 +191,7 @@ func TestAnOperationWithoutAnEndOverlapsWhereItBegan(t *testing.T) {
 	call(&h, "read", "n1", time.Second, 9*time.Second, history.Info)
 	call(&h, "read", "n1", 3*time.Second, 4*time.Second, history.OK).Final = true
 	struckBetween(&h, 2*time.Second, 5*time.Second)
-	if got := overlaps(h); !slices.Equal(got, []int{2}) {
+	if got := exposures(h); len(got) != 1 || got[0].concurrentOps != 2 {
 		t.Errorf("%v operations overlapped, expected 2", got)
 	}
 }

@@ -98,7 +98,7 @@ func TestRecoveryIsTested(t *testing.T) {
 		"read-only": {react: readOnly, want: Invalid, says: "failed (no leader)"},
 		"down":      {react: downUntil(time.Hour), want: Invalid, says: "writes still failed"},
 		"slow":      {react: downUntil(35 * sec), want: Valid},
-		"down after the final reads": {
+		"down after the load": {
 			react: func(a attempt) reaction { return hangs.when(a.at > 10*sec && a.F == "write") },
 			want:  Invalid, says: "timed out",
 		},
@@ -144,7 +144,7 @@ func TestRecoveryIsTested(t *testing.T) {
 		},
 		"malformed responses": {
 			react: func(a attempt) reaction { return reaction{err: ErrMalformed}.when(a.at > 10*sec && a.F == "write") },
-			want:  Unknown, says: "the client may be wrong",
+			want:  Unknown, says: "the client could not parse the result",
 		},
 		"read-only without a fault": {react: readOnly, change: func(test *Test) { test.Nemesis = nil }, want: Unknown, says: "at the end of the run"},
 		"required without a fault": {
@@ -173,8 +173,8 @@ func TestRecoveryIsTested(t *testing.T) {
 				t.Errorf("from disk: %s, error %v", again.Reason, err)
 			}
 			for _, p := range stored.History.Pairs {
-				if p.F == "write" && p.Call > test.TimeLimit {
-					t.Fatalf("the history has a write after the load: %+v", p)
+				if p.F == "write" && (p.Call > test.TimeLimit) != p.Recovery {
+					t.Fatalf("exactly the writes after the load must be marked: %+v", p)
 				}
 			}
 		})

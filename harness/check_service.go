@@ -9,8 +9,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 )
 
-// RecoveryTest is the evidence for [Recovers]. After the final reads, the load resumes until every node serves its clients as it did
-// before, or until a deadline. Those operations are not part of the history.
+// RecoveryTest is the evidence for [Recovers]. Before the final reads, the load resumes until every node serves its clients as it did
+// before, or until a deadline. Those operations are marked in the history; earlier releases left them out.
 type RecoveryTest struct {
 	End      time.Duration `json:"end_ns"` // relative to [RunInfo].Origin
 	Attempts []Attempts    `json:"attempts"`
@@ -116,8 +116,8 @@ func normalServiceOf(h history.History, info RunInfo) normalService {
 		}
 	}
 	return normalService{
-		load:    serviceOf(h, info.OpTimeout, func(p *history.Pair) bool { return !p.Final }),
-		healthy: serviceOf(h, info.OpTimeout, func(p *history.Pair) bool { return !p.Final && p.End >= 0 && p.Return <= firstFault }),
+		load:    serviceOf(h, info.OpTimeout, func(p *history.Pair) bool { return p.InLoad() }),
+		healthy: serviceOf(h, info.OpTimeout, func(p *history.Pair) bool { return p.InLoad() && p.End >= 0 && p.Return <= firstFault }),
 		ready:   info.Recovered,
 	}
 }

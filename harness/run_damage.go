@@ -22,7 +22,7 @@ func (r *run) readAroundDamage(ctx context.Context, final Generator, d damage) e
 	for _, n := range r.nodes {
 		switch {
 		case !d.has(n.Name()):
-		case isDead(ctx, n):
+		case stateOf(ctx, n) == Dead:
 			down = append(down, n.Name())
 		default:
 			running = append(running, n)
@@ -44,7 +44,6 @@ func (r *run) readAroundDamage(ctx context.Context, final Generator, d damage) e
 			r.event(Event{Kind: Noticed, Text: "the final reads were not repeated, because a damaged node could not be stopped: " + err.Error()})
 			return nil
 		}
-		defer restartDamaged(ctx, running)
 		final = r.finalReadsAgain()
 		r.ended = time.Now()
 		r.recoverBy = r.recoveryDeadline()
@@ -55,26 +54,19 @@ func (r *run) readAroundDamage(ctx context.Context, final Generator, d damage) e
 	return r.readInTheEnd(ctx, final)
 }
 
-// restartDamaged undoes [run.stopDamaged], so that recovery is tested on the cluster as the faults left it.
-func restartDamaged(ctx context.Context, nodes []Node) {
-	ctx, cancel := context.WithTimeout(ctx, injectLimit)
-	defer cancel()
-	for _, n := range nodes {
-		if killer, ok := n.(Killer); ok {
-			_ = contain.Do(ctx, faultGrace, killer.Restart) // a damaged node need not start
-		}
-	}
-}
-
-func isDead(ctx context.Context, n Node) bool {
+// stateOf returns [Running] if a node's state is unknown.
+func stateOf(ctx context.Context, n Node) RunState {
 	inspector, ok := n.(ProcessInspector)
 	if !ok {
-		return false
+		return Running
 	}
 	ctx, cancel := context.WithTimeout(ctx, evidenceLimit)
 	defer cancel()
 	state, err := contain.Call(ctx, callGrace, inspector.ProcessState)
-	return err == nil && state.State == Dead
+	if err != nil {
+		return Running
+	}
+	return state.State
 }
 
 // twice returns the final reads, and a function that returns them again once they have been made. That is nil if they cannot be repeated.

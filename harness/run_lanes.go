@@ -44,6 +44,9 @@ type lanes struct {
 
 	surveyed atomic.Bool // see surveyBeforeFaults
 
+	writes          latestWrites
+	restartedByHeal []string // guarded by the turn; see healWithRestart
+
 	mu      sync.Mutex // guards the fields below
 	strikes []history.Strike
 	closed  bool // the record no longer changes
@@ -248,6 +251,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 		entry.Nodes, entry.Sides, entry.OneWay, entry.Detail = injection.Nodes, injection.Sides, injection.OneWay, injection.Detail
 		entry.Event = event.String()
 		entry.Effects = injection.Effects
+		entry.Prerequisites = injection.Prerequisites
 		entry.MayEnd = injection.MayEnd
 		entry.Damaged = injection.Damaged
 		entry.Discards = injection.Discards
@@ -326,6 +330,9 @@ func (l *lanes) heal(ctx context.Context, id int, injection Injection) {
 		proof = askEvidence(ctx, injection.Evidence)
 	}
 	sites := askSites(ctx, injection)
+	if injection.Prerequisites.Restart && proof.TookEffect {
+		injection.Heal = l.healWithRestart(id, injection)
+	}
 	began, err := l.callHeal(ctx, injection)
 	end := time.Since(l.origin)
 	if injection.EvidenceAfterHeal != nil && err == nil {

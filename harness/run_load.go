@@ -26,7 +26,8 @@ type load struct {
 	secrets  *secret.Redactor
 	accesses history.Accesses // only for the readers
 	values   context.Context  // the parent of each call's context; it never ends
-	final    bool             // these are the final reads: marked in the history, and not limited by Test.Rate
+	stage    stage
+	writes   *latestWrites // nil after the load
 
 	origin time.Time // time 0 of the history
 
@@ -49,6 +50,15 @@ type load struct {
 	running sync.WaitGroup  // counts the workers that have calls left
 	closing *sync.WaitGroup // counts those that are done and close their client, also for the final reads
 }
+
+// stage is the part of a run to which operations belong. The later stages are marked in the history, and not limited by Test.Rate.
+type stage uint8
+
+const (
+	loadStage stage = iota
+	recoveryStage
+	finalStage
+)
 
 // worker makes calls on one node. Only its current goroutine uses process, timeout and rng.
 type worker struct {
@@ -135,7 +145,7 @@ func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Ti
 // processes: a system may keep the guarantees of a session only as long as its connection.
 func (l *load) finalLoad(final Generator) *load {
 	next := &load{
-		test: l.test, recorder: l.recorder, meter: l.meter, calls: final, origin: l.origin, final: true,
+		test: l.test, recorder: l.recorder, meter: l.meter, calls: final, origin: l.origin, stage: finalStage,
 		secrets: l.secrets, values: l.values, rng: l.rng, stop: make(chan struct{}), closing: l.closing,
 	}
 	for _, w := range l.workers {
@@ -229,7 +239,7 @@ func backoff(rng *rand.Rand) time.Duration {
 }
 
 // timed reports whether the workers follow timetables.
-func (l *load) timed() bool { return l.test.Rate > 0 && !l.final }
+func (l *load) timed() bool { return l.test.Rate > 0 && l.stage == loadStage }
 
 // next waits until the next call is due and returns it. It returns false if there is none.
 func (l *load) next(w *worker) (Call, bool) {
@@ -269,6 +279,9 @@ func (l *load) onlyReads(call Call) bool {
 func (l *load) observe(w *worker, completion history.Op) {
 	if !wasServed(completion) {
 		l.hadFailures.Store(true)
+	}
+	if l.writes != nil {
+		l.writes.add(completion, w.current.Value)
 	}
 	if l.successes != nil {
 		l.successes.add(completion, w.current.Value)
@@ -326,7 +339,7 @@ func (l *load) sleep(d time.Duration) bool {
 func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	op := history.Op{
 		Process: w.process, Type: history.Invoke, F: call.F, Key: call.Key, Value: call.Value,
-		Node: w.node.Name(), Final: l.final,
+		Node: w.node.Name(), Final: l.stage == finalStage, Recovery: l.stage == recoveryStage,
 	}
 	_, began := l.recorder.Invoke(op)
 	l.meter.invoked(w.id)
@@ -358,7 +371,7 @@ const generousTimeout = 10 * time.Second
 
 // extendTimeout doubles the timeout of a worker whose call has timed out, if the load is over.
 func (l *load) extendTimeout(w *worker) {
-	if l.final {
+	if l.stage != loadStage {
 		w.timeout = max(w.timeout, min(2*w.timeout, generousTimeout))
 	}
 }

@@ -49,7 +49,7 @@ func TestAProcessEndsWithAnInfoOrTheLoad(t *testing.T) {
 			t.Fatalf("process %d goes on after an info", p.Process)
 		}
 		before, known := last[worker]
-		goesOn := before.Outcome != history.Info && before.Final == p.Final // on the same connection
+		goesOn := before.Outcome != history.Info && before.Final == p.Final && before.Recovery == p.Recovery // on the same connection
 		if known && (p.Process == before.Process) != goesOn {
 			t.Fatalf("worker %d went from process %d to %d: %+v, %+v", worker, before.Process, p.Process, before, p)
 		}
@@ -155,7 +155,9 @@ func TestTimetables(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return recordedOf(t, res).History, res.NotMade
+		h := recordedOf(t, res).History
+		h.Pairs = slices.DeleteFunc(h.Pairs, func(p history.Pair) bool { return p.Recovery })
+		return h, res.NotMade
 	}
 	starts := func(h history.History, node string) (all []time.Duration) {
 		for _, p := range h.Pairs {

@@ -2,7 +2,6 @@ package harness
 
 import (
 	"context"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +24,12 @@ func (r *run) recoveryDeadline() time.Time {
 	return deadline
 }
 
+// beginRecovery sets the deadlines of the steps after the load, counted from the last time that the cluster was disturbed.
+func (r *run) beginRecovery(disturbed time.Time) {
+	r.ended = disturbed.Add(2 * AboutOf(r.test.Target).Failover)
+	r.recoverBy = r.recoveryDeadline()
+}
+
 // postponeDeadlines leaves the remaining steps their usual time, if a step has ended after its own deadline, such as [settledBy].
 func (r *run) postponeDeadlines(stepEndsBy time.Duration) {
 	r.ended = later(r.ended, time.Now().Add(-stepEndsBy))
@@ -37,6 +42,7 @@ func (r *run) settle(ctx context.Context) {
 		r.info.Recovered = true
 		return
 	}
+	r.info.Recovered = false
 	r.watcher.phase(PhaseHeal, "waiting for every replica to catch up", r.recoverBy.Sub(r.ended))
 	waiting, cancel := context.WithDeadline(ctx, r.recoverBy)
 	defer cancel()
@@ -52,37 +58,40 @@ func (r *run) settle(ctx context.Context) {
 	r.info.Recovered = true
 }
 
-// testRecovery resumes the load until the cluster serves its clients as it did before, or until the deadline. It comes after the final
-// reads, because its writes could hide lost ones. It makes the workload's own calls, because the server is known to support those.
+// testRecovery resumes the load until the cluster serves its clients as it did before, or until the deadline. It makes the workload's own
+// calls, because the server is known to support those. It comes before the final reads, so that they read what it has written.
 func (r *run) testRecovery(ctx context.Context, loaded *load) error {
+	r.isServing = false
 	h, complete, err := r.recordedSoFar(ctx)
-	if !complete {
+	if !complete || ctx.Err() != nil {
 		return err
 	}
-	r.watcher.phase(PhaseFinal, "testing a write and a read on every node", 0)
-	testing, cancel := context.WithDeadline(ctx, later(r.recoverBy, time.Now().Add(readBy-settledBy)))
+	r.watcher.phase(PhaseHeal, "testing a write and a read on every node", 0)
+	testing, cancel := context.WithDeadline(ctx, later(r.recoverBy, time.Now()).Add(readBy-settledBy))
 	defer cancel()
 
 	calls := &recoveryCalls{
-		from: loaded.calls, began: loaded.start, info: &r.info, normal: normalServiceOf(h, r.info),
+		from: loaded.calls, began: loaded.start, info: &r.info, normal: normalServiceOf(h, r.info), damaged: damageIn(h.Strikes),
 		latest: map[int]history.Pair{}, pauses: map[int]time.Duration{}, served: service{},
 	}
-	r.runUnrecorded(testing, calls)
-	r.postponeDeadlines(readBy)
-
-	if ctx.Err() == nil {
-		r.info.Recovery = &RecoveryTest{End: time.Since(loaded.origin), Attempts: calls.served}
-	}
-	return nil
-}
-
-// runUnrecorded makes calls that are part of neither the history nor the metrics.
-func (r *run) runUnrecorded(ctx context.Context, calls Generator) {
 	round := r.nextRound(calls)
-	round.meter = &meter{}
-	round.recorder = history.NewRecorder(io.Discard, round.origin)
-	round.run(ctx)
-	_ = round.recorder.Close() // it has written nothing
+	round.stage = recoveryStage
+	round.run(testing)
+	if ctx.Err() != nil {
+		return nil
+	}
+	r.info.Recovery = &RecoveryTest{End: time.Since(loaded.origin), Attempts: calls.served}
+	_, isFailing := firstFailing(calls.normal.shortfalls(calls.served))
+	r.isServing = !isFailing
+
+	r.postponeDeadlines(settledBy)
+	if r.isServing && r.info.Recovered {
+		// The new writes must reach the replicas too, or else the final reads would take them for lost.
+		r.recoverBy = later(r.recoverBy, time.Now().Add(readBy-settledBy))
+		r.settle(ctx)
+	}
+	r.recoverBy = later(r.recoverBy, time.Now())
+	return nil
 }
 
 func later(a, b time.Time) time.Time {
@@ -103,10 +112,11 @@ func nextPause(pause time.Duration, completion history.Op) time.Duration {
 
 // recoveryCalls generates the calls of the load until their responses show that each node has recovered.
 type recoveryCalls struct {
-	from   Generator
-	began  time.Time // the start of the load, from which its generator counts time
-	info   *RunInfo
-	normal normalService
+	from    Generator
+	began   time.Time // the start of the load, from which its generator counts time
+	info    *RunInfo
+	normal  normalService
+	damaged damage // these nodes need not recover
 
 	latest map[int]history.Pair  // the latest invocation of each worker
 	pauses map[int]time.Duration // before the next call of each worker
@@ -116,7 +126,7 @@ type recoveryCalls struct {
 func (c *recoveryCalls) Next(ask Ask) (Call, bool) {
 	// The load of nodes that have recovered could keep a slow one from catching up.
 	concernsNode := func(s shortfall) bool { return s.everywhere || s.Node == ask.Node }
-	if !slices.ContainsFunc(c.normal.shortfalls(c.served), concernsNode) {
+	if c.damaged.has(ask.Node) || !slices.ContainsFunc(c.normal.shortfalls(c.served), concernsNode) {
 		return Call{}, false
 	}
 	ask.Now = time.Since(c.began)

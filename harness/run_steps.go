@@ -46,12 +46,13 @@ const (
 //     server, it checks the workload's contract, and leaves out the operations that break it.
 //  3. Workers make calls, and faults are injected, until the time limit. Each event is written to disk as it happens.
 //  4. All faults are healed, even if something failed.
-//  5. The cluster recovers, and the final reads are made. Then a write and a read are tried through each node.
+//  5. The cluster recovers, and a write and a read are tried through each node. Nodes are restarted if a fault needs that. Then the
+//     final reads are made.
 //  6. The history is read back from disk and judged, while the cluster is stopped. Then results.json is written.
 //
 // The target cannot hold up the run: steps 4 to 6 end at most 90 seconds after the load, plus twice the cluster's start time and twice its
-// About.Failover. Only a long check, a long OpTimeout, final reads without damaged nodes, the search for files that disk faults miss, or a
-// simulation can take longer.
+// About.Failover. Only a long check, a long OpTimeout, those restarts, final reads without damaged nodes, the search for files that disk
+// faults miss, or a simulation can take longer.
 // If ctx ends during the load, Run skips step 5, judges the operations recorded so far, and sets
 // Results.Interrupted. If ctx ends while the history is judged, the checker has 20 more seconds to finish.
 //
@@ -186,6 +187,7 @@ type run struct {
 
 	// These are set when the load has ended.
 	recoverBy time.Time
+	isServing bool  // the latest test of recovery succeeded
 	lastRound *load // the load, or the latest round of final reads
 	recorder  *history.Recorder
 	follower  *history.Follower // reads what the recorder has written
@@ -300,16 +302,18 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	strikes := history.NewFaultRecorder(faults)
 	r.lanes = newLanes(r.cluster, origin, redactStrikes(r.secrets, strikes.Record), r.test.Log)
 	r.lanes.events = &r.happened
+	r.lanes.writes.accesses = r.info.Accesses
 
 	calls, final := r.test.Workload.New(Load{Keys: r.test.Keys, Nodes: r.info.ServingNodes(), Workers: r.test.Concurrency,
-		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: r.info.LeftOut.operations()})
+		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: r.info.LeftOut.operations(),
+		IsOver: func() bool { return r.lastRound != nil }})
 	load := newLoad(r.test, r.serving, recorder, origin, &r.meter, calls)
 	load.secrets = r.secrets
+	load.writes = &r.lanes.writes
 	load.values = substitute.WithObserver(load.values, r.quoteSubstitutes())
 	defer load.closing.Wait() // a client may report its own failure when it is closed
 	r.runLoad(ctx, recorder, load)
-	r.ended = load.ended.Add(2 * AboutOf(r.test.Target).Failover)
-	r.recoverBy = r.recoveryDeadline()
+	r.beginRecovery(load.ended)
 	r.info.LoadEnd = cmp.Or(r.info.LoadEnd, load.ended.Sub(origin)) // an extension has set it
 	r.info.NotMade = load.notMade
 	if gone := context.Cause(r.lost); gone != nil { // then no fault can be healed, which is not worth an error
@@ -336,10 +340,14 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	r.recorder = recorder
 	r.follower = history.Follow(file, file.Name())
 	r.lastRound = load
-	if err := r.readFinally(ctx, final); err != nil || ctx.Err() != nil || r.lost.Err() != nil {
+	if err := r.testRecovery(ctx, load); err != nil {
 		return err
 	}
-	return r.testRecovery(ctx, load)
+	err = errors.Join(r.restartAfterFaults(ctx, load), wrap("write the faults", strikes.Err()))
+	if err != nil || ctx.Err() != nil || r.lost.Err() != nil {
+		return err
+	}
+	return r.readFinally(ctx, final)
 }
 
 // readFinally makes the final reads, if the workload has any.

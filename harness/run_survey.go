@@ -1,6 +1,11 @@
 package harness
 
-import "context"
+import (
+	"context"
+	"io"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
 
 // fileSurveyor is a cluster that finds out whether its servers keep their state where disk faults act, and otherwise reports
 // [StateOutsideDisk]. Both methods have their own timeouts.
@@ -35,6 +40,11 @@ func (r *run) readAgain(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, readBy-settledBy)
 	defer cancel()
-	r.runUnrecorded(ctx, r.finalReadsAgain())
-	r.lastRound.closing.Wait()
+
+	round := r.nextRound(r.finalReadsAgain())
+	round.meter = &meter{}
+	round.recorder = history.NewRecorder(io.Discard, round.origin)
+	round.run(ctx)
+	_ = round.recorder.Close() // it has written nothing
+	round.closing.Wait()
 }

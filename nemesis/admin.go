@@ -132,10 +132,11 @@ func (a admin) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 
 	return harness.Injection{
-		Nodes:    names(chosen),
-		Detail:   requests.String(),
-		Effects:  history.Effects{Administers: true},
-		Discards: requests.discard(),
+		Nodes:         names(chosen),
+		Detail:        requests.String(),
+		Effects:       history.Effects{Administers: true},
+		Prerequisites: onStoredData,
+		Discards:      requests.discard(),
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return requests.evidence(ctx, responseEvidence), nil
 		},

@@ -83,8 +83,9 @@ func (c clients) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 		return harness.Injection{}, fmt.Errorf("cannot partition %s from clients: %w", all, err)
 	}
 	return harness.Injection{
-		Nodes:  victims,
-		Detail: detail,
+		Nodes:         victims,
+		Detail:        detail,
+		Prerequisites: onWrites,
 		Heal: func(ctx context.Context) error {
 			if err := restore(ctx, victims); err != nil {
 				return fmt.Errorf("cannot reconnect clients to %s: %w", all, err)

@@ -110,7 +110,8 @@ func (c clock) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	first := clocksOf(ctx, chosen) // by the heal, another fault may have taken a server down
 	return harness.Injection{
 		Nodes: names(shifted), Detail: strings.Join(details, ", "), Effects: history.Effects{ShiftsClocks: true},
-		Heal: func(ctx context.Context) error { return setRight(ctx, shifted) },
+		Prerequisites: onWrites,
+		Heal:          func(ctx context.Context) error { return setRight(ctx, shifted) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			if last := clocksOf(ctx, chosen); last.TookEffect || !first.TookEffect {
 				return last, nil

@@ -35,3 +35,15 @@ func TestFaultsDeclareTheEffectsThatOldRecordsGet(t *testing.T) {
 		t.Error("no fault was compared")
 	}
 }
+
+func TestEveryFaultDeclaresPrerequisites(t *testing.T) {
+	for _, f := range everyFault(t) {
+		synctest.Test(t, func(t *testing.T) {
+			injection := strike(t, f, newCluster(5), 1)
+			mustHeal(t, injection)
+			if injection.Prerequisites == (history.Prerequisites{}) {
+				t.Errorf("%s does not say what must happen before its damage can show", f.Name())
+			}
+		})
+	}
+}

@@ -68,12 +68,13 @@ func (e eio) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand
 		return harness.Injection{}, err
 	}
 	return harness.Injection{
-		Nodes:    names(failing),
-		Detail:   fmt.Sprintf("%s fails with EIO on %s", failure.op, prose.And(names(failing))),
-		Effects:  history.Effects{FailsDisks: true, LosesUnsynced: failure.op == harness.DiskSync},
-		MayEnd:   true,
-		Heal:     func(ctx context.Context) error { return failure.heal(ctx, failing) },
-		Evidence: failure.errors.evidence,
+		Nodes:         names(failing),
+		Detail:        fmt.Sprintf("%s fails with EIO on %s", failure.op, prose.And(names(failing))),
+		Effects:       history.Effects{FailsDisks: true, LosesUnsynced: failure.op == harness.DiskSync},
+		MayEnd:        true,
+		Prerequisites: onDiskWrites,
+		Heal:          func(ctx context.Context) error { return failure.heal(ctx, failing) },
+		Evidence:      failure.errors.evidence,
 	}, nil
 }
 

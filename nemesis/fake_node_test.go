@@ -11,24 +11,25 @@ import (
 // node is a node of the fake cluster.
 type node struct {
 	operated
-	name     string
-	state    harness.RunState
-	pid      int
-	starts   int
-	wipes    int
-	damage   []harness.Damage
-	how      string
-	byItself bool
-	free     int64 // bytes of the disk
-	hangs    bool
-	failing  harness.DiskOperation
-	ioErrors int64
-	ahead    time.Duration // of its clock
-	held     int64         // writes
-	left     harness.Squeeze
-	pressed  harness.Pressure
-	stalls   []*stalling // the active ones
-	ranTo    []harness.Sites
+	name        string
+	state       harness.RunState
+	pid         int
+	starts      int
+	wipes       int
+	damage      []harness.Damage
+	how         string
+	byItself    bool
+	free        int64 // bytes of the disk
+	hangs       bool
+	failing     harness.DiskOperation
+	ioErrors    int64
+	ignoresDisk bool          // it writes nothing, so a full disk refuses nothing
+	ahead       time.Duration // of its clock
+	held        int64         // writes
+	left        harness.Squeeze
+	pressed     harness.Pressure
+	stalls      []*stalling // the active ones
+	ranTo       []harness.Sites
 
 	numb    bool  // its methods return nil and do nothing
 	failure error // of Kill, Terminate, Pause, FillDisk, HangDisk, Squeeze
@@ -158,6 +159,13 @@ func (n *node) FreeDisk(context.Context) error {
 }
 
 func (n *node) DiskSpace(context.Context) (int64, error) { return n.free, nil }
+
+func (n *node) RefusedWrites(context.Context) (int64, error) {
+	if n.free > 0 || n.ignoresDisk {
+		return 0, nil
+	}
+	return 1, nil
+}
 
 func (n *node) CanHangDisk() error { return n.narrow }
 

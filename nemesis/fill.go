@@ -21,7 +21,7 @@ const fullDisk = 4096
 
 // Fill fills the disks of nodes completely. The heal frees them, and restarts nodes that exited because their disk was
 // full. It needs harness.DiskFiller, and makes the cluster start with disks of limited size. The evidence is the number
-// of free bytes.
+// of free bytes, and of refused writes if the nodes count them: a server that only fills reserved space never notices the fault.
 func Fill(targets Targets) harness.Fault { return fill{targets} }
 
 type fill struct{ targets Targets }
@@ -29,6 +29,7 @@ type fill struct{ targets Targets }
 func (f fill) Name() string { return "fill:" + string(f.targets) }
 
 func (f fill) Prepare(env *harness.Env) {
+	env.DisksForget = true // only that disk of a real node counts the writes that it refuses
 	if env.DiskLimit == 0 {
 		env.DiskLimit = DiskLimit
 	}
@@ -49,6 +50,12 @@ func (f fill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	if err != nil {
 		return harness.Injection{}, err
 	}
+	refused, err := refusedWrites.start(ctx, chosen)
+	canCount := !errors.Is(err, errors.ErrUnsupported)
+	if err != nil && canCount {
+		return harness.Injection{}, err
+	}
+
 	fill := func(n harness.Node) error { return n.(harness.DiskFiller).FillDisk(ctx) }
 	filled, err := affect(ctx, chosen, "fill the disk of", fill, free)
 	if err != nil {
@@ -59,19 +66,38 @@ func (f fill) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 		return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return free(ctx, filled) })
 	}
 	return harness.Injection{
-		Nodes:   names(filled),
-		Detail:  "disk filled on " + prose.And(names(filled)),
-		Effects: history.Effects{FillsDisks: true},
-		MayEnd:  true,
-		Heal:    func(ctx context.Context) error { return free(ctx, filled) },
+		Nodes:         names(filled),
+		Detail:        "disk filled on " + prose.And(names(filled)),
+		Effects:       history.Effects{FillsDisks: true},
+		MayEnd:        true,
+		Prerequisites: onDiskWrites,
+		Heal:          func(ctx context.Context) error { return free(ctx, filled) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			now, err := spaces(ctx, chosen)
 			if err != nil {
 				return harness.Evidence{}, err
 			}
-			return filledUp(ctx, filled, before, first, now), nil
+			full := filledUp(ctx, filled, before, first, now)
+			if !canCount {
+				full.Text += " These disks cannot report whether they refused a write."
+				return full, nil
+			}
+			noticed, err := refused.evidence(ctx)
+			return harness.Evidence{TookEffect: full.TookEffect && noticed.TookEffect, Text: full.Text + " " + noticed.Text}, err
 		},
 	}, nil
+}
+
+var refusedWrites = counter{
+	unit:     "write",
+	sentence: "The full disk refused %s.",
+	read: func(ctx context.Context, n harness.Node) (int64, error) {
+		counting, ok := n.(harness.RefusalCounter)
+		if !ok {
+			return 0, errors.ErrUnsupported
+		}
+		return counting.RefusedWrites(ctx)
+	},
 }
 
 // free frees all disks, and restarts the nodes that exited.

@@ -70,9 +70,10 @@ func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	}
 	going := startFlapping(ctx, network, links, f.period/2, rng)
 	return harness.Injection{
-		Nodes:  victims,
-		Detail: fmt.Sprintf("%s isolated and reconnected every %s", prose.And(victims), harness.HowLong(f.period)),
-		Heal:   going.heal,
+		Nodes:         victims,
+		Detail:        fmt.Sprintf("%s isolated and reconnected every %s", prose.And(victims), harness.HowLong(f.period)),
+		Prerequisites: onWrites,
+		Heal:          going.heal,
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			now, err := network.Traffic(ctx)
 			proof := heldSince(before, now, cut{links: links}, "blocked")

@@ -42,12 +42,13 @@ func (h hang) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 		return harness.Injection{}, err
 	}
 	return harness.Injection{
-		Nodes:    names(hung),
-		Detail:   "disk writes blocked on " + prose.And(names(hung)),
-		Effects:  history.Effects{BlocksDisks: true},
-		MayEnd:   true,
-		Heal:     func(ctx context.Context) error { return revive(ctx, hung) },
-		Evidence: held.evidence,
+		Nodes:         names(hung),
+		Detail:        "disk writes blocked on " + prose.And(names(hung)),
+		Effects:       history.Effects{BlocksDisks: true},
+		MayEnd:        true,
+		Prerequisites: onWrites,
+		Heal:          func(ctx context.Context) error { return revive(ctx, hung) },
+		Evidence:      held.evidence,
 	}, nil
 }
 

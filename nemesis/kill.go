@@ -54,10 +54,11 @@ func (k kill) strike(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 // ended returns the injection for nodes that stay dead until the heal restarts them.
 func ended(victims []victim, how string) harness.Injection {
 	injection := harness.Injection{
-		Nodes:   names(victims),
-		Detail:  prose.And(names(victims)) + " " + how,
-		Effects: history.Effects{Restarts: true},
-		Heal:    func(ctx context.Context) error { return restart(ctx, victims) },
+		Nodes:         names(victims),
+		Detail:        prose.And(names(victims)) + " " + how,
+		Effects:       history.Effects{Restarts: true},
+		Prerequisites: onStoredData,
+		Heal:          func(ctx context.Context) error { return restart(ctx, victims) },
 	}
 	if allKnown(victims) {
 		injection.Evidence = func(ctx context.Context) (harness.Evidence, error) {

@@ -60,10 +60,11 @@ func (l leave) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 
 	return harness.Injection{
-		Nodes:   victims,
-		Detail:  detail,
-		Effects: history.Effects{Restarts: true, ErasesDisks: true, RemovesMembers: true},
-		Heal:    func(ctx context.Context) error { return admit(ctx, members, victims) },
+		Nodes:         victims,
+		Detail:        detail,
+		Effects:       history.Effects{Restarts: true, ErasesDisks: true, RemovesMembers: true},
+		Prerequisites: onStoredData,
+		Heal:          func(ctx context.Context) error { return admit(ctx, members, victims) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return membership(ctx, members, victims, false)
 		},

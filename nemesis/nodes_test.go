@@ -81,7 +81,8 @@ func TestFill(t *testing.T) {
 		t.Errorf("the limit that was given became %d", env.DiskLimit)
 	}
 	injection := strike(t, f, c, 1)
-	want := "Free disk space on n1 went from 100 MB to 0 B. Free disk space on n2 went from 100 MB to 0 B."
+	want := "Free disk space on n1 went from 100 MB to 0 B. Free disk space on n2 went from 100 MB to 0 B. " +
+		"The full disk refused 1 write on n1 and 1 write on n2."
 	if e := proof(t, injection.Evidence); !e.TookEffect || e.Text != want {
 		t.Errorf("the evidence is %+v", e)
 	}
@@ -91,6 +92,10 @@ func TestFill(t *testing.T) {
 	}
 	if _, err := f.Inject(t.Context(), c, seeded(1)); !errors.Is(err, harness.ErrNoCandidate) {
 		t.Errorf("all are full: %v", err)
+	}
+	c.node("n3").ignoresDisk = true
+	if e := proof(t, more.Evidence); e.TookEffect {
+		t.Errorf("n3 never noticed, yet %q", e.Text)
 	}
 	mustHeal(t, more)
 	c.node("n1").free = disk // freed by something else

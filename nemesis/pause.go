@@ -43,10 +43,11 @@ func (p pause) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.
 		return harness.Injection{}, err
 	}
 	injection := harness.Injection{
-		Nodes:   names(paused),
-		Detail:  prose.And(names(paused)) + " paused",
-		Effects: history.Effects{Pauses: true},
-		Heal:    func(ctx context.Context) error { return resume(ctx, paused) },
+		Nodes:         names(paused),
+		Detail:        prose.And(names(paused)) + " paused",
+		Effects:       history.Effects{Pauses: true},
+		Prerequisites: onWrites,
+		Heal:          func(ctx context.Context) error { return resume(ctx, paused) },
 	}
 	if allKnown(paused) {
 		injection.Evidence = func(ctx context.Context) (harness.Evidence, error) {

@@ -27,9 +27,10 @@ func (r reset) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 		return harness.Injection{}, err
 	}
 	return harness.Injection{
-		Nodes:  hit.nodes,
-		Detail: "connections reset on " + prose.And(hit.nodes),
-		Heal:   func(context.Context) error { return nil },
+		Nodes:         hit.nodes,
+		Detail:        "connections reset on " + prose.And(hit.nodes),
+		Prerequisites: onWrites,
+		Heal:          func(context.Context) error { return nil },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			n, err := hit.since(ctx, func(t harness.Traffic) int64 { return t.Resets })
 			text := fmt.Sprintf("The fault reset %s on %s.", prose.CountOrNo(int(n), "connection"), harness.Counted(len(hit.links), "link"))

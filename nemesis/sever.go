@@ -30,12 +30,13 @@ func (c cutter) inject(ctx context.Context, cluster harness.Cluster, planned cut
 		return harness.Injection{}, err
 	}
 	return harness.Injection{
-		Nodes:   planned.affected,
-		Sides:   planned.sides,
-		OneWay:  withoutWayBack(planned.links),
-		Detail:  planned.detail,
-		Effects: history.Effects{Shape: string(planned.chosen)},
-		Heal:    func(ctx context.Context) error { return onLinks(ctx, c.undo, planned.links, c.mend) },
+		Nodes:         planned.affected,
+		Sides:         planned.sides,
+		OneWay:        withoutWayBack(planned.links),
+		Detail:        planned.detail,
+		Effects:       history.Effects{Shape: string(planned.chosen)},
+		Prerequisites: onWrites,
+		Heal:          func(ctx context.Context) error { return onLinks(ctx, c.undo, planned.links, c.mend) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return c.evidence(ctx, cluster, before, planned)
 		},

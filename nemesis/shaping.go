@@ -74,8 +74,9 @@ func (l lasting) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	}
 	links := harness.Counted(len(hit.links), "link")
 	return harness.Injection{
-		Nodes:  hit.nodes,
-		Detail: prose.And(hit.nodes) + " " + l.done,
+		Nodes:         hit.nodes,
+		Detail:        prose.And(hit.nodes) + " " + l.done,
+		Prerequisites: onWrites,
 		Heal: func(ctx context.Context) error {
 			return onLinks(ctx, "remove traffic shaping from", hit.links, hit.Unshape)
 		},

@@ -77,11 +77,12 @@ func (s squeeze) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 		return harness.Injection{}, err
 	}
 	return harness.Injection{
-		Nodes:    names(squeezed),
-		Detail:   prose.And(names(squeezed)) + " limited to " + words(s.left),
-		MayEnd:   s.left.Memory > 0,
-		Heal:     func(ctx context.Context) error { return release(ctx, squeezed) },
-		Evidence: func(ctx context.Context) (harness.Evidence, error) { return s.pressed(ctx, squeezed, before), nil },
+		Nodes:         names(squeezed),
+		Detail:        prose.And(names(squeezed)) + " limited to " + words(s.left),
+		MayEnd:        s.left.Memory > 0,
+		Prerequisites: onWrites,
+		Heal:          func(ctx context.Context) error { return release(ctx, squeezed) },
+		Evidence:      func(ctx context.Context) (harness.Evidence, error) { return s.pressed(ctx, squeezed, before), nil },
 	}, nil
 }
 

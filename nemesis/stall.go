@@ -78,12 +78,13 @@ func (s stall) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 
 	return harness.Injection{
-		Nodes:    names(chosen),
-		Detail:   fmt.Sprintf("%s stalled for up to %s at %s", prose.And(names(chosen)), harness.HowLong(longest), where),
-		Effects:  history.Effects{Stalls: true},
-		Sites:    active.counts,
-		Heal:     active.stop,
-		Evidence: func(context.Context) (harness.Evidence, error) { return s.evidence(active.counts()), nil },
+		Nodes:         names(chosen),
+		Detail:        fmt.Sprintf("%s stalled for up to %s at %s", prose.And(names(chosen)), harness.HowLong(longest), where),
+		Effects:       history.Effects{Stalls: true},
+		Sites:         active.counts,
+		Prerequisites: onWrites,
+		Heal:          active.stop,
+		Evidence:      func(context.Context) (harness.Evidence, error) { return s.evidence(active.counts()), nil },
 	}, nil
 }
 

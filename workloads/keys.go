@@ -14,6 +14,9 @@ type keyring struct {
 	life int // calls of a key
 	keys []*key
 	next int // number of the next key
+
+	// isLoadOver is nil if the keys stay in use after the load, or once they have been retired.
+	isLoadOver func() bool
 }
 
 // key is a key in use.
@@ -29,6 +32,13 @@ func newKeyring(load harness.Load, ownChoice, life int) *keyring {
 	return &keyring{life: life, keys: make([]*key, max(cmp.Or(load.Keys, ownChoice), 1))}
 }
 
+// retiringAfter makes the ring replace all of its keys when the load has ended. It is for keys whose writes replace each other: see
+// [harness.Load].IsOver.
+func (r *keyring) retiringAfter(load harness.Load) *keyring {
+	r.isLoadOver = load.IsOver
+	return r
+}
+
 // pick chooses a key for a call.
 func (r *keyring) pick(rng *rand.Rand) *key { return r.use(rng.IntN(len(r.keys))) }
 
@@ -37,6 +47,11 @@ func (r *keyring) favour(rng *rand.Rand) *key { return r.use(rng.IntN(1 + rng.In
 
 // use returns a key for a call, a new one if the old one has had all of its calls.
 func (r *keyring) use(i int) *key {
+	if r.isLoadOver != nil && r.isLoadOver() {
+		r.isLoadOver = nil
+		clear(r.keys)
+	}
+
 	k := r.keys[i]
 	switch {
 	case k == nil:

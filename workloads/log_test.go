@@ -175,7 +175,7 @@ func TestEachWorkerKeepsItsRole(t *testing.T) {
 	var deleted []int64
 	ahead := 0
 	for _, p := range res.Recorded.History.Pairs {
-		if p.Final {
+		if !p.InLoad() {
 			break
 		}
 		if count[p.Process] == nil {

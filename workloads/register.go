@@ -45,7 +45,7 @@ func Register() harness.Workload {
 }
 
 func newRegister(load harness.Load) (calls, final harness.Generator) {
-	r := &registers{ring: newKeyring(load, 5, 200)}
+	r := &registers{ring: newKeyring(load, 5, 200).retiringAfter(load)}
 	calls = gen.Mix(gen.Weight(2, gen.Func(r.read)), gen.Func(r.write), gen.Func(r.cas))
 	if slices.Contains(load.Without, cas) {
 		calls = gen.Mix(gen.Func(r.read), gen.Func(r.write))

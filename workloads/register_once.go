@@ -23,7 +23,7 @@ func RegisterOnce() harness.Workload {
 }
 
 func newRegisterOnce(load harness.Load) (calls, final harness.Generator) {
-	r := &registers{ring: newKeyring(load, 20, 6)}
+	r := &registers{ring: newKeyring(load, 20, 6).retiringAfter(load)}
 	withCAS := !slices.Contains(load.Without, cas)
 	calls = gen.Func(func(ask harness.Ask) (harness.Call, bool) { return r.once(ask, withCAS) })
 	return calls, finalReads(r.ring, load, 1, readKey)

@@ -24,6 +24,6 @@ func RWRegister() harness.Workload {
 }
 
 func newRWRegister(load harness.Load) (calls, final harness.Generator) {
-	t := &txnCalls{write: stepWrite, ring: newKeyring(load, 5, txnLife)}
+	t := &txnCalls{write: stepWrite, ring: newKeyring(load, 5, txnLife).retiringAfter(load)}
 	return gen.Func(t.next), finalReads(t.ring, load, 1, readInTxn)
 }

@@ -173,6 +173,8 @@ func (d *decoder) rare(field byte, op *Op) problem {
 		return d.duration(&op.Due)
 	case 'F':
 		return d.bool(&op.Final)
+	case 'R':
+		return d.bool(&op.Recovery)
 	case 'h':
 		return d.bool(&op.Hung)
 	case 'a':
@@ -208,6 +210,8 @@ func fieldOf(name []byte) byte {
 		return 'd'
 	case "final":
 		return 'F'
+	case "recovery":
+		return 'R'
 	case "hung":
 		return 'h'
 	case "aborted":

@@ -54,6 +54,9 @@ func appendRest(dst []byte, op *Op) []byte {
 		dst = append(dst, `,"due":`...)
 		dst = strconv.AppendInt(dst, int64(op.Due), 10)
 	}
+	if op.Recovery {
+		dst = append(dst, `,"recovery":true`...)
+	}
 	if op.Final {
 		dst = append(dst, `,"final":true`...)
 	}

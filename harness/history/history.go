@@ -136,7 +136,7 @@ func (b *Builder) Add(op Op) error {
 		b.open[op.Process] = len(b.history.Pairs)
 		b.history.Pairs = append(b.history.Pairs, Pair{
 			Index: op.Index, End: -1, Process: op.Process, F: op.F, Key: op.Key, Node: op.Node, Input: op.Value,
-			Outcome: Info, Call: op.Time, Due: due, Final: op.Final,
+			Outcome: Info, Call: op.Time, Due: due, Final: op.Final, Recovery: op.Recovery,
 		})
 	} else {
 		if !waiting {

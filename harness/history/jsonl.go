@@ -147,7 +147,7 @@ func (p *Pair) begin() Op {
 	}
 	return Op{
 		Index: p.Index, Time: p.Call, Process: p.Process, Type: Invoke, F: p.F, Key: p.Key, Value: p.Input,
-		Node: p.Node, Due: due, Final: p.Final,
+		Node: p.Node, Due: due, Final: p.Final, Recovery: p.Recovery,
 	}
 }
 

@@ -58,6 +58,7 @@ type Op struct {
 	Revision        int64         // its position in the system's own order; 0 if it returned none
 	Due             time.Duration // on invocations in records of earlier versions: when the call was due; 0 otherwise
 	Final           bool          // belongs to the final reads, after the last heal
+	Recovery        bool          // belongs to the test of recovery, between the load and the final reads
 	Hung            bool          // on an info: the client ignored its deadline and was abandoned
 	ConditionFailed bool          // on a fail: the system answered that the call's condition did not hold
 	Aborted         bool          // on a fail: the system answered that it gave the call up because of a conflict
@@ -77,6 +78,7 @@ type Pair struct {
 	Output          any  // the completion's value
 	Outcome         Type // OK, Fail or Info; Info also where the history ends before the completion
 	Final           bool
+	Recovery        bool
 	Hung            bool
 	ConditionFailed bool
 	Aborted         bool
@@ -91,6 +93,9 @@ type Pair struct {
 	Due             time.Duration // when the call was due; equal to Call if that was not recorded
 	Revision        int64
 }
+
+// InLoad reports whether the operation belongs to the load, and not to the test of recovery or the final reads. Only those count in metrics.
+func (p *Pair) InLoad() bool { return !p.Final && !p.Recovery }
 
 // Answered reports whether the system served the call, even if it said no.
 func (p *Pair) Answered() bool { return p.Outcome == OK || p.ConditionFailed || p.Aborted }
@@ -146,6 +151,10 @@ type Strike struct {
 	Damaged []string `json:"damaged,omitempty"`
 	// Effects is what the fault did. It is written even if it is empty, because only the records of earlier releases lack it.
 	Effects Effects `json:"effects"`
+	// Prerequisites is what the fault needs before its damage can show. Earlier releases recorded none.
+	Prerequisites Prerequisites `json:"prerequisites,omitzero"`
+	// Restarted is when the nodes were restarted before the final reads, as Prerequisites demands. It is 0 if they were not.
+	Restarted time.Duration `json:"restarted_ns,omitempty"`
 }
 
 // StrikeState is how far a strike got.

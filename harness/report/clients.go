@@ -238,7 +238,7 @@ func heatmapOf(in Input) *heatmap {
 	most := 0
 	for i := range in.History.Pairs {
 		p := &in.History.Pairs[i]
-		if p.Final || milliseconds(p.Call) >= end {
+		if !p.InLoad() || milliseconds(p.Call) >= end {
 			continue
 		}
 		took := milliseconds(p.Latency())
@@ -280,7 +280,7 @@ func shadeOf(answered, silent, most int) int {
 func latencyRange(h history.History) (low, high float64) {
 	for i := range h.Pairs {
 		took := milliseconds(h.Pairs[i].Latency())
-		if h.Pairs[i].Final || took <= 0 {
+		if !h.Pairs[i].InLoad() || took <= 0 {
 			continue
 		}
 		if low == 0 || took < low {

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"time"
@@ -59,6 +60,13 @@ func (m agentMachine) FreeDisk(ctx context.Context) error {
 
 func (m agentMachine) DiskSpace(ctx context.Context) (int64, error) {
 	return m.node.place.Agent.DiskSpace(ctx, m.node.place.Disk)
+}
+
+func (m agentMachine) RefusedWrites(ctx context.Context) (int64, error) {
+	if m.node.CanForget() != nil {
+		return 0, errors.ErrUnsupported
+	}
+	return m.node.place.Agent.RefusedWrites(ctx)
 }
 
 func (m agentMachine) SyncDisk(ctx context.Context) error {

@@ -76,6 +76,9 @@ func (n *Node) DiskSpace(ctx context.Context) (int64, error) {
 	return n.machine.DiskSpace(ctx)
 }
 
+// RefusedWrites implements [harness.RefusalCounter].
+func (n *Node) RefusedWrites(ctx context.Context) (int64, error) { return n.machine.RefusedWrites(ctx) }
+
 func (n *Node) requireDiskLimit() error {
 	if n.cluster.env.DiskLimit == 0 {
 		return fmt.Errorf("the disk of %s has no size limit, because the cluster was started without support for full disks", n.name)

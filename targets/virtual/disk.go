@@ -20,6 +20,7 @@ type Disk struct {
 	mu       sync.Mutex
 	files    map[string]*content
 	filler   int64 // bytes that a fault has taken
+	refused  int64 // writes that did not fit
 	dead     bool
 	holds    int   // as long as there are any, no sync returns
 	held     int64 // syncs that had to wait
@@ -61,6 +62,7 @@ func (d *Disk) replace(killed bool) *Disk {
 	defer d.mu.Unlock()
 	next := newDisk(d.limit, d.syncTime)
 	next.filler, next.holds, next.held = d.filler, d.holds, d.held
+	next.refused = d.refused
 	for name, c := range d.files {
 		left := c.data
 		if killed {
@@ -174,13 +176,21 @@ func (f *File) Write(p []byte) (int, error) {
 	f.disk.mu.Lock()
 	defer f.disk.mu.Unlock()
 	if f.disk.limit > 0 && !f.disk.dead {
-		if free := f.disk.free(); free < int64(len(p)) {
+		if free := f.room(); free < int64(len(p)) {
 			f.content.data = append(f.content.data, p[:free]...)
+			f.disk.refused++
 			return int(free), &fs.PathError{Op: "write", Path: f.name, Err: syscall.ENOSPC}
 		}
 	}
 	f.content.data = append(f.content.data, p...)
 	return len(p), nil
+}
+
+// room returns by how much the file can grow. As on Linux, filling the disk does not take the rest of the file's last block.
+func (f *File) room() int64 {
+	const blockSize = 4096
+	restOfBlock := (blockSize - int64(len(f.content.data))%blockSize) % blockSize
+	return max(f.disk.free(), min(restOfBlock, f.disk.filler))
 }
 
 // Truncate shortens the file.

@@ -88,7 +88,7 @@ func TestASyncTakesTime(t *testing.T) {
 	})
 }
 
-func TestAFullDiskTakesNothing(t *testing.T) {
+func TestAFullDiskTakesOnlyWhatFits(t *testing.T) {
 	d := newDisk(10, 0)
 	f, _ := d.Open("x")
 	if n, err := io.WriteString(f, strings.Repeat("x", 12)); n != 10 || !errors.Is(err, syscall.ENOSPC) {
@@ -97,7 +97,12 @@ func TestAFullDiskTakesNothing(t *testing.T) {
 	if err := f.Truncate(4); err != nil || d.space() != 6 {
 		t.Errorf("%v, %d free", err, d.space())
 	}
+
+	d.limit = 1 << 20
 	d.fill()
+	if n, err := f.Write(make([]byte, 5000)); n != 4096-4 || !errors.Is(err, syscall.ENOSPC) || d.refused != 2 {
+		t.Errorf("a write beyond the last block: %d bytes, %v, %d refusals", n, err, d.refused)
+	}
 	if _, err := io.WriteString(f, "x"); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("a write to a full disk: %v", err)
 	}

@@ -195,6 +195,14 @@ func (n *Node) FreeDisk(context.Context) error {
 // DiskSpace returns how many bytes are free.
 func (n *Node) DiskSpace(context.Context) (int64, error) { return n.diskNow().space(), nil }
 
+// RefusedWrites implements [harness.RefusalCounter].
+func (n *Node) RefusedWrites(context.Context) (int64, error) {
+	d := n.diskNow()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.refused, nil
+}
+
 // CanHangDisk returns an error if the disks of this cluster take no time.
 func (n *Node) CanHangDisk() error {
 	if n.cluster.spec.SyncTime == 0 {

@@ -95,7 +95,7 @@ func Of(run Run) Timeline {
 	b := builder{Run: run, changes: faultChanges(run)}
 	for i := range run.History.Pairs {
 		p := &run.History.Pairs[i]
-		if p.Final || p.Call >= run.End {
+		if !p.InLoad() || p.Call >= run.End {
 			continue
 		}
 		if t.nodes[p.Node] == nil {

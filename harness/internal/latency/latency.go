@@ -38,7 +38,7 @@ func BeforeFaults(h history.History, nodes ...string) (reads, writes Quantiles) 
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
 		switch {
-		case p.Final || len(nodes) > 0 && !slices.Contains(nodes, p.Node):
+		case !p.InLoad() || len(nodes) > 0 && !slices.Contains(nodes, p.Node):
 		case !connected[p.Process]:
 			connected[p.Process] = true
 		case p.Outcome != history.OK || p.Return >= until:

@@ -99,6 +99,12 @@ func (c *Client) FailDisk(ctx context.Context, failing disk.Failures) error {
 	return c.call(ctx, server.FailDisk, failing, nil)
 }
 
+// RefusedWrites returns how many of the server's writes have found the disk full.
+func (c *Client) RefusedWrites(ctx context.Context) (count int64, err error) {
+	err = c.call(ctx, server.RefusedWrites, nil, &count)
+	return count, err
+}
+
 // DiskErrors returns how many operations have failed because of FailDisk.
 func (c *Client) DiskErrors(ctx context.Context) (count int64, err error) {
 	err = c.call(ctx, server.DiskErrors, nil, &count)

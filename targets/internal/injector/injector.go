@@ -26,6 +26,7 @@ type DiskFailures struct{ Reads, Writes, Syncs bool }
 // Machine injects the faults of one node's disk, clock and power supply.
 type Machine interface {
 	harness.DiskFiller
+	harness.RefusalCounter
 	harness.DiskHanger
 	// SyncDisk makes everything on the disk durable.
 	SyncDisk(ctx context.Context) error

@@ -28,10 +28,22 @@ func TestReservedSpaceSurvivesAFullDisk(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()
 	o := plan{server: "store -reserve", schedule: []string{fault("fill:n1", 500*time.Millisecond, time.Second)}}.run(t)
-	o.wantVerdict(t, harness.Valid)
+	o.wantVerdict(t, harness.Unknown) // the server never noticed the fault
 	if log := o.log(t, "n1"); strings.Contains(log, "cannot save") {
 		t.Errorf("a write to reserved space has failed:\n%s", log)
 	}
+}
+
+func TestAFullDiskRefusesWritesToAHole(t *testing.T) {
+	testtier.System(t)
+	inBothRuntimes(t, func(t *testing.T, runtimeFlag string) {
+		p := plan{server: "store -sparse", flags: runtimeFlag + " --time-limit 4s", schedule: []string{fault("fill:n1", time.Second, time.Second)}}
+		o := p.run(t)
+		o.wantVerdict(t, harness.Valid)
+		if log := o.log(t, "n1"); !strings.Contains(log, "no space left on device") {
+			t.Errorf("no write has failed:\n%s", log)
+		}
+	})
 }
 
 // inBothRuntimes runs a test in simulation and with real processes. Its argument is the flag for the runtime.

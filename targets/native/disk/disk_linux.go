@@ -40,12 +40,14 @@ type request struct {
 	Forget bool
 	Mode   *Mode
 	Fail   *Failures
+	// CountRefused asks for the number of changes that found the disk full.
+	CountRefused bool
 	// CountErrors asks for the number of I/O errors. A request without any field is a request to sync.
 	CountErrors bool
 }
 
 type answer struct {
-	Count int64 // of the bytes lost, the syncs blocked or the I/O errors
+	Count int64 // of the bytes lost, the syncs blocked, the changes refused or the I/O errors
 	Error string
 }
 
@@ -145,6 +147,9 @@ func (d *Disk) Fail(failing Failures) error {
 // Errors returns how many operations have failed because of [Disk.Fail].
 func (d *Disk) Errors() (int64, error) { return d.ask(request{CountErrors: true}) }
 
+// RefusedWrites returns how many changes have failed or been cut short because the disk was full.
+func (d *Disk) RefusedWrites() (int64, error) { return d.ask(request{CountRefused: true}) }
+
 func (d *Disk) ask(r request) (int64, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -221,6 +226,8 @@ func (r request) of(j *journal) answer {
 	case r.Fail != nil:
 		j.failing = *r.Fail
 		return answer{}
+	case r.CountRefused:
+		return answer{Count: j.refused}
 	case r.CountErrors:
 		return answer{Count: j.ioErrors}
 	case !r.Forget:

@@ -20,6 +20,13 @@ func (j *journal) fails(isFailing func(Failures) bool) bool {
 	return true
 }
 
+// countRefusal notes that a change to the file has found the disk full. The caller holds the lock.
+func (n *node) countRefusal() {
+	if name, _ := n.Parent(); name != Filler {
+		n.journal.refused++
+	}
+}
+
 // loseWrites reverts the content of a file, but keeps its size. It reports whether there were unsynced writes.
 func (j *journal) loseWrites(inode uint64) (bool, error) {
 	u := j.files[inode]

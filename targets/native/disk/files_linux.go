@@ -58,6 +58,9 @@ func (n *node) change(open fs.FileHandle, space int64, before func(*unsynced) er
 	}
 
 	errno := do()
+	if errno == syscall.ENOSPC {
+		n.countRefusal()
+	}
 	if errno == fs.OK && u != nil {
 		after(u)
 	}
@@ -78,6 +81,9 @@ func (n *node) Write(ctx context.Context, f fs.FileHandle, data []byte, at int64
 	}
 	write := func() syscall.Errno {
 		written, errno = f.(fs.FileWriter).Write(ctx, data, at)
+		if errno == fs.OK && int(written) < len(data) {
+			n.countRefusal()
+		}
 		return errno
 	}
 	errno = n.change(f, int64(len(data)), before, write, func(u *unsynced) {

@@ -33,6 +33,7 @@ type journal struct {
 
 	failing  Failures
 	ioErrors int64 // how many operations have failed because of that
+	refused  int64 // how many changes have found the disk full
 
 	// The running transaction: the changes of metadata since the last commit.
 	changed map[uint64]bool // the inodes that are new, or have a new size or new blocks

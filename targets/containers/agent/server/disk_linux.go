@@ -8,10 +8,9 @@ import (
 	"path/filepath"
 
 	"golang.org/x/sys/unix"
-)
 
-// filler is the name of the file that fills the disk.
-const filler = ".capsize-filler"
+	"github.com/capsize-dev/capsize/targets/native/disk"
+)
 
 // fillBytes is the size of the largest write.
 const fillBytes = 1 << 20
@@ -91,5 +90,5 @@ func fillerIn(folder string) (string, error) {
 	if !filepath.IsAbs(folder) {
 		return "", fmt.Errorf("invalid directory %q: must be an absolute path", folder)
 	}
-	return filepath.Join(folder, filler), nil
+	return filepath.Join(folder, disk.Filler), nil
 }

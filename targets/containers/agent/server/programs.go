@@ -27,6 +27,7 @@ const (
 	SetDiskMode    = "set disk mode"
 	FailDisk       = "fail disk"
 	DiskErrors     = "disk errors"
+	RefusedWrites  = "refused writes"
 	DamageDisk     = "damage disk"
 )
 

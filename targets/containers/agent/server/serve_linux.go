@@ -76,6 +76,7 @@ func ServeMachine(ctx context.Context, listen, token string, m Machine, ready fu
 		commands[SetDiskMode] = does(func(_ context.Context, mode disk.Mode) (any, error) { return d.SetMode(mode) })
 		commands[FailDisk] = does(func(_ context.Context, failing disk.Failures) (any, error) { return nil, d.Fail(failing) })
 		commands[DiskErrors] = does(func(context.Context, struct{}) (any, error) { return d.Errors() })
+		commands[RefusedWrites] = does(func(context.Context, struct{}) (any, error) { return d.RefusedWrites() })
 	}
 	ready(listener.Addr().String())
 	return serve(ctx, listener, token, commands)

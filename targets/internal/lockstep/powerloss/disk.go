@@ -20,6 +20,9 @@ const (
 
 // Disk is the model of one directory tree. Its methods ignore changes to inodes that it does not know.
 type Disk struct {
+	// MustDiscard rules out the power losses that could not show a missing sync: see [recovery.mustDiscard].
+	MustDiscard bool
+
 	path    string
 	ordered bool
 	root    *node

@@ -299,3 +299,34 @@ func TestUnknownInodesAreIgnored(t *testing.T) {
 		t.Errorf("got %+v and %q", loss, f.describe())
 	}
 }
+
+func TestAPowerLossThatMustDiscardShowsAMissingSync(t *testing.T) {
+	hasReordered := false
+	for seed := range uint64(100) {
+		f := newFixture(t, false)
+		f.disk.MustDiscard = true
+		for _, name := range []string{"journal", "log", "pointer"} {
+			f.create(name, "")
+		}
+		f.syncAll()
+
+		for _, name := range []string{"journal", "log"} {
+			f.write(name, 0, "a")
+			f.write(name, 1, "b")
+		}
+		f.write("pointer", 0, "2")
+		f.powerLoss(seed)
+		if f.read("journal") == "ab" || f.read("log") == "ab" {
+			t.Fatalf("seed %d: a file that is never synced has kept all of its writes", seed)
+		}
+		hasReordered = hasReordered || f.read("pointer") == "2"
+
+		f.write("pointer", 0, "3")
+		if loss := f.powerLoss(seed); loss.Bytes == 0 || f.read("pointer") == "3" {
+			t.Fatalf("seed %d: the only unsynced write has survived", seed)
+		}
+	}
+	if !hasReordered {
+		t.Error("the pointer never survived without its data")
+	}
+}

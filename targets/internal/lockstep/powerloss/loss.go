@@ -36,7 +36,10 @@ func (d *Disk) PowerLoss(rng *rand.Rand) (Loss, error) {
 func (d *Disk) chooseSurvivors(rng *rand.Rand) *recovery {
 	r := &recovery{disk: d, rng: rng, survivors: map[*node]*survivor{}}
 	r.loseEntries()
-	r.loseData(d.root)
+	r.findSurvivors(d.root)
+	for i, f := range r.unsynced {
+		f.loseUnsynced(rng, &r.loss, r.mustDiscard(f, r.unsynced[i+1:]))
+	}
 	r.loseAttributes()
 	return r
 }
@@ -47,6 +50,7 @@ type recovery struct {
 	rng       *rand.Rand
 	loss      Loss
 	survivors map[*node]*survivor
+	unsynced  []*file // the survivors with pending changes
 	access    access
 }
 
@@ -81,8 +85,8 @@ func (r *recovery) loseEntries() {
 	r.loss.Entries = len(pending) - kept
 }
 
-// loseData finds the survivors at and below n, and decides the content of each file.
-func (r *recovery) loseData(n *node) {
+// findSurvivors finds the survivors at and below n.
+func (r *recovery) findSurvivors(n *node) {
 	if r.survivors[n] != nil {
 		return // a hard link
 	}
@@ -92,12 +96,26 @@ func (r *recovery) loseData(n *node) {
 	switch {
 	case n.dir != nil:
 		for _, name := range sortedNames(n.dir.durable) {
-			r.loseData(n.dir.durable[name])
+			r.findSurvivors(n.dir.durable[name])
 		}
 	case n.file != nil:
 		s.stale = n.file.mapped || len(n.file.pending) > 0
-		n.file.loseUnsynced(r.rng, &r.loss)
+		if len(n.file.pending) > 0 {
+			r.unsynced = append(r.unsynced, n.file)
+		}
 	}
+}
+
+// mustDiscard reports whether a file has to lose its latest write. Another file's loss does not stand in for that, because the other one
+// may be a mere log. Only a single write may survive beside such a loss, as when a pointer reaches the disk before its data.
+func (r *recovery) mustDiscard(f *file, undecided []*file) bool {
+	latest := f.latestWrite()
+	if !r.disk.MustDiscard || latest < 0 {
+		return false
+	}
+	hasSeveral := slices.ContainsFunc(f.pending[:latest], dataChange.isWrite)
+	isLastChance := r.loss.Bytes == 0 && !slices.ContainsFunc(undecided, func(other *file) bool { return other.latestWrite() >= 0 })
+	return hasSeveral || isLastChance
 }
 
 // resetModel forgets the nodes that did not survive, and makes the durable entries the current ones.

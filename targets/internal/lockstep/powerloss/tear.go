@@ -12,25 +12,37 @@ const sectorSize = 512
 // loseUnsynced decides which pending changes of the file survive a power loss, and adds the others to loss. Three outcomes are equally
 // likely: no change survives, the changes survive in order up to some sector, or any subset of the sectors survives. The last one includes
 // the other two, but would hardly ever choose them.
-func (f *file) loseUnsynced(rng *rand.Rand, loss *Loss) {
-	if len(f.pending) == 0 {
-		return
-	}
-
+//
+// If losesLatest is set, the latest write does not survive whole.
+func (f *file) loseUnsynced(rng *rand.Rand, loss *Loss, losesLatest bool) {
 	switch rng.IntN(3) {
 	case 0:
-		f.keepPrefix(rng, loss)
+		f.keepPrefix(rng, loss, losesLatest)
 	case 1:
-		f.keepSubset(rng, loss)
+		f.keepSubset(rng, loss, losesLatest)
 	default:
 		loss.Bytes += f.unsyncedBytes()
 	}
 	f.discardPending()
 }
 
+// latestWrite returns the position of the latest write among the pending changes, or -1.
+func (f *file) latestWrite() int {
+	for i, change := range slices.Backward(f.pending) {
+		if change.isWrite() {
+			return i
+		}
+	}
+	return -1
+}
+
 // keepPrefix makes a random prefix of the pending changes durable, and the first sectors of the next write.
-func (f *file) keepPrefix(rng *rand.Rand, loss *Loss) {
-	if kept := rng.IntN(len(f.pending) + 1); kept > 0 {
+func (f *file) keepPrefix(rng *rand.Rand, loss *Loss, losesLatest bool) {
+	kept := rng.IntN(len(f.pending) + 1)
+	if losesLatest {
+		kept = min(kept, f.latestWrite())
+	}
+	if kept > 0 {
 		f.commit(f.pending[kept-1].sequence, wholeFile)
 	}
 	loss.Bytes += f.unsyncedBytes()
@@ -55,8 +67,12 @@ func (f *file) keepPrefix(rng *rand.Rand, loss *Loss) {
 //
 // Truncations that shrink the file survive in order. If one is lost, the file keeps its old blocks from there on, and later writes to
 // that part went to new blocks, which are lost with it.
-func (f *file) keepSubset(rng *rand.Rand, loss *Loss) {
+func (f *file) keepSubset(rng *rand.Rand, loss *Loss, losesLatest bool) {
 	versions := chooseVersions(rng, f.pending)
+	if losesLatest {
+		lastByte := f.pending[f.latestWrite()].end() - 1
+		versions.through[lastByte/versions.unit] = 0
+	}
 	keptShrinks := rng.IntN(f.countShrinks() + 1)
 
 	size := f.durable.size

@@ -77,14 +77,27 @@ func (n *inode) journal(frame wire.Frame) {
 	}
 }
 
-// canGrowTo reports whether the disk has room. A full disk still has the reserved space, and the rest of the file's last block.
-func (n *inode) canGrowTo(size int64) bool {
-	if !n.onDisk || shared.DiskFree > 0 {
-		return true
+// roomFor returns how many bytes of a range can be written, and counts a refusal if that is not all of them. A full disk still has the
+// reserved space, and the blocks that already hold data.
+func (f *file) roomFor(offset, length int64) int64 {
+	const nextHole = 4 // SEEK_HOLE
+	if !f.inode.onDisk || shared.DiskFree > 0 {
+		return length
 	}
-	allocated := max(n.size, *reservationOf(n.number))
-	return size <= (allocated+blockSize-1)/blockSize*blockSize
+
+	allocated := max(offset/blockSize*blockSize, wholeBlocks(*reservationOf(f.inode.number)))
+	if hole, errno := linux(syscall.SYS_LSEEK, f.real, uintptr(allocated), nextHole); errno == 0 {
+		allocated = wholeBlocks(int64(hole))
+	}
+
+	room := min(length, max(allocated-offset, 0))
+	if room < length {
+		shared.RefusedWrites++
+	}
+	return room
 }
+
+func wholeBlocks(size int64) int64 { return (size + blockSize - 1) / blockSize * blockSize }
 
 // reservationOf returns where the end of the reserved space of a file on the disk is kept.
 func reservationOf(number uint64) *int64 {
@@ -186,9 +199,11 @@ func (f *file) writeAt(data []byte, requested int64) (int, syscall.Errno) {
 		offset = f.offset
 	}
 	data = data[:min(len(data), maxTransfer)]
-	if !f.inode.canGrowTo(offset + int64(len(data))) {
+	room := f.roomFor(offset, int64(len(data)))
+	if room == 0 && len(data) > 0 {
 		return 0, syscall.ENOSPC
 	}
+	data = data[:room] // Linux writes the part that fits
 	if f.inode.fails(shared.DiskFails.Writes) {
 		return 0, syscall.EIO
 	}
@@ -210,7 +225,7 @@ func (f *file) writeAt(data []byte, requested int64) (int, syscall.Errno) {
 	f.inode.journal(wire.Frame{Kind: wire.Wrote, A: offset, B: int64(f.flags & syscall.O_DIRECT), Data: data[:n]})
 
 	if f.flags&syscall.O_DSYNC != 0 { // O_SYNC includes it
-		blocks := wire.Range{Start: offset / blockSize * blockSize, End: (end + blockSize - 1) / blockSize * blockSize}
+		blocks := wire.Range{Start: offset / blockSize * blockSize, End: wholeBlocks(end)}
 		if errno := f.sync(&blocks); errno != 0 {
 			return 0, errno
 		}
@@ -273,7 +288,7 @@ func (f *file) allocate(mode int, offset, length int64) syscall.Errno {
 		return syscall.EBADF
 	case mode&^abi.KeepSize != 0:
 		return f.deallocate(mode, offset, end)
-	case !f.inode.canGrowTo(end):
+	case f.roomFor(offset, length) < length:
 		return syscall.ENOSPC
 	}
 

@@ -92,6 +92,7 @@ type Control struct {
 	WallClockReads int64
 	BlockedSyncs   int64
 	DiskErrors     int64
+	RefusedWrites  int64 // because DiskFree was 0
 }
 
 // DiskFailures says which operations of a disk fail with EIO.

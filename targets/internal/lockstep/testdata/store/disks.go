@@ -79,6 +79,9 @@ func (d *logDisk) load() []element {
 		check(d.file.Truncate(int64(intact)))
 		check(d.file.Sync())
 	}
+	if *sparse {
+		check(d.file.Truncate(4 << 20))
+	}
 	if *reserve {
 		check(unix.Fallocate(int(d.file.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, 4<<20))
 	}

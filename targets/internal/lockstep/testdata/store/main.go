@@ -26,6 +26,7 @@ var (
 	omit      = flag.String("omit", "", "a step to leave out: sync, directory-sync, repair, range, barrier or rewrite")
 	syncCall  = flag.String("sync", "fsync", "how the log is synced: fsync, sync or syncfs")
 	reserve   = flag.Bool("reserve", false, "reserve space for the log")
+	sparse    = flag.Bool("sparse", false, "extend the log without reserving space")
 	misdirect = flag.Bool("misdirect", false, "respond with 421 instead of forwarding requests to the leader")
 	monitor   = flag.Bool("monitor", false, "log the symptoms of faults")
 	noisy     = flag.Bool("noisy", false, "log everything that usually differs between two executions")

@@ -1,0 +1,150 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/prose"
+)
+
+// This file meets the prerequisite of a restart. No single moment suits all bugs. A node that stays stuck, or that appends to a torn
+// record, must keep running after the heal. A node that acknowledges what it cannot store must not, because its next snapshot would repair
+// the files, and later writes would replace the lost ones.
+
+// latestWrites knows whether each node acknowledged the latest write that it completed. It is safe for concurrent use.
+type latestWrites struct {
+	accesses history.Accesses
+
+	mu           sync.Mutex
+	acknowledged []string // not a map, whose creation would change the history of every simulated seed
+}
+
+func (w *latestWrites) add(completion history.Op, input any) {
+	p := history.Pair{F: completion.F, Input: input, Declared: w.accesses[completion.F]}
+	if !p.Stores() || completion.ConditionFailed {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.acknowledged = slices.DeleteFunc(w.acknowledged, func(node string) bool { return node == completion.Node })
+	if completion.Type == history.OK {
+		w.acknowledged = append(w.acknowledged, completion.Node)
+	}
+}
+
+func (w *latestWrites) wasAcknowledged(node string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.Contains(w.acknowledged, node)
+}
+
+// healWithRestart returns a heal that also restarts the fault's nodes if one of them still acknowledges writes. A node causes that only
+// once, so that later strikes test whether it recovers by itself.
+func (l *lanes) healWithRestart(id int, injection Injection) func(context.Context) error {
+	return func(ctx context.Context) error {
+		isSuspect := func(node string) bool {
+			return l.writes.wasAcknowledged(node) && !slices.Contains(l.restartedByHeal, node)
+		}
+		if !slices.ContainsFunc(injection.Nodes, isSuspect) {
+			return injection.Heal(ctx)
+		}
+
+		killed, killErr := killRunning(ctx, l.cluster, injection.Nodes)
+		healErr := injection.Heal(ctx)
+		restartErr := killed.restart(ctx)
+		if len(killed) > 0 {
+			l.restartedByHeal = append(l.restartedByHeal, killed.names()...)
+			l.update(id, func(entry *history.Strike) { entry.Detail += "; the heal restarted " + prose.And(killed.names()) })
+		}
+		return errors.Join(killErr, healErr, restartErr)
+	}
+}
+
+// restartAfterFaults restarts the nodes of the strikes that need it, and lets the cluster recover each time. Only nodes that a strike hit
+// together are restarted together, because the system need not survive more. It stops when the cluster no longer works.
+func (r *run) restartAfterFaults(ctx context.Context, loaded *load) error {
+	for r.isServing && ctx.Err() == nil && r.lost.Err() == nil {
+		waiting := slices.DeleteFunc(r.lanes.snapshot(), func(s history.Strike) bool {
+			return !s.Prerequisites.Restart || !s.TookEffect || s.Restarted > 0
+		})
+		if len(waiting) == 0 {
+			return nil
+		}
+		nodes := slices.MaxFunc(waiting, func(a, b history.Strike) int { return len(a.Nodes) - len(b.Nodes) }).Nodes
+
+		r.watcher.phase(PhaseHeal, "restarting "+prose.And(nodes), 0)
+		at := time.Since(r.info.Origin)
+		killed, err := r.restartNodes(ctx, nodes)
+		if err != nil || len(killed) == 0 {
+			return err
+		}
+		for _, s := range waiting {
+			if !slices.ContainsFunc(s.Nodes, func(node string) bool { return !slices.Contains(nodes, node) }) {
+				r.lanes.recordRestart(s.ID, at)
+			}
+		}
+
+		r.beginRecovery(time.Now())
+		r.settle(ctx)
+		if err := r.testRecovery(ctx, loaded); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *run) restartNodes(ctx context.Context, nodes []string) (killedNodes, error) {
+	ctx, cancel := context.WithTimeout(ctx, healLimit)
+	defer cancel()
+	return contain.Call(ctx, faultGrace, func(ctx context.Context) (killedNodes, error) {
+		killed, err := killRunning(ctx, r.cluster, nodes)
+		return killed, errors.Join(err, killed.restart(ctx))
+	})
+}
+
+// recordRestart is the only change to a strike after [lanes.close].
+func (l *lanes) recordRestart(id int, at time.Duration) {
+	l.mu.Lock()
+	s := &l.strikes[id]
+	s.Restarted = at
+	s.Evidence += fmt.Sprintf(" The restart of %s at %s tested what was on disk.", prose.And(s.Nodes), At(at))
+	changed := *s
+	l.mu.Unlock()
+	l.write(changed)
+}
+
+type killableNode interface {
+	Node
+	Killer
+}
+
+type killedNodes []killableNode
+
+// killRunning kills the named nodes. It leaves a node alone that is paused or down, because another fault may be responsible for it.
+func killRunning(ctx context.Context, cluster Cluster, names []string) (killedNodes, error) {
+	var killed killedNodes
+	for _, n := range cluster.Nodes() {
+		if killable, ok := n.(killableNode); ok && slices.Contains(names, n.Name()) && stateOf(ctx, n) == Running {
+			killed = append(killed, killable)
+		}
+	}
+	return killed, AtOnce(len(killed), func(i int) error { return wrap("kill "+killed[i].Name(), killed[i].Kill(ctx)) })
+}
+
+func (k killedNodes) restart(ctx context.Context) error {
+	return AtOnce(len(k), func(i int) error { return wrap("restart "+k[i].Name(), k[i].Restart(ctx)) })
+}
+
+func (k killedNodes) names() []string {
+	names := make([]string, len(k))
+	for i, n := range k {
+		names[i] = n.Name()
+	}
+	return names
+}
