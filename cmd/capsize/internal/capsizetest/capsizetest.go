@@ -35,12 +35,17 @@ func IsCapsize() bool {
 }
 
 // Main is the body of a TestMain. It runs the tests, or capsize with its built-in parts, and returns the exit code.
-func Main(m *testing.M) int {
+func Main(m *testing.M) int { return MainWith(m, func(*cli.Catalogue, map[string]local.Service) {}) }
+
+// MainWith is [Main] for a capsize with further parts, which extend adds.
+func MainWith(m *testing.M, extend func(*cli.Catalogue, map[string]local.Service)) int {
 	if !IsCapsize() {
 		return m.Run()
 	}
-	local.Main(targets.Services())
+	services := targets.Services()
 	catalogue := cli.Catalogue{Targets: targets.All(), Workloads: workloads.All(), Faults: nemesis.All(), Models: workloads.Models()}
+	extend(&catalogue, services)
+	local.Main(services)
 	return cli.Main(context.Background(), catalogue, os.Args[1:])
 }
 

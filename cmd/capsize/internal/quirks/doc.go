@@ -2,4 +2,6 @@
 // workload and runtime that applies, to check the rules around the checkers: recovery, final reads, crashes and disk faults.
 //
 // The server speaks capsize's HTTP protocol. Node n1 keeps the data in a journal, and the other nodes forward their requests to it.
+//
+// A second test runs package flawed, which has a broken server for each fault.
 package quirks

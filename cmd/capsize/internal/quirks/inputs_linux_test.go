@@ -20,6 +20,7 @@ func TestSmallServersInOtherLanguages(t *testing.T) {
 		{"run backup.yaml --allow-command", cli.ExitValid, "VALID"},
 		{"run corrupt.yaml --allow-command", cli.ExitViolation, "writes still failed"},
 		{"run counter.yaml --allow-command", cli.ExitValid, "switched only at system calls"}, // the simulator cannot find its bug
+		{"run enospc.yaml --allow-command", cli.ExitViolation, "writes were lost"},
 		{"run flaky.yaml --allow-command", cli.ExitValid, "VALID"},
 		{"run garbled.yaml --allow-command", cli.ExitViolation, "corrupt"},
 		{"run graceful.yaml --allow-command", cli.ExitValid, "VALID"},
@@ -28,7 +29,10 @@ func TestSmallServersInOtherLanguages(t *testing.T) {
 		{"run redirect.yaml --allow-command", cli.ExitValid, "VALID"},
 		{"run scratch.yaml --allow-command", cli.ExitUnknown, "/tmp/journal"},
 		{"run segfault.yaml --allow-command", cli.ExitViolation, "SIGSEGV"},
+		{"run swallow.yaml --allow-command", cli.ExitViolation, "writes were lost"},
+		{"run torn.yaml --allow-command", cli.ExitViolation, "writes were lost"},
 		{"run unreadable.yaml --allow-command", cli.ExitViolation, "corrupt record"},
+		{"run unsynced.yaml --allow-command", cli.ExitViolation, "writes were lost"},
 		{"run workers.yaml --allow-command", cli.ExitViolation, "stale"},
 		{"check outage.edn --require recovers", cli.ExitViolation, "writes still failed"},
 	} {

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	if !capsizetest.IsCapsize() {
 		testtier.Overlap(8)
 	}
-	os.Exit(capsizetest.Main(m))
+	os.Exit(capsizetest.MainWith(m, addFlawedServers))
 }
 
 // runtime is where the server runs.
@@ -48,6 +48,24 @@ var runtimes = []runtime{
 	{name: "containers", runtime: harness.ContainerRuntime, canFork: true, delay: 15 * time.Second, slowFaults: 8 * time.Second, atOnce: 3},
 }
 
+// command starts a server of testdata, for which [build] has returned the executable.
+func (r runtime) command(server, executable string) plans.Command {
+	if r.compiled {
+		return plans.Command{executable}
+	}
+	return plans.Command{"go", "run", "./testdata/" + server}
+}
+
+func build(t *testing.T, server string) (executable string) {
+	executable = filepath.Join(t.TempDir(), server)
+	compile := exec.Command("go", "build", "-o", executable, "./testdata/"+server)
+	compile.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := compile.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return executable
+}
+
 // testCase is one run.
 type testCase struct {
 	way      way
@@ -63,10 +81,7 @@ func (c testCase) applies() bool {
 
 // plan restarts every node once, when most of the load is over.
 func (c testCase) plan(executable string) plans.Plan {
-	command := plans.Command{"go", "run", "./testdata/quirky"}
-	if c.runtime.compiled {
-		command = plans.Command{executable}
-	}
+	command := c.runtime.command("quirky", executable)
 	fault := "kill:all"
 	if c.way.losesPower {
 		fault = "unplug:all"
@@ -104,12 +119,7 @@ func cases(index int, all []harness.Workload) []testCase {
 
 func TestBrokenServersAreNeverValidAndOddOnesAlwaysAre(t *testing.T) {
 	nativetest.Need(testtier.System(t))
-	executable := filepath.Join(t.TempDir(), "quirky")
-	build := exec.Command("go", "build", "-o", executable, "./testdata/quirky")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	executable := build(t, "quirky")
 
 	var all []testCase
 	for i := range ways {
@@ -135,13 +145,16 @@ func TestBrokenServersAreNeverValidAndOddOnesAlwaysAre(t *testing.T) {
 	}
 }
 
-func run(t *testing.T, p plans.Plan) harness.Results {
-	dir := t.TempDir()
-	file := filepath.Join(dir, "plan.yaml")
+func writePlan(t *testing.T, p plans.Plan) (file string) {
+	file = filepath.Join(t.TempDir(), "plan.yaml")
 	if err := os.WriteFile(file, p.Text(), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return capsizetest.Run(t, "run", file, "--allow-command", "--json", "--out", dir)
+	return file
+}
+
+func run(t *testing.T, p plans.Plan) harness.Results {
+	return capsizetest.Run(t, "run", writePlan(t, p), "--allow-command", "--json", "--out", t.TempDir())
 }
 
 func (c testCase) check(t *testing.T, res harness.Results) {
