@@ -9,21 +9,22 @@ import (
 // learned holds the secrets that servers have issued. They belong to the process, because a run's redactors are created before its
 // cluster starts. The redactor is replaced and never changed, so readers need no lock.
 var (
-	learned  atomic.Pointer[Redactor]
-	learning sync.Mutex
+	learned   atomic.Pointer[Redactor]
+	learning  sync.Mutex
+	isLearned = map[string]bool{} // by value; guarded by learning
 )
 
 // Learn makes every Redactor replace a value, such as a token from a login, with a placeholder.
 func Learn(value, placeholder string) {
 	learning.Lock()
 	defer learning.Unlock()
-	old := learned.Load()
-	if len(value) < minLength || old.replace(value) == placeholder {
+	if len(value) < minLength || isLearned[value] {
 		return
 	}
+	isLearned[value] = true
 
 	r := &Redactor{}
-	if old != nil {
+	if old := learned.Load(); old != nil {
 		for i, patterns := range old.byFirstByte {
 			r.byFirstByte[i] = slices.Clip(patterns)
 		}

@@ -15,7 +15,7 @@ import (
 // RedactFiles rewrites the regular files below a directory, which need not exist. A file that cannot be rewritten is
 // removed, because it may still have a secret.
 func (r *Redactor) RedactFiles(dir string) error {
-	if r == nil {
+	if r.IsEmpty() {
 		return nil
 	}
 	var failures []error
@@ -66,7 +66,7 @@ func (r *Redactor) copyLines(to io.Writer, from io.Reader) error {
 
 // Logger returns a logger that redacts messages and attributes before it passes them on.
 func (r *Redactor) Logger(log *slog.Logger) *slog.Logger {
-	if r == nil {
+	if r.IsEmpty() {
 		return log
 	}
 	return slog.New(handler{log.Handler(), r})

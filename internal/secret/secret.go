@@ -31,6 +31,7 @@ const (
 // Redactor replaces secrets. A nil Redactor replaces only those that [Learn] was given.
 type Redactor struct {
 	byFirstByte [256][]*pattern
+	spelled     map[string][]string // by character; patterns share the lists, because a secret may be a large file
 }
 
 // pattern is a text to replace.
@@ -115,17 +116,27 @@ func forms(value string) []string {
 }
 
 func (r *Redactor) add(text, placeholder string) {
-	p := &pattern{placeholder: placeholder}
+	p := &pattern{placeholder: placeholder, characters: make([][]string, 0, len(text))}
 	for text != "" {
 		_, size := utf8.DecodeRuneInString(text)
-		p.characters = append(p.characters, spellings(text[:size]))
+		p.characters = append(p.characters, r.spellingsOf(text[:size]))
 		text = text[size:]
 	}
 	for _, spelling := range p.characters[0] {
-		if patterns := &r.byFirstByte[spelling[0]]; !slices.Contains(*patterns, p) {
+		if patterns := &r.byFirstByte[spelling[0]]; len(*patterns) == 0 || (*patterns)[len(*patterns)-1] != p {
 			*patterns = append(*patterns, p)
 		}
 	}
+}
+
+func (r *Redactor) spellingsOf(character string) []string {
+	if r.spelled == nil {
+		r.spelled = map[string][]string{}
+	}
+	if r.spelled[character] == nil {
+		r.spelled[character] = spellings(character)
+	}
+	return r.spelled[character]
 }
 
 // Redact returns the text with a placeholder such as {env:NAME} in the place of each secret.

@@ -48,6 +48,27 @@ var encoders = map[string]func(string) string{
 	"shell":       strings.NewReplacer("'", `'\''`).Replace,
 }
 
+func TestLearnedSecretsAreRedactedWithoutAnyVariable(t *testing.T) {
+	t.Cleanup(func() {
+		learned.Store(nil)
+		clear(isLearned)
+	})
+	Learn("from-a-project", "{password}")
+	path := filepath.Join(t.TempDir(), "server.log")
+	if err := errors.Join(os.WriteFile(path, []byte("from-a-project\n"), 0o644), New().RedactFiles(path)); err != nil {
+		t.Fatal(err)
+	}
+	if text, err := os.ReadFile(path); string(text) != "{password}\n" {
+		t.Errorf("the file has %q (%v)", text, err)
+	}
+
+	var logged strings.Builder
+	New().Logger(slog.New(slog.NewTextHandler(&logged, nil))).Info("from-a-project")
+	if !strings.Contains(logged.String(), "msg={password}") {
+		t.Errorf("logged %q", logged.String())
+	}
+}
+
 func TestEscapedAndShortenedValuesAreRedacted(t *testing.T) {
 	alphabet := []rune("ab25\"'&<%\\/ +\tü😀")
 	for seed := range uint64(50) {
