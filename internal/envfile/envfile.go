@@ -9,7 +9,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
+
+	"github.com/capsize-dev/capsize/internal/inputfile"
 )
 
 // ListVariable is the environment variable that lists the env files, separated as in PATH.
@@ -76,7 +79,7 @@ func readAll(paths []string) (map[string]string, error) {
 			if isDotEnv != (filepath.Base(path) == DotEnv) {
 				continue
 			}
-			if err := read(path, variables); err != nil {
+			if err := addFile(path, variables); err != nil {
 				return nil, fmt.Errorf("cannot read the env file %s: %w", path, err)
 			}
 		}
@@ -84,10 +87,10 @@ func readAll(paths []string) (map[string]string, error) {
 	return variables, nil
 }
 
-func read(path string, variables map[string]string) error {
-	content, err := os.ReadFile(path)
+func addFile(path string, variables map[string]string) error {
+	content, err := Read(path)
 	if err != nil {
-		return errors.Unwrap(err) // without the path
+		return err
 	}
 	parsed, err := Parse(string(content), lookupIn(variables))
 	for _, v := range parsed {
@@ -96,4 +99,15 @@ func read(path string, variables map[string]string) error {
 		}
 	}
 	return err
+}
+
+// Read returns the content of an env file. Errors omit the path.
+func Read(path string) ([]byte, error) {
+	content, err := inputfile.Read(path, inputfile.MaxSize)
+
+	// In UTF-16, the first ASCII character has a zero byte, and may follow a byte order mark. Docker Compose cannot read that either.
+	if slices.Contains(content[:min(len(content), 4)], 0) {
+		return nil, errors.New("it is encoded in UTF-16; save it as UTF-8")
+	}
+	return content, err
 }

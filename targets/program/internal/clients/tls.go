@@ -6,13 +6,13 @@ import (
 	"encoding/pem"
 	"errors"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/inputfile"
 )
 
 // readTLS reads the files of the plan's "tls".
@@ -89,9 +89,9 @@ func (cl *Clients) readTLSFiles() (tlsFiles, error) {
 		}
 
 		path = cl.config.First.Fill(path)
-		content, err := os.ReadFile(path)
+		content, err := inputfile.Read(path, inputfile.MaxSize)
 		if err != nil {
-			return nil, advice.Refuse("cannot read %s, the %s of %s: %v", path, name, cl.config.Option("tls"), errors.Unwrap(err))
+			return nil, advice.Refuse("cannot read %s, the %s of %s: %v", path, name, cl.config.Option("tls"), err)
 		}
 		files[name] = tlsFile{path: path, content: content}
 	}

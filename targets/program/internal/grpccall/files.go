@@ -1,8 +1,10 @@
 package grpccall
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,6 +17,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/inputfile"
 )
 
 // ReadFiles reads .proto files and descriptor sets, with all that they import. An import is looked for beside the named file, in the
@@ -48,14 +51,17 @@ func ReadFiles(paths []string) ([]*descriptorpb.FileDescriptorProto, error) {
 	return files, nil
 }
 
+// maxSetSize limits a descriptor set, which holds many files.
+const maxSetSize = 64 << 20
+
 func readFile(path string, importDirs []string) ([]*descriptorpb.FileDescriptorProto, error) {
 	if strings.HasSuffix(path, ".proto") {
 		return compile(path, importDirs)
 	}
 
-	encoded, err := os.ReadFile(path)
+	encoded, err := inputfile.Read(path, maxSetSize)
 	if err != nil {
-		return nil, advice.Refuse("cannot read %s: %v", path, errors.Unwrap(err))
+		return nil, advice.Refuse("cannot read %s: %v", path, err)
 	}
 	var set descriptorpb.FileDescriptorSet
 	if proto.Unmarshal(encoded, &set) != nil || len(set.File) == 0 {
@@ -76,7 +82,7 @@ func compile(path string, importDirs []string) ([]*descriptorpb.FileDescriptorPr
 	}
 
 	compiler := protocompile.Compiler{
-		Resolver:       protocompile.WithStandardImports(&protocompile.SourceResolver{ImportPaths: dirs}),
+		Resolver:       protocompile.WithStandardImports(&protocompile.SourceResolver{ImportPaths: dirs, Accessor: openSource}),
 		MaxParallelism: 1,
 	}
 	compiled, err := compiler.Compile(context.Background(), filepath.Base(path))
@@ -87,6 +93,15 @@ func compile(path string, importDirs []string) ([]*descriptorpb.FileDescriptorPr
 		return nil, advice.Refuse("cannot compile %s: %v", path, err)
 	}
 	return withImports(compiled[0], map[string]bool{}), nil
+}
+
+// openSource opens a .proto file. The resolver needs a PathError to continue with the next directory.
+func openSource(path string) (io.ReadCloser, error) {
+	text, err := inputfile.Read(path, inputfile.MaxSize)
+	if err != nil {
+		return nil, &fs.PathError{Op: "open", Path: path, Err: err}
+	}
+	return io.NopCloser(bytes.NewReader(text)), nil
 }
 
 func withImports(f protoreflect.FileDescriptor, isListed map[string]bool) []*descriptorpb.FileDescriptorProto {

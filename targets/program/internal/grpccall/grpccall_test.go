@@ -91,6 +91,7 @@ func TestBadFilesAreExplained(t *testing.T) {
 	for path, want := range map[string]string{
 		write(t, "a.proto", []byte(`syntax = "proto3"; import "other.proto";`)): "also name the directory",
 		write(t, "b.proto", []byte("syntax = \"proto3\";\nmessage {")):          "b.proto:2:9",
+		write(t, "large.proto", make([]byte, 5<<20)):                            "large.proto: it is larger than the limit of 4 MB",
 		write(t, "c.pb", []byte("text")):                                        "--descriptor_set_out",
 		t.TempDir():                                                             "also name the .proto file",
 	} {
