@@ -102,7 +102,10 @@ func (c Parts) environ(p Plan) ([]string, error) {
 		}
 	}
 	all, err := environ.Normalize(variables)
-	return all, refused(err, "")
+	if err != nil {
+		return nil, advice.Refuse("%w", err)
+	}
+	return all, nil
 }
 
 // withPlaceholder writes NAME as NAME={env:NAME}. It does not change NAME=VALUE.

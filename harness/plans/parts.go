@@ -67,7 +67,7 @@ func (c Parts) targetWith(fullName string, more []string) (harness.Target, error
 	}
 	options, err := harness.ParseOptions(slices.Concat(pairs, more))
 	if err != nil {
-		return nil, refused(err, "")
+		return nil, advice.Refuse("%w", err)
 	}
 	configurable, ok := target.(harness.Configurable)
 	if !ok {

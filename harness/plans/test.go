@@ -133,7 +133,10 @@ func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 			test.Nemesis = nemesis.Search(*test).Nemesis
 		}
 	}
-	return refused(err, "")
+	if err != nil {
+		return advice.Refuse("%w", err)
+	}
+	return nil
 }
 
 func (c Parts) readSchedule(path string) ([][]harness.Strike, error) {
