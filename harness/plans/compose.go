@@ -14,7 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
-// composeKey matches the line by which a Compose file with a syntax error can still be told from a plan.
+// composeKey matches the line that tells most Compose files from a plan without parsing, which may fail or be slow.
 var composeKey = regexp.MustCompile(`(?m)^(services|include):`)
 
 // isCompose reports whether a text is a Compose file, which stands for the plan "compose: FILE".
@@ -22,9 +22,12 @@ func isCompose(text []byte) bool {
 	if !bytes.Contains(text, []byte("services")) && !bytes.Contains(text, []byte("include")) {
 		return false
 	}
+	if composeKey.Match(text) {
+		return true
+	}
 	var document yaml.Node
 	if yaml.Unmarshal(text, &document) != nil || len(document.Content) == 0 {
-		return composeKey.Match(text)
+		return false
 	}
 	root := document.Content[0]
 	return root.Kind == yaml.MappingNode && (valueOf(root, "services") != nil || valueOf(root, "include") != nil)
@@ -47,7 +50,11 @@ func (p Plan) LoadCompose() (*compose.Loaded, error) {
 		}
 		options.Variables = append(options.Variables, variable)
 	}
-	return p.withSnapshot().Snapshot.Load(options)
+	loaded, err := p.withSnapshot().Snapshot.Load(options)
+	if err != nil {
+		return nil, secret.New(secret.NamesInEnv(p.Env)...).Error(err)
+	}
+	return loaded, nil
 }
 
 // withSnapshot returns a plan whose copies all have the same text of its Compose project.

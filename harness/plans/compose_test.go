@@ -2,6 +2,7 @@ package plans
 
 import (
 	"os"
+	"strings"
 	"testing"
 )
 
@@ -50,5 +51,15 @@ func TestOnlyANewPlanSeesAnEditedProject(t *testing.T) {
 				t.Errorf("the second plan has the image %s, and a plan that was not read has %s", imageOf(t, second), imageOf(t, literal))
 			}
 		})
+	}
+}
+
+func TestTheErrorOfAProjectQuotesNoVariableOfThePlan(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("POLICY", "private-value")
+	writeProject(t, "a, restart: $POLICY")
+	_, err := Plan{Compose: []string{"compose.yaml"}, Env: []string{"POLICY"}}.LoadCompose()
+	if err == nil || !strings.Contains(err.Error(), `"{env:POLICY}"`) {
+		t.Errorf("got %v", err)
 	}
 }

@@ -18,8 +18,11 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/envfile"
+	"github.com/capsize-dev/capsize/internal/inputfile"
 	"github.com/capsize-dev/capsize/internal/plankey"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/internal/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -51,7 +54,7 @@ func Read(path string) (Plan, error) {
 	return p, err
 }
 
-func readText(path string) ([]byte, error) { return yamlfile.Read("the plan", path, "") }
+func readText(path string) ([]byte, error) { return yamlfile.Read("the plan", path) }
 
 // Parse parses a plan for one run. The name is for its errors, unless the text is a Compose file: that stands for the plan "compose: NAME".
 func Parse(text []byte, name string) (p Plan, err error) {
@@ -131,7 +134,26 @@ func (f planFile) parse(text []byte) (*yaml.Node, error) {
 		return nil, f.errorf(root, "expected key-value pairs, such as target: raft")
 	}
 	restoreContinuations(root, "")
+	if substitutedSize(root, map[*yaml.Node]int{}) > inputfile.MaxSize {
+		return nil, advice.Refuse("with its variables expanded, %s is larger than the limit of %d MB", f, inputfile.MaxSize>>20).
+			Try("pass large values to the server in files")
+	}
 	return root, nil
+}
+
+// substitutedSize returns how many bytes {env:NAME} adds to a node. known has the anchored nodes, so that a cycle of aliases ends.
+func substitutedSize(n *yaml.Node, known map[*yaml.Node]int) int {
+	size := known[n.Alias]
+	for _, name := range secret.Names(n.Value) {
+		size += len(envfile.Get(name))
+	}
+	for _, child := range n.Content {
+		size += substitutedSize(child, known)
+	}
+	if n.Anchor != "" {
+		known[n] = size
+	}
+	return size
 }
 
 // hasRoles reports whether the nodes of a plan have roles and names of their own.

@@ -3,6 +3,7 @@
 package compose
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -19,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // Options say which project to load.
@@ -73,22 +75,34 @@ func (s *Snapshot) Load(o Options) (*Loaded, error) {
 	}
 
 	r := newReader(s, repo)
+	loaded, err := r.load(o)
+	if err != nil { // it may quote a value with a secret in it
+		tooMany := r.secrets.learn(new(project.Project), o.Files[0])
+		return nil, cmp.Or(r.budget.err, tooMany, secret.New().Error(err))
+	}
+	if err := r.secrets.learn(loaded.Project, o.Files[0]); err != nil {
+		return nil, err
+	}
+	return loaded, nil
+}
+
+func (r *reader) load(o Options) (*Loaded, error) {
 	files := r.withOverride(o.Files)
-	vars := newVariables(o.Variables, repo.projectDir)
+	vars := newVariables(o.Variables, r.repo.projectDir)
 	parsed, err := r.resolve(files, o.Omit, vars)
 	if err != nil {
 		return nil, err
 	}
 	vars.noteCopied(parsed, func(fewer *variables) (*types.Project, error) {
-		return newReader(s, repo).resolve(files, o.Omit, fewer)
+		return newReader(r.snapshot, r.repo).resolve(files, o.Omit, fewer)
 	})
 
-	c := newConverter(parsed, repo, files)
+	c := newConverter(parsed, r.repo, files)
 	if err := c.convert(); err != nil {
 		return nil, invalid(files[0], err)
 	}
 	vars.finish(c.Loaded)
-	learnSecrets(c.Project, parsed)
+	r.secrets.noteContainers(c.Project, parsed)
 	c.digest = r.digest(o.Variables)
 	c.source = r
 	return c.Loaded, nil

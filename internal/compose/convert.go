@@ -14,7 +14,9 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/inputfile"
 	"github.com/capsize-dev/capsize/internal/project"
 )
 
@@ -24,6 +26,7 @@ type converter struct {
 	parsed *types.Project
 	repo   repository
 	stores map[storeKey]*project.Store
+	budget budget // of the containers, each of which has a copy of its service
 }
 
 func newConverter(parsed *types.Project, repo repository, files []string) *converter {
@@ -35,25 +38,16 @@ func newConverter(parsed *types.Project, repo repository, files []string) *conve
 	}
 }
 
-// maxReplicas keeps an absurd scale from using up the memory. Package plans has a lower limit for the whole cluster.
-const maxReplicas = 100
+// These limits keep an absurd scale from using up the memory. Package plans has a lower limit for the whole cluster.
+const (
+	maxReplicas   = 100
+	maxContainers = 1000
+)
 
 func (c *converter) convert() error {
 	for _, name := range c.parsed.ServiceNames() {
-		service := c.parsed.Services[name]
-		if service.GetScale() > maxReplicas {
-			return fmt.Errorf("the service %s has %d replicas, but the limit is %d", name, service.GetScale(), maxReplicas)
-		}
-		c.noteIgnored(service)
-		for replica := 1; replica <= service.GetScale(); replica++ {
-			container, err := c.containerOf(service, replica)
-			if err != nil {
-				return fmt.Errorf("service %s: %w", name, err)
-			}
-			if c.Container(container.Node) != nil {
-				return fmt.Errorf("two containers would be named %s; rename the service %s", container.Node, name)
-			}
-			c.Containers = append(c.Containers, container)
+		if err := c.addService(name); err != nil {
+			return err
 		}
 	}
 	if len(c.Containers) == 0 {
@@ -66,6 +60,37 @@ func (c *converter) convert() error {
 	c.addVolumesFrom()
 	c.mountNestedStores()
 	return c.convertNetworks()
+}
+
+// addService adds the containers of a service.
+func (c *converter) addService(name string) error {
+	service := c.parsed.Services[name]
+	if service.GetScale() > maxReplicas {
+		return fmt.Errorf("the service %s has %d replicas, but the limit is %d", name, service.GetScale(), maxReplicas)
+	}
+	if len(c.Containers)+service.GetScale() > maxContainers {
+		return fmt.Errorf("it has more than the limit of %s containers", harness.Number(maxContainers))
+	}
+	if err := checkBuildFiles(service.Build); err != nil {
+		return fmt.Errorf("service %s: %w", name, err)
+	}
+	text, _ := json.Marshal(service) // compose-go prints projects in this way
+	if err := c.budget.spend(c.Files[0], extent{bytes: len(text) * max(service.GetScale(), 1)}); err != nil {
+		return err
+	}
+	c.noteIgnored(text, "", name)
+
+	for replica := 1; replica <= service.GetScale(); replica++ {
+		container, err := c.containerOf(service, replica)
+		if err != nil {
+			return fmt.Errorf("service %s: %w", name, err)
+		}
+		if c.Container(container.Node) != nil {
+			return fmt.Errorf("two containers would be named %s; rename the service %s", container.Node, name)
+		}
+		c.Containers = append(c.Containers, container)
+	}
+	return nil
 }
 
 func (c *converter) containerOf(s types.ServiceConfig, replica int) (*project.Container, error) {
@@ -144,6 +169,21 @@ func (c *converter) buildOf(s types.ServiceConfig) *project.Build {
 		build.Dockerfile = inDir(b.Context, b.Dockerfile)
 	}
 	return build
+}
+
+// checkBuildFiles limits the files that Docker parses for a build.
+func checkBuildFiles(b *types.BuildConfig) error {
+	if b == nil {
+		return nil
+	}
+	const ignoreFile = ".dockerignore"
+	for _, name := range []string{b.Dockerfile, b.Dockerfile + ignoreFile, ignoreFile} {
+		file := inDir(b.Context, name)
+		if err := inputfile.CheckSize(file, inputfile.MaxSize); err != nil {
+			return fmt.Errorf("cannot read %s: %w", relativePath(file), err)
+		}
+	}
+	return nil
 }
 
 // sysctlsOf returns the settings of the network namespace, which is the only one that outlasts a restart.
@@ -270,12 +310,7 @@ var honoured = strings.Fields(`
 	deploy. deploy.replicas deploy.resources. deploy.resources.limits
 	deploy.restart_policy. deploy.restart_policy.condition deploy.restart_policy.max_attempts`)
 
-func (c *converter) noteIgnored(s types.ServiceConfig) {
-	text, _ := json.Marshal(s) // compose-go prints projects in this way
-	c.noteIgnoredIn(text, "", s.Name)
-}
-
-func (c *converter) noteIgnoredIn(object json.RawMessage, prefix, service string) {
+func (c *converter) noteIgnored(object json.RawMessage, prefix, service string) {
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal(object, &fields) // the keys that end with a dot are mappings
 	for name, value := range fields {
@@ -283,7 +318,7 @@ func (c *converter) noteIgnoredIn(object json.RawMessage, prefix, service string
 		switch {
 		case slices.Contains(honoured, key), string(value) == "null", string(value) == "{}":
 		case slices.Contains(honoured, key+"."):
-			c.noteIgnoredIn(value, key+".", service)
+			c.noteIgnored(value, key+".", service)
 		default:
 			c.ignore(key, service)
 		}

@@ -1,15 +1,17 @@
 package compose
 
 import (
-	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/compose-spec/compose-go/v2/consts"
 	"github.com/compose-spec/compose-go/v2/dotenv"
+	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -26,19 +28,23 @@ func (r *reader) addDotEnv(environment types.Mapping) error {
 		return nil
 	}
 
-	c := r.read(envFile(path))
-	if c.err != nil {
-		if info, err := os.Stat(path); c.isAbsent || err != nil || info.IsDir() { // a Python environment may have that name
-			return nil
+	own := types.Mapping{}
+	for _, file := range dotEnvIn(r.repo.projectDir) {
+		if err := r.addEnvFile(file, own, environment.Resolve); err != nil {
+			return err
 		}
-		return c.err
 	}
-	variables, err := dotenv.ParseWithLookup(bytes.NewReader(c.text), environment.Resolve)
-	if err != nil {
-		return fmt.Errorf("failed to read %s: %w", path, err)
-	}
-	environment.Merge(variables)
+	environment.Merge(own)
 	return nil
+}
+
+// dotEnvIn returns the optional file .env of a directory, or nothing if a subdirectory has that name, as a Python environment may.
+func dotEnvIn(dir string) []types.EnvFile {
+	path := filepath.Join(dir, envfile.DotEnv)
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return nil
+	}
+	return []types.EnvFile{{Path: path}}
 }
 
 // resolveEnvironments gives each service the variables of its env files, and the values of the variables that it only names. compose-go
@@ -47,7 +53,7 @@ func (r *reader) resolveEnvironments(parsed *types.Project) error {
 	for _, name := range parsed.ServiceNames() {
 		service := parsed.Services[name]
 		declared := service.Environment.Resolve(parsed.Environment.Resolve)
-		substitutions := parsed.Environment.Clone().Merge(declared.ToMapping())
+		substitutions := withFallback(parsed.Environment.Resolve, declared.ToMapping())
 
 		all := declared.ToMapping()
 		for _, file := range service.EnvFiles {
@@ -63,15 +69,59 @@ func (r *reader) resolveEnvironments(parsed *types.Project) error {
 	return nil
 }
 
-func (r *reader) addEnvFile(file types.EnvFile, to, substitutions types.Mapping) error {
+func withFallback(lookup template.Mapping, fallback types.Mapping) template.Mapping {
+	return func(name string) (string, bool) {
+		if value, isSet := lookup(name); isSet {
+			return value, true
+		}
+		return fallback.Resolve(name)
+	}
+}
+
+// addEnvFile adds the variables of an env file to a mapping. References resolve with outer first, and then with that mapping.
+func (r *reader) addEnvFile(file types.EnvFile, to types.Mapping, outer template.Mapping) error {
+	name := relativePath(file.Path)
 	c := r.read(envFile(file.Path))
 	switch {
 	case c.isAbsent && !bool(file.Required):
 		return nil
 	case c.isAbsent:
-		return fmt.Errorf("env file %s not found", file.Path)
+		return fmt.Errorf("env file %s not found", name)
 	case c.err != nil:
-		return fmt.Errorf("cannot read the env file %s: %w", file.Path, errors.Unwrap(c.err))
+		return advice.Refuse("cannot read the env file %s: %v", name, c.err)
+	case file.Format != "" && file.Format != dotenv.DotEnv:
+		return advice.Refuse("the env file %s has the unsupported format %q", name, file.Format).Try(`remove the key "format"`)
 	}
-	return dotenv.ParseWithFormat(bytes.NewReader(c.text), file.Path, to, substitutions.Resolve, file.Format)
+
+	text := string(c.text)
+	if err := r.budget.spend(file.Path, extent{bytes: len(text), values: strings.Count(text, "\n")}); err != nil {
+		return err
+	}
+	if err := r.budget.checkReferences(file.Path, text); err != nil {
+		return err
+	}
+
+	// compose-go would find the earlier lines by itself, but then their values would not be watched.
+	lookup := r.watched(file.Path, text, withFallback(outer, to))
+	err := dotenv.ParseWithFormat(strings.NewReader(text), name, to, dotenv.LookupFn(lookup), dotenv.DotEnv)
+	if err != nil && r.budget.err == nil {
+		return advice.Refuse("cannot read the env file %s: %v", name, withoutValues(err, text))
+	}
+	return r.budget.err
+}
+
+// withoutValues replaces compose-go's error for an env file, which quotes the invalid line with any secret in it.
+func withoutValues(err error, text string) error {
+	if missing, isMissing := errors.AsType[*template.MissingRequiredError](err); isMissing {
+		return missing
+	}
+	if invalid, isInvalid := errors.AsType[*template.InvalidTemplateError](err); isInvalid {
+		problem := errors.New(`a value has an invalid "${"; put it in single quotes`)
+		if before, _, isFound := strings.Cut(text, invalid.Template); isFound {
+			return fmt.Errorf("line %d: %w", 1+strings.Count(before, "\n"), problem)
+		}
+		return problem
+	}
+	_, err = envfile.Parse(text, types.Mapping{}.Resolve)
+	return cmp.Or(err, errors.New("expected NAME=VALUE in each line"))
 }

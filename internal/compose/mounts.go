@@ -134,7 +134,11 @@ func (c *converter) addFileObject(to *project.Container, object types.FileObject
 		}
 		mount.Store, err = c.copyOf(object.File)
 	} else {
-		mount.Store, err = inlineFile(cmp.Or(object.Content, c.parsed.Environment[object.Environment]), reference)
+		content := cmp.Or(object.Content, c.parsed.Environment[object.Environment])
+		if err := c.budget.spend(c.Files[0], extentOf(content)); err != nil {
+			return err
+		}
+		mount.Store, err = inlineFile(content, reference)
 	}
 	to.Mounts = append(to.Mounts, mount)
 	return err

@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"maps"
@@ -26,7 +27,7 @@ type parseResult struct {
 	project   *types.Project
 	err       error
 	variables *variables
-	files     map[sourceFile]content
+	source    *reader
 }
 
 // parse returns a project that the caller must not change. It does not read the env files of the services, whose paths have not been
@@ -42,7 +43,7 @@ func (r *reader) parse(files []string, variables *variables) (*types.Project, er
 	result := r.snapshot.parses[key]
 	if result == nil {
 		own := newReader(r.snapshot, r.repo)
-		result = &parseResult{variables: variables.withoutNotes(), files: own.used}
+		result = &parseResult{variables: variables.withoutNotes(), source: own}
 		result.project, result.err = own.parseFiles(files, result.variables)
 		if r.snapshot.parses == nil {
 			r.snapshot.parses = map[parseKey]*parseResult{}
@@ -50,7 +51,9 @@ func (r *reader) parse(files []string, variables *variables) (*types.Project, er
 		r.snapshot.parses[key] = result
 	}
 
-	maps.Copy(r.used, result.files)
+	r.budget = result.source.budget
+	maps.Copy(r.used, result.source.used)
+	maps.Copy(r.secrets, result.source.secrets)
 	maps.Copy(variables.used, result.variables.used)
 	maps.Copy(variables.unset, result.variables.unset)
 	return result.project, result.err
@@ -65,15 +68,11 @@ func (r *reader) parseFiles(files []string, variables *variables) (*types.Projec
 	defer logrus.SetOutput(logrus.StandardLogger().Out)
 	logrus.SetOutput(io.Discard)
 
-	guard := &includeGuard{reader: r}
 	details := types.ConfigDetails{WorkingDir: r.repo.projectDir, Environment: types.NewMapping(variables.environ())}
 	for _, file := range files {
 		c := r.read(composeFile(file))
 		if c.err != nil {
 			return nil, c.err
-		}
-		if err := guard.admit(file); err != nil {
-			return nil, err
 		}
 		text := append([]byte{}, c.text...) // compose-go would read the file if its content were nil
 		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: absolute(file), Content: text})
@@ -82,17 +81,28 @@ func (r *reader) parseFiles(files []string, variables *variables) (*types.Projec
 		return nil, invalid(files[0], err)
 	}
 
+	s := newSurvey(r, variables)
+	if err := s.visitProject(details); err != nil {
+		return nil, variables.explain(invalid(files[0], err))
+	}
+	return s.load(details, files[0])
+}
+
+// load lets compose-go load a project that has passed the survey.
+func (s *survey) load(details types.ConfigDetails, name string) (*types.Project, error) {
+	if err := s.checkUnchanged(name); err != nil { // the snapshot may be old, and the limits hold only for its text
+		return nil, err
+	}
 	parsed, err := loader.LoadWithContext(context.Background(), details, followEnvironment(details), func(o *loader.Options) {
-		o.ResourceLoaders = []loader.ResourceLoader{guard}
+		o.ResourceLoaders = []loader.ResourceLoader{includeGuard{repo: s.repo, dirs: s.dirs}}
 		o.SkipResolveEnvironment = true
 		o.SkipResolveLabels = true
-		o.Interpolate.Substitute = variables.substitute
 	})
-	if edited, isEdited := guard.firstEdited(); isEdited {
-		return nil, refuseChange(files[0], relativePath(edited.path)+" is different")
+	if err := s.checkUnchanged(name); err != nil {
+		return nil, err
 	}
 	if err != nil {
-		return nil, variables.explain(invalid(files[0], err))
+		return nil, cmp.Or(s.straySpace, s.variables.explain(invalid(name, err)))
 	}
 	return parsed, nil
 }

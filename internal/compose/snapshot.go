@@ -10,6 +10,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/compose-spec/compose-go/v2/template"
+
+	"github.com/capsize-dev/capsize/internal/envfile"
 	"github.com/capsize-dev/capsize/internal/yamlfile"
 )
 
@@ -44,7 +47,7 @@ func (l *Loaded) Forget() {
 	}
 	maps.DeleteFunc(s.contents, func(file sourceFile, _ content) bool { return isOwn(file) })
 	maps.DeleteFunc(s.parses, func(_ parseKey, result *parseResult) bool {
-		return slices.ContainsFunc(slices.Collect(maps.Keys(result.files)), isOwn)
+		return slices.ContainsFunc(slices.Collect(maps.Keys(result.source.used)), isOwn)
 	})
 }
 
@@ -87,9 +90,9 @@ type content struct {
 // read reads the file from the disk.
 func (f sourceFile) read() (c content) {
 	if f.isEnv {
-		c.text, c.err = os.ReadFile(f.path)
+		c.text, c.err = envfile.Read(f.path)
 	} else {
-		c.text, c.err = yamlfile.Read("the Compose file", relativePath(f.path), "")
+		c.text, c.err = yamlfile.Read("the Compose file", relativePath(f.path))
 	}
 	if c.err != nil {
 		_, err := os.Stat(f.path)
@@ -102,18 +105,27 @@ func (c content) equals(other content) bool {
 	return bytes.Equal(c.text, other.text) && (c.err == nil) == (other.err == nil)
 }
 
-// reader takes the files of one project from a snapshot, whose mutex must be held, and notes which files those are.
+// reader takes the files of one project from a snapshot, whose mutex must be held, and notes which files those are, what they
+// expand to, and which secrets they use.
 type reader struct {
 	snapshot *Snapshot
 	repo     repository
 	used     map[sourceFile]content
+	budget   budget
+	secrets  secretSet
 }
 
 func newReader(snapshot *Snapshot, repo repository) *reader {
-	return &reader{snapshot: snapshot, repo: repo, used: map[sourceFile]content{}}
+	return &reader{snapshot: snapshot, repo: repo, used: map[sourceFile]content{}, secrets: secretSet{}}
 }
 
 func (r *reader) read(file sourceFile) content {
 	r.used[file] = r.snapshot.remember(file, file.read)
 	return r.used[file]
+}
+
+// watched returns the lookup for the variables in a text of a file. Every substitution goes through it, so none escapes the limits or
+// redaction.
+func (r *reader) watched(file, text string, lookup template.Mapping) template.Mapping {
+	return r.secrets.noting(text, r.budget.metered(file, lookup))
 }

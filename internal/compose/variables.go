@@ -15,7 +15,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/internal/secret"
 )
 
 // variables supplies the variables of a project, and notes which of them its files use.
@@ -50,16 +49,29 @@ func (v *variables) environ() []string {
 	return all.Values()
 }
 
-// substitute is template.Substitute.
-func (v *variables) substitute(text string, lookup template.Mapping) (string, error) {
-	return template.Substitute(text, func(name string) (string, bool) {
+// noting returns a lookup that notes the variables that are substituted into a text.
+func (v *variables) noting(text string, lookup template.Mapping) template.Mapping {
+	defaults := defaultsIn(text)
+	return func(name string) (string, bool) {
 		value, isSet := lookup(name)
 		v.used[name] = true
-		if !isSet && !regexp.MustCompile(`\$\{`+regexp.QuoteMeta(name)+`:?[-+?]`).MatchString(text) {
+		if !isSet && defaults[name] == nil {
 			v.unset[name] = true
 		}
 		return value, isSet
-	})
+	}
+}
+
+// withOperator matches a reference that says what happens without a value. It captures the name, and a default that has no references.
+var withOperator = regexp.MustCompile(`\$\{(\w+):?(?:-([^${}]*)\}|[-+?])`)
+
+// defaultsIn returns the literal defaults of each variable that has an operator in a text. Other operators give an empty default.
+func defaultsIn(text string) map[string][]string {
+	defaults := map[string][]string{}
+	for _, match := range withOperator.FindAllStringSubmatch(text, -1) {
+		defaults[match[1]] = append(defaults[match[1]], match[2])
+	}
+	return defaults
 }
 
 // finish passes the unused variables to the containers, and records the inherited and the missing ones.
@@ -145,14 +157,10 @@ func countSettings(p *types.Project, name, value string) (count int) {
 }
 
 var (
-	// secretName matches the name of a variable that holds a secret, and not that of one about it, such as PASSWORD_FILE.
-	secretName = regexp.MustCompile(`(?i)(password|passwd|pass|pwd|secret|token|cookie|[_.]key|auth)$`)
-	// mayBeSecret matches more names than secretName. A false match only keeps a value out of a stored plan.
+	// mayBeSecret matches more names than holdsSecret. A false match only keeps a value out of a stored plan.
 	mayBeSecret = regexp.MustCompile(`(?i)pass|pw|secret|token|cookie|key|auth|cred|pin|salt`)
 	// plainValue matches a short word, a number or a version.
-	plainValue  = regexp.MustCompile(`^([a-z]{0,10}(,[a-z]{1,10})*|v?\d{1,5}(\.\d+)*(-?[a-z]{1,10})?)$`)
-	switchValue = regexp.MustCompile(`(?i)^(true|false|/.*)$`)
-	urlPassword = regexp.MustCompile(`://[^:/@\s]*:([^@/\s]+)@`)
+	plainValue = regexp.MustCompile(`^([a-z]{0,10}(,[a-z]{1,10})*|v?\d{1,5}(\.\d+)*(-?[a-z]{1,10})?)$`)
 )
 
 // isSetting reports whether the value of a variable may be stored with a run.
@@ -172,33 +180,4 @@ func isSetting(name, value string, p *project.Project) bool {
 		words := strings.Fields(before)
 		return isArgument && len(words) > 0 && mayBeSecret.MatchString(words[len(words)-1])
 	})
-}
-
-// learnSecrets makes this process redact the passwords in the containers' variables, and the project's secrets.
-func learnSecrets(p *project.Project, parsed *types.Project) {
-	for _, c := range p.Containers {
-		for name, value := range c.Env {
-			if secretName.MatchString(name) && !switchValue.MatchString(value) {
-				LearnSecret(p, value, "{env:"+name+"}")
-			}
-			for _, match := range urlPassword.FindAllStringSubmatch(value, -1) {
-				LearnSecret(p, match[1], "{password}")
-			}
-		}
-		for _, reference := range parsed.Services[c.Service].Secrets {
-			LearnSecret(p, strings.TrimSpace(c.ReadFile(secretTarget(reference))), "{secret:"+reference.Source+"}")
-		}
-	}
-}
-
-// publicDefaults are passwords that are no secret, and that occur in the logs of many servers as ordinary words.
-var publicDefaults = []string{"admin", "default", "guest", "mysql", "password", "postgres", "redis", "root"}
-
-// LearnSecret makes this process redact a value, unless it is a public default or a part of a name that every report shows. Redacting
-// that would hide the name and give the password away.
-func LearnSecret(p *project.Project, value, placeholder string) {
-	isShown := func(c *project.Container) bool { return strings.Contains(c.Node+" "+c.Image+" "+p.Name, value) }
-	if !slices.Contains(publicDefaults, value) && !slices.ContainsFunc(p.Containers, isShown) {
-		secret.Learn(value, placeholder)
-	}
 }

@@ -8,7 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
+	"regexp"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -16,42 +16,25 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/inputfile"
 )
-
-// MaxSize is the size limit of a file in bytes, enough for about 40,000 faults. Parsing can take 150 times as much memory.
-const MaxSize = 4 << 20
 
 // CheckSize refuses a file that is too large to parse.
 func CheckSize(name string, size int64) error {
-	if size <= MaxSize {
+	if size <= inputfile.MaxSize {
 		return nil
 	}
-	return advice.Refuse("%s is too large (%s bytes, but the limit is %d MB)", name, harness.Number(int(size)), MaxSize>>20)
+	return advice.Refuse("%s is too large (%s bytes, but the limit is %d MB)", name, harness.Number(int(size)), inputfile.MaxSize>>20)
 }
 
-// Read returns the text of a file or a pipe as UTF-8. Its errors call the file what, such as "the plan". The remedy, which may be
-// empty, is the advice for a file that cannot be opened.
-func Read(what, path, remedy string) ([]byte, error) {
-	unreadable := func(err error) advice.Error {
-		return advice.Refuse("cannot read %s %s: %v", what, path, errors.Unwrap(err))
+// Read returns the text of a file or a pipe as UTF-8. Its errors call the file what, such as "the plan".
+func Read(what, path string) ([]byte, error) {
+	data, err := inputfile.Read(path, inputfile.MaxSize)
+	if tooLarge, _ := errors.AsType[inputfile.TooLargeError](err); tooLarge.Size > 0 {
+		return nil, CheckSize(path, tooLarge.Size)
 	}
-	file, err := os.Open(path)
 	if err != nil {
-		return nil, unreadable(err).Try(remedy)
-	}
-	defer func() { _ = file.Close() }()
-
-	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
-		if err := CheckSize(path, info.Size()); err != nil {
-			return nil, err
-		}
-	}
-	data, err := io.ReadAll(io.LimitReader(file, MaxSize+1)) // a pipe has no size
-	if err != nil {
-		return nil, unreadable(err)
-	}
-	if len(data) > MaxSize {
-		return nil, advice.Refuse("%s is larger than the limit of %d MB", path, MaxSize>>20)
+		return nil, advice.Refuse("cannot read %s %s: %v", what, path, err)
 	}
 
 	text, err := history.ReadText(bytes.NewReader(data), path)
@@ -63,7 +46,20 @@ func Read(what, path, remedy string) ([]byte, error) {
 
 // Parse returns the content of the only document in a file, or nil if there is none. Empty documents, such as the one
 // after a final ---, do not count.
-func Parse(name string, text []byte) (root *yaml.Node, err error) {
+func Parse(name string, text []byte) (*yaml.Node, error) {
+	roots, err := ParseAll(name, text)
+	switch {
+	case err != nil || len(roots) == 0:
+		return nil, err
+	case len(roots) > 1:
+		return nil, Errorf(name, roots[1], "a second YAML document begins here").
+			Try("remove the --- above, or move what follows it to another file")
+	}
+	return roots[0], nil
+}
+
+// ParseAll returns the content of each document in a file that is not empty.
+func ParseAll(name string, text []byte) (roots []*yaml.Node, err error) {
 	loader, err := yaml.NewLoader(bytes.NewReader(text))
 	if err != nil {
 		return nil, err
@@ -72,19 +68,14 @@ func Parse(name string, text []byte) (root *yaml.Node, err error) {
 		var document yaml.Node
 		err := loader.Load(&document)
 		if errors.Is(err, io.EOF) {
-			return root, checkExpandedSize(name, root)
+			return roots, checkExtent(name, roots)
 		}
 		if err != nil {
 			return nil, syntaxError(name, text, err)
 		}
 
-		switch {
-		case len(document.Content) == 0 || IsNull(document.Content[0]):
-		case root == nil:
-			root = document.Content[0]
-		default:
-			return nil, Errorf(name, document.Content[0], "a second YAML document begins here").
-				Try("remove the --- above, or move what follows it to another file")
+		if len(document.Content) > 0 && !IsNull(document.Content[0]) {
+			roots = append(roots, document.Content[0])
 		}
 	}
 }
@@ -118,11 +109,32 @@ func strayText(name string, text []byte, number int) error {
 	case strings.Contains(indentation, "\t"):
 		return advice.Refuse("%s:%d: the line is indented with a tab, which YAML does not allow", name, number).Try("indent with spaces")
 	case strings.Contains(line, "\u00a0"):
-		return advice.Refuse("%s:%d: the line has a no-break space (U+00A0)", name, number).Try("replace it with an ordinary space")
+		return refuseNoBreakSpace(name, number)
 	case strings.HasPrefix(strings.TrimSpace(line), "```"):
 		return advice.Refuse("%s:%d: the line is a Markdown code fence", name, number).Try("remove the lines that begin with ```")
 	}
 	return nil
+}
+
+// straySpace matches a no-break space where YAML needs an ordinary one.
+var straySpace = regexp.MustCompile(`(^-?|:)\x{a0}`)
+
+// FindStraySpace returns an error if a no-break space has become part of a key or of an unquoted value, instead of indenting or separating
+// it. That is valid YAML, so the error is for a document that has been rejected.
+func FindStraySpace(name string, n *yaml.Node) error {
+	if n.Kind == yaml.ScalarNode && n.Style == 0 && straySpace.MatchString(n.Value) {
+		return refuseNoBreakSpace(name, n.Line)
+	}
+	for _, child := range n.Content {
+		if err := FindStraySpace(name, child); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func refuseNoBreakSpace(name string, line int) error {
+	return advice.Refuse("%s:%d: the line has a no-break space (U+00A0)", name, line).Try("replace it with an ordinary space")
 }
 
 // Errorf returns an error at the position of a node in a file.

@@ -166,11 +166,13 @@ func (c composeProject) Inspect(ctx context.Context, progress func(string)) (pla
 	}
 	host, _ := hostFor(harness.Env{Runtime: runtime})
 	own := serving.clients.ForCluster(serving.clients.Access(), containerFiles(host))
+	secrets := secret.New(slices.Concat(serving.variables, secret.NamesInEnv(c.plan.Env))...)
 	request := inspect.Request{
 		Host: host, Runtime: runtime,
-		Plan: c.plan, Loaded: c.loaded, Choices: c.choices, Datastores: builtin.Protocols(), TLS: own.TLS(), Progress: progress,
-		Login:  loginOf(own.Access()),
-		Header: own.Header(),
+		Plan: c.plan, Loaded: c.loaded, Choices: c.choices, Datastores: builtin.Protocols(), TLS: own.TLS(),
+		Progress: func(detail string) { progress(secrets.Redact(detail)) },
+		Login:    loginOf(own.Access()),
+		Header:   own.Header(),
 		Process: func(container *project.Container) nodes.Process {
 			member := nodes.Member{Name: container.Node, Names: c.choices.Connect}
 			return serving.serviceProcess(container, member, slices.Contains(member.Names, member.Name))
@@ -181,7 +183,10 @@ func (c composeProject) Inspect(ctx context.Context, progress func(string)) (pla
 		request.Speaks = serving.plan.Speaks
 	}
 	found, err := inspect.Inspect(ctx, request)
-	return found, secret.New(slices.Concat(serving.variables, secret.NamesInEnv(c.plan.Env))...).Error(own.ExplainTLS(err))
+	for i, line := range found.Summary {
+		found.Summary[i] = secrets.Redact(line)
+	}
+	return found, secrets.Error(own.ExplainTLS(err))
 }
 
 // SecretVariables returns the environment variables whose values a run must keep out of its output.
