@@ -50,12 +50,17 @@ func (res *Results) judgeUnsimulated(events []Event) {
 		since = -never
 	}
 	res.unconfirmFrom(since)
-	if len(res.Unconfirmed) == 0 && res.Error == "" { // the server had a fallback for each refused call
+	if len(res.Unconfirmed) == 0 && res.Error == "" && !res.failedInconclusively() { // the server had a fallback for each refused call
 		res.Unsimulated = unsimulated(events, Unsimulated)
 	}
 	for _, e := range res.Unsimulated {
 		res.Notes = append(res.Notes, e.Text)
 	}
+}
+
+// failedInconclusively reports whether operations failed in a run that is inconclusive, as they do if a server needs a refused call.
+func (res *Results) failedInconclusively() bool {
+	return res.Ops.OK < res.Ops.Total && slices.ContainsFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
 }
 
 // unconfirmFrom moves the findings to Unconfirmed, except those whose example was complete before a time.

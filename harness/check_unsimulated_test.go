@@ -105,6 +105,22 @@ func TestOnlyTheFindingsAfterARefusedCallAreUnconfirmed(t *testing.T) {
 	}
 }
 
+func TestARefusedCallIsNamedIfOperationsFailedInAnInconclusiveRun(t *testing.T) {
+	refusal := Event{Kind: CallRefused, Text: "n1 used O_TMPFILE"}
+	for _, c := range []struct {
+		succeeded             int
+		isConclusive, isNamed bool
+	}{{succeeded: 5, isNamed: true}, {succeeded: 5, isConclusive: true}, {succeeded: 10}} {
+		res := Results{Coverage: []CoverageRule{{Met: c.isConclusive}}}
+		res.Ops.Total = 10
+		res.Ops.OK = c.succeeded
+		res.judgeUnsimulated([]Event{refusal})
+		if slices.Contains(res.Notes, refusal.Text) != c.isNamed {
+			t.Errorf("%+v: the notes are %q", c, res.Notes)
+		}
+	}
+}
+
 func TestAFailedAssertionIsAFindingWithItsStack(t *testing.T) {
 	const log = "assertion failed: the index never decreases\nmain.apply()\n\tkv/apply.go:40"
 	for _, kind := range []EventKind{NodeLogged, NodeCrashed} {

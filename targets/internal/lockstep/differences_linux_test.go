@@ -23,6 +23,16 @@ func TestACrashAfterARefusedCallIsUnconfirmed(t *testing.T) {
 	})
 }
 
+func TestARunWhoseWritesNeedARefusedCallNamesIt(t *testing.T) {
+	testtier.System(t)
+	t.Parallel()
+	o := plan{server: "store -tmpfile"}.run(t)
+	o.wantVerdict(t, harness.Unknown)
+	if !strings.Contains(o.output, "O_TMPFILE") {
+		t.Errorf("the output is\n%s", o.output)
+	}
+}
+
 func TestAValidRunDoesNotMentionARefusedCall(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()

@@ -30,6 +30,7 @@ var (
 	misdirect = flag.Bool("misdirect", false, "respond with 421 instead of forwarding requests to the leader")
 	monitor   = flag.Bool("monitor", false, "log the symptoms of faults")
 	noisy     = flag.Bool("noisy", false, "log everything that usually differs between two executions")
+	unnamed   = flag.Bool("tmpfile", false, "fail each write unless O_TMPFILE works")
 	mischief  = flag.String("misbehave", "", "what to do during the tenth write; see misbehave.go")
 )
 
@@ -96,6 +97,10 @@ func (s *server) add(w http.ResponseWriter, r *http.Request) {
 	added := element{Key: r.PathValue("key")}
 	if err := json.NewDecoder(r.Body).Decode(&added.Value); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	if *unnamed && !canCreateUnnamedFile() {
+		w.WriteHeader(http.StatusInternalServerError)
 		return
 	}
 

@@ -74,6 +74,11 @@ func exchange() error {
 	return unix.Renameat2(unix.AT_FDCWD, "log", unix.AT_FDCWD, "log", unix.RENAME_EXCHANGE)
 }
 
+func canCreateUnnamedFile() bool {
+	file, err := os.OpenFile(".", unix.O_TMPFILE|os.O_WRONLY, 0o600)
+	return err == nil && file.Close() == nil
+}
+
 func newSocket() int { return must(unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)) }
 
 func setReceiveTimeout(fd int) {
