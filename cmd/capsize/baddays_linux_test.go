@@ -111,6 +111,16 @@ func TestADiskThatFillsUp(t *testing.T) {
 	}
 }
 
+func TestADiskThatFillsUpInSimulation(t *testing.T) {
+	testtier.System(t)
+	t.Parallel()
+	p := launch(t, "run", "raft", "--json", "--runtime", "virtual", "--nemesis", "none", "--time-limit", "2m", "--seed", "1", "--out", smallDisk(t))
+	p.exits(t, cliEnvironment)
+	if res := p.results(t); res.ErrorKind != harness.ErrorDiskFull || res.Ops.OK == 0 {
+		t.Errorf("the error is %q of the kind %q, with %d ok", res.Error, res.ErrorKind, res.Ops.OK)
+	}
+}
+
 // smallDisk mounts a disk with room for about a second of history.
 func smallDisk(t *testing.T) string {
 	t.Helper()

@@ -2,12 +2,14 @@ package virtualtime
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,6 +20,9 @@ import (
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
+
+// exitDiskFull is the exit code of a child whose disk is full. It cannot say so in run.json or in its output, which are on that disk.
+const exitDiskFull = 74
 
 // Record records the test in a bubble, in a process that [Run] started. The folder of the run then has everything,
 // errors included. Outside of a Go test, t is new(testing.T).
@@ -52,7 +57,10 @@ func Record(t *testing.T, test harness.Test) {
 			ctx, cancel := context.WithCancel(context.Background())
 			defer cancel()
 			go collectGarbage(ctx)
-			_ = harness.Record(recording.With(ctx, options), test, childFolder())
+			err := harness.Record(recording.With(ctx, options), test, childFolder())
+			if errors.Is(err, syscall.ENOSPC) {
+				os.Exit(exitDiskFull)
+			}
 			recorded = true
 		})
 	}()

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -332,6 +333,10 @@ func inputFile(folder store.Folder, text []byte) (*os.File, error) {
 
 // outcome returns why a child has not recorded a complete run.
 func outcome(folder store.Folder, code int, stuck error) error {
+	if code == exitDiskFull {
+		return fmt.Errorf("cannot record the run in %s: %w", filepath.Dir(folder.Dir), syscall.ENOSPC)
+	}
+
 	var info harness.RunInfo
 	err := folder.ReadJSON(store.RunFile, &info)
 	if err == nil && info.Status != "running" {

@@ -71,7 +71,11 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	failure := l.complete(ctx, &p)
 	p.Info.Started = began
 	if err := cmp.Or(l.folder.WriteJSON(store.RunFile, p.Info), l.saveDependencies(p)); err != nil {
-		return harness.Results{Dir: l.folder.Dir}, errors.Join(failure, err)
+		// As in harness.Run, what was recorded is checked even on a full disk.
+		failure = settleStatus(context.WithoutCancel(ctx), &p.Info, errors.Join(failure, err))
+		results := harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)
+		results.Dir = l.folder.Dir
+		return results, failure
 	}
 	results := harness.Judge(ctx, p.Recorded, test.Workload.Checker, test.Budget)
 	if l.needsRepeat(ctx, p, results.Verdict) {
