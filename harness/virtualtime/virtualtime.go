@@ -36,6 +36,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
+	"github.com/capsize-dev/capsize/internal/filelock"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
 
@@ -60,6 +61,7 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 	if l.folder, err = store.Create(test.Out, began, test.Target.Name(), test.Workload.Name); err != nil {
 		return harness.Results{}, err
 	}
+	defer filelock.HoldDir(l.folder.Dir)()
 
 	stop := watch(test, l.folder)
 	p := l.recordPasses(ctx)
