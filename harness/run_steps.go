@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/filelock"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/internal/substitute"
@@ -77,6 +78,7 @@ func Run(ctx context.Context, test Test) (Results, error) {
 	if err != nil {
 		return Results{}, err
 	}
+	defer filelock.HoldDir(folder.Dir)()
 	r, err := newRun(test, schedule, folder)
 	if err != nil {
 		return Results{}, err

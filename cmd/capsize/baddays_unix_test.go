@@ -59,11 +59,13 @@ func TestNothingOutlivesAKilledRunAndItsRecordIsJudged(t *testing.T) {
 	if n := len(processes(t, p.temp)); n < 4 {
 		t.Fatalf("%d processes before the end: nothing that could be left behind", n)
 	}
+	p.isListedAs(t, "running")
 	if err := p.cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
 	p.exits(t, -1)
 	p.leavesNothing(t)
+	p.isListedAs(t, "killed")
 
 	recorded, err := os.ReadFile(path)
 	if err != nil {
@@ -82,6 +84,15 @@ func TestNothingOutlivesAKilledRunAndItsRecordIsJudged(t *testing.T) {
 	}
 	if res := p.judgedAsKilled(t, 1); res.Verdict != harness.Invalid || res.Findings[0].Key != "stale" {
 		t.Errorf("a violation before the end: %s, %s", res.Verdict, res.Reason)
+	}
+}
+
+// isListedAs checks the status that ls shows for the only run.
+func (p *program) isListedAs(t *testing.T, status string) {
+	t.Helper()
+	listed, err := command(t.TempDir(), "ls", "--out", p.out).Output()
+	if err != nil || !strings.Contains(string(listed), status+", not checked") {
+		t.Errorf("ls printed %q (%v), want %s", listed, err, status)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/filelock"
 )
 
 // Entry is one run in the list of ls.
@@ -57,6 +58,9 @@ func (l *Library) Describe(ctx context.Context, f store.Folder, all bool) Entry 
 	if r.Started = started; all || !judged || err != nil {
 		err = readHead(f.Path(store.RunFile), map[string]any{"started": &r.Started, "status": &r.Status, "target": &r.Target,
 			"workload": &r.Workload, "nemesis": &r.Nemesis, "seed": &r.Seed})
+	}
+	if r.Status == "running" && filelock.IsAbandoned(f.Dir) { // a killed process cannot update run.json
+		r.Status = "killed"
 	}
 	switch {
 	case err != nil:
