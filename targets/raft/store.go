@@ -220,6 +220,9 @@ func (s *store) rewrite(records []record) error {
 
 func (s *store) close() error { return s.file.Close() }
 
+// errSuperseded means that a newer snapshot was stored while this one was being written.
+var errSuperseded = errors.New("superseded by the snapshot")
+
 // sink is a snapshot that is being written.
 type sink struct {
 	bytes.Buffer
@@ -249,9 +252,18 @@ func (s *sink) Cancel() error { return nil }
 func (s *sink) Close() error {
 	s.meta.Size = int64(s.Len())
 	err := s.store.add(record{Snapshot: &snapshotRecord{s.meta, s.Bytes()}})
-	var last hraft.Log
-	if err != nil || s.store.asPublished || s.store.GetLog(s.meta.Index, &last) == nil && last.Term == s.meta.Term {
+	if err != nil || s.store.asPublished {
 		return err
+	}
+
+	// The library takes the snapshot that was closed last for the newest, so its last index would go back (hashicorp/raft issue 248).
+	if newest := s.store.snapshotIndex.Load(); newest > s.meta.Index {
+		return fmt.Errorf("%w at index %d", errSuperseded, newest)
+	}
+
+	var last hraft.Log
+	if s.store.GetLog(s.meta.Index, &last) == nil && last.Term == s.meta.Term {
+		return nil
 	}
 	if err := s.store.DeleteRange(0, s.meta.Index-1); err != nil {
 		return err

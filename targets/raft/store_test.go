@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -45,7 +46,11 @@ func TestStoreKeepsEverything(t *testing.T) {
 		ok(err)
 		_, err = writing.Write([]byte{byte(index)})
 		ok(err)
-		ok(writing.Close())
+		if err := writing.Close(); index == 7 {
+			ok(err)
+		} else if !errors.Is(err, errSuperseded) {
+			t.Fatalf("closing the older snapshot: %v", err)
+		}
 	}
 	check := func(when string, s *store, from, to uint64) {
 		t.Helper()
