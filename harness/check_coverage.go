@@ -128,6 +128,11 @@ func (c *coverer) end() {
 			Counted(len(skipped), "key"), Listed(skipped, 3))
 		return
 	}
+	if queues := undrainedQueues(c.rec); len(queues) > 0 {
+		c.rule(rulename.EveryKey, false, "the final reads did not drain %s, so %s may have been lost unnoticed",
+			Counted(len(queues), "queue"), Counted(totalBacklog(queues), "acknowledged element"))
+		return
+	}
 	if keys := finalKeys(c.rec, 0); len(keys) > 0 && len(unreadKeys(c.rec)) == 0 {
 		read := len(slices.DeleteFunc(slices.Clone(keys), func(k *keyReads) bool { return !k.wasRead() }))
 		c.rule(rulename.EveryKey, true, "%s could be read after the load phase", prose.SomeOf(read, len(keys), "key"))

@@ -26,6 +26,8 @@ type keyReads struct {
 	responded   bool // to any of them
 	failures    int
 	lastFailure *history.Pair
+	lastProcess int // of the latest operation
+	backlog     int // set by [undrainedQueues]: how many acknowledged elements have not come out
 }
 
 func (k *keyReads) wasRead() bool {
@@ -35,6 +37,7 @@ func (k *keyReads) wasRead() bool {
 func (k *keyReads) add(p *history.Pair, adaptive bool) {
 	served := p.Answered() && !p.Aborted
 	k.responded = k.responded || served
+	k.lastProcess = p.Process
 	if !served {
 		k.failures++
 		k.lastFailure = p

@@ -22,35 +22,36 @@ type restarted func() Generator
 func (restart restarted) retries([]*keyReads, int) Generator { return restart() }
 func (restarted) isCutShort(int) bool                        { return false }
 
-// retryUnread repeats final reads until every key with an acknowledged write has been read, or until the cluster's time to recover is
-// over.
+// retryUnread repeats final reads until every key with an acknowledged write has been read and every queue is drained, or until the
+// cluster's time to recover is over.
 func (r *run) retryUnread(ctx context.Context, reads retriable) error {
 	workers := r.test.Concurrency
 	r.info.FinalCutShort = reads.isCutShort(workers)
-	if !r.lastRound.hadFailures.Load() && !r.info.FinalCutShort {
+	if !r.lastRound.hadFailures.Load() && !r.info.FinalCutShort && !r.hasQueues() {
 		return nil
 	}
 	retrying, cancel := context.WithDeadline(ctx, r.recoverBy.Add(readBy-settledBy))
 	defer cancel()
 
 	pause := firstPause
-	before := 0 // keys that were unread before the last round
+	before := 0 // keys and elements that were unread before the last round
 	for {
 		h, complete, err := r.recordedSoFar(retrying)
 		if !complete {
 			return err
 		}
 		rec := Recorded{Info: r.info, History: h}
-		unread := unreadKeys(rec)
+		unread := slices.Concat(unreadKeys(rec), undrainedQueues(rec))
 		if len(withoutDamagedNodes(rec).Info.ServingNodes()) == 0 || len(unread) == 0 && !r.info.FinalCutShort {
 			return nil
 		}
 
-		if len(unread) < before {
+		left := len(unread) + totalBacklog(unread)
+		if left < before {
 			pause = firstPause
 		}
-		before = len(unread)
-		r.watcher.detail("retrying the final reads that failed")
+		before = left
+		r.watcher.detail("repeating the final reads that are incomplete")
 		if !Wait(retrying, pause) {
 			return nil
 		}
@@ -62,10 +63,18 @@ func (r *run) retryUnread(ctx context.Context, reads retriable) error {
 	}
 }
 
+// hasQueues reports whether a final read may succeed and yet show only one element of its key.
+func (r *run) hasQueues() bool {
+	return slices.ContainsFunc(r.info.Kinds, func(f string) bool {
+		p := history.Pair{F: f, Declared: r.info.Accesses[f]}
+		return p.Access() == history.Takes
+	})
+}
+
 func (k *kept) isCutShort(workers int) bool { return len(k.finished) < workers }
 
 // retries returns a generator of the calls for some unread keys, followed by those that an earlier round did not get to. Each retry of
-// a key goes to the next worker, and so to the next node.
+// a key goes to the next worker, and so to the next node. A queue gets one dequeue for each element of its backlog.
 func (k *kept) retries(unread []*keyReads, workers int) Generator {
 	calls := map[finalKey]Call{}
 	for _, worker := range slices.Sorted(maps.Keys(k.calls)) {
@@ -79,8 +88,8 @@ func (k *kept) retries(unread []*keyReads, workers int) Generator {
 	retries := &again{left: map[int][]Call{}}
 	for _, key := range unread {
 		if call, found := calls[key.id]; found {
-			worker := (key.lastFailure.Process + 1) % workers
-			retries.left[worker] = append(retries.left[worker], call)
+			worker := (key.lastProcess + 1) % workers
+			retries.left[worker] = append(retries.left[worker], slices.Repeat([]Call{call}, max(1, key.backlog))...)
 		}
 	}
 	return &untilFailing{from: sequence{retries, k}, failures: map[int]int{}}

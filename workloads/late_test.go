@@ -234,8 +234,7 @@ func TestTheBacklogOfABuiltInQueueIsDrained(t *testing.T) {
 			}
 			return serve()
 		}
-		oneKey := func(test *harness.Test, _ *harness.About) { test.Keys = 1 }
-		run := runAgainst(t, w, withholding, durable, builtIn, oneKey)
+		run := runAgainst(t, w, withholding, durable, builtIn, oneQueue)
 		if run.err != nil || run.Verdict != harness.Allowed || run.reportsLoss() || run.Recorded.Info.FinalRepeats == 0 {
 			t.Errorf("%s: %s (%s) after %d repeats (%v)", w.Name, run.Verdict, run.Reason, run.Recorded.Info.FinalRepeats, run.err)
 		}

@@ -103,7 +103,8 @@ func (q *queueCalls) next(ask harness.Ask) (harness.Call, bool) {
 	return dequeueKey(k.number), true
 }
 
-// drain dequeues what the queues in use are expected to hold, and some more.
+// drain dequeues what the queues in use are expected to hold, and some more. A queue holds more than expected if dequeues have
+// failed, and the harness then repeats its final dequeue.
 func (q *queueCalls) drain(harness.Ask) (harness.Call, bool) {
 	for _, k := range q.ring.keys {
 		if k != nil && k.length > -spareDequeues {
