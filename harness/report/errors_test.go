@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 func TestOperationsThatAlmostNeverSucceed(t *testing.T) {
@@ -89,6 +90,17 @@ func TestACounterexampleShowsErrors(t *testing.T) {
 		}
 		if complete := strings.Contains(text, "long end"); complete == (form == "terminal") {
 			t.Errorf("%s: shows the end of a long error = %t", form, complete)
+		}
+	}
+}
+
+func TestALongerLoadIsNotAdvisedForWhatFailedAfterIt(t *testing.T) {
+	for _, rule := range []string{rulename.Recovered, rulename.EveryKey} {
+		in := Input{Info: harness.RunInfo{Schema: harness.RunSchema}}
+		in.Results.Verdict = harness.Unknown
+		in.Results.Coverage = []harness.CoverageRule{{Rule: rule}}
+		if steps := nextSteps(in); len(steps) > 0 {
+			t.Errorf("%s: %+v", rule, steps)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // step is a suggestion what to do next, possibly with a command to paste.
@@ -80,11 +81,19 @@ func nextSteps(in Input) []step {
 	if len(steps) == 0 && len(r.Unsimulated) > 0 {
 		return []step{realStep(in.Info)}
 	}
+	if len(steps) == 0 && slices.ContainsFunc(r.Coverage, isUnmetAfterLoad) {
+		return heldSteps(in) // a longer load would not help
+	}
 	// A history from elsewhere cannot be repeated, and the reason of a run with too little power has its own advice.
 	if len(steps) == 0 && in.Info.Schema != "" && !r.LacksPower() {
 		steps = append(steps, stepf("collect more operations with a longer %s, or try another --seed", remedy.Set("time-limit")))
 	}
 	return append(steps, heldSteps(in)...)
+}
+
+// isUnmetAfterLoad reports whether a rule says that the cluster did not recover, or that the final reads were incomplete.
+func isUnmetAfterLoad(c harness.CoverageRule) bool {
+	return !c.Met && (c.Rule == rulename.Recovered || c.Rule == rulename.EveryKey)
 }
 
 // ruleRemedies has the advice for the coverage rules that explain an unknown verdict by themselves.
