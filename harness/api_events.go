@@ -15,7 +15,7 @@ type Event struct {
 	Term uint64        `json:"term,omitempty"`   // of NodeLeads: the term of the leader, where it is known
 	Text string        `json:"text,omitempty"`   // how the process ended: "exit status 2"; of Noticed, what happened
 	Log  string        `json:"log,omitempty"`    // what the node wrote about it: see [Excerpt]
-	For  time.Duration `json:"for_ns,omitempty"` // of Stalled: how long
+	For  time.Duration `json:"for_ns,omitempty"` // of Stalled and NodeLags: how long
 	// Index is of NodeApplied and NodeRemoved: an entry of the replicated log. Hash is of all that the node has applied up to there.
 	Index uint64 `json:"index,omitempty"`
 	Hash  string `json:"hash,omitempty"`
@@ -72,6 +72,9 @@ const (
 	StateOutsideDisk EventKind = "state-outside-disk"
 	// MembersUnused means that other nodes run the server under test too, but that the plan gives them no clients. Text names them.
 	MembersUnused EventKind = "members-unused"
+	// NodeLags means that the node was still behind when a [Recoverer] gave up. Text says how far, and For is how long its position in
+	// the log had been seen not to change.
+	NodeLags EventKind = "lags"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
@@ -79,7 +82,7 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
-		StateOutsideDisk, MembersUnused:
+		StateOutsideDisk, MembersUnused, NodeLags:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

@@ -12,6 +12,9 @@ import (
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
+// noRecovery is the name of the finding that a cluster or a node did not recover from the faults.
+const noRecovery = "no recovery"
+
 // lapse is a way in which a cluster did not work at the end of a run.
 type lapse struct {
 	finding Finding
@@ -19,8 +22,8 @@ type lapse struct {
 	doubt   string // why it cannot, if the reason is specific to this lapse
 }
 
-// judgeRecovery requires that the cluster worked at the end of the run, and that every key could be read. If not, it adds a finding. The
-// run is inconclusive instead if the system may not be to blame.
+// judgeRecovery requires that the cluster worked at the end of the run, that no replica was stuck, and that every key could be read. If
+// not, it adds a finding. The run is inconclusive instead if the system may not be to blame.
 func (res *Results) judgeRecovery(rec Recorded) {
 	if rec.Info.Recovery == nil {
 		res.judgeUntestedRecovery(rec)
@@ -36,6 +39,7 @@ func (res *Results) judgeRecovery(rec Recorded) {
 		return
 	}
 	res.Coverage = append(res.Coverage, CoverageRule{Rule: rulename.AvailableAtEnd, Met: true, Detail: "the nodes served clients as they had before"})
+	res.judgeLag(rec)
 	if unread := unreadKeys(rec); len(unread) > 0 {
 		res.addLapse(rec, unreadLapse(rec, unread))
 	}
@@ -111,7 +115,7 @@ func outageLapse(rec Recorded, o shortfall, normal normalService) lapse {
 		l.doubt = "the first fault came too early to show whether a healthy replica serves " + operation + "s"
 	}
 	l.finding = Finding{
-		Name: "no recovery", Count: o.Failures,
+		Name: noRecovery, Count: o.Failures,
 		Summary: fmt.Sprintf("%s %s: %s", subject, howLate(rec, o.LastFailure.End), o.LastFailure.describe(o.Node)),
 		Explanation: fmt.Sprintf("%s had served %ss before. From %s to %s, it was sent %s, and served none.",
 			cmp.Or(o.Node, "The system"), operation, At(o.FailingSince), At(o.LastFailure.End), Counted(o.Failures, operation)),

@@ -189,19 +189,17 @@ func (s *server) nodeOf(n *nodes.Node, m *pb.Member) string {
 // current returns nil if all nodes are at the same revision. It does not compare their applied indexes, because a node that has just
 // installed a snapshot reports its earlier index until it applies another entry.
 func (s *server) current(ctx context.Context, c *nodes.Cluster) error {
-	var first *pb.StatusResponse
+	var first replicaState
 	var errs []error
 	for _, n := range c.Members() {
 		here, err := s.statusOf(ctx, n)
 		switch {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("%s: %w", n.Name(), err))
-		case first == nil:
-			first = here
-		case here.Header.Revision != first.Header.Revision:
-			errs = append(errs, fmt.Errorf("the nodes have not converged: %s has applied index %d (revision %d), "+
-				"but another node has index %d (revision %d)", n.Name(),
-				here.RaftAppliedIndex, here.Header.Revision, first.RaftAppliedIndex, first.Header.Revision))
+		case first.node == "":
+			first = replicaStateOf(n, here)
+		case here.Header.Revision != first.revision:
+			errs = append(errs, mismatch(first, replicaStateOf(n, here)))
 		}
 	}
 	return errors.Join(errs...)

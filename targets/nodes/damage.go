@@ -102,7 +102,7 @@ func (c *Cluster) recoveredWithDamage(ctx context.Context) error {
 	}
 
 	giveUpOnDamaged := time.Now().Add(damagedGrace)
-	return poll(ctx, func(ctx context.Context) error {
+	return c.poll(ctx, func(ctx context.Context) error {
 		running := *c
 		running.nodes = slices.DeleteFunc(slices.Clone(c.nodes), func(n *Node) bool { return n.Damaged() && n.hasExited(ctx) })
 		if err := c.checkLeaderAmong(ctx, running.nodes); err != nil {

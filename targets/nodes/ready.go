@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 )
 
 const (
@@ -264,12 +265,12 @@ func (c *Cluster) Recovered(ctx context.Context) error {
 	if c.spec.Current == nil {
 		return nil
 	}
-	return poll(ctx, func(ctx context.Context) error { return c.spec.Current(ctx, c) })
+	return c.poll(ctx, func(ctx context.Context) error { return c.spec.Current(ctx, c) })
 }
 
 // poll repeats a check until it succeeds or ctx ends. Each attempt has a time limit.
-func poll(ctx context.Context, check func(context.Context) error) error {
-	var cause error
+func (c *Cluster) poll(ctx context.Context, check func(context.Context) error) error {
+	var progress catchup.Progress
 	began := time.Now()
 	for {
 		asking, cancel := context.WithTimeout(ctx, askLimit)
@@ -278,11 +279,9 @@ func poll(ctx context.Context, check func(context.Context) error) error {
 		if err == nil {
 			return nil
 		}
-		if cause == nil || ctx.Err() == nil { // an attempt that was cut short says nothing
-			cause = err
-		}
+		progress.Observe(ctx, err)
 		if !harness.Wait(ctx, pollInterval(began)) {
-			return cause
+			return progress.GiveUp(c.env.Event)
 		}
 	}
 }

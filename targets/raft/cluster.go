@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/virtual"
 )
@@ -18,7 +19,11 @@ import (
 type Cluster struct {
 	*local.Cluster
 	watchers
+	record func(harness.Event)
 }
+
+// Recovered waits until every node follows one leader and has applied all that is in its log.
+func (c *Cluster) Recovered(ctx context.Context) error { return c.awaitSettled(ctx, c.record) }
 
 // Stop ends the nodes.
 func (c *Cluster) Stop(ctx context.Context) error {
@@ -30,6 +35,7 @@ func (c *Cluster) Stop(ctx context.Context) error {
 type simulated struct {
 	*virtual.Cluster
 	watchers
+	record    func(harness.Event)
 	joined    sync.Map // how often each node has joined again, by name
 	including sync.WaitGroup
 	life      context.Context // ends with the cluster
@@ -43,6 +49,9 @@ func (c *simulated) Stop(ctx context.Context) error {
 	c.watchers.close()
 	return c.Cluster.Stop(ctx)
 }
+
+// Recovered waits until every node follows one leader and has applied all that is in its log.
+func (c *simulated) Recovered(ctx context.Context) error { return c.awaitSettled(ctx, c.record) }
 
 // Leaders returns the node that was elected last. It takes no time, so a fault can hit a leader as soon as there is one.
 func (c *simulated) Leaders(context.Context) ([]string, error) {
@@ -136,19 +145,17 @@ func elected(all []status, nodes int) string {
 	return ""
 }
 
-// Recovered waits until every node follows one leader and has applied all that is in its log.
-func (w watchers) Recovered(ctx context.Context) error {
-	var missing error
+// awaitSettled repeats [watchers.settled] until it succeeds or ctx ends.
+func (w watchers) awaitSettled(ctx context.Context, record func(harness.Event)) error {
+	var progress catchup.Progress
 	for {
 		err := w.settled(ctx)
 		if err == nil {
 			return nil
 		}
-		if missing == nil || ctx.Err() == nil { // an attempt that was cut short says nothing
-			missing = err
-		}
+		progress.Observe(ctx, err)
 		if !harness.Wait(ctx, settlePace) {
-			return fmt.Errorf("the cluster has not recovered: %w (%w)", missing, ctx.Err())
+			return fmt.Errorf("the cluster has not recovered: %w (%w)", progress.GiveUp(record), ctx.Err())
 		}
 	}
 }
@@ -184,8 +191,17 @@ func unsettled(all []status, names []string) error {
 		case all[at].Leader != leader || all[at].Term != lead.Term:
 			return fmt.Errorf("%s does not yet follow the leader %s", name, leader)
 		case all[at].Commit < lead.Commit || all[at].Applied < lead.Applied:
-			return fmt.Errorf("%s lags behind the leader %s", name, leader)
+			return lagOf(all[at], lead)
 		}
 	}
 	return nil
+}
+
+func lagOf(follower, leader status) catchup.Lag {
+	return catchup.Lag{
+		Node:     follower.Node,
+		Position: catchup.Position{Stored: follower.Last, Committed: follower.Commit, Applied: follower.Applied},
+		Detail: fmt.Sprintf("%s has commit index %d and applied index %d, but the leader %s has %d and %d",
+			follower.Node, follower.Commit, follower.Applied, leader.Node, leader.Commit, leader.Applied),
+	}
 }

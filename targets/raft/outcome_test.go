@@ -14,6 +14,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 )
 
 // One wrong "not applied" is a false alarm: every error of the library is classified here by name, and whatever is
@@ -242,5 +243,13 @@ func TestRecoveredWantsEveryReplicaCurrent(t *testing.T) {
 		if unsettled(spoil(whole()), names) == nil {
 			t.Errorf("%s, and the cluster counts as settled", what)
 		}
+	}
+
+	behind := whole()
+	behind[2].Commit = 7
+	var lag catchup.Lag
+	want := catchup.Position{Stored: 9, Committed: 7, Applied: 8}
+	if err := unsettled(behind, names); !errors.As(err, &lag) || lag.Node != "n3" || lag.Position != want {
+		t.Errorf("the position of a node that is behind: %#v", err)
 	}
 }

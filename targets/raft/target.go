@@ -104,6 +104,7 @@ func (t target) startProcesses(ctx context.Context, env harness.Env) (service, e
 		return nil, err
 	}
 	c.Cluster = runtime
+	c.record = env.Event
 	for _, n := range runtime.Members() {
 		c.watchers = append(c.watchers, dial(n, c.ID()))
 	}
@@ -146,6 +147,7 @@ func (t target) simulate(ctx context.Context, env harness.Env) (service, error) 
 		return nil, err
 	}
 	c.Cluster = runtime
+	c.record = env.Event
 	for _, n := range runtime.Members() {
 		c.watchers = append(c.watchers, dial(n))
 	}

@@ -1,11 +1,13 @@
 package redis
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -41,14 +43,21 @@ func TestConfigs(t *testing.T) {
 func TestBehind(t *testing.T) {
 	said := replication(resp.Fields("# Replication\r\nrole:slave\r\nmaster_host:n1\r\nmaster_link_status:up\r\n" +
 		"slave_repl_offset:100\r\n"))
-	if err := behind(said, "n1", 100); err != nil {
+	if err := behind("n3", said, "n1", 100); err != nil {
 		t.Error(err)
 	}
-	if behind(said, "n1", 101) == nil || behind(said, "n2", 100) == nil {
+	if behind("n3", said, "n1", 101) == nil || behind("n3", said, "n2", 100) == nil {
 		t.Error("a replica that lacks something, or follows another, is current")
 	}
+	var lag catchup.Lag
+	if err := behind("n3", said, "n1", 101); !errors.As(err, &lag) || lag.Node != "n3" || lag.Position.Applied != 100 {
+		t.Errorf("the position of a replica that is behind: %#v", err)
+	}
 	said["master_link_status"] = "down"
-	if behind(said, "n1", 100) == nil {
+	if errors.As(behind("n3", said, "n1", 101), &lag) {
+		t.Error("a replica without a link has a position, although a full synchronization would not change it")
+	}
+	if behind("n3", said, "n1", 100) == nil {
 		t.Error("a replica without a link is current")
 	}
 }

@@ -1,0 +1,72 @@
+package harness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/internal/rulename"
+)
+
+// judgeLag reports a replica that had stopped catching up when the cluster's time to recover was over.
+func (res *Results) judgeLag(rec Recorded) {
+	healed, ok := lastHeal(rec.History)
+	if !ok || rec.Info.Recovered {
+		return
+	}
+	waitBegan := max(healed, rec.Info.LastLoadTime())
+	at := slices.IndexFunc(rec.Events, func(e Event) bool { return e.Kind == NodeLags && e.At > waitBegan })
+	if at < 0 {
+		return
+	}
+	lag := rec.Events[at]
+
+	l := lapse{rule: rulename.Recovered, doubt: cmp.Or(excuseForLag(rec, lag.Node), doubtAboutStall(rec, lag, waitBegan))}
+	l.finding = Finding{
+		Name: noRecovery, Count: 1,
+		Summary:     fmt.Sprintf("%s had not caught up %s: %s", lag.Node, howLate(rec, lag.At), lag.Text),
+		Explanation: fmt.Sprintf("From %s to %s, %s kept reporting the same position in the log.", At(lag.At-lag.For), At(lag.At), lag.Node),
+	}
+	// The lapse replaces this rule, which does not say why the cluster had not recovered.
+	res.Coverage = slices.DeleteFunc(res.Coverage, func(c CoverageRule) bool { return c.Rule == rulename.Recovered })
+	res.addLapse(rec, l)
+}
+
+// doubtAboutStall says why a replica may only have paused, or returns "". To count as stuck, it must have made no progress for as long as
+// an outage must last, after the two failovers that the deadlines allow. Retries back off while they fail, so a pause may also last as
+// long as a fault, or as the wait before it.
+func doubtAboutStall(rec Recorded, lag Event, waitBegan time.Duration) string {
+	timeToRecover := minOutage + 2*rec.Info.ExpectedFailover
+	waitedBefore := lag.At - lag.For - waitBegan
+	possiblePause := max(timeToRecover, waitedBefore)
+	for _, s := range rec.History.Strikes {
+		if s.Struck() {
+			possiblePause = max(possiblePause, s.End-s.Start)
+		}
+	}
+
+	if lag.For > possiblePause {
+		return ""
+	}
+	return fmt.Sprintf("%s may still have been catching up, because it was seen at that position for only %s", lag.Node, HowLong(lag.For))
+}
+
+// excuseForLag says which fault was allowed to leave a replica unable to catch up, or returns "".
+func excuseForLag(rec Recorded, node string) string {
+	if damageIn(rec.History.Strikes).has(node) {
+		return "the files of " + node + " were damaged"
+	}
+	for _, s := range rec.History.Strikes {
+		// A leader need not send entries again that the replica has acknowledged.
+		if s.Struck() && wipes(s.Effects) && slices.Contains(s.Nodes, node) {
+			return "the disk of " + node + " was wiped"
+		}
+	}
+	for _, e := range rec.Info.Exclusions {
+		if slices.ContainsFunc(excludedBy(e, rec), func(l loss) bool { return slices.Contains(l.strike.Nodes, node) }) {
+			return fmt.Sprintf("the promises of %s do not cover %s", rec.Info.Target, e)
+		}
+	}
+	return ""
+}
