@@ -128,9 +128,8 @@ func (c *coverer) end() {
 			Counted(len(skipped), "key"), Listed(skipped, 3))
 		return
 	}
-	if queues := undrainedQueues(c.rec); len(queues) > 0 {
-		c.rule(rulename.EveryKey, false, "the final reads did not drain %s, so %s may have been lost unnoticed",
-			Counted(len(queues), "queue"), Counted(totalBacklog(queues), "acknowledged element"))
+	if queues := undrainedQueues(c.rec); len(queues) > 0 && c.rec.Info.FinalDrains {
+		c.rule(rulename.EveryKey, false, "%s", describeUndrained(queues))
 		return
 	}
 	if keys := finalKeys(c.rec, 0); len(keys) > 0 && len(unreadKeys(c.rec)) == 0 {

@@ -69,6 +69,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	res.decide()
 	res.noteDoubtedRejections()
 	res.noteFinalWait(rec)
+	res.noteUndrained(rec)
 	res.noteJournal(rec)
 	res.noteThreads(rec)
 	res.noteBuilds(rec.Info.Servers())

@@ -136,6 +136,8 @@ type RunInfo struct {
 	FinalAdaptive bool `json:"final_adaptive,omitempty"`
 	// FinalCutShort is true if the deadline of the final reads passed before all of them had been made.
 	FinalCutShort bool `json:"final_cut_short,omitempty"`
+	// FinalDrains is true if the workload has queues, which the final reads tried to drain. Earlier releases did not always try.
+	FinalDrains bool `json:"final_drains,omitempty"`
 	// Recovery is nil if the run did not get that far, or if an earlier release made it.
 	Recovery *RecoveryTest `json:"recovery_test,omitempty"`
 	// DamagedDown is when the final reads began for which all damaged nodes were down, relative to Origin. It is 0 if there were none.

@@ -26,6 +26,22 @@ func undrainedQueues(rec Recorded) []*keyReads {
 	return slices.DeleteFunc(queues, func(q *keyReads) bool { return q.backlog == 0 })
 }
 
+// noteUndrained mentions the undrained queues of a run that did not try to drain them. Such a run is from an earlier release, and keeps
+// its verdict.
+func (res *Results) noteUndrained(rec Recorded) {
+	if !rec.isRun() || rec.Info.FinalDrains {
+		return
+	}
+	if queues := undrainedQueues(rec); len(queues) > 0 {
+		res.Notes = append(res.Notes, describeUndrained(queues))
+	}
+}
+
+func describeUndrained(queues []*keyReads) string {
+	return fmt.Sprintf("the final reads did not drain %s, so %s may have been lost unnoticed",
+		Counted(len(queues), "queue"), Counted(totalBacklog(queues), "acknowledged element"))
+}
+
 // backlogsOf returns how many acknowledged elements of each queue no dequeue has returned.
 func backlogsOf(h history.History) map[string]int {
 	type element struct{ queue, value string }

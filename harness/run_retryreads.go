@@ -27,7 +27,8 @@ func (restarted) isCutShort(int) bool                        { return false }
 func (r *run) retryUnread(ctx context.Context, reads retriable) error {
 	workers := r.test.Concurrency
 	r.info.FinalCutShort = reads.isCutShort(workers)
-	if !r.lastRound.hadFailures.Load() && !r.info.FinalCutShort && !r.hasQueues() {
+	r.info.FinalDrains = r.hasQueues()
+	if !r.lastRound.hadFailures.Load() && !r.info.FinalCutShort && !r.info.FinalDrains {
 		return nil
 	}
 	retrying, cancel := context.WithDeadline(ctx, r.recoverBy.Add(readBy-settledBy))

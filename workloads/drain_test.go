@@ -62,6 +62,12 @@ func TestAQueueIsDrainedAfterItsDequeuesFailed(t *testing.T) {
 		if res.Verdict != harness.Unknown || !strings.Contains(res.Reason, "did not drain 1 queue, so 2 acknowledged elements") {
 			t.Errorf("%s without the last two dequeues: %s (%s)", w.Name, res.Verdict, res.Reason)
 		}
+
+		rec.Info.FinalDrains = false
+		res = harness.Judge(t.Context(), rec, w.Checker, harness.Budget{})
+		if res.Verdict != harness.Valid || !strings.Contains(strings.Join(res.Notes, "\n"), "did not drain 1 queue") {
+			t.Errorf("%s from an earlier release: %s with the notes %q", w.Name, res.Verdict, res.Notes)
+		}
 	}
 }
 
