@@ -235,8 +235,9 @@ func TestTheBacklogOfABuiltInQueueIsDrained(t *testing.T) {
 			return serve()
 		}
 		run := runAgainst(t, w, withholding, durable, builtIn, oneQueue)
-		if run.err != nil || run.Verdict != harness.Allowed || run.reportsLoss() || run.Recorded.Info.FinalRepeats == 0 {
-			t.Errorf("%s: %s (%s) after %d repeats (%v)", w.Name, run.Verdict, run.Reason, run.Recorded.Info.FinalRepeats, run.err)
+		left := elementsLeft(run.Recorded.History)
+		if run.err != nil || run.Verdict != harness.Allowed || run.reportsLoss() || left != 0 {
+			t.Errorf("%s: %s (%s) with %d elements left (%v)", w.Name, run.Verdict, run.Reason, left, run.err)
 		}
 
 		if run := runAgainst(t, w, backlog(0, 10), durable, light, builtIn); run.Verdict != harness.Invalid || !run.reportsLoss() {
