@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -28,6 +29,7 @@ func healthy(ctx context.Context, n *nodes.Node) error {
 
 // replica is the state of one replica of the bucket.
 type replica struct {
+	node    string
 	Name    string
 	Cluster struct{ Leader string }
 	State   struct {
@@ -51,6 +53,7 @@ func replicaOf(ctx context.Context, n *nodes.Node) (*replica, error) {
 	for _, account := range answer.Accounts {
 		for _, s := range account.Streams {
 			if s.Name == stream {
+				s.node = n.Name()
 				return s, nil
 			}
 		}
@@ -65,6 +68,22 @@ func leader(ctx context.Context, n *nodes.Node) (string, error) {
 		return "", err
 	}
 	return nodeName(replica.Cluster.Leader), nil
+}
+
+// mismatch returns the error for two replicas with different states. Both have passed their health checks, so neither is repairing its
+// Raft log, which would not change its position.
+func mismatch(a, b *replica) error {
+	if a.State.LastSeq > b.State.LastSeq {
+		return mismatch(b, a)
+	}
+	if a.State.LastSeq == b.State.LastSeq { // either may be wrong
+		return fmt.Errorf("%s has the stream state %+v, but %s has %+v", a.node, a.State, b.node, b.State)
+	}
+	return catchup.Lag{
+		Node:     a.node,
+		Position: catchup.Position{Applied: a.State.LastSeq},
+		Detail:   fmt.Sprintf("the stream ends at sequence %d on %s, but at %d on %s", a.State.LastSeq, a.node, b.State.LastSeq, b.node),
+	}
 }
 
 // current returns nil if all replicas contain the same messages.
@@ -83,7 +102,7 @@ func current(ctx context.Context, c *nodes.Cluster) error {
 		case first == nil:
 			first = here
 		case here.State != first.State:
-			errs = append(errs, fmt.Errorf("%s has the stream state %+v, but another replica has %+v", n.Name(), here.State, first.State))
+			errs = append(errs, mismatch(here, first))
 		}
 		found++
 	}
