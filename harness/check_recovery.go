@@ -52,7 +52,8 @@ func (res *Results) requireRecoveryEvidence(why string) {
 	}
 }
 
-// lastHeal returns when the last fault was healed. It returns false if there was no fault, or if one was never healed.
+// lastHeal returns when the last fault was healed, including a restart that it needed. It returns false if there was no fault, or if one
+// was never healed.
 func lastHeal(h history.History) (at time.Duration, healed bool) {
 	for _, s := range h.Strikes {
 		if !s.Struck() {
@@ -61,7 +62,7 @@ func lastHeal(h history.History) (at time.Duration, healed bool) {
 		if s.State != history.Healed {
 			return 0, false
 		}
-		at = max(at, s.End)
+		at = max(at, s.End, s.Restarted)
 		healed = true
 	}
 	return at, healed

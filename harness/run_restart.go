@@ -67,9 +67,10 @@ func (l *lanes) healWithRestart(id int, injection Injection) func(context.Contex
 }
 
 // restartAfterFaults restarts the nodes of the strikes that need it, and lets the cluster recover each time. Only nodes that a strike hit
-// together are restarted together, because the system need not survive more. It stops when the cluster no longer works.
+// together are restarted together, because the system need not survive more. It leaves a cluster alone that has not recovered,
+// because a restart could hide that.
 func (r *run) restartAfterFaults(ctx context.Context, loaded *load) error {
-	for r.isServing && ctx.Err() == nil && r.lost.Err() == nil {
+	for r.isServing && r.info.Recovered && ctx.Err() == nil && r.lost.Err() == nil {
 		waiting := slices.DeleteFunc(r.lanes.snapshot(), func(s history.Strike) bool {
 			return !s.Prerequisites.Restart || !s.TookEffect || s.Restarted > 0
 		})
