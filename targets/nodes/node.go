@@ -49,6 +49,7 @@ type Node struct {
 
 	upgraded atomic.Bool
 	failures diskFailures
+	kills    unreportedKills
 	surveys  surveys
 
 	mu        sync.Mutex // guards what follows

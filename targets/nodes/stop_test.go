@@ -2,6 +2,7 @@ package nodes_test
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync"
 	"testing"
@@ -137,5 +138,29 @@ func TestANodeWithTwoProcessesStartsOnce(t *testing.T) {
 	}
 	if starts := events.of(harness.NodeStarted); len(starts) != 2 {
 		t.Errorf("a start and a restart are reported as %+v", starts)
+	}
+}
+
+func TestAKillThatIsReportedAfterTheRestartIsStillOurs(t *testing.T) {
+	exits := make(chan harness.EventKind, 2)
+	host := newFake(t)
+	cluster, err := host.start(harness.Env{Event: func(e harness.Event) {
+		if e.Kind != harness.NodeStarted {
+			exits <- e.Kind
+		}
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	n1 := cluster.Node("n1")
+	if err := errors.Join(n1.Kill(t.Context()), n1.Restart(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, want := range []harness.EventKind{harness.NodeStopped, harness.NodeKilled} {
+		host.exits <- nodes.Exit{Node: "n1", Process: "server", ID: "n1/server", Code: 137}
+		if got := <-exits; got != want {
+			t.Errorf("the exit was reported as %s, want %s", got, want)
+		}
 	}
 }

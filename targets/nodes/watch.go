@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -26,6 +27,29 @@ func (d *deployment) watch() {
 	})
 }
 
+// unreportedKills has the processes that the harness has killed, until the host reports their exits. The node may be running again by
+// then, so its state does not show who killed them.
+type unreportedKills struct {
+	mu  sync.Mutex
+	ids []string
+}
+
+func (k *unreportedKills) add(id string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.ids = append(k.ids, id)
+}
+
+func (k *unreportedKills) take(id string) (wasKilled bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	at := slices.Index(k.ids, id)
+	if at >= 0 {
+		k.ids = slices.Delete(k.ids, at, at+1)
+	}
+	return at >= 0
+}
+
 // report records the end of a process, or the crash of its child.
 func (d *deployment) report(ctx context.Context, e Exit) {
 	if e.Process == commandName {
@@ -34,11 +58,16 @@ func (d *deployment) report(ctx context.Context, e Exit) {
 	d.reporting.RLock()
 	defer d.reporting.RUnlock()
 
-	switch n := named(d.everyNode(), e.Node); {
+	n := named(d.everyNode(), e.Node)
+	isOwnKill := e.Child == nil && n.kills.take(e.ID)
+	switch {
 	case e.Child != nil:
 		n.reportChildCrash(e)
 	case !n.stoppedWithServer(e.Process):
 		end := d.ending(ctx, e)
+		if isOwnKill && end.Kind == harness.NodeKilled {
+			end = harness.Event{Kind: harness.NodeStopped, Node: n.name, Text: fmt.Sprint("exit code ", e.Code)}
+		}
 		if isFailure(end.Log) {
 			d.panicked.Store(e.ID, true)
 		}
