@@ -28,6 +28,10 @@ func fillDisk(ctx context.Context, folder string) error {
 	if err != nil {
 		return fmt.Errorf("fill the disk: %w", err)
 	}
+	if free, err := diskSpace(folder); err == nil && free > fillBytes {
+		// Writing all of it through FUSE can take longer than the fault lasts. If this fails, the writes do the work.
+		_ = unix.Fallocate(int(file.Fd()), 0, 0, free-fillBytes)
+	}
 	err = fill(ctx, file)
 	if closed := file.Close(); err == nil && !isFull(closed) {
 		err = closed
