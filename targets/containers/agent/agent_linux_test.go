@@ -67,6 +67,7 @@ func TestRefuseTellsTheSender(t *testing.T) {
 	members := world(t, 2)
 	one, two := members[0], members[1]
 	conn, _ := pair(t, one, two)
+	one.becomes(t, State{Refuse: []string{"n2"}}) // as in a partition; it must still get the refusals
 	two.becomes(t, State{Refuse: []string{"n1"}})
 	if _, err := conn.Write([]byte("x")); err != nil {
 		t.Fatal(err)
@@ -91,6 +92,7 @@ func TestRefuseTellsTheSender(t *testing.T) {
 	if _, err := one.dial(t, two, 100*time.Millisecond); errors.Is(err, unix.ECONNREFUSED) {
 		t.Error("a link that is cut and refused answers")
 	}
+	one.becomes(t, State{})
 	two.becomes(t, State{})
 	_, err = one.dial(t, two, testTimeout)
 	must(t, err)

@@ -99,12 +99,12 @@ func (p plan) faultRules(l link, counted bool) [][]expr.Any {
 		return [][]expr.Any{with(held, drop())}
 	}
 	if slices.Contains(p.state.Refuse, l.name) {
-		return [][]expr.Any{
+		return append(acceptRefusals(from),
 			with(from, isProtocol(unix.IPPROTO_TCP), count(counterHeld), resetTCP()),
 			with(held, []expr.Any{&expr.Reject{
 				Type: unix.NFT_REJECT_ICMPX_UNREACH, Code: unix.NFT_REJECT_ICMPX_PORT_UNREACH,
 			}}),
-		}
+		)
 	}
 	var rules [][]expr.Any
 	shape := p.state.Shape[l.name]
@@ -119,6 +119,17 @@ func (p plan) faultRules(l link, counted bool) [][]expr.Any {
 		rules = append(rules, with(from, wait))
 	}
 	return rules
+}
+
+// acceptRefusals lets through the packets with which a peer refuses. Two nodes that refuse each other would otherwise only time out.
+func acceptRefusals(from []expr.Any) [][]expr.Any {
+	const unreachableV4, unreachableV6 = 3, 1
+	icmpType := &expr.Payload{DestRegister: register, Base: expr.PayloadBaseTransportHeader, Len: 1}
+	return [][]expr.Any{
+		with(from, hasTCPFlag(flagRST), accept()),
+		with(from, isProtocol(unix.IPPROTO_ICMP), []expr.Any{icmpType, equal([]byte{unreachableV4})}, accept()),
+		with(from, isProtocol(unix.IPPROTO_ICMPV6), []expr.Any{icmpType, equal([]byte{unreachableV6})}, accept()),
+	}
 }
 
 // clientsArriving drops what clients send while they are cut off.
@@ -147,6 +158,11 @@ func (p plan) arrived() []rule {
 		from := isAddress(l.address, sourceV4, sourceV6)
 		if p.state.PoweredOff {
 			rules = append(rules, rule{chainArrived, with(from, drop())})
+		}
+		if slices.Contains(p.state.Refuse, l.name) { // a refusal is no traffic
+			for _, exprs := range acceptRefusals(from) {
+				rules = append(rules, rule{chainArrived, exprs})
+			}
 		}
 		rules = append(rules, rule{chainArrived, with(from, counter(counterPassed+l.name), accept())})
 	}
