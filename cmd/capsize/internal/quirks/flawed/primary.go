@@ -60,8 +60,10 @@ func (p *primary) handOver(r record) record {
 	buffer.Store(&r)
 	taken := make(chan record, 1)
 	go func() {
-		// A stall needs call sites.
-		_, _ = p.Journal.Write(nil)
+		// A stall needs call sites. Under the supervisor, it must also last until Go's runtime gives up on the blocked thread.
+		for range 10 {
+			_, _ = p.Journal.Write(nil)
+		}
 		p.WallClock()
 		taken <- *buffer.Load()
 	}()
