@@ -33,9 +33,20 @@ func crashes(rec Recorded) []Finding {
 	for _, k := range kinds {
 		f := crashFinding(k.cause, events[k], rec)
 		f.Crash = cmp.Or(k.crash, k.cause)
+		first := events[k][0]
+		if former := crash.DescribeAsBefore(first.Log, first.Text); former != k.crash {
+			f.FormerCrash = former
+		}
+		f.StayedDown = slices.ContainsFunc(events[k], func(e Event) bool { return staysDown(e, rec.Events) })
 		found = append(found, f)
 	}
 	return found
+}
+
+// staysDown reports whether an event is a crash after which its node did not start again.
+func staysDown(e Event, all []Event) bool {
+	isRestart := func(later Event) bool { return later.Kind == NodeStarted && later.Node == e.Node && later.At > e.At }
+	return e.Kind == NodeCrashed && !slices.ContainsFunc(all, isRestart)
 }
 
 // isCrash reports whether an event is a death that was observed.

@@ -228,3 +228,14 @@ func TestAnIOErrorExcusesOnlyTheAssertionsThatItCauses(t *testing.T) {
 		}
 	}
 }
+
+func TestACrashSaysWhetherItsNodeStayedDown(t *testing.T) {
+	found := crashes(Recorded{Events: []Event{
+		{At: 1, Kind: NodeCrashed, Node: "n1", Log: "FATAL no leader"},
+		{At: 2, Kind: NodeCrashed, Node: "n2", Log: "FATAL no log\nINFO closing"},
+		{At: 3, Kind: NodeStarted, Node: "n1"},
+	}})
+	if len(found) != 2 || found[0].StayedDown || !found[1].StayedDown || found[0].FormerCrash != "" || found[1].FormerCrash != "INFO closing" {
+		t.Errorf("the findings are %+v", found)
+	}
+}

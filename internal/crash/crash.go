@@ -1,6 +1,6 @@
 // Package crash tells crashes apart by their message and their place in the code.
 //
-// A description has no numbers, addresses, dates or directories. It is therefore the same in each run that has the crash, on each
+// A description has no names, numbers, addresses, dates or directories. It is therefore the same in each run that has the crash, on each
 // node and host, and after changes that only move the code to other lines.
 package crash
 
@@ -19,28 +19,53 @@ import (
 // Describe returns the message and the place of a crash, as in "panic: index out of range [N], in wal.(*WAL).Cut". excerpt is what the
 // process wrote about it, and ending says how the process ended, as in "exit code 1".
 func Describe(excerpt, ending string) string {
-	lines := strings.Split(strings.TrimSpace(nodelog.WithoutColors(excerpt)), "\n")
-
-	message, place := failureIn(lines)
-	if message == "" {
-		message, place = exceptionIn(lines)
-	}
-	// A signal interrupts a process anywhere, so its last line is about something else.
-	if message == "" && !bySignal.MatchString(ending) {
-		message = lastWordsIn(lines)
+	lines := linesOf(excerpt)
+	if failure := failureIn(lines); failure.message != "" {
+		return failure.String()
 	}
 
-	switch {
-	case message == "":
-		return ending
-	case place == "" || strings.Contains(message, place):
+	// A signal interrupts a process anywhere, so its log is about something else, unless the process has aborted itself.
+	exception := exceptionChainIn(lines)
+	if bySignal.MatchString(ending) && !byAbort.MatchString(ending) {
+		return cmp.Or(exception, ending)
+	}
+	return cmp.Or(joined(fatalMessageIn(lines), exception), lastWordsIn(lines), ending)
+}
+
+func linesOf(excerpt string) []string {
+	return strings.Split(strings.TrimSpace(nodelog.WithoutColors(excerpt)), "\n")
+}
+
+// joined returns two messages of which either may be the cause, or "".
+func joined(first, second string) string {
+	if first == "" || second == "" {
+		return first + second
+	}
+	return first + "; " + second
+}
+
+// report is a failure or an exception as its runtime has printed it.
+type report struct {
+	message, place string
+	source         string // the code that has raised it, if that was printed
+}
+
+func (r report) String() string { return located(mask(withoutNames(r.message, r.source)), r.place) }
+
+const beforePlace = ", in "
+
+func located(message, place string) string {
+	if strings.Contains(message, place) {
 		return message
 	}
-	return message + ", in " + place
+	return message + beforePlace + place
 }
 
 var (
 	bySignal = regexp.MustCompile(`\bsignal\b|\bSIG[A-Z]+\b`)
+	byAbort  = regexp.MustCompile(`\bsignal:? (6|aborted)\b|\bSIGABRT\b`)
+	// isEnding matches the description of a crash without a message.
+	isEnding = regexp.MustCompile(`\bexit (code|status) \d|` + bySignal.String())
 	// continued matches the header of a failure whose message is in the next line: Rust's, and that of an assertion in Redis.
 	continued = regexp.MustCompile(`panicked at \S+:\d+:\r?$|=== ASSERTION FAILED ===`)
 	// exception matches the line in which Python, Java or Node.js name an exception, after a logger's prefix if there is one.
@@ -52,46 +77,91 @@ var (
 )
 
 // failureIn describes a panic, a failed assertion or a sanitizer's report whose header is the first line.
-func failureIn(lines []string) (message, place string) {
+func failureIn(lines []string) report {
 	header := lines[0]
 	if nodelog.Marker(header) == "" {
-		return "", ""
+		return report{}
 	}
 	if continued.MatchString(header) && len(lines) > 1 {
-		_, text, isRedis := strings.Cut(lines[1], "==> ")
-		if !isRedis {
-			text = lines[1]
-		}
-		return mask(text), sourceFileIn(header + " " + text)
+		_, assertion, _ := strings.Cut(lines[1], "==> ") // of Redis
+		text := cmp.Or(assertion, lines[1])
+		return report{message: text, place: sourceFileIn(header + " " + text), source: assertion}
 	}
-	return mask(header), cmp.Or(lastPythonFrameIn(lines[1:min(len(lines), 2)]), firstFrameIn(lines[1:]), sourceFileIn(header))
+	if place := lastPythonFrameIn(lines[1:min(len(lines), 2)]); place != "" {
+		source, _ := cutSource(lines[2:])
+		return report{message: header, place: place, source: source}
+	}
+
+	r := report{message: header, place: cmp.Or(firstFrameIn(lines[1:]), sourceFileIn(header))}
+	if sourceFileIn(header) != "" { // an assertion in C quotes its own code
+		r.source = header
+	}
+	return r
+}
+
+// exceptionChainIn describes the last exception, after the one that it wraps in Python.
+func exceptionChainIn(lines []string) string {
+	from, to := nodelog.RootException(lines)
+	root := tracebackIn(lines[from:to])
+	last := cmp.Or(tracebackIn(lines[to:]), exceptionIn(lines[to:]))
+	return joined(root.String(), last.String())
 }
 
 // exceptionIn describes the last exception, which is the cause of the others in Java and the uncaught one in Python.
-func exceptionIn(lines []string) (message, place string) {
+func exceptionIn(lines []string) report {
 	for i, line := range slices.Backward(lines) {
 		found := exception.FindStringSubmatch(line)
 		if found == nil {
 			continue
 		}
-		if place = cmp.Or(firstFrameIn(lines[i+1:]), lastPythonFrameIn(lines[:i])); place != "" {
-			return mask(found[1]), place
+		if place := cmp.Or(firstFrameIn(lines[i+1:]), lastPythonFrameIn(lines[:i])); place != "" {
+			return report{message: found[1], place: place}
 		}
 	}
-	return "", ""
+	return report{}
 }
 
-// lastWordsIn returns the last line that may say why a process exited.
-func lastWordsIn(lines []string) string {
-	for _, line := range slices.Backward(lines) {
-		if found := jsonMessage.FindStringSubmatch(line); found != nil {
-			line = found[1]
-		}
-		if words := mask(cmp.Or(warnings.Template(line), line)); words != "" && !farewell.MatchString(words) {
-			return words
+// fatalMessageIn returns the message that a process has logged as fatal, or "".
+func fatalMessageIn(lines []string) string {
+	from, to := nodelog.FatalLines(lines)
+	for _, line := range lines[from:to] {
+		if message := messageOf(line); message != "" {
+			return withoutNames(message, "")
 		}
 	}
 	return ""
+}
+
+// lastWordsIn returns what may say why a process exited without a fatal message. That is its last error, and a later line without a level,
+// which may be the cause or only a part of the cleanup. Without an error, it is the last line that is not merely informational.
+func lastWordsIn(lines []string) string {
+	var last, plain string
+	for _, line := range slices.Backward(lines) {
+		message := withoutNames(messageOf(line), "")
+		level := nodelog.LevelOf(line)
+		switch {
+		case message == "" || level == nodelog.Info:
+			continue
+		case level >= nodelog.Error:
+			return joined(message, plain)
+		case level == nodelog.NoLevel:
+			plain = cmp.Or(plain, message)
+		}
+		last = cmp.Or(last, message)
+	}
+	return last
+}
+
+// messageOf returns the masked message of a line, or "" if it only announces the exit.
+func messageOf(line string) string {
+	if found := jsonMessage.FindStringSubmatch(line); found != nil {
+		line = found[1]
+	}
+	message := mask(cmp.Or(warnings.Template(line), line))
+	if farewell.MatchString(message) {
+		return ""
+	}
+	return message
 }
 
 var (
@@ -136,17 +206,6 @@ func firstFrameIn(lines []string) string {
 				function := majorVersion.ReplaceAllString(found[1], ".")
 				return closure.ReplaceAllString(path.Base(function), "")
 			}
-		}
-	}
-	return ""
-}
-
-var pythonFrame = regexp.MustCompile(`File "([^"]+)", line \d+, in (\S+)`)
-
-func lastPythonFrameIn(lines []string) string {
-	for _, line := range slices.Backward(lines) {
-		if found := pythonFrame.FindStringSubmatch(line); found != nil {
-			return path.Base(found[1]) + ":" + found[2]
 		}
 	}
 	return ""

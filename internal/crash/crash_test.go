@@ -1,6 +1,11 @@
 package crash
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/internal/nodelog"
+)
 
 func TestDescribe(t *testing.T) {
 	for name, c := range map[string]struct{ excerpt, ending, want string }{
@@ -57,6 +62,57 @@ func TestDescribe(t *testing.T) {
 	} {
 		if got := Describe(c.excerpt, c.ending); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+		if got := DescribeAsBefore(c.excerpt, c.ending); got != c.want {
+			t.Errorf("%s: it was %q before, want %q", name, got, c.want)
+		}
+	}
+}
+
+func traceback(function, source, exception string) string {
+	return "Traceback (most recent call last):\n" + strings.Repeat("  File \"app.py\", line 9, in call\n    call()\n", 8) +
+		"  File \"app.py\", line 4, in " + function + "\n    " + source + "\n" + exception + "\n"
+}
+
+func TestACrashIsDescribedByItsCause(t *testing.T) {
+	const exit, abort, segfault = "exit code 1", "exit code 134 (signal 6)", "exit code 139 (signal 11)"
+	const wraps = "\nThe above exception was the direct cause of the following exception:\n\n"
+	cleanup := strings.Repeat("INFO closing\n", 40)
+	outer := traceback("main", `raise OSError("failed") from e`, "OSError: failed")
+
+	for _, c := range []struct{ log, ending, want, before string }{
+		{"FATAL the log is empty\n" + cleanup, exit, "the log is empty", "INFO closing"},
+		{"FATAL refused\nINFO ready\nFATAL no log\nFATAL stopped\nERROR cannot close", exit, "no log", "cannot close"},
+		{`{"level":"fatal","msg":"no log"}` + "\n" + `{"level":"info","msg":"bye"}`, exit, "no log", "bye"},
+		{"fatal: no log\nclosing", exit, "fatal: no log", "closing"},
+		{"ERROR no log\nWARN unclean stop\nINFO closing", exit, "no log", "INFO closing"},
+		{"ERROR no log\nclosing", exit, "no log; closing", "closing"},
+		{cleanup, exit, exit, "INFO closing"},
+		{"FATAL two leaders", abort, "two leaders", abort},
+		{"FATAL refused", segfault, segfault, segfault},
+		{
+			traceback("load", `raise Corrupt("bad header")`, "Corrupt: bad header") + wraps + outer + wraps + outer, exit,
+			"Corrupt: bad header, in app.py:load; OSError: failed, in app.py:main", "OSError: failed, in app.py:main",
+		},
+		{
+			traceback("f", `raise KeyError(f"no lease for {tenant}")`, "KeyError: 'no lease for acme'"), exit,
+			"KeyError: 'no lease for NAME', in app.py:f", "KeyError: 'no lease for acme', in app.py:f",
+		},
+		{traceback("f", "leases[tenant]", "KeyError: 'acme'"), exit, "KeyError: 'NAME', in app.py:f", "KeyError: 'acme', in app.py:f"},
+		{traceback("f", `state["term"]`, "KeyError: 'term'"), exit, "KeyError: 'term', in app.py:f", "KeyError: 'term', in app.py:f"},
+		{
+			traceback("f", `raise OSError("open: " + why)`, "OSError: open: bad header"), exit,
+			"OSError: open: bad header, in app.py:f", "OSError: open: bad header, in app.py:f",
+		},
+		{
+			traceback("f", `if "a" in m and v is not None: v()`, "TypeError: int is not callable"), exit,
+			"TypeError: int is not callable, in app.py:f", "TypeError: int is not callable, in app.py:f",
+		},
+		{`panic: no table "users" for tenant=acme`, exit, `panic: no table "NAME" for tenant=NAME`, `panic: no table "users" for tenant=acme`},
+	} {
+		excerpt := strings.Join(nodelog.Explain(c.log), "\n")
+		if got, before := Describe(excerpt, c.ending), DescribeAsBefore(excerpt, c.ending); got != c.want || before != c.before {
+			t.Errorf("got %q and before %q, want %q and %q", got, before, c.want, c.before)
 		}
 	}
 }

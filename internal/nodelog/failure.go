@@ -58,11 +58,8 @@ func Marker(line string) string {
 	return ""
 }
 
-// explainingLines is how many of its last lines explain the end of a process that has logged no failure.
-const explainingLines = 10
-
 // Explain returns the lines of a log that say why its process ended: the first failure, or else what follows a header near the end, or
-// else the last lines.
+// else the last lines with their cause.
 func Explain(log string) []string {
 	lines := strings.Split(strings.TrimSpace(log), "\n")
 	for i := range lines {
@@ -71,11 +68,11 @@ func Explain(log string) []string {
 		}
 	}
 
-	lines = lines[max(0, len(lines)-StackLines):]
-	if i := slices.IndexFunc(lines, func(line string) bool { return Marker(line) != "" }); i >= 0 {
-		return lines[i:]
+	last := lines[max(0, len(lines)-StackLines):]
+	if i := slices.IndexFunc(last, func(line string) bool { return Marker(line) != "" }); i >= 0 {
+		return last[i:]
 	}
-	return lines[max(0, len(lines)-explainingLines):]
+	return endingOf(lines)
 }
 
 // Redact applies redact to a text, and restores the markers that this has destroyed. A secret such as LEVEL=error must not turn

@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/capsize-dev/capsize/internal/nodelog"
 )
@@ -21,8 +20,6 @@ const (
 	// MaxRunes is the length at which [Mask] cuts a text.
 	MaxRunes = 100
 	maxLine  = 16 << 10
-	// levelWithin is the number of bytes at the start of a line in which its level is sought.
-	levelWithin = 120
 )
 
 // Append adds the templates of a log that are not in a list yet, in the order of their first occurrence.
@@ -66,11 +63,6 @@ func Mask(text string) string {
 	return string(masked[:min(len(masked), MaxRunes)])
 }
 
-var (
-	severe = []string{"WARN", "WARNING", "WRN", "ERR", "ERROR", "FATAL", "FTL", "PANIC", "DPANIC", "CRIT", "CRITICAL", "SEVERE"}
-	benign = []string{"INFO", "INF", "DEBUG", "DBG", "TRACE", "TRC", "NOTE", "NOTICE", "LOG", "DETAIL", "STATEMENT"}
-)
-
 // jsonMessage returns the message of a structured line that is a warning, or "".
 func jsonMessage(line string) string {
 	if strings.Contains(line, `"level":"info"`) { // most lines need not be decoded
@@ -78,7 +70,7 @@ func jsonMessage(line string) string {
 	}
 	var entry struct{ Level, Severity, Msg, Message string }
 	_ = json.Unmarshal([]byte(line), &entry) // a field of another type does not affect the others
-	if !slices.Contains(severe, strings.ToUpper(cmp.Or(entry.Level, entry.Severity))) {
+	if nodelog.LevelNamed(strings.ToUpper(cmp.Or(entry.Level, entry.Severity))) < nodelog.Warning {
 		return ""
 	}
 	return cmp.Or(entry.Msg, entry.Message)
@@ -90,33 +82,18 @@ var (
 	logfmt    = regexp.MustCompile(`\bmsg="([^"]*)"`)
 )
 
-// textMessage returns what follows the level of a line that is a warning, or "". The level is the first word that names one, and is in
-// capitals, in brackets, or after "level=".
+// textMessage returns what follows the level of a line that is a warning, or "".
 func textMessage(line string) string {
 	if prefix := ownFormat.FindString(line); prefix != "" {
 		return line[len(prefix):]
 	}
 
-	start := 0
-	for i := range min(len(line), levelWithin) {
-		if unicode.IsLetter(rune(line[i])) || line[i] == '_' {
-			continue
-		}
-		before, word := line[:start], line[start:i]
-		start = i + 1
-		if strings.HasSuffix(before, "[") || strings.HasSuffix(before, "level=") {
-			word = strings.ToUpper(word)
-		}
-
-		switch {
-		case slices.Contains(benign, word):
-			return ""
-		case slices.Contains(severe, word):
-			if match := logfmt.FindStringSubmatch(line); match != nil {
-				return match[1]
-			}
-			return strings.TrimLeft(line[i:], "]:- \t")
-		}
+	level, message := nodelog.CutLevel(line)
+	if level < nodelog.Warning {
+		return ""
 	}
-	return ""
+	if match := logfmt.FindStringSubmatch(line); match != nil {
+		return match[1]
+	}
+	return message
 }
