@@ -31,11 +31,13 @@ import (
 // The first line of the worker's stdin is a request in JSON. Each further byte interrupts the run. End of input means
 // that the parent has died, so the worker exits immediately. On stdout, the worker prints a line with phasePrefix for
 // each phase, if that was requested. It then prints either the run directory, or errorPrefix followed by a [remedy.Text] in JSON.
+// If the disk is full, diskFullPrefix comes before the directory, because the directory cannot record that error.
 const WorkerCommand = "job"
 
 const (
-	errorPrefix = "! "
-	phasePrefix = "\x00" // no path begins with it
+	errorPrefix    = "! "
+	phasePrefix    = "\x00" // no path begins with it
+	diskFullPrefix = "\x01"
 
 	// extraTime is how long a worker may take in addition to the plan's start timeout and time limit.
 	extraTime = 15 * time.Minute
@@ -138,13 +140,18 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 	result.Exit = cmd.ProcessState.ExitCode()
 	response := strings.TrimSpace(string(stdout.response))
 	message, failed := strings.CutPrefix(response, errorPrefix)
+	dir, isDiskFull := strings.CutPrefix(response, diskFullPrefix)
 	switch {
 	case sendErr != nil:
 		result.Err = fmt.Errorf("cannot send the plan to the worker process: %w", sendErr)
 	case failed:
 		result.Err = decodeError(message)
-	case response != "":
-		result.Dir = response
+	case isDiskFull:
+		result.Dir = dir
+		result.Exit = exitcode.Environment
+		result.Err = fmt.Errorf("cannot record the run in %s: %w", out, syscall.ENOSPC)
+	case dir != "":
+		result.Dir = dir
 		result.Results, result.Err = harness.ReadResults(store.Folder{Dir: result.Dir})
 	case timeout.Err() != nil:
 		result.Err = errors.New("the run timed out, so its worker process was killed")
@@ -185,6 +192,10 @@ func Serve(ctx context.Context, stdin io.Reader, stdout io.Writer, run RunFunc) 
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM)
 
 	res, err := serve(ctx, bufio.NewReader(stdin), stdout, run)
+	if _, unsaved := os.Stat(store.Folder{Dir: res.Dir}.Path(store.ResultsFile)); unsaved != nil && errors.Is(err, syscall.ENOSPC) {
+		fmt.Fprintln(stdout, diskFullPrefix+res.Dir)
+		return res, err
+	}
 	if err != nil && (res.Dir == "" || errors.Is(err, harness.ErrRefused)) {
 		fmt.Fprint(stdout, errorPrefix)
 		_ = json.NewEncoder(stdout).Encode(remedy.Describe(err)) // it fails only if the parent is gone

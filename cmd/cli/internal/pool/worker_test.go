@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -27,6 +28,9 @@ func TestMain(m *testing.M) {
 func fakeRun(ctx context.Context, job Job, _ string) (harness.Results, error) {
 	if job.Plan.Target == "crash" {
 		panic("planted crash")
+	}
+	if job.Plan.Target == "full" {
+		return harness.Results{Dir: "unsaved"}, syscall.ENOSPC
 	}
 	if job.Plan.Target == "rate" {
 		return harness.Results{}, fmt.Errorf("%g", job.Plan.Under(plans.Plan{Rate: 100}).Rate)
@@ -87,5 +91,12 @@ func TestPhasesAreSeparatedFromTheResponse(t *testing.T) {
 	}
 	if phases != "start,final reads," || string(w.response) != response {
 		t.Errorf("phases %q, response %q", phases, w.response)
+	}
+}
+
+func TestWorkerReportsAFullDisk(t *testing.T) {
+	result := RunInWorker(t.Context(), t.TempDir(), Job{Plan: plans.Plan{Target: "full"}})
+	if !errors.Is(result.Err, syscall.ENOSPC) || result.Dir != "unsaved" {
+		t.Errorf("the worker reported %v for the directory %q", result.Err, result.Dir)
 	}
 }
