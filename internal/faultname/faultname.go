@@ -48,6 +48,21 @@ func (n Name) String() string {
 // Kind returns "kill" for "kill:leader".
 func Kind(fault string) string { return Parse(fault).Kind }
 
+// KindsIn returns the kinds that a plan such as "kill:one + pause,slow" names.
+func KindsIn(plan string) (kinds []string) {
+	for fault := range strings.FieldsFuncSeq(plan, func(c rune) bool { return strings.ContainsRune(",+ ", c) }) {
+		if fault != Swarm && fault != "none" {
+			kinds = append(kinds, Kind(fault))
+		}
+	}
+	return kinds
+}
+
+// IsPlain reports whether the name is one kind, with at most one selector.
+func (n Name) IsPlain() bool {
+	return n.Kind != "" && n.Argument == "" && n.Sites == nil && !strings.ContainsAny(n.Kind+n.Selector, ",+")
+}
+
 // actionPattern matches an argument that says what is done, as in admin:one:compact, and not how much or where.
 var actionPattern = regexp.MustCompile(`^[a-z][a-z_-]*$`)
 
