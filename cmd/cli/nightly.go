@@ -74,9 +74,10 @@ Exit codes:
   4  a test could not run, or one of its runs failed
   5  a run missed a performance requirement
 
-A failure counts as new only in the first nightly run that finds it. By default,
-what is already known does not affect the exit code. With --fail-on=known, known
-failures and known causes of inconclusive runs do, unless the plan accepts them.`
+A failure is new until a finished nightly run has reported it, and again if it
+returns after a fix. By default, what is already known does not affect the exit
+code. With --fail-on=known, known failures and known causes of inconclusive runs
+do, unless the plan accepts them.`
 
 func (a *app) nightlyCommand() *cobra.Command {
 	var o nightly.Options

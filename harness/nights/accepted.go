@@ -1,32 +1,65 @@
 package nights
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/faultset"
 )
 
 // Accepted has the failures that a plan accepts, each with a note or a link. A key is an [Identity], which may follow the name of a target
-// and a colon: "lost write" or "redis: lost write".
+// and a colon, and may be limited to some faults: "lost write", "redis: lost write" or "lost write under unplug or kill:all".
 type Accepted map[string]string
 
-// KeyOf returns the key that accepts an outcome of a target. The key may name the target with or without its version and its options.
+// KeyOf returns the key that accepts an outcome of a target under any faults. The key may name the target with or without its version and
+// its options.
 func (a Accepted) KeyOf(target string, id Identity) (key string, isAccepted bool) {
-	for _, key := range id.keysIn(target) {
-		if _, isAccepted := a[key]; isAccepted {
-			return key, true
-		}
-	}
-	return "", false
+	return a.KeyFor(Run{Target: target}, Observation{Identity: id})
 }
 
-// keysIn returns the keys that would accept the outcome in a target, the most specific first.
-func (id Identity) keysIn(target string) []string {
-	versioned, _ := harness.SplitOptions(target)
+// KeyFor returns the key that accepts an outcome of a run, under the faults that took effect in that run.
+func (a Accepted) KeyFor(r Run, o Observation) (key string, isAccepted bool) {
+	e, isAccepted := a.entryFor(&r, o)
+	return e.key, isAccepted
+}
+
+// entry is a line of [Accepted].
+type entry struct {
+	key, note string
+	faults    faultset.Condition
+}
+
+// entryFor returns the most specific entry that accepts an outcome of a run.
+func (a Accepted) entryFor(r *Run, o Observation) (e entry, isAccepted bool) {
+	var all []entry
+	for key, note := range a {
+		if faults, isAccepted := accepts(key, r, o); isAccepted {
+			all = append(all, entry{key, note, faults})
+		}
+	}
+	if len(all) == 0 {
+		return entry{}, false
+	}
+	return slices.MinFunc(all, func(a, b entry) int {
+		return cmp.Or(trueFirst(len(a.faults) > 0, len(b.faults) > 0), len(b.key)-len(a.key), cmp.Compare(a.key, b.key))
+	}), true
+}
+
+// accepts reports whether a key accepts an outcome of a run, and returns the faults to which the key is limited.
+func accepts(key string, r *Run, o Observation) (faults faultset.Condition, isAccepted bool) {
+	versioned, _ := harness.SplitOptions(r.Target)
 	plain, _, _ := strings.Cut(versioned, "@")
-	return []string{id.In(target), id.In(versioned), id.In(plain), string(id)}
+	for _, target := range []string{r.Target, versioned, plain} {
+		key = strings.TrimPrefix(key, target+": ")
+	}
+	if Identity(key).describes(o) {
+		return nil, true
+	}
+	failure, faults, err := faultset.Split(key)
+	return faults, err == nil && Identity(failure).describes(o) && faults.Holds(r.faultSet())
 }
 
 // In returns the key of [Accepted] that applies to only one target.
@@ -52,8 +85,10 @@ func absences(accepted map[string]Accepted, history []Run, tonight string) (abse
 			if r.Night == tonight && !r.NoVerdict() {
 				a.Runs += r.count()
 			}
-			if slices.ContainsFunc(r.Observations(), func(o Observation) bool { return accepts(key, r.Target, o) }) {
-				a.LastSeen = r.Night
+			for _, o := range r.Observations() {
+				if _, isAccepted := accepts(key, r, o); isAccepted {
+					a.LastSeen = r.Night
+				}
 			}
 			byKey[key] = a
 		}
@@ -65,8 +100,4 @@ func absences(accepted map[string]Accepted, history []Run, tonight string) (abse
 		}
 	}
 	return absent
-}
-
-func accepts(key, target string, o Observation) bool {
-	return slices.Contains(o.Identity.keysIn(target), key)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/faultset"
 )
 
 // cause selects the runs of a [Group] among those with one outcome: by a known bug, a warning or a fault. The zero value stands for the
@@ -16,7 +17,7 @@ type cause struct {
 }
 
 // significance is the probability below which a warning or a fault is not taken to accompany an outcome by chance.
-const significance = 0.002
+const significance = faultset.Significance
 
 // division is the runs with one outcome that have one cause.
 type division struct {

@@ -93,8 +93,10 @@ func (n *Night) standingOf(r *Run, outcomes map[outcomeKey]Failure) standing {
 		return known
 	}
 	worst := accepted
-	for _, o := range r.Observations() {
+	for _, o := range r.outcomes() {
+		entry, _ := n.Accepted[r.Target].entryFor(r, o)
 		switch f := outcomes[outcomeKey{r.Target, o.Identity}]; {
+		case len(entry.faults) > 0 && f.MoreFrequent == 0: // whatever it is under other faults
 		case f.New, f.MoreFrequent > 0 && r.NoVerdict():
 			return unexpected
 		case f.Accepted == "" || f.MoreFrequent > 0:
@@ -112,14 +114,14 @@ func (n *Night) weigh(r *Run, outcomes map[outcomeKey]Failure) runcount.Run {
 		tolerated = known
 		counted.Cause = runcount.Cause(r.weighedCause())
 	}
-	hasCause := r.Verdict == harness.Unknown && len(r.Observations()) > 0
+	hasCause := r.Verdict == harness.Unknown && len(r.outcomes()) > 0
 	counted.Expected = r.NoVerdict() && r.Supplements != "" || hasCause && n.standingOf(r, outcomes) <= tolerated
 	return counted
 }
 
 // weighedCause returns the worst cause of an unknown verdict among the run's outcomes, or "".
 func (r *Run) weighedCause() string {
-	if all := r.Observations(); len(all) > 0 {
+	if all := r.outcomes(); len(all) > 0 {
 		return all[0].Cause
 	}
 	return ""

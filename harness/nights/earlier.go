@@ -9,54 +9,50 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// firstSeen returns the first night of each outcome in a history, which must be sorted by night.
-//
-// Earlier releases recorded less than an identity: a crash without its place, or only the worst anomaly, or no cause. Such a record
-// stands for the identities that match it in the first night in which any do. So an upgrade does not make old failures new, and an old
-// record does not hide new ones for good.
-//
-// An anomaly that matches a known bug which an earlier night has had is only another symptom of that bug. It becomes new when it occurs
-// without the bug.
-func firstSeen(history []Run) map[outcomeKey]string {
-	first := map[outcomeKey]string{}
-	symptoms := map[outcomeKey]string{} // the first night of their bug
-	bugs := map[targetBug]string{}
-	records := earlierRecords{}
-	for i := range history {
-		r := &history[i]
-		if !r.isTracked() || r.Supplements != "" && r.NoVerdict() {
-			continue
-		}
-		if r.Observed == nil {
-			records.add(r)
-		}
+// runFormat is the [Run].Format of this release.
+const runFormat = "capsize.nightly-run/2"
 
-		for _, o := range r.Observations() {
-			night := r.Night
-			if r.Observed != nil {
-				night = records.resolve(r, o)
-			}
-			key := outcomeKey{r.Target, o.Identity}
-			if o.KnownBug.Title != "" {
-				bug := targetBug{r.Target, o.KnownBug.Title}
-				bugs[bug] = cmp.Or(bugs[bug], night)
-				if bugs[bug] < r.Night && !o.isCrash() {
-					symptoms[key] = bugs[bug]
-					continue
-				}
-			}
-			first[key] = min(cmp.Or(first[key], night), night)
-		}
+// release says what the release that wrote a line has recorded.
+type release int
+
+const (
+	withoutIdentities release = iota
+	withoutSymptoms           // and with other identities for some crashes
+	thisRelease
+)
+
+func (r *Run) release() release {
+	switch {
+	case r.Observed == nil:
+		return withoutIdentities
+	case r.Format == "":
+		return withoutSymptoms
 	}
-	maps.Copy(symptoms, first)
-	return symptoms
+	return thisRelease
 }
 
-// targetBug is a known bug of one target.
-type targetBug struct{ target, title string }
+// shows reports whether a run has an outcome in any form: by itself, as a symptom, or under the name that an earlier release gave it.
+func (r *Run) shows(id Identity) bool {
+	isNamed := func(o Observation) bool { return o.Identity == id || o.wasCalled(id) || o.Anomaly == string(id) }
+	return slices.ContainsFunc(r.Observations(), isNamed) || r.Failed() && slices.Contains(r.Anomalies.List(), string(id))
+}
+
+// wasCalled reports whether an earlier release could have recorded a crash under another identity, which may have a name in it.
+func (o Observation) wasCalled(id Identity) bool {
+	return o.Formerly != "" && (id == o.Formerly || o.Identity.describes(Observation{Identity: id}))
+}
 
 // earlierRecords has what earlier releases have recorded, by target and name.
-type earlierRecords map[outcomeKey]*earlierRecord
+//
+// They recorded less than an identity: a crash by another line or without its place, or only the worst anomaly, or no cause. Such a record
+// stands for the identities that match it in the first night in which any do. So an upgrade does not make old failures new, and an old
+// record does not hide new ones for good.
+type earlierRecords map[recordKey]*earlierRecord
+
+type recordKey struct {
+	outcomeKey
+	release release
+}
 
 type earlierRecord struct {
 	night    string // the first that has it
@@ -64,42 +60,70 @@ type earlierRecord struct {
 }
 
 func (all earlierRecords) add(r *Run) {
-	names := []string{string(identityOf(inconclusive, r.Cause))}
-	if r.Verdict != harness.Unknown {
+	var names []string
+	switch {
+	case r.release() == thisRelease:
+	case r.release() == withoutSymptoms:
+		for _, o := range r.Observations() {
+			names = append(names, string(o.Identity))
+		}
+	case r.Verdict == harness.Unknown:
+		names = []string{string(identityOf(inconclusive, r.Cause))}
+	default:
 		names = r.earlierNames()
 	}
 	for _, name := range names {
-		if key := (outcomeKey{r.Target, Identity(name)}); all[key] == nil {
+		if key := (recordKey{outcomeKey{r.Target, Identity(name)}, r.release()}); all[key] == nil {
 			all[key] = &earlierRecord{night: r.Night}
 		}
 	}
 }
 
+// forget drops the records of an outcome that has been fixed.
+func (all earlierRecords) forget(fixed outcomeKey) {
+	maps.DeleteFunc(all, func(key recordKey, _ *earlierRecord) bool { return key.outcomeKey == fixed })
+}
+
 // resolve returns the night of the record that stands for an outcome of a run, or else the run's own night.
 func (all earlierRecords) resolve(r *Run, o Observation) (night string) {
-	if len(all) == 0 {
+	if len(all) == 0 || r.release() == withoutIdentities {
 		return r.Night
 	}
-	for _, names := range r.earlierForms(o) {
-		matching := map[string]*earlierRecord{}
-		for _, name := range names {
-			if record := all[outcomeKey{r.Target, Identity(name)}]; record != nil && (record.resolved == "" || record.resolved == r.Night) {
-				matching[name] = record
-			}
+	night = r.Night
+	for key := range all {
+		if key.target == r.Target && o.wasCalled(key.identity) {
+			night = min(night, cmp.Or(all.claim(r, withoutSymptoms, []string{string(key.identity)}), night))
 		}
-		if len(names) == 0 || len(matching) < len(names) {
-			continue
-		}
-		for record := range maps.Values(matching) {
-			record.resolved = r.Night
-			night = max(night, record.night)
-		}
+	}
+	if night < r.Night {
 		return night
+	}
+	for _, names := range r.earlierForms(o) {
+		if night := all.claim(r, withoutIdentities, names); night != "" {
+			return night
+		}
 	}
 	return r.Night
 }
 
-// earlierForms returns the ways in which earlier releases would have recorded an outcome of the run. Each has all of its names.
+// claim returns the night from which a release had recorded all of some names, or "" if it had not, or if an earlier night has claimed one.
+func (all earlierRecords) claim(r *Run, by release, names []string) (night string) {
+	var matching []*earlierRecord
+	for _, name := range names {
+		record := all[recordKey{outcomeKey{r.Target, Identity(name)}, by}]
+		if record == nil || record.resolved != "" && record.resolved != r.Night {
+			return ""
+		}
+		matching = append(matching, record)
+	}
+	for _, record := range matching {
+		record.resolved = r.Night
+		night = max(night, record.night)
+	}
+	return night
+}
+
+// earlierForms returns the ways in which releases without identities would have recorded an outcome of the run. Each has all of its names.
 func (r *Run) earlierForms(o Observation) [][]string {
 	switch {
 	case o.Cause != "":

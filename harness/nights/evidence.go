@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/faultset"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/internal/warnings"
 )
@@ -45,6 +46,27 @@ func InjectedOf(res harness.Results) Names {
 	return NamesOf(kinds...)
 }
 
+// selectedOf returns [Run].Selected. The names of nodes are left out, because no bug depends on them.
+func selectedOf(res harness.Results) Names {
+	selectors := slices.Concat(faultname.Selectors(), faultname.Shapes())
+	var faults []string
+	for _, f := range effective(res) {
+		if name := faultname.Parse(f.Fault); slices.Contains(selectors, name.Selector) {
+			faults = append(faults, faultname.Name{Kind: name.Kind, Selector: name.Selector}.String())
+		}
+	}
+	slices.Sort(faults)
+	return NamesOf(faults...)
+}
+
+// faultSet returns the faults that took effect in the run.
+func (r *Run) faultSet() faultset.Set {
+	if r.Injected == "" && r.release() == withoutIdentities { // it recorded them only for a swarm
+		return faultset.Of(faultname.KindsIn(r.Faults)...)
+	}
+	return faultset.Of(slices.Concat(r.Injected.List(), r.Selected.List())...)
+}
+
 func effective(res harness.Results) []harness.FaultResult {
 	return slices.DeleteFunc(slices.Clone(res.Faults), func(f harness.FaultResult) bool {
 		return !f.TookEffect || f.State == string(history.Skipped)
@@ -56,6 +78,7 @@ func (r *Run) SetWork(res harness.Results) {
 	r.Operations = res.Ops.OK
 	r.Strikes = len(effective(res))
 	r.Injected = InjectedOf(res)
+	r.Selected = selectedOf(res)
 	if r.NoVerdict() {
 		return
 	}

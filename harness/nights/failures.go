@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/stats"
 )
 
@@ -15,11 +14,19 @@ type Failure struct {
 	Fingerprint          // of the example
 	Identity    Identity `json:"identity,omitempty"`
 	Cause       string   `json:"cause,omitempty"` // of unknown verdicts: see [Run]
-	// New is true if no earlier night had it, or only under other faults, and no plan accepts it. Accepted is the note of the plan that does.
+	// New is true if it is neither known to occur nor accepted under the faults of one of its runs. Accepted is the note of a plan.
 	New      bool   `json:"new,omitempty"`
 	Accepted string `json:"accepted,omitempty"`
 	// Regression is true if it is new, the server has changed, and the earlier runs would probably have found it.
 	Regression bool `json:"regression,omitempty"`
+	// LastSeen is set if it is new because it had been fixed. It is the last night that had it before that.
+	LastSeen string `json:"last_seen,omitempty"`
+	// FoundIn is the unfinished night in which it was new. If no new seed of this night had it, Runs and Of count all nights.
+	FoundIn string `json:"found_in,omitempty"`
+	// Symptoms has the anomalies that rest on it: see [Observation].SymptomOf.
+	Symptoms Names `json:"symptoms,omitempty"`
+	// Needs has the faults that it needed, as a key of [Accepted] names them. It is "" if it needed none, or if such a key accepts it.
+	Needs string `json:"needs,omitempty"`
 	// With is a worse outcome that each of its runs has had too, or "".
 	With Identity `json:"with,omitempty"`
 	// Under has the plans of the nemesis of its runs.
@@ -61,23 +68,31 @@ func (f Failure) IsNews() bool {
 
 // comparison compares the outcomes of a night with those of the nights before it.
 type comparison struct {
-	state     State
-	before    []Run
-	history   []Run // before, and then tonight
-	firstSeen map[outcomeKey]string
-	rates     rates
-	runsWith  map[outcomeKey][]*Run // of any night
+	state    State
+	before   []Run
+	history  []Run             // before, and then tonight
+	tonight  map[string][]*Run // by target
+	tested   map[string]bool   // the cells with a verdict before tonight
+	known    knowledge
+	rates    rates
+	runsWith map[outcomeKey][]*Run // of any night
 }
 
 // compare finds the failures and the causes of unknown verdicts in a night, and which of them are news.
 func (n *Night) compare(history []Run, before int) {
 	c := comparison{
 		state: n.State, before: history[:before], history: history,
-		firstSeen: firstSeen(history), rates: ratesOf(history, n.Name), runsWith: map[outcomeKey][]*Run{},
+		tonight: runsByTarget(history[before:]), tested: map[string]bool{},
+		rates: ratesOf(history, n.Name), runsWith: map[outcomeKey][]*Run{},
 	}
+	c.known, n.Fixed = knowledgeOf(history, n.Name)
 	for i := range history {
-		if r := &history[i]; r.isTracked() {
-			for _, o := range r.Observations() {
+		r := &history[i]
+		if i < before && !r.NoVerdict() {
+			c.tested[r.Cell] = true
+		}
+		if r.isTracked() {
+			for _, o := range r.outcomes() {
 				key := outcomeKey{r.Target, o.Identity}
 				c.runsWith[key] = append(c.runsWith[key], r)
 			}
@@ -85,10 +100,12 @@ func (n *Night) compare(history []Run, before int) {
 	}
 
 	for key, runs := range c.runsWith {
-		if runs[len(runs)-1].Night != n.Name {
+		fresh, _ := partition(runs, c.isFresh)
+		if len(fresh) == 0 {
 			continue
 		}
-		switch f := c.failureOf(key); {
+		switch f := c.failureOf(key, fresh); {
+		case fresh[len(fresh)-1].Night != n.Name && !f.IsNews():
 		case f.Cause != "":
 			n.Inconclusive = append(n.Inconclusive, f)
 		case f.New:
@@ -110,43 +127,45 @@ func worstFirst(a, b Failure) int {
 	)
 }
 
-// failureOf describes an outcome that the night has had.
-func (c *comparison) failureOf(key outcomeKey) Failure {
-	tonight, earlier := partition(c.runsWith[key], func(r *Run) bool { return r.Night == c.state.Name })
-	spread := underOtherFaults(tonight, earlier, key.identity)
-	example := exampleOf(tonight, key.identity)
-	if len(spread) > 0 {
-		example = exampleOf(spread, key.identity)
+// isFresh reports whether a run is tonight's, or that of an unfinished night which this one reports.
+func (c *comparison) isFresh(r *Run) bool { return r.isUnreportedAt(c.state.Name) }
+
+// failureOf compares an outcome of some fresh runs with what is known.
+func (c *comparison) failureOf(key outcomeKey, fresh []*Run) Failure {
+	var reported []*Run
+	var since string
+	if e := c.known.episodes[scope{key, ""}]; e != nil {
+		_, reported = partition(e.runs, c.isFresh)
+		since = e.since
 	}
+	news := c.unexplained(key, fresh, reported)
+	example := exampleOf(fresh, key.identity)
+	origin := slices.Concat(reported, fresh)
+	if len(news) > 0 {
+		example = exampleOf(news, key.identity)
+		origin = news
+	}
+
 	o, _ := example.observation(key.identity)
-	f := Failure{
-		Fingerprint: Fingerprint{Target: key.target, Guarantee: o.Guarantee, Anomaly: o.Anomaly, Faults: example.Faults},
-		Identity:    o.Identity, Cause: o.Cause, With: companionOf(tonight, key.identity), Since: c.firstSeen[key],
-		What: cmp.Or(o.What, example.What), Seed: example.Seed, Version: example.Version, Folder: example.Folder, Command: example.Command,
+	f := c.describe(o, example, fresh)
+	f.Since = since
+	f.New = len(news) > 0
+	if f.New {
+		f.LastSeen = c.known.lastSeenBeforeFix(key, example.Faults)
+		if news[0].Night != c.state.Name {
+			f.FoundIn = news[0].Night
+		}
 	}
-	for _, r := range slices.Backward(earlier) {
-		if r.Failed() { // the directories of the other runs last only for their night
+	for _, r := range slices.Backward(origin) {
+		if r.Failed() {
 			f.Folder = cmp.Or(f.Folder, r.Folder)
 		}
 	}
-	for _, r := range tonight {
-		f.Under = NamesOf(append(f.Under.List(), r.Faults)...)
-		if r.Repeat {
-			f.Recurred++
-		}
-	}
 
-	accepted := c.state.Accepted[key.target]
-	if acceptedAs, isAccepted := accepted.KeyOf(key.target, key.identity); isAccepted {
-		f.Accepted = accepted[acceptedAs]
-	}
-	f.New = (f.Since == c.state.Name || len(spread) > 0) && f.Accepted == ""
+	c.addAcceptance(&f, fresh, reported)
 	c.addRates(&f, o)
-	switch {
-	case len(spread) > 0:
-		c.addOrigin(&f, example, spread)
-	case f.Cause == "":
-		c.addOrigin(&f, example, c.runsWith[key])
+	if f.Cause == "" {
+		c.addOrigin(&f, example, origin)
 	}
 	if f.Since == c.history[0].Night {
 		f.Since = ""
@@ -154,23 +173,28 @@ func (c *comparison) failureOf(key outcomeKey) Failure {
 	return f
 }
 
-// underOtherFaults returns the runs that have a known anomaly under faults that had never caused it. Unlike the message of a crash, the name
-// of an anomaly does not identify a bug: lost writes after a power loss say nothing about a partition. A swarm has all faults.
-func underOtherFaults(tonight, earlier []*Run, id Identity) []*Run {
-	known := map[string]bool{}
-	for _, r := range earlier {
-		known[r.Faults] = true
+// describe returns what the fresh runs with an outcome say about it.
+func (c *comparison) describe(o Observation, example *Run, fresh []*Run) Failure {
+	f := Failure{
+		Fingerprint: Fingerprint{Target: example.Target, Guarantee: o.Guarantee, Anomaly: o.Anomaly, Faults: example.Faults},
+		Identity:    o.Identity, Cause: o.Cause, With: companionOf(fresh, o.Identity), Symptoms: symptomsOf(fresh, o.Identity),
+		What: cmp.Or(o.What, example.What), Seed: example.Seed, Version: example.Version, Command: example.Command,
 	}
-	if o, _ := tonight[0].observation(id); o.Cause != "" || o.isCrash() || len(known) == 0 || known[faultname.Swarm] {
-		return nil
+	if example.Failed() || example.Night == c.state.Name { // the directories of the other runs last only for their night
+		f.Folder = example.Folder
 	}
-	spread, _ := partition(tonight, func(r *Run) bool { return !known[r.Faults] && r.Faults != faultname.Swarm })
-	return spread
+	for _, r := range fresh {
+		f.Under = NamesOf(append(f.Under.List(), r.Faults)...)
+		if r.Repeat && r.Night == c.state.Name {
+			f.Recurred++
+		}
+	}
+	return f
 }
 
 // exampleOf prefers a run that can be opened, and then one in which the outcome is the worst.
 func exampleOf(runs []*Run, id Identity) *Run {
-	isWorst := func(r *Run) bool { return r.Observations()[0].Identity == id }
+	isWorst := func(r *Run) bool { return r.outcomes()[0].Identity == id }
 	return slices.MinFunc(runs, func(a, b *Run) int {
 		return cmp.Or(trueFirst(a.Folder != "", b.Folder != ""), trueFirst(isWorst(a), isWorst(b)))
 	})
@@ -178,8 +202,8 @@ func exampleOf(runs []*Run, id Identity) *Run {
 
 // companionOf returns the worst outcome of some runs, if they all have the same one and that is not id.
 func companionOf(runs []*Run, id Identity) Identity {
-	worst := runs[0].Observations()[0].Identity
-	if worst == id || slices.ContainsFunc(runs, func(r *Run) bool { return r.Observations()[0].Identity != worst }) {
+	worst := runs[0].outcomes()[0].Identity
+	if worst == id || slices.ContainsFunc(runs, func(r *Run) bool { return r.outcomes()[0].Identity != worst }) {
 		return ""
 	}
 	return worst
@@ -194,16 +218,21 @@ func cellsOf(runs []*Run) map[string]bool {
 }
 
 func (c *comparison) addRates(f *Failure, o Observation) {
-	runs := c.runsWith[outcomeKey{f.Target, f.Identity}]
+	key := outcomeKey{f.Target, f.Identity}
+	runs := c.runsWith[key]
 	tonight, before := c.rates.pooled(o, cellsOf(runs))
 	f.Runs, f.Of = tonight.Hits, tonight.Runs
 	f.Before, f.BeforeOf = before.Hits, before.Runs
+	if f.FoundIn != "" && f.Runs == 0 {
+		f.Runs = before.Hits
+		f.Of += before.Runs
+	}
 
 	// An outcome that a plan accepts from its first night on has no usual rate yet.
-	isKnown := !f.New && f.Since != c.state.Name
+	isKnown := !f.New && (f.Since != c.state.Name || f.Before > 0)
 	if isKnown || f.New && o.isWeak() {
 		counted, _ := partition(runs, func(r *Run) bool { return r.Supplements == "" || r.Failed() })
-		f.Rise, f.MoreFrequent = c.rates.riseOf(o, cellsOf(counted))
+		f.Rise, f.MoreFrequent = c.rates.riseOf(o, cellsOf(counted), c.known.lastSeenBeforeFix(key, f.Faults))
 	}
 }
 
@@ -223,7 +252,7 @@ func (c *comparison) dependsOnServer(id Identity, cells map[string]bool, example
 	var same, other stats.Rate
 	for i := range c.history {
 		r := &c.history[i]
-		if !cells[r.Cell] || r.NoVerdict() || r.Repeat || (r.Observed == nil) != (example.Observed == nil) {
+		if !cells[r.Cell] || r.NoVerdict() || r.Repeat || r.release() != example.release() {
 			continue
 		}
 		rate := stats.Rate{Runs: r.count()}

@@ -142,11 +142,20 @@ const (
 
 // IsWorthKeeping reports whether the directory of a failed run adds to those that are kept of the runs in a history.
 func (r Run) IsWorthKeeping(history []Run) bool {
-	runs := runsByTarget(history)[r.Target]
-	passed, _ := partition(runs, func(other *Run) bool { return other.Night == r.Night && other.hasPassed() })
-	return slices.ContainsFunc(r.Observations(), func(o Observation) bool {
-		failed, _ := partition(runs, hasOutcome(o.Identity))
-		return r.addsExample(o, failed, passed)
+	passed, relevant := partition(runsByTarget(history)[r.Target], func(other *Run) bool { return other.Night == r.Night && other.hasPassed() })
+	lines := make([]Run, 0, len(relevant)+1)
+	for _, other := range append(relevant, &r) {
+		lines = append(lines, *other)
+	}
+	maskNames(lines)
+	own := &lines[len(lines)-1]
+	known, _ := knowledgeOf(lines, r.Night)
+
+	// The runs from before a fix, and those of an anomaly under other faults, may show another bug.
+	return slices.ContainsFunc(own.outcomes(), func(o Observation) bool {
+		key := outcomeKey{r.Target, o.Identity}
+		e := cmp.Or(known.episodes[scope{key, r.Faults}], known.episodes[scope{key, ""}])
+		return e == nil || own.addsExample(o, e.runs[:len(e.runs)-1], passed)
 	})
 }
 

@@ -16,8 +16,8 @@ type news struct {
 }
 
 // conclude sets the exit code, the headline and the details. The headline is the reason for the exit code.
-func (n *Night) conclude(summary runcount.Summary, isFirst bool) {
-	all := slices.Concat(n.newsOfFailures(), n.newsOfTests())
+func (n *Night) conclude(summary runcount.Summary, tonight []Run, isFirst bool) {
+	all := slices.Concat(n.newsOfFailures(), newsOfDisk(tonight), n.newsOfTests())
 	all = slices.Concat(all, n.newsOfRuns(summary, all), n.newsOfBudget())
 	slices.SortStableFunc(all, func(a, b news) int { return exitcode.Rank(a.exit) - exitcode.Rank(b.exit) })
 	if len(all) == 0 || all[0].exit == exitcode.Valid {
@@ -86,6 +86,8 @@ func describe(failures []Failure, noun string) string {
 // Change says in a word or two how the outcome differs from earlier nights, as in "First seen".
 func (f Failure) Change() string {
 	switch {
+	case f.LastSeen != "":
+		return "Returned"
 	case f.Regression:
 		return "Regression"
 	case f.MoreFrequent > 0:
@@ -96,6 +98,14 @@ func (f Failure) Change() string {
 		return "First seen"
 	}
 	return "Known"
+}
+
+// newsOfDisk comes before the other errors, because it explains them.
+func newsOfDisk(tonight []Run) []news {
+	if !slices.ContainsFunc(tonight, func(r Run) bool { return r.ErrorKind == harness.ErrorDiskFull }) {
+		return nil
+	}
+	return []news{{exitcode.Environment, "The results disk is full."}}
 }
 
 // newsOfTests has the tests and the shards that cannot show that nothing is wrong, or that were too slow.

@@ -42,6 +42,14 @@ type Run struct {
 	// Threads is that of [harness.Results].
 	Threads harness.ThreadLimit `json:"threads,omitzero"`
 
+	// Format is set by [Run.SetObservations]. It is "" in the lines of earlier releases.
+	Format string `json:"format,omitempty"`
+	// Unreported is set until a night finishes. ReportedBy then names that night, unless it is the run's own.
+	Unreported bool   `json:"unreported,omitempty"`
+	ReportedBy string `json:"reported_by,omitempty"`
+	// ErrorKind classifies the error with which the run ended.
+	ErrorKind harness.ErrorKind `json:"error_kind,omitempty"`
+
 	// Observed is nil in the lines of earlier releases: see [Run.Observations]. It is a pointer so that runs can be compared.
 	Observed *[]Observation `json:"observed,omitempty"`
 	// Supplements is that of the run's [Cell].
@@ -51,6 +59,8 @@ type Run struct {
 	Anomalies Names `json:"anomalies,omitempty"`
 	// Injected names the kinds of fault that took effect. Earlier releases recorded them only for a swarm.
 	Injected Names `json:"injected,omitempty"`
+	// Selected names those of them that had a selector or a shape, with it: "kill:leader".
+	Selected Names `json:"selected,omitempty"`
 	// After is how much of the night's budget had been spent when a failed run ended.
 	After time.Duration `json:"after_ns,omitempty"`
 	// Unrelated is set if the run was to find a [PublishedBug], and found only other anomalies.

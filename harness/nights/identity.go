@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/crash"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
@@ -33,6 +34,19 @@ func (id Identity) Kind() string {
 	return kind
 }
 
+// Detail returns what tells the outcomes of one kind apart, such as the description of a crash, or "".
+func (id Identity) Detail() string {
+	_, detail, _ := strings.Cut(string(id), " (")
+	return strings.TrimSuffix(detail, ")")
+}
+
+// Describes reports whether a finding has the identity, or had it in an earlier release. NAME in the identity stands for any word.
+func (id Identity) Describes(f harness.Finding) bool { return id.describes(observationOf(f)) }
+
+func (id Identity) describes(o Observation) bool {
+	return crash.Matches(string(id), string(o.Identity)) || o.Formerly != "" && id == o.Formerly
+}
+
 // inconclusive is the kind of the identities of unknown verdicts.
 const inconclusive = "inconclusive"
 
@@ -45,7 +59,23 @@ type Observation struct {
 	Cause     string               `json:"cause,omitempty"`
 	What      string               `json:"what,omitempty"` // the summary of a violation
 	KnownBug  harness.BugReference `json:"known_bug,omitzero"`
+	// SymptomOf is the failure of the same run on which this finding rests, or "". A symptom is neither tracked nor accepted by itself.
+	SymptomOf Identity `json:"symptom_of,omitempty"`
+	// Formerly is the identity that earlier releases gave the outcome, if that differs.
+	Formerly Identity `json:"formerly,omitempty"`
 }
+
+func observationOf(f harness.Finding) Observation {
+	o := Observation{Identity: IdentityOf(f), Anomaly: f.Name, Guarantee: f.Guarantee, KnownBug: f.KnownBug}
+	if f.FormerCrash != "" {
+		o.Formerly = identityOf(f.Name, f.FormerCrash)
+	}
+	return o
+}
+
+func (o Observation) isSymptom() bool { return o.SymptomOf != "" }
+
+func (o Observation) isAnomaly() bool { return o.Cause == "" && !o.isCrash() }
 
 func (o Observation) isCrash() bool { return o.Cause == "" && string(o.Identity) != o.Anomaly }
 
@@ -61,19 +91,29 @@ func ObservationsOf(res harness.Results) []Observation {
 	case harness.Unknown:
 		all = causesIn(res)
 	}
+	return distinct(all)
+}
 
-	distinct := []Observation{}
+// distinct returns the first observation with each identity. It is a symptom only if all with that identity are.
+func distinct(all []Observation) []Observation {
+	first := []Observation{}
 	for _, o := range all {
-		if !slices.ContainsFunc(distinct, func(other Observation) bool { return other.Identity == o.Identity }) {
-			distinct = append(distinct, o)
+		i := slices.IndexFunc(first, func(other Observation) bool { return other.Identity == o.Identity })
+		if i < 0 {
+			first = append(first, o)
+		} else if !o.isSymptom() {
+			first[i].SymptomOf = ""
 		}
 	}
-	return distinct
+	return first
 }
 
 func anomaliesIn(res harness.Results) (all []Observation) {
-	for _, f := range decisiveFindings(res) {
-		o := Observation{Identity: IdentityOf(f), Anomaly: f.Name, Guarantee: f.Guarantee, KnownBug: f.KnownBug}
+	findings := decisiveFindings(res)
+	behind := failuresBehind(findings)
+	for i, f := range findings {
+		o := observationOf(f)
+		o.SymptomOf = behind[i]
 		if res.Verdict == harness.Invalid {
 			o.What = f.Summary
 		}
@@ -99,7 +139,7 @@ func causesIn(res harness.Results) (all []Observation) {
 		case cause == runcount.Anomaly: // the target allows it, so it does not make the other causes worse
 		case cause == runcount.Unconfirmed:
 			worst := slices.MinFunc(res.Unconfirmed, func(a, b harness.Finding) int { return a.Rank - b.Rank })
-			all = append(all, Observation{Identity: identityOf(inconclusive, "unconfirmed "+string(IdentityOf(worst))), Cause: string(cause)})
+			all = append(all, unconfirmed(observationOf(worst)))
 		case !cause.IsWeak() || len(all) == 0:
 			all = append(all, causeObservation(string(cause)))
 		}
@@ -107,12 +147,23 @@ func causesIn(res harness.Results) (all []Observation) {
 	return all
 }
 
+func unconfirmed(finding Observation) Observation {
+	o := Observation{Identity: identityOf(inconclusive, "unconfirmed "+string(finding.Identity)), Cause: string(runcount.Unconfirmed)}
+	if finding.Formerly != "" {
+		o.Formerly = identityOf(inconclusive, "unconfirmed "+string(finding.Formerly))
+	}
+	return o
+}
+
 func causeObservation(cause string) Observation {
 	return Observation{Identity: identityOf(inconclusive, cause), Cause: cause}
 }
 
 // SetObservations records the outcomes of a run.
-func (r *Run) SetObservations(res harness.Results) { r.Observed = new(ObservationsOf(res)) }
+func (r *Run) SetObservations(res harness.Results) {
+	r.Format = runFormat
+	r.Observed = new(ObservationsOf(res))
+}
 
 // Observations returns the outcomes of the run, the worst first. For a line of an earlier release, they are derived from its other fields.
 func (r Run) Observations() []Observation {
@@ -134,9 +185,18 @@ func (r Run) Observations() []Observation {
 	return all
 }
 
+// outcomes returns the observations of the run that are not symptoms.
+func (r *Run) outcomes() []Observation {
+	all := r.Observations()
+	if !slices.ContainsFunc(all, Observation.isSymptom) {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), Observation.isSymptom)
+}
+
 // observation returns the outcome of the run that has an identity.
 func (r *Run) observation(id Identity) (Observation, bool) {
-	for _, o := range r.Observations() {
+	for _, o := range r.outcomes() {
 		if o.Identity == id {
 			return o, true
 		}

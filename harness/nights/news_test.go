@@ -109,15 +109,6 @@ func TestANewOutcomeIsNewsBesideAKnownOne(t *testing.T) {
 	wantLast(t, State{}, exitcode.Valid, oneKnown, first, nightOf(2, 100, times(7, expired)))
 }
 
-func TestAnAnomalyIsNewUnderOtherFaults(t *testing.T) {
-	under := func(faults string, night int, name string) []Run {
-		return with(nightOf(night, 100, times(1, name)), func(r *Run) { r.Cell, r.Faults = faults, faults })
-	}
-	wantLast(t, State{}, exitcode.Violation, "First seen in db: lost write.", under("unplug", 1, "lost write"), under("partition", 2, "lost write"))
-	wantLast(t, State{}, exitcode.Valid, oneKnown, under("swarm", 1, "lost write"), under("partition", 2, "lost write"))
-	wantLast(t, State{}, exitcode.Valid, oneKnown, under("unplug", 1, expired), under("partition", 2, expired))
-}
-
 func TestTheHeadlineIsTheWorstNews(t *testing.T) {
 	n := wantLast(t, State{Missing: []string{"2/2"}}, exitcode.Violation, "First seen in db: lost write, and 2 other new failures.",
 		nightOf(1, 100, times(14, "no recovery"), times(2, harness.LostWrite, "reordered"), times(24, "?no-recovery")))
@@ -256,19 +247,4 @@ func TestASupplementGetsATenth(t *testing.T) {
 	if made["real"] != 100 || len(order) != 11+2 {
 		t.Errorf("with a budget, the runs are %v, and with a number %v", made, order)
 	}
-}
-
-func TestAnotherSymptomOfAKnownBugIsNotNew(t *testing.T) {
-	ofBug := func(lines []Run) []Run {
-		return with(lines, func(r *Run) {
-			for i := range *r.Observed {
-				(*r.Observed)[i].KnownBug.Title = "db cannot restart"
-			}
-		})
-	}
-	first := ofBug(nightOf(1, 100, times(3, expired)))
-	second := ofBug(nightOf(2, 100, times(1, expired, "no recovery")))
-	wantLast(t, State{}, exitcode.Valid, "No new failures. 2 known failures still occur.", first, second)
-	wantLast(t, State{}, exitcode.Violation, "First seen in db: no recovery.", first, second, nightOf(3, 100, times(1, "no recovery")))
-	wantLast(t, State{}, exitcode.Violation, "First seen in db: crash.", first, ofBug(nightOf(2, 100, times(1, "crash:no leader:vote"))))
 }

@@ -40,6 +40,8 @@ type Night struct {
 	Inconclusive []Failure `json:"inconclusive,omitempty"`
 	// Doubtful has the tests in which most runs, but not all, were inconclusive.
 	Doubtful []Doubt `json:"doubtful,omitempty"`
+	// Fixed has the outcomes that this night has shown to have stopped.
+	Fixed []Fix `json:"fixed,omitempty"`
 	// Absent has the accepted failures that did not occur.
 	Absent []Absence `json:"absent,omitempty"`
 	// Unsimulated holds the first run of each target that had an unsimulated event.
@@ -130,6 +132,7 @@ func Judge(state State, history []Run) Night {
 		return cmp.Or(strings.Compare(a.Night, b.Night), strings.Compare(a.Cell, b.Cell), cmp.Compare(a.Seed, b.Seed))
 	})
 	history = slices.DeleteFunc(history, func(r Run) bool { return r.Night > state.Name })
+	maskNames(history)
 	start, _ := slices.BinarySearchFunc(history, state.Name, func(r Run, name string) int { return strings.Compare(r.Night, name) })
 	before, tonight := history[:start], history[start:]
 
@@ -148,7 +151,7 @@ func Judge(state State, history []Run) Night {
 	n.account(summary)
 	n.matrix(history)
 	n.outcomes(history)
-	n.conclude(summary, len(before) == 0)
+	n.conclude(summary, tonight, len(before) == 0)
 	return n
 }
 

@@ -139,9 +139,9 @@ func knownFailures(history []Run, night string) []Run {
 		if r.Night == night || !r.Failed() || r.Folder == "" {
 			continue
 		}
-		if slices.ContainsFunc(r.Observations(), func(o Observation) bool { return counts[kind{r.Cell, o.Identity}] < maxRepeats }) {
+		if slices.ContainsFunc(r.outcomes(), func(o Observation) bool { return counts[kind{r.Cell, o.Identity}] < maxRepeats }) {
 			runs = append(runs, r)
-			for _, o := range r.Observations() {
+			for _, o := range r.outcomes() {
 				counts[kind{r.Cell, o.Identity}]++
 			}
 		}
@@ -259,7 +259,7 @@ func (c *queued) end(r Run) {
 	}
 	if r.Failed() {
 		c.found++
-		for _, o := range r.Observations() {
+		for _, o := range r.outcomes() {
 			c.finds[o.Identity]++
 			c.known = c.known || !c.Swarm && c.finds[o.Identity] == knownFinds
 		}

@@ -24,7 +24,8 @@ type Rise struct {
 // sample counts the runs with new seeds that one test had in one night.
 type sample struct {
 	night             string
-	isEarlierRelease  bool
+	release           release
+	isUnreported      bool // at the start of tonight
 	verdicts, unknown int
 	hits              map[Identity]int
 }
@@ -56,10 +57,12 @@ func ratesOf(history []Run, tonight string) rates {
 		}
 		samples := all.byCell[r.Cell]
 		if len(samples) == 0 || samples[len(samples)-1].night != r.Night {
-			samples = append(samples, &sample{night: r.Night, isEarlierRelease: r.Observed == nil, hits: map[Identity]int{}})
+			samples = append(samples, &sample{night: r.Night, release: r.release(), hits: map[Identity]int{}})
 			all.byCell[r.Cell] = samples
 		}
-		samples[len(samples)-1].add(r)
+		s := samples[len(samples)-1]
+		s.add(r)
+		s.isUnreported = s.isUnreported || r.isUnreportedAt(tonight)
 	}
 
 	comparisons := 0
@@ -84,7 +87,7 @@ func (s *sample) add(r *Run) {
 		s.verdicts += r.count()
 	}
 	if r.isTracked() {
-		for _, o := range r.Observations() {
+		for _, o := range r.outcomes() {
 			s.hits[o.Identity] += r.count()
 		}
 	}
@@ -108,7 +111,7 @@ func (all rates) pooled(o Observation, cells map[string]bool) (tonight, before s
 
 // riseOf returns the most significant rise of an outcome in some tests, and the confidence that it is one. Without any, that is 0.
 // Each test is compared by itself, because the tests' shares of the runs differ from night to night.
-func (all rates) riseOf(o Observation, cells map[string]bool) (rise Rise, confidence float64) {
+func (all rates) riseOf(o Observation, cells map[string]bool, after string) (rise Rise, confidence float64) {
 	lowest := all.threshold
 	for _, cell := range slices.Sorted(maps.Keys(cells)) {
 		samples := all.byCell[cell]
@@ -116,7 +119,7 @@ func (all rates) riseOf(o Observation, cells map[string]bool) (rise Rise, confid
 			continue
 		}
 		now := samples[len(samples)-1].rateOf(o)
-		usual := all.usualRate(o, samples)
+		usual := all.usualRate(o, samples, after)
 		if p := now.ChanceAgainst(usual); p < lowest {
 			lowest = p
 			rise = Rise{Cell: cell, Runs: now.Hits, Of: now.Runs, UsualRuns: usual.Hits, UsualOf: usual.Runs}
@@ -127,13 +130,14 @@ func (all rates) riseOf(o Observation, cells map[string]bool) (rise Rise, confid
 }
 
 // usualRate adds up the samples before the last one, from the night in which the outcome appeared or its rate last changed. A rise is
-// therefore news only once, and so is the return of a failure that had been fixed.
-func (all rates) usualRate(o Observation, samples []*sample) (usual stats.Rate) {
+// therefore news only once. The nights up to the one called after do not count, because the outcome has been fixed since.
+func (all rates) usualRate(o Observation, samples []*sample, after string) (usual stats.Rate) {
 	last := samples[len(samples)-1]
 	for _, s := range samples[:len(samples)-1] {
 		rate := s.rateOf(o)
 		switch {
-		case s.isEarlierRelease != last.isEarlierRelease: // it chose other faults, and had other rules for a verdict
+		case s.night <= after || s.isUnreported:
+		case s.release != last.release: // it chose other faults, and had other rules for a verdict
 		case usual.Hits == 0 && rate.Hits > 0, min(rate.ChanceAgainst(usual), usual.ChanceAgainst(rate)) < all.threshold:
 			usual = rate
 		default:

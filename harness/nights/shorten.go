@@ -4,6 +4,7 @@ import "fmt"
 
 // Shorten makes one line of the runs in virtual time that found no failure in an earlier night, for each test and each verdict. A
 // night makes tens of thousands of them, and all that later ones need is their number, their means and the last seed. [Judge] says the same.
+// Repeated seeds keep their lines, because they can show a fix.
 func Shorten(history []Run, tonight string) []Run {
 	type kind struct {
 		Run
@@ -12,7 +13,7 @@ func Shorten(history []Run, tonight string) []Run {
 	at := map[kind]int{}
 	var kept []Run
 	for _, r := range Latest(history) {
-		if r.Night == tonight || !r.Virtual || r.Failed() || r.Refused || r.Bug != "" {
+		if r.Night == tonight || !r.Virtual || r.Failed() || r.Repeat || r.Refused || r.Bug != "" {
 			kept = append(kept, r)
 			continue
 		}
@@ -29,6 +30,7 @@ func Shorten(history []Run, tonight string) []Run {
 		alike.LeftOut = ""
 		alike.Anomalies = ""
 		alike.Injected = ""
+		alike.Selected = ""
 		alike.Warnings = ""
 		alike.WarningHashes = ""
 		alike.Operations = 0

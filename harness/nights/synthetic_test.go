@@ -135,3 +135,51 @@ func bandOf(rate float64) string {
 	}
 	return "above 3%"
 }
+
+// TestSyntheticReturnOfAFixedBug adds a bug to one target, which occurs in a team's first week, is absent for three, and then returns in 1% of
+// the runs. The server's version does not change, so only the rates can show the fix.
+func TestSyntheticReturnOfAFixedBug(t *testing.T) {
+	testtier.Slow(t)
+	const fixedAt, returnsAt, nightsPerTeam = 7, 28, 33
+	rng := rand.New(rand.NewPCG(2, 0))
+	var unchanged, returned stats.Rate
+
+	for team := range testtier.Sweep(2, 60) {
+		var history []Run
+		hasReturned := false
+		for night := range nightsPerTeam {
+			percent := 0
+			if night < fixedAt {
+				percent = []int{1, 3, 10}[team%3]
+			} else if night >= returnsAt {
+				percent = 1
+			}
+			bug := times(0, "duplicate")
+			for range runsPerNight {
+				if rng.IntN(100) < percent {
+					bug.runs++
+				}
+			}
+			tonight := searches[0].draw(rng, night, "", bug)
+			for _, s := range searches[1:] {
+				tonight = append(tonight, s.draw(rng, night, "")...)
+			}
+
+			if night >= fixedAt {
+				n := Judge(State{Name: nameOf(night)}, slices.Concat(history, tonight))
+				if bug.runs > 0 && !hasReturned {
+					hasReturned = true
+					returned.Add(n.Exit == exitcode.Violation && slices.ContainsFunc(n.New, func(f Failure) bool { return f.Identity == "duplicate" }))
+				} else {
+					unchanged.Add(n.Exit != exitcode.Valid)
+				}
+			}
+			history = append(history, Shorten(tonight, "")...)
+		}
+	}
+
+	t.Logf("red without a change: %s\nin the first night that has the bug again: %s", unchanged, returned)
+	if unchanged.Fraction() > testtier.Sweep(0.06, 0.02) || returned.Fraction() < 1 {
+		t.Error("too many nights are red without a change, or a return is not")
+	}
+}

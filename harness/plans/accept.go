@@ -6,6 +6,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/faultset"
 	"github.com/capsize-dev/capsize/internal/yamlfile"
 )
 
@@ -24,6 +25,9 @@ func (f planFile) accepted(value *yaml.Node) (nights.Accepted, error) {
 	err := f.eachKey(value, func(failure, note *yaml.Node) error {
 		if note.Kind != yaml.ScalarNode || yamlfile.IsNull(note) || strings.TrimSpace(note.Value) == "" {
 			return f.errorf(failure, "the accepted failure %q needs a note or a link, as one text", failure.Value).Try(acceptExample)
+		}
+		if _, _, err := faultset.Split(failure.Value); err != nil {
+			return f.errorf(failure, "the accepted failure %q has an %v", failure.Value, err).Try("lost write under unplug or kill:all")
 		}
 		all[failure.Value] = note.Value
 		return nil

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -8,20 +9,34 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/faultset"
 )
 
 // acceptIntroduction comes before the result of [acceptLines].
 const acceptIntroduction = "To accept a failure, add its line to the plan, with your own note or link:"
 
+// narrowIntroduction comes before the lines that limit accepted failures to their faults.
+const narrowIntroduction = "To accept these failures only under the faults that they needed, replace their lines in the plan:"
+
+// offer is some lines for a plan, and what they do.
+type offer struct{ Introduction, Lines string }
+
+// offersOf returns the lines that accept more failures, and those that narrow existing lines, as far as there are any.
+func offersOf(more, narrower []acceptance) []offer {
+	all := []offer{{acceptIntroduction, acceptLines(more)}, {narrowIntroduction, acceptLines(narrower)}}
+	return slices.DeleteFunc(all, func(o offer) bool { return o.Lines == "" })
+}
+
 // acceptance is a line of a plan's key "accept".
 type acceptance struct{ key, note string }
 
-// acceptanceOf suggests how to accept an outcome. target is "" if the plan has only one.
-func acceptanceOf(target string, id nights.Identity, bug harness.BugReference, otherwise string) acceptance {
+// acceptanceOf suggests how to accept an outcome under some faults. target is "" if the plan has only one.
+func acceptanceOf(target string, id nights.Identity, faults string, bug harness.BugReference, otherwise string) acceptance {
 	a := acceptance{key: string(id), note: otherwise}
 	if target != "" {
 		a.key = id.In(target)
 	}
+	a.key = faultset.Join(a.key, faults)
 	if bug.Title != "" {
 		a.note = bug.Title
 	}
@@ -52,11 +67,10 @@ func yamlText(text string) string {
 }
 
 // accept prints the lines that accept some failures. They are not indented, so that they can be pasted.
-func (p *printer) accept(lines string) {
-	if lines == "" {
-		return
+func (p *printer) accept(offers []offer) {
+	for _, o := range offers {
+		p.line("")
+		p.paragraph("  ", 2, p.style.plain, o.Introduction)
+		p.line(o.Lines)
 	}
-	p.line("")
-	p.paragraph("  ", 2, p.style.plain, acceptIntroduction)
-	p.line(lines)
 }

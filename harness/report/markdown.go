@@ -15,9 +15,9 @@ func Markdown(w io.Writer, in Input) error {
 	m := markdown{limit: markdownLimit}
 	m.block("# " + o.Glyph + " " + o.Word + ": " + escaped(headline(in)))
 	m.fence(fullText(in))
-	if in.acceptLines != "" {
-		m.block(acceptIntroduction)
-		m.fence(in.acceptLines)
+	for _, o := range in.offers {
+		m.block(o.Introduction)
+		m.fence(o.Lines)
 	}
 	_, err := w.Write(m.out.Bytes())
 	return err

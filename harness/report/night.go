@@ -21,7 +21,7 @@ type nightPage struct {
 	Known []failureRow
 	// Inconclusive has the causes of unknown verdicts.
 	Inconclusive []failureRow
-	Accept       string // the lines that accept the failures
+	Offers       []offer
 	Tested       []testedRow
 	Coverage     []coverageRow
 	Grid         nightGrid
@@ -47,6 +47,7 @@ func nightPageOf(n nights.Night) nightPage {
 	p.Coverage = coverageRows(n.Coverage)
 	p.addFailures()
 	for _, list := range []nightList{
+		{fixedFailures, fixRows(n.Fixed)},
 		{absentFailures, absenceRows(n.Absent)},
 		{allowedFailures, allowedRows(n.Allowed, len(n.Allowed))},
 		{hiddenBugs, runRows(n.Hidden)},
@@ -80,6 +81,21 @@ func otherReasons(n nights.Night) []nights.Reason {
 	return slices.DeleteFunc(slices.Concat(n.Reasons, n.Excused), func(r nights.Reason) bool { return r.Cause != "" && len(n.Inconclusive) > 0 })
 }
 
+func fixRows(fixes []nights.Fix) (rows []listRow) {
+	for _, f := range fixes {
+		name := targetName(f.Target) + ": " + clean(string(f.Identity), 300)
+		if f.Faults != "" {
+			name += " under " + clean(underOf(f.Faults), 100)
+		}
+		what := fmt.Sprintf("not in %s since %s", harness.Counted(f.Runs, "run"), day(f.LastSeen))
+		if f.Seeds > 0 {
+			what += ", nor with " + harness.Counted(f.Seeds, "recorded seed") + " on the changed server"
+		}
+		rows = append(rows, listRow{Name: name, What: what})
+	}
+	return rows
+}
+
 func absenceRows(absent []nights.Absence) (rows []listRow) {
 	for _, a := range absent {
 		what := "not in " + harness.Counted(a.Runs, "run")
@@ -104,6 +120,7 @@ const (
 	noVerdictReasons = "Why runs reached no verdict"
 	silentTests      = "No verdict"
 	doubtfulTests    = "Tests in which most runs were inconclusive"
+	fixedFailures    = "Fixed"
 	absentFailures   = "Accepted failures that did not occur"
 	skippedTests     = "Did not fit in the time budget"
 	refusedTests     = "Not supported by the target"

@@ -86,14 +86,15 @@ func (p *nightPage) addFailures() {
 	for _, f := range n.Inconclusive {
 		p.Inconclusive = append(p.Inconclusive, failureRowOf(f, n.Groups))
 	}
-	p.Accept = acceptLines(acceptancesOf(n))
+	p.Offers = offersOf(acceptancesOf(n))
 }
 
-// acceptancesOf suggests how to accept the outcomes that fail a night only because they are not accepted.
-func acceptancesOf(n nights.Night) (all []acceptance) {
+// acceptancesOf suggests how to accept the outcomes that fail a night only because they are not accepted, and how to limit the accepted
+// ones to their faults.
+func acceptancesOf(n nights.Night) (more, narrower []acceptance) {
 	hasOneTarget := !slices.ContainsFunc(n.Plan, func(c nights.Cell) bool { return c.Target != n.Plan[0].Target })
 	for _, f := range slices.Concat(n.New, n.Known, n.Inconclusive) {
-		if f.Identity == "" || f.Accepted != "" || runcount.Cause(f.Cause).IsWeak() {
+		if f.Identity == "" || runcount.Cause(f.Cause).IsWeak() {
 			continue
 		}
 		var bug harness.BugReference
@@ -104,9 +105,14 @@ func acceptancesOf(n nights.Night) (all []acceptance) {
 		if hasOneTarget && len(n.Plan) > 0 {
 			target = ""
 		}
-		all = append(all, acceptanceOf(target, f.Identity, bug, fmt.Sprintf("seed %d on %s", f.Seed, day(n.Name))))
+		line := acceptanceOf(target, f.Identity, f.Needs, bug, fmt.Sprintf("seed %d on %s", f.Seed, day(n.Name)))
+		if f.Accepted == "" {
+			more = append(more, line)
+		} else if f.Needs != "" {
+			narrower = append(narrower, acceptance{line.key, f.Accepted})
+		}
 	}
-	return all
+	return more, narrower
 }
 
 func failureRowOf(f nights.Failure, groups []nights.Group) failureRow {
@@ -151,6 +157,9 @@ func oftenText(f nights.Failure) string {
 	case f.With != "": // a crash's message is too long
 		text += ", only with " + clean(f.With.Kind(), 60)
 	}
+	if f.Symptoms != "" {
+		text += ", also seen as " + clean(prose.And(f.Symptoms.List()), 200)
+	}
 	return text
 }
 
@@ -162,10 +171,14 @@ func sinceText(f nights.Failure) string {
 			f.Rise.Runs, harness.Counted(f.Rise.Of, "run"), f.Rise.UsualRuns, f.Rise.UsualOf, max(1-f.MoreFrequent, 1e-15))
 	case f.MoreFrequent > 0:
 		return fmt.Sprintf("Previously it occurred in %d of %s", f.Before, harness.Counted(f.BeforeOf, "run"))
+	case f.LastSeen != "":
+		return "It was last seen on " + day(f.LastSeen) + ", and then counted as fixed"
+	case f.FoundIn != "":
+		return "The nightly run of " + day(f.FoundIn) + " found it, but did not finish"
 	case f.New && f.Cause != "":
 		return "no earlier run had it"
 	case f.New && f.Before > 0 && f.Faults == faultname.Swarm:
-		return "Earlier runs had it only as a symptom of a known bug"
+		return "Earlier runs had it only under other faults"
 	case f.New && f.Before > 0:
 		return "No earlier run had it under " + clean(underOf(f.Faults), 100)
 	case f.New && f.BeforeOf == 0:

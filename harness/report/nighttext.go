@@ -24,6 +24,7 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 		p.paragraph("  ", 2, p.style.plain, strings.Join(night.Details, " "))
 	}
 	printFailures(p, night)
+	printRows(p, fixedFailures, fixRows(n.Fixed))
 	printRows(p, absentFailures, absenceRows(n.Absent))
 	printRows(p, doubtfulTests, doubtRows(n.Doubtful))
 	printRows(p, allowedFailures, allowedRows(n.Allowed, most))
@@ -49,9 +50,11 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 	if sound := soundTargets(n); len(sound) > 0 {
 		p.paragraph("  ", 2, p.style.plain, "No anomalies: "+harness.Listed(sound, most))
 	}
-	if n.Exit != exitcode.Valid {
-		p.accept(night.Accept)
+	more, narrower := acceptancesOf(n)
+	if n.Exit == exitcode.Valid {
+		more = nil
 	}
+	p.accept(offersOf(more, narrower))
 	p.line("")
 	printTested(p, night, filepath.Dir(page))
 	p.paragraph("  ", 2, p.style.plain, night.About+".")
@@ -147,7 +150,7 @@ func printFailure(p *printer, r failureRow, isWorst bool) {
 	if r.Note != "" {
 		p.paragraph(indent, len(indent), p.style.plain, r.Note)
 	}
-	if !r.isNews || r.isCompanion {
+	if !r.isNews || r.isCompanion && !isWorst {
 		return
 	}
 
@@ -211,9 +214,9 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 		m.heading("Inconclusive runs")
 		writeFailures(&m, p.Inconclusive)
 	}
-	if p.Accept != "" {
-		m.block(acceptIntroduction)
-		m.fence(p.Accept)
+	for _, o := range p.Offers {
+		m.block(o.Introduction)
+		m.fence(o.Lines)
 	}
 	writeTested(&m, p)
 	for _, list := range p.Lists {

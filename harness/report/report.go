@@ -29,9 +29,9 @@ type Input struct {
 
 	why    *why.Explanation  // nil unless capsize why has analyzed the run
 	search *runcount.Summary // nil unless the run stands for many
-	// isAccepted is set if the plan of those runs accepts the findings, and acceptLines would make it accept the other violations.
-	isAccepted  bool
-	acceptLines string
+	// isAccepted is set if the plan of those runs accepts the findings, and offers would make it accept the other violations.
+	isAccepted bool
+	offers     []offer
 }
 
 // Write writes the reports of a run to its folder, as [WriteFiles] does.

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/faultset"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
@@ -30,12 +31,15 @@ type Runs struct {
 	// Accepted has the outcomes that do not affect the exit code.
 	Accepted nights.Accepted
 
-	outcomes map[nights.Identity]occurrence
-	kept     []keptRun
-	tally    runcount.Tally
-	ops      int
-	faults   []harness.FaultResult
-	places   harness.Places
+	outcomes     map[occurrenceKey]occurrence
+	usedKeys     map[string]bool // of Accepted
+	passedFaults []faultset.Set  // of each run that passed
+
+	kept   []keptRun
+	tally  runcount.Tally
+	ops    int
+	faults []harness.FaultResult
+	places harness.Places
 
 	leftOut harness.Omissions // by any of the runs
 
@@ -67,7 +71,8 @@ func (r *Runs) Add(run Run) (needless Run) {
 		counted.What = run.Err.Error()
 	}
 	counted.What, _, _ = strings.Cut(counted.What, "\n") // an excerpt of a log would make each error a reason of its own
-	counted.Expected = r.observe(run)
+	violation, isAccepted := r.observe(run)
+	counted.Expected = isAccepted
 	r.tally.Add(counted)
 	if run.Exit != exitcode.Interrupted {
 		r.failedOver = r.failedOver || run.Results.Failover == "observed"
@@ -88,7 +93,6 @@ func (r *Runs) Add(run Run) (needless Run) {
 		}
 		r.leftOut = addOmissions(r.leftOut, run.Results.LeftOut)
 	}
-	violation := r.violationOf(run)
 	i := slices.IndexFunc(r.kept, func(k keptRun) bool {
 		return k.Exit == run.Exit && k.violation == violation && k.counted.Cause == counted.Cause && k.counted.Expected == counted.Expected
 	})
@@ -185,7 +189,7 @@ func (r *Runs) Write() error {
 	if r.tally.Total() > 1 {
 		in.search = new(r.summary())
 		in.isAccepted = r.OnlyAccepted()
-		in.acceptLines = r.acceptLines()
+		in.offers = r.offers()
 		together := "this run is the first of " + r.String()
 		if in.isAccepted {
 			together = r.String()

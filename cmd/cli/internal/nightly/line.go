@@ -31,6 +31,7 @@ func runLine(e pool.Result, of Test) nights.Run {
 	}
 	r.Slow = len(res.Missed) > 0 && !r.NoVerdict() && of.Supplements == "" // the figures were required of the simulation
 	r.LeftOut = res.LeftOut.String()
+	r.ErrorKind = res.ErrorKind
 	r.Threads = res.Threads
 	r.Supplements = of.Supplements
 	r.SetWork(res)
@@ -46,6 +47,7 @@ func runLine(e pool.Result, of Test) nights.Run {
 	switch {
 	case e.Err != nil:
 		r.Verdict = harness.Error
+		r.ErrorKind = cmp.Or(r.ErrorKind, harness.ErrorKindOf(e.Err))
 		r.Refused = e.Refused()
 		r.What = remedy.Describe(e.Err).Render(cmdline.StoredProgram, planflags.Naming{})
 	case r.Verdict != harness.Valid:

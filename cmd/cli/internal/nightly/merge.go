@@ -35,6 +35,9 @@ func Merge(dirs []string, out string) (judged nights.Night, err error) {
 			if r.Night == p.state.Name {
 				r.Night = state.Name
 			}
+			if r.ReportedBy == p.state.Name {
+				r.ReportedBy = state.Name
+			}
 			history = append(history, r)
 		}
 	}
@@ -54,6 +57,9 @@ func Merge(dirs []string, out string) (judged nights.Night, err error) {
 		}
 	}
 	judged, err = writeNight(out, state, history, covered)
+	if err == nil && state.Finished {
+		markReported(history, state.Name)
+	}
 	return judged, errors.Join(nights.Write(filepath.Join(out, nightdir.HistoryFile), history), err)
 }
 

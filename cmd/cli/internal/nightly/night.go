@@ -165,14 +165,47 @@ func (n *night) shorten() (unlock func(), err error) {
 	if len(short) == len(n.history) {
 		return func() {}, nil
 	}
+	return n.replaceHistory(short)
+}
+
+// markReported records in a history that a finished night has reported its runs. It reports whether that has changed any.
+func markReported(history []nights.Run, night string) (hasChanged bool) {
+	for i := range history {
+		r := &history[i]
+		if !r.Unreported {
+			continue
+		}
+		hasChanged = true
+		r.Unreported = false
+		if r.Night != night {
+			r.ReportedBy = night
+		}
+	}
+	return hasChanged
+}
+
+// finish makes the failures of a night known. Its reports must have been written.
+func (n *night) finish() error {
+	if !markReported(n.history, n.state.Name) {
+		return nil
+	}
+	unlock, err := n.replaceHistory(n.history)
+	if err == nil {
+		unlock()
+	}
+	return err
+}
+
+// replaceHistory replaces the history atomically, and locks the new file.
+func (n *night) replaceHistory(history []nights.Run) (unlock func(), err error) {
 	whole, next := n.path(nightdir.HistoryFile), n.path(nightdir.HistoryFile+".new")
-	if err := nights.Write(next, short); err != nil {
+	if err := nights.Write(next, history); err != nil {
 		return nil, err
 	}
 	if err := os.Rename(next, whole); err != nil {
 		return nil, err
 	}
-	n.history = short
+	n.history = history
 	return lock(whole)
 }
 
@@ -195,6 +228,7 @@ func (n *night) spent() time.Duration { return n.before + time.Since(n.resumed) 
 func (n *night) end(e pool.Result) error {
 	r := runLine(e, n.cases[e.Label])
 	r.Night = n.state.Name
+	r.Unreported = r.Failed() || r.Verdict == harness.Unknown
 	r.Repeat = n.queue.IsRepeat(r.Cell, r.Seed)
 	if r.Failed() {
 		r.After = n.spent().Round(time.Second)
@@ -232,7 +266,7 @@ func (n *night) announce(r nights.Run) {
 		return
 	}
 	for _, o := range r.Observations() {
-		if key := o.Identity.In(r.Target); !n.announced[key] {
+		if key := o.Identity.In(r.Target); !n.announced[key] && o.SymptomOf == "" {
 			n.announced[key] = true
 			fmt.Fprintf(n.display.Log(), "%s: %s\n", r.Target, report.Printable(o.What))
 		}
@@ -257,7 +291,8 @@ func (n *night) keeps(r nights.Run) bool {
 			alike++
 		}
 	}
-	return r.NoVerdict() && !r.Refused && alike < keptSilent
+	isUseless := r.Refused || r.ErrorKind == harness.ErrorDiskFull // the reports need the space
+	return r.NoVerdict() && !isUseless && alike < keptSilent
 }
 
 // sweep removes the folders of runs that nobody refers to: those that were going on when a night was killed, and those

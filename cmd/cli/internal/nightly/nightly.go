@@ -69,5 +69,8 @@ func Run(ctx context.Context, r *runner.Runner, cases []Test, o Options) (judged
 	})
 	n.state.Finished = err == nil
 	judged, writeErr := n.write()
-	return judged, errors.Join(failed, writeErr, n.sweep())
+	if err := errors.Join(failed, writeErr, n.sweep()); err != nil || !judged.Finished {
+		return judged, err
+	}
+	return judged, n.finish()
 }

@@ -42,7 +42,7 @@ type KnownViolation struct {
 // withNamesakesApart renames the findings of a run that have the name of the violation but not its identity, so that they count as others.
 func (s KnownViolation) withNamesakesApart(res harness.Results) harness.Results {
 	res.Findings = slice.Map(res.Findings, func(f harness.Finding) harness.Finding {
-		if id := nights.IdentityOf(f); s.Identity != "" && f.Name == s.Want.Anomaly && id != s.Identity {
+		if s.Identity != "" && f.Name == s.Want.Anomaly && !s.Identity.Describes(f) {
 			f.Name = "another " + f.Name
 		}
 		return f
@@ -129,7 +129,7 @@ func (s *KnownViolation) LookFor(name string) error {
 	}
 	var names []string
 	for i, v := range Violations(s.Results) {
-		if id := nights.IdentityOf(s.Results.Findings[i]); v.Anomaly == name || string(id) == name {
+		if id := nights.Identity(name); v.Anomaly == name || id.Describes(s.Results.Findings[i]) {
 			s.Want = v
 			if v.Anomaly != name {
 				s.Identity = id
