@@ -34,16 +34,18 @@ func TestAFaultHitsTheNodeThatHasAnEventAtThatMoment(t *testing.T) {
 				faultAt("unplug:one", "node syncs snapshot.new"),
 				strings.Replace(faultAt("unplug:one", "node renames"), "3s", "4s", 1),
 				strings.Replace(faultAt("partition:one", "node logs started with"), "3s", "5s", 1),
+				// The power losses above hit the first writes, when there is nothing to lose yet.
+				"- {at: 1500ms, for: 50ms, fault: \"unplug:one\", lane: 1}",
 			},
 		}
 		o := p.run(t)
 		o.wantVerdict(t, harness.Valid)
 
-		want := []string{"n1 syncs snapshot.new", "n1 renames snapshot.new to snapshot", "n1 logs started with"}
+		want := []string{"n1 syncs snapshot.new", "n1 renames snapshot.new to snapshot", "n1 logs started with", ""}
 		if got := o.eventsOfStrikes(); !slices.Equal(got, want) {
 			t.Fatalf("the faults came at %q, want %q", got, want)
 		}
-		strikes := o.History.Strikes
+		strikes := o.History.Strikes[:3]
 		if strings.Contains(strikes[0].Detail, " 0 B ") || !strings.Contains(strikes[1].Detail, " 0 B ") {
 			t.Errorf("the power losses came at other moments:\n%s\n%s", strikes[0].Detail, strikes[1].Detail)
 		}

@@ -26,9 +26,14 @@ func (d *copyingDisk) save(elements []element) error {
 		return err
 	}
 
-	_, err := unix.CopyFileRange(int(d.staging.Fd()), new(int64(0)), int(d.file.Fd()), new(int64(last*logRecordSize)), logRecordSize, 0)
-	if err != nil || *omit == "sync" {
-		return os.NewSyscallError("copy_file_range", err)
+	to := int64(last * logRecordSize)
+	for from := int64(0); from < logRecordSize; { // a full disk makes a copy short before it makes one fail
+		if _, err := unix.CopyFileRange(int(d.staging.Fd()), &from, int(d.file.Fd()), &to, int(logRecordSize-from), 0); err != nil {
+			return os.NewSyscallError("copy_file_range", err)
+		}
+	}
+	if *omit == "sync" {
+		return nil
 	}
 	return d.file.Sync()
 }
