@@ -70,25 +70,26 @@ func (l *lanes) healWithRestart(id int, injection Injection) func(context.Contex
 // together are restarted together, because the system need not survive more. It leaves a cluster alone that has not recovered,
 // because a restart could hide that.
 func (r *run) restartAfterFaults(ctx context.Context, loaded *load) error {
-	for r.isServing && r.info.Recovered && ctx.Err() == nil && r.lost.Err() == nil {
-		waiting := slices.DeleteFunc(r.lanes.snapshot(), func(s history.Strike) bool {
-			return !s.Prerequisites.Restart || !s.TookEffect || s.Restarted > 0
-		})
-		if len(waiting) == 0 {
-			return nil
-		}
+	waiting := slices.DeleteFunc(r.lanes.snapshot(), func(s history.Strike) bool { return !s.Prerequisites.Restart || !s.TookEffect })
+	for len(waiting) > 0 && r.isServing && r.info.Recovered && ctx.Err() == nil && r.lost.Err() == nil {
 		nodes := slices.MaxFunc(waiting, func(a, b history.Strike) int { return len(a.Nodes) - len(b.Nodes) }).Nodes
 
 		r.watcher.phase(PhaseHeal, "restarting "+prose.And(nodes), 0)
 		at := time.Since(r.info.Origin)
 		killed, err := r.restartNodes(ctx, nodes)
-		if err != nil || len(killed) == 0 {
+		if err != nil {
 			return err
 		}
+
+		isCovered := func(s history.Strike) bool { return len(nodesAmong(s, nodes)) == len(s.Nodes) }
 		for _, s := range waiting {
-			if !slices.ContainsFunc(s.Nodes, func(node string) bool { return !slices.Contains(nodes, node) }) {
-				r.lanes.recordRestart(s.ID, at)
+			if restarted := nodesAmong(s, killed.names()); isCovered(s) && len(restarted) > 0 {
+				r.lanes.recordRestart(s.ID, restarted, at)
 			}
+		}
+		waiting = slices.DeleteFunc(waiting, isCovered)
+		if len(killed) == 0 {
+			continue
 		}
 
 		r.beginRecovery(time.Now())
@@ -98,6 +99,11 @@ func (r *run) restartAfterFaults(ctx context.Context, loaded *load) error {
 		}
 	}
 	return nil
+}
+
+// nodesAmong returns the nodes of a strike that have one of the names.
+func nodesAmong(s history.Strike, names []string) []string {
+	return slices.DeleteFunc(slices.Clone(s.Nodes), func(node string) bool { return !slices.Contains(names, node) })
 }
 
 func (r *run) restartNodes(ctx context.Context, nodes []string) (killedNodes, error) {
@@ -110,11 +116,11 @@ func (r *run) restartNodes(ctx context.Context, nodes []string) (killedNodes, er
 }
 
 // recordRestart is the only change to a strike after [lanes.close].
-func (l *lanes) recordRestart(id int, at time.Duration) {
+func (l *lanes) recordRestart(id int, nodes []string, at time.Duration) {
 	l.mu.Lock()
 	s := &l.strikes[id]
 	s.Restarted = at
-	s.Evidence += fmt.Sprintf(" The restart of %s at %s tested what was on disk.", prose.And(s.Nodes), At(at))
+	s.Evidence += fmt.Sprintf(" The restart of %s at %s tested what was on disk.", prose.And(nodes), At(at))
 	changed := *s
 	l.mu.Unlock()
 	l.write(changed)
