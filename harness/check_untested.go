@@ -45,27 +45,14 @@ func unreadWithoutRetries(rec Recorded) []*keyReads {
 	if len(unread) == 0 {
 		return nil
 	}
-	drained := drainedQueues(rec.History)
-	return slices.DeleteFunc(unread, func(k *keyReads) bool { return k.responded || drained[k.id.key] })
-}
-
-// drainedQueues says of each queue whether every acknowledged element has come out.
-func drainedQueues(h history.History) map[string]bool {
-	type element struct{ queue, value string }
-	taken := map[element]bool{}
-	drained := map[string]bool{}
-	for i := range h.Pairs {
-		if p := &h.Pairs[i]; p.Access() == history.Takes && p.Outcome == history.OK {
-			taken[element{p.Key, fmt.Sprint(p.Output)}] = true
-			drained[p.Key] = true
+	isQueue := map[string]bool{}
+	for i := range rec.History.Pairs {
+		if p := &rec.History.Pairs[i]; p.Access() == history.Takes && p.Outcome == history.OK {
+			isQueue[p.Key] = true
 		}
 	}
-	for i := range h.Pairs {
-		if p := &h.Pairs[i]; drained[p.Key] && p.Stores() && p.Outcome == history.OK {
-			drained[p.Key] = taken[element{p.Key, fmt.Sprint(p.Input)}]
-		}
-	}
-	return drained
+	backlogs := backlogsOf(rec.History)
+	return slices.DeleteFunc(unread, func(k *keyReads) bool { return k.responded || isQueue[k.id.key] && backlogs[k.id.key] == 0 })
 }
 
 // outageInHistory looks for operations that kept failing after the last heal. If there are too few to tell, it finds nothing, and
