@@ -135,6 +135,8 @@ func (d *records) setRare(r *record, name string, v any) {
 		r.Due = time.Duration(max(due, 0))
 	case "final", "final?":
 		r.Final = v == true
+	case "recovery":
+		r.Recovery = v == true
 	case "seek-to-beginning?", "seek-to-beginning":
 		r.seeks = v == true
 	case "hung":

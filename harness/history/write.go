@@ -69,6 +69,9 @@ func appendEDN(dst []byte, op Op) []byte {
 	if op.Final {
 		dst = append(dst, ", :final? true"...)
 	}
+	if op.Recovery {
+		dst = append(dst, ", :capsize/recovery true"...)
+	}
 	if op.Revision != 0 {
 		dst = strconv.AppendInt(append(dst, ", :rev "...), op.Revision, 10)
 	}

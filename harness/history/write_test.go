@@ -91,7 +91,7 @@ func TestEDNAsJepsenWritesIt(t *testing.T) {
 			Output: []any{[]any{"append", "x", int64(1)}, []any{"r", int64(3), []int64{1, 2}}}, Call: 5, Due: 5, Return: 9, Node: "n1"},
 		{Index: 2, End: 3, Process: 1, F: "compare&set", Key: "7", Input: []int64{1, 2}, Outcome: Fail, ConditionFailed: true, Call: 9, Due: 3, Return: 9, Error: "no \"x\"\n"},
 		{Index: 4, End: 5, Process: 1, F: "read", Key: "07", Outcome: Info, Hung: true, Final: true, Call: 9, Due: 9, Return: 12},
-		{Index: 6, End: 7, Process: 11, F: "read", Outcome: OK, Output: 1.5, Revision: 4, Call: 12, Due: 12, Return: 12},
+		{Index: 6, End: 7, Process: 11, F: "read", Outcome: OK, Output: 1.5, Revision: 4, Recovery: true, Call: 12, Due: 12, Return: 12},
 	}}
 	want := `{:index 0, :time 5, :type :invoke, :process 0, :f :txn, :value [[:append "x" 1] [:r 3 nil]], :node "n1"}
 {:index 1, :time 9, :type :ok, :process 0, :f :txn, :value [[:append "x" 1] [:r 3 [1,2]]], :node "n1"}
@@ -99,7 +99,7 @@ func TestEDNAsJepsenWritesIt(t *testing.T) {
 {:index 3, :time 9, :type :fail, :process 1, :f "compare&set", :value [7 nil], :key "7", :error "no \"x\"\n", :unmet true}
 {:index 4, :time 9, :type :invoke, :process 1, :f :read, :value ["07" nil], :key "07", :final? true}
 {:index 5, :time 12, :type :info, :process 1, :f :read, :value ["07" nil], :key "07"}
-{:index 6, :time 12, :type :invoke, :process 11, :f :read, :value nil}
+{:index 6, :time 12, :type :invoke, :process 11, :f :read, :value nil, :capsize/recovery true}
 {:index 7, :time 12, :type :ok, :process 11, :f :read, :value 1.5, :rev 4}
 `
 	again, text := rewritten(t, h, FormatEDN)
