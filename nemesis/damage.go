@@ -180,8 +180,7 @@ var errMayBeDamaged = errors.New("the damage is indeterminate")
 
 // damageAll damages one file of each node. It returns the nodes that are or may be damaged, and a description for each node.
 func (d damage) damageAll(ctx context.Context, stopped []victim, rng *rand.Rand) (damaged, details []string, err error) {
-	// If the end of the load interrupted this, it would be unknown whether a node is damaged.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoLimit)
+	ctx, cancel := uninterrupted(ctx)
 	defer cancel()
 
 	for _, v := range stopped {

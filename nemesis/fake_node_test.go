@@ -95,7 +95,10 @@ func (n *node) Terminate(ctx context.Context) error {
 
 func (n *node) CanWipe() error { return n.keeps }
 
-func (n *node) Wipe(context.Context) error {
+func (n *node) Wipe(ctx context.Context) error {
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
 	if n.state != harness.Dead && !n.numb {
 		return errors.New("not dead")
 	}

@@ -42,6 +42,9 @@ func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand
 	if err != nil {
 		return harness.Injection{}, err
 	}
+
+	ctx, cancel := uninterrupted(ctx)
+	defer cancel()
 	var lost atomic.Int64
 	err = each(killed, "discard the unsynced writes of", func(n harness.Node) error {
 		bytes, err := n.(harness.DiskForgetter).Forget(ctx)
@@ -62,6 +65,8 @@ func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand
 }
 
 func powerOff(ctx context.Context, n harness.Node) error {
+	ctx, cancel := uninterrupted(ctx)
+	defer cancel()
 	if power, ok := n.(harness.PowerSwitch); ok {
 		return power.PowerOff(ctx)
 	}

@@ -176,6 +176,15 @@ func inState(ctx context.Context, victims []victim, want harness.RunState) (harn
 // undoLimit is the time limit for a failed Inject to undo what it has done.
 const undoLimit = 10 * time.Second
 
+// uninterrupted returns a context for a step that destroys data, which nothing can undo. If the end of the load canceled such a step, the
+// fault would go unrecorded, and the system would be blamed for the loss. The deadline of ctx still applies.
+func uninterrupted(ctx context.Context) (context.Context, context.CancelFunc) {
+	if deadline, ok := ctx.Deadline(); ok {
+		return context.WithDeadline(context.WithoutCancel(ctx), deadline)
+	}
+	return context.WithTimeout(context.WithoutCancel(ctx), undoLimit)
+}
+
 // undone undoes what a failed Inject has done, even after an interrupt. It returns the cause, with the error of undoing if any.
 func undone(ctx context.Context, cause error, undo func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoLimit)

@@ -46,6 +46,8 @@ func (w wipe) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 		return harness.Injection{}, err
 	}
 
+	ctx, cancel := uninterrupted(ctx)
+	defer cancel()
 	killed, err := affect(ctx, chosen, "kill", func(n harness.Node) error { return n.(harness.Killer).Kill(ctx) }, restart)
 	if err != nil {
 		return harness.Injection{}, err

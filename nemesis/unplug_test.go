@@ -1,0 +1,28 @@
+package nemesis_test
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/nemesis"
+)
+
+func TestAFaultThatDestroysDataFinishesAfterTheLoadHasEnded(t *testing.T) {
+	for _, fault := range []harness.Fault{nemesis.Unplug("n1"), nemesis.Wipe("n1")} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(3)
+			c.node("n1").slow = 2 * time.Second
+			ctx, endLoad := context.WithCancel(t.Context())
+			time.AfterFunc(time.Second, endLoad)
+
+			injection, err := fault.Inject(ctx, c, seeded(1))
+			if err != nil || c.node("n1").wipes != 1 {
+				t.Fatalf("%s did not finish: %v", fault.Name(), err)
+			}
+			mustHeal(t, injection)
+		})
+	}
+}
