@@ -27,6 +27,9 @@ type exposer struct {
 	span    time.Duration // of all strikes together; 0 means 2 s
 }
 
+// fillSpan allows for the injection, which takes seconds if several runs fill real disks at once.
+const fillSpan = 5 * time.Second
+
 var exposers = []exposer{
 	{fault: "partition:n1,n2|n3", flaw: flawed.StaleAfterTimeout},
 	{fault: "refuse:n1,n2|n3", flaw: flawed.StaleAfterError},
@@ -47,9 +50,9 @@ var exposers = []exposer{
 	{fault: "loss:n1", flaw: flawed.RetriesLateWrites, span: 4 * time.Second},
 	{fault: "throttle:n1:1kB/s", flaw: flawed.AcknowledgesLateWrites, span: 4 * time.Second},
 	{fault: "reset:n3", flaw: flawed.NeverResubscribes},
-	{fault: "fill:n1", flaw: flawed.RepairsLater},
-	{fault: "fill:n1", flaw: flawed.KeepsTornRecord},
-	{fault: "fill:n1", flaw: flawed.StaysReadOnly},
+	{fault: "fill:n1", flaw: flawed.RepairsLater, span: fillSpan},
+	{fault: "fill:n1", flaw: flawed.KeepsTornRecord, span: fillSpan},
+	{fault: "fill:n1", flaw: flawed.StaysReadOnly, span: fillSpan},
 	{fault: "hang:n1", flaw: flawed.RejectsSlowSyncs},
 	{fault: "eio:n1:fsync", flaw: flawed.IgnoresSyncErrors},
 	{fault: "squeeze:n1:cpu=0.01", flaw: flawed.RejectsSlowWork, span: 4 * time.Second},

@@ -19,7 +19,7 @@ const (
 	ReconnectsOnce     Flaw = "reconnects-once"      // it stops following after its second outage
 	NeverResubscribes  Flaw = "never-resubscribes"   // it stops following when a long-lived connection breaks
 	ExpiresWithClients Flaw = "expires-with-clients" // it stops following when the sessions of its clients expire
-	BlamesThePrimary   Flaw = "blames-the-primary"   // it promotes itself after a long silence, even if it was the one that stood still
+	BlamesThePrimary   Flaw = "blames-the-primary"   // it promotes itself after a long silence, even if it was the one that stalled
 )
 
 // The flaws that depend on time.

@@ -103,6 +103,8 @@ func (f *follower) write(r record) error {
 		return f.store(r)
 	case f.flaw == RejectsLateWrites:
 		return orIfLate(forward, reject)
+	case f.flaw == RejectsSlowSyncs: // the primary has the timeout, and its own clients may all be blocked in reads
+		return forward()
 	case f.flaw == RetriesLateWrites:
 		return orIfLate(forward, forward)
 	case f.flaw == AcknowledgesLateWrites:
@@ -121,6 +123,9 @@ func (f *follower) post(ctx context.Context, path string, body []byte) ([]byte, 
 		return nil, err
 	}
 	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode == StatusRejected {
+		return nil, errRejected
+	}
 	if response.StatusCode != http.StatusOK {
 		return nil, errors.New("the primary responded with " + response.Status)
 	}

@@ -37,7 +37,7 @@ type node struct {
 	journal journal
 }
 
-// mutex is a channel, because virtual time stands still while a goroutine waits for a sync.Mutex.
+// mutex is a channel, because virtual time does not advance while a goroutine waits for a sync.Mutex.
 type mutex chan struct{}
 
 func (m mutex) lock() (unlock func()) {
