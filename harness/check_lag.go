@@ -26,7 +26,7 @@ func (res *Results) judgeLag(rec Recorded) {
 	l.finding = Finding{
 		Name: noRecovery, Count: 1,
 		Summary:     fmt.Sprintf("%s had not caught up %s: %s", lag.Node, howLate(rec, lag.At), lag.Text),
-		Explanation: fmt.Sprintf("From %s to %s, %s kept reporting the same position in the log.", At(lag.At-lag.For), At(lag.At), lag.Node),
+		Explanation: fmt.Sprintf("From %s to %s, %s reported no progress in the replicated log.", At(lag.At-lag.For), At(lag.At), lag.Node),
 	}
 	// The lapse replaces this rule, which does not say why the cluster had not recovered.
 	res.Coverage = slices.DeleteFunc(res.Coverage, func(c CoverageRule) bool { return c.Rule == rulename.Recovered })

@@ -1,7 +1,10 @@
 package mariadb
 
 import (
+	"context"
 	"crypto/tls"
+	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -12,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -82,4 +86,20 @@ func TestProtocolOnAForeignCluster(t *testing.T) {
 	if _, err := examine(ctx, examined); err == nil || !strings.Contains(err.Error(), "Access denied for user 'app'") {
 		t.Errorf("a wrong password gives %v", err)
 	}
+
+	// A missing table stops the replication for good.
+	if _, err := (server{access}).ask(ctx, replica.Cluster().Node("n3"), "DROP TABLE queues"); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := containerstest.Dial[*sqlclient.Client](t, replica).Enqueue(ctx, "q", 1); err != nil {
+		t.Fatal(err)
+	}
+	containerstest.Eventually(t, func(context.Context) error {
+		var lag catchup.Lag
+		err := foreign.Current(containerstest.Within(t, time.Second), replica.Cluster())
+		if !errors.As(err, &lag) || lag.Node != "n3" || !strings.Contains(lag.Detail, "SQL thread has stopped") {
+			return fmt.Errorf("got %v, want the stopped replication of n3", err)
+		}
+		return nil
+	})
 }

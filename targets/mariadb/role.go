@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/internal/sqlcluster"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -79,7 +80,8 @@ func (c conn) role(ctx context.Context) (sqlcluster.Role, error) {
 	}
 
 	// A replica need not be read-only, and root can write even if it is, so the source decides.
-	source, err := c.source(ctx, variables["version"])
+	channel, err := c.channel(ctx, variables["version"])
+	source := cmp.Or(channel["source_host"], channel["master_host"])
 	return sqlcluster.Role{IsReadOnly: isReadOnly(variables), Source: source}, err
 }
 
@@ -88,8 +90,8 @@ func isReadOnly(variables record) bool {
 	return !slices.Contains([]string{"", "OFF", "0"}, variables["read_only"])
 }
 
-// source returns the host from which the server replicates asynchronously, or "".
-func (c conn) source(ctx context.Context, version string) (string, error) {
+// channel returns the status of the server's asynchronous replication, or nil.
+func (c conn) channel(ctx context.Context, version string) (record, error) {
 	statements := []string{"SHOW REPLICA STATUS", "SHOW SLAVE STATUS"} // MySQL 8.4 has only the first, and 5.7 only the second
 	if name, _ := parseVersion(version); name == mariadbName {
 		statements = []string{"SHOW ALL SLAVES STATUS"} // includes named connections
@@ -97,13 +99,42 @@ func (c conn) source(ctx context.Context, version string) (string, error) {
 	for _, statement := range statements {
 		channels, err := c.records(ctx, statement)
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 		if len(channels) > 0 {
-			return cmp.Or(channels[0]["source_host"], channels[0]["master_host"]), nil
+			return channels[0], nil
 		}
 	}
-	return "", nil
+	return nil, nil
+}
+
+// lag describes a replica only if its replication has stopped, so that its position cannot change. While its threads run, a pause proves
+// nothing: by default, they try to reconnect only once a minute.
+func (s server) lag(ctx context.Context, n *nodes.Node) (catchup.Lag, bool) {
+	c, err := s.withoutDatabase().connect(ctx, n)
+	if err != nil {
+		return catchup.Lag{}, false
+	}
+	defer func() { _ = c.Close() }()
+
+	variables, err := c.show(ctx, "VARIABLES", "version")
+	if err != nil {
+		return catchup.Lag{}, false
+	}
+	channel, err := c.channel(ctx, variables["version"])
+	detail := describeStoppedThread(channel)
+	return catchup.Lag{Node: n.Name(), Detail: detail}, err == nil && detail != ""
+}
+
+// describeStoppedThread says which thread of a replication channel has stopped and why, or returns "".
+func describeStoppedThread(channel record) string {
+	for _, thread := range []string{"io", "sql"} {
+		if cmp.Or(channel["replica_"+thread+"_running"], channel["slave_"+thread+"_running"]) == "No" {
+			cause := cmp.Or(channel["last_"+thread+"_error"], "no error is recorded")
+			return fmt.Sprintf("its replication's %s thread has stopped (%s)", strings.ToUpper(thread), cause)
+		}
+	}
+	return ""
 }
 
 // groupName is the variable that is set on a member of Group Replication.

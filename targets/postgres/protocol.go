@@ -33,6 +33,7 @@ func protocolSpec(a nodes.Access) nodes.Spec {
 		Role:   s.role,
 		Routed: func(n *nodes.Node) *sqlclient.Client { return s.client(n).Client },
 		Local:  s.reader,
+		Lag:    s.lag,
 	}
 
 	spec := nodes.Spec{

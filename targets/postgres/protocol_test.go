@@ -89,7 +89,7 @@ func TestProtocolOnAForeignCluster(t *testing.T) {
 	must(nil, err)
 	defer func() { _ = admin.Close() }()
 	must(admin.Query(ctx, "SELECT pg_wal_replay_pause()"))
-	expectBehind("n1 has not caught up with n2")
+	expectBehind("n1 has not caught up with n2: it has replayed the WAL only up to 0/")
 	must(admin.Query(ctx, "SELECT pg_promote()"))
 	expectBehind("the cluster has split")
 }

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/internal/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -75,16 +75,28 @@ func (s server) replayed(ctx context.Context, c *nodes.Cluster) error {
 
 // awaitReplay waits until a standby has replayed the WAL up to a position.
 func (s server) awaitReplay(ctx context.Context, standby *nodes.Node, position string) error {
-	const pollInterval = 50 * time.Millisecond
-	for {
+	hasReplayed := func() (bool, error) {
 		reached, err := s.ask(ctx, standby, "SELECT pg_last_wal_replay_lsn() >= '"+position+"'")
-		if err != nil || reached == "t" {
-			return err
-		}
-		if !harness.Wait(ctx, pollInterval) {
-			return ctx.Err()
-		}
+		return reached == "t", err
 	}
+	return catchup.Await(ctx, hasReplayed, func() (catchup.Lag, bool) { return s.lag(ctx, standby) })
+}
+
+// lag returns the position of a standby, for which any login may ask. Receiving WAL counts as progress, because a standby may be
+// configured to delay its replay.
+func (s server) lag(ctx context.Context, standby *nodes.Node) (catchup.Lag, bool) {
+	row, err := s.ask(ctx, standby, "SELECT COALESCE(pg_last_wal_receive_lsn(), lsn) - '0/0', lsn - '0/0', lsn "+
+		"FROM pg_last_wal_replay_lsn() AS lsn WHERE pg_is_in_recovery()")
+	if err != nil {
+		return catchup.Lag{}, false
+	}
+
+	var position catchup.Position
+	var replayed string
+	if _, err := fmt.Sscan(row, &position.Stored, &position.Applied, &replayed); err != nil {
+		return catchup.Lag{}, false
+	}
+	return catchup.Lag{Node: standby.Name(), Position: position, Detail: "it has replayed the WAL only up to " + replayed}, true
 }
 
 // standbyClient sends read-only operations to its own node, and all others to the primary.

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -81,4 +83,15 @@ func TestStandbyReads(t *testing.T) {
 	if _, err := reader.Query(ctx, "SELECT pg_sleep(30)"); !errors.Is(err, harness.ErrAborted) {
 		t.Errorf("a recovery conflict returned %v", err)
 	}
+
+	// A standby that cannot connect is reported with its position.
+	must(own.ask(ctx, standby, "ALTER SYSTEM SET primary_conninfo = 'host=n1 user=nobody'"))
+	must(own.ask(ctx, standby, "SELECT pg_reload_conf()"))
+	containerstest.Eventually(t, func(ctx context.Context) error {
+		var lag catchup.Lag
+		if err := own.current(ctx, primary.Cluster()); !errors.As(err, &lag) || lag.Node != "n2" || lag.Position.Applied == 0 {
+			return fmt.Errorf("got %v at %+v, want the position of n2", err, lag.Position)
+		}
+		return nil
+	})
 }

@@ -54,8 +54,12 @@ func TestBehind(t *testing.T) {
 		t.Errorf("the position of a replica that is behind: %#v", err)
 	}
 	said["master_link_status"] = "down"
+	if !errors.As(behind("n3", said, "n1", 101), &lag) {
+		t.Error("a replica that cannot connect has no position")
+	}
+	said["master_sync_in_progress"] = "1"
 	if errors.As(behind("n3", said, "n1", 101), &lag) {
-		t.Error("a replica without a link has a position, although a full synchronization would not change it")
+		t.Error("a replica has a position during a full synchronization, which does not change it")
 	}
 	if behind("n3", said, "n1", 100) == nil {
 		t.Error("a replica without a link is current")

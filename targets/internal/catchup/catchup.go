@@ -3,6 +3,7 @@
 package catchup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -23,6 +24,28 @@ type Lag struct {
 }
 
 func (l Lag) Error() string { return l.Detail }
+
+// Await polls a replica until it has reached a goal, a request fails, or ctx ends. In the last case, it returns the latest [Lag] that
+// describe reported, if any.
+func Await(ctx context.Context, hasReached func() (bool, error), describe func() (Lag, bool)) error {
+	const pollInterval = 50 * time.Millisecond
+	var latest error
+	for {
+		reached, err := hasReached()
+		if err != nil && hasEnded(ctx) {
+			return cmp.Or(latest, err)
+		}
+		if err != nil || reached {
+			return err
+		}
+		if lag, ok := describe(); ok {
+			latest = lag
+		}
+		if !harness.Wait(ctx, pollInterval) {
+			return cmp.Or(latest, ctx.Err())
+		}
+	}
+}
 
 // Progress follows the failed checks of one wait. The zero value is ready to use.
 type Progress struct{ checks []failedCheck }

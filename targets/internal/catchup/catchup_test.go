@@ -50,3 +50,34 @@ func TestTheTimeWithoutProgressIsRecorded(t *testing.T) {
 		})
 	}
 }
+
+func TestAwaitReportsALagOnlyIfTheTimeRanOut(t *testing.T) {
+	lag := Lag{Node: "n3"}
+	broken := errors.New("connection reset")
+	for name, c := range map[string]struct {
+		secondPoll  func(context.Context) (bool, error)
+		hasPosition bool
+		want        error
+	}{
+		"caught up":        {func(context.Context) (bool, error) { return true, nil }, true, nil},
+		"behind":           {func(context.Context) (bool, error) { return false, nil }, true, lag},
+		"without position": {func(context.Context) (bool, error) { return false, nil }, false, context.DeadlineExceeded},
+		"unreachable":      {func(context.Context) (bool, error) { return false, broken }, true, broken},
+		"cut short":        {func(ctx context.Context) (bool, error) { return harness.Wait(ctx, time.Hour), broken }, true, lag},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			began := time.Now()
+			hasReached := func() (bool, error) {
+				if time.Since(began) == 0 {
+					return false, nil
+				}
+				return c.secondPoll(ctx)
+			}
+			if err := Await(ctx, hasReached, func() (Lag, bool) { return lag, c.hasPosition }); !errors.Is(err, c.want) {
+				t.Errorf("%s: got %v, want %v", name, err, c.want)
+			}
+		})
+	}
+}

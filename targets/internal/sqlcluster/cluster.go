@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
@@ -22,6 +22,8 @@ type Servers struct {
 	Role func(context.Context, *nodes.Node) (Role, error)
 	// Routed returns a client of the node's primary, and Local a client that can read from the node's own server.
 	Routed, Local func(*nodes.Node) *sqlclient.Client
+	// Lag describes a replica that lacks a write. It returns false if the replica has no position that would show its progress.
+	Lag func(context.Context, *nodes.Node) (catchup.Lag, bool)
 	// Prepare precedes the creation of the tables through a node. It may be nil.
 	Prepare func(context.Context, *nodes.Node) error
 }
@@ -171,16 +173,11 @@ func (s Servers) caughtUp(ctx context.Context, g group) error {
 }
 
 func (s Servers) awaitMarker(ctx context.Context, n *nodes.Node, marker int64) error {
-	const pollInterval = 50 * time.Millisecond
 	reader := s.Local(n)
 	defer func() { _ = reader.Close() }()
-	for {
+	hasMarker := func() (bool, error) {
 		value, _, _, err := reader.Read(ctx, markerKey)
-		if err != nil || value == marker {
-			return err
-		}
-		if !harness.Wait(ctx, pollInterval) {
-			return ctx.Err()
-		}
+		return value == marker, err
 	}
+	return catchup.Await(ctx, hasMarker, func() (catchup.Lag, bool) { return s.Lag(ctx, n) })
 }
