@@ -1,6 +1,8 @@
 package harness
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -69,5 +71,42 @@ func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
 		if res := Judge(t.Context(), rec, test.Workload.Checker, Budget{}); res.Verdict != c.want || !strings.Contains(res.Reason, c.says) {
 			t.Errorf("%s: %s: %s", name, res.Verdict, res.Reason)
 		}
+	}
+}
+
+// lazyTarget is a [fakeTarget] whose replicas catch up only when another operation arrives.
+type lazyTarget struct{ fakeTarget }
+
+func (t lazyTarget) Start(ctx context.Context, env Env) (Cluster, error) {
+	cluster, err := t.fakeTarget.Start(ctx, env)
+	if err != nil {
+		return nil, err
+	}
+	return &lazyCluster{fakeCluster: cluster.(*fakeCluster), record: env.Event}, nil
+}
+
+type lazyCluster struct {
+	*fakeCluster
+	record      func(Event)
+	callsInLoad int
+}
+
+func (c *lazyCluster) Recovered(ctx context.Context) error {
+	c.callsInLoad = cmp.Or(c.callsInLoad, c.calls)
+	if c.calls > c.callsInLoad {
+		return nil
+	}
+	began := time.Now()
+	<-ctx.Done()
+	c.record(Event{Kind: NodeLags, Node: "n2", For: time.Since(began)})
+	return ctx.Err()
+}
+
+func TestAReplicaThatTheNextWriteWakesHasRecovered(t *testing.T) {
+	test := recoveryTest(t, func(attempt) reaction { return serves })
+	test.Nemesis = []Nemesis{script{{At: 3 * sec, For: 2 * sec, Fault: fakeFault{node: "n2"}}}}
+	test.Target = lazyTarget{}
+	if res, err := inBubble(t, test); err != nil || res.Verdict != Valid {
+		t.Errorf("%s: %s, error %v", res.Verdict, res.Reason, err)
 	}
 }

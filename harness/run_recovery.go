@@ -85,8 +85,9 @@ func (r *run) testRecovery(ctx context.Context, loaded *load) error {
 	r.isServing = !isFailing
 
 	r.postponeDeadlines(settledBy)
-	if r.isServing && r.info.Recovered {
-		// The new writes must reach the replicas too, or else the final reads would take them for lost.
+	if r.isServing {
+		// The new writes must reach the replicas too, or else the final reads would take them for lost. They may also have woken a
+		// replica that stayed behind only while the cluster was idle.
 		r.recoverBy = later(r.recoverBy, time.Now().Add(readBy-settledBy))
 		r.settle(ctx)
 	}
