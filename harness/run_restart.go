@@ -22,7 +22,12 @@ type latestWrites struct {
 	accesses history.Accesses
 
 	mu           sync.Mutex
-	acknowledged []string // not a map, whose creation would change the history of every simulated seed
+	acknowledged []acknowledgement // not a map, whose creation would change the history of every simulated seed
+}
+
+type acknowledgement struct {
+	node string
+	at   time.Time
 }
 
 func (w *latestWrites) add(completion history.Op, input any) {
@@ -32,24 +37,25 @@ func (w *latestWrites) add(completion history.Op, input any) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.acknowledged = slices.DeleteFunc(w.acknowledged, func(node string) bool { return node == completion.Node })
+	w.acknowledged = slices.DeleteFunc(w.acknowledged, func(a acknowledgement) bool { return a.node == completion.Node })
 	if completion.Type == history.OK {
-		w.acknowledged = append(w.acknowledged, completion.Node)
+		w.acknowledged = append(w.acknowledged, acknowledgement{completion.Node, time.Now()})
 	}
 }
 
-func (w *latestWrites) wasAcknowledged(node string) bool {
+func (w *latestWrites) wasAcknowledgedAfter(node string, start time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Contains(w.acknowledged, node)
+	return slices.ContainsFunc(w.acknowledged, func(a acknowledgement) bool { return a.node == node && a.at.After(start) })
 }
 
-// healWithRestart returns a heal that also restarts the fault's nodes if one of them still acknowledges writes. A node causes that only
-// once, so that later strikes test whether it recovers by itself.
+// healWithRestart returns a heal that also restarts the fault's nodes if one of them still acknowledges writes during the fault. A
+// node causes that only once, so that later strikes test whether it recovers by itself.
 func (l *lanes) healWithRestart(id int, injection Injection) func(context.Context) error {
 	return func(ctx context.Context) error {
+		start := l.origin.Add(l.snapshot()[id].Start)
 		isSuspect := func(node string) bool {
-			return l.writes.wasAcknowledged(node) && !slices.Contains(l.restartedByHeal, node)
+			return l.writes.wasAcknowledgedAfter(node, start) && !slices.Contains(l.restartedByHeal, node)
 		}
 		if !slices.ContainsFunc(injection.Nodes, isSuspect) {
 			return injection.Heal(ctx)

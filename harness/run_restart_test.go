@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -64,6 +65,22 @@ func TestANodeThatIsDownDoesNotCountAsRestarted(t *testing.T) {
 			if got := res.Faults[i].Evidence; !strings.Contains(got, want) {
 				t.Errorf("with %s, the evidence of fault %d is %q; want %q", nodes, i, got, want)
 			}
+		}
+	}
+}
+
+// A needless restart would hide a bug that the fault has left in a node's memory.
+func TestOnlyAWriteDuringAFaultMakesItsHealRestart(t *testing.T) {
+	for length, want := range map[time.Duration]bool{time.Microsecond: false, 2 * sec: true} {
+		test := recoveryTest(t, func(attempt) reaction { return serves })
+		test.Target = restartableTarget{}
+		test.Nemesis = []Nemesis{script{{At: 3 * sec, For: length, Fault: restartingFault{fakeFault{node: "n3"}, []string{"n2"}}}}}
+		res, err := inBubble(t, test)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if detail := res.Faults[0].Detail; strings.Contains(detail, "the heal restarted n2") != want {
+			t.Errorf("after %s, the detail is %q", length, detail)
 		}
 	}
 }

@@ -183,12 +183,14 @@ bugs:
     workload: set
     nodes: 1
     rate: 5
-    time_limit: 8s
+    time_limit: 10s
     schedule:
-      - {at: 100ms, for: 850ms, fault: "admin:n1:defragment", lane: 1}
-      - {at: 1s, for: 600ms, fault: "fill:n1"}
+      # The short fault finds the bug. The others last long enough to count as tested on the fixed version.
       - {at: 2s, for: 20ms, fault: "fill:n1"}
       - {at: 2001ms, for: 15ms, fault: "admin:n1:defragment", lane: 1}
+      - {at: 4s, for: 1500ms, fault: "admin:n1:defragment", lane: 1}
+      - {at: 6s, for: 2s, fault: "fill:n1"}
+      - {at: 7500ms, for: 15ms, fault: "admin:n1:defragment", lane: 1}
 
   - bug: etcd#19179
     link: https://github.com/etcd-io/etcd/issues/19179
