@@ -54,10 +54,11 @@ func TestBehind(t *testing.T) {
 		t.Errorf("the position of a replica that is behind: %#v", err)
 	}
 	said["master_link_status"] = "down"
+	said["master_sync_in_progress"] = "1"
 	if !errors.As(behind("n3", said, "n1", 101), &lag) {
 		t.Error("a replica that cannot connect has no position")
 	}
-	said["master_sync_in_progress"] = "1"
+	said["master_sync_read_bytes"] = "4096"
 	if errors.As(behind("n3", said, "n1", 101), &lag) {
 		t.Error("a replica has a position during a full synchronization, which does not change it")
 	}
