@@ -49,8 +49,8 @@ func (r *run) settle(ctx context.Context) {
 	defer r.postponeDeadlines(settledBy)
 	if err := contain.Do(waiting, callGrace, recoverer.Recovered); err != nil {
 		r.test.Log.Warn("the cluster did not recover", "error", err)
-		if ctx.Err() == nil {
-			cause, _, _ := strings.Cut(err.Error(), "\n")
+		if cause, _, _ := strings.Cut(err.Error(), "\n"); ctx.Err() == nil && cause != r.whyNotReady {
+			r.whyNotReady = cause
 			r.event(Event{Kind: Noticed, Text: "after the faults were healed, the cluster was still not ready: " + cause})
 		}
 		return

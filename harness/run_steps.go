@@ -188,11 +188,12 @@ type run struct {
 	startTime time.Duration // how long the cluster took to start
 
 	// These are set when the load has ended.
-	recoverBy time.Time
-	isServing bool  // the latest test of recovery succeeded
-	lastRound *load // the load, or the latest round of final reads
-	recorder  *history.Recorder
-	follower  *history.Follower // reads what the recorder has written
+	recoverBy   time.Time
+	isServing   bool   // the latest test of recovery succeeded
+	whyNotReady string // the latest cause that [run.settle] has reported
+	lastRound   *load  // the load, or the latest round of final reads
+	recorder    *history.Recorder
+	follower    *history.Follower // reads what the recorder has written
 	// finalReadsAgain returns the final reads once more. It is nil if there are none, or if they cannot be repeated.
 	finalReadsAgain func() Generator
 
