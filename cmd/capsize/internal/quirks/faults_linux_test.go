@@ -38,7 +38,7 @@ var exposers = []exposer{
 	{fault: "swizzle", flaw: flawed.PromotesItself},
 	{fault: "stagger:n3", flaw: flawed.PromotesItself},
 	{fault: "pause:n3", flaw: flawed.BlamesThePrimary},
-	{fault: "stall:n1:4ms", flaw: flawed.SleepsToSynchronize, strikes: 80, span: 8 * time.Second},
+	{fault: "stall:n1:4ms", flaw: flawed.SleepsToSynchronize, strikes: 160, span: 16 * time.Second},
 	{fault: "kill:n1", flaw: flawed.BuffersWrites},
 	{fault: "kill:n1", flaw: flawed.SwallowsAfterRestart},
 	{fault: "stop:n1", flaw: flawed.BadCheckpoint},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"net/http"
+	"os"
 	"sync/atomic"
 	"time"
 )
@@ -60,9 +61,11 @@ func (p *primary) handOver(r record) record {
 	buffer.Store(&r)
 	taken := make(chan record, 1)
 	go func() {
-		// A stall needs call sites. Under the supervisor, it must also last until Go's runtime gives up on the blocked thread.
+		// A stall selects few call sites, so this passes several. Under the supervisor, they are system calls, and the stall must last
+		// until Go's runtime gives up on the blocked thread.
 		for range 10 {
 			_, _ = p.Journal.Write(nil)
+			_, _ = os.ReadFile(os.DevNull)
 		}
 		p.WallClock()
 		taken <- *buffer.Load()
