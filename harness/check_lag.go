@@ -16,11 +16,10 @@ func (res *Results) judgeLag(rec Recorded) {
 		return
 	}
 	waitBegan := max(healed, rec.Info.LastLoadTime())
-	at := slices.IndexFunc(rec.Events, func(e Event) bool { return e.Kind == NodeLags && e.At > waitBegan })
-	if at < 0 {
+	lag, ok := longestLag(rec, waitBegan)
+	if !ok {
 		return
 	}
-	lag := rec.Events[at]
 
 	l := lapse{rule: rulename.Recovered, doubt: cmp.Or(excuseForLag(rec, lag.Node), doubtAboutStall(rec, lag, waitBegan))}
 	l.finding = Finding{
@@ -31,6 +30,24 @@ func (res *Results) judgeLag(rec Recorded) {
 	// The lapse replaces this rule, which does not say why the cluster had not recovered.
 	res.Coverage = slices.DeleteFunc(res.Coverage, func(c CoverageRule) bool { return c.Rule == rulename.Recovered })
 	res.addLapse(rec, l)
+}
+
+// longestLag returns the longest stall since the wait began, among the replicas that were still behind after the test of recovery.
+func longestLag(rec Recorded, waitBegan time.Duration) (longest Event, found bool) {
+	isStillBehind := map[string]bool{}
+	for _, e := range slices.Backward(rec.Events) {
+		if e.Kind != NodeLags || e.At <= waitBegan {
+			continue
+		}
+		if e.At > rec.Info.Recovery.End {
+			isStillBehind[e.Node] = true
+		}
+		if isStillBehind[e.Node] && e.For >= longest.For {
+			longest = e
+			found = true
+		}
+	}
+	return longest, found
 }
 
 // doubtAboutStall says why a replica may only have paused, or returns "". To count as stuck, it must have made no progress for as long as

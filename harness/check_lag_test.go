@@ -3,7 +3,7 @@ package harness
 import (
 	"cmp"
 	"context"
-	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,8 +16,7 @@ func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
 	// The fault hits n2, the load ends at 10 s, and the wait for the replicas ends at 38 s.
 	test := recoveryTest(t, func(attempt) reaction { return serves })
 	test.Nemesis = []Nemesis{script{{At: 3 * sec, For: 2 * sec, Fault: fakeFault{node: "n2"}}}}
-	stuck := Event{Kind: NodeLags, Node: "n2", Text: "n2 is at 3, but n1 is at 9", For: 27 * sec}
-	test.Target = eventful{fakeTarget{settles: time.Hour, settle: errors.New(stuck.Text)}, 37 * sec, []Event{stuck}}
+	test.Target = lazyTarget{isStuck: true}
 	run, err := inBubble(t, test)
 	if err != nil || len(run.Findings) != 1 || run.Findings[0].Name != noRecovery || run.Findings[0].Guarantee != Recovers {
 		t.Fatalf("%s: %s, findings %+v, error %v", run.Verdict, run.Reason, run.Findings, err)
@@ -27,11 +26,13 @@ func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
 		info  *RunInfo
 		fault *history.Strike
 		lag   *Event
+		again *Event // after the test of recovery
 	}
 	waited := func(total, unchanged time.Duration) func(record) {
 		return func(r record) {
 			r.lag.At = 10*sec + total
 			r.lag.For = unchanged
+			r.again.For = 0
 		}
 	}
 	const mayBeSlow = "n2 may still have been catching up"
@@ -40,7 +41,7 @@ func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
 		want   Validity
 		says   string
 	}{
-		"stuck":                     {func(record) {}, Invalid, "after the last fault healed: " + stuck.Text},
+		"stuck":                     {func(record) {}, Invalid, "after the last fault healed: " + lagText},
 		"stuck after some progress": {waited(300*sec, 200*sec), Invalid, "n2 had not caught up"},
 		"slow":                      {waited(300*sec, sec), Unknown, mayBeSlow},
 		"backing off":               {waited(300*sec, 100*sec), Unknown, mayBeSlow},
@@ -50,13 +51,19 @@ func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
 			r.fault.End = 40 * sec
 			r.lag.At = 67 * sec
 		}, Unknown, mayBeSlow},
-		"behind only during the load": {func(r record) { r.lag.At = 9 * sec }, Unknown, "did not recover in time"},
-		"caught up":                   {func(r record) { r.info.Recovered = true }, Valid, ""},
-		"damaged":                     {func(r record) { r.fault.Damaged = []string{"n2"} }, Unknown, "damaged"},
-		"wiped":                       {func(r record) { r.fault.Effects.ErasesDisks = true }, Unknown, "the disk of n2 was wiped"},
+		"behind only during the load": {func(r record) {
+			r.lag.At = 8 * sec
+			r.again.At = 9 * sec
+		}, Unknown, "did not recover in time"},
+		"later unready for another cause": {func(r record) { r.again.Kind = Noticed }, Unknown, "did not recover in time"},
+		"later another replica is behind": {func(r record) { r.again.Node = "n3" }, Unknown, "n3 may still have been catching up"},
+		"caught up":                       {func(r record) { r.info.Recovered = true }, Valid, ""},
+		"damaged":                         {func(r record) { r.fault.Damaged = []string{"n2"} }, Unknown, "damaged"},
+		"wiped":                           {func(r record) { r.fault.Effects.ErasesDisks = true }, Unknown, "the disk of n2 was wiped"},
 		"another node was wiped": {func(r record) {
 			r.fault.Effects.ErasesDisks = true
 			r.lag.Node = "n3"
+			r.again.Node = "n3"
 		}, Invalid, "n3 had not caught up"},
 		"an excluded fault": {func(r record) {
 			r.fault.Effects.LosesUnsynced = true
@@ -64,10 +71,11 @@ func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
 		}, Unknown, "do not cover"},
 	} {
 		rec, err := Open(store.Folder{Dir: run.Dir})
-		if err != nil || len(rec.Events) == 0 || rec.Events[0].Kind != NodeLags {
+		rec.Events = slices.DeleteFunc(rec.Events, func(e Event) bool { return e.Kind != NodeLags })
+		if err != nil || len(rec.Events) != 2 {
 			t.Fatalf("events %+v, error %v", rec.Events, err)
 		}
-		c.change(record{&rec.Info, &rec.History.Strikes[0], &rec.Events[0]})
+		c.change(record{&rec.Info, &rec.History.Strikes[0], &rec.Events[0], &rec.Events[1]})
 		if res := Judge(t.Context(), rec, test.Workload.Checker, Budget{}); res.Verdict != c.want || !strings.Contains(res.Reason, c.says) {
 			t.Errorf("%s: %s: %s", name, res.Verdict, res.Reason)
 		}
@@ -75,30 +83,36 @@ func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
 }
 
 // lazyTarget is a [fakeTarget] whose replicas catch up only when another operation arrives.
-type lazyTarget struct{ fakeTarget }
+type lazyTarget struct {
+	fakeTarget
+	isStuck bool // not even then
+}
+
+const lagText = "n2 is at 3, but n1 is at 9"
 
 func (t lazyTarget) Start(ctx context.Context, env Env) (Cluster, error) {
 	cluster, err := t.fakeTarget.Start(ctx, env)
 	if err != nil {
 		return nil, err
 	}
-	return &lazyCluster{fakeCluster: cluster.(*fakeCluster), record: env.Event}, nil
+	return &lazyCluster{fakeCluster: cluster.(*fakeCluster), record: env.Event, isStuck: t.isStuck}, nil
 }
 
 type lazyCluster struct {
 	*fakeCluster
 	record      func(Event)
+	isStuck     bool
 	callsInLoad int
 }
 
 func (c *lazyCluster) Recovered(ctx context.Context) error {
 	c.callsInLoad = cmp.Or(c.callsInLoad, c.calls)
-	if c.calls > c.callsInLoad {
+	if c.calls > c.callsInLoad && !c.isStuck {
 		return nil
 	}
 	began := time.Now()
 	<-ctx.Done()
-	c.record(Event{Kind: NodeLags, Node: "n2", For: time.Since(began)})
+	c.record(Event{Kind: NodeLags, Node: "n2", Text: lagText, For: time.Since(began)})
 	return ctx.Err()
 }
 
