@@ -177,9 +177,9 @@ func inState(ctx context.Context, victims []victim, want harness.RunState) (harn
 const undoLimit = 10 * time.Second
 
 // uninterrupted returns a context for a step that destroys data, which nothing can undo. If the end of the load canceled such a step, the
-// fault would go unrecorded, and the system would be blamed for the loss. The deadline of ctx still applies.
+// fault would go unrecorded, and the system would be blamed for the loss. The step has at least undoLimit, or until ctx's deadline.
 func uninterrupted(ctx context.Context) (context.Context, context.CancelFunc) {
-	if deadline, ok := ctx.Deadline(); ok {
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) > undoLimit {
 		return context.WithDeadline(context.WithoutCancel(ctx), deadline)
 	}
 	return context.WithTimeout(context.WithoutCancel(ctx), undoLimit)
