@@ -41,28 +41,33 @@ func TestConfigs(t *testing.T) {
 }
 
 func TestBehind(t *testing.T) {
+	at := func(offset string) replication { return replication{"master_repl_offset": offset} }
 	said := replication(resp.Fields("# Replication\r\nrole:slave\r\nmaster_host:n1\r\nmaster_link_status:up\r\n" +
 		"slave_repl_offset:100\r\n"))
-	if err := behind("n3", said, "n1", 100); err != nil {
+	if err := behind("n3", said, "n1", at("100")); err != nil {
 		t.Error(err)
 	}
-	if behind("n3", said, "n1", 101) == nil || behind("n3", said, "n2", 100) == nil {
+	if behind("n3", said, "n1", at("101")) == nil || behind("n3", said, "n2", at("100")) == nil {
 		t.Error("a replica that lacks something, or follows another, is current")
 	}
 	var lag catchup.Lag
-	if err := behind("n3", said, "n1", 101); !errors.As(err, &lag) || lag.Node != "n3" || lag.Position.Applied != 100 {
+	if err := behind("n3", said, "n1", at("101")); !errors.As(err, &lag) || lag.Node != "n3" || lag.Position.Applied != 100 {
 		t.Errorf("the position of a replica that is behind: %#v", err)
 	}
 	said["master_link_status"] = "down"
 	said["master_sync_in_progress"] = "1"
-	if !errors.As(behind("n3", said, "n1", 101), &lag) {
+	if !errors.As(behind("n3", said, "n1", at("101")), &lag) {
 		t.Error("a replica that cannot connect has no position")
 	}
+	preparing := replication{"connected_slaves": "1", "slave0": "ip=n3,port=6379,state=wait_bgsave,offset=0,lag=0"}
+	if err := behind("n3", said, "n1", preparing); err == nil || errors.As(err, &lag) {
+		t.Errorf("a replica that waits for a snapshot: %#v", err)
+	}
 	said["master_sync_read_bytes"] = "4096"
-	if errors.As(behind("n3", said, "n1", 101), &lag) {
+	if errors.As(behind("n3", said, "n1", at("101")), &lag) {
 		t.Error("a replica has a position during a full synchronization, which does not change it")
 	}
-	if behind("n3", said, "n1", 100) == nil {
+	if behind("n3", said, "n1", at("100")) == nil {
 		t.Error("a replica without a link is current")
 	}
 }

@@ -88,7 +88,7 @@ func (s server) current(ctx context.Context, c *nodes.Cluster) error {
 		// Ask again, because the first reply may be older than the primary's offset.
 		now, err := s.Info(ctx, n, "replication")
 		if err == nil {
-			err = behind(n.Name(), now, before[n.Name()]["master_host"], before[primary].number("master_repl_offset"))
+			err = behind(n.Name(), now, before[n.Name()]["master_host"], before[primary])
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", n.Name(), err)

@@ -172,7 +172,7 @@ func caughtUp(ctx context.Context, n *nodes.Node) error {
 	if err != nil {
 		return err
 	}
-	return behind(n.Name(), now, host, source.number("master_repl_offset"))
+	return behind(n.Name(), now, host, source)
 }
 
 // send sends a command to the node's own server, and returns the reply as text.
