@@ -3,6 +3,7 @@ package nats
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"testing"
@@ -13,7 +14,9 @@ import (
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
+	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/local"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 func TestMain(m *testing.M) {
@@ -91,4 +94,26 @@ func TestAdminCommands(t *testing.T) {
 	if value != 1 || !slices.Equal(list.Streams, []string{stream}) {
 		t.Errorf("the key has the value %d, and the streams are %q", value, list.Streams)
 	}
+}
+
+func TestANodeThatFailsItsHealthCheckHasAPosition(t *testing.T) {
+	t.Parallel()
+	containerstest.Need(testtier.System(t), Targets()...)
+	cluster := containerstest.Start(t, Targets()[0])
+	_, followers := containerstest.Leader(t, cluster)
+	alone := followers[0].(*nodes.Node)
+	if err := lagOfUnhealthy(t.Context(), alone); err != nil {
+		t.Errorf("a healthy node: %v", err)
+	}
+
+	if err := cluster.(harness.Network).Cut(t.Context(), containerstest.Around(cluster, alone)); err != nil {
+		t.Fatal(err)
+	}
+	containerstest.Eventually(t, func(ctx context.Context) error {
+		err := cluster.(harness.Recoverer).Recovered(ctx)
+		if lag, _ := errors.AsType[catchup.Lag](err); lag.Node != alone.Name() || lag.Position.Stored == 0 {
+			return fmt.Errorf("got %v, want the position of %s", err, alone.Name())
+		}
+		return nil
+	})
 }

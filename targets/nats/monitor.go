@@ -27,6 +27,39 @@ func healthy(ctx context.Context, n *nodes.Node) error {
 	return monitor(ctx, n, "/healthz", new(struct{}))
 }
 
+// lagOfUnhealthy returns a [catchup.Lag] if the node fails its health check and reports a position, which versions before 2.10.17 do not.
+// The position is the sum over the node's Raft groups and its stream, so it also changes while the node truncates a log or copies messages.
+func lagOfUnhealthy(ctx context.Context, n *nodes.Node) error {
+	unhealthy := healthy(ctx, n)
+	if unhealthy == nil {
+		return nil
+	}
+	lag := catchup.Lag{Node: n.Name(), Detail: "it fails its health check: " + unhealthy.Error()}
+
+	accounts := []string{"$SYS"} // has the group of the metadata
+	here, err := replicaOf(ctx, n)
+	if err != nil {
+		return nil
+	}
+	if here != nil {
+		lag.Position.Applied = here.State.LastSeq
+		accounts = append(accounts, "$G")
+	}
+
+	for _, account := range accounts {
+		var groups map[string]map[string]struct{ PIndex, Committed, Applied uint64 }
+		if monitor(ctx, n, "/raftz?acc="+account, &groups) != nil {
+			return nil
+		}
+		for _, group := range groups[account] {
+			lag.Position.Stored += group.PIndex
+			lag.Position.Committed += group.Committed
+			lag.Position.Applied += group.Applied
+		}
+	}
+	return lag
+}
+
 // replica is the state of one replica of the bucket.
 type replica struct {
 	node    string

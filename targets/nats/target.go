@@ -140,6 +140,7 @@ const (
 func (s setting) adjust(spec *nodes.Spec) {
 	spec.Form = s.form
 	spec.Ready = s.ready
+	spec.ExplainUnready = lagOfUnhealthy
 	spec.Leader = leader
 	spec.Current = current
 	spec.Version = version

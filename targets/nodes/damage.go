@@ -97,7 +97,7 @@ const damagedGrace = 5 * time.Second
 func (c *Cluster) recoveredWithDamage(ctx context.Context) error {
 	intact := *c
 	intact.nodes = slices.DeleteFunc(slices.Clone(c.nodes), (*Node).Damaged)
-	if err := inParallel(intact.nodes, func(n *Node) error { return n.Until(ctx, c.checkReady) }); err != nil {
+	if err := inParallel(intact.nodes, func(n *Node) error { return n.Until(ctx, c.checkReadyAgain) }); err != nil {
 		return err
 	}
 
@@ -110,7 +110,7 @@ func (c *Cluster) recoveredWithDamage(ctx context.Context) error {
 		}
 
 		// The damaged nodes come first even after their grace period, because one of them may be the leader.
-		asking, cancel := context.WithTimeout(ctx, askLimit/2)
+		asking, cancel := context.WithTimeout(ctx, c.currentTimeout()/2)
 		defer cancel()
 		err := running.checkCurrent(asking)
 		if err == nil || time.Now().Before(giveUpOnDamaged) {

@@ -221,6 +221,9 @@ func (n *Node) IsFounder() bool {
 // Workload returns the workload of the run, or the zero value.
 func (c *Cluster) Workload() harness.Workload { return c.env.Workload }
 
-func (n *Node) note(format string, args ...any) {
-	n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: fmt.Sprintf(format, args...)})
+// Note adds a remark about the node to the run's report.
+func (n *Node) Note(text string) {
+	n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: text})
 }
+
+func (n *Node) note(format string, args ...any) { n.Note(fmt.Sprintf(format, args...)) }

@@ -47,7 +47,7 @@ func (c *Cluster) waitReady(ctx context.Context) error {
 			return withLog{fmt.Errorf("cannot form the cluster: %w", err), c.nodes[0].logTails(ctx)}
 		}
 	}
-	if err := c.ready(ctx); err != nil || !c.spec.LeaderOptional {
+	if err := c.ready(ctx, c.checkReady); err != nil || !c.spec.LeaderOptional {
 		return err
 	}
 	leaders, err := c.leaders(ctx)
@@ -108,7 +108,7 @@ func (c *Cluster) askVersion(ctx context.Context) error {
 }
 
 // ready waits until every node is ready and a leader is known. It fails as soon as a process has ended by itself.
-func (c *Cluster) ready(ctx context.Context) error {
+func (c *Cluster) ready(ctx context.Context, check func(context.Context, *Node) error) error {
 	var mu sync.Mutex
 	var first error
 	up := 0
@@ -116,7 +116,7 @@ func (c *Cluster) ready(ctx context.Context) error {
 	waiting, giveUp := context.WithCancel(ctx) // the others may wait for one that has ended
 	defer giveUp()
 	if err := inParallel(c.nodes, func(n *Node) error {
-		err := n.Until(waiting, c.checkReady)
+		err := n.Until(waiting, check)
 		mu.Lock()
 		defer mu.Unlock()
 		if err != nil {
@@ -151,7 +151,7 @@ func (c *Cluster) ready(ctx context.Context) error {
 // Until repeats a request to the node until it succeeds, each time with a time limit. It gives up when ctx ends or a
 // process of the node has, with the last lines of the logs. It returns a refusal at once.
 func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) error) error {
-	var why error
+	var progress catchup.Progress
 	began := time.Now()
 	ports := portWatch{node: n, polled: time.Now()}
 	for limit, told := askLimit, time.Now(); ; {
@@ -164,9 +164,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 		if err == nil || errors.Is(err, errNoShell) || errors.Is(err, harness.ErrRefused) {
 			return err
 		}
-		if why == nil || ctx.Err() == nil { // the last one was cut short, which says nothing
-			why = err
-		}
+		progress.Observe(ctx, err)
 		if died := n.checkCrashed(ctx); died != nil {
 			return died
 		}
@@ -174,11 +172,12 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 			return withLog{ports.elsewhere, n.logTails(ctx)}
 		}
 		if time.Since(told) > patience {
-			first, _, _ := strings.Cut(printable(why.Error()), "\n")
+			first, _, _ := strings.Cut(printable(progress.Latest().Error()), "\n")
 			n.cluster.env.Progress("waiting for " + n.name + ": " + first)
 			told = time.Now()
 		}
 		if !harness.Wait(ctx, pollInterval(began)) {
+			why := progress.GiveUp(n.cluster.env.Event)
 			if ports.elsewhere != nil {
 				why = ports.elsewhere
 			}
@@ -259,7 +258,7 @@ func (c *Cluster) Recovered(ctx context.Context) error {
 	if slices.ContainsFunc(c.nodes, (*Node).Damaged) {
 		return c.recoveredWithDamage(ctx)
 	}
-	if err := c.ready(ctx); err != nil {
+	if err := c.ready(ctx, c.checkReadyAgain); err != nil {
 		return err
 	}
 	if c.spec.Current == nil {
@@ -268,12 +267,23 @@ func (c *Cluster) Recovered(ctx context.Context) error {
 	return c.poll(ctx, func(ctx context.Context) error { return c.spec.Current(ctx, c) })
 }
 
+// checkReadyAgain is checkReady after the faults, when a node may be unready because it is behind.
+func (c *Cluster) checkReadyAgain(ctx context.Context, n *Node) error {
+	err := c.checkReady(ctx, n)
+	if err == nil || c.spec.ExplainUnready == nil {
+		return err
+	}
+	return cmp.Or(c.spec.ExplainUnready(ctx, n), err)
+}
+
+func (c *Cluster) currentTimeout() time.Duration { return cmp.Or(c.spec.CurrentTimeout, askLimit) }
+
 // poll repeats a check until it succeeds or ctx ends. Each attempt has a time limit.
 func (c *Cluster) poll(ctx context.Context, check func(context.Context) error) error {
 	var progress catchup.Progress
 	began := time.Now()
 	for {
-		asking, cancel := context.WithTimeout(ctx, askLimit)
+		asking, cancel := context.WithTimeout(ctx, c.currentTimeout())
 		err := check(asking)
 		cancel()
 		if err == nil {

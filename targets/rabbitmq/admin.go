@@ -21,7 +21,7 @@ const churnMessages = 6
 // churn uses a queue that shares the metadata and the write-ahead log with the queues under test. No checker sees its messages, so only a
 // crash or harm to those queues is a finding. Each node has its own queue, which an interrupted command may have left behind.
 func (b *brokers) churn(ctx context.Context, n *nodes.Node) (did string, err error) {
-	queue := "capsize-churn-" + n.Name()
+	queue := churnPrefix + n.Name()
 	c := b.client(n)
 	defer func() { _ = c.Close() }()
 

@@ -22,6 +22,7 @@ func Protocol() nodes.Protocol {
 		b := &brokers{access: a}
 		return nodes.Spec{
 			CannotWipe: cannotWipe, Form: b.form, Ready: b.ready, Admin: b.adminCommands(),
+			Current: current, CurrentTimeout: commandTimeout,
 			Dial:    func(_ context.Context, n *nodes.Node) (harness.Client, error) { return b.client(n), nil },
 			Version: func(ctx context.Context, n *nodes.Node) (string, string, error) { return b.client(n).version(ctx) },
 		}
@@ -143,7 +144,7 @@ func (b *brokers) seesExclusiveQueue(ctx context.Context, n *nodes.Node, queue s
 // ready returns nil if the node can declare, read and delete a quorum queue. The queue is new each time, because an older one would
 // have only the replicas of its time, and might not have survived a power loss.
 func (b *brokers) ready(ctx context.Context, n *nodes.Node) error {
-	queue := fmt.Sprint("capsize-ready-", b.probes.Add(1))
+	queue := fmt.Sprint(readyPrefix, b.probes.Add(1))
 	return b.client(n).once(ctx, func(s *session) error {
 		if err := s.declare(queue); err != nil {
 			return err

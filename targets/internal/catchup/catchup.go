@@ -25,24 +25,26 @@ type Lag struct {
 
 func (l Lag) Error() string { return l.Detail }
 
-// Await polls a replica until it has reached a goal, a request fails, or ctx ends. In the last case, it returns the latest [Lag] that
-// describe reported, if any.
+// Await polls a replica until it has reached a goal, a request fails, or ctx ends. In the last case, it returns the [Lag] that
+// describe reported after the first poll, if any.
 func Await(ctx context.Context, hasReached func() (bool, error), describe func() (Lag, bool)) error {
 	const pollInterval = 50 * time.Millisecond
-	var latest error
-	for {
+	var behind error
+	for isFirst := true; ; isFirst = false {
 		reached, err := hasReached()
 		if err != nil && hasEnded(ctx) {
-			return cmp.Or(latest, err)
+			return cmp.Or(behind, err)
 		}
 		if err != nil || reached {
 			return err
 		}
-		if lag, ok := describe(); ok {
-			latest = lag
+		if isFirst {
+			if lag, ok := describe(); ok {
+				behind = lag
+			}
 		}
 		if !harness.Wait(ctx, pollInterval) {
-			return cmp.Or(latest, ctx.Err())
+			return cmp.Or(behind, ctx.Err())
 		}
 	}
 }
@@ -65,7 +67,10 @@ func (p *Progress) Observe(ctx context.Context, err error) {
 	}
 }
 
-// GiveUp returns the error of the latest check, so there must have been one. If a replica is behind, it also records an event.
+// Latest returns the error of the latest check, so there must have been one.
+func (p *Progress) Latest() error { return p.checks[len(p.checks)-1].err }
+
+// GiveUp returns [Progress.Latest]. If a replica is behind, it also records an event.
 func (p *Progress) GiveUp(record func(harness.Event)) error {
 	latest := p.checks[len(p.checks)-1]
 	var lag Lag
