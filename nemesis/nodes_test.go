@@ -233,6 +233,13 @@ func TestLeaderOrOne(t *testing.T) {
 			mustHeal(t, injection)
 		}
 	}
+	synctest.Test(t, func(t *testing.T) {
+		electing := newCluster(5)
+		electing.leaders = nil
+		if injection := strike(t, nemesis.Kill(nemesis.LeaderOrOne), electing, 1); len(injection.Nodes) != 1 {
+			t.Errorf("during an election, %v were killed", injection.Nodes)
+		}
+	})
 	leaderless := struct {
 		harness.Cluster
 		harness.Network

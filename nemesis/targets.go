@@ -31,7 +31,7 @@ const (
 	Minority = faultname.Minority // a minority: from one node to as many as still leave a majority
 	Majority = faultname.Majority // a majority, as small as possible
 	Leader   = faultname.Leader   // the current leader; a random one if there are several
-	// LeaderOrOne is the leader, or one node if the cluster cannot say who leads.
+	// LeaderOrOne is the leader, or one node if the cluster has none or cannot say who leads.
 	LeaderOrOne = faultname.LeaderOrOne
 )
 
@@ -83,7 +83,9 @@ func (t Targets) choose(
 	}
 	if _, led := cluster.(harness.Leaders); t == Leader || t == LeaderOrOne && led {
 		node, err := leader(ctx, cluster, rng)
-		return []harness.Node{node}, err
+		if t == Leader || !errors.Is(err, harness.ErrNoCandidate) {
+			return []harness.Node{node}, err
+		}
 	}
 	size := len(cluster.Nodes())
 	wanted := size
