@@ -94,6 +94,10 @@ type Strike struct {
 	// Optional means that the run goes on without this strike if the cluster cannot have the fault. Otherwise such a run is
 	// refused.
 	Optional bool
+	// Paced lets the cluster set the pace. The strike waits after At until all nodes serve their clients, and ends before For once the
+	// spared nodes have served for a while without the affected ones. If the nodes do not return, the lane injects no more faults. A load
+	// with a paced strike ends when its lanes have finished. Paced cannot be combined with When or Until.
+	Paced bool
 }
 
 // ErrNoCandidate is returned, possibly wrapped, by [Fault.Inject] if no node is left that the fault could affect: all

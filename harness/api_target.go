@@ -175,6 +175,9 @@ type Recommendation struct {
 	OpTimeout   time.Duration `json:"op_timeout_ns,omitempty"`
 	Interval    time.Duration `json:"interval_ns,omitempty"` // from one fault to the next
 	Duration    time.Duration `json:"duration_ns,omitempty"` // of one fault
+	// Standard makes nemesis.Standard the default. Nemesis then applies only to a plan that fixes the faults' timing, has an upgrade, or has
+	// too short a time limit.
+	Standard bool `json:"standard,omitempty"`
 }
 
 // maxNodes is the size of the largest cluster.

@@ -51,7 +51,11 @@ func idleFaults(rec Recorded) []idleFault {
 			f.reason = whyIdle(s, exposed[position])
 			f.tried = f.tried || !s.CutShort()
 		}
-		if !s.Optional {
+		switch {
+		case s.Paced: // only a host that cannot inject it is an excuse
+			f.named = true
+			f.due = f.due || !s.Optional || s.State != history.Skipped
+		case !s.Optional:
 			f.named = true
 			f.due = f.due || s.State != history.Planned || s.PlannedAt < rec.Info.TimeLimit
 		}

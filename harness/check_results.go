@@ -56,7 +56,8 @@ type Results struct {
 	Missed     []string    `json:"missed,omitempty"` // the required figures that were not reached, such as recovery=5s
 	// LeftOut has the operations of the workload that the run did not use. The verdict says nothing about them.
 	LeftOut Omissions `json:"left_out,omitempty"`
-	// NeverInjected has the faults that were scheduled only after the time limit. The verdict says nothing about them.
+	// NeverInjected has the faults that were scheduled only after the time limit, and the standard faults that the host does not
+	// support. The verdict says nothing about them.
 	NeverInjected []string `json:"never_injected,omitempty"`
 	// Vacuous is true if the run could not have found a violation. Coverage says what was missing.
 	Vacuous     bool `json:"vacuous"`

@@ -81,7 +81,7 @@ func (r *run) extendLoad(ctx context.Context, l *load, healed <-chan struct{}) {
 		isCut, _ := replay.EndsLoad()
 		return !isCut && ctx.Err() == nil && r.lost.Err() == nil && l.recorder.Err() == nil && (!l.successes.areEnough(nodes) || r.checkerNeedsMore(l))
 	}
-	isOver := time.Since(l.origin) >= r.test.TimeLimit
+	isOver := time.Since(l.origin) >= r.test.TimeLimit || l.pacer != nil && !r.caught.Load()
 	if !isOver || !l.successes.haveTested(r.lanes.snapshot()) || !mayContinue() {
 		return
 	}

@@ -41,6 +41,7 @@ type lanes struct {
 	// the clock stands still while a goroutine waits for a mutex.
 	acting chan struct{}
 	events *occurrences // what strikes can wait for
+	pacer  *pacer       // nil unless a strike is paced
 
 	surveyed atomic.Bool // see surveyBeforeFaults
 
@@ -97,7 +98,7 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 		for _, s := range strikes {
 			l.add(history.Strike{
 				ID: len(l.strikes), Lane: lane, Fault: s.Fault.Name(), PlannedAt: s.At, PlannedFor: s.For,
-				Seed: s.Seed, State: history.Planned, When: s.When.String(), Until: s.Until.String(), Optional: s.Optional,
+				Seed: s.Seed, State: history.Planned, When: s.When.String(), Until: s.Until.String(), Optional: s.Optional, Paced: s.Paced,
 			})
 		}
 	}
@@ -110,11 +111,14 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 			old := before
 			for i, s := range strikes {
 				event := l.await(ctx, s, old)
-				if ctx.Err() != nil {
+				if ctx.Err() != nil || s.Paced && !l.pacer.awaitRest(ctx) {
 					return
 				}
 				old = l.events.count()
 				l.strike(ctx, first+i, s, event)
+			}
+			if isPaced(strikes) {
+				l.pacer.awaitRest(ctx)
 			}
 		})
 	}
@@ -214,6 +218,11 @@ func (l *lanes) victims() map[string]int {
 
 // strike injects one fault, waits, and heals it.
 func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
+	var leaders []string
+	if s.Paced {
+		leaders = l.pacer.leaders(ctx)
+	}
+	old := l.events.count()
 	injection, began, err := l.inject(ctx, id, s, event.node)
 	now := time.Since(l.origin)
 	switch {
@@ -257,7 +266,13 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 		entry.Discards = injection.Discards
 		entry.Sites = sites
 	})
-	l.awaitEnd(ctx, s, started)
+	if s.Paced {
+		active, cancel := context.WithTimeout(ctx, s.For)
+		l.pacer.awaitReaction(active, injection.Nodes, leaders, old)
+		cancel()
+	} else {
+		l.awaitEnd(ctx, s, started)
+	}
 	l.heal(ctx, id, injection)
 	l.events.add(s.Fault.Name(), "ends")
 }

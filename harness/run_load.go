@@ -28,6 +28,7 @@ type load struct {
 	values   context.Context  // the parent of each call's context; it never ends
 	stage    stage
 	writes   *latestWrites // nil after the load
+	pacer    *pacer        // nil after the load, or if no strike is paced
 
 	origin time.Time // time 0 of the history
 
@@ -282,6 +283,9 @@ func (l *load) observe(w *worker, completion history.Op) {
 	}
 	if l.writes != nil {
 		l.writes.add(completion, w.current.Value)
+	}
+	if l.pacer != nil {
+		l.pacer.observe(completion, w.current.Value)
 	}
 	if l.successes != nil {
 		l.successes.add(completion, w.current.Value)

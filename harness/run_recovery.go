@@ -14,10 +14,13 @@ import (
 // enough to tell a slow cluster from one that is stuck.
 const simulatedRecoveryTime = 5 * time.Minute
 
-// recoveryDeadline returns when the cluster must work again. A restart gets twice as long as the first start, because it also has data
-// to recover.
+// recoveryTimeout returns how soon after its failovers the cluster must work again. A restart gets twice as long as the first start,
+// because it also has data to recover.
+func (r *run) recoveryTimeout() time.Duration { return settledBy + 2*r.startTime }
+
+// recoveryDeadline returns when the cluster must work again after the load.
 func (r *run) recoveryDeadline() time.Time {
-	deadline := r.ended.Add(settledBy + 2*r.startTime)
+	deadline := r.ended.Add(r.recoveryTimeout())
 	if r.test.Runtime == VirtualRuntime {
 		deadline = deadline.Add(simulatedRecoveryTime)
 	}

@@ -305,6 +305,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	strikes := history.NewFaultRecorder(faults)
 	r.lanes = newLanes(r.cluster, origin, redactStrikes(r.secrets, strikes.Record), r.test.Log)
 	r.lanes.events = &r.happened
+	r.lanes.pacer = r.newPacer()
 	r.lanes.writes.accesses = r.info.Accesses
 
 	calls, final := r.test.Workload.New(Load{Keys: r.test.Keys, Nodes: r.info.ServingNodes(), Workers: r.test.Concurrency,
@@ -312,6 +313,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 		IsOver: func() bool { return r.lastRound != nil }})
 	load := newLoad(r.test, r.serving, recorder, origin, &r.meter, calls)
 	load.secrets = r.secrets
+	load.pacer = r.lanes.pacer
 	load.writes = &r.lanes.writes
 	load.values = substitute.WithObserver(load.values, r.quoteSubstitutes())
 	defer load.closing.Wait() // a client may report its own failure when it is closed
@@ -371,8 +373,8 @@ func (r *run) readFinally(ctx context.Context, final Generator) error {
 	return r.readInTheEnd(ctx, final)
 }
 
-// runLoad runs the workers and the faults concurrently until the time limit. Then no new call is made and no new fault
-// is injected; active faults are healed while the last calls wait for their responses. See also [run.extendLoad].
+// runLoad runs the workers and the faults concurrently until the time limit, or until paced faults have finished. Then no new call is made and
+// no new fault is injected; active faults are healed while the last calls wait for their responses. See also [run.extendLoad].
 func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *load) {
 	r.watcher.phase(PhaseLoad, "", r.test.TimeLimit)
 	loading, cancel := context.WithTimeout(ctx, r.test.TimeLimit)
@@ -387,13 +389,16 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 	var group sync.WaitGroup
 	group.Go(func() {
 		defer close(healed)
-		healing, cancel := outliving(loading, healedBy)
-		defer cancel()
+		healing, stop := outliving(loading, healedBy)
+		defer stop()
 		err := contain.Do(healing, 0, func(context.Context) error {
 			r.lanes.run(r.regions.attach(loading), r.schedule)
 			return nil
 		})
 		r.lanes.close(err)
+		if r.lanes.pacer != nil {
+			cancel()
+		}
 	})
 	group.Go(func() {
 		select {

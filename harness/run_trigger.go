@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -47,6 +48,9 @@ func checkTriggers(schedule [][]Strike, runtime string) error {
 			if _, inNode := t.inNode(); inNode && runtime != VirtualRuntime && !s.Optional {
 				return t.needsServer()
 			}
+		}
+		if s.Paced && (s.When != Trigger{} || s.Until != Trigger{}) {
+			return errors.New(`a paced fault cannot have "when" or "until"; remove either these or "paced"`)
 		}
 		if s.Until.After < 0 {
 			return fmt.Errorf("invalid trigger %q for the end of a fault: \"before\" is not allowed here; "+
@@ -119,6 +123,13 @@ func (hs *occurrences) count() int {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	return len(hs.all)
+}
+
+// has reports whether an event matches, leaving out the oldest events.
+func (hs *occurrences) has(old int, matches func(occurrence) bool) bool {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	return slices.ContainsFunc(hs.all[old:], matches)
 }
 
 // first returns when the event of a trigger happened first, leaving out the oldest events. Otherwise it returns a channel

@@ -18,7 +18,7 @@ func Exactly(strikes []history.Strike) []Line {
 	lines := make([]Line, len(strikes))
 	for i, s := range strikes {
 		lines[i] = Line{At: s.PlannedAt, When: s.When, For: s.PlannedFor, Until: s.Until, Fault: s.Fault, Lane: s.Lane, Seed: s.Seed,
-			Optional: s.Optional}
+			Optional: s.Optional, Paced: s.Paced}
 	}
 	return lines
 }
@@ -45,7 +45,7 @@ func RecordedWithRoles(kinds []Kind, roles harness.Roles, strikes []history.Stri
 		}
 	}
 	for i, s := range strikes {
-		if s.Struck() && s.When == "" {
+		if s.Struck() && s.When == "" && !s.Paced {
 			lines[i].When = tied(i, strikes, lines, events)
 		}
 	}

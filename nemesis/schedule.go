@@ -30,6 +30,8 @@ type Line struct {
 	Seed  uint64        `yaml:"seed,omitempty"` // for the choices of the fault; 0: from the seed of the run
 	// Optional skips the strike if the cluster cannot have the fault, instead of refusing the run.
 	Optional bool `yaml:"optional,omitempty"`
+	// Paced makes At the earliest start and For the longest duration: see [harness.Strike].
+	Paced bool `yaml:"paced,omitempty"`
 }
 
 // strike returns the strike that a line describes.
@@ -51,7 +53,7 @@ func (l Line) strike(kinds []Kind) (harness.Strike, error) {
 		return harness.Strike{}, err
 	}
 	fault, err := Parse(kinds, l.Fault)
-	return harness.Strike{At: l.At, When: when, For: l.For, Until: until, Fault: fault, Seed: l.Seed, Optional: l.Optional}, err
+	return harness.Strike{At: l.At, When: when, For: l.For, Until: until, Fault: fault, Seed: l.Seed, Optional: l.Optional, Paced: l.Paced}, err
 }
 
 func parseWhen(text string) (harness.Trigger, error) {
@@ -73,7 +75,7 @@ func ScheduleOf(kinds []Kind, lines []Line) ([][]harness.Strike, error) {
 	for _, i := range order {
 		line := lines[i]
 		strike, err := line.strike(kinds)
-		if before, ok := last[line.Lane]; err == nil && ok && line.At-before.At < before.For {
+		if before, ok := last[line.Lane]; err == nil && ok && !line.Paced && line.At-before.At < before.For {
 			err = fmt.Errorf("the fault %s starts at %v, while %s (start %v, duration %v) is still active in lane %d: "+
 				"move one of the two faults to a different lane",
 				line.Fault, line.At, before.Fault, before.At, before.For, line.Lane)
@@ -186,6 +188,9 @@ func WriteSchedule(w io.Writer, schedule [][]harness.Strike) error {
 			}
 			if s.Optional {
 				out.WriteString(", optional: true")
+			}
+			if s.Paced {
+				out.WriteString(", paced: true")
 			}
 			out.WriteString("}\n")
 		}

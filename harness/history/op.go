@@ -130,6 +130,7 @@ type Strike struct {
 	Until      string        `json:"until,omitempty"`    // the event that ended it early: "20ms after leader changes"
 	Seed       uint64        `json:"seed"`               // of the choices this strike makes (which nodes)
 	Optional   bool          `json:"optional,omitempty"` // skipped if the cluster cannot have the fault
+	Paced      bool          `json:"paced,omitempty"`    // PlannedAt is its earliest start, and PlannedFor its longest duration
 	State      StrikeState   `json:"state"`              // how far it got
 	Nodes      []string      `json:"nodes,omitempty"`    // the nodes it hit
 	Sides      [][]string    `json:"sides,omitempty"`    // of a partition: the groups that could not talk to each other

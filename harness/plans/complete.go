@@ -65,6 +65,7 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	}
 	usual = usual.Under(fallback)
 	usual.Nodes = cmp.Or(regionNodes, usual.Nodes)
+	p, usual = c.withStandardFaults(p, usual, target)
 	usual.OpTimeout += p.regions().Allowance()
 	usual.Concurrency = c.usualConcurrency(p, usual)
 	usual.Keys = cmp.Or(usual.Keys, c.swarmKeys(p.Under(usual)))

@@ -30,7 +30,7 @@ func (c Parts) Seeds(given, complete Plan) func(seed uint64) Plan {
 			if _, isServer := target.(harness.Builder); isServer { // a heavy load is worth its cost only with the fault that needs it
 				load.Rate = min(load.Rate, simulatedServerRate)
 			}
-			p = given.Under(Plan{Rate: load.Rate, TimeLimit: load.TimeLimit})
+			p = given.Under(Plan{Rate: load.Rate, TimeLimit: searchTimeLimit(target, load.TimeLimit)})
 		case isOpen:
 			p = given
 			p.Nemesis = nemesis.SwarmName

@@ -46,7 +46,7 @@ func (p Plan) Size() string {
 // Boldest returns the smallest plans worth a first try, the smallest first: what led to the finding and nothing else.
 func (p Plan) Boldest(res harness.Results) []Smaller {
 	named := p.withEventsNamed(res)
-	cut := named.tidy()
+	cut := named.withObservedTimes(res).tidy()
 	if end := endOfFinding(res); end > 0 {
 		cut = cut.until(end + afterFaults)
 	}

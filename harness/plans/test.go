@@ -123,6 +123,8 @@ func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 	case p.Interval > 0 && p.FaultDuration >= p.Interval:
 		return advice.Refuse("the fault duration (%s) must be shorter than the interval between faults (%s)", harness.HowLong(p.FaultDuration),
 			harness.HowLong(p.Interval)).Tryf("%s", c.set("interval", Short(2*p.FaultDuration)))
+	case c.isStandard(p):
+		test.Nemesis = []harness.Nemesis{p.standardLane(*test)}
 	default:
 		test.Nemesis, err = nemesis.ParsePlan(c.Faults, p.Nemesis, p.Interval, p.FaultDuration)
 		if err != nil {
@@ -176,7 +178,7 @@ func (p Plan) Planned(test harness.Test) (Plan, error) {
 		for _, s := range strikes {
 			p.Nemesis = ""
 			p.Schedule = append(p.Schedule, nemesis.Line{At: s.At, When: s.When.String(), For: s.For, Until: s.Until.String(),
-				Fault: s.Fault.Name(), Lane: lane, Seed: s.Seed, Optional: s.Optional})
+				Fault: s.Fault.Name(), Lane: lane, Seed: s.Seed, Optional: s.Optional, Paced: s.Paced})
 		}
 	}
 	return p, nil

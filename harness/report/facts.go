@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -303,4 +304,22 @@ func extent(a harness.Finding) (from, to float64) {
 		from, to = min(from, op.CallMS), max(to, end)
 	}
 	return from, to
+}
+
+// neverInjected says which faults a valid verdict does not cover.
+func neverInjected(names []string, faults []harness.FaultResult) string {
+	listed := clean(harness.Listed(names, 3), 200)
+	wasSkipped := func(f harness.FaultResult) bool { return slices.Contains(names, f.Fault) }
+	if slices.ContainsFunc(faults, wasSkipped) {
+		return listed + " could not be injected"
+	}
+	return "the time limit expired before " + listed + " could be injected"
+}
+
+// lengthOfLoad is the time limit, unless paced faults have ended the load.
+func lengthOfLoad(in Input) time.Duration {
+	if slices.ContainsFunc(in.History.Strikes, func(s history.Strike) bool { return s.Paced }) && in.Info.LoadEnd > 0 {
+		return in.Info.LoadEnd
+	}
+	return in.Info.TimeLimit
 }

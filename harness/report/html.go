@@ -150,7 +150,7 @@ func settingOf(in Input) string {
 		parts = append(parts, nodesText(in.Info))
 	}
 	if in.Info.TimeLimit > 0 {
-		parts = append(parts, harness.HowLong(in.Info.TimeLimit))
+		parts = append(parts, harness.HowLong(lengthOfLoad(in)))
 	}
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), ", ")
 }

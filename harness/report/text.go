@@ -190,7 +190,7 @@ func Brief(r harness.Results) string {
 		}
 		text += upgradeClause(r)
 		if len(r.NeverInjected) > 0 {
-			text += "; the time limit expired before " + clean(harness.Listed(r.NeverInjected, 3), 200) + " could be injected"
+			text += "; " + neverInjected(r.NeverInjected, r.Faults)
 		}
 		if len(r.Missed) > 0 {
 			text += "; the run did not meet " + clean(harness.Listed(r.Missed, 3), 200)

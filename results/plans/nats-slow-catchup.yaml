@@ -1,5 +1,5 @@
-# A deposed NATS leader needs more than a second to discard each entry that it could not commit. The run is inconclusive, because that
-# replica is not current in time for the final reads. See docs/evidence/nats-slow-catchup.md.
+# A deposed NATS leader needs more than a second to discard each entry that it could not commit. That replica is
+# slow, but not stuck, so the run is no violation. See docs/evidence/nats-slow-catchup.md.
 target: nats-kv@2.15.4
 runtime: virtual
 workload: register

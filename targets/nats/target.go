@@ -67,6 +67,7 @@ func Targets() []harness.Target {
 		Workload: "register-once", Nemesis: "clock:one:+1h + kill:majority", Rate: 200, OpTimeout: writeTimeout,
 		Duration: 3 * time.Second, Interval: longCut, TimeLimit: longRun,
 	})
+	expiring.HasOwnFaults = true
 
 	return datastore.Targets(Protocol(),
 		bucket,

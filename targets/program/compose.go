@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/inimage"
 	"github.com/capsize-dev/capsize/targets/internal/product"
@@ -217,24 +218,8 @@ func (t *composeTarget) About() harness.About {
 		about.Recommended.Concurrency = "6"
 		about.ManualRecovery = "" // a single server needs no quorum
 	}
-	about.Recommended.Nemesis = usualFaults(t.roles, about.ManualRecovery != "")
+	about.Recommended.Nemesis = nemesis.StandardName
 	return about
-}
-
-// usualFaults includes a power loss, because a Compose file often trades durability for speed without saying so.
-func usualFaults(roles harness.Roles, needsQuorumToRecover bool) string {
-	served := roles[0]
-	partition := "partition"
-	switch {
-	case len(roles.Nodes()) == 1:
-		return "pause,kill,unplug"
-	case len(served.Nodes) > 1 && served.HasLeader:
-		partition += ":" + served.Name + ".leader-or-one"
-	}
-	if needsQuorumToRecover {
-		return partition + ",pause,kill,unplug"
-	}
-	return partition + ",pause,kill,unplug:all"
 }
 
 // Build gets the images, which may take longer than the start may, and compiles a user's client.

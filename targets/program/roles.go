@@ -151,6 +151,7 @@ func (s *roleSet) About() harness.About {
 	about.Upgrades = nil
 	about.LabelMessages = nil
 	about.Recommended.Nodes = s.speakerNodes
+	about.Recommended.Standard = false // the other roles may keep their state where no power loss acts
 	if len(s.roles) > 1 {
 		about.Recommended.Nemesis = "" // even a single node that speaks has a network to lose
 	}

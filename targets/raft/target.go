@@ -195,12 +195,12 @@ func Targets() []harness.Target {
 		target{name: "raft", about: harness.About{
 			Summary:     "hashicorp/raft, one process per node",
 			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.OrderedLog},
-			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
+			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", Standard: true},
 		}},
 		target{name: "raft/as-published", args: []string{"-as-published"}, about: harness.About{
 			Summary:     "no workarounds for three library bugs",
 			Promises:    []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.OrderedLog},
-			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill"},
+			Recommended: harness.Recommendation{Workload: "register", Nemesis: "partition,pause,kill", Standard: true},
 
 			KnownBugs: libraryBugs(),
 		}},

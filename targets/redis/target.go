@@ -52,6 +52,7 @@ func Targets() []harness.Target {
 	// The driver sends a command again when it has waited some seconds, and a list shows what was applied twice.
 	driver := redis.sentinelLayout(setting{suffix: "/driver", summary: "go-redis defaults (retries)", workload: "append", usesDriver: true})
 	driver.Virtual = false // go-redis holds a mutex while it waits for a sentinel
+	driver.HasOwnFaults = true
 	driver.About.Recommended.Nemesis = "partition:leader,pause:all"
 	driver.About.Recommended.OpTimeout = 2 * cutDuration
 

@@ -19,6 +19,8 @@ type Layout struct {
 	Name string // of the target: "etcd", "etcd/serializable"
 	// About has only what differs from the family: see [product.Family.Complete]. Its Recommended does not start from the family's.
 	About harness.About
+	// HasOwnFaults is set if the setting exists to show the effect of its recommended faults. The others default to the standard faults.
+	HasOwnFaults bool
 
 	// Login is as whom clients log in. The servers must listen on the protocol's usual port.
 	Login product.Login
@@ -70,6 +72,7 @@ func Target(p nodes.Protocol, l Layout) containers.Target {
 	}
 
 	about := p.Family.Complete(l.About)
+	about.Recommended.Standard = !l.HasOwnFaults
 	if about.Client == nil {
 		about.Client = p.Client
 	}

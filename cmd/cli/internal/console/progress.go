@@ -28,13 +28,14 @@ func (v *LiveView) followVirtual(ctx context.Context, test *harness.Test) (_ con
 	ctx, checked := watchCheck(ctx)
 	var simulated atomic.Int64
 	test.Watch = func(s harness.Status) { simulated.Store(int64(s.Elapsed)) }
-	began, limit := time.Now(), test.TimeLimit
+	began := time.Now()
+	load := loadTimeOf(*test)
 	return ctx, v.Follow(func() runner.Progress {
 		s, done := checked(), time.Duration(simulated.Load())
-		if s.PhaseDetail = "checking"; s.ToCheck > 0 || s.Found || done >= limit {
+		if s.PhaseDetail = "checking"; s.ToCheck > 0 || s.Found || done >= load.limit {
 			return checkProgress(s)
 		}
-		p := loadProgress(done, limit, time.Since(began))
+		p := load.progress(done, time.Since(began))
 		p.Done += " simulated"
 		return p
 	})
@@ -61,15 +62,6 @@ func checkProgress(s harness.Status) runner.Progress {
 	}
 	if left := s.Limit - s.Elapsed; left > 0 {
 		p.Left = "at most " + runner.TimeLeft(left)
-	}
-	return p
-}
-
-// loadProgress describes a load of which some is done, which took so long on the clock of this machine.
-func loadProgress(done, all, took time.Duration) runner.Progress {
-	p := runner.Progress{Done: harness.HowLong(done.Truncate(time.Second)) + " of " + harness.HowLong(all), Share: done.Seconds() / all.Seconds()}
-	if done > 0 {
-		p.Left = runner.TimeLeft(time.Duration(float64(took)/p.Share) - took)
 	}
 	return p
 }

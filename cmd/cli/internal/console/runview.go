@@ -21,21 +21,25 @@ type runView struct {
 	*LiveView
 	last  harness.Status
 	rates []float64 // one for each second of the load
+	load  loadTime
 }
 
 func (c *Console) newRunView(test harness.Test) *runView {
-	v := &runView{LiveView: c.NewLiveView()}
+	v := &runView{LiveView: c.NewLiveView(), load: loadTimeOf(test)}
 	nodes := cmp.Or(harness.AboutOf(test.Target).Roles.String(), harness.Counted(test.Nodes, "node"))
 	if test.Regions.Nodes() > 0 {
 		nodes += " in regions " + test.Regions.String()
 	}
 	title := fmt.Sprintf("%s · %s · %s · %s · %s · %s · seed %d", test.Target.Name(), test.Workload.Name,
 		cmp.Or(test.Plan, "none"), nodes,
-		harness.Counted(test.Concurrency, "client"), harness.HowLong(test.TimeLimit), test.Seed)
+		harness.Counted(test.Concurrency, "client"), v.load, test.Seed)
 	if v.terminal {
 		title = faintStyle.Styled(Shorten(title, v.width()))
 	}
 	fmt.Fprintln(v, title)
+	if warning := v.load.warning(); warning != "" {
+		fmt.Fprintln(v, warning)
+	}
 	return v
 }
 
@@ -80,7 +84,8 @@ func (v *runView) progress() runner.Progress {
 	p := runner.Progress{Done: s.PhaseDetail}
 	switch {
 	case s.Phase == harness.PhaseLoad && s.Limit > 0:
-		p = loadProgress(s.Elapsed, s.Limit, s.Elapsed)
+		v.load.limit = s.Limit
+		p = v.load.progress(s.Elapsed, s.Elapsed)
 		p.Found = foundText(s.Found)
 	case s.Phase == harness.PhaseCheck:
 		p = checkProgress(s)

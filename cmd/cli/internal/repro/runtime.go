@@ -48,7 +48,7 @@ func withOtherSchedule(p plans.Plan) plans.Plan {
 			faults = append(faults, line.Fault)
 		}
 	}
-	if len(faults) == 0 {
+	if len(faults) == 0 || p.Schedule[0].Paced { // paced faults follow the simulated servers by themselves
 		return p
 	}
 

@@ -1,0 +1,107 @@
+package plans
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/pacing"
+	"github.com/capsize-dev/capsize/nemesis"
+)
+
+// isStandard reports whether a plan names the standard faults, and not a user's own fault of that name.
+func (c Parts) isStandard(p Plan) bool {
+	isNamedAlike := func(k nemesis.Kind) bool { return k.Name == nemesis.StandardName }
+	return strings.TrimSpace(p.Nemesis) == nemesis.StandardName && !slices.ContainsFunc(c.Faults, isNamedAlike)
+}
+
+func (p Plan) hasFixedTiming() bool { return p.Interval != 0 || p.FaultDuration != 0 }
+
+// standardLane returns the standard faults, which are not paced if the plan fixes their timing.
+func (p Plan) standardLane(test harness.Test) harness.Nemesis {
+	standard := nemesis.NewStandard(test)
+	if p.hasFixedTiming() {
+		return nemesis.Rotation{Interval: p.Interval, On: p.FaultDuration, Faults: standard.Faults()}
+	}
+	return standard
+}
+
+// withStandardFaults applies harness.Recommendation.Standard, and gives the standard faults their own times. It returns the plan with its
+// faults named, and the usual plan.
+func (c Parts) withStandardFaults(p, usual Plan, target harness.Target) (Plan, Plan) {
+	about := harness.AboutOf(target)
+	standard := nemesis.NewStandard(harness.Test{Target: target, Runtime: p.Runtime, Nodes: cmp.Or(p.Nodes, usual.Nodes)})
+	prefersStandard := func(timing Plan) bool {
+		fits := timing.TimeLimit == 0 || timing.TimeLimit >= standard.ExpectedTime()
+		return about.Recommended.Standard && len(about.Upgrades) == 0 && !timing.hasFixedTiming() && fits
+	}
+	if prefersStandard(p) {
+		usual.Nemesis = nemesis.StandardName
+	}
+	p = p.Under(Plan{Nemesis: usual.Nemesis})
+
+	if c.isStandard(p) {
+		usual.Interval = 0
+		usual.FaultDuration = 0
+		if !p.hasFixedTiming() {
+			usual.TimeLimit = standard.TimeLimit()
+		}
+	}
+
+	// The command that repeats a run omits the usual times. If it would then get the standard faults, it has to name its own.
+	typed := Plan{
+		TimeLimit:     unlessEqual(p.TimeLimit, usual.TimeLimit),
+		Interval:      unlessEqual(p.Interval, usual.Interval),
+		FaultDuration: unlessEqual(p.FaultDuration, usual.FaultDuration),
+	}
+	if prefersStandard(typed) {
+		usual.Nemesis = nemesis.StandardName
+	}
+	return p, usual
+}
+
+func unlessEqual(given, usual time.Duration) time.Duration {
+	if given == usual {
+		return 0
+	}
+	return given
+}
+
+// searchTimeLimit returns the time limit of a search's runs with the recommended faults. It is open for the standard faults, which a short
+// run would not finish.
+func searchTimeLimit(target harness.Target, short time.Duration) time.Duration {
+	if harness.AboutOf(target).Recommended.Nemesis == nemesis.StandardName {
+		return 0
+	}
+	return short
+}
+
+// withObservedTimes replaces the paced faults of a schedule with the times that they had in a run of the plan, which can be moved and shortened.
+func (p Plan) withObservedTimes(res harness.Results) Plan {
+	isPaced := func(l nemesis.Line) bool { return l.Paced }
+	if !slices.ContainsFunc(p.Schedule, isPaced) {
+		return p
+	}
+
+	p.Schedule = slices.Clone(p.Schedule)
+	var end time.Duration
+	for i := len(p.Schedule) - 1; i >= 0; i-- {
+		line := &p.Schedule[i]
+		healed := slices.IndexFunc(res.Faults, func(f harness.FaultResult) bool { return f.ID == i && f.EndMS != nil })
+		if line.Paced && healed < 0 {
+			p = p.withoutFault(i)
+			continue
+		}
+		if line.Paced {
+			observed := res.Faults[healed]
+			line.At = time.Duration(observed.StartMS) * time.Millisecond
+			line.For = time.Duration(*observed.EndMS-observed.StartMS) * time.Millisecond
+			line.Paced = false
+			line.Optional = false
+		}
+		end = max(end, line.At+line.For)
+	}
+	return p.until(end + pacing.Rest)
+}

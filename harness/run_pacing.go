@@ -1,0 +1,185 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/pacing"
+)
+
+// pacingInterval is how often a [pacer] looks at the responses.
+const pacingInterval = 50 * time.Millisecond
+
+// readyAwaiter is a cluster that can wait for its nodes during the load. A [Recoverer] cannot, because its replicas need never be equal
+// while clients write.
+type readyAwaiter interface {
+	AwaitReady(context.Context) error
+}
+
+// pacer decides from the clients' responses when paced strikes begin and end. It is safe for concurrent use.
+type pacer struct {
+	cluster         Cluster
+	events          *occurrences
+	record          func(Event)
+	accesses        history.Accesses
+	recoveryTimeout time.Duration
+
+	mu        sync.Mutex
+	nodes     map[string]latestResponses // only those that have responded
+	hasWrites bool                       // the load has tried one
+}
+
+// latestResponses says when a node last completed an operation of each kind.
+type latestResponses struct{ answered, written, failed time.Time }
+
+// newPacer returns nil if no strike is paced.
+func (r *run) newPacer() *pacer {
+	if !slices.ContainsFunc(r.schedule, isPaced) {
+		return nil
+	}
+	return &pacer{
+		cluster: r.cluster, events: &r.happened, record: r.event, accesses: r.info.Accesses,
+		recoveryTimeout: r.recoveryTimeout() + 2*AboutOf(r.test.Target).Failover,
+		nodes:           map[string]latestResponses{},
+	}
+}
+
+func isPaced(lane []Strike) bool {
+	return slices.ContainsFunc(lane, func(s Strike) bool { return s.Paced })
+}
+
+func (p *pacer) observe(completion history.Op, input any) {
+	invocation := history.Pair{F: completion.F, Input: input, Declared: p.accesses[completion.F]}
+	isWrite := !invocation.OnlyReads()
+	now := time.Now()
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.hasWrites = p.hasWrites || isWrite
+	latest, hasResponded := p.nodes[completion.Node]
+	switch {
+	case completion.Answered() && isWrite:
+		latest.answered = now
+		latest.written = now
+	case completion.Answered():
+		latest.answered = now
+	case hasResponded:
+		latest.failed = now
+	default:
+		return
+	}
+	p.nodes[completion.Node] = latest
+}
+
+// hasServedSince reports whether all nodes but the excepted ones have responded since a time, at least one of them to a write.
+func (p *pacer) hasServedSince(since time.Time, except []string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	hasWritten := false
+	for node, latest := range p.nodes {
+		if slices.Contains(except, node) {
+			continue
+		}
+		if latest.answered.Before(since) {
+			return false
+		}
+		hasWritten = hasWritten || !p.hasWrites || !latest.written.Before(since)
+	}
+	return hasWritten
+}
+
+// latestUnrest returns when the responses last showed that the cluster had not got over a fault: a spared node failed an operation, or
+// an affected node still accepted a write.
+func (p *pacer) latestUnrest(affected []string) (unrest time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for node, latest := range p.nodes {
+		if slices.Contains(affected, node) {
+			unrest = later(unrest, latest.written)
+		} else {
+			unrest = later(unrest, latest.failed)
+		}
+	}
+	return unrest
+}
+
+// awaitService waits until all nodes but the excepted ones serve, and still do so after a duration. It reports false if ctx ends first.
+func (p *pacer) awaitService(ctx context.Context, duration time.Duration, except []string) bool {
+	for _, delay := range []time.Duration{0, duration} {
+		since := time.Now().Add(delay)
+		if !pollUntil(ctx, func() bool { return p.hasServedSince(since, except) }) {
+			return false
+		}
+	}
+	return true
+}
+
+func pollUntil(ctx context.Context, isDone func() bool) bool {
+	for !isDone() {
+		if !Wait(ctx, pacingInterval) {
+			return false
+		}
+	}
+	return true
+}
+
+// awaitRest waits until all nodes are ready and serve their clients. If they do not in time, it records why and reports false.
+func (p *pacer) awaitRest(load context.Context) bool {
+	ctx, cancel := context.WithTimeout(load, p.recoveryTimeout)
+	defer cancel()
+
+	var err error
+	if cluster, ok := p.cluster.(readyAwaiter); ok {
+		err = contain.Do(ctx, callGrace, cluster.AwaitReady)
+	}
+	if err == nil && !p.awaitService(ctx, pacing.Rest, nil) {
+		err = errors.New("its clients were not served within " + HowLong(p.recoveryTimeout))
+	}
+	if err != nil && load.Err() == nil {
+		cause, _, _ := strings.Cut(err.Error(), "\n")
+		p.record(Event{Kind: Noticed, Text: fmt.Sprint("no more faults were injected, because the cluster was not ready: ", cause)})
+	}
+	return err == nil
+}
+
+// leaders returns nil if the cluster reports none.
+func (p *pacer) leaders(ctx context.Context) []string {
+	cluster, ok := p.cluster.(Leaders)
+	if !ok {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, evidenceLimit)
+	defer cancel()
+	leaders, _ := contain.Call(ctx, callGrace, cluster.Leaders) // without them, the responses alone show the reaction
+	return leaders
+}
+
+// awaitReaction waits until the spared nodes have served for a while without the affected ones, or until ctx ends. leaders and old, the
+// number of events, are from before the injection.
+//
+// If the fault has hit a leader, only a successor shows a reaction, because the other nodes' clients may still reach the old leader.
+func (p *pacer) awaitReaction(ctx context.Context, affected, leaders []string, old int) {
+	isAffected := func(node string) bool { return slices.Contains(affected, node) }
+	if slices.ContainsFunc(leaders, isAffected) {
+		isSuccession := func(o occurrence) bool {
+			return o.what == "leads" && !isAffected(o.who) && !slices.Contains(leaders, o.who)
+		}
+		if pollUntil(ctx, func() bool { return p.events.has(old, isSuccession) }) {
+			p.awaitService(ctx, pacing.Observation, affected)
+		}
+		return
+	}
+
+	injected := time.Now()
+	pollUntil(ctx, func() bool {
+		calmSince := later(injected, p.latestUnrest(affected))
+		return p.hasServedSince(calmSince.Add(pacing.Observation), affected)
+	})
+}

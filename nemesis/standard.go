@@ -1,0 +1,197 @@
+package nemesis
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/pacing"
+)
+
+// StandardName stands for [Standard] in a plan.
+const StandardName = "standard"
+
+// Standard injects a power loss, a partition, a pause and a kill into the members of a cluster that matter. Its strikes are paced: see
+// harness.Strike. Use [NewStandard] to create one.
+type Standard struct {
+	round    []step
+	failover time.Duration
+	startup  time.Duration
+	size     int
+}
+
+// step is a fault of a round, with its longest duration.
+type step struct {
+	fault harness.Fault
+	limit time.Duration
+}
+
+// briefOutage ends before most failovers begin. A primary that returns without its latest writes can then take its replicas with it.
+const briefOutage = time.Second
+
+// sideFaultLimit applies to a follower or a supporting service, which the cluster should be able to do without.
+const sideFaultLimit = 2 * pacing.Observation
+
+// NewStandard returns the standard faults for the target, the runtime and the number of nodes of a test.
+//
+// The faults that find a violation most often come first. The seed does not change their order.
+func NewStandard(test harness.Test) Standard {
+	about := harness.AboutOf(test.Target)
+	s := Standard{failover: max(about.Failover, DefaultFailover), startup: about.Startup, size: cmp.Or(test.Nodes, harness.DefaultNodes)}
+	if len(about.Roles) > 0 {
+		s.size = len(about.Roles.Nodes())
+	}
+
+	// A target states its failover time only roughly, and not at all if it is a few seconds.
+	untilFailover := max(s.failover*3/2, about.Recommended.Duration) + pacing.Observation
+	powerLoss := powerLossOf(about, test.Runtime)
+	if s.size == 1 {
+		s.add(briefOutage, powerLoss(AllNodes))
+		s.add(pacing.Observation, Pause(One))
+		s.add(briefOutage, Kill(One))
+	} else {
+		s.addForCluster(about, powerLoss, untilFailover)
+	}
+	return s
+}
+
+// partitionBudget is for the partitions of the leader. Whether one finds a bug depends on the requests in flight, so quick ones are repeated.
+const partitionBudget = 18 * time.Second
+
+func (s *Standard) addForCluster(about harness.About, powerLoss func(Targets) harness.Fault, untilFailover time.Duration) {
+	served, others := servedRole(about.Roles, s.size)
+	leader := served.targets(LeaderOrOne)
+	if about.ManualRecovery == "" {
+		s.add(briefOutage, powerLoss(AllNodes))
+		s.add(untilFailover, Partition(Shape(leader)))
+		s.add(briefOutage, powerLoss(leader))
+	} else {
+		// The nodes take turns. No request reveals the one that bootstraps the cluster, whose restart differs from the others'.
+		for range served.size {
+			s.add(briefOutage, powerLoss(served.targets(One)))
+		}
+		s.add(untilFailover, Partition(Shape(leader)))
+	}
+	s.add(untilFailover, Pause(leader), Kill(leader))
+
+	if served.size > 1 {
+		s.add(sideFaultLimit, Partition(Shape(served.targets(One))))
+		for range partitionBudget/untilFailover - 1 {
+			s.add(untilFailover, Partition(Shape(leader)))
+		}
+	}
+	for _, role := range others {
+		member := role.targets(LeaderOrOne)
+		s.add(sideFaultLimit, Partition(Shape(member)), Pause(member))
+		s.add(briefOutage, Kill(member))
+	}
+}
+
+// powerLossOf returns [Unplug], or else [Kill] if the runtime lacks that or the target's promises exclude it. An excluded fault could
+// violate nothing, and would excuse the losses that the other faults cause.
+func powerLossOf(about harness.About, runtime string) func(Targets) harness.Fault {
+	fault := Unplug(AllNodes)
+	isExcluded := slices.ContainsFunc(about.Exclusions, func(e harness.Exclusion) bool { return e.Covers(fault.Name()) })
+	if isExcluded || about.Prototype != nil && CheckPrototype(fault, about.Prototype(runtime)) != nil {
+		return Kill
+	}
+	return Unplug
+}
+
+func (s *Standard) add(limit time.Duration, faults ...harness.Fault) {
+	for _, fault := range faults {
+		s.round = append(s.round, step{fault, limit})
+	}
+}
+
+// group is a role, or all nodes if it has no name.
+type group struct {
+	name string
+	size int
+}
+
+func (g group) targets(selector Targets) Targets {
+	if g.name == "" {
+		return selector
+	}
+	return InRole(g.name, selector)
+}
+
+// servedRole separates the first role with clients from the others.
+func servedRole(roles harness.Roles, size int) (served group, others []group) {
+	if len(roles) < 2 {
+		return group{size: size}, nil
+	}
+	for _, role := range roles {
+		g := group{role.Name, len(role.Nodes)}
+		if role.ServesClients && served.name == "" {
+			served = g
+		} else {
+			others = append(others, g)
+		}
+	}
+	return served, others
+}
+
+// Faults returns the faults of one round, in order.
+func (s Standard) Faults() []harness.Fault {
+	faults := make([]harness.Fault, len(s.round))
+	for i, step := range s.round {
+		faults[i] = step.fault
+	}
+	return faults
+}
+
+// ExpectedTime estimates how long one round takes.
+func (s Standard) ExpectedTime() time.Duration {
+	total := pacing.Rest
+	for _, step := range s.round {
+		total += min(step.limit, s.failover+pacing.Observation) + pacing.Rest
+		switch step.fault.(type) {
+		case kill, unplug:
+			total += max(s.startup, time.Second)
+		}
+	}
+	return total.Round(5 * time.Second)
+}
+
+// TimeLimit returns the default time limit, which leaves room for slow restarts. With this limit, the load ends after one round.
+func (s Standard) TimeLimit() time.Duration {
+	const slowRecovery = 31 * time.Second // gives a limit that a user is unlikely to choose
+	total := 2 * (s.failover + s.startup)
+	for _, step := range s.round {
+		total += step.limit + slowRecovery
+	}
+	return total
+}
+
+// Plan returns one round if span is [Standard.TimeLimit]. Otherwise it returns enough rounds to fill the span, and shortens the faults if
+// one round is not expected to fit. A span beyond that limit also has partitions of random shapes between the rounds.
+func (s Standard) Plan(_ *rand.Rand, span time.Duration) []harness.Strike {
+	scale := 1.0
+	if expected := s.ExpectedTime(); span < expected {
+		scale = span.Seconds() / expected.Seconds() / 2 // the other half is for the recoveries, which cannot be shortened
+	}
+
+	round := s.round
+	if span > s.TimeLimit() && s.size > 1 {
+		round = append(slices.Clone(round), step{Partition(Mixed), sideFaultLimit})
+	}
+
+	var strikes []harness.Strike
+	var earliest time.Duration
+	for len(round) > 0 && earliest < span {
+		for _, step := range round {
+			_, needsSpecialDisk := step.fault.(unplug) // not every host can mount one
+			limit := max(time.Duration(scale*float64(step.limit)).Round(time.Millisecond), briefOutage)
+			strikes = append(strikes, harness.Strike{At: earliest, For: limit, Fault: step.fault, Paced: true, Optional: needsSpecialDisk})
+			earliest += min(limit, pacing.Observation) + pacing.Rest
+		}
+		if span == s.TimeLimit() {
+			break
+		}
+	}
+	return strikes
+}

@@ -1,0 +1,63 @@
+package nemesis_test
+
+import (
+	"bytes"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/nemesis"
+)
+
+type aboutOnly struct {
+	harness.Target
+	about harness.About
+}
+
+func (t aboutOnly) About() harness.About { return t.about }
+
+func standardFor(about harness.About, nodes int) nemesis.Standard {
+	about.Failover = 10 * time.Second
+	return nemesis.NewStandard(harness.Test{Target: aboutOnly{about: about}, Nodes: nodes})
+}
+
+func TestTheStandardFaultsReachEveryMemberThatMatters(t *testing.T) {
+	roles := harness.Roles{{Name: "db", Nodes: []string{"db1", "db2"}, ServesClients: true}, {Name: "dcs", Nodes: []string{"dcs1"}}}
+	for want, standard := range map[string]nemesis.Standard{
+		"unplug:all pause:one kill:one":                                             standardFor(harness.About{}, 1),
+		"unplug:all partition:L unplug:L pause:L kill:L partition:one":              standardFor(harness.About{}, 3),
+		"unplug:one unplug:one unplug:one partition:L pause:L kill:L partition:one": standardFor(harness.About{ManualRecovery: "a page"}, 3),
+		"kill:all partition:L kill:L pause:L kill:L partition:one": standardFor(
+			harness.About{Exclusions: []harness.Exclusion{{Fault: "unplug"}}}, 3),
+		"unplug:all partition:db.L unplug:db.L pause:db.L kill:db.L partition:db.one partition:dcs.L pause:dcs.L kill:dcs.L": standardFor(
+			harness.About{Roles: roles}, 0),
+	} {
+		var names []string
+		for _, s := range standard.Plan(nil, standard.TimeLimit()) {
+			names = append(names, strings.ReplaceAll(s.Fault.Name(), nemesis.LeaderOrOne, "L"))
+		}
+		if got := strings.Join(names, " "); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestTheStandardFaultsFillATimeLimit(t *testing.T) {
+	standard := standardFor(harness.About{}, 3)
+	for _, span := range []time.Duration{time.Second, time.Minute, time.Hour} {
+		strikes := standard.Plan(nil, span)
+		if last := strikes[len(strikes)-1]; len(strikes) < len(standard.Faults()) || last.At+5*time.Second < span {
+			t.Errorf("%s: the last of %d strikes may come at %s", span, len(strikes), last.At)
+		}
+
+		var text bytes.Buffer
+		if err := nemesis.WriteSchedule(&text, [][]harness.Strike{strikes}); err != nil {
+			t.Fatal(err)
+		}
+		if read, err := nemesis.ReadSchedule(nemesis.All(), &text, "schedule"); err != nil || !reflect.DeepEqual(read[0], strikes) {
+			t.Errorf("%s: the schedule was not read back: %v", span, err)
+		}
+	}
+}
