@@ -17,6 +17,9 @@ import (
 // pacingInterval is how often a [pacer] looks at the responses.
 const pacingInterval = 50 * time.Millisecond
 
+// minRestTimeout allows for a replica that tries to reconnect once a minute, as those of MySQL do by default.
+const minRestTimeout = 75 * time.Second
+
 // readyAwaiter is a cluster that can wait for its nodes during the load. A [Recoverer] cannot, because its replicas need never be equal
 // while clients write.
 type readyAwaiter interface {
@@ -46,7 +49,7 @@ func (r *run) newPacer() *pacer {
 	}
 	return &pacer{
 		cluster: r.cluster, events: &r.happened, record: r.event, accesses: r.info.Accesses,
-		recoveryTimeout: r.recoveryTimeout() + 2*AboutOf(r.test.Target).Failover,
+		recoveryTimeout: max(minRestTimeout, r.recoveryTimeout()+2*AboutOf(r.test.Target).Failover),
 		nodes:           map[string]latestResponses{},
 	}
 }

@@ -90,12 +90,12 @@ func TestPacedFaultsFollowTheCluster(t *testing.T) {
 }
 
 func TestPacedFaultsStopIfANodeDoesNotReturn(t *testing.T) {
-	for outage, want := range map[time.Duration]Validity{40 * sec: Unknown, time.Hour: Invalid} {
+	for outage, want := range map[time.Duration]Validity{90 * sec: Unknown, time.Hour: Invalid} {
 		res, err := inBubble(t, pacedTest(t, outageUntil(outage, "n2")))
 		if err != nil || res.Verdict != want {
 			t.Fatalf("an outage of %s: %s: %s, error %v", outage, res.Verdict, res.Reason, err)
 		}
-		if second := res.Recorded.History.Strikes[1]; second.State != history.Planned || res.Recorded.Info.LoadEnd > time.Minute {
+		if second := res.Recorded.History.Strikes[1]; second.State != history.Planned || res.Recorded.Info.LoadEnd > 90*sec {
 			t.Errorf("an outage of %s: the second fault is %s, and the load took %s", outage, second.State, res.Recorded.Info.LoadEnd)
 		}
 	}

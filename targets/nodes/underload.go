@@ -2,11 +2,16 @@ package nodes
 
 import "context"
 
-// AwaitReady waits until the nodes of all roles are ready and their leaders are known. Unlike Recovered, it does not compare the replicas,
-// so it can succeed during the load.
+// AwaitReady is Recovered during the load. It compares the replicas only if their Spec allows that.
 func (d *deployment) AwaitReady(ctx context.Context) error {
 	for _, c := range d.roles {
-		if err := c.ready(ctx, c.checkReady); err != nil {
+		var err error
+		if c.spec.CurrentUnderLoad {
+			err = c.Recovered(ctx)
+		} else {
+			err = c.ready(ctx, c.checkReady)
+		}
+		if err != nil {
 			return err
 		}
 	}

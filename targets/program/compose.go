@@ -323,6 +323,7 @@ func (np *nodePlan) projectSpec(p *project.Project, env harness.Env) nodes.Spec 
 	server := func(m nodes.Member, _ named) nodes.Process { return np.serviceProcess(p.Container(m.Name), m, true) }
 	spec := np.specWith(server, named{}, env)
 	spec.Project = p
+	spec.CurrentUnderLoad = true // a protocol has to allow for the writes of the project's own applications
 	if family := np.clients.Protocol().Family; family != nil {
 		spec.CannotWipe = family.CannotWipe
 	}

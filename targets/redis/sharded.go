@@ -39,6 +39,7 @@ func (p product) clusterLayout() datastore.Layout {
 		spec.CannotWipe = "a cluster node with an empty disk has a new ID, and cannot rejoin until an operator adds it"
 		spec.Form = formCluster
 		spec.Current = clusterCurrent // every node must know all the others
+		spec.CurrentUnderLoad = true
 		spec.Admin = append(spec.Admin, switchoverCommand("promote a replica of the node's shard (CLUSTER FAILOVER)", clusterSwitchover))
 	}
 	return l

@@ -140,6 +140,7 @@ func (p product) sentinelLayout(s setting) datastore.Layout {
 		spec.Leader = leader
 		spec.Leaders = nil
 		spec.Current = current
+		spec.CurrentUnderLoad = true
 		spec.Dial = s.dial
 		spec.Admin = append(spec.Admin, switchoverCommand("make the node's sentinel promote a replica (SENTINEL FAILOVER)", switchover))
 	}

@@ -1,0 +1,67 @@
+package compose
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/datastoretest"
+	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/testtier"
+)
+
+// runWithDefaults runs the workspace's compose.yaml with the faults and the load that capsize chooses.
+func (w workspace) runWithDefaults(flags ...string) harness.Results {
+	w.t.Helper()
+	began := time.Now()
+	args := []string{"run", filepath.Join(w.dir, "compose.yaml"), "--out", filepath.Join(w.dir, "out"), "--json", "--allow-command"}
+	res := capsizetest.Run(w.t, append(args, flags...)...)
+	w.t.Logf("%s after %s: %s%s", res.Verdict, harness.HowLong(time.Since(began)), res.Reason, res.Error)
+	return res
+}
+
+func TestTheDefaultFaultsReachAMySQLPrimary(t *testing.T) {
+	testtier.Nightly(t)
+	for _, setting := range []string{"FLUSH=0", "FLUSH=1"} {
+		t.Run(setting, func(t *testing.T) {
+			w := newWorkspace(t, "testdata/mysql-replicas", "mariadb")
+			res := w.runWithDefaults("--runtime", "native", "--rate", "20", "--seed", "335371", "--env", setting)
+			cutsPrimary := func(f harness.FaultResult) bool { return f.Effects.LosesUnsynced && slices.Contains(f.Nodes, "db-primary") }
+			if res.Verdict != harness.Invalid || !slices.ContainsFunc(res.Faults, cutsPrimary) {
+				t.Errorf("the faults were %+v", res.Faults)
+			}
+		})
+	}
+}
+
+func TestAFaultOnTheLeaderOrOneNodeNeedsNoLeader(t *testing.T) {
+	testtier.Nightly(t)
+	w := newWorkspace(t, "testdata/no-leader", "redis", "postgres")
+	w.expect("capsize run compose.yaml --allow-command --rate 20 --runtime native --schedule schedule.yaml --time-limit 20s --seed 1",
+		exitcode.Valid, "under 2 faults")
+}
+
+// TestEachDatastoreWithDefaults is [TestEachDatastore] without a schedule.
+func TestEachDatastoreWithDefaults(t *testing.T) {
+	testtier.Nightly(t)
+	for _, suite := range datastoretest.All(t) {
+		for _, p := range suite.Projects {
+			run := func(t *testing.T, flags ...string) harness.Results {
+				return newWorkspace(t, p.Dir, p.Target).runWithDefaults(slices.Concat([]string{"--seed", "1"}, p.Flags, flags)...)
+			}
+			t.Run(p.Name+"/safe", func(t *testing.T) {
+				if run(t).Verdict != harness.Valid {
+					t.Error("the run is not valid")
+				}
+			})
+			t.Run(p.Name+"/unsafe", func(t *testing.T) {
+				if run(t, "--env", p.Unsafe).Verdict != harness.Invalid {
+					t.Error("the run is no violation")
+				}
+			})
+		}
+	}
+}
