@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
@@ -109,9 +110,22 @@ func (res *Results) judgeIdleFaults(rec Recorded) {
 	}
 
 	res.judgeReach(rec, due)
+	res.noteSparedOutage(rec)
 
 	// If none took effect at all, a rule says so already.
 	if len(due) > 0 && len(effects(rec.History)) > 0 {
 		res.requireSensitivity(CoverageRule{Rule: rulename.EveryFault, Detail: "a fault never took effect: " + listIdle(due)})
 	}
+}
+
+// noteSparedOutage says that the standard faults left out the power loss of all nodes, which alone shows a cluster that never syncs.
+func (res *Results) noteSparedOutage(rec Recorded) {
+	isPaced := func(s history.Strike) bool { return s.Paced }
+	hitsAll := func(s history.Strike) bool { return s.Effects.LosesUnsynced && len(s.Nodes) == len(rec.Info.Nodes) }
+	strikes := rec.History.Strikes
+	if rec.Info.ManualRecovery == "" || len(res.Findings) > 0 || !slices.ContainsFunc(strikes, isPaced) || slices.ContainsFunc(strikes, hitsAll) {
+		return
+	}
+	res.Notes = append(res.Notes, "the nodes never lost power together, because the cluster may then need an operator; "+
+		res.advise("to test that, use %s", remedy.Set("nemesis", "unplug:all")))
 }
