@@ -126,21 +126,21 @@ func exitMessage(log string) string {
 
 // quoteLog indents a part of a log for an error message.
 func quoteLog(text string) quotedLog {
-	lines := strings.TrimSpace(printable(nodelog.WithoutColors(text)))
+	lines := strings.TrimSpace(printable(text))
 	if lines == "" {
 		return quotedLog{text: noLog}
 	}
 	return quotedLog{text: "  | " + strings.ReplaceAll(lines, "\n", "\n  | "), hasLines: true}
 }
 
-// printable removes control characters, so that a log cannot send escape sequences to the terminal.
+// printable removes colors and control characters, so that a log cannot send escape sequences to the terminal.
 func printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) && r != '\n' && r != '\t' {
 			return -1
 		}
 		return r
-	}, text)
+	}, nodelog.WithoutColors(text))
 }
 
 // logTails returns the last log lines of the processes of the node. Those of the server come last, where a short
