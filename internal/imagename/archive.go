@@ -9,7 +9,12 @@ import (
 
 // OpenArchive returns the image in a file for which [IsArchive] holds, and its ID.
 func OpenArchive(file string) (image v1.Image, id v1.Hash, err error) {
-	if image, err = tarball.ImageFromPath(file, nil); err == nil {
+	if a := archive(file); !a.has(dockerList) && a.has(ociList) {
+		image, err = a.ociImage()
+	} else {
+		image, err = tarball.ImageFromPath(file, nil)
+	}
+	if err == nil {
 		id, err = image.ConfigName()
 	}
 	if err != nil {

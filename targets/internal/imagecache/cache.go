@@ -32,7 +32,10 @@ import (
 type cache string
 
 // format is in the path of the cache. It must change whenever the same image would be unpacked differently.
-const format = "v1"
+const format = "v2"
+
+// earlierFormats are those of earlier releases. Their images are only pruned.
+var earlierFormats = []string{"v1"}
 
 // The subdirectories of a cache.
 const (
@@ -42,13 +45,13 @@ const (
 	namesDir   = "names"    // HASH is the alias of a name
 )
 
-func cachePath() (cache, error) {
+func cachePath(format string) (cache, error) {
 	base, err := os.UserCacheDir()
 	return cache(filepath.Join(base, "capsize", "images", format)), err
 }
 
 func openCache() (cache, error) {
-	c, err := cachePath()
+	c, err := cachePath(format)
 	for _, dir := range []string{imagesDir, partialDir, locksDir, namesDir} {
 		if err == nil {
 			err = os.MkdirAll(c.path(dir), 0o700) // an image may be private
@@ -163,10 +166,19 @@ type Entry struct {
 
 // Prune returns the entries of the cache, and removes those that are not in use and for which isUnwanted returns true.
 func Prune(isUnwanted func(Entry) bool) (all []Entry, failed error) {
-	c, err := cachePath()
-	if err != nil {
-		return nil, nil // without a home directory, there is no cache
+	for _, format := range append([]string{format}, earlierFormats...) {
+		c, err := cachePath(format)
+		if err != nil {
+			return nil, nil // without a home directory, there is no cache
+		}
+		entries, err := c.pruneAll(isUnwanted)
+		all = append(all, entries...)
+		failed = errors.Join(failed, err)
 	}
+	return all, failed
+}
+
+func (c cache) pruneAll(isUnwanted func(Entry) bool) (all []Entry, failed error) {
 	names := c.namesByID()
 	for _, dir := range []string{partialDir, imagesDir} {
 		found, _ := os.ReadDir(c.path(dir)) // it may never have been created

@@ -34,7 +34,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// layerOf returns a layer whose entries are written as FILE=CONTENT, DIR/, LINK>TARGET or HARDLINK+TARGET.
+// layerOf returns a layer whose entries are written as FILE=CONTENT, DIR/, PIPE|, LINK>TARGET or HARDLINK+TARGET.
 func layerOf(entries ...string) v1.Layer {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
@@ -45,6 +45,8 @@ func layerOf(entries ...string) v1.Layer {
 			header = &tar.Header{Typeflag: tar.TypeSymlink, Name: link, Linkname: target}
 		} else if link, target, isLink := strings.Cut(entry, "+"); isLink {
 			header = &tar.Header{Typeflag: tar.TypeLink, Name: link, Linkname: target}
+		} else if pipe, isPipe := strings.CutSuffix(entry, "|"); isPipe {
+			header = &tar.Header{Typeflag: tar.TypeFifo, Name: pipe, Mode: 0o622}
 		} else if strings.HasSuffix(entry, "/") {
 			header.Typeflag = tar.TypeDir
 		}

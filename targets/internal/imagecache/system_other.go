@@ -2,7 +2,12 @@
 
 package imagecache
 
-import "os"
+import (
+	"errors"
+	"os"
+)
 
 // syncFileSystem does nothing, because only Linux runs unpacked images.
 func syncFileSystem(*os.File) {}
+
+func makeNamedPipe(*os.Root, string) error { return errors.ErrUnsupported }

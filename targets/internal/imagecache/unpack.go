@@ -202,8 +202,10 @@ func (t *tree) add(h *tar.Header, content io.Reader) error {
 		return t.root.Link("."+target, "."+name)
 	case tar.TypeReg, tar.TypeGNUSparse:
 		return t.writeFile(name, content, mode|0o600, h.ModTime)
+	case tar.TypeFifo:
+		return cmp.Or(makeNamedPipe(t.root, "."+name), t.root.Chmod("."+name, mode|0o600))
 	}
-	return nil // a device or a named pipe
+	return nil // a device
 }
 
 // writeFile keeps the modification time, which Python and Java compare with their caches. A simulation knows an unmodified file by its

@@ -17,7 +17,7 @@ func TestLaterLayersHideEarlierOnes(t *testing.T) {
 	isolate(t)
 	server := must(get(t, archiveOf(t, imageOf(
 		layerOf("opaque/old=1", "opaque/sub/old=1", "gone/file=1", "kept=1", "replaced/file=1", "store/", "dev/sda=1"),
-		layerOf("opaque/sub/new=2", "opaque/.wh..wh..opq", ".wh.gone", "replaced=2", "same+kept"),
+		layerOf("opaque/sub/new=2", "opaque/.wh..wh..opq", ".wh.gone", "replaced=2", "same+kept", "run/pipe|"),
 	))))
 
 	for file, want := range map[string]string{
@@ -29,6 +29,9 @@ func TestLaterLayersHideEarlierOnes(t *testing.T) {
 	}
 	if mode := must(os.Stat(filepath.Join(filesOf(server), "kept"))).Mode(); mode != 0o644 {
 		t.Errorf("a read-only setuid file has the mode %s", mode)
+	}
+	if mode := must(os.Stat(filepath.Join(filesOf(server), "run/pipe"))).Mode(); mode != os.ModeNamedPipe|0o622 {
+		t.Errorf("a named pipe has the mode %s", mode)
 	}
 	config := must(project.ReadImage(server.Path))
 	if config.Env["MODE"] != "a=b" || !slices.Equal(config.Volumes, []string{"/store"}) || config.VolumeOwner != 999 {
@@ -45,6 +48,7 @@ func TestNoLayerReachesOutsideItsImage(t *testing.T) {
 
 	for _, entry := range []string{
 		"absolute/victim=x", "relative/victim=x", "file=x", strings.Repeat("../", 20) + victim + "=x", victim + "=x",
+		"absolute/pipe|", "relative/pipe|",
 		"absolute/.wh.victim", "absolute/.wh..wh..opq", "absolute/", ".wh...", "hard+" + victim, "hard+absolute/victim",
 	} {
 		server, err := get(t, archiveOf(t, imageOf(links, layerOf(entry))))
@@ -88,6 +92,18 @@ func TestABadImageIsRefusedAndLeavesNothing(t *testing.T) {
 	must(0, os.WriteFile(notAnImage, []byte("notes"), 0o600))
 	if _, err := get(t, notAnImage); err == nil || !strings.Contains(err.Error(), "docker save") {
 		t.Errorf("a file that is no archive: got %v", err)
+	}
+}
+
+func TestTheImagesOfAnEarlierFormatArePruned(t *testing.T) {
+	isolate(t)
+	old := must(cachePath(earlierFormats[0]))
+	must(0, os.Rename(string(must(openCache())), string(old)))
+	must(0, os.Mkdir(old.path(imagesDir, "abc"), 0o700))
+
+	entries := must(Prune(func(Entry) bool { return true }))
+	if left := must(os.ReadDir(old.path(imagesDir))); len(entries) != 1 || len(left) > 0 {
+		t.Errorf("found %+v, and left %v", entries, left)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 
 	"github.com/capsize-dev/capsize/internal/project"
 )
@@ -50,7 +51,8 @@ func (s Site) create(at string, store *project.Store) error {
 	return errors.Join(os.Mkdir(at, 0o700), os.Chmod(at, store.Mode|0o700))
 }
 
-// copyTree copies directories, regular files and links, in lexical order. The directories in nested, which are relative to from, stay empty.
+// copyTree copies directories, regular files, links and named pipes, in lexical order. The directories in nested, which are relative to
+// from, stay empty.
 func copyTree(from, to string, nested []string) error {
 	return filepath.Walk(from, func(source string, info fs.FileInfo, err error) error {
 		if errors.Is(err, fs.ErrNotExist) && source != from { // the user's own cluster may be running
@@ -81,6 +83,8 @@ func copyEntry(from, to string, mode fs.FileMode) error {
 			return err
 		}
 		return os.Symlink(target, to)
+	case fs.ModeNamedPipe:
+		return errors.Join(syscall.Mkfifo(to, 0o600), os.Chmod(to, mode.Perm()))
 	case 0:
 		return copyFile(from, to, mode.Perm())
 	}
