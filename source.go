@@ -17,6 +17,7 @@ import (
 //go:embed targets/containers/agent/server/*.go
 //go:embed targets/internal/childcrash/*.go
 //go:embed targets/internal/damage/*.go
+//go:embed targets/internal/resolver/*.go
 //go:embed targets/internal/rootfs/*.go
 //go:embed targets/internal/survey/*.go
 //go:embed targets/native/disk/*.go

@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
+	"github.com/capsize-dev/capsize/targets/internal/resolver"
 )
 
 // portLister is a host that knows on which ports a node accepts connections from other nodes.
@@ -18,9 +19,6 @@ type portLister interface {
 
 // The ports of capsize's own processes on a node.
 const firstReservedPort, lastReservedPort = 7070, 7074
-
-// dockerResolver is the address at which Docker serves DNS inside a container.
-var dockerResolver = netip.MustParseAddr("127.0.0.11")
 
 // Listeners returns the TCP addresses on which the node's servers listen, by port. In simulation, it omits loopback addresses.
 func (n *Node) Listeners(ctx context.Context) ([]netip.AddrPort, error) {
@@ -42,7 +40,7 @@ func (n *Node) sockets(ctx context.Context) (found server.Sockets, err error) {
 // ofServers returns the listeners that are neither capsize's nor Docker's, by port.
 func ofServers(all []netip.AddrPort) []netip.AddrPort {
 	all = slices.DeleteFunc(all, func(a netip.AddrPort) bool {
-		return a.Port() >= firstReservedPort && a.Port() <= lastReservedPort || a.Addr() == dockerResolver
+		return a.Port() >= firstReservedPort && a.Port() <= lastReservedPort || a.Addr() == resolver.Docker
 	})
 	slices.SortFunc(all, func(a, b netip.AddrPort) int {
 		if a.Port() != b.Port() {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/targets/internal/resolver"
 	"github.com/capsize-dev/capsize/targets/internal/rootfs"
 	"github.com/capsize-dev/capsize/targets/internal/survey"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -148,6 +149,9 @@ func (c *Cluster) layoutOf(container *project.Container, node string, p nodes.Pr
 		Shown:      spec.Shown,
 		WorkingDir: cmp.Or(container.WorkingDir, image.WorkingDir, "/"),
 		IsReadOnly: container.ReadOnlyRoot,
+	}
+	if spec.Project != nil {
+		l.Files["/etc/resolv.conf"] = resolver.Config
 	}
 	l.Tmpfs = slices.DeleteFunc(l.Tmpfs, func(dir string) bool { return dir == hub.SharedMemory }) // every node has that
 	if name, _, _ := strings.Cut(l.User, ":"); name == "" || name == "root" || name == "0" {
