@@ -168,9 +168,9 @@ func confine(host *container.HostConfig, capabilities ...string) {
 	host.PidsLimit = new(int64(maxProcesses))
 }
 
-// serverCapabilities are what the official images of datastores need: they start as root, give the data to a user of
-// their own, and go on as that user.
-var serverCapabilities = []string{"CHOWN", "DAC_OVERRIDE", "FOWNER", "SETGID", "SETUID"}
+// serverCapabilities are what the official images of servers need. They start as root, give the data to a user of their own, drop their
+// capabilities, and continue as that user. A master that remains root, as nginx's does, must be able to signal its workers.
+var serverCapabilities = []string{"CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "SETGID", "SETPCAP", "SETUID"}
 
 // boundedLog keeps the log of a server from filling the engine's disk. The engine fills in the options that are missing here
 // from its own defaults, and refuses to compress a single file, so compression has to be turned off explicitly.

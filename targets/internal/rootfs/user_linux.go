@@ -18,12 +18,16 @@ func skipUnless(value uint32, count int) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ, K: value, Jf: uint8(count)}
 }
 
-// OneUserFilter returns the part of a seccomp filter that lets every change of user, owner or capabilities succeed without an effect. Other
+// Capability is the only capability of the only user. libcap-ng, and therefore setpriv, does not even try to reduce the bounding set
+// without it. It gives access to nothing.
+const Capability = unix.CAP_SETPCAP
+
+// OneUserFilter returns the part of a seccomp filter that lets every change of user, owner or bounding set succeed without an effect. Other
 // calls continue after it.
 func OneUserFilter() []unix.SockFilter {
 	calls := []uint32{
 		unix.SYS_SETUID, unix.SYS_SETGID, unix.SYS_SETREUID, unix.SYS_SETREGID, unix.SYS_SETRESUID, unix.SYS_SETRESGID, unix.SYS_SETGROUPS,
-		unix.SYS_FCHOWN, unix.SYS_FCHOWNAT, unix.SYS_CAPSET,
+		unix.SYS_FCHOWN, unix.SYS_FCHOWNAT,
 	}
 	if runtime.GOARCH == "amd64" {
 		const chown, lchown = 92, 94

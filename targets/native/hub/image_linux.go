@@ -102,6 +102,7 @@ func enterImage(name string, attr *os.ProcAttr, dir string) (path string, err er
 	}
 	attr.Dir = dir
 	attr.Sys.Chroot = root
+	attr.Sys.AmbientCaps = []uintptr{rootfs.Capability}
 	return rootfs.LookPath(root, name, os.Getenv(programVariable+"PATH")), rootfs.BecomeOneUser()
 }
 

@@ -71,6 +71,8 @@ func (t *thread) answer(trap uintptr, args [6]uintptr) (result uintptr, errno sy
 	switch trap {
 	case unix.SYS_MREMAP:
 		return t.moveMapping(args)
+	case unix.SYS_CAPGET:
+		return 0, t.readCapabilities(args[0], args[1])
 	case unix.SYS_PPOLL:
 		t.waitMask = loadOptional[uint64](t, args[3])
 	case unix.SYS_EPOLL_PWAIT, unix.SYS_EPOLL_PWAIT2:
