@@ -48,6 +48,12 @@ func (p *process) send(signal syscall.Signal) {
 	p.noteSignal()
 }
 
+func (s *supervisor) signalProcess(pid int, signal syscall.Signal) {
+	if i := slices.IndexFunc(s.processes, func(p *process) bool { return p.PID == pid }); i >= 0 {
+		s.processes[i].send(signal)
+	}
+}
+
 // noteSignal is called when the process may have got a signal. Linux prefers the main thread, and some programs rely on that.
 func (p *process) noteSignal() {
 	for _, t := range p.threads {

@@ -95,7 +95,7 @@ func (s *snapshot) saveDir(dir string) (files []savedFile, err error) {
 
 		file := savedFile{Path: "." + path[len(dir):], Mode: info.Mode()}
 		switch info.Mode().Type() {
-		case fs.ModeDir, whiteout:
+		case fs.ModeDir, fs.ModeNamedPipe, whiteout:
 		case fs.ModeSymlink:
 			file.Target, err = os.Readlink(path)
 		case 0:
@@ -137,6 +137,8 @@ func (s *snapshot) create(dir *os.Root, f savedFile) error {
 		return errors.Join(dir.MkdirAll(f.Path, 0o700), dir.Chmod(f.Path, mode|0o700), f.setAttributes(dir))
 	case fs.ModeSymlink:
 		return dir.Symlink(f.Target, f.Path)
+	case fs.ModeNamedPipe:
+		return errors.Join(unix.Mkfifo(filepath.Join(dir.Name(), f.Path), 0o600), dir.Chmod(f.Path, mode))
 	case whiteout:
 		return unix.Mknod(filepath.Join(dir.Name(), f.Path), unix.S_IFCHR, 0)
 	}

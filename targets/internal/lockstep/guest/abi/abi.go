@@ -130,6 +130,7 @@ const (
 	SysFaccessat2 = 439
 	SysFchmodat2  = 452
 
+	OpenPath      = 0x200000 // O_PATH
 	OpenTemporary = 0x400000 // O_TMPFILE without O_DIRECTORY
 
 	// The modes of fallocate.

@@ -11,6 +11,7 @@ const (
 	SetNonblocking   = 0x5421 // FIONBIO
 	ClearCloseOnExec = 0x5450 // FIONCLEX
 	SetCloseOnExec   = 0x5451 // FIOCLEX
+	SetAsync         = 0x5452 // FIOASYNC
 
 	FutexWait           = 0
 	FutexWake           = 1
@@ -34,6 +35,7 @@ var supervisedOnly = []Row{
 			{"rename", unix.SYS_RENAME}, {"link", unix.SYS_LINK}, {"symlink", unix.SYS_SYMLINK}, {"readlink", unix.SYS_READLINK},
 			{"chmod", unix.SYS_CHMOD}, {"chown", unix.SYS_CHOWN}, {"lchown", unix.SYS_LCHOWN}, {"pipe", unix.SYS_PIPE},
 			{"epoll_create", unix.SYS_EPOLL_CREATE}, {"eventfd", unix.SYS_EVENTFD}, {"signalfd", unix.SYS_SIGNALFD},
+			{"mknod", unix.SYS_MKNOD},
 		},
 	},
 	{
@@ -55,7 +57,13 @@ var supervisedOnly = []Row{
 			{"chdir", unix.SYS_CHDIR}, {"fchdir", unix.SYS_FCHDIR}, {"getcwd", unix.SYS_GETCWD}, {"umask", unix.SYS_UMASK},
 			{"clock_nanosleep", unix.SYS_CLOCK_NANOSLEEP}, {"clock_getres", unix.SYS_CLOCK_GETRES}, {"time", unix.SYS_TIME},
 			{"times", unix.SYS_TIMES}, {"getcpu", unix.SYS_GETCPU}, {"utime", unix.SYS_UTIME}, {"utimes", unix.SYS_UTIMES},
+			{"sendmmsg", unix.SYS_SENDMMSG},
 		},
+	},
+	{
+		Kind: Call, Treatment: Modeled, Handler: Hosted,
+		Note:    "It creates only named pipes, which connect the processes of one node. splice is refused on them.",
+		Members: []Member{{"mknodat", unix.SYS_MKNODAT}},
 	},
 	{
 		Kind: Call, Treatment: Modeled, Handler: Supervisor,
@@ -154,9 +162,19 @@ var supervisedOnly = []Row{
 		Members: []Member{{"rseq", unix.SYS_RSEQ}},
 	},
 	{
-		Kind: Call, Treatment: Refused, Handler: Fail,
-		Note:    "It fails with ENOSYS.",
+		Kind: Call, Treatment: Optional, Handler: Fail,
+		Note:    "It fails on any host whose fs.aio-max-nr is used up. The official build of nginx tries it in every worker, and ignores a failure.",
 		Members: []Member{{"io_setup", unix.SYS_IO_SETUP}},
+	},
+	{
+		Kind: OpenFlag, Treatment: Modeled,
+		Note:    "The owner of a socket or a pipe gets SIGIO when it becomes ready.",
+		Members: []Member{{"O_ASYNC", unix.O_ASYNC}},
+	},
+	{
+		Kind: FcntlCommand, Treatment: Modeled,
+		Note:    "It fails with ENOSYS for a process group.",
+		Members: []Member{{"F_SETOWN", unix.F_SETOWN}},
 	},
 	{
 		Kind: OpenFlag, Treatment: Harmless,
@@ -196,9 +214,16 @@ var supervisedOnly = []Row{
 		},
 	},
 	{
+		Kind: SocketOption, Treatment: Optional,
+		Note: "They fail with ENOPROTOOPT, as on a kernel without connection tracking. HAProxy then uses the socket's own address.",
+		Members: []Member{
+			{"SO_ORIGINAL_DST", ipLevel | unix.SO_ORIGINAL_DST}, {"IP6T_SO_ORIGINAL_DST", ipv6Level | unix.SO_ORIGINAL_DST},
+		},
+	},
+	{
 		Kind: IoctlRequest, Treatment: Modeled,
 		Members: []Member{
-			{"FIONBIO", SetNonblocking}, {"FIOCLEX", SetCloseOnExec}, {"FIONCLEX", ClearCloseOnExec},
+			{"FIONBIO", SetNonblocking}, {"FIOCLEX", SetCloseOnExec}, {"FIONCLEX", ClearCloseOnExec}, {"FIOASYNC", SetAsync},
 			{"SIOCGIFCONF", unix.SIOCGIFCONF}, {"SIOCGIFNAME", unix.SIOCGIFNAME}, {"SIOCGIFINDEX", unix.SIOCGIFINDEX},
 			{"SIOCGIFFLAGS", unix.SIOCGIFFLAGS}, {"SIOCGIFADDR", unix.SIOCGIFADDR}, {"SIOCGIFNETMASK", unix.SIOCGIFNETMASK},
 			{"SIOCGIFBRDADDR", unix.SIOCGIFBRDADDR}, {"SIOCGIFHWADDR", unix.SIOCGIFHWADDR}, {"SIOCGIFMTU", unix.SIOCGIFMTU},

@@ -201,7 +201,7 @@ var Table = [...]Row{
 			{"O_WRONLY", syscall.O_WRONLY}, {"O_RDWR", syscall.O_RDWR}, {"O_CREAT", syscall.O_CREAT}, {"O_EXCL", syscall.O_EXCL},
 			{"O_TRUNC", syscall.O_TRUNC}, {"O_APPEND", syscall.O_APPEND}, {"O_NONBLOCK", syscall.O_NONBLOCK},
 			{"O_DSYNC", syscall.O_DSYNC}, {"O_SYNC", syscall.O_SYNC &^ syscall.O_DSYNC}, {"O_DIRECTORY", syscall.O_DIRECTORY},
-			{"O_NOFOLLOW", syscall.O_NOFOLLOW}, {"O_CLOEXEC", syscall.O_CLOEXEC}, {"O_PATH", 0x200000},
+			{"O_NOFOLLOW", syscall.O_NOFOLLOW}, {"O_CLOEXEC", syscall.O_CLOEXEC}, {"O_PATH", OpenPath},
 		},
 	},
 	{

@@ -54,6 +54,7 @@ func (s *socket) sendDatagram(data []byte, to address) (int, syscall.Errno) {
 		from.ip = sourceFor(to.ip)
 	}
 	switch receiver := findReceiver(syscall.SOCK_DGRAM, to, from); {
+	case s.queryResolver(data, to):
 	case receiver != nil:
 		receiver.deliverDatagram(data, from)
 	case s.family == syscall.AF_UNIX:

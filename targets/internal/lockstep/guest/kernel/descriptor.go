@@ -17,6 +17,11 @@ type object interface {
 	state() *openState
 }
 
+// named is an object that was opened from a real file.
+type named interface{ realFile() uintptr }
+
+func (f *file) realFile() uintptr { return f.real }
+
 // openState is what all descriptors of an object share.
 type openState struct {
 	flags       int // as F_GETFL returns them
@@ -26,6 +31,8 @@ type openState struct {
 	receiveTimeout, sendTimeout int64
 	//lint:ignore U1000 only the hosted build uses it
 	watchers watchers
+	//lint:ignore U1000 only the hosted build uses it
+	owner int // the pid that gets SIGIO, or 0
 }
 
 func (s *openState) state() *openState { return s }
@@ -225,8 +232,8 @@ func (d *descriptor) duplicateAs(fd, flags int) (uintptr, syscall.Errno) {
 func (d *descriptor) stat() (syscall.Stat_t, syscall.Errno) {
 	mode := uint32(syscall.S_IFCHR | 0o666)
 	switch o := d.object.(type) {
-	case *file:
-		status, errno := statAt(o.real, "", atEmptyPath)
+	case named:
+		status, errno := statAt(o.realFile(), "", atEmptyPath)
 		return disguise(status), errno
 	case *socket:
 		mode = syscall.S_IFSOCK | 0o777
@@ -238,7 +245,7 @@ func (d *descriptor) stat() (syscall.Stat_t, syscall.Errno) {
 }
 
 func (c *call) fcntl(d *descriptor) (uintptr, syscall.Errno) {
-	const changeable = syscall.O_NONBLOCK | syscall.O_APPEND | syscall.O_DIRECT
+	const changeable = syscall.O_NONBLOCK | syscall.O_APPEND | syscall.O_DIRECT | syscall.O_ASYNC
 
 	if !isAccepted(abi.FcntlCommand, c.args[1]) {
 		return c.unsupported(c.args[1])

@@ -20,6 +20,9 @@ func (f *file) lockRecords(command int, lock *syscall.Flock_t) syscall.Errno {
 
 func (d *descriptor) unlockRecords() {}
 
+// openNamedPipe fails, because the server cannot create a named pipe, so this one leads to a process of the host.
+func openNamedPipe(place, int) (uintptr, syscall.Errno) { return 0, syscall.EACCES }
+
 // The node has no files of the host but those that the user shows, so there is little to hide and nothing to record.
 
 func noteOpened(uintptr, *syscall.Stat_t) {}

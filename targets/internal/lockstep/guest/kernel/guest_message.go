@@ -20,3 +20,6 @@ func (*passedDescriptors) discard() {}
 func (c *call) sendWithControl(_ *socket, _, control []byte, _ int) (uintptr, syscall.Errno) {
 	return c.unsupported(uintptr(wire.Value[syscall.Cmsghdr](control).Type))
 }
+
+// queryResolver returns false, because only a node with an image has a DNS server.
+func (*socket) queryResolver([]byte, address) bool { return false }

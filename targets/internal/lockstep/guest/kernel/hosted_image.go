@@ -5,6 +5,9 @@ package kernel
 import (
 	"fmt"
 	"syscall"
+
+	"github.com/capsize-dev/capsize/targets/internal/resolver"
+	"github.com/capsize-dev/capsize/targets/internal/rootfs"
 )
 
 // If the root directory is an image, it is an overlayfs, and stores that other nodes write may be mounted in it. The node can modify these
@@ -75,6 +78,18 @@ func (c *call) descriptorToOpen() *descriptor {
 		owner.as(func() { d = lookUp(fd) })
 	}
 	return d
+}
+
+// queryResolver reports whether a datagram is for Docker's DNS server, and if so delivers the response.
+func (s *socket) queryResolver(query []byte, to address) bool {
+	if host.Image == nil || to != (address{ip: ipFromBytes(resolver.Docker.As4()), port: resolver.Port}) {
+		return false
+	}
+	hosts, _ := rootfs.ReadFile("", resolver.HostsFile) // without it, no name exists
+	if response, err := resolver.Respond(hosts, query); err == nil {
+		s.deliverDatagram(response, to)
+	}
+	return true
 }
 
 // IsAsLaunched reports whether a process still has only the descriptors and the limits with which its program was launched.

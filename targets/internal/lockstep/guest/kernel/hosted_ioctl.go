@@ -25,10 +25,9 @@ func (c *call) ownIoctl() (errno syscall.Errno, isAnswered bool) {
 	_, isSocket := d.object.(*socket)
 	switch request := c.args[1]; {
 	case request == abi.SetNonblocking:
-		d.state().flags &^= syscall.O_NONBLOCK
-		if *need[int32](c.pointer(2)) != 0 {
-			d.state().flags |= syscall.O_NONBLOCK
-		}
+		d.state().setFlag(syscall.O_NONBLOCK, *need[int32](c.pointer(2)) != 0)
+	case request == abi.SetAsync && (isSocket || namedPipeOf(c.int(0)) != nil):
+		d.state().setFlag(syscall.O_ASYNC, *need[int32](c.pointer(2)) != 0)
 	case request == abi.SetCloseOnExec, request == abi.ClearCloseOnExec:
 		d.closeOnExec = request == abi.SetCloseOnExec
 	case request == unix.SIOCGIFCONF && isSocket:
@@ -39,6 +38,13 @@ func (c *call) ownIoctl() (errno syscall.Errno, isAnswered bool) {
 		return 0, false
 	}
 	return 0, true
+}
+
+func (s *openState) setFlag(flag int, isSet bool) {
+	s.flags &^= flag
+	if isSet {
+		s.flags |= flag
+	}
 }
 
 // interfaceList is a struct ifconf.

@@ -119,3 +119,27 @@ func (p *passedDescriptors) add(objects []object, inboxSize, size int) {
 	}
 	p.waiting = append(p.waiting, r)
 }
+
+// sendSeveral answers sendmmsg, with which glibc queries both kinds of address at once.
+func (c *call) sendSeveral() (sent uintptr, errno syscall.Errno) {
+	// A struct mmsghdr is a message and its length.
+	const size, lengthOffset, maxMessages = 64, 56, 1024
+
+	for ; sent < min(uintptr(uint32(c.args[2])), maxMessages); sent++ {
+		message := c.args[1] + sent*size
+		one := call{trap: syscall.SYS_SENDMSG, args: [6]uintptr{c.args[0], message, c.args[3]}}
+		length, errno := one.onSocket()
+		if errno != 0 && sent == 0 {
+			return 0, errno
+		}
+		if errno != 0 {
+			break
+		}
+
+		put(pointer(message+lengthOffset), uint32(length))
+		if m := need[messageHeader](pointer(message)); int(length) < totalLength(arrayAt[iovec](m.vectors, m.vectorCount)) {
+			return sent + 1, 0 // the next message would leave a gap in a stream
+		}
+	}
+	return sent, 0
+}

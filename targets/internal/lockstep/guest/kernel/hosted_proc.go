@@ -186,8 +186,8 @@ func (p *Process) publishDescriptors(isListed bool) {
 
 func describeObject(o object) string {
 	switch o := o.(type) {
-	case *file:
-		return pathOf(o.real)
+	case named:
+		return pathOf(o.realFile())
 	case *socket:
 		if o.family == pipeFamily {
 			return "pipe:[1]"

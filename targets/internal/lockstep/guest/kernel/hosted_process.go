@@ -200,6 +200,10 @@ func (c *call) onHosted() (uintptr, syscall.Errno) {
 		p.closeRange(uint32(c.args[0]), uint32(c.args[1]), c.int(2))
 	case unix.SYS_MEMFD_CREATE:
 		return createInMemory(c.rawText(0), c.int(1))
+	case unix.SYS_MKNODAT:
+		return c.makeNode()
+	case unix.SYS_SENDMMSG:
+		return c.sendSeveral()
 	case unix.SYS_UTIME, unix.SYS_UTIMES:
 		return 0, c.setOldTimes()
 

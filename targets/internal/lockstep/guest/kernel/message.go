@@ -28,6 +28,10 @@ func (c *call) onMessage(s *socket) (uintptr, syscall.Errno) {
 
 	case syscall.SYS_RECVFROM:
 		c.checkFlags(abi.MessageFlag, 3)
+		if c.int(3)&syscall.MSG_TRUNC != 0 && s.protocol() == syscall.IPPROTO_TCP {
+			// TCP discards the data, so HAProxy drains a connection without a buffer.
+			return count(s.receiveMessage(make([]byte, min(c.args[2], chunkSize)), null, nil, c.int(3)))
+		}
 		buffer := c.buffer(1)
 		size, errno := s.receiveMessage(buffer, c.pointer(4), at[uint32](c.pointer(5)), c.int(3))
 		copyOut(c.pointer(1), buffer[:min(size, len(buffer))])

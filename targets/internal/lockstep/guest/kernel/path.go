@@ -166,6 +166,11 @@ func (p place) exists() bool {
 	return errno == 0
 }
 
+func (p place) isNamedPipe() bool {
+	status, errno := statAt(p.dir, p.path, 0)
+	return errno == 0 && status.Mode&syscall.S_IFMT == syscall.S_IFIFO
+}
+
 // splitPath returns the directory and the last element of a path.
 func splitPath(path string) (dir, name string) {
 	for len(path) > 1 && path[len(path)-1] == '/' {
@@ -251,6 +256,9 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 		return 0, syscall.EROFS
 	}
 	real, errno := linuxWithPointers(syscall.SYS_OPENAT, p.dir, uintptr(cString(p.path)), uintptr(flags&^simulated|syscall.O_NONBLOCK), mode)
+	if errno == syscall.ENXIO && p.isNamedPipe() { // the real one has no reader
+		return openNamedPipe(p, flags)
+	}
 	if errno != 0 {
 		return 0, errno
 	}
@@ -259,9 +267,9 @@ func openFile(p place, flags int, mode uintptr) (uintptr, syscall.Errno) {
 	}
 
 	status, _ := statAt(real, "", atEmptyPath)
-	if status.Mode&syscall.S_IFMT == syscall.S_IFIFO { // it leads to a process of the host
+	if status.Mode&syscall.S_IFMT == syscall.S_IFIFO && flags&abi.OpenPath == 0 {
 		_, _ = linux(syscall.SYS_CLOSE, real)
-		return 0, syscall.EACCES
+		return openNamedPipe(p, flags)
 	}
 	f := newFile(real, flags&^forgotten, &status)
 	f.path = p.path
@@ -304,7 +312,7 @@ func (c *call) create(i int) syscall.Errno {
 	var target string
 	var errno syscall.Errno
 	switch c.trap {
-	case syscall.SYS_MKDIRAT:
+	case syscall.SYS_MKDIRAT, syscall.SYS_MKNODAT:
 		errno = p.apply(c.trap, c.args[2], 0, 0)
 	case syscall.SYS_LINKAT:
 		errno = c.place(0).applyTo(c.trap, p, c.args[4])

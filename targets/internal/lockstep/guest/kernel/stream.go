@@ -11,6 +11,9 @@ import (
 // pipeSize is the default capacity of a pipe in bytes.
 const pipeSize = 64 << 10
 
+// atomicPipeWrite is PIPE_BUF: a write of at most this many bytes is never split.
+const atomicPipeWrite = 4096
+
 // stream is the state of a connection or pipe.
 type stream struct {
 	peer         *socket // the other end, if it is on this node and still open
@@ -259,13 +262,11 @@ func (s *socket) writeStream(data []byte) (int, syscall.Errno) {
 }
 
 func (s *socket) writeLocal(data []byte) (int, syscall.Errno) {
-	const atomicSize = 4096 // PIPE_BUF: a smaller write is never split
-
 	room := s.capacity() - s.peer.inbox.size()
 	if room <= 0 {
 		return 0, syscall.EAGAIN
 	}
-	n := min(len(data), max(room, atomicSize))
+	n := min(len(data), max(room, atomicPipeWrite))
 
 	s.peer.inbox.add(data[:n])
 	s.peer.notify(readable)

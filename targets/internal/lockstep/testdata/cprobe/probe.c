@@ -398,6 +398,8 @@ static void sockets(void) {
 	poll(&(struct pollfd){.fd = client, .events = POLLOUT}, 1, -1);
 	see("second connect", connect(client, (struct sockaddr *)&address, sizeof address));
 	see("third connect", connect(client, (struct sockaddr *)&address, sizeof address));
+	write(client, "abc", 3);
+	see("drain without a buffer", syscall(SYS_recvfrom, accept(listener, NULL, NULL), NULL, 1 << 30, MSG_TRUNC, NULL, NULL));
 
 	struct ifreq request = {.ifr_name = "eth0"};
 	ioctl(client, SIOCGIFADDR, &request);
@@ -445,6 +447,86 @@ static void files(void) {
 	fscanf(fopen("/proc/self/stat", "r"), "%d", &pid);
 	see("pid in /proc", pid == getpid());
 	see("write to an installed directory", open("/usr/new", O_CREAT | O_WRONLY, 0600));
+}
+
+static int pending(int fd) {
+	struct pollfd request = {.fd = fd, .events = POLLIN | POLLOUT};
+	poll(&request, 1, 0);
+	return request.revents;
+}
+
+static void named_pipes(void) {
+	static char buffer[100000];
+	see("mkfifo", mkfifo("fifo", 0600));
+	see("mkfifo again", mkfifo("fifo", 0600));
+	see("fifo without a reader", open("fifo", O_WRONLY | O_NONBLOCK));
+	handle(SIGALRM, 0);
+	alarm_soon();
+	see("interrupted open of a fifo", open("fifo", O_RDONLY));
+
+	int reader = open("fifo", O_RDONLY | O_NONBLOCK);
+	see("events before a writer", pending(reader));
+	see("read before a writer", read(reader, buffer, 1));
+	int writer = open("fifo", O_WRONLY | O_NONBLOCK | O_CREAT | O_TRUNC, 0600);
+	see("empty fifo", read(reader, buffer, 1));
+	see("large write to a fifo", write(writer, buffer, sizeof buffer));
+	see("full fifo", write(writer, buffer, 1));
+	see("events of a full fifo", pending(writer));
+	see("seek in a fifo", lseek(reader, 0, SEEK_SET));
+	see("capacity of a fifo", fcntl(reader, F_GETPIPE_SZ));
+	int size = 0;
+	ioctl(reader, FIONREAD, &size);
+	see("bytes in a fifo", size);
+	struct stat status;
+	fstat(reader, &status);
+	see("mode of a fifo", status.st_mode);
+	close(writer);
+	see("events after the last writer", pending(reader));
+	writer = open("fifo", O_WRONLY);
+	close(reader);
+	see("write after the last reader", write(writer, buffer, 1));
+	close(writer);
+
+	int both = open("fifo", O_RDWR);
+	write(both, "ab", 2);
+	see("a closed fifo has lost its data", read(both, buffer, sizeof buffer));
+	close(both);
+
+	pid_t child = fork();
+	if (child == 0) {
+		usleep(SETTLE);
+		_exit(write(open("fifo", O_WRONLY), buffer, sizeof buffer) != sizeof buffer);
+	}
+	see("transfer through a fifo", fread(buffer, 1, sizeof buffer, fopen("fifo", "r")));
+	see("writer of a fifo", status_of(child));
+}
+
+// proxy_calls observes what nginx and DNS clients do with sockets.
+static void proxy_calls(void) {
+	int pair[2];
+	socketpair(AF_UNIX, SOCK_STREAM, 0, pair);
+	handle(SIGIO, 0);
+	see("FIOASYNC", ioctl(pair[0], FIOASYNC, &(int){1}));
+	see("O_ASYNC", fcntl(pair[0], F_GETFL) & O_ASYNC);
+	write(pair[1], "", 1);
+	see("SIGIO without an owner", handled);
+	see("F_SETOWN", fcntl(pair[0], F_SETOWN, getpid()));
+	write(pair[1], "", 1);
+	see("SIGIO for data", handled);
+	fcntl(pair[0], F_SETFL, 0);
+	write(pair[1], "", 1);
+	see("SIGIO without O_ASYNC", handled);
+
+	struct iovec vector = {"abc", 3};
+	struct mmsghdr message = {.msg_hdr = {.msg_iov = &vector, .msg_iovlen = 1}}, messages[] = {message, message};
+	see("sendmmsg", sendmmsg(pair[1], messages, 2, 0));
+	see("length of a message", messages[1].msg_len);
+	char buffer[16];
+	see("all messages", read(pair[0], buffer, sizeof buffer));
+
+	fcntl(pair[0], F_SETFL, O_ASYNC);
+	close(pair[1]);
+	see("SIGIO for a hang-up", handled);
 }
 
 // noise prints what differs between two real executions.
@@ -512,6 +594,8 @@ int main(int count, char **arguments) {
 		events();
 		sockets();
 		files();
+		named_pipes();
+		proxy_calls();
 		memory();
 		puts("probe finished");
 	} else if (strcmp(arguments[1], "noise") == 0) {
