@@ -1,0 +1,40 @@
+package compose
+
+import (
+	"testing"
+
+	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/testtier"
+)
+
+func TestAnEntrypointCanDropItsBoundingSet(t *testing.T) {
+	for _, runtime := range withoutEngine {
+		t.Run(runtime, func(t *testing.T) {
+			w := newWorkspace(t, "testdata/bounding-set", "redis", "postgres")
+			t.Parallel()
+			w.expect("capsize run compose.yaml --runtime "+runtime+onePowerLoss, exitcode.Valid)
+			w.expect("grep -c unsimulated results/runs/latest/events.jsonl", 1, "^0$")
+		})
+	}
+
+	t.Run("in a container without Compose", func(t *testing.T) {
+		w := newWorkspace(t, "testdata/bounding-set", "redis", "postgres")
+		t.Parallel()
+		const tag = "capsize-test-bounding-set"
+		w.expect("docker build -q -t "+tag+" .", 0)
+		defer w.expect("docker rmi --no-prune "+tag, 0)
+		w.expect("capsize run --image "+tag+" --speaks redis --workload set --failover 100ms"+onePowerLoss, exitcode.Valid, "in containers")
+	})
+}
+
+func TestNamedPipesWorkWithoutContainers(t *testing.T) {
+	testtier.Nightly(t)
+	for _, runtime := range withoutEngine {
+		t.Run(runtime, func(t *testing.T) {
+			w := newWorkspace(t, "testdata/named-pipes", "redis")
+			t.Parallel()
+			w.expect("capsize run compose.yaml --runtime "+runtime+onePowerLoss, exitcode.Valid)
+			w.expect("grep ' works' results/runs/latest/nodes/redis/server.log", 0, "^(/of-image works /data/of-volume works /own works ?){2,}$")
+		})
+	}
+}
