@@ -171,7 +171,7 @@ func TestExcerpts(t *testing.T) {
 		t.Errorf("a panic: %q", got)
 	}
 	got := Excerpt(before + "\x1b[31mbye\x00")
-	if !strings.HasSuffix(got, "well\n[31mbye") || strings.Count(got, "\n") >= 20 {
+	if !strings.HasSuffix(got, "well\nbye") || strings.Count(got, "\n") >= 20 {
 		t.Errorf("no panic: %q", got)
 	}
 }

@@ -17,7 +17,7 @@ func TestProcessThatEndsAtOnce(t *testing.T) {
 	if err == nil {
 		t.Fatal("it started")
 	}
-	for _, part := range []string{"explained: ", "exited during startup: exit code 4", "/server is [31mbroken"} {
+	for _, part := range []string{"explained: ", "exited during startup: exit code 4", "/server is broken"} {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("the error lacks %q:\n%q", part, err)
 		}
