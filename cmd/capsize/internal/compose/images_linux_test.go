@@ -10,7 +10,7 @@ import (
 func TestAnEntrypointCanDropItsBoundingSet(t *testing.T) {
 	for _, runtime := range withoutEngine {
 		t.Run(runtime, func(t *testing.T) {
-			w := newWorkspace(t, "testdata/bounding-set", "redis", "postgres")
+			w := newWorkspace(t, "testdata/bounding-set", "redis")
 			t.Parallel()
 			w.expect("capsize run compose.yaml --runtime "+runtime+onePowerLoss, exitcode.Valid)
 			w.expect("grep -c unsimulated results/runs/latest/events.jsonl", 1, "^0$")
@@ -18,7 +18,7 @@ func TestAnEntrypointCanDropItsBoundingSet(t *testing.T) {
 	}
 
 	t.Run("in a container without Compose", func(t *testing.T) {
-		w := newWorkspace(t, "testdata/bounding-set", "redis", "postgres")
+		w := newWorkspace(t, "testdata/bounding-set", "redis")
 		t.Parallel()
 		const tag = "capsize-test-bounding-set"
 		w.expect("docker build -q -t "+tag+" .", 0)
