@@ -123,8 +123,8 @@ exec mariadbd "$@" $how`
 var gaveUpJoining = regexp.MustCompile(`Will never receive state|Failed to receive state|State transfer cannot be completed|` +
 	`State transfer request failed unrecoverably|Receiving IST failed|SST failed for position|SST request callback failed`)
 
-// harmless is Spec.Harmless. Galera only logs the first, and MariaDB has fallbacks for the others.
-var harmless = []string{"TCP_INFO", "O_TMPFILE", "io_setup"}
+// harmless is Spec.Harmless. Galera only logs the first, and MariaDB has a fallback for the second.
+var harmless = []string{"TCP_INFO", "O_TMPFILE"}
 
 const provider = "/usr/lib/galera/libgalera_smm.so"
 
