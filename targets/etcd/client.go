@@ -10,6 +10,7 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/namespace"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
@@ -33,7 +34,8 @@ type Client struct {
 	requestProgress func() error // of its watch; nil if it has none, or cannot ask
 	polls           int
 
-	resumesWatches bool // it uses the library's watches
+	resumesWatches bool   // it uses the library's watches
+	prefix         string // see usePrefix
 }
 
 // A client reconnects to a restarted node within half a second. gRPC's default back-off of up to two minutes would
@@ -83,6 +85,12 @@ func asShipped(_ context.Context, n *nodes.Node) (harness.Client, error) {
 
 	// The library's watch waits on a package-level channel, which stops virtual time.
 	return &Client{etcd: conn, resumesWatches: !virtualtime.IsChild()}, nil
+}
+
+// usePrefix begins every key with a prefix. Watches bypass the library, so they add it themselves.
+func (c *Client) usePrefix(prefix string) {
+	c.prefix = prefix
+	c.etcd.KV = namespace.NewKV(c.etcd.KV, prefix)
 }
 
 // Close ends the connection.

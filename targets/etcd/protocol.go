@@ -25,7 +25,13 @@ func protocolSpec(a nodes.Access) nodes.Spec {
 
 	return nodes.Spec{
 		Ready: s.ready, Leader: s.leader, LeaderOptional: true, Current: s.caughtUp, Clock: clock, Admin: admin,
-		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) { return s.client(n) },
+		Dial: func(_ context.Context, n *nodes.Node) (harness.Client, error) {
+			c, err := s.client(n)
+			if err == nil && a.Prefix != "" {
+				c.usePrefix(a.Prefix)
+			}
+			return c, err
+		},
 		Version: func(ctx context.Context, n *nodes.Node) (string, string, error) {
 			name, number, _ := s.version(ctx, n) // others than etcd may lack the request
 			return name, number, nil

@@ -69,7 +69,7 @@ func (c *Client) Subscribe(ctx context.Context, key string, from int64) (start i
 	}
 	c.feed = feed.New(stop)
 	c.requestProgress = w.requestProgress
-	go forward(watchCtx, w.next, key, c.feed)
+	go forward(watchCtx, w.next, c.prefix+key, c.feed)
 	return from, nil
 }
 
@@ -130,7 +130,7 @@ func (c *Client) watch(ctx context.Context, key string, from int64) (openWatch, 
 	if c.resumesWatches {
 		open = resumingWatch
 	}
-	w, err := open(ctx, c.etcd, key+"/", from)
+	w, err := open(ctx, c.etcd, c.prefix+key+"/", from)
 	if err != nil {
 		return w, err
 	}

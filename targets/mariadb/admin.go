@@ -19,7 +19,7 @@ func (s server) adminCommands(writes route) []nodes.AdminCommand {
 	return []nodes.AdminCommand{
 		{
 			Name: "optimize", Doc: "rebuild the tables on every node, as a schema change does",
-			Run: s.execute(writes, "rebuilt the tables", "OPTIMIZE TABLE objects, queues, accounts"),
+			Run: s.execute(writes, "rebuilt the tables", "OPTIMIZE TABLE capsize_objects, capsize_queues, capsize_accounts"),
 		},
 		{
 			// The lock ends with the connection, so a command that is abandoned does not leave the node desynced.

@@ -73,7 +73,7 @@ func TestProtocolOnAForeignCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	access.Database = "capsize"
-	if count, err := (server{access}).ask(ctx, replica, "SELECT n FROM objects WHERE k = 'x'"); err != nil || count != "3" {
+	if count, err := (server{access}).ask(ctx, replica, "SELECT n FROM capsize_objects WHERE k = 'x'"); err != nil || count != "3" {
 		t.Errorf("the replica has %q, %v; want 3", count, err)
 	}
 
@@ -88,7 +88,7 @@ func TestProtocolOnAForeignCluster(t *testing.T) {
 	}
 
 	// A missing table stops the replication for good.
-	if _, err := (server{access}).ask(ctx, replica.Cluster().Node("n3"), "DROP TABLE queues"); err != nil {
+	if _, err := (server{access}).ask(ctx, replica.Cluster().Node("n3"), "DROP TABLE capsize_queues"); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := containerstest.Dial[*sqlclient.Client](t, replica).Enqueue(ctx, "q", 1); err != nil {

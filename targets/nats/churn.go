@@ -19,14 +19,15 @@ const churnLimit = 5 * askLimit
 // churn does what the other applications of a cluster do. Their streams share the metadata, the routes and the disks with the stream under
 // test. No checker sees their messages, so only a crash, a failed assertion or harm to that stream is a finding.
 func (d *deployment) churn(ctx context.Context, n *nodes.Node) (did string, err error) {
+	name := d.access.Prefix + "SCRATCH-"
 	applications := []scratch{
 		{
-			stream: jetstream.StreamConfig{Name: "SCRATCH-FILE", MaxAge: time.Second, AllowDirect: true},
-			copy:   jetstream.StreamConfig{Name: "SCRATCH-MIRROR", Mirror: &jetstream.StreamSource{Name: "SCRATCH-FILE"}},
+			stream: jetstream.StreamConfig{Name: name + "FILE", MaxAge: time.Second, AllowDirect: true},
+			copy:   jetstream.StreamConfig{Name: name + "MIRROR", Mirror: &jetstream.StreamSource{Name: name + "FILE"}},
 		},
 		{
-			stream: jetstream.StreamConfig{Name: "SCRATCH-MEMORY", Storage: jetstream.MemoryStorage, Retention: jetstream.InterestPolicy},
-			copy:   jetstream.StreamConfig{Name: "SCRATCH-SOURCED", Sources: []*jetstream.StreamSource{{Name: "SCRATCH-MEMORY"}}},
+			stream: jetstream.StreamConfig{Name: name + "MEMORY", Storage: jetstream.MemoryStorage, Retention: jetstream.InterestPolicy},
+			copy:   jetstream.StreamConfig{Name: name + "SOURCED", Sources: []*jetstream.StreamSource{{Name: name + "MEMORY"}}},
 		},
 	}
 

@@ -24,6 +24,8 @@ type Protocol struct {
 type Access struct {
 	Port                     int
 	User, Password, Database string
+	// Prefix begins the names of the clients' keys, znodes and queues, if the server may also have the data of an application.
+	Prefix string
 }
 
 // Get asks a server of HTTP, and returns up to a megabyte of its answer. Any status but 200 is an error, with a header.

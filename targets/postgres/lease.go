@@ -21,8 +21,8 @@ type client struct {
 func (c *client) Lease(ctx context.Context, key string, length time.Duration) (token int64, acquired bool, err error) {
 	c.fallSilent()
 	tokens, err := c.Numbers(ctx, `SET idle_session_timeout = %v;
-		INSERT INTO objects (k, n) SELECT %v, 1 WHERE pg_try_advisory_lock(hashtext(%[2]v))
-		ON CONFLICT (k) DO UPDATE SET n = objects.n + 1 RETURNING n`, length.Milliseconds(), key)
+		INSERT INTO capsize_objects (k, n) SELECT %v, 1 WHERE pg_try_advisory_lock(hashtext(%[2]v))
+		ON CONFLICT (k) DO UPDATE SET n = capsize_objects.n + 1 RETURNING n`, length.Milliseconds(), key)
 	if err != nil {
 		_ = c.Close() // a rollback would leave the lock taken
 	}

@@ -83,7 +83,7 @@ type distributedClient struct {
 
 // Enqueue chooses the id itself, because these servers do not assign the values of a SERIAL column in the order of the requests.
 func (c *distributedClient) Enqueue(ctx context.Context, key string, value int64) (revision int64, err error) {
-	_, err = c.Numbers(ctx, "INSERT INTO queues (id, k, n) SELECT COALESCE(MAX(id), 0) + 1, %v, %v FROM queues", key, value)
+	_, err = c.Numbers(ctx, "INSERT INTO capsize_queues (id, k, n) SELECT COALESCE(MAX(id), 0) + 1, %v, %v FROM capsize_queues", key, value)
 	return 0, err
 }
 

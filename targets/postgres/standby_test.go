@@ -78,8 +78,8 @@ func TestStandbyReads(t *testing.T) {
 	reader, err := connect(ctx, standby.Port(port), own.Access, nil)
 	must(nil, err)
 	defer func() { _ = reader.Close() }()
-	must(reader.Query(ctx, "BEGIN; SELECT * FROM objects"))
-	must(own.ask(ctx, primary, "TRUNCATE objects"))
+	must(reader.Query(ctx, "BEGIN; SELECT * FROM capsize_objects"))
+	must(own.ask(ctx, primary, "TRUNCATE capsize_objects"))
 	if _, err := reader.Query(ctx, "SELECT pg_sleep(30)"); !errors.Is(err, harness.ErrAborted) {
 		t.Errorf("a recovery conflict returned %v", err)
 	}

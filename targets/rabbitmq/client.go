@@ -20,6 +20,7 @@ import (
 type Client struct {
 	dial    nodes.Dialer
 	login   product.Login // an empty field means the default of RabbitMQ
+	prefix  string        // of the name of every queue
 	session *session      // nil if there is none
 }
 
@@ -155,11 +156,12 @@ func (s *session) declare(queue string) error {
 
 // CreateQueue declares a quorum queue, whose leader is the client's node.
 func (c *Client) CreateQueue(ctx context.Context, queue string) error {
-	return c.try(ctx, func(s *session) error { return s.declare(queue) })
+	return c.try(ctx, func(s *session) error { return s.declare(c.prefix + queue) })
 }
 
 // Enqueue publishes the value, and waits until that is confirmed.
 func (c *Client) Enqueue(ctx context.Context, queue string, value int64) (revision int64, err error) {
+	queue = c.prefix + queue
 	return 0, c.try(ctx, func(s *session) error {
 		if err := s.declare(queue); err != nil {
 			return err
@@ -181,6 +183,7 @@ func (c *Client) Enqueue(ctx context.Context, queue string, value int64) (revisi
 
 // Dequeue takes a message, or returns found = false if the queue is empty.
 func (c *Client) Dequeue(ctx context.Context, queue string) (value int64, found bool, revision int64, err error) {
+	queue = c.prefix + queue
 	err = c.try(ctx, func(s *session) error {
 		if err := s.declare(queue); err != nil {
 			return err

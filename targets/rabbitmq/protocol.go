@@ -23,7 +23,7 @@ func Protocol() nodes.Protocol {
 		return nodes.Spec{
 			CannotWipe: cannotWipe, Form: b.form, Ready: b.ready, Admin: b.adminCommands(),
 			Current: current, CurrentTimeout: commandTimeout,
-			Dial:    func(_ context.Context, n *nodes.Node) (harness.Client, error) { return b.client(n), nil },
+			Dial:    b.dial,
 			Version: func(ctx context.Context, n *nodes.Node) (string, string, error) { return b.client(n).version(ctx) },
 		}
 	}}
@@ -46,6 +46,13 @@ type brokers struct {
 func (b *brokers) client(n *nodes.Node) *Client {
 	login := product.Login{User: b.access.User, Password: b.access.Password, Database: b.access.Database}
 	return &Client{dial: n.SecurePort(b.access.Port), login: login}
+}
+
+// dial returns a client for the workload, whose queues get the prefix. The names of the temporary queues have one already.
+func (b *brokers) dial(_ context.Context, n *nodes.Node) (harness.Client, error) {
+	c := b.client(n)
+	c.prefix = b.access.Prefix
+	return c, nil
 }
 
 // form waits until the members are one cluster, because a quorum queue gets no replicas on nodes that join after it was declared.

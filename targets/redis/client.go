@@ -21,6 +21,7 @@ import (
 // indeterminate. If the connection breaks, the next call opens a new one. Redis has no revisions, so all are 0.
 type Client struct {
 	conn   *resp.Conn
+	prefix string // of every key
 	plain  bool   // reads do not ask for the role of the server
 	wait   int    // number of replicas that must confirm a write
 	holder string // as whom it last asked for a lock
@@ -169,7 +170,7 @@ func primary(reply any, err error) error {
 
 // Read returns the value of the register, or found = false if it was never written.
 func (c *Client) Read(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
-	return number(c.read(ctx, "GET", register(key)))
+	return number(c.read(ctx, "GET", c.registerKey(key)))
 }
 
 // number returns the result of a call whose reply is a number or nothing.
@@ -197,7 +198,7 @@ func numbers(reply any, err error) (elements []int64, revision int64, _ error) {
 
 // Write sets the register.
 func (c *Client) Write(ctx context.Context, key string, value int64) (revision int64, err error) {
-	_, err = c.write(ctx, "SET", register(key), value)
+	_, err = c.write(ctx, "SET", c.registerKey(key), value)
 	return 0, err
 }
 
@@ -208,7 +209,7 @@ return 1`
 
 // CompareAndSet sets the register to new if it is old. A mismatch wraps harness.ErrConditionFailed.
 func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) (revision int64, err error) {
-	reply, err := c.write(ctx, "EVAL", compareAndSet, 1, register(key), old, new)
+	reply, err := c.write(ctx, "EVAL", compareAndSet, 1, c.registerKey(key), old, new)
 	switch text := resp.Format(reply); {
 	case text == "0":
 		return 0, fmt.Errorf("%w: the current value is not the expected value %d", harness.ErrConditionFailed, old)
@@ -220,29 +221,29 @@ func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) 
 
 // Append adds the element to the end of the list.
 func (c *Client) Append(ctx context.Context, key string, element int64) (revision int64, err error) {
-	_, err = c.write(ctx, "RPUSH", list(key), element)
+	_, err = c.write(ctx, "RPUSH", c.listKey(key), element)
 	return 0, err
 }
 
 // List returns the list.
 func (c *Client) List(ctx context.Context, key string) (elements []int64, revision int64, err error) {
-	return numbers(c.read(ctx, "LRANGE", list(key), 0, -1))
+	return numbers(c.read(ctx, "LRANGE", c.listKey(key), 0, -1))
 }
 
 // AddMember adds the element to the set.
 func (c *Client) AddMember(ctx context.Context, key string, element int64) (revision int64, err error) {
-	_, err = c.write(ctx, "SADD", set(key), element)
+	_, err = c.write(ctx, "SADD", c.setKey(key), element)
 	return 0, err
 }
 
 // Members returns the elements of the set.
 func (c *Client) Members(ctx context.Context, key string) (elements []int64, revision int64, err error) {
-	return numbers(c.read(ctx, "SMEMBERS", set(key)))
+	return numbers(c.read(ctx, "SMEMBERS", c.setKey(key)))
 }
 
 // Increment adds delta to the counter.
 func (c *Client) Increment(ctx context.Context, key string, delta int64) (revision int64, err error) {
-	_, err = c.write(ctx, "INCRBY", register(key), delta)
+	_, err = c.write(ctx, "INCRBY", c.registerKey(key), delta)
 	return 0, err
 }
 
@@ -259,10 +260,10 @@ func (c *Client) Enqueue(ctx context.Context, key string, value int64) (revision
 
 // Dequeue takes the first value of the queue, or returns found = false if it is empty.
 func (c *Client) Dequeue(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
-	return number(c.write(ctx, "LPOP", list(key)))
+	return number(c.write(ctx, "LPOP", c.listKey(key)))
 }
 
 // The keys of each datatype have their own prefix, because a Redis key has one type.
-func register(key string) string { return "register:" + key }
-func list(key string) string     { return "list:" + key }
-func set(key string) string      { return "set:" + key }
+func (c *Client) registerKey(key string) string { return c.prefix + "register:" + key }
+func (c *Client) listKey(key string) string     { return c.prefix + "list:" + key }
+func (c *Client) setKey(key string) string      { return c.prefix + "set:" + key }

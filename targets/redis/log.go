@@ -19,7 +19,7 @@ import (
 
 // AppendRecord adds an entry to a stream, and returns the offset of the ID that the server chose.
 func (c *Client) AppendRecord(ctx context.Context, key string, value int64) (offset int64, err error) {
-	reply, err := c.write(ctx, "XADD", stream(key), "*", "value", value)
+	reply, err := c.write(ctx, "XADD", c.streamKey(key), "*", "value", value)
 	if err != nil {
 		return 0, err
 	}
@@ -29,7 +29,7 @@ func (c *Client) AppendRecord(ctx context.Context, key string, value int64) (off
 // Subscribe sets the offset from which [Client.Poll] reads. Streams are never trimmed, so the start is always from.
 func (c *Client) Subscribe(ctx context.Context, key string, from int64) (start int64, err error) {
 	c.cursor = feed.Cursor{}
-	if _, err := c.read(ctx, "XLEN", stream(key)); err != nil { // so that a node without a primary does not count as available
+	if _, err := c.read(ctx, "XLEN", c.streamKey(key)); err != nil { // so that a node without a primary does not count as available
 		return 0, err
 	}
 	c.cursor.Seek(key, from)
@@ -43,7 +43,7 @@ func (c *Client) Poll(ctx context.Context, limit int) ([][2]int64, error) {
 
 // fetch implements feed.Fetch.
 func (c *Client) fetch(ctx context.Context, key string, from int64, limit int) ([][2]int64, error) {
-	reply, err := c.read(ctx, "XRANGE", stream(key), c.offsets.id(from), "+", "COUNT", limit)
+	reply, err := c.read(ctx, "XRANGE", c.streamKey(key), c.offsets.id(from), "+", "COUNT", limit)
 	if err != nil {
 		return nil, err
 	}
@@ -128,4 +128,4 @@ func (o *offsets) id(offset int64) string {
 	return fmt.Sprintf("%d-%d", o.origin.Load()+offset/idsPerMillisecond, offset%idsPerMillisecond)
 }
 
-func stream(key string) string { return "stream:" + key }
+func (c *Client) streamKey(key string) string { return c.prefix + "stream:" + key }

@@ -31,10 +31,11 @@ func Protocol() nodes.Protocol {
 // server is a server of which only the protocol is known.
 type server struct {
 	*resp.Server
-	links *sync.Map // has a key for each [link]
+	links  *sync.Map // has a key for each [link]
+	prefix string    // of every key
 }
 
-func newServer(a nodes.Access) server { return server{resp.NewServer(a), new(sync.Map)} }
+func newServer(a nodes.Access) server { return server{resp.NewServer(a), new(sync.Map), a.Prefix} }
 
 // leaders returns the primaries that this node knows. Outside Redis Cluster, only replicas name one: nodes that do not replicate
 // would each name themselves.
@@ -59,7 +60,7 @@ func (s server) leaders(ctx context.Context, n *nodes.Node) ([]string, error) {
 func (s server) ready(ctx context.Context, n *nodes.Node) error {
 	conn := s.Client(n)
 	defer func() { _ = conn.Close() }()
-	if _, err := conn.Do(ctx, "GET", register("ready")); err != nil && !errors.Is(err, harness.ErrUnsupported) {
+	if _, err := conn.Do(ctx, "GET", s.prefix+"register:ready"); err != nil && !errors.Is(err, harness.ErrUnsupported) {
 		var reply resp.Error
 		if errors.As(err, &reply) {
 			return reply // whether a read was applied says nothing here
@@ -112,7 +113,7 @@ func (s server) dial(ctx context.Context, n *nodes.Node) (harness.Client, error)
 	if err != nil {
 		return nil, err
 	}
-	return connect(ctx, &Client{conn: s.Client(n), plain: !traits.HasRole, offsets: offsetsOf(n.Cluster())})
+	return connect(ctx, &Client{conn: s.Client(n), prefix: s.prefix, plain: !traits.HasRole, offsets: offsetsOf(n.Cluster())})
 }
 
 func (s server) version(ctx context.Context, n *nodes.Node) (name, number string, err error) {

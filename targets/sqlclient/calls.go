@@ -9,36 +9,38 @@ import (
 // The accounts of workloads.BankClient.
 const accounts, firstBalance = 8, 10
 
-// MakeTables makes the tables that all calls need. It can be repeated until the first of these.
+// MakeTables makes the tables that all calls need. It can be repeated until the first of these. Their names have a prefix,
+// because they may share a database with the tables of an application.
 func (c *Client) MakeTables(ctx context.Context) error {
 	err := c.run(ctx, func(t *txn) {
-		t.query("CREATE TABLE IF NOT EXISTS objects (k VARCHAR(64) PRIMARY KEY, n BIGINT, list TEXT)")
+		t.query("CREATE TABLE IF NOT EXISTS capsize_objects (k VARCHAR(64) PRIMARY KEY, n BIGINT, list TEXT)")
 		// Only TiDB reads the comment. Without it, each of its servers would take ids from a range of its own, and reorder the queue.
-		t.query("CREATE TABLE IF NOT EXISTS queues (id SERIAL PRIMARY KEY, k VARCHAR(64), n BIGINT) /*T![auto_id_cache] AUTO_ID_CACHE=1 */")
-		t.query("CREATE TABLE IF NOT EXISTS accounts (k BIGINT PRIMARY KEY, n BIGINT)")
+		t.query("CREATE TABLE IF NOT EXISTS capsize_queues (id SERIAL PRIMARY KEY, k VARCHAR(64), n BIGINT) " +
+			"/*T![auto_id_cache] AUTO_ID_CACHE=1 */")
+		t.query("CREATE TABLE IF NOT EXISTS capsize_accounts (k BIGINT PRIMARY KEY, n BIGINT)")
 	})
 	if err != nil {
 		return err
 	}
 	return c.run(ctx, func(t *txn) {
 		for account := range accounts {
-			t.query("INSERT INTO accounts (k, n) VALUES (%v, %v) "+c.Dialect.Upsert+" n = %[2]v", account, firstBalance)
+			t.query("INSERT INTO capsize_accounts (k, n) VALUES (%v, %v) "+c.Dialect.Upsert+" n = %[2]v", account, firstBalance)
 		}
 	})
 }
 
 func (t *txn) write(key string, value int64) {
-	t.query("INSERT INTO objects (k, n) VALUES (%v, %v) "+t.client.Dialect.Upsert+" n = %[2]v", key, value)
+	t.query("INSERT INTO capsize_objects (k, n) VALUES (%v, %v) "+t.client.Dialect.Upsert+" n = %[2]v", key, value)
 }
 
 func (t *txn) append(key string, element int64) {
-	t.query("INSERT INTO objects (k, list) VALUES (%v, %v) "+t.client.Dialect.Upsert+" list = CONCAT(objects.list, %[2]v)",
+	t.query("INSERT INTO capsize_objects (k, list) VALUES (%v, %v) "+t.client.Dialect.Upsert+" list = CONCAT(capsize_objects.list, %[2]v)",
 		key, fmt.Sprint(" ", element))
 }
 
 // read returns an int64 for a register, a []int64 for a list, and nil for a key without a row.
 func (t *txn) read(key string) any {
-	row := slices.Concat(t.query("SELECT n, list FROM objects WHERE k = %v", key)...)
+	row := slices.Concat(t.query("SELECT n, list FROM capsize_objects WHERE k = %v", key)...)
 	switch all := t.parse(row...); {
 	case len(row) == 0:
 		return nil
@@ -74,7 +76,7 @@ func (c *Client) Write(ctx context.Context, key string, value int64) (revision i
 // CompareAndSet sets the register to new if it is old. A mismatch wraps harness.ErrConditionFailed.
 func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) (revision int64, err error) {
 	return 0, c.runIf(ctx, func(t *txn) bool {
-		same := slices.Contains(slices.Concat(t.table(1, "SELECT n FROM objects WHERE k = %v FOR UPDATE", key)...), old)
+		same := slices.Contains(slices.Concat(t.table(1, "SELECT n FROM capsize_objects WHERE k = %v FOR UPDATE", key)...), old)
 		if same {
 			t.write(key, new)
 		}
@@ -106,7 +108,7 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 // Increment adds delta to the counter.
 func (c *Client) Increment(ctx context.Context, key string, delta int64) (revision int64, err error) {
 	return 0, c.run(ctx, func(t *txn) {
-		t.query("INSERT INTO objects (k, n) VALUES (%v, %v) "+c.Dialect.Upsert+" n = objects.n + %[2]v", key, delta)
+		t.query("INSERT INTO capsize_objects (k, n) VALUES (%v, %v) "+c.Dialect.Upsert+" n = capsize_objects.n + %[2]v", key, delta)
 	})
 }
 
@@ -118,17 +120,17 @@ func (c *Client) Counter(ctx context.Context, key string) (value, revision int64
 
 // Enqueue puts the value at the end of the queue.
 func (c *Client) Enqueue(ctx context.Context, key string, value int64) (revision int64, err error) {
-	return 0, c.run(ctx, func(t *txn) { t.query("INSERT INTO queues (k, n) VALUES (%v, %v)", key, value) })
+	return 0, c.run(ctx, func(t *txn) { t.query("INSERT INTO capsize_queues (k, n) VALUES (%v, %v)", key, value) })
 }
 
 // Dequeue takes the first value of the queue, or returns found = false if it is empty. It waits for a row that is
 // locked: with SKIP LOCKED, a queue would seem empty or out of order whenever a transaction is rolled back.
 func (c *Client) Dequeue(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
 	err = c.run(ctx, func(t *txn) {
-		first := t.table(2, "SELECT id, n FROM queues WHERE k = %v ORDER BY id LIMIT 1 FOR UPDATE", key)
+		first := t.table(2, "SELECT id, n FROM capsize_queues WHERE k = %v ORDER BY id LIMIT 1 FOR UPDATE", key)
 		if found = len(first) > 0; found {
 			value = first[0][1]
-			t.query("DELETE FROM queues WHERE id = %v", first[0][0])
+			t.query("DELETE FROM capsize_queues WHERE id = %v", first[0][0])
 		}
 	})
 	return value, found, 0, err
@@ -156,7 +158,7 @@ func (c *Client) Transact(ctx context.Context, steps []any) (done []any, err err
 // Transfer reads both balances and writes the new ones, as an application does that relies on its isolation level.
 func (c *Client) Transfer(ctx context.Context, from, to, amount int64) error {
 	return c.runIf(ctx, func(t *txn) bool {
-		const balance, set = "SELECT n FROM accounts WHERE k = %v", "UPDATE accounts SET n = %v WHERE k = %v"
+		const balance, set = "SELECT n FROM capsize_accounts WHERE k = %v", "UPDATE capsize_accounts SET n = %v WHERE k = %v"
 		had := slices.Concat(t.table(1, balance, from), t.table(1, balance, to))
 		if len(had) != 2 || had[0][0] < amount {
 			return false
@@ -170,7 +172,7 @@ func (c *Client) Transfer(ctx context.Context, from, to, amount int64) error {
 // Balances returns each account with its balance.
 func (c *Client) Balances(ctx context.Context) (balances [][2]int64, err error) {
 	err = c.run(ctx, func(t *txn) {
-		for _, row := range t.table(2, "SELECT k, n FROM accounts ORDER BY k") {
+		for _, row := range t.table(2, "SELECT k, n FROM capsize_accounts ORDER BY k") {
 			balances = append(balances, [2]int64(row))
 		}
 	})

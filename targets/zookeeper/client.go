@@ -23,6 +23,7 @@ type Client struct {
 	timeout   time.Duration // of its sessions
 	syncReads bool
 	root      string // precedes every path; "" or a path such as /app
+	prefix    string // of the names of the znodes under root
 	// checkTimeout returns an error if the server is known to grant no session with this timeout. It may be nil.
 	checkTimeout func(time.Duration) error
 	// createFirst is set while the keys that the client writes are new.
@@ -239,8 +240,8 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 }
 
 // The paths of a key's znodes.
-func (c *Client) registerPath(key string) string { return c.root + "/register-" + key }
-func (c *Client) listPath(key string) string     { return c.root + "/list-" + key }
-func (c *Client) setPath(key string) string      { return c.root + "/set-" + key }
+func (c *Client) registerPath(key string) string { return c.root + "/" + c.prefix + "register-" + key }
+func (c *Client) listPath(key string) string     { return c.root + "/" + c.prefix + "list-" + key }
+func (c *Client) setPath(key string) string      { return c.root + "/" + c.prefix + "set-" + key }
 
 func decimal(n int64) []byte { return strconv.AppendInt(nil, n, 10) }

@@ -88,4 +88,4 @@ func (c *Client) EndLease(ctx context.Context, key string) error {
 	return outcome(err)
 }
 
-func (c *Client) lockPath(key string) string { return c.root + "/lock-" + key }
+func (c *Client) lockPath(key string) string { return c.root + "/" + c.prefix + "lock-" + key }

@@ -46,6 +46,7 @@ func (e ensemble) client(ctx context.Context, n *nodes.Node, syncReads bool) (*C
 		return nil, err
 	}
 	c.root = strings.TrimSuffix(path.Join("/", e.Database), "/")
+	c.prefix = e.Prefix
 	return c, nil
 }
 

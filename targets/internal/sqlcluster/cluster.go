@@ -84,7 +84,7 @@ func (s Servers) makeTables(ctx context.Context, n *nodes.Node) error {
 		}
 	}
 	if err := client.MakeTables(ctx); err != nil {
-		return fmt.Errorf("cannot create the tables objects, queues and accounts: %w", err)
+		return fmt.Errorf("cannot create capsize's tables: %w", err)
 	}
 	return nil
 }

@@ -31,9 +31,11 @@ type clusterTLS struct {
 }
 
 // ForCluster returns clients for only one cluster, whose nodes may have the files for TLS. The access replaces the plan's.
+// Such a cluster may start with the user's data, so the built-in clients keep to names of their own.
 func (cl *Clients) ForCluster(access nodes.Access, read FileReader) *Clients {
 	own := *cl
 	own.access = access
+	own.access.Prefix = ReservedKey + "-"
 	if cl.tlsFiles.areOnNodes() {
 		own.clusterTLS = &clusterTLS{clients: cl, read: read}
 		own.tls = &tls.Config{InsecureSkipVerify: true, VerifyConnection: own.clusterTLS.verify, GetClientCertificate: own.clusterTLS.certificate}
