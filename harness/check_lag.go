@@ -27,12 +27,19 @@ func (res *Results) judgeLag(rec Recorded) {
 		Summary:     fmt.Sprintf("%s had not caught up %s: %s", lag.Node, howLate(rec, lag.At), lag.Text),
 		Explanation: fmt.Sprintf("From %s to %s, %s reported no progress in the replicated log.", At(lag.At-lag.For), At(lag.At), lag.Node),
 	}
+	if isFatal(lag) {
+		l.finding.Explanation = fmt.Sprintf("At %s, %s reported that an error had stopped its replication.", At(lag.At), lag.Node)
+	}
 	// The lapse replaces this rule, which does not say why the cluster had not recovered.
 	res.Coverage = slices.DeleteFunc(res.Coverage, func(c CoverageRule) bool { return c.Rule == rulename.Recovered })
 	res.addLapse(rec, l)
 }
 
+// isFatal reports whether a replica that lags has said itself that it will not try again.
+func isFatal(lag Event) bool { return lag.Log != "" }
+
 // longestLag returns the longest stall since the wait began, among the replicas that were still behind after the test of recovery.
+// A replica that had stopped with an error by then comes first.
 func longestLag(rec Recorded, waitBegan time.Duration) (longest Event, found bool) {
 	isStillBehind := map[string]bool{}
 	for _, e := range slices.Backward(rec.Events) {
@@ -40,7 +47,12 @@ func longestLag(rec Recorded, waitBegan time.Duration) (longest Event, found boo
 			continue
 		}
 		if e.At > rec.Info.Recovery.End {
+			if isFatal(e) {
+				return e, true
+			}
 			isStillBehind[e.Node] = true
+		} else {
+			e.Log = "" // something may have restarted the replication since
 		}
 		if isStillBehind[e.Node] && e.For >= longest.For {
 			longest = e
@@ -63,7 +75,7 @@ func doubtAboutStall(rec Recorded, lag Event, waitBegan time.Duration) string {
 		}
 	}
 
-	if lag.For > possiblePause {
+	if isFatal(lag) || lag.For > possiblePause {
 		return ""
 	}
 	return fmt.Sprintf("%s may still have been catching up, because it was seen at that position for only %s", lag.Node, HowLong(lag.For))

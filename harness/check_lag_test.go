@@ -47,6 +47,14 @@ func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
 		"backing off":               {waited(300*sec, 100*sec), Unknown, mayBeSlow},
 		"a short wait":              {waited(14*sec, 14*sec), Unknown, mayBeSlow},
 		"a long failover time":      {func(r record) { r.info.ExpectedFailover = 20 * sec }, Unknown, mayBeSlow},
+		"stopped late by an error": {func(r record) {
+			waited(300*sec, sec)(r)
+			r.again.Log = "error 1236"
+		}, Invalid, "n2 had not caught up"},
+		"restarted after an error": {func(r record) {
+			waited(20*sec, sec)(r)
+			r.lag.Log = "error 1236"
+		}, Unknown, mayBeSlow},
 		"a long fault": {func(r record) {
 			r.fault.End = 40 * sec
 			r.lag.At = 67 * sec

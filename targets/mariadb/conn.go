@@ -126,6 +126,15 @@ var unsupportedCodes = []uint16{
 	8048, 8108, 8200, // TiDB does not support the isolation level, the statement or the schema change
 }
 
+// deniedCodes are the errors for a login that the server does not accept, or that lacks a privilege.
+var deniedCodes = []uint16{
+	1044,       // access to the database is denied
+	1045, 1698, // wrong user or password
+	1049, // unknown database
+	1130, // no user may connect from this host
+	tableDenied, operationDenied,
+}
+
 // hasCode reports whether the server has sent one of some errors.
 func hasCode(err error, codes ...uint16) bool {
 	said, isServers := errors.AsType[*mysql.MySQLError](err)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -108,8 +109,8 @@ func (c conn) channel(ctx context.Context, version string) (record, error) {
 	return nil, nil
 }
 
-// lag describes a replica only if its replication has stopped, so that its position cannot change. While its threads run, a pause proves
-// nothing: by default, they try to reconnect only once a minute.
+// lag describes a replica only if its replication has stopped or is rejected, so that its position cannot change. Any other pause
+// proves nothing: by default, a replica tries to reconnect only once a minute.
 func (s server) lag(ctx context.Context, n *nodes.Node) (catchup.Lag, bool) {
 	c, err := s.withoutDatabase().connect(ctx, n)
 	if err != nil {
@@ -122,19 +123,27 @@ func (s server) lag(ctx context.Context, n *nodes.Node) (catchup.Lag, bool) {
 		return catchup.Lag{}, false
 	}
 	channel, err := c.channel(ctx, variables["version"])
-	detail := describeStoppedThread(channel)
-	return catchup.Lag{Node: n.Name(), Detail: detail}, err == nil && detail != ""
+	lag, isBroken := lagOf(channel)
+	lag.Node = n.Name()
+	return lag, err == nil && isBroken
 }
 
-// describeStoppedThread says which thread of a replication channel has stopped and why, or returns "".
-func describeStoppedThread(channel record) string {
+// lagOf says which thread of a replication channel cannot proceed, and why.
+func lagOf(channel record) (lag catchup.Lag, isBroken bool) {
 	for _, thread := range []string{"io", "sql"} {
 		if cmp.Or(channel["replica_"+thread+"_running"], channel["slave_"+thread+"_running"]) == "No" {
-			cause := cmp.Or(channel["last_"+thread+"_error"], "no error is recorded")
-			return fmt.Sprintf("its replication's %s thread has stopped (%s)", strings.ToUpper(thread), cause)
+			lag.Fatal = channel["last_"+thread+"_error"]
+			cause := cmp.Or(lag.Fatal, "no error is recorded")
+			lag.Detail = fmt.Sprintf("its replication's %s thread has stopped (%s)", strings.ToUpper(thread), cause)
+			return lag, true
 		}
 	}
-	return ""
+
+	code, _ := strconv.ParseUint(channel["last_io_errno"], 10, 16) // 0 means no error
+	if slices.Contains(deniedCodes, uint16(code)) {
+		return catchup.Lag{Detail: "its primary rejects it (" + channel["last_io_error"] + ")"}, true
+	}
+	return lag, false
 }
 
 // groupName is the variable that is set on a member of Group Replication.

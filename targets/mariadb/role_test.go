@@ -95,14 +95,16 @@ func TestRolesOfCompatibleServers(t *testing.T) {
 	}
 }
 
-func TestOnlyAStoppedThreadIsALag(t *testing.T) {
+func TestOnlyBrokenReplicationIsALag(t *testing.T) {
 	for want, channel := range map[string]record{
-		"": {"slave_io_running": "Connecting", "slave_sql_running": "Yes", "last_io_error": "error reconnecting"},
+		"":                                {"slave_io_running": "Connecting", "slave_sql_running": "Yes", "last_io_errno": "2003", "last_io_error": "error reconnecting"},
+		"its primary rejects it (denied)": {"slave_io_running": "Connecting", "last_io_errno": "1045", "last_io_error": "denied"},
 		"its replication's IO thread has stopped (fatal error 1236)":      {"slave_io_running": "No", "last_io_error": "fatal error 1236"},
 		"its replication's SQL thread has stopped (no error is recorded)": {"replica_io_running": "Yes", "replica_sql_running": "No"},
 	} {
-		if got := describeStoppedThread(channel); got != want {
-			t.Errorf("got %q, want %q", got, want)
+		got, isBroken := lagOf(channel)
+		if got.Detail != want || isBroken != (want != "") || (got.Fatal != "") != strings.Contains(want, "fatal") {
+			t.Errorf("got %#v, want %q", got, want)
 		}
 	}
 }

@@ -177,7 +177,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 			told = time.Now()
 		}
 		if !harness.Wait(ctx, pollInterval(began)) {
-			why := progress.GiveUp(n.cluster.env.Event)
+			why := n.cluster.giveUp(ctx, &progress)
 			if ports.elsewhere != nil {
 				why = ports.elsewhere
 			}
@@ -291,7 +291,7 @@ func (c *Cluster) poll(ctx context.Context, check func(context.Context) error) e
 		}
 		progress.Observe(ctx, err)
 		if !harness.Wait(ctx, pollInterval(began)) {
-			return progress.GiveUp(c.env.Event)
+			return c.giveUp(ctx, &progress)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -96,8 +97,12 @@ func (s server) lag(ctx context.Context, standby *nodes.Node) (catchup.Lag, bool
 	if _, err := fmt.Sscan(row, &position.Stored, &position.Applied, &replayed); err != nil {
 		return catchup.Lag{}, false
 	}
-	return catchup.Lag{Node: standby.Name(), Position: position, Detail: "it has replayed the WAL only up to " + replayed}, true
+	detail := "it has replayed the WAL only up to " + replayed
+	return catchup.Lag{Node: standby.Name(), Position: position, Detail: detail, Complaint: replicationError}, true
 }
+
+// replicationError matches why a standby cannot receive the WAL, or cannot use it. No view has that error.
+var replicationError = regexp.MustCompile(`FATAL: .*(WAL|primary|timeline|replication).*|new timeline \d+ .*|record with incorrect .*`)
 
 // standbyClient sends read-only operations to its own node, and all others to the primary.
 type standbyClient struct {

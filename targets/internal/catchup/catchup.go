@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 	"time"
 
@@ -21,6 +22,10 @@ type Lag struct {
 	Node     string
 	Position Position
 	Detail   string // a clause that compares the replica with the others
+	// Fatal is the error with which the replication has stopped, if the replica says that it will not try again.
+	Fatal string
+	// Complaint matches the errors of the replication in the replica's log, if no request returns them. It may be nil.
+	Complaint *regexp.Regexp
 }
 
 func (l Lag) Error() string { return l.Detail }
@@ -75,7 +80,8 @@ func (p *Progress) GiveUp(record func(harness.Event)) error {
 	latest := p.checks[len(p.checks)-1]
 	var lag Lag
 	if record != nil && errors.As(latest.err, &lag) {
-		record(harness.Event{Kind: harness.NodeLags, Node: lag.Node, Text: lag.Detail, For: latest.at.Sub(p.unchangedSince(lag))})
+		stall := latest.at.Sub(p.unchangedSince(lag))
+		record(harness.Event{Kind: harness.NodeLags, Node: lag.Node, Text: lag.Detail, Log: lag.Fatal, For: stall})
 	}
 	return latest.err
 }

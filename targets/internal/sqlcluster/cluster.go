@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/catchup"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/sqlclient"
@@ -164,12 +165,19 @@ func (s Servers) caughtUp(ctx context.Context, g group) error {
 		return fmt.Errorf("cannot write to %s: %w", g.primary.Name(), err)
 	}
 
-	for _, n := range g.members {
-		if err := s.awaitMarker(ctx, n, marker); err != nil {
-			return fmt.Errorf("%s has not caught up with %s: %w", n.Name(), g.primary.Name(), err)
+	failures := make([]error, len(g.members))
+	_ = harness.AtOnce(len(g.members), func(i int) error {
+		if err := s.awaitMarker(ctx, g.members[i], marker); err != nil {
+			failures[i] = fmt.Errorf("%s has not caught up with %s: %w", g.members[i].Name(), g.primary.Name(), err)
 		}
+		return nil
+	})
+
+	// A replica that only waits to reconnect must not hide one whose replication is broken.
+	if i := slices.IndexFunc(failures, func(err error) bool { return errors.As(err, new(catchup.Lag)) }); i >= 0 {
+		return failures[i]
 	}
-	return nil
+	return cmp.Or(failures...)
 }
 
 func (s Servers) awaitMarker(ctx context.Context, n *nodes.Node, marker int64) error {
@@ -179,5 +187,11 @@ func (s Servers) awaitMarker(ctx context.Context, n *nodes.Node, marker int64) e
 		value, _, _, err := reader.Read(ctx, markerKey)
 		return value == marker, err
 	}
-	return catchup.Await(ctx, hasMarker, func() (catchup.Lag, bool) { return s.Lag(ctx, n) })
+	err := catchup.Await(ctx, hasMarker, func() (catchup.Lag, bool) { return s.Lag(ctx, n) })
+	if err != nil && ctx.Err() == nil { // the replica may lack even the table
+		if lag, isBehind := s.Lag(ctx, n); isBehind && lag.Fatal != "" {
+			return lag
+		}
+	}
+	return err
 }
