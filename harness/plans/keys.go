@@ -70,6 +70,10 @@ type Plan struct {
 	Omit    []string `yaml:"omit,omitempty"`    // services that are not started
 	Connect []string `yaml:"connect,omitempty"` // SERVICE[:PORT]
 	Members []string `yaml:"members,omitempty"` // the services that faults may hit
+	// WaitFor has the jobs of the project, which must have finished before the load.
+	WaitFor []string `yaml:"wait_for,omitempty"`
+	// ManualRecovery is the project's harness.About.ManualRecovery, or "none".
+	ManualRecovery string `yaml:"manual_recovery,omitempty"`
 	// Data has further directories of a container that are on its node's disk, as [SERVICE:]DIRECTORY. It also applies to an Image.
 	Data []string `yaml:"data,omitempty"`
 
@@ -308,6 +312,13 @@ var declarations = key.Declare[Plan]([]key.Key{
 	}, {
 		Name: "members", Traits: key.Program, Group: key.OwnServer, Page: "compose.md#overrides",
 		Help: "the `SERVICES` of a Compose project that faults may hit (comma-separated or repeatable); the others are left alone",
+	}, {
+		Name: "wait_for", Traits: key.Program, Group: key.OwnServer, Page: "compose-reference.md#jobs",
+		Help: "the `SERVICES` of a Compose project that must finish before the load (comma-separated or repeatable); " +
+			"capsize adds those that it sees finish",
+	}, {
+		Name: "manual_recovery", Traits: key.Program, Page: "datastores.md#full-outages",
+		Help: `the address of a page that says that the cluster of a Compose project needs an operator after a full outage, or "none"`,
 	}, {
 		Name: "data", Traits: key.Program | key.Role, Group: key.OwnServer, Page: "compose.md#overrides",
 		Help: "a `DIRECTORY` in a container that disk faults must reach although it is not a volume (repeatable); " +

@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"strconv"
 	"strings"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -39,7 +41,12 @@ func family() *product.Family {
 		CannotWipe:  `an etcd member cannot restart with an empty disk ("has already been bootstrapped")`,
 		Login:       loginOf,
 		Examine:     examine,
+		IsRejection: isRejection,
 	}
+}
+
+func isRejection(err error) bool {
+	return errors.Is(err, rpctypes.ErrAuthFailed) || errors.Is(err, rpctypes.ErrUserEmpty) || errors.Is(err, rpctypes.ErrPermissionDenied)
 }
 
 func isVersion(response []byte) bool { return bytes.Contains(response, []byte(`"etcdserver"`)) }

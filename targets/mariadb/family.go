@@ -3,6 +3,7 @@ package mariadb
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net"
 	"path"
 	"slices"
@@ -24,6 +25,7 @@ const (
 const (
 	innodbACID    = "https://dev.mysql.com/doc/refman/8.4/en/mysql-acid.html"
 	innodbLevels  = "https://dev.mysql.com/doc/refman/8.4/en/innodb-transaction-isolation-levels.html"
+	groupRestart  = "https://dev.mysql.com/doc/refman/8.4/en/group-replication-restarting-group.html"
 	tidbIsolation = "https://docs.pingcap.com/tidb/stable/transaction-isolation-levels"
 )
 
@@ -42,14 +44,19 @@ func family() *product.Family {
 			// instead of the snapshot. So updates can be lost, and no more than read committed is certain.
 			Promises:       []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},
 			Source:         strings.Join([]string{innodbACID, innodbLevels, limitations, reference, tidbIsolation}, " "),
-			ManualRecovery: bootstrap,
+			ManualRecovery: bootstrap, // unless an inspection shows that the servers are not Galera's
 			KnownBugs:      knownBugs(),
 			Recommended:    harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: 2 * time.Second},
 		},
-		CannotWipe: "with an empty disk, a primary would create a new database, and Galera's first node a second cluster",
-		Login:      login,
-		Examine:    examine,
+		CannotWipe:  "with an empty disk, a primary would create a new database, and Galera's first node a second cluster",
+		Login:       login,
+		Examine:     examine,
+		IsRejection: isRejection,
 	}
+}
+
+func isRejection(err error) bool {
+	return hasCode(err, deniedCodes...) || errors.Is(err, harness.ErrUnsupported)
 }
 
 // login reads the variables of the official images and of Bitnami's. It prefers root, who may ask about the replication.
@@ -96,7 +103,10 @@ func examine(ctx context.Context, s product.Server) (product.Facts, error) {
 		return product.Facts{}, err
 	}
 	defer func() { _ = c.Close() }()
+	return c.facts(ctx, s.Launch)
+}
 
+func (c conn) facts(ctx context.Context, l product.Launch) (product.Facts, error) {
 	component, err := c.galeraComponent(ctx)
 	if err != nil {
 		return product.Facts{}, err
@@ -108,17 +118,25 @@ func examine(ctx context.Context, s product.Server) (product.Facts, error) {
 	}
 
 	name, version := parseVersion(variables["version"])
-	facts := product.Facts{Name: name, Version: version, Data: dataDirectories(s.Launch, variables)}
+	facts := product.Facts{Name: name, Version: version, Data: dataDirectories(l, variables)}
 	switch {
 	case name == tidbName:
 		facts.Failover = tidbFailover
 		facts.Data = nil // TiKV has the data, and datadir is a dummy
 	case component != "":
 		facts.Name += " Galera Cluster"
+		facts.ManualRecovery = bootstrap
 		facts.Failover = failover(harness.Options{providerOptions: variables[providerOptions]})
 	case variables[groupName] != "":
 		facts.Name += " Group Replication"
 		facts.Failover = groupFailover(variables)
+		facts.ManualRecovery = groupRestart
+	default: // nothing replaces a primary, so there is no failover to wait for
+		role, err := c.role(ctx)
+		if err != nil {
+			return product.Facts{}, err
+		}
+		facts.Source = role.Source
 	}
 	return facts, nil
 }

@@ -24,7 +24,7 @@ func protocolSpec(a nodes.Access) nodes.Spec {
 	s.User = cmp.Or(a.User, own.User)
 	s.Database = cmp.Or(a.Database, own.Database)
 
-	servers := sqlcluster.Servers{Role: s.role, Routed: s.routedClient, Local: s.localClient, Lag: s.lag}
+	servers := sqlcluster.Servers{Role: s.role, Routed: s.routedClient, Local: s.localClient, Lag: s.lag, IsRejection: isRejection}
 	if a.Database == "" {
 		servers.Prepare = s.createDatabase
 	}

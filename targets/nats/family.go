@@ -5,12 +5,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net"
 	"path"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/nats-io/nats.go"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/product"
@@ -33,8 +36,9 @@ func family() *product.Family {
 			Failover:      longCut,
 			Recommended:   harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: writeTimeout},
 		},
-		Login:   login,
-		Examine: examine,
+		Login:       login,
+		Examine:     examine,
+		IsRejection: func(err error) bool { return errors.Is(err, nats.ErrAuthorization) },
 	}
 }
 

@@ -25,7 +25,7 @@ func (e LeaderError) Error() string { return "no node named a leader: " + e.Err.
 // Unwrap returns what a node responded.
 func (e LeaderError) Unwrap() error { return e.Err }
 
-// reportedLeaders calls Spec.Leaders for all nodes that are up. If no node names a leader, the error says why.
+// reportedLeaders asks all nodes that are up. If no node names a leader, the error says why.
 func (c *Cluster) reportedLeaders(ctx context.Context, timeout time.Duration) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -38,7 +38,7 @@ func (c *Cluster) reportedLeaders(ctx context.Context, timeout time.Duration) ([
 	asked := slices.DeleteFunc(slices.Clone(c.nodes), func(n *Node) bool { return n.down.Load() })
 	for _, n := range asked {
 		go func() {
-			names, err := c.spec.Leaders(ctx, n)
+			names, err := c.leadersKnownTo(ctx, n)
 			if err != nil {
 				reports <- report{err: fmt.Errorf("%s: %w", n.name, err)}
 				return
@@ -73,6 +73,38 @@ func (c *Cluster) reportedLeaders(ctx context.Context, timeout time.Duration) ([
 		return nil, cmp.Or(failure, errors.New("every response was empty"))
 	}
 	return elect(c.names, answers), nil
+}
+
+func (c *Cluster) leadersKnownTo(ctx context.Context, n *Node) ([]string, error) {
+	if c.spec.Leaders != nil {
+		return c.spec.Leaders(ctx, n)
+	}
+	name, err := c.spec.Leader(ctx, n)
+	return strings.Fields(name), err
+}
+
+// hasReplicasInProject reports whether the nodes are a known datastore in a Compose project, and each names its own primary.
+func (c *Cluster) hasReplicasInProject() bool {
+	return c.spec.Project != nil && c.spec.Current != nil && c.spec.Routed != 0 && c.spec.Leaders == nil
+}
+
+// findPrimary decides whether the cluster has a leader. That holds for the whole run, so it waits for every node's response: an
+// entrypoint may restart a server that has been ready.
+func (c *Cluster) findPrimary(ctx context.Context) error {
+	votes := map[string]int{}
+	for _, n := range c.nodes {
+		var primary string
+		err := n.Until(ctx, func(ctx context.Context, n *Node) (err error) {
+			primary, err = c.spec.Leader(ctx, n)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		votes[primary]++
+		c.led = c.led || votes[primary] > len(c.nodes)/2
+	}
+	return nil
 }
 
 // elect returns the nodes that more than half of the answers name. If there are none, as when each primary names only itself, it

@@ -50,6 +50,9 @@ func (c *Cluster) waitReady(ctx context.Context) error {
 	if err := c.ready(ctx, c.checkReady); err != nil || !c.spec.LeaderOptional {
 		return err
 	}
+	if c.hasReplicasInProject() {
+		return c.findPrimary(ctx)
+	}
 	leaders, err := c.leaders(ctx)
 	c.led = len(leaders) > 0
 	return err
@@ -220,7 +223,8 @@ func (n *Node) startupExit(ctx context.Context, p process, state State) error {
 
 // leaders asks all nodes in parallel which node leads, and returns the one that a majority names.
 func (c *Cluster) leaders(ctx context.Context) ([]string, error) {
-	if c.spec.Leaders != nil {
+	// A pair has no majority while one of its nodes is down, although the other may be the primary.
+	if c.spec.Leaders != nil || c.hasReplicasInProject() && len(c.nodes) == 2 {
 		names, _ := c.reportedLeaders(ctx, reportWait) // during a fault, nodes are expected to fail
 		return names, nil
 	}

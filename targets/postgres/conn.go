@@ -56,6 +56,9 @@ func connect(ctx context.Context, dial nodes.Dialer, a nodes.Access, security *t
 		return socket, nil
 	}
 	opened, err := pgconn.ConnectConfig(ctx, config)
+	if said, isServers := errors.AsType[*pgconn.PgError](err); isServers {
+		return conn{}, said
+	}
 	if err != nil { // without the address, which is none
 		said := strings.Split(err.Error(), "(node): ")
 		err = errors.New(said[len(said)-1])
@@ -103,6 +106,20 @@ func outcome(err error) error {
 		return fmt.Errorf("%w: %w", harness.ErrUnsupported, err)
 	}
 	return err
+}
+
+// rejectionClasses are the classes of SQLSTATE that a retry does not cure.
+var rejectionClasses = []string{
+	"0A", // feature not supported
+	"28", // invalid authorization
+	"3D", // unknown database
+	"3F", // unknown schema
+	"42", // syntax error or access rule violation
+}
+
+func isRejection(err error) bool {
+	said, isServers := errors.AsType[*pgconn.PgError](err)
+	return isServers && slices.ContainsFunc(rejectionClasses, func(class string) bool { return strings.HasPrefix(said.Code, class) })
 }
 
 // closeLimit is how long it may take to say goodbye.

@@ -46,9 +46,10 @@ func family() *product.Family {
 			Source:      strings.Join([]string{isolation, reliability, replicationModes, cockroachTransactions, yugabyteTransactions}, " "),
 			Recommended: harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: 2 * time.Second},
 		},
-		CannotWipe: "a primary that restarts with an empty disk would create a new, empty database",
-		Login:      login,
-		Examine:    examine,
+		CannotWipe:  "a primary that restarts with an empty disk would create a new, empty database",
+		Login:       login,
+		Examine:     examine,
+		IsRejection: isRejection,
 	}
 }
 
@@ -89,9 +90,21 @@ func examine(ctx context.Context, s product.Server) (product.Facts, error) {
 	}
 	facts.Data = postgresData(s.Launch, directory)
 
+	conninfo, err := c.optionalValue(ctx, selectConninfo)
+	if err != nil {
+		return product.Facts{}, err
+	}
+	facts.Source = hostIn(conninfo)
+
 	if api, found := findPatroni(ctx, s); found {
 		facts.Name = "PostgreSQL with Patroni"
 		facts.Failover, err = patroniFailover(ctx, api)
+		return facts, cmp.Or(err, ctx.Err())
+	}
+	hasRepmgr, err := c.hasRepmgr(ctx)
+	if hasRepmgr {
+		facts.Name = "PostgreSQL with repmgr"
+		facts.Failover = repmgrFailover(s.Launch)
 	}
 	return facts, cmp.Or(err, ctx.Err())
 }

@@ -30,10 +30,11 @@ func withDefaults(a nodes.Access) nodes.Access {
 func protocolSpec(a nodes.Access) nodes.Spec {
 	s := server{withDefaults(a), "SERIALIZABLE"}
 	servers := sqlcluster.Servers{
-		Role:   s.role,
-		Routed: func(n *nodes.Node) *sqlclient.Client { return s.client(n).Client },
-		Local:  s.reader,
-		Lag:    s.lag,
+		Role:        s.role,
+		Routed:      func(n *nodes.Node) *sqlclient.Client { return s.client(n).Client },
+		Local:       s.reader,
+		Lag:         s.lag,
+		IsRejection: isRejection,
 	}
 
 	spec := nodes.Spec{
@@ -61,6 +62,10 @@ func protocolSpec(a nodes.Access) nodes.Spec {
 	return spec
 }
 
+// selectConninfo returns how a standby connects to its primary. Unlike current_setting, the view does not fail for a login that may not
+// read the parameter, or before version 12.
+const selectConninfo = "SELECT setting FROM pg_settings WHERE name = 'primary_conninfo' AND pg_is_in_recovery()"
+
 // role takes a server for a primary only if it says so, or says that it has no such thing as recovery.
 func (s server) role(ctx context.Context, n *nodes.Node) (sqlcluster.Role, error) {
 	inRecovery, err := s.ask(ctx, n, "SELECT pg_is_in_recovery()")
@@ -70,8 +75,7 @@ func (s server) role(ctx context.Context, n *nodes.Node) (sqlcluster.Role, error
 	if err != nil || inRecovery != "t" {
 		return sqlcluster.Role{}, err
 	}
-	// Unlike current_setting, the view does not fail for a login that may not read the parameter, or before version 12.
-	conninfo, err := s.ask(ctx, n, "SELECT setting FROM pg_settings WHERE name = 'primary_conninfo'")
+	conninfo, err := s.ask(ctx, n, selectConninfo)
 	return sqlcluster.Role{IsReadOnly: true, Source: hostIn(conninfo)}, err
 }
 

@@ -51,6 +51,9 @@ func Target(p plans.Plan) (harness.Target, error) {
 	case len(p.Omit)+len(p.Connect)+len(p.Members) > 0:
 		return nil, advice.Refuse("%s, %s and %s apply only to a Compose project", remedy.Set("omit"), remedy.Set("connect"), remedy.Set("members")).
 			Try("name a Compose file, or remove them")
+	case len(p.WaitFor) > 0 || p.ManualRecovery != "":
+		return nil, advice.Refuse(`%s and "manual_recovery" apply only to a Compose project`, remedy.Set("wait-for")).
+			Try("name a Compose file, or remove them")
 	case len(p.Roles) > 0:
 		return newRoleSet(p)
 	}

@@ -7,6 +7,7 @@ import (
 	"path"
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 
 	driver "github.com/gomodule/redigo/redis"
@@ -35,9 +36,17 @@ func family() *known.Family {
 			KnownBugs:   knownBugs(),
 			Recommended: harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: time.Second},
 		},
-		Login:   loginOf,
-		Examine: examine,
+		Login:       loginOf,
+		Examine:     examine,
+		IsRejection: isRejection,
 	}
+}
+
+// isRejection recognizes a missing password, a wrong one, and the protected mode.
+func isRejection(err error) bool {
+	reply, _ := errors.AsType[resp.Error](err)
+	code, _, _ := strings.Cut(string(reply), " ")
+	return code == "NOAUTH" || code == "WRONGPASS" || code == "DENIED"
 }
 
 // examine implements Family.Examine.
@@ -77,6 +86,9 @@ func examineAs(ctx context.Context, s known.Server, login known.Login) (known.Fa
 	if mode == "cluster" {
 		return asClusterNode(ctx, conn, s.Launch, facts)
 	}
+
+	text, _ = driver.String(conn.Do(ctx, "INFO", "replication")) // an imitation may lack the section
+	facts.Source = resp.Fields(text)["master_host"]
 	return facts, nil
 }
 

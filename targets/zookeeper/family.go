@@ -67,11 +67,14 @@ func examine(ctx context.Context, s product.Server) (product.Facts, error) {
 		return product.Facts{}, err
 	}
 	state, _ := parseStatus(response)
+	lacksQuorum := strings.Contains(response, "not currently serving requests")
 
 	config := configurationOf(s.Launch)
 	response, _ = say(ctx, dial, "conf") // it is disabled by default
 	maps.Copy(config, parseProperties(response))
-	return product.Facts{Name: "Apache ZooKeeper", Version: state.version, Failover: failoverOf(config), Data: dataOf(config)}, nil
+	return product.Facts{
+		Name: "Apache ZooKeeper", Version: state.version, Failover: failoverOf(config), Data: dataOf(config), IsPartial: lacksQuorum,
+	}, nil
 }
 
 // failoverOf is never 0, which would mean the family's failover time.

@@ -36,7 +36,14 @@ type Family struct {
 	Login func(Launch) Login
 	// Examine asks a server what it is. It is repeated after an error, and may be called before the cluster has formed.
 	Examine func(context.Context, Server) (Facts, error)
+	// IsRejection reports whether an error of Examine lasts until the server is configured differently, as that for a wrong password does.
+	// It may be nil.
+	IsRejection func(error) bool
 }
+
+// RejectionTimeout is how long a rejected request is retried while a cluster starts. Some entrypoints create the users only after their
+// server has begun to listen.
+const RejectionTimeout = 10 * time.Second
 
 // Complete returns the description of a cluster, with what it leaves open taken from the family. A description with its own Source keeps
 // its own Documented and Exclusions, even if it has none, because they are read from those pages.
@@ -160,6 +167,12 @@ type Facts struct {
 	Promises []harness.Guarantee
 	// Failover is how long the cluster needs to serve again after it has lost its leader, with the timeouts that it really has.
 	Failover time.Duration
+	// ManualRecovery is as in harness.About. It replaces that of the family, also if it is empty.
+	ManualRecovery string
+	// Source is the host from which the server copies all its data, if it is such a replica and the login may ask.
+	Source string
+	// IsPartial means that the server will say more when its cluster has formed.
+	IsPartial bool
 	// Data has the absolute paths of the directories in which the server keeps its data.
 	Data []string
 }

@@ -12,7 +12,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/catchup"
+	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
@@ -25,6 +28,8 @@ type Servers struct {
 	Routed, Local func(*nodes.Node) *sqlclient.Client
 	// Lag describes a replica that lacks a write. It returns false if the replica has no position that would show its progress.
 	Lag func(context.Context, *nodes.Node) (catchup.Lag, bool)
+	// IsRejection is as in product.Family.
+	IsRejection func(error) bool
 	// Prepare precedes the creation of the tables through a node. It may be nil.
 	Prepare func(context.Context, *nodes.Node) error
 }
@@ -36,7 +41,7 @@ func (s Servers) Form(ctx context.Context, c *nodes.Cluster) error {
 	}
 	// Peers would abort each other's schema changes, so they take turns.
 	for _, n := range c.Members() {
-		if err := n.Until(ctx, s.makeTables); err != nil {
+		if err := s.awaitTables(ctx, n); err != nil {
 			return err
 		}
 	}
@@ -70,6 +75,27 @@ func (s Servers) awaitPrimaries(ctx context.Context, c *nodes.Cluster) error {
 		}
 	}
 	return first
+}
+
+// awaitTables creates the tables through a node. It does not wait for the start timeout if the server keeps rejecting that.
+func (s Servers) awaitTables(ctx context.Context, n *nodes.Node) error {
+	rejectedSince := time.Now()
+	return n.Until(ctx, func(ctx context.Context, n *nodes.Node) error {
+		err := s.makeTables(ctx, n)
+		switch {
+		case !s.IsRejection(err):
+			rejectedSince = time.Now()
+			return err
+		case time.Since(rejectedSince) < product.RejectionTimeout:
+			return err
+		}
+
+		refusal := advice.Refuse("%s: %v", n.Name(), err)
+		if errors.Is(err, harness.ErrUnsupported) {
+			return refusal
+		}
+		return refusal.Tryf("name a database in which the user may create tables, with %s", remedy.Set("login", "USER:PASSWORD/DATABASE"))
+	})
 }
 
 func (s Servers) makeTables(ctx context.Context, n *nodes.Node) error {

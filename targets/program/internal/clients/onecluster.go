@@ -54,22 +54,25 @@ func (cl *Clients) CheckCluster(ctx context.Context, role *nodes.Cluster, spec n
 	return nil
 }
 
-func refuseSeparate(groups [][]*nodes.Node) error {
+// refuseSeparate advises the largest groups, because a server on its own tends to be the monitor or the witness of the others.
+func refuseSeparate(groups [][]string) error {
+	largest := slices.MaxFunc(groups, func(a, b []string) int { return len(a) - len(b) })
 	var texts []string
-	var first []string
-	for i, group := range groups {
-		var names []string
-		for _, n := range group {
-			names = append(names, n.Name())
-		}
-		if i == 0 {
-			first = names
-		}
+	var options remedy.Text
+	for _, names := range groups {
 		texts = append(texts, "{"+strings.Join(names, ", ")+"}")
+		if len(names) < len(largest) {
+			continue
+		}
+		if options != nil {
+			options = remedy.Textf("%s or ", options)
+		}
+		options = remedy.Textf("%s%s", options, remedy.Set("connect", strings.Join(names, ",")))
 	}
+
 	refusal := advice.Refuse("the members form %d separate clusters: %s", len(groups), prose.And(texts))
 	refusal.Why = "what is written through one of them cannot be read through another"
-	return refusal.Tryf("configure the servers to join each other, or test only one cluster with %s", remedy.Set("connect", strings.Join(first, ",")))
+	return refusal.Tryf("configure the servers to join each other, or test only the cluster that has your data, with %s", options)
 }
 
 // linkTrial finds out which members share their data.
@@ -79,7 +82,7 @@ type linkTrial struct {
 }
 
 // awaitOneCluster returns the groups of members that share their data, as soon as there is only one, or else after joinTimeout.
-func (l *linkTrial) awaitOneCluster(ctx context.Context, members []*nodes.Node) [][]*nodes.Node {
+func (l *linkTrial) awaitOneCluster(ctx context.Context, members []*nodes.Node) [][]string {
 	for deadline := time.Now().Add(joinTimeout); ; {
 		groups := l.groupsOf(ctx, members)
 		if len(groups) == 1 || time.Now().After(deadline) || ctx.Err() != nil {
@@ -88,7 +91,7 @@ func (l *linkTrial) awaitOneCluster(ctx context.Context, members []*nodes.Node) 
 	}
 }
 
-func (l *linkTrial) groupsOf(ctx context.Context, members []*nodes.Node) (groups [][]*nodes.Node) {
+func (l *linkTrial) groupsOf(ctx context.Context, members []*nodes.Node) (groups [][]string) {
 	for len(members) > 0 {
 		isApart := make([]bool, len(members))
 		_ = harness.AtOnce(len(members), func(i int) error {
@@ -96,12 +99,13 @@ func (l *linkTrial) groupsOf(ctx context.Context, members []*nodes.Node) (groups
 			return nil
 		})
 
-		var group, rest []*nodes.Node
+		var group []string
+		var rest []*nodes.Node
 		for i, n := range members {
 			if isApart[i] {
 				rest = append(rest, n)
 			} else {
-				group = append(group, n)
+				group = append(group, n.Name())
 			}
 		}
 		groups = append(groups, group)

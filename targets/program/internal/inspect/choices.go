@@ -15,13 +15,14 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
-// Choices say how a project is tested. They are the keys connect, members and data of a plan, by node.
+// Choices say how a project is tested. They are the keys connect, members, wait_for and data of a plan, by node.
 type Choices struct {
 	project *project.Project
 
 	Connect []string       // the nodes to which clients connect
 	Ports   map[string]int // of those; 0 if it is not known yet
 	Members []string       // the nodes that faults may hit; they include Connect, unless they are not known yet
+	Jobs    []string       // the nodes that must have finished before the load
 	// Data has the directories that are on a node's disk although they are not volumes. The key "" stands for the nodes of Connect.
 	Data map[string][]string
 
@@ -53,7 +54,10 @@ func ReadChoices(p plans.Plan, of *project.Project) (c Choices, err error) {
 	if len(c.Members) > 0 {
 		c.Members = c.inOrder(c.Members, c.Connect)
 	}
-	return c, nil
+	if c.Jobs, err = c.readJobs(p.WaitFor); err != nil {
+		return c, err
+	}
+	return c, checkManualRecovery(p.ManualRecovery)
 }
 
 // readConnect reads SERVICE[:PORT].
@@ -205,6 +209,7 @@ func (c Choices) roleName(nodeNames []string, earlier harness.Roles) string {
 // addTo writes the choices as the keys of a plan.
 func (c Choices) addTo(p *plans.Plan) {
 	p.Members = c.Members
+	p.WaitFor = c.Jobs
 	for _, node := range c.Connect {
 		p.Connect = append(p.Connect, fmt.Sprint(node, ":", c.Ports[node]))
 	}

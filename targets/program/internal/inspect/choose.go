@@ -66,6 +66,9 @@ func (in *inspection) serves(s *server) bool {
 }
 
 func (in *inspection) choose(ctx context.Context) (c choice, err error) {
+	if err := in.checkNoneFailed(ctx); err != nil {
+		return c, err
+	}
 	c.connect = in.where(func(s *server) bool { return slices.Contains(in.Choices.Connect, s.Node) })
 	if len(c.connect) == 0 {
 		if c.connect, err = in.chooseEntry(ctx); err != nil {
@@ -88,7 +91,7 @@ func (in *inspection) choose(ctx context.Context) (c choice, err error) {
 	if len(in.Choices.Members) == 0 {
 		c.members = in.membersBehind(c.connect)
 	}
-	return c, nil
+	return c, in.checkSources(ctx, c.connect)
 }
 
 // chooseEntry returns the servers to which clients connect: the group that no other one uses, or the proxy in front of an application.
@@ -98,9 +101,6 @@ func (in *inspection) chooseEntry(ctx context.Context) ([]*server, error) {
 	})
 	proxies := groupsOf(filter(eligible, func(s *server) bool { return isProxy(s.Container) }))
 	groups := groupsOf(filter(eligible, func(s *server) bool { return !isProxy(s.Container) }))
-	if err := in.checkNoneFailed(ctx); err != nil {
-		return nil, err
-	}
 	if len(groups) == 0 {
 		groups, proxies = proxies, nil
 	}
@@ -116,7 +116,7 @@ func (in *inspection) chooseEntry(ctx context.Context) ([]*server, error) {
 		return nil, ambiguityError(candidates, groups)
 	}
 
-	entry := candidates[0]
+	entry := in.withoutHelpers(candidates[0])
 	proxies = slices.DeleteFunc(proxies, func(g group) bool { return g[0].webPort() == 0 })
 	first := entry[0]
 	switch isWeb := !entry.isDatastore() && !in.expectsDatastore(first) && first.webPort() != 0 && !in.needsClient(first); {
@@ -124,6 +124,8 @@ func (in *inspection) chooseEntry(ctx context.Context) ([]*server, error) {
 		entry = proxies[0]
 	case isWeb && len(proxies) > 1:
 		return nil, ambiguityError(proxies, nil)
+	case entry.isDatastore() && in.Speaks != first.datastore.Name && slices.ContainsFunc(proxies, mayBeApplication):
+		return nil, ambiguityError(append(proxies, entry), nil)
 	}
 
 	connect := in.withSiblings(entry)
@@ -142,10 +144,16 @@ func (in *inspection) checkNoneSilent(ctx context.Context, datastore []*server) 
 			continue
 		}
 		err := fmt.Errorf("cannot tell whether %s is the server to test: %s", s.Node, describeListeners(s))
-		return advice.Error{Err: s.node.Explain(ctx, err)}.Tryf("if it starts slowly, raise %s; to test only the datastore, add %s",
-			remedy.Set("start-timeout"), remedy.Set("connect", strings.Join(namesOf(datastore), ",")))
+		return advice.Error{Err: s.node.Explain(ctx, err)}.
+			Tryf("if it is a job, add %s; if it starts slowly, raise %s; to test only the datastore, add %s",
+				remedy.Set("wait-for", s.Service), remedy.Set("start-timeout"), remedy.Set("connect", strings.Join(namesOf(datastore), ",")))
 	}
 	return nil
+}
+
+// mayBeApplication reports whether only a word such as "proxy" suggests that a service which the project builds is a datastore's proxy.
+func mayBeApplication(g group) bool {
+	return g[0].Build != nil && !g.isDatastore() && !isNamed(g[0].Container, proxyProducts)
 }
 
 func isUnpublished(g group) bool { return len(g[0].Ports) == 0 }
@@ -178,21 +186,9 @@ func topmost(groups []group) (top []group) {
 func (in *inspection) withSiblings(g group) []*server {
 	return in.where(func(s *server) bool {
 		isSibling := slices.ContainsFunc(g, func(member *server) bool { return member.stem() == s.stem() })
-		isJob := s.seen.HasExited && s.seen.ExitCode == 0
 		isOther := s.isMonitor() || s.datastore != nil || in.isIgnored(s) || isIdle(s.Container)
-		return slices.Contains(g, s) || isSibling && !isJob && !isOther && !in.isExcluded(s)
+		return slices.Contains(g, s) || isSibling && !s.hasFinished() && !isOther && !in.isExcluded(s)
 	})
-}
-
-// checkNoneFailed returns an error if a service that others may need has failed. What is left would be another cluster than the one
-// that the user means, and the wrong part of it might be tested.
-func (in *inspection) checkNoneFailed(ctx context.Context) error {
-	for _, s := range in.servers {
-		if in.hasFailed(s) {
-			return notServing(ctx, s, errors.New("it has exited"))
-		}
-	}
-	return nil
 }
 
 func (in *inspection) noServerError(ctx context.Context) error {
@@ -298,8 +294,7 @@ func (in *inspection) clientPortOf(ctx context.Context, s *server, protocol stri
 	case s.seen.HasExited:
 		return 0, notServing(ctx, s, errors.New("it has exited"))
 	case s.datastore != nil && s.datastore.Name == protocol && s.facts == nil && len(in.Plan.Calls) == 0:
-		return 0, advice.Error{Err: fmt.Errorf("%s speaks %s on port %d, but rejects capsize's requests: %w", s.Node, protocol, s.port, s.failure)}.
-			Tryf("if it needs another login, set %s; if it needs TLS, add %s", remedy.Set("login", "USER:PASSWORD/DATABASE"), remedy.Set("tls", "ca=FILE"))
+		return 0, rejectionError(s, s.failure)
 	case port != 0 && !slices.Contains(s.seen.Ports, port):
 		return 0, advice.Refuse("%s does not listen on port %d; %s", s.Node, port, describeListeners(s)).
 			Tryf("correct the port in %s or %s", remedy.Set("connect"), remedy.Set("port"))

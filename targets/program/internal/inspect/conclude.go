@@ -42,6 +42,9 @@ func (in *inspection) conclude(ctx context.Context, c choice) (plans.Inspection,
 	if in.Plan.Failover == 0 {
 		found.Failover = failoverOf(c)
 	}
+	if in.Plan.ManualRecovery == "" {
+		found.ManualRecovery = manualRecoveryOf(c)
+	}
 
 	choices := in.choicesOf(c)
 	choices.addTo(&found)
@@ -126,6 +129,7 @@ func (in *inspection) choicesOf(c choice) Choices {
 	choices.Connect = namesOf(c.connect)
 	choices.Ports = c.ports
 	choices.Members = namesOf(c.members)
+	choices.Jobs = namesOf(in.where(func(s *server) bool { return s.hasFinished() && !slices.Contains(c.members, s) }))
 	choices.Data = maps.Clone(choices.Data)
 
 	placed := in.project.Clone()
@@ -171,7 +175,7 @@ func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, 
 		"data: " + in.describeData(choices),
 	}
 	if others := in.where(func(s *server) bool { return !slices.Contains(c.members, s) }); len(others) > 0 {
-		lines = append(lines, "left alone: "+describeOthers(others))
+		lines = append(lines, "left alone: "+in.describeOthers(others))
 	}
 	if omitted := plans.SplitNames(in.Plan.Omit); len(omitted) > 0 {
 		lines = append(lines, "omitted: "+strings.Join(omitted, ", "))
@@ -179,7 +183,7 @@ func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, 
 	if ignored := in.Loaded.IgnoredKeys(); len(ignored) > 0 {
 		lines = append(lines, "ignored: "+strings.Join(ignored, ", "))
 	}
-	for _, note := range slices.Concat(in.Loaded.Notes, in.dataNotes(c, choices), doubts) {
+	for _, note := range slices.Concat(in.Loaded.Notes, in.dataNotes(c, choices), in.jobNotes(), doubts) {
 		lines = append(lines, "note: "+note)
 	}
 	return lines
@@ -278,14 +282,16 @@ func (in *inspection) dataNotes(c choice, choices Choices) (notes []string) {
 	return notes
 }
 
-func describeOthers(others []*server) string {
+func (in *inspection) describeOthers(others []*server) string {
 	var texts []string
 	for _, s := range others {
 		switch {
-		case s.seen.HasExited && s.seen.ExitCode == 0:
+		case s.hasFinished():
 			texts = append(texts, s.Node+" (a job)")
 		case s.seen.HasExited:
 			texts = append(texts, fmt.Sprintf("%s (failed with exit code %d)", s.Node, s.seen.ExitCode))
+		case in.isIgnored(s):
+			texts = append(texts, s.Node+" (a tool)")
 		default:
 			texts = append(texts, s.Node)
 		}

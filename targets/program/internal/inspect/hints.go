@@ -14,13 +14,18 @@ import (
 // The names in a Compose file are only hints. They say what is worth waiting for and which services are beside the point, and they make an
 // error more precise. What a server is follows from its responses.
 
-// toolWords name the services that only watch a cluster or show it to people.
-var toolWords = strings.Fields(`
-	adminer akhq alertmanager cadvisor commander console dashboard exporter express filebeat grafana insight jaeger kafdrop kibana loki
-	mailhog mailpit metricbeat otel pgadmin phpmyadmin portainer prometheus promtail pushgateway redisinsight telegraf ui vision zipkin
-	zoonavigator`)
+// toolProducts name the services that only watch a cluster or show it to people.
+var toolProducts = strings.Fields(`
+	adminer akhq alertmanager cadvisor exporter filebeat grafana jaeger kafdrop kibana loki mailhog mailpit metricbeat otel pgadmin
+	phpmyadmin portainer prometheus promtail pushgateway redisinsight telegraf zipkin zoonavigator`)
 
-var proxyWords = strings.Fields(`balancer caddy envoy haproxy lb loadbalancer maxscale nginx pgbouncer pgcat pgpool proxy proxysql traefik`)
+// toolSuffixes name such a service only after the name of a datastore, as in mongo-express. Applications have these names too.
+var toolSuffixes = strings.Fields(`commander console dashboard express insight ui vision`)
+
+var (
+	proxyProducts = strings.Fields(`caddy envoy haproxy maxscale nginx pgbouncer pgcat pgpool proxysql traefik`)
+	proxyWords    = strings.Fields(`balancer lb loadbalancer proxy`)
+)
 
 // foreignProtocol is one for which capsize has no client.
 type foreignProtocol struct {
@@ -54,8 +59,35 @@ func hasAny(words, wanted []string) bool {
 	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(wanted, word) })
 }
 
-func isTool(c *project.Container) bool  { return isNamed(c, toolWords) }
-func isProxy(c *project.Container) bool { return isNamed(c, proxyWords) }
+// isTool reports whether a container is somebody else's tool. What the project builds may be its application, whatever its name.
+func (in *inspection) isTool(c *project.Container) bool {
+	isBuilt := slices.ContainsFunc(in.project.Containers, func(other *project.Container) bool {
+		return other.Build != nil && (other.Node == c.Node || other.Image == c.Image)
+	})
+	name, _, _ := strings.Cut(path.Base(c.Image), ":")
+	name, _, _ = strings.Cut(name, "@")
+	repository := path.Join(path.Dir(c.Image), name)
+	return !isBuilt && (isNamed(c, toolProducts) || in.namesDatastoreTool(c.Service) || in.namesDatastoreTool(repository))
+}
+
+// namesDatastoreTool reports whether a name is like redis-commander or redpandadata/console.
+func (in *inspection) namesDatastoreTool(name string) bool {
+	words := project.Words(name)
+	if len(words) == 0 || !slices.Contains(toolSuffixes, words[len(words)-1]) {
+		return false
+	}
+
+	var datastores []string
+	for _, protocol := range in.Datastores {
+		datastores = append(datastores, protocol.Family.Words...)
+	}
+	for _, foreign := range foreignProtocols {
+		datastores = append(datastores, foreign.words...)
+	}
+	return slices.ContainsFunc(datastores, func(datastore string) bool { return strings.Contains(strings.ToLower(name), datastore) })
+}
+
+func isProxy(c *project.Container) bool { return isNamed(c, proxyProducts) || isNamed(c, proxyWords) }
 
 // isNamed reports whether a container's service or public image has one of the words. The image of a build may have any name.
 func isNamed(c *project.Container, words []string) bool {

@@ -52,6 +52,8 @@ type inspection struct {
 	project *project.Project // with its images
 	servers []*server        // one for each container
 	started time.Time        // when the last container had started
+	// nodeNamed returns the node that has a host name or an address, or "".
+	nodeNamed func(host string) string
 }
 
 // Inspect starts a project, examines it, and removes it again.
@@ -72,6 +74,9 @@ func Inspect(ctx context.Context, r Request) (_ plans.Inspection, err error) {
 	}
 	c, err := in.choose(ctx)
 	if err != nil {
+		return plans.Inspection{}, err
+	}
+	if err := in.checkLogin(ctx, c); err != nil {
 		return plans.Inspection{}, err
 	}
 	return in.conclude(ctx, c)
@@ -103,6 +108,7 @@ func (in *inspection) start(ctx context.Context) (harness.Cluster, error) {
 		return nil, err
 	}
 	in.started = time.Now()
+	in.nodeNamed = cluster.Nodes()[0].(*nodes.Node).Cluster().NameOf
 	for _, n := range cluster.Nodes() {
 		in.servers = append(in.servers, &server{Container: in.project.Container(n.Name()), node: n.(*nodes.Node), protocols: map[int]string{}})
 	}
@@ -114,8 +120,12 @@ const pollInterval = 500 * time.Millisecond
 // watch examines the servers until there is nothing more to wait for.
 func (in *inspection) watch(ctx context.Context) error {
 	for {
+		finished := len(in.where((*server).hasFinished))
 		if err := harness.AtOnce(len(in.servers), func(i int) error { return in.observe(ctx, in.servers[i]) }); err != nil {
 			return err
+		}
+		if len(in.where((*server).hasFinished)) > finished {
+			in.forgetFacts()
 		}
 		_ = harness.AtOnce(len(in.servers), func(i int) error {
 			in.examine(ctx, in.servers[i])
@@ -123,8 +133,7 @@ func (in *inspection) watch(ctx context.Context) error {
 		})
 
 		pending := in.where(func(s *server) bool { return !in.isSettled(s) })
-		isDoomed := len(in.Choices.Connect) == 0 && slices.ContainsFunc(in.servers, in.hasFailed)
-		if len(pending) == 0 || isDoomed {
+		if len(pending) == 0 || slices.ContainsFunc(in.servers, in.hasFailed) {
 			return ctx.Err()
 		}
 		in.Progress("finding out what runs in " + prose.And(namesOf(pending)))
@@ -135,14 +144,15 @@ func (in *inspection) watch(ctx context.Context) error {
 }
 
 // How long a container may take, after the last one has started, until the inspection stops waiting for it. A plan's start timeout
-// replaces the first two.
+// replaces the first three.
 const (
+	jobTimeout       = 5 * time.Minute  // to finish, if the plan says that it is a job
 	datastoreTimeout = 90 * time.Second // to speak the protocol that its name suggests
-	portTimeout      = 45 * time.Second // to open a port that it declares, or any port if it may be the application
+	portTimeout      = 45 * time.Second // to open a port that it declares, or any port if it may be the application or a job
 	listenTimeout    = 15 * time.Second // to open any port
 	// quietTime is how long the ports of an unknown server must stay the same.
 	quietTime = 3 * time.Second
-	// examineTimeout is how long a datastore that speaks may reject requests.
+	// examineTimeout is how long a datastore that speaks may fail to respond to requests.
 	examineTimeout = 30 * time.Second
 )
 
@@ -152,16 +162,22 @@ func (in *inspection) isSettled(s *server) bool {
 	listens := len(s.seen.Ports) > 0
 	opensDeclared := slices.ContainsFunc(declaredPorts(s.Container), func(port int) bool { return slices.Contains(s.seen.Ports, port) })
 	switch {
+	case in.isAwaited(s) && !s.seen.HasExited:
+		return waited > cmp.Or(in.Plan.StartTimeout, jobTimeout)
 	case s.seen.HasExited, in.isIgnored(s), isIdle(s.Container) && !listens:
 		return true
+	case s.datastore != nil && s.facts == nil && s.isRejection(s.failure):
+		return time.Since(s.identified) > in.rejectionTimeout(s)
 	case s.datastore != nil:
-		return s.facts != nil || time.Since(s.identified) > examineTimeout
+		return s.facts != nil && !s.facts.IsPartial || time.Since(s.identified) > examineTimeout
 	case in.expectsDatastore(s) && !isProxy(s.Container):
 		return waited > cmp.Or(in.Plan.StartTimeout, datastoreTimeout)
 	case !opensDeclared && len(declaredPorts(s.Container)) > 0 && s.webPort() == 0 && !isProxy(s.Container):
 		return waited > cmp.Or(in.Plan.StartTimeout, portTimeout)
 	case !listens && len(in.Choices.Connect) == 0 && !slices.ContainsFunc(in.servers, in.isApplication):
 		return waited > cmp.Or(in.Plan.StartTimeout, portTimeout)
+	case in.mayBeJob(s):
+		return waited > portTimeout // not the start timeout, which a worker would always use up
 	case !listens:
 		return waited > listenTimeout
 	}
@@ -173,11 +189,6 @@ func (in *inspection) isApplication(s *server) bool {
 	return in.serves(s) && s.datastore == nil && !isProxy(s.Container)
 }
 
-// hasFailed reports whether a service that others may need has failed for good.
-func (in *inspection) hasFailed(s *server) bool {
-	return s.seen.HasExited && s.seen.ExitCode != 0 && !in.isIgnored(s) && !in.isExcluded(s)
-}
-
 // isExcluded reports whether the plan names the members, and a server is not among them.
 func (in *inspection) isExcluded(s *server) bool {
 	return len(in.Choices.Members) > 0 && !slices.Contains(in.Choices.Members, s.Node)
@@ -185,7 +196,7 @@ func (in *inspection) isExcluded(s *server) bool {
 
 // isIgnored reports whether a server is a tool that the plan does not name.
 func (in *inspection) isIgnored(s *server) bool {
-	return isTool(s.Container) && !slices.Contains(in.Choices.Connect, s.Node) && !slices.Contains(in.Choices.Members, s.Node)
+	return in.isTool(s.Container) && !in.Choices.names(s.Node)
 }
 
 // expectsDatastore reports whether a server's programs, or the other services with its stem, suggest a datastore to which clients may

@@ -29,15 +29,17 @@ type server struct {
 
 	seen      project.Observation
 	changed   time.Time      // when its ports last changed
+	restarted time.Time      // when its restart policy last started it
 	contacted []string       // the nodes to which it has ever been connected
 	protocols map[int]string // by port, where one was recognized
 	secured   []int          // the ports that expect TLS
 
 	datastore  *nodes.Protocol // nil unless it speaks the protocol of one
 	port       int             // of that protocol
-	identified time.Time
-	facts      *product.Facts // nil until the datastore has responded
-	failure    error          // of the last attempt to get them
+	identified time.Time       // or when a job last finished, if that was later
+	facts      *product.Facts  // nil until the datastore has responded
+	login      product.Login   // with which it has
+	failure    error           // of the last attempt to get the facts
 }
 
 func (s *server) stem() string { return project.Stem(s.Service) }
@@ -86,6 +88,9 @@ func (in *inspection) observe(ctx context.Context, s *server) error {
 	}
 	if !slices.Equal(seen.Ports, s.seen.Ports) {
 		s.changed = time.Now()
+	}
+	if seen.Restarts > s.seen.Restarts {
+		s.restarted = time.Now()
 	}
 	s.seen = seen
 	s.contacted = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.contacted, seen.Contacted))))
@@ -156,7 +161,7 @@ const examineCallTimeout = 5 * time.Second
 
 // examine asks a datastore what it is. It tries the server's own login, and that of the other servers of its kind.
 func (in *inspection) examine(ctx context.Context, s *server) {
-	if s.datastore == nil || s.facts != nil || s.seen.HasExited {
+	if s.datastore == nil || s.facts != nil && !s.facts.IsPartial || s.seen.HasExited {
 		return
 	}
 	family := s.datastore.Family
@@ -164,21 +169,25 @@ func (in *inspection) examine(ctx context.Context, s *server) {
 	own := LoginOf(in.project, family, []string{s.Node})
 	logins := []product.Login{Override(LoginOf(in.project, family, namesOf(alike)), in.Login), own}
 
-	asked := product.Server{Launch: launchOf(s.Container), Port: s.port, Ports: s.seen.Ports, Dial: s.node.Tunnel}
-	if len(in.Choices.Connect) == 0 || slices.Contains(in.Choices.Connect, s.Node) {
-		asked.TLS = in.TLS
-	}
 	for i, login := range slices.Compact(logins) {
-		asked.Login = login
-		asking, cancel := context.WithTimeout(ctx, examineCallTimeout)
-		facts, err := family.Examine(asking, asked)
-		cancel()
+		facts, err := in.examineAs(ctx, s, login)
 		if err == nil {
 			s.facts = &facts
+			s.login = login
 			return
 		}
 		if i == 0 {
 			s.failure = err
 		}
 	}
+}
+
+func (in *inspection) examineAs(ctx context.Context, s *server, login product.Login) (product.Facts, error) {
+	ctx, cancel := context.WithTimeout(ctx, examineCallTimeout)
+	defer cancel()
+	asked := product.Server{Launch: launchOf(s.Container), Login: login, Port: s.port, Ports: s.seen.Ports, Dial: s.node.Tunnel}
+	if len(in.Choices.Connect) == 0 || slices.Contains(in.Choices.Connect, s.Node) {
+		asked.TLS = in.TLS
+	}
+	return s.datastore.Family.Examine(ctx, asked)
 }
