@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
+	"fmt"
 	"net"
 	"net/http/httptest"
 	"os"
@@ -112,6 +113,7 @@ func TestARestartWithALoginAndTLS(t *testing.T) {
 		t.Fatalf("the second write: %v", err)
 	}
 	testExamine(ctx, t, n)
+	testPrefix(ctx, t, n, client)
 
 	if err := errors.Join(n.Kill(ctx), n.Restart(ctx), cluster.(harness.Recoverer).Recovered(ctx)); err != nil {
 		t.Fatal(err)
@@ -136,4 +138,39 @@ func testExamine(ctx context.Context, t *testing.T, n *nodes.Node) {
 	if _, err := examine(ctx, server); err == nil || !strings.Contains(err.Error(), "invalid user ID or password") {
 		t.Errorf("with a wrong password: %v", err)
 	}
+}
+
+// testPrefix needs the key "k" to exist.
+func testPrefix(ctx context.Context, t *testing.T, n *nodes.Node, plain *etcd.Client) {
+	dialed, err := etcd.Protocol().Spec(nodes.Access{Password: password, Prefix: "own-"}).Dial(ctx, n)
+	if err != nil {
+		t.Fatal(err)
+	}
+	own := dialed.(*etcd.Client)
+	defer func() { _ = own.Close() }()
+
+	if _, found, _, err := own.Read(ctx, "k"); found || err != nil {
+		t.Errorf("the application's key: found is %t, error %v", found, err)
+	}
+	if err := own.Transfer(ctx, 0, 1, 3); err != nil {
+		t.Fatal(err)
+	}
+	for client, want := range map[*etcd.Client]int64{own: 7, plain: 10} {
+		if balances, err := client.Balances(ctx); err != nil || balances[0][1] != want {
+			t.Errorf("got %v, %v; want a first balance of %d", balances, err, want)
+		}
+	}
+
+	_, plainErr := plain.AppendRecord(ctx, "events", 4)
+	_, ownErr := own.AppendRecord(ctx, "events", 5)
+	_, watchErr := own.Subscribe(ctx, "events", 1)
+	if err := errors.Join(plainErr, ownErr, watchErr); err != nil {
+		t.Fatal(err)
+	}
+	containerstest.Eventually(t, func(ctx context.Context) error {
+		if records, err := own.Poll(ctx, 10); len(records) != 1 || records[0][1] != 5 {
+			return fmt.Errorf("the watch returned %v, %v", records, err)
+		}
+		return nil
+	})
 }

@@ -54,3 +54,22 @@ func TestDataIncludesLogsOutsideTheDataDirectory(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestOnlyGaleraAndGroupReplicationNeedAnOperator(t *testing.T) {
+	const status, variables, pairs = "SHOW GLOBAL STATUS", "SHOW GLOBAL VARIABLES", "Variable_name Value;"
+	for _, c := range []struct {
+		responses    map[string]any
+		page, source string
+		failsOver    bool
+	}{
+		{map[string]any{status: pairs + "wsrep_provider_name Galera"}, bootstrap, "", true},
+		{map[string]any{variables: pairs + groupName + " g"}, groupRestart, "", true},
+		{map[string]any{variables: pairs + "version 8.0.11-TiDB-v8.5.0"}, "", "", true},
+		{map[string]any{"SHOW REPLICA": "Source_Host; one"}, "", "one", false},
+	} {
+		got, err := conn{scripted{responses: c.responses}}.facts(t.Context(), launch(""))
+		if err != nil || got.ManualRecovery != c.page || got.Source != c.source || (got.Failover > 0) != c.failsOver {
+			t.Errorf("%v: got %+v, %v", c.responses, got, err)
+		}
+	}
+}

@@ -34,7 +34,7 @@ log.console = true
 func TestProtocolWithALoginAndTLS(t *testing.T) {
 	t.Parallel()
 	servers := securedtest.Servers{
-		Protocol: Protocol(), Access: nodes.Access{Port: 5999, User: "app", Password: "secret", Database: "shop"},
+		Protocol: Protocol(), Access: nodes.Access{Port: 5999, User: "app", Password: "secret", Database: "shop", Prefix: "own-"},
 		Image: layout().Image, Nodes: 1,
 		Process: func(m nodes.Member) nodes.Process {
 			server := processes(m)[0]
@@ -51,6 +51,11 @@ func TestProtocolWithALoginAndTLS(t *testing.T) {
 	c := containerstest.Dial[*Client](t, cluster.Nodes()[0])
 	if _, err := c.Enqueue(ctx, "q", 7); err != nil {
 		t.Fatal(err)
+	}
+	application := &Client{dial: c.dial, login: c.login}
+	defer func() { _ = application.Close() }()
+	if _, found, _, err := application.Dequeue(ctx, "q"); found || err != nil {
+		t.Errorf("the queue without the prefix: found is %t, error %v", found, err)
 	}
 	if value, _, _, err := c.Dequeue(ctx, "q"); value != 7 || err != nil {
 		t.Errorf("dequeued %d, %v", value, err)

@@ -42,7 +42,7 @@ func nettyFlag() string {
 
 func TestProtocolWithALoginAndTLS(t *testing.T) {
 	t.Parallel()
-	access := nodes.Access{Port: 2281, User: "app", Password: "secret", Database: "apps/shop"}
+	access := nodes.Access{Port: 2281, User: "app", Password: "secret", Database: "apps/shop", Prefix: "own-"}
 	servers := securedtest.Servers{
 		Protocol: Protocol(), Access: access, Image: image, Nodes: 1,
 		Process: func(m nodes.Member) nodes.Process {
@@ -63,7 +63,7 @@ func TestProtocolWithALoginAndTLS(t *testing.T) {
 	if _, err := c.Write(ctx, "x", 7); err != nil {
 		t.Fatal(err)
 	}
-	if found, err := c.get(ctx, "/apps/shop/register-x"); err != nil || string(found.bytes) != "7" {
+	if found, err := c.get(ctx, "/apps/shop/own-register-x"); err != nil || string(found.bytes) != "7" {
 		t.Errorf("the znode under the login's path has %q: %v", found.bytes, err)
 	}
 	if _, _, err := c.Lease(ctx, "l", time.Second); !errors.Is(err, harness.ErrNotApplied) || !strings.Contains(err.Error(), "grants 6s") {
