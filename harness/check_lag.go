@@ -28,6 +28,7 @@ func (res *Results) judgeLag(rec Recorded) {
 		Explanation: fmt.Sprintf("From %s to %s, %s reported no progress in the replicated log.", At(lag.At-lag.For), At(lag.At), lag.Node),
 	}
 	if isFatal(lag) {
+		l.isFinal = true
 		l.finding.Explanation = fmt.Sprintf("At %s, %s reported that an error had stopped its replication.", At(lag.At), lag.Node)
 	}
 	// The lapse replaces this rule, which does not say why the cluster had not recovered.

@@ -20,6 +20,7 @@ type lapse struct {
 	finding Finding
 	rule    string // the coverage rule that is not met if the system cannot be blamed
 	doubt   string // why it cannot, if the reason is specific to this lapse
+	isFinal bool   // more time would not have helped
 }
 
 // judgeRecovery requires that the cluster worked at the end of the run, that no replica was stuck, and that every key could be read. If
@@ -91,7 +92,7 @@ func (res *Results) addLapse(rec Recorded, l lapse) {
 		return
 	}
 
-	if rec.Info.Command != "" && rec.Info.Runtime != VirtualRuntime {
+	if rec.Info.Command != "" && rec.Info.Runtime != VirtualRuntime && !l.isFinal {
 		res.Notes = append(res.Notes, res.advise("if the server only needs more time to recover, set a longer %s", remedy.Set("failover")))
 	}
 	f.Guarantee = Recovers

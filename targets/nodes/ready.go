@@ -268,6 +268,7 @@ func (c *Cluster) Recovered(ctx context.Context) error {
 	if c.spec.Current == nil {
 		return nil
 	}
+	c.env.Progress("waiting for the replicas to catch up")
 	return c.poll(ctx, func(ctx context.Context) error { return c.spec.Current(ctx, c) })
 }
 

@@ -118,7 +118,7 @@ func TestBrokenReplicationViolatesRecovers(t *testing.T) {
 		}
 		t.Run(datastore+"/sound", func(t *testing.T) { run(t, "", exitcode.Valid) })
 		t.Run(datastore+"/broken", func(t *testing.T) {
-			run(t, " --env BROKEN=1", exitcode.Violation, "replica had not caught up .*"+replicaError+".* recovers guarantee")
+			run(t, " --env BROKEN=1", exitcode.Violation, "replica had not caught up .*"+replicaError+`.* "recovers" guarantee`)
 		})
 	}
 }
