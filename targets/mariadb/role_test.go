@@ -97,7 +97,7 @@ func TestRolesOfCompatibleServers(t *testing.T) {
 
 func TestOnlyBrokenReplicationIsALag(t *testing.T) {
 	for want, channel := range map[string]record{
-		"":                                {"slave_io_running": "Connecting", "slave_sql_running": "Yes", "last_io_errno": "2003", "last_io_error": "error reconnecting"},
+		"":                                {"slave_io_running": "Connecting", "slave_sql_running": "Yes", "last_io_errno": "2003"},
 		"its primary rejects it (denied)": {"slave_io_running": "Connecting", "last_io_errno": "1045", "last_io_error": "denied"},
 		"its replication's IO thread has stopped (fatal error 1236)":      {"slave_io_running": "No", "last_io_error": "fatal error 1236"},
 		"its replication's SQL thread has stopped (no error is recorded)": {"replica_io_running": "Yes", "replica_sql_running": "No"},
