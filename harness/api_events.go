@@ -74,6 +74,7 @@ const (
 	MembersUnused EventKind = "members-unused"
 	// NodeLags means that the node was still behind when a [Recoverer] gave up. Text says how far, and For is how long its position in
 	// the log had been seen not to change.
+	// Log is set only if the node has stopped replicating and will not try again. It is the node's error.
 	NodeLags EventKind = "lags"
 )
 

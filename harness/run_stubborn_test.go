@@ -170,6 +170,7 @@ func TestATargetThatDoesNotReturnFromStart(t *testing.T) {
 	for _, wrong := range []func(){func() { time.Sleep(24 * time.Hour) }, func() { panic("ouch") }} {
 		stops := 0
 		test := fakeTest(t)
+		test.StartTimeout = 5 * time.Minute
 		test.Target = stubborn{fakeTarget: fakeTarget{stops: &stops}, method: "Start", wrong: wrong}
 		var res Results
 		var err error
@@ -180,7 +181,7 @@ func TestATargetThatDoesNotReturnFromStart(t *testing.T) {
 		if err == nil || res.Verdict != Error || !strings.Contains(err.Error(), "the cluster did not start") {
 			t.Errorf("%s, error %v", res.Verdict, err)
 		}
-		if late := !strings.Contains(err.Error(), "ouch"); late != strings.Contains(err.Error(), "--start-timeout") {
+		if late := !strings.Contains(err.Error(), "ouch"); late != strings.Contains(err.Error(), "--start-timeout 10m") {
 			t.Errorf("more time helps only if it was late: %v", err)
 		}
 		if !strings.Contains(err.Error(), "ouch") && stops != 1 {

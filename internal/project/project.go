@@ -85,6 +85,8 @@ type Container struct {
 	Resolved Image `json:"-"`
 	// IsMember is set if faults may hit the container. The others are left alone.
 	IsMember bool `json:"-"`
+	// IsJob is set if the container must have finished before the load.
+	IsJob bool `json:"-"`
 	// ClientPort is where the container serves the workload's clients, or 0.
 	ClientPort int `json:"-"`
 }

@@ -193,7 +193,7 @@ func (n *Node) meets(condition project.Condition, now State) (bool, error) {
 	return now.Health == project.IsHealthy, nil
 }
 
-// jobTimeout is how long the start waits for a container that neither listens nor exits. It may be a job, but also an idle client.
+// jobTimeout is how long the start waits for a container that neither listens nor exits, and is not known to be a job.
 const jobTimeout = 15 * time.Second
 
 // settle waits until a container without a readiness check is either a server, because it listens, or a job that has finished.
@@ -202,6 +202,9 @@ func (n *Node) settle(ctx context.Context) error {
 	c := n.container()
 	if n.cluster.spec.Ready != nil || !c.IsMember && c.Restart.AfterSuccess {
 		return nil
+	}
+	if c.IsJob {
+		return n.awaitJob(ctx)
 	}
 	for {
 		now, err := n.cluster.host.State(ctx, n.made()[0].id)
@@ -216,6 +219,7 @@ func (n *Node) settle(ctx context.Context) error {
 			n.hasListened.Store(true)
 			return nil
 		case now.Running && time.Since(now.Started) > jobTimeout:
+			n.watchForLateJob()
 			return nil
 		}
 		n.cluster.deployment.env.Progress("waiting for " + n.name + " to listen or to finish")

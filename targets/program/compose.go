@@ -219,6 +219,7 @@ func (t *composeTarget) About() harness.About {
 		about.ManualRecovery = "" // a single server needs no quorum
 	}
 	about.Recommended.Nemesis = nemesis.StandardName
+	about.ManualRecovery = inspect.ManualRecovery(t.plan, about.ManualRecovery)
 	return about
 }
 

@@ -145,6 +145,7 @@ func (c Choices) IsComplete() bool {
 func (c Choices) ApplyTo(p *project.Project) {
 	for _, container := range p.Containers {
 		container.IsMember = slices.Contains(c.Members, container.Node)
+		container.IsJob = slices.Contains(c.Jobs, container.Node)
 	}
 	for _, container := range p.Containers {
 		dirs := c.Data[container.Node]
