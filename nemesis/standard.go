@@ -69,8 +69,8 @@ func (s *Standard) addForCluster(about harness.About, powerLoss func(Targets) ha
 		s.add(briefOutage, powerLoss(leader))
 	} else {
 		// The nodes take turns. No request reveals the one that bootstraps the cluster, whose restart differs from the others'.
-		for range served.size {
-			s.add(briefOutage, powerLoss(served.targets(One)))
+		for range s.size {
+			s.add(briefOutage, powerLoss(One))
 		}
 		s.add(untilFailover, Partition(Shape(leader)))
 	}
