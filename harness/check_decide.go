@@ -10,7 +10,7 @@ import (
 )
 
 // decide combines the findings, the checks and the coverage into the verdict. A broken promise counts whatever else
-// went wrong. Without one, the verdict is Unknown if the run was not able to show any.
+// went wrong. Without one, the verdict is Unknown if the run was not able to show any, unless a finding stands by itself.
 func (res *Results) decide() {
 	broken := res.holdTo()
 	res.Vacuous = false
@@ -42,7 +42,35 @@ func (res *Results) decide() {
 		decided := slices.IndexFunc(res.Checks, func(c Check) bool { return c.Verdict == Valid })
 		res.Verdict, res.Reason = Valid, res.Accounting.qualify(res.Checks[max(decided, 0)].Reason)
 	}
+	if res.Verdict == Unknown && res.findingStandsAlone() {
+		res.keepFinding()
+	}
 }
+
+// findingStandsAlone reports whether the first finding, which is no violation, is the verdict of a run that is otherwise inconclusive.
+//
+// A loss of data is, and so is any anomaly of a target without promises. Other anomalies are routine for their targets, like a loss after
+// the wipe of a majority, and must not hide that the promises went untested. With requirements, the verdict would say that they hold.
+func (res *Results) findingStandsAlone() bool {
+	if len(res.Findings) == 0 || res.Findings[0].Erased || res.Require.Given() {
+		return false
+	}
+	return res.Findings[0].Guarantee == Durable || slices.Contains(res.Promises, Nothing)
+}
+
+// keepFinding replaces the verdict Unknown with that of the first finding, and keeps the doubt as a note.
+func (res *Results) keepFinding() {
+	first := res.Findings[0]
+	res.Inconclusive = strings.TrimPrefix(res.Reason, first.Summary+"; "+otherwiseInconclusive)
+	if note := otherwiseInconclusive + res.Inconclusive; !slices.Contains(res.Notes, note) {
+		res.Notes = append(res.Notes, note)
+	}
+	res.Verdict = Allowed
+	res.Reason = res.allowed(first)
+	res.Vacuous = false
+}
+
+const otherwiseInconclusive = "otherwise the run is inconclusive: "
 
 // markInconclusive sets the verdict of a run that did not meet a coverage rule. The reason begins with what the run did prove.
 func (res *Results) markInconclusive(unmet CoverageRule) {
@@ -54,7 +82,7 @@ func (res *Results) markInconclusive(unmet CoverageRule) {
 		why = res.UnreliableTiming
 	}
 	if len(res.Findings) > 0 {
-		res.Reason = res.Findings[0].Summary + "; otherwise the run is inconclusive: " + why
+		res.Reason = res.Findings[0].Summary + "; " + otherwiseInconclusive + why
 		return
 	}
 	res.Reason = "the run is inconclusive: " + why

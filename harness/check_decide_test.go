@@ -88,6 +88,46 @@ func TestWhichVerdictWins(t *testing.T) {
 	}
 }
 
+func TestAProvenLossKeepsItsVerdict(t *testing.T) {
+	lost := Finding{Guarantee: Durable, Summary: "2 writes were lost"}
+	stale := Finding{Guarantee: Linearizable, Summary: "6 reads were stale"}
+	doubts := map[string]Results{
+		"a fault was idle": {Coverage: []CoverageRule{{Detail: "a fault was idle"}}},
+		"out of time":      {Checks: []Check{{Verdict: Unknown, Reason: "out of time"}}},
+		"was interrupted":  {Interrupted: true},
+		"was killed":       {Unfinished: true},
+		"not checked":      {Accounting: Accounting{Reasons: []UncheckedGroup{{Count: 1, Inconclusive: true}}}},
+		"used io_uring":    {Unconfirmed: []Finding{stale}, Unsimulated: []Event{{Text: "n1 used io_uring"}}},
+	}
+	for name, c := range map[string]struct {
+		finding  Finding
+		promise  Guarantee
+		required []Guarantee
+		want     Validity
+	}{
+		"a violation":                {lost, Durable, nil, Invalid},
+		"a loss":                     {lost, Converges, nil, Allowed},
+		"no promise is left to test": {stale, Nothing, nil, Allowed},
+		"a routine anomaly":          {stale, Durable, nil, Unknown},
+		"an untested requirement":    {lost, Nothing, []Guarantee{Converges}, Unknown},
+		"a loss that capsize caused": {Finding{Guarantee: Durable, Erased: true}, Durable, nil, Unknown},
+	} {
+		for doubt, res := range doubts {
+			res.Checks = append([]Check{{Verdict: Invalid}}, res.Checks...)
+			res.Findings = []Finding{c.finding}
+			res.Promises = []Guarantee{c.promise}
+			res.Require.Guarantees = c.required
+			res.decide()
+			res.decide() // as after a failed write of the results
+
+			keepsDoubt := len(res.Notes) == 1 && strings.Contains(res.Notes[0], doubt) && strings.Contains(res.Inconclusive, doubt)
+			if res.Verdict != c.want || keepsDoubt != (c.want == Allowed) {
+				t.Errorf("%s, %s: %s (%s), with the notes %q", name, doubt, res.Verdict, res.Reason, res.Notes)
+			}
+		}
+	}
+}
+
 func TestBoundedIsSaidInWords(t *testing.T) {
 	fault := func(name string, hit, others *float64) FaultResult {
 		return FaultResult{Fault: name, StartMS: 3000, NoAnswer: Sides{hit, others}}

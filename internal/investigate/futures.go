@@ -115,6 +115,8 @@ func (s *session) checkReplay(ctx context.Context, v why.Violation, result *Futu
 		result.ReplayViolation = o.other
 	case !slices.Contains([]harness.Validity{harness.Valid, harness.Allowed}, res.Verdict):
 		result.ReplayDoubt = cmp.Or(res.Error, res.Reason, "it has no verdict")
+	default:
+		result.ReplayDoubt = res.Inconclusive
 	}
 	return o.failed
 }

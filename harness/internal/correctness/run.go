@@ -77,7 +77,7 @@ func requiredOf(runs ...Run) (required []harness.Guarantee) {
 
 // IsConclusive reports whether a run has a verdict and met the conditions of a valid one, so that its figures count.
 func IsConclusive(r harness.Results) bool {
-	return r.Error == "" && r.Verdict != harness.Unknown && UnmetRule(r) == ""
+	return r.Error == "" && r.Verdict != harness.Unknown && r.Inconclusive == "" && UnmetRule(r) == ""
 }
 
 // UnmetRule says what a run lacked to be able to find a violation, or returns "".

@@ -52,7 +52,10 @@ func runLine(e pool.Result, of Test) nights.Run {
 		r.What = remedy.Describe(e.Err).Render(cmdline.StoredProgram, planflags.Naming{})
 	case r.Verdict != harness.Valid:
 		r.Failure = nights.FingerprintOf(res, r.Faults)
-		r.What = cmp.Or(res.Inconclusive, report.Brief(res))
+		r.What = report.Brief(res)
+		if r.Verdict != harness.Allowed {
+			r.What = cmp.Or(res.Inconclusive, r.What)
+		}
 		r.Command = rerunCommand(e)
 		r.Undecided = r.Verdict == harness.Unknown && !res.Vacuous
 		r.Cause = string(runcount.CauseOf(res))

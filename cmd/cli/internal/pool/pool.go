@@ -73,7 +73,7 @@ type Result struct {
 
 // HasVerdict reports whether the run was conclusive, whether or not it found a violation.
 func (r Result) HasVerdict() bool {
-	return r.Err == nil && r.Results.Verdict != harness.Unknown && r.Results.Verdict != harness.Error
+	return r.Err == nil && r.Results.Verdict != harness.Unknown && r.Results.Verdict != harness.Error && r.Results.Inconclusive == ""
 }
 
 // Refused reports whether the plan was invalid. Repeating such a job is pointless.
