@@ -9,8 +9,13 @@ import (
 	"strings"
 )
 
-// SharedDisk stands for a node's name in the [Place] of a store that belongs to no single node. No node's name has a dot.
-const SharedDisk = ".shared"
+// These stand for a node's name in the [Place] of a store that belongs to no single node. No node's name has a dot.
+const (
+	// SharedDisk has the stores that several members can write. It loses power when all those members have, and has no other faults.
+	SharedDisk = ".shared"
+	// PlainDisk has the stores that no member can write. It has no faults.
+	PlainDisk = ".plain"
+)
 
 // Place is a directory or a file at the top of a disk.
 type Place struct{ Disk, Name string }
@@ -27,12 +32,7 @@ type Placement struct {
 // AddProject places the stores of a project.
 func (s *Placement) AddProject(p *Project) {
 	for _, c := range p.Containers {
-		s.add(c.Node, c.Mounts, func(store *Store) string {
-			if disk := p.DiskOf(store); disk != "" {
-				return disk
-			}
-			return SharedDisk
-		})
+		s.add(c.Node, c.Mounts, p.DiskOf)
 	}
 }
 

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"errors"
 	"io"
 	"io/fs"
 	"os"
@@ -51,6 +52,8 @@ type Mount struct {
 	Target   string
 	ReadOnly bool
 	NoCopy   bool // a volume does not get the image's files
+
+	isImplied bool // by the image or by "volumes_from", and not declared by the service
 }
 
 // IsWithin reports whether a clean, slash-separated path is a directory or lies below it.
@@ -78,27 +81,49 @@ func (c *Container) AddMount(added Mount) {
 	}
 }
 
-// DiskOf returns the node whose disk holds a store, which is the only member that can write to it. It returns "" if there is no such node:
-// the store then belongs to no single machine, and no disk fault reaches it.
-func (p *Project) DiskOf(store *Store) (node string) {
+// writes reports whether a container can change a store.
+func (c *Container) writes(store *Store) bool {
+	return slices.ContainsFunc(c.Mounts, func(m Mount) bool { return m.Store == store && !m.ReadOnly })
+}
+
+// DiskOf returns the disk that holds a store: that of the only member that can write to it, or else [SharedDisk] or [PlainDisk].
+func (p *Project) DiskOf(store *Store) string {
+	disk := PlainDisk
 	for _, c := range p.Containers {
-		writes := slices.ContainsFunc(c.Mounts, func(m Mount) bool { return m.Store == store && !m.ReadOnly })
-		if !c.IsMember || !writes {
+		if !c.IsMember || !c.writes(store) {
 			continue
 		}
-		if node != "" {
-			return ""
+		if disk != PlainDisk {
+			return SharedDisk
 		}
-		node = c.Node
+		disk = c.Node
 	}
-	return node
+	return disk
+}
+
+// SharedMounts returns the directories and files of a container that are on the [SharedDisk], and that it can write.
+func (p *Project) SharedMounts(c *Container) []Mount {
+	return slices.DeleteFunc(slices.Clone(c.Mounts), func(m Mount) bool { return m.ReadOnly || p.DiskOf(m.Store) != SharedDisk })
+}
+
+// Sharers returns the members that can write to the [SharedDisk]. A nil project has none.
+func (p *Project) Sharers() (nodes []string) {
+	if p == nil {
+		return nil
+	}
+	for _, c := range p.Containers {
+		if c.IsMember && len(p.SharedMounts(c)) > 0 {
+			nodes = append(nodes, c.Node)
+		}
+	}
+	return nodes
 }
 
 // OnDisk returns the directories of a container that are on its node's disk.
 func (p *Project) OnDisk(c *Container) []string { return p.writableDirs(c, c.Node) }
 
-// Shared returns the directories of a member that are on no disk, because another member can write to them too.
-func (p *Project) Shared(c *Container) []string { return p.writableDirs(c, "") }
+// Shared returns the directories of a member that another member can write too.
+func (p *Project) Shared(c *Container) []string { return p.writableDirs(c, SharedDisk) }
 
 func (p *Project) writableDirs(c *Container, disk string) (dirs []string) {
 	for _, m := range c.Mounts {
@@ -110,14 +135,56 @@ func (p *Project) writableDirs(c *Container, disk string) (dirs []string) {
 	return dirs
 }
 
-// AddDataDir puts a directory of a container on its node's disk. If a member shares a mount at that path, it gets its own copy.
+// AddDataDir puts a directory of a container on its node's disk. A directory in a mount stays there, because a new mount would hide its
+// contents. The exception is a member that [Project.CanSeparate] the directory, which gets its own copy.
 func (p *Project) AddDataDir(c *Container, dir string) {
-	i := slices.IndexFunc(c.Mounts, func(m Mount) bool { return m.Target == dir })
-	if c.IsMember && slices.Contains(p.Shared(c), dir) {
-		own := *c.Mounts[i].Store
-		c.Mounts[i].Store = &own
+	outer, isMounted := c.MountOf(dir)
+	switch {
+	case !isMounted:
+		c.AddMount(Mount{Store: NewDataDir(dir), Target: dir})
+	case !p.CanSeparate(c, dir):
+	case outer.Target == dir:
+		own := *outer.Store
+		c.Mounts[slices.Index(c.Mounts, outer)].Store = &own
+	default:
+		own, _ := outer.copyOfPart(dir)
+		c.AddMount(own)
 	}
-	c.AddMount(Mount{Store: NewDataDir(dir), Target: dir})
+}
+
+// CanSeparate reports whether a member can have its own copy of a directory that it shares with other members. It cannot if a job or
+// another service that is left alone may write there, because the copy would lack those files.
+func (p *Project) CanSeparate(c *Container, dir string) bool {
+	outer, _ := c.MountOf(dir)
+	supplies := func(other *Container) bool { return !other.IsMember && other.writes(outer.Store) }
+	if !slices.Contains(p.Shared(c), outer.Target) || slices.ContainsFunc(p.Containers, supplies) {
+		return false
+	}
+	_, canCopy := outer.copyOfPart(dir)
+	return canCopy
+}
+
+// copyOfPart returns the mount of a new store that starts like a directory in this mount. It returns false if the path leads through a
+// file or a link. A link has another meaning on this machine than in the container, and may leave the repository.
+func (m Mount) copyOfPart(dir string) (Mount, bool) {
+	part := Mount{Store: NewDataDir(dir), Target: dir, NoCopy: m.NoCopy || m.Store.Kind == Directory}
+	source := m.Store.Source
+	if source == "" {
+		return part, true
+	}
+
+	for name := range strings.SplitSeq(strings.TrimPrefix(dir, m.Target), "/") {
+		source = filepath.Join(source, name)
+		info, err := os.Lstat(source)
+		if errors.Is(err, fs.ErrNotExist) {
+			return part, true
+		}
+		if err != nil || !info.IsDir() {
+			return Mount{}, false
+		}
+	}
+	part.Store = &Store{Name: dir, Kind: Directory, Source: source}
+	return part, true
 }
 
 // maxRead is how many bytes of a file [Container.ReadFile] returns.
