@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -60,6 +61,9 @@ func secretTarget(reference types.ServiceSecretConfig) string {
 }
 
 func (c *converter) addVolume(container *project.Container, v types.ServiceVolumeConfig) (err error) {
+	if err := checkDriveLetter(v); err != nil {
+		return err
+	}
 	mount := project.Mount{Target: path.Join("/", v.Target), ReadOnly: v.ReadOnly}
 	options := cmp.Or(v.Volume, &types.ServiceVolumeVolume{})
 	switch {
@@ -80,6 +84,20 @@ func (c *converter) addVolume(container *project.Container, v types.ServiceVolum
 	mount.NoCopy = options.NoCopy
 	container.Mounts = append(container.Mounts, mount)
 	return nil
+}
+
+// drivePath matches a path that begins with a Windows drive.
+var drivePath = regexp.MustCompile(`^(\pL):(/.*)`)
+
+// checkDriveLetter refuses the short syntax for a volume whose name is one letter. On every system, Compose reads "a:/data" as a Windows
+// path, and Docker then refuses the mount because its target is not absolute.
+func checkDriveLetter(v types.ServiceVolumeConfig) error {
+	parts := drivePath.FindStringSubmatch(cmp.Or(v.Source, v.Target))
+	if parts == nil || path.IsAbs(v.Target) {
+		return nil
+	}
+	return fmt.Errorf(`volumes: Compose reads "%s:%s" as a Windows path, and cannot mount it; give the volume a longer name, `+
+		"or write {type: volume, source: %[1]s, target: %[2]s}", parts[1], parts[2])
 }
 
 func tmpfsOptions(tmpfs *types.ServiceVolumeTmpfs) string {
