@@ -26,6 +26,8 @@ type Event struct {
 	Action string `json:"action,omitempty"`
 	// InMemory is of StateOutsideDisk: the files are in /dev/shm, so a power loss does reach them.
 	InMemory bool `json:"in_memory,omitempty"`
+	// SharedBy is of StateOutsideDisk: the files are in a shared volume, which a power loss of all these comma-separated nodes does reach.
+	SharedBy string `json:"shared_by,omitempty"`
 	// AdviceParts is the advice in Text as data, if there is any. Its type is not part of the API.
 	AdviceParts *remedy.Text `json:"advice_parts,omitempty"`
 }

@@ -27,6 +27,9 @@ func TestAFaultCountsOnlyIfItCouldReachTheState(t *testing.T) {
 	const files = "n3 writes /tmp/journal"
 	inTemp := Event{Kind: StateOutsideDisk, Node: "n3", Text: files}
 	inMemory := Event{Kind: StateOutsideDisk, Node: "n3", Text: files, InMemory: true}
+	sharedBy := func(nodes string) Event {
+		return Event{Kind: StateOutsideDisk, Node: "n3", Text: files, SharedBy: nodes}
+	}
 	powerLoss := history.Effects{LosesUnsynced: true}
 
 	for name, c := range map[string]struct {
@@ -47,6 +50,10 @@ func TestAFaultCountsOnlyIfItCouldReachTheState(t *testing.T) {
 		"power loss and shared memory":  {effects: powerLoss, event: inMemory, counts: true},
 		"a failed fsync, shared memory": {effects: history.Effects{LosesUnsynced: true, FailsDisks: true}, event: inMemory},
 		"an optional fault":             {effects: powerLoss, event: inTemp, optional: true},
+		"all sharers lose power":        {effects: powerLoss, event: sharedBy("n1"), counts: true},
+		"a sharer keeps its power":      {effects: powerLoss, event: sharedBy("n1,n2")},
+		"wipe and a shared volume":      {effects: history.Effects{ErasesDisks: true}, event: sharedBy("n1")},
+		"EIO and a shared volume":       {effects: history.Effects{LosesUnsynced: true, FailsDisks: true}, event: sharedBy("n1")},
 		"another role": {
 			effects: powerLoss, event: inTemp, counts: true,
 			roles: Roles{{Name: "db", Nodes: []string{"n1", "n2"}, ServesClients: true}, {Name: "proxy", Nodes: []string{"n3"}}},

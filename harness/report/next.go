@@ -100,7 +100,7 @@ func isUnmetAfterLoad(c harness.CoverageRule) bool {
 var ruleRemedies = map[string]step{
 	harness.EnoughDiskSpace: stepf("use a lower %s or a shorter %s so that the nodes write less to disk",
 		remedy.Set("rate"), remedy.Set("time-limit")),
-	harness.StateOnDisk:         stepf("make sure that the server's files are in its data directory, because disk faults act only there"),
+	harness.StateOnDisk:         stepf("make sure that the server's files are in its own data directory, because disk faults act only there"),
 	harness.ClientsOnAllMembers: stepf(`replace the roles with "compose: FILE", or make those roles one role with several nodes`),
 	harness.ReadsSawWrites:      stepf("check the read template, its path after ->, and empty_if; if they are right, the server loses every write"),
 	harness.StateSettled:        stepf("use a lower %s, or allow more time with %s", remedy.Set("rate"), remedy.Set("failover")),

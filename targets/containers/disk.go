@@ -32,26 +32,43 @@ import (
 // Where the containers of capsize find the disk of their node, and the volume in which one that can forget is mounted.
 const dataFolder, volumeFolder = "/data", "/volume"
 
-// makeDisks creates the disks of all nodes. If they cannot forget here, they are plain ones, and the fault is refused.
+// sharedVolumeFolder is volumeFolder for project.SharedDisk.
+const sharedVolumeFolder = "/shared-volume"
+
+// diskNames returns the names of the nodes, followed by those of a project's other disks.
+func (d *docker) diskNames() []string {
+	names := slices.Clone(d.Names)
+	if d.Spec.Project != nil {
+		names = append(names, project.PlainDisk)
+	}
+	if len(d.Spec.Project.Sharers()) > 0 {
+		names = append(names, project.SharedDisk)
+	}
+	return names
+}
+
+// makeDisks creates all disks. If they cannot forget here, they are plain ones, and the fault is refused.
 func (d *docker) makeDisks(ctx context.Context) error {
-	d.volumes = make([]string, len(d.Names))
-	if err := harness.AtOnce(len(d.Names), func(i int) (err error) {
-		if d.volumes[i], err = d.makeVolume(ctx, d.Names[i], d.diskOptions()); err != nil {
+	d.disks = d.diskNames()
+	d.volumes = make([]string, len(d.disks))
+	if err := harness.AtOnce(len(d.disks), func(i int) (err error) {
+		d.volumes[i], err = d.makeVolume(ctx, d.disks[i], d.diskOptions(d.disks[i]))
+		if isOfNode := i < len(d.Names); err != nil || !isOfNode {
 			return err
 		}
 		return d.makeSharedMemory(ctx, d.Names[i])
 	}); err != nil || !d.needsFUSE() {
 		return err
 	}
-	failed := make([]error, len(d.Names))
-	_ = harness.AtOnce(len(d.Names), func(i int) error {
-		if d.isMember(d.Names[i]) {
-			failed[i] = d.mountDisk(ctx, d.Names[i], d.volumes[i])
+	failed := make([]error, len(d.disks))
+	_ = harness.AtOnce(len(d.disks), func(i int) error {
+		if d.hasFaults(d.disks[i]) {
+			failed[i] = d.mountDisk(ctx, d.disks[i], d.volumes[i])
 		}
 		return nil
 	})
 	why := cmp.Or(failed...)
-	if first := slices.IndexFunc(d.Names, d.isMember); why == nil && first >= 0 {
+	if first := slices.IndexFunc(d.Names, d.hasFaults); why == nil && first >= 0 {
 		why = d.checkPropagation(ctx, d.Names[first], d.volumes[first])
 	}
 	if why != nil {
@@ -95,23 +112,49 @@ func (d *docker) inMemory() bool { return d.Env.DiskLimit > 0 || d.needsFUSE() }
 
 func (d *docker) needsFUSE() bool { return d.Env.DisksForget || d.Env.DisksHang }
 
-// isMember reports whether faults can hit a node. Some containers of a Compose project are left alone.
-func (d *docker) isMember(node string) bool {
-	c := d.Spec.Project.Container(node)
-	return node != project.SharedDisk && (c == nil || c.IsMember)
+// hasFaults reports whether faults can hit a disk. Some containers of a Compose project are left alone.
+func (d *docker) hasFaults(name string) bool {
+	switch name {
+	case project.PlainDisk:
+		return false
+	case project.SharedDisk:
+		return d.Env.DisksForget
+	}
+	c := d.Spec.Project.Container(name)
+	return c == nil || c.IsMember
 }
 
 // canForget reports whether a disk that can forget is mounted in the volume of a node.
-func (d *docker) canForget(node string) bool { return d.hasFUSE && d.isMember(node) }
+func (d *docker) canForget(node string) bool { return d.hasFUSE && d.hasFaults(node) }
 
-// diskOptions returns the driver's options for the volume of a node.
-func (d *docker) diskOptions() map[string]string {
-	if !d.inMemory() {
+// attachSharedDisk lets the agent of a sandbox control project.SharedDisk. The mount also keeps that tmpfs from being emptied.
+func (d *docker) attachSharedDisk(request *testcontainers.ContainerRequest) {
+	if !slices.Contains(d.disks, project.SharedDisk) || !d.hasFaults(project.SharedDisk) {
+		return
+	}
+	usual := request.HostConfigModifier
+	request.HostConfigModifier = func(host *container.HostConfig) {
+		usual(host)
+		host.Mounts = append(host.Mounts, d.volumeAt(project.SharedDisk, sharedVolumeFolder))
+	}
+	if d.hasFUSE {
+		request.Cmd = append(request.Cmd, "-shared-disk", sharedVolumeFolder)
+	}
+}
+
+// diskOptions returns the driver's options for the volume of a disk.
+func (d *docker) diskOptions(name string) map[string]string {
+	isOfNode := slices.Contains(d.Names, name)
+	if !d.inMemory() || !isOfNode && !d.hasFaults(name) {
 		return nil
 	}
 	options := map[string]string{"type": "tmpfs", "device": "tmpfs", "o": "mode=1777"}
 	// Like those of native nodes, the disks together get half of the memory.
-	if size := cmp.Or(d.Env.DiskLimit, d.conn.engine.Memory/2/int64(len(d.Names))); size > 0 {
+	size := cmp.Or(d.Env.DiskLimit, d.conn.engine.Memory/2/int64(len(d.Names)))
+	if !isOfNode { // it holds what would otherwise be on the disks of several nodes
+		size = d.conn.engine.Memory / 2
+	}
+	if size > 0 {
 		options["o"] += fmt.Sprint(",size=", size)
 	}
 	return options
@@ -148,7 +191,7 @@ func (d *docker) diskAt(node, folder string) mount.Mount {
 
 // diskPath returns the path of a node's disk on the engine's machine.
 func (d *docker) diskPath(node string) string {
-	volume := d.volumes[slices.Index(d.Names, node)]
+	volume := d.volumes[slices.Index(d.disks, node)]
 	if d.canForget(node) {
 		return path.Join(volume, disk.SharedFiles)
 	}

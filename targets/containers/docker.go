@@ -33,7 +33,8 @@ type docker struct {
 	sandboxImage string
 	images       map[image]images.Resolved
 	overrides    map[string]overrides // by role
-	volumes      []string             // the paths of the nodes' volumes on the engine's machine
+	disks        []string             // see diskNames
+	volumes      []string             // the paths of their volumes on the engine's machine
 	hasFUSE      bool                 // disks that can forget are mounted in them
 	cannotForget error
 	helpers      atomic.Int64 // how many were made
@@ -42,6 +43,7 @@ type docker struct {
 	childCrashes crashRelay
 	agents       sync.Map // *agent.Client by node
 	surveyors    sync.Map // the id of a waiting helper container, by the id of the process that it surveys
+	squeezed     sync.Map // has the ids of the processes that have been seen with less memory than the engine has
 	storage      storage
 }
 

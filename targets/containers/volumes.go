@@ -23,20 +23,18 @@ import (
 // storage says where the stores of a cluster are.
 type storage struct {
 	project.Placement
-	sharedPath string // of the volume of project.SharedDisk, on the engine's machine
 
 	mu     sync.Mutex
 	filled map[string]bool // by disk
 }
 
 // placeStores decides which stores each node has, and on which disks they are.
-func (d *docker) placeStores(ctx context.Context) (err error) {
+func (d *docker) placeStores(ctx context.Context) error {
 	s := &d.storage
 	s.filled = map[string]bool{}
 	if d.Spec.Project != nil {
 		s.AddProject(d.Spec.Project)
-		s.sharedPath, err = d.makeVolume(ctx, project.SharedDisk, nil)
-		return err
+		return nil
 	}
 	for _, node := range d.Names {
 		if err := d.placeImageStores(ctx, node); err != nil {
@@ -96,10 +94,7 @@ func (d *docker) mountsOf(ctx context.Context, node string) ([]mount.Mount, erro
 // volume is created here, because Podman ignores the labels and the driver's options in a mount.
 func (d *docker) mountOf(ctx context.Context, m project.Mount) (mount.Mount, error) {
 	place := d.storage.Places[m.Store]
-	source := path.Join(d.storage.sharedPath, place.Name)
-	if place.Disk != project.SharedDisk {
-		source = path.Join(d.diskPath(place.Disk), place.Name)
-	}
+	source := path.Join(d.diskPath(place.Disk), place.Name)
 	if m.Store.Kind == project.Directory || m.Store.Kind == project.File {
 		return mount.Mount{Type: mount.TypeBind, Source: source, Target: m.Target, ReadOnly: m.ReadOnly}, nil
 	}

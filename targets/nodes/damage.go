@@ -22,10 +22,13 @@ func (n *Node) CanDamage() error {
 	if _, ok := n.cluster.host.(injector.Damager); !ok {
 		return errors.New("its runtime cannot damage files")
 	}
-	if n.dataDirs() == "" {
-		return errors.New("it has no data directory")
+	if n.dataDirs() != "" {
+		return nil
 	}
-	return nil
+	if shared := n.sharedMounts(); len(shared) > 0 {
+		return fmt.Errorf("it has no data directory of its own, and %s is %s", shared[0].Target, n.explainShared(shared[0].Target))
+	}
+	return errors.New("it has no data directory")
 }
 
 // dataDirs names the directories on the node's disk, or returns "".

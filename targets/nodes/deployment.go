@@ -21,6 +21,7 @@ type deployment struct {
 	allNodes []*Node // of all roles, in order
 	// leftAlone has the containers of a Compose project that are not members. They have no role, and the harness does not see them.
 	leftAlone []*Node
+	shared    sharedDisk
 	linkFaults
 	features    map[string]string // by the agents' names for them: "", or why the kernel lacks it
 	cannotShift error             // why clocks cannot be shifted
@@ -57,6 +58,7 @@ func newDeployment(h Host, env harness.Env, roles []Role) (*deployment, Job) {
 	}
 
 	job.Spec = job.Roles[0].Spec
+	d.shared.sharers = job.Spec.Project.Sharers()
 	job.Env = d.env
 	job.Env.Nodes = len(job.Names)
 	return d, job
@@ -117,7 +119,7 @@ func (d *deployment) deploy(ctx context.Context, job Job) error {
 		makeNodes, start = d.makeProjectNodes, d.startProject
 	}
 	d.env.Progress("preparing " + harness.Counted(len(d.everyNode()), "node"))
-	return inOrder(ctx, makeNodes, d.connectInjectors, start, d.syncDisks, d.prepareClocks, d.surveyAtStart)
+	return inOrder(ctx, makeNodes, d.connectInjectors, start, d.syncDisks, d.syncSharedDisk, d.prepareClocks, d.surveyAtStart)
 }
 
 // inOrder calls the steps until one fails.

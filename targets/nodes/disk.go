@@ -94,7 +94,8 @@ func (n *Node) CanForget() error {
 	return n.cluster.host.CanForget()
 }
 
-// Forget makes the disk of a node that is down forget what was not synced, and empties its /dev/shm.
+// Forget makes the disk of a node that is down forget what was not synced, and empties its /dev/shm. The volumes that members share
+// forget with the last of those members.
 func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
 	if err := n.CanForget(); err != nil {
 		return 0, err
@@ -107,7 +108,12 @@ func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
 	if err := n.emptySharedMemory(ctx); err != nil {
 		return 0, err
 	}
-	return n.machine.ForgetWrites(ctx)
+	own, err := n.machine.ForgetWrites(ctx)
+	if err != nil {
+		return own, err
+	}
+	shared, err := n.cluster.shared.powerOff(ctx, n)
+	return own + shared, err
 }
 
 // hasExited reports whether the server is dead. It may exit by itself while a fault waits for it to reach a call site.

@@ -60,9 +60,14 @@ func (d *deployment) SurveyAfterFaults(ctx context.Context, readAgain func(conte
 	}
 }
 
-// surveyAll surveys each node whose server is running, if the run has disk faults.
+// needsSurveys reports whether a fault could miss the state. Any cluster can be wiped, which erases all files but the shared ones.
+func (d *deployment) needsSurveys() bool {
+	return d.env.HasDiskFaults() || len(d.shared.sharers) > 0 && d.roles[0].servesClients
+}
+
+// surveyAll surveys each node whose server is running.
 func (d *deployment) surveyAll(ctx context.Context, record surveyRecorder) {
-	if _, ok := d.host.(injector.Files); !ok || !d.env.HasDiskFaults() {
+	if _, ok := d.host.(injector.Files); !ok || !d.needsSurveys() {
 		return
 	}
 
@@ -96,6 +101,9 @@ func (n *Node) survey(ctx context.Context, follow []string, record surveyRecorde
 	now, err := n.cluster.host.State(ctx, processes[0].id)
 	if err == nil && now.Running {
 		request := survey.Request{Disk: n.cluster.spec.Data, Since: s.last, Follow: follow}
+		for _, m := range n.sharedMounts() {
+			request.Shared = append(request.Shared, survey.SharedMount{Path: m.Target, IsLast: n.isLastToShare(m.Store)})
+		}
 		result, err = n.cluster.host.(injector.Files).SurveyFiles(ctx, n.name, processes[0].id, request)
 	}
 
@@ -153,12 +161,23 @@ func (c *Cluster) reportStateOutside(ctx context.Context, readAgain func(context
 		return
 	}
 	n := c.nodes[suspects.Node]
-	state := suspects.State(n.tryRestart(ctx, suspects.Paths, readAgain))
+	var trial survey.Result
+	if suspects.NeedTrial() {
+		trial = n.tryRestart(ctx, suspects.Paths, readAgain)
+	}
+	state := suspects.State(trial)
+	shared := slices.DeleteFunc(slices.Clone(state), func(path string) bool { return !suspects.IsShared(path) })
+	state = slices.DeleteFunc(state, suspects.IsShared)
+
 	for _, inMemory := range []bool{false, true} {
 		isElsewhere := func(path string) bool { return strings.HasPrefix(path, server.SharedMemory+"/") != inMemory }
 		if files := slices.DeleteFunc(slices.Clone(state), isElsewhere); len(files) > 0 {
 			c.env.Event(harness.Event{Kind: harness.StateOutsideDisk, Node: n.name, Text: n.describeOutside(files), InMemory: inMemory})
 		}
+	}
+	if len(shared) > 0 {
+		sharers := strings.Join(c.shared.sharers, ",")
+		c.env.Event(harness.Event{Kind: harness.StateOutsideDisk, Node: n.name, Text: n.describeOutside(shared), SharedBy: sharers})
 	}
 }
 
@@ -184,6 +203,8 @@ func (n *Node) tryRestart(ctx context.Context, paths []string, readAgain func(co
 func (n *Node) describeOutside(paths []string) string {
 	files := harness.Listed(paths, 3)
 	switch spec := n.cluster.spec; {
+	case n.surveyed().IsShared(paths[0]):
+		return printable(fmt.Sprintf("the servers write %s, %s", files, n.explainShared(paths[0])))
 	case spec.Project != nil:
 		return printable(fmt.Sprintf(`%s writes %s, outside its own volumes; mount a volume there, or name the directory in "data"`, n.name, files))
 	case spec.Image != "" && spec.Image != Sandbox && spec.DataPlaceholder != "":

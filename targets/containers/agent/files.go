@@ -23,3 +23,14 @@ func (c *Client) ReadFile(ctx context.Context, f server.File) (content []byte, e
 	err = c.call(ctx, server.ReadFile, f, &content)
 	return content, err
 }
+
+// SyncSharedDisk is [Client.SyncDisk] for the volumes that the members of a Compose project share.
+func (c *Client) SyncSharedDisk(ctx context.Context) error {
+	return c.call(ctx, server.SyncSharedDisk, nil, nil)
+}
+
+// ForgetSharedWrites is [Client.ForgetWrites] for those volumes.
+func (c *Client) ForgetSharedWrites(ctx context.Context) (bytes int64, err error) {
+	err = c.call(ctx, server.ForgetSharedWrites, nil, &bytes)
+	return bytes, err
+}

@@ -41,6 +41,13 @@ type Machine interface {
 	ClockError(ctx context.Context) (ahead, within time.Duration, err error)
 }
 
+// SharedDisk is a [Machine] of a Compose project that has access to the volumes that several members can write.
+type SharedDisk interface {
+	SyncSharedDisk(ctx context.Context) error
+	// ForgetSharedWrites is ForgetWrites for those volumes. The processes of all those members must have exited.
+	ForgetSharedWrites(ctx context.Context) (int64, error)
+}
+
 // Damager is a nodes.Host that can damage the data directory of a node whose processes have exited.
 type Damager interface {
 	DamageDisk(ctx context.Context, node string, r damage.Request) (damage.Result, error)

@@ -62,3 +62,23 @@ func TestATrialDecidesWhichSuspectsHoldState(t *testing.T) {
 		}
 	}
 }
+
+func TestASharedFileMayBeTheStateOfAnotherNode(t *testing.T) {
+	shared := File{Path: "/shared/wal", Written: true, HasData: true, IsShared: true}
+	cache := File{Path: outside, Written: true, HasData: true} // on which no trial decides
+	for name, c := range map[string]struct {
+		usesOwnDisk bool
+		access      Access
+		want        []string
+	}{
+		"unread, but the only data": {false, Unread, []string{shared.Path}},
+		"read, beside a disk":       {true, Read, []string{shared.Path}},
+		"a log beside a disk":       {true, Unread, nil},
+	} {
+		written := Result{Files: []File{shared, cache}, DiskWritten: c.usesOwnDisk}
+		trial := Result{Files: []File{{Path: shared.Path, Access: c.access}}}
+		if got := SuspectsOf([]Node{{Load: written, End: written}}).State(trial); !slices.Equal(got, c.want) {
+			t.Errorf("%s: the state is in %q", name, got)
+		}
+	}
+}

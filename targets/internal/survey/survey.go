@@ -20,6 +20,14 @@ type Request struct {
 	Follow []string `json:"follow"`
 	// Container is set if the node's root directory comes from an image.
 	Container *Container `json:"container"`
+	// Shared has the mounts that other nodes can write too. Their files count as outside the disk.
+	Shared []SharedMount `json:"shared,omitempty"`
+}
+
+// SharedMount is a mount that the surveys of several nodes see.
+type SharedMount struct {
+	Path   string `json:"path"`
+	IsLast bool   `json:"is_last"` // the other nodes have been surveyed, so a simulation may clear the times of its files
 }
 
 // Container lets a survey skip the directories that exist only in the image.
@@ -45,7 +53,8 @@ type Result struct {
 	DiskBytes   int64 `json:"disk_bytes"` // the size of its files; incomplete if it was written and no file is followed
 }
 
-// maxFiles limits how many written files a result lists, so that it fits into a message of the agent.
+// maxFiles limits how many written files a result lists, so that it fits into a message of the agent. Shared files count separately, so
+// that they cannot hide the others.
 const maxFiles = 100
 
 // File is a file outside the disk.
@@ -54,6 +63,7 @@ type File struct {
 	Identity Identity `json:"identity"`
 	Written  bool     `json:"written"` // since the previous survey
 	HasData  bool     `json:"has_data"`
+	IsShared bool     `json:"is_shared,omitempty"` // it is in a SharedMount
 	Access   Access   `json:"access"`
 }
 

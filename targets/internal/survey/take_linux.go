@@ -38,7 +38,8 @@ type walker struct {
 	clearsTimes bool
 
 	imageDevice uint64 // of a root directory that overlays an image, or 0
-	written     int    // how many of the listed files are not followed
+	written     int    // how many of the listed files are neither followed nor shared
+	shared      int    // how many are shared, but not followed
 	result      Result
 }
 
@@ -78,7 +79,18 @@ func (w *walker) diskPaths() []string {
 }
 
 // isOnDisk reports whether the innermost mount that holds a file is on the disk.
-func (w *walker) isOnDisk(name string) bool {
+func (w *walker) isOnDisk(name string) bool { return slices.Contains(w.diskPaths(), w.mountOf(name)) }
+
+// sharedMountOf returns the innermost mount that holds a file, if that is a shared one.
+func (w *walker) sharedMountOf(name string) (_ SharedMount, isShared bool) {
+	i := slices.IndexFunc(w.Shared, func(m SharedMount) bool { return m.Path == w.mountOf(name) })
+	if i < 0 {
+		return SharedMount{}, false
+	}
+	return w.Shared[i], true
+}
+
+func (w *walker) mountOf(name string) string {
 	mounts := w.diskPaths()
 	if w.Container != nil {
 		mounts = slices.Concat(mounts, w.Container.Mounts)
@@ -89,7 +101,7 @@ func (w *walker) isOnDisk(name string) bool {
 			innermost = mount
 		}
 	}
-	return slices.Contains(w.diskPaths(), innermost)
+	return innermost
 }
 
 func (w *walker) walkDisk(name string) error {
@@ -181,24 +193,31 @@ func isBelow(name, dir string) bool { return dir != "" && strings.HasPrefix(name
 
 func (w *walker) visitFile(name string, status unix.Statx_t) {
 	isWritten := w.Since != 0 && timestamp(status.Mtime) > w.Since
+	mount, isShared := w.sharedMountOf(name)
+	listed := &w.written
+	if isShared {
+		listed = &w.shared
+	}
+
 	switch {
 	case w.isOnDisk(name):
 		w.result.DiskWritten = w.result.DiskWritten || isWritten
 		w.result.DiskBytes += int64(status.Size)
 	case slices.Contains(w.Follow, name):
 		w.list(name, status, isWritten)
-	case isWritten && w.written < maxFiles:
-		w.written++
+	case isWritten && *listed < maxFiles:
+		*listed++
 		w.list(name, status, isWritten)
 	}
 
-	if w.clearsTimes {
+	if w.clearsTimes && (!isShared || mount.IsLast) {
 		_ = setTimes(w.root+name, unix.Timespec{}, unix.Timespec{}) // it cannot fail, because the simulator owns the file
 	}
 }
 
 func (w *walker) list(name string, status unix.Statx_t, isWritten bool) {
 	file := File{Path: name, Identity: Identity{Inode: status.Ino}, Written: isWritten, HasData: status.Size > 0}
+	_, file.IsShared = w.sharedMountOf(name)
 	if status.Mask&unix.STATX_BTIME != 0 {
 		file.Identity.Born = timestamp(status.Btime)
 	}
@@ -207,7 +226,7 @@ func (w *walker) list(name string, status unix.Statx_t, isWritten bool) {
 	switch accessed := timestamp(status.Atime); {
 	case !recordsReads(w.root+name, isFUSE):
 		file.Access = Unknown
-	case isFUSE && isWritten: // the kernel reads a page in order to write a part of it
+	case isFUSE && isWritten && !file.IsShared: // the kernel reads a page in order to write a part of it, except on capsize's disks
 		file.Access = Unknown
 	case accessed > max(w.Since, file.Identity.Born): // the creation sets it too
 		file.Access = Read

@@ -16,7 +16,8 @@
 //
 // The disk can also hang and report errors: see [Mode] and [Failures].
 //
-// A native node mounts this file system itself. For a container node, a separate container mounts it and shares the mount.
+// A native node mounts this file system itself. For a container node and in a Compose project, a separate process mounts it and shares
+// the mount.
 //
 // This package is compiled into cmd/capsize-node, so it imports no other capsize package.
 package disk

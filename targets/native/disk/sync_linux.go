@@ -3,6 +3,7 @@ package disk
 import (
 	"errors"
 	"runtime"
+	"slices"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -11,9 +12,15 @@ import (
 // WithSync calls start, and makes sync(2) and syncfs(2) work on the disk at a path for the processes that start creates. FUSE does not
 // forward these calls, so a seccomp filter hands them to this process. WithSync only calls start if the path is not on such a disk, or if
 // the kernel refuses the filter.
-func WithSync(path string, start func()) {
-	var status unix.Statfs_t
-	if unix.Statfs(path, &status) != nil || status.Type != unix.FUSE_SUPER_MAGIC {
+func WithSync(path string, start func()) { WithSyncOf([]string{path}, start) }
+
+// WithSyncOf is [WithSync] for several disks.
+func WithSyncOf(paths []string, start func()) {
+	paths = slices.DeleteFunc(slices.Clone(paths), func(path string) bool {
+		var status unix.Statfs_t
+		return unix.Statfs(path, &status) != nil || status.Type != unix.FUSE_SUPER_MAGIC
+	})
+	if len(paths) == 0 {
 		start()
 		return
 	}
@@ -25,7 +32,7 @@ func WithSync(path string, start func()) {
 		start()
 		close(started)
 		if err == nil {
-			answerSyncs(listener, path)
+			answerSyncs(listener, paths)
 		}
 	}()
 	<-started
@@ -70,8 +77,8 @@ type response struct {
 	_     uint32
 }
 
-// answerSyncs syncs the whole disk for each call. Like Linux's write-back, it may thus do more than a syncfs of another disk requires.
-func answerSyncs(listener uintptr, path string) {
+// answerSyncs syncs all the disks for each call. Like Linux's write-back, it may thus do more than a syncfs of another disk requires.
+func answerSyncs(listener uintptr, paths []string) {
 	for {
 		var n notification
 		switch _, _, errno := unix.Syscall(unix.SYS_IOCTL, listener, unix.SECCOMP_IOCTL_NOTIF_RECV, uintptr(unsafe.Pointer(&n))); errno {
@@ -84,8 +91,10 @@ func answerSyncs(listener uintptr, path string) {
 		}
 
 		r := response{id: n.id}
-		if err := syncTree(path); errors.Is(err, unix.EIO) && n.call == unix.SYS_SYNCFS {
-			r.errno = -int32(unix.EIO)
+		for _, path := range paths {
+			if err := syncTree(path); errors.Is(err, unix.EIO) && n.call == unix.SYS_SYNCFS {
+				r.errno = -int32(unix.EIO)
+			}
 		}
 		_, _, _ = unix.Syscall(unix.SYS_IOCTL, listener, unix.SECCOMP_IOCTL_NOTIF_SEND, uintptr(unsafe.Pointer(&r))) // the caller may be gone
 	}

@@ -31,6 +31,12 @@ const (
 	DamageDisk     = "damage disk"
 )
 
+// The commands for Machine.SharedDisk.
+const (
+	SyncSharedDisk     = "sync shared disk"
+	ForgetSharedWrites = "forget shared writes"
+)
+
 // CrashesFD is the descriptor on which the first process of a program reports the descendants that crash, each as a JSON object.
 const CrashesFD = 3
 
@@ -46,6 +52,8 @@ type Machine struct {
 		Sync() error
 		Forget() (bytes int64, err error)
 	}
+	// SharedDisk is the directory in which disk.SharedService serves the volumes that the members of a Compose project share, or "".
+	SharedDisk string
 }
 
 // Program is a program that the agent runs.

@@ -30,12 +30,13 @@ const (
 	answerLimit  = 5 * time.Minute
 )
 
-// Serve runs the agent until ctx ends, and then heals all faults. It is a local.Service with the flags -listen and -disk;
+// Serve runs the agent until ctx ends, and then heals all faults. It is a local.Service with the flags -listen, -disk and -shared-disk;
 // the secret comes in [TokenVariable]. A missing kernel feature is not an error here: [Features] reports it.
 func Serve(ctx context.Context, args []string, ready func(address string)) error {
 	flags := flag.NewFlagSet(Service, flag.ContinueOnError)
 	listen := flags.String("listen", "127.0.0.1:7070", "address to listen on")
-	shared := flags.String("disk", "", "directory of the disk that simulates power loss")
+	own := flags.String("disk", "", "directory of the disk that simulates power loss")
+	shared := flags.String("shared-disk", "", "directory of such a disk that several nodes share")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -43,10 +44,10 @@ func Serve(ctx context.Context, args []string, ready func(address string)) error
 	if len(token) < minToken {
 		return fmt.Errorf("the environment variable %s must contain a secret of at least %d bytes", TokenVariable, minToken)
 	}
-	var m Machine
-	if *shared != "" {
+	m := Machine{SharedDisk: *shared}
+	if *own != "" {
 		var err error
-		if m.Disk, err = disk.Dial(*shared); err != nil {
+		if m.Disk, err = disk.Dial(*own); err != nil {
 			return err
 		}
 	}
@@ -77,6 +78,14 @@ func ServeMachine(ctx context.Context, listen, token string, m Machine, ready fu
 		commands[FailDisk] = does(func(_ context.Context, failing disk.Failures) (any, error) { return nil, d.Fail(failing) })
 		commands[DiskErrors] = does(func(context.Context, struct{}) (any, error) { return d.Errors() })
 		commands[RefusedWrites] = does(func(context.Context, struct{}) (any, error) { return d.RefusedWrites() })
+	}
+	if m.SharedDisk != "" {
+		shared, err := disk.Dial(m.SharedDisk)
+		if err != nil {
+			return errors.Join(err, listener.Close())
+		}
+		commands[SyncSharedDisk] = does(func(context.Context, struct{}) (any, error) { return nil, shared.Sync() })
+		commands[ForgetSharedWrites] = does(func(context.Context, struct{}) (any, error) { return shared.Forget() })
 	}
 	ready(listener.Addr().String())
 	return serve(ctx, listener, token, commands)
