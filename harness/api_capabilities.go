@@ -172,7 +172,7 @@ type Pressure struct {
 	Periods   int64         // the number of scheduling periods in which that happened
 	Memory    int64         // bytes in use now
 	Limit     int64         // bytes it may use now; 0 means no limit
-	Failures  int64         // how often it tried to use more memory than its limit; with cgroup v2, only how often that failed
+	Failures  int64         // how often it tried to use more memory than its limit
 }
 
 // ProcessState is the state of a node's process.

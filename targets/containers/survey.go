@@ -95,12 +95,16 @@ func (d *docker) surveyorOf(ctx context.Context, node, id string) (string, error
 	return made.GetContainerID(), nil
 }
 
-func (d *docker) surveyFrom(ctx context.Context, helper, id string, r survey.Request) (result survey.Result, err error) {
-	s := server.Survey{Request: r}
+// surveyedID returns server.Survey.Container for a process.
+func (d *docker) surveyedID(id string) string {
 	if d.Env.ClocksShift { // the process is in the pid namespace of the sandbox
-		s.Container = id
+		return id
 	}
-	request, err := json.Marshal(s)
+	return ""
+}
+
+func (d *docker) surveyFrom(ctx context.Context, helper, id string, r survey.Request) (result survey.Result, err error) {
+	request, err := json.Marshal(server.Survey{Container: d.surveyedID(id), Request: r})
 	if err != nil {
 		return result, err
 	}

@@ -22,8 +22,8 @@ const (
 func Services() map[string]func(ctx context.Context, args []string, ready func(address string)) error {
 	return map[string]func(context.Context, []string, func(string)) error{
 		Service: Serve, EraserService: Erase, DamageService: serveDamage, SurveyService: serveSurvey,
-		MountsService: printMounts,
-		IdleService:   func(ctx context.Context, _ []string, _ func(string)) error { <-ctx.Done(); return nil },
+		MountsService: printMounts, MemoryEventsService: printMemoryEvents,
+		IdleService: func(ctx context.Context, _ []string, _ func(string)) error { <-ctx.Done(); return nil },
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/capsize-dev/capsize/targets/internal/rootfs"
 	"github.com/capsize-dev/capsize/targets/internal/survey"
 )
 
@@ -57,15 +58,43 @@ func serveSurvey(_ context.Context, args []string, _ func(string)) error {
 }
 
 func (s Survey) take() (survey.Result, error) {
-	if s.Container == "" {
-		return survey.Take("/proc/1/root", s.Request)
+	root, err := rootOf(s.Container)
+	if err != nil {
+		return survey.Result{}, err
+	}
+	return survey.Take(root, s.Request)
+}
+
+// MemoryEventsService prints the file memory.events of another container, whose pid namespace it shares. Its argument is as
+// Survey.Container. It needs cgroup v2, with which a container sees its own control group as the root.
+const MemoryEventsService = "print-memory-events"
+
+func printMemoryEvents(_ context.Context, args []string, _ func(string)) error {
+	if len(args) != 1 {
+		return errors.New("expected the ID of a container as the only argument")
+	}
+	root, err := rootOf(args[0])
+	if err != nil {
+		return err
+	}
+	events, err := rootfs.ReadFile(root, "/sys/fs/cgroup/memory.events")
+	if err == nil {
+		_, err = os.Stdout.Write(events)
+	}
+	return err
+}
+
+// rootOf returns the root directory of a Survey.Container.
+func rootOf(container string) (string, error) {
+	if container == "" {
+		return "/proc/1/root", nil
 	}
 
 	groups, _ := filepath.Glob("/proc/[0-9]*/cgroup") // the pattern is valid
 	for _, name := range groups {
-		if text, _ := os.ReadFile(name); strings.Contains(string(text), s.Container) {
-			return survey.Take(filepath.Dir(name)+"/root", s.Request)
+		if text, _ := os.ReadFile(name); strings.Contains(string(text), container) {
+			return filepath.Dir(name) + "/root", nil
 		}
 	}
-	return survey.Result{}, fmt.Errorf("no process is in a control group of the container %.12s", s.Container)
+	return "", fmt.Errorf("no process is in a control group of the container %.12s", container)
 }
