@@ -2,6 +2,7 @@
 package imagename
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -37,16 +38,41 @@ const (
 // Candidates returns the names under which an image may be on this machine, the preferred one first. override is the image that the user
 // wants instead, or "".
 func Candidates(image, override string) []string {
-	own := StandIn(image)
-	if override == "" {
-		return slices.Compact([]string{image, Mirrored(image), own})
-	}
-
-	names := slices.Compact([]string{override, Mirrored(override)})
-	if _, tag := SplitTag(override); tag != "" && StandIn(override) == own && !strings.Contains(override, "@") {
+	wanted := cmp.Or(override, image)
+	names := slices.Compact([]string{wanted, Mirrored(wanted)})
+	_, tag := SplitTag(override)
+	switch own := StandIn(image); {
+	case !mayHaveStandIn(wanted):
+	case override == "":
+		names = append(names, own)
+	case tag != "" && StandIn(override) == own && !strings.Contains(override, "@"):
 		names = append(names, own+":"+strings.TrimPrefix(tag, "v"))
 	}
 	return names
+}
+
+// vendorRepositories are those with a stand-in that are not among Docker's official images. Their vendors use several registries.
+var vendorRepositories = []string{"coreos/etcd", "etcd-development/etcd", "valkey/valkey"}
+
+// mayHaveStandIn reports whether an image is the one that the stand-in with its last name stands for. Another publisher's image of the
+// same server has another entrypoint and other settings.
+func mayHaveStandIn(image string) bool {
+	named, err := reference.ParseNormalizedNamed(image)
+	if err != nil {
+		return false
+	}
+	repository := reference.Path(named)
+	isOfficial := reference.Domain(named) == dockerHub && path.Dir(repository) == "library"
+	return isOfficial || slices.Contains(vendorRepositories, repository)
+}
+
+// Canonical returns the same text for all spellings of an image's name, such as redis and library/redis:latest.
+func Canonical(image string) string {
+	named, err := reference.ParseDockerRef(image)
+	if err != nil {
+		return image
+	}
+	return named.String()
 }
 
 // StandIn returns the name of the image that .ci/images builds in place of a public one: capsize-standin/etcd for coreos/etcd:v3.6.14.
