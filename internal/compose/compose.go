@@ -36,7 +36,7 @@ type Options struct {
 type Loaded struct {
 	*project.Project
 	Files []string // as they were merged
-	// Ignored has the services of each key that capsize does not honour.
+	// Ignored has the services of each harmless key, which capsize does not honour.
 	Ignored map[string][]string
 	// Notes are sentences about other differences from what Compose would start.
 	Notes []string
@@ -121,6 +121,9 @@ func (r *reader) resolve(files, omit []string, variables *variables) (*types.Pro
 	}
 	if err := checkSafety(parsed, r.repo, files[0]); err != nil {
 		return nil, err
+	}
+	if err := addPreStartJobs(parsed); err != nil {
+		return nil, invalid(files[0], err)
 	}
 	if err := r.resolveEnvironments(parsed); err != nil {
 		return nil, invalid(files[0], err)

@@ -197,7 +197,7 @@ services:
     deploy: {resources: {limits: {memory: 1g}, reservations: {memory: 1g}}}
     x-mine: 1
 `})
-	want := []string{"build.cache_from", "deploy.resources.reservations", "dns", "ports", "sysctls.kernel.msgmax"}
+	want := []string{"build.cache_from", "deploy.resources.reservations", "dns", "ports"}
 	if got := load(t, Options{}).IgnoredKeys(); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

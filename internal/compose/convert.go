@@ -16,7 +16,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/inputfile"
 	"github.com/capsize-dev/capsize/internal/project"
 )
 
@@ -26,7 +25,8 @@ type converter struct {
 	parsed *types.Project
 	repo   repository
 	stores map[storeKey]*project.Store
-	budget budget // of the containers, each of which has a copy of its service
+	builds map[string]*types.BuildConfig // see buildsByImage
+	budget budget                        // of the containers, each of which has a copy of its service
 }
 
 func newConverter(parsed *types.Project, repo repository, files []string) *converter {
@@ -34,6 +34,7 @@ func newConverter(parsed *types.Project, repo repository, files []string) *conve
 		Loaded: &Loaded{Project: &project.Project{Name: parsed.Name}, Files: files, Ignored: map[string][]string{}},
 		parsed: parsed,
 		repo:   repo,
+		builds: buildsByImage(parsed),
 		stores: map[storeKey]*project.Store{},
 	}
 }
@@ -53,8 +54,8 @@ func (c *converter) convert() error {
 	if len(c.Containers) == 0 {
 		return errors.New("every service has 0 replicas")
 	}
-	for _, name := range slices.Sorted(maps.Keys(c.parsed.Jobs)) {
-		c.ignore("jobs", name)
+	if err := c.checkKeys(); err != nil {
+		return err
 	}
 
 	c.addVolumesFrom()
@@ -71,14 +72,10 @@ func (c *converter) addService(name string) error {
 	if len(c.Containers)+service.GetScale() > maxContainers {
 		return fmt.Errorf("it has more than the limit of %s containers", harness.Number(maxContainers))
 	}
-	if err := checkBuildFiles(service.Build); err != nil {
-		return fmt.Errorf("service %s: %w", name, err)
-	}
 	text, _ := json.Marshal(service) // compose-go prints projects in this way
 	if err := c.budget.spend(c.Files[0], extent{bytes: len(text) * max(service.GetScale(), 1)}); err != nil {
 		return err
 	}
-	c.noteIgnored(text, "", name)
 
 	for replica := 1; replica <= service.GetScale(); replica++ {
 		container, err := c.containerOf(service, replica)
@@ -95,10 +92,10 @@ func (c *converter) addService(name string) error {
 
 func (c *converter) containerOf(s types.ServiceConfig, replica int) (*project.Container, error) {
 	container := &project.Container{
-		Node:    nodeName(s, replica),
-		Service: s.Name,
-		Image:   s.Image,
-		Build:   c.buildOf(s),
+		Node:     nodeName(s, replica),
+		Service:  s.Name,
+		Image:    s.Image,
+		Platform: platformOf(s),
 
 		Entrypoint:     s.Entrypoint,
 		Command:        s.Command,
@@ -107,12 +104,15 @@ func (c *converter) containerOf(s types.ServiceConfig, replica int) (*project.Co
 		Groups:         s.GroupAdd,
 		WorkingDir:     s.WorkingDir,
 		KeepsStdinOpen: s.StdinOpen || s.Tty,
+		HasTerminal:    s.Tty,
 		HasInit:        s.Init != nil && *s.Init,
 
 		Hostname:   s.Hostname,
 		Domain:     s.DomainName,
 		ExtraHosts: slices.Sorted(slices.Values(s.ExtraHosts.AsList(":"))),
-		Sysctls:    c.sysctlsOf(s),
+		Resolver:   c.resolverOf(s),
+		Sysctls:    sysctlsOf(s, networkSysctl),
+		IPCSysctls: sysctlsOf(s, ipcSysctl),
 		Ports:      portsOf(s),
 
 		ReadOnlyRoot:        s.ReadOnly,
@@ -125,9 +125,16 @@ func (c *converter) containerOf(s types.ServiceConfig, replica int) (*project.Co
 		Health:      healthCheckOf(s.HealthCheck),
 		StopSignal:  s.StopSignal,
 		StopTimeout: durationOf(s.StopGracePeriod),
+
+		PreStart:  c.preStartNodesOf(s),
+		PostStart: hooksOf(s.PostStart),
+		PreStop:   hooksOf(s.PreStop),
 	}
 
 	var err error
+	if container.Build, err = c.buildOf(s); err != nil {
+		return nil, err
+	}
 	if container.Restart, err = restartPolicyOf(s); err != nil {
 		return nil, err
 	}
@@ -150,50 +157,17 @@ func nodeName(s types.ServiceConfig, replica int) string {
 	return name
 }
 
-// buildOf returns the build of a service, or that of another service which builds its image.
-func (c *converter) buildOf(s types.ServiceConfig) *project.Build {
-	b := s.Build
-	for _, name := range c.parsed.ServiceNames() {
-		if other := c.parsed.Services[name]; b == nil && other.Image == s.Image {
-			b = other.Build
-		}
-	}
-	if b == nil {
-		return nil
-	}
+// These match the kernel's settings that belong to a namespace of a container. Docker accepts no others.
+var (
+	networkSysctl = regexp.MustCompile(`^net\.`)
+	ipcSysctl     = regexp.MustCompile(`^(kernel\.(msg|sem|shm)|fs\.mqueue\.)`)
+)
 
-	build := &project.Build{
-		Context: b.Context, Inline: b.DockerfileInline, Target: b.Target, Args: b.Args.ToMapping(), Contexts: b.AdditionalContexts,
-	}
-	if build.Inline == "" {
-		build.Dockerfile = inDir(b.Context, b.Dockerfile)
-	}
-	return build
-}
-
-// checkBuildFiles limits the files that Docker parses for a build.
-func checkBuildFiles(b *types.BuildConfig) error {
-	if b == nil {
-		return nil
-	}
-	const ignoreFile = ".dockerignore"
-	for _, name := range []string{b.Dockerfile, b.Dockerfile + ignoreFile, ignoreFile} {
-		file := inDir(b.Context, name)
-		if err := inputfile.CheckSize(file, inputfile.MaxSize); err != nil {
-			return fmt.Errorf("cannot read %s: %w", relativePath(file), err)
-		}
-	}
-	return nil
-}
-
-// sysctlsOf returns the settings of the network namespace, which is the only one that outlasts a restart.
-func (c *converter) sysctlsOf(s types.ServiceConfig) map[string]string {
+func sysctlsOf(s types.ServiceConfig, kind *regexp.Regexp) map[string]string {
 	sysctls := map[string]string{}
 	for name, value := range s.Sysctls {
-		if strings.HasPrefix(name, "net.") {
+		if kind.MatchString(name) {
 			sysctls[name] = value
-		} else {
-			c.ignore("sysctls."+name, s.Name)
 		}
 	}
 	return sysctls
@@ -215,20 +189,29 @@ func portsOf(s types.ServiceConfig) []int {
 }
 
 func limitsOf(s types.ServiceConfig) project.Limits {
-	limits := project.Limits{Memory: int64(s.MemLimit), CPUs: float64(s.CPUS), Processes: s.PidsLimit, SharedMemory: int64(s.ShmSize)}
+	limits := project.Limits{
+		Memory: int64(s.MemLimit), CPUs: float64(s.CPUS), Processes: s.PidsLimit, SharedMemory: int64(s.ShmSize),
+		Ulimits: ulimitsOf(s.Ulimits), MemoryAndSwap: int64(s.MemSwapLimit), CPUShares: s.CPUShares, CPUSet: s.CPUSet,
+	}
 	if s.Deploy != nil && s.Deploy.Resources.Limits != nil {
 		deployed := s.Deploy.Resources.Limits
 		limits.Memory = cmp.Or(int64(deployed.MemoryBytes), limits.Memory)
 		limits.CPUs = cmp.Or(float64(deployed.NanoCPUs), limits.CPUs)
 		limits.Processes = cmp.Or(deployed.Pids, limits.Processes)
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.Ulimits)) {
-		u := s.Ulimits[name]
-		limits.Ulimits = append(limits.Ulimits, project.Ulimit{
-			Name: name, Soft: int64(cmp.Or(u.Single, u.Soft)), Hard: int64(cmp.Or(u.Single, u.Hard)),
-		})
+	if limits.CPUs == 0 && s.CPUQuota > 0 {
+		const defaultPeriod = 100_000 // microseconds
+		limits.CPUs = float64(s.CPUQuota) / float64(cmp.Or(s.CPUPeriod, defaultPeriod))
 	}
 	return limits
+}
+
+func ulimitsOf(written map[string]*types.UlimitsConfig) (all []project.Ulimit) {
+	for _, name := range slices.Sorted(maps.Keys(written)) {
+		u := written[name]
+		all = append(all, project.Ulimit{Name: name, Soft: int64(cmp.Or(u.Single, u.Soft)), Hard: int64(cmp.Or(u.Single, u.Hard))})
+	}
+	return all
 }
 
 func capabilityNames(written []string) (names []string) {
@@ -296,37 +279,4 @@ func restartPolicyOf(s types.ServiceConfig) (policy project.RestartPolicy, err e
 		return policy, fmt.Errorf("invalid restart policy %q: expected no, always, on-failure or unless-stopped", condition)
 	}
 	return policy, nil
-}
-
-// honoured has the keys of a service that are converted, or refused by [checkSafety]. A key that ends with a dot is honoured in part.
-// Every other key is reported, so one that a later Compose adds cannot be dropped silently.
-var honoured = strings.Fields(`
-	image build. build.context build.dockerfile build.dockerfile_inline build.target build.args build.additional_contexts
-	entrypoint command environment env_file user group_add working_dir stdin_open init profiles extends scale
-	container_name hostname domainname networks network_mode links extra_hosts sysctls expose
-	volumes volumes_from tmpfs configs secrets read_only shm_size
-	mem_limit cpus pids_limit ulimits cap_add cap_drop security_opt
-	depends_on healthcheck restart stop_signal stop_grace_period
-	deploy. deploy.replicas deploy.resources. deploy.resources.limits
-	deploy.restart_policy. deploy.restart_policy.condition deploy.restart_policy.max_attempts`)
-
-func (c *converter) noteIgnored(object json.RawMessage, prefix, service string) {
-	var fields map[string]json.RawMessage
-	_ = json.Unmarshal(object, &fields) // the keys that end with a dot are mappings
-	for name, value := range fields {
-		key := prefix + name
-		switch {
-		case slices.Contains(honoured, key), string(value) == "null", string(value) == "{}":
-		case slices.Contains(honoured, key+"."):
-			c.noteIgnored(value, key+".", service)
-		default:
-			c.ignore(key, service)
-		}
-	}
-}
-
-func (c *converter) ignore(key, service string) {
-	if !slices.Contains(c.Ignored[key], service) {
-		c.Ignored[key] = append(c.Ignored[key], service)
-	}
 }

@@ -13,20 +13,18 @@ import (
 )
 
 func (c *converter) attachmentsOf(s types.ServiceConfig, node string, replica int) ([]project.Attachment, error) {
-	names := c.namesOf(s, node, replica)
 	switch s.NetworkMode {
 	case "":
 	case "none": // capsize must still reach the node's agent
-		return []project.Attachment{{Network: "none-" + node, Aliases: names}}, nil
+		return []project.Attachment{c.attachmentOf(s, node, replica, "none-"+node, nil)}, nil
 	default:
-		c.ignore("network_mode", s.Name)
-		return []project.Attachment{{Network: "default", Aliases: names}}, nil
+		return []project.Attachment{c.attachmentOf(s, node, replica, c.networkOfMode(s.NetworkMode), nil)}, nil
 	}
 
 	var all []project.Attachment
 	for _, network := range s.NetworksByPriority() {
 		config := cmp.Or(s.Networks[network], &types.ServiceNetworkConfig{})
-		attachment := project.Attachment{Network: network, Aliases: slices.Concat(names, config.Aliases)}
+		attachment := c.attachmentOf(s, node, replica, network, config.Aliases)
 		for _, text := range []string{config.Ipv4Address, config.Ipv6Address} {
 			if text == "" {
 				continue
@@ -37,34 +35,88 @@ func (c *converter) attachmentsOf(s types.ServiceConfig, node string, replica in
 			}
 			attachment.Addresses = append(attachment.Addresses, address)
 		}
-		if config.MacAddress != "" || len(config.LinkLocalIPs)+len(config.DriverOpts) > 0 || config.InterfaceName != "" {
-			c.ignore("the interface settings in networks", s.Name)
-		}
 		all = append(all, attachment)
 	}
 	return all, nil
 }
 
-// namesOf returns the names that a container has in each of its networks.
-func (c *converter) namesOf(s types.ServiceConfig, node string, replica int) []string {
-	names := []string{node, s.Name, s.Hostname}
-	if s.Hostname != "" && s.DomainName != "" {
-		names = append(names, s.Hostname+"."+s.DomainName)
+// networkOfMode returns the network that replaces one of the engine, such as "bridge". That is separate from the project's default network,
+// whose name it takes if no service uses it.
+func (c *converter) networkOfMode(mode string) string {
+	isDefaultUsed := false
+	for _, s := range c.parsed.Services {
+		for name := range s.Networks {
+			if c.parsed.Networks[name].Name == mode {
+				return name
+			}
+			isDefaultUsed = isDefaultUsed || name == "default"
+		}
 	}
-	if s.ContainerName != "" {
-		names = append(names, s.ContainerName)
-	} else { // the second is that of Compose 1
-		names = append(names, fmt.Sprintf("%s-%s-%d", c.Name, s.Name, replica), fmt.Sprintf("%s_%s_%d", c.Name, s.Name, replica))
+	if isDefaultUsed {
+		return "engine-bridge"
 	}
-	for _, other := range c.parsed.Services {
-		for _, link := range other.Links {
-			if service, alias, _ := strings.Cut(link, ":"); service == s.Name {
-				names = append(names, alias)
+	return "default"
+}
+
+// engineResolver is where Docker serves the project's names in every container.
+var engineResolver = netip.AddrFrom4([4]byte{127, 0, 0, 11})
+
+// resolverOf leaves out the DNS servers outside the project, which no node can reach.
+func (c *converter) resolverOf(s types.ServiceConfig) project.Resolver {
+	resolver := project.Resolver{Search: s.DNSSearch, Options: s.DNSOpts}
+	for _, text := range s.DNS {
+		server, err := netip.ParseAddr(text)
+		if err == nil && server != engineResolver && (server.IsLoopback() || c.isStaticAddress(text)) {
+			resolver.Servers = append(resolver.Servers, server)
+		} else {
+			c.ignore("dns", s.Name)
+		}
+	}
+	return resolver
+}
+
+func (c *converter) isStaticAddress(text string) bool {
+	for _, s := range c.parsed.Services {
+		for _, config := range s.Networks {
+			if config != nil && (config.Ipv4Address == text || config.Ipv6Address == text) {
+				return true
 			}
 		}
 	}
-	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
-	return slices.Compact(slices.Sorted(slices.Values(names)))
+	return false
+}
+
+// attachmentOf returns the names that a container has in a network, in which the file gives it some aliases.
+func (c *converter) attachmentOf(s types.ServiceConfig, node string, replica int, network string, aliases []string) project.Attachment {
+	public := []string{node, s.Name, cmp.Or(s.Hostname, node)}
+	if s.ContainerName != "" {
+		public = append(public, s.ContainerName)
+	} else { // the second is that of Compose 1
+		public = append(public, fmt.Sprintf("%s-%s-%d", c.Name, s.Name, replica), fmt.Sprintf("%s_%s_%d", c.Name, s.Name, replica))
+	}
+
+	var private []string
+	if s.Hostname != "" && s.DomainName != "" {
+		private = append(private, s.Hostname+"."+s.DomainName)
+	}
+	for _, other := range c.parsed.Services {
+		for _, link := range other.Links {
+			if service, alias, _ := strings.Cut(link, ":"); service == s.Name && alias != "" {
+				private = append(private, alias)
+			}
+		}
+	}
+
+	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(public, private))))
+	isPublic := func(name string) bool { return slices.Contains(public, name) || slices.Contains(aliases, name) }
+	hasNoAlias := func(link string) bool { return !strings.Contains(link, ":") }
+	return project.Attachment{
+		Network: network,
+		Aliases: slices.Concat(all, aliases),
+		Private: slices.DeleteFunc(private, isPublic),
+		Links:   slices.DeleteFunc(slices.Clone(s.Links), hasNoAlias),
+		Domain:  c.parsed.Networks[network].Name,
+	}
 }
 
 // convertNetworks adds the networks that the containers use.
@@ -110,6 +162,13 @@ func (c *converter) networkOf(name string) (project.Network, error) {
 			if subnet.Gateway, err = netip.ParseAddr(pool.Gateway); err != nil {
 				return network, fmt.Errorf("invalid gateway %q", pool.Gateway)
 			}
+		}
+		if pool.IPRange != "" {
+			dynamic, err := netip.ParsePrefix(pool.IPRange)
+			if err != nil || !prefix.Contains(dynamic.Addr()) {
+				return network, fmt.Errorf("invalid ip_range %q: expected a part of the subnet %s", pool.IPRange, prefix)
+			}
+			subnet.Range = dynamic.Masked()
 		}
 		network.Subnets = append(network.Subnets, subnet)
 	}

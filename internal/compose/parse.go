@@ -34,8 +34,8 @@ type parseResult struct {
 // checked yet.
 //
 // The snapshot keeps the result, because compose-go would read included and extended files from the disk again.
-func (r *reader) parse(files []string, variables *variables) (*types.Project, error) {
-	key := parseKey{environment: strings.Join(variables.environ(), "\x00")}
+func (r *reader) parse(files []string, vars *variables) (*types.Project, error) {
+	key := parseKey{environment: strings.Join(vars.environ(), "\x00")}
 	for _, file := range files {
 		key.files += absolute(file) + "\x00"
 	}
@@ -43,8 +43,12 @@ func (r *reader) parse(files []string, variables *variables) (*types.Project, er
 	result := r.snapshot.parses[key]
 	if result == nil {
 		own := newReader(r.snapshot, r.repo)
-		result = &parseResult{variables: variables.withoutNotes(), source: own}
+		result = &parseResult{variables: vars.withoutNotes(), source: own}
 		result.project, result.err = own.parseFiles(files, result.variables)
+		result.err = result.variables.explain(result.err, func(others *variables) error {
+			_, err := newReader(r.snapshot, r.repo).parseFiles(files, others)
+			return err
+		})
 		if r.snapshot.parses == nil {
 			r.snapshot.parses = map[parseKey]*parseResult{}
 		}
@@ -54,8 +58,8 @@ func (r *reader) parse(files []string, variables *variables) (*types.Project, er
 	r.budget = result.source.budget
 	maps.Copy(r.used, result.source.used)
 	maps.Copy(r.secrets, result.source.secrets)
-	maps.Copy(variables.used, result.variables.used)
-	maps.Copy(variables.unset, result.variables.unset)
+	maps.Copy(vars.used, result.variables.used)
+	maps.Copy(vars.unset, result.variables.unset)
 	return result.project, result.err
 }
 
@@ -83,7 +87,7 @@ func (r *reader) parseFiles(files []string, variables *variables) (*types.Projec
 
 	s := newSurvey(r, variables)
 	if err := s.visitProject(details); err != nil {
-		return nil, variables.explain(invalid(files[0], err))
+		return nil, invalid(files[0], err)
 	}
 	return s.load(details, files[0])
 }
@@ -102,7 +106,7 @@ func (s *survey) load(details types.ConfigDetails, name string) (*types.Project,
 		return nil, err
 	}
 	if err != nil {
-		return nil, cmp.Or(s.straySpace, s.variables.explain(invalid(name, err)))
+		return nil, cmp.Or(s.straySpace, invalid(name, err))
 	}
 	return parsed, nil
 }

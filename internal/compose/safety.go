@@ -48,12 +48,16 @@ func checkSafety(parsed *types.Project, repo repository, file string) error {
 type audit struct {
 	parsed   *types.Project
 	repo     repository
-	findings []string // each begins with a key
+	findings []string             // each begins with a key
+	builds   []*types.BuildConfig // that have been checked
 }
 
 func (a *audit) refuseIf(isRefused bool, format string, args ...any) {
-	if isRefused {
-		a.findings = append(a.findings, fmt.Sprintf(format, args...))
+	if !isRefused {
+		return
+	}
+	if finding := fmt.Sprintf(format, args...); !slices.Contains(a.findings, finding) { // a hook repeats the keys of its service
+		a.findings = append(a.findings, finding)
 	}
 }
 
@@ -82,6 +86,12 @@ func (a *audit) checkService(s types.ServiceConfig) {
 	}
 	if s.Build != nil {
 		a.checkBuild(s.Build)
+	}
+	for _, hook := range s.PreStart {
+		a.checkService(types.ServiceConfig{ContainerSpec: hook.ContainerSpec})
+	}
+	for _, hook := range slices.Concat(s.PostStart, s.PreStop) {
+		a.refuseIf(hook.Privileged, "privileged, in a hook")
 	}
 }
 
@@ -161,6 +171,11 @@ func (a *audit) checkFileObject(key, name string, object types.FileObjectConfig)
 }
 
 func (a *audit) checkBuild(b *types.BuildConfig) {
+	if slices.Contains(a.builds, b) {
+		return
+	}
+	a.builds = append(a.builds, b)
+
 	a.refuseIf(b.Privileged, "build.privileged")
 	a.refuseIf(len(b.Entitlements) > 0, "build.entitlements")
 	a.refuseIf(len(b.SSH) > 0, "build.ssh")
@@ -176,7 +191,10 @@ func (a *audit) checkBuild(b *types.BuildConfig) {
 		a.checkPath("build.dockerfile", inDir(b.Context, b.Dockerfile))
 	}
 	for _, name := range slices.Sorted(maps.Keys(b.AdditionalContexts)) {
-		if context := b.AdditionalContexts[name]; !strings.HasPrefix(context, "docker-image://") {
+		context := b.AdditionalContexts[name]
+		if base := baseOf(a.parsed, context); base != nil {
+			a.checkBuild(base)
+		} else if !strings.HasPrefix(context, "docker-image://") {
 			a.checkPath("build.additional_contexts", context)
 		}
 	}

@@ -83,7 +83,7 @@ func (s secretSet) noteContainers(p *project.Project, parsed *types.Project) {
 
 	isRead := map[string]bool{}
 	for _, c := range p.Containers {
-		for _, variables := range []map[string]string{c.Env, cmp.Or(c.Build, &project.Build{}).Args} {
+		for _, variables := range variablesOf(c) {
 			for name, value := range variables {
 				s.noteVariable(name, value)
 				s.noteURLs(value)
@@ -96,6 +96,25 @@ func (s secretSet) noteContainers(p *project.Project, parsed *types.Project) {
 			}
 		}
 	}
+}
+
+// variablesOf returns the variables that a container, its hooks and its builds receive.
+func variablesOf(c *project.Container) []map[string]string {
+	all := append(argumentsOf(c.Build), c.Env)
+	for _, hook := range slices.Concat(c.PostStart, c.PreStop) {
+		all = append(all, hook.Env)
+	}
+	return all
+}
+
+func argumentsOf(b *project.Build) (all []map[string]string) {
+	if b == nil {
+		return nil
+	}
+	for _, base := range b.Bases {
+		all = append(all, argumentsOf(base)...)
+	}
+	return append(all, b.Args)
 }
 
 // maxSecrets limits the patterns with which every line of a log is compared.

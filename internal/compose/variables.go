@@ -100,12 +100,25 @@ func (v *variables) finish(l *Loaded) {
 	}
 }
 
-// explain adds the variables that are not set to the error of a file that cannot be loaded, because they are a likely cause.
-func (v *variables) explain(err error) error {
+// explain adds the variables that are not set to the error of a file that cannot be loaded, unless the error also occurs with
+// values for them. err may be nil.
+func (v *variables) explain(err error, reload func(*variables) error) error {
 	refusal, _ := errors.AsType[advice.Error](err)
 	unset := slices.Sorted(maps.Keys(v.unset))
-	if len(unset) == 0 || refusal.Do != "" {
+	if err == nil || len(unset) == 0 || refusal.Do != "" {
 		return err
+	}
+
+	// A value of the wrong kind causes an error of its own. The first fits a number or a name, and the second a path.
+	for _, value := range []string{"1", "./1"} {
+		complete := v.withoutNotes()
+		complete.given = maps.Clone(v.given)
+		for _, name := range unset {
+			complete.given[name] = value
+		}
+		if again := reload(complete); again != nil && again.Error() == err.Error() {
+			return err
+		}
 	}
 	return advice.Error{Err: err}.Tryf("set the variables that have no value (%s), as with %s", strings.Join(unset, ", "), remedy.Set("env", unset[0]+"=VALUE"))
 }

@@ -3,6 +3,7 @@ package project
 
 import (
 	"net/netip"
+	"path"
 	"slices"
 	"time"
 )
@@ -44,12 +45,16 @@ func (p *Project) Clone() *Project {
 }
 
 // Container is one replica of a service.
+//
+// The hash of its JSON is what a user trusts. A new field must not end the trust in a project that has not changed, so it is omitted if it
+// is empty, or always if it grants nothing.
 type Container struct {
 	Node    string // its name in faults and reports
 	Service string
 
-	Image string // as in the file; it may be empty if there is a Build
-	Build *Build
+	Image    string // as in the file; it may be empty if there is a Build
+	Build    *Build
+	Platform Platform `json:"-"`
 
 	Entrypoint, Command []string // nil means the image's
 	Env                 map[string]string
@@ -57,13 +62,16 @@ type Container struct {
 	Groups              []string
 	WorkingDir          string
 	KeepsStdinOpen      bool
+	HasTerminal         bool `json:"-"`
 	HasInit             bool
 
 	Hostname, Domain string
-	Networks         []Attachment // at least one; the first has the node's address
-	ExtraHosts       []string     // as HOST:ADDRESS
-	Sysctls          map[string]string
-	Ports            []int // the TCP ports that the file publishes or exposes, in that order
+	Networks         []Attachment      // at least one; the first has the node's address
+	ExtraHosts       []string          // as HOST:ADDRESS
+	Resolver         Resolver          `json:"-"`
+	Sysctls          map[string]string // of the network namespace
+	IPCSysctls       map[string]string `json:"-"`
+	Ports            []int             // the TCP ports that the file publishes or exposes, in that order
 
 	Mounts       []Mount
 	Tmpfs        map[string]string // the options, by directory
@@ -78,6 +86,10 @@ type Container struct {
 	Restart     RestartPolicy
 	StopSignal  string
 	StopTimeout time.Duration // 0 means the default
+
+	// PreStart has the nodes that stand for the hooks of "pre_start", in order. They are jobs on which the container depends.
+	PreStart           []string `json:",omitempty"`
+	PostStart, PreStop []Hook   `json:",omitempty"`
 
 	// The remaining fields are not from the file.
 
@@ -106,8 +118,23 @@ func (c *Container) Args() (entrypoint, command []string) {
 func (c *Container) HasName(host string) bool {
 	return slices.ContainsFunc(c.Networks, func(a Attachment) bool {
 		isAddress := func(address netip.Addr) bool { return address.String() == host }
-		return slices.Contains(a.Aliases, host) || slices.ContainsFunc(a.Addresses, isAddress)
+		return slices.Contains(a.Aliases, host) || slices.Contains(a.QualifiedAliases(), host) || slices.ContainsFunc(a.Addresses, isAddress)
 	})
+}
+
+// IsWrittenToLayer reports whether a config or a secret is an ordinary file of the container instead of a mount. Compose copies those that
+// have no source file, so a server can change and replace them.
+func (c *Container) IsWrittenToLayer(m Mount) bool {
+	if c == nil || c.ReadOnlyRoot || m.Store.Kind != File || m.Store.Source != "" {
+		return false
+	}
+	for dir := range c.Tmpfs {
+		if IsWithin(m.Target, dir) {
+			return false
+		}
+	}
+	_, isInMount := c.MountOf(path.Dir(m.Target))
+	return !isInMount
 }
 
 // SharesNetwork reports whether two containers can reach each other.
@@ -125,6 +152,32 @@ type Build struct {
 	Target     string
 	Args       map[string]string
 	Contexts   map[string]string // additional ones, by name
+	// Bases has the additional contexts that are the images of other services, by name.
+	Bases map[string]*Build `json:",omitempty"`
+	Flags []string          `json:",omitempty"` // further ones of "docker build"
+}
+
+// Platform is what an image must be built for, in Go's notation. The zero value accepts any image.
+type Platform struct{ OS, Architecture, Variant string }
+
+func (p Platform) String() string { return path.Join(p.OS, p.Architecture, p.Variant) }
+
+// Accepts reports whether an image for an operating system and an architecture is one for the platform.
+func (p Platform) Accepts(os, architecture string) bool {
+	return p == Platform{} || p.OS == os && p.Architecture == architecture
+}
+
+// Hook is a command that runs in a container beside its server.
+type Hook struct {
+	Command          []string
+	User, WorkingDir string            // "" means the container's
+	Env              map[string]string // added to the container's
+}
+
+// Resolver is how a container looks up names.
+type Resolver struct {
+	Servers         []netip.Addr // only those inside the project
+	Search, Options []string
 }
 
 // Network is a private network of the project.
@@ -138,13 +191,45 @@ type Network struct {
 type Subnet struct {
 	Prefix  netip.Prefix
 	Gateway netip.Addr // may be the zero value
+	// Range has the addresses of the containers without a static one. The zero value means all of Prefix.
+	Range netip.Prefix `json:"-"`
+}
+
+// FirstDynamic returns the lowest address that a container without a static one can get, unless the gateway has it.
+func (s Subnet) FirstDynamic() netip.Addr {
+	if s.Prefix.Addr().Less(s.Range.Addr()) {
+		return s.Range.Addr()
+	}
+	return s.Prefix.Addr().Next()
 }
 
 // Attachment connects a container to a network.
 type Attachment struct {
 	Network   string
-	Aliases   []string     // every name by which the others find it there
+	Aliases   []string     // every name by which a container finds it there
 	Addresses []netip.Addr // static ones
+	// Private has the Aliases that only some containers resolve: those of their Links, and the container's own name with its domain.
+	Private []string `json:"-"`
+	// Links has the container's own names for other services, as SERVICE:NAME.
+	Links []string `json:"-"`
+	// Domain is the name that the network has in the engine under Compose, such as shop_default, or "".
+	Domain string `json:"-"`
+}
+
+// PublicAliases returns the aliases that every container in the network can resolve.
+func (a Attachment) PublicAliases() []string {
+	return slices.DeleteFunc(slices.Clone(a.Aliases), func(alias string) bool { return slices.Contains(a.Private, alias) })
+}
+
+// QualifiedAliases returns the public aliases as NAME.NETWORK, which Docker resolves too.
+func (a Attachment) QualifiedAliases() (names []string) {
+	if a.Domain == "" {
+		return nil
+	}
+	for _, alias := range a.PublicAliases() {
+		names = append(names, alias+"."+a.Domain)
+	}
+	return names
 }
 
 // Limits are those of a container's resources. Zero means no limit.
@@ -154,6 +239,10 @@ type Limits struct {
 	Processes    int64
 	SharedMemory int64 // the size of /dev/shm; 0 means the default
 	Ulimits      []Ulimit
+
+	MemoryAndSwap int64  `json:"-"` // 0 means twice the Memory, and -1 no limit
+	CPUShares     int64  `json:"-"`
+	CPUSet        string `json:"-"`
 }
 
 // Ulimit is a limit of setrlimit(2).
@@ -162,7 +251,7 @@ type Ulimit struct {
 	Soft, Hard int64
 }
 
-// Dependency delays the first start of a container.
+// Dependency delays the start of a container.
 type Dependency struct {
 	Service    string
 	Condition  Condition

@@ -67,13 +67,28 @@ func (a *attachment) finish(ctx context.Context) {
 	}
 }
 
-func (d *docker) openStream(ctx context.Context, id string) (client.ContainerAttachResult, error) {
-	return d.conn.docker.ContainerAttach(ctx, id, client.ContainerAttachOptions{Stream: true, Stdout: true, Stderr: true})
+// outputStream is the output of a container. That of a terminal is plain text, and any other has frames.
+type outputStream struct {
+	client.ContainerAttachResult
+	isTerminal bool
+}
+
+func (d *docker) openStream(ctx context.Context, id string) (stream outputStream, err error) {
+	if d.Spec.Project != nil { // no other container has a terminal
+		seen, err := d.conn.docker.ContainerInspect(ctx, id, client.ContainerInspectOptions{})
+		if err != nil {
+			return stream, err
+		}
+		stream.isTerminal = seen.Container.Config.Tty
+	}
+	options := client.ContainerAttachOptions{Stream: true, Stdout: true, Stderr: true}
+	stream.ContainerAttachResult, err = d.conn.docker.ContainerAttach(ctx, id, options)
+	return stream, err
 }
 
 // follow copies the output of a container until the container or ctx ends. A container may outlive its engine, and then
 // the stream is opened again.
-func (d *docker) follow(ctx context.Context, id string, stream client.ContainerAttachResult, log io.Writer) {
+func (d *docker) follow(ctx context.Context, id string, stream outputStream, log io.Writer) {
 	copyStream(ctx, log, stream)
 	ended := func() bool {
 		now, err := d.State(ctx, id)
@@ -88,13 +103,25 @@ func (d *docker) follow(ctx context.Context, id string, stream client.ContainerA
 	}
 }
 
-func copyStream(ctx context.Context, log io.Writer, stream client.ContainerAttachResult) {
+func copyStream(ctx context.Context, log io.Writer, stream outputStream) {
 	defer stream.Close()
 	defer context.AfterFunc(ctx, stream.Close)()
+	if stream.isTerminal {
+		_, _ = io.Copy(terminalWriter{log}, stream.Reader)
+		return
+	}
 	stdout, stderr := &lineWriter{to: log}, &lineWriter{to: log}
 	_, _ = stdcopy.StdCopy(stdout, stderr, stream.Reader) // the caller finds out whether the container has ended
 	stdout.flush()
 	stderr.flush()
+}
+
+// terminalWriter drops the carriage return that a terminal adds to each line.
+type terminalWriter struct{ to io.Writer }
+
+func (w terminalWriter) Write(text []byte) (int, error) {
+	_, err := w.to.Write(bytes.ReplaceAll(text, []byte("\r"), nil))
+	return len(text), err
 }
 
 // maxHeldBack is how much of an unfinished line a lineWriter holds back.

@@ -103,7 +103,7 @@ func (d *docker) makeNetwork(ctx context.Context, n project.Network) error {
 		options.EnableIPv6 = new(true)
 	}
 	for _, s := range n.Subnets {
-		options.IPAM.Config = append(options.IPAM.Config, dockernet.IPAMConfig{Subnet: s.Prefix, Gateway: s.Gateway})
+		options.IPAM.Config = append(options.IPAM.Config, dockernet.IPAMConfig{Subnet: s.Prefix, Gateway: s.Gateway, IPRange: s.Range})
 	}
 
 	ctx, cancel, err := creationContext(ctx)
@@ -132,7 +132,7 @@ func (d *docker) joinNetwork(ctx context.Context, n project.Network) error {
 
 // endpointOf returns the settings of an attachment. index is different for each container of the cluster.
 func (d *docker) endpointOf(index int, a project.Attachment) *dockernet.EndpointSettings {
-	endpoint := &dockernet.EndpointSettings{Aliases: a.Aliases}
+	endpoint := &dockernet.EndpointSettings{Aliases: slices.Concat(a.PublicAliases(), a.QualifiedAliases()), Links: a.Links}
 	addresses := dockernet.EndpointIPAMConfig{IPv4Address: d.spareAddress(a.Network, index)}
 	for _, address := range a.Addresses {
 		if address.Is4() {
@@ -170,7 +170,7 @@ func (d *docker) spareAddress(network string, index int) netip.Addr {
 		return netip.Addr{}
 	}
 	subnet := subnets[at]
-	address := subnet.Prefix.Addr()
+	address := subnet.FirstDynamic().Prev()
 	taken = append(taken, cmp.Or(subnet.Gateway, address.Next()))
 	for skipped := 0; skipped <= dynamic; {
 		address = address.Next()

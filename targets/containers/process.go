@@ -1,16 +1,15 @@
 package containers
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"strings"
 	"time"
 
-	"github.com/moby/moby/api/pkg/stdcopy"
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
@@ -182,6 +181,9 @@ func (d *docker) resourcesOf(spec nodes.Spec, service *project.Container) contai
 		limits.NanoCPUs = min(limits.NanoCPUs, int64(service.Limits.CPUs*1e9))
 	}
 	limits.MemorySwap = limits.Memory
+	if service != nil && service.Limits.Memory > 0 {
+		limits.MemorySwap = cmp.Or(service.Limits.MemoryAndSwap, 2*limits.Memory)
+	}
 	return limits
 }
 
@@ -234,21 +236,4 @@ func (d *docker) SignalChildren(ctx context.Context, id, name, signal string) (o
 	_, none := fmt.Sscan(listed, &oldest.PID, &state)
 	oldest.Running, oldest.Paused = none == nil, state == "T"
 	return oldest, err
-}
-
-// execute runs a command in a container, and returns what it has written.
-func (d *docker) execute(ctx context.Context, id string, command ...string) (string, error) {
-	made, err := d.conn.docker.ExecCreate(ctx, id, client.ExecCreateOptions{Cmd: command, AttachStdout: true})
-	if err != nil {
-		return "", err
-	}
-	running, err := d.conn.docker.ExecAttach(ctx, made.ID, client.ExecAttachOptions{})
-	if err != nil {
-		return "", err
-	}
-	defer running.Close()
-	defer context.AfterFunc(ctx, running.Close)()
-	var output strings.Builder
-	_, err = stdcopy.StdCopy(&output, io.Discard, running.Reader)
-	return output.String(), err
 }

@@ -3,7 +3,6 @@ package containers
 import (
 	"cmp"
 	"maps"
-	"net/netip"
 	"slices"
 
 	"github.com/moby/moby/api/types/container"
@@ -28,9 +27,13 @@ func configureSandbox(request *testcontainers.ContainerRequest, c *project.Conta
 		usual(host)
 		host.ExtraHosts = c.ExtraHosts
 		// The engine resolves the project's names itself, and would pass all others to the host's resolver.
-		host.DNS = []netip.Addr{server.Resolver}
+		host.DNS = append(slices.Clone(c.Resolver.Servers), server.Resolver)
 		host.CapAdd = append(host.CapAdd, "NET_BIND_SERVICE")
-		host.DNSSearch = []string{"."}
+		host.DNSOptions = c.Resolver.Options
+		host.DNSSearch = c.Resolver.Search
+		if len(host.DNSSearch) == 0 {
+			host.DNSSearch = []string{"."} // instead of the host's domains
+		}
 		if host.Sysctls == nil {
 			host.Sysctls = map[string]string{}
 		}
@@ -50,6 +53,7 @@ func configureService(request *testcontainers.ContainerRequest, c *project.Conta
 		}
 		config.WorkingDir = c.WorkingDir
 		config.OpenStdin = c.KeepsStdinOpen
+		config.Tty = c.HasTerminal
 		config.Healthcheck = nil
 		if h := c.Health; h != nil {
 			config.Healthcheck = &container.HealthConfig{
@@ -65,6 +69,9 @@ func configureService(request *testcontainers.ContainerRequest, c *project.Conta
 		if !c.NoNewPrivileges { // some entrypoints use sudo
 			host.SecurityOpt = nil
 		}
+		host.Sysctls = c.IPCSysctls
+		host.CPUShares = c.Limits.CPUShares
+		host.CpusetCpus = c.Limits.CPUSet
 		host.GroupAdd = c.Groups
 		host.Init = &c.HasInit
 		host.ReadonlyRootfs = c.ReadOnlyRoot

@@ -3,6 +3,8 @@ package inimage
 import (
 	"maps"
 	"net/netip"
+	"regexp"
+	"runtime"
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -16,11 +18,21 @@ import (
 var containerKeys = map[string]func(*project.Container) bool{
 	"cap_add":    func(c *project.Container) bool { return len(c.AddedCapabilities) > 0 },
 	"cpus":       func(c *project.Container) bool { return c.Limits.CPUs > 0 },
+	"cpuset":     func(c *project.Container) bool { return c.Limits.CPUSet != "" },
+	"dns":        func(c *project.Container) bool { return len(c.Resolver.Servers) > 0 },
 	"mem_limit":  func(c *project.Container) bool { return c.Limits.Memory > 0 },
 	"pids_limit": func(c *project.Container) bool { return c.Limits.Processes > 0 },
-	"sysctls":    func(c *project.Container) bool { return len(c.Sysctls) > 0 },
+	"platform":   func(c *project.Container) bool { return !c.Platform.Accepts("linux", runtime.GOARCH) },
+	"sysctls":    func(c *project.Container) bool { return len(c.Sysctls)+len(c.IPCSysctls) > 0 },
 	"ulimits":    func(c *project.Container) bool { return len(c.Limits.Ulimits) > 0 },
+
+	"a tmpfs that has a size or is read-only": func(c *project.Container) bool {
+		return slices.ContainsFunc(slices.Collect(maps.Values(c.Tmpfs)), limitedTmpfs.MatchString)
+	},
 }
+
+// limitedTmpfs matches the options with which a write can fail.
+var limitedTmpfs = regexp.MustCompile(`\b(size|nr_blocks|nr_inodes|ro)\b`)
 
 // Check refuses a project that the native or the virtual runtime could not start as Compose would.
 func Check(p *project.Project, runtime string) error {

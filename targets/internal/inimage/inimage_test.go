@@ -3,6 +3,8 @@ package inimage
 import (
 	"fmt"
 	"net/netip"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -51,6 +53,8 @@ func TestAProjectKeepsItsAddressesAndNames(t *testing.T) {
 func TestWhatOnlyAnEngineCanDoIsRefusedByName(t *testing.T) {
 	limited := attached("db", "back", "10.1.0.2")
 	limited.Limits.Memory = 1 << 30
+	limited.Platform = project.Platform{OS: "linux", Architecture: "s390x"}
+	limited.Tmpfs = map[string]string{"/run": "mode=700,size=1m"}
 	limited.Sysctls = map[string]string{"net.core.somaxconn": "1024"}
 	p := &project.Project{
 		Networks:   []project.Network{withSubnet("back", "10.0.0.0/8"), {Name: "six", HasIPv6: true}},
@@ -58,9 +62,32 @@ func TestWhatOnlyAnEngineCanDoIsRefusedByName(t *testing.T) {
 	}
 
 	err := Check(p, "virtual")
-	for _, want := range []string{"the virtual runtime", "mem_limit (db)", "sysctls (db)", "enable_ipv6 (the network six)", "static addresses"} {
+	for _, want := range []string{
+		"the virtual runtime", "mem_limit (db)", "sysctls (db)", "enable_ipv6 (the network six)", "static addresses", "platform (db)", "a tmpfs",
+	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+// A key that only containers learn to honour would otherwise be dropped silently here.
+func TestEverySettingIsHonouredRefusedOrDocumented(t *testing.T) {
+	const (
+		honoured = `Node Service Image Build Entrypoint Command Env WorkingDir KeepsStdinOpen Hostname Domain Networks ExtraHosts Resolver
+			Search Ports Mounts VolumesFrom Tmpfs ReadOnlyRoot Limits DependsOn Health Restart StopSignal StopTimeout PreStart PostStart PreStop `
+		refused = "Platform Servers Sysctls IPCSysctls AddedCapabilities Memory MemoryAndSwap CPUs CPUSet Processes Ulimits "
+		// See "Differences from Compose" in docs/compose-reference.md.
+		documented = "User Groups DroppedCapabilities NoNewPrivileges HasInit HasTerminal SharedMemory CPUShares Options"
+	)
+	for _, settings := range []any{project.Container{}, project.Limits{}, project.Resolver{}} {
+		for field := range reflect.TypeOf(settings).Fields() {
+			if field.Name == "Resolved" { // the remaining fields are not from the file
+				break
+			}
+			if !slices.Contains(strings.Fields(honoured+refused+documented), field.Name) {
+				t.Errorf("nothing says what %T.%s means outside containers", settings, field.Name)
+			}
 		}
 	}
 }

@@ -30,8 +30,8 @@ func networkOf(p *project.Project, names []string) (Network, error) {
 
 	subnet := subnets[0]
 	n := Network{Prefix: prefixAround(p, subnet), Clients: subnet.Gateway}
-	next := subnet.Prefix.Masked().Addr()
-	if !n.Prefix.Contains(next) {
+	next := subnet.FirstDynamic().Prev()
+	if !n.Prefix.Contains(next.Next()) {
 		next = n.Prefix.Addr()
 	}
 	taken := staticAddresses(p.Containers...)
@@ -117,20 +117,37 @@ func (c *Cluster) hostsOf(node string) string {
 	}
 
 	for _, other := range c.job.Names {
-		add(other, c.namesOf(other, own)...)
+		aliases, derived := c.namesOf(other, own)
+		add(other, aliases...)
+		for _, name := range derived { // musl reads only the beginning of a long line
+			add(other, name)
+		}
 	}
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// namesOf returns the names by which a container finds a node.
-func (c *Cluster) namesOf(node string, from *project.Container) (names []string) {
+// namesOf returns the names by which a container finds a node: its aliases, and those that Docker's resolver derives from them.
+func (c *Cluster) namesOf(node string, from *project.Container) (aliases, derived []string) {
 	if c.job.Spec.Project == nil {
-		return []string{node}
+		return []string{node}, nil
 	}
 	for _, attachment := range c.container(node).Networks {
 		if slices.ContainsFunc(from.Networks, func(own project.Attachment) bool { return own.Network == attachment.Network }) {
-			names = append(names, attachment.Aliases...)
+			aliases = append(aliases, attachment.PublicAliases()...)
+			derived = append(derived, attachment.QualifiedAliases()...)
 		}
 	}
-	return names
+	for _, link := range from.Networks[0].Links {
+		if service, name, _ := strings.Cut(link, ":"); slices.Contains(aliases, service) {
+			derived = append(derived, name)
+		}
+	}
+	for _, name := range slices.Concat(aliases, derived) {
+		for _, domain := range from.Resolver.Search {
+			if short, isInDomain := strings.CutSuffix(name, "."+strings.Trim(domain, ".")); isInDomain {
+				derived = append(derived, short)
+			}
+		}
+	}
+	return aliases, derived
 }

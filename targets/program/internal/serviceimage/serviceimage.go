@@ -18,6 +18,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/imagename"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/internal/pin"
 	"github.com/capsize-dev/capsize/internal/project"
@@ -65,6 +66,9 @@ func prepareInEngine(ctx context.Context, p *project.Project, progress func(stri
 	defer func() { _ = e.Close() }()
 
 	return forEachImage(ctx, p, progress, func(c *project.Container, name string) error {
+		if err := pullForPlatform(ctx, e, c, progress); err != nil {
+			return err
+		}
 		found, err := images.Resolve(ctx, e, name, "", progress)
 		if err != nil {
 			return err
@@ -72,6 +76,10 @@ func prepareInEngine(ctx context.Context, p *project.Project, progress func(stri
 		inspected, err := e.ImageInspect(ctx, found.Ref)
 		if err != nil {
 			return fmt.Errorf("cannot inspect the image %s: %w", name, err)
+		}
+		if !c.Platform.Accepts(inspected.Os, inspected.Architecture) {
+			return advice.Refuse("the image %s is for %s/%s, but the service has the platform %s", name, inspected.Os, inspected.Architecture, c.Platform).
+				Try(`correct or remove "platform" in the Compose file`)
 		}
 
 		// Both types are the same JSON object.
@@ -92,7 +100,8 @@ func forEachImage(ctx context.Context, p *project.Project, progress func(string)
 	for _, c := range p.Containers {
 		name := c.Image
 		if c.Build != nil {
-			name, err = buildOnce(ctx, c, progress)
+			name = builtName(c.Build, c.Platform)
+			err = buildOnce(ctx, c, c.Build, progress)
 		}
 		if err == nil {
 			err = get(c, name)
@@ -107,44 +116,74 @@ func forEachImage(ctx context.Context, p *project.Project, progress func(string)
 	return nil
 }
 
+// pullForPlatform pulls the image of a container that names a platform, unless the engine has it or would choose that platform itself.
+func pullForPlatform(ctx context.Context, e *engine.Engine, c *project.Container, progress func(string)) error {
+	if c.Platform == (project.Platform{}) || c.Build != nil || imagename.IsArchive(c.Image) {
+		return nil
+	}
+	name := imagename.Mirrored(c.Image)
+	local, err := e.ImageInspect(ctx, c.Image)
+	if err != nil {
+		local, err = e.ImageInspect(ctx, name)
+	}
+	if err == nil && c.Platform.Accepts(local.Os, local.Architecture) || err != nil && c.Platform.Accepts(e.OS, e.Arch) {
+		return nil
+	}
+
+	progress(fmt.Sprintf("pulling %s for %s", name, c.Platform))
+	return runDocker(ctx, e, fmt.Sprintf("pull %s for %s", name, c.Platform), "", "pull", "--platform", c.Platform.String(), "--", name)
+}
+
 // built has the names of the images that this process has built.
 var built struct {
 	sync.Mutex
 	names []string
 }
 
-// buildOnce builds the image of a container under a name of capsize's own, so that the user's image stays as it is.
-func buildOnce(ctx context.Context, c *project.Container, progress func(string)) (name string, err error) {
-	description, _ := json.Marshal(c.Build) // it has only texts
-	name = fmt.Sprintf("%s:%.8x", pin.BuiltRepository, sha256.Sum256(description))
+// builtName returns a name of capsize's own, so that the user's image stays as it is.
+func builtName(b *project.Build, platform project.Platform) string {
+	description, _ := json.Marshal(b) // it has only texts
+	return fmt.Sprintf("%s:%.8x", pin.BuiltRepository, sha256.Sum256(append(description, platform.String()...)))
+}
 
+// buildOnce builds the image of a container, or one of its bases. It first builds the bases of that.
+func buildOnce(ctx context.Context, c *project.Container, b *project.Build, progress func(string)) error {
+	for _, key := range slices.Sorted(maps.Keys(b.Bases)) {
+		if err := buildOnce(ctx, c, b.Bases[key], progress); err != nil {
+			return fmt.Errorf("additional context %s: %w", key, err)
+		}
+	}
+
+	name := builtName(b, c.Platform)
 	built.Lock()
 	defer built.Unlock()
 	if slices.Contains(built.names, name) {
-		return name, nil
+		return nil
 	}
 
 	e, err := engine.Open(ctx)
 	if err != nil {
-		return "", fmt.Errorf("its build needs Docker: %w", err)
+		return fmt.Errorf("its build needs Docker: %w", err)
 	}
 	defer func() { _ = e.Close() }()
 	progress("building the image of " + c.Service)
-	if err := dockerBuild(ctx, e, name, c.Build); err != nil {
-		return "", err
+	if err := runDocker(ctx, e, "build its image", b.Inline, buildArgs(b, c.Platform)...); err != nil {
+		return err
 	}
 	built.names = append(built.names, name)
-	return name, nil
+	return nil
 }
 
-// dockerBuild uses the docker command, because the engine's own API lacks BuildKit, .dockerignore and the user's credentials.
-func dockerBuild(ctx context.Context, e *engine.Engine, name string, b *project.Build) error {
-	args := []string{"build", "--force-rm", "--tag", name, "--file", b.Dockerfile}
+func buildArgs(b *project.Build, platform project.Platform) []string {
+	args := []string{"build", "--force-rm", "--tag", builtName(b, platform), "--file", b.Dockerfile}
 	if b.Inline != "" {
 		args[len(args)-1] = "-"
 	}
 	if b.Target != "" {
 		args = append(args, "--target", b.Target)
+	}
+	if platform != (project.Platform{}) {
+		args = append(args, "--platform", platform.String())
 	}
 	for _, key := range slices.Sorted(maps.Keys(b.Args)) {
 		args = append(args, "--build-arg", key+"="+b.Args[key])
@@ -152,20 +191,28 @@ func dockerBuild(ctx context.Context, e *engine.Engine, name string, b *project.
 	for _, key := range slices.Sorted(maps.Keys(b.Contexts)) {
 		args = append(args, "--build-context", key+"="+b.Contexts[key])
 	}
+	for _, key := range slices.Sorted(maps.Keys(b.Bases)) {
+		args = append(args, "--build-context", key+"=docker-image://"+builtName(b.Bases[key], platform))
+	}
+	return slices.Concat(args, b.Flags, []string{b.Context})
+}
 
-	cmd := exec.CommandContext(ctx, "docker", append(args, b.Context)...)
+// runDocker uses the docker command, because the engine's own API lacks BuildKit, .dockerignore and the user's credentials. purpose
+// follows "cannot" in an error.
+func runDocker(ctx context.Context, e *engine.Engine, purpose, input string, args ...string) error {
+	cmd := exec.CommandContext(ctx, "docker", args...)
 	cmd.Env = append(os.Environ(), "DOCKER_HOST="+e.Host, "DOCKER_CONTEXT=")
-	cmd.Stdin = strings.NewReader(b.Inline)
+	cmd.Stdin = strings.NewReader(input)
 	defer subprocess.TieToParent(cmd)()
 	output, err := cmd.CombinedOutput()
 	switch {
 	case errors.Is(err, exec.ErrNotFound):
-		return advice.Error{Err: errors.New("cannot build its image without the docker command"), Do: "install docker, or add it to PATH"}
+		return advice.Error{Err: fmt.Errorf("cannot %s without the docker command", purpose), Do: "install docker, or add it to PATH"}
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case err != nil:
 		const quotedLines = 8
-		return fmt.Errorf("cannot build its image: %w\n%s", err, nodelog.LastLines(string(output), quotedLines))
+		return fmt.Errorf("cannot %s: %w\n%s", purpose, err, nodelog.LastLines(string(output), quotedLines))
 	}
 	return nil
 }
