@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/project"
 )
 
 // commandName is the name of the process of [Node.Run], whose end is no event.
@@ -39,6 +40,8 @@ func (e CommandError) Error() string { return State{ExitCode: e.Code}.exitReason
 type executor interface {
 	// Exec returns the command's standard output.
 	Exec(ctx context.Context, id string, command []string) (string, error)
+	// RunHook returns all output of the hook, and its exit code.
+	RunHook(ctx context.Context, id string, hook project.Hook) (output string, code int, err error)
 }
 
 // captured runs the script in $0. A log mixes both streams, so the standard output follows at the end, after a line with the exit code.
@@ -82,12 +85,15 @@ func (n *Node) Shell(ctx context.Context, script string, env map[string]string) 
 
 // runProcess returns what a process wrote, secrets included, and its exit code. It kills the process if ctx ends first.
 func (n *Node) runProcess(ctx context.Context, p Process) (log string, code int, err error) {
+	return n.runAsGiven(ctx, n.inServersImage(p))
+}
+
+func (n *Node) runAsGiven(ctx context.Context, p Process) (log string, code int, err error) {
 	if err := n.commanding.LockContext(ctx); err != nil {
 		return "", 0, err
 	}
 	defer n.commanding.Unlock()
 
-	p = n.inServersImage(p)
 	p.Name = commandName
 	host := n.cluster.host
 	id, err := host.MakeProcess(ctx, n.name, p)

@@ -26,6 +26,9 @@ func (n *Node) HeldWrites(ctx context.Context) (int64, error) { return n.machine
 
 // kill kills a process, even one that waits for a disk that hangs.
 func (n *Node) kill(ctx context.Context, id string) error {
+	if n.isServer(id) {
+		n.abortComeback()
+	}
 	if now, err := n.cluster.host.State(ctx, id); err == nil && now.Running {
 		n.kills.add(id)
 	}

@@ -8,12 +8,13 @@ import (
 	"github.com/capsize-dev/capsize/internal/project"
 )
 
-// healthChecks is what the health check of a container has shown, where no engine runs it. Only the start of a project depends on it.
+// healthChecks is what the health check of a container has shown, where no engine runs it. Only the start of another one depends on it.
 type healthChecks struct {
-	turn   actionLock // guards the other fields
-	last   time.Time
-	status project.Health
-	output string
+	turn    actionLock // guards the other fields
+	started time.Time  // the start of the server that the results are about
+	last    time.Time
+	status  project.Health
+	output  string
 }
 
 // maxHealthInterval shortens the wait for a container that has a long interval. It is given up no sooner than Docker would.
@@ -29,6 +30,11 @@ func (n *Node) withHealth(ctx context.Context, now State) State {
 	h.turn.Lock()
 	defer h.turn.Unlock()
 
+	if !h.started.Equal(now.Started) {
+		h.started = now.Started
+		h.last = time.Time{}
+		h.status = project.IsStarting
+	}
 	if h.status != project.IsHealthy && time.Since(h.last) >= min(check.Interval, maxHealthInterval) {
 		checking, cancel := context.WithTimeout(ctx, check.Timeout)
 		output, code, err := n.runProcess(checking, Process{Command: check.Command()})

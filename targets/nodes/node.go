@@ -25,6 +25,7 @@ type Node struct {
 
 	supervisor  supervisor
 	restarts    restarts
+	lifecycle   lifecycle
 	addresses   []netip.Addr // in all its networks; only in a Compose project
 	health      healthChecks
 	hasListened atomic.Bool // see settle
@@ -225,8 +226,16 @@ func (n *Node) Kill(ctx context.Context) error {
 }
 
 // Restart starts every process that is down, in the order of the [Spec]. It returns when they run, which may be
-// before they serve.
+// before they serve. The container of a Compose project may have to wait for others. If that takes most of the time until the
+// deadline of ctx, Restart returns, and the container starts later.
 func (n *Node) Restart(ctx context.Context) error {
+	if n.container() != nil {
+		return n.restartContainer(ctx)
+	}
+	return n.startNow(ctx)
+}
+
+func (n *Node) startNow(ctx context.Context) error {
 	n.acting.Lock()
 	defer n.acting.Unlock()
 	return n.start(ctx)

@@ -136,7 +136,7 @@ func (d *deployment) startContainers(ctx context.Context) error {
 				}
 			}
 		}
-		return n.Restart(ctx)
+		return n.startFirst(ctx)
 	})
 }
 
@@ -146,11 +146,14 @@ const containerPollInterval = 200 * time.Millisecond
 // await waits until the node meets a condition of "depends_on". Its error begins with the node's name.
 func (n *Node) await(ctx context.Context, condition project.Condition) error {
 	for told := time.Now(); ; {
+		// Compose looks at a container only after its hooks, and an earlier state may be that of the previous start.
+		wasSettled := n.isInPhase(settled)
 		now, err := n.cluster.host.State(ctx, n.made()[0].id)
-		if err == nil && condition == project.Healthy {
+		isKnown := err == nil && wasSettled && n.isInPhase(settled)
+		if isKnown && condition == project.Healthy {
 			now = n.withHealth(ctx, now)
 		}
-		if err == nil {
+		if isKnown {
 			isMet, failure := n.meets(condition, now)
 			if failure != nil {
 				return withLog{fmt.Errorf("%s, which %w", n.name, failure), n.logTails(ctx)}
@@ -160,7 +163,7 @@ func (n *Node) await(ctx context.Context, condition project.Condition) error {
 			}
 		}
 
-		if !now.Started.IsZero() && time.Since(told) > patience {
+		if !now.Started.IsZero() && time.Since(told) > patience && !n.cluster.hasStarted.Load() {
 			n.cluster.deployment.env.Progress(fmt.Sprintf("waiting for %s: %s", n.name, condition))
 			told = time.Now()
 		}
@@ -177,6 +180,8 @@ func (n *Node) meets(condition project.Condition, now State) (bool, error) {
 		return false, nil
 	case condition == project.Started:
 		return true, nil
+	case n.down.Load(), now.Paused: // until the fault ends
+		return false, nil
 	case !now.Running && now.ExitCode == 0 && condition == project.Completed:
 		return true, nil
 	case !now.Running && n.restartsAfter(now):
@@ -236,6 +241,9 @@ func (n *Node) listens(ctx context.Context) bool {
 
 // checkReady is Spec.Ready, which the role of a project may lack.
 func (c *Cluster) checkReady(ctx context.Context, n *Node) error {
+	if err := n.checkSettled(); err != nil {
+		return err
+	}
 	if c.spec.Ready != nil {
 		return n.explainRestarts(c.spec.Ready(ctx, n))
 	}

@@ -30,8 +30,12 @@ type restarts struct {
 	lastFailure  string // the last line of the log when the server last exited before it was ready
 }
 
-// restartsAfter reports whether the node's restart policy starts its server again after this exit.
+// restartsAfter reports whether the node's server starts again after this exit, by its policy or because a restart is waiting.
 func (n *Node) restartsAfter(exit State) bool {
+	return n.isInPhase(beforeStart) || n.policyApplies(exit)
+}
+
+func (n *Node) policyApplies(exit State) bool {
 	c := n.container()
 	if c == nil {
 		return false
@@ -48,8 +52,12 @@ func (n *Node) restartsAfter(exit State) bool {
 // Many projects rely on the policy to retry a server until what it needs is there. So an orderly exit before the server has been ready is
 // no crash. If it never becomes ready, the cluster has not recovered.
 func (n *Node) reportContainerExit(ctx context.Context, e Exit, end harness.Event) {
+	if end.Kind != harness.NodeStopped && n.isInPhase(afterStart) {
+		n.abortComeback() // outside a container, a hook would outlive the server
+	}
+
 	isMember := n.container().IsMember
-	willRestart := end.Kind != harness.NodeStopped && n.restartsAfter(State{ExitCode: e.Code})
+	willRestart := end.Kind != harness.NodeStopped && n.policyApplies(State{ExitCode: e.Code})
 	const firstSignalCode = 128
 	isOrderly := e.Code < firstSignalCode && !isFailure(end.Log)
 

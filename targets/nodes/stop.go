@@ -22,6 +22,9 @@ func (n *Node) Terminate(ctx context.Context) error {
 }
 
 func (n *Node) terminate(ctx context.Context, p process) error {
+	if n.container() != nil && n.isServer(p.id) {
+		n.prepareStop(ctx)
+	}
 	stop := func(ctx context.Context) bool { return n.cluster.host.End(ctx, p.id, "TERM") == nil }
 	kill := func(ctx context.Context) error {
 		if err := n.kill(ctx, p.id); err != nil {
@@ -32,15 +35,18 @@ func (n *Node) terminate(ctx context.Context, p process) error {
 	return n.stopOrKill(ctx, p.name, stop, kill)
 }
 
+func (n *Node) gracePeriod() time.Duration {
+	if c := n.container(); c != nil && c.StopTimeout > 0 {
+		return c.StopTimeout
+	}
+	return stopTimeout
+}
+
 // stopOrKill gives stop until the stop timeout to report that the process has exited. If it has not, stopOrKill calls kill and
 // records that the stop was forced.
 func (n *Node) stopOrKill(ctx context.Context, process string, stop func(context.Context) bool, kill func(context.Context) error) error {
 	began := time.Now()
-	timeout := stopTimeout
-	if c := n.container(); c != nil && c.StopTimeout > 0 {
-		timeout = c.StopTimeout
-	}
-	stopping, cancel := context.WithTimeout(ctx, timeout)
+	stopping, cancel := context.WithTimeout(ctx, n.gracePeriod())
 	defer cancel()
 	if stop(stopping) {
 		return nil

@@ -1,0 +1,61 @@
+package nodes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/capsize-dev/capsize/internal/project"
+)
+
+// runHooks runs the hooks of one key of a Compose file, until one fails.
+func (n *Node) runHooks(ctx context.Context, key string, hooks []project.Hook) error {
+	for _, hook := range hooks {
+		output, code, err := n.runHook(ctx, hook)
+		if failed := n.appendToLog(key, output); failed != nil {
+			n.cluster.env.Log.Warn("cannot save the output of a hook", "node", n.name, "error", failed)
+		}
+		if err != nil && ctx.Err() != nil {
+			err = errors.New("it did not finish in time")
+		}
+		if err != nil || code != 0 {
+			return fmt.Errorf("a %s hook of %s has failed: %w", key, n.name, n.commandError(err, code, output))
+		}
+	}
+	return nil
+}
+
+func (n *Node) runHook(ctx context.Context, hook project.Hook) (output string, code int, err error) {
+	if host, inContainer := n.cluster.host.(executor); inContainer {
+		return host.RunHook(ctx, n.made()[0].id, hook)
+	}
+
+	p := n.inServersImage(Process{Command: hook.Command})
+	p.Env = maps.Collect(maps.All(p.Env))
+	maps.Copy(p.Env, hook.Env)
+	if hook.WorkingDir != "" {
+		p.Command = slices.Concat([]string{"/bin/sh", "-c", `cd "$0" && exec "$@"`, hook.WorkingDir}, p.Command)
+	}
+	return n.runAsGiven(ctx, p)
+}
+
+// appendToLog adds a text to a log beside those of the node's processes.
+func (n *Node) appendToLog(name, text string) error {
+	if n.cluster.env.NodeDir == nil || text == "" {
+		return nil
+	}
+	dir, err := n.cluster.env.NodeDir(n.name)
+	if err != nil {
+		return err
+	}
+	file, err := os.OpenFile(filepath.Join(dir, name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteString(n.cluster.redact(text))
+	return errors.Join(err, file.Close())
+}
