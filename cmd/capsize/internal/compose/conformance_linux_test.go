@@ -3,15 +3,16 @@ package compose
 import (
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
@@ -26,7 +27,9 @@ type example struct {
 	volatile string // matches the files that differ from run to run
 	names    string // to look up, besides those that Docker gives to the containers
 
-	isRestarted bool // the start after a stop is compared too
+	// restartsUntil is set if the start after a stop is compared too. It is a node whose post_start prints a line when that is complete.
+	restartsUntil string
+
 	needsEngine bool // the native runtime refuses it
 	isSystem    bool // it is not left to the nightly tier
 }
@@ -40,7 +43,7 @@ const (
 var examples = []example{
 	{dir: "testdata/keys", flags: onStore, prepare: "chmod 604 conf/*; ln -s gone conf/link", names: "legacy pool", isSystem: true},
 	{dir: "testdata/engine-keys", flags: onStore, needsEngine: true, isSystem: true},
-	{dir: "testdata/lifecycle", flags: onStore, isRestarted: true, isSystem: true},
+	{dir: "testdata/lifecycle", flags: onStore, restartsUntil: "last", isSystem: true},
 	{dir: "testdata/post-start", command: redisSync, volatile: redisFiles},
 	{dir: "testdata/restart-order", volatile: redisFiles},
 	{dir: "testdata/network-name", volatile: redisFiles},
@@ -68,8 +71,9 @@ var intended = []difference{
 	{topic: "default host name", fact: `(hostname|env HOSTNAME) = [0-9a-f]{12}$`},
 	{topic: "stopped containers", fact: `name of an exited container \S+ = \(none\)$`},
 	{topic: "reverse lookups", fact: `reverse `},
-	{topic: "users", fact: `(user|owner) |env HOME = /root$`, isNative: true},
+	{topic: "users", fact: `(user|owner) |env HOME = /(root)?$`, isNative: true},
 	{topic: "new volumes", fact: `mode \S+ = drwxr-xr-x`, instead: "drwx------", isNative: true},
+	{topic: "tmpfs", fact: `mode /scratch `, instead: "dtrwxrwxrwx", isNative: true},
 	{topic: "kernel settings", fact: `kernel `, isNative: true},
 }
 
@@ -115,18 +119,11 @@ func (e example) compare(t *testing.T, want reference, runtime string) {
 	w := e.newWorkspace(t)
 	w.expect("cp -r '"+want.probeDir+"' probe", 0)
 	e.override(w, want.services, `pre_stop: [{command: [/probe/probe, all]}]`)
-	// With a disk fault, the volumes are on the disks that a default run has.
-	w.write("schedule.yaml", "[{at: 10ms, for: 100ms, fault: 'stop:all'}, {at: 900ms, for: 10ms, fault: unplug}]")
-	run := w.command("capsize run compose.yaml --allow-command --schedule schedule.yaml --time-limit 1s --rate 20 --seed 1 --start-timeout 2m " +
-		e.flags + " --runtime " + runtime + " --members " + strings.Join(slices.Sorted(maps.Keys(want.servers)), ","))
-	output, _ := run.CombinedOutput()
-	if code := run.ProcessState.ExitCode(); code == exitcode.Usage || code == exitcode.Environment {
-		t.Fatalf("%s\ngot %v, want any verdict", output, run.ProcessState)
-	}
+	output := e.runUntilProbed(w, slices.Sorted(maps.Keys(want.servers)), runtime)
 
 	for log, byNode := range map[string]map[string][]report{"server.log": want.starts, "pre_stop.log": want.servers} {
 		for node, reports := range byNode {
-			got := reportsIn(capsizetest.ReadFile(t, filepath.Join(w.dir, "results/runs/latest/nodes", node, log)))
+			got := reportsIn(w.logOf(node, log))
 			if len(got) < len(reports) {
 				t.Fatalf("%s\n%s of %s has %d reports, want %d", output, log, node, len(got), len(reports))
 			}
@@ -137,6 +134,48 @@ func (e example) compare(t *testing.T, want reference, runtime string) {
 			}
 		}
 	}
+}
+
+// runUntilProbed returns capsize's output. It interrupts a long load, because the end of a short one could cancel the hooks.
+func (e example) runUntilProbed(w workspace, servers []string, runtime string) string {
+	// The power loss is never due, but it puts the volumes on the disks that a default run has.
+	w.write("schedule.yaml", "[{at: 10ms, for: 100ms, fault: 'stop:all'}, {at: 110s, for: 1s, fault: unplug}]")
+	run := w.command("exec capsize run compose.yaml --allow-command --schedule schedule.yaml --time-limit 2m --rate 5 --seed 1 " +
+		e.flags + " --runtime " + runtime + " --members " + strings.Join(servers, ","))
+	var output strings.Builder
+	run.Stdout = &output
+	run.Stderr = &output
+	if err := run.Start(); err != nil {
+		w.t.Fatal(err)
+	}
+	exited := make(chan error, 1)
+	go func() { exited <- run.Wait() }()
+
+	isUnprobed := func(node string) bool { return len(reportsIn(w.logOf(node, "pre_stop.log"))) == 0 }
+	isRestarting := func() bool {
+		return e.restartsUntil != "" && strings.Count(w.logOf(e.restartsUntil, "post_start.log"), "\n") < 2
+	}
+	for slices.ContainsFunc(servers, isUnprobed) || isRestarting() {
+		select {
+		case err := <-exited:
+			w.t.Fatalf("%s\ncapsize has exited before all probes had run: %v", output.String(), err)
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
+	if err := run.Process.Signal(os.Interrupt); err != nil {
+		w.t.Fatal(err)
+	}
+	<-exited
+	return output.String()
+}
+
+// logOf returns a log of a node in the only run, or "".
+func (w workspace) logOf(node, name string) string {
+	files, _ := filepath.Glob(filepath.Join(w.dir, "results/runs/*/nodes", node, name))
+	if len(files) == 0 {
+		return ""
+	}
+	return capsizetest.ReadFile(w.t, files[0])
 }
 
 // differences describes the facts that differ without intention.
@@ -173,8 +212,9 @@ func reportsIn(log string) (all []report) {
 	for _, text := range strings.Split(log, "probe begins")[1:] {
 		facts := report{}
 		for line := range strings.Lines(text) {
-			var key, value string
-			if _, err := fmt.Sscanf(line, "probe: %q %q", &key, &value); err == nil {
+			var fact string
+			if _, err := fmt.Sscanf(line, "probe: %x", &fact); err == nil {
+				key, value, _ := strings.Cut(fact, "\x00")
 				facts[key] = value
 			}
 		}

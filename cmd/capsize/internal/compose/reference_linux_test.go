@@ -78,7 +78,7 @@ func (e example) underCompose(t *testing.T, probe string) reference {
 		}
 		r.servers[nodeOf(c, all)] = reports
 	}
-	if e.isRestarted {
+	if e.restartsUntil != "" {
 		w.expect("docker-compose stop", 0)
 		w.bringUp(all)
 	}

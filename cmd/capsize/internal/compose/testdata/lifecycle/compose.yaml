@@ -42,7 +42,10 @@ services:
 
   last:
     <<: *server
-    command: [sh, -c, "echo last >>/journal/steps; /probe/probe; exec python3 -m http.server"]
+    command: [sh, -c, "echo last >>/journal/steps; /probe/probe; : >/scratch/reported; exec python3 -m http.server"]
+    tmpfs: [/scratch]
+    post_start:
+      - command: [sh, -c, "until [ -e /scratch/reported ]; do sleep 0.1; done; echo reported"]
     depends_on: [hooked]
 
 volumes: {journal: {}}
