@@ -43,6 +43,21 @@ func (d *docker) writeFiles(ctx context.Context, id string, mounts []mount.Mount
 	return nil
 }
 
+// writeInlineFiles creates the configs and secrets of a project's container that are not mounted.
+func (d *docker) writeInlineFiles(ctx context.Context, node, id string) error {
+	for _, m := range d.storage.Mounts[node] {
+		if !d.Spec.Project.Container(node).IsWrittenToLayer(m) {
+			continue
+		}
+		file := m.Store
+		header := &tar.Header{Name: m.Target[1:], Mode: int64(file.Mode.Perm()), Uid: file.UID, Gid: file.GID, Size: int64(len(file.Content))}
+		if err := d.extract(ctx, id, "/", header, file.Content); err != nil {
+			return fmt.Errorf("cannot write %s: %w", m.Target, err)
+		}
+	}
+	return nil
+}
+
 // extract creates one entry in a directory of a container.
 func (d *docker) extract(ctx context.Context, id, dir string, header *tar.Header, content string) error {
 	var archive bytes.Buffer

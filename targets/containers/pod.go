@@ -282,5 +282,8 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 	if err != nil || isHelper {
 		return id, err
 	}
+	if err := d.writeInlineFiles(ctx, node, id); err != nil {
+		return id, err
+	}
 	return id, d.adoptDataDirs(ctx, node, id)
 }

@@ -81,6 +81,9 @@ func (d *docker) mountsOf(ctx context.Context, node string) ([]mount.Mount, erro
 	}
 	var mounts []mount.Mount
 	for _, m := range stores {
+		if d.Spec.Project.Container(node).IsWrittenToLayer(m) {
+			continue
+		}
 		made, err := d.mountOf(ctx, m)
 		if err != nil {
 			return nil, err

@@ -192,6 +192,7 @@ func (d *deployment) stop(ctx context.Context) error {
 	d.endRunning()
 	d.watching.Wait()
 	for _, n := range d.everyNode() {
+		n.abortComeback()
 		n.down.Store(true)
 		n.acting.Lock()
 		n.stopped = true

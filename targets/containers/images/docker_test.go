@@ -216,7 +216,10 @@ func TestWhatIsResolved(t *testing.T) {
 		t.Errorf("found %+v, %v", r, err)
 	}
 	tiny(t, e, standsIn, standInKind)
-	resolves("", standsIn, true)
+	if r, err := Resolve(t.Context(), e, "capsize-test-resolve:v1", "", nil); err != nil || r.Ref != standsIn || !r.StandIn {
+		t.Errorf("%+v, %v; expected the stand-in", r, err)
+	}
+	missing("", "do     run docker pull "+public)       // it has only the same last name
 	missing(public, "do     correct or remove --image") // the user asked for this image and no other
 	tiny(t, e, public, "none")
 	resolves("", public, false)

@@ -160,6 +160,10 @@ func (c *Cluster) layoutOf(container *project.Container, node string, p nodes.Pr
 
 	mounts, hasStores := c.placement.Mounts[node]
 	for _, m := range mounts {
+		if container.IsWrittenToLayer(m) {
+			l.Inline = append(l.Inline, m)
+			continue
+		}
 		l.Mounts = append(l.Mounts, rootfs.Mount{Mount: m, Place: c.placement.Places[m.Store]})
 	}
 	if !hasStores && spec.Data != "" {

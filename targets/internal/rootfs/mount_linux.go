@@ -58,7 +58,7 @@ func (s Site) Mount(l Layout) error {
 	}
 	root := s.Root()
 	if len(changes) == 0 {
-		if err := cmp.Or(replaceFiles(root, accountFiles(root, l.User)), replaceFiles(root, l.Files)); err != nil {
+		if err := cmp.Or(replaceFiles(root, accountFiles(root, l.User)), replaceFiles(root, l.Files), writeInline(root, l.Inline)); err != nil {
 			return err
 		}
 	}
@@ -93,6 +93,18 @@ func (s Site) mountOverlay(image string) error {
 	options := fmt.Sprintf("lowerdir=/proc/self/fd/%d,upperdir=%s,workdir=%s,userxattr,xino=off", lower, s.Layer(), s.workDir())
 	if err := unix.Mount("overlay", s.Root(), "overlay", harmless|unix.MS_STRICTATIME, options); err != nil {
 		return fmt.Errorf("mount the image with overlayfs, which needs Linux 5.11: %w", err)
+	}
+	return nil
+}
+
+func writeInline(root string, files []project.Mount) error {
+	for _, m := range files {
+		if err := replaceFiles(root, map[string]string{m.Target: m.Store.Content}); err != nil {
+			return err
+		}
+		if err := inRoot(root, m.Target, func(dir *os.Root, name string) error { return dir.Chmod(name, m.Store.Mode.Perm()|0o400) }); err != nil {
+			return err
+		}
 	}
 	return nil
 }

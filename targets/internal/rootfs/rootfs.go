@@ -32,6 +32,7 @@ type Layout struct {
 	Image      string            // the path of its project.ImageConfig, or of a link to that
 	User       string            // the account whose name the only user gets, by name or ID
 	Files      map[string]string // replace those of the image, by path
+	Inline     []project.Mount   `json:",omitempty"` // files that are written like Files, with their own modes
 	Mounts     []Mount
 	Tmpfs      []string // directories that are emptied whenever the server starts
 	Shown      []string // files and directories of the host, which appear read-only at the same paths
