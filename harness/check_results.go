@@ -46,7 +46,8 @@ type Results struct {
 	Seed     uint64   `json:"seed"`
 	Verdict  Validity `json:"verdict"`
 	Reason   string   `json:"reason"` // one sentence
-	// Inconclusive says which coverage rule the run did not meet, if Reason says no more than that the run is inconclusive.
+	// Inconclusive says which coverage rule the run did not meet, if Reason says no more than that the run is inconclusive. With the
+	// verdict Allowed, it says why the run proves nothing beyond its findings.
 	Inconclusive string `json:"inconclusive,omitempty"`
 	// Promises is what the target promises, and Require what the user required besides.
 	Promises   []Guarantee `json:"promises"`

@@ -181,16 +181,10 @@ func (c *converter) addVolumesFrom() {
 	for _, container := range c.Containers {
 		for _, entry := range c.parsed.Services[container.Service].VolumesFrom {
 			service, access, _ := strings.Cut(entry, ":")
-			replicas := c.Replicas(service)
-			if len(replicas) == 0 {
-				continue
-			}
-			for _, m := range replicas[0].Mounts {
-				m.ReadOnly = m.ReadOnly || access == "ro"
-				container.AddMount(m)
-			}
+			container.VolumesFrom = append(container.VolumesFrom, project.VolumeSource{Service: service, ReadOnly: access == "ro"})
 		}
 	}
+	c.InheritVolumes()
 }
 
 // mountNestedStores keeps a directory that is mounted by itself visible in the mounts of the directories above it. For example, a job

@@ -144,7 +144,9 @@ func (a *audit) checkMount(v types.ServiceVolumeConfig) {
 		a.refuseIf(len(volume.DriverOpts) > 0, "volumes: %s has driver_opts", v.Source)
 		a.refuseIf(volume.Driver != "" && volume.Driver != "local", "volumes: %s has the driver %s", v.Source, volume.Driver)
 	case types.VolumeTypeBind:
-		a.checkSource("volumes", v.Source)
+		if checkDriveLetter(v) == nil { // otherwise the converter refuses it, with the real cause
+			a.checkSource("volumes", v.Source)
+		}
 	default:
 		a.refuseIf(true, "volumes: %s has the type %s", v.Target, v.Type)
 	}

@@ -74,6 +74,7 @@ type Container struct {
 	Ports            []int             // the TCP ports that the file publishes or exposes, in that order
 
 	Mounts       []Mount
+	VolumesFrom  []VolumeSource    `json:"-"` // for trust, Mounts has what the files declare
 	Tmpfs        map[string]string // the options, by directory
 	ReadOnlyRoot bool
 	Limits       Limits

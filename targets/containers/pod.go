@@ -136,6 +136,7 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 			}
 		},
 	}
+	d.attachSharedDisk(&request)
 	if d.canForget(node) {
 		request.Cmd = append(request.Cmd, "-disk", volumeFolder)
 	}

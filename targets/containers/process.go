@@ -220,7 +220,7 @@ func (d *docker) Pressure(ctx context.Context, id string) (harness.Pressure, err
 	return harness.Pressure{
 		Throttled: time.Duration(throttling.ThrottledTime), Periods: int64(throttling.ThrottledPeriods),
 		Memory: int64(now.MemoryStats.Usage), Limit: int64(now.MemoryStats.Limit),
-		Failures: int64(now.MemoryStats.Failcnt),
+		Failures: d.limitHits(ctx, id, now.MemoryStats),
 	}, nil
 }
 

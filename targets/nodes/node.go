@@ -255,6 +255,7 @@ func (n *Node) start(ctx context.Context) error {
 
 // startAll starts the processes that are down. That is one event, however many they are.
 func (n *Node) startAll(ctx context.Context, processes ...process) error {
+	n.cluster.shared.powerOn(n)
 	if n.isOff.Load() {
 		if err := n.machine.SetPower(ctx, true); err != nil {
 			return err

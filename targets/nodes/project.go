@@ -62,7 +62,7 @@ func (d *deployment) makeProjectNodes(ctx context.Context) error {
 	if err := d.fence(ctx); err != nil {
 		return err
 	}
-	return inParallel(d.everyNode(), func(n *Node) error { return n.makeProcesses(ctx, false) })
+	return d.makeProjectProcesses(ctx)
 }
 
 // fence keeps every node from reaching anything but the others.

@@ -20,12 +20,9 @@ import (
 // layerLimit is how much a node may write to its image outside its mounts, in bytes.
 const layerLimit = 256 << 20
 
-// sharedDiskDir has the stores that belong to no single node.
-const sharedDiskDir = scratch + "/" + project.SharedDisk
-
 // filesAt says where the machine's image is mounted, if its disk is that of a root.
 func (m *machine) filesAt(r root) supervisor.NodeFiles {
-	disks := map[string]string{project.SharedDisk: sharedDiskDir}
+	disks := map[string]string{project.SharedDisk: sharedDiskDir, project.PlainDisk: plainDiskDir}
 	for _, name := range m.host.Names {
 		disks[name] = filepath.Join(scratch, name, wire.DataDir)
 	}
@@ -48,7 +45,7 @@ func (m *machine) programsRoot() string {
 // supervisorCommand returns the command of the machine's supervisor.
 func (m *machine) supervisorCommand() []string {
 	if m.image != nil {
-		return supervisor.Command(supervisor.Serve, m.site().Root(), m.root.path(wire.DataDir))
+		return append(supervisor.Command(supervisor.Serve, m.site().Root(), m.root.path(wire.DataDir)), m.otherDisks()...)
 	}
 	return supervisor.Command(supervisor.Serve, m.root.dir)
 }

@@ -29,12 +29,15 @@ func makeProjectDisks(all Cluster) error {
 		if err == nil {
 			err = errors.Join(os.Mkdir(dir, 0o755), makeDisk(dir, all.DiskLimit))
 		}
+		if err == nil && all.forgets(name) {
+			err = serveDisk(dir)
+		}
 	}
 	return err
 }
 
 func (c Cluster) diskNames() []string {
-	names := []string{project.SharedDisk}
+	names := []string{project.SharedDisk, project.PlainDisk}
 	for _, n := range c.Nodes {
 		names = append(names, n.Name)
 	}
@@ -52,7 +55,7 @@ func mountDisks(all Cluster, me Node) error {
 	return errors.Join(
 		os.Mkdir(disksDir, 0o755),
 		unix.Mount(machine+hubDisks, disksDir, "", unix.MS_BIND|unix.MS_REC, ""),
-		unix.Mount(filepath.Join(disksDir, me.Name), Data, "", unix.MS_BIND, ""),
+		unix.Mount(all.filesOf(me.Name), Data, "", unix.MS_BIND, ""),
 	)
 }
 
@@ -62,7 +65,7 @@ func imageMounter(all Cluster, me Node) func(server.Image) error {
 	site.Size = all.TmpLimit
 	site.Disks = map[string]string{}
 	for _, name := range all.diskNames() {
-		site.Disks[name] = filepath.Join(disksDir, name)
+		site.Disks[name] = all.filesOf(name)
 	}
 	site.Disks[me.Name] = Data
 

@@ -147,7 +147,7 @@ func TestAReportedDataDirectoryIsPutOnTheDisk(t *testing.T) {
 
 	var found plans.Plan
 	in.choicesOf(choice{connect: in.servers, members: in.servers}).addTo(&found)
-	want := []string{"bare:/var/lib/bare", "relative:/work/default.etcd", "sharing1:/var/lib/sharing1", "sharing2:/var/lib/sharing2"}
+	want := []string{"bare:/var/lib/bare", "relative:/work/default.etcd"}
 	if !slices.Equal(found.Data, want) {
 		t.Errorf("got %q, want %q", found.Data, want)
 	}
@@ -164,7 +164,7 @@ func TestMembersThatShareTheirDataAreNamedAndCanBeSeparated(t *testing.T) {
 		c := choice{connect: in.servers, members: in.servers}
 		choices := in.choicesOf(c)
 		got := fmt.Sprint(in.describeData(choices), " ", in.dataNotes(c, choices))
-		if data == nil && !strings.Contains(got, "no disk fault reaches /data on a and b") || data != nil && got != "/data []" {
+		if data == nil && !strings.Contains(got, "/data is shared by a and b") || data != nil && got != "/data []" {
 			t.Errorf("with the data %q: %s", data, got)
 		}
 	}

@@ -123,7 +123,7 @@ func failoverOf(c choice) (longest time.Duration) {
 	return max(longest, quickFailover)
 }
 
-// choicesOf adds the data directories that the members have reported, unless they are on their own disks already.
+// choicesOf adds the data directories that the members have reported, unless they are mounted already.
 func (in *inspection) choicesOf(c choice) Choices {
 	choices := in.Choices
 	choices.Connect = namesOf(c.connect)
@@ -136,7 +136,7 @@ func (in *inspection) choicesOf(c choice) Choices {
 	choices.ApplyTo(placed)
 	for _, s := range c.members {
 		for _, dir := range dataDirsOf(s) {
-			if needsDataDir(placed, placed.Container(s.Node), dir) && !slices.Contains(choices.Data[s.Node], dir) {
+			if needsDataDir(placed.Container(s.Node), dir) && !slices.Contains(choices.Data[s.Node], dir) {
 				choices.Data[s.Node] = append(slices.Clip(choices.Data[s.Node]), dir)
 			}
 		}
@@ -145,17 +145,14 @@ func (in *inspection) choicesOf(c choice) Choices {
 }
 
 // needsDataDir reports whether a directory is off a member's disk, and can be put there without hiding a mount.
-func needsDataDir(p *project.Project, c *project.Container, dir string) bool {
+func needsDataDir(c *project.Container, dir string) bool {
 	for tmpfs := range c.Tmpfs {
 		if project.IsWithin(dir, tmpfs) {
 			return false
 		}
 	}
-	m, isMounted := c.MountOf(dir)
-	if !isMounted {
-		return dir != "/"
-	}
-	return p.DiskOf(m.Store) != c.Node && m.Target != dir && !m.ReadOnly
+	_, isMounted := c.MountOf(dir)
+	return !isMounted && dir != "/"
 }
 
 func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, found plans.Plan, doubts []string) []string {
@@ -233,7 +230,7 @@ func (in *inspection) describeData(choices Choices) string {
 	var kinds []string
 	nodesOf := map[string][]string{}
 	for _, node := range choices.Members {
-		paths := prose.And(placed.OnDisk(placed.Container(node)))
+		paths := prose.And(slices.Concat(placed.OnDisk(placed.Container(node)), placed.Shared(placed.Container(node))))
 		if paths != "" && nodesOf[paths] == nil {
 			kinds = append(kinds, paths)
 		}
@@ -273,7 +270,7 @@ func (in *inspection) dataNotes(c choice, choices Choices) (notes []string) {
 	}
 
 	if len(sharing) > 0 {
-		notes = append(notes, fmt.Sprintf(`no disk fault reaches %s on %s, because several members write there; name it in "data" to give each its own`,
+		notes = append(notes, fmt.Sprintf("%s is shared by %s, so the only disk fault that reaches it is unplug:all",
 			prose.And(slices.Compact(slices.Sorted(slices.Values(shared)))), prose.And(sharing)))
 	}
 	if len(volatile) > 0 {

@@ -32,7 +32,9 @@ import (
 // images by node, for [Apply].
 func Prepare(ctx context.Context, p *project.Project, runtime string, progress func(string)) (harness.Servers, error) {
 	if runtime == harness.ContainerRuntime {
-		return nil, prepareInEngine(ctx, p, progress)
+		err := prepareInEngine(ctx, p, progress)
+		p.InheritVolumes()
+		return nil, err
 	}
 
 	servers := harness.Servers{}
@@ -55,6 +57,7 @@ func Apply(p *project.Project, servers harness.Servers) error {
 		}
 		c.SetImage(image)
 	}
+	p.InheritVolumes()
 	return nil
 }
 

@@ -28,10 +28,11 @@ type file struct {
 
 // inode is what the kernel knows about a file that has been opened. Only the kernel modifies it.
 type inode struct {
-	number  uint64
-	onDisk  bool // it is below wire.DataDir
-	size    int64
-	modTime *int64
+	number      uint64
+	onDisk      bool // it is below wire.DataDir
+	onOtherDisk bool // its number then comes from wire.OnDevice
+	size        int64
+	modTime     *int64
 	// syncErrors counts the failed write-backs of the file. reportedSyncErrors is its value when a sync last returned an error.
 	syncErrors, reportedSyncErrors int
 }
@@ -65,13 +66,21 @@ func inodeOf(status *syscall.Stat_t) *inode {
 	key := [2]uint64{status.Dev, status.Ino}
 	if inodes[key] == nil {
 		inodes[key] = &inode{number: status.Ino, onDisk: status.Dev == diskDevice, size: status.Size, modTime: modTimeOf(status)}
+		for _, device := range otherDisks {
+			if device == status.Dev {
+				inodes[key].number = wire.OnDevice(device, status.Ino)
+				inodes[key].onOtherDisk = true
+			}
+		}
 	}
 	return inodes[key]
 }
 
+func (n *inode) isJournaled() bool { return n.onDisk && shared.Journal || n.onOtherDisk }
+
 // journal reports a change to the file, if a power loss could undo it.
 func (n *inode) journal(frame wire.Frame) {
-	if n.onDisk && shared.Journal {
+	if n.isJournaled() {
 		frame.ID = n.number
 		report(frame)
 	}

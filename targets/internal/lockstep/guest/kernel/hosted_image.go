@@ -16,6 +16,8 @@ import (
 // Image describes a node whose root directory is an image.
 type Image struct {
 	DiskDevice uint64 // the real one; the disk may be mounted anywhere, or nowhere
+	// OtherDisks has the real devices of the foreign disks that can lose power, and whose changes the node therefore reports.
+	OtherDisks []uint64
 }
 
 // foreignTimes has the modification time of each foreign file of an image that the programs have modified since they were started.
@@ -27,6 +29,7 @@ func bootImage() {
 	}
 	system, _ := statAt(atCurrentDir, "/dev", 0)
 	diskDevice = host.Image.DiskDevice
+	otherDisks = host.Image.OtherDisks
 	rootDevice = system.Dev
 	rootInode = 0 // nothing is read-only, unless it is mounted that way
 }
@@ -50,7 +53,7 @@ func IsUnpacked(seconds, nanoseconds int64) bool {
 
 // refreshSize is called before an append. Another node may have made the file longer.
 func (f *file) refreshSize() {
-	if host.Image != nil && !f.inode.onDisk {
+	if host.Image != nil {
 		status, _ := statAt(f.real, "", atEmptyPath)
 		f.inode.size = status.Size
 	}

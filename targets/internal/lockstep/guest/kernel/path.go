@@ -20,6 +20,9 @@ const (
 // The real device numbers of the node's two file systems.
 var diskDevice, rootDevice uint64
 
+// otherDisks has those of the disks that the node of a Compose project shares with others.
+var otherDisks []uint64
+
 // The inode numbers of / and /tmp.
 var rootInode, tempInode uint64
 
@@ -206,7 +209,7 @@ func (e entry) changed(frame wire.Frame) {
 	}
 
 	touch(e.dir.modTime)
-	if e.dir.onDisk && shared.Journal {
+	if e.dir.isJournaled() {
 		frame.A = int64(e.dir.number)
 		report(frame)
 	}

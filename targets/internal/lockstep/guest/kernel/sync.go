@@ -26,6 +26,9 @@ func (f *file) sync(r *wire.Range) syscall.Errno {
 
 // syncFileSystem answers syncfs.
 func (f *file) syncFileSystem() syscall.Errno {
+	if f.inode.onOtherDisk {
+		syncOtherDisks()
+	}
 	if !f.inode.onDisk {
 		return 0
 	}
@@ -47,6 +50,9 @@ func syncDisk() { (&inode{onDisk: true}).sync(nil) }
 
 // sync blocks the caller until what was written before the call is durable, or lost. Inode 0 stands for the whole disk.
 func (n *inode) sync(r *wire.Range) {
+	if n.onOtherDisk {
+		syncOnOtherDisk(n.number, r)
+	}
 	if !n.onDisk {
 		return
 	}
@@ -65,7 +71,7 @@ func (n *inode) sync(r *wire.Range) {
 	}
 	n.journal(started)
 
-	sleep(shared.SyncLatency/2 + int64(random()%uint64(shared.SyncLatency/2+1)))
+	awaitDisk()
 	if shared.DiskHung {
 		shared.BlockedSyncs++
 	}
@@ -75,6 +81,24 @@ func (n *inode) sync(r *wire.Range) {
 
 	n.journal(wire.Frame{Kind: wire.SyncFinished, A: started.A})
 	ioPoint()
+}
+
+func awaitDisk() { sleep(shared.SyncLatency/2 + int64(random()%uint64(shared.SyncLatency/2+1))) }
+
+// syncOnOtherDisk is not affected by the faults of the node's own disk.
+func syncOnOtherDisk(number uint64, r *wire.Range) {
+	awaitDisk()
+	synced := wire.Frame{Kind: wire.SyncStarted, ID: number}
+	if r != nil {
+		synced.Data = wire.Bytes(r)
+	}
+	report(synced)
+}
+
+func syncOtherDisks() {
+	for _, device := range otherDisks {
+		syncOnOtherDisk(wire.OnDevice(device, 0), nil)
+	}
 }
 
 // noteSyncError records that the unsynced writes of a file on the disk were lost.

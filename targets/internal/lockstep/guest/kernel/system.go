@@ -30,6 +30,7 @@ func (c *call) onSystem() (uintptr, syscall.Errno) {
 		put(c.pointer(0), syscall.NsecToTimeval(readClock(clockRealtime)))
 	case syscall.SYS_SYNC:
 		syncDisk()
+		syncOtherDisks()
 	case syscall.SYS_UNAME:
 		describeMachine(at[[6][65]byte](c.pointer(0)))
 	case syscall.SYS_SYSINFO:
