@@ -135,7 +135,7 @@ var declarations = key.Declare[Plan]([]key.Key{
 		Help: "leave `OPERATION` out of the workload; the register workloads can run without cas (compare-and-set)",
 	}, {
 		Name: "nemesis", Traits: key.Condition | key.Common, Group: key.Faults, Page: "faults.md",
-		Help: "`FAULTS` to inject, such as partition,kill (in turns), kill+pause (overlapping), swarm or none",
+		Help: "`FAULTS` to inject, such as partition,kill (in turns), kill+pause (overlapping), standard, swarm or none",
 	}, {
 		Name: "nodes", Traits: key.Role | key.Condition | key.Common, Group: key.Cluster, Shorthand: "n",
 		Help: "number of nodes (default 5; for your own server, 3 with node placeholders, and otherwise 1)",
