@@ -268,7 +268,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 	})
 	if s.Paced {
 		active, cancel := context.WithTimeout(ctx, s.For)
-		l.pacer.awaitReaction(active, injection.Nodes, leaders, old)
+		l.pacer.awaitReaction(active, injection, leaders, old)
 		cancel()
 	} else {
 		l.awaitEnd(ctx, s, started)

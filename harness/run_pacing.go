@@ -168,7 +168,11 @@ func (p *pacer) leaders(ctx context.Context) []string {
 // number of events, are from before the injection.
 //
 // If the fault has hit a leader, only a successor shows a reaction, because the other nodes' clients may still reach the old leader.
-func (p *pacer) awaitReaction(ctx context.Context, affected, leaders []string, old int) {
+func (p *pacer) awaitReaction(ctx context.Context, injection Injection, leaders []string, old int) {
+	affected := injection.Nodes
+	if len(injection.Sides) == 2 && len(affected) == len(p.cluster.Nodes()) {
+		affected = injection.Sides[0] // neither half has a majority, but the second may take over all the same
+	}
 	isAffected := func(node string) bool { return slices.Contains(affected, node) }
 	if slices.ContainsFunc(leaders, isAffected) {
 		isSuccession := func(o occurrence) bool {

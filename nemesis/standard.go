@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/pacing"
 )
 
 // StandardName stands for [Standard] in a plan.
-const StandardName = "standard"
+const StandardName = faultname.Standard
 
 // Standard injects a power loss, a partition, a pause and a kill into the members of a cluster that matter. Its strikes are paced: see
 // harness.Strike. Use [NewStandard] to create one.

@@ -22,3 +22,6 @@ func Selectors() []string { return []string{One, Minority, Majority, Leader, Lea
 func Shapes() []string {
 	return []string{One, Minority, Majority, Leader, LeaderOrOne, MajoritiesRing, Bridge, OneWay, Mixed}
 }
+
+// Standard stands for the standard faults in a plan.
+const Standard = "standard"

@@ -13,10 +13,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/compose"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
-	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/inimage"
 	"github.com/capsize-dev/capsize/targets/internal/product"
@@ -218,7 +218,7 @@ func (t *composeTarget) About() harness.About {
 		about.Recommended.Concurrency = "6"
 		about.ManualRecovery = "" // a single server needs no quorum
 	}
-	about.Recommended.Nemesis = nemesis.StandardName
+	about.Recommended.Nemesis = faultname.Standard
 	about.ManualRecovery = inspect.ManualRecovery(t.plan, about.ManualRecovery)
 	return about
 }
