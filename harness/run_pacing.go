@@ -32,6 +32,7 @@ type pacer struct {
 	events          *occurrences
 	record          func(Event)
 	accesses        history.Accesses
+	rest            time.Duration
 	recoveryTimeout time.Duration
 
 	mu        sync.Mutex
@@ -47,9 +48,11 @@ func (r *run) newPacer() *pacer {
 	if !slices.ContainsFunc(r.schedule, isPaced) {
 		return nil
 	}
+	failover := AboutOf(r.test.Target).Failover
 	return &pacer{
 		cluster: r.cluster, events: &r.happened, record: r.event, accesses: r.info.Accesses,
-		recoveryTimeout: max(minRestTimeout, r.recoveryTimeout()+2*AboutOf(r.test.Target).Failover),
+		recoveryTimeout: max(minRestTimeout, r.recoveryTimeout()+2*failover),
+		rest:            pacing.Rest(failover),
 		nodes:           map[string]latestResponses{},
 	}
 }
@@ -142,7 +145,7 @@ func (p *pacer) awaitRest(load context.Context) bool {
 	if cluster, ok := p.cluster.(readyAwaiter); ok {
 		err = contain.Do(ctx, callGrace, cluster.AwaitReady)
 	}
-	if err == nil && !p.awaitService(ctx, pacing.Rest, nil) {
+	if err == nil && !p.awaitService(ctx, p.rest, nil) {
 		err = errors.New("its clients were not served within " + HowLong(p.recoveryTimeout))
 	}
 	if err != nil && load.Err() == nil {

@@ -147,9 +147,9 @@ func (s Standard) Faults() []harness.Fault {
 
 // ExpectedTime estimates how long one round takes.
 func (s Standard) ExpectedTime() time.Duration {
-	total := pacing.Rest
+	total := pacing.Rest(s.failover)
 	for _, step := range s.round {
-		total += min(step.limit, s.failover+pacing.Observation) + pacing.Rest
+		total += min(step.limit, s.failover+pacing.Observation) + pacing.Rest(s.failover)
 		switch step.fault.(type) {
 		case kill, unplug:
 			total += max(s.startup, time.Second)
@@ -188,7 +188,7 @@ func (s Standard) Plan(_ *rand.Rand, span time.Duration) []harness.Strike {
 			_, needsSpecialDisk := step.fault.(unplug) // not every host can mount one
 			limit := max(time.Duration(scale*float64(step.limit)).Round(time.Millisecond), briefOutage)
 			strikes = append(strikes, harness.Strike{At: earliest, For: limit, Fault: step.fault, Paced: true, Optional: needsSpecialDisk})
-			earliest += min(limit, pacing.Observation) + pacing.Rest
+			earliest += min(limit, pacing.Observation) + pacing.Rest(s.failover)
 		}
 		if span == s.TimeLimit() {
 			break

@@ -103,5 +103,5 @@ func (p Plan) withObservedTimes(res harness.Results) Plan {
 		}
 		end = max(end, line.At+line.For)
 	}
-	return p.until(end + pacing.Rest)
+	return p.until(end + pacing.MinRest)
 }

@@ -4,8 +4,15 @@ package pacing
 import "time"
 
 const (
-	// Rest is how long a cluster serves its clients before a fault, and after the last one.
-	Rest = 2 * time.Second
+	// MinRest is the [Rest] of a cluster with a quick failover.
+	MinRest = 2 * time.Second
 	// Observation is how long a cluster serves its clients during a fault, once it has reacted.
 	Observation = 3 * time.Second
 )
+
+// Rest returns how long a cluster serves its clients before a fault, and after the last one. A manager that fails over slowly is also slow
+// to notice a member's return. Patroni, for example, cannot fail over until it has named a synchronous standby again.
+func Rest(failover time.Duration) time.Duration {
+	const maxRest = 10 * time.Second
+	return min(max(failover/5, MinRest), maxRest)
+}

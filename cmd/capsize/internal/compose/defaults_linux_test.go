@@ -30,7 +30,9 @@ func TestTheDefaultFaultsReachAMySQLPrimary(t *testing.T) {
 		t.Run(setting, func(t *testing.T) {
 			w := newWorkspace(t, "testdata/mysql-replicas", "mariadb")
 			res := w.runWithDefaults("--runtime", "native", "--rate", "20", "--seed", "335371", "--env", setting)
-			cutsPrimary := func(f harness.FaultResult) bool { return f.Effects.LosesUnsynced && slices.Contains(f.Nodes, "db-primary") }
+			cutsPrimary := func(f harness.FaultResult) bool {
+				return f.Effects.LosesUnsynced && slices.Contains(f.Nodes, "db-primary")
+			}
 			if res.Verdict != harness.Invalid || !slices.ContainsFunc(res.Faults, cutsPrimary) {
 				t.Errorf("the faults were %+v", res.Faults)
 			}
