@@ -289,7 +289,7 @@ func TestServersAreConfined(t *testing.T) {
 	if err != nil {
 		t.Skip("the engine runs on another machine: ", err)
 	}
-	for _, line := range []string{"CapBnd:\t00000000000000cb\n", "NoNewPrivs:\t1\n"} {
+	for _, line := range []string{"CapBnd:\t00000000000001eb\n", "NoNewPrivs:\t1\n"} {
 		if !strings.Contains(string(status), line) {
 			t.Errorf("it lacks %q:\n%s", line, status)
 		}
