@@ -17,15 +17,16 @@ import (
 //
 // The faults nearest to the operations come first, but every kind of fault is shown once before any is shown twice, so that frequent
 // pauses cannot hide the only kill. If data was lost, the kinds that can destroy data come before the others, and those that
-// destroy files come first.
+// destroy files come first. Only a partition during which the minority acknowledged the write is a likelier cause.
 func nearestFaults(f harness.Finding, all []harness.FaultResult, limit int) (kept, omitted []harness.FaultResult) {
 	faults := faultsOf(f, all)
 	if limit == 0 || len(faults) <= limit {
 		return faults, nil
 	}
 
-	ranked := byNearness(faults, anchorsOf(f))
-	const destroysFiles, destructive, firstOfKind, repeated = 0, 1, 2, 3
+	anchors := anchorsOf(f)
+	ranked := byNearness(faults, anchors)
+	const isolatesWriter, destroysFiles, destructive, firstOfKind, repeated = 0, 1, 2, 3, 4
 	tiers := map[int]int{} // by fault ID
 	seen := map[string]bool{}
 	for _, fault := range ranked {
@@ -33,6 +34,8 @@ func nearestFaults(f harness.Finding, all []harness.FaultResult, limit int) (kep
 		switch {
 		case seen[kind]:
 			tiers[fault.ID] = repeated
+		case f.Guarantee == harness.Durable && len(anchors) > 0 && isolates(fault, anchors[0]):
+			tiers[fault.ID] = isolatesWriter
 		case f.Guarantee == harness.Durable && (fault.Effects.LosesUnsynced || fault.Effects.ErasesDisks):
 			tiers[fault.ID] = destroysFiles
 		case f.Guarantee == harness.Durable && destroysData(fault.Effects):
@@ -52,6 +55,13 @@ func nearestFaults(f harness.Finding, all []harness.FaultResult, limit int) (kep
 		}
 	}
 	return kept, omitted
+}
+
+// isolates reports whether a fault is a partition that had cut off the node of an operation when that completed.
+func isolates(fault harness.FaultResult, op harness.OpResult) bool {
+	completed := *cmp.Or(op.ReturnMS, &op.CallMS)
+	isActive := fault.StartMS <= completed && completed <= healed(fault, math.Inf(1))
+	return len(fault.Sides) > 0 && isActive && slices.Contains(fault.Nodes, op.Node)
 }
 
 // maxEarlierFaults is how many faults a timeline shows that ended before its operations began.

@@ -61,6 +61,17 @@ func TestAPowerLossIsShownBeforeANearerKill(t *testing.T) {
 	}
 }
 
+func TestThePartitionInWhichAWriteWasLostIsShownFirst(t *testing.T) {
+	for start, want := range map[float64]string{500: "partition:leader", 1500: "unplug:all"} {
+		in := lostAmongFaults("partition:leader", "unplug:all")
+		in.Results.Faults[0].StartMS = start
+		in.Results.Faults[0].Sides = [][]string{{"n1"}, {"n2", "n3"}}
+		if kept, _ := nearestFaults(in.Results.Findings[0], in.Results.Faults, 1); len(kept) != 1 || kept[0].Fault != want {
+			t.Errorf("with a partition from %v ms, got %v, want %s", start, kept, want)
+		}
+	}
+}
+
 func TestFaultsNearAnyOperationAreShown(t *testing.T) {
 	in := lostAmongFaults(strings.Fields(strings.Repeat("pause:one ", 28))...)
 	f := in.Results.Findings[0]
