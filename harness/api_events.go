@@ -78,6 +78,8 @@ const (
 	// the log had been seen not to change.
 	// Log is set only if the node has stopped replicating and will not try again. It is the node's error.
 	NodeLags EventKind = "lags"
+	// StepOmitted means that a step of the test could not be done, so that the run cannot be valid. Text says which, and why.
+	StepOmitted EventKind = "step-omitted"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
@@ -85,7 +87,7 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
-		StateOutsideDisk, MembersUnused, NodeLags:
+		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

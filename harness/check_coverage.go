@@ -155,6 +155,15 @@ func (c *coverer) regionDelay() {
 	}
 }
 
+// judgeOmittedSteps keeps a run with a [StepOmitted] event from being valid.
+func (res *Results) judgeOmittedSteps(events []Event) {
+	for _, e := range events {
+		if e.Kind == StepOmitted {
+			res.requireSensitivity(CoverageRule{Rule: "every step of the test was done", Detail: e.Text})
+		}
+	}
+}
+
 // unreadLogs describes the logs that could not be searched for failures, or returns "".
 func unreadLogs(events []Event) string {
 	var all []string

@@ -85,7 +85,7 @@ func (res *Results) attachEvents(events []Event) {
 func (f *Finding) attach(events []Event) {
 	for _, e := range events {
 		at := milliseconds(e.At)
-		isRemark := slices.Contains([]EventKind{Noticed, Unsimulated, CallRefused, NodeThreaded}, e.Kind)
+		isRemark := slices.Contains([]EventKind{Noticed, StepOmitted, Unsimulated, CallRefused, NodeThreaded}, e.Kind)
 		if !isRemark && len(f.Ops) > 0 && at >= f.Ops[0].CallMS-1000 && at <= f.end() {
 			f.Events = append(f.Events, e)
 		}

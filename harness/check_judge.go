@@ -59,6 +59,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 
 	// 5. Determine whether the run could have found a violation, and whether its findings can be trusted.
 	res.recordUpgrades(rec)
+	res.judgeOmittedSteps(rec.Events)
 	res.judgeIdleFaults(rec)
 	res.judgeMembers(rec.Events)
 	res.measurePower(ctx, checked, verdict)

@@ -47,7 +47,7 @@ type Results struct {
 	Verdict  Validity `json:"verdict"`
 	Reason   string   `json:"reason"` // one sentence
 	// Inconclusive says which coverage rule the run did not meet, if Reason says no more than that the run is inconclusive. With the
-	// verdict Allowed, it says why the run proves nothing beyond its findings.
+	// verdict Allowed, it says why the run is inconclusive apart from its findings.
 	Inconclusive string `json:"inconclusive,omitempty"`
 	// Promises is what the target promises, and Require what the user required besides.
 	Promises   []Guarantee `json:"promises"`

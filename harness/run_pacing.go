@@ -3,7 +3,6 @@ package harness
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -136,21 +135,28 @@ func pollUntil(ctx context.Context, isDone func() bool) bool {
 	return true
 }
 
-// awaitRest waits until all nodes are ready and serve their clients. If they do not in time, it records why and reports false.
-func (p *pacer) awaitRest(load context.Context) bool {
+// awaitRest waits until all nodes are ready and serve their clients. It returns an error if they do not in time.
+func (p *pacer) awaitRest(load context.Context) error {
 	ctx, cancel := context.WithTimeout(load, p.recoveryTimeout)
 	defer cancel()
 
-	var err error
 	if cluster, ok := p.cluster.(readyAwaiter); ok {
-		err = contain.Do(ctx, callGrace, cluster.AwaitReady)
+		if err := contain.Do(ctx, callGrace, cluster.AwaitReady); err != nil {
+			return err
+		}
 	}
-	if err == nil && !p.awaitService(ctx, p.rest, nil) {
-		err = errors.New("its clients were not served within " + HowLong(p.recoveryTimeout))
+	if !p.awaitService(ctx, p.rest, nil) {
+		return errors.New("its clients were not served within " + HowLong(p.recoveryTimeout))
 	}
+	return nil
+}
+
+// awaitNextFault reports whether the cluster has come to rest. If it has not although the load continues, it records why.
+func (p *pacer) awaitNextFault(load context.Context) bool {
+	err := p.awaitRest(load)
 	if err != nil && load.Err() == nil {
 		cause, _, _ := strings.Cut(err.Error(), "\n")
-		p.record(Event{Kind: Noticed, Text: fmt.Sprint("no more faults were injected, because the cluster was not ready: ", cause)})
+		p.record(Event{Kind: StepOmitted, Text: "no more faults were injected, because the cluster was not ready: " + cause})
 	}
 	return err == nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -98,6 +99,16 @@ func TestPacedFaultsStopIfANodeDoesNotReturn(t *testing.T) {
 		if second := res.Recorded.History.Strikes[1]; second.State != history.Planned || res.Recorded.Info.LoadEnd > 90*sec {
 			t.Errorf("an outage of %s: the second fault is %s, and the load took %s", outage, second.State, res.Recorded.Info.LoadEnd)
 		}
+	}
+}
+
+func TestARunThatOmitsARepeatedFaultIsInconclusive(t *testing.T) {
+	test := pacedTest(t, outageUntil(90*sec, "n2"))
+	strikes := test.Nemesis[0].(script)
+	strikes[1] = strikes[0]
+	res, err := inBubble(t, test)
+	if err != nil || res.Verdict != Unknown || !strings.Contains(res.Reason, "no more faults were injected") {
+		t.Errorf("%s: %s, error %v", res.Verdict, res.Reason, err)
 	}
 }
 
