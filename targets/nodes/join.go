@@ -221,6 +221,11 @@ func (n *Node) IsFounder() bool {
 // Workload returns the workload of the run, or the zero value.
 func (c *Cluster) Workload() harness.Workload { return c.env.Workload }
 
+// ReportOmitted records that a step of the test could not be done, which keeps the run from being valid. The text says which, and why.
+func (c *Cluster) ReportOmitted(text string) {
+	c.env.Event(harness.Event{Kind: harness.StepOmitted, Text: printable(text)})
+}
+
 // Note adds a remark about the node to the run's report.
 func (n *Node) Note(text string) {
 	n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: text})

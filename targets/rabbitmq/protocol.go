@@ -22,7 +22,7 @@ func Protocol() nodes.Protocol {
 		b := &brokers{access: a}
 		return nodes.Spec{
 			CannotWipe: cannotWipe, Form: b.form, Ready: b.ready, Admin: b.adminCommands(),
-			Current: current, CurrentTimeout: commandTimeout,
+			Current: new(replicaCheck).current, CurrentTimeout: commandTimeout,
 			Dial:    b.dial,
 			Version: func(ctx context.Context, n *nodes.Node) (string, string, error) { return b.client(n).version(ctx) },
 		}

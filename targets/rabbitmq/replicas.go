@@ -1,11 +1,15 @@
 package rabbitmq
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/targets/internal/catchup"
@@ -23,6 +27,8 @@ const commandTimeout = 20 * time.Second
 
 // listLagging prints the replicas of quorum queues that have not applied what another replica had applied just before. A replica that
 // does not respond is at index 0. Each broker forwards requests to the queue's leader, so AMQP cannot show this.
+//
+// A queue's record may name a former leader, so every broker is tried. If none finds a leader, the queue's clients notice.
 const listLagging = `rabbitmqctl eval '
 Applied = fun(Replica) ->
 	case catch ra:local_query(Replica, {erlang, is_atom, []}, 1000) of
@@ -30,37 +36,69 @@ Applied = fun(Replica) ->
 		{_Failure, _} -> 0
 	end
 end,
-[io:format("lagging ~s ~b ~b ~s~n", [Node, At, Goal, element(4, amqqueue:get_name(Queue))]) ||
+ReplicasOf = fun({Name, _}) ->
+	Try = fun(Broker, []) -> [R || {ok, All, _} <- [ra:members({Name, Broker}, 300)], R <- All]; (_, Found) -> Found end,
+	lists:foldl(Try, [], [node() | nodes()])
+end,
+AddressOf = fun(Broker) ->
+	Host = lists:last(string:split(atom_to_list(Broker), "@")),
+	[inet:ntoa(IP) || {ok, IP} <- [inet:getaddr(Host, inet, 300)]]
+end,
+[io:format("lagging ~s [~s] ~b ~b ~s~n", [Node, AddressOf(Node), At, Goal, element(4, amqqueue:get_name(Queue))]) ||
 	Queue <- rabbit_amqqueue:list(), amqqueue:get_type(Queue) == rabbit_quorum_queue,
-	{ok, Replicas, _} <- [ra:members(amqqueue:get_pid(Queue), 1000)],
+	[_ | _] = Replicas <- [ReplicasOf(amqqueue:get_pid(Queue))],
 	Goal <- [lists:max(lists:map(Applied, Replicas))],
 	{_, Node} = Replica <- lists:sort(Replicas),
 	At <- [Applied(Replica)], At < Goal], ok.'`
 
-var laggingLine = regexp.MustCompile(`(?m)^lagging \S*@(\S+) (\d+) (\d+) (.*)$`)
+var laggingLine = regexp.MustCompile(`(?m)^lagging \S*@(\S+) \[(\S*)\] (\d+) (\d+) (.*)$`)
 
-// current returns nil if the members' replicas of all quorum queues have caught up, or if rabbitmqctl cannot be used on the first member.
-func current(ctx context.Context, c *nodes.Cluster) error {
+// commandNotFound is the exit code of the shell.
+const commandNotFound = 127
+
+// replicaCheck compares the replicas of one cluster. The zero value is ready to use.
+type replicaCheck struct {
+	hasWorked atomic.Bool
+	reported  sync.Once
+}
+
+// current returns nil if the members' replicas of all quorum queues have caught up. If rabbitmqctl has never worked, it reports that to
+// the run and returns nil, because waiting would not help and the run may still find a violation.
+func (r *replicaCheck) current(ctx context.Context, c *nodes.Cluster) error {
 	if len(c.Members()) < 2 {
 		return nil
 	}
-	first := c.Members()[0]
-	output, err := first.Shell(ctx, listLagging, first.Server().Env)
-	if err != nil && ctx.Err() == nil {
-		first.Note("the queues' replicas were not compared, because rabbitmqctl failed: " + err.Error())
-		return nil
+
+	var failure error
+	for _, n := range c.Members() {
+		output, err := n.Shell(ctx, listLagging, n.Server().Env)
+		if err == nil {
+			r.hasWorked.Store(true)
+			return firstLag(output, c.NameOf)
+		}
+		failure = cmp.Or(failure, fmt.Errorf("rabbitmqctl failed on %s: %w", n.Name(), err))
 	}
-	if err != nil {
-		return fmt.Errorf("rabbitmqctl did not finish on %s: %w", first.Name(), err)
+	if ctx.Err() != nil || r.hasWorked.Load() {
+		return failure
 	}
-	return firstLag(output, c.NameOf)
+
+	r.reported.Do(func() {
+		const prefix = "the queues' replicas were not compared, because "
+		if errors.Is(failure, nodes.CommandError{Code: commandNotFound}) { // other brokers speak AMQP too
+			c.Members()[0].Note(prefix + "the brokers have no rabbitmqctl")
+		} else {
+			c.ReportOmitted(prefix + failure.Error())
+		}
+	})
+	return nil
 }
 
 // firstLag returns the lag of the first member in the output of listLagging, or nil. Its position is the sum over its lagging replicas.
 func firstLag(output string, memberOf func(host string) string) error {
 	var lag catchup.Lag
 	for _, fields := range laggingLine.FindAllStringSubmatch(output, -1) {
-		member, at, goal, queue := memberOf(fields[1]), fields[2], fields[3], fields[4]
+		host, address, at, goal, queue := fields[1], fields[2], fields[3], fields[4], fields[5]
+		member := cmp.Or(memberOf(host), memberOf(address)) // a damaged node is no member
 		if member == "" || strings.HasPrefix(queue, readyPrefix) || strings.HasPrefix(queue, churnPrefix) {
 			continue
 		}
