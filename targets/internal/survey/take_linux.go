@@ -205,7 +205,7 @@ func (w *walker) visitFile(name string, status unix.Statx_t) {
 		w.result.DiskBytes += int64(status.Size)
 	case slices.Contains(w.Follow, name):
 		w.list(name, status, isWritten)
-	case isWritten && *listed < maxFiles:
+	case isWritten && *listed < maxFiles && !w.isCachedBytecode(name):
 		*listed++
 		w.list(name, status, isWritten)
 	}
@@ -213,6 +213,18 @@ func (w *walker) visitFile(name string, status unix.Statx_t) {
 	if w.clearsTimes && (!isShared || mount.IsLast) {
 		_ = setTimes(w.root+name, unix.Timespec{}, unix.Timespec{}) // it cannot fail, because the simulator owns the file
 	}
+}
+
+// isCachedBytecode reports whether a file is Python's cache of a source file that exists (PEP 3147). A module that a request imports
+// leaves one, which is read after a restart as state would be. Python recreates it if it is lost.
+func (w *walker) isCachedBytecode(name string) bool {
+	dir, file := path.Split(name)
+	if path.Base(dir) != "__pycache__" || path.Ext(file) != ".pyc" {
+		return false
+	}
+	module, _, _ := strings.Cut(file, ".")
+	_, err := stat(w.root + path.Join(dir, "..", module+".py"))
+	return err == nil
 }
 
 func (w *walker) list(name string, status unix.Statx_t, isWritten bool) {

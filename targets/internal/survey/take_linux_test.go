@@ -30,6 +30,7 @@ func TestASurveyListsWhatWasWrittenSinceThePreviousOne(t *testing.T) {
 
 	write("/data/version", "1")
 	write("/tmp/pid", "7")
+	write("/var/app.py", "pass")
 	if first := take(); len(first.Files) > 0 {
 		t.Errorf("the first survey lists %q", first.Paths())
 	}
@@ -37,7 +38,9 @@ func TestASurveyListsWhatWasWrittenSinceThePreviousOne(t *testing.T) {
 	write("/database/journal", "a")
 	write("/tmp/lock", "")
 	write("/tmp/log", "a")
-	want := []string{"/database/journal", "/tmp/lock", "/tmp/log"}
+	write("/var/__pycache__/app.cpython-313.pyc", "a")
+	write("/var/__pycache__/sourceless.pyc", "a")
+	want := []string{"/database/journal", "/tmp/lock", "/tmp/log", "/var/__pycache__/sourceless.pyc"}
 	if second := take(); second.DiskWritten || !slices.Equal(second.Paths(), want) {
 		t.Errorf("the second survey is %+v, want an idle disk and %q", second, want)
 	}
