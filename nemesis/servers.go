@@ -327,7 +327,7 @@ func (r *serverRun) canUse(fault harness.Fault) bool {
 	if failure, isEIO := fault.(eio); isEIO && !r.canUse(Unplug(failure.targets)) { // both lose unsynced writes
 		return false
 	}
-	if slices.ContainsFunc(r.about.Exclusions, func(e harness.Exclusion) bool { return e.Covers(fault.Name()) }) {
+	if isExcluded(fault, r.about.Exclusions) {
 		return false
 	}
 	return r.about.Prototype == nil || CheckPrototype(fault, r.about.Prototype(r.runtime)) == nil

@@ -17,16 +17,17 @@ const StandardName = faultname.Standard
 // Standard injects a power loss, a partition, a pause and a kill into the members of a cluster that matter. Its strikes are paced: see
 // harness.Strike. Use [NewStandard] to create one.
 type Standard struct {
-	round    []step
-	failover time.Duration
-	startup  time.Duration
-	size     int
+	round      []step
+	failover   time.Duration
+	startup    time.Duration
+	size       int
+	exclusions []harness.Exclusion
 }
 
-// step is a fault of a round, with its longest duration.
+// step is a fault of a round, with its longest and its likely duration.
 type step struct {
-	fault harness.Fault
-	limit time.Duration
+	fault           harness.Fault
+	limit, expected time.Duration
 }
 
 // briefOutage ends before most failovers begin. A primary that returns without its latest writes can then take its replicas with it.
@@ -41,6 +42,7 @@ const sideFaultLimit = 2 * pacing.Observation
 func NewStandard(test harness.Test) Standard {
 	about := harness.AboutOf(test.Target)
 	s := Standard{failover: max(about.Failover, DefaultFailover), startup: about.Startup, size: cmp.Or(test.Nodes, harness.DefaultNodes)}
+	s.exclusions = about.Exclusions
 	if len(about.Roles) > 0 {
 		s.size = len(about.Roles.Nodes())
 	}
@@ -84,33 +86,60 @@ func (s *Standard) addForCluster(about harness.About, powerLoss func(Targets) ha
 		}
 	}
 	for _, role := range others {
+		if role.size > 1 && !role.hasLeader && !served.hasLeader {
+			s.addInTurn(role, untilFailover)
+			continue
+		}
 		member := role.targets(LeaderOrOne)
 		s.add(sideFaultLimit, Partition(Shape(member)), Pause(member))
 		s.add(briefOutage, Kill(member))
 	}
 }
 
-// powerLossOf returns [Unplug], or else [Kill] if the runtime lacks that or the target's promises exclude it. An excluded fault could
-// violate nothing, and would excuse the losses that the other faults cause.
+// addInTurn gives every node of a role each fault. One of them may be the primary that the served role depends on, as a database is for an
+// application. A fault on any other node ends quickly, because the clients do not notice it.
+func (s *Standard) addInTurn(role group, untilFailover time.Duration) {
+	next := role.targets(One) // the node that has been hit least
+	for _, fault := range []harness.Fault{Partition(Shape(next)), Pause(next), Kill(next)} {
+		s.add(untilFailover, fault)
+		for range role.size - 1 {
+			s.round = append(s.round, step{fault: fault, limit: untilFailover, expected: pacing.Observation})
+		}
+	}
+}
+
+// powerLossOf returns [Unplug], or else [Kill] if the runtime lacks that.
 func powerLossOf(about harness.About, runtime string) func(Targets) harness.Fault {
-	fault := Unplug(AllNodes)
-	isExcluded := slices.ContainsFunc(about.Exclusions, func(e harness.Exclusion) bool { return e.Covers(fault.Name()) })
-	if isExcluded || about.Prototype != nil && CheckPrototype(fault, about.Prototype(runtime)) != nil {
+	if about.Prototype != nil && CheckPrototype(Unplug(AllNodes), about.Prototype(runtime)) != nil {
 		return Kill
 	}
 	return Unplug
 }
 
+// afterOthers returns what to inject for a fault that is not the first of its run. A power loss that the target's promises exclude becomes
+// a kill, because it would excuse the losses that the earlier faults have caused.
+func (s Standard) afterOthers(fault harness.Fault) harness.Fault {
+	if powerLoss, ok := fault.(unplug); ok && isExcluded(fault, s.exclusions) {
+		return Kill(powerLoss.targets)
+	}
+	return fault
+}
+
+func isExcluded(fault harness.Fault, exclusions []harness.Exclusion) bool {
+	return slices.ContainsFunc(exclusions, func(e harness.Exclusion) bool { return e.Covers(fault.Name()) })
+}
+
 func (s *Standard) add(limit time.Duration, faults ...harness.Fault) {
 	for _, fault := range faults {
-		s.round = append(s.round, step{fault, limit})
+		s.round = append(s.round, step{fault: fault, limit: limit, expected: min(limit, s.failover+pacing.Observation)})
 	}
 }
 
 // group is a role, or all nodes if it has no name.
 type group struct {
-	name string
-	size int
+	name      string
+	size      int
+	hasLeader bool // it has several nodes, and reports which of them leads
 }
 
 func (g group) targets(selector Targets) Targets {
@@ -126,7 +155,7 @@ func servedRole(roles harness.Roles, size int) (served group, others []group) {
 		return group{size: size}, nil
 	}
 	for _, role := range roles {
-		g := group{role.Name, len(role.Nodes)}
+		g := group{name: role.Name, size: len(role.Nodes), hasLeader: role.HasLeader && len(role.Nodes) > 1}
 		if role.ServesClients && served.name == "" {
 			served = g
 		} else {
@@ -136,11 +165,11 @@ func servedRole(roles harness.Roles, size int) (served group, others []group) {
 	return served, others
 }
 
-// Faults returns the faults of one round, in order.
+// Faults returns the faults of one round, for a nemesis that chooses their order and times.
 func (s Standard) Faults() []harness.Fault {
 	faults := make([]harness.Fault, len(s.round))
 	for i, step := range s.round {
-		faults[i] = step.fault
+		faults[i] = s.afterOthers(step.fault)
 	}
 	return faults
 }
@@ -149,7 +178,7 @@ func (s Standard) Faults() []harness.Fault {
 func (s Standard) ExpectedTime() time.Duration {
 	total := pacing.Rest(s.failover)
 	for _, step := range s.round {
-		total += min(step.limit, s.failover+pacing.Observation) + pacing.Rest(s.failover)
+		total += step.expected + pacing.Rest(s.failover)
 		switch step.fault.(type) {
 		case kill, unplug:
 			total += max(s.startup, time.Second)
@@ -178,16 +207,20 @@ func (s Standard) Plan(_ *rand.Rand, span time.Duration) []harness.Strike {
 
 	round := s.round
 	if span > s.TimeLimit() && s.size > 1 {
-		round = append(slices.Clone(round), step{Partition(Mixed), sideFaultLimit})
+		round = append(slices.Clone(round), step{fault: Partition(Mixed), limit: sideFaultLimit})
 	}
 
 	var strikes []harness.Strike
 	var earliest time.Duration
 	for len(round) > 0 && earliest < span {
 		for _, step := range round {
-			_, needsSpecialDisk := step.fault.(unplug) // not every host can mount one
+			fault := step.fault
+			if len(strikes) > 0 {
+				fault = s.afterOthers(fault)
+			}
+			_, needsSpecialDisk := fault.(unplug) // not every host can mount one
 			limit := max(time.Duration(scale*float64(step.limit)).Round(time.Millisecond), briefOutage)
-			strikes = append(strikes, harness.Strike{At: earliest, For: limit, Fault: step.fault, Paced: true, Optional: needsSpecialDisk})
+			strikes = append(strikes, harness.Strike{At: earliest, For: limit, Fault: fault, Paced: true, Optional: needsSpecialDisk})
 			earliest += min(limit, pacing.Observation) + pacing.Rest(s.failover)
 		}
 		if span == s.TimeLimit() {

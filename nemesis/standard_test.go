@@ -24,15 +24,19 @@ func standardFor(about harness.About, nodes int) nemesis.Standard {
 }
 
 func TestTheStandardFaultsReachEveryMemberThatMatters(t *testing.T) {
-	roles := harness.Roles{{Name: "db", Nodes: []string{"db1", "db2"}, ServesClients: true}, {Name: "dcs", Nodes: []string{"dcs1"}}}
+	pair := []string{"db1", "db2"}
+	roles := harness.Roles{{Name: "db", Nodes: pair, ServesClients: true, HasLeader: true}, {Name: "dcs", Nodes: []string{"dcs1", "dcs2"}}}
+	application := harness.Roles{{Name: "app", Nodes: []string{"app"}, ServesClients: true}, {Name: "db", Nodes: pair}}
 	for want, standard := range map[string]nemesis.Standard{
 		"unplug:all pause:one kill:one":                                             standardFor(harness.About{}, 1),
 		"unplug:all partition:L unplug:L pause:L kill:L partition:one":              standardFor(harness.About{}, 3),
 		"unplug:one unplug:one unplug:one partition:L pause:L kill:L partition:one": standardFor(harness.About{ManualRecovery: "a page"}, 3),
-		"kill:all partition:L kill:L pause:L kill:L partition:one": standardFor(
+		"unplug:all partition:L kill:L pause:L kill:L partition:one": standardFor(
 			harness.About{Exclusions: []harness.Exclusion{{Fault: "unplug"}}}, 3),
 		"unplug:all partition:db.L unplug:db.L pause:db.L kill:db.L partition:db.one partition:dcs.L pause:dcs.L kill:dcs.L": standardFor(
 			harness.About{Roles: roles}, 0),
+		"unplug:all partition:app.L unplug:app.L pause:app.L kill:app.L " +
+			"partition:db.one partition:db.one pause:db.one pause:db.one kill:db.one kill:db.one": standardFor(harness.About{Roles: application}, 0),
 	} {
 		var names []string
 		for _, s := range standard.Plan(nil, standard.TimeLimit()) {
@@ -40,6 +44,15 @@ func TestTheStandardFaultsReachEveryMemberThatMatters(t *testing.T) {
 		}
 		if got := strings.Join(names, " "); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestAnExcludedPowerLossCannotExcuseWhatOtherFaultsHaveLost(t *testing.T) {
+	standard := standardFor(harness.About{Exclusions: []harness.Exclusion{{Fault: "unplug"}}}, 3)
+	for i, s := range standard.Plan(nil, time.Hour) {
+		if strings.HasPrefix(s.Fault.Name(), "unplug") != (i == 0) {
+			t.Fatalf("fault %d is %s", i, s.Fault.Name())
 		}
 	}
 }

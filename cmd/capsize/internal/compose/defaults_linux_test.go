@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/datastoretest"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
@@ -37,6 +38,24 @@ func TestTheDefaultFaultsReachAMySQLPrimary(t *testing.T) {
 				t.Errorf("the faults were %+v", res.Faults)
 			}
 		})
+	}
+}
+
+func TestTheDefaultFaultsReachAPrimaryBehindAnApplication(t *testing.T) {
+	testtier.Nightly(t)
+	w := newWorkspace(t, "testdata/proxies", "redis")
+	const replica = "  redis2: {image: capsize-standin/redis, command: redis-server --protected-mode no --replicaof redis 6379}\n"
+	w.write("compose.yaml", capsizetest.ReadFile(t, "testdata/proxies/compose.yaml")+replica)
+
+	res := w.runWithDefaults("--runtime", "virtual", "--rate", "20", "--seed", "1", "--env", "COMPOSE_PROFILES=nginx")
+	var kinds []string
+	for _, f := range res.Faults {
+		if f.TookEffect && slices.Contains(f.Nodes, "redis") {
+			kinds = append(kinds, faultname.Kind(f.Fault))
+		}
+	}
+	if got := strings.Join(kinds, " "); res.Verdict != harness.Valid || got != "unplug partition pause kill" {
+		t.Errorf("the run is %s, and the primary got: %s", res.Verdict, got)
 	}
 }
 
