@@ -30,6 +30,12 @@ func (v *LiveView) followVirtual(ctx context.Context, test *harness.Test) (_ con
 	test.Watch = func(s harness.Status) { simulated.Store(int64(s.Elapsed)) }
 	began := time.Now()
 	load := loadTimeOf(*test)
+	if load.isOneRound {
+		fmt.Fprintf(v, "simulating %s of load\n", load)
+	}
+	if warning := load.warning(); warning != "" {
+		fmt.Fprintln(v, warning)
+	}
 	return ctx, v.Follow(func() runner.Progress {
 		s, done := checked(), time.Duration(simulated.Load())
 		if s.PhaseDetail = "checking"; s.ToCheck > 0 || s.Found || done >= load.limit {
