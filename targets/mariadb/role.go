@@ -110,7 +110,7 @@ func (c conn) channel(ctx context.Context, version string) (record, error) {
 }
 
 // lag describes a replica only if its replication has stopped or is rejected, so that its position cannot change. Any other pause
-// proves nothing: by default, a replica tries to reconnect only once a minute.
+// is inconclusive: by default, a replica tries to reconnect only once a minute.
 func (s server) lag(ctx context.Context, n *nodes.Node) (catchup.Lag, bool) {
 	c, err := s.withoutDatabase().connect(ctx, n)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 // containerKeys has a test for each key of a service that only a container engine can honour.
 var containerKeys = map[string]func(*project.Container) bool{
 	"cap_add":    func(c *project.Container) bool { return len(c.AddedCapabilities) > 0 },
+	"cpu_shares": func(c *project.Container) bool { return c.Limits.CPUShares > 0 },
 	"cpus":       func(c *project.Container) bool { return c.Limits.CPUs > 0 },
 	"cpuset":     func(c *project.Container) bool { return c.Limits.CPUSet != "" },
 	"dns":        func(c *project.Container) bool { return len(c.Resolver.Servers) > 0 },
@@ -24,6 +25,7 @@ var containerKeys = map[string]func(*project.Container) bool{
 	"pids_limit": func(c *project.Container) bool { return c.Limits.Processes > 0 },
 	"platform":   func(c *project.Container) bool { return !c.Platform.Accepts("linux", runtime.GOARCH) },
 	"sysctls":    func(c *project.Container) bool { return len(c.Sysctls)+len(c.IPCSysctls) > 0 },
+	"tty":        func(c *project.Container) bool { return c.HasTerminal },
 	"ulimits":    func(c *project.Container) bool { return len(c.Limits.Ulimits) > 0 },
 
 	"a tmpfs that has a size or is read-only": func(c *project.Container) bool {

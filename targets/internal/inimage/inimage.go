@@ -92,6 +92,9 @@ func (c *Cluster) Sources() (paths []string) {
 // Hostname returns the name that a node has for itself.
 func (c *Cluster) Hostname(node string) string { return cmp.Or(c.container(node).Hostname, node) }
 
+// SharedMemory returns the size of a node's /dev/shm in bytes, or 0 if the runtime may choose it.
+func (c *Cluster) SharedMemory(node string) int64 { return c.container(node).Limits.SharedMemory }
+
 // container returns the container of a node. Outside a project, it has only defaults.
 func (c *Cluster) container(node string) *project.Container {
 	return cmp.Or(c.job.Spec.Project.Container(node), &project.Container{})
@@ -151,7 +154,7 @@ func (c *Cluster) layoutOf(container *project.Container, node string, p nodes.Pr
 		IsReadOnly: container.ReadOnlyRoot,
 	}
 	if spec.Project != nil {
-		l.Files["/etc/resolv.conf"] = resolver.Config
+		l.Files["/etc/resolv.conf"] = resolver.Config(container.Resolver.Options)
 	}
 	l.Tmpfs = slices.DeleteFunc(l.Tmpfs, func(dir string) bool { return dir == hub.SharedMemory }) // every node has that
 	if name, _, _ := strings.Cut(l.User, ":"); name == "" || name == "root" || name == "0" {

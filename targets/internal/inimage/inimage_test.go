@@ -53,6 +53,8 @@ func TestAProjectKeepsItsAddressesAndNames(t *testing.T) {
 func TestWhatOnlyAnEngineCanDoIsRefusedByName(t *testing.T) {
 	limited := attached("db", "back", "10.1.0.2")
 	limited.Limits.Memory = 1 << 30
+	limited.Limits.CPUShares = 2
+	limited.HasTerminal = true
 	limited.Platform = project.Platform{OS: "linux", Architecture: "s390x"}
 	limited.Tmpfs = map[string]string{"/run": "mode=700,size=1m"}
 	limited.Sysctls = map[string]string{"net.core.somaxconn": "1024"}
@@ -64,6 +66,7 @@ func TestWhatOnlyAnEngineCanDoIsRefusedByName(t *testing.T) {
 	err := Check(p, "virtual")
 	for _, want := range []string{
 		"the virtual runtime", "mem_limit (db)", "sysctls (db)", "enable_ipv6 (the network six)", "static addresses", "platform (db)", "a tmpfs",
+		"cpu_shares (db)", "tty (db)",
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
@@ -75,10 +78,11 @@ func TestWhatOnlyAnEngineCanDoIsRefusedByName(t *testing.T) {
 func TestEverySettingIsHonouredRefusedOrDocumented(t *testing.T) {
 	const (
 		honoured = `Node Service Image Build Entrypoint Command Env WorkingDir KeepsStdinOpen Hostname Domain Networks ExtraHosts Resolver
-			Search Ports Mounts VolumesFrom Tmpfs ReadOnlyRoot Limits DependsOn Health Restart StopSignal StopTimeout PreStart PostStart PreStop `
-		refused = "Platform Servers Sysctls IPCSysctls AddedCapabilities Memory MemoryAndSwap CPUs CPUSet Processes Ulimits "
+			Search Ports Mounts VolumesFrom Tmpfs ReadOnlyRoot Limits DependsOn Health Restart StopSignal StopTimeout PreStart PostStart PreStop
+			SharedMemory Options HasInit `
+		refused = "Platform Servers Sysctls IPCSysctls AddedCapabilities Memory MemoryAndSwap CPUs CPUSet Processes Ulimits CPUShares HasTerminal "
 		// See "Differences from Compose" in docs/compose-reference.md.
-		documented = "User Groups DroppedCapabilities NoNewPrivileges HasInit HasTerminal SharedMemory CPUShares Options"
+		documented = "User Groups DroppedCapabilities NoNewPrivileges"
 	)
 	for _, settings := range []any{project.Container{}, project.Limits{}, project.Resolver{}} {
 		for field := range reflect.TypeOf(settings).Fields() {

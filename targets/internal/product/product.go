@@ -167,7 +167,7 @@ type Facts struct {
 	Promises []harness.Guarantee
 	// Failover is how long the cluster needs to serve again after it has lost its leader, with the timeouts that it really has.
 	Failover time.Duration
-	// ManualRecovery is as in harness.About. It replaces that of the family, also if it is empty.
+	// ManualRecovery is as in harness.About. It replaces that of the family, even if it is empty.
 	ManualRecovery string
 	// Source is the host from which the server copies all its data, if it is such a replica and the login may ask.
 	Source string

@@ -17,8 +17,10 @@ import (
 // Docker is the address at which Docker serves DNS inside a container.
 var Docker = netip.AddrFrom4([4]byte{127, 0, 0, 11})
 
-// Config is the /etc/resolv.conf of such a container.
-var Config = "nameserver " + Docker.String() + "\noptions ndots:0\n"
+// Config returns the /etc/resolv.conf of such a container. The options come last, so that they override Docker's.
+func Config(options []string) string {
+	return "nameserver " + Docker.String() + "\noptions " + strings.Join(append([]string{"ndots:0"}, options...), " ") + "\n"
+}
 
 // Port is the UDP port of DNS.
 const Port = 53

@@ -74,7 +74,7 @@ var intended = []difference{
 	{topic: "users", fact: `(user|owner) |env HOME = /(root)?$`, isNative: true},
 	{topic: "new volumes", fact: `mode \S+ = drwxr-xr-x`, instead: "drwx------", isNative: true},
 	{topic: "tmpfs", fact: `mode /scratch `, instead: "dtrwxrwxrwx", isNative: true},
-	{topic: "kernel settings", fact: `kernel `, isNative: true},
+	{topic: "kernel settings", fact: `kernel |size /scratch|size /dev/shm = 67108864$`, isNative: true},
 }
 
 func TestTheManualHasTheIntendedDifferences(t *testing.T) {

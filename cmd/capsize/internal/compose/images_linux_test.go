@@ -38,3 +38,14 @@ func TestNamedPipesWorkWithoutContainers(t *testing.T) {
 		})
 	}
 }
+
+func TestSharedMemoryHasItsSizeWithoutContainers(t *testing.T) {
+	testtier.Nightly(t)
+	for _, runtime := range withoutEngine {
+		t.Run(runtime, func(t *testing.T) {
+			w := newWorkspace(t, "testdata/shared-memory", "redis")
+			w.expect("capsize run compose.yaml --runtime "+runtime+onePowerLoss, exitcode.Valid)
+			w.expect("grep '^fits' results/runs/latest/nodes/redis/server.log", 0, "^(fits 1048576 ?){2,}$")
+		})
+	}
+}

@@ -28,7 +28,7 @@ func checkManualRecovery(value string) error {
 		Tryf("give the URL of a page that describes the recovery, or %q if the cluster restarts by itself", recoversByItself)
 }
 
-// manualRecoveryOf returns the key "manual_recovery" for what the members have said, also if they are behind an application.
+// manualRecoveryOf returns the key "manual_recovery" for what the members have said, even if they are behind an application.
 func manualRecoveryOf(c choice) string {
 	peers := filter(c.members, (*server).needsQuorum)
 	if len(peers) > 1 {

@@ -13,11 +13,9 @@ services:
     cpu_shares: 2048
     cpuset: "0"
     pids_limit: 100
-    shm_size: 16m
     ulimits: {nofile: {soft: 2000, hard: 3000}}
     sysctls: {net.core.somaxconn: 999, kernel.msgmax: 9999}
     tmpfs: ["/scratch:size=4m,mode=750,uid=999"]
-    dns_opt: ["attempts:1"]
 
   terminal:
     image: capsize-standin/python

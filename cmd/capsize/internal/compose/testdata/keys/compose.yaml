@@ -27,6 +27,8 @@ services:
     hostname: web-host
     domainname: shop.test
     dns_search: [shop.test]
+    dns_opt: ["attempts:1"]
+    shm_size: 16m
     extra_hosts: ["legacy:192.0.2.7"]
     links: ["store:cache"]
     tmpfs: [/scratch]

@@ -113,7 +113,7 @@ func noteKernel() {
 		facts["kernel "+filepath.Base(name)] += read(name)
 	}
 	facts["kernel default route"] = fmt.Sprint(regexp.MustCompile(`(?m)^\w+\s+0{8}\s`).MatchString(read("/proc/net/route")))
-	facts["kernel resolver attempts"] = regexp.MustCompile(`attempts:\d+`).FindString(read("/etc/resolv.conf"))
+	facts["resolver attempts"] = regexp.MustCompile(`attempts:\d+`).FindString(read("/etc/resolv.conf"))
 
 	const readOnly, noExec = 1, 8
 	for _, path := range append(request.Paths, "/", "/dev/shm") {
@@ -124,7 +124,7 @@ func noteKernel() {
 		facts["read-only "+path] = fmt.Sprint(mount.Flags&readOnly != 0)
 		facts["kernel noexec "+path] = fmt.Sprint(mount.Flags&noExec != 0)
 		if path == "/dev/shm" || path == "/scratch" { // the projects' tmpfs
-			facts["kernel size "+path] = fmt.Sprint(mount.Blocks * uint64(mount.Bsize))
+			facts["size "+path] = fmt.Sprint(mount.Blocks * uint64(mount.Bsize))
 		}
 	}
 }
