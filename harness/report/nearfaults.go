@@ -166,5 +166,11 @@ func moreFaultsText(omitted []harness.FaultResult) string {
 			kinds[i] = fmt.Sprint(counts[kind], " ", kind)
 		}
 	}
-	return fmt.Sprintf("%s (%s)", harness.Counted(len(omitted), "more fault"), clean(strings.Join(kinds, ", "), 32))
+
+	const width = 32
+	list := strings.Join(kinds, ", ")
+	for shown := len(kinds) - 1; len(list) > width && shown > 0; shown-- {
+		list = strings.Join(kinds[:shown], ", ") + ", …"
+	}
+	return fmt.Sprintf("%s (%s)", harness.Counted(len(omitted), "more fault"), clean(list, width))
 }

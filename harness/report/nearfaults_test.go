@@ -72,6 +72,13 @@ func TestThePartitionInWhichAWriteWasLostIsShownFirst(t *testing.T) {
 	}
 }
 
+func TestAListOfOmittedFaultsEndsAfterAWholeKind(t *testing.T) {
+	faults := lostAmongFaults("unplug:all", "pause:one", "kill:one", "partition:one").Results.Faults
+	if got := moreFaultsText(faults); got != "4 more faults (1 unplug, 1 pause, 1 kill, …)" {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestFaultsNearAnyOperationAreShown(t *testing.T) {
 	in := lostAmongFaults(strings.Fields(strings.Repeat("pause:one ", 28))...)
 	f := in.Results.Findings[0]
