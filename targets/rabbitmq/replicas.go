@@ -76,9 +76,12 @@ func (r *replicaCheck) current(ctx context.Context, c *nodes.Cluster) error {
 			r.hasWorked.Store(true)
 			return firstLag(output, c.NameOf)
 		}
+		if ctx.Err() != nil {
+			return fmt.Errorf("rabbitmqctl did not finish comparing the replicas on %s", n.Name())
+		}
 		failure = cmp.Or(failure, fmt.Errorf("rabbitmqctl failed on %s: %w", n.Name(), err))
 	}
-	if ctx.Err() != nil || r.hasWorked.Load() {
+	if r.hasWorked.Load() {
 		return failure
 	}
 
