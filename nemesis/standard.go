@@ -77,7 +77,7 @@ func (s *Standard) addForCluster(about harness.About, powerLoss func(Targets) ha
 		}
 		s.add(untilFailover, Partition(Shape(leader)))
 	}
-	s.add(untilFailover, Pause(leader), Kill(leader))
+	s.add(untilFailover, Kill(leader), Pause(leader))
 
 	if served.size > 1 {
 		s.add(sideFaultLimit, Partition(Shape(served.targets(One))))

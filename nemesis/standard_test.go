@@ -29,13 +29,13 @@ func TestTheStandardFaultsReachEveryMemberThatMatters(t *testing.T) {
 	application := harness.Roles{{Name: "app", Nodes: []string{"app"}, ServesClients: true}, {Name: "db", Nodes: pair}}
 	for want, standard := range map[string]nemesis.Standard{
 		"unplug:all pause:one kill:one":                                             standardFor(harness.About{}, 1),
-		"unplug:all partition:L unplug:L pause:L kill:L partition:one":              standardFor(harness.About{}, 3),
-		"unplug:one unplug:one unplug:one partition:L pause:L kill:L partition:one": standardFor(harness.About{ManualRecovery: "a page"}, 3),
-		"unplug:all partition:L kill:L pause:L kill:L partition:one": standardFor(
+		"unplug:all partition:L unplug:L kill:L pause:L partition:one":              standardFor(harness.About{}, 3),
+		"unplug:one unplug:one unplug:one partition:L kill:L pause:L partition:one": standardFor(harness.About{ManualRecovery: "a page"}, 3),
+		"unplug:all partition:L kill:L kill:L pause:L partition:one": standardFor(
 			harness.About{Exclusions: []harness.Exclusion{{Fault: "unplug"}}}, 3),
-		"unplug:all partition:db.L unplug:db.L pause:db.L kill:db.L partition:db.one partition:dcs.L pause:dcs.L kill:dcs.L": standardFor(
+		"unplug:all partition:db.L unplug:db.L kill:db.L pause:db.L partition:db.one partition:dcs.L pause:dcs.L kill:dcs.L": standardFor(
 			harness.About{Roles: roles}, 0),
-		"unplug:all partition:app.L unplug:app.L pause:app.L kill:app.L " +
+		"unplug:all partition:app.L unplug:app.L kill:app.L pause:app.L " +
 			"partition:db.one partition:db.one pause:db.one pause:db.one kill:db.one kill:db.one": standardFor(harness.About{Roles: application}, 0),
 	} {
 		var names []string
