@@ -28,28 +28,33 @@ const commandTimeout = 20 * time.Second
 // listLagging prints the replicas of quorum queues that have not applied what another replica had applied just before. A replica that
 // does not respond is at index 0. Each broker forwards requests to the queue's leader, so AMQP cannot show this.
 //
-// A queue's record may name a former leader, so every broker is tried. If none finds a leader, the queue's clients notice.
+// A queue's record may name a former leader, so every broker is tried. If none finds a leader, the queue's clients notice. The queues
+// are examined concurrently, because the timeouts of a member's replicas would add up to more than commandTimeout.
 const listLagging = `rabbitmqctl eval '
 Applied = fun(Replica) ->
-	case catch ra:local_query(Replica, {erlang, is_atom, []}, 1000) of
+	case catch ra:local_query(Replica, {erlang, is_atom, []}, 2000) of
 		{ok, {{Index, _}, _}, _} -> Index;
 		{_Failure, _} -> 0
 	end
 end,
 ReplicasOf = fun({Name, _}) ->
-	Try = fun(Broker, []) -> [R || {ok, All, _} <- [ra:members({Name, Broker}, 300)], R <- All]; (_, Found) -> Found end,
+	Try = fun(Broker, []) -> [R || {ok, All, _} <- [ra:members({Name, Broker}, 1000)], R <- All]; (_, Found) -> Found end,
 	lists:foldl(Try, [], [node() | nodes()])
 end,
 AddressOf = fun(Broker) ->
 	Host = lists:last(string:split(atom_to_list(Broker), "@")),
-	[inet:ntoa(IP) || {ok, IP} <- [inet:getaddr(Host, inet, 300)]]
+	[inet:ntoa(IP) || {ok, IP} <- [inet:getaddr(Host, inet, 1000)]]
 end,
-[io:format("lagging ~s [~s] ~b ~b ~s~n", [Node, AddressOf(Node), At, Goal, element(4, amqqueue:get_name(Queue))]) ||
-	Queue <- rabbit_amqqueue:list(), amqqueue:get_type(Queue) == rabbit_quorum_queue,
-	[_ | _] = Replicas <- [ReplicasOf(amqqueue:get_pid(Queue))],
-	Goal <- [lists:max(lists:map(Applied, Replicas))],
-	{_, Node} = Replica <- lists:sort(Replicas),
-	At <- [Applied(Replica)], At < Goal], ok.'`
+Describe = fun(Queue) ->
+	[io_lib:format("lagging ~s [~s] ~b ~b ~s~n", [Node, AddressOf(Node), At, Goal, element(4, amqqueue:get_name(Queue))]) ||
+		[_ | _] = Replicas <- [ReplicasOf(amqqueue:get_pid(Queue))],
+		Goal <- [lists:max(lists:map(Applied, Replicas))],
+		{_, Node} = Replica <- lists:sort(Replicas),
+		At <- [Applied(Replica)], At < Goal]
+end,
+Requests = [erpc:send_request(node(), fun() -> Describe(Queue) end) ||
+	Queue <- rabbit_amqqueue:list(), amqqueue:get_type(Queue) == rabbit_quorum_queue],
+io:put_chars([erpc:receive_response(Request) || Request <- Requests]), ok.'`
 
 var laggingLine = regexp.MustCompile(`(?m)^lagging \S*@(\S+) \[(\S*)\] (\d+) (\d+) (.*)$`)
 

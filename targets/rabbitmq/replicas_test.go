@@ -3,6 +3,8 @@ package rabbitmq
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,30 +28,42 @@ func TestOnlyTheLastingQueuesOfMembersLag(t *testing.T) {
 	}
 }
 
-func TestAStoppedFollowerLagsAlthoughItsBrokerServes(t *testing.T) {
+func TestAStoppedFollowerLagsAlthoughItsQueueServes(t *testing.T) {
 	containerstest.Need(testtier.Nightly(t), Targets()...)
 	cluster := containerstest.Start(t, Targets()[0])
 	ctx := containerstest.Within(t, 3*time.Minute)
-	if err := containerstest.Dial[*Client](t, cluster.Nodes()[2]).CreateQueue(ctx, "q"); err != nil {
-		t.Fatal(err)
+	var queues []string
+	for i := range 15 {
+		queues = append(queues, fmt.Sprint("q", i))
 	}
-	follower := cluster.Nodes()[0].(*nodes.Node) // rabbitmqctl runs there, and has to ask another broker for the replicas
-	control := func(function string) {
-		if _, err := follower.Shell(ctx, `rabbitmqctl eval "ra:`+function+`(quorum_queues, {'%2F_q', node()})."`, nil); err != nil {
+	c := containerstest.Dial[*Client](t, cluster.Nodes()[2])
+	for _, queue := range queues {
+		if err := c.CreateQueue(ctx, queue); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	control("stop_server")
-	c := containerstest.Dial[*Client](t, follower)
-	containerstest.Eventually(t, func(ctx context.Context) error { _, err := c.Enqueue(ctx, "q", 1); return err })
-	err := new(replicaCheck).current(ctx, follower.Cluster())
-	if lag, _ := errors.AsType[catchup.Lag](err); lag.Node != follower.Name() {
-		t.Errorf("got %v, want a lag of %s", err, follower.Name())
+	follower := cluster.Nodes()[0].(*nodes.Node) // rabbitmqctl runs there, and has to ask another broker for the replicas
+	forEachReplica := func(call string) {
+		names := "['%2F_" + strings.Join(queues, "', '%2F_") + "']"
+		if _, err := follower.Shell(ctx, `rabbitmqctl eval "[`+call+` || Name <- `+names+`]."`, nil); err != nil {
+			t.Fatal(err)
+		}
 	}
+	for stop, resume := range map[string]string{
+		"ra:stop_server(quorum_queues, {Name, node()})": "ra:restart_server(quorum_queues, {Name, node()})",
+		"sys:suspend(Name)":                             "sys:resume(Name)",
+	} {
+		forEachReplica(stop)
+		containerstest.Eventually(t, func(ctx context.Context) error { _, err := c.Enqueue(ctx, queues[0], 1); return err })
+		err := new(replicaCheck).current(containerstest.Within(t, commandTimeout), follower.Cluster())
+		if lag, _ := errors.AsType[catchup.Lag](err); lag.Node != follower.Name() {
+			t.Errorf("after %s: got %v, want a lag of %s", stop, err, follower.Name())
+		}
 
-	control("restart_server")
-	if err := cluster.(harness.Recoverer).Recovered(ctx); err != nil {
-		t.Errorf("after the replica's restart: %v", err)
+		forEachReplica(resume)
+		if err := cluster.(harness.Recoverer).Recovered(ctx); err != nil {
+			t.Errorf("after %s: %v", resume, err)
+		}
 	}
 }
