@@ -111,14 +111,14 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 			old := before
 			for i, s := range strikes {
 				event := l.await(ctx, s, old)
-				if ctx.Err() != nil || s.Paced && !l.pacer.awaitNextFault(ctx) {
+				if ctx.Err() != nil || s.Paced && !l.pacer.awaitRestOrRecord(ctx, StepOmitted) {
 					return
 				}
 				old = l.events.count()
 				l.strike(ctx, first+i, s, event)
 			}
 			if isPaced(strikes) {
-				_ = l.pacer.awaitRest(ctx) // the test of recovery decides about a cluster that is not back
+				l.pacer.awaitRestOrRecord(ctx, Noticed) // no fault is left, so the test of recovery decides
 			}
 		})
 	}

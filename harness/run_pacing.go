@@ -151,12 +151,12 @@ func (p *pacer) awaitRest(load context.Context) error {
 	return nil
 }
 
-// awaitNextFault reports whether the cluster has come to rest. If it has not although the load continues, it records why.
-func (p *pacer) awaitNextFault(load context.Context) bool {
+// awaitRestOrRecord reports whether the cluster has come to rest. If it has not although the load continues, it records an event with the cause.
+func (p *pacer) awaitRestOrRecord(load context.Context, kind EventKind) bool {
 	err := p.awaitRest(load)
 	if err != nil && load.Err() == nil {
 		cause, _, _ := strings.Cut(err.Error(), "\n")
-		p.record(Event{Kind: StepOmitted, Text: "no more faults were injected, because the cluster was not ready: " + cause})
+		p.record(Event{Kind: kind, Text: "no more faults were injected, because the cluster was not ready: " + cause})
 	}
 	return err == nil
 }

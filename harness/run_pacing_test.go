@@ -112,6 +112,15 @@ func TestARunThatOmitsARepeatedFaultIsInconclusive(t *testing.T) {
 	}
 }
 
+func TestASlowReturnAfterTheLastPacedFaultIsNoted(t *testing.T) {
+	test := pacedTest(t, outageUntil(90*sec, "n2"))
+	test.Nemesis[0] = test.Nemesis[0].(script)[:1]
+	res, err := inBubble(t, test)
+	if err != nil || !strings.Contains(strings.Join(res.Notes, " "), "its clients were not served within") {
+		t.Errorf("the notes are %q, error %v", res.Notes, err)
+	}
+}
+
 func TestAnOptionalPacedFaultMayOnlyBeUnsupported(t *testing.T) {
 	for want, fault := range map[Validity]fakeFault{
 		Valid:   {node: "n1", refuse: errors.New("no FUSE")},
