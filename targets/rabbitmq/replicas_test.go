@@ -50,10 +50,7 @@ func TestAStoppedFollowerLagsAlthoughItsQueueServes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for stop, resume := range map[string]string{
-		"ra:stop_server(quorum_queues, {Name, node()})": "ra:restart_server(quorum_queues, {Name, node()})",
-		"sys:suspend(Name)":                             "sys:resume(Name)",
-	} {
+	expectLag := func(stop, resume string, c *Client) {
 		forEachReplica(stop)
 		containerstest.Eventually(t, func(ctx context.Context) error { _, err := c.Enqueue(ctx, queues[0], 1); return err })
 		err := new(replicaCheck).current(containerstest.Within(t, commandTimeout), follower.Cluster())
@@ -66,4 +63,7 @@ func TestAStoppedFollowerLagsAlthoughItsQueueServes(t *testing.T) {
 			t.Errorf("after %s: %v", resume, err)
 		}
 	}
+	expectLag("ra:stop_server(quorum_queues, {Name, node()})", "ra:restart_server(quorum_queues, {Name, node()})",
+		containerstest.Dial[*Client](t, follower))
+	expectLag("sys:suspend(Name)", "sys:resume(Name)", c)
 }
