@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -61,10 +60,10 @@ var laggingLine = regexp.MustCompile(`(?m)^lagging \S*@(\S+) \[(\S*)\] (\d+) (\d
 // commandNotFound is the exit code of the shell.
 const commandNotFound = 127
 
-// replicaCheck compares the replicas of one cluster. The zero value is ready to use.
+// replicaCheck compares the replicas of the clusters of one Spec, which several runs may share. The zero value is ready to use.
 type replicaCheck struct {
 	hasWorked atomic.Bool
-	reported  sync.Once
+	reported  atomic.Pointer[nodes.Cluster] // the latest cluster whose run was told that rabbitmqctl fails
 }
 
 // current returns nil if the members' replicas of all quorum queues have caught up. If rabbitmqctl has never worked, it reports that to
@@ -90,14 +89,14 @@ func (r *replicaCheck) current(ctx context.Context, c *nodes.Cluster) error {
 		return failure
 	}
 
-	r.reported.Do(func() {
+	if r.reported.Swap(c) != c {
 		const prefix = "the queues' replicas were not compared, because "
 		if errors.Is(failure, nodes.CommandError{Code: commandNotFound}) { // other brokers speak AMQP too
 			c.Members()[0].Note(prefix + "the brokers have no rabbitmqctl")
 		} else {
 			c.ReportOmitted(prefix + failure.Error())
 		}
-	})
+	}
 	return nil
 }
 
