@@ -80,6 +80,8 @@ const (
 	NodeLags EventKind = "lags"
 	// StepOmitted means that a step of the test could not be done, so that the run cannot be valid. Text says which, and why.
 	StepOmitted EventKind = "step-omitted"
+	// WritesDeferred means that the server acknowledges writes before it applies them, as with 202 Accepted. Text quotes the status.
+	WritesDeferred EventKind = "writes-deferred"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
@@ -87,7 +89,7 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
-		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted:
+		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

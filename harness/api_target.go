@@ -120,6 +120,10 @@ type About struct {
 
 	// Roles is set if the nodes run different servers. It fixes the number of nodes, which then implement [RoleMember].
 	Roles Roles
+	// Application is nil for a datastore.
+	Application *Application
+	// Invariants are evaluated after the final reads.
+	Invariants []Invariant
 
 	Image   string // that its nodes run in containers by default; "" for a server of the user's
 	Command string // of a server program of the user's, as it was written

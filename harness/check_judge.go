@@ -54,6 +54,9 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	res.judgeTiming(rec, baseline)
 	res.judgeOutages(rec)
 	res.judgeRecovery(rec)
+	res.judgeApplication(rec)
+	res.judgeSpread(rec)
+	res.judgeInvariants(rec)
 	res.Missed = res.missed()
 	res.excuseOutages(rec)
 

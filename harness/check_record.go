@@ -179,6 +179,12 @@ type RunInfo struct {
 	Checkout Checkout `json:"checkout,omitzero"`
 	// Accesses is [AccessesOf] the workload's checker. Earlier releases did not record it.
 	Accesses history.Accesses `json:"accesses,omitempty"`
+	// Application is that of the target's [About].
+	Application *Application `json:"application,omitempty"`
+	// UnderLoad is set for an Application whose load has begun.
+	UnderLoad RecoveryUnderLoad `json:"recovery_under_load,omitzero"`
+	// Invariants has an entry for each invariant of the target's [About].
+	Invariants []InvariantResult `json:"invariants,omitempty"`
 }
 
 // LastLoadTime returns when the clients stopped, relative to Origin, or 0 if the run did not get that far.

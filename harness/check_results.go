@@ -118,6 +118,8 @@ type Results struct {
 	JournalReplay JournalReplay `json:"journal_replay,omitzero"`
 	// Divergence is that of [RunInfo].
 	Divergence string `json:"divergence,omitempty"`
+	// Spread is nil unless the target is an [Application].
+	Spread *FailureSpread `json:"spread,omitempty"`
 	// Recorded is the history that was checked; nil if the results were read from disk.
 	Recorded *Recorded `json:"-"`
 }

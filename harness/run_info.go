@@ -15,6 +15,7 @@ func newInfo(test Test, id string) RunInfo {
 		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning, Options: OptionsIn(test.Target.Name()),
 		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
 		Accesses:         AccessesOf(test.Workload.Checker),
+		Application:      self.Application,
 		Exclusions:       self.Exclusions,
 		ManualRecovery:   self.ManualRecovery,
 		Upgrades:         self.Upgrades,

@@ -361,6 +361,8 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 		op.Type, op.Value, op.Revision, op.Error = classify(err), call.Value, 0, l.secrets.Redact(err.Error())
 		op.ConditionFailed, op.Aborted = errors.Is(err, ErrConditionFailed), errors.Is(err, ErrAborted)
 		op.Malformed = errors.Is(err, ErrMalformed) && !errors.Is(err, remedy.ErrLacksRule)
+		op.RateLimited = errors.Is(err, ErrRateLimited)
+		op.Pending = errors.Is(err, ErrPending)
 	}
 	_, ended := l.recorder.Complete(op)
 	l.meter.completed(w.id, op, ended-began)

@@ -308,9 +308,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	r.lanes.pacer = r.newPacer()
 	r.lanes.writes.accesses = r.info.Accesses
 
-	calls, final := r.test.Workload.New(Load{Keys: r.test.Keys, Nodes: r.info.ServingNodes(), Workers: r.test.Concurrency,
-		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: r.info.LeftOut.operations(),
-		IsOver: func() bool { return r.lastRound != nil }})
+	calls, final := r.newGenerators()
 	load := newLoad(r.test, r.serving, recorder, origin, &r.meter, calls)
 	load.secrets = r.secrets
 	load.pacer = r.lanes.pacer
@@ -352,7 +350,11 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	if err != nil || ctx.Err() != nil || r.lost.Err() != nil {
 		return err
 	}
-	return r.readFinally(ctx, final)
+	if err := r.readFinally(ctx, final); err != nil {
+		return err
+	}
+	r.evaluateInvariants(ctx)
+	return nil
 }
 
 // readFinally makes the final reads, if the workload has any.

@@ -183,6 +183,10 @@ func (d *decoder) rare(field byte, op *Op) problem {
 		return d.bool(&op.ConditionFailed)
 	case 'm':
 		return d.bool(&op.Malformed)
+	case 'L':
+		return d.bool(&op.RateLimited)
+	case 'W':
+		return d.bool(&op.Pending)
 	}
 	d.seen |= seenField
 	return d.skip(0)
@@ -220,6 +224,10 @@ func fieldOf(name []byte) byte {
 		return 'u'
 	case "malformed":
 		return 'm'
+	case "rate-limited":
+		return 'L'
+	case "work-pending":
+		return 'W'
 	}
 	return 0
 }

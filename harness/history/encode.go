@@ -72,6 +72,12 @@ func appendRest(dst []byte, op *Op) []byte {
 	if op.Malformed {
 		dst = append(dst, `,"malformed":true`...)
 	}
+	if op.RateLimited {
+		dst = append(dst, `,"rate-limited":true`...)
+	}
+	if op.Pending {
+		dst = append(dst, `,"work-pending":true`...)
+	}
 	return append(dst, '}', '\n')
 }
 

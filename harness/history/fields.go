@@ -145,6 +145,10 @@ func (d *records) setRare(r *record, name string, v any) {
 		r.Aborted = v == true
 	case "malformed":
 		r.Malformed = v == true
+	case "rate-limited":
+		r.RateLimited = v == true
+	case "work-pending":
+		r.Pending = v == true
 	case "unmet":
 		r.ConditionFailed = v == true
 	default:

@@ -152,6 +152,8 @@ func (b *Builder) Add(op Op) error {
 		p.Revision, p.Error, p.Hung = op.Revision, op.Error, op.Hung
 		p.ConditionFailed, p.Aborted = op.ConditionFailed, op.Aborted
 		p.Malformed = op.Malformed
+		p.RateLimited = op.RateLimited
+		p.Pending = op.Pending
 	}
 	b.next, b.last = op.Index+1, op.Time
 	b.history.Lines++

@@ -63,6 +63,8 @@ type Op struct {
 	ConditionFailed bool          // on a fail: the system answered that the call's condition did not hold
 	Aborted         bool          // on a fail: the system answered that it gave the call up because of a conflict
 	Malformed       bool          // on a fail or an info: the system reported success, but Error quotes a result that cannot be parsed
+	RateLimited     bool          // on a fail: the system rejected the call because of a rate limit
+	Pending         bool          // on a fail or an info: the system kept responding, but did not finish the work in time
 }
 
 // Answered reports whether the system served the call, even if it said no.
@@ -83,6 +85,8 @@ type Pair struct {
 	ConditionFailed bool
 	Aborted         bool
 	Malformed       bool
+	RateLimited     bool
+	Pending         bool
 	Declared        Access // overrides what F suggests; set it with [History.WithAccesses], and read [Pair.Access]
 	F               string
 	Key             string

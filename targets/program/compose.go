@@ -202,6 +202,7 @@ func (t *composeTarget) About() harness.About {
 	about.Summary = own.Summary
 	about.Command = own.Command
 	about.Roles = t.roles
+	about.Application = t.application(about.Application)
 
 	about.Recommended.Nodes = len(t.roles[0].Nodes)
 	switch family := t.serving.clients.Protocol().Family; {

@@ -1,0 +1,3 @@
+package harness
+
+func (res *Results) judgeApplication(rec Recorded) {}

@@ -1,0 +1,47 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// Work says whether acknowledged writes became visible. That is the only sign of an application's background work in the history of a
+// datatype.
+type Work struct {
+	Seen   int // writes whose value a read returned
+	Missed int // other writes, whose key was read after their acknowledgement
+}
+
+// WorkIn matches the writes among some operations with the reads among them. The operations must be in the order of their invocations,
+// and belong to registers, lists or sets with unique values.
+func WorkIn(ops []history.Pair) Work {
+	var work Work
+	reads := map[string][]*history.Pair{} // the later ones, by key
+	for i := range slices.Backward(ops) {
+		p := &ops[i]
+		if p.Outcome != history.OK || p.Key == "" {
+			continue
+		}
+		if p.OnlyReads() {
+			reads[p.Key] = append(reads[p.Key], p)
+			continue
+		}
+
+		value, isWrite := p.Input.(int64)
+		switch {
+		case !isWrite:
+		case slices.ContainsFunc(reads[p.Key], func(read *history.Pair) bool { return returns(read, value) }):
+			work.Seen++
+		case slices.ContainsFunc(reads[p.Key], func(read *history.Pair) bool { return read.Call >= p.Return }):
+			work.Missed++
+		}
+	}
+	return work
+}
+
+func returns(read *history.Pair, value int64) bool {
+	elements, _ := read.Output.([]int64)
+	single, isSingle := read.Output.(int64)
+	return isSingle && single == value || slices.Contains(elements, value)
+}

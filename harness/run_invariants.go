@@ -1,0 +1,5 @@
+package harness
+
+import "context"
+
+func (r *run) evaluateInvariants(ctx context.Context) {}
