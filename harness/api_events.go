@@ -28,6 +28,8 @@ type Event struct {
 	InMemory bool `json:"in_memory,omitempty"`
 	// SharedBy is of StateOutsideDisk: the files are in a shared volume, which a power loss of all these comma-separated nodes does reach.
 	SharedBy string `json:"shared_by,omitempty"`
+	// WillRestart is of NodeCrashed: a restart policy starts the process again.
+	WillRestart bool `json:"will_restart,omitempty"`
 	// AdviceParts is the advice in Text as data, if there is any. Its type is not part of the API.
 	AdviceParts *remedy.Text `json:"advice_parts,omitempty"`
 }

@@ -96,7 +96,8 @@ type Strike struct {
 	Optional bool
 	// Paced lets the cluster set the pace. The strike waits after At until all nodes serve their clients, and ends before For once the
 	// spared nodes have served for a while without the affected ones. If the nodes do not return, the lane injects no more faults. A load
-	// with a paced strike ends when its lanes have finished. Paced cannot be combined with When or Until.
+	// with a paced strike ends when its lanes have finished. Paced cannot be combined with When or Until. In an [Application], only a
+	// fault that waits for a failover ends before For.
 	Paced bool
 }
 

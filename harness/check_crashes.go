@@ -66,7 +66,8 @@ func isFailure(e Event, rec Recorded) bool {
 	if isBeforeLoad(e, rec) && !isStartupFailure(e, rec.Info) {
 		return false
 	}
-	return !excused(e, rec.History.Strikes) && !outOfSpace(e, rec)
+	_, isCured := curedExit(e, rec)
+	return !isCured && !excused(e, rec.History.Strikes) && !outOfSpace(e, rec)
 }
 
 // isBeforeLoad reports whether an event happened during startup or the contract check. If the load never began, time 0 is the end of

@@ -53,6 +53,8 @@ func idleFaults(rec Recorded) []idleFault {
 			f.tried = f.tried || !s.CutShort()
 		}
 		switch {
+		case s.Paced && s.Optional && s.Struck() && rec.Info.Application != nil:
+			f.named = true // a power loss that misses a dependency's files still tests the connections of its users
 		case s.Paced: // only a host that cannot inject it is an excuse
 			f.named = true
 			f.due = f.due || !s.Optional || s.State != history.Skipped
@@ -94,6 +96,10 @@ func listIdle(faults []idleFault) string {
 func (res *Results) judgeIdleFaults(rec Recorded) {
 	if res.Unfinished { // a run that was killed cut its faults short
 		return
+	}
+	if rec.Info.UnderLoad.Relieved > 0 { // the failure to recover explains why the remaining faults were not injected
+		isOmitted := func(s history.Strike) bool { return s.Paced && s.State == history.Planned }
+		rec.History.Strikes = slices.DeleteFunc(slices.Clone(rec.History.Strikes), isOmitted)
 	}
 	var due []idleFault
 	for _, f := range idleFaults(rec) {

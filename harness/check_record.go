@@ -120,8 +120,8 @@ type RunInfo struct {
 	Recovered  bool              `json:"settled"`            // whether the cluster had recovered before the final reads
 	Versions   map[string]string `json:"versions"`
 	Host       map[string]string `json:"host"`
-	// ExtendedUntil is set if a simulated load continued after the heal, because too few operations had succeeded. It is relative to
-	// Origin. The metrics leave out the time after LoadEnd.
+	// ExtendedUntil is set if a simulated load continued after the heal, because too few operations had succeeded, or if any load
+	// continued until an application had recovered. It is relative to Origin. The metrics leave out the time after LoadEnd.
 	ExtendedUntil time.Duration `json:"extended_until_ns,omitempty"`
 	// FailoverTime is the result of [Test].MeasureFailover: the longest time for which the partition of one node stopped the writes of the
 	// others. It is [MaxFailoverTime] if they did not resume, and 0 if nothing was measured.

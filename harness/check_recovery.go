@@ -26,6 +26,9 @@ type lapse struct {
 // judgeRecovery requires that the cluster worked at the end of the run, that no replica was stuck, and that every key could be read. If
 // not, it adds a finding. The run is inconclusive instead if the system may not be to blame.
 func (res *Results) judgeRecovery(rec Recorded) {
+	if rec.Info.UnderLoad.Timeout > 0 && !res.judgeUnderLoad(rec) {
+		return
+	}
 	if rec.Info.Recovery == nil {
 		res.judgeUntestedRecovery(rec)
 		return
@@ -97,8 +100,8 @@ func (res *Results) addLapse(rec Recorded, l lapse) {
 	}
 	f.Guarantee = Recovers
 	f.Impossible = -1
-	f.Ops = []OpResult{}
-	f.Faults = []int{}
+	f.Ops = append([]OpResult{}, f.Ops...)
+	f.Faults = append([]int{}, f.Faults...)
 	res.Findings = append(res.Findings, f)
 }
 
@@ -164,13 +167,17 @@ func (f FailedOperation) describe(node string) string {
 	if node != "" {
 		text += " on " + node
 	}
+	return text + " " + f.outcome()
+}
+
+// outcome says how the operation ended, as in "failed (connection refused)".
+func (f FailedOperation) outcome() string {
+	text := "failed"
 	switch {
 	case f.TimedOut:
-		text += " timed out"
+		text = "timed out"
 	case f.Malformed:
-		text += " got a malformed response"
-	default:
-		text += " failed"
+		text = "got a malformed response"
 	}
 	if f.Error != "" {
 		text += " (" + strings.TrimPrefix(f.Error, ErrNotApplied.Error()+": ") + ")"

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -81,12 +82,12 @@ func (r *run) extendLoad(ctx context.Context, l *load, healed <-chan struct{}) {
 		isCut, _ := replay.EndsLoad()
 		return !isCut && ctx.Err() == nil && r.lost.Err() == nil && l.recorder.Err() == nil && (!l.successes.areEnough(nodes) || r.checkerNeedsMore(l))
 	}
-	isOver := time.Since(l.origin) >= r.test.TimeLimit || l.pacer != nil && !r.caught.Load()
+	isOver := time.Since(l.origin) >= r.test.TimeLimit || r.isPaced() && !r.caught.Load()
 	if !isOver || !l.successes.haveTested(r.lanes.snapshot()) || !mayContinue() {
 		return
 	}
 
-	r.info.LoadEnd = time.Since(l.origin)
+	r.info.LoadEnd = cmp.Or(r.info.LoadEnd, time.Since(l.origin))
 	<-healed
 	deadline := time.Now().Add(longestExtension + 2*AboutOf(r.test.Target).Failover)
 	for mayContinue() && l.successes.haveTested(r.lanes.snapshot()) && time.Now().Before(deadline) {

@@ -41,7 +41,8 @@ type lanes struct {
 	// the clock stands still while a goroutine waits for a mutex.
 	acting chan struct{}
 	events *occurrences // what strikes can wait for
-	pacer  *pacer       // nil unless a strike is paced
+	pacer  pacer        // may be nil unless a strike is paced
+	event  func(Event)  // records why paced strikes were omitted
 
 	surveyed atomic.Bool // see surveyBeforeFaults
 
@@ -111,14 +112,14 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 			old := before
 			for i, s := range strikes {
 				event := l.await(ctx, s, old)
-				if ctx.Err() != nil || s.Paced && !l.pacer.awaitRestOrRecord(ctx, StepOmitted) {
+				if ctx.Err() != nil || s.Paced && !l.awaitRestOrRecord(ctx, StepOmitted) {
 					return
 				}
 				old = l.events.count()
 				l.strike(ctx, first+i, s, event)
 			}
 			if isPaced(strikes) {
-				l.pacer.awaitRestOrRecord(ctx, Noticed) // no fault is left, so the test of recovery decides
+				l.awaitRestOrRecord(ctx, Noticed) // no fault is left, so the test of recovery decides
 			}
 		})
 	}
@@ -218,11 +219,10 @@ func (l *lanes) victims() map[string]int {
 
 // strike injects one fault, waits, and heals it.
 func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
-	var leaders []string
+	var awaitReaction awaitReaction
 	if s.Paced {
-		leaders = l.pacer.leaders(ctx)
+		awaitReaction = l.pacer.beforeFault(ctx)
 	}
-	old := l.events.count()
 	injection, began, err := l.inject(ctx, id, s, event.node)
 	now := time.Since(l.origin)
 	switch {
@@ -268,7 +268,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 	})
 	if s.Paced {
 		active, cancel := context.WithTimeout(ctx, s.For)
-		l.pacer.awaitReaction(active, injection, leaders, old)
+		awaitReaction(active, injection)
 		cancel()
 	} else {
 		l.awaitEnd(ctx, s, started)

@@ -28,7 +28,9 @@ type load struct {
 	values   context.Context  // the parent of each call's context; it never ends
 	stage    stage
 	writes   *latestWrites // nil after the load
-	pacer    *pacer        // nil after the load, or if no strike is paced
+	pacer    *clusterPacer // nil after the load, or if the run has none
+	arrivals *arrivals     // nil if the workers have timetables, or no rate
+	relief   *relief       // nil except in the load of an application
 
 	origin time.Time // time 0 of the history
 
@@ -165,6 +167,10 @@ func (l *load) run(ctx context.Context) {
 		l.running.Add(1)
 		go l.work(w, false)
 	}
+	var dispatching sync.WaitGroup
+	if l.arrivals != nil {
+		dispatching.Go(l.dispatch)
+	}
 	over := make(chan struct{})
 	watched := make(chan struct{})
 	go func() { defer close(watched); l.watchdog(over) }()
@@ -179,6 +185,7 @@ func (l *load) run(ctx context.Context) {
 	}
 	l.ended = time.Now()
 	close(l.stop)
+	dispatching.Wait()
 	<-done
 	close(over)
 	<-watched
@@ -244,8 +251,13 @@ func (l *load) timed() bool { return l.test.Rate > 0 && l.stage == loadStage }
 
 // next waits until the next call is due and returns it. It returns false if there is none.
 func (l *load) next(w *worker) (Call, bool) {
-	if l.timed() && !l.sleep(time.Until(l.due(w))) {
+	if !l.awaitTurn(w) {
 		return Call{}, false
+	}
+	for l.relief != nil && !l.relief.admit(w) {
+		if !l.sleep(backoff(w.rng)) || !l.awaitTurn(w) {
+			return Call{}, false
+		}
 	}
 	select {
 	case <-l.stop:
@@ -254,6 +266,14 @@ func (l *load) next(w *worker) (Call, bool) {
 	}
 	call, more := l.generate(w)
 	return call, more && (l.timed() || l.sleep(call.Pause))
+}
+
+// awaitTurn waits until the rate allows a worker's next call. It returns false if the load stops first.
+func (l *load) awaitTurn(w *worker) bool {
+	if l.arrivals != nil {
+		return l.arrivals.await(w, l.stop)
+	}
+	return !l.timed() || l.sleep(time.Until(l.due(w)))
 }
 
 func (l *load) generate(w *worker) (call Call, more bool) {
@@ -280,6 +300,9 @@ func (l *load) onlyReads(call Call) bool {
 func (l *load) observe(w *worker, completion history.Op) {
 	if !wasServed(completion) {
 		l.hadFailures.Store(true)
+	}
+	if l.relief != nil {
+		l.relief.release(w)
 	}
 	if l.writes != nil {
 		l.writes.add(completion, w.current.Value)

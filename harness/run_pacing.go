@@ -13,7 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/pacing"
 )
 
-// pacingInterval is how often a [pacer] looks at the responses.
+// pacingInterval is how often a [clusterPacer] looks at the responses.
 const pacingInterval = 50 * time.Millisecond
 
 // minRestTimeout allows for a replica that tries to reconnect once a minute, as those of MySQL do by default.
@@ -25,11 +25,29 @@ type readyAwaiter interface {
 	AwaitReady(context.Context) error
 }
 
+// awaitReady waits for the nodes, if the cluster is a [readyAwaiter].
+func awaitReady(ctx context.Context, cluster Cluster) error {
+	if cluster, ok := cluster.(readyAwaiter); ok {
+		return contain.Do(ctx, callGrace, cluster.AwaitReady)
+	}
+	return nil
+}
+
 // pacer decides from the clients' responses when paced strikes begin and end. It is safe for concurrent use.
-type pacer struct {
+type pacer interface {
+	// awaitRest waits until all nodes are ready and serve their clients. It returns an error if they do not in time.
+	awaitRest(load context.Context) error
+	// beforeFault is called just before an injection.
+	beforeFault(context.Context) awaitReaction
+}
+
+// awaitReaction waits until a fault can be healed, or until the deadline of ctx.
+type awaitReaction func(ctx context.Context, injection Injection)
+
+// clusterPacer is the [pacer] of a datastore.
+type clusterPacer struct {
 	cluster         Cluster
 	events          *occurrences
-	record          func(Event)
 	accesses        history.Accesses
 	rest            time.Duration
 	recoveryTimeout time.Duration
@@ -42,25 +60,23 @@ type pacer struct {
 // latestResponses says when a node last completed an operation of each kind.
 type latestResponses struct{ answered, written, failed time.Time }
 
-// newPacer returns nil if no strike is paced.
-func (r *run) newPacer() *pacer {
-	if !slices.ContainsFunc(r.schedule, isPaced) {
-		return nil
-	}
+func (r *run) newClusterPacer() *clusterPacer {
 	failover := AboutOf(r.test.Target).Failover
-	return &pacer{
-		cluster: r.cluster, events: &r.happened, record: r.event, accesses: r.info.Accesses,
+	return &clusterPacer{
+		cluster: r.cluster, events: &r.happened, accesses: r.info.Accesses,
 		recoveryTimeout: max(minRestTimeout, r.recoveryTimeout()+2*failover),
 		rest:            pacing.Rest(failover),
 		nodes:           map[string]latestResponses{},
 	}
 }
 
+func (r *run) isPaced() bool { return slices.ContainsFunc(r.schedule, isPaced) }
+
 func isPaced(lane []Strike) bool {
 	return slices.ContainsFunc(lane, func(s Strike) bool { return s.Paced })
 }
 
-func (p *pacer) observe(completion history.Op, input any) {
+func (p *clusterPacer) observe(completion history.Op, input any) {
 	invocation := history.Pair{F: completion.F, Input: input, Declared: p.accesses[completion.F]}
 	isWrite := !invocation.OnlyReads()
 	now := time.Now()
@@ -84,7 +100,7 @@ func (p *pacer) observe(completion history.Op, input any) {
 }
 
 // hasServedSince reports whether all nodes but the excepted ones have responded since a time, at least one of them to a write.
-func (p *pacer) hasServedSince(since time.Time, except []string) bool {
+func (p *clusterPacer) hasServedSince(since time.Time, except []string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	hasWritten := false
@@ -102,7 +118,7 @@ func (p *pacer) hasServedSince(since time.Time, except []string) bool {
 
 // latestUnrest returns when the responses last showed that the cluster had not got over a fault: a spared node failed an operation, or
 // an affected node still accepted a write.
-func (p *pacer) latestUnrest(affected []string) (unrest time.Time) {
+func (p *clusterPacer) latestUnrest(affected []string) (unrest time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for node, latest := range p.nodes {
@@ -116,7 +132,7 @@ func (p *pacer) latestUnrest(affected []string) (unrest time.Time) {
 }
 
 // awaitService waits until all nodes but the excepted ones serve, and still do so after a duration. It reports false if ctx ends first.
-func (p *pacer) awaitService(ctx context.Context, duration time.Duration, except []string) bool {
+func (p *clusterPacer) awaitService(ctx context.Context, duration time.Duration, except []string) bool {
 	for _, delay := range []time.Duration{0, duration} {
 		since := time.Now().Add(delay)
 		if !pollUntil(ctx, func() bool { return p.hasServedSince(since, except) }) {
@@ -135,15 +151,12 @@ func pollUntil(ctx context.Context, isDone func() bool) bool {
 	return true
 }
 
-// awaitRest waits until all nodes are ready and serve their clients. It returns an error if they do not in time.
-func (p *pacer) awaitRest(load context.Context) error {
+func (p *clusterPacer) awaitRest(load context.Context) error {
 	ctx, cancel := context.WithTimeout(load, p.recoveryTimeout)
 	defer cancel()
 
-	if cluster, ok := p.cluster.(readyAwaiter); ok {
-		if err := contain.Do(ctx, callGrace, cluster.AwaitReady); err != nil {
-			return err
-		}
+	if err := awaitReady(ctx, p.cluster); err != nil {
+		return err
 	}
 	if !p.awaitService(ctx, p.rest, nil) {
 		return errors.New("its clients were not served within " + HowLong(p.recoveryTimeout))
@@ -152,17 +165,23 @@ func (p *pacer) awaitRest(load context.Context) error {
 }
 
 // awaitRestOrRecord reports whether the cluster has come to rest. If it has not although the load continues, it records an event with the cause.
-func (p *pacer) awaitRestOrRecord(load context.Context, kind EventKind) bool {
-	err := p.awaitRest(load)
-	if err != nil && load.Err() == nil {
+func (l *lanes) awaitRestOrRecord(load context.Context, kind EventKind) bool {
+	err := l.pacer.awaitRest(load)
+	if err != nil && !errors.Is(err, errNotRecovered) && load.Err() == nil {
 		cause, _, _ := strings.Cut(err.Error(), "\n")
-		p.record(Event{Kind: kind, Text: "no more faults were injected, because the cluster was not ready: " + cause})
+		l.event(Event{Kind: kind, Text: "no more faults were injected, because the cluster was not ready: " + cause})
 	}
 	return err == nil
 }
 
+func (p *clusterPacer) beforeFault(ctx context.Context) awaitReaction {
+	leaders := p.leaders(ctx)
+	old := p.events.count()
+	return func(ctx context.Context, injection Injection) { p.awaitReaction(ctx, injection, leaders, old) }
+}
+
 // leaders returns nil if the cluster reports none.
-func (p *pacer) leaders(ctx context.Context) []string {
+func (p *clusterPacer) leaders(ctx context.Context) []string {
 	cluster, ok := p.cluster.(Leaders)
 	if !ok {
 		return nil
@@ -177,7 +196,7 @@ func (p *pacer) leaders(ctx context.Context) []string {
 // number of events, are from before the injection.
 //
 // If the fault has hit a leader, only a successor shows a reaction, because the other nodes' clients may still reach the old leader.
-func (p *pacer) awaitReaction(ctx context.Context, injection Injection, leaders []string, old int) {
+func (p *clusterPacer) awaitReaction(ctx context.Context, injection Injection, leaders []string, old int) {
 	affected := injection.Nodes
 	if len(injection.Sides) == 2 && len(affected) == len(p.cluster.Nodes()) {
 		affected = injection.Sides[0] // neither half has a majority, but the second may take over all the same

@@ -158,5 +158,6 @@ func (c *recoveryCalls) Observe(worker int, call Call, completion history.Op) {
 	p.Hung = completion.Hung
 	p.ConditionFailed = completion.ConditionFailed
 	p.Malformed = completion.Malformed
+	p.RateLimited = completion.RateLimited
 	c.served.add(&p, c.info.OpTimeout)
 }

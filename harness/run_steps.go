@@ -25,10 +25,11 @@ import (
 // Every random generator of a run is seeded with the run's seed and one of these numbers, so that an additional random
 // choice in one place changes nothing elsewhere.
 const (
-	streamLoad   = 1       // the calls
-	streamWorker = 1 << 32 // + worker: its timetable and its pauses
-	streamLane   = 2 << 32 // + lane: the plan of a nemesis
-	streamStrike = 3 << 32 // + lane: the seeds of its strikes
+	streamLoad     = 1       // the calls
+	streamArrivals = 2       // the times of an application's requests
+	streamWorker   = 1 << 32 // + worker: its timetable and its pauses
+	streamLane     = 2 << 32 // + lane: the plan of a nemesis
+	streamStrike   = 3 << 32 // + lane: the seeds of its strikes
 )
 
 // When the steps after the load end, counted from the end of the load. A cluster that is slow to recover can postpone the last three by a
@@ -53,7 +54,7 @@ const (
 //
 // The target cannot hold up the run: steps 4 to 6 end at most 90 seconds after the load, plus twice the cluster's start time and twice its
 // About.Failover. Only a long check, a long OpTimeout, those restarts, final reads without damaged nodes, the search for files that disk
-// faults miss, or a simulation can take longer.
+// faults miss, an [Application], or a simulation can take longer.
 // If ctx ends during the load, Run skips step 5, judges the operations recorded so far, and sets
 // Results.Interrupted. If ctx ends while the history is judged, the checker has 20 more seconds to finish.
 //
@@ -305,17 +306,19 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	strikes := history.NewFaultRecorder(faults)
 	r.lanes = newLanes(r.cluster, origin, redactStrikes(r.secrets, strikes.Record), r.test.Log)
 	r.lanes.events = &r.happened
-	r.lanes.pacer = r.newPacer()
+	r.lanes.event = r.event
 	r.lanes.writes.accesses = r.info.Accesses
 
 	calls, final := r.newGenerators()
 	load := newLoad(r.test, r.serving, recorder, origin, &r.meter, calls)
 	load.secrets = r.secrets
-	load.pacer = r.lanes.pacer
 	load.writes = &r.lanes.writes
 	load.values = substitute.WithObserver(load.values, r.quoteSubstitutes())
 	defer load.closing.Wait() // a client may report its own failure when it is closed
-	r.runLoad(ctx, recorder, load)
+	if err := r.runLoad(ctx, recorder, load); err != nil {
+		return err
+	}
+	load.workers = load.workers[:r.finalWorkers()]
 	r.beginRecovery(load.ended)
 	r.info.LoadEnd = cmp.Or(r.info.LoadEnd, load.ended.Sub(origin)) // an extension has set it
 	r.info.NotMade = load.notMade
@@ -330,6 +333,9 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	if end, finalReads := replay.EndsLoad(); end && !finalReads { // the experiment is only about the load
 		return nil
 	}
+	if r.info.UnderLoad.Relieved > 0 && !r.isServing { // it has had its time
+		r.recoverBy = time.Now().Add(callGrace)
+	}
 	r.settle(ctx)
 	if r.caught.Load() {
 		return nil
@@ -343,7 +349,9 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	r.recorder = recorder
 	r.follower = history.Follow(file, file.Name())
 	r.lastRound = load
-	if err := r.testRecovery(ctx, load); err != nil {
+	if r.info.Application != nil { // the load itself was the test
+		r.info.Recovery = &RecoveryTest{End: r.info.LastLoadTime(), Attempts: service{}}
+	} else if err := r.testRecovery(ctx, load); err != nil {
 		return err
 	}
 	err = errors.Join(r.restartAfterFaults(ctx, load), wrap("write the faults", strikes.Err()))
@@ -377,7 +385,7 @@ func (r *run) readFinally(ctx context.Context, final Generator) error {
 
 // runLoad runs the workers and the faults concurrently until the time limit, or until paced faults have finished. Then no new call is made and
 // no new fault is injected; active faults are healed while the last calls wait for their responses. See also [run.extendLoad].
-func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *load) {
+func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *load) error {
 	r.watcher.phase(PhaseLoad, "", r.test.TimeLimit)
 	loading, cancel := context.WithTimeout(ctx, r.test.TimeLimit)
 	defer cancel()
@@ -386,6 +394,20 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 	if r.test.Runtime == VirtualRuntime {
 		load.successes = newSuccesses(&r.info)
 		load.extend = func() { r.extendLoad(ctx, load, healed) }
+	}
+	switch {
+	case r.info.Application != nil:
+		recorded, err := os.Open(r.folder.Path(store.HistoryFile))
+		if err != nil {
+			return err
+		}
+		defer func() { _ = recorded.Close() }()
+		monitor := r.newLoadMonitor(load, recorded)
+		r.lanes.pacer = monitor
+		load.extend = func() { monitor.extend(ctx, healed) }
+	case r.isPaced():
+		load.pacer = r.newClusterPacer()
+		r.lanes.pacer = load.pacer
 	}
 
 	var group sync.WaitGroup
@@ -398,7 +420,7 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 			return nil
 		})
 		r.lanes.close(err)
-		if r.lanes.pacer != nil {
+		if r.isPaced() {
 			cancel()
 		}
 	})
@@ -424,6 +446,7 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 	r.watcher.phase(PhaseHeal, "", healedBy)
 	group.Wait()
 	r.info.StoppedAtViolation = r.caught.Load()
+	return nil
 }
 
 // healErrors returns the errors of failed heals. After one, the cluster is not in a state for final reads.

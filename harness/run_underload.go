@@ -1,6 +1,17 @@
 package harness
 
-import "time"
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/recovery"
+	"github.com/capsize-dev/capsize/internal/pacing"
+)
 
 // RecoveryUnderLoad says how the recovery of an [Application] was tested. Times are relative to [RunInfo].Origin.
 type RecoveryUnderLoad struct {
@@ -12,4 +23,158 @@ type RecoveryUnderLoad struct {
 	Relieved time.Duration `json:"relieved_ns,omitempty"`
 	// Resumed is when the load resumed after that, to show whether the application can sustain it without a fault. It is 0 if it did not.
 	Resumed time.Duration `json:"resumed_ns,omitempty"`
+}
+
+const (
+	// minTimeoutUnderLoad allows for a backlog that drains slowly, and for the longest common delay between attempts to reconnect.
+	minTimeoutUnderLoad = time.Minute
+	// reliefTimeouts is how many timeouts a relieved application gets. Retries can build up more than a second of work each second.
+	reliefTimeouts = 2
+	// monitorInterval is how often a [loadMonitor] reads the history.
+	monitorInterval = 250 * time.Millisecond
+)
+
+// loadMonitor is the [pacer] of an [Application]. It also tests the recovery from the last fault of any schedule.
+type loadMonitor struct {
+	run  *run
+	load *load
+
+	mu       sync.Mutex // guards the follower and the history that it returns
+	follower *history.Follower
+}
+
+// newLoadMonitor prepares the load of an application. recorded is the file of the history.
+func (r *run) newLoadMonitor(l *load, recorded *os.File) *loadMonitor {
+	r.info.UnderLoad = RecoveryUnderLoad{
+		Timeout:   max(minTimeoutUnderLoad, r.recoveryTimeout().Round(time.Second)) + 2*AboutOf(r.test.Target).Failover,
+		ShowsWork: slices.Contains([]string{"register", "list", "set"}, r.test.Workload.Datatype),
+	}
+	l.relief = &relief{}
+	if r.hasArrivals() {
+		l.arrivals = newArrivals(min(len(r.serving), r.test.Concurrency))
+		for _, w := range l.workers {
+			w.isReader = false // reads keep arriving anyway, and a reader could get all of a node's calls
+		}
+	}
+	return &loadMonitor{run: r, load: l, follower: history.Follow(recorded, recorded.Name())}
+}
+
+func (m *loadMonitor) now() time.Duration { return time.Since(m.load.origin) }
+
+// assess returns the state of the application in the period from a time until now.
+func (m *loadMonitor) assess(from time.Duration) assessment {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now := m.now()
+	// The end of the run reports a history that cannot be written or read. Until then, the application does not seem to recover.
+	_ = m.load.recorder.Flush()
+	h, _ := m.follower.Read()
+	return assess(h.Pairs, recovery.Between(h.Pairs, from, now), &m.run.info)
+}
+
+// awaitHealth waits until the application works, or until a timeout that counts from the beginning of the period.
+func (m *loadMonitor) awaitHealth(ctx context.Context, from, timeout time.Duration) assessment {
+	for {
+		a := m.assess(from)
+		if a.isHealthy() || a.period.Length() >= timeout || !Wait(ctx, monitorInterval) {
+			return a
+		}
+	}
+}
+
+// lastHeal returns when the latest fault ended, or 0 if none has.
+func (m *loadMonitor) lastHeal() (at time.Duration) {
+	for _, s := range m.run.lanes.snapshot() {
+		at = max(at, s.End)
+	}
+	return at
+}
+
+// errNotRecovered ends the paced faults without an event, because the check reports the cause.
+var errNotRecovered = errors.New("the application has not recovered")
+
+func (m *loadMonitor) awaitRest(ctx context.Context) error {
+	healed := m.lastHeal()
+	timeout := m.run.info.UnderLoad.Timeout
+	readiness, cancel := context.WithTimeout(ctx, max(timeout, minRestTimeout))
+	defer cancel()
+	notReady := awaitReady(readiness, m.run.cluster)
+
+	// No request may notice that a service is back, but its users still need the time to reconnect.
+	Wait(ctx, max(pacing.Rest(AboutOf(m.run.test.Target).Failover), pacing.Baseline-m.now()))
+	switch a := m.awaitHealth(ctx, healed, timeout); {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case a.isHealthy():
+	case healed == 0 || a.hasFailed():
+		return errNotRecovered
+	}
+	return notReady
+}
+
+// beforeFault returns a wait that outlasts common timeouts. After that, only a failover that is still in progress keeps the fault active.
+func (m *loadMonitor) beforeFault(context.Context) awaitReaction {
+	return func(ctx context.Context, injection Injection) {
+		injected := m.now()
+		end, _ := ctx.Deadline()
+		hasPeers := func(node string) bool { return len(m.run.info.Roles.Of(node).Nodes) > 1 }
+		if slices.ContainsFunc(injection.Nodes, hasPeers) && Wait(ctx, pacing.LongOutage+pacing.Observation) {
+			m.awaitHealth(ctx, injected, never)
+			return
+		}
+		Wait(ctx, time.Until(end))
+	}
+}
+
+// conclude keeps the load running until the application has recovered from the last fault. If it does not, two experiments find out why.
+// The first takes the load away. If that helps, the second restores it, because a rate that is simply too high is no failure to recover.
+func (m *loadMonitor) conclude(ctx context.Context) {
+	r := m.run
+	test := &r.info.UnderLoad
+	healed := m.lastHeal()
+	r.isServing = true
+	if healed == 0 || m.assess(healed).isHealthy() {
+		return
+	}
+	defer func() { r.info.ExtendedUntil = m.now() }()
+
+	r.watcher.phase(PhaseHeal, "waiting for the application to recover under load", 0)
+	a := m.awaitHealth(ctx, healed, test.Timeout)
+	if ctx.Err() != nil || !a.hasFailed() {
+		return
+	}
+
+	r.watcher.phase(PhaseHeal, "no recovery under load; testing without the load", reliefTimeouts*test.Timeout)
+	test.Relieved = a.period.To
+	m.load.relief.set(true)
+	r.isServing = m.awaitHealth(ctx, test.Relieved, reliefTimeouts*test.Timeout).isHealthy()
+	if !r.isServing {
+		return
+	}
+
+	r.watcher.phase(PhaseHeal, "recovered; testing the same load without a fault", test.Timeout)
+	test.Resumed = m.now()
+	m.load.relief.set(false)
+	Wait(ctx, test.Timeout)
+}
+
+// extend is [load].extend for an application. healed is closed when no fault is active.
+func (m *loadMonitor) extend(ctx context.Context, healed <-chan struct{}) {
+	r := m.run
+	if r.caught.Load() || ctx.Err() != nil || m.load.recorder.Err() != nil {
+		return
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(r.lost, cancel)()
+
+	end := m.now()
+	<-healed
+	r.info.LoadEnd = end
+	if healErrors(r.lanes.snapshot()) == nil {
+		m.conclude(ctx)
+	}
+	if m.load.successes != nil && r.info.UnderLoad.Relieved == 0 {
+		r.extendLoad(ctx, m.load, healed)
+	}
 }

@@ -28,6 +28,7 @@ type Standard struct {
 type step struct {
 	fault           harness.Fault
 	limit, expected time.Duration
+	jitter          time.Duration // the seed adds up to this much to the limit
 }
 
 // briefOutage ends before most failovers begin. A primary that returns without its latest writes can then take its replicas with it.
@@ -50,11 +51,14 @@ func NewStandard(test harness.Test) Standard {
 	// A target states its failover time only roughly, and not at all if it is a few seconds.
 	untilFailover := max(s.failover*3/2, about.Recommended.Duration) + pacing.Observation
 	powerLoss := powerLossOf(about, test.Runtime)
-	if s.size == 1 {
+	switch {
+	case about.Application != nil:
+		s.addForApplication(about, powerLoss, untilFailover)
+	case s.size == 1:
 		s.add(briefOutage, powerLoss(AllNodes))
 		s.add(pacing.Observation, Pause(One))
 		s.add(briefOutage, Kill(One))
-	} else {
+	default:
 		s.addForCluster(about, powerLoss, untilFailover)
 	}
 	return s
@@ -142,6 +146,10 @@ type group struct {
 	hasLeader bool // it has several nodes, and reports which of them leads
 }
 
+func groupOf(role harness.Role) group {
+	return group{name: role.Name, size: len(role.Nodes), hasLeader: role.HasLeader && len(role.Nodes) > 1}
+}
+
 func (g group) targets(selector Targets) Targets {
 	if g.name == "" {
 		return selector
@@ -155,7 +163,7 @@ func servedRole(roles harness.Roles, size int) (served group, others []group) {
 		return group{size: size}, nil
 	}
 	for _, role := range roles {
-		g := group{name: role.Name, size: len(role.Nodes), hasLeader: role.HasLeader && len(role.Nodes) > 1}
+		g := groupOf(role)
 		if role.ServesClients && served.name == "" {
 			served = g
 		} else {
@@ -199,7 +207,7 @@ func (s Standard) TimeLimit() time.Duration {
 
 // Plan returns one round if span is [Standard.TimeLimit]. Otherwise it returns enough rounds to fill the span, and shortens the faults if
 // one round is not expected to fit. A span beyond that limit also has partitions of random shapes between the rounds.
-func (s Standard) Plan(_ *rand.Rand, span time.Duration) []harness.Strike {
+func (s Standard) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	scale := 1.0
 	if expected := s.ExpectedTime(); span < expected {
 		scale = span.Seconds() / expected.Seconds() / 2 // the other half is for the recoveries, which cannot be shortened
@@ -219,6 +227,9 @@ func (s Standard) Plan(_ *rand.Rand, span time.Duration) []harness.Strike {
 				fault = s.afterOthers(fault)
 			}
 			_, needsSpecialDisk := fault.(unplug) // not every host can mount one
+			if step.jitter > 0 {
+				step.limit += time.Duration(rng.Int64N(int64(step.jitter)))
+			}
 			limit := max(time.Duration(scale*float64(step.limit)).Round(time.Millisecond), briefOutage)
 			strikes = append(strikes, harness.Strike{At: earliest, For: limit, Fault: fault, Paced: true, Optional: needsSpecialDisk})
 			earliest += min(limit, pacing.Observation) + pacing.Rest(s.failover)

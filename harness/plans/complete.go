@@ -65,6 +65,9 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	}
 	usual = usual.Under(fallback)
 	usual.Nodes = cmp.Or(regionNodes, usual.Nodes)
+	if isApplication(target) {
+		usual = c.withApplicationDefaults(p, usual)
+	}
 	p, usual = c.withStandardFaults(p, usual, target)
 	usual.OpTimeout += p.regions().Allowance()
 	usual.Concurrency = c.usualConcurrency(p, usual)

@@ -47,9 +47,12 @@ func (p Plan) storedText() []byte {
 // storedHeads are the beginnings of the plans that earlier versions stored in run directories.
 var storedHeads = []string{"# The same calls and the same schedule as in ", "# Repeat the operations and fault schedule of ", "# The smallest plan found "}
 
+func isStored(text []byte) bool {
+	return slices.ContainsFunc(storedHeads, func(head string) bool { return bytes.HasPrefix(text, []byte(head)) })
+}
+
 // predatesContract reports whether a plan with this text was stored by a version without the contract check. Its run made no check, so
 // a replay must not make one either.
 func (p Plan) predatesContract(text []byte) bool {
-	isStored := slices.ContainsFunc(storedHeads, func(head string) bool { return bytes.HasPrefix(text, []byte(head)) })
-	return isStored && p.IsProgram() && !p.Given["no_contract"]
+	return isStored(text) && p.IsProgram() && !p.Given["no_contract"]
 }

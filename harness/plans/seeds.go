@@ -42,9 +42,10 @@ func (c Parts) Seeds(given, complete Plan) func(seed uint64) Plan {
 	}
 }
 
-// leavesFaultsOpen reports whether a search may choose the faults of a plan. A known bug needs the recommended ones.
+// leavesFaultsOpen reports whether a search may choose the faults of a plan. A known bug needs the recommended ones, and so does an
+// application: the faults of a swarm are shorter than its timeouts, and one would hide that it has not recovered from another.
 func (p Plan) leavesFaultsOpen(target harness.Target) bool {
-	return !p.constrainsFaults() && p.Expect == "" && harness.AboutOf(target).Bug == ""
+	return !p.constrainsFaults() && p.Expect == "" && harness.AboutOf(target).Bug == "" && !isApplication(target)
 }
 
 // constrainsFaults reports whether a plan says which faults it has or when, or requires a figure that depends on them.

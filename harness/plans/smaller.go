@@ -57,6 +57,9 @@ func (p Plan) Boldest(res harness.Results) []Smaller {
 			last = last.withoutFault(0)
 		}
 		all = append(all, Smaller{last.fewest().early(), "only the last fault"})
+		if res.Spread != nil { // an application's failure may need all of its clients
+			all = append(all, Smaller{last.early(), "only the last fault, under the full load"})
+		}
 	}
 	all = append(all, Smaller{cut.fewest().early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "stop after the violation"})
 

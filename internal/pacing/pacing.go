@@ -16,3 +16,10 @@ func Rest(failover time.Duration) time.Duration {
 	const maxRest = 10 * time.Second
 	return min(max(failover/5, MinRest), maxRest)
 }
+
+const (
+	// Baseline is how long an application serves its clients before the first fault.
+	Baseline = 5 * time.Second
+	// LongOutage exceeds the common timeouts of libraries, locks and health checks, most of which are up to 10 s.
+	LongOutage = 12 * time.Second
+)

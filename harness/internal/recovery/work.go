@@ -11,13 +11,15 @@ import (
 type Work struct {
 	Seen   int // writes whose value a read returned
 	Missed int // other writes, whose key was read after their acknowledgement
+	// FirstMiss is the earliest missed write, followed by the last read of its key.
+	FirstMiss []history.Pair
 }
 
 // WorkIn matches the writes among some operations with the reads among them. The operations must be in the order of their invocations,
 // and belong to registers, lists or sets with unique values.
 func WorkIn(ops []history.Pair) Work {
 	var work Work
-	reads := map[string][]*history.Pair{} // the later ones, by key
+	reads := map[string][]*history.Pair{} // the later ones of each key, the latest first
 	for i := range slices.Backward(ops) {
 		p := &ops[i]
 		if p.Outcome != history.OK || p.Key == "" {
@@ -35,6 +37,7 @@ func WorkIn(ops []history.Pair) Work {
 			work.Seen++
 		case slices.ContainsFunc(reads[p.Key], func(read *history.Pair) bool { return read.Call >= p.Return }):
 			work.Missed++
+			work.FirstMiss = append(work.FirstMiss[:0], *p, *reads[p.Key][0])
 		}
 	}
 	return work

@@ -1,0 +1,44 @@
+package plans
+
+import (
+	"math"
+	"strconv"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/nemesis"
+)
+
+// applicationRate fills a connection pool within seconds if requests hang, and most applications sustain it on a laptop.
+const applicationRate = 30
+
+// maxApplicationClients keeps the default concurrency for a high rate within the usual limits on open files.
+const maxApplicationClients = 5000
+
+func isApplication(target harness.Target) bool { return harness.AboutOf(target).Application != nil }
+
+// withApplicationDefaults returns the usual plan of an application. Its load is the same in a swarm, because a rate that the application
+// cannot sustain tests nothing.
+func (c Parts) withApplicationDefaults(given, usual Plan) Plan {
+	usual.Nemesis = nemesis.StandardName
+	usual.Rate = applicationRate
+	usual.OpTimeout = harness.DefaultOpTimeout
+
+	p := given.Under(usual)
+	workload, err := c.Workload(p.workloadToRun())
+	if err != nil || !workload.HasInterchangeableClients() || !(p.Rate > 0) || p.OpTimeout < 0 || p.Nodes < 1 {
+		return usual // an invalid value is reported when the plan is converted
+	}
+
+	// A client is then free for each request, even if all earlier requests hang.
+	waiting := min(p.Rate*(p.OpTimeout+harness.Grace).Seconds(), maxApplicationClients)
+	usual.Concurrency = strconv.Itoa(int(math.Ceil(waiting/float64(p.Nodes)))+1) + "n"
+	return usual
+}
+
+// withStoredRate keeps the default rate of applications from applying to the stored plan of a run that had no rate.
+func (p Plan) withStoredRate(text []byte) Plan {
+	if isStored(text) && p.IsCompose() && len(p.Calls)+len(p.Client) > 0 {
+		return p.Under(Plan{Given: map[string]bool{"rate": true}})
+	}
+	return p
+}
