@@ -1,18 +1,114 @@
 package program
 
-import "github.com/capsize-dev/capsize/harness"
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
 
-// application returns nil if the clients connect to a datastore. own is what their templates declare.
-func (t *composeTarget) application(own *harness.Application) *harness.Application {
-	if own == nil && (t.serving.clients.Protocol().Family != nil || len(t.roles) == 1 || t.roles[0].HasLeader) {
-		return nil
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/targets/internal/builtin"
+	"github.com/capsize-dev/capsize/targets/internal/listening"
+	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
+)
+
+// recognizeApplication sets the application and its roles, unless the clients connect to a datastore.
+func (t *composeTarget) recognizeApplication() {
+	declared := t.serving.clients.About().Application
+	speaksToDatastore := t.serving.clients.Protocol().Family != nil
+	if declared == nil && (speaksToDatastore || len(t.roles) == 1) {
+		return
 	}
-	var a harness.Application
-	if own != nil {
-		a = *own
+	layout := t.choices.Layout(builtin.Protocols())
+	isService := !speaksToDatastore && layout.IsApplication(t.plan)
+	if declared == nil && !isService {
+		return
 	}
-	for _, role := range t.roles[1:] {
-		a.Dependencies = append(a.Dependencies, role.Name)
+
+	roles := t.choices.ServiceRoles()
+	for i, role := range roles {
+		roles[i].HasLeader = t.choices.ListenerOf(role.Nodes[0]).Protocol != ""
 	}
-	return &a
+	roles[0].HasLeader = t.roles[0].HasLeader && !isService
+	t.roles = roles
+
+	t.application = new(*cmp.Or(declared, &harness.Application{}))
+	t.application.Dependencies = layout.Dependencies(roles)
+}
+
+// leaderProtocol returns the protocol in which a replicated dependency is asked for its leader.
+func leaderProtocol(name string) (nodes.Protocol, error) {
+	all := slices.DeleteFunc(slices.Clone(builtin.Protocols()), func(p nodes.Protocol) bool { return !inspect.ReportsLeader(p) })
+	return harness.Find("protocol", name, all, func(p nodes.Protocol) string { return p.Name })
+}
+
+func checkListeners(listeners []inspect.Listener) error {
+	for _, l := range listeners {
+		if l.Protocol == "" {
+			continue
+		}
+		if _, err := leaderProtocol(l.Protocol); err != nil {
+			return advice.Refuse("cannot ask %s for its leader: %v", l.Node, err).Tryf("remove /%s from %s", l.Protocol, remedy.Set("members"))
+		}
+	}
+	return nil
+}
+
+// observeDependencies makes the roles without clients wait for their ports and report their leaders, as far as the plan knows those.
+func (t *composeTarget) observeDependencies(p *project.Project, roles []nodes.Role) error {
+	for i := 1; i < len(t.roles); i++ {
+		role := &roles[i]
+		if slices.ContainsFunc(role.Nodes, func(node string) bool { return t.choices.ListenerOf(node).Port == 0 }) {
+			continue
+		}
+		role.Spec.Ready = t.opensItsPort
+		if !t.roles[i].HasLeader {
+			continue
+		}
+		if err := t.reportLeaders(p, role); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *composeTarget) opensItsPort(ctx context.Context, n *nodes.Node) error {
+	listeners, err := n.Listeners(ctx)
+	if port := t.choices.ListenerOf(n.Name()).Port; err == nil && !slices.Contains(listening.Reachable(listeners), port) {
+		return fmt.Errorf("it does not listen on port %d", port)
+	}
+	return err
+}
+
+// reportLeaders takes only the request for the leader from a datastore's protocol, so nothing is written beside the application's data.
+func (t *composeTarget) reportLeaders(p *project.Project, role *nodes.Role) error {
+	first := t.choices.ListenerOf(role.Nodes[0])
+	protocol, err := leaderProtocol(first.Protocol)
+	if err != nil {
+		return err
+	}
+	for _, node := range role.Nodes {
+		p.Container(node).ClientPort = t.choices.ListenerOf(node).Port
+	}
+
+	login := inspect.LoginOf(p, protocol.Family, role.Nodes)
+	own := protocol.Spec(nodes.Access{Port: first.Port, User: login.User, Password: login.Password, Database: login.Database})
+	role.Spec.Ports = append([]int{first.Port}, own.Ports...)
+	role.Spec.Leader = own.Leader
+	role.Spec.Leaders = func(ctx context.Context, n *nodes.Node) ([]string, error) {
+		if own.Leaders != nil {
+			if names, err := own.Leaders(ctx, n); err != nil || len(names) > 0 {
+				return names, err
+			}
+		}
+		// A primary counts even if it has no replica left, because the application may still be served.
+		name, err := own.Leader(ctx, n)
+		return strings.Fields(name), err
+	}
+	return nil
 }

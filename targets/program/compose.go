@@ -38,6 +38,8 @@ type composeTarget struct {
 	composeProject
 	roles   harness.Roles // of the members; clients connect to the first
 	serving nodePlan      // of the members to which clients connect
+	// application is nil if the clients connect to a datastore.
+	application *harness.Application
 }
 
 func newComposeTarget(p plans.Plan) (harness.Target, error) {
@@ -61,6 +63,9 @@ func newComposeTarget(p plans.Plan) (harness.Target, error) {
 	if c.choices, err = inspect.ReadChoices(p, loaded.Project); err != nil {
 		return nil, err
 	}
+	if err := checkListeners(c.choices.Listeners); err != nil {
+		return nil, err
+	}
 	if !c.choices.IsComplete() || !(plans.Role{Plan: p}).Speaks() {
 		return c, nil
 	}
@@ -74,6 +79,7 @@ func newComposeTarget(p plans.Plan) (harness.Target, error) {
 		return nil, err
 	}
 	t.roles[0].HasLeader = t.serving.clients.HasLeader()
+	t.recognizeApplication()
 	return t, nil
 }
 
@@ -182,6 +188,7 @@ func (c composeProject) Inspect(ctx context.Context, progress func(string)) (pla
 	}
 	if (plans.Role{Plan: c.plan}).Speaks() {
 		request.Speaks = serving.plan.Speaks
+		request.HasRequests = serving.clients.About().Application != nil
 	}
 	found, err := inspect.Inspect(ctx, request)
 	for i, line := range found.Summary {
@@ -202,7 +209,7 @@ func (t *composeTarget) About() harness.About {
 	about.Summary = own.Summary
 	about.Command = own.Command
 	about.Roles = t.roles
-	about.Application = t.application(about.Application)
+	about.Application = t.application
 
 	about.Recommended.Nodes = len(t.roles[0].Nodes)
 	switch family := t.serving.clients.Protocol().Family; {
@@ -260,6 +267,9 @@ func (t *composeTarget) Start(ctx context.Context, env harness.Env) (harness.Clu
 	serving.clients = serving.clients.ForCluster(t.accessIn(p), containerFiles(host))
 	serving.setSecrets(secret.New(t.SecretVariables()...))
 	roles := serving.projectRoles(p, t.roles, env)
+	if err := t.observeDependencies(p, roles); err != nil {
+		return nil, err
+	}
 
 	cluster, err := nodes.StartRoles(ctx, host, env, roles)
 	if err != nil {

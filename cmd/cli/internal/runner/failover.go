@@ -88,6 +88,9 @@ func (r *Runner) measurement(given plans.Plan) (run Resolved, isPossible bool) {
 	if err != nil || r.Parts.Serves(planned.Test) != nil {
 		return run, false
 	}
+	if harness.AboutOf(planned.Test.Target).Application != nil { // its replicas elect no leader, and its dependencies state their times
+		return run, false
+	}
 
 	p := given
 	p.Runtime = planned.Plan.Runtime

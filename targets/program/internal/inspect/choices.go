@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"path"
@@ -25,6 +26,8 @@ type Choices struct {
 	Jobs    []string       // the nodes that must have finished before the load
 	// Data has the directories that are on a node's disk although they are not volumes. The key "" stands for the nodes of Connect.
 	Data map[string][]string
+	// Listeners has the ports of an application's members to which no clients connect, as far as they are known.
+	Listeners []Listener
 
 	entrypoint []string // that replaces the one of the nodes of Connect
 }
@@ -37,12 +40,10 @@ func ReadChoices(p plans.Plan, of *project.Project) (c Choices, err error) {
 			return c, err
 		}
 	}
-	for _, name := range plans.SplitNames(p.Members) {
-		named, err := c.nodesOf("members", name)
-		if err != nil {
+	for _, entry := range plans.SplitNames(p.Members) {
+		if err := c.readMember(entry); err != nil {
 			return c, err
 		}
-		c.Members = append(c.Members, named...)
 	}
 	for _, entry := range p.Data {
 		if err := c.readData(entry); err != nil {
@@ -61,12 +62,11 @@ func ReadChoices(p plans.Plan, of *project.Project) (c Choices, err error) {
 }
 
 // readConnect reads SERVICE[:PORT].
-func (c *Choices) readConnect(entry string, port int) error {
+func (c *Choices) readConnect(entry string, port int) (err error) {
 	name, portText, hasPort := strings.Cut(entry, ":")
 	if hasPort {
-		port, _ = strconv.Atoi(portText)
-		if port < 1 || port > math.MaxUint16 {
-			return advice.Refuse("invalid port %q for the service %s", portText, name).Tryf("%s", remedy.Set("connect", name+":8080"))
+		if port, err = parsePort("connect", name, portText); err != nil {
+			return err
 		}
 	}
 	named, err := c.nodesOf("connect", name)
@@ -75,6 +75,14 @@ func (c *Choices) readConnect(entry string, port int) error {
 		c.Ports[node] = port
 	}
 	return err
+}
+
+func parsePort(key, service, text string) (int, error) {
+	port, _ := strconv.Atoi(text)
+	if port < 1 || port > math.MaxUint16 {
+		return 0, advice.Refuse("invalid port %q for the service %s", text, service).Tryf("%s", remedy.Set(key, service+":8080"))
+	}
+	return port, nil
 }
 
 // readData reads [SERVICE:]DIRECTORY.
@@ -164,22 +172,26 @@ func (c Choices) ApplyTo(p *project.Project) {
 
 // Roles groups the members. The first role has the nodes of Connect, and each other one has the services with one stem.
 func (c Choices) Roles() harness.Roles {
+	roles := c.groupMembers(haveOneStem)
+	for i := range roles {
+		roles[i].Name = c.roleName(roles[i].Nodes, roles[:i])
+	}
+	return roles
+}
+
+// groupMembers returns roles without names, of which the first has the nodes of Connect.
+func (c Choices) groupMembers(belongTogether func(a, b string) bool) harness.Roles {
 	roles := harness.Roles{{Nodes: c.Connect, ServesClients: true}}
-	var stems []string
 	for _, node := range c.Members {
 		if slices.Contains(c.Connect, node) {
 			continue
 		}
-		stem := project.Stem(node)
-		if !slices.Contains(stems, stem) {
-			stems = append(stems, stem)
-			roles = append(roles, harness.Role{})
+		others := roles[1:]
+		if i := slices.IndexFunc(others, func(role harness.Role) bool { return belongTogether(role.Nodes[0], node) }); i >= 0 {
+			others[i].Nodes = append(others[i].Nodes, node)
+		} else {
+			roles = append(roles, harness.Role{Nodes: []string{node}})
 		}
-		role := &roles[1+slices.Index(stems, stem)]
-		role.Nodes = append(role.Nodes, node)
-	}
-	for i := range roles {
-		roles[i].Name = c.roleName(roles[i].Nodes, roles[:i])
 	}
 	return roles
 }
@@ -192,7 +204,7 @@ func (c Choices) roleName(nodeNames []string, earlier harness.Roles) string {
 	stem := project.Stem(nodeNames[0])
 	isShared := !slices.ContainsFunc(nodeNames, func(node string) bool { return project.Stem(node) != stem })
 	if !isShared || plans.CheckRoleName(stem) != nil {
-		stem = "servers"
+		stem = cmp.Or(c.ListenerOf(nodeNames[0]).Protocol, "servers")
 	}
 
 	name := stem
@@ -209,13 +221,13 @@ func (c Choices) roleName(nodeNames []string, earlier harness.Roles) string {
 
 // addTo writes the choices as the keys of a plan.
 func (c Choices) addTo(p *plans.Plan) {
-	p.Members = c.Members
 	p.WaitFor = c.Jobs
 	for _, node := range c.Connect {
 		p.Connect = append(p.Connect, fmt.Sprint(node, ":", c.Ports[node]))
 	}
 	p.Data = slices.Clone(c.Data[""])
 	for _, node := range c.Members {
+		p.Members = append(p.Members, c.ListenerOf(node).String())
 		for _, dir := range c.Data[node] {
 			p.Data = append(p.Data, node+":"+dir)
 		}

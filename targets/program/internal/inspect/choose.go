@@ -14,7 +14,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
-	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // choice is how the project is tested.
@@ -23,6 +22,8 @@ type choice struct {
 	ports    map[string]int // by node
 	protocol string         // "" for a user's client
 	members  []*server
+
+	isApplication bool
 }
 
 // group is the servers of one kind: those that speak the protocol of one datastore, whatever their names, or else those with one stem.
@@ -90,6 +91,9 @@ func (in *inspection) choose(ctx context.Context) (c choice, err error) {
 	})
 	if len(in.Choices.Members) == 0 {
 		c.members = in.membersBehind(c.connect)
+	}
+	if in.isApplicationChoice(c) {
+		c = in.asApplication(c)
 	}
 	return c, in.checkSources(ctx, c.connect)
 }
@@ -288,7 +292,7 @@ func noClientError(connect []*server, first *server) error {
 
 // clientPortOf returns the port on which a server speaks the clients' protocol.
 func (in *inspection) clientPortOf(ctx context.Context, s *server, protocol string) (int, error) {
-	isBuiltIn := slices.ContainsFunc(in.Datastores, func(p nodes.Protocol) bool { return p.Name == protocol })
+	isBuiltIn := in.isDatastoreProtocol(protocol)
 	port := in.givenPort(s)
 	switch {
 	case s.seen.HasExited:

@@ -40,7 +40,7 @@ func (in *inspection) conclude(ctx context.Context, c choice) (plans.Inspection,
 		found.Promises = strings.Join(promises, ",")
 	}
 	if in.Plan.Failover == 0 {
-		found.Failover = failoverOf(c)
+		found.Failover = in.failoverOf(c)
 	}
 	if in.Plan.ManualRecovery == "" {
 		found.ManualRecovery = manualRecoveryOf(c)
@@ -109,11 +109,11 @@ func factsOf(c choice) (facts product.Facts) {
 // quickFailover is the least time that a known datastore gets. Without one, capsize would measure a failover that may never happen.
 const quickFailover = 2 * time.Second
 
-// failoverOf returns the longest failover time of the datastores among the members. It returns 0 for an application that is not known to
-// be slow, whose own time is then measured.
-func failoverOf(c choice) (longest time.Duration) {
+// failoverOf returns the longest failover time of the datastores among the members. It returns 0 for a user's server that is not known
+// to be slow.
+func (in *inspection) failoverOf(c choice) (longest time.Duration) {
 	for _, s := range c.members {
-		if s.facts != nil {
+		if s.facts != nil && (!c.isApplication || in.canFailOver(s, c.members)) {
 			longest = max(longest, cmp.Or(s.facts.Failover, s.datastore.Family.About.Failover))
 		}
 	}
@@ -131,6 +131,9 @@ func (in *inspection) choicesOf(c choice) Choices {
 	choices.Members = namesOf(c.members)
 	choices.Jobs = namesOf(in.where(func(s *server) bool { return s.hasFinished() && !slices.Contains(c.members, s) }))
 	choices.Data = maps.Clone(choices.Data)
+	if c.isApplication {
+		choices.Listeners = in.listenersOf(c)
+	}
 
 	placed := in.project.Clone()
 	choices.ApplyTo(placed)
@@ -165,9 +168,15 @@ func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, 
 		clients += describeLogin(Override(LoginOf(in.project, first.datastore.Family, choices.Connect), in.Login))
 	}
 
+	roles := choices.Roles()
+	if c.isApplication {
+		roles = choices.ServiceRoles()
+		name = cmp.Or(name, describeApplication(choices.Layout(in.Datastores).Dependencies(roles)))
+	}
+
 	lines := []string{
 		"product: " + cmp.Or(name, "your own, or one that capsize does not know"),
-		"members: " + describeRoles(choices.Roles()),
+		"members: " + describeRoles(roles),
 		"clients: " + clients,
 		"data: " + in.describeData(choices),
 	}
@@ -184,6 +193,13 @@ func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, 
 		lines = append(lines, "note: "+note)
 	}
 	return lines
+}
+
+func describeApplication(dependencies []string) string {
+	if len(dependencies) == 0 {
+		return "an application"
+	}
+	return "an application that depends on " + prose.And(dependencies)
 }
 
 func describeEndpoints(c choice) string {

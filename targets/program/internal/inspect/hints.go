@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // The names in a Compose file are only hints. They say what is worth waiting for and which services are beside the point, and they make an
@@ -87,6 +88,12 @@ func (in *inspection) namesDatastoreTool(name string) bool {
 	return slices.ContainsFunc(datastores, func(datastore string) bool { return strings.Contains(strings.ToLower(name), datastore) })
 }
 
+// isDatastoreImage reports whether a container's image or program is named like a datastore, with or without a client in capsize.
+func isDatastoreImage(c *project.Container, datastores []nodes.Protocol) bool {
+	isSuggested := func(p nodes.Protocol) bool { return hasAny(programWords(c), p.Family.Words) }
+	return slices.ContainsFunc(datastores, isSuggested) || foreignOf(c, nil) != nil
+}
+
 func isProxy(c *project.Container) bool { return isNamed(c, proxyProducts) || isNamed(c, proxyWords) }
 
 // isNamed reports whether a container's service or public image has one of the words. The image of a build may have any name.
@@ -107,7 +114,12 @@ func isIdle(c *project.Container) bool {
 }
 
 // declaredPorts returns the ports that the file and the image name, in that order.
-func declaredPorts(c *project.Container) []int { return slices.Concat(c.Ports, c.Resolved.Ports) }
+func declaredPorts(c *project.Container) []int {
+	if runsOnlyClients(c) {
+		return c.Ports
+	}
+	return slices.Concat(c.Ports, c.Resolved.Ports)
+}
 
 // foreignOf returns the protocol without a client that a server probably speaks, or nil.
 func foreignOf(c *project.Container, ports []int) *foreignProtocol {

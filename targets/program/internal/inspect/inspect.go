@@ -37,6 +37,8 @@ type Request struct {
 	Login   product.Login // the plan's
 	TLS     *tls.Config   // may be nil
 	Header  http.Header
+	// HasRequests is set if the plan has named calls.
+	HasRequests bool
 
 	Datastores []nodes.Protocol // each with a Family
 	// BuiltInAPI is what a search finds in a server that needs no templates.
@@ -203,7 +205,7 @@ func (in *inspection) isIgnored(s *server) bool {
 // connect.
 func (in *inspection) expectsDatastore(s *server) bool {
 	isChosen := len(in.Choices.Connect) == 0 || slices.Contains(in.Choices.Connect, s.Node)
-	if len(in.Plan.Client) > 0 || !isChosen {
+	if len(in.Plan.Client) > 0 || !isChosen || runsOnlyClients(s.Container) {
 		return false
 	}
 	isSuggested := func(p nodes.Protocol) bool { return hasAny(programWords(s.Container), p.Family.Words) }
@@ -213,8 +215,8 @@ func (in *inspection) expectsDatastore(s *server) bool {
 
 func (in *inspection) where(matches func(*server) bool) []*server { return filter(in.servers, matches) }
 
-func filter(servers []*server, matches func(*server) bool) []*server {
-	return slices.DeleteFunc(slices.Clone(servers), func(s *server) bool { return !matches(s) })
+func filter[T any](all []T, matches func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !matches(element) })
 }
 
 func namesOf(servers []*server) (names []string) {
