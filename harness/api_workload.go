@@ -93,6 +93,9 @@ type Workload struct {
 	// Contract returns the clauses that a user's server must keep, in the order in which they are tried. They use only keys that
 	// begin with key, which was never used before. The first call has no effect, and the second one has one. It may be nil.
 	Contract func(key string) []Clause
+	// ContractFrom is like Contract, but writes only values from base+1 to base+9, and sends each of them in only one write. The run of an
+	// [Application] uses it instead of Contract, because an application may take a repeated value for a repeated request. It may be nil.
+	ContractFrom func(key string, base int64) []Clause
 	// Precreate returns the calls that create every key of a load with a number of operations: see [Test].Precreate. They are not
 	// recorded, so they must not change any result. It may be nil.
 	Precreate func(load Load, operations int) []Call
@@ -104,6 +107,8 @@ type Workload struct {
 	DefaultClients int
 	// MinRate is how many operations per second each client must make, if they depend on each other in time. A swarm chooses no less.
 	MinRate float64
+
+	isForApplication bool // see [Workload.forApplication]
 }
 
 // CheckClients returns an error if the clients are too few for a number of nodes that serve them.

@@ -68,13 +68,15 @@ const (
 	reasonUnused    = "the checker cannot interpret the result"
 )
 
-// account assigns each operation to exactly one count of the accounting. This is the only place that does so.
-func (res *Results) account(h history.History, check Check, ledger *Ledger) {
+// account assigns each operation of the workload to exactly one count of the accounting.
+func (res *Results) account(rec Recorded, check Check, ledger *Ledger) {
+	h := rec.History
 	a := &res.Accounting
 	corrupt := res.corruptOperations()
 	usual := usualResults(h, ledger)
 	for i := range h.Pairs {
 		switch p := &h.Pairs[i]; {
+		case rec.Info.Application.hasRequest(p.F): // see [Results.accountForRequests]
 		case p.Malformed && corrupt[p.Index]:
 			a.Malformed++
 			a.note(p, reasonCorrupt, false)
@@ -108,6 +110,19 @@ func (res *Results) account(h history.History, check Check, ledger *Ledger) {
 			a.note(p, "the key is missing", false)
 		} else {
 			a.countWithoutResponse(p)
+		}
+	}
+}
+
+// accountForRequests counts the named requests of an application. Their success is all that there is to check.
+func (res *Results) accountForRequests(rec Recorded) {
+	for i := range rec.History.Pairs {
+		switch p := &rec.History.Pairs[i]; {
+		case !rec.Info.Application.hasRequest(p.F):
+		case p.Outcome == history.OK:
+			res.Accounting.Checked++
+		default:
+			res.Accounting.countWithoutResponse(p)
 		}
 	}
 }

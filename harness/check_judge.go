@@ -36,11 +36,13 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	})
 
 	// 2. Find the anomalies in the history, and mark those that a permitted loss or a damaged node explains.
-	verdict := res.runChecks(ctx, rec, checker, budget)
-	res.account(rec.History, res.Checks[0], verdict.Ledger)
+	data := rec.withoutRequests()
+	verdict := res.runChecks(ctx, data, checker, budget)
+	res.account(data, res.Checks[0], verdict.Ledger)
+	res.accountForRequests(rec)
 	counting.Wait()
 	res.Coverage = slices.Insert(rules, 0, res.Coverage...)
-	checked, verdict := res.judgeDamage(ctx, rec, verdict, checker, budget)
+	checked, verdict := res.judgeDamage(ctx, data, verdict, checker, budget)
 	res.attachEvents(rec.Events)
 
 	// 3. Add what the nodes themselves reported.

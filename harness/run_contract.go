@@ -12,10 +12,11 @@ import (
 
 // The timing of the contract check before a run. A healthy cluster needs a single round, and none of these.
 const (
-	contractTimeout = 5 * time.Second        // while no write is answered, as during a first election
-	contractRetries = time.Second            // once a write has been answered
-	contractPause   = 250 * time.Millisecond // between rounds
-	contractCatchUp = 500 * time.Millisecond // for a node to apply the writes of a round
+	contractTimeout   = 5 * time.Second        // while no write is answered, as during a first election
+	contractRetries   = time.Second            // once a write has been answered
+	contractPause     = 250 * time.Millisecond // between rounds
+	contractCatchUp   = 500 * time.Millisecond // for a node to apply the writes of a round
+	backgroundCatchUp = 3 * time.Second        // the same for an application, which may apply them in the background
 )
 
 // standing is what a response shows about a clause. Of the responses of all nodes and rounds, the greatest counts. A follower may
@@ -208,6 +209,9 @@ func (r *run) worthRepeating(results []clauseResult) bool {
 		if c.standing == breached && !optional {
 			return false
 		}
+		if r.info.Application != nil && c.response.isRateLimited() { // more keys would only use up what the limit leaves for the load
+			return false
+		}
 		if c.broken() && optional {
 			dropped[f] = true
 		}
@@ -232,6 +236,11 @@ func (r *run) examineNodes(ctx context.Context, round int) [][]clauseResult {
 func (r *run) examineNode(ctx context.Context, node Node, clauses []Clause) []clauseResult {
 	examiner := newExaminer(r.test, node, r.secrets, contractCatchUp)
 	defer examiner.Close()
+	isApplication := r.info.Application != nil
+	if isApplication {
+		examiner.catchUp = backgroundCatchUp
+		examiner.timeout = max(examiner.timeout, generousTimeout) // its first requests fill caches and set up keys
+	}
 
 	results := make([]clauseResult, len(clauses))
 	skipped := r.info.LeftOut.operations()
@@ -245,6 +254,10 @@ func (r *run) examineNode(ctx context.Context, node Node, clauses []Clause) []cl
 			skipped = append(skipped, c.Operation())
 		}
 
+		// The later clauses assume the first write, and an application's 404 for the missing key would pass for a missing operation.
+		if isApplication && (i == 1 && results[i].standing == inconclusive || results[i].response.isRateLimited()) {
+			break
+		}
 		// A node that does not respond costs one timeout in each round.
 		if ctx.Err() != nil || results[i].standing == inconclusive && time.Since(began) >= min(r.test.OpTimeout, contractRetries) {
 			break

@@ -29,6 +29,8 @@ func (r Response) In(outcomes []string) bool {
 
 func (r Response) succeeded() bool { return r.err == nil && r.Outcome != CallMismatch }
 
+func (r Response) isRateLimited() bool { return errors.Is(r.err, ErrRateLimited) }
+
 // Examiner makes the calls of clauses on one node, one at a time, with the clients that the load would use.
 type Examiner struct {
 	node    Node
@@ -37,6 +39,8 @@ type Examiner struct {
 	secrets *secret.Redactor
 	clients [2]Client     // nil until they are needed
 	catchUp time.Duration // how much longer it may wait for a stale node, in all
+	// sendsOnce is set for an application, which may take a repeated value for a repeated request.
+	sendsOnce bool
 }
 
 // NewExaminer returns an examiner for a node of the test's cluster. The caller must close it.
@@ -45,7 +49,10 @@ func NewExaminer(test Test, node Node) *Examiner {
 }
 
 func newExaminer(test Test, node Node, secrets *secret.Redactor, catchUp time.Duration) *Examiner {
-	return &Examiner{node: node, invoke: test.Workload.Invoke, timeout: test.OpTimeout, secrets: secrets, catchUp: catchUp}
+	return &Examiner{
+		node: node, invoke: test.Workload.Invoke, timeout: test.OpTimeout, secrets: secrets, catchUp: catchUp,
+		sendsOnce: test.Workload.isForApplication,
+	}
 }
 
 // catchUpInterval is the pause before a call is repeated because its response may be stale.
@@ -57,6 +64,9 @@ func (e *Examiner) Try(ctx context.Context, c Clause) Response {
 		response := e.call(ctx, c)
 		unchanged := response.Outcome == CallMismatch || response.err == nil && !slices.Contains(c.Want, CallMismatch)
 		if response.In(c.Want) || !response.In(c.Tolerated) || !unchanged {
+			return response
+		}
+		if e.sendsOnce && c.Call.Value != nil && c.isConditional() {
 			return response
 		}
 		if e.catchUp <= 0 || !Wait(ctx, catchUpInterval) {
@@ -183,6 +193,9 @@ func FirstWritable(ctx context.Context, w Workload, nodes []Node, timeout time.D
 	write := w.Contract(writableKey)[1]
 	var failure error
 	for _, n := range nodes {
+		if failure != nil && w.isForApplication { // the last value may have been written
+			write = w.Contract(writableKey)[1]
+		}
 		examiner := &Examiner{node: n, invoke: w.Invoke, timeout: timeout}
 		response := examiner.call(ctx, write)
 		examiner.Close()

@@ -86,6 +86,7 @@ func (r *run) readInTheEnd(ctx context.Context, final Generator) error {
 		if !complete {
 			return err
 		}
+		h = Recorded{Info: r.info, History: h}.WorkloadHistory()
 		lags := catchUp != nil && catchUp.observe(ctx, h)
 		r.info.CatchingUp = lags && catchUp.isChanging()
 		if !(lags && catchUp.isWorthWaiting(h)) && (!converges || r.agree(ctx, h)) {

@@ -8,7 +8,7 @@ import (
 
 func newInfo(test Test, id string) RunInfo {
 	self := AboutOf(test.Target)
-	return RunInfo{
+	info := RunInfo{
 		Schema: RunSchema, ID: id, Status: "running", Started: test.Now(), Argv: test.Argv, Repro: test.Repro,
 		Target: test.Target.Name(), Workload: test.Workload.Name, Nemesis: test.Plan, Concurrency: test.Concurrency,
 		Runtime: test.Runtime, Env: test.Env, Rate: test.Rate, Keys: test.Keys, TimeLimit: test.TimeLimit,
@@ -28,6 +28,8 @@ func newInfo(test Test, id string) RunInfo {
 		Regions:          test.Regions,
 		Host:             map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
 	}
+	info.addRequests()
+	return info
 }
 
 // versions returns the versions of this program and of the modules in it, so that a result can be traced to its code.

@@ -104,7 +104,7 @@ func (m *Monitor) Violated(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	rec.History = recent
-	return m.violates(ctx, rec), nil
+	return m.violates(ctx, rec.withoutRequests()), nil
 }
 
 // Close releases the history file.

@@ -25,7 +25,7 @@ func (restarted) isCutShort(int) bool                        { return false }
 // retryUnread repeats final reads until every key with an acknowledged write has been read and every queue is drained, or until the
 // cluster's time to recover is over.
 func (r *run) retryUnread(ctx context.Context, reads retriable) error {
-	workers := r.test.Concurrency
+	workers := len(r.lastRound.workers)
 	r.info.FinalCutShort = reads.isCutShort(workers)
 	r.info.FinalDrains = r.hasQueues()
 	if !r.lastRound.hadFailures.Load() && !r.info.FinalCutShort && !r.info.FinalDrains {

@@ -23,15 +23,16 @@ type CounterClient interface {
 // tells which increments it has. The history has add (the number) and read (the sum).
 func Counter() harness.Workload {
 	return harness.Workload{
-		Name:     "counter",
-		Doc:      "increment counters and read their values",
-		Datatype: "counter",
-		New:      newCounter,
-		Invoke:   invoker(invokeCounter),
-		Accepts:  accepts[CounterClient]("counter"),
-		Kinds:    []string{add, read},
-		Contract: counterContract,
-		Checker:  counter.Checker(harness.Budget{}),
+		Name:         "counter",
+		Doc:          "increment counters and read their values",
+		Datatype:     "counter",
+		New:          newCounter,
+		Invoke:       invoker(invokeCounter),
+		Accepts:      accepts[CounterClient]("counter"),
+		Kinds:        []string{add, read},
+		Contract:     fromZero(counterContract),
+		ContractFrom: counterContract,
+		Checker:      counter.Checker(harness.Budget{}),
 	}
 }
 

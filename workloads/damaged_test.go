@@ -27,7 +27,7 @@ func TestDamagedEvidence(t *testing.T) {
 		formats = append(formats, f.Name)
 	}
 
-	for _, w := range testtier.QuickSample(4, workloads.All()) {
+	for _, w := range testtier.QuickSample(4, withOwnCalls()) {
 		t.Run(w.Name, func(t *testing.T) {
 			t.Parallel()
 			h := validHistory(t, w, 300)

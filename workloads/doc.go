@@ -16,6 +16,7 @@
 //   - [GSet], [GCounter] and [Broadcast]: add to one eventually consistent object, as in Maelstrom.
 //   - [UniqueIDs]: generate IDs.
 //   - [Log] and [Watch]: append to ordered logs and subscribe to them, without and with deletes.
+//   - [Requests]: send only the named requests of an application.
 //
 // # Adding a datatype
 //

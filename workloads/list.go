@@ -24,15 +24,16 @@ type ListClient interface {
 // its elements, so one read tells much about many appends. The history has append (the element) and read ([]int64).
 func Append() harness.Workload {
 	return harness.Workload{
-		Name:     "append",
-		Doc:      "append unique elements to lists and read the lists",
-		Datatype: "list",
-		New:      newAppend,
-		Invoke:   invoker(invokeAppend),
-		Accepts:  accepts[ListClient]("append"),
-		Kinds:    []string{push, read},
-		Contract: listContract,
-		Checker:  list.Checker(harness.Budget{}),
+		Name:         "append",
+		Doc:          "append unique elements to lists and read the lists",
+		Datatype:     "list",
+		New:          newAppend,
+		Invoke:       invoker(invokeAppend),
+		Accepts:      accepts[ListClient]("append"),
+		Kinds:        []string{push, read},
+		Contract:     fromZero(listContract),
+		ContractFrom: listContract,
+		Checker:      list.Checker(harness.Budget{}),
 	}
 }
 

@@ -12,14 +12,15 @@ import (
 // Observations", 2020). The history has txn, with lists of [append key element] and [r key list].
 func ListAppend() harness.Workload {
 	return harness.Workload{
-		Name:     "list-append",
-		Doc:      "run transactions that read several lists and append unique elements to them",
-		New:      newListAppend,
-		Invoke:   transactions("list-append", stepPush, stepRead),
-		Accepts:  accepts[TxnClient]("list-append"),
-		Kinds:    []string{transact},
-		Contract: txnContract(stepPush, "[7]"),
-		Checker:  isolation.ListAppend(),
+		Name:         "list-append",
+		Doc:          "run transactions that read several lists and append unique elements to them",
+		New:          newListAppend,
+		Invoke:       transactions("list-append", stepPush, stepRead),
+		Accepts:      accepts[TxnClient]("list-append"),
+		Kinds:        []string{transact},
+		Contract:     fromZero(listTxnContract),
+		ContractFrom: listTxnContract,
+		Checker:      isolation.ListAppend(),
 	}
 }
 

@@ -68,7 +68,8 @@ func logWorkload[C LogClient](name, doc string, deletes bool) harness.Workload {
 		}),
 		Accepts:        accepts[C](name),
 		Kinds:          kinds,
-		Contract:       func(key string) []harness.Clause { return logContract(key, deletes) },
+		Contract:       func(key string) []harness.Clause { return logContract(key, 0, deletes) },
+		ContractFrom:   func(key string, base int64) []harness.Clause { return logContract(key, base, deletes) },
 		Checker:        logs.Checker(),
 		MinClients:     subscribersPerNode + 1,
 		DefaultClients: 2 * subscribersPerNode, // so that half of a limited rate goes to the writers

@@ -14,10 +14,10 @@ const (
 
 // logContract catches a server that counts offsets differently in appends and subscriptions, or that starts a subscription after
 // its offset. The load would report either as a violation.
-func logContract(key string, deletes bool) []harness.Clause {
+func logContract(key string, base int64, deletes bool) []harness.Clause {
 	c := &logClauses{key: key, offsets: map[int64]int64{}}
 	other := otherKey(key)
-	firstAppend := c.write("An append returns an offset", logs.Append, 7)
+	firstAppend := c.write("An append returns an offset", logs.Append, base+7)
 	firstAppend.Witness = []harness.Clause{
 		{Call: harness.Call{F: logs.Subscribe, Key: key, Value: int64(1)}, Want: success},
 		{Call: harness.Call{F: logs.Poll, Key: key, Value: int64(shortPollLimit)}, Want: []string{"[]"}},
@@ -25,25 +25,26 @@ func logContract(key string, deletes bool) []harness.Clause {
 	clauses := []harness.Clause{
 		{Rule: "A subscription to a new log succeeds", Call: harness.Call{F: logs.Subscribe, Key: other, Value: int64(1)}, Want: success},
 		firstAppend,
-		c.write("A second append returns an offset", logs.Append, 8),
-		c.write("A third append returns an offset", logs.Append, 9),
+		c.write("A second append returns an offset", logs.Append, base+8),
+		c.write("A third append returns an offset", logs.Append, base+9),
 		{
 			Rule: "An append does not affect another log", Call: harness.Call{F: logs.Poll, Key: other, Value: int64(shortPollLimit)},
 			Want: []string{"[]"}, Breach: "delivered a record from a log that was never written",
 		},
-		c.subscribe("A subscription at the offset of the second append succeeds", 8),
-		c.poll("A subscription starts with the record at its offset", 8,
+		c.subscribe("A subscription at the offset of the second append succeeds", base+8),
+		c.poll("A subscription starts with the record at its offset", base+8,
 			"did not start a subscription with the record that an append had put at that offset"),
 	}
 	if !deletes {
 		return clauses
 	}
 
-	delivery := c.poll("A delete is delivered as the negative value", -7, "did not deliver a delete as the negative value at the delete's offset")
+	delivery := c.poll("A delete is delivered as the negative value", -(base + 7),
+		"did not deliver a delete as the negative value at the delete's offset")
 	delivery.Tests = logs.Delete
 	return append(clauses,
-		c.write("A delete returns an offset", logs.Delete, 7),
-		c.subscribe("A subscription at the offset of the delete succeeds", -7),
+		c.write("A delete returns an offset", logs.Delete, base+7),
+		c.subscribe("A subscription at the offset of the delete succeeds", -(base+7)),
 		delivery)
 }
 

@@ -18,14 +18,15 @@ const (
 // and of readers [[r key value] ...].
 func LongFork() harness.Workload {
 	return harness.Workload{
-		Name:     "long-fork",
-		Doc:      "write single keys and read them in groups; all readers must see the writes in the same order",
-		New:      newLongFork,
-		Invoke:   transactions("long-fork", stepWrite, stepRead),
-		Accepts:  accepts[TxnClient]("long-fork"),
-		Kinds:    []string{transact},
-		Contract: txnContract(stepWrite, "7"),
-		Checker:  isolation.RWRegister(),
+		Name:         "long-fork",
+		Doc:          "write single keys and read them in groups; all readers must see the writes in the same order",
+		New:          newLongFork,
+		Invoke:       transactions("long-fork", stepWrite, stepRead),
+		Accepts:      accepts[TxnClient]("long-fork"),
+		Kinds:        []string{transact},
+		Contract:     fromZero(registerTxnContract),
+		ContractFrom: registerTxnContract,
+		Checker:      isolation.RWRegister(),
 	}
 }
 

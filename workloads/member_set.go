@@ -27,15 +27,16 @@ type MemberSetClient interface {
 // The history has add, remove and contains (the element); their results are booleans.
 func MemberSet() harness.Workload {
 	return harness.Workload{
-		Name:     "member-set",
-		Doc:      "add, remove and look up individual set elements",
-		Datatype: "set",
-		New:      newMemberSet,
-		Invoke:   invoker(invokeMemberSet),
-		Accepts:  accepts[MemberSetClient]("member-set"),
-		Kinds:    []string{add, remove, contains},
-		Contract: memberSetContract,
-		Checker:  memberSet.Checker(harness.Budget{}),
+		Name:         "member-set",
+		Doc:          "add, remove and look up individual set elements",
+		Datatype:     "set",
+		New:          newMemberSet,
+		Invoke:       invoker(invokeMemberSet),
+		Accepts:      accepts[MemberSetClient]("member-set"),
+		Kinds:        []string{add, remove, contains},
+		Contract:     fromZero(memberSetContract),
+		ContractFrom: memberSetContract,
+		Checker:      memberSet.Checker(harness.Budget{}),
 	}
 }
 

@@ -44,16 +44,17 @@ func UnorderedQueue() harness.Workload {
 
 func queueWorkload(name, doc string, checker harness.Checker) harness.Workload {
 	return harness.Workload{
-		Name:      name,
-		Doc:       doc,
-		Datatype:  "queue",
-		New:       newQueue,
-		Invoke:    invoker(invokeQueue),
-		Accepts:   accepts[QueueClient](name),
-		Kinds:     []string{enqueue, dequeue},
-		Contract:  queueContract,
-		Checker:   checker,
-		Precreate: queueCreations,
+		Name:         name,
+		Doc:          doc,
+		Datatype:     "queue",
+		New:          newQueue,
+		Invoke:       invoker(invokeQueue),
+		Accepts:      accepts[QueueClient](name),
+		Kinds:        []string{enqueue, dequeue},
+		Contract:     fromZero(queueContract),
+		ContractFrom: queueContract,
+		Checker:      checker,
+		Precreate:    queueCreations,
 	}
 }
 

@@ -31,16 +31,17 @@ type RegisterClient interface {
 // generator sees no results. If compare-and-set is left out, half of the calls are writes.
 func Register() harness.Workload {
 	return harness.Workload{
-		Name:     "register",
-		Doc:      "read, write and compare-and-set registers",
-		Datatype: "register",
-		New:      newRegister,
-		Invoke:   invoker(invokeRegister),
-		Accepts:  accepts[RegisterClient]("register"),
-		Kinds:    []string{read, write, cas},
-		Optional: map[string]string{cas: "no compare-and-set: tested reads and writes"},
-		Contract: registerContract,
-		Checker:  casRegister.Checker(harness.Budget{}),
+		Name:         "register",
+		Doc:          "read, write and compare-and-set registers",
+		Datatype:     "register",
+		New:          newRegister,
+		Invoke:       invoker(invokeRegister),
+		Accepts:      accepts[RegisterClient]("register"),
+		Kinds:        []string{read, write, cas},
+		Optional:     map[string]string{cas: "no compare-and-set: tested reads and writes"},
+		Contract:     fromZero(registerContract),
+		ContractFrom: registerContract,
+		Checker:      casRegister.Checker(harness.Budget{}),
 	}
 }
 

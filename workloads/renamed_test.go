@@ -19,7 +19,7 @@ import (
 
 // eachWorkload includes the leases and logs, which [each] leaves out.
 func eachWorkload(t *testing.T, test func(*testing.T, harness.Workload)) {
-	for _, w := range workloads.All() {
+	for _, w := range withOwnCalls() {
 		t.Run(w.Name, func(t *testing.T) { test(t, w) })
 	}
 }

@@ -12,14 +12,15 @@ import (
 // value].
 func RWRegister() harness.Workload {
 	return harness.Workload{
-		Name:     "rw-register",
-		Doc:      "run transactions that read several registers and write unique values to them",
-		New:      newRWRegister,
-		Invoke:   transactions("rw-register", stepWrite, stepRead),
-		Accepts:  accepts[TxnClient]("rw-register"),
-		Kinds:    []string{transact},
-		Contract: txnContract(stepWrite, "7"),
-		Checker:  isolation.RWRegister(),
+		Name:         "rw-register",
+		Doc:          "run transactions that read several registers and write unique values to them",
+		New:          newRWRegister,
+		Invoke:       transactions("rw-register", stepWrite, stepRead),
+		Accepts:      accepts[TxnClient]("rw-register"),
+		Kinds:        []string{transact},
+		Contract:     fromZero(registerTxnContract),
+		ContractFrom: registerTxnContract,
+		Checker:      isolation.RWRegister(),
 	}
 }
 

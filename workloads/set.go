@@ -24,15 +24,16 @@ type SetClient interface {
 // history has add (the element) and read ([]int64).
 func Set() harness.Workload {
 	return harness.Workload{
-		Name:     "set",
-		Doc:      "add unique elements to sets and read the sets, both during the load and after the last heal",
-		Datatype: "set",
-		New:      newSet,
-		Invoke:   invoker(invokeSet),
-		Accepts:  accepts[SetClient]("set"),
-		Kinds:    []string{add, read},
-		Contract: setContract,
-		Checker:  growingSet.Checker(harness.Budget{}),
+		Name:         "set",
+		Doc:          "add unique elements to sets and read the sets, both during the load and after the last heal",
+		Datatype:     "set",
+		New:          newSet,
+		Invoke:       invoker(invokeSet),
+		Accepts:      accepts[SetClient]("set"),
+		Kinds:        []string{add, read},
+		Contract:     fromZero(setContract),
+		ContractFrom: setContract,
+		Checker:      growingSet.Checker(harness.Budget{}),
 	}
 }
 

@@ -17,9 +17,14 @@ import (
 	"github.com/capsize-dev/capsize/workloads"
 )
 
+// withOwnCalls returns every workload but that of requests, whose calls the harness makes.
+func withOwnCalls() []harness.Workload {
+	return slices.DeleteFunc(workloads.All(), func(w harness.Workload) bool { return len(w.Kinds) == 0 })
+}
+
 // each runs a test on every workload.
 func each(t *testing.T, test func(*testing.T, harness.Workload)) {
-	for _, w := range workloads.All() {
+	for _, w := range withOwnCalls() {
 		// These need a store in which time passes: see lease_test.go and log_test.go.
 		if !slices.Contains([]string{"lease", "renewed-lease", "log", "watch"}, w.Name) {
 			t.Run(w.Name, func(t *testing.T) { test(t, w) })

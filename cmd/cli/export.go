@@ -141,7 +141,7 @@ func (a *app) readExport(ref, out string, e export) (history.History, error) {
 	return file.History, nil
 }
 
-// historyOf returns the history of a run as it was recorded.
+// historyOf returns the history of a run as its checker gets it.
 func historyOf(folder store.Folder) (history.History, error) {
 	run, err := harness.Open(folder)
 	switch {
@@ -150,5 +150,11 @@ func historyOf(folder store.Folder) (history.History, error) {
 	case len(run.History.Pairs) == 0:
 		return run.History, advice.Refuse("run %s ended before its first operation, so there is nothing to export", folder.ID())
 	}
-	return run.History, nil
+
+	h := run.WorkloadHistory()
+	if omitted := len(run.History.Pairs) - len(h.Pairs); omitted > 0 {
+		h.Notes = append(h.Notes, fmt.Sprintf("left out %s, which no checker of a datatype accepts; the complete history is %s",
+			harness.Counted(omitted, "named request"), folder.Path(store.HistoryFile)))
+	}
+	return h, nil
 }

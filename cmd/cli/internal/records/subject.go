@@ -49,6 +49,7 @@ func (s Subject) Check(ctx context.Context) harness.Results {
 
 // Power measures how many planted violations the checker detects in the history.
 func (s Subject) Power(ctx context.Context) (harness.Power, error) {
+	s.History = s.WorkloadHistory()
 	s.History = s.certain() // check reports nothing that only an assumed order shows
 	ctx, stop := s.view.FollowCheck(ctx, len(s.History.Pairs), 0)
 	defer stop()

@@ -1,0 +1,34 @@
+package harness
+
+import (
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// WorkloadHistory returns the history for the workload's checker. It leaves out the requests of an [Application], which belong to no
+// datatype, unless the run has no other operations.
+func (rec Recorded) WorkloadHistory() history.History {
+	h := rec.History
+	if !rec.mixesRequests() {
+		return h
+	}
+	h.Pairs = slices.DeleteFunc(slices.Clone(h.Pairs), func(p history.Pair) bool { return rec.Info.Application.hasRequest(p.F) })
+	return h
+}
+
+// mixesRequests reports whether a run has both named requests and the operations of a datatype.
+func (rec Recorded) mixesRequests() bool {
+	a := rec.Info.Application
+	if a == nil || len(a.Requests) == 0 {
+		return false
+	}
+	isOfDatatype := func(p history.Pair) bool { return !a.hasRequest(p.F) }
+	return len(rec.Info.Kinds) > len(a.Requests) || slices.ContainsFunc(rec.History.Pairs, isOfDatatype)
+}
+
+// withoutRequests returns the record with its [Recorded.WorkloadHistory].
+func (rec Recorded) withoutRequests() Recorded {
+	rec.History = rec.WorkloadHistory()
+	return rec
+}
